@@ -48,11 +48,32 @@ func (h *home) propose(e *entity, level Level, ch *durablepb.Change) error {
 	if size+commandCost > maxCommand {
 		return fmt.Errorf("%w: a change of %d bytes, the limit is %d", ErrTooLarge, size, maxCommand)
 	}
-	cmd := h.add(level, size)
-	cmd.Changes = append(cmd.Changes, ch)
 	e.rec = e.rec.with(ch)
-	e.last = h.seq
+	if h.supersedes(e, ch) {
+		h.draft.size -= proto.Size(h.draft.Changes[e.change])
+	}
+	cmd := h.add(level, size)
+	if h.supersedes(e, ch) { // unless add has begun the next command
+		cmd.Changes[e.change] = ch
+		return nil
+	}
+	e.last, e.change = h.seq, len(cmd.Changes)
+	cmd.Changes = append(cmd.Changes, ch)
 	return nil
+}
+
+// supersedes tells whether a change takes the place of the entity's last one, which is still in
+// the draft. A command counts whole or not at all, so nobody could find the state between the
+// two. Thus a busy entity has its state stored and sent once for many messages: with 8 KiB
+// it handles twice as many (BenchmarkBusyEntity).
+func (h *home) supersedes(e *entity, ch *durablepb.Change) bool {
+	return onlyState(ch) && h.draft.Command != nil && e.last == h.draft.Seq && onlyState(h.draft.Changes[e.change])
+}
+
+// onlyState tells whether a change is a new state and nothing else. What is sent or taken keeps
+// its place among the changes of other entities.
+func onlyState(ch *durablepb.Change) bool {
+	return ch.GetReplace() && ch.GetTaken() == nil && len(ch.GetTimers())+len(ch.GetSends()) == 0
 }
 
 // flush gives the command to the shell if the log has all before it.

@@ -9,16 +9,17 @@ import (
 // entity is an entity whose behavior is in memory.
 type entity struct {
 	*actorOf
-	key   key
-	kind  *kind
-	rec   *record           // the state with all that was proposed
-	fault error             // why there is no behavior
-	parts parts             // of its snapshot that are still to be proposed
-	last  uint64            // its newest command
-	taken map[uint32]uint64 // by shard: the last message that it has taken, of those in commands
-	used  time.Time
-	place *list.Element // in home.recent, nil if it stands
-	up    bool          // its behavior has started
+	key    key
+	kind   *kind
+	rec    *record           // the state with all that was proposed
+	fault  error             // why there is no behavior
+	parts  parts             // of its snapshot that are still to be proposed
+	last   uint64            // its newest command
+	change int               // the place of its newest change in that
+	taken  map[uint32]uint64 // by shard: the last message that it has taken, of those in commands
+	used   time.Time
+	place  *list.Element // in home.recent, nil if it stands
+	up     bool          // its behavior has started
 
 	holdSeq   uint64 // its outputs up to this command wait, or waited,
 	holdLevel Level  // for this level

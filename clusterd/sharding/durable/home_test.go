@@ -121,9 +121,10 @@ func TestChangesShareACommand(t *testing.T) {
 	if got := tell("a", "b", "c", "d"); !slices.Equal(got, []int{1}) {
 		t.Errorf("commands with %v changes, want one with the first", got)
 	}
+	tell("b", "c", "b")
 	h.reach(progress{accepted: 1})
 	if got := tell("a"); !slices.Equal(got, []int{4}) {
-		t.Errorf("commands with %v changes, want one with all the others", got)
+		t.Errorf("commands with %v changes, want one with the last state of each", got)
 	}
 }
 
@@ -160,8 +161,8 @@ func TestPanicsBesideReceive(t *testing.T) {
 	for _, m := range []string{"", "state", "then", ""} {
 		h.handle(&call{kind: k, id: "a", msg: m})
 	}
-	if got := len(h.draft.Changes); h.seq != 1 || got != 3 {
-		t.Errorf("got %d changes in %d commands, want 3 in one", got, h.seq)
+	if got := len(h.draft.Changes); h.seq != 1 || got != 1 {
+		t.Errorf("got %d states in %d commands, want the last in one", got, h.seq)
 	}
 	h.reach(progress{accepted: 1, applied: 1, quorum: 1})
 	if h.waiting != 0 {

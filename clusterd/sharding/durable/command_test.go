@@ -1,0 +1,86 @@
+package durable
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// TestDraftsAreTheirChanges: whatever changes share a command, or take each other's place in it,
+// a replica ends as one that has applied them one by one.
+func TestDraftsAreTheirChanges(t *testing.T) {
+	proposed, stored := 0, 0
+	for seed := range uint64(50) {
+		r, h := rand.New(rand.NewPCG(seed, 0)), newStillHome(t)
+		entities := []*entity{{key: key{"k", "a"}}, {key: key{"k", "b"}}}
+		want := newReplica(0, slots.Count)
+		for n := range uint64(50) {
+			e := entities[r.IntN(len(entities))]
+			ch := drawChange(r, e.key, n+1)
+			want.put(e.key, ch)
+			if err := h.propose(e, []Level{Async, Quorum, Quorum, Quorum, All}[r.IntN(5)], ch); err != nil {
+				t.Fatal(err)
+			}
+			proposed++
+		}
+		h.submit()
+		for _, item := range h.svc.shell.inbox.Take() {
+			p := item.(proposal)
+			if _, _, ok, err := h.rep.apply(p.data); !ok || err != nil {
+				t.Fatalf("seed %d: command %d does not count: %v", seed, p.cmd.Seq, err)
+			}
+			if len(p.cmd.Changes) > 1 && len(p.data) > draftBytes+1<<10 {
+				t.Errorf("seed %d: %d changes share a command of %d bytes", seed, len(p.cmd.Changes), len(p.data))
+			}
+			stored += len(p.cmd.Changes)
+		}
+		if got, want := contents(h.rep), contents(want); !slices.Equal(got, want) {
+			t.Fatalf("seed %d:\ngot  %.80q\nwant %.80q", seed, got, want)
+		}
+	}
+	if stored > proposed*19/20 {
+		t.Errorf("%d of %d changes were stored: hardly any took the place of another", stored, proposed)
+	}
+}
+
+// drawChange draws the n-th change of a shard.
+func drawChange(r *rand.Rand, k key, n uint64) *durablepb.Change {
+	ch := &durablepb.Change{Kind: k.kind, Id: k.id, Replace: true, State: fmt.Appendf(nil, "%-*d", r.IntN(20<<10), n)}
+	switch r.IntN(12) {
+	case 0:
+		ch.Replace, ch.State, ch.Delete = false, nil, true
+	case 1:
+		ch.Replace, ch.State, ch.Events = false, nil, []*durablepb.Event{{Type: fmt.Sprint(n)}}
+	case 2:
+		ch.Timers = []*durablepb.Timer{{Name: fmt.Sprint(n), Seq: n}}
+	case 3, 4:
+		ch.Sends = []*durablepb.Send{{Number: n, Kind: "k", Id: "receiver"}}
+	case 5:
+		ch.Taken = &durablepb.Taken{Shard: 1, Number: n}
+	}
+	return ch
+}
+
+// contents is all of a replica but how many commands made it.
+func contents(r *replica) (parts []string) {
+	all := r.freeze().message()
+	for _, k := range all.Kinds {
+		for _, e := range k.Entities {
+			parts = append(parts, string(marshal(e)))
+		}
+	}
+	for _, in := range all.Received {
+		for _, last := range in.Last {
+			parts = append(parts, fmt.Sprint("taken ", last.Id, last.Number))
+		}
+	}
+	slices.Sort(parts)
+	for _, s := range all.Sends {
+		parts = append(parts, fmt.Sprint("send ", s.Number))
+	}
+	return parts
+}
