@@ -52,51 +52,6 @@ func (p Planner) Plan(current [][]Node, members []Member) [][]Node {
 	return b.result()
 }
 
-// PlanSets is Plan for units of which some sets are to be even by themselves, copies and
-// primaries, the first set most of all. Over all units copies may differ by one more for
-// each set.
-func (p Planner) PlanSets(current [][]Node, members []Member, sets ...[]int) [][]Node {
-	if len(sets) == 0 {
-		return p.Plan(current, members)
-	}
-	all := make([]int, len(current))
-	for u := range all {
-		all[u] = u
-	}
-	sets = append(slices.Clip(sets), all)
-	plan, done := make([][]Node, len(current)), make([]bool, len(current))
-	for _, set := range sets {
-		set = slices.DeleteFunc(slices.Clone(set), func(u int) bool { return done[u] })
-		var units [][]Node
-		for _, u := range set {
-			units, done[u] = append(units, current[u]), true
-		}
-		for i, unit := range p.Plan(units, members) {
-			plan[set[i]] = unit
-		}
-	}
-	return p.lead(plan, members, sets)
-}
-
-// lead chooses the primaries of a plan anew, set by set, and leaves the copies where they are.
-func (p Planner) lead(plan [][]Node, members []Member, sets [][]int) [][]Node {
-	b := newBoard(max(p.Copies, 1), plan, members)
-	chosen := make([]bool, len(plan))
-	for _, set := range sets {
-		part := &board{members: b.members, copies: b.copies}
-		for _, u := range set {
-			part.units = append(part.units, b.units[u]) // whose order is changed there
-			part.kept = append(part.kept, len(b.units[u]))
-			part.fixed = append(part.fixed, chosen[u])
-		}
-		part.electAll()
-		for _, u := range set {
-			chosen[u] = true
-		}
-	}
-	return b.result()
-}
-
 // board is a plan in the making. Nodes are indices into members.
 type board struct {
 	members []Member

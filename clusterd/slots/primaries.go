@@ -1,5 +1,7 @@
 package slots
 
+import "slices"
+
 // election balances the primaries over the holders of the copies.
 type election struct {
 	*board
@@ -50,8 +52,8 @@ func (e *election) appoint(u int) {
 }
 
 // lead moves holder k of unit u to the front; the others keep their order.
-func (e *election) lead(u, k int) {
-	unit := e.units[u]
+func (b *board) lead(u, k int) {
+	unit := b.units[u]
 	i := unit[k]
 	copy(unit[1:k+1], unit[:k])
 	unit[0] = i
@@ -81,55 +83,56 @@ func (e *election) pull(j int) bool {
 	return false
 }
 
-// shift takes one primary from node from and gives one to the nearest node that
-// wants it: directly if they share a unit, else along a chain of nodes, each of
-// which passes one on. It is a breadth-first search, as in bipartite matching.
+// shift takes one primary from node from and gives one to the nearest node that wants it.
 func (e *election) shift(from int, wants func(int) bool) bool {
-	via := make([]int, len(e.members)) // the unit whose primary would come here; -1 = not reached
-	for i := range via {
-		via[i] = -1
+	via, to := e.search(e.led(func(u int) bool { return e.fixed == nil || !e.fixed[u] }), from, wants)
+	if to < 0 {
+		return false
 	}
-	shared := e.led()
+	e.primaries[from]--
+	e.primaries[to]++
+	e.pass(from, to, via)
+	return true
+}
+
+// search finds the nearest node that wants a primary of node from, -1 if there is none:
+// directly if they share a unit, else along a chain of nodes, each of which passes one on. It
+// is a breadth-first search, as in bipartite matching. via has for each node the unit whose
+// primary would come there, -1 if it was not reached.
+func (b *board) search(led [][]int, from int, wants func(int) bool) (via []int, to int) {
+	via = slices.Repeat([]int{-1}, len(b.members))
 	for queue := []int{from}; len(queue) > 0; queue = queue[1:] {
-		for _, u := range shared[queue[0]] {
-			for _, j := range e.units[u][1:] {
+		for _, u := range led[queue[0]] {
+			for _, j := range b.units[u][1:] {
 				if j == from || via[j] >= 0 {
 					continue
 				}
 				via[j] = u
 				if wants(j) {
-					e.pass(from, j, via)
-					return true
+					return via, j
 				}
 				queue = append(queue, j)
 			}
 		}
 	}
-	return false
+	return via, -1
 }
 
 // pass hands the primaries along the chain that ends at node to.
-func (e *election) pass(from, to int, via []int) {
-	e.primaries[from]--
-	e.primaries[to]++
+func (b *board) pass(from, to int, via []int) {
 	for to != from {
 		u := via[to]
-		giver := e.units[u][0]
-		for k, i := range e.units[u] {
-			if i == to {
-				e.lead(u, k)
-				break
-			}
-		}
+		giver := b.units[u][0]
+		b.lead(u, slices.Index(b.units[u], to))
 		to = giver
 	}
 }
 
-// led returns for each node the units that it is the primary of, and may give away.
-func (e *election) led() [][]int {
-	list := make([][]int, len(e.members))
-	for u, unit := range e.units {
-		if len(unit) > 0 && (e.fixed == nil || !e.fixed[u]) {
+// led returns for each node those of some units that it is the primary of.
+func (b *board) led(which func(u int) bool) [][]int {
+	list := make([][]int, len(b.members))
+	for u, unit := range b.units {
+		if len(unit) > 0 && which(u) {
 			list[unit[0]] = append(list[unit[0]], u)
 		}
 	}

@@ -20,8 +20,9 @@ type Starter interface {
 }
 
 // numberedShards returns the shards of the numbered entities that always run, "0" to "n-1",
-// of each kind that has some, the smallest set first. They are spread over the nodes as a set
-// of their own: all shards are even without that, but these few of them need not be.
+// of each kind that has some, the smallest set first; a shard stands there once for each. They
+// are spread over the nodes as a set of their own: all shards are even without that, but these
+// few of them need not be.
 func (s *service) numberedShards() (sets [][]int) {
 	if s.cfg.without.numbered {
 		return nil
@@ -29,9 +30,7 @@ func (s *service) numberedShards() (sets [][]int) {
 	for _, k := range s.kinds { // order: sorted below
 		var set []int
 		for n := 0; k.always[strconv.Itoa(n)]; n++ {
-			if shard := s.shardOf(slots.Of(strconv.Itoa(n))); !slices.Contains(set, shard) {
-				set = append(set, shard)
-			}
+			set = append(set, s.shardOf(slots.Of(strconv.Itoa(n))))
 		}
 		if len(set) > 1 {
 			sets = append(sets, set)

@@ -67,7 +67,8 @@ type Kind[M any] struct {
 	// Always are the ids of entities that run without a message, wherever the primary of
 	// their shard is, from its first moment on: see [Starter]. They stay in memory. At
 	// most 1000. sharding.Term fences what they do outside the cluster. Of ids like those
-	// of sharding.Numbered each node runs its share.
+	// of sharding.Numbered each node runs its share: to within one, or where they are so
+	// many that they share shards, to within what one of these has.
 	Always []string
 	// Remember has all entities of the kind that have a state run like that.
 	Remember bool

@@ -105,31 +105,37 @@ func TestDurableSingletonRunsAgain(t *testing.T) {
 	})
 }
 
-// TestDurableDaemons: 16 numbered entities that always run are four each on four nodes, and
-// three or four when a fifth has joined.
+// TestDurableDaemons: of numbered entities that always run each of four nodes has its share, and
+// of five when one has joined. That holds also where several of them are in one shard.
 func TestDurableDaemons(t *testing.T) {
-	daemons := durable.NewKind("daemon", func(string) durable.Behavior[*wrapperspb.Int64Value] {
-		return &worker{r: &roll{terms: map[string][]string{}}}
-	})
-	daemons.Always = sharding.Numbered(16)
-	config := func(int) clusterd.Config {
-		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{durable.Host(durable.Config{Shards: 128}, daemons)}}
-	}
-	clustertest.Run(t, 4, config, func(k *clustertest.Kit) {
-		for _, want := range [][]int{{4, 4, 4, 4}, {3, 3, 3, 3, 4}} {
-			if len(want) > k.Len() {
-				k.Add()
-			}
-			var got []int
-			defer func() { k.T.Log("daemons by node:", got) }()
-			k.Eventually(fmt.Sprint("daemons by node are ", want), func() bool {
-				by := map[string]int{}
-				for _, id := range daemons.Always {
-					by[sharding.Home(k.Node(1), "daemon", id)]++
-				}
-				got = slices.Sorted(maps.Values(by))
-				return slices.Equal(got, want)
+	for _, c := range []struct{ daemons, shards int }{{16, 128}, {16, 64}} {
+		t.Run(fmt.Sprintf("%d in %d shards", c.daemons, c.shards), func(t *testing.T) {
+			daemons := durable.NewKind("daemon", func(string) durable.Behavior[*wrapperspb.Int64Value] {
+				return &worker{r: &roll{terms: map[string][]string{}}}
 			})
+			daemons.Always = sharding.Numbered(c.daemons)
+			config := func(int) clusterd.Config {
+				return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{durable.Host(durable.Config{Shards: c.shards}, daemons)}}
+			}
+			clustertest.Run(t, 4, config, func(k *clustertest.Kit) {
+				awaitShares(k, daemons.Always)
+				k.Add()
+				awaitShares(k, daemons.Always)
+			})
+		})
+	}
+}
+
+// awaitShares waits until all nodes run as many of some daemons, to within one.
+func awaitShares(k *clustertest.Kit, ids []string) {
+	var got []int
+	defer func() { k.T.Log("daemons by node:", got) }()
+	k.Eventually("the daemons are even", func() bool {
+		by := map[string]int{}
+		for _, id := range ids {
+			by[sharding.Home(k.Node(1), "daemon", id)]++
 		}
+		got = slices.Sorted(maps.Values(by))
+		return by[""] == 0 && len(got) == k.Len() && got[len(got)-1]-got[0] <= 1
 	})
 }
