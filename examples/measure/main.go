@@ -35,6 +35,7 @@ func commands() []command {
 		{"failover", "how long writes stop when the primary of durable entities is killed", "-n 20 -preset fast", failoverMain},
 		{"handover", "how long writes stop when a primary moves as planned", "-n 100", handoverMain},
 		{"singleton", "how soon what always runs does so elsewhere when its host is killed", "-n 10 -preset fast", singletonMain},
+		{"daemons", "how soon numbered entities are spread evenly as nodes come and go", "-n 16", daemonsMain},
 		{"join", "how soon a fourth node has its share of durable entities", "-n 56000", joinMain},
 		{"shards", "moves, asks and memory of sharded entities", "-show join -entities 56000", shards.Main},
 		{"spread", "how soon all nodes know of a change and of a subscriber", "-nodes 5 -n 1000", spreadMain},

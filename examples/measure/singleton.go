@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/measure/quantile"
 	"github.com/pando-go/pando/examples/measure/trial"
@@ -23,8 +24,7 @@ Examples:
 // singleton is the command as its flags say.
 type singleton struct {
 	trial.Setup
-	n       int
-	durable bool
+	n int
 }
 
 func singletonMain(ctx context.Context, args []string, out, errs io.Writer) error {
@@ -32,7 +32,7 @@ func singletonMain(ctx context.Context, args []string, out, errs io.Writer) erro
 	f := cli.Flags("measure singleton", singletonAbout, errs)
 	o.Flags(f)
 	f.IntVar(&o.n, "n", 10, "how many hosts to kill")
-	f.BoolVar(&o.durable, "durable", false, "the entity is a durable one")
+	f.BoolVar(&o.Scribes.Durable, "durable", false, "the entity is a durable one")
 	if err := o.Parse(f, args, "n"); err != nil {
 		return err
 	}
@@ -40,43 +40,39 @@ func singletonMain(ctx context.Context, args []string, out, errs io.Writer) erro
 }
 
 func (o *singleton) run(ctx context.Context, out io.Writer) error {
-	o.Singletons = true
-	which := "sharded"
-	if o.durable {
-		which = "durable"
-	}
+	o.Scribes.IDs = []string{sharding.SingletonID}
 	return o.Run(ctx, func(c *trial.Cluster) error {
 		var outages []time.Duration
 		for i := range o.n {
-			outage, err := killHost(ctx, c, which)
+			outage, err := killHost(ctx, c)
 			if err != nil {
 				return fmt.Errorf("kill %d: %w", i+1, err)
 			}
 			outages = append(outages, outage)
 			fmt.Fprintf(out, "kill %3d: runs elsewhere after %v, the machine late by up to %v\n", i+1, outage.Round(time.Millisecond), c.Late())
 		}
-		turns, err := c.Turns(which)
+		turns, err := c.Turns(sharding.SingletonID)
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(out, "%d kills, preset %s, %s: elsewhere after median %v, max %v; %d lines written\n", o.n, o.Preset, which,
+		fmt.Fprintf(out, "%d kills, preset %s, %s: elsewhere after median %v, max %v; %d lines written\n", o.n, o.Preset, o.Scribes,
 			quantile.Of(outages, 0.5).Round(time.Millisecond), quantile.Of(outages, 1).Round(time.Millisecond), len(turns))
 		return alone(turns)
 	})
 }
 
 // killHost kills who runs a singleton, and brings the node back when that runs elsewhere.
-func killHost(ctx context.Context, c *trial.Cluster, which string) (time.Duration, error) {
+func killHost(ctx context.Context, c *trial.Cluster) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	at, err := c.NextTurn(ctx, which, time.Now(), "")
+	at, err := c.NextTurn(ctx, sharding.SingletonID, time.Now(), "")
 	if err != nil {
 		return 0, err
 	}
 	victim := c.IndexOf(at.Address)
 	c.Kill(victim)
 	killed := time.Now()
-	next, err := c.NextTurn(ctx, which, killed, at.Address)
+	next, err := c.NextTurn(ctx, sharding.SingletonID, killed, at.Address)
 	if err != nil {
 		return 0, err
 	}

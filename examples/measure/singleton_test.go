@@ -14,8 +14,8 @@ func TestSystemSingleton(t *testing.T) {
 	}
 	for _, durable := range []bool{false, true} {
 		var out strings.Builder
-		o := singleton{n: 2, durable: durable}
-		o.Preset = "fast"
+		o := singleton{n: 2}
+		o.Preset, o.Scribes.Durable = "fast", durable
 		err := o.run(t.Context(), &out)
 		t.Log("\n" + out.String())
 		if err != nil {

@@ -181,7 +181,11 @@ func (c *Cluster) settled(rows []durable.Row) bool {
 			copies[a]++
 		}
 	}
-	return even(leads, len(rows), live) && even(copies, len(rows)*min(3, live), live)
+	all := len(rows) * min(3, live)
+	if c.Plan.Scribes.Durable && len(c.Plan.Scribes.IDs) > 1 {
+		all += live // their shards are planned by themselves, which may give a node one more
+	}
+	return even(leads, len(rows), live) && even(copies, all, live)
 }
 
 // even tells whether nobody has more than its share, rounded up.

@@ -57,9 +57,8 @@ type Plan struct {
 	// Patience is how long a client waits for an answer before it asks again: little
 	// where primaries are killed, much where nobody may be left without one.
 	Patience time.Duration
-	// Singletons has the nodes host two that write to files: see [Cluster.Turns].
-	Singletons bool
-	Seeds      []string
+	Scribes  Scribes
+	Seeds    []string
 }
 
 // ParseLevel reads the name of a level.
@@ -112,15 +111,9 @@ func runNode(s setup) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	ctx = launcher.UntilEOF(ctx, os.Stdin)
-	cfg, services := durable.Config{Store: data, Shards: Shards}, []clusterd.Service(nil)
-	if s.Singletons {
-		services = singletons(cfg, Register(s.Level), filepath.Dir(s.Dir))
-	} else {
-		services = []clusterd.Service{durable.Host(cfg, Register(s.Level))}
-	}
 	node, err := clusterd.Start(ctx, clusterd.Config{
 		Name: "trial", Listen: s.Listen, Seeds: s.Seeds, Timing: s.timing(),
-		Services: services,
+		Services: s.Scribes.services(durable.Config{Store: data, Shards: Shards}, Register(s.Level), filepath.Dir(s.Dir)),
 		Logger:   slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	})
 	if err != nil {

@@ -18,36 +18,58 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// Turn is one line of such a file.
+// Scribes are entities that always run. While they do, each writes to a file that all nodes
+// share, as a job would to a database: see [Cluster.Turns].
+type Scribes struct {
+	IDs     []string
+	Durable bool
+}
+
+// String tells of which sort they are.
+func (s Scribes) String() string {
+	if s.Durable {
+		return "durable"
+	}
+	return "sharded"
+}
+
+// Turn is one line of a scribe's file.
 type Turn struct {
 	Term, Address string
 	At            time.Time
 }
 
-// turnEvery is how often a singleton writes.
+// turnEvery is how often one of the scribes writes.
 const turnEvery = 10 * time.Millisecond
 
-// singletons are the services of a node with registers and two singletons, one of them
-// durable. While they run they write to a file that all nodes share, as a job would to a
-// database.
-func singletons(cfg durable.Config, registers durable.AnyKind, dir string) []clusterd.Service {
-	sharded := actor.NewKind("scribe", func(string) actor.Behavior[*wrapperspb.StringValue] {
-		return &scribe{path: filepath.Join(dir, "sharded")}
-	})
-	kept := durable.Kind[*wrapperspb.StringValue]{
-		Name: "durable-scribe", Always: []string{"main"},
-		New: func(string) durable.Behavior[*wrapperspb.StringValue] {
-			return &durableScribe{path: filepath.Join(dir, "durable")}
-		},
+// services are those of a node with registers and these scribes, whose files are in dir.
+func (s Scribes) services(cfg durable.Config, registers durable.AnyKind, dir string) []clusterd.Service {
+	newFile := func(id string) file { return file{pathOf(dir, id), turnEvery * time.Duration(len(s.IDs))} }
+	switch {
+	case len(s.IDs) == 0:
+		return []clusterd.Service{durable.Host(cfg, registers)}
+	case s.Durable:
+		kind := durable.NewKind("scribe", func(id string) durable.Behavior[*wrapperspb.StringValue] { return &durableScribe{newFile(id)} })
+		kind.Always = s.IDs
+		return []clusterd.Service{durable.Host(cfg, registers, kind)}
 	}
-	return []clusterd.Service{sharding.Singleton(sharded), durable.Host(cfg, registers, kept)}
+	kind := actor.NewKind("scribe", func(id string) actor.Behavior[*wrapperspb.StringValue] { return &scribe{newFile(id)} })
+	return []clusterd.Service{durable.Host(cfg, registers), sharding.Host(kind, sharding.Always(s.IDs...))}
 }
 
+// file is where a scribe writes, and how often.
+type file struct {
+	path  string
+	every time.Duration
+}
+
+func pathOf(dir, id string) string { return filepath.Join(dir, "scribe-"+id) }
+
 // scribe writes as long as it runs.
-type scribe struct{ path string }
+type scribe struct{ file }
 
 func (s *scribe) Started(c *actor.Context[*wrapperspb.StringValue]) error {
-	c.Every(turnEvery, wrapperspb.String(""))
+	c.Every(s.every, wrapperspb.String(""))
 	return s.Receive(c, nil)
 }
 
@@ -56,14 +78,14 @@ func (s *scribe) Receive(c *actor.Context[*wrapperspb.StringValue], _ *wrappersp
 }
 
 // durableScribe tells itself to go on.
-type durableScribe struct{ path string }
+type durableScribe struct{ file }
 
 func (s *durableScribe) Started(c *durable.Context) error { return s.Receive(c, nil) }
 
 func (s *durableScribe) Receive(c *durable.Context, _ *wrapperspb.StringValue) error {
 	self := actor.EntityRef[*wrapperspb.StringValue](c.System(), c.Kind(), c.ID())
 	ctx := c.Context()
-	time.AfterFunc(turnEvery, func() {
+	time.AfterFunc(s.every, func() {
 		if ctx.Err() == nil {
 			self.Tell(wrapperspb.String(""))
 		}
@@ -80,9 +102,9 @@ func write(path, term, address string) error {
 	return errors.Join(err, f.Close())
 }
 
-// Turns reads what a singleton has written: "sharded" or "durable".
-func (c *Cluster) Turns(which string) (turns []Turn, err error) {
-	data, err := os.ReadFile(filepath.Join(c.dir, which))
+// Turns reads what a scribe has written.
+func (c *Cluster) Turns(id string) (turns []Turn, err error) {
+	data, err := os.ReadFile(pathOf(c.dir, id))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
 	}
@@ -98,10 +120,10 @@ func (c *Cluster) Turns(which string) (turns []Turn, err error) {
 	return turns, nil
 }
 
-// NextTurn waits until a singleton writes from another address than one, after a time.
-func (c *Cluster) NextTurn(ctx context.Context, which string, after time.Time, not string) (Turn, error) {
+// NextTurn waits until a scribe writes from another address than one, after a time.
+func (c *Cluster) NextTurn(ctx context.Context, id string, after time.Time, not string) (Turn, error) {
 	for {
-		turns, err := c.Turns(which)
+		turns, err := c.Turns(id)
 		if err != nil {
 			return Turn{}, err
 		}
@@ -113,7 +135,7 @@ func (c *Cluster) NextTurn(ctx context.Context, which string, after time.Time, n
 		select {
 		case <-time.After(settlePoll):
 		case <-ctx.Done():
-			return Turn{}, fmt.Errorf("the %s singleton does not run: %w", which, ctx.Err())
+			return Turn{}, fmt.Errorf("%s does not run: %w", id, ctx.Err())
 		}
 	}
 }
