@@ -122,3 +122,26 @@ func TestLeavingLosesNothing(t *testing.T) {
 		}
 	})
 }
+
+// TestLeavingBesideOtherServices: a member without sharding does not answer a node that leaves.
+// That waits a second for it, and not until it would have asked again.
+func TestLeavingBesideOtherServices(t *testing.T) {
+	kind := actor.NewKind("room", func(string) actor.Behavior[*wrapperspb.StringValue] {
+		return actor.Func(func(*actor.Context[*wrapperspb.StringValue], *wrapperspb.StringValue) error { return nil })()
+	})
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		if i == 3 {
+			return clusterd.Config{}
+		}
+		return clusterd.Config{Services: []clusterd.Service{sharding.Host(kind)}}
+	}, func(k *clustertest.Kit) {
+		k.Settle()
+		began := time.Now()
+		if err := k.Node(2).Close(); err != nil {
+			k.T.Fatal(err)
+		}
+		if took := time.Since(began); took > 1500*time.Millisecond {
+			k.T.Errorf("it took %v to leave, want little more than a second", took)
+		}
+	})
+}

@@ -66,6 +66,9 @@ func (f *departure) send(now time.Time, m *Machine) {
 		m.send(to, leave)
 	}
 	f.timer.sent(now, m.cfg.Retry)
+	if now.Before(f.until) {
+		f.timer.at = Earliest(f.timer.at, f.until)
+	}
 }
 
 // leave learns where the slots of a node that leaves have gone.
