@@ -1,13 +1,16 @@
 package durable_test
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
@@ -53,6 +56,42 @@ func TestRefusedSendBlocksNobody(t *testing.T) {
 		}
 		if err := send("astray", "x"); err == nil {
 			k.T.Error("a message for a kind that is not durable was taken")
+		}
+	})
+}
+
+// TestRepeatedSendsAreNoDeadLetters: what was on its way to a node that crashed comes again. So
+// nobody who looks at dead letters is told that it was lost.
+func TestRepeatedSendsAreNoDeadLetters(t *testing.T) {
+	kind := durable.NewKind("sender", func(id string) durable.Behavior[*wrapperspb.StringValue] {
+		return sender{func(sys *actor.System) actor.Addressable { return Reader.Ref(sys, "reader of "+id) }}
+	})
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 16}, kind, Reader)}}
+	}, func(k *clustertest.Kit) {
+		k.Settle()
+		time.Sleep(time.Minute) // the shards are where they stay
+		var senders []string
+		for i := range 100 {
+			if id := fmt.Sprint(i); sharding.Home(k.Node(1), kind.Name, id) != k.Address(3) {
+				senders = append(senders, id)
+			}
+		}
+		if len(senders) == 0 {
+			k.T.Fatal("all senders run on node 3")
+		}
+		k.Kill(3)
+		for _, id := range senders {
+			durable.Ref(k.Node(1), kind, id).Tell(wrapperspb.String("w 1"))
+		}
+		time.Sleep(time.Minute)
+		for _, id := range senders {
+			checkLines(k, "reader of "+id, map[string]int64{"w": 1})
+		}
+		for i := 1; i <= 2; i++ {
+			if lost := k.Node(i).System().DeadLetters(); lost != (actor.DeadLetterCounts{}) {
+				k.T.Errorf("node %d has the dead letters %+v", i, lost)
+			}
 		}
 	})
 }
