@@ -35,14 +35,14 @@ func (g *group) write(w Write) {
 // persist turns the library's MsgStorageAppend into a write.
 func (g *group) persist(msg *raftpb.Message, sync bool) {
 	w, meta := Write{}, SnapshotMeta{}
-	if !g.m.cfg.Volatile {
-		w.log(msg)
-	}
 	if s := msg.GetSnapshot(); s != nil && !raft.IsEmptySnap(s) {
 		meta = g.staged(s)
 		w.Install = &meta
 		g.last, g.installing = meta.Index, meta.Index
 		sync = true
+	}
+	if !g.m.cfg.Volatile {
+		g.hardStates.fill(&w, msg, sync)
 	}
 	if w.Hard || w.Install != nil || w.Entries != nil {
 		g.write(w)
@@ -51,19 +51,6 @@ func (g *group) persist(msg *raftpb.Message, sync bool) {
 	g.m.building.waits = append(g.m.building.waits, wait{g: g, msg: msg, install: meta})
 	if g.m.without.persistFirst {
 		g.answer(msg)
-	}
-}
-
-// log takes over what a restarted node goes on from.
-func (w *Write) log(msg *raftpb.Message) {
-	if msg.Term != nil {
-		w.Hard, w.Term, w.Vote, w.Commit = true, msg.GetTerm(), msg.GetVote(), msg.GetCommit()
-	}
-	if n := len(msg.GetEntries()); n > 0 {
-		w.Entries = make([]Entry, n)
-		for i, e := range msg.GetEntries() {
-			w.Entries[i] = fromRaft(e)
-		}
 	}
 }
 

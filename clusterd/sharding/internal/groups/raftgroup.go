@@ -42,6 +42,7 @@ type group struct {
 	reviewed bool // it is in the machine's list of that name
 
 	alarm
+	hardStates
 	support
 	recovering
 	leaderState
@@ -78,6 +79,8 @@ func (m *Machine) open(s Stored) (*group, error) {
 	}
 	g.term, g.vote, g.commit = g.st.hard.GetTerm(), g.st.hard.GetVote(), g.st.hard.GetCommit()
 	g.applied, g.last = g.st.snap.Index, g.st.last()
+	stored := hardState{g.term, g.vote, g.commit}
+	g.hardStates = hardStates{newest: stored, written: stored, lastChange: g.last}
 	g.restore(g.st.snap)
 	g.rename()
 	m.touch(g)
