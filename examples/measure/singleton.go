@@ -61,11 +61,15 @@ func (o *singleton) run(ctx context.Context, out io.Writer) error {
 	})
 }
 
+// rest is the time in which a singleton may still move after a node has joined. Its host is not
+// killed then: the time would be that of a move.
+const rest = 500 * time.Millisecond
+
 // killHost kills who runs a singleton, and brings the node back when that runs elsewhere.
 func killHost(ctx context.Context, c *trial.Cluster) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	at, err := c.NextTurn(ctx, sharding.SingletonID, time.Now(), "")
+	at, err := c.NextTurn(ctx, sharding.SingletonID, time.Now().Add(rest), "")
 	if err != nil {
 		return 0, err
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
@@ -30,7 +31,8 @@ type Cluster struct {
 
 type proc struct {
 	address        string
-	*launcher.Part // nil while it does not run
+	ended          uint64 // the UID of its process that was killed last
+	*launcher.Part        // nil while it does not run
 }
 
 // Start starts n nodes with empty directories below dir, and waits until all shards
@@ -84,6 +86,7 @@ func (c *Cluster) Add() (int, error) {
 // Kill ends node i with SIGKILL, and returns when it is gone.
 func (c *Cluster) Kill(i int) {
 	if p := c.procs[i]; p.Part != nil {
+		p.ended = c.member(i).UID
 		_ = p.Kill() // it may have ended
 		p.Part = nil
 	}
@@ -147,29 +150,38 @@ func (c *Cluster) Settle(ctx context.Context) error {
 	}
 }
 
-// Up reports whether node i is up, as this process's node sees it.
-func (c *Cluster) Up(i int) bool {
+// member is node i as this process's node sees it; the zero Member if it does not.
+func (c *Cluster) member(i int) (newest clusterd.Member) {
+	if c.Node == nil {
+		return newest
+	}
 	for _, m := range c.Node.View().Members {
-		if m.Address == c.Address(i) {
-			return m.Status.String() == "up"
+		if m.Address == c.Address(i) && m.UID > newest.UID {
+			newest = m
 		}
 	}
-	return false
+	return newest
+}
+
+// Up reports whether node i is up and reachable. A process that was killed is a member for a
+// while yet, and does not count.
+func (c *Cluster) Up(i int) bool {
+	m := c.member(i)
+	return m.Status == member.Up && m.Reachable && m.UID != c.procs[i].ended
 }
 
 func (c *Cluster) settled(rows []durable.Row) bool {
 	up := map[string]bool{}
-	for _, m := range c.Node.View().Members {
-		up[m.Address] = m.Reachable && m.Status.String() == "up"
-	}
 	live := 0
-	for _, p := range c.procs {
+	for i, p := range c.procs {
 		if p.Part == nil {
 			continue
 		}
-		if live++; !up[p.address] {
+		if !c.Up(i) {
 			return false
 		}
+		up[p.address] = true
+		live++
 	}
 	leads, copies := map[string]int{}, map[string]int{}
 	for _, r := range rows {
