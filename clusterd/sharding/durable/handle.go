@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
+	"sort"
 	"time"
 
 	"github.com/pando-go/pando/actor"
@@ -139,7 +141,9 @@ func (h *home) hold(e *entity, level Level, m *call, own uint64, out []output) {
 	}
 	e.holdSeq, e.holdLevel = seq, level
 	h.order++
-	h.held[level] = append(h.held[level], held{seq, own, h.order, m, out})
+	queue := h.held[level] // a read may wait for an earlier command than others that came before it
+	at := sort.Search(len(queue), func(i int) bool { return queue[i].seq > seq })
+	h.held[level] = slices.Insert(queue, at, held{seq, own, h.order, m, out})
 	h.waiting++
 }
 

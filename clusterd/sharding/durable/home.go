@@ -76,9 +76,9 @@ type commands struct {
 type outputs struct {
 	asked   [levels]uint64 // the newest command of which the log was asked to say when it reaches a level
 	reached [levels]uint64
-	held    [levels][]held
-	waiting int // in all of held
-	order   int // counts what is held
+	held    [levels][]held // by their commands, then in the order in which they came
+	waiting int            // in all of held
+	order   int            // counts what is held
 }
 
 // running are the entities whose behavior is in memory.
@@ -331,8 +331,8 @@ func (h *home) reach(p progress) {
 	h.reached[Async] = max(h.reached[Async], p.accepted)
 	h.reached[Quorum] = max(h.reached[Quorum], p.quorum)
 	h.reached[All] = max(h.reached[All], p.all)
-	for l := range h.held {
-		h.release(Level(l))
+	for _, l := range [levels]Level{Async, Quorum, All} { // an entity's later outputs wait at stronger ones
+		h.release(l)
 	}
 }
 

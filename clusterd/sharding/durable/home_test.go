@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -205,5 +206,70 @@ func TestAllHoldsUpNobodyElse(t *testing.T) {
 	h.work()
 	if len(h.backlog[strict]) > 0 || h.live[key{all.name, "a"}].behavior.(*sum).Value != maxHeldAll+1 {
 		t.Error("the messages at All were not handled once the member was back")
+	}
+}
+
+// remark is a message for a diarist.
+type remark struct {
+	level  Level
+	writes bool
+	left   func() // its output has
+}
+
+// diarist does what remarks say.
+type diarist struct{ wrapperspb.Int64Value }
+
+func (d *diarist) State() proto.Message { return &d.Int64Value }
+
+func (d *diarist) Receive(c *Context, m remark) error {
+	if c.Level(m.level); m.writes {
+		d.Value++
+	}
+	c.Then(m.left)
+	return nil
+}
+
+// TestOutputs mixes reads and writes of some entities, with the log behind them by chance. What
+// leaves an entity does so in order, whatever the levels. Nothing that is safe waits behind what
+// is not: the end of the run would tell its asker that the outcome is unknown.
+func TestOutputs(t *testing.T) {
+	k, err := NewKind("diarist", func(string) Behavior[remark] { return &diarist{} }).kind()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, mix := range map[string][]Level{"one level": {Quorum}, "all levels": {Async, Quorum, All}} {
+		t.Run(name, func(t *testing.T) {
+			for seed := uint64(0); seed < 50 && !t.Failed(); seed++ {
+				r, h := rand.New(rand.NewPCG(seed, 0)), newStillHome(t)
+				var p progress
+				var asked, left [3]int
+				for range 100 {
+					e := r.IntN(len(asked))
+					n := asked[e]
+					asked[e]++
+					h.handle(&call{kind: k, id: fmt.Sprint(e), msg: remark{mix[r.IntN(len(mix))], r.IntN(2) == 0, func() {
+						if left[e]++; left[e] != n+1 {
+							t.Errorf("seed %d: output %d of entity %d leaves as number %d", seed, n+1, e, left[e])
+						}
+					}}})
+					if h.draft.Command == nil || r.IntN(2) == 0 {
+						continue
+					}
+					h.submit()
+					p.accepted += r.Uint64N(h.seq - p.accepted + 1)
+					p.quorum += r.Uint64N(p.accepted - p.quorum + 1)
+					p.all += r.Uint64N(p.quorum - p.all + 1)
+					h.reach(p)
+					for l, queue := range h.held {
+						if slices.ContainsFunc(queue, func(x held) bool { return x.seq <= h.reached[l] }) {
+							t.Fatalf("seed %d: an output at %v is safe and waits", seed, Level(l))
+						}
+					}
+				}
+				if h.reach(progress{h.seq, 0, h.seq, h.seq}); left != asked {
+					t.Errorf("seed %d: %v outputs have left of %v", seed, left, asked)
+				}
+			}
+		})
 	}
 }
