@@ -17,6 +17,6 @@
 //
 // A Detector is a plain value for one goroutine and reads no clock.
 //
-// Not promised: that a suspect is dead. Accusing is for package reach, where
+// Not promised: that a suspect is dead. That is for package reach, where
 // several observers must agree.
 package phi
