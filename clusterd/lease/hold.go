@@ -30,15 +30,17 @@ func Hold(ctx context.Context, s Store, owner string, ttl time.Duration, work fu
 	}
 	held, end := context.WithCancelCause(ctx)
 	expiry := time.AfterFunc(time.Until(began.Add(ttl)), func() { end(ErrLost) })
+	working, returned := context.WithCancel(context.WithoutCancel(ctx)) // work may take a while to end
 	renewed := make(chan struct{})
 	go func() {
 		defer close(renewed)
-		if renew(held, s, owner, ttl, grant.Note, expiry) != nil {
+		if renew(working, s, owner, ttl, grant.Note, expiry) != nil {
 			end(ErrLost)
 		}
 	}()
 	defer func() { // also if work panics
 		end(nil)
+		returned()
 		<-renewed
 		expiry.Stop()
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), ttl)

@@ -76,3 +76,22 @@ func TestHoldGivesUp(t *testing.T) {
 		}
 	})
 }
+
+// TestHoldWhileWorkEnds: work that was told to end, and takes its time for that, has the lock
+// until it returns.
+func TestHoldWhileWorkEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		register := &memory{}
+		ctx, cancel := context.WithCancel(t.Context())
+		err := Hold(ctx, New(register), "first", ttl, func(ctx context.Context, _ uint64) error {
+			cancel()
+			<-ctx.Done()
+			meanwhile, stop := context.WithTimeout(t.Context(), 5*ttl)
+			defer stop()
+			return Hold(meanwhile, New(register), "second", ttl, func(context.Context, uint64) error { return nil })
+		})
+		if !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("another one who wants it meanwhile: Hold() = %v, want %v", err, context.DeadlineExceeded)
+		}
+	})
+}
