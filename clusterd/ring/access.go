@@ -1,7 +1,6 @@
 package ring
 
 import (
-	"log/slog"
 	"runtime"
 	"sync/atomic"
 	"time"
@@ -9,9 +8,8 @@ import (
 
 // access is one way to use the store: to read it, or to write it.
 type access struct {
-	what    string // a read or a write
-	cannot  string // what is logged of a fault
-	log     *slog.Logger
+	what    string                 // a read or a write
+	report  func(why string)       // logs a fault
 	failing atomic.Pointer[string] // why it does not work, nil if it does
 	took    atomic.Int64           // how long the last one took, in ns
 }
@@ -29,7 +27,7 @@ func (a *access) limit() time.Duration {
 
 func (a *access) fault(why string) {
 	a.failing.Store(&why)
-	a.log.Error(a.cannot, "error", why)
+	a.report(why)
 }
 
 func (a *access) late() { a.fault(a.what + " has taken " + a.limit().String() + " and is not done") }

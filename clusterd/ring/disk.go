@@ -193,8 +193,8 @@ type disk struct {
 func newDisk(s store.Store, log *slog.Logger, quit chan struct{}, goOn func()) *disk {
 	return &disk{
 		store: s, quit: quit, goOn: goOn, made: time.Now().Add(-time.Second), // before all reads
-		reads:  access{what: "a read", cannot: "the ring cannot read its store, and waits", log: log},
-		writes: access{what: "a write", cannot: "the ring cannot write to its store, and waits", log: log},
+		reads:  access{what: "a read", report: func(why string) { log.Error("the ring cannot read its store, and waits", "error", why) }},
+		writes: access{what: "a write", report: func(why string) { log.Error("the ring cannot write to its store, and waits", "error", why) }},
 	}
 }
 
