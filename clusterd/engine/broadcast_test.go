@@ -161,7 +161,7 @@ func TestHigherTermAbortsTheBroadcast(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if d.broadcasts.Len() != 0 {
-		t.Errorf("got %d broadcasts still on their way, want none of the lower term", d.broadcasts.Len())
+	if d.consensus.Inspect().Broadcasts != 0 {
+		t.Errorf("got %d broadcasts still on their way, want none of the lower term", d.consensus.Inspect().Broadcasts)
 	}
 }

@@ -36,7 +36,7 @@ func (e *Engine) heeds(observer member.Node) bool {
 // long: with the unreachable the links to them may go as well.
 func (e *Engine) removeBrokenLinks() {
 	patience, broken := e.cfg.Timing.Mend, e.broken()
-	if len(broken) == 0 || patience == 0 || !e.leads() || e.now.Sub(e.leaseState.since) < e.cfg.Timing.Accuse {
+	if len(broken) == 0 || patience == 0 || !e.consensus.Leads() || !e.lease.HeldFor(e.cfg.Timing.Accuse) {
 		return
 	}
 	if e.anyUnreachable() {

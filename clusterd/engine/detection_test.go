@@ -168,13 +168,11 @@ func TestMemoryIsBounded(t *testing.T) {
 		t.Error("a record is taken beyond the limit")
 	}
 	stranger := member.Node{Address: "x:1", UID: 7}
-	for _, b := range []Body{&Ended{}, &Ack{Term: a.lead.ballot.Term, Number: 9}, &Promise{Term: a.lead.ballot.Term}} {
+	for _, b := range []Body{&Ended{}, &Ack{Term: a.consensus.Inspect().Ballot.Term, Number: 9}, &Promise{Term: a.consensus.Inspect().Ballot.Term}} {
 		_ = a.handle(stranger, nil, b)
 	}
-	if b := &a.lead.ballot; len(a.views.ended) > 0 || b.Acked(stranger) || b.HasPromise(stranger) {
-		t.Errorf("strangers are remembered: %v, %+v", a.views.ended, b)
-	}
-	if a.onEnded(stranger); len(a.views.ended) != 0 {
-		t.Errorf("got %v for the end of a stranger, want it ignored", a.views.ended)
+	a.consensus.Ended(stranger)
+	if c := a.consensus.Inspect(); c.Ended > 0 || c.Ballot.Acked(stranger) || c.Ballot.HasPromise(stranger) {
+		t.Errorf("strangers are remembered: %d as ended, %+v", c.Ended, c.Ballot)
 	}
 }

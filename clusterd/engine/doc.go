@@ -33,7 +33,8 @@
 //	who is there?                     roster, of member and gossip
 //	who is silent, who unreachable?   detector and phi, reach; for links brokenlink
 //	who leads?                        leader
-//	what is the next view?            proposal; how far the others are: viewchain
+//	what is the next view?            proposal
+//	how is it decided?                consensus; what is known of the views: viewchain
 //	who may act?                      quorumlease, externallease; after a cut: downing
 //	what do nodes say to each other?  message
 //

@@ -3,12 +3,15 @@ package engine
 import (
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/consensus"
 	"github.com/pando-go/pando/clusterd/engine/detector"
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/externallease"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/engine/quorumlease"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 // Engine is the membership core of one node: a function of its state, the
@@ -23,19 +26,19 @@ type Engine struct {
 	expect  member.Node     // from whom a Welcome is expected
 	removed bool            // this incarnation is over
 
-	views        views
+	wasMember bool // of a decided view
+
+	views        viewchain.Chain
+	consensus    *consensus.Consensus
 	table        gossip.Table
 	gossip       gossip.Strategy // nil until this node is a member
-	broadcasts   *gossip.Tree[broadcastID, Body]
-	relay        relay
 	peerTable    peerTable
 	detector     *detector.Detector
 	reachability reachability
 	timers       downing.Timers
-	lead         lead
-	leaseState   leaseState
-	leased       downing.Leased // nil unless a lease outside the cluster decides
-	external     externallease.Holder
+	lease        *quorumlease.Lease
+	external     *externallease.Holder // nil unless a lease outside the cluster decides
+	hosting      hosting
 	succession   succession
 
 	nextBeat    time.Time
@@ -60,12 +63,13 @@ func New(cfg Config) (*Engine, error) {
 		return nil, err
 	}
 	e := &Engine{cfg: cfg, self: cfg.Self}
-	if e.leased, _ = cfg.Downing.(downing.Leased); e.leased != nil {
-		e.external = externallease.New(e.self.String(), e.leased.Lease(), cfg.Timing.Retry)
+	if leased, ok := cfg.Downing.(downing.Leased); ok {
+		e.external = externallease.New(e.self.String(), leased.Lease(), cfg.Timing.Retry)
 	}
 	e.peerTable = peerTable{engine: e, index: map[member.Node]*peer{}}
 	e.detector = e.newDetector()
-	e.broadcasts = e.newTree()
+	e.lease = e.newLease()
+	e.consensus = e.newConsensus()
 	e.table.Limit = e.cfg.MaxMessage
 	e.shown.last = Snapshot{Self: e.self}
 	e.shown.told.base = &member.View{}
@@ -105,7 +109,9 @@ func (e *Engine) Tick(now time.Time) {
 		e.round()
 	}
 	e.catchUp()
-	e.stale.mark(staleLead | staleLease) // alone, this node renews its lease by itself
+	e.consensus.Tick()
+	e.lease.Tick()
+	e.stale.mark(staleLead)
 	e.react()
 }
 
@@ -136,7 +142,7 @@ func (e *Engine) react() {
 	}
 	e.renewLease()
 	for !e.removed && e.stale.take(staleLead) {
-		e.drive()
+		e.stale.markIf(e.consensus.Drive(), staleLead)
 		if e.stale.has(stalePeers) {
 			e.refresh()
 			e.updateReachability()
@@ -144,7 +150,7 @@ func (e *Engine) react() {
 		}
 	}
 	e.departAlone()
-	e.leaseState.show(e)
+	e.updateHosting()
 }
 
 // Ready is what there is to do for the caller of an engine.
@@ -163,7 +169,10 @@ type Ready struct {
 func (e *Engine) Ready() Ready {
 	e.publish()
 	e.wake = e.due()
-	rd := Ready{Lease: e.Lease(), Messages: e.out, Claims: e.external.Claims(), Events: e.shown.events, Wake: e.wake}
+	rd := Ready{Lease: e.Lease(), Messages: e.out, Events: e.shown.events, Wake: e.wake}
+	if e.external != nil {
+		rd.Claims = e.external.Claims()
+	}
 	e.out, e.shown.events = nil, nil
 	return rd
 }
@@ -172,7 +181,7 @@ func (e *Engine) due() time.Time {
 	if e.removed || e.id.IsZero() {
 		return e.partialView.dueAt()
 	}
-	return earliest(e.partialView.dueAt(), e.nextBeat, e.roundDue(), e.gossip.Due(), e.broadcasts.Due(), e.lead.due, e.leaseState.until)
+	return earliest(e.partialView.dueAt(), e.nextBeat, e.roundDue(), e.gossip.Due(), e.consensus.Due(), e.lease.Until())
 }
 
 // earliest returns the first of the times that are set.

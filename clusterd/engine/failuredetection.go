@@ -19,7 +19,7 @@ func (e *Engine) newDetector() *detector.Detector {
 	t := &e.cfg.Timing
 	cfg := detector.Config{
 		Self: e.self, Heartbeat: t.Heartbeat, Accuse: t.Accuse, Probe: t.probeAfter(),
-		Rand: e.cfg.Rand, Views: &e.views.Chain, Peers: &e.peerTable, New: e.newJudge,
+		Rand: e.cfg.Rand, Views: &e.views, Peers: &e.peerTable, New: e.newJudge,
 	}
 	if e.without(rules.Probes) {
 		cfg.Probe = 0
@@ -61,7 +61,7 @@ func (e *Engine) suspect() {
 	}
 	for _, n := range r.Lost {
 		e.gossip.Lost(e.now, n)
-		e.broadcasts.Lost(e.now, n)
+		e.consensus.Lost(n)
 	}
 	if r.Changed {
 		e.chooseTargets()
@@ -87,7 +87,7 @@ func (e *Engine) suspect() {
 func (e *Engine) sendBeat(to member.Node, link *detector.Link, reply bool) {
 	h := &Heartbeat{
 		Stamp:   e.detector.Stamp(),
-		Lease:   e.remaining(),
+		Lease:   int64(e.lease.Remaining()),
 		Reply:   reply,
 		View:    e.views.Acked.Number,
 		Decided: e.views.Decided.Number,
@@ -100,6 +100,9 @@ func (e *Engine) sendBeat(to member.Node, link *detector.Link, reply bool) {
 	}
 	e.send(to, h)
 }
+
+// answer sends a heartbeat out of turn, which wants no answer.
+func (e *Engine) answer(to member.Node) { e.sendBeat(to, e.peerTable.Link(to), true) }
 
 // onHeartbeat takes a heartbeat of p, which is nil for a stranger.
 func (e *Engine) onHeartbeat(from member.Node, p *peer, h *Heartbeat) {
@@ -114,8 +117,10 @@ func (e *Engine) onHeartbeat(from member.Node, p *peer, h *Heartbeat) {
 	if !e.heardFacts(p.Node, h.Facts) || ahead {
 		e.compare = p.Node
 	}
-	e.lean(p, h)
-	e.hint(p, h)
+	p.support = e.lease.Hear(p.Node, p.support, h)
+	if e.now.Sub(p.hinted) >= 2*e.cfg.Timing.Retry && e.consensus.Hint(p.Node, h) {
+		p.hinted = e.now
+	}
 	if answer {
 		e.sendBeat(p.Node, &p.Link, !h.Reply)
 	}
@@ -133,7 +138,7 @@ func (e *Engine) nudge(news bool) {
 	case len(e.views.Decided.Members) < largeCluster:
 		e.stale.mark(staleLead)
 	default:
-		e.lead.due = earliest(e.lead.due, e.now.Add(e.cfg.Timing.Heartbeat/10))
+		e.consensus.DriveAt(e.now.Add(e.cfg.Timing.Heartbeat / 10))
 	}
 }
 

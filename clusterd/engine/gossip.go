@@ -20,15 +20,11 @@ func (e *Engine) strategy() gossip.Config {
 		Strategy: e.cfg.Gossip,
 		Fanout:   e.cfg.Fanout,
 		Extra:    t.Gossip / 3,
-		Hop:      t.Gossip / hops,
+		Hop:      t.hop(),
 		MaxBytes: e.cfg.MaxMessage,
 		Doubt:    e.doubts,
 	}
 }
-
-// hops is how many messages and their answers fit into a gossip interval, at
-// the least, when nothing is wrong.
-const hops = 4
 
 // doubts reports whether n is better not relied on to pass something on. A tree
 // asks this of everybody in turn, so nothing is remembered of whoever is asked about.
@@ -67,7 +63,10 @@ func (e *Engine) roundDue() time.Time {
 	if e.rested == e.table.Digest() && e.compare.IsZero() && !e.now.Before(e.mixing) {
 		return time.Time{}
 	}
-	return later(e.nextRound, e.now)
+	if e.nextRound.Before(e.now) {
+		return e.now
+	}
+	return e.nextRound
 }
 
 // far is one in how many rounds has a digest to anybody while nothing is seen to differ.
@@ -89,13 +88,10 @@ func (e *Engine) mix() {
 	e.mixing = e.now.Add(time.Duration(rounds) * e.cfg.Timing.Gossip)
 }
 
-// catchUp does what gossip and the broadcasts have to do between two rounds.
+// catchUp does what gossip has to do between two rounds.
 func (e *Engine) catchUp() {
 	if due := e.gossip.Due(); !due.IsZero() && !e.now.Before(due) {
 		e.post(e.gossip.CatchUp(e.now, e.cfg.Rand))
-	}
-	if due := e.broadcasts.Due(); !due.IsZero() && !e.now.Before(due) {
-		e.shipAll(e.broadcasts.Next(e.now))
 	}
 }
 
@@ -173,25 +169,6 @@ func (e *Engine) onDigest(from member.Node, d *Digest) {
 			e.send(from, &Request{Buckets: ask.Buckets, Have: ask.Have})
 		}
 	}
-}
-
-// compareViews sends the newest view to a peer that does not know it, and
-// reports whether this node is the one that is behind.
-func (e *Engine) compareViews(from member.Node, view, active uint64) (behind bool) {
-	decided, mine := e.views.Decided.Number, e.views.ActiveNumber()
-	if p := e.peerTable.find(from); p != nil && view > p.Decided {
-		p.Decided = view
-		e.stale.mark(staleLead)
-	}
-	switch {
-	case view+1 < decided:
-		e.sendView(from)
-		return false
-	case view < decided, view == decided && active < mine: // most have the view from its broadcast; else they ask
-		e.send(from, e.commit())
-		return false
-	}
-	return view > decided || active > mine
 }
 
 // contact sends a digest to a member that this node may not know. A digest is
@@ -328,6 +305,6 @@ func (e *Engine) sendFailed(f SendFailed) {
 	if p := e.peerTable.find(f.To); p != nil {
 		p.told = p.before
 		e.gossip.Lost(e.now, f.To)
-		e.broadcasts.Lost(e.now, f.To)
+		e.consensus.Lost(f.To)
 	}
 }

@@ -44,8 +44,8 @@ func (e *Engine) begin(v *member.View, active uint64, own *member.Record) {
 	e.partialView = nil
 	e.nextBeat = e.now
 	e.nextRound = e.now.Add(time.Duration(e.cfg.Rand.Int64N(int64(t.Gossip)))) // so that nodes do not act in step
-	e.learnDecided(v)
-	e.learnActive(active)
+	e.consensus.Learn(v)
+	e.consensus.Activate(active)
 	e.merge(own)
 	e.refresh()
 	e.updateReachability()
@@ -163,7 +163,7 @@ func (e *Engine) checkLimit(joiner *member.Info) error {
 }
 
 // accepting reports whether this node may let joiners in.
-func (e *Engine) accepting() bool { return e.holds() && !e.own().Own.Leaving }
+func (e *Engine) accepting() bool { return e.lease.Holds() && !e.own().Own.Leaving }
 
 // checkJoiner refuses a node whose address is in use by another incarnation or
 // whose UID is not above all that were there.
@@ -200,7 +200,7 @@ func (e *Engine) welcome(n member.Node) {
 	if p != nil {
 		p.told, p.before, p.welcomed = 0, 0, true
 	}
-	if e.sendPages(n, 0, r, member.Identity{}) {
+	if e.consensus.SendPages(n, 0, r, member.Identity{}) {
 		return // it asks for the facts when it has the view
 	}
 	e.send(n, &Welcome{View: e.views.Decided, Active: e.views.ActiveNumber(), Record: r})

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"slices"
+
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
@@ -102,8 +104,24 @@ func (e *Engine) end(cause member.Cause) {
 
 func (e *Engine) finish(cause string) {
 	e.removed = true
+	e.lease.End()
 	e.shown.changes++
 	e.shown.standing = nowhere()
 	e.releaseLease()
 	e.shown.end = &SelfRemoved{Cause: cause}
+}
+
+// farewell tells whoever may be waiting that this incarnation begins nothing
+// any more. It is sent after the lease is gone: see [Ready].
+func (e *Engine) farewell() {
+	if e.views.Decided == nil {
+		return
+	}
+	told := append([]member.Node{e.views.Acked.Term.Leader, e.reachability.leader}, e.reachability.monitors...)
+	slices.SortFunc(told, member.Node.Compare)
+	for _, n := range slices.Compact(told) {
+		if n.Validate() == nil { // the term of a view comes from outside
+			e.send(n, &Ended{View: e.views.Decided.Number})
+		}
+	}
 }

@@ -8,22 +8,22 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/proposal"
 )
 
-// build returns the next view, or nil when there is nothing to decide yet. Its
+// nextView returns the next view, or nil when there is nothing to decide yet. Its
 // term is left to the caller.
-func (e *Engine) build() *member.View {
+func (e *Engine) nextView(drafts *proposal.Drafts) *member.View {
 	lost := e.lost()
 	if len(lost) == 0 && !e.busy() && !e.views.Prunable(e.now, e.cfg.Timing.Tombstones) {
-		e.lead.drafts.Rest()
+		drafts.Rest()
 		return nil
 	}
-	next, due := e.lead.drafts.Next(&proposal.Config{
+	next, due := drafts.Next(&proposal.Config{
 		Self: e.self, Downing: e.cfg.Downing, Minimums: e.cfg.minimums, MaxMessage: e.cfg.MaxMessage,
 		Tombstones: e.cfg.Timing.Tombstones, Gather: e.cfg.Timing.Gossip, Without: e.cfg.Without,
 	}, &proposal.Situation{
-		Roster: e.roster(), Now: e.now, Views: &e.views.Chain, Count: e.peerTable.listed + 1,
+		Roster: e.roster(), Now: e.now, Views: &e.views, Count: e.peerTable.listed + 1,
 		Whole: !e.anyUnreachable(), Lost: lost, Fit: e.fit,
 	})
-	e.lead.due = earliest(e.lead.due, due)
+	e.consensus.DriveAt(due)
 	return next
 }
 
@@ -57,7 +57,7 @@ func (e *Engine) fit(r *member.Record) bool {
 	}
 	fit := p.Answered.Add(e.cfg.Timing.Accuse)
 	if e.now.Before(fit) {
-		e.lead.due = earliest(e.lead.due, fit)
+		e.consensus.DriveAt(fit)
 		return false
 	}
 	return true
@@ -66,7 +66,7 @@ func (e *Engine) fit(r *member.Record) bool {
 // cull raises the wish to have joiners out that vanished before they were Up:
 // lost ones, and ghosts that were accepted but never came.
 func (e *Engine) cull() {
-	if !e.leads() {
+	if !e.consensus.Leads() {
 		return
 	}
 	lost := e.lost()

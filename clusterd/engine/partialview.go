@@ -16,9 +16,6 @@ import (
 // repeated or overtaken costs one burst, and nothing begins anew unless the
 // sender has gone on to a newer view meanwhile.
 
-// burst is how many pages answer one question.
-const burst = 4
-
 // pageTries is how often a question is put without a page in answer.
 const pageTries = 3
 
@@ -29,21 +26,6 @@ type partialView struct {
 	source member.Node // who sent the newest page
 	due    time.Time   // when it is asked for again
 	tries  int
-}
-
-// sendPages sends a node a burst of pages of the newest decided view, as they
-// follow on what it has. It sends nothing, and reports false, if all of a view
-// fits into one message.
-func (e *Engine) sendPages(to member.Node, first int, r *member.Record, from member.Identity) bool {
-	list := message.Pages(e.views.Decided, first, e.cfg.MaxMessage, burst)
-	if first == 0 && len(list) <= 1 {
-		return false
-	}
-	for _, p := range list {
-		p.Active, p.Record, p.From = e.views.ActiveNumber(), r, from
-		e.send(to, p)
-	}
-	return true
 }
 
 // onPage gathers. A page of what is known here, or of a view older than the one

@@ -182,7 +182,7 @@ func (e *Engine) oversees() bool {
 // or watched, or was recently given an answer that a lease may rest on.
 func (e *Engine) needs(p *peer) bool {
 	return e.detector.InUse(&p.Link) || p.welcomed && e.views.Decided.Find(p.Node) == nil || !p.leaving.IsZero() ||
-		!p.Echoed.IsZero() && e.now.Sub(p.Echoed) <= 2*e.fence()
+		!p.Echoed.IsZero() && e.now.Sub(p.Echoed) <= 2*e.lease.Fence()
 }
 
 // noteLeaving starts the clock of the leave deadline.
@@ -232,20 +232,14 @@ func one(is bool) int {
 	return 0
 }
 
-// otherMembers returns all other members that know the cluster, sorted by address.
-func (e *Engine) otherMembers() []member.Node {
+// everybody returns all members that know the cluster, this one among them, sorted by address.
+func (e *Engine) everybody() []member.Node {
 	list := make([]member.Node, 0, e.peerTable.present+1)
 	for n, present := range e.others() {
 		if present {
 			list = append(list, n)
 		}
 	}
-	return list
-}
-
-// everybody returns all members that know the cluster, this one among them.
-func (e *Engine) everybody() []member.Node {
-	list := e.otherMembers()
 	i, _ := slices.BinarySearchFunc(list, e.self, member.Node.Compare)
 	return slices.Insert(list, i, e.self)
 }

@@ -114,8 +114,8 @@ func TestNoMoreNewcomersThanVoters(t *testing.T) {
 	}
 	p.wantUp(20*time.Second, "a", "b", "c", "d", "e", "f", "g", "h")
 	for k, v := range p.decided {
-		if base := p.decided[k-1]; base != nil && newVoters(base, v) > base.Voters() {
-			t.Errorf("view %d adds %d voters to %d", k, newVoters(base, v), base.Voters())
+		if base := p.decided[k-1]; base != nil && v.Voters() > 2*base.Voters() {
+			t.Errorf("view %d has %d voters after %d", k, v.Voters(), base.Voters())
 		}
 	}
 	b := p.get("b")

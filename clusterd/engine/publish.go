@@ -308,10 +308,10 @@ func (e *Engine) diffMember(was Member, known bool, is Member, listed bool) (rea
 
 // publishLease tells when the lease is lost and when it is back.
 func (e *Engine) publishLease() {
-	held := e.leaseState.shown.View != 0
+	held := e.hosting.lease.View != 0
 	switch {
 	case held && !e.shown.leased:
-		e.shown.events = append(e.shown.events, LeaseBack{Lease: e.leaseState.shown})
+		e.shown.events = append(e.shown.events, LeaseBack{Lease: e.hosting.lease})
 	case !held && e.shown.leased:
 		e.shown.events = append(e.shown.events, LeaseLost{})
 	}

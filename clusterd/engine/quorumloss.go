@@ -24,7 +24,7 @@ type succession struct {
 // are no quorum.
 func (e *Engine) replaced() []member.Node {
 	v := e.views.Decided
-	if e.leased != nil || v.Shutdown || !e.busy() || e.reachability.leader != e.self || !v.Hosts(e.self) {
+	if e.external != nil || v.Shutdown || !e.busy() || e.reachability.leader != e.self || !v.Hosts(e.self) {
 		return nil
 	}
 	var list []member.Node

@@ -100,7 +100,7 @@ func (e *Engine) going(n member.Node) bool { return e.roster().Wanted(n) != 0 ||
 // off: what it then held against others counts no more. They have T_acc from
 // the return of the lease to be heard, and silence before that is no news.
 func (e *Engine) lost() []member.Node {
-	if !e.holds() || e.now.Sub(e.leaseState.since) < e.cfg.Timing.Accuse {
+	if !e.lease.HeldFor(e.cfg.Timing.Accuse) {
 		return nil
 	}
 	stable := downing.StableAfter(e.cfg.Timing.StableAfter, len(e.views.Decided.Members))

@@ -101,7 +101,7 @@ func (e *Engine) receive(m *Message) error {
 	p := e.peerTable.find(m.From)
 	if p == nil { // whoever is in the peer table was not removed
 		if _, ok := m.Body.(*Ended); ok {
-			e.onEnded(m.From)
+			e.stale.markIf(e.consensus.Ended(m.From), staleLead)
 			return nil
 		}
 		if t := e.roster().Tombstone(m.From); t.UID != 0 {
@@ -128,35 +128,17 @@ func (e *Engine) handle(from member.Node, p *peer, b Body) error {
 		return e.onPage(from, e.id, b)
 	case *Delta:
 		return e.onDelta(from, b)
-	case *Prepare:
-		e.onPrepare(from, b)
-	case *Promise:
-		return e.onPromise(from, b)
-	case *Accept:
-		return e.onAccept(from, b)
-	case *Ack:
-		e.onAck(from, b)
-	case *Known:
-		e.onKnown(from, b)
-	case *Lack:
-		e.onLack(from, b)
-	case *Refusal:
-		e.onRefusal(b)
-	case *Commit:
-		return e.onCommit(from, b)
-	case *Pending:
-		return e.onPending(b)
 	case *Ended: // not removed, as far as is known here
-	case *Poll:
-		e.onPoll(from, b)
-	case *Vouch:
-		e.onVouch(b)
 	case *PingRequest:
 		return e.onPingRequest(from, b)
 	case *PingAck:
 		return e.onPingAck(from, b)
 	default:
-		return malformed("body of type %T", b)
+		again, err := e.consensus.Receive(from, b)
+		e.stale.markIf(again, staleLead)
+		if err != nil {
+			return faulty(err)
+		}
 	}
 	return nil
 }

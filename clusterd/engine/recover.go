@@ -17,7 +17,7 @@ import (
 // recover goes on with the members that this node hears.
 func (e *Engine) recover() error {
 	switch {
-	case e.holds():
+	case e.lease.Holds():
 		return ErrHasQuorum
 	case !e.views.Decided.Hosts(e.self):
 		return ErrNotMember
@@ -31,14 +31,8 @@ func (e *Engine) recover() error {
 func (e *Engine) newBranch(ended []member.Node) {
 	from := e.id
 	id := member.Identity{Cluster: from.Cluster, Branch: member.NextUID(e.now, from.Branch, e.cfg.Rand.Uint64())}
-	view := e.survivors()
-	e.adopt(id, view)
-	e.views.ended = map[member.Node]bool{}
-	for _, n := range ended {
-		e.views.ended[n] = true
-	}
-	e.lead.ballot.Propose(view, nil, e.self, false)
-	e.lead.recovery = &Recovered{From: from, View: view}
+	e.adopt(id, e.survivors())
+	e.consensus.LeadRecovery(from, ended)
 	e.stale.mark(staleLead)
 }
 
@@ -48,7 +42,7 @@ func (e *Engine) survivors() *member.View {
 	former := e.views.Decided
 	v := *former
 	v.Number = e.views.Acked.Number + 1
-	v.Term = member.Term{Counter: max(e.views.Promised.Counter, e.lead.seen) + 1, Leader: e.self}
+	v.Term = e.consensus.RecoveryTerm()
 	v.Members = nil
 	v.Removed = slices.Clone(former.Removed)
 	for _, m := range former.Members {
@@ -70,24 +64,22 @@ func (e *Engine) survivors() *member.View {
 // former branch is void.
 func (e *Engine) adopt(id member.Identity, v *member.View) {
 	e.id = id
-	e.lead = lead{}
-	e.views.Promised, e.views.Ballot = v.Term, member.Term{}
-	e.views.Acked = nil
 	for _, p := range e.peerTable.peers {
 		p.Acked, p.Decided, p.support = 0, 0, time.Time{}
 		if v.Find(p.Node) == nil {
 			p.Answered = time.Time{} // a joiner has yet to come along
 		}
 	}
-	e.compare, e.leaseState = member.Node{}, leaseState{}
-	e.learnDecided(v)
+	e.compare, e.hosting = member.Node{}, hosting{}
+	e.lease.Reset()
+	e.consensus.Adopt(v)
 }
 
 // fetches tells a joiner that was let in before this node went on under a new branch to
 // come along, and reports whether the sender is one. It is in no view, so no view brings
 // it the news.
 func (e *Engine) fetches(from member.Node, id member.Identity) bool {
-	r, record := e.lead.recovery, e.roster().Of(from)
+	r, record := e.consensus.Recovery(), e.roster().Of(from)
 	if r == nil || r.From != id || len(r.View.Members) >= largeCluster || record == nil || !record.Live() || r.View.Find(from) != nil {
 		return false
 	}
@@ -99,20 +91,20 @@ func (e *Engine) fetches(from member.Node, id member.Identity) bool {
 // lives, and whoever was a member and is not among the survivors was given up.
 func (e *Engine) onRecovered(from member.Node, id member.Identity, r *Recovered) error {
 	if e.id == id { // followed before; the answer was lost
-		e.sendBeat(from, e.peerTable.Link(from), true)
+		e.answer(from)
 		return nil
 	}
-	left := r.View.Find(e.self) == nil && e.views.wasMember || r.View.Buries(e.self)
+	left := r.View.Find(e.self) == nil && e.wasMember || r.View.Buries(e.self)
 	if r.From != e.id || !e.follows(from, id) || left || r.View.Number <= e.views.Decided.Number {
 		return ErrForeign
 	}
 	e.adopt(id, r.View)
-	e.sendBeat(from, e.peerTable.Link(from), true)
+	e.answer(from)
 	return nil
 }
 
 // follows reports whether a recovery that a node tells of may concern this one:
 // it has no quorum, and knows that node.
 func (e *Engine) follows(from member.Node, id member.Identity) bool {
-	return id.Cluster == e.id.Cluster && !e.holds() && e.known(from)
+	return id.Cluster == e.id.Cluster && !e.lease.Holds() && e.known(from)
 }

@@ -49,7 +49,7 @@ func TestRecoveryIsNotForcedOnOthers(t *testing.T) {
 	p.cut("ab", "c")
 	p.run(20 * time.Second)
 	p.must("c", Recover{})
-	r := c.lead.recovery
+	r := c.consensus.Recovery()
 	if r == nil || len(r.View.Members) != 1 {
 		t.Fatalf("got %v, want c alone", r)
 	}

@@ -12,13 +12,18 @@ const (
 	staleRows                           // the same, but the next beat will do
 	staleLinks                          // the broken links
 	staleLead                           // what a leader has to do
-	staleLease                          // until when this node has a lease: support or views changed
-	staleHosting                        // whether what is hosted here may have it: views or facts changed
+	staleHosting                        // whether what is hosted here may have a lease: views or facts changed
 	staleSnapshot                       // what users are shown, but for the list of members
 	staleMembers                        // that list
 )
 
 func (s *stale) mark(what stale) { *s |= what }
+
+func (s *stale) markIf(so bool, what stale) {
+	if so {
+		s.mark(what)
+	}
+}
 
 func (s *stale) has(what stale) bool { return *s&what != 0 }
 

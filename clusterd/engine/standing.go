@@ -20,7 +20,7 @@ func (e *Engine) stand() Standing {
 	return Standing{
 		Identity:     e.id,
 		View:         e.views.Decided.Number,
-		Lease:        e.holds(),
+		Lease:        e.lease.Holds(),
 		Leaving:      e.own().Own.Leaving || e.views.Decided.Shutdown,
 		Steward:      slices.Contains(e.reachability.monitors, e.self),
 		OtherSteward: e.otherMonitor(),

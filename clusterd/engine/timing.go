@@ -3,6 +3,8 @@ package engine
 import (
 	"cmp"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
 // Timing is a preset of every duration of the protocol. See [Fast], [Lan] and
@@ -111,4 +113,13 @@ func (t Timing) drift() float64 { return cmp.Or(t.Drift, 0.05) }
 func (t Timing) monitorEvery(n int) time.Duration {
 	beats := (time.Duration(n)*500*time.Microsecond + t.Heartbeat - 1) / t.Heartbeat
 	return max(1, min(beats, t.Accuse/2/t.Heartbeat)) * t.Heartbeat
+}
+
+// hop returns how long a message and its answer take at most when nothing is wrong.
+func (t Timing) hop() time.Duration { return t.Gossip / 4 }
+
+// leaseFor returns T_f for a cluster of the size of a view: beyond a thousand
+// members the monitor nodes are heard from less often.
+func (t *Timing) leaseFor(v *member.View) time.Duration {
+	return max(t.LeaseFor, 4*t.monitorEvery(len(v.Members)))
 }

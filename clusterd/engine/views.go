@@ -2,58 +2,61 @@ package engine
 
 import (
 	"cmp"
-	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/consensus"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/engine/proposal"
 	"github.com/pando-go/pando/clusterd/engine/rules"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
-// views is what a node knows of the views, and what follows from them here.
-type views struct {
-	viewchain.Chain
-	changed time.Time // when one of them last did
+// What follows here from the views that package consensus decides.
 
-	ended     map[member.Node]bool // removed nodes that said that they hold no lease any more; nil = none
-	wasMember bool                 // this node was a member of a decided view
+func (e *Engine) newConsensus() *consensus.Consensus {
+	t := &e.cfg.Timing
+	return consensus.New(consensus.Config{
+		Self: e.self, Downing: e.cfg.Downing, Retry: t.Retry, Hop: t.hop(), Tombstones: t.Tombstones,
+		Fanout: e.cfg.Fanout, MaxMessage: e.cfg.MaxMessage, Rand: e.cfg.Rand, Without: e.cfg.Without,
+		Views: &e.views, Clock: &e.detector.Clock, Peers: &e.peerTable, Lease: e.lease, External: e.external,
+	}, consensusNode{e})
 }
 
-// acknowledge takes a proposal as the newest view.
-func (e *Engine) acknowledge(v *member.View, ballot member.Term) {
-	if e.views.Acknowledge(v, ballot) {
-		e.changedViews()
+// consensusNode is the engine as a [consensus.Node].
+type consensusNode struct{ e *Engine }
+
+func (n consensusNode) Identity() member.Identity                { return n.e.id }
+func (n consensusNode) Leader() member.Node                      { return n.e.reachability.leader }
+func (n consensusNode) Reachable(m member.Node) bool             { return n.e.reachability.reachable(m) }
+func (n consensusNode) Doubts(m member.Node) bool                { return n.e.doubts(m) }
+func (n consensusNode) Removed() bool                            { return n.e.removed }
+func (n consensusNode) NextView(d *proposal.Drafts) *member.View { return n.e.nextView(d) }
+func (n consensusNode) Send(to member.Node, b Body)              { n.e.send(to, b) }
+func (n consensusNode) Answer(to member.Node)                    { n.e.answer(to) }
+func (n consensusNode) Behind(m member.Node)                     { n.e.compare = m }
+func (n consensusNode) Acknowledged()                            { n.e.changedViews() }
+func (n consensusNode) End(cause member.Cause)                   { n.e.end(cause) }
+
+func (n consensusNode) Decided(v *member.View) {
+	n.e.applyTombstones(v)
+	n.e.changedViews()
+	n.e.findSelf(v)
+}
+
+func (n consensusNode) Activated(v *member.View) {
+	n.e.changedViews()
+	if v.Open {
+		n.e.shown.active = append(n.e.shown.active, v)
 	}
 }
 
-// learnDecided takes a view that is known to be decided. What it removes is
-// gone for good.
-func (e *Engine) learnDecided(v *member.View) {
-	if !e.views.Learn(v, e.now, e.cfg.Timing.Tombstones) {
-		return
-	}
-	e.lead.ballot.Decided(v)
-	e.applyTombstones(v)
-	e.changedViews()
-	e.findSelf(v)
-}
-
-// learnActive takes the newest decided view as active if it has that number.
-func (e *Engine) learnActive(number uint64) {
-	if !e.views.Activate(number) {
-		return
-	}
-	e.views.ended = nil
-	e.lead.rest = time.Time{} // whoever was at work is done
-	e.changedViews()
-	if v := e.views.Active; v.Open {
-		e.shown.active = append(e.shown.active, v)
+func (n consensusNode) Led() {
+	if n.e.cfg.FinalizeUpgrades {
+		_ = n.e.finalize() // older members: once they have gone
 	}
 }
 
 func (e *Engine) changedViews() {
-	e.views.changed = e.now
-	e.leaseState.next = time.Time{}
-	e.stale.mark(stalePeers | staleReachability | staleLead | staleLease | staleHosting | staleSnapshot | staleMembers)
+	e.lease.Changed()
+	e.stale.mark(stalePeers | staleReachability | staleLead | staleHosting | staleSnapshot | staleMembers)
 }
 
 // applyTombstones makes the tombstones of a decided view facts, and forgets those that
@@ -83,10 +86,10 @@ func (e *Engine) applyTombstones(v *member.View) {
 // findSelf ends this incarnation when a decided view has removed it.
 func (e *Engine) findSelf(v *member.View) {
 	if v.Find(e.self) != nil {
-		e.views.wasMember = true
+		e.wasMember = true
 		return
 	}
-	if e.views.wasMember || v.Buries(e.self) {
+	if e.wasMember || v.Buries(e.self) {
 		e.end(e.causeOfEnd(v))
 	}
 }
@@ -96,4 +99,12 @@ func (e *Engine) causeOfEnd(v *member.View) member.Cause {
 		return t.Cause
 	}
 	return cmp.Or(e.roster().Wanted(e.self), member.CauseUnreachable)
+}
+
+// compareViews sends the newest view to a peer that does not know it, and
+// reports whether this node is the one that is behind.
+func (e *Engine) compareViews(from member.Node, view, active uint64) (behind bool) {
+	behind, again := e.consensus.CompareViews(from, view, active)
+	e.stale.markIf(again, staleLead)
+	return behind
 }

@@ -87,15 +87,15 @@ func TestLeaderForgetsAViewThatWasDecidedAgainst(t *testing.T) {
 		t.Fatalf("got view %d acknowledged, want a proposal in flight", mine.Number)
 	}
 	p.must("a", &Message{From: p.get("b").self, To: a.self, Identity: a.id, Body: &Refusal{
-		Term: a.lead.ballot.Term, Highest: member.Term{Counter: a.lead.ballot.Term.Counter + 1, Leader: p.get("b").self},
+		Term: a.consensus.Inspect().Ballot.Term, Highest: member.Term{Counter: a.consensus.Inspect().Ballot.Term.Counter + 1, Leader: p.get("b").self},
 	}})
-	if a.lead.ballot.Unfinished() != mine {
-		t.Fatalf("got %v to be finished, want the view of its own", a.lead.ballot.Unfinished())
+	if a.consensus.Inspect().Ballot.Unfinished() != mine {
+		t.Fatalf("got %v to be finished, want the view of its own", a.consensus.Inspect().Ballot.Unfinished())
 	}
 	other := *mine
 	other.Term = member.Term{Counter: 50, Leader: p.get("b").self}
 	p.must("a", &Message{From: p.get("b").self, To: a.self, Identity: a.id, Body: &Commit{View: &other}})
-	p.must("a", &Message{From: p.get("b").self, To: a.self, Identity: a.id, Body: &Promise{Term: a.lead.ballot.Term, Base: mine.Number - 1}})
+	p.must("a", &Message{From: p.get("b").self, To: a.self, Identity: a.id, Body: &Promise{Term: a.consensus.Inspect().Ballot.Term, Base: mine.Number - 1}})
 	if in := a.Inspect(); in.Decided != &other || in.Acked != &other {
 		t.Errorf("got %v acknowledged and %v decided, want the decided one for both", in.Acked, in.Decided)
 	}

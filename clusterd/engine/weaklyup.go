@@ -10,7 +10,7 @@ import "github.com/pando-go/pando/clusterd/engine/member"
 func (e *Engine) weaken() {
 	patience := e.cfg.Timing.WeaklyUp
 	if patience <= 0 || e.reachability.leader != e.self || !e.busy() || e.views.Decided.Shutdown ||
-		e.now.Sub(e.views.changed) < patience {
+		e.now.Sub(e.consensus.Changed()) < patience {
 		return
 	}
 	var waiting []*member.Record

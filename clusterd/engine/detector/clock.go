@@ -24,6 +24,9 @@ func (c *Clock) Advance(now time.Time) time.Time {
 	return c.now
 }
 
+// Now returns the time of the newest input.
+func (c *Clock) Now() time.Time { return c.now }
+
 // Slept tells that the node was called so much later than it had asked for.
 func (c *Clock) Slept(d time.Duration) { c.slept += d }
 

@@ -70,8 +70,8 @@ func (d *Detector) Speaks(l *Link) bool {
 	return l != nil && d.now.Sub(l.spoke) < 2*max(d.cfg.Heartbeat, l.every)
 }
 
-// Entry returns the node's entry in the decided view, nil for none.
-func (d *Detector) Entry(l *Link) *member.Entry { return d.cfg.Views.Decided.Find(l.Node) }
+// entry returns the node's entry in the decided view, nil for none.
+func (d *Detector) entry(l *Link) *member.Entry { return d.cfg.Views.Decided.Find(l.Node) }
 
 // Echo returns the newest stamp had from the node, which answers it; 0 = none.
 func (d *Detector) Echo(l *Link) int64 {

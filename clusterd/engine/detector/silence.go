@@ -69,7 +69,7 @@ func (d *Detector) deaf(l *Link) bool {
 	if l.Acked >= v.Decided.Number || l.spoke.Sub(v.Learned) <= patience || l.spoke.Sub(l.Since) <= patience {
 		return false
 	}
-	m := d.Entry(l)
+	m := d.entry(l)
 	return m != nil && m.Status.Hosts()
 }
 

@@ -36,7 +36,7 @@ func (d *Detector) Choose(others int, m Monitors) {
 		if l.target {
 			d.targets = append(d.targets, l)
 		} else {
-			l.pace(m.pace(d.Entry(l)))
+			l.pace(m.pace(d.entry(l)))
 		}
 		d.watch(l, l.Present && (l.target || monitor))
 	}

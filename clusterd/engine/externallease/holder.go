@@ -33,8 +33,8 @@ type Holder struct {
 }
 
 // New returns a holder that holds nothing yet.
-func New(owner string, ttl, retry time.Duration) Holder {
-	return Holder{owner: owner, ttl: ttl, retry: retry}
+func New(owner string, ttl, retry time.Duration) *Holder {
+	return &Holder{owner: owner, ttl: ttl, retry: retry}
 }
 
 // Holds reports whether the node holds the lease.

@@ -1,0 +1,162 @@
+package consensus
+
+import (
+	"fmt"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/clusterd/engine/rules"
+)
+
+// onPrepare promises to acknowledge no lower term and tells the newest view.
+func (c *Consensus) onPrepare(from member.Node, w *message.Prepare) {
+	leader := w.Term.Leader
+	if leader == c.cfg.Self || c.refuses(w.Term) {
+		return
+	}
+	c.promise(w.Term)
+	if sum := &c.relay.promise; sum.Term != w.Term || sum.Base != w.Base {
+		c.relay.promise = c.promised(w)
+	}
+	if c.relay.promise.Newer != 0 {
+		c.SendView(leader)
+	}
+	c.passOn(from, broadcastID{prepareBroadcast, w.Term, w.Base}, w, w.Leg)
+	if w.Base > c.views.Decided.Number {
+		c.node.Behind(leader)
+	}
+}
+
+// refuses tells the leader of a term if this node is bound to a higher one.
+func (c *Consensus) refuses(t member.Term) bool {
+	if t.Compare(c.views.Promised) >= 0 || c.without(rules.V3Promise) {
+		return false
+	}
+	c.node.Send(t.Leader, &message.Refusal{Term: t, Highest: c.views.Promised})
+	return true
+}
+
+// promise binds this node to a term.
+func (c *Consensus) promise(t member.Term) {
+	if c.views.Promised != t {
+		c.views.Promised = t
+		c.lead.stepDown(c.now().Add(c.cfg.Retry))
+		c.abort()
+	}
+}
+
+// promised is this node's own part of the promise.
+func (c *Consensus) promised(w *message.Prepare) message.Promise {
+	p := message.Promise{Term: w.Term, Base: w.Base}
+	switch {
+	case c.views.Decided.Number > w.Base:
+		p.Newer = c.views.Decided.Number
+	case c.views.Decided.Number == w.Base && c.views.Acked != c.views.Decided:
+		p.Acked, p.Ballot = member.Diff(c.views.Decided, c.views.Acked), c.views.Ballot
+	}
+	return p
+}
+
+// onAccept acknowledges a proposal that no promise forbids.
+func (c *Consensus) onAccept(from member.Node, w *message.Accept) error {
+	leader := w.Term.Leader
+	if leader == c.cfg.Self || c.refuses(w.Term) {
+		return nil
+	}
+	if w.Change.Head.Number < c.views.Decided.Number {
+		c.SendView(leader)
+		return nil
+	}
+	if w.Change.Head.Number > c.views.Decided.Number {
+		if known, err := c.accept(from, w); !known {
+			return err
+		}
+	}
+	c.promise(w.Term)
+	c.passOn(from, broadcastID{acceptBroadcast, w.Term, w.Change.Head.Number}, w, w.Leg)
+	return nil
+}
+
+// accept takes the proposal of a broadcast as the newest view. Where its base is not
+// known here, it asks for that and reports false; so it does where the base
+// tells that this node was removed.
+func (c *Consensus) accept(from member.Node, w *message.Accept) (known bool, err error) {
+	view, base, err := c.views.Resolve(w.Change)
+	switch {
+	case err != nil:
+		return false, err
+	case view == nil:
+		c.relay.held = &held{from, w}
+		c.node.Send(from, &message.Lack{Number: w.Change.Base})
+		return false, nil
+	}
+	if n := newVoters(base, view); n > base.Voters() && !c.without(rules.V3Size) {
+		return false, fmt.Errorf("view %d adds %d voters to %d", view.Number, n, base.Voters())
+	}
+	c.Learn(base)
+	if c.node.Removed() {
+		return false, nil
+	}
+	c.promise(w.Term)
+	c.views.Keep(w.Change)
+	if id := (broadcastID{acceptBroadcast, w.Term, view.Number}); c.relay.ballot != id {
+		// Once for each broadcast: what others of its share have said stays said when
+		// the broadcast comes again.
+		c.relay.ballot, c.relay.loud = id, !c.quiet(view)
+	}
+	c.acknowledge(view, w.Term)
+	return true, nil
+}
+
+// newVoters returns how many voters of a view were none in its base. More than
+// the base had could outvote it, and nobody could drop them if they vanish (rule V3).
+func newVoters(base, v *member.View) int {
+	count := 0
+	for was, is := range member.Beside(base, v) {
+		if is != nil && is.Votes() && (was == nil || was.UID != is.UID || !was.Votes()) {
+			count++
+		}
+	}
+	return count
+}
+
+// Hint brings a voter without a lease a view that it has not heard of. The
+// leader of that view may be gone. Whoever acknowledged it supports nobody who
+// did not, so its successor would never get a lease, and never finish it. It reports
+// whether it has sent anything; once in two retries is enough.
+func (c *Consensus) Hint(to member.Node, h *message.Heartbeat) bool {
+	v := c.views
+	if v.Acked == v.Decided || h.View >= v.Acked.Number || h.Decided != v.Decided.Number || h.Lease > 0 ||
+		v.Removes(to) || c.now().Sub(c.changed) < c.cfg.Retry {
+		return false
+	}
+	c.node.Send(to, &message.Pending{Ballot: v.Ballot, Change: v.Change(v.Acked)})
+	return true
+}
+
+// onPending takes over a view that somebody else acknowledged, and what it takes
+// away. It is no acknowledgement, since no leader counts it: it raises no
+// promise and breaks none. To a leader who asks it is shown under the ballot
+// under which it was acknowledged, so one that was decided is still found.
+func (c *Consensus) onPending(q *message.Pending) error {
+	view, base, err := c.views.Resolve(q.Change)
+	if err != nil || view == nil {
+		return err
+	}
+	c.Learn(base)
+	v := c.views
+	if c.node.Removed() || view.Number != v.Decided.Number+1 || v.Acked != v.Decided {
+		return nil
+	}
+	v.Acked, v.Ballot, c.changed = view, q.Ballot, c.now()
+	c.node.Acknowledged()
+	return nil
+}
+
+// acknowledge takes a proposal as the newest view.
+func (c *Consensus) acknowledge(v *member.View, ballot member.Term) {
+	if c.views.Acknowledge(v, ballot) {
+		c.changed = c.now()
+		c.node.Acknowledged()
+	}
+}

@@ -1,0 +1,220 @@
+package quorumlease
+
+import (
+	"iter"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/engine/detector"
+	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/engine/externallease"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/clusterd/engine/viewchain"
+)
+
+// Config describes the lease of one node.
+type Config struct {
+	Self      member.Node
+	Downing   downing.Strategy // says what a quorum is
+	Heartbeat time.Duration    // between two heartbeats to one node
+	Drift     float64          // ρ: by how much the rate of a clock may be wrong
+	Without   rules.Set
+
+	// Length returns T_f, for how long the answers of a quorum of a view count.
+	Length func(*member.View) time.Duration
+	// OfOthers is how long others may hold a lease, if longer than Length.
+	OfOthers time.Duration
+
+	Clock    *detector.Clock
+	Views    *viewchain.Chain
+	External *externallease.Holder // takes the place of the quorum; nil = there is no lease outside the cluster
+
+	// Supporters yields, sorted by address, all for whom [Lease.Hear] has returned a time, with
+	// the newest, and SupportOf returns that of one.
+	Supporters iter.Seq2[member.Node, time.Time]
+	SupportOf  func(member.Node) time.Time
+}
+
+// Lease is what a node knows of its own lease. Create it with [New].
+type Lease struct {
+	cfg     Config
+	until   time.Time // when it ends; it may be over
+	since   time.Time // when the unbroken period began that until ends
+	relayed time.Time // until when the leases of others carry this node
+	support Support
+	ended   bool
+
+	outdated bool      // until has to be worked out anew
+	next     time.Time // but not sooner, while it lasts
+}
+
+// New returns a lease that does not hold yet.
+func New(cfg Config) *Lease { return &Lease{cfg: cfg} }
+
+// Holds reports whether the node has a lease at all, and so may lead, accept joiners and
+// answer for the cluster (rule S4). A leader that has just acknowledged its own Exiting
+// still does: somebody must finish.
+func (l *Lease) Holds() bool { return !l.ended && l.cfg.Clock.Now().Before(l.until) }
+
+// HeldFor reports whether the node has had the lease for so long without a break.
+func (l *Lease) HeldFor(d time.Duration) bool {
+	return l.Holds() && l.cfg.Clock.Now().Sub(l.since) >= d
+}
+
+// Until returns when the lease ends, as of the last [Lease.Renew]; zero = there is none.
+func (l *Lease) Until() time.Time { return l.until }
+
+// End gives the lease up for good.
+func (l *Lease) End() { l.ended = true }
+
+// Reset forgets all support: the node is in another branch of the cluster.
+func (l *Lease) Reset() { *l = Lease{cfg: l.cfg} }
+
+// Tick tells that time has passed: a node that is a quorum by itself needs no heartbeat.
+func (l *Lease) Tick() { l.outdated = true }
+
+// Changed tells that the views or the lease outside have changed. The next
+// [Lease.Renew] takes that into account.
+func (l *Lease) Changed() { l.outdated, l.next = true, time.Time{} }
+
+// Renew works out the lease anew, and reports whether it was lost or has come back. Every
+// heartbeat brings a little more, so while there is a lease that is done a few times in a
+// heartbeat interval only; one that is missing is looked for at once.
+func (l *Lease) Renew() (changed bool) {
+	now := l.cfg.Clock.Now()
+	held := now.Before(l.until)
+	if !held && !l.until.IsZero() {
+		l.until, l.outdated, changed = time.Time{}, true, true
+	}
+	if !l.outdated || held && now.Before(l.next) {
+		return changed
+	}
+	l.outdated, l.next = false, now.Add(l.cfg.Heartbeat/4)
+	until := l.term()
+	if !now.Before(until) {
+		until = time.Time{}
+	}
+	if l.until.IsZero() != until.IsZero() {
+		l.since, changed = now, true
+	}
+	l.until = until
+	return changed
+}
+
+// term returns until when the node holds a lease; the zero time for none (rules L3, L4).
+func (l *Lease) term() time.Time {
+	v := l.cfg.Views
+	if !v.Decided.Hosts(l.cfg.Self) || v.Removes(l.cfg.Self) {
+		return time.Time{}
+	}
+	if l.cfg.External != nil {
+		return later(l.relayed, l.cfg.External.Until())
+	}
+	from := l.supported(v.Decided)
+	if v.Acked != v.Decided && !l.cfg.Without.Has(rules.L3Later) {
+		if next := l.supported(v.Acked); next.Before(from) {
+			from = next
+		}
+	}
+	if from.IsZero() {
+		return l.relayed
+	}
+	return later(l.relayed, from.Add(l.cfg.Length(v.Decided)))
+}
+
+// supported returns the newest time since which the voters that answered, with
+// this node, are a quorum of a view; zero if there is none.
+func (l *Lease) supported(v *member.View) time.Time {
+	c := &l.cfg
+	return l.support.Since(c.Clock.Now(), c.Self, v, c.Downing, c.Supporters, c.SupportOf)
+}
+
+// Hear notes what a heartbeat does for the lease. support is since when its sender has
+// supported this node, zero if it never did; the result takes its place.
+func (l *Lease) Hear(from member.Node, support time.Time, h *message.Heartbeat) time.Time {
+	at := l.answeredAt(h)
+	if at.IsZero() || l.overtakenBy(h) {
+		return support
+	}
+	if at.After(support) {
+		if support.IsZero() {
+			l.support.Grew()
+		}
+		support, l.outdated = at, true
+	}
+	l.carry(from, h, at)
+	return support
+}
+
+// answeredAt returns from when on an answer counts, zero if it is none (rules L1 and L3).
+// That is the stamp which this node put on its own heartbeat, however long the way there
+// and back took: the other answered at some moment after it.
+func (l *Lease) answeredAt(h *message.Heartbeat) time.Time {
+	clock := l.cfg.Clock
+	switch {
+	case l.cfg.Without.Has(rules.L1Echo):
+		return clock.Now()
+	case h.Echo <= 0 || h.Echo > clock.Stamp():
+		return time.Time{}
+	case l.cfg.Without.Has(rules.L3Stamp):
+		return clock.Now()
+	}
+	return clock.Time(h.Echo)
+}
+
+// overtakenBy reports whether the sender has gone on to a view that is not known here. It
+// counts for nothing then, for that view may have removed this node, or changed the quorum
+// that it needs (rule L2).
+func (l *Lease) overtakenBy(h *message.Heartbeat) bool {
+	v := l.cfg.Views
+	return !l.cfg.Without.Has(rules.L2Newer) && (h.View > v.Acked.Number || h.Decided > v.Decided.Number)
+}
+
+// carry takes what is left of a voter's lease for this node's own, from the stamp that it
+// echoed and shortened by what two clocks may differ: it ends before the voter's does
+// in real time. So a node needs to hear one monitor node instead of half the cluster.
+func (l *Lease) carry(from member.Node, h *message.Heartbeat, at time.Time) {
+	v, drift := l.cfg.Views, l.cfg.Drift
+	left := min(time.Duration(h.Lease), l.cfg.Length(v.Decided))
+	until := at.Add(time.Duration(float64(left) * (1 - drift) / (1 + drift)))
+	if left > 0 && until.After(l.relayed) && v.Decided.Votes(from) && !v.Removes(from) {
+		l.relayed, l.outdated = until, true
+	}
+}
+
+// Remaining returns what the node's heartbeats tell of its lease.
+func (l *Lease) Remaining() time.Duration {
+	if v := l.cfg.Views.Decided; l.cfg.Without.Has(rules.L3Relay) && v.Votes(l.cfg.Self) {
+		return l.cfg.Length(v)
+	}
+	if !l.Holds() {
+		return 0
+	}
+	return l.until.Sub(l.cfg.Clock.Now())
+}
+
+// Fence returns T_w: for how long this node has to wait until a lease that begins now has
+// ended by the clock of its holder, at the worst rates of the two:
+//
+//	T_w / (1+ρ) = T_f / (1−ρ)
+//
+// T_f is that of the larger one of the decided and the active view.
+func (l *Lease) Fence() time.Duration {
+	c := &l.cfg
+	t := max(c.Length(c.Views.Decided), c.OfOthers)
+	if c.Views.Active != nil {
+		t = max(t, c.Length(c.Views.Active))
+	}
+	if c.Without.Has(rules.V4Half) {
+		t /= 2
+	}
+	return time.Duration(float64(t) * (1 + c.Drift) / (1 - c.Drift))
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
