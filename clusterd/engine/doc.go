@@ -31,6 +31,7 @@
 // itself passes messages on and joins the answers:
 //
 //	who is there?                     roster, of member and gossip
+//	who is told what, and when?       gossiper
 //	who is silent, who unreachable?   detector and phi, reach; for links brokenlink
 //	who leads?                        leader
 //	what is the next view?            proposal

@@ -8,6 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/externallease"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/quorumlease"
 	"github.com/pando-go/pando/clusterd/engine/rules"
@@ -31,7 +32,7 @@ type Engine struct {
 	views        viewchain.Chain
 	consensus    *consensus.Consensus
 	table        gossip.Table
-	gossip       gossip.Strategy // nil until this node is a member
+	gossiper     *gossiper.Gossiper
 	peerTable    peerTable
 	detector     *detector.Detector
 	reachability reachability
@@ -42,11 +43,7 @@ type Engine struct {
 	succession   succession
 
 	nextBeat    time.Time
-	nextRound   time.Time
-	mixing      time.Time    // until then digests go to anybody: facts were seen to differ
-	rested      uint64       // the digest of the facts when the last round had no news; 0 = it had some
 	wake        time.Time    // when Tick was last said to be due
-	compare     member.Node  // a peer that was seen to know other facts or a newer view; zero = nobody
 	partialView *partialView // a view that comes in pages; nil = none does
 
 	stale stale // what has to be worked out anew
@@ -68,6 +65,7 @@ func New(cfg Config) (*Engine, error) {
 	}
 	e.peerTable = peerTable{engine: e, index: map[member.Node]*peer{}}
 	e.detector = e.newDetector()
+	e.gossiper = e.newGossiper()
 	e.lease = e.newLease()
 	e.consensus = e.newConsensus()
 	e.table.Limit = e.cfg.MaxMessage
@@ -105,10 +103,10 @@ func (e *Engine) Tick(now time.Time) {
 	if !e.now.Before(e.nextBeat) {
 		e.beat()
 	}
-	if !e.now.Before(e.nextRound) {
-		e.round()
+	if e.stale.has(stalePeers) { // the beat may have changed facts
+		e.refresh()
 	}
-	e.catchUp()
+	e.gossiper.Tick()
 	e.consensus.Tick()
 	e.lease.Tick()
 	e.stale.mark(staleLead)
@@ -181,7 +179,8 @@ func (e *Engine) due() time.Time {
 	if e.removed || e.id.IsZero() {
 		return e.partialView.dueAt()
 	}
-	return earliest(e.partialView.dueAt(), e.nextBeat, e.roundDue(), e.gossip.Due(), e.consensus.Due(), e.lease.Until())
+	round, news := e.gossiper.Due()
+	return earliest(e.partialView.dueAt(), e.nextBeat, round, news, e.consensus.Due(), e.lease.Until())
 }
 
 // earliest returns the first of the times that are set.

@@ -96,7 +96,7 @@ func (e *Engine) restate(change func(*member.Own)) {
 	change(&r.Own)
 	r.Own.Version++
 	e.merge(&r)
-	e.announce(&Delta{Records: []*member.Record{e.own()}})
+	e.announce(factOf(e.own()))
 }
 
 // want raises the wish to have n out.
@@ -110,15 +110,15 @@ func (e *Engine) want(n member.Node, cause member.Cause) {
 	}
 	r.Wanted = cause
 	e.merge(&r)
-	e.announce(&Delta{Records: []*member.Record{e.table.Record(n.Address)}})
+	e.announce(factOf(e.table.Record(n.Address)))
 }
 
 // push sends facts to the leader and the monitor nodes at once: gossip would take a
 // few rounds to bring them to whoever acts on them.
-func (e *Engine) push(d *Delta) {
+func (e *Engine) push(f gossip.Facts) {
 	to := append([]member.Node{e.reachability.leader}, e.reachability.monitors...)
 	slices.SortFunc(to, member.Node.Compare)
-	d.Facts, d.View, d.Active = e.table.Digest(), e.views.Decided.Number, e.views.ActiveNumber()
+	d := e.gossiper.Delta(f)
 	for _, n := range slices.Compact(to) {
 		if !n.IsZero() {
 			e.send(n, d)
@@ -128,9 +128,9 @@ func (e *Engine) push(d *Delta) {
 
 // announce pushes facts of which this node is the first to know, and has
 // gossip bring them to everybody.
-func (e *Engine) announce(d *Delta) {
-	e.push(d)
-	if e.gossip != nil {
-		e.gossip.Changed(e.now, e.table.Digest(), gossip.Facts{Records: d.Records, Rows: d.Rows})
-	}
+func (e *Engine) announce(f gossip.Facts) {
+	e.push(f)
+	e.gossiper.Announce(f)
 }
+
+func factOf(r *member.Record) gossip.Facts { return gossip.Facts{Records: []*member.Record{r}} }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/detector"
+	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/phi"
 	"github.com/pando-go/pando/clusterd/engine/reach"
@@ -60,7 +61,7 @@ func (e *Engine) suspect() {
 		}
 	}
 	for _, n := range r.Lost {
-		e.gossip.Lost(e.now, n)
+		e.gossiper.Lost(n)
 		e.consensus.Lost(n)
 	}
 	if r.Changed {
@@ -78,7 +79,7 @@ func (e *Engine) suspect() {
 	row := &reach.Row{}
 	*row = said // only what is new takes memory
 	if e.mergeRow(row) {
-		e.announce(&Delta{Rows: []*reach.Row{row}})
+		e.announce(gossip.Facts{Rows: []*reach.Row{row}})
 	}
 }
 
@@ -108,14 +109,14 @@ func (e *Engine) answer(to member.Node) { e.sendBeat(to, e.peerTable.Link(to), t
 func (e *Engine) onHeartbeat(from member.Node, p *peer, h *Heartbeat) {
 	if p == nil {
 		// Whoever of the two is behind learns the newer view.
-		e.send(from, e.digest(true))
+		e.gossiper.SendBuckets(from)
 		return
 	}
 	news, answer := e.detector.Hear(&p.Link, h)
 	e.nudge(news)
 	ahead := h.Decided > e.views.Decided.Number || h.Decided == e.views.Decided.Number && h.Active > e.views.ActiveNumber()
-	if !e.heardFacts(p.Node, h.Facts) || ahead {
-		e.compare = p.Node
+	if !e.gossiper.Agrees(p.Node, h.Facts) || ahead {
+		e.gossiper.CompareWith(p.Node)
 	}
 	p.support = e.lease.Hear(p.Node, p.support, h)
 	if e.now.Sub(p.hinted) >= 2*e.cfg.Timing.Retry && e.consensus.Hint(p.Node, h) {

@@ -46,37 +46,6 @@ func TestAtRestANodeTalksToFew(t *testing.T) {
 	}
 }
 
-// TestDifferenceIsMixed: who has seen a difference compares with anybody in each round, until
-// it has met nobody who differs for some rounds; at rest it hardly ever does.
-func TestDifferenceIsMixed(t *testing.T) {
-	race.SkipPure(t)
-	p := newPump(t, 84)
-	all := names(30)
-	p.cluster(all...)
-	p.run(10 * time.Second)
-	b := p.get(all[7])
-	met := map[member.Node]int{}
-	rounds := func(n int) (digests int) {
-		clear(met)
-		for range n {
-			b.round()
-			for _, m := range b.Ready().Messages {
-				met[m.To]++
-				digests++
-			}
-		}
-		return digests
-	}
-	b.mix()
-	if rounds(400); len(met) != 29 {
-		t.Errorf("a node that saw a difference draws among %d others, want all 29", len(met))
-	}
-	b.mixing = time.Time{}
-	if got := rounds(6400); got < 50 || got > 150 {
-		t.Errorf("got %d digests in 6400 rounds at rest, want some 100", got)
-	}
-}
-
 // TestHeartbeatsFindDifferences: what the news did not reach is found by the digests in
 // heartbeats. Members of version 1 tell none there, and are compared with all the same.
 func TestHeartbeatsFindDifferences(t *testing.T) {

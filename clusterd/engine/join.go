@@ -1,10 +1,8 @@
 package engine
 
 import (
-	"time"
-
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
@@ -40,18 +38,15 @@ func (e *Engine) form(f Found) error {
 
 // begin starts the life of a member.
 func (e *Engine) begin(v *member.View, active uint64, own *member.Record) {
-	t := e.cfg.Timing
 	e.partialView = nil
 	e.nextBeat = e.now
-	e.nextRound = e.now.Add(time.Duration(e.cfg.Rand.Int64N(int64(t.Gossip)))) // so that nodes do not act in step
 	e.consensus.Learn(v)
 	e.consensus.Activate(active)
 	e.merge(own)
 	e.refresh()
 	e.updateReachability()
 	e.restate(e.introduce) // whoever welcomed this node tells the others
-	e.gossip = gossip.New(e.strategy())
-	e.gossip.Aim(e.everybody)
+	e.gossiper.Start()
 }
 
 // introduce is what a member says of itself when it has come.
@@ -94,7 +89,7 @@ func (e *Engine) onWelcome(from member.Node, id member.Identity, w *Welcome) err
 	}
 	e.id = id
 	e.begin(w.View, w.Active, w.Record)
-	e.sendFacts(from, []gossip.Facts{{Records: []*member.Record{e.own()}}}, gossip.Note{})
+	e.gossiper.SendFacts(from, factOf(e.own()))
 	return nil
 }
 
@@ -128,7 +123,7 @@ func (e *Engine) admit(a Admit) error {
 		if !e.merge(r) {
 			return ErrFull
 		}
-		e.announce(&Delta{Records: []*member.Record{r}})
+		e.announce(factOf(r))
 	}
 	e.refresh()
 	e.welcome(a.Node)
@@ -196,16 +191,12 @@ func (e *Engine) welcome(n member.Node) {
 	if r == nil || r.Node != n {
 		r = &member.Record{Node: n, Accepted: e.views.Decided.Number + 1}
 	}
-	p := e.peerTable.find(n)
-	if p != nil {
-		p.told, p.before, p.welcomed = 0, 0, true
+	if p := e.peerTable.find(n); p != nil {
+		p.progress, p.welcomed = gossiper.Progress{}, true
 	}
 	if e.consensus.SendPages(n, 0, r, member.Identity{}) {
 		return // it asks for the facts when it has the view
 	}
 	e.send(n, &Welcome{View: e.views.Decided, Active: e.views.ActiveNumber(), Record: r})
-	e.sendFacts(n, e.table.All(), gossip.Note{})
-	if p != nil {
-		p.told = e.table.Seq()
-	}
+	e.gossiper.SendAll(n)
 }

@@ -96,7 +96,7 @@ func (e *Engine) complete(a *partialView, view *member.View) error {
 	joins := e.id.IsZero()
 	err := e.receive(&Message{From: a.source, To: e.self, Identity: a.id, Body: whole})
 	if err == nil && joins {
-		e.send(a.source, e.digest(false)) // the facts did not come with the pages
+		e.gossiper.SendDigest(a.source) // the facts did not come with the pages
 	}
 	return err
 }

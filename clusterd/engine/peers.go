@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/detector"
+	"github.com/pando-go/pando/clusterd/engine/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
 	"github.com/pando-go/pando/clusterd/engine/roster"
@@ -33,14 +34,12 @@ type peerTable struct {
 // peer is what this node remembers of another.
 type peer struct {
 	detector.Link // its heartbeats
+	progress      gossiper.Progress
 
 	support  time.Time // newest stamp of this node that it echoed and that counts for the lease; zero = none
 	hinted   time.Time // when it was last told of an undecided view
 	leaving  time.Time // when it was seen to be Leaving in a decided view; zero = it is not
 	welcomed bool      // by this node, so it passes on what the other says of itself
-
-	told   uint64 // the last change of the table that was sent to it
-	before uint64 // told, before the last message
 }
 
 // Others implements [detector.Peers].
@@ -73,7 +72,7 @@ func (r *peerTable) find(n member.Node) *peer {
 	}
 	e := r.engine
 	_, present := e.roster().At(n.Address)
-	p := &peer{Link: e.detector.Link(n, present), told: e.table.Seq(), before: e.table.Seq()}
+	p := &peer{Link: e.detector.Link(n, present), progress: gossiper.UpToDate(&e.table)}
 	i, _ := r.search(n)
 	r.peers, r.index[n] = slices.Insert(r.peers, i, p), p
 	return p
@@ -142,8 +141,8 @@ func (e *Engine) refresh() {
 		l.change++
 	}
 	e.chooseTargets()
-	if e.gossip != nil && changed {
-		e.gossip.Aim(e.everybody)
+	if changed {
+		e.gossiper.PeersChanged()
 	}
 }
 
@@ -232,8 +231,20 @@ func one(is bool) int {
 	return 0
 }
 
-// everybody returns all members that know the cluster, this one among them, sorted by address.
-func (e *Engine) everybody() []member.Node {
+// Len implements [gossiper.Peers].
+func (r *peerTable) Len() int { return r.present }
+
+// Progress implements [gossiper.Peers].
+func (r *peerTable) Progress(n member.Node) *gossiper.Progress {
+	if p := r.find(n); p != nil {
+		return &p.progress
+	}
+	return nil
+}
+
+// Everybody implements [gossiper.Peers].
+func (r *peerTable) Everybody() []member.Node {
+	e := r.engine
 	list := make([]member.Node, 0, e.peerTable.present+1)
 	for n, present := range e.others() {
 		if present {
@@ -244,9 +255,10 @@ func (e *Engine) everybody() []member.Node {
 	return slices.Insert(list, i, e.self)
 }
 
-// anybody draws one of the others that know the cluster; there must be one. Where
-// they are many it guesses first: to count them off would take too long.
-func (e *Engine) anybody() member.Node {
+// Anybody implements [gossiper.Peers]. Where they are many it guesses first: to count
+// them off would take too long.
+func (r *peerTable) Anybody() member.Node {
+	e := r.engine
 	if e.peerTable.present > reach.All {
 		if n := e.guess(); !n.IsZero() {
 			return n

@@ -119,11 +119,11 @@ func (e *Engine) handle(from member.Node, p *peer, b Body) error {
 	case *Heartbeat:
 		e.onHeartbeat(from, p, b)
 	case *Digest:
-		e.onDigest(from, b)
+		e.gossiper.OnDigest(from, b, e.compareViews(from, b.View, b.Active))
 	case *Aside:
 		return e.onAside(from, b)
 	case *Request:
-		e.onRequest(from, b)
+		e.gossiper.OnRequest(from, b)
 	case *Page:
 		return e.onPage(from, e.id, b)
 	case *Delta:

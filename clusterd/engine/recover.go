@@ -70,7 +70,8 @@ func (e *Engine) adopt(id member.Identity, v *member.View) {
 			p.Answered = time.Time{} // a joiner has yet to come along
 		}
 	}
-	e.compare, e.hosting = member.Node{}, hosting{}
+	e.hosting = hosting{}
+	e.gossiper.CompareWith(member.Node{})
 	e.lease.Reset()
 	e.consensus.Adopt(v)
 }

@@ -31,7 +31,7 @@ func (n consensusNode) Removed() bool                            { return n.e.re
 func (n consensusNode) NextView(d *proposal.Drafts) *member.View { return n.e.nextView(d) }
 func (n consensusNode) Send(to member.Node, b Body)              { n.e.send(to, b) }
 func (n consensusNode) Answer(to member.Node)                    { n.e.answer(to) }
-func (n consensusNode) Behind(m member.Node)                     { n.e.compare = m }
+func (n consensusNode) Behind(m member.Node)                     { n.e.gossiper.CompareWith(m) }
 func (n consensusNode) Acknowledged()                            { n.e.changedViews() }
 func (n consensusNode) End(cause member.Cause)                   { n.e.end(cause) }
 
