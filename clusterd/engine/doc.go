@@ -30,7 +30,7 @@
 // Each question has a package below, which knows nothing of the others' state; the engine
 // itself passes messages on and joins the answers:
 //
-//	who is there?                     roster, of member and gossip
+//	who is there?                     roster, of member and gossip; what is kept of each: peers
 //	who is told what, and when?       gossiper
 //	who is silent, who unreachable?   detector and phi, reach; for links brokenlink
 //	who leads?                        leader

@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/engine/peers"
 	"github.com/pando-go/pando/clusterd/engine/quorumlease"
 	"github.com/pando-go/pando/clusterd/engine/rules"
 	"github.com/pando-go/pando/clusterd/engine/viewchain"
@@ -23,33 +24,36 @@ type Engine struct {
 	now   time.Time // of the newest input
 	loops uint64    // inputs and ticks so far
 
-	id      member.Identity // zero = not a member yet
-	expect  member.Node     // from whom a Welcome is expected
-	removed bool            // this incarnation is over
+	id        member.Identity // zero = not a member yet
+	expect    member.Node     // from whom a Welcome is expected
+	wasMember bool            // of a decided view
+	removed   bool            // this incarnation is over
 
-	wasMember bool // of a decided view
+	// What the node knows.
+	views       viewchain.Chain
+	table       gossip.Table
+	peers       peers.Table
+	partialView *partialView // a view that comes in pages; nil = none does
 
-	views        viewchain.Chain
-	consensus    *consensus.Consensus
-	table        gossip.Table
-	gossiper     *gossiper.Gossiper
-	peerTable    peerTable
-	detector     *detector.Detector
+	// The protocols, which share that and the detector's clock.
+	gossiper  *gossiper.Gossiper
+	detector  *detector.Detector
+	consensus *consensus.Consensus
+	lease     *quorumlease.Lease
+	external  *externallease.Holder // nil unless a lease outside the cluster decides
+
+	// What follows from their answers.
+	stale        stale // what of it has to be worked out anew
+	seen         seen
 	reachability reachability
 	timers       downing.Timers
-	lease        *quorumlease.Lease
-	external     *externallease.Holder // nil unless a lease outside the cluster decides
 	hosting      hosting
 	succession   succession
 
-	nextBeat    time.Time
-	wake        time.Time    // when Tick was last said to be due
-	partialView *partialView // a view that comes in pages; nil = none does
-
-	stale stale // what has to be worked out anew
-
-	out   []*Message
-	shown shown
+	nextBeat time.Time
+	wake     time.Time // when Tick was last said to be due
+	out      []*Message
+	shown    shown
 }
 
 // New returns an engine that has not joined a cluster: it forms one with
@@ -63,8 +67,8 @@ func New(cfg Config) (*Engine, error) {
 	if leased, ok := cfg.Downing.(downing.Leased); ok {
 		e.external = externallease.New(e.self.String(), leased.Lease(), cfg.Timing.Retry)
 	}
-	e.peerTable = peerTable{engine: e, index: map[member.Node]*peer{}}
 	e.detector = e.newDetector()
+	e.peers = peers.Table{Self: e.self, Views: &e.views, Facts: &e.table, Detector: e.detector, Rand: cfg.Rand}
 	e.gossiper = e.newGossiper()
 	e.lease = e.newLease()
 	e.consensus = e.newConsensus()

@@ -7,6 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/detector"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/engine/peers"
 	"github.com/pando-go/pando/clusterd/engine/phi"
 	"github.com/pando-go/pando/clusterd/engine/reach"
 	"github.com/pando-go/pando/clusterd/engine/rules"
@@ -20,7 +21,7 @@ func (e *Engine) newDetector() *detector.Detector {
 	t := &e.cfg.Timing
 	cfg := detector.Config{
 		Self: e.self, Heartbeat: t.Heartbeat, Accuse: t.Accuse, Probe: t.probeAfter(),
-		Rand: e.cfg.Rand, Views: &e.views, Peers: &e.peerTable, New: e.newJudge,
+		Rand: e.cfg.Rand, Views: &e.views, Peers: &e.peers, New: e.newJudge,
 	}
 	if e.without(rules.Probes) {
 		cfg.Probe = 0
@@ -103,10 +104,10 @@ func (e *Engine) sendBeat(to member.Node, link *detector.Link, reply bool) {
 }
 
 // answer sends a heartbeat out of turn, which wants no answer.
-func (e *Engine) answer(to member.Node) { e.sendBeat(to, e.peerTable.Link(to), true) }
+func (e *Engine) answer(to member.Node) { e.sendBeat(to, e.peers.Link(to), true) }
 
 // onHeartbeat takes a heartbeat of p, which is nil for a stranger.
-func (e *Engine) onHeartbeat(from member.Node, p *peer, h *Heartbeat) {
+func (e *Engine) onHeartbeat(from member.Node, p *peers.Peer, h *Heartbeat) {
 	if p == nil {
 		// Whoever of the two is behind learns the newer view.
 		e.gossiper.SendBuckets(from)
@@ -118,9 +119,9 @@ func (e *Engine) onHeartbeat(from member.Node, p *peer, h *Heartbeat) {
 	if !e.gossiper.Agrees(p.Node, h.Facts) || ahead {
 		e.gossiper.CompareWith(p.Node)
 	}
-	p.support = e.lease.Hear(p.Node, p.support, h)
-	if e.now.Sub(p.hinted) >= 2*e.cfg.Timing.Retry && e.consensus.Hint(p.Node, h) {
-		p.hinted = e.now
+	p.Support = e.lease.Hear(p.Node, p.Support, h)
+	if e.now.Sub(p.Hinted) >= 2*e.cfg.Timing.Retry && e.consensus.Hint(p.Node, h) {
+		p.Hinted = e.now
 	}
 	if answer {
 		e.sendBeat(p.Node, &p.Link, !h.Reply)
@@ -148,7 +149,7 @@ func (e *Engine) nudge(news bool) {
 // node send more than he sends.
 func (e *Engine) onPingRequest(from member.Node, s *PingRequest) error {
 	switch {
-	case !e.lists(from):
+	case !e.peers.Lists(from):
 		return ErrStranger
 	case s.Subject == e.self:
 		e.send(from, &PingAck{
@@ -166,13 +167,13 @@ func (e *Engine) onPingRequest(from member.Node, s *PingRequest) error {
 // onPingAck takes a sign of life, or hands it on to whoever asked for it.
 func (e *Engine) onPingAck(from member.Node, s *PingAck) error {
 	switch {
-	case !e.lists(from):
+	case !e.peers.Lists(from):
 		return ErrStranger
 	case s.Asker == e.self:
-		if p := e.peerTable.find(s.Subject); p != nil {
+		if p := e.peers.Find(s.Subject); p != nil {
 			e.nudge(e.detector.Vouched(&p.Link, s))
 		}
-	case s.Subject == from && e.lists(s.Asker):
+	case s.Subject == from && e.peers.Lists(s.Asker):
 		e.send(s.Asker, s)
 	}
 	return nil

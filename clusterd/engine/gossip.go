@@ -11,7 +11,7 @@ import (
 func (e *Engine) newGossiper() *gossiper.Gossiper {
 	t := &e.cfg.Timing
 	return gossiper.New(gossiper.Config{
-		Interval: t.Gossip, Rand: e.cfg.Rand, Clock: &e.detector.Clock, Table: &e.table, Views: &e.views, Peers: &e.peerTable, Send: e.send,
+		Interval: t.Gossip, Rand: e.cfg.Rand, Clock: &e.detector.Clock, Table: &e.table, Views: &e.views, Peers: &e.peers, Send: e.send,
 		Strategy: gossip.Config{
 			Self: e.self, Strategy: e.cfg.Gossip, Fanout: e.cfg.Fanout,
 			Extra: t.Gossip / 3, Hop: t.hop(), MaxBytes: e.cfg.MaxMessage, Doubt: e.doubts,
@@ -22,7 +22,7 @@ func (e *Engine) newGossiper() *gossiper.Gossiper {
 // doubts reports whether n is better not relied on to pass something on. A tree
 // asks this of everybody in turn, so nothing is remembered of whoever is asked about.
 func (e *Engine) doubts(n member.Node) bool {
-	p := e.peerTable.index[n]
+	p := e.peers.Known(n)
 	return p != nil && (p.Suspected || e.detector.Indirect(&p.Link)) || !e.reachability.reachable(n)
 }
 
@@ -76,7 +76,7 @@ func (e *Engine) onAside(from member.Node, a *Aside) error {
 // hear it from the joiner.
 func (e *Engine) passOn(joiner member.Node) {
 	f := factOf(e.table.Record(joiner.Address))
-	if p := e.peerTable.find(joiner); p != nil && p.welcomed {
+	if p := e.peers.Find(joiner); p != nil && p.Welcomed {
 		e.announce(f)
 		return
 	}
@@ -122,8 +122,8 @@ func (e *Engine) checkOwn() {
 }
 
 func (e *Engine) sendFailed(f SendFailed) {
-	if p := e.peerTable.find(f.To); p != nil {
-		e.gossiper.SendFailed(f.To, &p.progress)
+	if p := e.peers.Find(f.To); p != nil {
+		e.gossiper.SendFailed(f.To, &p.Progress)
 		e.consensus.Lost(f.To)
 	}
 }

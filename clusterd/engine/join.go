@@ -143,12 +143,17 @@ func (e *Engine) checkLimit(joiner *member.Info) error {
 		return nil
 	}
 	taken := 0
+	count := func(i *member.Info) {
+		if !spared || !i.NonVoting {
+			taken++
+		}
+	}
 	for m, r := range e.roster().Places() {
 		switch {
 		case e.roster().Joins(m, r):
-			taken += one(!spared || !r.Own.Info.NonVoting)
+			count(&r.Own.Info)
 		case m != nil && m.Status.Hosts():
-			taken += one(!spared || !m.Info.NonVoting)
+			count(&m.Info)
 		}
 	}
 	if taken >= l.Limit() {
@@ -191,8 +196,8 @@ func (e *Engine) welcome(n member.Node) {
 	if r == nil || r.Node != n {
 		r = &member.Record{Node: n, Accepted: e.views.Decided.Number + 1}
 	}
-	if p := e.peerTable.find(n); p != nil {
-		p.progress, p.welcomed = gossiper.Progress{}, true
+	if p := e.peers.Find(n); p != nil {
+		p.Progress, p.Welcomed = gossiper.Progress{}, true
 	}
 	if e.consensus.SendPages(n, 0, r, member.Identity{}) {
 		return // it asks for the facts when it has the view

@@ -3,7 +3,6 @@ package engine
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/quorumlease"
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
@@ -43,7 +42,7 @@ func (e *Engine) newLease() *quorumlease.Lease {
 		Self: e.self, Downing: e.cfg.Downing, Heartbeat: t.Heartbeat, Drift: t.drift(), Without: e.cfg.Without,
 		Length: t.leaseFor, OfOthers: t.LeaseOfOthers,
 		Clock: &e.detector.Clock, Views: &e.views, External: e.external,
-		Supporters: e.peerTable.supporters, SupportOf: e.peerTable.supportOf,
+		Supporters: e.peers.Supporters, SupportOf: e.peers.SupportOf,
 	})
 }
 
@@ -67,20 +66,4 @@ func (e *Engine) updateHosting() {
 	if e.lease.Holds() && !h.barred {
 		h.lease = Lease{View: v.Decided.Number, Until: e.lease.Until()}
 	}
-}
-
-// supporters yields, sorted by address, who has ever supported this node, and since when.
-func (r *peerTable) supporters(yield func(member.Node, time.Time) bool) {
-	for _, p := range r.peers {
-		if !p.support.IsZero() && !yield(p.Node, p.support) {
-			return
-		}
-	}
-}
-
-func (r *peerTable) supportOf(n member.Node) time.Time {
-	if p := r.index[n]; p != nil {
-		return p.support
-	}
-	return time.Time{}
 }

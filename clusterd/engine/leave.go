@@ -34,15 +34,15 @@ func (e *Engine) overdue() {
 	if !e.oversees() || !e.busy() {
 		return
 	}
-	for _, p := range e.peerTable.peers {
-		if p.leaving.IsZero() {
+	for _, p := range e.peers.All() {
+		if p.Leaving.IsZero() {
 			continue
 		}
 		limit, r := e.cfg.Timing.Leave, e.roster().Of(p.Node)
 		if r != nil {
 			limit = max(limit, r.Own.Info.Leaving)
 		}
-		if e.now.Sub(p.leaving) > limit && !(r != nil && r.Own.Drained) {
+		if e.now.Sub(p.Leaving) > limit && !(r != nil && r.Own.Drained) {
 			e.want(p.Node, member.CauseOverdue)
 		}
 	}
@@ -81,7 +81,7 @@ func (e *Engine) replace(r Replace) error {
 // one left: nobody is there to remove it. While joiners wait it lets them in
 // first.
 func (e *Engine) departAlone() {
-	if e.removed || !e.views.Converged() || len(e.views.Decided.Members) != 1 || e.peerTable.listed != 0 {
+	if e.removed || !e.views.Converged() || len(e.views.Decided.Members) != 1 || e.peers.Listed() != 0 {
 		return
 	}
 	own := e.own()

@@ -20,7 +20,7 @@ func (e *Engine) nextView(drafts *proposal.Drafts) *member.View {
 		Self: e.self, Downing: e.cfg.Downing, Minimums: e.cfg.minimums, MaxMessage: e.cfg.MaxMessage,
 		Tombstones: e.cfg.Timing.Tombstones, Gather: e.cfg.Timing.Gossip, Without: e.cfg.Without,
 	}, &proposal.Situation{
-		Roster: e.roster(), Now: e.now, Views: &e.views, Count: e.peerTable.listed + 1,
+		Roster: e.roster(), Now: e.now, Views: &e.views, Count: e.peers.Listed() + 1,
 		Whole: !e.anyUnreachable(), Lost: lost, Fit: e.fit,
 	})
 	e.consensus.DriveAt(due)
@@ -47,7 +47,7 @@ func (e *Engine) fit(r *member.Record) bool {
 	if !r.Own.Present {
 		return false
 	}
-	p := e.peerTable.find(r.Node)
+	p := e.peers.Find(r.Node)
 	if p == nil || p.Answered.IsZero() || p.Suspected || !e.reachability.reachable(r.Node) || e.broken().Bar(r.Node, e.views.Decided) || e.views.Decided.At(r.Address) != nil {
 		return false
 	}
@@ -71,7 +71,7 @@ func (e *Engine) cull() {
 	}
 	lost := e.lost()
 	ghost := e.cfg.Timing.Found + 2*e.cfg.Timing.Accuse
-	for _, p := range e.peerTable.peers {
+	for _, p := range e.peers.All() {
 		if e.views.Decided.Find(p.Node) != nil {
 			continue
 		}

@@ -199,11 +199,11 @@ func (e *Engine) publishChanges() {
 // publishMembers goes through all addresses at which something may have changed,
 // in their order.
 func (e *Engine) publishMembers(was, is *account) {
-	if e.peerTable.read < len(e.shown.touched) {
-		e.peerTable.of = nil // it has not seen all of them and must look at everything
+	if e.seen.touches < len(e.shown.touched) {
+		e.seen.view = nil // it has not seen all of them and must look at everything
 	}
 	former := e.formerly()
-	if e.peerTable.read, e.shown.touched = 0, e.shown.touched[:0]; cap(e.shown.touched) > 64 {
+	if e.seen.touches, e.shown.touched = 0, e.shown.touched[:0]; cap(e.shown.touched) > 64 {
 		e.shown.touched = nil // a joiner was told of everybody at once: that is over
 	}
 	var later []Event

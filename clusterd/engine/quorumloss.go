@@ -46,12 +46,12 @@ func (e *Engine) replaced() []member.Node {
 
 // speaks reports whether n was just heard. Where a new process took over the address of
 // one that lives, that one goes on sending heartbeats.
-func (e *Engine) speaks(n member.Node) bool { return e.detector.Speaks(e.peerTable.Link(n)) }
+func (e *Engine) speaks(n member.Node) bool { return e.detector.Speaks(e.peers.Link(n)) }
 
 // follower reports whether n is there at this moment and knows no later view than this
 // node: one that died with the others must not be counted on.
 func (e *Engine) follower(n member.Node) bool {
-	return e.speaks(n) && e.reachability.reachable(n) && e.roster().Wanted(n) == 0 && e.peerTable.find(n).Decided <= e.views.Decided.Number
+	return e.speaks(n) && e.reachability.reachable(n) && e.roster().Wanted(n) == 0 && e.peers.Find(n).Decided <= e.views.Decided.Number
 }
 
 // seekSuccession has the join machine told when that has changed.

@@ -41,7 +41,7 @@ func (e *Engine) updateReachability() {
 	e.reachability.unreachable = unreachable
 	candidates := e.candidates()
 	e.reachability.leader, e.reachability.monitors = candidates.Leader(), candidates.Monitors()
-	if !slices.Equal(former.monitors, e.reachability.monitors) || e.reachability.leader == e.self && !e.peerTable.full {
+	if !slices.Equal(former.monitors, e.reachability.monitors) || e.reachability.leader == e.self && !e.peers.Full() {
 		e.chooseTargets()
 	}
 	if former.leader != e.reachability.leader || !slices.Equal(former.unreachable, unreachable) {
@@ -56,7 +56,7 @@ func (e *Engine) findUnreachable() []member.Node {
 	}
 	o := reach.Observers{
 		Counts: e.counts,
-		Hears:  func(n member.Node) bool { return e.detector.Hears(e.peerTable.Link(n)) },
+		Hears:  func(n member.Node) bool { return e.detector.Hears(e.peers.Link(n)) },
 		Needed: func() int { return reach.Needed(e.heard()) },
 	}
 	if e.without(rules.Accusers) {
@@ -79,7 +79,7 @@ func (e *Engine) counts(n member.Node) bool {
 // suspicion.
 func (e *Engine) heard() int {
 	count := 0
-	for _, p := range e.peerTable.peers {
+	for _, p := range e.peers.All() {
 		if !p.Suspected && e.counts(p.Node) && e.detector.Hears(&p.Link) {
 			count++
 		}

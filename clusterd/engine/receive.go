@@ -5,6 +5,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/clusterd/engine/peers"
 )
 
 // take dispatches an input.
@@ -98,7 +99,7 @@ func (e *Engine) receive(m *Message) error {
 		e.end(g.Cause)
 		return nil
 	}
-	p := e.peerTable.find(m.From)
+	p := e.peers.Find(m.From)
 	if p == nil { // whoever is in the peer table was not removed
 		if _, ok := m.Body.(*Ended); ok {
 			e.stale.markIf(e.consensus.Ended(m.From), staleLead)
@@ -114,7 +115,7 @@ func (e *Engine) receive(m *Message) error {
 
 // handle dispatches the body of a message from a node that was not removed, and
 // of which p is remembered; nil for a stranger.
-func (e *Engine) handle(from member.Node, p *peer, b Body) error {
+func (e *Engine) handle(from member.Node, p *peers.Peer, b Body) error {
 	switch b := b.(type) {
 	case *Heartbeat:
 		e.onHeartbeat(from, p, b)

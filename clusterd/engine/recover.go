@@ -46,7 +46,7 @@ func (e *Engine) survivors() *member.View {
 	v.Members = nil
 	v.Removed = slices.Clone(former.Removed)
 	for _, m := range former.Members {
-		stays := m.Node == e.self || e.detector.Hears(e.peerTable.Link(m.Node)) && e.reachability.reachable(m.Node) && e.roster().Wanted(m.Node) == 0
+		stays := m.Node == e.self || e.detector.Hears(e.peers.Link(m.Node)) && e.reachability.reachable(m.Node) && e.roster().Wanted(m.Node) == 0
 		if m.Status.Hosts() && stays {
 			if m.Node == e.self {
 				m.Info.Voteless = false // there may be no other voter
@@ -64,8 +64,8 @@ func (e *Engine) survivors() *member.View {
 // former branch is void.
 func (e *Engine) adopt(id member.Identity, v *member.View) {
 	e.id = id
-	for _, p := range e.peerTable.peers {
-		p.Acked, p.Decided, p.support = 0, 0, time.Time{}
+	for _, p := range e.peers.All() {
+		p.Acked, p.Decided, p.Support = 0, 0, time.Time{}
 		if v.Find(p.Node) == nil {
 			p.Answered = time.Time{} // a joiner has yet to come along
 		}

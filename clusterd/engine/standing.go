@@ -24,7 +24,7 @@ func (e *Engine) stand() Standing {
 		Leaving:      e.own().Own.Leaving || e.views.Decided.Shutdown,
 		Steward:      slices.Contains(e.reachability.monitors, e.self),
 		OtherSteward: e.otherMonitor(),
-		Change:       e.peerTable.change,
+		Change:       e.peers.Changes(),
 		Members:      inUse{e},
 		Voters:       voters{e},
 		Finalized:    e.views.Decided.Finalized(),
@@ -48,7 +48,7 @@ func (e *Engine) otherMonitor() member.Node {
 type inUse struct{ e *Engine }
 
 // Len implements [member.Roll].
-func (u inUse) Len() int { return u.e.peerTable.listed + 1 }
+func (u inUse) Len() int { return u.e.peers.Listed() + 1 }
 
 // Find implements [member.Roll].
 func (u inUse) Find(address string) (member.Node, bool) {

@@ -16,7 +16,7 @@ func (e *Engine) newConsensus() *consensus.Consensus {
 	return consensus.New(consensus.Config{
 		Self: e.self, Downing: e.cfg.Downing, Retry: t.Retry, Hop: t.hop(), Tombstones: t.Tombstones,
 		Fanout: e.cfg.Fanout, MaxMessage: e.cfg.MaxMessage, Rand: e.cfg.Rand, Without: e.cfg.Without,
-		Views: &e.views, Clock: &e.detector.Clock, Peers: &e.peerTable, Lease: e.lease, External: e.external,
+		Views: &e.views, Clock: &e.detector.Clock, Peers: &e.peers, Lease: e.lease, External: e.external,
 	}, consensusNode{e})
 }
 

@@ -15,7 +15,7 @@ func (e *Engine) weaken() {
 	}
 	var waiting []*member.Record
 	for r := range e.table.Records() {
-		if e.roster().Joining(r) && r.Wanted == 0 && !r.Own.Leaving && e.fit(r) && e.now.Sub(e.peerTable.find(r.Node).Since) >= patience {
+		if e.roster().Joining(r) && r.Wanted == 0 && !r.Own.Leaving && e.fit(r) && e.now.Sub(e.peers.Find(r.Node).Since) >= patience {
 			waiting = append(waiting, r)
 		}
 	}

@@ -91,6 +91,6 @@ func (g *Gossiper) Agrees(from member.Node, digest uint64) bool {
 // wants it. And now and then everybody does, since nodes that list different members have
 // different rings.
 func (g *Gossiper) mix() {
-	rounds := bits.Len(uint(g.cfg.Peers.Len())) + 1
+	rounds := bits.Len(uint(g.cfg.Peers.Present())) + 1
 	g.mixing = g.now().Add(time.Duration(rounds) * g.cfg.Interval)
 }

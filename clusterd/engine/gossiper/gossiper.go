@@ -25,8 +25,8 @@ type Config struct {
 
 // Peers are the others that know the cluster. Their owner keeps them.
 type Peers interface {
-	// Len returns how many they are.
-	Len() int
+	// Present returns how many they are.
+	Present() int
 	// Anybody draws one of them; there is one.
 	Anybody() member.Node
 	// Everybody returns them and this node, sorted by address.
@@ -123,7 +123,7 @@ const far = 64
 func (g *Gossiper) round() {
 	now := g.now()
 	g.next = now.Add(g.cfg.Interval)
-	if g.rested = g.table.Digest(); g.cfg.Peers.Len() == 0 {
+	if g.rested = g.table.Digest(); g.cfg.Peers.Present() == 0 {
 		return
 	}
 	g.Announce(gossip.Facts{})

@@ -22,8 +22,8 @@ type rig struct {
 	digests map[member.Node]int
 }
 
-func (r *rig) Len() int                       { return len(r.all) - 1 }
-func (r *rig) Anybody() member.Node           { return r.all[1+r.rand.IntN(r.Len())] }
+func (r *rig) Present() int                   { return len(r.all) - 1 }
+func (r *rig) Anybody() member.Node           { return r.all[1+r.rand.IntN(r.Present())] }
 func (r *rig) Everybody() []member.Node       { return r.all }
 func (r *rig) Progress(member.Node) *Progress { return nil }
 
