@@ -80,7 +80,7 @@ func (rt *route) current() *peer {
 // SendUserMessage queues a message. It never blocks; what cannot leave is a
 // dead letter.
 func (rt *route) SendUserMessage(pid *pa.PID, message any) {
-	if rt.current().sendDirect(pid, message) != nil {
+	if rt.current().sendInPlace(pid, message) != nil {
 		return
 	}
 	err := rt.with(func(p *peer) error { return p.send(pid, message) })
@@ -95,7 +95,7 @@ func (rt *route) SendUserMessage(pid *pa.PID, message any) {
 
 // SendWait queues a message; it waits for room until ctx ends.
 func (rt *route) SendWait(ctx context.Context, to *pa.PID, message any) error {
-	if q := rt.current().sendDirect(to, message); q != nil {
+	if q := rt.current().sendInPlace(to, message); q != nil {
 		q.ease(ctx)
 		return nil
 	}

@@ -4,11 +4,23 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/engine/reach"
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
+
+func (e *Engine) newGossiper() *gossiper.Gossiper {
+	t := &e.cfg.Timing
+	return gossiper.New(gossiper.Config{
+		Interval: t.Gossip, Rand: e.cfg.Rand, Clock: &e.detector.Clock, Table: &e.table, Views: &e.views, Peers: &e.peers, Send: e.send,
+		Strategy: gossip.Config{
+			Self: e.self, Strategy: e.cfg.Gossip, Fanout: e.cfg.Fanout,
+			Extra: t.Gossip / 3, Hop: t.hop(), MaxBytes: e.cfg.MaxMessage, Doubt: e.doubts,
+		},
+	})
+}
 
 // merge merges a record and reports whether that changed anything.
 func (e *Engine) merge(r *member.Record) bool {

@@ -106,3 +106,10 @@ func (e *Engine) lost() []member.Node {
 	stable := downing.StableAfter(e.cfg.Timing.StableAfter, len(e.views.Decided.Members))
 	return e.timers.Due(e.now, stable, e.cfg.Timing.Accuse/2)
 }
+
+// doubts reports whether n is better not relied on to pass something on. A tree
+// asks this of everybody in turn, so nothing is remembered of whoever is asked about.
+func (e *Engine) doubts(n member.Node) bool {
+	p := e.peers.Known(n)
+	return p != nil && (p.Suspected || e.detector.Indirect(&p.Link)) || !e.reachability.reachable(n)
+}

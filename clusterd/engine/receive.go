@@ -152,3 +152,10 @@ func (e *Engine) known(n member.Node) bool {
 	r := e.roster().Of(n)
 	return r != nil && r.Live()
 }
+
+func (e *Engine) sendFailed(f SendFailed) {
+	if p := e.peers.Find(f.To); p != nil {
+		e.gossiper.SendFailed(f.To, &p.Progress)
+		e.consensus.Lost(f.To)
+	}
+}

@@ -11,15 +11,15 @@ import (
 // All others are encoded first and then added to a batch, which costs a quarter more of
 // the processor for small ones.
 
-// sendDirect sends such a message if there is room, and returns its queue. It returns nil
+// sendInPlace sends such a message if there is room, and returns its queue. It returns nil
 // for all others.
-func (p *peer) sendDirect(pid *pa.PID, message any) *userQueue {
+func (p *peer) sendInPlace(pid *pa.PID, message any) *userQueue {
 	m, ok := p.r.codecs.protos.Again(message)
 	if !ok || m.Size > p.r.cfg.MaxMessage || len(p.r.codecs.list) > 0 {
 		return nil
 	}
 	q := p.userFor(pid.Id)
-	wake, ok := q.sendDirect(pid.Id, m)
+	wake, ok := q.sendInPlace(pid.Id, m)
 	q.finish(wake)
 	if !ok {
 		return nil
@@ -27,8 +27,8 @@ func (p *peer) sendDirect(pid *pa.PID, message any) *userQueue {
 	return q
 }
 
-// sendDirect appends the message if it fits.
-func (q *userQueue) sendDirect(to string, m flat.Message) (wakeup, bool) {
+// sendInPlace appends the message if it fits.
+func (q *userQueue) sendInPlace(to string, m flat.Message) (wakeup, bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.refuse != nil || !q.stamp.FitsBare(q.names, to, m.Type) {

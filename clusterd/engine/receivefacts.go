@@ -1,30 +1,10 @@
 package engine
 
 import (
-	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
 // What this node makes of the gossip that comes in. Package gossiper sends it.
-
-func (e *Engine) newGossiper() *gossiper.Gossiper {
-	t := &e.cfg.Timing
-	return gossiper.New(gossiper.Config{
-		Interval: t.Gossip, Rand: e.cfg.Rand, Clock: &e.detector.Clock, Table: &e.table, Views: &e.views, Peers: &e.peers, Send: e.send,
-		Strategy: gossip.Config{
-			Self: e.self, Strategy: e.cfg.Gossip, Fanout: e.cfg.Fanout,
-			Extra: t.Gossip / 3, Hop: t.hop(), MaxBytes: e.cfg.MaxMessage, Doubt: e.doubts,
-		},
-	})
-}
-
-// doubts reports whether n is better not relied on to pass something on. A tree
-// asks this of everybody in turn, so nothing is remembered of whoever is asked about.
-func (e *Engine) doubts(n member.Node) bool {
-	p := e.peers.Known(n)
-	return p != nil && (p.Suspected || e.detector.Indirect(&p.Link)) || !e.reachability.reachable(n)
-}
 
 // contact sends a digest to a member that this node may not know. A digest is
 // answered to anybody: who was removed is told so, who is behind gets the view,
@@ -118,12 +98,5 @@ func (e *Engine) checkOwn() {
 		e.end(r.Wanted)
 	case !r.Own.Present:
 		e.restate(e.introduce)
-	}
-}
-
-func (e *Engine) sendFailed(f SendFailed) {
-	if p := e.peers.Find(f.To); p != nil {
-		e.gossiper.SendFailed(f.To, &p.Progress)
-		e.consensus.Lost(f.To)
 	}
 }

@@ -20,13 +20,13 @@ func TestDirectSendTakesBackWhatChanged(t *testing.T) {
 		before := q.bytes // not acknowledged yet
 		changed, _ := a.r.codecs.protos.Again(m)
 		changed.Size = 100
-		wake, ok := q.sendDirect("box/1", changed)
+		wake, ok := q.sendInPlace("box/1", changed)
 		if ok || wake != wakeLane || q.bytes != before {
 			t.Errorf("got %v, wakeup %v and %d bytes, want the message refused, the lane woken and %d", ok, wake, q.bytes, before)
 		}
 		q.finish(wake)
 		synctest.Wait()
-		if p.sendDirect(b.pid("box/1"), m) == nil {
+		if p.sendInPlace(b.pid("box/1"), m) == nil {
 			t.Error("got it refused as it is, want it sent")
 		}
 		a.tell(b.pid("box/1"), "after")
