@@ -156,10 +156,14 @@ func (b *Box) Close(each func(msg any)) {
 	b.state |= closed
 	rest := b.user
 	b.user = fifo{}
-	waiting := b.wiring.limit.abandon()
+	waiting, spared := b.wiring.limit.abandon()
+	rest.n -= spared.n
 	b.mu.Unlock()
 	for _, w := range waiting {
 		w.done <- ErrClosed
+	}
+	if spared.n > 0 {
+		b.drain(&spared, each)
 	}
 	b.drain(&rest, each)
 }

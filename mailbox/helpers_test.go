@@ -76,7 +76,7 @@ func newBox(p Producer, inv pa.MessageInvoker, d pa.Dispatcher) *Box {
 	return b
 }
 
-func start(t *testing.T, p Producer) (*Box, *sink, *manual) {
+func start(t testing.TB, p Producer) (*Box, *sink, *manual) {
 	t.Helper()
 	s, d := &sink{}, &manual{throughput: 100}
 	return newBox(p, s, d), s, d

@@ -61,6 +61,7 @@ type limit struct {
 	most    int32
 	policy  Policy
 	waiters list.List     // of *waiter: those for whom there was no room
+	spared  fifo          // exempt messages, older than all in Box.user, whose n counts them too
 	runner  atomic.Uint64 // the goroutine that runs the mailbox, 0 if none does
 }
 
@@ -82,14 +83,27 @@ func (b *Box) postStrict(msg any) {
 		b.admit(msg)
 		return
 	}
-	if b.wiring.limit.policy == DropOldest && b.user.advance() {
-		oldest := b.user.pop(b.wiring.chunks)
+	if oldest, ok := b.displace(); ok {
 		b.admit(msg)
 		b.refuse(oldest, errDisplaced)
 		return
 	}
 	b.mu.Unlock()
 	b.refuse(msg, ErrFull)
+}
+
+// displace takes out the oldest message that a limit may cost, if the policy says so and there
+// is one. Those before it are spared, so that each is looked at once, however many they are.
+func (b *Box) displace() (oldest any, ok bool) {
+	l := b.wiring.limit
+	for l.policy == DropOldest && b.user.n > l.spared.n {
+		if oldest = b.user.pop(b.wiring.chunks); !isExempt(oldest) {
+			return oldest, true
+		}
+		l.spared.push(b.wiring.chunks, oldest)
+		b.user.n++
+	}
+	return nil, false
 }
 
 func (b *Box) hasRoom(msg any) bool { return b.user.n < b.wiring.limit.most || isExempt(msg) }
@@ -182,8 +196,12 @@ func (b *Box) giveUp(place *list.Element, w *waiter, ctx context.Context) error 
 // It is called under mu. A limited mailbox takes messages singly, so that its
 // limit is exact and the oldest is always at hand.
 func (b *Box) takeOne() any {
-	msg := b.user.pop(b.wiring.chunks)
 	l := b.wiring.limit
+	if l.spared.n > 0 { // and nobody waits for room
+		b.user.n--
+		return l.spared.pop(b.wiring.chunks)
+	}
+	msg := b.user.pop(b.wiring.chunks)
 	for l.waiters.Len() > 0 && b.user.n < l.most {
 		w := l.waiters.Remove(l.waiters.Front()).(*waiter)
 		b.user.push(b.wiring.chunks, w.msg)
@@ -206,13 +224,14 @@ func (l *limit) leave() {
 	}
 }
 
-// abandon hands over all who wait.
-func (l *limit) abandon() (all []*waiter) {
+// abandon hands over all who wait, and what was spared.
+func (l *limit) abandon() (all []*waiter, spared fifo) {
 	if l == nil {
-		return nil
+		return nil, fifo{}
 	}
+	spared, l.spared = l.spared, fifo{}
 	for l.waiters.Len() > 0 {
 		all = append(all, l.waiters.Remove(l.waiters.Front()).(*waiter))
 	}
-	return all
+	return all, spared
 }

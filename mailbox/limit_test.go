@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -90,6 +92,38 @@ func TestDropOldestBehindWhatIsExempt(t *testing.T) {
 	d.runAll()
 	wantGot(t, s, text(pill), text(pill), "3", text(pill), "4")
 	wantRefused(t, s, "1: "+errDisplaced.Error(), "2: "+errDisplaced.Error())
+}
+
+// TestCloseAfterDisplacing: what was passed over is left like the rest, and first.
+func TestCloseAfterDisplacing(t *testing.T) {
+	b, _, _ := start(t, Bounded(3, DropOldest))
+	pill := &pa.PoisonPill{}
+	for _, msg := range []any{pill, 1, 2, 3} {
+		b.PostUserMessage(msg)
+	}
+	if got := b.UserMessageCount(); got != 3 {
+		t.Errorf("%d messages wait, want 3", got)
+	}
+	var left []any
+	b.Close(func(msg any) { left = append(left, msg) })
+	if want := []any{pill, 2, 3}; !slices.Equal(left, want) {
+		t.Errorf("got %v left, want %v", left, want)
+	}
+}
+
+// BenchmarkDropOldest posts to a full mailbox in which exempt messages wait in front.
+func BenchmarkDropOldest(b *testing.B) {
+	for _, exempt := range []int{0, 100_000} {
+		b.Run(strconv.Itoa(exempt), func(b *testing.B) {
+			box, _, _ := start(b, Bounded(exempt+10, DropOldest))
+			for range exempt {
+				box.PostUserMessage(&pa.PoisonPill{})
+			}
+			for b.Loop() {
+				box.PostUserMessage(1)
+			}
+		})
+	}
 }
 
 func TestWaitersAreServedInOrder(t *testing.T) {
