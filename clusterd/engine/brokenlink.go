@@ -3,7 +3,7 @@ package engine
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/brokenlink"
+	"github.com/pando-go/pando/clusterd/engine/internal/brokenlink"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )

@@ -11,8 +11,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/proposal"
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 

@@ -3,8 +3,8 @@ package engine
 import (
 	"slices"
 
+	"github.com/pando-go/pando/clusterd/engine/internal/roster"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/roster"
 )
 
 // describe changes what this node tells of itself. Its own counter orders the

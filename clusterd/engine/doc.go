@@ -27,8 +27,8 @@
 //
 // # Where to look
 //
-// Each question has a package below, which knows nothing of the others' state; the engine
-// itself passes messages on and joins the answers:
+// Each question has a package below, most of them in internal. They share the views, the
+// facts and a clock; the engine itself passes messages on and joins the answers:
 //
 //	who is there?                     roster, of member and gossip; what is kept of each: peers
 //	who is told what, and when?       gossiper

@@ -3,17 +3,17 @@ package engine
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/consensus"
-	"github.com/pando-go/pando/clusterd/engine/detector"
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/externallease"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/gossiper"
+	"github.com/pando-go/pando/clusterd/engine/internal/consensus"
+	"github.com/pando-go/pando/clusterd/engine/internal/detector"
+	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
+	"github.com/pando-go/pando/clusterd/engine/internal/gossiper"
+	"github.com/pando-go/pando/clusterd/engine/internal/peers"
+	"github.com/pando-go/pando/clusterd/engine/internal/quorumlease"
+	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/peers"
-	"github.com/pando-go/pando/clusterd/engine/quorumlease"
 	"github.com/pando-go/pando/clusterd/engine/rules"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 // Engine is the membership core of one node: a function of its state, the

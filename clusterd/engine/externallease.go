@@ -3,7 +3,7 @@ package engine
 import (
 	"math"
 
-	"github.com/pando-go/pando/clusterd/engine/externallease"
+	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )

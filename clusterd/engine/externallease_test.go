@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/externallease"
+	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/gossiper"
+	"github.com/pando-go/pando/clusterd/engine/internal/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/engine/reach"

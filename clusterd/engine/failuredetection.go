@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/detector"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/internal/detector"
+	"github.com/pando-go/pando/clusterd/engine/internal/peers"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/peers"
 	"github.com/pando-go/pando/clusterd/engine/phi"
 	"github.com/pando-go/pando/clusterd/engine/reach"
 	"github.com/pando-go/pando/clusterd/engine/rules"

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/externallease"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )

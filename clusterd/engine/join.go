@@ -2,7 +2,7 @@ package engine
 
 import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/gossiper"
+	"github.com/pando-go/pando/clusterd/engine/internal/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 

@@ -3,7 +3,7 @@ package engine
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/quorumlease"
+	"github.com/pando-go/pando/clusterd/engine/internal/quorumlease"
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 

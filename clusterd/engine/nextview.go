@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/proposal"
 )
 
 // nextView returns the next view, or nil when there is nothing to decide yet. Its

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/consensus"
+	"github.com/pando-go/pando/clusterd/engine/internal/consensus"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/internal/race"

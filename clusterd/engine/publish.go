@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/engine/internal/roster"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/roster"
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 

@@ -3,9 +3,9 @@ package engine
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/brokenlink"
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/leader"
+	"github.com/pando-go/pando/clusterd/engine/internal/brokenlink"
+	"github.com/pando-go/pando/clusterd/engine/internal/leader"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
 	"github.com/pando-go/pando/clusterd/engine/rules"

@@ -3,9 +3,9 @@ package engine
 import (
 	"cmp"
 
+	"github.com/pando-go/pando/clusterd/engine/internal/peers"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
-	"github.com/pando-go/pando/clusterd/engine/peers"
 )
 
 // take dispatches an input.

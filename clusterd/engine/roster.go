@@ -3,9 +3,9 @@ package engine
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/detector"
+	"github.com/pando-go/pando/clusterd/engine/internal/detector"
+	"github.com/pando-go/pando/clusterd/engine/internal/roster"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/roster"
 )
 
 // roster is who is there, as this node knows.

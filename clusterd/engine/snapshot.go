@@ -2,7 +2,7 @@ package engine
 
 import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/leader"
+	"github.com/pando-go/pando/clusterd/engine/internal/leader"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )

@@ -3,9 +3,9 @@ package engine
 import (
 	"cmp"
 
-	"github.com/pando-go/pando/clusterd/engine/consensus"
+	"github.com/pando-go/pando/clusterd/engine/internal/consensus"
+	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/proposal"
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 

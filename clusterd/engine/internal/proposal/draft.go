@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/engine/internal/roster"
+	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/roster"
 	"github.com/pando-go/pando/clusterd/engine/rules"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 // Config is what a leader goes by.

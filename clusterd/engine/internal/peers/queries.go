@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/detector"
-	"github.com/pando-go/pando/clusterd/engine/gossiper"
+	"github.com/pando-go/pando/clusterd/engine/internal/detector"
+	"github.com/pando-go/pando/clusterd/engine/internal/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )

@@ -4,11 +4,11 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/detector"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/internal/detector"
+	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 // Config describes a gossiper. All fields are required.

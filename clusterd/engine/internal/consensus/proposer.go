@@ -3,10 +3,10 @@ package consensus
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/externallease"
+	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
+	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
-	"github.com/pando-go/pando/clusterd/engine/proposal"
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 

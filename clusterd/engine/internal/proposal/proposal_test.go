@@ -9,9 +9,9 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/internal/roster"
+	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/roster"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 // stage is a leader a with what it knows.

@@ -4,13 +4,13 @@ import (
 	"iter"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/detector"
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/externallease"
+	"github.com/pando-go/pando/clusterd/engine/internal/detector"
+	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
+	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/engine/rules"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 // Config describes the lease of one node.

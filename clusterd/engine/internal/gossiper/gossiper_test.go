@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/detector"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/internal/detector"
+	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 // rig is a gossiper at rest, the first of 30 nodes, with the digests that it sent.

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/detector"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/gossiper"
+	"github.com/pando-go/pando/clusterd/engine/internal/detector"
+	"github.com/pando-go/pando/clusterd/engine/internal/gossiper"
+	"github.com/pando-go/pando/clusterd/engine/internal/roster"
+	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/roster"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 // Peer is what a node remembers of another.

@@ -1,8 +1,8 @@
 package proposal
 
 import (
+	"github.com/pando-go/pando/clusterd/engine/internal/roster"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/roster"
 )
 
 // keepOrRemove takes over the members of the last view, without those that are wanted

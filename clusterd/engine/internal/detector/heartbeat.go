@@ -4,10 +4,10 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/engine/reach"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 // Config describes a detector. All fields are required, but for Probe.

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/engine/reach"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 const (

@@ -5,16 +5,16 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/detector"
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/externallease"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/internal/detector"
+	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
+	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
+	"github.com/pando-go/pando/clusterd/engine/internal/quorumlease"
+	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
-	"github.com/pando-go/pando/clusterd/engine/proposal"
-	"github.com/pando-go/pando/clusterd/engine/quorumlease"
 	"github.com/pando-go/pando/clusterd/engine/rules"
-	"github.com/pando-go/pando/clusterd/engine/viewchain"
 )
 
 // Config describes one node's part in the consensus.
