@@ -49,14 +49,17 @@ func (d *disk) shard(n uint32) *diskShard {
 
 // mirror takes over the logs and votes of a machine that writes none. So its node has a
 // disk that takes no time, rather than none that outlives it.
-func (d *disk) mirror(m *Machine, states map[uint32]*state) {
+func (d *disk) mirror(m *Machine, states map[uint32]*state, queue []Ready) {
 	for _, g := range m.groups {
 		if g == nil || g.rn == nil || g.id == 0 {
 			continue
 		}
 		s := d.shard(g.shard)
-		if g.blank() != (s.snap.Index == 0) {
-			continue // its beginning, or its end, is still to be written
+		ends := func(rd Ready) bool {
+			return slices.ContainsFunc(rd.Writes, func(w Write) bool { return w.Shard == g.shard && w.Destroy })
+		}
+		if g.blank() != (s.snap.Index == 0) || slices.ContainsFunc(queue, ends) {
+			continue // its beginning, its end or both are still to be written
 		}
 		s.group, s.log = g.id, nil
 		s.term, s.vote, s.commit = g.st.hard.GetTerm(), g.st.hard.GetVote(), g.st.hard.GetCommit()

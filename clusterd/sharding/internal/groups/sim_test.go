@@ -372,7 +372,7 @@ func (n *simNode) out(rd Ready) {
 		}
 	}
 	if w.prompt {
-		n.disk.mirror(n.m, n.states)
+		n.disk.mirror(n.m, n.states, n.queue)
 	}
 	for _, a := range rd.Acks {
 		w.ack(n, a)
