@@ -241,10 +241,10 @@ func (s *Sim) silent(n *node) bool {
 	for _, address := range n.seeds {
 		o := s.node(idOf(address))
 		switch {
+		case o == n, !o.running() && !s.cutOff(o, n): // a refused connection tells nothing of data
+			votes++
 		case dataDiffers(n, o):
 			of-- // it may have said so before it ended
-		case o == n, !o.running() && !s.cutOff(o, n):
-			votes++
 		case o.running() && !o.frozen && !s.cutOff(o, n) && o.seen.holds.Identity.IsZero():
 			votes++
 		}
