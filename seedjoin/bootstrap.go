@@ -163,8 +163,8 @@ func (m *Machine) noteLate() {
 // whose monitor nodes invite every T_found/3 (rule S3): T_found gives them three tries.
 // When everybody has answered or refused the connection, the one case left is a
 // cluster in which no seed is, or whose seeds have just been restarted; its
-// monitor nodes try a seed that refuses, or that did not get their last heartbeat,
-// ten times as often, so a sixth of T_found will do: twice a heartbeat. Not where a
+// monitor nodes then try the seeds ten times as often (see [Machine.inviteAt]),
+// so a sixth of T_found will do: twice a heartbeat. Not where a
 // seed is of another cluster: whose place it has in the list may be a member of this.
 func (m *Machine) formAt() time.Time {
 	if !m.candidate() || m.unsettled {

@@ -1,6 +1,7 @@
 package seedjoin
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
@@ -12,8 +13,9 @@ func (m *Machine) inviteSeeds() {
 	if !m.invites() {
 		return
 	}
+	seedless := m.seedless()
 	for _, c := range m.contacts {
-		if !m.missing(c) || m.now.Before(m.inviteAt(c)) {
+		if !m.missing(c) || m.now.Before(m.inviteAt(c, seedless)) {
 			continue
 		}
 		c.invited = m.now
@@ -73,14 +75,20 @@ func (m *Machine) doubts(c *contact) bool {
 	return !c.doubted.IsZero() && m.now.Sub(c.doubted) <= m.cfg.Found
 }
 
+// seedless reports whether all seeds are missing.
+func (m *Machine) seedless() bool {
+	return !slices.ContainsFunc(m.contacts, func(c *contact) bool { return c.seed && !m.missing(c) })
+}
+
 // inviteAt is when c is due. A refused connection costs next to nothing, and a
 // first seed that starts there waits T_found/6 only: see [Machine.formAt]. So
-// does one whose cluster gives way to this one, and whose process starts again.
+// does one whose cluster gives way to this one, and whose process starts again, and one
+// that hung and is restarted before it has refused anything, if no seed tells it of this cluster.
 // Members that are no monitor nodes call the more rarely the more there are: all of
 // them together about as often as the monitor nodes.
-func (m *Machine) inviteAt(c *contact) time.Time {
+func (m *Machine) inviteAt(c *contact, seedless bool) time.Time {
 	every := m.cfg.Found / 3
-	if c.said == nobody || m.doubts(c) || m.outlives() {
+	if c.said == nobody || m.doubts(c) || seedless || m.outlives() {
 		every = m.cfg.Found / 30
 	}
 	if !m.standing.Steward {
@@ -103,8 +111,9 @@ func (m *Machine) nextInvite() time.Time {
 	if !m.invites() {
 		return next
 	}
+	seedless := m.seedless()
 	for _, c := range m.contacts {
-		if at := m.inviteAt(c); m.missing(c) && (next.IsZero() || at.Before(next)) {
+		if at := m.inviteAt(c, seedless); m.missing(c) && (next.IsZero() || at.Before(next)) {
 			next = at
 		}
 	}
