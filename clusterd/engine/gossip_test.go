@@ -46,6 +46,22 @@ func TestAtRestANodeTalksToFew(t *testing.T) {
 	}
 }
 
+// TestAnybodyIsDrawn: the digests after a difference may go to each of the others.
+func TestAnybodyIsDrawn(t *testing.T) {
+	race.SkipPure(t)
+	p := newPump(t, 84)
+	all := names(30)
+	p.cluster(all...)
+	b := p.get(all[7])
+	met := map[member.Node]bool{}
+	for range 400 {
+		met[b.peers.Anybody()] = true
+	}
+	if len(met) != 29 || met[b.self] || met[member.Node{}] {
+		t.Errorf("drew %v, want all 29 others", met)
+	}
+}
+
 // TestHeartbeatsFindDifferences: what the news did not reach is found by the digests in
 // heartbeats. Members of version 1 tell none there, and are compared with all the same.
 func TestHeartbeatsFindDifferences(t *testing.T) {

@@ -68,6 +68,18 @@ func TestDifferenceIsMixed(t *testing.T) {
 	if got := r.rounds(5); got != 5 {
 		t.Errorf("got %d digests in the 5 rounds after a difference, want one in each", got)
 	}
+	met := map[member.Node]bool{}
+	for range 400 {
+		r.OnDigest(r.all[3], &message.Digest{Facts: r.table.Digest() + 1}, false)
+		r.clock.Advance(r.clock.Now().Add(time.Second))
+		r.Tick()
+		for n := range r.digests {
+			met[n] = true
+		}
+	}
+	if r.rounds(10); len(met) != 29 {
+		t.Errorf("a node that sees differences compares with %d others, want all 29", len(met))
+	}
 	if got := r.rounds(6400); got < 50 || got > 150 {
 		t.Errorf("got %d digests in 6400 rounds at rest, want some 100", got)
 	}
