@@ -50,6 +50,7 @@ type member struct {
 	trip    time.Duration // from that stamp to its answer
 	lost    bool          // it has forgotten what it confirmed in this term
 	asked   bool          // it may have lost messages, and is to answer the next one
+	untold  bool          // it was not told that all of the log is committed
 }
 
 // level tells whether the library has nothing to send to the member.

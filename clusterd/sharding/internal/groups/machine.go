@@ -32,10 +32,11 @@ type Machine struct {
 	lastBatch uint64
 	out       Ready
 
-	nextBeat time.Time
-	plan     plan
-	sending  int // snapshots under way from here
-	disk     diskState
+	nextBeat    time.Time
+	tellCommits time.Time // when followers are told what was withheld; zero: nothing was
+	plan        plan
+	sending     int // snapshots under way from here
+	disk        diskState
 
 	// without takes a part of the protocol out, for tests that show what it is
 	// there for.
@@ -144,6 +145,7 @@ func (m *Machine) Tick(now time.Time) {
 		m.setAlarm(g, g.due)
 	}
 	m.retrySnapshots()
+	m.beatUntold()
 	if !m.nextBeat.After(m.now) {
 		m.reviewAll() // who has not answered for a while does not count as roomy
 		m.beat()
@@ -225,6 +227,9 @@ func (m *Machine) wake() time.Time {
 	}
 	if len(m.led) > 0 {
 		earliest(m.nextBeat)
+	}
+	if !m.tellCommits.IsZero() {
+		earliest(m.tellCommits)
 	}
 	if m.timers.Len() > 0 {
 		earliest(m.timers.First().alarm.at)

@@ -7,7 +7,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"go.etcd.io/raft/v3/raftpb"
-	"go.etcd.io/raft/v3/tracker"
 
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
@@ -91,7 +90,7 @@ func (g *group) send(msg *raftpb.Message) {
 	case raftpb.MsgHeartbeatResp, raftpb.MsgHeartbeat:
 		return
 	case raftpb.MsgApp:
-		if len(msg.GetEntries()) > 0 && g.spares(msg.GetTo()) || g.superfluous(msg) {
+		if len(msg.GetEntries()) > 0 && g.spares(msg.GetTo()) || g.withholdsCommit(msg) {
 			return // as if it was lost: the library asks with each heartbeat
 		}
 	}
@@ -100,20 +99,6 @@ func (g *group) send(msg *raftpb.Message) {
 		panic(err) // a message of the library's own making
 	}
 	g.post(msg.GetTo(), &groupspb.Item{Raft: data}, len(data))
-}
-
-// superfluous tells whether a message only says how far the log is committed, while more
-// of the log is under way: what follows that says it too. Of the last entries it is told at
-// once, although the next heartbeat would do so: by what a replica has applied it makes room
-// on a full disk.
-func (g *group) superfluous(msg *raftpb.Message) bool {
-	mem := g.member(msg.GetTo())
-	if len(msg.GetEntries()) > 0 || mem == nil || mem.state != tracker.StateReplicate || msg.GetCommit() >= g.last || g.change.proposed {
-		return false
-	}
-	asked := mem.asked
-	mem.asked = false
-	return !asked
 }
 
 // post queues an item for a node. One that has no room among the peers gets

@@ -57,7 +57,7 @@ func TestSnapshotOfAFormerPrimary(t *testing.T) {
 }
 
 // TestCommitTravelsWithEntries: while a shard is written to, what is committed is told with
-// the next entries. With the last ones it is told at once.
+// the next entries. With the last ones it is told a moment later.
 func TestCommitTravelsWithEntries(t *testing.T) {
 	tr := newTestCluster(t, 2, Config{Shards: 1})
 	tr.create(0, 1, 2)
@@ -81,12 +81,19 @@ func TestCommitTravelsWithEntries(t *testing.T) {
 			}
 		}
 	}
-	tr.settle()
-	if got := len(tr.node(2).all.Applies); got < writes {
-		t.Errorf("the replica has applied %d of %d at once", got, writes)
+	for i := range writes { // one by one
+		tr.step(1, Propose{ID: uint64(writes + i + 1), Level: Quorum, Data: []byte("a=y")})
+		tr.settle()
 	}
-	if sent > writes+5 {
-		t.Errorf("%d packets for %d writes", sent, writes)
+	if in := tr.node(1).m.wake().Sub(tr.now); in > commitDelay {
+		t.Errorf("the primary wakes in %v", in)
+	}
+	tr.run(commitDelay)
+	if got := len(tr.node(2).all.Applies); got < 2*writes {
+		t.Errorf("the replica has applied %d of %d", got, 2*writes)
+	}
+	if sent > 2*writes+5 {
+		t.Errorf("%d packets for %d writes", sent, 2*writes)
 	}
 }
 
