@@ -37,6 +37,13 @@ func BenchmarkBusyEntity(b *testing.B) {
 	measureAsks(b, 1, func(int) actor.Envelope { return ref.With(wrapperspb.Int64(1)) })
 }
 
+// BenchmarkBusyJournal is many askers of one entity that persists events, in memory.
+func BenchmarkBusyJournal(b *testing.B) {
+	kind := durable.NewKind("total", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &total{} })
+	ref := durable.Ref(startAlone(b, nil, kind), kind, "busy")
+	measureAsks(b, 1, func(int) actor.Envelope { return ref.With(wrapperspb.Int64(1)) })
+}
+
 // ledger changes a little of a large state.
 type ledger struct{ wrapperspb.BytesValue }
 

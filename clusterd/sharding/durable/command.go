@@ -48,13 +48,17 @@ func (h *home) propose(e *entity, level Level, ch *durablepb.Change) error {
 	if size+commandCost > maxCommand {
 		return fmt.Errorf("%w: a change of %d bytes, the limit is %d", ErrTooLarge, size, maxCommand)
 	}
-	e.rec = e.rec.with(ch)
+	e.rec = e.rec.become(ch)
 	if h.supersedes(e, ch) {
 		h.draft.size -= proto.Size(h.draft.Changes[e.change])
 	}
 	cmd := h.add(level, size)
 	if h.supersedes(e, ch) { // unless add has begun the next command
 		cmd.Changes[e.change] = ch
+		return nil
+	}
+	if last := h.drafted(e); onlyEvents(ch) && onlyEvents(last) {
+		last.Events = append(last.Events, ch.Events...)
 		return nil
 	}
 	e.last, e.change = h.seq, len(cmd.Changes)
@@ -67,13 +71,26 @@ func (h *home) propose(e *entity, level Level, ch *durablepb.Change) error {
 // two. Thus a busy entity has its state stored and sent once for many messages: with 8 KiB
 // it handles twice as many (BenchmarkBusyEntity).
 func (h *home) supersedes(e *entity, ch *durablepb.Change) bool {
-	return onlyState(ch) && h.draft.Command != nil && e.last == h.draft.Seq && onlyState(h.draft.Changes[e.change])
+	return onlyState(ch) && onlyState(h.drafted(e))
+}
+
+// drafted returns the entity's last change if that is still in the draft, else nil.
+func (h *home) drafted(e *entity) *durablepb.Change {
+	if h.draft.Command == nil || e.last != h.draft.Seq {
+		return nil
+	}
+	return h.draft.Changes[e.change]
 }
 
 // onlyState tells whether a change is a new state and nothing else. What is sent or taken keeps
 // its place among the changes of other entities.
 func onlyState(ch *durablepb.Change) bool {
 	return ch.GetReplace() && ch.GetTaken() == nil && len(ch.GetTimers())+len(ch.GetSends()) == 0
+}
+
+// onlyEvents tells whether a change adds events and does nothing else. Two in a row are one.
+func onlyEvents(ch *durablepb.Change) bool {
+	return len(ch.GetEvents()) > 0 && !ch.GetReplace() && ch.GetTaken() == nil && len(ch.GetPart())+len(ch.GetTimers())+len(ch.GetSends()) == 0
 }
 
 // flush gives the command to the shell if the log has all before it.

@@ -13,6 +13,12 @@ import (
 // TestDraftsAreTheirChanges: whatever changes share a command, or take each other's place in it,
 // a replica ends as one that has applied them one by one.
 func TestDraftsAreTheirChanges(t *testing.T) {
+	t.Run("states", func(t *testing.T) { testDrafts(t, 1) })
+	t.Run("events", func(t *testing.T) { testDrafts(t, 11) })
+}
+
+// testDrafts proposes changes of which so many in twelve have events.
+func testDrafts(t *testing.T, events int) {
 	proposed, stored := 0, 0
 	for seed := range uint64(50) {
 		r, h := rand.New(rand.NewPCG(seed, 0)), newStillHome(t)
@@ -20,10 +26,13 @@ func TestDraftsAreTheirChanges(t *testing.T) {
 		want := newReplica(0, slots.Count)
 		for n := range uint64(50) {
 			e := entities[r.IntN(len(entities))]
-			ch := drawChange(r, e.key, n+1)
+			ch := drawChange(r, e.key, n+1, r.IntN(12) < events)
 			want.put(e.key, ch)
 			if err := h.propose(e, []Level{Async, Quorum, Quorum, Quorum, All}[r.IntN(5)], ch); err != nil {
 				t.Fatal(err)
+			}
+			if got, want := e.rec.size(e.key), want.get(e.key).size(e.key); got != want {
+				t.Fatalf("seed %d: after change %d the entity has %d bytes, want %d", seed, n+1, got, want)
 			}
 			proposed++
 		}
@@ -33,7 +42,7 @@ func TestDraftsAreTheirChanges(t *testing.T) {
 			if _, _, ok, err := h.rep.apply(p.data); !ok || err != nil {
 				t.Fatalf("seed %d: command %d does not count: %v", seed, p.cmd.Seq, err)
 			}
-			if len(p.cmd.Changes) > 1 && len(p.data) > draftBytes+1<<10 {
+			if len(p.data) > draftBytes+1<<10 {
 				t.Errorf("seed %d: %d changes share a command of %d bytes", seed, len(p.cmd.Changes), len(p.data))
 			}
 			stored += len(p.cmd.Changes)
@@ -48,13 +57,16 @@ func TestDraftsAreTheirChanges(t *testing.T) {
 }
 
 // drawChange draws the n-th change of a shard.
-func drawChange(r *rand.Rand, k key, n uint64) *durablepb.Change {
+func drawChange(r *rand.Rand, k key, n uint64, event bool) *durablepb.Change {
 	ch := &durablepb.Change{Kind: k.kind, Id: k.id, Replace: true, State: fmt.Appendf(nil, "%-*d", r.IntN(20<<10), n)}
+	if event {
+		ch.Replace, ch.State, ch.Events = false, nil, []*durablepb.Event{{Type: fmt.Sprint(n), Data: ch.State}}
+	}
 	switch r.IntN(12) {
 	case 0:
-		ch.Replace, ch.State, ch.Delete = false, nil, true
+		ch.Replace, ch.State, ch.Events, ch.Delete = false, nil, nil, true
 	case 1:
-		ch.Replace, ch.State, ch.Events = false, nil, []*durablepb.Event{{Type: fmt.Sprint(n)}}
+		ch.Part, ch.First, ch.Folds = fmt.Append(nil, n), r.IntN(2) == 0, uint32(r.IntN(3))
 	case 2:
 		ch.Timers = []*durablepb.Timer{{Name: fmt.Sprint(n), Seq: n}}
 	case 3, 4:

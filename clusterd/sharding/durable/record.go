@@ -15,9 +15,9 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// record is the durable state of one entity. It never changes: a change makes a
-// new one. Since each has one successor at most, that may use the room behind the
-// events; whoever begins a line of his own takes a branch first.
+// record is the durable state of one entity. That of a replica never changes: a change makes
+// a new one. Since each has one successor at most, that may use the room behind the
+// events. A running entity has a branch, which it changes in place.
 type record struct {
 	state  []byte   // a Stateful's state, a Sourced's snapshot; nil if there never was one
 	events []event  // since then, oldest first
@@ -37,21 +37,26 @@ type key struct{ kind, id string }
 
 // with returns what follows r by a change; nil if the entity is gone. r may be nil.
 func (r *record) with(ch *durablepb.Change) *record {
+	if r != nil && !ch.GetDelete() {
+		r = new(*r)
+	}
+	return r.become(ch)
+}
+
+// become is with for a record that nobody else has: it is changed in place.
+func (r *record) become(ch *durablepb.Change) *record {
 	switch {
 	case ch.GetDelete():
 		return nil
 	case !ch.GetReplace() && len(ch.GetEvents())+len(ch.GetPart())+len(ch.GetTimers()) == 0:
 		return r // it has only sent or taken a message
 	}
-	next := &record{}
-	switch {
-	case r != nil && !ch.GetReplace():
-		*next = *r
-	case r != nil:
-		next.timers = r.timers
+	next := r
+	if r == nil {
+		next = &record{}
 	}
 	if ch.GetReplace() {
-		next.state = ch.GetState()
+		*next = record{state: ch.GetState(), timers: next.timers}
 		if next.state == nil {
 			next.state = []byte{}
 		}
