@@ -18,7 +18,8 @@ import (
 // Config of a [Remote]. Zero values are good defaults; name, address and UID
 // are the system's.
 type Config struct {
-	// Dial opens a connection; nil is TCP.
+	// Dial opens a connection, or gives up when ctx ends; nil is TCP. While it waits it may be
+	// called again for the same address.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 	// TLS encrypts the connections and proves addresses in both directions: TLS
 	// 1.3, a certificate of each side, signed by RootCAs (or ClientCAs, each

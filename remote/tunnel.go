@@ -129,6 +129,8 @@ var errAway = errors.New("remote: no connection for too long")
 func (l *lane) dial(ctx context.Context) (net.Conn, error) {
 	p := l.p
 	switch t := p.tunnel.Load(); {
+	case l.kind == remotepb.Lane_LANE_CONTROL && !p.isTunnelled():
+		return redial(ctx, p.address, p.r.cfg.Dial)
 	case l.kind == remotepb.Lane_LANE_TUNNEL || !p.isTunnelled():
 		return p.r.cfg.Dial(ctx, p.address)
 	case t != nil:
