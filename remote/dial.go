@@ -23,6 +23,9 @@ func (r *Remote) open(ctx context.Context, address string, l *lane) (*outbound, 
 		}
 		return nil, fmt.Errorf("remote: dial %s: %w", address, err)
 	}
+	if l.kind == remotepb.Lane_LANE_CONTROL {
+		endOnLoss(conn)
+	}
 	conn = rawsocket.New(conn)
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	c, err := r.handshakeTLS(ctx, conn, address, l)

@@ -207,8 +207,11 @@ func (l *lane) serve(ctx context.Context, c *outbound) {
 	}
 	l.p.r.count.outbound.Add(1)
 	l.stats.connects.Add(1)
-	if l.kind == remotepb.Lane_LANE_CONTROL && l.p.r.ln == nil {
-		l.p.renew()
+	if l.kind == remotepb.Lane_LANE_CONTROL {
+		if l.p.r.ln == nil {
+			l.p.renew()
+		}
+		l.p.unstick()
 	}
 	l.src.begin(c)
 	stop := context.AfterFunc(ctx, func() { c.Close() })
