@@ -123,6 +123,9 @@ func TestRestore(t *testing.T) {
 			t.Errorf("with %d copies of 3 nodes %d shards may lack something, %v; want %d", n, got, err, want)
 		}
 	}
+	if got, err := durable.Uncertain([]store.Store{copies[0], copies[0]}); err != nil || got != 8 {
+		t.Errorf("with two copies of one node %d shards may lack something, %v; want 8", got, err)
+	}
 	for _, n := range []int{1, 2, 4} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			fresh, into, calls := new(disks), []store.Store(nil), 0

@@ -151,7 +151,7 @@ func restoreShard(ch *durablepb.Charter, shard int, into, copies []store.Store) 
 
 // newestOf returns the newest copy of a shard.
 func newestOf(copies []store.Store, shard uint32) (best *storedShard, err error) {
-	found := 0
+	nodes := map[string]bool{} // two backups of one node are one copy
 	for _, s := range copies {
 		c, err := readShard(s, shard)
 		if err != nil {
@@ -160,14 +160,18 @@ func newestOf(copies []store.Store, shard uint32) (best *storedShard, err error)
 		if c == nil {
 			continue
 		}
-		if found++; best == nil || best.olderThan(c) {
+		err = s.Range(keyNode, append(bytes.Clone(keyNode), 0), func(_, id []byte) error { nodes[string(id)] = true; return nil })
+		if err != nil {
+			return nil, fmt.Errorf("shard %d: %w", shard, err)
+		}
+		if best == nil || best.olderThan(c) {
 			best = c
 		}
 	}
 	if best == nil {
 		return nil, fmt.Errorf("no copy has shard %d: add the copies of more nodes", shard)
 	}
-	best.copies = found
+	best.copies = len(nodes)
 	return best, nil
 }
 
