@@ -96,12 +96,12 @@ func uid(c admin.Cluster, address string) string {
 
 // backup writes a file that is there when it is whole.
 func backup(ctx context.Context, c *call) error {
-	if c.dry {
-		return do("/backup")(ctx, c)
-	}
 	path := c.args[0]
 	if _, err := os.Lstat(path); !errors.Is(err, os.ErrNotExist) {
 		return usagef("%s is there already, and nothing is written over", path)
+	}
+	if c.dry {
+		return do("/backup")(ctx, c)
 	}
 	draft := path + ".part"
 	file, err := os.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)

@@ -5,17 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
 // restore asks no node: it makes the folder with which the first node of a new cluster
 // starts. The others get their part from there.
 func restore(ctx context.Context, c *call) (err error) {
-	folder, files := c.args[0], c.args[1:]
+	folder, files := filepath.Clean(c.args[0]), c.args[1:]
 	if _, err := os.Lstat(folder); !errors.Is(err, os.ErrNotExist) {
 		return usagef("%s is there already, and nothing is written over", folder)
 	}
@@ -44,10 +46,16 @@ func restore(ctx context.Context, c *call) (err error) {
 		return c.tell(admin.Effect{DryRun: true, Text: folder + " gets all shards, which these copies have" + note})
 	}
 	draft := folder + ".part"
+	if err := os.MkdirAll(filepath.Dir(draft), 0o700); err != nil {
+		return usagef("%s", err)
+	}
+	if err := os.Mkdir(draft, 0o700); err != nil {
+		return undone("restore", err)
+	}
 	if err := fill(ctx, draft, copies); err != nil {
 		return errors.Join(err, os.RemoveAll(draft))
 	}
-	if err := os.Rename(draft, folder); err != nil {
+	if err := wholefile.Rename(draft, folder); err != nil {
 		return err
 	}
 	return c.tell(admin.Effect{Text: folder + " is complete: start the first node of the new cluster with it" + note})
@@ -55,9 +63,6 @@ func restore(ctx context.Context, c *call) (err error) {
 
 // fill makes a store of copies.
 func fill(ctx context.Context, folder string, copies []store.Store) error {
-	if err := os.Mkdir(folder, 0o700); err != nil {
-		return undone("restore", err)
-	}
 	into, err := boltstore.Open(folder)
 	if err != nil {
 		return err

@@ -1,0 +1,63 @@
+package main
+
+import (
+	"context"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+// want runs a command that ends with this code and says this on standard error.
+func (c *terminal) want(code int, text string, line ...string) {
+	c.T.Helper()
+	ctx, cancel := context.WithTimeout(c.T.Context(), 5*time.Minute)
+	defer cancel()
+	if got, errs := c.do(ctx, io.Discard, line...); got != code || !strings.Contains(errs, text) || ctx.Err() != nil {
+		c.T.Errorf("pandoctl %q: got code %d and %q, want %d and %q", line, got, errs, code, text)
+	}
+}
+
+// withBackup gives f the backup of one node of a cluster, in a directory that is the test's.
+func withBackup(t *testing.T, f func(c *terminal, dir, file string)) {
+	t.Helper()
+	dir := t.TempDir()
+	bank(t, []string{dir + "/n1", dir + "/n2", dir + "/n3"}, func(c *terminal, add func(id string, n, want int64)) {
+		add("a", 1, 1)
+		c.Eventually("no copy is missing", func() bool {
+			var out strings.Builder
+			code, _ := c.do(c.T.Context(), &out, "status")
+			return code == 0 && !strings.Contains(out.String(), "copies")
+		})
+		file := filepath.Join(dir, "copy.db")
+		c.must("backup", file)
+		f(c, dir, file)
+	})
+}
+
+func TestSecondRestoreLeavesTheFirstAlone(t *testing.T) {
+	withBackup(t, func(c *terminal, dir, file string) {
+		draft := filepath.Join(dir, "new.part")
+		if err := os.Mkdir(draft, 0o700); err != nil {
+			c.T.Fatal(err)
+		}
+		c.want(2, "is another restore at work?", "restore", filepath.Join(dir, "new"), file)
+		if _, err := os.Stat(draft); err != nil {
+			c.T.Errorf("the draft of the first restore: %v", err)
+		}
+	})
+}
+
+func TestRestoreTakesAnyNewFolder(t *testing.T) {
+	withBackup(t, func(c *terminal, dir, file string) {
+		for _, folder := range []string{dir + "/new/", dir + "/data/1"} {
+			c.want(0, "", "restore", folder, file)
+			if list, err := os.ReadDir(folder); len(list) == 0 {
+				c.T.Errorf("%s has nothing: %v", folder, err)
+			}
+		}
+		c.want(2, "nothing is written over", "backup", file, "-dry-run")
+	})
+}
