@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 )
 
 // How long it may take until anything answers, and until an answer is whole; how long that
@@ -129,6 +130,9 @@ func (c *client) open(ctx context.Context, method, path string, values url.Value
 		return nil, err
 	}
 	if method == http.MethodPost {
+		if strings.ContainsFunc(c.token, unicode.IsControl) {
+			return nil, usagef("what $PANDO_TOKEN or -token-file has is no token: it has several lines, or is no text")
+		}
 		req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		req.Header.Set("Authorization", "Bearer "+c.token)
 	}

@@ -18,6 +18,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 )
@@ -153,6 +154,9 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 		if n := len(words) - 1; n < c.least || n > c.most {
 			return usagef("it is called so: pandoctl %s %s", c.name, c.args)
 		}
+		if err := noneEmpty(f, words); err != nil {
+			return err
+		}
 		asked, err := p.client(o)
 		if err != nil {
 			return err
@@ -175,6 +179,20 @@ func parse(f *flag.FlagSet, args []string) (words []string, err error) {
 		}
 	}
 	return words, nil
+}
+
+// noneEmpty refuses the empty word that a script passes for a variable that is not set. It
+// would stand for a default: another node, or another cluster.
+func noneEmpty(f *flag.FlagSet, words []string) (err error) {
+	if i := slices.Index(words, ""); i >= 0 {
+		return usagef("argument %d of %s is empty", i, words[0])
+	}
+	f.Visit(func(given *flag.Flag) {
+		if given.Value.String() == "" {
+			err = usagef("-%s is empty", given.Name)
+		}
+	})
+	return err
 }
 
 func usage(f *flag.FlagSet) {

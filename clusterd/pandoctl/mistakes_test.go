@@ -61,3 +61,27 @@ func TestRestoreTakesAnyNewFolder(t *testing.T) {
 		c.want(2, "nothing is written over", "backup", file, "-dry-run")
 	})
 }
+
+// A variable that a script has not set becomes an empty word.
+func TestEmptyWordsAreRefused(t *testing.T) {
+	t.Chdir(t.TempDir())
+	run(t, func(c *terminal) {
+		for _, line := range [][]string{{"leave", ""}, {"backup", ""}, {"loglevel", "debug", ""}, {"shutdown", "-admin", ""}, {"shutdown", "-dry-run", "-token-file", ""}} {
+			c.want(2, "is empty", line...)
+		}
+		if err := c.Node(1).Healthy(); err != nil {
+			c.T.Errorf("the node that was asked: %v", err)
+		}
+	})
+}
+
+func TestFileThatIsNoToken(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "secrets")
+	if err := os.WriteFile(file, []byte(token+"\n"+token+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	run(t, func(c *terminal) {
+		c.want(2, "is no token", "finalize", "-token-file", file)
+		c.want(0, "", "status", "-token-file", file)
+	})
+}
