@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"os"
 	"time"
 
@@ -127,7 +126,7 @@ func undone(work string, err error) error {
 }
 
 func download(ctx context.Context, c *call, w io.Writer) (int64, error) {
-	body, err := c.open(ctx, http.MethodPost, "/backup", url.Values{})
+	body, err := c.stream(ctx, http.MethodPost, "/backup")
 	if err != nil {
 		return 0, err
 	}

@@ -19,8 +19,8 @@ import (
 	"unicode"
 )
 
-// How long it may take until anything answers, and until an answer is whole; how long that
-// may be.
+// How long it may take until anything answers, and until an answer is whole or a stream goes
+// on; how long an answer may be.
 const (
 	knockTime = 3 * time.Second
 	patience  = 30 * time.Second
@@ -108,10 +108,17 @@ func (c *client) send(req *http.Request) (*http.Response, error) {
 	if errors.Is(err, context.Canceled) {
 		return nil, errInterrupted
 	}
-	if err != nil {
-		return nil, &silentError{fmt.Errorf("%w: does the program there serve package admin at this address?", err)}
+	switch {
+	case err == nil:
+		return resp, nil
+	case !c.heard:
+		err = fmt.Errorf("%w: does the program there serve package admin at this address?", err)
+	case req.Method == http.MethodPost:
+		err = fmt.Errorf("%w: the node no longer answers, and the command may have been carried out", err)
+	default:
+		err = fmt.Errorf("%w: the node no longer answers", err)
 	}
-	return resp, nil
+	return nil, &silentError{err}
 }
 
 // open sends a request and returns the answer's body, which is the caller's to close.

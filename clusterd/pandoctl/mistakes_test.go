@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -83,5 +84,34 @@ func TestFileThatIsNoToken(t *testing.T) {
 	run(t, func(c *terminal) {
 		c.want(2, "is no token", "finalize", "-token-file", file)
 		c.want(0, "", "status", "-token-file", file)
+	})
+}
+
+// A node that is held still keeps its connections open, and sends nothing.
+func TestNodeFallsSilent(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "copy.db")
+	run(t, func(c *terminal) {
+		ln, err := c.network.Listen("still:1")
+		if err != nil {
+			c.T.Fatal(err)
+		}
+		server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch r.URL.Path {
+			case "/alive":
+				return
+			case "/backup", "/events":
+				_, _ = io.WriteString(w, ": the beginning\n\n")
+				_ = http.NewResponseController(w).Flush()
+			}
+			<-r.Context().Done()
+		})}
+		go func() { _ = server.Serve(ln) }() // until it is closed below
+		defer server.Close()
+		c.want(3, "has sent nothing for 30s", "backup", file, "-admin", "still:1")
+		c.want(3, "has sent nothing for 30s", "watch", "-admin", "still:1")
+		c.want(3, "may have been carried out", "finalize", "-admin", "still:1")
+		if left, _ := os.ReadDir(filepath.Dir(file)); len(left) > 0 {
+			c.T.Errorf("the backup has left %v", left)
+		}
 	})
 }

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"bufio"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -202,30 +200,21 @@ func placements(w io.Writer, v admin.Shards) {
 }
 
 func watch(ctx context.Context, c *call) error {
-	body, err := c.open(ctx, http.MethodGet, "/events", nil)
+	body, err := c.stream(ctx, http.MethodGet, "/events")
 	if err != nil {
 		return err
 	}
 	defer body.Close()
-	lines := bufio.NewScanner(body)
-	lines.Buffer(nil, maxAnswer)
-	for lines.Scan() {
-		data, ok := strings.CutPrefix(lines.Text(), "data: ")
-		if !ok {
-			continue
-		}
-		if c.output == "json" {
+	for news := eventsOf(body); ; {
+		switch e, data, err := news.next(); {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case err != nil:
+			return err
+		case c.output == "json":
 			fmt.Fprintln(c.out, data)
-			continue
+		default:
+			fmt.Fprintln(c.out, time.Now().Format(time.TimeOnly), clean(e.Text))
 		}
-		var e admin.Event
-		if err := json.Unmarshal([]byte(data), &e); err != nil {
-			return &silentError{fmt.Errorf("not an event: %w", err)}
-		}
-		fmt.Fprintln(c.out, time.Now().Format(time.TimeOnly), clean(e.Text))
 	}
-	if ctx.Err() != nil {
-		return ctx.Err()
-	}
-	return &silentError{errors.Join(errors.New("the node that was asked has ended"), lines.Err())}
 }
