@@ -22,6 +22,7 @@ type Event struct {
 	Text    string   `json:"text"` // for people
 	Cluster *Cluster `json:"cluster,omitempty"`
 	Member  *Member  `json:"member,omitempty"`
+	Cause   string   `json:"cause,omitempty"` // of a removal, as in engine.SelfRemoved; "" = it is none, or nobody here knows
 }
 
 func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
@@ -78,6 +79,9 @@ func eventOf(node string, e clusterd.Event) Event {
 		ev.Cluster = &c
 	case clusterd.MemberChanged:
 		about(e.Member)
+		ev.Cause = e.Cause
+	case engine.SelfRemoved:
+		ev.Cause = e.Cause
 	case clusterd.ReachabilityChanged:
 		about(e.Member)
 	case engine.InfoChanged:

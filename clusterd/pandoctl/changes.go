@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/wholefile"
@@ -47,50 +46,6 @@ func (c *call) tell(e admin.Effect) error {
 // rebalance is what other clusters have a command for.
 func rebalance(_ context.Context, c *call) error {
 	return c.tell(admin.Effect{Text: "slots and copies rebalance by themselves; pandoctl shards tells where they are"})
-}
-
-// leave returns once the member is gone.
-func leave(ctx context.Context, c *call) error {
-	before, err := c.members(ctx)
-	if err != nil {
-		return err
-	}
-	if err := do("/leave", "at")(ctx, c); err != nil || c.dry {
-		return err
-	}
-	address := c.args[0]
-	for {
-		now, err := c.members(ctx)
-		switch {
-		case ctx.Err() != nil:
-			return fmt.Errorf("%w: %s goes on leaving", errInterrupted, address)
-		case err != nil && before.Node == address: // it has ended, and with it whom to ask
-			return nil
-		case err != nil:
-			return err
-		case uid(now, address) != uid(before, address): // another UID is that of its next process
-			return nil
-		}
-		time.Sleep(pollTime)
-	}
-}
-
-// pollTime is how often a node is asked whether another one is gone.
-const pollTime = 200 * time.Millisecond
-
-func (c *client) members(ctx context.Context) (v admin.Cluster, err error) {
-	_, err = c.ask(ctx, http.MethodGet, "/cluster", nil, &v)
-	return v, err
-}
-
-// uid is that of the member at an address, "" if there is none.
-func uid(c admin.Cluster, address string) string {
-	for _, m := range c.Members {
-		if m.Address == address {
-			return m.UID
-		}
-	}
-	return ""
 }
 
 // backup writes a file that is there when it is whole.

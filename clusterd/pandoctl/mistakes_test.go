@@ -3,12 +3,15 @@ package main
 import (
 	"context"
 	"io"
+	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd"
 )
 
 // want runs a command that ends with this code and says this on standard error.
@@ -112,6 +115,42 @@ func TestNodeFallsSilent(t *testing.T) {
 		c.want(3, "may have been carried out", "finalize", "-admin", "still:1")
 		if left, _ := os.ReadDir(filepath.Dir(file)); len(left) > 0 {
 			c.T.Errorf("the backup has left %v", left)
+		}
+	})
+}
+
+// A script that goes on after leave relies on the member having handed over.
+func TestLeaveThatFails(t *testing.T) {
+	node := func(int) clusterd.Config { return clusterd.Config{Logger: slog.New(slog.DiscardHandler)} }
+	for _, one := range []struct {
+		name, asked string
+		mishap      func(c *terminal)
+		code        int
+		want        string
+	}{
+		{"killed", "n1:1", func(c *terminal) { c.Kill(3) }, 1, "n3:1 was removed before it had left"},
+		{"too slow", "n1:1", func(*terminal) {}, 1, "n3:1 was removed before it had left"},
+		{"killed and asked itself", "n3:1", func(c *terminal) { c.Kill(3) }, 3, "whether n3:1 has handed over is not known"},
+		{"taken down and asked itself", "n3:1", func(c *terminal) { c.must("down", "n3:1") }, 1, "n3:1 was removed before it had left"},
+	} {
+		t.Run(one.name, func(t *testing.T) {
+			runWith(t, 3, node, nil, func(c *terminal) {
+				hold := func(ctx context.Context) error { <-ctx.Done(); return nil }
+				c.Node(3).OnLeave(clusterd.BeforeLeave, "work", hold)
+				c.Node(3).OnLeave(clusterd.HandedOver, "work", hold)
+				done := make(chan struct{})
+				time.AfterFunc(time.Second, func() { defer close(done); one.mishap(c) })
+				c.want(one.code, one.want, "leave", "n3:1", "-admin", one.asked)
+				<-done
+			})
+		})
+	}
+}
+
+func TestLeaveOfAllOneByOne(t *testing.T) {
+	run(t, func(c *terminal) {
+		for _, address := range []string{"n1:1", "n3:1", "n2:1"} {
+			c.want(0, "", "leave", address, "-admin", address)
 		}
 	})
 }

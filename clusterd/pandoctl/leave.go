@@ -1,0 +1,96 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/admin"
+)
+
+// pollTime is how often a node that has left is asked whether it has ended.
+const pollTime = 200 * time.Millisecond
+
+// leave returns once the member is gone, and fails if it has not left in order.
+func leave(ctx context.Context, c *call) error {
+	command, address := do("/leave", "at"), c.args[0]
+	if c.dry {
+		return command(ctx, c)
+	}
+	body, err := c.stream(ctx, http.MethodGet, "/events") // before the command, to miss nothing
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	news := eventsOf(body)
+	first, _, err := news.next()
+	if ctx.Err() != nil {
+		return errInterrupted
+	}
+	if err != nil {
+		return err
+	}
+	before := *cmp.Or(first.Cluster, &admin.Cluster{})
+	if err := command(ctx, c); err != nil {
+		return err
+	}
+	if err = awaitRemoval(news, before, address); err == nil && before.Node == address {
+		c.awaitEnd(ctx, before)
+	}
+	if ctx.Err() != nil {
+		return fmt.Errorf("%w: %s goes on leaving", errInterrupted, address)
+	}
+	return err
+}
+
+// awaitRemoval follows the events until the member at an address is removed.
+func awaitRemoval(news events, before admin.Cluster, address string) error {
+	self, id := before.Node == address, uid(before, address)
+	drained := self && (id == "" || len(before.Members) == 1) // there is nobody to hand over to
+	for {
+		e, _, err := news.next()
+		about := e.Member != nil && e.Member.Address == address && (id == "" || e.Member.UID == id)
+		switch {
+		case err != nil:
+		case about && e.Member.Status == "exiting":
+			drained = true
+		case about && e.Member.Status == "removed", self && e.Type == "SelfRemoved":
+			if drained || e.Cause == "left" || e.Cause == "" {
+				return nil
+			}
+			return fmt.Errorf("%s was removed before it had left, cause %s: what it had not handed over ends as in a crash", address, e.Cause)
+		case e.Type == "SelfRemoved", e.Cluster != nil && uid(*e.Cluster, address) != id:
+			err = &silentError{errors.New("the node that was asked has not seen the end of it")}
+		}
+		switch {
+		case err != nil && drained:
+			return nil
+		case err != nil:
+			return fmt.Errorf("whether %s has handed over is not known: %w", address, err)
+		}
+	}
+}
+
+// awaitEnd waits until the node that is asked has ended. Another UID is that of its next process.
+func (c *client) awaitEnd(ctx context.Context, before admin.Cluster) {
+	for {
+		var now admin.Cluster
+		if _, err := c.ask(ctx, http.MethodGet, "/cluster", nil, &now); err != nil || uid(now, now.Node) != uid(before, before.Node) {
+			return
+		}
+		time.Sleep(pollTime)
+	}
+}
+
+// uid is that of the member at an address, "" if there is none.
+func uid(c admin.Cluster, address string) string {
+	for _, m := range c.Members {
+		if m.Address == address {
+			return m.UID
+		}
+	}
+	return ""
+}
