@@ -75,6 +75,9 @@ func (h *Handler) down(r *http.Request) (string, effect, error) {
 	if err != nil {
 		return "", nil, err
 	}
+	if err := h.needQuorum(); err != nil {
+		return "", nil, err
+	}
 	text := fmt.Sprintf("%s is removed from the cluster, with what it runs", m.Address)
 	if m.Reachable {
 		text += "; it is reachable, and leave would let it hand over first"
@@ -96,20 +99,34 @@ func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 	case s.Finalized >= member.Protocol:
 		return "the upgrade is finalized already", func(context.Context) error { return nil }, nil
 	}
-	return "the upgrade is finalized: no node may go back to the release before", h.node.FinalizeUpgrade, nil
+	return "the upgrade is finalized: no node may go back to the release before", h.node.FinalizeUpgrade, h.needQuorum()
 }
 
 func (h *Handler) shutdown(*http.Request) (string, effect, error) {
-	return fmt.Sprintf("all %d members stop what they run and end", len(h.node.View().Members)), h.node.Shutdown, nil
+	return fmt.Sprintf("all %d members stop what they run and end", len(h.node.View().Members)), h.node.Shutdown, h.needQuorum()
+}
+
+// needQuorum refuses a command that the cluster cannot agree on now. The node would keep
+// it, and carry it out at whatever time the others are back.
+func (h *Handler) needQuorum() error {
+	gone := h.unreachable()
+	if h.node.MayAct() || len(gone) == 0 { // a node that is joining or leaving holds no lease either
+		return nil
+	}
+	return refuse(http.StatusConflict, "this node hears no quorum, and misses %s: ask another node, or start those; if they are gone for good, recover first", some(gone))
+}
+
+func (h *Handler) unreachable() (addresses []string) {
+	for _, m := range h.node.View().Members {
+		if !m.Reachable {
+			addresses = append(addresses, m.Address)
+		}
+	}
+	return addresses
 }
 
 func (h *Handler) recover(*http.Request) (string, effect, error) {
-	var gone []string
-	for _, m := range h.node.View().Members {
-		if !m.Reachable {
-			gone = append(gone, m.Address)
-		}
-	}
+	gone := h.unreachable()
 	switch {
 	case h.node.MayAct():
 		return "", nil, refuse(http.StatusConflict, "this node hears a quorum: there is nothing to recover")

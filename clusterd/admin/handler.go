@@ -133,13 +133,18 @@ func (h *Handler) command(path, about string, f func(r *http.Request) (string, e
 		if err != nil {
 			return nil, err
 		}
+		if r.Form.Has("at") && r.FormValue("at") == "" {
+			return nil, refuse(http.StatusBadRequest, "at is empty: give it the address of a member, or leave it out for this node")
+		}
 		text, do, err := f(r)
 		if err != nil || dry {
 			return Effect{dry, text}, err
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), commandTime)
 		defer cancel()
-		if err := do(ctx); err != nil {
+		if err := do(ctx); errors.Is(err, context.DeadlineExceeded) {
+			return nil, fmt.Errorf("not done within %v, and it may still take effect: %w", commandTime, err)
+		} else if err != nil {
 			return nil, err
 		}
 		h.log.Info("admin command", "command", strings.TrimPrefix(path, "/"), "from", r.RemoteAddr, "effect", text)

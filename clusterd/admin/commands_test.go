@@ -1,0 +1,53 @@
+package admin
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+)
+
+// Without a quorum such a command would do nothing now, and strike when the network heals.
+func TestCommandsThatNeedAQuorum(t *testing.T) {
+	run(t, 3, nil, func(r *rig) {
+		r.Freeze(2)
+		r.Freeze(3)
+		r.Eventually("n1 misses the others", func() bool {
+			var c Cluster
+			r.ask(1, "GET", "/cluster", &c)
+			return !r.Node(1).MayAct() && !c.Members[1].Reachable
+		})
+		for _, path := range []string{"/shutdown?dry-run=true", "/finalize", "/down?member=n3:1", "/shutdown"} {
+			if status, text := r.ask(1, "POST", path, nil); status != http.StatusConflict || !strings.Contains(text, "hears no quorum") {
+				r.T.Errorf("%s: got %d %s, want a refusal", path, status, text)
+			}
+		}
+		r.Thaw(2)
+		r.Thaw(3)
+		time.Sleep(time.Minute)
+		if n := r.Node(1); n.Healthy() != nil || n.Finalized() != 1 {
+			r.T.Errorf("with a quorum again: got %v and protocol %d, want nothing changed", n.Healthy(), n.Finalized())
+		}
+	})
+}
+
+func TestCommandThatTakesTooLong(t *testing.T) {
+	run(t, 1, nil, func(r *rig) {
+		r.at[0].command("/slow", "", func(*http.Request) (string, effect, error) {
+			return "", func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }, nil
+		})
+		if status, text := r.ask(1, "POST", "/slow", nil); status != http.StatusGatewayTimeout || !strings.Contains(text, "may still take effect") {
+			r.T.Errorf("got %d %s", status, text)
+		}
+	})
+}
+
+// A variable that a script has not set must not stand for the node that is asked.
+func TestCommandAtNobody(t *testing.T) {
+	run(t, 2, nil, func(r *rig) {
+		if status, text := r.ask(1, "POST", "/leave?at=", nil); status != http.StatusBadRequest || !strings.Contains(text, "at is empty") {
+			r.T.Errorf("got %d %s", status, text)
+		}
+	})
+}
