@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -76,24 +77,28 @@ func backupMain(args []string, out, errs io.Writer) error {
 
 const tooFewCopies = "of %d shards too few nodes were copied"
 
+// innerDraft is the name of the draft within a folder that is there already.
+const innerDraft = "incomplete.part"
+
 // draftOf makes the folder in which a new one is prepared: it gets its name when it is
-// complete. What has something is refused.
+// complete. What has something is refused. An empty folder gets the draft inside and stays:
+// it may be a mount point or a link to another disk, and has its owner and mode.
 func draftOf(flagName, folder string) (string, error) {
 	if folder == "" {
 		return "", cli.Usagef("-%s is missing: give it a new folder", flagName)
 	}
-	list, err := os.ReadDir(folder)
-	if err == nil && len(list) > 0 {
-		return "", cli.Usagef("-%s %s: it is not empty, and nothing is written over", flagName, folder)
+	folder = filepath.Clean(folder)
+	draft := folder + ".part"
+	if _, err := os.Lstat(folder); !errors.Is(err, os.ErrNotExist) {
+		if err := wantEmpty(folder); err != nil {
+			return "", cli.Usagef("-%s %s: %s", flagName, folder, err)
+		}
+		draft = filepath.Join(folder, innerDraft)
 	}
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return "", cli.Usagef("-%s: %s", flagName, err)
-	}
-	draft := filepath.Clean(folder) + ".part"
 	if err := os.MkdirAll(filepath.Dir(draft), 0o700); err != nil {
 		return "", cli.Usagef("-%s: %s", flagName, err)
 	}
-	err = os.Mkdir(draft, 0o700)
+	err := os.Mkdir(draft, 0o700)
 	if errors.Is(err, os.ErrExist) {
 		return "", cli.Usagef("-%s: %s: is another command at work? If not, delete it", flagName, err)
 	}
@@ -103,12 +108,30 @@ func draftOf(flagName, folder string) (string, error) {
 	return draft, nil
 }
 
-// publish gives a draft its name.
-func publish(draft, folder string) error {
-	if err := os.Remove(folder); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
+// wantEmpty refuses a folder that has more than a draft.
+func wantEmpty(folder string) error {
+	list, err := os.ReadDir(folder)
+	if slices.ContainsFunc(list, func(e os.DirEntry) bool { return e.Name() != innerDraft }) {
+		return errors.New("it is not empty, and nothing is written over")
 	}
-	return errors.Join(wholefile.SyncDir(draft), wholefile.Rename(draft, filepath.Clean(folder)))
+	return err
+}
+
+// publish gives a draft its name, or moves its files into the folder that it is in.
+func publish(draft, folder string) error {
+	if folder = filepath.Clean(folder); filepath.Dir(draft) != folder {
+		return errors.Join(wholefile.SyncDir(draft), wholefile.Rename(draft, folder))
+	}
+	files, err := os.ReadDir(draft)
+	if err = errors.Join(err, wantEmpty(folder)); err != nil {
+		return fmt.Errorf("%s: %w", folder, err)
+	}
+	for _, f := range files {
+		if err := os.Rename(filepath.Join(draft, f.Name()), filepath.Join(folder, f.Name())); err != nil {
+			return err
+		}
+	}
+	return errors.Join(os.Remove(draft), wholefile.SyncDir(folder))
 }
 
 // backup copies the stores of all nodes into a folder. It returns how many shards may lack

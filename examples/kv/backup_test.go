@@ -1,0 +1,69 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// An empty folder that the operator has made stays that folder. It may be a link to another
+// disk, a mount point or the working directory, and has its owner and mode.
+func TestPublishKeepsAnEmptyFolder(t *testing.T) {
+	for _, name := range []string{"disk", "link", "."} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			disk := filepath.Join(dir, "disk")
+			must(t, os.Mkdir(disk, 0o750))
+			if err := os.Symlink(disk, filepath.Join(dir, "link")); err != nil {
+				t.Skip(err)
+			}
+			before, err := os.Stat(disk)
+			must(t, err)
+			if t.Chdir(dir); name == "." {
+				t.Chdir(disk)
+			}
+			draft, err := draftOf("to", name)
+			must(t, err)
+			if _, err := draftOf("to", name); err == nil || !strings.Contains(err.Error(), "is another command at work?") {
+				t.Errorf("a second command: got %v", err)
+			}
+			must(t, os.WriteFile(filepath.Join(draft, "a.db"), nil, 0o600))
+			must(t, publish(draft, name))
+			after, err := os.Stat(disk)
+			must(t, err)
+			if list, _ := os.ReadDir(disk); len(list) != 1 || list[0].Name() != "a.db" || !os.SameFile(before, after) {
+				t.Errorf("got %v, in the same folder: %t; want a.db there", list, os.SameFile(before, after))
+			}
+		})
+	}
+}
+
+func TestPublishWritesOverNothing(t *testing.T) {
+	dir := t.TempDir()
+	draft, err := draftOf("to", dir)
+	must(t, err)
+	must(t, os.WriteFile(filepath.Join(draft, "a.db"), []byte("restored"), 0o600))
+	must(t, os.WriteFile(filepath.Join(dir, "a.db"), []byte("a node's"), 0o600)) // it was started meanwhile
+	err = publish(draft, dir)
+	if text, _ := os.ReadFile(filepath.Join(dir, "a.db")); err == nil || string(text) != "a node's" {
+		t.Errorf("got %v and %q, want an error and the node's file", err, text)
+	}
+}
+
+func TestLinkToAMissingDisk(t *testing.T) {
+	link := filepath.Join(t.TempDir(), "link")
+	if err := os.Symlink(link+"-not-mounted", link); err != nil {
+		t.Skip(err)
+	}
+	if _, err := draftOf("to", link); err == nil {
+		t.Error("it is taken for a new folder")
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
