@@ -315,9 +315,9 @@ func (c *counter) Write(b []byte) (int, error) {
 // not run. The caller closes what is returned, also with an error.
 func openCopies(paths []string) (list []store.Store, err error) {
 	for _, path := range paths {
-		files := []string{path}
-		if found, _ := filepath.Glob(filepath.Join(path, "*"+copySuffix)); len(found) > 0 { // the pattern is a good one
-			files = found
+		files := copiesIn(path)
+		if len(files) == 0 {
+			files = []string{path}
 		}
 		for _, file := range files {
 			c, err := boltstore.OpenCopy(file)
@@ -328,6 +328,17 @@ func openCopies(paths []string) (list []store.Store, err error) {
 		}
 	}
 	return list, nil
+}
+
+// copiesIn are the files in a folder that are named as stores are.
+func copiesIn(folder string) (files []string) {
+	list, _ := os.ReadDir(folder) // what is no folder has none
+	for _, e := range list {
+		if strings.HasSuffix(e.Name(), copySuffix) {
+			files = append(files, filepath.Join(folder, e.Name()))
+		}
+	}
+	return files
 }
 
 func closeAll(list []store.Store) {

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 )
 
 // An empty folder that the operator has made stays that folder. It may be a link to another
@@ -58,6 +60,48 @@ func TestLinkToAMissingDisk(t *testing.T) {
 	}
 	if _, err := draftOf("to", link); err == nil {
 		t.Error("it is taken for a new folder")
+	}
+}
+
+// backupIn makes a folder with a file such as kv backup writes.
+func backupIn(t *testing.T, folder string) {
+	t.Helper()
+	s, err := boltstore.Open(t.TempDir())
+	must(t, err)
+	defer s.Close()
+	snap, err := s.Snapshot()
+	must(t, err)
+	defer snap.Close()
+	must(t, os.MkdirAll(folder, 0o700))
+	file, err := os.Create(filepath.Join(folder, newID()+copySuffix))
+	must(t, err)
+	defer file.Close()
+	_, err = snap.WriteTo(file)
+	must(t, err)
+}
+
+func TestFolderNameIsNoPattern(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "monday[1]")
+	backupIn(t, dir)
+	copies, err := openCopies([]string{dir})
+	defer closeAll(copies)
+	if err != nil || len(copies) != 1 {
+		t.Errorf("got %d copies, %v", len(copies), err)
+	}
+	_, err = idIn(filepath.Join(dir, "7001"))
+	must(t, err)
+	if got := nodesIn(dir); len(got) != 1 {
+		t.Errorf("got the nodes %v, want 7001", got)
+	}
+}
+
+// A node in the folder of a backup would have no keys, and its store would spoil the backup.
+func TestBackupIsNoDirOfANode(t *testing.T) {
+	dir := t.TempDir()
+	backupIn(t, dir)
+	_, err := idIn(dir)
+	if list, _ := os.ReadDir(dir); err == nil || !strings.Contains(err.Error(), "kv restore -from") || len(list) != 1 {
+		t.Errorf("got %v and %v, want a word on kv restore and no new file", err, list)
 	}
 }
 

@@ -97,12 +97,11 @@ func otherNodes(dir string, clients []string) []string {
 
 // nodesIn are the folders of nodes in a directory, which a launcher has made.
 func nodesIn(dir string) (names []string) {
-	if dir == "" {
-		return nil
-	}
-	files, _ := filepath.Glob(filepath.Join(dir, "*", idFile)) // a directory that is no pattern has none
-	for _, f := range files {
-		names = append(names, filepath.Base(filepath.Dir(f)))
+	list, _ := os.ReadDir(dir) // what is no directory has none
+	for _, e := range list {
+		if _, err := os.Stat(filepath.Join(dir, e.Name(), idFile)); err == nil {
+			names = append(names, e.Name())
+		}
 	}
 	return names
 }

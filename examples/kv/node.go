@@ -203,7 +203,7 @@ func idIn(dir string) (string, error) {
 	file := filepath.Join(dir, idFile)
 	text, err := os.ReadFile(file)
 	id := strings.TrimSpace(string(text))
-	if raw, bad := hex.DecodeString(id); err == nil && bad == nil && len(raw) == 20 {
+	if err == nil && isID(id) {
 		return id, nil
 	}
 	if err == nil && id != "" { // an empty one is all that a power cut may leave of it
@@ -215,6 +215,11 @@ func idIn(dir string) (string, error) {
 	if there := nodesIn(dir); len(there) > 0 {
 		return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
+	for _, file := range copiesIn(dir) {
+		if isID(strings.TrimSuffix(filepath.Base(file), copySuffix)) {
+			return "", cli.Usagef("-dir %s is a backup: make a node's folder of it with kv restore -from %s -to NEW-FOLDER", dir, dir)
+		}
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", cli.Usagef("-dir: %s", err)
 	}
@@ -223,6 +228,11 @@ func idIn(dir string) (string, error) {
 		return "", cli.Usagef("-dir: %s", err)
 	}
 	return id, nil
+}
+
+func isID(text string) bool {
+	raw, err := hex.DecodeString(text)
+	return err == nil && len(raw) == 20
 }
 
 // headroom is memory that is never touched, so it takes none. The garbage collector, which
