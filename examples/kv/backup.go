@@ -75,6 +75,8 @@ func backupMain(args []string, out, errs io.Writer) error {
 	return nil
 }
 
+var errNoBackup = errors.New("interrupted: there is no backup")
+
 const tooFewCopies = "of %d shards too few nodes were copied"
 
 // innerDraft is the name of the draft within a folder that is there already.
@@ -138,6 +140,9 @@ func publish(draft, folder string) error {
 // something, since nodes could not be copied.
 func backup(ctx context.Context, as *guest, from, folder string, log io.Writer) (uncertain int, err error) {
 	nodes, err := nodesAt(ctx, as, from)
+	if ctx.Err() != nil {
+		return 0, errNoBackup
+	}
 	if err != nil {
 		return 0, fmt.Errorf("ask %s for its nodes: %w", from, err)
 	}
@@ -146,7 +151,7 @@ func backup(ctx context.Context, as *guest, from, folder string, log io.Writer) 
 		err := copyNode(ctx, as, address, filepath.Join(folder, id+copySuffix), log)
 		switch {
 		case ctx.Err() != nil:
-			return 0, errors.New("interrupted: there is no backup")
+			return 0, errNoBackup
 		case err != nil:
 			say(log, "copy %s: %s", address, err)
 		default:
@@ -171,6 +176,8 @@ func request(ctx context.Context, as *guest, address, command string) (conn net.
 		return nil, nil, 0, err
 	}
 	plain := conn
+	release := context.AfterFunc(ctx, func() { plain.Close() })
+	defer release()
 	if conn, err = as.dialed(plain, address); err != nil {
 		plain.Close()
 		return nil, nil, 0, err
@@ -235,6 +242,7 @@ func nodesAt(ctx context.Context, as *guest, address string) (map[string]string,
 		return nil, err
 	}
 	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	text, err := io.ReadAll(io.LimitReader(in, size))
 	if err != nil {
 		return nil, err

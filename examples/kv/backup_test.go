@@ -1,10 +1,14 @@
 package main
 
 import (
+	"context"
+	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 )
@@ -102,6 +106,28 @@ func TestBackupIsNoDirOfANode(t *testing.T) {
 	_, err := idIn(dir)
 	if list, _ := os.ReadDir(dir); err == nil || !strings.Contains(err.Error(), "kv restore -from") || len(list) != 1 {
 		t.Errorf("got %v and %v, want a word on kv restore and no new file", err, list)
+	}
+}
+
+// Ctrl-C ends a backup at once, also while a node that is held still does not answer.
+func TestBackupIsInterrupted(t *testing.T) {
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer ln.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	go func() {
+		if conn, err := ln.Accept(); err == nil {
+			defer conn.Close()
+			_, _ = conn.Read(make([]byte, 1))
+			cancel()
+			_, _ = io.Copy(io.Discard, conn)
+		}
+	}()
+	began := time.Now()
+	_, err = backup(ctx, &guest{}, ln.Addr().String(), t.TempDir(), io.Discard)
+	if took := time.Since(began); err == nil || !strings.Contains(err.Error(), "interrupted") || took >= copyIdle {
+		t.Errorf("got %v after %v", err, took)
 	}
 }
 
