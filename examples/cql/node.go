@@ -183,6 +183,13 @@ func idIn(dir string) (string, error) {
 	case err != nil && !errors.Is(err, os.ErrNotExist):
 		return "", cli.Usagef("-dir: %s", err)
 	}
+	list, _ := os.ReadDir(dir) // a new directory has no folders
+	for _, e := range list {
+		folder := filepath.Join(dir, e.Name())
+		if _, err := os.Stat(filepath.Join(folder, "id")); err == nil {
+			return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, folder)
+		}
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", cli.Usagef("-dir: %s", err)
 	}
