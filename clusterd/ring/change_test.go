@@ -92,3 +92,38 @@ func TestChange(t *testing.T) {
 		k.get(2, "log", "")
 	})
 }
+
+func appendX(v *wrapperspb.StringValue, _ bool) (*wrapperspb.StringValue, ring.Action) {
+	return wrapperspb.String(v.GetValue() + "x"), ring.Set
+}
+
+// TestChangeWithoutOneCopy: two copies of three are enough for users who get in each other's
+// way, whether or not the third is known to be gone.
+func TestChangeWithoutOneCopy(t *testing.T) {
+	for name, known := range map[string]bool{"removed": true, "silent": false} {
+		t.Run(name, func(t *testing.T) {
+			run(t, 3, onDisks([]*store.Memory{{}, {}, {}}), func(k kit) {
+				k.put(1, "formed", "yes", ring.All)
+				k.Split([]int{1, 2}, []int{3})
+				if known {
+					k.SettleAmong(1, 2)
+					time.Sleep(time.Second)
+				}
+				k.Slow(1, 2, time.Millisecond)
+				var users sync.WaitGroup
+				for node := 1; node <= 2; node++ {
+					at := words.At(k.Node(node))
+					users.Go(func() {
+						for range 5 {
+							if err := at.Change(k.T.Context(), "log", appendX); err != nil {
+								k.T.Error(err)
+							}
+						}
+					})
+				}
+				users.Wait()
+				k.get(1, "log", strings.Repeat("x", 10))
+			})
+		})
+	}
+}

@@ -92,21 +92,37 @@ func (m *Machine) prepared(op *operation) {
 			res.Alike = alike >= need
 		}
 		m.end(op, res)
-	case refused > len(op.r.copies())-need:
+	case refused > len(op.r.copies())-need, refused > 0 && m.heardAll(op):
 		m.end(op, Result{Err: ErrAgain})
 	}
 }
 
 // decided hears whether copies have taken a conditional write. If too many had promised more,
-// it is over once all have answered: the few that took it may still be found by others.
+// it is over once all reachable ones have answered: the few that took it may still be found by others.
 func (m *Machine) decided(op *operation) {
 	need, taken := m.tally(op.Level, op.r, func(c string) bool { a := op.answers[c]; return a != nil && !a.written.Refused })
 	switch {
 	case taken >= need:
 		m.end(op, Result{})
-	case len(op.answers) == len(op.r.copies()):
+	case op.overtaken() && m.heardAll(op):
 		m.end(op, Result{Err: ErrAgain})
 	}
+}
+
+// heardAll reports whether all copies that can be reached have answered.
+func (m *Machine) heardAll(op *operation) bool {
+	return !slices.ContainsFunc(op.r.copies(), func(c string) bool { return op.answers[c] == nil && m.reaches(c) })
+}
+
+// overtaken reports whether a copy has refused the ballot of a request. To begin again with a
+// higher one is always safe, so such a request does not wait long for copies that are silent.
+func (op *operation) overtaken() bool {
+	for _, a := range op.answers { // order: one is enough
+		if a.listed.GetRefused() || op.Ballot.Stamp != nil && a.written.Refused {
+			return true
+		}
+	}
+	return false
 }
 
 // maxLine is how many of the last conditional writes an entry names.

@@ -137,7 +137,7 @@ func (m *Machine) begin(op *operation) {
 		m.end(op, Result{Err: ErrAgain})
 		return
 	}
-	need, have := m.tally(op.Level, op.r, func(c string) bool { return m.members[c].Reachable || c == m.cfg.Self })
+	need, have := m.tally(op.Level, op.r, m.reaches)
 	if have < need && (op.Write == nil || !op.sent) && !m.cfg.off.count {
 		switch {
 		case m.now.Before(m.sure):
@@ -150,6 +150,10 @@ func (m *Machine) begin(op *operation) {
 		return
 	}
 	m.ask(op)
+}
+
+func (m *Machine) reaches(store string) bool {
+	return m.members[store].Reachable || store == m.cfg.Self
 }
 
 // ask sends the request to those copies that have not answered yet, and gives others what
@@ -198,6 +202,8 @@ func (m *Machine) resend() {
 			m.expire(op)
 		case op.phase != op.r.phase() || !op.sent:
 			m.begin(op)
+		case op.overtaken():
+			m.end(op, Result{Err: ErrAgain})
 		default:
 			m.ask(op)
 		}
