@@ -29,7 +29,7 @@ const (
 //
 // The options are [Part] and [Expire]. A key that is changed this way is written in no other
 // one, and whoever has to read the newest value uses Change with [Keep]. The errors are those
-// of Put.
+// of Put, but after [ErrUnknownOutcome] a second call may apply f a second time.
 func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok bool) (M, Action), opts ...WriteOption) error {
 	req, err := t.request(key, opts)
 	if err != nil {
@@ -52,7 +52,7 @@ func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok b
 			}
 		}
 		if err != nil && len(c.tried) > 0 {
-			return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
+			return unknownOutcome{err}
 		}
 		return err
 	}

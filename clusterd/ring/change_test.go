@@ -127,3 +127,27 @@ func TestChangeWithoutOneCopy(t *testing.T) {
 		})
 	}
 }
+
+// TestChangeThatMayHold: once a copy may have taken a change, no error says that nothing was
+// written.
+func TestChangeThatMayHold(t *testing.T) {
+	run(t, 3, inMemory, func(k kit) {
+		k.put(1, "formed", "yes", ring.All)
+		k.Slow(1, 2, 50*time.Millisecond)
+		k.Slow(1, 3, 50*time.Millisecond)
+		// 100 ms to read, 100 ms until the write is refused, and half of the next read
+		ctx, cancel := context.WithTimeout(k.T.Context(), 250*time.Millisecond)
+		defer cancel()
+		err := words.At(k.Node(1)).Change(ctx, "log", func(v *wrapperspb.StringValue, ok bool) (*wrapperspb.StringValue, ring.Action) {
+			keep := func(v *wrapperspb.StringValue, _ bool) (*wrapperspb.StringValue, ring.Action) { return v, ring.Keep }
+			if err := words.At(k.Node(2)).Change(ctx, "log", keep); err != nil { // the far copies promise more
+				k.T.Error(err)
+			}
+			return appendX(v, ok)
+		})
+		if !errors.Is(err, ring.ErrUnknownOutcome) || errors.Is(err, ring.ErrTooFew) {
+			k.T.Errorf("got %v, want ErrUnknownOutcome and not ErrTooFew", err)
+		}
+		k.get(1, "log", "x", ring.All)
+	})
+}

@@ -43,6 +43,18 @@ func (e *CopiesError) Error() string {
 // Unwrap returns [ErrTooFew] or [ErrUnknownOutcome].
 func (e *CopiesError) Unwrap() error { return e.err }
 
+// unknownOutcome is an error that came after a write which some copies may have. It matches all
+// that the error does but [ErrTooFew], which says that nothing was written.
+type unknownOutcome struct{ err error }
+
+func (e unknownOutcome) Error() string { return fmt.Sprintf("%v: %v", ErrUnknownOutcome, e.err) }
+
+func (e unknownOutcome) Is(target error) bool {
+	return target == ErrUnknownOutcome || target != ErrTooFew && errors.Is(e.err, target)
+}
+
+func (e unknownOutcome) As(target any) bool { return errors.As(e.err, target) }
+
 // errorOf is the error of a result in the form that users know.
 func errorOf(res replica.Result) error {
 	if s := res.Short; s.Need > 0 {
