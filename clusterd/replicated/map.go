@@ -80,7 +80,8 @@ func (a MapAt[V]) Set(key string, v V) error {
 	return a.write(spread.Write{Table: a.m.table, Key: key, Value: text, Merged: a.m.merge != nil})
 }
 
-// Delete removes a key. What others have written to it meanwhile, later, stays.
+// Delete removes a key. What others have written to it meanwhile, later, stays, unless it was
+// merged with what is deleted.
 func (a MapAt[V]) Delete(key string) error {
 	return a.write(spread.Write{Table: a.m.table, Key: key, Deleted: true, Merged: a.m.merge != nil})
 }

@@ -30,10 +30,11 @@ type Entry struct {
 	Stamp   Stamp
 	Deleted bool // a tombstone: Value is empty
 	Owned   bool // it lives as long as the member that wrote it
-	Merged  bool // values of one generation are merged; Value begins with the generation
+	Merged  bool // values that no deletion separates are merged; Value begins with the generation
 
 	pqueue.Place // among the tombstones
 	place        uint64
+	after        int64 // of a merged value: the time of the newest deletion that it is known to follow
 }
 
 // Before reports whether a tombstone goes before another one.
@@ -73,7 +74,7 @@ func (e *Entry) sum() uint64 {
 	}
 	if e.Merged { // one stamp may have several values on the way to the merged one
 		b[26] = 1
-		binary.LittleEndian.PutUint64(b[27:], xxhash.Sum64String(e.Value))
+		binary.LittleEndian.PutUint64(b[27:], xxhash.Sum64String(e.Value)+uint64(e.after))
 	}
 	return xxhash.Sum64(b[:])
 }

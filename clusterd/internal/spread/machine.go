@@ -21,7 +21,7 @@ type Config struct {
 	Keep time.Duration
 	// Round is how often a node compares its tables with another one; 0 = 1 s.
 	Round time.Duration
-	// Join merges two values of one generation of a table whose writes say Merged. It
+	// Join merges two values of a table whose writes say Merged. It
 	// commutes, associates and repeats without effect. nil or false = the newest wins.
 	Join func(table, a, b string) (string, bool)
 	// MaxBytes is how much a node writes into its tables, tombstones included. What others

@@ -9,7 +9,7 @@ type rules struct {
 	welcome    bool // a former member brings its memory only if it was away for less than half of that
 	copyFirst  bool // a new member copies a whole tree before it takes part
 	clock      bool // who joins takes over the cluster's time
-	generation bool // merged values of two generations never meet
+	generation bool // merged values from before and after a deletion never meet
 	moves      bool // most of the members of earlier views count too, until all have what was written then
 	owner      bool // rows of who is no member are not taken
 }

@@ -23,7 +23,7 @@ var withoutOne = []struct {
 	{"welcome", rules{welcome: true}, random(159), "deleted at"},
 	{"copy first", rules{copyFirst: true}, random(1), "differ"},
 	{"clock", rules{clock: true}, yearAhead, "lost"},
-	{"generation", rules{generation: true}, random(116), "differ"},
+	{"generation", rules{generation: true}, random(116), "deleted at"},
 	{"moves", rules{moves: true}, replaced, "at Most"},
 	{"owner", rules{owner: true}, random(5), "no member"},
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
 // ErrMalformed is returned for what no machine sends.
@@ -67,8 +69,8 @@ func (m *Machine) write(w Write) {
 const generationSize = 16
 
 // generation is what a merged value begins with: the stamp of the first write after the
-// last deletion. Values of different generations are never merged, else the result would
-// depend on the order in which a value, its deletion and the next value arrive.
+// last deletion. A deletion takes the generations before it. Those that no known deletion
+// separates become one, as old as the first.
 func (m *Machine) generation(old, e *Entry) string {
 	if old != nil && !old.Deleted && old.Merged {
 		return old.Value[:generationSize]
@@ -147,27 +149,35 @@ func (m *Machine) newer(old, e *Entry) *Entry {
 	if old == nil {
 		return e
 	}
-	c := e.born().Compare(old.born())
-	if m.cfg.off.generation && old.Merged && !old.Deleted && !e.Deleted {
-		c = 0
+	first, last := old, e
+	if e.born().Compare(old.born()) <= 0 {
+		first, last = e, old
 	}
+	if !last.Merged || last.Deleted {
+		return last
+	}
+	both := *last
+	both.Place, both.after = pqueue.Place{}, max(first.after, last.after)
 	switch {
-	case c > 0:
-		return e
-	case c < 0 || e.Deleted || !e.Merged:
+	case first.Deleted || !first.Merged:
+		both.after = max(both.after, first.Stamp.Time)
+	case !m.separated(first, last, old) || m.cfg.off.generation:
+		both.Value = first.Value[:generationSize] + m.joinValues(old, e)
+		if first.Stamp.Compare(last.Stamp) > 0 {
+			both.Stamp = first.Stamp
+		}
+	}
+	if !old.Deleted && both.Value == old.Value && both.Stamp == old.Stamp && both.after == old.after {
 		return old
 	}
-	stamp := old.Stamp
-	if e.Stamp.Compare(stamp) > 0 {
-		stamp = e.Stamp
-	}
-	value := m.joinValues(old, e)
-	if value == old.Value && stamp == old.Stamp {
-		return old
-	}
-	return &Entry{
-		Table: old.Table, Key: old.Key, Value: value, Stamp: stamp, Owned: old.Owned, Merged: true, place: old.place,
-	}
+	return &both
+}
+
+// separated reports whether a deletion lies between the generations of two merged values, one of
+// which is held. It may be one whose tombstone is gone.
+func (m *Machine) separated(first, last, held *Entry) bool {
+	born := first.born()
+	return born != last.born() && (born.Time <= last.after || born.Time <= m.purged && first != held)
 }
 
 // born is the stamp that decides: that of the generation where values are merged.
@@ -182,13 +192,13 @@ func (e *Entry) born() Stamp {
 func (m *Machine) joinValues(old, e *Entry) string {
 	if m.cfg.Join != nil {
 		if both, ok := m.cfg.Join(old.Table, old.Payload(), e.Payload()); ok {
-			return old.Value[:generationSize] + both
+			return both
 		}
 	}
-	if c := e.Stamp.Compare(old.Stamp); c > 0 || c == 0 && e.Value > old.Value {
-		return e.Value
+	if c := e.Stamp.Compare(old.Stamp); c > 0 || c == 0 && e.Payload() > old.Payload() {
+		return e.Payload()
 	}
-	return old.Value
+	return old.Payload()
 }
 
 func (m *Machine) changed(old, e *Entry) {

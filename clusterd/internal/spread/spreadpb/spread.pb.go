@@ -188,6 +188,7 @@ type Row struct {
 	Deleted       bool                   `protobuf:"varint,6,opt,name=deleted,proto3" json:"deleted,omitempty"`
 	Owned         bool                   `protobuf:"varint,7,opt,name=owned,proto3" json:"owned,omitempty"`
 	Merged        bool                   `protobuf:"varint,8,opt,name=merged,proto3" json:"merged,omitempty"`
+	After         int64                  `protobuf:"fixed64,9,opt,name=after,proto3" json:"after,omitempty"` // of a merged value: the time of the newest deletion that it is known to follow
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -276,6 +277,13 @@ func (x *Row) GetMerged() bool {
 		return x.Merged
 	}
 	return false
+}
+
+func (x *Row) GetAfter() int64 {
+	if x != nil {
+		return x.After
+	}
+	return 0
 }
 
 type Node struct {
@@ -1044,7 +1052,7 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x03ask\x18\t \x01(\v2\x14.pando.spread.v1.AskH\x00R\x03ask\x121\n" +
 	"\x06answer\x18\n" +
 	" \x01(\v2\x17.pando.spread.v1.AnswerH\x00R\x06answerB\x06\n" +
-	"\x04body\"\xb3\x01\n" +
+	"\x04body\"\xc9\x01\n" +
 	"\x03Row\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\fR\x05table\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x14\n" +
@@ -1053,7 +1061,8 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x04node\x18\x05 \x01(\x06R\x04node\x12\x18\n" +
 	"\adeleted\x18\x06 \x01(\bR\adeleted\x12\x14\n" +
 	"\x05owned\x18\a \x01(\bR\x05owned\x12\x16\n" +
-	"\x06merged\x18\b \x01(\bR\x06merged\"2\n" +
+	"\x06merged\x18\b \x01(\bR\x06merged\x12\x14\n" +
+	"\x05after\x18\t \x01(\x10R\x05after\"2\n" +
 	"\x04Node\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x10\n" +
 	"\x03uid\x18\x02 \x01(\x06R\x03uid\"M\n" +

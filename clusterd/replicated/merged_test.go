@@ -1,0 +1,41 @@
+package replicated_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/replicated"
+)
+
+func cartOf(key string) func(n *clusterd.Node) string {
+	return func(n *clusterd.Node) string {
+		list, _ := carts.At(n).Get(key)
+		return strings.Join(list, " ")
+	}
+}
+
+// TestMergedFirstWrites: values are merged also when neither writer had the key, be it new or
+// deleted. What was there before the deletion stays away.
+func TestMergedFirstWrites(t *testing.T) {
+	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+		must(k, carts.At(k.Node(3)).SetAt(k.T.Context(), replicated.All, "bob", []string{"old"}))
+		must(k, carts.At(k.Node(3)).DeleteAt(k.T.Context(), replicated.All, "bob"))
+		k.Split([]int{1}, []int{2, 3})
+		for _, key := range []string{"ada", "bob"} {
+			must(k, carts.At(k.Node(1)).Set(key, []string{"pear"}))
+			must(k, carts.At(k.Node(2)).Set(key, []string{"bread"}))
+		}
+		must(k, carts.At(k.Node(1)).Set("eve", []string{"old"}))
+		time.Sleep(time.Millisecond)
+		must(k, carts.At(k.Node(2)).Set("eve", []string{"older"}))
+		must(k, carts.At(k.Node(2)).Delete("eve"))
+		must(k, carts.At(k.Node(2)).Set("eve", []string{"milk"}))
+		k.HealAll()
+		everywhere(k, "bread pear", cartOf("ada"), 1, 2, 3)
+		everywhere(k, "bread pear", cartOf("bob"), 1, 2, 3)
+		everywhere(k, "milk", cartOf("eve"), 1, 2, 3)
+	})
+}
