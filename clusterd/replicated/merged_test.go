@@ -39,3 +39,20 @@ func TestMergedFirstWrites(t *testing.T) {
 		everywhere(k, "milk", cartOf("eve"), 1, 2, 3)
 	})
 }
+
+// TestMergedEarlyWrites: what a node writes before it is a member is merged like all else.
+func TestMergedEarlyWrites(t *testing.T) {
+	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
+		for _, key := range []string{"ada", "bob"} {
+			must(k, carts.At(k.Node(1)).SetAt(k.T.Context(), replicated.All, key, []string{"apple"}))
+		}
+		early := carts.At(k.Node(k.Begin()))
+		must(k, early.Delete("bob"))
+		for _, key := range []string{"ada", "bob"} {
+			must(k, early.Set(key, []string{"pear"}))
+			must(k, early.Set(key, []string{"bread"}))
+		}
+		everywhere(k, "apple bread pear", cartOf("ada"), 1, 2, 3)
+		everywhere(k, "bread pear", cartOf("bob"), 1, 2, 3)
+	})
+}

@@ -120,6 +120,9 @@ func (m *Machine) begin() {
 		m.merge(e)
 	}
 	for _, e := range writes {
+		if e.after != 0 && before.early[Name{e.Table, e.Key}] == e { // it has followed a deletion here
+			m.write(Write{Table: e.Table, Key: e.Key, Deleted: true, Merged: true})
+		}
 		m.write(Write{Table: e.Table, Key: e.Key, Value: e.Payload(), Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged})
 	}
 	for _, n := range m.others() {

@@ -56,12 +56,25 @@ func (m *Machine) write(w Write) {
 		e.Value = m.generation(old, e) + w.Value
 	}
 	if !m.join.ready {
+		m.mergeEarly(e)
 		m.join.write(e)
 		m.changed(old, e)
 		return
 	}
 	if m.merge(e) {
 		m.push.add(e)
+	}
+}
+
+// mergeEarly has a merged value of a node without tables include the write before it, whose place
+// it takes. Their stamps decide nothing: the node may have taken over another clock in between.
+func (m *Machine) mergeEarly(e *Entry) {
+	switch before := m.join.early[Name{e.Table, e.Key}]; {
+	case before == nil || !e.Merged || e.Deleted:
+	case before.Deleted:
+		e.after = before.Stamp.Time
+	default:
+		e.Value, e.after = e.Value[:generationSize]+m.joinValues(before, e), before.after
 	}
 }
 
