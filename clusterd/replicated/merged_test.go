@@ -1,6 +1,7 @@
 package replicated_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -54,5 +55,21 @@ func TestMergedEarlyWrites(t *testing.T) {
 		}
 		everywhere(k, "apple bread pear", cartOf("ada"), 1, 2, 3)
 		everywhere(k, "bread pear", cartOf("bob"), 1, 2, 3)
+	})
+}
+
+// TestMergedTooLarge: the limit of a value holds for what the merge makes of it. Else it grows
+// until it fits into no message, and stays on its node without a word.
+func TestMergedTooLarge(t *testing.T) {
+	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {
+		at, large := carts.At(k.Node(1)), strings.Repeat("x", 600<<10)
+		must(k, at.Set("ada", []string{large}))
+		must(k, at.Set("ada", []string{large, "pear"}))
+		if err := at.Set("ada", []string{large + "y"}); !errors.Is(err, replicated.ErrTooLarge) {
+			k.T.Errorf("got %v, want %v", err, replicated.ErrTooLarge)
+		}
+		if got, _ := at.Get("ada"); len(got) != 2 {
+			k.T.Errorf("the cart has %d things, want 2", len(got))
+		}
 	})
 }

@@ -15,7 +15,7 @@ var (
 	ErrNotInstalled = tables.ErrNotInstalled
 	// ErrFull: this node's data has reached 1 GiB. Deleting works.
 	ErrFull = spread.ErrFull
-	// ErrTooLarge: a key has more than 1 KiB, or a value more than 1 MiB.
+	// ErrTooLarge: a key has more than 1 KiB, or a value more than 1 MiB, also once it is merged.
 	ErrTooLarge = spread.ErrTooLarge
 )
 

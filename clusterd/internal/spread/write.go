@@ -28,6 +28,8 @@ func (m *Machine) Write(now time.Time, changes ...Write) error {
 			return fmt.Errorf("%w: the key %.20q… of table %q has %d bytes, the limit is %d", ErrTooLarge, w.Key, w.Table, len(w.Key), MaxKey)
 		case len(w.Value) > MaxValue:
 			return fmt.Errorf("%w: the value of %q in table %q has %d bytes, the limit is %d", ErrTooLarge, w.Key, w.Table, len(w.Value), MaxValue)
+		case w.Merged && m.outgrows(w):
+			return fmt.Errorf("%w: the value of %q in table %q would be merged to more than %d bytes", ErrTooLarge, w.Key, w.Table, MaxValue)
 		}
 		if size += len(w.Key) + len(w.Value) + overhead; !w.Deleted && size > m.cfg.MaxBytes {
 			return fmt.Errorf("%w: %d bytes, the limit is %d", ErrFull, m.tree.bytes, m.cfg.MaxBytes)
@@ -37,6 +39,17 @@ func (m *Machine) Write(now time.Time, changes ...Write) error {
 		m.write(w)
 	}
 	return nil
+}
+
+// outgrows reports whether a merged value would grow beyond MaxValue. Writes that did not know of
+// each other may have made it larger already.
+func (m *Machine) outgrows(w Write) bool {
+	old, ok := m.Get(w.Table, w.Key)
+	if !ok || w.Deleted || m.cfg.Join == nil || len(old.Payload())+len(w.Value) <= MaxValue {
+		return false
+	}
+	both, _ := m.cfg.Join(w.Table, old.Payload(), w.Value)
+	return len(both) > max(MaxValue, len(old.Payload()))
 }
 
 func (m *Machine) write(w Write) {
