@@ -196,10 +196,29 @@ func TestLevels(t *testing.T) {
 	})
 }
 
+// TestDeleteWhatIsOnItsWay: a deletion takes an older value that its node has not heard of yet.
+func TestDeleteWhatIsOnItsWay(t *testing.T) {
+	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+		ctx := k.T.Context()
+		k.Settle()
+		time.Sleep(10 * time.Second) // until Most is two of the three
+		k.Slow(1, 3, 200*time.Millisecond)
+		k.Slow(2, 3, 200*time.Millisecond)
+		for range 2 { // without a tombstone, and with an older one
+			must(k, names.At(k.Node(1)).SetAt(ctx, replicated.Most, "k", "v"))
+			time.Sleep(10 * time.Millisecond)
+			must(k, names.At(k.Node(3)).DeleteAt(ctx, replicated.All, "k"))
+			if v, ok, err := names.At(k.Node(2)).GetAt(ctx, replicated.Most, "k"); ok || err != nil {
+				k.T.Errorf("after a deletion at All: got %q, %t, %v", v, ok, err)
+			}
+		}
+	})
+}
+
 // TestChanges: a reader gets what there is, then the newest value of each key.
 func TestChanges(t *testing.T) {
 	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
-		must(k, names.At(k.Node(1)).SetAt(k.T.Context(), replicated.All, "a", "1")) // who does not know it deletes nothing
+		must(k, names.At(k.Node(1)).SetAt(k.T.Context(), replicated.All, "a", "1"))
 		ctx, cancel := context.WithCancel(k.T.Context())
 		defer cancel()
 		var got []string

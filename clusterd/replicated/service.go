@@ -13,7 +13,7 @@ import (
 var (
 	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
 	ErrNotInstalled = tables.ErrNotInstalled
-	// ErrFull: this node's data has reached 1 GiB. Deleting works.
+	// ErrFull: this node's data has reached 1 GiB. Deleting what it has works.
 	ErrFull = spread.ErrFull
 	// ErrTooLarge: a key has more than 1 KiB, or a value more than 1 MiB, also once it is merged.
 	ErrTooLarge = spread.ErrTooLarge

@@ -17,10 +17,10 @@ var withoutOne = []struct {
 	story func(rules) error
 	want  string // part of what is reported
 }{
-	{"refuse", rules{refuse: true}, random(2), "again"},
+	{"refuse", rules{refuse: true}, random(4), "again"},
 	{"confirmed", rules{confirmed: true}, random(39), "deleted at"},
-	{"keep", rules{keep: true}, random(15), "deleted at"},
-	{"welcome", rules{welcome: true}, random(159), "deleted at"},
+	{"keep", rules{keep: true}, random(80), "deleted at"},
+	{"welcome", rules{welcome: true}, random(111), "differ"},
 	{"copy first", rules{copyFirst: true}, random(1), "differ"},
 	{"clock", rules{clock: true}, yearAhead, "lost"},
 	{"generation", rules{generation: true}, random(116), "deleted at"},

@@ -26,6 +26,7 @@ type world struct {
 	late    bool // some packets arrive hours late
 	slow    bool // cuts last long
 	levels  bool // some write and read at Most
+	blind   bool // keys are deleted also where they are not held
 	disks   bool // processes keep their tables, and are away for a while when they crash
 	view    View
 	changed time.Duration // when somebody last followed a view, or a late packet brought something
@@ -386,6 +387,9 @@ func (p *proc) counter() string { return strconv.FormatUint(p.node.UID, 10) }
 
 func (p *proc) write(c Write) {
 	p.step(func(now time.Time) {
+		if _, held := p.m.Get(c.Table, c.Key); c.Deleted && !held && p.m.join.ready && !p.w.blind {
+			return
+		}
 		if err := p.m.Write(now, c); err != nil {
 			p.w.fail("write: %v", err)
 		}
@@ -451,6 +455,7 @@ func story(seed uint64, off rules) error {
 	}
 	w := newWorld(seed, 2+int(seed%6), off)
 	w.loss, w.late, w.slow, w.levels = 0.2, seed%2 == 0, seed%3 == 0, seed%8 == 6
+	w.blind = seed%10 == 0 || seed%10 == 7
 	if seed%7 == 3 {
 		w.keepDisks()
 	}

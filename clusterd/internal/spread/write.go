@@ -31,7 +31,7 @@ func (m *Machine) Write(now time.Time, changes ...Write) error {
 		case w.Merged && m.outgrows(w):
 			return fmt.Errorf("%w: the value of %q in table %q would be merged to more than %d bytes", ErrTooLarge, w.Key, w.Table, MaxValue)
 		}
-		if size += len(w.Key) + len(w.Value) + overhead; !w.Deleted && size > m.cfg.MaxBytes {
+		if size += len(w.Key) + len(w.Value) + overhead; size > m.cfg.MaxBytes && !m.frees(w) {
 			return fmt.Errorf("%w: %d bytes, the limit is %d", ErrFull, m.tree.bytes, m.cfg.MaxBytes)
 		}
 	}
@@ -39,6 +39,12 @@ func (m *Machine) Write(now time.Time, changes ...Write) error {
 		m.write(w)
 	}
 	return nil
+}
+
+// frees reports whether a write takes no more room. To delete a key that is not held does: its
+// value may be on the way here, so there has to be a tombstone.
+func (m *Machine) frees(w Write) bool {
+	return w.Deleted && m.held(placeOf(w.Table, w.Key), w.Table, w.Key) != nil
 }
 
 // outgrows reports whether a merged value would grow beyond MaxValue. Writes that did not know of
@@ -55,9 +61,6 @@ func (m *Machine) outgrows(w Write) bool {
 func (m *Machine) write(w Write) {
 	place := placeOf(w.Table, w.Key)
 	old := m.held(place, w.Table, w.Key)
-	if w.Deleted && (old == nil || old.Deleted) && m.join.ready {
-		return
-	}
 	e := &Entry{
 		Table: w.Table, Key: w.Key, Value: w.Value, Deleted: w.Deleted, Owned: w.Owned, Merged: w.Merged, place: place,
 		Stamp: Stamp{m.clock.next(m.now), m.cfg.Self.UID},
