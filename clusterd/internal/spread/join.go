@@ -23,6 +23,8 @@ type join struct {
 	copied []*Entry              // what was copied from a member that went before it was all
 	next   time.Time             // when to ask the next member
 	asked  int                   // how often
+
+	catchesUp bool // it has had the tables, and keeps what it has of them: see [Machine.catchUp]
 }
 
 // maxEarlyNews bounds what is heard before there are tables; the rest comes with the
@@ -158,7 +160,7 @@ func (m *Machine) forget() bool {
 			*to = append(*to, e)
 		}
 	})
-	m.tree, m.purged, m.marks.best = hashTree{unstored: m.tree.unstored}, 0, 0
+	m.tree, m.purged, m.inherited, m.marks.best = hashTree{unstored: m.tree.unstored}, 0, 0, 0
 	if u := m.tree.unstored; u != nil {
 		*u = Unstored{Forget: true, Rows: map[Name]*Entry{}}
 	}
@@ -175,6 +177,9 @@ func (m *Machine) welcomes(f *spreadpb.Former) bool {
 	since := m.clock.read(m.now) - int64(m.cfg.Keep/2)
 	left, known := m.gone[f.Uid]
 	recent := known && left >= since && (f.Low >= since || m.begun >= since)
+	if f.Stored && m.begun >= since && f.Low < m.begun { // whoever began the tables may not have known it
+		recent = true
+	}
 	complete := f.Low >= m.purged && m.marks.best >= f.Purged || m.cfg.off.keep // each has had what the other has dropped
 	return recent && complete || m.cfg.off.welcome
 }

@@ -46,25 +46,26 @@ var (
 // Machine keeps the tables of one node equal to those of the others. See the package
 // for what it does.
 type Machine struct {
-	cfg      Config
-	now      time.Time
-	clock    clock
-	tree     hashTree
-	purged   int64 // tombstones up to then are gone: all members had all there was
-	begun    int64 // when the first member began the tables
-	joined   int64 // when this node began to take part
-	view     View
-	restored *spreadpb.Memory // what a store had, until this node takes part
-	gone     map[uint64]int64 // members that were removed lately, and when
-	taking   map[uint64]bool  // the members known to take part: they have copied the tables
-	marks    marks
-	voters   []*spreadpb.Voters // the members of earlier views that still count for Most, see enough
-	join     join
-	push     push
-	pull     *pull
-	round    int64 // of the last comparison
-	pulls    uint64
-	out      Ready
+	cfg       Config
+	now       time.Time
+	clock     clock
+	tree      hashTree
+	purged    int64 // tombstones up to then are gone: all members had all there was
+	begun     int64 // when the first member began the tables
+	inherited int64 // the store that this node began with had all that any member had then
+	joined    int64 // when this node began to take part
+	view      View
+	restored  *spreadpb.Memory // what a store had, until this node takes part
+	gone      map[uint64]int64 // members that were removed lately, and when
+	taking    map[uint64]bool  // the members known to take part: they have copied the tables
+	marks     marks
+	voters    []*spreadpb.Voters // the members of earlier views that still count for Most, see enough
+	join      join
+	push      push
+	pull      *pull
+	round     int64 // of the last comparison
+	pulls     uint64
+	out       Ready
 }
 
 // View is the active view of the cluster.
@@ -177,6 +178,9 @@ func (m *Machine) Receive(now time.Time, msg *spreadpb.Packet) error {
 		return ErrMalformed
 	}
 	peer := m.view.Members[i]
+	if m.join.ready && m.behind(msg.Purged) {
+		m.catchUp(peer, msg.Purged)
+	}
 	if m.join.ready {
 		m.clock.observe(m.now, msg.Time)
 		m.purge(msg.Purged)

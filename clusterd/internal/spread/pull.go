@@ -234,7 +234,7 @@ func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.Answer) (gave bool)
 		m.voters = append(m.voters, a.Views...)
 	}
 	switch {
-	case m.join.ready:
+	case m.join.ready, m.join.catchesUp:
 		return false
 	case m.join.former.Kept && a.Welcome:
 		m.begun = a.Begun // for Keep after that others may bring theirs, and tombstones stay

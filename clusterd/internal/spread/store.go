@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
@@ -40,7 +41,8 @@ func (m *Machine) Restore(now time.Time, memory *spreadpb.Memory, entries []*Ent
 	}
 	m.clock.adopt(now, max(newest, now.UnixNano())) // somebody may have set the machine's back
 	m.purged, m.marks.best = memory.Purged, memory.Low
-	m.join.former = &spreadpb.Former{Uid: memory.Uid, Low: memory.Low, Purged: memory.Purged, Kept: true}
+	m.join.former = &spreadpb.Former{Uid: memory.Uid, Low: memory.Low, Purged: memory.Purged, Kept: true, Stored: true}
+	m.inherited = min(memory.Low, memory.Purged+int64(m.cfg.Keep)) // Low alone may stem from a restart on an old store
 	m.restored = &spreadpb.Memory{Members: slices.Clone(memory.Members), Time: newest}
 }
 
@@ -64,4 +66,34 @@ func (m *Machine) Memory() *spreadpb.Memory {
 	}
 	slices.Sort(members)
 	return &spreadpb.Memory{Uid: m.cfg.Self.UID, Members: members, Low: m.marks.best, Purged: m.purged, Time: m.clock.read(m.now)}
+}
+
+// behind reports whether a member has dropped tombstones from before the tables were begun that
+// this node never had. Then they were begun from an older store than that member's, or from none.
+func (m *Machine) behind(purged int64) bool {
+	return purged > max(m.purged, m.inherited) && purged < m.begun
+}
+
+// catchUp gives up all that is as old as a member's dropped tombstones, and copies its tables.
+// What is newer stays.
+func (m *Machine) catchUp(with member.Node, purged int64) {
+	m.join = newJoin(&spreadpb.Former{Uid: m.cfg.Self.UID})
+	m.join.catchesUp = true
+	for _, e := range m.tree.root.appendTo(nil) {
+		if e.born().Time > purged {
+			continue
+		}
+		m.tree.replace(e, nil)
+		switch {
+		case e.Deleted:
+		case e.Stamp.Time >= m.begun: // merged with a newer write
+			again := *e
+			again.after = 0
+			m.join.write(&again)
+		default:
+			m.join.copied = append(m.join.copied, e)
+		}
+	}
+	m.purged, m.inherited = 0, 0
+	m.begins(with)
 }

@@ -597,6 +597,7 @@ type Former struct {
 	Low           int64                  `protobuf:"fixed64,2,opt,name=low,proto3" json:"low,omitempty"`       // it has all that any member had at that time
 	Kept          bool                   `protobuf:"varint,3,opt,name=kept,proto3" json:"kept,omitempty"`      // it has a memory at all
 	Purged        int64                  `protobuf:"fixed64,4,opt,name=purged,proto3" json:"purged,omitempty"` // it has no tombstones up to then
+	Stored        bool                   `protobuf:"varint,5,opt,name=stored,proto3" json:"stored,omitempty"`  // the memory is from a store
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -657,6 +658,13 @@ func (x *Former) GetPurged() int64 {
 		return x.Purged
 	}
 	return 0
+}
+
+func (x *Former) GetStored() bool {
+	if x != nil {
+		return x.Stored
+	}
+	return false
 }
 
 // Memory is what a store keeps of a machine beside its entries.
@@ -1082,12 +1090,13 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x03Ask\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12/\n" +
 	"\x06former\x18\x02 \x01(\v2\x17.pando.spread.v1.FormerR\x06former\x12+\n" +
-	"\x05parts\x18\x03 \x03(\v2\x15.pando.spread.v1.PartR\x05parts\"X\n" +
+	"\x05parts\x18\x03 \x03(\v2\x15.pando.spread.v1.PartR\x05parts\"p\n" +
 	"\x06Former\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\x06R\x03uid\x12\x10\n" +
 	"\x03low\x18\x02 \x01(\x10R\x03low\x12\x12\n" +
 	"\x04kept\x18\x03 \x01(\bR\x04kept\x12\x16\n" +
-	"\x06purged\x18\x04 \x01(\x10R\x06purged\"r\n" +
+	"\x06purged\x18\x04 \x01(\x10R\x06purged\x12\x16\n" +
+	"\x06stored\x18\x05 \x01(\bR\x06stored\"r\n" +
 	"\x06Memory\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\x06R\x03uid\x12\x18\n" +
 	"\amembers\x18\x02 \x03(\x06R\amembers\x12\x10\n" +

@@ -1,0 +1,75 @@
+package replicated_test
+
+import (
+	"fmt"
+	"maps"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/replicated"
+	"github.com/pando-go/pando/clusterd/sharding/store"
+)
+
+// TestRestartFromTheWorstStore: after the end of all nodes the first one to start has no store,
+// or one that it has not written to for long. Once the others are back all have the newest data,
+// and what the first one has written meanwhile.
+func TestRestartFromTheWorstStore(t *testing.T) {
+	for name, c := range map[string]struct {
+		stores   []*store.Memory
+		away     time.Duration // node 1, before the others end
+		restarts bool          // the others, in that time
+	}{
+		"none":                    {stores: []*store.Memory{nil, {}, {}}},
+		"none, tombstones gone":   {stores: []*store.Memory{nil, {}, {}}, away: 11 * time.Minute},
+		"old, tombstones gone":    {stores: []*store.Memory{{}, {}, {}}, away: 11 * time.Minute},
+		"old, others are unknown": {stores: []*store.Memory{{}, {}, {}}, restarts: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			stored := func(i int) clusterd.Config {
+				if c.stores[i-1] == nil {
+					return hosts(i)
+				}
+				return clusterd.Config{Services: []clusterd.Service{replicated.Host(carts, replicated.StoredIn(c.stores[i-1]))}}
+			}
+			all := func(n *clusterd.Node) string {
+				return fmt.Sprint(maps.Collect(names.At(n).All()), hits.At(n).Value(), " ", elements(n), " ", cartOf("ada")(n))
+			}
+			clustertest.Run(t, 3, stored, func(k *clustertest.Kit) {
+				for _, key := range []string{"deleted", "changed", "same", "late"} {
+					must(k, names.At(k.Node(1)).SetAt(k.T.Context(), replicated.All, key, "old"))
+				}
+				must(k, carts.At(k.Node(1)).Set("ada", []string{"apple"}))
+				must(k, online.At(k.Node(1)).Add("ada"))
+				time.Sleep(5 * time.Second)
+				k.Kill(1)
+				k.SettleAmong(2, 3)
+				for i := 2; i <= 3 && c.restarts; i++ {
+					must(k, k.Node(i).Leave(k.T.Context()))
+					k.Restart(i)
+					time.Sleep(5 * time.Second)
+				}
+				must(k, names.At(k.Node(2)).Delete("deleted"))
+				must(k, names.At(k.Node(2)).Set("changed", "new"))
+				must(k, names.At(k.Node(2)).Set("added", "new"))
+				must(k, online.At(k.Node(2)).Remove("ada"))
+				must(k, online.At(k.Node(2)).Add("bob"))
+				must(k, hits.At(k.Node(2)).Add(7))
+				time.Sleep(c.away + time.Second)
+				k.Kill(2)
+				k.Kill(3)
+
+				k.Restart(1)
+				time.Sleep(time.Second)
+				must(k, names.At(k.Node(1)).Set("since", "first"))
+				must(k, names.At(k.Node(1)).Delete("late"))
+				must(k, carts.At(k.Node(1)).Set("ada", []string{"pear"}))
+				must(k, hits.At(k.Node(1)).Add(1))
+				k.Restart(2)
+				k.Restart(3)
+				everywhere(k, "map[added:new changed:new same:old since:first] 8 bob apple pear", all, 1, 2, 3)
+			})
+		})
+	}
+}
