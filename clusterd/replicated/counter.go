@@ -112,7 +112,8 @@ func newSum(table string) (*sum, *tables.Watcher) {
 // lost takes note of a part of this node that was given up after a long cut. As long as
 // the others have the part as it was before, what it has counted since is known. What it had
 // taken over counts at the others as it did before.
-func (s *sum) lost(e *spread.Entry) {
+func (s *sum) lost(l spread.Lost) {
+	e := l.Entry
 	if e.Key != partKey(uidOf(e.Key)) {
 		return
 	}
@@ -122,7 +123,7 @@ func (s *sum) lost(e *spread.Entry) {
 			before.n, known = n, true
 		}
 	}
-	if known {
+	if known || l.Keeps < takeOverKeeps { // else they may have added it to another part
 		s.owed += readPart(e).n - before.n
 	}
 }

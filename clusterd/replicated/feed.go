@@ -31,7 +31,7 @@ func (f *feed) changed(old, new *spread.Entry) {
 	f.add(i)
 }
 
-func (f *feed) lost(e *spread.Entry) { f.add(&item{key: e.Key, entry: e, lost: true}) }
+func (f *feed) lost(l spread.Lost) { f.add(&item{key: l.Entry.Key, entry: l.Entry, lost: true}) }
 
 func (f *feed) add(i *item) {
 	f.items = append(f.items, i)

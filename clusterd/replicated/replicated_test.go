@@ -393,6 +393,20 @@ func TestLongCut(t *testing.T) {
 	})
 }
 
+// TestFirstCountInALongCut: what a node counts while it is cut off counts also if the others
+// have never heard it count.
+func TestFirstCountInALongCut(t *testing.T) {
+	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+		k.Settle()
+		time.Sleep(5 * time.Second)
+		k.Split([]int{1, 2}, []int{3})
+		must(k, hits.At(k.Node(3)).Add(5))
+		time.Sleep(6 * time.Minute)
+		k.HealAll()
+		everywhere(k, "5", func(n *clusterd.Node) string { return fmt.Sprint(hits.At(n).Value()) }, 1, 2, 3)
+	})
+}
+
 // TestGetDecodesOnce: reading costs a look into a table, whatever the value is.
 func TestGetDecodesOnce(t *testing.T) {
 	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {

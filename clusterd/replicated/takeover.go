@@ -7,6 +7,10 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread"
 )
 
+// takeOverKeeps is how many times spread.Config.Keep pass at least until no row names the part of a
+// former member: once before each step of [sum.takeOver].
+const takeOverKeeps = 3
+
 // takeOver keeps a counter from growing with each restart: the oldest member that counts
 // takes over the parts of those that are gone. All members see the same sum at any time,
 // since each step waits until everybody has the one before:

@@ -83,7 +83,7 @@ func (c *counters) ready(n *counterNode) {
 		case spread.Changed:
 			n.sum.changed(e.Old, e.New)
 		case spread.Lost:
-			n.sum.lost(e.Entry)
+			n.sum.lost(e)
 		}
 	}
 	for _, p := range rd.Packets {

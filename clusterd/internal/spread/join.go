@@ -114,7 +114,7 @@ func (m *Machine) begin() {
 	for _, e := range before.lost { // is told if this node wrote it, and perhaps no other member had it
 		now := m.tree.get(e.place, e.Table, e.Key)
 		if again[Name{e.Table, e.Key}] == nil && !e.Owned && e.Stamp.Node == j.former.Uid && e.Stamp.Time > j.former.Low && (now == nil || now.Stamp != e.Stamp) {
-			m.emit(Lost{e})
+			m.emit(Lost{e, int((m.joined - j.former.Low) / int64(m.cfg.Keep))})
 		}
 	}
 	writes = append(writes, inOrder(again)...)

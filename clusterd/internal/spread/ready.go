@@ -32,7 +32,10 @@ type Reached struct{ ID uint64 }
 
 // Lost hands over what only this node had, and no longer has: its process was away for
 // so long that what others deleted meanwhile could not be told from it.
-type Lost struct{ Entry *Entry }
+type Lost struct {
+	Entry *Entry
+	Keeps int // how often Config.Keep has passed since this node last had all that any had
+}
 
 func (Changed) event() {}
 func (Reached) event() {}

@@ -120,7 +120,7 @@ func (t *Tables) tell(e spread.Event) {
 		t.lost++
 		for _, w := range t.watchers[e.Entry.Table] {
 			if w.Lost != nil {
-				w.Lost(e.Entry)
+				w.Lost(e)
 			}
 		}
 	case spread.Reached:

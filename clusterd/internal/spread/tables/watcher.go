@@ -12,7 +12,7 @@ import (
 // lock of the tables: they are quick and call nothing of them.
 type Watcher struct {
 	Changed func(old, new *spread.Entry) // nil = there is none
-	Lost    func(e *spread.Entry)        // see [spread.Lost]; may be nil
+	Lost    func(spread.Lost)            // may be nil
 	// Tidy is asked once a minute for changes that make the table smaller; may be nil.
 	Tidy func(m *spread.Machine) []spread.Write
 }
