@@ -12,13 +12,14 @@ import (
 // encode returns a value as it travels: protobuf messages in their wire form, text and
 // bytes as they are, all else as JSON.
 func encode[V any](v V) (string, error) {
-	switch v := any(v).(type) {
+	var zero V // readers know V alone, not what is in an interface
+	switch any(zero).(type) {
 	case string:
-		return v, nil
+		return any(v).(string), nil
 	case []byte:
-		return string(v), nil
+		return string(any(v).([]byte)), nil
 	case proto.Message:
-		b, err := proto.MarshalOptions{Deterministic: true}.Marshal(v)
+		b, err := proto.MarshalOptions{Deterministic: true}.Marshal(any(v).(proto.Message))
 		return string(b), err
 	}
 	b, err := json.Marshal(v)

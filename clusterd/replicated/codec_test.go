@@ -6,6 +6,9 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
 type (
@@ -63,4 +66,20 @@ func TestNothingIsLostUnseen(t *testing.T) {
 func tried[V any](v V) error {
 	_, err := encode(v)
 	return err
+}
+
+// TestTextInAnInterface: the type of the map decides how a value travels, not that of the value.
+func TestTextInAnInterface(t *testing.T) {
+	for _, want := range []any{"hello", "12", 12.0} {
+		text, err := encode(want)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := decode[any](text); got != want || err != nil {
+			t.Errorf("got %#v, %v, want %#v", got, err, want)
+		}
+	}
+	if err := tried[proto.Message](wrapperspb.Int64(1)); err == nil {
+		t.Error("a message of a type that no reader knows was taken")
+	}
 }
