@@ -273,8 +273,18 @@ func TestErrors(t *testing.T) {
 		if err := names.At(k.Node(1)).Set("k", strings.Repeat("x", 1<<20+1)); !errors.Is(err, replicated.ErrTooLarge) {
 			k.T.Errorf("a value of more than 1 MiB: got %v", err)
 		}
-		if err := names.At(k.Node(1)).Set(strings.Repeat("x", 1<<10), "v"); !errors.Is(err, replicated.ErrTooLarge) {
+		longest := strings.Repeat("x", 1<<10)
+		if err := errors.Join(names.At(k.Node(1)).Set(longest, "v"), online.At(k.Node(1)).Add(longest)); err != nil {
 			k.T.Errorf("a key of 1 KiB: got %v", err)
+		}
+		for what, err := range map[string]error{
+			"key":     names.At(k.Node(1)).Set(longest+"x", "v"),
+			"element": online.At(k.Node(1)).Add(longest + "x"),
+			"name":    replicated.NewCounter(longest + longest).At(k.Node(1)).Add(1),
+		} {
+			if !errors.Is(err, replicated.ErrTooLarge) {
+				k.T.Errorf("a longer %s: got %v", what, err)
+			}
 		}
 		k.Kill(1)
 		if err := names.At(k.Node(1)).Set("k", "v"); !errors.Is(err, clusterd.ErrStopped) {

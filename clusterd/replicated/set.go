@@ -46,10 +46,10 @@ func (a SetAt) replace(element string, add bool) error {
 		if add {
 			a.index.number++
 			dot := binary.BigEndian.AppendUint64([]byte(element), m.Self())
-			changes = append(changes, spread.Write{Table: a.table, Key: string(binary.BigEndian.AppendUint64(dot, a.index.number))})
+			changes = append(changes, spread.Write{Table: a.table, Key: string(binary.BigEndian.AppendUint64(dot, a.index.number)), Suffix: dotSize})
 		}
 		for _, key := range a.index.rows[element] {
-			changes = append(changes, spread.Write{Table: a.table, Key: key, Deleted: true})
+			changes = append(changes, spread.Write{Table: a.table, Key: key, Deleted: true, Suffix: dotSize})
 		}
 		return changes
 	})

@@ -33,7 +33,7 @@ type Config struct {
 
 // The limits of one write.
 const (
-	MaxKey   = 1 << 10 // bytes of a table's name and a key together
+	MaxKey   = 1 << 10 // bytes of a key, and of a table's name
 	MaxValue = 1 << 20 // bytes
 )
 

@@ -16,6 +16,7 @@ var ErrMalformed = errors.New("spread: malformed")
 type Write struct {
 	Table, Key, Value      string
 	Deleted, Owned, Merged bool // as in [Entry]
+	Suffix                 int  // bytes at the end of Key that are not the program's, and do not count for MaxKey
 }
 
 // Write makes changes: they hold here at once. It refuses all of them or none.
@@ -24,8 +25,10 @@ func (m *Machine) Write(now time.Time, changes ...Write) error {
 	size := m.tree.bytes + m.join.bytes
 	for _, w := range changes {
 		switch {
-		case len(w.Table)+len(w.Key) > MaxKey:
-			return fmt.Errorf("%w: the key %.20q… of table %q has %d bytes, the limit is %d", ErrTooLarge, w.Key, w.Table, len(w.Key), MaxKey)
+		case len(w.Table) > MaxKey:
+			return fmt.Errorf("%w: the table %.20q… has a name of %d bytes, the limit is %d", ErrTooLarge, w.Table, len(w.Table), MaxKey)
+		case len(w.Key)-w.Suffix > MaxKey:
+			return fmt.Errorf("%w: the key %.20q… of table %q has %d bytes, the limit is %d", ErrTooLarge, w.Key, w.Table, len(w.Key)-w.Suffix, MaxKey)
 		case len(w.Value) > MaxValue:
 			return fmt.Errorf("%w: the value of %q in table %q has %d bytes, the limit is %d", ErrTooLarge, w.Key, w.Table, len(w.Value), MaxValue)
 		case w.Merged && m.outgrows(w):
