@@ -633,3 +633,46 @@ func TestHeardOnce(t *testing.T) {
 		}
 	})
 }
+
+// TestGatewayIsCutOff: a client leaves a gateway that answers but reaches no quorum, for a member
+// that it has never been told to use. While there is no such member it stays.
+func TestGatewayIsCutOff(t *testing.T) {
+	clustertest.Run(t, 3, nodes, func(k *clustertest.Kit) {
+		k.Settle()
+		before := connect(k, "", 3)
+		defer before.Close()
+		dial := outside(k)
+		sameSide := connectOver(k, func(ctx context.Context, address string) (net.Conn, error) {
+			if address != k.Address(3) {
+				<-ctx.Done()
+				return nil, ctx.Err()
+			}
+			return dial(ctx, address)
+		}, "", 3)
+		defer sameSide.Close()
+		var heard atomic.Int32
+		reader, err := actor.Spawn(sameSide.System(), "", actor.Func(func(*actor.Context[text], text) error {
+			heard.Add(1)
+			return nil
+		}))
+		must(k, err)
+		must(k, client.Subscribe(k.T.Context(), sameSide, news, reader))
+
+		k.Split([]int{1, 2}, []int{3})
+		k.SettleAmong(1, 2)
+		after := connect(k, "", 3)
+		defer after.Close()
+		for range 20 {
+			must(k, news.Publish(k.Node(3), wrapperspb.String("on this side")))
+			time.Sleep(500 * time.Millisecond)
+		}
+		if got := heard.Load(); got != 20 {
+			k.T.Errorf("the client that reaches no other member has heard %d of 20", got)
+		}
+		for _, c := range []*client.Client{before, after} {
+			if _, err := actor.Ask[text](k.T.Context(), echo.Ref(c.System(), "e").With(wrapperspb.String("m")).Within(time.Second)); err != nil {
+				k.T.Error(err)
+			}
+		}
+	})
+}

@@ -10,8 +10,8 @@
 // Refs of entities, durable ones too, are made with [Client.System] and work as on a node.
 // A client has one connection, which it opens itself: it needs no port that others can dial.
 // It leads to one member, the gateway, which passes on what the client sends, and what others
-// answer. Before the gateway leaves, or when it is silent, another member that can be reached
-// takes its place. The members have [Gateway] among their services.
+// answer. Before the gateway leaves, or when it is silent or reaches no quorum, another member
+// that can be reached takes its place. The members have [Gateway] among their services.
 //
 // A client has no part in the membership: no heartbeats, no gossip, no view, and nobody
 // waits for it when it goes.

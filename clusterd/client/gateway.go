@@ -44,6 +44,8 @@ type (
 		Error   string         `json:"error,omitempty"`
 		Refused map[int]string `json:"refused,omitempty"` // why, by the place in Add
 		Lost    bool           `json:"lost,omitempty"`    // nothing was done: the client is to tell all
+		Apart   bool           `json:"apart,omitempty"`   // this node is in touch with no quorum
+		Beyond  []string       `json:"beyond,omitempty"`  // then: the gateways that it does not reach
 	}
 )
 
@@ -135,7 +137,10 @@ func (g *gateway) leave(ctx context.Context) error {
 // greeted answers a greeting.
 func (g *gateway) greeted(client string, text []byte) []byte {
 	var hello greeting
-	answer := welcome{Nodes: g.others()}
+	answer := welcome{Nodes: g.others(true), Apart: !g.node.MayAct()}
+	if answer.Apart {
+		answer.Beyond = g.others(false)
+	}
 	if err := json.Unmarshal(text, &hello); err != nil {
 		answer.Error = err.Error()
 	} else {
@@ -148,8 +153,8 @@ func (g *gateway) greeted(client string, text []byte) []byte {
 	return b
 }
 
-// others are the members that clients may turn to.
-func (g *gateway) others() (list []string) {
+// others are the members that clients may turn to, of those that this node reaches or does not.
+func (g *gateway) others(reachable bool) (list []string) {
 	g.mu.Lock()
 	leaving := g.leaving
 	g.mu.Unlock()
@@ -158,7 +163,7 @@ func (g *gateway) others() (list []string) {
 			continue
 		}
 		gateway := slices.ContainsFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == published })
-		if gateway && m.Reachable && m.Status == member.Up {
+		if gateway && m.Reachable == reachable && m.Status == member.Up {
 			list = append(list, m.Address)
 		}
 	}

@@ -34,6 +34,7 @@ func (c *Client) follow(ctx context.Context) {
 			return
 		case <-ticker.C:
 			c.subs.retry()
+			c.seek(ctx)
 		case <-c.subs.news:
 		}
 		if err := c.greet(ctx); err != nil && ctx.Err() == nil {
@@ -49,10 +50,34 @@ func (c *Client) part(ctx context.Context) {
 	}
 }
 
+// seek looks for a member that is in touch with a quorum, while the gateway is not. Until one
+// answers the gateway stays: it still serves the topics of its own side.
+func (c *Client) seek(ctx context.Context) {
+	at := c.gateway.Load().Address
+	others := slices.DeleteFunc(slices.Clone(c.beyond), func(a string) bool { return a == at })
+	if len(others) == 0 {
+		return
+	}
+	c.sought++
+	next := others[c.sought%len(others)]
+	if answer, err := c.ask(ctx, next, greeting{}); err == nil && !answer.Apart && slices.Contains(answer.Nodes, next) {
+		c.log.Info("gateway reaches no quorum; taking another", "gateway", at, "next", next)
+		c.move(ctx, next)
+	}
+}
+
+// move leaves a gateway that answers.
+func (c *Client) move(ctx context.Context, next string) {
+	c.part(ctx)
+	c.turnTo(next)
+	c.beyond = nil
+	c.subs.forgotten()
+}
+
 // turn takes another member for gateway.
 func (c *Client) turn(why error) {
 	before := c.gateway.Load().Address
-	others := slices.DeleteFunc(slices.Concat(c.others, c.seeds), func(a string) bool { return a == before })
+	others := slices.DeleteFunc(slices.Concat(c.others, c.beyond, c.seeds), func(a string) bool { return a == before })
 	if len(others) == 0 {
 		return
 	}
@@ -87,16 +112,27 @@ func (c *Client) greet(ctx context.Context) error {
 	c.refused.Store(nil)
 	c.silence = 0
 	c.meet(at)
+	c.hearQuorum(answer)
 	if c.home, c.others = at, answer.Nodes; !answer.Lost {
 		c.subs.answered(hello, answer.Refused)
 	}
 	if len(answer.Nodes) > 0 && !slices.Contains(answer.Nodes, at) { // it leaves
-		c.part(ctx)
-		c.turnTo(answer.Nodes[rand.IntN(len(answer.Nodes))])
-		c.subs.forgotten()
+		c.move(ctx, answer.Nodes[rand.IntN(len(answer.Nodes))])
 	}
 	c.subs.remind()
 	return nil
+}
+
+// hearQuorum notes whom to ask if the gateway reaches no quorum. One that has started again
+// knows nobody, so those that were known before count too.
+func (c *Client) hearQuorum(answer welcome) {
+	if !answer.Apart {
+		c.beyond = nil
+		return
+	}
+	all := slices.Concat(c.beyond, answer.Beyond, c.others, c.seeds)
+	slices.Sort(all)
+	c.beyond = slices.Compact(all)
 }
 
 // meet notes which incarnation of the gateway has answered. What a former one was asked is
