@@ -676,3 +676,41 @@ func TestGatewayIsCutOff(t *testing.T) {
 		}
 	})
 }
+
+// TestNameThatCannotTravel: a name that no greeting can carry is refused at once, and holds up
+// no other subscription.
+func TestNameThatCannotTravel(t *testing.T) {
+	clustertest.Run(t, 1, nodes, func(k *clustertest.Kit) {
+		c := connect(k, "", 1)
+		defer c.Close()
+		reader, err := actor.Spawn(c.System(), "", actor.Func(func(*actor.Context[text], text) error { return nil }))
+		must(k, err)
+		subscribe := func(topic, group string) error {
+			ctx, cancel := context.WithTimeout(k.T.Context(), time.Second)
+			defer cancel()
+			return client.Subscribe(ctx, c, pubsub.NewTopic[text](topic), reader, pubsub.InGroup(group))
+		}
+		for _, name := range []string{"a\xff", "a\x00", strings.Repeat("x", 513), strings.Repeat("x", 5<<20)} {
+			for _, err := range []error{subscribe(name, ""), subscribe("news", name)} {
+				if !errors.Is(err, pubsub.ErrBadName) {
+					k.T.Errorf("%.10q of %d bytes: got %.100v, want %v", name, len(name), err, pubsub.ErrBadName)
+				}
+			}
+		}
+		must(k, subscribe(strings.Repeat("x", 512), strings.Repeat("x", 128)))
+	})
+}
+
+// TestGatewayWithoutTopics: who subscribes hears why the gateway refuses.
+func TestGatewayWithoutTopics(t *testing.T) {
+	bare := func(int) clusterd.Config { return clusterd.Config{Services: []clusterd.Service{client.Gateway()}} }
+	clustertest.Run(t, 1, bare, func(k *clustertest.Kit) {
+		c := connect(k, "", 1)
+		defer c.Close()
+		reader, err := actor.Spawn(c.System(), "", actor.Func(func(*actor.Context[text], text) error { return nil }))
+		must(k, err)
+		if err := client.Subscribe(k.T.Context(), c, news, reader); err == nil || !strings.Contains(err.Error(), "pubsub.Host") {
+			k.T.Errorf("got %v, want an error that names pubsub.Host", err)
+		}
+	})
+}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/topicname"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
@@ -22,6 +23,9 @@ func Publish[M any](c *Client, t pubsub.Topic[M], m M) { c.send("publish", t.Nam
 // before, the subscription stands all the same, and begins with the next gateway.
 func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who actor.Ref[M], opts ...pubsub.Option) error {
 	s := subscription{Topic: t.Name(), Group: pubsub.GroupOf(opts...), Actor: who.PID().GetId()}
+	if err := topicname.Check(s.Topic, s.Group); err != nil { // a greeting may not be able to carry it
+		return fmt.Errorf("client: %w", err)
+	}
 	if who.PID().GetAddress() != c.sys.Address() {
 		return fmt.Errorf("client: %w: %s", pubsub.ErrNotLocal, who)
 	}

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"iter"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/spread"
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/topicname"
 )
 
 // The errors of this package, beside clusterd.ErrStopped.
@@ -19,7 +19,7 @@ var (
 	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
 	ErrNotInstalled = errors.New("pubsub: not installed on this node: add pubsub.Host to Services")
 	// ErrBadName: a topic has 1 to 512 bytes of UTF-8, a group up to 128.
-	ErrBadName = errors.New("pubsub: bad name")
+	ErrBadName = topicname.ErrBad
 	// ErrFull: this node's subscriptions and replicated data have reached 1 GiB.
 	ErrFull = spread.ErrFull
 	// ErrNotLocal: an actor subscribes on the node that it runs on; an entity, as long as it
@@ -67,11 +67,11 @@ func (t Topic[M]) Subscribe(n *clusterd.Node, who actor.Ref[M], opts ...Option) 
 	for _, o := range opts {
 		o(&s)
 	}
+	if err := topicname.Check(s.topic, s.group); err != nil {
+		return err
+	}
 	pid := who.PID()
-	switch {
-	case len(s.group) > maxGroup || !utf8.ValidString(s.group) || strings.Contains(s.group, "\x00"):
-		return fmt.Errorf("%w: group %.140q", ErrBadName, s.group)
-	case pid == nil || pid.Address != n.System().Address():
+	if pid == nil || pid.Address != n.System().Address() {
 		return fmt.Errorf("%w: %s", ErrNotLocal, s.ref)
 	}
 	return h.subscribe(s, pid)
@@ -132,16 +132,11 @@ func (t Topic[M]) Members(n *clusterd.Node) iter.Seq[Member[M]] {
 }
 
 func (t Topic[M]) hub(n *clusterd.Node) (*hub, error) {
-	if t.name == "" || len(t.name) > maxTopic || !utf8.ValidString(t.name) || strings.Contains(t.name, "\x00") {
-		return nil, fmt.Errorf("%w: topic %.520q", ErrBadName, t.name)
+	if err := topicname.Check(t.name, ""); err != nil {
+		return nil, err
 	}
 	return hubOf(n)
 }
-
-const (
-	maxTopic = 512
-	maxGroup = 128
-)
 
 // table has a row for each subscription, which belongs to the subscriber's node.
 const table = "topics"
