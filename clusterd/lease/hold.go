@@ -17,8 +17,8 @@ import (
 // than it has seen.
 //
 // owner is for people: each call is an owner of its own, also of the same name. It returns
-// without having called work when ctx ends, or with the error of a store that does not
-// answer.
+// without having called work when ctx ends, with the error of a store that does not answer,
+// or with ErrLost if its answer took longer than ttl.
 func Hold(ctx context.Context, s Store, owner string, ttl time.Duration, work func(ctx context.Context, number uint64) error) error {
 	if ttl <= 0 {
 		return fmt.Errorf("%w: a TTL of %v", ErrBadRecord, ttl)
@@ -47,6 +47,12 @@ func Hold(ctx context.Context, s Store, owner string, ttl time.Duration, work fu
 		defer cancel()
 		_ = s.Release(last, owner) // else it ends by itself
 	}()
+	switch {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case time.Since(began) >= ttl:
+		return fmt.Errorf("%w: the store took longer than the TTL of %v", ErrLost, ttl)
+	}
 	return work(held, grant.Number)
 }
 

@@ -95,3 +95,21 @@ func TestHoldWhileWorkEnds(t *testing.T) {
 		}
 	})
 }
+
+// TestHoldBeginsNoWorkInVain: work is not called once ctx has ended, nor under a lease that ran
+// out before the store's answer came.
+func TestHoldBeginsNoWorkInVain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ended, cancel := context.WithCancel(t.Context())
+		cancel()
+		never := func(context.Context, uint64) error { t.Error("work was called"); return nil }
+		register := &memory{}
+		if err := Hold(ended, New(register), "node", ttl, never); !errors.Is(err, context.Canceled) || register.record.Owner != "" {
+			t.Errorf("after the end: Hold() = %v with owner %q, want %v and none", err, register.record.Owner, context.Canceled)
+		}
+		slow := &memory{delay: func() time.Duration { return ttl / 2 }}
+		if err := Hold(t.Context(), New(slow), "node", ttl, never); !errors.Is(err, ErrLost) {
+			t.Errorf("with a slow store: Hold() = %v, want %v", err, ErrLost)
+		}
+	})
+}
