@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"time"
+	"unicode/utf8"
 
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
@@ -37,8 +38,12 @@ func (f *File) Load(ctx context.Context) (r Record, err error) {
 	return r, err
 }
 
-// Swap implements Register.
+// Swap implements Register. It returns ErrBadRecord for an owner or a note that is no UTF-8,
+// since JSON would change it.
 func (f *File) Swap(ctx context.Context, old, next Record) error {
+	if !utf8.ValidString(next.Owner) || !utf8.ValidString(next.Note) {
+		return fmt.Errorf("%w: a file keeps owners and notes of UTF-8 only", ErrBadRecord)
+	}
 	return f.locked(ctx, func() error {
 		now, err := f.read()
 		if err != nil {

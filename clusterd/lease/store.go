@@ -66,6 +66,9 @@ func New(r Register) Store { return &keeper{register: r} }
 // drift is ρ: by how much the rate of a clock may be wrong.
 const drift = 0.05
 
+// longestWait is about 292 years: what is longer would overflow a Duration.
+const longestWait = 1<<63 - 1<<10
+
 // keeper is a Store over a Register.
 type keeper struct {
 	register Register
@@ -102,7 +105,7 @@ func (k *keeper) Acquire(ctx context.Context, owner string, ttl time.Duration) (
 	}
 	if old.Owner != "" && old.Owner != owner {
 		// The holder's clock may be slow, and this one fast.
-		wait := time.Duration(float64(old.TTL) * (1 + drift) / (1 - drift))
+		wait := time.Duration(min(float64(old.TTL)*(1+drift)/(1-drift), longestWait))
 		if unchanged < wait {
 			return Grant{}, &HeldError{Owner: old.Owner, For: wait - unchanged}
 		}
@@ -127,7 +130,7 @@ func (k *keeper) Renew(ctx context.Context, owner string, ttl time.Duration, not
 	switch {
 	case err != nil:
 		return Grant{}, err
-	case old.Owner != owner:
+	case old.Owner != owner, owner == "":
 		return Grant{}, ErrLost
 	}
 	next := old

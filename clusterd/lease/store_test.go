@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -261,4 +262,41 @@ func FuzzFile(f *testing.F) {
 			t.Errorf("%q: granted as number 0", text)
 		}
 	})
+}
+
+// TestLongestTTL: a lease for ever is not one that has run out.
+func TestLongestTTL(t *testing.T) {
+	register := &memory{}
+	if _, err := New(register).Acquire(t.Context(), "a", math.MaxInt64); err != nil {
+		t.Fatal(err)
+	}
+	var held *HeldError
+	if _, err := New(register).Acquire(t.Context(), "b", ttl); !errors.As(err, &held) {
+		t.Errorf("a second owner: got %v, want a HeldError", err)
+	}
+}
+
+// TestRenewByNobody: a free lease is not held by the owner without a name.
+func TestRenewByNobody(t *testing.T) {
+	if _, err := New(&memory{}).Renew(t.Context(), "", ttl, ""); !errors.Is(err, ErrLost) {
+		t.Errorf("got %v, want %v", err, ErrLost)
+	}
+}
+
+// TestFileRefusesWhatItWouldChange: JSON replaces each byte that is no UTF-8 by three others.
+// The owner would be another one, and a note too long for anybody to load the record again.
+func TestFileRefusesWhatItWouldChange(t *testing.T) {
+	s := New(&File{Path: filepath.Join(t.TempDir(), "lease")})
+	if _, err := s.Acquire(t.Context(), "a\xff", 0); !errors.Is(err, ErrBadRecord) {
+		t.Errorf("an owner: got %v, want %v", err, ErrBadRecord)
+	}
+	if _, err := s.Acquire(t.Context(), "a", ttl); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.Renew(t.Context(), "a", ttl, strings.Repeat("\xff", MaxText)); !errors.Is(err, ErrBadRecord) {
+		t.Errorf("a note: got %v, want %v", err, ErrBadRecord)
+	}
+	if _, err := s.Renew(t.Context(), "a", ttl, ""); err != nil {
+		t.Errorf("afterwards: %v", err)
+	}
 }
