@@ -251,9 +251,9 @@ func (h *hub) members(name string) []subscription {
 	return nil
 }
 
-// reachable are the addresses of the members that can be reached.
+// reachable are the addresses of the members that can be reached, and this node's before it is one.
 func (h *hub) reachable() map[string]bool {
-	list := map[string]bool{}
+	list := map[string]bool{h.sys.Address(): true}
 	for _, m := range h.node.View().Members {
 		list[m.Address] = m.Reachable
 	}

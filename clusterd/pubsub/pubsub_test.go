@@ -366,6 +366,23 @@ func TestManyRouters(t *testing.T) {
 	})
 }
 
+// TestRouterBeforeJoining: a node reaches its own subscribers before it is a member.
+func TestRouterBeforeJoining(t *testing.T) {
+	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {
+		k.Kill(1)
+		i := k.Begin()
+		l := listenAs(k, i, "worker")
+		must(k, news.Subscribe(k.Node(i), l.ref))
+		r, err := pubsub.Router(k.Node(i), "", news, actor.RoundRobin[text])
+		must(k, err)
+		r.Tell(wrapperspb.String("job"))
+		time.Sleep(time.Second)
+		if got := l.text(); got != "job" {
+			k.T.Errorf("got %q, want the job", got)
+		}
+	})
+}
+
 // TestRouterKeepsSuccessors: a subscriber whose name another one takes over at once, also
 // where a whole node starts again, has its place in routers on other nodes.
 func TestRouterKeepsSuccessors(t *testing.T) {
