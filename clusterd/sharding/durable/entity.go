@@ -4,6 +4,8 @@ import (
 	"container/list"
 	"fmt"
 	"time"
+
+	"google.golang.org/protobuf/proto"
 )
 
 // entity is an entity whose behavior is in memory.
@@ -20,6 +22,7 @@ type entity struct {
 	used   time.Time
 	place  *list.Element // in home.recent, nil if it stands
 	up     bool          // its behavior has started
+	preset bool          // its constructor makes a state that is not empty
 
 	holdSeq   uint64 // its outputs up to this command wait, or waited,
 	holdLevel Level  // for this level
@@ -57,6 +60,9 @@ func (h *home) renew(e *entity) {
 		}()
 		if e.actorOf, err = e.kind.start(e.key.id); err != nil {
 			return err
+		}
+		if b, ok := e.behavior.(Stateful); ok {
+			e.preset = proto.Size(b.State()) > 0
 		}
 		return e.rec.restore(e.behavior)
 	}()

@@ -31,8 +31,9 @@ type Behavior[M any] interface {
 type Stateful interface {
 	// State returns the message in which the behavior keeps its state, the same
 	// one each time. What is stored is unmarshaled into it before the first
-	// message; after each message that is not said to be [Context.Unchanged], the
-	// state is stored if it differs from what is stored.
+	// message, in place of the values that Kind.New has put there; maps and inner
+	// messages that New has allocated stay so. After each message that is not said to
+	// be [Context.Unchanged], the state is stored if it differs from what is stored.
 	State() proto.Message
 }
 

@@ -164,11 +164,32 @@ func (r *record) restore(behavior any) error {
 	}
 	switch b := behavior.(type) {
 	case Stateful:
+		if r.state == nil {
+			return nil // it has timers alone
+		}
+		blank(b.State().ProtoReflect())
 		return proto.UnmarshalOptions{Merge: true}.Unmarshal(r.state, b.State())
 	case Sourced:
 		return r.replay(b)
 	}
 	return nil
+}
+
+// blank removes the values that a constructor has put into a state. Else they would stand in for
+// zeros, which are not encoded, and lists would have them twice. Unlike proto.Reset it keeps the
+// maps and inner messages that were allocated: the behavior may write to them.
+func blank(m protoreflect.Message) {
+	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+		switch {
+		case f.IsMap():
+			v.Map().Range(func(k protoreflect.MapKey, _ protoreflect.Value) bool { v.Map().Clear(k); return true })
+		case f.Message() != nil && !f.IsList() && f.ContainingOneof() == nil:
+			blank(v.Message())
+		default:
+			m.Clear(f)
+		}
+		return true
+	})
 }
 
 // replay restores a Sourced. Its snapshot is stored as an event is.
@@ -244,7 +265,7 @@ func (c *Context) changeState() (*durablepb.Change, error) {
 		if err != nil {
 			return nil, fmt.Errorf("durable: state: %w", err)
 		}
-		if e.rec == nil && len(state) == 0 || e.rec != nil && bytes.Equal(state, e.rec.state) {
+		if e.has(state) {
 			return nil, nil
 		}
 		ch.Replace, ch.State = true, state
@@ -256,6 +277,14 @@ func (c *Context) changeState() (*durablepb.Change, error) {
 		return ch, c.sourced(b, ch)
 	}
 	return nil, nil
+}
+
+// has tells whether a Stateful would start with this state.
+func (e *entity) has(state []byte) bool {
+	if e.rec == nil || e.rec.state == nil {
+		return len(state) == 0 && !e.preset
+	}
+	return bytes.Equal(state, e.rec.state)
 }
 
 // due tells whether a snapshot is to take the place of the events, with those that
