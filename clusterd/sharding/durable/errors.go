@@ -61,6 +61,11 @@ var codes = []struct {
 	{"durable.unknown-outcome", ErrUnknownOutcome},
 }
 
+// transient tells whether a message that has ended with err may be handled at another try.
+func transient(err error) bool {
+	return errors.Is(err, ErrNotDone) && !errors.Is(err, ErrTooLarge) && !errors.Is(err, ErrBadID)
+}
+
 // failure is the form in which an error travels.
 func failure(err error) *actor.Failure {
 	for _, c := range codes {

@@ -7,7 +7,6 @@ import (
 	"runtime/debug"
 	"slices"
 	"sort"
-	"time"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
@@ -28,7 +27,7 @@ func (h *home) handle(m *call) {
 	}
 	if e.fault != nil {
 		h.svc.refuse(m.from, e.fault)
-		h.again = time.Now().Add(ringAgain)
+		h.ringLater()
 		h.forget(e)
 		return
 	}

@@ -175,7 +175,7 @@ func (h *home) Take(kind, id string, msg any, since time.Time) {
 func (h *home) giveBack(m *call) {
 	switch m.msg.(type) {
 	case fire: // the shard's state has it
-		h.again = time.Now().Add(ringAgain)
+		h.ringLater()
 		return
 	case begin, parcel: // whoever needs it does it again
 		return

@@ -185,7 +185,7 @@ func (h *home) accept(m *call, d *durablepb.Delivery) {
 // comes again, and for a day what only a newer program can read; else it is taken, so that
 // the next ones can come.
 func (h *home) refused(c *Context, p parcel, err error) {
-	again := errors.Is(err, ErrNotDone) && !errors.Is(err, ErrTooLarge) && !errors.Is(err, ErrBadID)
+	again := transient(err)
 	if errors.Is(err, errUnread) && !late(p.Send, h.began, time.Now()) {
 		again = true
 		h.svc.log.Warn("message of another entity waits for a newer program", "kind", c.Kind(), "id", c.ID(), "error", err)

@@ -53,8 +53,7 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	if err != nil {
 		return fmt.Errorf("durable: timer: %w", err)
 	}
-	full := c.entity.rec.pending()+len(c.timers) >= maxTimers || c.home.rep.pending() >= maxPending
-	if _, old := c.entity.rec.timer(name); !old && full && !c.home.svc.cfg.without.bounds {
+	if !c.roomFor(name) && !c.home.svc.cfg.without.bounds {
 		c.fault = ErrFull
 		return ErrFull
 	}
@@ -64,6 +63,31 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data,
 	})
 	return nil
+}
+
+// roomFor tells whether the entity may have a timer of a name, beside those that this message
+// leaves it.
+func (c *Context) roomFor(name string) bool {
+	rec := c.entity.rec
+	others := rec.pending()
+	if _, old := rec.timer(name); old {
+		others--
+	} else if c.home.rep.pending() >= maxPending {
+		return false
+	}
+	if others+len(c.timers) < maxTimers {
+		return true
+	}
+	for _, t := range c.timers {
+		switch _, old := rec.timer(t.GetName()); {
+		case t.GetName() == name:
+		case t.GetSeq() == 0:
+			others--
+		case !old:
+			others++
+		}
+	}
+	return others < maxTimers
 }
 
 // nanos is a time as it is stored: the nearest that can be.
@@ -294,15 +318,23 @@ func (c *Context) open(msg any) (any, error) {
 	return opened, nil
 }
 
+// ringLater has the timers tried again whose messages could not be handled. A time that is set
+// stays, or failures in a row would put it off for ever.
+func (h *home) ringLater() {
+	if h.again.IsZero() {
+		h.again = time.Now().Add(ringAgain)
+	}
+}
+
 // missed is called when a timer's message has failed. What the behavior refused is over;
 // what could not be stored, or not be read yet, comes again.
 func (h *home) missed(c *Context, t *timer, err error) {
-	if errors.Is(err, ErrNotDone) || errors.Is(err, errUnread) {
-		h.again = time.Now().Add(ringAgain)
+	if transient(err) || errors.Is(err, errUnread) {
+		h.ringLater()
 	} else if err := h.propose(c.entity, c.level, &durablepb.Change{
 		Kind: t.key.kind, Id: t.key.id, Timers: []*durablepb.Timer{{Name: t.name}},
 	}); err != nil {
-		h.again = time.Now().Add(ringAgain)
+		h.ringLater()
 	}
 	h.svc.log.Warn("message of a timer failed", "kind", t.key.kind, "id", t.key.id, "timer", t.name, "error", err)
 }

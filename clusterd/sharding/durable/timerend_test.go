@@ -1,0 +1,116 @@
+package durable_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
+)
+
+// TestTimersThatEndMakeRoom: the limit is of the timers that a message leaves, not of those
+// that it touches.
+func TestTimersThatEndMakeRoom(t *testing.T) {
+	const fill, renew, swap, ring = 1, 2, 3, 4
+	set := func(c *durable.Context, n int) (err error) {
+		for i := range n {
+			err = cmp.Or(err, c.After(time.Hour, fmt.Sprint(i), wrapperspb.Int64(ring)))
+		}
+		return err
+	}
+	kind := script{receive: func(c *durable.Context, rung *int64, m int64) error {
+		c.Reply(wrapperspb.Int64(m))
+		switch m {
+		case fill:
+			return set(c, 600)
+		case renew:
+			return set(c, 1000)
+		case swap:
+			c.Cancel("0")
+			return errors.Join(c.After(time.Minute, "other", wrapperspb.Int64(ring)), c.After(time.Hour, "other", wrapperspb.Int64(ring)))
+		}
+		*rung++
+		return c.After(24*time.Hour, fmt.Sprint("next ", *rung), wrapperspb.Int64(ring))
+	}}.kind("clock")
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		for _, m := range []int64{fill, renew, swap} {
+			if _, err := askKit(k, kind, "c", m); err != nil {
+				k.Errorf("message %d: %v", m, err)
+			}
+		}
+		k.Advance(time.Hour)
+		var rung wrapperspb.Int64Value
+		if k.State(kind, "c", &rung); rung.Value != 1000 || len(k.Timers(kind, "c")) != 1000 {
+			k.Errorf("%d timers have set their successors and %d are left, want 1000 of each", rung.Value, len(k.Timers(kind, "c")))
+		}
+	}, kind)
+}
+
+// TestTimerThatCanNeverBeHandledEnds: it is not tried again every second for ever.
+func TestTimerThatCanNeverBeHandledEnds(t *testing.T) {
+	for name, fail := range map[string]func(c *durable.Context) error{
+		"too large": func(c *durable.Context) error {
+			return c.Send(Journal.Ref(c.System(), "j"), wrapperspb.String(strings.Repeat("x", 3<<20)))
+		},
+		"bad id": func(c *durable.Context) error { return c.Send(Journal.Ref(c.System(), ""), wrapperspb.String("x")) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			tries := 0
+			kind := script{receive: func(c *durable.Context, _ *int64, m int64) error {
+				if m == 1 {
+					return c.After(time.Second, "t", wrapperspb.Int64(2))
+				}
+				tries++
+				return fail(c)
+			}}.kind("clock")
+			durabletest.Run(t, func(k *durabletest.Kit) {
+				kind.Ref(k.System(), "c").Tell(wrapperspb.Int64(1))
+				k.Advance(10 * time.Second)
+				if left := len(k.Timers(kind, "c")); tries != 1 || left != 0 {
+					k.Errorf("got %d tries and %d timers, want one try and no timer", tries, left)
+				}
+			}, kind, Journal)
+		})
+	}
+}
+
+// TestTimerComesAgainBesideABrokenEntity: asks of an entity that cannot start do not put off
+// the timers of its shard that are to be tried again.
+func TestTimerComesAgainBesideABrokenEntity(t *testing.T) {
+	tries := 0
+	kind := script{
+		started: func(c *durable.Context, _ *int64) error {
+			if c.ID() == "broken" {
+				return errors.New("never")
+			}
+			return nil
+		},
+		receive: func(c *durable.Context, _ *int64, m int64) error {
+			if m == 1 {
+				return c.After(time.Second, "t", wrapperspb.Int64(2))
+			}
+			if tries++; tries == 1 {
+				return durable.ErrDiskFull
+			}
+			return nil
+		},
+	}.kind("clock")
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		kind.Ref(k.System(), "c").Tell(wrapperspb.Int64(1))
+		for range 100 {
+			k.Advance(300 * time.Millisecond)
+			if _, err := askKit(k, kind, "broken", 1); err == nil {
+				k.Fatal("the broken entity answers")
+			}
+		}
+		if left := len(k.Timers(kind, "c")); tries != 2 || left != 0 {
+			k.Errorf("after 30 s: got %d tries and %d timers, want two tries and no timer", tries, left)
+		}
+	}, kind)
+}
