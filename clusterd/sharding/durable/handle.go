@@ -26,7 +26,7 @@ func (h *home) handle(m *call) {
 		h.prepare(e, m)
 	}
 	if e.fault != nil {
-		h.svc.refuse(m.from, e.fault)
+		h.decline(m, e.fault)
 		h.ringLater()
 		h.forget(e)
 		return
@@ -59,6 +59,18 @@ func (h *home) handle(m *call) {
 	h.hold(e, c.level, m, own, c.out)
 	if c.deleted {
 		h.revive(e)
+	}
+}
+
+// decline ends a message that no behavior has seen: its asker is told, else it is a dead letter.
+func (h *home) decline(m *call, err error) {
+	switch m.msg.(type) {
+	case begin, fire, parcel: // it comes again
+	default:
+		if m.from == nil {
+			h.svc.sys.DeadLetter(key{m.kind.name, m.id}.pid(h.svc.sys), nil, m.msg, err)
+		}
+		h.svc.refuse(m.from, err)
 	}
 }
 

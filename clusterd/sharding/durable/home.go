@@ -379,6 +379,6 @@ func (h *home) take(m *call) {
 	case len(h.backlog[lane]) < maxBacklog:
 		h.backlog[lane] = append(h.backlog[lane], m)
 	default:
-		h.svc.refuse(m.from, ErrFull)
+		h.decline(m, ErrFull)
 	}
 }

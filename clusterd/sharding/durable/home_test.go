@@ -273,3 +273,17 @@ func TestOutputs(t *testing.T) {
 		})
 	}
 }
+
+// TestToldBeyondTheBacklog: a message for which there is no room, and that nobody waits for, is a
+// dead letter.
+func TestToldBeyondTheBacklog(t *testing.T) {
+	h := newStillHome(t)
+	h.waiting = maxHeld
+	before := h.svc.sys.DeadLetters()
+	for range maxBacklog + 1 {
+		h.take(&call{kind: &kind{name: "sum"}, id: "a", msg: int64(1)})
+	}
+	if h.svc.sys.DeadLetters() == before {
+		t.Error("got no dead letter, want one")
+	}
+}
