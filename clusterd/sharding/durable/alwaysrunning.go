@@ -15,7 +15,8 @@ import (
 // Kind.Remember start without a message.
 type Starter interface {
 	// Started may do what Receive may. An error leaves the entity as it was, and is
-	// what the asker gets whose message has started it.
+	// what the asker gets whose message has started it. If it deletes an entity that has
+	// no state, a fresh behavior goes on without another call.
 	Started(c *Context) error
 }
 
@@ -44,7 +45,7 @@ func (s *service) numberedShards() (sets [][]int) {
 type begin struct{}
 
 // stands tells whether an entity runs without a message, and for as long as its primary.
-func (k *kind) stands(id string) bool { return k.remember || k.always[id] }
+func (e *entity) stands() bool { return e.kind.remember && e.rec != nil || e.kind.always[e.key.id] }
 
 // waker starts what stands: first all of it, then what had to be made anew.
 type waker struct {
@@ -119,7 +120,11 @@ func (h *home) rouse(c *actor.Context[any]) {
 
 // start starts an entity that stands; false if it cannot.
 func (h *home) start(k key, now time.Time) bool {
-	h.handle(&call{h.svc.kinds[k.kind], k.id, begin{}, nil, now, nil})
+	m := &call{h.svc.kinds[k.kind], k.id, begin{}, nil, now, nil}
+	if !h.entity(m).stands() {
+		return true // deleted meanwhile
+	}
+	h.handle(m)
 	e := h.live[k]
 	if e != nil && e.fault != nil {
 		h.forget(e)
@@ -127,20 +132,23 @@ func (h *home) start(k key, now time.Time) bool {
 	return e != nil && e.up
 }
 
-// prepare has an entity started before its first message.
-func (h *home) prepare(e *entity, m *call) {
+// prepare has an entity started before its first message. It returns false if that has neither
+// succeeded nor failed: the lease has ended, or Started has deleted the state.
+func (h *home) prepare(e *entity, m *call) bool {
 	if _, starts := e.behavior.(Starter); !starts {
 		e.up = true
 	}
-	if _, starts := m.msg.(begin); !e.up && !starts {
-		h.handle(&call{m.kind, m.id, begin{}, nil, m.when, nil})
+	if _, starts := m.msg.(begin); e.up || starts {
+		return true
 	}
+	h.handle(&call{m.kind, m.id, begin{}, nil, m.when, nil})
+	return e.up || e.fault != nil
 }
 
 // revive gives an entity a fresh behavior, and starts it if it stands.
 func (h *home) revive(e *entity) {
 	h.renew(e)
-	if e.kind.stands(e.key.id) && !h.svc.cfg.without.restart {
+	if e.stands() && !h.svc.cfg.without.restart {
 		h.waker.list = append(h.waker.list, e.key)
 		h.self.Tell(wake{})
 	}

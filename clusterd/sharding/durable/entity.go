@@ -39,14 +39,24 @@ func (h *home) entity(m *call) *entity {
 		return e
 	}
 	e := &entity{key: k, kind: m.kind, rec: h.rep.get(k).branch(), used: now}
-	if !m.kind.stands(m.id) {
-		e.place = h.recent.PushBack(e)
-	}
+	h.enlist(e)
 	h.live[k] = e
 	h.renew(e)
 	h.svc.live.Add(1)
 	h.shrink()
 	return e
+}
+
+// enlist keeps an entity among those that may leave the memory, unless it stands. With
+// Kind.Remember that changes as its state comes and goes.
+func (h *home) enlist(e *entity) {
+	switch stands := e.stands(); {
+	case stands && e.place != nil:
+		h.recent.Remove(e.place)
+		e.place = nil
+	case !stands && e.place == nil:
+		e.place = h.recent.PushBack(e)
+	}
 }
 
 // renew gives an entity a fresh behavior with the state that was proposed last.

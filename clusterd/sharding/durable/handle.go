@@ -22,8 +22,9 @@ func (h *home) handle(m *call) {
 		return
 	}
 	e := h.entity(m)
-	if e.fault == nil {
-		h.prepare(e, m)
+	if e.fault == nil && !h.prepare(e, m) {
+		h.handle(m)
+		return
 	}
 	if e.fault != nil {
 		h.decline(m, e.fault)
@@ -40,6 +41,7 @@ func (h *home) handle(m *call) {
 		return
 	}
 	c := &Context{home: h, entity: e, from: m.from, level: m.kind.level, parts: e.parts, tight: h.svc.shell.isFull(h.shard)}
+	defer h.enlist(e)
 	ch, err := h.observe(c, m)
 	own := uint64(0)
 	if err == nil && ch != nil && !h.hasRoom(c, ch) {
@@ -57,7 +59,11 @@ func (h *home) handle(m *call) {
 	e.parts, e.up = c.parts, true
 	e.took(c.taken)
 	h.hold(e, c.level, m, own, c.out)
-	if c.deleted {
+	switch {
+	case c.deleted && starts && !ch.GetDelete(): // the next start would do the same
+		h.renew(e)
+		e.up = e.fault == nil
+	case c.deleted:
 		h.revive(e)
 	}
 }
