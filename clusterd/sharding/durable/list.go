@@ -52,17 +52,9 @@ func Entities(ctx context.Context, n *clusterd.Node, kind string) iter.Seq2[Entr
 		}
 		for shard := 0; err == nil && shard < s.cfg.Shards; shard++ {
 			r := reader{s: s, ask: &durablepb.List{Shard: uint32(shard), Kind: kind}}
-			for more := true; more && err == nil; {
-				var page *durablepb.Page
-				if page, err = r.next(ctx); err != nil {
-					break
-				}
-				for _, e := range page.GetEntities() {
-					if !yield(Entry{e.GetId(), e.GetState(), len(e.GetEvents()) > 0}, nil) {
-						return
-					}
-				}
-				more = page.GetMore()
+			var on bool
+			if on, err = r.read(ctx, yield); !on && err == nil {
+				return
 			}
 		}
 		if err != nil {
@@ -73,8 +65,39 @@ func Entities(ctx context.Context, n *clusterd.Node, kind string) iter.Seq2[Entr
 
 // reader reads the pages of a shard.
 type reader struct {
-	s   *service
-	ask *durablepb.List
+	s    *service
+	ask  *durablepb.List
+	open string // the address of the node that keeps further pages, "" if there are none
+}
+
+// read yields the entities of the shard; false if it has not come to their end.
+func (r *reader) read(ctx context.Context, yield func(Entry, error) bool) (bool, error) {
+	defer r.close()
+	for {
+		page, err := r.next(ctx)
+		if err != nil {
+			return false, err
+		}
+		for _, e := range page.GetEntities() {
+			if !yield(Entry{e.GetId(), e.GetState(), len(e.GetEvents()) > 0}, nil) {
+				return false, nil
+			}
+		}
+		if !page.GetMore() {
+			return true, nil
+		}
+	}
+}
+
+// close gives up a listing that was not read to its end, since a node keeps only a few.
+func (r *reader) close() {
+	if r.open != "" {
+		r.lister(r.open).Tell(r.ask)
+	}
+}
+
+func (r *reader) lister(address string) actor.Ref[proto.Message] {
+	return actor.RefOf[proto.Message](r.s.sys, &pa.PID{Address: address, Id: listID})
 }
 
 const (
@@ -88,12 +111,14 @@ func (r *reader) next(ctx context.Context) (*durablepb.Page, error) {
 	for end := time.Now().Add(r.s.cfg.MaxWait); time.Now().Before(end); {
 		if at := r.s.groups.Primary(int(r.ask.GetShard())); at != "" {
 			var page *durablepb.Page
-			desk := actor.RefOf[proto.Message](r.s.sys, &pa.PID{Address: at, Id: listID})
-			if page, err = actor.Ask[*durablepb.Page](ctx, desk.With(proto.CloneOf(r.ask)).Within(pageWait)); err == nil {
+			if page, err = actor.Ask[*durablepb.Page](ctx, r.lister(at).With(proto.CloneOf(r.ask)).Within(pageWait)); err == nil {
 				if n := len(page.GetEntities()); n > 0 {
 					r.ask.After = page.GetEntities()[n-1].GetId()
 				}
-				r.ask.Listing = page.GetListing()
+				r.ask.Listing, r.open = page.GetListing(), ""
+				if page.GetMore() {
+					r.open = at
+				}
 				return page, nil
 			}
 		}
@@ -119,7 +144,6 @@ const (
 // lister answers readers. It is an actor: to sort a large shard takes a while.
 type lister struct {
 	s        *service
-	last     uint64
 	listings map[uint64]*listing
 }
 
@@ -129,7 +153,7 @@ type listing struct {
 	used time.Time
 }
 
-// listCall is a request with who asks.
+// listCall is a request with who asks. Without an asker it ends its listing.
 type listCall struct {
 	*durablepb.List
 	from *pa.PID
@@ -145,7 +169,7 @@ func newLister(s *service) error {
 	}
 	in := router.Inlet(func(_ string, msg any) {
 		_, m, from := pa.UnwrapEnvelope(msg)
-		if ask, ok := m.(*durablepb.List); ok && from != nil {
+		if ask, ok := m.(*durablepb.List); ok {
 			l.Tell(listCall{ask, from})
 		}
 	})
@@ -162,7 +186,9 @@ func (l *lister) Receive(c *actor.Context[any], m any) error {
 			delete(l.listings, id)
 		}
 	}
-	if ask, ok := m.(listCall); ok {
+	if ask, ok := m.(listCall); ok && ask.from == nil {
+		delete(l.listings, ask.GetListing())
+	} else if ok {
 		page, err := l.page(ask, now)
 		if err != nil {
 			l.s.refuse(ask.from, err)
@@ -188,8 +214,7 @@ func (l *lister) page(ask listCall, now time.Time) (*durablepb.Page, error) {
 		if len(l.listings) >= maxListings {
 			return nil, ErrFull
 		}
-		l.last++
-		id, at = l.last<<16|uint64(shard), r.list(ask.GetKind())
+		id, at = drawID(), r.list(ask.GetKind()) // not counted: readers bring the ids of former primaries
 		l.listings[id] = at
 	}
 	at.used = now

@@ -1,0 +1,81 @@
+package durable_test
+
+import (
+	"fmt"
+	"iter"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+)
+
+// twoPages runs f with one shard, in which each of the kinds "a" and "b" has more than a page
+// of entities. Their ids begin with their kinds.
+func twoPages(t *testing.T, f func(k *clustertest.Kit)) {
+	a, b := Counter, Counter
+	a.Name, b.Name = "a", "b"
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1}, a, b)}}
+	}, func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		for i := range overAPage {
+			durable.Ref(k.Node(1), a, fmt.Sprint("a", i)).Tell(wrapperspb.Int64(1))
+			durable.Ref(k.Node(1), b, fmt.Sprint("b", i)).Tell(wrapperspb.Int64(1))
+		}
+		k.Eventually("all are stored", func() bool {
+			as, _ := durable.Total(k.Node(2), "a", true)
+			bs, _ := durable.Total(k.Node(2), "b", true)
+			return as+bs == 2*overAPage
+		})
+		f(k)
+	})
+}
+
+const overAPage = 1010
+
+// TestListingsOfTwoPrimaries: a reader that goes on at the next primary does not get the pages
+// of another reader there.
+func TestListingsOfTwoPrimaries(t *testing.T) {
+	twoPages(t, func(k *clustertest.Kit) {
+		ctx, n := k.T.Context(), k.Node(1)
+		own, foreign := 0, 0
+		for e, err := range durable.Entities(ctx, n, "a") {
+			if err != nil {
+				k.T.Fatal(err)
+			}
+			if !strings.HasPrefix(e.ID, "a") {
+				foreign++
+			} else if own++; own == 1 {
+				row, _ := durable.RowOf(n, 0)
+				if err := durable.Transfer(ctx, n, 0, row.Replicas[0]); err != nil {
+					k.T.Fatal(err)
+				}
+				next, stop := iter.Pull2(durable.Entities(ctx, n, "b"))
+				defer stop()
+				next()
+			}
+		}
+		if own != overAPage || foreign != 0 {
+			k.T.Errorf("got %d entities of the kind and %d of another, want %d and none", own, foreign, overAPage)
+		}
+	})
+}
+
+// TestLoopsThatEndEarly: those who want only the first entities leave room for other readers.
+func TestLoopsThatEndEarly(t *testing.T) {
+	twoPages(t, func(k *clustertest.Kit) {
+		for i := range 200 {
+			for _, err := range durable.Entities(k.T.Context(), k.Node(i%3+1), "a") {
+				if err != nil {
+					k.T.Fatalf("loop %d: %v", i+1, err)
+				}
+				break
+			}
+		}
+	})
+}
