@@ -3,9 +3,12 @@ package durable
 import (
 	"container/list"
 	"fmt"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 )
 
 // entity is an entity whose behavior is in memory.
@@ -80,6 +83,24 @@ func (h *home) renew(e *entity) {
 		h.svc.log.Error("entity cannot start", "kind", e.key.kind, "id", e.key.id, "error", e.fault)
 		e.fault = fmt.Errorf("%w: %w", ErrNotDone, e.fault)
 	}
+}
+
+// proposeParts goes on with the snapshots of entities that have no message to take the next part
+// along. Else one that leaves the memory between its messages would begin a snapshot with each,
+// and never end one.
+func (h *home) proposeParts() {
+	sh := h.svc.shell
+	h.folding = slices.DeleteFunc(h.folding, func(e *entity) bool {
+		if len(e.parts.rest) == 0 || h.live[e.key] != e {
+			return true
+		}
+		if e.last <= h.applied && !h.busy(ordinary) && !sh.isFull(h.shard) && !sh.isShut(h.shard) {
+			ch := &durablepb.Change{Kind: e.key.kind, Id: e.key.id}
+			e.parts.next(ch)
+			_ = h.propose(e, Async, ch) // a part is never too large
+		}
+		return false
+	})
 }
 
 // shrink lets those go that were used least recently, if there are too many.

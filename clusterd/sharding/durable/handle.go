@@ -57,6 +57,9 @@ func (h *home) handle(m *call) {
 		return
 	}
 	e.parts, e.up = c.parts, true
+	if ch.GetFirst() && !slices.Contains(h.folding, e) {
+		h.folding = append(h.folding, e)
+	}
 	e.took(c.taken)
 	h.hold(e, c.level, m, own, c.out)
 	switch {

@@ -85,6 +85,7 @@ type outputs struct {
 type running struct {
 	live    map[key]*entity
 	recent  *list.List // of live, the least recently used first
+	folding []*entity  // whose snapshots are on their way, in parts
 	sweeper bool       // a sweep is due
 }
 
@@ -251,6 +252,7 @@ func (h *home) hear() {
 	}
 	if h.run != 0 {
 		h.reach(n.progress)
+		h.proposeParts()
 	}
 	h.work()
 }
@@ -292,7 +294,7 @@ func (h *home) end() {
 		}
 		h.held[l] = nil
 	}
-	h.waiting, h.sizes, h.bytes, h.draft = 0, nil, 0, draft{}
+	h.waiting, h.sizes, h.bytes, h.draft, h.folding = 0, nil, 0, draft{}, nil
 	h.svc.live.Add(int64(-len(h.live)))
 	clear(h.live)
 	h.recent.Init()
