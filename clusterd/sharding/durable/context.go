@@ -89,18 +89,41 @@ func (c *Context) copyAnswers() {
 }
 
 // Fail answers with err as a *actor.Failure. The message's changes stay; to undo
-// them, return the error.
+// them, return the error. If there are any, the answer does not match [ErrNotDone],
+// whatever err is.
 func (c *Context) Fail(err error) {
 	if c.from != nil {
-		c.out = append(c.out, output{to: c.from, fail: err})
+		c.out = append(c.out, output{to: c.from, fail: readable(err)})
 		c.from = nil
+	}
+}
+
+// readable returns a behavior's error after it has read it. A nil pointer in it panics here,
+// as a fault of one message, and not later in the home of all entities of the shard.
+func readable(err error) error {
+	if err != nil {
+		_ = failure(err)
+	}
+	return err
+}
+
+// ownFailures is for a message that has changed something: its asker must not be told to ask again.
+func (c *Context) ownFailures() {
+	for i, o := range c.out {
+		if errors.Is(o.fail, ErrNotDone) {
+			c.out[i].fail = &actor.Failure{Text: o.fail.Error()}
+		}
 	}
 }
 
 // Then calls f when everything so far has reached its level: to tell others, for
 // instance. f runs on some goroutine of the node, must not block and must not
 // touch the behavior. If the primary is lost before that, f is never called.
-func (c *Context) Then(f func()) { c.out = append(c.out, output{then: f}) }
+func (c *Context) Then(f func()) {
+	if f != nil {
+		c.out = append(c.out, output{then: f})
+	}
+}
 
 // Level sets the level of this message, in place of its kind's.
 func (c *Context) Level(l Level) { c.level = min(l, All) }

@@ -48,6 +48,7 @@ func (h *home) handle(m *call) {
 		err = ErrDiskFull
 	}
 	if err == nil && ch != nil {
+		c.ownFailures()
 		h.write(c, m)
 		err = h.propose(e, c.level, ch)
 		own = h.seq
@@ -108,7 +109,7 @@ func (h *home) receive(c *Context, msg any) (ch *durablepb.Change, err error) {
 		call = func(c *Context, _ any) error { return c.entity.behavior.(Starter).Started(c) }
 	}
 	if err := cmp.Or(call(c, msg), c.fault); err != nil {
-		return nil, err
+		return nil, readable(err)
 	}
 	if answer, wanted := actor.Acknowledgement(c.from); wanted {
 		c.Reply(answer)
