@@ -45,7 +45,6 @@ func (h *home) entity(m *call) *entity {
 	h.enlist(e)
 	h.live[k] = e
 	h.renew(e)
-	h.svc.live.Add(1)
 	h.shrink()
 	return e
 }
@@ -137,6 +136,5 @@ func (h *home) forget(e *entity) bool {
 	if e.place != nil {
 		h.recent.Remove(e.place)
 	}
-	h.svc.live.Add(-1)
 	return true
 }

@@ -295,7 +295,6 @@ func (h *home) end() {
 		h.held[l] = nil
 	}
 	h.waiting, h.sizes, h.bytes, h.draft, h.folding = 0, nil, 0, draft{}, nil
-	h.svc.live.Add(int64(-len(h.live)))
 	clear(h.live)
 	h.recent.Init()
 	slices.SortFunc(again, func(a, b held) int { return cmp.Compare(a.order, b.order) })

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -59,8 +58,7 @@ type service struct {
 	shell   *shell
 	desk    actor.Ref[any] // says no to askers
 
-	started bool         // the shell runs; owned by the node's goroutine
-	live    atomic.Int64 // behaviors in memory
+	started bool // the shell runs; owned by the node's goroutine
 }
 
 var (
