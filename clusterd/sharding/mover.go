@@ -8,7 +8,8 @@ import "google.golang.org/protobuf/proto"
 // Snapshot is called on the entity's goroutine when it will handle no further
 // message; nil means that there is nothing to move. Restore is called at the new
 // home before Started and the first message. A behavior that Become put in place
-// of the one that New returned is not asked. State of more than 16 MiB is lost.
+// of the one that New returned is not asked, nor is one that has failed and waits
+// for its restart. State of more than 16 MiB is lost.
 type Mover interface {
 	Snapshot() (proto.Message, error)
 	Restore(proto.Message) error

@@ -36,7 +36,7 @@ type behavior[M any] struct {
 
 // Started makes the user's behavior. After a restart that is a fresh one.
 func (b *behavior[M]) Started(c *actor.Context[M]) error {
-	b.run.up = false
+	b.run.up, b.run.failed = false, false
 	if err := b.start(c); err != nil {
 		return err // the state that came is there for the next try
 	}
@@ -80,9 +80,12 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 
 func (b *behavior[M]) pack(c *actor.Context[M]) {
 	q := b.run.queue
-	state, err := snapshot(b.user, q.id)
-	if err != nil {
-		c.Log().Error("entity moves without its state", "kind", b.kind.Name, "id", q.id, "error", err)
+	var state *shardpb.Entity
+	if !b.run.failed {
+		var err error
+		if state, err = snapshot(b.user, q.id); err != nil {
+			c.Log().Error("entity moves without its state", "kind", b.kind.Name, "id", q.id, "error", err)
+		}
 	}
 	if state == nil && q.slot.host.Remember {
 		state = &shardpb.Entity{Id: q.id}
@@ -108,7 +111,12 @@ type mover interface {
 const maxState = 16 << 20
 
 // snapshot asks a behavior for its state. Without one it returns nil.
-func snapshot(behavior any, id string) (*shardpb.Entity, error) {
+func snapshot(behavior any, id string) (_ *shardpb.Entity, err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			err = fmt.Errorf("panic: %v", r)
+		}
+	}()
 	m, ok := behavior.(mover)
 	if !ok {
 		return nil, nil

@@ -40,6 +40,7 @@ type entity struct {
 	took     bool            // it was given a message
 	owing    uint32          // since when it has done nothing but owe answers; 0 = it does not
 	measured bool            // the next message is
+	failed   bool            // its behavior waits for a restart, and its state is of no use
 	state    *shardpb.Entity // to begin with, until it has; later what moves with the slot; nil = none
 	fault    *actor.Fault    // for which it cannot start
 }

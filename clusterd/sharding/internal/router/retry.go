@@ -30,6 +30,7 @@ type retry struct {
 // tries, so that what is in its mailbox can be answered.
 func entitySupervisor(e *entity) actor.Supervisor {
 	return actor.SupervisorFunc(func(f actor.Fault) actor.Decision {
+		e.failed = true
 		if e.up || f.Failures < startTries {
 			return actor.Backoff{}.Decide(f)
 		}

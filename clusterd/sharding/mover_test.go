@@ -1,0 +1,81 @@
+package sharding
+
+import (
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/engine/member"
+)
+
+// handOver has a node leave, and returns the one that takes its place.
+func (w *world) handOver(from *fakeNode, services ...installer) *fakeNode {
+	next := w.start("b:1", services...)
+	from.status = member.Leaving
+	w.decide(30 * time.Millisecond)
+	<-from.drained
+	from.close()
+	w.decide(30 * time.Millisecond)
+	return next
+}
+
+// clumsy is a mover that fails in the middle of a change.
+type clumsy struct{ mover }
+
+func (m *clumsy) Receive(c *actor.Context[*text], line *text) error {
+	if line.Value == "fail" {
+		m.lines = append(m.lines, "half done")
+		return errors.New("failed as told")
+	}
+	return m.mover.Receive(c, line)
+}
+
+// An entity that moves while it waits for its restart begins afresh, as after that restart.
+func TestFailedStateDoesNotMove(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		kind := actor.NewKind("clumsy", func(string) actor.Behavior[*text] { return new(clumsy) })
+		a := w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		w.settle()
+		for range 12 { // the pause before a restart outlasts the move
+			if _, err := tryAsk(t.Context(), ref(a, kind, "x"), "fail"); err == nil {
+				t.Fatal("it has not failed")
+			}
+		}
+		b := w.handOver(a, hosting(kind)...)
+		if got := w.ask(ref(b, kind, "x"), "read"); got != "" {
+			t.Errorf("the entity has %q, want nothing", got)
+		}
+	})
+}
+
+// panicky is a mover whose Snapshot panics.
+type panicky struct {
+	mover
+	stops *atomic.Int64
+}
+
+func (*panicky) Snapshot() (proto.Message, error)       { panic("no luck") }
+func (p *panicky) Stopped(*actor.Context[*text], error) { p.stops.Add(1) }
+
+// A panic of Snapshot loses the state and nothing else: the entity hears of its end, and is remembered.
+func TestSnapshotThatPanics(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var starts, stops atomic.Int64
+		kind := actor.NewKind("panicky", func(string) actor.Behavior[*text] { starts.Add(1); return &panicky{stops: &stops} })
+		host := hosted[*text]{kind, []Option{Remember()}}
+		a := w.start("a:1", host)
+		w.decide(0)
+		w.settle()
+		w.ask(ref(a, kind, "x"), "hello")
+		w.handOver(a, host)
+		time.Sleep(time.Second)
+		if starts.Load() != 2 || stops.Load() != 1 {
+			t.Errorf("got %d starts and %d calls of Stopped, want 2 and 1", starts.Load(), stops.Load())
+		}
+	})
+}
