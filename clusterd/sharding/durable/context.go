@@ -111,7 +111,7 @@ func readable(err error) error {
 func (c *Context) ownFailures() {
 	for i, o := range c.out {
 		if errors.Is(o.fail, ErrNotDone) {
-			c.out[i].fail = &actor.Failure{Text: o.fail.Error()}
+			c.out[i].fail = &actor.Failure{Text: "the change is stored, and the behavior failed with: " + o.fail.Error()}
 		}
 	}
 }
