@@ -124,6 +124,9 @@ func (a *Alone) Restart() error {
 	return nil
 }
 
+// RetryStarts ends the pause of entities that always run and could not start.
+func (a *Alone) RetryStarts() { a.home.self.Tell(retryStarts{}) }
+
 // State reads the state of a [Stateful]; false if it has none.
 func (a *Alone) State(kind, id string, into proto.Message) (bool, error) {
 	rec := a.svc.shell.replica(0).get(key{kind, id})

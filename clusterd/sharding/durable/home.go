@@ -152,6 +152,8 @@ type (
 	wake  struct{}
 	alarm struct{}
 	sweep struct{}
+
+	retryStarts struct{}
 )
 
 func newHome(svc *service, shard int) (*home, error) {
@@ -205,6 +207,9 @@ func (h *home) Receive(c *actor.Context[any], m any) error {
 	case handled:
 		h.heard(m, time.Now())
 		h.carry(c)
+	case retryStarts:
+		h.waker.next = time.Now()
+		h.tend(c)
 	case sweep:
 		h.sweep(time.Now())
 	}

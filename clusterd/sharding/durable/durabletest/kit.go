@@ -23,6 +23,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/actortest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -36,7 +37,7 @@ type Kit struct {
 
 // Run calls f in a bubble of virtual time with a system that runs entities of some kinds:
 // those that are tested, and those that they send to. For kinds that are not durable call
-// Kit.Host.
+// Kit.Host. Entities of Kind.Always start before f.
 func Run(t *testing.T, f func(k *Kit), kinds ...durable.AnyKind) {
 	t.Helper()
 	actortest.Run(t, func(k *actortest.Kit) {
@@ -45,8 +46,19 @@ func Run(t *testing.T, f func(k *Kit), kinds ...durable.AnyKind) {
 		if err != nil {
 			k.Fatalf("durabletest: %v", err)
 		}
+		k.Settle() // else what always runs would race with f
 		f(&Kit{k, alone})
 	})
+}
+
+// Host is [actortest.Kit.Host]. An entity that always runs, and could not start without these
+// kinds, starts now.
+func (k *Kit) Host(kinds ...actor.AnyKind) {
+	k.Helper()
+	k.Settle()
+	k.Kit.Host(kinds...)
+	k.alone.RetryStarts()
+	k.Settle()
 }
 
 // Restart settles, ends all behaviors and goes on with what is stored, as after a crash of

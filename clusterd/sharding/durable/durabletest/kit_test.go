@@ -3,6 +3,7 @@ package durabletest_test
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -167,4 +168,33 @@ func TestWithoutANode(t *testing.T) {
 			k.Errorf("got %v, want ErrNotInstalled", err)
 		}
 	})
+}
+
+// standingOrder pays whenever it starts.
+type standingOrder struct {
+	payment
+	starts *atomic.Int64
+}
+
+func (s *standingOrder) Started(c *durable.Context) error {
+	s.starts.Add(1)
+	return c.Send(Bank.Ref(c.System(), c.ID()), wrapperspb.String("pay"))
+}
+
+// TestAlwaysStartsBeforeTheTest: it does not race with Host, and starts once that has brought what it lacked.
+func TestAlwaysStartsBeforeTheTest(t *testing.T) {
+	for range 20 {
+		var starts atomic.Int64
+		kind := durable.NewKind("payment", func(string) durable.Behavior[*wrapperspb.StringValue] { return &standingOrder{starts: &starts} })
+		kind.Always = []string{"rent"}
+		durabletest.Run(t, func(k *durabletest.Kit) {
+			if n := starts.Load(); n != 1 {
+				k.Fatalf("got %d starts before the test, want 1", n)
+			}
+			k.Host(Bank)
+			if !k.State(kind, "rent", new(wrapperspb.StringValue)) {
+				k.Error("got no receipt")
+			}
+		}, kind)
+	}
 }
