@@ -43,20 +43,16 @@ func redial(ctx context.Context, address string, dial func(context.Context, stri
 // dialUntilOpen makes the short tries; nil if ctx ends first. Their errors count for nothing:
 // one that was cut short has not heard all addresses of a name.
 func dialUntilOpen(ctx context.Context, address string, dial func(context.Context, string) (net.Conn, error)) net.Conn {
-	tick := time.NewTicker(redialEvery)
-	defer tick.Stop()
-	for ctx.Err() == nil {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	for first := true; ctx.Err() == nil; first = false {
 		try, cancel := context.WithTimeout(ctx, redialEvery)
-		conn, err := dial(try, address)
-		cancel()
-		if err == nil {
-			return conn
+		if !first { // that time is the long try's alone
+			if conn, err := dial(try, address); err == nil {
+				cancel()
+				return conn
+			}
 		}
+		<-try.Done()
+		cancel()
 	}
 	return nil
 }
