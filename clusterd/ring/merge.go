@@ -16,7 +16,7 @@ import (
 // value in the place of those that he has read.
 
 // putMerged writes a value merged with what is there.
-func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M) error {
+func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M) (err error) {
 	level := req.Level
 	if level == replica.Any {
 		level = replica.One
@@ -25,6 +25,12 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 	defer cancel()
 	key := req.Write
 	after := int64(0) // the newest deletion that is known
+	tried := false    // a write that some copies may have
+	defer func() {
+		if tried && err != nil && !errors.Is(err, ErrUnknownOutcome) {
+			err = unknownOutcome{err}
+		}
+	}()
 	for {
 		res, err := t.service.ask(ctx, replica.Request{Level: level, List: listOf(key), Expired: true})
 		after = max(after, res.Deleted)
@@ -43,7 +49,7 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 		if !errors.Is(err, replica.ErrAgain) {
 			return err
 		}
-		after = max(after, res.Deleted)
+		after, tried = max(after, res.Deleted), true
 		select { // others write it too
 		case <-ctx.Done():
 			return fmt.Errorf("%w: %w", ErrUnknownOutcome, context.Cause(ctx))

@@ -1,6 +1,7 @@
 package ring_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math"
@@ -374,6 +375,38 @@ func TestMergeOfLargeValues(t *testing.T) {
 			if v, _, err := largest.At(k.Node(node)).Get(k.T.Context(), "k"); err != nil || !strings.HasPrefix(v.GetValue(), "h") {
 				t.Errorf("node %d: got %.1q, %v, want the largest", node, v.GetValue(), err)
 			}
+		}
+	})
+}
+
+// TestMergedPutThatMayHold: a Put that has to read again may have reached a copy. From then on no
+// error says that nothing was written.
+func TestMergedPutThatMayHold(t *testing.T) {
+	largest := ring.NewTable("largest", ring.Merge(func(a, b *wrapperspb.StringValue) *wrapperspb.StringValue {
+		return wrapperspb.String(max(a.Value, b.Value))
+	}))
+	large := func(s string) *wrapperspb.StringValue { return wrapperspb.String(strings.Repeat(s, 900<<10)) }
+	run(t, 3, inMemory, func(k kit) {
+		k.put(1, "formed", "yes", ring.All)
+		k.Slow(1, 2, 50*time.Millisecond)
+		k.Slow(1, 3, 50*time.Millisecond)
+		var other sync.WaitGroup
+		other.Go(func() { // between the read and the write: the far copies have no room for another value
+			time.Sleep(110 * time.Millisecond)
+			if err := largest.At(k.Node(2)).Put(k.T.Context(), "k", large("a")); err != nil {
+				t.Error(err)
+			}
+		})
+		// 0.1 s to read, 0.8 s until the write is refused, and a part of the next read
+		ctx, cancel := context.WithTimeout(k.T.Context(), 1200*time.Millisecond)
+		defer cancel()
+		err := largest.At(k.Node(1)).Put(ctx, "k", large("z"))
+		other.Wait()
+		if !errors.Is(err, ring.ErrUnknownOutcome) || errors.Is(err, ring.ErrTooFew) {
+			t.Errorf("got %v, want ErrUnknownOutcome and not ErrTooFew", err)
+		}
+		if v, _, err := largest.At(k.Node(1)).Get(k.T.Context(), "k", ring.All); err != nil || !strings.HasPrefix(v.GetValue(), "z") {
+			t.Errorf("got %.1q, %v, want the value that one copy has taken", v.GetValue(), err)
 		}
 	})
 }
