@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/rtt"
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
@@ -64,7 +65,7 @@ type Machine struct {
 	push      push
 	pull      *pull
 	round     int64 // of the last comparison
-	pulls     uint64
+	rtt       rtt.Estimator
 	out       Ready
 }
 

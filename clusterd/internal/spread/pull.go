@@ -109,11 +109,11 @@ func (m *Machine) pullWake() time.Time {
 // ask sends the next question.
 func (m *Machine) ask() {
 	p := m.pull
-	m.pulls++
-	p.number, p.due = m.pulls, m.now.Add(askTimeout)
+	least := askTimeout
 	if !m.join.ready && p.first == nil {
-		p.due = m.now.Add(firstAsk << p.tries)
+		least = firstAsk << p.tries
 	}
+	p.number, p.due = m.rtt.Ask(m.now), m.now.Add(m.rtt.Timeout(m.now, least))
 	q := &spreadpb.Ask{Number: p.number}
 	if !m.join.ready {
 		q.Former = m.join.former
@@ -193,6 +193,7 @@ func (m *Machine) find(prefix Prefix, part *spreadpb.Part, room *int) *spreadpb.
 
 // hearAnswer takes in what a member has, and asks on.
 func (m *Machine) hearAnswer(from member.Node, msg *spreadpb.Packet, a *spreadpb.Answer) {
+	m.rtt.Answered(m.now, a.Number, longest(a))
 	p := m.pull
 	if p == nil || p.peer != from || p.number != a.Number {
 		m.fetched(from, a)
@@ -225,6 +226,17 @@ func (m *Machine) hearAnswer(from member.Node, msg *spreadpb.Packet, a *spreadpb
 	}
 	m.pull = nil
 	m.pulled(p)
+}
+
+// longest is how long an answer may take on a link of 1 Mbit/s to the other side of the world.
+func longest(a *spreadpb.Answer) time.Duration {
+	size := 0
+	for _, f := range a.Parts {
+		for _, row := range f.Rows {
+			size += len(row.Key) + len(row.Value) + overhead
+		}
+	}
+	return askTimeout/2 + time.Duration(size)*8*time.Microsecond
 }
 
 // joinFrom decides what a joining node does with its memory, and reports whether it gave

@@ -110,11 +110,11 @@ func (m *Machine) waitOn() {
 	p.due = time.Time{}
 	for _, w := range p.waits {
 		if !m.now.Before(w.due) {
-			w.due = m.now.Add(again)
+			w.due = m.now.Add(m.rtt.Timeout(m.now, again))
 			switch {
 			case w.asks != 0:
 				m.askAll(w)
-			case m.join.ready:
+			case m.join.ready && !p.tree.Serving(Load{m.cfg.Self, w.load}): // else the tree repeats it
 				w.load = 0
 				p.add(w.entry)
 			}
@@ -236,8 +236,7 @@ func (m *Machine) Fetch(now time.Time, id uint64, table, key string, level Level
 
 // askAll asks all others for the part of the tree that has just one key.
 func (m *Machine) askAll(w *wait) {
-	m.pulls++
-	w.asks = m.pulls
+	w.asks = m.rtt.Ask(m.now)
 	q := &spreadpb.Ask{Number: w.asks, Parts: []*spreadpb.Part{m.part(Prefix{w.entry.place, maxDepth})}}
 	for _, n := range m.view.Members {
 		if n != m.cfg.Self && !w.has[n.UID] {

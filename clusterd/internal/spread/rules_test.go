@@ -17,15 +17,15 @@ var withoutOne = []struct {
 	story func(rules) error
 	want  string // part of what is reported
 }{
-	{"refuse", rules{refuse: true}, random(4), "again"},
-	{"confirmed", rules{confirmed: true}, random(39), "deleted at"},
-	{"keep", rules{keep: true}, random(80), "deleted at"},
-	{"welcome", rules{welcome: true}, random(111), "differ"},
+	{"refuse", rules{refuse: true}, random(14), "again"},
+	{"confirmed", rules{confirmed: true}, random(771), "deleted at"},
+	{"keep", rules{keep: true}, random(7), "deleted at"},
+	{"welcome", rules{welcome: true}, random(9), "deleted at"},
 	{"copy first", rules{copyFirst: true}, random(1), "differ"},
 	{"clock", rules{clock: true}, yearAhead, "lost"},
 	{"generation", rules{generation: true}, random(116), "deleted at"},
 	{"moves", rules{moves: true}, replaced, "at Most"},
-	{"owner", rules{owner: true}, random(5), "no member"},
+	{"owner", rules{owner: true}, random(16), "no member"},
 }
 
 // random is a story of TestRandom.

@@ -1,0 +1,62 @@
+package replicated_test
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/replicated"
+)
+
+// TestWritesOnSlowLinks: repeats of what waits for its turn do not fill a link of 10 Mbit/s.
+func TestWritesOnSlowLinks(t *testing.T) {
+	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+		must(k, names.At(k.Node(1)).SetAt(k.T.Context(), replicated.All, "begun", "yes"))
+		k.Slow(1, 2, 50*time.Millisecond)
+		k.Slow(1, 3, 50*time.Millisecond)
+		ctx, cancel := context.WithTimeout(k.T.Context(), 15*time.Second) // the values take 2.5 s
+		defer cancel()
+		var users sync.WaitGroup
+		for i := range 32 {
+			users.Go(func() {
+				if err := names.At(k.Node(1)).SetAt(ctx, replicated.Most, fmt.Sprint(i), strings.Repeat("x", 100<<10)); err != nil {
+					t.Errorf("value %d: %v", i, err)
+				}
+			})
+		}
+		users.Wait()
+	})
+}
+
+// TestJoinBehindASlowLink: a node gets the tables also where each answer takes longer than it
+// waits for one at first.
+func TestJoinBehindASlowLink(t *testing.T) {
+	for name, c := range map[string]struct {
+		delay time.Duration
+		size  int
+	}{
+		"far away":     {200 * time.Millisecond, 1},
+		"large values": {50 * time.Millisecond, 900 << 10},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+				for i := range 4 {
+					must(k, names.At(k.Node(1)).SetAt(k.T.Context(), replicated.All, fmt.Sprint(i), strings.Repeat("x", c.size)))
+				}
+				far := k.Begin()
+				for near := 1; near <= 3; near++ {
+					k.Slow(near, far, c.delay)
+				}
+				time.Sleep(20 * time.Second)
+				if n := len(maps.Collect(names.At(k.Node(far)).All())); n != 4 {
+					t.Errorf("after 20 s it has %d values, want 4", n)
+				}
+			})
+		})
+	}
+}
