@@ -44,8 +44,15 @@ type Short struct {
 	Late bool // enough could be reached
 }
 
-// resendAfter is how long a copy may take before it is asked again.
-const resendAfter = 250 * time.Millisecond
+// A copy that does not answer is asked again after resendAfter, then after twice as long each time.
+// All wait as much longer as a slow link takes to carry the writes that are under way: else the repeats
+// would fill it.
+const (
+	resendAfter  = 250 * time.Millisecond
+	maxDoublings = 3
+	slowLink     = time.Microsecond // a byte
+	maxQueued    = 4 * time.Second
+)
 
 // operation is a request under way. It begins anew when its range gets other copies.
 type operation struct {
@@ -54,12 +61,22 @@ type operation struct {
 	phase     uint64
 	round     uint32
 	sent      bool // something was
+	repeats   int
 	again     time.Time
 	answers   map[string]*reply
 	sums      map[string]*ringpb.Listed // answers without their entries, which are large
 	fetching  bool                      // a copy is asked for these
 	mending   bool                      // copies are given what they lack
 	restamped bool
+}
+
+// size is how many bytes of values it writes.
+func (op *operation) size() int {
+	n := len(op.Write.GetValue())
+	for _, v := range op.Write.GetMerged().GetVersions() {
+		n += len(v.Value)
+	}
+	return n
 }
 
 // reply is what a copy has answered.
@@ -84,7 +101,7 @@ func (m *Machine) Do(now time.Time, req Request) {
 		l := req.List
 		op.List = &ringpb.List{Table: l.Table, From: l.From, To: l.To, Limit: l.Limit, Ballot: &ringpb.Stamp{Time: m.stamp(), Node: m.node}}
 	}
-	m.ops[req.ID] = op
+	m.await(op)
 	m.begin(op)
 	m.settle()
 }
@@ -159,7 +176,8 @@ func (m *Machine) reaches(store string) bool {
 // ask sends the request to those copies that have not answered yet, and gives others what
 // they lack.
 func (m *Machine) ask(op *operation) {
-	op.sent, op.fetching, op.again = true, false, m.now.Add(resendAfter)
+	op.sent, op.fetching = true, false
+	op.again = m.now.Add(resendAfter<<min(op.repeats, maxDoublings) + min(time.Duration(m.writing)*slowLink, maxQueued))
 	for _, c := range op.r.copies() {
 		p := &ringpb.Packet{To: c, Range: uint32(op.r.id), Phase: op.phase, Id: op.ID, Round: op.round}
 		switch a := op.answers[c]; {
@@ -205,6 +223,7 @@ func (m *Machine) resend() {
 		case op.overtaken():
 			m.end(op, Result{Err: ErrAgain})
 		default:
+			op.repeats++
 			m.ask(op)
 		}
 	}
@@ -233,9 +252,15 @@ func (m *Machine) keep(op *operation) {
 	m.end(op, Result{})
 }
 
+func (m *Machine) await(op *operation) {
+	m.ops[op.ID] = op
+	m.writing += op.size()
+}
+
 func (m *Machine) end(op *operation, res Result) {
 	res.ID = op.ID
 	delete(m.ops, op.ID)
+	m.writing -= op.size()
 	m.ending = append(m.ending, op)
 	m.out.Results = append(m.out.Results, res)
 }

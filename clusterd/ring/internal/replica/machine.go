@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/rtt"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
@@ -99,6 +100,7 @@ type Machine struct {
 	foreign  map[string]bool      // stores of another ring
 	gone     map[string]time.Time // stores of ranges that are no members, and since when
 	ops      map[uint64]*operation
+	writing  int                      // bytes of values in them
 	ending   []*operation             // their results come with the next Ready,
 	ended    []*operation             // or came with the last one
 	stalled  bool                     // the disk takes nothing: see Stall
@@ -112,6 +114,7 @@ type Machine struct {
 	told     time.Time // when it was told
 	sure     time.Time // when this store knows who the copies are
 	pulls    int
+	rtt      rtt.Estimator
 	local    []*ringpb.Packet // to this store itself
 	dirty    []int            // ranges whose state has to be stored
 	disk     *onDisk          // nil = all is in memory

@@ -15,7 +15,7 @@ import (
 // maxPulls bounds how many ranges a store fetches at a time.
 const maxPulls = 32
 
-// patience is how long a pull waits for an answer.
+// patience is how long a pull waits for an answer, at least.
 const patience = 2 * time.Second
 
 // pull is one range being fetched from one store.
@@ -196,7 +196,7 @@ const fetchLeaves = 16
 // advance asks for the next leaves that differ.
 func (m *Machine) advance(r *keyRange) {
 	pl, q := r.pull, &ringpb.Fetch{}
-	pl.asked, pl.id = nil, uint64(m.stamp())
+	pl.asked, pl.id = nil, m.rtt.Ask(m.now)
 	for ; pl.next < leaves && len(q.Leaves) < fetchLeaves; pl.next++ {
 		have := &ringpb.Leaf{Leaf: uint32(pl.next)}
 		if r.leaves != nil {
@@ -217,7 +217,7 @@ func (m *Machine) advance(r *keyRange) {
 		m.pulled(r)
 		return
 	}
-	pl.expires = m.now.Add(patience)
+	pl.expires = m.now.Add(m.rtt.Timeout(m.now, patience))
 	m.post(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.phase(), Id: pl.id}, &ringpb.Packet_Fetch{Fetch: q})
 }
 
@@ -267,6 +267,7 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 
 // found takes in what another store had.
 func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
+	m.rtt.Answered(m.now, p.Id, 10*patience)
 	pl := r.pull
 	if pl == nil || pl.from != p.From || pl.id != p.Id || int(f.Leaves) > len(pl.asked) {
 		return nil

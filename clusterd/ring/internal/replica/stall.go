@@ -20,7 +20,7 @@ func (m *Machine) diskOut() bool { return m.stalled || m.unread }
 func (m *Machine) Stall(now time.Time) {
 	m.now, m.stalled = now, true
 	for _, op := range m.ended {
-		m.ops[op.ID] = op
+		m.await(op)
 	}
 	var all []*operation
 	for _, op := range m.ops { // order: sorted below
