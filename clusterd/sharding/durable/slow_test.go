@@ -2,10 +2,12 @@ package durable_test
 
 import (
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -125,4 +127,48 @@ func TestLagAndWriteTime(t *testing.T) {
 		k.Thaw(frozen)
 		k.Eventually("it has caught up", func() bool { return status().Lag == 0 })
 	})
+}
+
+// TestCatchUpBehindASlowLink: what a replica lacks is not sent again while it is on a link of
+// 2.6 Mbit/s, whether it comes as a snapshot or as entries of the log.
+func TestCatchUpBehindASlowLink(t *testing.T) {
+	for name, c := range map[string]struct {
+		shards, entities, size int
+		most                   float64 // heartbeats count too, and what comes before the node has started
+	}{
+		"snapshots": {4, 40, 50 << 10, 2},
+		"entries":   {64, 64, 15 << 10, 4.5},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var d disks
+			config := func(i int) clusterd.Config { return hosts(&d, durable.Config{Shards: c.shards, Standby: i == 3})(i) }
+			clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
+				bumps(k, 1, 1, 1)
+				time.Sleep(5 * time.Second)
+				k.Kill(3)
+				k.SettleAmong(1, 2)
+				for i := range c.entities {
+					if _, err := write(k, 1, fmt.Sprint(i), strings.Repeat("x", c.size)); err != nil {
+						t.Fatal(err)
+					}
+				}
+				time.Sleep(5 * time.Second)
+				sent := func() uint64 { return k.Node(1).TransportStats().SentBytes + k.Node(2).TransportStats().SentBytes }
+				before := sent()
+				k.Slow(1, 3, 200*time.Millisecond)
+				k.Slow(2, 3, 200*time.Millisecond)
+				k.Restart(3)
+				time.Sleep(20 * time.Second)
+				times := float64(sent()-before) / float64(c.entities*c.size)
+				for i := 1; i <= 2; i++ {
+					if s, _ := durable.StatusOf(k.Node(i)); s.Lag > 0 {
+						t.Errorf("it lacks %d changes of node %d", s.Lag, i)
+					}
+				}
+				if times < 1 || times > c.most {
+					t.Errorf("it was sent %.1f times what it lacked", times)
+				}
+			})
+		})
+	}
 }

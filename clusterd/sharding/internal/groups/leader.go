@@ -51,6 +51,9 @@ type member struct {
 	lost    bool          // it has forgotten what it confirmed in this term
 	asked   bool          // it may have lost messages, and is to answer the next one
 	untold  bool          // it was not told that all of the log is committed
+
+	sent      int64  // the stamp at which it was last sent entries,
+	sentAfter uint64 // and the index that they follow
 }
 
 // level tells whether the library has nothing to send to the member.

@@ -90,7 +90,7 @@ func (g *group) send(msg *raftpb.Message) {
 	case raftpb.MsgHeartbeatResp, raftpb.MsgHeartbeat:
 		return
 	case raftpb.MsgApp:
-		if len(msg.GetEntries()) > 0 && g.spares(msg.GetTo()) || g.withholdsCommit(msg) {
+		if len(msg.GetEntries()) > 0 && (g.spares(msg.GetTo()) || g.repeats(msg)) || g.withholdsCommit(msg) {
 			return // as if it was lost: the library asks with each heartbeat
 		}
 	}
@@ -99,6 +99,21 @@ func (g *group) send(msg *raftpb.Message) {
 		panic(err) // a message of the library's own making
 	}
 	g.post(msg.GetTo(), &groupspb.Item{Raft: data}, len(data))
+}
+
+// repeats reports whether the same entries are on their way, and else notes that they are now. A link
+// keeps the order: they are not lost before a later heartbeat is answered. The library would send
+// them with each answer to an earlier one, and so fill a slow link.
+func (g *group) repeats(msg *raftpb.Message) bool {
+	mem := g.member(msg.GetTo())
+	if mem == nil {
+		return false
+	}
+	if mem.sentAfter == msg.GetIndex() && mem.stamp < mem.sent {
+		return true
+	}
+	mem.sent, mem.sentAfter = g.m.stamp(), msg.GetIndex()
+	return false
 }
 
 // post queues an item for a node. One that has no room among the peers gets

@@ -39,6 +39,7 @@ type outgoing struct {
 	acked   uint64
 	begun   time.Time
 	moved   time.Time // last progress
+	sent    int64     // the stamp of the last part
 }
 
 // Move is a replica being filled, for those who watch.
@@ -123,6 +124,7 @@ func (m *Machine) snapshotPart(in SnapshotPart) error {
 }
 
 func (g *group) sendPart(s *outgoing, offset uint64, data []byte) {
+	s.sent = g.m.stamp()
 	g.post(s.to, &groupspb.Item{Part: &groupspb.Part{
 		Term: g.term, Index: s.meta.Index, IndexTerm: s.meta.Term, Voters: s.meta.Voters, Learners: s.meta.Learners,
 		Offset: offset, Size: s.meta.Size, Data: data, Source: g.origin,
@@ -148,6 +150,10 @@ func (g *group) receiveGot(from uint64, in *groupspb.Got) error {
 	return nil
 }
 
+// silentLeases is how long the receiver of a snapshot may answer no heartbeat. On a slow link they
+// wait behind the parts.
+const silentLeases = 4
+
 // resend ends the transfers whose receiver has the snapshot in its log, and
 // lets the others go back to what is durable there when nothing moves. Until the
 // end the log after the snapshot is kept, so that the receiver can go on from it.
@@ -170,11 +176,11 @@ func (g *group) resend() {
 			g.endSnapshot(s.to)
 			g.rn.ReportSnapshot(s.to, raft.SnapshotFinish) // no more than a hint: it probes what is there
 			g.m.touch(g)
-		case g.m.now.Sub(maxTime(mem.heardAt, s.begun)) >= g.m.cfg.Timing.Lease:
+		case g.m.now.Sub(maxTime(mem.heardAt, s.begun)) >= silentLeases*g.m.cfg.Timing.Lease:
 			g.endSnapshot(s.to)
 			g.rn.ReportSnapshot(s.to, raft.SnapshotFailure)
 			g.m.touch(g)
-		case s.running && !whole && idle >= 2*g.m.cfg.Timing.Beat:
+		case s.running && !whole && idle >= 2*g.m.cfg.Timing.Beat && mem.stamp > s.sent: // else the parts are still on the link, before the heartbeats
 			s.next, s.first, s.moved = s.acked, false, g.m.now
 		}
 	}
