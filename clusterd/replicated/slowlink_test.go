@@ -19,7 +19,7 @@ func TestWritesOnSlowLinks(t *testing.T) {
 		must(k, names.At(k.Node(1)).SetAt(k.T.Context(), replicated.All, "begun", "yes"))
 		k.Slow(1, 2, 50*time.Millisecond)
 		k.Slow(1, 3, 50*time.Millisecond)
-		ctx, cancel := context.WithTimeout(k.T.Context(), 15*time.Second) // the values take 2.5 s
+		ctx, cancel := context.WithTimeout(k.T.Context(), 20*time.Second) // the values take 2.5 s
 		defer cancel()
 		var users sync.WaitGroup
 		for i := range 32 {

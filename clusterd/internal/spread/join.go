@@ -176,10 +176,10 @@ func (m *Machine) forget() bool {
 func (m *Machine) welcomes(f *spreadpb.Former) bool {
 	since := m.clock.read(m.now) - int64(m.cfg.Keep/2)
 	left, known := m.gone[f.Uid]
-	recent := known && left >= since && (f.Low >= since || m.begun >= since)
-	if f.Stored && m.begun >= since && f.Low < m.begun { // whoever began the tables may not have known it
-		recent = true
+	if f.Stored && m.young() && f.Low >= m.purged { // whoever began the tables may not have known it
+		return true
 	}
+	recent := known && left >= since && (f.Low >= since || m.young())
 	complete := f.Low >= m.purged && m.marks.best >= f.Purged || m.cfg.off.keep // each has had what the other has dropped
 	return recent && complete || m.cfg.off.welcome
 }

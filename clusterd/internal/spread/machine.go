@@ -179,11 +179,13 @@ func (m *Machine) Receive(now time.Time, msg *spreadpb.Packet) error {
 		return ErrMalformed
 	}
 	peer := m.view.Members[i]
+	if m.join.ready {
+		m.observe(msg.Time)
+	}
 	if m.join.ready && m.behind(msg.Purged) {
 		m.catchUp(peer, msg.Purged)
 	}
 	if m.join.ready {
-		m.clock.observe(m.now, msg.Time)
 		m.purge(msg.Purged)
 	}
 	if msg.Time > 0 && !m.taking[from] {

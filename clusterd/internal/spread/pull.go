@@ -251,7 +251,8 @@ func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.Answer) (gave bool)
 	case m.join.former.Kept && a.Welcome:
 		m.begun = a.Begun // for Keep after that others may bring theirs, and tombstones stay
 		if m.clock.observe(m.now, msg.Time); m.restored != nil {
-			m.clock.adopt(m.now, max(msg.Time, m.restored.Time))
+			m.clock.adopt(m.now, msg.Time)
+			m.observe(m.restored.Time)
 		}
 		m.begin()
 		return false

@@ -23,13 +23,14 @@ type push struct {
 
 // wait is a write whose maker wants to know who has it.
 type wait struct {
-	id    uint64
-	entry *Entry
-	level Level
-	load  uint64          // the first that has it; 0 = none yet
-	asks  uint64          // the number of the question, for a read
-	due   time.Time       // when to send it again
-	has   map[uint64]bool // by UID
+	id     uint64
+	entry  *Entry
+	level  Level
+	load   uint64          // the first that has it; 0 = none yet
+	asks   uint64          // the number of the question, for a read
+	due    time.Time       // when to send it again
+	spared int             // how often that was left to the tree
+	has    map[uint64]bool // by UID
 }
 
 // Level says how many members have to have a write.
@@ -48,6 +49,7 @@ const (
 	hop       = 200 * time.Millisecond
 	maxShare  = 64 << 10
 	again     = time.Second
+	maxSpared = 7 // the tree may be waiting a minute, after answers that were late
 )
 
 // atOnce is a time that is always past, where the zero one means never.
@@ -114,8 +116,10 @@ func (m *Machine) waitOn() {
 			switch {
 			case w.asks != 0:
 				m.askAll(w)
-			case m.join.ready && !p.tree.Serving(Load{m.cfg.Self, w.load}): // else the tree repeats it
-				w.load = 0
+			case p.tree.Serving(Load{m.cfg.Self, w.load}) && w.spared < maxSpared: // the tree repeats it
+				w.spared++
+			case m.join.ready:
+				w.load, w.spared = 0, 0
 				p.add(w.entry)
 			}
 		}

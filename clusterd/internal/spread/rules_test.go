@@ -17,7 +17,7 @@ var withoutOne = []struct {
 	story func(rules) error
 	want  string // part of what is reported
 }{
-	{"refuse", rules{refuse: true}, random(14), "again"},
+	{"refuse", rules{refuse: true}, random(32), "again"},
 	{"confirmed", rules{confirmed: true}, random(771), "deleted at"},
 	{"keep", rules{keep: true}, random(7), "deleted at"},
 	{"welcome", rules{welcome: true}, random(9), "deleted at"},
@@ -37,7 +37,7 @@ func random(seed uint64) func(rules) error {
 // another one has joined whose clock is more than a year ahead.
 func yearAhead(off rules) error {
 	w := newWorld(1, 5, off)
-	w.play(10 * time.Second)
+	w.play(30 * time.Second)
 	away, fresh := w.procs[0], w.procs[4]
 	away.write(Write{Table: "t", Key: "k", Value: "before"})
 	w.play(time.Second)

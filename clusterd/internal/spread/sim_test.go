@@ -114,9 +114,13 @@ func (w *world) run(until time.Duration) {
 
 // start begins a process: its clock may be wrong by a year.
 func (w *world) start(p *proc) {
+	p.skew = w.between(-365*24*time.Hour, 365*24*time.Hour)
+	w.startByItsClock(p)
+}
+
+func (w *world) startByItsClock(p *proc) {
 	w.uid++
 	p.node = member.Node{Address: "n" + strconv.Itoa(p.i), UID: w.uid}
-	p.skew = w.between(-365*24*time.Hour, 365*24*time.Hour)
 	p.dead, p.count, p.lost, p.waits = map[string]Stamp{}, map[string]int{}, 0, map[uint64]func(){}
 	p.m = New(Config{Self: p.node, Rand: rand.New(rand.NewPCG(w.rng.Uint64(), 2)), Keep: w.keep, Join: union, off: w.off})
 	if w.disks {

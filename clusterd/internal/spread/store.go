@@ -68,6 +68,19 @@ func (m *Machine) Memory() *spreadpb.Memory {
 	return &spreadpb.Memory{Uid: m.cfg.Self.UID, Members: members, Low: m.marks.best, Purged: m.purged, Time: m.clock.read(m.now)}
 }
 
+// young reports whether the tables were begun so lately that other stores may still come.
+func (m *Machine) young() bool { return m.begun >= m.clock.read(m.now)-int64(m.cfg.Keep/2) }
+
+// observe takes note of another member's time. Young tables may have been begun by a clock that was
+// behind that of the stores. They stay young when the time leaps, and were begun after all that is stored.
+func (m *Machine) observe(t int64) {
+	young, ahead := m.young(), m.clock.ahead
+	m.clock.observe(m.now, t)
+	if young {
+		m.begun += m.clock.ahead - ahead
+	}
+}
+
 // behind reports whether a member has dropped tombstones from before the tables were begun that
 // this node never had. Then they were begun from an older store than that member's, or from none.
 func (m *Machine) behind(purged int64) bool {
@@ -86,7 +99,7 @@ func (m *Machine) catchUp(with member.Node, purged int64) {
 		m.tree.replace(e, nil)
 		switch {
 		case e.Deleted:
-		case e.Stamp.Time >= m.begun: // merged with a newer write
+		case e.Stamp.Time >= m.begun, e.Stamp.Node == m.cfg.Self.UID: // merged with a newer write, or written by a clock that was behind
 			again := *e
 			again.after = 0
 			m.join.write(&again)

@@ -1,6 +1,7 @@
 package spread
 
 import (
+	"testing"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
@@ -81,5 +82,44 @@ func (d *disk) save(m *Machine) {
 	}
 	if memory != nil {
 		d.memory = memory
+	}
+}
+
+// TestRestartByAClockThatIsBehind: after the end of all, two machines without a store begin the
+// tables, at a time that the others have long passed. What those have stored is welcome all the same.
+func TestRestartByAClockThatIsBehind(t *testing.T) {
+	for _, behind := range []time.Duration{5 * time.Second, 15 * time.Second, 30 * time.Second, time.Hour} {
+		w := newWorld(1, 4, rules{})
+		w.keepDisks()
+		w.play(5 * time.Second)
+		w.procs[2].write(Write{Table: "t", Key: "old", Value: "v"})
+		w.play(2 * w.keep)
+		w.procs[2].write(Write{Table: "t", Key: "new", Value: "v"})
+		w.play(time.Second)
+		skew := time.Duration(w.procs[2].m.clock.read(w.procs[2].time()) - began.Add(w.now).UnixNano())
+		for _, p := range w.procs {
+			p.off = true
+		}
+		w.view.Members = nil
+		for i, p := range w.procs {
+			p.off, p.skew = false, skew
+			if i < 2 {
+				p.disk, p.skew = disk{}, skew-behind
+			}
+			w.startByItsClock(p)
+			w.play(2 * time.Second)
+			if i == 0 {
+				p.write(Write{Table: "t", Key: "since", Value: "v"})
+			}
+		}
+		w.settle()
+		for _, key := range []string{"old", "new", "since"} {
+			if _, ok := w.procs[0].m.Get("t", key); !ok {
+				w.fail("%q is lost", key)
+			}
+		}
+		if w.err != nil {
+			t.Errorf("%v behind: %v", behind, w.err)
+		}
 	}
 }

@@ -161,7 +161,7 @@ func (m *Machine) merge(e *Entry) bool {
 // mergeHeld takes in what a member holds at this moment, however old it is: that was not
 // deleted.
 func (m *Machine) mergeHeld(e *Entry) bool {
-	m.clock.observe(m.now, e.Stamp.Time)
+	m.observe(e.Stamp.Time)
 	old := m.tree.get(e.place, e.Table, e.Key)
 	if e.Owned && !m.view.hasUID(e.Stamp.Node) && !m.cfg.off.owner {
 		return false
