@@ -40,7 +40,7 @@ func TestJoinBehindASlowLink(t *testing.T) {
 		delay time.Duration
 		size  int
 	}{
-		"far away":     {200 * time.Millisecond, 1},
+		"far away":     {400 * time.Millisecond, 1},
 		"large values": {50 * time.Millisecond, 900 << 10},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -236,7 +236,7 @@ func longest(a *spreadpb.Answer) time.Duration {
 			size += len(row.Key) + len(row.Value) + overhead
 		}
 	}
-	return askTimeout/2 + time.Duration(size)*8*time.Microsecond
+	return askTimeout + time.Duration(size)*8*time.Microsecond
 }
 
 // joinFrom decides what a joining node does with its memory, and reports whether it gave

@@ -17,7 +17,7 @@ var withoutOne = []struct {
 	story func(rules) error
 	want  string // part of what is reported
 }{
-	{"refuse", rules{refuse: true}, random(32), "again"},
+	{"refuse", rules{refuse: true}, random(14), "again"},
 	{"confirmed", rules{confirmed: true}, random(771), "deleted at"},
 	{"keep", rules{keep: true}, random(7), "deleted at"},
 	{"welcome", rules{welcome: true}, random(9), "deleted at"},
@@ -25,7 +25,7 @@ var withoutOne = []struct {
 	{"clock", rules{clock: true}, yearAhead, "lost"},
 	{"generation", rules{generation: true}, random(116), "deleted at"},
 	{"moves", rules{moves: true}, replaced, "at Most"},
-	{"owner", rules{owner: true}, random(16), "no member"},
+	{"owner", rules{owner: true}, random(35), "no member"},
 }
 
 // random is a story of TestRandom.
