@@ -24,6 +24,9 @@ func NewMap[V any](name string) Map[V] { return Map[V]{table: "map/" + name} }
 // a key without knowing of each other, and when one writes what it has read before. merge
 // gives the same result in whatever order, and however often, values come: a union, a
 // maximum. It is quick and uses nothing of this package. [Host] has to know the map.
+//
+// Writes that do not know of each other may make a value larger than one write can. Beyond 3 MiB,
+// and where merge panics, the newer value is kept, and that is logged.
 func NewMerged[V any](name string, merge func(a, b V) V) Map[V] {
 	return Map[V]{"merged/" + name, merge}
 }

@@ -2,6 +2,8 @@ package replicated_test
 
 import (
 	"errors"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -70,6 +72,39 @@ func TestMergedTooLarge(t *testing.T) {
 		}
 		if got, _ := at.Get("ada"); len(got) != 2 {
 			k.T.Errorf("the cart has %d things, want 2", len(got))
+		}
+	})
+}
+
+// TestMergedAtOnceTooLarge: writes that do not know of each other would make a value that fits into no
+// message. Some are given up, and the nodes agree; else no new one would ever get the tables.
+func TestMergedAtOnceTooLarge(t *testing.T) {
+	texts := replicated.NewMerged("texts", func(a, b string) string {
+		lines := strings.Split(a+"\n"+b, "\n")
+		slices.Sort(lines)
+		return strings.Join(slices.Compact(lines), "\n")
+	})
+	config := func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{replicated.Host(texts)}}
+	}
+	clustertest.Run(t, 5, config, func(k *clustertest.Kit) {
+		must(k, names.At(k.Node(1)).SetAt(k.T.Context(), replicated.All, "begun", "yes"))
+		for a := 1; a <= 5; a++ {
+			for b := 1; b < a; b++ {
+				k.Slow(a, b, time.Millisecond)
+			}
+		}
+		for i := 1; i <= 5; i++ {
+			must(k, texts.At(k.Node(i)).Set("ada", strings.Repeat(strconv.Itoa(i), 900<<10)))
+		}
+		time.Sleep(5 * time.Second)
+		k.Add()
+		time.Sleep(5 * time.Second)
+		first, _ := texts.At(k.Node(1)).Get("ada")
+		for i := 1; i <= 6; i++ {
+			if got, _ := texts.At(k.Node(i)).Get("ada"); got == "" || got != first {
+				k.T.Errorf("node %d has %d bytes, and not the %d of node 1", i, len(got), len(first))
+			}
 		}
 	})
 }

@@ -89,14 +89,24 @@ func (t *Tables) join(table, a, b string) (both string, ok bool) {
 	if j == nil {
 		return "", false
 	}
+	why := ""
 	defer func() {
 		if r := recover(); r != nil {
-			t.Log.Error("merging two values panicked; the newer one is kept", "table", table, "panic", fmt.Sprint(r))
-			both, ok = "", false
+			why = fmt.Sprint("panic: ", r)
+		}
+		if ok = why == ""; !ok {
+			t.Log.Error("two values cannot be merged; the newer one is kept", "table", table, "why", why)
 		}
 	}()
-	return j(a, b), true
+	if both = j(a, b); len(both) > maxMerged {
+		why = fmt.Sprintf("the result has %d bytes, the limit is %d", len(both), maxMerged)
+	}
+	return both, true
 }
+
+// maxMerged bounds what writes that do not know of each other make of a value. One that fits into no
+// message would keep all tables from every new member.
+const maxMerged = 3 * spread.MaxValue
 
 // do has the machine do something, and hands on what comes of it.
 func (t *Tables) do(f func(now time.Time, m *spread.Machine)) {
