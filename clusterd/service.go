@@ -173,3 +173,12 @@ func (n *Node) Poke(service string) { n.inbox.Put(poked{service}, 0) }
 // Drained tells that the service has handed over everything it had. Any
 // goroutine, after Attached.Leaving.
 func (n *Node) Drained(service string) { n.inbox.Put(drained{service}, 0) }
+
+// RequireMessageSize returns an error if Config.Transport lets no message of so many bytes through.
+// For services, during Install: their messages would be dropped, and they would wait for ever.
+func (n *Node) RequireMessageSize(bytes int) error {
+	if limit := n.cfg.Transport.MaxMessage; limit != 0 && limit < bytes {
+		return fmt.Errorf("the transport's MaxMessage is %d, want at least %d", limit, bytes)
+	}
+	return nil
+}

@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/pando-go/pando/clusterd"
@@ -42,7 +43,7 @@ func (s storedIn) install(t *tables.Tables) error { return t.Keep(s.Store) }
 // Install is called by clusterd.Start.
 func (h host) Install(n *clusterd.Node) error {
 	t, err := tables.Install(n)
-	if err != nil {
+	if err = errors.Join(err, n.RequireMessageSize(4<<20)); err != nil {
 		return fmt.Errorf("replicated: %w", err)
 	}
 	for _, o := range h {

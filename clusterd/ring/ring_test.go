@@ -13,6 +13,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/pubsub"
+	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
@@ -322,4 +324,19 @@ func TestBadInput(t *testing.T) {
 			k.T.Errorf("not installed: got %v", err)
 		}
 	})
+}
+
+// TestSmallMessages: a service whose messages would not get through does not start.
+func TestSmallMessages(t *testing.T) {
+	for name, service := range map[string]clusterd.Service{"ring": ring.Host(ring.Config{}), "replicated": replicated.Host(), "pubsub": pubsub.Host()} {
+		cfg := clusterd.Config{Name: "small", Listen: "127.0.0.1:0", FoundAlone: true, Services: []clusterd.Service{service}}
+		cfg.Transport.MaxMessage = 128 << 10
+		node, err := clusterd.Start(t.Context(), cfg)
+		if err == nil {
+			_ = node.Close()
+		}
+		if err == nil || !strings.Contains(err.Error(), "MaxMessage is 131072") {
+			t.Errorf("%s: got %v, want an error that names the limit", name, err)
+		}
+	}
 }

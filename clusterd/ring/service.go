@@ -50,6 +50,9 @@ var (
 )
 
 func newService(n *clusterd.Node, cfg Config) (*service, error) {
+	if err := n.RequireMessageSize(4 << 20); err != nil {
+		return nil, err
+	}
 	s := &service{
 		Service: background.New(n, serviceName), cfg: cfg, queue: make(chan struct{}, maxQueue),
 		addresses: map[string]string{}, waiting: map[uint64]chan replica.Result{},
