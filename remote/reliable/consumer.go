@@ -20,8 +20,8 @@ import (
 // actor.Starter[any], actor.Stopper[any] and actor.Watcher[any] as well.
 type Handler[M proto.Message] interface {
 	// Handle handles one message. Returning nil confirms it, unless [Context.Hold]
-	// took that over. An error or a panic goes to the actor's supervisor; after the
-	// restart, what was not confirmed is delivered again.
+	// took that over. An error or a panic goes to the actor's supervisor, and the
+	// message is delivered again. After a restart so is all else that was not confirmed.
 	Handle(c *Context, m M) error
 }
 
@@ -103,6 +103,9 @@ type confirmation struct {
 	done        atomic.Bool
 }
 
+// ExemptFromLimit makes it a mailbox.Exempt: the window bounds how many there are.
+func (*confirmation) ExemptFromLimit() {}
+
 // Confirm tells that the message is done with, and may be forgotten everywhere. Any
 // goroutine may call it; once is enough. After the actor has restarted it does
 // nothing: the message will be delivered again.
@@ -116,6 +119,18 @@ func (c Confirmation) Confirm() {
 // in the mailbox already, so that one ack tells of all of them.
 type flushAcks struct{}
 
+// ExemptFromLimit makes it a mailbox.Exempt: no second one is sent while it is awaited.
+func (flushAcks) ExemptFromLimit() {}
+
+// drained is what a consumer tells itself when it starts. Letters before it were sent to a
+// former incarnation, and are dropped. Their base may be out of date, so they would repeat
+// what was confirmed. And a handler that keeps failing would take one out for each restart,
+// while a window of new ones comes in.
+type drained struct{ by *flow.Consumer }
+
+// ExemptFromLimit makes it a mailbox.Exempt: no letter is taken until it has come.
+func (drained) ExemptFromLimit() {}
+
 // consumer is the actor around flow.Consumer.
 type consumer[M proto.Message] struct {
 	err      error
@@ -123,6 +138,7 @@ type consumer[M proto.Message] struct {
 	core     *flow.Consumer
 	from     map[string]sender          // by producer
 	most     int                        // of them
+	drained  bool                       // its own drained has come
 	flushing bool                       // a flushAcks is in the mailbox
 	refused  uint64                     // letters
 	held     map[*confirmation]struct{} // not confirmed yet
@@ -136,7 +152,7 @@ type sender struct {
 
 // Receive takes a letter, or what the actor told itself.
 func (b *consumer[M]) Receive(c *actor.Context[any], m any) error {
-	if b.err != nil {
+	if _, own := m.(drained); b.err != nil && !own {
 		return b.err
 	}
 	var err error
@@ -145,6 +161,8 @@ func (b *consumer[M]) Receive(c *actor.Context[any], m any) error {
 		err = b.letter(c, m)
 	case *confirmation:
 		b.confirm(m)
+	case drained:
+		b.drained = b.drained || m.by == b.core
 	case flushAcks:
 		b.flushing = false
 		b.flush()
@@ -162,12 +180,9 @@ func (b *consumer[M]) letter(c *actor.Context[any], l *reliablepb.Letter) error 
 		b.refuse(c, l.Producer, errors.New("there is no ref to answer to"))
 		return nil
 	}
-	if l.Probe {
-		for h := range b.held { // a bounded mailbox may have refused what they told
-			if h.done.Load() {
-				b.confirm(h)
-			}
-		}
+	if !b.drained {
+		b.core.Drop(l)
+		return nil
 	}
 	take, err := b.core.Letter(time.Now(), l)
 	if err != nil {
@@ -182,10 +197,21 @@ func (b *consumer[M]) letter(c *actor.Context[any], l *reliablepb.Letter) error 
 		b.core.Confirm(l.Producer, l.Stream, l.Seq)
 		return nil
 	}
-	ctx := Context{actor: c, letter: l}
+	return b.handle(c, l, msg)
+}
+
+// handle calls the handler.
+func (b *consumer[M]) handle(c *actor.Context[any], l *reliablepb.Letter, msg M) error {
+	ctx, handled := Context{actor: c, letter: l}, false
+	defer func() {
+		if !handled { // also when it panics: the supervisor may resume this incarnation
+			b.core.Reject(l.Producer)
+		}
+	}()
 	if err := b.h.Handle(&ctx, msg); err != nil {
 		return err
 	}
+	handled = true
 	if ctx.held == nil {
 		b.core.Confirm(l.Producer, l.Stream, l.Seq)
 		return nil
@@ -197,10 +223,12 @@ func (b *consumer[M]) letter(c *actor.Context[any], l *reliablepb.Letter) error 
 	return nil
 }
 
-// confirm is for a message that was held.
+// confirm is for a message that this incarnation holds.
 func (b *consumer[M]) confirm(h *confirmation) {
-	delete(b.held, h)
-	b.core.Confirm(h.producer, h.stream, h.seq)
+	if _, ok := b.held[h]; ok {
+		delete(b.held, h)
+		b.core.Confirm(h.producer, h.stream, h.seq)
+	}
 }
 
 // refuse logs the 1st, 2nd, 4th … letter that was refused: whoever sends them must
@@ -248,6 +276,7 @@ func (b *consumer[M]) flush() {
 
 // Started tells the handler, if it wants to know.
 func (b *consumer[M]) Started(c *actor.Context[any]) error {
+	c.Self().Tell(drained{b.core})
 	if s, ok := b.h.(actor.Starter[any]); ok {
 		return s.Started(c)
 	}
@@ -257,10 +286,21 @@ func (b *consumer[M]) Started(c *actor.Context[any]) error {
 // Stopped sends the acks that waited, so that nothing is delivered again which was
 // confirmed, and tells the handler, if it wants to know.
 func (b *consumer[M]) Stopped(c *actor.Context[any], cause error) {
-	b.flush()
+	b.flushHeld()
 	if s, ok := b.h.(actor.Stopper[any]); ok {
 		s.Stopped(c, cause)
+		b.flushHeld() // it may have finished what it held
 	}
+}
+
+// flushHeld is flush that includes the confirmations which still wait in the mailbox.
+func (b *consumer[M]) flushHeld() {
+	for h := range b.held {
+		if h.done.Load() {
+			b.confirm(h)
+		}
+	}
+	b.flush()
 }
 
 // Terminated tells the handler, if it wants to know.

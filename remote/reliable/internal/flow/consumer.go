@@ -119,9 +119,7 @@ func (c *Consumer) flow(now time.Time, l *reliablepb.Letter) (*inflow, error) {
 		f.epoch = l.Epoch // restarted with its queue: the numbers go on
 		return f, nil
 	case l.Seq != l.Base:
-		// Not to be begun with. The producer takes this ack for that of a new
-		// session and begins at its base.
-		c.strangers(&reliablepb.Ack{Producer: l.Producer, Stream: l.Stream, Epoch: l.Epoch, Session: c.session, Resend: true})
+		c.Drop(l) // not to be begun with
 		return nil, nil
 	case f == nil && !c.room(now):
 		return nil, ErrTooMany
@@ -132,10 +130,11 @@ func (c *Consumer) flow(now time.Time, l *reliablepb.Letter) (*inflow, error) {
 	return f, nil
 }
 
-// strangers keeps an ack for a producer that is not known. A few are enough: the
-// producer will try again.
-func (c *Consumer) strangers(a *reliablepb.Ack) {
+// Drop answers a letter of a producer that is not known, and does not take it. The producer
+// sees a new session and begins at its base. A few such acks are enough: it will try again.
+func (c *Consumer) Drop(l *reliablepb.Letter) {
 	const enough = 16
+	a := &reliablepb.Ack{Producer: l.Producer, Stream: l.Stream, Epoch: l.Epoch, Session: c.session, Resend: true}
 	known := func(s *reliablepb.Ack) bool { return proto.Equal(s, a) }
 	if len(c.strange) < enough && !slices.ContainsFunc(c.strange, known) {
 		c.strange = append(c.strange, a)
@@ -168,6 +167,13 @@ func (c *Consumer) Confirm(producer string, stream, seq uint64) {
 	}
 	f.hand = slices.Delete(f.hand, i, i+1)
 	c.owe(producer, f, false)
+}
+
+// Reject undoes the last call of Letter, which took a message that the application then
+// failed at. It counts as lost, so the producer sends it again.
+func (c *Consumer) Reject(producer string) {
+	f := c.from[producer]
+	f.received, f.hand = f.received-1, f.hand[:len(f.hand)-1]
 }
 
 func (c *Consumer) owe(producer string, f *inflow, resend bool) {
