@@ -17,8 +17,8 @@ type Config struct {
 	// MaxMessage is the limit of one encoded message, in bytes. It must be below
 	// that of the transport, which would never let the message pass. Default 1 MiB.
 	MaxMessage int
-	// Queue keeps what is unconfirmed. Nil is a [MemoryQueue] of the producer's
-	// own: what is unconfirmed ends with the producer.
+	// Queue keeps what is unconfirmed. With nil that ends with the producer, and
+	// the next one numbers its messages from 1 again.
 	Queue Queue
 	// Resend is after what time without progress the oldest unconfirmed message
 	// is sent again. The interval doubles up to ResendMax while a known consumer
@@ -37,7 +37,7 @@ func (c Config) filled() (Config, error) {
 		faults = append(faults, fmt.Errorf("ResendMax %v is below Resend %v", c.ResendMax, c.Resend))
 	}
 	if c.Queue == nil {
-		c.Queue = NewMemoryQueue()
+		c.Queue = noQueue{}
 	}
 	return c, faulty(faults)
 }

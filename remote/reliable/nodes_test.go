@@ -260,3 +260,44 @@ func TestPoolLosesNodes(t *testing.T) {
 		}
 	})
 }
+
+// TestWorkerUnderTwoRefs: refs with and without the UID of the node, or with that of a former
+// process, are one worker.
+func TestWorkerUnderTwoRefs(t *testing.T) {
+	for name, second := range map[string]string{"without UID": "", "of the next process": "#3"} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(t *testing.T, n *memnet.Network) {
+				a, w := startNode(t, n, "a:1", 1), startNode(t, n, "w:1", 2)
+				defer func() { a.kill(t); w.kill(t) }()
+				s := new(shelf)
+				s.spawn(t, w, "worker")
+				p, err := reliable.NewPool[text](a.System, "jobs", reliable.Config{})
+				if err != nil {
+					t.Fatal(err)
+				}
+				work := func(uid string) {
+					if err := p.AddWorker(t.Context(), parse(t, a, "pando://test@w:1/worker"+uid)); err != nil {
+						t.Fatal(err)
+					}
+					for _, m := range numbers(1, 10) {
+						if err := p.Send(t.Context(), wrapperspb.String(m)); err != nil {
+							t.Fatal(err)
+						}
+					}
+					time.Sleep(time.Minute)
+					synctest.Wait()
+				}
+				work("#2")
+				if second != "" {
+					w.kill(t)
+					w = startNode(t, n, "w:1", 3)
+					s.spawn(t, w, "worker")
+				}
+				work(second)
+				if got := len(s.take()); got != 20 || p.Unconfirmed() != 0 {
+					t.Errorf("got %d done and %d unconfirmed, want 20 and 0", got, p.Unconfirmed())
+				}
+			})
+		})
+	}
+}

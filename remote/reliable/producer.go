@@ -38,6 +38,9 @@ func NewProducer[M proto.Message](sys *actor.System, id string, to actor.Address
 // of [Consumer] that AddWorker names, each message to one of them. Workers pull: who
 // is slow gets less. What a worker had not confirmed when it stopped, or when its
 // node was removed, goes to another, and may so be done twice.
+//
+// A Config.Queue keeps all messages from the oldest unconfirmed one on. So it grows while
+// one message is stuck at a worker, and after a restart all of them are done again.
 func NewPool[M proto.Message](sys *actor.System, id string, cfg Config) (*Producer[M], error) {
 	return newProducer[M](sys, cfg, &producer{id: id, refs: make(map[string]actor.Ref[any]), isPool: true})
 }
@@ -59,11 +62,15 @@ func newProducer[M proto.Message](sys *actor.System, cfg Config, like *producer)
 	n := len(state.Unconfirmed)
 	r := &room{limit: cfg.Buffer, kept: n, used: n}
 	like.cfg, like.room, like.state = cfg, r, &state
+	var opts []actor.SpawnOption
+	if _, none := cfg.Queue.(noQueue); none { // a restart would lose all
+		opts = append(opts, actor.WithSupervisor(actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Resume() })))
+	}
 	ref, err := actor.Spawn(sys, "", func() actor.Behavior[any] {
 		b := *like
 		like.state = nil // a restart opens the queue again
 		return &b
-	})
+	}, opts...)
 	if err != nil {
 		return nil, fmt.Errorf("reliable: producer %q: %w", id, err)
 	}
@@ -134,7 +141,11 @@ func WhenRoom[M proto.Message, A any](p *Producer[M], to actor.Ref[A], m A) erro
 // Flush waits until everything that was sent before is confirmed. Errors: ctx's,
 // ErrClosed, and ErrFull while very many wait already.
 func (p *Producer[M]) Flush(ctx context.Context) error {
-	return p.named("flush", p.ask(ctx, flush{}))
+	for {
+		if err := p.ask(ctx, flush{ctx.Done()}); err != errRestarts {
+			return p.named("flush", err)
+		}
+	}
 }
 
 // Unconfirmed is how many messages are sent, or are being sent, and not confirmed.
@@ -148,6 +159,9 @@ func (p *Producer[M]) Unconfirmed() int {
 // its node is removed, or the producer's own, which joins again. Then add it again, for
 // instance every second: adding one that is in changes nothing. ErrNotPool for a producer
 // that is none, ErrFull beyond 4096 workers.
+//
+// Refs that differ only in the UID of the node are one worker, and the last one counts.
+// Do not add a worker under two spellings of its address: it serves only one of them.
 func (p *Producer[M]) AddWorker(ctx context.Context, worker actor.Addressable) error {
 	if worker.PID() == nil {
 		return p.named("add a worker", actor.ErrNoActor)

@@ -1,9 +1,11 @@
 package reliable
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -21,7 +23,7 @@ type (
 		// the sender that gave up before. Whoever sets it first does.
 		taken atomic.Bool
 	}
-	flush        struct{}
+	flush        struct{ gaveUp <-chan struct{} }
 	addWorker    struct{ who actor.Addressable }
 	removeWorker struct{ who actor.Addressable }
 	tick         struct{}
@@ -29,13 +31,26 @@ type (
 
 type outcome struct{ err error }
 
+// errRestarts tells a call of Flush to ask the next incarnation.
+var errRestarts = errors.New("reliable: the producer restarts")
+
 // maxFlushes is how many calls of Flush may wait at a time.
 const maxFlushes = 1024
 
 // flushing is a call of Flush that waits.
 type flushing struct {
-	seq  uint64 // until all up to it are confirmed
-	done actor.Replier
+	seq    uint64 // until all up to it are confirmed
+	done   actor.Replier
+	gaveUp <-chan struct{} // closed when the caller waits no longer
+}
+
+func (f flushing) abandoned() bool {
+	select {
+	case <-f.gaveUp:
+		return true
+	default:
+		return false
+	}
 }
 
 // maxWorkers is how many workers a pool has at most.
@@ -110,7 +125,7 @@ func (b *producer) Receive(c *actor.Context[any], m any) error {
 			c.Log().Debug("ack ignored", "reason", err)
 		}
 	case flush:
-		b.flush(c)
+		b.flush(c, m)
 	case addWorker:
 		c.Reply(outcome{b.addWorker(c, m.who)})
 	case removeWorker:
@@ -146,61 +161,77 @@ func (b *producer) offer(c *actor.Context[any], m *offer) (err error) {
 
 // Stopped ends the calls that wait.
 func (b *producer) Stopped(_ *actor.Context[any], cause error) {
-	for _, f := range b.flushes {
-		f.done.Reply(outcome{ErrClosed})
-	}
-	b.flushes = nil
+	err := errRestarts
 	if cause == nil {
+		err = ErrClosed
 		b.room.close()
 	}
+	for _, f := range b.flushes {
+		f.done.Reply(outcome{err})
+	}
+	b.flushes = nil
 }
 
-func (b *producer) flush(c *actor.Context[any]) {
+func (b *producer) flush(c *actor.Context[any], m flush) {
+	if len(b.flushes) >= maxFlushes {
+		b.flushes = slices.DeleteFunc(b.flushes, flushing.abandoned)
+	}
 	switch seq := b.core.Next() - 1; {
 	case b.core.Done() >= seq:
 		c.Reply(outcome{})
 	case len(b.flushes) >= maxFlushes:
 		c.Reply(outcome{ErrFull})
 	default:
-		b.flushes = append(b.flushes, flushing{seq, c.Replier()})
+		b.flushes = append(b.flushes, flushing{seq, c.Replier(), m.gaveUp})
 	}
 }
 
 func (b *producer) addWorker(c *actor.Context[any], who actor.Addressable) error {
-	switch {
+	ref := actor.RefOf[any](c.System(), who.PID())
+	key := workerKey(ref.String())
+	switch former, in := b.refs[key]; {
 	case !b.isPool:
 		return ErrNotPool
-	case len(b.refs) >= maxWorkers:
+	case !in && len(b.refs) >= maxWorkers:
 		return ErrFull
+	case in && former.String() != ref.String():
+		c.Unwatch(former)
 	}
-	ref := actor.RefOf[any](c.System(), who.PID())
-	b.refs[ref.String()] = ref
-	b.core.Add(time.Now(), ref.String())
+	b.refs[key] = ref
+	b.core.Add(time.Now(), key)
 	c.Watch(who)
 	return nil
+}
+
+// workerKey is the text of a ref without the UID. An actor has one watch for all such refs,
+// and a consumer one stream for each producer, so a second lane would never be served.
+func workerKey(ref string) string {
+	key, _, _ := strings.Cut(ref, "#")
+	return key
 }
 
 func (b *producer) removeWorker(c *actor.Context[any], who actor.Addressable) error {
 	if !b.isPool {
 		return ErrNotPool
 	}
-	if b.remove(actor.RefOf[any](c.System(), who.PID()).String()) {
-		c.Unwatch(who)
+	if ref, ok := b.remove(actor.RefOf[any](c.System(), who.PID()).String()); ok {
+		c.Unwatch(ref)
 	}
 	return nil
 }
 
-// remove is false if the worker was none.
-func (b *producer) remove(key string) bool {
-	_, ok := b.refs[key]
+// remove returns the ref by which the worker was added, and false if it was none.
+func (b *producer) remove(text string) (actor.Ref[any], bool) {
+	key := workerKey(text)
+	ref, ok := b.refs[key]
 	delete(b.refs, key)
 	b.core.Remove(time.Now(), key)
-	return ok
+	return ref, ok
 }
 
 // Terminated takes out a worker that is no more.
 func (b *producer) Terminated(c *actor.Context[any], who actor.Gone) error {
-	if b.remove(who.Ref) {
+	if _, ok := b.remove(who.Ref); ok {
 		c.Log().Warn("a worker is gone, its messages go to others", "worker", who.Ref)
 	}
 	b.step(c)

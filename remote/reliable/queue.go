@@ -3,6 +3,7 @@ package reliable
 import (
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -41,8 +42,29 @@ type State struct {
 	Unconfirmed [][]byte
 }
 
-// NewStream draws the Stream of a new [Queue], from the clock.
-func NewStream() uint64 { return uint64(time.Now().UnixNano()) }
+// lastStream is what NewStream has returned last.
+var lastStream atomic.Uint64
+
+// NewStream draws the Stream of a new [Queue], from the clock. Within a process each is
+// higher than the one before, also where the clock is coarse or stands still, as in a test.
+func NewStream() uint64 {
+	for {
+		last := lastStream.Load()
+		next := max(uint64(time.Now().UnixNano()), last+maxWorkers) // a pool takes one for each worker
+		if lastStream.CompareAndSwap(last, next) {
+			return next
+		}
+	}
+}
+
+// noQueue is the queue of a producer that was given none. It stores nothing: the actor has
+// all that is unconfirmed, and is never restarted. A [MemoryQueue] would also keep what the
+// workers of a pool confirm while one older message is stuck.
+type noQueue struct{}
+
+func (noQueue) Open() (State, error)        { return State{Stream: NewStream(), Epoch: 1}, nil }
+func (noQueue) Append(uint64, []byte) error { return nil }
+func (noQueue) Confirm(uint64) error        { return nil }
 
 // MemoryQueue is a [Queue] in memory. It outlives a producer, not its process.
 type MemoryQueue struct {

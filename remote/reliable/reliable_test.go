@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -69,6 +70,15 @@ func send(k *actortest.Kit, p *reliable.Producer[text], texts ...string) {
 func newProducer(k *actortest.Kit, to actor.Addressable, cfg reliable.Config) *reliable.Producer[text] {
 	k.Helper()
 	p, err := reliable.NewProducer[text](k.System(), "shop", to, cfg)
+	if err != nil {
+		k.Fatal(err)
+	}
+	return p
+}
+
+func newPool(k *actortest.Kit, cfg reliable.Config) *reliable.Producer[text] {
+	k.Helper()
+	p, err := reliable.NewPool[text](k.System(), "jobs", cfg)
 	if err != nil {
 		k.Fatal(err)
 	}
@@ -292,7 +302,7 @@ func TestProducerRestarts(t *testing.T) {
 }
 
 // TestNewQueueNewStream: without its queue a producer begins again at 1, which a
-// consumer must not take for what it had.
+// consumer must not take for what it had. The clock need not have moved.
 func TestNewQueueNewStream(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		b := new(book)
@@ -306,7 +316,6 @@ func TestNewQueueNewStream(t *testing.T) {
 			if err := p.Close(k.Context()); err != nil {
 				k.Fatal(err)
 			}
-			k.Advance(time.Millisecond)
 		}
 		wantBook(k, b, "run 0", "run 1", "run 2")
 	})
@@ -646,5 +655,96 @@ func TestClockSetBack(t *testing.T) {
 			}
 		}
 		wantBook(k, b, "run 0 a", "run 0 b", "run 1 a", "run 1 b")
+	})
+}
+
+// TestFlushesThatGaveUp leave their places to others.
+func TestFlushesThatGaveUp(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		p := newPool(k, reliable.Config{})
+		send(k, p, "1")
+		for i := range 1100 {
+			ctx, cancel := context.WithTimeout(k.Context(), time.Second)
+			err := p.Flush(ctx)
+			cancel()
+			if !errors.Is(err, context.DeadlineExceeded) {
+				k.Fatalf("call %d: got %v, want DeadlineExceeded", i, err)
+			}
+		}
+	})
+}
+
+// TestFlushOutlastsARestart of the producer's actor: the producer is not closed.
+func TestFlushOutlastsARestart(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		q := &broken{Queue: reliable.NewMemoryQueue()}
+		p := newPool(k, reliable.Config{Queue: q})
+		send(k, p, "1")
+		flushed := make(chan error, 1)
+		go func() { flushed <- p.Flush(k.Context()) }()
+		k.Settle()
+		q.panic = true
+		if err := p.Send(k.Context(), wrapperspb.String("x")); err == nil {
+			k.Error("got no error from a queue that panics")
+		}
+		if err := p.AddWorker(k.Context(), actortest.Spawn(k, new(book).behavior(reliable.ConsumerConfig{}))); err != nil {
+			k.Fatal(err)
+		}
+		if err := <-flushed; err != nil {
+			k.Error(err)
+		}
+	})
+}
+
+// TestPoolForgetsWhatIsConfirmed, although an older message is not.
+func TestPoolForgetsWhatIsConfirmed(t *testing.T) {
+	heap := func() int {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return int(m.HeapAlloc)
+	}
+	actortest.Run(t, func(k *actortest.Kit) {
+		p := newPool(k, reliable.Config{Buffer: 4})
+		worker := reliable.Consumer(reliable.Func(func(c *reliable.Context, m text) error {
+			if m.Value == "for ever" {
+				c.Hold()
+			}
+			return nil
+		}), reliable.ConsumerConfig{Window: 1})
+		for range 2 {
+			if err := p.AddWorker(k.Context(), actortest.Spawn(k, worker)); err != nil {
+				k.Fatal(err)
+			}
+		}
+		send(k, p, "for ever")
+		before, large := heap(), strings.Repeat("x", 100<<10)
+		for range 300 {
+			send(k, p, large)
+		}
+		k.Settle()
+		if grown := heap() - before; grown > 10<<20 {
+			k.Errorf("got %d MiB more on the heap for %d unconfirmed", grown>>20, p.Unconfirmed())
+		}
+	})
+}
+
+// TestFullPoolTakesItsOwnWorkers: adding one that is in is no error, however many there are.
+func TestFullPoolTakesItsOwnWorkers(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		p, worker := newPool(k, reliable.Config{}), new(book).behavior(reliable.ConsumerConfig{})
+		var last actor.Ref[any]
+		for range 4096 {
+			last = actortest.Spawn(k, worker)
+			if err := p.AddWorker(k.Context(), last); err != nil {
+				k.Fatal(err)
+			}
+		}
+		if err := p.AddWorker(k.Context(), last); err != nil {
+			k.Error(err)
+		}
+		if err := p.AddWorker(k.Context(), actortest.Spawn(k, worker)); !errors.Is(err, reliable.ErrFull) {
+			k.Errorf("got %v for one more, want ErrFull", err)
+		}
 	})
 }

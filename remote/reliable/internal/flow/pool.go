@@ -16,15 +16,15 @@ type Pool struct {
 	id       string
 	epoch    uint64
 	timing   Timing
-	streams  uint64  // of the last worker
-	lanes    []*lane // in the order of joining
-	turn     int     // index of the next worker
-	backlog  []entry // oldest first, waiting for a worker
-	next     uint64  // number of the next message
-	done     uint64  // all up to it are confirmed
-	later    map[uint64]struct{}
-	finished int  // confirmed since the last Ready
-	single   bool // the one worker has the whole backlog: see NewSingle
+	streams  uint64              // of the last worker
+	lanes    []*lane             // in the order of joining
+	turn     int                 // index of the next worker
+	backlog  []entry             // oldest first, waiting for a worker
+	next     uint64              // number of the next message
+	done     uint64              // all up to it are confirmed
+	open     map[uint64]struct{} // the numbers that are not confirmed
+	finished int                 // confirmed since the last Ready
+	single   bool                // the one worker has the whole backlog: see NewSingle
 }
 
 // entry is a message with its number in the pool.
@@ -49,7 +49,7 @@ type Delivery struct {
 // NewPool returns a pool without workers, whose first message gets the number base.
 // Streams are numbered from epoch on, which grows with each incarnation.
 func NewPool(id string, epoch, base uint64, t Timing) *Pool {
-	return &Pool{id: id, epoch: epoch, streams: epoch, timing: t, next: base, done: base - 1, later: make(map[uint64]struct{})}
+	return &Pool{id: id, epoch: epoch, streams: epoch, timing: t, next: base, done: base - 1, open: make(map[uint64]struct{})}
 }
 
 // NewSingle returns a pool that has one worker for good. Its stream is that of the former
@@ -71,6 +71,7 @@ func (p *Pool) Next() uint64 { return p.next }
 // unconfirmed.
 func (p *Pool) Offer(now time.Time, payload []byte) uint64 {
 	p.backlog = append(p.backlog, entry{p.next, payload})
+	p.open[p.next] = struct{}{}
 	p.next++
 	p.assign(now)
 	return p.next - 1
@@ -159,13 +160,11 @@ func (p *Pool) Ack(now time.Time, a *reliablepb.Ack) error {
 // finish counts a message as confirmed.
 func (p *Pool) finish(seq uint64) {
 	p.finished++
-	p.later[seq] = struct{}{}
-	for {
-		if _, ok := p.later[p.done+1]; !ok {
+	delete(p.open, seq)
+	for ; p.done+1 < p.next; p.done++ {
+		if _, ok := p.open[p.done+1]; ok {
 			return
 		}
-		p.done++
-		delete(p.later, p.done)
 	}
 }
 
