@@ -82,6 +82,10 @@ func (c *Context) Producer() string { return c.letter.Producer }
 
 // Seq numbers the messages of the producer, from 1. With work-pulling it numbers
 // those that this consumer was given.
+//
+// Numbers begin at 1 again with each new queue, and so with each producer that has no
+// Config.Queue; in a pool also whenever the worker is added anew. To recognise a duplicate by
+// Producer and Seq takes a [NewProducer] whose queue outlives it. Else put an id into the message.
 func (c *Context) Seq() uint64 { return c.letter.Seq }
 
 // Hold takes over confirming the message, later and from any goroutine. What is

@@ -17,6 +17,9 @@ import (
 //	payments, err := reliable.NewProducer[*shoppb.Payment](sys, "shop", ledger, reliable.Config{
 //		Queue: &reliable.FileQueue{Path: "payments"},
 //	})
+//
+// Do not put an older copy of the file back under the same producer id. A consumer that lives
+// on would take new messages for the ones that had their numbers, and confirm them unhandled.
 type FileQueue struct {
 	Path string // the folder must be there; nothing else may use the file
 

@@ -294,8 +294,12 @@ func TestWorkerUnderTwoRefs(t *testing.T) {
 					s.spawn(t, w, "worker")
 				}
 				work(second)
-				if got := len(s.take()); got != 20 || p.Unconfirmed() != 0 {
-					t.Errorf("got %d done and %d unconfirmed, want 20 and 0", got, p.Unconfirmed())
+				if second != "" {
+					a.r.Removed(remote.Node{Address: "w:1", UID: 2})
+				}
+				work(second)
+				if got := len(s.take()); got != 30 || p.Unconfirmed() != 0 {
+					t.Errorf("got %d done and %d unconfirmed, want 30 and 0", got, p.Unconfirmed())
 				}
 			})
 		})
