@@ -221,6 +221,9 @@ func (c Config) Check(self string) error {
 func checkNames[T interface{ Name() string }](what, without string, list []T) error {
 	seen := map[string]bool{}
 	for _, x := range list {
+		if any(x) == nil {
+			return fmt.Errorf("a %s is nil", what)
+		}
 		n := x.Name()
 		if n == "" || len(n) > 32 || strings.ContainsAny(n, without) || seen[n] {
 			return fmt.Errorf("%s name %q is empty, too long, has a character that it may not have, or is there twice", what, n)

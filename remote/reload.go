@@ -3,6 +3,7 @@ package remote
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"log/slog"
 	"os"
 	"slices"
@@ -81,16 +82,17 @@ func (r *reloader[T]) load() (changed bool, _ error) {
 func (r *reloader[T]) read() ([][]byte, error) {
 	var content [][]byte
 	for _, path := range r.paths {
-		info, err := os.Stat(path)
+		f, err := os.Open(path)
 		if err != nil {
 			return nil, err
 		}
-		if info.Size() > maxFile {
-			return nil, fmt.Errorf("%s: %d bytes, limit %d", path, info.Size(), maxFile)
-		}
-		b, err := os.ReadFile(path)
+		b, err := io.ReadAll(io.LimitReader(f, maxFile+1)) // a device tells no size
+		f.Close()
 		if err != nil {
 			return nil, err
+		}
+		if len(b) > maxFile {
+			return nil, fmt.Errorf("%s: longer than the limit of %d bytes", path, maxFile)
 		}
 		content = append(content, b)
 	}

@@ -518,6 +518,35 @@ func TestCertificatesOfWindowsEditors(t *testing.T) {
 	}
 }
 
+// TestJoinedFilesOfWindowsEditors: a new authority or secret is appended to the old one, and
+// brings its byte-order mark into the middle of the file.
+func TestJoinedFilesOfWindowsEditors(t *testing.T) {
+	old, next := newAuthority(t), newAuthority(t)
+	cert, key := old.issue("a")
+	pair, err := TLSFiles{}.load("a:1", [][]byte{cert, key, []byte("\ufeff" + string(old.pem) + "\ufeff" + string(next.pem))})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := len(pair.authorities); got != 2 {
+		t.Errorf("got %d authorities, want 2", got)
+	}
+	secrets, err := parseSecrets([]byte("\ufeff" + oneSecret + "\r\n\ufeff" + otherSecret + "\r\n"))
+	if err != nil || !slices.Contains(secrets.accepted, otherSecret) {
+		t.Errorf("got %q, %v, want the second secret among them", secrets.accepted, err)
+	}
+}
+
+// TestEndlessFileIsRefused: a device tells no size.
+func TestEndlessFileIsRefused(t *testing.T) {
+	const endless = "/dev/urandom"
+	if _, err := os.Stat(endless); err != nil {
+		t.Skip(err)
+	}
+	if err := (Config{SecretFile: endless}).Check("a:1"); err == nil || !strings.Contains(err.Error(), "limit") {
+		t.Errorf("got %v, want an error that names the limit", err)
+	}
+}
+
 // TestCertificatesThatEnd: an operator hears of it each day from 30 days before, and
 // what is wrong once it has happened.
 func TestCertificatesThatEnd(t *testing.T) {
@@ -571,9 +600,11 @@ func TestConfigFaultsAreReportedAtOnce(t *testing.T) {
 	conf.InsecureSkipVerify, conf.ServerName, conf.RootCAs = true, "x", nil
 	err := Config{
 		TLS: conf, Secrets: []string{"short"}, Expose: []string{"$guardian"}, MaxConns: -1,
+		Codecs: []Codec{nil}, Compressions: []Compression{nil},
 	}.Check("a:1")
 	for _, want := range []string{
 		"InsecureSkipVerify", "ServerName", "RootCAs", "not for a:1 but for c", "join secret 1", "$guardian", "MaxConns",
+		"codec is nil", "compression is nil",
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q in it", err, want)

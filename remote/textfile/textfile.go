@@ -8,7 +8,6 @@
 package textfile
 
 import (
-	"bytes"
 	"encoding/binary"
 	"strings"
 	"unicode/utf16"
@@ -16,23 +15,22 @@ import (
 )
 
 var (
-	mark8  = []byte("\xef\xbb\xbf")
 	mark16 = map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian, "\xfe\xff": binary.BigEndian}
-	ends   = strings.NewReplacer("\r\n", "\n", "\r", "\n")
+	plain  = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "") // files that were joined have a mark each
 )
 
-// Decode returns the text of a file in UTF-8, without a byte-order mark, and with
+// Decode returns the text of a file in UTF-8, without byte-order marks, and with
 // "\n" as the end of lines. What is in no Unicode encoding comes back as it is: there
 // is no telling which characters were meant.
 func Decode(file []byte) string {
-	text := bytes.TrimPrefix(file, mark8)
+	text := file
 	if order, rest := wide(file); order != nil {
 		text = narrow(rest, order)
 	}
 	if !utf8.Valid(text) {
 		return string(file)
 	}
-	return ends.Replace(string(text))
+	return plain.Replace(string(text))
 }
 
 // wide recognises UTF-16, by its mark or by the empty half of each character. It

@@ -28,6 +28,7 @@ func TestDecode(t *testing.T) {
 		{"UTF-16 big-endian", wide("\ufeff"+text, binary.BigEndian), text},
 		{"UTF-16 little-endian without a mark", wide(plain, binary.LittleEndian), plain},
 		{"UTF-16 big-endian without a mark", wide(plain, binary.BigEndian), plain},
+		{"two files with marks, joined", "\ufeffa\r\n\ufeffb\r\n", "a\nb\n"},
 		{"Windows", "a\r\nb\r\n", "a\nb\n"},
 		{"an old Macintosh", "a\rb\r", "a\nb\n"},
 		{"UTF-16 from Windows", wide("\ufeffa\r\nb", binary.LittleEndian), "a\nb"},
