@@ -27,7 +27,7 @@ func (d DNS) Discover(ctx context.Context) ([]string, error) {
 	// and a server that fails for one kind of record would make half a list.
 	for _, family := range []string{"ip4", "ip6"} {
 		ips, err := resolver(d.Server).LookupNetIP(ctx, family, d.Name)
-		if _, err = nothing(err); err != nil {
+		if err = failure(err, d.Server); err != nil {
 			return nil, err
 		}
 		var list []string
@@ -56,7 +56,7 @@ func (s SRV) Discover(ctx context.Context) ([]string, error) {
 	}
 	_, records, err := resolver(s.Server).LookupSRV(ctx, "", "", s.Name)
 	if err != nil {
-		return nothing(err)
+		return nil, failure(err, s.Server)
 	}
 	var list []string
 	for _, r := range records {
@@ -75,12 +75,17 @@ func resolver(server string) *net.Resolver {
 	}}
 }
 
-// nothing takes a name that does not exist for an empty list: a service whose
-// pods have not started has no records.
-func nothing(err error) ([]string, error) {
-	var missing *net.DNSError
-	if err == nil || errors.As(err, &missing) && missing.IsNotFound {
-		return nil, nil
+// failure is the error of a lookup at a server. A name that does not exist is none: a service
+// whose pods have not started has no records. Nor is a name in the hosts file whose addresses
+// are of the other family, which net tells by an AddrError.
+func failure(err error, server string) error {
+	dns, isDNS := errors.AsType[*net.DNSError](err)
+	switch {
+	case err == nil, isDNS && dns.IsNotFound, !isDNS && errors.As(err, new(*net.AddrError)):
+		return nil
+	case isDNS && server != "": // net names the server of the system, which was not asked
+		named := *dns
+		named.Server, err = server, &named
 	}
-	return nil, fmt.Errorf("discovery: %w", err)
+	return fmt.Errorf("discovery: %w", err)
 }

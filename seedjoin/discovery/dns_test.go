@@ -219,3 +219,23 @@ func TestDNSFails(t *testing.T) {
 		}
 	}
 }
+
+// TestIPv6WithoutDNS: an address, like a name in the hosts file, is resolved without a question,
+// and its lack of an IPv4 address is told in another way.
+func TestIPv6WithoutDNS(t *testing.T) {
+	got, err := DNS{Name: "fd00::1", Port: 7000, Server: newZone(t).address()}.Discover(t.Context())
+	if want := []string{"[fd00::1]:7000"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v, want %q", got, err, want)
+	}
+}
+
+// TestErrorNamesTheServer that was asked, not the one of the system.
+func TestErrorNamesTheServer(t *testing.T) {
+	z := newZone(t)
+	z.fail()
+	for _, s := range []Source{DNS{Name: "pando.test.", Port: 1, Server: z.address()}, SRV{Name: "_p._tcp.test.", Server: z.address()}} {
+		if _, err := s.Discover(t.Context()); err == nil || !strings.Contains(err.Error(), " on "+z.address()) {
+			t.Errorf("%T: got %v, want an error that names %s", s, err, z.address())
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
@@ -15,7 +16,7 @@ import (
 // Source knows where contact points are.
 type Source interface {
 	// Discover returns the host:port of each contact point, in any order. It is
-	// called again and again, one call at a time; ctx bounds it. An error or an
+	// called again and again, one call at a time; ctx bounds it. An error, a panic or an
 	// empty list leaves what was known.
 	Discover(ctx context.Context) ([]string, error)
 }
@@ -45,15 +46,16 @@ const Limit = 64
 // with something that is no address: half a list is worse than an old one.
 func tidy(list []string) (tidied []string, dropped int, err error) {
 	var faults []error
-	for _, a := range list {
-		if fault := check(a); fault != nil && len(faults) < 3 {
+	list = slices.Clone(list)
+	for i, a := range list {
+		list[i] = strings.TrimSpace(a)
+		if fault := check(list[i]); fault != nil && len(faults) < 3 {
 			faults = append(faults, fault)
 		}
 	}
 	if len(faults) > 0 {
 		return nil, 0, errors.Join(faults...)
 	}
-	list = slices.Clone(list)
 	slices.SortFunc(list, member.CompareAddress)
 	list = slices.Compact(list)
 	dropped = max(0, len(list)-Limit)
@@ -62,7 +64,7 @@ func tidy(list []string) (tidied []string, dropped int, err error) {
 
 func check(address string) error {
 	host, port, err := net.SplitHostPort(address)
-	if err != nil {
+	if err != nil || strings.ContainsAny(host, " \t\r\n/#@") || !utf8.ValidString(host) {
 		return fmt.Errorf("%w: %.100q: want host:port", ErrBadList, address)
 	}
 	if p, err := strconv.ParseUint(port, 10, 16); err != nil || p == 0 || host == "" || len(address) > 512 {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"time"
 
@@ -112,7 +113,12 @@ func (w *watch) look(ctx context.Context) time.Duration {
 	return jitter(pause)
 }
 
-func (w *watch) discover(ctx context.Context) ([]string, error) {
+func (w *watch) discover(ctx context.Context) (_ []string, err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("discovery: %T: panic: %v", w.cfg.Source, v)
+		}
+	}()
 	ctx, cancel := context.WithTimeout(ctx, w.cfg.Timeout)
 	defer cancel()
 	list, err := w.cfg.Source.Discover(ctx)
@@ -141,10 +147,13 @@ func (w *watch) take(found []string) {
 	}
 }
 
+// ownPort is where the text of a network error has the local port, another one at each try.
+var ownPort = regexp.MustCompile(`:\d+->`)
+
 // failed logs a failure, the same one once, and returns how long to wait. What
 // was known stays; it is not stable before it was seen again for the margin.
 func (w *watch) failed(err error) time.Duration {
-	if text := err.Error(); text != w.told {
+	if text := ownPort.ReplaceAllString(err.Error(), "->"); text != w.told {
 		w.told = text
 		w.cfg.Logger.Warn("discovery failed; the last list stays", "error", err, "contacts", len(w.now.Addresses))
 		w.cfg.Failed(err)

@@ -156,6 +156,50 @@ func TestLookIsBounded(t *testing.T) {
 	})
 }
 
+// sourceFunc is a Source.
+type sourceFunc func() ([]string, error)
+
+func (f sourceFunc) Discover(context.Context) ([]string, error) { return f() }
+
+// watchFor runs a Watch for an hour of virtual time, and returns the lists and the failures.
+func watchFor(t *testing.T, source sourceFunc) (lists []List, failures []error) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		cfg := Config{Source: source, Logger: slog.New(slog.DiscardHandler), Failed: func(err error) { failures = append(failures, err) }}
+		_ = Watch(ctx, cfg, func(l List) { lists = append(lists, l) }) // the error is ctx's
+	})
+	return lists, failures
+}
+
+// TestSourcePanics: that is a look that failed. A node asks on a goroutine of its own, where
+// the panic would end the process.
+func TestSourcePanics(t *testing.T) {
+	looks := 0
+	lists, failures := watchFor(t, func() ([]string, error) {
+		if looks++; looks == 1 {
+			panic("no map")
+		}
+		return []string{"a:1"}, nil
+	})
+	if len(lists) != 2 || len(failures) != 2 || !strings.Contains(failures[0].Error(), "no map") {
+		t.Errorf("got %v after the failures %v, want the list after the panic", lists, failures)
+	}
+}
+
+// TestSameFailureFromAnotherPort is told once.
+func TestSameFailureFromAnotherPort(t *testing.T) {
+	port := 40000
+	_, failures := watchFor(t, func() ([]string, error) {
+		port++
+		return nil, fmt.Errorf("lookup a: read udp 10.0.0.1:%d->10.0.0.2:53: i/o timeout", port)
+	})
+	if len(failures) != 1 {
+		t.Errorf("got %d failures told, want 1", len(failures))
+	}
+}
+
 func TestWatchRefuses(t *testing.T) {
 	for name, cfg := range map[string]Config{"no source": {}, "negative": {Source: Static{"a:1"}, Every: -1}} {
 		if err := Watch(t.Context(), cfg, nil); !errors.Is(err, ErrConfig) {
@@ -173,7 +217,10 @@ func TestTidy(t *testing.T) {
 	if err != nil || len(list) != Limit || dropped != 100-Limit || list[0] != "10.0.0.100:7000" {
 		t.Errorf("got %d from %s, %d dropped, %v; want the %d lowest", len(list), list[0], dropped, err, Limit)
 	}
-	for _, bad := range []string{"", "a", ":1", "a:0", "a:65536", "a:x", "a:1:2", strings.Repeat("x", 600) + ":1"} {
+	if list, _, err := tidy([]string{"a:1", " a:1", "b:1\r"}); err != nil || !slices.Equal(list, []string{"a:1", "b:1"}) {
+		t.Errorf("with spaces around: got %q, %v, want a:1 and b:1", list, err)
+	}
+	for _, bad := range []string{"", "a", ":1", "a:0", "a:65536", "a:x", "a:1:2", "- a:1", "a b:1", "u@a:1", "a\xff:1", strings.Repeat("x", 600) + ":1"} {
 		if _, _, err := tidy([]string{"a:1", bad}); !errors.Is(err, ErrBadList) {
 			t.Errorf("%.20q: got %v, want %v", bad, err, ErrBadList)
 		}

@@ -13,10 +13,13 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 
+	"github.com/pando-go/pando/remote/textfile"
 	"github.com/pando-go/pando/seedjoin/discovery"
 )
 
@@ -35,9 +38,13 @@ var _ discovery.Source = Source{}
 // Discover asks the server.
 func (s Source) Discover(ctx context.Context) ([]string, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, s.URL, nil)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", discovery.ErrConfig, err)
+	if bad, ok := errors.AsType[*url.Error](err); ok {
+		err = bad.Err // without the URL, which may hold a password
 	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: URL: %w", discovery.ErrConfig, err)
+	}
+	shown := r.URL.Redacted()
 	if s.Header != nil {
 		r.Header = s.Header.Clone()
 	}
@@ -49,15 +56,15 @@ func (s Source) Discover(ctx context.Context) ([]string, error) {
 	body, err := io.ReadAll(io.LimitReader(answer.Body, maxBody+1))
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("discovery: GET %s: %w", s.URL, err)
+		return nil, fmt.Errorf("discovery: GET %s: %w", shown, err)
 	case answer.StatusCode != http.StatusOK:
-		return nil, fmt.Errorf("discovery: GET %s: %s", s.URL, answer.Status)
+		return nil, fmt.Errorf("discovery: GET %s: %s", shown, answer.Status)
 	case len(body) > maxBody:
-		return nil, fmt.Errorf("%w: GET %s: more than %d bytes", discovery.ErrBadList, s.URL, maxBody)
+		return nil, fmt.Errorf("%w: GET %s: more than %d bytes", discovery.ErrBadList, shown, maxBody)
 	}
-	list, err := parse(body)
+	list, err := parse([]byte(textfile.Decode(body)))
 	if err != nil {
-		return nil, fmt.Errorf("%w: GET %s: %w", discovery.ErrBadList, s.URL, err)
+		return nil, fmt.Errorf("%w: GET %s: %w", discovery.ErrBadList, shown, err)
 	}
 	return list, nil
 }

@@ -21,6 +21,7 @@ func TestDiscover(t *testing.T) {
 	}{
 		{"a list", 200, `["a:1", "b:1"]`, []string{"a:1", "b:1"}, ""},
 		{"an object", 200, `{"addresses": ["a:1"], "more": 1}`, []string{"a:1"}, ""},
+		{"a file of a Windows editor", 200, "\ufeff[\"a:1\"]\r\n", []string{"a:1"}, ""},
 		{"an empty list", 200, `[]`, []string{}, ""},
 		{"another object", 200, `{"contacts": []}`, nil, "addresses"},
 		{"no JSON", 200, `<html>`, nil, "bad list"},
@@ -59,6 +60,22 @@ func TestUnusable(t *testing.T) {
 	server.Close()
 	if _, err := (Source{URL: server.URL}).Discover(t.Context()); err == nil {
 		t.Error("a server that is not there: got no error")
+	}
+}
+
+// TestErrorsHideThePassword of the URL: they are logged.
+func TestErrorsHideThePassword(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/missing" {
+			w.WriteHeader(http.StatusNotFound)
+		}
+	}))
+	defer server.Close()
+	for _, path := range []string{"/missing", "/empty", "/%zz"} {
+		_, err := Source{URL: strings.Replace(server.URL, "//", "//ops:sesame@", 1) + path}.Discover(t.Context())
+		if err == nil || strings.Contains(err.Error(), "sesame") {
+			t.Errorf("%s: got %v, want an error without the password", path, err)
+		}
 	}
 }
 

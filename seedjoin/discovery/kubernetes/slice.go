@@ -28,8 +28,8 @@ type endpoint struct {
 }
 
 type port struct {
-	Name *string `json:"name"`
-	Port *int    `json:"port"`
+	Name string `json:"name"`
+	Port *int   `json:"port"`
 }
 
 // append adds the addresses of a slice.
@@ -50,15 +50,20 @@ func (s *slice) append(list []string, name string) []string {
 // port finds the port of a name. Without one the only port will do.
 func (s *slice) port(name string) (int, bool) {
 	for _, p := range s.Ports {
-		own := ""
-		if p.Name != nil {
-			own = *p.Name
-		}
-		if p.Port != nil && (own == name || name == "" && len(s.Ports) == 1) {
+		if p.Port != nil && (p.Name == name || name == "" && len(s.Ports) == 1) {
 			return *p.Port, true
 		}
 	}
 	return 0, false
+}
+
+// portNames is never nil.
+func (s *slice) portNames() []string {
+	names := []string{}
+	for _, p := range s.Ports {
+		names = append(names, p.Name)
+	}
+	return names
 }
 
 // usable reports whether a process answers there, as far as is known. A

@@ -34,7 +34,7 @@ var _ discovery.Source = (*Source)(nil)
 // errExpired tells that the API server has forgotten the list that is being paged.
 var errExpired = errors.New("kubernetes: the list has expired")
 
-// Discover lists the endpoints.
+// Discover lists the endpoints. Pods none of which has the port are a discovery.ErrConfig.
 func (s *Source) Discover(ctx context.Context) ([]string, error) {
 	base, err := s.base()
 	if err != nil {
@@ -97,7 +97,7 @@ func (s *Source) client() (*http.Client, error) {
 
 // pages reads the whole list.
 func (s *Source) pages(ctx context.Context, client *http.Client, base *url.URL) ([]string, error) {
-	var list []string
+	var list, others []string // others are the ports of a slice that has pods, and not this port
 	next := ""
 	for range maxPages {
 		u := *base
@@ -110,12 +110,19 @@ func (s *Source) pages(ctx context.Context, client *http.Client, base *url.URL) 
 		if err != nil {
 			return nil, err
 		}
-		for i := range page.Items {
-			list = page.Items[i].append(list, s.Port)
+		for _, item := range page.Items {
+			list = item.append(list, s.Port)
+			if _, ok := item.port(s.Port); !ok && len(item.Endpoints) > 0 {
+				others = item.portNames()
+			}
 		}
-		if next = page.Metadata.Continue; next == "" {
-			return discovery.OneFamily(list), nil
+		if next = page.Metadata.Continue; next != "" {
+			continue
 		}
+		if len(list) == 0 && others != nil {
+			return nil, fmt.Errorf("%w: Port %q: want the name of one of the service's ports, %.64q", discovery.ErrConfig, s.Port, others)
+		}
+		return discovery.OneFamily(list), nil
 	}
 	return nil, fmt.Errorf("%w: more than %d pages", discovery.ErrBadList, maxPages)
 }

@@ -180,6 +180,23 @@ func TestDiscover(t *testing.T) {
 	}
 }
 
+// TestNoSuchPort: pods that are there under other ports are not told as no pods.
+func TestNoSuchPort(t *testing.T) {
+	s := newAPI(t)
+	s.slices = []labelled{{"pando", `{"endpoints":null,"ports":null}`}}
+	if got, err := s.source().Discover(t.Context()); err != nil || len(got) > 0 {
+		t.Errorf("without pods: got %q, %v, want an empty list", got, err)
+	}
+	s.slices = []labelled{{"pando", sliceOf(7000, pod("10.0.0.1", `"ready":true`))}}
+	for _, name := range []string{"7000", "clutser", ""} {
+		src := s.source()
+		src.Port = name
+		if _, err := src.Discover(t.Context()); !errors.Is(err, discovery.ErrConfig) || !strings.Contains(err.Error(), `["http" "cluster"]`) {
+			t.Errorf("Port %q: got %v, want an error that names the ports", name, err)
+		}
+	}
+}
+
 // The token is read again for each request, as Kubernetes rotates it.
 func TestTokenIsReadAgain(t *testing.T) {
 	s := newAPI(t)
