@@ -163,6 +163,8 @@ func (c Config) withDefaults() (Config, error) {
 	fill(&faults, "MaxHandshakesPerHost", &c.MaxHandshakesPerHost, 64)
 	fill(&faults, "MaxPeers", &c.MaxPeers, 1<<16)
 	fill(&faults, "MaxWatches", &c.MaxWatches, 1<<20)
+	// Multiples of these two are taken, which must not overflow.
+	c.AckTimeout, c.BackoffMin = min(c.AckTimeout, 100*365*24*time.Hour), min(c.BackoffMin, 24*time.Hour)
 	if len(c.Compressions) > maxCompressions {
 		faults = append(faults, fmt.Errorf("more than %d compressions", maxCompressions))
 	}

@@ -4,11 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
@@ -275,6 +278,25 @@ func TestAckTimeoutsDiffer(t *testing.T) {
 					t.Errorf("5s and %v: %d of 20 posts failed: %v", theirs, len(failed), failed[0])
 				}
 			}
+		})
+	}
+}
+
+// TestLongestDurations: the longest Duration is a usual way to say never.
+func TestLongestDurations(t *testing.T) {
+	for name, change := range map[string]func(*Config){
+		"AckTimeout": func(c *Config) { c.AckTimeout = math.MaxInt64 },
+		"BackoffMin": func(c *Config) { c.BackoffMin = math.MaxInt64 },
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(c *cluster) {
+				a := c.start("a:1", 1, change)
+				a.tell(&pa.PID{Address: "b:1", Id: "box/x"}, "x")
+				time.Sleep(10 * time.Second)
+				b := c.start("b:1", 2, change)
+				time.Sleep(10 * time.Second)
+				wantTexts(t, "to a node that starts late", b.texts("box/x"), "x")
+			})
 		})
 	}
 }

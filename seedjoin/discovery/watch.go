@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"math"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -167,5 +168,6 @@ func (w *watch) failed(err error) time.Duration {
 // jitter spreads a pause by a fifth either way, so that nodes that were started
 // together do not look together for ever.
 func jitter(d time.Duration) time.Duration {
+	d = min(d, math.MaxInt64/2) // or the sums overflow
 	return d - d/5 + time.Duration(rand.Int64N(int64(2*d/5)+1))
 }

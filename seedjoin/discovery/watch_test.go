@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -197,6 +198,18 @@ func TestSameFailureFromAnotherPort(t *testing.T) {
 	})
 	if len(failures) != 1 {
 		t.Errorf("got %d failures told, want 1", len(failures))
+	}
+}
+
+// TestLongestPause: the longest Duration is a usual way to say never.
+func TestLongestPause(t *testing.T) {
+	for _, every := range []time.Duration{math.MaxInt64, math.MaxInt64/2 + 1} {
+		watched(t, Config{Every: every}, func(s *script, _ func() []string) {
+			time.Sleep(time.Hour)
+			if n := len(s.asked()); n != 1 {
+				t.Errorf("every %v: got %d looks in an hour, want 1", every, n)
+			}
+		})
 	}
 }
 
