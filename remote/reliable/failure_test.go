@@ -55,12 +55,16 @@ func TestRestartWithAFullMailbox(t *testing.T) {
 	for name, policy := range map[string]mailbox.Policy{"newest": mailbox.DropNewest, "oldest": mailbox.DropOldest} {
 		t.Run(name, func(t *testing.T) {
 			actortest.Run(t, func(k *actortest.Kit) {
-				b := &book{onText: func(*reliable.Context, string) error { return errInk }}
+				begun := time.Now()
+				b := &book{onText: func(*reliable.Context, string) error {
+					if time.Since(begun) < time.Minute {
+						return errInk
+					}
+					return nil
+				}}
 				to := actortest.Spawn(k, b.behavior(reliable.ConsumerConfig{}), actor.WithMailbox(mailbox.Bounded(2, policy)))
 				p := newProducer(k, to, reliable.Config{})
 				send(k, p, numbers(1, 20)...)
-				k.Advance(time.Minute)
-				b.onText = nil
 				k.Advance(time.Hour)
 				send(k, p, "21")
 				k.Settle()
