@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -170,9 +172,36 @@ func (l *letterLog) admit(now time.Time) (ok bool, left uint64) {
 // if it panics, that is logged, and harms neither the publisher nor the others. A
 // handler that is subscribed to the EventStream itself has no such protection from
 // the others, nor they from it.
+//
+// f may pass events on to an actor. If that makes a dead letter, f hears of it, but not
+// of one that it makes in turn: else the calls would never end.
 func (s *System) Subscribe(f func(event any)) (cancel func()) {
-	sub := s.proto.EventStream.Subscribe(func(event any) { s.guard(f, event) })
+	var calls atomic.Int32 // on all goroutines; it spares most calls a look at their stack
+	sub := s.proto.EventStream.Subscribe(func(event any) {
+		defer calls.Add(-1)
+		if calls.Add(1) <= maxNested || nested() <= maxNested {
+			s.guard(f, event)
+		}
+	})
 	return func() { s.proto.EventStream.Unsubscribe(sub) }
+}
+
+// maxNested is how many calls of a subscriber may be on one stack.
+const maxNested = 2
+
+// nested counts how often its caller is on the stack.
+func nested() int {
+	var pcs [512]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
+	caller, more := frames.Next()
+	n := 1
+	for more {
+		var f runtime.Frame
+		if f, more = frames.Next(); f.Function == caller.Function {
+			n++
+		}
+	}
+	return n
 }
 
 // announce publishes an event of this package.

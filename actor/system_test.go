@@ -318,3 +318,52 @@ func TestCloseAgain(t *testing.T) {
 		d.want(t, "started", "stopped")
 	})
 }
+
+// A subscriber passes events on to an actor that has stopped. Each such message is a dead
+// letter, and so another event: that must come to an end.
+func TestSubscriberThatMakesDeadLetters(t *testing.T) {
+	for _, way := range []string{"ref", "pid"} {
+		t.Run(way, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				sys := newSystem(t, actor.Config{})
+				listener := spawn(t, sys, "listener", doer)
+				if err := actor.Stop(t.Context(), listener); err != nil {
+					t.Fatal(err)
+				}
+				if way == "pid" {
+					listener = actor.RefOf[any](sys, listener.PID())
+				}
+				const most = 100
+				calls := 0
+				sys.Subscribe(func(event any) {
+					if calls++; calls < most {
+						listener.Tell([]any{event})
+					}
+				})
+				listener.Tell("lost")
+				first := calls
+				if first == 0 || first >= most {
+					t.Fatalf("%d calls for one lost message, want a few", first)
+				}
+				if listener.Tell("lost"); calls != 2*first {
+					t.Errorf("%d calls for the next, want %d", calls-first, first)
+				}
+			})
+		})
+	}
+}
+
+func TestSubscriberHearsManyPublishersAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, release := newSystem(t, actor.Config{}), make(chan struct{})
+		heard := make(chan any, 10)
+		sys.Subscribe(func(event any) { heard <- event; <-release })
+		for i := range cap(heard) {
+			go sys.Proto().EventStream.Publish(i)
+		}
+		if synctest.Wait(); len(heard) != cap(heard) {
+			t.Errorf("heard %d events, want %d", len(heard), cap(heard))
+		}
+		close(release)
+	})
+}
