@@ -149,12 +149,16 @@ func (s *System) Log() *slog.Logger { return s.log }
 
 // Close stops all actors at once, without what is queued for them, and waits for
 // them and for every goroutine of the system. When ctx ends first, Close returns
-// its error and what still runs ends by itself once it returns. Asks that wait end
-// with ErrStopped. It may be called more than once, but not from an actor.
+// its error and the rest goes on without it. An actor that blocks in Receive is waited
+// for, also if it blocks in an Ask. Asks that still wait when Close returns end with
+// ErrStopped. It may be called more than once, but not from an actor.
 func (s *System) Close(ctx context.Context) error {
 	first := s.closed.CompareAndSwap(false, true)
 	err := s.close(ctx)
 	s.asks.close()
+	if first && err != nil {
+		go s.close(context.Background()) // the pool is needed until the last actor has stopped
+	}
 	if first && s.owned && !s.small {
 		s.proto.Shutdown()
 	}
@@ -172,12 +176,8 @@ func (s *System) close(ctx context.Context) error {
 	if err == nil {
 		err = s.tasks.wait(ctx)
 	}
-	switch {
-	case s.ownPool == nil:
-	case err == nil:
+	if err == nil && s.ownPool != nil {
 		err = s.ownPool.Shutdown(ctx)
-	default: // actors still have to hear that they are stopped
-		go s.ownPool.Close()
 	}
 	return err
 }

@@ -367,3 +367,28 @@ func TestSubscriberHearsManyPublishersAtOnce(t *testing.T) {
 		close(release)
 	})
 }
+
+// What Close has begun goes on after its context has ended, as one has that a signal cancels.
+func TestCloseGoesOnAfterItsContext(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, parent, plain := newSystem(t, actor.Config{}), &diary{}, &diary{}
+		slow := pa.PropsFromFunc(func(c pa.Context) {
+			if _, ok := c.Message().(*pa.Stopping); ok {
+				time.Sleep(time.Second)
+			}
+		})
+		spawnChronicler(t, sys, parent).Tell(do(func(c *actor.Context[any]) { c.Proto().Spawn(slow) }))
+		sys.Proto().Root.Spawn(pa.PropsFromFunc(func(c pa.Context) {
+			if _, ok := c.Message().(*pa.Stopped); ok {
+				plain.add("stopped")
+			}
+		}))
+		synctest.Wait()
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		wantErr(t, sys.Close(ctx), context.Canceled)
+		time.Sleep(time.Minute)
+		parent.want(t, "started", "stopped")
+		plain.want(t, "stopped")
+	})
+}
