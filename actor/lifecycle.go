@@ -119,11 +119,14 @@ func (c *core) restart() {
 // resume is the end of a failure that cost the actor nothing.
 func (c *core) resume() {
 	switch {
-	case !c.failed || c.phase != running:
+	case c.phase != running:
+	case !c.failed:
+		c.postSystem(resumeMessage)
 	case !c.up: // there is nothing to go on with
 		c.restart()
 	default:
 		c.failed = false
+		c.postSystem(resumeMessage)
 		c.sup.begin(false)
 		pending := c.x.pending
 		c.x.pending = nil

@@ -31,10 +31,10 @@ func (p *process) SendSystemMessage(pid *pa.PID, msg any) {
 			return
 		}
 	}
-	c.postSystem(msg) // a dead cell still answers a Watch
 	if _, ok := msg.(*pa.ResumeMailbox); ok {
-		c.postSystem(resumed{})
+		msg = resumed{}
 	}
+	c.postSystem(msg) // a dead cell still answers a Watch
 }
 
 // Stop orders the actor to stop before its next message.
@@ -52,7 +52,8 @@ func (p *process) SendWait(ctx context.Context, pid *pa.PID, msg any) error {
 	return nil
 }
 
-// resumed tells the cell what its mailbox keeps to itself: that it runs again.
+// resumed is a ResumeMailbox for the cell, which then resumes its mailbox itself: no
+// message may come before it knows that its failure is over.
 type resumed struct{}
 
 // Messages without content are shared.

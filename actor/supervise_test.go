@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/mailbox"
 )
 
 // diary records what happens to a behavior.
@@ -644,4 +645,37 @@ func TestLimitOfSlowStarts(t *testing.T) {
 			})
 		})
 	}
+}
+
+// slowResume is a mailbox that holds up whoever resumes it, as the scheduler may.
+type slowResume struct{ pa.Mailbox }
+
+func (b slowResume) PostSystemMessage(msg any) {
+	b.Mailbox.PostSystemMessage(msg)
+	if _, ok := msg.(*pa.ResumeMailbox); ok {
+		time.Sleep(time.Second)
+	}
+}
+
+// A resumed child takes no mail before it knows that its failure is over: the next failure
+// would get no decision, and mail would overtake what was unstashed.
+func TestResumeComesBeforeMail(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, d := newSystem(t, actor.Config{}), &diary{}
+		once := actor.SupervisorFunc(func(f actor.Fault) actor.Decision {
+			if f.Failures == 1 {
+				return actor.Resume()
+			}
+			return actor.StopIt()
+		})
+		box := func() pa.Mailbox { return slowResume{mailbox.Unbounded()()} }
+		spawn(t, sys, "", doer).Tell(do(func(c *actor.Context[any]) {
+			child := spawnChronicler(t, c, d, actor.WithSupervisor(once), actor.WithMailbox(box))
+			child.Tell(errBoom)
+			child.Tell(errors.New("fatal"))
+			child.Tell("too late")
+		}))
+		time.Sleep(time.Minute)
+		d.want(t, "started", "stopped: fatal")
+	})
 }
