@@ -169,20 +169,16 @@ func (c *cell[M]) goOn() {
 // restarting ends the behavior that failed. What it had stashed, or was about to
 // take from its stash, waits for the new one.
 func (c *cell[M]) restarting() {
-	var cause error
-	if c.x != nil {
-		cause = c.x.cause
-	}
 	defer func() {
 		c.kept.unstash()
 		c.disown()
 	}()
-	c.endTurns(cause)
+	c.endTurns(c.lastCause())
 }
 
-// lastCause is why the actor ends: nil unless it is for its failure.
+// lastCause is why the behavior ends: nil unless it is for its failure.
 func (c *cell[M]) lastCause() error {
-	if c.x == nil || !c.sup.hasGivenUp() {
+	if c.x == nil {
 		return nil
 	}
 	return c.x.cause

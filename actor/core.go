@@ -99,7 +99,7 @@ type extra struct {
 	timers   *timers
 	silence  silence
 	poison   map[string]int // failures by type of message
-	cause    error          // the last failure
+	cause    error          // the failure that is not over
 	quit     bool           // Goexit was called by a behavior that ended, or a child's supervisor: no failure of this one
 	rs       *pa.RestartStatistics
 	idle     idleTimer

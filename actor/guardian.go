@@ -60,15 +60,9 @@ func (g *guardian) failed(f *pa.Failure) {
 	stopIt := func(err error) {
 		g.sys.log.Error("actor is stopped: its failure was escalated to the top", "actor", g.sys.format(f.Who), "err", err)
 		g.sys.directed(f, pa.StopDirective)
-		g.sys.sendSystem(f.Who, &pa.Stop{})
+		g.sys.sendSystem(f.Who, giveUpMessage)
 	}
-	escalated := func(err error) {
-		if c := g.sys.coreOf(f.Who); c != nil {
-			c.sup.giveUp()
-		}
-		stopIt(err)
-	}
-	attempt(func() { g.sys.supervise(nil, f, escalated) }, func(r any) {
+	attempt(func() { g.sys.supervise(nil, f, stopIt) }, func(r any) {
 		stopIt(fmt.Errorf("supervisor panicked: %v\n%s", r, debug.Stack()))
 	})
 }

@@ -90,7 +90,7 @@ func (c *core) autoRespond(msg any) {
 // poisoned is the order to stop, come to its turn.
 func (c *core) poisoned() {
 	if c.ours() && c.straight {
-		c.beginStop()
+		c.beginStop(false)
 	} else { // its mailbox may want to see the order, or middleware has it in hand
 		c.postSystem(stopMessage)
 	}
@@ -137,7 +137,7 @@ func (c *core) InvokeSystemMessage(msg any) {
 			c.begin()
 		}
 	case *pa.Stop:
-		c.beginStop()
+		c.beginStop(m == giveUpMessage)
 	case *pa.Restart:
 		c.beginRestart()
 	case resumed:

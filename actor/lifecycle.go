@@ -44,9 +44,12 @@ func (c *core) farewell(msg any) {
 }
 
 // beginStop stops the children first.
-func (c *core) beginStop() {
+func (c *core) beginStop(givenUp bool) {
 	if c.phase >= stopping {
 		return
+	}
+	if c.x != nil && !givenUp {
+		c.x.cause = nil
 	}
 	c.phase = stopping
 	c.sup.end()
@@ -83,6 +86,7 @@ func (c *core) stopChildren() {
 	if c.x == nil {
 		return
 	}
+	c.sys.sendAll(c.x.pending, giveUpMessage)
 	kids := c.x.children.Values()
 	for i := len(kids) - 1; i >= 0; i-- {
 		c.sys.sendSystem(kids[i], stopMessage)
@@ -129,7 +133,7 @@ func (c *core) resume() {
 		c.postSystem(resumeMessage)
 		c.sup.begin(false)
 		pending := c.x.pending
-		c.x.pending = nil
+		c.x.cause, c.x.pending = nil, nil
 		c.sys.sendAll(pending, resumeMessage)
 		c.h.goOn()
 	}

@@ -63,6 +63,7 @@ var (
 	stoppedMessage    = &pa.Stopped{}
 	restartingMessage = &pa.Restarting{}
 	stopMessage       = &pa.Stop{}
+	giveUpMessage     = &pa.Stop{} // a supervisor's: the actor ends for its failure
 	restartMessage    = &pa.Restart{}
 	suspendMessage    = &pa.SuspendMailbox{}
 	resumeMessage     = &pa.ResumeMailbox{}

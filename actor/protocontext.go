@@ -267,7 +267,7 @@ type contextExtensions map[ctxext.ContextExtensionID]ctxext.ContextExtension
 func (c *core) RestartChildren(pids ...*pa.PID) { c.sys.sendAll(pids, restartMessage) }
 
 // StopChildren is the part of pa.Supervisor that stops.
-func (c *core) StopChildren(pids ...*pa.PID) { c.sys.sendAll(pids, stopMessage) }
+func (c *core) StopChildren(pids ...*pa.PID) { c.sys.sendAll(pids, giveUpMessage) }
 
 // ResumeChildren is the part of pa.Supervisor that goes on.
 func (c *core) ResumeChildren(pids ...*pa.PID) { c.sys.sendAll(pids, resumeMessage) }

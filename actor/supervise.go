@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"runtime/debug"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -72,7 +71,6 @@ type supervision struct {
 	starts bool        // it does not run yet
 	timer  *time.Timer // of a restart to come
 	ended  bool        // the actor has stopped
-	gaveUp atomic.Bool // stopped because it failed
 }
 
 // enter counts a failure and completes what is known of it.
@@ -140,14 +138,6 @@ func (v *supervision) end() {
 	}
 }
 
-func (v *supervision) giveUp() {
-	if v != nil {
-		v.gaveUp.Store(true)
-	}
-}
-
-func (v *supervision) hasGivenUp() bool { return v != nil && v.gaveUp.Load() }
-
 // fail hands a failure to the supervising side. reason is what a protoactor
 // strategy gets, nil for a *fault; msg is what the actor failed at.
 func (c *core) fail(err error, reason, msg any) {
@@ -193,7 +183,7 @@ func (c *core) childFailed(m *pa.Failure) {
 		}
 		c.sys.log.Error("actor is stopped: its supervisor panicked", "actor", c.sys.format(m.Who),
 			"panic", fmt.Sprint(r), "stack", string(debug.Stack()))
-		c.sys.sendSystem(m.Who, stopMessage)
+		c.sys.sendSystem(m.Who, giveUpMessage)
 	})
 }
 
@@ -203,7 +193,7 @@ func (c *core) decide(m *pa.Failure) {
 		strategy = s
 	}
 	if strategy != nil {
-		strategy.HandleFailure(c.sys.proto, c, m.Who, m.RestartStats, m.Reason, m.Message)
+		strategy.HandleFailure(c.sys.proto, deciding{c, m.Who}, m.Who, m.RestartStats, m.Reason, m.Message)
 		return
 	}
 	c.sys.supervise(c, m, func(err error) {
@@ -211,6 +201,19 @@ func (c *core) decide(m *pa.Failure) {
 		x.pending = append(x.pending, m.Who)
 		c.fail(err, nil, nil)
 	})
+}
+
+// deciding is the parent as a protoactor strategy sees it, with the child that has failed.
+type deciding struct {
+	*core
+	child *pa.PID
+}
+
+// EscalateFailure has the child wait for what becomes of its parent.
+func (d deciding) EscalateFailure(reason, msg any) {
+	x := d.extra()
+	x.pending = append(x.pending, d.child)
+	d.core.EscalateFailure(reason, msg)
 }
 
 // supervise carries out what the child's supervisor decides; up makes the parent
@@ -237,8 +240,7 @@ func (s *System) supervise(parent *core, m *pa.Failure, up func(error)) {
 		s.sendSystem(m.Who, resumeMessage)
 	case stop:
 		s.directed(m, pa.StopDirective)
-		child.sup.giveUp()
-		s.sendAll(all, stopMessage)
+		s.sendAll(all, giveUpMessage)
 	case escalate:
 		up(fmt.Errorf("child %s failed: %w", f.Ref, f.Err))
 	default:

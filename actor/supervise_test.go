@@ -142,7 +142,7 @@ func TestSupervisors(t *testing.T) {
 		"restart":  {actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Restart(0) }), []string{"started", "stopped: boom", "started", "after"}},
 		"escalate": {actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Escalate() }), []string{"started", "stopped: boom"}},
 		"limit":    {actor.Backoff{Limit: -1}, []string{"started", "stopped: boom", "started", "after"}},
-		"panic":    {actor.SupervisorFunc(func(actor.Fault) actor.Decision { panic("no idea") }), []string{"started", "stopped"}},
+		"panic":    {actor.SupervisorFunc(func(actor.Fault) actor.Decision { panic("no idea") }), []string{"started", "stopped: boom"}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -187,7 +187,7 @@ func TestEscalate(t *testing.T) {
 		child.Tell(errBoom)
 		time.Sleep(time.Second)
 		d.want(t, "started", "stopped: child pando://local@/parent/child failed: boom", "started")
-		kid.want(t, "started", "stopped", "started")
+		kid.want(t, "started", "stopped: boom", "started")
 	})
 }
 
@@ -527,7 +527,7 @@ func TestPanicOfChildsSupervisor(t *testing.T) {
 			child.Tell(errBoom)
 		})
 		time.Sleep(time.Second)
-		kid.want(t, "started", "stopped")
+		kid.want(t, "started", "stopped: boom")
 		d.want(t, "started", "gone")
 	})
 }
@@ -613,8 +613,8 @@ func TestGoexitOfSupervisor(t *testing.T) {
 			child.Tell(errBoom)
 		})
 		time.Sleep(time.Second)
-		top.want(t, "started", "stopped")
-		kid.want(t, "started", "stopped")
+		top.want(t, "started", "stopped: boom")
+		kid.want(t, "started", "stopped: boom")
 		d.want(t, "started", "gone")
 	})
 }
@@ -678,4 +678,58 @@ func TestResumeComesBeforeMail(t *testing.T) {
 		time.Sleep(time.Minute)
 		d.want(t, "started", "stopped: fatal")
 	})
+}
+
+func TestResumedParentResumesWhatItsStrategyEscalated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, d := newSystem(t, actor.Config{}), &diary{}
+		escalate := pa.NewOneForOneStrategy(10, time.Second, func(any) pa.Directive { return pa.EscalateDirective })
+		resume := actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Resume() })
+		spawn(t, sys, "", doer, actor.WithStrategy(escalate), actor.WithSupervisor(resume)).Tell(do(func(c *actor.Context[any]) {
+			child := spawnChronicler(t, c, d)
+			child.Tell(errBoom)
+			child.Tell("next")
+		}))
+		time.Sleep(time.Minute)
+		d.want(t, "started", "next")
+	})
+}
+
+// Stopped is told the failure that ends the behavior, whoever decided so, and no earlier one.
+func TestCauseOfAnEnd(t *testing.T) {
+	decides := func(d actor.Decision) actor.SpawnOption {
+		return actor.WithSupervisor(actor.SupervisorFunc(func(actor.Fault) actor.Decision { return d }))
+	}
+	panics := actor.WithSupervisor(actor.SupervisorFunc(func(actor.Fault) actor.Decision { panic("ouch") }))
+	stops := actor.WithStrategy(pa.NewOneForOneStrategy(10, time.Second, func(any) pa.Directive { return pa.StopDirective }))
+	none := actor.WithOnInit()
+	for name, tt := range map[string]struct {
+		top           bool
+		parent, child actor.SpawnOption
+		want          []string
+	}{
+		"supervisor panics":       {false, none, panics, []string{"started", "stopped: boom"}},
+		"the same at the top":     {true, none, panics, []string{"started", "stopped: boom"}},
+		"strategy stops":          {false, stops, none, []string{"started", "stopped: boom"}},
+		"escalated":               {false, none, decides(actor.Escalate()), []string{"started", "stopped: boom"}},
+		"resumed, then a sibling": {false, none, decides(actor.Resume()), []string{"started", "stopped", "started"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				sys, d := newSystem(t, actor.Config{}), &diary{}
+				parent := spawn(t, sys, "", doer, tt.parent)
+				parent.Tell(do(func(c *actor.Context[any]) {
+					in := actor.Spawner(c)
+					if tt.top {
+						in = sys
+					}
+					spawnChronicler(t, in, d, tt.child).Tell(errBoom)
+				}))
+				time.Sleep(time.Minute)
+				parent.Tell(do(func(c *actor.Context[any]) { spawn(t, c, "", doer, decides(actor.Restart(0).ForAll())).Tell(errBoom) }))
+				time.Sleep(time.Minute)
+				d.want(t, tt.want...)
+			})
+		})
+	}
 }
