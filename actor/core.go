@@ -172,6 +172,14 @@ type otherBox struct{ pa.Mailbox }
 // ours tells that the mailbox is the cell's own, which nobody else looks into.
 func (c *core) ours() bool { return c.other == nil }
 
+// queue is the mailbox, for those who count its messages.
+func (c *core) queue() sized {
+	if c.other == nil {
+		return &c.box
+	}
+	return c.other
+}
+
 // postUser queues a message for the actor. Any goroutine may call it.
 func (c *core) postUser(msg any) {
 	if c.other == nil {

@@ -28,13 +28,8 @@ func refAs[B, A any](r Ref[A]) Ref[B] { return Ref[B]{pid: r.pid, sys: r.sys, ce
 
 func newRoutee(ref Ref[any], place string) *routee {
 	r := &routee{ref: ref, text: ref.String(), hash: xxhash.Sum64String(place)}
-	c := ref.sys.coreOf(ref.PID())
-	switch {
-	case c == nil:
-	case c.other != nil:
-		r.ref.cell, r.box = c, c.other
-	default:
-		r.ref.cell, r.box = c, &c.box
+	if c := ref.sys.coreOf(ref.PID()); c != nil {
+		r.ref.cell, r.box = c, c.queue()
 	}
 	return r
 }

@@ -13,6 +13,10 @@ import (
 // returns its error; the actor will stop nevertheless. An actor stops itself by
 // [Context.Stop]: waiting for itself it would wait for ever. An entity cannot be
 // stopped this way.
+//
+// An actor that fails to start is stopped at its next failed start if nothing is queued,
+// or else once ctx has ended. In a mailbox with an order, the order to stop is a
+// *pa.PoisonPill that is ranked like any message: what it overtakes becomes dead letters.
 func Stop(ctx context.Context, who Addressable) error {
 	if l, ok := who.(interface{ local() *core }); ok {
 		if c := l.local(); c != nil {
@@ -78,6 +82,18 @@ func (c *core) addTicket(t *ticket) {
 			t.room++
 		}
 	}
+}
+
+// stopIsDue tells an actor that cannot start, and so never comes to the order to stop,
+// that it need not try again: it has no other mail, or a Stop has given up waiting.
+func (c *core) stopIsDue() bool {
+	orders := 0
+	for t := c.waiting; t != nil; t = t.next {
+		if orders++; t.ctx.Err() != nil {
+			return true
+		}
+	}
+	return orders > 0 && !c.kept.holds() && c.queue().UserMessageCount() <= orders
 }
 
 // endIdle stops an actor that has nothing to do, on the caller's goroutine: two

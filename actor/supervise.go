@@ -161,6 +161,9 @@ func (c *core) fail(err error, reason, msg any) {
 	x := c.extra()
 	c.failed, x.cause = true, err
 	c.postSystem(suspendMessage)
+	if (!c.up || c.sup.starts) && c.stopIsDue() {
+		c.postSystem(stopMessage)
+	}
 	c.escalate(x, f, reason, msg)
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"runtime"
 	"slices"
 	"strings"
@@ -229,7 +230,7 @@ func TestConstructorPanics(t *testing.T) {
 		time.Sleep(time.Minute) // restarts keep failing in the constructor
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		wantErr(t, actor.Stop(ctx, ref), context.DeadlineExceeded) // it never gets that far
+		wantErr(t, actor.Stop(ctx, ref), nil)
 	})
 }
 
@@ -729,6 +730,42 @@ func TestCauseOfAnEnd(t *testing.T) {
 				parent.Tell(do(func(c *actor.Context[any]) { spawn(t, c, "", doer, decides(actor.Restart(0).ForAll())).Tell(errBoom) }))
 				time.Sleep(time.Minute)
 				d.want(t, tt.want...)
+			})
+		})
+	}
+}
+
+// An actor that cannot start never comes to its mail, nor to the order to stop behind it.
+func TestStopOfOneThatCannotStart(t *testing.T) {
+	for name, tt := range map[string]struct {
+		mail     bool
+		failures int
+		want     error
+		lost     uint64
+	}{
+		"without mail":        {failures: math.MaxInt},
+		"with mail":           {mail: true, failures: math.MaxInt, want: context.DeadlineExceeded, lost: 1},
+		"that starts at last": {mail: true, failures: 5},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				sys, starts := newSystem(t, actor.Config{}), 0
+				ref := spawnB(t, sys, "", func() actor.Behavior[any] {
+					return &chronicler{d: &diary{}, start: func(*actor.Context[any]) error {
+						if starts++; starts <= tt.failures {
+							return errBoom
+						}
+						return nil
+					}}
+				})
+				if tt.mail {
+					ref.Tell("mail")
+				}
+				wantErr(t, actor.Stop(soon(t), ref), tt.want)
+				time.Sleep(time.Minute)
+				if left, lost := len(actor.Registered(sys)), sys.DeadLetters().Stopped; left != 0 || lost != tt.lost {
+					t.Errorf("%d actors left and %d dead letters, want 0 and %d", left, lost, tt.lost)
+				}
 			})
 		})
 	}
