@@ -1,5 +1,7 @@
 package actor
 
+import "time"
+
 // Registered lists the ids of all cells of a system: those that live, and any that
 // is still in the registry.
 func Registered(s *System) map[string]bool {
@@ -36,3 +38,6 @@ func LiveTimers[M any](r Ref[M]) int {
 
 // Watchers counts who watches an actor that does nothing at the moment.
 func Watchers[M any](r Ref[M]) int { return r.cell.x.watchers.Len() }
+
+// Pause is how long a restart waits.
+func Pause(d Decision) time.Duration { return d.after }

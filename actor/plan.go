@@ -49,8 +49,8 @@ func WithDispatcher(d pa.Dispatcher) SpawnOption {
 	return optionFunc(func(o *plan) { o.dispatcher = d })
 }
 
-// WithSupervisor says what becomes of this actor when it fails. The default is
-// Backoff{}: restart for ever.
+// WithSupervisor says what becomes of this actor when it fails. The default, and nil,
+// is Backoff{}: restart for ever.
 func WithSupervisor(s Supervisor) SpawnOption {
 	return optionFunc(func(o *plan) { o.supervisor = s })
 }
@@ -104,9 +104,12 @@ func (s *System) plan(opts []SpawnOption) *plan {
 	if len(opts) == 0 {
 		return s.defaults
 	}
-	p := &plan{supervisor: Backoff{}}
+	p := &plan{}
 	for _, opt := range opts {
 		opt.apply(p)
+	}
+	if p.supervisor == nil {
+		p.supervisor = Backoff{}
 	}
 	p.link(s)
 	return p

@@ -770,3 +770,34 @@ func TestStopOfOneThatCannotStart(t *testing.T) {
 		})
 	}
 }
+
+func TestLongPausesOfBackoff(t *testing.T) {
+	const year = 365 * 24 * time.Hour
+	for name, tt := range map[string]struct {
+		b        actor.Backoff
+		failures int
+		least    time.Duration
+	}{
+		"Min beyond the default Max": {actor.Backoff{Min: time.Minute}, 1, 48 * time.Second},
+		"the same later":             {actor.Backoff{Min: time.Minute}, 9, 48 * time.Second},
+		"the largest Max":            {actor.Backoff{Max: math.MaxInt64}, 100, year},
+		"the largest Min":            {actor.Backoff{Min: math.MaxInt64, Max: math.MaxInt64, Jitter: 0.5}, 1, year},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for range 100 { // of the jitter
+				if got := actor.Pause(tt.b.Decide(actor.Fault{Failures: tt.failures})); got < tt.least {
+					t.Fatalf("a pause of %v, want %v at least", got, tt.least)
+				}
+			}
+		})
+	}
+}
+
+func TestNilSupervisorIsTheDefault(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := &diary{}
+		spawnChronicler(t, newSystem(t, actor.Config{}), d, actor.WithSupervisor(nil)).Tell(errBoom)
+		time.Sleep(time.Second)
+		d.want(t, "started", "stopped: boom", "started")
+	})
+}

@@ -99,7 +99,7 @@ func Escalate() Decision { return Decision{action: escalate} }
 // Backoff restarts an actor, after a pause that doubles with each failure.
 type Backoff struct {
 	Min    time.Duration // first pause; 0 = 10 ms
-	Max    time.Duration // longest pause; 0 = 10 s
+	Max    time.Duration // longest pause; 0 = 10 s, or Min if that is more
 	Jitter float64       // each pause is changed by up to this share of it; 0 = 0.2, negative = none
 	// Reset is how long the actor must run without failing for its failures to be
 	// forgotten; 0 = 10 s.
@@ -144,8 +144,9 @@ func (b Backoff) pause(failures int) time.Duration {
 		low = 10 * time.Millisecond
 	}
 	if high <= 0 {
-		high = 10 * time.Second
+		high = max(low, 10*time.Second)
 	}
+	high = min(high, longest) // neither doubling nor jitter may overflow
 	if jitter == 0 {
 		jitter = 0.2
 	}
