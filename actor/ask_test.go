@@ -3,6 +3,7 @@ package actor_test
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"runtime"
 	"slices"
 	"sync"
@@ -517,5 +518,39 @@ func TestWatchAsker(t *testing.T) {
 		})))
 		synctest.Wait()
 		d.want(t, "gone: "+actor.ErrNoActor.Error())
+	})
+}
+
+// The asker is told also of an error that panics when it is unwrapped.
+func TestNilPointerThatUnwraps(t *testing.T) {
+	for name, err := range map[string]error{"Failure": (*actor.Failure)(nil), "PathError": (*fs.PathError)(nil)} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				_, got := actor.Ask[any](soon(t), spawn(t, newSystem(t, actor.Config{}), "", doer).With(err))
+				if f := new(actor.Failure); !errors.As(got, &f) {
+					t.Errorf("got %v, want a *Failure", got)
+				}
+			})
+		})
+	}
+}
+
+func TestAskerHearsOfAPanicWhileRanking(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		box := mailbox.StablePriority(2, func(m any) int { return m.(int) })
+		ref := spawn(t, newSystem(t, actor.Config{}), "", doer, actor.WithMailbox(box))
+		ref.Tell(do(func(*actor.Context[any]) { time.Sleep(time.Second) }))
+		synctest.Wait()
+		var wg sync.WaitGroup
+		for range 2 { // the first of what has come is ranked apart
+			wg.Go(func() {
+				_, err := actor.Ask[any](soon(t), ref.With("no number"))
+				if f := new(actor.Failure); !errors.As(err, &f) || f.Code != "panic" {
+					t.Errorf("got %v, want the panic", err)
+				}
+			})
+		}
+		ref.Tell(1)
+		wg.Wait()
 	})
 }

@@ -47,10 +47,13 @@ func refusal(reason error) *actorpb.Failure {
 func failed(err error) *actorpb.Failure {
 	// Sprint outlives an Error that panics, as that of a nil pointer in an error does.
 	out := &actorpb.Failure{Reason: actorpb.Reason_REASON_FAILED, Text: fmt.Sprint(err)}
-	var f *Failure
-	if errors.As(err, &f) {
-		out.Code = f.Code
-	}
+	_ = guarded(func() error { // so may its Unwrap, and the asker must be told all the same
+		var f *Failure
+		if errors.As(err, &f) {
+			out.Code = f.Code
+		}
+		return nil
+	})
 	return out
 }
 

@@ -1,7 +1,5 @@
 package mailbox
 
-import pa "github.com/asynkron/protoactor-go/actor"
-
 // order keeps user messages that are not handled in order of arrival. It is the
 // runner's own: senders queue as in a plain mailbox, and the runner sorts what has
 // come before it takes the next. So no lock is held while the user's code ranks.
@@ -26,7 +24,7 @@ func (b *Box) nextOrdered(current *any) (any, outcome) {
 	case fresh && b.out == nil && o.len() == 0:
 		return first, message // alone, as most messages are
 	case fresh:
-		*current = pa.UnwrapEnvelopeMessage(first)
+		*current = first
 		o.add(first)
 		b.sort(o, current)
 	}
@@ -53,7 +51,7 @@ func (b *Box) gather(o order) (first any, fresh bool, found outcome) {
 func (b *Box) sort(o order, current *any) {
 	for b.out != nil {
 		msg := b.popOut()
-		*current = pa.UnwrapEnvelopeMessage(msg)
+		*current = msg
 		o.add(msg)
 	}
 }
