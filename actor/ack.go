@@ -53,6 +53,10 @@ func isAck(id string, answer any) bool {
 // acknowledge is called when the message in hand was handled and somebody still waits. Who
 // has taken the Replier says by the answer when that is so.
 func (c *core) acknowledge() {
+	if c.x != nil && c.x.passed != nil && c.x.passed == c.asked.asker {
+		c.x.passed = nil // the message may come back
+		return
+	}
 	if answer, wanted := Acknowledgement(c.asked.asker); wanted && c.asked.rep == nil {
 		c.asked.reply(c, answer)
 	}

@@ -2,6 +2,7 @@ package actor_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/protobuf/types/known/emptypb"
@@ -60,4 +61,53 @@ func TestAck(t *testing.T) {
 			t.Errorf("%d dead letters, want none for late acknowledgements", n)
 		}
 	})
+}
+
+func TestAckOfTheMessageThatUnstashes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		open := false
+		ref := spawn(t, newSystem(t, actor.Config{}), "", func(c *actor.Context[string], m string) error {
+			if open = open || m == "open"; !open {
+				return c.Stash()
+			}
+			c.Unstash()
+			return nil
+		})
+		ref.Tell("early")
+		if _, err := actor.Ask[*emptypb.Empty](soon(t), ref.With("open").Ack()); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// Whoever passes a message on does not acknowledge it: that is for the actor that handles it.
+func TestAckOfWhatIsPassedOn(t *testing.T) {
+	group := func(r actor.Routing[any]) func(*testing.T, actor.Ref[any]) actor.Ref[any] {
+		return func(t *testing.T, to actor.Ref[any]) actor.Ref[any] {
+			ref, err := actor.Group(to.System(), "", []actor.Ref[any]{to}, r)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return ref
+		}
+	}
+	for name, before := range map[string]func(*testing.T, actor.Ref[any]) actor.Ref[any]{
+		"RoundRobin":    group(actor.RoundRobin),
+		"Broadcast":     group(actor.Broadcast),
+		"ScatterGather": group(actor.ScatterGather[any](time.Minute)),
+		"protoactor's Forward": func(t *testing.T, to actor.Ref[any]) actor.Ref[any] {
+			return spawn(t, to.System(), "", func(c *actor.Context[any], _ any) error { c.Proto().Forward(to.PID()); return nil })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				ref, begun := before(t, spawn(t, newSystem(t, actor.Config{}), "", doer)), time.Now()
+				slow := do(func(*actor.Context[any]) { time.Sleep(time.Second) })
+				_, err := actor.Ask[*emptypb.Empty](soon(t), ref.With(slow).Ack())
+				if took := time.Since(begun); err != nil || took != time.Second {
+					t.Errorf("got %v after %v, want the acknowledgement after 1s", err, took)
+				}
+			})
+		})
+	}
 }

@@ -75,7 +75,9 @@ func (c *cell[M]) accept() (m M, ok bool) {
 // after is what follows a message from the mailbox.
 func (c *cell[M]) after() {
 	if c.kept != nil {
+		asked := c.asked // who may wait for an acknowledgement still
 		c.replayStash()
+		c.asked = asked
 	}
 }
 

@@ -105,6 +105,7 @@ type extra struct {
 	idle     idleTimer
 	exts     contextExtensions
 	shown    pa.Context // what decorators made of the core
+	passed   *pa.PID    // the asker whom protoactor's Forward has left to another to acknowledge
 	peer     *pa.PID    // whom the actor asked last, and
 	peerCore *core      // that one's cell
 

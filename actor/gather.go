@@ -28,8 +28,11 @@ func (r *router[M]) gather(c *Context[any], m M, within time.Duration) {
 		r.open = map[*gathering]bool{}
 	}
 	r.open[g] = true
+	_, ack := Acknowledgement(c.cell.asked.asker)
 	for _, to := range r.routees {
-		AskThen(c, to.ref.With(m), within, func(answer any, err error) any { return &gathered{g, answer, err} })
+		e := to.ref.With(m)
+		e.ack = ack
+		AskThen(c, e, within, func(answer any, err error) any { return &gathered{g, answer, err} })
 	}
 }
 

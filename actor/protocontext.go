@@ -127,6 +127,9 @@ func (c *core) Forward(to *pa.PID) {
 		c.sys.log.Error("a system message cannot be forwarded", "actor", c.sys.format(c.self()))
 		return
 	}
+	if _, wanted := Acknowledgement(c.asked.asker); wanted {
+		c.extra().passed = c.asked.asker
+	}
 	switch {
 	case c.plan.send != nil || c.env != nil:
 		c.Send(to, c.envelope())

@@ -198,6 +198,7 @@ func (r *router[M]) share(c *Context[any], m M) {
 		r.gather(c, m, s.gathers())
 		return
 	}
+	c.cell.asked = question{} // the routees' to answer
 	for _, to := range r.routees {
 		c.cell.pass(to.ref.cell, to.ref.pid, asked)
 	}
