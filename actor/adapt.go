@@ -10,8 +10,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Adapt returns a ref that passes on what f makes of a message, with its asker. It
-// is how an actor hears from others in its own words:
+// Adapt returns a ref that passes on what f makes of a message, with its asker and
+// headers. It is how an actor hears from others in its own words:
 //
 //	prices := actor.Adapt(c.Self(), func(p Price) Command { return priceCame{p} })
 //	shop.Tell(Subscribe{To: prices})
@@ -61,6 +61,8 @@ func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 	}
 	if m, err := a.adapt(bare); err != nil {
 		a.to.sys.DeadLetter(a.self, from, bare, err)
+	} else if header := headerOf(msg); len(header) > 0 {
+		a.to.sys.send(a.to.PID(), seal(m, from, header))
 	} else {
 		a.to.sys.sendAs(a.to.cell, a.to.pid, m, question{asker: from})
 	}
@@ -68,11 +70,18 @@ func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 
 // SendWait maps a message and waits for room at the actor behind.
 func (a *adapter[A, B]) SendWait(ctx context.Context, _ *pa.PID, msg any) error {
-	m, err := a.adapt(msg)
+	m, err := a.adapt(pa.UnwrapEnvelopeMessage(msg))
 	if err != nil {
 		return err
 	}
-	return a.to.Send(ctx, m)
+	return a.to.sys.sendWait(ctx, a.to.PID(), seal(m, nil, headerOf(msg)))
+}
+
+func headerOf(msg any) map[string]string {
+	if env, ok := msg.(*pa.MessageEnvelope); ok {
+		return env.Header
+	}
+	return nil
 }
 
 func (a *adapter[A, B]) adapt(msg any) (m B, err error) {

@@ -113,6 +113,9 @@ func (c *cell[M]) failAt(err error) {
 func (c *cell[M]) handle(t turn) {
 	m, _ := t.msg.(M) // a nil interface stays one
 	c.msg, c.env, c.asked = t.msg, nil, t.asked
+	if c.x != nil {
+		c.x.trace = nil // that of the message that has unstashed this one
+	}
 	c.run(m)
 	c.acknowledge()
 	c.drop()

@@ -87,7 +87,10 @@ func (c *Context[M]) Watch(who Addressable) {
 	switch pid := who.PID(); {
 	case pid == nil:
 		cell := c.cell
-		cell.later(func() { cell.tellGone(Gone{Why: ErrNoActor}) })
+		cell.later(func() {
+			cell.tellGone(Gone{Why: ErrNoActor})
+			cell.replayStash()
+		})
 	case pid.Address == EntityAddress:
 		c.Log().Warn("an entity cannot be watched", "ref", c.cell.sys.format(pid))
 	default:

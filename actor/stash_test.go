@@ -277,3 +277,22 @@ func TestStashedMessageIsAnsweredByItself(t *testing.T) {
 		}
 	})
 }
+
+func TestUnstashAtTheEndOfNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d, stashed := &diary{}, false
+		ref := spawnB(t, newSystem(t, actor.Config{}), "", func() actor.Behavior[any] {
+			return &chronicler{d: d, onGone: func(c *actor.Context[any], _ actor.Gone) error { c.Unstash(); return nil }}
+		})
+		ref.Tell(do(func(c *actor.Context[any]) {
+			if stashed = !stashed; stashed {
+				wantErr(t, c.Stash(), nil)
+				c.Watch(actor.Ref[any]{})
+			} else {
+				d.add("unstashed")
+			}
+		}))
+		synctest.Wait()
+		d.want(t, "started", "gone: actor: no such actor", "unstashed")
+	})
+}

@@ -3,7 +3,9 @@ package actor_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -113,5 +115,41 @@ func TestTrace(t *testing.T) {
 		if slices.Sort(failed); !slices.Equal(failed, []string{"ask", "handle"}) {
 			t.Errorf("as failed: got %q", failed)
 		}
+	})
+}
+
+func TestTraceGoesThroughAnAdapter(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, d := newSystem(t, actor.Config{Tracer: sdk.NewTracerProvider().Tracer("test")}), &diary{}
+		ref := actor.Adapt(spawn(t, sys, "", func(c *actor.Context[string], m string) error {
+			d.add(fmt.Sprint(m, " ", trace.SpanContextFromContext(c.Trace()).IsValid()))
+			c.Reply(m)
+			return nil
+		}), strconv.Itoa)
+		ctx := inTrace(t.Context())
+		actor.TellIn(ctx, ref, 1)
+		wantErr(t, ref.Send(ctx, 2), nil)
+		_, err := actor.Ask[string](ctx, ref.With(3))
+		wantErr(t, err, nil)
+		d.want(t, "1 true", "2 true", "3 true")
+	})
+}
+
+func TestStashedMessageIsNotInTheTraceOfAnother(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, d := newSystem(t, actor.Config{Tracer: sdk.NewTracerProvider().Tracer("test")}), &diary{}
+		open := false
+		ref := spawn(t, sys, "", func(c *actor.Context[string], m string) error {
+			if open = open || m == "open"; !open {
+				return c.Stash()
+			}
+			c.Unstash()
+			d.add(fmt.Sprint(m, " ", trace.SpanContextFromContext(c.Trace()).IsValid()))
+			return nil
+		})
+		ref.Tell("early")
+		actor.TellIn(inTrace(t.Context()), ref, "open")
+		synctest.Wait()
+		d.want(t, "open true", "early false")
 	})
 }
