@@ -5,8 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 )
+
+// maxPool bounds the size of a pool, so that a wrong number is an error and no crash.
+const maxPool = 1 << 24
 
 // Pool starts a router and, as its children, size routees that it shares messages
 // out to. opts are those of the routees. A routee that stops is replaced: at once,
@@ -16,16 +20,18 @@ import (
 // The ref is used like that of one routee: a question is passed on with its asker.
 // What one sender sends through a router to the same routee keeps its order.
 // Stopping the router stops the routees, and what is queued for them becomes dead
-// letters. Errors: those of Spawn, and what is wrong with size and r.
+// letters. A router never waits for room, not for [Ref.Send] either: what a routee's full
+// mailbox refuses is a dead letter. Errors: those of Spawn, and what is wrong with size and r.
 func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Routing[M], opts ...SpawnOption) (Ref[M], error) {
 	var faults []error
-	if size < 1 {
-		faults = append(faults, fmt.Errorf("actor: a pool of %d routees", size))
+	if size < 1 || size > maxPool {
+		faults = append(faults, fmt.Errorf("actor: a pool of %d routees, want 1 to %d", size, maxPool))
+		size = 0
 	}
 	if new == nil {
 		faults = append(faults, errors.New("actor: a pool needs a constructor"))
 	}
-	p := &pool[M]{new: new, opts: opts, slots: make([]slot, max(size, 0))}
+	p := &pool[M]{new: new, opts: opts, slots: make([]slot, size)}
 	return route(in, name, r, faults, nil, func(b *router[M]) { b.pool = p })
 }
 
@@ -41,9 +47,8 @@ func Group[M any](in Spawner, name string, routees []Ref[M], r Routing[M], opts 
 			faults = append(faults, fmt.Errorf("actor: routee %d of a group is the zero Ref", i))
 		}
 	}
-	return route(in, name, r, faults, opts, func(b *router[M]) {
-		b.members = append([]Ref[M](nil), routees...)
-	})
+	members := slices.Clone(routees)
+	return route(in, name, r, faults, opts, func(b *router[M]) { b.members = &members })
 }
 
 // KeepRoutees has a [Group] keep routees that have ended until [RemoveRoutee]: for
@@ -74,6 +79,12 @@ type (
 	listRoutees struct{}
 	refill      struct{ slot int }
 )
+
+// ExemptFromLimit keeps a full mailbox from costing a change of the group.
+func (*joinGroup) ExemptFromLimit() {}
+
+// ExemptFromLimit is as for joinGroup.
+func (*leaveGroup) ExemptFromLimit() {}
 
 var errNoRouter = explain(ErrMessageType, "actor: this actor is no router")
 
@@ -128,20 +139,21 @@ type router[M any] struct {
 	strategy Strategy[M]
 	routees  []*routee
 	at       map[string]int // where among the routees, by text
-	members  []Ref[M]       // of a group, to begin with
+	members  *[]Ref[M]      // of a group, to begin with; a restart keeps them
 	pool     *pool[M]       // nil for a group
 	open     map[*gathering]bool
 }
 
 // Started finds the first routees.
 func (r *router[M]) Started(c *Context[any]) error {
-	for _, ref := range r.members {
-		r.join(c, refAs[any](ref))
-	}
 	if r.pool != nil {
 		for i := range r.pool.slots {
 			r.pool.fill(c, r, i)
 		}
+		return nil
+	}
+	for _, ref := range *r.members {
+		r.join(c, refAs[any](ref))
 	}
 	return nil
 }
@@ -154,7 +166,7 @@ func (r *router[M]) Receive(c *Context[any], msg any) error {
 	case *gathered:
 		r.gathered(m)
 	case *listRoutees:
-		c.Reply(r.list(c))
+		c.Reply(r.list())
 	case *joinGroup:
 		r.change(c, msg, func() { r.join(c, m.who) })
 	case *leaveGroup:
@@ -177,6 +189,9 @@ func (r *router[M]) Terminated(c *Context[any], who Gone) error {
 
 // Stopped tells who still waits that there will be no answer.
 func (r *router[M]) Stopped(*Context[any], error) {
+	if r.pool == nil {
+		*r.members = r.list()
+	}
 	for g := range r.open {
 		g.fail(ErrStopped)
 	}
@@ -204,7 +219,7 @@ func (r *router[M]) share(c *Context[any], m M) {
 	}
 }
 
-func (r *router[M]) list(c *Context[any]) []Ref[M] {
+func (r *router[M]) list() []Ref[M] {
 	out := make([]Ref[M], len(r.routees))
 	for i, to := range r.routees {
 		out[i] = refAs[M](to.ref)

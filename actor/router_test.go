@@ -3,6 +3,7 @@ package actor_test
 import (
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/actortest"
+	"github.com/pando-go/pando/mailbox"
 )
 
 // job is a message that says who got it.
@@ -629,5 +631,50 @@ func TestHeadersThroughRouter(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// A group has the routees that it was given, added and not removed, whatever its mailbox
+// refuses, and after a restart too.
+func TestGroupKeepsItsRoutees(t *testing.T) {
+	for name, opt := range map[string]actor.SpawnOption{
+		"restart":      actor.WithSupervisor(actor.Backoff{}),
+		"full mailbox": actor.WithMailbox(mailbox.Bounded(1, mailbox.Fail)),
+	} {
+		t.Run(name, func(t *testing.T) {
+			actortest.Run(t, func(k *actortest.Kit) {
+				a, b, c := actortest.NewProbe[int](k).Ref(), actortest.NewProbe[int](k).Ref(), actortest.NewProbe[int](k).Ref()
+				given := []actor.Ref[int]{a, b}
+				group, err := actor.Group(k.System(), "", given, actor.ConsistentHash(func(int) string {
+					time.Sleep(time.Second)
+					panic("no key")
+				}), opt)
+				if err != nil {
+					k.Fatal(err)
+				}
+				clear(given)
+				group.Tell(1)
+				k.Settle()
+				group.Tell(2)
+				actor.AddRoutee(group, c)
+				actor.RemoveRoutee(group, a)
+				group.Tell(3)
+				k.Advance(time.Minute)
+				refs, err := actor.Routees(k.Context(), group)
+				var got []string
+				for _, r := range refs {
+					got = append(got, r.String())
+				}
+				if slices.Sort(got); err != nil || !slices.Equal(got, []string{b.String(), c.String()}) {
+					k.Errorf("got %v, %v, want %v and %v", got, err, b, c)
+				}
+			})
+		})
+	}
+}
+
+func TestPoolThatNoMachineHolds(t *testing.T) {
+	if _, err := actor.Pool(newSystem(t, actor.Config{}), "", math.MaxInt, actor.Func(doer), actor.RoundRobin); err == nil {
+		t.Error("no error")
 	}
 }
