@@ -25,7 +25,7 @@ type place struct {
 // has; names must not begin with '$' nor contain '#'. A child's id is its parent's,
 // "/" and its name; it stops with its parent. Errors: ErrNameTaken, ErrBadName,
 // ErrStopped when the system is closed, *SpawnError when new panicked or what
-// [WithOnInit] was given.
+// [WithOnInit] or [WithMailbox] was given.
 func Spawn[M any](in Spawner, name string, new func() Behavior[M], opts ...SpawnOption) (Ref[M], error) {
 	if err := validName(name); err != nil {
 		return Ref[M]{}, err
@@ -131,7 +131,7 @@ func (s *System) taken(id string) bool {
 }
 
 // launch registers a cell and lets it run. The error is ErrNameTaken, ErrStopped if
-// the system was closed while the behavior was made, or a panic of WithOnInit's. If
+// the system was closed while the behavior was made, or a panic of an option's. If
 // starting the actor does nothing that can be seen, it waits for the first message.
 func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *plan, starts bool) error {
 	if parent == nil {
@@ -151,9 +151,8 @@ func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *plan, 
 	}
 	if p.mailbox == nil {
 		c.box.Init(c, runs)
-	} else {
-		c.other = &otherBox{p.mailbox()}
-		c.other.RegisterHandlers(c, runs)
+	} else if err := c.makeBox(runs); err != nil {
+		return err
 	}
 	top := parent == s.guardian.ctx.self
 	if top {
@@ -185,6 +184,14 @@ func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *plan, 
 		c.other.Start()
 	}
 	return err
+}
+
+// makeBox gives the actor the mailbox that it was spawned with.
+func (c *core) makeBox(runs pa.Dispatcher) (err error) {
+	defer catch(&err)
+	c.other = &otherBox{c.plan.mailbox()}
+	c.other.RegisterHandlers(c, runs)
+	return nil
 }
 
 // init calls what WithOnInit was given. It may have told others of the actor, so one

@@ -392,3 +392,15 @@ func TestCloseGoesOnAfterItsContext(t *testing.T) {
 		plain.want(t, "stopped")
 	})
 }
+
+func TestMailboxThatCannotBeMade(t *testing.T) {
+	for name, p := range map[string]pa.MailboxProducer{
+		"panic": func() pa.Mailbox { panic("ouch") },
+		"nil":   func() pa.Mailbox { return nil },
+	} {
+		_, err := actor.Spawn(newSystem(t, actor.Config{}), "a", actor.Func(doer), actor.WithMailbox(p))
+		if e := new(actor.SpawnError); !errors.As(err, &e) {
+			t.Errorf("%s: got %v, want a *SpawnError", name, err)
+		}
+	}
+}

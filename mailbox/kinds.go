@@ -44,7 +44,15 @@ func Bounded(n int, p Policy) Producer {
 // beyond counts as the nearest. It is called on the actor's goroutine, once a
 // message or not at all, and fails the actor if it panics. A panic at a message that
 // is [Exempt], such as an order to stop, a timer's or an answer, puts that last.
+//
+// protoactor's PoisonPill, the order to stop, overtakes what has a later level. So level
+// should give the last one to messages that it does not know. With more than 1024 levels
+// it is called as the less of [StablePriorityFunc] is.
 func StablePriority(levelCount int, level func(msg any) int) Producer {
+	if levelCount > maxLevels {
+		of := func(msg any) int { return min(max(0, level(msg)), levelCount-1) }
+		return StablePriorityFunc(func(a, b any) bool { return of(a) < of(b) })
+	}
 	return produce(func(w *wiring) {
 		w.order = &levels{wiring: w, rank: level, queues: make([]fifo, max(1, levelCount))}
 	})

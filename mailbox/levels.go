@@ -1,5 +1,8 @@
 package mailbox
 
+// maxLevels bounds the queues of a mailbox: each takes memory, and is searched.
+const maxLevels = 1024
+
 // levels is an order of a few ranks, each a queue.
 type levels struct {
 	wiring *wiring // for its chunks, which are known at Init

@@ -2,6 +2,7 @@ package mailbox
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -190,4 +191,13 @@ func TestCloseWithALessThatPanics(t *testing.T) {
 	if diff := cmp.Diff([]int{1, 2, 3, 4, 5, 6, 7, 8}, left); diff != "" {
 		t.Errorf("left (-want +got):\n%s", diff)
 	}
+}
+
+func TestMoreLevelsThanMemory(t *testing.T) {
+	b, s, d := start(t, StablePriority(math.MaxInt, tens))
+	for _, m := range []int{math.MaxInt32, 12, 0, 11, -30} {
+		b.PostUserMessage(m)
+	}
+	d.runAll()
+	wantGot(t, s, "0", "-30", "12", "11", "2147483647")
 }
