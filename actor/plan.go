@@ -63,7 +63,8 @@ func WithStrategy(s pa.SupervisorStrategy) SpawnOption {
 
 // WithReceiverMiddleware leads each message to the actor, also those of its
 // lifecycle, through protoactor middleware; the first is the outermost. It costs
-// an envelope a message.
+// an envelope a message. What a typed actor brings itself does not pass there: messages
+// of timers, of [Go] and [AskThen], and those that come out of the stash.
 func WithReceiverMiddleware(m ...pa.ReceiverMiddleware) SpawnOption {
 	return optionFunc(func(o *plan) { o.receivers = append(o.receivers, m...) })
 }

@@ -27,8 +27,9 @@ const throughput = 300
 // passed to Run are not.
 type Kit struct {
 	testing.TB
-	sys *actor.System
-	log log
+	sys      *actor.System
+	entities *entities
+	log      log
 }
 
 // Run calls f in a bubble with a fresh system. When f returns, all actors are
@@ -54,6 +55,7 @@ func run(t *testing.T, d pa.Dispatcher, f func(k *Kit)) {
 	synctest.Test(t, func(t *testing.T) {
 		t.Helper()
 		k := &Kit{TB: t, sys: newSystem(t, d)}
+		k.entities = newEntities(k.sys)
 		k.log.listen(k.sys)
 		defer k.close()
 		f(k)

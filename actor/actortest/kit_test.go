@@ -4,6 +4,7 @@ import (
 	"errors"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -328,6 +329,35 @@ func TestHost(t *testing.T) {
 		actor.EntityRef[int](k.System(), "nobody", "a").Tell(1)
 		if lost := k.DeadLetters(); len(lost) != 1 {
 			k.Errorf("%d dead letters, want that for a kind which nobody hosts", len(lost))
+		}
+	})
+}
+
+// Host does not race with actors that run already. The race detector tells.
+func TestHostBesideRunningActors(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		actortest.Spawn(k, actor.Func(func(c *actor.Context[int], n int) error {
+			_ = actor.EntityRef[int](c.System(), "nobody", "a").Send(c.Context(), n) // ErrNoActor
+			return nil
+		})).Tell(1)
+		k.Host(echoKind)
+	})
+}
+
+var echoKind = actor.NewKind("echo", func(string) actor.Behavior[int] {
+	return actor.Func(func(c *actor.Context[int], n int) error { c.Reply(n); return nil })()
+})
+
+func TestHostTakesTheIDsThatAClusterTakes(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		k.Host(echoKind)
+		for id, valid := range map[string]bool{
+			strings.Repeat("a", 512): true, strings.Repeat("ä", 256): true,
+			strings.Repeat("a", 513): false, "": false, "\xff": false,
+		} {
+			if _, err := actor.Ask[int](k.Context(), echoKind.Ref(k.System(), id).With(1)); (err == nil) != valid {
+				k.Errorf("id %.8q of %d bytes: got %.40v, want valid = %v", id, len(id), err, valid)
+			}
 		}
 	})
 }
