@@ -45,6 +45,7 @@
 // Ask does not tell whether a message that was not answered has been handled. A
 // message lost in the instant in which the system closes leaves no dead letter.
 // Names are not reserved: an actor may find another's former name free.
+// Forward and AskThen get no answer through a ref that belongs to another System.
 //
 // # Around actors
 //
