@@ -29,6 +29,7 @@ type Store struct {
 	dir   string
 	limit int
 	quit  chan struct{}
+	once  sync.Once      // of Close
 	work  sync.WaitGroup // a copy is being made
 
 	writes sync.Mutex // held by whoever changes the file
@@ -54,6 +55,10 @@ func MaxSize(n int) Option { return func(s *Store) { s.limit = n } }
 
 // Open opens a directory, made if it is not there. The error matches
 // store.ErrLocked if another process has it open.
+//
+// Open reads the whole tree, and refuses a file that is cut short or whose structure is damaged,
+// without changing it. A file that is missing or has no bytes is a new store. Keys and values
+// have no checksums here: durable entities and the ring add their own.
 func Open(dir string, opts ...Option) (*Store, error) {
 	s := &Store{dir: dir, quit: make(chan struct{})}
 	for _, o := range opts {
@@ -124,6 +129,9 @@ var errGone = errors.New("the file was deleted, moved or replaced, or its disk i
 // mend opens the file anew after a write that failed for another reason than room:
 // bbolt has then perhaps nothing of it in its memory. Callers hold writes.
 func (s *Store) mend() error {
+	if isClosed(s.quit) {
+		return s.wrap(berrors.ErrDatabaseNotOpen)
+	}
 	if !s.failed {
 		return nil
 	}
@@ -144,7 +152,7 @@ func (s *Store) mend() error {
 	return nil
 }
 
-// Range implements store.Store.
+// Range implements store.Store. A panic of f is returned as damage of the file.
 func (s *Store) Range(from, to []byte, f func(key, value []byte) error) error {
 	return s.read(func(db *bolt.DB) error { return rangeOf(db, from, to, f) })
 }
@@ -209,8 +217,22 @@ func rangeBack(db *bolt.DB, from, to []byte, f func(key, value []byte) error) er
 	})
 }
 
-// Close implements store.Store.
-func (s *Store) Close() error {
+// Close implements store.Store. A second call does nothing; other calls after it fail.
+func (s *Store) Close() (err error) {
+	s.once.Do(func() { err = s.close() })
+	return err
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+func (s *Store) close() error {
 	close(s.quit)
 	s.work.Wait()
 	if s.db == nil {

@@ -171,7 +171,7 @@ func TestTruncated(t *testing.T) {
 	}
 	file := filepath.Join(dir, "shards.db")
 	whole := int64(len(read(t, file)))
-	for _, size := range []int64{whole / 2, int64(4 * os.Getpagesize()), int64(os.Getpagesize()), 100} {
+	for _, size := range []int64{200 * 500, int64(4 * os.Getpagesize()), int64(os.Getpagesize()), 100} {
 		if err := os.Truncate(file, size); err != nil {
 			t.Fatal(err)
 		}
@@ -201,7 +201,7 @@ func TestDamaged(t *testing.T) {
 	}
 	file, refused := filepath.Join(dir, "shards.db"), 0
 	whole, size := read(t, file), os.Getpagesize()
-	for at := 2 * size; at < len(whole); at += size {
+	for at := 2 * size; at < len(bytes.TrimRight(whole, "\x00")); at += size {
 		part := slices.Clone(whole)
 		clear(part[at : at+size])
 		if err := os.WriteFile(file, part, 0o600); err != nil {
@@ -235,5 +235,32 @@ func TestHelloDoesNotLinkIt(t *testing.T) {
 	}
 	if bytes.Contains(out, []byte("go.etcd.io/bbolt")) {
 		t.Error("bbolt is linked")
+	}
+}
+
+// TestCallsAfterClose: a program may close a store that its node has closed already.
+func TestCallsAfterClose(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir)
+	for range 2 {
+		if err := s.Close(); err != nil {
+			t.Error(err)
+		}
+	}
+	for range 2 {
+		_, snapErr := s.Snapshot()
+		_, spaceErr := s.Space()
+		for call, err := range map[string]error{
+			"Apply": s.Apply([]store.Op{store.Put([]byte("k"), nil)}, true),
+			"Range": s.Range(nil, nil, func(_, _ []byte) error { return nil }),
+			"Adopt": s.Adopt(), "Snapshot": snapErr, "Space": spaceErr,
+		} {
+			if err == nil {
+				t.Errorf("%s succeeded", call)
+			}
+		}
+	}
+	if err := open(t, dir).Close(); err != nil { // none of them has taken the lock again
+		t.Error(err)
 	}
 }

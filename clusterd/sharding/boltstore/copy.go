@@ -14,10 +14,12 @@ import (
 )
 
 // Snapshot is a store as it was at one moment, while it goes on being used. What it has
-// takes room in the store's file until it is closed.
+// takes room in the store's file until it is closed. A write waits for that only if the file
+// has grown by 16 GiB since it was opened; on Windows and 32-bit systems, whenever it doubles.
 type Snapshot struct {
 	tx     *bolt.Tx
-	ending chan struct{}
+	ending chan struct{} // of its file
+	quit   chan struct{} // of the store, which may have another file by then
 }
 
 // Snapshot begins a copy. Any goroutine; Close must follow, before that of the store.
@@ -31,7 +33,7 @@ func (s *Store) Snapshot() (*Snapshot, error) {
 	if err != nil {
 		return nil, fmt.Errorf("boltstore: %w", err)
 	}
-	return &Snapshot{tx, s.ending}, nil
+	return &Snapshot{tx, s.ending, s.quit}, nil
 }
 
 // Size is how many bytes WriteTo writes.
@@ -42,13 +44,11 @@ func (s *Snapshot) Size() int64 { return s.tx.Size() }
 func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	var ended error // bbolt makes a text of it
 	n, err := s.tx.WriteTo(writer(func(b []byte) (int, error) {
-		select {
-		case <-s.ending:
+		if isClosed(s.ending) || isClosed(s.quit) {
 			ended = os.ErrClosed
 			return 0, ended
-		default:
-			return w.Write(b)
 		}
+		return w.Write(b)
 	}))
 	if ended != nil {
 		err = ended

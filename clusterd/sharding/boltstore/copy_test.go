@@ -3,11 +3,15 @@ package boltstore
 import (
 	"bytes"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
+	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
@@ -156,4 +160,52 @@ func TestOpenCopyRefuses(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, fileName)); err == nil {
 		t.Error("a copy that was not there was made")
 	}
+}
+
+// TestFileGrowsDuringSnapshot: a backup that is read slowly holds up no write.
+func TestFileGrowsDuringSnapshot(t *testing.T) {
+	if runtime.GOOS == "windows" || strconv.IntSize < 64 {
+		t.Skip("the file is mapped no further than it goes")
+	}
+	s := reopen(t, t.TempDir())
+	defer closeStore(t, s)
+	snap, err := s.Snapshot()
+	if err != nil {
+		t.Fatal(err)
+	}
+	late := time.AfterFunc(20*time.Second, func() { _ = snap.Close() })
+	if err := putSized(s, 0, 4<<20); err != nil {
+		t.Error(err)
+	}
+	if !late.Stop() {
+		t.Fatal("the write waited for the end of the snapshot")
+	}
+	if err := snap.Close(); err != nil {
+		t.Error(err)
+	}
+}
+
+// TestSnapshotOfShrunkFileLetsTheStoreEnd: the snapshot reads a file that another has replaced.
+func TestSnapshotOfShrunkFileLetsTheStoreEnd(t *testing.T) {
+	s := reopen(t, t.TempDir())
+	put(t, s, "k", "v")
+	snap, err := s.Snapshot()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.trail = new(trail)
+	s.shrink()
+	if _, err := snap.WriteTo(io.Discard); err != nil {
+		t.Errorf("while the store is open: %v", err)
+	}
+	var closed sync.WaitGroup
+	closed.Go(func() { closeStore(t, s) })
+	<-s.quit
+	if _, err := snap.WriteTo(io.Discard); !errors.Is(err, os.ErrClosed) {
+		t.Errorf("got %v, want ErrClosed", err)
+	}
+	if err := snap.Close(); err != nil {
+		t.Error(err)
+	}
+	closed.Wait()
 }

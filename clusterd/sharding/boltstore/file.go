@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math"
 	"os"
+	"runtime"
 	"runtime/debug"
+	"syscall"
 	"time"
 
 	bolt "go.etcd.io/bbolt"
@@ -19,7 +22,7 @@ type file struct {
 	db       *bolt.DB      // nil if it could not be opened anew
 	handle   *os.File      // of db, which closes it
 	place    []byte        // what placeOf returned when it was opened
-	copied   bool          // it was not made here
+	copied   bool          // it was not made here, or has lost a meta page
 	reserved int64         // up to where the file has room that nobody else can take
 	ending   chan struct{} // closed when snapshots must let go of it
 }
@@ -57,9 +60,30 @@ func (f *file) open(path string, limit int) error {
 
 func (f *file) openDB(path string, limit int) error {
 	return guarded(func() (err error) {
-		f.db, err = bolt.Open(path, 0o600, f.options(limit))
+		options := f.options(limit)
+		options.InitialMmapSize = mapSize(path, limit)
+		if f.db, err = bolt.Open(path, 0o600, options); errors.Is(err, syscall.ENOMEM) { // ulimit -v
+			f.db, err = bolt.Open(path, 0o600, f.options(limit))
+		}
 		return err
 	})
+}
+
+// mapAhead is how far beyond its end a file is mapped, which takes addresses and no memory.
+// To map more bbolt waits for every Snapshot to end, and all writes and reads wait with it.
+const mapAhead int64 = 16 << 30
+
+// mapSize is 0 where bbolt would make the file too long: on Windows as long as the map, and
+// elsewhere by allocSize at once.
+func mapSize(path string, limit int) int {
+	size := mapAhead
+	if info, err := os.Stat(path); err == nil {
+		size += info.Size()
+	}
+	if runtime.GOOS == "windows" || size > math.MaxInt || 0 < limit && limit < 2*allocSize {
+		return 0
+	}
+	return int(size)
 }
 
 func (f *file) options(limit int) *bolt.Options {
@@ -121,34 +145,6 @@ func (f *file) begin(path string) error {
 		}
 	}
 	return nil
-}
-
-// whole returns an error if a file has lost its end, as a copy on a full disk has, or a
-// page. When bbolt looks for these as it opens a file, that ends the process.
-func whole(file string) error {
-	info, err := os.Stat(file)
-	if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
-		return nil // a new one
-	}
-	if err != nil {
-		return err
-	}
-	db, err := bolt.Open(file, 0o600, &bolt.Options{Timeout: lockWait, ReadOnly: true, Logger: quiet{}})
-	if err != nil {
-		return err
-	}
-	err = guarded(func() error {
-		return db.View(func(tx *bolt.Tx) error {
-			if info, err = os.Stat(file); err == nil && info.Size() < tx.Size() {
-				return fmt.Errorf("the file has %d bytes of %d", info.Size(), tx.Size())
-			}
-			if b := tx.Bucket(bucket); b != nil {
-				b.Stats() // looks at all pages
-			}
-			return err
-		})
-	})
-	return errors.Join(err, db.Close())
 }
 
 // write carries out a batch, all or nothing.

@@ -34,6 +34,14 @@ func (f *file) locate(tx *bolt.Tx, path string) error {
 	if err != nil {
 		return err
 	}
+	lost, err := lostMeta(f.handle, tx.DB().Info().PageSize)
+	if err != nil {
+		return err
+	}
+	if lost { // it is a copy of what it was before its last batch
+		f.copied = true
+		return b.Put(placeKey, []byte("nowhere"))
+	}
 	if said := b.Get(placeKey); said != nil {
 		f.copied = !bytes.Equal(said, here)
 		return nil
@@ -47,7 +55,8 @@ func (f *file) locate(tx *bolt.Tx, path string) error {
 	return b.Put(placeKey, here)
 }
 
-// Copied implements store.Copied.
+// Copied implements store.Copied. A file counts as a copy too if damage may have cost it its
+// last batch.
 func (s *Store) Copied() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -78,10 +78,8 @@ var (
 // is on the trail, and all of that is written again in its order.
 func (s *Store) copyTo(next *file) error {
 	for from := []byte(nil); ; {
-		select {
-		case <-s.quit:
+		if isClosed(s.quit) {
 			return os.ErrClosed
-		default:
 		}
 		var ops []store.Op
 		n := 0

@@ -11,7 +11,7 @@ func available(dir string) (int64, error) {
 	if err := syscall.Statfs(dir, &st); err != nil {
 		return 0, os.NewSyscallError("statfs", err)
 	}
-	return int64(st.Bavail) * st.Bsize, nil
+	return int64(st.Bavail) * int64(st.Bsize), nil // of 32 bits on some machines
 }
 
 // keepSize is FALLOC_FL_KEEP_SIZE.
