@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math"
 	"net"
 	"net/netip"
 	"slices"
@@ -303,11 +304,11 @@ func (c Config) withDefaults() Config {
 	c.Seeds = slices.Clone(c.Seeds)
 	c.Services = slices.Clone(c.Services)
 	c.Settings, c.OptionalSettings = maps.Clone(c.Settings), slices.Clone(c.OptionalSettings)
-	c.MinByRole = maps.Clone(c.MinByRole)
+	c.Roles, c.Meta, c.MinByRole = slices.Clone(c.Roles), maps.Clone(c.Meta), maps.Clone(c.MinByRole)
 	c.JoinSecrets, c.Expose = slices.Clone(c.JoinSecrets), slices.Clone(c.Expose)
 	c.Downing = cmp.Or[downing.Strategy](c.Downing, downing.KeepMajority{})
 	c.Timing = cmp.Or(c.Timing, engine.Lan())
-	c.LeaveTimeout = cmp.Or(c.LeaveTimeout, 10*time.Second)
+	c.LeaveTimeout = min(cmp.Or(c.LeaveTimeout, 10*time.Second), math.MaxInt64/2) // sums with it must not overflow
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	return c
 }

@@ -3,6 +3,7 @@ package clusterd
 import (
 	"context"
 	"iter"
+	"slices"
 	"sync"
 
 	"github.com/pando-go/pando/clusterd/engine"
@@ -112,7 +113,7 @@ func (h *hub) events(ctx context.Context) iter.Seq[engine.Event] {
 		for {
 			events, last := h.take(r)
 			for _, e := range events {
-				if ctx.Err() != nil || !yield(e) {
+				if ctx.Err() != nil || !yield(unshared(e)) {
 					return
 				}
 			}
@@ -126,4 +127,17 @@ func (h *hub) events(ctx context.Context) iter.Seq[engine.Event] {
 			}
 		}
 	}
+}
+
+// unshared gives a reader its own list of members: the engine and the services keep theirs.
+func unshared(e engine.Event) engine.Event {
+	switch e := e.(type) {
+	case Snapshot:
+		e.Members = slices.Clone(e.Members)
+		return e
+	case ViewActive:
+		e.Members = slices.Clone(e.Members)
+		return e
+	}
+	return e
 }

@@ -64,8 +64,15 @@ func (n *Node) endWithin(d time.Duration) {
 
 // Down asks the cluster to remove the member at address, which an operator
 // knows to be gone or wants gone. It returns once this node has taken the wish
-// up; the removal shows in Events. Errors: ErrNotMember before this node is a
-// member, ErrStopped, ctx's, and one that names an unknown address.
+// up; the removal shows in Events. A node that still runs joins again as a new
+// member, unless it has Config.StopWhenRemoved.
+//
+// The request cannot be taken back. Without a quorum it is kept, and carried out
+// whenever there is one again, even if the member is back by then and ctx has ended.
+// [Node.MayAct] tells whether there is a quorum now.
+//
+// Errors: ErrNotMember before this node is a member, ErrStopped, one that names an
+// unknown address, and ctx's. If ctx had ended before the call, nothing is requested.
 func (n *Node) Down(ctx context.Context, address string) error {
 	return n.command(ctx, "down "+address, engine.Down{Address: address})
 }
@@ -73,8 +80,14 @@ func (n *Node) Down(ctx context.Context, address string) error {
 // Shutdown stops the whole cluster: once a view says so nobody is let in and
 // nothing is handed over or taken over any more; each node stops what it hosts,
 // leaves and ends, and its phases of leaving run. It returns once this node has
-// taken the wish up; Done tells when this node has ended. It needs a leader with
-// a quorum. Errors: ErrNotMember, ErrStopped, ctx's.
+// taken the wish up; Done tells when this node has ended.
+//
+// The request cannot be taken back. Without a quorum it is kept, and stops the cluster
+// whenever there is one again, also by [Node.Recover], and even if ctx has ended by then.
+// [Node.MayAct] tells whether there is a quorum now; [Node.Close] ends this node without one.
+//
+// Errors: ErrNotMember, ErrStopped, ctx's. If ctx had ended before the call, nothing is
+// requested: do not pass the context that a signal has cancelled.
 func (n *Node) Shutdown(ctx context.Context) error {
 	return n.command(ctx, "shutdown", engine.Shutdown{})
 }
@@ -103,8 +116,11 @@ func (n *Node) Yield(ctx context.Context) error {
 	return n.command(ctx, "yield", seedjoin.Yield{})
 }
 
-// command has the core take an input.
+// command has the core take an input, unless ctx has ended already.
 func (n *Node) command(ctx context.Context, verb string, in core.Input) error {
+	if ctx.Err() != nil {
+		return fmt.Errorf("clusterd: %s: %w", verb, context.Cause(ctx))
+	}
 	done := make(chan error, 1)
 	if !n.inbox.Put(command{in, done}, 0) {
 		return ErrStopped

@@ -32,6 +32,9 @@ const (
 )
 
 func (p Phase) String() string {
+	if p < 0 || p >= phaseCount {
+		return fmt.Sprintf("phase %d", int(p))
+	}
 	return [...]string{"before leave", "handed over", "after leave"}[p]
 }
 

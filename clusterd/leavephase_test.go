@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
 	"os"
 	"slices"
 	"sync"
@@ -374,4 +375,51 @@ func TestLeaveRaisesNoAlarm(t *testing.T) {
 			t.Errorf("the log has warnings:\n%s", &log)
 		}
 	})
+}
+
+// TestCommandWithAnEndedContext: a call that can only fail changes nothing.
+func TestCommandWithAnEndedContext(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		nodes := c.startAll("a:1", "b:1", "c:1")
+		a, victim := nodes[0], nodes[2].self()
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		for _, err := range []error{a.Describe(ctx, Description{Zone: "far"}), a.Down(ctx, "c:1"), a.Shutdown(ctx)} {
+			if !errors.Is(err, context.Canceled) {
+				t.Errorf("got %v, want the context's error", err)
+			}
+		}
+		time.Sleep(time.Minute)
+		if a.Healthy() != nil || nodes[2].self() != victim || a.Description().Zone != "" {
+			t.Errorf("got health %v, %v in place of %v, and %+v; want nothing changed", a.Healthy(), nodes[2].self(), victim, a.Description())
+		}
+	})
+}
+
+// TestLongestLeaveTimeout: a program that wants no limit gives the longest duration.
+func TestLongestLeaveTimeout(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		cfg := c.config("a:1")
+		cfg.LeaveTimeout = math.MaxInt64
+		a := c.start(cfg)
+		c.startAll("b:1")
+		c.ready(a)
+		if got := a.Self().Info.Leaving; got < time.Minute {
+			t.Errorf("the others wait %v for its hand-over", got)
+		}
+		ran := false
+		a.OnLeave(AfterLeave, "last", func(context.Context) error { ran = true; return nil })
+		if err := a.Shutdown(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if <-a.Done(); !ran {
+			t.Error("the shutdown was cut short")
+		}
+	})
+}
+
+func TestUnknownPhaseHasAName(t *testing.T) {
+	if got := Phase(-1).String() + ", " + phaseCount.String(); got != "phase -1, phase 3" {
+		t.Errorf("got %q", got)
+	}
 }

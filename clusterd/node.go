@@ -331,20 +331,24 @@ func newRand() *rand.Rand {
 
 // Ready waits until this node is Up; while it rejoins after a removal, until it
 // is Up again. It returns a *RefusedError when ctx ends while the cluster
-// refuses this node, a *WaitingError when ctx ends before, and Err when the
-// node has ended.
+// refuses this node, a *WaitingError when ctx ends before, and Err or
+// ErrStopped when the node has ended.
 func (n *Node) Ready(ctx context.Context) error {
 	n.mu.Lock()
 	up := n.up
 	n.mu.Unlock()
 	select {
 	case <-up:
-		return nil
 	case <-n.done:
-		return n.ended()
 	case <-ctx.Done():
-		return n.whyNotUp(context.Cause(ctx))
 	}
+	switch { // of several, select takes any
+	case isClosed(n.done):
+		return n.ended()
+	case isClosed(up):
+		return nil
+	}
+	return n.whyNotUp(context.Cause(ctx))
 }
 
 // whyNotUp tells who refuses this node, or for what it waits; cause is why nobody waits
@@ -400,14 +404,15 @@ func (n *Node) Self() Member {
 	return Member{Node: self, Reachable: true, Info: now.info(n.kinds)}
 }
 
-// View is what this node knows of its cluster now.
+// View is what this node knows of its cluster now. The list of members is the caller's; the
+// lists within a member's Info are shared, and must not be changed.
 func (n *Node) View() View {
 	s := n.hub.snapshot()
 	return View{
 		ClusterID: s.Identity.Cluster.String(),
 		Leader:    s.Leader,
 		Converged: s.Converged,
-		Members:   s.Members,
+		Members:   slices.Clone(s.Members),
 		Branch:    s.Identity.Branch,
 	}
 }
@@ -415,7 +420,7 @@ func (n *Node) View() View {
 // Events returns a Snapshot, then every change in the order in which it
 // happened here, until ctx ends or the node has ended. A reader that falls far
 // behind gets a new Snapshot in place of what it missed; it never holds up the
-// node.
+// node. Lists of members are the reader's, as with [Node.View].
 func (n *Node) Events(ctx context.Context) iter.Seq[Event] { return n.hub.events(ctx) }
 
 // encounter is the newest sign of another cluster of the same name.

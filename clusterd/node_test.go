@@ -457,3 +457,51 @@ var errFailing = errors.New("failing")
 type failing struct{}
 
 func (failing) Install(*Node) error { return errFailing }
+
+// TestReadyIsNotLeftToChance: what is so counts before a context that has ended, and the
+// node's end before that it was Up.
+func TestReadyIsNotLeftToChance(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		n := c.startAll("a:1", "b:1")[1]
+		ended, cancel := context.WithCancel(t.Context())
+		cancel()
+		for range 50 {
+			if err := n.Ready(ended); err != nil {
+				t.Fatalf("while it is Up: got %v, want nil", err)
+			}
+		}
+		if err := n.Close(); err != nil {
+			t.Fatal(err)
+		}
+		for range 50 {
+			if a, b := n.Ready(t.Context()), n.Ready(ended); a != ErrStopped || b != ErrStopped {
+				t.Fatalf("after its end: got %v and %v, want ErrStopped", a, b)
+			}
+		}
+	})
+}
+
+// TestCallerKeepsWhatItGivesAndGets: a program may fill one Config for several nodes, and
+// sort or filter the members.
+func TestCallerKeepsWhatItGivesAndGets(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		cfg := c.config("a:1")
+		cfg.Roles, cfg.Meta = []string{"web"}, map[string]string{"rack": "1"}
+		a := c.start(cfg)
+		cfg.Roles[0], cfg.Meta["rack"] = "db", "2"
+		if d := a.Description(); d.Roles[0] != "web" || d.Meta["rack"] != "1" {
+			t.Errorf("got %+v, want what Start was given", d)
+		}
+		c.startAll("b:1")
+		c.sees(a, "a:1", "b:1")
+		time.Sleep(time.Second)
+		_ = slices.DeleteFunc(a.View().Members, func(m Member) bool { return m.Address == "a:1" })
+		for e := range a.Events(t.Context()) {
+			clear(e.(Snapshot).Members)
+			break
+		}
+		if got := up(a); !slices.Equal(got, []string{"a:1", "b:1"}) || a.Self().Status != member.Up {
+			t.Errorf("got the members %v and the status %v after a caller changed its lists", got, a.Self().Status)
+		}
+	})
+}

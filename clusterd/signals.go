@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"os/signal"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -52,7 +53,7 @@ func until(ctx context.Context, signals <-chan os.Signal) (first context.Context
 			}
 		}
 	}()
-	return first, again, func() { close(stop); <-done; cancel() }
+	return first, again, sync.OnceFunc(func() { close(stop); <-done; cancel() })
 }
 
 // Run waits for the end of the node, for the last line of main. SIGINT, SIGTERM

@@ -30,3 +30,10 @@ func TestSystemNobodyReadsOutput(t *testing.T) {
 		t.Errorf("got %v: %s", err, out)
 	}
 }
+
+func TestSignalsAreReleasedTwice(t *testing.T) {
+	first, _, release := until(t.Context(), nil)
+	release()
+	release()
+	<-first.Done()
+}

@@ -3,6 +3,7 @@ package clusterd
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
@@ -23,12 +24,16 @@ import (
 // Call it on any one member. It returns nil once the cluster has agreed; calling it
 // again does no harm. Errors: one that names the members that still run the release
 // before, whereupon nothing has changed; ErrNotMember, ErrStopped, ctx's, after which
-// it may still take effect.
+// it may still take effect. While this node hears no quorum it waits and requests nothing,
+// so a call that ends before the quorum is back has no effect later.
 func (n *Node) FinalizeUpgrade(ctx context.Context) error {
 	const verb = "finalize upgrade"
 	for range n.Events(ctx) {
 		if n.Finalized() >= n.speaks() {
 			return nil
+		}
+		if !n.MayAct() && slices.ContainsFunc(n.hub.snapshot().Members, func(m Member) bool { return !m.Reachable }) {
+			continue // the engine would keep the request for as long as this node lives
 		}
 		if err := n.command(ctx, verb, engine.Finalize{}); err != nil {
 			return err

@@ -2,6 +2,7 @@ package clustertest_test
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -129,4 +130,35 @@ func TestStoredDataNeedsItsProtocol(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "needs protocol version 9, and this release speaks versions up to 2") {
 		t.Errorf("got %v, want data of a newer release refused with both versions", err)
 	}
+}
+
+// TestFinalizeWithoutAQuorum: what cannot be undone does not happen long after it has failed.
+func TestFinalizeWithoutAQuorum(t *testing.T) {
+	clustertest.Run(t, 3, nil, func(k *clustertest.Kit) {
+		k.Settle()
+		n := k.Node(1)
+		finalize := func(within time.Duration) error {
+			ctx, cancel := context.WithTimeout(k.T.Context(), within)
+			defer cancel()
+			return n.FinalizeUpgrade(ctx)
+		}
+		split := func() {
+			k.Split([]int{1}, []int{2}, []int{3})
+			k.Eventually("n1 has no quorum", func() bool { return !n.MayAct() && len(k.Up(1)) == 1 })
+		}
+		split()
+		if err := finalize(time.Second); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("got %v, want the context's error", err)
+		}
+		k.HealAll()
+		time.Sleep(time.Minute)
+		if got := n.Finalized(); got != 1 {
+			t.Errorf("protocol %d was finalized after the call had failed", got)
+		}
+		split()
+		time.AfterFunc(time.Second, k.HealAll)
+		if err := finalize(time.Minute); err != nil || n.Finalized() == 1 {
+			t.Errorf("a call that waits for the quorum: got %v and protocol %d", err, n.Finalized())
+		}
+	})
 }
