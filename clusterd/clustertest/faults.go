@@ -118,6 +118,9 @@ func (k *Kit) Restart(i int) {
 func (k *Kit) Freeze(i int) {
 	k.T.Helper()
 	n := k.at(i)
+	if n.down {
+		return
+	}
 	n.gate.Close()
 	n.frozen = true
 	k.relinkAll(i)

@@ -137,3 +137,22 @@ func TestSettledNodesMayAct(t *testing.T) {
 		}
 	})
 }
+
+// TestSettleAfterALeave: a node that has ended by itself does not run.
+func TestSettleAfterALeave(t *testing.T) {
+	clustertest.Run(t, 3, nil, func(k *clustertest.Kit) {
+		if err := k.Node(3).Close(); err != nil {
+			t.Fatal(err)
+		}
+		k.Settle()
+	})
+}
+
+func TestFreezeOfAKilledNodeDoesNotOutliveIt(t *testing.T) {
+	clustertest.Run(t, 3, nil, func(k *clustertest.Kit) {
+		k.Kill(2)
+		k.Freeze(2)
+		k.Restart(2)
+		k.Settle()
+	})
+}

@@ -30,7 +30,9 @@ func (k *Kit) Settle() {
 	k.T.Helper()
 	var running []int
 	for i, n := range k.nodes {
-		if !n.down {
+		select {
+		case <-n.node.Done(): // killed, or it has left
+		default:
 			running = append(running, i+1)
 		}
 	}
