@@ -24,6 +24,9 @@ const farewell = 200 * time.Millisecond
 // effect does what a command has told that it would do.
 type effect func(ctx context.Context) error
 
+// nothing is the effect of a command that asks for what is so already.
+func nothing(context.Context) error { return nil }
+
 // leave answers before the node leaves.
 func (h *Handler) leave(*http.Request) (string, effect, error) {
 	self := h.node.Self().Address
@@ -80,7 +83,7 @@ func (h *Handler) down(r *http.Request) (string, effect, error) {
 	}
 	text := fmt.Sprintf("%s is removed from the cluster, with what it runs", m.Address)
 	if m.Reachable {
-		text += "; it is reachable, and leave would let it hand over first"
+		text += "; it is reachable, so it joins again as a new member unless its program sets StopWhenRemoved: leave would let it hand over and end"
 	}
 	return text, func(ctx context.Context) error { return h.node.Down(ctx, m.Address) }, nil
 }
@@ -97,7 +100,7 @@ func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 	case len(old) > 0:
 		return "", nil, refuse(http.StatusConflict, "these members run the release before: %s", some(old))
 	case s.Finalized >= member.Protocol:
-		return "the upgrade is finalized already", func(context.Context) error { return nil }, nil
+		return "the upgrade is finalized already", nothing, nil
 	}
 	return "the upgrade is finalized: no node may go back to the release before", h.node.FinalizeUpgrade, h.needQuorum()
 }
@@ -168,7 +171,10 @@ func (h *Handler) move(r *http.Request) (string, effect, error) {
 		return "", nil, refuse(http.StatusBadRequest, "shard=%q: want a number below %d", r.FormValue("shard"), len(rows))
 	}
 	row, to := rows[shard], r.FormValue("to")
-	if to != row.Primary && !slices.Contains(row.Replicas, to) {
+	if to != "" && to == row.Primary {
+		return fmt.Sprintf("%s is the primary of shard %d already", to, shard), nothing, nil
+	}
+	if !slices.Contains(row.Replicas, to) {
 		return "", nil, refuse(http.StatusBadRequest, "to=%q keeps no copy of shard %d: these do: %s", to, shard, strings.Join(row.Replicas, ", "))
 	}
 	text := fmt.Sprintf("shard %d goes from %s to %s", shard, cmp.Or(row.Primary, "nobody"), to)

@@ -51,3 +51,14 @@ func TestCommandAtNobody(t *testing.T) {
 		}
 	})
 }
+
+// An operator who wants a node gone must learn that down does not keep it out.
+func TestDownOfALiveNodeSaysThatItReturns(t *testing.T) {
+	run(t, 3, nil, func(r *rig) {
+		before := r.Node(3).Self().UID
+		if _, text := r.ask(1, "POST", "/down?member=n3:1", nil); !strings.Contains(text, "joins again") {
+			r.T.Errorf("got %s", text)
+		}
+		r.Eventually("n3 is back", func() bool { return r.Node(3).Self().UID != before && r.Node(3).Healthy() == nil })
+	})
+}

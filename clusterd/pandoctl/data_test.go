@@ -99,6 +99,9 @@ func TestMoveBackupAndRestore(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 		c.Eventually(to+" leads shard 0", func() bool { return first().Primary == to })
+		if got, want := c.must("move", "0", to), to+" is the primary of shard 0 already\n"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 		for i := 1; i <= 3; i++ {
 			files = append(files, in(fmt.Sprint("copy", i)))
 			c.must("backup", files[i-1], "-admin", c.Address(i))
