@@ -116,9 +116,11 @@ func (s *server) notReady(ctx context.Context) string {
 	if s.staying.Err() != nil {
 		return errLeaving.Error()
 	}
-	self := s.cluster.Self()
-	if self.Status == member.Up {
+	switch s.cluster.Self().Status {
+	case member.Up:
 		return ""
+	case member.Leaving, member.Exiting: // by pandoctl, of which this server is not told
+		return errLeaving.Error()
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	cancel() // the reason of this moment, without waiting

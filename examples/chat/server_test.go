@@ -78,6 +78,8 @@ func TestReady(t *testing.T) {
 		return c
 	}
 	waiting := joining(&clusterd.WaitingError{For: "waiting for 127.0.0.1:7002", Cause: context.Canceled})
+	told := twoUp()
+	told.self.Status = member.Leaving
 	silent := joining(&clusterd.WaitingError{Cause: context.Canceled})
 	refused := joining(&clusterd.RefusedError{By: "127.0.0.1:7002", Reason: `cluster is "other", not "chat"`})
 	for _, c := range []struct {
@@ -87,6 +89,7 @@ func TestReady(t *testing.T) {
 		text    string
 	}{
 		{"up", twoUp(), 200, "ready"},
+		{"told to leave by an operator", told, 503, "leaving"},
 		{"waiting", waiting, 503, "waiting for 127.0.0.1:7002"},
 		{"without an answer", silent, 503, "no seed node has answered"},
 		{"refused", refused, 503, `cluster is "other", not "chat"`},
