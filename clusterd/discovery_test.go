@@ -356,3 +356,40 @@ func TestSeparateClustersAreReported(t *testing.T) {
 		}
 	})
 }
+
+// TestClusterThatHasYieldedIsForgotten: nobody tells of it, and a second Yield, on either
+// side, does not end the one cluster that is left.
+func TestClusterThatHasYieldedIsForgotten(t *testing.T) {
+	for name, asked := range map[string]int{"a node that has yielded": 0, "a node that has stayed": 2} {
+		t.Run(name, func(t *testing.T) {
+			nodeTest(t, func(t *testing.T, c *cluster) {
+				older, later := c.separateClusters(func(cfg *Config) { cfg.ReportIslands = true })
+				for _, x := range []string{"a:1", "b:1"} {
+					c.join(x, "c:1", "d:1", "e:1")
+				}
+				time.Sleep(20 * time.Second)
+				if _, ok := older[0].OtherCluster(); !ok {
+					t.Fatal("the other cluster is not known")
+				}
+				if err := older[0].Yield(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				all := append(older, later...)
+				for _, n := range all {
+					c.sees(n, "a:1", "b:1", "c:1", "d:1", "e:1")
+					if e, ok := n.OtherCluster(); ok {
+						t.Errorf("%s still tells of a cluster at %s", n.address, e.By)
+					}
+				}
+				before := all[asked].self()
+				if err := all[asked].Yield(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(time.Minute)
+				if n := all[asked]; n.self() != before || n.Healthy() != nil {
+					t.Errorf("after a second Yield %v is %v: %v", before, n.self(), n.Healthy())
+				}
+			})
+		})
+	}
+}

@@ -65,10 +65,7 @@ func (n *Node) step(now time.Time, item any) {
 	case sendFailed:
 		n.sendFailed(item)
 	case command:
-		if _, ok := item.input.(engine.Describe); ok {
-			item.input = engine.Describe{Info: n.info(n.stores)}
-		}
-		item.done <- n.tellCore(item.input)
+		item.done <- n.obey(item.input)
 	case leave:
 		n.beginLeave()
 	case phaseOver:
@@ -89,6 +86,19 @@ func (n *Node) step(now time.Time, item any) {
 	case ping:
 		close(item)
 	}
+}
+
+// obey passes the input of a command on to the core.
+func (n *Node) obey(in core.Input) error {
+	switch in.(type) {
+	case engine.Describe:
+		in = engine.Describe{Info: n.info(n.stores)}
+	case seedjoin.Yield:
+		if n.met.Load() == nil { // the core would yield to a cluster that has joined this one
+			return nil
+		}
+	}
+	return n.tellCore(in)
 }
 
 // tellCore has the core take an input, by the clock that goes on during sleep.
@@ -310,6 +320,9 @@ func (n *Node) followLinks(s *engine.Snapshot) {
 
 func (n *Node) memberChanged(now time.Time, e engine.MemberChanged) {
 	m := e.Member
+	if met := n.met.Load(); met != nil && e.Previous == 0 && m.Address == met.event.By {
+		n.met.Store(nil) // it has come over; if its cluster lives on, other members tell of it
+	}
 	if m.Status == member.Removed {
 		if hadLeft(e) {
 			n.sys.HandedOver(m.Address, m.UID)

@@ -79,7 +79,7 @@ type Node struct {
 	described atomic.Pointer[Description] // by Describe; nil = as cfg says
 	givenUp   atomic.Bool                 // an operator gave up the data that services keep here; set by the loop
 	finalized atomic.Uint32               // the version of the protocol that is; 0 = 1. It never falls
-	met       atomic.Pointer[encounter]   // nil = no other cluster was ever heard of
+	met       atomic.Pointer[encounter]   // nil = no other cluster was heard of, or it has merged with this one
 }
 
 // installed is what the services and the configuration have put into a node. It is fixed
@@ -430,7 +430,8 @@ type encounter struct {
 }
 
 // OtherCluster returns what this node has heard in the last minute of another cluster of
-// the same name: see IslandDetected. Any goroutine.
+// the same name: see IslandDetected. It is forgotten once this node joins anew, or the member
+// that told of it joins this cluster. Any goroutine.
 func (n *Node) OtherCluster() (e IslandDetected, ok bool) {
 	met := n.met.Load()
 	if met == nil || time.Since(met.at) > outdated {

@@ -140,6 +140,7 @@ func (n *Node) reincarnate(ctx context.Context) error {
 // start makes c the core and tells readers of Events that all begins anew.
 func (n *Node) start(c *core.Core) {
 	n.core, n.wake, n.apart = c, n.clock.now(), nil
+	n.met.Store(nil)
 	n.tellContacts()
 	n.mu.Lock()
 	n.note = core.Note{}
