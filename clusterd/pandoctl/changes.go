@@ -51,8 +51,8 @@ func rebalance(_ context.Context, c *call) error {
 // backup writes a file that is there when it is whole.
 func backup(ctx context.Context, c *call) error {
 	path := c.args[0]
-	if _, err := os.Lstat(path); !errors.Is(err, os.ErrNotExist) {
-		return usagef("%s is there already, and nothing is written over", path)
+	if err := vacant(path); err != nil {
+		return err
 	}
 	if c.dry {
 		return do("/backup")(ctx, c)
@@ -70,6 +70,17 @@ func backup(ctx context.Context, c *call) error {
 		return err
 	}
 	return c.tell(admin.Effect{Text: fmt.Sprintf("%s has %d bytes", path, n)})
+}
+
+// vacant returns nil if nothing has this path.
+func vacant(path string) error {
+	switch _, err := os.Lstat(path); {
+	case err == nil:
+		return usagef("%s is there already, and nothing is written over", path)
+	case !errors.Is(err, os.ErrNotExist):
+		return usagef("%s", err)
+	}
+	return nil
 }
 
 // undone tells why a draft cannot be made.

@@ -154,3 +154,13 @@ func TestLeaveOfAllOneByOne(t *testing.T) {
 		}
 	})
 }
+
+// A path that cannot be looked at is not one that is there already.
+func TestTargetThatCannotBeMade(t *testing.T) {
+	withBackup(t, func(c *terminal, _, file string) {
+		below := filepath.Join(file, "new")
+		c.want(2, "not a directory", "backup", below)
+		c.want(2, "not a directory", "restore", below, file)
+		c.want(2, "is there already", "backup", file)
+	})
+}

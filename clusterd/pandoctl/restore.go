@@ -18,8 +18,8 @@ import (
 // starts. The others get their part from there.
 func restore(ctx context.Context, c *call) (err error) {
 	folder, files := filepath.Clean(c.args[0]), c.args[1:]
-	if _, err := os.Lstat(folder); !errors.Is(err, os.ErrNotExist) {
-		return usagef("%s is there already, and nothing is written over", folder)
+	if err := vacant(folder); err != nil {
+		return err
 	}
 	var copies []store.Store
 	defer func() {
