@@ -106,7 +106,7 @@ func Put(key, value []byte) Op { return Op{Key: key, Value: value} }
 // Delete deletes a key, if it is there.
 func Delete(key []byte) Op { return DeleteRange(key, append(append([]byte(nil), key...), 0)) }
 
-// DeleteRange deletes all keys from ≤ key < to.
+// DeleteRange deletes all keys from ≤ key < to. A nil or empty to means no end.
 func DeleteRange(from, to []byte) Op {
 	if to == nil {
 		to = []byte{}
