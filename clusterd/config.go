@@ -234,11 +234,9 @@ func (c *Config) checkMeta() error {
 
 // checkMembership reports what the engine would not take, or could never fulfil.
 func (c *Config) checkMembership(fault func(format string, args ...any)) {
-	switch d := c.Downing.(type) { // those with an argument; a program may bring a strategy of its own
-	case downing.StaticQuorum, downing.KeepReferee:
-		if _, err := downing.Parse(c.Downing.String()); err != nil {
-			fault("Downing: %w", err)
-		}
+	c.checkStrategy("Downing", c.Downing, fault)
+	c.checkStrategy("NextDowning", c.NextDowning, fault)
+	switch d := c.Downing.(type) {
 	case downing.LeaseMajority:
 		fault("Downing: lease-majority needs its lease: lease.Majority{Store: …}")
 	case lease.Majority:
@@ -263,9 +261,6 @@ func (c *Config) checkMembership(fault func(format string, args ...any)) {
 	if c.MinMembers < 0 {
 		fault("MinMembers %d: must not be negative", c.MinMembers)
 	}
-	if l, ok := c.Downing.(downing.Limiter); ok && c.MinMembers > l.Limit() {
-		fault("MinMembers %d: Downing %s allows %d members", c.MinMembers, l, l.Limit())
-	}
 	for _, role := range slices.Sorted(maps.Keys(c.MinByRole)) {
 		if c.MinByRole[role] < 0 || role == "" {
 			fault("MinByRole[%q] %d: want a role and no negative number", role, c.MinByRole[role])
@@ -273,6 +268,19 @@ func (c *Config) checkMembership(fault func(format string, args ...any)) {
 	}
 	if _, err := gossip.ParseKind(c.Gossip.String()); err != nil {
 		fault("Gossip: %w", err)
+	}
+}
+
+// checkStrategy reports what is wrong with the strategy in a field.
+func (c *Config) checkStrategy(field string, s downing.Strategy, fault func(format string, args ...any)) {
+	switch s.(type) { // those with an argument; a program may bring a strategy of its own
+	case downing.StaticQuorum, downing.KeepReferee:
+		if _, err := downing.Parse(s.String()); err != nil {
+			fault("%s: %w", field, err)
+		}
+	}
+	if l, ok := s.(downing.Limiter); ok && c.MinMembers > l.Limit() {
+		fault("MinMembers %d: %s %s allows %d members", c.MinMembers, field, l, l.Limit())
 	}
 }
 

@@ -56,7 +56,8 @@ type leaveTask struct {
 // each gets a context that ends after half of Config.LeaveTimeout, or at once
 // when the end is cut short, and then is waited for no longer. An error or a
 // panic is logged under name and holds nothing up. When the node is cut short
-// phases that have not begun are left out.
+// phases that have not begun are left out. A task must not call Leave or Close,
+// which wait for it.
 //
 // cancel takes the task back. Added or cancelled after its phase began, a task
 // is not affected. Any goroutine.
