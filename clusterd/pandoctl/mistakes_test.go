@@ -138,6 +138,9 @@ func TestLeaveThatFails(t *testing.T) {
 				hold := func(ctx context.Context) error { <-ctx.Done(); return nil }
 				c.Node(3).OnLeave(clusterd.BeforeLeave, "work", hold)
 				c.Node(3).OnLeave(clusterd.HandedOver, "work", hold)
+				// Without a delay the two phases end at the very instant of LeaveTimeout.
+				c.Slow(1, 3, 10*time.Millisecond)
+				c.Slow(2, 3, 10*time.Millisecond)
 				done := make(chan struct{})
 				time.AfterFunc(time.Second, func() { defer close(done); one.mishap(c) })
 				c.want(one.code, one.want, "leave", "n3:1", "-admin", one.asked)
