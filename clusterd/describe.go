@@ -55,9 +55,7 @@ func (n *Node) Describe(ctx context.Context, d Description) error {
 	if err := errors.Join(c.checkMeta(), info.Validate(), checkTold(info, nil)); err != nil {
 		return fmt.Errorf("clusterd: describe: %w", err)
 	}
-	if ctx.Err() == nil {
-		n.described.Store(&d)
-	}
+	n.described.Store(&d)
 	return n.command(ctx, "describe", engine.Describe{}) // the loop fills it in
 }
 

@@ -72,7 +72,7 @@ func (n *Node) endWithin(d time.Duration) {
 // [Node.MayAct] tells whether there is a quorum now.
 //
 // Errors: ErrNotMember before this node is a member, ErrStopped, one that names an
-// unknown address, and ctx's. If ctx had ended before the call, nothing is requested.
+// unknown address, and ctx's, after which the request stands all the same.
 func (n *Node) Down(ctx context.Context, address string) error {
 	return n.command(ctx, "down "+address, engine.Down{Address: address})
 }
@@ -86,8 +86,7 @@ func (n *Node) Down(ctx context.Context, address string) error {
 // whenever there is one again, also by [Node.Recover], and even if ctx has ended by then.
 // [Node.MayAct] tells whether there is a quorum now; [Node.Close] ends this node without one.
 //
-// Errors: ErrNotMember, ErrStopped, ctx's. If ctx had ended before the call, nothing is
-// requested: do not pass the context that a signal has cancelled.
+// Errors: ErrNotMember, ErrStopped, and ctx's, after which the request stands all the same.
 func (n *Node) Shutdown(ctx context.Context) error {
 	return n.command(ctx, "shutdown", engine.Shutdown{})
 }
@@ -116,11 +115,8 @@ func (n *Node) Yield(ctx context.Context) error {
 	return n.command(ctx, "yield", seedjoin.Yield{})
 }
 
-// command has the core take an input, unless ctx has ended already.
+// command has the core take an input.
 func (n *Node) command(ctx context.Context, verb string, in core.Input) error {
-	if ctx.Err() != nil {
-		return fmt.Errorf("clusterd: %s: %w", verb, context.Cause(ctx))
-	}
 	done := make(chan error, 1)
 	if !n.inbox.Put(command{in, done}, 0) {
 		return ErrStopped

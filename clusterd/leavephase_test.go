@@ -377,21 +377,17 @@ func TestLeaveRaisesNoAlarm(t *testing.T) {
 	})
 }
 
-// TestCommandWithAnEndedContext: a call that can only fail changes nothing.
-func TestCommandWithAnEndedContext(t *testing.T) {
+// TestShutdownWithAnEndedContext: a program may pass the context that a signal has cancelled.
+func TestShutdownWithAnEndedContext(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
-		nodes := c.startAll("a:1", "b:1", "c:1")
-		a, victim := nodes[0], nodes[2].self()
+		nodes := c.startAll("a:1", "b:1")
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		for _, err := range []error{a.Describe(ctx, Description{Zone: "far"}), a.Down(ctx, "c:1"), a.Shutdown(ctx)} {
-			if !errors.Is(err, context.Canceled) {
-				t.Errorf("got %v, want the context's error", err)
-			}
+		if err := nodes[0].Shutdown(ctx); err != nil && !errors.Is(err, context.Canceled) {
+			t.Fatal(err)
 		}
-		time.Sleep(time.Minute)
-		if a.Healthy() != nil || nodes[2].self() != victim || a.Description().Zone != "" {
-			t.Errorf("got health %v, %v in place of %v, and %+v; want nothing changed", a.Healthy(), nodes[2].self(), victim, a.Description())
+		if time.Sleep(time.Minute); !isClosed(nodes[1].Done()) {
+			t.Error("the other node still runs")
 		}
 	})
 }
