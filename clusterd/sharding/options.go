@@ -77,7 +77,8 @@ func mannerOf(kind string, opts []Option) (manner, error) {
 type Settings struct {
 	// Moves is how many slots of one kind this node hands over at a time; where
 	// they are full it is fewer, so that about 512 entities are on their way.
-	// More make a rebalancing shorter and the pause of each longer. 0 = 64.
+	// More make a rebalancing shorter and the pause of each longer. 0 = 64,
+	// and up to 16 times as many while round trips of 10 ms or more hold the moves up.
 	Moves int
 
 	// Rebalance is how often this node, if it is the one that plans, compares

@@ -25,7 +25,7 @@ type Config struct {
 	Kinds []string      // that this node hosts
 	Retry time.Duration // between the first two sendings of a message; it doubles up to 8 times this. 0 = 250 ms
 	Limit int           // bytes of cargo that may arrive at a time, and of early messages. 0 = 64 MiB
-	Moves int           // slots of one kind that are on their way from here at a time. 0 = 64
+	Moves int           // slots of one kind that are on their way from here at a time. 0 = 64, more over long round trips
 
 	// Rebalance is how long the coordinator leaves between two decisions by load.
 	// 0 = it never decides by load.
@@ -34,13 +34,6 @@ type Config struct {
 	// sameEpoch takes out, for a test, that what runs here again does so under a new epoch.
 	sameEpoch bool
 }
-
-// partSize is the most cargo in one [Part], in bytes; window the parts of one
-// hand-over that are under way.
-const (
-	partSize = 128 << 10
-	window   = 8
-)
 
 // Machine has the tokens of one node. See the package for the rules.
 type Machine struct {
@@ -61,6 +54,9 @@ type Machine struct {
 	early       []Packet     // from views not active here yet
 	earlier     int          // bytes in early
 	ready       Ready
+
+	windows  map[member.Node]*window
+	adaptive bool // Config.Moves was not set
 }
 
 // Ready is what there is to do.
@@ -78,10 +74,11 @@ func New(cfg Config) *Machine {
 	if cfg.Limit <= 0 {
 		cfg.Limit = 64 << 20
 	}
-	if cfg.Moves <= 0 {
+	adaptive := cfg.Moves <= 0
+	if adaptive {
 		cfg.Moves = 64
 	}
-	m := &Machine{cfg: cfg}
+	m := &Machine{cfg: cfg, adaptive: adaptive, windows: map[member.Node]*window{}}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(cfg.Kinds))) {
 		t := newTable(name)
 		m.tables = append(m.tables, t)
@@ -234,6 +231,7 @@ func (m *Machine) enter(now time.Time, v View) error {
 	}
 	m.view, m.coordinator, m.toSelf = v, nil, nil
 	m.keepTables()
+	m.trimWindows()
 	if v.Find(m.cfg.Self) == nil {
 		m.dropAll()
 		return nil
@@ -277,7 +275,7 @@ func (m *Machine) keepTables() {
 	}
 	for _, k := range m.kinds {
 		k.ahead.Clear()
-		k.aheadOf = 0
+		k.aheadOf, k.extra = 0, 0
 	}
 }
 
@@ -295,6 +293,7 @@ func (m *Machine) dropAll() {
 		}
 	}
 	m.out, m.in, m.arriving, m.departure, m.fetching = nil, nil, 0, nil, timer{}
+	clear(m.windows)
 }
 
 // hurry sends again what waits for an answer: others may be in this view too.

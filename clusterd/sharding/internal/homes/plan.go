@@ -95,7 +95,7 @@ func (m *Machine) advance(k *tokens) {
 	s.Subtract(&k.unconfirmed)
 	s.Subtract(&k.ahead)
 	s.Subtract(&k.table.mine)
-	if s = s.First(k.pace - k.moving()); s.Empty() {
+	if s = s.First(k.pace + k.extra - k.moving()); s.Empty() {
 		return
 	}
 	k.held.Subtract(s)

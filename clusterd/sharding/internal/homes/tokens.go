@@ -22,6 +22,7 @@ type tokens struct {
 	aheadOf uint32
 	claimed slots.Set // in custody at any time since this view began
 	pace    int       // slots that may be on their way at a time
+	extra   int       // slots beyond the pace, where round trips are long
 	transit int       // slots of its transfers
 	left    int       // slots to come or to go, as the shell was told last
 	// epoch is the highest under which this node had or gave a slot. It is not
