@@ -34,7 +34,7 @@ func Hold(ctx context.Context, s Store, owner string, ttl time.Duration, work fu
 	renewed := make(chan struct{})
 	go func() {
 		defer close(renewed)
-		if renew(working, s, owner, ttl, grant.Note, expiry) != nil {
+		if renew(working, s, owner, ttl, grant.Note, began, expiry) != nil {
 			end(ErrLost)
 		}
 	}()
@@ -74,15 +74,19 @@ func wait(ctx context.Context, s Store, owner string, ttl time.Duration) (time.T
 }
 
 // renew puts the expiry off until ctx ends; its error says that the lease is lost.
-func renew(ctx context.Context, s Store, owner string, ttl time.Duration, note string, expiry *time.Timer) error {
+func renew(ctx context.Context, s Store, owner string, ttl time.Duration, note string, began time.Time, expiry *time.Timer) error {
 	for {
-		select {
-		case <-ctx.Done():
+		// The pause counts from when the last call began, as the lease does.
+		pause, cancel := context.WithDeadline(ctx, began.Add(ttl/3))
+		<-pause.Done()
+		if cancel(); ctx.Err() != nil {
 			return nil
-		case <-time.After(ttl / 3):
 		}
-		began := time.Now()
-		switch _, err := s.Renew(ctx, owner, ttl, note); {
+		began = time.Now()
+		call, cancel := context.WithTimeout(ctx, ttl/2) // one without an answer leaves time for another
+		_, err := s.Renew(call, owner, ttl, note)
+		cancel()
+		switch {
 		case errors.Is(err, ErrLost):
 			return err
 		case err == nil:

@@ -57,6 +57,45 @@ func TestHoldIsLost(t *testing.T) {
 	})
 }
 
+// stalling is a Store of which one renewal gets no answer, as on a connection that is dead.
+type stalling struct {
+	Store
+	stalled atomic.Bool
+}
+
+func (s *stalling) Renew(ctx context.Context, owner string, ttl time.Duration, note string) (Grant, error) {
+	if !s.stalled.Swap(true) {
+		<-ctx.Done()
+		return Grant{}, ctx.Err()
+	}
+	return s.Store.Renew(ctx, owner, ttl, note)
+}
+
+// TestHoldOverABadLink: the lock outlasts a renewal that fails or gets no answer, and a store
+// that needs more than a third of the TTL.
+func TestHoldOverABadLink(t *testing.T) {
+	var failed atomic.Bool
+	for name, store := range map[string]Store{
+		"no answer": &stalling{Store: New(&memory{})},
+		"slow":      New(&memory{delay: func() time.Duration { return ttl / 10 }}),
+		"error":     New(&memory{delay: func() time.Duration { return ttl / 100 }, lost: func() bool { return failed.Swap(false) }}),
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				failed.Store(false)
+				err := Hold(t.Context(), store, "node", ttl, func(ctx context.Context, _ uint64) error {
+					failed.Store(true)
+					time.Sleep(5 * ttl)
+					return context.Cause(ctx)
+				})
+				if err != nil {
+					t.Errorf("Hold() = %v, want nil", err)
+				}
+			})
+		})
+	}
+}
+
 // TestHoldGivesUp: waiting ends with the context, and with a store that fails.
 func TestHoldGivesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
