@@ -50,6 +50,7 @@ type Client struct {
 	seeds   []string
 	gateway atomic.Pointer[pa.PID]              // a member; the id names its incarnation, once that is known
 	refused atomic.Pointer[remote.RefusedError] // why a member does not let this client connect, until one answers
+	awaited atomic.Pointer[awaited]             // nil unless a greeting is under way
 	subs    *subscriptions
 	through atomic.Uint64 // stands for the present gateway in the ids to which topics come
 	guard   actor.Ref[any]
@@ -117,6 +118,7 @@ func start(cfg Config) (*Client, error) {
 	}
 	c := &Client{sys: sys, log: log, seeds: slices.Clone(cfg.Nodes), ended: make(chan struct{}), subs: newSubscriptions()}
 	cfg.Transport.UserLanes = cmp.Or(cfg.Transport.UserLanes, 1)
+	cfg.Transport.Dial = c.listening(cfg.Transport.Dial)
 	r, err := remote.Connect(sys, cfg.Transport)
 	if err == nil {
 		c.remote.Store(r)

@@ -33,6 +33,7 @@ type (
 		Drop  []subscription `json:"drop,omitempty"`
 		Has   int            `json:"has,omitempty"`   // how many the gateway has, if it has not lost them
 		Whole bool           `json:"whole,omitempty"` // it shall forget all others
+		Last  bool           `json:"last,omitempty"`  // the client sends nothing more here
 	}
 	subscription struct {
 		Topic string `json:"topic"`
@@ -84,7 +85,7 @@ type gateway struct {
 type guest struct {
 	greeted time.Time
 	silent  *time.Timer                     // ends it
-	turned  chan struct{}                   // nil until this node leaves; closed when the client knows
+	turned  chan struct{}                   // nil until this node leaves; closed when the client has turned away, or cannot
 	proxies map[subscription]actor.Ref[any] // actors that pass on what is published
 }
 
@@ -145,6 +146,9 @@ func (g *gateway) greeted(client string, text []byte) []byte {
 		answer.Error = err.Error()
 	} else {
 		answer.Refused, answer.Lost = g.subscribe(client, hello)
+		if hello.Last || len(answer.Nodes) == 0 {
+			g.release(client)
+		}
 	}
 	b, err := json.Marshal(answer)
 	if err != nil {
@@ -182,14 +186,20 @@ func (g *gateway) subscribe(client string, hello greeting) (refused map[int]stri
 	}
 	who.greeted = time.Now()
 	who.silent.Reset(keep)
-	if who.turned != nil {
-		close(who.turned)
-		who.turned = nil
-	}
 	if !hello.Whole && hello.Has != len(who.proxies) {
 		return nil, true
 	}
 	return g.change(client, who, hello), false
+}
+
+// release lets this node leave without waiting for a client.
+func (g *gateway) release(client string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if who := g.clients[client]; who != nil && who.turned != nil {
+		close(who.turned)
+		who.turned = nil
+	}
 }
 
 // forget ends a client that is silent.

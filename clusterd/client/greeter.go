@@ -18,7 +18,7 @@ import (
 
 const (
 	greetEvery = time.Second // the gateway keeps subscriptions for some of these
-	patience   = time.Second // with a gateway, for one answer
+	patience   = time.Second // with a gateway from which nothing comes
 	retryEvery = 100 * time.Millisecond
 )
 
@@ -30,7 +30,9 @@ func (c *Client) follow(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
-			c.part(context.Background())
+			if c.subs.known() {
+				c.part(context.Background(), c.gateway.Load().Address)
+			}
 			return
 		case <-ticker.C:
 			c.subs.retry()
@@ -43,11 +45,11 @@ func (c *Client) follow(ctx context.Context) {
 	}
 }
 
-// part has the gateway forget this client's subscriptions.
-func (c *Client) part(ctx context.Context) {
-	if c.subs.known() {
-		_, _ = c.ask(ctx, c.gateway.Load().Address, greeting{Whole: true}) // or it does so by itself, later
-	}
+// part tells a gateway that nothing more comes from this client, and has it forget the subscriptions.
+func (c *Client) part(ctx context.Context, at string) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	_, _ = c.ask(ctx, at, greeting{Whole: true, Last: true}) // or it does so by itself, later
 }
 
 // seek looks for a member that is in touch with a quorum, while the gateway is not. Until one
@@ -68,7 +70,9 @@ func (c *Client) seek(ctx context.Context) {
 
 // move leaves a gateway that answers.
 func (c *Client) move(ctx context.Context, next string) {
-	c.part(ctx)
+	before := c.gateway.Load().Address
+	c.gateway.Store(&pa.PID{Address: next}) // first, so that the last greeting follows all messages
+	c.part(ctx, before)
 	c.turnTo(next)
 	c.beyond = nil
 	c.subs.forgotten()
@@ -156,10 +160,7 @@ func (c *Client) ask(ctx context.Context, at string, hello greeting) (answer wel
 	if err != nil {
 		return answer, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	to := actor.RefOf[any](c.sys, &pa.PID{Address: at, Id: prefix + "hello//"})
-	text, err := actor.Ask[[]byte](ctx, to.With(question))
+	text, err := c.exchange(ctx, at, question, len(hello.Add)+len(hello.Drop) == 0)
 	if errors.Is(err, actor.ErrNoActor) {
 		return answer, fmt.Errorf("%s has no client.Gateway() among its Services", at)
 	}
