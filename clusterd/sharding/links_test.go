@@ -1,8 +1,10 @@
 package sharding_test
 
 import (
+	"bytes"
 	"fmt"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -105,4 +107,52 @@ func TestLeaveOverSlowLink(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Entities leave their node while seconds of messages for them queue on the link to it.
+func TestMoveBehindALongQueue(t *testing.T) {
+	var mu sync.Mutex
+	got := map[string][]byte{}
+	kind := actor.NewKind("sink", func(id string) actor.Behavior[*wrapperspb.BytesValue] {
+		return actor.Func(func(_ *actor.Context[*wrapperspb.BytesValue], m *wrapperspb.BytesValue) error {
+			mu.Lock()
+			defer mu.Unlock()
+			got[id] = append(got[id], m.Value[0])
+			return nil
+		})()
+	})
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{sharding.Host(kind)}, LeaveTimeout: time.Minute}
+	}, func(k *clustertest.Kit) {
+		ids := idsAt(k, 3, kind.Name, 2)
+		k.Slow(1, 3, 50*time.Millisecond)
+		k.Slow(2, 3, 50*time.Millisecond)
+		var want []byte
+		send := func(size int) {
+			for _, id := range ids {
+				sharding.Ref(k.Node(1), kind, id).Tell(wrapperspb.Bytes(bytes.Repeat([]byte{byte(len(want))}, size)))
+			}
+			want = append(want, byte(len(want)))
+		}
+		for range 125 {
+			send(32 << 10)
+		}
+		left := make(chan error, 1)
+		go func() { left <- k.Node(3).Close() }()
+		for range 100 {
+			send(1)
+			time.Sleep(100 * time.Millisecond)
+		}
+		if err := <-left; err != nil {
+			k.T.Error(err)
+		}
+		time.Sleep(5 * time.Second)
+		mu.Lock()
+		defer mu.Unlock()
+		for _, id := range ids {
+			if !bytes.Equal(got[id], want) {
+				k.T.Errorf("%s got %v, want 0 to %d", id, got[id], len(want)-1)
+			}
+		}
+	})
 }

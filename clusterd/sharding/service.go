@@ -28,6 +28,7 @@ type service struct {
 	next    time.Time      // what Tick returned last
 	leaving bool
 	idle    time.Time // since when everything is handed over; zero = it is not
+	late    lateMessages
 	drained bool
 
 	settings Settings
@@ -169,7 +170,7 @@ func (s *service) Tick(now time.Time) time.Time {
 		s.next = homes.Earliest(s.next, s.loadDue)
 	}
 	if !s.idle.IsZero() && !s.drained {
-		s.next = homes.Earliest(s.next, s.idle.Add(grace))
+		s.next = homes.Earliest(s.next, s.idle.Add(s.grace()))
 	}
 	return s.next
 }
@@ -180,7 +181,7 @@ func (s *service) Removed(ctx context.Context) error {
 	err := s.tokens.Reset(ctx)
 	s.takeClosed()
 	s.machine, s.next = nil, time.Time{}
-	s.leaving, s.idle, s.drained = false, time.Time{}, false
+	s.leaving, s.idle, s.late, s.drained = false, time.Time{}, lateMessages{}, false
 	return err
 }
 
@@ -247,7 +248,30 @@ func (s *service) post(p homes.Packet) {
 // grace is how long a node that has handed over everything still forwards: its
 // last answers, and messages that were under way when their senders learned
 // that it leaves, travel on other connections than what it waited for.
-const grace = 250 * time.Millisecond
+func (s *service) grace() time.Duration { return 250*time.Millisecond + s.get().RoundTrip() }
+
+// lateMessages is what a node that has handed over everything saw when its grace began.
+type lateMessages struct {
+	came   uint64 // messages that were sent here for slots that had moved
+	queued int    // bytes that waited for other nodes
+}
+
+// forwarding tells whether late messages have come, or queues have shrunk, since the last call.
+// On a slow link either lasts for seconds. A queue that does not shrink is one of other traffic,
+// or of a broken link.
+func (s *service) forwarding() bool {
+	before := s.late
+	s.late = lateMessages{came: s.tokens.Corrected.Load()}
+	if n, ok := s.node.(*clusterd.Node); ok {
+		for _, p := range n.PeerStats() {
+			s.late.queued += p.Queued
+		}
+	}
+	return s.late.came > before.came || before.queued > shortQueue && s.late.queued < before.queued
+}
+
+// shortQueue is how many bytes get out while the cluster removes a node that has drained.
+const shortQueue = 32 << 10
 
 // finish tells the node once that everything has been handed over, or, when the whole
 // cluster stops and nothing is, that nothing runs any more.
@@ -262,10 +286,14 @@ func (s *service) finish(now time.Time) {
 	case !s.get().Idle():
 		s.idle = time.Time{}
 	case s.idle.IsZero():
+		s.forwarding()
 		s.idle = now
 		s.node.Poke(serviceName)
+	case now.Sub(s.idle) < s.grace():
+	case s.forwarding():
+		s.idle = now
 	default:
-		s.drained = now.Sub(s.idle) >= grace
+		s.drained = true
 	}
 	if s.drained {
 		s.get().Drained()

@@ -54,3 +54,11 @@ func (w *window) acknowledged(bytes int, took time.Duration) {
 	w.open -= bytes
 	w.last = took
 }
+
+// RoundTrip returns that to the farthest member that was handed something lately; 0 if there is none.
+func (m *Machine) RoundTrip() (longest time.Duration) {
+	for _, w := range m.windows { // order: the maximum
+		longest = max(longest, w.fastest)
+	}
+	return longest
+}

@@ -23,12 +23,13 @@ import (
 // messages wait, while those that come from elsewhere go ahead, and the marker with
 // them.
 //
-// Only a node that has used the old way lately needs this; an old home that has left,
-// or does not answer, is waited for a moment.
+// Only a node that has used the old way lately needs this. A marker takes as long as
+// the queue before it, so it is waited for while the old home is a member, but not
+// until the messages behind it expire.
 
 const (
-	flushWithin = 5 * time.Second // how long after a change something may still be under way
-	flushWait   = time.Second     // how long a marker may take
+	flushWithin = 5 * time.Second          // how long after a change something may still be under way
+	flushWait   = homeWait - 2*time.Second // how long a marker may take
 )
 
 // flush is what an entity's queue knows of its marker.
@@ -112,13 +113,13 @@ func (r *Router) mark(q *queue, way *route) bool {
 // lock.
 func (r *Router) blocked(q *queue) bool {
 	f := q.flush
-	return f != nil && !f.done && time.Since(f.sent) < flushWait
+	return f != nil && !f.done && time.Since(f.sent) < flushWait && r.tokens.View().Find(f.way.prev.to) != nil
 }
 
 // forgetFlush ends what a queue knows of its marker when nothing can be under way
 // any more. Callers hold the lock.
 func (r *Router) forgetFlush(q *queue, now time.Time) {
-	if q.flush == nil || now.Sub(q.flush.way.since) < flushWithin {
+	if q.flush == nil || now.Sub(q.flush.way.since) < flushWithin || r.blocked(q) {
 		return
 	}
 	r.flushes.swap(q.flush.ticket, 0, nil)
