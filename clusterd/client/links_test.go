@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -75,7 +76,8 @@ func TestBurstOnSlowLink(t *testing.T) {
 				c := connectOver(k, slow(k, 200*time.Millisecond), "", 1)
 				defer c.Close()
 				const many = 300
-				message := func(i int32) text { return wrapperspb.String(fmt.Sprintf("%10000d", i)) }
+				padding := strings.Repeat(" ", 10_000)
+				message := func(i int32) text { return wrapperspb.String(fmt.Sprint(i) + padding) }
 				var inOrder atomic.Int32
 				count := actor.Func(func(_ *actor.Context[text], m text) error {
 					if m.Value == message(inOrder.Load()).Value {

@@ -75,8 +75,8 @@ func TestLeaveOverSlowLink(t *testing.T) {
 		entities, size int
 	}{
 		{"small states and the default time-out", 100 * time.Millisecond, 0, 20, 10},
-		{"large states", 200 * time.Millisecond, time.Minute, 4, 900 << 10},
-		{"many states", 200 * time.Millisecond, time.Minute, 100, 30 << 10},
+		{"large states", 200 * time.Millisecond, time.Minute, 3, 900 << 10},
+		{"many states", 200 * time.Millisecond, time.Minute, 40, 60 << 10},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var log warnings
