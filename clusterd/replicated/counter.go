@@ -10,7 +10,7 @@ import (
 
 // Counter is a number that every node adds to, without losing what others add meanwhile.
 // A node that was cut off for more than half an hour may lose what it added in that time, and
-// logs that: the others no longer know how much of its part they have.
+// logs that: by then the others have added its part to another one.
 type Counter struct{ table string }
 
 // NewCounter returns the counter of a name.

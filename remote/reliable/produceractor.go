@@ -41,7 +41,7 @@ const maxFlushes = 1024
 type flushing struct {
 	seq    uint64 // until all up to it are confirmed
 	done   actor.Replier
-	gaveUp <-chan struct{} // closed when the caller waits no longer
+	gaveUp <-chan struct{} // closed when the caller stops waiting
 }
 
 func (f flushing) abandoned() bool {

@@ -45,8 +45,8 @@ type Short struct {
 }
 
 // A copy that does not answer is asked again after resendAfter, then after twice as long each time.
-// All wait as much longer as a slow link takes to carry the writes that are under way: else the repeats
-// would fill it.
+// Each wait also includes the time that a slow link needs for the writes under way, so that repeats
+// do not fill it.
 const (
 	resendAfter  = 250 * time.Millisecond
 	maxDoublings = 3

@@ -155,8 +155,9 @@ func (g *group) receiveGot(from uint64, in *groupspb.Got) error {
 const silentLeases = 4
 
 // resend ends the transfers whose receiver has the snapshot in its log, and
-// lets the others go back to what is durable there when nothing moves. Until the
-// end the log after the snapshot is kept, so that the receiver can go on from it.
+// lets the others go back to what is durable there when nothing moves though a later
+// heartbeat was answered. Until the end the log after the snapshot is kept, so that the
+// receiver can go on from it.
 // A receiver that has all of it may take a moment to install it; if it is silent
 // for longer its word of that was lost, and it is asked. One that answers no heartbeat
 // may be gone for good: it keeps neither its place nor the log, and goes on from what
