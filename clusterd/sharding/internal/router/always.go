@@ -31,9 +31,11 @@ func bySlot(ids []string) map[uint16][]string {
 }
 
 // stand begins to keep the entities of a slot that always run. Callers hold the lock.
-func (s *slot) stand() {
+func (t *Tokens) stand(s *slot) {
 	for _, id := range s.host.always[s.slot] {
-		s.queue(id).standing = new(standing)
+		q := s.queue(id)
+		q.standing = new(standing)
+		t.tidy(q)
 	}
 }
 

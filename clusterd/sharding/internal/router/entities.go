@@ -123,13 +123,14 @@ func isUsers(msg any) bool {
 // no receiver.
 func (t *Tokens) Halt() {
 	if !t.stopped.Swap(true) {
-		t.each(func(s *slot) bool { return s.kind != groupPrefix }, t.abandon)
+		t.walks.Go(func() { t.each(func(s *slot) bool { return s.kind != groupPrefix }, t.abandon) })
 	}
 }
 
 // Stop ends all entities; ctx bounds the wait for them.
 func (t *Tokens) Stop(ctx context.Context) error {
 	t.Halt()
+	t.walks.Wait()
 	return t.quiesce(ctx)
 }
 

@@ -2,7 +2,6 @@ package router
 
 import (
 	"sync"
-	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -42,9 +41,8 @@ type flush struct {
 
 // flushes are the markers under way, by ticket, with the queues that wait for them.
 type flushes struct {
-	marks atomic.Int64 // queues that have a flush
-	mu    sync.Mutex
-	open  map[uint64]*queue
+	mu   sync.Mutex
+	open map[uint64]*queue
 }
 
 // swap puts a marker in the place of another one, and returns whose that was. 0: none.
@@ -96,9 +94,6 @@ func (r *Router) mark(q *queue, way *route) bool {
 		}
 		return false
 	}
-	if q.flush == nil {
-		r.flushes.marks.Add(1)
-	}
 	q.flush = &flush{way: way, ticket: r.Markers.Add(1), sent: time.Now()}
 	t := target{kind: q.slot.kind, id: q.id, hops: 1, epoch: way.prev.epoch, origin: r.origin}
 	r.flushes.swap(old, q.flush.ticket, q)
@@ -124,7 +119,6 @@ func (r *Router) forgetFlush(q *queue, now time.Time) {
 	}
 	r.flushes.swap(q.flush.ticket, 0, nil)
 	q.flush = nil
-	r.flushes.marks.Add(-1)
 }
 
 // answer tells who sent markers that everything before them has been handed to the

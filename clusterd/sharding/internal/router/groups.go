@@ -106,6 +106,7 @@ func (g *Groups) Return(kind, id string, msg any, since time.Time) {
 func (g *Groups) Stop() {
 	g.stopped.Store(true)
 	g.each(func(s *slot) bool { return s.kind == groupPrefix }, g.abandon)
+	g.walks.Wait()
 }
 
 func (g *Groups) deliver(s *slot, q *queue, t target, msg any) bool {

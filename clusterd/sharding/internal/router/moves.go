@@ -67,7 +67,7 @@ func (t *Tokens) run(a homes.Run) {
 		}
 		s := t.slot(k)
 		s.state, s.late = here, true
-		s.stand()
+		t.stand(s)
 		t.unpack(s, cargo[number])
 		t.pumpAll(s)
 	}
@@ -85,7 +85,9 @@ func (t *Tokens) unpack(s *slot, data []byte) {
 	}
 	for _, e := range c.GetEntities() {
 		if id := e.GetId(); id != "" && slots.Of(id) == s.slot {
-			s.queue(id).restored = e
+			q := s.queue(id)
+			q.restored = e
+			t.tidy(q)
 		}
 	}
 }

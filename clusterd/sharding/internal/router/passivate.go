@@ -33,8 +33,11 @@ func (t *Tokens) Passivate(now time.Time) (next time.Time) {
 		}
 		t.clock.Store(t.second(now))
 		if !now.Before(k.look) {
-			t.passivate(name, k, t.second(now))
 			k.look = now.Add(k.lookEvery())
+			if k.excess() > 0 || k.Idle > 0 && !now.Before(k.aged) {
+				k.aged = now.Add(k.Idle / 8)
+				t.walk(&k.looking, func() { t.passivate(name, k, t.second(now)) })
+			}
 		}
 		if next.IsZero() || k.look.Before(next) {
 			next = k.look
@@ -51,6 +54,14 @@ func (k *kind) lookEvery() time.Duration {
 	return max(k.Idle/8, time.Second)
 }
 
+// excess is how many entities run beyond the limit; not positive if none does.
+func (k *kind) excess() int {
+	if k.Limit == 0 {
+		return 0
+	}
+	return int(k.entities.Load()) - k.Limit
+}
+
 // candidate is an entity that may be stopped.
 type candidate struct {
 	*queue
@@ -60,29 +71,26 @@ type candidate struct {
 // passivate stops the entities of a kind that have been idle too long, and those
 // beyond the limit that were idle for longest.
 func (t *Tokens) passivate(name string, k *kind, now uint32) {
-	excess := 0
-	if k.Limit > 0 {
-		excess = int(k.entities.Load()) - k.Limit
-	}
-	if k.Idle == 0 && excess <= 0 {
-		return
-	}
 	// The clock stands still between two looks, and tells whole seconds: a message
 	// may have come as much later than it says.
 	enough := k.Idle + k.lookEvery() + time.Second
+	old := func(last uint32) bool { return k.Idle > 0 && time.Duration(now-min(now, last))*time.Second >= enough }
+	excess := k.excess()
 	var list []candidate
 	t.scan(func(s *slot) bool {
+		if s.kind != name || s.state != here {
+			return false
+		}
 		for _, q := range s.queues { // order: sorted below
-			if s.kind == name && s.state == here && q.state == running && q.standing == nil && len(q.waiting)+len(q.own) == 0 {
-				list = append(list, candidate{q, q.used.Load()})
+			if last := q.used.Load(); (excess > 0 || old(last)) && q.state == running && q.standing == nil && len(q.waiting)+len(q.own) == 0 {
+				list = append(list, candidate{q, last})
 			}
 		}
 		return false
 	})
 	slices.SortFunc(list, func(a, b candidate) int { return cmp.Compare(a.last, b.last) })
 	for i, c := range list {
-		old := k.Idle > 0 && time.Duration(now-min(now, c.last))*time.Second >= enough
-		if !old && i >= excess {
+		if !old(c.last) && i >= excess {
 			return // the others are younger still
 		}
 		t.retire(c)

@@ -2,6 +2,7 @@ package router
 
 import (
 	"context"
+	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 )
@@ -29,7 +30,6 @@ func (e *entity) pause(msg any) {
 	if first {
 		e.still = true
 		e.PostUserMessage(pauseMark{})
-		e.tokens.mayAct()
 	}
 }
 
@@ -56,8 +56,8 @@ func (e *entity) goOn() {
 	e.left = nil
 }
 
-// Fence pauses what runs here, since the lease is lost, or lets it go on. Handlers that
-// run should return: their contexts end.
+// Fence pauses what runs here, since the lease is lost, or has the next Sweep let it go
+// on. Handlers that run should return: their contexts end.
 func (t *Tokens) Fence(fenced bool) {
 	if fenced {
 		t.lease.Load().end()
@@ -66,7 +66,7 @@ func (t *Tokens) Fence(fenced bool) {
 	if t.lease.Load().Err() != nil {
 		t.lease.Store(newLease())
 	}
-	t.each(func(*slot) bool { return true }, t.pumpAll)
+	t.sweepAt = time.Time{}
 }
 
 // lease is the parent of the contexts that entities get.

@@ -62,21 +62,48 @@ func (q *queue) stop() {
 	}
 }
 
-// tidy forgets a queue that says nothing, and its slot. Callers hold the lock.
-func (q *queue) tidy() {
-	if q.entity == nil && len(q.waiting)+len(q.own) == 0 && q.restored == nil && q.standing == nil && !q.pumping && q.flush == nil {
+// settled tells whether only a message or its entity can change a queue. Nearly all are
+// settled, and neither sweeps nor news of their slot look at them. Callers hold the lock.
+func (q *queue) settled() bool {
+	return q.state != idle && q.state != paused && len(q.waiting)+len(q.own) == 0 && q.flush == nil
+}
+
+// tidy forgets a queue that says nothing, and its slot, and notes whether another one is
+// pending. Callers hold the lock.
+func (r *Router) tidy(q *queue) {
+	empty := q.entity == nil && len(q.waiting)+len(q.own) == 0 && q.restored == nil && q.standing == nil && !q.pumping && q.flush == nil
+	if empty {
 		delete(q.slot.queues, q.id)
 	}
+	r.setPending(q, !empty && !q.settled())
 	q.slot.tidy()
+}
+
+// setPending notes whether a queue waits for something. Callers hold the lock.
+func (r *Router) setPending(q *queue, pending bool) {
+	switch s := q.slot; {
+	case pending == s.pending[q]:
+	case pending:
+		if s.pending == nil {
+			s.pending = map[*queue]bool{}
+		}
+		s.pending[q] = true
+		if r.pending.Add(1) == 1 {
+			r.poke()
+		}
+	default:
+		if delete(s.pending, q); len(s.pending) == 0 {
+			s.pending = nil
+		}
+		r.pending.Add(-1)
+	}
 }
 
 // count notes that messages begin to wait in a slot, or that they no longer do.
 // Callers hold the lock.
 func (r *Router) count(s *slot, n int) {
 	s.waits += int32(n)
-	if r.Waiting.Add(int64(n)) == int64(n) && n > 0 {
-		r.poke() // the first of them
-	}
+	r.Waiting.Add(int64(n))
 }
 
 // ready tells whether a message may go on. Callers hold the lock.
@@ -135,15 +162,13 @@ func (r *Router) refusal(o owner, s *slot) error {
 // and gives it up. One goroutine at a time works on a queue, so that what waits
 // keeps its order; what changes meanwhile, it sees.
 func (r *Router) pump(q *queue) {
-	if q.pumping {
-		q.unlock()
-		return
+	if !q.pumping {
+		q.pumping = true
+		for r.step(q) {
+		}
+		q.pumping = false
 	}
-	q.pumping = true
-	for r.step(q) {
-	}
-	q.pumping = false
-	q.tidy()
+	r.tidy(q)
 	q.unlock()
 }
 
@@ -201,10 +226,10 @@ func (r *Router) abandon(s *slot) {
 	s.dismiss()
 	s.stop(func(q *queue) { q.dropped = true })
 	var lost []held
-	for _, q := range s.list() {
+	for _, q := range s.queues { // order: entities do not matter to each other
 		lost = append(lost, r.takeAll(q)...)
 		q.restored = nil
-		q.tidy()
+		r.tidy(q)
 	}
 	s.tidy()
 	s.shard.Unlock()
@@ -214,16 +239,15 @@ func (r *Router) abandon(s *slot) {
 // Sweep refuses what has waited too long, looks again at what could not go on, and
 // tells when to call it again; zero if nothing waits. The services of a node share it.
 func (r *Router) Sweep(now time.Time) time.Time {
-	pausing := r.pausing.Load()
-	if !pausing && r.Waiting.Load() == 0 && r.flushes.marks.Load() == 0 {
+	if r.pending.Load() == 0 {
 		return time.Time{}
 	}
 	if !now.Before(r.sweepAt) {
 		r.sweepAt = now.Add(sweepEvery)
-		r.pausing.Store(false)
-		all := pausing || r.flushes.marks.Load() > 0
-		r.each(func(s *slot) bool { return all || s.waits > 0 }, func(s *slot) {
-			s.visit(func(q *queue) { r.sweep(q, now) })
+		r.walk(&r.sweeping, func() {
+			r.each(func(s *slot) bool { return len(s.pending) > 0 }, func(s *slot) {
+				s.visit(func(q *queue) { r.sweep(q, now) })
+			})
 		})
 	}
 	return r.sweepAt
@@ -232,9 +256,6 @@ func (r *Router) Sweep(now time.Time) time.Time {
 // sweep is Sweep for one queue. It is called with the lock and gives it up.
 func (r *Router) sweep(q *queue, now time.Time) {
 	r.forgetFlush(q, now)
-	if q.state == pausing || q.state == paused {
-		r.pausing.Store(true)
-	}
 	limit, reason := r.owner(q.slot.key).patience(q.slot.kind)
 	var late []held
 	for _, list := range []*[]held{&q.waiting, &q.own} {

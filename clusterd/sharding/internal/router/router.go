@@ -2,6 +2,7 @@ package router
 
 import (
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -25,8 +26,11 @@ type Router struct {
 	wrong   corrections
 	flushes flushes
 	shards  [lockShards]lockShard
-	sweepAt time.Time   // when the next sweep is due; owned by the node's goroutine
-	pausing atomic.Bool // some entity has no lease
+
+	pending  atomic.Int64 // queues, of all slots
+	sweepAt  time.Time    // when the next sweep is due; owned by the node's goroutine
+	sweeping atomic.Bool
+	walks    sync.WaitGroup // see [Router.walk]
 
 	Counters
 }

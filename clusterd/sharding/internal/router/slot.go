@@ -30,16 +30,17 @@ const (
 // or something waits in one of its queues, but for those in [kind.unused].
 type slot struct {
 	key
-	state  slotState
-	count  atomic.Uint32 // messages handed to entities since the last report
-	shard  *lockShard
-	queues map[string]*queue // by the entity's id
-	waits  int32             // messages in the queues
-	open   int32             // entities that must end before the slot can move
-	host   *kind             // nil if this node does not run entities of the kind by tokens
-	leaves []*shardpb.Entity // states that move with the slot
-	home   Home              // that runs a shard here; nil for tokens
-	late   bool              // messages of this node may still come by the old home
+	state   slotState
+	count   atomic.Uint32 // messages handed to entities since the last report
+	shard   *lockShard
+	queues  map[string]*queue // by the entity's id
+	pending map[*queue]bool   // those of them that wait for something; see [queue.settled]
+	waits   int32             // messages in the queues
+	open    int32             // entities that must end before the slot can move
+	host    *kind             // nil if this node does not run entities of the kind by tokens
+	leaves  []*shardpb.Entity // states that move with the slot
+	home    Home              // that runs a shard here; nil for tokens
+	late    bool              // messages of this node may still come by the old home
 }
 
 // lockShard guards some of the slots, of all kinds. Nothing of the user's runs
@@ -60,6 +61,18 @@ func (r *Router) each(want func(*slot) bool, f func(*slot)) {
 	for _, s := range r.scan(want) {
 		s.shard.Lock()
 		f(s)
+	}
+}
+
+// walk runs f, which may look at every entity, beside the node's goroutine: that one sends
+// the heartbeats, and must not be late. Nothing is begun while the last walk with this
+// flag goes on. It is called on the node's goroutine.
+func (r *Router) walk(busy *atomic.Bool, f func()) {
+	if !busy.Swap(true) {
+		r.walks.Go(func() {
+			defer busy.Store(false)
+			f()
+		})
 	}
 }
 
@@ -91,19 +104,16 @@ func (s *slot) queue(id string) *queue {
 	return q
 }
 
-// list returns the queues. Callers hold the lock.
-func (s *slot) list() []*queue { return slices.Collect(maps.Values(s.queues)) }
-
-// visit calls f for each queue, with the lock, which f gives up. It is itself called with
-// the lock and gives it up.
+// visit calls f for each pending queue, with the lock, which f gives up. It is itself
+// called with the lock and gives it up.
 func (s *slot) visit(f func(*queue)) {
-	list := s.list()
+	list := slices.Collect(maps.Keys(s.pending))
 	s.tidy()
 	s.shard.Unlock()
 	for _, q := range list {
 		q.lock()
-		if s.shard.slots[s.key] != s || s.queues[q.id] != q {
-			q.unlock() // gone meanwhile
+		if !s.pending[q] {
+			q.unlock() // settled meanwhile
 			continue
 		}
 		f(q)

@@ -89,7 +89,9 @@ type kind struct {
 	unused   [slots.Count]bool   // is here, and nothing came for it yet; each under its slot's lock
 	spawn    func(*entity) error // starts the actor
 	look     time.Time           // when to look for idle entities; owned by the node's goroutine
-	waiting  Stopwatch           // of messages, as far as they are measured
+	aged     time.Time           // when to look at their age, if there are not too many; the same
+	looking  atomic.Bool
+	waiting  Stopwatch // of messages, as far as they are measured
 	handling Stopwatch
 	held     atomic.Int64 // slots
 	entities atomic.Int64
@@ -146,24 +148,14 @@ func (t *Tokens) work(q *queue) bool {
 		t.answer(q, mark)
 	case q.state == idle && q.resting():
 		return t.refuseAsks(q)
-	case q.state == paused && t.mayAct():
+	case q.state == paused && t.cfg.MayAct():
 		q.entity.goOn()
-	case q.state == idle && (ready || q.restored != nil && !q.tired || q.due()) && !t.stopped.Load() && t.mayAct():
+	case q.state == idle && (ready || q.restored != nil && !q.tired || q.due()) && !t.stopped.Load() && t.cfg.MayAct():
 		t.start(q)
 	default:
 		return false
 	}
 	return true
-}
-
-// mayAct tells whether the node has its lease. If not, the queue that asks is looked
-// after though nothing need wait in it: the lease may come back without a word of it.
-func (t *Tokens) mayAct() bool {
-	ok := t.cfg.MayAct()
-	if !ok && !t.pausing.Swap(true) {
-		t.poke()
-	}
-	return ok
 }
 
 // handOver gives what waits to the entity that runs, and answers the markers
