@@ -53,7 +53,7 @@
 //
 // An unbounded mailbox grows with what is posted to it. Order between different
 // senders is arrival order. An actor that computes for long without returning
-// counts as blocked. Two actors that wait for room in each other's full mailboxes
-// wait until a context ends. A less that panics when a message is taken fails the
-// actor again and again.
+// counts as blocked, but spares come slowly while all processors are overloaded.
+// Two actors that wait for room in each other's full mailboxes wait until a context
+// ends. A less that panics when a message is taken fails the actor again and again.
 package mailbox

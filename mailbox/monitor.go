@@ -22,6 +22,7 @@ func (p *Pool) arm() {
 		return
 	}
 	p.each(func(w *worker) { w.seen = w.turns })
+	p.armedAt = time.Now()
 	if p.timer == nil {
 		p.timer = time.AfterFunc(stuckAfter, p.look)
 	} else {
@@ -50,7 +51,7 @@ func (p *Pool) look() {
 		p.rest()
 		return
 	}
-	if p.markStuck() {
+	if p.overloaded() || p.markStuck() {
 		p.extra = 0
 	} else {
 		p.extra = min(max(1, 2*p.extra), maxSpares)

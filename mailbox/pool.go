@@ -45,7 +45,10 @@ type Pool struct {
 	alive  int       // goroutines
 	stuck  int       // of these, those that count as blocked
 	extra  int       // spares allowed while everybody blocks
-	timer  *time.Timer
+
+	timer    *time.Timer // of the monitor
+	armedAt  time.Time
+	overload overload
 
 	closing bool          // workers end when there is nothing left
 	closed  bool          // what is scheduled is dropped
