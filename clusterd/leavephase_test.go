@@ -419,3 +419,30 @@ func TestUnknownPhaseHasAName(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+// TestHandedOverIsWaitedFor: the node stays a member until the tasks are through, also
+// where a service has nothing to hand over and says so at once.
+func TestHandedOverIsWaitedFor(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		c.startAll("a:1", "b:1")
+		cfg := c.config("c:1")
+		cfg.Services = []Service{&probe{}}
+		n := c.start(cfg)
+		c.ready(n)
+		var d diary
+		n.OnLeave(HandedOver, "slow", func(ctx context.Context) error {
+			select {
+			case <-time.After(2 * time.Second):
+				d.note("done: " + n.Self().Status.String())
+			case <-ctx.Done():
+				d.note("cut short")
+			}
+			return nil
+		})
+		if err := n.Close(); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		wantLines(t, d.read(), "done: leaving")
+	})
+}

@@ -394,7 +394,9 @@ func (n *Node) drain(service string) {
 			return
 		}
 	}
-	n.enterPhase(HandedOver)
+	if !n.phases.reached(HandedOver) { // entered again, it would be over while its tasks run
+		n.enterPhase(HandedOver)
+	}
 }
 
 func (n *Node) selfRemoved(e engine.SelfRemoved) {
