@@ -458,19 +458,16 @@ func (n *Node) finish() {
 	if err := n.life.Load().remote.Close(ctx); err != nil {
 		n.log.Warn("connections did not close in time", "error", err)
 	}
+	n.end(ctx)
+}
+
+// end stops the actors and releases whoever waits for the node. A Start that fails
+// half-way ends so too.
+func (n *Node) end(ctx context.Context) {
 	if err := n.sys.Close(ctx); err != nil {
 		n.log.Warn("actors did not stop in time", "error", err)
 	}
 	n.stopDiscovery(ctx)
 	n.hub.end()
 	close(n.done)
-}
-
-// closeSystem undoes a Start that failed half-way.
-func (n *Node) closeSystem() {
-	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
-	defer cancel()
-	if err := n.sys.Close(ctx); err != nil {
-		n.log.Warn("actors did not stop in time", "error", err)
-	}
 }

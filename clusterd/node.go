@@ -217,6 +217,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 	n.fence = &fence{clock: n.clock}
 	uid := member.NextUID(time.Now(), 0, n.rng.Uint64())
 	n.life.Store(&incarnation{self: member.Node{Address: address, UID: uid}})
+	n.hub = newHub(engine.Snapshot{Self: n.self()})
 	n.sys, err = actor.NewSystem(actor.Config{
 		Name: cfg.Name, Address: address, UID: uid, Logger: cfg.Logger.With("node", address), Dispatcher: cfg.Harness.Dispatcher,
 		Tracer: cfg.Tracer, Small: cfg.Harness.Small,
@@ -226,7 +227,9 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 	}
 	n.sys.Proto().Extensions.Register(extension{n})
 	if err := n.assemble(ln); err != nil {
-		n.closeSystem()
+		ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+		defer cancel()
+		n.end(ctx)
 		return nil, err
 	}
 	n.started = true
@@ -253,7 +256,7 @@ func (n *Node) assemble(ln net.Listener) error {
 	if err != nil {
 		return fmt.Errorf("clusterd: %w", err)
 	}
-	n.core, n.hub = c, newHub(c.Snapshot())
+	n.core = c
 	transport := n.cfg.transport()
 	transport.Dial, transport.Logger = n.cfg.Harness.Dial, n.cfg.Logger
 	r, err := remote.Listen(n.sys, ln, transport)
@@ -393,11 +396,9 @@ func (n *Node) Timing() engine.Timing { return n.cfg.timing() }
 // changes when the node rejoins after a removal.
 func (n *Node) Self() Member {
 	self := n.self()
-	if n.hub != nil { // nil during Install
-		for _, m := range n.hub.snapshot().Members {
-			if m.Node == self {
-				return m
-			}
+	for _, m := range n.hub.snapshot().Members {
+		if m.Node == self {
+			return m
 		}
 	}
 	now := n.config(n.described.Load())

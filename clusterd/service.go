@@ -133,6 +133,9 @@ func (n *Node) Attach(name string, s Attached) error {
 	if !validName(name) || name == memberService {
 		return fmt.Errorf("clusterd: service name %q is not allowed", name)
 	}
+	if s == nil {
+		return fmt.Errorf("clusterd: service %q is nil", name)
+	}
 	if n.Attachment(name) != nil {
 		return fmt.Errorf("clusterd: service %q is attached twice", name)
 	}
