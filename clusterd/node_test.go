@@ -218,6 +218,16 @@ func TestReadySaysWhy(t *testing.T) {
 			cfg.MinMembers = 3
 			return c.start(cfg)
 		}},
+		{"a refusal by a cluster that is gone", "b:1 refuses the connection", func(c *cluster) *Node {
+			gone := c.startAll("a:1", "b:1")
+			cfg := c.config("c:1")
+			cfg.Settings = map[string]string{"schema": "7"}
+			n := c.start(cfg)
+			time.Sleep(5 * time.Second)
+			c.crash(gone...)
+			time.Sleep(2 * time.Minute)
+			return n
+		}},
 		{"a refusal of long ago", "c:1 has not answered", func(c *cluster) *Node {
 			other := c.config("b:1")
 			other.Name, other.Seeds = "other", []string{"b:1"}

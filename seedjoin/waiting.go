@@ -16,7 +16,7 @@ func (m *Machine) tellWaiting() {
 		return
 	}
 	m.nextTell = m.now.Add(tellEvery)
-	if !m.join.told {
+	if !m.join.told || m.target() == nil { // a refusal explains the wait only while there is a member to ask
 		m.emit(m.waiting())
 	}
 }
