@@ -393,3 +393,30 @@ func TestClusterThatHasYieldedIsForgotten(t *testing.T) {
 		})
 	}
 }
+
+// TestYieldToAClusterThatIsGone: the only cluster that is left does not end, nor give up
+// its data, whether the other one went a moment ago or long ago.
+func TestYieldToAClusterThatIsGone(t *testing.T) {
+	for _, ago := range []time.Duration{time.Second, 2 * time.Minute} {
+		t.Run(ago.String(), func(t *testing.T) {
+			nodeTest(t, func(t *testing.T, c *cluster) {
+				older, later := c.separateClusters(func(cfg *Config) { cfg.ReportIslands = true })
+				for _, x := range []string{"a:1", "b:1"} {
+					c.join(x, "c:1", "d:1", "e:1")
+				}
+				n := older[0]
+				c.eventually("the clusters meet", func() bool { _, ok := n.OtherCluster(); return ok })
+				c.crash(later...)
+				time.Sleep(ago)
+				before := n.self()
+				if err := n.Yield(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(time.Minute)
+				if n.self() != before || n.DataGivenUp() {
+					t.Errorf("%v is %v, data given up: %t; want it as it was", before, n.self(), n.DataGivenUp())
+				}
+			})
+		})
+	}
+}

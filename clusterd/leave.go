@@ -109,8 +109,8 @@ func (n *Node) Recover(ctx context.Context) error {
 // that IslandDetected told of: the cluster of this node ends, and all its nodes
 // join the other one. What they had in memory is lost, and what services keep on disks
 // is not used there: see DataGivenUp. It returns once this node
-// has taken the wish up; where no separate cluster is known nothing happens. Errors:
-// ErrStopped, ctx's.
+// has taken the wish up. Nothing happens where no separate cluster is known, or where it
+// does not answer within Timing.Found that it has a quorum. Errors: ErrStopped, ctx's.
 func (n *Node) Yield(ctx context.Context) error {
 	return n.command(ctx, "yield", seedjoin.Yield{})
 }

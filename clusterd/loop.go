@@ -90,13 +90,8 @@ func (n *Node) step(now time.Time, item any) {
 
 // obey passes the input of a command on to the core.
 func (n *Node) obey(in core.Input) error {
-	switch in.(type) {
-	case engine.Describe:
+	if _, ok := in.(engine.Describe); ok {
 		in = engine.Describe{Info: n.info(n.stores)}
-	case seedjoin.Yield:
-		if n.met.Load() == nil { // the core would yield to a cluster that has joined this one
-			return nil
-		}
 	}
 	return n.tellCore(in)
 }

@@ -42,7 +42,7 @@ type Seeds struct {
 
 // Yield is an operator's word: this node's cluster is to end, and its members
 // are to join the separate cluster that was told of last. It is ignored where no separate cluster
-// is known. The data of this side is lost.
+// is known, and lapses unless that one says within T_found that it may act. The data of this side is lost.
 type Yield struct{}
 
 func (*Message) input()   {}

@@ -53,6 +53,7 @@ type separateCluster struct {
 	reached  map[member.Node]bool // monitor nodes: voters that it has answered; true = they hold durable data
 	next     time.Time            // monitor nodes: the next round of questions
 	place    int                  // where in the list of voters that begins
+	word     time.Time            // an operator's word to join it holds until then; zero = there is none
 	leave    time.Time            // this node has told everybody to join the other, and follows then
 	asked    bool                 // with leave: on an operator's word
 	gone     bool                 // it has left for the other
@@ -91,6 +92,9 @@ func (m *Machine) sight(from, via member.Node, other member.Identity, lease bool
 	if lease {
 		m.separateCluster.at = from
 		m.report()
+		if m.now.Before(m.separateCluster.word) {
+			m.tellAllToDissolve(true)
+		}
 	}
 	m.tellSeparateCluster(from)
 }
@@ -118,7 +122,7 @@ func (m *Machine) lasts() bool {
 
 // discover turns to a separate cluster, unless one is known that goes before: one that this
 // cluster may become one with before one that stays apart, then one that acts before one
-// that does not, then the older one.
+// that does not, then the older one. One that the members were told to join goes before all.
 func (m *Machine) discover(other member.Identity, acts, stays bool) bool {
 	i := &m.separateCluster
 	if i.other == other {
@@ -130,7 +134,7 @@ func (m *Machine) discover(other member.Identity, acts, stays bool) bool {
 	if !i.other.IsZero() && m.now.Sub(i.seen) <= m.cfg.GiveUp {
 		acted := !i.acts.IsZero() && m.now.Sub(i.acted) <= m.cfg.GiveUp
 		first := acted && !acts || acted == acts && i.other.Compare(other) < 0
-		if stays && !i.stays || stays == i.stays && first {
+		if !i.leave.IsZero() || stays && !i.stays || stays == i.stays && first {
 			return false
 		}
 	}
@@ -271,10 +275,12 @@ func (m *Machine) onYielding(from member.Node, y Yielding) {
 	}
 }
 
-// dissolveOnWord does what an operator asks for.
+// dissolveOnWord asks whether the separate cluster still acts, and sight carries out the
+// operator's word if it does. It may have ended, or joined this one, which is then all there is.
 func (m *Machine) dissolveOnWord() {
-	if m.joined() && m.separateCluster.at.UID != 0 {
-		m.tellAllToDissolve(true)
+	if i := &m.separateCluster; m.joined() && i.at.UID != 0 {
+		i.word = m.now.Add(m.cfg.Found)
+		m.probe(i.at.Address)
 	}
 }
 
@@ -340,12 +346,13 @@ func (m *Machine) lookRound() {
 // tellAllToDissolve has the whole cluster end. This node follows a moment later, so
 // that its words can leave it.
 func (m *Machine) tellAllToDissolve(asked bool) {
+	i := &m.separateCluster
 	for n := range m.standing.Members.All() {
 		if n != m.cfg.Self {
-			m.send(n, Yielding{Own: m.standing.Identity, Other: m.separateCluster.other, At: m.separateCluster.at, Asked: asked})
+			m.send(n, Yielding{Own: m.standing.Identity, Other: i.other, At: i.at, Asked: asked})
 		}
 	}
-	m.separateCluster.leave, m.separateCluster.asked = m.now.Add(m.cfg.Found/3), asked
+	i.leave, i.asked, i.word = m.now.Add(m.cfg.Found/3), asked, time.Time{}
 }
 
 // dissolve ends this incarnation in favour of another cluster.

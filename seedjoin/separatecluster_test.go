@@ -226,3 +226,50 @@ func TestShunnedClusterDoesNotCount(t *testing.T) {
 		t.Error("the cluster that was left counts")
 	}
 }
+
+// toldToYield is a lone member that has met the cluster of b, and has an operator's word
+// to join it.
+func toldToYield(t *testing.T) (s *solo, sign Answer) {
+	t.Helper()
+	s = newSolo(t, a, a, b, c)
+	s.cfg.ReportOnly = true
+	self := member.Nodes{s.cfg.Self}
+	own := member.Identity{Cluster: member.ClusterID{9}}
+	step(t, s.Machine, s.at, Stand{Standing{Identity: own, View: 3, Lease: true, Members: self, Voters: self}})
+	sign = Answer{Asked: b, State: Member, Identity: member.Identity{Cluster: member.ClusterID{5}}, Lease: true}
+	s.from(b, sign)
+	step(t, s.Machine, s.at, Yield{})
+	return s, sign
+}
+
+// yieldedTo lets T_found pass, and returns the cluster that the machine has left for.
+func (s *solo) yieldedTo() member.Identity {
+	s.at = s.at.Add(s.cfg.Found)
+	s.Tick(s.at)
+	for _, e := range s.Ready().Events {
+		if y, ok := e.(Yielded); ok {
+			return y.To
+		}
+	}
+	return member.Identity{}
+}
+
+// An operator's word is not carried out by surprise, long after it was given.
+func TestYieldLapses(t *testing.T) {
+	s, sign := toldToYield(t)
+	s.pass(s.cfg.Found)
+	s.from(b, sign)
+	if to := s.yieldedTo(); !to.IsZero() {
+		t.Errorf("joins %v, want it to stay", to)
+	}
+}
+
+// Who has told its members to join a cluster follows them, though it meets a third one.
+func TestYieldGoesOnBesideAThirdCluster(t *testing.T) {
+	s, sign := toldToYield(t)
+	s.from(b, sign)
+	s.from(c, Answer{Asked: c, State: Member, Identity: member.Identity{Cluster: member.ClusterID{1}}, Lease: true})
+	if to := s.yieldedTo(); to != sign.Identity {
+		t.Errorf("joins %v, want %v", to, sign.Identity)
+	}
+}
