@@ -71,6 +71,9 @@ type ping chan struct{}
 // microseconds. An error, ctx's or why the node has ended, says that only a restart of
 // the process would help. It says nothing of the cluster: see [Node.Healthy].
 func (n *Node) Alive(ctx context.Context) error {
+	if n.rejoining.Load() { // each step of that is bounded, and a restart would forget the cluster
+		return nil
+	}
 	seen := make(ping)
 	if !n.inbox.Put(seen, 0) { // the node ends, within a bounded time
 		seen = nil

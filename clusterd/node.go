@@ -78,6 +78,7 @@ type Node struct {
 
 	described atomic.Pointer[Description] // by Describe; nil = as cfg says
 	givenUp   atomic.Bool                 // an operator gave up the data that services keep here; set by the loop
+	rejoining atomic.Bool                 // the loop is between two incarnations, and takes nothing from the inbox
 	finalized atomic.Uint32               // the version of the protocol that is; 0 = 1. It never falls
 	met       atomic.Pointer[encounter]   // nil = no other cluster was heard of, or it has merged with this one
 }
@@ -357,6 +358,9 @@ func (n *Node) Ready(ctx context.Context) error {
 // whyNotUp tells who refuses this node, or for what it waits; cause is why nobody waits
 // for it any longer, or nil.
 func (n *Node) whyNotUp(cause error) error {
+	if n.rejoining.Load() {
+		return &WaitingError{For: "this node was removed from its cluster, and is about to join again", Cause: cause}
+	}
 	if why := n.admitted(); why != "" {
 		return &WaitingError{For: why, Cause: cause}
 	}

@@ -35,6 +35,8 @@ func (n *Node) rejoin() bool {
 	}
 	ctx, cancel := n.untilHalt(nil)
 	defer cancel()
+	n.rejoining.Store(true)
+	defer n.rejoining.Store(false)
 	n.lower()
 	n.dropFence()
 	err := n.dropHosted(ctx)

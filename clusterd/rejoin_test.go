@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -385,6 +386,23 @@ func TestLeaveInThePauseBeforeARejoin(t *testing.T) {
 		wantLines(t, d.read(), "before leave", "handed over", "after leave")
 		if n.self() != former {
 			t.Errorf("it began another life as %v, want none", n.self())
+		}
+	})
+}
+
+// TestHealthInThePauseBeforeARejoin: a restart would lose the memory of the cluster, so the
+// node counts as alive, and it says why it is not Up.
+func TestHealthInThePauseBeforeARejoin(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		n, _ := removedOften(c)
+		time.Sleep(time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if err := n.Alive(ctx); err != nil {
+			t.Errorf("Alive() = %v, want nil", err)
+		}
+		if err := n.Ready(ctx); err == nil || !strings.Contains(err.Error(), "was removed") {
+			t.Errorf("Ready() = %v, want it to tell of the removal", err)
 		}
 	})
 }
