@@ -139,7 +139,8 @@ type Config struct {
 	// that waits for your word. It should be the same on all nodes.
 	FinalizeUpgrades bool
 	// LeaveTimeout bounds Close, and how long running handlers of hosted actors
-	// may take to return after a removal. Zero: 10 s.
+	// may take to return after a removal. Zero: 10 s, or thirty heartbeats if that is
+	// longer and within Timing.Leave: 30 s with engine.Wan.
 	LeaveTimeout time.Duration
 	// StopWhenRemoved ends the node with ErrRemoved when the cluster removes it.
 	// By default it stops what it hosts and rejoins in the same process under a
@@ -316,7 +317,9 @@ func (c Config) withDefaults() Config {
 	c.JoinSecrets, c.Expose = slices.Clone(c.JoinSecrets), slices.Clone(c.Expose)
 	c.Downing = cmp.Or[downing.Strategy](c.Downing, downing.KeepMajority{})
 	c.Timing = cmp.Or(c.Timing, engine.Lan())
-	c.LeaveTimeout = min(cmp.Or(c.LeaveTimeout, 10*time.Second), math.MaxInt64/2) // sums with it must not overflow
+	// A hand-over takes some twenty round trips, and a heartbeat is chosen to be longer than one.
+	enough := max(10*time.Second, min(30*c.Timing.Heartbeat, c.Timing.Leave))
+	c.LeaveTimeout = min(cmp.Or(c.LeaveTimeout, enough), math.MaxInt64/2) // sums with it must not overflow
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	return c
 }

@@ -1,6 +1,7 @@
 package clusterd_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding"
@@ -210,4 +212,27 @@ func askAll(t *testing.T, refs []actor.Ref[*text]) (homes []string) {
 		homes = append(homes, at.Value)
 	}
 	return homes
+}
+
+// With the preset for several regions, Close has the time for the round trips of a hand-over.
+func TestCloseOverSlowLinks(t *testing.T) {
+	kind := actor.NewKind("thing", func(id string) actor.Behavior[*text] {
+		return &thing{id: id, l: &ledger{running: map[string][]string{}}}
+	})
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{Timing: engine.Wan(), Services: []clusterd.Service{sharding.Host(kind)}}
+	}, func(k *clustertest.Kit) {
+		k.Settle()
+		for i := range 30 {
+			if _, err := actor.Ask[*text](k.T.Context(), sharding.Ref(k.Node(1), kind, fmt.Sprint(i)).With(&text{})); err != nil {
+				k.T.Fatal(err)
+			}
+		}
+		for _, link := range [][2]int{{1, 2}, {1, 3}, {2, 3}} {
+			k.Slow(link[0], link[1], 450*time.Millisecond)
+		}
+		if err := cmp.Or(k.Node(3).Close(), k.Node(3).Err()); err != nil {
+			k.T.Errorf("Close() = %v, want nil", err)
+		}
+	})
 }
