@@ -446,3 +446,22 @@ func TestHandedOverIsWaitedFor(t *testing.T) {
 		wantLines(t, d.read(), "done: leaving")
 	})
 }
+
+// TestLeaveBeforeThereAreEnoughMembers: services get no view until then, so they have
+// nothing to hand over and are not waited for.
+func TestLeaveBeforeThereAreEnoughMembers(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		var nodes []*Node
+		for _, a := range seeds {
+			cfg := c.config(a)
+			cfg.MinMembers, cfg.Services = 3, []Service{&probe{hold: true}}
+			nodes = append(nodes, c.start(cfg))
+		}
+		time.Sleep(5 * time.Second)
+		for _, n := range nodes {
+			if err := errors.Join(n.Close(), n.Err()); err != nil {
+				t.Errorf("%s: Close() = %v, want nil", n.address, err)
+			}
+		}
+	})
+}

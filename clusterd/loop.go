@@ -329,8 +329,12 @@ func (n *Node) memberChanged(now time.Time, e engine.MemberChanged) {
 	} else {
 		n.log.Info("member changed", "member", m.Address, "status", m.Status.String())
 	}
-	if m.Node == n.self() && m.Status == member.Up {
+	switch {
+	case m.Node != n.self():
+	case m.Status == member.Up:
 		n.raise(now)
+	case m.Status == member.Leaving: // the services have the view by now
+		n.askToDrain(now)
 	}
 }
 
@@ -359,23 +363,25 @@ func (n *Node) viewActive(now time.Time, v engine.ViewActive) {
 		a.service.ViewActive(v)
 		a.tick = now
 	}
-	for _, m := range v.Members {
-		if m.Node == n.self() && m.Status == member.Leaving {
-			n.askToDrain(now)
-		}
-	}
 }
 
+// askToDrain has the services hand over. Before the cluster has its least number of members
+// they get no view, and have nothing to hand over.
 func (n *Node) askToDrain(now time.Time) {
 	if n.asked {
 		return
 	}
 	n.asked = true
+	open := n.core.Snapshot().Open
 	for _, a := range n.attached {
+		if !open {
+			a.drained = true
+			continue
+		}
 		a.service.Leaving()
 		a.tick = now
 	}
-	n.inbox.Put(drained{}, 0) // where nothing hands over; the view is published by then
+	n.drain("") // where nothing hands over
 }
 
 // drain notes that a service has handed over. When all have, the next phase
