@@ -2,6 +2,7 @@ package slots
 
 import (
 	"cmp"
+	"math"
 	"slices"
 )
 
@@ -71,6 +72,7 @@ func newBoard(copies int, current [][]Node, members []Member) *board {
 	slices.SortFunc(b.members, func(x, y Member) int { return cmp.Compare(x.Node, y.Node) })
 	b.members = slices.CompactFunc(b.members, func(x, y Member) bool { return x.Node == y.Node })
 	b.copies = min(copies, len(b.members))
+	b.scaleWeights(len(current))
 	b.numberZones()
 	b.count = make([]int, len(b.members))
 	index := map[Node]int{}
@@ -91,6 +93,18 @@ func newBoard(copies int, current [][]Node, members []Member) *board {
 	}
 	b.setQuotas()
 	return b
+}
+
+// scaleWeights makes each weight at least 1, and their sum small enough to be multiplied by
+// the number of all copies.
+func (b *board) scaleWeights(units int) {
+	limit, divisor := math.MaxInt/(len(b.members)+1)/(units*b.copies+1)+1, 1
+	for _, m := range b.members {
+		divisor = max(divisor, m.Weight/limit+1)
+	}
+	for i, m := range b.members {
+		b.members[i].Weight = max(m.Weight/divisor, 1)
+	}
 }
 
 func (b *board) numberZones() {
@@ -143,7 +157,7 @@ func (b *board) setQuotas() {
 	zones := make([]claim, b.zones)
 	for i, m := range b.members {
 		z := &zones[b.zone[i]]
-		z.weight += max(m.Weight, 1)
+		z.weight += m.Weight
 		z.have += b.count[i]
 		z.limit = min(z.limit+len(b.units), b.perZone*len(b.units))
 	}
@@ -153,7 +167,7 @@ func (b *board) setQuotas() {
 		var which []int
 		for i, m := range b.members {
 			if b.zone[i] == z {
-				nodes = append(nodes, claim{weight: max(m.Weight, 1), have: b.count[i], limit: len(b.units)})
+				nodes = append(nodes, claim{weight: m.Weight, have: b.count[i], limit: len(b.units)})
 				which = append(which, i)
 			}
 		}

@@ -2,6 +2,8 @@ package slots
 
 import (
 	"fmt"
+	"maps"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -310,5 +312,21 @@ func BenchmarkPlanShards(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		Planner{Copies: 3}.Plan(units, h.members)
+	}
+}
+
+// TestHugeWeights: only the ratios count, however large the numbers are.
+func TestHugeWeights(t *testing.T) {
+	for _, unit := range []int{1 << 20, math.MaxInt >> 15, math.MaxInt >> 13, math.MaxInt / 2} {
+		for _, copies := range []int{1, 2} {
+			primaries := map[Node]int{}
+			members := []Member{{Node: "a", Weight: unit}, {Node: "b", Weight: unit}, {Node: "c", Weight: 2 * unit}}
+			for _, holders := range (Planner{Copies: copies}).Plan(make([][]Node, 4096), members) {
+				primaries[holders[0]]++
+			}
+			if want := (map[Node]int{"a": 1024, "b": 1024, "c": 2048}); !maps.Equal(primaries, want) {
+				t.Errorf("weights of %d, %d copies: primaries = %v, want %v", unit, copies, primaries, want)
+			}
+		}
 	}
 }

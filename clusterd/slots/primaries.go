@@ -18,10 +18,10 @@ func (b *board) electAll() {
 	e := &election{board: b, primaries: make([]int, len(b.members))}
 	total, units := 0, len(b.units)
 	for _, m := range b.members {
-		total += max(m.Weight, 1)
+		total += m.Weight
 	}
 	for _, m := range b.members {
-		exact := units * max(m.Weight, 1)
+		exact := units * m.Weight
 		e.low = append(e.low, exact/total)
 		e.high = append(e.high, (exact+total-1)/total)
 	}
