@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestOneSeedPrintsItsScenario(t *testing.T) {
@@ -41,5 +42,14 @@ func TestOneNode(t *testing.T) {
 	}
 	if err := (options{runs: 1, nodes: -1}).run(&out); err == nil {
 		t.Error("no error for -1 nodes")
+	}
+}
+
+// TestNoRunsAreNoSuccess: a job whose count went wrong must not pass without testing anything.
+func TestNoRunsAreNoSuccess(t *testing.T) {
+	for _, o := range []options{{runs: 0}, {runs: -1}, {runs: 1, nodes: 1, length: -time.Second}} {
+		if err := o.run(&bytes.Buffer{}); err == nil {
+			t.Errorf("no error for -n %d -for %v", o.runs, o.length)
+		}
 	}
 }

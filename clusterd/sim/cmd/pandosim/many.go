@@ -29,6 +29,9 @@ func (o options) more(runs int, elapsed time.Duration) bool {
 // many runs one seed after another, as many at a time as there are processors. Worlds share
 // nothing, so each worker has its own.
 func (o options) many(out io.Writer, cfg sim.Config) error {
+	if o.length < 0 || !o.more(0, 0) {
+		return fmt.Errorf("pandosim: -n %d -for %v, want at least one scenario and no negative time", o.runs, o.length)
+	}
 	began := time.Now()
 	first := o.from
 	if first == 0 {
