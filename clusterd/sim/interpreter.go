@@ -22,10 +22,10 @@ type player struct {
 // ErrCommand is returned for a line of a script that makes no sense.
 var ErrCommand = errors.New("sim: not a command")
 
-// play runs one command and returns what it prints.
+// play runs one command, which is not empty, and returns what it prints.
 func (p *player) play(text string) ([]string, error) {
-	word, rest, _ := strings.Cut(text, " ")
-	args := strings.Fields(rest)
+	args := strings.Fields(text)
+	word, args := args[0], args[1:]
 	if done, err := p.configure(word, args); done {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (p *player) configure(word string, args []string) (done bool, err error) {
 		return false, nil
 	}
 	if p.sim != nil || len(args) != 1 {
-		return true, fmt.Errorf("%w: %s takes one value and comes before the first start", ErrCommand, word)
+		return true, fmt.Errorf("%w: %s takes one value and comes before seeds, start and all other commands", ErrCommand, word)
 	}
 	return true, set(&p.cfg, args[0])
 }
@@ -73,7 +73,10 @@ var settings = map[string]func(*Config, string) error{
 	"skew":      set(func(c *Config) *time.Duration { return &c.Skew }, time.ParseDuration),
 	"minimum":   set(func(c *Config) *int { return &c.MinMembers }, strconv.Atoi),
 	"symmetric": set(func(c *Config) *bool { return &c.Symmetric }, strconv.ParseBool),
-	"without":   set(func(c *Config) *rules.Set { return &c.Without }, rules.Parse),
+	"without": func(c *Config, v string) (err error) {
+		c.Without, err = rules.Parse(c.Without.String() + " " + v)
+		return err
+	},
 	"islands": func(c *Config, v string) error {
 		if v != "heal" && v != "report" {
 			return fmt.Errorf("%w: islands %s, want heal or report", ErrCommand, v)

@@ -19,18 +19,18 @@ import (
 //	    n1 up view 5 leader n1 converged: n1 up 1, n2 up 2
 //
 // The commands, where N is a node such as n1, A and B are lists of them, and D
-// a duration:
+// a duration. Those up to "without" describe the world, and come before all others:
 //
 //	seed S               draw the run from seed S; first line if at all
-//	timing fast|lan|wan  of all nodes; before the first start
-//	rejoin D             who is removed starts again after D; before the first start
-//	skew D               clocks differ by up to D; before the first start
-//	drift P              and run at rates that differ by up to part P, at most 0.05; before the first start
-//	minimum N            how many members must be there before joiners become up; before the first start
-//	downing S            the strategy of all nodes, as downing.Parse reads it; keep-referee:n3 names a node; before the first start
-//	symmetric true       every seed may form a cluster; before the first start
-//	islands report       other clusters are told of and not healed; before the first start
-//	without R            takes rule R of the protocol out: see package rules; before the first start
+//	timing fast|lan|wan  of all nodes
+//	rejoin D             who is removed starts again after D
+//	skew D               clocks differ by up to D
+//	drift P              and run at rates that differ by up to part P, at most 0.05
+//	minimum N            how many members must be there before joiners become up
+//	downing S            the strategy of all nodes, as downing.Parse reads it; keep-referee:n3 names a node
+//	symmetric true       every seed may form a cluster
+//	islands report       other clusters are told of and not healed
+//	without R            takes rule R of the protocol out: see package rules
 //	seeds A              the seed list, the first seed first; alias1 spells n1 in another way
 //	list A | S           A have seeds of their own at their next start
 //	data A X             A find data X on their disks at their next start; - is none
@@ -68,12 +68,14 @@ type line struct {
 // output is how lines of output begin in a script.
 const output = "    "
 
-// ParseScript reads a script and forgets the output in it.
+// ParseScript reads a script and forgets the output in it. It may begin with a byte-order
+// mark, and its lines may end in CRLF.
 func ParseScript(text string) Script {
 	var s Script
-	for i, l := range strings.Split(strings.TrimRight(text, "\n"), "\n") {
+	text = strings.TrimPrefix(text, "\ufeff")
+	for i, l := range strings.Split(strings.TrimRight(text, "\r\n"), "\n") {
 		if !strings.HasPrefix(l, output) {
-			s.lines = append(s.lines, line{i + 1, strings.TrimRight(l, " \t")})
+			s.lines = append(s.lines, line{i + 1, strings.TrimSpace(l)})
 		}
 	}
 	return s

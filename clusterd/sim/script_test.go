@@ -5,8 +5,10 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/engine/rules"
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
@@ -64,5 +66,37 @@ func TestCommandsThatMakeNoSense(t *testing.T) {
 		if err == nil {
 			t.Errorf("%q was played", text)
 		}
+	}
+}
+
+// TestScriptsAsEditorsSaveThem: what does not show on the screen does not matter.
+func TestScriptsAsEditorsSaveThem(t *testing.T) {
+	const plain = "# One node.\nseeds n1\n\nstart n1\nrun 2s\nstate\n"
+	want, err := ParseScript(plain).Run(Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range map[string]string{
+		"CRLF":             strings.ReplaceAll(plain, "\n", "\r\n"),
+		"byte-order mark":  "\ufeff" + plain,
+		"tabs":             strings.ReplaceAll(plain, " ", "\t"),
+		"a blank in front": " " + strings.ReplaceAll(plain, "\n", "\n "),
+	} {
+		if got, err := ParseScript(text).Run(Config{}); err != nil || got.Hash != want.Hash {
+			t.Errorf("%s: got hash %x, %v, want %x", name, got.Hash, err, want.Hash)
+		}
+	}
+}
+
+// TestRulesThatAreTakenOutAddUp: a line takes one rule, so two need two lines.
+func TestRulesThatAreTakenOutAddUp(t *testing.T) {
+	p := player{}
+	for _, text := range []string{"without S1-silence", "without V2-read"} {
+		if _, err := p.play(text); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want, _ := rules.Parse("S1-silence V2-read"); p.cfg.Without != want {
+		t.Errorf("without %v, want %v", p.cfg.Without, want)
 	}
 }
