@@ -140,3 +140,28 @@ func TestAlive(t *testing.T) {
 		}
 	})
 }
+
+// TestLogTellsOfANodeThatWasHeldUp: whoever looks into a removal learns that it was not the network.
+func TestLogTellsOfANodeThatWasHeldUp(t *testing.T) {
+	var logs [4]strings.Builder
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		return clusterd.Config{Logger: slog.New(slog.NewTextHandler(&logs[i], nil))}
+	}, func(k *clustertest.Kit) {
+		k.Freeze(3)
+		time.Sleep(time.Minute)
+		k.Thaw(3)
+		k.Settle()
+		for range 3 { // the pause before a rejoin grows, and is no delay
+			if err := k.Node(1).Down(k.T.Context(), k.Address(2)); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(time.Second)
+			k.Settle()
+		}
+	})
+	for i := 1; i <= 3; i++ {
+		if got := strings.Count(logs[i].String(), "this node was held up"); got != i/3 {
+			t.Errorf("node %d tells of it %d times, want %d", i, got, i/3)
+		}
+	}
+}

@@ -138,6 +138,9 @@ func (n *Node) sendFailed(f sendFailed) {
 // tick passes time on to the core and to the services that wait for it.
 func (n *Node) tick(now time.Time) {
 	if t := n.clock.now(); !n.wake.IsZero() && !t.Before(n.wake) {
+		if late := t.Sub(n.wake); late > n.cfg.Timing.LeaseFor/2 {
+			n.log.Warn("heartbeats are late: this node was held up", "by", late.Round(time.Millisecond))
+		}
 		n.core.Tick(t)
 	}
 	for _, a := range n.attached {
