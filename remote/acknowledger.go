@@ -18,7 +18,12 @@ type acknowledger struct {
 	c     *inbound
 	relax time.Duration // until control frames are acknowledged
 
-	mu     sync.Mutex // one write at a time
+	// writing holds one during a write, and guards buf. In a tunnel a write waits behind
+	// messages, and virtual time would stand still while somebody waits for a mutex.
+	writing chan struct{}
+	buf     []byte
+
+	mu     sync.Mutex // guards what follows
 	posts  uint64     // control and spawn frames handled
 	frames int        // handled since the last acknowledgement
 	bytes  int        // of them
@@ -26,7 +31,6 @@ type acknowledger struct {
 	armed  bool
 	lazy   bool // the timer is set for a control frame
 	ended  bool
-	buf    []byte
 }
 
 // post counts a frame that has no number of its own.
@@ -40,15 +44,16 @@ func (a *acknowledger) post() {
 // where the frame asks for it.
 func (a *acknowledger) due(kind wire.Kind, bytes int) error {
 	a.mu.Lock()
-	defer a.mu.Unlock()
 	a.frames++
 	a.bytes += bytes
 	if a.frames >= ackFrames || a.bytes >= ackBytes || kind == wire.KindAck {
-		return a.write()
+		a.mu.Unlock()
+		return a.now()
 	}
 	if lazy := kind == wire.KindControl; !a.armed || a.lazy && !lazy {
 		a.arm(lazy)
 	}
+	a.mu.Unlock()
 	return nil
 }
 
@@ -77,29 +82,33 @@ func (a *acknowledger) arm(lazy bool) {
 }
 
 func (a *acknowledger) ring() {
+	a.writing <- struct{}{}
+	defer func() { <-a.writing }()
 	a.mu.Lock()
-	defer a.mu.Unlock()
 	a.armed = false
-	if a.frames > 0 && !a.ended {
-		if err := a.write(); err != nil {
-			a.c.Close() // the reader notices
-		}
+	due := a.frames > 0 && !a.ended
+	a.mu.Unlock()
+	if due && a.write() != nil {
+		a.c.Close() // the reader notices
 	}
 }
 
 // now acknowledges what has been handled.
 func (a *acknowledger) now() error {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+	a.writing <- struct{}{}
+	defer func() { <-a.writing }()
 	return a.write()
 }
 
-// write is called under mu.
+// write is called under writing.
 func (a *acknowledger) write() error {
+	a.mu.Lock()
 	a.frames, a.bytes = 0, 0
+	posts := a.posts
+	a.mu.Unlock()
 	ack := &remotepb.Ack{Batch: a.c.stream.batch.Load()}
 	if a.c.lane == remotepb.Lane_LANE_CONTROL {
-		ack = &remotepb.Ack{Control: a.posts, System: a.c.stream.system.Load()}
+		ack = &remotepb.Ack{Control: posts, System: a.c.stream.system.Load()}
 	}
 	frame, err := wire.AppendFrame(a.buf[:0], wire.KindAck, ack)
 	if err != nil {
@@ -111,12 +120,12 @@ func (a *acknowledger) write() error {
 
 // send writes another frame back.
 func (c *inbound) send(frame []byte) error {
-	c.ack.mu.Lock()
-	defer c.ack.mu.Unlock()
+	c.ack.writing <- struct{}{}
+	defer func() { <-c.ack.writing }()
 	return c.write(frame)
 }
 
-// write is called under the acknowledger's lock.
+// write is called under the acknowledger's writing.
 func (c *inbound) write(frame []byte) error {
 	c.SetWriteDeadline(time.Now().Add(c.r.cfg.AckTimeout))
 	c.r.dump(c.p.address, true, c.lane, c.index, wire.Kind(frame[wire.HeadLen-1]), frame[wire.HeadLen:])
@@ -126,6 +135,8 @@ func (c *inbound) write(frame []byte) error {
 
 // stop ends the timer; a call under way ends before it returns.
 func (a *acknowledger) stop() {
+	a.writing <- struct{}{}
+	defer func() { <-a.writing }()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.ended = true

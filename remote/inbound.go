@@ -54,7 +54,7 @@ type inbound struct {
 func newInbound(r *Remote, conn *bounded, frames *wire.Reader, h *remotepb.Hello) *inbound {
 	c := &inbound{
 		Conn: conn, r: r, streamKey: streamKey{h.Lane, h.Index, h.Dialled}, uid: h.Uid,
-		frames: frames, done: make(chan struct{}),
+		frames: frames, done: make(chan struct{}), ack: acknowledger{writing: make(chan struct{}, 1)},
 	}
 	c.ack.c, c.ack.relax, c.lent.ReadOn = c, relaxed(h, r.cfg.AckTimeout), c.serve
 	return c

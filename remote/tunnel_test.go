@@ -364,3 +364,25 @@ func TestTunnelPassesOnAsItIs(t *testing.T) {
 		wantTexts(t, "the client", web.texts("box/web"), "answer")
 	})
 }
+
+// TestTunnelOnASlowLink: acknowledgements wait behind the messages that go the same way. If
+// the reader waited for them at a mutex, virtual time would stand still.
+func TestTunnelOnASlowLink(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		web, _ := c.connect("web", 3)
+		web.tell(a.pid("box/a"), "hello")
+		synctest.Wait()
+		c.Slow("a:1", "web", 200*time.Millisecond)
+		for range 50 {
+			a.tell(web.pid("box/web"), strings.Repeat("x", 10_000))
+			a.tell(web.pid("box/web"), strings.Repeat("x", 10_000))
+			web.tell(a.pid("box/a"), "more")
+			time.Sleep(20 * time.Millisecond)
+		}
+		time.Sleep(time.Minute)
+		if there, here := len(web.texts("box/web")), len(a.texts("box/a")); there != 100 || here != 51 {
+			t.Errorf("got %d messages at the client and %d at the node, want 100 and 51", there, here)
+		}
+	})
+}
