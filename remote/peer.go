@@ -253,6 +253,7 @@ func (p *peer) unmeet(old, uid uint64) (conns []*inbound, watchers map[watchKey]
 		return nil, nil
 	}
 	p.control.reset() // what is pushed once p.mu is free is for the new one
+	p.rewatch()       // refs may have named the new one before it was met
 	conns = p.inbounds(func(streamKey) bool { return true })
 	watchers, p.watchers, p.streams = p.watchers, nil, nil
 	return conns, watchers

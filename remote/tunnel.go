@@ -212,9 +212,7 @@ func (p *peer) watchesThere() bool {
 func (p *peer) renew() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for k := range p.watching {
-		p.control.pushSystem(systemMessage{op: remotepb.System_OP_WATCH, target: k.watchee, other: k.watcher})
-	}
+	p.rewatch()
 }
 
 // forsake forgets the watches of a client that has been away for so long. p.turn is held.

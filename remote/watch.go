@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"fmt"
 	"unicode/utf8"
 
@@ -59,7 +60,7 @@ func (p *peer) addWatching(key watchKey, pid *pa.PID, uid uint64) (gone bool, er
 	if p.forgotten {
 		return false, errForgotten
 	}
-	if p.isGone() || uid != 0 && uid <= p.removed {
+	if uid = cmp.Or(uid, p.uid); uid != 0 && uid <= p.removed {
 		return true, nil
 	}
 	if _, ok := p.watching[key]; ok {
@@ -68,12 +69,20 @@ func (p *peer) addWatching(key watchKey, pid *pa.PID, uid uint64) (gone bool, er
 	if p.watching == nil {
 		p.watching = make(map[watchKey]watch)
 	}
-	if uid == 0 {
-		uid = p.uid
-	}
 	p.watching[key] = watch{pid: pid, uid: uid}
-	p.control.pushSystem(systemMessage{op: remotepb.System_OP_WATCH, target: key.watchee, other: key.watcher})
+	if uid >= p.uid { // a later incarnation would keep a watch that nobody takes back
+		p.control.pushSystem(systemMessage{op: remotepb.System_OP_WATCH, target: key.watchee, other: key.watcher})
+	}
 	return false, nil
+}
+
+// rewatch sends the watches on the present incarnation once more. p.mu is held.
+func (p *peer) rewatch() {
+	for k, w := range p.watching {
+		if w.uid == p.uid {
+			p.control.pushSystem(systemMessage{op: remotepb.System_OP_WATCH, target: k.watchee, other: k.watcher})
+		}
+	}
 }
 
 // unwatch ends a watch of a local actor.
@@ -90,7 +99,7 @@ func (p *peer) unwatch(pid, watcher *pa.PID) error {
 		return nil
 	}
 	delete(p.watching, key)
-	if w.uid == p.uid {
+	if w.uid >= p.uid {
 		p.control.pushSystem(systemMessage{op: remotepb.System_OP_UNWATCH, target: id, other: watcher.Id})
 	}
 	return nil

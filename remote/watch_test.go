@@ -565,3 +565,55 @@ func TestRemovedAndForgotten(t *testing.T) {
 		wantTexts(t, "after its return", b.texts("box/1"), "welcome back")
 	})
 }
+
+// TestWatchOfAnIncarnationNotMetYet: a ref may come through a third node before its own has
+// shown that it started again.
+func TestWatchOfAnIncarnationNotMetYet(t *testing.T) {
+	for _, removed := range []bool{false, true} {
+		t.Run(fmt.Sprint("the former is removed: ", removed), func(t *testing.T) {
+			bubble(t, func(c *cluster) {
+				a, b := c.start("a:1", 1), c.start("b:1", 2)
+				a.r.Known(b.node)
+				c.crash(b)
+				if removed {
+					a.r.Removed(b.node)
+				}
+				b = c.start("b:1", 3)
+				x := b.idler("x")
+				w, _ := a.watcher("w", b.pid("x#3"))
+				time.Sleep(time.Second)
+				wantTexts(t, "while the actor lives", w.take())
+				b.proto.Root.Stop(x)
+				time.Sleep(time.Second)
+				wantTexts(t, "after its end", w.take(), "b:1/x#3 Stopped")
+			})
+		})
+	}
+}
+
+// TestWatchOfAFormerIncarnation: the next one would keep a watch that nobody takes back.
+func TestWatchOfAFormerIncarnation(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 3)
+		a.r.Known(b.node)
+		b.idler("x")
+		w, _ := a.watcher("w", b.pid("x#2"))
+		a.r.Removed(Node{Address: "b:1", UID: 2})
+		time.Sleep(time.Second)
+		wantTexts(t, "the watcher", w.take(), "b:1/x#2 AddressTerminated")
+		wantTables(t, b, "a:1", 0, 0)
+	})
+}
+
+// TestUnwatchBeforeAnyContact: the watch that waits for a connection is taken back.
+func TestUnwatchBeforeAnyContact(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, x := c.start("a:1", 1), &pa.PID{Address: "b:1", Id: "x#2"}
+		_, w := a.watcher("w", x)
+		a.proto.Root.Send(w, doUnwatch{x})
+		b := c.start("b:1", 2)
+		b.idler("x")
+		time.Sleep(time.Minute)
+		wantTables(t, b, "a:1", 0, 0)
+	})
+}
