@@ -1,7 +1,6 @@
 package remote
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"slices"
@@ -244,7 +243,7 @@ func (q *controlQueue) waiting() (since time.Time, unacked bool) {
 func (q *controlQueue) unacked() bool { return len(q.sent) > 0 || q.system.unacked() }
 
 // needed reports whether a spawn request waits for its answer, which comes on
-// the same connection, or a client for the end of an actor.
+// the same connection, or an actor watches through a tunnel.
 func (q *controlQueue) needed() bool {
 	if q.l.p.watchesThere() {
 		return true
@@ -284,9 +283,6 @@ func (q *controlQueue) unreachable(err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.failAll(err)
-	if errors.Is(err, errAway) && isTunnelled(q.l.p.address) {
-		q.system.clear() // a client that comes back sets its watches again
-	}
 }
 
 // failAll fails what waits to be written. q.mu is held.

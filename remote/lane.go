@@ -157,6 +157,7 @@ func (l *lane) run(ctx context.Context) {
 		}
 		if l.p.isTunnelled() && time.Since(since) >= l.p.r.cfg.AckTimeout {
 			err = fmt.Errorf("%w: %w", errAway, err)
+			l.p.forgetIf(l.p.r.cfg.ForgetAfter)
 		}
 		l.src.unreachable(err)
 		l.pause(ctx, l.backoff(r, failures))

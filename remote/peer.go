@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	pa "github.com/asynkron/protoactor-go/actor"
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/pando-go/pando/actor"
@@ -210,6 +209,10 @@ func (p *peer) answered(w *remotepb.Welcome, kind remotepb.Lane) error {
 func (p *peer) meet(uid uint64) (newest uint64, ok bool) {
 	newest, ok, deadLetter := p.turnTo(uid)
 	deadLetter()
+	if ok && isTunnelled(p.address) { // a client takes the place of its former self, which nobody else removes
+		gone, _ := p.turnOff(uid - 1)
+		p.r.tellRemoved(gone)
+	}
 	return newest, ok
 }
 
@@ -280,9 +283,7 @@ func closeAll(conns []*inbound) {
 func (p *peer) remove(uid uint64) {
 	gone, deadLetter := p.turnOff(uid)
 	deadLetter()
-	for k, w := range gone {
-		p.r.toLocal(k.watcher, &pa.Terminated{Who: w.pid, Why: pa.TerminatedReason_AddressTerminated})
-	}
+	p.r.tellRemoved(gone)
 	p.forgetIf(p.r.cfg.ForgetAfter)
 }
 

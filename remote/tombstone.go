@@ -24,12 +24,12 @@ const unusedAtLimit = time.Minute
 // forgetIf forgets a peer if nothing needs it and it has been unused for so
 // long, or is removed.
 func (p *peer) forgetIf(unused time.Duration) {
-	p.turn.Lock()
-	defer p.turn.Unlock()
 	if isTunnelled(p.address) {
 		unused = min(unused, unusedAtLimit)
 		p.forsake(unused)
 	}
+	p.turn.Lock()
+	defer p.turn.Unlock()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.forgotten || !p.isGone() && time.Since(p.used) < unused || p.inUse() || !p.shut() {

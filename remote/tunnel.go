@@ -199,12 +199,12 @@ func (p *peer) accept(t *tunnel.Tunnel) error {
 	}
 }
 
-// watchesThere reports whether the peer must go on reaching this node, which it cannot dial:
-// it is to tell of the ends of actors.
+// watchesThere reports whether local actors watch through a tunnel. A client must keep it
+// open to hear of the ends of actors, and a node must notice that its client is gone.
 func (p *peer) watchesThere() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.r.ln == nil && len(p.watching) > 0
+	return p.isTunnelled() && len(p.watching) > 0
 }
 
 // renew sets the watches of local actors once more: a node forgets those of a client that
@@ -215,15 +215,21 @@ func (p *peer) renew() {
 	p.rewatch()
 }
 
-// forsake forgets the watches of a client that has been away for so long. p.turn is held.
+// forsake ends the watches in both directions if a client has been away for so long: the
+// cluster removes no client. One that comes back sets its own again.
 func (p *peer) forsake(away time.Duration) {
-	p.mu.Lock()
+	var gone map[watchKey]watch
 	var watchers map[watchKey]struct{}
+	p.turn.Lock()
+	p.mu.Lock()
 	if !p.isConnected() && time.Since(p.used) >= away {
-		watchers, p.watchers = p.watchers, nil
+		gone, watchers, p.watching, p.watchers = p.watching, p.watchers, nil, nil
+		p.control.reset()
 	}
 	p.mu.Unlock()
 	p.purge(watchers)
+	p.turn.Unlock()
+	p.r.tellRemoved(gone)
 }
 
 // passOn returns the decoder of messages that are passed on.

@@ -386,3 +386,61 @@ func TestTunnelOnASlowLink(t *testing.T) {
 		}
 	})
 }
+
+// TestWatchOfAClient: the cluster removes no client, so its node has to say when it is gone.
+func TestWatchOfAClient(t *testing.T) {
+	const gone = "web~client:1/x AddressTerminated"
+	for name, tt := range map[string]struct {
+		event func(c *cluster, web *node)
+		want  []string
+		peers int
+	}{
+		"it is silent": {func(*cluster, *node) {}, nil, 1},
+		"it ends":      {func(_ *cluster, web *node) { web.close() }, []string{gone}, 0},
+		"it is cut off": {func(c *cluster, _ *node) {
+			c.Cut("web", "a:1")
+		}, []string{gone}, 0},
+		"it starts again": {func(c *cluster, web *node) {
+			web.close()
+			next, _ := c.connect("web", 4)
+			next.watcher("w", &pa.PID{Address: "a:1", Id: "w"}) // so that it stays
+		}, []string{gone}, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(c *cluster) {
+				a := c.start("a:1", 1)
+				web, _ := c.connect("web", 3)
+				web.tell(a.pid("box/a"), "hello")
+				synctest.Wait()
+				w, _ := a.watcher("w", web.idler("x"))
+				tt.event(c, web)
+				time.Sleep(time.Hour)
+				wantTexts(t, "the watcher", w.take(), tt.want...)
+				if got := len(a.r.PeerStats()); got != tt.peers {
+					t.Errorf("got %d peers, want %d", got, tt.peers)
+				}
+			})
+		})
+	}
+}
+
+// TestWatchOfAClientThatIsAway for longer than messages wait: the watch arrives all the same.
+func TestWatchOfAClientThatIsAway(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		web, _ := c.connect("web", 3)
+		web.tell(a.pid("box/a"), "hello")
+		synctest.Wait()
+		c.Cut("web", "a:1")
+		c.Reset("web", "a:1")
+		x := web.idler("x")
+		w, _ := a.watcher("w", x)
+		time.Sleep(20 * time.Second)
+		c.Heal("web", "a:1")
+		web.tell(a.pid("box/a"), "back")
+		time.Sleep(10 * time.Second)
+		web.proto.Root.Stop(x)
+		time.Sleep(time.Second)
+		wantTexts(t, "the watcher", w.take(), "web~client:1/x Stopped")
+	})
+}

@@ -117,6 +117,13 @@ func (p *peer) takeWatching(uid uint64) map[watchKey]watch {
 	return taken
 }
 
+// tellRemoved tells local watchers that the node of what they watched is gone.
+func (r *Remote) tellRemoved(watches map[watchKey]watch) {
+	for k, w := range watches {
+		r.toLocal(k.watcher, &pa.Terminated{Who: w.pid, Why: pa.TerminatedReason_AddressTerminated})
+	}
+}
+
 // terminated tells a watcher there that a local actor is gone.
 func (p *peer) terminated(watcher *pa.PID, m *pa.Terminated) error {
 	key := watchKey{watcher.Id, m.Who.GetId()}
