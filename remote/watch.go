@@ -3,6 +3,7 @@ package remote
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"unicode/utf8"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -126,7 +127,8 @@ func (r *Remote) tellRemoved(watches map[watchKey]watch) {
 
 // terminated tells a watcher there that a local actor is gone.
 func (p *peer) terminated(watcher *pa.PID, m *pa.Terminated) error {
-	key := watchKey{watcher.Id, m.Who.GetId()}
+	_, id := p.r.sys.Portable(m.Who)
+	key := watchKey{watcher.Id, id}
 	p.mu.Lock()
 	_, ok := p.watchers[key]
 	delete(p.watchers, key)
@@ -255,11 +257,9 @@ func (p *peer) arrived(s *stream, seq uint64) {
 // purge ends watches that actors there held on local actors. It makes no dead
 // letters: p.turn is held.
 func (p *peer) purge(watchers map[watchKey]struct{}) {
-	registry := p.r.sys.Proto().ProcessRegistry
 	for k := range watchers {
-		if process, ok := registry.GetLocal(k.watchee); ok {
-			process.SendSystemMessage(&pa.PID{Address: registry.Address, Id: k.watchee},
-				&pa.Unwatch{Watcher: &pa.PID{Address: p.address, Id: k.watcher}})
+		if pid, process, ok := p.r.local(k.watchee); ok {
+			process.SendSystemMessage(pid, &pa.Unwatch{Watcher: &pa.PID{Address: p.address, Id: k.watcher}})
 		}
 	}
 }
@@ -341,7 +341,17 @@ func (r *Remote) gone(address string, key watchKey, why pa.TerminatedReason) {
 
 // toLocal hands a system message to a local actor.
 func (r *Remote) toLocal(id string, m any) {
+	pid, process, _ := r.local(id)
+	process.SendSystemMessage(pid, m)
+}
+
+// local finds the actor or the asker with an id. If there is none, the process makes dead letters.
+func (r *Remote) local(id string) (_ *pa.PID, _ pa.Process, ok bool) {
 	registry := r.sys.Proto().ProcessRegistry
-	process, _ := registry.GetLocal(id)
-	process.SendSystemMessage(&pa.PID{Address: registry.Address, Id: id}, m)
+	pid := &pa.PID{Address: registry.Address, Id: id}
+	if corr, asker := strings.CutPrefix(id, askPrefix); asker {
+		pid.Address, pid.Id = strings.TrimSuffix(askPrefix, "/"), corr
+	}
+	process, ok := registry.Get(pid)
+	return pid, process, ok
 }

@@ -617,3 +617,34 @@ func TestUnwatchBeforeAnyContact(t *testing.T) {
 		wantTables(t, b, "a:1", 0, 0)
 	})
 }
+
+// askerWatcher watches who asks it, and passes on when that has ended.
+type askerWatcher chan actor.Gone
+
+func (askerWatcher) Receive(c *actor.Context[string], _ string) error {
+	c.Watch(actor.RefOf[any](c.System(), c.Proto().Sender()))
+	return nil
+}
+
+func (w askerWatcher) Terminated(_ *actor.Context[string], who actor.Gone) error {
+	w <- who
+	return nil
+}
+
+// TestWatchOfAnAsker: it ends with its question, as it does on its own node.
+func TestWatchOfAnAsker(t *testing.T) {
+	actorNodes(t, func(t *testing.T, here, there *actor.System) {
+		ends := make(askerWatcher, 2)
+		ref, err := actor.Spawn(there, "", func() actor.Behavior[string] { return ends })
+		if err != nil {
+			t.Fatal(err)
+		}
+		go actor.Ask[any](t.Context(), actor.RefOf[string](here, fresh(ref.PID())).With("work").Within(time.Minute))
+		time.Sleep(time.Second)
+		early := len(ends)
+		time.Sleep(time.Minute)
+		if early != 0 || len(ends) != 1 {
+			t.Errorf("got %d ends while it waits and %d in all, want 0 and 1", early, len(ends))
+		}
+	})
+}
