@@ -243,7 +243,7 @@ func (q *controlQueue) waiting() (since time.Time, unacked bool) {
 func (q *controlQueue) unacked() bool { return len(q.sent) > 0 || q.system.unacked() }
 
 // needed reports whether a spawn request waits for its answer, which comes on
-// the same connection, or an actor watches through a tunnel.
+// the same connection, or a watch goes through a tunnel.
 func (q *controlQueue) needed() bool {
 	if q.l.p.watchesThere() {
 		return true

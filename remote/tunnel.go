@@ -199,12 +199,12 @@ func (p *peer) accept(t *tunnel.Tunnel) error {
 	}
 }
 
-// watchesThere reports whether local actors watch through a tunnel. A client must keep it
-// open to hear of the ends of actors, and a node must notice that its client is gone.
+// watchesThere reports whether a watch needs the control lane in a tunnel. A client keeps
+// its tunnel open for watches in both directions, and a node must notice that a client is gone.
 func (p *peer) watchesThere() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.isTunnelled() && len(p.watching) > 0
+	return p.isTunnelled() && len(p.watching) > 0 || p.r.ln == nil && len(p.watchers) > 0
 }
 
 // renew sets the watches of local actors once more: a node forgets those of a client that

@@ -313,6 +313,9 @@ func (p *peer) addWatcher(c *inbound, key watchKey) (added, full bool) {
 		p.watchers = make(map[watchKey]struct{})
 	}
 	p.watchers[key] = struct{}{}
+	if p.r.ln == nil {
+		p.control.l.wake() // see watchesThere
+	}
 	return true, false
 }
 
