@@ -216,6 +216,8 @@ func (c *cell[M]) endsSilently() bool {
 	return !ok && c.kept == nil
 }
 
+func (c *cell[M]) release() { c.new = nil }
+
 // incarnate leaves it to start, which reports what goes wrong.
 func (c *cell[M]) incarnate() error { return nil }
 

@@ -84,6 +84,8 @@ type handler interface {
 	hold() error
 	// endsSilently tells that nobody's code runs at the actor's end.
 	endsSilently() bool
+	// release drops what the user's state hangs on: refs keep the cell beyond its end.
+	release()
 }
 
 // extra is made when first used.

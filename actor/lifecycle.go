@@ -150,6 +150,7 @@ func (c *core) finish() {
 // conclude is what follows the actor's last words.
 func (c *core) conclude() {
 	c.endBehavior()
+	c.h.release()
 	c.phase = stopped
 	c.kept.deadLetter(c)
 	c.closeBox()

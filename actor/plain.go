@@ -102,6 +102,8 @@ func (c *plainCell) lastWord() {
 	}
 }
 
+func (c *plainCell) release() { c.producer, c.inner = nil, nil }
+
 func (c *plainCell) hold() error { return c.keep() }
 
 // goOn hands out after a restart what was stashed.
