@@ -152,6 +152,10 @@ func (c *core) InvokeSystemMessage(msg any) {
 		c.terminated(m)
 	case *pa.Failure:
 		c.childFailed(m)
+	case restartsSeen:
+		if c.x != nil {
+			c.x.restarts = nil
+		}
 	case *ticket:
 		c.addTicket(m)
 	default:

@@ -233,23 +233,43 @@ func (s *System) supervise(parent *core, m *pa.Failure, up func(error)) {
 	}
 	f := child.sup.fault()
 	d := child.plan.supervisor.Decide(f)
-	all := []*pa.PID{m.Who}
-	if d.all && parent != nil {
-		all = parent.Children()
-	}
+	all := d.all && parent != nil
 	switch d.action {
 	case resume:
 		s.directed(m, pa.ResumeDirective)
 		s.sendSystem(m.Who, resumeMessage)
 	case stop:
 		s.directed(m, pa.StopDirective)
-		s.sendAll(all, giveUpMessage)
+		if all {
+			s.sendAll(parent.Children(), giveUpMessage)
+		} else {
+			s.sendSystem(m.Who, giveUpMessage)
+		}
 	case escalate:
 		up(fmt.Errorf("child %s failed: %w", f.Ref, f.Err))
 	default:
 		s.directed(m, pa.RestartDirective)
-		child.sup.after(d.after, func() { s.sendAll(all, restartMessage) })
+		if all {
+			child.sup.after(d.after, parent.restartAll())
+		} else {
+			child.sup.after(d.after, func() { s.sendSystem(m.Who, restartMessage) })
+		}
 	}
+}
+
+// restartsSeen is what a parent tells itself: it comes behind the failures that wait.
+type restartsSeen struct{}
+
+// restartAll returns what restarts all children. The failures that wait at the parent share
+// one restart, which follows them all: one for each would be n² for n siblings.
+func (c *core) restartAll() func() {
+	x := c.extra()
+	if x.restarts == nil {
+		all := c.Children()
+		x.restarts = sync.OnceFunc(func() { c.sys.sendAll(all, restartMessage) })
+		c.postSystem(restartsSeen{})
+	}
+	return x.restarts
 }
 
 // directed publishes a decision as protoactor's strategies do.

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -800,4 +801,43 @@ func TestNilSupervisorIsTheDefault(t *testing.T) {
 		time.Sleep(time.Second)
 		d.want(t, "started", "stopped: boom", "started")
 	})
+}
+
+// starter counts its starts, and fails at each message.
+type starter struct{ starts *atomic.Int64 }
+
+func (s starter) Started(*actor.Context[any]) error    { s.starts.Add(1); return nil }
+func (starter) Receive(*actor.Context[any], any) error { return errBoom }
+
+// TestSiblingsThatFailTogether are restarted once, and not once for each of them.
+func TestSiblingsThatFailTogether(t *testing.T) {
+	const siblings = 100
+	for name, s := range map[string]actor.Supervisor{"at once": restarts, "after a pause": actor.Backoff{Jitter: -1}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var starts atomic.Int64
+				var kids []actor.Ref[any]
+				parent := spawn(t, newSystem(t, actor.Config{Logger: slog.New(slog.DiscardHandler)}), "", doer)
+				in(parent, func(c *actor.Context[any]) {
+					for range siblings {
+						kids = append(kids, spawnB(t, c, "", func() actor.Behavior[any] { return starter{&starts} }, actor.WithSupervisor(actor.AllForOne(s))))
+					}
+				})
+				time.Sleep(time.Second)
+				for round := range 2 {
+					starts.Store(0)
+					in(parent, func(*actor.Context[any]) {
+						for _, kid := range kids {
+							kid.Tell("fail")
+						}
+						time.Sleep(time.Second)
+					})
+					time.Sleep(time.Minute)
+					if got := starts.Load(); got != siblings {
+						t.Errorf("round %d: got %d starts, want %d", round, got, siblings)
+					}
+				}
+			})
+		})
+	}
 }
