@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 )
 
-// decoded has the values of a map that were read, so that only the first reader of each
+// decoded has the values of all maps that were read, so that only the first reader of each
 // decodes it.
 type decoded struct{ byEntry sync.Map }
 

@@ -61,7 +61,7 @@ func (m Map[V]) At(n *clusterd.Node) MapAt[V] {
 	if m.merge != nil && !t.Merges(m.table) {
 		return MapAt[V]{err: fmt.Errorf("%w: a map made by NewMerged has to be among the arguments of Host", ErrNotInstalled)}
 	}
-	return MapAt[V]{m: m, tables: t, read: tables.Shared(t, m.table, newDecoded)}
+	return MapAt[V]{m: m, tables: t, read: tables.Shared(t, "map", newDecoded)}
 }
 
 // MapAt is a [Map] as one node has it.

@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"cmp"
 	"encoding/binary"
 	"iter"
 	"maps"
@@ -21,7 +22,7 @@ func NewSet(name string) Set { return Set{"set/" + name} }
 // At returns the set as a node has it.
 func (s Set) At(n *clusterd.Node) SetAt {
 	t := tables.Of(n)
-	return SetAt{s.table, t, tables.Shared(t, s.table, newIndex)}
+	return SetAt{s.table, t, tables.Shared(t, "set", newIndex)}
 }
 
 // SetAt is a [Set] as one node has it.
@@ -48,7 +49,7 @@ func (a SetAt) replace(element string, add bool) error {
 			dot := binary.BigEndian.AppendUint64([]byte(element), m.Self())
 			changes = append(changes, spread.Write{Table: a.table, Key: string(binary.BigEndian.AppendUint64(dot, a.index.number)), Suffix: dotSize})
 		}
-		for _, key := range a.index.rows[element] {
+		for _, key := range a.index.rows[a.table][element] {
 			changes = append(changes, spread.Write{Table: a.table, Key: key, Deleted: true, Suffix: dotSize})
 		}
 		return changes
@@ -57,45 +58,54 @@ func (a SetAt) replace(element string, add bool) error {
 
 // Has reports whether the set has an element, as far as this node knows.
 func (a SetAt) Has(element string) (has bool) {
-	a.tables.Read(func(*spread.Machine) { has = len(a.index.rows[element]) > 0 })
+	a.tables.Read(func(*spread.Machine) { has = len(a.index.rows[a.table][element]) > 0 })
 	return has
 }
 
 // Len returns how many elements there are.
 func (a SetAt) Len() (n int) {
-	a.tables.Read(func(*spread.Machine) { n = len(a.index.rows) })
+	a.tables.Read(func(*spread.Machine) { n = len(a.index.rows[a.table]) })
 	return n
 }
 
 // All returns the elements of this moment, sorted.
 func (a SetAt) All() iter.Seq[string] {
 	var all []string
-	a.tables.Read(func(*spread.Machine) { all = slices.Sorted(maps.Keys(a.index.rows)) })
+	a.tables.Read(func(*spread.Machine) { all = slices.Sorted(maps.Keys(a.index.rows[a.table])) })
 	return slices.Values(all)
 }
 
-// index is kept by a watcher of the table.
+// index is kept by a watcher of all sets.
 type index struct {
-	rows   map[string][]string // by element
-	number uint64              // of additions here
+	rows   map[string]map[string][]string // by table and element
+	number uint64                         // of additions here
 }
 
 func newIndex() (*index, *tables.Watcher) {
-	x := &index{rows: map[string][]string{}}
+	x := &index{rows: map[string]map[string][]string{}}
 	return x, &tables.Watcher{Changed: x.changed}
 }
 
 func (x *index) changed(old, new *spread.Entry) {
-	if new != nil {
-		if element, ok := elementOf(new.Key); ok && !slices.Contains(x.rows[element], new.Key) {
-			x.rows[element] = append(x.rows[element], new.Key)
-		}
+	e := cmp.Or(new, old)
+	element, ok := elementOf(e.Key)
+	if !ok {
 		return
 	}
-	element, _ := elementOf(old.Key)
-	x.rows[element] = slices.DeleteFunc(x.rows[element], func(key string) bool { return key == old.Key })
-	if len(x.rows[element]) == 0 {
-		delete(x.rows, element)
+	rows := x.rows[e.Table]
+	if rows == nil {
+		rows = map[string][]string{}
+		x.rows[e.Table] = rows
+	}
+	rows[element] = slices.DeleteFunc(rows[element], func(key string) bool { return key == e.Key })
+	if new != nil {
+		rows[element] = append(rows[element], e.Key)
+	}
+	if len(rows[element]) == 0 {
+		delete(rows, element)
+	}
+	if len(rows) == 0 {
+		delete(x.rows, e.Table)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync"
 	"time"
 
@@ -123,8 +124,14 @@ func (t *Tables) do(f func(now time.Time, m *spread.Machine)) {
 func (t *Tables) tell(e spread.Event) {
 	switch e := e.(type) {
 	case spread.Changed:
-		for _, w := range t.watchers[cmp.Or(e.New, e.Old).Table] {
+		table := cmp.Or(e.New, e.Old).Table
+		for _, w := range t.watchers[table] {
 			w.Changed(e.Old, e.New)
+		}
+		if sort, _, ok := strings.Cut(table, "/"); ok {
+			for _, w := range t.watchers[sort] {
+				w.Changed(e.Old, e.New)
+			}
 		}
 	case spread.Lost:
 		t.lost++

@@ -3,6 +3,7 @@ package tables
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/spread"
@@ -47,18 +48,30 @@ func (t *Tables) Watch(table string, w *Watcher) (cancel func()) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		t.watchers[table] = slices.DeleteFunc(t.watchers[table], func(o *Watcher) bool { return o == w })
+		if len(t.watchers[table]) == 0 {
+			delete(t.watchers, table)
+		}
 	}
 }
 
 // watch adds a watcher. Callers hold the lock.
 func (t *Tables) watch(table string, w *Watcher) {
-	t.machine.All(table, func(e *spread.Entry) { w.Changed(nil, e) })
+	tell := func(e *spread.Entry) { w.Changed(nil, e) }
+	t.machine.All(table, tell)
+	if !strings.Contains(table, "/") {
+		for name := range t.machine.Sizes() { // order: each by itself
+			if strings.HasPrefix(name, table+"/") {
+				t.machine.All(name, tell)
+			}
+		}
+	}
 	t.watchers[table] = append(t.watchers[table], w)
 }
 
 // Shared returns what the first call for a table has made: one view of it for the whole
 // node, with the watcher that keeps it. It is read and changed in [Tables.Read] and
-// [Tables.Update].
+// [Tables.Update]. It stays for good, so where names come and go their tables share one:
+// that of "set" hears of the changes of every "set/NAME".
 func Shared[V any](t *Tables, table string, make func() (V, *Watcher)) V {
 	if t == nil {
 		v, _ := make()

@@ -1,0 +1,57 @@
+package replicated_test
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/spread"
+	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/replicated"
+)
+
+// TestNamesAreForgotten: a program may have a set and a map for each room or session.
+func TestNamesAreForgotten(t *testing.T) {
+	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
+		n := k.Node(1)
+		for i := range 100 {
+			set, m := replicated.NewSet(fmt.Sprint(i)).At(n), replicated.NewMap[string](fmt.Sprint(i)).At(n)
+			must(k, set.Add("ada"))
+			must(k, m.Set("ada", "here"))
+			for range m.Changes(context.Background()) {
+				break
+			}
+			must(k, set.Remove("ada"))
+			must(k, m.Delete("ada"))
+		}
+		tables.Of(n).Read(func(*spread.Machine) {
+			for _, field := range []string{"views", "watchers"} {
+				if got := reflect.ValueOf(tables.Of(n)).Elem().FieldByName(field).Len(); got > 2 {
+					k.T.Errorf("got %d %s, want one for sets and one for maps", got, field)
+				}
+			}
+		})
+	})
+}
+
+// TestSetsThatAreReadLate: a node that has used no set so far finds each with its own elements.
+func TestSetsThatAreReadLate(t *testing.T) {
+	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
+		sets := []string{"", "a", "a/b"}
+		for _, name := range sets {
+			must(k, replicated.NewSet(name).At(k.Node(1)).Add("in "+name))
+		}
+		k.Eventually("node 2 has the rows", func() bool {
+			s, err := replicated.StatsOf(k.Node(2))
+			return err == nil && s.Keys == len(sets)
+		})
+		for _, name := range sets {
+			if got := slices.Collect(replicated.NewSet(name).At(k.Node(2)).All()); !slices.Equal(got, []string{"in " + name}) {
+				k.T.Errorf("set %q: got %q, want its one element", name, got)
+			}
+		}
+	})
+}
