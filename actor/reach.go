@@ -32,6 +32,22 @@ func (s *System) Reach(id string) Reach {
 	return ReachNamed
 }
 
+// SetExposed lets other nodes reach a chosen name beside those that the transport exposes, or
+// takes that back. It is for services whose actors come and go. Any goroutine may call it.
+func (s *System) SetExposed(name string, exposed bool) {
+	if exposed {
+		s.exposed.Store(name, nil)
+	} else {
+		s.exposed.Delete(name)
+	}
+}
+
+// Exposed tells what [System.SetExposed] has set for a name.
+func (s *System) Exposed(name string) bool {
+	_, ok := s.exposed.Load(name)
+	return ok
+}
+
 // isAnonymous tells whether one part of a path was drawn by this incarnation. The
 // id need not be one that exists: only who was told it can name one that does.
 func (s *System) isAnonymous(id string) bool {

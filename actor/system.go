@@ -40,6 +40,7 @@ type System struct {
 	guardian  *guardian
 	roster    roster
 	kinds     sync.Map // AnyKind by name
+	exposed   sync.Map // names: see SetExposed
 	prefixes  prefixTable
 	letters   struct {
 		mu     sync.Mutex

@@ -109,7 +109,7 @@ func (r *Remote) unreachable(id string) error {
 		if i := strings.LastIndexByte(id, '#'); i >= 0 {
 			bare = id[:i] // a name has no '#', so this is an incarnation's
 		}
-		if r.exposure.has(bare) {
+		if r.exposure.has(bare) || r.sys.Exposed(bare) {
 			return nil
 		}
 		return fmt.Errorf("%w: %s does not expose %.100q; list it in Expose there", actor.ErrNotExposed, r.self.Address, bare)

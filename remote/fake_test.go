@@ -124,6 +124,8 @@ func (s *fakeSystem) NodeRemoved(address string, uid uint64) {
 	s.removed = append(s.removed, Node{address, uid})
 }
 
+func (s *fakeSystem) Exposed(string) bool { return false }
+
 func (s *fakeSystem) Passed(_, _ *pa.PID) {}
 
 func (s *fakeSystem) Repeated(*pa.PID, any) bool { return false }

@@ -41,6 +41,7 @@ type system interface {
 	DeadLetter(to, from *pa.PID, msg any, reason error)
 	SpawnKind(kind, id, name string) (*pa.PID, error)
 	Reach(id string) actor.Reach
+	Exposed(name string) bool
 }
 
 // inlet hands in messages for one local id.

@@ -107,8 +107,8 @@ func (h *hub) subscribe(s subscription, who *pa.PID) error {
 		h.guard.Tell(subscribed{who})
 	}
 	known.groups[s.topic] = append(known.groups[s.topic], s.group)
-	if h.sys.Reach(who.Id) == actor.ReachNamed && !strings.HasSuffix(who.Id, "*") { // which would be a pattern
-		h.node.Expose(who.Id) // for routers on other nodes
+	if h.sys.Reach(who.Id) == actor.ReachNamed {
+		h.sys.SetExposed(who.Id, true) // for routers on other nodes
 	}
 	return nil
 }
@@ -132,10 +132,11 @@ func (h *hub) ended(ref string, who *pa.PID) error {
 	h.change.Lock()
 	defer h.change.Unlock()
 	known := h.watching[ref]
-	if known == nil {
+	if now := inbox.Of(h.sys.Proto(), who); known != nil && now != nil && now == known.process { // it has the name of the one that has stopped
 		return nil
 	}
-	if now := inbox.Of(h.sys.Proto(), who); now != nil && now == known.process { // it has the name of the one that has stopped
+	h.sys.SetExposed(who.Id, false)
+	if known == nil {
 		return nil
 	}
 	delete(h.watching, ref)

@@ -506,3 +506,26 @@ func TestEntitiesSubscribe(t *testing.T) {
 		t.Errorf("a system of its own has node %v", n)
 	}
 }
+
+// TestExposedUntilItStops: the names of subscribers, one for each session perhaps, do not add up.
+func TestExposedUntilItStops(t *testing.T) {
+	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
+		reached := func(l *listener) bool {
+			ref, err := actor.ParseRef[text](k.Node(2).System(), l.ref.String())
+			must(k, err)
+			ref.Tell(wrapperspb.String("hello"))
+			time.Sleep(time.Second)
+			return l.text() != ""
+		}
+		first := listenAs(k, 1, "session")
+		must(k, news.Subscribe(k.Node(1), first.ref))
+		if !reached(first) {
+			k.T.Error("the subscriber is not reached")
+		}
+		must(k, actor.Stop(k.T.Context(), first.ref))
+		time.Sleep(time.Hour) // a connection remembers what it may reach
+		if reached(listenAs(k, 1, "session")) {
+			k.T.Error("the next actor of its name is reached, which has not subscribed")
+		}
+	})
+}

@@ -57,7 +57,7 @@ func GroupOf(opts ...Option) string {
 
 // Subscribe has an actor of this node get what is published, until it stops or
 // [Topic.Unsubscribe]. Subscribing twice is subscribing once. An actor with a chosen name is
-// exposed to other nodes by that. Errors: those of the package.
+// exposed to other nodes until it stops. Errors: those of the package.
 func (t Topic[M]) Subscribe(n *clusterd.Node, who actor.Ref[M], opts ...Option) error {
 	h, err := t.hub(n)
 	if err != nil {
