@@ -29,9 +29,6 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 	if who.PID().GetAddress() != c.sys.Address() {
 		return fmt.Errorf("client: %w: %s", pubsub.ErrNotLocal, who)
 	}
-	if c.sys.Reach(s.Actor) == actor.ReachNamed && !strings.HasSuffix(s.Actor, "*") { // which would be a pattern
-		c.remote.Load().Expose(s.Actor)
-	}
 	told := c.subs.add(s, inbox.Of(c.sys.Proto(), who.PID()))
 	c.guard.Tell(who.PID())
 	return c.wait(ctx, told)
