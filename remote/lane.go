@@ -209,7 +209,7 @@ func (l *lane) serve(ctx context.Context, c *outbound) {
 	l.p.r.count.outbound.Add(1)
 	l.stats.connects.Add(1)
 	if l.kind == remotepb.Lane_LANE_CONTROL {
-		if l.p.r.ln == nil {
+		if l.p.isTunnelled() {
 			l.p.renew()
 		}
 		l.p.unstick()

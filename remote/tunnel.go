@@ -208,7 +208,7 @@ func (p *peer) watchesThere() bool {
 }
 
 // renew sets the watches of local actors once more: a node forgets those of a client that
-// was away.
+// was away, and either side drops a Terminated with the messages that it waits behind.
 func (p *peer) renew() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

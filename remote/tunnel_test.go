@@ -444,3 +444,29 @@ func TestWatchOfAClientThatIsAway(t *testing.T) {
 		wantTexts(t, "the watcher", w.take(), "web~client:1/x Stopped")
 	})
 }
+
+// TestEndBehindAMessageThatIsDropped since the tunnel was broken for long: the end is told all
+// the same.
+func TestEndBehindAMessageThatIsDropped(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		web, _ := c.connect("web", 3)
+		web.tell(a.pid("box/a"), "hello")
+		synctest.Wait()
+		x := web.idler("x")
+		w, _ := a.watcher("w", x)
+		time.Sleep(time.Second)
+		c.Cut("web", "a:1")
+		c.Reset("web", "a:1")
+		synctest.Wait()
+		web.tell(a.pid("w"), "last words")
+		web.proto.Root.Stop(x)
+		time.Sleep(30 * time.Second)
+		c.Heal("web", "a:1")
+		web.tell(a.pid("box/a"), "back")
+		time.Sleep(10 * time.Second)
+		if got := w.take(); len(got) != 1 {
+			t.Errorf("got %q, want one end", got)
+		}
+	})
+}
