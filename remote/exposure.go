@@ -92,6 +92,9 @@ func (r *Remote) show(id string) {
 			_, ok := r.sys.Proto().ProcessRegistry.GetLocal(id)
 			return !ok
 		})
+		if len(x.shown) <= maxShown/2 { // the search has paid, and the next one is far
+			x.pruned = time.Time{}
+		}
 	}
 	if len(x.shown) >= maxShown {
 		return // it must be exposed to be answered: the refusal will say so

@@ -272,3 +272,16 @@ func BenchmarkReach(b *testing.B) {
 		})
 	}
 }
+
+// More actors may show themselves within a minute than the table holds, if they are gone as fast.
+func TestShownActorsThatComeAndGoFast(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1, expose())
+		for i := range 2*maxShown + 1 {
+			name := fmt.Sprint("request/", i)
+			if a.r.show(name); !a.r.exposure.has(name) {
+				t.Fatalf("answers do not find %s", name)
+			}
+		}
+	})
+}
