@@ -35,7 +35,9 @@
 //     once for each incarnation, however often the connection breaks.
 //   - Terminated: exactly once for each watch, when the actor stopped, when
 //     there is no such actor, or when its node is told to be removed. A broken
-//     connection or a restart of the node never tells it by itself.
+//     connection or a restart of the node never tells it by itself. Those whom
+//     no cluster removes count as removed: a system of [Connect] after a minute
+//     away or a restart, and an address that has never answered after a day.
 //   - Control messages: in order, at most once; failure is told.
 //
 // User and control messages overtake each other, and so do the messages of a

@@ -40,6 +40,10 @@ const hurried = 100 * time.Millisecond
 // the reason that the other side gave.
 const lastWords = 100 * time.Millisecond
 
+// firstAnswer is how long messages and watches wait for an address that has never answered
+// and is no member's. Nobody will remove it, so it would be dialled for ever.
+const firstAnswer = 24 * time.Hour
+
 // errIdle ends a connection that nobody has used for some time.
 var errIdle = errors.New("remote: idle")
 
@@ -155,9 +159,13 @@ func (l *lane) run(ctx context.Context) {
 		if failures == 0 {
 			since = time.Now()
 		}
-		if l.p.isTunnelled() && time.Since(since) >= l.p.r.cfg.AckTimeout {
+		switch away := time.Since(since); {
+		case l.p.isTunnelled() && away >= l.p.r.cfg.AckTimeout:
 			err = fmt.Errorf("%w: %w", errAway, err)
 			l.p.forgetIf(l.p.r.cfg.ForgetAfter)
+		case away >= firstAnswer && l.p.is(0):
+			err = fmt.Errorf("%w: %w", errAway, err)
+			l.p.forsake(firstAnswer)
 		}
 		l.src.unreachable(err)
 		l.pause(ctx, l.backoff(r, failures))

@@ -122,7 +122,7 @@ func isTunnelled(address string) bool { return strings.Contains(address, "~") }
 // isTunnelled reports whether all between this node and the peer goes through a tunnel.
 func (p *peer) isTunnelled() bool { return p.r.ln == nil || isTunnelled(p.address) }
 
-// errAway: a tunnel has been broken for a while.
+// errAway: a tunnel has been broken for a while, or an address has never answered.
 var errAway = errors.New("remote: no connection for too long")
 
 // dial opens a connection for a lane, within a tunnel if there is to be one.
@@ -215,8 +215,8 @@ func (p *peer) renew() {
 	p.rewatch()
 }
 
-// forsake ends the watches in both directions if a client has been away for so long: the
-// cluster removes no client. One that comes back sets its own again.
+// forsake ends the watches in both directions if a peer that the cluster will not remove
+// has been away for so long. A client that comes back sets its own again.
 func (p *peer) forsake(away time.Duration) {
 	var gone map[watchKey]watch
 	var watchers map[watchKey]struct{}

@@ -648,3 +648,23 @@ func TestWatchOfAnAsker(t *testing.T) {
 		}
 	})
 }
+
+// TestAddressThatNeverAnswers: an old ref may name a node that was removed before this one began.
+// A member is waited for until it is removed.
+func TestAddressThatNeverAnswers(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1, func(cfg *Config) { cfg.BackoffMax = time.Hour })
+		a.r.Known(Node{Address: "member:1", UID: 2})
+		gone, member := &pa.PID{Address: "gone:1", Id: "x"}, &pa.PID{Address: "member:1", Id: "x"}
+		w, _ := a.watcher("w", gone, member)
+		a.tell(gone, "hello")
+		a.tell(member, "hello")
+		time.Sleep(23 * time.Hour)
+		wantTexts(t, "within a day", w.take())
+		time.Sleep(4 * time.Hour)
+		wantTexts(t, "after it", w.take(), "gone:1/x AddressTerminated")
+		if peers, dead := len(a.r.PeerStats()), len(a.deads()); peers != 1 || dead != 1 {
+			t.Errorf("got %d peers and %d dead letters, want one of each", peers, dead)
+		}
+	})
+}
