@@ -6,7 +6,9 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/internal/spread"
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
@@ -52,6 +54,24 @@ func TestSetsThatAreReadLate(t *testing.T) {
 			if got := slices.Collect(replicated.NewSet(name).At(k.Node(2)).All()); !slices.Equal(got, []string{"in " + name}) {
 				k.T.Errorf("set %q: got %q, want its one element", name, got)
 			}
+		}
+	})
+}
+
+// TestTombstonesOfANodeAlone go too, though it compares its tables with nobody.
+func TestTombstonesOfANodeAlone(t *testing.T) {
+	alone := func(int) clusterd.Config {
+		return clusterd.Config{Seeds: []string{"n1:1"}, Services: []clusterd.Service{replicated.Host()}}
+	}
+	clustertest.Run(t, 1, alone, func(k *clustertest.Kit) {
+		m := names.At(k.Node(1))
+		for i := range 60 {
+			must(k, m.Set(fmt.Sprint(i), "value"))
+			must(k, m.Delete(fmt.Sprint(i)))
+			time.Sleep(time.Minute)
+		}
+		if s, _ := replicated.StatsOf(k.Node(1)); s.Keys != 10 {
+			k.T.Errorf("got %d tombstones, want those of the last 10 minutes", s.Keys)
 		}
 	})
 }

@@ -40,6 +40,7 @@ const (
 // compare begins a comparison when it is time, and looks after the one that is on.
 func (m *Machine) compare() {
 	if len(m.view.Members) < 2 {
+		m.raiseMark() // no comparison will, and its tombstones would fill the tables
 		return
 	}
 	if p := m.pull; p != nil {
