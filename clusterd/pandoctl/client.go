@@ -17,6 +17,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/pando-go/pando/remote/textfile"
 )
 
 // How long it may take until anything answers, and until an answer is whole or a stream goes
@@ -55,7 +57,7 @@ func (p *program) client(o options) (*client, error) {
 		if err != nil {
 			return nil, usagef("-token-file: %s", err)
 		}
-		c.token = strings.TrimSpace(string(text))
+		c.token = strings.TrimSpace(textfile.Decode(text))
 	}
 	if o.ca != "" {
 		text, err := os.ReadFile(o.ca)
@@ -63,7 +65,7 @@ func (p *program) client(o options) (*client, error) {
 			return nil, usagef("-ca: %s", err)
 		}
 		roots := x509.NewCertPool()
-		if !roots.AppendCertsFromPEM(text) {
+		if !roots.AppendCertsFromPEM([]byte(textfile.Decode(text))) {
 			return nil, usagef("-ca %s: it has no certificate", o.ca)
 		}
 		p.transport.TLSClientConfig = &tls.Config{RootCAs: roots}

@@ -2,9 +2,12 @@ package main
 
 import (
 	"context"
+	"encoding/pem"
+	"errors"
 	"io"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -75,6 +78,27 @@ func TestEmptyWordsAreRefused(t *testing.T) {
 		}
 		if err := c.Node(1).Healthy(); err != nil {
 			c.T.Errorf("the node that was asked: %v", err)
+		}
+	})
+}
+
+// Editors on Windows mark their files, and its shell writes them in UTF-16.
+func TestFilesFromWindows(t *testing.T) {
+	server := httptest.NewTLSServer(nil)
+	server.Close()
+	ca := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
+	t.Chdir(t.TempDir())
+	for name, text := range map[string]string{"token": token + "\n", "ca": ca} {
+		text = strings.ReplaceAll(text, "\n", "\r\n")
+		wide := "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00"
+		if err := errors.Join(os.WriteFile(name+".marked", []byte("\ufeff"+text), 0o600), os.WriteFile(name+".wide", []byte(wide), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run(t, func(c *terminal) {
+		for _, form := range []string{".marked", ".wide"} {
+			c.want(0, "", "loglevel", "info", "-token-file", "token"+form)
+			c.want(0, "", "status", "-ca", "ca"+form)
 		}
 	})
 }
