@@ -73,7 +73,7 @@ func Parse(f *flag.FlagSet, args []string, positive ...string) error {
 	case err != nil:
 		return Usagef("%s: try %s -h", err, f.Name())
 	case f.NArg() > 0:
-		return Usagef("%s: unexpected argument %q", f.Name(), f.Arg(0))
+		return Usagef("unexpected argument %q: try %s -h", f.Arg(0), f.Name())
 	}
 	for _, name := range positive {
 		value := f.Lookup(name).Value.String()

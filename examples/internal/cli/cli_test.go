@@ -22,7 +22,7 @@ func TestExitCodes(t *testing.T) {
 		{"-n 0", nil, 2, "-n 0: it must be above zero"},
 		{"-n -3", nil, 2, "-n -3: it must be above zero"},
 		{"-pause 0", nil, 2, "-pause 0s: it must be above zero"},
-		{"-n 3 more", nil, 2, `unexpected argument "more"`},
+		{"-n 3 more", nil, 2, `count: unexpected argument "more": try count -h`},
 		{"", errors.New("the disk is full"), 1, "count: the disk is full\n"},
 		{"", fmt.Errorf("read: %w", Usagef("-n is missing")), 2, "count: read: -n is missing\n"},
 	} {
