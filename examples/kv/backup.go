@@ -110,10 +110,10 @@ func draftOf(flagName, folder string) (string, error) {
 	return draft, nil
 }
 
-// wantEmpty refuses a folder that has more than a draft.
+// wantEmpty refuses a folder that has more than a draft, or than a new file system has.
 func wantEmpty(folder string) error {
 	list, err := os.ReadDir(folder)
-	if slices.ContainsFunc(list, func(e os.DirEntry) bool { return e.Name() != innerDraft }) {
+	if slices.ContainsFunc(list, func(e os.DirEntry) bool { return e.Name() != innerDraft && e.Name() != "lost+found" }) {
 		return errors.New("it is not empty, and nothing is written over")
 	}
 	return err

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -107,6 +108,24 @@ func TestBackupIsNoDirOfANode(t *testing.T) {
 	if list, _ := os.ReadDir(dir); err == nil || !strings.Contains(err.Error(), "kv restore -from") || len(list) != 1 {
 		t.Errorf("got %v and %v, want a word on kv restore and no new file", err, list)
 	}
+}
+
+// Only commas stand between folders: a blank belongs to the name.
+func TestFoldersWithBlanks(t *testing.T) {
+	for list, want := range map[string][]string{"": nil, "My Backups/monday": {"My Backups/monday"}, "a, b c,": {"a", "b c"}} {
+		if got := foldersOf(list); !slices.Equal(got, want) {
+			t.Errorf("%q: got %q, want %q", list, got, want)
+		}
+	}
+}
+
+// A new file system has the folder lost+found.
+func TestNewDiskIsEmpty(t *testing.T) {
+	disk := t.TempDir()
+	must(t, os.Mkdir(filepath.Join(disk, "lost+found"), 0o700))
+	draft, err := draftOf("to", disk)
+	must(t, err)
+	must(t, publish(draft, disk))
 }
 
 // Ctrl-C ends a backup at once, also while a node that is held still does not answer.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
@@ -13,7 +14,6 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 
 	"github.com/pando-go/pando/examples/internal/cli"
-	"github.com/pando-go/pando/examples/internal/endpoint"
 )
 
 const restoreAbout = `kv restore makes the folder of the first node of a new cluster from copies: those of
@@ -39,12 +39,12 @@ func restoreMain(args []string, out, errs io.Writer) error {
 	if from == "" {
 		return cli.Usagef("-from is missing: give it a folder that kv backup made")
 	}
-	copies, err := openCopies(endpoint.Split(from))
+	copies, err := openCopies(foldersOf(from))
 	defer closeAll(copies)
 	if err != nil {
 		return cli.Usagef("-from: %s", err)
 	}
-	folders := endpoint.Split(to)
+	folders := foldersOf(to)
 	if len(folders) == 0 {
 		folders = []string{""}
 	}
@@ -64,6 +64,16 @@ func restoreMain(args []string, out, errs io.Writer) error {
 		say(out, "%s is complete: start a node with -dir %s", folder, folder)
 	}
 	return nil
+}
+
+// foldersOf splits a list at its commas. A name may have blanks within it.
+func foldersOf(list string) (folders []string) {
+	for name := range strings.SplitSeq(list, ",") {
+		if name = strings.TrimSpace(name); name != "" {
+			folders = append(folders, name)
+		}
+	}
+	return folders
 }
 
 // restore makes all folders or none.
