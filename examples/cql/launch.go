@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -92,7 +93,7 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 			return cfg, cli.Usagef("-%s %s: want an IP address with %d others after it, such as 127.0.0.1:9042", f.name, f.address, nodesAtStart-1)
 		}
 	}
-	return cfg, errors.Join(cfg.limits.check(), cfg.access.check())
+	return cfg, errors.Join(endpoint.Apart(rowOf(cfg.clients), rowOf(cfg.listen), rowOf(cfg.admin)), cfg.limits.check(), cfg.access.check())
 }
 
 // rowOf returns the addresses of all nodes, nil if the first one is no number or has no next.
@@ -115,6 +116,9 @@ func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen
 		defer mu.Unlock()
 		fmt.Fprintf(out, format+"\n", args...)
 	}
+	if line := unserved(cfg.dir, clients); line != "" {
+		tell("%s", line)
+	}
 	var nodes []launcher.Node
 	for i, name := range clients {
 		nodes = append(nodes, launcher.Node{Name: "node " + name, Args: nodeArgs(cfg, listen, clients, i), Line: func(line string) { tell("%s | %s", name, line) }})
@@ -132,8 +136,7 @@ func nodeArgs(cfg launchConfig, listen, clients []string, i int) []string {
 	args := []string{"node", "-until-eof", "-name", cfg.name, "-listen", listen[i], "-clients", clients[i], "-seeds", strings.Join(listen[:2], ",")}
 	args = append(args, cfg.pass...)
 	if cfg.dir != "" {
-		host, _, _ := net.SplitHostPort(clients[i])
-		args = append(args, "-dir", filepath.Join(cfg.dir, strings.ReplaceAll(host, ":", "-")))
+		args = append(args, "-dir", filepath.Join(cfg.dir, folderOf(clients[i])))
 	}
 	if cfg.admin != "" {
 		args = append(args, "-admin", rowOf(cfg.admin)[i])
@@ -145,6 +148,25 @@ func nodeArgs(cfg launchConfig, listen, clients []string, i int) []string {
 		return append(args, "-v")
 	}
 	return append(args, "-q")
+}
+
+// folderOf is the name of a node's folder in the launcher's directory.
+func folderOf(clients string) string {
+	host, _, _ := net.SplitHostPort(clients)
+	return strings.ReplaceAll(host, ":", "-")
+}
+
+// unserved tells of the rows in a directory that the launcher's nodes do not serve, "" if there
+// are none.
+func unserved(dir string, clients []string) string {
+	there := nodesIn(dir)
+	switch {
+	case dir != "" && hasID(dir):
+		return fmt.Sprintf("%s is the folder of a single node, whose rows are not served: start that one with cql node -dir %[1]s", dir)
+	case len(there) > 0 && !slices.ContainsFunc(clients, func(a string) bool { return slices.Contains(there, folderOf(a)) }):
+		return fmt.Sprintf("%s has the rows of other nodes, too, which are not served: those at %s for clients", dir, strings.Join(there, ", "))
+	}
+	return ""
 }
 
 // welcome waits until all nodes answer, and says how to use them.

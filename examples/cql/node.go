@@ -81,7 +81,8 @@ func parseNode(args []string, w io.Writer) (*nodeConfig, error) {
 	if cfg.replicas < 1 || cfg.replicas > 7 {
 		return cfg, cli.Usagef("-replicas %d: want 1 to 7", cfg.replicas)
 	}
-	return cfg, errors.Join(cfg.Check(), endpoint.Check("clients", cfg.clients), cfg.limits.check(), cfg.access.check())
+	apart := endpoint.Apart([]string{cfg.clients}, []string{cfg.Listen}, []string{cfg.Admin})
+	return cfg, errors.Join(cfg.Check(), endpoint.Check("clients", cfg.clients), apart, cfg.limits.check(), cfg.access.check())
 }
 
 // run runs the node until ctx ends, then makes it leave; again cuts that short.
@@ -170,9 +171,12 @@ func keep(cfg *nodeConfig) (id string, services []clusterd.Service, err error) {
 	return id, []clusterd.Service{ring.Host(ring.Config{Copies: cfg.replicas, Store: rows}), replicated.Host(replicated.StoredIn(schema))}, nil
 }
 
+// idFile is where a node's directory has its UUID.
+const idFile = "id"
+
 // idIn returns the UUID that is kept in a directory, a new one if there is none.
 func idIn(dir string) (string, error) {
-	file := filepath.Join(dir, "id")
+	file := filepath.Join(dir, idFile)
 	text, err := os.ReadFile(file)
 	id := strings.TrimSpace(string(text))
 	switch {
@@ -183,12 +187,8 @@ func idIn(dir string) (string, error) {
 	case err != nil && !errors.Is(err, os.ErrNotExist):
 		return "", cli.Usagef("-dir: %s", err)
 	}
-	list, _ := os.ReadDir(dir) // a new directory has no folders
-	for _, e := range list {
-		folder := filepath.Join(dir, e.Name())
-		if _, err := os.Stat(filepath.Join(folder, "id")); err == nil {
-			return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, folder)
-		}
+	if there := nodesIn(dir); len(there) > 0 {
+		return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", cli.Usagef("-dir: %s", err)
@@ -198,4 +198,21 @@ func idIn(dir string) (string, error) {
 		return "", cli.Usagef("-dir: %s", err)
 	}
 	return id, nil
+}
+
+// nodesIn are the folders of nodes in a directory, which a launcher has made.
+func nodesIn(dir string) (names []string) {
+	list, _ := os.ReadDir(dir) // what is no directory has none
+	for _, e := range list {
+		if hasID(filepath.Join(dir, e.Name())) {
+			names = append(names, e.Name())
+		}
+	}
+	return names
+}
+
+// hasID tells whether a node has used a directory.
+func hasID(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, idFile))
+	return err == nil
 }

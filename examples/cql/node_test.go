@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -15,5 +16,37 @@ func TestDirOfTheLauncher(t *testing.T) {
 	}
 	if _, err := idIn(dir); err == nil || !strings.Contains(err.Error(), own) {
 		t.Errorf("got %v, want a word on its folders", err)
+	}
+}
+
+// The launcher's nodes have folders that are named by their addresses. Rows elsewhere in its
+// directory are not forgotten without a word.
+func TestRowsThatAreNotServed(t *testing.T) {
+	dir := t.TempDir()
+	own := filepath.Join(dir, "127.0.0.1")
+	if _, err := idIn(own); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ dir, clients, want string }{
+		{"", "127.0.0.1:9042", ""},
+		{dir, "127.0.0.1:9042", ""},
+		{dir, "127.0.0.11:9042", "those at 127.0.0.1"},
+		{own, "127.0.0.1:9042", "cql node -dir " + own},
+	} {
+		if got := unserved(c.dir, rowOf(c.clients)); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("-dir %s -clients %s: got %q, want %q", c.dir, c.clients, got, c.want)
+		}
+	}
+}
+
+func TestSameAddressTwice(t *testing.T) {
+	for _, line := range []string{"-listen 127.0.0.2:9042", "-admin 127.0.0.1:9042", "-admin 127.0.0.3:7000"} {
+		if _, err := parseLaunch(strings.Fields(line), io.Discard); err == nil || !strings.Contains(err.Error(), "is both") {
+			t.Errorf("%s: got %v, want the address that two flags have", line, err)
+		}
+	}
+	_, err := parseNode(strings.Fields("-listen 127.0.0.4:7000 -clients 127.0.0.4:7000 -seeds 127.0.0.1:7000"), io.Discard)
+	if err == nil || !strings.Contains(err.Error(), "is both") {
+		t.Errorf("a node: got %v, want the same", err)
 	}
 }

@@ -1,11 +1,15 @@
 package main
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // TestDirOfOthers: the launcher's directory is none of a node, and the keys of other ports
@@ -45,5 +49,58 @@ func TestSameAddressTwice(t *testing.T) {
 	_, err = parseNode([]string{"-listen", "127.0.0.1:7104", "-clients", "127.0.0.1:7104"}, &out)
 	if err == nil || !strings.Contains(err.Error(), "is both") {
 		t.Errorf("a node: got %v, want the same", err)
+	}
+}
+
+// The launcher's nodes have folders of their own, so they do not serve what kv restore has made.
+// The launcher says so, and the restored folder stays that of a node.
+func TestLauncherInARestoredFolder(t *testing.T) {
+	dir := t.TempDir()
+	s, err := boltstore.Open(dir)
+	must(t, err)
+	must(t, s.Close())
+	_, err = idIn(filepath.Join(dir, "7001"))
+	must(t, err)
+	if got := unserved(dir, []string{"127.0.0.1:7001"}); len(got) != 1 || !strings.Contains(got[0], "kv node -dir "+dir) {
+		t.Errorf("the launcher: got %q, want a word on kv node", got)
+	}
+	if _, err := idIn(dir); err != nil {
+		t.Errorf("a node: %v", err)
+	}
+}
+
+func TestLauncherInABackup(t *testing.T) {
+	dir := t.TempDir()
+	if got := unserved(dir, []string{"127.0.0.1:7001"}); got != nil {
+		t.Errorf("an empty folder: got %q", got)
+	}
+	backupIn(t, dir)
+	if got := unserved(dir, []string{"127.0.0.1:7001"}); len(got) != 1 || !strings.Contains(got[0], "kv restore -from "+dir) {
+		t.Errorf("got %q, want a word on kv restore", got)
+	}
+}
+
+// What all nodes would refuse, or one of them, is told once, and no node is started.
+func TestSystemLauncherStartsNoPart(t *testing.T) {
+	proctest.Skip(t)
+	both := rows(t, 2)
+	for want, flags := range map[string][]string{
+		"is both -clients and -admin": {"-admin", both[1][0]},
+		"is both -listen and -admin":  {"-admin", both[0][0]},
+		"it needs -level":             {"-level", "memory", "-dir", t.TempDir()},
+	} {
+		p := start(t, append(flags, "-listen", both[0][0], "-clients", both[1][0])...)
+		if code := p.Ends(upTime); code != 2 || !strings.Contains(p.Log.String(), want) {
+			t.Errorf("%v: got code %d and %q, want 2 and %q", flags, code, p.Log.String(), want)
+		}
+	}
+}
+
+func TestAllMissingFlagsAreTold(t *testing.T) {
+	_, err := parseNode(nil, io.Discard)
+	for _, name := range []string{"-listen", "-clients", "-seeds"} {
+		if err == nil || !strings.Contains(err.Error(), name+" is missing") {
+			t.Errorf("got %v, want a word on %s", err, name)
+		}
 	}
 }

@@ -75,12 +75,26 @@ func launchMain(args []string, out, errs io.Writer) error {
 	if err := errors.Join(endpoint.Free("listen", listen), endpoint.Free("clients", clients), endpoint.Free("admin", admins)); err != nil {
 		return err
 	}
-	if err := endpoint.Apart("clients", clients, "listen", listen); err != nil {
+	if err := endpoint.Apart(clients, listen, admins); err != nil {
 		return err
 	}
 	ctx, again, release := clusterd.UntilSignal(context.Background())
 	defer release()
 	return launch(ctx, again, cfg, listen, clients, &lineWriter{w: out})
+}
+
+// unserved tells of the keys in a directory that the launcher's nodes do not serve.
+func unserved(dir string, clients []string) (lines []string) {
+	if others := otherNodes(dir, clients); len(others) > 0 {
+		lines = append(lines, fmt.Sprintf("%s has the keys of other nodes, too, which are not served: those with the ports %s for clients", dir, strings.Join(others, ", ")))
+	}
+	switch {
+	case isBackup(dir):
+		lines = append(lines, fmt.Sprintf("%s is a backup, whose keys are not served: make a node's folder of it with kv restore -from %[1]s -to NEW-FOLDER", dir))
+	case hasStore(dir):
+		lines = append(lines, fmt.Sprintf("%s is the folder of a single node, whose keys are not served: start that one with kv node -dir %[1]s", dir))
+	}
+	return lines
 }
 
 // otherNodes are those of a directory if none of them is one of these: their keys are not
@@ -122,7 +136,7 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
 	}
-	if _, err := parseLevel(cfg.level); err != nil {
+	if err := checkLevel(cfg.level, cfg.dir); err != nil {
 		return cfg, err
 	}
 	cfg.pass = passedOn(f)
@@ -136,8 +150,8 @@ func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen
 		return fmt.Errorf("find this program: %w", err)
 	}
 	tell := func(format string, args ...any) { say(out, format, args...) }
-	if others := otherNodes(cfg.dir, clients); len(others) > 0 {
-		tell("%s has the keys of other nodes, too, which are not served: those with the ports %s for clients", cfg.dir, strings.Join(others, ", "))
+	for _, line := range unserved(cfg.dir, clients) {
+		tell("%s", line)
 	}
 	var children []*launcher.Child
 	defer func() { launcher.Stop(again, children, stopTime, tell) }()

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -123,34 +124,27 @@ func parseNode(args []string, w io.Writer) (nodeConfig, error) {
 }
 
 func (cfg nodeConfig) check() error {
-	for _, f := range []struct{ name, address string }{{"listen", cfg.listen}, {"clients", cfg.clients}} {
-		if err := endpoint.Check(f.name, f.address); err != nil {
-			return err
-		}
-	}
+	faults := []error{endpoint.Check("listen", cfg.listen), endpoint.Check("clients", cfg.clients)}
 	if cfg.advertise != "" {
-		if err := endpoint.Check("advertise", cfg.advertise); err != nil {
-			return err
-		}
+		faults = append(faults, endpoint.Check("advertise", cfg.advertise))
 	}
 	if cfg.admin != "" {
-		if err := endpoint.Check("admin", cfg.admin); err != nil {
-			return err
-		}
-	}
-	if err := endpoint.Apart("clients", []string{cfg.clients}, "listen", []string{cfg.listen}); err != nil {
-		return err
-	}
-	if _, err := parseLevel(cfg.acks); err != nil {
-		return err
-	}
-	if cfg.acks == levelMemory && cfg.dir != "" {
-		return cli.Usagef("-dir keeps what is replicated: it needs -level async, quorum or all")
+		faults = append(faults, endpoint.Check("admin", cfg.admin))
 	}
 	if cfg.replicas < 1 || cfg.replicas > 7 {
-		return cli.Usagef("-replicas %d: want 1 to 7", cfg.replicas)
+		faults = append(faults, cli.Usagef("-replicas %d: want 1 to 7", cfg.replicas))
 	}
-	return cfg.limits.check()
+	apart := endpoint.Apart([]string{cfg.clients}, []string{cfg.listen}, []string{cfg.admin})
+	return errors.Join(append(faults, apart, checkLevel(cfg.acks, cfg.dir), cfg.limits.check())...)
+}
+
+// checkLevel refuses a -level that there is not, or that does not go with -dir.
+func checkLevel(name, dir string) error {
+	if name == levelMemory && dir != "" {
+		return cli.Usagef("-dir keeps what is replicated: it needs -level async, quorum or all")
+	}
+	_, err := parseLevel(name)
+	return err
 }
 
 // levelMemory is the value of -level for slots that are not replicated.
@@ -212,13 +206,11 @@ func idIn(dir string) (string, error) {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return "", cli.Usagef("-dir: %s", err)
 	}
-	if there := nodesIn(dir); len(there) > 0 {
+	if there := nodesIn(dir); len(there) > 0 && !hasStore(dir) {
 		return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
-	for _, file := range copiesIn(dir) {
-		if isID(strings.TrimSuffix(filepath.Base(file), copySuffix)) {
-			return "", cli.Usagef("-dir %s is a backup: make a node's folder of it with kv restore -from %s -to NEW-FOLDER", dir, dir)
-		}
+	if isBackup(dir) {
+		return "", cli.Usagef("-dir %s is a backup: make a node's folder of it with kv restore -from %s -to NEW-FOLDER", dir, dir)
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", cli.Usagef("-dir: %s", err)
@@ -228,6 +220,19 @@ func idIn(dir string) (string, error) {
 		return "", cli.Usagef("-dir: %s", err)
 	}
 	return id, nil
+}
+
+// storeFile is where boltstore keeps the data of a directory.
+const storeFile = "shards.db"
+
+// hasStore tells whether a node has kept its keys in a directory, or kv restore has made it.
+func hasStore(dir string) bool { return slices.Contains(copiesIn(dir), filepath.Join(dir, storeFile)) }
+
+// isBackup tells whether a directory has the files that kv backup writes.
+func isBackup(dir string) bool {
+	return slices.ContainsFunc(copiesIn(dir), func(file string) bool {
+		return isID(strings.TrimSuffix(filepath.Base(file), copySuffix))
+	})
 }
 
 func isID(text string) bool {

@@ -5,7 +5,6 @@ package endpoint
 import (
 	"errors"
 	"net"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -46,11 +45,18 @@ func Next(flagName, address string, n int) (string, error) {
 	return net.JoinHostPort(host, strconv.Itoa(p+n)), nil
 }
 
-// Apart refuses an address that two flags give away, whose lists of addresses these are.
-func Apart(flagName string, list []string, other string, others []string) error {
-	for _, a := range list {
-		if slices.Contains(others, a) {
-			return cli.Usagef("%s is both -%s and -%s: choose addresses further apart", a, flagName, other)
+// Apart refuses an address that two of the flags -clients, -listen and -admin give away.
+func Apart(clients, listen, admin []string) error {
+	flags := map[string]string{} // by address
+	for _, f := range []struct {
+		name      string
+		addresses []string
+	}{{"clients", clients}, {"listen", listen}, {"admin", admin}} {
+		for _, a := range f.addresses {
+			if other, ok := flags[a]; ok && a != "" {
+				return cli.Usagef("%s is both -%s and -%s: choose addresses further apart", a, other, f.name)
+			}
+			flags[a] = f.name
 		}
 	}
 	return nil
