@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"crypto/subtle"
 	"crypto/tls"
 	"crypto/x509"
@@ -139,10 +140,22 @@ func (g *guest) dialed(conn net.Conn, address string) (net.Conn, error) {
 // flags are what redis-cli needs to be let in.
 func (g *guest) flags() (text string) {
 	if g.cert != "" {
-		text = " --tls --cacert " + g.cert
+		text = " --tls --cacert " + g.authority()
 	}
 	if g.password != "" {
 		text += " --askpass"
 	}
 	return text
+}
+
+// authority is the file by which a client trusts the nodes. That of their own certificate will do
+// only if it ends with one that has signed itself.
+func (g *guest) authority() string {
+	if pair, err := endpoint.LoadPair(g.cert, g.key); err == nil {
+		last, err := x509.ParseCertificate(pair.Certificate[len(pair.Certificate)-1])
+		if err == nil && bytes.Equal(last.RawIssuer, last.RawSubject) {
+			return g.cert
+		}
+	}
+	return "AUTHORITY-FILE"
 }

@@ -1,8 +1,12 @@
 package main
 
 import (
+	"crypto/rand"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/pem"
+	"io"
+	"net"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -10,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/examples/internal/endpoint"
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
@@ -76,6 +81,41 @@ func certificate(t *testing.T) (cert, key string) {
 		return path
 	}
 	return write("cert.pem", "CERTIFICATE", s.Certificate().Raw), write("key.pem", "PRIVATE KEY", private)
+}
+
+// redis-cli takes a certificate for its own authority only if it has signed itself.
+func TestCommandForACertificateOfAnAuthority(t *testing.T) {
+	cert, key := certificate(t)
+	as := guest{access: access{cert: cert, key: key}}
+	if got, want := as.flags(), " --tls --cacert "+cert; got != want {
+		t.Errorf("signed by itself: got %q, want %q", got, want)
+	}
+	ca, err := endpoint.LoadPair(cert, key)
+	must(t, err)
+	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{Subject: pkix.Name{CommonName: "n1"}}, ca.Leaf, ca.Leaf.PublicKey, ca.PrivateKey)
+	must(t, err)
+	must(t, os.WriteFile(cert, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o600))
+	if got, want := as.flags(), " --tls --cacert AUTHORITY-FILE"; got != want {
+		t.Errorf("signed by an authority: got %q, want %q", got, want)
+	}
+}
+
+func TestBackupNamesTheMissingFlag(t *testing.T) {
+	for reply, want := range map[string]string{"": "-client-tls-ca", "-" + errNoAuth + "\r\n": "-requirepass-file"} {
+		ln, err := net.Listen("tcp", "127.0.0.1:0")
+		must(t, err)
+		defer ln.Close()
+		go func() {
+			if conn, err := ln.Accept(); err == nil {
+				defer conn.Close()
+				_, _ = conn.Read(make([]byte, 100))
+				_, _ = io.WriteString(conn, reply) // TLS closes without a reply
+			}
+		}()
+		if _, err := backup(t.Context(), &guest{}, ln.Addr().String(), t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("after %q: got %v, want a word on %s", reply, err, want)
+		}
+	}
 }
 
 // TestSystemSecureClients: redis-cli and kv backup with a password, over TLS.

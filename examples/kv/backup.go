@@ -192,7 +192,11 @@ func request(ctx context.Context, as *guest, address, command string) (conn net.
 		line, err = exchange(conn, in, strings.Fields(command)...)
 	}
 	switch {
+	case errors.Is(err, io.EOF) && as.ca == "" && as.cert == "":
+		err = errors.New("it closes the connection: if it talks in TLS, name its authority with -client-tls-ca")
 	case err != nil:
+	case line == "-"+errNoAuth:
+		err = errors.New("it wants a password: give it with -requirepass-file")
 	case strings.HasPrefix(line, "$"):
 		size, err = strconv.ParseInt(line[1:], 10, 64)
 	case strings.HasPrefix(line, "-"):
