@@ -28,7 +28,7 @@ import (
 const nodeAbout = `cql node runs one node of a database for Cassandra's clients.
 
 A list of seeds with the node itself at its head makes it the first seed: the
-only one that may found the cluster. The others join through any seed. All
+only one that may form the cluster. The others join through any seed. All
 nodes are equal once they are in. Rows can be written and read as soon as there
 are as many nodes as -replicas says.
 
@@ -67,7 +67,7 @@ func parseNode(args []string, w io.Writer) (*nodeConfig, error) {
 	cfg := &nodeConfig{limits: defaultLimits()}
 	f := cli.Flags("cql node", nodeAbout, w)
 	cfg.Flags(f, "cql", ": clients take it for the data center")
-	f.StringVar(&cfg.clients, "clients", "", "`address` for clients, whom it is told to them with (required)")
+	f.StringVar(&cfg.clients, "clients", "", "`address` for clients, at which the other nodes announce this one, too (required)")
 	f.StringVar(&cfg.dir, "dir", "", "`directory` for what survives a restart; without one a restarted node is a new, empty one")
 	f.IntVar(&cfg.replicas, "replicas", 3, "`number` of nodes that keep each row; the same on all nodes")
 	fast := f.Bool("fast", false, "notice a dead node sooner: timings for a quiet local network; the same on all nodes")

@@ -6,6 +6,7 @@
 #
 # Pods know each other by the names that a StatefulSet gives them, so they ask nothing of
 # the API server and have no rights there. The network is trusted: docs/security.md.
+# The admin port is for probes and questions. Set no PANDO_TOKEN: kv takes one on loopback only.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: kv}

@@ -36,7 +36,7 @@ import (
 const nodeAbout = `kv node runs one node of the key-value server.
 
 A list of seeds with the node itself at its head makes it the first seed: the
-only one that may found the cluster. The others join through any seed. All
+only one that may form the cluster. The others join through any seed. All
 nodes are equal once they are in, and slots move to them by themselves.
 
 Examples, one in each of three terminals:
@@ -92,7 +92,7 @@ func parseNode(args []string, w io.Writer) (nodeConfig, error) {
 	f := cli.Flags("kv node", nodeAbout, w)
 	f.StringVar(&cfg.listen, "listen", "", "`address` for the other nodes; also this node's name in the cluster (required)")
 	f.StringVar(&cfg.advertise, "advertise", "", "`address` at which the others reach it, if that is not -listen")
-	f.StringVar(&cfg.clients, "clients", "", "`address` for clients, whom it is told to them with (required)")
+	f.StringVar(&cfg.clients, "clients", "", "`address` for clients, at which the other nodes announce this one, too (required)")
 	cfg.seeds.Flags(f)
 	f.StringVar(&cfg.admin, "admin", "", adminflag.Usage)
 	f.StringVar(&cfg.name, "name", "kv", "`name` of the cluster: nodes of another name are refused")

@@ -18,7 +18,7 @@ import (
 )
 
 // Usage is the flag's help text.
-const Usage = "`address` for pandoctl, probes and Prometheus; commands need the token that is in $PANDO_TOKEN here. Default none"
+const Usage = "`address` for pandoctl, probes and Prometheus; commands need the token that is in $PANDO_TOKEN here, and an address on loopback. Default none"
 
 // JSONUsage is the help text of the flag -log-json.
 const JSONUsage = "log a JSON object a line, for programs that collect logs"
