@@ -103,7 +103,7 @@ func (n *Node) enterPhase(p Phase) {
 		return
 	}
 	n.background.Go(func() {
-		ctx, cancel := n.untilHalt(n.looped)
+		ctx, cancel := n.untilHalt()
 		defer cancel()
 		n.runTasks(ctx, p, tasks)
 		n.inbox.Put(phaseOver{p}, 0)

@@ -465,3 +465,38 @@ func TestLeaveBeforeThereAreEnoughMembers(t *testing.T) {
 		}
 	})
 }
+
+// TestTasksOutlastTheCluster: when all leave together the others may be through first, which
+// ends the cluster. That cuts no task short.
+func TestTasksOutlastTheCluster(t *testing.T) {
+	for _, phase := range []Phase{BeforeLeave, HandedOver} {
+		for name, end := range map[string]func(*Node){
+			"close":    func(n *Node) { _ = n.Close() },
+			"shutdown": func(n *Node) { _ = n.Shutdown(context.Background()) },
+		} {
+			t.Run(phase.String()+"/"+name, func(t *testing.T) {
+				nodeTest(t, func(t *testing.T, c *cluster) {
+					nodes := c.startAll("a:1", "b:1", "c:1")
+					var d diary
+					for i, n := range nodes {
+						n.OnLeave(phase, "slow", func(ctx context.Context) error {
+							select {
+							case <-time.After(time.Duration(i*i) * time.Second):
+								d.note(n.address)
+							case <-ctx.Done():
+							}
+							return nil
+						})
+					}
+					for _, n := range nodes {
+						go end(n)
+					}
+					for _, n := range nodes {
+						<-n.Done()
+					}
+					wantLines(t, d.read(), "a:1", "b:1", "c:1")
+				})
+			})
+		}
+	}
+}

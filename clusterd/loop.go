@@ -429,7 +429,7 @@ func (n *Node) lastPhases() {
 	if n.halted() {
 		return
 	}
-	ctx, cancel := n.untilHalt(nil)
+	ctx, cancel := n.untilHalt()
 	defer cancel()
 	p := AfterLeave
 	if n.orderly {
@@ -445,8 +445,8 @@ func (n *Node) lastPhases() {
 // finish stops everything that Start began, in the reverse order.
 func (n *Node) finish() {
 	close(n.looped)
-	n.background.Wait()
 	n.dropFence() // nothing hosted begins any more
+	n.background.Wait()
 	n.lastPhases()
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()

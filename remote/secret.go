@@ -89,7 +89,7 @@ func (c *Config) secretSource() (func() joinSecrets, error) {
 			return s, err
 		})
 		if err != nil {
-			return nil, fmt.Errorf("SecretFile: %w", err)
+			return nil, fmt.Errorf("file of join secrets: %w", err)
 		}
 		return file.get, nil
 	case len(c.Secrets) == 0:
