@@ -43,7 +43,7 @@ func problems(o Overview) []Problem {
 	if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.OtherCluster != "" }); i >= 0 { // each that has heard of it says the same
 		say(true, "", o.Nodes[i].OtherCluster, yieldCure)
 	}
-	if n := withoutPrimary(o.Shards.Shards); n > 0 {
+	if n := withoutPrimary(o.Shards.Shards); n > 0 && len(o.Cluster.Members) > 0 { // a node that has not joined knows of none
 		say(true, "", fmt.Sprintf("%d durable shards have no primary: their entities do not answer", n),
 			"start the nodes that have their copies, the one that was stopped last among them; it passes by itself while a majority of them is left. If they are gone for good, restore what is left into a new cluster")
 	}
@@ -55,7 +55,10 @@ func problems(o Overview) []Problem {
 		say(false, "", fmt.Sprintf("%d copies of the ring's ranges are gone or being made", n),
 			"stop no other node until they are there; if a node is gone, start it again, or another one")
 	}
-	if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NodesMissing > 0 }); i >= 0 {
+	if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NoQuorum > 0 }); i >= 0 {
+		say(true, "", fmt.Sprintf("%d ranges of the ring have lost most of their copies: calls at Quorum fail", o.Nodes[i].Ring.NoQuorum),
+			"start the nodes that are gone, with their directories")
+	} else if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NodesMissing > 0 }); i >= 0 {
 		say(false, "", fmt.Sprintf("nodes missing in the ring: %d; if one more stops, calls at Quorum may fail", o.Nodes[i].Ring.NodesMissing),
 			"start the node that is gone, or another one")
 	}

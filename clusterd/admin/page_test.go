@@ -76,6 +76,10 @@ func TestProblems(t *testing.T) {
 		"copies":      {func(o *Overview) { o.Shards.Shards = []Shard{{Primary: "a:1", Missing: 2}} }, false, "2 copies of durable shards are gone"},
 		"ring":        {func(o *Overview) { o.Nodes[0].Ring = &Ring{Filling: 2} }, false, "2 copies of the ring's ranges are gone"},
 		"small ring":  {func(o *Overview) { o.Nodes[0].Ring = &Ring{NodesMissing: 1} }, false, "nodes missing in the ring: 1"},
+		"no quorum":   {func(o *Overview) { o.Nodes[0].Ring = &Ring{NodesMissing: 2, NoQuorum: 5} }, true, "5 ranges of the ring have lost most"},
+		"refused": {func(o *Overview) {
+			*o = Overview{Nodes: []Report{{Address: "a:1", Reason: "another name"}}, Shards: Shards{Shards: []Shard{{}}}}
+		}, true, "another name"},
 		"unfinalized": {func(o *Overview) { o.Cluster.Finalized = 1 }, false, "until the upgrade is finalized"},
 		"leaving":     {func(o *Overview) { o.Nodes[0] = Report{Address: "a:1", Status: "leaving", Reason: "it leaves"} }, false, "it leaves"},
 		"fault":       {func(o *Overview) { o.Nodes[0].Store.Fault = "bad disk" }, true, "bad disk"},

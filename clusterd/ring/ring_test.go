@@ -340,3 +340,17 @@ func TestSmallMessages(t *testing.T) {
 		}
 	}
 }
+
+// TestStatusTellsOfNoQuorum: an operator learns that calls fail, not only that they soon may.
+func TestStatusTellsOfNoQuorum(t *testing.T) {
+	run(t, 3, onDisks([]*store.Memory{{}, {}, {}}), func(k kit) {
+		k.put(1, "a", "1", ring.All)
+		for gone, want := range []int{0, 512} {
+			k.Kill(3 - gone)
+			time.Sleep(time.Minute)
+			if st, err := ring.StatusOf(k.Node(1)); err != nil || st.NoQuorum != want {
+				k.T.Errorf("with %d nodes gone: %+v, %v; want %d ranges without a quorum", gone+1, st, err, want)
+			}
+		}
+	})
+}

@@ -26,6 +26,9 @@ type Status struct {
 	// NodesMissing is how many more nodes it takes for all copies of each key: there are fewer than
 	// Config.Copies, so that Quorum may need all of them. Every node tells the same.
 	NodesMissing int `json:"nodesMissing,omitempty"`
+	// NoQuorum is how many ranges have lost most of their copies, so that Quorum fails for their
+	// keys. Every node tells the same.
+	NoQuorum int `json:"noQuorum,omitempty"`
 	// Entries is how many keys it has, those that were deleted lately included.
 	Entries int `json:"entries"`
 	// StoreFault is why the disk cannot be written or read at the moment, "" if it can.
@@ -62,7 +65,7 @@ func (s *service) publish() {
 	m, st := s.machine.Status(), &Status{}
 	if id := s.machine.ID(); id != 0 {
 		st.ID = strconv.FormatUint(id, 16)
-		st.NodesMissing = max(s.cfg.Copies-m.Stores, 0)
+		st.NodesMissing, st.NoQuorum = max(s.cfg.Copies-m.Stores, 0), m.NoQuorum
 	} else if s.view.Number > 0 && m.Stores < s.cfg.Expect {
 		st.Waiting = fmt.Sprintf("there are %d of the %d nodes that form a new ring: start the others", m.Stores, s.cfg.Expect)
 	}

@@ -292,7 +292,7 @@ func (sh *shell) begin(now time.Time) {
 	}
 	_ = sh.svc.node.KeepsData(serviceName, shownID(ch.GetId())) // else the node has stopped
 	sh.setStatus(func(s *Status) { s.Store, s.Founded, s.Waiting = ch.GetId(), true, "" })
-	sh.svc.log.Info("durable shards are at work", "store", shownID(ch.GetId()), "node", shownID(sh.self))
+	sh.svc.log.Info("durable shards are at work", "store", shownID(ch.GetId()), "id", shownID(sh.self))
 }
 
 // firstMembers are the first replicas of a shard, the first primary first: a run of
