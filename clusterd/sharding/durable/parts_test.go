@@ -106,3 +106,21 @@ func TestFoldOfTooMany(t *testing.T) {
 		t.Errorf("got events, state and bytes %s, want 1 0 1", got)
 	}
 }
+
+// TestAssemble: parts that were cut from one snapshot are that snapshot again, and no copy of it.
+func TestAssemble(t *testing.T) {
+	whole := []byte("abcdef")
+	for name, c := range map[string]struct {
+		parts  [][]byte
+		want   string
+		shared bool
+	}{
+		"cut from one":     {[][]byte{whole[:2], whole[2:5], whole[5:]}, "abcdef", true},
+		"with a gap":       {[][]byte{whole[:2], whole[3:]}, "abdef", false},
+		"one is elsewhere": {[][]byte{whole[:2], whole[2:4], []byte("xy")}, "abcdxy", false},
+	} {
+		if got := assemble(c.parts); string(got) != c.want || (&got[0] == &whole[0]) != c.shared || string(whole) != "abcdef" {
+			t.Errorf("%s: got %q, want %q; shared should be %v", name, got, c.want, c.shared)
+		}
+	}
+}

@@ -95,7 +95,24 @@ func (r *record) stage(ch *durablepb.Change) {
 	for _, ev := range r.events[:n] {
 		r.bytes -= len(ev.data)
 	}
-	r.state, r.events, r.staged = bytes.Join(r.staged, nil), slices.Clone(r.events[n:]), nil
+	r.state, r.events, r.staged = assemble(r.staged), slices.Clone(r.events[n:]), nil
+}
+
+// assemble makes one snapshot of its parts. On the primary they were cut from one, which then
+// is not copied.
+func assemble(parts [][]byte) []byte {
+	whole := []byte{}
+	for i, part := range parts {
+		switch n := len(whole); {
+		case i == 0:
+			whole = part
+		case len(part) > 0 && n+len(part) <= cap(whole) && &whole[:n+1][n] == &part[0]:
+			whole = whole[:n+len(part)]
+		default:
+			return bytes.Join(parts, nil)
+		}
+	}
+	return whole
 }
 
 // size is about what an entity takes, 0 if it has no state.
