@@ -41,8 +41,13 @@ func (t *Tokens) stand(s *slot) {
 
 // dismiss ends that. Callers hold the lock.
 func (s *slot) dismiss() {
-	for _, q := range s.queues { // order: entities do not matter to each other
-		q.standing = nil
+	if s.host == nil {
+		return
+	}
+	for _, id := range s.host.always[s.slot] {
+		if q := s.queues[id]; q != nil {
+			q.standing = nil
+		}
 	}
 }
 

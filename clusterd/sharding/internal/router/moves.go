@@ -1,6 +1,8 @@
 package router
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -48,14 +50,38 @@ func (t *Tokens) redirect(a homes.Route) {
 	}
 }
 
+// A move of more than so many entities, or bytes of their states, is carried out beside the
+// node's goroutine. Smaller ones are not, so that they do not pile up. With hash tags any
+// number of entities may be in one slot.
+const (
+	manyEntities = 2 << 10
+	manyBytes    = 64 << 10
+)
+
+// carry does f for each slot, beside the node's goroutine if that is much work.
+func (t *Tokens) carry(much bool, list []*slot, f func(*slot)) {
+	all := func() {
+		for _, s := range list {
+			f(s)
+		}
+	}
+	if much {
+		t.walks.Go(all)
+	} else {
+		all()
+	}
+}
+
 // run starts what is asked for in slots whose tokens are here.
 func (t *Tokens) run(a homes.Run) {
-	cargo := map[uint16][]byte{}
+	cargo, size := map[uint16]*homes.Cargo{}, 0
 	for _, c := range a.Cargo {
-		cargo[c.Slot] = c.Data
+		cargo[c.Slot] = &c
+		size += len(c.Data)
 	}
 	host := t.kinds[a.Kind]
 	host.held.Add(int64(a.Slots.Len()))
+	var laden []*slot
 	for number := range a.Slots.Slots() {
 		k := key{a.Kind, number}
 		sh := t.shard(k)
@@ -66,29 +92,40 @@ func (t *Tokens) run(a homes.Run) {
 			continue
 		}
 		s := t.slot(k)
-		s.state, s.late = here, true
+		if s.state, s.late, s.cargo = here, true, cargo[number]; s.cargo != nil {
+			laden = append(laden, s)
+		}
 		t.stand(s)
-		t.unpack(s, cargo[number])
 		t.pumpAll(s)
 	}
+	t.carry(size > manyBytes, laden, func(s *slot) { t.unpack(s, cargo[s.slot]) })
 }
 
-// unpack gives the entities that ran at the former home their state.
-func (t *Tokens) unpack(s *slot, data []byte) {
-	if len(data) == 0 {
-		return
-	}
+// unpack gives the entities that ran at the former home their state, and starts them. The
+// slot may be lost meanwhile, or be released again.
+func (t *Tokens) unpack(s *slot, cargo *homes.Cargo) {
 	var c shardpb.Cargo
-	if err := proto.Unmarshal(data, &c); err != nil {
+	if err := proto.Unmarshal(cargo.Data, &c); err != nil {
 		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
-		return
+		c.Reset()
 	}
 	for _, e := range c.GetEntities() {
-		if id := e.GetId(); id != "" && slots.Of(id) == s.slot {
+		s.shard.Lock()
+		if id := e.GetId(); s.cargo == cargo && id != "" && slots.Of(id) == s.slot {
 			q := s.queue(id)
 			q.restored = e
 			t.tidy(q)
 		}
+		s.shard.Unlock()
+	}
+	s.shard.Lock()
+	if s.cargo == cargo {
+		s.cargo = nil
+	}
+	closed, onward := t.closed(s)
+	t.pumpAll(s)
+	if closed {
+		t.cfg.Closed(homes.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), Cargo: onward})
 	}
 }
 
@@ -96,24 +133,44 @@ func (t *Tokens) unpack(s *slot, data []byte) {
 func (t *Tokens) release(a homes.Release) *homes.Stopped {
 	out := &homes.Stopped{Kind: a.Kind, Slots: new(slots.Set)}
 	t.kinds[a.Kind].held.Add(-int64(a.Slots.Len()))
+	var busy []*slot
+	entities := 0
 	for number := range a.Slots.Slots() {
 		s := t.locked(key{a.Kind, number})
 		s.state = closing
 		s.dismiss()
-		s.stop(func(q *queue) { q.entity.moving.Store(true) })
 		if ok, cargo := t.closed(s); ok {
 			out.Slots.Add(number)
 			out.Cargo = append(out.Cargo, cargo...)
+		} else {
+			busy, entities = append(busy, s), entities+len(s.queues)
 		}
 		s.shard.Unlock()
 	}
+	t.carry(entities > manyEntities, busy, (*slot).close)
 	return out
+}
+
+// close tells what runs in a closing slot to stop, and to take its state along. Those that are
+// being spawned are told by who spawns them.
+func (s *slot) close() {
+	s.shard.Lock()
+	list := slices.Collect(maps.Values(s.queues))
+	s.shard.Unlock()
+	for _, q := range list {
+		q.lock()
+		if s.state == closing && q.entity != nil {
+			q.entity.moving.Store(true)
+			q.stop()
+		}
+		q.unlock()
+	}
 }
 
 // closed tells whether a closing slot has nothing left that runs, and what of
 // it moves on. It is then in transit. Callers hold the lock.
 func (t *Tokens) closed(s *slot) (bool, []homes.Cargo) {
-	if s.state != closing || s.open > 0 {
+	if s.state != closing || s.open > 0 || s.cargo != nil {
 		return false, nil
 	}
 	s.state = inTransit

@@ -224,9 +224,11 @@ func (r *Router) pumpAll(s *slot) { s.visit(r.pump) }
 // lock and gives it up.
 func (r *Router) abandon(s *slot) {
 	s.dismiss()
-	s.stop(func(q *queue) { q.dropped = true })
+	s.cargo = nil
 	var lost []held
 	for _, q := range s.queues { // order: entities do not matter to each other
+		q.dropped = q.entity != nil
+		q.stop() // one that is being spawned is told by who spawns it
 		lost = append(lost, r.takeAll(q)...)
 		q.restored = nil
 		r.tidy(q)

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
 	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
 )
 
@@ -39,6 +40,7 @@ type slot struct {
 	open    int32             // entities that must end before the slot can move
 	host    *kind             // nil if this node does not run entities of the kind by tokens
 	leaves  []*shardpb.Entity // states that move with the slot
+	cargo   *homes.Cargo      // states that came with it, until they are unpacked: nothing starts before
 	home    Home              // that runs a shard here; nil for tokens
 	late    bool              // messages of this node may still come by the old home
 }
@@ -117,17 +119,6 @@ func (s *slot) visit(f func(*queue)) {
 			continue
 		}
 		f(q)
-	}
-}
-
-// stop tells all that runs in a slot to stop. Those that are being spawned are told by
-// who spawns them. Callers hold the lock.
-func (s *slot) stop(mark func(*queue)) {
-	for _, q := range s.queues { // order: entities do not matter to each other
-		if q.entity != nil {
-			mark(q)
-		}
-		q.stop()
 	}
 }
 

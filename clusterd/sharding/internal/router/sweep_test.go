@@ -9,6 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
@@ -24,10 +27,19 @@ func (n *counter) Receive(c *actor.Context[int], _ int) error {
 	return nil
 }
 
+func (n *counter) Snapshot() (proto.Message, error) { return wrapperspb.Int64(int64(*n)), nil }
+
+func (n *counter) Restore(m proto.Message) error {
+	*n = counter(m.(*wrapperspb.Int64Value).Value)
+	return nil
+}
+
 // alone is a router that has all slots, and runs some counters.
 type alone struct {
 	*Tokens
 	fenced atomic.Bool
+	gate   atomic.Pointer[chan struct{}] // whoever asks for the lease waits until it is closed
+	closed chan homes.Stopped
 }
 
 func newAlone(t *testing.T, o Options, entities int) *alone {
@@ -36,8 +48,8 @@ func newAlone(t *testing.T, o Options, entities int) *alone {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := new(alone)
-	if a.Tokens, err = NewTokens(TokensConfig{System: sys, MayAct: func() bool { return !a.fenced.Load() }, Poke: func() {}}); err != nil {
+	a := &alone{closed: make(chan homes.Stopped, 1)}
+	if a.Tokens, err = NewTokens(TokensConfig{System: sys, MayAct: a.mayAct, Poke: func() {}, Closed: func(s homes.Stopped) { a.closed <- s }}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
@@ -56,6 +68,13 @@ func newAlone(t *testing.T, o Options, entities int) *alone {
 	}
 	synctest.Wait()
 	return a
+}
+
+func (a *alone) mayAct() bool {
+	if gate := a.gate.Load(); gate != nil {
+		<-*gate
+	}
+	return !a.fenced.Load()
 }
 
 func (a *alone) tell(entity int) { a.route(target{kind: "counter", id: fmt.Sprint(entity)}, 1) }
@@ -106,4 +125,45 @@ func TestNodeWaitsForNoWalk(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestMoveOfACrowdedSlot: the node's goroutine does not wait while the thousands of entities of
+// one slot start, and each has its state, also if the slot moves on before that.
+func TestMoveOfACrowdedSlot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const n = manyEntities + 100
+		a := newAlone(t, Options{}, 0)
+		id := func(i int) string { return fmt.Sprint("{tenant}", i) }
+		slot := slots.SetOf(slots.Of(id(0)))
+		for i := range n {
+			a.route(target{kind: "counter", id: id(i)}, 1)
+		}
+		synctest.Wait()
+		move := func() {
+			left := *a.Do(homes.Release{Kind: "counter", Slots: slot})
+			if left.Slots.Empty() {
+				left = <-a.closed
+			}
+			a.Do(homes.Pass{Kind: "counter", Slots: slot})
+			a.Do(homes.Run{Kind: "counter", Slots: slot, Cargo: left.Cargo})
+		}
+		move()
+		move() // at once
+		synctest.Wait()
+
+		a.Do(homes.Release{Kind: "counter", Slots: slot})
+		left := <-a.closed
+		a.Do(homes.Pass{Kind: "counter", Slots: slot})
+		synctest.Wait()
+		gate := make(chan struct{})
+		a.gate.Store(&gate)
+		a.Do(homes.Run{Kind: "counter", Slots: slot, Cargo: left.Cargo}) // returns though nothing can start
+		close(gate)
+		for i := range n {
+			ref := actor.EntityRef[int](a.sys, "counter", id(i))
+			if got, err := actor.Ask[int](t.Context(), ref.With(1)); got != 2 || err != nil {
+				t.Fatalf("%s has had %d messages, %v; want 2", id(i), got, err)
+			}
+		}
+	})
 }

@@ -139,6 +139,8 @@ func (t *Tokens) work(q *queue) bool {
 		q.slot.late = false
 	}
 	switch ready := t.ready(q); {
+	case q.slot.cargo != nil:
+		return false
 	case q.state == running && ready:
 		t.handOver(q)
 	case q.state == idle && len(q.waiting) > 0 && isFlush(q.waiting[0].msg):
