@@ -88,7 +88,7 @@ func OpenCopy(path string) (*Copy, error) {
 	}
 	var db *bolt.DB
 	if err == nil {
-		db, err = bolt.Open(path, 0o600, &bolt.Options{Timeout: lockWait, ReadOnly: true, Logger: quiet{}})
+		db, err = bolt.Open(path, 0o600, &bolt.Options{Timeout: lockWait, ReadOnly: true})
 	}
 	if errors.Is(err, berrors.ErrTimeout) {
 		err = store.ErrLocked

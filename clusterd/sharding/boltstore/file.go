@@ -94,7 +94,6 @@ func (f *file) options(limit int) *bolt.Options {
 		NoFreelistSync: true,
 		FreelistType:   bolt.FreelistMapType,
 		MaxSize:        limit,
-		Logger:         quiet{},
 		OpenFile: func(name string, flag int, mode os.FileMode) (file *os.File, err error) {
 			file, err = os.OpenFile(name, flag, mode)
 			f.handle = file
@@ -193,21 +192,3 @@ func (f *file) reserve() {
 		f.reserved = size + room
 	}
 }
-
-// quiet drops bbolt's log lines: every one that matters comes as an error too.
-type quiet struct{}
-
-func (quiet) Debug(...any)            {}
-func (quiet) Debugf(string, ...any)   {}
-func (quiet) Error(...any)            {}
-func (quiet) Errorf(string, ...any)   {}
-func (quiet) Info(...any)             {}
-func (quiet) Infof(string, ...any)    {}
-func (quiet) Warning(...any)          {}
-func (quiet) Warningf(string, ...any) {}
-
-// Fatal ends what cannot go on, as bbolt asks for it.
-func (quiet) Fatal(v ...any)            { panic(fmt.Sprint(v...)) }
-func (quiet) Fatalf(f string, v ...any) { panic(fmt.Sprintf(f, v...)) }
-func (quiet) Panic(v ...any)            { panic(fmt.Sprint(v...)) }
-func (quiet) Panicf(f string, v ...any) { panic(fmt.Sprintf(f, v...)) }
