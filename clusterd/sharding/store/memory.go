@@ -65,7 +65,7 @@ func (m *Memory) Apply(ops []Op, sync bool) error {
 	before, kept := m.bytes, len(m.undo)
 	for _, op := range ops {
 		if op.To == nil {
-			m.set(string(op.Key), op.Value, true)
+			m.set(string(op.Key), op.Value)
 			continue
 		}
 		m.drop(string(op.Key), string(op.To), len(op.To) == 0)
@@ -91,11 +91,11 @@ func (m *Memory) Space() (Space, error) {
 }
 
 // set changes one key and remembers what it was. Callers hold the lock.
-func (m *Memory) set(key string, value []byte, there bool) {
+func (m *Memory) set(key string, value []byte) {
 	sh := m.find(key)
 	old, was := sh.values[key]
 	m.undo = append(m.undo, undo{key, old, was})
-	m.put(sh, key, value, there)
+	m.put(sh, key, value, true)
 }
 
 func (m *Memory) put(sh *shelf, key string, value []byte, there bool) {

@@ -9,6 +9,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -163,12 +164,7 @@ func testModel(t *testing.T, open Open) {
 	s = again()
 	defer closed(t, s)
 	var text string
-	keys := make([]string, 0, len(model))
-	for k := range model {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
-	for _, k := range keys {
+	for _, k := range slices.Sorted(maps.Keys(model)) {
 		text += k + "=" + model[k] + " "
 	}
 	want(t, "the model", dump(t, s, "", ""), text)
