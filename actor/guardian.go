@@ -14,35 +14,19 @@ const guardianID = "$guardian"
 // guardian is the parent of all actors without another: a process that knows them,
 // supervises them, and stops them at the end.
 type guardian struct {
-	sys *System
-	ctx *guardianContext
+	sys  *System
+	self *pa.PID
 
 	// children counts those that live. Who they are stands in the registry, so a
 	// million of them cost nothing here.
 	children tally
 }
 
-// guardianContext is the root context with the guardian as its self.
-type guardianContext struct {
-	*pa.RootContext
-	self *pa.PID
-}
-
-// Self makes the guardian the parent of what is spawned.
-func (c *guardianContext) Self() *pa.PID { return c.self }
-
-func newGuardian(s *System) *guardian {
-	return &guardian{
-		sys: s,
-		ctx: &guardianContext{RootContext: s.proto.Root, self: s.proto.NewLocalPID(guardianID)},
-	}
-}
-
 // stopAll stops all children and waits for them. The system is closed by now, so
 // whoever is entered later stops by itself.
 func (g *guardian) stopAll(ctx context.Context) error {
 	for _, c := range g.sys.cells() {
-		if c.parent == g.ctx.self {
+		if c.parent == g.self {
 			c.postSystem(stopMessage)
 		}
 	}

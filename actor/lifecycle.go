@@ -181,7 +181,7 @@ func (c *core) tellEnd(x *extra) {
 	c.waiting = nil
 	switch {
 	case c.parent == nil:
-	case c.parent == c.sys.guardian.ctx.self:
+	case c.parent == c.sys.guardian.self:
 		c.sys.guardian.children.done()
 	default:
 		tell(c.parent)

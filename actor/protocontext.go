@@ -39,7 +39,7 @@ func (c *core) Logger() *slog.Logger { return c.sys.log }
 
 // Parent is nil for an actor without one, also if the guardian keeps it.
 func (c *core) Parent() *pa.PID {
-	if c.parent == c.sys.guardian.ctx.self {
+	if c.parent == c.sys.guardian.self {
 		return nil
 	}
 	return c.parent

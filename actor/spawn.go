@@ -68,7 +68,7 @@ func spawnAt[M any](p place, new func() Behavior[M], opts []SpawnOption) (*pa.PI
 		pid, err := parent.SpawnNamed(Props(new, opts...), p.name)
 		return pid, nil, err
 	}
-	under := p.sys.guardian.ctx.self
+	under := p.sys.guardian.self
 	if parent != nil {
 		under = parent.self()
 	}
@@ -135,7 +135,7 @@ func (s *System) taken(id string) bool {
 // starting the actor does nothing that can be seen, it waits for the first message.
 func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *plan, starts bool) error {
 	if parent == nil {
-		parent = s.guardian.ctx.self
+		parent = s.guardian.self
 	}
 	c.sys, c.h, c.plan, c.parent, c.gen = s, h, p, parent, anyGen+1
 	c.straight = !p.filtered()
@@ -154,7 +154,7 @@ func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *plan, 
 	} else if err := c.makeBox(runs); err != nil {
 		return err
 	}
-	top := parent == s.guardian.ctx.self
+	top := parent == s.guardian.self
 	if top {
 		s.guardian.children.add() // from here on Close waits, if it has not looked yet
 		if s.closed.Load() {

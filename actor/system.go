@@ -102,7 +102,7 @@ func connect(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
 	if narrow && !owned {
 		slim(ps.ProcessRegistry)
 	}
-	s.guardian = newGuardian(s)
+	s.guardian = &guardian{sys: s, self: ps.NewLocalPID(guardianID)}
 	if _, ok := ps.ProcessRegistry.Add(s.guardian, guardianID); !ok {
 		return nil, errors.New("actor: this protoactor system has been adopted before")
 	}
