@@ -50,7 +50,8 @@ func (k Kind[M]) validate() error {
 }
 
 func (k Kind[M]) spawn(s *System, id, name string) (*pa.PID, error) {
-	return spawnIn(s, name, func() Behavior[M] { return k.New(id) }, nil)
+	ref, err := spawnIn(s, name, func() Behavior[M] { return k.New(id) }, nil)
+	return ref.PID(), err
 }
 
 // Register makes kinds known, so that [System.SpawnKind] can start them. All

@@ -30,28 +30,7 @@ func Spawn[M any](in Spawner, name string, new func() Behavior[M], opts ...Spawn
 	if err := validName(name); err != nil {
 		return Ref[M]{}, err
 	}
-	p, err := in.place(name)
-	if err != nil {
-		return Ref[M]{}, err
-	}
-	pid, cell, err := spawnAt(p, new, opts)
-	if err != nil {
-		return Ref[M]{}, err
-	}
-	return Ref[M]{pid: pid, sys: p.sys, cell: cell}, nil
-}
-
-// spawnIn is Spawn in a system without a check of the name.
-func spawnIn[M any](s *System, name string, new func() Behavior[M], opts []SpawnOption) (*pa.PID, error) {
-	p, err := s.place(name)
-	if err != nil {
-		return nil, err
-	}
-	pid, c, err := spawnAt(p, new, opts)
-	if c != nil {
-		pid = c.self()
-	}
-	return pid, err
+	return spawnIn(in, name, new, opts)
 }
 
 func (s *System) place(name string) (place, error) {
@@ -61,12 +40,19 @@ func (s *System) place(name string) (place, error) {
 	return place{sys: s, id: name}, nil
 }
 
-// spawnAt returns the PID of what is not a cell of ours, else the cell.
-func spawnAt[M any](p place, new func() Behavior[M], opts []SpawnOption) (*pa.PID, *core, error) {
+// spawnIn is Spawn without a check of the name.
+func spawnIn[M any](in Spawner, name string, new func() Behavior[M], opts []SpawnOption) (Ref[M], error) {
+	p, err := in.place(name)
+	if err != nil {
+		return Ref[M]{}, err
+	}
 	parent := p.parent
 	if parent != nil && parent.plan.spawn != nil { // the user's middleware wants a say
 		pid, err := parent.SpawnNamed(Props(new, opts...), p.name)
-		return pid, nil, err
+		if err != nil {
+			return Ref[M]{}, err
+		}
+		return Ref[M]{pid: pid, sys: p.sys}, nil
 	}
 	under := p.sys.guardian.self
 	if parent != nil {
@@ -74,12 +60,12 @@ func spawnAt[M any](p place, new func() Behavior[M], opts []SpawnOption) (*pa.PI
 	}
 	c, err := spawnCell(p.sys, p.id, under, new, p.sys.plan(opts))
 	if err != nil {
-		return nil, nil, err
+		return Ref[M]{}, err
 	}
 	if parent != nil {
 		parent.addChild(c.self())
 	}
-	return nil, c, nil
+	return Ref[M]{sys: p.sys, cell: c}, nil
 }
 
 // errNoSystem: protoactor's Spawn was called in a system that is not ours.
