@@ -62,13 +62,7 @@ func (c *Context[M]) Replier() Replier {
 // Forward passes the message in hand on to another actor, which may answer its
 // asker in place of this one.
 func (c *Context[M]) Forward(to Ref[M]) {
-	from := c.cell.asked
-	if rep := from.rep; rep != nil {
-		from = question{}
-		if rep.claim() {
-			from = rep.asker
-		}
-	}
+	from := c.cell.asked.claim()
 	c.cell.asked = question{}
 	if to.IsZero() {
 		c.cell.sys.DeadLetter(nil, from.pid(), c.cell.msg, ErrNoActor)

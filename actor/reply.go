@@ -53,15 +53,16 @@ func (q *question) fail(c *core, err error) {
 	}
 }
 
-// deadLetter makes a dead letter of a message that the actor had kept.
-func (q *question) deadLetter(c *core, msg any) {
-	from := *q
-	if q.rep != nil {
-		if from = (question{}); q.rep.claim() {
-			from = q.rep.asker
-		}
+// claim returns who waits, for a message that leaves the actor unanswered. It is nobody
+// if a Replier has answered.
+func (q *question) claim() question {
+	switch {
+	case q.rep == nil:
+		return *q
+	case q.rep.claim():
+		return q.rep.asker
 	}
-	c.sys.DeadLetter(c.self(), from.pid(), msg, ErrStopped)
+	return question{}
 }
 
 // answer sends an answer on its way; to nobody it is a dead letter.

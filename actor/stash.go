@@ -66,7 +66,8 @@ func (s *stash) deadLetter(c *core) {
 		return
 	}
 	for _, t := range append(s.replay, s.kept...) {
-		t.asked.deadLetter(c, t.msg)
+		from := t.asked.claim()
+		c.sys.DeadLetter(c.self(), from.pid(), t.msg, ErrStopped)
 	}
 	s.kept, s.replay = nil, nil
 }
