@@ -79,12 +79,7 @@ func (c *plainCell) receive() {
 		if !c.user && c.x != nil {
 			delete(c.x.watched, c.sys.key(msg.Who))
 		}
-	case *pa.Restarting:
-		if !c.user {
-			c.lastWord()
-			return
-		}
-	case *pa.Stopped:
+	case *pa.Restarting, *pa.Stopped:
 		if !c.user {
 			c.lastWord()
 			return
@@ -97,9 +92,7 @@ func (c *plainCell) receive() {
 func (c *plainCell) lastWord() {
 	defer c.endBehavior() // even after a panic
 	defer c.kept.unstash()
-	if c.inner != nil {
-		c.inner.Receive(c.shown())
-	}
+	c.take()
 }
 
 func (c *plainCell) release() { c.producer, c.inner = nil, nil }
