@@ -1,6 +1,7 @@
 package actor
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -44,15 +45,11 @@ type Config struct {
 
 // filled returns a copy in which defaults stand for zero values.
 func (c Config) filled() Config {
-	if c.Name == "" {
-		c.Name = "local"
-	}
+	c.Name = cmp.Or(c.Name, "local")
 	if c.UID == 0 {
 		c.UID = uint64(time.Now().UnixMilli())<<20 | rand.Uint64N(1<<20)
 	}
-	if c.Logger == nil {
-		c.Logger = slog.Default()
-	}
+	c.Logger = cmp.Or(c.Logger, slog.Default())
 	return c
 }
 

@@ -58,8 +58,7 @@ func (r *router[M]) gathered(m *gathered) {
 
 // fail tells the asker what a direct question would have told it.
 func (g *gathering) fail(err error) {
-	var f *Failure
-	if errors.As(err, &f) {
+	if f, ok := errors.AsType[*Failure](err); ok {
 		g.asker.Fail(f)
 		return
 	}

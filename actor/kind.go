@@ -60,9 +60,7 @@ func (k Kind[M]) spawn(s *System, id, name string) (*pa.PID, error) {
 func (s *System) Register(kinds ...AnyKind) error {
 	var errs []error
 	for _, k := range kinds {
-		if err := s.addKind(k); err != nil {
-			errs = append(errs, err)
-		}
+		errs = append(errs, s.addKind(k))
 	}
 	return errors.Join(errs...)
 }

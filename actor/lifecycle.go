@@ -3,6 +3,7 @@ package actor
 import (
 	"fmt"
 	"runtime/debug"
+	"slices"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
@@ -87,9 +88,8 @@ func (c *core) stopChildren() {
 		return
 	}
 	c.sys.sendAll(c.x.pending, giveUpMessage)
-	kids := c.x.children.Values()
-	for i := len(kids) - 1; i >= 0; i-- {
-		c.sys.sendSystem(kids[i], stopMessage)
+	for _, child := range slices.Backward(c.x.children.Values()) {
+		c.sys.sendSystem(child, stopMessage)
 	}
 }
 

@@ -48,8 +48,7 @@ func failed(err error) *actorpb.Failure {
 	// Sprint outlives an Error that panics, as that of a nil pointer in an error does.
 	out := &actorpb.Failure{Reason: actorpb.Reason_REASON_FAILED, Text: fmt.Sprint(err)}
 	_ = guarded(func() error { // so may its Unwrap, and the asker must be told all the same
-		var f *Failure
-		if errors.As(err, &f) {
+		if f, ok := errors.AsType[*Failure](err); ok {
 			out.Code = f.Code
 		}
 		return nil
@@ -80,10 +79,7 @@ func (s *System) answerAnyway(to *pa.PID, answer any, reason error) bool {
 
 // portable is a text that any node can take.
 func portable(text string) string {
-	if len(text) > longestText {
-		text = text[:longestText]
-	}
-	return strings.ToValidUTF8(text, "\uFFFD")
+	return strings.ToValidUTF8(text[:min(len(text), longestText)], "\uFFFD")
 }
 
 // asError is the asker's end of refusal and failed.

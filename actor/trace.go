@@ -3,6 +3,7 @@ package actor
 import (
 	"context"
 	"fmt"
+	"maps"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/attribute"
@@ -64,9 +65,7 @@ func (s *System) TraceOf(parent context.Context, header map[string]string) (cont
 // TraceHeader is a copy of a message's headers that tells the trace of ctx.
 func TraceHeader(ctx context.Context, header map[string]string) map[string]string {
 	with := make(map[string]string, len(header)+1)
-	for k, v := range header {
-		with[k] = v
-	}
+	maps.Copy(with, header)
 	propagation.TraceContext{}.Inject(ctx, propagation.MapCarrier(with))
 	return with
 }
