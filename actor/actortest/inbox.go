@@ -22,14 +22,19 @@ type inbox[M any] struct {
 	watch map[string]*actor.Gone // by the texts of the refs; nil while the actor lives
 }
 
-// wait returns when something comes, or after d.
-func (in *inbox[M]) wait(d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-in.news:
-	case <-timer.C:
+// await asks found now and whenever something comes, until it says yes; false after d.
+func (in *inbox[M]) await(d time.Duration, found func() bool) bool {
+	for until := time.Now().Add(d); !found(); {
+		left := time.Until(until)
+		if left <= 0 {
+			return false
+		}
+		select {
+		case <-in.news:
+		case <-time.After(left):
+		}
 	}
+	return true
 }
 
 func (in *inbox[M]) add(change func()) {

@@ -2,6 +2,7 @@ package actortest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -41,7 +42,7 @@ func (p *Probe[M]) Ref() actor.Ref[M] { return p.ref }
 // comes within Patience, or another one.
 func (p *Probe[M]) Want(m M) {
 	p.k.Helper()
-	got, ok := p.take(Patience)
+	got, ok := p.take()
 	if !ok {
 		p.k.Fatalf("Want: nothing came within %v\nwant %s%s", Patience, show(m), p.k.log.hints())
 	}
@@ -54,34 +55,25 @@ func (p *Probe[M]) Want(m M) {
 // for messages of different senders.
 func (p *Probe[M]) WantAll(ms ...M) {
 	p.k.Helper()
-	missing := append([]M(nil), ms...)
+	missing := slices.Clone(ms)
 	for len(missing) > 0 {
-		got, ok := p.take(Patience)
+		got, ok := p.take()
 		if !ok {
 			p.k.Fatalf("WantAll: %d of %d came, nothing more within %v\nwant also%s%s",
 				len(ms)-len(missing), len(ms), Patience, list(missing), p.k.log.hints())
 		}
-		i := p.index(missing, got)
+		i := slices.IndexFunc(missing, func(want M) bool { return cmp.Equal(want, got, p.cmp) })
 		if i < 0 {
 			p.k.Fatalf("WantAll: got %s\nwant one of%s%s", show(got), list(missing), p.queued())
 		}
-		missing = append(missing[:i], missing[i+1:]...)
+		missing = slices.Delete(missing, i, i+1)
 	}
-}
-
-func (p *Probe[M]) index(among []M, m M) int {
-	for i, want := range among {
-		if cmp.Equal(want, m, p.cmp) {
-			return i
-		}
-	}
-	return -1
 }
 
 // Next takes the next message. The test fails if none comes within Patience.
 func (p *Probe[M]) Next() M {
 	p.k.Helper()
-	m, ok := p.take(Patience)
+	m, ok := p.take()
 	if !ok {
 		p.k.Fatalf("Next: nothing came within %v%s", Patience, p.k.log.hints())
 	}
@@ -92,12 +84,12 @@ func (p *Probe[M]) Next() M {
 // comes meanwhile. Zero means settle only.
 func (p *Probe[M]) WantNone(d time.Duration) {
 	p.k.Helper()
-	p.k.Settle()
-	for until := time.Now().Add(d); p.in.len() == 0 && time.Until(until) > 0; p.k.Settle() {
-		p.in.wait(time.Until(until))
+	came := func() bool {
+		p.k.Settle()
+		return p.in.len() > 0
 	}
-	if n := p.in.len(); n > 0 {
-		p.k.Fatalf("WantNone: got %d%s", n, p.queued())
+	if p.in.await(d, came) {
+		p.k.Fatalf("WantNone: got %d%s", p.in.len(), p.queued())
 	}
 }
 
@@ -123,16 +115,11 @@ func (p *Probe[M]) WantTerminated(who actor.Addressable) actor.Gone {
 	if who.PID() == nil || !p.in.isWatched(text(who)) {
 		p.Watch(who)
 	}
-	for until := time.Now().Add(Patience); ; {
-		if g, ok := p.in.popGone(text(who)); ok {
-			return g
-		}
-		left := time.Until(until)
-		if left <= 0 {
-			p.k.Fatalf("WantTerminated: %s lives on after %v%s", text(who), Patience, p.queued())
-		}
-		p.in.wait(left)
+	var gone actor.Gone
+	if !p.in.await(Patience, func() (ok bool) { gone, ok = p.in.popGone(text(who)); return ok }) {
+		p.k.Fatalf("WantTerminated: %s lives on after %v%s", text(who), Patience, p.queued())
 	}
+	return gone
 }
 
 // Reply answers the message that was taken last. The first answer wins.
@@ -141,20 +128,14 @@ func (p *Probe[M]) Reply(answer any) { p.last.Reply(answer) }
 // Fail answers the message that was taken last with a *actor.Failure.
 func (p *Probe[M]) Fail(err error) { p.last.Fail(err) }
 
-// take waits for a message for up to d.
-func (p *Probe[M]) take(d time.Duration) (M, bool) {
-	for until := time.Now().Add(d); ; {
-		if m, ok := p.in.pop(); ok {
-			p.last = m.asker
-			return m.msg, true
-		}
-		left := time.Until(until)
-		if left <= 0 {
-			var none M
-			return none, false
-		}
-		p.in.wait(left)
+// take waits for a message for up to Patience.
+func (p *Probe[M]) take() (M, bool) {
+	var m received[M]
+	came := p.in.await(Patience, func() (ok bool) { m, ok = p.in.pop(); return ok })
+	if came {
+		p.last = m.asker
 	}
+	return m.msg, came
 }
 
 // queued tells what else has come.
