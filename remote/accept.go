@@ -48,7 +48,9 @@ func (r *Remote) accept() {
 
 // take serves a connection from another node, if the limits allow it.
 func (r *Remote) take(conn net.Conn) {
-	if !r.admit(conn) {
+	if code, reason := r.admit(conn); code != "" {
+		r.count.refused.Add(1)
+		r.warn(code, "connection refused", "remote", conn.RemoteAddr(), "reason", reason)
 		conn.Close()
 		return
 	}

@@ -36,20 +36,10 @@ func sourceOf(conn net.Conn) string {
 	return prefix.String()
 }
 
-// admit counts a connection in, if the limits allow it. What it refuses has cost
+// admit counts a connection in, or says which limit forbids it. What it refuses has cost
 // nothing but the accept: no buffer, no goroutine.
-func (r *Remote) admit(conn net.Conn) bool {
+func (r *Remote) admit(conn net.Conn) (code, reason string) {
 	from := sourceOf(conn)
-	code, reason := r.countIn(conn, from)
-	if code == "" {
-		return true
-	}
-	r.count.refused.Add(1)
-	r.warn(code, "connection refused", "remote", conn.RemoteAddr(), "reason", reason)
-	return false
-}
-
-func (r *Remote) countIn(conn net.Conn, from string) (code, reason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.sources[from]
@@ -81,7 +71,6 @@ func (r *Remote) countIn(conn net.Conn, from string) (code, reason string) {
 	r.sources[from] = s
 	r.conns[conn] = struct{}{}
 	r.handshakes++
-	r.count.inbound.Add(1)
 	r.wg.Add(1) // until hangUp
 	return "", ""
 }
@@ -117,9 +106,8 @@ func (r *Remote) forget(conn net.Conn) {
 			delete(r.carried, carrier)
 		}
 	}
-	if s != nil && *s == (origin{}) {
+	if s != nil && *s == (origin{}) { // nil: an uncounted connection has outlived its tunnel
 		delete(r.sources, from)
 	}
 	delete(r.conns, conn)
-	r.count.inbound.Add(-1)
 }

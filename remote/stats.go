@@ -84,7 +84,7 @@ type LaneStats struct {
 }
 
 type counters struct {
-	inbound, outbound                                 atomic.Int64
+	outbound                                          atomic.Int64
 	accepted, dialled, failed, refused, malformed     atomic.Uint64
 	sentBytes, received, receivedBytes, resent        atomic.Uint64
 	overflow, undelivered, undecodable, panics        atomic.Uint64
@@ -153,14 +153,14 @@ func (p *probe) end(ack uint64, stats *laneCounters) {
 // Stats returns the counters. Any goroutine.
 func (r *Remote) Stats() Stats {
 	r.mu.Lock()
-	peers, sent := len(r.peers), r.formerly
+	peers, inbound, sent := len(r.peers), len(r.conns), r.formerly
 	for _, p := range r.peers {
 		sent += p.sentHere()
 	}
 	r.mu.Unlock()
 	c := &r.count
 	return Stats{
-		Peers: peers, Inbound: int(c.inbound.Load()), Outbound: int(c.outbound.Load()),
+		Peers: peers, Inbound: inbound, Outbound: int(c.outbound.Load()),
 		Accepted: c.accepted.Load(), Dialled: c.dialled.Load(), Failed: c.failed.Load(),
 		Refused: c.refused.Load(), Malformed: c.malformed.Load(),
 		Sent: sent, SentBytes: c.sentBytes.Load(),
