@@ -54,7 +54,6 @@ type userQueue struct {
 
 	marked []mark
 	tooBig []*transfer
-	resent int // envelopes written again, to be counted
 }
 
 // backlog is what was not taken yet.

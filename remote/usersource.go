@@ -138,7 +138,7 @@ func (q *userQueue) takeOpen() *batch {
 // send notes that the next frame of the window goes out. q.mu is held.
 func (q *userQueue) send(b *batch) {
 	if b.tries++; b.tries > 1 {
-		q.resent += b.count
+		q.l.p.r.count.resent.Add(uint64(b.count))
 	}
 	q.window.sent++
 	if len(b.data) > 0 {
@@ -237,10 +237,9 @@ func (q *userQueue) hurry() bool { return false }
 
 func (q *userQueue) settle() {
 	q.mu.Lock()
-	tooBig, resent, marked := q.tooBig, q.resent, q.marked
-	q.tooBig, q.resent, q.marked = nil, 0, nil
+	tooBig, marked := q.tooBig, q.marked
+	q.tooBig, q.marked = nil, nil
 	q.mu.Unlock()
-	q.l.p.r.count.resent.Add(uint64(resent))
 	for _, m := range marked {
 		q.l.p.pushTerminated(m)
 	}
