@@ -34,10 +34,10 @@ func (q *userQueue) deadLetterBatch(b *batch, reason error) {
 // deadLetter makes a dead letter of one envelope, whose texts are all written out.
 func (q *userQueue) deadLetter(envelope []byte, reason error) {
 	var read wire.Batch
-	if err := read.ReadEnvelope(envelope, 0); err != nil {
+	if err := read.ReadEnvelope(envelope); err != nil {
 		panic("remote: own envelope is malformed: " + err.Error())
 	}
-	q.l.p.deadLetter(read.At(0), noNames{}, reason)
+	q.l.p.deadLetter(read.At(0), new(wire.Names), reason)
 }
 
 func (p *peer) deadLetter(e wire.Envelope, names nameTable, reason error) {
@@ -59,11 +59,6 @@ func (p *peer) deadLetter(e wire.Envelope, names nameTable, reason error) {
 
 // nameTable is either side of the table of names.
 type nameTable interface{ At(ref uint32) string }
-
-// noNames is the table of an envelope that has none.
-type noNames struct{}
-
-func (noNames) At(uint32) string { return "" }
 
 func textOf(s wire.Seen, names nameTable) string {
 	if s.Ref != 0 {

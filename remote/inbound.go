@@ -240,7 +240,7 @@ func (c *inbound) fragment(body []byte) error {
 	}
 	if whole != nil {
 		var b wire.Batch
-		if err := b.ReadEnvelope(whole, 0); err != nil { // its texts are written out
+		if err := b.ReadEnvelope(whole); err != nil {
 			return err
 		}
 		c.handOver(&b, true)

@@ -259,11 +259,10 @@ func (b *Batch) Read(body []byte, names int) error {
 	return nil
 }
 
-// ReadEnvelope reads an envelope, whose numbers must be at most names, as a batch of
-// one.
-func (b *Batch) ReadEnvelope(envelope []byte, names int) error {
+// ReadEnvelope reads an envelope, whose texts must be written out, as a batch of one.
+func (b *Batch) ReadEnvelope(envelope []byte) error {
 	b.reset(envelope)
-	return b.add(0, len(envelope), names, new(likeness))
+	return b.add(0, len(envelope), 0, new(likeness))
 }
 
 // add reads the envelope at body[from:to], and what the next may be like.

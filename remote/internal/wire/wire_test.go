@@ -345,7 +345,7 @@ func fuzzFragment(t *testing.T, body []byte, partial *wire.Partial) {
 		t.Fatalf("got an envelope of %d bytes, want %d", len(whole), f.Size)
 	}
 	if whole != nil {
-		new(wire.Batch).ReadEnvelope(whole, 0)
+		new(wire.Batch).ReadEnvelope(whole)
 	}
 }
 
