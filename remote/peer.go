@@ -257,7 +257,7 @@ func (p *peer) unmeet(old, uid uint64) (conns []*inbound, watchers map[watchKey]
 	}
 	p.control.reset() // what is pushed once p.mu is free is for the new one
 	p.rewatch()       // refs may have named the new one before it was met
-	conns = p.inbounds(func(streamKey) bool { return true })
+	conns = p.inbounds(anyStream)
 	watchers, p.watchers, p.streams = p.watchers, nil, nil
 	return conns, watchers
 }
@@ -272,6 +272,8 @@ func (p *peer) inbounds(which func(streamKey) bool) []*inbound {
 	}
 	return conns
 }
+
+func anyStream(streamKey) bool { return true }
 
 func closeAll(conns []*inbound) {
 	for _, c := range conns {
@@ -331,7 +333,7 @@ func (r *Remote) refusal() error {
 func (p *peer) livesDespite(follower uint64) bool {
 	p.mu.Lock()
 	known := p.uid
-	stand := known != 0 && known < follower && len(p.inbounds(func(streamKey) bool { return true })) > 0
+	stand := known != 0 && known < follower && len(p.inbounds(anyStream)) > 0
 	p.mu.Unlock()
 	if !stand || p.isTunnelled() {
 		return false

@@ -63,15 +63,7 @@ func (p *peer) inUse() bool {
 
 // isConnected reports whether the peer has a connection to this node. p.mu is held.
 func (p *peer) isConnected() bool {
-	if p.tunnel.Load() != nil {
-		return true
-	}
-	for _, s := range p.streams {
-		if s.conn != nil {
-			return true
-		}
-	}
-	return false
+	return p.tunnel.Load() != nil || len(p.inbounds(anyStream)) > 0
 }
 
 // shut has the queues refuse everything with errForgotten, if all are empty.
