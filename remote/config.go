@@ -214,7 +214,6 @@ func beyondLoopback(ln net.Listener) bool {
 // yet. It reads the files that are named.
 func (c Config) Check(self string) error {
 	full, err := c.withDefaults()
-	full.Plaintext = true
 	_, err2 := full.guards(self, nil)
 	return errors.Join(err, err2)
 }

@@ -92,8 +92,6 @@ func (c *Config) secretSource() (func() joinSecrets, error) {
 			return nil, fmt.Errorf("file of join secrets: %w", err)
 		}
 		return file.get, nil
-	case len(c.Secrets) == 0:
-		return func() joinSecrets { return joinSecrets{} }, nil
 	}
 	secrets := secretsOf(slices.Clone(c.Secrets))
 	return func() joinSecrets { return secrets }, checkSecrets(c.Secrets)

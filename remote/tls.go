@@ -108,11 +108,9 @@ func covers(leaf *x509.Certificate, address string) error {
 	if err != nil {
 		return err
 	}
-	if err := leaf.VerifyHostname(host); err != nil {
-		return fmt.Errorf("the certificate is not for %s but for %s", address, namesOf(leaf))
-	}
 	uris := slices.DeleteFunc(slices.Clone(leaf.URIs), func(u *url.URL) bool { return u.Scheme != "pando" })
-	if len(uris) == 0 || slices.ContainsFunc(uris, func(u *url.URL) bool { return u.Host == place }) {
+	named := len(uris) == 0 || slices.ContainsFunc(uris, func(u *url.URL) bool { return u.Host == place })
+	if named && leaf.VerifyHostname(host) == nil {
 		return nil
 	}
 	return fmt.Errorf("the certificate is not for %s but for %s", address, namesOf(leaf))

@@ -182,10 +182,7 @@ func (p *Producer[M]) RemoveWorker(ctx context.Context, worker actor.Addressable
 // it delivered, call Flush before.
 func (p *Producer[M]) Close(ctx context.Context) error {
 	p.room.close()
-	if err := actor.Stop(ctx, p.ref); err != nil {
-		return p.named("close", err)
-	}
-	return nil
+	return p.named("close", actor.Stop(ctx, p.ref))
 }
 
 // ask asks the producer's actor, whose answer is nil or an error of this process.
