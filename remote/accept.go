@@ -117,8 +117,8 @@ func (r *Remote) reportEnd(conn net.Conn, err error) {
 // reportMalformed logs and counts an error if it is the other side's breach of
 // the protocol.
 func (r *Remote) reportMalformed(conn net.Conn, err error) bool {
-	var malformed *wire.MalformedError
-	if !errors.As(err, &malformed) {
+	malformed, ok := errors.AsType[*wire.MalformedError](err)
+	if !ok {
 		return false
 	}
 	r.count.malformed.Add(1)

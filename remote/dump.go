@@ -2,6 +2,7 @@ package remote
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
@@ -33,10 +34,7 @@ func (r *Remote) dump(peer string, written bool, kind remotepb.Lane, index uint3
 // dumpWritten shows frames that are about to be written: a fragment's data may
 // be in a buffer of its own.
 func (r *Remote) dumpWritten(l *lane, bufs [][]byte) {
-	var all []byte
-	for _, b := range bufs {
-		all = append(all, b...)
-	}
+	all := slices.Concat(bufs...)
 	frames := wire.NewReader(bytes.NewReader(all))
 	frames.Limit(len(all))
 	for k, body, err := frames.Next(); err == nil; k, body, err = frames.Next() {

@@ -255,9 +255,7 @@ func (l *lane) setConn(c *outbound) {
 
 // isProtocol reports whether err says more than that a connection broke.
 func isProtocol(err error) bool {
-	var refused *RefusedError
-	var malformed *wire.MalformedError
-	return errors.As(err, &refused) || errors.As(err, &malformed)
+	return errors.As(err, new(*RefusedError)) || errors.As(err, new(*wire.MalformedError))
 }
 
 // write sends what the source has, all that has gathered in one write, until

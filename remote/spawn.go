@@ -63,10 +63,8 @@ func (r *Remote) spawn(ctx context.Context, address, kind, id, name string) (*pa
 	if p == nil {
 		return nil, fmt.Errorf("remote: spawn %s: no address: %q", kind, address)
 	}
-	for _, s := range [...]string{kind, id, name} {
-		if len(s) > wire.MaxText {
-			return nil, fmt.Errorf("remote: spawn %s: %w", kind, ErrTooLarge)
-		}
+	if max(len(kind), len(id), len(name)) > wire.MaxText {
+		return nil, fmt.Errorf("remote: spawn %s: %w", kind, ErrTooLarge)
 	}
 	number, done := p.control.newCall()
 	defer p.control.endCall(number, nil)
@@ -112,10 +110,8 @@ func (c *inbound) spawn(body []byte) error {
 	if err != nil {
 		return err
 	}
-	for _, s := range [...]string{m.Kind, m.ActorId, m.Name} {
-		if len(s) > wire.MaxText {
-			return wire.Malformed("spawn: text of %d bytes, limit %d", len(s), wire.MaxText)
-		}
+	if n := max(len(m.Kind), len(m.ActorId), len(m.Name)); n > wire.MaxText {
+		return wire.Malformed("spawn: text of %d bytes, limit %d", n, wire.MaxText)
 	}
 	c.ack.post()
 	if a := c.r.judgeName(m.Name); a != nil {
@@ -179,13 +175,11 @@ func (c *inbound) carryOut(m *remotepb.Spawn) {
 		defer c.p.giveSpawn()
 		made <- c.r.spawnHere(m)
 	}()
-	timer := time.NewTimer(c.r.cfg.SpawnTimeout)
-	defer timer.Stop()
 	select {
 	case a := <-made:
 		c.sendSpawned(m.Id, a) // if it fails the connection is gone, and the other side knows
 		return
-	case <-timer.C:
+	case <-time.After(c.r.cfg.SpawnTimeout):
 		c.r.warn(FailureTimeout, "starting an actor takes too long", "from", c.p.address, "kind", m.Kind)
 		c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: FailureTimeout, Text: "starting the actor took too long"})
 	case <-c.r.halt: // the connection ends, which tells the other side
@@ -224,7 +218,7 @@ func (r *Remote) spawnHere(m *remotepb.Spawn) (a *remotepb.Spawned) {
 			return &remotepb.Spawned{Code: code}
 		}
 	}
-	if failure := (*actor.Failure)(nil); errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*actor.Failure](err); ok {
 		return &remotepb.Spawned{Code: spawnFailure, Failure: clip(failure.Code), Text: clip(failure.Text)}
 	}
 	return &remotepb.Spawned{Code: spawnFailure, Failure: FailureSpawn, Text: clip(err.Error())}

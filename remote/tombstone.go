@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"maps"
 	"time"
 )
 
@@ -110,11 +111,7 @@ func (r *Remote) sweep(unused time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.sweepAt = 2*len(r.peers) + 64
-	for a, t := range r.tombs {
-		if time.Since(t.since) >= r.cfg.ForgetAfter {
-			delete(r.tombs, a)
-		}
-	}
+	maps.DeleteFunc(r.tombs, func(_ string, t tombstone) bool { return time.Since(t.since) >= r.cfg.ForgetAfter })
 	for a := range r.tombs { // there is room for so many; which ones go is chance
 		if len(r.tombs) <= r.cfg.MaxPeers {
 			break

@@ -11,7 +11,7 @@ var orderly = []string{CodeRemoved, CodeClosing}
 
 // warnRefused logs why the other side refuses a connection, if err says that it does.
 func (r *Remote) warnRefused(err error, msg string, args ...any) {
-	if refused := (*RefusedError)(nil); errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*RefusedError](err); ok {
 		r.warn(refused.Code, msg, append(args, "reason", refused.Text)...)
 	}
 }

@@ -35,12 +35,10 @@ func (o *outlet) write(ctx context.Context, to slog.Handler, r slog.Record) erro
 	}
 	done := make(chan error, 1)
 	go func() { done <- to.Handle(ctx, r) }()
-	patience := time.NewTimer(Patience)
-	defer patience.Stop()
 	select {
 	case err := <-done:
 		return err
-	case <-patience.C:
+	case <-time.After(Patience):
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()

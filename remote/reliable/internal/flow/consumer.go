@@ -3,6 +3,7 @@ package flow
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -146,11 +147,9 @@ func (c *Consumer) room(now time.Time) bool {
 	if len(c.from) < c.limits.Producers {
 		return true
 	}
-	for id, f := range c.from { // order: all that are silent for so long go
-		if len(f.hand) == 0 && !f.owed && now.Sub(f.heard) >= c.limits.Forget {
-			delete(c.from, id)
-		}
-	}
+	maps.DeleteFunc(c.from, func(_ string, f *inflow) bool {
+		return len(f.hand) == 0 && !f.owed && now.Sub(f.heard) >= c.limits.Forget
+	})
 	return len(c.from) < c.limits.Producers
 }
 
