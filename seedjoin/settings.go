@@ -36,52 +36,38 @@ func announces(list []Setting, key, value string) bool {
 	return slices.ContainsFunc(list, func(s Setting) bool { return s.Key == Next+key && s.Value == value })
 }
 
-// difference is a key in which a joiner and the cluster differ.
-type difference struct {
-	rule    Rule
-	text    string
-	missing bool // one of them does not have the key
-}
-
-// differences lists, key by key, where a joiner's settings differ from the
-// cluster's. Both are sorted by key.
-func differences(joiner, cluster []Setting) []difference {
-	var diffs []difference
-	allJoiner, allCluster := joiner, cluster
-	later := func(s Setting) bool { return strings.HasPrefix(s.Key, Next) }
-	joiner, cluster = slices.DeleteFunc(slices.Clone(joiner), later), slices.DeleteFunc(slices.Clone(cluster), later)
-	byKey := func(a, b *Setting) int { return strings.Compare(a.Key, b.Key) }
-	for here, there := range member.Pairs(joiner, member.Each(cluster), byKey) {
-		switch {
-		case there == nil:
-			diffs = append(diffs, difference{here.Rule, fmt.Sprintf("%s is %q here and not set in the cluster", here.Key, here.Value), true})
-		case here == nil:
-			diffs = append(diffs, difference{there.Rule, fmt.Sprintf("%s is not set here and %q in the cluster", there.Key, there.Value), true})
-		case here.Value != there.Value:
-			d := difference{min(here.Rule, there.Rule), fmt.Sprintf("%s is %q here and %q in the cluster", here.Key, here.Value, there.Value), false}
-			if announces(allCluster, here.Key, here.Value) || announces(allJoiner, here.Key, there.Value) {
-				d.rule, d.text = MayDiffer, d.text+", of which all members must know by now"
-			}
-			diffs = append(diffs, d)
-		}
-	}
-	return diffs
-}
-
-// faulty reports whether the difference keeps a joiner out.
-func (d difference) faulty() bool { return d.rule == MustMatch || d.rule == MayMiss && !d.missing }
-
-// compare splits the differences into those that keep a joiner out and those
-// that are only told; "" = none.
+// compare tells, key by key, where a joiner's settings differ from the cluster's: faults
+// keep the joiner out, notes are only told; "" = none. Both lists are sorted by key.
 func compare(joiner, cluster []Setting) (faults, notes string) {
 	var f, n []string
-	for _, d := range differences(joiner, cluster) {
+	byKey := func(a, b *Setting) int { return strings.Compare(a.Key, b.Key) }
+	for here, there := range member.Pairs(present(joiner), member.Each(present(cluster)), byKey) {
+		var rule Rule
+		var text string
 		switch {
-		case d.faulty():
-			f = append(f, d.text)
-		case d.rule >= MayDiffer: // or a rule of a later release
-			n = append(n, d.text)
+		case there == nil:
+			rule, text = here.Rule, fmt.Sprintf("%s is %q here and not set in the cluster", here.Key, here.Value)
+		case here == nil:
+			rule, text = there.Rule, fmt.Sprintf("%s is not set here and %q in the cluster", there.Key, there.Value)
+		case here.Value == there.Value:
+			continue
+		default:
+			rule, text = min(here.Rule, there.Rule), fmt.Sprintf("%s is %q here and %q in the cluster", here.Key, here.Value, there.Value)
+			if announces(cluster, here.Key, here.Value) || announces(joiner, here.Key, there.Value) {
+				rule, text = MayDiffer, text+", of which all members must know by now"
+			}
+		}
+		switch {
+		case rule == MustMatch, rule == MayMiss && here != nil && there != nil:
+			f = append(f, text)
+		case rule >= MayDiffer: // or a rule of a later release
+			n = append(n, text)
 		}
 	}
 	return strings.Join(f, "; "), strings.Join(n, "; ")
+}
+
+// present returns the settings without those that are announced as the next ones.
+func present(list []Setting) []Setting {
+	return slices.DeleteFunc(slices.Clone(list), func(s Setting) bool { return strings.HasPrefix(s.Key, Next) })
 }
