@@ -106,7 +106,7 @@ func (p promise) serves(from member.Node, stamp Stamp) bool {
 // with other data is none of this one's: its word is no vote, and none is missed.
 func (m *Machine) votes() (votes, of int) {
 	for i, c := range m.contacts[:m.seeds] {
-		if c.said == elsewhere || m.counted(c, m.contacts[:i]) {
+		if c.said == elsewhere || slices.ContainsFunc(m.contacts[:i], c.sameProcess) {
 			continue
 		}
 		of++
@@ -117,14 +117,9 @@ func (m *Machine) votes() (votes, of int) {
 	return votes, max(of, m.cfg.Expect)
 }
 
-// counted reports whether c is a process that is among before already.
-func (m *Machine) counted(c *contact, before []*contact) bool {
-	for _, b := range before {
-		if c.self && b.self || c.node.UID != 0 && c.node == b.node {
-			return true
-		}
-	}
-	return false
+// sameProcess reports whether two contacts are spellings of one process.
+func (c *contact) sameProcess(d *contact) bool {
+	return c.self && d.self || c.node.UID != 0 && c.node == d.node
 }
 
 // votesFor reports whether c's word is a vote that still holds: a promise is

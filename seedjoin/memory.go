@@ -2,9 +2,7 @@ package seedjoin
 
 import (
 	"fmt"
-	"iter"
 	"maps"
-	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
@@ -59,7 +57,7 @@ func (m *Machine) recall() {
 	m.considerLost()
 	m.tellPaused()
 	m.memory.next = m.now.Add(m.jitter(m.cfg.Found / 3))
-	for _, address := range turn(slices.Collect(m.recollected()), &m.memory.place) {
+	for _, address := range turn(m.recollected(), &m.memory.place) {
 		m.probe(address)
 	}
 }
@@ -78,19 +76,18 @@ func turn[T any](list []T, place *int) []T {
 }
 
 // recollected returns every address where somebody may know of this cluster.
-func (m *Machine) recollected() iter.Seq[string] {
-	return func(yield func(string) bool) {
-		for n := range m.standing.Members.All() {
-			if n.Address != m.cfg.Self.Address && !yield(n.Address) {
-				return
-			}
-		}
-		for _, c := range m.contacts[:m.seeds] {
-			if _, held := m.holder(c.address); !held && !c.self && !yield(c.address) {
-				return
-			}
+func (m *Machine) recollected() (addresses []string) {
+	for n := range m.standing.Members.All() {
+		if n.Address != m.cfg.Self.Address {
+			addresses = append(addresses, n.Address)
 		}
 	}
+	for _, c := range m.contacts[:m.seeds] {
+		if _, held := m.holder(c.address); !held && !c.self {
+			addresses = append(addresses, c.address)
+		}
+	}
+	return addresses
 }
 
 // recalled takes an answer to a question of recall.

@@ -1,6 +1,7 @@
 package seedjoin
 
 import (
+	"maps"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
@@ -40,11 +41,7 @@ func (m *Machine) succeed() {
 		return
 	}
 	s.next = m.now.Add(m.cfg.Found / 12)
-	for question := range s.asked { // order: each is judged by itself
-		if m.elapsed()-question > m.cfg.Found {
-			delete(s.asked, question)
-		}
-	}
+	maps.DeleteFunc(s.asked, func(question Stamp, _ member.Node) bool { return m.elapsed()-question > m.cfg.Found })
 	agreed := 0
 	for _, old := range m.standing.Replaced {
 		vote, ok := s.votes[old]

@@ -73,11 +73,9 @@ func Watch(ctx context.Context, cfg Config, changed func(List)) error {
 	}
 	w := watch{cfg: cfg, changed: changed}
 	for {
-		timer := time.NewTimer(w.look(ctx))
 		select {
-		case <-timer.C:
+		case <-time.After(w.look(ctx)):
 		case <-ctx.Done():
-			timer.Stop()
 			return ctx.Err()
 		}
 	}
