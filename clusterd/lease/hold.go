@@ -61,8 +61,8 @@ func wait(ctx context.Context, s Store, owner string, ttl time.Duration) (time.T
 	for {
 		began := time.Now()
 		grant, err := s.Acquire(ctx, owner, ttl)
-		var other *HeldError
-		if !errors.As(err, &other) {
+		other, held := errors.AsType[*HeldError](err)
+		if !held {
 			return began, grant, err
 		}
 		select {

@@ -76,10 +76,9 @@ func (p *program) client(o options) (*client, error) {
 var errInterrupted = errors.New("interrupted")
 
 // silentError tells that nothing answers as an admin service does.
-type silentError struct{ err error }
+type silentError struct{ error }
 
-func (e *silentError) Error() string { return e.err.Error() }
-func (e *silentError) Unwrap() error { return e.err }
+func (e *silentError) Unwrap() error { return e.error }
 
 // knock finds out whether anything answers at all. A probe takes less than a second, while
 // an answer may have to wait for the cluster.
@@ -107,12 +106,11 @@ func (c *client) knock(ctx context.Context) error {
 
 func (c *client) send(req *http.Request) (*http.Response, error) {
 	resp, err := c.http.Do(req)
-	if errors.Is(err, context.Canceled) {
-		return nil, errInterrupted
-	}
 	switch {
 	case err == nil:
 		return resp, nil
+	case errors.Is(err, context.Canceled):
+		return nil, errInterrupted
 	case !c.heard:
 		err = fmt.Errorf("%w: does the program there serve package admin at this address?", err)
 	case req.Method == http.MethodPost:

@@ -100,11 +100,9 @@ func endless(run func(context.Context, *call) error) func(context.Context, *call
 }
 
 // usageError is a mistake in how pandoctl was called.
-type usageError struct{ text string }
+type usageError struct{ error }
 
-func (e *usageError) Error() string { return e.text }
-
-func usagef(format string, args ...any) error { return &usageError{fmt.Sprintf(format, args...)} }
+func usagef(format string, args ...any) error { return &usageError{fmt.Errorf(format, args...)} }
 
 func (p *program) run(ctx context.Context, args []string) (code int) {
 	err := p.dispatch(ctx, args)
@@ -114,12 +112,10 @@ func (p *program) run(ctx context.Context, args []string) (code int) {
 	for line := range strings.SplitSeq(err.Error(), "\n") {
 		fmt.Fprintf(p.errs, "pandoctl: %s\n", clean(line))
 	}
-	var usage *usageError
-	var silent *silentError
 	switch {
-	case errors.As(err, &usage):
+	case errors.As(err, new(*usageError)):
 		return 2
-	case errors.As(err, &silent):
+	case errors.As(err, new(*silentError)):
 		return 3
 	}
 	return 1

@@ -30,8 +30,8 @@ const maxBody = 256 << 10
 func (r *Register) call(ctx context.Context, method, name string, body, into *object) (code int, err error) {
 	for {
 		code, err = r.tryTwice(ctx, method, name, body, into)
-		busy := (*busyError)(nil)
-		if !errors.As(err, &busy) {
+		busy, ok := errors.AsType[*busyError](err)
+		if !ok {
 			return code, err
 		}
 		if end, ok := ctx.Deadline(); !ok || time.Until(end) <= busy.wait {
@@ -62,7 +62,7 @@ func (r *Register) tryTwice(ctx context.Context, method, name string, body, into
 		early, cancel := context.WithTimeout(ctx, time.Until(end)/2)
 		code, err = r.try(early, method, name, body, into)
 		cancel()
-		if broken := (*url.Error)(nil); !errors.Is(err, context.DeadlineExceeded) && !errors.As(err, &broken) {
+		if !errors.Is(err, context.DeadlineExceeded) && !errors.As(err, new(*url.Error)) {
 			return code, err
 		}
 	}
