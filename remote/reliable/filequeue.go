@@ -51,11 +51,11 @@ func appendRecord(b []byte, sort byte, number uint64, body []byte) []byte {
 
 // cutRecord returns the length of the record that b begins with; 0 if there is none.
 func cutRecord(b []byte) (sort byte, number uint64, body []byte, size int) {
-	if len(b) < queueHead {
+	if len(b) < queueHead || int64(binary.BigEndian.Uint32(b[13:])) > int64(len(b)-queueHead) { // an int may have 32 bits
 		return
 	}
 	size = queueHead + int(binary.BigEndian.Uint32(b[13:]))
-	if size > len(b) || binary.BigEndian.Uint32(b) != crc32.ChecksumIEEE(b[4:size]) {
+	if binary.BigEndian.Uint32(b) != crc32.ChecksumIEEE(b[4:size]) {
 		return 0, 0, nil, 0
 	}
 	return b[4], binary.BigEndian.Uint64(b[5:]), b[queueHead:size:size], size

@@ -108,3 +108,22 @@ func TestFileQueueStaysSmall(t *testing.T) {
 		t.Errorf("%d messages after %d, %v", len(s.Unconfirmed), s.Confirmed, err)
 	}
 }
+
+// TestFileQueueWithAHugeLength: a half-written record may claim any length, also one that
+// does not fit into an int of 32 bits.
+func TestFileQueueWithAHugeLength(t *testing.T) {
+	q := &reliable.FileQueue{Path: filepath.Join(t.TempDir(), "queue")}
+	if _, err := q.Open(); err != nil {
+		t.Fatal(err)
+	}
+	whole, err := os.ReadFile(q.Path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(q.Path, append(whole, bytes.Repeat([]byte{0x80}, 32)...), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if s, err := q.Open(); err != nil || len(s.Unconfirmed) != 0 {
+		t.Errorf("got %d messages, %v, want none", len(s.Unconfirmed), err)
+	}
+}
