@@ -157,7 +157,8 @@ func (w *watch) failed(err error) time.Duration {
 		w.cfg.Logger.Warn("discovery failed; the last list stays", "error", err, "contacts", len(w.now.Addresses))
 		w.cfg.Failed(err)
 	}
-	pause := min(w.cfg.Backoff<<min(w.fails, 10), maxBackoff)
+	first := min(w.cfg.Backoff, maxBackoff) // or the shift overflows
+	pause := min(first<<min(w.fails, 10), maxBackoff)
 	w.fails++
 	w.since = time.Now()
 	return jitter(pause)

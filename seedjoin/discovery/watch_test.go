@@ -213,6 +213,16 @@ func TestLongestPause(t *testing.T) {
 	}
 }
 
+// TestLongestBackoff: doubling does not overflow into no pause, or a negative one.
+func TestLongestBackoff(t *testing.T) {
+	w := watch{cfg: Config{Backoff: math.MaxInt64, Logger: slog.New(slog.DiscardHandler), Failed: func(error) {}}}
+	for i := range 20 {
+		if pause := w.failed(errors.New("no answer")); pause < maxBackoff/2 {
+			t.Fatalf("failure %d: got a pause of %v, want about %v", i+1, pause, maxBackoff)
+		}
+	}
+}
+
 func TestWatchRefuses(t *testing.T) {
 	for name, cfg := range map[string]Config{"no source": {}, "negative": {Source: Static{"a:1"}, Every: -1}} {
 		if err := Watch(t.Context(), cfg, nil); !errors.Is(err, ErrConfig) {
