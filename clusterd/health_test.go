@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -162,6 +163,29 @@ func TestLogTellsOfANodeThatWasHeldUp(t *testing.T) {
 	for i := 1; i <= 3; i++ {
 		if got := strings.Count(logs[i].String(), "this node was held up"); got != i/3 {
 			t.Errorf("node %d tells of it %d times, want %d", i, got, i/3)
+		}
+	}
+}
+
+// TestStallIsNoBrokenLink: for a moment after a stall some reach the node and others do not yet.
+// The log does not send the operator to the network for that.
+func TestStallIsNoBrokenLink(t *testing.T) {
+	for stall := 2 * time.Second; stall < 4*time.Second; stall += 130 * time.Millisecond {
+		var logs [5]strings.Builder
+		clustertest.Run(t, 4, func(i int) clusterd.Config {
+			return clusterd.Config{Timing: engine.Lan(), Logger: slog.New(slog.NewTextHandler(&logs[i], nil))}
+		}, func(k *clustertest.Kit) {
+			k.Slow(1, 4, 20*time.Millisecond)
+			time.Sleep(10 * time.Second)
+			k.Freeze(4)
+			time.Sleep(stall)
+			k.Thaw(4)
+			time.Sleep(10 * time.Second)
+		})
+		for i := range logs {
+			if strings.Contains(logs[i].String(), "link to a member") {
+				t.Fatalf("after a stall of %v:\n%s", stall, &logs[i])
+			}
 		}
 	}
 }

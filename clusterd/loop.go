@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
@@ -199,7 +198,7 @@ func (n *Node) carryOut(now time.Time) (removed bool) {
 		}
 		known := n.core.Snapshot()
 		n.hub.publish(rd.Events, known)
-		n.followLinks(&known)
+		n.followLinks(now, &known)
 		for _, e := range rd.Events {
 			removed = n.apply(now, e) || removed
 		}
@@ -285,35 +284,6 @@ func (n *Node) apply(now time.Time, e engine.Event) (removed bool) {
 		return true
 	}
 	return false
-}
-
-// followLinks tells the operator of links of this node that are broken: nobody is
-// unreachable then, and only the two ends know of what goes on between them.
-func (n *Node) followLinks(s *engine.Snapshot) {
-	if len(s.BrokenLinks)+len(n.apart) == 0 {
-		return
-	}
-	var apart []member.Node
-	for _, l := range s.BrokenLinks {
-		switch n.self() {
-		case l.A:
-			apart = append(apart, l.B)
-		case l.B:
-			apart = append(apart, l.A)
-		}
-	}
-	for _, o := range apart {
-		if !slices.Contains(n.apart, o) {
-			n.log.Warn("link to a member is broken, though others reach it", "member", o.Address)
-		}
-	}
-	for _, o := range n.apart {
-		works := slices.ContainsFunc(s.Members, func(m engine.Member) bool { return m.Node == o && m.Reachable })
-		if works && !slices.Contains(apart, o) {
-			n.log.Info("link to a member is no longer broken", "member", o.Address)
-		}
-	}
-	n.apart = apart
 }
 
 func (n *Node) memberChanged(now time.Time, e engine.MemberChanged) {

@@ -106,15 +106,15 @@ type membership struct {
 	contacts seedjoin.Seeds  // what Discovery found last
 	common   uint32          // the newest version of the protocol that all members of the last view speak
 
-	upSince time.Time     // when this incarnation became Up; zero = it is not
-	retries int           // rejoins in a row that did not last
-	apart   []member.Node // members to which the link is broken, as the log has told
-	leaving bool          // Leave was asked for
-	orderly bool          // it has left in order
-	asked   bool          // services were told that the node leaves
-	over    bool          // nothing is left to wait for
-	held    bool          // the services were last told that the fence holds
-	pausing bool          // so says the log
+	upSince time.Time                  // when this incarnation became Up; zero = it is not
+	retries int                        // rejoins in a row that did not last
+	apart   map[member.Node]brokenLink // by its other end
+	leaving bool                       // Leave was asked for
+	orderly bool                       // it has left in order
+	asked   bool                       // services were told that the node leaves
+	over    bool                       // nothing is left to wait for
+	held    bool                       // the services were last told that the fence holds
+	pausing bool                       // so says the log
 
 	dropped     uint64    // the control packets that the log tells of
 	toldDropped time.Time // when it last did

@@ -18,13 +18,14 @@
 //
 // # Homes
 //
-// An id has a slot ([slots.Of]). Ids with the same text between braces,
-// {user7}.cart and {user7}.orders, share a slot. In each view of the cluster one
-// node plans which member, of those that are Up and host the kind, ought to have
-// which slots: evenly to within one, by [WeightKey], with as little to move as
-// can be; kinds with the same hosts share homes. The right to run a slot is a
-// token, handed from node to node, so that two nodes with different ideas of the
-// membership never run the same entity; clusterd/sharding/internal/homes/protocol.md has the protocol.
+// An id has a slot ([slots.Of]). Ids with the same text between braces, {user7}.cart
+// and {user7}.orders, share a slot; they move together, and all wait until the last
+// has. In each view of the cluster one node plans which member, of those that are Up
+// and host the kind, ought to have which slots: evenly to within one, by [WeightKey],
+// with as little to move as can be; kinds with the same hosts share homes. The right
+// to run a slot is a token, handed from node to node, so that two nodes with different
+// ideas of the membership never run the same entity;
+// clusterd/sharding/internal/homes/protocol.md has the protocol.
 //
 // When a node joins or leaves, or some nodes are much busier than others, slots
 // move, by themselves and a few at a time. An entity finishes the message in
