@@ -3,7 +3,9 @@ package engine
 import (
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
@@ -122,5 +124,116 @@ func TestRemovedByAViewOfAnUnknownBase(t *testing.T) {
 	p.must("b", &Message{From: a.self, To: b.self, Identity: b.id, Body: &Commit{Change: member.Diff(&missed, &last)}})
 	if !b.removed {
 		t.Error("b does not know that it was removed")
+	}
+}
+
+// rival is a leader that a test plays. It has views decided behind the back of the real one.
+type rival struct {
+	*pump
+	term member.Term
+}
+
+// propose has some voters acknowledge the view after base, which removes some members.
+func (r rival) propose(base *member.View, voters []string, removed ...string) *member.View {
+	r.t.Helper()
+	v := *base
+	v.Number, v.Term = base.Number+1, r.term
+	for _, name := range removed {
+		n := r.get(name).self
+		v.Members = slices.DeleteFunc(slices.Clone(v.Members), func(m member.Entry) bool { return m.Node == n })
+		v.Removed = append(v.Removed, member.Tombstone{Node: n, View: v.Number, Cause: member.CauseDown})
+	}
+	for _, name := range voters {
+		b := r.get(name)
+		r.must(name, &Message{From: r.term.Leader, To: b.self, Identity: b.id, Body: &Accept{Term: r.term, Change: member.Diff(base, &v)}})
+	}
+	r.decided[v.Number] = &v // the pump fails the test on any other content
+	return &v
+}
+
+// ofConsensus reports whether a message is neither gossip nor a heartbeat, by which a leader
+// would learn that it is behind.
+func ofConsensus(m *Message) bool {
+	switch m.Body.(type) {
+	case *Prepare, *Promise, *Accept, *Ack, *Refusal, *Commit:
+		return true
+	}
+	return false
+}
+
+// A voter that is a view ahead of a prepare round shows nothing of what it acknowledged after
+// that view. Its promise must not count once the leader has caught up.
+func TestPromiseOfAVoterThatIsAhead(t *testing.T) {
+	p := newPump(t, 4)
+	p.cluster("a", "b", "c")
+	p.run(time.Second)
+	a, b := p.get("a"), rival{p, member.Term{Counter: 50, Leader: p.get("b").self}}
+	p.crash("b")
+	first := b.propose(a.views.Decided, []string{"c"})
+	second := b.propose(first, []string{"c"})
+	p.drop = func(m *Message) bool { return !ofConsensus(m) }
+	p.must("a", Down{Address: "b:1"})
+	p.run(500 * time.Millisecond)
+	p.heal()
+	p.wantUp(10*time.Second, "a", "c")
+	if got := a.views.Decided.Number; got != second.Number+1 {
+		t.Errorf("got b removed by view %d, want %d", got, second.Number+1)
+	}
+}
+
+// An acknowledgement counts as a promise for the next view, and shows nothing. So a voter that
+// has acknowledged the next view gives none: it may be the only one left who knows of that view.
+func TestAckOfAVoterThatIsAhead(t *testing.T) {
+	for seed := range uint64(8) {
+		p := newPump(t, seed)
+		p.cluster("a", "b", "c", "d", "e")
+		p.run(time.Second)
+		a, d := p.get("a"), rival{p, member.Term{Counter: 50, Leader: p.get("d").self}}
+		p.crash("d")
+		base := a.views.Decided
+		first := d.propose(base, []string{"c", "e"}, "b", "e")
+		second := d.propose(first, []string{"c"})
+		p.drop = func(m *Message) bool { // a has its promises from b and e, and c does not tell it what is decided
+			switch m.Body.(type) {
+			case *Promise, *Commit:
+				return m.From.Address == "c:1" && a.views.Decided == base
+			}
+			return !ofConsensus(m)
+		}
+		p.must("a", Down{Address: "d:1"})
+		p.run(time.Second)
+		p.heal()
+		p.wantUp(20*time.Second, "a", "c")
+		if got := a.views.Decided.Number; got != second.Number+1 {
+			t.Errorf("seed %d: got d removed by view %d, want %d", seed, got, second.Number+1)
+		}
+	}
+}
+
+// A leader that catches up asks again under the same term. Its first question may come late, and
+// must not wipe out what a relay has added up for the second.
+func TestRelayKeepsItsSumAfterALatePrepare(t *testing.T) {
+	p := newPump(t, 5)
+	p.cluster("a", "b", "c")
+	a, b, c := p.get("a").self, p.get("b").self, p.get("c")
+	base := c.views.Decided
+	next := *base
+	next.Number++
+	var sent Body
+	p.drop = func(m *Message) bool { sent = m.Body; return true }
+	tell := func(from member.Node, body Body) {
+		p.must("c", &Message{From: from, To: c.self, Identity: c.id, Body: body})
+	}
+	term := member.Term{Counter: 9, Leader: a}
+	prepare := &Prepare{Term: term, Base: base.Number, Leg: Leg{Ticket: 7, Share: []member.Node{b}}}
+	tell(a, prepare)
+	tell(b, &Promise{
+		Term: term, Base: base.Number, Acked: member.Diff(base, &next), Ballot: member.Term{Counter: 8, Leader: b},
+		Tally: Tally{Ticket: sent.(*Prepare).Ticket, Report: gossip.Final},
+	})
+	tell(a, &Prepare{Term: term, Base: base.Number - 1})
+	tell(a, prepare)
+	if got := sent.(*Promise); got.Report != gossip.Final || got.Acked == nil {
+		t.Errorf("got %+v, want the promise of b with the view that it acknowledged", got)
 	}
 }

@@ -21,6 +21,7 @@ func (c *Consensus) Learn(v *member.View) {
 		return
 	}
 	c.lead.ballot.Decided(v)
+	c.lead.resend = time.Time{} // a prepare round for this view need not wait for that of the last
 	c.changed = c.now()
 	c.node.Decided(v)
 }

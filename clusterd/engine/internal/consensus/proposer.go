@@ -195,9 +195,9 @@ func (c *Consensus) onPromise(from member.Node, p *message.Promise) error {
 		acked = view
 	}
 	reached := c.tally(from, broadcastID{prepareBroadcast, p.Term, p.Base}, &p.Tally)
-	if p.Newer > c.views.Decided.Number {
-		// One of them knows a later view decided, and has sent it. Until it is
-		// here, nobody's promise about the earlier one counts.
+	if p.Newer != 0 {
+		// One of them knows a later view decided, and has sent it. It has not shown
+		// what it acknowledged after that view, so all of them are asked again.
 		return nil
 	}
 	if acked != nil {

@@ -15,8 +15,10 @@ func (c *Consensus) onPrepare(from member.Node, w *message.Prepare) {
 		return
 	}
 	c.promise(w.Term)
-	if sum := &c.relay.promise; sum.Term != w.Term || sum.Base != w.Base {
+	if sum := &c.relay.promise; sum.Term != w.Term || sum.Base < w.Base {
 		c.relay.promise = c.promised(w)
+	} else if sum.Base > w.Base {
+		return // the leader has asked about a later view since, and that sum must stay
 	}
 	if c.relay.promise.Newer != 0 {
 		c.SendView(leader)
@@ -63,7 +65,8 @@ func (c *Consensus) onAccept(from member.Node, w *message.Accept) error {
 	if leader == c.cfg.Self || c.refuses(w.Term) {
 		return nil
 	}
-	if w.Change.Head.Number < c.views.Decided.Number {
+	if w.Change.Head.Number < c.views.Acked.Number {
+		// An acknowledgement would count as a promise, and hide the later view.
 		c.SendView(leader)
 		return nil
 	}
