@@ -32,6 +32,7 @@ type Engine struct {
 	// What the node knows.
 	views       viewchain.Chain
 	table       gossip.Table
+	applied     uint64 // number of the newest view whose tombstones are in table
 	peers       peers.Table
 	partialView *partialView // a view that comes in pages; nil = none does
 

@@ -63,8 +63,11 @@ func (e *Engine) changedViews() {
 // its low watermark has pruned.
 func (e *Engine) applyTombstones(v *member.View) {
 	for _, t := range v.Removed {
-		e.merge(&member.Record{Node: t.Node, Wanted: t.Cause, Removed: t.View})
+		if t.View > e.applied {
+			e.merge(&member.Record{Node: t.Node, Wanted: t.Cause, Removed: t.View})
+		}
 	}
+	e.applied = v.Number
 	floor := v.Floor
 	if e.without(rules.Floor) {
 		floor = v.Number - 1

@@ -1,6 +1,10 @@
 package proposal
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import (
+	"maps"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+)
 
 // Ballot is a leader's try to have views decided under one term, as a proposer in Paxos
 // does: first it hears from a quorum what was acknowledged before (prepare), and finishes
@@ -47,8 +51,10 @@ func (b *Ballot) Found(v *member.View, under member.Term) {
 // Unfinished returns what has to be finished, nil for nothing.
 func (b *Ballot) Unfinished() *member.View { return b.unfinished }
 
-// Decided tells of a newer decided view: what was found is that one, or lost to it.
+// Decided tells of a newer decided view: what was found is that one, or lost to it. Only
+// the promises of its members are kept, since a term may last through any number of views.
 func (b *Ballot) Decided(v *member.View) {
+	maps.DeleteFunc(b.promised, func(n member.Node, _ bool) bool { return v.Find(n) == nil })
 	if b.unfinished != nil && b.unfinished.Number <= v.Number {
 		b.unfinished, b.under = nil, member.Term{}
 	}

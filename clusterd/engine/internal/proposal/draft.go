@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -62,7 +63,8 @@ func (a *Drafts) Next(cfg *Config, s *Situation) (next *member.View, due time.Ti
 		return nil, d.due
 	}
 	d.finish()
-	return &d.next, d.due
+	view := d.next // a pointer into the draft would keep the last view alive, and so all before it
+	return &view, d.due
 }
 
 // vain is what a draft was made of in which nothing was to be decided. A leader of
@@ -139,27 +141,46 @@ func (d *draft) finish() {
 		v.Members[i].Info.Finalized = d.finalized
 	}
 	v.Open = v.Open || d.Minimums.Met(v.Members, nil)
-	v.Floor = d.Views.LowWatermark(d.Now, d.Tombstones)
-	v.Removed = nil
-	for _, t := range append(d.carried(), d.gone...) {
-		if v.At(t.Address) == nil {
-			v.Removed = append(v.Removed, t)
-		}
-	}
-	slices.SortFunc(v.Removed, func(a, b member.Tombstone) int { return a.Node.Compare(b.Node) })
+	v.Floor = d.lowWatermark()
+	v.Removed = d.tombstones()
 }
 
-// carried returns the tombstones of the last view that are not pruned, nor replaced by
-// those of later incarnations.
-func (d *draft) carried() []member.Tombstone {
-	if d.Without.Has(rules.Floor) || d.Without.Has(rules.V1Removed) {
-		return nil
-	}
-	var list []member.Tombstone
+// lowWatermark returns up to which view tombstones are pruned. The proposal names each of them
+// and is not divided, so what goes beyond one message is left to the next views.
+func (d *draft) lowWatermark() uint64 {
+	floor, size := d.Views.LowWatermark(d.Now, d.Tombstones), 0
+	var due []member.Tombstone
 	for _, t := range d.View.Removed {
-		if t.View > d.next.Floor && !slices.ContainsFunc(d.gone, func(g member.Tombstone) bool { return g.Address == t.Address }) {
-			list = append(list, t)
+		if t.View <= floor {
+			due = append(due, t)
 		}
+	}
+	slices.SortFunc(due, func(a, b member.Tombstone) int { return cmp.Compare(a.View, b.View) })
+	for _, t := range due {
+		if size += len(t.Address); size > d.MaxMessage {
+			return t.View
+		}
+	}
+	return floor
+}
+
+// tombstones returns those of this view, and those of the last one that are not pruned, nor
+// replaced by later incarnations.
+func (d *draft) tombstones() []member.Tombstone {
+	byAddress := func(a, b *member.Tombstone) int { return member.CompareAddress(a.Address, b.Address) }
+	slices.SortFunc(d.gone, func(a, b member.Tombstone) int { return a.Node.Compare(b.Node) })
+	carried := d.View.Removed
+	if d.Without.Has(rules.Floor) || d.Without.Has(rules.V1Removed) {
+		carried = nil
+	}
+	list := make([]member.Tombstone, 0, len(carried)+len(d.gone))
+	for old, gone := range member.Pairs(carried, member.Each(d.gone), byAddress) {
+		if t := cmp.Or(gone, old); t.View > d.next.Floor && d.next.At(t.Address) == nil {
+			list = append(list, *t)
+		}
+	}
+	if len(list) == 0 {
+		return nil // as in the view that the others make of the difference
 	}
 	return list
 }

@@ -2,10 +2,12 @@ package proposal
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+	"weak"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
@@ -68,7 +70,8 @@ func (s *stage) next() string {
 	for range s.All() {
 		s.Count++
 	}
-	v, _ := s.drafts.Next(&s.Config, &s.Situation)
+	situation := s.Situation // the engine makes one for each call
+	v, _ := s.drafts.Next(&s.Config, &situation)
 	if v == nil {
 		return ""
 	}
@@ -223,4 +226,21 @@ func TestNothingNewCostsNothing(t *testing.T) {
 	if s.Lost = []member.Node{node("c")}; !slices.Contains(strings.Fields(s.next()), "-c:unreachable") {
 		t.Error("what has changed was overlooked")
 	}
+}
+
+// A view must not keep the one before it alive, or a leader holds all that it ever wrote.
+func TestOldViewsAreGarbage(t *testing.T) {
+	s := lead("a b c")
+	s.say("b", leaving)
+	s.next()
+	old := weak.Make(s.View)
+	s.say("c", leaving)
+	s.next()
+	s.say("b", drained)
+	s.next()
+	runtime.GC()
+	if old.Value() != nil {
+		t.Errorf("view %d is kept beside view %d", old.Value().Number, s.View.Number)
+	}
+	runtime.KeepAlive(s)
 }

@@ -1,0 +1,79 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+)
+
+// A leader keeps its term for as long as it lives, while any number of members come and go.
+func TestLeaderForgetsThePromisesOfTheRemoved(t *testing.T) {
+	p := newPump(t, 60)
+	p.cluster("a", "b")
+	for _, name := range []string{"c", "d", "e"} {
+		n := p.join(name, "a").self
+		p.wantUp(5*time.Second, "a", "b", name)
+		p.leave(name)
+		p.wantUp(5*time.Second, "a", "b")
+		p.must("b", Describe{Info: member.Info{Zone: name}}) // one more view
+		p.run(time.Second)
+		if p.get("a").consensus.Inspect().Ballot.HasPromise(n) {
+			t.Errorf("the leader keeps the promise of %s, which has left", name)
+		}
+	}
+}
+
+// bury has all nodes learn that so many pods were removed, a hundred in each view.
+func (p *pump) bury(count int) {
+	v := *p.nodes[0].views.Decided
+	for i := range count {
+		if i%100 == 0 {
+			v.Number++
+		}
+		n := member.Node{Address: fmt.Sprintf("pod-%05d.pando.default.svc.cluster.local:7001", i), UID: 1}
+		v.Removed = append(v.Removed, member.Tombstone{Node: n, View: v.Number, Cause: member.CauseLeft})
+	}
+	for _, b := range p.nodes {
+		b.consensus.Learn(&v)
+		b.consensus.Activate(v.Number)
+	}
+}
+
+// What a view allocates beside its own list of tombstones does not grow with their number.
+func TestOldTombstonesAreNotMergedAgain(t *testing.T) {
+	p := newPump(t, 61)
+	a := p.form("a")
+	p.bury(10_000)
+	allocs := testing.AllocsPerRun(3, func() {
+		v := *a.views.Decided
+		v.Number++
+		a.consensus.Learn(&v)
+	})
+	if allocs > 10 {
+		t.Errorf("got %v allocations to learn a view that removes nobody, want at most 10", allocs)
+	}
+}
+
+// A node does not know the age of the tombstones that it finds when it joins. If it leads a day
+// later, all of them are due at once.
+func TestPruningFitsIntoMessages(t *testing.T) {
+	p := newPump(t, 62)
+	const limit = 4 << 10
+	p.config = func(c *Config) { c.Timing = Lan(); c.Timing.Tombstones, c.MaxMessage = 5*time.Second, limit }
+	p.cluster("a", "b")
+	p.bury(1000)
+	var sizes []int
+	p.drop = func(m *Message) bool {
+		if w, ok := m.Body.(*Accept); ok {
+			sizes = append(sizes, len(fmt.Sprint(w.Change.Forgotten)))
+		}
+		return false
+	}
+	p.until(10*time.Second, "all pruned", func() bool { return p.get("b").table.Len() == 2 })
+	if got := slices.Max(sizes); got > 4*limit {
+		t.Errorf("got a proposal that names %d bytes of pruned addresses, want at most %d", got, 4*limit)
+	}
+}
