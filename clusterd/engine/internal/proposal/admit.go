@@ -14,7 +14,7 @@ import (
 func (d *draft) sortJoiners() {
 	for m, r := range d.Places() {
 		switch {
-		case !d.Joins(m, r):
+		case m != nil || !d.Joins(m, r): // the member goes first: an address has one tombstone
 		case r.Wanted != 0:
 			d.remove(r.Node, r.Wanted)
 		case r.Own.Leaving || d.next.Shutdown:

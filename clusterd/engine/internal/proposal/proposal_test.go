@@ -244,3 +244,12 @@ func TestOldViewsAreGarbage(t *testing.T) {
 	}
 	runtime.KeepAlive(s)
 }
+
+// In a crash loop a member and its successor may both be wanted out. A view has room for one
+// tombstone an address.
+func TestMemberAndJoinerAtOneAddress(t *testing.T) {
+	s := lead("a b c")
+	s.say("b", func(r *member.Record) { r.UID, r.Wanted = 2, member.CauseDown })
+	s.want(t, "the member", "a c -b:replaced")
+	s.want(t, "its successor", "a c -b:down")
+}
