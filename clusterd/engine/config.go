@@ -131,6 +131,6 @@ func (t Timing) validate() []error {
 	fault(t.Probe < 0 || t.Probe >= t.Accuse && t.Accuse > 0, "Probe is %v, want less than Accuse of %v", t.Probe, t.Accuse)
 	fault(t.Mend < 0, "Mend is %v, must not be negative", t.Mend)
 	fault(t.LeaseFor > 0 && t.LeaseFor < 4*t.Heartbeat, "LeaseFor is %v, want at least four heartbeats of %v", t.LeaseFor, t.Heartbeat)
-	fault(t.Drift < 0 || t.Drift > 0.5, "Drift is %v, want 0 to 0.5", t.Drift)
+	fault(!(t.Drift >= 0 && t.Drift <= 0.5), "Drift is %v, want 0 to 0.5", t.Drift)
 	return faults
 }

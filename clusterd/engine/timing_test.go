@@ -28,3 +28,11 @@ func TestNoTimingMeansNever(t *testing.T) {
 		}
 	}
 }
+
+// With a drift that is no number nobody would wait for the lease of a removed node to end.
+func TestDriftIsANumber(t *testing.T) {
+	timing := Lan()
+	if timing.Drift = math.NaN(); len(timing.validate()) == 0 {
+		t.Error("a drift of NaN is accepted")
+	}
+}
