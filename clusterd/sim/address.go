@@ -29,13 +29,13 @@ func idOf(address string) int {
 	return number(port)
 }
 
-// most is the largest id of a node: a typing error must not fill the memory.
-const most = 20_000
+// MaxID is the largest id of a node: a typing error must not fill the memory.
+const MaxID = 20_000
 
 // number reads the id of a node, 0 for none.
 func number(text string) int {
 	id, err := strconv.Atoi(text)
-	if err != nil || id < 1 || id > most {
+	if err != nil || id < 1 || id > MaxID {
 		return 0
 	}
 	return id

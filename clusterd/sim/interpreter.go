@@ -86,7 +86,7 @@ var settings = map[string]func(*Config, string) error{
 	},
 	"drift": func(c *Config, v string) (err error) {
 		c.Drift, err = strconv.ParseFloat(v, 64)
-		if err == nil && (c.Drift < 0 || c.Drift > 0.05) {
+		if err == nil && !(c.Drift >= 0 && c.Drift <= 0.05) {
 			err = fmt.Errorf("%w: drift of %s, want 0 to 0.05", ErrCommand, v)
 		}
 		return err
@@ -313,7 +313,7 @@ func links(s *Sim, args []string) ([]string, error) {
 	if err := errors.Join(errs[:]...); err != nil {
 		return nil, err
 	}
-	if l.Min < 0 || l.Max < l.Min {
+	if l.Min < 0 || l.Max < l.Min || l.Max > longest {
 		return nil, fmt.Errorf("%w: links take %v to %v", ErrCommand, l.Min, l.Max)
 	}
 	for i := 3; i < len(args); i += 2 {

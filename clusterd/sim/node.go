@@ -90,6 +90,10 @@ func (s *Sim) lag(n *node) time.Duration {
 
 const never = time.Duration(1<<63 - 1)
 
+// longest is the longest delay, some two years. A duplicate may take a hundred times as
+// long, and that must not overflow.
+const longest = never / 128
+
 // spin is how often a node may ask for a Tick at the same moment before that
 // counts as a machine that would keep a processor busy for ever.
 const spin = 50

@@ -61,11 +61,18 @@ func TestCommandsThatMakeNoSense(t *testing.T) {
 		"start n1\ntiming fast", "timing slow", "links 1ms 2ms", "links 1ms to 2ms loss", "links 1ms to 2ms rain 1",
 		"links 1ms to 2ms loss much", "links 1ms to 2ms loss much reorder 0.1", "links 1ms to 2ms loss 5", "links 1ms or 2ms",
 		"links 2ms to 1ms", "run -1s", "down n1", "down n1 at", "name n1", "seeds bert", "settle", "heal n1",
+		"drift NaN", "links 1ms to 30000h duplicate 1",
 	} {
 		_, err := ParseScript(text).Run(Config{New: newFake})
 		if err == nil {
 			t.Errorf("%q was played", text)
 		}
+	}
+}
+
+func TestSlowForEver(t *testing.T) {
+	if _, err := ParseScript("seeds n1\nstart n1 n2\nrun 2s\nslow n2 " + never.String() + "\nrun 10s").Run(Config{}); err != nil {
+		t.Error(err)
 	}
 }
 

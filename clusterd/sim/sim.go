@@ -308,7 +308,7 @@ func (s *Sim) step(n *node, in core.Input) error {
 func (s *Sim) Slow(id int, d time.Duration) {
 	s.recordAction("slow n%d %v", id, d)
 	n := s.node(id)
-	n.slow = d
+	n.slow = min(d, longest)
 	if d > sluggish {
 		n.disturbed = true
 	}

@@ -126,6 +126,8 @@ func (o options) run(out io.Writer) error {
 		return err
 	case o.nodes < 0 || o.largeCluster < 0:
 		return fmt.Errorf("pandosim: a cluster of %d nodes", min(o.nodes, o.largeCluster))
+	case o.nodes > sim.MaxID || o.largeCluster >= sim.MaxID:
+		return fmt.Errorf("pandosim: at most %d nodes, with the one that joins a large cluster", sim.MaxID)
 	case o.report != "":
 		return o.picture(out, cfg)
 	case o.largeCluster > 0:

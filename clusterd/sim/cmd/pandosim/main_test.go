@@ -53,3 +53,12 @@ func TestNoRunsAreNoSuccess(t *testing.T) {
 		}
 	}
 }
+
+// TestTooManyNodes: that is a fault of the command line, and no seed is to blame.
+func TestTooManyNodes(t *testing.T) {
+	for _, o := range []options{{runs: 1, from: 1, nodes: 20_001}, {largeCluster: 20_001, batch: -1}} {
+		if err := o.run(&bytes.Buffer{}); err == nil || !strings.Contains(err.Error(), "20000") {
+			t.Errorf("got %v for %+v, want the limit named", err, o)
+		}
+	}
+}
