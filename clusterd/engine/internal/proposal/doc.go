@@ -6,9 +6,9 @@
 //
 // next is nil when there is nothing to decide yet, and due when that may change by itself.
 //
-// Removals need no more than a quorum and are always due. Everything else waits until the
-// last view is active and nobody is unreachable: a view that some voter cannot acknowledge
-// would only wait in its turn.
+// Removals of members need no more than a quorum and are always due. Everything else waits
+// until the last view is active and nobody is unreachable: a view that some voter cannot
+// acknowledge would only wait in its turn.
 //
 // It is a function of the last view, the facts and the time.
 package proposal

@@ -107,8 +107,12 @@ func (d *draft) write() {
 	d.keepOrRemove()
 	d.span = d.spanned()
 	d.halt()
-	d.sortJoiners()
-	if !d.calm || len(d.gone) > 0 {
+	// A node in a crash loop leaves a joiner to remove at each start. That must neither
+	// overtake a view that is not active yet, nor keep others from coming and going.
+	if d.calm || d.changed {
+		d.sortJoiners()
+	}
+	if !d.calm || len(d.next.Members) < len(d.View.Members) {
 		return
 	}
 	if d.spared = d.spares(); !d.shiftVotes() {

@@ -156,7 +156,7 @@ func TestJoining(t *testing.T) {
 	}
 	s.want(t, "five join three", "a b c d e f")
 	s.say("g", func(r *member.Record) { r.Wanted = member.CauseDown })
-	s.want(t, "one of the others is not wanted", "a b c d e f -g:down")
+	s.want(t, "one of the others is not wanted, and holds nobody up", "a b c d e f h -g:down")
 }
 
 func TestMinimums(t *testing.T) {
@@ -220,8 +220,11 @@ func TestNothingNewCostsNothing(t *testing.T) {
 	for range 5 {
 		s.want(t, "somebody is unreachable", "")
 	}
-	if looked != 5+1 {
-		t.Errorf("looked %d times at the joiner, want 5 while it may become fit and once after that", looked)
+	if looked != 5 {
+		t.Errorf("looked %d times at the joiner, want 5 while it may become fit", looked)
+	}
+	if got := testing.AllocsPerRun(5, func() { s.drafts.Next(&s.Config, &s.Situation) }); got != 0 {
+		t.Errorf("got %v allocations while nothing has changed, want no draft", got)
 	}
 	if s.Lost = []member.Node{node("c")}; !slices.Contains(strings.Fields(s.next()), "-c:unreachable") {
 		t.Error("what has changed was overlooked")
