@@ -39,8 +39,8 @@ func (e *Engine) anyUnreachable() bool {
 const reuse = time.Minute
 
 // fit reports whether a joiner may become Up: it has been welcomed, has answered
-// a heartbeat, so that its vote does not cost the others their lease, is
-// reachable, has no broken link to a member and, where another incarnation at its
+// a heartbeat and was just heard, so that its vote does not cost the others their
+// lease, is reachable, has no broken link to a member and, where another incarnation at its
 // address has just failed, has answered for a while. Those without whom this node went
 // on are needed at once.
 func (e *Engine) fit(r *member.Record) bool {
@@ -48,7 +48,7 @@ func (e *Engine) fit(r *member.Record) bool {
 		return false
 	}
 	p := e.peers.Find(r.Node)
-	if p == nil || p.Answered.IsZero() || p.Suspected || !e.reachability.reachable(r.Node) || e.broken().Bar(r.Node, e.views.Decided) || e.views.Decided.At(r.Address) != nil {
+	if p == nil || p.Answered.IsZero() || !e.speaks(r.Node) || p.Suspected || !e.reachability.reachable(r.Node) || e.broken().Bar(r.Node, e.views.Decided) || e.views.Decided.At(r.Address) != nil {
 		return false
 	}
 	t := e.views.Decided.Tombstone(r.Address)

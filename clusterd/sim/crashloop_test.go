@@ -38,3 +38,22 @@ func TestCrashLoopHoldsNobodyUp(t *testing.T) {
 		}
 	}
 }
+
+// Pods that crash at once, each at a new address, are silent long before they are suspected. If
+// they became voters meanwhile, one more crash would cost the quorum.
+func TestDeadJoinersGetNoVote(t *testing.T) {
+	for seed := range uint64(4) {
+		s := largeCluster(t, Config{Seed: seed}, 6)
+		for id := 10; id < 60; id++ {
+			s.Start(id)
+			s.Run(400 * time.Millisecond)
+			s.Crash(id)
+			if v := s.node(1).machine.InspectViews().Decided; v.Voters() > 6+3 {
+				t.Fatalf("seed %d: view %d has %d voters, of which 6 live", seed, v.Number, v.Voters())
+			}
+		}
+		if err := s.Finish(time.Minute); err != nil {
+			t.Error(err)
+		}
+	}
+}
