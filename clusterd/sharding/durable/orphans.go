@@ -12,15 +12,7 @@ const orphanWait = 10 * time.Second
 // tellOrphans warns of shards that nobody leads: most of their copies are with nodes that
 // are not here. After a stop of all nodes, one by one, that is the last one alone.
 func (sh *shell) tellOrphans(now time.Time) {
-	hosts, left := sh.membership.ids(), 0
-	sh.mu.Lock()
-	for shard, r := range sh.rows {
-		if !slices.Contains(hosts, r.Primary) || sh.orphaned(shard) {
-			left++
-		}
-	}
-	sh.mu.Unlock()
-	since := &sh.planner.orphans
+	left, since := sh.orphans(), &sh.planner.orphans
 	switch {
 	case left == 0:
 		*since = time.Time{}
@@ -29,4 +21,29 @@ func (sh *shell) tellOrphans(now time.Time) {
 	case now.Sub(*since) >= orphanWait:
 		sh.svc.log.Warn("shards have no primary: start the nodes that have their copies, the one that was stopped last among them", "shards", left)
 	}
+}
+
+// awaitPrimaries ends this node's start once all shards have primaries, or after more time than
+// that takes. The missing copies may be lost, or on a node that is started when this one is healthy.
+func (sh *shell) awaitPrimaries(now time.Time) {
+	if sh.warm.Load() {
+		return
+	}
+	if sh.startEnds.IsZero() || sh.bootstrap.short {
+		sh.startEnds = now.Add(max(orphanWait, 5*sh.svc.timing.LeaseFor)) // time for two elections
+	}
+	sh.warm.Store(sh.orphans() == 0 || now.After(sh.startEnds))
+}
+
+// orphans counts the shards of which this node knows no primary among the hosts.
+func (sh *shell) orphans() (n int) {
+	hosts := sh.membership.ids()
+	sh.mu.Lock()
+	defer sh.mu.Unlock()
+	for shard, r := range sh.rows {
+		if !slices.Contains(hosts, r.Primary) || sh.orphaned(shard) {
+			n++
+		}
+	}
+	return n
 }

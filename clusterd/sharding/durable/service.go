@@ -278,6 +278,9 @@ func epochOf(cluster string, view uint64) uint64 {
 func (s *service) Waiting() string {
 	s.shell.mu.Lock()
 	defer s.shell.mu.Unlock()
+	if s.shell.status.Waiting == "" && !s.shell.warm.Load() {
+		return "this node has just started, and knows no primary of some shards yet"
+	}
 	return s.shell.status.Waiting
 }
 

@@ -56,6 +56,7 @@ type shell struct {
 	health         health
 	leaving        leave
 	beat           time.Time // when the shell's own timer is due
+	startEnds      time.Time // when to stop waiting for the first primaries
 }
 
 // leases are what homes ask before they handle or answer anything. Any goroutine.
@@ -80,6 +81,7 @@ func (l *leases) isShut(shard int) bool { return l.shut[shard].Load() }
 // shown is what users ask for. Any goroutine.
 type shown struct {
 	gauge atomic.Pointer[gauge] // what the disk is like, nil if nobody has looked
+	warm  atomic.Bool           // the wait for the first primaries is over
 
 	mu     sync.Mutex
 	rows   []groups.Row      // by shard; under mu
@@ -284,6 +286,7 @@ func (sh *shell) tick(now time.Time) {
 		}
 	}
 	sh.retryRuns(now)
+	sh.awaitPrimaries(now)
 	if !now.Before(sh.beat) {
 		sh.beat = now.Add(sh.svc.timing.Retry)
 		sh.bootstrapStep(now)
