@@ -92,6 +92,18 @@ func (a *Alone) apply(p proposal) {
 	a.home.tell(func(n *news) { n.progress = done })
 }
 
+// travels reports whether nodes can send each other an answer.
+func travels(answer any) bool {
+	switch m := answer.(type) {
+	case proto.Message:
+		_, err := proto.Marshal(m)
+		return err == nil
+	case []byte, string:
+		return true
+	}
+	return false
+}
+
 // note keeps what a command sends.
 func (a *Alone) note(cmd *durablepb.Command) {
 	a.mu.Lock()

@@ -67,7 +67,8 @@ func (c *Context) Context() context.Context { return c.home.ctx }
 
 // Reply answers the asker. The first answer wins; to nobody it is dropped. A protobuf
 // message of a [Stateful] is copied when Receive returns, so it may be the state or a part
-// of it. Any other answer is not copied, and must not change any more.
+// of it. Any other answer is not copied, and must not change any more. Only a protobuf
+// message, a string or a []byte reaches an asker on another node.
 func (c *Context) Reply(answer any) {
 	if c.from != nil {
 		c.out = append(c.out, output{to: c.from, answer: answer})

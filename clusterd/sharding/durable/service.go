@@ -194,7 +194,13 @@ func (s *service) shardOf(slot uint16) int { return int(slot) / (slots.Count / s
 func (s *service) mayServe(shard int) bool { return s.node.MayAct() && s.shell.mayServe(shard) }
 
 // answer sends an answer to an asker.
-func (s *service) answer(to *pa.PID, answer any) { s.sys.Proto().Root.Send(to, answer) }
+func (s *service) answer(to *pa.PID, answer any) {
+	if s.shell.alone != nil && !travels(answer) {
+		s.refuse(to, fmt.Errorf("%w: this answer, a %T, could not be sent to another node", ErrUnknownOutcome, answer))
+		return
+	}
+	s.sys.Proto().Root.Send(to, answer)
+}
 
 // refusal is a message of the desk: its sender gets err.
 type refusal struct{ err error }

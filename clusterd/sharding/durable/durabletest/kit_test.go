@@ -3,6 +3,7 @@ package durabletest_test
 import (
 	"context"
 	"errors"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -197,4 +198,32 @@ func TestAlwaysStartsBeforeTheTest(t *testing.T) {
 			}
 		}, kind)
 	}
+}
+
+// answerer answers with what it was made with.
+type answerer struct {
+	ledger
+	answer any
+}
+
+func (a *answerer) Receive(c *durable.Context, _ *wrapperspb.Int64Value) error {
+	c.Reply(a.answer)
+	return nil
+}
+
+// TestAnswersMustTravel: in a cluster the others would reach only askers on the entity's node.
+func TestAnswersMustTravel(t *testing.T) {
+	answers := map[string]any{
+		"message": wrapperspb.Int64(1), "string": "one", "bytes": []byte{1},
+		"no number": 1, "no struct": struct{}{}, "no broken message": wrapperspb.String("\xff"),
+	}
+	kind := durable.NewKind("answerer", func(id string) durable.Behavior[*wrapperspb.Int64Value] { return &answerer{answer: answers[id]} })
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		for id := range answers {
+			_, err := durable.Ask[any](context.Background(), kind.Ref(k.System(), id).With(wrapperspb.Int64(1)))
+			if refused := errors.Is(err, durable.ErrUnknownOutcome); refused != strings.HasPrefix(id, "no ") {
+				k.Errorf("%s: got %v", id, err)
+			}
+		}
+	}, kind)
 }
