@@ -354,3 +354,18 @@ func TestStatusTellsOfNoQuorum(t *testing.T) {
 		}
 	})
 }
+
+// TestHealthyNodeAnswersAtOnce: there may be nodes enough, and no ring yet.
+func TestHealthyNodeAnswersAtOnce(t *testing.T) {
+	run(t, 3, inMemory, func(k kit) {
+		k.Eventually("node 3 is healthy", func() bool { return k.Node(3).Healthy() == nil })
+		if st, err := ring.StatusOf(k.Node(3)); err != nil || st.ID == "" {
+			k.T.Errorf("it is healthy with the status %+v, %v, want a ring", st, err)
+		}
+		began := time.Now()
+		k.put(3, "a", "1")
+		if took := time.Since(began); took > 200*time.Millisecond {
+			k.T.Errorf("the first write took %v", took)
+		}
+	})
+}

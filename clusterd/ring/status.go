@@ -47,7 +47,13 @@ func StatusOf(n *clusterd.Node) (Status, error) {
 }
 
 // Waiting implements clusterd.Starting.
-func (s *service) Waiting() string { return s.status.Load().Waiting }
+func (s *service) Waiting() string {
+	st := s.status.Load()
+	if st.ID == "" && st.Waiting == "" {
+		return "this node has yet to agree with the others on a ring"
+	}
+	return st.Waiting
+}
 
 const (
 	publishEvery = 100 * time.Millisecond
