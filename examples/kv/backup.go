@@ -71,8 +71,16 @@ func backupMain(args []string, out, errs io.Writer) error {
 	if uncertain > 0 {
 		return fmt.Errorf("%s has every slot, but the last changes may be missing: "+tooFewCopies, to, uncertain)
 	}
-	say(out, "%s is complete. To make a new cluster of it:\n  kv restore -from %s -to NEW-FOLDER", to, to)
+	say(out, "%s is complete. To make a new cluster of it:\n  kv restore -from %s -to NEW-FOLDER", to, shellWord(to))
 	return nil
+}
+
+// shellWord quotes a name, if need be, for a command that is pasted into a shell.
+func shellWord(name string) string {
+	if !strings.ContainsAny(name, " \t\n'\"`$&|;<>()*?[]{}#!") {
+		return name
+	}
+	return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
 }
 
 var errNoBackup = errors.New("interrupted: there is no backup")

@@ -156,3 +156,15 @@ func must(t *testing.T, err error) {
 		t.Fatal(err)
 	}
 }
+
+// A command that is pasted into a shell has the folder as one word.
+func TestHintQuotesTheFolder(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, want := range map[string]string{"monday-1.old": "monday-1.old", "last week": "'last week'", "ada's": `'ada'\''s'`} {
+		must(t, os.Mkdir(name, 0o700))
+		must(t, os.WriteFile(filepath.Join(name, newID()+copySuffix), nil, 0o600))
+		if _, err := idIn(name); err == nil || !strings.Contains(err.Error(), "kv restore -from "+want+" -to") {
+			t.Errorf("got %v, want a command with %s", err, want)
+		}
+	}
+}

@@ -210,7 +210,7 @@ func idIn(dir string) (string, error) {
 		return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
 	if isBackup(dir) {
-		return "", cli.Usagef("-dir %s is a backup: make a node's folder of it with kv restore -from %s -to NEW-FOLDER", dir, dir)
+		return "", cli.Usagef("-dir %s is a backup: make a node's folder of it with kv restore -from %s -to NEW-FOLDER", dir, shellWord(dir))
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", cli.Usagef("-dir: %s", err)

@@ -61,7 +61,7 @@ func restoreMain(args []string, out, errs io.Writer) error {
 		return err
 	}
 	for _, folder := range folders {
-		say(out, "%s is complete: start a node with -dir %s", folder, folder)
+		say(out, "%s is complete: start a node with -dir %s", folder, shellWord(folder))
 	}
 	return nil
 }
