@@ -284,6 +284,11 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	if err := survey(node, slots); err != nil {
 		return err
 	}
+	// Clients that know this address come before the node has joined. They wait in the listener's
+	// queue, and for so short a time that a node without a cluster can still be asked why.
+	joins, cancel := context.WithTimeout(ctx, clientWait)
+	adminflag.Settle(joins, node)
+	cancel()
 	stop := s.serve(cfg.access.listener(listener, log))
 	defer stop()
 	var joining sync.WaitGroup
