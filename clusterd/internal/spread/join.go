@@ -72,6 +72,10 @@ func age(f *spreadpb.Former) int64 {
 	return noMemory
 }
 
+// Filled reports whether this node has the tables: it has copied them, has brought its own
+// up to date, or was the first.
+func (m *Machine) Filled() bool { return m.join.ready && (m.pull == nil || !m.pull.joins) }
+
 // decideFirst begins the tables if no member of the view has any and this one brings the
 // newest memory; among equals it is the oldest.
 func (m *Machine) decideFirst() {

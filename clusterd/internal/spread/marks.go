@@ -13,6 +13,8 @@ type marks struct {
 	seen []int64 // this node has all that the member had at that time
 	low  []int64 // the member has all that any had at that time
 	best int64   // the highest that this node's own low ever was
+
+	rounds int64 // short rounds of comparison that this node has begun
 }
 
 // next returns the marks of the next view: none yet.
@@ -67,6 +69,10 @@ func (m *Machine) raiseMark() {
 		m.purge(mark)
 	}
 }
+
+// Settled reports whether no earlier view counts: since the members changed, all of them have
+// heard of all that any had.
+func (m *Machine) Settled() bool { return len(m.voters) == 0 }
 
 // Everywhere reports whether all members have an entry, or a newer one, and have had it
 // for Keep.

@@ -24,6 +24,7 @@ type pull struct {
 	first  *spreadpb.Answer // nil = none yet; with its time and mark
 	time   int64
 	purged int64
+	joins  bool // it began before this node took part
 }
 
 const (
@@ -61,7 +62,9 @@ func (m *Machine) compare() {
 		return
 	}
 	if r := m.roundNow(); r != m.round {
-		m.round = r
+		if m.round = r; m.hurries() { // a comparison may outlast a short round, and no distance must be left out
+			r, m.marks.rounds = m.marks.rounds, m.marks.rounds+1
+		}
 		m.begins(m.partner(r))
 	}
 }
@@ -77,7 +80,17 @@ func (m *Machine) patience(p *pull) int {
 	return copyTries
 }
 
-func (m *Machine) roundNow() int64 { return m.clock.read(m.now) / int64(m.cfg.Round) }
+// hurries reports whether rounds are short: Most may have to wait until no earlier view counts.
+func (m *Machine) hurries() bool { return !m.Settled() && !m.cfg.off.hurry }
+
+func (m *Machine) roundTime() int64 {
+	if m.hurries() {
+		return int64(m.cfg.Round / 10)
+	}
+	return int64(m.cfg.Round)
+}
+
+func (m *Machine) roundNow() int64 { return m.clock.read(m.now) / m.roundTime() }
 
 // partner is whom to compare with in a round. Distances double from round to round, and
 // rounds begin everywhere at about the same time, so after log₂ n of them each has what
@@ -90,7 +103,7 @@ func (m *Machine) partner(round int64) member.Node {
 }
 
 func (m *Machine) begins(with member.Node) {
-	m.pull = &pull{peer: with, view: m.view.Number, todo: []Prefix{{}}}
+	m.pull = &pull{peer: with, view: m.view.Number, todo: []Prefix{{}}, joins: !m.join.ready}
 	m.ask()
 }
 
@@ -103,8 +116,8 @@ func (m *Machine) pullWake() time.Time {
 	case m.round != m.roundNow():
 		return atOnce
 	}
-	next := (m.roundNow() + 1) * int64(m.cfg.Round)
-	return m.now.Add(time.Duration(next - m.clock.read(m.now)))
+	next := (m.roundNow() + 1) * m.roundTime()
+	return m.now.Add(time.Duration(next - m.clock.ahead - m.now.UnixNano())) // clock.read may stand still meanwhile
 }
 
 // ask sends the next question.

@@ -32,7 +32,7 @@ func TestSeeds(t *testing.T) {
 		3001904: "after a full restart a node brings its memory, and forgets that others may do so for a while",
 		700023:  "those that have tables are removed, and the others begin anew by an older clock",
 	} {
-		if err := story(seed, rules{}); err != nil {
+		if err := random(seed)(rules{}); err != nil {
 			t.Errorf("seed %d, in which %s: %v", seed, about, err)
 		}
 	}

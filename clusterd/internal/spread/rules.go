@@ -12,4 +12,5 @@ type rules struct {
 	generation bool // merged values from before and after a deletion never meet
 	moves      bool // most of the members of earlier views count too, until all have what was written then
 	owner      bool // rows of who is no member are not taken
+	hurry      bool // rounds are short until the members have settled
 }

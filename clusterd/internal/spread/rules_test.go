@@ -28,9 +28,12 @@ var withoutOne = []struct {
 	{"owner", rules{owner: true}, random(35), "no member"},
 }
 
-// random is a story of TestRandom.
+// random is a story of TestRandom. Stored seeds tell their stories with rounds of one length.
 func random(seed uint64) func(rules) error {
-	return func(off rules) error { return story(seed, off) }
+	return func(off rules) error {
+		off.hurry = true
+		return story(seed, off)
+	}
 }
 
 // yearAhead plays a node that is cut off for five seconds, writes, and returns. Meanwhile
@@ -75,7 +78,7 @@ func TestRules(t *testing.T) {
 func find(t *testing.T, off rules) {
 	found := 0
 	for seed := *fromFlag; seed < *fromFlag+*findFlag && found < 2; seed++ {
-		if err := story(seed, off); err != nil {
+		if err := random(seed)(off); err != nil {
 			found++
 			t.Logf("seed %d: %.300v", seed, err)
 		}

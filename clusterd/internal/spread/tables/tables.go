@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -26,8 +27,11 @@ const serviceName = "spread"
 // Tables are those of one node.
 type Tables struct {
 	background.Service
-	disk     *disk // nil = none; fixed once the node has started
-	leaving  time.Time
+	disk     *disk           // nil = none; fixed once the node has started
+	filled   atomic.Bool     // what the machine last said; probes do not wait for mu
+	leaving  time.Time       // since when; owned by the goroutine
+	stay     time.Time       // until when, for the members to settle; owned by the goroutine
+	shutdown bool            // the whole cluster ends; owned by the goroutine
 	tidied   time.Time       // owned by the goroutine
 	joins    map[string]Join // fixed once the node has started
 	mu       sync.RWMutex    // guards what follows
@@ -48,7 +52,10 @@ var ErrNotInstalled = errors.New("replicated: not installed on this node: add re
 // Join merges two values of a table.
 type Join func(a, b string) string
 
-var _ clusterd.Attached = (*Tables)(nil)
+var (
+	_ clusterd.Attached = (*Tables)(nil)
+	_ clusterd.Starting = (*Tables)(nil)
+)
 
 // Install returns the node's tables, which the first call attaches. For services, during
 // Install.
@@ -114,6 +121,7 @@ func (t *Tables) do(f func(now time.Time, m *spread.Machine)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	f(t.Now(), t.machine)
+	t.filled.Store(t.machine.Filled())
 	rd := t.machine.Ready()
 	t.packets, t.wake = append(t.packets, rd.Packets...), rd.Wake
 	for _, e := range rd.Events {
@@ -230,15 +238,24 @@ func (t *Tables) ViewActive(v clusterd.ViewActive) {
 			m.Removed(now, self)
 		}
 		m.Follow(now, view)
+		t.shutdown = v.Shutdown
 	}, 0)
 	if t.Run(t.turn) && t.disk != nil {
 		go t.disk.run()
 	}
 }
 
-// Leaving has the node wait until others have its last changes.
+// Waiting implements clusterd.Starting.
+func (t *Tables) Waiting() string {
+	if t.filled.Load() {
+		return ""
+	}
+	return "this node has yet to copy replicated data and subscriptions from another one"
+}
+
+// Leaving has the node wait until others can do without it.
 func (t *Tables) Leaving() {
-	t.Inbox.Put(func(now time.Time, _ *spread.Machine) { t.leaving = now.Add(lastChanges) }, 0)
+	t.Inbox.Put(func(now time.Time, _ *spread.Machine) { t.leaving = now }, 0)
 }
 
 // Stop ends the goroutine, and waits until everything is stored.
@@ -262,6 +279,9 @@ func (t *Tables) Stop(ctx context.Context) {
 // lastChanges is how long a node that leaves waits at most for its last changes to
 // arrive.
 const lastChanges = 3 * time.Second
+
+// othersSettle is how much later than this node others may learn that the members have settled.
+const othersSettle = time.Second
 
 // turn looks after the traffic of the machine.
 func (t *Tables) turn() (wait time.Duration, goOn bool) {
@@ -302,14 +322,18 @@ func (t *Tables) send() time.Duration {
 	return wake.Sub(t.Now())
 }
 
-// leave tells the node once that others have all changes.
+// leave tells the node once that others have its changes, and that the members have settled. Until
+// then one that has just come may lack the data, and Most may need this node for an earlier view.
 func (t *Tables) leave() {
 	if t.leaving.IsZero() {
 		return
 	}
-	idle := false
-	t.Read(func(m *spread.Machine) { idle = m.Idle() })
-	if idle || !t.Now().Before(t.leaving) {
+	idle, settled, waited := false, false, t.Now().Sub(t.leaving)
+	t.Read(func(m *spread.Machine) { idle, settled = m.Idle(), m.Settled() || t.shutdown })
+	if !settled {
+		t.stay = t.Now().Add(othersSettle)
+	}
+	if (idle || waited >= lastChanges) && (!t.Now().Before(t.stay) || waited >= t.Node.Timing().Leave/3) {
 		t.leaving = time.Time{}
 		t.Node.Drained(serviceName)
 	}
