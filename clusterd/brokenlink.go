@@ -42,7 +42,7 @@ func (n *Node) followLinks(now time.Time, s *engine.Snapshot) {
 	for other, link := range n.apart { // order: each is for itself
 		_, still := apart[other]
 		if link.told && !still && slices.ContainsFunc(s.Members, func(m engine.Member) bool { return m.Node == other && m.Reachable }) {
-			n.log.Info("link to a member is no longer broken", "member", other.Address)
+			n.log.Info("link to a member works again", "member", other.Address)
 		}
 	}
 	n.apart = apart
