@@ -41,10 +41,10 @@ func (o *overload) holds(now time.Time, queued, procs int) bool {
 	return !o.since.IsZero()
 }
 
-// overloaded tells the monitor to start no spare. Processors are to spare as long as its
-// timer is on time, which it always is in a testing/synctest bubble.
+// overloaded tells the monitor to start no spare. No overload begins while its timer is
+// on time, which it always is in a testing/synctest bubble.
 func (p *Pool) overloaded() bool {
-	if p.stuck <= queuedPerProc {
+	if p.stuck <= queuedPerProc { // as nearly always: GOMAXPROCS takes the scheduler's lock
 		return false
 	}
 	now, procs := time.Now(), runtime.GOMAXPROCS(0)

@@ -47,7 +47,7 @@ type Pool struct {
 	extra  int       // spares allowed while everybody blocks
 
 	timer    *time.Timer // of the monitor
-	armedAt  time.Time
+	armedAt  time.Time   // when that was set
 	overload overload
 
 	closing bool          // workers end when there is nothing left

@@ -20,4 +20,7 @@
 //
 // Any goroutine may call what does not say otherwise. Nothing of the user's runs under
 // a lock, and nothing is sent to another node.
+//
+// The node's goroutine sends the heartbeats. So sweeps, passivation, large moves and a halt,
+// whose cost grows with the entities, run on other goroutines, for which Stop waits.
 package router

@@ -58,14 +58,14 @@ const (
 	manyBytes    = 64 << 10
 )
 
-// carry does f for each slot, beside the node's goroutine if that is much work.
-func (t *Tokens) carry(much bool, list []*slot, f func(*slot)) {
+// moveEach does f for each slot, beside the node's goroutine if the move is large.
+func (t *Tokens) moveEach(large bool, list []*slot, f func(*slot)) {
 	all := func() {
 		for _, s := range list {
 			f(s)
 		}
 	}
-	if much {
+	if large {
 		t.walks.Go(all)
 	} else {
 		all()
@@ -81,7 +81,7 @@ func (t *Tokens) run(a homes.Run) {
 	}
 	host := t.kinds[a.Kind]
 	host.held.Add(int64(a.Slots.Len()))
-	var laden []*slot
+	var withCargo []*slot
 	for number := range a.Slots.Slots() {
 		k := key{a.Kind, number}
 		sh := t.shard(k)
@@ -92,13 +92,14 @@ func (t *Tokens) run(a homes.Run) {
 			continue
 		}
 		s := t.slot(k)
-		if s.state, s.late, s.cargo = here, true, cargo[number]; s.cargo != nil {
-			laden = append(laden, s)
+		s.state, s.late, s.cargo = here, true, cargo[number]
+		if s.cargo != nil {
+			withCargo = append(withCargo, s)
 		}
 		t.stand(s)
 		t.pumpAll(s)
 	}
-	t.carry(size > manyBytes, laden, func(s *slot) { t.unpack(s, cargo[s.slot]) })
+	t.moveEach(size > manyBytes, withCargo, func(s *slot) { t.unpack(s, cargo[s.slot]) })
 }
 
 // unpack gives the entities that ran at the former home their state, and starts them. The
@@ -147,7 +148,7 @@ func (t *Tokens) release(a homes.Release) *homes.Stopped {
 		}
 		s.shard.Unlock()
 	}
-	t.carry(entities > manyEntities, busy, (*slot).close)
+	t.moveEach(entities > manyEntities, busy, (*slot).close)
 	return out
 }
 

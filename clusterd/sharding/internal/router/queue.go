@@ -217,7 +217,7 @@ func (r *Router) refuseAll(s *slot, list []held, reason error) {
 	}
 }
 
-// pumpAll works off the queues of a slot. It is called with the lock and gives it up.
+// pumpAll works off the pending queues of a slot. It is called with the lock and gives it up.
 func (r *Router) pumpAll(s *slot) { s.visit(r.pump) }
 
 // abandon stops what runs in a slot; what waits has no receiver. It is called with the

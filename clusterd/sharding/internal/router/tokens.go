@@ -89,9 +89,9 @@ type kind struct {
 	unused   [slots.Count]bool   // is here, and nothing came for it yet; each under its slot's lock
 	spawn    func(*entity) error // starts the actor
 	look     time.Time           // when to look for idle entities; owned by the node's goroutine
-	aged     time.Time           // when to look at their age, if there are not too many; the same
-	looking  atomic.Bool
-	waiting  Stopwatch // of messages, as far as they are measured
+	aged     time.Time           // when to look next if the limit is kept; owned by the node's goroutine
+	looking  atomic.Bool         // a walk looks for idle entities
+	waiting  Stopwatch           // of messages, as far as they are measured
 	handling Stopwatch
 	held     atomic.Int64 // slots
 	entities atomic.Int64
