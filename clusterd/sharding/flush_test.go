@@ -150,6 +150,7 @@ func TestOldIdeaIsCorrected(t *testing.T) {
 			time.Sleep(10 * time.Second) // nothing is under way by the way before
 			before := map[*fakeNode]uint64{a: stats(a).Corrected, b: stats(b).Corrected}
 			w.ask(ref(p, room, id), c.name)
+			w.settle() // the answer may be quicker than the count
 			for _, n := range []*fakeNode{a, b} {
 				want := uint64(0)
 				if n == c.told {
@@ -159,7 +160,6 @@ func TestOldIdeaIsCorrected(t *testing.T) {
 					t.Errorf("%s: %s corrects %d, want %d", c.name, n.self, got, want)
 				}
 			}
-			w.settle()
 		}
 	})
 }
