@@ -184,6 +184,9 @@ func (c *client) ask(ctx context.Context, method, path string, values url.Values
 	if errors.Is(err, context.Canceled) {
 		return nil, errInterrupted
 	}
+	if err != nil && method == http.MethodPost {
+		err = fmt.Errorf("%w: the command may have been carried out", err)
+	}
 	if err != nil {
 		return nil, &silentError{fmt.Errorf("the answer of %s breaks off or is none: %w", c.base, err)}
 	}

@@ -17,7 +17,8 @@ import (
 // still keeps its connections open, so only silence shows that it is gone.
 type stream struct {
 	body    io.ReadCloser
-	silence *time.Timer // runs while the node is waited for
+	silence *time.Timer     // runs while the node is waited for
+	ctx     context.Context // of the request
 	cancel  context.CancelCauseFunc
 }
 
@@ -33,14 +34,18 @@ func (c *client) stream(ctx context.Context, method, path string) (*stream, erro
 		cancel(nil)
 		return nil, err
 	}
-	return &stream{body, silence, cancel}, nil
+	return &stream{body, silence, ctx, cancel}, nil
 }
 
 // Read implements io.Reader.
 func (s *stream) Read(b []byte) (int, error) {
 	s.silence.Reset(patience)
 	defer s.silence.Stop()
-	return s.body.Read(b)
+	n, err := s.body.Read(b)
+	if err != nil && s.ctx.Err() != nil { // the node may end its answer properly as the request is cancelled
+		err = context.Cause(s.ctx)
+	}
+	return n, err
 }
 
 // Close implements io.Closer.
