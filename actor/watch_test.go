@@ -292,7 +292,7 @@ func TestRespawnBeforeTerminated(t *testing.T) {
 			}
 		}
 		in(ref, respawn)
-		synctest.Wait()
+		time.Sleep(time.Second) // on one processor a spare has to stand in for the parent
 		d.want(t, "started")
 		kid.want(t, "started", "stopped", "started")
 		if err := actor.Stop(t.Context(), ref); err != nil {
@@ -323,7 +323,7 @@ func TestWatchOfSuccessor(t *testing.T) {
 		synctest.Wait()
 		next := spawn(t, sys, "name", doer)
 		in(watcher, func(c *actor.Context[any]) { c.Watch(next) })
-		synctest.Wait()
+		time.Sleep(time.Second) // on one processor a spare has to stand in for the dawdler
 		close(until)
 		synctest.Wait()
 		d.want(t, "started")
