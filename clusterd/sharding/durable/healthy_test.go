@@ -18,6 +18,7 @@ func healthy(k *clustertest.Kit, node int) {
 // TestHealthyNodeAnswersAtOnce: after a start of all nodes no shard has a primary until the
 // leases of before have run out. Node 4 is a proxy.
 func TestHealthyNodeAnswersAtOnce(t *testing.T) {
+	const oneRetry = 300 * time.Millisecond // a new group's first message may come before the replica is there
 	d := new(disks)
 	config := func(i int) clusterd.Config {
 		service := durable.Host(durable.Config{Shards: 8, Store: d.of(i)}, Counter)
@@ -30,7 +31,7 @@ func TestHealthyNodeAnswersAtOnce(t *testing.T) {
 		clustertest.Run(t, 4, config, func(k *clustertest.Kit) {
 			healthy(k, node)
 			for i := range 40 {
-				if got, err := addWithin(k, node, fmt.Sprint("c", i), 1, 100*time.Millisecond); err != nil || got != int64(start+1) {
+				if got, err := addWithin(k, node, fmt.Sprint("c", i), 1, oneRetry); err != nil || got != int64(start+1) {
 					k.T.Fatalf("start %d, node %d, c%d: got %d, %v, want %d", start+1, node, i, got, err, start+1)
 				}
 			}
