@@ -2,6 +2,7 @@ package wire
 
 import (
 	"encoding/binary"
+	"math"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -11,7 +12,7 @@ const FragmentHead = HeadLen + 9 + 3*(1+binary.MaxVarintLen64)
 
 // MaxPartial returns the limit of all envelopes that one stream has begun and
 // not completed, in bytes, where one message may have maxMessage bytes.
-func MaxPartial(maxMessage int) int { return 2 * (maxMessage + envelopeSlack) }
+func MaxPartial(maxMessage int) int { return 2 * min(MaxEnvelope(maxMessage), math.MaxInt/2) }
 
 // MaxEnvelope returns the limit of one envelope, in bytes, where its message
 // may have maxMessage bytes.
