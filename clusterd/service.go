@@ -165,7 +165,7 @@ func (n *Node) attachment(name string) *attachment {
 }
 
 // Post sends a control message to the same service on another member. It never
-// blocks; what cannot arrive comes back by SendFailed. Any goroutine.
+// blocks; what cannot arrive comes back by SendFailed. Any goroutine, but not during Install.
 func (n *Node) Post(to member.Node, service string, payload []byte) {
 	n.life.Load().remote.Post(remote.Node(to), service, payload)
 }

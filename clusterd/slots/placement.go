@@ -52,9 +52,10 @@ func (p *Placed) Next(members []Member) (Placement, []Movement) {
 
 // Movements returns the copies that a change of units takes: which nodes need
 // which slots. Neighbouring slots that take the same way are one movement.
+// from has as many units as to.
 func Movements(from, to [][]Node) []Movement {
 	var list []Movement
-	width := uint64(Count / len(to))
+	width := uint64(Count / max(len(to), 1))
 	open := map[[2]Node]int{} // by way: its movement that ends at the last unit
 	for u := range to {
 		source := Node("")

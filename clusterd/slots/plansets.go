@@ -7,7 +7,7 @@ import (
 
 // PlanSets is Plan for units of which some sets are to be even by themselves, copies and
 // primaries, the first set most of all. Over all units copies may differ by one more for
-// each set.
+// each set. A set lists units by their indexes in current.
 //
 // A unit that stands in a set several times weighs so many among the set's primaries. These are
 // as even as handing one unit to another holder, or two holders trading one each, can make them.
