@@ -96,7 +96,7 @@ type extra struct {
 	gone     []*Gone            // to be told after the restart; one without a PID is void
 	goneAt   map[string]*Gone   // the same by key
 	pending  []*pa.PID          // children whose failure became this actor's
-	restarts func()             // restarts all children, once; set until restartsSeen comes
+	forAll   map[any]func()     // by system message: sends it to all children, once; kept until failuresSeen comes
 	calls    map[uint64]struct{}
 	duties   *duties
 	timers   *timers

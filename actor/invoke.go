@@ -152,9 +152,9 @@ func (c *core) InvokeSystemMessage(msg any) {
 		c.terminated(m)
 	case *pa.Failure:
 		c.childFailed(m)
-	case restartsSeen:
+	case failuresSeen:
 		if c.x != nil {
-			c.x.restarts = nil
+			c.x.forAll = nil
 		}
 	case *ticket:
 		c.addTicket(m)

@@ -241,7 +241,7 @@ func (s *System) supervise(parent *core, m *pa.Failure, up func(error)) {
 	case stop:
 		s.directed(m, pa.StopDirective)
 		if all {
-			s.sendAll(parent.Children(), giveUpMessage)
+			parent.forAll(giveUpMessage)()
 		} else {
 			s.sendSystem(m.Who, giveUpMessage)
 		}
@@ -250,26 +250,29 @@ func (s *System) supervise(parent *core, m *pa.Failure, up func(error)) {
 	default:
 		s.directed(m, pa.RestartDirective)
 		if all {
-			child.sup.after(d.after, parent.restartAll())
+			child.sup.after(d.after, parent.forAll(restartMessage))
 		} else {
 			child.sup.after(d.after, func() { s.sendSystem(m.Who, restartMessage) })
 		}
 	}
 }
 
-// restartsSeen is what a parent tells itself: it comes behind the failures that wait.
-type restartsSeen struct{}
+// failuresSeen is what a parent tells itself: it comes behind the failures that wait.
+type failuresSeen struct{}
 
-// restartAll returns what restarts all children. The failures that wait at the parent share
-// one restart, which follows them all: one for each would be n² for n siblings.
-func (c *core) restartAll() func() {
+// forAll returns what sends a system message to all children. The failures that wait at the
+// parent share one restart or stop: one for each would be n² for n siblings.
+func (c *core) forAll(msg any) func() {
 	x := c.extra()
-	if x.restarts == nil {
-		all := c.Children()
-		x.restarts = sync.OnceFunc(func() { c.sys.sendAll(all, restartMessage) })
-		c.postSystem(restartsSeen{})
+	if x.forAll == nil {
+		x.forAll = map[any]func(){}
+		c.postSystem(failuresSeen{})
 	}
-	return x.restarts
+	if x.forAll[msg] == nil {
+		all := c.Children()
+		x.forAll[msg] = sync.OnceFunc(func() { c.sys.sendAll(all, msg) })
+	}
+	return x.forAll[msg]
 }
 
 // directed publishes a decision as protoactor's strategies do.

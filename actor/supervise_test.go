@@ -841,3 +841,39 @@ func TestSiblingsThatFailTogether(t *testing.T) {
 		})
 	}
 }
+
+// stopCounter is a mailbox that counts how often its actor is told to stop.
+type stopCounter struct {
+	pa.Mailbox
+	stops *atomic.Int64
+}
+
+func (m stopCounter) PostSystemMessage(msg any) {
+	if _, ok := msg.(*pa.Stop); ok {
+		m.stops.Add(1)
+	}
+	m.Mailbox.PostSystemMessage(msg)
+}
+
+// TestSiblingsThatStopTogether are told so once, and not once for each of them.
+func TestSiblingsThatStopTogether(t *testing.T) {
+	const siblings = 100
+	synctest.Test(t, func(t *testing.T) {
+		var stops atomic.Int64
+		box := actor.WithMailbox(func() pa.Mailbox { return stopCounter{mailbox.Unbounded()(), &stops} })
+		all := actor.WithSupervisor(actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.StopIt().ForAll() }))
+		parent := spawn(t, newSystem(t, actor.Config{}), "", doer)
+		for round := range 2 {
+			in(parent, func(c *actor.Context[any]) {
+				for range siblings {
+					spawn(t, c, "", func(*actor.Context[any], any) error { return errBoom }, box, all).Tell("fail")
+				}
+				time.Sleep(time.Second)
+			})
+			time.Sleep(time.Minute)
+			if got := stops.Swap(0); got != siblings {
+				t.Errorf("round %d: got %d stops, want %d", round, got, siblings)
+			}
+		}
+	})
+}
