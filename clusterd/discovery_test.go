@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -400,7 +401,10 @@ func TestYieldToAClusterThatIsGone(t *testing.T) {
 	for _, ago := range []time.Duration{time.Second, 2 * time.Minute} {
 		t.Run(ago.String(), func(t *testing.T) {
 			nodeTest(t, func(t *testing.T, c *cluster) {
-				older, later := c.separateClusters(func(cfg *Config) { cfg.ReportIslands = true })
+				log := new(lines)
+				older, later := c.separateClusters(func(cfg *Config) {
+					cfg.ReportIslands, cfg.Logger = true, slog.New(slog.NewTextHandler(log, nil))
+				})
 				for _, x := range []string{"a:1", "b:1"} {
 					c.join(x, "c:1", "d:1", "e:1")
 				}
@@ -415,6 +419,9 @@ func TestYieldToAClusterThatIsGone(t *testing.T) {
 				time.Sleep(time.Minute)
 				if n.self() != before || n.DataGivenUp() {
 					t.Errorf("%v is %v, data given up: %t; want it as it was", before, n.self(), n.DataGivenUp())
+				}
+				if want := "and else goes on as it is"; !strings.Contains(log.String(), want) {
+					t.Errorf("the log does not say %q", want)
 				}
 			})
 		})

@@ -281,6 +281,8 @@ func (m *Machine) dissolveOnWord() {
 	if i := &m.separateCluster; m.joined() && i.at.UID != 0 {
 		i.word = m.now.Add(m.cfg.Found)
 		m.probe(i.at.Address)
+		m.emit(Waiting{For: []string{i.at.Address}, Why: fmt.Sprintf(
+			"this cluster yields if the other says within %v that it has a quorum, and else goes on as it is", m.cfg.Found)})
 	}
 }
 

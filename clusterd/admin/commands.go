@@ -144,7 +144,7 @@ func (h *Handler) yield(*http.Request) (string, effect, error) {
 	if !ok {
 		return "", nil, refuse(http.StatusConflict, "this node has heard of no other cluster in the last minute: ask the others")
 	}
-	return fmt.Sprintf("all %d members join the %d of the other cluster, one of them at %s; what they have in memory is lost, and what is on their disks is not used there",
+	return fmt.Sprintf("all %d members join the %d of the other cluster, if %s tells that it has a quorum; what they have in memory is lost, and what is on their disks is not used there",
 		len(h.node.View().Members), e.Size, e.By), h.node.Yield, nil
 }
 
