@@ -256,11 +256,7 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	if err != nil {
 		return err
 	}
-	if most, all := endpoint.Fit(cfg.limits.clients); !all {
-		log.Warn("fewer clients are served than -maxclients says: this process may open too few files; raise that with ulimit -n or LimitNOFILE=",
-			"clients", most)
-		cfg.limits.clients = most
-	}
+	cfg.limits.clients = fitClients(cfg.limits.clients, log)
 	s := newServer(slots, log)
 	s.id, s.proxy, s.limits = id, cfg.proxy, cfg.limits
 	s.password, s.tls = cfg.access.password, cfg.access.cert != ""
@@ -305,6 +301,17 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 		return node.Err()
 	}
 	return leave(again, node, slots, log)
+}
+
+// fitClients returns how many of the wanted clients this process has files for.
+func fitClients(wanted int, log *slog.Logger) int {
+	most, all := endpoint.Fit(wanted)
+	if all {
+		return wanted
+	}
+	log.Warn("fewer clients are served than -maxclients says: this process may open too few files; raise that with ulimit -n or LimitNOFILE=",
+		"clients", most)
+	return most
 }
 
 // sharedFlags must be the same on all nodes.

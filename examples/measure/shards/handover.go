@@ -62,13 +62,7 @@ func showHandOver(ctx context.Context, cfg config, out io.Writer) error {
 	for _, o := range list {
 		lost += o.faults()
 	}
-	over := 0
-	for _, g := range gaps {
-		if g >= 50*time.Millisecond {
-			over++
-		}
-	}
-	fmt.Fprintf(out, "%d planned hand-overs: an asker's longest gap %s; %d of 50 ms or more\n", len(gaps), spread(gaps), over)
+	fmt.Fprintf(out, "%d planned hand-overs: an asker's longest gap %s; %d of 50 ms or more\n", len(gaps), spread(gaps), long(gaps))
 	fmt.Fprintf(out, "entities that stayed, in the same times: %s\n", spread(stayed))
 	fmt.Fprintf(out, "from the last message at the old home to the first at the new one: %s\n", spread(p.take()))
 	fmt.Fprintf(out, "asks that failed, or whose sum was not the next: %d\n", lost)
@@ -76,6 +70,16 @@ func showHandOver(ctx context.Context, cfg config, out io.Writer) error {
 		return fmt.Errorf("%d asks went wrong", lost)
 	}
 	return nil
+}
+
+// long counts the gaps of 50 ms or more.
+func long(gaps []time.Duration) (n int) {
+	for _, g := range gaps {
+		if g >= 50*time.Millisecond {
+			n++
+		}
+	}
+	return n
 }
 
 // probe asks one entity, one ask at a time.
