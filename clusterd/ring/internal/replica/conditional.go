@@ -58,16 +58,13 @@ func (m *Machine) pledge(r *keyRange, place string, b *ringpb.Stamp) bool {
 	return true
 }
 
-// accepts reports whether a ballot is high enough for a key.
+// accepts reports whether a ballot is high enough for a key. Of two ballots with the same time the
+// second one is not: entries of one time are ordered by their values, not by who wrote them.
 func (m *Machine) accepts(r *keyRange, place string, held *ringpb.Entry, b *ringpb.Stamp) bool {
-	if held != nil && compareStamps(held.Time, held.Node, b.Time, b.Node) > 0 {
-		return false
-	}
-	if m.cfg.off.pledge {
-		return true
-	}
+	reaches := func(time int64, node uint64) bool { return b.Time > time || b.Time == time && b.Node == node }
 	last := r.ballots[place].ballot
-	return b.Time > r.pledged && compareStamps(last.GetTime(), last.GetNode(), b.Time, b.Node) <= 0
+	promised := b.Time > r.pledged && reaches(last.GetTime(), last.GetNode())
+	return reaches(held.GetTime(), held.GetNode()) && (promised || m.cfg.off.pledge)
 }
 
 // prepared hears the promises of copies.

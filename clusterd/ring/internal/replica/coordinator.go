@@ -91,7 +91,7 @@ type reply struct {
 // Do begins a request. The answer is among the results, perhaps at once.
 func (m *Machine) Do(now time.Time, req Request) {
 	m.now = now
-	op := &operation{Request: req}
+	op := &operation{Request: req, round: uint32(m.node)} // a process before this one has given the same IDs
 	if req.Write != nil {
 		op.r, op.Write = m.rangeOf(placeOf(req.Write)), m.stamped(op, math.MinInt64)
 	} else {

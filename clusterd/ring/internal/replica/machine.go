@@ -90,7 +90,7 @@ type Machine struct {
 	now      time.Time
 	ahead    time.Duration // of the wall clock, which somebody may set: values expire by it
 	clock    int64         // the newest time that was given or heard of
-	node     uint64        // behind the time in stamps: drawn with each start
+	node     uint64        // drawn with each start: tells the stamps, ballots and questions of this process from others
 	identity *ringpb.Identity
 	open     map[string]*ringpb.Census // the answers in this view
 	ranges   []*keyRange

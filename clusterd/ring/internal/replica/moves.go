@@ -2,6 +2,7 @@ package replica
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -99,8 +100,8 @@ type proposal struct {
 
 // propose begins a round that gives a range other copies, or ends what another leader began.
 func (m *Machine) propose(r *keyRange, stores []string) {
-	pr := &proposal{ // with a stamp, since a ballot of before a restart may still be around
-		begun: m.now, ballot: &ringpb.Ballot{Counter: uint64(m.stamp()), Store: m.cfg.Self},
+	pr := &proposal{ // a ballot from before a restart may still be around, even with the same time
+		begun: m.now, ballot: &ringpb.Ballot{Counter: uint64(m.stamp()), Store: fmt.Sprintf("%s/%x", m.cfg.Self, m.node)},
 		want:     &ringpb.Copies{Phase: r.phase() + 1, Stores: stores, Before: r.copies()},
 		promises: map[string]bool{}, accepts: map[string]bool{},
 	}

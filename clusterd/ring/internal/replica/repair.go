@@ -218,7 +218,7 @@ func (m *Machine) advance(r *keyRange) {
 		return
 	}
 	pl.expires = m.now.Add(m.rtt.Timeout(m.now, patience))
-	m.post(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.phase(), Id: pl.id}, &ringpb.Packet_Fetch{Fetch: q})
+	m.post(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.phase(), Id: pl.id, Round: uint32(m.node)}, &ringpb.Packet_Fetch{Fetch: q})
 }
 
 // fetch answers with what the other store lacks, and with what it has although it was
@@ -269,7 +269,7 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 	m.rtt.Answered(m.now, p.Id, 10*patience)
 	pl := r.pull
-	if pl == nil || pl.from != p.From || pl.id != p.Id || int(f.Leaves) > len(pl.asked) {
+	if pl == nil || pl.from != p.From || pl.id != p.Id || p.Round != uint32(m.node) || int(f.Leaves) > len(pl.asked) {
 		return nil
 	}
 	for _, e := range f.Entries {

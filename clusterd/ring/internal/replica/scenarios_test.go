@@ -256,7 +256,7 @@ func TestScenarios(t *testing.T) {
 }
 
 // TestBallotsAfterRestart: who proposes copies for a range, ends, and proposes others when it is back
-// makes no two decisions about one phase.
+// makes no two decisions about one phase, also if its clock gives the same times again.
 func TestBallotsAfterRestart(t *testing.T) {
 	s := set(5, time.Hour, rules{})
 	r := s.a.m.rangeOf(keyPlace(s.key)).id
@@ -265,6 +265,7 @@ func TestBallotsAfterRestart(t *testing.T) {
 		for _, p := range stores {
 			names = append(names, p.name)
 		}
+		p.m.observe(began.Add(2 * time.Hour).UnixNano()) // as by an entry from a clock that is ahead
 		p.step(func(time.Time) { p.m.propose(p.m.ranges[r], names); p.m.settle() })
 		s.wait(200 * time.Millisecond)
 		return p.m.ranges[r].state.Copies

@@ -50,6 +50,7 @@ type proc struct {
 	side     int // who is on another side cannot be reached
 	due      time.Duration
 	run      int
+	asked    uint64 // requests since the start
 	view     uint64
 	away     bool          // it left for good
 	stalls   time.Duration // the disk takes so long with what comes next
@@ -231,7 +232,7 @@ func (p *proc) start() {
 		cfg.Disk, cfg.Cache, cfg.unasked = &p.disk, 2000, 1
 	}
 	p.m = New(cfg)
-	p.view = 0
+	p.view, p.asked = 0, 0
 	if err := p.disk.load(p.m); err != nil {
 		w.fail("%s: load: %v", p.name, err)
 	}
@@ -305,19 +306,25 @@ func (w *world) send(from *proc, packet *ringpb.Packet) {
 	if w.late && w.rng.IntN(50) == 0 {
 		took = w.between(0, w.keep/2)
 	}
-	w.after(took, func() {
-		i := slices.IndexFunc(w.procs, func(p *proc) bool { return p.name == packet.To })
-		if to := w.procs[i]; to.m != nil && to.side == from.side {
-			to.step(func(now time.Time) {
-				if w.encoded {
-					packet = proto.CloneOf(packet)
-				}
-				if err := to.m.Receive(now, packet); err != nil {
-					w.fail("%s refuses %v: %v", to.name, packet, err)
-				}
-			})
+	w.after(took, func() { w.deliver(packet) })
+}
+
+// deliver gives packets to their receivers, if these run and can be reached.
+func (w *world) deliver(packets ...*ringpb.Packet) {
+	for _, packet := range packets {
+		to := w.proc(packet.To)
+		if to.m == nil || to.side != w.proc(packet.From).side {
+			continue
 		}
-	})
+		if w.encoded {
+			packet = proto.CloneOf(packet)
+		}
+		to.step(func(now time.Time) {
+			if err := to.m.Receive(now, packet); err != nil {
+				w.fail("%s refuses %v: %v", to.name, packet, err)
+			}
+		})
+	}
 }
 
 // membership decides views: who was not reached by most members for 4 s is removed, and
@@ -430,7 +437,8 @@ func keyPlace(key string) string { return Place("t", nil, []byte(key)) }
 // ask has a user do something on a node.
 func (w *world) ask(p *proc, c *call) {
 	w.order++
-	id := uint64(w.order)
+	p.asked++ // as in the service, the numbers begin anew with each start
+	id := hashOf(p.name) + p.asked
 	c.by, c.begun = p, w.now
 	w.calls[id] = c
 	req := Request{ID: id, Level: c.level, Deadline: p.time().Add(2 * time.Second)}
@@ -444,7 +452,7 @@ func (w *world) ask(p *proc, c *call) {
 		if c.expires != 0 {
 			req.Write.Expires = began.Add(c.expires).UnixNano()
 		}
-		if c.key == mergedKey {
+		if c.key == mergedKey && c.value != "" {
 			req.Write.Value, req.Write.Merged = nil, &ringpb.Merged{Versions: []*ringpb.Version{{Value: []byte(c.value), Includes: c.includes}}}
 		}
 		w.history[c.key] = append(w.history[c.key], c)

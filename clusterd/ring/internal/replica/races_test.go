@@ -1,0 +1,130 @@
+package replica
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
+)
+
+// These are interleavings that random runs hardly meet: single packets are held back for long.
+
+// play returns a ring of n stores, whose story must not go wrong.
+func play(t *testing.T, n int, keep time.Duration) *stage {
+	return checked(t, set(n, keep, rules{}))
+}
+
+func checked(t *testing.T, s *stage) *stage {
+	t.Cleanup(func() {
+		if s.err != nil {
+			t.Error(s.err)
+		}
+	})
+	return s
+}
+
+// hold keeps back some packets until release is called, which returns them.
+func (s *stage) hold(which func(p *ringpb.Packet) bool) (held *[]*ringpb.Packet, release func() []*ringpb.Packet) {
+	drop, held := s.drop, new([]*ringpb.Packet)
+	s.drop = func(from *proc, p *ringpb.Packet) bool {
+		if drop(from, p) {
+			return true
+		}
+		if !which(p) {
+			return false
+		}
+		*held = append(*held, p)
+		return true
+	}
+	return held, func() []*ringpb.Packet { s.drop = drop; return *held }
+}
+
+// at returns what a store has of the range of the key.
+func (s *stage) at(p *proc) *keyRange { return p.m.rangeOf(keyPlace(s.key)) }
+
+// neighbour returns another key of the same range.
+func (s *stage) neighbour() string {
+	for i := 0; ; i++ {
+		if key := fmt.Sprint(s.key, i); s.a.m.rangeOf(keyPlace(key)) == s.at(s.a) {
+			return key
+		}
+	}
+}
+
+// reboot starts a process again, with a clock that is right.
+func (s *stage) reboot(p *proc) {
+	p.crash()
+	p.start()
+	p.skew = 0
+	s.wait(time.Second)
+}
+
+// TestAnswerFromBeforeRestart: what copies answered to a process that has ended acknowledges nothing
+// for the next one, whose requests have the same numbers.
+func TestAnswerFromBeforeRestart(t *testing.T) {
+	s := play(t, 4, time.Hour)
+	_, release := s.hold(func(p *ringpb.Packet) bool { return p.GetWritten() != nil })
+	s.ask(s.d, &call{key: s.key, value: "1", level: Quorum})
+	s.wait(100 * time.Millisecond)
+	late := release()
+	s.reboot(s.d)
+	s.among(s.d)
+	c := &call{key: s.key, value: "2", level: Quorum}
+	s.ask(s.d, c)
+	if s.deliver(late...); c.done {
+		t.Errorf("a write that no copy has is answered with %v", c.err)
+	}
+}
+
+// TestFoundFromBeforeRestart: a copy does not take the answer to a question of its former process,
+// which asked for other keys, for that to its own.
+func TestFoundFromBeforeRestart(t *testing.T) {
+	s := play(t, 3, time.Hour)
+	s.mute = func(body any) bool { _, compare := body.(*ringpb.Packet_Compare); return compare }
+	firstPull := func() {
+		s.reboot(s.c)
+		s.deliver(&ringpb.Packet{
+			From: s.a.name, To: s.c.name, Ring: s.a.m.ID(), Range: uint32(s.at(s.a).id), Phase: s.at(s.a).phase(),
+			Body: &ringpb.Packet_Sums{Sums: s.a.m.sums(s.at(s.a))},
+		})
+		s.wait(100 * time.Millisecond)
+	}
+	held, _ := s.hold(func(p *ringpb.Packet) bool { return p.GetFound() != nil })
+	for _, s.key = range []string{s.key, s.neighbour()} {
+		s.among(s.a, s.b)
+		s.put(s.a, Quorum, "1")
+		s.all()
+		firstPull()
+		s.deliver((*held)[0]) // the second time it is a duplicate
+	}
+	if s.at(s.c).pull == nil && s.at(s.c).sum != s.at(s.a).sum {
+		t.Errorf("c is done with a, and has %s of %s", s.at(s.c).dump(), s.at(s.a).dump())
+	}
+}
+
+// TestBallotsOfOneTime: nodes that have heard of a clock which is ahead give the same times. Of two
+// conditional writes with such ballots, none is acknowledged and lost.
+func TestBallotsOfOneTime(t *testing.T) {
+	s := play(t, 5, time.Hour)
+	others := slices.DeleteFunc(slices.Clone(s.procs), func(p *proc) bool { return p == s.a || p == s.b || p == s.c })
+	first, second := others[0], others[1]
+	if first.m.node > second.m.node {
+		first, second = second, first
+	}
+	for _, p := range others {
+		p.m.observe(p.time().Add(time.Hour).UnixNano())
+	}
+	_, release := s.hold(func(p *ringpb.Packet) bool { return p.From == second.name && p.GetList() != nil })
+	two := &call{key: s.key, read: true, prepare: true, level: Quorum}
+	s.ask(second, two)
+	s.change(first, "z", s.prepare(first).ballot)
+	s.deliver(release()...)
+	s.await("the second one has read", func() bool { return two.done })
+	if two.err != nil {
+		two = s.prepare(second)
+	}
+	s.change(second, "a", two.ballot)
+	s.get(s.a, Quorum, "a")
+}
