@@ -32,7 +32,7 @@ func (m *Machine) write(r *keyRange, p *ringpb.Packet, w *ringpb.Write) error {
 		m.answer(p, r, &ringpb.Packet_Written{Written: &ringpb.Written{Refused: true, Clock: m.clock}})
 		return nil
 	}
-	takes := when(e) > r.state.Closed || held != nil || m.cfg.off.closed
+	takes := when(e) > r.state.Closed || m.cfg.off.closed
 	covers := e.Deleted && held.GetMerged() != nil && held.Time > e.Time
 	before := held
 	if takes = takes && !r.crowded(held, e); takes {

@@ -128,3 +128,21 @@ func TestBallotsOfOneTime(t *testing.T) {
 	s.change(second, "a", two.ballot)
 	s.get(s.a, Quorum, "a")
 }
+
+// TestWriteOverDroppedTombstone: a write whose stamp is as old as dropped tombstones is not lost
+// where some copies still have that of its key.
+func TestWriteOverDroppedTombstone(t *testing.T) {
+	s := play(t, 4, 10*time.Second)
+	s.d.skew = -time.Hour
+	s.put(s.a, All, "")
+	s.get(s.d, Quorum, "") // the last time that d hears of
+	floor := func(body any) bool { _, ok := body.(*ringpb.Packet_Floor); return ok }
+	s.mute = func(body any) bool { return floor(body) || comparing(body) }
+	s.await("the tombstone goes at a", func() bool { return s.at(s.a).n == 0 })
+	s.deaf[s.a] = true
+	s.put(s.d, Quorum, "1")
+	s.mute = nil
+	s.all()
+	s.wait(5 * time.Second)
+	s.get(s.b, Quorum, "1")
+}
