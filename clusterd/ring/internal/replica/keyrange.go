@@ -31,7 +31,7 @@ type keyRange struct {
 	askAgain time.Time       // for the sums of another one
 	turn     int             // which other copy is compared with next
 	pull     *pull
-	taken    map[string]bool // the copies that have taken over what is left here; false = they are at it
+	taken    map[string]bool // the copies that have taken over what is left here
 	handed   uint64          // the phase whose copies all have what was left here
 	closing  *closing
 	ballots  map[string]promise // by place

@@ -15,19 +15,14 @@ func (m *Machine) owes(r *keyRange) bool {
 	return was && !m.cfg.off.leftover && r.handed != r.phase() && !slices.Contains(r.copies(), m.cfg.Self)
 }
 
-// handOver notes that a copy is told what is left here.
-func (m *Machine) handOver(r *keyRange, to string) {
-	if r.taken == nil {
-		r.taken = map[string]bool{}
-	}
-	r.taken[to] = false
-}
-
 // leftTaken forgets what is left once all copies have it. They are filled then, so
 // nobody needs it for that either.
-func (m *Machine) leftTaken(r *keyRange, p *ringpb.Packet) {
-	if _, begun := r.taken[p.From]; !begun || !m.owes(r) {
+func (m *Machine) leftTaken(r *keyRange, p *ringpb.Packet, t *ringpb.Taken) {
+	if t.Sum != r.sum || !m.owes(r) {
 		return // it began before the last write was kept here
+	}
+	if r.taken == nil {
+		r.taken = map[string]bool{}
 	}
 	r.taken[p.From] = true
 	if slices.ContainsFunc(r.copies(), func(c string) bool { return !r.taken[c] }) {

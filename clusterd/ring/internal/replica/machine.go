@@ -309,7 +309,7 @@ func (m *Machine) hearRange(r *keyRange, p *ringpb.Packet) error {
 			m.askSums(r, p.From, ringpb.Purpose_TAKE_OVER)
 		}
 	case *ringpb.Packet_Taken:
-		m.leftTaken(r, p)
+		m.leftTaken(r, p, b.Taken)
 	case *ringpb.Packet_Close:
 		m.close(r, p, b.Close)
 	case *ringpb.Packet_Closed:

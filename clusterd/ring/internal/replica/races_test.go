@@ -146,3 +146,19 @@ func TestWriteOverDroppedTombstone(t *testing.T) {
 	s.wait(5 * time.Second)
 	s.get(s.b, Quorum, "1")
 }
+
+// TestKeptBehindSlowLink: what a coordinator keeps at Any is not forgotten since copies have taken
+// over what it had before.
+func TestKeptBehindSlowLink(t *testing.T) {
+	s := play(t, 4, time.Hour)
+	s.mute = func(body any) bool { _, write := body.(*ringpb.Packet_Write); return write }
+	held, release := s.hold(func(p *ringpb.Packet) bool { return p.GetSums() != nil })
+	s.put(s.d, Any, "1")
+	s.key = s.neighbour()
+	s.put(s.d, Any, "2")
+	s.wait(2 * time.Second) // the copies ask again
+	release()
+	s.deliver(*held...)
+	s.wait(10 * time.Second)
+	s.get(s.a, Quorum, "2")
+}

@@ -73,9 +73,6 @@ func (m *Machine) hearCompare(p *ringpb.Packet, c *ringpb.Compare) error {
 		case c.Phases[i] != r.phase():
 			m.send(p.From, r, &ringpb.Packet_Copies{Copies: r.state.Copies})
 		case m.tells(r, c.Purpose, c.Sums[i]):
-			if c.Purpose == ringpb.Purpose_TAKE_OVER {
-				m.handOver(r, p.From)
-			}
 			m.send(p.From, r, &ringpb.Packet_Sums{Sums: m.sums(r)})
 		}
 	}
@@ -97,7 +94,7 @@ func (m *Machine) tells(r *keyRange, purpose ringpb.Purpose, sum uint64) bool {
 }
 
 func (m *Machine) sums(r *keyRange) *ringpb.Sums {
-	s := &ringpb.Sums{Leaves: make([]uint64, leaves), Closed: r.state.Closed, Floor: r.state.Floor, Clock: m.clock}
+	s := &ringpb.Sums{Leaves: make([]uint64, leaves), Closed: r.state.Closed, Floor: r.state.Floor, Clock: m.clock, Sum: r.sum}
 	if r.leaves != nil {
 		copy(s.Leaves, r.leaves[:])
 	}
@@ -307,7 +304,7 @@ func (m *Machine) pulled(r *keyRange) {
 	pl := r.pull
 	m.endPull(r)
 	if pl.left {
-		m.send(pl.from, r, &ringpb.Packet_Taken{Taken: &ringpb.Taken{}})
+		m.send(pl.from, r, &ringpb.Packet_Taken{Taken: &ringpb.Taken{Sum: pl.sums.Sum}})
 		return
 	}
 	if pl.sums.Floor > r.state.Floor || pl.sums.Closed > r.state.Closed {

@@ -1955,6 +1955,7 @@ type Sums struct {
 	Closed        int64                  `protobuf:"fixed64,2,opt,name=closed,proto3" json:"closed,omitempty"`
 	Floor         int64                  `protobuf:"fixed64,3,opt,name=floor,proto3" json:"floor,omitempty"`
 	Clock         int64                  `protobuf:"fixed64,4,opt,name=clock,proto3" json:"clock,omitempty"` // the newest time that the copy has heard of
+	Sum           uint64                 `protobuf:"fixed64,5,opt,name=sum,proto3" json:"sum,omitempty"`     // of all leaves
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2013,6 +2014,13 @@ func (x *Sums) GetFloor() int64 {
 func (x *Sums) GetClock() int64 {
 	if x != nil {
 		return x.Clock
+	}
+	return 0
+}
+
+func (x *Sums) GetSum() uint64 {
+	if x != nil {
+		return x.Sum
 	}
 	return 0
 }
@@ -2235,8 +2243,10 @@ func (*Leftover) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{26}
 }
 
+// Taken tells that a copy has all of what had a sum.
 type Taken struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
+	Sum           uint64                 `protobuf:"fixed64,1,opt,name=sum,proto3" json:"sum,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2269,6 +2279,13 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *Taken) GetSum() uint64 {
+	if x != nil {
+		return x.Sum
+	}
+	return 0
 }
 
 // Close asks a copy to take no new write up to a time.
@@ -2576,12 +2593,13 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x06ranges\x18\x01 \x03(\rR\x06ranges\x12\x16\n" +
 	"\x06phases\x18\x02 \x03(\x04R\x06phases\x12\x12\n" +
 	"\x04sums\x18\x03 \x03(\x06R\x04sums\x120\n" +
-	"\apurpose\x18\x04 \x01(\x0e2\x16.pando.ring.v1.PurposeR\apurpose\"b\n" +
+	"\apurpose\x18\x04 \x01(\x0e2\x16.pando.ring.v1.PurposeR\apurpose\"t\n" +
 	"\x04Sums\x12\x16\n" +
 	"\x06leaves\x18\x01 \x03(\x06R\x06leaves\x12\x16\n" +
 	"\x06closed\x18\x02 \x01(\x10R\x06closed\x12\x14\n" +
 	"\x05floor\x18\x03 \x01(\x10R\x05floor\x12\x14\n" +
-	"\x05clock\x18\x04 \x01(\x10R\x05clock\"4\n" +
+	"\x05clock\x18\x04 \x01(\x10R\x05clock\x12\x10\n" +
+	"\x03sum\x18\x05 \x01(\x06R\x03sum\"4\n" +
 	"\x05Fetch\x12+\n" +
 	"\x06leaves\x18\x01 \x03(\v2\x13.pando.ring.v1.LeafR\x06leaves\"p\n" +
 	"\x04Leaf\x12\x12\n" +
@@ -2595,8 +2613,9 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x04gone\x18\x02 \x03(\x06R\x04gone\x12\x16\n" +
 	"\x06leaves\x18\x03 \x01(\rR\x06leaves\"\n" +
 	"\n" +
-	"\bLeftover\"\a\n" +
-	"\x05Taken\"\x1b\n" +
+	"\bLeftover\"\x19\n" +
+	"\x05Taken\x12\x10\n" +
+	"\x03sum\x18\x01 \x01(\x06R\x03sum\"\x1b\n" +
 	"\x05Close\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x10R\x04time\"@\n" +
 	"\x06Closed\x12\x12\n" +
