@@ -100,16 +100,16 @@ func (m *Machine) sourcesOf(r *keyRange) (stores []string, need int) {
 	if r.state.Filled == r.phase() {
 		all = r.copies()
 	}
-	all = m.notLost(all)
-	need = majority(len(all))
+	stores, need = m.quorum(all)
 	if m.cfg.off.majority {
-		need = 1
+		need = min(need, 1)
 	}
-	if i := slices.Index(all, m.cfg.Self); i >= 0 {
-		if stores = slices.Delete(slices.Clone(all), i, i+1); r.state.Damaged {
-			return stores, min(len(all)-need+1, len(stores))
-		}
-		return stores, need - 1 // it takes no more writes of that phase
+	i := slices.Index(stores, m.cfg.Self)
+	if i < 0 {
+		return stores, need
 	}
-	return all, min(need, len(all))
+	if stores = slices.Delete(stores, i, i+1); r.state.Damaged {
+		return stores, min(len(all)-majority(len(all))+1, len(stores))
+	}
+	return stores, need - 1 // it takes no more writes of that phase
 }

@@ -134,16 +134,15 @@ func (m *Machine) promised(r *keyRange, p *ringpb.Packet, a *ringpb.Promise) {
 	m.offer(r, pr)
 }
 
-// enough reports whether a majority of a range's copies is among some. Those that are
-// lost for good do not count.
+// enough reports whether a quorum of a range's copies is among some.
 func (m *Machine) enough(r *keyRange, some map[string]bool) bool {
-	alive, n := m.notLost(r.copies()), 0
+	alive, need := m.quorum(r.copies())
 	for _, c := range alive {
 		if some[c] {
-			n++
+			need--
 		}
 	}
-	return n >= majority(len(alive)) || len(alive) == 0
+	return need <= 0
 }
 
 // offer asks the copies to accept once most have promised.

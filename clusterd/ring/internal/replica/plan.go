@@ -111,8 +111,11 @@ func (m *Machine) lost(store string) bool {
 	return !member && InMemory(store) && slices.ContainsFunc(m.view.Members, func(n Member) bool { return n.Address == addressOf(store) })
 }
 
-func (m *Machine) notLost(stores []string) []string {
-	return slices.DeleteFunc(slices.Clone(stores), m.lost)
+// quorum returns the stores that are not lost, and how many of them stand for all: a majority of all,
+// or as many as there are. A majority of those that are left could miss the last one of another majority.
+func (m *Machine) quorum(stores []string) (alive []string, need int) {
+	alive = slices.DeleteFunc(slices.Clone(stores), m.lost)
+	return alive, min(majority(len(stores)), len(alive))
 }
 
 // maxMoves bounds how many ranges get other copies at a time.

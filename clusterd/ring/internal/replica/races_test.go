@@ -162,3 +162,19 @@ func TestKeptBehindSlowLink(t *testing.T) {
 	s.wait(10 * time.Second)
 	s.get(s.a, Quorum, "2")
 }
+
+// TestTwoOfFiveLost: three stores in memory are left of five copies. They all have to decide and to
+// be copied from, since one alone may have what most copies had taken.
+func TestTwoOfFiveLost(t *testing.T) {
+	before := []string{Volatile("a", "1"), Volatile("b", "1"), "c", "d", "e"}
+	m := newWorld(1, 1, 5, rules{}).procs[0].m
+	m.Follow(began, View{Number: 2, Members: []Member{{Store: Volatile("a", "2"), Address: "a"}, {Store: Volatile("b", "2"), Address: "b"}}})
+	r := m.ranges[0]
+	r.state = &ringpb.State{Copies: &ringpb.Copies{Phase: 2, Stores: before, Before: before}}
+	if stores, need := m.sourcesOf(r); need != 3 {
+		t.Errorf("a new copy is filled from %d of %v", need, stores)
+	}
+	if m.enough(r, map[string]bool{"d": true, "e": true}) {
+		t.Error("two decide, though the three others may have decided")
+	}
+}
