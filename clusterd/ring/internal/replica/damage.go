@@ -87,10 +87,15 @@ func (m *Machine) scrub() {
 		for place, e := range r.leaf(leaf) {
 			sum += mix(hashOf(place), sumOf(e))
 		}
-		if sum != r.leaves[leaf] && !m.hurt(r) { // something is not where it was put
-			m.out.Damaged++
-			m.refill(r)
-		}
+		m.verify(r, leaf, sum)
+	}
+}
+
+// verify takes the sum of what was read of a leaf. If it is wrong, something is not where it was put.
+func (m *Machine) verify(r *keyRange, leaf int, sum uint64) {
+	if sum != r.leafSum(leaf) && !m.hurt(r) {
+		m.out.Damaged++
+		m.refill(r)
 	}
 }
 

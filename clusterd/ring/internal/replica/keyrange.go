@@ -77,6 +77,14 @@ func (r *keyRange) count(place string, e *ringpb.Entry, sign int) {
 	}
 }
 
+// leafSum returns the sum of what is in a leaf.
+func (r *keyRange) leafSum(id int) uint64 {
+	if r.leaves == nil {
+		return 0
+	}
+	return r.leaves[id]
+}
+
 // forget empties the sums.
 func (r *keyRange) forget() { r.leaves, r.sum, r.n, r.graves = nil, 0, 0, 0 }
 

@@ -147,6 +147,55 @@ func TestWriteOverDroppedTombstone(t *testing.T) {
 	s.get(s.b, Quorum, "1")
 }
 
+// TestDamageWhileCopied: a new copy does not take for deleted what its source loses while it is
+// being copied from.
+func TestDamageWhileCopied(t *testing.T) {
+	s := play(t, 4, 2*time.Second)
+	for _, p := range s.procs {
+		p.inMemory = false
+		s.reboot(p)
+	}
+	key := s.key
+	s.put(s.a, All, "1")
+	s.key = s.neighbour()
+	s.put(s.a, All, "")
+	s.key = key
+	s.await("the tombstone goes", func() bool { return s.at(s.a).n+s.at(s.b).n == 2 })
+	s.c.crash()
+	s.c.away = true
+	held, release := s.hold(func(p *ringpb.Packet) bool {
+		return int(p.Range) == s.at(s.a).id && (p.GetFetch() != nil || p.GetSums() != nil && p.From != s.b.name)
+	})
+	fetch := func(p *ringpb.Packet) bool { return p.GetFetch() != nil }
+	s.await("d asks b", func() bool { return slices.ContainsFunc(*held, fetch) })
+	s.b.disk.flipped[keyPlace(key)] = true
+	s.b.step(func(time.Time) { s.at(s.b).dump(); s.b.m.settle() })
+	s.c.away = false
+	s.c.restart()
+	s.deliver(slices.DeleteFunc(release(), func(p *ringpb.Packet) bool { return !fetch(p) })...)
+	s.wait(30 * time.Second)
+	s.get(s.a, Quorum, "1")
+}
+
+// TestSumsFromBeforeDamage: a damaged copy does not count as refilled by sums that are older than
+// what it has lost.
+func TestSumsFromBeforeDamage(t *testing.T) {
+	s := checked(t, onDisks(t, time.Hour))
+	s.mute = comparing
+	_, release := s.hold(func(p *ringpb.Packet) bool { return p.GetSums() != nil })
+	s.a.step(func(time.Time) { s.a.m.askSums(s.at(s.a), s.b.name, ringpb.Purpose_REFILL) })
+	s.wait(100 * time.Millisecond)
+	late := release()
+	s.among(s.a, s.b)
+	s.put(s.a, Quorum, "1")
+	s.among(s.a, s.c)
+	s.a.flip()
+	s.a.step(func(time.Time) { s.at(s.a).dump(); s.a.m.settle() })
+	s.deliver(late...)
+	s.wait(5 * time.Second)
+	s.get(s.c, Quorum, "1")
+}
+
 // TestKeptBehindSlowLink: what a coordinator keeps at Any is not forgotten since copies have taken
 // over what it had before.
 func TestKeptBehindSlowLink(t *testing.T) {

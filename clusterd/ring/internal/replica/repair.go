@@ -190,22 +190,19 @@ func (m *Machine) endPull(r *keyRange) {
 // fetchLeaves is how many leaves are asked for at a time.
 const fetchLeaves = 16
 
-// advance asks for the next leaves that differ.
+// advance asks for the next leaves that differ. A damaged copy asks for all: the sums may be older
+// than what it has lost.
 func (m *Machine) advance(r *keyRange) {
 	pl, q := r.pull, &ringpb.Fetch{}
 	pl.asked, pl.id = nil, m.rtt.Ask(m.now)
 	for ; pl.next < leaves && len(q.Leaves) < fetchLeaves; pl.next++ {
-		have := &ringpb.Leaf{Leaf: uint32(pl.next)}
-		if r.leaves != nil {
-			if r.leaves[pl.next] == pl.sums.Leaves[pl.next] && !m.cfg.off.exact {
-				continue
-			}
-			for place, e := range r.leaf(pl.next) {
-				have.Keys, have.Sums = append(have.Keys, hashOf(place)), append(have.Sums, sumOf(e))
-				have.Stamps, have.Times = append(have.Stamps, e.Time), append(have.Times, when(e))
-			}
-		} else if pl.sums.Leaves[pl.next] == 0 {
+		if r.leafSum(pl.next) == pl.sums.Leaves[pl.next] && !r.state.Damaged && !m.cfg.off.exact {
 			continue
+		}
+		have := &ringpb.Leaf{Leaf: uint32(pl.next)}
+		for place, e := range r.leaf(pl.next) {
+			have.Keys, have.Sums = append(have.Keys, hashOf(place)), append(have.Sums, sumOf(e))
+			have.Stamps, have.Times = append(have.Stamps, e.Time), append(have.Times, when(e))
 		}
 		pl.asked = append(pl.asked, have.Leaf)
 		q.Leaves = append(q.Leaves, have)
@@ -233,8 +230,9 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 		for i, k := range l.Keys {
 			theirs[k] = i
 		}
-		whole := true
+		whole, sum := true, uint64(0)
 		for place, e := range r.leaf(int(l.Leaf)) {
+			sum += mix(hashOf(place), sumOf(e))
 			i, has := theirs[hashOf(place)]
 			delete(theirs, hashOf(place))
 			older := has && e.Time < l.Stamps[i] && !e.Deleted && e.Merged == nil // for sure
@@ -248,8 +246,9 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 			out.Entries = append(out.Entries, e)
 			size += proto.Size(e)
 		}
+		m.verify(r, int(l.Leaf), sum)
 		for k, i := range theirs { // order: sorted below
-			if l.Times[i] <= r.state.Floor && !r.state.Damaged {
+			if l.Times[i] <= r.state.Floor {
 				out.Gone = append(out.Gone, k)
 			}
 		}
@@ -258,6 +257,7 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 		}
 	}
 	slices.Sort(out.Gone)
+	out.Damaged = r.state.Damaged
 	m.answer(p, r, &ringpb.Packet_Found{Found: out})
 	return nil
 }
@@ -269,6 +269,10 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 	if pl == nil || pl.from != p.From || pl.id != p.Id || p.Round != uint32(m.node) || int(f.Leaves) > len(pl.asked) {
 		return nil
 	}
+	if f.Damaged && r.state.Filled < r.phase() {
+		m.endPull(r) // with its floor, what it lacks would count as deleted
+		return nil
+	}
 	for _, e := range f.Entries {
 		if !m.valid(r, e) {
 			m.endPull(r)
@@ -276,7 +280,7 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 		}
 		m.merge(r, e)
 	}
-	if !pl.left {
+	if !pl.left && !f.Damaged {
 		m.dropGone(r, pl, f.Gone)
 	}
 	if int(f.Leaves) < len(pl.asked) {

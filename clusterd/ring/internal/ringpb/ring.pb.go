@@ -2151,6 +2151,7 @@ type Found struct {
 	Entries       []*Entry               `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
 	Gone          []uint64               `protobuf:"fixed64,2,rep,packed,name=gone,proto3" json:"gone,omitempty"` // keys that the sender knew to be deleted
 	Leaves        uint32                 `protobuf:"varint,3,opt,name=leaves,proto3" json:"leaves,omitempty"`     // how many of those asked for are complete
+	Damaged       bool                   `protobuf:"varint,4,opt,name=damaged,proto3" json:"damaged,omitempty"`   // the sender may lack something that it has acknowledged
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2204,6 +2205,13 @@ func (x *Found) GetLeaves() uint32 {
 		return x.Leaves
 	}
 	return 0
+}
+
+func (x *Found) GetDamaged() bool {
+	if x != nil {
+		return x.Damaged
+	}
+	return false
 }
 
 // Leftover tells a copy that the sender still has data of a range that it has lost.
@@ -2607,11 +2615,12 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x04keys\x18\x02 \x03(\x06R\x04keys\x12\x12\n" +
 	"\x04sums\x18\x03 \x03(\x06R\x04sums\x12\x16\n" +
 	"\x06stamps\x18\x04 \x03(\x10R\x06stamps\x12\x14\n" +
-	"\x05times\x18\x05 \x03(\x10R\x05times\"c\n" +
+	"\x05times\x18\x05 \x03(\x10R\x05times\"}\n" +
 	"\x05Found\x12.\n" +
 	"\aentries\x18\x01 \x03(\v2\x14.pando.ring.v1.EntryR\aentries\x12\x12\n" +
 	"\x04gone\x18\x02 \x03(\x06R\x04gone\x12\x16\n" +
-	"\x06leaves\x18\x03 \x01(\rR\x06leaves\"\n" +
+	"\x06leaves\x18\x03 \x01(\rR\x06leaves\x12\x18\n" +
+	"\adamaged\x18\x04 \x01(\bR\adamaged\"\n" +
 	"\n" +
 	"\bLeftover\"\x19\n" +
 	"\x05Taken\x12\x10\n" +
