@@ -53,11 +53,12 @@ func (r *keyRange) phase() uint64 { return r.state.Copies.Phase }
 
 func (r *keyRange) copies() []string { return r.state.Copies.Stores }
 
-// set puts an entry in the place of an old one. Either may be nil.
-func (r *keyRange) set(place string, old, e *ringpb.Entry) {
+// set puts an entry in the place of an old one, and has that stored. Either may be nil.
+func (m *Machine) set(r *keyRange, place string, old, e *ringpb.Entry) {
 	r.count(place, old, -1)
 	r.count(place, e, 1)
 	r.rows.set(place, e)
+	m.out.Records = append(m.out.Records, Record{Place: place, Entry: e})
 }
 
 // count adds an entry to the sums, or takes it out.
@@ -103,20 +104,15 @@ func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
 	m.observe(when(e))
 	place := placeOf(e)
 	old := r.rows.get(place)
-	after := old.GetMerged().GetAfter()
-	if old == nil && when(e) <= r.state.Floor && !r.state.Damaged && !m.cfg.off.floor {
-		return nil // all copies had it, and then all had its tombstone
-	}
-	if e.Merged != nil && when(e) <= r.state.Floor && e.Merged.After < after {
-		return old // it was deleted before what is held was written
+	if when(e) <= r.state.Floor && !r.state.Damaged && !m.cfg.off.floor {
+		return old // all copies had it, or something in its place, which may be a tombstone that went
 	}
 	both := join(old, e, r.state.Floor)
 	if both != old {
-		r.set(place, old, both)
+		m.set(r, place, old, both)
 		if p, ok := r.ballots[place]; ok {
 			r.ballots[place] = promise{p.ballot, compareStamps(both.Time, both.Node, p.ballot.Time, p.ballot.Node) < 0}
 		}
-		m.out.Records = append(m.out.Records, Record{Place: place, Entry: both})
 	}
 	return both
 }
@@ -130,8 +126,7 @@ func (m *Machine) dropIf(r *keyRange, some iter.Seq2[string, *ringpb.Entry], gon
 		}
 	}
 	for _, at := range list {
-		r.set(at.place, at.entry, nil)
-		m.out.Records = append(m.out.Records, Record{Place: at.place})
+		m.set(r, at.place, at.entry, nil)
 	}
 }
 

@@ -212,6 +212,38 @@ func TestKeptBehindSlowLink(t *testing.T) {
 	s.get(s.a, Quorum, "2")
 }
 
+// TestDeletedAndWrittenAgain: a store that was away does not bring back a value whose key was
+// deleted, and written again after its tombstone went.
+func TestDeletedAndWrittenAgain(t *testing.T) {
+	for name, leaving := range map[string]bool{"it hands over": true, "it is a copy again": false} {
+		t.Run(name, func(t *testing.T) {
+			s := play(t, 4, 10*time.Second)
+			s.key = mergedKey
+			s.c = s.proc(s.at(s.a).copies()[2])
+			s.a = s.proc(s.at(s.a).copies()[0])
+			s.put(s.a, All, "old")
+			s.c.side = 1
+			s.await("another takes the place of c", s.replaced)
+			s.wait(2 * time.Second)
+			s.put(s.a, All, "")
+			s.await("the tombstone goes", func() bool { return s.at(s.a).n == 0 })
+			s.wait(time.Second)
+			s.put(s.a, All, "new")
+			s.c.side, s.c.leaving = 0, leaving
+			if !leaving {
+				s.mute = func(body any) bool { _, left := body.(*ringpb.Packet_Leftover); return left }
+				s.proc(s.at(s.a).copies()[1]).leaving = true
+			}
+			s.wait(20 * time.Second)
+			for _, c := range s.at(s.a).copies() {
+				if v := s.at(s.proc(c)).rows.get(keyPlace(s.key)).GetMerged().GetVersions(); len(v) != 1 || string(v[0].Value) != "new" {
+					t.Errorf("%s has %v, want the new value alone", c, v)
+				}
+			}
+		})
+	}
+}
+
 // TestTwoOfFiveLost: three stores in memory are left of five copies. They all have to decide and to
 // be copied from, since one alone may have what most copies had taken.
 func TestTwoOfFiveLost(t *testing.T) {

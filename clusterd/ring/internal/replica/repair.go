@@ -235,7 +235,7 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 			sum += mix(hashOf(place), sumOf(e))
 			i, has := theirs[hashOf(place)]
 			delete(theirs, hashOf(place))
-			older := has && e.Time < l.Stamps[i] && !e.Deleted && e.Merged == nil // for sure
+			older := has && e.Time < l.Stamps[i] && l.Times[i] > r.state.Floor && !e.Deleted && e.Merged == nil // for sure
 			if older || has && l.Sums[i] == sumOf(e) {
 				continue
 			}
@@ -273,14 +273,19 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 		m.endPull(r) // with its floor, what it lacks would count as deleted
 		return nil
 	}
+	whole := !pl.left && !f.Damaged // it has all that was not deleted up to its floor
 	for _, e := range f.Entries {
 		if !m.valid(r, e) {
 			m.endPull(r)
 			return ErrMalformed
 		}
+		place := placeOf(e)
+		if old := r.rows.get(place); whole && old != nil && when(old) <= pl.sums.Floor {
+			m.set(r, place, old, e) // the key may have been deleted in between
+		}
 		m.merge(r, e)
 	}
-	if !pl.left && !f.Damaged {
+	if whole {
 		m.dropGone(r, pl, f.Gone)
 	}
 	if int(f.Leaves) < len(pl.asked) {
