@@ -29,7 +29,8 @@ const (
 //
 // The options are [Part] and [Expire]. A key that is changed this way is written in no other
 // one, and whoever has to read the newest value uses Change with [Keep]. The errors are those
-// of Put, but after [ErrUnknownOutcome] a second call may apply f a second time.
+// of Put, but after [ErrUnknownOutcome] a second call may apply f a second time. If that
+// call succeeds, even with Keep, a change that it has not seen never takes effect.
 func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok bool) (M, Action), opts ...WriteOption) error {
 	req, err := t.request(key, opts)
 	if err != nil {
@@ -76,7 +77,7 @@ func (c *change[M]) try(ctx context.Context) (done bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	var held *ringpb.Entry
+	held := &ringpb.Entry{Table: c.key.Table, Partition: c.key.Partition, Key: c.key.Key, Deleted: true}
 	if len(read.Entries) > 0 {
 		held = read.Entries[0]
 	}
@@ -93,15 +94,15 @@ func (c *change[M]) try(ctx context.Context) (done bool, err error) {
 			return false, err
 		}
 	}
-	if next == held && read.Alike {
+	if next != held {
+		next.Line = replica.After(held, read.Ballot)
+	} else if read.Alike {
 		return true, nil
 	}
-	_, err = c.service.ask(ctx, replica.Request{Level: replica.Quorum, Ballot: read.Ballot, Write: &ringpb.Entry{
-		Table: next.Table, Partition: next.Partition, Key: next.Key, Value: next.Value, Deleted: next.Deleted, Expires: next.Expires,
-		Line: replica.After(next, read.Ballot),
-	}})
+	// What stays as it is is written too, so that no earlier change which was not found comes through.
+	_, err = c.service.ask(ctx, replica.Request{Level: replica.Quorum, Ballot: read.Ballot, Write: next})
 	if errors.Is(err, replica.ErrAgain) {
-		if !done && next != held {
+		if next != held {
 			c.tried = append(c.tried, read.Ballot)
 		}
 		return false, nil
@@ -112,14 +113,14 @@ func (c *change[M]) try(ctx context.Context) (done bool, err error) {
 // apply returns what follows from an entry: itself, if nothing is to change.
 func (c *change[M]) apply(held *ringpb.Entry) (*ringpb.Entry, error) {
 	var value M
-	ok := held != nil && !held.Deleted && (held.Expires == 0 || held.Expires > time.Now().UnixNano())
+	ok := !held.Deleted && (held.Expires == 0 || held.Expires > time.Now().UnixNano())
 	if ok {
 		var err error
 		if value, err = c.table.decode(held); err != nil {
 			return nil, err
 		}
 	}
-	next := &ringpb.Entry{Table: c.key.Table, Partition: c.key.Partition, Key: c.key.Key, Line: held.GetLine()}
+	next := &ringpb.Entry{Table: c.key.Table, Partition: c.key.Partition, Key: c.key.Key}
 	value, action := c.f(value, ok)
 	switch action {
 	case Set:

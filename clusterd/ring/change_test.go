@@ -148,6 +148,32 @@ func TestChangeThatMayHold(t *testing.T) {
 		if !errors.Is(err, ring.ErrUnknownOutcome) || errors.Is(err, ring.ErrTooFew) {
 			k.T.Errorf("got %v, want ErrUnknownOutcome and not ErrTooFew", err)
 		}
-		k.get(1, "log", "x", ring.All)
+	})
+}
+
+// TestChangeThatWasNotSeen: a change with an unknown outcome does not come through after somebody has
+// looked and not found it, also where the key was not there before.
+func TestChangeThatWasNotSeen(t *testing.T) {
+	run(t, 3, inMemory, func(k kit) {
+		k.put(1, "formed", "yes", ring.All)
+		ctx, cancel := context.WithTimeout(k.T.Context(), 200*time.Millisecond)
+		defer cancel()
+		err := words.At(k.Node(1)).Change(ctx, "log", func(v *wrapperspb.StringValue, ok bool) (*wrapperspb.StringValue, ring.Action) {
+			k.Split([]int{1}, []int{2, 3})
+			return appendX(v, ok)
+		})
+		if !errors.Is(err, ring.ErrUnknownOutcome) {
+			k.T.Fatalf("got %v, want ErrUnknownOutcome", err)
+		}
+		there := false
+		if err := words.At(k.Node(2)).Change(k.T.Context(), "log", func(v *wrapperspb.StringValue, ok bool) (*wrapperspb.StringValue, ring.Action) {
+			there = ok
+			return v, ring.Keep
+		}); err != nil || there {
+			k.T.Fatalf("got %t, %v, want nothing", there, err)
+		}
+		k.HealAll()
+		k.Settle()
+		k.get(1, "log", "", ring.All)
 	})
 }

@@ -21,9 +21,9 @@ type Ballot struct {
 // promise is to take no conditional write with a lower ballot.
 type promise struct {
 	ballot *ringpb.Stamp
-	// late: the copy has got from another one what it had promised not to take. Who was promised has
-	// not read it, and may still write: so what most copies have is not sure to stay.
-	late bool
+	// before is the time of the highest earlier ballot. If that is above the entry, its write may be under
+	// way or on other copies: so what most copies have is not sure to stay.
+	before int64
 }
 
 // maxBallots is how many keys of a range have a ballot of their own.
@@ -35,8 +35,7 @@ const pledgeAhead = time.Second
 // pledge promises to take no lower ballot for a key, unless it has promised more already.
 func (m *Machine) pledge(r *keyRange, place string, b *ringpb.Stamp) bool {
 	m.observe(b.Time)
-	held := r.rows.get(place)
-	if !m.accepts(r, place, held, b) {
+	if !m.accepts(r, place, r.rows.get(place), b) {
 		return false
 	}
 	if len(r.ballots) >= maxBallots {
@@ -51,7 +50,9 @@ func (m *Machine) pledge(r *keyRange, place string, b *ringpb.Stamp) bool {
 	if r.ballots == nil {
 		r.ballots = map[string]promise{}
 	}
-	r.ballots[place] = promise{b, r.ballots[place].late || held != nil && held.Time <= r.pledged}
+	if last := r.ballots[place].ballot.GetTime(); last != b.Time {
+		r.ballots[place] = promise{b, max(last, r.pledged)}
+	}
 	if b.Time > r.state.Pledged {
 		m.change(r, func(s *ringpb.State) { s.Pledged = b.Time + int64(pledgeAhead) })
 	}
@@ -73,21 +74,22 @@ func (m *Machine) prepared(op *operation) {
 	_, refused := m.tally(op.Level, op.r, func(c string) bool { a := op.answers[c]; return a != nil && a.listed.Refused })
 	switch {
 	case have >= need:
-		res := Result{Ballot: Ballot{op.List.Ballot, op.phase}, Alike: true}
+		res := Result{Ballot: Ballot{op.List.Ballot, op.phase}}
 		for c, a := range op.answers { // order: the newest is the same in any
 			if a.listed.Refused {
 				delete(op.answers, c)
 			}
 		}
-		best, _ := op.union()
-		for _, at := range best {
-			res.Entries = append(res.Entries, at.entry)
-			_, alike := m.tally(op.Level, op.r, func(c string) bool {
-				a := op.answers[c]
-				return a != nil && (!a.listed.Late || m.cfg.off.late) && sumOf(a.rows[at.place]) == sumOf(at.entry)
-			})
-			res.Alike = alike >= need
+		var newest *ringpb.Entry
+		if best, _ := op.union(); len(best) > 0 {
+			newest = best[0].entry
+			res.Entries = []*ringpb.Entry{newest}
 		}
+		_, alike := m.tally(op.Level, op.r, func(c string) bool {
+			a := op.answers[c]
+			return a != nil && (!a.listed.Late || m.cfg.off.late) && sumOf(a.rows[string(op.List.From)]) == sumOf(newest)
+		})
+		res.Alike = alike >= need
 		m.end(op, res)
 	case refused > len(op.r.copies())-need, refused > 0 && m.heardAll(op):
 		m.end(op, Result{Err: ErrAgain})
@@ -125,9 +127,9 @@ func (op *operation) overtaken() bool {
 // maxLine is how many of the last conditional writes an entry names.
 const maxLine = 16
 
-// After returns the line of a conditional write that follows an entry, which may be nil.
+// After returns the line of a conditional write that follows an entry.
 func After(held *ringpb.Entry, b Ballot) []*ringpb.Stamp {
-	line := slices.Concat([]*ringpb.Stamp{b.Stamp}, held.GetLine())
+	line := slices.Concat([]*ringpb.Stamp{b.Stamp}, held.Line)
 	return line[:min(len(line), maxLine)]
 }
 

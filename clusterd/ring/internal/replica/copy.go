@@ -105,7 +105,8 @@ func (m *Machine) list(r *keyRange, p *ringpb.Packet, q *ringpb.List) error {
 		m.answer(p, r, &ringpb.Packet_Listed{Listed: &ringpb.Listed{Refused: true, Clock: m.clock}})
 		return nil
 	}
-	out := &listing{q: q, Listed: &ringpb.Listed{Floor: r.state.Floor, Clock: m.clock, Late: q.Ballot != nil && r.ballots[from].late}}
+	out := &listing{q: q, Listed: &ringpb.Listed{Floor: r.state.Floor, Clock: m.clock}}
+	out.Late = q.Ballot != nil && r.ballots[from].before > r.rows.get(from).GetTime()
 	if q.Reverse {
 		r.listBack(out, from, to)
 	} else {

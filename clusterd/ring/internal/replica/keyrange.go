@@ -110,9 +110,6 @@ func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
 	both := join(old, e, r.state.Floor)
 	if both != old {
 		m.set(r, place, old, both)
-		if p, ok := r.ballots[place]; ok {
-			r.ballots[place] = promise{p.ballot, compareStamps(both.Time, both.Node, p.ballot.Time, p.ballot.Node) < 0}
-		}
 	}
 	return both
 }

@@ -259,3 +259,22 @@ func TestTwoOfFiveLost(t *testing.T) {
 		t.Error("two decide, though the three others may have decided")
 	}
 }
+
+// TestChangeInFlight: a conditional write that a later conditional read has not seen never takes
+// effect.
+func TestChangeInFlight(t *testing.T) {
+	s := play(t, 3, time.Hour)
+	s.mute = comparing
+	s.change(s.a, "1", s.prepare(s.a).ballot)
+	s.wait(time.Second)
+	ballot := s.prepare(s.a).ballot
+	s.among(s.a)
+	s.change(s.a, "2", ballot)
+	s.among(s.b, s.c)
+	s.confirm(s.b)
+	s.all()
+	s.mute = nil
+	s.wait(5 * time.Second)
+	s.confirm(s.b)
+}
+

@@ -24,5 +24,5 @@ type rules struct {
 	identity   bool // a ring is formed once all stores of a view have said that they know of none
 	zones      bool // copies are spread over zones
 	pledge     bool // most copies promise to take no lower ballot
-	late       bool // what came from another copy below a promise counts as not written yet
+	late       bool // what is older than an earlier promise counts once it is written again
 }

@@ -1698,7 +1698,7 @@ type Listed struct {
 	Floor         int64                  `protobuf:"fixed64,3,opt,name=floor,proto3" json:"floor,omitempty"`
 	Clock         int64                  `protobuf:"fixed64,4,opt,name=clock,proto3" json:"clock,omitempty"`
 	Refused       bool                   `protobuf:"varint,5,opt,name=refused,proto3" json:"refused,omitempty"` // the ballot is too low
-	Late          bool                   `protobuf:"varint,6,opt,name=late,proto3" json:"late,omitempty"`       // the entry may have come after the promise of a higher ballot than its own
+	Late          bool                   `protobuf:"varint,6,opt,name=late,proto3" json:"late,omitempty"`       // an earlier ballot is above the entry: its write may still take effect
 	Sum           uint64                 `protobuf:"fixed64,7,opt,name=sum,proto3" json:"sum,omitempty"`        // instead of entries and next that are large
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
