@@ -148,8 +148,20 @@ func TestWriteOverDroppedTombstone(t *testing.T) {
 }
 
 // TestDamageWhileCopied: a new copy does not take for deleted what its source loses while it is
-// being copied from.
+// being copied from, whether or not the source finds a wrong checksum.
 func TestDamageWhileCopied(t *testing.T) {
+	t.Run("changed", func(t *testing.T) {
+		damageWhileCopied(t, func(s *stage) {
+			s.b.disk.flipped[keyPlace(s.key)] = true
+			s.b.step(func(time.Time) { s.at(s.b).dump(); s.b.m.settle() })
+		})
+	})
+	t.Run("missing", func(t *testing.T) {
+		damageWhileCopied(t, func(s *stage) { s.b.disk.entries.set(keyPlace(s.key), nil) })
+	})
+}
+
+func damageWhileCopied(t *testing.T, damage func(s *stage)) {
 	s := play(t, 4, 2*time.Second)
 	for _, p := range s.procs {
 		p.inMemory = false
@@ -168,8 +180,7 @@ func TestDamageWhileCopied(t *testing.T) {
 	})
 	fetch := func(p *ringpb.Packet) bool { return p.GetFetch() != nil }
 	s.await("d asks b", func() bool { return slices.ContainsFunc(*held, fetch) })
-	s.b.disk.flipped[keyPlace(key)] = true
-	s.b.step(func(time.Time) { s.at(s.b).dump(); s.b.m.settle() })
+	damage(s)
 	s.c.away = false
 	s.c.restart()
 	s.deliver(slices.DeleteFunc(release(), func(p *ringpb.Packet) bool { return !fetch(p) })...)
@@ -213,34 +224,46 @@ func TestKeptBehindSlowLink(t *testing.T) {
 }
 
 // TestDeletedAndWrittenAgain: a store that was away does not bring back a value whose key was
-// deleted, and written again after its tombstone went.
+// deleted, and written again after its tombstone went: neither by merging, nor by a later stamp.
 func TestDeletedAndWrittenAgain(t *testing.T) {
-	for name, leaving := range map[string]bool{"it hands over": true, "it is a copy again": false} {
-		t.Run(name, func(t *testing.T) {
-			s := play(t, 4, 10*time.Second)
-			s.key = mergedKey
-			s.c = s.proc(s.at(s.a).copies()[2])
-			s.a = s.proc(s.at(s.a).copies()[0])
-			s.put(s.a, All, "old")
-			s.c.side = 1
-			s.await("another takes the place of c", s.replaced)
-			s.wait(2 * time.Second)
-			s.put(s.a, All, "")
-			s.await("the tombstone goes", func() bool { return s.at(s.a).n == 0 })
-			s.wait(time.Second)
-			s.put(s.a, All, "new")
-			s.c.side, s.c.leaving = 0, leaving
-			if !leaving {
-				s.mute = func(body any) bool { _, left := body.(*ringpb.Packet_Leftover); return left }
-				s.proc(s.at(s.a).copies()[1]).leaving = true
-			}
-			s.wait(20 * time.Second)
-			for _, c := range s.at(s.a).copies() {
-				if v := s.at(s.proc(c)).rows.get(keyPlace(s.key)).GetMerged().GetVersions(); len(v) != 1 || string(v[0].Value) != "new" {
-					t.Errorf("%s has %v, want the new value alone", c, v)
-				}
-			}
-		})
+	for _, key := range []string{mergedKey, "stamped"} {
+		t.Run(key+", it hands over", func(t *testing.T) { writtenAgain(t, key, true) })
+		t.Run(key+", it is a copy again", func(t *testing.T) { writtenAgain(t, key, false) })
+	}
+}
+
+func writtenAgain(t *testing.T, key string, leaving bool) {
+	s := play(t, 4, 10*time.Second)
+	s.key = key
+	s.c = s.proc(s.at(s.a).copies()[2])
+	s.a = s.proc(s.at(s.a).copies()[0])
+	old := &call{key: key, value: "old", level: All}
+	if key != mergedKey {
+		old.stamp = time.Hour
+	}
+	s.call(s.a, old)
+	s.c.side = 1
+	s.await("another takes the place of c", s.replaced)
+	s.wait(2 * time.Second)
+	s.put(s.a, All, "")
+	s.await("the tombstone goes", func() bool { return s.at(s.a).n == 0 })
+	s.wait(time.Second)
+	s.put(s.a, All, "new")
+	s.c.side, s.c.leaving = 0, leaving
+	if !leaving {
+		s.mute = func(body any) bool { _, left := body.(*ringpb.Packet_Leftover); return left }
+		s.proc(s.at(s.a).copies()[1]).leaving = true
+	}
+	s.wait(20 * time.Second)
+	for _, c := range s.at(s.a).copies() {
+		e := s.at(s.proc(c)).rows.get(keyPlace(key))
+		got := string(e.GetValue())
+		for _, v := range e.GetMerged().GetVersions() {
+			got += string(v.Value)
+		}
+		if got != "new" {
+			t.Errorf("%s has %q, want the new value alone", c, got)
+		}
 	}
 }
 
@@ -277,4 +300,3 @@ func TestChangeInFlight(t *testing.T) {
 	s.wait(5 * time.Second)
 	s.confirm(s.b)
 }
-

@@ -11,9 +11,9 @@ var (
 )
 
 // TestRandom plays rings of three to eight stores for forty seconds each: users at all levels,
-// a tenth of all packets lost, some late, cuts, crashes, stores that come, clocks that are
-// wrong by an hour and change. Reads at Quorum are never stale, and soon after the last
-// fault all copies are equal, without tombstones.
+// a tenth of all packets lost, some late or twice, cuts, crashes, stores that come, clocks that are
+// wrong by an hour and change. Reads at Quorum are never stale, no conditional write is lost, and
+// soon after the last fault all copies are equal, without tombstones.
 func TestRandom(t *testing.T) {
 	for seed := *fromFlag; seed < *fromFlag+*runsFlag; seed++ {
 		if err := story(seed, rules{}); err != nil {

@@ -27,7 +27,7 @@ type world struct {
 	procs   []*proc
 	copies  int
 	loss    float64
-	late    bool // some packets arrive minutes late
+	late    bool // some packets arrive late, or a second time
 	encoded bool // stores share nothing that they send: most stories do without, which is quicker
 	drop    func(from *proc, p *ringpb.Packet) bool
 	view    uint64
@@ -35,6 +35,7 @@ type world struct {
 	unheard map[*proc]time.Duration
 	calls   map[uint64]*call
 	history history
+	log     string // the newest value of logKey that somebody was told
 	off     rules
 	keep    time.Duration
 	err     error
@@ -307,6 +308,9 @@ func (w *world) send(from *proc, packet *ringpb.Packet) {
 		took = w.between(0, w.keep/2)
 	}
 	w.after(took, func() { w.deliver(packet) })
+	if w.late && w.rng.IntN(20) == 0 {
+		w.after(w.between(0, w.keep), func() { w.deliver(packet) })
+	}
 }
 
 // deliver gives packets to their receivers, if these run and can be reached.
@@ -420,10 +424,12 @@ type call struct {
 	got   string
 
 	expires  time.Duration // after began; 0 = never
+	stamp    time.Duration // given by the program, after began; 0 = none
 	includes []uint64      // of a value to be merged
 	prepare  bool          // for a conditional write
 	ballot   Ballot
 	alike    bool // after prepare: what was read stays without a write
+	then     func()
 }
 
 // history is what users did with each key.
@@ -431,6 +437,9 @@ type history map[string][]*call
 
 // mergedKey is the key whose values are merged, and which nobody deletes.
 const mergedKey = "merged"
+
+// logKey is the key of conditional writes, each of which puts a word before its value.
+const logKey = "log"
 
 func keyPlace(key string) string { return Place("t", nil, []byte(key)) }
 
@@ -449,13 +458,18 @@ func (w *world) ask(p *proc, c *call) {
 	} else {
 		req.Write = &ringpb.Entry{Table: "t", Key: []byte(c.key), Value: []byte(c.value), Deleted: c.value == ""}
 		req.Ballot = c.ballot
+		if c.stamp != 0 {
+			req.Stamped, req.Write.Time = true, began.Add(c.stamp).UnixNano()
+		}
 		if c.expires != 0 {
 			req.Write.Expires = began.Add(c.expires).UnixNano()
 		}
 		if c.key == mergedKey && c.value != "" {
 			req.Write.Value, req.Write.Merged = nil, &ringpb.Merged{Versions: []*ringpb.Version{{Value: []byte(c.value), Includes: c.includes}}}
 		}
-		w.history[c.key] = append(w.history[c.key], c)
+		if c.key != logKey {
+			w.history[c.key] = append(w.history[c.key], c)
+		}
 	}
 	p.step(func(now time.Time) { p.m.Do(now, req) })
 }
@@ -469,6 +483,8 @@ func (w *world) answered(res Result) {
 	}
 	switch {
 	case res.Err != nil:
+	case c.then != nil:
+		w.after(0, c.then)
 	case !c.read:
 		c.ended = w.now
 	case c.level >= Quorum && c.key != mergedKey:
@@ -518,7 +534,7 @@ func (w *world) act() {
 	case x < 2: // a crash, and a return after a while
 		if p.m != nil {
 			p.crash()
-			w.after(w.between(0, 15*time.Second), p.restart)
+			w.after(w.between(0, 15*time.Second)>>w.rng.IntN(8), p.restart)
 		}
 	case x < 4:
 		for _, p := range w.procs {
@@ -536,6 +552,12 @@ func (w *world) act() {
 		p.stalls = w.between(0, 10*time.Second)
 	case x < 14:
 		p.unread(1+w.rng.IntN(20), w.between(0, 10*time.Second))
+	case x < 34:
+		for _, p := range w.procs {
+			if p.m != nil && w.rng.IntN(3) == 0 {
+				w.prepend(p, []string{"", strconv.Itoa(w.rng.IntN(1000)) + " "}[w.rng.IntN(2)])
+			}
+		}
 	case p.m != nil:
 		w.use(p)
 	}
@@ -590,6 +612,29 @@ func (w *world) use(p *proc) {
 		c.key, c.value, c.read = mergedKey, strconv.Itoa(w.order), false
 	}
 	w.ask(p, c)
+}
+
+// prepend is one try of a conditional write, or without a word of a conditional read. What it is
+// told follows from all that was told before it began, and is of one line with all else.
+func (w *world) prepend(p *proc, word string) {
+	before, run := w.log, p.run
+	read := &call{key: logKey, read: true, prepare: true, level: Quorum}
+	told := func() {
+		switch value := word + read.got; {
+		case strings.HasSuffix(value, w.log):
+			w.log = value
+		case !strings.HasSuffix(w.log, value) || !strings.HasSuffix(read.got, before):
+			w.fail("%s is told %q after %q", p.name, value, w.log)
+		}
+	}
+	read.then = func() {
+		if word == "" && read.alike {
+			told()
+		} else if p.run == run {
+			w.ask(p, &call{key: logKey, value: word + read.got, level: Quorum, ballot: read.ballot, then: told})
+		}
+	}
+	w.ask(p, read)
 }
 
 // settle ends all faults, and holds that soon all copies are equal and at rest.
