@@ -14,7 +14,6 @@ type arrival struct {
 	from     member.Node
 	id       uint64
 	kind     *tokens
-	view     uint64 // of the sender
 	plan     uint32
 	epoch    Epoch
 	slots    *slots.Set
@@ -32,8 +31,7 @@ const (
 )
 
 // part takes one part of a hand-over. A repeated one is acknowledged again.
-func (m *Machine) part(now time.Time, p Packet, b Part) error {
-	from := p.Peer
+func (m *Machine) part(now time.Time, from member.Node, b Part) error {
 	k := m.kind(b.Kind)
 	if k == nil || m.drained {
 		return ErrKind
@@ -54,7 +52,7 @@ func (m *Machine) part(now time.Time, p Packet, b Part) error {
 		if len(m.in) >= maxArrivals {
 			return ErrLimit
 		}
-		a = &arrival{from: from, id: b.ID, kind: k, view: p.Message.View, plan: b.Plan, epoch: b.Epoch, slots: b.Slots, parts: make([][]byte, b.Count), missing: int(b.Count)}
+		a = &arrival{from: from, id: b.ID, kind: k, plan: b.Plan, epoch: b.Epoch, slots: b.Slots, parts: make([][]byte, b.Count), missing: int(b.Count)}
 		m.in = append(m.in, a)
 	}
 	return m.store(now, a, b)
@@ -109,7 +107,8 @@ func (m *Machine) install(now time.Time, a *arrival) {
 	cargo, _ := unpack(packed)
 	a.slots = m.acquire(a.kind, a.slots, a.epoch)
 	a.kind.unconfirmed.Union(a.slots)
-	if k := a.kind; a.view == m.view.Number && (!m.planned(k.table) || a.plan > k.table.number) {
+	// The epoch tells the view of the plan: a part that is sent again has that of its sender now.
+	if k := a.kind; a.epoch > issued(m.view.Number) && (!m.planned(k.table) || a.plan > k.table.number) {
 		k.ahead.Union(a.slots)
 		k.aheadOf = max(k.aheadOf, a.plan)
 	}

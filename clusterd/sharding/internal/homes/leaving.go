@@ -35,10 +35,11 @@ func (m *Machine) beginDeparture(now time.Time) {
 }
 
 // expects tells whether something may be coming here: a plan is not known yet,
-// or a table says that a slot is here under an epoch that it never had here.
+// or a table says that a slot is here under an epoch that it never had here. Where
+// nobody may own a kind its table is not corrected, since nothing is issued again.
 func (m *Machine) expects() bool {
 	for _, k := range m.kinds {
-		if !m.planned(k.table) || k.expects(m.cfg.Self) {
+		if !m.planned(k.table) || m.view.Hosted(k.name) && k.expects(m.cfg.Self) {
 			return true
 		}
 	}

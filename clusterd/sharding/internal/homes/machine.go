@@ -375,7 +375,7 @@ func (m *Machine) receive(now time.Time, p Packet) error {
 	case Learn:
 		return m.correct(b)
 	case Part:
-		return m.part(now, p, b)
+		return m.part(now, p.Peer, b)
 	case Got:
 		return m.got(now, p.Peer, b)
 	case Done:

@@ -51,6 +51,39 @@ func (l *lab) enter(at string, number uint64, members ...string) {
 	l.drain(at)
 }
 
+// leave makes a view of x and y active at both, in which some leave, and lets all arrive.
+func (l *lab) leave(number uint64, x, y member.Status) {
+	l.t.Helper()
+	v := View{Number: number, Leader: "x", Members: []Member{
+		{Node: labNode("x"), Status: x, Kinds: l.kinds}, {Node: labNode("y"), Status: y, Kinds: l.kinds},
+	}}
+	for _, at := range []string{"x", "y"} {
+		if err := l.machines[at].Step(l.now, v); err != nil {
+			l.t.Fatal(err)
+		}
+		l.drain(at)
+	}
+	l.settle()
+}
+
+// burden makes two slots of the coordinator so busy that it plans by load.
+func (l *lab) burden(at string) {
+	l.t.Helper()
+	slot := uint16(0)
+	for !l.machines[at].Held("room").Has(slot) {
+		slot++
+	}
+	load := Usage{Kind: "room", Total: 2000, Hot: []Load{{slot, 1000}, {slot + 1, 1000}}}
+	l.machines[at].cfg.Rebalance = time.Nanosecond
+	for range 2 { // the first report is not compared
+		l.now = l.now.Add(2 * time.Nanosecond)
+		if err := l.machines[at].Step(l.now, load); err != nil {
+			l.t.Fatal(err)
+		}
+	}
+	l.drain(at)
+}
+
 func (l *lab) drain(at string) {
 	m := l.machines[at]
 	for {
@@ -344,19 +377,7 @@ func TestHandOverAheadOfItsPlanStays(t *testing.T) {
 		l.enter(n, 1, "x", "y")
 	}
 	l.settle()
-	slot := uint16(0)
-	for !l.machines["x"].Held("room").Has(slot) {
-		slot++
-	}
-	load := Usage{Kind: "room", Total: 2000, Hot: []Load{{slot, 1000}, {slot + 1, 1000}}}
-	l.machines["x"].cfg.Rebalance = time.Nanosecond
-	for range 2 { // the first report is not compared
-		l.now = l.now.Add(2 * time.Nanosecond)
-		if err := l.machines["x"].Step(l.now, load); err != nil {
-			t.Fatal(err)
-		}
-	}
-	l.drain("x")
+	l.burden("x")
 	late := l.take("x", "y", Plan{})
 	part := l.take("x", "y", Part{})
 	l.deliver(part)
@@ -582,5 +603,38 @@ func TestLeaverWaitsForLaggards(t *testing.T) {
 	step("y")
 	if !l.machines["x"].Idle() {
 		t.Error("not idle though y knows and has everything")
+	}
+}
+
+// Plans are numbered anew in each view: a hand-over by a late plan of one view that arrives in the
+// next is not ahead of any plan there. Else its receiver would keep it, even while it leaves.
+func TestHandOverOfOlderViewMovesOn(t *testing.T) {
+	l := newLab(t, "x", "y")
+	for _, n := range []string{"x", "y"} {
+		l.enter(n, 1, "x", "y")
+	}
+	l.settle()
+	l.burden("x")
+	l.take("x", "y", Part{}) // lost, and sent again in the next view
+	l.leave(2, member.Up, member.Leaving)
+	if y := l.machines["y"]; !y.Idle() {
+		t.Errorf("y cannot leave: it keeps %d slots", y.Held("room").Len())
+	}
+}
+
+// An issue that has not arrived in its view never does. Who leaves does not wait for it, also where
+// nobody is left to whom the slots could be issued again.
+func TestLeaverExpectsNoVoidIssue(t *testing.T) {
+	l := newLab(t, "x", "y")
+	for _, n := range []string{"x", "y"} {
+		l.enter(n, 1, "x", "y")
+	}
+	l.deliver(l.take("x", "y", Inventory{}))
+	l.deliver(l.take("y", "x", Claims{}))
+	l.leave(2, member.Leaving, member.Leaving)
+	for name, m := range l.machines {
+		if !m.Idle() {
+			t.Errorf("%s cannot leave", name)
+		}
 	}
 }

@@ -460,8 +460,6 @@ func (s *sim) stir() {
 		s.after(500*time.Millisecond+s.within(2*time.Second), func() { s.remove(n) })
 	case choice < 9 && len(live) > 1 && !gone(n):
 		s.leave(n)
-	case s.rnd.IntN(2) == 0:
-		s.burden()
 	default:
 		// Another view with nothing new for placement.
 		s.decide("nothing", func(*View) {})
@@ -482,6 +480,18 @@ func (s *sim) burden() {
 			_ = n.m.Step(s.now, u)
 			s.drain(n)
 		}
+	}
+}
+
+// rebalance keeps nodes busy until slots begin to move by load, or for some periods. The coordinator
+// decides so only at rest, and after two periods of reports.
+func (s *sim) rebalance() {
+	moving := func(n *simNode) bool { return len(n.m.out) > 0 }
+	for i := 0; i < 1000 && !slices.ContainsFunc(s.live(), moving); i++ {
+		if i%200 == 0 {
+			s.burden()
+		}
+		s.runFor(5 * time.Millisecond)
 	}
 }
 
@@ -543,6 +553,9 @@ func (s *sim) random(seed uint64) {
 		s.stir()
 	}
 	s.runFor(10 * time.Second)
+	s.rebalance()
+	s.stir()
+	s.runFor(5 * time.Second)
 	s.loss = 0
 	s.runFor(20 * time.Second)
 	s.settled()
