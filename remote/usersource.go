@@ -55,6 +55,7 @@ func (q *userQueue) next(bufs net.Buffers) net.Buffers {
 		q.mu.Unlock()
 		return bufs
 	}
+	q.idle = false // a timer may have woken the lane, and no sender must write beside it
 	if len(q.rest) > 0 {
 		bufs, q.rest = append(bufs, q.rest), nil
 	}
