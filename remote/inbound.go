@@ -213,10 +213,14 @@ func (c *inbound) batch(body []byte) error {
 	return nil
 }
 
-// seen reports whether a frame has been handled before, on another connection.
+// seen reports whether a frame has been handled before, on another connection. A gap in
+// the numbers says that the sender has given up all that it had begun.
 func (c *inbound) seen(seq uint64) (bool, error) {
-	if seq <= c.stream.batch.Load() {
+	switch last := c.stream.batch.Load(); {
+	case seq <= last:
 		return true, nil
+	case seq > last+1:
+		c.stream.partial = wire.Partial{}
 	}
 	if !c.p.is(c.uid) {
 		return false, &IncarnationError{Address: c.p.address, Want: c.uid}

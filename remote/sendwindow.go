@@ -111,8 +111,9 @@ func (w *sendWindow) hollow(b *batch) {
 	w.bytes += b.len()
 }
 
-// clear forgets all frames as if they were acknowledged.
-func (w *sendWindow) clear() { *w = sendWindow{seq: w.seq, ack: w.seq} }
+// clear forgets all frames as if they were acknowledged. It leaves out a number, so that the
+// other side drops the parts of large messages that it has.
+func (w *sendWindow) clear() { *w = sendWindow{seq: w.seq + 1, ack: w.seq + 1} }
 
 // seal completes a frame with its number.
 func (b *batch) seal(seq uint64) {

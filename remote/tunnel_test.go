@@ -470,3 +470,53 @@ func TestEndBehindAMessageThatIsDropped(t *testing.T) {
 		}
 	})
 }
+
+// breakOffLarge has a tunnel break in the midst of a large message, until that is given up.
+func breakOffLarge(c *cluster, from, to *node, text string, away time.Duration) {
+	c.Slow("web", "a:1", 10*time.Millisecond)
+	c.Slow("a:1", "web", 10*time.Millisecond)
+	from.tell(to.pid("box/large"), text)
+	time.Sleep(200 * time.Millisecond)
+	c.Cut("web", "a:1")
+	c.Reset("web", "a:1")
+	time.Sleep(away)
+	c.Heal("web", "a:1")
+}
+
+// TestLargeMessagesThatWereGivenUp: their parts do not take the room of later ones.
+func TestLargeMessagesThatWereGivenUp(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		web, _ := c.connect("web", 3)
+		for range 2 {
+			breakOffLarge(c, web, a, strings.Repeat("x", 3<<20), 20*time.Second)
+			time.Sleep(5 * time.Second)
+		}
+		web.tell(a.pid("box/large"), strings.Repeat("y", 3<<20))
+		time.Sleep(10 * time.Second)
+		if got, dead := len(a.mails()), len(web.deads()); got != 1 || dead != 2 {
+			t.Errorf("got %d messages and %d dead letters, want 1 and 2", got, dead)
+		}
+	})
+}
+
+// TestLargeMessageOfANodeThatForgotTheClient: it numbers its transfers anew, and the client
+// has a part of the former one with that number.
+func TestLargeMessageOfANodeThatForgotTheClient(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		web, _ := c.connect("web", 3)
+		web.tell(a.pid("box/a"), "hello")
+		time.Sleep(time.Second)
+		breakOffLarge(c, a, web, strings.Repeat("x", 3<<20), 2*time.Minute)
+		a.r.sweep(a.r.cfg.ForgetAfter)
+		web.tell(a.pid("box/a"), "back")
+		time.Sleep(time.Second)
+		want := strings.Repeat("y", 3<<20)
+		a.tell(web.pid("box/large"), want)
+		time.Sleep(10 * time.Second)
+		if got := web.texts("box/large"); len(got) != 1 || got[0] != want {
+			t.Errorf("got %d messages with %d bytes of the former one, want the second alone", len(got), strings.Count(strings.Join(got, ""), "x"))
+		}
+	})
+}
