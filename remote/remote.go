@@ -195,7 +195,7 @@ func (r *Remote) peer(address string) *peer {
 	if p == nil && len(r.peers) < r.cfg.MaxPeers {
 		p = newPeer(r, address)
 		t := r.tombs[address]
-		p.uid, p.removed = t.uid, t.removed
+		p.uid, p.removed, p.streams = t.uid, t.removed, t.streams
 		delete(r.tombs, address)
 		if p.isGone() { // as turnOff has left it
 			for _, q := range p.users {

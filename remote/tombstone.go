@@ -15,6 +15,7 @@ import (
 type tombstone struct {
 	uid, removed uint64
 	since        time.Time
+	streams      map[streamKey]*stream // how far user messages have come: the sender may repeat some
 }
 
 // unusedAtLimit is how long a peer must be unused to be forgotten when there are
@@ -45,8 +46,25 @@ func (p *peer) forgetIf(unused time.Duration) {
 	r.formerly += p.sentHere() // no more will come: its queues are shut
 	r.recent.CompareAndSwap(p, nil)
 	if p.uid != 0 {
-		r.tombs[p.address] = tombstone{p.uid, p.removed, time.Now()}
+		r.tombs[p.address] = tombstone{p.uid, p.removed, time.Now(), p.takeStreams()}
 	}
+}
+
+// takeStreams takes out the streams for the tombstone, without what waits in them. p.mu is held.
+func (p *peer) takeStreams() map[streamKey]*stream {
+	streams := p.streams
+	if p.streams = nil; p.isGone() {
+		return nil
+	}
+	for k, s := range streams {
+		if s.batch.Load() == 0 || len(s.reading) > 0 { // a reader that is stuck owns its stream
+			delete(streams, k)
+			continue
+		}
+		s.held = nil
+		s.partial.Discard()
+	}
+	return streams
 }
 
 // inUse reports whether anything needs the peer. p.mu is held.

@@ -520,3 +520,35 @@ func TestLargeMessageOfANodeThatForgotTheClient(t *testing.T) {
 		}
 	})
 }
+
+// TestForgottenClientRepeatsItsWindow: one that was suspended, or is patient as here, sends again
+// what was not acknowledged. Nothing comes twice, and a message whose beginning the node has
+// let go is a dead letter.
+func TestForgottenClientRepeatsItsWindow(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		web, _ := c.connect("web", 3, func(cfg *Config) { cfg.AckTimeout = time.Hour })
+		away := func() {
+			c.Cut("web", "a:1")
+			c.Reset("web", "a:1")
+			time.Sleep(2 * time.Minute)
+			if a.r.sweep(a.r.cfg.ForgetAfter); len(a.r.PeerStats()) != 0 {
+				t.Fatal("the client is not forgotten")
+			}
+			c.Heal("web", "a:1")
+			time.Sleep(time.Minute)
+		}
+		web.tell(a.pid("box/a"), "once")
+		synctest.Wait()
+		away()
+		wantTexts(t, "the node", a.texts("box/a"), "once")
+
+		c.Slow("web", "a:1", 10*time.Millisecond)
+		web.tell(a.pid("box/large"), strings.Repeat("x", 3<<20), "next")
+		time.Sleep(200 * time.Millisecond)
+		away()
+		if got, dead := len(a.texts("box/large")), len(web.deads()); got != 1 || dead != 1 {
+			t.Errorf("got %d messages and %d dead letters, want one of each", got, dead)
+		}
+	})
+}

@@ -122,6 +122,15 @@ func (p *Partial) Add(f Fragment, limit, total int) (envelope []byte, err error)
 	return t.got, nil
 }
 
+// Discard frees what has been gathered. Add refuses a further part of those envelopes, so
+// their sender hears that they are lost.
+func (p *Partial) Discard() {
+	for _, t := range p.transfers {
+		*t = transfer{}
+	}
+	p.bytes = 0
+}
+
 func (p *Partial) begin(f Fragment) *transfer {
 	if p.transfers == nil {
 		p.transfers = make(map[uint64]*transfer)
