@@ -140,11 +140,12 @@ func (p *peer) counters(c *inbound) *laneCounters {
 	return p.users[min(int(c.index), len(p.users)-1)].stats
 }
 
-// drainUsers drains the queues of all user lanes.
+// drainUsers drains the queues of all user lanes; refuse is for [userQueue.refuseAll].
 func (p *peer) drainUsers(reason, refuse error) (deadLetter func()) {
 	var all []func()
 	for _, q := range p.users {
-		all = append(all, q.drain(reason, refuse))
+		q.refuseAll(refuse)
+		all = append(all, q.drain(reason))
 	}
 	return func() {
 		for _, f := range all {

@@ -65,17 +65,16 @@ func (q *userQueue) hollow(b *batch) {
 func (q *userQueue) unreachable(err error) {
 	switch {
 	case refusedWith(err, CodeRemoved):
-		q.drain(fmt.Errorf("%w: %w", actor.ErrNodeRemoved, err), nil)()
+		q.drain(fmt.Errorf("%w: %w", actor.ErrNodeRemoved, err))()
 	case errors.Is(err, errAway), refusedWith(err, CodeCluster, CodeVersion, CodeUID, CodeAddress):
-		q.drain(err, nil)()
+		q.drain(err)()
 	}
 }
 
 // drain takes out all messages; deadLetter makes dead letters of them and must be
-// called without a lock. From then on messages are refused with refuse, or
-// accepted if that is nil. A connection that must not carry what comes next is
+// called without a lock. A connection that must not carry what comes next is
 // closed before.
-func (q *userQueue) drain(reason, refuse error) (deadLetter func()) {
+func (q *userQueue) drain(reason error) (deadLetter func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for q.direct {
@@ -88,8 +87,6 @@ func (q *userQueue) drain(reason, refuse error) (deadLetter func()) {
 	q.taken, q.marked = q.opened, nil
 	q.free(q.bytes)
 	q.goOn()
-	q.refuse = refuse
-	q.quota.open()
 	return func() {
 		done := map[*transfer]bool{} // each may be here in several parts
 		for _, b := range batches {
@@ -101,11 +98,14 @@ func (q *userQueue) drain(reason, refuse error) (deadLetter func()) {
 	}
 }
 
-// refuseAll refuses messages from now on; those that wait stay.
+// refuseAll refuses messages from now on, or accepts them if reason is nil; those that wait
+// stay. A queue that is stopped or forgotten stays so.
 func (q *userQueue) refuseAll(reason error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.refuse = reason
+	if q.refuse != errStopped && q.refuse != errForgotten {
+		q.refuse = reason
+	}
 	q.quota.open()
 }
 

@@ -470,3 +470,64 @@ func TestAPeerThatShowsItselfIsDialledAtOnce(t *testing.T) {
 		wantTexts(t, "mail", b.texts("box/1"), "m")
 	})
 }
+
+// TestRefusalLasts: a queue that makes dead letters of all it is given goes on to do so,
+// whatever empties it later.
+func TestRefusalLasts(t *testing.T) {
+	for name, event := range map[string]func(c *cluster, a, b *node){
+		"both have removed the other": func(c *cluster, a, b *node) {
+			c.Cut("a:1", "b:1")
+			c.Reset("a:1", "b:1")
+			a.tell(b.pid("box/1"), "while it dials")
+			synctest.Wait()
+			a.r.Removed(b.node)
+			b.r.Removed(a.node)
+			a.r.known("b:1").watch(b.pid("x#9"), a.pid("w")) // keeps the peer from being forgotten
+			c.Heal("a:1", "b:1")
+			time.Sleep(time.Second)
+			c.crash(b)
+		},
+		"a restart is told after Close": func(_ *cluster, a, _ *node) {
+			a.close()
+			a.r.Known(Node{"b:1", 3})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(c *cluster) {
+				a, b := c.start("a:1", 1), c.start("b:1", 2)
+				a.tell(b.pid("box/1"), "hello")
+				time.Sleep(time.Second)
+				event(c, a, b)
+				before := len(a.deads())
+				a.tell(b.pid("box/1"), "late")
+				time.Sleep(time.Minute)
+				if got := len(a.deads()) - before; got != 1 {
+					t.Errorf("got %d dead letters, want 1", got)
+				}
+			})
+		})
+	}
+}
+
+// TestForgottenPeerStaysForgotten: a handshake of the next incarnation has found the peer just
+// before it was forgotten. Two peers for one address would number one stream in two ways.
+func TestForgottenPeerStaysForgotten(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		held := b.pid("box/1")
+		a.tell(held, "hello")
+		time.Sleep(time.Second)
+		found := a.r.known("b:1")
+		c.crash(b)
+		a.r.Removed(b.node)
+		time.Sleep(time.Second)
+		b = c.start("b:1", 3)
+		found.meet(3)
+		a.r.Known(b.node)
+		a.tell(b.pid("box/1"), "1")
+		time.Sleep(time.Second)
+		a.tell(held, "2")
+		time.Sleep(time.Second)
+		wantTexts(t, "mail", b.texts("box/1"), "1", "2")
+	})
+}
