@@ -71,6 +71,9 @@ func (p *peer) addWatching(key watchKey, pid *pa.PID, uid uint64) (gone bool, er
 		p.watching = make(map[watchKey]watch)
 	}
 	p.watching[key] = watch{pid: pid, uid: uid}
+	for _, s := range p.streams {
+		delete(s.held, key) // the end of an earlier watch, and perhaps of another actor of that name
+	}
 	if uid >= p.uid { // a later incarnation would keep a watch that nobody takes back
 		p.control.pushSystem(systemMessage{op: remotepb.System_OP_WATCH, target: key.watchee, other: key.watcher})
 	}

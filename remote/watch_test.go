@@ -668,3 +668,24 @@ func TestAddressThatNeverAnswers(t *testing.T) {
 		}
 	})
 }
+
+// TestUnwatchOfAHeldEnd: a Terminated that waits behind messages is not for a later watch.
+func TestUnwatchOfAHeldEnd(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		b := c.start("b:1", 2)
+		x := b.idler("x")
+		w, watcher := a.watcher("w", x)
+		release := make(chan struct{})
+		a.sink = func(mail) { <-release }
+		b.tell(a.pid("w"), "last words")
+		synctest.Wait()
+		b.proto.Root.Stop(x)
+		synctest.Wait()
+		a.tell(watcher, doUnwatch{fresh(x)}, doWatch{fresh(b.idler("x"))})
+		synctest.Wait()
+		close(release)
+		time.Sleep(time.Second)
+		wantTexts(t, "while the next actor lives", w.take())
+	})
+}
