@@ -194,11 +194,9 @@ func (p *peer) answered(w *remotepb.Welcome, kind remotepb.Lane) error {
 		p.r.mu.Unlock()
 	}
 	p.mu.Unlock()
-	if w.Uid <= removed {
-		p.remove(removed)
-		if kind == remotepb.Lane_LANE_USER {
-			return fmt.Errorf("%w: %s", actor.ErrNodeRemoved, p.address)
-		}
+	p.remove(removed) // news if this is another spelling of the address
+	if w.Uid <= removed && kind == remotepb.Lane_LANE_USER {
+		return fmt.Errorf("%w: %s", actor.ErrNodeRemoved, p.address)
 	}
 	return nil
 }

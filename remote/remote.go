@@ -347,7 +347,9 @@ func (r *Remote) Removed(n Node) {
 	}
 	r.peer(n.Address)
 	for _, p := range r.peersAt(n.Address) {
-		p.remove(n.UID)
+		if p.remove(n.UID); p.address != n.Address {
+			r.sys.NodeRemoved(p.address, n.UID)
+		}
 	}
 	r.sys.NodeRemoved(n.Address, n.UID)
 	r.tellClients(n)

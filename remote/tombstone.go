@@ -45,7 +45,8 @@ func (p *peer) forgetIf(unused time.Duration) {
 	delete(r.aliases, p)
 	r.formerly += p.sentHere() // no more will come: its queues are shut
 	r.recent.CompareAndSwap(p, nil)
-	if p.uid != 0 {
+	// Another spelling of an address is not told of the next incarnation, so it has to dial.
+	if p.uid != 0 && (!p.isGone() || p.canonical == "" || p.canonical == p.address) {
 		r.tombs[p.address] = tombstone{p.uid, p.removed, time.Now(), p.takeStreams()}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -687,5 +688,35 @@ func TestUnwatchOfAHeldEnd(t *testing.T) {
 		close(release)
 		time.Sleep(time.Second)
 		wantTexts(t, "while the next actor lives", w.take())
+	})
+}
+
+// TestOtherSpellingAfterARemoval: it reaches the next incarnation, of which only the address
+// that the node advertises is told.
+func TestOtherSpellingAfterARemoval(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		c.Alias("bee:1", "b:1")
+		to := &pa.PID{Address: "bee:1", Id: "box/1"}
+		a.tell(to, "first")
+		time.Sleep(time.Second)
+		if a.r.Removed(b.node); !slices.Contains(a.removed, Node{"bee:1", 2}) {
+			t.Errorf("got the asks ended at %v, want those at bee:1 too", a.removed)
+		}
+		time.Sleep(time.Minute)
+		a.tell(to, "for the removed one")
+		time.Sleep(time.Minute)
+		wantTexts(t, "the removed node", b.texts("box/1"), "first")
+		c.crash(b)
+		b = c.start("b:1", 3)
+		a.r.Known(b.node)
+		b.idler("x")
+		w, _ := a.watcher("w", &pa.PID{Address: "bee:1", Id: "x"})
+		old, _ := a.watcher("old", &pa.PID{Address: "bee:1", Id: "x#2"})
+		a.tell(to, "second")
+		time.Sleep(time.Second)
+		wantTexts(t, "the next incarnation", b.texts("box/1"), "second")
+		wantTexts(t, "its watcher", w.take())
+		wantTexts(t, "a watcher of the removed one", old.take(), "bee:1/x#2 AddressTerminated")
 	})
 }
