@@ -78,6 +78,7 @@ func (q *controlQueue) push(p *post) bool {
 	case q.closed:
 		q.mu.Unlock()
 		q.l.p.r.count.controlDropped.Add(1)
+		q.endCall(p.call, &spawnResult{err: ErrClosed})
 		return true
 	case len(q.posts) >= q.maxPosts || len(q.posts) > 0 && q.bytes+len(p.frame) > q.maxBytes:
 		q.reject(p, ErrQueueFull)

@@ -201,3 +201,15 @@ func TestCloseWaitsForNoConstructor(t *testing.T) {
 		}
 	})
 }
+
+func TestSpawnAfterClose(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		a.close()
+		ctx, cancel := context.WithTimeout(c.t.Context(), time.Hour)
+		defer cancel()
+		if _, err := a.r.spawn(ctx, "b:1", "k", "", ""); !errors.Is(err, ErrClosed) {
+			t.Errorf("got %v, want ErrClosed", err)
+		}
+	})
+}
