@@ -57,7 +57,7 @@ type lane struct {
 	src   source
 	kick  chan struct{}
 	stats *laneCounters
-	down  atomic.Bool // the last try to connect failed
+	down  atomic.Bool // the last try to connect failed, and the peer has not shown itself since
 	soon  atomic.Bool // the backoff is over
 
 	mu      sync.Mutex
@@ -108,7 +108,9 @@ func (l *lane) drop(uid uint64) {
 
 // retry ends the wait between two tries to connect: the peer shows itself.
 func (l *lane) retry() {
-	l.soon.Store(l.down.Load())
+	if l.down.Swap(false) {
+		l.soon.Store(true)
+	}
 	l.poke()
 }
 

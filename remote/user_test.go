@@ -531,3 +531,24 @@ func TestForgottenPeerStaysForgotten(t *testing.T) {
 		wantTexts(t, "mail", b.texts("box/1"), "1", "2")
 	})
 }
+
+// TestCloseFlushesToAPeerThatCameBack: a try that failed before the peer showed itself does not
+// say that it cannot be reached.
+func TestCloseFlushesToAPeerThatCameBack(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		a.r.Post(Node{Address: "b:1"}, "svc", []byte("too early"))
+		time.Sleep(time.Hour)
+		b := c.start("b:1", 2)
+		got := b.handle("svc")
+		b.tell(a.pid("box/1"), "hello")
+		time.Sleep(time.Second)
+		c.Slow("a:1", "b:1", time.Millisecond)
+		a.r.Post(b.node, "svc", []byte("farewell"))
+		if err := a.r.Close(c.t.Context()); err != nil {
+			t.Error(err)
+		}
+		posts, _ := got.take()
+		wantTexts(t, "posts", posts, "a:1#1 farewell")
+	})
+}
