@@ -23,8 +23,9 @@ import (
 type FileQueue struct {
 	Path string // the folder must be there; nothing else may use the file
 
-	end   int64 // of what is written
-	limit int64 // beyond it the file is written anew, without what is confirmed
+	end     int64 // of what is written
+	limit   int64 // beyond it the file is written anew, without what is confirmed
+	inDoubt bool  // that has failed, so the file may be the old or the new one
 }
 
 // The file has records one after the other, the first of which is a queueState.
@@ -84,6 +85,11 @@ func (q *FileQueue) Confirm(seq uint64) error {
 	if err := q.add(appendRecord(nil, queueConfirmed, seq, nil)); err != nil || q.end < q.limit {
 		return err
 	}
+	return q.compact()
+}
+
+// compact writes the file anew, without what is confirmed.
+func (q *FileQueue) compact() error {
 	s, err := q.load()
 	if err != nil {
 		return err
@@ -93,6 +99,11 @@ func (q *FileQueue) Confirm(seq uint64) error {
 
 // add writes a record behind the last one. What a former try has left there is of no use.
 func (q *FileQueue) add(record []byte) error {
+	if q.inDoubt {
+		if err := q.compact(); err != nil {
+			return err
+		}
+	}
 	f, err := os.OpenFile(q.Path, os.O_WRONLY, 0)
 	if err != nil {
 		return err
@@ -110,7 +121,8 @@ func (q *FileQueue) rewrite(s State) error {
 	for i, m := range s.Unconfirmed {
 		data = appendRecord(data, queueMessage, s.Confirmed+uint64(i)+1, m)
 	}
-	if err := wholefile.Write(q.Path, data, 0o600); err != nil {
+	err := wholefile.Write(q.Path, data, 0o600)
+	if q.inDoubt = err != nil; q.inDoubt {
 		return err
 	}
 	q.end = int64(len(data))

@@ -2,8 +2,10 @@ package reliable_test
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"testing"
 	"time"
 
@@ -125,5 +127,35 @@ func TestFileQueueWithAHugeLength(t *testing.T) {
 	}
 	if s, err := q.Open(); err != nil || len(s.Unconfirmed) != 0 {
 		t.Errorf("got %d messages, %v, want none", len(s.Unconfirmed), err)
+	}
+}
+
+// TestFileQueueAfterAFailedCompaction: the shorter file has its place already when the sync of
+// its folder fails. What is stored afterwards is found again.
+func TestFileQueueAfterAFailedCompaction(t *testing.T) {
+	// Because of the link, the folder that is synced is not the file's, and can be taken away.
+	root := t.TempDir()
+	synced := filepath.Join(root, "q")
+	for _, dir := range []string{synced, filepath.Join(root, "real", "q")} {
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Symlink(filepath.Join(root, "real", "q"), filepath.Join(root, "link")); err != nil || runtime.GOOS == "windows" {
+		t.Skip("no links, or no sync of folders:", err)
+	}
+	q := &reliable.FileQueue{Path: root + "/link/../q/queue"}
+	_, err := q.Open()
+	if err := errors.Join(err, q.Append(1, make([]byte, 2<<20)), os.Remove(synced)); err != nil {
+		t.Fatal(err)
+	}
+	if q.Confirm(1) == nil {
+		t.Fatal("the compaction has not failed")
+	}
+	if err := errors.Join(os.Mkdir(synced, 0o700), q.Append(2, []byte("two"))); err != nil {
+		t.Fatal(err)
+	}
+	if s, err := q.Open(); err != nil || s.Confirmed != 1 || len(s.Unconfirmed) != 1 {
+		t.Errorf("got %d messages after %d, %v, want 1 after 1", len(s.Unconfirmed), s.Confirmed, err)
 	}
 }
