@@ -20,10 +20,6 @@ import (
 // spellings of this node's address that it dials.
 const maxStreams = 256
 
-// generationBits is how many numbers the streams to an address have, at most,
-// until it is forgotten.
-const generationBits = 40
-
 // peer is what this node knows of an address: the incarnation that is there,
 // the lanes to it and the watches in both directions. There is one for each
 // address, or spelling of it, until it is forgotten.
@@ -87,9 +83,8 @@ func newPeer(r *Remote, address string) *peer {
 	p.route = &route{succession: r.succession, address: address}
 	p.route.p.Store(p)
 	// What was sent before the address was forgotten, the node there may
-	// remember: numbers go on, far above those.
-	first := r.generations << generationBits
-	r.generations++
+	// remember: numbers go on above those, since no lane takes one each nanosecond.
+	first := uint64(time.Since(r.began))
 	for i := range r.cfg.UserLanes {
 		stats := new(laneCounters)
 		l := newLane(p, remotepb.Lane_LANE_USER, uint32(i), stats)

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 	"unicode/utf8"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -59,6 +60,7 @@ func (a actors) inlet(id string) inlet { return a.System.Inlet(id) }
 type Remote struct {
 	sys        system
 	self       Node
+	began      time.Time
 	cfg        Config
 	log        *slog.Logger
 	ln         net.Listener // nil: nobody can dial this node
@@ -86,13 +88,12 @@ type Remote struct {
 
 // knownPeers are the other nodes. The lock of the Remote guards all but recent.
 type knownPeers struct {
-	recent      atomic.Pointer[peer] // of peers, the one last looked up
-	peers       map[string]*peer
-	aliases     map[*peer]struct{} // of them, those whose node has another address
-	generations uint64             // of peers
-	sweepAt     int                // so many peers have the unused ones forgotten
-	formerly    uint64             // user messages that were sent to peers that are forgotten
-	tombs       map[string]tombstone
+	recent   atomic.Pointer[peer] // of peers, the one last looked up
+	peers    map[string]*peer
+	aliases  map[*peer]struct{} // of them, those whose node has another address
+	sweepAt  int                // so many peers have the unused ones forgotten
+	formerly uint64             // user messages that were sent to peers that are forgotten
+	tombs    map[string]tombstone
 }
 
 // maxSpawns is how many requests of other nodes are carried out at a time,
@@ -141,7 +142,7 @@ func (r *Remote) begun() {
 
 func newRemote(sys system, self Node, ln net.Listener, cfg Config, guards guards, exposure *exposure) *Remote {
 	r := &Remote{
-		sys: sys, self: self, cfg: cfg, log: cfg.Logger.With("node", self.Address), ln: ln,
+		sys: sys, self: self, began: time.Now(), cfg: cfg, log: cfg.Logger.With("node", self.Address), ln: ln,
 		guards: guards, exposure: exposure,
 		spawns:     make(chan struct{}, maxSpawns),
 		moved:      make(chan struct{}, 1),

@@ -8,8 +8,9 @@ import (
 // A peer is forgotten when it has no connection, message, watch or question any
 // more, and its node is removed, or it has been so for Config.ForgetAfter.
 // What stays of it is its tombstone: which incarnations were known and removed,
-// so that none of them comes back. A cluster whose nodes come and go under ever
-// new addresses so costs a tombstone for each, for that time.
+// so that none of them comes back, and how far their messages have come, so that none
+// comes twice. A cluster whose nodes come and go under ever new addresses so costs a
+// tombstone for each, for that time.
 
 // tombstone is what is left of a peer.
 type tombstone struct {
