@@ -162,12 +162,12 @@ func (l *lane) run(ctx context.Context) {
 			since = time.Now()
 		}
 		switch away := time.Since(since); {
-		case l.p.isTunnelled() && away >= l.p.r.cfg.AckTimeout:
-			err = fmt.Errorf("%w: %w", errAway, err)
-			l.p.forgetIf(l.p.r.cfg.ForgetAfter)
 		case away >= firstAnswer && l.p.is(0):
 			err = fmt.Errorf("%w: %w", errAway, err)
 			l.p.forsake(firstAnswer)
+		case l.p.isTunnelled() && away >= l.p.r.cfg.AckTimeout:
+			err = fmt.Errorf("%w: %w", errAway, err)
+			l.p.forgetIf(l.p.r.cfg.ForgetAfter)
 		}
 		l.src.unreachable(err)
 		l.pause(ctx, l.backoff(r, failures))

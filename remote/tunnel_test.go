@@ -552,3 +552,15 @@ func TestForgottenClientRepeatsItsWindow(t *testing.T) {
 		}
 	})
 }
+
+// TestClientWatchesAnAddressThatNeverAnswers: it gives up after a day, as a node does.
+func TestClientWatchesAnAddressThatNeverAnswers(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		web, _ := c.connect("web", 3, func(cfg *Config) { cfg.BackoffMax = time.Hour })
+		w, _ := web.watcher("w", &pa.PID{Address: "gone:1", Id: "x"})
+		time.Sleep(23 * time.Hour)
+		wantTexts(t, "within a day", w.take())
+		time.Sleep(4 * time.Hour)
+		wantTexts(t, "after it", w.take(), "gone:1/x AddressTerminated")
+	})
+}
