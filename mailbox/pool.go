@@ -114,6 +114,7 @@ func (p *Pool) wakeWorker(lane *worker) {
 
 func (p *Pool) wakeWorkerLocked(lane *worker) {
 	if p.closed || !p.searching.CompareAndSwap(0, 1) {
+		p.arm() // as in wakeWorker
 		return
 	}
 	w := p.unpark()

@@ -291,3 +291,40 @@ func TestLaneGivesUpABurst(t *testing.T) {
 		}
 	})
 }
+
+// TestFrontIsNotMissed has a run in front of a blocked worker, while the worker that is
+// woken finds another run first and blocks too. Each case is the steps of two goroutines.
+func TestFrontIsNotMissed(t *testing.T) {
+	cases := map[string]func(p *Pool, busy, free *worker){
+		"two have seen nobody searching": func(p *Pool, busy, free *worker) {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			p.wakeWorkerLocked(free)
+			p.wakeWorkerLocked(busy)
+		},
+		"the last searcher looks for more when that is taken": func(p *Pool, busy, _ *worker) {
+			p.wakeWorker(busy)
+		},
+	}
+	for name, wake := range cases {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := NewPool(2, 0)
+				defer p.Close()
+				release := make(chan struct{})
+				defer close(release)
+				p.Schedule(func() { <-release })
+				time.Sleep(time.Second)
+				var ran atomic.Bool
+				busy, free := p.lanes[0], p.lanes[1]
+				free.push(runFunc(func() { <-release }), false)
+				busy.push(runFunc(func() { ran.Store(true) }), false)
+				wake(p, busy, free)
+				time.Sleep(time.Second)
+				if !ran.Load() {
+					t.Error("the run in front has waited for a second")
+				}
+			})
+		})
+	}
+}

@@ -176,8 +176,9 @@ func (w *worker) accept(got []runner) runner {
 	return got[0]
 }
 
-// judge draws the lesson from a wake-up that this lane caused.
-func (w *worker) judge(useful bool) {
+// judge draws the lesson from a wake-up that this lane caused, and tells whether a run is
+// still in front. Nobody else is woken for that one.
+func (w *worker) judge(useful bool) (left bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if useful {
@@ -186,6 +187,7 @@ func (w *worker) judge(useful bool) {
 		w.grant = min(max(1, 2*w.grant), maxGrant)
 	}
 	w.skip = w.grant
+	return w.front != nil
 }
 
 // disown gives up the lane: what is in it, and comes to it, is for others.

@@ -44,7 +44,9 @@ func (p *Pool) findWork(w *worker) runner {
 		r := p.searchLanes(w)
 		if lane := w.wokenFor; lane != nil {
 			w.wokenFor = nil
-			lane.judge(r != nil)
+			if lane.judge(r != nil) {
+				p.watch()
+			}
 		}
 		if r != nil {
 			if p.searching.Add(-1) == 0 && p.waiting() {
