@@ -6,19 +6,24 @@ import pa "github.com/asynkron/protoactor-go/actor"
 // other mailboxes, which is what makes the throughput limit fair.
 func (b *Box) run(w *worker) {
 	var current any // what a panic is blamed on
-	more, returned := true, false
+	more, returned := false, false
 	b.enter(w)
 	defer func() {
 		if !returned {
+			defer b.requeue() // a supervisor may end the goroutine
 			b.escalate(recover(), current)
-		}
-		if more {
-			b.leave()
-			b.wiring.to.schedule(b, b.lane, true)
+		} else if more {
+			b.requeue()
 		}
 	}()
 	more = b.turn(max(1, b.wiring.to.Throughput()), &current)
 	returned = true
+}
+
+// requeue ends a turn that may have left something.
+func (b *Box) requeue() {
+	b.leave()
+	b.wiring.to.schedule(b, b.lane, true)
 }
 
 // enter notes where the mailbox runs.
