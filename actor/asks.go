@@ -155,10 +155,10 @@ func (c *call) end(answer any) {
 
 // ringBy sees to it that the clock rings in time. It is called under mu.
 func (sh *askShard) ringBy(a *asks, t, now time.Duration) {
-	if sh.due != 0 && t >= sh.due {
+	wait := max(t-now, clockGrain, time.Duration(sh.most)*perCall)
+	if sh.due != 0 && now+wait >= sh.due { // never later: short time-outs would put it off for ever
 		return
 	}
-	wait := max(t-now, clockGrain, time.Duration(sh.most)*perCall)
 	sh.due = now + wait
 	if sh.clock == nil {
 		sh.clock = time.AfterFunc(wait, func() { sh.ring(a) })
