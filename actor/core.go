@@ -21,9 +21,6 @@ const (
 	stopped
 )
 
-// anyGen marks a signal for whatever behavior is there.
-const anyGen = 0
-
 // core is the cell of an actor: what protoactor splits into its actorContext and
 // its ActorProcess. It is the actor's pa.Context and pa.Supervisor and what its
 // mailbox invokes; [process] is the same memory as a pa.Process. What kinds of
@@ -41,7 +38,7 @@ type core struct {
 	plan   *plan
 	other  *otherBox   // used in place of box, if the actor was given a mailbox
 	dead   atomic.Bool // has left the registry; who still holds the process must look again
-	gen    uint32      // counts behaviors from 1; what belongs to an earlier one is void
+	gen    uint32      // counts behaviors; what belongs to an earlier one is void
 
 	// The mailbox begins with the line that senders write, and continues with one
 	// that is the runner's alone, as is all that follows.

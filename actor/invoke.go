@@ -26,7 +26,7 @@ func (c *core) InvokeUserMessage(msg any) {
 	case *pa.MessageEnvelope:
 		c.msg, c.env, c.asked = m.Message, m, question{asker: m.Sender}
 	case *signal:
-		if m.gen == c.gen || m.gen == anyGen {
+		if m.gen == c.gen {
 			m.run()
 		}
 		return

@@ -120,10 +120,15 @@ func (s *System) taken(id string) bool {
 // the system was closed while the behavior was made, or a panic of an option's. If
 // starting the actor does nothing that can be seen, it waits for the first message.
 func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *plan, starts bool) error {
+	select {
+	case <-s.ended: // a parent of protoactor's may outlive an adopted system
+		return ErrStopped
+	default:
+	}
 	if parent == nil {
 		parent = s.guardian.self
 	}
-	c.sys, c.h, c.plan, c.parent, c.gen = s, h, p, parent, anyGen+1
+	c.sys, c.h, c.plan, c.parent = s, h, p, parent
 	c.straight = !p.filtered()
 	if id == "" {
 		c.num = s.counter.Add(1)

@@ -130,14 +130,11 @@ func (c *core) awaitEnd(ctx context.Context, orders ...any) error {
 	select {
 	case <-t.done:
 		return nil
+	case <-c.sys.ended: // nobody will take the ticket out of the mailbox
+		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-}
-
-// stopNow stops an actor before what is queued for it.
-func (s *System) stopNow(ctx context.Context, pid *pa.PID) error {
-	return s.waitTerminated(ctx, pid, func() { s.sendSystem(pid, stopMessage) })
 }
 
 // waitTerminated watches pid, does what should make it stop, and waits.

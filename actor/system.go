@@ -56,6 +56,8 @@ type System struct {
 	tags    tagKey // of their ends
 	counter atomic.Uint64
 	closed  atomic.Bool
+	ended   chan struct{} // closed when Close has seen the last actor end: the pool may be gone
+	end     sync.Once
 }
 
 // NewSystem makes a system of its own. The error lists every fault of cfg.
@@ -97,6 +99,7 @@ func connect(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
 
 		defaults:   &plan{supervisor: Backoff{}},
 		spawnProps: terminalSpawn(),
+		ended:      make(chan struct{}),
 	}
 	s.uid.Store(cfg.UID)
 	if narrow && !owned {
@@ -180,6 +183,9 @@ func (s *System) close(ctx context.Context) error {
 	if err == nil && s.ownPool != nil {
 		err = s.ownPool.Shutdown(ctx)
 	}
+	if err == nil {
+		s.end.Do(func() { close(s.ended) })
+	}
 	return err
 }
 
@@ -193,14 +199,18 @@ func (s *System) sweep(ctx context.Context) error {
 				left = append(left, s.proto.NewLocalPID(id))
 			}
 		})
-		for _, c := range s.cells() {
-			left = append(left, c.self())
-		}
-		if len(left) == 0 {
+		cells := s.cells()
+		if len(left)+len(cells) == 0 {
 			return nil
 		}
 		for _, pid := range left {
-			if err := s.stopNow(ctx, pid); err != nil {
+			if err := s.waitTerminated(ctx, pid, func() { s.sendSystem(pid, stopMessage) }); err != nil {
+				return err
+			}
+		}
+		for _, c := range cells {
+			c.postSystem(stopMessage)
+			if err := c.awaitEnd(ctx); err != nil {
 				return err
 			}
 		}
