@@ -59,9 +59,13 @@ func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 		a.leave()
 		return
 	}
-	if m, err := a.adapt(bare); err != nil {
+	m, err := a.adapt(bare)
+	if err != nil {
 		a.to.sys.DeadLetter(a.self, from, bare, err)
-	} else if header := headerOf(msg); len(header) > 0 {
+		return
+	}
+	a.to.sys.follow(question{asker: from}, a.to.pid)
+	if header := headerOf(msg); len(header) > 0 {
 		a.to.sys.send(a.to.PID(), seal(m, from, header))
 	} else {
 		a.to.sys.sendAs(a.to.cell, a.to.pid, m, question{asker: from})

@@ -64,6 +64,14 @@ func (c *core) pass(to *core, pid *pa.PID, from question) {
 	c.sys.send(pid, seal(c.msg, from.pid(), c.env.Header))
 }
 
+// follow lets a question that is passed on to another node end when that is removed. A nil
+// pid is that of a cell.
+func (s *System) follow(from question, to *pa.PID) {
+	if to != nil && !s.isLocal(to) {
+		s.Passed(from.pid(), to)
+	}
+}
+
 func isBatch(msg any) bool {
 	_, ok := msg.(pa.MessageBatch)
 	return ok
