@@ -89,7 +89,7 @@ type handler interface {
 type extra struct {
 	children pa.PIDSet
 	watchers pa.PIDSet
-	watched  map[string]*pa.PID // by key
+	watched  map[string]watched // by key
 	gone     []*Gone            // to be told after the restart; one without a PID is void
 	goneAt   map[string]*Gone   // the same by key
 	pending  []*pa.PID          // children whose failure became this actor's

@@ -241,8 +241,7 @@ func (c *core) childPID(pid *pa.PID) *pa.PID {
 	if !c.sys.isLocal(pid) {
 		return pid
 	}
-	id, _, _ := CutUID(pid.Id)
-	return c.sys.proto.NewLocalPID(id)
+	return c.sys.proto.NewLocalPID(pid.Id)
 }
 
 func (c *core) isChild(pid *pa.PID) bool {

@@ -105,7 +105,7 @@ func (c *core) Stash() {
 func (c *core) Watch(who *pa.PID) {
 	if !c.isChild(who) {
 		if c.h.actor() != nil { // a typed actor has noted it already, if it is to hear of the end
-			c.extra().enterWatch(c.sys.key(who), who)
+			c.extra().enterWatch(c.sys.key(who), watched{who, who})
 		}
 		c.sys.sendSystem(who, &pa.Watch{Watcher: c.self()})
 	}

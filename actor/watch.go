@@ -2,35 +2,44 @@ package actor
 
 import pa "github.com/asynkron/protoactor-go/actor"
 
-// key is what identifies an actor, whichever way its PID is written.
+// watched is an actor whose end is to be told.
+type watched struct {
+	pid *pa.PID // as it was watched
+	own *pa.PID // that of the cell which had the name then, as its Terminated has it; else pid
+}
+
+// key is what identifies an actor, whichever way its PID is written. A local id with a UID
+// is of an earlier incarnation, so of another actor.
 func (s *System) key(pid *pa.PID) string {
-	id, _, _ := CutUID(pid.Id)
 	if s.isLocal(pid) {
-		return "/" + id
+		return "/" + pid.Id
 	}
+	id, _, _ := CutUID(pid.Id)
 	return pid.Address + "/" + id
 }
 
 // watch is Watch of a typed actor, which hears only of what it watches.
 func (c *core) watch(pid *pa.PID) {
-	key, x := c.sys.key(pid), c.extra()
-	if known, ok := x.watched[key]; ok {
-		x.watched[key] = pid
-		if next := c.sys.coreOf(pid); known != pid && next != nil && next.self() == pid {
-			c.Watch(pid) // another with the same name, perhaps, who does not know
-		}
+	key, x, own := c.sys.key(pid), c.extra(), pid
+	now := c.sys.coreOf(pid)
+	if now != nil {
+		own = now.self()
+	}
+	known, ok := x.watched[key]
+	if successor := now != nil && own == pid && own != known.own; ok && !successor {
+		x.watched[key] = watched{pid, known.own}
 		return
 	}
 	x.untell(key) // the new watch brings its own news
-	x.enterWatch(key, pid)
+	x.enterWatch(key, watched{pid, own})
 	c.Watch(pid)
 }
 
-func (x *extra) enterWatch(key string, pid *pa.PID) {
+func (x *extra) enterWatch(key string, w watched) {
 	if x.watched == nil {
-		x.watched = map[string]*pa.PID{}
+		x.watched = map[string]watched{}
 	}
-	x.watched[key] = pid
+	x.watched[key] = w
 }
 
 func (c *core) unwatch(pid *pa.PID) {
@@ -52,8 +61,8 @@ func (c *core) unwatchAll() {
 		return
 	}
 	end := &pa.Unwatch{Watcher: c.self()}
-	for _, pid := range c.x.watched { // order: none of them knows of the others
-		c.sys.sendSystem(pid, end)
+	for _, w := range c.x.watched { // order: none of them knows of the others
+		c.sys.sendSystem(w.pid, end)
 	}
 	c.x.watched = nil
 }
@@ -91,15 +100,15 @@ func (c *cell[M]) gone(t *pa.Terminated) {
 		return
 	}
 	key := c.sys.key(t.Who)
-	pid, ok := c.x.watched[key]
-	if !ok || pid != t.Who && (c.replaced(t.Who) || c.succeeded(t.Who, pid)) { // the watch is the successor's
+	w, ok := c.x.watched[key]
+	if !ok || w.own != t.Who && (c.replaced(t.Who) || c.succeeded(t.Who, w.own)) { // the watch is the successor's
 		return
 	}
 	delete(c.x.watched, key)
 	if c.phase >= stopping {
 		return
 	}
-	g := Gone{PID: pid, Ref: c.sys.format(pid), Why: goneReason(t.Why)}
+	g := Gone{PID: w.pid, Ref: c.sys.format(w.pid), Why: goneReason(t.Why)}
 	if !c.busy() {
 		c.x.tellLater(key, &g)
 		return
