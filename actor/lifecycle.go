@@ -232,8 +232,11 @@ func (c *core) terminated(t *pa.Terminated) {
 // replaced tells that another child has the name of one that has ended: its parent
 // may stop a child and spawn the next before it hears of the end.
 func (c *core) replaced(who *pa.PID) bool {
-	next := c.sys.coreOf(who)
-	return next != nil && next.self() != who && next.parent == c.self()
+	if next := c.sys.coreOf(who); next != nil {
+		return next.self() != who && next.parent == c.self()
+	}
+	// One under protoactor's own context is known by the PID that its spawn has returned.
+	return c.sys.isLocal(who) && c.sys.taken(who.Id) && c.isChild(who) && !slices.Contains(c.x.children.Values(), who)
 }
 
 // childPID is pid the way children are entered.

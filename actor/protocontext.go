@@ -226,7 +226,9 @@ func (c *core) SpawnNamed(props *pa.Props, name string) (*pa.PID, error) {
 
 // addChild enters a child. One that is born too late is told to stop.
 func (c *core) addChild(pid *pa.PID) {
-	c.extra().children.Add(pid)
+	x := c.extra()
+	x.children.Remove(pid) // that of an earlier child of the name: see replaced
+	x.children.Add(pid)
 	if c.phase != running {
 		c.sys.sendSystem(pid, stopMessage)
 	}

@@ -290,7 +290,12 @@ func (s *System) supervisePlain(child *pa.PID, rs *pa.RestartStatistics) {
 		rs.Fail()
 		n = rs.FailureCount()
 	}
-	time.AfterFunc(Backoff{}.pause(n), func() { s.sendSystem(child, restartMessage) })
+	failed, _ := s.proto.ProcessRegistry.Get(child)
+	time.AfterFunc(Backoff{}.pause(n), func() {
+		if p, ok := s.proto.ProcessRegistry.Get(child); ok && p == failed { // its name may be another's
+			p.SendSystemMessage(child, restartMessage)
+		}
+	})
 }
 
 // report logs a failure: with the stack for the first of its kind, by a count that
