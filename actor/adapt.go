@@ -64,7 +64,7 @@ func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 		a.to.sys.DeadLetter(a.self, from, bare, err)
 		return
 	}
-	a.to.sys.follow(question{asker: from}, a.to.pid)
+	a.to.sys.follow(&question{asker: from}, a.to.pid)
 	if header := headerOf(msg); len(header) > 0 {
 		a.to.sys.send(a.to.PID(), seal(m, from, header))
 	} else {

@@ -68,7 +68,7 @@ func (c *Context[M]) Forward(to Ref[M]) {
 		c.cell.sys.DeadLetter(nil, from.pid(), c.cell.msg, ErrNoActor)
 		return
 	}
-	c.cell.sys.follow(from, to.pid)
+	c.cell.sys.follow(&from, to.pid)
 	c.cell.pass(to.cell, to.pid, from)
 }
 

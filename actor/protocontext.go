@@ -130,7 +130,7 @@ func (c *core) Forward(to *pa.PID) {
 	if _, wanted := Acknowledgement(c.asked.asker); wanted {
 		c.extra().passed = c.asked.asker
 	}
-	c.sys.follow(c.asked, to)
+	c.sys.follow(&c.asked, to)
 	switch {
 	case c.plan.send != nil || c.env != nil:
 		c.Send(to, c.envelope())

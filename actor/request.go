@@ -66,7 +66,7 @@ func (c *core) pass(to *core, pid *pa.PID, from question) {
 
 // follow lets a question that is passed on to another node end when that is removed. A nil
 // pid is that of a cell.
-func (s *System) follow(from question, to *pa.PID) {
+func (s *System) follow(from *question, to *pa.PID) {
 	if to != nil && !s.isLocal(to) {
 		s.Passed(from.pid(), to)
 	}
