@@ -252,7 +252,7 @@ func (s *System) supervise(parent *core, m *pa.Failure, up func(error)) {
 		if all {
 			child.sup.after(d.after, parent.forAll(restartMessage))
 		} else {
-			child.sup.after(d.after, func() { s.sendSystem(m.Who, restartMessage) })
+			child.sup.after(d.after, func() { child.postSystem(restartMessage) }) // by then its name may be another's
 		}
 	}
 }
