@@ -253,3 +253,26 @@ func TestProtoactorChildOfTheSameName(t *testing.T) {
 		})
 	})
 }
+
+// TestRestartIsNotForSuccessor replaces an actor in the instant in which its pause ends.
+func TestRestartIsNotForSuccessor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := newSystem(t, actor.Config{Small: true, Dispatcher: new(mailbox.Inline)})
+		pause := actor.WithSupervisor(actor.Backoff{Min: time.Second, Jitter: -1})
+		for range 200 {
+			first := spawn(t, sys, "a", func(*actor.Context[int], int) error { return errBoom }, pause)
+			first.Tell(1)
+			time.Sleep(time.Second)
+			sys.Proto().Root.Stop(first.PID())
+			wantErr(t, actor.Stop(t.Context(), first), nil)
+			var made atomic.Int32
+			second := spawnB(t, sys, "a", func() actor.Behavior[int] { made.Add(1); return actor.Func(ignore[int])() })
+			second.Tell(1)
+			synctest.Wait()
+			if made.Load() != 1 {
+				t.Fatal("the successor was restarted")
+			}
+			wantErr(t, actor.Stop(t.Context(), second), nil)
+		}
+	})
+}
