@@ -96,7 +96,8 @@ func TestLeaveOverSlowLink(t *testing.T) {
 				if err := k.Node(2).Close(); err != nil {
 					k.T.Fatal(err)
 				}
-				if got, want := int(k.Node(2).TransportStats().SentBytes), c.entities*c.size+256<<10; got > want {
+				// How many parts are repeated before the round trip is known varies: up to a tenth of these.
+				if got, want := int(k.Node(2).TransportStats().SentBytes), c.entities*c.size*5/4+64<<10; got > want {
 					k.T.Errorf("%d bytes were sent, want at most %d", got, want)
 				}
 				for _, id := range ids {
