@@ -36,7 +36,7 @@ func (g *group) write(w Write) {
 func (g *group) persist(msg *raftpb.Message, sync bool) {
 	w, meta := Write{}, SnapshotMeta{}
 	if s := msg.GetSnapshot(); s != nil && !raft.IsEmptySnap(s) {
-		meta = g.staged(s)
+		meta = g.snapshotReceiver.meta // finish has just given it to the library
 		w.Install = &meta
 		g.last, g.installing = meta.Index, meta.Index
 		sync = true
@@ -107,16 +107,4 @@ func (g *group) answer(msg *raftpb.Message) {
 			g.send(resp)
 		}
 	}
-}
-
-// staged describes a snapshot that the library has taken over.
-func (g *group) staged(s *raftpb.Snapshot) SnapshotMeta {
-	meta := SnapshotMeta{
-		Index: s.GetMetadata().GetIndex(), Term: s.GetMetadata().GetTerm(),
-		Voters: s.GetMetadata().GetConfState().GetVoters(), Learners: s.GetMetadata().GetConfState().GetLearners(),
-	}
-	if g.snapshotReceiver.meta.Index == meta.Index {
-		meta.Size = g.snapshotReceiver.meta.Size
-	}
-	return meta
 }

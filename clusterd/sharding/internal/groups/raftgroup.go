@@ -142,8 +142,13 @@ func (g *group) fail(err error) {
 	g.m.out.Failures = append(g.m.out.Failures, Failure{Shard: g.shard, Err: err})
 }
 
+// step gives the library a message. A later term is taken over at once: the next input may
+// come before the next Ready, and a leader of the earlier term must get no more support.
 func (g *group) step(msg *raftpb.Message) {
-	g.guarded(func() { _ = g.rn.Step(msg) }) // a refusal is the answer to a stale message
+	g.guarded(func() { _ = g.rn.Step(msg) })                                            // a refusal is the answer to a stale message
+	if g.rn != nil && msg.GetTerm() > g.term && g.rn.BasicStatus().GetTerm() > g.term { // a PreVote begins none
+		g.refresh()
+	}
 	g.m.touch(g)
 }
 

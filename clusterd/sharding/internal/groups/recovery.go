@@ -186,9 +186,6 @@ func (g *group) promise(to uint64, in *groupspb.Recovery) {
 func (g *group) raise(term uint64) {
 	self := g.m.cfg.Self
 	g.step(&raftpb.Message{Type: raftpb.MsgVote.Enum(), From: new(self), To: new(self), Term: new(term)})
-	if g.rn != nil {
-		g.refresh()
-	}
 }
 
 // answerRecoveries sends what is owed once all that the replica has written and may
@@ -262,9 +259,6 @@ func (g *group) receiveRecovered(from uint64, in *groupspb.Recovered) error {
 		g.step(&raftpb.Message{ // so that no earlier leader is heeded
 			Type: raftpb.MsgHeartbeat.Enum(), From: new(from), To: new(g.m.cfg.Self), Term: new(in.Term), Commit: new(uint64(0)),
 		})
-		if g.rn != nil {
-			g.refresh()
-		}
 		g.recovered(end, in.Term, false)
 	case in.Leads || g.round == 0 || in.Asked != g.round:
 	case !in.Promised:

@@ -107,11 +107,13 @@ func (g *group) got(to uint64, p *groupspb.Part, offset uint64, again bool) {
 	g.post(to, &groupspb.Item{Got: &groupspb.Got{Term: p.Term, Index: p.Index, Offset: offset, Again: again}}, 0)
 }
 
-// finish gives the library the snapshot.
+// finish gives the library the snapshot. Its installation is written at once: a part of
+// another one may come before the next Ready, and takes the place of what is staged.
 func (g *group) finish(from, term uint64, meta SnapshotMeta) {
 	g.step(&raftpb.Message{
 		Type: raftpb.MsgSnap.Enum(), From: new(from), To: new(g.m.cfg.Self), Term: new(term), Snapshot: toSnapshot(meta),
 	})
+	g.drain()
 }
 
 // installed takes over a snapshot whose installation is durable.
