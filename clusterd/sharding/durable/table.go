@@ -128,7 +128,7 @@ func (sh *shell) direct(shard int) {
 	if l.run != 0 && epoch <= l.role.Term {
 		return // it is here; with a disk that is stuck this node hears last that it is not
 	}
-	if l.role.Term > epoch || l.role.Term == epoch && l.role.Primary != 0 {
+	if l.role.Role != groups.None && (l.role.Term > epoch || l.role.Term == epoch && l.role.Primary != 0) {
 		epoch, id = l.role.Term, l.role.Primary
 	}
 	to := member.Node{}

@@ -51,3 +51,32 @@ func (m *Machine) beatUntold() {
 		}
 	}
 }
+
+// Without a leader the commit index travels with PreVotes. Replicas go by the configuration that they
+// have applied, so a candidate may need the vote of one that takes itself for no voter. If that one
+// has the newer log it refuses, and it never stands itself. Whichever of the two knows that the change
+// is committed tells the other. Earlier releases ignore the two fields.
+
+// attachCommit names the newest applied entry in a PreVote, and in its refusal by who is no voter.
+func (g *group) attachCommit(msg *raftpb.Message) {
+	if msg.GetType() == raftpb.MsgPreVote || msg.GetReject() && !g.conf.votes(g.m.cfg.Self) {
+		term, _ := g.st.Term(g.applied) // 0 matches no entry
+		msg.Commit, msg.RejectHint = new(g.applied), new(term)
+	}
+}
+
+// adoptCommit commits the entry that a message names, if the log has it. The library takes that
+// from a leader only, so the sender passes for one and is then forgotten.
+func (g *group) adoptCommit(msg *raftpb.Message) {
+	if g.rn == nil || g.blank() || msg.GetCommit() <= g.commit || g.m.now.Before(g.guard) {
+		return
+	}
+	g.guarded(func() {
+		_ = g.rn.Step(&raftpb.Message{
+			Type: raftpb.MsgApp.Enum(), From: msg.From, To: msg.To, Term: new(g.term),
+			Index: msg.Commit, LogTerm: msg.RejectHint, Commit: msg.Commit,
+		})
+		_ = g.rn.ForgetLeader()
+	})
+	g.m.touch(g)
+}

@@ -35,6 +35,8 @@ type leaderState struct {
 	// removed are members that left in this term: their late answers would be
 	// taken for those of a new replica, so they return only in another term.
 	removed []uint64
+	// afterRemoval is an entry that was appended when the last of them was known to be removed.
+	afterRemoval uint64
 }
 
 // member is another replica, or this one, as its leader sees it.

@@ -233,9 +233,14 @@ func (g *group) receive(msg *raftpb.Message) error {
 			g.tellGone(msg.GetFrom())
 			return nil
 		}
+		if !g.conf.votes(g.m.cfg.Self) {
+			defer g.adoptCommit(msg)
+		}
 		if !g.mayVote(msg) {
 			return nil
 		}
+	case raftpb.MsgPreVoteResp:
+		defer g.adoptCommit(msg)
 	case raftpb.MsgTimeoutNow:
 		if !g.m.mayLead() {
 			return nil // whoever sent it takes the shard back

@@ -89,6 +89,8 @@ func (g *group) send(msg *raftpb.Message) {
 		return
 	case raftpb.MsgHeartbeatResp, raftpb.MsgHeartbeat:
 		return
+	case raftpb.MsgPreVote, raftpb.MsgPreVoteResp:
+		g.attachCommit(msg)
 	case raftpb.MsgApp:
 		if len(msg.GetEntries()) > 0 && (g.spares(msg.GetTo()) || g.repeats(msg)) || g.withholdsCommit(msg) {
 			return // as if it was lost: the library asks with each heartbeat

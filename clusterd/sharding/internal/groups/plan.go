@@ -33,6 +33,7 @@ func (v version) max(o version) version {
 // change is a change of the configuration that was proposed and is not applied.
 type change struct {
 	proposed bool
+	member   uint64   // whom it is about
 	voters   []uint64 // as they will be
 }
 
@@ -191,7 +192,7 @@ func (g *group) propose(typ raftpb.ConfChangeType, id uint64) {
 	}
 	cc := &raftpb.ConfChangeV2{Changes: []*raftpb.ConfChangeSingle{{Type: typ.Enum(), NodeId: new(id)}}}
 	if g.rn.ProposeConfChange(cc) == nil {
-		g.change = change{proposed: true, voters: next}
+		g.change = change{proposed: true, member: id, voters: next}
 		g.m.touch(g)
 	}
 }
@@ -207,6 +208,7 @@ func (g *group) reconfigured() {
 			g.removed = append(g.removed, mem.id)
 			g.untold = append(g.untold, mem.id)
 			g.endSnapshot(mem.id)
+			g.spreadRemoval()
 		}
 	}
 	g.enroll()

@@ -7,9 +7,17 @@ import (
 )
 
 // A replica that was taken out of its group is destroyed only when the group's
-// leader says so: its removal is then committed and a majority of those who
-// remain has that in its log, so that nobody needs its vote or data any more.
+// leader says so: a majority of those who remain has then stored that its removal
+// is committed, so that nobody needs its vote or data any more. To have the removal
+// in the log is not enough, since a replica counts votes by what it has applied.
 // The leader says it once by itself, and to whoever asks later.
+
+// spreadRemoval appends an empty entry after a removal was applied. A replica stores
+// the commit index with each entry, so whoever confirms this one knows of the removal.
+func (g *group) spreadRemoval() {
+	g.afterRemoval = g.last + 1
+	_ = g.rn.Propose(nil) // refused if this node itself was removed, and leads no more
+}
 
 // tellRemoved tells those that were removed, once the group can do without.
 func (g *group) tellRemoved() {
@@ -25,12 +33,13 @@ func (g *group) tellRemoved() {
 	g.untold = left
 }
 
-// tellGone answers a former member, if that is what it is.
+// tellGone answers a former member, if that is what it is. One that is being added again
+// could get the answer when it is a voter.
 func (g *group) tellGone(to uint64) bool {
-	if !g.serving || g.conf.has(to) {
+	if !g.serving || g.conf.has(to) || g.change.member == to {
 		return false
 	}
-	if g.quorumIndex(g.conf.voters) < g.conf.index {
+	if g.quorumIndex(g.conf.voters) < max(g.conf.index, g.afterRemoval) {
 		return false
 	}
 	if !slices.Contains(g.removed, to) {
@@ -77,8 +86,14 @@ func (g *group) receiveAsk(from uint64, in *groupspb.Ask) error {
 // receiveGone destroys the replica. A leader of an older term than this replica
 // has heard of may speak of an earlier membership.
 func (g *group) receiveGone(_ uint64, in *groupspb.Gone) error {
-	if in.Term < g.term || g.blank() {
+	if in.Term < g.term || in.Term >= 1<<62 || g.blank() {
 		return nil
+	}
+	if !g.m.without.renewFirst {
+		g.raise(in.Term + 1) // a late snapshot of that term would bring back a voter that lacks what it confirmed
+	}
+	if g.rn == nil {
+		return ErrBroken
 	}
 	g.destroy()
 	g.m.groups[g.shard].lost = false

@@ -21,7 +21,6 @@ var withoutOne = []struct {
 }{
 	{"persist first", rules{persistFirst: true}, []uint64{2, 1, 3}, "ack"},
 	{"recovery", rules{recovery: true}, []uint64{5, 9, 15}, "acked"},
-	{"blank refuses", rules{blankRefuses: true}, []uint64{8, 19, 48}, ""},
 }
 
 // TestRules shows what a part of the protocol is there for: its stored

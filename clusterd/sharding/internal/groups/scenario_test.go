@@ -185,18 +185,13 @@ func TestReturnOfAMember(t *testing.T) {
 		tr.deliver(3, tr.hold(1)[3])
 		late := tr.hold(3)[1]
 		tr.run(time.Second)
-		plan := func(view uint64, members ...uint64) {
-			for _, n := range tr.nodes {
-				tr.step(n.id, Plan{View: view, Rows: []PlanRow{{Shard: 0, Members: members}}})
-			}
-		}
-		plan(1, 1, 2)
+		tr.plan(1, 1, 2)
 		tr.run(time.Second)
 		if g := tr.node(3).m.groups[0]; !g.blank() {
 			tr.t.Fatal("node 3 still has its replica")
 		}
 		tr.drop = cutOff(3)
-		plan(2, 1, 2, 3)
+		tr.plan(2, 1, 2, 3)
 		tr.run(time.Second)
 		tr.deliver(1, late)
 		want := !off.renewFirst
@@ -239,5 +234,19 @@ func TestJointAck(t *testing.T) {
 		if got := len(tr.node(1).acks(1)); got != 1 {
 			tr.t.Errorf("acks at the end: got %d, want 1", got)
 		}
+	})
+}
+
+// TestBlankRefuses: node 3 has missed that the group shrank to node 1, and stands. The vote of
+// node 2, which has destroyed its replica, would give it a majority of the voters that it knows.
+func TestBlankRefuses(t *testing.T) {
+	withAndWithout(t, rules{blankRefuses: true}, func(tr *testCluster, off rules) {
+		tr.drop = cutOff(3)
+		tr.plan(1, 1, 2)
+		tr.run(time.Second)
+		tr.plan(2, 1)
+		tr.run(time.Second)
+		tr.drop = cutOff(1)
+		tr.wantServing(off, 10*time.Second)
 	})
 }

@@ -1,0 +1,180 @@
+package groups
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+)
+
+// plan gives all nodes a plan for shard 0.
+func (tr *testCluster) plan(view uint64, members ...uint64) {
+	tr.t.Helper()
+	for _, n := range tr.nodes {
+		tr.step(n.id, Plan{View: view, Rows: []PlanRow{{Members: members}}})
+	}
+}
+
+// TestPrimaryDiesAsItRemoves: node 1 has committed the removal of 4, and of what it sends then
+// only 4 gets anything. Nodes 2 and 3 take 4 for a voter still, and need its vote.
+func TestPrimaryDiesAsItRemoves(t *testing.T) {
+	tr := newTestCluster(t, 4, Config{Shards: 1})
+	tr.create(0, 1, 2, 3, 4)
+	tr.run(time.Second)
+	tr.drop = func(from, to uint64) bool { return from == 1 && to != 4 && !tr.node(1).m.groups[0].conf.has(4) }
+	tr.plan(1, 1, 2, 3)
+	tr.settle()
+	tr.drop = cutOff(1)
+	tr.run(time.Minute)
+	if p := tr.primary(0); p != 2 && p != 3 {
+		t.Errorf("primary %d, want 2 or 3: they are a majority of the group", p)
+	}
+	if !tr.node(4).m.groups[0].blank() {
+		t.Error("node 4 still has its replica")
+	}
+}
+
+// TestRemovedMemberHasTheNewestLog: as node 1 dies, only 4 knows that its removal is committed, and
+// only 4 has the entry after it. So it neither stands nor votes for the others, who need its vote.
+func TestRemovedMemberHasTheNewestLog(t *testing.T) {
+	tr := newTestCluster(t, 4, Config{Shards: 1})
+	tr.create(0, 1, 2, 3, 4)
+	tr.run(time.Second)
+	tr.plan(1, 1, 2, 3)
+	removal := tr.hold(1)
+	tr.step(1, Propose{ID: 1, Level: Quorum, Data: []byte("a=x")})
+	write := tr.hold(1)[4]
+	for _, id := range []uint64{2, 3, 4} {
+		tr.deliver(id, removal[id])
+		tr.deliver(1, tr.hold(id)[1])
+	}
+	tr.deliver(4, append(write, tr.hold(1)[4]...))
+	tr.drop = cutOff(1)
+	tr.settle()
+	if tr.node(4).m.groups[0].conf.has(4) {
+		t.Fatal("node 4 does not know of its removal")
+	}
+	tr.run(10 * time.Second)
+	if p := tr.primary(0); p != 2 && p != 3 {
+		t.Errorf("primary %d, want 2 or 3: they are a majority of the group", p)
+	}
+}
+
+// TestPromotedMemberHasTheNewestLog: as node 1 dies, only 4 does not know that it is a voter, and
+// only 4 has the entry after its promotion. It neither stands nor votes for the others either.
+func TestPromotedMemberHasTheNewestLog(t *testing.T) {
+	tr := newTestCluster(t, 4, Config{Shards: 1})
+	tr.create(0, 1, 2, 3)
+	tr.run(time.Second)
+	g := tr.node(1).m.groups[0]
+	promotes := func() bool { return slices.Contains(g.change.voters, 4) }
+	tr.drop = func(from, to uint64) bool { return to == 1 && promotes() }
+	tr.plan(1, 1, 2, 3, 4)
+	for !promotes() {
+		tr.run(time.Millisecond)
+	}
+	promotion := g.last
+	tr.step(1, Propose{ID: 1, Level: Quorum, Data: []byte("a=x")})
+	tr.deliver(4, tr.hold(1)[4])
+	for _, id := range []uint64{2, 3} {
+		g.step(&raftpb.Message{Type: raftpb.MsgAppResp.Enum(), From: &id, Term: new(g.term), Index: &promotion})
+	}
+	tr.hold(1)
+	g.beat()
+	beats := tr.hold(1)
+	tr.deliver(2, beats[2])
+	tr.deliver(3, beats[3])
+	tr.drop = cutOff(1)
+	tr.settle()
+	if tr.node(4).m.groups[0].conf.votes(4) || !tr.node(2).m.groups[0].conf.votes(4) {
+		t.Fatal("the test is for a promotion that all know of but node 4")
+	}
+	tr.run(10 * time.Second)
+	tr.wantPrimary(0, 4)
+}
+
+// TestLastMemberCrashesAsItRemoves: node 1 has committed the removal of the only other member,
+// and crashes before its disk has that.
+func TestLastMemberCrashesAsItRemoves(t *testing.T) {
+	tr := newTestCluster(t, 2, Config{Shards: 1})
+	tr.create(0, 1, 2)
+	tr.run(time.Second)
+	n := tr.node(1)
+	tr.plan(1, 1)
+	tr.deliver(2, tr.hold(1)[2])
+	tr.deliver(1, tr.hold(2)[1])
+	for _, p := range n.m.Ready().Packets { // its writes are lost
+		tr.deliver(p.To, []Receive{{From: 1, Data: p.Data}})
+	}
+	if n.m.groups[0].conf.has(2) {
+		t.Fatal("node 2 is still a member")
+	}
+	tr.restart(1, rules{})
+	tr.run(time.Minute)
+	tr.wantPrimary(0, 1)
+}
+
+// TestQuestionOfWhoReturns: node 3 has missed its removal and asks while it is being added
+// again. A late answer that it is gone would destroy the replica of a voter.
+func TestQuestionOfWhoReturns(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 1})
+	tr.create(0, 1, 2, 3)
+	tr.run(time.Second)
+	tr.drop = cutOff(3)
+	tr.plan(1, 1, 2)
+	tr.run(time.Second)
+	tr.node(1).m.groups[0].renew()
+	tr.run(time.Second)
+	tr.node(3).m.groups[0].ask()
+	question := tr.hold(3)[1]
+	tr.plan(2, 1, 2, 3)
+	change := tr.hold(1)[2]
+	tr.deliver(1, question)
+	answer := tr.hold(1)[3]
+	tr.deliver(2, change)
+	tr.drop = nil
+	tr.run(2 * time.Second)
+	if got := tr.node(1).m.groups[0].conf.voters; !slices.Contains(got, 3) {
+		t.Fatalf("voters %v, want 3 among them", got)
+	}
+	tr.deliver(3, answer)
+	if tr.node(3).m.groups[0].blank() {
+		t.Error("the voter has destroyed its replica")
+	}
+}
+
+// TestSnapshotAfterTheEnd: the snapshot that filled node 2 comes once more when that has destroyed
+// its replica. With it node 2 would be a voter of the first configuration again, and make a
+// majority of that with node 3, which has missed everything since.
+func TestSnapshotAfterTheEnd(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 1})
+	var toTwo []Receive
+	tr.alter = func(data []byte) []byte {
+		toTwo = append(toTwo, Receive{From: 1, Data: data}) // it refuses those for others
+		return data
+	}
+	for _, id := range []uint64{1, 3} {
+		tr.step(id, Create{Group: 1, Members: []uint64{1, 2, 3}})
+	}
+	tr.run(time.Second)
+	tr.alter, tr.drop = nil, cutOff(3)
+	tr.plan(1, 1, 2)
+	tr.run(time.Second)
+	tr.plan(2, 1)
+	tr.run(time.Second)
+	if !tr.node(2).m.groups[0].blank() {
+		t.Fatal("node 2 still has its replica")
+	}
+	tr.drop = cutOff(1)
+	tr.deliver(2, slices.DeleteFunc(toTwo, func(in Receive) bool {
+		var p groupspb.Packet
+		return proto.Unmarshal(in.Data, &p) != nil || !slices.ContainsFunc(p.Items, func(i *groupspb.Item) bool { return i.Part != nil })
+	}))
+	if got := tr.serving(0, 10*time.Second); got != 1 {
+		t.Errorf("%d nodes served at one time", got)
+	}
+}
