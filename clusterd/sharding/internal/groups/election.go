@@ -59,7 +59,7 @@ func (g *group) stand() {
 		g.due = g.guard
 		return
 	}
-	g.due = g.m.now.Add(g.m.cfg.Timing.Spread + 2*g.jitter)
+	g.due = g.m.now.Add((g.m.cfg.Timing.Spread + 2*g.jitter) * g.backoff())
 	if !g.conf.votes(g.m.cfg.Self) || !g.m.mayLead() || !g.complete() {
 		return
 	}
@@ -69,6 +69,21 @@ func (g *group) stand() {
 		_ = g.rn.Campaign()     // refused while a change of the configuration is unapplied
 	})
 	g.m.touch(g)
+}
+
+// backoff is how many times as long as usual an election may take: once for each in a row in
+// which this replica has voted in vain. Votes are stored before they count, and on slow disks
+// every election would else be ended by the next.
+func (g *group) backoff() time.Duration {
+	const most = 16
+	led := g.end().term
+	if led >= g.failedTerm {
+		g.failed = 0
+	}
+	if g.vote != 0 && g.term > max(led, g.failedTerm) {
+		g.failed, g.failedTerm = min(g.failed+1, most), g.term
+	}
+	return time.Duration(max(g.failed, 1))
 }
 
 // obey has the replica stand because its leader said so, with forced votes, and

@@ -40,3 +40,23 @@ func testSlowStart(t *testing.T, seed uint64) {
 		t.Errorf("the last of %d shards had a primary after %v", shards, took)
 	}
 }
+
+// TestElectionOnSlowDisks: a vote is stored before it counts, which here takes longer than a
+// candidate waits at first.
+func TestElectionOnSlowDisks(t *testing.T) {
+	for _, write := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second} {
+		tr := newTestCluster(t, 3, Config{Shards: 1})
+		tr.create(0, 1, 2, 3)
+		tr.run(time.Second)
+		tr.drop, tr.late = cutOff(1), []uint64{2, 3}
+		for began := tr.now; tr.primary(0) <= 1 && tr.now.Sub(began) < 2*time.Minute; {
+			tr.run(write / 2)
+			tr.synced(tr.node(2))
+			tr.run(write / 2)
+			tr.synced(tr.node(3))
+		}
+		if tr.primary(0) == 0 {
+			t.Errorf("writes of %v: no primary after two minutes, in term %d", write, tr.node(2).m.groups[0].term)
+		}
+	}
+}

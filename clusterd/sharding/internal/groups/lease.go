@@ -32,6 +32,8 @@ type support struct {
 	jitter time.Duration
 	// stood is when it last stood for election, by its own stamps.
 	stood int64
+	// failed counts the elections in a row that had no result; the last was for failedTerm.
+	failed, failedTerm uint64
 	// called is the term whose leader, which gave its lease up, told this node to
 	// stand.
 	called uint64
