@@ -15,10 +15,11 @@ import (
 )
 
 var (
-	seedFlag = flag.Uint64("seed", 0, "the one seed that TestRandom runs")
-	runsFlag = flag.Int("runs", 12, "how many seeds TestRandom runs")
-	fromFlag = flag.Uint64("from", 1, "the first of these seeds")
-	oldFlag  = flag.Bool("rewinds", false, "disks go back in each story, not in three of ten")
+	seedFlag  = flag.Uint64("seed", 0, "the one seed that TestRandom runs")
+	runsFlag  = flag.Int("runs", 12, "how many seeds TestRandom runs")
+	fromFlag  = flag.Uint64("from", 1, "the first of these seeds")
+	oldFlag   = flag.Bool("rewinds", false, "disks go back in each story, not in three of ten")
+	harshFlag = flag.Bool("harsh", false, "busy shells, sudden crashes and replays are in each run, not in some")
 )
 
 // TestRandom runs clusters under random faults; -seed=N repeats one, -runs=N
@@ -382,6 +383,9 @@ func (w *world) wipe(n *simNode) {
 		if c := w.conf[shard].Replicas; slices.Contains(c, n.id) && (len(c) < 3 || len(c) == 3 && w.changes(shard)) {
 			return
 		}
+		if !slices.Contains(w.conf[shard].Replicas, n.id) && n.disk.shard(shard).snap.Index > 0 {
+			return // it was not told that it is gone, so its vote may be needed
+		}
 		for id := range w.ghosts { // order: any one is enough
 			if w.mayCount(shard, id) {
 				return
@@ -443,7 +447,7 @@ func (w *world) mayCount(shard uint32, id uint64) bool {
 // peace heals everything, lets a last plan come true, and checks that it does.
 func (w *world) peace() {
 	w.tracef("peace")
-	w.loss, w.slow = 0, 0
+	w.loss, w.slow, w.sudden, w.replays = 0, 0, false, false
 	clear(w.cut)
 	w.calm()
 	for i := 0; i < 60 && w.err == nil && w.unsettled() != ""; i++ {
@@ -508,8 +512,8 @@ func (w *world) unsettled() string {
 
 func (g *group) debug() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "shard %d id %d blank %v state %d term %d vote %d lead %d commit %d applied %d last %d base %d snap %+v conf %+v own %d serving %v released %v handover %+v change %+v removed %v untold %v snapshotReceiver %+v lease %v due %v guard %v",
-		g.shard, g.id, g.blank(), g.state, g.term, g.vote, g.lead, g.commit, g.applied, g.last, g.st.base.Index, g.st.snap, g.conf, g.own, g.serving, g.released, g.handover,
+	fmt.Fprintf(&b, "shard %d id %d blank %v state %d term %d vote %d lost %v mark %v failed %d lead %d commit %d applied %d last %d base %d snap %+v conf %+v own %d serving %v released %v handover %+v change %+v removed %v untold %v snapshotReceiver %+v lease %v due %v guard %v",
+		g.shard, g.id, g.blank(), g.state, g.term, g.vote, g.lost, g.mark, g.failed, g.lead, g.commit, g.applied, g.last, g.st.base.Index, g.st.snap, g.conf, g.own, g.serving, g.released, g.handover,
 		g.change, g.removed, g.untold, g.snapshotReceiver, g.leaseEnd().Sub(g.m.now), g.due.Sub(g.m.now), g.guard.Sub(g.m.now))
 	for _, mem := range g.members {
 		fmt.Fprintf(&b, "\n      member %+v", mem)

@@ -41,6 +41,9 @@ type world struct {
 	barred  bool          // disks refuse every write now and then
 	fickle  bool          // states are said to shrink now and then
 	prompt  bool          // logs are durable at once, and not written
+	busy    bool          // shells take several inputs before they ask for a Ready
+	sudden  bool          // primaries crash in the moment in which their row changes
+	replays bool          // some packets come once more, many terms later
 }
 
 type simStats struct {
@@ -65,6 +68,7 @@ type simNode struct {
 	refuses bool      // the disk writes nothing, and says so
 	until   time.Time // stopped until
 	held    []func()
+	pending bool // a Ready is to be asked for, after more inputs
 	wakeSeq int
 	life    int
 	plan    Plan
@@ -161,6 +165,9 @@ func newWorld(seed uint64, off rules) *world {
 	w.barred = seed%13 == 7
 	w.fickle = seed%5 == 1
 	w.prompt = seed%11 == 10
+	w.busy = *harshFlag || seed%17 < 6
+	w.sudden = *harshFlag || seed%19 < 4
+	w.replays = *harshFlag || seed%23 < 6
 	w.check.init()
 	w.shards = 1 << w.rng.IntN(3)
 	for range 3 + w.rng.IntN(5) {
@@ -270,7 +277,7 @@ func (n *simNode) crash() {
 	}
 	w.tracef("crash n%d id %d, keeps %d of %d batches", n.at, n.id, keep, len(n.queue))
 	w.check.lostNode(n)
-	n.m, n.queue, n.states, n.held = nil, nil, nil, nil
+	n.m, n.queue, n.states, n.held, n.pending = nil, nil, nil, nil, false
 	n.until = time.Time{}
 	n.life++
 	w.stats.crashes++
@@ -284,8 +291,32 @@ func (n *simNode) do(life int, f func()) {
 		n.held = append(n.held, func() { n.do(life, f) })
 	default:
 		f()
-		n.poll()
+		n.pollSoon()
 	}
+}
+
+// pollSoon asks for the next Ready. A busy shell lets more inputs come first, as a real one
+// takes all that waits in its inbox.
+func (n *simNode) pollSoon() {
+	w, life := n.w, n.life
+	if !w.busy {
+		n.poll()
+		return
+	}
+	if n.pending {
+		return
+	}
+	n.pending = true
+	pause := w.upTo(2 * time.Millisecond)
+	if !w.mild && w.rng.IntN(50) == 0 {
+		pause = w.upTo(100 * time.Millisecond)
+	}
+	w.after(pause, func() {
+		if n.life == life {
+			n.pending = false
+			n.poll()
+		}
+	})
 }
 
 func (n *simNode) stop(d time.Duration) {
@@ -388,6 +419,14 @@ func (n *simNode) out(rd Ready) {
 		w.failf("n%d shard %d: %v", n.at, f.Shard, f.Err)
 	}
 	n.snapshots(rd)
+	if life := n.life; w.sudden && !w.mild && len(rd.Rows) > 0 && w.rng.IntN(8) == 0 {
+		w.after(0, func() {
+			if n.life == life {
+				n.crash()
+				w.after(w.upTo(time.Second), n.restart)
+			}
+		})
+	}
 }
 
 func (n *simNode) snapshots(rd Ready) {
@@ -472,15 +511,23 @@ func (w *world) send(from *simNode, p Packet) {
 	if to == nil || w.cut[[2]int{from.at, to.at}] || w.rng.Float64() < w.loss {
 		return
 	}
+	in := Receive{From: from.id, Data: p.Data}
+	arrive := func() {
+		if to.id == p.To && to.m != nil {
+			to.do(to.life, func() { _ = to.step(in) })
+		}
+	}
 	for copies := 1 + w.rng.IntN(50)/49; copies > 0; copies-- {
 		d := 200*time.Microsecond + w.upTo(3*time.Millisecond)
 		if w.rng.Float64() < w.slow {
 			d = w.upTo(3 * time.Second)
 		}
-		id, from := to.id, from.id
-		w.after(d, func() {
-			if to.id == id && to.m != nil {
-				to.do(to.life, func() { _ = to.step(Receive{From: from, Data: p.Data}) })
+		w.after(d, arrive)
+	}
+	if w.replays && w.rng.IntN(10) == 0 {
+		w.after(w.upTo(10*time.Second), func() {
+			if !w.mild {
+				arrive()
 			}
 		})
 	}
