@@ -28,6 +28,12 @@ func (sh *shell) pump(now time.Time) {
 // primary that settles its last commands and ends its term in one step must not take
 // them for lost.
 func (sh *shell) carryOut(now time.Time, rd groups.Ready) {
+	for _, shard := range rd.Leases {
+		sh.moved = append(sh.moved, int(shard))
+		if !sh.machine.CanServe(shard, now) { // a packet may let the next primary begin, however long the rest takes
+			sh.ends[shard].Store(0)
+		}
+	}
 	for _, p := range rd.Packets {
 		sh.send(p)
 	}
@@ -45,9 +51,6 @@ func (sh *shell) carryOut(now time.Time, rd groups.Ready) {
 	}
 	for _, r := range rd.Roles {
 		sh.changeRole(r)
-	}
-	for _, shard := range rd.Leases {
-		sh.moved = append(sh.moved, int(shard))
 	}
 	for _, r := range rd.Snapshots {
 		sh.snapshot(r)

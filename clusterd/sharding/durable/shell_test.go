@@ -132,8 +132,8 @@ func TestUnreadableReplicaStops(t *testing.T) {
 }
 
 // TestLeaseEndsWithTheOrderToTakeOver: a plan hands an idle shard over in one step. With
-// the order to the next primary this one's lease is over, and its home must know at once:
-// the next packet may be long in coming.
+// the order to the next primary this one's lease is over, and its home must know before that
+// leaves: the shell may be held up after it, while the next primary takes writes.
 func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
 	now, other := sh.base, sh.self+1

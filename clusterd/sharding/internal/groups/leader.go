@@ -103,6 +103,7 @@ func (g *group) lose() {
 		}
 	}
 	g.endSnapshots()
+	g.review()
 	wait := g.m.cfg.Timing.Spread // its log is the newest, if no other leader is heard by then
 	if g.released {
 		wait = g.patience()

@@ -176,9 +176,8 @@ func (m *Machine) Ready() Ready {
 	}
 	m.flush()
 	for _, g := range m.reviewed {
-		if g.reviewed = false; g.leads() {
-			m.out.Leases = append(m.out.Leases, g.shard)
-		}
+		g.reviewed = false
+		m.out.Leases = append(m.out.Leases, g.shard)
 	}
 	m.reviewed = m.reviewed[:0]
 	out := m.out

@@ -4,7 +4,7 @@ import "time"
 
 // Ready is everything the machine wants done, of all shards together, in this
 // order: apply nothing before what was handed over earlier is applied; send
-// Packets at any time (none depends on a write that was not yet reported with
+// Packets at any time after the Leases that have ended (none depends on a write that was not yet reported with
 // Persisted); make Writes durable as one batch.
 type Ready struct {
 	// Batch is the number of this batch of writes, to be reported with
@@ -31,8 +31,9 @@ type Ready struct {
 	// Roles are changes of what this node is to a shard; they take effect after
 	// the Applies.
 	Roles []RoleChange
-	// Leases are the shards that this node leads whose lease or room may have changed:
-	// see [Machine.Lease] and [Machine.Roomy]. Each stands there once.
+	// Leases are the shards that this node leads, or led until now, whose lease or room may
+	// have changed: see [Machine.Lease] and [Machine.Roomy]. A lease that has ended must
+	// not be used once the Packets have left: they may let another primary be elected.
 	Leases []uint32
 	// Snapshots ask the shell to take snapshots.
 	Snapshots []SnapshotRequest
