@@ -36,9 +36,6 @@ func (h *home) add(level Level, size int) *durablepb.Command {
 	}
 	d.size, d.level = d.size+size, stronger(d.level, level)
 	h.asked[level] = h.seq
-	if level == All {
-		h.asked[Quorum] = h.seq
-	}
 	return d.Command
 }
 

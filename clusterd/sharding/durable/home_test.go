@@ -129,6 +129,28 @@ func TestChangesShareACommand(t *testing.T) {
 	}
 }
 
+// TestQuorumIsAskedForBesideAll: an answer at Quorum must not depend on a later command at All,
+// of which the log says nothing while a member is away.
+func TestQuorumIsAskedForBesideAll(t *testing.T) {
+	k, err := Kind[int64]{Name: "sum", Level: Async, New: func(string) Behavior[int64] { return &sum{} }}.kind()
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, answered := newStillHome(t), false
+	h.handle(&call{kind: k, id: "a", msg: int64(1)})
+	h.handle(&call{kind: k, id: "b", msg: int64(-1)})
+	h.hold(h.live[key{k.name, "a"}], Quorum, nil, 0, []output{{then: func() { answered = true }}})
+	h.submit()
+	for _, item := range h.svc.shell.inbox.Take() {
+		if p := item.(proposal); p.level == Quorum {
+			h.reach(progress{quorum: p.cmd.GetSeq()})
+		}
+	}
+	if !answered {
+		t.Error("it waits for All")
+	}
+}
+
 // brittle panics where it is asked to, outside of Receive.
 type brittle struct {
 	wrapperspb.Int64Value

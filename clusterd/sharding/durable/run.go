@@ -119,13 +119,15 @@ func (l *local) rests() bool { return l.open == 0 && l.told.applied >= l.told.ac
 // recheckAfter is how long a shard rests whose primary refused a command.
 const recheckAfter = 20 * time.Millisecond
 
-// retryRuns lets runs begin again that ended because a command was refused.
+// retryRuns lets runs begin again that ended because a command was refused. The shard serves
+// nobody until then, so it does not wait at All for a member that is away.
 func (sh *shell) retryRuns(now time.Time) {
 	if len(sh.unhealthy) == 0 || now.Before(sh.recheck) {
 		return
 	}
 	sh.recheck = now.Add(recheckAfter)
 	for shard := range sh.unhealthy { // order: each is for itself
+		sh.input(now, groups.Abandon{Shard: uint32(shard)})
 		sh.beginRun(shard)
 	}
 }

@@ -124,6 +124,11 @@ type Transfer struct {
 	To    uint64
 }
 
+// Abandon ends the proposals of a shard that wait for All alone, as Unknown, if a voter has
+// stored none of what it lacks for a Timing.Lease. It is for a shell that cannot go on before
+// all its proposals have ended.
+type Abandon struct{ Shard uint32 }
+
 // Unreachable tells that packets for a node were lost or could not be sent.
 // Optional: it spares the wait for the next heartbeat's answer.
 type Unreachable struct{ Node uint64 }
@@ -145,6 +150,7 @@ func (SnapshotPart) input()  {}
 func (Resized) input()       {}
 func (Room) input()          {}
 func (Transfer) input()      {}
+func (Abandon) input()       {}
 func (Unreachable) input()   {}
 func (Broken) input()        {}
 

@@ -249,6 +249,23 @@ func (g *group) settleAhead(index uint64) {
 	}
 }
 
+// abandon gives up waiting for a voter that is away.
+func (m *Machine) abandon(in Abandon) error {
+	g, err := m.group(in.Shard)
+	away := func(mem member) bool {
+		return !mem.learner && !mem.lacks.IsZero() && m.now.Sub(mem.lacks) >= m.cfg.Timing.Lease
+	}
+	if err != nil || !slices.ContainsFunc(g.members, away) {
+		return err
+	}
+	for _, p := range g.waitingAll {
+		g.ack(p, Unknown)
+	}
+	g.waitingAll = nil
+	m.touch(g)
+	return nil
+}
+
 func (g *group) ack(p proposal, r Result) {
 	a := Ack{Shard: g.shard, ID: p.id, Result: r}
 	if p.index != 0 {

@@ -99,6 +99,8 @@ func (m *Machine) Step(now time.Time, in Input) error {
 		return m.snapshotPart(in)
 	case Transfer:
 		return m.transferTo(in)
+	case Abandon:
+		return m.abandon(in)
 	case Unreachable:
 		return m.unreachable(in)
 	case Broken:
