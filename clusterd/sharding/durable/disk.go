@@ -131,8 +131,7 @@ func (d *disk) write(jobs []job) bool {
 			d.meter.refused = true
 			d.measure()
 		}
-		d.failing.Store(true)
-		if pause == retryFirst {
+		if !d.failing.Swap(true) {
 			d.fault(err)
 		}
 		timer := time.NewTimer(pause)

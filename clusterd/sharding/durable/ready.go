@@ -185,7 +185,8 @@ func (sh *shell) offer(now time.Time, p proposal) {
 // levelBits is how many bits of a proposal's id tell its level; the others are its number.
 const levelBits = 2
 
-// restartBits is how many bits of a run's number count its restarts in a term.
+// restartBits is how many bits of a run's number count its restarts in a term. More
+// restarts than that take the numbers of the next term.
 const restartBits = 20
 
 // snapshot takes a picture of a shard and has it written.

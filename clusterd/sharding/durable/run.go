@@ -29,7 +29,6 @@ func (sh *shell) changeRole(r groups.RoleChange) {
 		sh.ends[shard].Store(0)
 		sh.endRun(shard)
 		delete(sh.unhealthy, shard)
-		l.restarts = 0
 		sh.setLost(shard, time.Now())
 	}
 	if r.Role == groups.Primary {
@@ -76,7 +75,8 @@ func (sh *shell) tellWaiting(now time.Time) {
 // term: it reads the shard's state as it is applied.
 func (sh *shell) beginRun(shard int) {
 	l := &sh.locals[shard]
-	if l.role.Role != groups.Primary || l.run != 0 || l.open > 0 {
+	rep := l.replica.Load()
+	if l.role.Role != groups.Primary || l.run != 0 || l.open > 0 || rep == nil {
 		return
 	}
 	if l.home == nil {
@@ -88,10 +88,8 @@ func (sh *shell) beginRun(shard int) {
 		l.home = h
 	}
 	delete(sh.unhealthy, shard)
-	l.run = l.role.Term<<restartBits | l.restarts
-	l.restarts = (l.restarts + 1) & (1<<restartBits - 1)
-	l.told = progress{}
-	run, rep := l.run, l.replica.Load()
+	run := max(l.role.Term<<restartBits, l.lastRun+1, rep.run+1) // the replicas skip the commands of a lower one
+	l.run, l.lastRun, l.told = run, run, progress{}
 	l.home.tell(func(n *news) { n.turns, n.progress = append(n.turns, turn{run: run, rep: rep}), progress{} })
 	sh.moved = append(sh.moved, shard)
 	sh.svc.groups.Direct(shard, sh.node(sh.self), l.role.Term, l.home) // what waits goes on with the lease

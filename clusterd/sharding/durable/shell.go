@@ -99,7 +99,7 @@ type local struct {
 	// Owned by the goroutine.
 	role     groups.RoleChange
 	run      uint64               // what the home runs; 0 = nothing
-	restarts uint64               // of the run in this term
+	lastRun  uint64               // that began here
 	open     int                  // proposals without an Ack
 	own      []*durablepb.Command // of the run, in the log and not yet applied
 	closing  bool                 // a proposal was refused: the run ends when open is 0

@@ -166,12 +166,50 @@ func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 		t.Fatal("no primary")
 	}
 	sh.input(now, groups.Plan{View: 1, Rows: []groups.PlanRow{{Members: []uint64{sh.self, other}, Primary: other}}})
-	told := false
-	for range 3 {
-		told = len(sh.machine.Ready().Leases) > 0 || told
+	sh.ends[0].Store(int64(time.Hour))
+	sh.membership.byID, sh.membership.present = map[uint64]host{other: {node: member.Node{Address: "a:1"}}}, map[string]bool{"a:1": true}
+	var serves []bool
+	link := inlet{func(string, any) { serves = append(serves, sh.mayServe(0)) }}
+	sh.svc.sys.Proto().ProcessRegistry.Add(link, groupPrefix+shownID(other)+"/"+shownID(sh.self))
+	sh.pump(now)
+	if len(serves) != 1 || serves[0] {
+		t.Errorf("the home may serve as each packet leaves: got %v, want one packet and no lease", serves)
 	}
-	if sh.machine.CanServe(0, now) || !told {
-		t.Errorf("primary %v, homes are told %v, want a lease that is over and known to be", sh.machine.CanServe(0, now), told)
+}
+
+// TestManyRunsInOneTerm: a primary has begun as many runs as its term has numbers. The
+// replicas would skip the commands of a run with a lower number, though they are acknowledged.
+func TestManyRunsInOneTerm(t *testing.T) {
+	sh := newStillShell(t, new(store.Memory))
+	h := &home{svc: sh.svc, news: news{told: true}} // nobody reads them but this test
+	l, rep := &sh.locals[0], newReplica(0, sh.span())
+	l.replica.Store(rep)
+	l.home, l.role = h, groups.RoleChange{Role: groups.Primary, Term: 2}
+	for n := range 1<<restartBits + 2 {
+		sh.beginRun(0)
+		if !rep.commit(&durablepb.Command{Run: l.run, Seq: 1}) {
+			t.Fatalf("the first command of run %d is skipped", n)
+		}
+		l.run, h.news.turns, sh.moved = 0, h.news.turns[:0], sh.moved[:0]
+	}
+	sh.locals[0] = local{home: h, role: groups.RoleChange{Role: groups.Primary, Term: 3}} // as on the next primary
+	l.replica.Store(rep)
+	if sh.beginRun(0); !rep.commit(&durablepb.Command{Run: l.run, Seq: 1}) {
+		t.Error("the first command of the next term is skipped")
+	}
+}
+
+// TestFaultAfterASnapshotWasGivenUp: a full disk is reported also where the batch had a snapshot,
+// which is left out first.
+func TestFaultAfterASnapshotWasGivenUp(t *testing.T) {
+	var told error
+	d := &disk{
+		store: &store.Memory{Fault: func([]store.Op, bool) error { return store.ErrFull }},
+		fault: func(err error) { told = err }, look: func(gauge) {}, quit: make(chan struct{}),
+	}
+	close(d.quit)
+	if d.write([]job{{fail: func() {}}, {sync: true}}); !errors.Is(told, store.ErrFull) {
+		t.Errorf("got %v, want ErrFull", told)
 	}
 }
 
