@@ -292,7 +292,13 @@ func (h *home) fire(t *timer, now time.Time) {
 		return // a program that hosts it comes with another primary
 	}
 	m := &call{k, t.key.id, fire{t}, nil, now, nil}
-	if set, ok := h.entity(m).rec.timer(t.name); ok && set.run == t.run && set.seq == t.seq || h.svc.cfg.without.arming {
+	e := h.entity(m)
+	set, ok := e.rec.timer(t.name)
+	if ok = ok && set.run == t.run && set.seq == t.seq; ok && e.fault == nil {
+		h.prepare(e, m)
+		_, ok = e.rec.timer(t.name) // Started may have cancelled it
+	}
+	if ok || h.svc.cfg.without.arming {
 		h.handle(m)
 	}
 }

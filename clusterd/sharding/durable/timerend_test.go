@@ -114,3 +114,23 @@ func TestTimerComesAgainBesideABrokenEntity(t *testing.T) {
 		}
 	}, kind)
 }
+
+// TestTimerCancelledByItsOwnStart: a timer starts its entity, whose Started cancels it.
+func TestTimerCancelledByItsOwnStart(t *testing.T) {
+	rung := false
+	kind := script{
+		started: func(c *durable.Context, _ *int64) error { c.Cancel("t"); return nil },
+		receive: func(c *durable.Context, _ *int64, m int64) error {
+			if rung = m == 2; rung {
+				return nil
+			}
+			return c.After(24*time.Hour, "t", wrapperspb.Int64(2))
+		},
+	}.kind("clock")
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		kind.Ref(k.System(), "c").Tell(wrapperspb.Int64(1))
+		if k.Advance(25 * time.Hour); rung {
+			k.Error("the message of the cancelled timer came")
+		}
+	}, kind)
+}
