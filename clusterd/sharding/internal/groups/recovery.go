@@ -198,8 +198,11 @@ func (g *group) answerRecoveries() {
 				return
 			}
 			end := g.end()
-			a.Term, a.LastTerm, a.Last, a.Lost = g.term, end.term, end.index, g.lost
 			a.Voters, a.Former = g.votersInLog()
+			if end.less(g.mark) { // it answers for what it had, whose voters it does not know
+				end, a.Voters, a.Former = g.mark, nil, nil
+			}
+			a.Term, a.LastTerm, a.Last, a.Lost = g.term, end.term, end.index, g.lost
 			g.post(to, &groupspb.Item{Recovered: a}, 0)
 		}})
 	}
@@ -274,8 +277,8 @@ func (g *group) receiveRecovered(from uint64, in *groupspb.Recovered) error {
 	return nil
 }
 
-// newest is the answer with the newest log, or this replica's own. Of equal logs it is
-// that of a node that knows the newest configuration to be committed.
+// newest is the answer with the newest log, or this replica's own; a mark is no log. Of equal
+// logs it is that of a node that knows the newest configuration to be committed.
 func (g *group) newest() *groupspb.Recovered {
 	end := g.end()
 	best := &groupspb.Recovered{LastTerm: end.term, Last: end.index}
@@ -283,7 +286,7 @@ func (g *group) newest() *groupspb.Recovered {
 	for _, id := range slices.Sorted(maps.Keys(g.replies)) {
 		a := g.replies[id]
 		has, gets := position{best.LastTerm, best.Last}, position{a.LastTerm, a.Last}
-		if has.less(gets) || has == gets && len(a.Former) < len(best.Former) {
+		if len(a.Voters) > 0 && (has.less(gets) || has == gets && len(a.Former) < len(best.Former)) {
 			best = a
 		}
 	}

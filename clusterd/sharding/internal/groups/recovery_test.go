@@ -177,3 +177,25 @@ func TestStoredVoters(t *testing.T) {
 		t.Errorf("got %v of %+v", got, s)
 	}
 }
+
+// TestCopyAnswersACopy: a write is on nodes 1, 2 and 3 of five. The disk of 2 goes back, and it is
+// told by 1 what it lacks; then that of 3 does, and 1 is away. Node 2 must pass on what it was
+// told, or 3 would help to elect a primary without the write.
+func TestCopyAnswersACopy(t *testing.T) {
+	tr := newTestCluster(t, 5, Config{Shards: 1})
+	tr.create(0, 1, 2, 3, 4, 5)
+	tr.run(time.Second)
+	two, three := tr.node(2).disk.clone(), tr.node(3).disk.clone()
+	tr.drop = cutOff(4, 5)
+	tr.write(1, 0, Quorum, "x")
+	tr.drop = cutOff(1, 3)
+	tr.rewind(2, two, true)
+	end := tr.node(1).m.groups[0].end()
+	tr.node(2).m.groups[0].recovered(end, 0, false)
+	tr.rewind(3, three, true)
+	tr.drop = cutOff(1)
+	tr.run(30 * time.Second)
+	tr.drop = nil
+	tr.run(10 * time.Second)
+	tr.wantList("x;")
+}
