@@ -68,8 +68,11 @@ func (g *group) attachCommit(msg *raftpb.Message) {
 // adoptCommit commits the entry that a message names, if the log has it. The library takes that
 // from a leader only, so the sender passes for one and is then forgotten.
 func (g *group) adoptCommit(msg *raftpb.Message) {
-	if g.rn == nil || g.blank() || msg.GetCommit() <= g.commit || g.m.now.Before(g.guard) {
+	if g.rn == nil || msg.GetCommit() <= g.commit || g.m.now.Before(g.guard) {
 		return
+	}
+	if term, err := g.st.Term(msg.GetCommit()); err != nil || term != msg.GetRejectHint() {
+		return // a candidate would become a follower for nothing, at each try
 	}
 	g.guarded(func() {
 		_ = g.rn.Step(&raftpb.Message{
