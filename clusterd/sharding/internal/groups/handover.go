@@ -71,13 +71,12 @@ func (g *group) proceed() {
 		}
 		return
 	}
-	yields := g.yields()
-	if h.to == g.m.cfg.Self && g.quiet() && !yields {
+	now, yields := g.m.now, g.yields()
+	if h.to == g.m.cfg.Self && !yields && (g.quiet() || !now.Before(h.until)) { // what is open may need the member that recovers
 		g.term = max(g.term, g.renewal)
 		g.renew()
 		return
 	}
-	now := g.m.now
 	mem := g.member(h.to)
 	switch {
 	case h.sent && !now.Before(h.until):

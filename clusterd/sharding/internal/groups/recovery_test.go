@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
 // recoveryTrio is three nodes with a shard that 1 leads, and what their disks were
@@ -198,4 +200,21 @@ func TestCopyAnswersACopy(t *testing.T) {
 	tr.drop = nil
 	tr.run(10 * time.Second)
 	tr.wantList("x;")
+}
+
+// TestLateQuestionOfARecovery: node 3 is away, and a question of an earlier start of node 2 comes
+// while a write is under way. What 2 confirms does not count in this term, so the write cannot
+// end before the next one begins.
+func TestLateQuestionOfARecovery(t *testing.T) {
+	tr, _ := recoveryTrio(t)
+	tr.drop = cutOff(3)
+	tr.step(1, Propose{ID: 7, Level: Quorum, Data: []byte("a=2")})
+	if err := tr.node(1).m.groups[0].receiveRecovery(2, &groupspb.Recovery{Boot: 77}); err != nil {
+		t.Fatal(err)
+	}
+	tr.run(2 * time.Second)
+	tr.write(1, 0, Quorum, "333")
+	if got := tr.node(1).acks(3); len(got) != 1 || got[0].Result != Done {
+		t.Errorf("the next write: got %+v, want it done", got)
+	}
 }
