@@ -57,8 +57,8 @@ func TestOldTombstonesAreNotMergedAgain(t *testing.T) {
 	}
 }
 
-// A node does not know the age of the tombstones that it finds when it joins. If it leads a day
-// later, all of them are due at once.
+// A node that a released one welcomes does not know the age of the tombstones that it finds. If
+// it leads a day later, all of them are due at once.
 func TestPruningFitsIntoMessages(t *testing.T) {
 	p := newPump(t, 62)
 	const limit = 4 << 10
@@ -75,5 +75,35 @@ func TestPruningFitsIntoMessages(t *testing.T) {
 	p.until(10*time.Second, "all pruned", func() bool { return p.get("b").table.Len() == 2 })
 	if got := slices.Max(sizes); got > 4*limit {
 		t.Errorf("got a proposal that names %d bytes of pruned addresses, want at most %d", got, 4*limit)
+	}
+}
+
+// Each member is replaced long before a tombstone is due, so no leader has known one for so long.
+func TestYoungLeadersPrune(t *testing.T) {
+	const keep = 30 * time.Second
+	for name, limit := range map[string]int{"in a welcome": 0, "in pages": 1 << 10} {
+		t.Run(name, func(t *testing.T) {
+			p := newPump(t, 63)
+			p.config = func(c *Config) { c.Timing = Lan(); c.Timing.Tombstones, c.MaxMessage = keep, limit }
+			last := "a"
+			p.form(last)
+			p.bury(100)
+			buried, number := p.now, p.get(last).views.Decided.Number
+			for p.get(last).views.Decided.Floor < number {
+				if p.now.Sub(buried) > keep+10*time.Second {
+					t.Fatalf("got nothing pruned after %v, want it after %v", p.now.Sub(buried), keep)
+				}
+				p.run(3 * time.Second)
+				next := string(last[0] + 1)
+				p.join(next, last)
+				p.wantUp(5*time.Second, last, next)
+				p.leave(last)
+				p.wantUp(5*time.Second, next)
+				last = next
+			}
+			if got := p.now.Sub(buried); got < keep {
+				t.Errorf("got tombstones pruned after %v, want at least %v", got, keep)
+			}
+		})
 	}
 }

@@ -88,6 +88,7 @@ func (e *Engine) onWelcome(from member.Node, id member.Identity, w *Welcome) err
 		return malformed("welcome of %s to view %d", w.Record.Node, w.View.Number)
 	}
 	e.id = id
+	e.views.Inherit(w.Ages, e.now)
 	e.begin(w.View, w.Active, w.Record)
 	e.gossiper.SendFacts(from, factOf(e.own()))
 	return nil
@@ -202,6 +203,6 @@ func (e *Engine) welcome(n member.Node) {
 	if e.consensus.SendPages(n, 0, r, member.Identity{}) {
 		return // it asks for the facts when it has the view
 	}
-	e.send(n, &Welcome{View: e.views.Decided, Active: e.views.ActiveNumber(), Record: r})
+	e.send(n, &Welcome{View: e.views.Decided, Active: e.views.ActiveNumber(), Record: r, Ages: e.views.Ages(e.now)})
 	e.gossiper.SendAll(n)
 }

@@ -85,7 +85,7 @@ func (e *Engine) complete(a *partialView, view *member.View) error {
 	var whole Body
 	switch p := &a.Newest; {
 	case e.id.IsZero() && p.Record != nil:
-		whole = &Welcome{View: view, Active: p.Active, Record: p.Record}
+		whole = &Welcome{View: view, Active: p.Active, Record: p.Record, Ages: p.Ages}
 	case e.id.IsZero():
 		return ErrNotMember
 	case e.id != a.id:

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
@@ -95,6 +96,8 @@ func (w *Welcome) check() error {
 		return fmt.Errorf("welcome of %s, which was removed", w.Record.Node)
 	case w.Active > w.View.Number:
 		return fmt.Errorf("view %d active before it is decided", w.Active)
+	case w.Ages != nil && slices.ContainsFunc(w.Ages.Views, func(a Age) bool { return a.Number > w.View.Number }):
+		return fmt.Errorf("welcome to view %d with the age of a later one", w.View.Number)
 	}
 	return nil
 }

@@ -1,6 +1,8 @@
 package message
 
 import (
+	"time"
+
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
@@ -65,6 +67,20 @@ type Welcome struct {
 	View   *member.View   // the newest decided view
 	Active uint64         // number of the newest active view
 	Record *member.Record // of the receiver
+	Ages   *Ages          // nil = the sender does not tell them
+}
+
+// Ages tells a joiner how old the views before its time are, and so their tombstones.
+// Without that none would be pruned where no member lives as long as a tombstone.
+type Ages struct {
+	Views []Age // some of them, oldest first
+}
+
+// Age says that a view, and so each one before it, was decided at least so long ago. It is a
+// duration because the clocks of two nodes cannot be compared.
+type Age struct {
+	Number uint64
+	Age    time.Duration
 }
 
 // Leg is the part of a broadcast's way that its receiver takes on.

@@ -19,6 +19,7 @@ type Page struct {
 	Active  uint64             // number of the newest active view
 
 	Record *member.Record  // of the receiver, which becomes a member by the view; nil = it is one
+	Ages   *Ages           // with Record, as in a Welcome
 	From   member.Identity // of the receiver before a recovery; zero = there was none
 
 	// What it is a part of. A receiver in the same process (there are thousands

@@ -28,9 +28,9 @@ func (a *PartialView) Take(p *Page) (added bool, err error) {
 	case a.extent != extent:
 		return false, fmt.Errorf("page of a view of %v entries, others say %v", extent, a.extent)
 	}
-	record, former := cmp.Or(p.Record, a.Newest.Record), cmp.Or(p.From, a.Newest.From)
+	record, ages, former := cmp.Or(p.Record, a.Newest.Record), cmp.Or(p.Ages, a.Newest.Ages), cmp.Or(p.From, a.Newest.From)
 	a.Newest = *p
-	a.Newest.Record, a.Newest.From = record, former
+	a.Newest.Record, a.Newest.Ages, a.Newest.From = record, ages, former
 	if a.whole != p.whole {
 		a.whole = nil
 	}

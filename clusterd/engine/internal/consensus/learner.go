@@ -140,6 +140,9 @@ func (c *Consensus) SendPages(to member.Node, first int, r *member.Record, from 
 	}
 	for _, p := range list {
 		p.Active, p.Record, p.From = c.views.ActiveNumber(), r, from
+		if r != nil {
+			p.Ages = c.views.Ages(c.now())
+		}
 		c.node.Send(to, p)
 	}
 	return true

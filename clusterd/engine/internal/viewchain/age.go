@@ -5,9 +5,10 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/engine/message"
 )
 
-// age tells when a view was learnt to be decided.
+// age tells when a view was learnt to be decided, here or by a member before this one.
 type age struct {
 	number uint64
 	at     time.Time
@@ -25,6 +26,26 @@ func (c *Chain) grow(number uint64, now time.Time, keep time.Duration) {
 	}
 	for len(c.ages) > 1 && now.Sub(c.ages[1].at) > keep {
 		c.ages = c.ages[1:]
+	}
+}
+
+// Ages returns what a joiner is told of them.
+func (c *Chain) Ages(now time.Time) *message.Ages {
+	told := &message.Ages{}
+	for _, a := range c.ages {
+		told.Views = append(told.Views, message.Age{Number: a.number, Age: now.Sub(a.at)})
+	}
+	return told
+}
+
+// Inherit takes what a joiner was told, before it learns its first view. The time that the
+// message took is not counted, so no view seems older than it is.
+func (c *Chain) Inherit(told *message.Ages, now time.Time) {
+	if told == nil {
+		return
+	}
+	for _, a := range told.Views {
+		c.ages = append(c.ages, age{a.Number, now.Add(-a.Age)})
 	}
 }
 

@@ -1878,6 +1878,7 @@ type Welcome struct {
 	View          *View                  `protobuf:"bytes,1,opt,name=view,proto3" json:"view,omitempty"`
 	Active        uint64                 `protobuf:"varint,2,opt,name=active,proto3" json:"active,omitempty"`
 	Record        *Record                `protobuf:"bytes,3,opt,name=record,proto3" json:"record,omitempty"`
+	Ages          *Ages                  `protobuf:"bytes,4,opt,name=ages,proto3" json:"ages,omitempty"` // optional
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1933,6 +1934,110 @@ func (x *Welcome) GetRecord() *Record {
 	return nil
 }
 
+func (x *Welcome) GetAges() *Ages {
+	if x != nil {
+		return x.Ages
+	}
+	return nil
+}
+
+// Ages tells a joiner how old some views are, and so their tombstones.
+type Ages struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Views         []*Age                 `protobuf:"bytes,1,rep,name=views,proto3" json:"views,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Ages) Reset() {
+	*x = Ages{}
+	mi := &file_pando_clusterd_control_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Ages) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Ages) ProtoMessage() {}
+
+func (x *Ages) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_clusterd_control_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Ages.ProtoReflect.Descriptor instead.
+func (*Ages) Descriptor() ([]byte, []int) {
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *Ages) GetViews() []*Age {
+	if x != nil {
+		return x.Views
+	}
+	return nil
+}
+
+type Age struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Age           int64                  `protobuf:"varint,2,opt,name=age,proto3" json:"age,omitempty"` // nanoseconds
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Age) Reset() {
+	*x = Age{}
+	mi := &file_pando_clusterd_control_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Age) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Age) ProtoMessage() {}
+
+func (x *Age) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_clusterd_control_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Age.ProtoReflect.Descriptor instead.
+func (*Age) Descriptor() ([]byte, []int) {
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *Age) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *Age) GetAge() int64 {
+	if x != nil {
+		return x.Age
+	}
+	return 0
+}
+
 // Patch is a view as the difference to the one before it.
 type Patch struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1949,7 +2054,7 @@ type Patch struct {
 
 func (x *Patch) Reset() {
 	*x = Patch{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[20]
+	mi := &file_pando_clusterd_control_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1961,7 +2066,7 @@ func (x *Patch) String() string {
 func (*Patch) ProtoMessage() {}
 
 func (x *Patch) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[20]
+	mi := &file_pando_clusterd_control_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1974,7 +2079,7 @@ func (x *Patch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Patch.ProtoReflect.Descriptor instead.
 func (*Patch) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{20}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Patch) GetBase() uint64 {
@@ -2037,7 +2142,7 @@ type Leg struct {
 
 func (x *Leg) Reset() {
 	*x = Leg{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[21]
+	mi := &file_pando_clusterd_control_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2049,7 +2154,7 @@ func (x *Leg) String() string {
 func (*Leg) ProtoMessage() {}
 
 func (x *Leg) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[21]
+	mi := &file_pando_clusterd_control_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2062,7 +2167,7 @@ func (x *Leg) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Leg.ProtoReflect.Descriptor instead.
 func (*Leg) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{21}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Leg) GetTicket() uint64 {
@@ -2091,7 +2196,7 @@ type Tally struct {
 
 func (x *Tally) Reset() {
 	*x = Tally{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[22]
+	mi := &file_pando_clusterd_control_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2103,7 +2208,7 @@ func (x *Tally) String() string {
 func (*Tally) ProtoMessage() {}
 
 func (x *Tally) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[22]
+	mi := &file_pando_clusterd_control_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2116,7 +2221,7 @@ func (x *Tally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tally.ProtoReflect.Descriptor instead.
 func (*Tally) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{22}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Tally) GetTicket() uint64 {
@@ -2152,7 +2257,7 @@ type Known struct {
 
 func (x *Known) Reset() {
 	*x = Known{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[23]
+	mi := &file_pando_clusterd_control_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2164,7 +2269,7 @@ func (x *Known) String() string {
 func (*Known) ProtoMessage() {}
 
 func (x *Known) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[23]
+	mi := &file_pando_clusterd_control_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2177,7 +2282,7 @@ func (x *Known) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Known.ProtoReflect.Descriptor instead.
 func (*Known) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{23}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Known) GetTerm() *Term {
@@ -2213,7 +2318,7 @@ type Lack struct {
 
 func (x *Lack) Reset() {
 	*x = Lack{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[24]
+	mi := &file_pando_clusterd_control_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2225,7 +2330,7 @@ func (x *Lack) String() string {
 func (*Lack) ProtoMessage() {}
 
 func (x *Lack) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[24]
+	mi := &file_pando_clusterd_control_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2238,7 +2343,7 @@ func (x *Lack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lack.ProtoReflect.Descriptor instead.
 func (*Lack) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{24}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Lack) GetNumber() uint64 {
@@ -2275,13 +2380,14 @@ type Page struct {
 	Active        uint64                 `protobuf:"varint,8,opt,name=active,proto3" json:"active,omitempty"`
 	Record        *Record                `protobuf:"bytes,9,opt,name=record,proto3" json:"record,omitempty"`
 	From          *Identity              `protobuf:"bytes,10,opt,name=from,proto3" json:"from,omitempty"`
+	Ages          *Ages                  `protobuf:"bytes,11,opt,name=ages,proto3" json:"ages,omitempty"` // optional
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[25]
+	mi := &file_pando_clusterd_control_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2293,7 +2399,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[25]
+	mi := &file_pando_clusterd_control_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2306,7 +2412,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{25}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Page) GetHead() *View {
@@ -2379,6 +2485,13 @@ func (x *Page) GetFrom() *Identity {
 	return nil
 }
 
+func (x *Page) GetAges() *Ages {
+	if x != nil {
+		return x.Ages
+	}
+	return nil
+}
+
 type ReadWave struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          *Term                  `protobuf:"bytes,1,opt,name=term,proto3" json:"term,omitempty"`
@@ -2390,7 +2503,7 @@ type ReadWave struct {
 
 func (x *ReadWave) Reset() {
 	*x = ReadWave{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[26]
+	mi := &file_pando_clusterd_control_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2402,7 +2515,7 @@ func (x *ReadWave) String() string {
 func (*ReadWave) ProtoMessage() {}
 
 func (x *ReadWave) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[26]
+	mi := &file_pando_clusterd_control_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2415,7 +2528,7 @@ func (x *ReadWave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadWave.ProtoReflect.Descriptor instead.
 func (*ReadWave) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{26}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ReadWave) GetTerm() *Term {
@@ -2453,7 +2566,7 @@ type Promise struct {
 
 func (x *Promise) Reset() {
 	*x = Promise{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[27]
+	mi := &file_pando_clusterd_control_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2465,7 +2578,7 @@ func (x *Promise) String() string {
 func (*Promise) ProtoMessage() {}
 
 func (x *Promise) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[27]
+	mi := &file_pando_clusterd_control_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2478,7 +2591,7 @@ func (x *Promise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promise.ProtoReflect.Descriptor instead.
 func (*Promise) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{27}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Promise) GetTerm() *Term {
@@ -2534,7 +2647,7 @@ type WriteWave struct {
 
 func (x *WriteWave) Reset() {
 	*x = WriteWave{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[28]
+	mi := &file_pando_clusterd_control_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2546,7 +2659,7 @@ func (x *WriteWave) String() string {
 func (*WriteWave) ProtoMessage() {}
 
 func (x *WriteWave) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[28]
+	mi := &file_pando_clusterd_control_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2559,7 +2672,7 @@ func (x *WriteWave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteWave.ProtoReflect.Descriptor instead.
 func (*WriteWave) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{28}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *WriteWave) GetTerm() *Term {
@@ -2595,7 +2708,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[29]
+	mi := &file_pando_clusterd_control_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2607,7 +2720,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[29]
+	mi := &file_pando_clusterd_control_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2620,7 +2733,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{29}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Ack) GetTerm() *Term {
@@ -2661,7 +2774,7 @@ type WaveRefusal struct {
 
 func (x *WaveRefusal) Reset() {
 	*x = WaveRefusal{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[30]
+	mi := &file_pando_clusterd_control_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2673,7 +2786,7 @@ func (x *WaveRefusal) String() string {
 func (*WaveRefusal) ProtoMessage() {}
 
 func (x *WaveRefusal) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[30]
+	mi := &file_pando_clusterd_control_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2686,7 +2799,7 @@ func (x *WaveRefusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaveRefusal.ProtoReflect.Descriptor instead.
 func (*WaveRefusal) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{30}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *WaveRefusal) GetTerm() *Term {
@@ -2715,7 +2828,7 @@ type Commit struct {
 
 func (x *Commit) Reset() {
 	*x = Commit{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[31]
+	mi := &file_pando_clusterd_control_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2727,7 +2840,7 @@ func (x *Commit) String() string {
 func (*Commit) ProtoMessage() {}
 
 func (x *Commit) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[31]
+	mi := &file_pando_clusterd_control_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2740,7 +2853,7 @@ func (x *Commit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commit.ProtoReflect.Descriptor instead.
 func (*Commit) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{31}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Commit) GetView() *View {
@@ -2781,7 +2894,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[32]
+	mi := &file_pando_clusterd_control_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2793,7 +2906,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[32]
+	mi := &file_pando_clusterd_control_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2806,7 +2919,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{32}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Poll) GetView() uint64 {
@@ -2833,7 +2946,7 @@ type Vouch struct {
 
 func (x *Vouch) Reset() {
 	*x = Vouch{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[33]
+	mi := &file_pando_clusterd_control_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2845,7 +2958,7 @@ func (x *Vouch) String() string {
 func (*Vouch) ProtoMessage() {}
 
 func (x *Vouch) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[33]
+	mi := &file_pando_clusterd_control_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2858,7 +2971,7 @@ func (x *Vouch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vouch.ProtoReflect.Descriptor instead.
 func (*Vouch) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{33}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Vouch) GetView() uint64 {
@@ -2887,7 +3000,7 @@ type Seek struct {
 
 func (x *Seek) Reset() {
 	*x = Seek{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[34]
+	mi := &file_pando_clusterd_control_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2899,7 +3012,7 @@ func (x *Seek) String() string {
 func (*Seek) ProtoMessage() {}
 
 func (x *Seek) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[34]
+	mi := &file_pando_clusterd_control_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2912,7 +3025,7 @@ func (x *Seek) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seek.ProtoReflect.Descriptor instead.
 func (*Seek) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{34}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Seek) GetSubject() *Node {
@@ -2951,7 +3064,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[35]
+	mi := &file_pando_clusterd_control_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2963,7 +3076,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[35]
+	mi := &file_pando_clusterd_control_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2976,7 +3089,7 @@ func (x *Sign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sign.ProtoReflect.Descriptor instead.
 func (*Sign) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{35}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Sign) GetSubject() *Node {
@@ -3031,7 +3144,7 @@ type Gone struct {
 
 func (x *Gone) Reset() {
 	*x = Gone{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[36]
+	mi := &file_pando_clusterd_control_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3043,7 +3156,7 @@ func (x *Gone) String() string {
 func (*Gone) ProtoMessage() {}
 
 func (x *Gone) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[36]
+	mi := &file_pando_clusterd_control_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3056,7 +3169,7 @@ func (x *Gone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gone.ProtoReflect.Descriptor instead.
 func (*Gone) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{36}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Gone) GetView() uint64 {
@@ -3083,7 +3196,7 @@ type Pending struct {
 
 func (x *Pending) Reset() {
 	*x = Pending{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[37]
+	mi := &file_pando_clusterd_control_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3095,7 +3208,7 @@ func (x *Pending) String() string {
 func (*Pending) ProtoMessage() {}
 
 func (x *Pending) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[37]
+	mi := &file_pando_clusterd_control_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3108,7 +3221,7 @@ func (x *Pending) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pending.ProtoReflect.Descriptor instead.
 func (*Pending) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{37}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Pending) GetBallot() *Term {
@@ -3134,7 +3247,7 @@ type Ended struct {
 
 func (x *Ended) Reset() {
 	*x = Ended{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[38]
+	mi := &file_pando_clusterd_control_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3146,7 +3259,7 @@ func (x *Ended) String() string {
 func (*Ended) ProtoMessage() {}
 
 func (x *Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[38]
+	mi := &file_pando_clusterd_control_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3159,7 +3272,7 @@ func (x *Ended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ended.ProtoReflect.Descriptor instead.
 func (*Ended) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{38}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Ended) GetView() uint64 {
@@ -3179,7 +3292,7 @@ type Recovered struct {
 
 func (x *Recovered) Reset() {
 	*x = Recovered{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[39]
+	mi := &file_pando_clusterd_control_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3191,7 +3304,7 @@ func (x *Recovered) String() string {
 func (*Recovered) ProtoMessage() {}
 
 func (x *Recovered) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[39]
+	mi := &file_pando_clusterd_control_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3204,7 +3317,7 @@ func (x *Recovered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recovered.ProtoReflect.Descriptor instead.
 func (*Recovered) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{39}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Recovered) GetFrom() *Identity {
@@ -3233,7 +3346,7 @@ type Probe struct {
 
 func (x *Probe) Reset() {
 	*x = Probe{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[40]
+	mi := &file_pando_clusterd_control_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3245,7 +3358,7 @@ func (x *Probe) String() string {
 func (*Probe) ProtoMessage() {}
 
 func (x *Probe) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[40]
+	mi := &file_pando_clusterd_control_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3258,7 +3371,7 @@ func (x *Probe) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Probe.ProtoReflect.Descriptor instead.
 func (*Probe) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{40}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Probe) GetAsked() string {
@@ -3307,7 +3420,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[41]
+	mi := &file_pando_clusterd_control_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3319,7 +3432,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[41]
+	mi := &file_pando_clusterd_control_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3332,7 +3445,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{41}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Answer) GetAsked() string {
@@ -3419,7 +3532,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[42]
+	mi := &file_pando_clusterd_control_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3431,7 +3544,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[42]
+	mi := &file_pando_clusterd_control_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3444,7 +3557,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{42}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Join) GetName() string {
@@ -3500,7 +3613,7 @@ type Setting struct {
 
 func (x *Setting) Reset() {
 	*x = Setting{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[43]
+	mi := &file_pando_clusterd_control_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3512,7 +3625,7 @@ func (x *Setting) String() string {
 func (*Setting) ProtoMessage() {}
 
 func (x *Setting) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[43]
+	mi := &file_pando_clusterd_control_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3525,7 +3638,7 @@ func (x *Setting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Setting.ProtoReflect.Descriptor instead.
 func (*Setting) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{43}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Setting) GetKey() string {
@@ -3560,7 +3673,7 @@ type JoinRefusal struct {
 
 func (x *JoinRefusal) Reset() {
 	*x = JoinRefusal{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[44]
+	mi := &file_pando_clusterd_control_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3572,7 +3685,7 @@ func (x *JoinRefusal) String() string {
 func (*JoinRefusal) ProtoMessage() {}
 
 func (x *JoinRefusal) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[44]
+	mi := &file_pando_clusterd_control_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3585,7 +3698,7 @@ func (x *JoinRefusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRefusal.ProtoReflect.Descriptor instead.
 func (*JoinRefusal) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{44}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *JoinRefusal) GetCode() uint32 {
@@ -3625,7 +3738,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[45]
+	mi := &file_pando_clusterd_control_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3637,7 +3750,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[45]
+	mi := &file_pando_clusterd_control_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3650,7 +3763,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{45}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Invite) GetAsked() string {
@@ -3720,7 +3833,7 @@ type Look struct {
 
 func (x *Look) Reset() {
 	*x = Look{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[46]
+	mi := &file_pando_clusterd_control_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3732,7 +3845,7 @@ func (x *Look) String() string {
 func (*Look) ProtoMessage() {}
 
 func (x *Look) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[46]
+	mi := &file_pando_clusterd_control_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3745,7 +3858,7 @@ func (x *Look) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Look.ProtoReflect.Descriptor instead.
 func (*Look) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{46}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Look) GetOwn() *Identity {
@@ -3782,7 +3895,7 @@ type Reached struct {
 
 func (x *Reached) Reset() {
 	*x = Reached{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[47]
+	mi := &file_pando_clusterd_control_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3794,7 +3907,7 @@ func (x *Reached) String() string {
 func (*Reached) ProtoMessage() {}
 
 func (x *Reached) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[47]
+	mi := &file_pando_clusterd_control_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3807,7 +3920,7 @@ func (x *Reached) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reached.ProtoReflect.Descriptor instead.
 func (*Reached) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{47}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Reached) GetOwn() *Identity {
@@ -3857,7 +3970,7 @@ type Yielding struct {
 
 func (x *Yielding) Reset() {
 	*x = Yielding{}
-	mi := &file_pando_clusterd_control_proto_msgTypes[48]
+	mi := &file_pando_clusterd_control_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3869,7 +3982,7 @@ func (x *Yielding) String() string {
 func (*Yielding) ProtoMessage() {}
 
 func (x *Yielding) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_clusterd_control_proto_msgTypes[48]
+	mi := &file_pando_clusterd_control_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3882,7 +3995,7 @@ func (x *Yielding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Yielding.ProtoReflect.Descriptor instead.
 func (*Yielding) Descriptor() ([]byte, []int) {
-	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{48}
+	return file_pando_clusterd_control_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Yielding) GetOwn() *Identity {
@@ -4051,11 +4164,17 @@ const file_pando_clusterd_control_proto_rawDesc = "" +
 	"\x06ticket\x18\t \x01(\x04R\x06ticket\"Q\n" +
 	"\x06Rumour\x12/\n" +
 	"\x06origin\x18\x01 \x01(\v2\x17.pando.clusterd.v1.NodeR\x06origin\x12\x16\n" +
-	"\x06number\x18\x02 \x01(\x04R\x06number\"\x81\x01\n" +
+	"\x06number\x18\x02 \x01(\x04R\x06number\"\xae\x01\n" +
 	"\aWelcome\x12+\n" +
 	"\x04view\x18\x01 \x01(\v2\x17.pando.clusterd.v1.ViewR\x04view\x12\x16\n" +
 	"\x06active\x18\x02 \x01(\x04R\x06active\x121\n" +
-	"\x06record\x18\x03 \x01(\v2\x19.pando.clusterd.v1.RecordR\x06record\"\x9c\x02\n" +
+	"\x06record\x18\x03 \x01(\v2\x19.pando.clusterd.v1.RecordR\x06record\x12+\n" +
+	"\x04ages\x18\x04 \x01(\v2\x17.pando.clusterd.v1.AgesR\x04ages\"4\n" +
+	"\x04Ages\x12,\n" +
+	"\x05views\x18\x01 \x03(\v2\x16.pando.clusterd.v1.AgeR\x05views\"/\n" +
+	"\x03Age\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x10\n" +
+	"\x03age\x18\x02 \x01(\x03R\x03age\"\x9c\x02\n" +
 	"\x05Patch\x12\x12\n" +
 	"\x04base\x18\x01 \x01(\x04R\x04base\x124\n" +
 	"\tbase_term\x18\x02 \x01(\v2\x17.pando.clusterd.v1.TermR\bbaseTerm\x12+\n" +
@@ -4078,7 +4197,7 @@ const file_pando_clusterd_control_proto_rawDesc = "" +
 	"\x04Lack\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12+\n" +
 	"\x04term\x18\x02 \x01(\v2\x17.pando.clusterd.v1.TermR\x04term\x12\x14\n" +
-	"\x05first\x18\x03 \x01(\rR\x05first\"\xf7\x02\n" +
+	"\x05first\x18\x03 \x01(\rR\x05first\"\xa4\x03\n" +
 	"\x04Page\x12+\n" +
 	"\x04head\x18\x01 \x01(\v2\x17.pando.clusterd.v1.ViewR\x04head\x12\x18\n" +
 	"\amembers\x18\x02 \x01(\rR\amembers\x12\x16\n" +
@@ -4090,7 +4209,8 @@ const file_pando_clusterd_control_proto_rawDesc = "" +
 	"\x06active\x18\b \x01(\x04R\x06active\x121\n" +
 	"\x06record\x18\t \x01(\v2\x19.pando.clusterd.v1.RecordR\x06record\x12/\n" +
 	"\x04from\x18\n" +
-	" \x01(\v2\x1b.pando.clusterd.v1.IdentityR\x04from\"u\n" +
+	" \x01(\v2\x1b.pando.clusterd.v1.IdentityR\x04from\x12+\n" +
+	"\x04ages\x18\v \x01(\v2\x17.pando.clusterd.v1.AgesR\x04ages\"u\n" +
 	"\bReadWave\x12+\n" +
 	"\x04term\x18\x01 \x01(\v2\x17.pando.clusterd.v1.TermR\x04term\x12\x12\n" +
 	"\x04base\x18\x02 \x01(\x04R\x04base\x12(\n" +
@@ -4218,7 +4338,7 @@ func file_pando_clusterd_control_proto_rawDescGZIP() []byte {
 	return file_pando_clusterd_control_proto_rawDescData
 }
 
-var file_pando_clusterd_control_proto_msgTypes = make([]protoimpl.MessageInfo, 49)
+var file_pando_clusterd_control_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
 var file_pando_clusterd_control_proto_goTypes = []any{
 	(*Packet)(nil),      // 0: pando.clusterd.v1.Packet
 	(*Node)(nil),        // 1: pando.clusterd.v1.Node
@@ -4240,35 +4360,37 @@ var file_pando_clusterd_control_proto_goTypes = []any{
 	(*Note)(nil),        // 17: pando.clusterd.v1.Note
 	(*Rumour)(nil),      // 18: pando.clusterd.v1.Rumour
 	(*Welcome)(nil),     // 19: pando.clusterd.v1.Welcome
-	(*Patch)(nil),       // 20: pando.clusterd.v1.Patch
-	(*Leg)(nil),         // 21: pando.clusterd.v1.Leg
-	(*Tally)(nil),       // 22: pando.clusterd.v1.Tally
-	(*Known)(nil),       // 23: pando.clusterd.v1.Known
-	(*Lack)(nil),        // 24: pando.clusterd.v1.Lack
-	(*Page)(nil),        // 25: pando.clusterd.v1.Page
-	(*ReadWave)(nil),    // 26: pando.clusterd.v1.ReadWave
-	(*Promise)(nil),     // 27: pando.clusterd.v1.Promise
-	(*WriteWave)(nil),   // 28: pando.clusterd.v1.WriteWave
-	(*Ack)(nil),         // 29: pando.clusterd.v1.Ack
-	(*WaveRefusal)(nil), // 30: pando.clusterd.v1.WaveRefusal
-	(*Commit)(nil),      // 31: pando.clusterd.v1.Commit
-	(*Poll)(nil),        // 32: pando.clusterd.v1.Poll
-	(*Vouch)(nil),       // 33: pando.clusterd.v1.Vouch
-	(*Seek)(nil),        // 34: pando.clusterd.v1.Seek
-	(*Sign)(nil),        // 35: pando.clusterd.v1.Sign
-	(*Gone)(nil),        // 36: pando.clusterd.v1.Gone
-	(*Pending)(nil),     // 37: pando.clusterd.v1.Pending
-	(*Ended)(nil),       // 38: pando.clusterd.v1.Ended
-	(*Recovered)(nil),   // 39: pando.clusterd.v1.Recovered
-	(*Probe)(nil),       // 40: pando.clusterd.v1.Probe
-	(*Answer)(nil),      // 41: pando.clusterd.v1.Answer
-	(*Join)(nil),        // 42: pando.clusterd.v1.Join
-	(*Setting)(nil),     // 43: pando.clusterd.v1.Setting
-	(*JoinRefusal)(nil), // 44: pando.clusterd.v1.JoinRefusal
-	(*Invite)(nil),      // 45: pando.clusterd.v1.Invite
-	(*Look)(nil),        // 46: pando.clusterd.v1.Look
-	(*Reached)(nil),     // 47: pando.clusterd.v1.Reached
-	(*Yielding)(nil),    // 48: pando.clusterd.v1.Yielding
+	(*Ages)(nil),        // 20: pando.clusterd.v1.Ages
+	(*Age)(nil),         // 21: pando.clusterd.v1.Age
+	(*Patch)(nil),       // 22: pando.clusterd.v1.Patch
+	(*Leg)(nil),         // 23: pando.clusterd.v1.Leg
+	(*Tally)(nil),       // 24: pando.clusterd.v1.Tally
+	(*Known)(nil),       // 25: pando.clusterd.v1.Known
+	(*Lack)(nil),        // 26: pando.clusterd.v1.Lack
+	(*Page)(nil),        // 27: pando.clusterd.v1.Page
+	(*ReadWave)(nil),    // 28: pando.clusterd.v1.ReadWave
+	(*Promise)(nil),     // 29: pando.clusterd.v1.Promise
+	(*WriteWave)(nil),   // 30: pando.clusterd.v1.WriteWave
+	(*Ack)(nil),         // 31: pando.clusterd.v1.Ack
+	(*WaveRefusal)(nil), // 32: pando.clusterd.v1.WaveRefusal
+	(*Commit)(nil),      // 33: pando.clusterd.v1.Commit
+	(*Poll)(nil),        // 34: pando.clusterd.v1.Poll
+	(*Vouch)(nil),       // 35: pando.clusterd.v1.Vouch
+	(*Seek)(nil),        // 36: pando.clusterd.v1.Seek
+	(*Sign)(nil),        // 37: pando.clusterd.v1.Sign
+	(*Gone)(nil),        // 38: pando.clusterd.v1.Gone
+	(*Pending)(nil),     // 39: pando.clusterd.v1.Pending
+	(*Ended)(nil),       // 40: pando.clusterd.v1.Ended
+	(*Recovered)(nil),   // 41: pando.clusterd.v1.Recovered
+	(*Probe)(nil),       // 42: pando.clusterd.v1.Probe
+	(*Answer)(nil),      // 43: pando.clusterd.v1.Answer
+	(*Join)(nil),        // 44: pando.clusterd.v1.Join
+	(*Setting)(nil),     // 45: pando.clusterd.v1.Setting
+	(*JoinRefusal)(nil), // 46: pando.clusterd.v1.JoinRefusal
+	(*Invite)(nil),      // 47: pando.clusterd.v1.Invite
+	(*Look)(nil),        // 48: pando.clusterd.v1.Look
+	(*Reached)(nil),     // 49: pando.clusterd.v1.Reached
+	(*Yielding)(nil),    // 50: pando.clusterd.v1.Yielding
 }
 var file_pando_clusterd_control_proto_depIdxs = []int32{
 	1,   // 0: pando.clusterd.v1.Packet.to:type_name -> pando.clusterd.v1.Node
@@ -4278,32 +4400,32 @@ var file_pando_clusterd_control_proto_depIdxs = []int32{
 	14,  // 4: pando.clusterd.v1.Packet.request:type_name -> pando.clusterd.v1.Request
 	15,  // 5: pando.clusterd.v1.Packet.delta:type_name -> pando.clusterd.v1.Delta
 	19,  // 6: pando.clusterd.v1.Packet.welcome:type_name -> pando.clusterd.v1.Welcome
-	26,  // 7: pando.clusterd.v1.Packet.read_wave:type_name -> pando.clusterd.v1.ReadWave
-	27,  // 8: pando.clusterd.v1.Packet.promise:type_name -> pando.clusterd.v1.Promise
-	28,  // 9: pando.clusterd.v1.Packet.write_wave:type_name -> pando.clusterd.v1.WriteWave
-	29,  // 10: pando.clusterd.v1.Packet.ack:type_name -> pando.clusterd.v1.Ack
-	30,  // 11: pando.clusterd.v1.Packet.wave_refusal:type_name -> pando.clusterd.v1.WaveRefusal
-	31,  // 12: pando.clusterd.v1.Packet.commit:type_name -> pando.clusterd.v1.Commit
-	36,  // 13: pando.clusterd.v1.Packet.gone:type_name -> pando.clusterd.v1.Gone
-	32,  // 14: pando.clusterd.v1.Packet.poll:type_name -> pando.clusterd.v1.Poll
-	33,  // 15: pando.clusterd.v1.Packet.vouch:type_name -> pando.clusterd.v1.Vouch
-	37,  // 16: pando.clusterd.v1.Packet.pending:type_name -> pando.clusterd.v1.Pending
-	38,  // 17: pando.clusterd.v1.Packet.ended:type_name -> pando.clusterd.v1.Ended
-	39,  // 18: pando.clusterd.v1.Packet.recovered:type_name -> pando.clusterd.v1.Recovered
+	28,  // 7: pando.clusterd.v1.Packet.read_wave:type_name -> pando.clusterd.v1.ReadWave
+	29,  // 8: pando.clusterd.v1.Packet.promise:type_name -> pando.clusterd.v1.Promise
+	30,  // 9: pando.clusterd.v1.Packet.write_wave:type_name -> pando.clusterd.v1.WriteWave
+	31,  // 10: pando.clusterd.v1.Packet.ack:type_name -> pando.clusterd.v1.Ack
+	32,  // 11: pando.clusterd.v1.Packet.wave_refusal:type_name -> pando.clusterd.v1.WaveRefusal
+	33,  // 12: pando.clusterd.v1.Packet.commit:type_name -> pando.clusterd.v1.Commit
+	38,  // 13: pando.clusterd.v1.Packet.gone:type_name -> pando.clusterd.v1.Gone
+	34,  // 14: pando.clusterd.v1.Packet.poll:type_name -> pando.clusterd.v1.Poll
+	35,  // 15: pando.clusterd.v1.Packet.vouch:type_name -> pando.clusterd.v1.Vouch
+	39,  // 16: pando.clusterd.v1.Packet.pending:type_name -> pando.clusterd.v1.Pending
+	40,  // 17: pando.clusterd.v1.Packet.ended:type_name -> pando.clusterd.v1.Ended
+	41,  // 18: pando.clusterd.v1.Packet.recovered:type_name -> pando.clusterd.v1.Recovered
 	16,  // 19: pando.clusterd.v1.Packet.aside:type_name -> pando.clusterd.v1.Aside
-	23,  // 20: pando.clusterd.v1.Packet.known:type_name -> pando.clusterd.v1.Known
-	24,  // 21: pando.clusterd.v1.Packet.lack:type_name -> pando.clusterd.v1.Lack
-	25,  // 22: pando.clusterd.v1.Packet.page:type_name -> pando.clusterd.v1.Page
-	34,  // 23: pando.clusterd.v1.Packet.seek:type_name -> pando.clusterd.v1.Seek
-	35,  // 24: pando.clusterd.v1.Packet.sign:type_name -> pando.clusterd.v1.Sign
-	40,  // 25: pando.clusterd.v1.Packet.probe:type_name -> pando.clusterd.v1.Probe
-	41,  // 26: pando.clusterd.v1.Packet.answer:type_name -> pando.clusterd.v1.Answer
-	42,  // 27: pando.clusterd.v1.Packet.join:type_name -> pando.clusterd.v1.Join
-	44,  // 28: pando.clusterd.v1.Packet.join_refusal:type_name -> pando.clusterd.v1.JoinRefusal
-	45,  // 29: pando.clusterd.v1.Packet.invite:type_name -> pando.clusterd.v1.Invite
-	46,  // 30: pando.clusterd.v1.Packet.look:type_name -> pando.clusterd.v1.Look
-	47,  // 31: pando.clusterd.v1.Packet.reached:type_name -> pando.clusterd.v1.Reached
-	48,  // 32: pando.clusterd.v1.Packet.yielding:type_name -> pando.clusterd.v1.Yielding
+	25,  // 20: pando.clusterd.v1.Packet.known:type_name -> pando.clusterd.v1.Known
+	26,  // 21: pando.clusterd.v1.Packet.lack:type_name -> pando.clusterd.v1.Lack
+	27,  // 22: pando.clusterd.v1.Packet.page:type_name -> pando.clusterd.v1.Page
+	36,  // 23: pando.clusterd.v1.Packet.seek:type_name -> pando.clusterd.v1.Seek
+	37,  // 24: pando.clusterd.v1.Packet.sign:type_name -> pando.clusterd.v1.Sign
+	42,  // 25: pando.clusterd.v1.Packet.probe:type_name -> pando.clusterd.v1.Probe
+	43,  // 26: pando.clusterd.v1.Packet.answer:type_name -> pando.clusterd.v1.Answer
+	44,  // 27: pando.clusterd.v1.Packet.join:type_name -> pando.clusterd.v1.Join
+	46,  // 28: pando.clusterd.v1.Packet.join_refusal:type_name -> pando.clusterd.v1.JoinRefusal
+	47,  // 29: pando.clusterd.v1.Packet.invite:type_name -> pando.clusterd.v1.Invite
+	48,  // 30: pando.clusterd.v1.Packet.look:type_name -> pando.clusterd.v1.Look
+	49,  // 31: pando.clusterd.v1.Packet.reached:type_name -> pando.clusterd.v1.Reached
+	50,  // 32: pando.clusterd.v1.Packet.yielding:type_name -> pando.clusterd.v1.Yielding
 	1,   // 33: pando.clusterd.v1.Term.leader:type_name -> pando.clusterd.v1.Node
 	5,   // 34: pando.clusterd.v1.Info.meta:type_name -> pando.clusterd.v1.Pair
 	1,   // 35: pando.clusterd.v1.Record.node:type_name -> pando.clusterd.v1.Node
@@ -4328,65 +4450,68 @@ var file_pando_clusterd_control_proto_depIdxs = []int32{
 	1,   // 54: pando.clusterd.v1.Rumour.origin:type_name -> pando.clusterd.v1.Node
 	9,   // 55: pando.clusterd.v1.Welcome.view:type_name -> pando.clusterd.v1.View
 	6,   // 56: pando.clusterd.v1.Welcome.record:type_name -> pando.clusterd.v1.Record
-	3,   // 57: pando.clusterd.v1.Patch.base_term:type_name -> pando.clusterd.v1.Term
-	9,   // 58: pando.clusterd.v1.Patch.head:type_name -> pando.clusterd.v1.View
-	10,  // 59: pando.clusterd.v1.Patch.members:type_name -> pando.clusterd.v1.Entry
-	11,  // 60: pando.clusterd.v1.Patch.removed:type_name -> pando.clusterd.v1.Tombstone
-	1,   // 61: pando.clusterd.v1.Leg.share:type_name -> pando.clusterd.v1.Node
-	1,   // 62: pando.clusterd.v1.Tally.missing:type_name -> pando.clusterd.v1.Node
-	3,   // 63: pando.clusterd.v1.Known.term:type_name -> pando.clusterd.v1.Term
-	22,  // 64: pando.clusterd.v1.Known.tally:type_name -> pando.clusterd.v1.Tally
-	3,   // 65: pando.clusterd.v1.Lack.term:type_name -> pando.clusterd.v1.Term
-	9,   // 66: pando.clusterd.v1.Page.head:type_name -> pando.clusterd.v1.View
-	10,  // 67: pando.clusterd.v1.Page.entries:type_name -> pando.clusterd.v1.Entry
-	11,  // 68: pando.clusterd.v1.Page.removed:type_name -> pando.clusterd.v1.Tombstone
-	6,   // 69: pando.clusterd.v1.Page.record:type_name -> pando.clusterd.v1.Record
-	2,   // 70: pando.clusterd.v1.Page.from:type_name -> pando.clusterd.v1.Identity
-	3,   // 71: pando.clusterd.v1.ReadWave.term:type_name -> pando.clusterd.v1.Term
-	21,  // 72: pando.clusterd.v1.ReadWave.leg:type_name -> pando.clusterd.v1.Leg
-	3,   // 73: pando.clusterd.v1.Promise.term:type_name -> pando.clusterd.v1.Term
-	20,  // 74: pando.clusterd.v1.Promise.acked:type_name -> pando.clusterd.v1.Patch
-	3,   // 75: pando.clusterd.v1.Promise.ballot:type_name -> pando.clusterd.v1.Term
-	22,  // 76: pando.clusterd.v1.Promise.tally:type_name -> pando.clusterd.v1.Tally
-	3,   // 77: pando.clusterd.v1.WriteWave.term:type_name -> pando.clusterd.v1.Term
-	20,  // 78: pando.clusterd.v1.WriteWave.change:type_name -> pando.clusterd.v1.Patch
-	21,  // 79: pando.clusterd.v1.WriteWave.leg:type_name -> pando.clusterd.v1.Leg
-	3,   // 80: pando.clusterd.v1.Ack.term:type_name -> pando.clusterd.v1.Term
-	22,  // 81: pando.clusterd.v1.Ack.tally:type_name -> pando.clusterd.v1.Tally
-	3,   // 82: pando.clusterd.v1.WaveRefusal.term:type_name -> pando.clusterd.v1.Term
-	3,   // 83: pando.clusterd.v1.WaveRefusal.highest:type_name -> pando.clusterd.v1.Term
-	9,   // 84: pando.clusterd.v1.Commit.view:type_name -> pando.clusterd.v1.View
-	20,  // 85: pando.clusterd.v1.Commit.change:type_name -> pando.clusterd.v1.Patch
-	21,  // 86: pando.clusterd.v1.Commit.leg:type_name -> pando.clusterd.v1.Leg
-	1,   // 87: pando.clusterd.v1.Poll.nodes:type_name -> pando.clusterd.v1.Node
-	1,   // 88: pando.clusterd.v1.Vouch.nodes:type_name -> pando.clusterd.v1.Node
-	1,   // 89: pando.clusterd.v1.Seek.subject:type_name -> pando.clusterd.v1.Node
-	1,   // 90: pando.clusterd.v1.Seek.asker:type_name -> pando.clusterd.v1.Node
-	1,   // 91: pando.clusterd.v1.Sign.subject:type_name -> pando.clusterd.v1.Node
-	1,   // 92: pando.clusterd.v1.Sign.asker:type_name -> pando.clusterd.v1.Node
-	3,   // 93: pando.clusterd.v1.Pending.ballot:type_name -> pando.clusterd.v1.Term
-	20,  // 94: pando.clusterd.v1.Pending.change:type_name -> pando.clusterd.v1.Patch
-	2,   // 95: pando.clusterd.v1.Recovered.from:type_name -> pando.clusterd.v1.Identity
-	9,   // 96: pando.clusterd.v1.Recovered.view:type_name -> pando.clusterd.v1.View
-	2,   // 97: pando.clusterd.v1.Answer.identity:type_name -> pando.clusterd.v1.Identity
-	1,   // 98: pando.clusterd.v1.Answer.node:type_name -> pando.clusterd.v1.Node
-	4,   // 99: pando.clusterd.v1.Join.info:type_name -> pando.clusterd.v1.Info
-	43,  // 100: pando.clusterd.v1.Join.settings:type_name -> pando.clusterd.v1.Setting
-	2,   // 101: pando.clusterd.v1.Invite.identity:type_name -> pando.clusterd.v1.Identity
-	2,   // 102: pando.clusterd.v1.Look.own:type_name -> pando.clusterd.v1.Identity
-	2,   // 103: pando.clusterd.v1.Look.other:type_name -> pando.clusterd.v1.Identity
-	1,   // 104: pando.clusterd.v1.Look.at:type_name -> pando.clusterd.v1.Node
-	2,   // 105: pando.clusterd.v1.Reached.own:type_name -> pando.clusterd.v1.Identity
-	2,   // 106: pando.clusterd.v1.Reached.other:type_name -> pando.clusterd.v1.Identity
-	1,   // 107: pando.clusterd.v1.Reached.at:type_name -> pando.clusterd.v1.Node
-	2,   // 108: pando.clusterd.v1.Yielding.own:type_name -> pando.clusterd.v1.Identity
-	2,   // 109: pando.clusterd.v1.Yielding.other:type_name -> pando.clusterd.v1.Identity
-	1,   // 110: pando.clusterd.v1.Yielding.at:type_name -> pando.clusterd.v1.Node
-	111, // [111:111] is the sub-list for method output_type
-	111, // [111:111] is the sub-list for method input_type
-	111, // [111:111] is the sub-list for extension type_name
-	111, // [111:111] is the sub-list for extension extendee
-	0,   // [0:111] is the sub-list for field type_name
+	20,  // 57: pando.clusterd.v1.Welcome.ages:type_name -> pando.clusterd.v1.Ages
+	21,  // 58: pando.clusterd.v1.Ages.views:type_name -> pando.clusterd.v1.Age
+	3,   // 59: pando.clusterd.v1.Patch.base_term:type_name -> pando.clusterd.v1.Term
+	9,   // 60: pando.clusterd.v1.Patch.head:type_name -> pando.clusterd.v1.View
+	10,  // 61: pando.clusterd.v1.Patch.members:type_name -> pando.clusterd.v1.Entry
+	11,  // 62: pando.clusterd.v1.Patch.removed:type_name -> pando.clusterd.v1.Tombstone
+	1,   // 63: pando.clusterd.v1.Leg.share:type_name -> pando.clusterd.v1.Node
+	1,   // 64: pando.clusterd.v1.Tally.missing:type_name -> pando.clusterd.v1.Node
+	3,   // 65: pando.clusterd.v1.Known.term:type_name -> pando.clusterd.v1.Term
+	24,  // 66: pando.clusterd.v1.Known.tally:type_name -> pando.clusterd.v1.Tally
+	3,   // 67: pando.clusterd.v1.Lack.term:type_name -> pando.clusterd.v1.Term
+	9,   // 68: pando.clusterd.v1.Page.head:type_name -> pando.clusterd.v1.View
+	10,  // 69: pando.clusterd.v1.Page.entries:type_name -> pando.clusterd.v1.Entry
+	11,  // 70: pando.clusterd.v1.Page.removed:type_name -> pando.clusterd.v1.Tombstone
+	6,   // 71: pando.clusterd.v1.Page.record:type_name -> pando.clusterd.v1.Record
+	2,   // 72: pando.clusterd.v1.Page.from:type_name -> pando.clusterd.v1.Identity
+	20,  // 73: pando.clusterd.v1.Page.ages:type_name -> pando.clusterd.v1.Ages
+	3,   // 74: pando.clusterd.v1.ReadWave.term:type_name -> pando.clusterd.v1.Term
+	23,  // 75: pando.clusterd.v1.ReadWave.leg:type_name -> pando.clusterd.v1.Leg
+	3,   // 76: pando.clusterd.v1.Promise.term:type_name -> pando.clusterd.v1.Term
+	22,  // 77: pando.clusterd.v1.Promise.acked:type_name -> pando.clusterd.v1.Patch
+	3,   // 78: pando.clusterd.v1.Promise.ballot:type_name -> pando.clusterd.v1.Term
+	24,  // 79: pando.clusterd.v1.Promise.tally:type_name -> pando.clusterd.v1.Tally
+	3,   // 80: pando.clusterd.v1.WriteWave.term:type_name -> pando.clusterd.v1.Term
+	22,  // 81: pando.clusterd.v1.WriteWave.change:type_name -> pando.clusterd.v1.Patch
+	23,  // 82: pando.clusterd.v1.WriteWave.leg:type_name -> pando.clusterd.v1.Leg
+	3,   // 83: pando.clusterd.v1.Ack.term:type_name -> pando.clusterd.v1.Term
+	24,  // 84: pando.clusterd.v1.Ack.tally:type_name -> pando.clusterd.v1.Tally
+	3,   // 85: pando.clusterd.v1.WaveRefusal.term:type_name -> pando.clusterd.v1.Term
+	3,   // 86: pando.clusterd.v1.WaveRefusal.highest:type_name -> pando.clusterd.v1.Term
+	9,   // 87: pando.clusterd.v1.Commit.view:type_name -> pando.clusterd.v1.View
+	22,  // 88: pando.clusterd.v1.Commit.change:type_name -> pando.clusterd.v1.Patch
+	23,  // 89: pando.clusterd.v1.Commit.leg:type_name -> pando.clusterd.v1.Leg
+	1,   // 90: pando.clusterd.v1.Poll.nodes:type_name -> pando.clusterd.v1.Node
+	1,   // 91: pando.clusterd.v1.Vouch.nodes:type_name -> pando.clusterd.v1.Node
+	1,   // 92: pando.clusterd.v1.Seek.subject:type_name -> pando.clusterd.v1.Node
+	1,   // 93: pando.clusterd.v1.Seek.asker:type_name -> pando.clusterd.v1.Node
+	1,   // 94: pando.clusterd.v1.Sign.subject:type_name -> pando.clusterd.v1.Node
+	1,   // 95: pando.clusterd.v1.Sign.asker:type_name -> pando.clusterd.v1.Node
+	3,   // 96: pando.clusterd.v1.Pending.ballot:type_name -> pando.clusterd.v1.Term
+	22,  // 97: pando.clusterd.v1.Pending.change:type_name -> pando.clusterd.v1.Patch
+	2,   // 98: pando.clusterd.v1.Recovered.from:type_name -> pando.clusterd.v1.Identity
+	9,   // 99: pando.clusterd.v1.Recovered.view:type_name -> pando.clusterd.v1.View
+	2,   // 100: pando.clusterd.v1.Answer.identity:type_name -> pando.clusterd.v1.Identity
+	1,   // 101: pando.clusterd.v1.Answer.node:type_name -> pando.clusterd.v1.Node
+	4,   // 102: pando.clusterd.v1.Join.info:type_name -> pando.clusterd.v1.Info
+	45,  // 103: pando.clusterd.v1.Join.settings:type_name -> pando.clusterd.v1.Setting
+	2,   // 104: pando.clusterd.v1.Invite.identity:type_name -> pando.clusterd.v1.Identity
+	2,   // 105: pando.clusterd.v1.Look.own:type_name -> pando.clusterd.v1.Identity
+	2,   // 106: pando.clusterd.v1.Look.other:type_name -> pando.clusterd.v1.Identity
+	1,   // 107: pando.clusterd.v1.Look.at:type_name -> pando.clusterd.v1.Node
+	2,   // 108: pando.clusterd.v1.Reached.own:type_name -> pando.clusterd.v1.Identity
+	2,   // 109: pando.clusterd.v1.Reached.other:type_name -> pando.clusterd.v1.Identity
+	1,   // 110: pando.clusterd.v1.Reached.at:type_name -> pando.clusterd.v1.Node
+	2,   // 111: pando.clusterd.v1.Yielding.own:type_name -> pando.clusterd.v1.Identity
+	2,   // 112: pando.clusterd.v1.Yielding.other:type_name -> pando.clusterd.v1.Identity
+	1,   // 113: pando.clusterd.v1.Yielding.at:type_name -> pando.clusterd.v1.Node
+	114, // [114:114] is the sub-list for method output_type
+	114, // [114:114] is the sub-list for method input_type
+	114, // [114:114] is the sub-list for extension type_name
+	114, // [114:114] is the sub-list for extension extendee
+	0,   // [0:114] is the sub-list for field type_name
 }
 
 func init() { file_pando_clusterd_control_proto_init() }
@@ -4433,7 +4558,7 @@ func file_pando_clusterd_control_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_clusterd_control_proto_rawDesc), len(file_pando_clusterd_control_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   49,
+			NumMessages:   51,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
