@@ -20,7 +20,7 @@ func (s *Sim) Calm(ids ...int) error {
 		s.fail("calm", "%s", what)
 		return s.Err()
 	}
-	if len(s.cuts) == 0 {
+	if len(s.cuts)+len(s.holdups) == 0 {
 		for _, n := range s.nodes[1:] {
 			if n.disturbed {
 				n.excusedUntil = s.now + cmp.Or(s.cfg.Timing, engine.Lan()).Found
@@ -59,7 +59,7 @@ func (s *Sim) Finish(d time.Duration) error {
 // list of seeds; to all if none are named.
 func (s *Sim) promised(ids ...int) bool {
 	live := s.live(ids)
-	if s.frozen() || len(s.cuts) > 0 || s.cfg.Link.bad() || s.stuck(live) && !s.lives(live) || len(live) < s.cfg.MinMembers {
+	if s.frozen() || len(s.cuts) > 0 || s.unreliable() || s.stuck(live) && !s.lives(live) || len(live) < s.cfg.MinMembers {
 		return false
 	}
 	seeds := s.seeds

@@ -145,6 +145,8 @@ var commands = map[string]func(*Sim, []string) ([]string, error){
 	"recover":  each((*Sim).Recover),
 	"down":     down,
 	"cut":      cut,
+	"delay":    holdUp(false),
+	"lose":     holdUp(true),
 	"heal":     heal,
 	"links":    links,
 	"store":    outside,

@@ -33,7 +33,7 @@ const few = 3
 // more than some member hears, at most a few. A joiner is in no view yet, and
 // one bad link may be the one that it needs.
 func (s *Sim) troubled(n *node) bool {
-	if s.cfg.Link.bad() {
+	if s.unreliable() {
 		return true
 	}
 	peers, needed := s.nodes[1:], 1
@@ -113,7 +113,7 @@ func (s *Sim) nodesOf(v *member.View) []*node {
 
 // trouble excuses the removal of everybody whose links have become too few.
 func (s *Sim) trouble() {
-	if len(s.cuts) == 0 {
+	if len(s.cuts)+len(s.holdups) == 0 {
 		return
 	}
 	for _, n := range s.nodes[1:] {
@@ -148,11 +148,12 @@ func (s *Sim) CutOneWay(a, b []int) {
 	s.trouble()
 }
 
-// Heal ends all cuts.
+// Heal ends all cuts, and what a script delays or loses by its kind.
 func (s *Sim) Heal() {
 	s.recordAction("heal")
 	s.excuse()
 	clear(s.cuts)
+	s.holdups = nil
 }
 
 // HealBetween ends the cuts between the nodes of a and those of b, both ways.
@@ -224,7 +225,14 @@ func (s *Sim) send(from *node, p *core.Packet) {
 	if link.Loss > 0 && s.rng.Float64() < link.Loss {
 		return
 	}
-	s.dispatch(from, to, p, link.Min, link)
+	switch late := s.heldUp(from.id, to, p); late {
+	case never:
+		return
+	case 0:
+		s.dispatch(from, to, p, link.Min, link)
+	default: // later packets overtake it
+		s.push(event{at: s.now + link.Min + late, kind: deliver, from: from.id, to: to, packet: p, extra: s.seal(p)})
+	}
 	if link.Duplicate > 0 && s.rng.Float64() < link.Duplicate {
 		late := time.Duration(s.rng.Int64N(int64(100*link.Max) + 1))
 		s.push(event{at: s.now + late, kind: deliver, from: from.id, to: to, packet: p, extra: s.seal(p)})

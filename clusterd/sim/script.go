@@ -45,7 +45,9 @@ import (
 //	slow A D             A do everything up to D late; 0s ends that
 //	down N at M          an operator at M wants N down
 //	cut A | B            both ways; cut A > B only from A to B
-//	heal, heal A | B
+//	delay K A > B D      messages of the kinds K from A to B are up to D late, and others overtake them
+//	lose K A > B         or are lost; K is some of prepare promise accept ack refusal commit pending delta heartbeat gone
+//	heal, heal A | B     the first also ends delay and lose
 //	links D to D [loss P] [duplicate P] [reorder P]
 //	store                who holds the lease outside the cluster, for downing lease-majority
 //	store cut A          A do not reach it; store heal ends that

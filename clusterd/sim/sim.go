@@ -29,6 +29,8 @@ type Sim struct {
 	cuts  map[pair]time.Duration // when each began
 	links map[pair]Link
 
+	holdups []holdup // the first that fits a message counts
+
 	count            uint64 // events that happened
 	packets          uint64 // packets that were sent
 	bytes            uint64 // that those had while size was set

@@ -197,7 +197,7 @@ func (s *Sim) checkBeside(n *node) {
 			continue // that is none of its business
 		}
 		switch {
-		case len(s.cuts) > 0 || s.cfg.Link.bad() || s.now < s.excused || s.frozen():
+		case len(s.cuts) > 0 || s.unreliable() || s.now < s.excused || s.frozen():
 			s.separateClusters = true
 		case s.alive(id) && !s.law.closing[id] && !s.deserted(id):
 			s.fail("one", "%s forms a second cluster beside one that lives", name(n.id))

@@ -34,6 +34,7 @@ type options struct {
 	nodes  int           // in each scenario; 0 = drawn
 	script string        // a file to play instead
 	shrink bool          // show failing scenarios as short as they get
+	stress string        // what the scenarios work on, a key of stresses; "" = everything
 
 	without      string        // names of rules to take out, separated by blanks
 	largeCluster int           // form a cluster of so many nodes instead; 0 = not
@@ -51,6 +52,7 @@ func main() {
 	flag.Uint64Var(&o.seed, "seed", 0, "run only this seed, and print its scenario (default n fresh ones)")
 	flag.Uint64Var(&o.from, "from", 0, "the first of -n seeds (default a fresh one)")
 	flag.IntVar(&o.nodes, "nodes", 0, "nodes in each scenario (default 1 to 50, drawn from the seed)")
+	flag.StringVar(&o.stress, "stress", "", "draw scenarios that work on one part: consensus, lease or external-lease")
 	flag.StringVar(&o.script, "script", "", "play this script instead")
 	flag.BoolVar(&o.shrink, "shrink", true, "shorten the scenario of the first failure")
 	flag.StringVar(&o.without, "without", "", "take these rules of the protocol out, separated by blanks")
@@ -108,6 +110,7 @@ Examples:
   pandosim -seed 4711         one seed again, with its scenario
   pandosim -script scenario.txt  a script, with its output
   pandosim -without V2-read   scenarios that break once that rule is out
+  pandosim -stress consensus  rival leaders, and their messages late or lost
   pandosim -large 1000        how a large cluster forms, rests and grows
   pandosim -report out.html   pictures: rounds, messages, who knew what when
 
@@ -128,6 +131,8 @@ func (o options) run(out io.Writer) error {
 		return fmt.Errorf("pandosim: a cluster of %d nodes", min(o.nodes, o.largeCluster))
 	case o.nodes > sim.MaxID || o.largeCluster >= sim.MaxID:
 		return fmt.Errorf("pandosim: at most %d nodes, with the one that joins a large cluster", sim.MaxID)
+	case o.stress != "" && (stresses[o.stress] == nil || o.nodes != 0):
+		return errors.New("pandosim: -stress takes consensus, lease or external-lease, and draws the number of nodes itself")
 	case o.report != "":
 		return o.picture(out, cfg)
 	case o.largeCluster > 0:
@@ -138,6 +143,19 @@ func (o options) run(out io.Writer) error {
 		return o.one(out, cfg)
 	}
 	return o.many(out, cfg)
+}
+
+// stresses draw the scenarios of -stress.
+var stresses = map[string]func(seed uint64) sim.Script{
+	"consensus": sim.ConsensusStress, "lease": sim.LeaseStress, "external-lease": sim.ExternalLeaseStress,
+}
+
+// draw returns the scenario of a seed.
+func (o options) draw(seed uint64) sim.Script {
+	if o.stress != "" {
+		return stresses[o.stress](seed)
+	}
+	return sim.Random(seed, o.nodes)
 }
 
 // config is the world of every scenario.
@@ -159,7 +177,7 @@ func (o options) play(out io.Writer, cfg sim.Config) error {
 
 // one runs a single seed and prints its scenario.
 func (o options) one(out io.Writer, cfg sim.Config) error {
-	scenario := sim.Random(o.seed, o.nodes)
+	scenario := o.draw(o.seed)
 	got, err := scenario.Run(cfg)
 	fmt.Fprint(out, got.Text)
 	if err != nil {

@@ -42,7 +42,7 @@ func (o options) many(out io.Writer, cfg sim.Config) error {
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
 			for seed := range seeds {
-				got, err := sim.Random(seed, o.nodes).Run(cfg)
+				got, err := o.draw(seed).Run(cfg)
 				results <- result{seed, got, err}
 			}
 		})
@@ -89,7 +89,7 @@ func (t *tally) count(out io.Writer, cfg sim.Config, r result) {
 		t.failures++
 		fmt.Fprintf(out, "seed %d: %s\n", r.seed, firstLine(r.err))
 		if t.failures == 1 {
-			t.tell(out, sim.Random(r.seed, t.nodes), cfg, r.err)
+			t.tell(out, t.draw(r.seed), cfg, r.err)
 		}
 	}
 	if time.Since(t.told) >= tellEvery {

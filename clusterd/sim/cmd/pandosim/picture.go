@@ -130,7 +130,7 @@ func (o options) scenario() (sim.Script, error) {
 		text, err := os.ReadFile(o.script)
 		return sim.ParseScript(string(text)), err
 	case o.seed != 0:
-		return sim.Random(o.seed, o.nodes), nil
+		return o.draw(o.seed), nil
 	}
 	return sim.ParseScript(`# Seven nodes form a cluster; it is cut, heals, and one node leaves.
 rejoin 1s
