@@ -32,9 +32,10 @@ type Holder struct {
 	claims  []Claim
 }
 
-// New returns a holder that holds nothing yet.
+// New returns a holder that holds nothing yet. The pause after a claim is shorter than the
+// time between two renewals, or a decision would never have its turn to be noted.
 func New(owner string, ttl, retry time.Duration) *Holder {
-	return &Holder{owner: owner, ttl: ttl, retry: retry}
+	return &Holder{owner: owner, ttl: ttl, retry: min(retry, ttl/4)}
 }
 
 // Holds reports whether the node holds the lease.
