@@ -20,7 +20,8 @@ func (e *Engine) hold() {
 	}
 	majority := e.cfg.Downing.Quorum(e.views.Decided, func(n member.Node) bool { return n == e.self || e.reachability.reachable(n) })
 	patient := e.external.Patient(e.now, majority, e.cfg.Timing.drift())
-	if e.removed || e.reachability.leader != e.self || !e.views.Decided.Votes(e.self) || !patient {
+	// Whom an acknowledged view removes cannot lead, and would keep the others from finishing it.
+	if e.removed || e.reachability.leader != e.self || !e.views.Decided.Votes(e.self) || e.views.Removes(e.self) || !patient {
 		e.releaseLease()
 		return
 	}
