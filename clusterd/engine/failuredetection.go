@@ -96,6 +96,7 @@ func (e *Engine) sendBeat(to member.Node, link *detector.Link, reply bool) {
 		Active:  e.views.ActiveNumber(),
 		Counter: e.loops,
 		Facts:   e.table.Digest(),
+		Ballot:  e.views.Ballot,
 	}
 	if link != nil && (!e.views.Removes(link.Node) || e.without(rules.L2Removed)) {
 		h.Echo = e.detector.Echo(link)

@@ -208,6 +208,18 @@ func TestPendingViewReachesTheNextLeader(t *testing.T) {
 	})
 }
 
+// The leader is gone, and the next one has acknowledged another proposal than the only voter
+// that is left beside it, under a lower ballot. It gets no support until it is told of that.
+func TestHigherBallotReachesTheNextLeader(t *testing.T) {
+	p := newPump(t, 70)
+	p.cluster("a", "b", "c")
+	a := p.get("a")
+	p.crash("a")
+	rival{p, member.Term{Counter: 50, Leader: a.self}}.propose(a.views.Decided, []string{"b"})
+	rival{p, member.Term{Counter: 60, Leader: a.self}}.propose(a.views.Decided, []string{"c"})
+	p.wantUp(20*time.Second, "b", "c")
+}
+
 // A leader whose lease comes back was perhaps the one that was cut off: what it
 // held against the others does not count at once.
 func TestHealRemovesNobodyWhoIsBack(t *testing.T) {

@@ -237,3 +237,19 @@ func TestRelayKeepsItsSumAfterALatePrepare(t *testing.T) {
 		t.Errorf("got %+v, want the promise of b with the view that it acknowledged", got)
 	}
 }
+
+// Who was told of a view by somebody else leans on it for its lease, and may get the lease
+// outside the cluster by it. A proposal of a lower term must not take its place.
+func TestPendingViewBindsToItsBallot(t *testing.T) {
+	p := newPump(t, 6)
+	p.cluster("a", "b", "c")
+	c := p.get("c")
+	early, late := rival{p, member.Term{Counter: 50, Leader: p.get("a").self}}, rival{p, member.Term{Counter: 60, Leader: p.get("b").self}}
+	base := c.views.Decided
+	want := late.propose(base, nil, "a")
+	p.must("c", &Message{From: late.term.Leader, To: c.self, Identity: c.id, Body: &Pending{Ballot: late.term, Change: member.Diff(base, want)}})
+	early.propose(base, []string{"c"}, "b")
+	if got := c.views.Acked.Term; got != want.Term {
+		t.Errorf("got the view of term %v, want that of %v", got, want.Term)
+	}
+}

@@ -27,6 +27,10 @@ type Heartbeat struct {
 	Active  uint64 // number of the newest view that it knows active
 	Counter uint64 // of the engine's loop: one that stands still is taken as silence
 	Facts   uint64 // digest of all the sender's facts; members of version 1 do not tell it
+
+	// Ballot is the term under which the sender acknowledged View. It is zero once that view
+	// is known to be decided, and from members of the first release.
+	Ballot member.Term
 }
 
 // Digest sums up the sender's facts and views, for whoever seems to know others. Buckets

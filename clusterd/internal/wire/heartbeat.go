@@ -13,7 +13,7 @@ import (
 // Nearly all packets of a cluster at rest are heartbeats. By the tables of fields.go they
 // would cost a sixth of what its nodes do, so they are written and read by hand, in the form
 // that the tables give them. What is unusual about one is left to the tables: a text that
-// they refuse, a field of a later version.
+// they refuse, a ballot, a field of a later version.
 
 // The numbers of the fields of a packet with a heartbeat.
 const (
@@ -25,7 +25,7 @@ const (
 // appendHeartbeat is false, and has appended nothing, if the packet is for the tables.
 func appendHeartbeat(dst []byte, p *core.Packet, h *engine.Heartbeat) ([]byte, bool) {
 	to, id := p.To, p.Engine.Identity
-	if to.Address == "" || len(to.Address) > 512 || !utf8.ValidString(to.Address) || id.IsZero() {
+	if to.Address == "" || len(to.Address) > 512 || !utf8.ValidString(to.Address) || id.IsZero() || h.Ballot != (member.Term{}) {
 		return dst, false
 	}
 	begin := len(dst) + 2

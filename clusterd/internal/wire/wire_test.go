@@ -204,8 +204,11 @@ func TestRoundTrip(t *testing.T) {
 func TestHeartbeatsByHand(t *testing.T) {
 	f := filler{rand.New(rand.NewPCG(7, 8))}
 	byHand := 0
-	for range 1000 {
+	for i := range 1000 {
 		p := f.packets()[0]
+		if i%10 != 0 { // few have a ballot
+			p.Engine.Body.(*engine.Heartbeat).Ballot = member.Term{}
+		}
 		want, err := appendPacket(nil, p)
 		if err != nil {
 			t.Fatal(err)

@@ -129,7 +129,7 @@ func newVoters(base, v *member.View) int {
 // whether it has sent anything; once in two retries is enough.
 func (c *Consensus) Hint(to member.Node, h *message.Heartbeat) bool {
 	v := c.views
-	if v.Acked == v.Decided || h.View >= v.Acked.Number || h.Decided != v.Decided.Number || h.Lease > 0 ||
+	if v.Acked == v.Decided || v.Compare(h.View, h.Ballot) <= 0 || h.Decided != v.Decided.Number || h.Lease > 0 ||
 		v.Removes(to) || c.now().Sub(c.changed) < c.cfg.Retry {
 		return false
 	}
@@ -138,9 +138,10 @@ func (c *Consensus) Hint(to member.Node, h *message.Heartbeat) bool {
 }
 
 // onPending takes over a view that somebody else acknowledged, and what it takes
-// away. It is no acknowledgement, since no leader counts it: it raises no
-// promise and breaks none. To a leader who asks it is shown under the ballot
-// under which it was acknowledged, so one that was decided is still found.
+// away. It is no acknowledgement, since no leader counts it, and it breaks no promise.
+// To a leader who asks it is shown under the ballot under which it was acknowledged, so
+// one that was decided is still found. A lease may come to rest on it, so no proposal of
+// a lower term is taken afterwards.
 func (c *Consensus) onPending(q *message.Pending) error {
 	view, base, err := c.views.Resolve(q.Change)
 	if err != nil || view == nil {
@@ -148,8 +149,11 @@ func (c *Consensus) onPending(q *message.Pending) error {
 	}
 	c.Learn(base)
 	v := c.views
-	if c.node.Removed() || view.Number != v.Decided.Number+1 || v.Acked != v.Decided {
+	if c.node.Removed() || view.Number != v.Decided.Number+1 || v.Compare(view.Number, q.Ballot) >= 0 {
 		return nil
+	}
+	if q.Ballot.Compare(v.Promised) > 0 {
+		c.promise(q.Ballot)
 	}
 	v.Acked, v.Ballot, c.changed = view, q.Ballot, c.now()
 	c.node.Acknowledged()

@@ -165,10 +165,10 @@ func (l *Lease) answeredAt(h *message.Heartbeat) time.Time {
 
 // overtakenBy reports whether the sender has gone on to a view that is not known here. It
 // counts for nothing then, for that view may have removed this node, or changed the quorum
-// that it needs (rule L2).
+// that it needs (rule L2). The number alone does not tell: a rival may have proposed another.
 func (l *Lease) overtakenBy(h *message.Heartbeat) bool {
 	v := l.cfg.Views
-	return !l.cfg.Without.Has(rules.L2Newer) && (h.View > v.Acked.Number || h.Decided > v.Decided.Number)
+	return !l.cfg.Without.Has(rules.L2Newer) && (v.Compare(h.View, h.Ballot) < 0 || h.Decided > v.Decided.Number)
 }
 
 // carry takes what is left of a voter's lease for this node's own, from the stamp that it

@@ -1,6 +1,7 @@
 package viewchain
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
@@ -43,6 +44,15 @@ func (c *Chain) Settled() bool { return c.Active == c.Decided }
 // heartbeats are echoed no more, even before the view is decided.
 func (c *Chain) Removes(n member.Node) bool {
 	return c.Acked != c.Decided && c.Decided.Find(n) != nil && c.Acked.Find(n) == nil
+}
+
+// Compare orders the newest view here and the one that another node acknowledged under a
+// ballot. Until a number is decided it may have several contents, which their ballots order.
+func (c *Chain) Compare(number uint64, ballot member.Term) int {
+	if c.Acked.Number != number || c.Acked == c.Decided {
+		return cmp.Compare(c.Acked.Number, number)
+	}
+	return c.Ballot.Compare(ballot)
 }
 
 // Acknowledge takes a proposal as the newest view, and reports whether it is another one.

@@ -1356,7 +1356,8 @@ type Heartbeat struct {
 	Decided       uint64                 `protobuf:"varint,6,opt,name=decided,proto3" json:"decided,omitempty"`
 	Active        uint64                 `protobuf:"varint,7,opt,name=active,proto3" json:"active,omitempty"`
 	Counter       uint64                 `protobuf:"varint,8,opt,name=counter,proto3" json:"counter,omitempty"`
-	Facts         uint64                 `protobuf:"fixed64,9,opt,name=facts,proto3" json:"facts,omitempty"` // since protocol version 2
+	Facts         uint64                 `protobuf:"fixed64,9,opt,name=facts,proto3" json:"facts,omitempty"`  // since protocol version 2
+	Ballot        *Term                  `protobuf:"bytes,10,opt,name=ballot,proto3" json:"ballot,omitempty"` // optional
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1452,6 +1453,13 @@ func (x *Heartbeat) GetFacts() uint64 {
 		return x.Facts
 	}
 	return 0
+}
+
+func (x *Heartbeat) GetBallot() *Term {
+	if x != nil {
+		return x.Ballot
+	}
+	return nil
 }
 
 type Digest struct {
@@ -4123,7 +4131,7 @@ const file_pando_clusterd_control_proto_rawDesc = "" +
 	"\tTombstone\x12+\n" +
 	"\x04node\x18\x01 \x01(\v2\x17.pando.clusterd.v1.NodeR\x04node\x12\x12\n" +
 	"\x04view\x18\x02 \x01(\x04R\x04view\x12\x14\n" +
-	"\x05cause\x18\x03 \x01(\rR\x05cause\"\xd7\x01\n" +
+	"\x05cause\x18\x03 \x01(\rR\x05cause\"\x88\x02\n" +
 	"\tHeartbeat\x12\x14\n" +
 	"\x05stamp\x18\x01 \x01(\x03R\x05stamp\x12\x12\n" +
 	"\x04echo\x18\x02 \x01(\x03R\x04echo\x12\x14\n" +
@@ -4133,7 +4141,9 @@ const file_pando_clusterd_control_proto_rawDesc = "" +
 	"\adecided\x18\x06 \x01(\x04R\adecided\x12\x16\n" +
 	"\x06active\x18\a \x01(\x04R\x06active\x12\x18\n" +
 	"\acounter\x18\b \x01(\x04R\acounter\x12\x14\n" +
-	"\x05facts\x18\t \x01(\x06R\x05facts\"d\n" +
+	"\x05facts\x18\t \x01(\x06R\x05facts\x12/\n" +
+	"\x06ballot\x18\n" +
+	" \x01(\v2\x17.pando.clusterd.v1.TermR\x06ballot\"d\n" +
 	"\x06Digest\x12\x14\n" +
 	"\x05facts\x18\x01 \x01(\x06R\x05facts\x12\x12\n" +
 	"\x04view\x18\x02 \x01(\x04R\x04view\x12\x16\n" +
@@ -4440,78 +4450,79 @@ var file_pando_clusterd_control_proto_depIdxs = []int32{
 	1,   // 44: pando.clusterd.v1.Entry.node:type_name -> pando.clusterd.v1.Node
 	4,   // 45: pando.clusterd.v1.Entry.info:type_name -> pando.clusterd.v1.Info
 	1,   // 46: pando.clusterd.v1.Tombstone.node:type_name -> pando.clusterd.v1.Node
-	6,   // 47: pando.clusterd.v1.Delta.records:type_name -> pando.clusterd.v1.Record
-	8,   // 48: pando.clusterd.v1.Delta.rows:type_name -> pando.clusterd.v1.Row
-	17,  // 49: pando.clusterd.v1.Delta.note:type_name -> pando.clusterd.v1.Note
-	17,  // 50: pando.clusterd.v1.Aside.note:type_name -> pando.clusterd.v1.Note
-	18,  // 51: pando.clusterd.v1.Note.rumour:type_name -> pando.clusterd.v1.Rumour
-	1,   // 52: pando.clusterd.v1.Note.share:type_name -> pando.clusterd.v1.Node
-	1,   // 53: pando.clusterd.v1.Note.missing:type_name -> pando.clusterd.v1.Node
-	1,   // 54: pando.clusterd.v1.Rumour.origin:type_name -> pando.clusterd.v1.Node
-	9,   // 55: pando.clusterd.v1.Welcome.view:type_name -> pando.clusterd.v1.View
-	6,   // 56: pando.clusterd.v1.Welcome.record:type_name -> pando.clusterd.v1.Record
-	20,  // 57: pando.clusterd.v1.Welcome.ages:type_name -> pando.clusterd.v1.Ages
-	21,  // 58: pando.clusterd.v1.Ages.views:type_name -> pando.clusterd.v1.Age
-	3,   // 59: pando.clusterd.v1.Patch.base_term:type_name -> pando.clusterd.v1.Term
-	9,   // 60: pando.clusterd.v1.Patch.head:type_name -> pando.clusterd.v1.View
-	10,  // 61: pando.clusterd.v1.Patch.members:type_name -> pando.clusterd.v1.Entry
-	11,  // 62: pando.clusterd.v1.Patch.removed:type_name -> pando.clusterd.v1.Tombstone
-	1,   // 63: pando.clusterd.v1.Leg.share:type_name -> pando.clusterd.v1.Node
-	1,   // 64: pando.clusterd.v1.Tally.missing:type_name -> pando.clusterd.v1.Node
-	3,   // 65: pando.clusterd.v1.Known.term:type_name -> pando.clusterd.v1.Term
-	24,  // 66: pando.clusterd.v1.Known.tally:type_name -> pando.clusterd.v1.Tally
-	3,   // 67: pando.clusterd.v1.Lack.term:type_name -> pando.clusterd.v1.Term
-	9,   // 68: pando.clusterd.v1.Page.head:type_name -> pando.clusterd.v1.View
-	10,  // 69: pando.clusterd.v1.Page.entries:type_name -> pando.clusterd.v1.Entry
-	11,  // 70: pando.clusterd.v1.Page.removed:type_name -> pando.clusterd.v1.Tombstone
-	6,   // 71: pando.clusterd.v1.Page.record:type_name -> pando.clusterd.v1.Record
-	2,   // 72: pando.clusterd.v1.Page.from:type_name -> pando.clusterd.v1.Identity
-	20,  // 73: pando.clusterd.v1.Page.ages:type_name -> pando.clusterd.v1.Ages
-	3,   // 74: pando.clusterd.v1.ReadWave.term:type_name -> pando.clusterd.v1.Term
-	23,  // 75: pando.clusterd.v1.ReadWave.leg:type_name -> pando.clusterd.v1.Leg
-	3,   // 76: pando.clusterd.v1.Promise.term:type_name -> pando.clusterd.v1.Term
-	22,  // 77: pando.clusterd.v1.Promise.acked:type_name -> pando.clusterd.v1.Patch
-	3,   // 78: pando.clusterd.v1.Promise.ballot:type_name -> pando.clusterd.v1.Term
-	24,  // 79: pando.clusterd.v1.Promise.tally:type_name -> pando.clusterd.v1.Tally
-	3,   // 80: pando.clusterd.v1.WriteWave.term:type_name -> pando.clusterd.v1.Term
-	22,  // 81: pando.clusterd.v1.WriteWave.change:type_name -> pando.clusterd.v1.Patch
-	23,  // 82: pando.clusterd.v1.WriteWave.leg:type_name -> pando.clusterd.v1.Leg
-	3,   // 83: pando.clusterd.v1.Ack.term:type_name -> pando.clusterd.v1.Term
-	24,  // 84: pando.clusterd.v1.Ack.tally:type_name -> pando.clusterd.v1.Tally
-	3,   // 85: pando.clusterd.v1.WaveRefusal.term:type_name -> pando.clusterd.v1.Term
-	3,   // 86: pando.clusterd.v1.WaveRefusal.highest:type_name -> pando.clusterd.v1.Term
-	9,   // 87: pando.clusterd.v1.Commit.view:type_name -> pando.clusterd.v1.View
-	22,  // 88: pando.clusterd.v1.Commit.change:type_name -> pando.clusterd.v1.Patch
-	23,  // 89: pando.clusterd.v1.Commit.leg:type_name -> pando.clusterd.v1.Leg
-	1,   // 90: pando.clusterd.v1.Poll.nodes:type_name -> pando.clusterd.v1.Node
-	1,   // 91: pando.clusterd.v1.Vouch.nodes:type_name -> pando.clusterd.v1.Node
-	1,   // 92: pando.clusterd.v1.Seek.subject:type_name -> pando.clusterd.v1.Node
-	1,   // 93: pando.clusterd.v1.Seek.asker:type_name -> pando.clusterd.v1.Node
-	1,   // 94: pando.clusterd.v1.Sign.subject:type_name -> pando.clusterd.v1.Node
-	1,   // 95: pando.clusterd.v1.Sign.asker:type_name -> pando.clusterd.v1.Node
-	3,   // 96: pando.clusterd.v1.Pending.ballot:type_name -> pando.clusterd.v1.Term
-	22,  // 97: pando.clusterd.v1.Pending.change:type_name -> pando.clusterd.v1.Patch
-	2,   // 98: pando.clusterd.v1.Recovered.from:type_name -> pando.clusterd.v1.Identity
-	9,   // 99: pando.clusterd.v1.Recovered.view:type_name -> pando.clusterd.v1.View
-	2,   // 100: pando.clusterd.v1.Answer.identity:type_name -> pando.clusterd.v1.Identity
-	1,   // 101: pando.clusterd.v1.Answer.node:type_name -> pando.clusterd.v1.Node
-	4,   // 102: pando.clusterd.v1.Join.info:type_name -> pando.clusterd.v1.Info
-	45,  // 103: pando.clusterd.v1.Join.settings:type_name -> pando.clusterd.v1.Setting
-	2,   // 104: pando.clusterd.v1.Invite.identity:type_name -> pando.clusterd.v1.Identity
-	2,   // 105: pando.clusterd.v1.Look.own:type_name -> pando.clusterd.v1.Identity
-	2,   // 106: pando.clusterd.v1.Look.other:type_name -> pando.clusterd.v1.Identity
-	1,   // 107: pando.clusterd.v1.Look.at:type_name -> pando.clusterd.v1.Node
-	2,   // 108: pando.clusterd.v1.Reached.own:type_name -> pando.clusterd.v1.Identity
-	2,   // 109: pando.clusterd.v1.Reached.other:type_name -> pando.clusterd.v1.Identity
-	1,   // 110: pando.clusterd.v1.Reached.at:type_name -> pando.clusterd.v1.Node
-	2,   // 111: pando.clusterd.v1.Yielding.own:type_name -> pando.clusterd.v1.Identity
-	2,   // 112: pando.clusterd.v1.Yielding.other:type_name -> pando.clusterd.v1.Identity
-	1,   // 113: pando.clusterd.v1.Yielding.at:type_name -> pando.clusterd.v1.Node
-	114, // [114:114] is the sub-list for method output_type
-	114, // [114:114] is the sub-list for method input_type
-	114, // [114:114] is the sub-list for extension type_name
-	114, // [114:114] is the sub-list for extension extendee
-	0,   // [0:114] is the sub-list for field type_name
+	3,   // 47: pando.clusterd.v1.Heartbeat.ballot:type_name -> pando.clusterd.v1.Term
+	6,   // 48: pando.clusterd.v1.Delta.records:type_name -> pando.clusterd.v1.Record
+	8,   // 49: pando.clusterd.v1.Delta.rows:type_name -> pando.clusterd.v1.Row
+	17,  // 50: pando.clusterd.v1.Delta.note:type_name -> pando.clusterd.v1.Note
+	17,  // 51: pando.clusterd.v1.Aside.note:type_name -> pando.clusterd.v1.Note
+	18,  // 52: pando.clusterd.v1.Note.rumour:type_name -> pando.clusterd.v1.Rumour
+	1,   // 53: pando.clusterd.v1.Note.share:type_name -> pando.clusterd.v1.Node
+	1,   // 54: pando.clusterd.v1.Note.missing:type_name -> pando.clusterd.v1.Node
+	1,   // 55: pando.clusterd.v1.Rumour.origin:type_name -> pando.clusterd.v1.Node
+	9,   // 56: pando.clusterd.v1.Welcome.view:type_name -> pando.clusterd.v1.View
+	6,   // 57: pando.clusterd.v1.Welcome.record:type_name -> pando.clusterd.v1.Record
+	20,  // 58: pando.clusterd.v1.Welcome.ages:type_name -> pando.clusterd.v1.Ages
+	21,  // 59: pando.clusterd.v1.Ages.views:type_name -> pando.clusterd.v1.Age
+	3,   // 60: pando.clusterd.v1.Patch.base_term:type_name -> pando.clusterd.v1.Term
+	9,   // 61: pando.clusterd.v1.Patch.head:type_name -> pando.clusterd.v1.View
+	10,  // 62: pando.clusterd.v1.Patch.members:type_name -> pando.clusterd.v1.Entry
+	11,  // 63: pando.clusterd.v1.Patch.removed:type_name -> pando.clusterd.v1.Tombstone
+	1,   // 64: pando.clusterd.v1.Leg.share:type_name -> pando.clusterd.v1.Node
+	1,   // 65: pando.clusterd.v1.Tally.missing:type_name -> pando.clusterd.v1.Node
+	3,   // 66: pando.clusterd.v1.Known.term:type_name -> pando.clusterd.v1.Term
+	24,  // 67: pando.clusterd.v1.Known.tally:type_name -> pando.clusterd.v1.Tally
+	3,   // 68: pando.clusterd.v1.Lack.term:type_name -> pando.clusterd.v1.Term
+	9,   // 69: pando.clusterd.v1.Page.head:type_name -> pando.clusterd.v1.View
+	10,  // 70: pando.clusterd.v1.Page.entries:type_name -> pando.clusterd.v1.Entry
+	11,  // 71: pando.clusterd.v1.Page.removed:type_name -> pando.clusterd.v1.Tombstone
+	6,   // 72: pando.clusterd.v1.Page.record:type_name -> pando.clusterd.v1.Record
+	2,   // 73: pando.clusterd.v1.Page.from:type_name -> pando.clusterd.v1.Identity
+	20,  // 74: pando.clusterd.v1.Page.ages:type_name -> pando.clusterd.v1.Ages
+	3,   // 75: pando.clusterd.v1.ReadWave.term:type_name -> pando.clusterd.v1.Term
+	23,  // 76: pando.clusterd.v1.ReadWave.leg:type_name -> pando.clusterd.v1.Leg
+	3,   // 77: pando.clusterd.v1.Promise.term:type_name -> pando.clusterd.v1.Term
+	22,  // 78: pando.clusterd.v1.Promise.acked:type_name -> pando.clusterd.v1.Patch
+	3,   // 79: pando.clusterd.v1.Promise.ballot:type_name -> pando.clusterd.v1.Term
+	24,  // 80: pando.clusterd.v1.Promise.tally:type_name -> pando.clusterd.v1.Tally
+	3,   // 81: pando.clusterd.v1.WriteWave.term:type_name -> pando.clusterd.v1.Term
+	22,  // 82: pando.clusterd.v1.WriteWave.change:type_name -> pando.clusterd.v1.Patch
+	23,  // 83: pando.clusterd.v1.WriteWave.leg:type_name -> pando.clusterd.v1.Leg
+	3,   // 84: pando.clusterd.v1.Ack.term:type_name -> pando.clusterd.v1.Term
+	24,  // 85: pando.clusterd.v1.Ack.tally:type_name -> pando.clusterd.v1.Tally
+	3,   // 86: pando.clusterd.v1.WaveRefusal.term:type_name -> pando.clusterd.v1.Term
+	3,   // 87: pando.clusterd.v1.WaveRefusal.highest:type_name -> pando.clusterd.v1.Term
+	9,   // 88: pando.clusterd.v1.Commit.view:type_name -> pando.clusterd.v1.View
+	22,  // 89: pando.clusterd.v1.Commit.change:type_name -> pando.clusterd.v1.Patch
+	23,  // 90: pando.clusterd.v1.Commit.leg:type_name -> pando.clusterd.v1.Leg
+	1,   // 91: pando.clusterd.v1.Poll.nodes:type_name -> pando.clusterd.v1.Node
+	1,   // 92: pando.clusterd.v1.Vouch.nodes:type_name -> pando.clusterd.v1.Node
+	1,   // 93: pando.clusterd.v1.Seek.subject:type_name -> pando.clusterd.v1.Node
+	1,   // 94: pando.clusterd.v1.Seek.asker:type_name -> pando.clusterd.v1.Node
+	1,   // 95: pando.clusterd.v1.Sign.subject:type_name -> pando.clusterd.v1.Node
+	1,   // 96: pando.clusterd.v1.Sign.asker:type_name -> pando.clusterd.v1.Node
+	3,   // 97: pando.clusterd.v1.Pending.ballot:type_name -> pando.clusterd.v1.Term
+	22,  // 98: pando.clusterd.v1.Pending.change:type_name -> pando.clusterd.v1.Patch
+	2,   // 99: pando.clusterd.v1.Recovered.from:type_name -> pando.clusterd.v1.Identity
+	9,   // 100: pando.clusterd.v1.Recovered.view:type_name -> pando.clusterd.v1.View
+	2,   // 101: pando.clusterd.v1.Answer.identity:type_name -> pando.clusterd.v1.Identity
+	1,   // 102: pando.clusterd.v1.Answer.node:type_name -> pando.clusterd.v1.Node
+	4,   // 103: pando.clusterd.v1.Join.info:type_name -> pando.clusterd.v1.Info
+	45,  // 104: pando.clusterd.v1.Join.settings:type_name -> pando.clusterd.v1.Setting
+	2,   // 105: pando.clusterd.v1.Invite.identity:type_name -> pando.clusterd.v1.Identity
+	2,   // 106: pando.clusterd.v1.Look.own:type_name -> pando.clusterd.v1.Identity
+	2,   // 107: pando.clusterd.v1.Look.other:type_name -> pando.clusterd.v1.Identity
+	1,   // 108: pando.clusterd.v1.Look.at:type_name -> pando.clusterd.v1.Node
+	2,   // 109: pando.clusterd.v1.Reached.own:type_name -> pando.clusterd.v1.Identity
+	2,   // 110: pando.clusterd.v1.Reached.other:type_name -> pando.clusterd.v1.Identity
+	1,   // 111: pando.clusterd.v1.Reached.at:type_name -> pando.clusterd.v1.Node
+	2,   // 112: pando.clusterd.v1.Yielding.own:type_name -> pando.clusterd.v1.Identity
+	2,   // 113: pando.clusterd.v1.Yielding.other:type_name -> pando.clusterd.v1.Identity
+	1,   // 114: pando.clusterd.v1.Yielding.at:type_name -> pando.clusterd.v1.Node
+	115, // [115:115] is the sub-list for method output_type
+	115, // [115:115] is the sub-list for method input_type
+	115, // [115:115] is the sub-list for extension type_name
+	115, // [115:115] is the sub-list for extension extendee
+	0,   // [0:115] is the sub-list for field type_name
 }
 
 func init() { file_pando_clusterd_control_proto_init() }
