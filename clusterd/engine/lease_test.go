@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -297,4 +299,49 @@ func TestNeverAnswered(t *testing.T) {
 	p.until(20*time.Second, "d forgotten", func() bool {
 		return p.status("a", "d") == 0 && p.status("b", "d") == 0
 	})
+}
+
+// Leases are longer in a larger view. The wait must cover one that was taken in a view between
+// the active one and the removal, or just before the active one.
+func TestFenceCoversALargerView(t *testing.T) {
+	for name, active := range map[string]uint64{"between": 0, "before": 2} {
+		t.Run(name, func(t *testing.T) {
+			p := newPump(t, 71)
+			a := p.form("a")
+			first := a.views.Decided
+			large := *first
+			large.Number++
+			for i := range 1000 {
+				large.Members = append(large.Members, member.Entry{Node: member.Node{Address: fmt.Sprintf("b%04d:1", i), UID: 1}, Status: member.Up})
+			}
+			small := large
+			small.Number, small.Members = 3, large.Members[:1000]
+			small.Removed = []member.Tombstone{{Node: large.Members[1000].Node, View: 3, Cause: member.CauseDown}}
+			a.views.Learn(&small, p.now, time.Hour)
+			a.views.Activate(first.Number + active)
+			if got, lease := a.lease.Fence(), a.cfg.Timing.leaseFor(len(large.Members)); got < lease {
+				t.Errorf("got a wait of %v, want more than the lease of %v", got, lease)
+			}
+		})
+	}
+}
+
+// What was passed on in a large view is cut to the length of the small one that follows.
+func TestPassedOnLeaseShrinksWithTheView(t *testing.T) {
+	p := newPump(t, 72)
+	p.cluster("a", "b", "c")
+	a, c := p.get("a"), p.get("c")
+	large, small := *c.views.Decided, *c.views.Decided
+	large.Number, large.Members, small.Number = large.Number+1, slices.Clone(large.Members), small.Number+2
+	for i := range 2000 {
+		large.Members = append(large.Members, member.Entry{Node: member.Node{Address: fmt.Sprintf("d%04d:1", i), UID: 1}, Status: member.Up})
+	}
+	c.views.Learn(&large, p.now, time.Hour)
+	c.lease.Hear(a.self, time.Time{}, &Heartbeat{Echo: c.detector.Stamp(), Lease: int64(time.Hour)})
+	c.views.Learn(&small, p.now, time.Hour)
+	c.lease.Changed()
+	c.lease.Renew()
+	if got := c.lease.Until().Sub(p.now); got > Lan().LeaseFor {
+		t.Errorf("got a lease for %v, want at most %v", got, Lan().LeaseFor)
+	}
 }

@@ -3,8 +3,6 @@ package engine
 import (
 	"cmp"
 	"time"
-
-	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
 // Timing is a preset of every duration of the protocol. See [Fast], [Lan] and
@@ -118,8 +116,8 @@ func (t Timing) monitorEvery(n int) time.Duration {
 // hop returns how long a message and its answer take at most when nothing is wrong.
 func (t Timing) hop() time.Duration { return t.Gossip / 4 }
 
-// leaseFor returns T_f for a cluster of the size of a view: beyond a thousand
+// leaseFor returns T_f for a cluster of n: beyond a thousand
 // members the monitor nodes are heard from less often.
-func (t *Timing) leaseFor(v *member.View) time.Duration {
-	return max(t.LeaseFor, 4*t.monitorEvery(len(v.Members)))
+func (t *Timing) leaseFor(n int) time.Duration {
+	return max(t.LeaseFor, 4*t.monitorEvery(n))
 }

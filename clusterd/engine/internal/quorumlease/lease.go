@@ -21,8 +21,8 @@ type Config struct {
 	Drift     float64          // ρ: by how much the rate of a clock may be wrong
 	Without   rules.Set
 
-	// Length returns T_f, for how long the answers of a quorum of a view count.
-	Length func(*member.View) time.Duration
+	// Length returns T_f, for how long the answers of a quorum count in a view of so many members.
+	Length func(members int) time.Duration
 	// OfOthers is how long others may hold a lease, if longer than Length.
 	OfOthers time.Duration
 
@@ -42,6 +42,7 @@ type Lease struct {
 	until   time.Time // when it ends; it may be over
 	since   time.Time // when the unbroken period began that until ends
 	relayed time.Time // until when the leases of others carry this node
+	carried time.Time // the stamp that relayed counts from
 	support Support
 	ended   bool
 
@@ -108,6 +109,9 @@ func (l *Lease) term() time.Time {
 	if !v.Decided.Hosts(l.cfg.Self) || v.Removes(l.cfg.Self) {
 		return time.Time{}
 	}
+	if most := l.carried.Add(l.length()); most.Before(l.relayed) {
+		l.relayed = most // it was passed on in a larger view, which Fence may have forgotten
+	}
 	if l.cfg.External != nil {
 		return later(l.relayed, l.cfg.External.Until())
 	}
@@ -120,8 +124,11 @@ func (l *Lease) term() time.Time {
 	if from.IsZero() {
 		return l.relayed
 	}
-	return later(l.relayed, from.Add(l.cfg.Length(v.Decided)))
+	return later(l.relayed, from.Add(l.length()))
 }
+
+// length returns T_f of the decided view.
+func (l *Lease) length() time.Duration { return l.cfg.Length(len(l.cfg.Views.Decided.Members)) }
 
 // supported returns the newest time since which the voters that answered, with
 // this node, are a quorum of a view; zero if there is none.
@@ -176,17 +183,17 @@ func (l *Lease) overtakenBy(h *message.Heartbeat) bool {
 // in real time. So a node needs to hear one monitor node instead of half the cluster.
 func (l *Lease) carry(from member.Node, h *message.Heartbeat, at time.Time) {
 	v, drift := l.cfg.Views, l.cfg.Drift
-	left := min(time.Duration(h.Lease), l.cfg.Length(v.Decided))
+	left := min(time.Duration(h.Lease), l.length())
 	until := at.Add(time.Duration(float64(left) * (1 - drift) / (1 + drift)))
 	if left > 0 && until.After(l.relayed) && v.Decided.Votes(from) && !v.Removes(from) {
-		l.relayed, l.outdated = until, true
+		l.relayed, l.carried, l.outdated = until, at, true
 	}
 }
 
 // Remaining returns what the node's heartbeats tell of its lease.
 func (l *Lease) Remaining() time.Duration {
-	if v := l.cfg.Views.Decided; l.cfg.Without.Has(rules.L3Relay) && v.Votes(l.cfg.Self) {
-		return l.cfg.Length(v)
+	if l.cfg.Without.Has(rules.L3Relay) && l.cfg.Views.Decided.Votes(l.cfg.Self) {
+		return l.length()
 	}
 	if !l.Holds() {
 		return 0
@@ -199,13 +206,18 @@ func (l *Lease) Remaining() time.Duration {
 //
 //	T_w / (1+ρ) = T_f / (1−ρ)
 //
-// T_f is that of the larger one of the decided and the active view.
+// T_f is that of the largest view that a holder may go by. All have acknowledged the active
+// view, so that is the one before it or a later one. This node may not have seen each of
+// them, but their members are in the decided view or have left a tombstone.
 func (l *Lease) Fence() time.Duration {
 	c := &l.cfg
-	t := max(c.Length(c.Views.Decided), c.OfOthers)
-	if c.Views.Active != nil {
-		t = max(t, c.Length(c.Views.Active))
+	members, active := len(c.Views.Decided.Members), c.Views.ActiveNumber()
+	for _, t := range c.Views.Decided.Removed {
+		if t.View >= active {
+			members++
+		}
 	}
+	t := max(c.Length(members), c.OfOthers)
 	if c.Without.Has(rules.V4Half) {
 		t /= 2
 	}
