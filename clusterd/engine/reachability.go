@@ -89,7 +89,7 @@ func (e *Engine) heard() int {
 
 // candidates are those who may lead, as this node sees them.
 func (e *Engine) candidates() *leader.Candidates {
-	return &leader.Candidates{View: e.views.Decided, Reachable: e.reachability.reachable, Going: e.going}
+	return &leader.Candidates{View: e.views.Decided, Reachable: e.reachability.reachable, Going: e.going, Removed: e.views.Removes}
 }
 
 // going reports whether n is wanted out, or an acknowledged view removes it.

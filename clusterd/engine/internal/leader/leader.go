@@ -18,13 +18,15 @@ type Candidates struct {
 	View      *member.View
 	Reachable func(member.Node) bool
 	Going     func(member.Node) bool // somebody wants it out, or a view that is acknowledged removes it
+	Removed   func(member.Node) bool // the latter; asked only of one that is going
 }
 
 // Leader returns the lowest address among the reachable voters, zero if nobody is
 // reachable. One that is going leads only where nobody else can: it may not hear that it
-// should. Without a voter the next best status counts, so that all name the same node.
+// should. Of those, one that a view removes comes last, since it has no lease once it has
+// acknowledged that. Without a voter the next best status counts, so that all name the same node.
 func (c *Candidates) Leader() member.Node {
-	best, least := member.Node{}, 3
+	best, least := member.Node{}, 4
 	for i := range c.View.Members {
 		m := &c.View.Members[i]
 		if r := c.rank(m); r < least && c.Reachable(m.Node) {
@@ -40,11 +42,13 @@ func (c *Candidates) Leader() member.Node {
 func (c *Candidates) rank(m *member.Entry) int {
 	switch {
 	case !m.Votes():
+		return 3
+	case !c.Going(m.Node):
+		return 0
+	case c.Removed(m.Node):
 		return 2
-	case c.Going(m.Node):
-		return 1
 	}
-	return 0
+	return 1
 }
 
 // OfRole is the leader of the members that have a role.

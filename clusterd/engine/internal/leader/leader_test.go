@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// candidates reads members such as "a b- c!" from a line: - is unreachable, ! is going, ~ has
-// no vote, > is leaving. All have the role r, b to z also the role s.
+// candidates reads members such as "a b- c!" from a line: - is unreachable, ! is going, !! is
+// removed, ~ has no vote, > is leaving. All have the role r, b to z also the role s.
 func candidates(text string) *Candidates {
 	c := &Candidates{View: &member.View{}}
 	has := func(sign string) func(member.Node) bool {
@@ -30,7 +30,7 @@ func candidates(text string) *Candidates {
 	}
 	unreachable := has("-")
 	c.Reachable = func(n member.Node) bool { return !unreachable(n) }
-	c.Going = has("!")
+	c.Going, c.Removed = has("!"), has("!!")
 	return c
 }
 
@@ -40,6 +40,7 @@ func TestLeader(t *testing.T) {
 		{"a- b c d", "b", "r=b s=b", "b c d"},
 		{"a! b c", "b", "r=b s=b", "a b c"},
 		{"a! b!", "a", "r=a s=b", "a b"},
+		{"a!! b!", "b", "r=a s=b", "a b"},
 		{"a~ b c", "b", "r=a s=b", "b c"},
 		{"a~ b- c~", "a", "r=a s=c", "a c"},
 		{"a> b> c", "a", "r=a s=b", "c"},
