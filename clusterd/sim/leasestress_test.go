@@ -34,3 +34,15 @@ func TestExternalLeaseStress(t *testing.T) {
 		}
 	}
 }
+
+// TestConsensusStress has rival leaders propose views while their messages are late or lost.
+// Each scenario has eight rounds, so a quarter as many are played.
+func TestConsensusStress(t *testing.T) {
+	race.SkipPure(t)
+	for seed := range uint64(*stressRuns / 4) {
+		scenario := ConsensusStress(seed)
+		if _, err := scenario.Run(Config{}); err != nil {
+			t.Fatalf("consensus stress run %d:\n%s\n%v", seed, scenario, err)
+		}
+	}
+}

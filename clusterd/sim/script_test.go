@@ -62,6 +62,7 @@ func TestCommandsThatMakeNoSense(t *testing.T) {
 		"links 1ms to 2ms loss much", "links 1ms to 2ms loss much reorder 0.1", "links 1ms to 2ms loss 5", "links 1ms or 2ms",
 		"links 2ms to 1ms", "run -1s", "down n1", "down n1 at", "name n1", "seeds bert", "settle", "heal n1",
 		"drift NaN", "links 1ms to 30000h duplicate 1",
+		"lose", "lose n1 > n2", "lose ack n1 | n2", "lose ack n1 >", "lose rain n1 > n2", "delay ack n1 > n2", "delay ack n1 > n2 -1s",
 	} {
 		_, err := ParseScript(text).Run(Config{New: newFake})
 		if err == nil {

@@ -62,3 +62,15 @@ func TestTooManyNodes(t *testing.T) {
 		}
 	}
 }
+
+func TestStress(t *testing.T) {
+	var out bytes.Buffer
+	if err := (options{seed: 3, stress: "consensus"}).run(&out); err != nil || !strings.Contains(out.String(), "\nlose ") {
+		t.Errorf("got %v and this scenario, want one that loses messages:\n%s", err, out.String())
+	}
+	for _, o := range []options{{runs: 1, stress: "rain"}, {runs: 1, stress: "lease", nodes: 3}} {
+		if err := o.run(&out); err == nil {
+			t.Errorf("no error for -stress %s -nodes %d", o.stress, o.nodes)
+		}
+	}
+}
