@@ -130,7 +130,13 @@ func (s *Sim) stuck(live []*node) bool {
 	for _, n := range live {
 		switch last := n.seen.holds.Decided; {
 		case last == nil:
-			if former := n.heir.Cluster; !former.Identity.IsZero() && !s.mostAnswer(former.Voters) {
+			// Voters that it removed as well tell nothing of the others.
+			former := n.heir.Cluster
+			others := slices.DeleteFunc(slices.Clone(former.Voters), func(v member.Node) bool {
+				o := s.node(idOf(v.Address))
+				return o.running() && o.heir.Cluster.Identity == former.Identity
+			})
+			if len(others) > 0 && !s.mostAnswer(others) {
 				return true
 			}
 		case !s.alive(n.seen.holds.Identity) && !s.mostAnswer(votersOf(last)):
