@@ -64,6 +64,9 @@ func (c *Consensus) propose() {
 	if c.cfg.External != nil && !c.cfg.External.Holds(c.now()) {
 		return // only its holder leads
 	}
+	if !c.views.Decided.Votes(c.cfg.Self) {
+		return // a leader never removes itself, which leaves a voter only if it is one
+	}
 	if c.views.Promised.Compare(l.ballot.Term) > 0 {
 		l.ballot.Term = member.Term{}
 	}
