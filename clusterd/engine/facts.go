@@ -47,8 +47,13 @@ func (e *Engine) merge(r *member.Record) bool {
 
 // early reports whether a record tells of a removal that no view has told of here. That
 // view comes soon, with all its tombstones. Until then a view before it may become
-// active, which still lists the removed: users would see it go and come back.
+// active, which still lists the removed: users would see it go and come back. The record
+// of a later incarnation tells as much of the one whose place it takes.
 func (e *Engine) early(r *member.Record) bool {
+	if r.Live() && r.Address != e.self.Address && r.Accepted > e.views.Decided.Number+1 {
+		old := e.table.Record(r.Address)
+		return old != nil && old.Live() && old.UID < r.UID
+	}
 	return !r.Live() && r.Node != e.self && r.Removed > e.views.Decided.Number
 }
 
