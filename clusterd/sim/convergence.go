@@ -62,6 +62,9 @@ func (s *Sim) promised(ids ...int) bool {
 	if s.frozen() || len(s.cuts) > 0 || s.unreliable() || s.stuck(live) && !s.lives(live) || len(live) < s.cfg.MinMembers {
 		return false
 	}
+	if s.leased() && s.noteLost(live) {
+		return false
+	}
 	seeds := s.seeds
 	if len(ids) > 0 {
 		seeds = slices.DeleteFunc(slices.Clone(live[0].seeds), func(a string) bool { return s.foreign(live[0], s.node(idOf(a))) })

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -123,7 +124,23 @@ func (s *Sim) respond(n *node, answer core.Input) {
 // checkNoted holds for a view that a holder of the lease decided that it was noted
 // beside it first.
 func (s *Sim) checkNoted(id member.Identity, v *member.View) {
-	if !s.store.noted[fmt.Sprintf("%x %d %d", id.Cluster[:], id.Branch, v.Number)] {
+	if !s.store.has(id, v.Number) {
 		s.fail("I4", "view %d is taken as decided, and was not noted beside the lease", v.Number)
 	}
+}
+
+// has reports whether a view was ever noted.
+func (st *store) has(id member.Identity, number uint64) bool {
+	return st.noted[fmt.Sprintf("%x %d %d", id.Cluster[:], id.Branch, number)]
+}
+
+// noteLost reports whether a cluster has a view noted that none of live has acknowledged. None
+// of them may take the lease then, until an operator steps in.
+func (s *Sim) noteLost(live []*node) bool {
+	return slices.ContainsFunc(s.clusters(live), func(id member.Identity) bool {
+		return !slices.ContainsFunc(live, func(n *node) bool {
+			h := &n.seen.holds
+			return h.Identity == id && !s.store.has(id, h.Acked.Number+1)
+		})
+	})
 }
