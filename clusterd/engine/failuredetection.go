@@ -21,7 +21,8 @@ func (e *Engine) newDetector() *detector.Detector {
 	t := &e.cfg.Timing
 	cfg := detector.Config{
 		Self: e.self, Heartbeat: t.Heartbeat, Accuse: t.Accuse, Probe: t.probeAfter(),
-		Rand: e.cfg.Rand, Views: &e.views, Peers: &e.peers, New: e.newJudge,
+		OfOthers: t.LeaseOfOthers / 4, // a lease is at least four heartbeats
+		Rand:     e.cfg.Rand, Views: &e.views, Peers: &e.peers, New: e.newJudge,
 	}
 	if e.without(rules.Probes) {
 		cfg.Probe = 0

@@ -287,3 +287,16 @@ func TestRareHeartbeats(t *testing.T) {
 		t.Errorf("got %d heartbeats in %d beats while the pace changed, want %d", count, beats, least)
 	}
 }
+
+// While a cluster changes its timing, a node with slower heartbeats is not taken for silent
+// between two of them: a joiner would never become Up.
+func TestSpeaksAtThePaceOfOthers(t *testing.T) {
+	d := watching(1)
+	d.cfg.OfOthers = 4 * beat
+	d.pass()
+	for i := 1; i <= 8; i++ {
+		if d.pass(1); d.Speaks(d.links[0]) != (i < 8) {
+			t.Errorf("silent for %d heartbeats: speaks %t", i, i == 8)
+		}
+	}
+}

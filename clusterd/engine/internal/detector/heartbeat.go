@@ -10,10 +10,11 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )
 
-// Config describes a detector. All fields are required, but for Probe.
+// Config describes a detector. All fields are required, but for OfOthers and Probe.
 type Config struct {
 	Self      member.Node
 	Heartbeat time.Duration // between two heartbeats to one node
+	OfOthers  time.Duration // the same of a node with another timing, at most; 0 = there is none
 	Accuse    time.Duration // the shortest silence that is suspect
 	Probe     time.Duration // the silence after which others are asked to look; 0 = they never are
 	Rand      *rand.Rand

@@ -67,7 +67,7 @@ func (d *Detector) Hears(l *Link) bool {
 
 // Speaks reports whether the node was just heard, answer or not.
 func (d *Detector) Speaks(l *Link) bool {
-	return l != nil && d.now.Sub(l.spoke) < 2*max(d.cfg.Heartbeat, l.every)
+	return l != nil && d.now.Sub(l.spoke) < 2*max(d.cfg.Heartbeat, d.cfg.OfOthers, l.every)
 }
 
 // entry returns the node's entry in the decided view, nil for none.
