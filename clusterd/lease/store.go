@@ -110,12 +110,11 @@ func (k *keeper) Acquire(ctx context.Context, owner string, ttl time.Duration) (
 			return Grant{}, &HeldError{Owner: old.Owner, For: wait - unchanged}
 		}
 	}
-	next := old
-	if old.Owner != owner {
-		next.Owner, next.Number = owner, old.Number+1
-	}
-	next.TTL = ttl
-	err = k.swap(ctx, old, next)
+	next, err := k.swap(ctx, owner, old, func(r *Record) {
+		if r.TTL = ttl; r.Owner != owner {
+			r.Owner, r.Number = owner, r.Number+1
+		}
+	})
 	if errors.Is(err, ErrConflict) {
 		return Grant{}, &HeldError{Owner: "somebody who was faster", For: ttl}
 	}
@@ -133,10 +132,8 @@ func (k *keeper) Renew(ctx context.Context, owner string, ttl time.Duration, not
 	case old.Owner != owner, owner == "":
 		return Grant{}, ErrLost
 	}
-	next := old
-	next.TTL, next.Note = ttl, note
-	err = k.swap(ctx, old, next)
-	if errors.Is(err, ErrConflict) { // only who took it away writes while this owner does not
+	next, err := k.swap(ctx, owner, old, func(r *Record) { r.TTL, r.Note = ttl, note })
+	if errors.Is(err, ErrConflict) {
 		err = ErrLost
 	}
 	return Grant{next.Number, next.Note}, err
@@ -147,9 +144,7 @@ func (k *keeper) Release(ctx context.Context, owner string) error {
 	if err != nil || old.Owner != owner {
 		return err
 	}
-	next := old
-	next.Owner = ""
-	if err = k.swap(ctx, old, next); errors.Is(err, ErrConflict) {
+	if _, err = k.swap(ctx, owner, old, func(r *Record) { r.Owner = "" }); errors.Is(err, ErrConflict) {
 		return nil // it is somebody else's by now
 	}
 	return err
@@ -158,28 +153,32 @@ func (k *keeper) Release(ctx context.Context, owner string) error {
 // swapTries is how often a record is replaced that others change beside the lease.
 const swapTries = 5
 
-// swap replaces a record. A conflict need not be about the lease: people and
-// controllers put labels on an object, and an answer that got lost may have been a
-// good one. So the record is looked at again before anything is given up.
-func (k *keeper) swap(ctx context.Context, old, next Record) error {
-	next.Sequence = old.Sequence + 1
+// swap changes a record for owner. A conflict need not mean another holder: people and
+// controllers put labels on an object, an answer that got lost may have been a good one, and an
+// earlier request of owner may be carried out late. So the record is looked at again first.
+func (k *keeper) swap(ctx context.Context, owner string, old Record, change func(*Record)) (Record, error) {
 	for try := 1; ; try++ {
+		next := old
+		next.Sequence++
+		change(&next)
 		err := k.register.Swap(ctx, old, next)
 		if err == nil {
-			return nil
+			return next, nil
 		}
 		if !errors.Is(err, ErrConflict) || try == swapTries {
-			return fmt.Errorf("lease: swap: %w", err)
+			return next, fmt.Errorf("lease: swap: %w", err)
 		}
 		now, loadErr := k.register.Load(ctx)
+		next.Version = now.Version
 		switch {
 		case loadErr != nil:
-			return fmt.Errorf("lease: load after a conflict: %w", loadErr)
-		case next.Owner != "" && now.Owner == next.Owner && now.Sequence == next.Sequence:
-			return nil
-		case now.Owner != old.Owner || now.Sequence != old.Sequence:
-			return fmt.Errorf("lease: swap: %w", err)
+			return next, fmt.Errorf("lease: load after a conflict: %w", loadErr)
+		case now == next:
+			return next, nil
+		case now.Owner == owner && now.Number == next.Number, now.Owner == old.Owner && now.Sequence == old.Sequence:
+			old = now
+		default:
+			return next, fmt.Errorf("lease: swap: %w", err)
 		}
-		old.Version = now.Version
 	}
 }

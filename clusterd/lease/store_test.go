@@ -300,3 +300,45 @@ func TestFileRefusesWhatItWouldChange(t *testing.T) {
 		t.Errorf("afterwards: %v", err)
 	}
 }
+
+// overtaken is a Register in which something else happens just before the next exchange.
+type overtaken struct {
+	Register
+	before func()
+}
+
+func (o *overtaken) Swap(ctx context.Context, old, next Record) error {
+	if before := o.before; before != nil {
+		o.before = nil
+		before()
+	}
+	return o.Register.Swap(ctx, old, next)
+}
+
+// TestLateRenewal: a renewal that its holder has given up is carried out in the middle of the
+// next call. That call still stores what it was given.
+func TestLateRenewal(t *testing.T) {
+	for name, c := range map[string]struct {
+		call func(Store) error
+		want Record
+	}{
+		"renew": {
+			func(s Store) error { _, err := s.Renew(t.Context(), "a", time.Hour, "new"); return err },
+			Record{Owner: "a", Number: 1, Sequence: 3, TTL: time.Hour, Note: "new"},
+		},
+		"acquire": {
+			func(s Store) error { _, err := s.Acquire(t.Context(), "a", time.Hour); return err },
+			Record{Owner: "a", Number: 1, Sequence: 3, TTL: time.Hour, Note: "late"},
+		},
+		"release": {
+			func(s Store) error { return s.Release(t.Context(), "a") },
+			Record{Number: 1, Sequence: 3, TTL: ttl, Note: "late"},
+		},
+	} {
+		m := &memory{record: Record{Owner: "a", Number: 1, Sequence: 1, TTL: ttl}}
+		late := func() { m.record.Sequence, m.record.Note = 2, "late" }
+		if err := c.call(New(&overtaken{m, late})); err != nil || m.record != c.want {
+			t.Errorf("%s: got %+v, %v, want %+v", name, m.record, err, c.want)
+		}
+	}
+}
