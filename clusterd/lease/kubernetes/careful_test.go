@@ -178,12 +178,7 @@ func deleted(t *testing.T, s *apiServer) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	remove := func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		delete(s.objects, "pando")
-	}
-	remove()
+	s.remove()
 	var held *lease.HeldError
 	if g, err := b.Acquire(t.Context(), "b", time.Hour); !errors.As(err, &held) || held.Owner != "a" {
 		t.Errorf("a counts on it for an hour, b got %+v, %v", g, err)
@@ -194,7 +189,7 @@ func deleted(t *testing.T, s *apiServer) {
 	if err := a.Release(t.Context(), "a"); err != nil {
 		t.Fatal(err)
 	}
-	remove()
+	s.remove()
 	if got, err := b.Acquire(t.Context(), "b", time.Hour); err != nil || got != (lease.Grant{Number: first.Number + 1, Note: "view 9"}) {
 		t.Errorf("after a has released it: got %+v, %v, want the next number and the note", got, err)
 	}

@@ -76,12 +76,19 @@ func (r *Register) Load(ctx context.Context) (lease.Record, error) {
 	if errors.Is(err, errForbidden) {
 		return lease.Record{}, nil
 	}
+	if rec.Version != "" {
+		rec.Sequence += missedRenewals
+	}
 	rec.Version = "" // the Lease itself is to be created
 	return rec, err
 }
 
 // copySuffix names the Lease that keeps a copy of the record.
 const copySuffix = "-copy"
+
+// missedRenewals is more than a copy can have missed. A sequence that came twice would look like
+// a record that nobody has renewed in between.
+const missedRenewals = 1 << 32
 
 // load reads the record in one Lease, the zero one if there is none.
 func (r *Register) load(ctx context.Context, name string) (lease.Record, error) {
@@ -114,7 +121,7 @@ func (r *Register) copy(ctx context.Context, rec lease.Record) error {
 	if errors.Is(err, errForbidden) {
 		return nil // by a role that names the Lease
 	}
-	if err != nil {
+	if err != nil || former.Sequence > rec.Sequence { // the next holder may have been faster
 		return err
 	}
 	return r.swap(ctx, r.Name+copySuffix, former.Version, rec)
