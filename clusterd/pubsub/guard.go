@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
 )
 
 // guard ends the subscriptions of actors that have stopped, and keeps the routers in step
@@ -25,8 +26,11 @@ func newGuard(h *hub) *guard {
 
 // What a guard is told.
 type (
-	subscribed struct{ who *pa.PID }
-	follow     struct {
+	subscribed struct {
+		who     *pa.PID
+		process pa.Process
+	}
+	follow struct {
 		follower *follower
 		router   actor.Ref[any]
 	}
@@ -37,7 +41,10 @@ type (
 func (g *guard) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
 	case subscribed:
-		c.Watch(actor.RefOf[any](c.System(), m.who))
+		ref := actor.RefOf[any](c.System(), m.who)
+		if c.Watch(ref); inbox.Of(c.System().Proto(), m.who) != m.process { // the watch may have met the next of that name
+			return g.ended(ref.String(), m.who)
+		}
 	case follow:
 		c.Watch(m.router)
 		g.enter(m.router.String(), m.follower)
@@ -96,7 +103,11 @@ func (g *guard) refresh() {
 func (g *guard) Terminated(_ *actor.Context[any], who actor.Gone) error {
 	g.forget(g.routers[who.Ref])
 	delete(g.routers, who.Ref)
-	err := g.hub.ended(who.Ref, who.PID)
+	return g.ended(who.Ref, who.PID)
+}
+
+func (g *guard) ended(ref string, who *pa.PID) error {
+	err := g.hub.ended(ref, who)
 	if errors.Is(err, clusterd.ErrStopped) {
 		return nil
 	}

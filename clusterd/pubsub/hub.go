@@ -104,7 +104,7 @@ func (h *hub) subscribe(s subscription, who *pa.PID) error {
 	if known == nil {
 		known = &subscriber{now, map[string][]string{}}
 		h.watching[s.ref] = known
-		h.guard.Tell(subscribed{who})
+		h.guard.Tell(subscribed{who, now})
 	}
 	known.groups[s.topic] = append(known.groups[s.topic], s.group)
 	if h.sys.Reach(who.Id) == actor.ReachNamed {
@@ -133,6 +133,7 @@ func (h *hub) ended(ref string, who *pa.PID) error {
 	defer h.change.Unlock()
 	known := h.watching[ref]
 	if now := inbox.Of(h.sys.Proto(), who); known != nil && now != nil && now == known.process { // it has the name of the one that has stopped
+		h.guard.Tell(subscribed{who, now}) // the watch may have ended with that one
 		return nil
 	}
 	h.sys.SetExposed(who.Id, false)

@@ -529,3 +529,31 @@ func TestExposedUntilItStops(t *testing.T) {
 		}
 	})
 }
+
+// lingering is an actor that takes a second for its last words. Its name is free by then.
+type lingering struct{}
+
+func (lingering) Receive(*actor.Context[text], text) error { return nil }
+func (lingering) Stopped(*actor.Context[text], error)      { time.Sleep(time.Second) }
+
+// TestSuccessorByAParsedRef: an actor takes the name of a subscriber whose end is not known yet,
+// and is subscribed by a ref that was read from text. That subscription too ends with it.
+func TestSuccessorByAParsedRef(t *testing.T) {
+	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {
+		n := k.Node(1)
+		first, err := actor.Spawn(n.System(), "reader", func() actor.Behavior[text] { return lingering{} })
+		must(k, err)
+		must(k, news.Subscribe(n, first))
+		time.Sleep(time.Second)
+		go actor.Stop(k.T.Context(), first)
+		time.Sleep(time.Second / 2)
+		next := listenAs(k, 1, "reader")
+		parsed, err := actor.ParseRef[text](n.System(), next.ref.String())
+		must(k, err)
+		must(k, news.Subscribe(n, parsed))
+		time.Sleep(time.Second)
+		members(k, 1, 1)
+		must(k, actor.Stop(k.T.Context(), next.ref))
+		members(k, 0, 1)
+	})
+}
