@@ -1,8 +1,11 @@
 package replicated_test
 
 import (
+	"errors"
 	"fmt"
 	"maps"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -72,4 +75,39 @@ func TestRestartFromTheWorstStore(t *testing.T) {
 			})
 		})
 	}
+}
+
+// full is a store that has no room for a text.
+type full struct {
+	*store.Memory
+	text string
+}
+
+func (f full) Apply(ops []store.Op, sync bool) error {
+	if slices.ContainsFunc(ops, func(op store.Op) bool { return strings.Contains(string(op.Value), f.text) }) {
+		return errors.New("no room")
+	}
+	return f.Memory.Apply(ops, sync)
+}
+
+// TestEndWithAFullDisk: a node ends while its store refuses a change. The store must not say that
+// it has all up to then, or the next process would never get that change.
+func TestEndWithAFullDisk(t *testing.T) {
+	disk := &store.Memory{}
+	var next store.Store = full{disk, "too much"}
+	stored := func(i int) clusterd.Config {
+		if i < 3 {
+			return hosts(i)
+		}
+		return clusterd.Config{Services: []clusterd.Service{replicated.Host(replicated.StoredIn(next))}}
+	}
+	clustertest.Run(t, 3, stored, func(k *clustertest.Kit) {
+		time.Sleep(5 * time.Second)
+		must(k, names.At(k.Node(1)).Set("key", "too much"))
+		time.Sleep(11 * time.Minute)
+		must(k, k.Node(3).Close())
+		next = disk
+		k.Restart(3)
+		everywhere(k, "too much", func(n *clusterd.Node) string { v, _ := names.At(n).Get("key"); return v }, 3)
+	})
 }

@@ -98,15 +98,17 @@ func (d *disk) run() {
 		case <-d.tables.Ended:
 			last = true
 		}
-		d.write(last)
+		if !d.write(last) {
+			break // a later memory would promise what is missing
+		}
 	}
 	if err := d.store.Close(); err != nil {
 		d.tables.Log.Error("replicated data cannot be stored", "error", err)
 	}
 }
 
-// write stores what has changed. It tries again until it can, or the node ends.
-func (d *disk) write(last bool) {
+// write stores what has changed. It tries again until it can, or returns false when the node ends.
+func (d *disk) write(last bool) bool {
 	ops := d.changes(last)
 	for len(ops) > 0 {
 		n := min(batchOps, len(ops))
@@ -116,11 +118,12 @@ func (d *disk) write(last bool) {
 			case <-time.After(retryEvery):
 				continue
 			case <-d.tables.Ended:
-				return
+				return false
 			}
 		}
 		ops = ops[n:]
 	}
+	return true
 }
 
 // changes returns what to write, the memory last: what it promises is there then.
