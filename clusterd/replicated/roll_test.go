@@ -104,3 +104,29 @@ func TestRollKeepsTheData(t *testing.T) {
 		}
 	})
 }
+
+// TestLeavingAsTheLastWithTables: the other one goes while this node waits for the members to
+// settle. It ends in time, although no comparison wakes it.
+func TestLeavingAsTheLastWithTables(t *testing.T) {
+	some := func(i int) clusterd.Config {
+		if i <= 2 {
+			return clusterd.Config{}
+		}
+		return hosts(i)
+	}
+	clustertest.Run(t, 4, some, func(k *clustertest.Kit) {
+		time.Sleep(5 * time.Second)
+		k.Kill(4)
+		k.SettleAmong(1, 2, 3)
+		k.Slow(3, 4, 200*time.Millisecond)
+		k.Restart(4)
+		began, last := time.Now(), k.Node(3)
+		var both sync.WaitGroup
+		both.Go(func() { _ = k.Node(4).Close() })
+		must(k, last.Leave(k.T.Context()))
+		if took := time.Since(began); took >= last.Timing().Leave {
+			k.T.Errorf("it has left after %v, want less than %v", took, last.Timing().Leave)
+		}
+		both.Wait()
+	})
+}

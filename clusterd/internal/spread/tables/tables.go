@@ -300,7 +300,9 @@ func (t *Tables) turn() (wait time.Duration, goOn bool) {
 	t.tidy()
 	t.do(func(now time.Time, m *spread.Machine) { m.Tick(now) })
 	wait = t.send()
-	t.leave()
+	if t.leave(); !t.leaving.IsZero() { // a node that compares with nobody has no other reason to look again
+		wait = min(wait, othersSettle/10)
+	}
 	return wait, true
 }
 
