@@ -30,15 +30,19 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 	if next.over == nil {
 		next.over = map[string]int64{}
 	}
+	held := func(key string) bool { row, _ := m.Get(s.table, key); return row != nil } // a tombstone too
+	// A member that lacks the tombstone of another list still counts what that names.
+	lists := slices.ContainsFunc(sortedKeys(mine.over), func(key string) bool { return len(key) > 8 && held(key) })
 	for _, gone := range sortedKeys(mine.over) {
-		if row, _ := m.Get(s.table, gone); row == nil && !s.listedBesides(key, gone) { // not even a tombstone
+		if !lists && !held(gone) && !s.listedBesides(key, gone) {
 			next.n += next.over[gone]
 			delete(next.over, gone)
 		}
 	}
 	for _, gone := range sortedKeys(s.parts) {
+		row, _ := m.Get(s.table, gone)
 		switch _, listed := mine.over[gone]; {
-		case !m.Final(uidOf(gone)):
+		case !m.Final(uidOf(gone), row):
 		case listed:
 			changes = append(changes, spread.Write{Table: s.table, Key: gone, Deleted: true})
 		default:

@@ -341,3 +341,73 @@ func TestCounterCutOffWhileTakingOver(t *testing.T) {
 		})
 	}
 }
+
+// tidy has all nodes tidy up each second, for some time.
+func (c *counters) tidy(d time.Duration, check func()) {
+	for range d / time.Second {
+		c.run(time.Second, check)
+		for _, n := range c.nodes {
+			c.write(n, n.sum.tidy(n.machine)...)
+		}
+	}
+}
+
+// all returns a check that every node has a sum.
+func (c *counters) all(want int64) func() {
+	return func() {
+		c.t.Helper()
+		for _, n := range c.nodes {
+			if n.sum.total != want {
+				c.t.Fatalf("%v counts %d, want %d", n.self, n.sum.total, want)
+			}
+		}
+	}
+}
+
+// TestNewMemberIsNotTakenOver: the oldest node hears what a new member has counted before it
+// hears of the member. It does not take that one for a former member.
+func TestNewMemberIsNotTakenOver(t *testing.T) {
+	c := threeCounters(t)
+	c.tidy(time.Minute, func() {})
+	oldest := c.nodes[0]
+	fresh := &counterNode{self: member.Node{Address: "n3", UID: 100}}
+	fresh.machine = spread.New(spread.Config{Self: fresh.self, Rand: c.rng, Keep: c.keep, Round: 100 * time.Millisecond})
+	fresh.sum, _ = newSum(counterTable)
+	c.nodes = append(c.nodes, fresh)
+	c.view = spread.View{Number: c.view.Number + 1, Members: append(slices.Clone(c.view.Members), fresh.self)}
+	for _, n := range c.nodes[1:] {
+		n.machine.Follow(c.now, c.view)
+	}
+	c.add(fresh)
+	c.tidy(2*time.Second, func() {})
+	c.all(4)()
+	oldest.machine.Follow(c.now, c.view)
+	c.add(fresh)
+	c.run(time.Second, func() {})
+	c.all(5)()
+}
+
+// TestTakingOverAList: a node ends when it has listed and deleted a part, and the next one takes
+// over its list. A member that hears late of the deletion of that list counts nothing twice.
+func TestTakingOverAList(t *testing.T) {
+	c := threeCounters(t)
+	first, late := c.nodes[0], c.nodes[2]
+	for len(first.sum.parts) != 3 || !first.sum.over {
+		c.tidy(time.Second, func() {})
+	}
+	c.run(time.Second, func() {})
+	c.start(0)
+	c.run(time.Second, func() {})
+	lost := 0
+	c.lost = func(to *counterNode, m *spreadpb.Packet) bool {
+		if to == late && lost < 200 && slices.ContainsFunc(rowsOf(m), func(r *spreadpb.Row) bool { return r.Deleted && bytes.HasSuffix(r.Key, []byte("+")) }) {
+			lost++
+			return true
+		}
+		return false
+	}
+	c.tidy(4*time.Minute, c.all(3))
+	if n := len(late.sum.parts); lost < 200 || n != 2 || late.sum.over {
+		t.Errorf("%d messages were lost, %d rows are left, with a list: %v; want 200, 2 and none", lost, n, late.sum.over)
+	}
+}

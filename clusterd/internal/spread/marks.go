@@ -81,14 +81,14 @@ func (m *Machine) Everywhere(e *Entry) bool { return e.Stamp.Time <= m.purged }
 // IsMember reports whether the view has a UID.
 func (m *Machine) IsMember(uid uint64) bool { return m.view.hasUID(uid) }
 
-// Final reports whether all members have all that a former one wrote, and it can bring
-// nothing more.
-func (m *Machine) Final(uid uint64) bool {
+// Final reports whether all members have the row of a former one, and it can bring nothing
+// more. A newer row may be that of a member which this node has yet to hear of.
+func (m *Machine) Final(uid uint64, row *Entry) bool {
 	left, known := m.gone[uid]
 	if !known {
 		left = m.joined // it was removed before, or this node would have heard of it
 	}
-	return m.join.ready && !m.view.hasUID(uid) && left < m.purged
+	return m.join.ready && !m.view.hasUID(uid) && left < m.purged && m.Everywhere(row)
 }
 
 // purge forgets all tombstones up to a time.
