@@ -110,14 +110,12 @@ func (m *Machine) begin() {
 	*j = join{ready: true, former: j.former}
 	m.joined, m.restored = m.clock.read(m.now), nil
 	for _, e := range slices.Concat(before.copied, before.lost) {
-		if now := m.tree.get(e.place, e.Table, e.Key); now == nil || now.Deleted {
-			m.changed(e, nil)
-		}
+		m.changed(e, m.tree.get(e.place, e.Table, e.Key))
 	}
 	again := m.writeAgain(before.early)
 	for _, e := range before.lost { // is told if this node wrote it, and perhaps no other member had it
 		now := m.tree.get(e.place, e.Table, e.Key)
-		if again[Name{e.Table, e.Key}] == nil && !e.Owned && e.Stamp.Node == j.former.Uid && e.Stamp.Time > j.former.Low && (now == nil || now.Stamp != e.Stamp) {
+		if again[Name{e.Table, e.Key}] == nil && !e.Owned && slices.Contains(m.earlier, e.Stamp.Node) && e.Stamp.Time > j.former.Low && (now == nil || now.Stamp != e.Stamp) {
 			m.emit(Lost{e, int((m.joined - j.former.Low) / int64(m.cfg.Keep))})
 		}
 	}
@@ -169,7 +167,9 @@ func (m *Machine) forget() bool {
 		*u = Unstored{Forget: true, Rows: map[Name]*Entry{}}
 	}
 	for _, w := range m.push.waits { // what this node had from others is gone too
-		w.load, w.has = 0, map[uint64]bool{}
+		if w.load, w.has = 0, map[uint64]bool{}; w.asks != 0 {
+			w.asks = m.rtt.Ask(m.now) // answers on their way leave out what it had
+		}
 	}
 	m.join.former = &spreadpb.Former{Uid: m.join.former.Uid, Low: m.join.former.Low}
 	return had

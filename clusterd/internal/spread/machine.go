@@ -58,6 +58,7 @@ type Machine struct {
 	view      View
 	restored  *spreadpb.Memory // what a store had, until this node takes part
 	gone      map[uint64]int64 // members that were removed lately, and when
+	earlier   []uint64         // the UIDs that this node has written under before
 	taking    map[uint64]bool  // the members known to take part: they have copied the tables
 	marks     marks
 	voters    []*spreadpb.Voters // the members of earlier views that still count for Most, see enough
@@ -159,7 +160,7 @@ func (m *Machine) Removed(now time.Time, next member.Node) {
 			m.join.write(e)
 		}
 	})
-	m.cfg.Self = next
+	m.cfg.Self, m.earlier = next, append(m.earlier, m.cfg.Self.UID)
 	m.view, m.voters, m.pull, m.marks = View{}, nil, nil, marks{best: m.marks.best}
 	waits, due, number := m.push.waits, m.push.due, m.push.number
 	m.push = newPush(next)

@@ -12,7 +12,7 @@ import (
 type marks struct {
 	seen []int64 // this node has all that the member had at that time
 	low  []int64 // the member has all that any had at that time
-	best int64   // the highest that this node's own low ever was
+	best int64   // all members had all that any had at that time, in whatever view
 
 	rounds int64 // short rounds of comparison that this node has begun
 }
@@ -53,7 +53,7 @@ func (m *Machine) raiseMark() {
 	now := m.clock.read(m.now)
 	k.seen[self] = now
 	k.low[self] = max(k.low[self], slices.Min(k.seen))
-	k.best = max(k.best, k.low[self])
+	k.best = max(k.best, slices.Min(k.low))
 	if slices.Min(k.low) > 0 { // since this view is active, all members have heard of all that any had
 		m.voters = nil
 	}

@@ -284,22 +284,18 @@ func (m *Machine) take(a *spreadpb.Answer) {
 		if i == len(p.asked) {
 			break
 		}
-		news := false
 		for _, e := range entriesOf(f.Rows) {
 			if e.Owned { // a store has none, so a node that comes back lacks even the oldest
-				news = m.mergeHeld(e) || news
+				m.mergeHeld(e)
 			} else {
-				news = m.merge(e) || news
+				m.merge(e)
 			}
 		}
-		if f.More && news {
-			p.todo = append(p.todo, p.asked[i])
-		}
-		if len(f.Sums) != fan || p.asked[i].Depth == maxDepth {
+		if len(f.Sums) != fan && !f.More || p.asked[i].Depth == maxDepth {
 			continue
 		}
-		for digit, sum := range f.Sums {
-			if child := p.asked[i].child(digit); m.tree.at(child).sum != sum {
+		for digit := range fan { // the same question would bring the rows again that were not taken
+			if child := p.asked[i].child(digit); f.More || m.tree.at(child).sum != f.Sums[digit] {
 				p.todo = append(p.todo, child)
 			}
 		}

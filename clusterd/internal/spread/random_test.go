@@ -12,8 +12,8 @@ var (
 
 // TestRandom plays clusters of two to seven nodes for a minute and a half each: writes of
 // all sorts, a fifth of all packets lost, some hours late, cuts, crashes, clocks that are
-// wrong by a year. Whatever was deleted stays away, and soon after the last fault all
-// nodes are equal, without tombstones.
+// wrong by a year, a node that gets answers and gives none. Whatever was deleted stays away, no
+// count is lost untold, and soon after the last fault all nodes are equal, without tombstones.
 func TestRandom(t *testing.T) {
 	for seed := *fromFlag; seed < *fromFlag+*runsFlag; seed++ {
 		if err := story(seed, rules{}); err != nil {

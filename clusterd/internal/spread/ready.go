@@ -34,7 +34,7 @@ type Reached struct{ ID uint64 }
 // so long that what others deleted meanwhile could not be told from it.
 type Lost struct {
 	Entry *Entry
-	Keeps int // how often Config.Keep has passed since this node last had all that any had
+	Keeps int // how often Config.Keep has passed since all members last had all that this node had
 }
 
 func (Changed) event() {}

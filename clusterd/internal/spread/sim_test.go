@@ -3,6 +3,7 @@ package spread
 import (
 	"container/heap"
 	"fmt"
+	"maps"
 	"math/bits"
 	"math/rand/v2"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
 // world plays some processes, the network between them and the views of their cluster,
@@ -23,11 +25,12 @@ type world struct {
 	order   int
 	procs   []*proc
 	loss    float64
-	late    bool // some packets arrive hours late
-	slow    bool // cuts last long
-	levels  bool // some write and read at Most
-	blind   bool // keys are deleted also where they are not held
-	disks   bool // processes keep their tables, and are away for a while when they crash
+	drops   func(from *proc, m *spreadpb.Packet) bool // nil = nothing beside loss
+	late    bool                                      // some packets arrive hours late
+	slow    bool                                      // cuts last long
+	levels  bool                                      // some write and read at Most
+	blind   bool                                      // keys are deleted also where they are not held
+	disks   bool                                      // processes keep their tables, and are away for a while when they crash
 	view    View
 	changed time.Duration // when somebody last followed a view, or a late packet brought something
 	unheard map[member.Node]time.Duration
@@ -53,6 +56,7 @@ type proc struct {
 	count map[string]int    // by key of the counters
 	waits map[uint64]func() // what follows once a write has reached most, or a question
 	lost  int
+	wrote map[string]string // by key of the counters: what it has written last, unless it was told of the loss
 }
 
 type event struct {
@@ -122,6 +126,7 @@ func (w *world) startByItsClock(p *proc) {
 	w.uid++
 	p.node = member.Node{Address: "n" + strconv.Itoa(p.i), UID: w.uid}
 	p.dead, p.count, p.lost, p.waits = map[string]Stamp{}, map[string]int{}, 0, map[uint64]func(){}
+	p.wrote = map[string]string{}
 	p.m = New(Config{Self: p.node, Rand: rand.New(rand.NewPCG(w.rng.Uint64(), 2)), Keep: w.keep, Join: union, off: w.off})
 	if w.disks {
 		p.restore()
@@ -152,6 +157,9 @@ func (p *proc) step(do func(now time.Time)) {
 	do(p.time())
 	if !ready && m.join.ready && !slices.ContainsFunc(w.procs, func(o *proc) bool { return o != p && o.ready() && slices.Contains(w.view.Members, o.node) }) {
 		clear(w.killed) // who knew of it is gone, or was removed: the tables begin anew, by another clock
+		for _, o := range w.procs {
+			clear(o.wrote)
+		}
 	}
 	for _, e := range before {
 		if held := m.tree.get(e.place, e.Table, e.Key); held == nil && e.Stamp.Time <= m.purged && slices.Contains(w.view.Members, p.node) {
@@ -195,6 +203,7 @@ func (p *proc) hear(e Event) {
 	switch e := e.(type) {
 	case Lost:
 		p.lost++
+		delete(p.wrote, e.Entry.Key)
 	case Reached:
 		p.waits[e.ID]()
 		delete(p.waits, e.ID)
@@ -218,7 +227,7 @@ func (p *proc) hear(e Event) {
 
 // send brings a packet to its receiver, if it is still the one and can be reached.
 func (w *world) send(from *proc, packet Packet) {
-	if w.rng.Float64() < w.loss {
+	if w.rng.Float64() < w.loss || w.drops != nil && w.drops(from, packet.Message) {
 		return
 	}
 	took := w.between(time.Millisecond, 30*time.Millisecond)
@@ -356,6 +365,7 @@ func (w *world) act() {
 		p.atMost("level" + key)
 	}
 	switch x := w.rng.IntN(100); {
+	case x < 2 && w.drops != nil: // what only it has would go with it
 	case x < 2: // it crashes, and another process takes its place
 		w.start(p)
 	case x < 10 && w.slow && w.rng.IntN(8) > 0:
@@ -397,6 +407,9 @@ func (p *proc) write(c Write) {
 		if err := p.m.Write(now, c); err != nil {
 			p.w.fail("write: %v", err)
 		}
+		if c.Table == "count" {
+			p.wrote[c.Key] = c.Value
+		}
 	})
 	if p.w.err == nil && !c.Deleted {
 		if e, ok := p.m.Get(c.Table, c.Key); !ok || !c.Merged && e.Value != c.Value {
@@ -408,7 +421,7 @@ func (p *proc) write(c Write) {
 // settle ends all faults and says whether all are equal after as many comparisons as the
 // number of members asks for.
 func (w *world) settle() {
-	w.loss, w.late = 0, false
+	w.loss, w.late, w.drops = 0, false, nil
 	for _, p := range w.procs {
 		p.side = 0
 		w.restart(p)
@@ -463,12 +476,20 @@ func story(seed uint64, off rules) error {
 	if seed%7 == 3 {
 		w.keepDisks()
 	}
+	if seed%11 == 0 {
+		w.asksOnly(w.procs[0])
+	}
 	w.live(90 * time.Second)
 	w.settle()
 	w.run(w.now + w.keep + 10*time.Second)
 	w.equal()
 	w.answered()
 	for _, p := range w.procs {
+		for _, key := range slices.Sorted(maps.Keys(p.wrote)) {
+			if e, ok := p.m.Get("count", key); !ok || e.Value != p.wrote[key] {
+				w.fail("%v wrote %s to %s, which is lost, and was not told", p.node, p.wrote[key], key)
+			}
+		}
 		if n := p.m.tree.tombstones.Len(); n > 0 {
 			w.fail("%v still has %d tombstones: %s", p.node, n, p.m.dump())
 		}

@@ -40,7 +40,7 @@ func (m *Machine) Restore(now time.Time, memory *spreadpb.Memory, entries []*Ent
 		newest = max(newest, e.Stamp.Time)
 	}
 	m.clock.adopt(now, max(newest, now.UnixNano())) // somebody may have set the machine's back
-	m.purged, m.marks.best = memory.Purged, memory.Low
+	m.purged, m.marks.best, m.earlier = memory.Purged, memory.Low, []uint64{memory.Uid}
 	m.join.former = &spreadpb.Former{Uid: memory.Uid, Low: memory.Low, Purged: memory.Purged, Kept: true, Stored: true}
 	m.inherited = min(memory.Low, memory.Purged+int64(m.cfg.Keep)) // Low alone may stem from a restart on an old store
 	m.restored = &spreadpb.Memory{Members: slices.Clone(memory.Members), Time: newest}
