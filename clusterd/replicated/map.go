@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"strings"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/spread"
@@ -61,7 +62,8 @@ func (m Map[V]) At(n *clusterd.Node) MapAt[V] {
 	if m.merge != nil && !t.Merges(m.table) {
 		return MapAt[V]{err: fmt.Errorf("%w: a map made by NewMerged has to be among the arguments of Host", ErrNotInstalled)}
 	}
-	return MapAt[V]{m: m, tables: t, read: tables.Shared(t, "map", newDecoded)}
+	sort, _, _ := strings.Cut(m.table, "/")
+	return MapAt[V]{m: m, tables: t, read: tables.Shared(t, sort, newDecoded)}
 }
 
 // MapAt is a [Map] as one node has it.

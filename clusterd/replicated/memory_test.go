@@ -4,9 +4,13 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"runtime"
 	"slices"
 	"testing"
 	"time"
+	"weak"
+
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
@@ -74,4 +78,39 @@ func TestTombstonesOfANodeAlone(t *testing.T) {
 			k.T.Errorf("got %d tombstones, want those of the last 10 minutes", s.Keys)
 		}
 	})
+}
+
+// TestValuesThatWereReadAreFreed once they are replaced, also by a copy after a long cut.
+func TestValuesThatWereReadAreFreed(t *testing.T) {
+	highest := replicated.NewMerged("highest", func(a, b *wrapperspb.Int64Value) *wrapperspb.Int64Value {
+		return wrapperspb.Int64(max(a.Value, b.Value))
+	})
+	cfg := func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{replicated.Host(highest)}}
+	}
+	for name, c := range map[string]struct {
+		of  replicated.Map[*wrapperspb.Int64Value]
+		cut bool
+	}{"map": {limits, false}, "merged": {highest, false}, "cut": {limits, true}} {
+		t.Run(name, func(t *testing.T) {
+			clustertest.Run(t, 3, cfg, func(k *clustertest.Kit) {
+				healthy(k, 3)
+				m := c.of.At(k.Node(3))
+				must(k, m.SetAt(k.T.Context(), replicated.All, "key", wrapperspb.Int64(1)))
+				v, _ := m.Get("key")
+				read := weak.Make(v)
+				if c.cut {
+					k.Split([]int{1, 2}, []int{3})
+					time.Sleep(6 * time.Minute)
+					k.HealAll()
+					k.Settle()
+					healthy(k, 3)
+				}
+				must(k, m.SetAt(k.T.Context(), replicated.All, "key", wrapperspb.Int64(2)))
+				if runtime.GC(); read.Value() != nil {
+					k.T.Error("the former value is still held")
+				}
+			})
+		})
+	}
 }
