@@ -1,8 +1,10 @@
 package sharding
 
 import (
+	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -154,6 +156,119 @@ func TestLeaseThatComesBackUnheard(t *testing.T) {
 			if got := w.ask(*r, "read"); got != want {
 				t.Errorf("%s: got %s, want %s", r, got, want)
 			}
+		}
+	})
+}
+
+// parent is a mover with a child, which ends when it gets any message.
+type parent struct {
+	mover
+	child chan<- actor.Ref[*text]
+}
+
+func (p *parent) Started(c *actor.Context[*text]) error {
+	child, err := actor.Spawn(c, "", actor.Func(func(c *actor.Context[*text], _ *text) error { c.Stop(); return nil }))
+	p.child <- child
+	return err
+}
+
+// startParent runs one on a node of its own.
+func (w *world) startParent() (n *fakeNode, kind actor.Kind[*text], child actor.Ref[*text]) {
+	children := make(chan actor.Ref[*text], 100)
+	kind = actor.NewKind("parent", func(string) actor.Behavior[*text] { return &parent{child: children} })
+	n = w.start("a:1", hosting(kind)...)
+	w.decide(0)
+	w.settle()
+	w.ask(ref(n, kind, "x"), "1")
+	return n, kind, <-children
+}
+
+// An entity waits for its children when it stops, also for one that has ended without a lease.
+func TestChildEndsWithoutALease(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		n, _, child := w.startParent()
+		n.fence(true)
+		child.Tell(wrapperspb.String("end"))
+		w.settle()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		removed := make(chan error)
+		n.do(func() { removed <- n.attached.Removed(ctx) })
+		if err := <-removed; err != nil {
+			t.Errorf("the node cannot join again: %v", err)
+		}
+	})
+}
+
+// An entity that has failed hears of its child's end, and is restarted, once the lease is back.
+func TestRestartWaitsForTheLease(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		n, kind, _ := w.startParent()
+		w.failTwice(ref(n, kind, "x"))
+		n.fence(true)
+		w.settle()
+		n.fence(false)
+		w.ask(ref(n, kind, "x"), "2")
+	})
+}
+
+// failTwice leaves an entity waiting for its restart.
+func (w *world) failTwice(r actor.Ref[*text]) {
+	for range 2 {
+		if _, err := tryAsk(w.t.Context(), r, "fail"); err == nil {
+			w.t.Fatal("it has not failed")
+		}
+	}
+	synctest.Wait()
+}
+
+// A restart makes a new behavior, which must not begin while another node may run the entity.
+func TestNoRestartWithoutALease(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var starts atomic.Int64
+		kind := actor.NewKind("counted", func(string) actor.Behavior[*text] { starts.Add(1); return new(journal) })
+		n := w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		w.settle()
+		w.failTwice(ref(n, kind, "x"))
+		before := starts.Load()
+		n.fence(true)
+		w.settle()
+		if got := starts.Load() - before; got != 0 {
+			t.Errorf("%d starts without a lease, want none", got)
+		}
+		n.fence(false)
+		w.settle()
+		if got := starts.Load() - before; got != 1 {
+			t.Errorf("%d starts with the lease back, want 1", got)
+		}
+	})
+}
+
+// Topics and children write to Context.Self, past the entity's queue. What they send once the lease
+// is back does not overtake what was set aside.
+func TestFenceKeepsTheOrderForSelf(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var self actor.Ref[*text]
+		kind := actor.NewKind("known", func(string) actor.Behavior[*text] {
+			return &starter{startFunc: func(c *actor.Context[*text]) error { self = c.Self(); return nil }}
+		})
+		n := w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		w.settle()
+		w.ask(ref(n, kind, "x"), "0")
+		want := []string{"0"}
+		for i := 1; i < 200; i++ {
+			if i%20 == 1 || i%20 == 5 {
+				time.Sleep(100 * time.Millisecond)
+				n.fenced.Store(i%20 == 1)
+			}
+			self.Tell(wrapperspb.String(fmt.Sprint(i)))
+			want = append(want, fmt.Sprint(i))
+		}
+		w.settle()
+		if got := w.ask(self, "read"); got != strings.Join(want, ",") {
+			t.Errorf("got %.100s…, want 0 to 199 in order", got)
 		}
 	})
 }

@@ -53,6 +53,7 @@ func (t *Tokens) ended(e *entity) {
 	q, s := e.queue, e.queue.slot
 	q.lock()
 	left := e.left
+	e.left = nil
 	if e.cell != nil { // it has begun
 		e.Box.Close(func(msg any) { left = append(left, msg) })
 	}
@@ -113,7 +114,7 @@ func isUsers(msg any) bool {
 	switch msg.(type) {
 	case pa.SystemMessage, pa.MailboxMessage, *pa.PoisonPill, *pa.DeadLetterResponse:
 		return false
-	case mailbox.Carrier, sentMark, idleMark, pauseMark:
+	case mailbox.Carrier, sentMark, idleMark, turnMark:
 		return false
 	}
 	return true

@@ -17,9 +17,8 @@ const (
 	idle     entityState = iota // does not run
 	starting                    // is being spawned
 	running
-	pausing // has no lease: what its mailbox still holds is being set aside
-	paused  // has no lease: its mailbox is empty
-	ending  // was told to stop: messages wait for the next run
+	paused // has no lease: what its mailbox brings is set aside
+	ending // was told to stop: messages wait for the next run
 )
 
 // entity is one run of an entity on this node, from its start to its end. It is the
@@ -30,17 +29,17 @@ type entity struct {
 	cell
 	tokens *Tokens
 	queue  *queue
-	left   []any       // what the actor was not to handle, in order; under the lock
 	moving atomic.Bool // it stops since its slot moves
 
 	// Owned by the actor's goroutine.
-	still    bool            // it pauses, and the mailbox is not empty yet
+	still    bool            // it pauses
 	stopping bool            // it was told to stop
 	up       bool            // its behavior has started
 	took     bool            // it was given a message
 	owing    uint32          // since when it has done nothing but owe answers; 0 = it does not
 	measured bool            // the next message is
 	failed   bool            // its behavior waits for a restart, and its state is of no use
+	left     []any           // what the actor has not been given, in order
 	state    *shardpb.Entity // to begin with, until it has; later what moves with the slot; nil = none
 	fault    *actor.Fault    // for which it cannot start
 }
@@ -62,13 +61,17 @@ func (e *entity) RegisterHandlers(to pa.MessageInvoker, d pa.Dispatcher) {
 // queue in place of becoming dead letters.
 func (e *entity) Close(func(any)) { e.tokens.ended(e) }
 
-// InvokeSystemMessage notes the order to stop. What would tell the behavior something
-// waits for the lease as user messages do.
+// InvokeSystemMessage notes the order to stop. What would start the behavior or tell it
+// something waits for the lease as user messages do.
 func (e *entity) InvokeSystemMessage(msg any) {
 	switch msg.(type) {
+	case goOnMark:
+		e.goOn()
+		return
 	case *pa.Stop:
 		e.stopping = true
-	case *pa.Terminated:
+		e.goOn() // the actor waits for its children, whose end may have been set aside
+	case *pa.Started, *pa.Restart, *pa.Terminated:
 		if !e.stopping && e.mustPause() {
 			e.pause(msg)
 			return
@@ -87,25 +90,31 @@ func (e *entity) InvokeUserMessage(msg any) {
 	switch mark, looks := msg.(idleMark); {
 	case looks:
 		e.retire(uint32(mark))
-	case msg == pauseMark{}:
-		e.emptied()
 	case e.stopping:
-		e.queue.lock()
 		e.left = append(e.left, msg)
-		e.queue.unlock()
 	case e.mustPause():
 		e.pause(msg)
+	case msg == turnMark{}:
+		e.takeTurn()
+	case len(e.left) > 0:
+		e.left = append(e.left, msg)
+		e.PostUserMessage(turnMark{})
 	default:
-		if (!e.took || e.owing != 0) && isUsers(msg) {
-			e.took, e.owing = true, 0
-		}
-		if e.measured {
-			e.timed(msg)
-		} else {
-			e.cell.InvokeUserMessage(msg)
-		}
-		e.handled(msg)
+		e.handle(msg)
 	}
+}
+
+// handle gives the actor a message.
+func (e *entity) handle(msg any) {
+	if (!e.took || e.owing != 0) && isUsers(msg) {
+		e.took, e.owing = true, 0
+	}
+	if e.measured {
+		e.timed(msg)
+	} else {
+		e.cell.InvokeUserMessage(msg)
+	}
+	e.handled(msg)
 }
 
 // mustPause tells, by the real clock, that the behavior may not begin anything.

@@ -2,6 +2,7 @@ package router
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -9,51 +10,60 @@ import (
 
 // A node without a lease may be one that the others have replaced: whatever it
 // hosts must not begin anything. Each entity looks at the clock before each message.
-// One that comes too late is set aside, and with it all that is still in the mailbox, so
-// that the order stays; new messages wait in the queue. A mark behind them all tells
-// when the mailbox is empty. When the lease returns, what was set aside goes first, then
-// the queue. An entity for which nothing comes does not notice.
+// One that comes too late is set aside, and so is all that its mailbox brings from then on;
+// new messages for its refs wait in the queue. When the lease returns, what was set aside
+// goes first. An entity for which nothing comes does not notice.
+//
+// User messages are not put back into the mailbox, where they would come behind what was
+// sent to the actor itself meanwhile. A mark stands in for each, so that the mailbox
+// still decides when the actor takes one: it takes none while it waits for a restart.
 
-// pauseMark is the last message that was in a mailbox when its entity paused.
-type pauseMark struct{}
+type (
+	goOnMark struct{} // the system message that ends a pause
+	turnMark struct{} // the turn of the oldest message that was set aside
+)
 
 // pause keeps a message that came without a lease.
 func (e *entity) pause(msg any) {
-	q := e.queue
-	q.lock()
-	e.left = append(e.left, msg)
-	first := q.state == running || q.state == starting
-	if first {
-		q.state = pausing
+	if msg != (turnMark{}) {
+		e.left = append(e.left, msg)
 	}
-	q.unlock()
-	if first {
+	if q := e.queue; !e.still {
 		e.still = true
-		e.PostUserMessage(pauseMark{})
-	}
-}
-
-// emptied notes that nothing is left in the mailbox. The lease may be back by now.
-func (e *entity) emptied() {
-	e.still = false
-	e.queue.lock()
-	if e.queue.state == pausing {
-		e.queue.state = paused
-	}
-	e.tokens.pump(e.queue)
-}
-
-// goOn ends a pause. Callers hold the lock.
-func (e *entity) goOn() {
-	e.queue.state = running
-	for _, msg := range e.left {
-		if _, system := msg.(*pa.Terminated); system {
-			e.PostSystemMessage(msg)
-		} else {
-			e.PostUserMessage(msg)
+		q.lock()
+		if q.state != ending {
+			q.state = paused
 		}
+		e.tokens.pump(q) // the lease may be back by now
 	}
-	e.left = nil
+}
+
+// goOn ends a pause.
+func (e *entity) goOn() {
+	e.still = false
+	e.left = slices.DeleteFunc(e.left, func(msg any) bool {
+		switch msg.(type) {
+		case *pa.Started, *pa.Restart, *pa.Terminated:
+			e.PostSystemMessage(msg)
+			return true
+		}
+		e.PostUserMessage(turnMark{})
+		return false
+	})
+}
+
+// takeTurn handles the oldest message that was set aside. Marks may be left over from an
+// earlier pause.
+func (e *entity) takeTurn() {
+	if len(e.left) == 0 {
+		return
+	}
+	msg := e.left[0]
+	e.left[0] = nil
+	if e.left = e.left[1:]; len(e.left) == 0 {
+		e.left = nil
+	}
+	e.handle(msg)
 }
 
 // Fence pauses what runs here, since the lease is lost, or has the next Sweep let it go

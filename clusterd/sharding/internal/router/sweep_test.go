@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -164,6 +165,36 @@ func TestMoveOfACrowdedSlot(t *testing.T) {
 			if got, err := actor.Ask[int](t.Context(), ref.With(1)); got != 2 || err != nil {
 				t.Fatalf("%s has had %d messages, %v; want 2", id(i), got, err)
 			}
+		}
+	})
+}
+
+// TestLeaseEndsBeforeTheFirstTurn: an entity that was spawned under the lease may wait long for
+// a worker. It does not start without one, and keeps its state and its messages.
+func TestLeaseEndsBeforeTheFirstTurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAlone(t, Options{}, 0)
+		var made atomic.Int64
+		Host(a.Tokens, actor.NewKind("late", func(string) actor.Behavior[int] { made.Add(1); return new(counter) }), Options{})
+		spawn := a.kinds["late"].spawn
+		a.kinds["late"].spawn = func(e *entity) error {
+			a.fenced.Store(true)
+			a.kinds["late"].spawn = spawn
+			return spawn(e)
+		}
+		state, _ := snapshot(new(counter(7)), "x")
+		data, _ := proto.Marshal(&shardpb.Cargo{Entities: []*shardpb.Entity{state}})
+		a.Do(homes.Run{Kind: "late", Slots: slots.All(), Cargo: []homes.Cargo{{Slot: slots.Of("x"), Data: data}}})
+		ref := actor.EntityRef[int](a.sys, "late", "x")
+		ref.Tell(1)
+		time.Sleep(time.Second)
+		if made.Load() != 0 {
+			t.Error("the entity has started without a lease")
+		}
+		a.fenced.Store(false)
+		a.Sweep(time.Now())
+		if got, err := actor.Ask[int](t.Context(), ref.With(1)); got != 9 || err != nil {
+			t.Errorf("it has had %d messages, %v; want 9", got, err)
 		}
 	})
 }

@@ -151,7 +151,8 @@ func (t *Tokens) work(q *queue) bool {
 	case q.state == idle && q.resting():
 		return t.refuseAsks(q)
 	case q.state == paused && t.cfg.MayAct():
-		q.entity.goOn()
+		q.state = running
+		q.entity.PostSystemMessage(goOnMark{})
 	case q.state == idle && (ready || q.restored != nil && !q.tired || q.due()) && !t.stopped.Load() && t.cfg.MayAct():
 		t.start(q)
 	default:
