@@ -58,7 +58,6 @@ func of(sys *actor.System, poke func()) *Router {
 		return r
 	}
 	r := &Router{sys: sys, self: sys.Address(), origin: originOf(member.Node{Address: sys.Address()}), poke: poke}
-	r.table.self = r.self
 	r.flushes.open = map[uint64]*queue{}
 	r.table.kinds.Store(&map[string]*kindTable{})
 	for i := range r.shards {

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	pa "github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
@@ -45,7 +46,7 @@ type alone struct {
 
 func newAlone(t *testing.T, o Options, entities int) *alone {
 	t.Helper()
-	sys, err := actor.NewSystem(actor.Config{Logger: slog.New(slog.DiscardHandler)})
+	sys, err := actor.NewSystem(actor.Config{Address: "here:1", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -195,6 +196,43 @@ func TestLeaseEndsBeforeTheFirstTurn(t *testing.T) {
 		a.Sweep(time.Now())
 		if got, err := actor.Ask[int](t.Context(), ref.With(1)); got != 9 || err != nil {
 			t.Errorf("it has had %d messages, %v; want 9", got, err)
+		}
+	})
+}
+
+// TestOrderWhenASlotPassesThrough: a slot comes here and moves on while a message of this node is
+// still on its way by the first home. The next one does not overtake it.
+func TestOrderWhenASlotPassesThrough(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAlone(t, Options{}, 0)
+		first, last := member.Node{Address: "first:1", UID: 2}, member.Node{Address: "last:1", UID: 3}
+		a.Follow(&View{View: homes.View{Members: []homes.Member{{Node: first}, {Node: last}}}})
+		var sent []string
+		a.sys.Proto().ProcessRegistry.RegisterAddressResolver(func(to *pa.PID) (pa.Process, bool) {
+			return Inlet(func(_ string, msg any) {
+				if !isFlush(msg) {
+					sent = append(sent, to.Address)
+				}
+			}), true
+		})
+		slot := slots.SetOf(slots.Of("7"))
+		moveTo := func(to member.Node, epoch homes.Epoch) {
+			a.Do(homes.Release{Kind: "counter", Slots: slot})
+			a.Do(homes.Route{Kind: "counter", Slots: slot, To: to, Epoch: epoch})
+			a.Do(homes.Pass{Kind: "counter", Slots: slot})
+		}
+		moveTo(first, 2)
+		a.tell(7)
+		a.Do(homes.Route{Kind: "counter", Slots: slot, To: member.Node{Address: a.self, UID: 1}, Epoch: 3})
+		a.Do(homes.Run{Kind: "counter", Slots: slot})
+		a.tell(7)
+		moveTo(last, 4)
+		if got, want := fmt.Sprint(sent), "[first:1]"; got != want {
+			t.Fatalf("before a marker is back messages went to %s, want %s", got, want)
+		}
+		a.flushDone(a.Markers.Load())
+		if got, want := fmt.Sprint(sent), "[first:1 last:1]"; got != want {
+			t.Errorf("messages went to %s, want %s", got, want)
 		}
 	})
 }

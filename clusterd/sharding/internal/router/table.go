@@ -32,7 +32,6 @@ func newRoute(to member.Node, epoch uint64, since time.Time, used *atomic.Bool) 
 // table has the routes of all kinds. Any goroutine may read it; an owner's goroutine
 // writes.
 type table struct {
-	self  string                                // this node's address
 	kinds atomic.Pointer[map[string]*kindTable] // replaced, never changed
 }
 
@@ -61,7 +60,7 @@ func (t *table) set(kind string, s *slots.Set, to member.Node, epoch uint64, now
 		way := fresh[old]
 		if way == nil {
 			way = newRoute(to, epoch, now, new(atomic.Bool))
-			if last := t.lastUsed(old, now); last != nil {
+			if last := lastUsed(old, now); last != nil {
 				way.prev = &route{to: last.to, epoch: last.epoch, since: last.since, used: last.used}
 			}
 			fresh[old] = way
@@ -72,8 +71,8 @@ func (t *table) set(kind string, s *slots.Set, to member.Node, epoch uint64, now
 
 // lastUsed returns the way before a new one that messages may still be under way
 // by: where a slot moves on at once, that is not always the last.
-func (t *table) lastUsed(old *route, now time.Time) *route {
-	if old != nil && old.prev != nil && !old.used.Load() && old.to.Address != t.self && now.Sub(old.since) < flushWithin {
+func lastUsed(old *route, now time.Time) *route {
+	if old != nil && old.prev != nil && !old.used.Load() && now.Sub(old.since) < flushWithin {
 		return old.prev
 	}
 	return old
