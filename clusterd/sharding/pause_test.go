@@ -272,3 +272,24 @@ func TestFenceKeepsTheOrderForSelf(t *testing.T) {
 		}
 	})
 }
+
+// The node may act a moment before its services are told. What begins then gets a context that lives.
+func TestNoEndedContextWithALease(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		kind := actor.NewKind("working", func(string) actor.Behavior[*text] {
+			return &starter{startFunc: func(c *actor.Context[*text]) error {
+				if err := c.Context().Err(); err != nil {
+					t.Errorf("the entity starts with a context that has ended: %v", err)
+				}
+				return nil
+			}}
+		})
+		n := w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		n.fence(true)
+		w.settle()
+		n.fenced.Store(false)
+		time.AfterFunc(time.Millisecond, func() { n.fence(false) })
+		w.ask(ref(n, kind, "x"), "1")
+	})
+}

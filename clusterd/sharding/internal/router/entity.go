@@ -118,4 +118,4 @@ func (e *entity) handle(msg any) {
 }
 
 // mustPause tells, by the real clock, that the behavior may not begin anything.
-func (e *entity) mustPause() bool { return e.still || !e.tokens.cfg.MayAct() }
+func (e *entity) mustPause() bool { return e.still || !e.tokens.mayAct() }

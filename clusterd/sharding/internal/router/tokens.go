@@ -150,10 +150,10 @@ func (t *Tokens) work(q *queue) bool {
 		t.answer(q, mark)
 	case q.state == idle && q.resting():
 		return t.refuseAsks(q)
-	case q.state == paused && t.cfg.MayAct():
+	case q.state == paused && t.mayAct():
 		q.state = running
 		q.entity.PostSystemMessage(goOnMark{})
-	case q.state == idle && (ready || q.restored != nil && !q.tired || q.due()) && !t.stopped.Load() && t.cfg.MayAct():
+	case q.state == idle && (ready || q.restored != nil && !q.tired || q.due()) && !t.stopped.Load() && t.mayAct():
 		t.start(q)
 	default:
 		return false
