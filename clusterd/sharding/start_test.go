@@ -163,3 +163,49 @@ func TestEntityThatStartsLate(t *testing.T) {
 		}
 	})
 }
+
+func stopInAMinute(c *actor.Context[*text]) error {
+	c.After(time.Minute, wrapperspb.String("stop"))
+	return nil
+}
+
+// An entity that has moved and then stops itself at a timer is forgotten, though no message came.
+func TestStopAtATimerAfterAMove(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var starts atomic.Int64
+		kind := actor.NewKind("session", func(string) actor.Behavior[*text] {
+			starts.Add(1)
+			return &movingStarter{startFunc: stopInAMinute}
+		})
+		a := w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		w.settle()
+		w.ask(ref(a, kind, "x"), "secret")
+		b := w.handOver(a, hosting(kind)...)
+		time.Sleep(5 * time.Minute)
+		if got := starts.Load(); got != 2 {
+			t.Errorf("%d starts, want one at each home", got)
+		}
+		if got := w.ask(ref(b, kind, "x"), "read"); got != "" {
+			t.Errorf("the entity has %q, want a fresh one", got)
+		}
+	})
+}
+
+// slowToStop takes a second for it.
+type slowToStop struct{ starter }
+
+func (*slowToStop) Stopped(*actor.Context[*text], error) { time.Sleep(time.Second) }
+
+// A daemon that works by timers and then stops has started well: what comes meanwhile is for its next run.
+func TestDaemonThatStopsAtATimer(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		kind := actor.NewKind("daemon", func(string) actor.Behavior[*text] {
+			return &slowToStop{starter{startFunc: stopInAMinute}}
+		})
+		a := w.start("a:1", hosted[*text]{kind, []Option{Always("x")}})
+		w.decide(0)
+		time.Sleep(2*time.Minute + 1500*time.Millisecond) // it stops for the second time
+		w.ask(ref(a, kind, "x"), "hello")
+	})
+}

@@ -61,7 +61,10 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 }
 
 // Receive passes a message on.
-func (b *behavior[M]) Receive(c *actor.Context[M], m M) error { return b.user.Receive(c, m) }
+func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
+	b.run.took = true // the entity cannot tell a timer that brings a message from one that does not
+	return b.user.Receive(c, m)
+}
 
 // Stopped takes the snapshot if the entity moves, then passes the word on. One that has
 // not started moves on with the state that it came with; one that stops itself before its
@@ -95,6 +98,7 @@ func (b *behavior[M]) pack(c *actor.Context[M]) {
 
 // Terminated passes the word on.
 func (b *behavior[M]) Terminated(c *actor.Context[M], who actor.Gone) error {
+	b.run.took = true
 	if w, ok := b.user.(actor.Watcher[M]); ok {
 		return w.Terminated(c, who)
 	}

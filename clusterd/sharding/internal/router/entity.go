@@ -35,7 +35,7 @@ type entity struct {
 	still    bool            // it pauses
 	stopping bool            // it was told to stop
 	up       bool            // its behavior has started
-	took     bool            // it was given a message
+	took     bool            // it was given a message, a timer's too, or news of an end
 	owing    uint32          // since when it has done nothing but owe answers; 0 = it does not
 	measured bool            // the next message is
 	failed   bool            // its behavior waits for a restart, and its state is of no use
