@@ -3,6 +3,7 @@ package clusterd_test
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -233,6 +234,37 @@ func TestCloseOverSlowLinks(t *testing.T) {
 		}
 		if err := cmp.Or(k.Node(3).Close(), k.Node(3).Err()); err != nil {
 			k.T.Errorf("Close() = %v, want nil", err)
+		}
+	})
+}
+
+// A node that was removed finds no cluster to join. Who asks there is told so, however long that lasts.
+func TestAsksEndAfterARemoval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := &ledger{running: map[string][]string{}}
+		kind := actor.NewKind("thing", func(id string) actor.Behavior[*text] { return &thing{id: id, l: l} })
+		net := memnet.New()
+		nodes := []*clusterd.Node{startOn(t, net, "a:1", kind), startOn(t, net, "b:1", kind)}
+		upEverywhere(t, nodes)
+		b, nobodys := nodes[1], actor.NewKind("nobodys", kind.New)
+		answer := make(chan error, 1)
+		go func() {
+			_, err := actor.Ask[*text](t.Context(), sharding.Ref(b, nobodys, "x").With(&text{}).Within(time.Minute))
+			answer <- err
+		}()
+		time.AfterFunc(time.Millisecond, func() {
+			if err := nodes[0].Down(t.Context(), "b:1"); err != nil {
+				t.Error(err)
+			}
+		})
+		for e := range b.Events(t.Context()) {
+			if _, removed := e.(clusterd.SelfRemoved); removed {
+				break
+			}
+		}
+		net.Cut("a:1", "b:1")
+		if err := <-answer; !errors.Is(err, sharding.ErrNobody) {
+			t.Errorf("got %v, want %v", err, sharding.ErrNobody)
 		}
 	})
 }

@@ -98,7 +98,7 @@ func (n *Node) dropHosted(ctx context.Context) error {
 		if err := a.service.Removed(ctx); err != nil {
 			errs = append(errs, fmt.Errorf("service %s does not stop: %w", a.name, err))
 		}
-		a.tick, a.drained = time.Time{}, false
+		a.drained = false // its Tick stays due: what waits must expire though no cluster is found
 	}
 	return errors.Join(errs...)
 }
