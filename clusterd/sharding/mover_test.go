@@ -4,9 +4,11 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
@@ -76,6 +78,33 @@ func TestSnapshotThatPanics(t *testing.T) {
 		time.Sleep(time.Second)
 		if starts.Load() != 2 || stops.Load() != 1 {
 			t.Errorf("got %d starts and %d calls of Stopped, want 2 and 1", starts.Load(), stops.Load())
+		}
+	})
+}
+
+// quitter is a mover that takes its time before it stops itself.
+type quitter struct{ mover }
+
+func (q *quitter) Receive(c *actor.Context[*text], m *text) error {
+	if m.Value == "stop" {
+		time.Sleep(3 * time.Second)
+	}
+	return q.mover.Receive(c, m)
+}
+
+// An entity that stops itself is forgotten, also if a move begins during its last message.
+func TestStopDuringAMove(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		kind := actor.NewKind("q", func(string) actor.Behavior[*text] { return new(quitter) })
+		a := w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		w.settle()
+		w.ask(ref(a, kind, "x"), "old")
+		ref(a, kind, "x").Tell(wrapperspb.String("stop"))
+		synctest.Wait()
+		b := w.handOver(a, hosting(kind)...)
+		if got := w.ask(ref(b, kind, "x"), "read"); got != "" {
+			t.Errorf("the entity has %q, want a fresh one", got)
 		}
 	})
 }

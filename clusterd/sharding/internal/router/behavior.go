@@ -73,7 +73,7 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	if b.user == nil {
 		return
 	}
-	if unused := b.came && !b.run.took && cause == nil; b.run.state == nil && (unused || b.run.moving.Load()) {
+	if unused := b.came && !b.run.took && cause == nil; b.run.state == nil && (unused || b.run.moves()) {
 		b.pack(c)
 	}
 	if s, ok := b.user.(actor.Stopper[M]); ok {

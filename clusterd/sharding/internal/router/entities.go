@@ -41,7 +41,7 @@ func (t *Tokens) start(q *queue) {
 		if q.state == starting {
 			q.state = running
 		}
-		if e.moving.Load() || q.dropped {
+		if e.moving || q.dropped {
 			q.stop()
 		}
 	}
@@ -63,7 +63,7 @@ func (t *Tokens) ended(e *entity) {
 	s.open--
 	switch {
 	case e.state == nil || q.dropped:
-	case e.moving.Load():
+	case e.moving:
 		s.leaves = append(s.leaves, e.state)
 	case futile: // the next one will begin with it
 		q.restored = e.state

@@ -1,8 +1,6 @@
 package router
 
 import (
-	"sync/atomic"
-
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
@@ -29,7 +27,8 @@ type entity struct {
 	cell
 	tokens *Tokens
 	queue  *queue
-	moving atomic.Bool // it stops since its slot moves
+	moving bool // it stops since its slot moves; under the lock
+	quits  bool // it stops of its own accord; under the lock
 
 	// Owned by the actor's goroutine.
 	still    bool            // it pauses
@@ -60,6 +59,24 @@ func (e *entity) RegisterHandlers(to pa.MessageInvoker, d pa.Dispatcher) {
 // Close is called when the actor has ended. What is in the mailbox goes back to the
 // queue in place of becoming dead letters.
 func (e *entity) Close(func(any)) { e.tokens.ended(e) }
+
+// PostSystemMessage notes that the entity stops itself: the order to stop for a move may be
+// ahead in the mailbox, and must not take along a state that was given up.
+func (e *entity) PostSystemMessage(msg any) {
+	if _, stop := msg.(*pa.Stop); stop {
+		e.queue.lock()
+		e.quits = true
+		e.queue.unlock()
+	}
+	e.Box.PostSystemMessage(msg)
+}
+
+// moves tells whether the entity is to go on at another home.
+func (e *entity) moves() bool {
+	e.queue.lock()
+	defer e.queue.unlock()
+	return e.moving && !e.quits
+}
 
 // InvokeSystemMessage notes the order to stop. What would start the behavior or tell it
 // something waits for the lease as user messages do.

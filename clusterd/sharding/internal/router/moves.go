@@ -161,7 +161,7 @@ func (s *slot) close() {
 	for _, q := range list {
 		q.lock()
 		if s.state == closing && q.entity != nil {
-			q.entity.moving.Store(true)
+			q.entity.moving = true
 			q.stop()
 		}
 		q.unlock()

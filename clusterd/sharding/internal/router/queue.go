@@ -58,7 +58,7 @@ func (q *queue) unlock() { q.slot.shard.Unlock() }
 func (q *queue) stop() {
 	if q.state > starting && q.state < ending {
 		q.state = ending
-		q.entity.PostSystemMessage(&pa.Stop{})
+		q.entity.Box.PostSystemMessage(&pa.Stop{})
 	}
 }
 
