@@ -263,8 +263,8 @@ func TestAsksEndAfterARemoval(t *testing.T) {
 			}
 		}
 		net.Cut("a:1", "b:1")
-		if err := <-answer; !errors.Is(err, sharding.ErrNobody) {
-			t.Errorf("got %v, want %v", err, sharding.ErrNobody)
+		if err := <-answer; !errors.Is(err, actor.ErrNoActor) {
+			t.Errorf("got %v, want %v", err, actor.ErrNoActor)
 		}
 	})
 }
