@@ -104,10 +104,24 @@ func (c *cell[M]) replayStash() {
 		return
 	}
 	for c.busy() {
+		if len(c.kept.replay) > 0 && c.postponed(c.replayStash) {
+			c.kept.hand = 0
+			return
+		}
 		t, ok := c.kept.next()
 		if !ok {
 			return
 		}
 		c.handle(t)
 	}
+}
+
+// postponed tells that the mailbox lets nothing begin for the present, as that of an entity
+// without a lease. It has then taken f, to run before any of its messages.
+func (c *core) postponed(f func()) bool {
+	if c.ours() {
+		return false
+	}
+	b, ok := c.other.Mailbox.(interface{ Postpone(msg any) bool })
+	return ok && b.Postpone(&signal{gen: c.gen, run: f})
 }

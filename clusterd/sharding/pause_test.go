@@ -293,3 +293,46 @@ func TestNoEndedContextWithALease(t *testing.T) {
 		w.ask(ref(n, kind, "x"), "1")
 	})
 }
+
+// What an entity takes from its stash needs the lease as other messages do, and stays ahead of them.
+func TestUnstashWaitsForTheLease(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var n *fakeNode
+		var done []string
+		open := false
+		kind := actor.NewKind("stashing", func(string) actor.Behavior[*text] {
+			return actor.Func(func(c *actor.Context[*text], m *text) error {
+				switch {
+				case m.Value == "open":
+					open = true
+					c.Unstash()
+				case !open:
+					return c.Stash()
+				case m.Value == "read":
+					c.Reply(wrapperspb.String(strings.Join(done, "")))
+				case n.fenced.Load():
+					t.Errorf("%s begins without a lease", m.Value)
+				default:
+					done = append(done, m.Value)
+					time.Sleep(time.Second)
+				}
+				return nil
+			})()
+		})
+		n = w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		w.settle()
+		for _, m := range strings.Fields("1 2 3 4 5 open 6 7") {
+			ref(n, kind, "x").Tell(wrapperspb.String(m))
+		}
+		for range 3 {
+			time.Sleep(1500 * time.Millisecond)
+			n.fence(true)
+			time.Sleep(2 * time.Second)
+			n.fence(false)
+		}
+		if got := w.ask(ref(n, kind, "x"), "read"); got != "1234567" {
+			t.Errorf("got %q, want 1 to 7 in order", got)
+		}
+	})
+}

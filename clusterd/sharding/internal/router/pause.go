@@ -38,6 +38,17 @@ func (e *entity) pause(msg any) {
 	}
 }
 
+// Postpone is asked by the actor before each message that it takes from its stash. Without
+// a lease msg is set aside ahead of all others, to have the actor go on there.
+func (e *entity) Postpone(msg any) bool {
+	if !e.mustPause() {
+		return false
+	}
+	e.left = slices.Insert(e.left, 0, msg)
+	e.pause(turnMark{})
+	return true
+}
+
 // goOn ends a pause.
 func (e *entity) goOn() {
 	e.still = false
