@@ -111,6 +111,17 @@ type reasonText struct {
 func (e *reasonText) Error() string { return e.text }
 func (e *reasonText) Unwrap() error { return e.err }
 
+// Is matches the error of a service, such as sharding.ErrNobody, of which only the sentinel
+// and the words reach an asker.
+func (e *reasonText) Is(target error) bool {
+	for _, r := range reasons {
+		if errors.Is(e.err, r.err) && errors.Is(target, r.err) {
+			return strings.HasPrefix(e.text, target.Error())
+		}
+	}
+	return false
+}
+
 func explain(err error, text string) error {
 	if text == "" || text == err.Error() {
 		return err

@@ -2,9 +2,8 @@ package sharding
 
 import "github.com/pando-go/pando/clusterd/sharding/internal/router"
 
-// Reasons why a message for an entity becomes a dead letter. Each also matches
-// an error of package actor, which is what an asker on another node can tell. Those of
-// package durable with the same reason match too.
+// Reasons why a message for an entity becomes a dead letter, and its ask fails. Each also
+// matches an error of package actor, and that of package durable with the same reason.
 var (
 	// ErrBadID: the id is not 1 to 512 bytes of UTF-8, or the kind's name is
 	// not one. Matches actor.ErrNoActor.

@@ -163,13 +163,13 @@ func TestDeadLetters(t *testing.T) {
 			want error
 			text string
 		}{
-			{"kind that nobody hosts", ref(a, nobody, "x"), actor.ErrNoActor, "no member hosts"},
-			{"empty id", ref(a, room, ""), actor.ErrNoActor, "not the name"},
-			{"long id", ref(a, room, strings.Repeat("x", 513)), actor.ErrNoActor, "not the name"},
-			{"id that is not UTF-8", ref(a, room, "\xff"), actor.ErrNoActor, "not the name"},
+			{"kind that nobody hosts", ref(a, nobody, "x"), ErrNobody, "no member hosts"},
+			{"empty id", ref(a, room, ""), ErrBadID, "not the name"},
+			{"long id", ref(a, room, strings.Repeat("x", 513)), ErrBadID, "not the name"},
+			{"id that is not UTF-8", ref(a, room, "\xff"), ErrBadID, "not the name"},
 		} {
 			_, err := tryAsk(t.Context(), c.ref, "hello")
-			if !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.text) {
+			if !errors.Is(err, c.want) || !errors.Is(err, actor.ErrNoActor) || !strings.Contains(err.Error(), c.text) {
 				t.Errorf("%s: %v, want %v that says %q", c.name, err, c.want, c.text)
 			}
 		}

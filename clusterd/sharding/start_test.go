@@ -46,8 +46,9 @@ func TestEntityThatNeverStarts(t *testing.T) {
 				for _, n := range []*fakeNode{a, b} {
 					begun := time.Now()
 					_, err := tryAsk(t.Context(), ref(n, kind, "x"), "hello")
-					if !errors.Is(err, actor.ErrStopped) || !strings.Contains(err.Error(), c.want) || time.Since(begun) > time.Second {
-						t.Errorf("%v after %v, want %v that says %q, at once", err, time.Since(begun), actor.ErrStopped, c.want)
+					if !errors.Is(err, actor.ErrStopped) || !errors.Is(err, ErrNotStarted) || errors.Is(err, ErrStopped) ||
+						!strings.Contains(err.Error(), c.want) || time.Since(begun) > time.Second {
+						t.Errorf("%v after %v, want %v that says %q, at once", err, time.Since(begun), ErrNotStarted, c.want)
 					}
 				}
 				ref(a, kind, "x").Tell(wrapperspb.String("hello"))

@@ -15,7 +15,7 @@ var (
 	ErrFull    = refused("too many messages wait for a home", actor.ErrMailboxFull)
 	ErrStopped = refused("the home has stopped", actor.ErrStopped)
 
-	ErrNotStarted = refused("the entity stops whenever it starts", actor.ErrStopped)
+	ErrNotStarted = refused("the entity cannot start", actor.ErrStopped)
 )
 
 // ErrNotInstalled is for calls on a node without a service.

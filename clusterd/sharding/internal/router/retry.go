@@ -48,10 +48,10 @@ func (t *Tokens) again(q *queue, fault *actor.Fault) (lost []held, reason error)
 	}
 	r := q.retry
 	r.tries++
-	r.reason = ErrNotStarted
+	r.reason = fmt.Errorf("%w: it stops whenever it starts", ErrNotStarted)
 	if fault != nil {
 		r.tries = max(r.tries, startTries)
-		r.reason = InWords(ErrNotStarted, fmt.Errorf("sharding: the entity cannot start: %v: %w", fault.Err, actor.ErrStopped))
+		r.reason = fmt.Errorf("%w: %v", ErrNotStarted, fault.Err)
 	}
 	pause := firstPause << (r.tries - 1)
 	r.next = now.Add(pause)
