@@ -210,3 +210,32 @@ func TestDaemonThatStopsAtATimer(t *testing.T) {
 		w.ask(ref(a, kind, "x"), "hello")
 	})
 }
+
+// dependent stops with an actor that it watches.
+type dependent struct{ starter }
+
+func (*dependent) Terminated(c *actor.Context[*text], _ actor.Gone) error { c.Stop(); return nil }
+
+// News of an end overtakes the messages that wait. An entity that always stops at it never takes one.
+func TestEntityThatWatchesWhatIsGone(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var starts atomic.Int64
+		kind := actor.NewKind("dependent", func(string) actor.Behavior[*text] {
+			return &dependent{starter{startFunc: func(c *actor.Context[*text]) error {
+				starts.Add(1)
+				time.Sleep(time.Millisecond)
+				c.Watch(actor.RefOf[any](c.System(), c.System().Proto().NewLocalPID("gone")))
+				return nil
+			}}}
+		})
+		a := w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		w.settle()
+		if _, err := tryAsk(t.Context(), ref(a, kind, "x"), "hello"); !errors.Is(err, ErrNotStarted) {
+			t.Errorf("got %v, want %v", err, ErrNotStarted)
+		}
+		if n := starts.Load(); n > 100 {
+			t.Errorf("%d starts for one message, want few", n)
+		}
+	})
+}

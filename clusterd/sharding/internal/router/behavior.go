@@ -73,7 +73,7 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	if b.user == nil {
 		return
 	}
-	if unused := b.came && !b.run.took && cause == nil; b.run.state == nil && (unused || b.run.moves()) {
+	if unused := b.came && !b.run.took && !b.run.told && cause == nil; b.run.state == nil && (unused || b.run.moves()) {
 		b.pack(c)
 	}
 	if s, ok := b.user.(actor.Stopper[M]); ok {
@@ -98,7 +98,7 @@ func (b *behavior[M]) pack(c *actor.Context[M]) {
 
 // Terminated passes the word on.
 func (b *behavior[M]) Terminated(c *actor.Context[M], who actor.Gone) error {
-	b.run.took = true
+	b.run.told = true
 	if w, ok := b.user.(actor.Watcher[M]); ok {
 		return w.Terminated(c, who)
 	}

@@ -58,7 +58,9 @@ func (t *Tokens) ended(e *entity) {
 		e.Box.Close(func(msg any) { left = append(left, msg) })
 	}
 	t.requeue(q, left)
-	futile := q.state != ending && (!e.took || e.fault != nil)
+	// News of an end overtakes what waits, and may do so at every start.
+	worked := e.took || e.told && len(q.waiting) == 0
+	futile := q.state != ending && (!worked || e.fault != nil)
 	q.state, q.entity = idle, nil
 	s.open--
 	switch {

@@ -34,8 +34,9 @@ type entity struct {
 	still    bool            // it pauses
 	stopping bool            // it was told to stop
 	up       bool            // its behavior has started
-	took     bool            // it was given a message, a timer's too, or news of an end
+	took     bool            // it was given a message, a timer's too
 	owing    uint32          // since when it has done nothing but owe answers; 0 = it does not
+	told     bool            // it was given news of an end
 	measured bool            // the next message is
 	failed   bool            // its behavior waits for a restart, and its state is of no use
 	left     []any           // what the actor has not been given, in order
