@@ -3,6 +3,7 @@ package pubsub
 import (
 	"errors"
 	"maps"
+	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
@@ -43,7 +44,7 @@ func (g *guard) Receive(c *actor.Context[any], m any) error {
 	case subscribed:
 		ref := actor.RefOf[any](c.System(), m.who)
 		if c.Watch(ref); inbox.Of(c.System().Proto(), m.who) != m.process { // the watch may have met the next of that name
-			return g.ended(ref.String(), m.who)
+			return g.ended(c, ref.String(), m.who)
 		}
 	case follow:
 		c.Watch(m.router)
@@ -100,14 +101,21 @@ func (g *guard) refresh() {
 }
 
 // Terminated hears of an actor that has stopped.
-func (g *guard) Terminated(_ *actor.Context[any], who actor.Gone) error {
+func (g *guard) Terminated(c *actor.Context[any], who actor.Gone) error {
 	g.forget(g.routers[who.Ref])
 	delete(g.routers, who.Ref)
-	return g.ended(who.Ref, who.PID)
+	return g.ended(c, who.Ref, who.PID)
 }
 
-func (g *guard) ended(ref string, who *pa.PID) error {
-	err := g.hub.ended(ref, who)
+// watchAgain is the pause before a subscriber is watched once more. An actor under protoactor's own
+// context answers each watch with Terminated for as long as it waits for its children.
+const watchAgain = 10 * time.Millisecond
+
+func (g *guard) ended(c *actor.Context[any], ref string, who *pa.PID) error {
+	stays, err := g.hub.ended(ref, who)
+	if stays != nil { // the watch may have ended with the one before it
+		c.After(watchAgain, subscribed{who, stays})
+	}
 	if errors.Is(err, clusterd.ErrStopped) {
 		return nil
 	}

@@ -127,21 +127,20 @@ func (h *hub) unsubscribe(ref, topic string) error {
 	return h.write(rows...)
 }
 
-// ended ends the subscriptions of an actor that has stopped.
-func (h *hub) ended(ref string, who *pa.PID) error {
+// ended ends the subscriptions of an actor that has stopped, or returns the subscriber that has its name.
+func (h *hub) ended(ref string, who *pa.PID) (stays pa.Process, err error) {
 	h.change.Lock()
 	defer h.change.Unlock()
 	known := h.watching[ref]
-	if now := inbox.Of(h.sys.Proto(), who); known != nil && now != nil && now == known.process { // it has the name of the one that has stopped
-		h.guard.Tell(subscribed{who, now}) // the watch may have ended with that one
-		return nil
+	if now := inbox.Of(h.sys.Proto(), who); known != nil && now != nil && now == known.process {
+		return now, nil
 	}
 	h.sys.SetExposed(who.Id, false)
 	if known == nil {
-		return nil
+		return nil, nil
 	}
 	delete(h.watching, ref)
-	return h.write(known.ends(ref)...)
+	return nil, h.write(known.ends(ref)...)
 }
 
 // leaves returns what ends the subscriptions to a topic.

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	pa "github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
@@ -554,6 +555,30 @@ func TestSuccessorByAParsedRef(t *testing.T) {
 		time.Sleep(time.Second)
 		members(k, 1, 1)
 		must(k, actor.Stop(k.T.Context(), next.ref))
+		members(k, 0, 1)
+	})
+}
+
+// TestSubscriberThatWaitsForItsChild: an actor under protoactor's own context answers each watch
+// with Terminated while it stops, though it still has its name.
+func TestSubscriberThatWaitsForItsChild(t *testing.T) {
+	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {
+		n := k.Node(1)
+		child := pa.PropsFromFunc(func(c pa.Context) {
+			if _, ok := c.Message().(*pa.Stopping); ok {
+				time.Sleep(time.Second)
+			}
+		})
+		root := n.System().Proto().Root
+		parent := root.Spawn(pa.PropsFromFunc(func(c pa.Context) {
+			if _, ok := c.Message().(*pa.Started); ok {
+				c.Spawn(child)
+			}
+		}))
+		must(k, news.Subscribe(n, actor.RefOf[text](n.System(), parent)))
+		members(k, 1, 1)
+		root.Stop(parent)
+		time.Sleep(2 * time.Second) // no virtual time passes while the guard spins
 		members(k, 0, 1)
 	})
 }
