@@ -714,3 +714,43 @@ func TestGatewayWithoutTopics(t *testing.T) {
 		}
 	})
 }
+
+// lingering takes a second to stop.
+type lingering struct{}
+
+func (lingering) Receive(*actor.Context[text], text) error { return nil }
+func (lingering) Stopped(*actor.Context[text], error)      { time.Sleep(time.Second) }
+
+// TestSuccessorByAParsedRef: an actor takes the name of a subscriber whose end is not known yet,
+// and is subscribed by a ref that was read from text. The third of that name inherits nothing.
+func TestSuccessorByAParsedRef(t *testing.T) {
+	clustertest.Run(t, 1, nodes, func(k *clustertest.Kit) {
+		c, ctx := connect(k, "", 1), k.T.Context()
+		defer c.Close()
+		first, err := actor.Spawn(c.System(), "reader", func() actor.Behavior[text] { return lingering{} })
+		must(k, err)
+		must(k, client.Subscribe(ctx, c, news, first))
+		time.Sleep(time.Second)
+		go actor.Stop(ctx, first)
+		time.Sleep(time.Second / 2)
+		var heard atomic.Int32
+		reader := actor.Func(func(*actor.Context[text], text) error { heard.Add(1); return nil })
+		second, err := actor.Spawn(c.System(), "reader", reader)
+		must(k, err)
+		parsed, err := actor.ParseRef[text](c.System(), second.String())
+		must(k, err)
+		must(k, client.Subscribe(ctx, c, news, parsed))
+		for _, who := range []string{"the second", "the third"} {
+			time.Sleep(5 * time.Second)
+			must(k, news.Publish(k.Node(1), wrapperspb.String("x")))
+			time.Sleep(time.Second)
+			if n := heard.Load(); n != 1 {
+				k.T.Errorf("with %s: %d messages were heard in all, want 1", who, n)
+			}
+			must(k, actor.Stop(ctx, parsed))
+			time.Sleep(time.Second)
+			_, err = actor.Spawn(c.System(), "reader", reader)
+			must(k, err)
+		}
+	})
+}

@@ -83,16 +83,17 @@ func (l *subscriptions) of(actor string) []*wish {
 }
 
 // ended ends all subscriptions of an actor that has stopped, unless the one that has its name
-// now has made them.
-func (l *subscriptions) ended(actor string, now func() pa.Process) {
+// now has made them. That one is returned.
+func (l *subscriptions) ended(actor string, now func() pa.Process) (stays pa.Process) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if p := now(); p != nil && p == l.process[actor] {
-		return
+		return p
 	}
 	for _, w := range l.of(actor) {
 		l.change(w, false)
 	}
+	return nil
 }
 
 // drop ends the subscriptions of an actor to a topic. Each channel gets nil once the gateway

@@ -29,8 +29,9 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 	if who.PID().GetAddress() != c.sys.Address() {
 		return fmt.Errorf("client: %w: %s", pubsub.ErrNotLocal, who)
 	}
-	told := c.subs.add(s, inbox.Of(c.sys.Proto(), who.PID()))
-	c.guard.Tell(who.PID())
+	process := inbox.Of(c.sys.Proto(), who.PID())
+	told := c.subs.add(s, process)
+	c.guard.Tell(subscriber{who.PID(), process})
 	return c.wait(ctx, told)
 }
 
@@ -82,19 +83,33 @@ func (c *Client) wait(ctx context.Context, told <-chan error) error {
 // guard ends the subscriptions of actors that have stopped.
 type guard struct{ client *Client }
 
+// subscriber is what a guard is told.
+type subscriber struct {
+	pid     *pa.PID
+	process pa.Process
+}
+
 // Receive watches whom it hears of.
 func (g *guard) Receive(c *actor.Context[any], m any) error {
-	if who, ok := m.(*pa.PID); ok {
-		c.Watch(actor.RefOf[any](c.System(), who))
+	if who, ok := m.(subscriber); ok {
+		c.Watch(actor.RefOf[any](c.System(), who.pid))
+		if inbox.Of(c.System().Proto(), who.pid) != who.process { // the watch may have met the next of that name
+			g.ended(c, who.pid)
+		}
 	}
 	return nil
 }
 
 // Terminated hears of an actor that has stopped.
 func (g *guard) Terminated(c *actor.Context[any], who actor.Gone) error {
-	ref, err := actor.ParseRef[any](c.System(), who.Ref)
-	if err == nil {
-		g.client.subs.ended(ref.PID().GetId(), func() pa.Process { return inbox.Of(c.System().Proto(), ref.PID()) })
+	g.ended(c, who.PID)
+	return nil
+}
+
+// ended watches again if a subscriber has the name: the watch may have ended with the one before it.
+func (g *guard) ended(c *actor.Context[any], who *pa.PID) {
+	stays := g.client.subs.ended(who.GetId(), func() pa.Process { return inbox.Of(c.System().Proto(), who) })
+	if stays != nil {
+		c.After(inbox.WatchAgain, subscriber{who, stays})
 	}
-	return err
 }

@@ -3,7 +3,6 @@ package pubsub
 import (
 	"errors"
 	"maps"
-	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
@@ -107,14 +106,10 @@ func (g *guard) Terminated(c *actor.Context[any], who actor.Gone) error {
 	return g.ended(c, who.Ref, who.PID)
 }
 
-// watchAgain is the pause before a subscriber is watched once more. An actor under protoactor's own
-// context answers each watch with Terminated for as long as it waits for its children.
-const watchAgain = 10 * time.Millisecond
-
 func (g *guard) ended(c *actor.Context[any], ref string, who *pa.PID) error {
 	stays, err := g.hub.ended(ref, who)
 	if stays != nil { // the watch may have ended with the one before it
-		c.After(watchAgain, subscribed{who, stays})
+		c.After(inbox.WatchAgain, subscribed{who, stays})
 	}
 	if errors.Is(err, clusterd.ErrStopped) {
 		return nil

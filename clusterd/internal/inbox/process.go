@@ -1,6 +1,10 @@
 package inbox
 
-import pa "github.com/asynkron/protoactor-go/actor"
+import (
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+)
 
 // Func is a process that takes messages, each with the id that it was sent to.
 type Func func(to *pa.PID, msg any)
@@ -28,3 +32,7 @@ func Of(sys *pa.ActorSystem, who *pa.PID) pa.Process {
 	}
 	return nil
 }
+
+// WatchAgain is the pause before a subscriber is watched once more. An actor under protoactor's own
+// context answers each watch with Terminated for as long as it waits for its children.
+const WatchAgain = 10 * time.Millisecond
