@@ -209,9 +209,9 @@ func (sh *shell) receive(now time.Time, in packet) {
 		if sh.abandon() {
 			return // its identity counts for nothing
 		}
-		sh.post(in.from, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: &durablepb.Census{Charter: sh.bootstrap.identity}}})
+		sh.tellIdentity(in.from)
 	case *durablepb.Packet_Answer:
-		sh.answered(in.from, p.GetView(), b.Answer.GetCharter())
+		sh.answered(in.from, p.GetView(), b.Answer)
 	case *durablepb.Packet_Charter:
 		if b.Charter.GetOpen() || p.GetView() >= sh.membership.view {
 			sh.takeIdentity(now, in.from, b.Charter)

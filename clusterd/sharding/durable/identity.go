@@ -195,9 +195,10 @@ func (sh *shell) draw() *durablepb.Charter {
 
 // answered takes a host's answer about the identity that it has. One from another view than ours
 // might be from before another coordinator gave it an identity.
-func (sh *shell) answered(from member.Node, view uint64, ch *durablepb.Charter) {
+func (sh *shell) answered(from member.Node, view uint64, answer *durablepb.Census) {
 	if f := &sh.bootstrap; f.answers != nil && view == sh.membership.view {
-		f.answers[from] = ch
+		f.answers[from] = answer.GetCharter()
+		sh.planner.floor = max(sh.planner.floor, answer.GetOrder())
 		sh.beat = time.Time{}
 	}
 }
@@ -237,7 +238,7 @@ func (sh *shell) tellIdentity(to member.Node) {
 	if to.Address == sh.svc.address {
 		return // bootstrapStep looks at its own
 	}
-	sh.post(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: &durablepb.Census{Charter: sh.bootstrap.identity}}})
+	sh.post(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: &durablepb.Census{Charter: sh.bootstrap.identity, Order: sh.planner.seenOrder}}})
 }
 
 // abandon takes this node's store out if an operator has given up its data.

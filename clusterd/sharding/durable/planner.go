@@ -27,6 +27,7 @@ type planner struct {
 	spread time.Time            // when rows are told again
 	number uint64               // of the newest plan
 	view   uint64               // in which it was made
+	order  uint64               // stands for that view where plans are compared
 	rows   []groups.PlanRow     // of the newest plan
 	told   time.Time            // when it was sent last
 	gone   map[uint64]time.Time // since when hosts are missing
@@ -45,7 +46,9 @@ type planner struct {
 	// sets are shards that are even by themselves: see numberedShards.
 	sets [][]int
 
-	seen uint64 // the view of the newest plan that this node has been told
+	seen      uint64 // the view of the newest plan that this node has been told
+	seenOrder uint64 // its order
+	floor     uint64 // the highest order that hosts have answered with
 }
 
 // retell is how often a plan is sent again, for those who missed it.
@@ -65,8 +68,12 @@ func (p *planner) pin(shard int, to uint64) {
 func (sh *shell) replan(now time.Time) {
 	coordinator, ok := sh.membership.coordinator()
 	p := &sh.planner
-	if !ok || coordinator.id != sh.self || sh.machine == nil || !sh.bootstrap.settled || !sh.svc.node.MayAct() {
+	if !ok || coordinator.id != sh.self || sh.machine == nil || !sh.svc.node.MayAct() {
 		p.gone, p.units = nil, nil
+		return
+	}
+	if !sh.bootstrap.settled { // as at the start of each view, which must not put off Config.Rebuild
+		p.units = nil
 		return
 	}
 	sh.tellOrphans(now)
@@ -78,7 +85,9 @@ func (sh *shell) replan(now time.Time) {
 		return
 	}
 	if p.view != sh.membership.view {
-		p.view, p.number = sh.membership.view, 0
+		// A host may have followed a plan of a younger cluster, which was dissolved. Its views
+		// have higher numbers than this one's ever will.
+		p.view, p.order, p.number = sh.membership.view, max(sh.membership.view, p.floor+1, p.seenOrder+1), 0
 	}
 	if !same {
 		p.number++
@@ -91,7 +100,7 @@ func (sh *shell) replan(now time.Time) {
 func (sh *shell) tellPlan(now time.Time) {
 	p := &sh.planner
 	for chunk := range slices.Chunk(p.rows, planRows) {
-		out := &durablepb.Plan{Number: p.number}
+		out := &durablepb.Plan{Number: p.number, Order: p.order}
 		for _, r := range chunk {
 			out.Rows = append(out.Rows, &durablepb.PlanRow{Shard: r.Shard, Members: r.Members, Primary: r.Primary})
 		}
@@ -107,15 +116,15 @@ func (sh *shell) tellPlan(now time.Time) {
 
 // planned takes a plan over.
 func (sh *shell) planned(now time.Time, view uint64, in *durablepb.Plan) {
-	out := groups.Plan{View: view, Number: in.GetNumber()}
+	out := groups.Plan{View: max(view, in.GetOrder()), Number: in.GetNumber()}
 	for _, r := range in.GetRows() {
 		out.Rows = append(out.Rows, groups.PlanRow{Shard: r.GetShard(), Members: r.GetMembers(), Primary: r.GetPrimary()})
 	}
 	sh.input(now, out)
-	if view < sh.planner.seen {
+	if out.View < sh.planner.seenOrder {
 		return
 	}
-	sh.planner.seen = view
+	sh.planner.seen, sh.planner.seenOrder = view, out.View
 	sh.mu.Lock()
 	for _, r := range out.Rows {
 		if int(r.Shard) < len(sh.wishes) {
@@ -314,6 +323,7 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 			continue
 		}
 		n := nodeOf(h.id)
+		delete(sh.planner.gone, h.id)
 		present[n], able[n] = true, !h.standby && !avoided[h.id]
 		if avoided[h.id] {
 			among.burden[n] = true
@@ -325,7 +335,9 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 	if sh.planner.units != nil {
 		current = sh.planner.units // whom the plan has left out already is not missed
 	}
-	gone := map[uint64]time.Time{}
+	if sh.planner.gone == nil {
+		sh.planner.gone = map[uint64]time.Time{}
+	}
 	for n := range holders(current) { // order: sorted below
 		if present[n] {
 			continue
@@ -333,9 +345,8 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 		id := idOfNode(n)
 		since, ok := sh.planner.gone[id]
 		if !ok {
-			since = now
+			since, sh.planner.gone[id] = now, now
 		}
-		gone[id] = since
 		long, left := now.Sub(since) >= sh.svc.cfg.Rebuild || sh.membership.replaced(id), sh.membership.byID[id].leaving
 		switch {
 		case long && left: // it is not expected back
@@ -345,7 +356,6 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 			among.members = append(among.members, slots.Member{Node: n, Zone: sh.membership.byID[id].zone})
 		}
 	}
-	sh.planner.gone = gone
 	slices.Sort(among.absent)
 	slices.SortFunc(among.members, func(a, b slots.Member) int { return cmp.Compare(a.Node, b.Node) })
 	return among, able

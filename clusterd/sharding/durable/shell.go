@@ -250,7 +250,7 @@ func (sh *shell) step(now time.Time, item any) {
 		sh.leaving = leave{asked: true, view: sh.membership.view}
 		sh.beat = now
 	case removed:
-		sh.leaving = leave{}
+		sh.leaving, sh.planner.seen = leave{}, 0
 		sh.forget(0) // the next cluster may be another one, with other data
 	}
 }

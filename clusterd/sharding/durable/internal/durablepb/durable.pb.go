@@ -1468,6 +1468,7 @@ func (*Packet_Health) isPacket_Body() {}
 type Census struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Charter       *Charter               `protobuf:"bytes,1,opt,name=charter,proto3" json:"charter,omitempty"`
+	Order         uint64                 `protobuf:"varint,2,opt,name=order,proto3" json:"order,omitempty"` // of the newest plan that the host has been told
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1507,6 +1508,13 @@ func (x *Census) GetCharter() *Charter {
 		return x.Charter
 	}
 	return nil
+}
+
+func (x *Census) GetOrder() uint64 {
+	if x != nil {
+		return x.Order
+	}
+	return 0
 }
 
 type Rows struct {
@@ -1641,6 +1649,7 @@ type Plan struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	Rows          []*PlanRow             `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`
+	Order         uint64                 `protobuf:"varint,3,opt,name=order,proto3" json:"order,omitempty"` // takes the place of the packet's view where plans are compared, if it is higher
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1687,6 +1696,13 @@ func (x *Plan) GetRows() []*PlanRow {
 		return x.Rows
 	}
 	return nil
+}
+
+func (x *Plan) GetOrder() uint64 {
+	if x != nil {
+		return x.Order
+	}
+	return 0
 }
 
 type PlanRow struct {
@@ -2005,9 +2021,10 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04move\x18\a \x01(\v2\x16.pando.durable.v1.MoveH\x00R\x04move\x125\n" +
 	"\aforeign\x18\b \x01(\v2\x19.pando.durable.v1.ForeignH\x00R\aforeign\x122\n" +
 	"\x06health\x18\x14 \x01(\v2\x18.pando.durable.v1.HealthH\x00R\x06healthB\x06\n" +
-	"\x04body\"=\n" +
+	"\x04body\"S\n" +
 	"\x06Census\x123\n" +
-	"\acharter\x18\x01 \x01(\v2\x19.pando.durable.v1.CharterR\acharter\"1\n" +
+	"\acharter\x18\x01 \x01(\v2\x19.pando.durable.v1.CharterR\acharter\x12\x14\n" +
+	"\x05order\x18\x02 \x01(\x04R\x05order\"1\n" +
 	"\x04Rows\x12)\n" +
 	"\x04rows\x18\x01 \x03(\v2\x15.pando.durable.v1.RowR\x04rows\"\x99\x01\n" +
 	"\x03Row\x12\x14\n" +
@@ -2016,10 +2033,11 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x05index\x18\x03 \x01(\x04R\x05index\x12\x18\n" +
 	"\aprimary\x18\x04 \x01(\x06R\aprimary\x12\x1a\n" +
 	"\breplicas\x18\x05 \x03(\x06R\breplicas\x12\x1a\n" +
-	"\blearners\x18\x06 \x03(\x06R\blearners\"M\n" +
+	"\blearners\x18\x06 \x03(\x06R\blearners\"c\n" +
 	"\x04Plan\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12-\n" +
-	"\x04rows\x18\x02 \x03(\v2\x19.pando.durable.v1.PlanRowR\x04rows\"S\n" +
+	"\x04rows\x18\x02 \x03(\v2\x19.pando.durable.v1.PlanRowR\x04rows\x12\x14\n" +
+	"\x05order\x18\x03 \x01(\x04R\x05order\"S\n" +
 	"\aPlanRow\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x18\n" +
 	"\amembers\x18\x02 \x03(\x06R\amembers\x12\x18\n" +
