@@ -7,7 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
@@ -182,5 +186,56 @@ func TestRestoreRefuses(t *testing.T) {
 				t.Errorf("got %v, want %q", err, c.want)
 			}
 		})
+	}
+}
+
+// TestFormerReplicaIsNoCopy: the folder of a node that the shards have left says nothing of
+// what was acknowledged since. With it and one of three voters a write may be missing.
+func TestFormerReplicaIsNoCopy(t *testing.T) {
+	d := new(disks)
+	clustertest.Run(t, 3, hosts(d, durable.Config{Shards: 4}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		k.Kill(3)
+		k.Add()
+		time.Sleep(20 * time.Second)
+		settled(k, 3, 1, 2, 4)
+		k.Kill(2)
+		bumps(k, 1, 20, 1)
+	})
+	if got, err := durable.Uncertain([]store.Store{d.of(2), d.of(3)}); err != nil || got != 4 {
+		t.Errorf("%d shards may lack something, %v; want 4", got, err)
+	}
+}
+
+// TestTermAfterARestore: a database has seen the terms of primaries that came after the backup.
+// It must not take the restored cluster for a former home.
+func TestTermAfterARestore(t *testing.T) {
+	r := &roll{terms: map[string][]string{}}
+	boss := durable.NewKind("boss", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &worker{r: r} })
+	boss.Always = []string{"boss"}
+	run := func(d *disks, f func(k *clustertest.Kit)) {
+		clustertest.Run(t, 1, func(i int) clusterd.Config {
+			cfg := durable.Config{Shards: 1, Replicas: 1, Store: d.of(i)}
+			return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{durable.Host(cfg, boss)}}
+		}, f)
+	}
+	starts := func(k *clustertest.Kit, n int) {
+		k.Eventually("it starts", func() bool { return len(r.of("boss")) >= n })
+	}
+	old, fresh := new(disks), new(disks)
+	run(old, func(k *clustertest.Kit) {
+		starts(k, 1)
+		backup := old.of(1).Copy()
+		for n := 2; n <= 3; n++ {
+			k.Restart(1)
+			starts(k, n)
+		}
+		if err := durable.Restore(k.T.Context(), []store.Store{fresh.of(1)}, []store.Store{backup}, nil); err != nil {
+			k.T.Fatal(err)
+		}
+	})
+	run(fresh, func(k *clustertest.Kit) { starts(k, 4) })
+	if terms := r.of("boss"); len(terms) != 4 || terms[3] <= terms[2] {
+		t.Errorf("got the terms %v, want the fourth, of the restored cluster, to be the highest", terms)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
@@ -171,11 +172,16 @@ func newestOf(copies []store.Store, shard uint32) (best *storedShard, err error)
 	if best == nil {
 		return nil, fmt.Errorf("no copy has shard %d: add the copies of more nodes", shard)
 	}
-	best.copies = len(nodes)
+	for _, id := range best.stored.Voters() { // others took no part in what was acknowledged last
+		if nodes[string(nodeID(id))] {
+			best.copies++
+		}
+	}
 	return best, nil
 }
 
-// writeShard writes a replica that has a snapshot and no log.
+// writeShard writes a replica that has a snapshot and no log. Its term begins at the clock, in
+// seconds: sharding.Term follows from it, and the old cluster may have had later ones than its copies.
 func writeShard(s store.Store, shard uint32, group uint64, meta groups.SnapshotMeta, state []byte) error {
 	l := layout{map[uint32]snapshotID{}}
 	for at := 0; at < len(state); at += partMany {
@@ -189,7 +195,7 @@ func writeShard(s store.Store, shard uint32, group uint64, meta groups.SnapshotM
 		}
 	}
 	return s.Apply(l.ops(nil, groups.Write{
-		Shard: shard, Group: group, Install: &meta, Hard: true, Term: meta.Term, Commit: meta.Index,
+		Shard: shard, Group: group, Install: &meta, Hard: true, Term: max(meta.Term, uint64(time.Now().Unix())), Commit: meta.Index,
 	}), true)
 }
 
@@ -202,7 +208,7 @@ type storedShard struct {
 	stored      groups.Stored
 	snapshot    snapshotID
 	term, index uint64 // where its log ends
-	copies      int    // how many there are of the shard, if this is the newest
+	copies      int    // how many of its voters have one, if this is the newest
 }
 
 // readShard returns nil if the store has no copy.
