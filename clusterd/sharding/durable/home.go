@@ -221,6 +221,9 @@ func (h *home) Receive(c *actor.Context[any], m any) error {
 	return nil
 }
 
+// Stopped ends the context of the run with the node: its process may live on.
+func (h *home) Stopped(*actor.Context[any], error) { h.cancel() }
+
 // tend does what comes from within: it starts what stands, handles timers that are due, and
 // carries what was sent.
 func (h *home) tend(c *actor.Context[any]) {

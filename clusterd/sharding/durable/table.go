@@ -128,6 +128,10 @@ func (sh *shell) direct(shard int) {
 	if l.run != 0 && epoch <= l.role.Term {
 		return // it is here; with a disk that is stuck this node hears last that it is not
 	}
+	if l.run != 0 && sh.mute() { // its group tells it nothing, and what its entities have begun must end
+		delete(sh.unhealthy, shard)
+		sh.endRun(shard)
+	}
 	if l.role.Role != groups.None && (l.role.Term > epoch || l.role.Term == epoch && l.role.Primary != 0) {
 		epoch, id = l.role.Term, l.role.Primary
 	}
