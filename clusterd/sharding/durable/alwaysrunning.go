@@ -132,17 +132,20 @@ func (h *home) start(k key, now time.Time) bool {
 	return e != nil && e.up
 }
 
-// prepare has an entity started before its first message. It returns false if that has neither
-// succeeded nor failed: the lease has ended, or Started has deleted the state.
+// prepare has an entity started before its first message. It returns false if the message is
+// to be looked at again: New or Started has outlasted the lease, or Started has deleted the state.
 func (h *home) prepare(e *entity, m *call) bool {
-	if _, starts := e.behavior.(Starter); !starts {
-		e.up = true
-	}
-	if _, starts := m.msg.(begin); e.up || starts {
+	if e.up {
 		return true
 	}
-	h.handle(&call{m.kind, m.id, begin{}, nil, m.when, nil})
-	return e.up || e.fault != nil
+	if _, starter := e.behavior.(Starter); !starter {
+		e.up = true
+	} else if _, starts := m.msg.(begin); starts {
+		return true
+	} else {
+		h.handle(&call{m.kind, m.id, begin{}, nil, m.when, nil})
+	}
+	return e.fault != nil || e.up && h.MayAct()
 }
 
 // revive gives an entity a fresh behavior, and starts it if it stands.

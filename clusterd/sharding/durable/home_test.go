@@ -309,3 +309,37 @@ func TestToldBeyondTheBacklog(t *testing.T) {
 		t.Error("got no dead letter, want one")
 	}
 }
+
+// slowStarter calls a function in Started, and counts its messages.
+type slowStarter struct {
+	started  func()
+	received *int
+}
+
+func (s slowStarter) Started(*Context) error        { s.started(); return nil }
+func (s slowStarter) Receive(*Context, int64) error { *s.received++; return nil }
+
+// TestLeaseEndsWhileAnEntityStarts: its first message is left to the next primary.
+func TestLeaseEndsWhileAnEntityStarts(t *testing.T) {
+	for _, in := range []string{"New", "Started"} {
+		h, received := newStillHome(t), 0
+		lapse := func() { h.svc.shell.ends[0].Store(0) }
+		k, err := NewKind("slow", func(string) Behavior[int64] {
+			if in == "Started" {
+				return slowStarter{lapse, &received}
+			}
+			lapse()
+			return struct{ Behavior[int64] }{slowStarter{nil, &received}} // no Starter
+		}).kind()
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.svc.kinds = map[string]*kind{k.name: k}
+		h.handle(&call{kind: k, id: "a", msg: int64(1)})
+		next := new(nextHome)
+		h.svc.groups.Direct(0, member.Node{Address: "a:1"}, 1, next)
+		if received != 0 || len(next.taken) != 1 {
+			t.Errorf("the lease ends in %s: %d messages are handled here and %d by the next home, want 0 and 1", in, received, len(next.taken))
+		}
+	}
+}
