@@ -131,7 +131,7 @@ func (h *home) undo(c *Context, m *call, err error) {
 		c.entity.fault = fmt.Errorf("%w: it cannot start: %w", ErrNotDone, err)
 		h.svc.log.Warn("durable entity cannot start", "kind", c.Kind(), "id", c.ID(), "error", err)
 	case fire:
-		h.missed(c, msg.timer, err)
+		h.missed(c, msg, err)
 	case parcel:
 		h.refused(c, msg, err)
 	default:

@@ -36,7 +36,8 @@ func (c *Context) After(d time.Duration, name string, msg proto.Message) error {
 // timer ends all the same.
 //
 // An entity has one timer of each name: a new one takes the place of the old one. Delete
-// removes them all.
+// removes them all. If a timer starts its entity, and [Starter] sets that name for later, the
+// due message still comes, unless the primary is lost just then.
 //
 // Errors: [ErrNotFinalized]; [ErrFull] with 1000 timers of the entity, or a million of
 // its shard, and then this message is undone; one for a message that cannot be stored.
@@ -242,7 +243,10 @@ func (r *replica) rewind() {
 }
 
 // fire is the message of a timer that is due.
-type fire struct{ *timer }
+type fire struct {
+	*timer
+	renewed bool // Started has set its name for later: that timer does not end with this message
+}
 
 const (
 	ringAgain = time.Second            // after a timer's message could not be handled
@@ -309,7 +313,9 @@ func (c *Context) open(msg any) (any, error) {
 	var stored event
 	switch m := msg.(type) {
 	case fire:
-		c.Cancel(m.name)
+		if !m.renewed {
+			c.Cancel(m.name)
+		}
 		stored = m.msg
 	case parcel:
 		c.taken = m.taken
@@ -334,12 +340,9 @@ func (h *home) ringLater() {
 
 // missed is called when a timer's message has failed. What the behavior refused is over;
 // what could not be stored, or not be read yet, comes again.
-func (h *home) missed(c *Context, t *timer, err error) {
-	if transient(err) || errors.Is(err, errUnread) {
-		h.ringLater()
-	} else if err := h.propose(c.entity, c.level, &durablepb.Change{
-		Kind: t.key.kind, Id: t.key.id, Timers: []*durablepb.Timer{{Name: t.name}},
-	}); err != nil {
+func (h *home) missed(c *Context, t fire, err error) {
+	end := &durablepb.Change{Kind: t.key.kind, Id: t.key.id, Timers: []*durablepb.Timer{{Name: t.name}}}
+	if transient(err) || errors.Is(err, errUnread) || !t.renewed && h.propose(c.entity, c.level, end) != nil {
 		h.ringLater()
 	}
 	h.svc.log.Warn("message of a timer failed", "kind", t.key.kind, "id", t.key.id, "timer", t.name, "error", err)

@@ -134,3 +134,38 @@ func TestTimerCancelledByItsOwnStart(t *testing.T) {
 		}
 	}, kind)
 }
+
+// TestTimerSetAnewByItsOwnStart: a timer starts its entity, whose Started sets it again. One
+// message comes for the time that is due, and a timer for later stays.
+func TestTimerSetAnewByItsOwnStart(t *testing.T) {
+	for name, c := range map[string]struct {
+		again time.Duration // what Started sets once the first timer is due
+		fail  error
+		want  int
+	}{"later": {24 * time.Hour, nil, 3}, "later, and it fails": {24 * time.Hour, errors.New("no"), 3}, "due": {0, nil, 1}} {
+		t.Run(name, func(t *testing.T) {
+			rung, starts := 0, 0
+			kind := script{
+				started: func(ctx *durable.Context, _ *int64) error {
+					if starts++; starts == 1 {
+						return ctx.After(24*time.Hour, "t", wrapperspb.Int64(2))
+					}
+					return ctx.After(c.again, "t", wrapperspb.Int64(2))
+				},
+				receive: func(_ *durable.Context, _ *int64, m int64) error {
+					if m == 1 {
+						return nil
+					}
+					rung++
+					return c.fail
+				},
+			}.kind("clock")
+			durabletest.Run(t, func(k *durabletest.Kit) {
+				kind.Ref(k.System(), "c").Tell(wrapperspb.Int64(1))
+				if k.Advance(73 * time.Hour); rung != c.want {
+					k.Errorf("got %d messages in three days, want %d", rung, c.want)
+				}
+			}, kind)
+		})
+	}
+}
