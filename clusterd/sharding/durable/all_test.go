@@ -2,6 +2,7 @@ package durable_test
 
 import (
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -45,5 +46,61 @@ func TestHandoverWhileAllWaits(t *testing.T) {
 		if _, err := waits.Result(); !errors.Is(err, durable.ErrUnknownOutcome) {
 			k.T.Errorf("the change at All: got %v, want ErrUnknownOutcome", err)
 		}
+	})
+}
+
+// TestAllHoldsUpNoTimerOfOthers: a member is away, and all that may wait for All does. Entities of
+// another level get the messages of their timers, and start again after an error.
+func TestAllHoldsUpNoTimerOfOthers(t *testing.T) {
+	const set, ring, fail = 1, 2, 3
+	var rung [2]atomic.Int64
+	var starts atomic.Int64
+	clock := func(i int) script {
+		return script{
+			started: func(c *durable.Context, _ *int64) error { starts.Add(int64(i)); return nil },
+			receive: func(c *durable.Context, state *int64, m int64) error {
+				switch *state++; m {
+				case set:
+					return c.After(time.Duration(10+i)*time.Second, "t", wrapperspb.Int64(ring))
+				case ring:
+					rung[i].Add(1)
+				case fail:
+					return errors.New("no")
+				}
+				return nil
+			},
+		}
+	}
+	all, quorum := clock(0).kind("all"), clock(1).kind("quorum")
+	all.Level, quorum.Always = durable.All, []string{"q"}
+	d := new(disks)
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		host := durable.Host(durable.Config{Shards: 1, Store: d.of(i)}, all, quorum)
+		return clusterd.Config{Timing: engine.Fast(), FinalizeUpgrades: true, Services: []clusterd.Service{host}}
+	}, func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		if err := durable.Transfer(k.T.Context(), k.Node(1), 0, k.Address(1)); err != nil {
+			k.T.Fatal(err)
+		}
+		time.Sleep(5 * time.Second) // until the upgrade is finalized
+		a, q := durable.Ref(k.Node(1), all, "a"), durable.Ref(k.Node(1), quorum, "q")
+		a.Tell(wrapperspb.Int64(set))
+		q.Tell(wrapperspb.Int64(set))
+		time.Sleep(time.Second)
+		k.Kill(3)
+		for range 1100 {
+			a.Tell(wrapperspb.Int64(0))
+		}
+		time.Sleep(20 * time.Second)
+		if rung[1].Load() != 1 {
+			k.T.Error("the timer at Quorum waits for All")
+		}
+		before := starts.Load()
+		q.Tell(wrapperspb.Int64(fail))
+		if time.Sleep(time.Second); starts.Load() == before {
+			k.T.Error("the start at Quorum waits for All")
+		}
+		k.Restart(3)
+		k.Eventually("the timer at All is handled", func() bool { return rung[0].Load() > 0 })
 	})
 }

@@ -98,7 +98,7 @@ func (h *home) rouse(c *actor.Context[any]) {
 		w.list, w.again, w.next = append(w.list, w.again...), nil, time.Time{}
 	}
 	for n := 0; h.run != 0 && len(w.list) > 0; n++ {
-		if n == wakeAtOnce || h.busy(ordinary) || h.busy(strict) || !h.MayAct() {
+		if n == wakeAtOnce || h.busy(h.svc.kinds[w.list[0].kind].lane()) || !h.MayAct() {
 			h.wakeAt(c, now.Add(firstPause)) // others have their turn
 			return
 		}

@@ -95,6 +95,8 @@ type alarms struct {
 	bell  actor.Timer
 	alarm time.Time // when the bell rings; zero = it does not
 	again time.Time // when to try timers again whose messages could not be handled; zero = none
+
+	parked []*timer // that are due, of kinds whose lane has no room
 }
 
 // news is what the shell has to tell a home.
@@ -140,8 +142,8 @@ const (
 	lanes
 )
 
-func (m *call) lane() int {
-	if m.kind.level == All {
+func (k *kind) lane() int {
+	if k.level == All {
 		return strict
 	}
 	return ordinary
@@ -272,7 +274,7 @@ func (h *home) begin(t turn) {
 	h.rep.rewind()
 	h.rep.listen()
 	h.muster()
-	h.mail, h.sent, h.armed = mail{by: map[key]*post{}}, 0, 0
+	h.mail, h.sent, h.armed, h.parked = mail{by: map[key]*post{}}, 0, 0, nil
 	h.asked, h.reached = [levels]uint64{}, [levels]uint64{}
 	term := t.run
 	if h.svc.cfg.without.term {
@@ -382,7 +384,7 @@ func (h *home) busy(lane int) bool {
 }
 
 func (h *home) take(m *call) {
-	switch lane := m.lane(); {
+	switch lane := m.kind.lane(); {
 	case len(h.backlog[lane]) == 0 && !h.busy(lane):
 		h.handle(m)
 	case len(h.backlog[lane]) < maxBacklog:

@@ -261,14 +261,20 @@ func (h *home) watchClock(c *actor.Context[any]) {
 		return
 	}
 	now := time.Now()
-	for !h.busy(ordinary) && !h.busy(strict) { // else there is news when there is room
+	for !h.busy(ordinary) { // else there is news when there is room
 		if !h.MayAct() {
 			h.wakeAt(c, now.Add(ringSoon))
 			return
 		}
 		if !h.again.IsZero() && !now.Before(h.again) {
-			h.again = time.Time{}
+			h.again, h.parked = time.Time{}, nil
 			h.rep.rewind()
+		}
+		if len(h.parked) > 0 && !h.busy(strict) {
+			t := h.parked[0]
+			h.parked = h.parked[1:]
+			h.fire(t, now)
+			continue
 		}
 		t, next := h.rep.ring(now)
 		if t == nil {
@@ -295,12 +301,17 @@ func (h *home) fire(t *timer, now time.Time) {
 	if k == nil {
 		return // a program that hosts it comes with another primary
 	}
-	m := &call{k, t.key.id, fire{t}, nil, now, nil}
+	if h.busy(k.lane()) {
+		h.parked = append(h.parked, t)
+		return
+	}
+	m := &call{k, t.key.id, fire{timer: t}, nil, now, nil}
 	e := h.entity(m)
 	set, ok := e.rec.timer(t.name)
 	if ok = ok && set.run == t.run && set.seq == t.seq; ok && e.fault == nil {
 		h.prepare(e, m)
-		_, ok = e.rec.timer(t.name) // Started may have cancelled it
+		set, ok = e.rec.timer(t.name) // Started may have cancelled it
+		m.msg = fire{t, ok && set.due > now.UnixNano()}
 	}
 	if ok || h.svc.cfg.without.arming {
 		h.handle(m)
