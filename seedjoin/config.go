@@ -45,6 +45,14 @@ type Config struct {
 	Stores     Stores          // the identity of each store that this process has: it joins no cluster with another; see [Holds]
 	Versions   Versions        // of the protocol that this node speaks; zero = all that this build speaks
 	Without    rules.Set       // rules taken out, for the simulator alone
+	Views      Views           // what the engine knows beside its [Standing]; nil = a quorum has half of the voters at least, and no view is undecided
+}
+
+// Views tells of the newest decided view, and of one that was acknowledged after it, which
+// others may know to be decided. The machine asks within its own methods, while it is a member.
+type Views interface {
+	// Quorum reports whether those for whom have returns true are a quorum of either view.
+	Quorum(have func(member.Node) bool) bool
 }
 
 // Versions is a range of protocol versions, both ends included.

@@ -22,7 +22,7 @@ type memory struct {
 	lost  bool // that has been told
 }
 
-// word is what is known of one voter of the last view.
+// word is what is known of one member. A joiner may be a voter of an acknowledged view.
 type word struct {
 	restarted bool      // a later incarnation answered, which is not of this cluster
 	since     time.Time // that has been known since then, or it says since then that it has no lease; zero = it does not
@@ -44,7 +44,7 @@ func (m *Machine) recollect() {
 		m.memory = memory{since: m.now, stamp: m.stamp(), next: m.now.Add(m.cfg.Found), words: map[member.Node]word{}}
 		m.nextTell = m.now.Add(2 * m.cfg.Found) // some have answered by then
 	default:
-		maps.DeleteFunc(m.memory.words, func(v member.Node, _ word) bool { return !m.isVoter(v) })
+		maps.DeleteFunc(m.memory.words, func(v member.Node, _ word) bool { return !m.lists(v) })
 	}
 }
 
@@ -99,7 +99,7 @@ func (m *Machine) recalled(from member.Node, a Answer) {
 	if fromThisCluster {
 		m.hail(from, a.View)
 	}
-	switch v, ok := m.voter(from.Address); {
+	switch v, ok := m.holder(from.Address); {
 	case fromThisCluster && a.Lease:
 		m.memory.alive = m.now
 	case !ok || from.UID < v.UID:
@@ -139,22 +139,32 @@ func (m *Machine) isVoter(n member.Node) bool {
 // considerLost ends this incarnation when its cluster cannot come back: most
 // voters of its last view have lost their memory of it in a restart, and the others
 // could not go on without them for a while, or are known to have waited for T_giveup
-// in vain, as this process has.
+// in vain, as this process has. The rest must be no quorum: a minority with the referee
+// or the oldest may act behind a cut, and so may the majority of a smaller next view.
 func (m *Machine) considerLost() {
 	if m.memory.lost || m.actsWithoutMe() || m.without(rules.S5Void) {
 		return
 	}
 	gone, all := 0, m.standing.Voters.Len()
 	for v := range m.standing.Voters.All() {
-		if w := m.memory.words[v]; w.restarted && m.now.Sub(w.since) >= 2*m.cfg.Found || !w.restarted && m.waitsInVain(v, w) {
+		if !m.mayAct(v) {
 			gone++
 		}
 	}
-	if 2*gone > all {
+	if 2*gone > all && (m.cfg.Views == nil || !m.cfg.Views.Quorum(m.mayAct)) {
 		m.memory.lost = true
 		m.emit(Lost{Why: fmt.Sprintf(
 			"the cluster is lost: %d of the %d voters of view %d have restarted, or have had no quorum for %s", gone, all, m.standing.View, m.cfg.GiveUp)})
 	}
+}
+
+// mayAct reports whether a member is neither known to have restarted nor to wait in vain.
+func (m *Machine) mayAct(v member.Node) bool {
+	w := m.memory.words[v]
+	if w.restarted {
+		return m.now.Sub(w.since) < 2*m.cfg.Found
+	}
+	return !m.waitsInVain(v, w)
 }
 
 // actsWithoutMe reports whether somebody of this cluster had a lease recently.

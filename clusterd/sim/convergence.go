@@ -128,7 +128,7 @@ func (s *Sim) frozen() bool {
 
 // stuck reports whether somebody is in a cluster that has no quorum left, or remembers
 // one that removed it, and has no way to find that out: too few of its last voters'
-// addresses answer. Who remembers one waits until its process is started anew.
+// addresses answer, or the others are a quorum. Who remembers one waits until its process is started anew.
 func (s *Sim) stuck(live []*node) bool {
 	for _, n := range live {
 		switch last := n.seen.holds.Decided; {
@@ -142,7 +142,8 @@ func (s *Sim) stuck(live []*node) bool {
 			if len(others) > 0 && !s.mostAnswer(others) {
 				return true
 			}
-		case !s.alive(n.seen.holds.Identity) && !s.mostAnswer(votersOf(last)):
+		case s.alive(n.seen.holds.Identity):
+		case !s.mostAnswer(votersOf(last)), s.quorum(last, s.absent), s.quorum(n.seen.holds.Acked, s.absent):
 			return true
 		}
 	}
@@ -153,12 +154,15 @@ func (s *Sim) stuck(live []*node) bool {
 func (s *Sim) mostAnswer(list []member.Node) bool {
 	answers := 0
 	for _, n := range list {
-		if s.node(idOf(n.Address)).running() {
+		if !s.absent(n) {
 			answers++
 		}
 	}
 	return 2*answers > len(list)
 }
+
+// absent reports whether no process runs at the address of a node.
+func (s *Sim) absent(n member.Node) bool { return !s.node(idOf(n.Address)).running() }
 
 // alive reports whether a quorum of a cluster's newest decided view runs, and of
 // each view that somebody who runs has acknowledged since. Such a view may have

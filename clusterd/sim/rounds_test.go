@@ -80,6 +80,9 @@ func (r *round) play() {
 	} else {
 		r.cut(s)
 		s.Run(25 * time.Second) // less than T_giveup: a cluster that nobody may lead is given up then
+		if want != nobody {
+			s.Run(25 * time.Second)
+		}
 		got := nobody
 		for _, side := range r.sides {
 			if !alone(view, side) {

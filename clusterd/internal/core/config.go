@@ -15,8 +15,8 @@ import (
 type Config struct {
 	engine.Config // Rand is read by New only: each part gets a generator of its own
 
-	// Join says what the engine does not need to know. Self, Info, Rand, Without, Leased and the
-	// durations follow from the above; Contacts, Shun and Former from what is below.
+	// Join says what the engine does not need to know. Self, Info, Rand, Without, Leased, Views and
+	// the durations follow from the above; Contacts, Shun and Former from what is below.
 	Join   seedjoin.Config
 	Former Heir // what the incarnation before left to this one; zero = there was none
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/seedjoin"
 )
@@ -49,6 +50,7 @@ type Ready struct {
 func New(cfg Config) (*Core, error) {
 	membership, join := cfg.parts()
 	e, engineErr := engine.New(membership)
+	join.Views = views{e, cmp.Or[downing.Strategy](membership.Downing, downing.KeepMajority{})}
 	j, joinErr := seedjoin.New(join)
 	if err := errors.Join(engineErr, joinErr); err != nil {
 		return nil, err

@@ -1,0 +1,18 @@
+package core
+
+import (
+	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/engine/member"
+)
+
+// views is the engine as [seedjoin.Views].
+type views struct {
+	engine  *engine.Engine
+	downing downing.Strategy
+}
+
+func (v views) Quorum(have func(member.Node) bool) bool {
+	held := v.engine.InspectViews()
+	return v.downing.Quorum(held.Decided, have) || v.downing.Quorum(held.Acked, have)
+}
