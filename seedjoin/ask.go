@@ -25,13 +25,14 @@ func (m *Machine) ask() {
 	m.askFormer()
 }
 
+// probe asks whoever is at an address. A candidate asks for its vote, and so does a member
+// that waits for it in a succession: a plain question would release the promise.
 func (m *Machine) probe(address string) {
-	m.question(member.Node{Address: address}, m.candidate())
-}
-
-// question asks whoever is at an address; a candidate asks for its vote.
-func (m *Machine) question(to member.Node, candidate bool) {
-	m.send(to, Probe{Asked: to.Address, Name: m.cfg.Name, Candidate: candidate, Stamp: m.stamp()})
+	old, replaced := member.Nodes(m.standing.Replaced).Find(address)
+	m.send(member.Node{Address: address}, Probe{Asked: address, Name: m.cfg.Name, Candidate: replaced || m.candidate(), Stamp: m.stamp()})
+	if replaced {
+		m.succession.asked[m.stamped] = old
+	}
 }
 
 func (m *Machine) onProbe(from member.Node, p Probe) {

@@ -49,8 +49,7 @@ func (m *Machine) succeed() {
 			agreed++
 		}
 		if !ok || m.elapsed()-vote > m.cfg.Found/3 {
-			m.question(member.Node{Address: old.Address}, true)
-			s.asked[m.stamped] = old
+			m.probe(old.Address)
 		}
 	}
 	if agreed == len(m.standing.Replaced) && m.now.Sub(s.since) >= m.pause()+m.stalled {
@@ -66,6 +65,8 @@ func (m *Machine) agreed(from member.Node, a Answer) {
 	case !ok || from.Address != old.Address || from.UID <= old.UID:
 	case a.State != None:
 		delete(s.votes, old)
+		// A vote that was given before may still arrive.
+		maps.DeleteFunc(s.asked, func(question Stamp, n member.Node) bool { return n == old && question <= a.Stamp })
 	case a.Stamp > s.votes[old]:
 		s.votes[old] = a.Stamp
 	}
