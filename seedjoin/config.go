@@ -53,6 +53,8 @@ type Config struct {
 type Views interface {
 	// Quorum reports whether those for whom have returns true are a quorum of either view.
 	Quorum(have func(member.Node) bool) bool
+	// Removes reports whether n is in the decided view and not in the acknowledged one.
+	Removes(n member.Node) bool
 }
 
 // Versions is a range of protocol versions, both ends included.

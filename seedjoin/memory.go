@@ -191,13 +191,15 @@ func (m *Machine) tellPaused() {
 }
 
 // waitsInVain reports whether a voter is known to have had no lease for T_giveup. Where
-// leases come from outside they come back when their store does.
+// leases come from outside they come back when their store does, except to one that an
+// acknowledged view removes.
 func (m *Machine) waitsInVain(v member.Node, w word) bool {
 	since, heard := w.since, w.heard
 	if v == m.cfg.Self {
 		since, heard = m.memory.since, m.now
 	}
-	if m.cfg.Leased && m.acted || since.IsZero() || m.now.Sub(heard) > m.fresh() {
+	removed := m.cfg.Views != nil && m.cfg.Views.Removes(v)
+	if m.cfg.Leased && m.acted && !removed || since.IsZero() || m.now.Sub(heard) > m.fresh() {
 		return false
 	}
 	if m.memory.alive.After(since) {

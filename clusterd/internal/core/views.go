@@ -16,3 +16,8 @@ func (v views) Quorum(have func(member.Node) bool) bool {
 	held := v.engine.InspectViews()
 	return v.downing.Quorum(held.Decided, have) || v.downing.Quorum(held.Acked, have)
 }
+
+func (v views) Removes(n member.Node) bool {
+	held := v.engine.InspectViews()
+	return held.Decided.Find(n) != nil && held.Acked.Find(n) == nil
+}
