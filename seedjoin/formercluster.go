@@ -17,6 +17,10 @@ type Former struct {
 	Identity member.Identity // zero = there was none
 	Voters   []member.Node   // of the last view that was known, sorted by address
 	Stores   Stores          // its data: this process joins no cluster with other data, though it may have none
+
+	// Quorum reports whether those for whom have returns true are a quorum of the last view that
+	// was known. The memory is not void while those who are left are one. nil = they never are.
+	Quorum func(have func(member.Node) bool) bool
 }
 
 // former is what has become of it.
@@ -75,7 +79,8 @@ func (m *Machine) formerly(from member.Node, a Answer) {
 		return
 	}
 	m.former.ended[v] = a.Identity != m.cfg.Former.Identity
-	m.former.void = m.formerHasNoMajority()
+	quorum := m.cfg.Former.Quorum
+	m.former.void = m.formerHasNoMajority() && (quorum == nil || !quorum(m.mayBeFormer))
 }
 
 // formerHasNoMajority reports whether at least half of the voters who were not removed
@@ -107,7 +112,8 @@ func (m *Machine) silentFormer() []string {
 // mayBeFormer reports whether a voter may still be in the former cluster.
 func (m *Machine) mayBeFormer(v member.Node) bool {
 	_, ended := m.former.ended[v]
-	return !ended && v.Address != m.cfg.Self.Address
+	voter, _ := member.Nodes(m.cfg.Former.Voters).Find(v.Address)
+	return voter == v && !ended && v.Address != m.cfg.Self.Address
 }
 
 // witnessOfFormer is the voter to whom others are sent who ask for a cluster.

@@ -139,7 +139,7 @@ func (s *Sim) stuck(live []*node) bool {
 				o := s.node(idOf(v.Address))
 				return o.running() && o.heir.Cluster.Identity == former.Identity
 			})
-			if len(others) > 0 && !s.mostAnswer(others) {
+			if len(others) > 0 && (!s.mostAnswer(others) || former.Quorum(s.absent)) {
 				return true
 			}
 		case s.alive(n.seen.holds.Identity):

@@ -19,6 +19,7 @@ type Core struct {
 	self     member.Node
 	engine   *engine.Engine
 	join     *seedjoin.Machine
+	downing  downing.Strategy
 	standing seedjoin.Standing // as the machine knows it
 
 	told                 uint64 // the engine's changes when the machine was last told of its standing
@@ -50,12 +51,13 @@ type Ready struct {
 func New(cfg Config) (*Core, error) {
 	membership, join := cfg.parts()
 	e, engineErr := engine.New(membership)
-	join.Views = views{e, cmp.Or[downing.Strategy](membership.Downing, downing.KeepMajority{})}
+	strategy := cmp.Or[downing.Strategy](membership.Downing, downing.KeepMajority{})
+	join.Views = views{e, strategy}
 	j, joinErr := seedjoin.New(join)
 	if err := errors.Join(engineErr, joinErr); err != nil {
 		return nil, err
 	}
-	return &Core{self: cfg.Self, engine: e, join: j, left: cfg.Former, stores: stores{own: join.Stores, known: join.Stores}}, nil
+	return &Core{self: cfg.Self, engine: e, join: j, downing: strategy, left: cfg.Former, stores: stores{own: join.Stores, known: join.Stores}}, nil
 }
 
 // Step takes one input. An error means that it was refused.
@@ -156,7 +158,9 @@ func (c *Core) bequeath(gone engine.SelfRemoved) {
 		if len(voters) == 1 && voters[0] == c.self {
 			return // it was alone: that cluster ended with it
 		}
-		c.heir.Cluster = seedjoin.Former{Identity: c.standing.Identity, Voters: voters, Stores: c.stores.known}
+		last, strategy := c.engine.InspectViews().Decided, c.downing
+		quorum := func(have func(member.Node) bool) bool { return strategy.Quorum(last, have) }
+		c.heir.Cluster = seedjoin.Former{Identity: c.standing.Identity, Voters: voters, Stores: c.stores.known, Quorum: quorum}
 	}
 }
 
