@@ -75,6 +75,9 @@ func (e *Engine) succeed(s Succeed) error {
 	if len(gone) == 0 || !slices.Equal(gone, s.Replaced) || slices.ContainsFunc(gone, e.speaks) {
 		return ErrHasQuorum
 	}
+	if e.views.Acked != e.views.Decided {
+		gone = nil // that view may be active elsewhere, so the leases of its new members are waited for
+	}
 	e.newBranch(gone)
 	e.succession.waiting, e.succession.view = nil, e.views.Decided.Number
 	return nil

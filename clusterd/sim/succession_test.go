@@ -1,0 +1,39 @@
+package sim
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// A view can be active where n2 has only acknowledged it. Whom it admitted hosts under a
+// lease, which must have ended before a branch without that member becomes active.
+func TestASuccessionWaitsForTheLeaseOfANewMember(t *testing.T) {
+	var p player
+	for _, l := range strings.Split(`seeds n1
+start n1 n2
+settle 10s
+lose commit n1 n3 > n2
+start n3
+run 300ms
+cut n1 n2 | n3
+crash n1
+start n1`, "\n") {
+		if _, err := p.play(l); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s := p.sim
+	n2, n3 := &s.node(2).seen.holds, &s.node(3).seen.holds
+	if _, leased := s.Lease(3); !leased || n3.Active.Number != n2.Decided.Number+1 {
+		t.Fatalf("n3 has a lease: %t, in view %d; want one in the view after %d", leased, n3.Active.Number, n2.Decided.Number)
+	}
+	for n2.Identity == n3.Identity || n2.Active != n2.Decided {
+		if s.Run(10 * time.Millisecond); s.Err() != nil || s.Now() > time.Minute {
+			t.Fatalf("n2 does not go on: %v", s.Err())
+		}
+	}
+	if lease, valid := s.Lease(3); valid {
+		t.Errorf("n2 goes on without n3, whose lease lasts %v yet", lease.Until.Sub(s.clock(s.node(3))))
+	}
+}
