@@ -64,6 +64,12 @@ func (s bothStrategies) Quorum(v *member.View, have func(member.Node) bool) bool
 	return s.now.Quorum(v, have) && s.next.Quorum(v, have)
 }
 
+// Either reports whether there is a quorum by one of the two, which is all that a node of
+// the other roll asks for.
+func (s bothStrategies) Either(v *member.View, have func(member.Node) bool) bool {
+	return s.now.Quorum(v, have) || s.next.Quorum(v, have)
+}
+
 // Limit implements downing.Limiter.
 func (s bothStrategies) Limit() int {
 	limit := math.MaxInt
