@@ -41,7 +41,8 @@ func TestBatchAnswers(t *testing.T) {
 func TestAdoptLogsOnce(t *testing.T) {
 	var out bytes.Buffer
 	log := slog.New(slog.NewTextHandler(&out, nil))
-	ps := pa.NewActorSystem(pa.WithLoggerFactory(func(*pa.ActorSystem) *slog.Logger { return log }))
+	ps := pa.NewActorSystem(pa.WithLoggerFactory(func(*pa.ActorSystem) *slog.Logger { return log }),
+		pa.WithDeadLetterThrottleInterval(time.Millisecond)) // its goroutine must end before the tests do
 	defer ps.Shutdown()
 	sys, err := actor.Adopt(ps, actor.Config{Logger: log})
 	if err != nil {
