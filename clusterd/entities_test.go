@@ -87,6 +87,7 @@ func TestEntitiesAfterRejoin(t *testing.T) {
 		}
 		c := nodes[2]
 		upEverywhere(t, nodes)
+		time.Sleep(5 * time.Second) // slots move to c, if it came up after the others
 		var ids []string
 		for i := range 40 {
 			ids = append(ids, fmt.Sprint("id", i))

@@ -79,9 +79,17 @@ func TestPhasesHoldNothingUpForEver(t *testing.T) {
 		var d diary
 		nodes[2].OnLeave(BeforeLeave, "failing", func(context.Context) error { return errors.New("no") })
 		nodes[2].OnLeave(BeforeLeave, "panicking", func(context.Context) error { panic("oh") })
+		slow := make(chan context.Context, 1)
 		nodes[2].OnLeave(BeforeLeave, "slow", func(ctx context.Context) error {
+			slow <- ctx
 			<-ctx.Done()
-			d.note("slow: " + ctx.Err().Error())
+			return nil
+		})
+		// Nobody waits for the slow task once its time is over, so it cannot write in the diary.
+		nodes[2].OnLeave(HandedOver, "after the slow one", func(context.Context) error {
+			if err := (<-slow).Err(); !errors.Is(err, context.DeadlineExceeded) {
+				t.Errorf("as the next phase begins the slow task's context has %v, want its deadline", err)
+			}
 			return nil
 		})
 		d.keep(nodes[2])
@@ -92,8 +100,7 @@ func TestPhasesHoldNothingUpForEver(t *testing.T) {
 		if took, limit := time.Since(began), nodes[2].cfg.LeaveTimeout; took < limit/2 || took > limit {
 			t.Errorf("left after %v, want half of LeaveTimeout, %v, and a little", took, limit)
 		}
-		wantLines(t, d.read(), "before leave: up", "slow: context deadline exceeded",
-			"handed over: leaving", "after leave")
+		wantLines(t, d.read(), "before leave: up", "handed over: leaving", "after leave")
 	})
 }
 
