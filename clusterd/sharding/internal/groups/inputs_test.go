@@ -40,13 +40,7 @@ func TestHeartbeatAfterAVote(t *testing.T) {
 // TestSnapshotEndsAsTheNextBegins: the last part of a snapshot is durable, and the first part
 // of the next primary's comes in the same moment. The first snapshot is installed whole.
 func TestSnapshotEndsAsTheNextBegins(t *testing.T) {
-	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: 1, KeepEntries: 5}})
-	tr.create(0, 1, 2, 3)
-	tr.run(time.Second)
-	tr.drop = cutOff(3)
-	for i := range 30 {
-		tr.write(1, 0, Quorum, fmt.Sprint("v", i))
-	}
+	tr := leftBehind(t)
 	n := tr.node(3)
 	g := n.m.groups[0]
 	tr.drop, tr.late = nil, []uint64{3}

@@ -210,13 +210,7 @@ func TestSnapshotBegunAgain(t *testing.T) {
 // TestSnapshotOfTheLastTerm: the term changes while the last part of a snapshot is
 // being written. Then the snapshot was sent in vain, and the same one comes again.
 func TestSnapshotOfTheLastTerm(t *testing.T) {
-	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: 1, KeepEntries: 5}})
-	tr.create(0, 1, 2, 3)
-	tr.run(time.Second)
-	tr.drop = cutOff(3)
-	for i := range 30 {
-		tr.write(1, 0, Quorum, fmt.Sprint("v", i))
-	}
+	tr := leftBehind(t)
 	tr.drop, tr.late = nil, []uint64{3}
 	tr.run(300 * time.Millisecond)
 	if tr.node(3).m.groups[0].snapshotReceiver.queued == 0 {
@@ -236,13 +230,7 @@ func TestSnapshotOfTheLastTerm(t *testing.T) {
 // TestSnapshotThatIsFollowedByTheNext: a receiver's disk is slow. While it installs one
 // snapshot, the log has gone on so far that the next one begins to arrive.
 func TestSnapshotThatIsFollowedByTheNext(t *testing.T) {
-	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: 1, KeepEntries: 5}})
-	tr.create(0, 1, 2, 3)
-	tr.run(time.Second)
-	tr.drop = cutOff(3)
-	for i := range 30 {
-		tr.write(1, 0, Quorum, fmt.Sprint("v", i))
-	}
+	tr := leftBehind(t)
 	tr.drop, tr.late = nil, []uint64{3}
 	tr.run(300 * time.Millisecond)
 	tr.synced(tr.node(3)) // all parts are there
@@ -412,4 +400,17 @@ func TestHandoverOverASlowLink(t *testing.T) {
 			}
 		})
 	}
+}
+
+// leftBehind returns a group whose third replica is cut off, and so far behind that it needs a snapshot.
+func leftBehind(t *testing.T) *testCluster {
+	t.Helper()
+	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: 1, KeepEntries: 5}})
+	tr.create(0, 1, 2, 3)
+	tr.run(time.Second)
+	tr.drop = cutOff(3)
+	for i := range 30 {
+		tr.write(1, 0, Quorum, fmt.Sprint("v", i))
+	}
+	return tr
 }
