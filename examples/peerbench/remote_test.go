@@ -125,6 +125,28 @@ func TestRemoteReport(t *testing.T) {
 	}
 }
 
+// A budget that was not measured is not met: -peers may leave out what it compares with.
+func TestRemoteVerdictNamesWhatWasNotMeasured(t *testing.T) {
+	for measured, want := range map[string]string{
+		"":                        "not measured: a peer, bare TCP, TLS",
+		"hollywood":               "not measured: bare TCP, TLS",
+		"hollywood tcp pando-tls": "met",
+	} {
+		o, err := parse([]string{"-only", "remoteask"}, io.Discard)
+		if err != nil {
+			t.Fatal(err)
+		}
+		micros := map[string]float64{ours: 10, oursTLS: 11, "hollywood": 20, bareTCP: 8}
+		got := results{}
+		for _, p := range append(strings.Fields(measured), ours) {
+			got[pair{"remoteask", p}] = series{{result: result{Value: micros[p]}}}
+		}
+		if got := (remoteReport{report{o.bench, got}, o.remote}).verdict(o.remote[0]); got != want {
+			t.Errorf("beside %q: got %q, want %q", measured, got, want)
+		}
+	}
+}
+
 func TestDecodingAllocs(t *testing.T) {
 	if got, want := decodingAllocs(53), 2.0; got != want { // the message and its text
 		t.Errorf("got %v, want %v", got, want)

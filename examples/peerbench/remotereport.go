@@ -72,7 +72,7 @@ func (l remoteLine) budget() string {
 	return fmt.Sprintf("≥ %v × best peer, TLS within %v ×", l.ratio, overTLS)
 }
 
-// verdict names the parts of the budget that are missed.
+// verdict names the parts of the budget that are missed, or else those that were not measured.
 func (r remoteReport) verdict(l remoteLine) string {
 	var missed []string
 	check := func(ok bool, what string, v float64) {
@@ -80,15 +80,23 @@ func (r remoteReport) verdict(l remoteLine) string {
 			missed = append(missed, fmt.Sprintf("%s %s", what, number(v)))
 		}
 	}
+	open := []string{"a peer", "bare TCP", "TLS"}
+	measured := func(what string) { open = slices.DeleteFunc(open, func(s string) bool { return s == what }) }
+	if l.overTCP == 0 {
+		measured("bare TCP")
+	}
 	for _, p := range r.rivals() {
 		ratio := r.against(l, p)
 		switch {
 		case ratio.n == 0:
 		case p.name == oursTLS:
+			measured("TLS")
 			check(ratio.mid <= overTLS, "TLS", ratio.mid)
-		case p.name == bareTCP && l.overTCP > 0:
-			check(1/ratio.mid <= l.overTCP, "bare TCP ×", 1/ratio.mid)
-		case p.name != bareTCP && l.ratio > 0:
+		case p.name == bareTCP:
+			measured("bare TCP")
+			check(l.overTCP == 0 || 1/ratio.mid <= l.overTCP, "bare TCP ×", 1/ratio.mid)
+		default:
+			measured("a peer")
 			check(ratio.mid >= l.ratio, p.title, ratio.mid)
 		}
 	}
@@ -98,10 +106,13 @@ func (r remoteReport) verdict(l remoteLine) string {
 		a := r.own(l).spread(func(m result) float64 { return m.NearAllocs + m.FarAllocs - message })
 		check(a.n == 0 || a.mid <= allocations, "allocations", a.mid)
 	}
-	if len(missed) == 0 {
-		return "met"
+	switch {
+	case len(missed) > 0:
+		return "**not met**: " + strings.Join(missed, ", ")
+	case len(open) > 0:
+		return "not measured: " + strings.Join(open, ", ")
 	}
-	return "**not met**: " + strings.Join(missed, ", ")
+	return "met"
 }
 
 // pairs is a table of two values a measurement.
