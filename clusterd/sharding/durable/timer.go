@@ -311,7 +311,7 @@ func (h *home) fire(t *timer, now time.Time) {
 	if ok = ok && set.run == t.run && set.seq == t.seq; ok && e.fault == nil {
 		h.prepare(e, m)
 		set, ok = e.rec.timer(t.name) // Started may have cancelled it
-		m.msg = fire{t, ok && set.due > now.UnixNano()}
+		m.msg = fire{t, ok && set.due > max(t.due, time.Now().UnixNano())}
 	}
 	if ok || h.svc.cfg.without.arming {
 		h.handle(m)

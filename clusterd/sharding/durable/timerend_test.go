@@ -169,3 +169,27 @@ func TestTimerSetAnewByItsOwnStart(t *testing.T) {
 		})
 	}
 }
+
+// TestTimerSetForNowBySlowStart: time passes in Started, as it does by a real clock. A timer that it
+// sets for now is not one for later, or a message that fails would start its entity for ever.
+func TestTimerSetForNowBySlowStart(t *testing.T) {
+	rung := 0
+	kind := script{
+		started: func(c *durable.Context, _ *int64) error {
+			time.Sleep(time.Millisecond)
+			return c.After(0, "t", wrapperspb.Int64(2))
+		},
+		receive: func(_ *durable.Context, _ *int64, m int64) error {
+			if m == 2 {
+				rung++
+			}
+			return errors.New("no")
+		},
+	}.kind("clock")
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		kind.Ref(k.System(), "c").Tell(wrapperspb.Int64(1))
+		if k.Advance(time.Second); rung != 1 {
+			k.Errorf("got %d messages in a second, want 1", rung)
+		}
+	}, kind)
+}
