@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
@@ -102,5 +103,41 @@ func TestAllHoldsUpNoTimerOfOthers(t *testing.T) {
 		}
 		k.Restart(3)
 		k.Eventually("the timer at All is handled", func() bool { return rung[0].Load() > 0 })
+	})
+}
+
+// TestStartsAtAllHoldUpNoOthers: a member is away, and a new primary has more entities to start at
+// All than may wait for it. One of another level starts again after an error all the same.
+func TestStartsAtAllHoldUpNoOthers(t *testing.T) {
+	var starts [2]atomic.Int64 // since the last error
+	counted := func(i int) script {
+		return script{
+			started: func(_ *durable.Context, state *int64) error { starts[i].Add(1); *state++; return nil },
+			receive: func(*durable.Context, *int64, int64) error { starts[i].Store(0); return errors.New("no") },
+		}
+	}
+	all, quorum := counted(0).kind("all"), counted(1).kind("quorum")
+	all.Level, all.Always, quorum.Always = durable.All, sharding.Numbered(550), []string{"q"}
+	more := all
+	more.Name = "more"
+	d := new(disks)
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		host := durable.Host(durable.Config{Shards: 1, Store: d.of(i)}, all, more, quorum)
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{host}}
+	}, func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		if err := durable.Transfer(k.T.Context(), k.Node(1), 0, k.Address(3)); err != nil {
+			k.T.Fatal(err)
+		}
+		time.Sleep(5 * time.Second)
+		starts[0].Store(0)
+		k.Kill(3)
+		time.Sleep(20 * time.Second)
+		durable.Ref(k.Node(1), quorum, "q").Tell(wrapperspb.Int64(0))
+		if time.Sleep(time.Second); starts[1].Load() == 0 {
+			k.T.Error("the start at Quorum waits behind those at All")
+		}
+		k.Restart(3)
+		k.Eventually("all start at All", func() bool { return starts[0].Load() >= 1100 })
 	})
 }

@@ -49,11 +49,13 @@ func (e *entity) stands() bool { return e.kind.remember && e.rec != nil || e.kin
 
 // waker starts what stands: first all of it, then what had to be made anew.
 type waker struct {
-	list  []key         // to start now
+	list  [lanes][]key  // to start now
 	again []key         // that could not start, at the next time
 	next  time.Time     // zero = never
 	pause time.Duration // before that
 }
+
+func (w *waker) add(k *kind, keys ...key) { w.list[k.lane()] = append(w.list[k.lane()], keys...) }
 
 const (
 	wakeAtOnce = 100
@@ -67,11 +69,11 @@ func (h *home) muster() {
 	for _, k := range h.svc.kinds { // order: entities do not matter to each other
 		for id := range k.always {
 			if h.svc.shardOf(slots.Of(id)) == h.shard {
-				h.waker.list = append(h.waker.list, key{k.name, id})
+				h.waker.add(k, key{k.name, id})
 			}
 		}
 		if k.remember {
-			h.waker.list = append(h.waker.list, h.rep.keys(k.name)...)
+			h.waker.add(k, h.rep.keys(k.name)...)
 		}
 	}
 }
@@ -95,23 +97,28 @@ func (r *replica) keys(kind string) (list []key) {
 func (h *home) rouse(c *actor.Context[any]) {
 	w, now := &h.waker, time.Now()
 	if !w.next.IsZero() && !now.Before(w.next) {
-		w.list, w.again, w.next = append(w.list, w.again...), nil, time.Time{}
-	}
-	for n := 0; h.run != 0 && len(w.list) > 0; n++ {
-		if n == wakeAtOnce || h.busy(h.svc.kinds[w.list[0].kind].lane()) || !h.MayAct() {
-			h.wakeAt(c, now.Add(firstPause)) // others have their turn
-			return
+		for _, k := range w.again {
+			w.add(h.svc.kinds[k.kind], k)
 		}
-		k := w.list[0]
-		w.list = w.list[1:]
-		if !h.start(k, now) {
-			w.again = append(w.again, k)
+		w.again, w.next = nil, time.Time{}
+	}
+	for lane := range w.list {
+		for n := 0; h.run != 0 && len(w.list[lane]) > 0; n++ {
+			if n == wakeAtOnce || h.busy(lane) || !h.MayAct() {
+				h.wakeAt(c, now.Add(firstPause)) // others have their turn
+				break
+			}
+			k := w.list[lane][0]
+			w.list[lane] = w.list[lane][1:]
+			if !h.start(k, now) {
+				w.again = append(w.again, k)
+			}
 		}
 	}
 	switch {
-	case len(w.again) == 0:
+	case len(w.again) == 0 && len(w.list[ordinary]) == 0:
 		w.pause = 0
-	case w.next.IsZero():
+	case len(w.again) > 0 && w.next.IsZero():
 		w.pause = min(max(2*w.pause, firstPause), mostPause)
 		w.next = now.Add(w.pause)
 	}
@@ -152,7 +159,7 @@ func (h *home) prepare(e *entity, m *call) bool {
 func (h *home) revive(e *entity) {
 	h.renew(e)
 	if e.stands() && !h.svc.cfg.without.restart {
-		h.waker.list = append(h.waker.list, e.key)
+		h.waker.add(e.kind, e.key)
 		h.self.Tell(wake{})
 	}
 }
