@@ -93,7 +93,7 @@ func Uncertain(copies []store.Store) (shards int, err error) {
 		if err != nil {
 			return 0, err
 		}
-		if best.copies < (len(best.stored.Voters())+1)/2 {
+		if newest, committed := best.stored.Voters(); !best.covers(newest) || !best.covers(committed) {
 			shards++
 		}
 	}
@@ -172,12 +172,15 @@ func newestOf(copies []store.Store, shard uint32) (best *storedShard, err error)
 	if best == nil {
 		return nil, fmt.Errorf("no copy has shard %d: add the copies of more nodes", shard)
 	}
-	for _, id := range best.stored.Voters() { // others took no part in what was acknowledged last
-		if nodes[string(nodeID(id))] {
-			best.copies++
-		}
-	}
+	best.nodes = nodes
 	return best, nil
+}
+
+// covers tells whether there are copies of half of these voters. Others took no part in what
+// the voters acknowledged.
+func (c *storedShard) covers(voters []uint64) bool {
+	missing := slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool { return c.nodes[string(nodeID(id))] })
+	return len(missing) <= len(voters)/2
 }
 
 // writeShard writes a replica that has a snapshot and no log. Its term begins at the clock, in
@@ -207,8 +210,8 @@ type storedShard struct {
 	from        store.Store
 	stored      groups.Stored
 	snapshot    snapshotID
-	term, index uint64 // where its log ends
-	copies      int    // how many of its voters have one, if this is the newest
+	term, index uint64          // where its log ends
+	nodes       map[string]bool // that have a copy, if this is the newest
 }
 
 // readShard returns nil if the store has no copy.

@@ -209,15 +209,18 @@ func (g *group) answerRecoveries() {
 	g.owed, g.owedTo = nil, nil
 }
 
-// Voters are those of the newest configuration that is stored, committed or not.
-func (s Stored) Voters() []uint64 {
-	voters := s.Snapshot.Voters
+// Voters are those of the newest configuration that is stored, and those of the newest that is
+// known to be committed. Until a change is committed, the voters before it may go on without it.
+func (s Stored) Voters() (newest, committed []uint64) {
+	newest, committed = s.Snapshot.Voters, s.Snapshot.Voters
 	for _, e := range s.Entries {
 		if e.Kind == Change && e.Index > s.Snapshot.Index {
-			voters = votersAfter(voters, toRaft(e))
+			if newest = votersAfter(newest, toRaft(e)); e.Index <= s.Commit {
+				committed = newest
+			}
 		}
 	}
-	return voters
+	return newest, committed
 }
 
 // votersInLog are those of the newest configuration in the log and, if that is not

@@ -175,7 +175,7 @@ func TestStoredVoters(t *testing.T) {
 	}
 	tr.run(3 * time.Second)
 	s := tr.node(1).disk.stored()[0]
-	if got := s.Voters(); !slices.Equal(got, []uint64{1, 2, 3}) || len(s.Snapshot.Voters) == 3 {
+	if got, committed := s.Voters(); !slices.Equal(got, []uint64{1, 2, 3}) || !slices.Equal(committed, got) || len(s.Snapshot.Voters) == 3 {
 		t.Errorf("got %v of %+v", got, s)
 	}
 }
