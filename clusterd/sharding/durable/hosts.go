@@ -53,6 +53,7 @@ func (sh *shell) follow(now time.Time, v viewed) {
 	for _, m := range c.members {
 		known[m] = true
 	}
+	before := c.hosts
 	c.view, c.members, c.hosts, c.present = v.epoch, nil, nil, map[string]bool{}
 	fresh := false
 	for _, m := range v.Members {
@@ -70,6 +71,9 @@ func (sh *shell) follow(now time.Time, v viewed) {
 	}
 	sh.refuseDuplicates()
 	sh.abandon()
+	if !slices.Equal(c.hosts, before) {
+		sh.planner.units = nil // the next plan goes on from where the shards are
+	}
 	sh.finalized(v.Finalized)
 	sh.nameAll()
 	sh.directAll()

@@ -68,12 +68,15 @@ func (p *planner) pin(shard int, to uint64) {
 func (sh *shell) replan(now time.Time) {
 	coordinator, ok := sh.membership.coordinator()
 	p := &sh.planner
-	if !ok || coordinator.id != sh.self || sh.machine == nil || !sh.svc.node.MayAct() {
+	other := !ok || coordinator.id != sh.self
+	if other { // this node does not see the end of what has begun
+		p.leaves, p.mixed, p.orphans = time.Time{}, time.Time{}, time.Time{}
+	}
+	if other || sh.machine == nil || !sh.svc.node.MayAct() {
 		p.gone, p.units = nil, nil
 		return
 	}
 	if !sh.bootstrap.settled { // as at the start of each view, which must not put off Config.Rebuild
-		p.units = nil
 		return
 	}
 	sh.tellOrphans(now)

@@ -1,12 +1,15 @@
 package durable_test
 
 import (
+	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
 // TestPlansCountAfterAClusterIsDissolved: two nodes restart behind a cut, form a cluster, and plan
@@ -69,6 +72,91 @@ func TestRebuildWhileOthersComeAndGo(t *testing.T) {
 			if r.Primary == k.Address(4) || len(r.Replicas) != 2 || r.Replicas[1] == k.Address(4) {
 				k.T.Errorf("after 30 s: got %+v, want three copies on the nodes that are left", r)
 			}
+		}
+	})
+}
+
+// slowWrites has each write to the disks of nodes 1 to n take as long as the result says.
+func slowWrites(d *disks, n int) *atomic.Int64 {
+	takes := new(atomic.Int64)
+	for i := 1; i <= n; i++ {
+		d.of(i).Fault = func([]store.Op, bool) error {
+			time.Sleep(time.Duration(takes.Load()))
+			return nil
+		}
+	}
+	return takes
+}
+
+// TestLeaveIsNotLateByAnEarlierOne: node 2 was the coordinator when a host began to leave, and not
+// when that ended. At the next leave it is again, and must wait for new copies as ever.
+func TestLeaveIsNotLateByAnEarlierOne(t *testing.T) {
+	d := new(disks)
+	takes := slowWrites(d, 5)
+	clustertest.Run(t, 5, hosts(d, durable.Config{Shards: 8, Rebuild: time.Hour}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3, 4, 5)
+		k.Kill(1)
+		k.SettleAmong(2, 3, 4, 5)
+		takes.Store(int64(100 * time.Millisecond))
+		left := make(chan error, 1)
+		go func(n *clusterd.Node) { left <- n.Leave(k.T.Context()) }(k.Node(5))
+		time.Sleep(200 * time.Millisecond)
+		k.Restart(1)
+		<-left
+		takes.Store(0)
+		time.Sleep(time.Minute)
+		settled(k, 3, 1, 2, 3, 4)
+		takes.Store(int64(20 * time.Millisecond))
+		if err := k.Node(1).Leave(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		rows, _ := durable.Table(k.Node(2))
+		for _, r := range rows {
+			if len(r.Replicas) < 2 || len(r.Replicas) == 2 && slices.Contains(r.Replicas, k.Address(1)) {
+				k.T.Errorf("after the leave: got %+v, want three copies on the hosts that stay", r)
+			}
+		}
+	})
+}
+
+// TestPlanStandsWhileOthersComeAndGo: a host is being filled, and a node that keeps no shards
+// restarts. The new host begins no copy that it does not keep, and no other host begins any.
+func TestPlanStandsWhileOthersComeAndGo(t *testing.T) {
+	const shards = 64
+	d := new(disks)
+	takes := slowWrites(d, 6)
+	config := func(i int) clusterd.Config {
+		cfg := hosts(d, durable.Config{Shards: shards})(i)
+		if i == 5 {
+			cfg.Services = []clusterd.Service{durable.Proxy(durable.Config{Shards: shards})}
+		}
+		return cfg
+	}
+	clustertest.Run(t, 5, config, func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3, 4)
+		time.Sleep(10 * time.Second)
+		takes.Store(int64(100 * time.Millisecond))
+		k.Add()
+		begun, copies, done := 0, make([]int, shards), make(chan struct{})
+		go func(n *clusterd.Node) {
+			defer close(done)
+			for range 3000 {
+				rows, _ := durable.Table(n)
+				for i, r := range rows {
+					begun += max(0, r.Voters+r.Filling-max(3, copies[i]))
+					copies[i] = r.Voters + r.Filling
+				}
+				time.Sleep(10 * time.Millisecond)
+			}
+		}(k.Node(1))
+		for range 10 {
+			time.Sleep(300 * time.Millisecond)
+			k.Restart(5)
+		}
+		<-done
+		settled(k, 3, 1, 2, 3, 4, 6)
+		if share := shards*3/5 + 1; begun > share {
+			k.T.Errorf("%d copies were begun, want at most the %d of the new host", begun, share)
 		}
 	})
 }
