@@ -42,10 +42,10 @@ const (
 	recovery = 2 * time.Second
 )
 
-// unwritten are the shards of which no write was acknowledged since a moment.
+// unwritten are the shards of which no write was acknowledged since a moment, though one could be.
 func (w *world) unwritten(since time.Time) (list []uint32) {
 	for shard := range uint32(w.shards) {
-		if !w.written[shard].After(since) {
+		if !w.written[shard].After(since) && !w.waitsForLost(shard) {
 			list = append(list, shard)
 		}
 	}

@@ -2,7 +2,10 @@ package groups
 
 import (
 	"slices"
+	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
 // rewinds has disks go back: a copy of some disk is made, and some time later it takes
@@ -52,4 +55,44 @@ func (w *world) mayForget(n *simNode) bool {
 		}
 	}
 	return true
+}
+
+// waitsForLost tells whether a replica has to recover, and half of the other voters have lost their
+// disks. Only these may know what it acknowledged, so no primary is promised. The faults avoid that
+// at first, but a disk is a copy until all its shards are filled, and each restart asks anew.
+func (w *world) waitsForLost(shard uint32) bool {
+	var voters, copies []uint64 // the newest voters that a replica knows now: a crash may have undone a commit
+	index := uint64(0)
+	for _, n := range w.nodes {
+		if n.m == nil || n.m.groups[shard] == nil {
+			continue
+		}
+		g := n.m.groups[shard]
+		if g.conf.index > index {
+			index, voters = g.conf.index, g.conf.voters
+		}
+		if g.lost {
+			copies = append(copies, n.id)
+		}
+	}
+	lost := len(slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool { return w.ghosts[id] == nil }))
+	return lost > 0 && 2*lost >= len(voters)-1 && len(minus(voters, copies)) < len(voters)
+}
+
+// TestCopyWaitsForALostDisk: of three voters one has lost its disk, and one restarts as a copy.
+// The third may lack what these two acknowledged, so the shard must not get a primary.
+func TestCopyWaitsForALostDisk(t *testing.T) {
+	race.SkipPure(t)
+	defer func(harsh, old bool) { *harshFlag, *oldFlag = harsh, old }(*harshFlag, *oldFlag)
+	*harshFlag, *oldFlag = true, true
+	w := randomRun(5467, rules{})
+	w.run(10 * time.Second)
+	if w.err != nil || !w.waitsForLost(1) {
+		t.Fatalf("got %v, want a run that ends with shard 1 waiting", w.err)
+	}
+	for _, n := range w.nodes {
+		if n.m.CanServe(1, n.clock()) {
+			t.Errorf("n%d serves the shard", n.at)
+		}
+	}
 }

@@ -481,6 +481,9 @@ func (w *world) calm() {
 // unsettled says what is not yet as planned.
 func (w *world) unsettled() string {
 	for shard := range uint32(w.shards) {
+		if w.waitsForLost(shard) {
+			continue
+		}
 		row := w.rows[shard]
 		want := sorted(row.Members)
 		var primary *simNode
