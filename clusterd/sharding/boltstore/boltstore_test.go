@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -262,5 +263,30 @@ func TestCallsAfterClose(t *testing.T) {
 	}
 	if err := open(t, dir).Close(); err != nil { // none of them has taken the lock again
 		t.Error(err)
+	}
+}
+
+// TestDeleteLongRange: to delete keys costs about as much as to write them. At a cost that grows
+// with their square, these take fifty times as long.
+func TestDeleteLongRange(t *testing.T) {
+	s := open(t, t.TempDir())
+	defer s.Close()
+	timed := func(ops ...store.Op) time.Duration {
+		began := time.Now()
+		if err := s.Apply(ops, true); err != nil {
+			t.Fatal(err)
+		}
+		return time.Since(began)
+	}
+	ops := make([]store.Op, 500_000)
+	for i := range ops {
+		ops[i] = store.Put(fmt.Appendf(nil, "%08d", i), nil)
+	}
+	wrote := timed(ops...)
+	if took := timed(store.DeleteRange(ops[1].Key, ops[len(ops)-1].Key)); took > 10*time.Second+10*wrote {
+		t.Errorf("deleting took %v, writing %v", took, wrote)
+	}
+	if got := count(t, s); got != 2 {
+		t.Errorf("got %d keys, want the first and the last", got)
 	}
 }

@@ -165,8 +165,10 @@ func apply(b *bolt.Bucket, op store.Op) error {
 	if op.To == nil {
 		return b.Put(op.Key, op.Value)
 	}
+	// Next may skip a key after Delete, and a search for op.Key would walk over every leaf
+	// that is empty by then. So the search is for the key that was just deleted.
 	c := b.Cursor()
-	for k, _ := c.Seek(op.Key); k != nil && (len(op.To) == 0 || bytes.Compare(k, op.To) < 0); k, _ = c.Seek(op.Key) {
+	for k, _ := c.Seek(op.Key); k != nil && (len(op.To) == 0 || bytes.Compare(k, op.To) < 0); k, _ = c.Seek(k) {
 		if err := c.Delete(); err != nil {
 			return err
 		}
