@@ -1,6 +1,7 @@
 package boltstore
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -43,10 +44,15 @@ func (s *Snapshot) Size() int64 { return s.tx.Size() }
 // or has to open its file anew after a failed write: nobody waits for a slow w.
 func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	var ended error // bbolt makes a text of it
+	first := true
 	n, err := s.tx.WriteTo(writer(func(b []byte) (int, error) {
 		if isClosed(s.ending) || isClosed(s.quit) {
 			ended = os.ErrClosed
 			return 0, ended
+		}
+		if first { // a meta page
+			b, first = bytes.Clone(b), false
+			b[snapshotMark] = 1
 		}
 		return w.Write(b)
 	}))

@@ -209,3 +209,37 @@ func TestSnapshotOfShrunkFileLetsTheStoreEnd(t *testing.T) {
 	}
 	closed.Wait()
 }
+
+// TestSnapshotWrittenOverItsFile: as with cp, the file keeps its inode.
+func TestSnapshotWrittenOverItsFile(t *testing.T) {
+	for writes := range 2 { // either meta page is the next to be written
+		s := reopen(t, t.TempDir())
+		for range writes {
+			put(t, s, "k", "old")
+		}
+		snap, err := s.Snapshot()
+		if err != nil {
+			t.Fatal(err)
+		}
+		var file bytes.Buffer
+		_, err = snap.WriteTo(&file)
+		if err := errors.Join(err, snap.Close()); err != nil {
+			t.Fatal(err)
+		}
+		put(t, s, "k", "new")
+		closeStore(t, s)
+		overwrite(t, s.path(), file.Bytes())
+		for start, want := range []bool{true, true, false} {
+			s = reopen(t, s.dir)
+			if s.Copied() != want {
+				t.Errorf("start %d: counts as a copy: got %v, want %v", start, !want, want)
+			}
+			if start == 1 {
+				if err := s.Adopt(); err != nil {
+					t.Error(err)
+				}
+			}
+			closeStore(t, s)
+		}
+	}
+}

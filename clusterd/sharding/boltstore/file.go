@@ -22,7 +22,7 @@ type file struct {
 	db       *bolt.DB      // nil if it could not be opened anew
 	handle   *os.File      // of db, which closes it
 	place    []byte        // what placeOf returned when it was opened
-	copied   bool          // it was not made here, or has lost a meta page
+	copied   bool          // it was not made here, is a snapshot, or has lost a meta page
 	reserved int64         // up to where the file has room that nobody else can take
 	ending   chan struct{} // closed when snapshots must let go of it
 }

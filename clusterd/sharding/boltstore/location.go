@@ -34,11 +34,11 @@ func (f *file) locate(tx *bolt.Tx, path string) error {
 	if err != nil {
 		return err
 	}
-	lost, err := lostMeta(f.handle, tx.DB().Info().PageSize)
+	old, err := outdated(f.handle, tx.DB().Info().PageSize)
 	if err != nil {
 		return err
 	}
-	if lost { // it is a copy of what it was before its last batch
+	if old { // it is a copy of what it was some time ago
 		f.copied = true
 		return b.Put(placeKey, []byte("nowhere"))
 	}

@@ -7,9 +7,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// placeOf names a file in a way that no copy of it shares, nor what a copy was put in
-// the place of: by its inode, and when that was made, as numbers are used again. It
-// stays the same when the file is renamed or its disk is mounted elsewhere.
+// placeOf names a file in a way that no other file shares: by its inode, and when that
+// was made, as numbers are used again. It stays the same when the file is renamed or
+// written over, or its disk is mounted elsewhere.
 func placeOf(path string) ([]byte, error) {
 	var s unix.Statx_t
 	if err := unix.Statx(unix.AT_FDCWD, path, 0, unix.STATX_INO|unix.STATX_BTIME, &s); err != nil {

@@ -166,17 +166,21 @@ func must(ok bool, page uint64, fault string) {
 	}
 }
 
-// lostMeta tells whether one of the two meta pages has a wrong checksum. bbolt then takes the
-// other one without a word, which may be that of the batch before the last.
-func lostMeta(file io.ReaderAt, pageSize int) (bool, error) {
+// snapshotMark is the byte behind the checksum of a meta page, which bbolt clears and never reads.
+// A [Snapshot] sets it: written over the file that it is from, it has the inode of the original.
+const snapshotMark = headerSize + metaSize + 8
+
+// outdated tells whether a file is a snapshot, or one of its two meta pages has a wrong checksum.
+// bbolt then takes the other one without a word, which may be that of the batch before the last.
+func outdated(file io.ReaderAt, pageSize int) (bool, error) {
 	for page := range 2 {
-		var meta [metaSize + 8]byte
-		if _, err := file.ReadAt(meta[:], int64(page*pageSize+headerSize)); err != nil {
+		var b [snapshotMark + 1]byte
+		if _, err := file.ReadAt(b[:], int64(page*pageSize)); err != nil {
 			return false, err
 		}
-		sum := fnv.New64a()
+		meta, sum := b[headerSize:], fnv.New64a()
 		sum.Write(meta[:metaSize])
-		if sum.Sum64() != native.Uint64(meta[metaSize:]) {
+		if b[snapshotMark] != 0 || sum.Sum64() != native.Uint64(meta[metaSize:]) {
 			return true, nil
 		}
 	}
