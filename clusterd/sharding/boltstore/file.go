@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"syscall"
@@ -15,6 +16,7 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 
 	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
 // file is an open file.
@@ -131,6 +133,12 @@ func (f *file) begin(path string) error {
 	if there, err := os.Stat(path); err != nil || !os.SameFile(mine, there) {
 		return store.ErrLocked // another process has just put a copy in its place
 	}
+	// The file may be new, or just renamed, and bbolt does not sync the folders that have it.
+	dir := filepath.Dir(path)
+	if err := wholefile.SyncDir(dir); err != nil {
+		return err
+	}
+	_ = wholefile.SyncDir(filepath.Dir(dir)) // it may not be ours to open
 	for range 2 {
 		err := f.db.Update(func(tx *bolt.Tx) error {
 			if err := checkFormat(tx); err != nil {

@@ -3,12 +3,10 @@ package boltstore
 import (
 	"bytes"
 	"fmt"
-	"path/filepath"
 
 	bolt "go.etcd.io/bbolt"
 
 	"github.com/pando-go/pando/clusterd/sharding/store"
-	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
 // A file says which file it is. One that says something else is a copy, whoever made
@@ -46,12 +44,6 @@ func (f *file) locate(tx *bolt.Tx, path string) error {
 		f.copied = !bytes.Equal(said, here)
 		return nil
 	}
-	// bbolt syncs a new file, but not the folders that have it.
-	dir := filepath.Dir(path)
-	if err := wholefile.SyncDir(dir); err != nil {
-		return err
-	}
-	_ = wholefile.SyncDir(filepath.Dir(dir)) // it may not be ours to open
 	return b.Put(placeKey, here)
 }
 

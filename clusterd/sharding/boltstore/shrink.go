@@ -119,11 +119,12 @@ func (s *Store) replace(next file) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := wholefile.Rename(s.path()+draft, s.path()); err != nil {
+	if err := os.Rename(s.path()+draft, s.path()); err != nil {
 		return err
 	}
 	old := s.db
-	s.file, s.failed = next, false
+	// Until the folder is synced a power cut may bring the old file back. Opening syncs it too.
+	s.file, s.failed = next, wholefile.SyncDir(s.dir) != nil
 	if old != nil { // a Snapshot may still read it
 		s.work.Go(func() { _ = old.Close() }) // nothing of it is needed
 	}
