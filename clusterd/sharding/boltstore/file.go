@@ -126,11 +126,7 @@ func (f *file) close() error {
 // begin makes the bucket. It writes twice, which is both meta pages: after a sync that
 // failed, the operating system may take for written what is not on the disk.
 func (f *file) begin(path string) error {
-	mine, err := f.handle.Stat()
-	if err != nil {
-		return err
-	}
-	if there, err := os.Stat(path); err != nil || !os.SameFile(mine, there) {
+	if !f.isAt(path) {
 		return store.ErrLocked // another process has just put a copy in its place
 	}
 	// The file may be new, or just renamed, and bbolt does not sync the folders that have it.
@@ -152,6 +148,13 @@ func (f *file) begin(path string) error {
 		}
 	}
 	return nil
+}
+
+// isAt tells whether a path names this file.
+func (f *file) isAt(path string) bool {
+	mine, err1 := f.handle.Stat()
+	there, err2 := os.Stat(path)
+	return err1 == nil && err2 == nil && os.SameFile(mine, there)
 }
 
 // write carries out a batch, all or nothing.

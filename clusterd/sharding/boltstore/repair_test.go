@@ -192,3 +192,26 @@ func TestFileIsGone(t *testing.T) {
 		})
 	}
 }
+
+// TestShrinkSparesAnotherStore: the folder was moved while in use, and another store has its path.
+func TestShrinkSparesAnotherStore(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("a folder that is in use cannot be moved")
+	}
+	dir := filepath.Join(t.TempDir(), "data")
+	s := reopen(t, dir)
+	defer closeStore(t, s)
+	if err := os.Rename(dir, dir+".old"); err != nil {
+		t.Fatal(err)
+	}
+	other := reopen(t, dir)
+	put(t, other, "k", "v")
+	closeStore(t, other)
+	s.trail = new(trail)
+	s.shrink()
+	if c, err := OpenCopy(dir); err != nil {
+		t.Errorf("the other store: %v", err)
+	} else {
+		closeStore(t, c)
+	}
+}

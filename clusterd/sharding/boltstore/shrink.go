@@ -119,14 +119,15 @@ func (s *Store) replace(next file) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if !s.isAt(s.path()) {
+		return errGone // what has the name may be another store
+	}
 	if err := os.Rename(s.path()+draft, s.path()); err != nil {
 		return err
 	}
 	old := s.db
 	// Until the folder is synced a power cut may bring the old file back. Opening syncs it too.
 	s.file, s.failed = next, wholefile.SyncDir(s.dir) != nil
-	if old != nil { // a Snapshot may still read it
-		s.work.Go(func() { _ = old.Close() }) // nothing of it is needed
-	}
+	s.work.Go(func() { _ = old.Close() }) // it waits for snapshots; nothing of it is needed
 	return nil
 }
