@@ -75,7 +75,7 @@ func Open(dir string, opts ...Option) (*Store, error) {
 		return nil, s.wrap(err)
 	}
 	s.file = f
-	if err := os.Remove(s.path() + draft); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := os.RemoveAll(s.path() + draft); err != nil {
 		return nil, errors.Join(s.wrap(err), s.db.Close())
 	}
 	s.reserve()

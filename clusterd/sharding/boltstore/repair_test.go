@@ -215,3 +215,15 @@ func TestShrinkSparesAnotherStore(t *testing.T) {
 		closeStore(t, c)
 	}
 }
+
+// TestShrinkAfterOneThatFailed: the disk was full when a draft was begun, and a part of it is left.
+func TestShrinkAfterOneThatFailed(t *testing.T) {
+	s := reopen(t, t.TempDir())
+	defer closeStore(t, s)
+	overwrite(t, s.path()+draft, make([]byte, 4096))
+	old := s.db
+	s.trail = new(trail)
+	if s.shrink(); s.db == old {
+		t.Error("the file was not replaced")
+	}
+}

@@ -54,7 +54,11 @@ func (s *Store) written(ops []store.Op) {
 // shrink puts a copy in the place of the file. If that fails the file stays as it is.
 func (s *Store) shrink() {
 	path := s.path() + draft
-	next, err := openFile(path, s.limit)
+	var next file
+	err := os.RemoveAll(path) // an earlier try may have left it, on a full disk
+	if err == nil {
+		next, err = openFile(path, s.limit)
+	}
 	if err == nil {
 		next.db.NoSync = true // until it is complete
 		if err = s.copyTo(&next); err == nil {
