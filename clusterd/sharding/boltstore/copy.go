@@ -107,7 +107,7 @@ func OpenCopy(path string) (*Copy, error) {
 		if tx.Bucket(bucket) == nil {
 			return errors.New("it has no shards")
 		}
-		return nil
+		return checkFormat(tx)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("boltstore: copy %s: %w", path, errors.Join(err, c.Close()))

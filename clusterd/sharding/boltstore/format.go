@@ -15,15 +15,20 @@ const format = 1
 // releases that do not know it do not look.
 var formatBucket = []byte("format")
 
-// checkFormat refuses a file of a later layout, and has a new file tell this one.
+// checkFormat refuses a file of a later layout, and has a new file tell this one if tx can write.
 func checkFormat(tx *bolt.Tx) error {
-	b, err := tx.CreateBucketIfNotExists(formatBucket)
-	if err != nil {
-		return err
+	var v []byte
+	if b := tx.Bucket(formatBucket); b != nil {
+		v = b.Get(formatBucket)
 	}
-	switch v := b.Get(formatBucket); {
-	case v == nil:
+	switch {
+	case v == nil && tx.Writable():
+		b, err := tx.CreateBucketIfNotExists(formatBucket)
+		if err != nil {
+			return err
+		}
 		return b.Put(formatBucket, binary.BigEndian.AppendUint32(nil, format))
+	case v == nil:
 	case len(v) != 4:
 		return fmt.Errorf("the version of the file's format has %d bytes, want 4", len(v))
 	case binary.BigEndian.Uint32(v) > format:

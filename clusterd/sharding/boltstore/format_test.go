@@ -31,4 +31,7 @@ func TestFileOfTheFuture(t *testing.T) {
 	if _, err = Open(dir); err == nil || !strings.Contains(err.Error(), "format 7, and this release knows formats up to 1") {
 		t.Errorf("got %v, want both versions", err)
 	}
+	if _, err = OpenCopy(dir); err == nil || !strings.Contains(err.Error(), "format 7") {
+		t.Errorf("as a copy: got %v, want its version", err)
+	}
 }
