@@ -80,13 +80,10 @@ func (s *scale) improve() bool {
 		nodes[i] = i
 	}
 	slices.SortStableFunc(nodes, func(i, j int) int { return cmp.Compare(s.load[i], s.load[j]) })
-	led := map[int][][]int{}
-	for _, w := range s.weights[1:] {
-		led[w] = s.led(func(u int) bool { return s.weight[u] == w && !s.fixed[u] })
-	}
+	chain := s.chains()
 	for _, heavy := range slices.Backward(nodes) {
 		for _, light := range nodes {
-			if s.load[heavy]-s.load[light] > 1 && s.trade(led, heavy, light) {
+			if s.load[heavy]-s.load[light] > 1 && s.trade(chain, heavy, light) {
 				return true
 			}
 		}
@@ -94,27 +91,40 @@ func (s *scale) improve() bool {
 	return false
 }
 
+// chains returns a function that finds a chain of units that weigh weights[k] from one node to
+// another, nil if there is none. One search from a node serves all others, until a primary moves.
+func (s *scale) chains() func(k, from, to int) []int {
+	led, via := make([][][]int, len(s.weights)), make([][]int, len(s.weights)*len(s.members))
+	return func(k, from, to int) []int {
+		if led[k] == nil {
+			led[k] = s.led(func(u int) bool { return s.weight[u] == s.weights[k] && !s.fixed[u] })
+		}
+		at := from*len(s.weights) + k
+		if via[at] == nil && len(led[k][from]) > 0 {
+			via[at], _ = s.search(led[k], from, func(int) bool { return false })
+		}
+		if via[at] == nil || via[at][to] < 0 {
+			return nil
+		}
+		return via[at]
+	}
+}
+
 // trade has a node give a unit to another one for nothing, else for a lighter one. Each goes along
 // a chain of units of its own weight, so the nodes between keep their loads.
-func (s *scale) trade(led map[int][][]int, heavy, light int) bool {
-	chain := func(weight, from, to int) []int {
-		if via, found := s.search(led[weight], from, func(j int) bool { return j == to }); found == to {
-			return via
-		}
-		return nil
-	}
+func (s *scale) trade(chain func(k, from, to int) []int, heavy, light int) bool {
 	for k, take := range s.weights {
 		var back []int
 		if take > 0 {
-			if back = chain(take, light, heavy); back == nil {
+			if back = chain(k, light, heavy); back == nil {
 				continue
 			}
 		}
-		for _, give := range s.weights[k+1:] {
+		for more, give := range s.weights[k+1:] {
 			if give-take >= s.load[heavy]-s.load[light] {
 				break
 			}
-			forth := chain(give, heavy, light)
+			forth := chain(k+1+more, heavy, light)
 			if forth == nil {
 				continue
 			}

@@ -99,3 +99,19 @@ func TestPlanHeavyUnits(t *testing.T) {
 		}
 	}
 }
+
+// TestPlanSetsInALargeCluster: the coordinator's loop waits for a plan. Each search allocates, so
+// allocations count the work: there is no search for each pair of nodes.
+func TestPlanSetsInALargeCluster(t *testing.T) {
+	h, set, p := &cluster{zones: 3}, numberedSet(1000, 256), Planner{Copies: 3}
+	for range 100 {
+		h.join()
+	}
+	units := p.PlanSets(make([][]Node, 256), h.members, set)
+	for range 100 {
+		h.join()
+	}
+	if n := testing.AllocsPerRun(1, func() { p.PlanSets(units, h.members, set) }); n > 500_000 {
+		t.Errorf("a plan takes %.0f allocations, want 500000 at most", n)
+	}
+}
