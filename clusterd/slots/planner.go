@@ -61,7 +61,7 @@ type board struct {
 	zone    []int
 	zones   int
 	units   [][]int // holders; the primary first once elected
-	kept    []int   // by unit: the first kept holders were there before
+	before  [][]int // by unit: the holders that it had
 	fixed   []bool  // by unit: its primary stays; nil = none does
 	quota   []int   // copies of each node
 	count   []int
@@ -79,17 +79,18 @@ func newBoard(copies int, current [][]Node, members []Member) *board {
 	for i, m := range b.members {
 		index[m.Node] = i
 	}
-	b.units, b.kept = make([][]int, len(current)), make([]int, len(current))
-	room := make([]int, len(current)*b.copies) // for the holders of all units
+	b.units, b.before = make([][]int, len(current)), make([][]int, len(current))
+	room := make([]int, 2*len(current)*b.copies) // for the holders of all units, now and before
 	for u, holders := range current {
-		unit := room[u*b.copies : u*b.copies : (u+1)*b.copies]
+		at := 2 * u * b.copies
+		unit, before := room[at:at:at+b.copies], room[at+b.copies:at+b.copies]
 		for _, node := range holders {
 			if i, ok := index[node]; ok && len(unit) < b.copies && b.allowed(unit, i) {
 				unit = append(unit, i)
 				b.count[i]++
 			}
 		}
-		b.units[u], b.kept[u] = unit, len(unit)
+		b.units[u], b.before[u] = unit, append(before, unit...)
 	}
 	b.setQuotas()
 	return b
@@ -231,8 +232,10 @@ func (b *board) shedReplicas() {
 func (b *board) drop(u, k int) {
 	b.count[b.units[u][k]]--
 	b.units[u] = slices.Delete(b.units[u], k, k+1)
-	b.kept[u]--
 }
+
+// had tells whether node i held unit u before the plan.
+func (b *board) had(u, i int) bool { return slices.Contains(b.before[u], i) }
 
 // fill gives units that lack copies to nodes that lack units. The node that got
 // the last unit goes on as long as it can, so that it gets a run.
@@ -277,14 +280,15 @@ func (b *board) taker(u, last int) int {
 }
 
 // swap makes room for unit u: some other unit v gives a copy to a node that
-// lacks some, and the node that had it takes u. New copies go first, since they
-// have not moved yet.
+// lacks some, and the node that had it takes u. First come those that move no more
+// data: a new copy has not moved yet, and a node that had u only keeps it in place of v.
 func (b *board) swap(u int) bool {
 	for pass := range 2 {
 		for v := range b.units {
 			for k := len(b.units[v]) - 1; k >= 0; k-- {
-				old := k < b.kept[v]
-				if v == u || old != (pass == 1) || !b.allowed(b.units[u], b.units[v][k]) {
+				y := b.units[v][k]
+				costs := b.had(v, y) && !b.had(u, y)
+				if v == u || costs != (pass == 1) || !b.allowed(b.units[u], y) {
 					continue
 				}
 				if b.swapWith(u, v, k) {
@@ -298,15 +302,12 @@ func (b *board) swap(u int) bool {
 
 func (b *board) swapWith(u, v, k int) bool {
 	y := b.units[v][k]
-	rest := slices.Delete(slices.Clone(b.units[v]), k, k+1)
+	rest := slices.Delete(append(make([]int, 0, 8), b.units[v]...), k, k+1) // on the stack
 	for d := range b.members {
 		if b.count[d] >= b.quota[d] || !b.allowed(rest, d) {
 			continue
 		}
-		if k < b.kept[v] {
-			b.kept[v]--
-		}
-		b.units[v] = append(rest, d)
+		b.units[v] = append(slices.Delete(b.units[v], k, k+1), d)
 		b.units[u] = append(b.units[u], y)
 		b.count[d]++
 		return true

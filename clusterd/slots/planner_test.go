@@ -330,3 +330,20 @@ func TestHugeWeights(t *testing.T) {
 		}
 	}
 }
+
+// TestPlannerJoinInZones: when a node comes, no copy moves between the others.
+func TestPlannerJoinInZones(t *testing.T) {
+	for _, c := range []struct{ copies, zones, nodes int }{{3, 4, 10}, {3, 5, 7}, {2, 3, 7}} {
+		h, p := &cluster{zones: c.zones}, Planner{Copies: c.copies}
+		for range c.nodes {
+			h.join()
+		}
+		before := p.Plan(make([][]Node, 256), h.members)
+		h.join()
+		after := p.Plan(before, h.members)
+		checkPlan(t, fmt.Sprint(c), after, c.copies, h)
+		if got, want := moves(before, after), leastMoves(before, c.copies, h.members); got != want {
+			t.Errorf("%+v: %d copies move, want %d", c, got, want)
+		}
+	}
+}

@@ -26,12 +26,12 @@ func (b *board) electAll() {
 		e.high = append(e.high, (exact+total-1)/total)
 	}
 	for u, unit := range b.units {
-		if b.kept[u] > 0 {
+		if b.had(u, unit[0]) {
 			e.primaries[unit[0]]++
 		}
 	}
-	for u := range b.units {
-		if b.kept[u] == 0 && len(b.units[u]) > 0 {
+	for u, unit := range b.units {
+		if !b.had(u, unit[0]) {
 			e.appoint(u)
 		}
 	}
