@@ -62,13 +62,7 @@ func (s *Store) Adopt() error {
 	if err := s.mend(); err != nil {
 		return err
 	}
-	err := s.db.Update(func(tx *bolt.Tx) error {
-		here, err := placeOf(s.path())
-		if err != nil {
-			return err
-		}
-		return tx.Bucket(placeBucket).Put(placeKey, here)
-	})
+	err := s.db.Update(func(tx *bolt.Tx) error { return tx.Bucket(placeBucket).Put(placeKey, s.place) })
 	if err != nil {
 		return fmt.Errorf("boltstore: %w", err)
 	}
