@@ -12,7 +12,13 @@ import (
 // written over, or its disk is mounted elsewhere.
 func placeOf(path string) ([]byte, error) {
 	var s unix.Statx_t
-	if err := unix.Statx(unix.AT_FDCWD, path, 0, unix.STATX_INO|unix.STATX_BTIME, &s); err != nil {
+	err := unix.Statx(unix.AT_FDCWD, path, 0, unix.STATX_INO|unix.STATX_BTIME, &s)
+	if err == unix.ENOSYS || err == unix.EPERM { // Linux before 4.11, or a sandbox as old: the inode alone
+		var old unix.Stat_t
+		err = unix.Stat(path, &old)
+		s.Ino = old.Ino
+	}
+	if err != nil {
 		return nil, err
 	}
 	b := binary.BigEndian.AppendUint64(nil, s.Ino)
