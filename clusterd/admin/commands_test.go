@@ -2,7 +2,9 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -60,5 +62,36 @@ func TestDownOfALiveNodeSaysThatItReturns(t *testing.T) {
 			r.T.Errorf("got %s", text)
 		}
 		r.Eventually("n3 is back", func() bool { return r.Node(3).Self().UID != before && r.Node(3).Healthy() == nil })
+	})
+}
+
+// What the service does not read must not be left out: the command would be no dry run, or
+// strike the node that is asked.
+func TestCommandWithWhatIsNotUnderstood(t *testing.T) {
+	const form, parts = "application/x-www-form-urlencoded", "multipart/form-data; boundary=b"
+	run(t, 2, nil, func(r *rig) {
+		for _, c := range []struct{ path, kind, body string }{
+			{"/leave?dry_run=true", "", ""},
+			{"/leave?dry-run", "", ""},
+			{"/leave?member=n2:1", "", ""},
+			{"/leave?at=n2:1&dryrun=true", "", ""},
+			{"/leave?dry-run=true", form, "dry-run=false"},
+			{"/leave", form, `{"dry-run":true}`},
+			{"/leave", "application/json", `{"dry-run":true}`},
+			{"/leave", "", "dry-run=true"},
+			{"/leave", parts, "--b\r\nContent-Disposition: form-data; name=\"dry-run\"\r\n\r\ntrue\r\n--b--\r\n"},
+		} {
+			req := httptest.NewRequestWithContext(r.T.Context(), "POST", c.path, strings.NewReader(c.body))
+			req.Header.Set("Authorization", "Bearer "+token)
+			req.Header.Set("Content-Type", c.kind)
+			w := httptest.NewRecorder()
+			if r.at[0].ServeHTTP(w, req); w.Code != http.StatusBadRequest {
+				r.T.Errorf("%+v: got %d %s, want a refusal", c, w.Code, w.Body)
+			}
+		}
+		time.Sleep(time.Minute)
+		if err := errors.Join(r.Node(1).Healthy(), r.Node(2).Healthy()); err != nil {
+			r.T.Error(err)
+		}
 	})
 }

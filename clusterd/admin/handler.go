@@ -7,7 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
+	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -73,13 +76,13 @@ func (h *Handler) routes() {
 	h.answer("GET /overview", "members, reports and shards at once, with what is wrong and what helps", h.overview)
 	h.stream("GET /events", "what changes, as server-sent events", h.events)
 	h.command("/leave", "drains this node: it hands over what it runs, leaves and ends", h.leave)
-	h.command("/down", "member=ADDRESS: removes a member without its doing", h.down)
+	h.command("/down", "member=ADDRESS: removes a member without its doing", h.down, "member")
 	h.command("/finalize", "ends the upgrade of the whole cluster", h.finalize)
 	h.command("/shutdown", "stops the whole cluster", h.shutdown)
 	h.command("/recover", "goes on without the unreachable members when there is no quorum", h.recover)
 	h.command("/yield", "this cluster ends, and joins the other one of the same name that it has met", h.yield)
-	h.command("/move", "shard=NUMBER, to=ADDRESS: another node that keeps a durable shard leads it; all else rebalances by itself", h.move)
-	h.command("/loglevel", "level=debug, info, warn or error", h.logLevel)
+	h.command("/move", "shard=NUMBER, to=ADDRESS: another node that keeps a durable shard leads it; all else rebalances by itself", h.move, "shard", "to")
+	h.command("/loglevel", "level=debug, info, warn or error", h.logLevel, "level")
 	h.stream("POST /backup", "a copy of what this node keeps on its disk", h.backup)
 	h.metrics()
 	h.page()
@@ -93,6 +96,12 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err := r.ParseForm(); err != nil { // half a form could be another command
 		respond(w, nil, refuse(http.StatusBadRequest, "the form cannot be read: %s", err))
 		return
+	}
+	if r.ContentLength != 0 {
+		if n, _ := r.Body.Read(make([]byte, 1)); n > 0 { // ParseForm passes over what is no form
+			respond(w, nil, refuse(http.StatusBadRequest, "the body is not read: put the arguments into the URL, or POST them as application/x-www-form-urlencoded"))
+			return
+		}
 	}
 	h.all.ServeHTTP(w, r)
 }
@@ -126,15 +135,12 @@ type Effect struct {
 	Text   string `json:"text"` // what is done, or would be
 }
 
-// command carries out POST. f tells what is done then.
-func (h *Handler) command(path, about string, f func(r *http.Request) (string, effect, error)) {
+// command carries out POST. f tells what is done then; args are the arguments that it reads.
+func (h *Handler) command(path, about string, f func(r *http.Request) (string, effect, error), args ...string) {
 	h.answer("POST "+path, about, func(r *http.Request) (any, error) {
-		dry, err := h.authorize(r)
+		dry, err := h.authorize(r, args...)
 		if err != nil {
 			return nil, err
-		}
-		if r.Form.Has("at") && r.FormValue("at") == "" {
-			return nil, refuse(http.StatusBadRequest, "at is empty: give it the address of a member, or leave it out for this node")
 		}
 		text, do, err := f(r)
 		if err != nil || dry {
@@ -152,8 +158,8 @@ func (h *Handler) command(path, about string, f func(r *http.Request) (string, e
 	})
 }
 
-// authorize lets nobody pass without the token, and reads whether it is a dry run.
-func (h *Handler) authorize(r *http.Request) (dry bool, err error) {
+// authorize lets nobody pass without the token, checks the arguments, and reads whether it is a dry run.
+func (h *Handler) authorize(r *http.Request, args ...string) (dry bool, err error) {
 	if h.cfg.Token == "" {
 		return false, refuse(http.StatusForbidden, "%s takes no commands: its program sets no admin.Config.Token, which the samples take from $PANDO_TOKEN", h.node.System().Address())
 	}
@@ -161,6 +167,9 @@ func (h *Handler) authorize(r *http.Request) (dry bool, err error) {
 	if subtle.ConstantTimeCompare([]byte(token), []byte(h.cfg.Token)) != 1 {
 		h.log.Warn("admin command refused: not the token", "from", r.RemoteAddr)
 		return false, refuse(http.StatusUnauthorized, "a command needs the token of this node: Authorization: Bearer TOKEN")
+	}
+	if err := checkArguments(r.Form, slices.Concat(args, []string{"at", "dry-run"})); err != nil {
+		return false, err
 	}
 	switch v := r.FormValue("dry-run"); v {
 	case "", "false":
@@ -170,6 +179,22 @@ func (h *Handler) authorize(r *http.Request) (dry bool, err error) {
 	default:
 		return false, refuse(http.StatusBadRequest, "dry-run=%q: want true or false", v)
 	}
+}
+
+// checkArguments refuses one that is misspelt, empty or given twice. Without it the command would
+// be no dry run, or would strike another node.
+func checkArguments(form url.Values, known []string) error {
+	for _, name := range slices.Sorted(maps.Keys(form)) {
+		switch values := form[name]; {
+		case !slices.Contains(known, name):
+			return refuse(http.StatusBadRequest, "this command has no argument %q: it takes %s", name, strings.Join(known, ", "))
+		case len(values) != 1:
+			return refuse(http.StatusBadRequest, "%s is given %d times", name, len(values))
+		case values[0] == "":
+			return refuse(http.StatusBadRequest, "%s is empty: give it a value, or leave it out", name)
+		}
+	}
+	return nil
 }
 
 // answer serves what f returns as JSON, here or at the member that the request names.
