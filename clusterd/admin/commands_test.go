@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -93,5 +94,43 @@ func TestCommandWithWhatIsNotUnderstood(t *testing.T) {
 		if err := errors.Join(r.Node(1).Healthy(), r.Node(2).Healthy()); err != nil {
 			r.T.Error(err)
 		}
+	})
+}
+
+// A command for a member that does not answer must not wait in the queue for it, and strike when
+// the network heals.
+func TestCommandForWhoIsCutOff(t *testing.T) {
+	for name, noticed := range map[string]bool{"just now": false, "unreachable": true} {
+		t.Run(name, func(t *testing.T) {
+			var level slog.LevelVar
+			run(t, 3, func(int) Config { return Config{Token: token, LogLevel: &level} }, func(r *rig) {
+				r.Split([]int{1}, []int{2}, []int{3}) // so nobody is removed
+				if noticed {
+					r.Eventually("n1 misses both", func() bool { return len(r.at[0].unreachable()) == 2 })
+				}
+				if status, text := r.ask(1, "POST", "/loglevel?level=debug&at=n2:1", nil); status != http.StatusBadGateway {
+					r.T.Errorf("got %d %s", status, text)
+				}
+				r.HealAll()
+				time.Sleep(time.Minute)
+				if level.Level() != slog.LevelInfo {
+					r.T.Error("the command that had failed was carried out later")
+				}
+			})
+		})
+	}
+}
+
+// Whoever misses the answer to a command that was passed on hears that it may be done.
+func TestAnswerToACommandIsLost(t *testing.T) {
+	run(t, 2, nil, func(r *rig) {
+		r.at[1].command("/cut", "", func(*http.Request) (string, effect, error) {
+			return "", func(context.Context) error { r.Cut(1, 2); return nil }, nil
+		})
+		r.at[0].command("/cut", "", nil)
+		if status, text := r.ask(1, "POST", "/cut?at=n2:1", nil); status != http.StatusBadGateway || !strings.Contains(text, "may still take effect") {
+			r.T.Errorf("got %d %s", status, text)
+		}
+		r.HealAll()
 	})
 }

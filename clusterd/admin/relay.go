@@ -22,6 +22,9 @@ const actorName = "pando.admin"
 // command that waits.
 const relayTime = commandTime + 2*time.Second
 
+// knockTime is how long it may take for the question before a command. Both fit into requestTime.
+const knockTime = 5 * time.Second
+
 // maxAnswer is below what a message between nodes may have by default, 4 MiB.
 const maxAnswer = 4<<20 - 4<<10
 
@@ -43,7 +46,11 @@ type (
 func (h *Handler) relay(w http.ResponseWriter, r *http.Request) {
 	at := r.FormValue("at")
 	r.Form.Del("at")
-	a, err := h.ask(r.Context(), at, relayedRequest{r.Method, r.URL.Path, r.Form, r.Header.Get("Authorization")})
+	pass := h.ask
+	if r.Method == http.MethodPost {
+		pass = h.order
+	}
+	a, err := pass(r.Context(), at, relayedRequest{r.Method, r.URL.Path, r.Form, r.Header.Get("Authorization")})
 	if err != nil {
 		respond(w, nil, err)
 		return
@@ -51,6 +58,21 @@ func (h *Handler) relay(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(a.Status)
 	_, _ = w.Write(a.Body) // whoever asked is gone
+}
+
+// order passes a command on once the member has answered a question. What is sent cannot be taken
+// back: it would wait for the member, and be carried out whenever that is reached again.
+func (h *Handler) order(ctx context.Context, at string, command relayedRequest) (relayedAnswer, error) {
+	first, cancel := context.WithTimeout(ctx, knockTime)
+	defer cancel()
+	if a, err := h.ask(first, at, relayedRequest{Method: http.MethodGet, Path: "/peers"}); err != nil {
+		return a, err
+	}
+	a, err := h.ask(ctx, at, command)
+	if err != nil {
+		err = fmt.Errorf("%w; the command was sent, and may still take effect", err)
+	}
+	return a, err
 }
 
 // noAdminError tells that a member has no admin service, which says nothing of its health.
