@@ -134,3 +134,14 @@ func TestAnswerToACommandIsLost(t *testing.T) {
 		r.HealAll()
 	})
 }
+
+// No node gives its own health or figures for another one's.
+func TestProbeOfAnotherNode(t *testing.T) {
+	run(t, 2, nil, func(r *rig) {
+		for _, path := range []string{"/startup", "/ready", "/alive", "/metrics"} {
+			if status, text := r.ask(1, "GET", path+"?at=n2:1", nil); status != http.StatusBadRequest || !strings.Contains(text, "ask n2:1 itself") {
+				r.T.Errorf("%s: got %d %.80q", path, status, text)
+			}
+		}
+	})
+}

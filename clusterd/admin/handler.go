@@ -221,8 +221,12 @@ func (h *Handler) answer(pattern, about string, f func(r *http.Request) (any, er
 
 // stream serves what is too long to be passed on by another node.
 func (h *Handler) stream(pattern, about string, f http.HandlerFunc) {
+	h.direct(pattern, about, limit(h.streams, f))
+}
+
+// direct serves what a node tells only to those who ask it at its own address.
+func (h *Handler) direct(pattern, about string, f http.HandlerFunc) {
 	h.describe(pattern, about)
-	f = limit(h.streams, f)
 	h.all.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 		if at := r.FormValue("at"); at != "" && at != h.node.Self().Address {
 			respond(w, nil, refuse(http.StatusBadRequest, "this cannot be passed on: ask %s itself, at its admin address", at))

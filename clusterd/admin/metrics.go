@@ -18,8 +18,7 @@ func (h *Handler) metrics() {
 	all := prometheus.NewRegistry()
 	all.MustRegister(Collector(h.node), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	serve := promhttp.HandlerFor(all, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: requestTime})
-	h.describe("GET /metrics", "the figures of this node, for Prometheus")
-	h.all.Handle("GET /metrics", serve)
+	h.direct("GET /metrics", "the figures of this node, for Prometheus", serve.ServeHTTP)
 }
 
 // Collector returns the metrics of a node for the registry of a program that has one. They

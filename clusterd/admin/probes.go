@@ -13,8 +13,7 @@ const probeTime = 800 * time.Millisecond
 // probe answers 200, or 503 with the reason. It has no limit of its own: questions must
 // not make a node look dead.
 func (h *Handler) probe(path, about string, f func(ctx context.Context) error) {
-	h.describe("GET "+path, about)
-	h.all.HandleFunc("GET "+path, func(w http.ResponseWriter, r *http.Request) {
+	h.direct("GET "+path, about, func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), probeTime)
 		defer cancel()
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
