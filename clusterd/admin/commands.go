@@ -44,7 +44,7 @@ func (h *Handler) leave(*http.Request) (string, effect, error) {
 			}
 		})
 		return nil
-	}, nil
+	}, h.needQuorum() // without one it would hand over nothing, and stay a member that is missed
 }
 
 // holds tells what a node would hand over.

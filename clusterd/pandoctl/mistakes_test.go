@@ -191,3 +191,16 @@ func TestTargetThatCannotBeMade(t *testing.T) {
 		c.want(2, "is there already", "backup", file)
 	})
 }
+
+// Without a quorum nothing can be handed over, and nobody removes the member that leaves.
+func TestLeaveWithoutAQuorum(t *testing.T) {
+	node := func(int) clusterd.Config { return clusterd.Config{Logger: slog.New(slog.DiscardHandler)} }
+	runWith(t, 5, node, nil, func(c *terminal) {
+		c.Kill(3)
+		c.Kill(4)
+		c.Kill(5)
+		time.Sleep(time.Minute)
+		c.want(1, "hears no quorum", "leave", "n2:1", "-dry-run")
+		c.want(1, "hears no quorum", "leave", "n2:1")
+	})
+}
