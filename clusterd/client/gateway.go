@@ -41,6 +41,7 @@ type (
 		Actor string `json:"actor"` // its id at the client
 	}
 	welcome struct {
+		Self    string         `json:"self"`  // as the cluster knows it; the client may have dialled another address
 		Nodes   []string       `json:"nodes"` // gateways that can be reached and stay
 		Error   string         `json:"error,omitempty"`
 		Refused map[int]string `json:"refused,omitempty"` // why, by the place in Add
@@ -49,6 +50,9 @@ type (
 		Beyond  []string       `json:"beyond,omitempty"`  // then: the gateways that it does not reach
 	}
 )
+
+// stays reports whether the gateway that answers is one to turn to.
+func (w *welcome) stays() bool { return slices.Contains(w.Nodes, w.Self) }
 
 // keep is how long a gateway keeps the subscriptions of a client that is silent.
 const keep = 5 * greetEvery
@@ -138,7 +142,7 @@ func (g *gateway) leave(ctx context.Context) error {
 // greeted answers a greeting.
 func (g *gateway) greeted(client string, text []byte) []byte {
 	var hello greeting
-	answer := welcome{Nodes: g.others(true), Apart: !g.node.MayAct()}
+	answer := welcome{Self: g.node.System().Address(), Nodes: g.others(true), Apart: !g.node.MayAct()}
 	if answer.Apart {
 		answer.Beyond = g.others(false)
 	}

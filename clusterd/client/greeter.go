@@ -62,7 +62,7 @@ func (c *Client) seek(ctx context.Context) {
 	}
 	c.sought++
 	next := others[c.sought%len(others)]
-	if answer, err := c.ask(ctx, next, greeting{}); err == nil && !answer.Apart && slices.Contains(answer.Nodes, next) {
+	if answer, err := c.ask(ctx, next, greeting{}); err == nil && !answer.Apart && answer.stays() {
 		c.log.Info("gateway reaches no quorum; taking another", "gateway", at, "next", next)
 		c.move(ctx, next)
 	}
@@ -120,7 +120,7 @@ func (c *Client) greet(ctx context.Context) error {
 	if c.home, c.others = at, answer.Nodes; !answer.Lost {
 		c.subs.answered(hello, answer.Refused)
 	}
-	if len(answer.Nodes) > 0 && !slices.Contains(answer.Nodes, at) { // it leaves
+	if len(answer.Nodes) > 0 && !answer.stays() {
 		c.move(ctx, answer.Nodes[rand.IntN(len(answer.Nodes))])
 	}
 	c.subs.remind()
