@@ -61,6 +61,7 @@ type Client struct {
 	// Owned by who greets: Connect, then follow.
 	others  []string // the members that can take the gateway's place
 	beyond  []string // while the gateway reaches no quorum: those that may
+	left    []string // the gateways that did not stay, since the last one that did
 	sought  int      // how many of these were asked
 	home    string   // the member that has last answered
 	silence int      // how many did not answer since; it is logged when it has doubled

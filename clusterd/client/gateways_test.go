@@ -5,12 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/remote"
@@ -39,5 +42,34 @@ func TestGatewayByAnotherAddress(t *testing.T) {
 			}
 			time.Sleep(time.Second)
 		}
+	})
+}
+
+// TestAllGatewaysLeave: gateways that leave at the same time name each other. A client does not
+// run to and fro between them, and hears what is published until they end.
+func TestAllGatewaysLeave(t *testing.T) {
+	clustertest.Run(t, 2, nodes, func(k *clustertest.Kit) {
+		k.Settle()
+		var sent atomic.Int64
+		dial := slow(k, 5*time.Millisecond)
+		c := connectOver(k, func(ctx context.Context, address string) (net.Conn, error) {
+			conn, err := dial(ctx, address)
+			return wire{conn, &sent}, err
+		}, "", 1)
+		defer c.Close()
+		hears := listen(k, c)
+		var leaving sync.WaitGroup
+		defer leaving.Wait()
+		for i := 1; i <= 2; i++ {
+			k.Node(i).OnLeave(clusterd.BeforeLeave, "drain", func(context.Context) error { time.Sleep(4 * time.Second); return nil })
+			leaving.Go(func() { _ = k.Node(i).Close() }) // the last may have nobody to hand over to
+		}
+		time.Sleep(time.Second)
+		before := sent.Load()
+		time.Sleep(2 * time.Second)
+		if got := sent.Load() - before; got > 2000 {
+			k.T.Errorf("two seconds at rest took %d bytes, want less than 2000", got)
+		}
+		hears("still", 1)
 	})
 }

@@ -120,11 +120,23 @@ func (c *Client) greet(ctx context.Context) error {
 	if c.home, c.others = at, answer.Nodes; !answer.Lost {
 		c.subs.answered(hello, answer.Refused)
 	}
-	if len(answer.Nodes) > 0 && !answer.stays() {
-		c.move(ctx, answer.Nodes[rand.IntN(len(answer.Nodes))])
+	if answer.stays() {
+		c.left = nil
+	} else {
+		c.moveOn(ctx, answer)
 	}
 	c.subs.remind()
 	return nil
+}
+
+// moveOn leaves a gateway that does not stay, but not for one that has just said the same: those
+// that leave at one time name each other.
+func (c *Client) moveOn(ctx context.Context, answer welcome) {
+	others := slices.DeleteFunc(slices.Clone(answer.Nodes), func(a string) bool { return slices.Contains(c.left, a) })
+	if len(others) > 0 {
+		c.left = append(c.left, answer.Self)
+		c.move(ctx, others[rand.IntN(len(others))])
+	}
 }
 
 // hearQuorum notes whom to ask if the gateway reaches no quorum. One that has started again
