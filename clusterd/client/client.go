@@ -50,6 +50,8 @@ type Client struct {
 	seeds   []string
 	gateway atomic.Pointer[pa.PID]              // a member; the id names its incarnation, once that is known
 	refused atomic.Pointer[remote.RefusedError] // why a member does not let this client connect, until one answers
+	home    atomic.Value                        // the address of the member that has last answered
+	ousted  atomic.Bool                         // another program has taken this one's place there
 	awaited atomic.Pointer[awaited]             // nil unless a greeting is under way
 	subs    *subscriptions
 	through atomic.Uint64 // stands for the present gateway in the ids to which topics come
@@ -63,7 +65,6 @@ type Client struct {
 	beyond  []string // while the gateway reaches no quorum: those that may
 	left    []string // the gateways that did not stay, since the last one that did
 	sought  int      // how many of these were asked
-	home    string   // the member that has last answered
 	silence int      // how many did not answer since; it is logged when it has doubled
 }
 

@@ -73,3 +73,29 @@ func TestAllGatewaysLeave(t *testing.T) {
 		hears("still", 1)
 	})
 }
+
+// TestFormerSelfStaysOut: a program that was replaced under its ID does not take the place back
+// because another member is silent.
+func TestFormerSelfStaysOut(t *testing.T) {
+	clustertest.Run(t, 3, nodes, func(k *clustertest.Kit) {
+		k.Settle()
+		dial := outside(k)
+		onlyFirst := func(ctx context.Context, address string) (net.Conn, error) {
+			if address != k.Address(1) {
+				return nil, errors.New("no route")
+			}
+			return dial(ctx, address)
+		}
+		former := connectOver(k, onlyFirst, "web", 1)
+		defer former.Close()
+		time.Sleep(time.Second)
+		c := connectOver(k, onlyFirst, "web", 1)
+		defer c.Close()
+		for i := range 60 {
+			if _, err := actor.Ask[text](k.T.Context(), echo.Ref(c.System(), "e").With(wrapperspb.String("x")).Within(time.Second)); err != nil {
+				k.T.Fatalf("after %d s: %v", i, err)
+			}
+			time.Sleep(time.Second)
+		}
+	})
+}

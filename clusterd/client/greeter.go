@@ -109,7 +109,7 @@ func (c *Client) greet(ctx context.Context) error {
 	refused := c.refused.Load()
 	switch {
 	case err != nil && refused != nil:
-		return errors.Join(fmt.Errorf("%w: %w", err, refused), c.rise(ctx, at, refused))
+		return errors.Join(fmt.Errorf("%w: %w", err, refused), c.rise(ctx, refused))
 	case err != nil:
 		return err
 	}
@@ -117,7 +117,8 @@ func (c *Client) greet(ctx context.Context) error {
 	c.silence = 0
 	c.meet(at)
 	c.hearQuorum(answer)
-	if c.home, c.others = at, answer.Nodes; !answer.Lost {
+	c.home.Store(at)
+	if c.others = answer.Nodes; !answer.Lost {
 		c.subs.answered(hello, answer.Refused)
 	}
 	if answer.stays() {
@@ -192,15 +193,18 @@ func (c *Client) ask(ctx context.Context, at string, hello greeting) (answer wel
 func (c *Client) hearRefusal(event any) {
 	refused := (*remote.RefusedError)(nil)
 	if l, ok := event.(*actor.DeadLetter); ok && errors.As(l.Reason, &refused) {
+		if refused.Code == remote.CodeUID && c.home.Load() == l.To.GetAddress() {
+			c.ousted.Store(true)
+		}
 		c.refused.Store(refused)
 	}
 }
 
 // rise comes back under a UID above that of a former self, whose clock was ahead of this
-// one. Where the member has answered before, another program has taken this one's place
-// since, and keeps it.
-func (c *Client) rise(ctx context.Context, at string, refused *remote.RefusedError) error {
-	if refused.Code != remote.CodeUID || refused.Exceed < c.sys.UID() || at == c.home {
+// one. Where the member that refuses has answered before, another program has taken this
+// one's place since, and keeps it.
+func (c *Client) rise(ctx context.Context, refused *remote.RefusedError) error {
+	if refused.Code != remote.CodeUID || refused.Exceed < c.sys.UID() || c.ousted.Load() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, closeTime)
