@@ -36,7 +36,7 @@ type Handler struct {
 	all     *http.ServeMux
 	relayed *http.ServeMux // what other nodes may ask for
 	busy    chan struct{}  // holds a token for each question and command in hand
-	streams chan struct{}  // the same for each stream
+	streams chan struct{}  // the same for each reader of events
 	index   []string
 	wasUp   atomic.Bool
 }
@@ -74,7 +74,7 @@ func (h *Handler) routes() {
 	h.answer("GET /topics", "the topics with the most subscribers", h.topics)
 	h.answer("GET /tables", "replicated maps, sets and counters, with their size", h.tables)
 	h.answer("GET /overview", "members, reports and shards at once, with what is wrong and what helps", h.overview)
-	h.stream("GET /events", "what changes, as server-sent events", h.events)
+	h.direct("GET /events", "what changes, as server-sent events", limit(h.streams, h.events))
 	h.command("/leave", "drains this node: it hands over what it runs, leaves and ends", h.leave)
 	h.command("/down", "member=ADDRESS: removes a member without its doing", h.down, "member")
 	h.command("/finalize", "ends the upgrade of the whole cluster", h.finalize)
@@ -83,7 +83,7 @@ func (h *Handler) routes() {
 	h.command("/yield", "this cluster ends, and joins the other one of the same name that it has met", h.yield)
 	h.command("/move", "shard=NUMBER, to=ADDRESS: another node that keeps a durable shard leads it; all else rebalances by itself", h.move, "shard", "to")
 	h.command("/loglevel", "level=debug, info, warn or error", h.logLevel, "level")
-	h.stream("POST /backup", "a copy of what this node keeps on its disk", h.backup)
+	h.direct("POST /backup", "a copy of what this node keeps on its disk", limit(h.busy, h.backup))
 	h.metrics()
 	h.page()
 }
@@ -219,12 +219,7 @@ func (h *Handler) answer(pattern, about string, f func(r *http.Request) (any, er
 	})
 }
 
-// stream serves what is too long to be passed on by another node.
-func (h *Handler) stream(pattern, about string, f http.HandlerFunc) {
-	h.direct(pattern, about, limit(h.streams, f))
-}
-
-// direct serves what a node tells only to those who ask it at its own address.
+// direct serves what no other node passes on: streams, probes and metrics.
 func (h *Handler) direct(pattern, about string, f http.HandlerFunc) {
 	h.describe(pattern, about)
 	h.all.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
