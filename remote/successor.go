@@ -46,9 +46,6 @@ func (r *Remote) Succeed(ln net.Listener) (*Remote, error) {
 	r.dropPeers()
 	next := newRemote(r.sys, self, ln, r.cfg, r.guards, r.exposure)
 	next.succession = r.succession
-	if ln == nil {
-		next.hearOfRemovals()
-	}
 	r.succession.current.Store(next)
 	next.begun()
 	return next, nil

@@ -35,29 +35,51 @@ func Connect(sys *actor.System, cfg Config) (*Remote, error) {
 	if !isTunnelled(sys.Address()) {
 		return nil, fmt.Errorf("remote: %q is not of the form that TunnelAddress returns", sys.Address())
 	}
-	r, err := Listen(sys, nil, cfg)
-	if err == nil {
-		r.hearOfRemovals()
-	}
-	return r, err
+	return Listen(sys, nil, cfg)
 }
 
 // removals is the service by which clients hear of members that were removed: they have no
-// part in the cluster's verdicts.
+// part in the cluster's verdicts. A message names an incarnation. From a client it is a question,
+// which a node sends back if it knows that this one is gone.
 const removals = "$removals"
 
-func (r *Remote) hearOfRemovals() {
-	r.Handle(removals, Service{Receive: func(_ Node, b []byte) {
-		if len(b) > 8 {
-			r.Removed(Node{Address: string(b[8:]), UID: binary.BigEndian.Uint64(b)})
+func (r *Remote) hearRemoval(from Node, b []byte) {
+	if len(b) <= 8 {
+		return
+	}
+	switch n := (Node{Address: string(b[8:]), UID: binary.BigEndian.Uint64(b)}); {
+	case r.ln == nil:
+		r.Removed(n)
+	case !isTunnelled(from.Address): // a node would send it back in turn
+	case n.UID <= r.removedAt(n.Address), n.Address == r.self.Address && n.UID < r.self.UID:
+		r.postRemoval(from.Address, n)
+	}
+}
+
+func (r *Remote) postRemoval(to string, n Node) {
+	r.Post(Node{Address: to}, removals, append(binary.BigEndian.AppendUint64(nil, n.UID), n.Address...))
+}
+
+// askForRemovals asks a node about the incarnations whose actors are watched here. A client that
+// had no tunnel was told of no removal.
+func (r *Remote) askForRemovals(at string) {
+	watched := map[Node]struct{}{}
+	for _, p := range r.allPeers() {
+		p.mu.Lock()
+		for _, w := range p.watching {
+			watched[Node{Address: cmp.Or(p.canonical, p.address), UID: w.uid}] = struct{}{}
 		}
-	}})
+		p.mu.Unlock()
+	}
+	for n := range watched {
+		r.postRemoval(at, n)
+	}
 }
 
 func (r *Remote) tellClients(n Node) {
 	for _, p := range r.allPeers() {
 		if isTunnelled(p.address) && p.tunnel.Load() != nil {
-			r.Post(Node{Address: p.address}, removals, append(binary.BigEndian.AppendUint64(nil, n.UID), n.Address...))
+			r.postRemoval(p.address, n)
 		}
 	}
 }
@@ -164,6 +186,7 @@ func (p *peer) dig(ctx context.Context) (net.Conn, error) {
 		t.Close()
 		return nil, ErrClosed
 	}
+	p.r.askForRemovals(p.address)
 	return t.Dial()
 }
 

@@ -39,7 +39,6 @@ func (c *cluster) connect(name string, uid uint64, change ...func(*Config)) (n *
 	if n.r, err = listen(n, nil, cfg); err != nil {
 		c.t.Fatal(err)
 	}
-	n.r.hearOfRemovals()
 	c.nodes = append(c.nodes, n)
 	return n, dials
 }

@@ -99,3 +99,76 @@ func TestFormerSelfStaysOut(t *testing.T) {
 		}
 	})
 }
+
+// watcher counts the ends of the actor that it watches.
+type watcher struct{ ends *atomic.Int32 }
+
+func (watcher) Receive(c *actor.Context[actor.Ref[text]], who actor.Ref[text]) error {
+	c.Watch(who)
+	return nil
+}
+
+func (w watcher) Terminated(*actor.Context[actor.Ref[text]], actor.Gone) error {
+	w.ends.Add(1)
+	return nil
+}
+
+// TestRemovalIsMissed: a client that was away while a node was removed hears later that the
+// actors there have ended, and no others.
+func TestRemovalIsMissed(t *testing.T) {
+	for name, again := range map[string]bool{"gone for good": false, "started again": true} {
+		t.Run(name, func(t *testing.T) {
+			clustertest.Run(t, 3, nodes, func(k *clustertest.Kit) {
+				k.Settle()
+				var away atomic.Bool
+				dial := outside(k)
+				c := connectOver(k, func(ctx context.Context, address string) (net.Conn, error) {
+					if away.Load() {
+						return nil, errors.New("no route")
+					}
+					conn, err := dial(ctx, address)
+					return breaking{conn, &away}, err
+				}, "", 1)
+				defer c.Close()
+				var ends [4]atomic.Int32
+				for i := 2; i <= 3; i++ {
+					k.Node(i).Expose("desk")
+					desk, err := actor.Spawn(k.Node(i).System(), "desk", actor.Func(func(*actor.Context[text], text) error { return nil }))
+					must(k, err)
+					ref, err := actor.ParseRef[text](c.System(), desk.String())
+					must(k, err)
+					w, err := actor.Spawn(c.System(), "", func() actor.Behavior[actor.Ref[text]] { return watcher{&ends[i]} })
+					must(k, err)
+					w.Tell(ref)
+				}
+				time.Sleep(3 * time.Second)
+				away.Store(true)
+				k.Kill(3)
+				k.SettleAmong(1, 2)
+				if again {
+					k.Restart(3)
+				}
+				time.Sleep(30 * time.Second)
+				away.Store(false)
+				time.Sleep(2 * time.Minute)
+				if lives, gone := ends[2].Load(), ends[3].Load(); lives != 0 || gone != 1 {
+					k.T.Errorf("got %d ends of the actor that lives and %d of the one that is gone, want 0 and 1", lives, gone)
+				}
+			})
+		})
+	}
+}
+
+// breaking is a connection that breaks when something arrives while the client is away.
+type breaking struct {
+	net.Conn
+	away *atomic.Bool
+}
+
+func (b breaking) Read(p []byte) (int, error) {
+	n, err := b.Conn.Read(p)
+	if b.away.Load() {
+		return 0, errors.Join(net.ErrClosed, b.Close())
+	}
+	return n, err
+}
