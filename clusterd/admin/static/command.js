@@ -38,16 +38,21 @@ export class Command {
   // ask begins anew: what was tried is not what would be done now.
   ask() {
     this.tried = false;
+    this.question = Symbol();
     $("effect").hidden = true;
     $("go").textContent = "Show what it does";
     $("go").classList.remove("danger");
   }
 
   async next() {
-    const dry = !this.tried;
+    const [dry, question] = [!this.tried, this.question];
     $("go").disabled = true;
     const answer = await this.post(dry);
     $("go").disabled = false;
+    if (question !== this.question) { // the dialog is about something else by now
+      if (!dry) this.done(answer.error ?? answer.text);
+      return;
+    }
     $("effect").hidden = false;
     $("effect").className = answer.error ? "bad" : "";
     $("effect").textContent = answer.error ?? (dry ? `This would happen: ${answer.text}.` : `Done: ${answer.text}.`);

@@ -165,6 +165,7 @@ func TestSystemAdminPage(t *testing.T) {
 	p.says("[data-testid=summary]", "3 members")
 	p.says("[data-testid=members]", "zone <i>a</i>") // text of users stays text
 	p.says("[data-testid=problems]", "until the upgrade is finalized")
+	p.lateDryRun()
 	p.command("#whole button")
 	p.run(chromedp.KeyEvent(adminToken + "\r")) // the field has the focus
 	p.says("[data-testid=effect]", "no node may go back")
@@ -215,6 +216,27 @@ func TestSystemAdminPage(t *testing.T) {
 	if len(faults) > 0 {
 		t.Errorf("the page loads %q from elsewhere", faults)
 	}
+}
+
+// lateDryRun has the answer to a dry run come when its dialog has given way to that of another
+// command, which one key must not carry out then.
+func (p *page) lateDryRun() {
+	p.t.Helper()
+	p.run(chromedp.Evaluate(`{
+		const plain = fetch;
+		window.fetch = (url, how) => how?.method !== "POST" ? plain(url, how) : new Promise((resolve) => {
+			window.fetch = plain;
+			window.answer = () => resolve({ json: () => ({ text: "of the first" }) });
+		});
+	}`, nil))
+	p.command("#whole button")
+	p.run(chromedp.KeyEvent(adminToken+"\r"), chromedp.Poll(`window.answer !== undefined`, nil), chromedp.Click("#cancel", chromedp.ByQuery))
+	p.command("#whole button:last-child")
+	p.run(chromedp.Evaluate(`answer()`, nil), chromedp.WaitEnabled("#go", chromedp.ByQuery))
+	if got, want := p.text("#go"), "Show what it does"; got != want {
+		p.t.Fatalf("after the dry run of another command the button says %q, want %q", got, want)
+	}
+	p.run(chromedp.Evaluate(`document.getElementById("token").value = ""`, nil), chromedp.Click("#cancel", chromedp.ByQuery))
 }
 
 // rest takes a picture once the curves have some points.
