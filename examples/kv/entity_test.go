@@ -600,3 +600,32 @@ func TestStateWithoutMajority(t *testing.T) {
 		}
 	})
 }
+
+// TestAnyWords: each command gets a reply whatever its number of words, also on a connection
+// that has subscribed and within a transaction.
+func TestAnyWords(t *testing.T) {
+	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+		x := nodes[0]
+		var names []string
+		for _, e := range x.srv.entries {
+			names = append(names, e.name)
+		}
+		for _, v := range verbs() {
+			for _, s := range v.subs {
+				names = append(names, strings.ReplaceAll(s.name, "|", " "))
+			}
+		}
+		for _, first := range []string{"ping", "subscribe news", "multi"} {
+			for _, name := range names {
+				for words := range 6 {
+					command := name + strings.Repeat(" 1", words)
+					if x.ask(first); x.ask(command) == "" {
+						t.Errorf("%s, then %s: got no reply", first, command)
+					}
+					x.closing = false
+					x.ask("exec", "reset")
+				}
+			}
+		}
+	})
+}

@@ -135,8 +135,8 @@ func (c *client) deafTo(args [][]byte) (fault string) {
 		if v.check(args) != "" || strings.HasSuffix(name, "subscribe") || name == "ping" || name == "quit" || name == "reset" {
 			return ""
 		}
-		if s := v.sub(args); len(v.subs) > 0 && s != nil {
-			name = s.name
+		if len(v.subs) > 0 && len(args) > 1 {
+			name = v.sub(args).name
 		}
 	} else if check(store.Lookup(args[0]), args) != "" {
 		return ""
