@@ -629,3 +629,18 @@ func TestAnyWords(t *testing.T) {
 		}
 	})
 }
+
+// TestWatchExpiredKey: of two clients that take a lock whose time is over, only one gets it.
+func TestWatchExpiredKey(t *testing.T) {
+	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+		x, w := nodes[0], &wire{}
+		other := &client{srv: x.srv, conn: w}
+		x.ask("set lock old px 100")
+		time.Sleep(time.Second)
+		x.ask("watch lock")
+		w.say(other, "set lock other px 100")
+		if got, want := x.ask("multi", "set lock mine", "exec"), "+OK\r\n+QUEUED\r\n*-1\r\n"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
+}

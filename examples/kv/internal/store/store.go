@@ -107,12 +107,12 @@ func (s *Store) Repeat(at int64, change [][]byte) {
 
 // Version is different after each change of the key. That of a missing key
 // changes whenever any key of the store is removed, so that one that came and
-// went meanwhile is noticed.
+// went meanwhile is noticed. It is never that of a key that is there.
 func (s *Store) Version(key []byte) uint64 {
 	if it := s.live(key); it != nil {
 		return it.version
 	}
-	return s.removed
+	return ^s.removed // after an expiry, removed is the version that the next change gets
 }
 
 // live returns the item at key, nil if there is none or it has expired.
