@@ -206,7 +206,7 @@ func (r *replicated) filled() (list []filled) {
 }
 
 func (r *replicated) keys(slot uint16, epoch uint64) int64 {
-	if there, err := durable.Count(r.node, kindName, slot); err != nil || there == 0 {
+	if !r.mayHave(slot) {
 		return 0
 	}
 	if size := r.here[slot].Load(); size != nil && size.epoch.Load() == epoch {
@@ -225,7 +225,7 @@ func (r *replicated) keys(slot uint16, epoch uint64) int64 {
 }
 
 // mayHave asks the replica, so that a slot whose primary changes is known to others
-// that keep it.
+// that keep it. The shelf knows of writes that the replica has yet to apply.
 func (r *replicated) mayHave(slot uint16) bool {
 	n, err := durable.Count(r.node, kindName, slot)
 	return err == nil && n > 0 || r.here.keys(slot) > 0

@@ -644,3 +644,18 @@ func TestWatchExpiredKey(t *testing.T) {
 		}
 	})
 }
+
+// TestKeyspaceAtOnce: commands about all keys see a write as soon as it is acknowledged, which at
+// the level async is before any replica has applied it.
+func TestKeyspaceAtOnce(t *testing.T) {
+	faces(t, 3, "async", false, func(_ *clustertest.Kit, nodes []*face) {
+		time.Sleep(time.Minute) // until no slot moves
+		x := nodes[slices.IndexFunc(nodes, func(x *face) bool { return x.ask("get foo") == "$-1\r\n" })]
+		for range 20 {
+			if got, want := x.ask("set foo 1", "dbsize", "flushall", "get foo"), "+OK\r\n:1\r\n+OK\r\n$-1\r\n"; got != want {
+				t.Fatalf("got %q, want %q", got, want)
+			}
+			time.Sleep(time.Second)
+		}
+	})
+}
