@@ -659,3 +659,19 @@ func TestKeyspaceAtOnce(t *testing.T) {
 		}
 	})
 }
+
+// TestProxyLostAnswer: a command whose reply is too large for a message between nodes was
+// carried out, so its client is not told CLUSTERDOWN, after which it would repeat it.
+func TestProxyLostAnswer(t *testing.T) {
+	faces(t, 2, levelMemory, true, func(_ *clustertest.Kit, nodes []*face) {
+		time.Sleep(time.Minute) // until no slot moves
+		x := nodes[slices.IndexFunc(nodes, func(x *face) bool { _, here := x.backend.home(12182); return !here })]
+		x.ask("setrange foo 5000000 x")
+		if got, want := x.ask("incr {foo}n", "get foo"), strings.Repeat("-"+errOutcome+"\r\n", 2); got != want {
+			t.Errorf("got %.200q, want %q", got, want)
+		}
+		if got := x.ask("get {foo}n"); got != "$1\r\n1\r\n" {
+			t.Errorf("the counter: got %q", got)
+		}
+	})
+}

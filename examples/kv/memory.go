@@ -167,6 +167,8 @@ func askError(err error) error {
 	switch {
 	case err == nil:
 		return nil
+	case errors.Is(err, actor.ErrAnswerLost), errors.Is(err, actor.ErrNodeRemoved):
+		return errUnknown
 	case errors.As(err, &ask) && !errors.Is(err, context.DeadlineExceeded):
 		return errNotServed
 	}
