@@ -133,6 +133,9 @@ func newReplicated(level durable.Level, replicas int, dir string) (*replicated, 
 	r.cfg = durable.Config{Replicas: replicas, Idle: 1000 * time.Hour, MaxLive: slots.Count, MaxWait: clientWait}
 	r.kind = durable.Kind[kvpb.Command]{Name: kindName, Level: level, SnapshotEvery: snapshotEvery, New: func(id string) durable.Behavior[kvpb.Command] {
 		s, err := newSlot(id, r.here)
+		if size := r.here[s.number].Load(); size != nil {
+			size.epoch.Store(0) // it may count the keys of a change that is being undone
+		}
 		return &durableSlot{slot: s, broken: err}
 	}}
 	if dir != "" {

@@ -675,3 +675,13 @@ func TestProxyLostAnswer(t *testing.T) {
 		}
 	})
 }
+
+// TestRefusedChangeIsNotCounted: DBSIZE does not count the key of a change that was undone.
+func TestRefusedChangeIsNotCounted(t *testing.T) {
+	faces(t, 1, "quorum", false, func(_ *clustertest.Kit, nodes []*face) {
+		got := nodes[0].ask("set foo 1", "dbsize", "set {foo}large "+strings.Repeat("x", 4<<20), "dbsize")
+		if want := "+OK\r\n:1\r\n-" + errTooLarge + "\r\n:1\r\n"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
+}
