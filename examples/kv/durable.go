@@ -281,9 +281,13 @@ func waitLevel(n int) durable.Level {
 
 // wait is WAIT for one slot: how many replicas have all of it.
 func (r *replicated) wait(slot uint16, want int, limit time.Duration) int {
+	row, err := durable.RowOf(r.node, slot)
+	if err != nil || row.Voters == 0 {
+		return 0
+	}
 	sure := 0
 	if r.kind.Level != durable.Async {
-		sure = r.cfg.Replicas / 2
+		sure = row.Voters / 2 // which may be fewer than -replicas says
 	}
 	if want <= sure {
 		return sure
@@ -294,9 +298,9 @@ func (r *replicated) wait(slot uint16, want int, limit time.Duration) int {
 		return sure
 	}
 	if waitLevel(want) == durable.All {
-		return r.cfg.Replicas - 1
+		return row.Voters - 1
 	}
-	return r.cfg.Replicas / 2
+	return row.Voters / 2
 }
 
 // failover makes this node the primary of all that it keeps a replica of. The

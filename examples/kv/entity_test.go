@@ -685,3 +685,17 @@ func TestRefusedChangeIsNotCounted(t *testing.T) {
 		}
 	})
 }
+
+// TestWaitCountsReplicasThatExist: once a cluster has fewer nodes than -replicas, WAIT does not
+// tell of copies that nobody has.
+func TestWaitCountsReplicasThatExist(t *testing.T) {
+	faces(t, 3, "quorum", true, func(k *clustertest.Kit, nodes []*face) {
+		if err := k.Node(3).Leave(k.T.Context()); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Minute) // until no slot moves
+		if got := nodes[0].ask("set foo 1", "wait 2 1000"); got != "+OK\r\n:1\r\n" {
+			t.Errorf("got %q, want 1 replica", got)
+		}
+	})
+}
