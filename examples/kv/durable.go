@@ -40,6 +40,7 @@ type replicated struct {
 type durableSlot struct {
 	*slot
 	started bool
+	stored  bool         // the replicas have a state of it
 	fresh   *kvpb.Change // what this message did, so it is not done again
 	broken  error        // the id is not that of a slot
 }
@@ -66,7 +67,7 @@ func (s *durableSlot) Receive(c *durable.Context, m kvpb.Command) error {
 		}
 	}
 	answer, change := s.handle(m)
-	if err := s.persist(c, change); err != nil {
+	if err := s.persist(c, m, change); err != nil {
 		return err
 	}
 	if answer != nil {
@@ -80,16 +81,20 @@ func needsRoom(b *kvpb.Batch) (needs bool) {
 	return needs
 }
 
-func (s *durableSlot) persist(c *durable.Context, change *kvpb.Change) error {
-	switch {
-	case change == nil:
-		return nil
-	case s.store.Len() == 0:
+// persist stores a change. A slot whose keys have all expired is deleted at the next tick,
+// so that it frees the disks and no read depends on a write.
+func (s *durableSlot) persist(c *durable.Context, m kvpb.Command, change *kvpb.Change) error {
+	_, tick := m.(*kvpb.Tick)
+	switch empty := s.store.Len() == 0; {
+	case empty && (change != nil || tick && s.stored):
 		c.Delete()
-		return nil
+	case change != nil:
+		s.fresh = change
+		return c.Persist(change)
+	case empty && s.stored:
+		s.size.due.Store(1)
 	}
-	s.fresh = change
-	return c.Persist(change)
+	return nil
 }
 
 // Apply repeats a change, unless it was just made.
@@ -101,7 +106,7 @@ func (s *durableSlot) Apply(event proto.Message) error {
 	if change != s.fresh {
 		s.repeat(change)
 	}
-	s.fresh = nil
+	s.fresh, s.stored = nil, true
 	return nil
 }
 
@@ -114,6 +119,7 @@ func (s *durableSlot) Restore(m proto.Message) error {
 	if !ok {
 		return fmt.Errorf("kv: state of a slot is a %T", m)
 	}
+	s.stored = true
 	return s.store.Restore(state)
 }
 

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -60,5 +61,28 @@ func TestFullSlots(t *testing.T) {
 			}
 		}
 		k.Eventually("there is room again", func() bool { return set(0) == "+OK\r\n" })
+	})
+}
+
+// TestExpiryMakesRoom: disks that are full of keys whose time has come get their room back,
+// although there is no key left that a client could delete.
+func TestExpiryMakesRoom(t *testing.T) {
+	facesOn(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*face) {
+		end := make(chan struct{})
+		var sweeps sync.WaitGroup
+		defer sweeps.Wait()
+		defer close(end)
+		for _, x := range nodes {
+			sweeps.Go(func() { x.srv.sweep(end) })
+		}
+		time.Sleep(time.Minute) // until no slot moves
+		x, value := nodes[0], strings.Repeat("x", 50_000)
+		for i := 0; x.ask(fmt.Sprintf("set k%d %s ex 30", i, value)) == "+OK\r\n"; i++ {
+			time.Sleep(50 * time.Millisecond)
+		}
+		k.Eventually("there is room again", func() bool { return x.ask("set new "+value) == "+OK\r\n" })
+		if got := x.ask("get k0", "exists new"); got != "$-1\r\n:1\r\n" {
+			t.Errorf("then: got %.100q", got)
+		}
 	})
 }
