@@ -191,3 +191,23 @@ func TestEndedClientsCountNoMore(t *testing.T) {
 		}
 	})
 }
+
+// TestOneHugeReply: a short command that names a large value many times is not answered in full
+// before the limit of replies is looked at.
+func TestOneHugeReply(t *testing.T) {
+	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+		x, value := nodes[0], strings.Repeat("x", 100<<10)
+		x.srv.limits.output = 1 << 20
+		x.ask("set a "+value, "sadd set "+value)
+		for _, command := range []string{"mget" + strings.Repeat(" a", 1000), "srandmember set -1000"} {
+			var before, after runtime.MemStats
+			runtime.ReadMemStats(&before)
+			x.closing = false
+			got := x.ask(command)
+			runtime.ReadMemStats(&after)
+			if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 50 || got != "" || !x.closing {
+				t.Errorf("%.12s: took %d MiB and got %.20q, want little and the end", command, took, got)
+			}
+		}
+	})
+}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"strconv"
 	"strings"
@@ -185,9 +186,8 @@ func (s *slot) batch(m *kvpb.Batch, now int64) (*kvpb.Answers, *kvpb.Change) {
 			return &kvpb.Answers{Aborted: true}, nil
 		}
 	}
-	w := resp.Writer{V3: m.GetResp3()}
+	w := resp.Writer{V3: m.GetResp3(), Most: int(min(m.GetMost(), math.MaxInt))}
 	ends := make([]uint32, 0, len(m.GetLengths()))
-	overflow := false
 	var change *kvpb.Change
 	eachCommand(m.GetWords(), m.GetLengths(), func(words [][]byte) {
 		if done := s.store.Do(now, words, &w); done != nil {
@@ -198,11 +198,8 @@ func (s *slot) batch(m *kvpb.Batch, now int64) (*kvpb.Answers, *kvpb.Change) {
 			change.Lengths = append(change.Lengths, uint32(len(done)))
 		}
 		ends = append(ends, uint32(len(w.Buf)))
-		if most := m.GetMost(); most > 0 && uint64(len(w.Buf)) > most {
-			overflow, w.Buf = true, nil
-		}
 	})
-	if overflow {
+	if w.Full() {
 		return &kvpb.Answers{Overflow: true}, change
 	}
 	return &kvpb.Answers{Replies: w.Buf, Ends: ends}, change

@@ -11,7 +11,12 @@ import (
 type Writer struct {
 	Buf []byte // what was written
 	V3  bool   // the client said HELLO 3
+	// Most is how many bytes are of use, 0 for any number. Beyond it strings are left out.
+	Most int
 }
+
+// Full tells that more than Most was written, so that Buf may lack something.
+func (w *Writer) Full() bool { return w.Most > 0 && len(w.Buf) > w.Most }
 
 func (w *Writer) head(kind byte, n int64) {
 	w.Buf = append(w.Buf, kind)
@@ -52,6 +57,9 @@ func (w *Writer) Bool(b bool) {
 
 // Bulk writes a string of bytes; nil is an empty one.
 func (w *Writer) Bulk(b []byte) {
+	if w.Full() {
+		return
+	}
 	w.head('$', int64(len(b)))
 	w.Buf = append(w.Buf, b...)
 	w.Buf = append(w.Buf, '\r', '\n')
@@ -59,6 +67,9 @@ func (w *Writer) Bulk(b []byte) {
 
 // Text is Bulk for a string.
 func (w *Writer) Text(s string) {
+	if w.Full() {
+		return
+	}
 	w.head('$', int64(len(s)))
 	w.Buf = append(w.Buf, s...)
 	w.Buf = append(w.Buf, '\r', '\n')
