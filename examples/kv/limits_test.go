@@ -8,8 +8,10 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"unsafe"
 
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/examples/kv/internal/resp"
 )
 
 // pipes is a listener without a network.
@@ -209,5 +211,40 @@ func TestOneHugeReply(t *testing.T) {
 				t.Errorf("%.12s: took %d MiB and got %.20q, want little and the end", command, took, got)
 			}
 		}
+	})
+}
+
+// TestQueuedEmptyWords: words without bytes take memory, so they count in a transaction.
+func TestQueuedEmptyWords(t *testing.T) {
+	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+		x, words := nodes[0], make([][]byte, resp.MaxWords)
+		words[0] = []byte("del")
+		x.ask("multi")
+		for range 100 { // 150 MiB of slices, if each command had its own
+			x.client.serve([][][]byte{words})
+		}
+		if !strings.HasSuffix(string(x.out), "-ERR the transaction is too large\r\n") {
+			t.Error("all commands are queued")
+		}
+	})
+}
+
+// TestUnreadShortMessages: the limit for a subscriber that does not read also holds for messages
+// that have few bytes of their own.
+func TestUnreadShortMessages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		near, far := net.Pipe()
+		defer near.Close()
+		closed := false
+		l := newListener(far, func() { closed = true })
+		l.out.Lock() // as while a write waits for the client
+		for range 1 << 19 {
+			l.put(notice{name: "c", channel: []byte("c"), text: []byte("x")})
+		}
+		if !closed {
+			t.Errorf("%d messages wait, which take %d MiB", len(l.queue), len(l.queue)*int(unsafe.Sizeof(notice{}))>>20)
+			l.stop()
+		}
+		l.out.Unlock()
 	})
 }

@@ -32,6 +32,9 @@ type notice struct {
 // listenerBytes is what may wait for a client that does not read: Redis closes it there too.
 const listenerBytes = 32 << 20
 
+// noticeBytes is what a notice takes beside its texts.
+const noticeBytes = 72
+
 func newListener(conn io.WriteCloser, overflow func()) *listener {
 	l := &listener{conn: conn, overflow: overflow, ready: make(chan struct{}, 1)}
 	for sort := range l.wants {
@@ -47,7 +50,7 @@ func (l *listener) put(n notice) {
 	if l.closed {
 		return
 	}
-	if l.bytes += len(n.text) + len(n.channel) + len(n.name); l.bytes > listenerBytes {
+	if l.bytes += noticeBytes + len(n.text) + len(n.channel) + len(n.name); l.bytes > listenerBytes {
 		l.stop()
 		l.overflow()
 		_ = l.conn.Close() // its own goroutine sees that and ends

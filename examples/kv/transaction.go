@@ -34,6 +34,7 @@ type queued struct {
 const (
 	maxQueued      = 1 << 16  // commands
 	maxQueuedBytes = 64 << 20 // of their words
+	wordBytes      = 24       // that a word takes beside its own
 )
 
 // queue notes a command of a transaction, or refuses it, which spoils the whole.
@@ -51,7 +52,7 @@ func (c *client) queue(args [][]byte) {
 			_, fault = c.route(cmd, args)
 		}
 	}
-	c.tx.bytes += size(args)
+	c.tx.bytes += size(args) + wordBytes*len(args)
 	if fault == "" && (len(c.tx.list) >= maxQueued || c.tx.bytes > maxQueuedBytes) {
 		fault = "ERR the transaction is too large"
 	}

@@ -161,7 +161,9 @@ func (s *scanner) wordDone() {
 }
 
 func (s *scanner) step(c byte) error {
-	s.size++
+	if s.size++; s.size > s.most {
+		return ErrCommand
+	}
 	switch s.at {
 	case atStart:
 		s.num, s.at = 0, inLine

@@ -62,6 +62,16 @@ func TestGuard(t *testing.T) {
 	}
 }
 
+// TestNumberWithoutEnd: zeros, which never make a number too large, count as bytes of the command.
+func TestNumberWithoutEnd(t *testing.T) {
+	for _, head := range []string{"*", "*1\r\n$"} {
+		conn := &fakeConn{r: strings.NewReader(head + strings.Repeat("0", 100_000))}
+		if _, err := io.Copy(io.Discard, resp.NewGuard(conn, 1000)); !errors.Is(err, resp.ErrCommand) {
+			t.Errorf("%q: got %v, want %v", head, err, resp.ErrCommand)
+		}
+	}
+}
+
 // TestNoWords: a command without words is nothing to the parser, however it comes.
 func TestNoWords(t *testing.T) {
 	const input = "*0\r\n*1\r\n$4\r\nPING\r\n*-12\r\n*0\r\nPING\r\n"
