@@ -308,6 +308,9 @@ func (s *selection) reader(srv *server, r *request) (*reader, error) {
 	if rd.keys, err = s.where.keys.keysIn(s.table, r, clusteringKey); err != nil {
 		return nil, err
 	}
+	if slices.Sort(rd.keys); s.reverse {
+		slices.Reverse(rd.keys)
+	}
 	if !s.table.clustered {
 		rd.keys = []string{""}
 	}
