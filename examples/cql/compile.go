@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
@@ -84,8 +85,13 @@ const longText = 16 << 10
 
 var long = make(chan struct{}, runtime.GOMAXPROCS(0))
 
-// table looks up a table.
+// table looks up a table, once for a statement: a wide one is large, and a batch may name it often.
 func (c *compiler) table(n syntax.Name) (*table, error) {
+	for _, t := range c.tables {
+		if t.name == n.Table && t.keyspace == cmp.Or(n.Keyspace, c.inUse) {
+			return t, nil
+		}
+	}
 	t, err := c.schema.table(n, c.inUse)
 	if err == nil {
 		c.tables = append(c.tables, t)

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -56,6 +57,36 @@ func TestLongLists(t *testing.T) {
 		}
 		if text != "last" || state != nil || pages < 2 {
 			t.Errorf("got %q after %d pages, and state %q", text, pages, state)
+		}
+	})
+}
+
+// TestStatementsThatMultiply: neither a wide table that a batch names often nor a column that is
+// selected often makes the node take much more than the limit of what clients may make it hold.
+func TestStatementsThatMultiply(t *testing.T) {
+	play(t, 1, func(k *kit) {
+		v := k.connect(1)
+		var columns, rows strings.Builder
+		for i := range maxColumns - 1 {
+			fmt.Fprintf(&columns, ", c%d int", i)
+			fmt.Fprintf(&rows, "INSERT INTO t (k, c) VALUES (1, %d);", i)
+		}
+		talk(v, keyspace, "created", "USE shop", "using shop",
+			"CREATE TABLE wide (k int PRIMARY KEY"+columns.String()+")", "created",
+			"CREATE TABLE t (k int, c int, PRIMARY KEY (k, c))", "created",
+			"BEGIN BATCH "+rows.String()+" APPLY BATCH", "void")
+		k.servers[1].memory.most = 4 << 20
+		for _, c := range []struct{ text, want string }{
+			{"BEGIN BATCH " + strings.Repeat("DELETE FROM wide WHERE k = 1;", 1000) + " APPLY BATCH", "void"},
+			{"SELECT c" + strings.Repeat(", c", 10_000) + " FROM t WHERE k = 1", "error 1001"},
+		} {
+			var before, after runtime.MemStats
+			runtime.ReadMemStats(&before)
+			got := v.cql(c.text)
+			runtime.ReadMemStats(&after)
+			if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 64 || !strings.HasPrefix(got, c.want) {
+				t.Errorf("%.20s: took %d MiB and got %.80q, want little and %s", c.text, took, got, c.want)
+			}
 		}
 	})
 }

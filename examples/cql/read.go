@@ -251,17 +251,16 @@ func after(at, next *cqlpb.Position, n int) *cqlpb.Position {
 
 // add appends rows to a result.
 func (s *selection) add(res *native.Rows, records []record, r *request) error {
-	size := 0
 	for i := range records {
-		values := make([][]byte, len(s.outputs))
+		values, size := make([][]byte, len(s.outputs)), 0
 		for j, o := range s.outputs {
 			values[j] = o.of(&records[i], r.now)
 			size += len(values[j]) + 32 // what it takes in memory beside its bytes
 		}
+		if err := r.hold(size); err != nil {
+			return err
+		}
 		res.Rows = append(res.Rows, values)
-	}
-	if err := r.hold(size); err != nil {
-		return err
 	}
 	if r.held > wholeBytes && r.PageSize == 0 {
 		return native.Invalidf("the result has more than %d bytes: ask for it in pages", wholeBytes)
