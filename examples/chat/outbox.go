@@ -12,7 +12,7 @@ var errSlow = errors.New("too slow: more is waiting than this node keeps for one
 // What waits for one slow client, at most.
 const (
 	outboxFrames = 8192
-	outboxBytes  = 2 << 20
+	outboxBytes  = 3 << 20 // more than replayLines of textMax bytes, each escaped as six
 )
 
 // outbox is the queue of frames from a session to the writer of its

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 )
@@ -58,5 +59,17 @@ func TestOutboxEndsWithItsContext(t *testing.T) {
 	cancel()
 	if _, err := newOutbox().take(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, want context.Canceled", err)
+	}
+}
+
+// TestOutboxHoldsAReplay: what a newcomer gets at once fits, also if JSON takes six bytes for each
+// one of the lines. Else a client on a slow link is sent away as soon as it joins.
+func TestOutboxHoldsAReplay(t *testing.T) {
+	o, name := newOutbox(), strings.Repeat("<", nameMax)
+	for range replayLines {
+		o.add(encode(lineFrame{Room: name, User: name, Text: strings.Repeat("<", textMax)}))
+	}
+	if frames, err := o.take(t.Context()); len(frames) != replayLines {
+		t.Errorf("got %d frames and %v, want %d", len(frames), err, replayLines)
 	}
 }
