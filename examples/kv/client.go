@@ -43,7 +43,6 @@ type client struct {
 	watches   []*kvpb.Watch
 	watchSlot uint16
 	wrote     map[uint16]struct{} // slots, for WAIT
-	readonly  bool
 	closing   bool
 	known     bool // has said the password
 	since     time.Time

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -263,7 +264,7 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	if r, ok := slots.(*replicated); ok {
 		s.data = r.data
 	}
-	s.host, s.port = endpoint.Reachable(listener.Addr(), firstOf(cfg.advertise, cfg.listen))
+	s.host, s.port = endpoint.Reachable(listener.Addr(), cmp.Or(cfg.advertise, cfg.listen))
 	node, err := startNode(ctx, cfg, s, services, log)
 	if err != nil {
 		return err
@@ -414,11 +415,4 @@ func linger(ctx context.Context) {
 	case <-ctx.Done():
 	case <-time.After(lingerTime):
 	}
-}
-
-func firstOf(a, b string) string {
-	if a != "" {
-		return a
-	}
-	return b
 }

@@ -101,7 +101,7 @@ func verbs() []*verb {
 	connection := []string{"noscript", "loading", "stale", "fast", "no_auth", "allow_busy"}
 	multi := []string{"noscript", "loading", "stale", "fast", "allow_busy"}
 	return append(pubsubVerbs(), []*verb{
-		{"asking", 1, 0, []string{"fast"}, (*client).asking, nil},
+		{"asking", 1, 0, []string{"fast"}, (*client).ok, nil},
 		{"auth", -2, 0, connection, (*client).auth, nil},
 		{"client", -2, 0, nil, nil, clientSubs()},
 		{"cluster", -2, 0, nil, nil, clusterSubs()},
@@ -120,8 +120,8 @@ func verbs() []*verb {
 		{"ping", -1, 0, []string{"fast"}, (*client).ping, nil},
 		{"quit", -1, duringMulti, connection, (*client).quit, nil},
 		{"randomkey", 1, 0, []string{"readonly"}, (*client).randomKey, nil},
-		{"readonly", 1, 0, stale, (*client).readOnly, nil},
-		{"readwrite", 1, 0, stale, (*client).readWrite, nil},
+		{"readonly", 1, 0, stale, (*client).ok, nil},
+		{"readwrite", 1, 0, stale, (*client).ok, nil},
 		{"reset", 1, duringMulti, connection, (*client).reset, nil},
 		{"role", 1, 0, []string{"noscript", "loading", "stale", "fast"}, (*client).role, nil},
 		{"scan", -2, 0, []string{"readonly"}, (*client).scan, nil},
@@ -187,7 +187,7 @@ func (c *client) quit([][]byte) {
 
 func (c *client) reset([][]byte) {
 	c.deafen()
-	c.tx, c.watches, c.readonly, c.known = nil, nil, false, false
+	c.tx, c.watches, c.known = nil, nil, false
 	c.introduce("", c.lib, false)
 	c.w.Status("RESET")
 }
@@ -203,12 +203,9 @@ func (c *client) selectDB(args [][]byte) {
 	}
 }
 
-func (c *client) readOnly([][]byte)  { c.readonly = true; c.w.OK() }
-func (c *client) readWrite([][]byte) { c.readonly = false; c.w.OK() }
-
-// asking is taken and means nothing: a slot moves in one instant, so nobody is
-// ever told to ask.
-func (c *client) asking([][]byte) { c.w.OK() }
+// ok answers what is taken and means nothing. ASKING: a slot moves in one instant, so nobody is
+// ever told to ask. READONLY and READWRITE: replicas serve no reads.
+func (c *client) ok([][]byte) { c.w.OK() }
 
 // hello is HELLO [version [AUTH user password] [SETNAME name]].
 func (c *client) hello(args [][]byte) {

@@ -1,7 +1,6 @@
 package resp
 
 import (
-	"math"
 	"strconv"
 	"strings"
 )
@@ -84,21 +83,6 @@ func (w *Writer) Verbatim(s string) {
 	w.head('=', int64(len(s))+4)
 	w.Buf = append(w.Buf, "txt:"...)
 	w.Buf = append(w.Buf, s...)
-	w.Buf = append(w.Buf, '\r', '\n')
-}
-
-// Double writes a number with a fraction.
-func (w *Writer) Double(f float64) {
-	text := strconv.FormatFloat(f, 'g', 17, 64)
-	if !math.IsInf(f, 0) && f == math.Trunc(f) && math.Abs(f) < 1e17 {
-		text = strconv.FormatFloat(f, 'f', -1, 64)
-	}
-	if !w.V3 {
-		w.Text(text)
-		return
-	}
-	w.Buf = append(w.Buf, ',')
-	w.Buf = append(w.Buf, text...)
 	w.Buf = append(w.Buf, '\r', '\n')
 }
 
