@@ -168,3 +168,29 @@ func TestHintQuotesTheFolder(t *testing.T) {
 		}
 	}
 }
+
+// intruder puts a file into a folder when it is told of progress.
+type intruder string
+
+func (folder intruder) Write(b []byte) (int, error) {
+	return len(b), os.WriteFile(filepath.Join(string(folder), "other"), nil, 0o600)
+}
+
+// TestRestoreKeepsWhatIsComplete: the error names a draft that the operator can move by hand.
+func TestRestoreKeepsWhatIsComplete(t *testing.T) {
+	from, to := t.TempDir(), t.TempDir()
+	unpack(t, filepath.Join("testdata", "released", "stopped.tgz"), from)
+	copies, err := openCopies([]string{from})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer closeAll(copies)
+	err = restore(t.Context(), []string{to}, copies, intruder(to))
+	if err == nil {
+		t.Fatal("a folder was filled that is not empty")
+	}
+	draft, _, _ := strings.Cut(err.Error(), " is complete")
+	if files, _ := os.ReadDir(draft); len(files) == 0 {
+		t.Errorf("nothing is left of the draft: %v", err)
+	}
+}

@@ -76,7 +76,7 @@ func foldersOf(list string) (folders []string) {
 	return folders
 }
 
-// restore makes all folders or none.
+// restore makes all folders or none. A draft that is complete but cannot get its name stays.
 func restore(ctx context.Context, folders []string, copies []store.Store, log io.Writer) (err error) {
 	var drafts []string
 	var into []store.Store
@@ -112,7 +112,9 @@ func restore(ctx context.Context, folders []string, copies []store.Store, log io
 	}
 	into = nil
 	p.done()
-	for i, draft := range drafts {
+	complete := drafts
+	drafts = nil
+	for i, draft := range complete {
 		if err := publish(draft, folders[i]); err != nil {
 			return fmt.Errorf("%s is complete, but cannot get its name: %w", draft, err)
 		}
