@@ -75,6 +75,9 @@ func (c *Context[M]) Forward(to Ref[M]) {
 // Watch asks for Terminated, once, when the actor has stopped or its node is
 // removed; at once if there is no such actor. Watching twice is watching once. An
 // entity has no end that could be watched.
+//
+// A watch of an actor on another node stays with that actor. To watch the next of its name, also
+// in a later incarnation of the node, before Terminated has come, call Unwatch first.
 func (c *Context[M]) Watch(who Addressable) {
 	switch pid := who.PID(); {
 	case pid == nil:

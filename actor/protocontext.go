@@ -105,7 +105,11 @@ func (c *core) Stash() {
 func (c *core) Watch(who *pa.PID) {
 	if !c.isChild(who) {
 		if c.h.actor() != nil { // a typed actor has noted it already, if it is to hear of the end
-			c.extra().enterWatch(c.sys.key(who), watched{who, who})
+			c.extra().enterWatch(c.sys.key(who), watched{pid: who, own: who})
+		} else if c.x != nil {
+			if w := c.x.watched[c.sys.key(who)]; w.exact {
+				who = w.own
+			}
 		}
 		c.sys.sendSystem(who, &pa.Watch{Watcher: c.self()})
 	}

@@ -6,6 +6,9 @@ import pa "github.com/asynkron/protoactor-go/actor"
 type watched struct {
 	pid *pa.PID // as it was watched
 	own *pa.PID // that of the cell which had the name then, as its Terminated has it; else pid
+	// exact: own is a copy of pid that was made for this watch. A Terminated with another
+	// is of an earlier watch, and was in the mailbox when that was taken back.
+	exact bool
 }
 
 // key is what identifies an actor, whichever way its PID is written. A local id with a UID
@@ -27,12 +30,24 @@ func (c *core) watch(pid *pa.PID) {
 	}
 	known, ok := x.watched[key]
 	if successor := now != nil && own == pid && own != known.own; ok && !successor {
-		x.watched[key] = watched{pid, known.own}
+		x.watched[key] = watched{pid, known.own, known.exact}
 		return
 	}
+	exact := !c.sys.isLocal(pid) && c.sys.keepsWatchedPID(pid)
+	if exact {
+		own = pa.NewPID(pid.Address, pid.Id)
+	}
 	x.untell(key) // the new watch brings its own news
-	x.enterWatch(key, watched{pid, own})
+	x.enterWatch(key, watched{pid, own, exact})
 	c.Watch(pid)
+}
+
+// keepsWatchedPID reports whether the process of pid answers a Watch with that very PID, as
+// those of package remote do.
+func (s *System) keepsWatchedPID(pid *pa.PID) bool {
+	p, _ := s.proto.ProcessRegistry.Get(pid)
+	_, ok := p.(interface{ KeepsWatchedPID() })
+	return ok
 }
 
 func (x *extra) enterWatch(key string, w watched) {
@@ -101,7 +116,7 @@ func (c *cell[M]) gone(t *pa.Terminated) {
 	}
 	key := c.sys.key(t.Who)
 	w, ok := c.x.watched[key]
-	if !ok || w.own != t.Who && (c.replaced(t.Who) || c.succeeded(t.Who, w.own)) { // the watch is the successor's
+	if !ok || w.own != t.Who && (w.exact || c.replaced(t.Who) || c.succeeded(t.Who, w.own)) { // the watch is the successor's
 		return
 	}
 	delete(c.x.watched, key)

@@ -131,7 +131,7 @@ func (p *peer) deny(m *remotepb.System, reason error) {
 	case remotepb.System_OP_WATCH:
 		msg = &pa.Watch{Watcher: &pa.PID{Address: p.address, Id: m.Other}}
 		p.control.pushSystem(systemMessage{
-			op: remotepb.System_OP_TERMINATED, target: m.Other, other: m.Target, why: uint32(pa.TerminatedReason_NotFound),
+			op: remotepb.System_OP_TERMINATED, target: m.Other, other: m.Target, why: uint32(pa.TerminatedReason_NotFound), watch: m.Watch,
 		})
 	case remotepb.System_OP_STOP:
 		msg = &pa.Stop{}

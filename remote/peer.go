@@ -53,8 +53,8 @@ type peer struct {
 	removed   uint64    // this incarnation, and all before it, are removed members
 	canonical string    // what the node itself says its address is; "" = unknown
 	streams   map[streamKey]*stream
-	watching  map[watchKey]watch    // local watchers of actors there
-	watchers  map[watchKey]struct{} // watchers there of local actors
+	watching  map[watchKey]watch  // local watchers of actors there
+	watchers  map[watchKey]uint64 // watchers there of local actors, with the number of the watch
 }
 
 // streamKey names one of the sequences of numbers that a peer sends.
@@ -239,7 +239,7 @@ func (p *peer) turnTo(uid uint64) (newest uint64, ok bool, deadLetter func()) {
 }
 
 // unmeet takes out what belongs to the incarnation old. p.mu is held.
-func (p *peer) unmeet(old, uid uint64) (conns []*inbound, watchers map[watchKey]struct{}) {
+func (p *peer) unmeet(old, uid uint64) (conns []*inbound, watchers map[watchKey]uint64) {
 	if old == 0 {
 		for k, w := range p.watching {
 			if w.uid == 0 {

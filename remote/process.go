@@ -191,6 +191,9 @@ func (p *peer) sendSystem(pid *pa.PID, message any) error {
 	return fmt.Errorf("%w: system message %T", actor.ErrNotPortable, message)
 }
 
+// KeepsWatchedPID promises package actor that a Terminated has the very PID that was last watched.
+func (rt *route) KeepsWatchedPID() {}
+
 // Stop asks the actor to stop.
 func (rt *route) Stop(pid *pa.PID) { rt.SendSystemMessage(pid, &pa.Stop{}) }
 

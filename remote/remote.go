@@ -67,6 +67,7 @@ type Remote struct {
 	count      counters
 	codecs     codecs
 	succession *succession
+	lastWatch  atomic.Uint64 // the number of the newest watch of a local actor
 	guards
 	exposure *exposure // shared with successors, as the actors are
 

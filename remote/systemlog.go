@@ -27,6 +27,7 @@ type systemMessage struct {
 	why           uint32
 	lane          uint32 // of a Terminated: the user lane and
 	after         uint64 // the number on it that goes before
+	watch         uint64 // of a Watch: its number; of a Terminated: the highest that it answers
 }
 
 func (m systemMessage) key() systemKey {
@@ -63,6 +64,9 @@ func (l *systemLog) put(m systemMessage) bool {
 	if l.pending == nil {
 		l.pending = make(map[systemKey]*systemItem)
 	}
+	if old := l.pending[m.key()]; old != nil {
+		m.watch = max(m.watch, old.watch) // a Terminated that waited behind messages may come late
+	}
 	item := &systemItem{m, l.seq}
 	l.pending[m.key()] = item
 	l.unsent = append(l.unsent, item)
@@ -96,7 +100,7 @@ func (l *systemLog) next(b net.Buffers) net.Buffers {
 		}
 		frame, err := wire.AppendFrame(nil, wire.KindSystem, &remotepb.System{
 			Seq: i.seq, Op: i.op, Target: i.target, Other: i.other, Why: i.why,
-			Lane: i.lane, After: i.after,
+			Lane: i.lane, After: i.after, Watch: i.watch,
 		})
 		if err != nil { // ids are checked before put
 			delete(l.pending, i.key())

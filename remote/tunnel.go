@@ -242,7 +242,7 @@ func (p *peer) renew() {
 // has been away for so long. A client that comes back sets its own again.
 func (p *peer) forsake(away time.Duration) {
 	var gone map[watchKey]watch
-	var watchers map[watchKey]struct{}
+	var watchers map[watchKey]uint64
 	p.turn.Lock()
 	p.mu.Lock()
 	if !p.isConnected() && time.Since(p.used) >= away {

@@ -21,6 +21,8 @@ type watchKey struct{ watcher, watchee string }
 type watch struct {
 	pid *pa.PID // with the address that the watcher used
 	uid uint64  // the incarnation that is watched; 0: the first that answers
+	// number tells it from an earlier watch of the same name, whose Terminated may be on its way.
+	number uint64
 }
 
 // isGone reports whether the newest incarnation is a removed member. p.mu is held.
@@ -64,27 +66,34 @@ func (p *peer) addWatching(key watchKey, pid *pa.PID, uid uint64) (gone bool, er
 	if uid = cmp.Or(uid, p.uid); uid != 0 && uid <= p.removed {
 		return true, nil
 	}
-	if _, ok := p.watching[key]; ok {
+	if w, ok := p.watching[key]; ok {
+		w.pid = pid // see route.KeepsWatchedPID
+		p.watching[key] = w
 		return false, nil
 	}
 	if p.watching == nil {
 		p.watching = make(map[watchKey]watch)
 	}
-	p.watching[key] = watch{pid: pid, uid: uid}
+	p.watching[key] = watch{pid, uid, p.r.lastWatch.Add(1)}
 	for _, s := range p.streams {
 		delete(s.held, key) // the end of an earlier watch, and perhaps of another actor of that name
 	}
 	if uid >= p.uid { // a later incarnation would keep a watch that nobody takes back
-		p.control.pushSystem(systemMessage{op: remotepb.System_OP_WATCH, target: key.watchee, other: key.watcher})
+		p.pushWatch(key)
 	}
 	return false, nil
+}
+
+// pushWatch asks for a Terminated that answers all watches of a key so far. p.mu is held.
+func (p *peer) pushWatch(key watchKey) {
+	p.control.pushSystem(systemMessage{op: remotepb.System_OP_WATCH, target: key.watchee, other: key.watcher, watch: p.r.lastWatch.Load()})
 }
 
 // rewatch sends the watches on the present incarnation once more. p.mu is held.
 func (p *peer) rewatch() {
 	for k, w := range p.watching {
 		if w.uid == p.uid {
-			p.control.pushSystem(systemMessage{op: remotepb.System_OP_WATCH, target: k.watchee, other: k.watcher})
+			p.pushWatch(k)
 		}
 	}
 }
@@ -133,7 +142,7 @@ func (p *peer) terminated(watcher *pa.PID, m *pa.Terminated) error {
 	_, id := p.r.sys.Portable(m.Who)
 	key := watchKey{watcher.Id, id}
 	p.mu.Lock()
-	_, ok := p.watchers[key]
+	number, ok := p.watchers[key]
 	delete(p.watchers, key)
 	uid := p.uid
 	p.mu.Unlock()
@@ -142,7 +151,7 @@ func (p *peer) terminated(watcher *pa.PID, m *pa.Terminated) error {
 	}
 	q := p.userFor(key.watcher)
 	t := mark{uid, systemMessage{
-		op: remotepb.System_OP_TERMINATED, target: key.watcher, other: key.watchee, why: uint32(m.Why), lane: q.l.index,
+		op: remotepb.System_OP_TERMINATED, target: key.watcher, other: key.watchee, why: uint32(m.Why), lane: q.l.index, watch: number,
 	}}
 	if q.mark(&t) {
 		p.pushTerminated(t)
@@ -196,6 +205,7 @@ func (p *peer) pushTerminated(t mark) {
 type heldWatch struct {
 	after uint64
 	why   pa.TerminatedReason
+	watch uint64 // the highest number that it answers
 }
 
 // hold keeps a Terminated until the user messages before it have arrived; false
@@ -218,7 +228,7 @@ func (p *peer) hold(c *inbound, key watchKey, m *remotepb.System) bool {
 	if s.held == nil {
 		s.held = make(map[watchKey]heldWatch)
 	}
-	s.held[key] = heldWatch{m.After, pa.TerminatedReason(m.Why)}
+	s.held[key] = heldWatch{m.After, pa.TerminatedReason(m.Why), max(m.Watch, s.held[key].watch)}
 	return true
 }
 
@@ -253,13 +263,13 @@ func (p *peer) arrived(s *stream, seq uint64) {
 	s.holds.Store(len(s.held) > 0)
 	p.mu.Unlock()
 	for k, h := range due {
-		p.r.gone(p.address, k, h.why)
+		p.r.gone(p.address, k, h.why, h.watch)
 	}
 }
 
 // purge ends watches that actors there held on local actors. It makes no dead
 // letters: p.turn is held.
-func (p *peer) purge(watchers map[watchKey]struct{}) {
+func (p *peer) purge(watchers map[watchKey]uint64) {
 	for k := range watchers {
 		if pid, process, ok := p.r.local(k.watchee); ok {
 			process.SendSystemMessage(pid, &pa.Unwatch{Watcher: &pa.PID{Address: p.address, Id: k.watcher}})
@@ -280,12 +290,12 @@ func (p *peer) system(c *inbound, m *remotepb.System) error {
 	}
 	switch m.Op {
 	case remotepb.System_OP_WATCH:
-		p.watched(c, watchKey{m.Other, m.Target})
+		p.watched(c, watchKey{m.Other, m.Target}, m.Watch)
 	case remotepb.System_OP_UNWATCH:
 		p.unwatched(watchKey{m.Other, m.Target})
 	case remotepb.System_OP_TERMINATED:
 		if key := (watchKey{m.Target, m.Other}); !p.hold(c, key, m) {
-			p.r.gone(p.address, key, pa.TerminatedReason(m.Why))
+			p.r.gone(p.address, key, pa.TerminatedReason(m.Why), m.Watch)
 		}
 	case remotepb.System_OP_STOP:
 		p.r.toLocal(m.Target, &pa.Stop{})
@@ -293,8 +303,8 @@ func (p *peer) system(c *inbound, m *remotepb.System) error {
 	return nil // another op is one of a later version
 }
 
-func (p *peer) watched(c *inbound, key watchKey) {
-	added, full := p.addWatcher(c, key)
+func (p *peer) watched(c *inbound, key watchKey, number uint64) {
+	added, full := p.addWatcher(c, key, number)
 	if full {
 		p.r.log.Error("watch refused: limit reached", "from", p.address, "limit", p.r.cfg.MaxWatches)
 	}
@@ -303,19 +313,19 @@ func (p *peer) watched(c *inbound, key watchKey) {
 	}
 }
 
-func (p *peer) addWatcher(c *inbound, key watchKey) (added, full bool) {
+func (p *peer) addWatcher(c *inbound, key watchKey, number uint64) (added, full bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if c.uid != p.uid || p.isGone() {
 		return false, false
 	}
-	if len(p.watchers) >= p.r.cfg.MaxWatches {
+	if _, renewed := p.watchers[key]; !renewed && len(p.watchers) >= p.r.cfg.MaxWatches {
 		return false, true
 	}
 	if p.watchers == nil {
-		p.watchers = make(map[watchKey]struct{})
+		p.watchers = make(map[watchKey]uint64)
 	}
-	p.watchers[key] = struct{}{}
+	p.watchers[key] = max(number, p.watchers[key]) // each spelling of this address has its own order
 	if p.r.ln == nil {
 		p.control.l.wake() // see watchesThere
 	}
@@ -330,12 +340,12 @@ func (p *peer) unwatched(key watchKey) {
 }
 
 // gone tells a local watcher that an actor at address is gone, if it still
-// watches it.
-func (r *Remote) gone(address string, key watchKey, why pa.TerminatedReason) {
+// watches it by a number up to upTo. A node that knows no numbers sends 0, which ends all.
+func (r *Remote) gone(address string, key watchKey, why pa.TerminatedReason, upTo uint64) {
 	for _, p := range r.peersAt(address) {
 		p.mu.Lock()
 		w, ok := p.watching[key]
-		if ok = ok && w.uid == p.uid; ok {
+		if ok = ok && w.uid == p.uid && (upTo == 0 || w.number <= upTo); ok {
 			delete(p.watching, key)
 		}
 		p.mu.Unlock()

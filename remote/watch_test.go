@@ -16,6 +16,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/mailbox"
+	"github.com/pando-go/pando/remote/internal/remotepb"
 )
 
 // watcher is an actor that watches what it is told to and keeps what it hears.
@@ -719,4 +720,27 @@ func TestOtherSpellingAfterARemoval(t *testing.T) {
 		wantTexts(t, "its watcher", w.take())
 		wantTexts(t, "a watcher of the removed one", old.take(), "bee:1/x#2 AddressTerminated")
 	})
+}
+
+// TestTerminatedWithoutANumber is what a node of the first release sends.
+func TestTerminatedWithoutANumber(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		w, _ := a.watcher("w", b.idler("x"))
+		b.r.peer("a:1").control.pushSystem(systemMessage{op: remotepb.System_OP_TERMINATED, target: "w", other: "x"})
+		time.Sleep(time.Second)
+		wantTexts(t, "the watcher", w.take(), "b:1/x Stopped")
+	})
+}
+
+// TestLateTerminatedKeepsTheNumber of the one that it replaces, whose watch would never end.
+func TestLateTerminatedKeepsTheNumber(t *testing.T) {
+	var l systemLog
+	m := systemMessage{op: remotepb.System_OP_TERMINATED, target: "w", other: "x"}
+	for _, m.watch = range []uint64{2, 1} {
+		l.put(m)
+	}
+	if got := l.pending[m.key()].watch; got != 2 {
+		t.Errorf("got the number %d, want 2", got)
+	}
 }

@@ -925,6 +925,7 @@ type System struct {
 	Why           uint32                 `protobuf:"varint,5,opt,name=why,proto3" json:"why,omitempty"`      // OP_TERMINATED: protoactor's TerminatedReason
 	Lane          uint32                 `protobuf:"varint,6,opt,name=lane,proto3" json:"lane,omitempty"`    // OP_TERMINATED: index of the user lane that leads to the watcher,
 	After         uint64                 `protobuf:"varint,7,opt,name=after,proto3" json:"after,omitempty"`  // and the number on it that must have arrived before
+	Watch         uint64                 `protobuf:"varint,8,opt,name=watch,proto3" json:"watch,omitempty"`  // OP_WATCH: a number that grows; OP_TERMINATED: the highest that it answers, 0 = all
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1004,6 +1005,13 @@ func (x *System) GetLane() uint32 {
 func (x *System) GetAfter() uint64 {
 	if x != nil {
 		return x.After
+	}
+	return 0
+}
+
+func (x *System) GetWatch() uint64 {
+	if x != nil {
+		return x.Watch
 	}
 	return 0
 }
@@ -1285,7 +1293,7 @@ const file_pando_remote_wire_proto_rawDesc = "" +
 	"\x04data\x18\x03 \x01(\fR\x04data\"=\n" +
 	"\aControl\x12\x18\n" +
 	"\aservice\x18\x01 \x01(\tR\aservice\x12\x18\n" +
-	"\apayload\x18\x02 \x01(\fR\apayload\"\x88\x02\n" +
+	"\apayload\x18\x02 \x01(\fR\apayload\"\x9e\x02\n" +
 	"\x06System\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x06R\x03seq\x12*\n" +
 	"\x02op\x18\x02 \x01(\x0e2\x1a.pando.remote.v1.System.OpR\x02op\x12\x16\n" +
@@ -1293,7 +1301,8 @@ const file_pando_remote_wire_proto_rawDesc = "" +
 	"\x05other\x18\x04 \x01(\tR\x05other\x12\x10\n" +
 	"\x03why\x18\x05 \x01(\rR\x03why\x12\x12\n" +
 	"\x04lane\x18\x06 \x01(\rR\x04lane\x12\x14\n" +
-	"\x05after\x18\a \x01(\x04R\x05after\"V\n" +
+	"\x05after\x18\a \x01(\x04R\x05after\x12\x14\n" +
+	"\x05watch\x18\b \x01(\x04R\x05watch\"V\n" +
 	"\x02Op\x12\x12\n" +
 	"\x0eOP_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOP_WATCH\x10\x01\x12\x0e\n" +
