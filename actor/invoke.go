@@ -158,6 +158,7 @@ func (c *core) InvokeSystemMessage(msg any) {
 		}
 	case *ticket:
 		c.addTicket(m)
+		c.superviseItself()
 	default:
 		c.sys.log.Warn("unknown system message", "actor", c.sys.format(c.self()), "type", fmt.Sprintf("%T", msg))
 	}

@@ -17,6 +17,9 @@ import (
 // An actor that fails to start is stopped at its next failed start if nothing is queued,
 // or else once ctx has ended. In a mailbox with an order, the order to stop is a
 // *pa.PoisonPill that is ranked like any message: what it overtakes becomes dead letters.
+//
+// A parent that waits here decides nothing. If its child fails and the decision is the parent's
+// (Escalate, ForAll, [WithStrategy], an untyped parent), Stop waits until ctx ends.
 func Stop(ctx context.Context, who Addressable) error {
 	if l, ok := who.(interface{ local() *core }); ok {
 		if c := l.local(); c != nil {

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -65,6 +66,8 @@ func (f *fault) Unwrap() error { return f.Err }
 // supervision is how one actor is supervised. It is used by the parent's
 // goroutine and by the actor's own. A nil one is that of an actor that never failed.
 type supervision struct {
+	undecided atomic.Pointer[pa.Failure] // whoever takes it out carries out the decision
+
 	mu     sync.Mutex
 	last   Fault
 	begun  time.Time   // when it last began to run, after a failure
@@ -174,7 +177,25 @@ func (c *core) escalate(x *extra, f Fault, reason, msg any) {
 	if reason == nil {
 		reason = &fault{f}
 	}
-	c.sys.sendSystem(c.parent, &pa.Failure{Who: c.self(), Reason: reason, RestartStats: x.rs, Message: msg})
+	m := &pa.Failure{Who: c.self(), Reason: reason, RestartStats: x.rs, Message: msg}
+	c.sup.undecided.Store(m)
+	c.sys.sendSystem(c.parent, m)
+	c.superviseItself()
+}
+
+// superviseItself does not wait for the parent while somebody waits in Stop: that may be the
+// parent. A strategy of the parent, which an untyped one may be itself, is left to it.
+func (c *core) superviseItself() {
+	if !c.failed || c.waiting == nil {
+		return
+	}
+	m, parent := c.sup.undecided.Load(), c.sys.coreOf(c.parent)
+	if m == nil || parent == nil || parent.plan.children != nil {
+		return
+	}
+	if _, plain := parent.h.(*plainCell); !plain {
+		_ = guarded(func() error { c.sys.supervise(nil, m, nil); return nil }) // the parent meets the panic too
+	}
 }
 
 // childFailed leaves the decision to the strategy that the actor was given, or
@@ -220,7 +241,7 @@ func (d deciding) EscalateFailure(reason, msg any) {
 }
 
 // supervise carries out what the child's supervisor decides; up makes the parent
-// fail. parent is nil at the top.
+// fail. parent is nil at the top. Without up, what concerns others is left to the parent.
 func (s *System) supervise(parent *core, m *pa.Failure, up func(error)) {
 	child := s.coreOf(m.Who)
 	switch {
@@ -230,9 +251,14 @@ func (s *System) supervise(parent *core, m *pa.Failure, up func(error)) {
 		return
 	case child == nil || child.self() != m.Who: // it has ended since, and its name may be another's
 		return
+	case child.sup.undecided.Load() != m:
+		return
 	}
 	f := child.sup.fault()
 	d := child.plan.supervisor.Decide(f)
+	if up == nil && (d.all || d.action == escalate) || !child.sup.undecided.CompareAndSwap(m, nil) {
+		return
+	}
 	all := d.all && parent != nil
 	switch d.action {
 	case resume:

@@ -877,3 +877,41 @@ func TestSiblingsThatStopTogether(t *testing.T) {
 		}
 	})
 }
+
+// TestParentStopsAFailingChild: the parent waits in Stop, so the child must not wait for the parent.
+func TestParentStopsAFailingChild(t *testing.T) {
+	always := func(d actor.Decision) actor.Supervisor {
+		return actor.SupervisorFunc(func(actor.Fault) actor.Decision { return d })
+	}
+	restarted := []string{"started", "stopped: boom", "started", "stopped: boom", "started", "queued", "stopped"}
+	for name, test := range map[string]struct {
+		supervisor actor.Supervisor
+		want       []string
+	}{
+		"backoff": {actor.Backoff{}, restarted},
+		"restart": {always(actor.Restart(0)), restarted},
+		"resume":  {always(actor.Resume()), []string{"started", "queued", "stopped"}},
+		"stop":    {always(actor.StopIt()), []string{"started", "stopped: boom"}},
+	} {
+		for when, pause := range map[string]time.Duration{"before Stop": 0, "during Stop": 2 * time.Second} {
+			t.Run(name+", fails "+when, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					d := &diary{}
+					in(spawn(t, newSystem(t, actor.Config{}), "", doer), func(c *actor.Context[any]) {
+						kid := spawnChronicler(t, c, d, actor.WithSupervisor(test.supervisor))
+						in(kid, func(*actor.Context[any]) { time.Sleep(pause) })
+						kid.Tell(errBoom)
+						kid.Tell(errBoom)
+						kid.Tell("queued")
+						time.Sleep(time.Second)
+						if err := actor.Stop(soon(t), kid); err != nil {
+							t.Error(err)
+						}
+					})
+					time.Sleep(time.Minute)
+					d.want(t, test.want...)
+				})
+			})
+		}
+	}
+}
