@@ -218,6 +218,12 @@ func (s *System) HandedOver(address string, uid uint64) {
 // ErrNodeRemoved. Those to a ref that names another incarnation wait on.
 func (s *System) NodeRemoved(address string, uid uint64) {
 	gone := refusal(explain(ErrNodeRemoved, fmt.Sprintf("%v: %s#%s", ErrNodeRemoved, address, strconv.FormatUint(uid, 16))))
+	node := NodePID(address, uid)
+	s.asks.each(func(c *call) {
+		if c.to.GetAddress() == severalNodes && c.strike(node) {
+			c.to = node
+		}
+	})
 	s.asks.endAll(func(c *call) bool {
 		if c.to == nil || c.to.Address != address {
 			return false

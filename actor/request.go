@@ -1,6 +1,8 @@
 package actor
 
 import (
+	"slices"
+	"strings"
 	"sync"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -70,6 +72,35 @@ func (s *System) follow(from *question, to *pa.PID) {
 	if to != nil && !s.isLocal(to) {
 		s.Passed(from.pid(), to)
 	}
+}
+
+// severalNodes is the address of a PID that stands for all the nodes that have a question. Its
+// id lists them, as ADDRESS or ADDRESS#UID, with spaces between.
+const severalNodes = "$nodes"
+
+// followAll lets a question that is passed on to other nodes only end when the last is removed.
+func (s *System) followAll(from question, to []*routee) {
+	if from.nobody() {
+		return
+	}
+	var nodes []string
+	for _, r := range to {
+		pid := r.ref.PID()
+		if s.isLocal(pid) || pid.Address == EntityAddress {
+			return
+		}
+		bare, _, _ := CutUID(pid.Id)
+		nodes = append(nodes, pid.Address+pid.Id[len(bare):])
+	}
+	slices.Sort(nodes)
+	s.Passed(from.pid(), pa.NewPID(severalNodes, strings.Join(slices.Compact(nodes), " ")))
+}
+
+// strike takes a node off the list of a question that several have. It is true if none is left.
+func (c *call) strike(node *pa.PID) bool {
+	left := slices.DeleteFunc(strings.Split(c.to.Id, " "), func(n string) bool { return n == node.Address || n == node.Address+node.Id })
+	c.to = pa.NewPID(severalNodes, strings.Join(left, " "))
+	return len(left) == 0
 }
 
 func isBatch(msg any) bool {

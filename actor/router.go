@@ -214,6 +214,7 @@ func (r *router[M]) share(c *Context[any], m M) {
 		return
 	}
 	c.cell.asked = question{} // the routees' to answer
+	c.cell.sys.followAll(asked, r.routees)
 	for _, to := range r.routees {
 		c.cell.pass(to.ref.cell, to.ref.pid, asked)
 	}
