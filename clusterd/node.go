@@ -264,7 +264,8 @@ func (n *Node) assemble(ln net.Listener) error {
 	if err != nil {
 		return fmt.Errorf("clusterd: %w", err)
 	}
-	n.live(n.self(), r)
+	n.life.Store(&incarnation{self: n.self(), remote: r})
+	n.letIn(r)
 	return nil
 }
 
@@ -296,9 +297,8 @@ func (n *Node) newCore(self member.Node, former core.Heir) (*core.Core, error) {
 	})
 }
 
-// live makes an incarnation the present one and lets its packets in.
-func (n *Node) live(self member.Node, r *remote.Remote) {
-	n.life.Store(&incarnation{self: self, remote: r})
+// letIn lets the packets of an incarnation in.
+func (n *Node) letIn(r *remote.Remote) {
 	n.handle(r, memberService)
 	for _, a := range n.attached {
 		n.handle(r, a.name)

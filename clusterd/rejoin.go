@@ -25,7 +25,8 @@ const (
 	retryFirst = time.Second      // before the second rejoin in a row
 	retryMost  = 30 * time.Second // before any
 	bindEvery  = 100 * time.Millisecond
-	farewell   = time.Second // for what waits to be sent under the old UID
+	tickEvery  = 100 * time.Millisecond // of services, in the pause
+	farewell   = time.Second            // for what waits to be sent under the old UID
 )
 
 // rejoin begins a new life after a removal. False: the node ends.
@@ -103,17 +104,16 @@ func (n *Node) dropHosted(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// reincarnate replaces the connections and the core. Between two rejoins that
-// follow each other closely it pauses, so that a node that is removed over and
-// over does not keep its cluster busy.
+// reincarnate replaces the connections and the core. The new core seeks the cluster
+// after the pause; watches, asks and the view of the old incarnation end before it.
 func (n *Node) reincarnate(ctx context.Context) error {
 	old := n.life.Load().remote
 	bound, cancel := context.WithTimeout(ctx, farewell)
 	defer cancel()
 	// An error means that something under way was not sent: it has become dead letters.
 	_ = old.Close(bound)
-	if err := n.pause(ctx); err != nil {
-		return err
+	if isClosed(n.parting) {
+		return errLeaving
 	}
 	ln, err := n.bindAgain(ctx)
 	if err != nil {
@@ -133,15 +133,20 @@ func (n *Node) reincarnate(ctx context.Context) error {
 		return err
 	}
 	n.start(c)
-	n.live(self, r)
+	n.life.Store(&incarnation{self: self, remote: r})
+	if err := n.pause(ctx); err != nil {
+		return err
+	}
+	n.wake = n.clock.now()
+	n.tellContacts()
+	n.letIn(r)
 	return nil
 }
 
 // start makes c the core and tells readers of Events that all begins anew.
 func (n *Node) start(c *core.Core) {
-	n.core, n.wake, n.apart = c, n.clock.now(), nil
+	n.core, n.apart = c, nil
 	n.met.Store(nil)
-	n.tellContacts()
 	n.mu.Lock()
 	n.note = core.Note{}
 	n.mu.Unlock()
@@ -149,23 +154,27 @@ func (n *Node) start(c *core.Core) {
 	n.hub.publish([]engine.Event{first}, first)
 }
 
-// pause waits longer with each rejoin that did not last. It returns errLeaving at once if
-// the node is to leave.
+// pause waits longer with each rejoin that did not last, so that a node that is removed over
+// and over does not keep its cluster busy. It returns errLeaving at once if the node is to leave.
 func (n *Node) pause(ctx context.Context) error {
 	wait := time.Duration(0)
 	if n.retries++; n.retries > 1 {
 		d := min(retryFirst<<min(n.retries-2, 10), retryMost)
 		wait = d/2 + time.Duration(n.rng.Int64N(int64(d/2)))
 	}
-	select {
-	case <-time.After(wait):
-	case <-n.parting:
-	case <-ctx.Done():
+	for end := time.Now().Add(wait); time.Now().Before(end); {
+		select {
+		case <-time.After(min(tickEvery, time.Until(end))):
+		case <-n.parting:
+			return errLeaving
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+		for _, a := range n.attached { // all, since a Poke waits in the inbox
+			a.tick = a.service.Tick(time.Now())
+		}
 	}
-	if isClosed(n.parting) {
-		return errLeaving
-	}
-	return ctx.Err()
+	return nil
 }
 
 // bindAgain listens where the node listened before. Somebody else may hold the

@@ -355,10 +355,10 @@ func removedOften(c *cluster) (n, other *Node) {
 func TestNoSleepAfterTheRejoin(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		n, _ := removedOften(c)
-		former := n.self()
-		c.eventually("the next life", func() bool { return n.self() != former })
+		c.eventually("the pause", n.rejoining.Load)
+		c.eventually("its end", func() bool { return !n.rejoining.Load() })
 		begun := time.Now()
-		c.rejoins(n, former)
+		c.ready(n)
 		if took := time.Since(begun); took > 2*time.Second {
 			t.Errorf("Up %v after the pause, want it within 2 s", took)
 		}
@@ -369,13 +369,12 @@ func TestNoSleepAfterTheRejoin(t *testing.T) {
 // again, and all phases of leaving run.
 func TestLeaveInThePauseBeforeARejoin(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
-		n, _ := removedOften(c)
+		n, other := removedOften(c)
 		time.Sleep(time.Second)
 		var d diary
 		for p := range phaseCount {
 			n.OnLeave(p, "diary", func(context.Context) error { d.note(p.String()); return nil })
 		}
-		former := n.self()
 		begun := time.Now()
 		if err := n.Close(); err != nil {
 			t.Errorf("Close() = %v, want nil", err)
@@ -384,8 +383,8 @@ func TestLeaveInThePauseBeforeARejoin(t *testing.T) {
 			t.Errorf("Close took %v, want less than a second", took)
 		}
 		wantLines(t, d.read(), "before leave", "handed over", "after leave")
-		if n.self() != former {
-			t.Errorf("it began another life as %v, want none", n.self())
+		if uid := uidAt(other, "c:1"); uid != 0 {
+			t.Errorf("it has joined again as %x, want it not to", uid)
 		}
 	})
 }
@@ -404,5 +403,67 @@ func TestHealthInThePauseBeforeARejoin(t *testing.T) {
 		if err := n.Ready(ctx); err == nil || !strings.Contains(err.Error(), "was removed") {
 			t.Errorf("Ready() = %v, want it to tell of the removal", err)
 		}
+	})
+}
+
+// ticker is a service that wants a Tick each second.
+type ticker struct{ probe }
+
+func (s *ticker) Install(n *Node) error { s.node = n; return n.Attach("probe", s) }
+func (s *ticker) Tick(now time.Time) time.Time {
+	s.probe.Tick(now)
+	return now.Add(time.Second)
+}
+
+// TestThePauseBeforeARejoin: the former incarnation is over by then. The node shows no
+// cluster, its watches and asks have ended, and time passes for its services.
+func TestThePauseBeforeARejoin(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		other, service, cfg := c.startAll("a:1", "b:1")[0], &ticker{}, c.config("c:1")
+		cfg.Services = []Service{service}
+		n := c.start(cfg)
+		c.sees(other, "a:1", "b:1", "c:1")
+		down := func() member.Node {
+			former := n.self()
+			if err := other.Down(t.Context(), "c:1"); err != nil {
+				t.Fatal(err)
+			}
+			return former
+		}
+		for range 5 { // the next pause is of 8 s at least
+			c.rejoins(n, down())
+		}
+		mute, err := actor.Spawn(other.System(), "", actor.Func(func(*actor.Context[string], string) error { return nil }))
+		w := &watching{}
+		watcher, err2 := actor.Spawn(n.System(), "", func() actor.Behavior[string] { return w })
+		far, err3 := actor.ParseRef[string](n.System(), mute.String())
+		if err := errors.Join(err, err2, err3); err != nil {
+			t.Fatal(err)
+		}
+		watcher.Tell(mute.String())
+		asked := make(chan error, 1)
+		go func() {
+			_, err := actor.Ask[string](t.Context(), far.With("anybody?"))
+			asked <- err
+		}()
+		time.Sleep(time.Second)
+		former := down()
+		c.eventually("the removal", n.rejoining.Load)
+		time.Sleep(2 * time.Second)
+		if self, view := n.Self(), n.View(); self.Status != 0 || len(view.Members) > 0 || view.Leader != "" {
+			t.Errorf("it is %v among %d members led by %q, want it in no cluster", self.Status, len(view.Members), view.Leader)
+		}
+		if w.heard() != 1 || len(asked) != 1 {
+			t.Errorf("%d watches and %d asks have ended, want one of each", w.heard(), len(asked))
+		}
+		_, _, before := service.told()
+		time.Sleep(4 * time.Second)
+		if _, _, ticks := service.told(); ticks < before+3 {
+			t.Errorf("got %d ticks in 4 s, want 3 at least", ticks-before)
+		}
+		if uid := uidAt(other, "c:1"); uid > former.UID {
+			t.Errorf("it has joined as %x without a pause", uid)
+		}
+		c.rejoins(n, former)
 	})
 }

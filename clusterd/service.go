@@ -39,7 +39,7 @@ type Attached interface {
 	// service asks [Node.MayAct] all the same: this call may come late.
 	Fenced(fenced bool)
 	// Tick is called when the time that it last returned is due, and after
-	// Node.Poke. Zero: not again until then.
+	// Node.Poke. Zero: not again until then. It may be called in between.
 	Tick(now time.Time) (next time.Time)
 	// Removed tells that the cluster has removed this incarnation of the node.
 	// The service ends at once what may run once in the cluster, and forgets
