@@ -8,12 +8,13 @@ import (
 
 var (
 	errLeaving = errors.New("clusterd: this node is leaving")
+	errTooFew  = errors.New("clusterd: the cluster runs nothing before it has had the members that MinMembers and MinByRole ask for")
 	errFenced  = errors.New("clusterd: this node hears no quorum of the members, so what it hosts pauses: it goes on by itself once they reach each other again")
 )
 
 // Healthy returns nil while this node does all its work: it is Up, is not leaving, may
-// act, and no service waits for other nodes. Else the error says why not, and what would
-// help: as [Node.Ready] does before the node is Up. It asks nobody and does not wait. A
+// act, and neither it nor a service waits for other nodes. Else the error says why not, and what
+// would help: as [Node.Ready] does before the node is Up. It asks nobody and does not wait. A
 // load balancer should send no work to a node that is not healthy; a restart of it would
 // not help.
 func (n *Node) Healthy() error {
@@ -29,6 +30,9 @@ func (n *Node) Healthy() error {
 		return n.whyNotUp(nil)
 	case !n.MayAct():
 		return errFenced
+	}
+	if s := n.hub.snapshot(); s.View > 0 && !s.Open {
+		return errTooFew
 	}
 	return n.servicesWait()
 }

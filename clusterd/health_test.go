@@ -189,3 +189,17 @@ func TestStallIsNoBrokenLink(t *testing.T) {
 		}
 	}
 }
+
+// The node that forms a cluster is Up by that, and runs nothing until the others have come.
+func TestHealthyWaitsForMinMembers(t *testing.T) {
+	config := func(int) clusterd.Config { return clusterd.Config{MinMembers: 2} }
+	clustertest.Run(t, 0, config, func(k *clustertest.Kit) {
+		k.Add()
+		time.Sleep(time.Minute)
+		if err := k.Node(1).Healthy(); err == nil || !strings.Contains(err.Error(), "MinMembers") {
+			k.T.Errorf("alone: got %v, want it to wait for MinMembers", err)
+		}
+		k.Add()
+		healthBecomes(k, 1, "")
+	})
+}
