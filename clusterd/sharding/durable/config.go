@@ -11,7 +11,7 @@ import (
 
 // Config is what all kinds of a node have in common. The zero value is good for
 // three nodes or more that keep their data in memory. Shards and Replicas must be
-// the same on all nodes; the first nodes' values are kept for ever.
+// the same on all nodes; the first nodes' Shards is kept for ever.
 type Config struct {
 	// Store keeps what this node has of the shards; boltstore.Open makes one in a
 	// directory. It is closed when the node has ended; if Start fails, it is the
