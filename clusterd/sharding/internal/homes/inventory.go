@@ -117,12 +117,12 @@ func (c *coordinator) ask(m *Machine, p *peer) {
 	if !p.answered {
 		m.send(p.Node, Inventory{})
 	}
-	for _, kind := range m.view.kinds() {
-		if s := p.issued[kind]; s != nil {
-			m.send(p.Node, Issue{Kind: kind, Slots: s})
+	for _, t := range m.tables {
+		if s := p.issued[t.name]; s != nil {
+			m.send(p.Node, Issue{Kind: t.name, Slots: s})
 		}
-		if p.unsettled[kind] {
-			m.send(p.Node, c.plans[kind].plan)
+		if p.unsettled[t.name] {
+			m.send(p.Node, c.plans[t.name].plan)
 		}
 	}
 }

@@ -2,8 +2,11 @@ package homes
 
 import (
 	"fmt"
+	"runtime"
 	"testing"
+	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
@@ -43,5 +46,39 @@ func TestManyKinds(t *testing.T) {
 	allocsMany := testing.AllocsPerRun(1, func() { many = join(32) })
 	if many > 9*few || allocsMany > 10*allocsFew {
 		t.Errorf("4 kinds: %d messages, %.0f allocations; 32: %d and %.0f", few, allocsFew, many, allocsMany)
+	}
+}
+
+// TestManyMembers: the coordinator asks ten times as many members with ten times the memory. It
+// does so on the goroutine that sends the heartbeats, at each repetition and each look at the load.
+func TestManyMembers(t *testing.T) {
+	if race.Enabled {
+		t.Skip("the race detector allocates, too")
+	}
+	repeat := func(members int) (bytes uint64) {
+		v := View{Number: 1}
+		var kinds []string
+		for i := range 20 {
+			kinds = append(kinds, fmt.Sprintf("k%02d", i))
+		}
+		for i := range members {
+			v.Members = append(v.Members, Member{Node: labNode(fmt.Sprintf("n%03d", i)), Status: member.Up, Kinds: kinds})
+		}
+		m := New(Config{Self: v.Members[0].Node, Kinds: kinds})
+		if err := m.Step(time.Unix(0, 0), v); err != nil {
+			t.Fatal(err)
+		}
+		due := m.Ready().Wake
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		m.Tick(due)
+		runtime.ReadMemStats(&after)
+		if asked := len(m.Ready().Packets); asked != members-1 {
+			t.Fatalf("%d of %d members are asked again, want all others", asked, members)
+		}
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	if few, many := repeat(30), repeat(300); many > 20*few+1<<20 {
+		t.Errorf("asking 30 members allocates %d bytes, 300 members %d", few, many)
 	}
 }
