@@ -108,7 +108,11 @@ func (t *Tokens) requeue(q *queue, left []any) {
 		}
 	}
 	t.count(q.slot, len(list))
-	q.waiting = append(list, q.waiting...)
+	for _, h := range q.waiting {
+		h.told = false // there may be asks before it now
+		list = append(list, h)
+	}
+	q.waiting = list
 }
 
 // isUsers tells messages for the behavior from those of the actor system.

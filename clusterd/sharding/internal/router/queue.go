@@ -41,6 +41,7 @@ type held struct {
 	to    target // as it came
 	way   *route // that this node knew when it came
 	since time.Time
+	told  bool // takeAsks has seen that nobody waits for it
 }
 
 // keep copies an envelope: who made it may use it again once Send has returned.

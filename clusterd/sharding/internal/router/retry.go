@@ -95,16 +95,23 @@ func (t *Tokens) refuseAsks(q *queue) bool {
 	return true
 }
 
-// takeAsks takes those out of a list that somebody waits for.
+// takeAsks takes those out of a list that somebody waits for. It is called for each message
+// that comes, so it begins behind those that it has seen.
 func takeAsks(list *[]held) (asks []held) {
-	var rest []held
-	for _, h := range *list {
+	seen := len(*list)
+	for seen > 0 && !(*list)[seen-1].told {
+		seen--
+	}
+	rest := (*list)[:seen]
+	for _, h := range (*list)[seen:] {
 		if _, _, from := pa.UnwrapEnvelope(h.msg); from != nil {
 			asks = append(asks, h)
 		} else {
+			h.told = true
 			rest = append(rest, h)
 		}
 	}
+	clear((*list)[len(rest):])
 	*list = rest
 	return asks
 }

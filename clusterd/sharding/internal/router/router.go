@@ -192,7 +192,7 @@ func (r *Router) route(t target, msg any) {
 		r.forward(o, way, t, msg)
 		return
 	}
-	r.enqueue(k, id, held{keep(msg), t, r.table.at(k), time.Now()})
+	r.enqueue(k, id, held{msg: keep(msg), to: t, way: r.table.at(k), since: time.Now()})
 }
 
 // check corrects who sent a message here under an older epoch than this node
