@@ -19,7 +19,8 @@ type Pool struct {
 	streams  uint64              // of the last worker
 	lanes    []*lane             // in the order of joining
 	turn     int                 // index of the next worker
-	backlog  []entry             // oldest first, waiting for a worker
+	backlog  []entry             // waiting for a worker; oldest first, unless mixed
+	mixed    bool                // what removed workers had is at the end of the backlog
 	next     uint64              // number of the next message
 	done     uint64              // all up to it are confirmed
 	open     map[uint64]struct{} // the numbers that are not confirmed
@@ -97,12 +98,9 @@ func (p *Pool) Remove(now time.Time, worker string) {
 	}
 	l := p.lanes[i]
 	p.lanes = slices.Delete(p.lanes, i, i+1)
-	back := make([]entry, len(l.seqs))
 	for i, seq := range l.seqs {
-		back[i] = entry{seq, l.p.waiting[i]}
+		p.backlog, p.mixed = append(p.backlog, entry{seq, l.p.waiting[i]}), true
 	}
-	p.backlog = append(back, p.backlog...)
-	slices.SortFunc(p.backlog, func(a, b entry) int { return cmp.Compare(a.seq, b.seq) })
 	p.assign(now)
 }
 
@@ -116,6 +114,10 @@ func (p *Pool) assign(now time.Time) {
 		l := p.willing()
 		if l == nil {
 			return
+		}
+		if p.mixed { // not sorted in Remove, since all workers of a node go at once
+			slices.SortFunc(p.backlog, func(a, b entry) int { return cmp.Compare(a.seq, b.seq) })
+			p.mixed = false
 		}
 		e := p.backlog[0]
 		p.backlog[0] = entry{}
