@@ -18,20 +18,36 @@ func NewCounter(name string) Counter { return Counter{"counter/" + name} }
 
 // At returns the counter as a node has it.
 func (c Counter) At(n *clusterd.Node) CounterAt {
-	t := tables.Of(n)
-	return CounterAt{c.table, t, tables.Shared(t, c.table, func() (*sum, *tables.Watcher) { return newSum(c.table) })}
+	return CounterAt{table: c.table, tables: tables.Of(n)}.follow(false)
 }
 
 // CounterAt is a [Counter] as one node has it.
 type CounterAt struct {
 	table  string
 	tables *tables.Tables
-	sum    *sum
+	sum    *sum // nil if nobody had counted
+}
+
+// follow returns a with its sum. That stays for good, so a name that is only read gets none.
+func (a CounterAt) follow(adds bool) CounterAt {
+	if a.sum != nil || a.tables == nil {
+		return a
+	}
+	if a.sum, _ = tables.Existing[*sum](a.tables, a.table); a.sum != nil {
+		return a
+	}
+	counted := false
+	a.tables.Read(func(m *spread.Machine) { m.All(a.table, func(*spread.Entry) { counted = true }) })
+	if counted || adds {
+		a.sum = tables.Shared(a.tables, a.table, func() (*sum, *tables.Watcher) { return newSum(a.table) })
+	}
+	return a
 }
 
 // Add adds a number, which may be negative: here at once, and soon everywhere. Errors as
 // those of [MapAt.Set].
 func (a CounterAt) Add(n int64) error {
+	a.follow(true) // the sum must hear if the part is lost in a long cut
 	// Each run of a node has a part of its own, which nobody else writes.
 	return a.tables.Update(func(m *spread.Machine) []spread.Write {
 		key := partKey(m.Self())
@@ -44,7 +60,9 @@ func (a CounterAt) Add(n int64) error {
 
 // Value returns the sum that this node knows.
 func (a CounterAt) Value() (total int64) {
-	a.tables.Read(func(*spread.Machine) { total = a.sum.total })
+	if s := a.follow(false).sum; s != nil {
+		a.tables.Read(func(*spread.Machine) { total = s.total })
+	}
 	return total
 }
 

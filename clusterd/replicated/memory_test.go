@@ -43,6 +43,32 @@ func TestNamesAreForgotten(t *testing.T) {
 	})
 }
 
+// TestCountersThatAreOnlyRead leave nothing behind, as where a request names the page whose
+// visits it wants to know. One that is counted later is seen by who has it already.
+func TestCountersThatAreOnlyRead(t *testing.T) {
+	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
+		n := k.Node(1)
+		var last replicated.CounterAt
+		for i := range 100 {
+			if last = replicated.NewCounter(fmt.Sprint(i)).At(n); last.Value() != 0 {
+				k.T.Errorf("counter %d: got %d, want 0", i, last.Value())
+			}
+		}
+		tables.Of(n).Read(func(*spread.Machine) {
+			for _, field := range []string{"views", "watchers"} {
+				if got := reflect.ValueOf(tables.Of(n)).Elem().FieldByName(field).Len(); got > 0 {
+					k.T.Errorf("got %d %s, want none", got, field)
+				}
+			}
+		})
+		must(k, replicated.NewCounter("99").At(k.Node(2)).Add(2))
+		k.Eventually("node 1 has what node 2 has counted", func() bool { return last.Value() == 2 })
+		if must(k, last.Add(3)); last.Value() != 5 {
+			k.T.Errorf("got %d, want 5", last.Value())
+		}
+	})
+}
+
 // TestSetsThatAreReadLate: a node that has used no set so far finds each with its own elements.
 func TestSetsThatAreReadLate(t *testing.T) {
 	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
