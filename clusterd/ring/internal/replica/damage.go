@@ -84,7 +84,7 @@ func (m *Machine) scrub() {
 			continue
 		}
 		var sum uint64
-		for place, e := range r.leaf(leaf) {
+		for place, e := range r.piece(leaf, nil, nil) {
 			sum += mix(hashOf(place), sumOf(e))
 		}
 		m.verify(r, leaf, sum)

@@ -94,9 +94,13 @@ func (r *keyRange) all() iter.Seq2[string, *ringpb.Entry] {
 	return r.rows.between(r.leafPlace(0), r.leafPlace(leaves), false)
 }
 
-// leaf yields what is in a leaf.
-func (r *keyRange) leaf(id int) iter.Seq2[string, *ringpb.Entry] {
-	return r.rows.between(r.leafPlace(id), r.leafPlace(id+1), false)
+// piece yields what a leaf has from one place up to another. An empty one is no bound.
+func (r *keyRange) piece(leaf int, from, to []byte) iter.Seq2[string, *ringpb.Entry] {
+	end := r.leafPlace(leaf + 1)
+	if len(to) > 0 {
+		end = min(end, string(to))
+	}
+	return r.rows.between(max(r.leafPlace(leaf), string(from)), end, false)
 }
 
 // merge takes an entry in unless what is held has all of it, and returns what is held then.

@@ -23,8 +23,9 @@ type pull struct {
 	from    string
 	left    bool // from a store that has lost the range
 	sums    *ringpb.Sums
-	next    int // leaf
-	asked   []uint32
+	next    int    // leaf
+	place   string // where to go on in it; empty or before the leaf = at its start
+	asked   []*ringpb.Leaf
 	id      uint64 // of the question: a late answer to another one says nothing
 	expires time.Time
 }
@@ -190,24 +191,38 @@ func (m *Machine) endPull(r *keyRange) {
 // fetchLeaves is how many leaves are asked for at a time.
 const fetchLeaves = 16
 
+// fetchBytes is about how much of its own entries a store reads for one question. A partition is
+// in one leaf, whatever its size, so a question may end within a leaf, and the next one goes on there.
+const fetchBytes = 1 << 20
+
 // advance asks for the next leaves that differ. A damaged copy asks for all: the sums may be older
 // than what it has lost.
 func (m *Machine) advance(r *keyRange) {
-	pl, q := r.pull, &ringpb.Fetch{}
-	pl.asked, pl.id = nil, m.rtt.Ask(m.now)
+	pl, q, size := r.pull, &ringpb.Fetch{}, 0
+	pl.id = m.rtt.Ask(m.now)
 	for ; pl.next < leaves && len(q.Leaves) < fetchLeaves; pl.next++ {
 		if r.leafSum(pl.next) == pl.sums.Leaves[pl.next] && !r.state.Damaged && !m.cfg.off.exact {
 			continue
 		}
 		have := &ringpb.Leaf{Leaf: uint32(pl.next)}
-		for place, e := range r.leaf(pl.next) {
+		if pl.place > r.leafPlace(pl.next) {
+			have.From = []byte(pl.place)
+		}
+		for place, e := range r.piece(pl.next, have.From, nil) {
+			if size >= fetchBytes {
+				have.To = []byte(place)
+				break
+			}
+			size += proto.Size(e) + rowBytes
 			have.Keys, have.Sums = append(have.Keys, hashOf(place)), append(have.Sums, sumOf(e))
 			have.Stamps, have.Times = append(have.Stamps, e.Time), append(have.Times, when(e))
 		}
-		pl.asked = append(pl.asked, have.Leaf)
 		q.Leaves = append(q.Leaves, have)
+		if pl.place = string(have.To); pl.place != "" {
+			break
+		}
 	}
-	if len(q.Leaves) == 0 {
+	if pl.asked = q.Leaves; len(q.Leaves) == 0 {
 		m.pulled(r)
 		return
 	}
@@ -230,9 +245,16 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 		for i, k := range l.Keys {
 			theirs[k] = i
 		}
+		first := len(l.From) == 0 // with the first piece all of the leaf is read, and verified
 		whole, sum := true, uint64(0)
-		for place, e := range r.leaf(int(l.Leaf)) {
+		for place, e := range r.piece(int(l.Leaf), l.From, nil) {
 			sum += mix(hashOf(place), sumOf(e))
+			if !whole || len(l.To) > 0 && place >= string(l.To) {
+				if first {
+					continue
+				}
+				break
+			}
 			i, has := theirs[hashOf(place)]
 			delete(theirs, hashOf(place))
 			older := has && e.Time < l.Stamps[i] && l.Times[i] > r.state.Floor && !e.Deleted && e.Merged == nil // for sure
@@ -246,15 +268,18 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 			out.Entries = append(out.Entries, e)
 			size += proto.Size(e)
 		}
-		m.verify(r, int(l.Leaf), sum)
+		if first {
+			m.verify(r, int(l.Leaf), sum)
+		}
+		if !whole {
+			break // it is asked again
+		}
 		for k, i := range theirs { // order: sorted below
 			if l.Times[i] <= r.state.Floor {
 				out.Gone = append(out.Gone, k)
 			}
 		}
-		if whole {
-			out.Leaves++
-		}
+		out.Leaves++
 	}
 	slices.Sort(out.Gone)
 	out.Damaged = r.state.Damaged
@@ -289,7 +314,8 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 		m.dropGone(r, pl, f.Gone)
 	}
 	if int(f.Leaves) < len(pl.asked) {
-		pl.next = int(pl.asked[f.Leaves]) // the rest did not fit
+		rest := pl.asked[f.Leaves] // it did not fit
+		pl.next, pl.place = int(rest.Leaf), string(rest.From)
 	}
 	m.advance(r)
 	return nil
@@ -300,8 +326,8 @@ func (m *Machine) dropGone(r *keyRange, pl *pull, gone []uint64) {
 	if len(gone) == 0 {
 		return
 	}
-	for _, id := range pl.asked {
-		m.dropIf(r, r.leaf(int(id)), func(place string, e *ringpb.Entry) bool {
+	for _, l := range pl.asked {
+		m.dropIf(r, r.piece(int(l.Leaf), l.From, l.To), func(place string, e *ringpb.Entry) bool {
 			_, found := slices.BinarySearch(gone, hashOf(place))
 			return found && when(e) <= pl.sums.Floor
 		})

@@ -2077,6 +2077,8 @@ type Leaf struct {
 	Sums          []uint64               `protobuf:"fixed64,3,rep,packed,name=sums,proto3" json:"sums,omitempty"`
 	Stamps        []int64                `protobuf:"fixed64,4,rep,packed,name=stamps,proto3" json:"stamps,omitempty"`
 	Times         []int64                `protobuf:"fixed64,5,rep,packed,name=times,proto3" json:"times,omitempty"` // when they were written
+	From          []byte                 `protobuf:"bytes,6,opt,name=from,proto3" json:"from,omitempty"`            // the first place of a piece of the leaf; empty = its start
+	To            []byte                 `protobuf:"bytes,7,opt,name=to,proto3" json:"to,omitempty"`                // the first place behind the piece; empty = the end of the leaf
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2142,6 +2144,20 @@ func (x *Leaf) GetStamps() []int64 {
 func (x *Leaf) GetTimes() []int64 {
 	if x != nil {
 		return x.Times
+	}
+	return nil
+}
+
+func (x *Leaf) GetFrom() []byte {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
+func (x *Leaf) GetTo() []byte {
+	if x != nil {
+		return x.To
 	}
 	return nil
 }
@@ -2609,13 +2625,15 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x05clock\x18\x04 \x01(\x10R\x05clock\x12\x10\n" +
 	"\x03sum\x18\x05 \x01(\x06R\x03sum\"4\n" +
 	"\x05Fetch\x12+\n" +
-	"\x06leaves\x18\x01 \x03(\v2\x13.pando.ring.v1.LeafR\x06leaves\"p\n" +
+	"\x06leaves\x18\x01 \x03(\v2\x13.pando.ring.v1.LeafR\x06leaves\"\x94\x01\n" +
 	"\x04Leaf\x12\x12\n" +
 	"\x04leaf\x18\x01 \x01(\rR\x04leaf\x12\x12\n" +
 	"\x04keys\x18\x02 \x03(\x06R\x04keys\x12\x12\n" +
 	"\x04sums\x18\x03 \x03(\x06R\x04sums\x12\x16\n" +
 	"\x06stamps\x18\x04 \x03(\x10R\x06stamps\x12\x14\n" +
-	"\x05times\x18\x05 \x03(\x10R\x05times\"}\n" +
+	"\x05times\x18\x05 \x03(\x10R\x05times\x12\x12\n" +
+	"\x04from\x18\x06 \x01(\fR\x04from\x12\x0e\n" +
+	"\x02to\x18\a \x01(\fR\x02to\"}\n" +
 	"\x05Found\x12.\n" +
 	"\aentries\x18\x01 \x03(\v2\x14.pando.ring.v1.EntryR\aentries\x12\x12\n" +
 	"\x04gone\x18\x02 \x03(\x06R\x04gone\x12\x16\n" +
