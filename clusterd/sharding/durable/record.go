@@ -319,7 +319,7 @@ func (e *entity) due(more []event) bool {
 	if e.kind.every == 0 {
 		return bytes+n*eventCost >= max(state, eventsRoom)
 	}
-	return n >= e.kind.every && bytes >= state
+	return n >= e.kind.every && max(bytes, n) >= state // an event without fields has no bytes
 }
 
 const (
