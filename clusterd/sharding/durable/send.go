@@ -139,14 +139,20 @@ func (o *outbox) confirm(k key, number uint64) (freed int) {
 	if o.lines[k] = line; len(line) == 0 {
 		delete(o.lines, k)
 	}
-	for len(o.order) > 0 {
-		if _, ok := o.gone[o.order[0]]; !ok {
-			break
-		}
-		delete(o.gone, o.order[0])
+	for len(o.order) > 0 && o.forget(o.order[0]) {
 		o.order = o.order[1:]
 	}
+	if 2*len(o.gone) > len(o.order) { // the first may wait for days
+		o.order = slices.DeleteFunc(o.order, o.forget)
+	}
 	return freed
+}
+
+// forget takes a number out of gone, and tells whether it was there.
+func (o *outbox) forget(number uint64) bool {
+	_, ok := o.gone[number]
+	delete(o.gone, number)
+	return ok
 }
 
 // low is the lowest number that no durable entity has confirmed: all below it are. Others
