@@ -13,8 +13,9 @@ import (
 type compaction struct {
 	asked bool      // for a new snapshot, until it is the one to start from
 	again time.Time // not before, since one could not be taken
-	// logged is what the applied entries after the snapshot take.
-	logged int
+	// logged is what the applied entries after the snapshot take, and kept what they took
+	// when the log was last shortened.
+	logged, kept int
 	// live is the size of the state as the shell last said, -1 if it never did, and
 	// held what it was at the last snapshot, -1 until the shell says it; had is that of the
 	// one before, which stays if the last one fails.
@@ -34,7 +35,7 @@ func (g *group) limitLog() {
 		size = max(g.live, 0)
 	}
 	long := g.logged >= max(g.m.cfg.Limits.LogBytes, size)
-	if long && g.m.cfg.Volatile && !g.asked {
+	if long && g.m.cfg.Volatile && !g.asked && !g.pinned() {
 		g.st.compact(g.base(g.applied, size))
 		g.rest()
 	}
@@ -49,6 +50,12 @@ func (g *group) limitLog() {
 	if g.st.before > 2*g.spare(size) && len(g.outs) == 0 && !(g.leads() && g.lagging() < g.st.snap.Index) {
 		g.shorten(g.base(g.st.snap.Index, size)) // what stayed for others has arrived there
 	}
+}
+
+// pinned tells that others may still need the log, and it has grown little since it was last
+// shortened. Another try would read all of it, for little gain.
+func (g *group) pinned() bool {
+	return g.logged < g.kept+g.kept/4 && (len(g.outs) > 0 || g.leads() && g.lagging() < g.applied)
 }
 
 // hollow tells whether most of what the last snapshot has was deleted.
@@ -214,6 +221,7 @@ func (g *group) rest() {
 	for _, e := range g.st.between(from, g.applied) {
 		g.logged += cost(e)
 	}
+	g.kept = g.logged
 	for len(g.confs) > 1 && g.confs[1].index <= from {
 		g.confs = g.confs[1:]
 	}

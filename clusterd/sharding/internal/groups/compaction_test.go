@@ -105,3 +105,29 @@ func TestVolatileLog(t *testing.T) {
 		t.Errorf("after a cut: %d installs and %q", len(tr.node(3).all.Installs), got)
 	}
 }
+
+// TestVolatileLogThatAMemberLacks: each try to shorten a log reads and copies all of it. While a
+// member keeps it long that is not done for every write, and it is short again once that has all.
+func TestVolatileLogThatAMemberLacks(t *testing.T) {
+	const lag, writes = 500, 2000
+	tr := newTestCluster(t, 3, Config{Shards: 1, Volatile: true, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: lag * entryCost}})
+	tr.create(0, 1, 2, 3)
+	tr.run(time.Second)
+	tr.drop = cutOff(3)
+	g, copied, longest := tr.node(1).m.groups[0], 0, 0
+	for range writes {
+		base := g.st.base.Index
+		if tr.write(1, 0, Quorum, ""); g.st.base.Index != base {
+			copied += len(g.st.log)
+		}
+		longest = max(longest, len(g.st.log))
+	}
+	if copied > 5*writes || longest > lag*3/2 {
+		t.Errorf("%d entries were copied, and the log had %d; want at most %d and %d", copied, longest, 5*writes, lag*3/2)
+	}
+	tr.drop = nil
+	tr.run(time.Second)
+	if got := len(g.st.log); got > 20 {
+		t.Errorf("the log has %d entries when all members have them, want at most 20", got)
+	}
+}

@@ -121,7 +121,7 @@ func (g *group) installed(meta SnapshotMeta) {
 	g.st.install(meta)
 	g.applied = meta.Index
 	g.dropped = meta.Index
-	g.logged, g.live, g.held = 0, -1, -1
+	g.logged, g.kept, g.live, g.held = 0, 0, -1, -1
 	g.restore(meta)
 	g.rename()
 	g.m.out.Installs = append(g.m.out.Installs, Install{Shard: g.shard, SnapshotMeta: meta})
