@@ -227,9 +227,8 @@ func (l *lister) page(ask listCall, now time.Time) (*durablepb.Page, error) {
 
 // list takes the entities of a kind as they are.
 func (r *replica) list(kind string) *listing {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
 	l := new(listing)
+	r.mu.RLock()
 	if t := r.kinds[kind]; t != nil {
 		for _, m := range t.slots {
 			for id, rec := range m { // order: sorted below
@@ -237,6 +236,7 @@ func (r *replica) list(kind string) *listing {
 			}
 		}
 	}
+	r.mu.RUnlock() // all shards of the node wait while one commit waits for it
 	slices.SortFunc(l.all, func(a, b Entry) int { return strings.Compare(a.ID, b.ID) })
 	return l
 }
