@@ -49,7 +49,9 @@ func (c *conn) Close() error {
 			c.in.gone, c.in.segments, c.in.size = true, nil, 0
 			c.in.read.stop()
 		})
-		c.forget()
+		c.n.mu.Lock()
+		delete(c.n.conns, c)
+		c.n.mu.Unlock()
 	})
 	return nil
 }
@@ -61,13 +63,10 @@ func (c *conn) CloseWrite() error {
 	return nil
 }
 
-func (c *conn) forget() {
-	c.n.mu.Lock()
-	delete(c.n.conns, c)
-	c.n.mu.Unlock()
-	c.in.link.mu.Lock()
-	delete(c.in.link.halves, c.in) // the reader was the one that a heal would wake
-	c.in.link.mu.Unlock()
+// reset breaks the connection at this end. What is under way is lost.
+func (c *conn) reset() {
+	c.in.update(func() { c.in.readReset = true })
+	c.out.update(func() { c.out.writeReset = true })
 }
 
 func (c *conn) LocalAddr() net.Addr  { return addr(c.from) }

@@ -13,18 +13,16 @@ import (
 // window is how many bytes one direction of a connection holds.
 const window = 64 << 10
 
-// link is one direction between two nodes. Who changes it wakes its halves afterwards.
+// link is one direction between two nodes. Who changes it wakes its connections afterwards.
 type link struct {
 	cut   atomic.Bool
 	delay atomic.Int64 // nanoseconds
-
-	mu     sync.Mutex
-	halves map[*half]struct{}
 }
 
 // half is one direction of a connection. Reader and writer wait for its changes.
 type half struct {
-	link *link
+	link *link // from the writer to the reader
+	back *link // by which the writer learns that the reader is gone
 
 	mu       sync.Mutex
 	changed  sync.Cond // with mu
@@ -34,8 +32,11 @@ type half struct {
 	read     deadline // of the reader
 	write    deadline // of the writer
 	closed   bool     // by the writer, or by both ends
-	broken   bool
-	gone     bool // the reader has closed
+	gone     bool     // the reader has closed
+
+	// The connection was reset at the reader's end, or at the writer's. The other end learns
+	// of it only over a link that is not cut.
+	readReset, writeReset bool
 }
 
 type segment struct {
@@ -44,12 +45,9 @@ type segment struct {
 	due  time.Time // zero = at once
 }
 
-func newHalf(l *link) *half {
-	h := &half{link: l}
+func newHalf(l, back *link) *half {
+	h := &half{link: l, back: back}
 	h.changed.L = &h.mu
-	l.mu.Lock()
-	l.halves[h] = struct{}{}
-	l.mu.Unlock()
 	return h
 }
 
@@ -62,8 +60,6 @@ func (h *half) update(change func()) {
 	h.changed.Broadcast()
 }
 
-func (h *half) reset() { h.update(func() { h.broken, h.segments, h.size = true, nil, 0 }) }
-
 // take copies what has arrived, and waits until something has.
 func (h *half) take(p []byte) (int, error) {
 	h.mu.Lock()
@@ -74,7 +70,7 @@ func (h *half) take(p []byte) (int, error) {
 			return 0, net.ErrClosed
 		case h.read.isOver():
 			return 0, os.ErrDeadlineExceeded
-		case h.broken:
+		case h.readReset, h.writeReset && !h.link.cut.Load():
 			return 0, syscall.ECONNRESET
 		case h.link.cut.Load():
 			h.wait(&h.read, time.Time{})
@@ -117,9 +113,9 @@ func (h *half) put(p []byte) (total int, err error) {
 			return total, net.ErrClosed
 		case h.write.isOver():
 			return total, os.ErrDeadlineExceeded
-		case h.broken:
+		case h.writeReset, h.readReset && !h.back.cut.Load():
 			return total, syscall.ECONNRESET
-		case h.gone:
+		case h.gone && !h.back.cut.Load():
 			return total, syscall.EPIPE
 		case h.size == window:
 			h.wait(&h.write, time.Time{})

@@ -245,3 +245,36 @@ func TestKill(t *testing.T) {
 		}
 	})
 }
+
+// TestCutHidesTheEndOfThePeer: whoever is behind a cut learns only after it has healed that
+// the other end was killed, or has closed.
+func TestCutHidesTheEndOfThePeer(t *testing.T) {
+	for name, end := range map[string]func(*memnet.Network, net.Conn){
+		"killed": func(n *memnet.Network, _ net.Conn) { n.Kill("b:1") },
+		"closed": func(_ *memnet.Network, b net.Conn) { b.Close() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n, a, b := pipe(t)
+				n.Cut("a:1", "b:1")
+				end(n, b)
+				a.SetReadDeadline(time.Now().Add(time.Second))
+				if _, err := a.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
+					t.Errorf("read during the cut: got %v, want silence", err)
+				}
+				if _, err := b.Read(make([]byte, 1)); err == nil {
+					t.Error("the end that is gone still reads")
+				}
+				time.AfterFunc(time.Second, func() { n.Heal("a:1", "b:1") })
+				began := time.Now()
+				if _, err := a.Write(make([]byte, 1<<20)); err == nil || time.Since(began) != time.Second {
+					t.Errorf("write: got %v after %v, want an error when the cut heals", err, time.Since(began))
+				}
+				a.SetReadDeadline(time.Time{})
+				if _, err := a.Read(make([]byte, 1)); err == nil {
+					t.Error("read after the cut: got bytes, want an error")
+				}
+			})
+		})
+	}
+}

@@ -2,10 +2,8 @@ package memnet
 
 import (
 	"context"
-	"maps"
 	"net"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -101,7 +99,7 @@ func (n *Network) connect(from, address string) (*listener, *conn, chan struct{}
 	if l == nil {
 		return nil, nil, nil, opError("dial", address, os.NewSyscallError("connect", syscall.ECONNREFUSED))
 	}
-	return l, newConn(n, from, to, newHalf(back), newHalf(out)), nil, nil
+	return l, newConn(n, from, to, newHalf(back, out), newHalf(out, back)), nil, nil
 }
 
 func (n *Network) enqueue(ctx context.Context, l *listener, c *conn) (net.Conn, error) {
@@ -127,7 +125,7 @@ func (n *Network) enqueue(ctx context.Context, l *listener, c *conn) (net.Conn, 
 func (n *Network) link(from, to string) *link {
 	p := pair{from, to}
 	if n.links[p] == nil {
-		n.links[p] = &link{halves: make(map[*half]struct{})}
+		n.links[p] = new(link)
 	}
 	return n.links[p]
 }
@@ -158,13 +156,12 @@ func (n *Network) Slow(from, to string, d time.Duration) {
 func (n *Network) set(from, to string, change func(*link)) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	l := n.link(from, to)
-	change(l)
-	l.mu.Lock()
-	halves := slices.Collect(maps.Keys(l.halves))
-	l.mu.Unlock()
-	for _, h := range halves {
-		h.wake()
+	change(n.link(from, to))
+	for c := range n.conns {
+		if c.from == to && c.to == from { // the end that the link leads to
+			c.in.wake()
+			c.out.wake()
+		}
 	}
 	close(n.changed)
 	n.changed = make(chan struct{})
@@ -176,7 +173,8 @@ func (n *Network) Reset(a, b string) {
 	n.reset(func(c *conn) bool { return c.from == a && c.to == b || c.from == b && c.to == a })
 }
 
-// Kill closes the listener at address and resets all connections of that node.
+// Kill closes the listener at address and resets all connections of that node. A peer
+// behind a cut learns of it when the cut heals.
 func (n *Network) Kill(address string) {
 	n.mu.Lock()
 	l := n.listeners[address]
@@ -184,7 +182,7 @@ func (n *Network) Kill(address string) {
 	if l != nil {
 		l.Close()
 	}
-	n.reset(func(c *conn) bool { return c.from == address || c.to == address })
+	n.reset(func(c *conn) bool { return c.from == address })
 }
 
 func (n *Network) reset(which func(*conn) bool) {
@@ -192,8 +190,7 @@ func (n *Network) reset(which func(*conn) bool) {
 	defer n.mu.Unlock()
 	for c := range n.conns {
 		if which(c) {
-			c.in.reset()
-			c.out.reset()
+			c.reset()
 		}
 	}
 }
