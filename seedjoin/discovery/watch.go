@@ -86,7 +86,7 @@ type watch struct {
 	cfg     Config
 	changed func(List)
 	now     List
-	since   time.Time // when the list last changed
+	since   time.Time // when the list last changed, or was seen again after a failure
 	fails   int       // in a row
 	told    string    // the failure that was logged last
 }
@@ -101,7 +101,7 @@ func (w *watch) look(ctx context.Context) time.Duration {
 		return w.failed(err)
 	case w.fails > 0:
 		w.cfg.Logger.Info("discovery works again", "contacts", len(found))
-		w.fails, w.told = 0, ""
+		w.fails, w.told, w.since = 0, "", time.Now()
 		w.cfg.Failed(nil)
 	}
 	w.take(found)
@@ -160,7 +160,6 @@ func (w *watch) failed(err error) time.Duration {
 	first := min(w.cfg.Backoff, maxBackoff) // or the shift overflows
 	pause := min(first<<min(w.fails, 10), maxBackoff)
 	w.fails++
-	w.since = time.Now()
 	return jitter(pause)
 }
 

@@ -264,3 +264,22 @@ func FuzzTidy(f *testing.F) {
 		}
 	})
 }
+
+// The pause after a failure does not count for the margin: nobody has seen the list meanwhile.
+func TestMarginBeginsAgainAfterAFailure(t *testing.T) {
+	watched(t, Config{Backoff: 20 * time.Second}, func(s *script, got func() []string) {
+		s.set(nil, "a:1")
+		for len(got()) == 0 {
+			time.Sleep(100 * time.Millisecond)
+		}
+		s.set(errors.New("no answer"))
+		time.Sleep(2 * time.Second)
+		s.set(nil, "a:1")
+		for looks := len(s.asked()); len(s.asked()) == looks; {
+			time.Sleep(100 * time.Millisecond)
+		}
+		wantLists(t, "seen once more", got())
+		time.Sleep(7 * time.Second)
+		wantLists(t, "after the margin", got(), "[a:1] true")
+	})
+}
