@@ -172,3 +172,41 @@ type reporting struct {
 }
 
 func (r *reporting) Errorf(format string, args ...any) { r.text += fmt.Sprintf(format, args...) }
+
+// A message that embeds a ref has its methods, and is more than the ref.
+func TestMessageThatEmbedsARef(t *testing.T) {
+	type join struct {
+		actor.Ref[string]
+		name string
+	}
+	Run(t, func(k *Kit) {
+		p, guest := NewProbe[join](k), NewProbe[string](k).Ref()
+		p.Ref().Tell(join{guest, "ada"})
+		p.Want(join{guest, "ada"})
+		p.Ref().Tell(join{guest, "ada"})
+		if failure(k, func() { p.Want(join{guest, "bob"}) }) == "" {
+			k.Error("Want took ada for bob")
+		}
+	})
+}
+
+// What comes at the last moment of Patience is in time, whichever timer fires first.
+func TestAtTheEndOfPatience(t *testing.T) {
+	Run(t, func(k *Kit) {
+		p := NewProbe[string](k)
+		slow := Spawn(k, actor.Func(func(c *actor.Context[string], m string) error {
+			time.Sleep(Patience)
+			p.Ref().Tell(m)
+			c.Reply(m)
+			return nil
+		}))
+		for range 50 {
+			slow.Tell("told")
+			p.Want("told")
+			Ask[string](k, slow.With("asked"))
+			p.Want("asked")
+		}
+		slow.Tell("last")
+		k.Stop(slow)
+	})
+}

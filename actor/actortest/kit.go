@@ -16,6 +16,10 @@ import (
 // Patience is how long expectations wait, in virtual time.
 const Patience = 3 * time.Second
 
+// limit is when an expectation fails. It lies behind Patience, since of two timers that are due
+// at one moment either may fire first.
+const limit = Patience + time.Nanosecond
+
 // closeTimeout is how long actors may take to stop at the end, in virtual time.
 const closeTimeout = time.Minute
 
@@ -133,7 +137,7 @@ func Spawn[M any](k *Kit, new func() actor.Behavior[M], opts ...actor.SpawnOptio
 // Patience, or another one than an R; actor.Ask is for answers that are errors.
 func Ask[R any](k *Kit, e actor.Envelope) R {
 	k.Helper()
-	ctx, cancel := context.WithTimeout(k.Context(), Patience)
+	ctx, cancel := context.WithTimeout(k.Context(), limit)
 	defer cancel()
 	r, err := actor.Ask[R](ctx, e)
 	if err != nil {
@@ -146,7 +150,7 @@ func Ask[R any](k *Kit, e actor.Envelope) R {
 // test fails if that takes longer than Patience.
 func (k *Kit) Stop(who actor.Addressable) {
 	k.Helper()
-	ctx, cancel := context.WithTimeout(k.Context(), Patience)
+	ctx, cancel := context.WithTimeout(k.Context(), limit)
 	defer cancel()
 	if err := actor.Stop(ctx, who); err != nil {
 		k.Fatalf("Stop: %v", err)

@@ -116,7 +116,7 @@ func (p *Probe[M]) WantTerminated(who actor.Addressable) actor.Gone {
 		p.Watch(who)
 	}
 	var gone actor.Gone
-	if !p.in.await(Patience, func() (ok bool) { gone, ok = p.in.popGone(text(who)); return ok }) {
+	if !p.in.await(limit, func() (ok bool) { gone, ok = p.in.popGone(text(who)); return ok }) {
 		p.k.Fatalf("WantTerminated: %s lives on after %v%s", text(who), Patience, p.queued())
 	}
 	return gone
@@ -131,7 +131,7 @@ func (p *Probe[M]) Fail(err error) { p.last.Fail(err) }
 // take waits for a message for up to Patience.
 func (p *Probe[M]) take() (M, bool) {
 	var m received[M]
-	came := p.in.await(Patience, func() (ok bool) { m, ok = p.in.pop(); return ok })
+	came := p.in.await(limit, func() (ok bool) { m, ok = p.in.pop(); return ok })
 	if came {
 		p.last = m.asker
 	}

@@ -41,12 +41,14 @@ func (r *recorder[M]) Terminated(_ *actor.Context[any], who actor.Gone) error {
 func comparing() cmp.Options {
 	return cmp.Options{
 		cmp.Exporter(func(reflect.Type) bool { return true }),
-		cmp.Comparer(func(a, b actor.Addressable) bool {
-			if a == nil || b == nil {
-				return a == nil && b == nil
-			}
-			return text(a) == text(b)
-		}),
+		cmp.FilterValues(
+			func(a, b actor.Addressable) bool { return isRef(a) && isRef(b) },
+			cmp.Comparer(func(a, b actor.Addressable) bool { return text(a) == text(b) })),
 		protocmp.Transform(),
 	}
+}
+
+// isRef is false for a message that only embeds a ref: its other fields count too.
+func isRef(a actor.Addressable) bool {
+	return a != nil && reflect.TypeOf(a).PkgPath() == reflect.TypeFor[actor.Addressable]().PkgPath()
 }
