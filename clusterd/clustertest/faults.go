@@ -91,17 +91,16 @@ func (k *Kit) Slow(a, b int, d time.Duration) {
 func (k *Kit) Kill(i int) {
 	k.T.Helper()
 	n := k.at(i)
-	if n.down || n.node == nil {
+	if n.down.Load() || n.node == nil {
 		return
 	}
-	n.down = true
+	n.down.Store(true)
 	k.net.Kill(n.address)
 	close(n.killed)
 	n.gate.Open()
-	<-n.node.Done()
-	n.pool.Close() // last: a node that ends still stops its actors
 	n.frozen = false
 	k.relinkAll(i)
+	<-n.node.Done()
 }
 
 // Restart starts a node that was killed, or that has left or was removed, at
@@ -118,7 +117,7 @@ func (k *Kit) Restart(i int) {
 func (k *Kit) Freeze(i int) {
 	k.T.Helper()
 	n := k.at(i)
-	if n.down {
+	if n.down.Load() {
 		return
 	}
 	n.gate.Close()

@@ -5,6 +5,8 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -37,8 +39,7 @@ type node struct {
 	node    *clusterd.Node
 	killed  chan struct{}
 	gate    *harness.Gate
-	pool    *mailbox.Pool
-	down    bool
+	down    atomic.Bool // read by the node's dials too
 	frozen  bool
 }
 
@@ -92,14 +93,16 @@ func (k *Kit) start(i int) {
 	n := k.at(i)
 	cfg := k.config(i)
 	n.address = cfg.Listen
-	n.killed, n.gate, n.pool = make(chan struct{}), &harness.Gate{}, mailbox.NewPool(0, 0)
-	n.down, n.frozen = false, false
+	n.killed, n.gate = make(chan struct{}), &harness.Gate{}
+	n.down.Store(false)
+	pool := mailbox.NewPool(0, 0)
+	k.T.Cleanup(pool.Close) // not before: it waits for handlers, which the test may hold
 	cfg.Harness = harness.Node{
 		Listen:     k.net.Listen,
-		Dial:       k.net.Dialer(n.address),
+		Dial:       k.dialer(n),
 		Killed:     n.killed,
 		Gate:       n.gate,
-		Dispatcher: &harness.Dispatcher{Gate: n.gate, Over: n.pool},
+		Dispatcher: &harness.Dispatcher{Gate: n.gate, Over: pool},
 		Small:      true,
 		Protocol:   cfg.Harness.Protocol,
 	}
@@ -108,6 +111,22 @@ func (k *Kit) start(i int) {
 		k.T.Fatalf("node %d: %v", i, err)
 	}
 	n.node = started
+}
+
+// dialer is how a node dials until it is killed. Its code runs on while it ends, and would
+// connect again.
+func (k *Kit) dialer(n *node) func(context.Context, string) (net.Conn, error) {
+	return func(ctx context.Context, address string) (net.Conn, error) {
+		if n.down.Load() {
+			return nil, net.ErrClosed
+		}
+		conn, err := k.net.Dial(ctx, n.address, address)
+		if err == nil && n.down.Load() { // killed meanwhile
+			conn.Close()
+			return nil, net.ErrClosed
+		}
+		return conn, err
+	}
 }
 
 // close kills what still runs.

@@ -79,7 +79,7 @@ func (k *Kit) Up(i int) []string {
 func (k *Kit) describe() string {
 	var b strings.Builder
 	for i, n := range k.nodes {
-		if n.down {
+		if n.down.Load() {
 			fmt.Fprintf(&b, "node %d: not running\n", i+1)
 			continue
 		}
