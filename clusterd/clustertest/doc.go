@@ -28,8 +28,8 @@
 //
 // Bytes are not lost one by one: a link is whole, slow, or silent, as a TCP
 // connection sees it. A killed node's actors are stopped, so their stop hooks
-// run, which kill -9 would not do. A handler that is busy finishes, and Kill waits
-// five seconds for it; nothing that it sends leaves the node. A frozen node is held
-// between two messages; a handler that is busy at that moment finishes. What
-// protoactor itself logs is not to be seen.
+// run, which kill -9 would not do. Until their turn to stop has come they may
+// handle more messages, and Kill waits five seconds for a busy one; nothing that
+// they send leaves the node. A frozen node is held between two messages; a handler
+// that is busy at that moment finishes. What protoactor itself logs is not to be seen.
 package clustertest

@@ -97,6 +97,11 @@ func (k *Kit) Kill(i int) {
 	n.down.Store(true)
 	k.net.Kill(n.address)
 	close(n.killed)
+	if n.frozen { // or its actors would handle what waits for them as soon as the gate opens
+		over, cancel := context.WithCancel(context.Background())
+		cancel()
+		_ = n.node.System().Close(over) // only begins it: the node waits for the rest
+	}
 	n.gate.Open()
 	n.frozen = false
 	k.relinkAll(i)

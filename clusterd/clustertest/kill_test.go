@@ -90,3 +90,36 @@ func TestKillInTheMiddleOfAHandler(t *testing.T) {
 		k.Settle()
 	})
 }
+
+// TestKillOfAFrozenNodeLosesItsMailboxes: what waited while a node was frozen is never handled.
+func TestKillOfAFrozenNodeLosesItsMailboxes(t *testing.T) {
+	var actors, entities atomic.Int32
+	counter := actor.NewKind("counter", func(string) actor.Behavior[*wrapperspb.StringValue] {
+		return worker(func() { entities.Add(1) })
+	})
+	hosts := func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{sharding.Host(counter)}}
+	}
+	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+		k.Settle()
+		id := "a"
+		for sharding.Home(k.Node(1), "counter", id) != k.Address(1) {
+			id += "a"
+		}
+		plain, entity := spawn(k, 1, func() { actors.Add(1) }), sharding.Ref(k.Node(1), counter, id)
+		for i := range 100 {
+			plain.Tell(wrapperspb.String("work"))
+			entity.Tell(wrapperspb.String("work"))
+			if i == 0 {
+				time.Sleep(time.Second)
+				k.Freeze(1)
+			}
+		}
+		began := time.Now()
+		k.Kill(1)
+		if actors.Load() != 1 || entities.Load() != 1 || time.Since(began) > time.Second {
+			k.T.Errorf("the actor has handled %d messages and the entity %d after %v, want one each from before the freeze",
+				actors.Load(), entities.Load(), time.Since(began))
+		}
+	})
+}
