@@ -138,6 +138,9 @@ func anyBytes(t *testing.T, open func() reliable.Queue) {
 		}
 	}
 	_, s := opened(t, open)
+	if len(s.Unconfirmed) != len(all) {
+		t.Fatalf("unconfirmed: got %d, want %d, of which the first is empty", len(s.Unconfirmed), len(all))
+	}
 	for i, want := range all {
 		if got := string(s.Unconfirmed[i]); got != want {
 			t.Errorf("message %d: got %.20q, want %.20q", i+1, got, want)
@@ -151,6 +154,9 @@ func goOn(t *testing.T, open func() reliable.Queue) {
 	confirm(t, q, 5)
 	q, _ = opened(t, open)
 	appendAll(t, q, 6, 8)
-	_, s := opened(t, open)
+	q, s := opened(t, open)
 	wantState(t, s, 5, 8)
+	appendAll(t, q, 9, 10) // behind what an earlier incarnation has left unconfirmed
+	_, s = opened(t, open)
+	wantState(t, s, 5, 10)
 }

@@ -25,6 +25,7 @@ type Open func(t *testing.T) (s store.Store, again func() store.Store)
 func Run(t *testing.T, open Open) {
 	t.Run("order", func(t *testing.T) { testOrder(t, open) })
 	t.Run("ranges", func(t *testing.T) { testRanges(t, open) })
+	t.Run("bytes", func(t *testing.T) { testBytes(t, open) })
 	t.Run("values", func(t *testing.T) { testValues(t, open) })
 	t.Run("again", func(t *testing.T) { testAgain(t, open) })
 	t.Run("model", func(t *testing.T) { testModel(t, open) })
@@ -106,6 +107,16 @@ func testRanges(t *testing.T, open Open) {
 	want(t, "to the end", dump(t, s, "", ""), "key 00=0 key 02=2 key 05=new key 17=17 ")
 	apply(t, s, put("x=1"), store.DeleteRange(nil, nil), put("y=2"))
 	want(t, "everything", dump(t, s, "", ""), "y=2 ")
+}
+
+// testBytes takes keys and values that are no text, as those of durable entities are.
+func testBytes(t *testing.T, open Open) {
+	s, again := open(t)
+	apply(t, s, put("\xff=\xfe"), put("a\x00=\x00"), put("\x80=1"), put("a=2"), put("A=3"), put("\x00=4"))
+	apply(t, s, store.Delete([]byte("a")))
+	s = again()
+	defer closed(t, s)
+	want(t, "all", dump(t, s, "", ""), "\x00=4 A=3 a\x00=\x00 \x80=1 \xff=\xfe ")
 }
 
 func testValues(t *testing.T, open Open) {
