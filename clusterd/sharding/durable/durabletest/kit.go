@@ -15,7 +15,7 @@
 // A Kit is an [actortest.Kit]: its Ask, its probes and its rules of time serve here too.
 // Answers, states, timers and what entities send each other are as on a node; no cluster,
 // no copies and no disk are there. For these take package clustertest. An answer that
-// could not travel between nodes fails the ask.
+// could not travel between nodes fails the ask; its size is not checked.
 package durabletest
 
 import (
