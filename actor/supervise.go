@@ -179,7 +179,11 @@ func (c *core) escalate(x *extra, f Fault, reason, msg any) {
 	}
 	m := &pa.Failure{Who: c.self(), Reason: reason, RestartStats: x.rs, Message: msg}
 	c.sup.undecided.Store(m)
-	c.sys.sendSystem(c.parent, m)
+	defer func() { // the supervisor may end the goroutine
+		if c.sup.undecided.Load() == m { // else they would pile up at a parent that waits
+			c.sys.sendSystem(c.parent, m)
+		}
+	}()
 	c.superviseItself()
 }
 

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+	"weak"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"github.com/google/go-cmp/cmp"
@@ -910,6 +911,61 @@ func TestParentStopsAFailingChild(t *testing.T) {
 					})
 					time.Sleep(time.Minute)
 					d.want(t, test.want...)
+				})
+			})
+		}
+	}
+}
+
+// TestFailuresDoNotPileUpAtAWaitingParent: a child may fail without end while its parent waits
+// in Stop. The parent's mailbox keeps nothing of what the child has decided.
+func TestFailuresDoNotPileUpAtAWaitingParent(t *testing.T) {
+	resume := actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Resume() })
+	synctest.Test(t, func(t *testing.T) {
+		in(spawn(t, newSystem(t, actor.Config{}), "", doer), func(c *actor.Context[any]) {
+			kid := spawnChronicler(t, c, &diary{}, actor.WithSupervisor(resume))
+			in(kid, func(*actor.Context[any]) { time.Sleep(time.Second) })
+			var sent []weak.Pointer[actor.Failure]
+			for range 100 {
+				err := &actor.Failure{Text: "boom"}
+				sent = append(sent, weak.Make(err))
+				kid.Tell(err)
+			}
+			in(kid, func(*actor.Context[any]) {
+				runtime.GC()
+				kept := slices.DeleteFunc(sent, func(p weak.Pointer[actor.Failure]) bool { return p.Value() == nil })
+				if len(kept) > 10 {
+					t.Errorf("%d of 100 failures are kept, want the last few", len(kept))
+				}
+			})
+			if err := actor.Stop(soon(t), kid); err != nil {
+				t.Error(err)
+			}
+		})
+		time.Sleep(time.Minute)
+	})
+}
+
+// TestSupervisorFailsDuringStop: the child, which asks it itself then, ends as if the parent had asked.
+func TestSupervisorFailsDuringStop(t *testing.T) {
+	ways := map[string]func(){"panic": func() { panic("no") }, "goexit": runtime.Goexit}
+	for how, childFails := range ways {
+		for name, supervisorFails := range ways {
+			t.Run(how+", then "+name, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					faulty := actor.SupervisorFunc(func(actor.Fault) actor.Decision { supervisorFails(); return actor.Resume() })
+					d := &diary{}
+					in(spawn(t, newSystem(t, actor.Config{}), "", doer), func(c *actor.Context[any]) {
+						kid := spawnChronicler(t, c, d, actor.WithSupervisor(faulty))
+						in(kid, func(*actor.Context[any]) { time.Sleep(time.Second) })
+						in(kid, func(*actor.Context[any]) { childFails() })
+						go func() {
+							if err := actor.Stop(soon(t), kid); err != nil {
+								t.Error(err)
+							}
+						}()
+					})
+					time.Sleep(time.Minute)
 				})
 			})
 		}
