@@ -227,3 +227,31 @@ func TestShrinkAfterOneThatFailed(t *testing.T) {
 		t.Error("the file was not replaced")
 	}
 }
+
+// TestShrinkTakesNoDraftOfAnother: a store whose folder was moved has begun a draft at the path of
+// this one's, which must not get the name of this one's file.
+func TestShrinkTakesNoDraftOfAnother(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("a file that is in use cannot be deleted")
+	}
+	s := reopen(t, t.TempDir())
+	put(t, s, "k", "v")
+	s.trail = new(trail)
+	next, err := openFile(s.path()+draft, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(s.copyTo(&next), os.Remove(s.path()+draft)); err != nil {
+		t.Fatal(err)
+	}
+	overwrite(t, s.path()+draft, nil)
+	if s.replace(next) != nil {
+		_ = next.db.Close() // as shrink does
+	}
+	closeStore(t, s)
+	s = reopen(t, s.dir)
+	defer closeStore(t, s)
+	if got := count(t, s); got != 1 {
+		t.Errorf("got %d keys, want 1", got)
+	}
+}

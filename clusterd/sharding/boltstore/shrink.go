@@ -123,8 +123,8 @@ func (s *Store) replace(next file) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.isAt(s.path()) {
-		return errGone // what has the name may be another store
+	if !s.isAt(s.path()) || !next.isAt(s.path()+draft) {
+		return errGone // what has the name may be of another store
 	}
 	if err := os.Rename(s.path()+draft, s.path()); err != nil {
 		return err
