@@ -63,7 +63,7 @@ type Client struct {
 	// Owned by who greets: Connect, then follow.
 	others  []string // the members that can take the gateway's place
 	beyond  []string // while the gateway reaches no quorum: those that may
-	left    []string // the gateways that did not stay, since the last one that did
+	left    []string // the gateways that did not stay, as long as the present one names them
 	sought  int      // how many of these were asked
 	silence int      // how many did not answer since; it is logged when it has doubled
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -71,6 +72,44 @@ func TestAllGatewaysLeave(t *testing.T) {
 			k.T.Errorf("two seconds at rest took %d bytes, want less than 2000", got)
 		}
 		hears("still", 1)
+	})
+}
+
+// TestGatewayThatLeftIsBack: a client turns to it again before the other, which leaves too, has ended.
+func TestGatewayThatLeftIsBack(t *testing.T) {
+	patient := func(i int) clusterd.Config {
+		cfg := nodes(i)
+		cfg.LeaveTimeout = time.Minute
+		return cfg
+	}
+	clustertest.Run(t, 2, patient, func(k *clustertest.Kit) {
+		k.Settle()
+		var sent atomic.Int64 // to the second
+		dial := outside(k)
+		c := connectOver(k, func(ctx context.Context, address string) (net.Conn, error) {
+			conn, err := dial(ctx, address)
+			if err == nil && address == k.Address(2) {
+				conn = wire{conn, &sent}
+			}
+			return conn, err
+		}, "", 1)
+		defer c.Close()
+		var leaving sync.WaitGroup
+		defer leaving.Wait()
+		drained, second := make(chan struct{}), k.Node(2)
+		defer close(drained)
+		second.OnLeave(clusterd.BeforeLeave, "drain", func(context.Context) error { <-drained; return nil })
+		k.Node(1).OnLeave(clusterd.BeforeLeave, "drain", func(context.Context) error { time.Sleep(2 * time.Second); return nil })
+		leaving.Go(func() { _ = second.Close() }) // it may have nobody to hand over to
+		must(k, k.Node(1).Close())
+		time.Sleep(time.Second)
+		k.Restart(1)
+		time.Sleep(3 * time.Second)
+		before := sent.Load()
+		_, err := actor.Ask[text](k.T.Context(), echo.Ref(c.System(), "e").With(wrapperspb.String(strings.Repeat("x", 10_000))))
+		if must(k, err); sent.Load()-before >= 10_000 {
+			k.T.Error("the question went through the gateway that leaves")
+		}
 	})
 }
 

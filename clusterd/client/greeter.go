@@ -131,8 +131,9 @@ func (c *Client) greet(ctx context.Context) error {
 }
 
 // moveOn leaves a gateway that does not stay, but not for one that has just said the same: those
-// that leave at one time name each other.
+// that leave at one time name each other. One that is named again after a while has started anew.
 func (c *Client) moveOn(ctx context.Context, answer welcome) {
+	c.left = slices.DeleteFunc(c.left, func(a string) bool { return !slices.Contains(answer.Nodes, a) })
 	others := slices.DeleteFunc(slices.Clone(answer.Nodes), func(a string) bool { return slices.Contains(c.left, a) })
 	if len(others) > 0 {
 		c.left = append(c.left, answer.Self)
