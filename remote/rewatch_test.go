@@ -121,7 +121,8 @@ func TestWatchByTwoRefs(t *testing.T) {
 
 // TestWatchRenewedForASuccessor: the Terminated of a watch that was taken back does not end the next.
 func TestWatchRenewedForASuccessor(t *testing.T) {
-	for where, delay := range map[string]time.Duration{"on the wire": 2 * time.Second, "in the mailbox": 0} {
+	// The delay is longer than the second before the new watch, and shorter than DialTimeout.
+	for where, delay := range map[string]time.Duration{"on the wire": 1500 * time.Millisecond, "in the mailbox": 0} {
 		for _, successor := range []bool{true, false} {
 			t.Run(fmt.Sprint(where, ", successor: ", successor), func(t *testing.T) {
 				members(t, func(t *testing.T, n *memnet.Network, a, b member) {
