@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -23,7 +22,7 @@ func (s *Sim) Calm(ids ...int) error {
 	if len(s.cuts)+len(s.holdups) == 0 {
 		for _, n := range s.nodes[1:] {
 			if n.disturbed {
-				n.excusedUntil = s.now + cmp.Or(s.cfg.Timing, engine.Lan()).Found
+				n.excusedUntil = s.now + s.timing().Found
 			}
 			n.disturbed = n.frozen
 		}

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"time"
+
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
@@ -41,6 +43,8 @@ type history struct {
 	holds engine.Inspection
 
 	expelled member.Identity // the cluster that is known to have removed it; zero = none
+	leased   time.Duration   // when it was last seen with a lease
+	waited   bool            // it went without one for T_giveup before that
 }
 
 // sighting is the newest that an incarnation knew of an address.

@@ -24,6 +24,8 @@ import (
 // in a view that the next owner knows to be active, the next owner takes it, as
 // the leader would issue its token again. A name may have several claimants but
 // never two with a valid lease.
+//
+// Both hold across a succession: see [Sim.checkSuccession].
 
 // names is how many hosted names each cluster has.
 const names = 3
@@ -41,6 +43,7 @@ func (s *Sim) checkLeases(n *node, moved bool) {
 	if id.IsZero() {
 		return
 	}
+	s.noteLease(n)
 	if moved {
 		s.expel(n, id)
 		s.place(n, id)
@@ -74,6 +77,14 @@ func (s *Sim) expel(n *node, id member.Identity) {
 		return
 	}
 	s.law.activeAt[id] = active.Number
+	if former, ok := s.law.succeeds[id]; ok && active.Number >= s.law.born[id] {
+		for _, o := range s.live(nil) {
+			if o.seen.holds.Identity == former { // it was left behind
+				o.seen.expelled, s.law.expelled[incarnation{former, o.self}] = former, n.id
+				s.checkExpelled(o)
+			}
+		}
+	}
 	for who, number := range s.law.removed { // order: each is looked at by itself, and a failure ends the run
 		if _, known := s.law.expelled[who]; known || who.id != id || number > active.Number {
 			continue
@@ -130,6 +141,11 @@ func (s *Sim) place(n *node, id member.Identity) {
 
 // firstViewWith returns the number of the first decided view that lists who.
 func (s *Sim) firstViewWith(id member.Identity, who member.Node) uint64 {
+	if former, ok := s.law.succeeds[id]; ok {
+		if number := s.firstViewWith(former, who); number != 0 {
+			return number
+		}
+	}
 	if c := s.law.chains[id]; c != nil {
 		for _, v := range c.views {
 			if holds(v, who) {
@@ -143,7 +159,7 @@ func (s *Sim) firstViewWith(id member.Identity, who member.Node) uint64 {
 func (s *Sim) checkClaims(id member.Identity, i int, list []claim) {
 	var holders []string
 	for _, c := range list {
-		if n := s.node(idOf(c.who.Address)); n.self == c.who && n.seen.holds.Identity == id && s.lease(n) {
+		if n := s.node(idOf(c.who.Address)); n.self == c.who && s.law.claims[n.seen.holds.Identity] == s.law.claims[id] && s.lease(n) {
 			holders = append(holders, name(n.id))
 		}
 	}

@@ -1,13 +1,11 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 )
@@ -168,10 +166,15 @@ func (s *Sim) HealBetween(a, b []int) {
 	}
 }
 
+// aftermath is for how long a fault of the network excuses a second cluster after it has ended.
+const aftermath = 10 * time.Second
+
 // excuse lets what a cut began end in a second cluster for a while, and in the
 // removal of who had a broken link for long.
 func (s *Sim) excuse() {
-	s.excused = s.now + 10*time.Second
+	for p := range s.cuts { // order: all get the same
+		s.node(p.from).cutUntil, s.node(p.to).cutUntil = s.now+aftermath, s.now+aftermath
+	}
 	for _, n := range s.nodes[1:] {
 		n.disturbed = n.disturbed || s.worn(n)
 	}
@@ -180,7 +183,7 @@ func (s *Sim) excuse() {
 // worn reports whether a link of node n has been broken for so long that one of
 // its ends may be removed, by a clock that is fast.
 func (s *Sim) worn(n *node) bool {
-	mend := cmp.Or(s.cfg.Timing, engine.Lan()).Mend
+	mend := s.timing().Mend
 	if mend == 0 {
 		return false
 	}
@@ -199,6 +202,7 @@ func (s *Sim) SetLink(from, to int, l Link) { s.links[pair{from, to}] = l }
 func (s *Sim) SetLinks(l Link) {
 	s.recordAction("links %v to %v, loss %g, duplicate %g, reorder %g", l.Min, l.Max, l.Loss, l.Duplicate, l.Reorder)
 	if l.bad() || s.cfg.Link.bad() {
+		s.excused = s.now + aftermath
 		s.excuse()
 	}
 	s.cfg.Link = l

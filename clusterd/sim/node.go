@@ -27,6 +27,8 @@ type node struct {
 	process                // that runs there, or ran last
 	arrivals []arrival     // of the newest packet to each that is under way, and of some that came
 	claimed  time.Duration // when its newest claim reaches the lease outside
+	cutUntil time.Duration // until then a cut of its links that has ended is an excuse
+	knows    acquaintance  // of the process, through all its incarnations
 	notes    []core.Note
 	events   []engine.Event
 }
@@ -126,6 +128,9 @@ func (s *Sim) boot(n *node, former core.Heir) error {
 	})
 	if err != nil {
 		return fmt.Errorf("start %s: %w", name(n.id), err)
+	}
+	if former.Exceed == 0 { // a new process
+		n.knows = acquaintance{}
 	}
 	n.machine, n.frozen = m, false // it counts as running for what follows
 	n.process = process{
@@ -232,6 +237,7 @@ func (s *Sim) removed(n *node, cause string) {
 		s.fail("healthy", "%s is told that it was %s, and was well", name(n.id), cause)
 	}
 	n.heir = n.machine.Heir()
+	n.bequeath(cause)
 	s.halt(n, cause)
 	s.trouble() // it helps nobody around a broken link any more
 	if s.cfg.Rejoin > 0 && !n.leaving {

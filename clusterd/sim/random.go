@@ -14,10 +14,13 @@ import (
 // Random draws a script of a cluster's life from a seed: nodes start in any
 // order, faults come and go, then the world is repaired and must become calm.
 // nodes is how many there are; 0 = 1 to 50, drawn too: see size. A scenario lasts a
-// few minutes at most. One of ten is a [RandomPair].
+// few minutes at most. One of ten is a [RandomPair], and two are a [CutStress].
 func Random(seed uint64, nodes int) Script {
-	if rand.New(rand.NewPCG(seed, 2)).IntN(10) == 0 {
+	switch rand.New(rand.NewPCG(seed, 2)).IntN(10) {
+	case 0:
 		return RandomPair(seed, nodes)
+	case 1, 2:
+		return CutStress(seed, nodes)
 	}
 	g := &author{rng: rand.New(rand.NewPCG(seed, 1))}
 	if nodes == 0 {

@@ -37,7 +37,7 @@ type Sim struct {
 	size             func(*core.Packet) int
 	log              transcript
 	law              law
-	excused          time.Duration // until then a second cluster may be formed because of a cut
+	excused          time.Duration // until then a second cluster may be formed because of bad links
 	changed          time.Duration // when the world was last changed from outside
 	separateClusters bool          // two clusters exist, and there was a reason
 

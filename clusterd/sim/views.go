@@ -26,7 +26,8 @@ type law struct {
 	told    map[[2]member.Identity]time.Duration // when the first of two clusters last told of the second
 	closing map[member.Identity]bool             // which an operator shuts down: it sends joiners away
 
-	born map[member.Identity]uint64 // number of the view with which an operator began a branch: nobody decided it
+	born     map[member.Identity]uint64          // number of the view with which an operator began a branch: nobody decided it
+	succeeds map[member.Identity]member.Identity // the branch that one has followed, knowing all its views
 }
 
 // incarnation is a node in one cluster.
@@ -61,6 +62,7 @@ func newLaw() law {
 		closing:   map[member.Identity]bool{},
 		data:      map[member.ClusterID]string{},
 		told:      map[[2]member.Identity]time.Duration{},
+		succeeds:  map[member.Identity]member.Identity{},
 		born:      map[member.Identity]uint64{},
 	}
 }
@@ -88,6 +90,7 @@ func (s *Sim) checkViews(n *node, now *engine.Inspection) {
 		s.enter(n, now.Identity, now.Active)
 	}
 	s.enter(n, now.Identity, now.Decided)
+	s.acquaint(n, now)
 }
 
 // checkAdvance holds that one node never goes back, nor to another cluster.
@@ -142,8 +145,7 @@ func (s *Sim) enter(n *node, id member.Identity, v *member.View) {
 			s.checkForming(n)
 		case !s.recovering: // else an operator made it
 			s.law.closing[id] = s.law.closing[n.seen.holds.Identity]
-			s.checkSuccession(n, v)
-			s.checkBeside(n)
+			s.checkSuccession(n, id, v)
 		}
 		c = &chain{}
 		s.law.chains[id] = c
@@ -168,88 +170,6 @@ func (s *Sim) enter(n *node, id member.Identity, v *member.View) {
 		s.checkStep(n, id, v, c.views[i+1])
 	}
 	s.trouble()
-}
-
-// checkForming holds that nobody forms a cluster beside one that could have
-// answered. A cut is an excuse, and so are links on which the call of a member may take
-// longer than a candidate listens, and ten seconds after either, but not for taking silence
-// for an answer: a majority of the seeds must have been there to say no. One without a
-// quorum may be followed by another, but for a voter who only sleeps, and so may one that
-// shuts down, or all of whose members leave: it lets nobody in any more, so that who starts
-// again meanwhile has nothing to join. Joiners of a cluster whose voters are gone keep
-// nobody from forming one, and stay beside it where separate clusters are reported.
-func (s *Sim) checkForming(n *node) {
-	if len(s.law.chains) > 0 && s.silent(n) {
-		s.fail("one", "%s forms a second cluster, though most seeds cannot have said no", name(n.id))
-	}
-	s.checkBeside(n)
-}
-
-// checkBeside holds that n begins no cluster, nor a branch of its own, beside one that
-// lives. A cluster that goes on under a new branch stays beside others as it was before.
-func (s *Sim) checkBeside(n *node) {
-	former := n.seen.holds.Identity
-	for id := range s.law.chains { // order: any one decides
-		if !former.IsZero() && id.Cluster != former.Cluster {
-			continue
-		}
-		if data := s.law.data[id.Cluster]; data != "" && n.data != "" && data != n.data {
-			continue // that is none of its business
-		}
-		switch {
-		case len(s.cuts) > 0 || s.unreliable() || s.now < s.excused || s.frozen():
-			s.separateClusters = true
-		case s.alive(id) && !s.law.closing[id] && !s.deserted(id):
-			s.fail("one", "%s forms a second cluster beside one that lives", name(n.id))
-		case s.cfg.ReportIslands && !s.votersLeft(id):
-			s.separateClusters = true
-		}
-	}
-}
-
-// checkSuccession holds that a cluster goes on without a quorum only where the voters
-// whom it leaves behind have ended.
-func (s *Sim) checkSuccession(n *node, v *member.View) {
-	former := n.seen.holds.Decided
-	for i := range former.Members {
-		m := &former.Members[i]
-		if o := s.node(idOf(m.Address)); m.Votes() && !holds(v, m.Node) && o.running() && o.self == m.Node {
-			s.fail("one", "%s goes on under a new branch without %v, which runs", name(n.id), m.Node)
-		}
-	}
-}
-
-// votersLeft reports whether anybody who runs is a voter of cluster id, as far as
-// that node itself knows.
-func (s *Sim) votersLeft(id member.Identity) bool {
-	for _, n := range s.live(nil) {
-		if h := &n.seen.holds; h.Identity == id && h.Decided != nil && h.Decided.Votes(n.self) {
-			return true
-		}
-	}
-	return false
-}
-
-// silent reports whether node n cannot have had the word of a majority of its
-// seeds: since it started, or for as long as an answer holds, nothing in the
-// world has changed, and too few of them could answer and are in no cluster.
-func (s *Sim) silent(n *node) bool {
-	if s.alone[n.id] || s.cfg.Link.bad() || s.changed > n.started && s.now-s.changed < cmp.Or(s.cfg.Timing, engine.Lan()).Found {
-		return false
-	}
-	votes, of := 0, len(n.seeds)
-	for _, address := range n.seeds {
-		o := s.node(idOf(address))
-		switch {
-		case o == n, !o.running() && !s.cutOff(o, n): // a refused connection tells nothing of data
-			votes++
-		case dataDiffers(n, o):
-			of-- // it may have said so before it ended
-		case o.running() && !o.frozen && !s.cutOff(o, n) && o.seen.holds.Identity.IsZero():
-			votes++
-		}
-	}
-	return 2*votes <= of
 }
 
 // checkEntries looks at a new decided view by itself.

@@ -52,7 +52,7 @@ func main() {
 	flag.Uint64Var(&o.seed, "seed", 0, "run only this seed, and print its scenario (default n fresh ones)")
 	flag.Uint64Var(&o.from, "from", 0, "the first of -n seeds (default a fresh one)")
 	flag.IntVar(&o.nodes, "nodes", 0, "nodes in each scenario (default 1 to 50, drawn from the seed)")
-	flag.StringVar(&o.stress, "stress", "", "draw scenarios that work on one part: consensus, lease or external-lease")
+	flag.StringVar(&o.stress, "stress", "", "draw scenarios that work on one part: consensus, cuts, lease or external-lease")
 	flag.StringVar(&o.script, "script", "", "play this script instead")
 	flag.BoolVar(&o.shrink, "shrink", true, "shorten the scenario of the first failure")
 	flag.StringVar(&o.without, "without", "", "take these rules of the protocol out, separated by blanks")
@@ -132,7 +132,7 @@ func (o options) run(out io.Writer) error {
 	case o.nodes > sim.MaxID || o.largeCluster >= sim.MaxID:
 		return fmt.Errorf("pandosim: at most %d nodes, with the one that joins a large cluster", sim.MaxID)
 	case o.stress != "" && (stresses[o.stress] == nil || o.nodes != 0):
-		return errors.New("pandosim: -stress takes consensus, lease or external-lease, and draws the number of nodes itself")
+		return errors.New("pandosim: -stress takes consensus, cuts, lease or external-lease, and draws the number of nodes itself")
 	case o.report != "":
 		return o.picture(out, cfg)
 	case o.largeCluster > 0:
@@ -148,6 +148,7 @@ func (o options) run(out io.Writer) error {
 // stresses draw the scenarios of -stress.
 var stresses = map[string]func(seed uint64) sim.Script{
 	"consensus": sim.ConsensusStress, "lease": sim.LeaseStress, "external-lease": sim.ExternalLeaseStress,
+	"cuts": func(seed uint64) sim.Script { return sim.CutStress(seed, 0) },
 }
 
 // draw returns the scenario of a seed.
