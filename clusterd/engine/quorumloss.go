@@ -32,7 +32,11 @@ func (e *Engine) replaced() []member.Node {
 	for i := range v.Members {
 		m := &v.Members[i]
 		switch {
-		case !m.Votes() || m.Node == e.self:
+		case m.Node == e.self:
+		case !m.Votes():
+			if e.speaks(m.Node) && e.peers.Find(m.Node).Decided > v.Number {
+				return nil // this node has missed a view, and is about to learn it
+			}
 		case e.roster().Wanted(m.Node) == member.CauseReplaced:
 			list = append(list, m.Node)
 		case !e.follower(m.Node):
