@@ -36,3 +36,28 @@ func TestACutWhileTheStrategyChanges(t *testing.T) {
 		t.Errorf("got cluster %v beside %v, error %v; want one cluster", got, want, s.Err())
 	}
 }
+
+// The referee has just become a voter and goes on alone by the old strategy. n2 has acknowledged
+// that view, and knows the next strategy too: the restart of n1 must not let it go on.
+func TestARestartWhileTheStrategyChanges(t *testing.T) {
+	referee := downing.KeepReferee{Address: sim.Address(3)}
+	_, err := sim.ParseScript(`timing fast
+seeds n1
+start n1 n2
+settle 10s
+lose commit heartbeat n1 n3 > n2
+start n3
+run 160ms
+cut n1 n2 | n3
+crash n1
+start n1
+run 20s`).Run(sim.Config{Downing: referee, New: func(c core.Config) (sim.Machine, error) {
+		if c.Self.Address != referee.Address {
+			c.Downing = bothStrategies{referee, downing.KeepMajority{}}
+		}
+		return core.New(c)
+	}})
+	if err != nil {
+		t.Error(err)
+	}
+}

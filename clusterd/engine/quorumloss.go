@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
@@ -46,7 +47,7 @@ func (e *Engine) replaced() []member.Node {
 	if len(list) == 0 || e.cfg.Downing.Quorum(v, func(n member.Node) bool { return !slices.Contains(list, n) }) {
 		return nil
 	}
-	if e.cfg.Downing.Quorum(e.views.Acked, func(n member.Node) bool { return !v.Votes(n) }) {
+	if downing.MayAct(e.cfg.Downing, e.views.Acked, func(n member.Node) bool { return !v.Votes(n) }) {
 		return nil
 	}
 	return list

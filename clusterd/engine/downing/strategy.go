@@ -30,6 +30,17 @@ type Sized interface {
 	Least(voters int) int
 }
 
+// MayAct reports whether other members, those for whom have returns true, may take themselves
+// for a quorum of v. While a cluster changes its strategy they may ask for less than s does.
+func MayAct(s Strategy, v *member.View, have func(member.Node) bool) bool {
+	if both, ok := s.(interface {
+		Either(*member.View, func(member.Node) bool) bool
+	}); ok {
+		return both.Either(v, have)
+	}
+	return s.Quorum(v, have)
+}
+
 // tally is what the strategies count in a view.
 type tally struct {
 	voters     int

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/seedjoin"
 )
@@ -18,7 +19,7 @@ type Core struct {
 	self     member.Node
 	engine   *engine.Engine
 	join     *seedjoin.Machine
-	quorum   quorum
+	downing  downing.Strategy
 	standing seedjoin.Standing // as the machine knows it
 
 	told                 uint64 // the engine's changes when the machine was last told of its standing
@@ -50,13 +51,13 @@ type Ready struct {
 func New(cfg Config) (*Core, error) {
 	membership, join := cfg.parts()
 	e, engineErr := engine.New(membership)
-	others := quorumOfOthers(membership.Downing)
-	join.Views = views{e, others}
+	strategy := cmp.Or[downing.Strategy](membership.Downing, downing.KeepMajority{})
+	join.Views = views{e, strategy}
 	j, joinErr := seedjoin.New(join)
 	if err := errors.Join(engineErr, joinErr); err != nil {
 		return nil, err
 	}
-	return &Core{self: cfg.Self, engine: e, join: j, quorum: others, left: cfg.Former, stores: stores{own: join.Stores, known: join.Stores}}, nil
+	return &Core{self: cfg.Self, engine: e, join: j, downing: strategy, left: cfg.Former, stores: stores{own: join.Stores, known: join.Stores}}, nil
 }
 
 // Step takes one input. An error means that it was refused.
@@ -157,8 +158,8 @@ func (c *Core) bequeath(gone engine.SelfRemoved) {
 		if len(voters) == 1 && voters[0] == c.self {
 			return // it was alone: that cluster ended with it
 		}
-		last, others := c.engine.InspectViews().Decided, c.quorum
-		quorum := func(have func(member.Node) bool) bool { return others(last, have) }
+		last, strategy := c.engine.InspectViews().Decided, c.downing
+		quorum := func(have func(member.Node) bool) bool { return downing.MayAct(strategy, last, have) }
 		c.heir.Cluster = seedjoin.Former{Identity: c.standing.Identity, Voters: voters, Stores: c.stores.known, Quorum: quorum}
 	}
 }
