@@ -2,11 +2,13 @@ package sim
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 )
 
-// CutStress draws a script that invites a second cluster, under any strategy. Cuts begin while
+// CutStress draws a script that invites a second cluster, under any strategy; nodes 0 = 3 to 5.
+// Cuts begin while
 // a view is being decided, open for a moment and outlast T_giveup, and nodes restart behind them.
 func CutStress(seed uint64, nodes int) Script {
 	g := &author{rng: rand.New(rand.NewPCG(seed, 5))}
@@ -28,33 +30,38 @@ func CutStress(seed uint64, nodes int) Script {
 	early := max(1, nodes-g.rng.IntN(3))
 	g.write("start %s", list(g.all[:early]))
 	g.write("settle 5s")
-	if g.chance(70) { // some acknowledge the next view, and do not learn that it is decided
-		g.write("lose commit%s %s > %s", []string{"", " heartbeat"}[g.rng.IntN(2)], list(g.all), list(g.some(1+g.rng.IntN(2))))
+	behind := g.rng.IntN(early)
+	if g.chance(80) { // it acknowledges the next view, and does not learn that it is decided
+		g.write("lose commit%s %s > %s", []string{"", " heartbeat"}[g.rng.IntN(2)], list(g.all), name(g.all[behind]))
 	}
 	if early < nodes {
 		g.write("start %s", list(g.all))
-		g.pass(600 * time.Millisecond)
+		g.write("run %dms", 100+g.rng.IntN(300))
 	} else {
 		for range g.rng.IntN(3) {
 			g.wish(g.one(), 1)
 		}
 	}
+	if 1 < early && early < nodes && g.chance(50) { // all other voters that it knows restart
+		others := list(slices.Delete(slices.Clone(g.all[:early]), behind, behind+1))
+		g.write("cut %s | %s", list(g.all[:early]), list(g.all[early:]))
+		g.write("crash %s", others)
+		g.write("start %s", others)
+		g.pass(6 * time.Second)
+	}
 	for range 1 + g.rng.IntN(2) {
-		g.longCut(early)
+		g.longCut()
 	}
 	g.repair()
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 
-// longCut cuts the nodes in two, often after the first so many, and restarts some meanwhile.
-func (g *author) longCut(first int) {
+// longCut cuts the nodes in two, and restarts some meanwhile.
+func (g *author) longCut() {
 	if len(g.all) < 2 {
 		return
 	}
-	order := g.all
-	if first == len(order) || g.chance(50) {
-		order, first = shuffled(g.rng, g.all), 1+g.rng.IntN(len(order)-1)
-	}
+	order, first := shuffled(g.rng, g.all), 1+g.rng.IntN(len(g.all)-1)
 	cut := func() { g.write("cut %s | %s", list(order[:first]), list(order[first:])) }
 	cut()
 	for range 1 + g.rng.IntN(3) {
