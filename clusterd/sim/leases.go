@@ -121,9 +121,14 @@ func (s *Sim) place(n *node, id member.Identity) {
 		s.law.claims[id] = &[names][]claim{}
 	}
 	owners := s.owners(active)
+	// One that the former branch had admitted, and that never learned of it, joins anew and holds nothing.
+	_, succeeded := s.law.succeeds[id]
+	anew := succeeded && !holds(n.seen.holds.Decided, n.self)
 	for i := range names {
 		list := &s.law.claims[id][i]
-		*list = slices.DeleteFunc(*list, func(c claim) bool { return s.node(idOf(c.who.Address)).self != c.who })
+		*list = slices.DeleteFunc(*list, func(c claim) bool {
+			return s.node(idOf(c.who.Address)).self != c.who || anew && c.who == n.self
+		})
 		owner := owners[i]
 		at := slices.IndexFunc(*list, func(c claim) bool { return !c.taken })
 		switch {

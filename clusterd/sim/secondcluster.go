@@ -108,12 +108,23 @@ func (s *Sim) checkSuccession(n *node, id member.Identity, v *member.View) {
 	if s.mustKnow(n, former.Identity, v) {
 		s.fail("one", "%s goes on under a new branch beside a quorum of a view that it acknowledged", name(n.id))
 	}
-	views := s.law.chains[former.Identity].views
-	if last := views[len(views)-1]; last.Number <= former.Decided.Number || contentOf(last) == contentOf(former.Acked) {
+	if !s.missed(former) {
 		s.law.succeeds[id] = former.Identity
 		s.law.claims[id] = s.law.claims[former.Identity]
 	}
 	s.checkBeside(n)
+}
+
+// missed reports whether a view was decided, or a later branch begun, of which a node holds nothing.
+func (s *Sim) missed(held *engine.Inspection) bool {
+	for id := range s.law.chains { // order: any one decides
+		if id.Cluster == held.Identity.Cluster && id.Branch > held.Identity.Branch {
+			return true
+		}
+	}
+	views := s.law.chains[held.Identity].views
+	last := views[len(views)-1]
+	return last.Number > held.Decided.Number && contentOf(last) != contentOf(held.Acked)
 }
 
 // checkBeside holds that n begins no cluster, nor a branch of its own, beside one that lives and
