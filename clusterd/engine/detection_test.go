@@ -176,3 +176,20 @@ func TestMemoryIsBounded(t *testing.T) {
 		t.Errorf("strangers are remembered: %d as ended, %+v", c.Ended, c.Ballot)
 	}
 }
+
+// A node that was stalled takes in what has waited before its overdue Tick. The stall counts
+// once: else the node would suspect nobody for that long again, for each of those inputs.
+func TestAStallCountsOnce(t *testing.T) {
+	p := newPump(t, 1)
+	p.cluster("a", "b")
+	p.crash("b")
+	p.queue = nil
+	p.now = p.now.Add(time.Minute)
+	a, b := p.get("a"), p.get("b")
+	for range 3 {
+		p.must("a", SendFailed{To: b.self})
+	}
+	p.until(10*time.Second, "b is unreachable or gone", func() bool {
+		return !a.reachability.reachable(b.self) || a.views.Decided.Find(b.self) == nil
+	})
+}

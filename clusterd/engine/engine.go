@@ -121,14 +121,12 @@ func (e *Engine) Tick(now time.Time) {
 // advance moves the clock, which never goes back. An engine that is called
 // late was stalled, and suspects nobody for what it slept through.
 func (e *Engine) advance(now time.Time) {
+	before := e.now
 	e.now = e.detector.Advance(now)
 	e.loops++
-	if e.wake.IsZero() {
-		return
-	}
-	if late := e.now.Sub(e.wake); late > e.cfg.Timing.Heartbeat {
+	// Several inputs may come before the Tick that is overdue: only the first was slept for.
+	if late := min(e.now.Sub(e.wake), e.now.Sub(before)); !e.wake.IsZero() && late > e.cfg.Timing.Heartbeat {
 		e.detector.Slept(late)
-		e.wake = e.now
 	}
 }
 
