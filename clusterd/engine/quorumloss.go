@@ -22,8 +22,8 @@ type succession struct {
 
 // replaced returns the voters whose places new processes have taken, sorted, if the
 // cluster waits for them alone: all others are heard by this node, which leads them, and
-// are no quorum. Nor may the new voters of an acknowledged view be one: they may know
-// that it is decided.
+// are no quorum. Nor may the new voters of an acknowledged view be one, unless they were
+// replaced too: they may know that it is decided.
 func (e *Engine) replaced() []member.Node {
 	v := e.views.Decided
 	if e.external != nil || v.Shutdown || !e.busy() || e.reachability.leader != e.self || !v.Hosts(e.self) {
@@ -47,7 +47,8 @@ func (e *Engine) replaced() []member.Node {
 	if len(list) == 0 || e.cfg.Downing.Quorum(v, func(n member.Node) bool { return !slices.Contains(list, n) }) {
 		return nil
 	}
-	if downing.MayAct(e.cfg.Downing, e.views.Acked, func(n member.Node) bool { return !v.Votes(n) }) {
+	newcomer := func(n member.Node) bool { return !v.Votes(n) && e.roster().Wanted(n) != member.CauseReplaced }
+	if downing.MayAct(e.cfg.Downing, e.views.Acked, newcomer) {
 		return nil
 	}
 	return list
