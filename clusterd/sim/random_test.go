@@ -78,6 +78,16 @@ func TestRandomPair(t *testing.T) {
 	}
 }
 
+// TestCutStress plays scenarios that invite a second cluster.
+func TestCutStress(t *testing.T) {
+	race.SkipPure(t)
+	for seed := uint64(1); seed <= 100; seed++ {
+		if _, err := CutStress(seed, 0).Run(Config{}); err != nil {
+			t.Errorf("repeat with pandosim -stress cuts -seed %d: %v", seed, err)
+		}
+	}
+}
+
 func TestRandomScenarioIsFixedByItsSeed(t *testing.T) {
 	if a, b := Random(5, 0).String(), Random(5, 0).String(); a != b {
 		t.Errorf("one seed gave two scenarios:\n%s\n%s", a, b)
