@@ -134,10 +134,14 @@ func (st *store) has(id member.Identity, number uint64) bool {
 	return st.noted[fmt.Sprintf("%x %d %d", id.Cluster[:], id.Branch, number)]
 }
 
-// noteLost reports whether a cluster has a view noted that none of live has acknowledged. None
-// of them may take the lease then, until an operator steps in.
+// noteLost reports whether a view is noted that none of live has acknowledged: of one of their
+// clusters, or of a later one that has ended. None of them may take the lease then, until an operator steps in.
 func (s *Sim) noteLost(live []*node) bool {
-	return slices.ContainsFunc(s.clusters(live), func(id member.Identity) bool {
+	list := s.clusters(live)
+	if noted, _, _ := strings.Cut(s.store.note, " "); len(list) > 0 && noted > fmt.Sprintf("%x", list[len(list)-1].Cluster[:]) {
+		return true
+	}
+	return slices.ContainsFunc(list, func(id member.Identity) bool {
 		return !slices.ContainsFunc(live, func(n *node) bool {
 			h := &n.seen.holds
 			return h.Identity == id && !s.store.has(id, h.Acked.Number+1)
