@@ -66,5 +66,10 @@ func (s *Sim) heldUp(from, to int, p *core.Packet) time.Duration {
 	return 0
 }
 
+// holdsUpHeartbeats reports whether a restart may go unnoticed: members learn of it by a heartbeat that fails.
+func (s *Sim) holdsUpHeartbeats() bool {
+	return slices.ContainsFunc(s.holdups, func(h holdup) bool { return slices.Contains(h.kinds, "heartbeat") })
+}
+
 // unreliable reports whether the network is an excuse for the removal of anybody.
 func (s *Sim) unreliable() bool { return s.cfg.Link.bad() || len(s.holdups) > 0 }

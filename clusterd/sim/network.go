@@ -149,6 +149,9 @@ func (s *Sim) CutOneWay(a, b []int) {
 // Heal ends all cuts, and what a script delays or loses by its kind.
 func (s *Sim) Heal() {
 	s.recordAction("heal")
+	if s.holdsUpHeartbeats() {
+		s.excused = s.now + aftermath
+	}
 	s.excuse()
 	clear(s.cuts)
 	s.holdups = nil

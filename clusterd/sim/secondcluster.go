@@ -156,7 +156,7 @@ func (s *Sim) checkBeside(n *node) {
 // unheard reports whether the call of a member of cluster id may have failed to reach n: that
 // member sleeps, or their link is cut or bad, or was so of late.
 func (s *Sim) unheard(n *node, id member.Identity) bool {
-	return s.cfg.Link.bad() || s.now < s.excused || slices.ContainsFunc(s.live(nil), func(o *node) bool {
+	return s.cfg.Link.bad() || s.holdsUpHeartbeats() || s.now < s.excused || slices.ContainsFunc(s.live(nil), func(o *node) bool {
 		return o.seen.holds.Identity == id && (o.frozen || s.cutOff(o, n) || s.now < min(o.cutUntil, n.cutUntil))
 	})
 }
