@@ -78,6 +78,7 @@ func (s *Sim) expel(n *node, id member.Identity) {
 	}
 	s.law.activeAt[id] = active.Number
 	if former, ok := s.law.succeeds[id]; ok && active.Number >= s.law.born[id] {
+		delete(s.law.claims, former) // what is left of that branch hands on and takes no name of this one
 		for _, o := range s.live(nil) {
 			if o.seen.holds.Identity == former { // it was left behind
 				o.seen.expelled, s.law.expelled[incarnation{former, o.self}] = former, n.id
