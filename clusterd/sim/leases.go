@@ -132,6 +132,9 @@ func (s *Sim) place(n *node, id member.Identity) {
 		})
 		owner := owners[i]
 		at := slices.IndexFunc(*list, func(c claim) bool { return !c.taken })
+		if at < 0 && succeeded { // who took the name from n in the former branch has ended
+			*list = slices.DeleteFunc(*list, func(c claim) bool { return c.who == n.self })
+		}
 		switch {
 		case at < 0 && owner == n.self:
 			*list = append(*list, claim{who: n.self})
