@@ -456,6 +456,11 @@ func TestThePauseBeforeARejoin(t *testing.T) {
 		if w.heard() != 1 || len(asked) != 1 {
 			t.Errorf("%d watches and %d asks have ended, want one of each", w.heard(), len(asked))
 		}
+		if conn, err := c.net.Dial(t.Context(), "d:1", "c:1"); err != nil {
+			t.Errorf("got %v, which tells a first seed that no process is here", err)
+		} else {
+			conn.Close()
+		}
 		_, _, before := service.told()
 		time.Sleep(4 * time.Second)
 		if _, _, ticks := service.told(); ticks < before+3 {

@@ -80,7 +80,7 @@ func (s *Sim) checkForming(n *node) {
 	for id := range s.law.chains { // order: any one decides
 		knowing := 0
 		for _, address := range n.seeds {
-			// One that has just joined may have said no before, and one that has just rejoined refused the connection.
+			// One that has just joined may have said no before, and one that has just rejoined refused the connection, as nodes of the first release do.
 			o := s.node(idOf(address))
 			if s.now-max(o.knows.since, o.started) > 2*s.timing().Found && !dataDiffers(n, o) && s.mustKnow(o, id, nil) {
 				knowing++
