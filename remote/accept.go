@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/remote/internal/remotepb"
+	"github.com/pando-go/pando/remote/internal/spin"
 	"github.com/pando-go/pando/remote/internal/wire"
 	"github.com/pando-go/pando/remote/rawsocket"
 )
@@ -64,37 +65,26 @@ func (r *Remote) isClosing() bool {
 }
 
 // receive shakes hands on a connection from another node, and then serves it.
-// Close waits for it since admit, and for what follows it: ended is called
-// by whichever goroutine was the reader at the end.
+// Close waits for it since admit.
 func (r *Remote) receive(plain net.Conn) {
+	defer r.hangUp(plain)
 	plain.SetDeadline(time.Now().Add(r.cfg.HandshakeTimeout))
-	conn, err := r.acceptTLS(rawsocket.New(plain))
+	socket := spin.New(rawsocket.New(plain))
+	conn, err := r.acceptTLS(socket)
 	if err != nil {
 		r.greeted(plain)
-		r.hangUp(plain)
 		return
 	}
 	c, err := r.welcome(&bounded{Conn: conn})
 	r.greeted(plain)
-	if c != nil {
-		c.plain = plain
-	}
 	if err == nil {
-		c.serve()
-		return
+		c.socket = socket
+		err = c.serve()
 	}
 	r.reportEnd(conn, err)
 	if c != nil {
 		c.end()
 	}
-	r.hangUp(plain)
-}
-
-// ended is called when the connection of c is not read any more.
-func (r *Remote) ended(c *inbound, err error) {
-	r.reportEnd(c.Conn, err)
-	c.end()
-	r.hangUp(c.plain)
 }
 
 // hangUp ends what admit began.

@@ -1,15 +1,16 @@
 package remote
 
-// A single conversation is fast when the sender writes its message itself. With many
-// conversations at once that is slow: messages that could share a system call go one by
-// one. So each side looks at what the other one sends: while its batches hold several
-// messages, the lanes write everything.
+import "github.com/pando-go/pando/remote/internal/wire"
+
+// Each side looks at what the other one sends. While its batches hold several messages, many
+// conversations are under way, and the lanes let them share system calls. Else there may be a
+// single one, which is quick if the reader does not sleep: see package spin.
 
 // calmAfter is how many batches of one message come in a row before a connection is
 // no longer busy. A busy one has such a batch now and then too.
 const calmAfter = 8
 
-// noteMany tells senders whether more than one conversation is under way with the
+// noteMany tells the lanes whether more than one conversation is under way with the
 // peer.
 func (c *inbound) noteMany(yes bool) {
 	if yes {
@@ -20,4 +21,10 @@ func (c *inbound) noteMany(yes bool) {
 	if c.p.many.Load() != yes { // a load costs less than a store
 		c.p.many.Store(yes)
 	}
+}
+
+// isConversation reports whether a batch is one question or one answer. For what is only told
+// nobody waits.
+func isConversation(b *wire.Batch) bool {
+	return b.Len() == 1 && (!b.At(0).From.IsZero() || isAnswer(b.At(0).To))
 }

@@ -32,7 +32,7 @@ var (
 // of them die and come back, all from a seed:
 //
 // Of each four seeds one is plain, one compresses, one has TLS and one both; every
-// other one runs actors on a pool, so that readers are lent to them.
+// other one runs actors on a pool.
 //
 //	go test -race ./remote -run TestChaos -rounds 2000 -from 1
 //	go test ./remote -run TestChaos -seed 17 -count 20

@@ -6,7 +6,6 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/remote/internal/lend"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -57,7 +56,7 @@ func (c *inbound) deliver(b *wire.Batch, i int, keep bool) (next int) {
 		case d.receiver == nil:
 			c.r.sys.DeliverWith(d.to, d.from, e.Headers, msg)
 		default:
-			c.hand(d.receiver, d.from, e.Headers, msg)
+			d.receiver.Deliver(d.from, e.Headers, msg)
 		}
 	}
 	return i
@@ -73,7 +72,7 @@ type destination struct {
 	from    *pa.PID
 	decoder decoder
 
-	receiver *receiver // nil: it has no number
+	receiver inlet // nil: it has no number
 }
 
 func (c *inbound) resolve(h *wire.Head, d *destination) {
@@ -83,7 +82,7 @@ func (c *inbound) resolve(h *wire.Head, d *destination) {
 	}
 	d.to = textOf(h.To, &c.table)
 	if pid := cutVia(d.to); pid != nil {
-		d.receiver = &receiver{inlet: relay{c.r, pid}}
+		d.receiver = relay{c.r, pid}
 		d.decoder = passOn(textOf(h.Type, &c.table))
 		return
 	}
@@ -96,7 +95,7 @@ func (c *inbound) resolve(h *wire.Head, d *destination) {
 		if d.refused = c.r.unreachable(d.to); d.refused != nil {
 			return
 		}
-		known.receiver = &receiver{inlet: c.r.sys.inlet(d.to)}
+		known.receiver = c.r.sys.inlet(d.to)
 	}
 	d.receiver = known.receiver
 }
@@ -104,7 +103,7 @@ func (c *inbound) resolve(h *wire.Head, d *destination) {
 // meaning is what a name stands for that has a number, as far as it was looked up: the
 // receiver, and with it the actor that was found; or the type.
 type meaning struct {
-	receiver *receiver
+	receiver inlet
 	decoder  decoder
 }
 
@@ -128,22 +127,6 @@ func isAnswer(to wire.Seen) bool {
 func (c *inbound) panicked(v any) {
 	c.r.count.panics.Add(1)
 	c.r.log.Error("panic while handling a message", "from", c.p.address, "panic", v, "stack", string(debug.Stack()))
-}
-
-// receiver is an inlet, and what is known of the turns of the actor behind it.
-type receiver struct {
-	inlet
-	actor lend.Actor
-}
-
-// hand gives a message to a receiver. If it came alone, this goroutine may have to run the
-// actor's turn.
-func (c *inbound) hand(r *receiver, from *pa.PID, header map[string]string, msg any) {
-	if c.alone && r.actor.MayRun() {
-		c.lent.Take(r.Lend(from, header, msg), &r.actor)
-		return
-	}
-	r.Deliver(from, header, msg)
 }
 
 func (c *inbound) decoder(typ wire.Seen) decoder {

@@ -28,15 +28,15 @@ func (p *peer) sendInPlace(pid *pa.PID, message any) *userQueue {
 }
 
 // sendInPlace appends the message if it fits.
-func (q *userQueue) sendInPlace(to string, m flat.Message) (wakeup, bool) {
+func (q *userQueue) sendInPlace(to string, m flat.Message) (wake, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.refuse != nil || !q.stamp.FitsBare(q.names, to, m.Type) {
-		return wakeNobody, false
+		return false, false
 	}
 	size := q.stamp.Size(m.Size)
 	if !q.fitsSize(size) || !q.quota.take(size) {
-		return wakeNobody, false
+		return false, false
 	}
 	b := q.beginLike(m.Size, size)
 	end := len(b.buf) + m.Size

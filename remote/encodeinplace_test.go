@@ -21,7 +21,7 @@ func TestDirectSendTakesBackWhatChanged(t *testing.T) {
 		changed, _ := a.r.codecs.protos.Again(m)
 		changed.Size = 100
 		wake, ok := q.sendInPlace("box/1", changed)
-		if ok || wake != wakeLane || q.bytes != before {
+		if ok || !wake || q.bytes != before {
 			t.Errorf("got %v, wakeup %v and %d bytes, want the message refused, the lane woken and %d", ok, wake, q.bytes, before)
 		}
 		q.finish(wake)

@@ -70,11 +70,6 @@ func (in fakeInlet) Deliver(from *pa.PID, header map[string]string, msg any) {
 	in.s.DeliverWith(in.id, from, header, msg)
 }
 
-func (in fakeInlet) Lend(from *pa.PID, header map[string]string, msg any) (none actor.Turn) {
-	in.Deliver(from, header, msg)
-	return none
-}
-
 func (s *fakeSystem) inlet(id string) inlet { return fakeInlet{s, id} }
 
 func (s *fakeSystem) DeliverWith(id string, from *pa.PID, header map[string]string, msg any) {

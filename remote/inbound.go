@@ -8,8 +8,8 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/remote/internal/lend"
 	"github.com/pando-go/pando/remote/internal/remotepb"
+	"github.com/pando-go/pando/remote/internal/spin"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -20,21 +20,19 @@ const (
 	maxSenders = 4096                 // PIDs of senders kept
 )
 
-// inbound is a connection that another node opened. One goroutine at a time reads
-// it and owns all fields but those of the acknowledgement; see package lend for how one
-// follows another.
+// inbound is a connection that another node opened. One goroutine reads it and owns
+// all fields but those of the acknowledgement.
 type inbound struct {
 	net.Conn
-	plain net.Conn // as it was accepted
-	lone  int      // batches of one message in a row
-	r     *Remote
-	p     *peer
+	socket net.Conn // below TLS
+	lone   int      // batches of one message in a row
+	r      *Remote
+	p      *peer
 	streamKey
 	uid    uint64
 	stream *stream
 	stats  *laneCounters
 	frames *wire.Reader
-	alone  bool          // what is handed over now is all that has come
 	unpack Compression   // nil: nothing compressed may come
 	done   chan struct{} // closed when the reader has ended
 	reads  bool          // it has c.stream.reading
@@ -47,8 +45,7 @@ type inbound struct {
 	arrived  wire.Batch
 	unpacked []byte
 
-	ack  acknowledger
-	lent lend.Reader
+	ack acknowledger
 }
 
 func newInbound(r *Remote, conn *bounded, frames *wire.Reader, h *remotepb.Hello) *inbound {
@@ -56,7 +53,7 @@ func newInbound(r *Remote, conn *bounded, frames *wire.Reader, h *remotepb.Hello
 		Conn: conn, r: r, streamKey: streamKey{h.Lane, h.Index, h.Dialled}, uid: h.Uid,
 		frames: frames, done: make(chan struct{}), ack: acknowledger{writing: make(chan struct{}, 1)},
 	}
-	c.ack.c, c.ack.relax, c.lent.ReadOn = c, relaxed(h, r.cfg.AckTimeout), c.serve
+	c.ack.c, c.ack.relax = c, relaxed(h, r.cfg.AckTimeout)
 	return c
 }
 
@@ -95,33 +92,19 @@ func (c *inbound) end() {
 	c.p.forgetIf(c.r.cfg.ForgetAfter)
 }
 
-// serve is a goroutine that reads the connection until it ends, or another
-// goroutine does.
-func (c *inbound) serve() {
+// serve handles frames until the connection ends, and tells why it did.
+func (c *inbound) serve() error {
 	if c.lane == remotepb.Lane_LANE_TUNNEL {
-		c.r.ended(c, c.p.accept(c.p.through(c.Conn, c.frames, false)))
-		return
+		return c.p.accept(c.p.through(c.Conn, c.frames, false))
 	}
-	if err, mine := c.read(); mine {
-		c.ack.stop()
-		c.r.ended(c, err)
-	}
-}
-
-// read handles frames. It returns when the connection has ended, or is not this
-// goroutine's any more.
-func (c *inbound) read() (_ error, mine bool) {
+	defer c.ack.stop()
 	for {
 		kind, body, err := c.frames.Next()
 		if err != nil {
-			return err, true
+			return err
 		}
-		err = c.frame(kind, body)
-		if !c.lent.Run() { // also if the connection is at its end: the actor has the message
-			return nil, false
-		}
-		if err != nil {
-			return err, true
+		if err := c.frame(kind, body); err != nil {
+			return err
 		}
 	}
 }
@@ -203,12 +186,11 @@ func (c *inbound) batch(body []byte) error {
 	if skip, err := c.seen(b.Seq); skip || err != nil {
 		return err
 	}
-	many := b.Len() > 1 || c.frames.Buffered() > 0
-	c.noteMany(many)
-	c.p.heard.Add(1)
-	c.alone = !many
+	c.noteMany(b.Len() > 1 || c.frames.Buffered() > 0)
 	c.handOver(b, false)
-	c.alone = false
+	if !c.p.many.Load() && isConversation(b) {
+		spin.Expect(c.socket)
+	}
 	c.p.arrived(c.stream, b.Seq)
 	return nil
 }

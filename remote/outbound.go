@@ -5,15 +5,13 @@ import (
 	"net"
 	"time"
 
-	"github.com/pando-go/pando/remote/internal/nowait"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
 	"github.com/pando-go/pando/remote/rawsocket"
 )
 
 // outbound is a connection that this node opened, after its handshake. It is
-// written by its lane's goroutine, or now and then by a sender in its place,
-// and read by a goroutine that the lane started.
+// written by its lane's goroutine, and read by a goroutine that the lane started.
 type outbound struct {
 	net.Conn
 	l       *lane
@@ -21,26 +19,15 @@ type outbound struct {
 	welcome *remotepb.Welcome
 	took    time.Duration // the first answer of the handshake
 	packer  *packer       // nil: nothing is compressed
-	try     nowait.Writer // nil: Conn is no socket
-	begun   bool          // the next write starts with the rest of a frame, which has been counted
 }
 
 func newOutbound(conn net.Conn, l *lane, frames *wire.Reader, w *remotepb.Welcome, took time.Duration) *outbound {
-	r := l.p.r
-	return &outbound{
-		Conn: conn, l: l, frames: frames, welcome: w, took: took,
-		packer: newPacker(r.cfg, w.Compression), try: nowait.NewWriter(conn),
-	}
+	return &outbound{Conn: conn, l: l, frames: frames, welcome: w, took: took, packer: newPacker(l.p.r.cfg, w.Compression)}
 }
 
 // send writes bufs in one go.
 func (c *outbound) send(bufs net.Buffers) (err error) {
-	if c.begun {
-		c.begun = false
-		c.wrote(bufs[1:]...)
-	} else {
-		c.wrote(bufs...)
-	}
+	c.wrote(bufs)
 	if len(bufs) == 1 {
 		_, err = c.Write(bufs[0])
 	} else {
@@ -64,7 +51,7 @@ func (c *outbound) cut() {
 }
 
 // wrote counts what is written.
-func (c *outbound) wrote(bufs ...[]byte) {
+func (c *outbound) wrote(bufs net.Buffers) {
 	n := 0
 	for _, b := range bufs {
 		n += len(b)

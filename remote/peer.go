@@ -34,9 +34,8 @@ type peer struct {
 	quota   *quota // of the user lanes
 	drops   dropCounters
 
-	spawns atomic.Int64  // requests of this peer that are carried out
-	many   atomic.Bool   // its last batch had more than one message
-	heard  atomic.Uint32 // how many batches have come
+	spawns atomic.Int64 // requests of this peer that are carried out
+	many   atomic.Bool  // its last batch had more than one message
 
 	unproved atomic.Uint32 // how often a join secret of this node was of no use there
 

@@ -5,7 +5,6 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -55,12 +54,6 @@ type relay struct {
 func (v relay) Deliver(from *pa.PID, header map[string]string, msg any) {
 	v.r.sys.Passed(v.to, nil) // if it is an asker, this is the answer
 	v.r.sys.Proto().Root.Send(v.to, &pa.MessageEnvelope{Header: header, Message: msg, Sender: from})
-}
-
-// Lend passes a message on.
-func (v relay) Lend(from *pa.PID, header map[string]string, msg any) (none actor.Turn) {
-	v.Deliver(from, header, msg)
-	return none
 }
 
 // encoded is a message that is passed on.

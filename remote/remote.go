@@ -48,7 +48,6 @@ type system interface {
 // inlet hands in messages for one local id.
 type inlet interface {
 	Deliver(from *pa.PID, header map[string]string, msg any)
-	Lend(from *pa.PID, header map[string]string, msg any) actor.Turn
 }
 
 // actors makes a system of an actor.System.

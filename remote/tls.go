@@ -15,7 +15,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/remote/internal/nowait"
 	"github.com/pando-go/pando/remote/internal/wire"
 	"github.com/pando-go/pando/remote/textfile"
 )
@@ -212,7 +211,7 @@ func dialTLS(ctx context.Context, plain net.Conn, pair *tlsPair, address string)
 	conf := pair.client.Clone()
 	conf.ServerName, _, _ = net.SplitHostPort(address)
 	conf.DynamicRecordSizingDisabled = true // one record for each write, if that is not too large
-	conn := tls.Client(nowait.NewLayer(plain), conf)
+	conn := tls.Client(plain, conf)
 	if err := conn.HandshakeContext(ctx); err != nil {
 		plain.Close()
 		return nil, tlsError(err, address)

@@ -510,8 +510,8 @@ func FuzzHandshakeSecret(f *testing.F) {
 	})
 }
 
-// TestBatchesAreAnsweredInBatches tells that senders leave writing to the lane
-// while the peer's batches hold several messages, and take it up again after.
+// TestBatchesAreAnsweredInBatches tells that a connection counts as busy while the
+// peer's batches hold several messages, and for a while after.
 func TestBatchesAreAnsweredInBatches(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
@@ -545,16 +545,12 @@ func TestBatchesAreAnsweredInBatches(t *testing.T) {
 	})
 }
 
-// togetherTo sends messages in one batch: the lane finds the queue locked until
-// all are there.
+// togetherTo sends messages in one batch: the lane is not woken until all are there.
 func (n *node) togetherTo(to *pa.PID, msgs []any) {
 	q := n.r.peer(to.Address).userFor(to.Id)
 	q.mu.Lock()
-	q.direct = true // as if a sender wrote meanwhile
+	q.idle = false
 	q.mu.Unlock()
 	n.tell(to, msgs...)
-	q.mu.Lock()
-	q.direct = false
-	q.mu.Unlock()
 	q.l.wake()
 }

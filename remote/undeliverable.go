@@ -15,16 +15,13 @@ import (
 // lost ends the connection. What was not acknowledged is sent again on the next.
 func (q *userQueue) lost(err error) {
 	q.mu.Lock()
-	for q.direct { // it is not for long: such a write does not wait
-		q.ended.Wait()
-	}
 	var bad *batch
 	q.window.written = q.window.sent // what was acknowledged has been written
 	q.reap()
 	if refusedWith(err, CodeMalformed) && q.window.sent > 0 {
 		bad = q.giveUp() // the one that the other side could not read
 	}
-	q.conn, q.rest = connState{}, nil
+	q.conn = connState{}
 	q.goOn()
 	q.window.sent, q.window.written = 0, 0
 	q.mu.Unlock()
@@ -77,9 +74,6 @@ func (q *userQueue) unreachable(err error) {
 func (q *userQueue) drain(reason error) (deadLetter func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for q.direct {
-		q.ended.Wait()
-	}
 	batches := append(q.window.frames, q.open...)
 	batches = append(batches, q.flows.drain()...)
 	q.window.clear() // acknowledgements that are still on their way are no fault

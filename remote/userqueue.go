@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
-	"time"
 	"unicode/utf8"
 
 	"github.com/pando-go/pando/actor"
@@ -49,8 +48,10 @@ type userQueue struct {
 	backlog
 	window sendWindow // what was taken
 	conn   connState
-	writing
-	probe probe
+	probe  probe
+
+	idle   bool     // the lane sleeps; the next push wakes it
+	taking []*batch // what the lane writes now
 
 	marked []mark
 	tooBig []*transfer
@@ -67,17 +68,6 @@ type backlog struct {
 	stamp  wire.Stamp  // of the last message whose texts all had numbers
 	ahead  atomic.Bool // there are so many open batches that whoever may wait does
 	eased  gate        // for that to end
-}
-
-// writing is who writes: the lane, or a sender by itself.
-type writing struct {
-	idle     bool // the lane sleeps; the next push wakes it
-	direct   bool // a sender writes
-	ended    *sync.Cond
-	rest     []byte   // what such a write has left over
-	taking   []*batch // what is written now
-	lastSent time.Time
-	heard    uint32 // of peer.heard, then
 }
 
 // connState is what holds for the connection that stands.
@@ -111,7 +101,6 @@ func (b *batch) len() int { return len(b.buf) + len(b.data) }
 func newUserQueue(l *lane, quota *quota, pool *sync.Pool, stats *laneCounters, first uint64) *userQueue {
 	q := &userQueue{window: sendWindow{seq: first, ack: first}, l: l, quota: quota, pool: pool, stats: stats}
 	q.idle, q.names = true, new(wire.Names)
-	q.ended = sync.NewCond(&q.mu)
 	return q
 }
 
@@ -126,7 +115,7 @@ func (q *userQueue) push(e *wire.Outgoing) error {
 // pushRefusal is push for what tells an asker that there will be no answer.
 func (q *userQueue) pushRefusal(e *wire.Outgoing) error {
 	q.mu.Lock()
-	wake, err := wakeNobody, q.refuse
+	wake, err := false, q.refuse
 	if err == nil {
 		err = q.appendOther(e, q.quota.reserve())
 	}
@@ -140,12 +129,9 @@ func (q *userQueue) pushRefusal(e *wire.Outgoing) error {
 }
 
 // finish is what a sender does after it has appended.
-func (q *userQueue) finish(wake wakeup) {
-	switch wake {
-	case wakeLane:
+func (q *userQueue) finish(wake bool) {
+	if wake {
 		q.l.wake()
-	case wakeDirect:
-		q.writeDirect()
 	}
 }
 
@@ -166,29 +152,20 @@ func check(e *wire.Outgoing) error {
 	return nil
 }
 
-// wakeup is whom a sender wakes.
-type wakeup int
-
-const (
-	wakeNobody wakeup = iota
-	wakeLane
-	wakeDirect
-)
-
-func (q *userQueue) append(e *wire.Outgoing) (wakeup, error) {
+func (q *userQueue) append(e *wire.Outgoing) (wake bool, _ error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	n := len(e.Payload)
 	size := q.stamp.Size(n)
 	switch {
 	case q.refuse != nil:
-		return wakeNobody, q.refuse
+		return false, q.refuse
 	case !q.stamp.Fits(q.names, e) || !q.fitsSize(size):
 		if err := q.appendOther(e, q.quota.limit); err != nil {
-			return wakeNobody, err
+			return false, err
 		}
 	case !q.quota.take(size):
-		return wakeNobody, actor.ErrMailboxFull
+		return false, actor.ErrMailboxFull
 	default:
 		b := q.beginLike(n, size)
 		b.buf = append(b.buf, e.Payload...)
@@ -242,16 +219,10 @@ func (q *userQueue) appendOther(e *wire.Outgoing, limit int64) error {
 // isLarge reports whether an envelope of size bytes needs a transfer.
 func isLarge(size int) bool { return size > chunkBytes-wire.BatchHead }
 
-// wakeup tells the sender whom to wake. q.mu is held.
-func (q *userQueue) wakeup() wakeup {
-	if !q.idle {
-		return wakeNobody
-	}
-	q.idle = false
-	if q.beginDirect() {
-		return wakeDirect
-	}
-	return wakeLane
+// wakeup reports whether the sender is to wake the lane. q.mu is held.
+func (q *userQueue) wakeup() (wake bool) {
+	wake, q.idle = q.idle, false
+	return wake
 }
 
 // appendFlow appends a message that is large, or follows a large one to its

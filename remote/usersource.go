@@ -17,9 +17,6 @@ import (
 func (q *userQueue) park() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.direct {
-		return true // the sender that writes wakes the lane if there is more
-	}
 	q.idle = !q.sendable()
 	return q.idle
 }
@@ -51,14 +48,6 @@ func (q *userQueue) begin(c *outbound) {
 // next appends the frames to write now. They are valid until written.
 func (q *userQueue) next(bufs net.Buffers) net.Buffers {
 	q.mu.Lock()
-	if q.direct {
-		q.mu.Unlock()
-		return bufs
-	}
-	q.idle = false // a timer may have woken the lane, and no sender must write beside it
-	if len(q.rest) > 0 {
-		bufs, q.rest = append(bufs, q.rest), nil
-	}
 	q.taking = q.taking[:0]
 	for n := 0; n < writeBytes && (len(q.window.unsent()) > 0 || q.take()); {
 		b := q.window.unsent()[0]
@@ -160,20 +149,14 @@ func (q *userQueue) trim(b *batch) {
 
 func (q *userQueue) written() {
 	q.mu.Lock()
-	q.flush()
+	q.window.flush(time.Now())
+	q.reap()
 	marked := q.marked
 	q.marked = nil
 	q.mu.Unlock()
 	for _, m := range marked {
 		q.l.p.pushTerminated(m)
 	}
-}
-
-// flush notes that what was taken for the connection is written. q.mu is held.
-func (q *userQueue) flush() {
-	q.lastSent, q.heard = time.Now(), q.l.p.heard.Load()
-	q.window.flush(q.lastSent)
-	q.reap()
 }
 
 func (q *userQueue) acked(a *remotepb.Ack) error {
@@ -227,7 +210,7 @@ func (q *userQueue) needed() bool { return false }
 func (q *userQueue) retire() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.direct || len(q.window.frames) > 0 || q.sendable() {
+	if len(q.window.frames) > 0 || q.sendable() {
 		return false
 	}
 	q.conn = connState{}

@@ -43,7 +43,7 @@ func New(conn net.Conn) net.Conn {
 	}
 	c := &Conn{Conn: conn, raw: raw}
 	c.in.try, c.out.try = c.in.read, c.out.write
-	c.out.once = func(fd uintptr) bool { c.out.write(fd); return true }
+	c.in.once = func(fd uintptr) bool { c.in.read(fd); return true }
 	return c
 }
 
@@ -62,19 +62,23 @@ func (t *transfer) write(fd uintptr) (done bool) {
 }
 
 // Read reads.
-func (c *Conn) Read(b []byte) (int, error) {
-	if read == nil {
-		return c.Conn.Read(b)
-	}
+func (c *Conn) Read(b []byte) (int, error) { return c.receive(b, c.in.try) }
+
+// TryRead is Read that does not wait: it returns 0 and no error if nothing has come.
+func (c *Conn) TryRead(b []byte) (int, error) { return c.receive(b, c.in.once) }
+
+func (c *Conn) receive(b []byte, how func(fd uintptr) bool) (int, error) {
 	if len(b) == 0 {
 		return 0, nil
 	}
 	c.in.b = b
-	err := c.raw.Read(c.in.try)
+	err := c.raw.Read(how)
 	c.in.b = nil
 	switch {
 	case err != nil:
 		return 0, err
+	case c.in.errno == syscall.EAGAIN:
+		return 0, nil
 	case c.in.errno != 0:
 		return 0, c.fault("read", c.in.errno)
 	case c.in.n == 0:
@@ -87,7 +91,7 @@ func (c *Conn) Read(b []byte) (int, error) {
 func (c *Conn) Write(b []byte) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if read == nil || len(b) >= plainBytes {
+	if len(b) >= plainBytes {
 		return c.Conn.Write(b)
 	}
 	c.out.b, c.out.n = b, 0
@@ -97,19 +101,6 @@ func (c *Conn) Write(b []byte) (int, error) {
 		err = c.fault("write", c.out.errno)
 	}
 	return c.out.n, err
-}
-
-// TryWrite writes what the socket takes at once and returns how much that was. An error is left
-// to the next Write, which meets it again.
-func (c *Conn) TryWrite(b []byte) int {
-	if !c.mu.TryLock() {
-		return 0 // a Write waits for room
-	}
-	defer c.mu.Unlock()
-	c.out.b, c.out.n = b, 0
-	_ = c.raw.Write(c.out.once)
-	c.out.b = nil
-	return c.out.n
 }
 
 func (c *Conn) fault(call string, errno syscall.Errno) error {

@@ -18,6 +18,22 @@ import (
 var ways = map[string]func(net.Conn) net.Conn{
 	"plain": func(c net.Conn) net.Conn { return c },
 	"raw":   rawsocket.New,
+	"tried": func(c net.Conn) net.Conn {
+		if raw, ok := rawsocket.New(c).(*rawsocket.Conn); ok {
+			return trying{raw}
+		}
+		return c
+	},
+}
+
+// trying reads by TryRead alone.
+type trying struct{ *rawsocket.Conn }
+
+func (c trying) Read(b []byte) (n int, err error) {
+	for n == 0 && err == nil && len(b) > 0 {
+		n, err = c.TryRead(b)
+	}
+	return n, err
 }
 
 // TestReadsAsThePlainWay: what a reader says of data, deadlines and ends is what the
@@ -61,6 +77,17 @@ func TestReadsAsThePlainWay(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestTryReadDoesNotWait(t *testing.T) {
+	near, _ := tcppair.New(t)
+	raw, ok := rawsocket.New(near).(*rawsocket.Conn)
+	if !ok {
+		t.Skip("sockets are read the plain way here")
+	}
+	if n, err := raw.TryRead(make([]byte, 1)); n != 0 || err != nil {
+		t.Errorf("got %d, %v, want nothing and no error", n, err)
 	}
 }
 

@@ -50,9 +50,9 @@ func (n *realNode) stop(t *testing.T) {
 	}
 }
 
-// lent has two nodes, of which b runs the behavior "odd" beside an echo, in a
+// besideAnEcho has two nodes, of which b runs the behavior "odd" beside an echo, in a
 // bubble. All messages of a to b share a lane.
-func lent(t *testing.T, odd func(m string), f func(t *testing.T, a, b *realNode, odd, echo actor.Ref[string])) {
+func besideAnEcho(t *testing.T, odd func(m string), f func(t *testing.T, a, b *realNode, odd, echo actor.Ref[string])) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		net := memnet.New()
@@ -94,7 +94,7 @@ func lent(t *testing.T, odd func(m string), f func(t *testing.T, a, b *realNode,
 func TestBlockedActorDoesNotHoldItsLane(t *testing.T) {
 	const patience = 3 * time.Millisecond
 	gate := make(chan struct{})
-	lent(t, func(m string) {
+	besideAnEcho(t, func(m string) {
 		if m == "block" {
 			<-gate
 		}
@@ -107,7 +107,7 @@ func TestBlockedActorDoesNotHoldItsLane(t *testing.T) {
 			text := fmt.Sprint(i)
 			got, err := actor.Ask[string](t.Context(), echo.With(text).Within(patience))
 			if errors.Is(err, actor.ErrTimeout) {
-				t.Fatalf("ask %d: nobody has taken the reader's role from the actor that blocks: no answer after %v", i, patience)
+				t.Fatalf("ask %d: behind an actor that blocks, no answer after %v", i, patience)
 			}
 			if err != nil || got != text {
 				t.Errorf("got %q, %v, want %q", got, err, text)
@@ -116,45 +116,9 @@ func TestBlockedActorDoesNotHoldItsLane(t *testing.T) {
 	})
 }
 
-// TestWatchOfTheFirstTurn: the first turn that a connection lends starts the watch,
-// which may look before the reader goes on. On the real clock, for in a bubble it
-// never does: the race detector sees whether the two meet.
-func TestWatchOfTheFirstTurn(t *testing.T) {
-	net := memnet.New()
-	a, b := startReal(t, net, "a:1", 1), startReal(t, net, "b:1", 2)
-	defer b.stop(t)
-	defer a.stop(t)
-	began, gate := make(chan string), make(chan struct{})
-	defer close(gate)
-	if _, err := actor.Spawn(b.System, "odd", actor.Func(func(c *actor.Context[string], m string) error {
-		began <- m
-		if m == "block" {
-			<-gate
-		}
-		return nil
-	})); err != nil {
-		t.Fatal(err)
-	}
-	odd, err := actor.ParseRef[string](a.System, "pando://test@b:1/odd")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, m := range []string{"first", "block"} { // from the second on, the name has a number
-		odd.Tell(m)
-		<-began
-	}
-	last, err := actor.ParseRef[string](a.System, "pando://test@b:1/nobody")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := actor.Ask[string](t.Context(), last.With("")); !errors.Is(err, actor.ErrNoActor) {
-		t.Errorf("got %v, want %v from behind the actor that blocks", err, actor.ErrNoActor)
-	}
-}
-
 func TestCloseDoesNotWaitForABlockedActor(t *testing.T) {
 	gate := make(chan struct{})
-	lent(t, func(m string) {
+	besideAnEcho(t, func(m string) {
 		if m == "block" {
 			<-gate
 		}
@@ -176,7 +140,7 @@ func TestCloseDoesNotWaitForABlockedActor(t *testing.T) {
 }
 
 func TestActorThatEndsItsGoroutine(t *testing.T) {
-	lent(t, func(m string) {
+	besideAnEcho(t, func(m string) {
 		if m == "exit" {
 			runtime.Goexit()
 		}
@@ -191,12 +155,11 @@ func TestActorThatEndsItsGoroutine(t *testing.T) {
 	})
 }
 
-// TestAskOfAnActorThatWasLentTheReader: its answer comes by the connection that it
-// keeps from being read.
-func TestAskOfAnActorThatWasLentTheReader(t *testing.T) {
+// TestAskBackInATurn: the answer comes by the connection that has brought the message in hand.
+func TestAskBackInATurn(t *testing.T) {
 	var ask func() (string, error)
 	answers := make(chan string, 1)
-	lent(t, func(m string) {
+	besideAnEcho(t, func(m string) {
 		if m == "ask" {
 			got, err := ask()
 			if err != nil {

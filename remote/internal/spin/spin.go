@@ -1,0 +1,93 @@
+// Package spin has the reader of a conversation look for the next message again and again for a
+// moment, before it sleeps.
+//
+//	conn := spin.New(rawsocket.New(plain))
+//	spin.Expect(conn) // the next Read may spin
+//
+// A processor with nothing to do sleeps, and to wake it takes longer than all the rest of a round
+// trip. Without spinning a single ask between two processes of one machine takes four times as
+// long, and twice the processor time.
+//
+// Between two looks other goroutines run, first the one that the last message has woken. One
+// goroutine of a process spins at a time, and only while messages come soon enough: a link with a
+// longer round trip, or a rare message, costs nothing.
+package spin
+
+import (
+	"net"
+	"runtime"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// limit is how long one Read spins. It covers a round trip between two sides that sleep, or
+	// they would never begin.
+	limit = 100 * time.Microsecond
+	// proof is how many messages in a row must have come within it before.
+	proof = 4
+)
+
+// taken is set while a goroutine of this process spins.
+var taken atomic.Bool
+
+// socket can be read without waiting, as a rawsocket.Conn.
+type socket interface {
+	net.Conn
+	TryRead(b []byte) (int, error)
+}
+
+// spinner is a socket that can spin. Its fields belong to who reads.
+type spinner struct {
+	socket
+	expected bool
+	prompt   int // expected messages in a row that have come within the limit, up to proof
+}
+
+// New returns conn with the means to spin, or as it is if it is no socket.
+func New(conn net.Conn) net.Conn {
+	if s, ok := conn.(socket); ok {
+		return &spinner{socket: s}
+	}
+	return conn
+}
+
+// Expect is called by the reader of what New has returned: the next message may come at once.
+func Expect(conn net.Conn) {
+	if c, ok := conn.(*spinner); ok {
+		c.expected = true
+	}
+}
+
+// Read reads.
+func (c *spinner) Read(b []byte) (n int, err error) {
+	if !c.expected {
+		return c.socket.Read(b)
+	}
+	c.expected = false
+	start := time.Now()
+	if c.prompt == proof {
+		n, err = c.spin(b, start)
+	}
+	if n == 0 && err == nil {
+		n, err = c.socket.Read(b)
+	}
+	if c.prompt = min(c.prompt+1, proof); time.Since(start) >= limit {
+		c.prompt = 0
+	}
+	return n, err
+}
+
+// spin returns 0 and no error if nothing has come in time. With one processor it returns at
+// once: the scheduler would not look at the other connections meanwhile.
+func (c *spinner) spin(b []byte, start time.Time) (n int, err error) {
+	if runtime.GOMAXPROCS(0) == 1 || !taken.CompareAndSwap(false, true) {
+		return 0, nil
+	}
+	defer taken.Store(false)
+	for n == 0 && err == nil && time.Since(start) < limit {
+		runtime.Gosched()
+		n, err = c.TryRead(b)
+	}
+	return n, err
+}

@@ -1,0 +1,122 @@
+package spin
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"math/rand/v2"
+	"net"
+	"runtime"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// script is a socket on which bytes come one by one, each some time after it is first looked for.
+type script struct {
+	net.Conn
+	bytes []byte
+	gaps  []time.Duration // before each byte, and before the end
+	end   error
+	due   time.Time
+	tries int
+}
+
+func (s *script) Read(b []byte) (int, error) { return s.take(b, time.Hour) }
+
+func (s *script) TryRead(b []byte) (int, error) {
+	s.tries++
+	return s.take(b, limit/10)
+}
+
+func (s *script) take(b []byte, patience time.Duration) (int, error) {
+	if s.due.IsZero() {
+		s.due, s.gaps = time.Now().Add(s.gaps[0]), s.gaps[1:]
+	}
+	if time.Sleep(min(patience, time.Until(s.due))); time.Now().Before(s.due) {
+		return 0, nil
+	}
+	if s.due = (time.Time{}); len(s.bytes) == 0 {
+		return 0, s.end
+	}
+	b[0], s.bytes = s.bytes[0], s.bytes[1:]
+	return 1, nil
+}
+
+// expecting expects each message.
+type expecting struct{ net.Conn }
+
+func (c expecting) Read(b []byte) (int, error) {
+	Expect(c.Conn)
+	return c.Conn.Read(b)
+}
+
+func withProcessors(t *testing.T, n int, f func(t *testing.T)) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(n))
+	synctest.Test(t, f)
+}
+
+// TestReadsAsThePlainWay: the same bytes and the same end, whenever they come.
+func TestReadsAsThePlainWay(t *testing.T) {
+	withProcessors(t, 2, func(t *testing.T) {
+		tries := 0
+		for seed := range uint64(200) {
+			rng := rand.New(rand.NewPCG(seed, 0))
+			plain := script{end: []error{io.EOF, net.ErrClosed}[seed%2]}
+			for i := range 41 {
+				plain.bytes = append(plain.bytes, byte(i))
+				plain.gaps = append(plain.gaps, time.Duration(rng.Int64N(int64(limit*5/4))))
+			}
+			plain.bytes = plain.bytes[1:]
+			spun := plain
+			want, wantErr := io.ReadAll(&plain)
+			got, err := io.ReadAll(expecting{New(&spun)})
+			if !bytes.Equal(got, want) || !errors.Is(err, wantErr) {
+				t.Fatalf("seed %d: got %v, %v, want %v, %v", seed, got, err, want, wantErr)
+			}
+			tries += spun.tries
+		}
+		if tries == 0 {
+			t.Error("it has never spun")
+		}
+	})
+}
+
+func TestSpinsOnlyWhereItPays(t *testing.T) {
+	const messages, soon, late = 20, limit / 10, 3 * limit
+	for name, test := range map[string]struct {
+		gap        func(i int) time.Duration
+		processors int
+		unexpected bool
+		taken      bool
+		want       int // tries
+	}{
+		"quick":           {gap: func(int) time.Duration { return soon }, processors: 2, want: messages + 1 - proof},
+		"slow link":       {gap: func(int) time.Duration { return late }, processors: 2},
+		"falls silent":    {gap: func(i int) time.Duration { return []time.Duration{soon, late}[min(i/proof, 1)] }, processors: 2, want: 10},
+		"not expected":    {gap: func(int) time.Duration { return soon }, processors: 2, unexpected: true},
+		"one processor":   {gap: func(int) time.Duration { return soon }, processors: 1},
+		"another spinner": {gap: func(int) time.Duration { return soon }, processors: 2, taken: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withProcessors(t, test.processors, func(t *testing.T) {
+				s := &script{bytes: make([]byte, messages), end: io.EOF}
+				for i := range messages + 1 {
+					s.gaps = append(s.gaps, test.gap(i))
+				}
+				var r io.Reader = expecting{New(s)}
+				if test.unexpected {
+					r = New(s)
+				}
+				taken.Store(test.taken)
+				got, err := io.ReadAll(r)
+				if taken.Swap(false) != test.taken {
+					t.Error("it has not left the right to spin as it was")
+				}
+				if len(got) != messages || err != nil || s.tries != test.want {
+					t.Errorf("got %d bytes, %v, in %d tries, want %d in %d", len(got), err, s.tries, messages, test.want)
+				}
+			})
+		})
+	}
+}
