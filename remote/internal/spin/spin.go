@@ -6,7 +6,7 @@
 //
 // A processor with nothing to do sleeps, and to wake it takes longer than all the rest of a round
 // trip. Without spinning a single ask between two processes of one machine takes four times as
-// long, and twice the processor time.
+// long. Where both must share a processor, spinning makes it 1.7 times as long.
 //
 // Between two looks other goroutines run, first the one that the last message has woken. One
 // goroutine of a process spins at a time, and only while messages come soon enough: a link with a
