@@ -58,6 +58,8 @@ func (t Turn) Run() { t.c.box.RunHeld() }
 // Lend is Deliver for a caller that lends an idle actor its goroutine, so that
 // nobody need be woken: it must soon run the turn that comes back, unless that is
 // none because the actor is busy, has a mailbox of its own, or is not one of ours.
+//
+// Deprecated: use [Inlet.Deliver].
 func (in *Inlet) Lend(from *pa.PID, header map[string]string, msg any) Turn {
 	c := in.core()
 	if c == nil || header != nil || !c.ours() || isSystem(msg) || isBatch(msg) {

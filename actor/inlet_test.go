@@ -72,3 +72,20 @@ func BenchmarkInlet(b *testing.B) {
 		in.Deliver(asker, nil, "m")
 	}
 }
+
+// TestLend: an idle actor waits for the caller to run its turn, which takes what has come since too.
+func TestLend(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, got := newSystem(t, actor.Config{}), ""
+		spawn(t, sys, "x", func(_ *actor.Context[string], m string) error { got += m; return nil })
+		synctest.Wait()
+		in := sys.Inlet("x")
+		first, second := in.Lend(nil, nil, "1"), in.Lend(nil, nil, "2")
+		if synctest.Wait(); first.IsZero() || !second.IsZero() || got != "" {
+			t.Fatalf("got the turns %v and %v, and %q handled, want the first alone and nothing", first, second, got)
+		}
+		if first.Run(); got != "12" {
+			t.Errorf("the turn has handled %q, want 12", got)
+		}
+	})
+}
