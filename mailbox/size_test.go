@@ -13,6 +13,9 @@ func TestSize(t *testing.T) {
 	if got, want := unsafe.Sizeof(alone{}), uintptr(128); got != want {
 		t.Errorf("a mailbox of its own is %d bytes, want %d, two cache lines", got, want)
 	}
+	if got, want := unsafe.Sizeof(worker{}), uintptr(256); got != want {
+		t.Errorf("a worker is %d bytes, want %d, four cache lines", got, want)
+	}
 	if got, want := unsafe.Offsetof(Box{}.invoker), uintptr(64); got != want {
 		t.Errorf("the runner's part begins at %d, want %d, its own cache line", got, want)
 	}

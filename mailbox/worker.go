@@ -57,6 +57,8 @@ type worker struct {
 	alive   bool // has a goroutine
 	retired bool // a spare that is not needed any more
 	seen    uint64
+
+	_ [40]byte // to whole cache lines, or senders that lock a lane slow down the worker beside it
 }
 
 func newWorker(p *Pool, lane uint16) *worker {
