@@ -201,17 +201,18 @@ func (c *core) postSystem(msg any) {
 
 // closeBox ends the mailbox; what is in it becomes dead letters.
 func (c *core) closeBox() {
-	deadLetter := func(msg any) { c.undelivered(msg, ErrStopped) }
 	if c.other == nil {
-		c.box.Close(deadLetter)
+		c.box.Close(c.leftOver)
 		return
 	}
 	if b, ok := c.other.Mailbox.(interface{ Close(each func(any)) }); ok { // a [mailbox.Box], or around one
-		b.Close(deadLetter)
+		b.Close(c.leftOver)
 	} else { // it may be suspended, and would keep what it has
 		c.postSystem(resumeMessage)
 	}
 }
+
+func (c *core) leftOver(msg any) { c.undelivered(msg, ErrStopped) }
 
 // Refuse is called by the mailbox, on the sender's goroutine.
 func (c *core) Refuse(msg any, reason error) { c.undelivered(msg, boxError(reason)) }

@@ -365,6 +365,15 @@ func TestNoAllocations(t *testing.T) {
 			t.Errorf("%s: %v allocations, want 0", name, n)
 		}
 	}
+	idle := actor.Func(func(*actor.Context[*ball], *ball) error { return nil })
+	life := func() {
+		if ref, err := actor.Spawn(sys, "", idle); err != nil || actor.Stop(ctx, ref) != nil {
+			t.Error("an actor does not start and stop")
+		}
+	}
+	if n := testing.AllocsPerRun(2000, life); n > 2 {
+		t.Errorf("spawn and stop: %v allocations, want 2", n)
+	}
 }
 
 type nudge struct{}
