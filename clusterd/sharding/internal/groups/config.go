@@ -29,7 +29,7 @@ type Config struct {
 	Volatile bool
 	// Seed is where the jitter of elections comes from.
 	Seed uint64
-	// Standby: this node votes and keeps data, and never leads.
+	// Standby: this node votes and keeps data, and is never a primary.
 	Standby bool
 	Timing  Timing
 	Limits  Limits

@@ -60,7 +60,7 @@ func (g *group) stand() {
 		return
 	}
 	g.due = g.m.now.Add((g.m.cfg.Timing.Spread + 2*g.jitter) * g.backoff())
-	if !g.conf.votes(g.m.cfg.Self) || !g.m.mayLead() || !g.complete() {
+	if !g.conf.votes(g.m.cfg.Self) || !g.m.mayLead() && !g.standsIn() || !g.complete() {
 		return
 	}
 	g.stood = g.m.stamp()
@@ -134,7 +134,7 @@ func (g *group) overdue() {
 	if begun := g.m.start.Add(time.Duration(g.since - 1)).Add(t.Lease); begun.After(due) {
 		due = begun
 	}
-	if due = due.Add(t.Spread); due.After(g.m.now) {
+	if due = due.Add(t.Spread); due.After(g.m.now) && !g.forsaken() {
 		g.due = due
 		return
 	}

@@ -117,6 +117,8 @@ func (g *group) heir() uint64 {
 	switch {
 	case g.yields():
 		return g.writer()
+	case g.m.cfg.Standby:
+		return g.fit(g.ward)
 	case !g.serving || g.change.proposed || g.m.now.Before(g.handover.retry):
 		return 0
 	case g.renewal != 0:

@@ -152,7 +152,7 @@ func (g *group) enroll() {
 // govern is what a leader does whenever something has happened.
 func (g *group) govern() {
 	g.observe()
-	if !g.serving && g.own != 0 && g.applied >= g.own && g.m.now.Before(g.leaseEnd()) {
+	if !g.serving && !g.m.cfg.Standby && g.own != 0 && g.applied >= g.own && g.m.now.Before(g.leaseEnd()) {
 		g.serving = true
 	}
 	g.settle()

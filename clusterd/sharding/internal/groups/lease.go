@@ -37,6 +37,8 @@ type support struct {
 	// called is the term whose leader, which gave its lease up, told this node to
 	// stand.
 	called uint64
+	// At a standby: a candidate with a shorter log, and the one for which it has last stood.
+	behind, ward uint64
 }
 
 // line is one group's part of a heartbeat.

@@ -239,6 +239,7 @@ func (g *group) receive(msg *raftpb.Message) error {
 		if !g.mayVote(msg) {
 			return nil
 		}
+		g.noteCandidate(msg)
 	case raftpb.MsgPreVoteResp:
 		defer g.adoptCommit(msg)
 	case raftpb.MsgTimeoutNow:

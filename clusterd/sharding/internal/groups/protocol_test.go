@@ -315,6 +315,52 @@ func TestStandbyNeverLeads(t *testing.T) {
 	}
 }
 
+// TestStandbyPassesItsLogOn: it alone has the last write when the primary is lost, so the other
+// one cannot be elected without its help.
+func TestStandbyPassesItsLogOn(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 1})
+	tr.node(3).m.cfg.Standby = true
+	tr.create(0, 1, 2, 3)
+	tr.run(5 * time.Second)
+	first := tr.primary(0)
+	other := 3 - first
+	tr.drop = cutOff(other)
+	tr.write(first, 0, Quorum, "x")
+	tr.drop = cutOff(first)
+	for range 500 {
+		if tr.run(10 * time.Millisecond); tr.primary(0) == 3 {
+			t.Fatal("the standby is the primary")
+		}
+	}
+	tr.wantPrimary(0, other)
+	tr.write(other, 0, Quorum, "y")
+	if got := fmt.Sprint(tr.node(other).state[0].lists["a"]); got != "x;y;" {
+		t.Errorf("got %s, want x;y;", got)
+	}
+}
+
+// TestStandbyLosesItsWard: the one for which a standby was elected is lost too, and a third takes over.
+func TestStandbyLosesItsWard(t *testing.T) {
+	tr := newTestCluster(t, 5, Config{Shards: 1})
+	tr.node(4).m.cfg.Standby, tr.node(5).m.cfg.Standby = true, true
+	tr.create(0, 1, 2, 3, 4, 5)
+	tr.run(5 * time.Second)
+	tr.drop = cutOff(2, 3)
+	tr.write(1, 0, Quorum, "x")
+	ward := uint64(0)
+	tr.drop = func(from, to uint64) bool {
+		if g, _ := tr.node(from).m.group(0); ward == 0 && from > 3 && g.leads() {
+			ward = g.ward
+		}
+		return cutOff(1, ward)(from, to)
+	}
+	tr.run(15 * time.Second)
+	if ward != 2 && ward != 3 {
+		t.Fatalf("a standby has led for %d, want 2 or 3", ward)
+	}
+	tr.wantPrimary(0, 5-ward)
+}
+
 func TestRestartFromDisk(t *testing.T) {
 	cfg := Config{Shards: 2, Limits: Limits{LogBytes: 10 * entryCost, LagBytes: 1, KeepEntries: 4}}
 	tr := newTestCluster(t, 3, cfg)
