@@ -286,10 +286,10 @@ func TestFailedHandoverBeginsANewTerm(t *testing.T) {
 	tr.wantPrimary(0, 1)
 }
 
-// TestStandbyNeverLeads: a replica that never leads counts for all that needs a
+// TestStandbyNeverServes: a replica that never serves counts for all that needs a
 // majority, neither takes over by itself nor when it is told to, and nobody else
 // is put out by that.
-func TestStandbyNeverLeads(t *testing.T) {
+func TestStandbyNeverServes(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.node(3).m.cfg.Standby = true
 	tr.create(0, 3, 1, 2)
