@@ -298,38 +298,6 @@ func TestTransfer(t *testing.T) {
 	})
 }
 
-// TestStandbyIsNeverAPrimary: a node that only keeps replicas. The others share its
-// part of the primaries, and what it has is there when one of them is lost.
-func TestStandbyIsNeverAPrimary(t *testing.T) {
-	d := new(disks)
-	config := func(i int) clusterd.Config { return hosts(d, durable.Config{Shards: 8, Standby: i == 1})(i) }
-	clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
-		settled(k, 3, 1, 2, 3)
-		primaries := func() map[string]int {
-			rows, err := durable.Table(k.Node(1))
-			if err != nil {
-				k.T.Fatal(err)
-			}
-			leads := map[string]int{}
-			for _, r := range rows {
-				leads[r.Primary]++
-			}
-			return leads
-		}
-		k.Eventually("nodes 2 and 3 share the primaries", func() bool {
-			p := primaries()
-			return p[k.Address(1)] == 0 && p[k.Address(2)] == 4 && p[k.Address(3)] == 4
-		})
-		if err := durable.Transfer(k.T.Context(), k.Node(2), 77, k.Address(1)); !errors.Is(err, durable.ErrStandby) {
-			k.T.Errorf("transfer to the standby: got %v, want ErrStandby", err)
-		}
-		bumps(k, 1, 20, 1)
-		k.Kill(3)
-		bumps(k, 1, 20, 2)
-		k.Eventually("node 2 has all primaries", func() bool { return primaries()[k.Address(2)] == 8 })
-	})
-}
-
 // TestRecoverServesAgain: three of five nodes die at once, more than the others may
 // remove. An operator's word lets these go on: with the shards of which they keep a
 // majority, and as soon as one of the dead is back, with the rest.

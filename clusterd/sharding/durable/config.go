@@ -19,9 +19,9 @@ type Config struct {
 	// is a new, empty one.
 	Store store.Store
 	// Standby: this node keeps replicas and votes, and is never a primary: for
-	// instance since it is far from the others. A shard of which only such replicas
-	// are left has no primary. All members see it, as key "durable.standby" of the
-	// node's metadata.
+	// instance since it is far from the others. Each shard gets at least one replica
+	// on another node; if that is lost, the shard has no primary until it is rebuilt (see
+	// Rebuild). All members see it, as key "durable.standby" of the node's metadata.
 	Standby bool
 	// Shards is into how many groups of neighbouring slots the 16384 slots are
 	// cut: a power of two. It cannot be changed later. Zero: 256.

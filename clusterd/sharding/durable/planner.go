@@ -148,6 +148,7 @@ func (sh *shell) plan(now time.Time) []groups.PlanRow {
 	among, able := sh.candidates(now, current)
 	among.whole, among.late = whole, sh.planner.late(now, among.leaving, sh.svc.timing.Leave)
 	units := among.relieve(sh.planner.assign(sh.svc.cfg.Replicas, current, known, among))
+	units = among.staff(units, sh.svc.cfg.Replicas, able)
 	newest, leads := sh.newest(now), map[slots.Node]int{}
 	for _, u := range units {
 		if len(u) > 0 {
@@ -184,6 +185,8 @@ type planInput struct {
 	whole  [][]slots.Node      // the copies that are whole, by shard
 	roomy  []slots.Node        // hosts that are there and whose disks are well
 	burden map[slots.Node]bool // those whose disks are full or slow
+
+	standby map[slots.Node]bool
 }
 
 func (c planInput) equal(o planInput) bool {
@@ -234,20 +237,14 @@ func (c planInput) relieve(units [][]slots.Node) [][]slots.Node {
 	if len(c.burden) == 0 {
 		return units
 	}
-	copies := map[slots.Node]int{}
-	for _, u := range units {
-		for _, n := range u {
-			copies[n]++
-		}
-	}
-	units = slices.Clone(units)
+	units, copies := slices.Clone(units), countCopies(units)
 	for shard, u := range units {
 		u = slices.Clone(u)
 		for i, n := range u {
 			if !c.burden[n] || slices.Contains(c.whole[shard], n) {
 				continue
 			}
-			if other := c.substitute(u, c.whole[shard], copies); other != "" {
+			if other := substitute(c.roomy, u, c.whole[shard], copies); other != "" {
 				u[i] = other
 				copies[other]++
 			}
@@ -257,10 +254,39 @@ func (c planInput) relieve(units [][]slots.Node) [][]slots.Node {
 	return units
 }
 
-// substitute is a host for one more copy: one that has it already, else the one with the
+// staff gives a shard that only standbys are to hold a host that can be its primary.
+func (c planInput) staff(units [][]slots.Node, replicas int, able map[slots.Node]bool) [][]slots.Node {
+	if len(c.standby) == 0 {
+		return units
+	}
+	units, copies := slices.Clone(units), countCopies(units)
+	hosts := slices.DeleteFunc(slices.Clone(c.roomy), func(n slots.Node) bool { return !able[n] })
+	for shard, u := range units {
+		if slices.ContainsFunc(u, func(n slots.Node) bool { return !c.standby[n] }) {
+			continue
+		}
+		if host := substitute(hosts, u, c.whole[shard], copies); host != "" {
+			units[shard] = append([]slots.Node{host}, u[:min(len(u), replicas-1)]...)
+			copies[host]++
+		}
+	}
+	return units
+}
+
+func countCopies(units [][]slots.Node) map[slots.Node]int {
+	copies := map[slots.Node]int{}
+	for _, u := range units {
+		for _, n := range u {
+			copies[n]++
+		}
+	}
+	return copies
+}
+
+// substitute is one of the hosts for one more copy: one that has it already, else the one with the
 // fewest copies; "" if there is none.
-func (c planInput) substitute(unit, whole []slots.Node, copies map[slots.Node]int) (best slots.Node) {
-	for _, n := range c.roomy {
+func substitute(hosts, unit, whole []slots.Node, copies map[slots.Node]int) (best slots.Node) {
+	for _, n := range hosts {
 		switch {
 		case slices.Contains(unit, n):
 		case slices.Contains(whole, n):
@@ -298,7 +324,10 @@ func (sh *shell) current() (units, whole [][]slots.Node, known []bool) {
 	for i, r := range sh.rows {
 		ids := firstMembers(sh.bootstrap.identity, i)
 		if known[i] = r.Index > 0; known[i] {
-			ids = append([]uint64{r.Primary}, slices.DeleteFunc(slices.Clone(r.Replicas), func(id uint64) bool { return id == r.Primary })...)
+			ids = slices.DeleteFunc(slices.Clone(r.Replicas), func(id uint64) bool { return id == r.Primary })
+			if r.Primary != 0 {
+				ids = slices.Insert(ids, 0, r.Primary)
+			}
 			ids = append(ids, r.Learners...)
 		}
 		for _, id := range ids {
@@ -319,7 +348,12 @@ func idOfNode(n slots.Node) uint64 { return readID(string(n)) }
 func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planInput, able map[slots.Node]bool) {
 	present, able := map[slots.Node]bool{}, map[slots.Node]bool{}
 	avoided := sh.health.avoided(now, sh.membership.ids())
-	among.burden = map[slots.Node]bool{}
+	among.burden, among.standby = map[slots.Node]bool{}, map[slots.Node]bool{}
+	for id, h := range sh.membership.byID { // order: a set
+		if h.standby {
+			among.standby[nodeOf(id)] = true
+		}
+	}
 	for _, h := range sh.membership.hosts {
 		if h.leaving {
 			among.leaving = true

@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -51,10 +52,11 @@ func (sh *shell) learnRows(in *durablepb.Rows) {
 		if len(r.GetReplicas())+len(r.GetLearners()) > 64 {
 			continue
 		}
-		rows = append(rows, groups.Row{
-			Shard: r.GetShard(), Epoch: r.GetEpoch(), Index: r.GetIndex(), Primary: r.GetPrimary(),
-			Replicas: r.GetReplicas(), Learners: r.GetLearners(),
-		})
+		row := groups.Row{Shard: r.GetShard(), Epoch: r.GetEpoch(), Index: r.GetIndex(), Replicas: r.GetReplicas(), Learners: r.GetLearners()}
+		if !r.GetVacant() {
+			row.Primary = r.GetPrimary()
+		}
+		rows = append(rows, row)
 	}
 	sh.learn(rows, false)
 }
@@ -88,7 +90,8 @@ func (sh *shell) tellRows(rows []groups.Row) {
 	out := &durablepb.Rows{}
 	for _, r := range rows {
 		out.Rows = append(out.Rows, &durablepb.Row{
-			Shard: r.Shard, Epoch: r.Epoch, Index: r.Index, Primary: r.Primary, Replicas: r.Replicas, Learners: r.Learners,
+			Shard: r.Shard, Epoch: r.Epoch, Index: r.Index, Replicas: r.Replicas, Learners: r.Learners,
+			Primary: cmp.Or(r.Primary, sh.self), Vacant: r.Primary == 0, // a planner of the first release takes 0 for a store
 		})
 	}
 	for _, m := range sh.membership.members {
@@ -109,8 +112,10 @@ func (sh *shell) spread(now time.Time) {
 func (sh *shell) spreadAll() {
 	var own []groups.Row
 	sh.mu.Lock()
-	for shard := range sh.lead { // order: the receiver's table has none
-		own = append(own, sh.rows[shard])
+	for shard, r := range sh.rows {
+		if _, leads := sh.lead[shard]; leads || sh.svc.cfg.Standby && r.Index > 0 && r.Epoch == sh.locals[shard].row.Epoch {
+			own = append(own, r)
+		}
 	}
 	sh.mu.Unlock()
 	if len(own) > 0 {

@@ -81,6 +81,9 @@ func (w *world) role(n *simNode, r RoleChange) {
 	if r.Role != Primary {
 		return
 	}
+	if n.standby() {
+		w.failf("shard %d: the standby %d is primary", r.Shard, n.id)
+	}
 	key := [2]uint64{uint64(r.Shard), r.Term}
 	if other, ok := w.leaders[key]; ok && other != n.id {
 		w.failf("shard %d term %d: both %d and %d are primary", r.Shard, r.Term, other, n.id)
@@ -178,7 +181,7 @@ func (w *world) checkHolders(shard uint32) {
 			continue
 		}
 		g, c := n.m.groups[shard], w.conf[shard]
-		if !g.blank() && g.conf.index > c.Index && g.serving || c.Epoch > 0 && g.conf.index > c.Index {
+		if !g.blank() && g.conf.index > c.Index && g.serves() || c.Epoch > 0 && g.conf.index > c.Index {
 			w.conf[shard] = Row{Epoch: g.term, Index: g.conf.index, Replicas: g.conf.voters}
 		}
 	}

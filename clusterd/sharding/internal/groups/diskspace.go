@@ -77,9 +77,6 @@ func (g *group) spares(id uint64) bool {
 	return p != nil && (p.disk == refuses || p.disk == full && g.leads() && g.most(full, time.Time{}))
 }
 
-// mayLead tells whether this node could be the primary of anything.
-func (m *Machine) mayLead() bool { return !m.cfg.Standby && m.disk != refuses }
-
 // yields tells whether the group is to be led by another one, whatever is under way: the
 // others have stored what this node cannot. Before they show that they write, it may be
 // the best primary that there is.

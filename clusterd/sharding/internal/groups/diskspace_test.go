@@ -67,7 +67,7 @@ func TestNewPrimaryCountsOnRoom(t *testing.T) {
 	tr.step(3, Room{Full: true})
 	tr.run(time.Second)
 	tr.drop = cutOff(1)
-	leads := func() bool { return tr.node(2).m.groups[0].serving || tr.node(3).m.groups[0].serving }
+	leads := func() bool { return tr.node(2).m.groups[0].serves() || tr.node(3).m.groups[0].serves() }
 	for range 1000 {
 		if leads() {
 			break
@@ -75,7 +75,7 @@ func TestNewPrimaryCountsOnRoom(t *testing.T) {
 		tr.run(10 * time.Millisecond)
 	}
 	for _, id := range []uint64{2, 3} {
-		if m := tr.node(id).m; m.groups[0].serving && !m.Roomy(0) {
+		if m := tr.node(id).m; m.groups[0].serves() && !m.Roomy(0) {
 			t.Errorf("node %d refuses what needs room before node 1 could answer", id)
 		}
 	}

@@ -32,7 +32,9 @@ func (g *group) draw() time.Duration {
 	return time.Duration(spread*rank/n + g.m.rng.Int64N(max(spread/(2*n), 1)))
 }
 
-func (g *group) patience() time.Duration { return g.m.cfg.Timing.Patience + g.jitter }
+func (g *group) patience() time.Duration {
+	return g.m.cfg.Timing.Patience + g.m.reluctance() + g.jitter
+}
 
 // timeout is called when the group's timer fires.
 func (g *group) timeout() {
@@ -59,8 +61,8 @@ func (g *group) stand() {
 		g.due = g.guard
 		return
 	}
-	g.due = g.m.now.Add((g.m.cfg.Timing.Spread + 2*g.jitter) * g.backoff())
-	if !g.conf.votes(g.m.cfg.Self) || !g.m.mayLead() && !g.standsIn() || !g.complete() {
+	g.due = g.m.now.Add((g.m.cfg.Timing.Spread + g.m.reluctance() + 2*g.jitter) * g.backoff())
+	if !g.conf.votes(g.m.cfg.Self) || g.m.disk == refuses || !g.complete() {
 		return
 	}
 	g.stood = g.m.stamp()

@@ -25,7 +25,7 @@ func (m *Machine) transferTo(in Transfer) error {
 	if err != nil {
 		return err
 	}
-	if !g.serving || g.released {
+	if !g.serves() || g.released {
 		return ErrNotPrimary
 	}
 	if !g.conf.votes(in.To) {
@@ -117,12 +117,12 @@ func (g *group) heir() uint64 {
 	switch {
 	case g.yields():
 		return g.writer()
-	case g.m.cfg.Standby:
-		return g.fit(g.ward)
-	case !g.serving || g.change.proposed || g.m.now.Before(g.handover.retry):
+	case !g.established || g.change.proposed || g.m.now.Before(g.handover.retry):
 		return 0
 	case g.renewal != 0:
 		return self // in a new term
+	case g.m.cfg.Standby:
+		return g.writer()
 	case w == nil:
 		return 0
 	}
@@ -143,10 +143,10 @@ func (g *group) heir() uint64 {
 	return 0
 }
 
-// fit returns id if that member votes, answers, can write and has about the whole log.
+// fit returns id if that member votes, answers, can write, is no standby and has about the whole log.
 func (g *group) fit(id uint64) uint64 {
 	mem := g.member(id)
-	if mem == nil || mem.learner || mem.disk(g.m) == refuses || !g.caughtUp(id) || g.m.now.Sub(mem.heardAt) >= 3*g.m.cfg.Timing.Beat {
+	if mem == nil || mem.peer == nil || mem.peer.standby || mem.learner || mem.disk(g.m) == refuses || !g.caughtUp(id) || g.m.now.Sub(mem.heardAt) >= 3*g.m.cfg.Timing.Beat {
 		return 0
 	}
 	return id

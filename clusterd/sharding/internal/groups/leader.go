@@ -14,9 +14,9 @@ type leaderState struct {
 	since   int64    // stamp at which this term's lead began
 	own     uint64   // index of the first entry of this term, 0 until it is appended
 	members []member // of the configuration, by id
-	// serving: all that was committed before this term is applied here, and a
+	// established: all that was committed before this term is applied here, and a
 	// quorum has answered once.
-	serving bool
+	established bool
 	// released: this term's lease was given up for good.
 	released bool
 
@@ -152,8 +152,8 @@ func (g *group) enroll() {
 // govern is what a leader does whenever something has happened.
 func (g *group) govern() {
 	g.observe()
-	if !g.serving && !g.m.cfg.Standby && g.own != 0 && g.applied >= g.own && g.m.now.Before(g.leaseEnd()) {
-		g.serving = true
+	if !g.established && g.own != 0 && g.applied >= g.own && g.m.now.Before(g.leaseEnd()) {
+		g.established = true
 	}
 	g.settle()
 	g.reform()
@@ -286,7 +286,7 @@ func (m *Machine) propose(in Propose) error {
 		return ErrTooLarge
 	case in.Level < Async || in.Level > All:
 		return ErrInput
-	case !g.serving || !m.now.Before(g.leaseEnd()):
+	case !g.serves() || !m.now.Before(g.leaseEnd()):
 		return ErrNotPrimary
 	case g.handover.to != 0:
 		return ErrMoving

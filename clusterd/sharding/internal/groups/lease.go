@@ -37,8 +37,6 @@ type support struct {
 	// called is the term whose leader, which gave its lease up, told this node to
 	// stand.
 	called uint64
-	// At a standby: a candidate with a shorter log, and the one for which it has last stood.
-	behind, ward uint64
 }
 
 // line is one group's part of a heartbeat.
@@ -166,7 +164,7 @@ func (g *group) echoed(from uint64, stamp int64) {
 	if !mem.level(g) {
 		g.nudge(from)
 	}
-	if !g.serving || len(g.waiting) > 0 || len(g.waitingAll) > 0 || g.busy() {
+	if !g.serves() || len(g.waiting) > 0 || len(g.waitingAll) > 0 || g.busy() {
 		g.m.touch(g)
 	}
 }
@@ -235,7 +233,7 @@ func (m *Machine) CanServe(shard uint32, now time.Time) bool {
 // Lease returns the epoch in which this node is the primary and the end of its
 // lease; the zero time if it is not the primary. It changes with every Step.
 func (m *Machine) Lease(shard uint32) (term uint64, end time.Time) {
-	if int(shard) >= len(m.groups) || m.groups[shard] == nil || !m.groups[shard].serving {
+	if int(shard) >= len(m.groups) || m.groups[shard] == nil || !m.groups[shard].serves() {
 		return 0, time.Time{}
 	}
 	g := m.groups[shard]

@@ -2,6 +2,7 @@ package groups
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -45,11 +46,19 @@ const (
 // unwritten are the shards of which no write was acknowledged since a moment, though one could be.
 func (w *world) unwritten(since time.Time) (list []uint32) {
 	for shard := range uint32(w.shards) {
-		if !w.written[shard].After(since) && !w.waitsForLost(shard) {
+		if !w.written[shard].After(since) && !w.waitsForLost(shard) && !w.leftToStandbys(shard) {
 			list = append(list, shard)
 		}
 	}
 	return list
+}
+
+// leftToStandbys tells whether a shard needs a new plan before it can have a primary.
+func (w *world) leftToStandbys(shard uint32) bool {
+	return w.standby && !slices.ContainsFunc(w.conf[shard].Replicas, func(id uint64) bool {
+		n := w.byID(id)
+		return n != nil && !n.standby()
+	})
 }
 
 // probe writes to a shard, if anybody takes it.

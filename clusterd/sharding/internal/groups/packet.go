@@ -23,7 +23,7 @@ func (m *Machine) receive(in Receive) error {
 	}
 	m.plan.newest = m.plan.newest.max(version{pkt.PlanView, pkt.PlanNumber})
 	if p, err := m.peer(in.From); err == nil {
-		p.recovers = pkt.Recovers
+		p.recovers, p.standby = pkt.Recovers, pkt.Standby
 		p.earlier = !p.recovers
 	}
 	var faults []error
@@ -239,11 +239,10 @@ func (g *group) receive(msg *raftpb.Message) error {
 		if !g.mayVote(msg) {
 			return nil
 		}
-		g.noteCandidate(msg)
 	case raftpb.MsgPreVoteResp:
 		defer g.adoptCommit(msg)
 	case raftpb.MsgTimeoutNow:
-		if !g.m.mayLead() {
+		if g.m.cfg.Standby || g.m.disk == refuses {
 			return nil // whoever sent it takes the shard back
 		}
 		g.called = msg.GetTerm()

@@ -23,6 +23,7 @@ type peer struct {
 	used   bool
 	disk   diskState
 
+	standby  bool
 	recovers bool   // it answers replicas that have to recover
 	earlier  bool   // it was heard, and is of a release that does not
 	lost     uint64 // its start in which it said first that its replicas have to
@@ -148,7 +149,8 @@ func (m *Machine) flush() {
 // pack makes one packet of what waits for a peer.
 func (m *Machine) pack(p *peer) {
 	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.beatFor(p), Echoes: p.echoes, Items: p.items,
-		PlanView: m.plan.newest.view, PlanNumber: m.plan.newest.number, Full: m.disk >= full, Refuses: m.disk == refuses, Recovers: true}
+		PlanView: m.plan.newest.view, PlanNumber: m.plan.newest.number, Full: m.disk >= full, Refuses: m.disk == refuses, Recovers: true,
+		Standby: m.cfg.Standby}
 	data, err := proto.Marshal(pkt)
 	if err != nil {
 		panic(err) // a message of our own making

@@ -82,7 +82,7 @@ func (g *group) fulfilled() bool {
 
 // busy tells whether the group has to be looked at again with each answer.
 func (g *group) busy() bool {
-	return g.handover.to != 0 || len(g.untold) > 0 || len(g.outs) > 0 || !g.fulfilled() || g.yields() || g.m.cfg.Standby
+	return g.handover.to != 0 || len(g.untold) > 0 || len(g.outs) > 0 || !g.fulfilled() || g.yields()
 }
 
 // reform takes the next step towards the plan, one replica at a time: add the
@@ -90,7 +90,7 @@ func (g *group) busy() bool {
 // wanted. So the group never has fewer data holders than it had.
 func (g *group) reform() {
 	g.tellRemoved()
-	if !g.serving || g.released || g.change.proposed || g.handover.to != 0 || g.fulfilled() {
+	if !g.established || g.released || g.change.proposed || g.handover.to != 0 || g.fulfilled() {
 		return
 	}
 	if !g.m.now.Before(g.leaseEnd()) {

@@ -339,26 +339,27 @@ func TestStandbyPassesItsLogOn(t *testing.T) {
 	}
 }
 
-// TestStandbyLosesItsWard: the one for which a standby was elected is lost too, and a third takes over.
-func TestStandbyLosesItsWard(t *testing.T) {
-	tr := newTestCluster(t, 5, Config{Shards: 1})
-	tr.node(4).m.cfg.Standby, tr.node(5).m.cfg.Standby = true, true
-	tr.create(0, 1, 2, 3, 4, 5)
+// TestStandbyHearsOnlyStandbys: one that was elected has no link to the member that could be the
+// primary, and must not keep the other standby from voting for that member.
+func TestStandbyHearsOnlyStandbys(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 1})
+	tr.node(2).m.cfg.Standby, tr.node(3).m.cfg.Standby = true, true
+	tr.create(0, 1, 2, 3)
 	tr.run(5 * time.Second)
-	tr.drop = cutOff(2, 3)
-	tr.write(1, 0, Quorum, "x")
-	ward := uint64(0)
-	tr.drop = func(from, to uint64) bool {
-		if g, _ := tr.node(from).m.group(0); ward == 0 && from > 3 && g.leads() {
-			ward = g.ward
+	tr.drop = cutOff(1)
+	elected := uint64(0)
+	for began := tr.now; elected == 0 && tr.now.Sub(began) < time.Minute; tr.run(10 * time.Millisecond) {
+		for _, n := range tr.nodes[1:] {
+			if n.m.groups[0].established {
+				elected = n.id
+			}
 		}
-		return cutOff(1, ward)(from, to)
 	}
+	tr.drop = func(from, to uint64) bool { return min(from, to) == 1 && max(from, to) == elected }
 	tr.run(15 * time.Second)
-	if ward != 2 && ward != 3 {
-		t.Fatalf("a standby has led for %d, want 2 or 3", ward)
+	if elected == 0 || tr.primary(0) != 1 {
+		t.Fatalf("standby %d was elected and %d is the primary, want 1", elected, tr.primary(0))
 	}
-	tr.wantPrimary(0, 5-ward)
 }
 
 func TestRestartFromDisk(t *testing.T) {

@@ -254,19 +254,22 @@ func (g *group) reconfigure(e *raftpb.Entry) {
 
 func sorted(ids []uint64) []uint64 { return slices.Sorted(slices.Values(ids)) }
 
-// announce reports a change of role and, at the primary, of the row.
+// announce reports a change of role and, at the leader, of the row.
 func (g *group) announce() {
 	now := RoleChange{Shard: g.shard, Term: g.term, Primary: g.lead, Role: g.roleNow()}
 	if now != g.role && (now.Role != None || g.role.Role != None) {
 		g.role = now
 		g.m.out.Roles = append(g.m.out.Roles, now)
 	}
-	if now.Role != Primary {
+	if !g.established {
 		return
 	}
 	if r := g.row; r.Epoch != g.term || r.Index != g.conf.index {
 		g.row = Row{Shard: g.shard, Epoch: g.term, Index: g.conf.index, Primary: g.m.cfg.Self,
 			Replicas: slices.Clone(g.conf.voters), Learners: slices.Clone(g.conf.learners)}
+		if !g.serves() {
+			g.row.Primary = 0
+		}
 		g.m.out.Rows = append(g.m.out.Rows, g.row)
 	}
 }
@@ -276,7 +279,7 @@ func (g *group) roleNow() Role {
 	switch {
 	case g.rn == nil || g.blank():
 		return None
-	case g.serving:
+	case g.serves():
 		return Primary
 	case g.conf.votes(self):
 		return Replica

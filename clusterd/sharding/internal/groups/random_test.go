@@ -15,11 +15,12 @@ import (
 )
 
 var (
-	seedFlag  = flag.Uint64("seed", 0, "the one seed that TestRandom runs")
-	runsFlag  = flag.Int("runs", 12, "how many seeds TestRandom runs")
-	fromFlag  = flag.Uint64("from", 1, "the first of these seeds")
-	oldFlag   = flag.Bool("rewinds", false, "disks go back in each story, not in three of ten")
-	harshFlag = flag.Bool("harsh", false, "busy shells, sudden crashes and replays are in each run, not in some")
+	seedFlag    = flag.Uint64("seed", 0, "the one seed that TestRandom runs")
+	runsFlag    = flag.Int("runs", 12, "how many seeds TestRandom runs")
+	fromFlag    = flag.Uint64("from", 1, "the first of these seeds")
+	oldFlag     = flag.Bool("rewinds", false, "disks go back in each story, not in three of ten")
+	standbyFlag = flag.Bool("standbys", false, "standbys are in each run, not in some")
+	harshFlag   = flag.Bool("harsh", false, "busy shells, sudden crashes and replays are in each run, not in some")
 )
 
 // TestRandom runs clusters under random faults; -seed=N repeats one, -runs=N
@@ -75,6 +76,19 @@ func TestRandom(t *testing.T) {
 func TestFixedSeeds(t *testing.T) {
 	race.SkipPure(t)
 	for _, seed := range []uint64{13, 92, 1140, 2962, 200268, 300304, 700853, 900149, 920279, 930237, 940749} {
+		if w := randomRun(seed, rules{}); w.err != nil {
+			t.Errorf("seed %d: %v", seed, w.err)
+		}
+	}
+}
+
+// TestStandbySeeds: only a standby could be elected, since the other member was restored from an old
+// disk (16, 96); a standby was elected for another standby, again and again (97).
+func TestStandbySeeds(t *testing.T) {
+	race.SkipPure(t)
+	defer func(old bool) { *standbyFlag = old }(*standbyFlag)
+	*standbyFlag = true
+	for _, seed := range []uint64{16, 96, 97} {
 		if w := randomRun(seed, rules{}); w.err != nil {
 			t.Errorf("seed %d: %v", seed, w.err)
 		}
@@ -156,7 +170,7 @@ func (w *world) create(in Create) {
 	})
 }
 
-// someIDs draws ids of living nodes.
+// someIDs draws ids of living nodes, not all of them standbys.
 func (w *world) someIDs(n int) []uint64 {
 	var ids []uint64
 	for _, i := range w.rng.Perm(len(w.nodes)) {
@@ -164,7 +178,14 @@ func (w *world) someIDs(n int) []uint64 {
 			ids = append(ids, w.nodes[i].id)
 		}
 	}
+	if len(w.withoutStandbys(ids)) == 0 {
+		return w.someIDs(n)
+	}
 	return ids
+}
+
+func (w *world) withoutStandbys(ids []uint64) []uint64 {
+	return slices.DeleteFunc(slices.Clone(ids), func(id uint64) bool { return w.byID(id).standby() })
 }
 
 // clients write and read as long as the world runs.
@@ -182,7 +203,7 @@ func (w *world) operate() {
 	n := w.nodes[w.rng.IntN(len(w.nodes))]
 	for _, i := range w.rng.Perm(len(w.nodes)) { // mostly somebody who serves
 		c := w.nodes[i]
-		if c.m != nil && c.m.groups[shard] != nil && c.m.groups[shard].serving {
+		if c.m != nil && c.m.groups[shard] != nil && c.m.groups[shard].serves() {
 			n = c
 			break
 		}
@@ -330,7 +351,8 @@ func (w *world) replan(replicas int) {
 	for shard := range uint32(w.shards) {
 		row := PlanRow{Shard: shard, Members: w.someIDs(replicas)}
 		if w.rng.IntN(4) > 0 {
-			row.Primary = row.Members[w.rng.IntN(len(row.Members))]
+			able := w.withoutStandbys(row.Members)
+			row.Primary = able[w.rng.IntN(len(able))]
 		}
 		w.rows = append(w.rows, row)
 	}
@@ -492,7 +514,7 @@ func (w *world) unsettled() string {
 			if g == nil {
 				continue
 			}
-			if g.serving {
+			if g.serves() {
 				primary = n
 			}
 			if !slices.Contains(want, n.id) && !g.blank() {
@@ -516,7 +538,7 @@ func (w *world) unsettled() string {
 func (g *group) debug() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "shard %d id %d blank %v state %d term %d vote %d lost %v mark %v failed %d lead %d commit %d applied %d last %d base %d snap %+v conf %+v own %d serving %v released %v handover %+v change %+v removed %v untold %v snapshotReceiver %+v lease %v due %v guard %v",
-		g.shard, g.id, g.blank(), g.state, g.term, g.vote, g.lost, g.mark, g.failed, g.lead, g.commit, g.applied, g.last, g.st.base.Index, g.st.snap, g.conf, g.own, g.serving, g.released, g.handover,
+		g.shard, g.id, g.blank(), g.state, g.term, g.vote, g.lost, g.mark, g.failed, g.lead, g.commit, g.applied, g.last, g.st.base.Index, g.st.snap, g.conf, g.own, g.serves(), g.released, g.handover,
 		g.change, g.removed, g.untold, g.snapshotReceiver, g.leaseEnd().Sub(g.m.now), g.due.Sub(g.m.now), g.guard.Sub(g.m.now))
 	for _, mem := range g.members {
 		fmt.Fprintf(&b, "\n      member %+v", mem)

@@ -170,7 +170,8 @@ type Row struct {
 	// Epoch is the Raft term.
 	Epoch uint64
 	// Index is that of the configuration within the log.
-	Index   uint64
+	Index uint64
+	// Primary is 0 while a standby leads.
 	Primary uint64
 	// Replicas are the voters, the primary among them, growing.
 	Replicas []uint64

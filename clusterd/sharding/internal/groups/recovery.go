@@ -144,7 +144,7 @@ func (g *group) receiveRecovery(from uint64, in *groupspb.Recovery) error {
 	case !g.leads():
 		g.promise(from, in)
 	case !g.conf.has(from) && in.Blank:
-		if g.serving && g.m.now.Before(g.leaseEnd()) { // it is not missed
+		if g.established && g.m.now.Before(g.leaseEnd()) { // it is not missed
 			g.post(from, &groupspb.Item{Recovered: &groupspb.Recovered{Boot: in.Boot, Term: g.term, Leads: true}}, 0)
 		}
 	case !g.conf.has(from):

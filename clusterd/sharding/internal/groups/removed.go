@@ -36,7 +36,7 @@ func (g *group) tellRemoved() {
 // tellGone answers a former member, if that is what it is. One that is being added again
 // could get the answer when it is a voter.
 func (g *group) tellGone(to uint64) bool {
-	if !g.serving || g.conf.has(to) || g.change.member == to {
+	if !g.established || g.conf.has(to) || g.change.member == to {
 		return false
 	}
 	if g.quorumIndex(g.conf.voters) < max(g.conf.index, g.afterRemoval) {
@@ -69,7 +69,7 @@ func (g *group) ask() {
 // receiveAsk answers as the leader. An asker whose term is higher, because it
 // once stood in vain, would not believe a lower one.
 func (g *group) receiveAsk(from uint64, in *groupspb.Ask) error {
-	if !g.leads() || !g.serving || g.conf.has(from) {
+	if !g.leads() || !g.established || g.conf.has(from) {
 		return nil
 	}
 	if in.Term > g.term && in.Term < 1<<62 {

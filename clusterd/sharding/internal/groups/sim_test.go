@@ -44,6 +44,7 @@ type world struct {
 	busy    bool          // shells take several inputs before they ask for a Ready
 	sudden  bool          // primaries crash in the moment in which their row changes
 	replays bool          // some packets come once more, many terms later
+	standby bool          // every other node is a standby
 }
 
 type simStats struct {
@@ -168,6 +169,7 @@ func newWorld(seed uint64, off rules) *world {
 	w.busy = *harshFlag || seed%17 < 6
 	w.sudden = *harshFlag || seed%19 < 4
 	w.replays = *harshFlag || seed%23 < 6
+	w.standby = *standbyFlag || seed%29 >= 24
 	w.check.init()
 	w.shards = 1 << w.rng.IntN(3)
 	for range 3 + w.rng.IntN(5) {
@@ -218,6 +220,8 @@ func (w *world) run(d time.Duration) {
 	w.now = end
 }
 
+func (n *simNode) standby() bool { return n.w.standby && n.at%2 == 1 }
+
 // clock is the node's own clock.
 func (n *simNode) clock() time.Time {
 	return simEpoch.Add(n.offset).Add(time.Duration(float64(n.w.now.Sub(simEpoch)) * n.rate))
@@ -225,7 +229,7 @@ func (n *simNode) clock() time.Time {
 
 func (w *world) config(n *simNode) Config {
 	return Config{
-		Self: n.id, Boot: n.boot, Copied: n.copied, Volatile: w.prompt, Shards: w.shards, Seed: w.rng.Uint64(),
+		Self: n.id, Boot: n.boot, Copied: n.copied, Standby: n.standby(), Volatile: w.prompt, Shards: w.shards, Seed: w.rng.Uint64(),
 		Timing: Timing{Beat: w.beatLen, Lease: 400 * time.Millisecond, Patience: 500 * time.Millisecond, Spread: w.spread, Release: 150 * time.Millisecond},
 		Limits: Limits{LogBytes: 20 * entryCost, LagBytes: w.lag, KeepEntries: 8, PartBytes: 64, Window: 2, Transfers: 2, MessageBytes: 200, Inflight: 4, ApplyBytes: 300, Open: 32},
 	}

@@ -1,33 +1,30 @@
 package groups
 
-import "go.etcd.io/raft/v3/raftpb"
+import "time"
 
-// A standby is never a primary. But it may be the only one left that has the end of the log, and
-// then no other can be elected. So it stands when it hears a candidate that is behind it, leads
-// without serving, and hands the shard to that one as soon as it has caught up.
+// A standby is never a primary. But it may be the only one that can be elected: it alone has the
+// end of the log, or the others are lost. So it stands when the others have had their turn. It
+// leads without serving, takes the steps of the plan, and hands the shard to the first member
+// that is no standby and has caught up.
 
-// noteCandidate remembers one that this standby cannot vote for.
-func (g *group) noteCandidate(msg *raftpb.Message) {
-	if g.m.cfg.Standby && !g.leads() && (position{msg.GetLogTerm(), msg.GetIndex()}).less(g.end()) {
-		g.behind = msg.GetFrom()
+// serves tells whether this node is the shard's primary.
+func (g *group) serves() bool { return g.established && !g.m.cfg.Standby }
+
+// reluctance is how much longer than others this node waits before it stands.
+func (m *Machine) reluctance() time.Duration {
+	if !m.cfg.Standby {
+		return 0
 	}
+	return 2 * m.cfg.Timing.Spread
 }
 
-// standsIn tells whether this node is a standby that stands now. It does so once for each call
-// of such a candidate.
-func (g *group) standsIn() bool {
-	if g.behind == 0 || g.m.disk == refuses {
-		return false
-	}
-	g.ward, g.behind = g.behind, 0
-	return true
-}
-
-// forsaken tells whether a standby leads for one that is silent.
+// forsaken tells whether a standby leads and hears only standbys. It steps down then: they
+// may hear a member that it does not.
 func (g *group) forsaken() bool {
-	if !g.m.cfg.Standby {
-		return false
+	for _, mem := range g.members {
+		if mem.peer != nil && !mem.peer.standby && g.m.now.Sub(mem.heardAt) <= g.m.cfg.Timing.Lease {
+			return false
+		}
 	}
-	mem := g.member(g.ward)
-	return mem == nil || g.m.now.Sub(mem.heardAt) > g.m.cfg.Timing.Lease
+	return g.m.cfg.Standby
 }

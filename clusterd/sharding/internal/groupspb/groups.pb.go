@@ -35,6 +35,7 @@ type Packet struct {
 	Full          bool                   `protobuf:"varint,8,opt,name=full,proto3" json:"full,omitempty"`         // the sender's disk has no room but for what must be written
 	Recovers      bool                   `protobuf:"varint,9,opt,name=recovers,proto3" json:"recovers,omitempty"` // the sender answers a Recovery; earlier releases do not
 	Refuses       bool                   `protobuf:"varint,10,opt,name=refuses,proto3" json:"refuses,omitempty"`  // the sender's disk takes nothing at all
+	Standby       bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`  // the sender is never a primary
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -135,6 +136,13 @@ func (x *Packet) GetRecovers() bool {
 func (x *Packet) GetRefuses() bool {
 	if x != nil {
 		return x.Refuses
+	}
+	return false
+}
+
+func (x *Packet) GetStandby() bool {
+	if x != nil {
+		return x.Standby
 	}
 	return false
 }
@@ -855,7 +863,7 @@ var File_pando_groups_groups_proto protoreflect.FileDescriptor
 
 const file_pando_groups_groups_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xbb\x02\n" +
+	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xd5\x02\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12)\n" +
@@ -868,7 +876,8 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\x04full\x18\b \x01(\bR\x04full\x12\x1a\n" +
 	"\brecovers\x18\t \x01(\bR\brecovers\x12\x18\n" +
 	"\arefuses\x18\n" +
-	" \x01(\bR\arefuses\"\x90\x01\n" +
+	" \x01(\bR\arefuses\x12\x18\n" +
+	"\astandby\x18\v \x01(\bR\astandby\"\x90\x01\n" +
 	"\x04Beat\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +
