@@ -384,9 +384,9 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 		if !ok {
 			since, sh.planner.gone[id] = now, now
 		}
-		long, left := now.Sub(since) >= sh.svc.cfg.Rebuild || sh.membership.replaced(id), sh.membership.byID[id].leaving
+		long, left := now.Sub(since) >= sh.svc.cfg.Rebuild, sh.membership.byID[id].leaving
 		switch {
-		case long && left: // it is not expected back
+		case long && left, sh.membership.replaced(id): // it is not expected back
 		case long || left || among.leaving: // a host that leaves cannot wait for others to come back
 			among.absent = append(among.absent, n)
 		default:
