@@ -33,6 +33,8 @@ func (e *Engine) replaced() []member.Node {
 	for i := range v.Members {
 		m := &v.Members[i]
 		switch {
+		case e.views.Removes(m.Node) && m.Status.Hosts() && e.survives(m.Node):
+			return nil // that view may be active elsewhere, and what m hosts may run there
 		case m.Node == e.self:
 		case !m.Votes():
 			if e.speaks(m.Node) && e.peers.Find(m.Node).Decided > v.Number {

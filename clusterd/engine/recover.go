@@ -46,8 +46,7 @@ func (e *Engine) survivors() *member.View {
 	v.Members = nil
 	v.Removed = slices.Clone(former.Removed)
 	for _, m := range former.Members {
-		stays := m.Node == e.self || e.detector.Hears(e.peers.Link(m.Node)) && e.reachability.reachable(m.Node) && e.roster().Wanted(m.Node) == 0
-		if m.Status.Hosts() && stays {
+		if m.Status.Hosts() && e.survives(m.Node) {
 			if m.Node == e.self {
 				m.Info.Voteless = false // there may be no other voter
 			}
@@ -58,6 +57,11 @@ func (e *Engine) survivors() *member.View {
 	}
 	slices.SortFunc(v.Removed, func(a, b member.Tombstone) int { return a.Node.Compare(b.Node) })
 	return &v
+}
+
+// survives reports whether this node would take n along to a new branch.
+func (e *Engine) survives(n member.Node) bool {
+	return n == e.self || e.detector.Hears(e.peers.Link(n)) && e.reachability.reachable(n) && e.roster().Wanted(n) == 0
 }
 
 // adopt moves this member to another branch. What peers said of views of the
