@@ -33,10 +33,10 @@ func (n *Node) loop() {
 		case <-n.inbox.Ready():
 		case <-timer.C:
 		}
+		n.cfg.Harness.Gate.Wait()
 		if n.halted() {
 			return
 		}
-		n.cfg.Harness.Gate.Wait()
 		for _, item := range n.inbox.Take() {
 			n.step(time.Now(), item)
 		}

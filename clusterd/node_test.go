@@ -515,3 +515,22 @@ func TestCallerKeepsWhatItGivesAndGets(t *testing.T) {
 		}
 	})
 }
+
+// A process that is killed while it is held still does nothing any more.
+func TestHaltAtTheGate(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		cfg := c.config("a:1")
+		cfg.Harness.Gate = &harness.Gate{}
+		n := c.start(cfg)
+		synctest.Wait()
+		cfg.Harness.Gate.Close()
+		seen := make(ping)
+		n.inbox.Put(seen, 0)
+		synctest.Wait()
+		n.stop()
+		cfg.Harness.Gate.Open()
+		if <-n.Done(); isClosed(seen) {
+			t.Error("the node has worked on its inbox after it was halted")
+		}
+	})
+}
