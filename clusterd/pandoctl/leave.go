@@ -14,6 +14,12 @@ import (
 // pollTime is how often a node that has left is asked whether it has ended.
 const pollTime = 200 * time.Millisecond
 
+// removalTime is how long a member that leaves may be unreachable before the wait for its removal
+// is given up. A cluster with a quorum takes about 19 s with the slowest preset.
+const removalTime = time.Minute
+
+var errNotRemoved = errors.New("it does not answer, and nobody removes it: is there a quorum? pandoctl status tells")
+
 // leave returns once the member is gone, and fails if it has not left in order.
 func leave(ctx context.Context, c *call) error {
 	command, address := do("/leave", "at"), c.args[0]
@@ -37,7 +43,7 @@ func leave(ctx context.Context, c *call) error {
 	if err := command(ctx, c); err != nil {
 		return err
 	}
-	if err = awaitRemoval(news, before, address); err == nil && before.Node == address {
+	if err = awaitRemoval(news, before, address, body.cancel); err == nil && before.Node == address {
 		c.awaitEnd(ctx, before)
 	}
 	if ctx.Err() != nil {
@@ -46,13 +52,27 @@ func leave(ctx context.Context, c *call) error {
 	return err
 }
 
-// awaitRemoval follows the events until the member at an address is removed.
-func awaitRemoval(news events, before admin.Cluster, address string) error {
-	self, id := before.Node == address, uid(before, address)
+// awaitRemoval follows the events until the member at an address is removed. stop ends the events.
+func awaitRemoval(news events, before admin.Cluster, address string, stop context.CancelCauseFunc) error {
+	self, id := before.Node == address, memberAt(before, address).UID
 	drained := self && (id == "" || len(before.Members) == 1) // there is nobody to hand over to
-	for {
+	missed := time.AfterFunc(removalTime, func() { stop(errNotRemoved) })
+	defer missed.Stop()
+	for reachable := memberAt(before, address).Reachable; ; {
+		if reachable {
+			missed.Stop()
+		}
 		e, _, err := news.next()
 		about := e.Member != nil && e.Member.Address == address && (id == "" || e.Member.UID == id)
+		was := reachable
+		if about {
+			reachable = e.Member.Reachable
+		} else if e.Cluster != nil {
+			reachable = memberAt(*e.Cluster, address).Reachable
+		}
+		if was && !reachable {
+			missed.Reset(removalTime)
+		}
 		switch {
 		case err != nil:
 		case about && e.Member.Status == "exiting":
@@ -62,7 +82,7 @@ func awaitRemoval(news events, before admin.Cluster, address string) error {
 				return nil
 			}
 			return fmt.Errorf("%s was removed before it had left, cause %s: what it had not handed over ends as in a crash", address, e.Cause)
-		case e.Type == "SelfRemoved", e.Cluster != nil && uid(*e.Cluster, address) != id:
+		case e.Type == "SelfRemoved", e.Cluster != nil && memberAt(*e.Cluster, address).UID != id:
 			err = &silentError{errors.New("the node that was asked has not seen the end of it")}
 		}
 		switch {
@@ -78,19 +98,19 @@ func awaitRemoval(news events, before admin.Cluster, address string) error {
 func (c *client) awaitEnd(ctx context.Context, before admin.Cluster) {
 	for {
 		var now admin.Cluster
-		if _, err := c.ask(ctx, http.MethodGet, "/cluster", nil, &now); err != nil || uid(now, now.Node) != uid(before, before.Node) {
+		if _, err := c.ask(ctx, http.MethodGet, "/cluster", nil, &now); err != nil || memberAt(now, now.Node).UID != memberAt(before, before.Node).UID {
 			return
 		}
 		time.Sleep(pollTime)
 	}
 }
 
-// uid is that of the member at an address, "" if there is none.
-func uid(c admin.Cluster, address string) string {
+// memberAt returns the member at an address, the zero one if there is none.
+func memberAt(c admin.Cluster, address string) admin.Member {
 	for _, m := range c.Members {
 		if m.Address == address {
-			return m.UID
+			return m
 		}
 	}
-	return ""
+	return admin.Member{}
 }

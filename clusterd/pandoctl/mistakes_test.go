@@ -204,3 +204,19 @@ func TestLeaveWithoutAQuorum(t *testing.T) {
 		c.want(1, "hears no quorum", "leave", "n2:1")
 	})
 }
+
+// Nobody removes the member once the quorum is lost, and the node that is asked lives on.
+func TestQuorumIsLostDuringALeave(t *testing.T) {
+	node := func(int) clusterd.Config { return clusterd.Config{Logger: slog.New(slog.DiscardHandler)} }
+	for name, phase := range map[string]clusterd.Phase{"before it is leaving": clusterd.BeforeLeave, "while it is leaving": clusterd.HandedOver} {
+		t.Run(name, func(t *testing.T) {
+			runWith(t, 5, node, nil, func(c *terminal) {
+				c.Node(2).OnLeave(phase, "work", func(context.Context) error { time.Sleep(3 * time.Second); return nil })
+				done := make(chan struct{})
+				time.AfterFunc(2*time.Second, func() { defer close(done); c.Kill(3); c.Kill(4); c.Kill(5) })
+				c.want(1, "is there a quorum?", "leave", "n2:1")
+				<-done
+			})
+		})
+	}
+}

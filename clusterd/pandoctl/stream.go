@@ -75,7 +75,7 @@ func (s events) next() (e admin.Event, data string, err error) {
 		}
 		return e, data, nil
 	}
-	if err := s.lines.Err(); errors.As(err, new(*silentError)) {
+	if err := s.lines.Err(); errors.As(err, new(*silentError)) || errors.Is(err, errNotRemoved) {
 		return e, "", err
 	}
 	return e, "", &silentError{errors.Join(errors.New("the node that was asked has ended"), s.lines.Err())}
