@@ -51,7 +51,7 @@ type Client struct {
 	gateway atomic.Pointer[pa.PID]              // a member; the id names its incarnation, once that is known
 	refused atomic.Pointer[remote.RefusedError] // why a member does not let this client connect, until one answers
 	home    atomic.Value                        // the address of the member that has last answered
-	ousted  atomic.Bool                         // another program has taken this one's place there
+	ousted  atomic.Bool                         // another program has taken this one's place there; never cleared, or the two would take it in turns
 	awaited atomic.Pointer[awaited]             // nil unless a greeting is under way
 	subs    *subscriptions
 	through atomic.Uint64 // stands for the present gateway in the ids to which topics come

@@ -139,6 +139,28 @@ func TestFormerSelfStaysOut(t *testing.T) {
 	})
 }
 
+// TestFormerSelfStaysOutAfterAnotherGateway: nor does it take the place back because another member
+// has served it meanwhile.
+func TestFormerSelfStaysOutAfterAnotherGateway(t *testing.T) {
+	clustertest.Run(t, 2, nodes, func(k *clustertest.Kit) {
+		k.Settle()
+		former := connect(k, "web", 1)
+		defer former.Close()
+		time.Sleep(time.Second)
+		c := connect(k, "web", 1)
+		defer c.Close()
+		time.Sleep(5 * time.Second)
+		uid := former.System().UID()
+		ask(k, former, "e1", "through the second member")
+		k.Kill(2)
+		time.Sleep(20 * time.Second)
+		if former.System().UID() != uid {
+			k.T.Error("the former self has come back under a higher UID")
+		}
+		ask(k, c, "e1", "still")
+	})
+}
+
 // watcher counts the ends of the actor that it watches.
 type watcher struct{ ends *atomic.Int32 }
 
