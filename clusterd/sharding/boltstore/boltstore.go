@@ -97,7 +97,7 @@ func (s *Store) Apply(ops []store.Op, _ bool) error {
 	if deleted(s.handle) {
 		return s.wrap(errGone) // it can still be read, and copied
 	}
-	err := s.write(ops)
+	id, err := s.write(ops)
 	if err == nil {
 		s.written(ops)
 		return nil
@@ -106,7 +106,26 @@ func (s *Store) Apply(ops []store.Op, _ bool) error {
 		return fmt.Errorf("boltstore: %w: %w", store.ErrFull, err)
 	}
 	s.failed = true
+	s.revoke(id)
 	return fmt.Errorf("boltstore: %w", err)
+}
+
+// revoke takes back a transaction of which only the last sync has failed: its meta page is in the
+// file, and bbolt reads by it. The other one, whose tree is whole until the next write, takes its
+// place. The file must be opened anew before that write, which takes room; so on a full disk the
+// batch is left there, whole, and the store can still be read. Callers hold writes.
+func (s *Store) revoke(id uint64) {
+	var meta [metaSize + 8]byte // with its checksum
+	at := func(id uint64) int64 { return int64(id%2)*int64(s.pageSize) + headerSize }
+	if _, err := s.handle.ReadAt(meta[:], at(id)); err != nil || id == 0 || native.Uint64(meta[metaSize-8:]) != id {
+		return
+	}
+	s.mu.Lock() // no read begins by half a meta page
+	defer s.mu.Unlock()
+	if _, err := s.handle.ReadAt(meta[:], at(id-1)); err == nil {
+		_, _ = s.handle.WriteAt(meta[:], at(id)) // a disk that refuses this too keeps the batch, whole
+		_ = s.handle.Sync()
+	}
 }
 
 // full tells whether a write failed for lack of room. bbolt passes some errors of the

@@ -23,6 +23,7 @@ import (
 type file struct {
 	db       *bolt.DB      // nil if it could not be opened anew
 	handle   *os.File      // of db, which closes it
+	pageSize int           // in bytes
 	place    []byte        // what placeOf returned when it was opened
 	copied   bool          // it was not made here, is a snapshot, or has lost a meta page
 	reserved int64         // up to where the file has room that nobody else can take
@@ -53,7 +54,7 @@ func (f *file) open(path string, limit int) error {
 		}
 		return err
 	}
-	f.db.AllocSize, f.ending = allocSize, make(chan struct{})
+	f.db.AllocSize, f.pageSize, f.ending = allocSize, f.db.Info().PageSize, make(chan struct{})
 	if err := f.begin(path); err != nil {
 		return errors.Join(err, f.db.Close())
 	}
@@ -157,10 +158,11 @@ func (f *file) isAt(path string) bool {
 	return err1 == nil && err2 == nil && os.SameFile(mine, there)
 }
 
-// write carries out a batch, all or nothing.
-func (f *file) write(ops []store.Op) error {
-	return guarded(func() error {
+// write carries out a batch, all or nothing. It returns the id of the transaction, 0 if none began.
+func (f *file) write(ops []store.Op) (id uint64, err error) {
+	err = guarded(func() error {
 		return f.db.Update(func(tx *bolt.Tx) error {
+			id = uint64(tx.ID())
 			b := tx.Bucket(bucket)
 			for _, op := range ops {
 				if err := apply(b, op); err != nil {
@@ -170,6 +172,7 @@ func (f *file) write(ops []store.Op) error {
 			return nil
 		})
 	})
+	return id, err
 }
 
 func apply(b *bolt.Bucket, op store.Op) error {

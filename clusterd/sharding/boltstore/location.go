@@ -32,7 +32,7 @@ func (f *file) locate(tx *bolt.Tx, path string) error {
 	if err != nil {
 		return err
 	}
-	old, err := outdated(f.handle, tx.DB().Info().PageSize)
+	old, err := outdated(f.handle, f.pageSize)
 	if err != nil {
 		return err
 	}

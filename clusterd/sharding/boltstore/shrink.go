@@ -97,7 +97,7 @@ func (s *Store) copyTo(next *file) error {
 		if err != nil && !errors.Is(err, errPiece) {
 			return err
 		}
-		if err := next.write(ops); err != nil {
+		if _, err := next.write(ops); err != nil {
 			return err
 		}
 		if err == nil {
@@ -114,7 +114,7 @@ func (s *Store) replace(next file) error {
 	if s.trail.bytes > trailMax {
 		return errTooFar
 	}
-	if err := next.write(s.trail.ops); err != nil {
+	if _, err := next.write(s.trail.ops); err != nil {
 		return err
 	}
 	next.db.NoSync = false

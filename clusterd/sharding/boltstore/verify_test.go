@@ -154,7 +154,8 @@ func TestSoundFilesAreTaken(t *testing.T) {
 			ops = append(ops, store.DeleteRange(nil, nil))
 		}
 		err := db.Update(func(tx *bolt.Tx) error { _, err := tx.CreateBucketIfNotExists(bucket); return err })
-		if err := errors.Join(err, (&file{db: db}).write(ops)); err != nil {
+		_, failed := (&file{db: db}).write(ops)
+		if err := errors.Join(err, failed); err != nil {
 			t.Fatal(err)
 		}
 	}
