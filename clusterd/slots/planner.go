@@ -263,14 +263,14 @@ func (b *board) fill() {
 // taker returns the node that is to get a copy of unit u, -1 if all that lack
 // some cannot have this one.
 func (b *board) taker(u, last int) int {
+	if b.copies == 1 && b.count[last] < b.quota[last] {
+		return last
+	}
 	best := -1
 	for i := range b.members {
 		lack := b.quota[i] - b.count[i]
 		if lack <= 0 || !b.allowed(b.units[u], i) {
 			continue
-		}
-		if i == last && b.copies == 1 {
-			return i
 		}
 		if best < 0 || lack > b.quota[best]-b.count[best] {
 			best = i

@@ -13,6 +13,7 @@ import (
 // view.
 type coordinator struct {
 	peers   []*peer               // who hosts anything, this node too, and who has fetched plans
+	byNode  map[member.Node]*peer // the same
 	claimed map[string]*slots.Set // by kind
 	plans   map[string]*planning  // by kind; none before all have answered
 	number  uint32                // of the last plan
@@ -45,17 +46,12 @@ func (c *coordinator) join(n member.Node, hosts, answered bool) *peer {
 	for kind := range c.plans { // order: a set
 		p.unsettled[kind] = true
 	}
-	c.peers = append(c.peers, p)
+	c.peers, c.byNode[n] = append(c.peers, p), p
 	return p
 }
 
 // peer returns a member; nil if it is none that the coordinator deals with.
-func (c *coordinator) peer(n member.Node) *peer {
-	if i := slices.IndexFunc(c.peers, func(p *peer) bool { return p.Node == n }); i >= 0 {
-		return c.peers[i]
-	}
-	return nil
-}
+func (c *coordinator) peer(n member.Node) *peer { return c.byNode[n] }
 
 func (c *coordinator) busy() bool {
 	return slices.ContainsFunc(c.peers, func(p *peer) bool { return !p.answered || len(p.issued)+len(p.unsettled) > 0 })
@@ -89,7 +85,9 @@ func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Bod
 
 // takeInventory asks all that host anything. A member that hosts nothing never held a token.
 func (m *Machine) takeInventory(now time.Time) {
-	c := &coordinator{claimed: map[string]*slots.Set{}, plans: map[string]*planning{}, checked: now, begun: now}
+	c := &coordinator{
+		byNode: map[member.Node]*peer{}, claimed: map[string]*slots.Set{}, plans: map[string]*planning{}, checked: now, begun: now,
+	}
 	m.coordinator = c
 	for _, o := range m.view.Members {
 		if len(o.Kinds) > 0 {

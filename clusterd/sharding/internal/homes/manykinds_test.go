@@ -82,3 +82,16 @@ func TestManyMembers(t *testing.T) {
 		t.Errorf("asking 30 members allocates %d bytes, 300 members %d", few, many)
 	}
 }
+
+// TestFind: members are found in the order that the engine gives them, where a port is a number.
+func TestFind(t *testing.T) {
+	var v View
+	for _, address := range []string{"a:9", "a:10", "a:100", "a.b:2", "b:1"} {
+		v.Members = append(v.Members, Member{Node: labNode(address)})
+	}
+	for i, m := range v.Members {
+		if v.Find(m.Node) != &v.Members[i] || v.Find(member.Node{Address: m.Address, UID: m.UID + 1}) != nil || v.Find(labNode(m.Address+"7")) != nil {
+			t.Errorf("%v is not found, or another node for it", m.Node)
+		}
+	}
+}

@@ -149,7 +149,7 @@ func (s *sim) decide(what string, change func(v *View)) {
 	v.Number++
 	v.Members = slices.Clone(v.Members)
 	change(&v)
-	slices.SortFunc(v.Members, func(a, b Member) int { return strings.Compare(a.Address, b.Address) })
+	slices.SortFunc(v.Members, func(a, b Member) int { return member.CompareAddress(a.Address, b.Address) })
 	v.Leader = ""
 	for _, m := range v.Members {
 		if m.Status == member.Up || m.Status == member.Leaving {

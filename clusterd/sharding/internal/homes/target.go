@@ -67,7 +67,7 @@ func (v *View) spans(plan [][]slots.Node) (list []Span) {
 	var to member.Node
 	for slot, where := range plan {
 		if to.Address != string(where[0]) {
-			to, _ = v.at(string(where[0]))
+			to = v.at(string(where[0])).Node
 		}
 		list = extend(list, Span{uint16(slot), uint16(slot), to, 0})
 	}

@@ -2,6 +2,7 @@ package homes
 
 import (
 	"slices"
+	"sort"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -12,7 +13,7 @@ type View struct {
 	Number   uint64
 	Leader   string   // address of who led it
 	Shutdown bool     // the whole cluster stops: nothing moves any more
-	Members  []Member // sorted by address
+	Members  []Member // one for an address, sorted by [member.CompareAddress]
 }
 
 // Member is one member of a [View].
@@ -36,10 +37,8 @@ func (m Member) Hosts(kind string) bool {
 
 // Find returns the member with this very incarnation, or nil.
 func (v *View) Find(n member.Node) *Member {
-	for i := range v.Members {
-		if v.Members[i].Node == n {
-			return &v.Members[i]
-		}
+	if m := v.at(n.Address); m != nil && m.Node == n {
+		return m
 	}
 	return nil
 }
@@ -96,12 +95,11 @@ func (v *View) Hosts(kind string) []slots.Member {
 	return list
 }
 
-// at returns the incarnation at an address; false if it is no member.
-func (v *View) at(address string) (member.Node, bool) {
-	for _, m := range v.Members {
-		if m.Address == address {
-			return m.Node, true
-		}
+// at returns the member at an address, or nil. A plan asks that for each member and kind.
+func (v *View) at(address string) *Member {
+	i, found := sort.Find(len(v.Members), func(i int) int { return member.CompareAddress(address, v.Members[i].Address) })
+	if !found {
+		return nil
 	}
-	return member.Node{}, false
+	return &v.Members[i]
 }
