@@ -275,7 +275,7 @@ func (sh *shell) retire() {
 		sh.endRun(shard)
 		sh.ends[shard].Store(0)
 		l.replica.Store(nil)
-		l.role = groups.RoleChange{}
+		l.role, l.incoming = groups.RoleChange{}, nil
 	}
 	clear(sh.lead)
 	clear(sh.unhealthy)

@@ -78,6 +78,12 @@ func (sh *shell) write(rd groups.Ready) {
 	var ops []store.Op
 	for _, w := range rd.Writes {
 		ops = sh.layout.ops(ops, w)
+		if w.Destroy {
+			sh.locals[w.Shard].incoming = nil
+		}
+		if w.Part != nil {
+			sh.preload(int(w.Shard), w.Part)
+		}
 	}
 	batch := rd.Batch
 	sh.disk.put(job{ops: ops, sync: rd.Sync, done: func() { sh.put(written{batch}) }})
@@ -108,7 +114,9 @@ func (sh *shell) giveUp(now time.Time, shard uint32, err error) {
 func (sh *shell) install(in groups.Install) error {
 	l := &sh.locals[in.Shard]
 	r := newReplica(sh.first(int(in.Shard)), sh.span())
-	if in.Size > 0 {
+	if built := l.incoming.finish(in.SnapshotMeta); built != nil {
+		r = built
+	} else if in.Size > 0 {
 		holds := sh.layout.holds[in.Shard]
 		if holds.index != in.Index {
 			return fmt.Errorf("snapshot %d is not stored", in.Index)
@@ -117,9 +125,16 @@ func (sh *shell) install(in groups.Install) error {
 			return err
 		}
 	}
-	l.applied = in.Index
+	l.advance(in.Index)
 	l.replica.Store(r)
 	return nil
+}
+
+// advance notes how far the state is. A snapshot that has nothing newer is of no more use.
+func (l *local) advance(index uint64) {
+	if l.applied = index; l.incoming != nil && l.incoming.index <= index {
+		l.incoming = nil
+	}
 }
 
 // apply carries out a committed command.
@@ -129,7 +144,7 @@ func (sh *shell) apply(now time.Time, a groups.Apply) {
 	if r == nil {
 		return // given up
 	}
-	l.applied = a.Index
+	l.advance(a.Index)
 	run, seq, ok, err := l.run, a.ID>>levelBits, false, error(nil)
 	if own := l.claim(seq); own != nil {
 		ok = r.commit(own)

@@ -239,15 +239,8 @@ func (r *replica) restore(data []byte) error {
 	}
 	fresh := newReplica(r.first, r.span)
 	for _, k := range in.GetKinds() {
-		for _, e := range k.GetEntities() {
-			if at := int(slots.Of(e.GetId())) - int(r.first); at < 0 || at >= r.span {
-				return fmt.Errorf("shard: %w: %q", errForeignEntity, e.GetId())
-			}
-			bare := e.State == nil && len(e.GetEvents())+len(e.GetStaged())+len(e.GetTimers()) > 0
-			fresh.put(key{k.GetName(), e.GetId()}, &durablepb.Change{
-				Kind: k.GetName(), Id: e.GetId(),
-				Replace: !bare, State: e.GetState(), Events: e.GetEvents(), Part: bytes.Join(e.GetStaged(), nil), Timers: e.GetTimers(),
-			})
+		if err := fresh.putAll(k); err != nil {
+			return err
 		}
 	}
 	fresh.sort(&in)
@@ -255,5 +248,20 @@ func (r *replica) restore(data []byte) error {
 	defer r.mu.Unlock()
 	r.run, r.seq, r.kinds, r.bytes = in.GetRun(), in.GetSeq(), fresh.kinds, fresh.bytes
 	r.clock, r.rung, r.out, r.in = fresh.clock, fresh.rung, fresh.out, fresh.in
+	return nil
+}
+
+// putAll adds entities of a snapshot to a replica that nobody else has yet.
+func (r *replica) putAll(k *durablepb.Kind) error {
+	for _, e := range k.GetEntities() {
+		if at := int(slots.Of(e.GetId())) - int(r.first); at < 0 || at >= r.span {
+			return fmt.Errorf("shard: %w: %q", errForeignEntity, e.GetId())
+		}
+		bare := e.State == nil && len(e.GetEvents())+len(e.GetStaged())+len(e.GetTimers()) > 0
+		r.put(key{k.GetName(), e.GetId()}, &durablepb.Change{
+			Kind: k.GetName(), Id: e.GetId(),
+			Replace: !bare, State: e.GetState(), Events: e.GetEvents(), Part: bytes.Join(e.GetStaged(), nil), Timers: e.GetTimers(),
+		})
+	}
 	return nil
 }

@@ -107,6 +107,7 @@ type local struct {
 	planned  []uint64   // who is to have a replica, by the newest plan
 	row      groups.Row // that was made known last as this node's own
 	applied  uint64     // index of the newest command
+	incoming *incoming  // nil: no snapshot is on its way here
 	handling *Context   // what a behavior had at the last beat
 	since    time.Time  // it has had that
 }

@@ -1,0 +1,83 @@
+package durable
+
+import (
+	"math"
+
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+)
+
+// incoming is a snapshot on its way here, whose state is built part by part. All at once that takes
+// seconds for a million entities, in which no shard of the node would renew its lease. On another
+// goroutine the replica would count as up to date, and get the lead, before it has a state.
+//
+// It only saves time: whatever it cannot make out is left to [replica.load].
+type incoming struct {
+	index   uint64
+	data    []byte // all parts so far
+	at      int    // how far they are decoded
+	kindEnd uint64 // where the fields of kind end
+	kind    durablepb.Kind
+	rest    durablepb.Shard // all but the kinds
+	state   *replica        // nil: it has given up
+}
+
+// kindsField is the number of Shard.kinds.
+const kindsField = 3
+
+// preload decodes a part of a snapshot that is about to be stored.
+func (sh *shell) preload(shard int, p *groups.StagedPart) {
+	l := &sh.locals[shard]
+	if p.Offset == 0 {
+		l.incoming = &incoming{index: p.Index, state: newReplica(sh.first(shard), sh.span())}
+	}
+	if in := l.incoming; in != nil && in.index == p.Index && uint64(len(in.data)) == p.Offset {
+		for in.data = append(in.data, p.Data...); in.state != nil && in.next(); {
+		}
+	}
+}
+
+// next decodes a field; false if its end is still to come. It steps into a kind, whose fields are
+// its name and then the entities.
+func (in *incoming) next() bool {
+	b, inKind := in.data[in.at:], uint64(in.at) < in.kindEnd
+	if field, typ, tag := protowire.ConsumeTag(b); !inKind && field == kindsField && typ == protowire.BytesType {
+		size, n := protowire.ConsumeVarint(b[tag:])
+		if n > 0 {
+			in.at += tag + n
+			in.kindEnd, in.kind.Name = uint64(in.at)+min(size, math.MaxInt64), ""
+		}
+		return n > 0
+	}
+	_, _, n := protowire.ConsumeField(b)
+	if n < 0 {
+		return false
+	}
+	in.at += n
+	var into proto.Message = &in.rest
+	if inKind {
+		into = &in.kind
+	}
+	err := proto.UnmarshalOptions{Merge: true}.Unmarshal(b[:n], into)
+	if err != nil || inKind && (in.kind.GetName() == "" || uint64(in.at) > in.kindEnd) || in.state.putAll(&in.kind) != nil {
+		in.state = nil
+	}
+	in.kind.Entities = in.kind.Entities[:0]
+	return true
+}
+
+// finish returns the state of a snapshot; nil unless all of that one has come and is intact. in may be nil.
+func (in *incoming) finish(meta groups.SnapshotMeta) *replica {
+	if in == nil || in.state == nil || in.index != meta.Index || uint64(in.at) != meta.Size || in.kindEnd > meta.Size {
+		return nil
+	}
+	if _, err := unseal(in.data); err != nil {
+		return nil
+	}
+	in.state.run, in.state.seq = in.rest.GetRun(), in.rest.GetSeq()
+	in.state.sort(&in.rest)
+	return in.state
+}

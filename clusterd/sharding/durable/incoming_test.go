@@ -1,0 +1,101 @@
+package durable
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"reflect"
+	"runtime"
+	"slices"
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// shardOfSize returns a snapshot with n entities of each of two kinds, and some of all else.
+func shardOfSize(n int) *durablepb.Shard {
+	s := &durablepb.Shard{
+		Run: 7, Seq: 3, Sent: 2, Sends: []*durablepb.Send{{Kind: "k", Id: "0", Number: 2}},
+		Received: []*durablepb.Received{{Shard: 1, Low: 4}},
+		Kinds:    []*durablepb.Kind{{Name: "emptied"}, {Name: "j"}, {Name: "k"}},
+	}
+	for i := range n {
+		id := fmt.Sprint(i)
+		s.Kinds[1].Entities = append(s.Kinds[1].Entities, &durablepb.Entity{Id: id, State: []byte(id)})
+		s.Kinds[2].Entities = append(s.Kinds[2].Entities, &durablepb.Entity{
+			Id: id, Events: []*durablepb.Event{{Type: "t", Data: []byte(id)}}, Timers: []*durablepb.Timer{{Name: "t", Seq: 1, Due: int64(i)}},
+		})
+	}
+	return s
+}
+
+// stage has a snapshot of index 10 written in parts of a size.
+func (sh *shell) stage(data []byte, size int) {
+	at := uint64(0)
+	for part := range slices.Chunk(data, size) {
+		sh.carryOut(sh.base, groups.Ready{Batch: 1, Writes: []groups.Write{{Part: &groups.StagedPart{Index: 10, Offset: at, Data: part}}}})
+		at += uint64(len(part))
+	}
+}
+
+// arrive stages a snapshot, stores it as the one that holds, and returns what installs it.
+func (sh *shell) arrive(t *testing.T, data []byte, size int) groups.Install {
+	t.Helper()
+	sh.stage(data, size)
+	meta := groups.SnapshotMeta{Index: 10, Size: uint64(len(data))}
+	sh.carryOut(sh.base, groups.Ready{Batch: 1, Writes: []groups.Write{{Install: &meta}}})
+	sh.writeAll(t)
+	return groups.Install{SnapshotMeta: meta}
+}
+
+// TestInstallDoesNotGrowWithTheShard: all shards of a node wait while a snapshot is installed, and
+// their leases run out. So the work is done part by part, and leads to the state that is stored.
+func TestInstallDoesNotGrowWithTheShard(t *testing.T) {
+	for name, c := range map[string]struct {
+		data []byte
+		part int
+	}{ // order: each is for itself
+		"large":        {sealed(nil, shardOfSize(5000)), 64 << 10},
+		"byte by byte": {sealed(nil, shardOfSize(300)), 1},
+		"no checksum":  {marshal(shardOfSize(300)), 100},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sh := newStillShell(t, new(store.Memory))
+			sh.stage(sealed(nil, shardOfSize(500))[:999], 100) // another sender has begun
+			in := sh.arrive(t, c.data, c.part)
+			var before, after runtime.MemStats
+			runtime.ReadMemStats(&before)
+			err := sh.install(in)
+			runtime.ReadMemStats(&after)
+			if n := after.Mallocs - before.Mallocs; err != nil || n > 1000 {
+				t.Errorf("got %v and %d allocations, want few", err, n)
+			}
+			got, want := sh.replica(0), newReplica(0, slots.Count)
+			if err := want.restore(c.data); err != nil {
+				t.Fatal(err)
+			}
+			if !reflect.DeepEqual(got.kinds, want.kinds) || got.size() != want.size() || got.pending() != want.pending() ||
+				got.run != 7 || got.seq != 3 || !bytes.Equal(marshal(got.mail()), marshal(want.mail())) {
+				t.Error("the state is not that of the snapshot")
+			}
+		})
+	}
+}
+
+// TestDamagedSnapshotIsNotInstalled: the sender's disk has changed a byte, or lost the end.
+func TestDamagedSnapshotIsNotInstalled(t *testing.T) {
+	sh, data := newStillShell(t, new(store.Memory)), sealed(nil, shardOfSize(1))
+	for at := 1; at < len(data); at++ {
+		changed := bytes.Clone(data)
+		changed[at] ^= 0x82
+		for _, damaged := range [][]byte{changed, data[:at]} {
+			sh.write(groups.Ready{Batch: 1, Writes: []groups.Write{{Destroy: true}}})
+			if err := sh.install(sh.arrive(t, damaged, 7)); !errors.Is(err, errDamaged) {
+				t.Errorf("at byte %d: got %v, want errDamaged", at, err)
+			}
+		}
+	}
+}
