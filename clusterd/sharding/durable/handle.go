@@ -28,7 +28,7 @@ func (h *home) handle(m *call) {
 	}
 	if e.fault != nil {
 		h.decline(m, e.fault)
-		h.ringLater()
+		h.ringLater(m.msg)
 		h.forget(e)
 		return
 	}

@@ -97,6 +97,7 @@ type alarms struct {
 	again time.Time // when to try timers again whose messages could not be handled; zero = none
 
 	parked []*timer // that are due, of kinds whose lane has no room
+	owed   []*timer // to be tried again, and not in the shard's state: see timer.renewed
 }
 
 // news is what the shell has to tell a home.
@@ -179,8 +180,8 @@ func (h *home) Take(kind, id string, msg any, since time.Time) {
 // giveBack lets the router look for the shard's next home.
 func (h *home) giveBack(m *call) {
 	switch m.msg.(type) {
-	case fire: // the shard's state has it
-		h.ringLater()
+	case fire:
+		h.ringLater(m.msg)
 		return
 	case begin, parcel: // whoever needs it does it again
 		return

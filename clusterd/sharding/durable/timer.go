@@ -129,6 +129,10 @@ type timer struct {
 	due      int64
 	run, seq uint64 // tell it from others of this name
 	msg      event
+
+	// renewed marks one that is not stored: its message was due when Started set its name for later.
+	// It has the run and seq of that later timer, which does not end with this message.
+	renewed bool
 }
 
 func newTimer(k key, t *durablepb.Timer) *timer {
@@ -243,10 +247,7 @@ func (r *replica) rewind() {
 }
 
 // fire is the message of a timer that is due.
-type fire struct {
-	*timer
-	renewed bool // Started has set its name for later: that timer does not end with this message
-}
+type fire struct{ *timer }
 
 const (
 	ringAgain = time.Second            // after a timer's message could not be handled
@@ -267,8 +268,13 @@ func (h *home) watchClock(c *actor.Context[any]) {
 			return
 		}
 		if !h.again.IsZero() && !now.Before(h.again) {
-			h.again, h.parked = time.Time{}, nil
+			owed := h.owed
+			h.again, h.parked, h.owed = time.Time{}, nil, nil
 			h.rep.rewind()
+			for _, t := range owed {
+				h.fire(t, now)
+			}
+			continue
 		}
 		if len(h.parked) > 0 && !h.busy(strict) {
 			t := h.parked[0]
@@ -301,17 +307,23 @@ func (h *home) fire(t *timer, now time.Time) {
 	if k == nil {
 		return // a program that hosts it comes with another primary
 	}
+	m := &call{k, t.key.id, fire{t}, nil, now, nil}
 	if h.busy(k.lane()) {
-		h.parked = append(h.parked, t)
+		if t.renewed {
+			h.ringLater(m.msg) // what is parked is forgotten when the clock is rewound
+		} else {
+			h.parked = append(h.parked, t)
+		}
 		return
 	}
-	m := &call{k, t.key.id, fire{timer: t}, nil, now, nil}
 	e := h.entity(m)
 	set, ok := e.rec.timer(t.name)
 	if ok = ok && set.run == t.run && set.seq == t.seq; ok && e.fault == nil {
 		h.prepare(e, m)
 		set, ok = e.rec.timer(t.name) // Started may have cancelled it
-		m.msg = fire{t, ok && set.due > max(t.due, time.Now().UnixNano())}
+		if ok && (t.renewed || set.due > max(t.due, time.Now().UnixNano())) {
+			m.msg = fire{&timer{key: t.key, name: t.name, due: t.due, run: set.run, seq: set.seq, msg: t.msg, renewed: true}}
+		}
 	}
 	if ok || h.svc.cfg.without.arming {
 		h.handle(m)
@@ -341,9 +353,12 @@ func (c *Context) open(msg any) (any, error) {
 	return opened, nil
 }
 
-// ringLater has the timers tried again whose messages could not be handled. A time that is set
-// stays, or failures in a row would put it off for ever.
-func (h *home) ringLater() {
+// ringLater has the timers tried again whose messages could not be handled, as msg could not. A
+// time that is set stays, or failures in a row would put it off for ever.
+func (h *home) ringLater(msg any) {
+	if t, ok := msg.(fire); ok && t.renewed {
+		h.owed = append(h.owed, t.timer)
+	}
 	if h.again.IsZero() {
 		h.again = time.Now().Add(ringAgain)
 	}
@@ -354,7 +369,7 @@ func (h *home) ringLater() {
 func (h *home) missed(c *Context, t fire, err error) {
 	end := &durablepb.Change{Kind: t.key.kind, Id: t.key.id, Timers: []*durablepb.Timer{{Name: t.name}}}
 	if transient(err) || errors.Is(err, errUnread) || !t.renewed && h.propose(c.entity, c.level, end) != nil {
-		h.ringLater()
+		h.ringLater(t)
 	}
 	h.svc.log.Warn("message of a timer failed", "kind", t.key.kind, "id", t.key.id, "timer", t.name, "error", err)
 }

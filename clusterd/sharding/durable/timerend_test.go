@@ -193,3 +193,63 @@ func TestTimerSetForNowBySlowStart(t *testing.T) {
 		}
 	}, kind)
 }
+
+// TestTimerSetAnewByItsOwnStartComesAgain: a timer starts its entity, whose Started sets it for
+// later, and the message that is due cannot be stored. It comes again, unless another message has
+// ended the timer meanwhile.
+func TestTimerSetAnewByItsOwnStartComesAgain(t *testing.T) {
+	const start, ring, cancel, renew = 1, 2, 3, 4
+	for name, c := range map[string]struct {
+		once      bool  // only the start by the timer sets it anew
+		badStart  int   // which start fails
+		meanwhile int64 // a message after the first try
+		tries     int
+		timers    int
+	}{
+		"each start sets it": {tries: 3, timers: 1},
+		"one start sets it":  {once: true, tries: 3, timers: 1},
+		"a start fails too":  {badStart: 3, tries: 3, timers: 1},
+		"cancelled":          {meanwhile: cancel, tries: 1},
+		"replaced":           {meanwhile: renew, tries: 1, timers: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			starts, tries := 0, 0
+			set := func(ctx *durable.Context) error { return ctx.After(24*time.Hour, "t", wrapperspb.Int64(ring)) }
+			kind := script{
+				started: func(ctx *durable.Context, _ *int64) error {
+					switch starts++; {
+					case starts == c.badStart:
+						return durable.ErrDiskFull
+					case c.once && starts > 2:
+						return nil
+					}
+					return set(ctx)
+				},
+				receive: func(ctx *durable.Context, _ *int64, m int64) error {
+					switch m {
+					case ring:
+						if tries++; tries < 3 {
+							return durable.ErrDiskFull
+						}
+					case cancel:
+						ctx.Cancel("t")
+					case renew:
+						return set(ctx)
+					}
+					return nil
+				},
+			}.kind("clock")
+			durabletest.Run(t, func(k *durabletest.Kit) {
+				ref := kind.Ref(k.System(), "c")
+				ref.Tell(wrapperspb.Int64(start))
+				if k.Advance(24*time.Hour + 500*time.Millisecond); c.meanwhile != 0 {
+					ref.Tell(wrapperspb.Int64(c.meanwhile))
+				}
+				k.Advance(time.Hour)
+				if left := len(k.Timers(kind, "c")); tries != c.tries || left != c.timers {
+					k.Errorf("got %d tries and %d timers, want %d and %d", tries, left, c.tries, c.timers)
+				}
+			}, kind)
+		})
+	}
+}
