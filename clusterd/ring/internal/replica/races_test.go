@@ -300,3 +300,80 @@ func TestChangeInFlight(t *testing.T) {
 	s.wait(5 * time.Second)
 	s.confirm(s.b)
 }
+
+// TestSourceThatHasHandedOver: what a former copy said while it handed a range over changes nothing
+// when it comes again after that store is emptied, also at a copy that is damaged by then.
+func TestSourceThatHasHandedOver(t *testing.T) {
+	for _, damaged := range []bool{false, true} {
+		s := play(t, 4, 2*time.Second)
+		s.d.inMemory = false
+		s.reboot(s.d)
+		key := s.key
+		s.put(s.a, All, "1")
+		s.key = s.neighbour()
+		s.put(s.a, All, "")
+		s.key = key
+		s.await("the tombstone goes", func() bool { return s.at(s.a).n+s.at(s.c).n == 2 })
+		var said []*ringpb.Packet
+		s.drop = func(from *proc, p *ringpb.Packet) bool {
+			if from == s.c && int(p.Range) == s.at(s.a).id && (p.GetSums() != nil || p.GetFound() != nil) {
+				said = append(said, p)
+			}
+			return false
+		}
+		s.c.leaving = true
+		s.await("c has handed over", func() bool { return s.replaced() && s.at(s.c).n == 0 })
+		if damaged {
+			s.damage(s.d, key)
+		}
+		s.deliver(said...)
+		s.await("d serves", func() bool { return s.d.m.serves(s.at(s.d)) })
+		s.get(s.d, One, "1")
+		s.wait(5 * time.Second)
+		s.get(s.d, All, "1")
+	}
+}
+
+// damage has the disk of a store change the entry of a key, and the store find that.
+func (s *stage) damage(p *proc, key string) {
+	p.disk.flipped[keyPlace(key)] = true
+	p.step(func(time.Time) { s.at(p).dump(); p.m.settle() })
+}
+
+// TestDamagedCopyAndFormerOne: a damaged copy takes in what is as old as dropped tombstones. It
+// must not take that from a store which was away while the key was deleted, or it passes the
+// value on to another damaged copy.
+func TestDamagedCopyAndFormerOne(t *testing.T) {
+	s := play(t, 4, 2*time.Second)
+	for _, p := range s.procs {
+		p.inMemory = false
+		s.reboot(p)
+	}
+	key, other := s.key, s.neighbour()
+	for _, s.key = range []string{other, key} {
+		s.put(s.a, All, "1")
+	}
+	s.c.side = 1
+	s.await("d takes the place of c", func() bool { return s.replaced() && s.d.m.serves(s.at(s.d)) })
+	s.put(s.a, All, "")
+	s.await("the tombstone goes", func() bool { return s.at(s.a).n+s.at(s.b).n+s.at(s.d).n == 3 })
+
+	s.c.side, s.c.leaving, s.mute = 0, true, comparing
+	held, release := s.hold(func(p *ringpb.Packet) bool {
+		return p.GetSums() != nil && p.To == s.d.name && int(p.Range) == s.at(s.a).id
+	})
+	s.await("c answers d", func() bool { return len(*held) > 0 })
+	s.damage(s.d, other)
+	s.deliver((*held)[0])
+	s.wait(time.Second)
+	s.among(s.a, s.b)
+	s.damage(s.b, other)
+	s.wait(time.Second)
+	s.among(s.b, s.d)
+	s.await("b is filled again", func() bool { return s.b.m.serves(s.at(s.b)) })
+	release()
+	s.all()
+	s.get(s.b, One, "")
+	s.wait(time.Second)
+	s.get(s.b, Quorum, "")
+}

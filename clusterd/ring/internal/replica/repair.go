@@ -174,7 +174,10 @@ func (m *Machine) beginPull(r *keyRange, p *ringpb.Packet, s *ringpb.Sums) error
 	if r.pull != nil || m.pulls >= maxPulls || !slices.Contains(r.copies(), m.cfg.Self) {
 		return nil
 	}
-	known := slices.Contains(r.copies(), p.From) || m.lacks(r) && slices.Contains(r.state.Copies.Before, p.From)
+	known := slices.Contains(r.copies(), p.From) || r.state.Filled < r.phase() && slices.Contains(r.state.Copies.Before, p.From)
+	if !known && r.state.Damaged {
+		return nil // it would take in what was deleted while that store was away
+	}
 	r.pull = &pull{from: p.From, left: !known, sums: s}
 	m.pulls++
 	m.advance(r)
