@@ -14,8 +14,10 @@ import (
 
 // mark is a time of the cluster's clock, and when it was that.
 type mark struct {
-	time int64
-	at   time.Time
+	time   int64
+	at     time.Time
+	before int64       // the time of the mark before this one; 0 = there was none
+	todo   []*keyRange // for which no agreement on that was begun yet
 }
 
 // closing is an agreement under way.
@@ -25,21 +27,25 @@ type closing struct {
 	sums map[string]uint64
 }
 
-// closeTimes begins agreements once in Keep, for ranges that this store is the first copy
-// of.
+// closeRows is how many entries the ranges have whose agreements begin in one round, and one
+// range more. Each copy reads all of them, and requests wait meanwhile.
+const closeRows = 4096
+
+// closeTimes begins agreements once in Keep, a few in each round, for ranges that this store is
+// the first copy of.
 func (m *Machine) closeTimes() {
-	if m.now.Sub(m.mark.at) < m.cfg.Keep && !m.mark.at.IsZero() {
-		return
+	if len(m.mark.todo) == 0 && (m.now.Sub(m.mark.at) >= m.cfg.Keep || m.mark.at.IsZero()) {
+		m.mark = mark{m.stamp(), m.now, m.mark.time, m.ranges}
 	}
-	old := m.mark
-	m.mark = mark{m.stamp(), m.now}
-	for _, r := range m.ranges {
-		if old.time == 0 || r.graves == 0 || !m.serves(r) || r.copies()[0] != m.cfg.Self {
+	for rows := 0; rows < closeRows && len(m.mark.todo) > 0; m.mark.todo = m.mark.todo[1:] {
+		r := m.mark.todo[0]
+		if m.mark.before == 0 || r.graves == 0 || !m.serves(r) || r.copies()[0] != m.cfg.Self {
 			continue
 		}
-		r.closing = &closing{time: old.time, now: m.wall(), sums: map[string]uint64{}}
+		rows += r.n
+		r.closing = &closing{time: m.mark.before, now: m.wall(), sums: map[string]uint64{}}
 		for _, c := range r.copies() {
-			m.send(c, r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: old.time}})
+			m.send(c, r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: m.mark.before}})
 		}
 	}
 }
