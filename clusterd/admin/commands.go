@@ -178,5 +178,5 @@ func (h *Handler) move(r *http.Request) (string, effect, error) {
 		return "", nil, refuse(http.StatusBadRequest, "to=%q keeps no copy of shard %d: these do: %s", to, shard, strings.Join(row.Replicas, ", "))
 	}
 	text := fmt.Sprintf("shard %d goes from %s to %s", shard, cmp.Or(row.Primary, "nobody"), to)
-	return text, func(ctx context.Context) error { return durable.Transfer(ctx, h.node, row.First, to) }, nil
+	return text, func(ctx context.Context) error { return durable.Transfer(ctx, h.node, row.First, to) }, h.needQuorum()
 }

@@ -26,6 +26,9 @@ func TestCommandsThatNeedAQuorum(t *testing.T) {
 				r.T.Errorf("%s: got %d %s, want a refusal", path, status, text)
 			}
 		}
+		if _, text := r.ask(1, "GET", "/why?member=n2:1", nil); !strings.Contains(text, "recover first") {
+			r.T.Errorf("why n2:1 stays: got %s, want the missing quorum and what helps", text)
+		}
 		r.Thaw(2)
 		r.Thaw(3)
 		time.Sleep(time.Minute)
@@ -76,6 +79,8 @@ func TestCommandWithWhatIsNotUnderstood(t *testing.T) {
 			{"/leave?dry-run", "", ""},
 			{"/leave?member=n2:1", "", ""},
 			{"/leave?at=n2:1&dryrun=true", "", ""},
+			{"/leave?at=n2:1&at=n1:1", "", ""},
+			{"/leave?at=n1:1", form, "at=n2:1"},
 			{"/leave?dry-run=true", form, "dry-run=false"},
 			{"/leave", form, `{"dry-run":true}`},
 			{"/leave", "application/json", `{"dry-run":true}`},

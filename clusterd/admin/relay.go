@@ -45,6 +45,10 @@ type (
 // relay has the member that the request names answer it.
 func (h *Handler) relay(w http.ResponseWriter, r *http.Request) {
 	at := r.FormValue("at")
+	if n := len(r.Form["at"]); n > 1 { // the member that checks the other arguments does not get this one
+		respond(w, nil, refuse(http.StatusBadRequest, "at is given %d times", n))
+		return
+	}
 	r.Form.Del("at")
 	pass := h.ask
 	if r.Method == http.MethodPost {

@@ -34,6 +34,9 @@ func (h *Handler) why(r *http.Request) (any, error) {
 	default:
 		w.Reasons = append(w.Reasons, "it says itself: "+own.Reason)
 	}
+	if err := h.needQuorum(); err != nil && m.Address != "" {
+		w.Reasons = append(w.Reasons, err.Error())
+	}
 	if own.OtherCluster != "" {
 		w.Reasons = append(w.Reasons, own.OtherCluster, yieldCure)
 	}
@@ -86,7 +89,7 @@ func explain(s clusterd.Snapshot, address string) (w Why, m clusterd.Member) {
 	}
 	w.State = m.Status.String()
 	if !m.Reachable {
-		say("it does not answer the members that watch it: its process has ended or is held still, or the network is cut; after a while the cluster removes it")
+		say("it does not answer the members that watch it: its process has ended or is held still, or the network is cut; with a quorum the cluster removes it after a while")
 	}
 	for _, l := range s.BrokenLinks {
 		if l.A == m.Node || l.B == m.Node {
