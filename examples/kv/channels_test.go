@@ -6,9 +6,11 @@ import (
 	"net"
 	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
@@ -59,4 +61,21 @@ func TestPublishedBeforeSubscribed(t *testing.T) {
 	if _, err := io.ReadFull(near, got); err != nil || string(got) != want {
 		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
+}
+
+// TestHelloWhileSubscribed: messages come in the version of the protocol that was asked for last.
+func TestHelloWhileSubscribed(t *testing.T) {
+	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+		x := nodes[0]
+		defer x.deafen()
+		x.ask("hello 3", "subscribe news", "hello 2")
+		x.out = nil
+		if _, err := x.srv.channels.publish([]byte("news"), []byte("x")); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		if got, want := string(x.out), "*3\r\n$7\r\nmessage\r\n$4\r\nnews\r\n$1\r\nx\r\n"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
 }

@@ -13,9 +13,9 @@ type listener struct {
 	conn     io.WriteCloser
 	overflow func()     // tells that it was closed for want of room
 	out      sync.Mutex // held while the reply to a subscription, or messages, are written
+	v3       bool       // guarded by out
 	mu       sync.Mutex // guards what follows
 	wants    [sorts]map[string]bool
-	v3       bool
 	queue    []notice
 	bytes    int
 	ready    chan struct{} // holds a token while there are messages

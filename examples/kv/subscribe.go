@@ -44,9 +44,10 @@ func (c *client) subscribe(sort int, args [][]byte) {
 	}
 	c.ear.out.Lock() // no message overtakes the reply
 	defer c.ear.out.Unlock()
+	c.ear.v3 = c.w.V3
 	for _, name := range args[1:] {
 		c.ear.mu.Lock()
-		c.ear.wants[sort][string(name)], c.ear.v3 = true, c.w.V3
+		c.ear.wants[sort][string(name)] = true
 		c.ear.mu.Unlock()
 		c.srv.channels.add(sort, string(name), c.ear)
 		c.confirm(args, name)

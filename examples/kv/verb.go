@@ -247,6 +247,12 @@ func (c *client) hello(args [][]byte) {
 	}
 	c.introduce(name, c.lib, v3)
 	c.greet()
+	if c.ear != nil {
+		c.ear.out.Lock() // messages change their form where the reply is
+		defer c.ear.out.Unlock()
+		c.ear.v3 = v3
+		c.send()
+	}
 }
 
 func (c *client) greet() {
