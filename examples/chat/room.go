@@ -19,6 +19,7 @@ var Room = actor.NewKind("room", func(id string) actor.Behavior[chatpb.Command] 
 const (
 	settleTime    = time.Second     // how long a room without memory waits for its sessions to bring it back
 	seatTime      = 7 * time.Second // a session that has not joined again for so long is gone
+	unusedTime    = time.Minute     // a room of this age stops if it has neither users nor lines
 	roomTick      = time.Second
 	announceEvery = 4 // ticks
 	authorsKept   = 4096
@@ -106,6 +107,9 @@ func (r *room) Receive(c *actor.Context[chatpb.Command], m chatpb.Command) error
 	case *chatpb.Tick:
 		r.tick(time.Now())
 		r.announce(c.System())
+		if r.seq == 0 && len(r.seats) == 0 && time.Since(r.started) >= unusedTime {
+			c.Stop() // nothing is lost, and the next session starts it again
+		}
 	}
 	return nil
 }
