@@ -31,6 +31,8 @@ func entities(w io.Writer, v []admin.Report) {
 func slots(ctx context.Context, c *call) error {
 	if len(c.args) > 0 {
 		c.kind = c.args[0]
+	}
+	if c.kind != "" {
 		return shards(ctx, c)
 	}
 	return ask("/shards", shares)(ctx, c)

@@ -37,7 +37,7 @@ type program struct {
 	transport *http.Transport
 }
 
-// options are the flags, which every command takes, before it or after.
+// options are the flags, which may stand before a command or after it.
 type options struct {
 	admin, tokenFile, ca, output, kind string
 	dry                                bool
@@ -129,7 +129,7 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token for commands; default: the text of $PANDO_TOKEN")
 	f.StringVar(&o.ca, "ca", "", "`file` with the authorities of an https address, if the system does not know them")
 	f.StringVar(&o.output, "o", "text", "`format`: text or json")
-	f.StringVar(&o.kind, "kind", "", "shards: `name` of a kind of entities")
+	f.StringVar(&o.kind, "kind", "", "shards, slots: `name` of a kind of entities")
 	f.BoolVar(&o.dry, "dry-run", false, "only tell what a command would do")
 	words, err := parse(f, args)
 	if errors.Is(err, flag.ErrHelp) || err == nil && (len(words) == 0 || words[0] == "help") {
@@ -152,6 +152,9 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 		}
 		if err := noneEmpty(f, words); err != nil {
 			return err
+		}
+		if o.kind != "" && c.name != "shards" && c.name != "slots" {
+			return usagef("-kind is for shards and slots, not for %s", c.name)
 		}
 		asked, err := p.client(o)
 		if err != nil {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
 // want runs a command that ends with this code and says this on standard error.
@@ -219,4 +220,25 @@ func TestQuorumIsLostDuringALeave(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestMoveWithoutAQuorum(t *testing.T) {
+	withBackup(t, func(c *terminal, _, _ string) {
+		rows, err := durable.Table(c.Node(1))
+		if err != nil {
+			c.T.Fatal(err)
+		}
+		c.Kill(2)
+		c.Kill(3)
+		time.Sleep(10 * time.Second)
+		c.want(1, "hears no quorum", "move", "0", rows[0].Replicas[0])
+	})
+}
+
+// An answer about all kinds would be taken for one about the kind that was named.
+func TestKindIsNotPassedOver(t *testing.T) {
+	run(t, func(c *terminal) {
+		c.want(1, `no member hosts entities of kind "cart"`, "slots", "-kind", "cart")
+		c.want(2, "-kind is for shards and slots", "entities", "-kind", "cart")
+	})
 }
