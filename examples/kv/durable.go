@@ -82,7 +82,8 @@ func needsRoom(b *kvpb.Batch) (needs bool) {
 }
 
 // persist stores a change. A slot whose keys have all expired is deleted at the next tick,
-// so that it frees the disks and no read depends on a write.
+// so that it frees the disks and no read depends on a write. On full disks a tick also stores an
+// empty change: with it a snapshot takes the place of what has expired.
 func (s *durableSlot) persist(c *durable.Context, m kvpb.Command, change *kvpb.Change) error {
 	_, tick := m.(*kvpb.Tick)
 	switch empty := s.store.Len() == 0; {
@@ -91,6 +92,8 @@ func (s *durableSlot) persist(c *durable.Context, m kvpb.Command, change *kvpb.C
 	case change != nil:
 		s.fresh = change
 		return c.Persist(change)
+	case tick && s.stored && c.Room() != nil:
+		return c.Persist(&kvpb.Change{})
 	case empty && s.stored:
 		s.size.due.Store(1)
 	}

@@ -86,3 +86,35 @@ func TestExpiryMakesRoom(t *testing.T) {
 		}
 	})
 }
+
+// TestSlotsThatKeepAKeyMakeRoom: so do disks whose slots each keep one small key, whether the large
+// ones expire or are deleted.
+func TestSlotsThatKeepAKeyMakeRoom(t *testing.T) {
+	for name, expiry := range map[string]string{"expired": " ex 30", "deleted": ""} {
+		t.Run(name, func(t *testing.T) { testRoomBesideAKey(t, expiry) })
+	}
+}
+
+func testRoomBesideAKey(t *testing.T, expiry string) {
+	facesOn(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*face) {
+		end := make(chan struct{})
+		var sweeps sync.WaitGroup
+		defer sweeps.Wait()
+		defer close(end)
+		for _, x := range nodes {
+			sweeps.Go(func() { x.srv.sweep(end) })
+		}
+		time.Sleep(time.Minute) // until no slot moves
+		x, value, n := nodes[0], strings.Repeat("x", 50_000), 0
+		for ; x.ask(fmt.Sprintf("set {%d}stays 1", n), fmt.Sprintf("set {%d}goes %s%s", n, value, expiry)) == "+OK\r\n+OK\r\n"; n++ {
+			time.Sleep(50 * time.Millisecond)
+		}
+		for i := 0; expiry == "" && i < n; i++ {
+			x.ask(fmt.Sprintf("del {%d}goes", i))
+		}
+		k.Eventually("there is room again", func() bool { return x.ask("set new "+value) == "+OK\r\n" })
+		if got := x.ask("get {0}goes", "get {0}stays"); got != "$-1\r\n$1\r\n1\r\n" {
+			t.Errorf("then: got %.100q", got)
+		}
+	})
+}

@@ -361,20 +361,17 @@ func (c *Context) sourced(b Sourced, ch *durablepb.Change) error {
 	return nil
 }
 
-// foldEvery is after how many events [Context.fold] looks, or after an eighth to a quarter
-// more than at the last time.
-const foldEvery = 8
-
 // fold has a snapshot take the place of all events while the disk is full, where that frees
 // at least what it takes. It must be whole at once: parts of many entities would take the
-// room that is left, and give none back before the last of them.
+// room that is left, and give none back before the last of them. It looks at each of the first
+// events, since one may delete most of the state, and later after an eighth to a quarter more.
 func (c *Context) fold(b Sourced, ch *durablepb.Change) error {
 	rec := c.entity.rec
 	if rec == nil {
 		return nil
 	}
 	n := len(rec.events)
-	if every := max(foldEvery, 1<<bits.Len(uint(n))/8); n/every == (n+len(c.events))/every {
+	if every := max(1, 1<<bits.Len(uint(n))/8); n/every == (n+len(c.events))/every {
 		return nil
 	}
 	state, err := snapshotOf(b)
