@@ -10,9 +10,9 @@ import (
 type Store interface {
 	// Apply carries out ops in their order, all or none. With sync they are
 	// durable when it returns nil, and so is everything applied before. After an
-	// error nothing of the batch is there; the caller may try it again, for
-	// instance once the disk has room. The caller changes keys and values no more: a
-	// store may keep them.
+	// error nothing of the batch is there, or all of it if only the sync has failed; the caller
+	// may try it again, for instance once the disk has room. The caller changes keys and
+	// values no more: a store may keep them.
 	Apply(ops []Op, sync bool) error
 	// Range calls f for each pair with from ≤ key < to, in order, until f returns
 	// an error, which it returns. A nil to means no end. It sees whole batches
