@@ -53,3 +53,17 @@ func TestPlanStandsWhileItIsCarriedOut(t *testing.T) {
 		t.Error("a plan made without knowing all rows stands, want it made again")
 	}
 }
+
+// TestNoNewCopyAtALostHost: a plan has kept a copy at a host that is gone, and the group has dropped
+// that copy meanwhile, by the plan before. It would wait for ever for a new one to be filled.
+func TestNoNewCopyAtALostHost(t *testing.T) {
+	among := planInput{members: []slots.Member{{Node: "a"}, {Node: "b"}}, absent: []slots.Node{"c"}}
+	current, known := [][]slots.Node{{"a", "b", "c"}}, []bool{true}
+	var p planner
+	for _, whole := range [][]slots.Node{{"a", "b", "c"}, {"a", "b"}} {
+		among.whole = [][]slots.Node{whole}
+		if got := p.assign(3, current, known, among); !slices.Equal(got[0], whole) {
+			t.Errorf("got %v, want %v", got[0], whole)
+		}
+	}
+}

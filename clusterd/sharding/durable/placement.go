@@ -1,0 +1,160 @@
+package durable
+
+import (
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// Which hosts are to hold a shard: what [slots.Planner] says, amended for hosts that leave, are
+// gone, have bad disks or are standbys. A unit is the list of them, the primary first.
+
+// planInput is what a plan is made for.
+type planInput struct {
+	members []slots.Member // that may get replicas, by id
+	absent  []slots.Node   // that may keep what they have where nobody can take it, by id
+	leaving bool           // a host is on its way out
+	late    bool           // it has been for long: new copies are not waited for any more
+
+	whole  [][]slots.Node      // the copies that are whole, by shard
+	roomy  []slots.Node        // hosts that are there and whose disks are well
+	burden map[slots.Node]bool // those whose disks are full or slow
+
+	standby map[slots.Node]bool
+}
+
+func (c planInput) equal(o planInput) bool {
+	return slices.Equal(c.members, o.members) && slices.Equal(c.absent, o.absent) && c.leaving == o.leaving && c.late == o.late
+}
+
+// assign returns who is to hold each shard: what was planned before, as long as the
+// hosts are the same, else a plan that goes on from there or from where the shards
+// are.
+func (p *planner) assign(copies int, current [][]slots.Node, known []bool, among planInput) [][]slots.Node {
+	if p.units != nil {
+		if p.among.equal(among) && !among.fillsAbsent(p.units) {
+			return p.units
+		}
+		current = p.units
+	}
+	units := slots.Planner{Copies: copies}.PlanSets(current, among.members, p.sets...)
+	for i := range units {
+		if among.late {
+			units[i] = among.staying(units[i], among.whole[i])
+		}
+		units[i] = among.keep(units[i], current[i], among.whole[i], copies)
+	}
+	if p.units != nil || !slices.Contains(known, false) {
+		p.units, p.among = units, among
+	}
+	return units
+}
+
+// fillsAbsent tells whether a plan waits for a copy at a host that is gone.
+func (c planInput) fillsAbsent(units [][]slots.Node) bool {
+	for shard, u := range units {
+		if slices.ContainsFunc(u, func(n slots.Node) bool { return slices.Contains(c.absent, n) && !slices.Contains(c.whole[shard], n) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// staying are the members that have a whole copy now, the planned primary first if it is
+// one of them, or the planned unit if none has.
+func (c planInput) staying(unit, whole []slots.Node) (stay []slots.Node) {
+	for _, n := range slices.Concat(unit, whole) {
+		isMember := slices.ContainsFunc(c.members, func(m slots.Member) bool { return m.Node == n })
+		if isMember && slices.Contains(whole, n) && !slices.Contains(stay, n) {
+			stay = append(stay, n)
+		}
+	}
+	if len(stay) == 0 {
+		return unit
+	}
+	return stay
+}
+
+// relieve gives copies that are still to be made to others than planned, where the planned
+// host has a disk that is full or slow. What such a host has whole it keeps.
+func (c planInput) relieve(units [][]slots.Node) [][]slots.Node {
+	if len(c.burden) == 0 {
+		return units
+	}
+	units, copies := slices.Clone(units), countCopies(units)
+	for shard, u := range units {
+		u = slices.Clone(u)
+		for i, n := range u {
+			if !c.burden[n] || slices.Contains(c.whole[shard], n) {
+				continue
+			}
+			if other := substitute(c.roomy, u, c.whole[shard], copies); other != "" {
+				u[i] = other
+				copies[other]++
+			}
+		}
+		units[shard] = u
+	}
+	return units
+}
+
+// staff gives a shard that only standbys are to hold a host that can be its primary.
+func (c planInput) staff(units [][]slots.Node, replicas int, able map[slots.Node]bool) [][]slots.Node {
+	if len(c.standby) == 0 {
+		return units
+	}
+	units, copies := slices.Clone(units), countCopies(units)
+	hosts := slices.DeleteFunc(slices.Clone(c.roomy), func(n slots.Node) bool { return !able[n] })
+	for shard, u := range units {
+		if slices.ContainsFunc(u, func(n slots.Node) bool { return !c.standby[n] }) {
+			continue
+		}
+		if host := substitute(hosts, u, c.whole[shard], copies); host != "" {
+			units[shard] = append([]slots.Node{host}, u[:min(len(u), replicas-1)]...)
+			copies[host]++
+		}
+	}
+	return units
+}
+
+func countCopies(units [][]slots.Node) map[slots.Node]int {
+	copies := map[slots.Node]int{}
+	for _, u := range units {
+		for _, n := range u {
+			copies[n]++
+		}
+	}
+	return copies
+}
+
+// substitute is one of the hosts for one more copy: one that has it already, else the one with the
+// fewest copies; "" if there is none.
+func substitute(hosts, unit, whole []slots.Node, copies map[slots.Node]int) (best slots.Node) {
+	for _, n := range hosts {
+		switch {
+		case slices.Contains(unit, n):
+		case slices.Contains(whole, n):
+			return n
+		case best == "" || copies[n] < copies[best]:
+			best = n
+		}
+	}
+	return best
+}
+
+// keep leaves replicas with absent hosts while a shard has too few others. While a host
+// leaves they must be fewer than those who stay, which are then a majority without it, and
+// whole: it would wait until its own copy is filled.
+func (c planInput) keep(unit, current, whole []slots.Node, copies int) []slots.Node {
+	room := copies - len(unit)
+	if c.leaving {
+		room, current = min(room, len(unit)-1), whole
+	}
+	for _, n := range current {
+		if room > 0 && slices.Contains(c.absent, n) && slices.Contains(whole, n) {
+			unit = append(unit, n)
+			room--
+		}
+	}
+	return unit
+}
