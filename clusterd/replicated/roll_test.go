@@ -130,3 +130,18 @@ func TestLeavingAsTheLastWithTables(t *testing.T) {
 		both.Wait()
 	})
 }
+
+// TestWriteAndLeaveAtOnce: a node writes before it has copied the tables, and leaves.
+func TestWriteAndLeaveAtOnce(t *testing.T) {
+	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+		for range 8 { // whether it has the tables by the time it is up is a matter of chance
+			n := k.Node(k.Add())
+			must(k, hits.At(n).Add(1))
+			must(k, n.Leave(k.T.Context()))
+			time.Sleep(time.Second)
+		}
+		if got := hits.At(k.Node(1)).Value(); got != 8 {
+			k.T.Errorf("the counter is %d, want 8", got)
+		}
+	})
+}

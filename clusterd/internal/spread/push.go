@@ -89,9 +89,10 @@ func (p *push) wait(w *wait) {
 	p.waits, p.due = append(p.waits, w), earliest(p.due, w.due)
 }
 
-// Idle reports whether all others have what this node wrote, or were given up.
+// Idle reports whether all others have what this node wrote, or were given up. What it wrote
+// before it had the tables is still to be sent.
 func (m *Machine) Idle() bool {
-	return len(m.view.Members) < 2 || len(m.push.keys) == 0 && m.push.tree.Len() == 0
+	return len(m.view.Members) < 2 || len(m.join.early) == 0 && len(m.push.keys) == 0 && m.push.tree.Len() == 0
 }
 
 // spread sends what waits.
