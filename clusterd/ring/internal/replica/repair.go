@@ -354,7 +354,7 @@ func (m *Machine) pulled(r *keyRange) {
 		if r.sources == nil {
 			r.sources = map[string]bool{}
 		}
-		r.sources[pl.from] = true
+		r.sources[pl.from], r.askAgain = true, m.now // the next one is asked at once: a node may wait to leave
 		m.filledUp(r)
 	}
 }

@@ -1,0 +1,42 @@
+package ring_test
+
+import (
+	"fmt"
+	"sync"
+	"testing"
+	"time"
+)
+
+// keepsKeys writes keys, and reads them at Quorum after something has happened.
+func (k kit) keepsKeys(happens func()) {
+	k.T.Helper()
+	const keys = 100
+	for i := range keys {
+		k.put(1, fmt.Sprint("k", i), "x")
+	}
+	happens()
+	for i := 0; i < keys && !k.T.Failed(); i++ {
+		k.get(1, fmt.Sprint("k", i), "x")
+	}
+}
+
+// closeAll stops nodes at one time, each within the 10 s that Close has by default.
+func (k kit) closeAll(nodes ...int) {
+	var wg sync.WaitGroup
+	for _, i := range nodes {
+		wg.Go(func() {
+			if err := k.Node(i).Close(); err != nil {
+				k.T.Errorf("node %d: %v", i, err)
+			}
+		})
+	}
+	wg.Wait()
+}
+
+// TestMostLeaveAtOnce: five of eight nodes hand over what they have in memory before their time is up.
+func TestMostLeaveAtOnce(t *testing.T) {
+	run(t, 8, inMemory, func(k kit) {
+		time.Sleep(15 * time.Second)
+		k.keepsKeys(func() { k.closeAll(4, 5, 6, 7, 8) })
+	})
+}
