@@ -5,7 +5,16 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/sharding/store"
 )
+
+func newStores(n int) (stores []*store.Memory) {
+	for range n {
+		stores = append(stores, &store.Memory{})
+	}
+	return stores
+}
 
 // keepsKeys writes keys, and reads them at Quorum after something has happened.
 func (k kit) keepsKeys(happens func()) {
@@ -38,5 +47,18 @@ func TestMostLeaveAtOnce(t *testing.T) {
 	run(t, 8, inMemory, func(k kit) {
 		time.Sleep(15 * time.Second)
 		k.keepsKeys(func() { k.closeAll(4, 5, 6, 7, 8) })
+	})
+}
+
+// TestRemoveSomeOfMany: each node hears soon that the one before it is replaced, however many there are.
+func TestRemoveSomeOfMany(t *testing.T) {
+	run(t, 12, onDisks(newStores(12)), func(k kit) {
+		time.Sleep(15 * time.Second)
+		for i := 12; i > 8; i-- {
+			began := time.Now()
+			if k.closeAll(i); time.Since(began) > 4*time.Second {
+				k.T.Errorf("node %d has left after %v", i, time.Since(began))
+			}
+		}
 	})
 }

@@ -25,15 +25,20 @@ func (m *Machine) tellTable() {
 		return
 	}
 	next := m.view.Members[m.rounds%len(m.view.Members)].Store
-	m.post(&ringpb.Packet{To: next}, &ringpb.Packet_Table{Table: m.table(false)})
 	if next != m.view.leader() {
-		m.tellLeader()
+		m.post(&ringpb.Packet{To: next}, &ringpb.Packet_Table{Table: m.table(false)})
 	}
+	m.tellLeader()
 }
 
+// tellLeader also tells the stores that wait for [Machine.Spare]: their turn would come too seldom.
 func (m *Machine) tellLeader() {
 	m.news, m.told = false, m.now
-	m.post(&ringpb.Packet{To: m.view.leader()}, &ringpb.Packet_Table{Table: m.table(false)})
+	for _, n := range m.view.Members {
+		if n.Store == m.view.leader() || n.Ending && !n.Leaving {
+			m.post(&ringpb.Packet{To: n.Store}, &ringpb.Packet_Table{Table: m.table(false)})
+		}
+	}
 }
 
 func (m *Machine) table(answer bool) *ringpb.Table {
