@@ -62,3 +62,17 @@ func TestRemoveSomeOfMany(t *testing.T) {
 		}
 	})
 }
+
+// TestLeaveAfterACrash: a node that hands over does not leave a ring behind of which half is gone.
+func TestLeaveAfterACrash(t *testing.T) {
+	run(t, 3, inMemory, func(k kit) {
+		k.keepsKeys(func() {
+			k.Kill(3)
+			k.SettleAmong(1, 2)
+			k.closeAll(2)
+			k.Add()
+			k.Add()
+			time.Sleep(30 * time.Second)
+		})
+	})
+}

@@ -234,11 +234,13 @@ func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 }
 
 // dispensable returns which copy goes first: one that is lost, then one that is away. If
-// nobody takes its place, one that is away stays, and one that leaves goes.
+// nobody takes its place, one that is away stays until another one leaves: after that
+// one has gone, too few might be left to replace it.
 func (m *Machine) dispensable(stores []string, isTarget func(string) bool, replaced bool) int {
 	best, rank := -1, 0
+	shrinks := slices.ContainsFunc(stores, func(s string) bool { return m.members[s].Leaving })
 	for i, s := range stores {
-		n, member := m.members[s]
+		_, member := m.members[s]
 		k := 1
 		switch {
 		case isTarget(s):
@@ -248,7 +250,7 @@ func (m *Machine) dispensable(stores []string, isTarget func(string) bool, repla
 		case !member:
 			k = 2
 		}
-		if k < 3 && !replaced && !n.Leaving && len(stores) <= m.cfg.Copies {
+		if k < 3 && !replaced && !shrinks && len(stores) <= m.cfg.Copies {
 			continue
 		}
 		if k > rank {
