@@ -76,3 +76,19 @@ func TestLeaveAfterACrash(t *testing.T) {
 		})
 	})
 }
+
+// TestRemoveTwoAtOnce: as TestRemoveTwo, but the second node does not wait for the end of the first.
+func TestRemoveTwoAtOnce(t *testing.T) {
+	for _, later := range []time.Duration{0, 50 * time.Millisecond} {
+		run(t, 5, onDisks(newStores(5)), func(k kit) {
+			time.Sleep(20 * time.Second)
+			k.keepsKeys(func() {
+				var wg sync.WaitGroup
+				wg.Go(func() { k.closeAll(5) })
+				time.Sleep(later)
+				k.closeAll(4)
+				wg.Wait()
+			})
+		})
+	}
+}

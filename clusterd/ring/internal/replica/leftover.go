@@ -56,17 +56,20 @@ func (m *Machine) Idle() bool {
 }
 
 // Spare reports whether this store, which keeps what it has, may be away: no other copy of its ranges
-// is being made or could be. Else it may take along what most copies have acknowledged.
+// is being made or could be. Else it may take along what most copies have acknowledged. Of stores
+// that stop together, each counts those before it as gone.
 func (m *Machine) Spare() bool {
+	before := m.leavers[:max(slices.Index(m.leavers, m.cfg.Self), 0)]
 	for i, r := range m.ranges {
 		if !slices.Contains(r.copies(), m.cfg.Self) {
 			continue
 		}
 		for _, c := range r.copies() {
 			n, member := m.members[c]
+			member = member && (n.Leaving || !slices.Contains(before, c))
 			t := m.heard[c]
 			switch {
-			case c == m.cfg.Self, n.Ending:
+			case c == m.cfg.Self, member && n.Ending:
 			case member && (t == nil || t.Phases[i] != r.phase() || t.States[i] < isFilled):
 				return false
 			case !member && slices.ContainsFunc(m.view.Members, func(n Member) bool {

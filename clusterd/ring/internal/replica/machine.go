@@ -99,6 +99,7 @@ type Machine struct {
 	zone     string               // of this store
 	foreign  map[string]bool      // stores of another ring
 	gone     map[string]time.Time // stores of ranges that are no members, and since when
+	leavers  []string             // members whose nodes stop, in the order in which they began to
 	ops      map[uint64]*operation
 	writing  int                      // bytes of values in them
 	ending   []*operation             // their results come with the next Ready,
@@ -210,7 +211,11 @@ func (m *Machine) followMembers() {
 		if n.Store == m.cfg.Self {
 			m.zone = n.Zone
 		}
+		if n.Ending && !slices.Contains(m.leavers, n.Store) {
+			m.leavers = append(m.leavers, n.Store)
+		}
 	}
+	m.leavers = slices.DeleteFunc(m.leavers, func(s string) bool { return !m.members[s].Ending })
 }
 
 // Receive takes a message of another store.
