@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
@@ -91,4 +93,16 @@ func TestRemoveTwoAtOnce(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestLeaveWithoutAQuorum: a node with a store does not wait for copies that nobody can make.
+func TestLeaveWithoutAQuorum(t *testing.T) {
+	stores := newStores(3)
+	run(t, 3, func(i int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Copies: 2, Expect: 3, Store: stores[i-1]})}}
+	}, func(k kit) {
+		time.Sleep(5 * time.Second)
+		k.closeAll(3)
+		k.closeAll(2)
+	})
 }

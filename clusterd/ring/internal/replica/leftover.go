@@ -61,7 +61,7 @@ func (m *Machine) Idle() bool {
 func (m *Machine) Spare() bool {
 	before := m.leavers[:max(slices.Index(m.leavers, m.cfg.Self), 0)]
 	for i, r := range m.ranges {
-		if !slices.Contains(r.copies(), m.cfg.Self) {
+		if _, need := m.quorum(r.copies()); !slices.Contains(r.copies(), m.cfg.Self) || len(m.present(r)) < need {
 			continue
 		}
 		for _, c := range r.copies() {
