@@ -106,3 +106,20 @@ func TestLeaveWithoutAQuorum(t *testing.T) {
 		k.closeAll(2)
 	})
 }
+
+// TestNoCopiesForWhoIsGone: two nodes come, and crash before they have their share. They keep their
+// place for a while, but get no more copies: a range with both would have no quorum.
+func TestNoCopiesForWhoIsGone(t *testing.T) {
+	run(t, 3, onDisks(newStores(5)), func(k kit) {
+		time.Sleep(5 * time.Second)
+		for _, i := range []int{k.Begin(), k.Begin()} {
+			k.Eventually("a new node has copies", func() bool { st, _ := ring.StatusOf(k.Node(i)); return st.Ranges > 0 })
+		}
+		k.Kill(4)
+		k.Kill(5)
+		time.Sleep(30 * time.Second)
+		if st, _ := ring.StatusOf(k.Node(1)); st.NoQuorum > 0 {
+			k.T.Errorf("%d ranges have no quorum", st.NoQuorum)
+		}
+	})
+}

@@ -216,21 +216,34 @@ func (m *Machine) expected(store string) bool {
 }
 
 // nextCopies returns the next copies of a range on its way to a target, nil if it is there. A
-// copy that is away goes only when another one takes its place.
+// copy that is away goes only when another one takes its place. A store that is away or about to
+// stop gets only the place of another such one: two of them in a range may leave it without a quorum.
 func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 	isTarget := func(s string) bool { return slices.Contains(target, slots.Node(s)) }
 	next := slices.Clone(r.copies())
-	added := slices.IndexFunc(target, func(s slots.Node) bool { return !slices.Contains(next, string(s)) })
-	if added >= 0 {
-		next = append(next, string(target[added]))
+	added := ""
+	for _, s := range target {
+		if s := string(s); !slices.Contains(next, s) && (added == "" || m.stays(s) && !m.stays(added)) {
+			added = s
+		}
 	}
-	out := m.dispensable(next, isTarget, added >= 0)
-	if out >= 0 && (len(next) > m.cfg.Copies || added < 0) {
-		next = slices.Delete(next, out, out+1)
-	} else if added < 0 {
-		return nil
+	if added != "" {
+		next = append(next, added)
 	}
-	return next
+	out := m.dispensable(next, isTarget, added != "")
+	drops := out >= 0 && (len(next) > m.cfg.Copies || added == "")
+	switch {
+	case drops && (added == "" || m.stays(added) || !m.stays(next[out])):
+		return slices.Delete(next, out, out+1)
+	case m.stays(added):
+		return next
+	}
+	return nil
+}
+
+// stays reports whether a store can be reached, and its node does not stop.
+func (m *Machine) stays(store string) bool {
+	return m.reaches(store) && !m.members[store].Ending
 }
 
 // dispensable returns which copy goes first: one that is lost, then one that is away. If
