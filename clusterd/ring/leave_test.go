@@ -123,3 +123,18 @@ func TestNoCopiesForWhoIsGone(t *testing.T) {
 		}
 	})
 }
+
+// TestLeaveWhileCopiesAreTooFew: one of two nodes with stores goes as soon as a third has come. It waits
+// for the third copies, without which the other one has no quorum.
+func TestLeaveWhileCopiesAreTooFew(t *testing.T) {
+	stores := newStores(3)
+	run(t, 2, func(i int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Expect: 2, Store: stores[i-1]})}}
+	}, func(k kit) {
+		time.Sleep(5 * time.Second)
+		k.keepsKeys(func() {
+			k.Add()
+			k.closeAll(2)
+		})
+	})
+}

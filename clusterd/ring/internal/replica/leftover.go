@@ -64,17 +64,19 @@ func (m *Machine) Spare() bool {
 		if _, need := m.quorum(r.copies()); !slices.Contains(r.copies(), m.cfg.Self) || len(m.present(r)) < need {
 			continue
 		}
+		free := slices.ContainsFunc(m.view.Members, func(n Member) bool { // for another copy
+			return !n.Ending && !slices.Contains(r.copies(), n.Store)
+		})
+		if free && len(r.copies()) < m.cfg.Copies {
+			return false
+		}
 		for _, c := range r.copies() {
 			n, member := m.members[c]
 			member = member && (n.Leaving || !slices.Contains(before, c))
 			t := m.heard[c]
 			switch {
 			case c == m.cfg.Self, member && n.Ending:
-			case member && (t == nil || t.Phases[i] != r.phase() || t.States[i] < isFilled):
-				return false
-			case !member && slices.ContainsFunc(m.view.Members, func(n Member) bool {
-				return !n.Ending && n.Store != m.cfg.Self && !slices.Contains(r.copies(), n.Store)
-			}):
+			case member && (t == nil || t.Phases[i] != r.phase() || t.States[i] < isFilled), !member && free:
 				return false
 			}
 		}
