@@ -1,6 +1,10 @@
 package proposal
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import (
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+)
 
 // A member that comes and goes can ask for no vote ([member.Info.NonVoting]), as the
 // non-voting members of Raft and the observers of ZooKeeper have none: however many of
@@ -14,35 +18,36 @@ import "github.com/pando-go/pando/clusterd/engine/member"
 
 // spares reports whether those who ask for no vote are to have none.
 func (d *draft) spares() bool {
-	stays := false
-	for i := range d.next.Members {
-		m := &d.next.Members[i]
-		if m.Info.Speaks() < 2 {
-			return false
-		}
+	return d.maySpare() && slices.ContainsFunc(d.next.Members, func(m member.Entry) bool {
 		r := d.Of(m.Node)
 		goes := r != nil && (r.Own.Leaving || r.Wanted != 0)
-		stays = stays || m.Status == member.Up && !m.Info.NonVoting && !goes
-	}
-	for _, r := range d.joiners {
-		if r.Own.Info.Speaks() < 2 {
-			return false
-		}
-	}
-	return stays
+		return m.Status == member.Up && !m.Info.NonVoting && !goes
+	})
+}
+
+// maySpare reports whether all members and joiners know that a member may have no vote.
+func (d *draft) maySpare() bool {
+	return d.span.protocol >= 2 && !slices.ContainsFunc(d.joiners, func(r *member.Record) bool { return r.Own.Info.Speaks() < 2 })
 }
 
 // votes reports whether who tells this is to have a vote.
 func (d *draft) votes(i *member.Info) bool { return !i.NonVoting || !d.spared }
 
-// shiftVotes gives votes and takes them, and reports whether it did.
+// shiftVotes gives votes and takes them, and reports whether it did. Those who only stand in
+// leave room for a joiner that asks for a vote, where the strategy limits the voters.
 func (d *draft) shiftVotes() bool {
-	shifted := false
-	room := min(d.View.Voters(), d.room())
+	shifted, room := false, d.room()
+	if !d.spared && d.maySpare() && slices.ContainsFunc(d.joiners, func(r *member.Record) bool { return !r.Own.Info.NonVoting }) {
+		room--
+	}
+	room = min(room, d.View.Voters())
 	for i := range d.next.Members {
 		m := &d.next.Members[i]
 		votes := d.votes(&m.Info)
-		if !m.Status.Hosts() || votes == m.Votes() || votes && room == 0 {
+		if room < 0 && m.Info.NonVoting && m.Votes() && m.Node != d.Self {
+			votes, room = false, 0
+		}
+		if !m.Status.Hosts() || votes == m.Votes() || votes && room <= 0 {
 			continue
 		}
 		if votes {
