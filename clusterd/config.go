@@ -280,8 +280,11 @@ func (c *Config) checkStrategy(field string, s downing.Strategy, fault func(form
 			fault("%s: %w", field, err)
 		}
 	}
-	if l, ok := s.(downing.Limiter); ok && c.MinMembers > l.Limit() {
+	switch l, ok := s.(downing.Limiter); {
+	case ok && c.MinMembers > l.Limit():
 		fault("MinMembers %d: %s %s allows %d members", c.MinMembers, field, l, l.Limit())
+	case ok && c.NonVoting && l.Limit() == 1:
+		fault("NonVoting: %s %s allows one voter, which could never hand its vote on; take keep-majority", field, l)
 	}
 }
 
