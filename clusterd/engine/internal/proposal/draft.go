@@ -115,7 +115,10 @@ func (d *draft) write() {
 	if !d.calm || len(d.next.Members) < len(d.View.Members) {
 		return
 	}
-	if d.spared = d.spares(); !d.shiftVotes() {
+	if d.spared = d.spares(); d.keepsOwnVote() {
+		return
+	}
+	if !d.shiftVotes() {
 		d.leave()
 		d.admit()
 	}

@@ -30,6 +30,17 @@ func (d *draft) maySpare() bool {
 	return d.span.protocol >= 2 && !slices.ContainsFunc(d.joiners, func(r *member.Record) bool { return r.Own.Info.Speaks() < 2 })
 }
 
+// keepsOwnVote reports whether the leader waits before it gives up its vote. The facts for which
+// it got that vote may still be on their way, and the next leader would give it back at once.
+func (d *draft) keepsOwnVote() bool {
+	self, until := d.next.Find(d.Self), d.Views.LearntAt(d.View.Number).Add(d.Gather)
+	if self == nil || d.votes(&self.Info) || !d.Now.Before(until) {
+		return false
+	}
+	d.due = until
+	return true
+}
+
 // votes reports whether who tells this is to have a vote.
 func (d *draft) votes(i *member.Info) bool { return !i.NonVoting || !d.spared }
 
