@@ -2,6 +2,7 @@ package clustertest_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
@@ -33,5 +34,27 @@ func TestChangeTimingAndDowning(t *testing.T) {
 		}
 		k.Split([]int{1, 2}, []int{3, 4, 5}) // the oldest on the smaller side
 		k.SettleAmong(1, 2)
+	})
+}
+
+// In the first roll the leader knows the next strategy, by which the loss of a node leaves no
+// quorum. The others have one by the old strategy, and must not stand still behind that leader.
+func TestLeaderWithoutAQuorumDuringARoll(t *testing.T) {
+	cfg := quietly(func(i int, c *clusterd.Config) {
+		if c.Timing = engine.Fast(); i == 1 {
+			c.NextDowning = downing.DownAll{}
+		}
+	})
+	clustertest.Run(t, 4, cfg, func(k *clustertest.Kit) {
+		k.Settle()
+		leader := k.Node(1).Self().Node
+		k.Freeze(3)
+		time.Sleep(engine.Fast().GiveUp / 2)
+		k.Thaw(3)
+		if k.Settle(); k.Node(1).Self().Node != leader {
+			k.T.Error("a short absence of another node has cost the leader its membership")
+		}
+		k.Restart(3)
+		k.Settle()
 	})
 }

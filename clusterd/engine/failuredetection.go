@@ -46,6 +46,7 @@ func (e *Engine) beat() {
 	e.hold()
 	e.removeBrokenLinks()
 	e.cull()
+	e.giveWay()
 	e.overdue()
 	e.weaken()
 	e.seekSuccession()

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
@@ -78,5 +79,18 @@ func (e *Engine) cull() {
 		if member.Among(lost, p.Node) || !p.Present && e.now.Sub(p.Since) > ghost {
 			e.want(p.Node, member.CauseUnreachable)
 		}
+	}
+}
+
+// giveWay wants this node out if it leads and has lacked a quorum for T_giveup, though others may
+// have one. While a cluster changes its strategy, a node that needs a quorum by both can live on
+// the lease of one that needs less. Nothing is decided then, and nobody gives the cluster up.
+func (e *Engine) giveWay() {
+	if !e.consensus.Leads() || len(e.lost()) == 0 {
+		return
+	}
+	s, v, there := e.cfg.Downing, e.views.Decided, e.reachability.reachable
+	if !s.Quorum(v, there) && downing.MayAct(s, v, there) && len(e.timers.Due(e.now, e.cfg.Timing.GiveUp, 0)) > 0 {
+		e.want(e.self, member.CauseDown)
 	}
 }
