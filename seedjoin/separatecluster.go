@@ -47,6 +47,7 @@ type separateCluster struct {
 	seen  time.Time       // the last sign of it
 	acts  time.Time       // its members say since then that they may act; zero = they do not
 	acted time.Time       // when one last said so
+	by    []string        // addresses of some that have said so since then
 
 	told     time.Time            // when the last Island went out
 	reported time.Time            // when the monitor nodes were last told
@@ -88,7 +89,7 @@ func (m *Machine) sight(from, via member.Node, other member.Identity, lease bool
 	if m.separateCluster.via.UID == 0 {
 		m.separateCluster.via = via
 	}
-	m.separateCluster.acting(lease, m.now, m.cfg.Found)
+	m.separateCluster.acting(from.Address, lease, m.now, m.cfg.Found)
 	if lease {
 		m.separateCluster.at = from
 		m.report()
@@ -100,15 +101,20 @@ func (m *Machine) sight(from, via member.Node, other member.Identity, lease bool
 }
 
 // acting notes whether a member of the separate cluster says that it may act. One that
-// does not makes the separate cluster unfit for a while: others of it may not have noticed
-// yet that their quorum is gone.
-func (i *separateCluster) acting(lease bool, now time.Time, fresh time.Duration) {
+// takes that back makes the separate cluster unfit for a while: others of it may not have
+// noticed yet that their quorum is gone. A joiner never has a lease, which tells nothing.
+func (i *separateCluster) acting(address string, lease bool, now time.Time, fresh time.Duration) {
+	said := slices.Contains(i.by, address)
 	switch {
 	case !lease:
-		i.acts = time.Time{}
+		if said {
+			i.acts, i.by = time.Time{}, nil
+		}
 		return
 	case i.acts.IsZero() || now.Sub(i.acted) > fresh:
-		i.acts = now
+		i.acts, i.by = now, []string{address}
+	case !said && len(i.by) < MaxSeeds:
+		i.by = append(i.by, address)
 	}
 	i.acted = now
 }
