@@ -25,7 +25,9 @@ type Config struct {
 	// 64 MiB.
 	Cache int
 	// Copies is how many nodes have each key, if there are so many: the same on all
-	// nodes, and never changed. Zero: 3.
+	// nodes, and never changed. No zone has more than Copies/zones, rounded up; with 4 in 3 zones
+	// one may have none. A store is replaced only while most copies of a key are left: with 1 or 2,
+	// one that has gone must come back. Zero: 3.
 	Copies int
 	// Expect is how many nodes there must be before a new ring is formed. Zero: Copies.
 	Expect int
