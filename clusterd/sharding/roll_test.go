@@ -145,3 +145,36 @@ func TestLeavingBesideOtherServices(t *testing.T) {
 		}
 	})
 }
+
+// mixedVersions runs f with three nodes of one version and a fourth of another.
+func mixedVersions(t *testing.T, f func(k *clustertest.Kit), opts ...sharding.Option) {
+	kind := actor.NewKind("room", func(string) actor.Behavior[*wrapperspb.StringValue] {
+		return actor.Func(func(*actor.Context[*wrapperspb.StringValue], *wrapperspb.StringValue) error { return nil })()
+	})
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		return clusterd.Config{Version: fmt.Sprint(i / 4), Services: []clusterd.Service{sharding.Host(kind, opts...)}}
+	}, func(k *clustertest.Kit) {
+		k.Add()
+		time.Sleep(5 * time.Second)
+		f(k)
+	})
+}
+
+// TestRollThatStalls: versions that stay mixed for ten minutes get even shares, also in a
+// cluster that is not busy.
+func TestRollThatStalls(t *testing.T) {
+	mixedVersions(t, func(k *clustertest.Kit) {
+		if err := k.Node(3).Close(); err != nil {
+			k.T.Fatal(err)
+		}
+		held := func() int { return sharding.Stats(k.Node(4)).Kinds[0].Slots }
+		time.Sleep(9 * time.Minute)
+		if got := held(); got != slots.Count/2 {
+			k.T.Errorf("during the roll the new node has %d slots, want half of all", got)
+		}
+		time.Sleep(70 * time.Second)
+		if got := held(); got > slots.Count/3+1 {
+			k.T.Errorf("after ten minutes the new node has %d slots, want a third of all", got)
+		}
+	})
+}

@@ -19,8 +19,7 @@ type coordinator struct {
 	number  uint32                // of the last plan
 	checked time.Time             // when the loads were compared last
 	heard   time.Time             // when the last report came
-	begun   time.Time
-	even    bool // a roll has lasted too long: the plans are balanced all the same
+	rollEnd time.Time             // when to balance though versions are mixed; zero = they are not, or it is done
 	timer   timer
 }
 
@@ -57,6 +56,39 @@ func (c *coordinator) busy() bool {
 	return slices.ContainsFunc(c.peers, func(p *peer) bool { return !p.answered || len(p.issued)+len(p.unsettled) > 0 })
 }
 
+// wake returns when tick is due; zero for never.
+func (c *coordinator) wake() time.Time {
+	if c.busy() {
+		return c.timer.at
+	}
+	return c.rollEnd
+}
+
+// tick sends again what is not answered, or, at rest, ends a roll that has lasted too long.
+func (c *coordinator) tick(now time.Time, m *Machine) {
+	switch at := c.wake(); {
+	case at.IsZero() || now.Before(at):
+	case c.busy():
+		c.send(now, m)
+	default:
+		c.rollEnd = time.Time{}
+		c.replan(now, m, m.targetOf)
+	}
+}
+
+// replan makes the next plan of each group of kinds that gets another target.
+func (c *coordinator) replan(now time.Time, m *Machine, targetOf func(group []string) []Span) {
+	for _, group := range m.groups() {
+		if target := targetOf(group); !slices.Equal(target, c.plans[group[0]].plan.Target) {
+			for _, kind := range group {
+				c.plan(m, kind, target)
+			}
+		}
+	}
+	c.timer.reset()
+	c.send(now, m)
+}
+
 // receive takes what members of this view send its coordinator.
 func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Body) error {
 	p := c.peer(from)
@@ -86,7 +118,10 @@ func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Bod
 // takeInventory asks all that host anything. A member that hosts nothing never held a token.
 func (m *Machine) takeInventory(now time.Time) {
 	c := &coordinator{
-		byNode: map[member.Node]*peer{}, claimed: map[string]*slots.Set{}, plans: map[string]*planning{}, checked: now, begun: now,
+		byNode: map[member.Node]*peer{}, claimed: map[string]*slots.Set{}, plans: map[string]*planning{}, checked: now,
+	}
+	if m.view.mixed() {
+		c.rollEnd = now.Add(rollWait)
 	}
 	m.coordinator = c
 	for _, o := range m.view.Members {

@@ -1,7 +1,6 @@
 package homes
 
 import (
-	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
@@ -37,8 +36,8 @@ func (m *Machine) used(now time.Time, r Report) error {
 	return m.reported(now, m.cfg.Self, r)
 }
 
-// reported notes how busy a node was. Once in a period, at rest, the coordinator
-// compares them.
+// reported notes how busy a node was. Once in a period, at rest and outside a roll, the
+// coordinator compares them.
 func (m *Machine) reported(now time.Time, from member.Node, r Report) error {
 	c := m.coordinator
 	if c == nil || len(r.Hot) > MaxHot || c.peer(from) == nil || m.table(r.Kind) == nil {
@@ -49,37 +48,20 @@ func (m *Machine) reported(now time.Time, from member.Node, r Report) error {
 		c.checked = now.Add(m.cfg.Rebalance) // the first reports are of less than a whole period
 	}
 	c.heard = now
-	if m.cfg.Rebalance <= 0 || now.Sub(c.checked) < m.cfg.Rebalance || c.busy() {
+	if m.cfg.Rebalance <= 0 || now.Sub(c.checked) < m.cfg.Rebalance || c.busy() || !c.rollEnd.IsZero() {
 		return nil
 	}
 	c.checked = now
-	byLoad := c.even || !m.view.mixed()
-	if !byLoad && now.Sub(c.begun) < rollWait {
-		return nil
-	}
-	c.even = c.even || !byLoad
-	for _, group := range m.groups() {
-		old := c.plans[group[0]].plan.Target
-		target := old
-		if !byLoad {
-			target = m.targetOf(group)
-		} else if len(old) > 0 { // else nobody may own them
-			target = m.relieve(now, group, old)
-		}
-		if slices.Equal(target, old) {
-			continue
-		}
-		for _, kind := range group {
-			c.plan(m, kind, target)
-		}
-	}
-	c.timer.reset()
-	c.send(now, m)
+	c.replan(now, m, func(group []string) []Span { return m.relieve(now, group) })
 	return nil
 }
 
 // relieve changes where the slots of a group of kinds ought to be if their load is uneven.
-func (m *Machine) relieve(now time.Time, group []string, old []Span) []Span {
+func (m *Machine) relieve(now time.Time, group []string) []Span {
+	old := m.coordinator.plans[group[0]].plan.Target
+	if len(old) == 0 {
+		return nil // nobody may own them
+	}
 	units := make([][]slots.Node, slots.Count)
 	for _, r := range old {
 		for slot := int(r.First); slot <= int(r.Last); slot++ {

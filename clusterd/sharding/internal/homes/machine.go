@@ -135,7 +135,7 @@ func (m *Machine) finish(now time.Time) {
 	m.beginDeparture(now)
 }
 
-// Tick sends again what is due.
+// Tick does what is due, which is mostly to send something again.
 func (m *Machine) Tick(now time.Time) {
 	for _, t := range m.out {
 		if t.timer.due(now) {
@@ -147,8 +147,8 @@ func (m *Machine) Tick(now time.Time) {
 			a.acknowledge(now, m)
 		}
 	}
-	if m.coordinator != nil && m.coordinator.busy() && m.coordinator.timer.due(now) {
-		m.coordinator.send(now, m)
+	if m.coordinator != nil {
+		m.coordinator.tick(now, m)
 	}
 	if m.fetching.due(now) {
 		m.fetch(now)
@@ -156,6 +156,7 @@ func (m *Machine) Tick(now time.Time) {
 	if m.departure != nil && m.departure.timer.due(now) {
 		m.departure.send(now, m)
 	}
+	m.finish(now)
 }
 
 // Ready hands over what there is to do and forgets it.
@@ -174,8 +175,8 @@ func (m *Machine) wake() time.Time {
 	for _, a := range m.in {
 		first = Earliest(first, a.timer.at)
 	}
-	if m.coordinator != nil && m.coordinator.busy() {
-		first = Earliest(first, m.coordinator.timer.at)
+	if m.coordinator != nil {
+		first = Earliest(first, m.coordinator.wake())
 	}
 	if m.departure != nil && m.departure.busy() {
 		first = Earliest(first, m.departure.timer.at)

@@ -56,7 +56,7 @@ func (m *Machine) targetOf(group []string) []Span {
 	hosts := m.view.Hosts(group[0])
 	plan := slots.Planner{}.Plan(now, hosts)
 	spread(plan, now, m.view.numbered(group[0]), hosts)
-	if !m.coordinator.even {
+	if !m.coordinator.rollEnd.IsZero() {
 		m.view.roll(group[0], now, plan)
 	}
 	return m.view.spans(plan)
