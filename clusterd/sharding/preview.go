@@ -1,15 +1,13 @@
 package sharding
 
 import (
-	"slices"
-
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // Change is what a [Preview] supposes.
 type Change struct {
-	Join  []slots.Member // that host the kind; Zone is ignored
+	Join  []slots.Member // that host the kind, taken to be of the newest version; Zone is ignored
 	Leave []string       // addresses
 }
 
@@ -25,18 +23,11 @@ func preview(n node, kind string, c Change) []slots.Movement {
 	if !ok {
 		return nil
 	}
-	members := slices.DeleteFunc(s.tokens.View().Hosts(kind), func(m slots.Member) bool {
-		return slices.Contains(c.Leave, string(m.Node))
-	})
-	for _, m := range c.Join {
-		m.Zone = ""
-		members = append(members, m)
-	}
 	now := make([][]slots.Node, slots.Count)
 	for slot := range now {
 		if at, _ := s.tokens.Home(kind, uint16(slot)); at.Address != "" {
 			now[slot] = []slots.Node{slots.Node(at.Address)}
 		}
 	}
-	return slots.Movements(now, slots.Planner{}.Plan(now, members))
+	return s.tokens.View().Preview(kind, now, c.Join, c.Leave)
 }

@@ -2,6 +2,7 @@ package sharding_test
 
 import (
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -177,4 +178,30 @@ func TestRollThatStalls(t *testing.T) {
 			k.T.Errorf("after ten minutes the new node has %d slots, want a third of all", got)
 		}
 	})
+}
+
+// roomHomes is where each slot is, as the first node knows.
+func roomHomes(k *clustertest.Kit) [][]slots.Node {
+	list := make([][]slots.Node, slots.Count)
+	for slot := range list {
+		list[slot] = []slots.Node{slots.Node(sharding.LocateSlot(k.Node(1), "room", uint16(slot)).Address)}
+	}
+	return list
+}
+
+// TestPreviewInARoll: a dry run says what then happens, also while versions are mixed and
+// with numbered entities.
+func TestPreviewInARoll(t *testing.T) {
+	mixedVersions(t, func(k *clustertest.Kit) {
+		check := func(c sharding.Change, do func()) {
+			before, dry := roomHomes(k), sharding.Preview(k.Node(1), "room", c)
+			do()
+			time.Sleep(5 * time.Second)
+			if real := slots.Movements(before, roomHomes(k)); !slices.Equal(dry, real) {
+				k.T.Errorf("%+v: the dry run has %v, want %v", c, dry, real)
+			}
+		}
+		check(sharding.Change{Leave: []string{k.Address(3)}}, func() { _ = k.Node(3).Close() })
+		check(sharding.Change{Join: []slots.Member{{Node: "n5:1"}}}, func() { k.Add() })
+	}, sharding.Always(sharding.Numbered(16)...))
 }

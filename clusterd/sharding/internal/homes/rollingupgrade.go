@@ -89,14 +89,19 @@ func (v *View) mixed() bool {
 	return slices.ContainsFunc(v.kinds(), func(kind string) bool { return len(v.newest(kind)) < len(v.Hosts(kind)) })
 }
 
-// newest returns those of the hosts that have the version of the youngest.
-func (v *View) newest(kind string) (list []slots.Member) {
-	var youngest Member
+// youngest returns the host that became Up last.
+func (v *View) youngest(kind string) (youngest Member) {
 	for _, m := range v.Members {
 		if m.Status == member.Up && m.Hosts(kind) && m.UpNumber >= youngest.UpNumber {
 			youngest = m
 		}
 	}
+	return youngest
+}
+
+// newest returns those of the hosts that have the version of the youngest.
+func (v *View) newest(kind string) (list []slots.Member) {
+	youngest := v.youngest(kind)
 	for _, m := range v.Members {
 		if m.Status == member.Up && m.Hosts(kind) && m.Version == youngest.Version {
 			list = append(list, slots.Member{Node: slots.Node(m.Address), Weight: m.Weight})

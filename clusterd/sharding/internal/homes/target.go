@@ -1,6 +1,7 @@
 package homes
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -53,13 +54,34 @@ func (m *Machine) targetOf(group []string) []Span {
 			}
 		}
 	}
-	hosts := m.view.Hosts(group[0])
+	return m.view.spans(m.view.plan(group[0], now, !m.coordinator.rollEnd.IsZero()))
+}
+
+// plan returns where the slots of a kind that is hosted ought to be. now is where they are.
+func (v *View) plan(kind string, now [][]slots.Node, rolling bool) [][]slots.Node {
+	hosts := v.Hosts(kind)
 	plan := slots.Planner{}.Plan(now, hosts)
-	spread(plan, now, m.view.numbered(group[0]), hosts)
-	if !m.coordinator.rollEnd.IsZero() {
-		m.view.roll(group[0], now, plan)
+	spread(plan, now, v.numbered(kind), hosts)
+	if rolling {
+		v.roll(kind, now, plan)
 	}
-	return m.view.spans(plan)
+	return plan
+}
+
+// Preview returns what would move by the plan of a next view, which lacks the members at some
+// addresses and has further hosts of the newest version.
+func (v *View) Preview(kind string, now [][]slots.Node, join []slots.Member, leave []string) []slots.Movement {
+	next := View{Members: slices.DeleteFunc(slices.Clone(v.Members), func(m Member) bool { return slices.Contains(leave, m.Address) })}
+	youngest := v.youngest(kind)
+	for _, j := range join {
+		m := youngest
+		m.Address, m.Status, m.Kinds, m.Weight = string(j.Node), member.Up, []string{kind}, j.Weight
+		next.Members = append(next.Members, m)
+	}
+	if !next.Hosted(kind) {
+		return nil
+	}
+	return slots.Movements(now, next.plan(kind, now, true))
 }
 
 // spans returns a plan as one that can be sent.
