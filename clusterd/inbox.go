@@ -20,6 +20,7 @@ type (
 	packet struct {
 		service string
 		from    member.Node
+		to      uint64 // the UID that this node had when it came
 		payload []byte
 	}
 	// sendFailed is what became of a posted packet.

@@ -99,6 +99,9 @@ func (n *Node) obey(in core.Input) error {
 func (n *Node) tellCore(in core.Input) error { return n.core.Step(n.clock.now(), in) }
 
 func (n *Node) receive(p packet) {
+	if p.to != n.self().UID {
+		return // it waited through a rejoin: what it gives the former incarnation, others have by now
+	}
 	if p.service != memberService {
 		if a := n.attachment(p.service); a != nil {
 			a.service.Receive(p.from, p.payload)

@@ -307,9 +307,10 @@ func (n *Node) letIn(r *remote.Remote) {
 
 // handle lets a service's packets into the inbox.
 func (n *Node) handle(r *remote.Remote, service string) {
+	uid := n.self().UID
 	r.Handle(service, remote.Service{
 		Receive: func(from remote.Node, payload []byte) {
-			n.inbox.Put(packet{service, member.Node(from), payload}, 1)
+			n.inbox.Put(packet{service, member.Node(from), uid, payload}, 1)
 		},
 		Failed: func(to remote.Node, payload []byte, err error) {
 			n.inbox.Put(sendFailed{service, member.Node(to), payload, err}, 1)

@@ -2,8 +2,11 @@ package sharding_test
 
 import (
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
+	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -147,4 +150,59 @@ func TestTermsOutliveTheCluster(t *testing.T) {
 			}
 		})
 	}
+}
+
+// lingerer counts the runs of an entity, and takes a second to stop on the third node.
+type lingerer struct{ runs *atomic.Int32 }
+
+func (b lingerer) Started(*actor.Context[*wrapperspb.StringValue]) error {
+	b.runs.Add(1)
+	return nil
+}
+
+func (b lingerer) Receive(*actor.Context[*wrapperspb.StringValue], *wrapperspb.StringValue) error {
+	return nil
+}
+
+func (b lingerer) Stopped(c *actor.Context[*wrapperspb.StringValue], _ error) {
+	if b.runs.Add(-1); c.System().Address() == "n3:1" {
+		time.Sleep(time.Second)
+	}
+}
+
+// TestHandOverToAFormerIncarnation: a hand-over hangs in a cut link, and its sender takes it back.
+// It arrives while the receiver, which was removed, stops its entities. The next incarnation must
+// not run it.
+func TestHandOverToAFormerIncarnation(t *testing.T) {
+	runs := make([]atomic.Int32, 64)
+	kind := actor.NewKind("daemon", func(id string) actor.Behavior[*wrapperspb.StringValue] {
+		i, _ := strconv.Atoi(id)
+		return lingerer{&runs[i]}
+	})
+	clustertest.Run(t, 2, func(int) clusterd.Config {
+		return clusterd.Config{Timing: engine.Fast(), Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{
+			sharding.Host(kind, sharding.Always(sharding.Numbered(len(runs))...)), sharding.Settings{Moves: 1024},
+		}}
+	}, func(k *clustertest.Kit) {
+		time.Sleep(time.Second)
+		k.Begin()
+		k.Slow(2, 3, 40*time.Millisecond)
+		k.Eventually("the second node has handed over some", func() bool { return sharding.Stats(k.Node(2)).Moved > 0 })
+		k.Split([]int{1, 2}, []int{3})
+		k.SettleAmong(1, 2)
+		former := k.Node(3).Self().UID
+		k.Heal(1, 3)
+		k.Eventually("the third node stops its entities", func() bool { return sharding.Stats(k.Node(3)).Kinds[0].Slots == 0 })
+		k.Heal(2, 3)
+		k.Eventually("it has a new UID", func() bool { return k.Node(3).System().UID() != former })
+		k.Settle()
+		for range 500 {
+			for id := range runs {
+				if n := runs[id].Load(); n > 1 {
+					k.T.Fatalf("entity %d runs %d times", id, n)
+				}
+			}
+			time.Sleep(10 * time.Millisecond)
+		}
+	})
 }
