@@ -1,6 +1,8 @@
 package sharding_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync/atomic"
@@ -147,13 +149,15 @@ func TestLeavingBesideOtherServices(t *testing.T) {
 	})
 }
 
+// idleRoom is a kind that does nothing.
+var idleRoom = actor.NewKind("room", func(string) actor.Behavior[*wrapperspb.StringValue] {
+	return actor.Func(func(*actor.Context[*wrapperspb.StringValue], *wrapperspb.StringValue) error { return nil })()
+})
+
 // mixedVersions runs f with three nodes of one version and a fourth of another.
 func mixedVersions(t *testing.T, f func(k *clustertest.Kit), opts ...sharding.Option) {
-	kind := actor.NewKind("room", func(string) actor.Behavior[*wrapperspb.StringValue] {
-		return actor.Func(func(*actor.Context[*wrapperspb.StringValue], *wrapperspb.StringValue) error { return nil })()
-	})
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
-		return clusterd.Config{Version: fmt.Sprint(i / 4), Services: []clusterd.Service{sharding.Host(kind, opts...)}}
+		return clusterd.Config{Version: fmt.Sprint(i / 4), Services: []clusterd.Service{sharding.Host(idleRoom, opts...)}}
 	}, func(k *clustertest.Kit) {
 		k.Add()
 		time.Sleep(5 * time.Second)
@@ -204,4 +208,33 @@ func TestPreviewInARoll(t *testing.T) {
 		check(sharding.Change{Leave: []string{k.Address(3)}}, func() { _ = k.Node(3).Close() })
 		check(sharding.Change{Join: []slots.Member{{Node: "n5:1"}}}, func() { k.Add() })
 	}, sharding.Always(sharding.Numbered(16)...))
+}
+
+// TestLastHostIsGone: when the only host of a kind has left or crashed, its entities have no
+// home, and who asks one is told that nobody hosts it.
+func TestLastHostIsGone(t *testing.T) {
+	for _, crash := range []bool{false, true} {
+		clustertest.Run(t, 3, func(i int) clusterd.Config {
+			if i < 3 {
+				return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{sharding.Proxy()}}
+			}
+			return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{sharding.Host(idleRoom)}}
+		}, func(k *clustertest.Kit) {
+			k.Eventually("there is a home", func() bool { return sharding.Home(k.Node(1), "room", "go") != "" })
+			if !crash {
+				_ = k.Node(3).Close()
+			}
+			k.Kill(3)
+			k.Settle()
+			if home := sharding.Home(k.Node(1), "room", "go"); home != "" {
+				k.T.Errorf("crash %t: the home is %s, want none", crash, home)
+			}
+			ctx, cancel := context.WithTimeout(k.T.Context(), 20*time.Second)
+			defer cancel()
+			_, err := actor.Ask[*wrapperspb.StringValue](ctx, sharding.Ref(k.Node(1), idleRoom, "go").With(wrapperspb.String("hello")))
+			if !errors.Is(err, sharding.ErrNobody) {
+				k.T.Errorf("crash %t: got %v, want %v", crash, err, sharding.ErrNobody)
+			}
+		})
+	}
 }

@@ -258,6 +258,11 @@ func (m *Machine) enter(now time.Time, v View) error {
 // keepTables has a table for each kind of the view, and in them none but its
 // members.
 func (m *Machine) keepTables() {
+	for _, t := range m.tables { // also those that end now: the router must forget their holders
+		if gone := t.prune(&m.view); !gone.Empty() {
+			m.act(Route{Kind: t.name, Slots: gone})
+		}
+	}
 	hosted := m.view.kinds()
 	m.tables = slices.DeleteFunc(m.tables, func(t *table) bool {
 		_, found := slices.BinarySearch(hosted, t.name)
@@ -267,11 +272,6 @@ func (m *Machine) keepTables() {
 		if m.table(name) == nil {
 			m.tables = append(m.tables, newTable(name))
 			slices.SortFunc(m.tables, func(a, b *table) int { return strings.Compare(a.name, b.name) })
-		}
-	}
-	for _, t := range m.tables {
-		if gone := t.prune(&m.view); !gone.Empty() {
-			m.act(Route{Kind: t.name, Slots: gone})
 		}
 	}
 	for _, k := range m.kinds {
