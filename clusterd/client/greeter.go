@@ -76,6 +76,7 @@ func (c *Client) move(ctx context.Context, next string) {
 	c.turnTo(next)
 	c.beyond = nil
 	c.subs.forgotten()
+	c.subs.wake() // the next one may be leaving too, and waits only for clients that it knows
 }
 
 // turn takes another member for gateway.

@@ -8,7 +8,11 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/sharding"
 )
 
 // TestRoll: a client gets all answers while one node after the other leaves and starts again,
@@ -46,4 +50,34 @@ func TestRoll(t *testing.T) {
 		close(end)
 		asking.Wait()
 	})
+}
+
+// TestGatewaysLeaveAtOneTime: the gateway that a client turns to may be leaving too. The client
+// learns that at once, and gets all answers.
+func TestGatewaysLeaveAtOneTime(t *testing.T) {
+	config := func(i int) clusterd.Config {
+		entities := sharding.Proxy()
+		if i == 1 {
+			entities = sharding.Host(echo)
+		}
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{entities, client.Gateway()}}
+	}
+	for range 4 { // the client chooses at random
+		clustertest.Run(t, 5, config, func(k *clustertest.Kit) {
+			k.Settle()
+			c := connect(k, "", 5)
+			defer c.Close()
+			var leaving sync.WaitGroup
+			defer leaving.Wait()
+			for i := 3; i <= 5; i++ {
+				leaving.Go(func() { _ = k.Node(i).Close() })
+			}
+			for n := range 200 {
+				if _, err := actor.Ask[text](k.T.Context(), echo.Ref(c.System(), "a").With(wrapperspb.String("hi")).Within(5*time.Second)); err != nil {
+					k.T.Fatalf("after %d answers: %v", n, err)
+				}
+				time.Sleep(10 * time.Millisecond)
+			}
+		})
+	}
 }
