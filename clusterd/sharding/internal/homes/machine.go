@@ -247,11 +247,12 @@ func (m *Machine) enter(now time.Time, v View) error {
 	}
 	m.touch(m.tables...)
 	m.trimDeparture()
+	m.fetching.reset()
 	m.fetch(now)
-	m.replay(now)
 	if coordinator, _ := v.Coordinator(); coordinator == m.cfg.Self && !v.Shutdown {
 		m.takeInventory(now)
 	}
+	m.replay(now) // last: some of it may be for the coordinator
 	return nil
 }
 

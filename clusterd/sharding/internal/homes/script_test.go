@@ -638,3 +638,26 @@ func TestLeaverExpectsNoVoidIssue(t *testing.T) {
 		}
 	}
 }
+
+// A node that hosts nothing and has each view first, as a leader does, gets its plan at once. If
+// its question is lost it asks again soon, however many views came before.
+func TestProxyAheadOfTheCoordinator(t *testing.T) {
+	a, b, now := member.Node{Address: "a:1", UID: 1}, member.Node{Address: "b:1", UID: 1}, time.Unix(1000, 0)
+	proxy, host := New(Config{Self: a}), New(Config{Self: b, Kinds: []string{"room"}})
+	for number := range uint64(4) {
+		v := View{Number: number + 1, Members: []Member{{Node: a, Status: member.Up}, {Node: b, Status: member.Up, Kinds: []string{"room"}}}}
+		_ = proxy.Step(now, v)
+		asks := proxy.Ready()
+		if wait := asks.Wake.Sub(now); wait != proxy.cfg.Retry {
+			t.Errorf("view %d: it asks again after %v, want %v", v.Number, wait, proxy.cfg.Retry)
+		}
+		_ = host.Step(now, Packet{a, asks.Packets[0].Message})
+		_ = host.Step(now, v)
+		for _, p := range host.Ready().Packets {
+			_ = proxy.Step(now, Packet{b, p.Message})
+		}
+		if proxy.Ready(); !proxy.planned(proxy.table("room")) {
+			t.Errorf("view %d: it has no plan", v.Number)
+		}
+	}
+}
