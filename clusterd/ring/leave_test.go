@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
@@ -135,6 +136,23 @@ func TestLeaveWhileCopiesAreTooFew(t *testing.T) {
 		k.keepsKeys(func() {
 			k.Add()
 			k.closeAll(2)
+		})
+	})
+}
+
+// TestLeaveGoesBeforeJoins: a node that has its copies in memory has little time to hand them over,
+// and does not wait behind the moves for nodes that have just joined.
+func TestLeaveGoesBeforeJoins(t *testing.T) {
+	config := func(int) clusterd.Config {
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Copies: 5, Expect: 3})}}
+	}
+	run(t, 3, config, func(k kit) {
+		time.Sleep(2 * time.Second)
+		k.keepsKeys(func() {
+			for range 4 {
+				k.Add()
+			}
+			k.closeAll(2, 3)
 		})
 	})
 }

@@ -72,7 +72,6 @@ func (s *shape) config(i int) clusterd.Config {
 	}
 	r, cfg := s.roles[i], ring.Config{Copies: s.copies, Expect: 3, Rebuild: rebuildAfter}
 	timing := engine.Fast()
-	timing.Leave = 30 * time.Second // it may come behind the moves for nodes that have just joined
 	if r.guest {
 		return clusterd.Config{Timing: timing, Zone: r.zone}
 	}
@@ -195,7 +194,7 @@ func (s *shape) leave(nodes ...int) {
 		delete(s.roles, i)
 		wg.Go(func() {
 			began := time.Now()
-			if err := s.Node(i).Leave(s.T.Context()); err != nil || time.Since(began) > 20*time.Second {
+			if err := s.Node(i).Leave(s.T.Context()); err != nil {
 				s.T.Errorf("node %d has left after %v with %v", i, time.Since(began), err)
 			}
 		})

@@ -133,7 +133,8 @@ func (m *Machine) plan() {
 		return
 	}
 	target, moving := m.target(), 0
-	for i, r := range m.ranges {
+	for _, r := range m.byUrgency() {
+		i := r.id
 		if pr := m.lead.rounds[i]; pr != nil {
 			if m.now.Sub(pr.begun) < patience {
 				moving++
@@ -152,6 +153,24 @@ func (m *Machine) plan() {
 		}
 	}
 	m.lead.moving = moving > 0
+}
+
+// byUrgency returns the ranges, first those that a store waits to be rid of: it has little time.
+func (m *Machine) byUrgency() []*keyRange {
+	var first, later []*keyRange
+	for _, r := range m.ranges {
+		if m.shrinks(r.copies()) {
+			first = append(first, r)
+		} else {
+			later = append(later, r)
+		}
+	}
+	return append(first, later...)
+}
+
+// shrinks reports whether one of the stores leaves.
+func (m *Machine) shrinks(stores []string) bool {
+	return slices.ContainsFunc(stores, func(s string) bool { return m.members[s].Leaving })
 }
 
 // deciders returns the copies of a range that can decide who the next ones are, or will soon, and
@@ -215,9 +234,10 @@ func (m *Machine) expected(store string) bool {
 	return m.now.Sub(m.gone[store]) < m.cfg.Away && !waits || m.cfg.off.replace
 }
 
-// nextCopies returns the next copies of a range on its way to a target, nil if it is there. A
-// copy that is away goes only when another one takes its place. A store that is away or about to
-// stop gets only the place of another such one: two of them in a range may leave it without a quorum.
+// nextCopies returns the next copies of a range on its way to a target, nil if it is there. It
+// replaces copies before it adds further ones: those that go may have little time. A copy that is
+// away goes only when another one takes its place. A store that is away or about to stop gets only
+// the place of another such one: two of them in a range may leave it without a quorum.
 func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 	isTarget := func(s string) bool { return slices.Contains(target, slots.Node(s)) }
 	next := slices.Clone(r.copies())
@@ -231,9 +251,8 @@ func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 		next = append(next, added)
 	}
 	out := m.dispensable(next, isTarget, added != "")
-	drops := out >= 0 && (len(next) > m.cfg.Copies || added == "")
 	switch {
-	case drops && (added == "" || m.stays(added) || !m.stays(next[out])):
+	case out >= 0 && (added == "" || m.stays(added) || !m.stays(next[out])):
 		return slices.Delete(next, out, out+1)
 	case m.stays(added):
 		return next
@@ -246,24 +265,25 @@ func (m *Machine) stays(store string) bool {
 	return m.reaches(store) && !m.members[store].Ending
 }
 
-// dispensable returns which copy goes first: one that is lost, then one that is away. If
+// dispensable returns which copy goes first: one that is lost, away, leaving. If
 // nobody takes its place, one that is away stays until another one leaves: after that
 // one has gone, too few might be left to replace it.
 func (m *Machine) dispensable(stores []string, isTarget func(string) bool, replaced bool) int {
-	best, rank := -1, 0
-	shrinks := slices.ContainsFunc(stores, func(s string) bool { return m.members[s].Leaving })
+	best, rank, shrinks := -1, 0, m.shrinks(stores)
 	for i, s := range stores {
-		_, member := m.members[s]
+		n, member := m.members[s]
 		k := 1
 		switch {
 		case isTarget(s):
 			continue
 		case m.lost(s):
-			k = 3
+			k = 4
 		case !member:
+			k = 3
+		case n.Leaving:
 			k = 2
 		}
-		if k < 3 && !replaced && !shrinks && len(stores) <= m.cfg.Copies {
+		if k < 4 && !replaced && !shrinks && len(stores) <= m.cfg.Copies {
 			continue
 		}
 		if k > rank {
