@@ -178,7 +178,7 @@ func (c *core) EscalateFailure(reason, msg any) {
 	}
 	err := c.asError(reason)
 	bare, from := c.msg, c.asked
-	if !c.user {
+	if !c.user && from.nobody() { // else the question in hand is one from the stash
 		bare, from = open(msg)
 	}
 	c.user = false
