@@ -174,7 +174,9 @@ func (c *core) EscalateFailure(reason, msg any) {
 	if c.x != nil && c.x.quit {
 		c.x.quit = false
 		c.sys.log.Error("actor failed while stopping", "actor", c.sys.format(c.self()), "err", reason)
-		return
+		if c.msg == nil { // else the next behavior has failed too, while the goroutine ended
+			return
+		}
 	}
 	err := c.asError(reason)
 	bare, from := c.msg, c.asked

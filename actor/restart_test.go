@@ -7,6 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	pa "github.com/asynkron/protoactor-go/actor"
+
 	"github.com/pando-go/pando/actor"
 )
 
@@ -30,6 +32,33 @@ func TestGoexitAtStashedMessage(t *testing.T) {
 		_, err := actor.Ask[any](soon(t), ref.With("question"))
 		if _, ok := errors.AsType[*actor.Failure](err); !ok {
 			t.Errorf("error = %v, want a *Failure", err)
+		}
+	})
+}
+
+// TestFailureAfterGoexitInLastWords is that of the new behavior, which starts while the
+// goroutine ends.
+func TestFailureAfterGoexitInLastWords(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, starts := newSystem(t, actor.Config{Small: true}), 0
+		ref := actor.RefOf[string](sys, sys.Proto().Root.Spawn(actor.CellFunc(func(c pa.Context) {
+			switch m := c.Message().(type) {
+			case *pa.Started:
+				if starts++; starts == 2 {
+					panic(errBoom)
+				}
+			case *pa.Restarting:
+				runtime.Goexit()
+			case string:
+				if m == "fail" {
+					panic(errBoom)
+				}
+				c.Respond(starts)
+			}
+		})))
+		ref.Tell("fail")
+		if got := ask[int](t, ref, "starts"); got != 3 {
+			t.Errorf("%d starts, want 3", got)
 		}
 	})
 }
