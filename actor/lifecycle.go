@@ -109,6 +109,7 @@ func (c *core) tryFinish() {
 func (c *core) restart() {
 	c.phase, c.up, c.failed = running, false, false
 	c.CancelReceiveTimeout()
+	c.sup.begin(true) // a constructor that fails has not run, however long ago the last start was
 	if err := c.h.incarnate(); err != nil {
 		c.fail(err, err, nil)
 		return

@@ -62,3 +62,27 @@ func TestFailureAfterGoexitInLastWords(t *testing.T) {
 		}
 	})
 }
+
+// TestProducerThatKeepsFailing counts as failing in a row, however long ago the actor last started.
+func TestProducerThatKeepsFailing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, made := newSystem(t, actor.Config{Small: true}), 0
+		pid := sys.Proto().Root.Spawn(actor.CellProps(func() pa.Actor {
+			if made++; made > 2 {
+				panic(errBoom)
+			}
+			return pa.ReceiveFunc(func(c pa.Context) {
+				if err, ok := c.Message().(error); ok {
+					panic(err)
+				}
+			})
+		}, actor.WithSupervisor(actor.Backoff{Limit: 3})))
+		for range 2 {
+			sys.Proto().Root.Send(pid, errBoom)
+			time.Sleep(time.Minute)
+		}
+		if err := sys.Close(soon(t)); err != nil || made != 5 {
+			t.Errorf("the producer was called %d times (%v), want 5", made, err)
+		}
+	})
+}
