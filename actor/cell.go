@@ -138,24 +138,13 @@ func (c *cell[M]) bring(then func() M) {
 
 // start brings the behavior up, the first time or after a restart.
 func (c *cell[M]) start() {
-	if err := c.startBehavior(); err != nil {
-		c.fail(err, nil, nil)
-		return
-	}
-	c.goOn()
-}
-
-func (c *cell[M]) startBehavior() (err error) {
-	if c.behavior == nil {
-		if c.behavior, err = construct(c.new); err != nil {
-			c.up = false // there is nothing that a supervisor could resume
-			return err
+	if s, ok := c.behavior.(Starter[M]); ok {
+		if err := guarded(func() error { return s.Started(&c.ctx) }); err != nil {
+			c.fail(err, nil, nil)
+			return
 		}
 	}
-	if s, ok := c.behavior.(Starter[M]); ok {
-		return guarded(func() error { return s.Started(&c.ctx) })
-	}
-	return nil
+	c.goOn()
 }
 
 // goOn tells what happened while the actor waited for its supervisor, and then
@@ -171,13 +160,9 @@ func (c *cell[M]) goOn() {
 	c.replayStash()
 }
 
-// restarting ends the behavior that failed. What it had stashed, or was about to
-// take from its stash, waits for the new one.
+// restarting ends the behavior that failed.
 func (c *cell[M]) restarting() {
-	defer func() {
-		c.kept.unstash()
-		c.disown()
-	}()
+	defer c.disown()
 	c.endTurns(c.lastCause())
 }
 
@@ -218,8 +203,10 @@ func (c *cell[M]) endsSilently() bool {
 
 func (c *cell[M]) release() { c.new = nil }
 
-// incarnate leaves it to start, which reports what goes wrong.
-func (c *cell[M]) incarnate() error { return nil }
+func (c *cell[M]) incarnate() (err error) {
+	c.behavior, err = construct(c.new)
+	return err
+}
 
 // actor is nil: a behavior is no pa.Actor.
 func (c *cell[M]) actor() pa.Actor { return nil }

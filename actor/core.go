@@ -73,7 +73,7 @@ type handler interface {
 	// take is receive for a user message straight from the mailbox, which sees to
 	// panics itself: a guard at each message would cost more than all the rest.
 	take()
-	// incarnate makes a new behavior for a restart. It may be put off to Started.
+	// incarnate makes a new behavior for a restart.
 	incarnate() error
 	// goOn is called when the actor is back from a failure.
 	goOn()

@@ -198,9 +198,6 @@ func (c *core) EscalateFailure(reason, msg any) {
 			c.sys.log.Error("supervision panicked", "actor", c.sys.format(c.self()), "panic", fmt.Sprint(r))
 		}
 	}()
-	if typed {
-		reason = nil
-	}
 	c.fail(err, reason, bare)
 }
 

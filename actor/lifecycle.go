@@ -63,7 +63,7 @@ func (c *core) beginStop(givenUp bool) {
 // beginRestart ends the behavior. A restart that comes too late must not bring a
 // stopped actor back to life.
 func (c *core) beginRestart() {
-	if c.phase != running || c.ending {
+	if c.phase != running || c.ending || !c.up && !c.failed { // one that has not begun is as new
 		return
 	}
 	c.phase = restarting
@@ -108,7 +108,8 @@ func (c *core) tryFinish() {
 
 func (c *core) restart() {
 	c.phase, c.up, c.failed = running, false, false
-	c.CancelReceiveTimeout()
+	c.endBehavior()   // middleware may have kept Restarting from the actor
+	c.kept.unstash()  // the stash is the new behavior's first mail
 	c.sup.begin(true) // a constructor that fails has not run, however long ago the last start was
 	if err := c.h.incarnate(); err != nil {
 		c.fail(err, err, nil)

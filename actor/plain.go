@@ -74,24 +74,9 @@ func (c *plainCell) take() {
 }
 
 func (c *plainCell) receive() {
-	switch msg := c.msg.(type) {
-	case *pa.Terminated:
-		if !c.user && c.x != nil {
-			delete(c.x.watched, c.sys.key(msg.Who))
-		}
-	case *pa.Restarting, *pa.Stopped:
-		if !c.user {
-			c.lastWord()
-			return
-		}
+	if msg, ok := c.msg.(*pa.Terminated); ok && !c.user && c.x != nil {
+		delete(c.x.watched, c.sys.key(msg.Who))
 	}
-	c.take()
-}
-
-// lastWord is received by an actor that ends, if it ever began.
-func (c *plainCell) lastWord() {
-	defer c.endBehavior() // even after a panic
-	defer c.kept.unstash()
 	c.take()
 }
 

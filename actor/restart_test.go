@@ -86,3 +86,26 @@ func TestProducerThatKeepsFailing(t *testing.T) {
 		}
 	})
 }
+
+// TestRestartBehindFilter: middleware that passes on the actor's own messages only does not
+// keep a behavior that has failed, nor its timers.
+func TestRestartBehindFilter(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		filter := actor.WithReceiverMiddleware(func(next pa.ReceiverFunc) pa.ReceiverFunc {
+			return func(c pa.ReceiverContext, env *pa.MessageEnvelope) {
+				switch env.Message.(type) {
+				case string, error, do:
+					next(c, env)
+				}
+			}
+		})
+		ref := spawnB(t, newSystem(t, actor.Config{Small: true}), "", func() actor.Behavior[any] { return &ticker{} }, filter)
+		ref.Tell("tick")
+		in(ref, func(c *actor.Context[any]) { c.After(time.Second, "tick") })
+		ref.Tell(errBoom)
+		time.Sleep(time.Minute)
+		if got := ask[int](t, ref, any("count")); got != 0 {
+			t.Errorf("%d ticks after the restart, want 0", got)
+		}
+	})
+}

@@ -142,7 +142,7 @@ func (v *supervision) end() {
 }
 
 // fail hands a failure to the supervising side. reason is what a protoactor
-// strategy gets, nil for a *fault; msg is what the actor failed at.
+// strategy gets of an untyped actor, nil for a *fault; msg is what the actor failed at.
 func (c *core) fail(err error, reason, msg any) {
 	if c.phase != running {
 		c.sys.log.Error("actor failed while stopping", "actor", c.sys.format(c.self()), "err", err)
@@ -174,7 +174,7 @@ func (c *core) escalate(x *extra, f Fault, reason, msg any) {
 	if x.rs == nil || x.rs.FailureCount() > maxHistory {
 		x.rs = pa.NewRestartStatistics()
 	}
-	if reason == nil {
+	if _, plain := c.h.(*plainCell); !plain || reason == nil {
 		reason = &fault{f}
 	}
 	m := &pa.Failure{Who: c.self(), Reason: reason, RestartStats: x.rs, Message: msg}
