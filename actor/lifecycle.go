@@ -12,10 +12,8 @@ import (
 
 // begin tells the actor that it runs, the first time or after a restart.
 func (c *core) begin() {
-	c.up, c.failed = true, false
-	if c.x != nil {
-		c.x.cause, c.x.pending = nil, nil
-	}
+	c.up = true
+	c.recovered()
 	c.sup.begin(true)
 	c.lifecycle(startedMessage)
 	if !c.failed {
@@ -100,6 +98,9 @@ func (c *core) tryFinish() {
 	}
 	switch c.phase {
 	case restarting:
+		if c.x != nil {
+			c.x.pending = nil // they have ended
+		}
 		c.restart()
 	case stopping:
 		c.finish()
@@ -131,13 +132,19 @@ func (c *core) resume() {
 	case !c.up: // there is nothing to go on with
 		c.restart()
 	default:
-		c.failed = false
 		c.postSystem(resumeMessage)
 		c.sup.begin(false)
+		c.recovered()
+		c.h.goOn()
+	}
+}
+
+// recovered ends a failure, also for the children that escalated theirs.
+func (c *core) recovered() {
+	if c.failed = false; c.x != nil {
 		pending := c.x.pending
 		c.x.cause, c.x.pending = nil, nil
 		c.sys.sendAll(pending, resumeMessage)
-		c.h.goOn()
 	}
 }
 

@@ -12,6 +12,10 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
+func always(d actor.Decision) actor.SpawnOption {
+	return actor.WithSupervisor(actor.SupervisorFunc(func(actor.Fault) actor.Decision { return d }))
+}
+
 // TestGoexitAtStashedMessage, which a timer has unstashed: its asker is told.
 func TestGoexitAtStashedMessage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -107,5 +111,18 @@ func TestRestartBehindFilter(t *testing.T) {
 		if got := ask[int](t, ref, any("count")); got != 0 {
 			t.Errorf("%d ticks after the restart, want 0", got)
 		}
+	})
+}
+
+// TestResumeOfParentThatHasNotBegun resumes the child too, which WithOnInit has spawned.
+func TestResumeOfParentThatHasNotBegun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := newSystem(t, actor.Config{Small: true})
+		var child actor.Ref[any]
+		spawn(t, sys, "", doer, always(actor.Resume()), actor.WithOnInit(func(c pa.Context) {
+			child = actor.RefOf[any](sys, c.Spawn(actor.Props(actor.Func(doer), always(actor.Escalate()))))
+		}))
+		child.Tell(errBoom)
+		ask[int](t, child, 1)
 	})
 }
