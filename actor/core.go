@@ -181,6 +181,15 @@ func (c *core) queue() sized {
 	return c.other
 }
 
+// backPressures tells that senders may wait for room in the mailbox.
+func (c *core) backPressures() bool {
+	if c.ours() {
+		return false
+	}
+	b, ok := c.other.Mailbox.(interface{ BackPressures() bool })
+	return ok && b.BackPressures()
+}
+
 // postUser queues a message for the actor. Any goroutine may call it.
 func (c *core) postUser(msg any) {
 	if c.other == nil {

@@ -69,7 +69,8 @@ func (r Ref[M]) Tell(m M) {
 
 // Send is Tell that waits for room where the way to the actor is bounded. Errors:
 // ErrNoActor, ErrMailboxFull, ErrStopped, ErrNotPortable, ctx's. No error does
-// not mean that the actor has handled m; for that, Ask.
+// not mean that the actor has handled m; for that, Ask. A parent that waits here
+// decides nothing, as in [Stop].
 func (r Ref[M]) Send(ctx context.Context, m M) error {
 	pid := r.PID()
 	if pid == nil {

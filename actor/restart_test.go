@@ -10,6 +10,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/mailbox"
 )
 
 func always(d actor.Decision) actor.SpawnOption {
@@ -124,5 +125,22 @@ func TestResumeOfParentThatHasNotBegun(t *testing.T) {
 		}))
 		child.Tell(errBoom)
 		ask[int](t, child, 1)
+	})
+}
+
+// TestFailureOfChildThatItsParentFeeds: the parent waits for room, and cannot decide.
+func TestFailureOfChildThatItsParentFeeds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		parent := spawn(t, newSystem(t, actor.Config{Small: true}), "", func(c *actor.Context[[]any], all []any) error {
+			child := spawn(t, c, "", doer, actor.WithMailbox(mailbox.Bounded(1, mailbox.BackPressure)))
+			for _, m := range all {
+				if err := child.Send(soon(t), m); err != nil {
+					return err
+				}
+			}
+			c.Reply(len(all))
+			return nil
+		})
+		ask[int](t, parent, []any{errBoom, 1, 2, 3})
 	})
 }

@@ -187,10 +187,10 @@ func (c *core) escalate(x *extra, f Fault, reason, msg any) {
 	c.superviseItself()
 }
 
-// superviseItself does not wait for the parent while somebody waits in Stop: that may be the
-// parent. A strategy of the parent, which an untyped one may be itself, is left to it.
+// superviseItself does not wait for the parent while somebody waits in Stop, or may wait for room:
+// that may be the parent. A strategy of the parent, which an untyped one may be itself, is left to it.
 func (c *core) superviseItself() {
-	if !c.failed || c.waiting == nil {
+	if !c.failed || c.waiting == nil && !c.backPressures() {
 		return
 	}
 	m, parent := c.sup.undecided.Load(), c.sys.coreOf(c.parent)

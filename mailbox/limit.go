@@ -114,6 +114,12 @@ func (b *Box) admit(msg any) {
 	b.unlock(b.state.is(0, suspended))
 }
 
+// BackPressures reports whether PostWait waits for room in this mailbox.
+func (b *Box) BackPressures() bool {
+	l := b.wiring.limit
+	return l != nil && l.policy == BackPressure
+}
+
 // PostWait: see [Waiter].
 func (b *Box) PostWait(ctx context.Context, msg any) error {
 	if err := ctx.Err(); err != nil {
