@@ -146,6 +146,21 @@ func TestStopWaitsForLastWords(t *testing.T) {
 	})
 }
 
+// TestStopWaitsForLastWordsBehindSpawnMiddleware, which gives the parent a PID only.
+func TestStopWaitsForLastWordsBehindSpawnMiddleware(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, release := newSystem(t, actor.Config{Small: true}), make(chan struct{})
+		defer close(release)
+		parent := spawn(t, sys, "", doer, actor.WithSpawnMiddleware(func(next pa.SpawnFunc) pa.SpawnFunc { return next }))
+		child := ask[actor.Ref[int]](t, parent, any(do(func(c *actor.Context[any]) {
+			c.Reply(spawnB(t, c, "x", func() actor.Behavior[int] { return &lingerer{release: release} }))
+		})))
+		sys.Proto().Root.Stop(child.PID())
+		synctest.Wait()
+		wantErr(t, actor.Stop(soon(t), child), context.DeadlineExceeded)
+	})
+}
+
 // TestThousandsStopOne: each who comes to wait once looked at all who waited already.
 func TestThousandsStopOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -52,7 +52,7 @@ func spawnIn[M any](in Spawner, name string, new func() Behavior[M], opts []Spaw
 		if err != nil {
 			return Ref[M]{}, err
 		}
-		return Ref[M]{pid: pid, sys: p.sys}, nil
+		return Ref[M]{pid: pid, sys: p.sys, cell: p.sys.coreOf(pid)}, nil
 	}
 	under := p.sys.guardian.self
 	if parent != nil {
