@@ -26,6 +26,7 @@ type (
 	// sendFailed is what became of a posted packet.
 	sendFailed struct {
 		service string
+		from    uint64 // the UID that this node had when it posted
 		to      member.Node
 		payload []byte
 		err     error

@@ -66,7 +66,7 @@ func TestSeedThatIsStopping(t *testing.T) {
 		cfg := c.config("b:1")
 		cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
 		n := c.start(cfg)
-		n.inbox.Put(sendFailed{memberService, member.Node{Address: "a:1"}, nil, fmt.Errorf("handshake: %w", &remote.RefusedError{
+		n.inbox.Put(sendFailed{memberService, n.self().UID, member.Node{Address: "a:1"}, nil, fmt.Errorf("handshake: %w", &remote.RefusedError{
 			Code: remote.CodeClosing, Text: "a:1 is stopping",
 		})}, 1)
 		synctest.Wait()

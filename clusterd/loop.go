@@ -124,6 +124,9 @@ func (n *Node) sendFailed(f sendFailed) {
 		}
 		return
 	}
+	if f.from != n.self().UID {
+		return // it waited through a rejoin, and would count as a fresh vote for forming a cluster
+	}
 	in := core.SendFailed{To: f.to, Nobody: errors.Is(f.err, remote.ErrNobody)}
 	// Whoever is stopping refuses nobody: it will be gone in a moment.
 	if refused := (*remote.RefusedError)(nil); errors.As(f.err, &refused) && refused.Code != remote.CodeClosing {

@@ -313,7 +313,7 @@ func (n *Node) handle(r *remote.Remote, service string) {
 			n.inbox.Put(packet{service, member.Node(from), uid, payload}, 1)
 		},
 		Failed: func(to remote.Node, payload []byte, err error) {
-			n.inbox.Put(sendFailed{service, member.Node(to), payload, err}, 1)
+			n.inbox.Put(sendFailed{service, uid, member.Node(to), payload, err}, 1)
 		},
 	})
 }

@@ -472,3 +472,37 @@ func TestThePauseBeforeARejoin(t *testing.T) {
 		c.rejoins(n, former)
 	})
 }
+
+// slowToStop is a service that calls a function in the place of ending what it runs.
+type slowToStop struct {
+	probe
+	stop func()
+}
+
+func (s *slowToStop) Install(n *Node) error         { s.node = n; return n.Attach("probe", s) }
+func (s *slowToStop) Removed(context.Context) error { s.stop(); return nil }
+
+// TestFailedSendOfAFormerIncarnation: that nobody listens at a seed is a vote for forming a cluster,
+// for a short time. What a node found out before its rejoin is no such vote.
+func TestFailedSendOfAFormerIncarnation(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		service, cfg := &slowToStop{}, c.config("a:1")
+		service.stop = func() {
+			service.node.Post(member.Node{Address: "b:1"}, memberService, []byte{0}) // as an invitation that is under way
+			time.Sleep(time.Second)
+			c.net.Cut("a:1", "b:1") // from now on, a cluster may be there
+			time.Sleep(5 * time.Second)
+		}
+		cfg.Services = []Service{service}
+		n := c.start(cfg)
+		c.ready(n)
+		if err := n.Down(t.Context(), "a:1"); err != nil {
+			t.Fatal(err)
+		}
+		c.eventually("the removal", n.rejoining.Load)
+		time.Sleep(time.Minute)
+		if got := up(n); len(got) > 0 {
+			t.Errorf("it has formed a cluster of %q, though the other seed is silent", got)
+		}
+	})
+}
