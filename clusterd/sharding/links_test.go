@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 
@@ -154,6 +155,31 @@ func TestMoveBehindALongQueue(t *testing.T) {
 			if !bytes.Equal(got[id], want) {
 				k.T.Errorf("%s got %v, want 0 to %d", id, got[id], len(want)-1)
 			}
+		}
+	})
+}
+
+// Senders go on sending order markers by the old home for seconds. A node that leaves does not
+// wait for these.
+func TestLeaveWaitsForNoMarkers(t *testing.T) {
+	clustertest.Run(t, 2, func(int) clusterd.Config {
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{sharding.Host(blobs)}}
+	}, func(k *clustertest.Kit) {
+		ids := idsAt(k, 2, blobs.Name, 300)
+		for _, id := range ids {
+			grow(k, id, 1)
+		}
+		var asking sync.WaitGroup
+		defer asking.Wait()
+		asking.Go(func() {
+			for _, id := range ids {
+				grow(k, id, 1)
+				time.Sleep(20 * time.Millisecond)
+			}
+		})
+		begun := time.Now()
+		if err := k.Node(2).Close(); err != nil || time.Since(begun) > 2*time.Second {
+			k.T.Errorf("Close() = %v after %v, want nil within 2 s", err, time.Since(begun))
 		}
 	})
 }

@@ -181,12 +181,12 @@ func (r *Router) route(t target, msg any) {
 		q = s.queues[id]
 	}
 	if s != nil && s.state == here && o.deliver(s, q, t, msg) {
-		r.check(t, k)
+		r.check(t, k, msg)
 		return
 	}
 	direct := q == nil && (s == nil || s.state == away)
 	sh.RUnlock()
-	r.check(t, k)
+	r.check(t, k, msg)
 	way, known := r.table.home(k)
 	if direct && known && t.hops < maxHops && way.to.Address != r.self && (t.hops > 0 || !r.mustFlush(way)) {
 		r.forward(o, way, t, msg)
@@ -196,12 +196,12 @@ func (r *Router) route(t target, msg any) {
 }
 
 // check corrects who sent a message here under an older epoch than this node
-// knows of, whether the slot is here or elsewhere by now.
-func (r *Router) check(t target, k key) {
+// knows of, whether the slot is here or elsewhere by now. A marker takes the old way on purpose.
+func (r *Router) check(t target, k key, msg any) {
 	if t.hops == 0 || t.origin == 0 {
 		return
 	}
-	if way := r.table.at(k); way != nil && t.epoch < way.epoch {
+	if way := r.table.at(k); way != nil && t.epoch < way.epoch && !isFlush(msg) {
 		r.Corrected.Add(1)
 		if r.wrong.add(t.origin, k) {
 			r.tokens.cfg.Poke()
