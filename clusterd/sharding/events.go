@@ -89,6 +89,16 @@ func (p *progress) update(a homes.Progress, now time.Time) {
 	p.wake()
 }
 
+// abandon ends the moves that are under way: a node that was removed has none.
+func (p *progress) abandon(now time.Time) {
+	list, _, _ := p.since(0)
+	for _, at := range list {
+		if at.Left > 0 {
+			p.update(homes.Progress{Kind: at.Kind, Plan: at.Plan}, now)
+		}
+	}
+}
+
 // carried adds to the bytes of state that went.
 func (p *progress) carried(in homes.Stopped) {
 	p.mu.Lock()

@@ -1,7 +1,9 @@
 package sharding
 
 import (
+	"context"
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
@@ -64,5 +66,27 @@ func TestRemovedForgetsWhatWasToMove(t *testing.T) {
 				t.Errorf("the other %d has %q, want new", i, got)
 			}
 		}
+	})
+}
+
+// A node is removed while slots come to it. Events tells that these moves are over.
+func TestRemovalEndsProgress(t *testing.T) {
+	kind := actor.NewKind("dozer", func(id string) actor.Behavior[*text] { return &dozer{mover{journal{id: id}}} })
+	inWorld(t, func(t *testing.T, w *world) {
+		w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		w.settle()
+		b := w.start("b:1", hosting(kind)...)
+		w.net.Slow("a:1", "b:1", 50*time.Millisecond)
+		w.decide(0)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		remove := sync.OnceFunc(func() { b.do(func() { _ = b.attached.Removed(ctx) }) })
+		for p := range eventsOf(ctx, b) {
+			if remove(); p.Left == 0 {
+				return
+			}
+		}
+		t.Error("a minute after the removal, slots are still said to come")
 	})
 }

@@ -180,6 +180,7 @@ func (s *service) Tick(now time.Time) time.Time {
 func (s *service) Removed(ctx context.Context) error {
 	err := s.tokens.Reset(ctx)
 	s.takeClosed()
+	s.progress.abandon(time.Now())
 	s.machine, s.next = nil, time.Time{}
 	s.leaving, s.idle, s.late, s.drained = false, time.Time{}, lateMessages{}, false
 	return err
