@@ -15,18 +15,12 @@ type coordinator struct {
 	peers   []*peer               // who hosts anything, this node too, and who has fetched plans
 	byNode  map[member.Node]*peer // the same
 	claimed map[string]*slots.Set // by kind
-	plans   map[string]*planning  // by kind; none before all have answered
+	plans   map[string]Plan       // the newest, by kind; none before all have answered
 	number  uint32                // of the last plan
 	checked time.Time             // when the loads were compared last
 	heard   time.Time             // when the last report came
 	rollEnd time.Time             // when to balance though versions are mixed; zero = they are not, or it is done
 	timer   timer
-}
-
-// planning is the newest plan of a kind.
-type planning struct {
-	plan  Plan
-	moves bool // something moves by it
 }
 
 // peer is a member that the coordinator asks, gives tokens and tells its plans, each until
@@ -79,7 +73,7 @@ func (c *coordinator) tick(now time.Time, m *Machine) {
 // replan makes the next plan of each group of kinds that gets another target.
 func (c *coordinator) replan(now time.Time, m *Machine, targetOf func(group []string) []Span) {
 	for _, group := range m.groups() {
-		if target := targetOf(group); !slices.Equal(target, c.plans[group[0]].plan.Target) {
+		if target := targetOf(group); !slices.Equal(target, c.plans[group[0]].Target) {
 			for _, kind := range group {
 				c.plan(m, kind, target)
 			}
@@ -118,7 +112,7 @@ func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Bod
 // takeInventory asks all that host anything. A member that hosts nothing never held a token.
 func (m *Machine) takeInventory(now time.Time) {
 	c := &coordinator{
-		byNode: map[member.Node]*peer{}, claimed: map[string]*slots.Set{}, plans: map[string]*planning{}, checked: now,
+		byNode: map[member.Node]*peer{}, claimed: map[string]*slots.Set{}, plans: map[string]Plan{}, checked: now,
 	}
 	if m.view.mixed() {
 		c.rollEnd = now.Add(rollWait)
@@ -155,7 +149,7 @@ func (c *coordinator) ask(m *Machine, p *peer) {
 			m.send(p.Node, Issue{Kind: t.name, Slots: s})
 		}
 		if p.unsettled[t.name] {
-			m.send(p.Node, c.plans[t.name].plan)
+			m.send(p.Node, c.plans[t.name])
 		}
 	}
 }
@@ -226,20 +220,11 @@ func (c *coordinator) issue(m *Machine, kind string, free *slots.Set, target []S
 func (c *coordinator) plan(m *Machine, kind string, target []Span) {
 	t := m.table(kind)
 	c.number++
-	p := &planning{plan: Plan{Kind: kind, Number: c.number, Now: t.runs(slots.All()), Target: target}}
-	for _, r := range target {
-		for slot := int(r.First); slot <= int(r.Last); slot++ {
-			if holder, _ := t.where(uint16(slot)); holder != r.Node {
-				p.moves = true
-			}
-		}
-	}
-	p.moves = p.moves || len(target) == 0
-	c.plans[kind] = p
+	c.plans[kind] = Plan{Kind: kind, Number: c.number, Now: t.runs(slots.All()), Target: target}
 	for _, o := range c.peers {
 		o.unsettled[kind] = true
 	}
-	m.adopt(t, p.plan)
+	m.adopt(t, c.plans[kind])
 }
 
 // take makes this node the holder of slots issued in the active view.
@@ -282,21 +267,22 @@ func (m *Machine) issue(from member.Node, b Issue) error {
 
 // settle takes a member's word on how far it is with a plan. When all hosts
 // have what they ought to have, one more plan, by which nothing moves, tells
-// everybody where everything is.
+// everybody where everything is, if the last one said otherwise. A slot that
+// stopped and stays has a new epoch, though it did not move.
 func (c *coordinator) settle(now time.Time, m *Machine, p *peer, b Planned) {
-	last := c.plans[b.Kind]
-	if last == nil || b.Number != last.plan.Number || b.Left > 0 {
+	last, ok := c.plans[b.Kind]
+	if !ok || b.Number != last.Number || b.Left > 0 {
 		return
 	}
 	delete(p.unsettled, b.Kind)
-	m.learn(m.table(b.Kind), b.Now)
+	t := m.table(b.Kind)
+	m.learn(t, b.Now)
 	waits := func(p *peer) bool { return p.hosts && p.unsettled[b.Kind] }
-	if last.moves && !slices.ContainsFunc(c.peers, waits) {
-		c.plan(m, b.Kind, last.plan.Target)
-		c.plans[b.Kind].moves = false
+	if p.hosts && !slices.ContainsFunc(c.peers, waits) && !slices.Equal(t.runs(slots.All()), last.Now) {
+		c.plan(m, b.Kind, last.Target)
 		for _, p := range c.peers {
 			if p.Node != m.cfg.Self {
-				m.send(p.Node, c.plans[b.Kind].plan)
+				m.send(p.Node, c.plans[b.Kind])
 			}
 		}
 		c.timer.soon(now, m.cfg.Retry)

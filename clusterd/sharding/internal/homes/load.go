@@ -58,7 +58,7 @@ func (m *Machine) reported(now time.Time, from member.Node, r Report) error {
 
 // relieve changes where the slots of a group of kinds ought to be if their load is uneven.
 func (m *Machine) relieve(now time.Time, group []string) []Span {
-	old := m.coordinator.plans[group[0]].plan.Target
+	old := m.coordinator.plans[group[0]].Target
 	if len(old) == 0 {
 		return nil // nobody may own them
 	}

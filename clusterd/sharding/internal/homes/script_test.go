@@ -21,6 +21,7 @@ type lab struct {
 	machines map[string]*Machine
 	kinds    []string
 	flight   []flying
+	slow     string // the machine whose slots do not stop by themselves
 }
 
 type flying struct {
@@ -92,7 +93,7 @@ func (l *lab) drain(at string) {
 			l.flight = append(l.flight, flying{m.cfg.Self, p.Peer, p.Message})
 		}
 		for _, a := range r.Acts {
-			if a, ok := a.(Release); ok {
+			if a, ok := a.(Release); ok && at != l.slow {
 				_ = m.Step(l.now, Stopped{Kind: a.Kind, Slots: a.Slots})
 			}
 		}
@@ -658,6 +659,35 @@ func TestProxyAheadOfTheCoordinator(t *testing.T) {
 		}
 		if proxy.Ready(); !proxy.planned(proxy.table("room")) {
 			t.Errorf("view %d: it has no plan", v.Number)
+		}
+	}
+}
+
+// TestSlotThatStaysIsMadeKnown: slots stop for a node that is removed before they have stopped.
+// They run again where they were, under a new epoch, and all hear of it though the plan moves nothing.
+func TestSlotThatStaysIsMadeKnown(t *testing.T) {
+	for _, slow := range []string{"x", "y"} {
+		l := newLab(t, "x", "y", "z")
+		l.enter("x", 1, "x", "y")
+		l.enter("y", 1, "x", "y")
+		l.settle()
+		l.slow = slow
+		for _, at := range []string{"x", "y", "z"} {
+			l.enter(at, 2, "x", "y", "z")
+		}
+		l.pass()
+		l.crash("z")
+		l.enter("x", 3, "x", "y")
+		l.enter("y", 3, "x", "y")
+		l.settle()
+		m := l.machines[slow]
+		if err := m.Step(l.now, Stopped{Kind: "room", Slots: slots.All()}); err != nil {
+			t.Fatal(err)
+		}
+		l.drain(slow)
+		l.settle()
+		if x, y := l.machines["x"].table("room").runs(slots.All()), l.machines["y"].table("room").runs(slots.All()); !slices.Equal(x, y) {
+			t.Errorf("after %s has stopped its slots, the tables are\n%v and\n%v", slow, x, y)
 		}
 	}
 }
