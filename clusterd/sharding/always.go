@@ -25,7 +25,8 @@ func Always(ids ...string) Option {
 }
 
 // Numbered returns the ids "0" to "n-1", for [Always]: n daemons, of which each node
-// runs its share to within one.
+// runs its share to within one. With n above 1 the kind is placed by itself: it shares
+// homes only with kinds that have the same hosts and as many.
 func Numbered(n int) []string { return homes.Numbered(n) }
 
 // SingletonID is the id of the one entity of [Singleton].

@@ -22,7 +22,8 @@
 // and {user7}.orders, share a slot; they move together, and all wait until the last
 // has. In each view of the cluster one node plans which member, of those that are Up
 // and host the kind, ought to have which slots: evenly to within one, by [WeightKey],
-// with as little to move as can be; kinds with the same hosts share homes. The right
+// with as little to move as can be. Kinds with the same hosts share homes, unless they
+// differ in how many [Numbered] entities always run. The right
 // to run a slot is a token, handed from node to node, so that two nodes with different
 // ideas of the membership never run the same entity;
 // clusterd/sharding/internal/homes/protocol.md has the protocol.
