@@ -20,10 +20,12 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/remote"
 )
 
 var (
@@ -32,8 +34,9 @@ var (
 )
 
 // TestShapes: nodes with random roles, weights, versions and settings join, leave and restart
-// while all send to entities; with an odd seed they also crash, hang and are cut off. No entity
-// works beside its successor, planned changes lose nothing, and at rest all is where it belongs.
+// while all of them and a client send to entities; with an odd seed they also crash, hang, are cut
+// off and are removed in mid-move. No entity works beside its successor, planned changes lose
+// nothing, and at rest all is where it belongs.
 func TestShapes(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
@@ -71,7 +74,7 @@ type shape struct {
 	roles             map[int]role // of the nodes that run
 
 	mu      sync.Mutex
-	running map[int]*actor.System // those that send
+	running map[int]*actor.System // those that send; 0 is the client
 	hot     []string              // if any, the rooms that get all messages
 	books   map[string]*book      // by kind and id
 }
@@ -184,11 +187,28 @@ func (s *shape) config(i int) clusterd.Config {
 			sharding.Singleton(s.kind("single"), sharding.OnRole("back")),
 		}
 	}
+	cfg.Services = append(cfg.Services, client.Gateway())
 	return cfg
+}
+
+func (s *shape) connect() *client.Client {
+	ln, dial := s.Outside("10.9.9.9:0")
+	ln.Close()
+	c, err := client.Connect(s.T.Context(), client.Config{
+		Name: s.Node(stays).System().Name(), Nodes: []string{s.Address(1), s.Address(stays), s.Address(3)},
+		Transport: remote.Config{Dial: dial, Logger: slog.New(slog.DiscardHandler)},
+	})
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	return c
 }
 
 func (s *shape) play(k *clustertest.Kit) {
 	s.Kit = k
+	c := s.connect()
+	defer c.Close()
+	s.running[0] = c.System()
 	for i := range 3 {
 		s.sends(i+1, true)
 	}
@@ -243,7 +263,7 @@ func (s *shape) one() int { return s.nodes()[s.rnd.IntN(len(s.roles))] }
 func (s *shape) change() {
 	i, j, what := s.one(), s.one(), s.rnd.IntN(4)
 	if s.rough {
-		what = s.rnd.IntN(9)
+		what = s.rnd.IntN(11)
 	}
 	s.T.Logf("%s: change %d of nodes %d and %d among %+v", time.Now().Format("04:05.000"), what, i, j, s.roles)
 	switch {
@@ -274,8 +294,15 @@ func (s *shape) change() {
 		time.Sleep(s.upTo(6 * time.Second))
 		s.Thaw(i)
 		s.Settle()
-	case what == 6 && s.voters() > 2:
-		_ = s.Node(j).Down(s.T.Context(), s.Address(i))
+	case what >= 8 && s.voters() > 2:
+		for range what - 7 { // again while it joins, or while slots come to it
+			former := s.Node(i).System().UID()
+			_ = s.Node(j).Down(s.T.Context(), s.Address(i))
+			for n := 0; n < 2000 && (s.Node(i).System().UID() == former || s.Node(i).Self().Status == 0); n++ {
+				time.Sleep(5 * time.Millisecond)
+			}
+			time.Sleep(s.upTo(300*time.Millisecond) >> s.rnd.IntN(4))
+		}
 		time.Sleep(3 * time.Second)
 		s.Settle()
 	default:
@@ -349,7 +376,8 @@ func (s *shape) rest() {
 		}
 		for _, id := range s.ids(kind) {
 			ctx, cancel := context.WithTimeout(s.T.Context(), time.Second)
-			count, err := actor.Ask[*number](ctx, sharding.Ref(s.Node(s.one()), s.kind(kind), id).With(wrapperspb.Int64(0)))
+			from := s.running[append(s.nodes(), 0)[s.rnd.IntN(len(s.roles)+1)]]
+			count, err := actor.Ask[*number](ctx, s.kind(kind).Ref(from, id).With(wrapperspb.Int64(0)))
 			cancel()
 			s.mu.Lock()
 			b := *s.book(kind + "/" + id)
