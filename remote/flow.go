@@ -15,7 +15,7 @@ import (
 
 // flows are those of one queue, whose lock guards them.
 type flows struct {
-	by      map[string]*flow // by receiver
+	by      map[string]*flow // by receiverOf
 	turns   []*flow          // whose turn it is, first
 	partial int              // bytes of the envelopes that have begun
 	begun   int              // how many these are
@@ -78,7 +78,7 @@ func (fs *flows) add(to string, after uint64) *flow {
 
 func (fs *flows) transfer(e *wire.Outgoing, cost int) *transfer {
 	fs.lastID++
-	return &transfer{id: fs.lastID, to: e.To.S, head: e.AppendHead(nil), payload: e.Payload, cost: cost}
+	return &transfer{id: fs.lastID, to: receiverOf(e.To.S), head: e.AppendHead(nil), payload: e.Payload, cost: cost}
 }
 
 // take returns what goes next of the flow whose turn it is; nil: none may.

@@ -536,3 +536,29 @@ func TestStuckReaderKeepsTheOrder(t *testing.T) {
 		wantTexts(t, "at b", b.texts("box/1"), "0", "1", "2", "3", "4", "5")
 	})
 }
+
+// TestOrderAcrossIDsOfOneReceiver: a small message does not overtake a large one, and a
+// Terminated neither, where the receiver's id is written in two ways.
+func TestOrderAcrossIDsOfOneReceiver(t *testing.T) {
+	for first, second := range map[string]string{"w#1": "w", "$own.entity/1//kind/id/": "$own.entity/2//kind/id/"} {
+		for _, lanes := range []int{1, 64} {
+			bubble(t, func(c *cluster) {
+				a, b := c.start("a:1", 1), c.start("b:1", 2, func(cfg *Config) { cfg.UserLanes = lanes })
+				x := b.idler("x")
+				w, _ := a.watcher(second, x)
+				c.Slow("b:1", "a:1", 10*time.Millisecond)
+				sizes := make(chan int, 2)
+				a.sink = func(m mail) {
+					wantTexts(t, "before the messages to "+first, w.take())
+					sizes <- len(m.msg.(string))
+				}
+				b.tell(a.pid(first), strings.Repeat("x", 1<<20))
+				b.tell(a.pid(second), "small")
+				b.proto.Root.Stop(x)
+				if <-sizes < <-sizes {
+					t.Errorf("%d lanes: the message to %s has overtaken that to %s", lanes, second, first)
+				}
+			})
+		}
+	}
+}

@@ -109,20 +109,23 @@ func (p *peer) lanes() []*lane {
 
 // userFor returns the queue for a receiver. Answers to asks share one: each is
 // the only message to its receiver, so there is no order to keep, and together
-// they fill batches. Of a service's id, which begins with "$", only what follows
-// the last "//" counts: before it a service writes what changes from message to
-// message, though the receiver is the same and the order matters.
+// they fill batches.
 func (p *peer) userFor(id string) *userQueue {
-	if len(p.users) == 1 {
+	if len(p.users) == 1 || strings.HasPrefix(id, askPrefix) {
 		return p.users[0]
 	}
+	return p.users[xxhash.Sum64String(receiverOf(id))%uint64(len(p.users))]
+}
+
+// receiverOf returns what all ids of one receiver have in common, whose messages must stay in
+// order. The UID does not count. Of a service's id, which begins with "$", only what follows
+// the last "//" does: before it a service writes what changes from message to message.
+func receiverOf(id string) string {
 	if id != "" && id[0] == '$' {
-		if strings.HasPrefix(id, askPrefix) {
-			return p.users[0]
-		}
 		id = id[max(0, strings.LastIndex(id, "//")):]
 	}
-	return p.users[xxhash.Sum64String(id)%uint64(len(p.users))]
+	id, _, _ = actor.CutUID(id)
+	return id
 }
 
 // counters returns those of the peer's lane that is c's counterpart. A peer may

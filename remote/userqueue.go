@@ -228,13 +228,14 @@ func (q *userQueue) wakeup() (wake bool) {
 // appendFlow appends a message that is large, or follows a large one to its
 // receiver. q.mu is held.
 func (q *userQueue) appendFlow(e *wire.Outgoing, size int) {
-	f := q.flows.by[e.To.S]
+	to := receiverOf(e.To.S)
+	f := q.flows.by[to]
 	switch {
 	case f == nil && !isLarge(size):
 		q.addTo(q.last(size), e, size)
 	case isLarge(size):
 		if f == nil {
-			f = q.flows.add(e.To.S, q.opened)
+			f = q.flows.add(to, q.opened)
 		}
 		f.items = append(f.items, item{t: q.flows.transfer(e, size)})
 	default:

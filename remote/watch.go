@@ -172,7 +172,7 @@ type mark struct {
 func (q *userQueue) mark(t *mark) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if f := q.flows.by[t.message.target]; f != nil {
+	if f := q.flows.by[receiverOf(t.message.target)]; f != nil {
 		last := &f.items[len(f.items)-1]
 		if last.t != nil {
 			last.t.marks = append(last.t.marks, *t)
