@@ -562,3 +562,23 @@ func TestOrderAcrossIDsOfOneReceiver(t *testing.T) {
 		}
 	}
 }
+
+// unreadable is a compression whose frames cannot be read.
+type unreadable struct{ runs }
+
+func (unreadable) Decompress([]byte, []byte, int) ([]byte, error) { return nil, errors.New("broken") }
+
+// TestEndBehindALargeMessageThatIsGivenUp is told all the same.
+func TestEndBehindALargeMessageThatIsGivenUp(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		with := func(cfg *Config) { cfg.Compressions = []Compression{unreadable{}} }
+		a, b := c.start("a:1", 1, with), c.start("b:1", 2, with)
+		x := b.idler("x")
+		w, pid := a.watcher("w", x)
+		c.Slow("b:1", "a:1", 10*time.Millisecond)
+		b.tell(fresh(pid), strings.Repeat("x", 3<<20))
+		b.proto.Root.Stop(x)
+		time.Sleep(time.Minute)
+		wantTexts(t, "the watcher", w.take(), "b:1/x Stopped")
+	})
+}

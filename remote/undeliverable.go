@@ -47,6 +47,7 @@ func (q *userQueue) giveUp() *batch {
 	}
 	if q.flows.abandon(bad.of) {
 		q.free(bad.of.cost)
+		q.marked = append(q.marked, bad.of.marks...) // all before it has arrived
 	}
 	q.window.abandon(bad.of.id)
 	return &bad
