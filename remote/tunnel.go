@@ -238,6 +238,15 @@ func (p *peer) renew() {
 	p.rewatch()
 }
 
+// askToRenew has the peer do so, after messages to it were dropped. It ends the peer's control
+// connection, which may have outlived the fault.
+func (p *peer) askToRenew() {
+	p.mu.Lock()
+	conns := p.inbounds(func(k streamKey) bool { return k.lane == remotepb.Lane_LANE_CONTROL })
+	p.mu.Unlock()
+	closeAll(conns)
+}
+
 // forsake ends the watches in both directions if a peer that the cluster will not remove
 // has been away for so long. A client that comes back sets its own again.
 func (p *peer) forsake(away time.Duration) {

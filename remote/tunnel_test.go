@@ -563,3 +563,27 @@ func TestClientWatchesAnAddressThatNeverAnswers(t *testing.T) {
 		wantTexts(t, "after it", w.take(), "gone:1/x AddressTerminated")
 	})
 }
+
+// TestEndBehindAMessageThatIsDroppedInATunnelThatLasts: the watcher's connection outlives the cut,
+// so nothing of its own makes it ask again.
+func TestEndBehindAMessageThatIsDroppedInATunnelThatLasts(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		web, _ := c.connect("web", 3)
+		x := a.idler("x")
+		w, pid := web.watcher("w", x)
+		time.Sleep(time.Second)
+		c.Cut("web", "a:1")
+		a.tell(fresh(pid), "last words")
+		a.proto.Root.Stop(x)
+		time.Sleep(15 * time.Second)
+		c.Heal("web", "a:1")
+		for range 600 { // longer than SilenceTimeout
+			web.r.Post(a.node, "beat", nil)
+			time.Sleep(time.Second)
+		}
+		if got := w.take(); len(got) != 1 {
+			t.Errorf("got %q, want one end", got)
+		}
+	})
+}

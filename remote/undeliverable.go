@@ -66,6 +66,9 @@ func (q *userQueue) unreachable(err error) {
 		q.drain(fmt.Errorf("%w: %w", actor.ErrNodeRemoved, err))()
 	case errors.Is(err, errAway), refusedWith(err, CodeCluster, CodeVersion, CodeUID, CodeAddress):
 		q.drain(err)()
+		if q.l.p.isTunnelled() {
+			q.l.p.askToRenew()
+		}
 	}
 }
 
