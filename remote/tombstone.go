@@ -16,7 +16,7 @@ import (
 type tombstone struct {
 	uid, removed uint64
 	since        time.Time
-	streams      map[streamKey]*stream // how far user messages have come: the sender may repeat some
+	streams      map[streamKey]*stream // how far messages have come: the sender may repeat some
 }
 
 // unusedAtLimit is how long a peer must be unused to be forgotten when there are
@@ -59,7 +59,7 @@ func (p *peer) takeStreams() map[streamKey]*stream {
 		return nil
 	}
 	for k, s := range streams {
-		if s.batch.Load() == 0 || len(s.reading) > 0 { // a reader that is stuck owns its stream
+		if s.batch.Load() == 0 && s.system.Load() == 0 || len(s.reading) > 0 { // a reader that is stuck owns its stream
 			delete(streams, k)
 			continue
 		}

@@ -587,3 +587,21 @@ func TestEndBehindAMessageThatIsDroppedInATunnelThatLasts(t *testing.T) {
 		}
 	})
 }
+
+// TestForgottenClientRepeatsAStop whose acknowledgement was lost: it spares the next actor of that name.
+func TestForgottenClientRepeatsAStop(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		web, _ := c.connect("web", 3)
+		web.proto.Root.Stop(fresh(a.idler("x")))
+		synctest.Wait()
+		c.Cut("web", "a:1")
+		c.Reset("web", "a:1")
+		w, _ := a.watcher("w", a.idler("x"))
+		time.Sleep(2 * time.Minute)
+		a.r.sweep(a.r.cfg.ForgetAfter)
+		c.Heal("web", "a:1")
+		time.Sleep(time.Minute)
+		wantTexts(t, "ends of the second actor", w.take())
+	})
+}
