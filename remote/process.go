@@ -203,6 +203,8 @@ func (p *peer) stop(pid *pa.PID) error {
 	switch {
 	case p.forgotten:
 		return errForgotten
+	case !checkID(pid.Id):
+		return fmt.Errorf("%w: id is empty, too long or not UTF-8", actor.ErrNotPortable)
 	case p.isGone():
 		return actor.ErrNodeRemoved
 	case !p.control.pushSystem(systemMessage{op: remotepb.System_OP_STOP, target: pid.Id}):

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -175,4 +176,20 @@ func TestWatchRenewedAtTheLimit(t *testing.T) {
 		stop()
 		o.heard(t, "after its end", "x#2 <nil>")
 	}, func(_ *actor.Config, cfg *remote.Config) { cfg.MaxWatches = 1 })
+}
+
+// TestWatchThatCannotBeSent ends at once: no actor can be reached under such an id.
+// A stop is not sent either.
+func TestWatchThatCannotBeSent(t *testing.T) {
+	members(t, func(t *testing.T, _ *memnet.Network, a, b member) {
+		o := newObserver(t, a)
+		for _, id := range []string{"", "\xff", strings.Repeat("x", 2000)} {
+			o.Tell(func(c *actor.Context[errand]) { c.Watch(a.atB(id)) })
+			o.heard(t, "an id that cannot be sent", fmt.Sprint(id, " ", actor.ErrNoActor))
+			a.Proto().Root.Stop(a.atB(id).PID())
+		}
+		if time.Sleep(time.Second); b.r.Stats().Malformed != 0 {
+			t.Error("a stop has broken the control connection")
+		}
+	})
 }

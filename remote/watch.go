@@ -30,8 +30,12 @@ func (p *peer) isGone() bool { return p.uid != 0 && p.uid <= p.removed }
 
 // watch begins a watch of a local actor on pid. It is idempotent.
 func (p *peer) watch(pid, watcher *pa.PID) error {
-	if err := p.checkWatch(pid, watcher); err != nil {
-		return err
+	if address, _ := p.r.sys.Portable(watcher); address != p.r.self.Address || !checkID(watcher.Id) {
+		return fmt.Errorf("%w: the watcher is not of this node, or its id cannot be sent", actor.ErrNotPortable)
+	}
+	if !checkID(pid.Id) { // no actor has such an id
+		p.r.toLocal(watcher.Id, &pa.Terminated{Who: pid, Why: pa.TerminatedReason_NotFound})
+		return nil
 	}
 	id, uid, _ := actor.CutUID(pid.Id)
 	gone, err := p.addWatching(watchKey{watcher.Id, id}, pid, uid)
@@ -39,17 +43,6 @@ func (p *peer) watch(pid, watcher *pa.PID) error {
 		p.r.toLocal(watcher.Id, &pa.Terminated{Who: pid, Why: pa.TerminatedReason_AddressTerminated})
 	}
 	return err
-}
-
-func (p *peer) checkWatch(pid, watcher *pa.PID) error {
-	address, _ := p.r.sys.Portable(watcher)
-	switch {
-	case address != p.r.self.Address:
-		return fmt.Errorf("%w: the watcher is not of this node", actor.ErrNotPortable)
-	case !checkID(pid.Id) || !checkID(watcher.Id):
-		return fmt.Errorf("%w: id is empty, too long or not UTF-8", actor.ErrNotPortable)
-	}
-	return nil
 }
 
 func checkID(id string) bool {
