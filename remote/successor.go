@@ -43,10 +43,10 @@ func (r *Remote) Succeed(ln net.Listener) (*Remote, error) {
 	if self.UID <= r.self.UID {
 		return nil, &IncarnationError{Address: self.Address, Want: r.self.UID + 1, Got: self.UID}
 	}
-	r.dropPeers()
 	next := newRemote(r.sys, self, ln, r.cfg, r.guards, r.exposure)
 	next.succession = r.succession
 	r.succession.current.Store(next)
+	r.dropPeers() // only now: a watch that is set on hearing of an end must not be left with r
 	next.begun()
 	return next, nil
 }

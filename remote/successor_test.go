@@ -86,3 +86,28 @@ func TestSucceedRefuses(t *testing.T) {
 		}
 	})
 }
+
+// A watch that is set on hearing of those ends is the successor's, and ends in its turn.
+func TestWatchDuringSucceed(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b, d := c.start("a:1", 1), c.start("b:1", 2), c.start("d:1", 3)
+		first, spare := b.idler("x"), d.idler("x")
+		w := new(watcher)
+		a.proto.Root.Spawn(pa.PropsFromFunc(func(c pa.Context) {
+			switch m := c.Message().(type) {
+			case *pa.Started:
+				c.Watch(fresh(first))
+			case *pa.Terminated:
+				if w.Receive(c); m.Who.Address == first.Address {
+					c.Watch(fresh(spare))
+				}
+			}
+		}, ourMailbox, pa.WithDispatcher(pa.NewSynchronizedDispatcher(10))))
+		time.Sleep(time.Second)
+		c.succeed(a, 11)
+		time.Sleep(time.Second)
+		d.proto.Root.Stop(spare)
+		time.Sleep(time.Second)
+		wantTexts(t, "watcher", w.take(), "b:1/x AddressTerminated", "d:1/x Stopped")
+	})
+}
