@@ -72,7 +72,7 @@ func (g *group) proceed() {
 		return
 	}
 	now, yields := g.m.now, g.yields()
-	if h.to == g.m.cfg.Self && !yields && (g.quiet() || !now.Before(h.until)) { // what is open may need the member that recovers
+	if h.to == g.m.cfg.Self && !yields && (g.drained() || !now.Before(h.until)) { // what is open may need the member that waits for the term
 		g.term = max(g.term, g.renewal)
 		g.renew()
 		return
@@ -101,12 +101,6 @@ func (g *group) proceed() {
 			Type: raftpb.MsgTimeoutNow.Enum(), From: new(g.m.cfg.Self), To: new(h.to), Term: new(g.term),
 		})
 	}
-}
-
-// quiet tells whether nothing is under way but what waits for All, perhaps for a
-// member that has to recover.
-func (g *group) quiet() bool {
-	return g.open() == len(g.waitingAll) && g.applied == g.last
 }
 
 // heir is the member that the plan wants as primary in this node's place, if it

@@ -30,7 +30,7 @@ type leaderState struct {
 	change   change
 	handover handover
 	// renewal, if not 0, is a term above which this node has to begin one: a member has
-	// to recover.
+	// to recover, or returns.
 	renewal uint64
 	// removed are members that left in this term: their late answers would be
 	// taken for those of a new replica, so they return only in another term.

@@ -129,9 +129,7 @@ func (g *group) learn(ids []uint64) (raftpb.ConfChangeType, uint64) {
 	case len(ids) == 0:
 		return 0, 0
 	case slices.Contains(g.removed, ids[0]) && !g.m.without.renewFirst:
-		if g.drained() {
-			g.renew()
-		}
+		g.renewal = max(g.renewal, g.term)
 		return 0, 0
 	}
 	return raftpb.ConfChangeAddLearnerNode, ids[0]

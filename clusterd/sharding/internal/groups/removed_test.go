@@ -178,3 +178,33 @@ func TestSnapshotAfterTheEnd(t *testing.T) {
 		t.Errorf("%d nodes served at one time", got)
 	}
 }
+
+// TestRemovedMemberReturnsToABusyGroup: the term that it needs begins though a proposal is open
+// at all times. What waits at All for a voter that is lost ends; else nothing is left in doubt.
+func TestRemovedMemberReturnsToABusyGroup(t *testing.T) {
+	for name, lost := range map[string]bool{"a voter is lost": true, "the load has no pause": false} {
+		t.Run(name, func(t *testing.T) {
+			tr := newTestCluster(t, 4, Config{Shards: 1})
+			tr.create(0, 1, 2, 3, 4)
+			tr.plan(1, 1, 2, 3)
+			tr.run(time.Second)
+			beat := tr.node(1).m.cfg.Timing.Beat
+			tr.delay = func(from, _ uint64) time.Duration { return map[uint64]time.Duration{3: beat / 2}[from] }
+			if lost {
+				tr.drop = cutOff(3)
+			}
+			for i := range uint64(100) {
+				_ = tr.node(1).m.Step(tr.now, Propose{ID: i + 1, Level: All, Data: []byte("a=v")}) // refused between the terms
+				if tr.run(beat / 5); i == 5 {
+					tr.plan(2, 1, 2, 4)
+				}
+			}
+			if got := tr.node(1).m.groups[0].conf.voters; !slices.Equal(got, []uint64{1, 2, 4}) {
+				t.Errorf("got the voters %v, want those of the plan", got)
+			}
+			if !lost && slices.ContainsFunc(tr.node(1).all.Acks, func(a Ack) bool { return a.Result != Done }) {
+				t.Errorf("got %v, want all done", tr.node(1).all.Acks)
+			}
+		})
+	}
+}
