@@ -306,7 +306,7 @@ func (m *Machine) propose(in Propose) error {
 // append: one message to each follower, however many commands there were. If
 // it refuses, since leadership was lost meanwhile, lose ends the proposals.
 func (g *group) submit() {
-	if len(g.unsent) == 0 {
+	if len(g.unsent) == 0 || g.m.now.Before(g.change.pause) {
 		return
 	}
 	entries := g.unsent

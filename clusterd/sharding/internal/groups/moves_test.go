@@ -414,3 +414,32 @@ func leftBehind(t *testing.T) *testCluster {
 	}
 	return tr
 }
+
+// TestFarMemberInABusyGroup: node 4 is further away than node 2, and so lacks the last of what
+// is committed at all times. It takes the place of one that is lost or that leaves all the same.
+func TestFarMemberInABusyGroup(t *testing.T) {
+	for name, members := range map[string][]uint64{"lost": {1, 2, 4}, "leaves": {1, 3, 4}} {
+		t.Run(name, func(t *testing.T) {
+			tr := newTestCluster(t, 4, Config{Shards: 1})
+			tr.create(0, 1, 2, 3)
+			beat := tr.node(1).m.cfg.Timing.Beat
+			tr.delay = func(from, _ uint64) time.Duration { return time.Duration(from/3) * beat / 2 }
+			if name == "lost" {
+				tr.drop = cutOff(3)
+			}
+			tr.plan(1, members...)
+			for i := range uint64(100) {
+				tr.step(1, Propose{ID: i + 1, Level: Quorum, Data: []byte("a=v")})
+				tr.settle()
+				tr.run(beat / 5)
+			}
+			if got := tr.node(1).m.groups[0].conf.voters; !slices.Equal(got, members) {
+				t.Errorf("got the voters %v, want %v", got, members)
+			}
+			tr.run(beat)
+			if acks := tr.node(1).all.Acks; len(acks) != 100 || slices.ContainsFunc(acks, func(a Ack) bool { return a.Result != Done }) {
+				t.Errorf("got %v, want 100 that are done", acks)
+			}
+		})
+	}
+}

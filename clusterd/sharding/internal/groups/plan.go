@@ -35,6 +35,8 @@ type change struct {
 	proposed bool
 	member   uint64   // whom it is about
 	voters   []uint64 // as they will be
+
+	pause time.Time // before it is proposed: until when commands are kept out of the log
 }
 
 // planned takes a plan over and has the groups that are led here walk to it.
@@ -82,7 +84,7 @@ func (g *group) fulfilled() bool {
 
 // busy tells whether the group has to be looked at again with each answer.
 func (g *group) busy() bool {
-	return g.handover.to != 0 || len(g.untold) > 0 || len(g.outs) > 0 || !g.fulfilled() || g.yields()
+	return g.handover.to != 0 || len(g.unsent) > 0 || len(g.untold) > 0 || len(g.outs) > 0 || !g.fulfilled() || g.yields()
 }
 
 // reform takes the next step towards the plan, one replica at a time: add the
@@ -154,18 +156,23 @@ func (g *group) caughtUp(id uint64) bool {
 }
 
 // safe tells whether a change to these voters keeps what is committed on a
-// majority of them, and leaves the group a majority that answers.
+// majority of them, and leaves the group a majority that answers. Members that are
+// far away never have the last of a steady load, so that pauses for them now and then.
 func (g *group) safe(voters []uint64) bool {
-	if g.quorumIndex(voters) < g.commit {
-		return false
-	}
 	answering := 0
 	for _, id := range voters {
 		if id == g.m.cfg.Self || g.answers(id) {
 			answering++
 		}
 	}
-	return answering > len(voters)/2
+	if answering <= len(voters)/2 {
+		return false
+	}
+	has, t := g.quorumIndex(voters), g.m.cfg.Timing
+	if has < g.commit && has+catchUp >= g.commit && g.m.now.Sub(g.change.pause) >= t.Patience {
+		g.change.pause = g.m.now.Add(t.Release)
+	}
+	return has >= g.commit
 }
 
 // answers tells whether a member was heard lately. One that the plan leaves out may have
