@@ -370,6 +370,20 @@ func TestGoneBeforeThePlan(t *testing.T) {
 	}
 }
 
+// TestGoneAndKeptByThePlan: nodes 4 and 5 have just left, and node 3 is to go as well. The plan
+// keeps a place for 4, which is no sign of life: without 3 the others would be two of four.
+func TestGoneAndKeptByThePlan(t *testing.T) {
+	tr := newTestCluster(t, 5, Config{Shards: 1})
+	tr.create(0, 1, 2, 3, 4, 5)
+	tr.run(time.Second)
+	tr.drop = cutOff(4, 5)
+	tr.plan(1, 1, 2, 4)
+	tr.run(5 * time.Second)
+	if got := tr.node(1).m.groups[0].conf.voters; tr.primary(0) == 0 || !slices.Equal(got, []uint64{1, 2, 4}) {
+		t.Errorf("got the primary %d and the voters %v, want those of the plan", tr.primary(0), got)
+	}
+}
+
 // TestHandoverOverASlowLink: the news that the next primary has taken over comes later than a
 // hand-over lasts elsewhere. The old one waits for it, and begins no term of its own.
 func TestHandoverOverASlowLink(t *testing.T) {

@@ -159,9 +159,12 @@ func (g *group) caughtUp(id uint64) bool {
 // majority of them, and leaves the group a majority that answers. Members that are
 // far away never have the last of a steady load, so that pauses for them now and then.
 func (g *group) safe(voters []uint64) bool {
-	answering := 0
+	answering, trusted := 0, g.wish().Members
+	if len(trusted) < len(voters) && len(voters) < len(g.conf.voters) {
+		trusted = nil // a plan may keep the place of one that is gone: it has a majority only as a whole
+	}
 	for _, id := range voters {
-		if id == g.m.cfg.Self || g.answers(id) {
+		if id == g.m.cfg.Self || g.answers(id, slices.Contains(trusted, id)) {
 			answering++
 		}
 	}
@@ -175,15 +178,14 @@ func (g *group) safe(voters []uint64) bool {
 	return has >= g.commit
 }
 
-// answers tells whether a member was heard lately. One that the plan leaves out may have
-// gone for good just before it: it must have been heard since.
-func (g *group) answers(id uint64) bool {
+// answers tells whether a member was heard lately. One that is not trusted may have
+// gone for good just before the plan: it must have been heard since.
+func (g *group) answers(id uint64, trusted bool) bool {
 	mem, t := g.member(id), g.m.cfg.Timing
 	if mem == nil || g.m.now.Sub(mem.heardAt) >= t.Lease {
 		return false
 	}
-	w := g.wish()
-	return w == nil || slices.Contains(w.Members, id) || mem.heardAt.Sub(g.m.plan.since) >= t.Beat
+	return trusted || mem.heardAt.Sub(g.m.plan.since) >= t.Beat
 }
 
 // propose puts a change of one member into the log.
