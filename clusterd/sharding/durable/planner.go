@@ -127,6 +127,11 @@ func (sh *shell) planned(now time.Time, view uint64, in *durablepb.Plan) {
 	if out.View < sh.planner.seenOrder {
 		return
 	}
+	if out.View != sh.planner.seenOrder { // it has no row for a shard of which the coordinator knows nothing yet
+		for i := range sh.locals {
+			sh.locals[i].planned = nil
+		}
+	}
 	sh.planner.seen, sh.planner.seenOrder = view, out.View
 	sh.mu.Lock()
 	for _, r := range out.Rows {

@@ -3,7 +3,10 @@ package durable
 import (
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -65,5 +68,25 @@ func TestNoNewCopyAtALostHost(t *testing.T) {
 		if got := p.assign(3, current, known, among); !slices.Equal(got[0], whole) {
 			t.Errorf("got %v, want %v", got[0], whole)
 		}
+	}
+}
+
+// TestLeaverWaitsForItsRow: a coordinator that has just started knows no row of a shard without a
+// primary, and plans nothing for it. What was planned before does not let a node leave: the group
+// has lost another member, and needs it for a majority.
+func TestLeaverWaitsForItsRow(t *testing.T) {
+	sh := &shell{self: 3, locals: make([]local, 2)}
+	sh.locals[0].role.Role, sh.rows = groups.Replica, []groups.Row{{Replicas: []uint64{1, 2, 3}}, {}}
+	mine, other := &durablepb.PlanRow{Members: []uint64{1, 2, 3}}, &durablepb.PlanRow{Shard: 1, Members: []uint64{2, 4, 5}}
+	sh.planned(time.Now(), 1, &durablepb.Plan{Rows: []*durablepb.PlanRow{mine, other}})
+	sh.planned(time.Now(), 2, &durablepb.Plan{Rows: []*durablepb.PlanRow{other}})
+	if sh.handedOver() {
+		t.Error("it may go by the plan of an earlier view")
+	}
+	for _, row := range []*durablepb.PlanRow{mine, other} { // a plan may come in parts
+		sh.planned(time.Now(), 2, &durablepb.Plan{Number: 1, Rows: []*durablepb.PlanRow{row}})
+	}
+	if !sh.handedOver() {
+		t.Error("it may not go though the plan keeps its place")
 	}
 }
