@@ -13,62 +13,95 @@ import (
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// TestShapes: a cluster with a random number of copies, zones, standbys and nodes that host nothing
-// grows and shrinks, loses nodes and disks, and has its nodes restarted in other roles. No write is
-// lost, each leave ends in time, and the table comes to rest with every shard whole.
+// TestShapes: a cluster with a random number of copies, zones, versions, standbys and nodes that
+// host nothing or do not vote grows and shrinks under load, loses nodes, links and disks, has its
+// nodes restarted in other roles, is shut down, and at last restored from a backup. Each leave
+// ends in time, the table comes to rest with every shard whole, and the entities keep the promises
+// that [load] lists.
 func TestShapes(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
-		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { playShape(t, seed) })
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			rnd := rand.New(rand.NewPCG(seed, 4))
+			s := &shape{rnd: rnd, roles: map[int]role{}, zones: rnd.IntN(4), mixed: rnd.IntN(2) == 0, volatile: rnd.IntN(5) == 0, gentle: rnd.IntN(3) == 0}
+			s.cfg = durable.Config{Shards: 8, Replicas: []int{1, 2, 3, 3, 3, 5}[rnd.IntN(6)], Expect: 3, Rebuild: rebuildAfter}
+			s.cfg.MaxLive, s.cfg.Idle = rnd.IntN(3), time.Duration(rnd.IntN(3))*100*time.Millisecond
+			level := durable.Level(rnd.IntN(3))
+			if level == durable.All && s.cfg.Replicas > 3 {
+				level = durable.Quorum // with fewer hosts than copies one that is gone may keep its place
+			}
+			s.load = newLoad(level, rnd.IntN(2) == 0)
+			t.Logf("%d copies at %v, %d zones, volatile: %t", s.cfg.Replicas, s.load.logbook.Level, s.zones, s.volatile)
+			clustertest.Run(t, 3, s.config, s.play)
+		})
 	}
 }
 
 // TestReplacedDiskDoesNotVote: in a cluster with fewer hosts than copies, a node comes back with a new disk.
-func TestReplacedDiskDoesNotVote(t *testing.T) { playShape(t, 49) }
-
-func playShape(t *testing.T, seed uint64) {
-	rnd := rand.New(rand.NewPCG(seed, 4))
-	s := &shape{rnd: rnd, replicas: []int{1, 2, 3, 3, 3, 5}[rnd.IntN(6)], zones: rnd.IntN(4), mixed: rnd.IntN(2) == 0, roles: map[int]role{}}
-	t.Logf("%d copies, %d zones", s.replicas, s.zones)
-	clustertest.Run(t, 3, s.config, s.play)
+func TestReplacedDiskDoesNotVote(t *testing.T) {
+	d := new(disks)
+	clustertest.Run(t, 3, hosts(d, durable.Config{Shards: 4, Replicas: 5, Expect: 3}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		k.Kill(3)
+		d.lose(3)
+		k.Restart(3)
+		time.Sleep(5 * time.Second)
+		rows, err := durable.Table(k.Node(1))
+		if err != nil || slices.ContainsFunc(rows, func(r durable.Row) bool { return r.Voters != 3 }) {
+			k.T.Errorf("got %+v, %v, want 3 voters each", rows, err)
+		}
+	})
 }
 
 const rebuildAfter = 3 * time.Second
 
 type role struct {
-	zone           string
-	standby, guest bool // a guest hosts nothing
+	zone, version             string
+	standby, guest, nonVoting bool // a guest hosts nothing
 }
 
 // shape is the cluster of one story.
 type shape struct {
 	*clustertest.Kit
-	rnd             *rand.Rand
-	disks           disks
-	replicas, zones int
-	mixed           bool         // there are standbys
-	lost            bool         // a node is gone for good, and keeps its copies while nobody can take them
-	roles           map[int]role // of the nodes that run
+	rnd      *rand.Rand
+	cfg      durable.Config
+	load     *load
+	disks    disks
+	zones    int
+	mixed    bool         // there are standbys
+	volatile bool         // there are no disks
+	gentle   bool         // all changes are planned ones
+	lost     bool         // a node is gone for good, and keeps its copies while nobody can take them
+	roles    map[int]role // of the nodes that run
+	seeds    []string     // of the node that starts next
+	leaves   sync.WaitGroup
 }
 
 func (s *shape) config(i int) clusterd.Config {
 	r, ok := s.roles[i]
 	if !ok {
-		r = role{standby: i > 1 && s.mixed && s.rnd.IntN(2) == 0, guest: i > 3 && s.rnd.IntN(6) == 0}
+		r = role{standby: i > 1 && s.mixed && s.rnd.IntN(2) == 0, guest: i > 3 && s.rnd.IntN(6) == 0, nonVoting: i > 3 && s.rnd.IntN(4) == 0}
 		if s.zones > 0 {
 			r.zone = fmt.Sprint("z", s.rnd.IntN(s.zones))
 		}
 		s.roles[i] = r
 	}
-	cfg := durable.Config{Shards: 8, Replicas: s.replicas, Expect: 3, Standby: r.standby, Rebuild: rebuildAfter}
-	service := durable.Proxy(cfg, Counter)
+	cfg := s.cfg
+	cfg.Standby = r.standby
+	service := durable.Proxy(cfg, s.load.kinds()...)
 	if !r.guest {
-		cfg.Store = s.disks.of(i)
-		service = durable.Host(cfg, Counter)
+		if !s.volatile {
+			cfg.Store = s.disks.of(i)
+		}
+		service = durable.Host(cfg, s.load.kinds()...)
 	}
-	return clusterd.Config{Timing: engine.Fast(), Zone: r.zone, Services: []clusterd.Service{service}}
+	return clusterd.Config{
+		Timing: engine.Fast(), Seeds: s.seeds, Zone: r.zone, Version: r.version, NonVoting: r.nonVoting,
+		FinalizeUpgrades: true, Services: []clusterd.Service{service},
+	}
 }
 
 // nodes are those that run and have such a role.
@@ -84,84 +117,250 @@ func (s *shape) nodes(such func(role) bool) (list []int) {
 func anyRole(role) bool    { return true }
 func isHost(r role) bool   { return !r.guest }
 func mayServe(r role) bool { return !r.guest && !r.standby }
+func isPillar(r role) bool { return mayServe(r) && !r.nonVoting }
+func votes(r role) bool    { return !r.nonVoting }
 
 func (s *shape) one(such func(role) bool) int {
 	list := s.nodes(such)
 	return list[s.rnd.IntN(len(list))]
 }
 
-// spare tells whether the cluster can do without a node. The first is the others' seed.
+// others tells whether there are n nodes of such a role beside node i.
+func (s *shape) others(i, n int, such func(role) bool) bool {
+	return len(slices.DeleteFunc(s.nodes(such), func(j int) bool { return j == i })) >= n
+}
+
+// spare tells whether the cluster can do without a node.
 func (s *shape) spare(i int) bool {
-	return i > 1 && len(s.nodes(isHost)) > 3
+	return s.others(i, 3, isHost) && s.others(i, 3, votes) && s.others(i, 1, isPillar)
+}
+
+// meet has the load ask by way of the nodes that run, but for some, and makes these the seeds.
+func (s *shape) meet(but ...int) {
+	var ways []*clusterd.Node
+	s.seeds = nil
+	for _, i := range s.nodes(anyRole) {
+		if !slices.Contains(but, i) {
+			ways, s.seeds = append(ways, s.Node(i)), append(s.seeds, s.Address(i))
+		}
+	}
+	s.load.ways.Store(&ways)
 }
 
 func (s *shape) play(k *clustertest.Kit) {
 	s.Kit = k
 	s.rest()
-	for round := range int64(8) {
+	s.meet()
+	stop := s.load.start(k.T, s.rnd)
+	defer s.leaves.Wait()
+	defer stop()
+	var backup []store.Store
+	var saved map[string]int
+	for round := range 8 {
 		s.change()
-		bumps(k, s.one(anyRole), 16, round+1)
+		s.meet()
+		if round == 5 && !s.volatile {
+			backup, saved = s.backup()
+		}
+		time.Sleep(time.Duration(s.rnd.Int64N(int64(time.Second))) >> s.rnd.IntN(8))
 	}
+	s.leaves.Wait()
+	stop()
 	time.Sleep(2 * rebuildAfter)
 	s.rest()
-	before, _ := durable.Table(k.Node(1))
-	time.Sleep(5 * time.Second)
-	if after, _ := durable.Table(k.Node(1)); fmt.Sprint(after) != fmt.Sprint(before) {
+	before := s.table()
+	s.load.check(k, nil)
+	if after := s.table(); fmt.Sprint(after) != fmt.Sprint(before) {
 		k.T.Errorf("the table does not rest:\n%v\n%v", before, after)
+	}
+	if backup != nil && s.rnd.IntN(2) == 0 {
+		s.restore(backup)
+		s.rest()
+		s.load.check(k, saved)
 	}
 }
 
 func (s *shape) change() {
 	i := s.one(anyRole)
-	switch r, what := s.roles[i], s.rnd.IntN(8); {
+	what := s.rnd.IntN(12)
+	if s.gentle {
+		what %= 6
+	}
+	safe := s.cfg.Replicas >= 3 && len(s.nodes(isHost)) >= s.cfg.Replicas && !s.lost // one more copy may be lost
+	switch {
 	case what < 2 && len(s.roles) < 7:
 		for range 1 + s.rnd.IntN(2) {
 			j := s.Add()
-			s.T.Logf("node %d has joined as %+v", j, s.roles[j])
+			s.note("node %d has joined as %+v", j, s.roles[j])
 		}
 	case what < 4:
-		s.leave(i, s.one(anyRole))
-	case what == 4 && i > 1:
-		r.standby = s.mixed && s.rnd.IntN(2) == 0
-		s.T.Logf("node %d restarts as %+v", i, r)
-		s.roles[i] = r
-		s.Restart(i)
-	case what == 5 && s.replicas >= 3 && s.spare(i) && !s.lost:
-		s.rest()
-		s.T.Logf("node %d is lost", i)
+		for range 1 + s.rnd.IntN(3) {
+			s.leave(s.one(anyRole))
+			time.Sleep(time.Duration(s.rnd.IntN(3)) * 20 * time.Millisecond)
+		}
+	case what == 4 && s.others(i, 2, isHost) && s.others(i, 1, isPillar):
+		r := s.roles[i]
+		s.depart(i)
+		s.leaves.Wait()
+		s.restart(i, r)
+	case what == 5 && s.rnd.IntN(2) == 0:
+		s.note("node %d is far away", i)
+		for j := range s.Len() {
+			s.Slow(i, j+1, time.Duration(s.rnd.IntN(30))*time.Millisecond)
+		}
+	case what == 6 && (!s.volatile || safe):
+		s.harm(s.volatile, "node %d crashes", i)
+		s.Kill(i)
+		s.disks.of(i).Crash()
+		s.restart(i, s.roles[i])
+	case what == 7 && safe && s.spare(i):
+		s.harm(true, "node %d is lost", i)
 		s.Kill(i)
 		delete(s.roles, i)
 		s.lost = true
-	case what == 6 && s.replicas >= 3 && i > 1 && !s.lost:
-		s.rest()
-		s.T.Logf("node %d loses its disk", i)
+	case what == 8 && safe:
+		s.harm(true, "node %d loses its disk", i)
 		s.Kill(i)
 		s.disks.lose(i)
-		s.Restart(i)
+		s.restart(i, s.roles[i])
+	case what == 9 || what == 10:
+		s.silence(i, what == 9)
+	case what == 11 && !s.volatile:
+		s.leaves.Wait()
+		s.harm(false, "node %d shuts the cluster down", i)
+		if err := s.Node(i).Shutdown(s.T.Context()); err != nil {
+			s.T.Fatal(err)
+		}
+		for _, j := range s.nodes(anyRole) {
+			s.Eventually("all have ended", func() bool { return !up(s.Kit, j) })
+		}
+		s.startAll()
 	default:
 		ctx, cancel := context.WithTimeout(s.T.Context(), 2*time.Second)
 		defer cancel()
-		_ = durable.Transfer(ctx, s.Node(1), uint16(s.rnd.IntN(slots.Count)), s.Address(i)) // it may have no copy
+		_ = durable.Transfer(ctx, s.Node(s.one(anyRole)), uint16(s.rnd.IntN(slots.Count)), s.Address(i)) // it may have no copy
 	}
 }
 
-// leave has nodes leave at one time.
-func (s *shape) leave(nodes ...int) {
-	var wg sync.WaitGroup
-	for _, i := range nodes {
-		if _, runs := s.roles[i]; !runs || !s.spare(i) {
-			continue
-		}
-		s.T.Logf("node %d leaves", i)
-		delete(s.roles, i)
-		wg.Go(func() {
-			began := time.Now()
-			if err := s.Node(i).Leave(s.T.Context()); err != nil || time.Since(began) > 8*time.Second {
-				s.T.Errorf("node %d has left after %v with %v", i, time.Since(began), err)
-			}
-		})
+func (s *shape) note(format string, args ...any) {
+	s.T.Helper()
+	s.T.Log(time.Now().Format("04:05.000"), fmt.Sprintf(format, args...))
+}
+
+// harm comes before what is not planned. A copy is lost only when all others are whole.
+func (s *shape) harm(losesCopy bool, format string, i int) {
+	s.T.Helper()
+	if losesCopy || s.lost {
+		s.leaves.Wait()
+		s.Settle()
 	}
-	wg.Wait()
+	if losesCopy {
+		s.rest()
+	}
+	s.load.harmed.Store(true)
+	s.note(format, i)
+}
+
+// restart starts a node again, perhaps in another role.
+func (s *shape) restart(i int, r role) {
+	r.standby = s.mixed && s.rnd.IntN(2) == 0 && s.others(i, 1, isPillar)
+	r.version = []string{"", "2"}[s.rnd.IntN(2)]
+	s.note("node %d restarts as %+v", i, r)
+	s.roles[i] = r
+	s.meet(i)
+	s.Restart(i)
+}
+
+// silence freezes a node or cuts it off, perhaps until the others have removed it and rebuilt its copies.
+func (s *shape) silence(i int, freeze bool) {
+	s.leaves.Wait()
+	s.harm(false, "node %d falls silent", i)
+	if freeze {
+		s.Freeze(i)
+	} else {
+		s.Split([]int{i}, slices.DeleteFunc(s.nodes(anyRole), func(j int) bool { return j == i }))
+	}
+	time.Sleep(time.Duration(s.rnd.Int64N(int64(3 * rebuildAfter))))
+	s.note("node %d is heard again, frozen: %t", i, freeze)
+	if s.HealAll(); freeze {
+		s.Thaw(i)
+	}
+	s.Settle()
+}
+
+// leave has a node begin to leave, if it can be spared.
+func (s *shape) leave(i int) {
+	if s.spare(i) {
+		s.depart(i)
+	}
+}
+
+func (s *shape) depart(i int) {
+	s.note("node %d leaves", i)
+	delete(s.roles, i)
+	s.meet()
+	if s.load.logbook.Level == durable.All && len(s.nodes(isHost)) < s.cfg.Replicas {
+		s.load.harmed.Store(true) // it keeps its place for Config.Rebuild
+	}
+	n, began := s.Node(i), time.Now()
+	s.leaves.Go(func() {
+		if err := n.Leave(s.T.Context()); err != nil || n.Err() != nil || time.Since(began) > 8*time.Second {
+			s.T.Errorf("node %d has left after %v with %v, %v", i, time.Since(began), err, n.Err())
+		}
+	})
+}
+
+// startAll starts the nodes after all have ended.
+func (s *shape) startAll() {
+	first := s.one(votes)
+	s.seeds = []string{s.Address(first)}
+	s.Restart(first)
+	for _, i := range s.nodes(anyRole) {
+		if i != first {
+			s.Restart(i)
+		}
+	}
+	s.meet()
+}
+
+// backup copies the disks one by one, and tells how much was acknowledged before.
+func (s *shape) backup() (copies []store.Store, saved map[string]int) {
+	s.leaves.Wait()
+	s.rest()
+	saved = s.load.progress()
+	for _, i := range s.nodes(isHost) {
+		copies = append(copies, s.disks.of(i).Copy())
+		time.Sleep(30 * time.Millisecond)
+	}
+	return copies, saved
+}
+
+// restore replaces all disks: some have the backup, the others nothing.
+func (s *shape) restore(backup []store.Store) {
+	var into []store.Store
+	for _, i := range s.nodes(anyRole) {
+		s.Kill(i)
+		s.disks.lose(i)
+	}
+	for n, i := range s.nodes(isHost) {
+		if n == 0 || s.rnd.IntN(2) == 0 {
+			s.note("node %d is restored", i)
+			into = append(into, s.disks.of(i))
+		}
+	}
+	if err := durable.Restore(s.T.Context(), into, backup, nil); err != nil {
+		s.T.Fatal(err)
+	}
+	s.cfg.Expect, s.lost = s.Len(), false // those with empty disks may come first
+	s.startAll()
+}
+
+func (s *shape) table() []durable.Row {
+	rows, err := durable.Table(s.Node(s.nodes(anyRole)[0]))
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	return rows
 }
 
 // rest waits until every shard has had its primary and all its copies for a second.
@@ -182,17 +381,13 @@ func (s *shape) rest() {
 }
 
 func (s *shape) unrest() string {
-	rows, err := durable.Table(s.Node(1))
-	if err != nil {
-		return err.Error()
-	}
 	among := func(such func(role) bool, address string) bool {
 		return slices.ContainsFunc(s.nodes(such), func(i int) bool { return s.Address(i) == address })
 	}
-	copies := min(s.replicas, len(s.nodes(isHost)))
-	for _, r := range rows {
+	copies := min(s.cfg.Replicas, len(s.nodes(isHost)))
+	for _, r := range s.table() {
 		others := slices.DeleteFunc(slices.Clone(r.Replicas), func(a string) bool { return !among(isHost, a) })
-		whole := len(others) == copies-1 && (r.Voters == copies || s.lost && r.Voters <= s.replicas)
+		whole := len(others) == copies-1 && (r.Voters == copies || (s.lost || s.cfg.Replicas > 3) && r.Voters <= s.cfg.Replicas)
 		if !among(mayServe, r.Primary) || !whole || r.Filling > 0 || r.To != "" {
 			return fmt.Sprintf("%+v among %+v", r, s.roles)
 		}

@@ -1,0 +1,200 @@
+package durable_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/structpb"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/sharding"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+)
+
+// load is what the entities of TestShapes do, and what they promise:
+//
+//   - A logbook has each line that it has acknowledged, once, and none that was not done. At Async
+//     that holds until the first fault.
+//   - Until then each ask is answered, and each listing has all logbooks once.
+//   - For each line one timer rings, and the reader gets one message, in order.
+//   - What is to run without a message runs in one place.
+type load struct {
+	logbook durable.Kind[*wrapperspb.StringValue]
+	ways    atomic.Pointer[[]*clusterd.Node] // by which to ask
+	harmed  atomic.Bool                      // there was a fault
+
+	mu       sync.Mutex
+	outcomes map[string][]error           // by logbook: of each line
+	runs     map[string][]context.Context // by logbook: of each start
+}
+
+const logbooks = 6
+
+func newLoad(level durable.Level, remember bool) *load {
+	l := &load{outcomes: map[string][]error{}, runs: map[string][]context.Context{}}
+	l.logbook = durable.Kind[*wrapperspb.StringValue]{
+		Name: "logbook", Level: level, SnapshotEvery: 3, Remember: remember, Always: sharding.Numbered(logbooks / 2),
+		New: func(string) durable.Behavior[*wrapperspb.StringValue] { return &logbook{load: l} },
+	}
+	return l
+}
+
+func (l *load) kinds() []durable.AnyKind { return []durable.AnyKind{l.logbook, Reader} }
+
+// logbook is a journal that passes each line on, and notes it again after a "+" when its timer rings.
+type logbook struct {
+	journal
+	load *load
+}
+
+func (e *logbook) Started(c *durable.Context) error {
+	e.load.mu.Lock()
+	defer e.load.mu.Unlock()
+	e.load.runs[c.ID()] = append(e.load.runs[c.ID()], c.Context())
+	return nil
+}
+
+func (e *logbook) Receive(c *durable.Context, m *wrapperspb.StringValue) error {
+	if m.Value != "" && m.Value[0] != '+' {
+		err := errors.Join(
+			c.After(700*time.Millisecond, m.Value, wrapperspb.String("+"+m.Value)),
+			c.Send(Reader.Ref(c.System(), "of "+c.ID()), m))
+		if err != nil {
+			return err
+		}
+	}
+	return e.journal.Receive(c, m)
+}
+
+func (l *load) way(n int) *clusterd.Node {
+	ways := *l.ways.Load()
+	return ways[n%len(ways)]
+}
+
+// start has each logbook written and all listed, again and again until stop.
+func (l *load) start(t *testing.T, rnd *rand.Rand) (stop func()) {
+	var wg sync.WaitGroup
+	var stopped atomic.Bool
+	repeat := func(pause time.Duration, f func(n *clusterd.Node, turn int) error) {
+		rnd := rand.New(rand.NewPCG(rnd.Uint64(), 0))
+		wg.Go(func() {
+			for turn := 0; !stopped.Load(); turn++ {
+				n := l.way(rnd.IntN(100))
+				if err := f(n, turn); err != nil && !l.harmed.Load() && slices.Contains(*l.ways.Load(), n) {
+					t.Errorf("%s by way of %s without a fault: %v", time.Now().Format("04:05.000"), n.System().Address(), err)
+				}
+				time.Sleep(time.Duration(rnd.Int64N(int64(pause))))
+			}
+		})
+	}
+	for _, id := range sharding.Numbered(logbooks) {
+		repeat(300*time.Millisecond, func(n *clusterd.Node, turn int) error {
+			_, err := l.write(t.Context(), n, id, fmt.Sprint(turn))
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			l.outcomes[id] = append(l.outcomes[id], err)
+			return err
+		})
+	}
+	repeat(time.Second, func(n *clusterd.Node, _ int) error { return l.list(t, n) })
+	return func() { stopped.Store(true); wg.Wait() }
+}
+
+func (l *load) write(ctx context.Context, n *clusterd.Node, id, line string) ([]string, error) {
+	text, err := durable.Ask[*wrapperspb.StringValue](ctx, durable.Ref(n, l.logbook, id).With(wrapperspb.String(line)).Within(5*time.Second))
+	return strings.FieldsFunc(text.GetValue(), func(r rune) bool { return r == '.' }), err
+}
+
+// list holds a listing to have each logbook once that has acknowledged a line before.
+func (l *load) list(t *testing.T, n *clusterd.Node) error {
+	seen := map[string]int{}
+	l.mu.Lock()
+	for id, outcomes := range l.outcomes {
+		if slices.Contains(outcomes, nil) && l.logbook.Level != durable.Async {
+			seen[id] = 0
+		}
+	}
+	l.mu.Unlock()
+	for e, err := range durable.Entities(t.Context(), n, l.logbook.Name) {
+		if err != nil {
+			return err
+		}
+		seen[e.ID]++
+	}
+	for id, times := range seen {
+		if times != 1 {
+			t.Errorf("logbook %s is listed %d times", id, times)
+		}
+	}
+	return nil
+}
+
+// progress is how many lines of each logbook have an outcome.
+func (l *load) progress() map[string]int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	count := map[string]int{}
+	for id, outcomes := range l.outcomes {
+		count[id] = len(outcomes)
+	}
+	return count
+}
+
+// check holds the entities to their promises, once the load has stopped. After a restore saved is
+// the progress before the backup.
+func (l *load) check(k *clustertest.Kit, saved map[string]int) {
+	time.Sleep(2 * time.Second)
+	for i, id := range sharding.Numbered(logbooks) {
+		l.mu.Lock()
+		runs := slices.DeleteFunc(slices.Clone(l.runs[id]), func(c context.Context) bool { return c.Err() != nil })
+		l.mu.Unlock()
+		if stands := i < len(l.logbook.Always) || l.logbook.Remember; stands && len(runs) != 1 {
+			k.T.Errorf("logbook %s runs %d times, want once", id, len(runs))
+		}
+		all, err := l.write(k.T.Context(), l.way(i), id, "")
+		if err != nil {
+			k.T.Fatalf("logbook %s: %v", id, err)
+		}
+		lines := slices.DeleteFunc(slices.Clone(all), func(line string) bool { return line[0] == '+' })
+		for n, err := range l.outcomes[id] {
+			line := fmt.Sprint(n)
+			has, rung := times(all, line), times(all, "+"+line)
+			sure := err == nil && (saved == nil || n < saved[id]) && (l.logbook.Level != durable.Async || saved == nil && !l.harmed.Load())
+			if has > 1 || rung != has || has == 0 && sure || has == 1 && errors.Is(err, durable.ErrNotDone) {
+				k.T.Errorf("logbook %s has line %d %d times and its timer %d times, after the outcome %v", id, n, has, rung, err)
+			}
+		}
+		if saved == nil { // after a restore a message may come twice, or never
+			l.checkReader(k, id, lines)
+		}
+	}
+}
+
+func (l *load) checkReader(k *clustertest.Kit, id string, want []string) {
+	var got []string
+	k.Eventually("the reader of "+id+" has everything", func() bool {
+		list, _ := durable.Ask[*structpb.ListValue](k.T.Context(), durable.Ref(l.way(0), Reader, "of "+id).With(wrapperspb.String("")))
+		got = nil
+		for _, v := range list.GetValues() {
+			got = append(got, v.GetStringValue())
+		}
+		return len(got) >= len(want)
+	})
+	if !slices.Equal(got, want) {
+		k.T.Errorf("the reader of %s has got %v, want %v", id, got, want)
+	}
+}
+
+func times(list []string, s string) int {
+	return len(slices.DeleteFunc(slices.Clone(list), func(x string) bool { return x != s }))
+}
