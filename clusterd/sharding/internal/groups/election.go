@@ -125,6 +125,9 @@ func (g *group) mayVote(msg *raftpb.Message) bool {
 // heartbeats, which may still arrive, keep nobody from electing another.
 func (g *group) overdue() {
 	t := g.m.cfg.Timing
+	if len(g.unsent) > 0 { // their pause is over
+		g.m.touch(g)
+	}
 	if h := g.handover; h.to != 0 {
 		g.m.touch(g)
 		if h.until.After(g.m.now) || h.sent {

@@ -306,7 +306,11 @@ func (m *Machine) propose(in Propose) error {
 // append: one message to each follower, however many commands there were. If
 // it refuses, since leadership was lost meanwhile, lose ends the proposals.
 func (g *group) submit() {
-	if len(g.unsent) == 0 || g.m.now.Before(g.change.pause) {
+	if len(g.unsent) == 0 {
+		return
+	}
+	if g.m.now.Before(g.change.pause) {
+		g.postpone(g.change.pause)
 		return
 	}
 	entries := g.unsent

@@ -457,3 +457,27 @@ func TestFarMemberInABusyGroup(t *testing.T) {
 		})
 	}
 }
+
+// TestPauseEndsByItself: the only voter holds commands back for a learner, which then falls silent.
+func TestPauseEndsByItself(t *testing.T) {
+	tr := newTestCluster(t, 2, Config{Shards: 1})
+	tr.create(0, 1)
+	tr.run(time.Second)
+	g, beat := tr.node(1).m.groups[0], tr.node(1).m.cfg.Timing.Beat
+	tr.delay = func(uint64, uint64) time.Duration { return beat / 2 }
+	tr.plan(1, 1, 2)
+	sent := 0
+	for ; len(g.unsent) == 0 && sent < 100; sent++ {
+		tr.run(beat / 5)
+		tr.step(1, Propose{ID: uint64(sent + 1), Level: Quorum, Data: []byte("a=v")})
+		tr.settle()
+	}
+	if len(g.unsent) == 0 {
+		t.Fatal("nothing was held back")
+	}
+	tr.drop = cutOff(2)
+	tr.run(time.Second)
+	if acks := tr.node(1).all.Acks; len(acks) != sent {
+		t.Errorf("%d of %d commands have ended", len(acks), sent)
+	}
+}

@@ -84,7 +84,7 @@ func (g *group) fulfilled() bool {
 
 // busy tells whether the group has to be looked at again with each answer.
 func (g *group) busy() bool {
-	return g.handover.to != 0 || len(g.unsent) > 0 || len(g.untold) > 0 || len(g.outs) > 0 || !g.fulfilled() || g.yields()
+	return g.handover.to != 0 || len(g.untold) > 0 || len(g.outs) > 0 || !g.fulfilled() || g.yields()
 }
 
 // reform takes the next step towards the plan, one replica at a time: add the
