@@ -555,7 +555,7 @@ func TestOrderAcrossIDsOfOneReceiver(t *testing.T) {
 				b.tell(a.pid(first), strings.Repeat("x", 1<<20))
 				b.tell(a.pid(second), "small")
 				b.proto.Root.Stop(x)
-				if <-sizes < <-sizes {
+				if earlier, later := <-sizes, <-sizes; earlier < later {
 					t.Errorf("%d lanes: the message to %s has overtaken that to %s", lanes, second, first)
 				}
 			})
