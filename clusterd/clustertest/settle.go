@@ -60,6 +60,7 @@ func (k *Kit) SettleAmong(nodes ...int) {
 		}
 		return true
 	})
+	time.Sleep(time.Nanosecond) // services on goroutines of their own get that view, too
 }
 
 // Up returns the addresses of the members that node i sees Up and reachable, in
