@@ -109,7 +109,7 @@ func (g *group) nextChange() (raftpb.ConfChangeType, uint64) {
 		if !slices.Contains(w.Members, id) {
 			return raftpb.ConfChangeRemoveNode, id
 		}
-		if g.caughtUp(id) && g.safe(with(g.conf.voters, id)) {
+		if g.caughtUp(id) && g.prepare(with(g.conf.voters, id)) {
 			return raftpb.ConfChangeAddNode, id
 		}
 	}
@@ -117,7 +117,7 @@ func (g *group) nextChange() (raftpb.ConfChangeType, uint64) {
 		return g.learn(minus(missing, g.conf.learners))
 	}
 	for _, id := range minus(g.conf.voters, w.Members) {
-		if id != g.m.cfg.Self && g.safe(minus(g.conf.voters, []uint64{id})) {
+		if id != g.m.cfg.Self && g.prepare(minus(g.conf.voters, []uint64{id})) {
 			return raftpb.ConfChangeRemoveNode, id
 		}
 	}
@@ -155,10 +155,22 @@ func (g *group) caughtUp(id uint64) bool {
 	return mem != nil && mem.match+catchUp >= g.last && mem.match >= g.conf.index
 }
 
-// safe tells whether a change to these voters keeps what is committed on a
-// majority of them, and leaves the group a majority that answers. Members that are
-// far away never have the last of a steady load, so that pauses for them now and then.
-func (g *group) safe(voters []uint64) bool {
+// prepare tells whether the group can change to these voters now: a majority of them answers
+// and has what is committed. Members that are far away never have the last of a steady load, so
+// it pauses new commands for them now and then.
+func (g *group) prepare(voters []uint64) (ready bool) {
+	if !g.mostAnswer(voters) {
+		return false
+	}
+	has, t := g.quorumIndex(voters), g.m.cfg.Timing
+	if has < g.commit && has+catchUp >= g.commit && g.m.now.Sub(g.change.pause) >= t.Patience {
+		g.change.pause = g.m.now.Add(t.Release)
+	}
+	return has >= g.commit
+}
+
+// mostAnswer tells whether a majority of the next voters answers.
+func (g *group) mostAnswer(voters []uint64) bool {
 	answering, trusted := 0, g.wish().Members
 	if len(trusted) < len(voters) && len(voters) < len(g.conf.voters) {
 		trusted = nil // a plan may keep the place of one that is gone: it has a majority only as a whole
@@ -168,14 +180,7 @@ func (g *group) safe(voters []uint64) bool {
 			answering++
 		}
 	}
-	if answering <= len(voters)/2 {
-		return false
-	}
-	has, t := g.quorumIndex(voters), g.m.cfg.Timing
-	if has < g.commit && has+catchUp >= g.commit && g.m.now.Sub(g.change.pause) >= t.Patience {
-		g.change.pause = g.m.now.Add(t.Release)
-	}
-	return has >= g.commit
+	return answering > len(voters)/2
 }
 
 // answers tells whether a member was heard lately. One that is not trusted may have
