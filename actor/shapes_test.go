@@ -20,8 +20,8 @@ import (
 )
 
 var (
-	shapeSeeds = flag.Uint64("shapes", 20, "how many seeds TestShapes plays")
-	shapeFirst = flag.Uint64("shapes.first", 0, "the first seed of TestShapes")
+	shapeSeeds = flag.Uint64("seeds", 20, "how many seeds TestShapes plays")
+	shapeFirst = flag.Uint64("first", 0, "the first seed of TestShapes")
 )
 
 // TestShapes draws mailboxes, dispatchers, middleware, supervisors and routers at random, and

@@ -34,7 +34,7 @@ var (
 // Of each four seeds one is plain, one compresses, one has TLS and one both; every
 // other one runs actors on a pool.
 //
-//	go test -race ./remote -run TestChaos -rounds 2000 -from 1
+//	go test -race ./remote -run TestChaos -rounds 2000
 //	go test ./remote -run TestChaos -seed 17 -count 20
 //
 // A seed repeats what is drawn, not which goroutine goes first: so some counts.
@@ -45,7 +45,7 @@ func TestChaos(t *testing.T) {
 		chaosRound(t, *seed)
 		return
 	}
-	for s := *start; s < *start+uint64(*rounds); s++ {
+	for s := *first; s < *first+uint64(*rounds); s++ {
 		if chaosRound(t, s); t.Failed() {
 			t.Fatalf("repeat with -seed %d", s)
 		}

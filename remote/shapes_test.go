@@ -21,15 +21,15 @@ import (
 	"github.com/pando-go/pando/remote/memnet"
 )
 
-var shapes = flag.Uint64("shapes", 2, "how many seeds TestShapes runs")
+var shapes = flag.Uint64("seeds", 2, "how many seeds TestShapes runs")
 
 // TestShapes has two nodes and a client, each with a Config drawn from a seed, tell, ask, spawn
 // and watch while links are cut, reset and slowed, and while one of them is followed by another
 // process or a successor. It checks the promises of the package, and that all comes to rest.
 //
-//	go test ./remote -v -run TestShapes -shapes 500 -from 1
+//	go test ./remote -v -run TestShapes -seeds 500
 func TestShapes(t *testing.T) {
-	for s := *start; s < *start+*shapes; s++ {
+	for s := *first; s < *first+*shapes; s++ {
 		t.Run(fmt.Sprint(s), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				w := &shapeWorld{t: t, net: memnet.New(), r: rand.New(rand.NewPCG(s, 5)), letters: map[string]*shapeLetter{}, last: map[string]int{}}

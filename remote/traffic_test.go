@@ -28,7 +28,7 @@ import (
 
 var (
 	inputs = flag.Int("inputs", 2000, "how many mutated sessions TestMutatedTraffic feeds to a node")
-	start  = flag.Uint64("from", 1, "the seed of the first of them")
+	first  = flag.Uint64("first", 1, "the first seed of TestMutatedTraffic, TestChaos and TestShapes")
 	update = flag.Bool("update", false, "record the sessions of testdata anew")
 )
 
@@ -413,7 +413,7 @@ func TestMutatedTraffic(t *testing.T) {
 		}
 		before := heapInUse()
 		for i := range uint64(*inputs) {
-			m := mutant{rand.New(rand.NewPCG(*start+i, 0))}
+			m := mutant{rand.New(rand.NewPCG(*first+i, 0))}
 			if m.IntN(8) > 0 {
 				v.hear(m.session(all, i+10))
 			} else {

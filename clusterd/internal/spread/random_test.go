@@ -6,8 +6,8 @@ import (
 )
 
 var (
-	fromFlag = flag.Uint64("from", 1, "the first seed of TestRandom")
-	runsFlag = flag.Uint64("runs", 30, "how many seeds TestRandom tries")
+	firstFlag = flag.Uint64("first", 1, "the first seed of TestRandom")
+	seedsFlag = flag.Uint64("seeds", 30, "how many seeds TestRandom tries")
 )
 
 // TestRandom plays clusters of two to seven nodes for a minute and a half each: writes of
@@ -15,7 +15,7 @@ var (
 // wrong by a year, a node that gets answers and gives none. Whatever was deleted stays away, no
 // count is lost untold, and soon after the last fault all nodes are equal, without tombstones.
 func TestRandom(t *testing.T) {
-	for seed := *fromFlag; seed < *fromFlag+*runsFlag; seed++ {
+	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		if err := story(seed, rules{}); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
 		}

@@ -77,7 +77,7 @@ func TestRules(t *testing.T) {
 
 func find(t *testing.T, off rules) {
 	found := 0
-	for seed := *fromFlag; seed < *fromFlag+*findFlag && found < 2; seed++ {
+	for seed := *firstFlag; seed < *firstFlag+*findFlag && found < 2; seed++ {
 		if err := random(seed)(off); err != nil {
 			found++
 			t.Logf("seed %d: %.300v", seed, err)

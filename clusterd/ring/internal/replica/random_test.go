@@ -6,8 +6,8 @@ import (
 )
 
 var (
-	fromFlag = flag.Uint64("from", 1, "the first seed of TestRandom")
-	runsFlag = flag.Uint64("runs", 20, "how many seeds TestRandom tries")
+	firstFlag = flag.Uint64("first", 1, "the first seed of TestRandom")
+	seedsFlag = flag.Uint64("seeds", 20, "how many seeds TestRandom tries")
 )
 
 // TestRandom plays rings of three to eight stores for forty seconds each: users at all levels,
@@ -15,7 +15,7 @@ var (
 // wrong by an hour and change. Reads at Quorum are never stale, no conditional write is lost, and
 // soon after the last fault all copies are equal, without tombstones.
 func TestRandom(t *testing.T) {
-	for seed := *fromFlag; seed < *fromFlag+*runsFlag; seed++ {
+	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		if err := story(seed, rules{}); err != nil {
 			t.Errorf("seed %d: %.1500v", seed, err)
 		}

@@ -16,14 +16,14 @@ import (
 
 var (
 	seedFlag    = flag.Uint64("seed", 0, "the one seed that TestRandom runs")
-	runsFlag    = flag.Int("runs", 12, "how many seeds TestRandom runs")
-	fromFlag    = flag.Uint64("from", 1, "the first of these seeds")
+	seedsFlag   = flag.Int("seeds", 12, "how many seeds TestRandom runs")
+	firstFlag   = flag.Uint64("first", 1, "the first of these seeds")
 	oldFlag     = flag.Bool("rewinds", false, "disks go back in each story, not in three of ten")
 	standbyFlag = flag.Bool("standbys", false, "standbys are in each run, not in some")
 	harshFlag   = flag.Bool("harsh", false, "busy shells, sudden crashes and replays are in each run, not in some")
 )
 
-// TestRandom runs clusters under random faults; -seed=N repeats one, -runs=N
+// TestRandom runs clusters under random faults; -seed=N repeats one, -seeds=N
 // runs many.
 func TestRandom(t *testing.T) {
 	race.SkipPure(t)
@@ -56,12 +56,12 @@ func TestRandom(t *testing.T) {
 			}
 		})
 	}
-	for i := range *runsFlag {
-		seeds <- *fromFlag + uint64(i)
+	for i := range *seedsFlag {
+		seeds <- *firstFlag + uint64(i)
 	}
 	close(seeds)
 	wg.Wait()
-	t.Logf("%d runs, %d failed: %+v", *runsFlag, failed, sum)
+	t.Logf("%d runs, %d failed: %+v", *seedsFlag, failed, sum)
 }
 
 // TestFixedSeeds keeps the seeds of faults that were found and fixed: an own

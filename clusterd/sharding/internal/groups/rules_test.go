@@ -48,7 +48,7 @@ func TestRules(t *testing.T) {
 
 func find(t *testing.T, off rules) {
 	found := 0
-	for seed := *fromFlag; seed < *fromFlag+uint64(*findFlag) && found < 3; seed++ {
+	for seed := *firstFlag; seed < *firstFlag+uint64(*findFlag) && found < 3; seed++ {
 		if w := randomRun(seed, off); w.err != nil {
 			found++
 			t.Logf("seed %d: %v", seed, w.err)
