@@ -22,12 +22,14 @@ func (n *Node) Leave(ctx context.Context) error {
 	n.inbox.Put(leave{}, 0)
 	select {
 	case <-n.done:
-		return nil
 	case <-ctx.Done():
-		n.stop()
-		<-n.done
-		return fmt.Errorf("clusterd: leave: %w%s", context.Cause(ctx), n.heldUp())
 	}
+	if isClosed(n.done) { // of both, select takes any
+		return nil
+	}
+	n.stop()
+	<-n.done
+	return fmt.Errorf("clusterd: leave: %w%s", context.Cause(ctx), n.heldUp())
 }
 
 // heldUp says which services had not handed over when a leave was cut short. To be called
