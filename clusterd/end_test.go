@@ -2,7 +2,9 @@ package clusterd
 
 import (
 	"context"
+	"errors"
 	"testing"
+	"time"
 )
 
 // TestLeaveAfterTheEnd: a deferred Leave often has a context that has ended by then.
@@ -18,6 +20,42 @@ func TestLeaveAfterTheEnd(t *testing.T) {
 			if err := n.Leave(ended); err != nil {
 				t.Fatalf("Leave() = %v, want nil", err)
 			}
+		}
+	})
+}
+
+// TestCommandInTheLastPhase: no loop is left to take it, and the task does not wait for one.
+func TestCommandInTheLastPhase(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		n := c.startAll("a:1", "b:1")[1]
+		answer := make(chan error, 1)
+		n.OnLeave(AfterLeave, "command", func(ctx context.Context) error {
+			answer <- n.Down(ctx, "a:1")
+			return nil
+		})
+		began := time.Now()
+		if err := n.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if err, took := <-answer, time.Since(began); !errors.Is(err, ErrStopped) || took > time.Second {
+			t.Errorf("Down() = %v after %v, want ErrStopped at once", err, took)
+		}
+	})
+}
+
+// TestCommandAfterAFailedStart: what a service has started does not wait for a loop that never runs.
+func TestCommandAfterAFailedStart(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		var n *Node
+		cfg := c.config("a:1")
+		cfg.Services = []Service{installer(func(node *Node) error { n = node; return errFailing })}
+		if _, err := Start(t.Context(), cfg); err == nil {
+			t.Fatal("Start() = nil, want the service's error")
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if a, b := n.Describe(ctx, Description{}), n.Alive(ctx); a != ErrStopped || b != ErrStopped {
+			t.Errorf("got %v and %v, want ErrStopped", a, b)
 		}
 	})
 }

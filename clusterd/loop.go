@@ -420,18 +420,13 @@ func (n *Node) lastPhases() {
 
 // finish stops everything that Start began, in the reverse order.
 func (n *Node) finish() {
-	close(n.looped)
+	n.closeInbox()
 	n.dropFence() // nothing hosted begins any more
 	n.background.Wait()
 	n.lastPhases()
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
 	n.leaseWorker.stop(ctx)
-	for _, item := range n.inbox.Close() {
-		if c, ok := item.(command); ok {
-			c.done <- ErrStopped
-		}
-	}
 	for _, a := range n.attached {
 		a.service.Stop(ctx)
 	}
@@ -439,6 +434,16 @@ func (n *Node) finish() {
 		n.log.Warn("connections did not close in time", "error", err)
 	}
 	n.end(ctx)
+}
+
+// closeInbox refuses what waits for the loop, and all that comes later.
+func (n *Node) closeInbox() {
+	close(n.looped)
+	for _, item := range n.inbox.Close() {
+		if c, ok := item.(command); ok {
+			c.done <- ErrStopped
+		}
+	}
 }
 
 // end stops the actors and releases whoever waits for the node. A Start that fails

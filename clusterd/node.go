@@ -230,6 +230,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 	if err := n.assemble(ln); err != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 		defer cancel()
+		n.closeInbox()
 		n.end(ctx)
 		return nil, err
 	}
