@@ -3,6 +3,7 @@ package clusterd
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 )
@@ -56,6 +57,34 @@ func TestCommandAfterAFailedStart(t *testing.T) {
 		defer cancel()
 		if a, b := n.Describe(ctx, Description{}), n.Alive(ctx); a != ErrStopped || b != ErrStopped {
 			t.Errorf("got %v and %v, want ErrStopped", a, b)
+		}
+	})
+}
+
+// TestNotReadyOnceRemoved: whoever hears of the removal does not find the node Up.
+func TestNotReadyOnceRemoved(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		other := c.startAll("a:1", "b:1")[0]
+		cfg := c.config("c:1")
+		cfg.StopWhenRemoved = true
+		n := c.start(cfg)
+		c.ready(n)
+		n.OnLeave(AfterLeave, "slow", func(context.Context) error { time.Sleep(time.Second); return nil })
+		for e := range n.Events(t.Context()) {
+			switch e.(type) {
+			case Snapshot:
+				if err := other.Down(t.Context(), "c:1"); err != nil {
+					t.Fatal(err)
+				}
+			case SelfRemoved:
+				time.Sleep(time.Second / 2)
+				if err := n.Healthy(); err == nil || !strings.Contains(err.Error(), "about to end") {
+					t.Errorf("Healthy() = %v, want it to tell of the end", err)
+				}
+				if err := n.Ready(t.Context()); !errors.Is(err, ErrRemoved) {
+					t.Errorf("Ready() = %v, want ErrRemoved", err)
+				}
+			}
 		}
 	})
 }

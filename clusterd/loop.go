@@ -267,6 +267,8 @@ func (n *Node) precede(now time.Time, e engine.Event) {
 		}
 	case engine.ViewActive:
 		n.viewActive(now, e)
+	case engine.SelfRemoved:
+		n.lower()
 	}
 }
 

@@ -360,7 +360,10 @@ func (n *Node) Ready(ctx context.Context) error {
 // whyNotUp tells who refuses this node, or for what it waits; cause is why nobody waits
 // for it any longer, or nil.
 func (n *Node) whyNotUp(cause error) error {
-	if n.rejoining.Load() {
+	switch {
+	case isClosed(n.looped):
+		return &WaitingError{For: "this node is out of its cluster, and is about to end", Cause: cause}
+	case n.rejoining.Load():
 		return &WaitingError{For: "this node was removed from its cluster, and is about to join again", Cause: cause}
 	}
 	if why := n.admitted(); why != "" {

@@ -38,7 +38,7 @@ func (n *Node) rejoin() bool {
 	defer cancel()
 	n.rejoining.Store(true)
 	defer n.rejoining.Store(false)
-	n.lower()
+	n.asked = false
 	n.dropFence()
 	err := n.dropHosted(ctx)
 	if err == nil {
@@ -84,7 +84,7 @@ func (n *Node) lower() {
 	if time.Since(n.upSince) >= lasting {
 		n.retries = 0
 	}
-	n.upSince, n.asked = time.Time{}, false
+	n.upSince = time.Time{}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.up = make(chan struct{})
