@@ -88,3 +88,39 @@ func TestNotReadyOnceRemoved(t *testing.T) {
 		}
 	})
 }
+
+// stopper is a service that takes its time to stop, as one that closes a store does.
+type stopper struct {
+	probe
+	name    string
+	takes   time.Duration
+	stopped bool // in time; to be read once the node has ended
+}
+
+func (s *stopper) Install(n *Node) error { s.node = n; return n.Attach(s.name, s) }
+func (s *stopper) Leaving()              { s.node.Drained(s.name) }
+func (s *stopper) Stop(ctx context.Context) {
+	select {
+	case <-time.After(s.takes):
+		s.stopped = true
+	case <-ctx.Done():
+	}
+}
+
+// TestServiceStopsAfterOneThatHangs: an entity that does not return leaves no store open.
+func TestServiceStopsAfterOneThatHangs(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		store := &stopper{name: "store", takes: 100 * time.Millisecond}
+		cfg := c.config("a:1")
+		cfg.Services = []Service{&stopper{name: "entities", takes: time.Hour}, store}
+		n := c.start(cfg)
+		c.ready(n)
+		began := time.Now()
+		if err := n.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if took := time.Since(began); !store.stopped || took > stopTimeout+time.Second/2 {
+			t.Errorf("stopped in time: %v, after %v; want true, soon after %v", store.stopped, took, stopTimeout)
+		}
+	})
+}

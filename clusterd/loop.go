@@ -21,6 +21,9 @@ import (
 // stop when the node ends.
 const stopTimeout = 5 * time.Second
 
+// stopLeast is what a service gets to close its store, though one before it has used that time up.
+const stopLeast = time.Second
+
 // loop owns the core and the services. It ends when the node is removed, has
 // left, or is told to halt.
 func (n *Node) loop() {
@@ -426,11 +429,14 @@ func (n *Node) finish() {
 	n.dropFence() // nothing hosted begins any more
 	n.background.Wait()
 	n.lastPhases()
-	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	end := time.Now().Add(stopTimeout)
+	ctx, cancel := context.WithDeadline(context.Background(), end)
 	defer cancel()
 	n.leaseWorker.stop(ctx)
 	for _, a := range n.attached {
-		a.service.Stop(ctx)
+		own, cancel := context.WithTimeout(context.Background(), max(time.Until(end), stopLeast))
+		a.service.Stop(own)
+		cancel()
 	}
 	if err := n.life.Load().remote.Close(ctx); err != nil {
 		n.log.Warn("connections did not close in time", "error", err)
