@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/lease"
 )
 
 // TestLeaveAfterTheEnd: a deferred Leave often has a context that has ended by then.
@@ -121,6 +124,48 @@ func TestServiceStopsAfterOneThatHangs(t *testing.T) {
 		}
 		if took := time.Since(began); !store.stopped || took > stopTimeout+time.Second/2 {
 			t.Errorf("stopped in time: %v, after %v; want true, soon after %v", store.stopped, took, stopTimeout)
+		}
+	})
+}
+
+// hungStore grants the lease, but for a release it does not return before gate is closed, whatever
+// its context does: so it is with a file on a disk that hangs.
+type hungStore struct {
+	gate  chan struct{}
+	asked atomic.Bool
+}
+
+func (s *hungStore) Acquire(context.Context, string, time.Duration) (lease.Grant, error) {
+	return lease.Grant{Number: 1}, nil
+}
+
+func (s *hungStore) Renew(_ context.Context, _ string, _ time.Duration, note string) (lease.Grant, error) {
+	return lease.Grant{Number: 1, Note: note}, nil
+}
+
+func (s *hungStore) Release(context.Context, string) error {
+	s.asked.Store(true)
+	<-s.gate
+	return nil
+}
+
+// TestEndWithALeaseStoreThatHangs: the node ends in time, and its services have all of that time.
+func TestEndWithALeaseStoreThatHangs(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		store, service := &hungStore{gate: make(chan struct{})}, &stopper{name: "slow", takes: stopTimeout / 2}
+		defer close(store.gate)
+		cfg := c.config("a:1")
+		cfg.Downing, cfg.Services = lease.Majority{Store: store}, []Service{service}
+		n := c.start(cfg)
+		c.ready(n)
+		c.eventually("the lease", n.MayAct)
+		go n.Close()
+		time.Sleep(stopTimeout + time.Second)
+		if !store.asked.Load() || !isClosed(n.Done()) {
+			t.Fatalf("released: %v, ended: %v; want both", store.asked.Load(), isClosed(n.Done()))
+		}
+		if !service.stopped {
+			t.Error("the service had no time to stop")
 		}
 	})
 }

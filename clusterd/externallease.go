@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync"
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/core"
@@ -24,8 +23,8 @@ type leaseWorker struct {
 	log     *slog.Logger
 	claims  chan engine.Claim
 	cancel  context.CancelFunc
-	done    sync.WaitGroup
-	trouble string // owned by the goroutine: what was last logged
+	done    chan struct{} // closed when the goroutine has ended
+	trouble string        // owned by the goroutine: what was last logged
 }
 
 // claimAnswer is what came of a claim.
@@ -37,12 +36,13 @@ type claimAnswer struct {
 // newLeaseWorker starts a worker; stop ends it.
 func newLeaseWorker(store lease.Store, log *slog.Logger, answer func(claimAnswer)) *leaseWorker {
 	ctx, cancel := context.WithCancel(context.Background())
-	w := &leaseWorker{store: store, answer: answer, log: log, claims: make(chan engine.Claim, claimLimit), cancel: cancel}
-	w.done.Go(func() {
+	w := &leaseWorker{store: store, answer: answer, log: log, claims: make(chan engine.Claim, claimLimit), cancel: cancel, done: make(chan struct{})}
+	go func() {
+		defer close(w.done)
 		for claim := range w.claims {
 			w.carryOut(ctx, claim)
 		}
-	})
+	}()
 	return w
 }
 
@@ -58,14 +58,17 @@ func (w *leaseWorker) put(claim engine.Claim) {
 	}
 }
 
-// stop waits until what was put has been carried out, as far as ctx allows.
+// stop waits until what was put has been carried out, as far as ctx allows: a store
+// that does not heed its own context is left behind.
 func (w *leaseWorker) stop(ctx context.Context) {
 	if w == nil {
 		return
 	}
 	close(w.claims)
-	defer context.AfterFunc(ctx, w.cancel)()
-	w.done.Wait()
+	select {
+	case <-w.done:
+	case <-ctx.Done():
+	}
 	w.cancel()
 }
 

@@ -432,7 +432,6 @@ func (n *Node) finish() {
 	end := time.Now().Add(stopTimeout)
 	ctx, cancel := context.WithDeadline(context.Background(), end)
 	defer cancel()
-	n.leaseWorker.stop(ctx)
 	for _, a := range n.attached {
 		own, cancel := context.WithTimeout(context.Background(), max(time.Until(end), stopLeast))
 		a.service.Stop(own)
@@ -461,6 +460,7 @@ func (n *Node) end(ctx context.Context) {
 		n.log.Warn("actors did not stop in time", "error", err)
 	}
 	n.stopDiscovery(ctx)
+	n.leaseWorker.stop(ctx) // last: it has worked meanwhile, and its store may take all the time
 	n.hub.end()
 	close(n.done)
 }
