@@ -27,6 +27,8 @@ import (
 // what was refused.
 var ErrNoGateway = errors.New("client: no node answers")
 
+var errClosed = fmt.Errorf("client: closed: %w", actor.ErrStopped)
+
 // Config describes a [Client].
 type Config struct {
 	// Name is that of the cluster. Required.

@@ -754,3 +754,19 @@ func TestSuccessorByAParsedRef(t *testing.T) {
 		}
 	})
 }
+
+// TestSubscribeAfterClose: a client that has ended confirms nothing, also what its gateway once had.
+func TestSubscribeAfterClose(t *testing.T) {
+	clustertest.Run(t, 2, nodes, func(k *clustertest.Kit) {
+		c := connect(k, "", 1)
+		reader, err := actor.Spawn(c.System(), "", func() actor.Behavior[text] { return echo.New("") })
+		must(k, err)
+		must(k, client.Subscribe(k.T.Context(), c, news, reader))
+		must(k, c.Close())
+		for range 50 {
+			if err := client.Subscribe(k.T.Context(), c, news, reader); !errors.Is(err, actor.ErrStopped) {
+				k.T.Fatalf("Subscribe() = %v, want actor.ErrStopped", err)
+			}
+		}
+	})
+}

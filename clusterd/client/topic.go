@@ -29,6 +29,11 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 	if who.PID().GetAddress() != c.sys.Address() {
 		return fmt.Errorf("client: %w: %s", pubsub.ErrNotLocal, who)
 	}
+	select {
+	case <-c.ended: // what the gateway once had would count as confirmed
+		return errClosed
+	default:
+	}
 	process := inbox.Of(c.sys.Proto(), who.PID())
 	told := c.subs.add(s, process)
 	c.guard.Tell(subscriber{who.PID(), process})
@@ -76,7 +81,7 @@ func (c *Client) wait(ctx context.Context, told <-chan error) error {
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	case <-c.ended:
-		return fmt.Errorf("client: closed: %w", actor.ErrStopped)
+		return errClosed
 	}
 }
 
