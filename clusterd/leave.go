@@ -17,6 +17,9 @@ import (
 // before all was handed over. When ctx ends first, the node stops at once, the
 // others find it gone, and Leave returns ctx's error. Calling it again, or after
 // the node has ended, is harmless.
+//
+// It waits for the handlers of this node's actors and entities, so these call it in a
+// goroutine of its own: else the entity is not handed over, and the end takes until a timeout.
 func (n *Node) Leave(ctx context.Context) error {
 	n.partOnce.Do(func() { close(n.parting) }) // first: whoever asks in a phase of leaving hears it
 	n.inbox.Put(leave{}, 0)
@@ -71,6 +74,7 @@ func (n *Node) endWithin(d time.Duration) {
 //
 // The request cannot be taken back. Without a quorum it is kept, and carried out
 // whenever there is one again, even if the member is back by then and ctx has ended.
+// It is lost if the others remove this node meanwhile, as a majority beyond a cut does.
 // [Node.MayAct] tells whether there is a quorum now.
 //
 // Errors: ErrNotMember before this node is a member, ErrStopped, one that names an
@@ -86,6 +90,7 @@ func (n *Node) Down(ctx context.Context, address string) error {
 //
 // The request cannot be taken back. Without a quorum it is kept, and stops the cluster
 // whenever there is one again, also by [Node.Recover], and even if ctx has ended by then.
+// It is lost if the others remove this node meanwhile, as a majority beyond a cut does.
 // [Node.MayAct] tells whether there is a quorum now; [Node.Close] ends this node without one.
 //
 // Errors: ErrNotMember, ErrStopped, and ctx's, after which the request stands all the same.
