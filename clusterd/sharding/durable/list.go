@@ -125,6 +125,8 @@ func (r *reader) next(ctx context.Context) (*durablepb.Page, error) {
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
+		case <-r.s.shell.quit:
+			return nil, ErrStopped
 		case <-time.After(pageRetry):
 		}
 	}

@@ -204,7 +204,7 @@ func (sh *shell) transfer(ctx context.Context, shard int, to string) error {
 			}
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-sh.ended:
+		case <-sh.quit:
 			return ErrStopped
 		}
 		if err := sh.await(ctx, shard, to); err != nil {
@@ -228,7 +228,7 @@ func (sh *shell) await(ctx context.Context, shard int, to string) error {
 			}
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-sh.ended:
+		case <-sh.quit:
 			return ErrStopped
 		}
 	}
