@@ -208,6 +208,37 @@ func (c *core) postSystem(msg any) {
 	}
 }
 
+// discardVoid takes out of the mailbox what the timers, work and asks of earlier behaviors have
+// left there: an actor that cannot start never comes to it, and each try would add more. It
+// returns how much there is of the present behavior.
+func (c *core) discardVoid() (own int) {
+	b, ok := any(&c.box).(discarder)
+	if c.other != nil {
+		b, ok = c.other.Mailbox.(discarder)
+	}
+	if ok {
+		b.Discard(func(msg any) bool {
+			var gen uint32
+			switch m := msg.(type) {
+			case *signal:
+				gen = m.gen
+			case *asking:
+				gen = m.gen
+			default:
+				return false
+			}
+			if gen == c.gen {
+				own++
+			}
+			return gen != c.gen
+		})
+	}
+	return own
+}
+
+// discarder is a [mailbox.Box], or a mailbox around one.
+type discarder interface{ Discard(void func(any) bool) }
+
 // closeBox ends the mailbox; what is in it becomes dead letters.
 func (c *core) closeBox() {
 	if c.other == nil {

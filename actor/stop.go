@@ -89,14 +89,15 @@ func (c *core) addTicket(t *ticket) {
 
 // stopIsDue tells an actor that cannot start, and so never comes to the order to stop,
 // that it need not try again: it has no other mail, or a Stop has given up waiting.
-func (c *core) stopIsDue() bool {
+// own is how many of the queued messages come from the behavior's timers, work and asks.
+func (c *core) stopIsDue(own int) bool {
 	orders := 0
 	for t := c.waiting; t != nil; t = t.next {
 		if orders++; t.ctx.Err() != nil {
 			return true
 		}
 	}
-	return orders > 0 && !c.kept.holds() && c.queue().UserMessageCount() <= orders
+	return orders > 0 && !c.kept.holds() && c.queue().UserMessageCount() <= orders+own
 }
 
 // endIdle stops an actor that has nothing to do, on the caller's goroutine: two

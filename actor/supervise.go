@@ -164,8 +164,10 @@ func (c *core) fail(err error, reason, msg any) {
 	x := c.extra()
 	c.failed, x.cause = true, err
 	c.postSystem(suspendMessage)
-	if (!c.up || c.sup.starts) && c.stopIsDue() {
-		c.postSystem(stopMessage)
+	if !c.up || c.sup.starts {
+		if own := c.discardVoid(); c.stopIsDue(own) {
+			c.postSystem(stopMessage)
+		}
 	}
 	c.escalate(x, f, reason, msg)
 }

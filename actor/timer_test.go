@@ -1,6 +1,7 @@
 package actor_test
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -129,5 +130,58 @@ func TestTimerRank(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// What a behavior has begun before its start failed is no mail: it neither fills the mailbox
+// nor holds up a Stop.
+func TestFailedStartsLeaveNothingInTheMailbox(t *testing.T) {
+	begins := map[string]func(*actor.Context[any]){
+		"Every": func(c *actor.Context[any]) { c.Every(time.Second, "tick") },
+		"Idle":  func(c *actor.Context[any]) { c.Idle(time.Second, "idle") },
+		"Go": func(c *actor.Context[any]) {
+			actor.Go(c, func(context.Context) (int, error) { return 0, nil }, func(int, error) any { return "done" })
+		},
+		"AskThen": func(c *actor.Context[any]) {
+			nobody := actor.RefOf[any](c.System(), c.System().Proto().NewLocalPID("nobody"))
+			actor.AskThen(c, nobody.With("hello"), time.Second, func(int, error) any { return "answer" })
+		},
+	}
+	boxes := map[string][]actor.SpawnOption{
+		"unbounded": nil,
+		"bounded":   {actor.WithMailbox(mailbox.Bounded(4, mailbox.Fail))},
+		"ordered":   {actor.WithMailbox(mailbox.ControlAware(nil))},
+	}
+	for name, begin := range begins {
+		for kind, box := range boxes {
+			failing := func(t *testing.T, d *diary, until time.Time) actor.Ref[any] {
+				ref := spawnB(t, newSystem(t, actor.Config{}), "", func() actor.Behavior[any] {
+					return &chronicler{d: d, start: func(c *actor.Context[any]) error {
+						if time.Now().After(until) {
+							return nil
+						}
+						begin(c)
+						time.Sleep(2 * time.Second)
+						return errBoom
+					}}
+				}, box...)
+				time.Sleep(time.Minute)
+				return ref
+			}
+			t.Run(name+"/"+kind+"/stop", func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					ref := failing(t, &diary{}, time.Now().Add(time.Hour))
+					wantErr(t, actor.Stop(soon(t), ref), nil)
+				})
+			})
+			t.Run(name+"/"+kind+"/ask", func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					ref := failing(t, &diary{}, time.Now().Add(90*time.Second))
+					if _, err := actor.Ask[int](t.Context(), ref.With(1).Within(time.Minute)); err != nil {
+						t.Error(err)
+					}
+				})
+			})
+		}
 	}
 }

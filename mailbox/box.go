@@ -9,8 +9,8 @@ import (
 
 // Box is a mailbox of any kind, to be had from a [Producer] or embedded in an
 // actor by value. The zero Box is an unbounded one; call Init before anything else.
-// It must not be copied once in use. Every method but Init, Start and Close may be
-// called from any goroutine.
+// It must not be copied once in use. Every method but Init, Start, Close and Discard
+// may be called from any goroutine.
 //
 // Its lock covers "is it scheduled?" as well as the queues. Whoever adds the first
 // message sees that nobody runs it, and whoever runs it sees that nothing is left,
@@ -166,6 +166,34 @@ func (b *Box) Close(each func(msg any)) {
 		b.drain(&spared, each)
 	}
 	b.drain(&rest, each)
+}
+
+// Discard takes out the waiting user messages for which void is true, and tells nobody. Their
+// room goes to whoever waits for it. It passes over those that an order has ranked already.
+// Only the actor itself may call it, while it handles a message. void is called under the
+// mailbox's lock: it must only look at the message.
+func (b *Box) Discard(void func(msg any) bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	rest, l := b.user, b.wiring.limit
+	b.user = fifo{}
+	sift := func(msg any) {
+		if !void(msg) {
+			b.user.push(b.wiring.chunks, msg)
+		}
+	}
+	for b.out != nil {
+		sift(b.popOut())
+	}
+	for ; l != nil && l.spared.n > 0; rest.n-- {
+		sift(l.spared.pop(b.wiring.chunks))
+	}
+	for rest.n > 0 {
+		sift(rest.pop(b.wiring.chunks))
+	}
+	if l != nil {
+		b.admitWaiters(l)
+	}
 }
 
 // Acquire makes the caller the mailbox's runner in place of the dispatcher, if

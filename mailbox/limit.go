@@ -208,12 +208,17 @@ func (b *Box) takeOne() any {
 		return l.spared.pop(b.wiring.chunks)
 	}
 	msg := b.user.pop(b.wiring.chunks)
+	b.admitWaiters(l)
+	return msg
+}
+
+// admitWaiters gives the room that there is to those who waited longest. It is called under mu.
+func (b *Box) admitWaiters(l *limit) {
 	for l.waiters.Len() > 0 && b.user.n < l.most {
 		w := l.waiters.Remove(l.waiters.Front()).(*waiter)
 		b.user.push(b.wiring.chunks, w.msg)
 		w.done <- nil
 	}
-	return msg
 }
 
 // enter notes which goroutine runs the mailbox, if anybody is ever to ask.

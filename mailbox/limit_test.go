@@ -343,3 +343,71 @@ func ExampleBounded() {
 	// got 1
 	// got 2
 }
+
+func odd(msg any) bool {
+	n, ok := msg.(int)
+	return ok && n%2 == 1
+}
+
+// Discard keeps the order of the rest, whether the runner has taken it or it came since.
+func TestDiscard(t *testing.T) {
+	for _, kind := range []string{"unbounded", "drop oldest", "back-pressure"} {
+		t.Run(kind, func(t *testing.T) {
+			b, s, d := start(t, kinds[kind]())
+			post := func(from, to int) {
+				for i := from; i < to; i++ {
+					b.PostUserMessage(i)
+				}
+			}
+			s.onUser = func(msg any) {
+				if msg == 2 {
+					post(300, 600)
+					if b.Discard(odd); b.UserMessageCount() != 298 {
+						t.Errorf("%d messages wait, want 298", b.UserMessageCount())
+					}
+				}
+			}
+			post(0, 300)
+			d.runAll()
+			want := []string{"0", "1"}
+			for i := 2; i < 600; i += 2 {
+				want = append(want, strconv.Itoa(i))
+			}
+			wantGot(t, s, want...)
+			wantRefused(t, s)
+		})
+	}
+}
+
+func TestDiscardMakesRoom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, s, d := start(t, Bounded(2, BackPressure))
+		s.onSystem = func(any) { b.Discard(odd) }
+		b.PostSystemMessage(&pa.SuspendMailbox{})
+		b.PostUserMessage(1)
+		b.PostUserMessage(2)
+		sent := make(chan error)
+		go func() { sent <- b.PostWait(t.Context(), 4) }()
+		synctest.Wait()
+		b.PostSystemMessage("discard")
+		d.runAll()
+		if err := <-sent; err != nil {
+			t.Error(err)
+		}
+		b.PostSystemMessage(&pa.ResumeMailbox{})
+		d.runAll()
+		wantGot(t, s, "system discard", "2", "4")
+	})
+}
+
+func TestDiscardKeepsWhatWasSpared(t *testing.T) {
+	b, s, d := start(t, Bounded(3, DropOldest))
+	s.onSystem = func(any) { b.Discard(odd) }
+	pill := &pa.PoisonPill{}
+	for _, msg := range []any{pill, 0, 1, 2} {
+		b.PostUserMessage(msg)
+	}
+	b.PostSystemMessage("discard")
+	d.runAll()
+	wantGot(t, s, "system discard", text(pill), "2")
+}
