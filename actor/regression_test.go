@@ -146,6 +146,30 @@ func TestStopWaitsForLastWords(t *testing.T) {
 	})
 }
 
+// partner stops another actor, which it knows by name, when it stops itself.
+type partner struct {
+	t     *testing.T
+	other string
+}
+
+func (*partner) Receive(*actor.Context[int], int) error { return nil }
+
+func (p *partner) Stopped(c *actor.Context[int], _ error) {
+	other := actor.RefOf[int](c.System(), c.System().Proto().NewLocalPID(p.other))
+	wantErr(p.t, actor.Stop(soon(p.t), other), nil)
+}
+
+// TestActorsStopEachOtherByName: a name is free once Stopped begins, so a Stop by that name does
+// not wait for it. Else these two would wait for each other.
+func TestActorsStopEachOtherByName(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := newSystem(t, actor.Config{})
+		a := spawnB(t, sys, "a", func() actor.Behavior[int] { return &partner{t, "b"} })
+		spawnB(t, sys, "b", func() actor.Behavior[int] { return &partner{t, "a"} })
+		wantErr(t, actor.Stop(t.Context(), a), nil)
+	})
+}
+
 // TestStopWaitsForLastWordsBehindSpawnMiddleware, which gives the parent a PID only.
 func TestStopWaitsForLastWordsBehindSpawnMiddleware(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

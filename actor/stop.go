@@ -14,6 +14,9 @@ import (
 // [Context.Stop]: waiting for itself it would wait for ever. An entity cannot be
 // stopped this way.
 //
+// An actor gives up its address before its Stopped runs. From then on only the ref of its
+// spawn waits for it; one of [RefOf] or [ParseRef] finds no actor.
+//
 // An actor that fails to start is stopped at its next failed start if nothing is queued,
 // or else once ctx has ended. In a mailbox with an order, the order to stop is a
 // *pa.PoisonPill that is ranked like any message: what it overtakes becomes dead letters.
