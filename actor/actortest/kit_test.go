@@ -333,6 +333,25 @@ func TestHost(t *testing.T) {
 	})
 }
 
+// What waits for an entity that stops itself is a dead letter, and who asked is told.
+func TestHostTellsWhatWaitsBehindAStop(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		quitter := actor.NewKind("quitter", func(string) actor.Behavior[int] {
+			return actor.Func(func(c *actor.Context[int], _ int) error { time.Sleep(time.Second); c.Stop(); return nil })()
+		})
+		k.Host(quitter)
+		a := quitter.Ref(k.System(), "a")
+		a.Tell(0)
+		a.Tell(1)
+		if _, err := actor.Ask[int](k.Context(), a.With(2)); !errors.Is(err, actor.ErrStopped) {
+			k.Errorf("got %v, want ErrStopped", err)
+		}
+		if lost := k.DeadLetters(); len(lost) != 2 {
+			k.Errorf("%d dead letters, want 2", len(lost))
+		}
+	})
+}
+
 // Host does not race with actors that run already. The race detector tells.
 func TestHostBesideRunningActors(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
