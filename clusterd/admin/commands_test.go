@@ -49,6 +49,33 @@ func TestCommandThatTakesTooLong(t *testing.T) {
 	})
 }
 
+// The answer to a question whose argument is misspelt would pass for that about another node.
+func TestQuestionsWithWrongArguments(t *testing.T) {
+	run(t, 2, nil, func(r *rig) {
+		for path, want := range map[string]string{
+			"/why?address=n2:1":            `no argument \"address\": it takes member, at`,
+			"/why?member=":                 "member is empty",
+			"/why?member=n1:1&member=n2:1": "member is given 2 times",
+			"/why?at=n2:1&memebr=n1:1":     "no argument",
+			"/node?member=n2:1":            "it takes at",
+			"/node?at=":                    "at is empty",
+			"/node?at=n1:1&at=n2:1":        "at is given 2 times",
+			"/shards?kinds=echo":           "it takes kind, at",
+			"/nodes?kind=echo":             "no argument",
+		} {
+			if status, text := r.ask(1, "GET", path, nil); status != http.StatusBadRequest || !strings.Contains(text, want) {
+				r.T.Errorf("%s: got %d %.80s, want a refusal with %s", path, status, text, want)
+			}
+		}
+		// Load balancers and scrapers add arguments of their own.
+		for _, path := range []string{"/why?member=n1:1&at=n2:1", "/shards?kind=echo&at=n1:1", "/ready?from=balancer", "/metrics?format=prometheus"} {
+			if status, text := r.ask(1, "GET", path, nil); status != http.StatusOK {
+				r.T.Errorf("%s: got %d %s", path, status, text)
+			}
+		}
+	})
+}
+
 // A variable that a script has not set must not stand for the node that is asked.
 func TestCommandAtNobody(t *testing.T) {
 	run(t, 2, nil, func(r *rig) {

@@ -63,17 +63,17 @@ func (h *Handler) routes() {
 	h.probe("/startup", "200 once this node was Up", h.started)
 	h.probe("/ready", "200 while this node wants work", h.ready)
 	h.probe("/alive", "200 unless only a restart of the process helps", h.node.Alive)
-	h.answer("GET /cluster", "the members: status, reachability, age, roles, version, who leads", func(r *http.Request) (any, error) {
+	h.question("/cluster", "the members: status, reachability, age, roles, version, who leads", func(r *http.Request) (any, error) {
 		return clusterOf(h.node.Self().Address, snapshotOf(r.Context(), h.node)), nil
 	})
-	h.answer("GET /why", "member=ADDRESS: why a member, or a node that is none, is in its state", h.why)
-	h.answer("GET /node", "this node: health, entities by kind, dead letters by reason, its store", func(*http.Request) (any, error) { return h.own(), nil })
-	h.answer("GET /nodes", "the same of all members", func(r *http.Request) (any, error) { return h.reports(r.Context()), nil })
-	h.answer("GET /peers", "the connections of this node: messages, queues, latency", func(*http.Request) (any, error) { return peersOf(h.node), nil })
-	h.answer("GET /shards", "kind=NAME: where slots are; without it how many each node has, and durable shards with their copies", h.shards)
-	h.answer("GET /topics", "the topics with the most subscribers", h.topics)
-	h.answer("GET /tables", "replicated maps, sets and counters, with their size", h.tables)
-	h.answer("GET /overview", "members, reports and shards at once, with what is wrong and what helps", h.overview)
+	h.question("/why", "member=ADDRESS: why a member, or a node that is none, is in its state", h.why, "member")
+	h.question("/node", "this node: health, entities by kind, dead letters by reason, its store", func(*http.Request) (any, error) { return h.own(), nil })
+	h.question("/nodes", "the same of all members", func(r *http.Request) (any, error) { return h.reports(r.Context()), nil })
+	h.question("/peers", "the connections of this node: messages, queues, latency", func(*http.Request) (any, error) { return peersOf(h.node), nil })
+	h.question("/shards", "kind=NAME: where slots are; without it how many each node has, and durable shards with their copies", h.shards, "kind")
+	h.question("/topics", "the topics with the most subscribers", h.topics)
+	h.question("/tables", "replicated maps, sets and counters, with their size", h.tables)
+	h.question("/overview", "members, reports and shards at once, with what is wrong and what helps", h.overview)
 	h.direct("GET /events", "what changes, as server-sent events", limit(h.streams, h.events))
 	h.command("/leave", "drains this node: it hands over what it runs, leaves and ends", h.leave)
 	h.command("/down", "member=ADDRESS: removes a member without its doing", h.down, "member")
@@ -129,6 +129,16 @@ func refuse(status int, format string, args ...any) error {
 	return &refusal{status, fmt.Sprintf(format, args...)}
 }
 
+// question answers GET with what f returns; args are the arguments that it reads.
+func (h *Handler) question(path, about string, f func(r *http.Request) (any, error), args ...string) {
+	h.answer("GET "+path, about, func(r *http.Request) (any, error) {
+		if err := checkArguments(r.Form, slices.Concat(args, []string{"at"})); err != nil {
+			return nil, err
+		}
+		return f(r)
+	})
+}
+
 // Effect is the answer to a command.
 type Effect struct {
 	DryRun bool   `json:"dry_run"`
@@ -181,13 +191,13 @@ func (h *Handler) authorize(r *http.Request, args ...string) (dry bool, err erro
 	}
 }
 
-// checkArguments refuses one that is misspelt, empty or given twice. Without it the command would
-// be no dry run, or would strike another node.
+// checkArguments refuses one that is misspelt, empty or given twice. Without it a command would
+// be no dry run or would strike another node, and an answer would pass for that to another question.
 func checkArguments(form url.Values, known []string) error {
 	for _, name := range slices.Sorted(maps.Keys(form)) {
 		switch values := form[name]; {
 		case !slices.Contains(known, name):
-			return refuse(http.StatusBadRequest, "this command has no argument %q: it takes %s", name, strings.Join(known, ", "))
+			return refuse(http.StatusBadRequest, "this request has no argument %q: it takes %s", name, strings.Join(known, ", "))
 		case len(values) != 1:
 			return refuse(http.StatusBadRequest, "%s is given %d times", name, len(values))
 		case values[0] == "":
