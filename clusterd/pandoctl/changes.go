@@ -54,13 +54,16 @@ func backup(ctx context.Context, c *call) error {
 	if err := vacant(path); err != nil {
 		return err
 	}
-	if c.dry {
-		return do("/backup")(ctx, c)
-	}
 	draft := path + ".part"
 	file, err := os.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return undone("backup", err)
+	}
+	if c.dry { // only making the draft shows that it can be made
+		if err := errors.Join(file.Close(), os.Remove(draft)); err != nil {
+			return err
+		}
+		return do("/backup")(ctx, c)
 	}
 	n, err := download(ctx, c, file)
 	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
@@ -72,9 +75,11 @@ func backup(ctx context.Context, c *call) error {
 	return c.tell(admin.Effect{Text: fmt.Sprintf("%s has %d bytes", path, n)})
 }
 
-// vacant returns nil if nothing has this path.
+// vacant returns nil if this is a path, and nothing has it.
 func vacant(path string) error {
 	switch _, err := os.Lstat(path); {
+	case path == "-":
+		return usagef("nothing is written to standard output: give a path in place of -")
 	case err == nil:
 		return usagef("%s is there already, and nothing is written over", path)
 	case !errors.Is(err, os.ErrNotExist):

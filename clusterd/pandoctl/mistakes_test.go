@@ -70,6 +70,29 @@ func TestRestoreTakesAnyNewFolder(t *testing.T) {
 	})
 }
 
+// A dry run fails where the command itself would, and leaves nothing behind.
+func TestBackupToWhereNoFileCanBe(t *testing.T) {
+	t.Chdir(t.TempDir())
+	withBackup(t, func(c *terminal, dir, file string) {
+		if err := os.WriteFile("busy.db.part", nil, 0o600); err != nil {
+			c.T.Fatal(err)
+		}
+		for _, dry := range []string{"-dry-run=true", "-dry-run=false"} {
+			c.want(2, "missing", "backup", "missing/copy.db", dry)
+			c.want(2, "missing", "backup", "missing/", dry)
+			c.want(2, "is another backup at work?", "backup", "busy.db", dry)
+			c.want(2, "standard output", "backup", "-", dry)
+			c.want(2, "is another restore at work?", "restore", "busy.db", file, dry)
+			c.want(2, "standard output", "restore", "-", file, dry)
+		}
+		c.want(0, "", "backup", "copy.db", "-dry-run")
+		c.want(0, "", "restore", "new/1", file, "-dry-run")
+		if left, _ := filepath.Glob("*"); len(left) != 1 {
+			c.T.Errorf("got files %q, want only busy.db.part", left)
+		}
+	})
+}
+
 // A variable that a script has not set becomes an empty word.
 func TestEmptyWordsAreRefused(t *testing.T) {
 	t.Chdir(t.TempDir())

@@ -42,10 +42,13 @@ func restore(ctx context.Context, c *call) (err error) {
 	if uncertain > 0 {
 		note = fmt.Sprintf("; the last changes may be missing: of %d shards there are copies of too few nodes", uncertain)
 	}
+	draft := folder + ".part"
 	if c.dry {
+		if _, err := os.Lstat(draft); err == nil {
+			return undone("restore", fmt.Errorf("%s: %w", draft, os.ErrExist))
+		}
 		return c.tell(admin.Effect{DryRun: true, Text: folder + " gets all shards, which these copies have" + note})
 	}
-	draft := folder + ".part"
 	if err := os.MkdirAll(filepath.Dir(draft), 0o700); err != nil {
 		return usagef("%s", err)
 	}
