@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -30,6 +32,8 @@ type replicated struct {
 	here *shelf
 	data *boltstore.Store // nil: in memory
 	farewells
+	full   atomic.Bool // a slot has found the disks of its shard full
+	looked time.Time   // when the sweep, which owns it, last looked at full
 
 	mu     sync.Mutex
 	cached *table
@@ -43,6 +47,9 @@ type durableSlot struct {
 	stored  bool         // the replicas have a state of it
 	fresh   *kvpb.Change // what this message did, so it is not done again
 	broken  error        // the id is not that of a slot
+	full    *atomic.Bool // the node's
+	trims   int          // empty changes since its keys last changed
+	keys    int          // how many it had then
 }
 
 // Receive handles one message. A slot that has become empty leaves nothing behind.
@@ -57,8 +64,9 @@ func (s *durableSlot) Receive(c *durable.Context, m kvpb.Command) error {
 	if b, ok := m.(*kvpb.Batch); ok && b.GetWait() > 0 {
 		c.Level(waitLevel(int(b.GetWait())))
 	}
-	if b, ok := m.(*kvpb.Batch); ok {
-		if err := c.Room(); err != nil {
+	if err := c.Room(); err != nil {
+		s.full.Store(true)
+		if b, ok := m.(*kvpb.Batch); ok {
 			if b.GetWhole() && needsRoom(b) {
 				return err
 			}
@@ -81,18 +89,29 @@ func needsRoom(b *kvpb.Batch) (needs bool) {
 	return needs
 }
 
+// On full disks all slots get a tick every trimEvery. One that has not changed answers maxTrims of
+// them with an empty change: not each change is weighed against a snapshot, and each takes room.
+const (
+	trimEvery = 10 * time.Second
+	maxTrims  = 4
+)
+
 // persist stores a change. A slot whose keys have all expired is deleted at the next tick,
 // so that it frees the disks and no read depends on a write. On full disks a tick also stores an
-// empty change: with it a snapshot takes the place of what has expired.
+// empty change: with it a snapshot takes the place of what has expired or was deleted.
 func (s *durableSlot) persist(c *durable.Context, m kvpb.Command, change *kvpb.Change) error {
 	_, tick := m.(*kvpb.Tick)
-	switch empty := s.store.Len() == 0; {
+	if keys := s.store.Len(); change != nil || keys != s.keys {
+		s.keys, s.trims = keys, 0
+	}
+	switch empty := s.keys == 0; {
 	case empty && (change != nil || tick && s.stored):
 		c.Delete()
 	case change != nil:
 		s.fresh = change
 		return c.Persist(change)
-	case tick && s.stored && c.Room() != nil:
+	case tick && s.stored && s.trims < maxTrims && c.Room() != nil:
+		s.trims++
 		return c.Persist(&kvpb.Change{})
 	case empty && s.stored:
 		s.size.due.Store(1)
@@ -145,7 +164,7 @@ func newReplicated(level durable.Level, replicas int, dir string) (*replicated, 
 		if size := r.here[s.number].Load(); size != nil {
 			size.epoch.Store(0) // it may count the keys of a change that is being undone
 		}
-		return &durableSlot{slot: s, broken: err}
+		return &durableSlot{slot: s, broken: err, full: &r.full}
 	}}
 	if dir != "" {
 		data, err := boltstore.Open(dir)
@@ -243,13 +262,35 @@ func (r *replicated) mayHave(slot uint16) bool {
 	return err == nil && n > 0 || r.here.keys(slot) > 0
 }
 
-// expired lists slots of which this node is the primary.
+// expired lists slots of which this node is the primary. On full disks it now and then lists all
+// that have keys: their events may hold values that went while there was room.
 func (r *replicated) expired(now time.Time) (list []uint16) {
+	if now.Sub(r.looked) >= trimEvery {
+		r.looked = now
+		if all := r.led(); r.full.Swap(false) {
+			return all
+		} else if len(all) > 0 { // only a slot can tell: the full disks may be those of other nodes
+			list = append(list, all[rand.N(len(all))])
+		}
+	}
 	for _, slot := range r.here.expired(now) {
 		if _, here := r.home(slot); here {
 			list = append(list, slot)
 		} else {
 			r.here[slot].Store(nil)
+		}
+	}
+	return list
+}
+
+// led lists the slots that may have keys and whose primary this node is.
+func (r *replicated) led() (list []uint16) {
+	rows, _ := durable.Table(r.node) // none before the node has started
+	for _, row := range rows {
+		for slot := int(row.First); row.Primary == r.node.System().Address() && slot <= int(row.Last); slot++ {
+			if r.mayHave(uint16(slot)) {
+				list = append(list, uint16(slot))
+			}
 		}
 	}
 	return list

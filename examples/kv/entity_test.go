@@ -64,6 +64,11 @@ func faces(t *testing.T, n int, level string, proxy bool, f func(k *clustertest.
 
 // facesOn is faces whose disks have so many bytes; 0: no limit.
 func facesOn(t *testing.T, n int, level string, proxy bool, room int, f func(k *clustertest.Kit, nodes []*face)) {
+	facesOnEach(t, n, level, proxy, func(int) int { return room }, f)
+}
+
+// facesOnEach is facesOn where node i has a disk of room(i) bytes.
+func facesOnEach(t *testing.T, n int, level string, proxy bool, room func(i int) int, f func(k *clustertest.Kit, nodes []*face)) {
 	nodes := make([]*face, n)
 	clustertest.Run(t, n, func(i int) clusterd.Config {
 		x := &face{}
@@ -79,7 +84,7 @@ func facesOn(t *testing.T, n int, level string, proxy bool, room int, f func(k *
 			if err != nil {
 				t.Fatal(err)
 			}
-			r.cfg.Store = &store.Memory{Limit: room}
+			r.cfg.Store = &store.Memory{Limit: room(i)}
 			x.backend, services = r, []clusterd.Service{durable.Host(r.cfg, r.kind)}
 		}
 		nodes[i-1] = x

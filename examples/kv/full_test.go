@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
 // TestFullDisk: once the disks are full, what needs room is refused in the words of
@@ -68,13 +69,7 @@ func TestFullSlots(t *testing.T) {
 // although there is no key left that a client could delete.
 func TestExpiryMakesRoom(t *testing.T) {
 	facesOn(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*face) {
-		end := make(chan struct{})
-		var sweeps sync.WaitGroup
-		defer sweeps.Wait()
-		defer close(end)
-		for _, x := range nodes {
-			sweeps.Go(func() { x.srv.sweep(end) })
-		}
+		defer sweepAll(nodes)()
 		time.Sleep(time.Minute) // until no slot moves
 		x, value := nodes[0], strings.Repeat("x", 50_000)
 		for i := 0; x.ask(fmt.Sprintf("set k%d %s ex 30", i, value)) == "+OK\r\n"; i++ {
@@ -95,15 +90,75 @@ func TestSlotsThatKeepAKeyMakeRoom(t *testing.T) {
 	}
 }
 
+// TestWhatWentBeforeTheDisksWereFullMakesRoom: a slot that keeps a key also keeps, in its events,
+// the values that have expired or were deleted. Those must not leave full disks with few keys.
+func TestWhatWentBeforeTheDisksWereFullMakesRoom(t *testing.T) {
+	for name, tt := range map[string]struct {
+		goes  string
+		disks []int // MB
+	}{
+		"expired":                           {"pexpire {%d}goes 10", []int{4, 4, 4}},
+		"deleted, and one primary has room": {"del {%d}goes", []int{4, 4, 40}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			facesOnEach(t, 3, "quorum", true, func(i int) int { return tt.disks[i-1] << 20 }, func(k *clustertest.Kit, nodes []*face) {
+				defer sweepAll(nodes)()
+				time.Sleep(time.Minute) // until no slot moves
+				x, value := nodes[0], strings.Repeat("x", 50_000)
+				const ok = "+OK\r\n"
+				for n := range 50 { // of some 70 that fit
+					x.ask(fmt.Sprintf("set {%d}stays 1", n), fmt.Sprintf("set {%d}goes %s", n, value))
+					x.ask(fmt.Sprintf(tt.goes, n))
+					time.Sleep(200 * time.Millisecond)
+				}
+				for n := range 58 {
+					k.Eventually("there is room", func() bool { return x.ask(fmt.Sprintf("set new%d %s", n, value)) == ok })
+					time.Sleep(50 * time.Millisecond)
+				}
+				if got := x.ask("get {0}goes", "get {0}stays"); got != "$-1\r\n$1\r\n1\r\n" {
+					t.Errorf("then: got %.100q", got)
+				}
+			})
+		})
+	}
+}
+
+// TestFullDisksStayAsTheyAre: where there is nothing to free, the search for it does not use up the
+// room that is kept for deleting.
+func TestFullDisksStayAsTheyAre(t *testing.T) {
+	facesOn(t, 1, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*face) {
+		defer sweepAll(nodes)()
+		x, value := nodes[0], strings.Repeat("x", 50_000)
+		for n := 0; x.ask(fmt.Sprintf("set k%d %s", n, value)) == "+OK\r\n"; n++ {
+			time.Sleep(50 * time.Millisecond)
+		}
+		usedAfter := func(sweeps int) int64 {
+			time.Sleep(time.Duration(sweeps) * trimEvery)
+			status, err := durable.StatusOf(k.Node(1))
+			if err != nil || !status.Full {
+				t.Fatalf("got %+v and %v, want a full disk", status, err)
+			}
+			return status.Space.Used
+		}
+		if before, after := usedAfter(maxTrims+2), usedAfter(4); after > before {
+			t.Errorf("the disk went from %d to %d bytes", before, after)
+		}
+	})
+}
+
+// sweepAll runs the sweeps of the nodes until end is called.
+func sweepAll(nodes []*face) (end func()) {
+	ended := make(chan struct{})
+	var sweeps sync.WaitGroup
+	for _, x := range nodes {
+		sweeps.Go(func() { x.srv.sweep(ended) })
+	}
+	return func() { close(ended); sweeps.Wait() }
+}
+
 func testRoomBesideAKey(t *testing.T, expiry string) {
 	facesOn(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*face) {
-		end := make(chan struct{})
-		var sweeps sync.WaitGroup
-		defer sweeps.Wait()
-		defer close(end)
-		for _, x := range nodes {
-			sweeps.Go(func() { x.srv.sweep(end) })
-		}
+		defer sweepAll(nodes)()
 		time.Sleep(time.Minute) // until no slot moves
 		x, value, n := nodes[0], strings.Repeat("x", 50_000), 0
 		for ; x.ask(fmt.Sprintf("set {%d}stays 1", n), fmt.Sprintf("set {%d}goes %s%s", n, value, expiry)) == "+OK\r\n+OK\r\n"; n++ {
