@@ -9,6 +9,11 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/sharding"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
 // Without a quorum such a command would do nothing now, and strike when the network heals.
@@ -38,6 +43,24 @@ func TestCommandsThatNeedAQuorum(t *testing.T) {
 	})
 }
 
+func TestSlotsOfADurableKind(t *testing.T) {
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{sharding.Host(echo), durable.Host(durable.Config{Shards: 4, Replicas: 1}, accounts)}}
+	}, func(k *clustertest.Kit) {
+		h, err := New(k.Node(1), Config{})
+		if err != nil {
+			k.T.Fatal(err)
+		}
+		var s Shards
+		if ask(k.T, h, "", "GET", "/shards?kind=account", &s); len(s.Kinds) != 0 || len(s.Shards) != 4 {
+			k.T.Errorf("got %+v, want the 4 durable shards", s)
+		}
+		if _, text := ask(k.T, h, "", "GET", "/shards?kind=acount", nil); !strings.Contains(text, "account, echo") {
+			k.T.Errorf("a misspelt kind: got %s, want the kinds that there are", text)
+		}
+	})
+}
+
 func TestCommandThatTakesTooLong(t *testing.T) {
 	run(t, 1, nil, func(r *rig) {
 		r.at[0].command("/slow", "", func(*http.Request) (string, effect, error) {
@@ -61,6 +84,7 @@ func TestQuestionsWithWrongArguments(t *testing.T) {
 			"/node?at=":                    "at is empty",
 			"/node?at=n1:1&at=n2:1":        "at is given 2 times",
 			"/shards?kinds=echo":           "it takes kind, at",
+			"/events?member=n2:1":          "no argument",
 			"/nodes?kind=echo":             "no argument",
 		} {
 			if status, text := r.ask(1, "GET", path, nil); status != http.StatusBadRequest || !strings.Contains(text, want) {

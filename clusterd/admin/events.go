@@ -26,6 +26,10 @@ type Event struct {
 }
 
 func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
+	if err := checkArguments(r.Form, []string{"at"}); err != nil {
+		respond(w, nil, err)
+		return
+	}
 	ctx, cancel := context.WithCancel(r.Context())
 	news := make(chan clusterd.Event)
 	done := make(chan struct{})

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 
@@ -44,14 +45,17 @@ type Shard struct {
 }
 
 func (h *Handler) shards(r *http.Request) (any, error) {
-	wanted := r.FormValue("kind")
+	wanted, kinds := r.FormValue("kind"), allKinds(h.node)
+	stored, _ := durable.Kinds(h.node) // none without durable entities
 	switch {
 	case wanted == "":
 		return h.placements(), nil
-	case slices.Contains(allKinds(h.node), wanted):
+	case slices.Contains(kinds, wanted):
 		return Shards{Kinds: []Placement{placementOf(h.node, wanted, true)}}, nil
+	case slices.Contains(stored, wanted): // all durable kinds are in the same shards
+		return Shards{Kinds: []Placement{}, Shards: durableShards(h.node)}, nil
 	}
-	return nil, refuse(http.StatusNotFound, "no member hosts entities of kind %q", wanted)
+	return nil, refuse(http.StatusNotFound, "no member hosts entities of kind %q; the kinds are: %s", wanted, cmp.Or(some(slices.Concat(stored, kinds)), "none"))
 }
 
 // placements are those of all kinds, and the durable shards.
