@@ -85,7 +85,21 @@ func (h *Handler) down(r *http.Request) (string, effect, error) {
 	if m.Reachable {
 		text += "; it is reachable, so it joins again as a new member unless its program sets StopWhenRemoved: leave would let it hand over and end"
 	}
-	return text, func(ctx context.Context) error { return h.node.Down(ctx, m.Address) }, nil
+	return text, func(ctx context.Context) error { return h.remove(ctx, m) }, nil
+}
+
+// remove waits for the removal of another member: this node may have lost its quorum a moment
+// ago, and not know of it yet.
+func (h *Handler) remove(ctx context.Context, m clusterd.Member) error {
+	if err := h.node.Down(ctx, m.Address); err != nil || m.Address == h.node.Self().Address {
+		return err
+	}
+	for range h.node.Events(ctx) {
+		if now, err := h.find(ctx, m.Address); err != nil || now.UID != m.UID {
+			return ctx.Err() // after its end nobody is found
+		}
+	}
+	return cmp.Or(ctx.Err(), clusterd.ErrStopped)
 }
 
 func (h *Handler) finalize(r *http.Request) (string, effect, error) {
@@ -106,7 +120,20 @@ func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 }
 
 func (h *Handler) shutdown(*http.Request) (string, effect, error) {
-	return fmt.Sprintf("all %d members stop what they run and end", len(h.node.View().Members)), h.node.Shutdown, h.needQuorum()
+	return fmt.Sprintf("all %d members stop what they run and end", len(h.node.View().Members)), h.stopAll, h.needQuorum()
+}
+
+// stopAll waits until the cluster has agreed, for the same reason as remove.
+func (h *Handler) stopAll(ctx context.Context) error {
+	if err := h.node.Shutdown(ctx); err != nil {
+		return err
+	}
+	for range h.node.Events(ctx) { // which end with the node
+		if snapshotOf(ctx, h.node).Shutdown {
+			return nil
+		}
+	}
+	return ctx.Err()
 }
 
 // needQuorum refuses a command that the cluster cannot agree on now. The node would keep

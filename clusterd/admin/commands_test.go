@@ -43,6 +43,36 @@ func TestCommandsThatNeedAQuorum(t *testing.T) {
 	})
 }
 
+// For a few seconds a node does not know that its quorum is gone. It must not say then that a
+// member is removed.
+func TestDownAnswersOnceTheMemberIsRemoved(t *testing.T) {
+	run(t, 4, nil, func(r *rig) {
+		r.Kill(4)
+		r.ask(1, "POST", "/down?member=n4:1", new(Effect))
+		var c Cluster
+		if r.ask(1, "GET", "/cluster", &c); len(c.Members) != 3 {
+			r.T.Errorf("after the answer: got %d members, want 3", len(c.Members))
+		}
+		r.SettleAmong(1, 2, 3)
+		r.Kill(2)
+		r.Kill(3)
+		if status, text := r.ask(1, "POST", "/down?member=n3:1", nil); status != http.StatusGatewayTimeout || !strings.Contains(text, "may still take effect") {
+			r.T.Errorf("without a quorum: got %d %s", status, text)
+		}
+	})
+}
+
+// Nor may it say that the cluster stops.
+func TestShutdownJustAfterTheQuorumIsGone(t *testing.T) {
+	run(t, 3, nil, func(r *rig) {
+		r.Kill(2)
+		r.Kill(3)
+		if status, text := r.ask(1, "POST", "/shutdown", nil); status != http.StatusGatewayTimeout || !strings.Contains(text, "may still take effect") {
+			r.T.Errorf("got %d %s", status, text)
+		}
+	})
+}
+
 func TestSlotsOfADurableKind(t *testing.T) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{sharding.Host(echo), durable.Host(durable.Config{Shards: 4, Replicas: 1}, accounts)}}
