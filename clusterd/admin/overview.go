@@ -44,8 +44,7 @@ func problems(o Overview) []Problem {
 		say(true, "", o.Nodes[i].OtherCluster, yieldCure)
 	}
 	if n := withoutPrimary(o.Shards.Shards); n > 0 && len(o.Cluster.Members) > 0 { // a node that has not joined knows of none
-		say(true, "", fmt.Sprintf("%d durable shards have no primary: their entities do not answer", n),
-			"start the nodes that have their copies, the one that was stopped last among them; it passes by itself while a majority of them is left. If they are gone for good, restore what is left into a new cluster")
+		say(true, "", fmt.Sprintf("%d durable shards have no primary: their entities do not answer", n), primaryCure(o.Nodes))
 	}
 	if n := missing(o.Shards.Shards); n > 0 {
 		say(false, "", fmt.Sprintf("%d copies of durable shards are gone or being made", n),
@@ -86,6 +85,16 @@ func problems(o Overview) []Problem {
 	}
 	slices.SortStableFunc(all, func(a, b Problem) int { return truth(b.Urgent) - truth(a.Urgent) })
 	return all
+}
+
+// primaryCure is what helps shards without a primary. Those of a cluster that still waits for
+// its first nodes have lost nothing.
+func primaryCure(nodes []Report) string {
+	waits := slices.IndexFunc(nodes, func(n Report) bool { return n.Store != nil && n.Store.Waiting != "" })
+	if waits >= 0 && !slices.ContainsFunc(nodes, func(n Report) bool { return n.Store != nil && n.Store.Ready }) {
+		return "they have not begun yet: " + nodes[waits].Store.Waiting
+	}
+	return "start the nodes that have their copies, the one that was stopped last among them; it passes by itself while a majority of them is left. If they are gone for good, restore what is left into a new cluster"
 }
 
 // missingOfRing counts the copies that are gone or being made. Of the latter the nodes that make
