@@ -29,10 +29,7 @@ func entities(w io.Writer, v []admin.Report) {
 }
 
 func slots(ctx context.Context, c *call) error {
-	if len(c.args) > 0 {
-		c.kind = c.args[0]
-	}
-	if c.kind != "" {
+	if c.kind != "" || len(c.args) > 0 {
 		return shards(ctx, c)
 	}
 	return ask("/shards", shares)(ctx, c)
@@ -107,8 +104,12 @@ func load(out io.Writer, v admin.Overview, before map[string]admin.Report, passe
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	row(w, "NODE", "OUT/S", "IN/S", "ENTITIES", "WAITING", "QUEUED BYTES", "LATENCY")
 	for _, n := range v.Nodes {
+		if n.Kinds == nil { // it did not answer
+			row(w, n.Address, "-", "-", "-", "-", "-", "-")
+			continue
+		}
 		rate := func(now, old uint64) string {
-			if b, ok := before[n.Address]; !ok || b.Kinds == nil || n.Kinds == nil || now < old { // it did not answer, or began anew
+			if b := before[n.Address]; b.Kinds == nil || now < old { // it did not answer, or began anew
 				return "-"
 			}
 			return fmt.Sprintf("%.0f", float64(now-old)/passed)

@@ -226,6 +226,16 @@ func TestTop(t *testing.T) {
 	})
 }
 
+// Zeros would pass for the figures of an idle node.
+func TestNoFiguresOfANodeThatDoesNotAnswer(t *testing.T) {
+	silent := admin.Overview{Nodes: []admin.Report{{Address: "n2:1", Reason: "it does not answer"}}}
+	var out strings.Builder
+	nodes(&out, silent.Nodes)
+	if err := load(&out, silent, nil, 1); err != nil || strings.Contains(out.String(), "0") {
+		t.Errorf("got %v and %s", err, &out)
+	}
+}
+
 // Programs read what any command prints.
 func TestEachCommandAsJSON(t *testing.T) {
 	args := map[string]string{"leave": "n3:1", "drain": "n3:1", "down": "n3:1", "loglevel": "debug", "backup": "copy.db", "move": "0 n2:1", "restore": "folder file"}

@@ -263,5 +263,6 @@ func TestKindIsNotPassedOver(t *testing.T) {
 	run(t, func(c *terminal) {
 		c.want(1, `no member hosts entities of kind "cart"`, "slots", "-kind", "cart")
 		c.want(2, "-kind is for shards and slots", "entities", "-kind", "cart")
+		c.want(2, "name one kind", "slots", "order", "-kind", "cart")
 	})
 }

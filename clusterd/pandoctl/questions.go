@@ -156,6 +156,10 @@ func node(w io.Writer, v admin.Report) {
 func nodes(w io.Writer, v []admin.Report) {
 	row(w, "ADDRESS", "ENTITIES", "WAITING", "DEAD LETTERS", "HEALTH")
 	for _, n := range v {
+		if n.Kinds == nil { // it did not answer
+			row(w, n.Address, "-", "-", "-", n.Reason)
+			continue
+		}
 		entities, lost := 0, uint64(0)
 		for _, k := range n.Kinds {
 			entities += k.Entities
@@ -169,6 +173,9 @@ func nodes(w io.Writer, v []admin.Report) {
 
 func shards(ctx context.Context, c *call) error {
 	if c.kind != "" {
+		if len(c.args) > 0 && c.args[0] != c.kind {
+			return usagef("name one kind, not %q and %q", c.args[0], c.kind)
+		}
 		c.args = []string{c.kind}
 	}
 	return ask("/shards", placements, "kind")(ctx, c)
