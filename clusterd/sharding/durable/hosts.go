@@ -3,6 +3,7 @@ package durable
 import (
 	"encoding/binary"
 	"encoding/hex"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -28,7 +29,7 @@ type membership struct {
 	members []member.Node        // all others, whether they host or not
 	present map[string]bool      // their addresses
 	hosts   []host               // by address, this node among them
-	byID    map[uint64]host      // of hosts; an address stays known after its member is gone
+	byID    map[uint64]host      // of hosts; an address stays known after its member is gone, while its store has a copy
 	foreign map[member.Node]bool // members whose stores belong to other data
 }
 
@@ -70,6 +71,7 @@ func (sh *shell) follow(now time.Time, v viewed) {
 		c.hosts = append(c.hosts, h)
 	}
 	sh.refuseDuplicates()
+	sh.forgetStores(v.Members)
 	sh.abandon()
 	if !slices.Equal(c.hosts, before) {
 		sh.planner.units = nil // the next plan goes on from where the shards are
@@ -82,6 +84,21 @@ func (sh *shell) follow(now time.Time, v viewed) {
 		sh.spreadAll()
 	}
 	sh.beat = now
+}
+
+// forgetStores forgets the stores that no member shows and that have no copy, by the table or
+// by the plan. Where disks go with their nodes, each node that ever joined brought another one.
+func (sh *shell) forgetStores(members []clusterd.Member) {
+	current, _, _ := sh.current()
+	needed := holders(append(current, sh.planner.units...))
+	for _, m := range members {
+		if id, ok := idOf(m); ok {
+			needed[nodeOf(id)] = true
+		}
+	}
+	maps.DeleteFunc(sh.membership.byID, func(id uint64, _ host) bool { return !needed[nodeOf(id)] })
+	maps.DeleteFunc(sh.planner.gone, func(id uint64, _ time.Time) bool { return !needed[nodeOf(id)] })
+	maps.DeleteFunc(sh.health.disks, func(id uint64, _ *diskHistory) bool { return !needed[nodeOf(id)] })
 }
 
 // idOf reads the id that a host shows.
