@@ -103,6 +103,7 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	}
 	s.tokens.Follow(&router.View{View: in, Cluster: cluster})
 	s.step(in)
+	s.tokens.KeepRoutes(s.get().Kinds())
 }
 
 // WeightKey is the key in clusterd.Config.Meta under which a node may say, as a

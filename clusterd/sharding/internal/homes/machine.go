@@ -184,6 +184,14 @@ func (m *Machine) wake() time.Time {
 	return first
 }
 
+// Kinds returns those that a member of the active view hosts, or this node, sorted.
+func (m *Machine) Kinds() (names []string) {
+	for _, t := range m.tables {
+		names = append(names, t.name)
+	}
+	return names
+}
+
 // Held returns the slots of kind whose tokens are here: those that run and
 // those that stop.
 func (m *Machine) Held(kind string) *slots.Set {

@@ -147,7 +147,7 @@ func (t *Tokens) Reset(ctx context.Context) error {
 	for name := range t.kinds { // order: kinds do not matter to each other
 		t.lose(name, slots.All())
 	}
-	t.table.clear()
+	t.table.keep(nil)
 	err := t.quiesce(ctx)
 	t.Follow(&View{}) // not before, as a restart of an entity that ends takes its term from the view
 	return err

@@ -7,3 +7,6 @@ func Measure(on bool) {
 		sampleMask = 63
 	}
 }
+
+// RoutedKinds returns how many kinds have a table of routes.
+func (r *Router) RoutedKinds() int { return len(*r.table.kinds.Load()) }

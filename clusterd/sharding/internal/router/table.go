@@ -2,6 +2,7 @@ package router
 
 import (
 	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -91,11 +92,12 @@ func (t *table) of(kind string) *kindTable {
 	return of
 }
 
-// clear forgets where tokens are.
-func (t *table) clear() {
-	left := map[string]*kindTable{}
-	if of := (*t.kinds.Load())[groupPrefix]; of != nil {
-		left[groupPrefix] = of
-	}
+// keep forgets where tokens are, but for those of some kinds, which are sorted.
+func (t *table) keep(kinds []string) {
+	left := maps.Clone(*t.kinds.Load())
+	maps.DeleteFunc(left, func(kind string, _ *kindTable) bool {
+		_, found := slices.BinarySearch(kinds, kind)
+		return !found && kind != groupPrefix
+	})
 	t.kinds.Store(&left)
 }

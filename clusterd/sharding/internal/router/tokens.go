@@ -100,6 +100,9 @@ type kind struct {
 // Follow takes over an active view.
 func (t *Tokens) Follow(v *View) { t.view.Store(v) }
 
+// KeepRoutes forgets the routes of all kinds but these, which are sorted.
+func (t *Tokens) KeepRoutes(kinds []string) { t.table.keep(kinds) }
+
 // View returns the newest one.
 func (t *Tokens) View() *View { return t.view.Load() }
 
