@@ -175,18 +175,19 @@ type inbound struct {
 	many int            // in last when it was cleaned
 }
 
-// take notes a number.
+// take notes a number. It cleans early, since there is an inbound for each pair of shards.
 func (in *inbound) take(k key, t *durablepb.Taken) {
 	in.last[k] = max(in.last[k], t.GetNumber())
-	if in.low = max(in.low, t.GetLow()); len(in.last) < 2*in.many+64 {
+	if in.low = max(in.low, t.GetLow()); len(in.last) < 2*in.many+4 {
 		return
 	}
+	kept := map[key]uint64{}    // a map that was large once stays slow to walk
 	for k, n := range in.last { // order: each is for itself
-		if n < in.low {
-			delete(in.last, k)
+		if n >= in.low {
+			kept[k] = n
 		}
 	}
-	in.many = len(in.last)
+	in.last, in.many = kept, len(kept)
 }
 
 // post takes over what an entity has sent and taken. Callers hold the lock.
@@ -228,7 +229,7 @@ func (r *replica) sort(in *durablepb.Shard) {
 	}
 	r.out.sent = in.GetSent()
 	for _, m := range in.GetReceived() {
-		from := &inbound{low: m.GetLow(), last: map[key]uint64{}, many: len(m.GetLast())}
+		from := &inbound{low: m.GetLow(), last: map[key]uint64{}}
 		for _, l := range m.GetLast() {
 			from.last[key{l.GetKind(), l.GetId()}] = l.GetNumber()
 		}

@@ -1,0 +1,34 @@
+package durable
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// TestNumbersOfFormerReceiversAreForgotten: ever new entities take one message each. What a
+// shard remembers of them counts for each of 65536 pairs of shards, and most pairs see few
+// messages between two starts from a snapshot.
+func TestNumbersOfFormerReceiversAreForgotten(t *testing.T) {
+	for _, restartEvery := range []uint64{3, 50, 1 << 30} {
+		r, most := newReplica(0, slots.Count), 0
+		receiver := func(n uint64) key { return key{"order", fmt.Sprint(n)} }
+		for n := uint64(1); n <= 1000; n++ {
+			r.post(receiver(n), &durablepb.Change{Taken: &durablepb.Taken{Shard: 7, Number: n, Low: n}})
+			if n%restartEvery == 0 {
+				if err := r.restore(marshal(r.freeze().message())); err != nil {
+					t.Fatal(err)
+				}
+			}
+			most = max(most, len(r.in[7].last))
+			if r.taken(7, receiver(n)) != n || r.taken(7, receiver(n+1)) != n-1 {
+				t.Fatalf("message %d: its receiver has taken up to %d, the next one %d", n, r.taken(7, receiver(n)), r.taken(7, receiver(n+1)))
+			}
+		}
+		if most > 8 {
+			t.Errorf("with a restart after %d messages: got up to %d numbers for one message under way", restartEvery, most)
+		}
+	}
+}
