@@ -133,7 +133,7 @@ func (m *Memory) place(key string) (at int, there bool) {
 }
 
 // drop deletes a range, of each shelf all at once, and remembers what was there.
-// Callers hold the lock.
+// Shelves that are empty then go. Callers hold the lock.
 func (m *Memory) drop(from, to string, endless bool) {
 	m.eachShelf(from, to, endless, func(sh *shelf, at, end int) {
 		for _, k := range sh.keys[at:end] {
@@ -144,6 +144,13 @@ func (m *Memory) drop(from, to string, endless bool) {
 		}
 		sh.keys = slices.Delete(sh.keys, at, end)
 	})
+	first, _ := m.place(from)
+	end := first
+	for end < len(m.shelf) && (endless || m.shelf[end].prefix < to) {
+		end++
+	}
+	kept := slices.DeleteFunc(m.shelf[first:end], func(sh *shelf) bool { return len(sh.keys) == 0 })
+	m.shelf = slices.Delete(m.shelf, first+len(kept), end)
 }
 
 // eachShelf calls f with the keys of a range, those from at on and before end on one
