@@ -20,6 +20,9 @@ const takeOverKeeps = 3
 //  3. the numbers are added up, and the list is empty again.
 func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 	self := m.Self()
+	if _, counts := s.parts[partKey(self)]; !counts {
+		return s.stepIn(m)
+	}
 	key := partKey(self) + "+"
 	row, _ := m.Get(s.table, key)
 	if !s.oldest(m, self) || row != nil && !m.Everywhere(row) {
@@ -56,11 +59,26 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 	return changes
 }
 
-// oldest reports whether this node counts and no older member does.
-func (s *sum) oldest(m *spread.Machine, self uint64) bool {
-	if _, counts := s.parts[partKey(self)]; !counts {
-		return false
+// manyFormer is how many numbers of former members a counter has before a reader steps in.
+const manyFormer = 32
+
+// stepIn has a node that only reads count zero, so that it takes over. Those who count may
+// all end before they have done that.
+func (s *sum) stepIn(m *spread.Machine) []spread.Write {
+	former := 0
+	for key, p := range s.parts { // order: a sum
+		if !m.IsMember(uidOf(key)) {
+			former += 1 + len(p.over)
+		}
 	}
+	if former < manyFormer || !s.oldest(m, m.Self()) {
+		return nil
+	}
+	return []spread.Write{{Table: s.table, Key: partKey(m.Self()), Value: part{}.text()}}
+}
+
+// oldest reports whether no member that is older than this node counts.
+func (s *sum) oldest(m *spread.Machine, self uint64) bool {
 	for key := range s.parts { // order: all have to agree
 		if uid := uidOf(key); uid < self && m.IsMember(uid) {
 			return false
