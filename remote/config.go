@@ -127,7 +127,7 @@ type Config struct {
 	MaxConnsPerHost      int
 	MaxHandshakesPerHost int
 	// MaxWatches is the limit of watches that one peer holds on local actors.
-	// Default 1048576.
+	// One more ends at once, as if there were no such actor. Default 1048576.
 	MaxWatches int
 
 	versions wire.Versions // offered; tests narrow it

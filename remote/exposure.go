@@ -123,7 +123,7 @@ func (r *Remote) unreachable(id string) error {
 	return fmt.Errorf("%w: %.100q at %s is reserved", actor.ErrNotExposed, id, r.self.Address)
 }
 
-// deny answers a system message whose target may not be reached: a watcher is told
+// deny answers a system message that is not passed to its target: a watcher is told
 // that there is nobody, as it would be for a name that nobody has.
 func (p *peer) deny(m *remotepb.System, reason error) {
 	var msg any

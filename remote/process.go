@@ -172,6 +172,9 @@ func (p *peer) from(e *wire.Outgoing, sender *pa.PID) {
 // SendSystemMessage sends what concerns the life of an actor.
 func (rt *route) SendSystemMessage(pid *pa.PID, message any) {
 	err := rt.with(func(p *peer) error { return p.sendSystem(pid, message) })
+	if w, ok := message.(*pa.Watch); ok && err == errPeers { // as for a PID that cannot be resolved
+		rt.p.Load().r.toLocal(w.Watcher.Id, &pa.Terminated{Who: pid, Why: pa.TerminatedReason_NotFound})
+	}
 	if err != nil {
 		rt.p.Load().r.sys.DeadLetter(pid, nil, message, err)
 	}

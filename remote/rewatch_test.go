@@ -193,3 +193,31 @@ func TestWatchThatCannotBeSent(t *testing.T) {
 		}
 	})
 }
+
+// TestWatchBeyondMaxWatches ends at once, like one of an actor that is not exposed.
+func TestWatchBeyondMaxWatches(t *testing.T) {
+	members(t, func(t *testing.T, _ *memnet.Network, a, b member) {
+		stop, first, second := spawnX(t, b), newObserver(t, a), newObserver(t, a)
+		watch := func(c *actor.Context[errand]) { c.Watch(a.atB("x")) }
+		first.Tell(watch)
+		first.heard(t, "within the limit")
+		second.Tell(watch)
+		second.heard(t, "beyond it", "x "+actor.ErrNoActor.Error())
+		stop()
+		first.heard(t, "the first, after the stop", "x <nil>")
+		second.heard(t, "the second, after the stop")
+	}, func(_ *actor.Config, cfg *remote.Config) { cfg.MaxWatches = 1 })
+}
+
+// TestWatchBeyondMaxPeers ends at once.
+func TestWatchBeyondMaxPeers(t *testing.T) {
+	members(t, func(t *testing.T, _ *memnet.Network, a, b member) {
+		spawnX(t, b)
+		o := newObserver(t, a)
+		o.Tell(func(c *actor.Context[errand]) {
+			c.Watch(actor.RefOf[any](a.System, pa.NewPID("c:1", "y")))
+			c.Watch(a.atB("x"))
+		})
+		o.heard(t, "while c:1 has the only place", "x "+actor.ErrNoActor.Error())
+	}, func(_ *actor.Config, cfg *remote.Config) { cfg.MaxPeers = 1 })
+}

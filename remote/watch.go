@@ -283,7 +283,7 @@ func (p *peer) system(c *inbound, m *remotepb.System) error {
 	}
 	switch m.Op {
 	case remotepb.System_OP_WATCH:
-		p.watched(c, watchKey{m.Other, m.Target}, m.Watch)
+		p.watched(c, m)
 	case remotepb.System_OP_UNWATCH:
 		p.unwatched(watchKey{m.Other, m.Target})
 	case remotepb.System_OP_TERMINATED:
@@ -296,13 +296,14 @@ func (p *peer) system(c *inbound, m *remotepb.System) error {
 	return nil // another op is one of a later version
 }
 
-func (p *peer) watched(c *inbound, key watchKey, number uint64) {
-	added, full := p.addWatcher(c, key, number)
+func (p *peer) watched(c *inbound, m *remotepb.System) {
+	added, full := p.addWatcher(c, watchKey{m.Other, m.Target}, m.Watch)
 	if full {
 		p.r.log.Error("watch refused: limit reached", "from", p.address, "limit", p.r.cfg.MaxWatches)
+		p.deny(m, actor.ErrMailboxFull)
 	}
 	if added {
-		p.r.toLocal(key.watchee, &pa.Watch{Watcher: &pa.PID{Address: p.address, Id: key.watcher}})
+		p.r.toLocal(m.Target, &pa.Watch{Watcher: &pa.PID{Address: p.address, Id: m.Other}})
 	}
 }
 

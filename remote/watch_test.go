@@ -744,3 +744,17 @@ func TestLateTerminatedKeepsTheNumber(t *testing.T) {
 		t.Errorf("got the number %d, want 2", got)
 	}
 }
+
+// TestWatchOfAForgottenPeerAtMaxPeers ends at once. The PID has kept its route, so it is not resolved again.
+func TestWatchOfAForgottenPeerAtMaxPeers(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1, func(c *Config) { c.MaxPeers = 1 }), c.start("b:1", 2)
+		x := fresh(b.idler("x"))
+		a.tell(x, "hello")
+		time.Sleep(time.Hour)
+		w, pid := a.watcher("w", &pa.PID{Address: "c:1", Id: "y"})
+		a.tell(pid, doWatch{x})
+		time.Sleep(time.Second)
+		wantTexts(t, "the watcher", w.take(), "b:1/x NotFound")
+	})
+}
