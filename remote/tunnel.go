@@ -227,7 +227,7 @@ func (p *peer) accept(t *tunnel.Tunnel) error {
 func (p *peer) watchesThere() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.isTunnelled() && len(p.watching) > 0 || p.r.ln == nil && len(p.watchers) > 0
+	return p.isTunnelled() && len(p.watching)+len(p.watchers) > 0
 }
 
 // renew sets the watches of local actors once more: a node forgets those of a client that

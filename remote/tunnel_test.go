@@ -605,3 +605,24 @@ func TestForgottenClientRepeatsAStop(t *testing.T) {
 		wantTexts(t, "ends of the second actor", w.take())
 	})
 }
+
+// TestWatchesOfAClientThatIsGone are forgotten, though no other peer comes and has the node look.
+func TestWatchesOfAClientThatIsGone(t *testing.T) {
+	for name, leave := range map[string]func(c *cluster, web *node){
+		"it ends":       func(_ *cluster, web *node) { web.close() },
+		"it is cut off": func(c *cluster, _ *node) { c.Cut("web", "a:1") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(c *cluster) {
+				a := c.start("a:1", 1)
+				web, _ := c.connect("web", 3)
+				web.watcher("w", a.idler("x"))
+				time.Sleep(time.Hour)
+				wantTables(t, a, web.node.Address, 0, 1)
+				leave(c, web)
+				time.Sleep(a.r.cfg.SilenceTimeout + 2*time.Minute)
+				wantTables(t, a, web.node.Address, 0, 0)
+			})
+		})
+	}
+}

@@ -320,7 +320,7 @@ func (p *peer) addWatcher(c *inbound, key watchKey, number uint64) (added, full 
 		p.watchers = make(map[watchKey]uint64)
 	}
 	p.watchers[key] = max(number, p.watchers[key]) // each spelling of this address has its own order
-	if p.r.ln == nil {
+	if p.isTunnelled() {
 		p.control.l.wake() // see watchesThere
 	}
 	return true, false
