@@ -15,7 +15,7 @@ var (
 	// of Config allow.
 	ErrQueueFull = errors.New("remote: control queue full")
 	// ErrTooLarge: the message has more bytes than Config.MaxMessage, here or
-	// at the other side.
+	// at the other side, or with its headers more than Config.QueueBytes.
 	ErrTooLarge = errors.New("remote: message too large")
 	// ErrUnknownType: this node has no codec for the type of a message that
 	// arrived.

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote/internal/wire"
 )
 
 func TestMessagesArriveWithSender(t *testing.T) {
@@ -550,5 +551,23 @@ func TestCloseFlushesToAPeerThatCameBack(t *testing.T) {
 		}
 		posts, _ := got.take()
 		wantTexts(t, "posts", posts, "a:1#1 farewell")
+	})
+}
+
+// TestMessageAboveQueueBytes with its headers would wait for room for ever.
+func TestMessageAboveQueueBytes(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1, func(c *Config) { c.MaxMessage, c.QueueBytes = 1000, 1000+8*wire.MaxText })
+		b := c.start("b:1", 2)
+		m := &pa.MessageEnvelope{Message: make([]byte, 1000), Header: map[string]string{"k": strings.Repeat("v", wire.MaxHeaderBytes-1)}}
+		ctx, cancel := context.WithTimeout(c.t.Context(), time.Hour)
+		defer cancel()
+		if err := a.r.peer("b:1").route.SendWait(ctx, b.pid("box/b"), m); !errors.Is(err, ErrTooLarge) {
+			t.Errorf("Send: got %v, want ErrTooLarge", err)
+		}
+		a.tell(b.pid("box/b"), m)
+		if dead := a.deads(); len(dead) != 1 || !errors.Is(dead[0].Reason, ErrTooLarge) {
+			t.Errorf("Tell: got the dead letters %.200v, want one with ErrTooLarge", dead)
+		}
 	})
 }

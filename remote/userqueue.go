@@ -204,6 +204,9 @@ func (q *userQueue) appendOther(e *wire.Outgoing, limit int64) error {
 		return err
 	}
 	size := e.MaxSize()
+	if int64(size) > limit { // no wait would help
+		return fmt.Errorf("%w: %w: %d bytes with ids and headers, QueueBytes is %d", actor.ErrNotPortable, ErrTooLarge, size, q.quota.limit)
+	}
 	if !q.quota.takeUpTo(limit, size) {
 		return actor.ErrMailboxFull
 	}
