@@ -9,6 +9,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"net"
+	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -19,20 +21,22 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/memnet"
+	"github.com/pando-go/pando/remote/zstd"
 )
 
 var shapes = flag.Uint64("seeds", 2, "how many seeds TestShapes runs")
 
 // TestShapes has two nodes and a client, each with a Config drawn from a seed, tell, ask, spawn
 // and watch while links are cut, reset and slowed, and while one of them is followed by another
-// process or a successor. It checks the promises of the package, and that all comes to rest.
+// process or a successor. Meanwhile secrets and authorities are replaced, and limits are reached.
+// It checks the promises of the package, and that all comes to rest.
 //
 //	go test ./remote -v -run TestShapes -seeds 500
 func TestShapes(t *testing.T) {
 	for s := *first; s < *first+*shapes; s++ {
 		t.Run(fmt.Sprint(s), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := &shapeWorld{t: t, net: memnet.New(), r: rand.New(rand.NewPCG(s, 5)), letters: map[string]*shapeLetter{}, last: map[string]int{}}
+				w := &shapeWorld{t: t, net: memnet.New(), zstd: zstd.New(), r: rand.New(rand.NewPCG(s, 5)), letters: map[string]*shapeLetter{}, last: map[string]int{}}
 				w.play()
 			})
 		})
@@ -44,13 +48,16 @@ const shapeClient = 2 // the index of the system that nobody can dial
 type shapeWorld struct {
 	t       *testing.T
 	net     *memnet.Network
-	ca      *authority // nil: no TLS
+	cas     []*authority // the old and the new one; nil: no TLS
 	secrets bool
+	zstd    *zstd.Codec
+	dirs    [3]string // of the files of each
 	wg      sync.WaitGroup
 
 	mu      sync.Mutex
 	r       *rand.Rand
 	nodes   [3]*shapeNode
+	steps   [3]int // how far each has come in rotate
 	letters map[string]*shapeLetter
 	last    map[string]int // the number that has arrived, by pair
 	watches []*shapeWatch
@@ -101,22 +108,86 @@ func (w *shapeWorld) node(i int) (n *shapeNode) {
 func (w *shapeWorld) config(i int) Config {
 	const s = time.Second
 	c := Config{
-		Dial: w.net.Dialer(address(i)), Logger: slog.New(slog.DiscardHandler), Expose: []string{"box*", "victim*", "echo"},
+		Dial: w.net.Dialer(address(i)), Logger: slog.New(shapeLog{w.t}), Expose: []string{"box*", "victim*", "echo"},
 		UserLanes: oneOf(w, 1, 2, 5, 64), MaxMessage: oneOf(w, 1000, 100_000, 400_000), CompressBytes: oneOf(w, 1, 0),
 		IdleTimeout: oneOf(w, s/10, s, 0), ControlIdleTimeout: oneOf(w, s/2, 0), SilenceTimeout: oneOf(w, 3*s, 30*s, 0),
 		AckTimeout: oneOf(w, s, 0, 20*s), DialTimeout: oneOf(w, s, 0, 10*s), HandshakeTimeout: oneOf(w, s, 0),
 		BackoffMin: oneOf(w, 0, s), BackoffMax: oneOf(w, s/5, 0, 20*s), ForgetAfter: oneOf(w, s, 0),
 		ControlMessages: oneOf(w, 2, 0), MaxHandshakesPerHost: oneOf(w, 2, 0, 0),
-		Compressions: oneOf(w, nil, []Compression{runs{}}), Codecs: oneOf(w, nil, []Codec{JSON(map[string]any{"text": shapeJSON{}})}),
+		MaxConns: oneOf(w, 4, 0, 0), MaxPeers: oneOf(w, 2, 0, 0), MaxWatches: oneOf(w, 1, 0, 0),
+		Compressions: oneOf(w, nil, []Compression{runs{}}, []Compression{w.zstd, runs{}}, []Compression{runs{}, w.zstd}),
+		Codecs:       oneOf(w, nil, []Codec{JSON(map[string]any{"text": shapeJSON{}})}),
+	}
+	if c.MaxPeers != 0 { // see enter
+		c.ForgetAfter = 0
 	}
 	c.QueueBytes = c.MaxMessage + oneOf(w, 40_000, 1<<20)
-	if w.ca != nil {
-		c.TLSFiles = w.ca.files(w.t.TempDir(), []*authority{w.ca}, fmt.Sprint("n", i))
-	}
-	if a, b := strings.Repeat("a", 16), strings.Repeat("b", 16); w.secrets {
-		c.Secrets = oneOf(w, []string{a, b}, []string{b, a})
-	}
+	w.locked(func() { c.TLSFiles, c.SecretFile = w.writeFiles(i) })
 	return c
+}
+
+// writeFiles writes what a node has after its step of the table in docs/security.md. w.mu is held.
+func (w *shapeWorld) writeFiles(i int) (files TLSFiles, secretFile string) {
+	var trusted []*authority
+	var secrets string
+	for _, k := range [][]int{{0}, {0, 1}, {1, 0}, {1}}[w.steps[i]] {
+		if secrets += strings.Repeat(fmt.Sprint(k), minSecret) + "\n"; w.cas != nil {
+			trusted = append(trusted, w.cas[k])
+		}
+	}
+	if w.cas != nil {
+		files = trusted[0].files(w.dirs[i], trusted, fmt.Sprint("n", i))
+	}
+	if w.secrets {
+		secretFile = filepath.Join(w.dirs[i], "secrets")
+		write(w.t, secretFile, []byte(secrets))
+	}
+	return files, secretFile
+}
+
+// rotate replaces the secret and the authority. Each step outlasts the handshakes of the one before.
+func (w *shapeWorld) rotate() {
+	for range 3 {
+		time.Sleep(12*time.Second + time.Microsecond) // never at the instant at which a process starts
+		first := w.draw(3)
+		for k := range 3 {
+			i := (first + k) % 3
+			if w.draw(3) == 0 { // for a while a file is half written
+				r := w.node(i).r // what it has read last stays in force, so it must have read the last step
+				if r.secrets(); r.tls != nil {
+					r.tls()
+				}
+				write(w.t, filepath.Join(w.dirs[i], oneOf(w, "secrets", "cert.pem", "key.pem", "ca.pem")), nil)
+			}
+			w.pause(5000)
+			w.locked(func() { w.steps[i]++; w.writeFiles(i) })
+		}
+	}
+}
+
+// crowd has a node post to addresses where nobody is, which take the places of MaxPeers.
+func (w *shapeWorld) crowd(i int) {
+	for k := range 8 {
+		w.pause(20_000)
+		w.node(i).r.Post(Node{Address: fmt.Sprint("nobody", k, ":1")}, "beat", nil)
+	}
+}
+
+// shapeLog fails the test when a node is refused for its secret, its certificate or its bytes.
+type shapeLog struct{ t *testing.T }
+
+func (shapeLog) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.LevelWarn }
+func (h shapeLog) WithAttrs([]slog.Attr) slog.Handler         { return h }
+func (h shapeLog) WithGroup(string) slog.Handler              { return h }
+
+func (h shapeLog) Handle(_ context.Context, r slog.Record) error {
+	attrs := slices.Collect(r.Attrs)
+	for _, a := range attrs {
+		if code := a.Value.String(); code == CodeSecret || code == CodeCertificate || code == CodeMalformed {
+			h.t.Errorf("%s: %v", r.Message, attrs)
+		}
+	}
+	return nil
 }
 
 func (w *shapeWorld) must(err error) {
@@ -161,6 +232,15 @@ func (w *shapeWorld) start(i int, uid uint64) {
 	w.must(err)
 	r, err := Listen(sys, ln, cfg)
 	w.must(err)
+	w.enter(i, sys, r)
+}
+
+// enter makes r the one at i. It sweeps only at MaxPeers: a sweep with a short ForgetAfter
+// drops tombstones during a cut, and messages may then come twice.
+func (w *shapeWorld) enter(i int, sys *actor.System, r *Remote) {
+	r.mu.Lock()
+	r.sweepAt = math.MaxInt
+	r.mu.Unlock()
 	w.locked(func() { w.nodes[i] = &shapeNode{System: sys, r: r, i: i} })
 }
 
@@ -176,7 +256,7 @@ var shapeVictim = actor.NewKind("victim", func(string) actor.Behavior[any] {
 func (w *shapeWorld) letter(from, to *shapeNode, pair string, n int) any {
 	text := fmt.Sprint(pair, " ", n)
 	w.locked(func() { w.letters[text] = &shapeLetter{from: from, to: to} })
-	text += " " + strings.Repeat("x", w.draw(oneOf(w, 50, 50, 50, 50, 50, 900, 900, 70_000, 400_000)))
+	text += " " + strings.Repeat(oneOf(w, "xx", "xy"), w.draw(oneOf(w, 50, 50, 50, 50, 50, 900, 900, 70_000, 400_000))/2)
 	return oneOf[any](w, text, wrapperspb.String(text), wrapperspb.String(text), shapeJSON{text[:min(len(text), 2000)]})
 }
 
@@ -306,7 +386,8 @@ func (b *shapeWatcher) Receive(_ *actor.Context[any], m any) error {
 		return nil
 	}
 	b.w.locked(func() {
-		if b.ends++; !exact(b.from, b.to) {
+		refused := g.Why == actor.ErrNoActor && (b.to.r.cfg.MaxWatches == 1 || b.from.r.cfg.MaxPeers == 2)
+		if b.ends++; refused || !exact(b.from, b.to) {
 			return
 		}
 		b.w.last[fmt.Sprint("#", b.to.UID(), b.name)] = math.MaxInt // none of its messages may follow
@@ -364,7 +445,7 @@ func (w *shapeWorld) replace(i int) {
 		old.Reincarnate(uid + 10)
 		r, err := old.r.Succeed(ln)
 		w.must(err)
-		w.locked(func() { w.nodes[i] = &shapeNode{System: old.System, r: r, i: i} })
+		w.enter(i, old.System, r)
 	}
 	if i != shapeClient {
 		w.pause(20_000)
@@ -375,16 +456,19 @@ func (w *shapeWorld) replace(i int) {
 
 func (w *shapeWorld) play() {
 	if w.secrets = w.draw(3) == 0; w.draw(6) == 0 {
-		w.ca = newAuthority(w.t)
+		w.cas = []*authority{newAuthority(w.t), newAuthority(w.t)}
 	}
 	for i := range w.nodes {
+		w.dirs[i] = w.t.TempDir()
 		w.start(i, uint64(i+1))
 	}
 	for i := range w.nodes {
 		w.wg.Go(func() { w.talk(i, (i+1)%3) })
 		w.wg.Go(func() { w.talk(i, (i+2)%3) })
+		w.wg.Go(func() { w.crowd(i) })
 	}
 	w.wg.Go(w.disturb)
+	w.wg.Go(w.rotate)
 	if w.draw(3) == 0 {
 		w.pause(60_000)
 		w.replace(w.draw(3))
