@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math"
 	"net"
 	"slices"
 	"sync"
@@ -186,7 +187,9 @@ func (r *Remote) known(address string) *peer {
 }
 
 // peer returns the peer of an address, new if need be; nil if there are too many.
-func (r *Remote) peer(address string) *peer {
+func (r *Remote) peer(address string) *peer { return r.peerWithin(r.cfg.MaxPeers, address) }
+
+func (r *Remote) peerWithin(limit int, address string) *peer {
 	if p := r.known(address); p != nil {
 		return p
 	}
@@ -194,7 +197,7 @@ func (r *Remote) peer(address string) *peer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.peers[address]
-	if p == nil && len(r.peers) < r.cfg.MaxPeers {
+	if p == nil && len(r.peers) < limit {
 		p = newPeer(r, address)
 		t := r.tombs[address]
 		p.uid, p.removed, p.streams = t.uid, t.removed, t.streams
@@ -347,7 +350,7 @@ func (r *Remote) Removed(n Node) {
 	if n.UID == 0 || n == r.self || !wire.CheckAddress(n.Address) {
 		return
 	}
-	r.peer(n.Address)
+	r.peerWithin(math.MaxInt, n.Address) // also at MaxPeers: it becomes a tombstone
 	for _, p := range r.peersAt(n.Address) {
 		if p.remove(n.UID); p.address != n.Address {
 			r.sys.NodeRemoved(p.address, n.UID)

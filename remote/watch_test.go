@@ -758,3 +758,16 @@ func TestWatchOfAForgottenPeerAtMaxPeers(t *testing.T) {
 		wantTexts(t, "the watcher", w.take(), "b:1/x NotFound")
 	})
 }
+
+// TestRemovedAtMaxPeers: a removal holds though there is no room for its peer.
+func TestRemovedAtMaxPeers(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1, func(c *Config) { c.MaxPeers = 1 }), c.start("b:1", 2)
+		a.r.Post(Node{Address: "c:1"}, "s", nil)
+		a.r.Removed(b.node)
+		time.Sleep(time.Hour) // c:1 can be forgotten
+		b.tell(a.pid("box/a"), "from a removed node")
+		time.Sleep(time.Minute)
+		wantTexts(t, "the node", a.texts("box/a"))
+	})
+}
