@@ -44,6 +44,7 @@ func (p *peer) forgetIf(unused time.Duration) {
 	defer r.mu.Unlock()
 	delete(r.peers, p.address)
 	delete(r.aliases, p)
+	r.sweepAt--                // its tombstone too waits for a sweep
 	r.formerly += p.sentHere() // no more will come: its queues are shut
 	r.recent.CompareAndSwap(p, nil)
 	// Another spelling of an address is not told of the next incarnation, so it has to dial.

@@ -771,3 +771,17 @@ func TestRemovedAtMaxPeers(t *testing.T) {
 		wantTexts(t, "the node", a.texts("box/a"))
 	})
 }
+
+// TestTombstonesExpire in a cluster whose size stays, while members come and go under new addresses.
+func TestTombstonesExpire(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		for i := range 1000 {
+			a.r.Removed(Node{fmt.Sprint("n", i, ":1"), 2})
+			time.Sleep(time.Hour)
+		}
+		if got := len(a.r.tombs); got > 100 {
+			t.Errorf("got %d tombstones, want those of a day and of at most 64 more", got)
+		}
+	})
+}
