@@ -154,7 +154,7 @@ func newRemote(sys system, self Node, ln net.Listener, cfg Config, guards guards
 		knownPeers: knownPeers{peers: make(map[string]*peer), aliases: make(map[*peer]struct{}), tombs: make(map[string]tombstone), sweepAt: 64},
 		accepted:   accepted{conns: make(map[net.Conn]struct{}), carried: make(map[net.Conn]int), sources: make(map[string]*origin)},
 	}
-	r.services[removals] = Service{Receive: r.hearRemoval}
+	r.services[removals] = Service{Receive: r.hearRemoval, Failed: r.repeatRemoval}
 	r.chunks.New = func() any { b := make([]byte, 0, chunkBytes); return &b }
 	r.scratch.New = func() any { b := make([]byte, 0, 512); return &b }
 	return r

@@ -60,6 +60,15 @@ func (r *Remote) postRemoval(to string, n Node) {
 	r.Post(Node{Address: to}, removals, append(binary.BigEndian.AppendUint64(nil, n.UID), n.Address...))
 }
 
+// repeatRemoval posts a message again while its tunnel stands: only with the next one does
+// the client ask anew. What the queue itself has refused would fail again without a pause.
+func (r *Remote) repeatRemoval(to Node, b []byte, err error) {
+	p := r.known(to.Address)
+	if p != nil && p.tunnel.Load() != nil && err != ErrQueueFull && !errors.Is(err, ErrTooLarge) {
+		r.Post(to, removals, b)
+	}
+}
+
 // askForRemovals asks a node about the incarnations whose actors are watched here. A client that
 // had no tunnel was told of no removal.
 func (r *Remote) askForRemovals(at string) {

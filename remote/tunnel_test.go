@@ -626,3 +626,22 @@ func TestWatchesOfAClientThatIsGone(t *testing.T) {
 		})
 	}
 }
+
+// TestRemovalInATunnelThatLasts: a client asks only when it opens a tunnel, so within one
+// the news must not be lost.
+func TestRemovalInATunnelThatLasts(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		web, _ := c.connect("web", 3)
+		web.tell(a.pid("box/a"), "hello")
+		w, _ := web.watcher("w", b.idler("x"))
+		time.Sleep(time.Minute) // only the tunnel is left
+		c.crash(b)
+		c.CutOneWay("a:1", "web")
+		a.r.Removed(b.node)
+		time.Sleep(2 * a.r.cfg.DialTimeout)
+		c.Heal("a:1", "web")
+		time.Sleep(time.Minute)
+		wantTexts(t, "the watcher", w.take(), "b:1/x AddressTerminated")
+	})
+}
