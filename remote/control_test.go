@@ -430,3 +430,18 @@ func TestCloseDoesNotWaitForWhatIsLost(t *testing.T) {
 		close(hold)
 	})
 }
+
+// TestAckBeforeTheSilenceEnds: a connection is not closed for silence while its acknowledgement waits.
+func TestAckBeforeTheSilenceEnds(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1, func(c *Config) { c.AckTimeout = time.Minute })
+		b := c.start("b:1", 2, func(c *Config) { c.SilenceTimeout = 10 * time.Second })
+		sender := a.handle("s")
+		b.handle("s")
+		a.r.Post(b.node, "s", []byte("hello"))
+		time.Sleep(time.Hour)
+		if _, failed := sender.take(); len(failed) != 0 {
+			t.Errorf("got the failures %v of a message that has arrived", failed)
+		}
+	})
+}

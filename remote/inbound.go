@@ -53,7 +53,7 @@ func newInbound(r *Remote, conn *bounded, frames *wire.Reader, h *remotepb.Hello
 		Conn: conn, r: r, streamKey: streamKey{h.Lane, h.Index, h.Dialled}, uid: h.Uid,
 		frames: frames, done: make(chan struct{}), ack: acknowledger{writing: make(chan struct{}, 1)},
 	}
-	c.ack.c, c.ack.relax = c, relaxed(h, r.cfg.AckTimeout)
+	c.ack.c, c.ack.relax = c, min(relaxed(h, r.cfg.AckTimeout), r.cfg.SilenceTimeout/2)
 	return c
 }
 
