@@ -192,7 +192,9 @@ func (mem *member) progress(match, last uint64, now time.Time) {
 	case match > mem.match || mem.lacks.IsZero():
 		mem.lacks = now
 	}
-	mem.match = match
+	if mem.match = match; match >= mem.goal {
+		mem.goal, mem.round, mem.had = last, now, mem.round
+	}
 }
 
 // taken makes a snapshot that is durable the one to start from. What was applied since

@@ -140,7 +140,7 @@ func (g *group) heir() uint64 {
 // fit returns id if that member votes, answers, can write, is no standby and has about the whole log.
 func (g *group) fit(id uint64) uint64 {
 	mem := g.member(id)
-	if mem == nil || mem.peer == nil || mem.peer.standby || mem.learner || mem.disk(g.m) == refuses || !g.caughtUp(id) || g.m.now.Sub(mem.heardAt) >= 3*g.m.cfg.Timing.Beat {
+	if mem == nil || mem.peer == nil || mem.peer.standby || mem.learner || mem.disk(g.m) == refuses || !g.caughtUp(id, g.release(id)) || g.m.now.Sub(mem.heardAt) >= 3*g.m.cfg.Timing.Beat {
 		return 0
 	}
 	return id

@@ -54,6 +54,12 @@ type member struct {
 	asked   bool          // it may have lost messages, and is to answer the next one
 	untold  bool          // it was not told that all of the log is committed
 
+	// A round ends when the member has the log as it was when the round began (Ongaro's
+	// dissertation, section 4.2.1).
+	goal  uint64    // the last index of the log
+	round time.Time // when this round began
+	had   time.Time // when the round before began: it has all that there was then
+
 	sent      int64  // the stamp at which it was last sent entries,
 	sentAfter uint64 // and the index that they follow
 }

@@ -481,3 +481,47 @@ func TestPauseEndsByItself(t *testing.T) {
 		t.Errorf("%d of %d commands have ended", len(acks), sent)
 	}
 }
+
+// TestMoveUnderAHeavyLoad: node 4 keeps pace with the log, and always lacks hundreds of entries that
+// are on their way to it. It becomes a voter and the primary all the same. One that is behind by
+// more than the patience does not.
+func TestMoveUnderAHeavyLoad(t *testing.T) {
+	for _, c := range []struct {
+		name         string
+		lost         []uint64
+		lags         bool
+		primary      uint64
+		plan, voters []uint64
+	}{
+		{name: "move", primary: 1, plan: []uint64{1, 2, 4}, voters: []uint64{1, 2, 4}},
+		{name: "rebuild", lost: []uint64{3}, primary: 1, plan: []uint64{1, 2, 4}, voters: []uint64{1, 2, 4}},
+		{name: "handover", primary: 4, plan: []uint64{2, 3, 4}, voters: []uint64{2, 3, 4}},
+		{name: "too slow", lags: true, primary: 1, plan: []uint64{1, 2, 4}, voters: []uint64{1, 2, 3}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			tr := newTestCluster(t, 4, Config{Shards: 1})
+			tr.create(0, 1, 2, 3)
+			timing := tr.node(1).m.cfg.Timing
+			behind, steps := timing.Beat/2, 40
+			if c.lags {
+				behind, steps = timing.Patience+timing.Beat, 300
+			}
+			tr.drop = cutOff(c.lost...)
+			tr.delay = func(from, _ uint64) time.Duration { return time.Duration(from/4) * behind }
+			for _, n := range tr.nodes {
+				tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Members: c.plan, Primary: c.primary}}})
+			}
+			for range steps {
+				for i := range uint64(catchUp) {
+					_ = tr.node(1).m.Step(tr.now, Propose{ID: i + 1, Level: Quorum, Data: []byte("a=")}) // refused in a handover
+				}
+				tr.settle()
+				tr.run(timing.Beat / 5)
+			}
+			tr.wantPrimary(0, c.primary)
+			if got := tr.node(c.primary).m.groups[0].conf.voters; !slices.Equal(got, c.voters) {
+				t.Errorf("got the voters %v, want %v", got, c.voters)
+			}
+		})
+	}
+}

@@ -109,7 +109,7 @@ func (g *group) nextChange() (raftpb.ConfChangeType, uint64) {
 		if !slices.Contains(w.Members, id) {
 			return raftpb.ConfChangeRemoveNode, id
 		}
-		if g.caughtUp(id) && g.prepare(with(g.conf.voters, id)) {
+		if g.caughtUp(id, g.m.cfg.Timing.Patience) && g.prepare(with(g.conf.voters, id)) {
 			return raftpb.ConfChangeAddNode, id
 		}
 	}
@@ -146,13 +146,14 @@ func minus(set, less []uint64) []uint64 {
 	return slices.DeleteFunc(slices.Clone(set), func(id uint64) bool { return slices.Contains(less, id) })
 }
 
-// catchUp is how many entries a learner may lack when it is promoted.
+// catchUp is how many entries a member may lack and still count as caught up, however slow it is.
 const catchUp = 64
 
-// caughtUp tells whether a learner has about the whole log.
-func (g *group) caughtUp(id uint64) bool {
+// caughtUp tells whether a member has about the whole log: all but a few entries, or all that
+// there was a short time ago. Under a heavy load many entries are on their way at all times.
+func (g *group) caughtUp(id uint64, within time.Duration) bool {
 	mem := g.member(id)
-	return mem != nil && mem.match+catchUp >= g.last && mem.match >= g.conf.index
+	return mem != nil && mem.match >= g.conf.index && (mem.match+catchUp >= g.last || g.m.now.Sub(mem.had) < within)
 }
 
 // prepare tells whether the group can change to these voters now: a majority of them answers
@@ -163,7 +164,9 @@ func (g *group) prepare(voters []uint64) (ready bool) {
 		return false
 	}
 	has, t := g.quorumIndex(voters), g.m.cfg.Timing
-	if has < g.commit && has+catchUp >= g.commit && g.m.now.Sub(g.change.pause) >= t.Patience {
+	behind := slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool { return g.caughtUp(id, t.Release) })
+	near := has+catchUp >= g.commit || 2*len(behind) < len(voters)
+	if has < g.commit && near && g.m.now.Sub(g.change.pause) >= t.Patience {
 		g.change.pause = g.m.now.Add(t.Release)
 	}
 	return has >= g.commit
