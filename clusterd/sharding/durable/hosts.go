@@ -80,6 +80,7 @@ func (sh *shell) follow(now time.Time, v viewed) {
 	sh.nameAll()
 	sh.directAll()
 	sh.bootstrap.begin()
+	clear(sh.planner.departed) // the hosts are asked again
 	if fresh {
 		sh.spreadAll()
 	}

@@ -199,6 +199,9 @@ func (sh *shell) answered(from member.Node, view uint64, answer *durablepb.Censu
 	if f := &sh.bootstrap; f.answers != nil && view == sh.membership.view {
 		f.answers[from] = answer.GetCharter()
 		sh.planner.floor = max(sh.planner.floor, answer.GetOrder())
+		for _, id := range answer.GetDeparted() {
+			sh.planner.departed[id] = true
+		}
 		sh.beat = time.Time{}
 	}
 }
@@ -238,7 +241,8 @@ func (sh *shell) tellIdentity(to member.Node) {
 	if to.Address == sh.svc.address {
 		return // bootstrapStep looks at its own
 	}
-	sh.post(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: &durablepb.Census{Charter: sh.bootstrap.identity, Order: sh.planner.seenOrder}}})
+	answer := &durablepb.Census{Charter: sh.bootstrap.identity, Order: sh.planner.seenOrder, Departed: sh.departed()}
+	sh.post(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: answer}})
 }
 
 // abandon takes this node's store out if an operator has given up its data.

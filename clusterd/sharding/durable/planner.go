@@ -35,6 +35,10 @@ type planner struct {
 	pins   map[int]uint64       // primaries that an operator chose
 	mixed  time.Time            // since when hosts differ in version; zero = they do not
 
+	// departed are the stores that other hosts have seen leave or be replaced, which may have
+	// been before this node started.
+	departed map[uint64]bool
+
 	orphans time.Time // since when shards have no primary; zero = all have one
 
 	// units is what was planned for these members, with all rows known. It stands
@@ -249,7 +253,7 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 		if !ok {
 			since, sh.planner.gone[id] = now, now
 		}
-		long, left := now.Sub(since) >= sh.svc.cfg.Rebuild, sh.membership.byID[id].leaving
+		long, left := now.Sub(since) >= sh.svc.cfg.Rebuild, sh.membership.byID[id].leaving || sh.planner.departed[id]
 		switch {
 		case long && left, sh.membership.replaced(id): // it is not expected back
 		case long || left || among.leaving: // a host that leaves cannot wait for others to come back
@@ -261,6 +265,17 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 	slices.Sort(among.absent)
 	slices.SortFunc(among.members, func(a, b slots.Member) int { return cmp.Compare(a.Node, b.Node) })
 	return among, able
+}
+
+// departed lists the stores with replicas that this node has seen leave or be replaced.
+func (sh *shell) departed() (ids []uint64) {
+	current, _, _ := sh.current()
+	for n := range holders(current) { // order: a set
+		if id := idOfNode(n); sh.membership.byID[id].leaving || sh.membership.replaced(id) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // late tells whether a host has been on its way out for a third of the time it has.

@@ -160,3 +160,33 @@ func TestPlanStandsWhileOthersComeAndGo(t *testing.T) {
 		}
 	})
 }
+
+// TestNewCoordinatorHearsWhoIsNotExpectedBack: no host can take the place of a store that is gone
+// for good, and only other hosts than the coordinator have seen it go. It votes no more, or what
+// is at All would wait for ever.
+func TestNewCoordinatorHearsWhoIsNotExpectedBack(t *testing.T) {
+	for _, name := range []string{"its own disk was replaced", "another host has left"} {
+		t.Run(name, func(t *testing.T) {
+			d, voters := new(disks), 4
+			clustertest.Run(t, 4, func(i int) clusterd.Config {
+				cfg := hosts(d, durable.Config{Shards: 4, Replicas: 5, Expect: 4})(i)
+				cfg.Seeds = []string{"n1:1", "n2:1"}
+				return cfg
+			}, func(k *clustertest.Kit) {
+				settled(k, 4, 1, 2, 3, 4)
+				if name == "its own disk was replaced" {
+					k.Kill(1)
+					d.lose(1)
+				} else if voters--; k.Node(4).Leave(k.T.Context()) != nil {
+					k.T.Fatal("node 4 cannot leave")
+				}
+				k.Restart(1)
+				time.Sleep(20 * time.Second)
+				rows, err := durable.Table(k.Node(2))
+				if err != nil || slices.ContainsFunc(rows, func(r durable.Row) bool { return r.Voters != voters }) {
+					k.T.Errorf("got %+v, %v, want %d voters each", rows, err, voters)
+				}
+			})
+		})
+	}
+}

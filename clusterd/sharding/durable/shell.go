@@ -120,7 +120,7 @@ func newShell(svc *service, host bool) (*shell, error) {
 		leases:  leases{base: time.Now(), ends: make([]atomic.Int64, n), tight: make([]atomic.Bool, n), shut: make([]atomic.Bool, n)},
 		shown:   shown{rows: make([]groups.Row, n), lost: make([]time.Time, n), wishes: make([]uint64, n)},
 		runs:    runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
-		planner: planner{sets: svc.numberedShards()}, layout: layout{map[uint32]snapshotID{}},
+		planner: planner{sets: svc.numberedShards(), departed: map[uint64]bool{}}, layout: layout{map[uint32]snapshotID{}},
 	}
 	if host {
 		if err := sh.open(); err != nil {

@@ -1468,7 +1468,8 @@ func (*Packet_Health) isPacket_Body() {}
 type Census struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Charter       *Charter               `protobuf:"bytes,1,opt,name=charter,proto3" json:"charter,omitempty"`
-	Order         uint64                 `protobuf:"varint,2,opt,name=order,proto3" json:"order,omitempty"` // of the newest plan that the host has been told
+	Order         uint64                 `protobuf:"varint,2,opt,name=order,proto3" json:"order,omitempty"`               // of the newest plan that the host has been told
+	Departed      []uint64               `protobuf:"fixed64,3,rep,packed,name=departed,proto3" json:"departed,omitempty"` // stores with replicas that the host has seen leave, or be replaced
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1515,6 +1516,13 @@ func (x *Census) GetOrder() uint64 {
 		return x.Order
 	}
 	return 0
+}
+
+func (x *Census) GetDeparted() []uint64 {
+	if x != nil {
+		return x.Departed
+	}
+	return nil
 }
 
 type Rows struct {
@@ -2029,10 +2037,11 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04move\x18\a \x01(\v2\x16.pando.durable.v1.MoveH\x00R\x04move\x125\n" +
 	"\aforeign\x18\b \x01(\v2\x19.pando.durable.v1.ForeignH\x00R\aforeign\x122\n" +
 	"\x06health\x18\x14 \x01(\v2\x18.pando.durable.v1.HealthH\x00R\x06healthB\x06\n" +
-	"\x04body\"S\n" +
+	"\x04body\"o\n" +
 	"\x06Census\x123\n" +
 	"\acharter\x18\x01 \x01(\v2\x19.pando.durable.v1.CharterR\acharter\x12\x14\n" +
-	"\x05order\x18\x02 \x01(\x04R\x05order\"1\n" +
+	"\x05order\x18\x02 \x01(\x04R\x05order\x12\x1a\n" +
+	"\bdeparted\x18\x03 \x03(\x06R\bdeparted\"1\n" +
 	"\x04Rows\x12)\n" +
 	"\x04rows\x18\x01 \x03(\v2\x15.pando.durable.v1.RowR\x04rows\"\xb1\x01\n" +
 	"\x03Row\x12\x14\n" +
