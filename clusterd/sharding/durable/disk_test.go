@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -122,4 +124,36 @@ func TestLeaveWithABrokenDisk(t *testing.T) {
 		}
 		bumps(k, 1, 20, 3)
 	})
+}
+
+// TestLeaveWithABrokenDiskThatIsNeeded: the others have no majority without the node. It hands over
+// once its disk is well, and if that never is, it does not say that it has.
+func TestLeaveWithABrokenDiskThatIsNeeded(t *testing.T) {
+	for _, fails := range []time.Duration{5 * time.Second, time.Hour} {
+		for replicas := 1; replicas <= 2; replicas++ {
+			disk := &frail{Memory: new(store.Memory)}
+			clustertest.Run(t, 3, func(i int) clusterd.Config {
+				cfg := durable.Config{Shards: 4, Replicas: replicas, Expect: 3}
+				if i == 3 {
+					cfg.Store = disk
+				}
+				return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{durable.Host(cfg, Counter)}}
+			}, func(k *clustertest.Kit) {
+				settled(k, replicas, 1, 2, 3)
+				bumps(k, 1, 20, 1)
+				disk.bout.Store(&bout{ailment: failsWrites, until: time.Now().Add(fails)})
+				for i := range 20 {
+					durable.Ref(k.Node(1), Counter, fmt.Sprint("other", i)).Tell(wrapperspb.Int64(1))
+				}
+				time.Sleep(2 * time.Second)
+				err := errors.Join(k.Node(3).Leave(k.T.Context()), k.Node(3).Err())
+				if (err == nil) != (fails < time.Hour) {
+					k.T.Fatalf("%d copies, a disk that fails for %v: the leave ends with %v", replicas, fails, err)
+				}
+				if err == nil {
+					bumps(k, 1, 20, 2)
+				}
+			})
+		}
+	}
 }

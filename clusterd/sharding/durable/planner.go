@@ -336,19 +336,37 @@ type leave struct {
 // that this node leaves, it is no primary, and a group in which it still has a replica is
 // as planned. Such a group keeps its place for it and has a majority without it. Before
 // that a majority may need it still: one of the others may have come just now. To groups for
-// which this node is as good as dead it has nothing to hand over.
+// which this node is as good as dead it has nothing to hand over, unless they need it for a majority.
 func (sh *shell) reportDrained() {
 	l := &sh.leaving
 	if !l.asked || l.told {
 		return
 	}
-	if sh.machine != nil && !sh.mute() {
+	if sh.machine != nil && (!sh.mute() || sh.needed()) {
 		if _, others := sh.membership.coordinator(); others && (sh.planner.seen < l.view || !sh.handedOver()) {
 			return
 		}
 	}
 	l.told = true
 	sh.svc.node.Drained(serviceName)
+}
+
+// needed tells whether a group with a replica here has no majority among the hosts that stay.
+func (sh *shell) needed() bool {
+	sh.mu.Lock()
+	defer sh.mu.Unlock()
+	for i, row := range sh.rows {
+		stay := 0
+		for _, h := range sh.membership.hosts {
+			if !h.leaving && h.id != sh.self && slices.Contains(row.Replicas, h.id) {
+				stay++
+			}
+		}
+		if sh.locals[i].role.Role != groups.None && stay <= len(row.Replicas)/2 {
+			return true
+		}
+	}
+	return false
 }
 
 func (sh *shell) handedOver() bool {
