@@ -40,7 +40,7 @@ func (g *group) limitLog() {
 		g.rest()
 	}
 	needed := long && !g.m.cfg.Volatile || g.hollow() || g.st.wanted
-	if needed && !g.asked && !g.m.now.Before(g.again) && g.applied > g.st.snap.Index {
+	if needed && !g.asked && !g.m.now.Before(g.again) && g.applied > max(g.st.snap.Index, g.installing) {
 		g.asked, g.st.wanted, g.held, g.had = true, false, g.live, g.held
 		if g.unsized {
 			g.held = -1

@@ -131,3 +131,33 @@ func TestVolatileLogThatAMemberLacks(t *testing.T) {
 		t.Errorf("the log has %d entries when all members have them, want at most 20", got)
 	}
 }
+
+// TestNoSnapshotWhileOneIsInstalled: a replica's own snapshot is overtaken by one that it is sent. It
+// asks for no other while its slow disk installs that. The shell would answer at once that it has
+// a newer one, and be asked again without end.
+func TestNoSnapshotWhileOneIsInstalled(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: 1, KeepEntries: 5}})
+	tr.create(0, 1, 2, 3)
+	tr.slowSnapshots = true
+	for _, tr.drop = range []func(from, to uint64) bool{nil, cutOff(3)} {
+		for w := range 30 {
+			tr.write(1, 0, Quorum, fmt.Sprint("v", w))
+			tr.reportSnapshots(tr.node(1))
+		}
+	}
+	n := tr.node(3)
+	tr.drop, tr.late = nil, []uint64{3}
+	for range 20 {
+		if n.m.groups[0].installing == 0 {
+			tr.synced(n)
+			tr.run(100 * time.Millisecond)
+		}
+	}
+	if g := n.m.groups[0]; g.installing <= g.applied || len(n.taken) != 1 {
+		t.Fatalf("the test is for a snapshot that is installed and one that is taken: got %d and %v", g.installing, n.taken)
+	}
+	tr.reportSnapshots(n)
+	if tr.settle(); len(n.taken) > 0 {
+		t.Errorf("%v was asked for", n.taken)
+	}
+}
