@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/slots"
@@ -105,6 +106,9 @@ func (c planInput) staff(units [][]slots.Node, replicas int, able map[slots.Node
 	}
 	units, copies := slices.Clone(units), countCopies(units)
 	hosts := slices.DeleteFunc(slices.Clone(c.roomy), func(n slots.Node) bool { return !able[n] })
+	if len(hosts) == 0 { // a disk that is full or slow is better than no primary
+		hosts = slices.DeleteFunc(slices.Sorted(maps.Keys(c.burden)), func(n slots.Node) bool { return c.standby[n] })
+	}
 	for shard, u := range units {
 		if slices.ContainsFunc(u, func(n slots.Node) bool { return !c.standby[n] }) {
 			continue

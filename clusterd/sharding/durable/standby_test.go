@@ -9,7 +9,9 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
 // TestStandbyIsNeverAPrimary: a node that only keeps replicas. The others share its
@@ -101,5 +103,27 @@ func TestStandbysPassAShardOn(t *testing.T) {
 		k.Kill(2)
 		ledBy(k, 1)
 		bumps(k, 1, 40, 2)
+	})
+}
+
+// TestFullDiskGoesBeforeStandbys: beside a standby only a host is left whose disk was full a moment
+// ago. It gets the shards, which would else have no primary.
+func TestFullDiskGoesBeforeStandbys(t *testing.T) {
+	disk := &frail{Memory: new(store.Memory)}
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		cfg := durable.Config{Shards: 4, Replicas: 1, Expect: 3, Standby: i == 1}
+		if i == 3 {
+			cfg.Store = disk
+		}
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{durable.Host(cfg, Counter)}}
+	}, func(k *clustertest.Kit) {
+		time.Sleep(5 * time.Second)
+		bumps(k, 1, 20, 1)
+		disk.bout.Store(&bout{ailment: saysFull, until: time.Now().Add(2 * time.Second)})
+		time.Sleep(5 * time.Second)
+		if err := errors.Join(k.Node(2).Leave(k.T.Context()), k.Node(2).Err()); err != nil {
+			k.T.Fatal(err)
+		}
+		bumps(k, 1, 20, 2)
 	})
 }
