@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding"
@@ -26,30 +27,55 @@ import (
 //   - A logbook has each line that it has acknowledged, once, and none that was not done. At Async
 //     that holds until the first fault.
 //   - Until then each ask is answered, and each listing has all logbooks once.
-//   - For each line one timer rings, and the reader gets one message, in order.
+//   - For each line one timer rings, and the reader gets one message, in order, by way of a [slate].
+//   - An entity that is not durable gets each line at least once, for the first time in order.
 //   - What is to run without a message runs in one place.
 type load struct {
+	t       *testing.T
 	logbook durable.Kind[*wrapperspb.StringValue]
+	slate   durable.Kind[*wrapperspb.StringValue]
+	gossips bool                             // logbooks tell an entity that is not durable
 	ways    atomic.Pointer[[]*clusterd.Node] // by which to ask
 	harmed  atomic.Bool                      // there was a fault
 
 	mu       sync.Mutex
 	outcomes map[string][]error           // by logbook: of each line
 	runs     map[string][]context.Context // by logbook: of each start
+	told     map[string][]string          // by logbook: what that entity got, each line once
 }
 
 const logbooks = 6
 
-func newLoad(level durable.Level, remember bool) *load {
-	l := &load{outcomes: map[string][]error{}, runs: map[string][]context.Context{}}
+func newLoad(level durable.Level, remember, large, gossips bool) *load {
+	l := &load{outcomes: map[string][]error{}, runs: map[string][]context.Context{}, told: map[string][]string{}, gossips: gossips}
 	l.logbook = durable.Kind[*wrapperspb.StringValue]{
 		Name: "logbook", Level: level, SnapshotEvery: 3, Remember: remember, Always: sharding.Numbered(logbooks / 2),
 		New: func(string) durable.Behavior[*wrapperspb.StringValue] { return &logbook{load: l} },
 	}
+	l.slate = durable.Kind[*wrapperspb.StringValue]{
+		Name: "slate", Level: level, SnapshotEvery: 3,
+		New: func(id string) durable.Behavior[*wrapperspb.StringValue] {
+			return &slate{load: l, large: large && id == "for 0"}
+		},
+	}
 	return l
 }
 
-func (l *load) kinds() []durable.AnyKind { return []durable.AnyKind{l.logbook, Reader} }
+// listener is the kind that is not durable. It has one entity for each logbook.
+func (l *load) listener() actor.Kind[*wrapperspb.StringValue] {
+	return actor.NewKind("listener", func(id string) actor.Behavior[*wrapperspb.StringValue] {
+		return actor.Func(func(_ *actor.Context[*wrapperspb.StringValue], m *wrapperspb.StringValue) error {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			if !slices.Contains(l.told[id], m.Value) {
+				l.told[id] = append(l.told[id], m.Value)
+			}
+			return nil
+		})()
+	})
+}
+
+func (l *load) kinds() []durable.AnyKind { return []durable.AnyKind{l.logbook, l.slate, Reader} }
 
 // logbook is a journal that passes each line on, and notes it again after a "+" when its timer rings.
 type logbook struct {
@@ -60,7 +86,9 @@ type logbook struct {
 func (e *logbook) Started(c *durable.Context) error {
 	e.load.mu.Lock()
 	defer e.load.mu.Unlock()
-	e.load.runs[c.ID()] = append(e.load.runs[c.ID()], c.Context())
+	if !slices.Contains(e.load.runs[c.ID()], c.Context()) { // it also starts anew after a message that was refused
+		e.load.runs[c.ID()] = append(e.load.runs[c.ID()], c.Context())
+	}
 	return nil
 }
 
@@ -68,7 +96,10 @@ func (e *logbook) Receive(c *durable.Context, m *wrapperspb.StringValue) error {
 	if m.Value != "" && m.Value[0] != '+' {
 		err := errors.Join(
 			c.After(700*time.Millisecond, m.Value, wrapperspb.String("+"+m.Value)),
-			c.Send(Reader.Ref(c.System(), "of "+c.ID()), m))
+			c.Send(e.load.slate.Ref(c.System(), "for "+c.ID()), m))
+		if err == nil && e.load.gossips {
+			err = c.Send(actor.EntityRef[any](c.System(), "listener", c.ID()), m)
+		}
 		if err != nil {
 			return err
 		}
@@ -112,7 +143,11 @@ func (l *load) start(t *testing.T, rnd *rand.Rand) (stop func()) {
 
 func (l *load) write(ctx context.Context, n *clusterd.Node, id, line string) ([]string, error) {
 	text, err := durable.Ask[*wrapperspb.StringValue](ctx, durable.Ref(n, l.logbook, id).With(wrapperspb.String(line)).Within(5*time.Second))
-	return strings.FieldsFunc(text.GetValue(), func(r rune) bool { return r == '.' }), err
+	return split(text.GetValue()), err
+}
+
+func split(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == '.' })
 }
 
 // list holds a listing to have each logbook once that has acknowledged a line before.
@@ -158,12 +193,12 @@ func (l *load) check(k *clustertest.Kit, saved map[string]int) {
 		l.mu.Lock()
 		runs := slices.DeleteFunc(slices.Clone(l.runs[id]), func(c context.Context) bool { return c.Err() != nil })
 		l.mu.Unlock()
-		if stands := i < len(l.logbook.Always) || l.logbook.Remember; stands && len(runs) != 1 {
-			k.T.Errorf("logbook %s runs %d times, want once", id, len(runs))
-		}
 		all, err := l.write(k.T.Context(), l.way(i), id, "")
 		if err != nil {
 			k.T.Fatalf("logbook %s: %v", id, err)
+		}
+		if stands := i < len(l.logbook.Always) || l.logbook.Remember && len(all) > 0; stands && len(runs) != 1 {
+			k.T.Errorf("logbook %s runs %d times, want once", id, len(runs))
 		}
 		lines := slices.DeleteFunc(slices.Clone(all), func(line string) bool { return line[0] == '+' })
 		for n, err := range l.outcomes[id] {
@@ -176,6 +211,8 @@ func (l *load) check(k *clustertest.Kit, saved map[string]int) {
 		}
 		if saved == nil { // after a restore a message may come twice, or never
 			l.checkReader(k, id, lines)
+			l.checkSlate(id, lines)
+			l.checkListener(k, id, lines)
 		}
 	}
 }
@@ -183,7 +220,7 @@ func (l *load) check(k *clustertest.Kit, saved map[string]int) {
 func (l *load) checkReader(k *clustertest.Kit, id string, want []string) {
 	var got []string
 	k.Eventually("the reader of "+id+" has everything", func() bool {
-		list, _ := durable.Ask[*structpb.ListValue](k.T.Context(), durable.Ref(l.way(0), Reader, "of "+id).With(wrapperspb.String("")))
+		list, _ := durable.Ask[*structpb.ListValue](k.T.Context(), durable.Ref(l.way(0), Reader, "of for "+id).With(wrapperspb.String("")))
 		got = nil
 		for _, v := range list.GetValues() {
 			got = append(got, v.GetStringValue())
@@ -192,6 +229,19 @@ func (l *load) checkReader(k *clustertest.Kit, id string, want []string) {
 	})
 	if !slices.Equal(got, want) {
 		k.T.Errorf("the reader of %s has got %v, want %v", id, got, want)
+	}
+}
+
+func (l *load) checkListener(k *clustertest.Kit, id string, want []string) {
+	var got []string
+	k.Eventually("the listener of "+id+" has everything", func() bool {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		got = slices.Clone(l.told[id])
+		return !l.gossips || len(got) >= len(want)
+	})
+	if l.gossips && !slices.Equal(got, want) {
+		k.T.Errorf("the listener of %s has got %v, want %v", id, got, want)
 	}
 }
 

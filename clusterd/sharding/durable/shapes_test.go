@@ -2,9 +2,12 @@ package durable_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -12,28 +15,26 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // TestShapes: a cluster with a random number of copies, zones, versions, standbys and nodes that
-// host nothing or do not vote grows and shrinks under load, loses nodes, links and disks, has its
-// nodes restarted in other roles, is shut down, and at last restored from a backup. Each leave
+// host nothing or do not vote grows and shrinks under load, loses nodes, links and disks, has disks that
+// ail and nodes restarted in other roles, is shut down, and at last restored from a backup. Each leave
 // ends in time, the table comes to rest with every shard whole, and the entities keep the promises
 // that [load] lists.
 func TestShapes(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			rnd := rand.New(rand.NewPCG(seed, 4))
-			s := &shape{rnd: rnd, roles: map[int]role{}, zones: rnd.IntN(4), mixed: rnd.IntN(2) == 0, volatile: rnd.IntN(5) == 0, gentle: rnd.IntN(3) == 0}
+			s := &shape{rnd: rnd, roles: map[int]role{}, leaving: map[int]role{}, frail: map[int]*frail{}, zones: rnd.IntN(4), mixed: rnd.IntN(2) == 0, volatile: rnd.IntN(5) == 0, gentle: rnd.IntN(3) == 0}
 			s.cfg = durable.Config{Shards: 8, Replicas: []int{1, 2, 3, 3, 3, 5}[rnd.IntN(6)], Expect: 3, Rebuild: rebuildAfter}
 			s.cfg.MaxLive, s.cfg.Idle = rnd.IntN(3), time.Duration(rnd.IntN(3))*100*time.Millisecond
 			level := durable.Level(rnd.IntN(3))
-			if level == durable.All && s.cfg.Replicas > 3 {
-				level = durable.Quorum // with fewer hosts than copies one that is gone may keep its place
-			}
-			s.load = newLoad(level, rnd.IntN(2) == 0)
+			s.load = newLoad(level, rnd.IntN(2) == 0, rnd.IntN(3) == 0, rnd.IntN(3) == 0)
 			t.Logf("%d copies at %v, %d zones, volatile: %t", s.cfg.Replicas, s.load.logbook.Level, s.zones, s.volatile)
 			clustertest.Run(t, 3, s.config, s.play)
 		})
@@ -66,18 +67,23 @@ type role struct {
 // shape is the cluster of one story.
 type shape struct {
 	*clustertest.Kit
-	rnd      *rand.Rand
-	cfg      durable.Config
-	load     *load
-	disks    disks
-	zones    int
-	mixed    bool         // there are standbys
-	volatile bool         // there are no disks
-	gentle   bool         // all changes are planned ones
-	lost     bool         // a node is gone for good, and keeps its copies while nobody can take them
-	roles    map[int]role // of the nodes that run
-	seeds    []string     // of the node that starts next
-	leaves   sync.WaitGroup
+	rnd       *rand.Rand
+	cfg       durable.Config
+	load      *load
+	disks     disks
+	zones     int
+	mixed     bool           // there are standbys
+	volatile  bool           // there are no disks
+	gentle    bool           // all changes are planned ones
+	lost      bool           // a node is gone for good, and keeps its copies while nobody can take them
+	departed  bool           // a store is gone, and the others know that it does not come back
+	roles     map[int]role   // of the nodes that run
+	leaving   map[int]role   // of those that began to leave and were not waited for
+	frail     map[int]*frail // the disks as the nodes have them
+	ails      time.Time      // until when some disk does
+	seeds     []string       // of the node that starts next
+	leaves    sync.WaitGroup
+	transfers sync.WaitGroup
 }
 
 func (s *shape) config(i int) clusterd.Config {
@@ -94,13 +100,18 @@ func (s *shape) config(i int) clusterd.Config {
 	service := durable.Proxy(cfg, s.load.kinds()...)
 	if !r.guest {
 		if !s.volatile {
-			cfg.Store = s.disks.of(i)
+			s.frail[i] = &frail{Memory: s.disks.of(i)}
+			cfg.Store = s.frail[i]
 		}
 		service = durable.Host(cfg, s.load.kinds()...)
 	}
+	services := []clusterd.Service{service}
+	if s.load.gossips {
+		services = append(services, sharding.Host(s.load.listener()))
+	}
 	return clusterd.Config{
 		Timing: engine.Fast(), Seeds: s.seeds, Zone: r.zone, Version: r.version, NonVoting: r.nonVoting,
-		FinalizeUpgrades: true, Services: []clusterd.Service{service},
+		FinalizeUpgrades: true, Services: services,
 	}
 }
 
@@ -148,15 +159,19 @@ func (s *shape) meet(but ...int) {
 }
 
 func (s *shape) play(k *clustertest.Kit) {
-	s.Kit = k
+	s.Kit, s.load.t = k, k.T
 	s.rest()
 	s.meet()
 	stop := s.load.start(k.T, s.rnd)
-	defer s.leaves.Wait()
+	defer s.awaitLeaves()
+	defer s.transfers.Wait()
 	defer stop()
 	var backup []store.Store
 	var saved map[string]int
 	for round := range 8 {
+		if !s.gentle && !s.volatile && s.rnd.IntN(4) == 0 {
+			s.sicken()
+		}
 		s.change()
 		s.meet()
 		if round == 5 && !s.volatile {
@@ -164,16 +179,23 @@ func (s *shape) play(k *clustertest.Kit) {
 		}
 		time.Sleep(time.Duration(s.rnd.Int64N(int64(time.Second))) >> s.rnd.IntN(8))
 	}
-	s.leaves.Wait()
+	s.awaitLeaves()
 	stop()
+	for s.lost && s.load.logbook.Level == durable.All && len(s.nodes(isHost)) < s.cfg.Replicas {
+		s.Add() // All waits until somebody takes the place of the one that is gone
+	}
+	s.transfers.Wait()
+	if !s.ails.IsZero() {
+		time.Sleep(time.Until(s.ails) + 2*time.Second)
+	}
 	time.Sleep(2 * rebuildAfter)
 	s.rest()
 	before := s.table()
 	s.load.check(k, nil)
-	if after := s.table(); fmt.Sprint(after) != fmt.Sprint(before) {
+	if after := s.table(); fmt.Sprint(after) != fmt.Sprint(before) && s.ails.IsZero() { // a disk that is well again gets its primaries back late
 		k.T.Errorf("the table does not rest:\n%v\n%v", before, after)
 	}
-	if backup != nil && s.rnd.IntN(2) == 0 {
+	if backup != nil {
 		s.restore(backup)
 		s.rest()
 		s.load.check(k, saved)
@@ -186,7 +208,7 @@ func (s *shape) change() {
 	if s.gentle {
 		what %= 6
 	}
-	safe := s.cfg.Replicas >= 3 && len(s.nodes(isHost)) >= s.cfg.Replicas && !s.lost // one more copy may be lost
+	safe := s.cfg.Replicas >= 3 && len(s.nodes(isHost)) >= 3 && !s.lost // one more copy may be lost
 	switch {
 	case what < 2 && len(s.roles) < 7:
 		for range 1 + s.rnd.IntN(2) {
@@ -201,7 +223,7 @@ func (s *shape) change() {
 	case what == 4 && s.others(i, 2, isHost) && s.others(i, 1, isPillar):
 		r := s.roles[i]
 		s.depart(i)
-		s.leaves.Wait()
+		s.awaitLeaves()
 		s.restart(i, r)
 	case what == 5 && s.rnd.IntN(2) == 0:
 		s.note("node %d is far away", i)
@@ -222,24 +244,71 @@ func (s *shape) change() {
 		s.harm(true, "node %d loses its disk", i)
 		s.Kill(i)
 		s.disks.lose(i)
+		s.departed = true
 		s.restart(i, s.roles[i])
 	case what == 9 || what == 10:
 		s.silence(i, what == 9)
 	case what == 11 && !s.volatile:
-		s.leaves.Wait()
-		s.harm(false, "node %d shuts the cluster down", i)
-		if err := s.Node(i).Shutdown(s.T.Context()); err != nil {
-			s.T.Fatal(err)
-		}
-		for _, j := range s.nodes(anyRole) {
-			s.Eventually("all have ended", func() bool { return !up(s.Kit, j) })
-		}
-		s.startAll()
-	default:
-		ctx, cancel := context.WithTimeout(s.T.Context(), 2*time.Second)
-		defer cancel()
-		_ = durable.Transfer(ctx, s.Node(s.one(anyRole)), uint16(s.rnd.IntN(slots.Count)), s.Address(i)) // it may have no copy
+		s.shutDown()
 	}
+	s.transfer()
+}
+
+// transfer chooses a primary while other things go on. Without a fault that succeeds or is refused.
+func (s *shape) transfer() {
+	n, slot, to := s.Node(s.one(anyRole)), uint16(s.rnd.IntN(slots.Count)), s.Address(s.one(anyRole))
+	s.transfers.Go(func() {
+		ctx, cancel := context.WithTimeout(s.T.Context(), 8*time.Second)
+		defer cancel()
+		if err := durable.Transfer(ctx, n, slot, to); errors.Is(err, ctx.Err()) && err != nil && !s.load.harmed.Load() {
+			s.T.Errorf("%s transfer of slot %d to %s: %v", time.Now().Format("04:05.000"), slot, to, err)
+		}
+	})
+}
+
+// sicken has something ail the disks of one host or more for a while.
+func (s *shape) sicken() {
+	b := &bout{
+		ailment: ailments[s.rnd.IntN(len(ailments))], takes: time.Duration(s.rnd.IntN(400)) * time.Millisecond,
+		until: time.Now().Add(time.Duration(s.rnd.Int64N(int64(2 * rebuildAfter)))),
+	}
+	if b.until.After(s.ails) {
+		s.ails = b.until
+	}
+	s.load.harmed.Store(true)
+	for range 1 + s.rnd.IntN(3) {
+		i := s.one(isHost)
+		s.note("the disk of node %d %s until %s (%v)", i, b.ailment, b.until.Format("04:05.000"), b.takes)
+		s.frail[i].bout.Store(b)
+	}
+}
+
+// shutDown stops the cluster, perhaps in the middle of a leave, and starts it again. The nodes that
+// were leaving have not handed everything over, and start too.
+func (s *shape) shutDown() {
+	s.awaitLeaves()
+	s.Settle()
+	s.leave(s.one(anyRole))
+	time.Sleep(time.Duration(s.rnd.Int64N(int64(time.Second))) >> s.rnd.IntN(8))
+	i := s.one(anyRole)
+	s.load.harmed.Store(true)
+	s.note("node %d shuts the cluster down", i)
+	if err := s.Node(i).Shutdown(s.T.Context()); err != nil {
+		s.T.Fatal(err)
+	}
+	maps.Copy(s.roles, s.leaving)
+	s.departed = s.departed || len(s.roles) < s.Len()
+	s.awaitLeaves()
+	for _, j := range s.nodes(anyRole) {
+		s.Eventually("all have ended", func() bool { return !up(s.Kit, j) })
+	}
+	s.lost = s.lost || s.departed && len(s.nodes(isHost)) < s.cfg.Replicas // nobody remembers that it was no crash
+	s.startAll()
+}
+
+func (s *shape) awaitLeaves() {
+	s.leaves.Wait()
+	clear(s.leaving)
 }
 
 func (s *shape) note(format string, args ...any) {
@@ -251,10 +320,11 @@ func (s *shape) note(format string, args ...any) {
 func (s *shape) harm(losesCopy bool, format string, i int) {
 	s.T.Helper()
 	if losesCopy || s.lost {
-		s.leaves.Wait()
+		s.awaitLeaves()
 		s.Settle()
 	}
 	if losesCopy {
+		time.Sleep(time.Until(s.ails))
 		s.rest()
 	}
 	s.load.harmed.Store(true)
@@ -271,19 +341,29 @@ func (s *shape) restart(i int, r role) {
 	s.Restart(i)
 }
 
-// silence freezes a node or cuts it off, perhaps until the others have removed it and rebuilt its copies.
+// silence freezes a node or cuts it off, sometimes another one too, perhaps until the others have removed it and rebuilt its copies.
 func (s *shape) silence(i int, freeze bool) {
-	s.leaves.Wait()
+	s.awaitLeaves()
 	s.harm(false, "node %d falls silent", i)
-	if freeze {
-		s.Freeze(i)
-	} else {
-		s.Split([]int{i}, slices.DeleteFunc(s.nodes(anyRole), func(j int) bool { return j == i }))
+	frozen := map[int]bool{i: freeze}
+	if j := s.one(anyRole); j != i && s.rnd.IntN(2) == 0 {
+		frozen[j] = s.rnd.IntN(2) == 0
+	}
+	for _, j := range slices.Sorted(maps.Keys(frozen)) {
+		if frozen[j] {
+			s.Freeze(j)
+		} else {
+			s.Split([]int{j}, slices.DeleteFunc(s.nodes(anyRole), func(o int) bool { return o == j }))
+		}
+		time.Sleep(time.Duration(s.rnd.Int64N(int64(rebuildAfter))) >> s.rnd.IntN(8))
 	}
 	time.Sleep(time.Duration(s.rnd.Int64N(int64(3 * rebuildAfter))))
-	s.note("node %d is heard again, frozen: %t", i, freeze)
-	if s.HealAll(); freeze {
-		s.Thaw(i)
+	s.note("they are heard again, frozen: %v", frozen)
+	s.HealAll()
+	for _, j := range slices.Sorted(maps.Keys(frozen)) {
+		if frozen[j] {
+			s.Thaw(j)
+		}
 	}
 	s.Settle()
 }
@@ -297,14 +377,19 @@ func (s *shape) leave(i int) {
 
 func (s *shape) depart(i int) {
 	s.note("node %d leaves", i)
+	s.leaving[i] = s.roles[i]
 	delete(s.roles, i)
 	s.meet()
 	if s.load.logbook.Level == durable.All && len(s.nodes(isHost)) < s.cfg.Replicas {
 		s.load.harmed.Store(true) // it keeps its place for Config.Rebuild
 	}
 	n, began := s.Node(i), time.Now()
+	limit := 8 * time.Second
+	if !s.gentle {
+		limit += 4 * rebuildAfter // disks may ail meanwhile
+	}
 	s.leaves.Go(func() {
-		if err := n.Leave(s.T.Context()); err != nil || n.Err() != nil || time.Since(began) > 8*time.Second {
+		if err := n.Leave(s.T.Context()); err != nil || n.Err() != nil || time.Since(began) > limit {
 			s.T.Errorf("node %d has left after %v with %v, %v", i, time.Since(began), err, n.Err())
 		}
 	})
@@ -323,14 +408,20 @@ func (s *shape) startAll() {
 	s.meet()
 }
 
-// backup copies the disks one by one, and tells how much was acknowledged before.
+// backup copies the disks one by one while shards move, and tells how much was acknowledged before.
+// A backup that says that it may lack something is dropped.
 func (s *shape) backup() (copies []store.Store, saved map[string]int) {
-	s.leaves.Wait()
-	s.rest()
 	saved = s.load.progress()
-	for _, i := range s.nodes(isHost) {
-		copies = append(copies, s.disks.of(i).Copy())
-		time.Sleep(30 * time.Millisecond)
+	pause := 200 * time.Millisecond >> s.rnd.IntN(8)
+	for _, i := range s.rnd.Perm(s.Len()) {
+		if c := s.disks.of(i + 1).Copy(); up(s.Kit, i+1) && strings.Contains(dump(s.T, c), "charter") {
+			copies = append(copies, c)
+		}
+		time.Sleep(pause)
+	}
+	if n, err := durable.Uncertain(copies); n > 0 || err != nil {
+		s.note("the backup is dropped: %d shards are uncertain, %v", n, err)
+		return nil, nil
 	}
 	return copies, saved
 }
@@ -387,7 +478,7 @@ func (s *shape) unrest() string {
 	copies := min(s.cfg.Replicas, len(s.nodes(isHost)))
 	for _, r := range s.table() {
 		others := slices.DeleteFunc(slices.Clone(r.Replicas), func(a string) bool { return !among(isHost, a) })
-		whole := len(others) == copies-1 && (r.Voters == copies || (s.lost || s.cfg.Replicas > 3) && r.Voters <= s.cfg.Replicas)
+		whole := len(others) == copies-1 && (r.Voters == copies || s.lost && r.Voters <= s.cfg.Replicas)
 		if !among(mayServe, r.Primary) || !whole || r.Filling > 0 || r.To != "" {
 			return fmt.Sprintf("%+v among %+v", r, s.roles)
 		}
