@@ -16,7 +16,8 @@ import (
 // returns nil once everything has ended; Err tells then if the others went on
 // before all was handed over. When ctx ends first, the node stops at once, the
 // others find it gone, and Leave returns ctx's error. Calling it again, or after
-// the node has ended, is harmless.
+// the node has ended, is harmless. A [Node.Shutdown] meanwhile ends the hand-over without an
+// error: the cluster needs this node's stores again when it starts.
 //
 // It waits for the handlers of this node's actors and entities, so these call it in a
 // goroutine of its own: else the entity is not handed over, and the end takes until a timeout.
