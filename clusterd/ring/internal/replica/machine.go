@@ -180,16 +180,14 @@ func (m *Machine) ID() uint64 {
 	return m.identity.Id
 }
 
-// Follow takes over the view that is active now, or who of it can be reached.
+// Follow takes over the view that is active now, or who of it can be reached. Its number may be
+// lower than the last: a store outlives its cluster, and the next one counts from 1.
 func (m *Machine) Follow(now time.Time, v View) {
 	m.now = now
-	if v.Number < m.view.Number {
-		return
-	}
 	if m.view.Number == 0 {
 		m.learn()
 	}
-	if v.Number > m.view.Number {
+	if v.Number != m.view.Number {
 		clear(m.open)
 		m.lead = leader{tables: map[string]*ringpb.Table{}, rounds: map[int]*proposal{}}
 		m.news = true
