@@ -34,6 +34,9 @@ func (s *service) turn() (wait time.Duration, goOn bool) {
 			s.take(in)
 		}
 	}
+	if s.givenUp {
+		return s.standAside(), true
+	}
 	if now := s.Now(); !now.Before(s.due) {
 		s.due = time.Time{}
 		s.machine.Tick(now)
@@ -65,7 +68,7 @@ func (s *service) spare() bool {
 
 // take takes a message of another store.
 func (s *service) take(p *ringpb.Packet) {
-	if p.To != s.store {
+	if p.To != s.store || s.givenUp {
 		return
 	}
 	if err := s.machine.Receive(s.Now(), p); err != nil {

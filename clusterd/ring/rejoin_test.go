@@ -1,7 +1,9 @@
 package ring_test
 
 import (
+	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,4 +45,48 @@ func TestRejoinOfANewCluster(t *testing.T) {
 			k.put(3, fmt.Sprint("k", i), "x", ring.All)
 		}
 	})
+}
+
+// TestYield: of two clusters with a ring each, one is given up. Its nodes answer no call and hold up
+// nobody, whether one of them comes first in the view or not. They take part once they start empty.
+func TestYield(t *testing.T) {
+	for _, stays := range []int{1, 3} {
+		goes := 4 - stays
+		config := func(i int) clusterd.Config {
+			seeds := [][]int{{1}, {1}, {3}, {3}, {goes, goes + 1, stays}, {stays}}[i-1]
+			cfg := clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Copies: 2})}}
+			for _, seed := range seeds {
+				cfg.Seeds = append(cfg.Seeds, fmt.Sprintf("n%d:1", seed))
+			}
+			return cfg
+		}
+		t.Run(fmt.Sprint("stays=", stays), func(t *testing.T) {
+			run(t, 4, config, func(k kit) {
+				k.put(stays, "a", "stays")
+				k.put(goes, "a", "goes")
+				k.Add() // it has seeds of both
+				time.Sleep(10 * time.Second)
+				if err := k.Node(5).Yield(k.T.Context()); err != nil {
+					k.T.Fatal(err)
+				}
+				k.Settle()
+				for _, i := range []int{goes, goes + 1, 5} {
+					if v, _, err := words.At(k.Node(i)).Get(k.T.Context(), "a"); !errors.Is(err, ring.ErrTooFew) || !strings.Contains(err.Error(), "given up") {
+						k.T.Errorf("node %d: got %v, %v; want to hear that its ring was given up", i, v, err)
+					}
+				}
+				k.get(k.Add(), "a", "stays")
+				k.Eventually("the new node has copies", func() bool { st, _ := ring.StatusOf(k.Node(6)); return st.Ranges > 300 })
+				for _, i := range []int{stays + 1, goes + 1} {
+					began := time.Now()
+					if err := k.Node(i).Leave(k.T.Context()); err != nil || time.Since(began) > 6*time.Second {
+						k.T.Errorf("node %d has left after %v with %v", i, time.Since(began), err)
+					}
+				}
+				k.Kill(5)
+				k.Restart(5)
+				k.get(5, "a", "stays")
+			})
+		})
+	}
 }

@@ -40,8 +40,10 @@ type service struct {
 	published time.Time // when status was made
 	warn      time.Time // when to log that the ring waits
 	leaving   bool
-	shutdown  bool   // the whole cluster ends
-	told      uint64 // the identity that the node knows of
+	shutdown  bool     // the whole cluster ends
+	told      uint64   // the identity that the node knows of
+	givenUp   bool     // this ring was, and the cluster has another one
+	otherRing []string // the stores that have that one
 }
 
 var (
@@ -102,6 +104,7 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	}
 	s.do(func(time.Time) {
 		s.view, s.addresses, s.shutdown, s.looked, s.published = view, addresses, v.Shutdown, time.Time{}, time.Time{}
+		s.noteOtherRing(v)
 		s.look()
 	})
 	s.Run(s.turn)
@@ -160,7 +163,7 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 	}
 	s.do(func(now time.Time) {
 		<-s.queue
-		if ctx.Err() != nil { // with a stamp of now it would undo what was written since
+		if s.givenUp || ctx.Err() != nil { // a late call, with a stamp of now, would undo what was written since
 			answer <- replica.Result{Err: ErrTooFew}
 			return
 		}

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 )
 
 // Status is what a node tells of its part in the ring, up to a second old.
 type Status struct {
 	// ID is that of the ring, drawn when it was formed; "" before.
 	ID string `json:"id"`
-	// Waiting says for what a ring that is not formed waits.
+	// Waiting says for what a ring that is not formed waits, or that this node's was given up by Node.Yield.
 	Waiting string `json:"waiting,omitempty"`
 	// Ranges is how many of the 512 ranges of the ring this node has a copy of.
 	Ranges int `json:"ranges"`
@@ -69,7 +70,9 @@ func (s *service) publish() {
 	}
 	s.published = now
 	m, st := s.machine.Status(), &Status{}
-	if id := s.machine.ID(); id != 0 {
+	if s.givenUp {
+		m, st.Waiting = replica.Status{}, "the ring of this node was given up for that of the cluster: start the node again, with an empty store if it has one"
+	} else if id := s.machine.ID(); id != 0 {
 		st.ID = strconv.FormatUint(id, 16)
 		st.NodesMissing, st.NoQuorum = max(s.cfg.Copies-m.Stores, 0), m.NoQuorum
 	} else if s.view.Number > 0 && m.Stores < s.cfg.Expect {

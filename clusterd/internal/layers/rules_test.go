@@ -77,7 +77,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/sharding/internal/groups", Imports: []string{"clusterd/internal/pqueue", "clusterd/sharding/internal/groupspb"}, Pure: true},
 		{Dir: "clusterd/sharding", Imports: []string{"actor", "mailbox", "clusterd", "clusterd/slots", "clusterd/engine", "remote/throttle"}},
 		{Dir: "clusterd/sharding/durable/durabletest", Imports: []string{"actor", "clusterd/sharding/durable"}, Support: true},
-		{Dir: "clusterd/ring", Imports: []string{"clusterd"}},
+		{Dir: "clusterd/ring", Imports: []string{"clusterd", "seedjoin"}},
 		{Dir: "clusterd/ring/internal/ringpb"},
 		{Dir: "clusterd/ring/internal/token", Pure: true},
 		{Dir: "clusterd/ring/internal/replica", Imports: []string{"clusterd/internal/rtt", "clusterd/ring/internal", "clusterd/slots"}, Pure: true},

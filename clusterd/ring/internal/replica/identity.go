@@ -38,6 +38,13 @@ func (m *Machine) census(answer bool) *ringpb.Census {
 	return &ringpb.Census{View: m.view.Number, Identity: m.identity, Answer: answer}
 }
 
+// Introduce returns a packet that tells a store the identity here, and asks nothing. A store of
+// another ring leaves this one out from then on.
+func (m *Machine) Introduce(to string) *ringpb.Packet {
+	census := &ringpb.Census{Identity: m.identity, Answer: true}
+	return &ringpb.Packet{From: m.cfg.Self, To: to, Body: &ringpb.Packet_Census{Census: census}}
+}
+
 // agreeIdentity reports whether all stores have answered, and draws an identity if none
 // has one.
 func (m *Machine) agreeIdentity() bool {
