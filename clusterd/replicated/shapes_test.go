@@ -19,6 +19,8 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/spread"
+	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -151,7 +153,7 @@ func (s *shape) write(i int) {
 
 func (s *shape) change() {
 	i := s.one(s.nodes())
-	switch r, what := s.roles[i], s.rnd.IntN(8); {
+	switch r, what := s.roles[i], s.rnd.IntN(9); {
 	case what < 2 && len(s.roles) < 7 || len(s.hosts()) < 3:
 		j := s.Add()
 		s.T.Logf("node %d has joined: guest %t, store %t", j, s.roles[j].guest, s.roles[j].disk != nil)
@@ -171,10 +173,31 @@ func (s *shape) change() {
 	case what == 5:
 		d := time.Duration(1+s.rnd.IntN(8)) * time.Second
 		s.T.Logf("node %d is cut off for %v", i, d)
+		if !r.guest && r.disk == nil && s.rnd.IntN(2) == 0 { // a store would wait for the lock of the tables
+			s.cutWhileHeld(i, d)
+			return
+		}
 		s.Split([]int{i}, slices.DeleteFunc(s.nodes(), func(j int) bool { return j == i }))
 		time.Sleep(d)
 		s.write(s.one(s.hosts()))
 		if !r.guest {
+			s.write(i)
+		}
+		s.HealAll()
+		s.Settle()
+	case what == 8 && i > 2 && slices.Contains(s.nodes(), 2) && s.roles[1].disk != nil:
+		s.rest()
+		time.Sleep(time.Second)
+		s.T.Logf("the others restart behind a cut, and node %d joins their new cluster", i)
+		others := slices.DeleteFunc(s.nodes(), func(j int) bool { return j == i })
+		s.Split([]int{i}, others)
+		for _, j := range others {
+			s.Kill(j)
+		}
+		for _, j := range others {
+			s.restart(j)
+		}
+		if s.write(1); !r.guest {
 			s.write(i)
 		}
 		s.HealAll()
@@ -202,6 +225,21 @@ func (s *shape) change() {
 			s.T.Errorf("at Most: got %q, %v, want x", got, err)
 		}
 	}
+}
+
+// cutWhileHeld has packets wait in the inbox of a node until it is back, perhaps under another UID.
+func (s *shape) cutWhileHeld(i int, d time.Duration) {
+	s.T.Log("its inbox waits")
+	back, others := make(chan struct{}), slices.DeleteFunc(s.hosts(), func(j int) bool { return j == i })
+	defer close(back)
+	tables.Of(s.Node(i)).Inbox.Put(func(time.Time, *spread.Machine) { <-back }, 0)
+	s.write(s.one(others))
+	time.Sleep(time.Second)
+	s.Split([]int{i}, slices.DeleteFunc(s.nodes(), func(j int) bool { return j == i }))
+	time.Sleep(d)
+	s.write(s.one(others))
+	s.HealAll()
+	s.Settle()
 }
 
 // leave has nodes leave at one time, but for the first, which is the others' seed.
