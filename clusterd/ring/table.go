@@ -29,7 +29,9 @@ type TableOption[M proto.Message] func(*Table[M])
 // Merge has values that were written without knowing of each other merged, instead of the
 // newer one winning. f may change a and return it. In whatever order it gets values, and
 // however often, the result says the same. A deletion takes all that was written before it,
-// and what is written later begins anew. The table has the same f on all nodes that use it.
+// and what is written later begins anew. A write that has not read the deletion may be taken too, for
+// as long as its tombstone stays: one at [One] on a copy that missed it, or at [Any] without a copy.
+// The table has the same f on all nodes that use it.
 func Merge[M proto.Message](f func(a, b M) M) TableOption[M] {
 	return func(t *Table[M]) { t.merge = f }
 }
