@@ -34,6 +34,8 @@ type Config struct {
 	// Rebuild is how long a node that is gone keeps its place before others get copies of
 	// what it had, unless a second one leaves meanwhile. Zero: 15 s.
 	Rebuild time.Duration
+
+	keep time.Duration // how long tombstones stay, in tests; 0 = as the machine has it
 }
 
 // Host is a service for clusterd.Config.Services: this node is a part of the ring.

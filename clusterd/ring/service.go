@@ -63,7 +63,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 	s.status.Store(&Status{})
 	conf := replica.Config{
 		Self: replica.Volatile(n.System().Address(), draw()), Copies: cfg.Copies, Expect: cfg.Expect, Away: cfg.Rebuild,
-		Cache: cfg.Cache, Rand: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())),
+		Keep: cfg.keep, Cache: cfg.Cache, Rand: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())),
 	}
 	if cfg.Store != nil {
 		name, err := openStore(cfg.Store)

@@ -1,6 +1,7 @@
 package ring_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -21,19 +22,21 @@ import (
 )
 
 var (
-	firstFlag = flag.Uint64("first", 12, "the first seed of TestShapes")
+	firstFlag = flag.Uint64("first", 8, "the first seed of TestShapes")
 	seedsFlag = flag.Uint64("seeds", 2, "how many seeds TestShapes tries")
 )
 
 // TestShapes: a ring with a random number of copies and zones, with nodes that have a store, have none
-// or lack the service, grows and shrinks, is cut, and loses nodes and disks while a user writes. Nothing
-// that was acknowledged is lost, each leave ends in time, and the ring comes to rest with all its copies.
+// or lack the service, grows and shrinks, is cut, and loses nodes and disks while a user writes and reads
+// pages. Nothing that was acknowledged is lost, nothing that was deleted or has expired comes back, each leave
+// ends in time, and the ring comes to rest with all its copies and without tombstones.
 func TestShapes(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			rnd := rand.New(rand.NewPCG(seed, 5))
 			s := &shape{rnd: rnd, copies: []int{1, 2, 3, 3, 3, 4, 5}[rnd.IntN(7)], zones: rnd.IntN(4), stored: rnd.IntN(3), roles: map[int]role{}}
-			t.Logf("%d copies, %d zones, %d of 2 nodes with a store", s.copies, s.zones, s.stored)
+			s.keep = []time.Duration{0, 0, time.Second, 2 * time.Second}[rnd.IntN(4)]
+			t.Logf("%d copies, %d zones, %d of 2 nodes with a store, tombstones stay for %v", s.copies, s.zones, s.stored, cmp.Or(s.keep, 10*time.Minute))
 			run(t, 3, s.config, s.play)
 		})
 	}
@@ -52,7 +55,9 @@ type shape struct {
 	kit
 	rnd                   *rand.Rand
 	copies, zones, stored int
-	roles                 map[int]role // of the nodes that run
+	keep                  time.Duration // how long tombstones stay; 0 = longer than the story
+	roles                 map[int]role  // of the nodes that run
+	apart                 *ledger       // what nodes write while they are cut off
 }
 
 func (s *shape) draw(i int) role {
@@ -70,7 +75,7 @@ func (s *shape) config(i int) clusterd.Config {
 	if _, ok := s.roles[i]; !ok {
 		s.roles[i] = s.draw(i)
 	}
-	r, cfg := s.roles[i], ring.Config{Copies: s.copies, Expect: 3, Rebuild: rebuildAfter}
+	r, cfg := s.roles[i], ring.Keeping(ring.Config{Copies: s.copies, Expect: 3, Rebuild: rebuildAfter}, s.keep)
 	timing := engine.Fast()
 	if r.guest {
 		return clusterd.Config{Timing: timing, Zone: r.zone}
@@ -100,7 +105,10 @@ func (s *shape) other() int {
 func (s *shape) play(k kit) {
 	s.kit = k
 	s.rest()
-	u := &user{kit: k, node: k.Node(1), keys: map[string]string{}}
+	table := func(name, partition string) *ledger { return newLedger(k.T, s.rnd.Uint64(), name, partition) }
+	u := &user{kit: k, node: k.Node(1), plain: table("plain", ""), parted: table("parted", "p"), decided: table("decided", ""), merged: table("merged", "")}
+	u.merged.merges = true
+	s.apart = table("apart", "")
 	ctx, stop := context.WithCancel(k.T.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() { u.work(ctx) })
@@ -116,6 +124,8 @@ func (s *shape) play(k kit) {
 	s.rest()
 	hosts := s.nodes(false)
 	u.check(hosts[len(hosts)-1])
+	s.handedOver()
+	s.collected(u)
 	zones := map[string]bool{}
 	for _, i := range hosts {
 		zones[s.roles[i].zone] = true
@@ -134,11 +144,14 @@ func (s *shape) change() {
 	i := s.other()
 	// Most copies of each key are left without this node, and another node can take its place.
 	spare := s.roles[i].guest || s.copies >= 3 && len(s.nodes(false)) > s.copies
-	switch r, what := s.roles[i], s.rnd.IntN(10); {
+	switch r, what := s.roles[i], s.rnd.IntN(12); {
 	case what < 2 && len(s.roles) < 7:
 		s.add()
 		s.add()
 	case what < 4 && (r.disk == nil || spare):
+		if s.stored > 0 {
+			s.handedOver() // a store is expected back
+		}
 		if j := s.other(); r.disk == nil && s.roles[j].disk == nil || spare && s.copies >= 3 && len(s.nodes(false)) > s.copies+1 {
 			s.leave(i, j)
 		} else {
@@ -153,23 +166,26 @@ func (s *shape) change() {
 		s.Restart(i)
 	case what == 5 && spare:
 		s.rest()
+		s.handedOver()
 		s.T.Logf("node %d is lost", i)
 		s.Kill(i)
 		delete(s.roles, i)
 		s.rest()
 	case what == 6 && s.copies >= 3 && len(s.nodes(false)) >= 3 && (spare || r.disk == nil):
 		s.rest()
+		s.handedOver()
 		s.Kill(i)
 		s.roles[i] = s.draw(0)
 		s.T.Logf("node %d restarts empty, with a store: %t", i, s.roles[i].disk != nil)
 		s.Restart(i)
-	case what == 7:
-		d := time.Duration(1+s.rnd.IntN(8)) * time.Second
-		s.T.Logf("node %d is cut off for %v", i, d)
-		s.Split([]int{i}, slices.DeleteFunc(s.nodes(true), func(j int) bool { return j == i }))
-		time.Sleep(d)
-		s.HealAll()
-		s.Settle()
+	case what == 7, what == 10:
+		s.cut(i)
+	case what == 11 && r.disk != nil:
+		s.T.Logf("node %d is away with its store", i)
+		s.Kill(i)
+		r.disk.Crash()
+		time.Sleep(rebuildAfter + 8*time.Second)
+		s.Restart(i)
 	case what == 8:
 		s.leave(i)
 		s.T.Logf("node %d comes back", i)
@@ -178,6 +194,71 @@ func (s *shape) change() {
 	case len(s.roles) < 7:
 		s.add()
 	}
+}
+
+// cut has a node write while it is cut off. Its packets may wait in its inbox until it has joined again.
+func (s *shape) cut(i int) {
+	d, host := time.Duration(1+s.rnd.IntN(12))*time.Second, !s.roles[i].guest
+	s.T.Logf("node %d is cut off for %v", i, d)
+	if host {
+		s.Eventually("it knows the ring", func() bool { return s.Node(i).Healthy() == nil })
+	}
+	held, back := host && s.rnd.IntN(3) == 0, make(chan struct{})
+	defer close(back)
+	if held {
+		s.T.Log("its inbox waits")
+		ring.Hold(s.Node(i), back)
+		time.Sleep(time.Second)
+	}
+	s.Split([]int{i}, slices.DeleteFunc(s.nodes(true), func(j int) bool { return j == i }))
+	time.Sleep(d)
+	for n := 0; n < 6 && host && !held; n++ {
+		ctx, cancel := context.WithTimeout(s.T.Context(), 200*time.Millisecond)
+		s.apart.write(ctx, s.Node(i), []ring.Level{ring.Any, ring.Any, ring.One}[n%3], s.keep == 0)
+		cancel()
+	}
+	s.HealAll()
+	s.Settle()
+}
+
+// handedOver waits until all copies have what nodes wrote while they were cut off.
+func (s *shape) handedOver() {
+	s.T.Helper()
+	for began := time.Now(); s.apart.writes > 0; time.Sleep(time.Second) {
+		wrong := s.apart.scan(s.Node(1), ring.Quorum)
+		if wrong == "" {
+			return
+		}
+		if time.Since(began) > 20*time.Second {
+			s.T.Fatal(wrong)
+		}
+	}
+}
+
+// collected waits until the copies have nothing but the rows that are left for good.
+func (s *shape) collected(u *user) {
+	if s.keep == 0 {
+		return
+	}
+	time.Sleep(longestLife)
+	hosts, got, want := s.nodes(false), 0, 0
+	for _, table := range []string{"plain", "parted", "decided", "merged", "apart", "carts", "words"} {
+		for range ring.NewTable[*wrapperspb.StringValue](table).At(s.Node(1)).Scan(s.T.Context()) {
+			want += min(s.copies, len(hosts))
+		}
+	}
+	for began := time.Now(); time.Since(began) < 20*time.Second; time.Sleep(time.Second) {
+		got = 0
+		for _, i := range hosts {
+			st, _ := ring.StatusOf(s.Node(i))
+			got += st.Entries
+		}
+		if got == want {
+			u.check(1)
+			return
+		}
+	}
+	s.T.Errorf("all copies have %d entries, want %d", got, want)
 }
 
 func (s *shape) add() {
@@ -220,26 +301,25 @@ func (s *shape) rest() {
 	}
 }
 
-// user writes in all ways, and notes what was acknowledged.
+// user writes and reads in all ways, and notes what was acknowledged.
 type user struct {
 	kit
-	node           *clusterd.Node
-	keys           map[string]string
-	items          []string
-	changed, maybe int
+	node                           *clusterd.Node
+	plain, parted, decided, merged *ledger
+	items                          []string
+	changed, maybe                 int
 }
 
 func (u *user) work(until context.Context) {
-	for n := 0; until.Err() == nil; n++ {
+	for n := 0; until.Err() == nil && !u.T.Failed(); n++ {
 		ctx, cancel := context.WithTimeout(u.T.Context(), time.Second)
-		key, value := fmt.Sprint("k", n), fmt.Sprint("v", n)
-		if words.At(u.node).Put(ctx, key, wrapperspb.String(value)) == nil {
-			u.keys[key] = value
-		}
-		if old := fmt.Sprint("k", n/2); n%4 == 0 {
-			if delete(u.keys, old); words.At(u.node).Delete(ctx, old) == nil {
-				u.keys[old] = ""
-			}
+		value := fmt.Sprint("v", n)
+		u.plain.write(ctx, u.node, ring.Quorum, true)
+		u.parted.write(ctx, u.node, ring.Quorum, true)
+		u.merged.write(ctx, u.node, ring.Quorum, true)
+		u.decided.change(ctx, u.node)
+		if u.parted.rows(ctx, u.node); n%4 == 3 {
+			u.plain.page(ctx, u.node)
 		}
 		if carts.At(u.node).Put(ctx, "cart", wrapperspb.String(value)) == nil {
 			u.items = append(u.items, value)
@@ -255,14 +335,14 @@ func (u *user) work(until context.Context) {
 }
 
 func (u *user) check(node int) {
-	for key, want := range u.keys {
-		if u.get(node, key, want); u.T.Failed() {
-			return
+	for _, l := range []*ledger{u.plain, u.parted, u.decided, u.merged} {
+		if wrong := l.scan(u.Node(node), ring.Quorum); wrong != "" {
+			u.T.Error(wrong)
 		}
 	}
 	cart, _, err := carts.At(u.Node(node)).Get(u.T.Context(), "cart")
 	has := strings.Fields(cart.GetValue())
-	if lost := slices.DeleteFunc(u.items, func(item string) bool { return slices.Contains(has, item) }); err != nil || len(lost) > 0 {
+	if lost := slices.DeleteFunc(slices.Clone(u.items), func(item string) bool { return slices.Contains(has, item) }); err != nil || len(lost) > 0 {
 		u.T.Errorf("the cart lacks %q, %v", lost, err)
 	}
 	count, _, err := words.At(u.Node(node)).Get(u.T.Context(), "count")
