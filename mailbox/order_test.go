@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -200,4 +201,16 @@ func TestMoreLevelsThanMemory(t *testing.T) {
 	}
 	d.runAll()
 	wantGot(t, s, "0", "-30", "12", "11", "2147483647")
+}
+
+// TestFirstCannotBeRanked: less would panic at it with each of the others, which are not to blame.
+func TestFirstCannotBeRanked(t *testing.T) {
+	b, s, d := start(t, StablePriorityFunc(func(a, b any) bool { return tens(a) < tens(b) }))
+	for _, m := range []any{"no number", 31, 11, 1} {
+		b.PostUserMessage(m)
+	}
+	d.runAll()
+	if len(s.got) != 4 || !strings.HasPrefix(s.got[0], "failed no number: ") || !slices.Equal(s.got[1:], []string{"1", "11", "31"}) {
+		t.Errorf("invoked %q, want the failure of the first and three messages", s.got)
+	}
 }
