@@ -138,11 +138,11 @@ func (w *watch) take(found []string) {
 		w.since = now // whatever comes next is news
 	case !slices.Equal(found, w.now.Addresses):
 		w.cfg.Logger.Info("contact points changed", "contacts", found)
-		w.now, w.since = List{Addresses: found}, now
-		w.changed(w.now)
+		w.now, w.since = List{Addresses: slices.Clone(found)}, now // found is the callee's
+		w.changed(List{Addresses: found})
 	case !w.now.Stable && now.Sub(w.since) >= w.cfg.Margin:
 		w.now.Stable = true
-		w.changed(w.now)
+		w.changed(List{Addresses: found, Stable: true})
 	}
 }
 

@@ -283,3 +283,19 @@ func TestMarginBeginsAgainAfterAFailure(t *testing.T) {
 		wantLists(t, "after the margin", got(), "[a:1] true")
 	})
 }
+
+// TestListIsTheCallers: one that is shuffled, say, still becomes stable.
+func TestListIsTheCallers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		var stable []bool
+		_ = Watch(ctx, Config{Source: Static{"a:1", "b:1"}, Logger: slog.New(slog.DiscardHandler)}, func(l List) { // the error is ctx's
+			slices.Reverse(l.Addresses)
+			stable = append(stable, l.Stable)
+		})
+		if want := []bool{false, true}; !slices.Equal(stable, want) {
+			t.Errorf("got lists that are stable: %v, want %v", stable, want)
+		}
+	})
+}
