@@ -27,7 +27,7 @@ func NewMap[V any](name string) Map[V] { return Map[V]{table: "map/" + name} }
 // maximum. It is quick and uses nothing of this package. [Host] has to know the map.
 //
 // Writes that do not know of each other may make a value larger than one write can. Beyond 3 MiB,
-// and where merge panics, the newer value is kept, and that is logged.
+// and where merge panics or returns what cannot be encoded, the newer value is kept, and that is logged.
 func NewMerged[V any](name string, merge func(a, b V) V) Map[V] {
 	return Map[V]{"merged/" + name, merge}
 }
@@ -36,20 +36,16 @@ func (m Map[V]) install(t *tables.Tables) error {
 	if m.merge == nil {
 		return nil
 	}
-	return t.Merge(m.table, func(a, b string) string {
+	return t.Merge(m.table, func(a, b string) (string, error) {
 		x, errA := decode[V](a)
 		y, errB := decode[V](b)
 		if errA != nil {
-			return b
+			return b, nil
 		}
 		if errB != nil {
-			return a
+			return a, nil
 		}
-		both, err := encode(m.merge(x, y))
-		if err != nil {
-			return max(a, b)
-		}
-		return both
+		return encode(m.merge(x, y))
 	})
 }
 

@@ -2,6 +2,7 @@ package replicated_test
 
 import (
 	"errors"
+	"log/slog"
 	"slices"
 	"strconv"
 	"strings"
@@ -107,4 +108,23 @@ func TestMergedAtOnceTooLarge(t *testing.T) {
 			}
 		}
 	})
+}
+
+// TestMergedCannotBeEncoded: the write is not lost without a word.
+func TestMergedCannotBeEncoded(t *testing.T) {
+	var log strings.Builder
+	ratios := replicated.NewMerged("ratios", func(a, b float64) float64 { return a / b })
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{Logger: slog.New(slog.NewTextHandler(&log, nil)), Services: []clusterd.Service{replicated.Host(ratios)}}
+	}, func(k *clustertest.Kit) {
+		at := ratios.At(k.Node(1))
+		must(k, at.Set("ada", 9))
+		must(k, at.Set("ada", 0))
+		if got, _ := at.Get("ada"); got != 0 {
+			k.T.Errorf("got %v, want the newer value 0", got)
+		}
+	})
+	if !strings.Contains(log.String(), `table=merged/ratios why="json: unsupported value: +Inf"`) {
+		t.Errorf("the log does not name the map and the reason:\n%s", &log)
+	}
 }

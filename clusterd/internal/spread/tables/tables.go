@@ -50,7 +50,7 @@ type Tables struct {
 var ErrNotInstalled = errors.New("replicated: not installed on this node: add replicated.Host to Services")
 
 // Join merges two values of a table.
-type Join func(a, b string) string
+type Join func(a, b string) (string, error)
 
 var (
 	_ clusterd.Attached = (*Tables)(nil)
@@ -106,7 +106,10 @@ func (t *Tables) join(table, a, b string) (both string, ok bool) {
 			t.Log.Error("two values cannot be merged; the newer one is kept", "table", table, "why", why)
 		}
 	}()
-	if both = j(a, b); len(both) > maxMerged {
+	both, err := j(a, b)
+	if err != nil {
+		why = err.Error()
+	} else if len(both) > maxMerged {
 		why = fmt.Sprintf("the result has %d bytes, the limit is %d", len(both), maxMerged)
 	}
 	return both, true
