@@ -108,3 +108,27 @@ func TestStopDuringAMove(t *testing.T) {
 		}
 	})
 }
+
+// lazy is a mover whose state is made when it is first needed.
+type lazy struct {
+	journal
+	state *text
+}
+
+func (l *lazy) Snapshot() (proto.Message, error) { return l.state, nil }
+func (l *lazy) Restore(proto.Message) error      { l.lines = []string{"restored"}; return nil }
+
+// A nil pointer from Snapshot is nil too: there is nothing to move.
+func TestSnapshotOfANilPointer(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		kind := actor.NewKind("lazy", func(string) actor.Behavior[*text] { return new(lazy) })
+		a := w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		w.settle()
+		w.ask(ref(a, kind, "x"), "read")
+		b := w.handOver(a, hosting(kind)...)
+		if got := w.ask(ref(b, kind, "x"), "read"); got != "" {
+			t.Errorf("the entity has %q, want a fresh one", got)
+		}
+	})
+}

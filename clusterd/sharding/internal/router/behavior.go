@@ -126,7 +126,7 @@ func snapshot(behavior any, id string) (_ *shardpb.Entity, err error) {
 		return nil, nil
 	}
 	state, err := m.Snapshot()
-	if err != nil || state == nil {
+	if err != nil || state == nil || !state.ProtoReflect().IsValid() { // the last is a nil pointer
 		return nil, err
 	}
 	data, err := proto.Marshal(state)
