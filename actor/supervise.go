@@ -343,6 +343,11 @@ func (c *core) report(f Fault) {
 		return
 	}
 	attrs := []any{slog.String("actor", f.Ref), slog.String("message", kind), slog.Any("err", f.Err)}
+	if !c.ours() {
+		if of, ok := c.other.Mailbox.(interface{ LogAttrs() []any }); ok { // the mailbox of an entity knows which it is
+			attrs = append(attrs, of.LogAttrs()...)
+		}
+	}
 	if n > 1 {
 		c.sys.log.Warn("actor keeps failing", append(attrs, slog.Int("times", n))...)
 		return

@@ -57,6 +57,9 @@ func (e *entity) RegisterHandlers(to pa.MessageInvoker, d pa.Dispatcher) {
 	e.Box.RegisterHandlers(e, d)
 }
 
+// LogAttrs names the entity where package actor logs its failure.
+func (e *entity) LogAttrs() []any { return []any{"kind", e.queue.slot.kind, "id", e.queue.id} }
+
 // Close is called when the actor has ended. What is in the mailbox goes back to the
 // queue in place of becoming dead letters.
 func (e *entity) Close(func(any)) { e.tokens.ended(e) }
