@@ -1,6 +1,9 @@
 package durable_test
 
 import (
+	"errors"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -89,6 +92,58 @@ func TestEmptiedMapStaysEmptyAndAllocated(t *testing.T) {
 				k.Errorf("message %d: got %d items, %v, want %d", i, n, err, want)
 			}
 			k.Restart()
+		}
+	}, kind)
+}
+
+// copier returns a copy from State, so what is restored does not reach it.
+type copier struct{ sum int64 }
+
+func (b *copier) State() proto.Message { return wrapperspb.Int64(b.sum) }
+
+func (b *copier) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
+	b.sum += m.Value
+	c.Reply(wrapperspb.Int64(b.sum))
+	return nil
+}
+
+// TestStateThatIsACopy: the entity must not begin at zero and store that over what it had.
+func TestStateThatIsACopy(t *testing.T) {
+	kind := durable.NewKind("copier", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &copier{} })
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		kind.Ref(k.System(), "a").Tell(wrapperspb.Int64(100))
+		k.Restart()
+		if got, err := askKit(k, kind, "a", 1); !errors.Is(err, durable.ErrNotDone) || !strings.Contains(err.Error(), "copier") {
+			k.Errorf("got %d, %v, want ErrNotDone that names the behavior", got, err)
+		}
+		var stored wrapperspb.Int64Value
+		if k.State(kind, "a", &stored); stored.Value != 100 {
+			k.Errorf("%d is stored, want 100", stored.Value)
+		}
+	}, kind)
+}
+
+// wrapper makes a new message for each call of State, around the map that it keeps.
+type wrapper struct{ seen map[string]*structpb.Value }
+
+func (b *wrapper) State() proto.Message { return &structpb.Struct{Fields: b.seen} }
+
+func (b *wrapper) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
+	b.seen[strconv.FormatInt(m.Value, 10)] = structpb.NewBoolValue(true)
+	c.Reply(wrapperspb.Int64(int64(len(b.seen))))
+	return nil
+}
+
+// TestStateThatWraps: what is restored reaches the behavior, so it starts.
+func TestStateThatWraps(t *testing.T) {
+	kind := durable.NewKind("wrapper", func(string) durable.Behavior[*wrapperspb.Int64Value] {
+		return &wrapper{map[string]*structpb.Value{}}
+	})
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		kind.Ref(k.System(), "a").Tell(wrapperspb.Int64(1))
+		k.Restart()
+		if got, err := askKit(k, kind, "a", 2); got != 2 || err != nil {
+			k.Errorf("got %d, %v, want 2", got, err)
 		}
 	}, kind)
 }

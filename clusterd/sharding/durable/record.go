@@ -184,8 +184,14 @@ func (r *record) restore(behavior any) error {
 		if r.state == nil {
 			return nil // it has timers alone
 		}
-		blank(b.State().ProtoReflect())
-		return proto.UnmarshalOptions{Merge: true}.Unmarshal(r.state, b.State())
+		state := b.State()
+		blank(state.ProtoReflect())
+		if err := (proto.UnmarshalOptions{Merge: true}).Unmarshal(r.state, state); err != nil {
+			return err
+		}
+		if again := b.State(); again != state && !proto.Equal(again, state) { // it would store a fresh state over this one
+			return fmt.Errorf("State of %T returns a copy, so what is stored does not reach the behavior", b)
+		}
 	case Sourced:
 		return r.replay(b)
 	}
