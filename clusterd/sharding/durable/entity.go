@@ -76,7 +76,7 @@ func (h *home) renew(e *entity) {
 		if b, ok := e.behavior.(Stateful); ok {
 			e.preset = proto.Size(b.State()) > 0
 		}
-		return e.rec.restore(e.behavior)
+		return readable(e.rec.restore(e.behavior))
 	}()
 	if e.fault != nil {
 		h.svc.log.Error("entity cannot start", "kind", e.key.kind, "id", e.key.id, "error", e.fault)

@@ -115,7 +115,8 @@ func (h *home) receive(c *Context, msg any) (ch *durablepb.Change, err error) {
 		c.Reply(answer)
 	}
 	c.copyAnswers()
-	return c.change()
+	ch, err = c.change()
+	return ch, readable(err)
 }
 
 // undo answers a message that failed, and starts the entity again from the state
