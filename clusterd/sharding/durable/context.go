@@ -47,6 +47,7 @@ type output struct {
 	answer any     // for to
 	fail   error   // for to, in place of answer
 	then   func()
+	by     *entity    // that gave then
 	write  trace.Span // that ends here, in place of all that
 }
 
@@ -122,7 +123,7 @@ func (c *Context) ownFailures() {
 // touch the behavior. If the primary is lost before that, f is never called.
 func (c *Context) Then(f func()) {
 	if f != nil {
-		c.out = append(c.out, output{then: f})
+		c.out = append(c.out, output{then: f, by: c.entity})
 	}
 }
 

@@ -65,7 +65,9 @@ func (h *home) enlist(e *entity) {
 func (h *home) renew(e *entity) {
 	e.up = false
 	e.fault = func() (err error) {
+		h.handling.Store(&Context{entity: e})
 		defer func() {
+			h.handling.Store(nil)
 			if r := recover(); r != nil {
 				err = fmt.Errorf("panic: %v", r)
 			}

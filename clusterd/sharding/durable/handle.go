@@ -185,7 +185,7 @@ func (h *home) emit(out []output) {
 		case o.write != nil:
 			o.endTrace(nil)
 		case o.then != nil:
-			h.then(o.then)
+			h.then(&Context{entity: o.by}, o.then)
 		case o.fail != nil:
 			h.svc.refuse(o.to, o.fail)
 		default:
@@ -195,10 +195,12 @@ func (h *home) emit(out []output) {
 }
 
 // then calls what a behavior gave to Context.Then.
-func (h *home) then(f func()) {
+func (h *home) then(c *Context, f func()) {
+	h.handling.Store(c)
 	defer func() {
+		h.handling.Store(nil)
 		if r := recover(); r != nil {
-			h.svc.log.Error("callback of a durable entity panicked", "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
+			h.svc.log.Error("callback of a durable entity panicked", "kind", c.Kind(), "id", c.ID(), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
 		}
 	}()
 	f()

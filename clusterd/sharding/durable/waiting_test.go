@@ -50,3 +50,36 @@ func TestBehaviorThatWaits(t *testing.T) {
 		t.Errorf("want one line on {a}1 in the log:\n%s", text)
 	}
 }
+
+// dawdler waits in what it gives to Then.
+type dawdler struct{}
+
+func (dawdler) Receive(c *durable.Context, _ *wrapperspb.Int64Value) error {
+	if c.ID() == "then" {
+		c.Then(func() { time.Sleep(10 * time.Second) })
+	}
+	return nil
+}
+
+// TestWaitingBesideReceive: a constructor and a callback keep their shard waiting too.
+func TestWaitingBesideReceive(t *testing.T) {
+	kind := durable.NewKind("dawdler", func(id string) durable.Behavior[*wrapperspb.Int64Value] {
+		if id == "new" {
+			time.Sleep(10 * time.Second)
+		}
+		return dawdler{}
+	})
+	for _, id := range []string{"new", "then"} {
+		var log strings.Builder
+		logger := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+		clustertest.Run(t, 3, func(int) clusterd.Config {
+			return clusterd.Config{Logger: logger, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1}, kind)}}
+		}, func(k *clustertest.Kit) {
+			durable.Ref(k.Node(1), kind, id).Tell(wrapperspb.Int64(1))
+			time.Sleep(30 * time.Second)
+		})
+		if text := log.String(); !strings.Contains(text, "keeps its shard waiting") || !strings.Contains(text, "kind=dawdler id="+id) {
+			t.Errorf("want a line on %s in the log:\n%s", id, text)
+		}
+	}
+}
