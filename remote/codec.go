@@ -64,11 +64,17 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 		return m.typ, appendBytes(b, m.payload), nil
 	}
 	for _, c := range cs.list {
-		if name, ok := c.TypeOf(msg); ok {
-			out, err := guard(func() ([]byte, error) { return c.Append(b, name, msg) })
-			if err != nil {
-				return "", b, fmt.Errorf("%w: %T: %w", actor.ErrNotPortable, msg, err)
+		name, ok := "", false
+		out, err := guard(func() ([]byte, error) {
+			if name, ok = c.TypeOf(msg); !ok {
+				return nil, nil
 			}
+			return c.Append(b, name, msg)
+		})
+		if err != nil {
+			return "", b, fmt.Errorf("%w: %T: %w", actor.ErrNotPortable, msg, err)
+		}
+		if ok {
 			return c.Name() + ":" + name, out, nil
 		}
 	}
