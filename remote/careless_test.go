@@ -55,3 +55,17 @@ func TestTypeOfPanics(t *testing.T) {
 		}
 	})
 }
+
+// TestAppendReturnsTheMessage: later messages are not encoded into the user's memory.
+func TestAppendReturnsTheMessage(t *testing.T) {
+	withCarelessCodec(t, func(t *testing.T, echo actor.Ref[any]) {
+		mine := raw("mine")
+		for range 20 { // a pool of buffers may drop one
+			echo.Tell(mine)
+			echo.Tell("next")
+		}
+		if string(mine) != "mine" {
+			t.Errorf("the sender's message has become %q", mine)
+		}
+	})
+}

@@ -75,6 +75,9 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 			return "", b, fmt.Errorf("%w: %T: %w", actor.ErrNotPortable, msg, err)
 		}
 		if ok {
+			if cap(out) <= chunkBytes/2 { // it is used again, and may be a slice of the user's
+				out = append(b[:0], out...)
+			}
 			return c.Name() + ":" + name, out, nil
 		}
 	}
