@@ -101,9 +101,12 @@ func (p *packer) pack(b *batch) []byte {
 		p.scratch = append(append(p.scratch[:0], body...), b.data...)
 		body = p.scratch
 	}
-	p.packed = p.c.Compress(p.packed[:0], body)
+	data := p.c.Compress(p.packed[:0], body)
+	if len(data) != len(body) { // else it may be body itself, which the next frame must not overwrite
+		p.packed = data
+	}
 	frame, err := wire.AppendFrame(nil, wire.KindPacked, &remotepb.Packed{
-		Kind: uint32(b.buf[wire.HeadLen-1]), Size: uint32(len(body)), Data: p.packed,
+		Kind: uint32(b.buf[wire.HeadLen-1]), Size: uint32(len(body)), Data: data,
 	})
 	if err != nil {
 		panic("remote: own packed frame: " + err.Error())
