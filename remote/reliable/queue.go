@@ -11,8 +11,8 @@ import (
 // of the producer goes on where the last one stopped. Package queuetest tests one.
 //
 // One producer calls it, one call at a time, on its actor's goroutine: calls may
-// take as long as a disk does. Bytes belong to the queue once they are passed in;
-// those that Open returns must not be changed by either side.
+// take as long as a disk does. The queue may keep the bytes that are passed in. Neither side
+// changes them, nor those that Open returns: the producer sends them as they are.
 type Queue interface {
 	// Open begins an incarnation. Each call must return the Stream of the first,
 	// an Epoch higher than the one before, and what was appended and not
