@@ -12,6 +12,7 @@ import (
 
 // Store grants one lease. Its methods may be called from any goroutine; an error
 // that is none of this package means that nobody knows what came of the call.
+// Each returns when its context ends: the next call waits for it, and the lease runs out.
 type Store interface {
 	// Acquire takes the lease for owner, where nobody holds it or owner does
 	// already. The lease lasts for ttl after the call began. It returns a

@@ -24,7 +24,8 @@ func NewMap[V any](name string) Map[V] { return Map[V]{table: "map/" + name} }
 // NewMerged returns the map of a name whose values are merged when two nodes have written
 // a key without knowing of each other, and when one writes what it has read before. merge
 // gives the same result in whatever order, and however often, values come: a union, a
-// maximum. It is quick and uses nothing of this package. [Host] has to know the map.
+// maximum. It is quick and uses nothing of this package or of pubsub, whose lock it holds.
+// [Host] has to know the map.
 //
 // Writes that do not know of each other may make a value larger than one write can. Beyond 3 MiB,
 // and where merge panics or returns what cannot be encoded, the newer value is kept, and that is logged.

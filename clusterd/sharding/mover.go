@@ -10,6 +10,9 @@ import "google.golang.org/protobuf/proto"
 // home before Started and the first message. A behavior that Become put in place
 // of the one that New returned is not asked, nor is one that has failed and waits
 // for its restart. State of more than 16 MiB is lost.
+//
+// Snapshot must not wait: all entities of its slot move only when it has returned. If
+// Restore fails, the entity does not start, and the next try is given the same state.
 type Mover interface {
 	Snapshot() (proto.Message, error)
 	Restore(proto.Message) error

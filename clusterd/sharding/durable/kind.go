@@ -23,7 +23,8 @@ import (
 type Behavior[M any] interface {
 	// Receive handles a message. An error or a panic undoes what the message did
 	// to the state; the asker gets it as a *actor.Failure. What nobody asked is a dead
-	// letter then.
+	// letter then. It changes nothing in m, and copies what it keeps of m to change later:
+	// the next primary may be given the same m, if this one could not store its change.
 	Receive(c *Context, m M) error
 }
 
@@ -57,7 +58,8 @@ type Kind[M any] struct {
 	// Name is 1 to 64 letters, digits, '-', '_' or '.', and no name of a kind of
 	// package sharding.
 	Name string
-	// New makes the behavior of the entity with this id, without its state.
+	// New makes the behavior of the entity with this id, without its state. It does not wait
+	// either: the shard stands still meanwhile.
 	New func(id string) Behavior[M]
 	// Level is when replies leave. Zero: Quorum. See also [Context.Level].
 	Level Level
