@@ -358,10 +358,16 @@ func (w *shapes) rest() {
 	var all []*subject
 	w.note(func() { all = w.actors }, "rest")
 	for _, s := range all {
-		if living[s.ref.PID().Id] {
-			if _, err := actor.Ask[int](soon(w.t), s.ref.With(&chore{id: -1, moved: true})); err != nil {
-				w.t.Errorf("%s lives and does not answer: %v", s.name, err)
-			}
+		if !living[s.ref.PID().Id] {
+			continue
+		}
+		_, err := actor.Ask[int](soon(w.t), s.ref.With(&chore{id: -1, moved: true}))
+		if errors.Is(err, actor.ErrMailboxFull) { // its receive timeout may have the only place at this instant
+			time.Sleep(time.Microsecond)
+			_, err = actor.Ask[int](soon(w.t), s.ref.With(&chore{id: -1, moved: true}))
+		}
+		if err != nil {
+			w.t.Errorf("%s lives and does not answer: %v", s.name, err)
 		}
 	}
 	time.Sleep(time.Minute)
