@@ -41,8 +41,10 @@ func (o *heap) before(a, b item) (first bool) {
 
 func (o *heap) add(msg any) {
 	it := item{msg, o.count}
-	o.before(it, it) // if less panics at it, it does so now, and not with each message that follows
 	at := len(o.items)
+	if at == 0 {
+		o.before(it, it) // if less panics at it, it does so now, and not with each message that follows
+	}
 	for at > 0 && o.before(it, o.items[(at-1)/2]) {
 		at = (at - 1) / 2
 	}
