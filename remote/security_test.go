@@ -156,6 +156,22 @@ func TestStrangersGetInNowhere(t *testing.T) {
 	}
 }
 
+// A node that was dialled cannot speak for an address that its certificate is not for.
+func TestWelcomeUnderAnotherName(t *testing.T) {
+	ca := newAuthority(t)
+	bubble(t, func(c *cluster) {
+		var log logged
+		a := c.start("a:1", 1, func(c *Config) { c.TLS = ca.config("a") }, log.config)
+		mallory := c.start("b:1", 2, func(c *Config) { c.TLS = ca.pretend("c") })
+		c.Alias("c:1", "b:1")
+		a.tell(&pa.PID{Address: "c:1", Id: "box/1"}, "for c")
+		time.Sleep(time.Second)
+		if got := mallory.r.Stats().Received; got != 0 || !log.has("code="+CodeCertificate, "c:1 says it is b:1") {
+			t.Errorf("%d messages have arrived, and the log says %s", got, &log)
+		}
+	})
+}
+
 func both(as ...*authority) *x509.CertPool {
 	pool := x509.NewCertPool()
 	for _, a := range as {

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
@@ -20,6 +22,7 @@ import (
 	"github.com/pando-go/pando/actor/actortest"
 	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote/reliable"
+	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 	"github.com/pando-go/pando/remote/reliable/queuetest"
 )
 
@@ -366,6 +369,35 @@ func TestQueueFails(t *testing.T) {
 		if n := p.Unconfirmed(); n != 0 {
 			k.Errorf("got %d unconfirmed, want 0", n)
 		}
+	})
+}
+
+// Letters that no producer writes reach no handler, and harm no stream.
+func TestMalformedLetters(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		b := new(book)
+		to := actortest.Spawn(k, b.behavior(reliable.ConsumerConfig{}))
+		p := newProducer(k, to, reliable.Config{})
+		flush := func(s string) {
+			send(k, p, s)
+			if err := p.Flush(k.Context()); err != nil {
+				k.Fatal(err)
+			}
+		}
+		flush("a")
+		forged, _ := anypb.New(wrapperspb.String("forged"))
+		message, _ := proto.Marshal(forged)
+		for _, l := range []*reliablepb.Letter{
+			{Producer: "x", ReplyTo: "no ref", Seq: 1, Base: 1},
+			{Producer: strings.Repeat("x", 1<<20), ReplyTo: "pando://local@/x", Seq: 1, Base: 1},
+			{Producer: "x", ReplyTo: "pando://local@/x", Seq: 1},
+			{Producer: "x", ReplyTo: "pando://local@/x", Seq: 1, Base: 2},
+		} {
+			l.Message = message
+			to.Tell(l)
+		}
+		flush("b")
+		wantBook(k, b, "a", "b")
 	})
 }
 

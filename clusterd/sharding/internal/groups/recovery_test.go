@@ -128,6 +128,31 @@ func TestAllDisksAreCopies(t *testing.T) {
 	}
 }
 
+// TestCopyOfAnOnlyVoter: it leads again if it has stayed alone. If the group has grown since the
+// copy was made, those who came later know more.
+func TestCopyOfAnOnlyVoter(t *testing.T) {
+	for want, grows := range map[string]bool{"1;": false, "1;22;": true} {
+		tr := newTestCluster(t, 3, Config{Shards: 1})
+		tr.create(0, 1)
+		tr.run(time.Second)
+		tr.write(1, 0, Quorum, "1")
+		tr.run(time.Second)
+		old := tr.node(1).disk.clone()
+		if grows {
+			tr.plan(1, 1, 2, 3)
+			tr.run(10 * time.Second)
+		}
+		tr.write(tr.primary(0), 0, All, "22")
+		tr.rewind(1, old, true)
+		for range 300 {
+			if tr.run(100 * time.Millisecond); tr.primary(0) != 0 {
+				tr.wantList(want)
+			}
+		}
+		tr.wantList(want)
+	}
+}
+
 // TestUnnoticedCopy: nobody has told the node that its disk went back. Its leader's
 // heartbeats do.
 func TestUnnoticedCopy(t *testing.T) {
