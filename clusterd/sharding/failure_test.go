@@ -29,3 +29,28 @@ func TestFailureNamesItsEntity(t *testing.T) {
 		t.Errorf("the log does not name the entity:\n%s", &log)
 	}
 }
+
+// An entity that holds up the end of its node is named too.
+func TestStuckEntityIsNamed(t *testing.T) {
+	var log strings.Builder
+	kind := actor.NewKind("cart", func(id string) actor.Behavior[string] {
+		return actor.Func(func(*actor.Context[string], string) error {
+			if id == "bob" {
+				time.Sleep(time.Minute)
+			}
+			return nil
+		})()
+	})
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{Logger: slog.New(slog.NewTextHandler(&log, nil)), Services: []clusterd.Service{sharding.Host(kind)}}
+	}, func(k *clustertest.Kit) {
+		sharding.Ref(k.Node(1), kind, "ada").Tell("pear")
+		sharding.Ref(k.Node(1), kind, "bob").Tell("pear")
+		time.Sleep(5 * time.Second)
+		_ = k.Node(1).Close() // it is cut short
+		time.Sleep(time.Minute)
+	})
+	if !strings.Contains(log.String(), `1 entities still run, among them cart \"bob\"`) {
+		t.Errorf("the log does not name the entity:\n%s", &log)
+	}
+}

@@ -190,7 +190,7 @@ func (s *service) Removed(ctx context.Context) error {
 // Stop ends the entities.
 func (s *service) Stop(ctx context.Context) {
 	if err := s.tokens.Stop(ctx); err != nil {
-		s.log.Warn("entities did not stop in time", "entities", s.tokens.Running.Load())
+		s.log.Warn("entities did not stop in time", "entities", s.tokens.Running.Load(), "error", err)
 	}
 	s.progress.end()
 }

@@ -159,8 +159,21 @@ func (t *Tokens) quiesce(ctx context.Context) error {
 		select {
 		case <-t.quiet:
 		case <-ctx.Done():
-			return fmt.Errorf("%d entities still run: %w", t.Running.Load(), ctx.Err())
+			return fmt.Errorf("%d entities still run%s: %w", t.Running.Load(), t.oneRunning(), ctx.Err())
 		}
 	}
 	return nil
+}
+
+// oneRunning names an entity that runs, for an error.
+func (t *Tokens) oneRunning() (text string) {
+	t.scan(func(s *slot) bool {
+		for _, q := range s.queues { // order: any will do
+			if text == "" && q.entity != nil {
+				text = fmt.Sprintf(", among them %s %q", s.kind, q.id)
+			}
+		}
+		return false
+	})
+	return text
 }
