@@ -462,6 +462,12 @@ func (s *yard) check() {
 		if len(l.seqs) != len(l.p.waiting) {
 			s.w.fail("%s: %d numbers for %d messages", l.key, len(l.seqs), len(l.p.waiting))
 		}
+		if wants := l.p.Demand() > 0; wants != (l.turn != nil) || wants && len(s.pool.backlog) > 0 {
+			s.w.fail("%s: demand %d, in turn %t, backlog %d", l.key, l.p.Demand(), l.turn != nil, len(s.pool.backlog))
+		}
+		if first := s.pool.wake(); !l.p.wake.IsZero() && (first.IsZero() || l.p.wake.Before(first)) {
+			s.w.fail("%s is due at %v, the pool at %v", l.key, l.p.wake, first)
+		}
 		held += len(l.seqs)
 	}
 	if open := s.offered - s.confirmed; held != open {
