@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // TestManyKinds: moving the slots of eight times as many kinds takes eight times the messages and
@@ -93,5 +94,34 @@ func TestFind(t *testing.T) {
 		if v.Find(m.Node) != &v.Members[i] || v.Find(member.Node{Address: m.Address, UID: m.UID + 1}) != nil || v.Find(labNode(m.Address+"7")) != nil {
 			t.Errorf("%v is not found, or another node for it", m.Node)
 		}
+	}
+}
+
+// TestHandOversDoNotSplit: slots in which entities run stop later than empty ones, and so leave in
+// a hand-over of their own. Those that follow must not get smaller each time: every input looks at
+// all that are under way, of all kinds.
+func TestHandOversDoNotSplit(t *testing.T) {
+	l := newLab(t)
+	for _, name := range []string{"a", "b"} {
+		l.machines[name] = New(Config{Self: labNode(name), Kinds: l.kinds})
+	}
+	a := l.machines["a"]
+	l.enter("a", 1, "a")
+	l.slow = "a"
+	l.enter("a", 2, "a", "b")
+	l.enter("b", 2, "a", "b")
+	most := 0
+	for len(l.flight) > 0 {
+		f := l.flight[0]
+		l.flight = l.flight[1:]
+		l.deliver([]flying{f})
+		for _, stop := range []*slots.Set{a.kind("room").stopping.First(1), slots.All()} {
+			_ = a.Step(l.now, Stopped{Kind: "room", Slots: stop}) // refused if nothing stops
+		}
+		l.drain("a")
+		most = max(most, len(a.out))
+	}
+	if moved := l.machines["b"].Held("room").Len(); moved != slots.Count/2 || a.nextID > uint64(moved/6) || most > 10 {
+		t.Errorf("%d slots have moved in %d hand-overs, %d at a time; want %d in few", moved, a.nextID, most, slots.Count/2)
 	}
 }

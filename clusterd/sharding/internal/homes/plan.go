@@ -91,11 +91,16 @@ func (m *Machine) advance(k *tokens) {
 	if !m.planned(k.table) || m.view.Shutdown {
 		return
 	}
+	// If each acknowledgement released what it frees, hand-overs would split until each had one slot.
+	room := k.pace + k.extra - k.moving()
+	if k.transit > 0 && room < k.pace/4 {
+		return
+	}
 	s := k.held.Clone()
 	s.Subtract(&k.unconfirmed)
 	s.Subtract(&k.ahead)
 	s.Subtract(&k.table.mine)
-	if s = s.First(k.pace + k.extra - k.moving()); s.Empty() {
+	if s = s.First(room); s.Empty() {
 		return
 	}
 	k.held.Subtract(s)
