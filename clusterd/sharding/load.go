@@ -10,8 +10,8 @@ const (
 // reportLoad tells the machine how many messages came for the slots of each kind
 // since the last time.
 func (s *service) reportLoad() {
-	for _, kind := range s.tokens.Kinds() {
-		if u := s.tokens.Usage(kind); u.Total >= loadLeast {
+	for _, u := range s.tokens.Usages() {
+		if u.Total >= loadLeast {
 			s.step(u)
 		}
 	}

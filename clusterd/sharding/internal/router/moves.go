@@ -207,6 +207,7 @@ func (t *Tokens) pass(a homes.Pass) {
 // lose gives up those of some slots that are here: their tokens are lost.
 func (t *Tokens) lose(name string, list *slots.Set) {
 	host := t.kinds[name]
+	var lost []*slot
 	for number := range list.Slots() {
 		sh := t.shard(key{name, number})
 		sh.Lock()
@@ -214,13 +215,17 @@ func (t *Tokens) lose(name string, list *slots.Set) {
 			host.unused[number] = false
 			host.held.Add(-1)
 		}
+		if s := sh.slots[key{name, number}]; s != nil && (s.state != away || s.open > 0) {
+			lost = append(lost, s)
+		}
 		sh.Unlock()
 	}
-	t.each(func(s *slot) bool { return s.kind == name && list.Has(s.slot) && (s.state != away || s.open > 0) }, func(s *slot) {
+	for _, s := range lost {
+		s.shard.Lock()
 		if s.state == here {
 			host.held.Add(-1)
 		}
 		s.state, s.leaves = away, nil
 		t.abandon(s)
-	})
+	}
 }

@@ -27,6 +27,7 @@ func (t *Tokens) second(now time.Time) uint32 { return 1 + uint32(now.Sub(t.begu
 // Passivate moves the clock and ends what has been idle, and returns when to call it
 // again; zero if no kind passivates.
 func (t *Tokens) Passivate(now time.Time) (next time.Time) {
+	var due []string
 	for name, k := range t.kinds { // order: kinds do not matter to each other
 		if !k.passivates() {
 			continue
@@ -36,14 +37,28 @@ func (t *Tokens) Passivate(now time.Time) (next time.Time) {
 			k.look = now.Add(k.lookEvery())
 			if k.excess() > 0 || k.Idle > 0 && !now.Before(k.aged) {
 				k.aged = now.Add(k.Idle / 8)
-				t.walk(&k.looking, func() { t.passivate(name, k, t.second(now)) })
+				if !k.looking.Swap(true) {
+					due = append(due, name)
+				}
 			}
 		}
 		if next.IsZero() || k.look.Before(next) {
 			next = k.look
 		}
 	}
+	if len(due) > 0 {
+		t.walks.Go(func() { t.passivateAll(due, t.second(now)) }) // see [Router.walk]
+	}
 	return next
+}
+
+// passivateAll is one walk for all kinds that are due.
+func (t *Tokens) passivateAll(due []string, now uint32) {
+	used := t.byKind(func(s *slot) bool { return len(s.queues) > 0 && s.host != nil && s.host.looking.Load() })
+	for _, name := range due {
+		t.passivate(t.kinds[name], used[name], now)
+		t.kinds[name].looking.Store(false)
+	}
 }
 
 // lookEvery is how often idle entities are looked for.
@@ -70,24 +85,22 @@ type candidate struct {
 
 // passivate stops the entities of a kind that have been idle too long, and those
 // beyond the limit that were idle for longest.
-func (t *Tokens) passivate(name string, k *kind, now uint32) {
+func (t *Tokens) passivate(k *kind, used []*slot, now uint32) {
 	// The clock stands still between two looks, and tells whole seconds: a message
 	// may have come as much later than it says.
 	enough := k.Idle + k.lookEvery() + time.Second
 	old := func(last uint32) bool { return k.Idle > 0 && time.Duration(now-min(now, last))*time.Second >= enough }
 	excess := k.excess()
 	var list []candidate
-	t.scan(func(s *slot) bool {
-		if s.kind != name || s.state != here {
-			return false
-		}
+	for _, s := range used {
+		s.shard.RLock()
 		for _, q := range s.queues { // order: sorted below
-			if last := q.used.Load(); (excess > 0 || old(last)) && q.state == running && q.standing == nil && len(q.waiting)+len(q.own) == 0 {
+			if last := q.used.Load(); (excess > 0 || old(last)) && s.state == here && q.state == running && q.standing == nil && len(q.waiting)+len(q.own) == 0 {
 				list = append(list, candidate{q, last})
 			}
 		}
-		return false
-	})
+		s.shard.RUnlock()
+	}
 	slices.SortFunc(list, func(a, b candidate) int { return cmp.Compare(a.last, b.last) })
 	for i, c := range list {
 		if !old(c.last) && i >= excess {

@@ -48,10 +48,18 @@ func (t *Tokens) IDs(kind string, number uint16) (ids []string) {
 	return ids
 }
 
-// Usage takes the counts of messages for a kind and begins them anew.
-func (t *Tokens) Usage(kind string) homes.Usage {
+// Usages takes the counts of messages of the kinds that had any, by name, and begins them anew.
+func (t *Tokens) Usages() (all []homes.Usage) {
+	busy := t.byKind(func(s *slot) bool { return s.host != nil && s.count.Load() > 0 })
+	for _, kind := range slices.Sorted(maps.Keys(busy)) {
+		all = append(all, takeUsage(kind, busy[kind]))
+	}
+	return all
+}
+
+func takeUsage(kind string, busy []*slot) homes.Usage {
 	u := homes.Usage{Kind: kind}
-	for _, s := range t.scan(func(s *slot) bool { return s.kind == kind && s.count.Load() > 0 }) {
+	for _, s := range busy {
 		n := s.count.Swap(0)
 		u.Total += uint64(n)
 		u.Hot = append(u.Hot, homes.Load{Slot: s.slot, Messages: n})

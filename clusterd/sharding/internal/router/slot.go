@@ -93,6 +93,15 @@ func (r *Router) scan(want func(*slot) bool) (list []*slot) {
 	return list
 }
 
+// byKind is scan for work on many kinds: one for each would look at the slots of all.
+func (r *Router) byKind(want func(*slot) bool) map[string][]*slot {
+	by := map[string][]*slot{}
+	for _, s := range r.scan(want) {
+		by[s.kind] = append(by[s.kind], s)
+	}
+	return by
+}
+
 // queue returns an entity's queue, made if needed. Callers hold the lock.
 func (s *slot) queue(id string) *queue {
 	q := s.queues[id]
