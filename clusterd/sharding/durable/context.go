@@ -39,6 +39,8 @@ type Context struct {
 	fault   error            // which undoes the message, whatever the behavior returns
 	spares  bool             // it has asked for room, and does without what needs it
 	trace   context.Context  // of the message; nil if it is of no trace
+
+	moreTimers int // than the entity has stored, once timers are taken over; may be negative
 }
 
 // output is something that waits to leave.

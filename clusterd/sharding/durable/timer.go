@@ -70,25 +70,21 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 // leaves it.
 func (c *Context) roomFor(name string) bool {
 	rec := c.entity.rec
-	others := rec.pending()
-	if _, old := rec.timer(name); old {
-		others--
-	} else if c.home.rep.pending() >= maxPending {
+	if _, old := rec.timer(name); !old && c.home.rep.pending() >= maxPending {
 		return false
 	}
-	if others+len(c.timers) < maxTimers {
-		return true
-	}
+	return rec.pending()+c.moreTimers < maxTimers || c.hasTimer(name)
+}
+
+// hasTimer tells whether this message so far leaves the entity a timer of a name.
+func (c *Context) hasTimer(name string) bool {
 	for _, t := range c.timers {
-		switch _, old := rec.timer(t.GetName()); {
-		case t.GetName() == name:
-		case t.GetSeq() == 0:
-			others--
-		case !old:
-			others++
+		if t.GetName() == name {
+			return t.GetSeq() != 0
 		}
 	}
-	return others < maxTimers
+	_, stored := c.entity.rec.timer(name)
+	return stored
 }
 
 // nanos is a time as it is stored: the nearest that can be.
@@ -107,6 +103,12 @@ func (c *Context) Cancel(name string) { c.arm(&durablepb.Timer{Name: name}) }
 
 // arm notes the last word of this message on a name.
 func (c *Context) arm(t *durablepb.Timer) {
+	if c.hasTimer(t.GetName()) {
+		c.moreTimers--
+	}
+	if t.GetSeq() != 0 {
+		c.moreTimers++
+	}
 	c.timers = slices.DeleteFunc(c.timers, func(o *durablepb.Timer) bool { return o.GetName() == t.GetName() })
 	if _, known := c.entity.rec.timer(t.GetName()); known || t.GetSeq() != 0 {
 		c.timers = append(c.timers, t)
