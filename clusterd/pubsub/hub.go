@@ -357,14 +357,16 @@ func (h *hub) receive(to *pa.PID, msg any) {
 	h.mu.RLock()
 	var here []*pa.PID
 	if t := h.topics[name]; t != nil && t.groups[group] != nil {
-		here = t.groups[group].audience(name).here
+		if g := t.groups[group]; group == "" {
+			here = g.audience(name).here
+		} else if len(g.here) > 0 { // the audience is copied anew after each change
+			here = []*pa.PID{g.here[rand.IntN(len(g.here))]}
+		}
 	}
 	h.mu.RUnlock()
 	switch {
-	case group == "":
+	case group == "" || len(here) > 0:
 		h.deliver(here, m)
-	case len(here) > 0:
-		h.sys.Proto().Root.Send(here[rand.IntN(len(here))], m)
 	case hops == "0":
 		h.one("1", group, name, m, h.reachable())
 	default: // it has come far enough

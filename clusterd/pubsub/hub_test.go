@@ -4,9 +4,14 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"runtime"
 	"testing"
+	"testing/synctest"
 
 	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
 )
 
 // TestSubscribersHere: whoever comes and goes in whatever order, a group has those that
@@ -53,4 +58,39 @@ func BenchmarkUnsubscribe(b *testing.B) {
 		change(i%others, false)
 		change(i%others, true)
 	}
+}
+
+// TestGroupIsNotCopiedForOneMessage: where members come and go between messages, a message from
+// another node does not cost a list of all of them.
+func TestGroupIsNotCopiedForOneMessage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, err := actor.NewSystem(actor.Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer sys.Close(t.Context())
+		const members, messages = 20_000, 100
+		heard := 0
+		member := inbox.Func(func(*pa.PID, any) { heard++ })
+		sys.Proto().ProcessRegistry.RegisterAddressResolver(func(*pa.PID) (pa.Process, bool) { return member, true })
+		top := &topic{all: map[subscription]bool{}, groups: map[string]*group{}}
+		h := &hub{sys: sys, topics: map[string]*topic{"t": top}}
+		change := func(i int, joins bool) {
+			id := fmt.Sprint(i)
+			top.change(subscription{"t", "g", id}, &pa.PID{Address: "here", Id: id}, joins, "here")
+		}
+		for i := range members {
+			change(i, true)
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		for i := range messages {
+			change(i, false)
+			h.receive(place("here", "0", "g", "t"), "job")
+		}
+		runtime.ReadMemStats(&after)
+		if each := (after.TotalAlloc - before.TotalAlloc) / messages; heard != messages || each > members {
+			t.Errorf("%d of %d messages have arrived, and each allocates %d bytes", heard, messages, each)
+		}
+	})
 }
