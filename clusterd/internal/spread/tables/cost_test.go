@@ -125,3 +125,40 @@ func BenchmarkMillion(b *testing.B) {
 		b.ReportMetric(float64(p.bytes), "B/difference")
 	}
 }
+
+// BenchmarkCancel is one of many watchers of a table that ends, and another that begins. Both hold
+// the lock of all tables.
+func BenchmarkCancel(b *testing.B) {
+	for _, watchers := range []int{3000, 30_000} {
+		b.Run(strconv.Itoa(watchers), func(b *testing.B) {
+			t := &Tables{machine: newPair(b, 0).machines[0], watchers: map[string][]*Watcher{}}
+			cancel := make([]func(), watchers)
+			for i := range cancel {
+				cancel[i] = t.Watch("map/m", &Watcher{})
+			}
+			for i := 0; b.Loop(); i = (i + 7) % watchers {
+				cancel[i]()
+				cancel[i] = t.Watch("map/m", &Watcher{})
+			}
+		})
+	}
+}
+
+// TestCancel: in whatever order watchers end, the others stay.
+func TestCancel(t *testing.T) {
+	all, heard := &Tables{machine: newPair(t, 0).machines[0], watchers: map[string][]*Watcher{}}, map[int]int{}
+	var cancel []func()
+	for i := range 20 {
+		cancel = append(cancel, all.Watch("map/m", &Watcher{Changed: func(_, _ *spread.Entry) { heard[i]++ }}))
+	}
+	for changes, i := range rand.New(rand.NewPCG(1, 2)).Perm(len(cancel)) {
+		cancel[i]()
+		all.tell(spread.Changed{New: &spread.Entry{Table: "map/m"}})
+		if heard[i] != changes {
+			t.Errorf("watcher %d has heard of %d changes, want %d", i, heard[i], changes)
+		}
+	}
+	if len(all.watchers) > 0 {
+		t.Errorf("left: %v", all.watchers)
+	}
+}

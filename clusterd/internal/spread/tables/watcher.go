@@ -16,6 +16,8 @@ type Watcher struct {
 	Lost    func(spread.Lost)            // may be nil
 	// Tidy is asked once a minute for changes that make the table smaller; may be nil.
 	Tidy func(m *spread.Machine) []spread.Write
+
+	at int // its index among those of its table
 }
 
 // tidy has the watchers tidy up.
@@ -39,7 +41,7 @@ func (t *Tables) tidy() {
 	})
 }
 
-// Watch has w hear of all that a table has, and of each change from then on.
+// Watch has w hear of all that a table has, and of each change from then on. Call cancel once.
 func (t *Tables) Watch(table string, w *Watcher) (cancel func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -47,8 +49,10 @@ func (t *Tables) Watch(table string, w *Watcher) (cancel func()) {
 	return func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		t.watchers[table] = slices.DeleteFunc(t.watchers[table], func(o *Watcher) bool { return o == w })
-		if len(t.watchers[table]) == 0 {
+		list := t.watchers[table]
+		last := len(list) - 1 // gets its place, since thousands may end at once
+		list[w.at], list[last].at = list[last], w.at
+		if t.watchers[table] = slices.Delete(list, last, last+1); last == 0 {
 			delete(t.watchers, table)
 		}
 	}
@@ -65,6 +69,7 @@ func (t *Tables) watch(table string, w *Watcher) {
 			}
 		}
 	}
+	w.at = len(t.watchers[table])
 	t.watchers[table] = append(t.watchers[table], w)
 }
 
