@@ -139,7 +139,7 @@ func (m *Machine) begin() {
 // that was given up, but for those that were made without tables.
 func (m *Machine) writeAgain(early map[Name]*Entry) map[Name]*Entry {
 	again := map[Name]*Entry{}
-	for _, w := range m.push.waits { // oldest first
+	for _, w := range m.push.live() { // oldest first
 		e := w.entry
 		name, now := Name{e.Table, e.Key}, m.tree.get(e.place, e.Table, e.Key)
 		if w.asks == 0 && early[name] == nil && (now == nil || now.Stamp.Compare(e.Stamp) < 0) {
@@ -166,9 +166,9 @@ func (m *Machine) forget() bool {
 	if u := m.tree.unstored; u != nil {
 		*u = Unstored{Forget: true, Rows: map[Name]*Entry{}}
 	}
-	for _, w := range m.push.waits { // what this node had from others is gone too
+	for _, w := range m.push.live() { // what this node had from others is gone too
 		if w.load, w.has = 0, map[uint64]bool{}; w.asks != 0 {
-			w.asks = m.rtt.Ask(m.now) // answers on their way leave out what it had
+			m.renumber(w) // answers on their way leave out what it had
 		}
 	}
 	m.join.former = &spreadpb.Former{Uid: m.join.former.Uid, Low: m.join.former.Low}

@@ -162,9 +162,9 @@ func (m *Machine) Removed(now time.Time, next member.Node) {
 	})
 	m.cfg.Self, m.earlier = next, append(m.earlier, m.cfg.Self.UID)
 	m.view, m.voters, m.pull, m.marks = View{}, nil, nil, marks{best: m.marks.best}
-	waits, due, number := m.push.waits, m.push.due, m.push.number
+	waiting, number := m.push.waiting, m.push.number
 	m.push = newPush(next)
-	m.push.waits, m.push.due, m.push.number = waits, due, number
+	m.push.waiting, m.push.number = waiting, number
 }
 
 // Receive takes a message of another member. Those of others are refused: who was

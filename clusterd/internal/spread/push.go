@@ -17,8 +17,15 @@ type push struct {
 	queued map[uint64]bool
 	next   time.Time // when the next load may leave
 	number uint64
-	waits  []*wait
-	due    time.Time // none of the waits is due before; zero = there is none
+	waiting
+}
+
+// waiting has the waits. One that ends is not searched for, since thousands may end at once.
+type waiting struct {
+	waits []*wait // oldest first; up to half of them have ended, see live
+	byID  map[uint64]*wait
+	byAsk map[uint64]*wait
+	due   time.Time // none of the waits is due before; zero = there is none
 }
 
 // wait is a write whose maker wants to know who has it.
@@ -58,7 +65,8 @@ var atOnce = time.Unix(0, 0)
 func newPush(self member.Node) push {
 	return push{
 		queued: map[uint64]bool{}, next: atOnce,
-		tree: gossip.NewTree[Load, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare}),
+		waiting: waiting{byID: map[uint64]*wait{}, byAsk: map[uint64]*wait{}},
+		tree:    gossip.NewTree[Load, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare}),
 	}
 }
 
@@ -87,6 +95,24 @@ func (p *push) wait(w *wait) {
 		p.due = w.due
 	}
 	p.waits, p.due = append(p.waits, w), earliest(p.due, w.due)
+	p.byID[w.id] = w
+}
+
+// end takes a wait out.
+func (p *push) end(w *wait) {
+	delete(p.byID, w.id)
+	delete(p.byAsk, w.asks)
+	if len(p.waits) > 2*len(p.byID) {
+		p.live()
+	}
+}
+
+// live returns the waits that have not ended, oldest first.
+func (p *push) live() []*wait {
+	if len(p.waits) > len(p.byID) {
+		p.waits = slices.DeleteFunc(p.waits, func(w *wait) bool { return p.byID[w.id] != w })
+	}
+	return p.waits
 }
 
 // Idle reports whether all others have what this node wrote, or were given up. What it wrote
@@ -111,7 +137,7 @@ func (m *Machine) spread() {
 func (m *Machine) waitOn() {
 	p := &m.push
 	p.due = time.Time{}
-	for _, w := range p.waits {
+	for _, w := range p.live() {
 		if !m.now.Before(w.due) {
 			w.due = m.now.Add(m.rtt.Timeout(m.now, again))
 			switch {
@@ -152,7 +178,7 @@ func (m *Machine) load() {
 		}
 		sent[k.place] = true
 	}
-	for _, w := range p.waits { // but reads: who takes the entry may have a newer one
+	for _, w := range p.live() { // but reads: who takes the entry may have a newer one
 		if w.asks == 0 && w.load == 0 && sent[w.entry.place] {
 			w.load = p.number
 		}
@@ -200,7 +226,7 @@ func (m *Machine) hearReport(from member.Node, r *spreadpb.Report) {
 	if load.Origin != m.cfg.Self {
 		return
 	}
-	for _, w := range m.push.waits {
+	for _, w := range m.push.live() {
 		if w.load != load.Number {
 			continue
 		}
@@ -224,8 +250,9 @@ func (m *Machine) Await(now time.Time, id uint64, table, key string, level Level
 	if m.join.ready {
 		m.push.add(e) // it may have left already
 	}
-	m.push.wait(&wait{id: id, entry: e, level: level, due: now.Add(again), has: map[uint64]bool{}})
-	m.settleFrom(len(m.push.waits) - 1)
+	w := &wait{id: id, entry: e, level: level, due: now.Add(again), has: map[uint64]bool{}}
+	m.push.wait(w)
+	m.settleOne(w)
 }
 
 // Fetch has a [Reached] with this id follow once this node has the newest value of a key
@@ -236,12 +263,12 @@ func (m *Machine) Fetch(now time.Time, id uint64, table, key string, level Level
 	w := &wait{id: id, entry: e, level: level, due: now.Add(again), has: map[uint64]bool{}}
 	m.push.wait(w)
 	m.askAll(w)
-	m.settleFrom(len(m.push.waits) - 1)
+	m.settleOne(w)
 }
 
 // askAll asks all others for the part of the tree that has just one key.
 func (m *Machine) askAll(w *wait) {
-	w.asks = m.rtt.Ask(m.now)
+	m.renumber(w)
 	q := &spreadpb.Ask{Number: w.asks, Parts: []*spreadpb.Part{m.part(Prefix{w.entry.place, maxDepth})}}
 	for _, n := range m.view.Members {
 		if n != m.cfg.Self && !w.has[n.UID] {
@@ -250,10 +277,17 @@ func (m *Machine) askAll(w *wait) {
 	}
 }
 
+// renumber gives a read a new question. Answers to the former one do not count.
+func (m *Machine) renumber(w *wait) {
+	delete(m.push.byAsk, w.asks)
+	w.asks = m.rtt.Ask(m.now)
+	m.push.byAsk[w.asks] = w
+}
+
 // fetched takes in an answer to a [Machine.Fetch].
 func (m *Machine) fetched(from member.Node, a *spreadpb.Answer) {
-	i := slices.IndexFunc(m.push.waits, func(w *wait) bool { return w.asks == a.Number })
-	if i < 0 || !a.Ready || !m.join.ready {
+	w := m.push.byAsk[a.Number]
+	if w == nil || !a.Ready || !m.join.ready {
 		return
 	}
 	for _, f := range a.Parts {
@@ -261,33 +295,30 @@ func (m *Machine) fetched(from member.Node, a *spreadpb.Answer) {
 			m.merge(e)
 		}
 	}
-	w := m.push.waits[i]
-	if w.has[from.UID] = true; m.reached(w) {
-		m.push.waits = slices.Delete(m.push.waits, i, i+1)
-	}
+	w.has[from.UID] = true
+	m.settleOne(w)
 }
 
 // Forget ends an [Machine.Await] or a [Machine.Fetch].
 func (m *Machine) Forget(id uint64) {
-	m.push.waits = slices.DeleteFunc(m.push.waits, func(w *wait) bool { return w.id == id })
+	if w := m.push.byID[id]; w != nil {
+		m.push.end(w)
+	}
 }
 
 // settle tells of the writes that enough members have.
-func (m *Machine) settle() { m.settleFrom(0) }
-
-// settleFrom is settle for the waits from one on: what is new changes nothing for others.
-func (m *Machine) settleFrom(i int) {
-	rest := slices.DeleteFunc(m.push.waits[i:], m.reached)
-	m.push.waits = m.push.waits[:i+len(rest)]
+func (m *Machine) settle() {
+	for _, w := range slices.Clone(m.push.live()) {
+		m.settleOne(w)
+	}
 }
 
-// reached tells of a write if enough members have it.
-func (m *Machine) reached(w *wait) bool {
-	if !m.join.ready || len(m.view.Members) == 0 || !m.enough(w) {
-		return false
+// settleOne tells of a write if enough members have it.
+func (m *Machine) settleOne(w *wait) {
+	if m.join.ready && len(m.view.Members) > 0 && m.enough(w) {
+		m.emit(Reached{w.id})
+		m.push.end(w)
 	}
-	m.emit(Reached{w.id})
-	return true
 }
 
 // enough reports whether as many members have a write, or have answered a question, as

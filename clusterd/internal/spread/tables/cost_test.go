@@ -3,6 +3,7 @@ package tables
 import (
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -160,5 +161,33 @@ func TestCancel(t *testing.T) {
 	}
 	if len(all.watchers) > 0 {
 		t.Errorf("left: %v", all.watchers)
+	}
+}
+
+// BenchmarkWaits is many reads at a level at a time, which are answered, the youngest first, or
+// given up. Each costs the same however many there are.
+func BenchmarkWaits(b *testing.B) {
+	for _, end := range []string{"answered", "forgotten"} {
+		for _, reads := range []uint64{5000, 50_000} {
+			b.Run(end+"/"+strconv.Itoa(int(reads)), func(b *testing.B) {
+				p := newPair(b, 1)
+				p.run(b, time.Second, nil)
+				m, other := p.machines[0], p.machines[1]
+				for b.Loop() {
+					for id := range reads {
+						m.Fetch(p.now, id, "t", "0", spread.All)
+					}
+					for id, question := range slices.Backward(m.Ready().Packets) {
+						if end == "forgotten" {
+							m.Forget(uint64(id))
+						} else if err := other.Receive(p.now, question.Message); err != nil {
+							b.Fatal(err)
+						}
+					}
+					p.deliver(b, 1, nil)
+				}
+				b.ReportMetric(float64(b.Elapsed())/float64(b.N)/float64(reads), "ns/read")
+			})
+		}
 	}
 }
