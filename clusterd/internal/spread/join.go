@@ -168,7 +168,7 @@ func (m *Machine) forget() bool {
 	}
 	for _, w := range m.push.live() { // what this node had from others is gone too
 		if w.load, w.has = 0, map[uint64]bool{}; w.asks != 0 {
-			m.renumber(w) // answers on their way leave out what it had
+			m.push.unask(w) // answers on their way leave out what it had
 		}
 	}
 	m.join.former = &spreadpb.Former{Uid: m.join.former.Uid, Low: m.join.former.Low}

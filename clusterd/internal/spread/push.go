@@ -1,6 +1,7 @@
 package spread
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -35,6 +36,7 @@ type wait struct {
 	level  Level
 	load   uint64          // the first that has it; 0 = none yet
 	asks   uint64          // the number of the question, for a read
+	first  uint64          // that of its first one, which counts too: under load every answer comes after a repetition
 	due    time.Time       // when to send it again
 	spared int             // how often that was left to the tree
 	has    map[uint64]bool // by UID
@@ -101,7 +103,7 @@ func (p *push) wait(w *wait) {
 // end takes a wait out.
 func (p *push) end(w *wait) {
 	delete(p.byID, w.id)
-	delete(p.byAsk, w.asks)
+	p.unask(w)
 	if len(p.waits) > 2*len(p.byID) {
 		p.live()
 	}
@@ -268,7 +270,11 @@ func (m *Machine) Fetch(now time.Time, id uint64, table, key string, level Level
 
 // askAll asks all others for the part of the tree that has just one key.
 func (m *Machine) askAll(w *wait) {
-	m.renumber(w)
+	if w.asks != w.first {
+		delete(m.push.byAsk, w.asks)
+	}
+	w.asks = m.rtt.Ask(m.now)
+	w.first, m.push.byAsk[w.asks] = cmp.Or(w.first, w.asks), w
 	q := &spreadpb.Ask{Number: w.asks, Parts: []*spreadpb.Part{m.part(Prefix{w.entry.place, maxDepth})}}
 	for _, n := range m.view.Members {
 		if n != m.cfg.Self && !w.has[n.UID] {
@@ -277,11 +283,11 @@ func (m *Machine) askAll(w *wait) {
 	}
 }
 
-// renumber gives a read a new question. Answers to the former one do not count.
-func (m *Machine) renumber(w *wait) {
-	delete(m.push.byAsk, w.asks)
-	w.asks = m.rtt.Ask(m.now)
-	m.push.byAsk[w.asks] = w
+// unask has answers to the questions of a read so far not count.
+func (p *push) unask(w *wait) {
+	delete(p.byAsk, w.first)
+	delete(p.byAsk, w.asks)
+	w.first = 0
 }
 
 // fetched takes in an answer to a [Machine.Fetch].

@@ -191,3 +191,23 @@ func BenchmarkWaits(b *testing.B) {
 		}
 	}
 }
+
+// TestLateAnswerEndsARead: the answer to the first question counts after it was repeated. Else
+// reads that queue for longer than the pause would never end, and their repetitions fill the queue.
+func TestLateAnswerEndsARead(t *testing.T) {
+	p := newPair(t, 1)
+	p.run(t, time.Second, nil)
+	m, other := p.machines[0], p.machines[1]
+	m.Fetch(p.now, 7, "t", "0", spread.All)
+	first := m.Ready().Packets[0]
+	p.run(t, 5*time.Second, func(m *spreadpb.Packet) bool { return m.GetAsk() != nil })
+	if err := other.Receive(p.now, first.Message); err != nil {
+		t.Fatal(err)
+	}
+	if err := m.Receive(p.now, other.Ready().Packets[0].Message); err != nil {
+		t.Fatal(err)
+	}
+	if events := m.Ready().Events; !slices.Contains(events, spread.Event(spread.Reached{ID: 7})) {
+		t.Errorf("got %v, want the end of the read", events)
+	}
+}
