@@ -126,7 +126,7 @@ func (s *System) logLetter(l *DeadLetter) {
 	if left > 0 {
 		attrs = append(attrs, slog.Uint64("left_out", left))
 	}
-	s.log.Info("dead letter", attrs...)
+	s.letterLog.out.Info("dead letter", attrs...)
 }
 
 // typeOf is for people. A message that was not decoded says of what type it is.
@@ -146,6 +146,8 @@ const (
 // letterLog limits a log's rate. It has no timer: what was left out is told with
 // the next line.
 type letterLog struct {
+	out *slog.Logger // waits for no stuck log: a node's own goroutines lose messages, too
+
 	mu    sync.Mutex
 	begun time.Time
 	lines int

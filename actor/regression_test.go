@@ -1,10 +1,12 @@
 package actor_test
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"strings"
 	"sync"
@@ -280,6 +282,28 @@ func TestBoundedMailbox(t *testing.T) {
 		}
 		if seen.Load() != 4 {
 			t.Errorf("%d messages seen, want the first, two that fitted, and the timer's", seen.Load())
+		}
+	})
+}
+
+// TestDeadLetterWaitsForNoStuckLog: any goroutine may lose a message, also the one that sends a
+// node's heartbeats. The line comes once the log is read.
+func TestDeadLetterWaitsForNoStuckLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		reader, writer := io.Pipe()
+		defer reader.Close()
+		sys := newSystem(t, actor.Config{Logger: slog.New(slog.NewTextHandler(writer, nil))})
+		var returned atomic.Bool
+		go func() {
+			sys.DeadLetter(nil, nil, "lost", actor.ErrMailboxFull)
+			returned.Store(true)
+		}()
+		time.Sleep(2 * time.Second)
+		if !returned.Load() {
+			t.Error("DeadLetter waits for the log")
+		}
+		if line, err := bufio.NewReader(reader).ReadString('\n'); !strings.Contains(line, "dead letter") {
+			t.Errorf("got %q, %v, want the dead letter", line, err)
 		}
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/pando-go/pando/mailbox"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // noHost is protoactor's address of a system that other nodes cannot reach.
@@ -99,6 +100,7 @@ func connect(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
 
 		defaults:   &plan{supervisor: Backoff{}},
 		spawnProps: terminalSpawn(),
+		letterLog:  letterLog{out: throttle.Logger(cfg.Logger)},
 		ended:      make(chan struct{}),
 	}
 	s.uid.Store(cfg.UID)

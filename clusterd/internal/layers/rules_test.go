@@ -36,7 +36,7 @@ func Layers() []Layer {
 		{Dir: "remote/internal/tcppair", Support: true},
 		{Dir: "clusterd/wholefile"},
 		{Dir: "mailbox"},
-		{Dir: "actor", Imports: []string{"mailbox"}},
+		{Dir: "actor", Imports: []string{"mailbox", "remote/throttle"}},
 		{Dir: "actor/actortest", Imports: []string{"actor", "mailbox"}, Support: true},
 		{Dir: "remote", Imports: []string{"actor", "mailbox", "remote/rawsocket", "remote/textfile", "remote/throttle"}},
 		{Dir: "remote/reliable/internal/reliablepb"},
