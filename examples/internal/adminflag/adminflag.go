@@ -15,6 +15,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Usage is the flag's help text.
@@ -23,13 +24,14 @@ const Usage = "`address` for pandoctl, probes and Prometheus; commands need the 
 // JSONUsage is the help text of the flag -log-json.
 const JSONUsage = "log a JSON object a line, for programs that collect logs"
 
-// Logger writes text, or JSON, at a level that [Serve] lets an operator change.
+// Logger writes text, or JSON, at a level that [Serve] lets an operator change. Nobody waits
+// for a w that is stuck.
 func Logger(w io.Writer, json bool, level *slog.LevelVar) *slog.Logger {
 	o := &slog.HandlerOptions{Level: level}
 	if json {
-		return slog.New(slog.NewJSONHandler(w, o))
+		return throttle.Logger(slog.New(slog.NewJSONHandler(w, o)))
 	}
-	return slog.New(slog.NewTextHandler(w, o))
+	return throttle.Logger(slog.New(slog.NewTextHandler(w, o)))
 }
 
 // Serve serves at an address until the node has ended; "" = not at all. From the end of

@@ -2,12 +2,16 @@ package adminflag
 
 import (
 	"encoding/json"
+	"io"
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Lines are JSON, and the level changes while the program runs.
@@ -26,6 +30,20 @@ func TestLogger(t *testing.T) {
 	if Logger(&out, false, &level).Info("text"); !strings.Contains(out.String(), "msg=text") {
 		t.Errorf("got %q", out.String())
 	}
+}
+
+// A sample logs before it leaves, and must leave also if nobody reads that.
+func TestLoggerThatNobodyReads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		reader, writer := io.Pipe()
+		defer time.AfterFunc(time.Minute, func() { reader.Close() }).Stop()
+		defer reader.Close()
+		begun := time.Now()
+		Logger(writer, false, new(slog.LevelVar)).Info("leaving")
+		if took := time.Since(begun); took > throttle.Patience {
+			t.Errorf("it took %v, want at most %v", took, throttle.Patience)
+		}
+	})
 }
 
 // Who starts a sample knows where the token is from, and not the field that has it.
