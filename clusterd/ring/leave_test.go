@@ -125,6 +125,23 @@ func TestNoCopiesForWhoIsGone(t *testing.T) {
 	})
 }
 
+// TestSuccessorCrashesToo: a node takes the place of one that has crashed, and is soon gone as well.
+// The two that ran throughout have kept their copies.
+func TestSuccessorCrashesToo(t *testing.T) {
+	run(t, 3, onDisks(newStores(4)), func(k kit) {
+		time.Sleep(5 * time.Second)
+		k.Kill(3)
+		next := k.Begin()
+		k.Eventually("the new node has copies", func() bool { st, _ := ring.StatusOf(k.Node(next)); return st.Ranges > 0 })
+		time.Sleep(5 * time.Second)
+		k.Kill(next)
+		time.Sleep(time.Minute)
+		if st, _ := ring.StatusOf(k.Node(1)); st.NoQuorum > 0 {
+			k.T.Errorf("%d ranges have no quorum", st.NoQuorum)
+		}
+	})
+}
+
 // TestLeaveWhileCopiesAreTooFew: one of two nodes with stores goes as soon as a third has come. It waits
 // for the third copies, without which the other one has no quorum.
 func TestLeaveWhileCopiesAreTooFew(t *testing.T) {

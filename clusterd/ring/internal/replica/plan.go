@@ -236,8 +236,9 @@ func (m *Machine) expected(store string) bool {
 
 // nextCopies returns the next copies of a range on its way to a target, nil if it is there. It
 // replaces copies before it adds further ones: those that go may have little time. A copy that is
-// away goes only when another one takes its place. A store that is away or about to stop gets only
-// the place of another such one: two of them in a range may leave it without a quorum.
+// away goes only when another one takes its place, but then before any sound one. A store that is
+// away or about to stop gets only the place of another such one: two of them in a range may leave
+// it without a quorum.
 func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 	isTarget := func(s string) bool { return slices.Contains(target, slots.Node(s)) }
 	next := slices.Clone(r.copies())
@@ -251,6 +252,9 @@ func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 		next = append(next, added)
 	}
 	out := m.dispensable(next, isTarget, added != "")
+	if away := slices.IndexFunc(next, m.isAway); away >= 0 && out >= 0 && m.stays(added) && m.stays(next[out]) {
+		out = away // else the range would depend on the new store for its quorum
+	}
 	switch {
 	case out >= 0 && (added == "" || m.stays(added) || !m.stays(next[out])):
 		return slices.Delete(next, out, out+1)
@@ -258,6 +262,12 @@ func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 		return next
 	}
 	return nil
+}
+
+// isAway reports whether a store is no member.
+func (m *Machine) isAway(store string) bool {
+	_, member := m.members[store]
+	return !member
 }
 
 // stays reports whether a store can be reached, and its node does not stop.

@@ -37,7 +37,7 @@ func (m *Machine) Status() Status {
 
 // present returns the copies of a range whose stores are members.
 func (m *Machine) present(r *keyRange) []string {
-	return slices.DeleteFunc(slices.Clone(r.copies()), func(c string) bool { _, member := m.members[c]; return !member })
+	return slices.DeleteFunc(slices.Clone(r.copies()), m.isAway)
 }
 
 // missing counts copies that nobody can rely on, as far as there are stores for them. Of those that
