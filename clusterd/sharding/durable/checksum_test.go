@@ -65,3 +65,16 @@ func TestChangedOnDisk(t *testing.T) {
 		t.Fatal(flips, err)
 	}
 }
+
+// A node that cannot start for a changed record says what helps.
+func TestDamageSaysWhatHelps(t *testing.T) {
+	var m store.Memory
+	record := sealed(keyIdentity, &durablepb.Charter{Id: 9})
+	record[len(record)-1] ^= 1
+	if err := m.Apply([]store.Op{store.Put(keyIdentity, record)}, true); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := load(&m); err == nil || !strings.Contains(err.Error(), "empty directory") {
+		t.Errorf("got %v, want the advice to start with an empty directory", err)
+	}
+}

@@ -2,6 +2,7 @@ package durable
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"google.golang.org/protobuf/proto"
@@ -218,6 +219,9 @@ func load(s store.Store) (*loaded, error) {
 	err := s.Range(nil, []byte{tagPart}, func(k, v []byte) error { return l.read(k, v, of) })
 	if err == nil {
 		err = s.Range([]byte{tagPart + 1}, nil, func(k, v []byte) error { return l.read(k, v, of) })
+	}
+	if errors.Is(err, errDamaged) {
+		err = fmt.Errorf("%w: start with an empty directory, which the other nodes fill, or restore a backup", err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("store: %w", err)
