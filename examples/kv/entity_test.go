@@ -704,3 +704,20 @@ func TestWaitCountsReplicasThatExist(t *testing.T) {
 		}
 	})
 }
+
+// TestProxyThatHasLeft: its clients stay for another second, and are told that they may repeat
+// their commands elsewhere.
+func TestProxyThatHasLeft(t *testing.T) {
+	for _, level := range []string{levelMemory, "quorum"} {
+		t.Run(level, func(t *testing.T) {
+			faces(t, 3, level, true, func(k *clustertest.Kit, nodes []*face) {
+				if err := leave(nil, k.Node(3), nodes[2].backend, slog.New(slog.DiscardHandler)); err != nil {
+					k.T.Fatal(err)
+				}
+				if got := nodes[2].ask("incr a"); !strings.HasPrefix(got, "-CLUSTERDOWN ") {
+					k.T.Errorf("got %q, want CLUSTERDOWN", got)
+				}
+			})
+		})
+	}
+}
