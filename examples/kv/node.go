@@ -78,9 +78,9 @@ func nodeMain(args []string, w io.Writer) error {
 		return err
 	}
 	log := adminflag.Logger(w, cfg.json, cfg.level)
-	log.Info("starting", "version", version.String())
 	ctx, again, release := clusterd.UntilSignal(context.Background())
 	defer release()
+	log.Info("starting", "version", version.String()) // from here on a broken pipe does not end the process
 	if cfg.stdin {
 		ctx = launcher.UntilEOF(ctx, os.Stdin)
 	}

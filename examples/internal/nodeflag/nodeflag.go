@@ -72,9 +72,9 @@ func (n *Node) Check() error {
 // when it has to end at once. The log goes to w.
 func (n *Node) Main(w io.Writer, run func(ctx context.Context, again <-chan struct{}) error) error {
 	n.Logger, n.Version = adminflag.Logger(w, n.json, &n.Level), version.String()
-	n.Logger.Info("starting", "version", n.Version)
 	ctx, again, release := clusterd.UntilSignal(context.Background())
 	defer release()
+	n.Logger.Info("starting", "version", n.Version) // from here on a broken pipe does not end the process
 	if n.stdin {
 		ctx = launcher.UntilEOF(ctx, os.Stdin)
 	}
