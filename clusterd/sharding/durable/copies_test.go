@@ -3,6 +3,7 @@ package durable_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -238,4 +239,31 @@ func TestTermAfterARestore(t *testing.T) {
 	if terms := r.of("boss"); len(terms) != 4 || terms[3] <= terms[2] {
 		t.Errorf("got the terms %v, want the fourth, of the restored cluster, to be the highest", terms)
 	}
+}
+
+// A node that crashes again and again, each time with a new disk, takes no shard from the two that
+// run throughout. It is lost just when it has become a voter.
+func TestCrashLoopWithNewDisks(t *testing.T) {
+	d := new(disks)
+	clustertest.Run(t, 3, hosts(d, durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		bumps(k, 1, 20, 1)
+		k.Slow(1, 2, 10*time.Millisecond)
+		k.Kill(3)
+		d.lose(3)
+		k.Restart(3)
+		await := func(ok func(durable.Row) bool) {
+			for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
+				if rows, _ := durable.Table(k.Node(1)); slices.ContainsFunc(rows, ok) {
+					return
+				} else if time.Now().After(end) {
+					t.Fatalf("the rows stay %+v", rows)
+				}
+			}
+		}
+		await(func(r durable.Row) bool { return r.Filling > 0 })
+		await(func(r durable.Row) bool { return slices.Contains(r.Replicas, k.Address(3)) })
+		k.Kill(3)
+		bumps(k, 1, 20, 2)
+	})
 }

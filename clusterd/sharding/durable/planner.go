@@ -124,6 +124,11 @@ func (sh *shell) tellPlan(now time.Time) {
 // planned takes a plan over.
 func (sh *shell) planned(now time.Time, view uint64, in *durablepb.Plan) {
 	out := groups.Plan{View: max(view, in.GetOrder()), Number: in.GetNumber()}
+	for id := range sh.membership.byID { // order: a set
+		if sh.membership.replaced(id) {
+			out.Lost = append(out.Lost, id)
+		}
+	}
 	for _, r := range in.GetRows() {
 		out.Rows = append(out.Rows, groups.PlanRow{Shard: r.GetShard(), Members: r.GetMembers(), Primary: r.GetPrimary()})
 	}

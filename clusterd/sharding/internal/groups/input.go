@@ -28,6 +28,9 @@ type Plan struct {
 	// Rows are the shards that the plan speaks of; others keep what an earlier
 	// plan said of them.
 	Rows []PlanRow
+	// Lost are members whose disks are known to be gone for good. Optional: a group that
+	// replaces one of them then never depends on the new member for its majority.
+	Lost []uint64
 }
 
 // PlanRow is the wish for one shard.

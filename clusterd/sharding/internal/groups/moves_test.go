@@ -384,6 +384,22 @@ func TestGoneAndKeptByThePlan(t *testing.T) {
 	}
 }
 
+// TestSuccessorIsLostToo: node 4 takes the place of node 3, which is gone, and is lost itself as soon
+// as it is a voter. Nodes 1 and 2 have run throughout, and must not be two of four.
+func TestSuccessorIsLostToo(t *testing.T) {
+	tr := newTestCluster(t, 4, Config{Shards: 1})
+	tr.create(0, 1, 2, 3)
+	tr.drop = cutOff(3)
+	tr.run(5 * time.Second)
+	promoted := func() bool { return slices.Contains(tr.node(1).m.groups[0].conf.voters, 4) }
+	tr.drop = func(from, to uint64) bool { return cutOff(3)(from, to) || promoted() && cutOff(4)(from, to) }
+	tr.step(1, Plan{View: 1, Rows: []PlanRow{{Members: []uint64{1, 2, 4}}}, Lost: []uint64{3}})
+	tr.run(10 * time.Second)
+	if !promoted() || tr.primary(0) == 0 {
+		t.Errorf("got the primary %d and the voters %v, want a primary and 1, 2, 4", tr.primary(0), tr.node(1).m.groups[0].conf.voters)
+	}
+}
+
 // TestHandoverOverASlowLink: the news that the next primary has taken over comes later than a
 // hand-over lasts elsewhere. The old one waits for it, and begins no term of its own.
 func TestHandoverOverASlowLink(t *testing.T) {

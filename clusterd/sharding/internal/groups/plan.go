@@ -14,6 +14,7 @@ type plan struct {
 	mine, newest version
 	since        time.Time  // when mine came
 	rows         []*PlanRow // by shard
+	lost         []uint64   // see Plan.Lost
 }
 
 // version orders plans.
@@ -56,7 +57,7 @@ func (m *Machine) planned(in Plan) error {
 	if m.plan.mine.less(v) {
 		m.plan.since = m.now
 	}
-	m.plan.mine, m.plan.newest = v, m.plan.newest.max(v)
+	m.plan.mine, m.plan.newest, m.plan.lost = v, m.plan.newest.max(v), slices.Clone(in.Lost)
 	for _, row := range in.Rows {
 		m.plan.rows[row.Shard] = &PlanRow{Shard: row.Shard, Members: sorted(row.Members), Primary: row.Primary}
 		if g := m.groups[row.Shard]; g != nil && g.rn != nil && g.leads() {
@@ -89,7 +90,7 @@ func (g *group) busy() bool {
 
 // reform takes the next step towards the plan, one replica at a time: add the
 // learners, promote each once it has caught up, then take one away that is not
-// wanted. So the group never has fewer data holders than it had.
+// wanted. So the group never has fewer data holders than it had. See also lostVoter.
 func (g *group) reform() {
 	g.tellRemoved()
 	if !g.established || g.released || g.change.proposed || g.handover.to != 0 || g.fulfilled() {
@@ -109,7 +110,13 @@ func (g *group) nextChange() (raftpb.ConfChangeType, uint64) {
 		if !slices.Contains(w.Members, id) {
 			return raftpb.ConfChangeRemoveNode, id
 		}
-		if g.caughtUp(id, g.m.cfg.Timing.Patience) && g.prepare(with(g.conf.voters, id)) {
+		if !g.caughtUp(id, g.m.cfg.Timing.Patience) {
+			continue
+		}
+		if lost := g.lostVoter(); lost != 0 && g.prepare(minus(g.conf.voters, []uint64{lost})) {
+			return raftpb.ConfChangeRemoveNode, lost
+		}
+		if g.prepare(with(g.conf.voters, id)) {
 			return raftpb.ConfChangeAddNode, id
 		}
 	}
@@ -122,6 +129,21 @@ func (g *group) nextChange() (raftpb.ConfChangeType, uint64) {
 		}
 	}
 	return 0, 0
+}
+
+// lostVoter returns a voter that goes before a learner is promoted, or 0. One voter more than an odd
+// number raises the majority, which would then need the new one: two sound voters of four.
+// One that is only away goes afterwards, since the group may yet need it.
+func (g *group) lostVoter() uint64 {
+	if len(g.conf.voters)%2 == 0 {
+		return 0
+	}
+	for _, id := range minus(g.conf.voters, g.wish().Members) {
+		if slices.Contains(g.m.plan.lost, id) && id != g.m.cfg.Self && !g.answers(id, true) {
+			return id
+		}
+	}
+	return 0
 }
 
 // learn is the step that makes the first of these a learner. The others follow at once:

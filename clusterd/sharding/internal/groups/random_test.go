@@ -4,6 +4,7 @@ import (
 	"container/heap"
 	"flag"
 	"fmt"
+	"maps"
 	"runtime"
 	"slices"
 	"strings"
@@ -356,13 +357,22 @@ func (w *world) replan(replicas int) {
 		}
 		w.rows = append(w.rows, row)
 	}
-	p := Plan{View: w.view, Number: 1, Rows: w.rows}
+	p := w.plan()
 	w.tracef("plan %v", w.rows)
 	for _, n := range w.nodes {
 		if w.rng.IntN(5) > 0 {
 			n.learn(p)
 		}
 	}
+}
+
+// plan is the newest one. Every other one knows whose disks were lost.
+func (w *world) plan() Plan {
+	p := Plan{View: w.view, Number: 1, Rows: w.rows}
+	if w.view%2 == 0 {
+		p.Lost = slices.Sorted(maps.Keys(w.ghosts))
+	}
+	return p
 }
 
 func (n *simNode) learn(p Plan) {
@@ -496,7 +506,7 @@ func (w *world) calm() {
 	}
 	w.replan(3)
 	for _, n := range w.nodes {
-		n.learn(Plan{View: w.view, Number: 1, Rows: w.rows})
+		n.learn(w.plan())
 	}
 }
 
