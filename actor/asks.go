@@ -84,14 +84,14 @@ func (a *asks) now() time.Duration { return time.Since(a.epoch) + 1 }
 func (a *asks) shard(corr uint64) *askShard { return &a.shards[corr%askShards] }
 
 // enter adds a question, which ends with ErrTimeout after d, and returns its
-// correlation. The error is ErrStopped if the system is closed.
+// correlation. The error is ErrClosed if the system is closed.
 func (a *asks) enter(c call, d time.Duration) (uint64, error) {
 	n := rand.Uint64() % askShards
 	sh := &a.shards[n]
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	if sh.closed {
-		return 0, ErrStopped
+		return 0, ErrClosed
 	}
 	if len(sh.calls) >= maxCalls {
 		return 0, ErrMailboxFull

@@ -14,6 +14,8 @@ var (
 	ErrNoActor = errors.New("actor: no such actor")
 	// ErrStopped: the actor stopped before it took the message, or the system is closed.
 	ErrStopped = errors.New("actor: stopped")
+	// ErrClosed: the system was closed before an ask began, so nothing was sent. Matches ErrStopped.
+	ErrClosed = fmt.Errorf("%w: the system is closed", ErrStopped)
 	// ErrMailboxFull: a bounded mailbox or lane had no room.
 	ErrMailboxFull = errors.New("actor: mailbox full")
 	// ErrNodeRemoved: the node of the actor was removed from the cluster.

@@ -185,11 +185,6 @@ func (r *replicated) start(n *clusterd.Node) {
 }
 
 func (r *replicated) ask(slot uint16, m kvpb.Command) (wait func() (proto.Message, error)) {
-	select {
-	case <-r.node.Done(): // the error of an ask does not tell whether the node ended before or during it
-		return func() (proto.Message, error) { return nil, errNotServed }
-	default:
-	}
 	asked := durable.AskFuture[proto.Message](context.Background(), r.refs[slot].With(m).Within(askTime))
 	return func() (proto.Message, error) {
 		answer, err := asked.Result()

@@ -93,6 +93,8 @@ func outcome(err error) error {
 				return c.err
 			}
 		}
+	case errors.Is(err, actor.ErrClosed):
+		return fmt.Errorf("%w: %w", ErrStopped, err)
 	case errors.Is(err, actor.ErrAnswerLost):
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	case errors.As(err, &a):

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -23,6 +25,9 @@ func TestWaitsEndWithTheNode(t *testing.T) {
 		defer cancel()
 		if err := durable.Transfer(ctx, n, 1, "n2:1"); !errors.Is(err, durable.ErrStopped) {
 			k.T.Errorf("Transfer() = %v, want ErrStopped", err)
+		}
+		if _, err := durable.Ask[any](ctx, durable.Ref(n, Counter, "a").With(wrapperspb.Int64(1))); !errors.Is(err, durable.ErrStopped) {
+			k.T.Errorf("Ask() = %v, want ErrStopped", err)
 		}
 		var last error
 		for _, err := range durable.Entities(ctx, n, Counter.Name) {
