@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/ring"
@@ -89,4 +91,101 @@ func TestYield(t *testing.T) {
 			})
 		})
 	}
+}
+
+// atRest waits until each of some nodes has copies, and nothing is left to do.
+func (k kit) atRest(nodes ...int) {
+	k.T.Helper()
+	for _, i := range nodes {
+		k.Eventually(fmt.Sprintf("node %d is at rest, with copies", i), func() bool {
+			st, _ := ring.StatusOf(k.Node(i))
+			return st.Waiting == "" && st.Ranges > 0 && st.Filling+st.Leaving+st.Missing+st.NoQuorum == 0
+		})
+	}
+}
+
+// TestYieldToTheSameRing: Recover has made two clusters of one, and each has gone on with the ranges
+// of which it had most copies. Whichever yields, the ring is whole again, with what both have written.
+func TestYieldToTheSameRing(t *testing.T) {
+	for _, disks := range []bool{false, true} {
+		for _, goes := range []int{1, 3} {
+			stores := make([]store.Memory, 5)
+			config := func(i int) clusterd.Config {
+				cfg := ring.Config{Expect: 5}
+				if disks {
+					cfg.Store = &stores[i-1]
+				}
+				return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(cfg)}}
+			}
+			t.Run(fmt.Sprint("disks=", disks, ",goes=", goes), func(t *testing.T) {
+				run(t, 5, config, func(k kit) {
+					k.put(1, "a", "before", ring.All)
+					k.Split([]int{1, 2}, []int{3, 4, 5})
+					time.Sleep(10 * time.Second)
+					if err := k.Node(1).Recover(k.T.Context()); err != nil {
+						k.T.Fatal(err)
+					}
+					time.Sleep(30 * time.Second) // each side replaces the copies of the other
+					written := map[string]string{"a": "before"}
+					for i := range 20 {
+						key, node := fmt.Sprint("k", i), 1+i%2*2
+						if words.At(k.Node(node)).Put(k.T.Context(), key, wrapperspb.String(key)) == nil {
+							written[key] = key
+						}
+					}
+					k.HealAll()
+					time.Sleep(time.Minute)
+					if err := k.Node(goes).Yield(k.T.Context()); err != nil {
+						k.T.Fatal(err)
+					}
+					k.Eventually("the node has yielded", k.Node(goes).DataGivenUp)
+					k.Settle()
+					time.Sleep(10 * time.Second)
+					k.atRest(1, 2, 3, 4, 5)
+					for key, want := range written {
+						k.get(1, key, want)
+						k.get(5, key, want)
+					}
+					for i := range 20 {
+						k.put(1+i%5, fmt.Sprint("k", i), "after", ring.All)
+					}
+				})
+			})
+		}
+	}
+}
+
+// TestYieldToNoRing: the cluster that stays keeps other data, and has too few hosts for a ring. The ring
+// of those who yield goes on, and takes them in.
+func TestYieldToNoRing(t *testing.T) {
+	config := func(i int) clusterd.Config {
+		cfg := clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{})}}
+		for _, seed := range [][]int{{1}, {2}, {2}, {2}, {2, 3, 1}}[i-1] {
+			cfg.Seeds = append(cfg.Seeds, fmt.Sprintf("n%d:1", seed))
+		}
+		return cfg
+	}
+	run(t, 4, config, func(k kit) {
+		for i, id := range []string{"stays", "goes", "goes", "goes"} {
+			if err := k.Node(i+1).KeepsData("other", id); err != nil {
+				k.T.Fatal(err)
+			}
+		}
+		k.put(2, "a", "1", ring.All)
+		if st, _ := ring.StatusOf(k.Node(1)); st.ID != "" {
+			k.T.Fatalf("got %+v, want no ring at node 1", st)
+		}
+		k.Add() // it has seeds of both
+		time.Sleep(10 * time.Second)
+		if err := k.Node(5).Yield(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		k.Eventually("the node has yielded", k.Node(2).DataGivenUp)
+		k.Settle()
+		time.Sleep(10 * time.Second)
+		k.atRest(1, 2, 3, 4, 5)
+		for i := 1; i <= 5; i++ {
+			k.get(i, "a", "1", ring.All)
+		}
+	})
 }
