@@ -349,34 +349,35 @@ func odd(msg any) bool {
 	return ok && n%2 == 1
 }
 
-// Discard keeps the order of the rest, whether the runner has taken it or it came since.
+// Discard keeps the order of the rest, whether the runner has taken it or it came since. What
+// an order has ranked stays, and is counted.
 func TestDiscard(t *testing.T) {
-	for _, kind := range []string{"unbounded", "drop oldest", "back-pressure"} {
-		t.Run(kind, func(t *testing.T) {
-			b, s, d := start(t, kinds[kind]())
-			post := func(from, to int) {
-				for i := from; i < to; i++ {
-					b.PostUserMessage(i)
-				}
+	forEachKind(t, func(t *testing.T, p Producer) {
+		b, s, d := start(t, p)
+		post := func(from, to int) {
+			for i := from; i < to; i++ {
+				b.PostUserMessage(i)
 			}
-			s.onUser = func(msg any) {
-				if msg == 2 {
-					post(300, 600)
-					if b.Discard(odd); b.UserMessageCount() != 298 {
-						t.Errorf("%d messages wait, want 298", b.UserMessageCount())
-					}
-				}
-			}
-			post(0, 300)
-			d.runAll()
-			want := []string{"0", "1"}
-			for i := 2; i < 600; i += 2 {
+		}
+		want := []string{"0", "1"}
+		for i := 2; i < 600; i++ {
+			if !odd(i) || b.state&ordered != 0 && i < 300 {
 				want = append(want, strconv.Itoa(i))
 			}
-			wantGot(t, s, want...)
-			wantRefused(t, s)
-		})
-	}
+		}
+		s.onUser = func(msg any) {
+			if msg == 2 {
+				post(300, 600)
+				if b.Discard(odd); b.UserMessageCount() != len(want)-3 {
+					t.Errorf("%d messages wait, want %d", b.UserMessageCount(), len(want)-3)
+				}
+			}
+		}
+		post(0, 300)
+		d.runAll()
+		wantGot(t, s, want...)
+		wantRefused(t, s)
+	})
 }
 
 func TestDiscardMakesRoom(t *testing.T) {
