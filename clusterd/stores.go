@@ -47,7 +47,8 @@ func (n *Node) keeps(kept seedjoin.Stores) {
 
 // DataGivenUp reports whether an operator has given up the data that services told of by
 // KeepsData, in favour of that of the cluster that this node is in now: see Node.Yield. A
-// service uses nothing of its data then, and leaves it as it is. Any goroutine.
+// service uses nothing of its data then, and leaves it as it is. Package ring goes on with its
+// data unless a member has another ring. Any goroutine.
 func (n *Node) DataGivenUp() bool { return n.givenUp.Load() }
 
 // info is what this node tells the other members of itself.
