@@ -88,18 +88,31 @@ func (h *Handler) down(r *http.Request) (string, effect, error) {
 	return text, func(ctx context.Context) error { return h.remove(ctx, m) }, nil
 }
 
-// remove waits for the removal of another member: this node may have lost its quorum a moment
-// ago, and not know of it yet.
+// remove waits for the removal of another member.
 func (h *Handler) remove(ctx context.Context, m clusterd.Member) error {
-	if err := h.node.Down(ctx, m.Address); err != nil || m.Address == h.node.Self().Address {
+	self := h.node.Self()
+	if err := h.node.Down(ctx, m.Address); err != nil || m.Address == self.Address {
 		return err
 	}
-	for range h.node.Events(ctx) {
-		if now, err := h.find(ctx, m.Address); err != nil || now.UID != m.UID {
-			return ctx.Err() // after its end nobody is found
+	return h.await(ctx, self, func(s clusterd.Snapshot) bool { return isIn(s, self) && !isIn(s, m) })
+}
+
+// await waits until the cluster has done what this node, as the member self, has asked for. The node
+// may have lost its quorum a moment ago, and not know of it yet. If it is removed, its request is lost.
+func (h *Handler) await(ctx context.Context, self clusterd.Member, done func(clusterd.Snapshot) bool) error {
+	for range h.node.Events(ctx) { // which end with the node
+		switch s := snapshotOf(ctx, h.node); {
+		case done(s):
+			return nil
+		case ctx.Err() == nil && !isIn(s, self):
+			return refuse(http.StatusServiceUnavailable, "%s was removed from the cluster before it saw this done: look at the cluster through another node, and ask there", self.Address)
 		}
 	}
 	return cmp.Or(ctx.Err(), clusterd.ErrStopped)
+}
+
+func isIn(s clusterd.Snapshot, m clusterd.Member) bool {
+	return slices.ContainsFunc(s.Members, func(o clusterd.Member) bool { return o.Node == m.Node })
 }
 
 func (h *Handler) finalize(r *http.Request) (string, effect, error) {
@@ -123,17 +136,13 @@ func (h *Handler) shutdown(*http.Request) (string, effect, error) {
 	return fmt.Sprintf("all %d members stop what they run and end", len(h.node.View().Members)), h.stopAll, h.needQuorum()
 }
 
-// stopAll waits until the cluster has agreed, for the same reason as remove.
+// stopAll waits until the cluster has agreed.
 func (h *Handler) stopAll(ctx context.Context) error {
+	self := h.node.Self()
 	if err := h.node.Shutdown(ctx); err != nil {
 		return err
 	}
-	for range h.node.Events(ctx) { // which end with the node
-		if snapshotOf(ctx, h.node).Shutdown {
-			return nil
-		}
-	}
-	return ctx.Err()
+	return h.await(ctx, self, func(s clusterd.Snapshot) bool { return s.Shutdown })
 }
 
 // needQuorum refuses a command that the cluster cannot agree on now. The node would keep

@@ -73,6 +73,23 @@ func TestShutdownJustAfterTheQuorumIsGone(t *testing.T) {
 	})
 }
 
+// A node beyond a cut is removed, or ends, while it waits. Its request is lost then.
+func TestCommandOfANodeThatIsOutMeanwhile(t *testing.T) {
+	for _, path := range []string{"/down?member=n3:1", "/shutdown"} {
+		for name, out := range map[string]func(*rig){"removed": (*rig).HealAll, "killed": func(r *rig) { r.Kill(1) }} {
+			t.Run(path[1:]+" "+name, func(t *testing.T) {
+				run(t, 3, nil, func(r *rig) {
+					r.Split([]int{1}, []int{2, 3})
+					defer time.AfterFunc(15*time.Second, func() { out(r) }).Stop()
+					if status, text := r.ask(1, "POST", path, nil); status != http.StatusServiceUnavailable {
+						r.T.Errorf("got %d %s, want 503", status, text)
+					}
+				})
+			})
+		}
+	}
+}
+
 func TestSlotsOfADurableKind(t *testing.T) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{sharding.Host(echo), durable.Host(durable.Config{Shards: 4, Replicas: 1}, accounts)}}
