@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/clusterd/lease"
 )
 
@@ -168,4 +170,31 @@ func TestEndWithALeaseStoreThatHangs(t *testing.T) {
 			t.Error("the service had no time to stop")
 		}
 	})
+}
+
+// TestUpAndRemovedAtOnce: a node that is held still while it joins may learn in one go that it was
+// Up and that it was removed. It is not Ready before its next incarnation is Up.
+func TestUpAndRemovedAtOnce(t *testing.T) {
+	for after := 200 * time.Millisecond; after < 500*time.Millisecond; after += 50 * time.Millisecond {
+		nodeTest(t, func(t *testing.T, c *cluster) {
+			other := c.startAll(seeds...)[0]
+			for _, seed := range seeds {
+				c.net.Slow(seed, "c:1", 20*time.Millisecond)
+				c.net.Slow("c:1", seed, 20*time.Millisecond)
+			}
+			cfg := c.config("c:1")
+			cfg.Harness.Gate = &harness.Gate{}
+			n := c.start(cfg)
+			first := n.self()
+			time.Sleep(after)
+			cfg.Harness.Gate.Close()
+			time.Sleep(30 * time.Second)
+			c.sees(other, seeds...)
+			cfg.Harness.Gate.Open()
+			c.eventually("c has a new UID", func() bool { return n.self() != first })
+			if err := n.Ready(t.Context()); err != nil || n.Self().Status != member.Up {
+				t.Errorf("held still after %v: Ready() = %v with status %v, want nil once it is Up", after, err, n.Self().Status)
+			}
+		})
+	}
 }

@@ -291,6 +291,7 @@ func (n *Node) apply(now time.Time, e engine.Event) (removed bool) {
 		n.beginLeave()
 		go n.endWithin(n.cfg.LeaveTimeout + n.cfg.Timing.Leave)
 	case engine.SelfRemoved:
+		n.lower() // again: an event just before this one may have told that the node was Up
 		n.selfRemoved(e)
 		return true
 	}
