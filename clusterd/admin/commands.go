@@ -85,13 +85,14 @@ func (h *Handler) down(r *http.Request) (string, effect, error) {
 	if m.Reachable {
 		text += "; it is reachable, so it joins again as a new member unless its program sets StopWhenRemoved: leave would let it hand over and end"
 	}
-	return text, func(ctx context.Context) error { return h.remove(ctx, m) }, nil
+	return text, func(ctx context.Context) error { return h.remove(ctx, m, r.RemoteAddr) }, nil
 }
 
-// remove waits for the removal of another member.
-func (h *Handler) remove(ctx context.Context, m clusterd.Member) error {
+// remove waits for the removal of a member, unless the answer needs it: this node, or the one
+// that has passed the command on from its address.
+func (h *Handler) remove(ctx context.Context, m clusterd.Member, from string) error {
 	self := h.node.Self()
-	if err := h.node.Down(ctx, m.Address); err != nil || m.Address == self.Address {
+	if err := h.node.Down(ctx, m.Address); err != nil || m.Address == self.Address || m.Address == from {
 		return err
 	}
 	return h.await(ctx, self, func(s clusterd.Snapshot) bool { return isIn(s, self) && !isIn(s, m) })

@@ -90,6 +90,18 @@ func TestCommandOfANodeThatIsOutMeanwhile(t *testing.T) {
 	}
 }
 
+// The answer must be out before the removal of the node that passes it on.
+func TestDownOfTheNodeThatPassesItOn(t *testing.T) {
+	run(t, 3, nil, func(r *rig) {
+		r.Slow(1, 2, 50*time.Millisecond)
+		r.Slow(1, 3, 50*time.Millisecond)
+		r.Slow(2, 3, 50*time.Millisecond)
+		first := r.Node(1).Self().UID
+		r.ask(1, "POST", "/down?member=n1:1&at=n2:1", new(Effect))
+		r.Eventually("n1 is removed", func() bool { return r.Node(1).Self().UID != first })
+	})
+}
+
 func TestSlotsOfADurableKind(t *testing.T) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{sharding.Host(echo), durable.Host(durable.Config{Shards: 4, Replicas: 1}, accounts)}}

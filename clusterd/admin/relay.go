@@ -116,9 +116,9 @@ func (h *Handler) ask(ctx context.Context, at string, request relayedRequest) (a
 // receive starts the actor that answers other nodes.
 func (h *Handler) receive() error {
 	_, err := actor.Spawn(h.node.System(), actorName, actor.Func(func(c *actor.Context[[]byte], raw []byte) error {
-		answer := c.Replier()
+		answer, from := c.Replier(), c.Proto().Sender().GetAddress()
 		actor.Go(c, func(ctx context.Context) ([]byte, error) {
-			return h.answerNode(ctx, raw)
+			return h.answerNode(ctx, from, raw)
 		}, func(text []byte, err error) []byte {
 			if err != nil {
 				answer.Fail(err)
@@ -135,7 +135,7 @@ func (h *Handler) receive() error {
 	return err
 }
 
-func (h *Handler) answerNode(ctx context.Context, raw []byte) ([]byte, error) {
+func (h *Handler) answerNode(ctx context.Context, from string, raw []byte) ([]byte, error) {
 	var q relayedRequest
 	if err := json.Unmarshal(raw, &q); err != nil {
 		return nil, fmt.Errorf("admin: not a question: %w", err)
@@ -144,7 +144,7 @@ func (h *Handler) answerNode(ctx context.Context, raw []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("admin: not a question: %w", err)
 	}
-	r.Form, r.PostForm, r.RemoteAddr = q.Form, url.Values{}, "another node"
+	r.Form, r.PostForm, r.RemoteAddr = q.Form, url.Values{}, from
 	r.Header.Set("Authorization", q.Token)
 	w := &recorder{header: http.Header{}, status: http.StatusOK}
 	h.relayed.ServeHTTP(w, r)
