@@ -102,6 +102,15 @@ func (sh *shell) forgetStores(members []clusterd.Member) {
 	maps.DeleteFunc(sh.health.disks, func(id uint64, _ *diskHistory) bool { return !needed[nodeOf(id)] })
 }
 
+// forgetLeaves is for a node that misses views: a host that it saw leave may come back and crash
+// meanwhile, and a group is never made smaller for a crash.
+func (c *membership) forgetLeaves() {
+	for id, h := range c.byID { // order: each is for itself
+		h.leaving = false
+		c.byID[id] = h
+	}
+}
+
 // idOf reads the id that a host shows.
 func idOf(m clusterd.Member) (uint64, bool) {
 	for _, p := range m.Info.Meta {

@@ -190,3 +190,30 @@ func TestNewCoordinatorHearsWhoIsNotExpectedBack(t *testing.T) {
 		})
 	}
 }
+
+// TestOldNewsOfALeaveShrinksNoGroup: host 4 sees host 3 leave, and is out of the cluster while that
+// one comes back and crashes. What it tells the coordinator later must not cost host 3 its place.
+func TestOldNewsOfALeaveShrinksNoGroup(t *testing.T) {
+	d := new(disks)
+	clustertest.Run(t, 5, func(i int) clusterd.Config {
+		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 5, Expect: 5})(i)
+		cfg.Seeds = []string{"n1:1", "n2:1"}
+		return cfg
+	}, func(k *clustertest.Kit) {
+		settled(k, 5, 1, 2, 3, 4, 5)
+		if err := k.Node(3).Leave(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		k.Freeze(4)
+		k.Restart(3)
+		time.Sleep(40 * time.Second)
+		k.Kill(3)
+		time.Sleep(40 * time.Second)
+		k.Thaw(4)
+		time.Sleep(time.Minute)
+		rows, err := durable.Table(k.Node(2))
+		if err != nil || slices.ContainsFunc(rows, func(r durable.Row) bool { return r.Voters != 5 }) {
+			k.T.Errorf("got %+v, %v, want 5 voters each", rows, err)
+		}
+	})
+}

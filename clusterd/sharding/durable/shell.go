@@ -253,6 +253,7 @@ func (sh *shell) step(now time.Time, item any) {
 	case removed:
 		sh.leaving, sh.planner.seen = leave{}, 0
 		sh.forget(0) // the next cluster may be another one, with other data
+		sh.membership.forgetLeaves()
 	}
 }
 
