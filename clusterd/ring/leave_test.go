@@ -173,3 +173,27 @@ func TestLeaveGoesBeforeJoins(t *testing.T) {
 		})
 	})
 }
+
+// TestMajoritiesGoBeforeJoins: two of three nodes with stores stop while more ranges move to new nodes
+// than there is time for. Those that need them for a quorum move first.
+func TestMajoritiesGoBeforeJoins(t *testing.T) {
+	stores := newStores(7)
+	config := func(i int) clusterd.Config {
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Copies: 5, Expect: 3, Store: stores[i-1]})}}
+	}
+	run(t, 3, config, func(k kit) {
+		time.Sleep(2 * time.Second)
+		for range 4 {
+			k.Add()
+		}
+		var wg sync.WaitGroup
+		for _, i := range []int{2, 3} {
+			wg.Go(func() { _ = k.Node(i).Close() }) // it may be cut short
+		}
+		wg.Wait()
+		time.Sleep(10 * time.Second)
+		if st, _ := ring.StatusOf(k.Node(1)); st.NoQuorum > 0 {
+			k.T.Errorf("%d ranges have no quorum", st.NoQuorum)
+		}
+	})
+}

@@ -155,11 +155,18 @@ func (m *Machine) plan() {
 	m.lead.moving = moving > 0
 }
 
-// byUrgency returns the ranges, first those that a store waits to be rid of: it has little time.
+// byUrgency returns the ranges, first those that a store waits to be rid of, and those whose majority
+// needs a store that stops: either has little time.
 func (m *Machine) byUrgency() []*keyRange {
 	var first, later []*keyRange
 	for _, r := range m.ranges {
-		if m.shrinks(r.copies()) {
+		ending := 0
+		for _, c := range r.copies() {
+			if m.members[c].Ending {
+				ending++
+			}
+		}
+		if m.shrinks(r.copies()) || 2*ending >= len(r.copies()) {
 			first = append(first, r)
 		} else {
 			later = append(later, r)
