@@ -198,3 +198,33 @@ func TestUpAndRemovedAtOnce(t *testing.T) {
 		})
 	}
 }
+
+// TestSelfAfterRemoval: whoever hears that the node is out of its cluster finds that in Self too.
+func TestSelfAfterRemoval(t *testing.T) {
+	for _, how := range []string{"leaves", "is downed"} {
+		t.Run(how, func(t *testing.T) {
+			nodeTest(t, func(t *testing.T, c *cluster) {
+				other := c.startAll(seeds...)[0]
+				cfg := c.config("c:1")
+				cfg.StopWhenRemoved = true
+				n := c.start(cfg)
+				c.ready(n)
+				c.sees(other, "a:1", "b:1", "c:1")
+				if how == "leaves" {
+					go n.Close()
+				} else if err := other.Down(t.Context(), "c:1"); err != nil {
+					t.Fatal(err)
+				}
+				for e := range n.Events(t.Context()) {
+					if _, out := e.(SelfRemoved); out {
+						break
+					}
+				}
+				if got := n.Self().Status; got != member.Removed {
+					t.Errorf("own status = %v, want removed", got)
+				}
+				<-n.Done()
+			})
+		})
+	}
+}

@@ -271,6 +271,7 @@ func (n *Node) precede(now time.Time, e engine.Event) {
 	case engine.ViewActive:
 		n.viewActive(now, e)
 	case engine.SelfRemoved:
+		n.life.Load().removed.Store(true)
 		n.lower()
 	}
 }

@@ -143,8 +143,9 @@ type ending struct {
 
 // incarnation is one life of a node in its cluster: from joining to removal.
 type incarnation struct {
-	self   member.Node
-	remote *remote.Remote // nil during Install
+	self    member.Node
+	remote  *remote.Remote // nil during Install
+	removed atomic.Bool    // the engine's snapshots stay as they were before that
 }
 
 // self is the incarnation that this node is now.
@@ -401,10 +402,19 @@ func (n *Node) System() *actor.System { return n.sys }
 // Timing is the node's timing, for services whose own clocks must fit it.
 func (n *Node) Timing() engine.Timing { return n.cfg.timing() }
 
-// Self is this node as a member; its Status is 0 before it has joined. Its UID
-// changes when the node rejoins after a removal.
+// Self is this node as a member; its Status is 0 before it has joined, and Removed once it knows
+// that it is out. Its UID changes when the node rejoins after a removal.
 func (n *Node) Self() Member {
-	self := n.self()
+	life := n.life.Load()
+	m := n.member(life.self)
+	if life.removed.Load() {
+		m.Status = member.Removed
+	}
+	return m
+}
+
+// member is an incarnation of this node as the newest snapshot has it.
+func (n *Node) member(self member.Node) Member {
 	for _, m := range n.hub.snapshot().Members {
 		if m.Node == self {
 			return m
@@ -414,8 +424,9 @@ func (n *Node) Self() Member {
 	return Member{Node: self, Reachable: true, Info: now.info(n.kinds)}
 }
 
-// View is what this node knows of its cluster now. The list of members is the caller's; the
-// lists within a member's Info are shared, and must not be changed.
+// View is what this node knows of its cluster now; after a removal, what it knew last, until it
+// rejoins. The list of members is the caller's; the lists within a member's Info are shared, and
+// must not be changed.
 func (n *Node) View() View {
 	s := n.hub.snapshot()
 	return View{

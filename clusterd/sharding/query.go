@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -19,7 +20,8 @@ type Location struct {
 
 // Locate returns where an entity is. It asks nobody: a node may not know yet of a
 // move that has just ended, and messages find their way all the same. For a kind of
-// package durable it tells of the primary of the shard. Any goroutine.
+// package durable it tells of the primary of the shard. A node that was removed does not
+// know who has the slots that it had. Any goroutine.
 func Locate(n *clusterd.Node, kind, id string) Location { return locate(n, kind, slots.Of(id)) }
 
 // LocateSlot is [Locate] for all entities of a kind in a slot.
@@ -29,12 +31,24 @@ func locate(n node, kind string, slot uint16) Location {
 	out := Location{Slot: slot % slots.Count}
 	if r := router.Of(n.System()); r != nil {
 		at, epoch := r.Home(kind, out.Slot)
-		if out.Address = at.Address; out.Address != "" {
-			out.Epoch = epoch
+		gone := removedAt(n)
+		if at.Address != "" && at.Address != gone {
+			out.Address, out.Epoch = at.Address, epoch
 		}
-		out.Local, out.Moving = r.Here(kind, out.Slot)
+		if gone == "" {
+			out.Local, out.Moving = r.Here(kind, out.Slot)
+		}
 	}
 	return out
+}
+
+// removedAt returns the address of a node that is out of its cluster, else "". Self looks at all
+// members, so a node that has its lease is not asked.
+func removedAt(n node) string {
+	if n.MayAct() || n.Self().Status != member.Removed {
+		return ""
+	}
+	return n.System().Address()
 }
 
 // Range is a run of slots of a kind that are on the same node.
@@ -56,9 +70,10 @@ func table(n node, kind string) []Range {
 		return nil
 	}
 	var list []Range
+	gone := removedAt(n)
 	for slot := range uint16(slots.Count) {
 		at, epoch := r.Home(kind, slot)
-		if at.Address == "" {
+		if at.Address == "" || at.Address == gone {
 			continue
 		}
 		r := Range{slot, slot, at.Address, at.UID, epoch}
