@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -79,4 +81,46 @@ func TestLeaseWorkerBoundsAStore(t *testing.T) {
 	var none *leaseWorker // of a node without a store
 	none.put(engine.Claim{})
 	none.stop(t.Context())
+}
+
+// lateStore grants the lease only once its gate is open, whatever the context says.
+type lateStore struct {
+	lease.Store
+	gate  chan struct{}
+	asked atomic.Int32
+}
+
+func (s *lateStore) Acquire(ctx context.Context, owner string, ttl time.Duration) (lease.Grant, error) {
+	s.asked.Add(1)
+	<-s.gate
+	return s.Store.Acquire(context.WithoutCancel(ctx), owner, ttl)
+}
+
+// TestLateClaimIsGivenBack: a node is removed while its claims wait for the store. What they get
+// is given back, or nobody would have the lease until it has expired.
+func TestLateClaimIsGivenBack(t *testing.T) {
+	const ttl = 4 * time.Second
+	for name, waits := range map[string]time.Duration{"under way": 0, "queued": ttl + time.Second} {
+		t.Run(name, func(t *testing.T) {
+			file := &lease.File{Path: filepath.Join(t.TempDir(), "lease")}
+			nodeTest(t, func(t *testing.T, c *cluster) {
+				store := &lateStore{Store: lease.New(file), gate: make(chan struct{})}
+				cfg := c.config("a:1")
+				cfg.Seeds, cfg.Downing = []string{"a:1"}, lease.Majority{LeaseMajority: downing.LeaseMajority{TTL: ttl}, Store: store}
+				n := c.start(cfg)
+				c.eventually("a claim", func() bool { return store.asked.Load() > 0 })
+				time.Sleep(waits)
+				former := n.self()
+				if err := n.Down(t.Context(), "a:1"); err != nil {
+					t.Fatal(err)
+				}
+				c.eventually("the next incarnation", func() bool { return n.self() != former })
+				close(store.gate)
+				synctest.Wait()
+				if r, err := file.Load(t.Context()); err != nil || r.Number == 0 || r.Owner == former.String() {
+					t.Errorf("got %+v, %v; want a lease that was granted, and that %v does not hold", r, err, former)
+				}
+			})
+		})
+	}
 }

@@ -26,6 +26,7 @@ type Holder struct {
 	note    Note      // stored with it
 	pending Claim     // waits for an answer; Stamp 0 = none
 	asked   time.Time // when that was sent
+	open    bool      // the last claim has no answer: the store may yet grant it, however late
 	next    time.Time // no new claim before
 	lesser  time.Time // since when the node's side has no majority; zero = it has one
 	barred  Note      // what this node had acknowledged when it gave the lease back for being behind
@@ -85,18 +86,17 @@ func (h *Holder) Keep(now time.Time, stamp int64, mine Note) {
 
 func (h *Holder) ask(now time.Time, stamp int64, c Claim) {
 	c.Stamp, c.Owner, c.TTL = stamp, h.owner, h.ttl
-	h.pending, h.asked, h.next = c, now, now.Add(h.retry)
+	h.pending, h.asked, h.next, h.open = c, now, now.Add(h.retry), true
 	h.claims = append(h.claims, c)
 }
 
-// Release gives up what the node holds, and reports whether it held anything. It holds
-// nothing from now on, whether or not the release arrives.
+// Release gives up what the node holds, or may yet be granted, and reports whether it held
+// anything. It holds nothing from now on, whether or not the release arrives.
 func (h *Holder) Release() (held bool) {
-	if held = !h.until.IsZero(); held {
+	if held = !h.until.IsZero(); held || h.open {
 		h.claims = append(h.claims, Claim{Owner: h.owner, Release: true})
-		h.until = time.Time{}
 	}
-	h.pending = Claim{}
+	h.until, h.pending, h.open = time.Time{}, Claim{}, false
 	return held
 }
 
@@ -119,7 +119,7 @@ func (h *Holder) Granted(now time.Time, stamp int64, number uint64, note string,
 	if asked.Stamp == 0 || stamp != asked.Stamp {
 		return TooLate
 	}
-	h.pending = Claim{}
+	h.pending, h.open = Claim{}, false
 	if asked.Renew {
 		note = asked.Note
 	}
@@ -147,7 +147,7 @@ func (h *Holder) Denied(stamp int64, lost bool) bool {
 	if h.pending.Stamp == 0 || stamp != h.pending.Stamp {
 		return false
 	}
-	h.pending = Claim{}
+	h.pending, h.open = Claim{}, false
 	if lost {
 		h.until = time.Time{}
 	}
