@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"runtime"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 	"weak"
@@ -35,7 +36,7 @@ func TestNamesAreForgotten(t *testing.T) {
 		}
 		tables.Of(n).Read(func(*spread.Machine) {
 			for _, field := range []string{"views", "watchers"} {
-				if got := reflect.ValueOf(tables.Of(n)).Elem().FieldByName(field).Len(); got > 2 {
+				if got := keysIn(tables.Of(n), field); got > 2 {
 					k.T.Errorf("got %d %s, want one for sets and one for maps", got, field)
 				}
 			}
@@ -56,7 +57,7 @@ func TestCountersThatAreOnlyRead(t *testing.T) {
 		}
 		tables.Of(n).Read(func(*spread.Machine) {
 			for _, field := range []string{"views", "watchers"} {
-				if got := reflect.ValueOf(tables.Of(n)).Elem().FieldByName(field).Len(); got > 0 {
+				if got := keysIn(tables.Of(n), field); got > 0 {
 					k.T.Errorf("got %d %s, want none", got, field)
 				}
 			}
@@ -139,4 +140,16 @@ func TestValuesThatWereReadAreFreed(t *testing.T) {
 			})
 		})
 	}
+}
+
+// keysIn counts the keys of a map or a sync.Map that is a field of the tables.
+func keysIn(t *tables.Tables, field string) (n int) {
+	v := reflect.ValueOf(t).Elem().FieldByName(field)
+	if v.Kind() == reflect.Map {
+		return v.Len()
+	}
+	for range (*sync.Map)(v.Addr().UnsafePointer()).Range {
+		n++
+	}
+	return n
 }

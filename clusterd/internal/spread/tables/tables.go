@@ -34,7 +34,8 @@ type Tables struct {
 	shutdown bool            // the whole cluster ends; owned by the goroutine
 	tidied   time.Time       // owned by the goroutine
 	joins    map[string]Join // fixed once the node has started
-	mu       sync.RWMutex    // guards what follows
+	views    sync.Map        // by table: see Shared. Written under mu; publishers do not wait for it
+	mu       sync.RWMutex    // guards what follows; nothing is logged under it, as a handler may need it
 	machine  *spread.Machine
 	wake     time.Time
 	packets  []spread.Packet
@@ -43,8 +44,11 @@ type Tables struct {
 	number   uint64
 	lost     int
 	closed   bool
-	views    map[string]any // see Shared
+	unmerged []unmerged // to be logged
 }
+
+// unmerged tells why two values of a table were not merged.
+type unmerged struct{ table, why string }
 
 // ErrNotInstalled is that of package replicated, for a node without tables.
 var ErrNotInstalled = errors.New("replicated: not installed on this node: add replicated.Host to Services")
@@ -66,7 +70,7 @@ func Install(n *clusterd.Node) (*Tables, error) {
 	sys := n.System()
 	t := &Tables{
 		Service: background.New(n, serviceName), joins: map[string]Join{},
-		watchers: map[string][]*Watcher{}, waits: map[uint64]chan struct{}{}, views: map[string]any{},
+		watchers: map[string][]*Watcher{}, waits: map[uint64]chan struct{}{},
 	}
 	t.machine = spread.New(spread.Config{
 		Self: member.Node{Address: sys.Address(), UID: sys.UID()}, Rand: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())), Join: t.join,
@@ -103,7 +107,7 @@ func (t *Tables) join(table, a, b string) (both string, ok bool) {
 			why = fmt.Sprint("panic: ", r)
 		}
 		if ok = why == ""; !ok {
-			t.Log.Error("two values cannot be merged; the newer one is kept", "table", table, "why", why)
+			t.unmerged = append(t.unmerged, unmerged{table, why})
 		}
 	}()
 	both, err := j(a, b)
@@ -122,13 +126,23 @@ const maxMerged = 3 * spread.MaxValue
 // do has the machine do something, and hands on what comes of it.
 func (t *Tables) do(f func(now time.Time, m *spread.Machine)) {
 	t.mu.Lock()
-	defer t.mu.Unlock()
+	defer t.unlock()
 	f(t.Now(), t.machine)
 	t.filled.Store(t.machine.Filled())
 	rd := t.machine.Ready()
 	t.packets, t.wake = append(t.packets, rd.Packets...), rd.Wake
 	for _, e := range rd.Events {
 		t.tell(e)
+	}
+}
+
+// unlock gives up the lock, then logs what went wrong under it.
+func (t *Tables) unlock() {
+	list := t.unmerged
+	t.unmerged = nil
+	t.mu.Unlock()
+	for _, u := range list {
+		t.Log.Error("two values cannot be merged; the newer one is kept", "table", u.table, "why", u.why)
 	}
 }
 
@@ -289,16 +303,16 @@ const othersSettle = time.Second
 // turn looks after the traffic of the machine.
 func (t *Tables) turn() (wait time.Duration, goOn bool) {
 	for _, item := range t.Inbox.Take() {
-		t.do(func(now time.Time, m *spread.Machine) {
-			switch in := item.(type) {
-			case func(time.Time, *spread.Machine):
-				in(now, m)
-			case *spreadpb.Packet:
-				if err := m.Receive(now, in); err != nil {
-					t.Log.Debug("message of the tables refused", "error", err)
-				}
-			}
-		})
+		var err error
+		switch in := item.(type) {
+		case func(time.Time, *spread.Machine):
+			t.do(in)
+		case *spreadpb.Packet:
+			t.do(func(now time.Time, m *spread.Machine) { err = m.Receive(now, in) })
+		}
+		if err != nil {
+			t.Log.Debug("message of the tables refused", "error", err)
+		}
 	}
 	t.tidy()
 	t.do(func(now time.Time, m *spread.Machine) { m.Tick(now) })

@@ -87,19 +87,18 @@ func Shared[V any](t *Tables, table string, make func() (V, *Watcher)) V {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if v, ok := t.views[table].(V); ok {
+	if v, ok := Existing[V](t, table); ok {
 		return v
 	}
 	v, w := make()
-	t.views[table] = v
 	t.watch(table, w)
+	t.views.Store(table, v)
 	return v
 }
 
 // Existing returns what [Shared] has for a table, if there is any.
 func Existing[V any](t *Tables, table string) (V, bool) {
-	t.mu.RLock()
-	defer t.mu.RUnlock()
-	v, ok := t.views[table].(V)
+	view, _ := t.views.Load(table)
+	v, ok := view.(V)
 	return v, ok
 }
