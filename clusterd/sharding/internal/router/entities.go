@@ -32,9 +32,9 @@ func (t *Tokens) start(q *queue) {
 	q.lock()
 	switch {
 	case err != nil:
-		t.log.Warn("entity is not started: this node stops", "kind", q.slot.kind, "id", q.id, "error", err)
 		q.dropped = true // the system is closed
 		q.unlock()
+		t.log.Warn("entity is not started: this node stops", "kind", q.slot.kind, "id", q.id, "error", err)
 		t.ended(e)
 		q.lock()
 	case q.entity == e:
