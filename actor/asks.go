@@ -199,31 +199,28 @@ func (sh *askShard) overdue(a *asks) (ended []call) {
 	return ended
 }
 
-// endAll ends every question that match picks.
-func (a *asks) endAll(match func(*call) bool, answer any, closing bool) {
+// sift shows each question to ends, which may change it, and gives the answer to those for
+// which that is true.
+func (a *asks) sift(answer any, ends func(*call) bool) {
 	for i := range a.shards {
-		for _, c := range a.shards[i].pick(match, closing) {
+		for _, c := range a.shards[i].sift(ends) {
 			c.end(answer)
 		}
 	}
 }
 
-func (sh *askShard) pick(match func(*call) bool, closing bool) (picked []call) {
+func (sh *askShard) sift(ends func(*call) bool) (ended []call) {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
-	if closing {
-		sh.closed = true
-		if sh.clock != nil {
-			sh.clock.Stop()
-		}
-	}
 	for corr, c := range sh.calls { // order: as in overdue
-		if match(&c) {
+		if ends(&c) {
 			sh.release(corr, c)
-			picked = append(picked, c)
+			ended = append(ended, c)
+		} else {
+			sh.calls[corr] = c
 		}
 	}
-	return picked
+	return ended
 }
 
 // pass notes who has a question now.
@@ -237,24 +234,17 @@ func (a *asks) pass(corr uint64, to *pa.PID) {
 	}
 }
 
-// each lets f change every question.
-func (a *asks) each(f func(*call)) {
-	for i := range a.shards {
-		a.shards[i].change(f)
-	}
-}
-
-func (sh *askShard) change(f func(*call)) {
-	sh.mu.Lock()
-	defer sh.mu.Unlock()
-	for corr, c := range sh.calls { // order: as in overdue
-		f(&c)
-		sh.calls[corr] = c
-	}
-}
-
+// close refuses new questions, and ends those that wait.
 func (a *asks) close() {
-	a.endAll(func(*call) bool { return true }, refusal(ErrStopped), true)
+	for i := range a.shards {
+		sh := &a.shards[i]
+		sh.mu.Lock()
+		if sh.closed = true; sh.clock != nil {
+			sh.clock.Stop()
+		}
+		sh.mu.Unlock()
+	}
+	a.sift(refusal(ErrStopped), func(*call) bool { return true })
 }
 
 // askerPID is how an asker looks in protoactor's terms.

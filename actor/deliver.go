@@ -207,10 +207,11 @@ func (s *System) Passed(asker, to *pa.PID) {
 func (s *System) HandedOver(address string, uid uint64) {
 	node := NodePID(address, uid)
 	s.forwarded.leave(address, uid)
-	s.asks.each(func(c *call) {
+	s.asks.sift(nil, func(c *call) bool {
 		if c.to != nil && c.to.Id == node.Id && c.to.Address == node.Address {
 			c.to = nil
 		}
+		return false
 	})
 }
 
@@ -219,18 +220,16 @@ func (s *System) HandedOver(address string, uid uint64) {
 func (s *System) NodeRemoved(address string, uid uint64) {
 	gone := refusal(explain(ErrNodeRemoved, fmt.Sprintf("%v: %s#%s", ErrNodeRemoved, address, strconv.FormatUint(uid, 16))))
 	node := NodePID(address, uid)
-	s.asks.each(func(c *call) {
-		if c.to.GetAddress() == severalNodes && c.strike(node) {
-			c.to = node
+	s.asks.sift(gone, func(c *call) bool {
+		if c.to.GetAddress() == severalNodes {
+			return c.strike(node)
 		}
-	})
-	s.asks.endAll(func(c *call) bool {
 		if c.to == nil || c.to.Address != address {
 			return false
 		}
 		_, of, pinned := CutUID(c.to.Id)
 		return !pinned || of == uid
-	}, gone, false)
+	})
 	for _, asker := range s.forwarded.leave(address, uid) {
 		s.send(asker, gone)
 	}
