@@ -26,10 +26,10 @@ import (
 // use [AskThen], which does not block it.
 func Ask[R any](ctx context.Context, e Envelope) (R, error) {
 	s := e.begin(ctx)
-	answer, err := e.ask(ctx, s.header)
+	corr, wire, err := e.pose(ctx, s.header)
 	var r R
 	if err == nil {
-		r, err = as[R](e, answer)
+		r, err = await[R](ctx, e, corr, wire)
 	}
 	s.end(err)
 	return r, err
@@ -50,15 +50,6 @@ func (e Envelope) send(from question, header map[string]string) {
 		return
 	}
 	e.sys.send(e.pid(), seal(e.msg, from.pid(), header))
-}
-
-// ask waits for any answer.
-func (e Envelope) ask(ctx context.Context, header map[string]string) (any, error) {
-	corr, wire, err := e.pose(ctx, header)
-	if err != nil {
-		return nil, err
-	}
-	return e.await(ctx, corr, wire)
 }
 
 // pose sends a question, whose answer comes through wire.
@@ -84,27 +75,24 @@ func (e Envelope) pose(ctx context.Context, header map[string]string) (corr uint
 }
 
 // await waits for the one answer that a question gets, or gives it up.
-func (e Envelope) await(ctx context.Context, corr uint64, wire chan any) (any, error) {
+func await[R any](ctx context.Context, e Envelope, corr uint64, wire chan any) (none R, _ error) {
 	a := e.sys.asks
-	done := ctx.Done()
-	if done == nil {
-		answer := <-wire
-		a.wires.Put(wire)
-		return answer, nil
-	}
-	select {
-	case answer := <-wire:
-		a.wires.Put(wire)
-		return answer, nil
-	case <-done:
-	}
-	if _, mine := a.take(corr); !mine { // somebody is answering at this moment
-		answer := <-wire
-		a.wires.Put(wire)
-		return answer, nil
+	var answer any
+	if done := ctx.Done(); done == nil {
+		answer = <-wire
+	} else {
+		select {
+		case answer = <-wire:
+		case <-done:
+			if _, mine := a.take(corr); mine {
+				a.wires.Put(wire)
+				return none, e.fail(contextError(ctx))
+			}
+			answer = <-wire // somebody is answering at this moment
+		}
 	}
 	a.wires.Put(wire)
-	return nil, e.fail(contextError(ctx))
+	return as[R](e, answer)
 }
 
 func (e Envelope) check(ctx context.Context) error {

@@ -29,13 +29,9 @@ func AskFuture[R any](ctx context.Context, e Envelope) *Future[R] {
 // Result waits for what [Ask] would have returned.
 func (f *Future[R]) Result() (R, error) {
 	if f.wire != nil {
-		answer, err := f.asked.await(f.ctx, f.corr, f.wire)
+		f.answer, f.err = await[R](f.ctx, f.asked, f.corr, f.wire)
 		f.wire = nil
-		if err == nil {
-			f.answer, err = as[R](f.asked, answer)
-		}
-		f.err = err
-		f.step.end(err)
+		f.step.end(f.err)
 	}
 	return f.answer, f.err
 }
