@@ -1,6 +1,7 @@
 package actor
 
 import (
+	"cmp"
 	"errors"
 	"time"
 )
@@ -10,7 +11,6 @@ import (
 type gathering struct {
 	asker Replier
 	left  int   // routees that have neither answered nor failed
-	done  bool  // the asker has its answer
 	err   error // of the first one to fail
 }
 
@@ -39,20 +39,15 @@ func (r *router[M]) gather(c *Context[any], m M, within time.Duration) {
 // gathered enters one result.
 func (r *router[M]) gathered(m *gathered) {
 	g := m.of
-	g.left--
-	if g.err == nil {
-		g.err = m.err
-	}
+	g.left, g.err = g.left-1, cmp.Or(g.err, m.err)
 	switch {
-	case g.done:
+	case !r.open[g]: // the asker has its answer
 	case m.err == nil:
-		g.done = true
+		delete(r.open, g)
 		g.asker.Reply(m.answer)
 	case g.left == 0:
-		g.fail(g.err)
-	}
-	if g.left == 0 {
 		delete(r.open, g)
+		g.fail(g.err)
 	}
 }
 
