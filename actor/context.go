@@ -52,7 +52,7 @@ func (c *Context[M]) Replier() Replier {
 	if q.rep == nil {
 		q.rep = &replier{sys: c.cell.sys, self: &c.cell.core, asker: *q}
 		if !q.nobody() {
-			q.rep.owed = &c.cell.duties().owed
+			q.rep.owed = &c.cell.extra().duties.owed
 			q.rep.owed.Add(1)
 		}
 	}

@@ -95,7 +95,7 @@ type extra struct {
 	pending  []*pa.PID          // children whose failure became this actor's
 	forAll   map[any]func()     // by system message: sends it to all children, once; kept until failuresSeen comes
 	calls    map[uint64]struct{}
-	duties   *duties
+	duties   duties
 	timers   *timers
 	silence  silence
 	poison   map[string]int // failures by type of message

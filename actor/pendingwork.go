@@ -8,14 +8,6 @@ type duties struct {
 	owed atomic.Int32 // answers that somebody waits for and a Replier is to give
 }
 
-func (c *core) duties() *duties {
-	x := c.extra()
-	if x.duties == nil {
-		x.duties = &duties{}
-	}
-	return x.duties
-}
-
 // Engaged tells whether work of the actor goes on though its mailbox is empty, and
 // whether it still owes somebody an answer or has messages in its stash. For mailboxes
 // that end an idle actor: it is called on the actor's goroutine.
@@ -24,9 +16,5 @@ func (c *core) Engaged() (works, owes bool) {
 	if c.x == nil {
 		return false, owes
 	}
-	works = len(c.x.calls) > 0
-	if d := c.x.duties; d != nil {
-		works, owes = works || d.work.Load() > 0, owes || d.owed.Load() > 0
-	}
-	return works, owes
+	return len(c.x.calls) > 0 || c.x.duties.work.Load() > 0, owes || c.x.duties.owed.Load() > 0
 }

@@ -13,7 +13,7 @@ import (
 // runtime.Goexit is mailbox.ErrGoexit. [Context.None] is for when there is nothing to handle.
 func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then func(T, error) M) {
 	cell, ctx, gen := c.cell, c.cell.lifetime(), c.cell.gen
-	d := cell.duties()
+	d := &cell.extra().duties
 	d.work.Add(1)
 	cell.sys.tasks.run(func() {
 		defer d.work.Add(-1) // when the result is in the mailbox
