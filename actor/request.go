@@ -41,13 +41,11 @@ func (s *System) sendAs(to *core, pid *pa.PID, msg any, from question) {
 		to = s.coreOf(pid)
 	}
 	switch {
-	case to != nil && !to.ours():
-		(*process)(to).SendUserMessage(pid, seal(msg, from.pid(), nil))
 	case to == nil:
 		s.send(pid, seal(msg, from.pid(), nil))
 	case from.nobody():
 		(*process)(to).SendUserMessage(pid, msg)
-	case isBatch(msg): // the mailbox takes it apart
+	case !to.ours() || isBatch(msg): // the mailbox may look into it, or takes it apart
 		(*process)(to).SendUserMessage(pid, seal(msg, from.pid(), nil))
 	default:
 		(*process)(to).SendUserMessage(pid, s.requests.get(msg, from))
