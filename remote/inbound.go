@@ -33,9 +33,8 @@ type inbound struct {
 	stream *stream
 	stats  *laneCounters
 	frames *wire.Reader
-	unpack Compression   // nil: nothing compressed may come
-	done   chan struct{} // closed when the reader has ended
-	reads  bool          // it has c.stream.reading
+	unpack Compression // nil: nothing compressed may come
+	reads  bool        // it has c.stream.reading
 
 	table    wire.Table
 	resets   int                // of the table, that the caches below know of
@@ -51,7 +50,7 @@ type inbound struct {
 func newInbound(r *Remote, conn *bounded, frames *wire.Reader, h *remotepb.Hello) *inbound {
 	c := &inbound{
 		Conn: conn, r: r, streamKey: streamKey{h.Lane, h.Index, h.Dialled}, uid: h.Uid,
-		frames: frames, done: make(chan struct{}), ack: acknowledger{writing: make(chan struct{}, 1)},
+		frames: frames, ack: acknowledger{writing: make(chan struct{}, 1)},
 	}
 	c.ack.c, c.ack.relax = c, min(relaxed(h, r.cfg.AckTimeout), r.cfg.SilenceTimeout/2)
 	return c
@@ -88,7 +87,6 @@ func (c *inbound) end() {
 	if c.reads {
 		<-c.stream.reading
 	}
-	close(c.done)
 	c.p.forgetIf(c.r.cfg.ForgetAfter)
 }
 
