@@ -50,8 +50,7 @@ type controlQueue struct {
 	posts     []*post   // not written yet
 	bytes     int       // of these
 	sent      []*post   // written on the connection, not acknowledged
-	handed    uint64    // posts written on the connection
-	acks      uint64    // of them acknowledged
+	acks      uint64    // posts acknowledged on the connection
 	since     time.Time // see waiting
 	uid       uint64    // of the connection; 0: there is none
 	rejects   []*post
@@ -184,7 +183,7 @@ func (q *controlQueue) begin(c *outbound) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	w := c.welcome
-	q.uid, q.handed, q.acks, q.asked = w.Uid, 0, 0, false
+	q.uid, q.acks, q.asked = w.Uid, 0, false
 	q.system.resume(w.Received)
 }
 
@@ -206,7 +205,6 @@ func (q *controlQueue) next(b net.Buffers) net.Buffers {
 			c.sent = true
 		}
 		q.sent = append(q.sent, p)
-		q.handed++
 		q.asked = false
 		b = append(b, p.frame)
 	}
@@ -226,8 +224,8 @@ func (q *controlQueue) written() {}
 func (q *controlQueue) acked(a *remotepb.Ack) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if a.Control > q.handed || a.Control < q.acks {
-		return wire.Malformed("ack of control message %d of %d", a.Control, q.handed)
+	if handed := q.acks + uint64(len(q.sent)); a.Control > handed || a.Control < q.acks {
+		return wire.Malformed("ack of control message %d of %d", a.Control, handed)
 	}
 	q.sent, q.acks = slices.Delete(q.sent, 0, int(a.Control-q.acks)), a.Control
 	q.since = time.Now()

@@ -117,7 +117,7 @@ func (i item) isTooBig(q *userQueue) bool {
 func (fs *flows) may(f *flow, q *userQueue) bool {
 	t := f.items[0].t
 	switch {
-	case q.taken < f.after:
+	case q.opened-uint64(len(q.open)) < f.after:
 		return false
 	case t == nil:
 		return true

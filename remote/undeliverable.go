@@ -81,8 +81,7 @@ func (q *userQueue) drain(reason error) (deadLetter func()) {
 	batches := append(q.window.frames, q.open...)
 	batches = append(batches, q.flows.drain()...)
 	q.window.clear() // acknowledgements that are still on their way are no fault
-	q.open = nil
-	q.taken, q.marked = q.opened, nil
+	q.open, q.marked = nil, nil
 	q.free(q.bytes)
 	q.goOn()
 	return func() {

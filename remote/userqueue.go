@@ -60,8 +60,7 @@ type userQueue struct {
 // backlog is what was not taken yet.
 type backlog struct {
 	open   []*batch // oldest first; only the last one grows
-	opened uint64   // batches that were ever opened,
-	taken  uint64   // and of them those that were taken
+	opened uint64   // batches that were ever opened
 	flows  flows
 	turn   bool // a flow is served before the open batches
 	names  *wire.Names

@@ -118,7 +118,6 @@ func (q *userQueue) takeOpen() *batch {
 	}
 	b := q.open[0]
 	q.open = slices.Delete(q.open, 0, 1)
-	q.taken++
 	if len(q.open) <= maxAhead/2 {
 		q.goOn()
 	}
