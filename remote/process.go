@@ -110,7 +110,7 @@ func (p *peer) send(pid *pa.PID, message any) error {
 	if err == nil {
 		q := p.userFor(pid.Id)
 		if err = q.push(&e); err == actor.ErrMailboxFull && actor.IsRefusal(message) {
-			err = q.pushRefusal(&e)
+			err = q.pushUpTo(&e, q.quota.reserve())
 		}
 	}
 	return p.sent(e.Payload, scratch, err)

@@ -105,24 +105,11 @@ func newUserQueue(l *lane, quota *quota, pool *sync.Pool, stats *laneCounters, f
 
 // push appends a message. It never blocks. It keeps the payload of a large
 // message.
-func (q *userQueue) push(e *wire.Outgoing) error {
-	wake, err := q.append(e)
-	q.finish(wake)
-	return err
-}
+func (q *userQueue) push(e *wire.Outgoing) error { return q.pushUpTo(e, q.quota.limit) }
 
-// pushRefusal is push for what tells an asker that there will be no answer.
-func (q *userQueue) pushRefusal(e *wire.Outgoing) error {
-	q.mu.Lock()
-	wake, err := false, q.refuse
-	if err == nil {
-		err = q.appendOther(e, q.quota.reserve())
-	}
-	if err == nil {
-		q.stats.sent.Add(1)
-		wake = q.wakeup()
-	}
-	q.mu.Unlock()
+// pushUpTo is push under another limit for all lanes to the peer, in bytes.
+func (q *userQueue) pushUpTo(e *wire.Outgoing, limit int64) error {
+	wake, err := q.append(e, limit)
 	q.finish(wake)
 	return err
 }
@@ -151,7 +138,7 @@ func check(e *wire.Outgoing) error {
 	return nil
 }
 
-func (q *userQueue) append(e *wire.Outgoing) (wake bool, _ error) {
+func (q *userQueue) append(e *wire.Outgoing, limit int64) (wake bool, _ error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	n := len(e.Payload)
@@ -160,10 +147,10 @@ func (q *userQueue) append(e *wire.Outgoing) (wake bool, _ error) {
 	case q.refuse != nil:
 		return false, q.refuse
 	case !q.stamp.Fits(q.names, e) || !q.fitsSize(size):
-		if err := q.appendOther(e, q.quota.limit); err != nil {
+		if err := q.appendOther(e, limit); err != nil {
 			return false, err
 		}
-	case !q.quota.take(size):
+	case !q.quota.takeUpTo(limit, size):
 		return false, actor.ErrMailboxFull
 	default:
 		b := q.beginLike(n, size)
