@@ -40,9 +40,7 @@ type spawnResult struct {
 // which fail when there is no connection, and system messages, which wait for
 // one. Failures are told on the lane's goroutine.
 type controlQueue struct {
-	l        *lane
-	maxPosts int
-	maxBytes int
+	l *lane
 
 	mu        sync.Mutex
 	closed    bool
@@ -62,10 +60,6 @@ type controlQueue struct {
 	asked     bool // for those of all that is written
 }
 
-func newControlQueue(l *lane, posts, bytes int) *controlQueue {
-	return &controlQueue{l: l, maxPosts: posts, maxBytes: bytes, idle: true}
-}
-
 // push appends a post. One that finds no room fails. It is false, and nothing
 // was done, if the peer was forgotten.
 func (q *controlQueue) push(p *post) bool {
@@ -79,7 +73,7 @@ func (q *controlQueue) push(p *post) bool {
 		q.l.p.r.count.controlDropped.Add(1)
 		q.endCall(p.call, &spawnResult{err: ErrClosed})
 		return true
-	case len(q.posts) >= q.maxPosts || len(q.posts) > 0 && q.bytes+len(p.frame) > q.maxBytes:
+	case len(q.posts) >= q.l.p.r.cfg.ControlMessages || len(q.posts) > 0 && q.bytes+len(p.frame) > q.l.p.r.cfg.ControlBytes:
 		q.reject(p, ErrQueueFull)
 	default:
 		q.posts = append(q.posts, p)
@@ -118,7 +112,7 @@ func (q *controlQueue) unlockAndWake() {
 // reject notes a failure. The list has the limit of the posts, and beyond
 // that, failures are only counted. q.mu is held.
 func (q *controlQueue) reject(p *post, err error) {
-	if p.call == 0 && len(q.rejects) >= q.maxPosts+maxUnacked {
+	if p.call == 0 && len(q.rejects) >= q.l.p.r.cfg.ControlMessages+maxUnacked {
 		q.l.p.r.count.controlDropped.Add(1)
 		return
 	}

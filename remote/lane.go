@@ -67,8 +67,8 @@ type lane struct {
 	conn    *outbound
 }
 
-func newLane(p *peer, kind remotepb.Lane, index uint32, stats *laneCounters) *lane {
-	return &lane{p: p, kind: kind, index: index, stats: stats, kick: make(chan struct{}, 1)}
+func newLane(p *peer, kind remotepb.Lane, index uint32) *lane {
+	return &lane{p: p, kind: kind, index: index, stats: new(laneCounters), kick: make(chan struct{}, 1)}
 }
 
 // wake tells the lane that its source has something to send.
@@ -263,7 +263,7 @@ func isProtocol(err error) bool {
 // write sends what the source has, all that has gathered in one write, until
 // the connection ends. ended keeps its value for serve.
 func (l *lane) write(ctx context.Context, c *outbound, ended chan error) error {
-	w := newWatchdog(l.src, c, l.p.r.cfg)
+	w := newWatchdog(c)
 	defer w.timer.Stop()
 	var bufs net.Buffers
 	for {

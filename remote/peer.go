@@ -85,14 +85,13 @@ func newPeer(r *Remote, address string) *peer {
 	// remember: numbers go on above those, since no lane takes one each nanosecond.
 	first := uint64(time.Since(r.began))
 	for i := range r.cfg.UserLanes {
-		stats := new(laneCounters)
-		l := newLane(p, remotepb.Lane_LANE_USER, uint32(i), stats)
-		q := newUserQueue(l, p.quota, &r.chunks, stats, first)
+		l := newLane(p, remotepb.Lane_LANE_USER, uint32(i))
+		q := newUserQueue(l, first)
 		l.src = q
 		p.users = append(p.users, q)
 	}
-	c := newLane(p, remotepb.Lane_LANE_CONTROL, 0, new(laneCounters))
-	p.control = newControlQueue(c, r.cfg.ControlMessages, r.cfg.ControlBytes)
+	c := newLane(p, remotepb.Lane_LANE_CONTROL, 0)
+	p.control = &controlQueue{l: c, idle: true}
 	p.control.system.seq, p.control.system.taken = first, first
 	c.src = p.control
 	return p
@@ -336,7 +335,7 @@ func (p *peer) livesDespite(follower uint64) bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), p.r.cfg.HandshakeTimeout/5)
 	defer cancel()
-	question := newLane(p, remotepb.Lane_LANE_USER, wire.MaxLanes-1, new(laneCounters)) // takes no stream from others
+	question := newLane(p, remotepb.Lane_LANE_USER, wire.MaxLanes-1) // takes no stream from others
 	c, err := p.r.open(ctx, p.address, question)
 	if err != nil {
 		return false

@@ -183,7 +183,7 @@ func (p *peer) dig(ctx context.Context) (net.Conn, error) {
 	if t := p.tunnel.Load(); t != nil {
 		return t.Dial()
 	}
-	c, err := p.r.open(ctx, p.address, newLane(p, remotepb.Lane_LANE_TUNNEL, 0, new(laneCounters)))
+	c, err := p.r.open(ctx, p.address, newLane(p, remotepb.Lane_LANE_TUNNEL, 0))
 	if refusedWith(err, CodeMalformed) {
 		return nil, refused(CodeVersion, "%s is of a release that knows no tunnels", p.address)
 	}

@@ -97,8 +97,8 @@ type batch struct {
 
 func (b *batch) len() int { return len(b.buf) + len(b.data) }
 
-func newUserQueue(l *lane, quota *quota, pool *sync.Pool, stats *laneCounters, first uint64) *userQueue {
-	q := &userQueue{window: sendWindow{seq: first, ack: first}, l: l, quota: quota, pool: pool, stats: stats}
+func newUserQueue(l *lane, first uint64) *userQueue {
+	q := &userQueue{window: sendWindow{seq: first, ack: first}, l: l, quota: l.p.quota, pool: &l.p.r.chunks, stats: l.stats}
 	q.idle, q.names = true, new(wire.Names)
 	return q
 }

@@ -14,7 +14,7 @@ import (
 type watchdog struct {
 	src   source
 	conn  *outbound
-	cfg   Config
+	cfg   *Config
 	idle  time.Duration // of this sort of connection
 	begun time.Time
 	armed time.Time // when the write deadline was set
@@ -22,8 +22,9 @@ type watchdog struct {
 	rang  atomic.Bool
 }
 
-func newWatchdog(src source, conn *outbound, cfg Config) *watchdog {
-	w := &watchdog{src: src, conn: conn, cfg: cfg, idle: cfg.IdleTimeout, begun: time.Now()}
+func newWatchdog(conn *outbound) *watchdog {
+	cfg := &conn.l.p.r.cfg
+	w := &watchdog{src: conn.l.src, conn: conn, cfg: cfg, idle: cfg.IdleTimeout, begun: time.Now()}
 	if conn.l.kind == remotepb.Lane_LANE_CONTROL {
 		w.idle = cfg.ControlIdleTimeout
 	}
