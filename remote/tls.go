@@ -239,8 +239,7 @@ func tlsError(err error, address string) error {
 // certificateFault is what is wrong with a certificate. What x509 says of one that has expired has
 // the time of day, which makes it another line of the log each second.
 func certificateFault(err error) error {
-	var invalid x509.CertificateInvalidError
-	if errors.As(err, &invalid) && invalid.Reason == x509.Expired {
+	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
 		return fmt.Errorf("x509: certificate has expired or is not yet valid: it is good from %s to %s, which this machine's clock is not in",
 			invalid.Cert.NotBefore.Format(time.RFC3339), invalid.Cert.NotAfter.Format(time.RFC3339))
 	}

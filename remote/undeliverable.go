@@ -115,6 +115,6 @@ func (q *userQueue) empty() bool {
 
 // refusedWith reports whether err is a refusal with one of the codes.
 func refusedWith(err error, codes ...string) bool {
-	var r *RefusedError
-	return errors.As(err, &r) && slices.Contains(codes, r.Code)
+	r, ok := errors.AsType[*RefusedError](err)
+	return ok && slices.Contains(codes, r.Code)
 }

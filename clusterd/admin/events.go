@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -32,9 +33,8 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
 	}
 	ctx, cancel := context.WithCancel(r.Context())
 	news := make(chan clusterd.Event)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
+	var following sync.WaitGroup
+	following.Go(func() {
 		defer close(news)
 		for e := range h.node.Events(ctx) {
 			select {
@@ -42,8 +42,8 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
 			case <-ctx.Done():
 			}
 		}
-	}()
-	defer func() { cancel(); <-done }()
+	})
+	defer func() { cancel(); following.Wait() }()
 
 	w.Header().Set("Content-Type", "text/event-stream")
 	out := newPatient(w)

@@ -116,7 +116,7 @@ func status(w io.Writer, v admin.Cluster) {
 }
 
 func why(w io.Writer, v admin.Why) {
-	row(w, fmt.Sprintf("%s is %s", v.Address, map[bool]string{true: "no member", false: v.State}[v.State == ""]))
+	row(w, fmt.Sprintf("%s is %s", v.Address, cmp.Or(v.State, "no member")))
 	for _, reason := range v.Reasons {
 		row(w, "  "+reason)
 	}

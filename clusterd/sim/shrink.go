@@ -36,8 +36,8 @@ func without(sc Script, size int, fails func(Script) bool) Script {
 
 // broken returns the name of the invariant that the script breaks, "" if none.
 func broken(sc Script, cfg Config) string {
-	var f *Failure
-	if _, err := sc.Run(cfg); errors.As(err, &f) {
+	_, err := sc.Run(cfg)
+	if f, ok := errors.AsType[*Failure](err); ok {
 		return f.Invariant
 	}
 	return ""

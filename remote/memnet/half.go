@@ -4,6 +4,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -92,9 +93,7 @@ func (h *half) consume(p []byte) int {
 	n := copy(p, s.buf[s.from:])
 	if s.from += n; s.from == len(s.buf) {
 		h.spare = s.buf[:0]
-		m := copy(h.segments, h.segments[1:])
-		h.segments[m] = segment{}
-		h.segments = h.segments[:m]
+		h.segments = slices.Delete(h.segments, 0, 1)
 	}
 	if h.size == window {
 		h.changed.Broadcast() // the writer may wait for room
