@@ -244,11 +244,8 @@ func (b *board) fill() {
 	for u := range b.units {
 		for len(b.units[u]) < b.copies {
 			i := b.taker(u, last)
-			if i < 0 && b.swap(u) {
+			if (i < 0 || b.count[i] >= b.quota[i]) && b.swap(u) { // none that lacks a copy can have this one
 				continue
-			}
-			if i < 0 {
-				i = b.anyTaker(u)
 			}
 			if i < 0 {
 				break
@@ -260,19 +257,15 @@ func (b *board) fill() {
 	}
 }
 
-// taker returns the node that is to get a copy of unit u, -1 if all that lack
-// some cannot have this one.
+// taker returns the node that is to get a copy of unit u: of those that can have it the one
+// that lacks the most, or is least over its quota. It is -1 if none can.
 func (b *board) taker(u, last int) int {
 	if b.copies == 1 && b.count[last] < b.quota[last] {
 		return last
 	}
 	best := -1
 	for i := range b.members {
-		lack := b.quota[i] - b.count[i]
-		if lack <= 0 || !b.allowed(b.units[u], i) {
-			continue
-		}
-		if best < 0 || lack > b.quota[best]-b.count[best] {
+		if (best < 0 || b.quota[i]-b.count[i] > b.quota[best]-b.count[best]) && b.allowed(b.units[u], i) {
 			best = i
 		}
 	}
@@ -313,17 +306,6 @@ func (b *board) swapWith(u, v, k int) bool {
 		return true
 	}
 	return false
-}
-
-// anyTaker is taker when the quotas cannot be met: the node that is least over.
-func (b *board) anyTaker(u int) int {
-	best := -1
-	for i := range b.members {
-		if b.allowed(b.units[u], i) && (best < 0 || b.count[i]-b.quota[i] < b.count[best]-b.quota[best]) {
-			best = i
-		}
-	}
-	return best
 }
 
 func (b *board) result() [][]Node {
