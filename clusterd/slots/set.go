@@ -197,22 +197,14 @@ func (s *Set) readBitmap(b []byte) bool {
 }
 
 func (s *Set) readRanges(b []byte) bool {
-	next := uint64(0)
-	for len(b) > 0 {
-		skip, n := binary.Uvarint(b)
-		if n <= 0 || skip >= Count {
+	for r, next := (reader{b: b}), uint64(0); len(r.b) > 0; {
+		first := next + r.below(Count)
+		last := first + r.below(Count)
+		if r.bad || last >= Count {
 			return false
 		}
-		b = b[n:]
-		more, n := binary.Uvarint(b)
-		if n <= 0 || more >= Count || next+skip+more >= Count {
-			return false
-		}
-		b = b[n:]
-		for slot := next + skip; slot <= next+skip+more; slot++ {
-			s.Add(uint16(slot))
-		}
-		next += skip + more + 1
+		s.AddRange(uint16(first), uint16(last))
+		next = last + 1
 	}
 	return true
 }
