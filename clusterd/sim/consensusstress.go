@@ -39,7 +39,7 @@ func ConsensusStress(seed uint64) Script {
 		g.contest()
 		g.write("heal")
 	}
-	g.repair()
+	g.repair(g.all[:g.seeds])
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 

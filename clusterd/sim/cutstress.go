@@ -52,7 +52,7 @@ func CutStress(seed uint64, nodes int) Script {
 	for range 1 + g.rng.IntN(2) {
 		g.longCut()
 	}
-	g.repair()
+	g.repair(g.all[:g.seeds])
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 

@@ -34,7 +34,7 @@ func Random(seed uint64, nodes int) Script {
 		g.fault()
 		g.pass(4 * time.Second)
 	}
-	g.repair()
+	g.repair(g.all[:g.seeds])
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 
@@ -320,16 +320,8 @@ func (g *author) varyLinks() {
 
 func (g *author) fair() { g.write("links 200µs to 2ms") }
 
-// repair ends all faults and demands calm.
-func (g *author) repair() {
-	g.repairLinks()
-	g.write("settle 12s")
-	g.write("start %s", list(g.all[:g.seeds]))
-	g.write("finish 90s")
-}
-
-// repairLinks ends all faults but crashes.
-func (g *author) repairLinks() {
+// repair ends all faults, starts the nodes that are needed and demands calm.
+func (g *author) repair(needed []int) {
 	g.write("heal")
 	g.fair()
 	if len(g.cold) > 0 {
@@ -338,6 +330,9 @@ func (g *author) repairLinks() {
 	if len(g.lame) > 0 {
 		g.write("slow %s 0s", list(g.lame))
 	}
+	g.write("settle 12s")
+	g.write("start %s", list(needed))
+	g.write("finish 90s")
 }
 
 // list writes nodes as scripts name them.

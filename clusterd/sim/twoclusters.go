@@ -28,7 +28,7 @@ func RandomPair(seed uint64, nodes int) Script {
 		g.faultOfTwoClusters()
 		g.pass(10 * time.Second)
 	}
-	g.repairTwoClusters()
+	g.repair(g.all)
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 
@@ -88,12 +88,4 @@ func (g *author) wipe() {
 		g.write("data %s -", name(id))
 		g.write("start %s", name(id))
 	}
-}
-
-// repairTwoClusters ends all faults, starts the seeds of both clusters and demands calm.
-func (g *author) repairTwoClusters() {
-	g.repairLinks()
-	g.write("settle 12s")
-	g.write("start %s", list(g.all))
-	g.write("finish 90s")
 }
