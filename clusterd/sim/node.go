@@ -162,7 +162,7 @@ func (s *Sim) settle(n *node) (done int) {
 		s.record(record{kind: action, to: n.id, event: e})
 		s.tally.note(e)
 		if s.cfg.Watch == 0 { // one that tells of a view lists all its members
-			n.events = remember(n.events, e)
+			n.events = remember(n.events, e, memory)
 		}
 		if gone, ok := e.(engine.SelfRemoved); ok {
 			removed = "removed: " + gone.Cause
@@ -179,7 +179,7 @@ func (s *Sim) settle(n *node) (done int) {
 	}
 	for _, note := range rd.Notes {
 		s.record(record{kind: action, to: n.id, text: noteText(note)})
-		n.notes = remember(n.notes, note)
+		n.notes = remember(n.notes, note, memory)
 	}
 	s.plan(n, rd.Wake)
 	s.check(n)
@@ -202,11 +202,11 @@ const otherData = "removed: " + core.CauseOtherData
 // memory is how many events and notes a node keeps for scripts to print.
 const memory = 4096
 
-// remember appends to what a script may ask for and forgets the older half of
-// what is too much.
-func remember[T any](list []T, x T) []T {
-	if len(list) >= memory {
-		list = append(list[:0], list[memory/2:]...)
+// remember appends to a list of at most so many, and forgets the older half of what is
+// too much.
+func remember[T any](list []T, x T, most int) []T {
+	if len(list) >= most {
+		list = append(list[:0], list[most/2:]...)
 	}
 	return append(list, x)
 }

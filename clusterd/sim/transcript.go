@@ -68,10 +68,7 @@ func (t *transcript) add(r record) {
 	if r.kind == wake || t.most == 0 {
 		return // timers would fill the tail and tell nothing
 	}
-	if len(t.tail) >= 2*t.most {
-		t.tail = append(t.tail[:0], t.tail[t.most:]...)
-	}
-	t.tail = append(t.tail, r)
+	t.tail = remember(t.tail, r, 2*t.most)
 }
 
 // Hash returns a fingerprint of all that has happened: equal for equal runs.
