@@ -244,8 +244,7 @@ func (m *Machine) fromThisCluster(from member.Node, own, other member.Identity) 
 // onLook sees whether the separate cluster answers this member, too. What comes of it,
 // sight tells.
 func (m *Machine) onLook(from member.Node, l Look) {
-	known := m.lists(from) || m.joined() && !m.seeking() && l.Own == m.standing.Identity
-	if !known || l.At.Address == "" || l.Other.IsZero() || l.Other == m.standing.Identity || l.Own != m.standing.Identity ||
+	if !m.lists(from) && !m.joined() || l.At.Address == "" || l.Other.IsZero() || l.Other == m.standing.Identity || l.Own != m.standing.Identity ||
 		m.separateCluster.gone || !m.discover(l.Other, true, !m.lists(from)) {
 		return
 	}
