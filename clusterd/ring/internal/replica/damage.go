@@ -99,13 +99,23 @@ func (m *Machine) verify(r *keyRange, leaf int, sum uint64) {
 	}
 }
 
-// sourcesOf returns from which copies this one has to be filled, and from how many of them.
+// onlySource reports whether one copy is all that is left of the phase before. New copies take what it
+// has even if it is damaged: nobody has more.
+func (m *Machine) onlySource(r *keyRange) bool {
+	stores, _ := m.quorum(r.state.Copies.Before)
+	return len(stores) == 1
+}
+
+// sourcesOf returns from which copies this one has to be filled, and from how many of them: so many that
+// each majority has one of these. With more, such as both of two, it could wait for a damaged copy
+// that waits for this one.
 func (m *Machine) sourcesOf(r *keyRange) (stores []string, need int) {
 	all := r.state.Copies.Before
 	if r.state.Filled == r.phase() {
 		all = r.copies()
 	}
-	stores, need = m.quorum(all)
+	stores, _ = m.quorum(all)
+	need = min(len(all)-majority(len(all))+1, len(stores))
 	if m.cfg.off.majority {
 		need = min(need, 1)
 	}
@@ -114,7 +124,7 @@ func (m *Machine) sourcesOf(r *keyRange) (stores []string, need int) {
 		return stores, need
 	}
 	if stores = slices.Delete(stores, i, i+1); r.state.Damaged {
-		return stores, min(len(all)-majority(len(all))+1, len(stores))
+		return stores, min(need, len(stores))
 	}
 	return stores, need - 1 // it takes no more writes of that phase
 }

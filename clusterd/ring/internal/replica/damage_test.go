@@ -90,3 +90,36 @@ func TestTwoDamagedCopies(t *testing.T) {
 		t.Error(s.err)
 	}
 }
+
+// TestDamageDuringAMove: a disk has damaged one of two copies, or the only one, before the next ones
+// are filled. These do not wait for it while it waits for them.
+func TestDamageDuringAMove(t *testing.T) {
+	for _, copies := range []int{1, 2} {
+		const keys = 40
+		s := &stage{world: newWorld(1, copies, copies, rules{})}
+		s.wait(5 * time.Second)
+		bad := s.procs[0]
+		for i := range keys {
+			s.key = fmt.Sprint("k", i)
+			s.put(bad, All, "1")
+		}
+		s.drop = func(_ *proc, p *ringpb.Packet) bool { return summing(p.Body) }
+		s.add()
+		s.wait(5 * time.Second)
+		for i := 0; i < keys; i += 2 {
+			bad.disk.flipped[keyPlace(fmt.Sprint("k", i))] = true
+		}
+		bad.crash()
+		bad.start() // and finds it
+		s.drop = nil
+		s.within(time.Minute, s.unequal)
+		for i := range keys {
+			if s.key = fmt.Sprint("k", i); copies > 1 || i%2 == 1 {
+				s.get(bad, All, "1")
+			}
+		}
+		if s.err != nil {
+			t.Errorf("%d copies: %.200v", copies, s.err)
+		}
+	}
+}

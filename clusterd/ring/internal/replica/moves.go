@@ -12,7 +12,7 @@ import (
 
 // Who the copies of a range are is decided by its copies, each time for the phase that
 // follows, by the majority of a Paxos round. A copy serves one phase at a time, and the next one
-// once it has copied from most copies of the one before, which serve that no more. So each
+// once it has copied from at least half the copies of the one before, which serve that no more. So each
 // phase sees all that was acknowledged in those before it.
 
 func compareBallots(a, b *ringpb.Ballot) int {

@@ -87,7 +87,7 @@ func (m *Machine) tells(r *keyRange, purpose ringpb.Purpose, sum uint64) bool {
 	case ringpb.Purpose_REPAIR:
 		return m.serves(r) && sum != r.sum
 	case ringpb.Purpose_FILL:
-		return !r.state.Damaged
+		return !r.state.Damaged || m.onlySource(r)
 	case ringpb.Purpose_REFILL:
 		return r.state.Filled == r.phase()
 	}
@@ -102,7 +102,7 @@ func (m *Machine) sums(r *keyRange) *ringpb.Sums {
 	return s
 }
 
-// fill asks the copies of the phase before for all that they have, until most of them
+// fill asks the copies of the phase before for all that they have, until enough of them
 // have answered: then this one has whatever any of their majorities had.
 func (m *Machine) fill() {
 	asked := 0
@@ -297,7 +297,7 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 	if pl == nil || pl.from != p.From || pl.id != p.Id || p.Round != uint32(m.node) || int(f.Leaves) > len(pl.asked) {
 		return nil
 	}
-	if f.Damaged && r.state.Filled < r.phase() {
+	if f.Damaged && r.state.Filled < r.phase() && !m.onlySource(r) {
 		m.endPull(r) // with its floor, what it lacks would count as deleted
 		return nil
 	}
