@@ -27,6 +27,7 @@ type Config struct {
 
 	ranges  int   // instead of Ranges: few make simulations quick
 	unasked int   // instead of maxUnasked: nothing is large in simulations
+	moves   int   // instead of maxMoves: few ranges have to wait for each other, too
 	off     rules // parts of the protocol that a test takes out
 
 	// Disk has what Ready has handed out, once Stored is called. Nil: all is in memory.
@@ -127,7 +128,7 @@ type Machine struct {
 func New(cfg Config) *Machine {
 	cfg.Keep = cmp.Or(cfg.Keep, 10*time.Minute)
 	cfg.Away = cmp.Or(cfg.Away, time.Minute)
-	cfg.unasked = cmp.Or(cfg.unasked, maxUnasked)
+	cfg.unasked, cfg.moves = cmp.Or(cfg.unasked, maxUnasked), cmp.Or(cfg.moves, maxMoves)
 	if cfg.off.keep {
 		cfg.Keep = time.Second
 	}

@@ -147,7 +147,7 @@ func (m *Machine) plan() {
 		case !m.enough(r, able): // others do not wait for it
 		case !ready:
 			moving++
-		case next != nil && moving < maxMoves:
+		case next != nil && moving < m.cfg.moves:
 			moving++
 			m.propose(r, next)
 		}

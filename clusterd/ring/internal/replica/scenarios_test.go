@@ -174,6 +174,8 @@ var scenarios = []rule{
 		two := s.overtaken()
 		s.all()
 		s.deaf[s.c], s.c.leaving = true, true
+		lost := s.drop // but for its table, which the leader of the next view waits for
+		s.drop = func(from *proc, p *ringpb.Packet) bool { return (from != s.c || p.GetTable() == nil) && lost(from, p) }
 		s.await("d takes the place of c", s.replaced)
 		s.wait(2 * time.Second)
 		s.confirm(s.a)

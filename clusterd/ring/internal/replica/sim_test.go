@@ -28,10 +28,13 @@ type world struct {
 	copies  int
 	loss    float64
 	late    bool // some packets arrive late, or a second time
+	badDisk bool // one changes entries; then no store is taken away or hands over, which could leave that one alone
+	moves   int  // how many ranges move at a time; 0 = all
 	encoded bool // stores share nothing that they send: most stories do without, which is quicker
 	drop    func(from *proc, p *ringpb.Packet) bool
 	view    uint64
 	members []*proc
+	shown   []Member // the members as the newest view has them
 	unheard map[*proc]time.Duration
 	calls   map[uint64]*call
 	history history
@@ -56,7 +59,8 @@ type proc struct {
 	away     bool          // it left for good
 	stalls   time.Duration // the disk takes so long with what comes next
 	inMemory bool          // it reads nothing from its disk but at the start
-	leaving  bool
+	leaving  bool          // it hands over what it has
+	ending   bool          // its node stops
 }
 
 // disk is what a process has stored.
@@ -227,7 +231,7 @@ func (p *proc) start() {
 	p.skew = w.between(-time.Hour, time.Hour)
 	cfg := Config{
 		Self: p.name, Copies: w.copies, Expect: w.copies, Rand: rand.New(rand.NewPCG(w.rng.Uint64(), 2)),
-		Keep: w.keep, Away: 8 * time.Second, off: w.off, ranges: simRanges,
+		Keep: w.keep, Away: 8 * time.Second, off: w.off, ranges: simRanges, moves: w.moves,
 	}
 	if !p.inMemory {
 		cfg.Disk, cfg.Cache, cfg.unasked = &p.disk, 2000, 1
@@ -336,6 +340,7 @@ func (w *world) deliver(packets ...*ringpb.Packet) {
 func (w *world) membership() {
 	w.after(w.between(200*time.Millisecond, 600*time.Millisecond), w.membership)
 	reached := func(p *proc, side int) bool { return p.m != nil && p.side == side && !p.away }
+	w.members = slices.DeleteFunc(w.members, func(p *proc) bool { return p.m == nil && p.ending }) // these have left
 	side := -1
 	for s := range 2 {
 		n := 0
@@ -372,8 +377,12 @@ func (w *world) decide(side int, reached func(*proc, int) bool) {
 			next = append(next, p)
 		}
 	}
-	if !slices.Equal(next, w.members) {
-		w.members = next
+	var shown []Member
+	for _, p := range next {
+		shown = append(shown, Member{Store: p.name, Zone: p.zone, Leaving: p.leaving, Ending: p.ending})
+	}
+	if !slices.Equal(shown, w.shown) {
+		w.members, w.shown = next, shown
 		w.view++
 	}
 	for _, p := range next {
@@ -390,10 +399,7 @@ func (p *proc) follow() {
 	}
 	v := p.m.view
 	if p.view == p.w.view {
-		v = View{Number: p.view}
-		for _, n := range p.w.members {
-			v.Members = append(v.Members, Member{Store: n.name, Zone: n.zone, Leaving: n.leaving})
-		}
+		v = View{Number: p.view, Members: p.w.shown}
 	}
 	v.Members = slices.Clone(v.Members)
 	for i := range v.Members {
@@ -547,11 +553,19 @@ func (w *world) act() {
 	case x < 9 && len(w.procs) < 8:
 		w.add()
 	case x < 10:
-		w.procs[0].flip() // two bad disks can lose what was acknowledged
+		if w.badDisk {
+			w.procs[0].flip() // two bad disks can lose what was acknowledged
+		}
 	case x < 12:
 		p.stalls = w.between(0, 10*time.Second)
 	case x < 14:
 		p.unread(1+w.rng.IntN(20), w.between(0, 10*time.Second))
+	case x < 16:
+		for _, p := range w.procs[1:] {
+			if w.rng.IntN(4) == 0 {
+				p.stop(!w.badDisk && w.rng.IntN(3) == 0)
+			}
+		}
 	case x < 34:
 		for _, p := range w.procs {
 			if p.m != nil && w.rng.IntN(3) == 0 {
@@ -593,8 +607,69 @@ func (p *proc) crash() {
 	}
 }
 
+// stop has a node end as the service does it: once others can do without its store, or after 10 s.
+// In the first case the store may never come back.
+func (p *proc) stop(handsOver bool) {
+	if p.m == nil || p.ending || p.m.ID() == 0 { // where none is left who knows of the ring, another one is formed
+		return
+	}
+	w, run, limit := p.w, p.run, p.w.now+10*time.Second
+	p.ending, p.leaving = true, handsOver
+	var look func()
+	look = func() {
+		if p.run != run {
+			return
+		}
+		done := p.m.members[p.name].Ending && (handsOver && p.m.Idle() || !handsOver && p.m.Spare())
+		if !done && w.now < limit {
+			w.after(pulse, look)
+			return
+		}
+		p.away = done && !w.badDisk && p.replaceable()
+		p.crash()
+		w.after(w.between(0, 15*time.Second), p.restart)
+	}
+	look()
+}
+
+// replaceable reports whether an operator could take the store away for good, as far as its node
+// knows: the other copies are a majority, enough nodes stay, and each range has a quorum.
+func (p *proc) replaceable() bool {
+	staying := 0
+	for _, n := range p.m.view.Members {
+		if !n.Ending {
+			staying++
+		}
+	}
+	return p.w.copies > 2 && staying >= p.w.copies && p.m.Status().NoQuorum == 0 && !p.unaware()
+}
+
+// unaware reports whether [Machine.Spare] has lacked something that no message tells it: that other copies
+// were proposed or decided, or that another node which stops has skipped a view, and takes itself for the first.
+func (p *proc) unaware() bool {
+	for _, o := range p.w.procs {
+		for i, s := range o.disk.states {
+			phase := p.m.ranges[i].phase()
+			for _, c := range []*ringpb.Copies{s.Copies, s.Proposal} {
+				if c.GetPhase() > phase && slices.Contains(c.Stores, p.name) {
+					return true
+				}
+			}
+		}
+		if o.m != nil && o.ending && o != p && p.goesBefore(o) && o.goesBefore(p) {
+			return true
+		}
+	}
+	return false
+}
+
+func (p *proc) goesBefore(o *proc) bool {
+	return slices.Index(p.m.leavers, p.name) < slices.Index(p.m.leavers, o.name)
+}
+
 func (p *proc) restart() {
 	if p.m == nil && !p.away {
+		p.ending, p.leaving = false, false
 		p.start()
 	}
 }
@@ -642,6 +717,9 @@ func (w *world) settle() {
 	w.loss, w.late = 0, false
 	for _, p := range w.procs {
 		p.side = 0
+	}
+	w.within(11*time.Second, w.stopping)
+	for _, p := range w.procs {
 		p.restart()
 		p.readable()
 	}
@@ -670,9 +748,23 @@ func (w *world) within(limit time.Duration, wrong func() error) {
 	}
 }
 
+// stopping reports a node that has yet to end.
+func (w *world) stopping() error {
+	for _, p := range w.running() {
+		if p.ending {
+			return fmt.Errorf("%s has not stopped", p.name)
+		}
+	}
+	return nil
+}
+
+func (w *world) running() []*proc {
+	return slices.DeleteFunc(slices.Clone(w.procs), func(p *proc) bool { return p.m == nil })
+}
+
 // graves reports tombstones that are still there.
 func (w *world) graves() error {
-	for _, p := range w.procs {
+	for _, p := range w.running() {
 		for i := range p.m.ranges {
 			if n := p.m.ranges[i].graves; n > 0 {
 				return fmt.Errorf("%s still has %d tombstones of range %d", p.name, n, i)
@@ -686,7 +778,7 @@ func (w *world) graves() error {
 func (w *world) merged() {
 	there := map[string]bool{}
 	at := keyPlace(mergedKey)
-	for _, p := range w.procs {
+	for _, p := range w.running() {
 		for _, v := range p.m.rangeOf(at).rows.get(at).GetMerged().GetVersions() {
 			there[string(v.Value)] = true
 		}
@@ -702,10 +794,13 @@ func (w *world) merged() {
 func (w *world) unequal() error {
 	for i := range simRanges {
 		first := w.procs[0].m.ranges[i]
-		if got, want := len(first.copies()), min(w.copies, len(w.procs)); got != want {
+		if got, want := len(first.copies()), min(w.copies, len(w.running())); got != want {
 			return fmt.Errorf("range %d has %d copies, want %d", i, got, want)
 		}
-		for _, p := range w.procs {
+		if slices.ContainsFunc(first.copies(), func(c string) bool { return w.proc(c).m == nil }) {
+			return fmt.Errorf("range %d has copies %v, of which one has gone for good", i, first.copies())
+		}
+		for _, p := range w.running() {
 			r, o := p.m.ranges[i], w.proc(first.copies()[0]).m.ranges[i]
 			copied := slices.Contains(r.copies(), p.name)
 			switch {
@@ -733,8 +828,13 @@ func (r *keyRange) dump() string {
 
 // story plays one random run from beginning to end.
 func story(seed uint64, off rules) error {
-	w := newWorld(seed, 3+int(seed%3), 3, off)
+	copies := []int{3, 3, 2, 3, 4}[seed%5]
+	w := newWorld(seed, max(3+int(seed%3), copies), copies, off)
 	w.loss, w.late, w.encoded = 0.1, seed%2 == 0, seed%8 == 0
+	w.badDisk, w.moves = seed%7 < 3, int(seed/2%2*2)
+	for _, p := range w.procs {
+		p.start()
+	}
 	w.live(40 * time.Second)
 	w.settle()
 	return w.err
