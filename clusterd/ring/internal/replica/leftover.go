@@ -75,8 +75,8 @@ func (m *Machine) Spare() bool {
 			member = member && (n.Leaving || !slices.Contains(before, c))
 			t := m.heard[c]
 			switch {
-			case c == m.cfg.Self, member && n.Ending:
-			case member && (t == nil || t.Phases[i] != r.phase() || t.States[i] < isFilled), !member && free:
+			case c == m.cfg.Self:
+			case member && (t == nil || t.Phases[i] != r.phase() || t.States[i] != isFilled), !member && free:
 				return false
 			}
 		}

@@ -92,3 +92,24 @@ func TestMovesWithoutDisk(t *testing.T) {
 		}
 	}
 }
+
+// TestStopWaitsForTheNewCopy: one copy has gone for good, and the next one is not filled. Without the store
+// of a node that stops it never would be. That holds also if its disk is out, or if its node stops, too.
+func TestStopWaitsForTheNewCopy(t *testing.T) {
+	for name, happens := range map[string]func(d *proc){
+		"its disk is out": func(d *proc) { d.m.Unread() },
+		"its node stops":  func(d *proc) { d.ending = true },
+	} {
+		s := set(4, time.Hour, rules{})
+		s.drop = func(_ *proc, p *ringpb.Packet) bool { return p.To == s.d.name && p.GetSums() != nil }
+		s.c.crash()
+		s.c.away = true
+		s.await("d takes the place of c", s.replaced)
+		s.a.ending = true
+		s.wait(2 * time.Second)
+		happens(s.d)
+		if s.wait(5 * time.Second); s.err != nil || s.a.m.Spare() {
+			t.Errorf("%s: a may go while d is not filled (%v)", name, s.err)
+		}
+	}
+}
