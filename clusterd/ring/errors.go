@@ -10,10 +10,10 @@ import (
 // The errors of this package, beside clusterd.ErrStopped.
 var (
 	// ErrTooFew: fewer copies can be reached than the level asks for, or too few have
-	// answered a read in time. Nothing was written. It comes as a [CopiesError].
+	// answered a read in time. Nothing was written. Where copies were counted it comes as a [CopiesError].
 	ErrTooFew = replica.ErrTooFew
 	// ErrUnknownOutcome: too few copies have answered in time. The write may hold or not;
-	// doing it again does no harm. It comes as a [CopiesError].
+	// doing it again does no harm. Where copies were counted it comes as a [CopiesError].
 	ErrUnknownOutcome = replica.ErrUnknownOutcome
 	// ErrTooLarge: a key has 1 to 1,024 bytes, a value up to 1 MiB.
 	ErrTooLarge = errors.New("ring: key or value of a wrong size")

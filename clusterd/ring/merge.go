@@ -34,7 +34,7 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 	for {
 		res, err := t.service.ask(ctx, replica.Request{Level: level, List: listOf(key), Expired: true})
 		after = max(after, res.Deleted)
-		if err != nil && !(req.Level == replica.Any && errors.Is(err, ErrTooFew)) {
+		if err != nil && !(req.Level == replica.Any && errors.Is(err, ErrTooFew) && ctx.Err() == nil) {
 			return err
 		}
 		var held *ringpb.Entry

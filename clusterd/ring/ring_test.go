@@ -369,3 +369,39 @@ func TestHealthyNodeAnswersAtOnce(t *testing.T) {
 		}
 	})
 }
+
+// TestWriteThatNeverBegins: a write says that nothing was written if its node has not joined, or if
+// it has waited in vain behind others. It is not done later either.
+func TestWriteThatNeverBegins(t *testing.T) {
+	run(t, 3, inMemory, func(k kit) {
+		notDone := func(when string, n *clusterd.Node) {
+			for name, write := range map[string]func(ctx context.Context) error{
+				"Put":               func(ctx context.Context) error { return words.At(n).Put(ctx, "a", wrapperspb.String("late")) },
+				"Delete":            func(ctx context.Context) error { return words.At(n).Delete(ctx, "a") },
+				"Change":            func(ctx context.Context) error { return words.At(n).Change(ctx, "b", appendX) },
+				"merged Put":        func(ctx context.Context) error { return carts.At(n).Put(ctx, "a", wrapperspb.String("x")) },
+				"merged Put at Any": func(ctx context.Context) error { return carts.At(n).Put(ctx, "a", wrapperspb.String("x"), ring.Any) },
+			} {
+				ctx, cancel := context.WithTimeout(k.T.Context(), 500*time.Millisecond)
+				err := write(ctx)
+				cancel()
+				if !errors.Is(err, ring.ErrTooFew) || errors.Is(err, ring.ErrUnknownOutcome) || !errors.Is(err, context.DeadlineExceeded) {
+					k.T.Errorf("%s %s: got %v, want ErrTooFew and the end of its context", name, when, err)
+				}
+			}
+		}
+		k.put(1, "a", "1", ring.All)
+		goOn := make(chan struct{})
+		ring.Hold(k.Node(1), goOn)
+		notDone("behind others", k.Node(1))
+		close(goOn)
+
+		joiner := k.Begin()
+		k.Split([]int{1, 2, 3}, []int{joiner})
+		notDone("before the node has joined", k.Node(joiner))
+		k.HealAll()
+		k.Settle()
+		time.Sleep(5 * time.Second)
+		k.get(joiner, "a", "1", ring.All)
+	})
+}

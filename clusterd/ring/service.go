@@ -153,7 +153,7 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 	}
 	deadline, _ := ctx.Deadline()
 	req.ID, req.Deadline = s.calls.Add(1), s.Now().Add(time.Until(deadline))
-	answer := make(chan replica.Result, 1)
+	answer, taken := make(chan replica.Result, 1), &atomic.Bool{}
 	select {
 	case s.queue <- struct{}{}:
 	case <-s.Quit:
@@ -163,6 +163,7 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 	}
 	s.do(func(now time.Time) {
 		<-s.queue
+		taken.Store(true)                  // before ctx is looked at: a caller that has not seen this knows that nothing will be done
 		if s.givenUp || ctx.Err() != nil { // a late call, with a stamp of now, would undo what was written since
 			answer <- replica.Result{Err: ErrTooFew}
 			return
@@ -176,6 +177,9 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 	case <-s.Quit:
 		return replica.Result{}, clusterd.ErrStopped
 	case <-ctx.Done():
+	}
+	if !taken.Load() { // the node has yet to join, or the goroutine is busy
+		return replica.Result{}, s.late(ctx, ErrTooFew)
 	}
 	s.do(func(now time.Time) { s.machine.Expire(now, req.ID) })
 	select {
