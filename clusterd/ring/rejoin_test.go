@@ -3,7 +3,9 @@ package ring_test
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -186,6 +188,71 @@ func TestYieldToNoRing(t *testing.T) {
 		k.atRest(1, 2, 3, 4, 5)
 		for i := 1; i <= 5; i++ {
 			k.get(i, "a", "1", ring.All)
+		}
+	})
+}
+
+// hearing notes whether a text was written.
+type hearing struct {
+	text  string
+	heard atomic.Bool
+}
+
+func (h *hearing) Write(b []byte) (int, error) {
+	if strings.Contains(string(b), h.text) {
+		h.heard.Store(true)
+	}
+	return len(b), nil
+}
+
+// TestYieldToNoHost: the cluster that stays has no host of a ring. The ring goes on there, but its nodes
+// have joined as if they had no data. They ask for a restart, after which a node with another ring stays out.
+func TestYieldToNoHost(t *testing.T) {
+	stray, log := &store.Memory{}, &hearing{text: "restart one node of the ring"}
+	run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Expect: 1, Store: stray})}}
+	}, func(k kit) { k.put(1, "a", "stray") })
+	config := func(i int) clusterd.Config {
+		cfg := clusterd.Config{Timing: engine.Fast(), Logger: slog.New(slog.NewTextHandler(log, nil))}
+		switch i {
+		case 1:
+		case 6:
+			cfg.Services = []clusterd.Service{ring.Host(ring.Config{Store: stray})}
+		default:
+			cfg.Services = []clusterd.Service{ring.Host(ring.Config{})}
+		}
+		for _, seed := range [][]int{{1}, {2}, {2}, {2}, {2, 3, 1}, {1}}[i-1] {
+			cfg.Seeds = append(cfg.Seeds, fmt.Sprintf("n%d:1", seed))
+		}
+		return cfg
+	}
+	run(t, 4, config, func(k kit) {
+		for i, id := range []string{"stays", "goes", "goes", "goes"} {
+			if err := k.Node(i+1).KeepsData("other", id); err != nil {
+				k.T.Fatal(err)
+			}
+		}
+		k.put(2, "a", "1", ring.All)
+		k.Add() // it has seeds of both
+		time.Sleep(10 * time.Second)
+		if err := k.Node(5).Yield(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		k.Eventually("the node has yielded", k.Node(2).DataGivenUp)
+		k.Settle()
+		time.Sleep(10 * time.Second)
+		if !log.heard.Load() {
+			k.T.Errorf("nobody has logged %q", log.text)
+		}
+		k.closeAll(5)
+		k.Restart(5)
+		time.Sleep(10 * time.Second)
+		log.heard.Store(false)
+		k.closeAll(4) // another view
+		k.Begin()
+		time.Sleep(20 * time.Second)
+		if k.get(2, "a", "1"); log.heard.Load() {
+			k.T.Errorf("%q is still logged", log.text)
 		}
 	})
 }
