@@ -2,6 +2,7 @@ package replica
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
@@ -63,13 +64,17 @@ func (m *Machine) refill(r *keyRange) {
 	}
 	r.leaves, r.sum, r.n, r.graves = left.leaves, left.sum, left.n, left.graves
 	m.endPull(r)
-	r.sources, r.closing, r.askAgain = nil, nil, m.now
+	r.sources, r.closing, r.checks, r.askAgain = nil, nil, nil, m.now
 	m.setDamaged(r)
 }
 
-// scrubbed is how many leaves are read in a round: a store of a million keys is through in
-// little more than an hour.
-const scrubbed = 16
+const (
+	// scrubbed is how many leaves are read in a round: a store of a million keys is through in
+	// little more than an hour.
+	scrubbed = 16
+	// checkRows is how many entries of a leaf are read at a time to verify it: requests wait meanwhile.
+	checkRows = 1 << 14
+)
 
 // scrub reads a little of what is on the disk, so that damage is found while other copies
 // can mend it.
@@ -79,16 +84,39 @@ func (m *Machine) scrub() {
 	}
 	for range scrubbed {
 		r, leaf := m.ranges[m.scrubs/leaves%len(m.ranges)], m.scrubs%leaves
+		if r.leaves != nil && !m.checkLeaf(r, leaf) {
+			return
+		}
 		m.scrubs++
-		if r.leaves == nil {
-			continue
-		}
-		var sum uint64
-		for place, e := range r.piece(leaf, nil, nil) {
-			sum += mix(hashOf(place), sumOf(e))
-		}
-		m.verify(r, leaf, sum)
 	}
+}
+
+// check is how far a large leaf was read to verify it.
+type check struct {
+	next    []byte    // the place where to go on
+	sum     uint64    // of what is before it, changes since included
+	expires time.Time // unless it goes on before: what was read long ago says nothing
+}
+
+// checkLeaf reads on in a leaf, and reports whether all of it is verified now.
+func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
+	c, rows := check{}, 0
+	if old := r.checks[leaf]; old != nil && m.now.Before(old.expires) {
+		c = *old
+	}
+	for place, e := range r.piece(leaf, c.next, nil) {
+		if rows++; rows > checkRows {
+			if r.checks == nil {
+				r.checks = map[int]*check{}
+			}
+			r.checks[leaf] = &check{[]byte(place), c.sum, m.now.Add(time.Minute)}
+			return false
+		}
+		c.sum += mix(hashOf(place), sumOf(e))
+	}
+	delete(r.checks, leaf)
+	m.verify(r, leaf, c.sum)
+	return true
 }
 
 // verify takes the sum of what was read of a leaf. If it is wrong, something is not where it was put.

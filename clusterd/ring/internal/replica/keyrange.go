@@ -26,6 +26,7 @@ type keyRange struct {
 	sum    uint64          // of all leaves
 	n      int             // entries
 	graves int             // those that are tombstones, or will expire
+	checks map[int]*check  // by leaf
 
 	sources  map[string]bool // who was copied from in this phase
 	askAgain time.Time       // for the sums of another one
@@ -70,7 +71,11 @@ func (r *keyRange) count(place string, e *ringpb.Entry, sign int) {
 		r.leaves = new([leaves]uint64)
 	}
 	sum := mix(hashOf(place), sumOf(e)) * uint64(sign)
-	r.leaves[positionOf(place)%(positions/r.of)/(positions/r.of/leaves)] += sum
+	leaf := positionOf(place) % (positions / r.of) / (positions / r.of / leaves)
+	if c := r.checks[leaf]; c != nil && place < string(c.next) {
+		c.sum += sum
+	}
+	r.leaves[leaf] += sum
 	r.sum += sum
 	r.n += sign
 	if e.Deleted || e.Expires != 0 {
@@ -87,7 +92,7 @@ func (r *keyRange) leafSum(id int) uint64 {
 }
 
 // forget empties the sums.
-func (r *keyRange) forget() { r.leaves, r.sum, r.n, r.graves = nil, 0, 0, 0 }
+func (r *keyRange) forget() { r.leaves, r.sum, r.n, r.graves, r.checks = nil, 0, 0, 0, nil }
 
 // all yields everything.
 func (r *keyRange) all() iter.Seq2[string, *ringpb.Entry] {
@@ -116,19 +121,6 @@ func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
 		m.set(r, place, old, both)
 	}
 	return both
-}
-
-// dropIf forgets entries that were deleted everywhere.
-func (m *Machine) dropIf(r *keyRange, some iter.Seq2[string, *ringpb.Entry], gone func(place string, e *ringpb.Entry) bool) {
-	var list []row
-	for place, e := range some {
-		if gone(place, e) {
-			list = append(list, row{place, e})
-		}
-	}
-	for _, at := range list {
-		m.set(r, at.place, at.entry, nil)
-	}
 }
 
 // valid reports whether an entry of another store is one of this range.

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -91,5 +92,109 @@ func TestLargePartitionIsRepaired(t *testing.T) {
 	s.await("c has forgotten what was deleted", equal)
 	if got := s.rangeAt(s.c).n; s.err != nil || got != rows-9 {
 		t.Errorf("got %d rows (%v), want %d", got, s.err, rows-9)
+	}
+}
+
+// lonely is the only store of a ring, with a partition on its disk. step lets it do something, and
+// returns how many entries it has read for that.
+func lonely(t *testing.T, rows int) (m *Machine, d *reader, step func(do func()) int) {
+	t.Helper()
+	own := newDisk()
+	d = &reader{disk: &own}
+	m = New(Config{Self: "a", Copies: 1, Expect: 1, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: 1})
+	for i := range rows {
+		e := lonelyRow(i)
+		rec := Record{Place: placeOf(e), Entry: e}
+		own.store(rec)
+		if err := m.Load(rec); err != nil {
+			t.Fatal(err)
+		}
+	}
+	m.Follow(began, View{Number: 1, Members: []Member{{Store: "a", Reachable: true}}})
+	return m, d, func(do func()) int {
+		d.n = 0
+		do()
+		for _, rec := range m.Ready().Records {
+			own.store(rec)
+		}
+		m.Stored()
+		return d.n
+	}
+}
+
+func lonelyRow(i int) *ringpb.Entry {
+	return &ringpb.Entry{Table: "t", Partition: []byte("p"), Key: fmt.Appendf(nil, "%06d", i), Time: began.UnixNano(), Deleted: i == 1}
+}
+
+// TestLargePartitionIsScrubbedInSteps: requests wait while a store reads, so no step reads a whole partition.
+// Rows that are written between the steps are not taken for damage, and one that the disk has lost is missed.
+func TestLargePartitionIsScrubbedInSteps(t *testing.T) {
+	const rows = 50_000
+	m, d, step := lonely(t, rows)
+	r, now, most := m.ranges[0], began, 0
+	scrub := func() (damaged int) {
+		for i := range 30 {
+			now = now.Add(time.Second)
+			most = max(most, step(func() { m.Tick(now); damaged += m.out.Damaged }))
+			for _, row := range []int{i + 2, rows - 1 - i} {
+				e := lonelyRow(row)
+				e.Time = now.UnixNano()
+				step(func() { m.merge(r, e) })
+			}
+		}
+		return damaged
+	}
+	if damaged := scrub(); damaged > 0 || most > rows/2 {
+		t.Errorf("found damage %d times, and one step read %d entries; want none, and at most %d", damaged, most, rows/2)
+	}
+	d.entries.set(placeOf(lonelyRow(rows-100)), nil)
+	if damaged := scrub(); damaged != 1 {
+		t.Errorf("found damage %d times after the disk has lost a row, want once", damaged)
+	}
+}
+
+// TestLargePartitionIsVerifiedInSteps: no question of another copy has a store read a whole partition. Still
+// the first piece is done only once all rows were seen: what the disk has lost must not pass for deleted.
+func TestLargePartitionIsVerifiedInSteps(t *testing.T) {
+	const rows = 50_000
+	for _, lost := range []bool{false, true} {
+		m, d, step := lonely(t, rows)
+		step(func() { m.Tick(began) })
+		r, first := m.ranges[0], placeOf(lonelyRow(0))
+		if lost {
+			d.entries.set(placeOf(lonelyRow(rows-100)), nil)
+		}
+		q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(positionOf(first) / (positions / leaves)), To: []byte(placeOf(lonelyRow(10)))}}}
+		var found *ringpb.Found
+		for try := 0; try < 10 && found.GetLeaves() == 0 && !found.GetDamaged(); try++ {
+			n := step(func() {
+				if err := m.fetch(r, &ringpb.Packet{From: "a"}, q); err != nil {
+					t.Fatal(err)
+				}
+				found, m.local = m.local[0].GetFound(), nil
+			})
+			if n > rows/2 && !lost {
+				t.Errorf("one question read %d entries, want at most %d", n, rows/2)
+			}
+		}
+		if found.Damaged != lost || !lost && found.Leaves != 1 {
+			t.Errorf("lost %t: got damaged %t and %d leaves done", lost, found.Damaged, found.Leaves)
+		}
+	}
+}
+
+// TestTombstoneOfALargePartition: to drop it a copy reads the range once for its answer, and once more.
+func TestTombstoneOfALargePartition(t *testing.T) {
+	const rows = 50_000
+	m, _, step := lonely(t, rows)
+	step(func() { m.Tick(began) })
+	r := m.ranges[0]
+	r.closing = &closing{time: began.UnixNano(), sums: map[string]uint64{}}
+	n := step(func() {
+		m.send("a", r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: began.UnixNano()}})
+		m.settle()
+	})
+	if n > 2*rows || r.n != rows-1 {
+		t.Errorf("read %d entries and has %d left, want at most %d and %d", n, r.n, 2*rows, rows-1)
 	}
 }

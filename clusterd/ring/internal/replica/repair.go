@@ -248,16 +248,9 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 		for i, k := range l.Keys {
 			theirs[k] = i
 		}
-		first := len(l.From) == 0 // with the first piece all of the leaf is read, and verified
 		whole, sum := true, uint64(0)
-		for place, e := range r.piece(int(l.Leaf), l.From, nil) {
+		for place, e := range r.piece(int(l.Leaf), l.From, l.To) {
 			sum += mix(hashOf(place), sumOf(e))
-			if !whole || len(l.To) > 0 && place >= string(l.To) {
-				if first {
-					continue
-				}
-				break
-			}
 			i, has := theirs[hashOf(place)]
 			delete(theirs, hashOf(place))
 			older := has && e.Time < l.Stamps[i] && l.Times[i] > r.state.Floor && !e.Deleted && e.Merged == nil // for sure
@@ -266,13 +259,17 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 			}
 			if size >= maxAnswer {
 				whole = false
-				continue
+				break
 			}
 			out.Entries = append(out.Entries, e)
 			size += proto.Size(e)
 		}
-		if first {
+		switch {
+		case !whole || len(l.From) > 0:
+		case len(l.To) == 0:
 			m.verify(r, int(l.Leaf), sum)
+		default: // the first piece is done once all of the leaf is verified
+			whole = m.checkLeaf(r, int(l.Leaf))
 		}
 		if !whole {
 			break // it is asked again
@@ -329,11 +326,16 @@ func (m *Machine) dropGone(r *keyRange, pl *pull, gone []uint64) {
 	if len(gone) == 0 {
 		return
 	}
+	var rows []row
 	for _, l := range pl.asked {
-		m.dropIf(r, r.piece(int(l.Leaf), l.From, l.To), func(place string, e *ringpb.Entry) bool {
-			_, found := slices.BinarySearch(gone, hashOf(place))
-			return found && when(e) <= pl.sums.Floor
-		})
+		for place, e := range r.piece(int(l.Leaf), l.From, l.To) {
+			if _, found := slices.BinarySearch(gone, hashOf(place)); found && when(e) <= pl.sums.Floor {
+				rows = append(rows, row{place, e})
+			}
+		}
+	}
+	for _, at := range rows {
+		m.set(r, at.place, at.entry, nil)
 	}
 }
 

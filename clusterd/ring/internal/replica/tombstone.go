@@ -50,14 +50,18 @@ func (m *Machine) closeTimes() {
 	}
 }
 
-// sumUpTo is a hash of all entries up to a time.
-func (r *keyRange) sumUpTo(t int64) (sum uint64) {
+// upTo returns a hash of all entries up to a time, and those of them that are deleted or have expired by now.
+func (r *keyRange) upTo(t, now int64) (sum uint64, graves []row) {
 	for place, e := range r.all() {
-		if when(e) <= t {
-			sum += mix(hashOf(place), sumOf(e))
+		if when(e) > t {
+			continue
+		}
+		sum += mix(hashOf(place), sumOf(e))
+		if e.Deleted || e.Expires != 0 && e.Expires <= now {
+			graves = append(graves, row{place, e})
 		}
 	}
-	return sum
+	return sum, graves
 }
 
 func (m *Machine) close(r *keyRange, p *ringpb.Packet, c *ringpb.Close) {
@@ -68,7 +72,8 @@ func (m *Machine) close(r *keyRange, p *ringpb.Packet, c *ringpb.Close) {
 	if c.Time > r.state.Closed {
 		m.change(r, func(s *ringpb.State) { s.Closed = c.Time })
 	}
-	m.answer(p, r, &ringpb.Packet_Closed{Closed: &ringpb.Closed{Time: c.Time, Sum: r.sumUpTo(c.Time), Now: m.wall()}})
+	sum, _ := r.upTo(c.Time, 0)
+	m.answer(p, r, &ringpb.Packet_Closed{Closed: &ringpb.Closed{Time: c.Time, Sum: sum, Now: m.wall()}})
 }
 
 func (m *Machine) closed(r *keyRange, p *ringpb.Packet, c *ringpb.Closed) {
@@ -94,11 +99,15 @@ func (m *Machine) closed(r *keyRange, p *ringpb.Packet, c *ringpb.Closed) {
 // raiseFloor drops the tombstones that all copies have, unless this one has taken
 // something in since it was asked.
 func (m *Machine) raiseFloor(r *keyRange, f *ringpb.Floor) {
-	if !m.serves(r) || f.Time <= r.state.Floor || f.Time > r.state.Closed || r.sumUpTo(f.Time) != f.Sum {
+	if !m.serves(r) || f.Time <= r.state.Floor || f.Time > r.state.Closed {
 		return
 	}
-	m.dropIf(r, r.all(), func(_ string, e *ringpb.Entry) bool {
-		return when(e) <= f.Time && (e.Deleted || e.Expires != 0 && e.Expires <= f.Now)
-	})
+	sum, graves := r.upTo(f.Time, f.Now)
+	if sum != f.Sum {
+		return
+	}
+	for _, at := range graves {
+		m.set(r, at.place, at.entry, nil)
+	}
 	m.change(r, func(s *ringpb.State) { s.Floor = f.Time })
 }
