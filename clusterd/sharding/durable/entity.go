@@ -64,26 +64,21 @@ func (h *home) enlist(e *entity) {
 // renew gives an entity a fresh behavior with the state that was proposed last.
 func (h *home) renew(e *entity) {
 	e.up = false
-	e.fault = func() (err error) {
-		h.handling.Store(&Context{entity: e})
-		defer func() {
-			h.handling.Store(nil)
-			if r := recover(); r != nil {
-				err = fmt.Errorf("panic: %v", r)
-			}
-		}()
-		if e.actorOf, err = e.kind.start(e.key.id); err != nil {
-			return err
-		}
-		if b, ok := e.behavior.(Stateful); ok {
-			e.preset = proto.Size(b.State()) > 0
-		}
-		return readable(e.rec.restore(e.behavior))
-	}()
+	h.guardApart(&Context{entity: e}, func() { e.fault = e.construct() }, func(reason any) { e.fault = fmt.Errorf("panic: %v", reason) })
 	if e.fault != nil {
 		h.svc.log.Error("entity cannot start", "kind", e.key.kind, "id", e.key.id, "error", e.fault)
 		e.fault = fmt.Errorf("%w: %w", ErrNotDone, e.fault)
 	}
+}
+
+func (e *entity) construct() (err error) {
+	if e.actorOf, err = e.kind.start(e.key.id); err != nil {
+		return err
+	}
+	if b, ok := e.behavior.(Stateful); ok {
+		e.preset = proto.Size(b.State()) > 0
+	}
+	return readable(e.rec.restore(e.behavior))
 }
 
 // proposeParts goes on with the snapshots of entities that have no message to take the next part

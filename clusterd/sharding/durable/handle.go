@@ -90,17 +90,30 @@ func (h *home) hasRoom(c *Context, ch *durablepb.Change) bool {
 	return !sh.isShut(h.shard) && (c.spares || !sh.isFull(h.shard) || !c.entity.rec.grows(ch))
 }
 
-// receive calls the behavior, whose panic is its own affair, and returns what that has
-// changed.
-func (h *home) receive(c *Context, msg any) (ch *durablepb.Change, err error) {
-	h.handling.Store(c)
-	defer func() {
-		h.handling.Store(nil)
-		if r := recover(); r != nil {
-			h.svc.log.Error("durable entity panicked", "kind", c.Kind(), "id", c.ID(), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
-			ch, err = nil, &actor.Failure{Code: "panic", Text: fmt.Sprint(r)}
+// receive calls the behavior, whose panic is its own affair, and returns what that has changed.
+// It is for messages from outside, to whose cost a goroutine would add too much.
+func (h *home) receive(c *Context, m *call) (ch *durablepb.Change, err error) {
+	h.guard(c, func() { ch, err = c.receive(m.msg) }, func(reason any) {
+		if err = h.panicked(c, reason); reason == errGoexit { // the callers do not go on
+			h.undo(c, m, err)
+			h.self.Tell(wake{})
 		}
-	}()
+	})
+	return ch, err
+}
+
+// receiveApart is receive for what comes from within, which is one step of several.
+func (h *home) receiveApart(c *Context, m *call) (ch *durablepb.Change, err error) {
+	h.guardApart(c, func() { ch, err = c.receive(m.msg) }, func(reason any) { err = h.panicked(c, reason) })
+	return ch, err
+}
+
+func (h *home) panicked(c *Context, reason any) error {
+	h.svc.log.Error("durable entity panicked", "kind", c.Kind(), "id", c.ID(), "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
+	return &actor.Failure{Code: "panic", Text: fmt.Sprint(reason)}
+}
+
+func (c *Context) receive(msg any) (ch *durablepb.Change, err error) {
 	if msg, err = c.open(msg); err != nil {
 		return nil, err
 	}
@@ -196,12 +209,7 @@ func (h *home) emit(out []output) {
 
 // then calls what a behavior gave to Context.Then.
 func (h *home) then(c *Context, f func()) {
-	h.handling.Store(c)
-	defer func() {
-		h.handling.Store(nil)
-		if r := recover(); r != nil {
-			h.svc.log.Error("callback of a durable entity panicked", "kind", c.Kind(), "id", c.ID(), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
-		}
-	}()
-	f()
+	h.guardApart(c, f, func(reason any) {
+		h.svc.log.Error("callback of a durable entity panicked", "kind", c.Kind(), "id", c.ID(), "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
+	})
 }

@@ -164,7 +164,8 @@ func newHome(svc *service, shard int) (*home, error) {
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	h.cancel()
 	var err error
-	h.self, err = actor.Spawn(svc.sys, "", func() actor.Behavior[any] { return h })
+	resume := actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Resume() })
+	h.self, err = actor.Spawn(svc.sys, "", func() actor.Behavior[any] { return h }, actor.WithSupervisor(resume))
 	return h, err
 }
 
@@ -193,7 +194,8 @@ func (h *home) giveBack(m *call) {
 	h.svc.groups.Return(m.kind.name, m.id, msg, m.when)
 }
 
-// Receive handles one message. It never fails: behaviors are guarded one by one.
+// Receive handles one message. Behaviors are guarded one by one, so it fails only by their
+// runtime.Goexit, after which the home is in order and resumes.
 func (h *home) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
 	case *call:

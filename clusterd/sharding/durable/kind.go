@@ -21,7 +21,7 @@ import (
 // It is [Stateful] or [Sourced]; else nothing of it is durable, and it starts
 // afresh whenever it is needed.
 type Behavior[M any] interface {
-	// Receive handles a message. An error or a panic undoes what the message did
+	// Receive handles a message. An error, a panic or runtime.Goexit undoes what the message did
 	// to the state; the asker gets it as a *actor.Failure. What nobody asked is a dead
 	// letter then. It changes nothing in m, and copies what it keeps of m to change later:
 	// the next primary may be given the same m, if this one could not store its change.

@@ -33,24 +33,24 @@ func (c *Context) Trace() context.Context {
 func (h *home) observe(c *Context, m *call) (ch *durablepb.Change, err error) {
 	switch m.msg.(type) {
 	case begin, fire, parcel: // nobody outside waits for it
-	default:
-		if router.Sampled(m.kind.handled.Add(1)) {
-			began := time.Now()
-			m.kind.waiting.Add(began.Sub(m.when))
-			defer func() { m.kind.handling.Add(time.Since(began)) }()
-		}
+		return h.receiveApart(c, m)
+	}
+	if router.Sampled(m.kind.handled.Add(1)) {
+		began := time.Now()
+		m.kind.waiting.Add(began.Sub(m.when))
+		defer func() { m.kind.handling.Add(time.Since(began)) }()
 	}
 	ctx, traced := h.svc.sys.TraceOf(h.ctx, m.header)
 	if !traced {
-		return h.receive(c, m.msg)
+		return h.receive(c, m)
 	}
 	ctx, span := h.svc.sys.Trace(ctx, "handle", trace.SpanKindConsumer, m.kind.name+"/"+m.id, m.msg)
 	c.trace = ctx
-	ch, err = h.receive(c, m.msg)
+	defer span.End()
+	ch, err = h.receive(c, m)
 	if err != nil {
 		span.SetStatus(otel.Error, err.Error())
 	}
-	span.End()
 	return ch, err
 }
 
