@@ -1,7 +1,10 @@
 package main
 
 import (
+	"bufio"
+	"bytes"
 	"context"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -193,4 +196,57 @@ func TestRestoreKeepsWhatIsComplete(t *testing.T) {
 	if files, _ := os.ReadDir(draft); len(files) == 0 {
 		t.Errorf("nothing is left of the draft: %v", err)
 	}
+}
+
+// nodeWith answers kv backup as a node does that has this file and knows these other nodes.
+func nodeWith(t *testing.T, file []byte, others ...string) (address string) {
+	t.Helper()
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	t.Cleanup(func() { ln.Close() })
+	var nodes []byte
+	for i, address := range append(others, ln.Addr().String()) {
+		nodes = fmt.Appendf(nodes, "%d %s master\n", i, address)
+	}
+	go func() {
+		for conn, err := ln.Accept(); err == nil; conn, err = ln.Accept() {
+			in, word := bufio.NewScanner(conn), ""
+			for word != "NODES" && word != "BACKUP" && in.Scan() {
+				word = in.Text()
+			}
+			reply := map[string][]byte{"NODES": nodes, "BACKUP": file}[word]
+			fmt.Fprintf(conn, "$%d\r\n%s\r\n", len(reply), reply)
+			conn.Close()
+		}
+	}()
+	return ln.Addr().String()
+}
+
+// fileOf is what the node with this folder sends for a backup.
+func fileOf(t *testing.T, folder string) []byte {
+	t.Helper()
+	s, err := boltstore.Open(folder)
+	must(t, err)
+	defer s.Close()
+	snap, err := s.Snapshot()
+	must(t, err)
+	defer snap.Close()
+	var file bytes.Buffer
+	_, err = snap.WriteTo(&file)
+	must(t, err)
+	return file.Bytes()
+}
+
+// A node that has got no shards yet makes no backup, and does not spoil that of the others.
+func TestBackupOfANewNode(t *testing.T) {
+	fresh, old := nodeWith(t, fileOf(t, t.TempDir())), t.TempDir()
+	if _, err := backup(t.Context(), &guest{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "in no cluster yet") {
+		t.Errorf("alone: got %v, want that it has no data", err)
+	}
+	unpack(t, filepath.Join("testdata", "released", "stopped.tgz"), old)
+	saved := t.TempDir()
+	if _, err := backup(t.Context(), &guest{}, nodeWith(t, fileOf(t, old), fresh), saved, io.Discard); err != nil {
+		t.Fatalf("beside a node with data: %v", err)
+	}
+	must(t, restoreMain([]string{"-from", saved, "-to", t.TempDir()}, io.Discard, io.Discard))
 }

@@ -170,6 +170,10 @@ func TestRestoreRefuses(t *testing.T) {
 	})
 	var other disks
 	clustertest.Run(t, 1, hosts(&other, durable.Config{Shards: 8, Replicas: 1}), func(k *clustertest.Kit) { settled(k, 1, 1) })
+	nameless := other.of(1).Copy()
+	if err := nameless.Apply([]store.Op{store.Delete([]byte("mcharter"))}, true); err != nil {
+		t.Fatal(err)
+	}
 	for _, c := range []struct {
 		name         string
 		into, copies []store.Store
@@ -180,6 +184,7 @@ func TestRestoreRefuses(t *testing.T) {
 		{"empty copy", []store.Store{new(store.Memory)}, []store.Store{new(store.Memory)}, "in no cluster yet"},
 		{"in use", []store.Store{d.of(2)}, []store.Store{d.of(1)}, "not empty"},
 		{"a part", []store.Store{new(store.Memory)}, []store.Store{d.of(1)}, "add the copies of more nodes"},
+		{"no identity", []store.Store{new(store.Memory)}, []store.Store{d.of(1), nameless}, "copy 2 has shards of an unknown cluster"},
 		{"two clusters", []store.Store{new(store.Memory)}, []store.Store{d.of(1), other.of(1)}, "belongs to other data"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -46,7 +46,7 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 		protocol = max(protocol, version)
 	}
 	for i, s := range into {
-		if err := wantEmpty(s); err != nil {
+		if err := wantEmpty(s, nil, nil); err != nil {
 			return fmt.Errorf("store %d: %w", i+1, err)
 		}
 	}
@@ -100,7 +100,8 @@ func Uncertain(copies []store.Store) (shards int, err error) {
 	return shards, nil
 }
 
-// identityOf returns what all copies are founded on.
+// identityOf returns what all copies are founded on. That of a node which has got no shards
+// yet has nothing to add, and does not spoil the others.
 func identityOf(copies []store.Store) (*durablepb.Charter, error) {
 	var first *durablepb.Charter
 	for i, s := range copies {
@@ -110,7 +111,9 @@ func identityOf(copies []store.Store) (*durablepb.Charter, error) {
 		case err != nil:
 			return nil, fmt.Errorf("durable: copy %d: %w", i+1, err)
 		case !ch.GetOpen():
-			return nil, fmt.Errorf("durable: copy %d has no shards: its node was in no cluster yet", i+1)
+			if wantEmpty(s, []byte{tagHard}, []byte{tagHard + 1}) != nil {
+				return nil, fmt.Errorf("durable: copy %d has shards of an unknown cluster: it is damaged, or its restore did not end", i+1)
+			}
 		case first == nil:
 			first = ch
 		case ch.GetId() != first.GetId():
@@ -118,13 +121,13 @@ func identityOf(copies []store.Store) (*durablepb.Charter, error) {
 		}
 	}
 	if first == nil {
-		return nil, errors.New("durable: there is no copy to restore from")
+		return nil, errors.New("durable: there is no copy with shards: a node that was in no cluster yet has none")
 	}
 	return first, nil
 }
 
-func wantEmpty(s store.Store) error {
-	return s.Range(nil, nil, func(_, _ []byte) error { return ErrNotEmpty })
+func wantEmpty(s store.Store, from, to []byte) error {
+	return s.Range(from, to, func(_, _ []byte) error { return ErrNotEmpty })
 }
 
 // restoreShard writes the newest copy of a shard into the stores of its first replicas.
