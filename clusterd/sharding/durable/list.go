@@ -33,8 +33,8 @@ func (e Entry) State(into proto.Message) error {
 	return proto.Unmarshal(e.state, into)
 }
 
-// Entities yields all entities of a kind in the cluster that have a state, shard by shard, by
-// their ids in each. Any node of the cluster may ask: the primaries answer, in pages, so
+// Entities yields all entities of a kind in the cluster that have a state or a timer, shard by
+// shard, by their ids in each. Any node of the cluster may ask: the primaries answer, in pages, so
 // that neither they nor the reader hold more than a page of states beyond what there is.
 //
 // The entities of a shard are as they were at one moment, with all that was acknowledged
