@@ -88,7 +88,7 @@ func Total(n *clusterd.Node, kind string, replicas bool) (int, error) {
 
 // Peek reads the state of a [Stateful] where this node keeps it, primary or not,
 // as far as it has applied the shard's log: what it sees may be old, and may be
-// lost if the entity's level is Async. It reports whether the entity has a state.
+// lost if the entity's level is Async. It reports whether the entity has a state or a timer.
 func Peek(n *clusterd.Node, kind, id string, into proto.Message) (bool, error) {
 	r, err := replicaOf(n, slots.Of(id))
 	if err != nil {
