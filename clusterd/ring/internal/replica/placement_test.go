@@ -113,3 +113,15 @@ func TestStopWaitsForTheNewCopy(t *testing.T) {
 		}
 	}
 }
+
+// TestStopDoesNotWaitForAFilledCopyWithoutDisk: nobody replaces a copy whose disk is out, and one that
+// was filled before needs no source. A node that waited for it would wait at each stop, until its time is up.
+func TestStopDoesNotWaitForAFilledCopyWithoutDisk(t *testing.T) {
+	s := set(4, time.Hour, rules{})
+	s.c.m.Unread()
+	s.wait(time.Minute)
+	s.a.ending = true
+	if s.wait(2 * time.Second); s.err != nil || !s.a.m.Spare() {
+		t.Errorf("a may not go (%v)", s.err)
+	}
+}

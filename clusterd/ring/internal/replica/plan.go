@@ -63,7 +63,7 @@ func (m *Machine) hearTable(p *ringpb.Packet, t *ringpb.Table) error {
 	if len(t.Phases) != len(m.ranges) || len(t.States) != len(m.ranges) {
 		return ErrMalformed
 	}
-	m.heard[p.From] = t
+	m.heard[p.From] = stillFilled(m.heard[p.From], t)
 	if m.lead.tables != nil {
 		m.lead.tables[p.From] = t
 	}
@@ -78,6 +78,18 @@ func (m *Machine) hearTable(p *ringpb.Packet, t *ringpb.Table) error {
 		m.post(&ringpb.Packet{To: p.From}, &ringpb.Packet_Table{Table: m.table(true)})
 	}
 	return nil
+}
+
+// stillFilled returns a table in which a copy whose disk is out counts as filled if it was so before,
+// in the same phase. It needs no source, and nobody replaces it: there is nothing to wait for.
+func stillFilled(before, t *ringpb.Table) *ringpb.Table {
+	t = &ringpb.Table{Phases: t.Phases, States: slices.Clone(t.States)}
+	for i, was := range before.GetStates() {
+		if was == isFilled && t.States[i] == isOut && t.Phases[i] == before.Phases[i] {
+			t.States[i] = isFilled
+		}
+	}
+	return t
 }
 
 // watchStores notes since when stores of ranges are no members.
