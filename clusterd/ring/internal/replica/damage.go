@@ -83,12 +83,17 @@ func (m *Machine) scrub() {
 		return
 	}
 	for range scrubbed {
-		r, leaf := m.ranges[m.scrubs/leaves%len(m.ranges)], m.scrubs%leaves
-		if r.leaves != nil && !m.checkLeaf(r, leaf) {
+		if r, leaf := m.toScrub(); r.leaves == nil {
+			m.scrubs++
+		} else if !m.checkLeaf(r, leaf) {
 			return
 		}
-		m.scrubs++
 	}
+}
+
+// toScrub returns the leaf whose turn it is.
+func (m *Machine) toScrub() (r *keyRange, leaf int) {
+	return m.ranges[m.scrubs/leaves%len(m.ranges)], m.scrubs % leaves
 }
 
 // check is how far a large leaf was read to verify it.
@@ -116,6 +121,9 @@ func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 	}
 	delete(r.checks, leaf)
 	m.verify(r, leaf, c.sum)
+	if at, due := m.toScrub(); at == r && due == leaf {
+		m.scrubs++ // also if a question of another copy has read the rest, as it may each time
+	}
 	return true
 }
 

@@ -198,3 +198,35 @@ func TestTombstoneOfALargePartition(t *testing.T) {
 		t.Errorf("read %d entries and has %d left, want at most %d and %d", n, r.n, 2*rows, rows-1)
 	}
 }
+
+// TestScrubPassesAPartitionThatIsCompared: another copy asks for a large partition each second, and so it is
+// that one's question which ends each verification. The scrub goes on to the rest of the disk all the same.
+func TestScrubPassesAPartitionThatIsCompared(t *testing.T) {
+	m, d, step := lonely(t, checkRows+100)
+	step(func() { m.Tick(began) })
+	r, leaf := m.ranges[0], positionOf(placeOf(lonelyRow(0)))/(positions/leaves)
+	other := &ringpb.Entry{Table: "t", Time: began.UnixNano()}
+	for i := 0; other.Key == nil || positionOf(placeOf(other))/(positions/leaves) == leaf; i++ {
+		other.Key = fmt.Append(nil, i)
+	}
+	step(func() { m.merge(r, other) })
+	q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(leaf), To: []byte(placeOf(lonelyRow(10)))}}}
+	damaged := 0
+	for i := 1; i <= 30; i++ {
+		if i == 10 {
+			d.entries.set(placeOf(other), nil)
+		}
+		step(func() { m.Tick(began.Add(time.Duration(i) * time.Second)); damaged += m.out.Damaged })
+		for done := false; !done; m.local = nil {
+			step(func() {
+				if err := m.fetch(r, &ringpb.Packet{From: "a"}, q); err != nil {
+					t.Fatal(err)
+				}
+			})
+			done = m.local[0].GetFound().Leaves == 1
+		}
+	}
+	if damaged != 1 {
+		t.Errorf("found damage %d times after the disk has lost a key, want once", damaged)
+	}
+}
