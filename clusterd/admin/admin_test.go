@@ -686,3 +686,32 @@ func TestAskingWhoIsUnreachable(t *testing.T) {
 		}
 	})
 }
+
+// TestNodeThatHasLeftIsNoAlarm: its admin service still answers while the program ends. That is urgent
+// only if the node was removed without leaving.
+func TestNodeThatHasLeftIsNoAlarm(t *testing.T) {
+	for _, downed := range []bool{false, true} {
+		node := func(int) clusterd.Config { return clusterd.Config{StopWhenRemoved: true} }
+		clustertest.Run(t, 3, node, func(k *clustertest.Kit) {
+			k.Settle()
+			n := k.Node(3)
+			h, err := New(n, Config{Token: token})
+			if err != nil {
+				k.T.Fatal(err)
+			}
+			if downed {
+				err = k.Node(1).Down(k.T.Context(), k.Address(3))
+			} else {
+				err = n.Close()
+			}
+			if err != nil {
+				k.T.Fatal(err)
+			}
+			<-n.Done()
+			r := h.own()
+			if got := r.problems(); len(got) != 1 || got[0].Urgent != downed {
+				k.T.Errorf("downed %t: with the status %q got %+v", downed, r.Status, got)
+			}
+		})
+	}
+}

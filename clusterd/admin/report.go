@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -75,6 +76,11 @@ func (h *Handler) own() Report {
 	}
 	if e, ok := h.node.OtherCluster(); ok {
 		r.OtherCluster = fmt.Sprintf("another cluster of the same name lives: %d members, one of them at %s; %s", e.Size, e.By, e.Plan)
+	}
+	for _, m := range h.node.View().Members {
+		if m.Node == self.Node && (m.Status == member.Leaving || m.Status == member.Exiting) {
+			self = m // also once it is out: "removed" is an alarm, for a node that has not asked to leave
+		}
 	}
 	if self.Status != 0 {
 		r.Status = self.Status.String()
