@@ -194,8 +194,8 @@ func (h *home) giveBack(m *call) {
 	h.svc.groups.Return(m.kind.name, m.id, msg, m.when)
 }
 
-// Receive handles one message. Behaviors are guarded one by one, so it fails only by their
-// runtime.Goexit, after which the home is in order and resumes.
+// Receive handles one message. Behaviors are guarded one by one, so of their faults only
+// runtime.Goexit fails it, after which the home is in order. It resumes after any failure.
 func (h *home) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
 	case *call:

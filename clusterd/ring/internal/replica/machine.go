@@ -107,7 +107,7 @@ type Machine struct {
 	ended    []*operation             // or came with the last one
 	stalled  bool                     // the disk takes nothing: see Stall
 	unread   bool                     // it cannot be read
-	heard    map[string]*ringpb.Table // how far others were last time
+	heard    map[string]*ringpb.Table // how far others were last time: see stillFilled
 	lead     leader
 	mark     mark
 	round    time.Time // when the next comparisons are due
