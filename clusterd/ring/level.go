@@ -11,7 +11,8 @@ import (
 type Level int
 
 // The levels. A read sees every acknowledged write if their levels together ask for more
-// copies than there are: Quorum and Quorum, or All and One.
+// copies than there are: Quorum and Quorum, or a write at All and a read at One. While copies
+// move, that holds only for writes that most copies have: the others follow a little later.
 const (
 	One    = Level(replica.One)
 	Two    = Level(replica.Two)
