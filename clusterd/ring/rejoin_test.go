@@ -157,6 +157,28 @@ func TestYieldToTheSameRing(t *testing.T) {
 	}
 }
 
+// keepApart gives node 1 other data than the cluster of nodes 2 to 4, in whose ring it puts a key.
+func (k kit) keepApart() {
+	for i, id := range []string{"stays", "goes", "goes", "goes"} {
+		if err := k.Node(i+1).KeepsData("other", id); err != nil {
+			k.T.Fatal(err)
+		}
+	}
+	k.put(2, "a", "1", ring.All)
+}
+
+// yieldToFirst has the cluster of nodes 2 to 4 yield to that of node 1, through a fifth node.
+func (k kit) yieldToFirst() {
+	k.Add() // it has seeds of both
+	time.Sleep(10 * time.Second)
+	if err := k.Node(5).Yield(k.T.Context()); err != nil {
+		k.T.Fatal(err)
+	}
+	k.Eventually("the node has yielded", k.Node(2).DataGivenUp)
+	k.Settle()
+	time.Sleep(10 * time.Second)
+}
+
 // TestYieldToNoRing: the cluster that stays keeps other data, and has too few hosts for a ring. The ring
 // of those who yield goes on, and takes them in.
 func TestYieldToNoRing(t *testing.T) {
@@ -168,23 +190,11 @@ func TestYieldToNoRing(t *testing.T) {
 		return cfg
 	}
 	run(t, 4, config, func(k kit) {
-		for i, id := range []string{"stays", "goes", "goes", "goes"} {
-			if err := k.Node(i+1).KeepsData("other", id); err != nil {
-				k.T.Fatal(err)
-			}
-		}
-		k.put(2, "a", "1", ring.All)
+		k.keepApart()
 		if st, _ := ring.StatusOf(k.Node(1)); st.ID != "" {
 			k.T.Fatalf("got %+v, want no ring at node 1", st)
 		}
-		k.Add() // it has seeds of both
-		time.Sleep(10 * time.Second)
-		if err := k.Node(5).Yield(k.T.Context()); err != nil {
-			k.T.Fatal(err)
-		}
-		k.Eventually("the node has yielded", k.Node(2).DataGivenUp)
-		k.Settle()
-		time.Sleep(10 * time.Second)
+		k.yieldToFirst()
 		k.atRest(1, 2, 3, 4, 5)
 		for i := 1; i <= 5; i++ {
 			k.get(i, "a", "1", ring.All)
@@ -227,20 +237,8 @@ func TestYieldToNoHost(t *testing.T) {
 		return cfg
 	}
 	run(t, 4, config, func(k kit) {
-		for i, id := range []string{"stays", "goes", "goes", "goes"} {
-			if err := k.Node(i+1).KeepsData("other", id); err != nil {
-				k.T.Fatal(err)
-			}
-		}
-		k.put(2, "a", "1", ring.All)
-		k.Add() // it has seeds of both
-		time.Sleep(10 * time.Second)
-		if err := k.Node(5).Yield(k.T.Context()); err != nil {
-			k.T.Fatal(err)
-		}
-		k.Eventually("the node has yielded", k.Node(2).DataGivenUp)
-		k.Settle()
-		time.Sleep(10 * time.Second)
+		k.keepApart()
+		k.yieldToFirst()
 		if !log.heard.Load() {
 			k.T.Errorf("nobody has logged %q", log.text)
 		}
