@@ -7,7 +7,7 @@ import (
 )
 
 // errGoexit stands for the value of a panic where an entity has called runtime.Goexit, as a
-// test's FailNow does.
+// test's FailNow does. It is not mailbox.ErrGoexit, with which an entity could panic.
 var errGoexit = errors.New("runtime.Goexit was called")
 
 // guard calls code of an entity, and then failed if that has not returned.
