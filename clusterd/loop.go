@@ -77,7 +77,7 @@ func (n *Node) step(now time.Time, item any) {
 	case seedjoin.Seeds:
 		n.contacts = item
 		n.tellContacts()
-	case seedjoin.Stores:
+	case kept:
 		n.keeps(item)
 	case poked:
 		if a := n.attachment(item.service); a != nil {
@@ -93,7 +93,7 @@ func (n *Node) step(now time.Time, item any) {
 // obey passes the input of a command on to the core.
 func (n *Node) obey(in core.Input) error {
 	if _, ok := in.(engine.Describe); ok {
-		in = engine.Describe{Info: n.info(n.stores)}
+		in = engine.Describe{Info: n.info()}
 	}
 	return n.tellCore(in)
 }

@@ -102,7 +102,8 @@ type membership struct {
 	rng      *rand.Rand
 	wake     time.Time       // when the core's Tick is due
 	encoded  []byte          // room for the next packet
-	stores   seedjoin.Stores // the data that services keep here
+	stores   seedjoin.Stores // the data that services keep here, without what was given up
+	yields   int             // how often the data was given up
 	contacts seedjoin.Seeds  // what Discovery found last
 	common   uint32          // the newest version of the protocol that all members of the last view speak
 
@@ -273,12 +274,11 @@ func (n *Node) assemble(ln net.Listener) error {
 
 // newCore makes the membership of one incarnation.
 func (n *Node) newCore(self member.Node, former core.Heir) (*core.Core, error) {
-	stores := n.stores
-	if n.givenUp.Store(former.GivenUp); former.GivenUp {
-		stores = ""
+	if former.GivenUp {
+		n.giveUpData()
 	}
 	cfg := &n.cfg
-	info, settings := n.info(stores), slices.Concat(cfg.settings(), n.terms)
+	info, settings := n.info(), slices.Concat(cfg.settings(), n.terms)
 	if err := checkTold(info, settings); err != nil {
 		return nil, err
 	}
@@ -289,7 +289,7 @@ func (n *Node) newCore(self member.Node, former core.Heir) (*core.Core, error) {
 			FinalizeUpgrades: cfg.FinalizeUpgrades,
 		},
 		Join: seedjoin.Config{
-			Name: cfg.Name, Stores: stores, Settings: settings, Versions: n.versions(),
+			Name: cfg.Name, Stores: n.stores, Settings: settings, Versions: n.versions(),
 			Seeds: cfg.Seeds, Symmetric: cfg.Symmetric || cfg.Discovery.Source != nil, Expect: cfg.Expect,
 			// The operator's word is for this start: whoever rejoins has been in a cluster.
 			FoundAlone: cfg.FoundAlone && (former.Exceed == 0 || len(cfg.Seeds) == 0 && cfg.Discovery.Source == nil),

@@ -23,25 +23,45 @@ func (n *Node) KeepsData(service, id string) error {
 	if !validName(service) || !validName(id) {
 		return fmt.Errorf("clusterd: data %q of service %q: want 1 to 64 letters, digits, '-', '_' or '.' for each", id, service)
 	}
-	kept := seedjoin.Stores(service + "=" + id)
+	stores := seedjoin.Stores(service + "=" + id)
 	if !n.started {
-		n.stores = n.stores.With(kept)
+		n.stores = n.stores.With(stores)
 		return nil
 	}
-	if !n.inbox.Put(kept, 0) {
+	if !n.inbox.Put(kept{stores: stores}, 0) {
 		return ErrStopped
 	}
 	return nil
 }
 
-// keeps takes note of data that has come into being. Called by the loop.
-func (n *Node) keeps(kept seedjoin.Stores) {
-	before := n.stores
-	if n.stores = before.With(kept); n.stores == before || n.givenUp.Load() {
+// kept is a service's word of its data. It holds only if the data was given up as often as the service knows.
+type kept struct {
+	stores seedjoin.Stores
+	yields int
+}
+
+// keeps takes note of data that has come into being, or that goes on. Called by the loop.
+func (n *Node) keeps(k kept) {
+	stores := n.stores.With(k.stores)
+	if k.yields != n.yields || stores == n.stores {
 		return
 	}
-	if err := n.tellCore(core.Keep{Stores: n.stores, Info: n.info(n.stores)}); err != nil {
+	n.stores = stores
+	if err := n.tellCore(core.Keep{Stores: stores, Info: n.info()}); err != nil {
 		n.log.Warn("the other members are not told which data is kept here", "error", err)
+	}
+}
+
+// giveUpData forgets the data here, and tells the services that may go on with theirs. Called by the loop.
+func (n *Node) giveUpData() {
+	n.givenUp.Store(true)
+	n.stores = ""
+	n.yields++
+	yields := n.yields
+	for _, a := range n.attached {
+		if s, ok := a.service.(core.Resuming); ok {
+			s.GivenUp(func(stores seedjoin.Stores) { n.inbox.Put(kept{stores, yields}, 0) })
+		}
 	}
 }
 
@@ -52,10 +72,10 @@ func (n *Node) keeps(kept seedjoin.Stores) {
 func (n *Node) DataGivenUp() bool { return n.givenUp.Load() }
 
 // info is what this node tells the other members of itself.
-func (n *Node) info(stores seedjoin.Stores) member.Info {
+func (n *Node) info() member.Info {
 	cfg := n.config(n.described.Load())
-	if stores != "" {
-		with := map[string]string{core.StoresKey: string(stores)}
+	if n.stores != "" {
+		with := map[string]string{core.StoresKey: string(n.stores)}
 		maps.Copy(with, cfg.Meta)
 		if size := metaSize(with); size < metaLimit { // one byte tells the protocol
 			cfg.Meta = with

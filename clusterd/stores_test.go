@@ -72,3 +72,30 @@ func TestKeepsDataRefusesBadNames(t *testing.T) {
 		}
 	}
 }
+
+// TestDataThatWasGivenUpIsNotShown: after Yield a node tells no member of its data, whether a
+// service tells of it again or the program describes the node anew.
+func TestDataThatWasGivenUpIsNotShown(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		older, later := c.separateClusters(func(cfg *Config) { cfg.ReportIslands = true })
+		n := older[0]
+		if err := n.KeepsData("audit", "1"); err != nil {
+			t.Fatal(err)
+		}
+		for _, x := range []string{"a:1", "b:1"} {
+			c.join(x, "c:1", "d:1", "e:1")
+		}
+		time.Sleep(20 * time.Second)
+		if err := n.Yield(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		c.sees(later[0], "a:1", "b:1", "c:1", "d:1", "e:1")
+		if err := errors.Join(n.KeepsData("audit", "1"), n.Describe(t.Context(), Description{Version: "2"})); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(10 * time.Second)
+		if info := later[0].member(n.self()).Info; info.Version != "2" || len(info.Meta) > 0 {
+			t.Errorf("got version %q and %v, want version 2 and no data", info.Version, info.Meta)
+		}
+	})
+}

@@ -11,32 +11,40 @@ import (
 
 // After Node.Yield a node may be in a cluster that has another ring. It then takes no part in either,
 // and leaves its store as it is. Where the cluster has the same ring or none, it goes on. The node has
-// joined as if it had no data, though, and tells of its ring only after a restart.
+// joined as if it had no data, so it tells of its ring again, which keeps nodes with another one out.
+
+// GivenUp has the views of the other cluster decide whether the ring goes on.
+func (s *service) GivenUp(resume func(seedjoin.Stores)) {
+	s.do(func(time.Time) { s.yielded, s.resume, s.told = true, resume, 0 })
+}
 
 // noteOtherRing notes which stores of a view have another ring than the one that was given up here.
+// The ring goes on if none has in the first view that has this node. The views before that one may be
+// older than the other ring.
 func (s *service) noteOtherRing(v clusterd.ViewActive) {
-	if s.machine.ID() == 0 || !s.Node.DataGivenUp() {
+	if !s.yielded {
 		return
 	}
-	own := seedjoin.Stores(serviceName + "=" + strconv.FormatUint(s.machine.ID(), 16))
+	own := s.stores()
 	s.otherRing = nil
-	told := false // whether a member tells of any ring
+	member := false
 	for m, store := range s.Members(v) {
+		member = member || store == s.store
 		for _, p := range m.Info.Meta {
-			if p.Key != core.StoresKey {
-				continue
-			}
-			kept := seedjoin.Stores(p.Value)
-			told = told || kept.With(own) == kept
-			if own.Differ(kept) != "" {
+			if p.Key == core.StoresKey && own.Differ(seedjoin.Stores(p.Value)) != "" {
 				s.givenUp, s.otherRing = true, append(s.otherRing, store)
 			}
 		}
 	}
-	if !told && !s.givenUp {
-		s.Log.Warn("the other members are not told which data is kept here", "error",
-			"the ring goes on after Node.Yield, but a node with another ring could join and take its place: restart one node of the ring")
+	s.yielded = s.givenUp || !member
+}
+
+// stores is the ring here as members tell of it; "" = there is none.
+func (s *service) stores() seedjoin.Stores {
+	if s.machine.ID() == 0 {
+		return ""
 	}
+	return seedjoin.Stores(serviceName + "=" + strconv.FormatUint(s.machine.ID(), 16))
 }
 
 // standAside has the stores of the other ring leave this one out. A store without a ring is not told:

@@ -1,11 +1,11 @@
 package ring_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"testing"
 	"time"
 
@@ -202,36 +202,23 @@ func TestYieldToNoRing(t *testing.T) {
 	})
 }
 
-// hearing notes whether a text was written.
-type hearing struct {
-	text  string
-	heard atomic.Bool
-}
-
-func (h *hearing) Write(b []byte) (int, error) {
-	if strings.Contains(string(b), h.text) {
-		h.heard.Store(true)
-	}
-	return len(b), nil
-}
-
-// TestYieldToNoHost: the cluster that stays has no host of a ring. The ring goes on there, but its nodes
-// have joined as if they had no data. They ask for a restart, after which a node with another ring stays out.
-func TestYieldToNoHost(t *testing.T) {
-	stray, log := &store.Memory{}, &hearing{text: "restart one node of the ring"}
+// withNoHost runs f once nodes 2 to 5 have yielded with their ring to node 1, which hosts none.
+// The next node that starts has another ring on its disk, and the given seeds.
+func withNoHost(t *testing.T, seeds []int, f func(k kit)) {
+	stray := &store.Memory{}
 	run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Expect: 1, Store: stray})}}
 	}, func(k kit) { k.put(1, "a", "stray") })
 	config := func(i int) clusterd.Config {
-		cfg := clusterd.Config{Timing: engine.Fast(), Logger: slog.New(slog.NewTextHandler(log, nil))}
+		cfg := clusterd.Config{Timing: engine.Fast()}
 		switch i {
-		case 1:
+		case 1, 7:
 		case 6:
 			cfg.Services = []clusterd.Service{ring.Host(ring.Config{Store: stray})}
 		default:
 			cfg.Services = []clusterd.Service{ring.Host(ring.Config{})}
 		}
-		for _, seed := range [][]int{{1}, {2}, {2}, {2}, {2, 3, 1}, {1}}[i-1] {
+		for _, seed := range [][]int{{1}, {2}, {2}, {2}, {2, 3, 1}, seeds, {2, 3, 6}}[i-1] {
 			cfg.Seeds = append(cfg.Seeds, fmt.Sprintf("n%d:1", seed))
 		}
 		return cfg
@@ -239,18 +226,113 @@ func TestYieldToNoHost(t *testing.T) {
 	run(t, 4, config, func(k kit) {
 		k.keepApart()
 		k.yieldToFirst()
-		if !log.heard.Load() {
-			k.T.Errorf("nobody has logged %q", log.text)
+		f(k)
+	})
+}
+
+// TestYieldToNoHost: the cluster that stays has no host of a ring. The ring goes on there, and a node
+// with another ring stays out, whichever member it asks.
+func TestYieldToNoHost(t *testing.T) {
+	for _, seed := range []int{1, 2} {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			withNoHost(t, []int{seed}, func(k kit) {
+				ctx, cancel := context.WithTimeout(k.T.Context(), 20*time.Second)
+				defer cancel()
+				if err := k.Node(k.Begin()).Ready(ctx); err == nil || !strings.Contains(err.Error(), "the data of ring is") {
+					k.T.Errorf("the node with another ring: got %v, want it kept out for that", err)
+				}
+				time.Sleep(10 * time.Second)
+				for i := 2; i <= 5; i++ {
+					k.get(i, "a", "1")
+				}
+			})
+		})
+	}
+}
+
+// TestRejoinAfterYield: a node whose ring has gone on is removed. It brings the ring along when it asks to
+// join again, as if it had never yielded.
+func TestRejoinAfterYield(t *testing.T) {
+	withNoHost(t, nil, func(k kit) {
+		before := k.Node(5).Self().UID
+		k.Split([]int{1, 2, 3, 4}, []int{5})
+		k.SettleAmong(1, 2, 3, 4)
+		st, _ := ring.StatusOf(k.Node(5))
+		joined := make(chan clusterd.Member, 1)
+		events := k.Node(1).Events(k.T.Context())
+		go func() {
+			defer close(joined)
+			for e := range events {
+				if e, ok := e.(clusterd.MemberChanged); ok && e.Member.Address == k.Address(5) && e.Member.UID != before {
+					joined <- e.Member
+					return
+				}
+			}
+		}()
+		time.Sleep(time.Second) // the reader has begun
+		k.HealAll()
+		k.Settle()
+		if m := <-joined; !strings.Contains(fmt.Sprint(m.Info.Meta), "ring="+st.ID) {
+			k.T.Errorf("got %v, want it to join with ring %s", m.Info.Meta, st.ID)
 		}
-		k.closeAll(5)
-		k.Restart(5)
+		k.get(5, "a", "1")
+	})
+}
+
+// TestSecondYield: a ring that has gone on after one Yield is given up by the next, for another ring.
+func TestSecondYield(t *testing.T) {
+	withNoHost(t, []int{6}, func(k kit) {
+		k.Add() // a cluster of its own
+		k.Add() // it has seeds of both
 		time.Sleep(10 * time.Second)
-		log.heard.Store(false)
-		k.closeAll(4) // another view
-		k.Begin()
-		time.Sleep(20 * time.Second)
-		if k.get(2, "a", "1"); log.heard.Load() {
-			k.T.Errorf("%q is still logged", log.text)
+		if err := k.Node(7).Yield(k.T.Context()); err != nil {
+			k.T.Fatal(err)
 		}
+		k.Settle()
+		for i := 2; i <= 5; i++ {
+			k.Eventually(fmt.Sprintf("node %d has given its ring up", i), func() bool {
+				st, _ := ring.StatusOf(k.Node(i))
+				return strings.Contains(st.Waiting, "given up")
+			})
+		}
+		k.get(6, "a", "stray")
+	})
+}
+
+// TestYieldToARingNewerThanItsView: the ring that stays was formed after the last view of its cluster, which
+// is the first one that a joiner gets. No node that yields goes on with its ring for that, and has to leave.
+func TestYieldToARingNewerThanItsView(t *testing.T) {
+	config := func(i int) clusterd.Config {
+		cfg := clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Copies: 2})}}
+		for _, seed := range [][]int{{1}, {1}, {3}, {3}, {3, 4, 1}}[i-1] {
+			cfg.Seeds = append(cfg.Seeds, fmt.Sprintf("n%d:1", seed))
+		}
+		return cfg
+	}
+	run(t, 4, config, func(k kit) {
+		k.put(1, "a", "stays")
+		k.put(3, "a", "goes")
+		k.Add() // it has seeds of both
+		time.Sleep(10 * time.Second)
+		k.Slow(1, 2, 10*time.Millisecond) // the next view takes a while
+		ctx, cancel := context.WithCancel(k.T.Context())
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		defer cancel()
+		for i := 3; i <= 5; i++ {
+			events := k.Node(i).Events(ctx)
+			wg.Go(func() {
+				for e := range events {
+					if e, ok := e.(clusterd.SelfRemoved); ok && !strings.Contains(e.Cause, "yielded") {
+						k.T.Errorf("node %d is removed again: %s", i, e.Cause)
+					}
+				}
+			})
+		}
+		if err := k.Node(5).Yield(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		k.Settle()
+		k.get(1, "a", "stays")
 	})
 }

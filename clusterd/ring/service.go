@@ -12,7 +12,9 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/background"
+	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
+	"github.com/pando-go/pando/seedjoin"
 )
 
 // serviceName is the name under which the services of all nodes find each other. Members
@@ -40,15 +42,19 @@ type service struct {
 	published time.Time // when status was made
 	warn      time.Time // when to log that the ring waits
 	leaving   bool
-	shutdown  bool     // the whole cluster ends
-	told      uint64   // the identity that the node knows of
-	givenUp   bool     // this ring was, and the cluster has another one
-	otherRing []string // the stores that have that one
+	shutdown  bool   // the whole cluster ends
+	told      uint64 // the identity that the node knows of
+
+	yielded   bool                  // Node.Yield has taken effect, and the ring has not gone on since
+	givenUp   bool                  // this ring was, and the cluster has another one
+	otherRing []string              // the stores that have that one
+	resume    func(seedjoin.Stores) // tells the node of a ring after Node.Yield; nil before
 }
 
 var (
 	_ clusterd.Attached = (*service)(nil)
 	_ clusterd.Starting = (*service)(nil)
+	_ core.Resuming     = (*service)(nil)
 )
 
 func newService(n *clusterd.Node, cfg Config) (*service, error) {
@@ -85,10 +91,14 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 // data.
 func (s *service) tellIdentity() error {
 	id := s.machine.ID()
-	if id == s.told {
+	if id == s.told || s.yielded {
 		return nil
 	}
 	s.told = id
+	if s.resume != nil {
+		s.resume(s.stores())
+		return nil
+	}
 	return s.Node.KeepsData(serviceName, strconv.FormatUint(id, 16))
 }
 

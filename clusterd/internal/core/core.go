@@ -135,14 +135,13 @@ type Heir struct {
 	Contacts []string        // addresses of the cluster to join, beside the seeds
 	Cluster  seedjoin.Former // the cluster that removed it, and lives; zero = there is none
 	Shun     member.Identity // the cluster that was left, and is not to be joined again for a while
-	GivenUp  bool            // an operator gave up the data of this process: it joins as if it had none
+	GivenUp  bool            // an operator has just given up the data of this process: it joins as if it had none
 }
 
 // Heir is to be called after SelfRemoved.
 func (c *Core) Heir() Heir {
 	h := c.heir
 	h.Exceed = max(h.Exceed, c.self.UID)
-	h.GivenUp = h.GivenUp || c.left.GivenUp
 	if h.Contacts == nil {
 		h.Contacts = c.acquaintances()
 	}

@@ -17,6 +17,14 @@ const StoresKey = "$stores"
 // keeps other data than its store.
 const CauseOtherData = "the cluster keeps other data than the store here"
 
+// Resuming is an attached service that may go on with its data after an operator has given that up.
+type Resuming interface {
+	// GivenUp is called on the node's goroutine each time that happens, before the first view of the
+	// other cluster. From then on the service tells of its data by resume, from any goroutine, since
+	// Node.KeepsData has no effect. Nor has resume, once the data is given up again.
+	GivenUp(resume func(seedjoin.Stores))
+}
+
 // stores is what is known of the data of this node and its cluster. Members tell it
 // in their metadata, so those know it too that keep none, and let nobody in who has
 // other data. Two who start at the same moment may get in all the same, before the
