@@ -19,7 +19,10 @@ import (
 // A service calls it during Install if it finds data there, so that the node knows
 // before it joins; else, from any goroutine, as soon as there is some. Both are 1 to
 // 64 letters, digits, '-', '_' or '.'.
-func (n *Node) KeepsData(service, id string) error {
+func (n *Node) KeepsData(service, id string) error { return n.keepsData(0, service, id) }
+
+// keepsData is KeepsData for a service that knows of so many yields.
+func (n *Node) keepsData(yields int, service, id string) error {
 	if !validName(service) || !validName(id) {
 		return fmt.Errorf("clusterd: data %q of service %q: want 1 to 64 letters, digits, '-', '_' or '.' for each", id, service)
 	}
@@ -28,7 +31,7 @@ func (n *Node) KeepsData(service, id string) error {
 		n.stores = n.stores.With(stores)
 		return nil
 	}
-	if !n.inbox.Put(kept{stores: stores}, 0) {
+	if !n.inbox.Put(kept{stores, yields}, 0) {
 		return ErrStopped
 	}
 	return nil
@@ -60,7 +63,7 @@ func (n *Node) giveUpData() {
 	yields := n.yields
 	for _, a := range n.attached {
 		if s, ok := a.service.(core.Resuming); ok {
-			s.GivenUp(func(stores seedjoin.Stores) { n.inbox.Put(kept{stores, yields}, 0) })
+			s.GivenUp(func(service, id string) error { return n.keepsData(yields, service, id) })
 		}
 	}
 }

@@ -14,8 +14,8 @@ import (
 // joined as if it had no data, so it tells of its ring again, which keeps nodes with another one out.
 
 // GivenUp has the views of the other cluster decide whether the ring goes on.
-func (s *service) GivenUp(resume func(seedjoin.Stores)) {
-	s.do(func(time.Time) { s.yielded, s.resume, s.told = true, resume, 0 })
+func (s *service) GivenUp(keepsData func(service, id string) error) {
+	s.do(func(time.Time) { s.yielded, s.keepsData, s.told = true, keepsData, 0 })
 }
 
 // noteOtherRing notes which stores of a view have another ring than the one that was given up here.
@@ -25,26 +25,18 @@ func (s *service) noteOtherRing(v clusterd.ViewActive) {
 	if !s.yielded {
 		return
 	}
-	own := s.stores()
+	own := seedjoin.Stores(serviceName + "=" + strconv.FormatUint(s.machine.ID(), 16))
 	s.otherRing = nil
 	member := false
 	for m, store := range s.Members(v) {
 		member = member || store == s.store
 		for _, p := range m.Info.Meta {
-			if p.Key == core.StoresKey && own.Differ(seedjoin.Stores(p.Value)) != "" {
+			if p.Key == core.StoresKey && s.machine.ID() != 0 && own.Differ(seedjoin.Stores(p.Value)) != "" {
 				s.givenUp, s.otherRing = true, append(s.otherRing, store)
 			}
 		}
 	}
 	s.yielded = s.givenUp || !member
-}
-
-// stores is the ring here as members tell of it; "" = there is none.
-func (s *service) stores() seedjoin.Stores {
-	if s.machine.ID() == 0 {
-		return ""
-	}
-	return seedjoin.Stores(serviceName + "=" + strconv.FormatUint(s.machine.ID(), 16))
 }
 
 // standAside has the stores of the other ring leave this one out. A store without a ring is not told:

@@ -14,7 +14,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/background"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
-	"github.com/pando-go/pando/seedjoin"
 )
 
 // serviceName is the name under which the services of all nodes find each other. Members
@@ -45,10 +44,11 @@ type service struct {
 	shutdown  bool   // the whole cluster ends
 	told      uint64 // the identity that the node knows of
 
-	yielded   bool                  // Node.Yield has taken effect, and the ring has not gone on since
-	givenUp   bool                  // this ring was, and the cluster has another one
-	otherRing []string              // the stores that have that one
-	resume    func(seedjoin.Stores) // tells the node of a ring after Node.Yield; nil before
+	yielded   bool     // Node.Yield has taken effect, and the ring has not gone on since
+	givenUp   bool     // this ring was, and the cluster has another one
+	otherRing []string // the stores that have that one
+
+	keepsData func(service, id string) error // tells the node of a ring
 }
 
 var (
@@ -63,7 +63,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 	}
 	s := &service{
 		Service: background.New(n, serviceName), cfg: cfg, queue: make(chan struct{}, maxQueue),
-		addresses: map[string]string{}, waiting: map[uint64]chan replica.Result{},
+		addresses: map[string]string{}, waiting: map[uint64]chan replica.Result{}, keepsData: n.KeepsData,
 	}
 	s.disk = newDisk(cfg.Store, s.Log, s.Quit, s.goOn)
 	s.status.Store(&Status{})
@@ -95,11 +95,7 @@ func (s *service) tellIdentity() error {
 		return nil
 	}
 	s.told = id
-	if s.resume != nil {
-		s.resume(s.stores())
-		return nil
-	}
-	return s.Node.KeepsData(serviceName, strconv.FormatUint(id, 16))
+	return s.keepsData(serviceName, strconv.FormatUint(id, 16))
 }
 
 // ViewActive passes a view on to the goroutine, which the first one starts.

@@ -20,9 +20,9 @@ const CauseOtherData = "the cluster keeps other data than the store here"
 // Resuming is an attached service that may go on with its data after an operator has given that up.
 type Resuming interface {
 	// GivenUp is called on the node's goroutine each time that happens, before the first view of the
-	// other cluster. From then on the service tells of its data by resume, from any goroutine, since
-	// Node.KeepsData has no effect. Nor has resume, once the data is given up again.
-	GivenUp(resume func(seedjoin.Stores))
+	// other cluster. From then on Node.KeepsData has no effect, and keepsData takes its place
+	// until the data is given up again.
+	GivenUp(keepsData func(service, id string) error)
 }
 
 // stores is what is known of the data of this node and its cluster. Members tell it

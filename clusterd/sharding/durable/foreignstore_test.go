@@ -197,3 +197,43 @@ func TestYieldGivesTheStoreUp(t *testing.T) {
 		bumps(k, 4, 20, 4)
 	})
 }
+
+// TestYieldWithoutAStore: hosts that have no data yield. The store that is formed afterwards is
+// not what was given up.
+func TestYieldWithoutAStore(t *testing.T) {
+	d := new(disks)
+	config := func(i int) clusterd.Config {
+		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 3, Expect: 4})(i)
+		cfg.Seeds = [][]string{{"n1:1"}, {"n2:1"}, {"n2:1"}, {"n2:1", "n3:1", "n1:1"}, {"n1:1"}}[i-1]
+		cfg.ReportIslands = true
+		return cfg
+	}
+	clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
+		for i, id := range []string{"stays", "goes", "goes"} {
+			if err := k.Node(i+1).KeepsData("other", id); err != nil {
+				t.Fatal(err)
+			}
+		}
+		k.Add()
+		time.Sleep(10 * time.Second)
+		if err := k.Node(4).Yield(k.T.Context()); err != nil {
+			t.Fatal(err)
+		}
+		k.Eventually("one cluster", func() bool { return len(k.Up(1)) == 4 && len(k.Up(4)) == 4 })
+		time.Sleep(10 * time.Second)
+		bumps(k, 4, 20, 1)
+		k.Add() // another view
+		time.Sleep(10 * time.Second)
+		for i := 1; i <= 5; i++ {
+			if s, err := durable.StatusOf(k.Node(i)); err != nil || s.Fault != nil {
+				t.Errorf("node %d: got %v, %v", i, s.Fault, err)
+			}
+		}
+		bumps(k, 1, 20, 2)
+		for _, m := range k.Node(1).View().Members {
+			if !strings.Contains(fmt.Sprint(m.Info.Meta), "durable=") {
+				t.Errorf("%s tells %v, want the store among it", m.Address, m.Info.Meta)
+			}
+		}
+	})
+}

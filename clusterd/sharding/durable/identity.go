@@ -36,10 +36,13 @@ import (
 type bootstrap struct {
 	identity *durablepb.Charter // on the disk; nil = none
 	writing  bool
+	givenUp  bool                               // there was one when the node yielded
 	answers  map[member.Node]*durablepb.Charter // of this view's hosts; a nil one = none
 	settled  bool                               // all hosts have the open identity
 	short    bool                               // there are too few hosts for a new store
 	warn     time.Time                          // when to log that next
+
+	keepsData func(service, id string) error // tells the node of the store
 }
 
 // begin starts again in a new view.
@@ -245,9 +248,19 @@ func (sh *shell) tellIdentity(to member.Node) {
 	sh.post(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: answer}})
 }
 
+// GivenUp gives up the store that is here now, but none that this node gets afterwards.
+func (s *service) GivenUp(keepsData func(service, id string) error) { s.shell.put(yielded{keepsData}) }
+
+// giveUp takes note of that. An identity that is only held may be in force on other nodes.
+func (f *bootstrap) giveUp(in yielded) {
+	if f.givenUp = f.identity != nil || f.writing; !f.givenUp {
+		f.keepsData = in.keepsData
+	}
+}
+
 // abandon takes this node's store out if an operator has given up its data.
 func (sh *shell) abandon() bool {
-	if !sh.bootstrap.identity.GetOpen() || !sh.svc.node.DataGivenUp() {
+	if !sh.bootstrap.givenUp {
 		return false
 	}
 	if sh.status.Fault == nil {
@@ -295,7 +308,7 @@ func (sh *shell) begin(now time.Time) {
 		sh.machine = nil
 		return
 	}
-	_ = sh.svc.node.KeepsData(serviceName, shownID(ch.GetId())) // else the node has stopped
+	_ = sh.bootstrap.keepsData(serviceName, shownID(ch.GetId())) // else the node has stopped
 	sh.setStatus(func(s *Status) { s.Store, s.Founded, s.Waiting = ch.GetId(), true, "" })
 	sh.svc.log.Info("durable shards are at work", "store", shownID(ch.GetId()), "id", shownID(sh.self))
 }

@@ -40,6 +40,10 @@ type (
 	}
 	// identityWritten tells that an identity is durable.
 	identityWritten struct{ answer func() }
+	// yielded tells that an operator has given up the data here.
+	yielded struct {
+		keepsData func(service, id string) error
+	}
 	// told tells that the store tells a version of the protocol.
 	told struct{ protocol uint32 }
 	// moving is an operator's wish.

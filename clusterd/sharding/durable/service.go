@@ -17,6 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/remote/throttle"
@@ -34,7 +35,6 @@ type node interface {
 	Publish(key, value string) error
 	Compare(key, value string) error
 	KeepsData(service, id string) error
-	DataGivenUp() bool
 	RequireProtocol(version uint32) error
 	Post(to member.Node, service string, payload []byte)
 	Poke(service string)
@@ -64,6 +64,7 @@ type service struct {
 var (
 	_ clusterd.Attached = (*service)(nil)
 	_ clusterd.Starting = (*service)(nil)
+	_ core.Resuming     = (*service)(nil)
 )
 
 // Host is a service for clusterd.Config.Services: this node keeps shards, and runs

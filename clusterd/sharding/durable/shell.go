@@ -126,6 +126,7 @@ func newShell(svc *service, host bool) (*shell, error) {
 		if err := sh.open(); err != nil {
 			return nil, err
 		}
+		sh.bootstrap.keepsData = svc.node.KeepsData
 		sh.status.Waiting, sh.bootstrap.short = "it has not counted the other nodes yet", true
 	}
 	return sh, nil
@@ -243,6 +244,8 @@ func (sh *shell) step(now time.Time, item any) {
 		sh.input(now, groups.SnapshotReady{Shard: in.shard, Index: in.index, Size: in.size})
 	case identityWritten:
 		in.answer()
+	case yielded:
+		sh.bootstrap.giveUp(in)
 	case told:
 		sh.protocol.Store(max(sh.protocol.Load(), in.protocol))
 	case moving:
