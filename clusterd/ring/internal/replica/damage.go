@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -16,19 +17,15 @@ func (m *Machine) hurt(r *keyRange) bool {
 	return m.disk != nil && slices.ContainsFunc(m.disk.damaged, func(place string) bool { return m.rangeOf(place) == r })
 }
 
-// noteDamage returns the ranges whose entries were found to be damaged. That they are is stored
+// noteDamage marks the ranges whose entries were found to be damaged. That they are is stored
 // together with whatever has just been put in the places of these entries.
-func (m *Machine) noteDamage() (some []*keyRange) {
+func (m *Machine) noteDamage() {
 	if m.disk == nil {
-		return nil
+		return
 	}
 	for _, place := range m.disk.damaged {
-		if r := m.rangeOf(place); !slices.Contains(some, r) {
-			some = append(some, r)
-			m.setDamaged(r)
-		}
+		m.setDamaged(m.rangeOf(place))
 	}
-	return some
 }
 
 func (m *Machine) setDamaged(r *keyRange) {
@@ -39,32 +36,27 @@ func (m *Machine) setDamaged(r *keyRange) {
 
 // heal begins to repair what was found to be damaged.
 func (m *Machine) heal() {
-	for some := m.noteDamage(); len(some) > 0 && !m.diskOut(); some = m.noteDamage() {
-		places := slices.Clone(m.disk.damaged)
-		for _, place := range places {
-			m.rangeOf(place).rows.set(place, nil)
-		}
-		for _, r := range some {
+	if m.noteDamage(); m.disk == nil || m.diskOut() {
+		return
+	}
+	slices.Sort(m.disk.damaged)
+	for _, place := range slices.Compact(m.disk.damaged) {
+		r := m.rangeOf(place)
+		if !r.reads(toRecount) || place < r.pass.next {
 			m.refill(r)
 		}
-		m.disk.damaged = m.disk.damaged[len(places):] // it may have grown
-		slices.Sort(places)
-		for _, place := range slices.Compact(places) {
-			m.out.Records = append(m.out.Records, Record{Place: place})
-			m.out.Damaged++
-		}
+		m.set(r, place, nil, nil)
+		m.out.Damaged++
 	}
+	m.disk.damaged = nil
 }
 
-// refill has a range copied from others, whatever this store still has of it.
+// refill has a range copied from others, whatever this store still has of it. That is counted first:
+// a loss which the count passes over must come before the copying.
 func (m *Machine) refill(r *keyRange) {
-	left := &keyRange{id: r.id, of: r.of}
-	for place, e := range r.all() {
-		left.count(place, e, 1)
-	}
-	r.leaves, r.sum, r.n, r.graves = left.leaves, left.sum, left.n, left.graves
+	m.beginPass(r, &pass{goal: toRecount, upTo: math.MaxInt64})
 	m.endPull(r)
-	r.sources, r.closing, r.checks, r.askAgain = nil, nil, nil, m.now
+	r.sources, r.closing, r.askAgain = nil, nil, m.now
 	m.setDamaged(r)
 }
 
@@ -72,7 +64,7 @@ const (
 	// scrubbed is how many leaves are read in a round: a store of a million keys is through in
 	// little more than an hour.
 	scrubbed = 16
-	// checkRows is how many entries of a leaf are read at a time to verify it: requests wait meanwhile.
+	// checkRows is the weight of what is read of a leaf at a time to verify it: requests wait meanwhile.
 	checkRows = 1 << 14
 )
 
@@ -110,13 +102,14 @@ func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 		c = *old
 	}
 	for place, e := range r.piece(leaf, c.next, nil) {
-		if rows++; rows > checkRows {
+		if rows >= checkRows {
 			if r.checks == nil {
 				r.checks = map[int]*check{}
 			}
 			r.checks[leaf] = &check{[]byte(place), c.sum, m.now.Add(time.Minute)}
 			return false
 		}
+		rows += weight(e)
 		c.sum += mix(hashOf(place), sumOf(e))
 	}
 	delete(r.checks, leaf)
@@ -129,7 +122,7 @@ func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 
 // verify takes the sum of what was read of a leaf. If it is wrong, something is not where it was put.
 func (m *Machine) verify(r *keyRange, leaf int, sum uint64) {
-	if sum != r.leafSum(leaf) && !m.hurt(r) {
+	if sum != r.leafSum(leaf) && !m.hurt(r) && !r.reads(toRecount) {
 		m.out.Damaged++
 		m.refill(r)
 	}

@@ -27,6 +27,7 @@ type keyRange struct {
 	n      int             // entries
 	graves int             // those that are tombstones, or will expire
 	checks map[int]*check  // by leaf
+	pass   *pass           // nil = it is not being read
 
 	sources  map[string]bool // who was copied from in this phase
 	askAgain time.Time       // for the sums of another one
@@ -75,6 +76,9 @@ func (r *keyRange) count(place string, e *ringpb.Entry, sign int) {
 	if c := r.checks[leaf]; c != nil && place < string(c.next) {
 		c.sum += sum
 	}
+	if p := r.pass; p != nil && p.goal != toDrop && place < p.next && when(e) <= p.upTo {
+		p.seen.count(place, e, sign)
+	}
 	r.leaves[leaf] += sum
 	r.sum += sum
 	r.n += sign
@@ -92,11 +96,8 @@ func (r *keyRange) leafSum(id int) uint64 {
 }
 
 // forget empties the sums.
-func (r *keyRange) forget() { r.leaves, r.sum, r.n, r.graves, r.checks = nil, 0, 0, 0, nil }
-
-// all yields everything.
-func (r *keyRange) all() iter.Seq2[string, *ringpb.Entry] {
-	return r.rows.between(r.leafPlace(0), r.leafPlace(leaves), false)
+func (r *keyRange) forget() {
+	r.leaves, r.sum, r.n, r.graves, r.checks, r.pass = nil, 0, 0, 0, nil, nil
 }
 
 // piece yields what a leaf has from one place up to another. An empty one is no bound.

@@ -28,6 +28,7 @@ type Config struct {
 	ranges  int   // instead of Ranges: few make simulations quick
 	unasked int   // instead of maxUnasked: nothing is large in simulations
 	moves   int   // instead of maxMoves: few ranges have to wait for each other, too
+	page    int   // instead of pageRows: small ranges have several pages, too
 	off     rules // parts of the protocol that a test takes out
 
 	// Disk has what Ready has handed out, once Stored is called. Nil: all is in memory.
@@ -119,6 +120,7 @@ type Machine struct {
 	rtt      rtt.Estimator
 	local    []*ringpb.Packet // to this store itself
 	dirty    []int            // ranges whose state has to be stored
+	passes   []*keyRange      // those that wait to be read
 	disk     *onDisk          // nil = all is in memory
 	scrubs   int              // leaves whose entries were read again
 	out      Ready
@@ -129,6 +131,7 @@ func New(cfg Config) *Machine {
 	cfg.Keep = cmp.Or(cfg.Keep, 10*time.Minute)
 	cfg.Away = cmp.Or(cfg.Away, time.Minute)
 	cfg.unasked, cfg.moves = cmp.Or(cfg.unasked, maxUnasked), cmp.Or(cfg.moves, maxMoves)
+	cfg.page = cmp.Or(cfg.page, pageRows)
 	if cfg.off.keep {
 		cfg.Keep = time.Second
 	}
@@ -341,6 +344,7 @@ func (m *Machine) Tick(now time.Time) {
 		m.plan()
 	}
 	if !m.diskOut() {
+		m.readOn()
 		m.fill()
 	}
 	m.settle()
@@ -386,6 +390,9 @@ func (m *Machine) Ready() Ready {
 	out.Wake = m.round
 	if len(m.ops) > 0 || m.pulls > 0 || m.news || m.lead.moving || slices.ContainsFunc(m.ranges, m.lacks) {
 		out.Wake = m.now.Add(pulse)
+	}
+	if len(m.passes) > 0 && !m.unread {
+		out.Wake = m.now.Add(time.Millisecond)
 	}
 	return out
 }

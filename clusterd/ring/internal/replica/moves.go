@@ -71,6 +71,9 @@ func (m *Machine) adopt(r *keyRange, c *ringpb.Copies) {
 	m.lead.target = nil
 	delete(m.lead.rounds, r.id)
 	r.sources, r.taken, r.closing, r.ballots, r.askAgain = nil, nil, nil, nil, m.now
+	if !r.reads(toRecount) {
+		r.pass = nil
+	}
 	m.change(r, func(s *ringpb.State) {
 		s.Copies, s.Promised, s.Accepted, s.Proposal = c, nil, nil, nil
 	})

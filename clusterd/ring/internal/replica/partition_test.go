@@ -194,6 +194,9 @@ func TestTombstoneOfALargePartition(t *testing.T) {
 		m.send("a", r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: began.UnixNano()}})
 		m.settle()
 	})
+	for len(m.passes) > 0 {
+		n += step(func() { m.Tick(began) }) - 1 // a page looks at the first row of the next one
+	}
 	if n > 2*rows || r.n != rows-1 {
 		t.Errorf("read %d entries and has %d left, want at most %d and %d", n, r.n, 2*rows, rows-1)
 	}

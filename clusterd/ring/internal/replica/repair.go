@@ -110,7 +110,7 @@ func (m *Machine) fill() {
 		if r.pull != nil && !m.now.Before(r.pull.expires) {
 			m.endPull(r)
 		}
-		if r.pull != nil || !m.lacks(r) || m.pulls+asked >= maxPulls || m.now.Before(r.askAgain) {
+		if r.pull != nil || !m.lacks(r) || r.reads(toRecount) || m.pulls+asked >= maxPulls || m.now.Before(r.askAgain) {
 			continue
 		}
 		if m.filledUp(r) {
@@ -171,7 +171,7 @@ func (m *Machine) beginPull(r *keyRange, p *ringpb.Packet, s *ringpb.Sums) error
 		return ErrMalformed
 	}
 	m.observe(s.Clock)
-	if r.pull != nil || m.pulls >= maxPulls || !slices.Contains(r.copies(), m.cfg.Self) {
+	if r.pull != nil || r.reads(toRecount) || m.pulls >= maxPulls || !slices.Contains(r.copies(), m.cfg.Self) {
 		return nil
 	}
 	known := slices.Contains(r.copies(), p.From) || r.state.Filled < r.phase() && slices.Contains(r.state.Copies.Before, p.From)

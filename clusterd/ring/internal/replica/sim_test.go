@@ -30,6 +30,7 @@ type world struct {
 	late    bool // some packets arrive late, or a second time
 	badDisk bool // one changes entries; then no store is taken away or hands over, which could leave that one alone
 	moves   int  // how many ranges move at a time; 0 = all
+	page    int  // how many entries of a range are read in a step; 0 = as in the service
 	encoded bool // stores share nothing that they send: most stories do without, which is quicker
 	drop    func(from *proc, p *ringpb.Packet) bool
 	view    uint64
@@ -231,7 +232,7 @@ func (p *proc) start() {
 	p.skew = w.between(-time.Hour, time.Hour)
 	cfg := Config{
 		Self: p.name, Copies: w.copies, Expect: w.copies, Rand: rand.New(rand.NewPCG(w.rng.Uint64(), 2)),
-		Keep: w.keep, Away: 8 * time.Second, off: w.off, ranges: simRanges, moves: w.moves,
+		Keep: w.keep, Away: 8 * time.Second, off: w.off, ranges: simRanges, moves: w.moves, page: w.page,
 	}
 	if !p.inMemory {
 		cfg.Disk, cfg.Cache, cfg.unasked = &p.disk, 2000, 1
@@ -820,7 +821,7 @@ func (w *world) unequal() error {
 
 func (r *keyRange) dump() string {
 	var lines []string
-	for _, e := range r.all() {
+	for _, e := range r.rows.between(r.leafPlace(0), r.leafPlace(leaves), false) {
 		lines = append(lines, fmt.Sprintf("%s=%q@%d.%x %t", e.Key, e.Value, e.Time, e.Node, e.Deleted))
 	}
 	return fmt.Sprintf("[%s] floor %d closed %d", strings.Join(lines, "; "), r.state.Floor, r.state.Closed)
@@ -832,6 +833,7 @@ func story(seed uint64, off rules) error {
 	w := newWorld(seed, max(3+int(seed%3), copies), copies, off)
 	w.loss, w.late, w.encoded = 0.1, seed%2 == 0, seed%8 == 0
 	w.badDisk, w.moves = seed%7 < 3, int(seed/2%2*2)
+	w.page = int(seed / 4 % 2)
 	for _, p := range w.procs {
 		p.start()
 	}

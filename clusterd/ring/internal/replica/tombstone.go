@@ -28,7 +28,7 @@ type closing struct {
 }
 
 // closeRows is how many entries the ranges have whose agreements begin in one round, and one
-// range more. Each copy reads all of them, and requests wait meanwhile.
+// range more. Each copy reads all of them.
 const closeRows = 4096
 
 // closeTimes begins agreements once in Keep, a few in each round, for ranges that this store is
@@ -50,20 +50,6 @@ func (m *Machine) closeTimes() {
 	}
 }
 
-// upTo returns a hash of all entries up to a time, and those of them that are deleted or have expired by now.
-func (r *keyRange) upTo(t, now int64) (sum uint64, graves []row) {
-	for place, e := range r.all() {
-		if when(e) > t {
-			continue
-		}
-		sum += mix(hashOf(place), sumOf(e))
-		if e.Deleted || e.Expires != 0 && e.Expires <= now {
-			graves = append(graves, row{place, e})
-		}
-	}
-	return sum, graves
-}
-
 func (m *Machine) close(r *keyRange, p *ringpb.Packet, c *ringpb.Close) {
 	if !m.serves(r) || c.Time <= 0 {
 		return
@@ -72,8 +58,9 @@ func (m *Machine) close(r *keyRange, p *ringpb.Packet, c *ringpb.Close) {
 	if c.Time > r.state.Closed {
 		m.change(r, func(s *ringpb.State) { s.Closed = c.Time })
 	}
-	sum, _ := r.upTo(c.Time, 0)
-	m.answer(p, r, &ringpb.Packet_Closed{Closed: &ringpb.Closed{Time: c.Time, Sum: sum, Now: m.wall()}})
+	if at := r.pass; at == nil || at.goal == toAnswer && at.upTo < c.Time {
+		m.beginPass(r, &pass{goal: toAnswer, upTo: c.Time, asked: p})
+	}
 }
 
 func (m *Machine) closed(r *keyRange, p *ringpb.Packet, c *ringpb.Closed) {
@@ -97,17 +84,15 @@ func (m *Machine) closed(r *keyRange, p *ringpb.Packet, c *ringpb.Closed) {
 }
 
 // raiseFloor drops the tombstones that all copies have, unless this one has taken
-// something in since it was asked.
+// something in since it was asked. The floor rises before the first one goes: from then on it
+// is what keeps their values out.
 func (m *Machine) raiseFloor(r *keyRange, f *ringpb.Floor) {
-	if !m.serves(r) || f.Time <= r.state.Floor || f.Time > r.state.Closed {
+	if !m.serves(r) || f.Time <= r.state.Floor {
 		return
 	}
-	sum, graves := r.upTo(f.Time, f.Now)
-	if sum != f.Sum {
+	if p := r.pass; !r.reads(toAnswer) || p.next != LastPlace || p.upTo != f.Time || p.seen.sum != f.Sum {
 		return
-	}
-	for _, at := range graves {
-		m.set(r, at.place, at.entry, nil)
 	}
 	m.change(r, func(s *ringpb.State) { s.Floor = f.Time })
+	m.beginPass(r, &pass{goal: toDrop, upTo: f.Time, now: f.Now})
 }

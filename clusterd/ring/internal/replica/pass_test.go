@@ -1,0 +1,209 @@
+package replica
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
+)
+
+// TestLargeRangeIsReadInPages: requests wait while a store reads. So no step reads or drops much of a
+// range, whether tombstones go or damage is found, and whether its rows are many or large.
+func TestLargeRangeIsReadInPages(t *testing.T) {
+	for _, c := range []struct{ rows, size, most int }{{100_000, 0, 25_000}, {200, 1 << 20, 50}} {
+		own, value := newDisk(), make([]byte, c.size)
+		d := &reader{disk: &own}
+		m := New(Config{Self: "a", Copies: 1, Expect: 1, Keep: 5 * time.Second, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: 1})
+		for i := range c.rows {
+			e := lonelyRow(i)
+			if e.Deleted = i%2 == 1; !e.Deleted {
+				e.Value = value
+			}
+			own.store(Record{Place: placeOf(e), Entry: e})
+			if err := m.Load(Record{Place: placeOf(e), Entry: e}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		now := began
+		m.Follow(now, View{Number: 1, Members: []Member{{Store: "a", Reachable: true}}})
+		run := func(what string, left, damage int) {
+			most, damaged := 0, 0
+			for end := now.Add(40 * time.Second); now.Before(end); m.Stored() {
+				d.n = 0
+				m.Tick(now)
+				rd := m.Ready()
+				for _, rec := range rd.Records {
+					own.store(rec)
+				}
+				now, most, damaged = rd.Wake, max(most, d.n, len(rd.Records)), damaged+rd.Damaged
+			}
+			if most > c.most {
+				t.Errorf("%s, %d rows: one step read or dropped %d, want at most %d", what, c.rows, most, c.most)
+			}
+			if s := m.Status(); s.Entries != left || s.Filling != 0 || damaged != damage {
+				t.Errorf("%s, %d rows: got %+v and damage %d times, want %d entries and %d times", what, c.rows, s, damaged, left, damage)
+			}
+		}
+		run("tombstones", c.rows/2, 0)
+		own.flipped[placeOf(lonelyRow(0))] = true
+		run("damage", c.rows/2-1, 1)
+	}
+}
+
+// TestBetweenPages: writes, repairs, damage, restarts and a move come while three copies read a range
+// row by row. What is counted is what they have, no value is lost and none comes back.
+func TestBetweenPages(t *testing.T) {
+	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
+		if err := betweenPages(seed); err != nil {
+			t.Errorf("seed %d: %.500v", seed, err)
+		}
+	}
+}
+
+func betweenPages(seed uint64) error {
+	const rows = 100
+	s := &stage{world: newWorld(seed, 3, 3, rules{})}
+	s.page = 1
+	for _, p := range s.procs {
+		p.start()
+	}
+	s.wait(5 * time.Second)
+	var keys []string // of range 0
+	for i := 0; len(keys) < rows; i++ {
+		if key := fmt.Sprint("k", i); s.procs[0].m.rangeOf(keyPlace(key)).id == 0 {
+			keys = append(keys, key)
+		}
+	}
+	write := func(key string) {
+		if p := s.procs[s.rng.IntN(3)]; p.m != nil {
+			s.ask(p, &call{key: key, value: []string{"", fmt.Sprint(s.order)}[s.rng.IntN(2)], level: Quorum})
+		}
+	}
+	for _, key := range append(keys, keys...) {
+		write(key)
+		s.run(s.now + 5*time.Millisecond)
+	}
+	bad, between := s.procs[0], 0
+	for end := s.now + 45*time.Second; s.now < end && s.err == nil; s.run(s.now + 5*time.Millisecond) {
+		for _, p := range s.running() {
+			if len(p.m.passes) == 0 {
+				continue
+			}
+			between++
+			if err := p.miscounted(); err != nil {
+				return err
+			}
+			switch x := s.rng.IntN(200); {
+			case x < 60:
+				write(keys[s.rng.IntN(rows)])
+			case x < 64 && p == bad:
+				p.flip()
+			case x == 64:
+				p.crash()
+				s.after(s.between(0, time.Second), p.restart)
+			case x == 65 && len(s.procs) < 5:
+				s.add()
+			case x == 66:
+				p.unread(1, s.between(0, time.Second))
+			case x == 67:
+				p.stalls = s.between(0, time.Second)
+			}
+		}
+	}
+	if between == 0 {
+		s.fail("nothing came between two pages")
+	}
+	s.settle()
+	return s.err
+}
+
+// miscounted reports a pass whose sum is not that of the entries which it has left behind, and a range that
+// is served while it is counted again.
+func (p *proc) miscounted() error {
+	for _, r := range p.m.passes {
+		at := r.pass
+		if at == nil || at.goal == toDrop || p.m.diskOut() || len(p.disk.flipped) > 0 {
+			continue
+		}
+		if at.goal == toRecount && (r.pull != nil || p.m.serves(r)) && !p.w.off.damage && !p.w.off.fill {
+			return fmt.Errorf("%s fills or serves range %d before it has counted it", p.name, r.id)
+		}
+		want := &keyRange{id: r.id, of: r.of}
+		for place, e := range p.disk.entries.between(r.leafPlace(0), at.next, false) {
+			if when(e) <= at.upTo {
+				want.count(place, e, 1)
+			}
+		}
+		if at.seen.sum != want.sum || at.seen.n != want.n {
+			return fmt.Errorf("%s has counted %d entries of range %d, want %d with the same sum", p.name, at.seen.n, r.id, want.n)
+		}
+	}
+	return nil
+}
+
+// TestTombstonesHalfGone: a copy that has dropped some tombstones refuses their values, also after a start.
+func TestTombstonesHalfGone(t *testing.T) {
+	s := &stage{world: newWorld(1, 1, 1, rules{})}
+	p := s.procs[0]
+	s.page = 1
+	p.start()
+	s.wait(5 * time.Second)
+	var old []*ringpb.Entry
+	for i := 0; len(old) < 20; i++ {
+		if s.key = fmt.Sprint("k", i); s.rangeAt(p).id == 0 {
+			s.put(p, All, "1")
+			old = append(old, s.rangeAt(p).rows.get(keyPlace(s.key)))
+			s.put(p, All, "")
+		}
+	}
+	for n := p.m.ranges[0].n; p.m.ranges[0].n == n && s.now < time.Minute; {
+		s.run(s.now + time.Millisecond)
+	}
+	p.crash()
+	p.start()
+	r := p.m.ranges[0]
+	if r.n == 0 || r.n == len(old) {
+		t.Fatalf("%d of %d tombstones are left, want some", r.n, len(old))
+	}
+	for _, e := range old {
+		if held := p.m.merge(r, e); held != nil && !held.Deleted {
+			t.Errorf("%s is back", e.Key)
+		}
+	}
+}
+
+// TestTakenInAfterTheAnswer: a copy that has taken in something old since it answered keeps its tombstones.
+func TestTakenInAfterTheAnswer(t *testing.T) {
+	m, _, step := lonely(t, 10)
+	step(func() { m.Tick(began) })
+	r, at := m.ranges[0], began.UnixNano()
+	step(func() { m.close(r, &ringpb.Packet{From: "a"}, &ringpb.Close{Time: at}); m.readOn() })
+	sum := m.local[0].GetClosed().Sum
+	step(func() { m.merge(r, lonelyRow(10)) })
+	step(func() { m.raiseFloor(r, &ringpb.Floor{Time: at, Sum: sum}); m.Tick(began) })
+	if r.state.Floor != 0 || r.graves != 1 {
+		t.Errorf("got floor %d and %d tombstones, want 0 and 1", r.state.Floor, r.graves)
+	}
+}
+
+// TestDamageDuringARecount: what the disk changes is left out, whether the count has passed it or not.
+func TestDamageDuringARecount(t *testing.T) {
+	const rows = 3 * pageRows
+	m, d, step := lonely(t, rows)
+	step(func() { m.Tick(began) })
+	r := m.ranges[0]
+	for _, i := range []int{0, 5, rows - 1} {
+		place := placeOf(lonelyRow(i))
+		d.flipped[place] = true
+		step(func() { r.rows.get(place); m.settle() })
+		step(func() { m.Tick(began) })
+	}
+	for len(m.passes) > 0 {
+		step(func() { m.Tick(began) })
+	}
+	if r.n != rows-3 || !m.serves(r) {
+		t.Errorf("got %d entries, served: %t; want %d, served", r.n, m.serves(r), rows-3)
+	}
+}
