@@ -233,3 +233,40 @@ func TestScrubPassesAPartitionThatIsCompared(t *testing.T) {
 		t.Errorf("found damage %d times after the disk has lost a key, want once", damaged)
 	}
 }
+
+// TestRefusedRowsFillAnAnswer: one copy has dropped more tombstones of a partition than fit into an answer, and
+// the others have not when the range moves. That one refuses them, and is filled all the same.
+func TestRefusedRowsFillAnAnswer(t *testing.T) {
+	const rows = 20_000
+	s := partition(0)
+	for _, p := range []*proc{s.a, s.b, s.c} {
+		p.step(func(time.Time) {
+			r := s.rangeAt(p)
+			for i := range rows {
+				e := s.row(i)
+				if e.Deleted, e.Value = i < rows-1, nil; p != s.a || !e.Deleted {
+					p.m.merge(r, e)
+				}
+			}
+			p.m.change(r, func(st *ringpb.State) { st.Closed, st.Floor = began.UnixNano(), began.UnixNano() })
+		})
+	}
+	asked := 0
+	s.drop = func(from *proc, p *ringpb.Packet) bool {
+		if p.GetFetch() != nil {
+			if asked++; asked > 500 {
+				s.fail("the copies have asked each other %d times", asked)
+			}
+		}
+		if !s.replaced() {
+			return comparing(p.Body)
+		}
+		// a copies from b, the others from b and c.
+		return summing(p.Body) && !s.a.m.serves(s.rangeAt(s.a)) && (from == s.a || from == s.c && p.To == s.a.name)
+	}
+	s.c.leaving = true
+	s.await("a is filled", func() bool { return s.replaced() && s.a.m.serves(s.rangeAt(s.a)) })
+	if got := s.rangeAt(s.a).n; s.err != nil || got != 1 {
+		t.Errorf("a has %d rows (%v), want 1", got, s.err)
+	}
+}

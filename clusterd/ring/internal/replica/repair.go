@@ -25,6 +25,7 @@ type pull struct {
 	sums    *ringpb.Sums
 	next    int    // leaf
 	place   string // where to go on in it; empty or before the leaf = at its start
+	until   string // where the next question ends at the latest; empty or before the leaf = at its end
 	asked   []*ringpb.Leaf
 	id      uint64 // of the question: a late answer to another one says nothing
 	expires time.Time
@@ -211,7 +212,10 @@ func (m *Machine) advance(r *keyRange) {
 		if pl.place > r.leafPlace(pl.next) {
 			have.From = []byte(pl.place)
 		}
-		for place, e := range r.piece(pl.next, have.From, nil) {
+		if pl.until > r.leafPlace(pl.next) {
+			have.To = []byte(pl.until)
+		}
+		for place, e := range r.piece(pl.next, have.From, have.To) {
 			if size >= fetchBytes {
 				have.To = []byte(place)
 				break
@@ -299,6 +303,7 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 		return nil
 	}
 	whole := !pl.left && !f.Damaged // it has all that was not deleted up to its floor
+	before := r.sum
 	for _, e := range f.Entries {
 		if !m.valid(r, e) {
 			m.endPull(r)
@@ -316,6 +321,10 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 	if int(f.Leaves) < len(pl.asked) {
 		rest := pl.asked[f.Leaves] // it did not fit
 		pl.next, pl.place = int(rest.Leaf), string(rest.From)
+	}
+	if pl.until = ""; f.Leaves == 0 && len(f.Entries) > 0 && r.sum == before {
+		// All was refused, so the same question would get the same answer. One that ends behind these entries fits.
+		pl.until = placeOf(f.Entries[len(f.Entries)-1]) + "\x00"
 	}
 	m.advance(r)
 	return nil
