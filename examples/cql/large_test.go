@@ -2,12 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/value"
 )
@@ -89,4 +91,44 @@ func TestStatementsThatMultiply(t *testing.T) {
 			}
 		}
 	})
+}
+
+// busyStore has no time for partitions with the word late until their request has ended.
+type busyStore struct{ store }
+
+func (s busyStore) write(ctx context.Context, m mutation, l native.Level) error {
+	if strings.Contains(m.partition, "late") {
+		<-ctx.Done()
+	}
+	return s.store.write(ctx, m, l)
+}
+
+// TestWriteThatNeverBegins: clients take WriteTimeout for a write that may hold, so one that no copy was
+// asked for is Overloaded. A batch is that only if it is true of all its rows.
+func TestWriteThatNeverBegins(t *testing.T) {
+	play(t, 1, func(k *kit) {
+		v := k.connect(1)
+		talk(v, keyspace, "created", "CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created")
+		k.servers[1].store = busyStore{k.servers[1].store}
+		insert := func(key string) string { return "INSERT INTO shop.kv (k, v) VALUES ('" + key + "', 'v');" }
+		for _, c := range []struct{ text, want string }{
+			{insert("late"), "error 1001"},
+			{"BEGIN BATCH " + insert("late") + insert("later") + " APPLY BATCH", "error 1001"},
+			{"BEGIN BATCH " + insert("late") + insert("soon") + " APPLY BATCH", "error 1100"},
+		} {
+			if got := v.cql(c.text); !strings.HasPrefix(got, c.want) {
+				t.Errorf("%s: got %s, want %s", c.text, got, c.want)
+			}
+		}
+		talk(v, "SELECT k FROM shop.kv", "soon")
+	})
+	for err, want := range map[error]native.Code{
+		ring.ErrTooFew: native.CodeOverloaded,
+		errors.Join(ring.ErrTooFew, context.DeadlineExceeded):         native.CodeOverloaded,
+		errors.Join(ring.ErrUnknownOutcome, context.DeadlineExceeded): native.CodeWriteTimeout,
+	} {
+		if got := inWords(err, native.One, native.CodeWriteTimeout).(*native.Error).Code; got != want {
+			t.Errorf("%q: got %x, want %x", err, got, want)
+		}
+	}
 }

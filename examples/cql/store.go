@@ -142,6 +142,7 @@ func (r onRing) page(ctx context.Context, t *table, in tokens, limit int, l nati
 // inWords turns an error of the ring into Cassandra's; late is the code of what took too long.
 func inWords(err error, l native.Level, late native.Code) error {
 	var short *ring.CopiesError
+	ended := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
 	switch {
 	case err == nil:
 		return nil
@@ -153,7 +154,9 @@ func inWords(err error, l native.Level, late native.Code) error {
 		return &native.Error{Code: native.CodeUnavailable, Text: "Cannot achieve consistency level " + l.String(), Level: l, Need: short.Need, Got: short.Have}
 	case short != nil:
 		return &native.Error{Code: late, Text: err.Error(), Level: l, Need: short.Need, Got: short.Have, WriteType: "SIMPLE"}
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+	case late == native.CodeWriteTimeout && (ended || errors.Is(err, ring.ErrTooFew)) && !errors.Is(err, ring.ErrUnknownOutcome):
+		return &native.Error{Code: native.CodeOverloaded, Text: "the write was not begun: " + err.Error()}
+	case ended:
 		return &native.Error{Code: late, Text: err.Error(), Level: l, Need: 1, WriteType: "SIMPLE"}
 	}
 	return &native.Error{Code: native.CodeServer, Text: err.Error()}

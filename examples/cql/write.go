@@ -341,7 +341,17 @@ func (s *server) writeAll(ctx context.Context, all []mutation, level native.Leve
 		})
 	}
 	wait.Wait()
-	return cmp.Or(errs...)
+	err := cmp.Or(errs...)
+	if !begun(err) && slices.ContainsFunc(errs, begun) {
+		return &native.Error{Code: native.CodeWriteTimeout, Text: "some rows were not written in time", Level: level, Need: 1, WriteType: "SIMPLE"}
+	}
+	return err
+}
+
+// begun reports whether the ring has begun a write that ended this way.
+func begun(err error) bool {
+	var fault *native.Error
+	return !errors.As(err, &fault) || fault.Code != native.CodeOverloaded
 }
 
 // batch is several changes.
