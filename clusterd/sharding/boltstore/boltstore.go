@@ -102,28 +102,45 @@ func (s *Store) Apply(ops []store.Op, _ bool) error {
 		s.written(ops)
 		return nil
 	}
-	if full(err) {
+	s.failed = !full(err)
+	if s.hasMeta(id) {
+		s.unsynced(id)
+	}
+	if !s.failed {
 		return fmt.Errorf("boltstore: %w: %w", store.ErrFull, err)
 	}
-	s.failed = true
-	s.revoke(id)
 	return fmt.Errorf("boltstore: %w", err)
 }
 
-// revoke takes back a transaction of which only the last sync has failed: its meta page is in the
-// file, and bbolt reads by it. The other one, whose tree is whole until the next write, takes its
-// place. The file must be opened anew before that write, which takes room; so on a full disk the
-// batch is left there, whole, and the store can still be read. Callers hold writes.
-func (s *Store) revoke(id uint64) {
-	var meta [metaSize + 8]byte // with its checksum
-	at := func(id uint64) int64 { return int64(id%2)*int64(s.pageSize) + headerSize }
-	if _, err := s.handle.ReadAt(meta[:], at(id)); err != nil || id == 0 || native.Uint64(meta[metaSize-8:]) != id {
+// metaAt returns where the meta page of a transaction has its content.
+func (s *Store) metaAt(id uint64) int64 { return int64(id%2)*int64(s.pageSize) + headerSize }
+
+// hasMeta tells whether the meta page of a transaction is in the file. bbolt then reads by it.
+func (s *Store) hasMeta(id uint64) bool {
+	var meta [metaSize]byte
+	_, err := s.handle.ReadAt(meta[:], s.metaAt(id))
+	return err == nil && id != 0 && native.Uint64(meta[metaSize-8:]) == id
+}
+
+// unsynced deals with a transaction of which only the last sync has failed. It is taken back: the
+// other meta page, whose tree is whole until the next write, takes the place of its own. The file
+// must be opened anew before that write, which takes room; so on a full disk the batch is left
+// there, whole, and the store can still be read. Callers hold writes.
+func (s *Store) unsynced(id uint64) {
+	if s.trail != nil {
+		s.trail.broken = true // the copy may have a part of the batch
+	}
+	s.mu.Lock() // earlier reads end, and none begins by half a meta page
+	defer s.mu.Unlock()
+	if !s.failed {
+		// The next write takes the pages that the batch has freed, though snapshots still read them.
+		close(s.ending)
+		s.ending = make(chan struct{})
 		return
 	}
-	s.mu.Lock() // no read begins by half a meta page
-	defer s.mu.Unlock()
-	if _, err := s.handle.ReadAt(meta[:], at(id-1)); err == nil {
-		_, _ = s.handle.WriteAt(meta[:], at(id)) // a disk that refuses this too keeps the batch, whole
+	var meta [metaSize + 8]byte // with its checksum
+	if _, err := s.handle.ReadAt(meta[:], s.metaAt(id-1)); err == nil {
+		_, _ = s.handle.WriteAt(meta[:], s.metaAt(id)) // a disk that refuses this too keeps the batch, whole
 		_ = s.handle.Sync()
 	}
 }

@@ -41,7 +41,7 @@ func (s *Store) Snapshot() (*Snapshot, error) {
 func (s *Snapshot) Size() int64 { return s.tx.Size() }
 
 // WriteTo writes a file that [OpenCopy] opens. It fails if the store is closed meanwhile,
-// or has to open its file anew after a failed write: nobody waits for a slow w.
+// and may fail after a write of the store has failed: nobody waits for a slow w.
 func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	var ended error // bbolt makes a text of it
 	first := true

@@ -23,8 +23,9 @@ const (
 
 // trail is what was written since a copy was begun.
 type trail struct {
-	ops   []store.Op
-	bytes int
+	ops    []store.Op
+	bytes  int
+	broken bool // it lacks something, so the copy is given up
 }
 
 func (t *trail) add(ops []store.Op) {
@@ -32,7 +33,7 @@ func (t *trail) add(ops []store.Op) {
 		t.bytes += len(op.Key) + len(op.Value) + len(op.To)
 	}
 	if t.ops = append(t.ops, ops...); t.bytes > trailMax {
-		t.ops = nil
+		t.ops, t.broken = nil, true
 	}
 }
 
@@ -74,8 +75,8 @@ func (s *Store) shrink() {
 }
 
 var (
-	errPiece  = errors.New("enough for one piece")
-	errTooFar = errors.New("too much was written meanwhile")
+	errPiece = errors.New("enough for one piece")
+	errTrail = errors.New("not all is known that was written meanwhile")
 )
 
 // copyTo copies piece by piece. What is written meanwhile may be in the copy or not: it
@@ -111,8 +112,8 @@ func (s *Store) copyTo(next *file) error {
 func (s *Store) replace(next file) error {
 	s.writes.Lock()
 	defer s.writes.Unlock()
-	if s.trail.bytes > trailMax {
-		return errTooFar
+	if s.trail.broken {
+		return errTrail
 	}
 	if _, err := next.write(s.trail.ops); err != nil {
 		return err
