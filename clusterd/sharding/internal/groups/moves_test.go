@@ -541,3 +541,44 @@ func TestMoveUnderAHeavyLoad(t *testing.T) {
 		})
 	}
 }
+
+// TestAwayVoterMayYetBeNeeded: node 4 takes the place of node 3, which is only away, and another node
+// fails as soon as the voters have changed. Whichever it is, the shard goes on when node 3 returns.
+// Had node 3 gone first, as a lost one does, nodes 1 and 2 would be the only voters.
+func TestAwayVoterMayYetBeNeeded(t *testing.T) {
+	for _, fails := range []uint64{1, 2, 4} {
+		tr := newTestCluster(t, 4, Config{Shards: 1})
+		tr.create(0, 1, 2, 3)
+		tr.drop = cutOff(3)
+		tr.run(5 * time.Second)
+		changed := func() bool { return len(tr.node(1).m.groups[0].conf.voters) != 3 }
+		tr.drop = func(from, to uint64) bool { return cutOff(3)(from, to) || changed() && cutOff(fails)(from, to) }
+		tr.plan(1, 1, 2, 4)
+		tr.run(10 * time.Second)
+		t.Logf("without nodes 3 and %d the primary is %d", fails, tr.primary(0))
+		tr.drop = cutOff(fails)
+		tr.run(20 * time.Second)
+		if tr.primary(0) == 0 {
+			t.Errorf("without node %d there is no primary, though node 3 is back", fails)
+		}
+	}
+}
+
+// TestAwayVoterWaitsForNoOtherLearner: node 3 is away, and two new members are planned, of which
+// node 5 is slow to be filled. Meanwhile the group must not need all three voters that answer.
+func TestAwayVoterWaitsForNoOtherLearner(t *testing.T) {
+	for _, fails := range []uint64{1, 2, 4} {
+		tr := newTestCluster(t, 5, Config{Shards: 1})
+		tr.create(0, 1, 2, 3)
+		tr.drop = cutOff(3, 5)
+		tr.run(5 * time.Second)
+		tr.plan(1, 1, 4, 5)
+		tr.run(10 * time.Second)
+		voters := tr.node(1).m.groups[0].conf.voters
+		tr.drop = cutOff(3, 5, fails)
+		tr.run(10 * time.Second)
+		if tr.primary(0) == 0 || !slices.Equal(voters, []uint64{1, 2, 4}) {
+			t.Errorf("without node %d: got the primary %d after the voters %v, want one after 1, 2, 4", fails, tr.primary(0), voters)
+		}
+	}
+}

@@ -120,15 +120,20 @@ func (g *group) nextChange() (raftpb.ConfChangeType, uint64) {
 			return raftpb.ConfChangeAddNode, id
 		}
 	}
-	if missing := minus(w.Members, g.conf.voters); len(missing) > 0 {
-		return g.learn(minus(missing, g.conf.learners))
-	}
+	missing := minus(w.Members, g.conf.voters)
 	for _, id := range minus(g.conf.voters, w.Members) {
-		if id != g.m.cfg.Self && g.prepare(minus(g.conf.voters, []uint64{id})) {
+		if id != g.m.cfg.Self && (len(missing) == 0 || g.replaced(id)) && g.prepare(minus(g.conf.voters, []uint64{id})) {
 			return raftpb.ConfChangeRemoveNode, id
 		}
 	}
-	return 0, 0
+	return g.learn(minus(missing, g.conf.learners))
+}
+
+// replaced tells whether a voter that is not wanted goes while other members are still being filled.
+// It is silent, the group has enough voters without it, and it raises their majority.
+func (g *group) replaced(id uint64) bool {
+	n := len(g.conf.voters)
+	return !g.answers(id, true) && n > len(g.wish().Members) && n%2 == 0
 }
 
 // lostVoter returns a voter that goes before a learner is promoted, or 0. One voter more than an odd
