@@ -91,8 +91,9 @@ func (m *Machine) advance(k *tokens) {
 	if !m.planned(k.table) || m.view.Shutdown {
 		return
 	}
+	stalled, silent := m.stalled(k)
 	// If each acknowledgement released what it frees, hand-overs would split until each had one slot.
-	room := k.pace + k.extra - k.moving()
+	room := k.pace + k.extra + stalled - k.moving()
 	if k.transit > 0 && room < k.pace/4 {
 		return
 	}
@@ -100,12 +101,30 @@ func (m *Machine) advance(k *tokens) {
 	s.Subtract(&k.unconfirmed)
 	s.Subtract(&k.ahead)
 	s.Subtract(&k.table.mine)
+	if stalled > 0 {
+		for slot := range s.Clone().Slots() {
+			if slices.Contains(silent, k.table.target[slot]) {
+				s.Remove(slot)
+			}
+		}
+	}
 	if s = s.First(room); s.Empty() {
 		return
 	}
 	k.held.Subtract(s)
 	k.stopping.Union(s)
 	m.act(Release{Kind: k.name, Slots: s.Clone()})
+}
+
+// stalled returns how many slots of a kind are on their way to silent members, and the table's
+// numbers of those members. Such slots hold up no others, and no more follow them.
+func (m *Machine) stalled(k *tokens) (n int, silent []uint16) {
+	for _, t := range m.out {
+		if t.kind == k && t.window.silent {
+			n, silent = n+t.slots.Len(), append(silent, k.table.index[t.to])
+		}
+	}
+	return n, silent
 }
 
 // Pace bounds how many slots of a kind are on their way from here at a time, to

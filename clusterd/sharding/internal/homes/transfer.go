@@ -100,6 +100,12 @@ func (t *transfer) resend(now time.Time, m *Machine) {
 		t.sendPart(m, p.index)
 	}
 	t.await(now, m)
+	if m.adaptive && t.timer.wait >= 8*m.cfg.Retry && !t.window.silent {
+		t.window.silent = true
+		for _, k := range m.kinds {
+			m.advance(k)
+		}
+	}
 }
 
 // await sets the time of the next repetition: not before the answer can be here.

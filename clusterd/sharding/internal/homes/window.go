@@ -24,6 +24,7 @@ type window struct {
 	fastest  time.Duration // the shortest round trip: one without a queue
 	last     time.Duration // the latest round trip
 	measured bool
+	silent   bool // a part was sent four times, and the member has acknowledged nothing since
 }
 
 func (m *Machine) windowTo(n member.Node) *window {
@@ -52,7 +53,7 @@ func (w *window) acknowledged(bytes int, took time.Duration) {
 		w.size = min(w.size+bytes, maxWindow)
 	}
 	w.open -= bytes
-	w.last = took
+	w.last, w.silent = took, false
 }
 
 // RoundTrip returns that to the farthest member that was handed something lately; 0 if there is none.
