@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
@@ -52,34 +53,66 @@ func (m *Machine) Idle() bool {
 			return false
 		}
 	}
-	return true
+	return m.informed()
 }
 
 // Spare reports whether this store, which keeps what it has, may be away: no other copy of its ranges
 // is being made or could be. Else it may take along what most copies have acknowledged. Of stores
 // that stop together, each counts those before it as gone.
 func (m *Machine) Spare() bool {
-	before := m.leavers[:max(slices.Index(m.leavers, m.cfg.Self), 0)]
-	for i, r := range m.ranges {
-		if _, need := m.quorum(r.copies()); !slices.Contains(r.copies(), m.cfg.Self) || len(m.present(r)) < need {
-			continue
-		}
-		free := slices.ContainsFunc(m.view.Members, func(n Member) bool { // for another copy
-			return !n.Ending && !slices.Contains(r.copies(), n.Store)
-		})
-		if free && len(r.copies()) < m.cfg.Copies {
+	return m.informed() && !slices.ContainsFunc(m.ranges, m.needed)
+}
+
+// needed reports whether a range cannot do without this store yet. A former copy is needed to fill the next ones.
+func (m *Machine) needed(r *keyRange) bool {
+	holds := slices.Contains(r.copies(), m.cfg.Self)
+	if !holds && !m.owes(r) || !m.decides(r) {
+		return false
+	}
+	replaces := holds && m.freeFor(r) != ""
+	if replaces && len(r.copies()) < m.cfg.Copies {
+		return true
+	}
+	return slices.ContainsFunc(r.copies(), func(c string) bool {
+		switch t := m.heard[c]; {
+		case c == m.cfg.Self:
 			return false
+		case m.isAway(c) || holds && m.goesFirst(c):
+			return replaces
+		default:
+			return t == nil || t.Phases[r.id] != r.phase() || t.States[r.id] != isFilled
 		}
-		for _, c := range r.copies() {
-			n, member := m.members[c]
-			member = member && (n.Leaving || !slices.Contains(before, c))
-			t := m.heard[c]
-			switch {
-			case c == m.cfg.Self:
-			case member && (t == nil || t.Phases[i] != r.phase() || t.States[i] != isFilled), !member && free:
-				return false
+	})
+}
+
+// decides reports whether enough copies of a range are there to decide who the next ones are.
+func (m *Machine) decides(r *keyRange) bool {
+	_, need := m.quorum(r.copies())
+	return len(m.present(r)) >= need
+}
+
+// informed reports whether this store knows all ranges that count on it, or may come to. Their copies have
+// to say, after they have learned that its node stops, that they know no later phase and no proposal with
+// this store. From then on they accept only from leaders who know that, too.
+func (m *Machine) informed() bool {
+	for i, r := range m.ranges {
+		if m.decides(r) && slices.ContainsFunc(m.present(r), func(c string) bool {
+			if c == m.cfg.Self {
+				return slices.Contains(r.state.Proposal.GetStores(), c)
 			}
+			t := m.heard[c]
+			return t == nil || t.View < m.stopping || t.Phases[i] > r.phase() || t.Phases[i] == r.phase() && t.Proposals[i] == namesReceiver
+		}) {
+			return false
 		}
 	}
 	return true
+}
+
+// goesFirst reports whether the node of another store that keeps what it has stops before this one. Each
+// tells in which view it learned that it stops, so all find one order, whichever views they have skipped.
+// One that has yet to tell may be the first.
+func (m *Machine) goesFirst(store string) bool {
+	n := m.members[store]
+	return n.Ending && !n.Leaving && cmp.Or(cmp.Compare(m.heard[store].GetEnding(), m.stopping), cmp.Compare(store, m.cfg.Self)) < 0
 }

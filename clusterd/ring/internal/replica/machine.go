@@ -101,7 +101,7 @@ type Machine struct {
 	zone     string               // of this store
 	foreign  map[string]bool      // stores of another ring
 	gone     map[string]time.Time // stores of ranges that are no members, and since when
-	leavers  []string             // members whose nodes stop, in the order in which they began to
+	stopping uint64               // the view in which this store learned that its node stops; 0 = it does not
 	ops      map[uint64]*operation
 	writing  int                      // bytes of values in them
 	ending   []*operation             // their results come with the next Ready,
@@ -213,11 +213,12 @@ func (m *Machine) followMembers() {
 		if n.Store == m.cfg.Self {
 			m.zone = n.Zone
 		}
-		if n.Ending && !slices.Contains(m.leavers, n.Store) {
-			m.leavers = append(m.leavers, n.Store)
-		}
 	}
-	m.leavers = slices.DeleteFunc(m.leavers, func(s string) bool { return !m.members[s].Ending })
+	if !m.members[m.cfg.Self].Ending {
+		m.stopping = 0
+	} else if m.stopping == 0 {
+		m.stopping = m.view.Number
+	}
 }
 
 // Receive takes a message of another store.

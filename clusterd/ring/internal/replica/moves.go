@@ -37,10 +37,14 @@ func (m *Machine) prepare(r *keyRange, p *ringpb.Packet, q *ringpb.Prepare) erro
 }
 
 // accept takes over a proposal. Only a copy that is filled does so first, so that most of
-// the copies before the next ones have everything.
+// the copies before the next ones have everything. A leader in an earlier view is refused: it
+// may not know of a node that stops, to which this copy has told its proposals already.
 func (m *Machine) accept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) error {
 	if a.Ballot == nil || a.Proposal == nil || a.Proposal.Phase != r.phase()+1 || len(a.Proposal.Stores) == 0 {
 		return ErrMalformed
+	}
+	if m.view.Number == 0 || a.View < m.view.Number {
+		return nil
 	}
 	if !slices.Contains(r.copies(), m.cfg.Self) || compareBallots(a.Ballot, r.state.Promised) < 0 || m.lacks(r) && !m.cfg.off.accept {
 		return nil
@@ -155,7 +159,7 @@ func (m *Machine) offer(r *keyRange, pr *proposal) {
 	}
 	pr.accepts[""] = true // it is under way
 	for _, c := range r.copies() {
-		m.send(c, r, &ringpb.Packet_Accept{Accept: &ringpb.Accept{Ballot: pr.ballot, Proposal: pr.want}})
+		m.send(c, r, &ringpb.Packet_Accept{Accept: &ringpb.Accept{Ballot: pr.ballot, Proposal: pr.want, View: m.view.Number}})
 	}
 	m.decide(r, pr)
 }

@@ -19,6 +19,13 @@ const (
 	isOut // its disk is
 )
 
+// What a copy has accepted for the next phase of a range, in Table.Proposals.
+const (
+	noProposal = iota
+	namesOthers
+	namesReceiver
+)
+
 // tellTable tells the leader, and one other member, how far this store is.
 func (m *Machine) tellTable() {
 	if len(m.view.Members) == 0 {
@@ -26,25 +33,34 @@ func (m *Machine) tellTable() {
 	}
 	next := m.view.Members[m.rounds%len(m.view.Members)].Store
 	if next != m.view.leader() {
-		m.post(&ringpb.Packet{To: next}, &ringpb.Packet_Table{Table: m.table(false)})
+		m.sendTable(next, false)
 	}
 	m.tellLeader()
 }
 
-// tellLeader also tells the stores that wait for [Machine.Spare]: their turn would come too seldom.
+// tellLeader also tells the stores whose nodes wait to stop: their turn would come too seldom.
 func (m *Machine) tellLeader() {
 	m.news, m.told = false, m.now
 	for _, n := range m.view.Members {
-		if n.Store == m.view.leader() || n.Ending && !n.Leaving {
-			m.post(&ringpb.Packet{To: n.Store}, &ringpb.Packet_Table{Table: m.table(false)})
+		if n.Store == m.view.leader() || n.Ending {
+			m.sendTable(n.Store, false)
 		}
 	}
 }
 
-func (m *Machine) table(answer bool) *ringpb.Table {
-	t := &ringpb.Table{Phases: make([]uint64, len(m.ranges)), States: make([]byte, len(m.ranges)), Answer: answer}
+func (m *Machine) sendTable(to string, answer bool) {
+	n := len(m.ranges)
+	t := &ringpb.Table{
+		Phases: make([]uint64, n), States: make([]byte, n), Proposals: make([]byte, n),
+		Answer: answer, View: m.view.Number, Ending: m.stopping,
+	}
 	for i, r := range m.ranges {
 		t.Phases[i] = r.phase()
+		if next := r.state.Proposal; slices.Contains(next.GetStores(), to) {
+			t.Proposals[i] = namesReceiver
+		} else if next != nil {
+			t.Proposals[i] = namesOthers
+		}
 		switch {
 		case !slices.Contains(r.copies(), m.cfg.Self):
 		case m.diskOut():
@@ -55,12 +71,12 @@ func (m *Machine) table(answer bool) *ringpb.Table {
 			t.States[i] = isFilled
 		}
 	}
-	return t
+	m.post(&ringpb.Packet{To: to}, &ringpb.Packet_Table{Table: t})
 }
 
 // hearTable tells another store what it does not know yet, and asks for what it knows.
 func (m *Machine) hearTable(p *ringpb.Packet, t *ringpb.Table) error {
-	if len(t.Phases) != len(m.ranges) || len(t.States) != len(m.ranges) {
+	if len(t.Phases) != len(m.ranges) || len(t.States) != len(m.ranges) || len(t.Proposals) != len(m.ranges) {
 		return ErrMalformed
 	}
 	m.heard[p.From] = stillFilled(m.heard[p.From], t)
@@ -75,7 +91,7 @@ func (m *Machine) hearTable(p *ringpb.Packet, t *ringpb.Table) error {
 		}
 	}
 	if behind && !t.Answer {
-		m.post(&ringpb.Packet{To: p.From}, &ringpb.Packet_Table{Table: m.table(true)})
+		m.sendTable(p.From, true)
 	}
 	return nil
 }
@@ -83,7 +99,7 @@ func (m *Machine) hearTable(p *ringpb.Packet, t *ringpb.Table) error {
 // stillFilled returns a table in which a copy whose disk is out counts as filled if it was so before,
 // in the same phase. It needs no source, and nobody replaces it: there is nothing to wait for.
 func stillFilled(before, t *ringpb.Table) *ringpb.Table {
-	t = &ringpb.Table{Phases: t.Phases, States: slices.Clone(t.States)}
+	t = &ringpb.Table{Phases: t.Phases, States: slices.Clone(t.States), Proposals: t.Proposals, View: t.View, Ending: t.Ending}
 	for i, was := range before.GetStates() {
 		if was == isFilled && t.States[i] == isOut && t.Phases[i] == before.Phases[i] {
 			t.States[i] = isFilled
@@ -155,6 +171,9 @@ func (m *Machine) plan() {
 			delete(m.lead.rounds, i)
 		}
 		next := m.nextCopies(r, target[i])
+		if next == nil && m.undecided(r) {
+			next = r.copies() // the round ends what was begun: a node that stops waits for that
+		}
 		switch able, ready := m.deciders(r); {
 		case !m.enough(r, able): // others do not wait for it
 		case !ready:
@@ -165,6 +184,14 @@ func (m *Machine) plan() {
 		}
 	}
 	m.lead.moving = moving > 0
+}
+
+// undecided reports whether a copy has told the leader that it has accepted the next copies of a range.
+func (m *Machine) undecided(r *keyRange) bool {
+	return slices.ContainsFunc(r.copies(), func(c string) bool {
+		t := m.lead.tables[c]
+		return t != nil && t.Phases[r.id] == r.phase() && t.Proposals[r.id] != noProposal
+	})
 }
 
 // byUrgency returns the ranges, first those that a store waits to be rid of, and those whose majority
@@ -257,7 +284,7 @@ func (m *Machine) expected(store string) bool {
 // replaces copies before it adds further ones: those that go may have little time. A copy that is
 // away goes only when another one takes its place, but then before any sound one. A store that is
 // away or about to stop gets only the place of another such one: two of them in a range may leave
-// it without a quorum.
+// it without a quorum. One about to stop gets none while another store is free: it may have gone already.
 func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 	isTarget := func(s string) bool { return slices.Contains(target, slots.Node(s)) }
 	next := slices.Clone(r.copies())
@@ -274,6 +301,9 @@ func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 	if away := slices.IndexFunc(next, m.isAway); away >= 0 && out >= 0 && m.stays(added) && m.stays(next[out]) {
 		out = away // else the range would depend on the new store for its quorum
 	}
+	if free := m.freeFor(r); free != "" && m.members[added].Ending && out >= 0 && !m.stays(next[out]) {
+		added, next[len(next)-1] = free, free
+	}
 	switch {
 	case out >= 0 && (added == "" || m.stays(added) || !m.stays(next[out])):
 		return slices.Delete(next, out, out+1)
@@ -281,6 +311,16 @@ func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 		return next
 	}
 	return nil
+}
+
+// freeFor returns a member that could be another copy of a range, since its node does not stop, or "".
+func (m *Machine) freeFor(r *keyRange) string {
+	for k := range m.view.Members { // each range begins with another one
+		if n := m.view.Members[(r.id+k)%len(m.view.Members)]; !n.Ending && !slices.Contains(r.copies(), n.Store) {
+			return n.Store
+		}
+	}
+	return ""
 }
 
 // isAway reports whether a store is no member.

@@ -621,7 +621,7 @@ func (p *proc) stop(handsOver bool) {
 		if p.run != run {
 			return
 		}
-		done := p.m.members[p.name].Ending && (handsOver && p.m.Idle() || !handsOver && p.m.Spare())
+		done := p.mayGo()
 		if !done && w.now < limit {
 			w.after(pulse, look)
 			return
@@ -642,30 +642,7 @@ func (p *proc) replaceable() bool {
 			staying++
 		}
 	}
-	return p.w.copies > 2 && staying >= p.w.copies && p.m.Status().NoQuorum == 0 && !p.unaware()
-}
-
-// unaware reports whether [Machine.Spare] has lacked something that no message tells it: that other copies
-// were proposed or decided, or that another node which stops has skipped a view, and takes itself for the first.
-func (p *proc) unaware() bool {
-	for _, o := range p.w.procs {
-		for i, s := range o.disk.states {
-			phase := p.m.ranges[i].phase()
-			for _, c := range []*ringpb.Copies{s.Copies, s.Proposal} {
-				if c.GetPhase() > phase && slices.Contains(c.Stores, p.name) {
-					return true
-				}
-			}
-		}
-		if o.m != nil && o.ending && o != p && p.goesBefore(o) && o.goesBefore(p) {
-			return true
-		}
-	}
-	return false
-}
-
-func (p *proc) goesBefore(o *proc) bool {
-	return slices.Index(p.m.leavers, p.name) < slices.Index(p.m.leavers, o.name)
+	return p.w.copies > 2 && staying >= p.w.copies && p.m.Status().NoQuorum == 0
 }
 
 func (p *proc) restart() {

@@ -1215,6 +1215,9 @@ type Table struct {
 	Phases        []uint64               `protobuf:"varint,1,rep,packed,name=phases,proto3" json:"phases,omitempty"`
 	States        []byte                 `protobuf:"bytes,2,opt,name=states,proto3" json:"states,omitempty"` // by range: 0 no copy, 1 not filled, 2 filled
 	Answer        bool                   `protobuf:"varint,3,opt,name=answer,proto3" json:"answer,omitempty"`
+	Proposals     []byte                 `protobuf:"bytes,4,opt,name=proposals,proto3" json:"proposals,omitempty"` // by range, what is accepted and not decided: 0 nothing, 1 other stores, 2 the receiver among them
+	View          uint64                 `protobuf:"varint,5,opt,name=view,proto3" json:"view,omitempty"`          // the sender accepts no proposal of an earlier one
+	Ending        uint64                 `protobuf:"varint,6,opt,name=ending,proto3" json:"ending,omitempty"`      // the view in which the sender learned that its node stops; 0 = it does not
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1268,6 +1271,27 @@ func (x *Table) GetAnswer() bool {
 		return x.Answer
 	}
 	return false
+}
+
+func (x *Table) GetProposals() []byte {
+	if x != nil {
+		return x.Proposals
+	}
+	return nil
+}
+
+func (x *Table) GetView() uint64 {
+	if x != nil {
+		return x.View
+	}
+	return 0
+}
+
+func (x *Table) GetEnding() uint64 {
+	if x != nil {
+		return x.Ending
+	}
+	return 0
 }
 
 type Prepare struct {
@@ -1378,6 +1402,7 @@ type Accept struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Ballot        *Ballot                `protobuf:"bytes,1,opt,name=ballot,proto3" json:"ballot,omitempty"`
 	Proposal      *Copies                `protobuf:"bytes,2,opt,name=proposal,proto3" json:"proposal,omitempty"`
+	View          uint64                 `protobuf:"varint,3,opt,name=view,proto3" json:"view,omitempty"` // of the leader
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1424,6 +1449,13 @@ func (x *Accept) GetProposal() *Copies {
 		return x.Proposal
 	}
 	return nil
+}
+
+func (x *Accept) GetView() uint64 {
+	if x != nil {
+		return x.View
+	}
+	return 0
 }
 
 type Accepted struct {
@@ -2567,20 +2599,24 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x06Census\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x123\n" +
 	"\bidentity\x18\x02 \x01(\v2\x17.pando.ring.v1.IdentityR\bidentity\x12\x16\n" +
-	"\x06answer\x18\x03 \x01(\bR\x06answer\"O\n" +
+	"\x06answer\x18\x03 \x01(\bR\x06answer\"\x99\x01\n" +
 	"\x05Table\x12\x16\n" +
 	"\x06phases\x18\x01 \x03(\x04R\x06phases\x12\x16\n" +
 	"\x06states\x18\x02 \x01(\fR\x06states\x12\x16\n" +
-	"\x06answer\x18\x03 \x01(\bR\x06answer\"8\n" +
+	"\x06answer\x18\x03 \x01(\bR\x06answer\x12\x1c\n" +
+	"\tproposals\x18\x04 \x01(\fR\tproposals\x12\x12\n" +
+	"\x04view\x18\x05 \x01(\x04R\x04view\x12\x16\n" +
+	"\x06ending\x18\x06 \x01(\x04R\x06ending\"8\n" +
 	"\aPrepare\x12-\n" +
 	"\x06ballot\x18\x01 \x01(\v2\x15.pando.ring.v1.BallotR\x06ballot\"\x9e\x01\n" +
 	"\aPromise\x12-\n" +
 	"\x06ballot\x18\x01 \x01(\v2\x15.pando.ring.v1.BallotR\x06ballot\x121\n" +
 	"\baccepted\x18\x02 \x01(\v2\x15.pando.ring.v1.BallotR\baccepted\x121\n" +
-	"\bproposal\x18\x03 \x01(\v2\x15.pando.ring.v1.CopiesR\bproposal\"j\n" +
+	"\bproposal\x18\x03 \x01(\v2\x15.pando.ring.v1.CopiesR\bproposal\"~\n" +
 	"\x06Accept\x12-\n" +
 	"\x06ballot\x18\x01 \x01(\v2\x15.pando.ring.v1.BallotR\x06ballot\x121\n" +
-	"\bproposal\x18\x02 \x01(\v2\x15.pando.ring.v1.CopiesR\bproposal\"9\n" +
+	"\bproposal\x18\x02 \x01(\v2\x15.pando.ring.v1.CopiesR\bproposal\x12\x12\n" +
+	"\x04view\x18\x03 \x01(\x04R\x04view\"9\n" +
 	"\bAccepted\x12-\n" +
 	"\x06ballot\x18\x01 \x01(\v2\x15.pando.ring.v1.BallotR\x06ballot\"U\n" +
 	"\x05Write\x12*\n" +
