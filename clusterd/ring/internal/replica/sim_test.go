@@ -248,7 +248,7 @@ func (p *proc) time() time.Time { return began.Add(p.skew + p.w.now) }
 
 // step has a process do something, and does what it wants then.
 func (p *proc) step(do func(now time.Time)) {
-	w := p.w
+	w, waiting := p.w, p.m.urgentWaiting()
 	p.try(do)
 	rd := p.m.Ready()
 	switch {
@@ -261,6 +261,7 @@ func (p *proc) step(do func(now time.Time)) {
 		}
 		p.m.Stored()
 	}
+	p.urgentFirst(waiting, rd.Packets)
 	for _, packet := range rd.Packets {
 		w.send(p, packet)
 	}
@@ -275,6 +276,43 @@ func (p *proc) step(do func(now time.Time)) {
 			p.step(p.m.Tick)
 		}
 	})
+}
+
+// urgent reports whether a copy of a range hands over, or no majority of them stays.
+func (m *Machine) urgent(r *keyRange) bool {
+	staying := slices.DeleteFunc(slices.Clone(r.copies()), func(c string) bool { return m.members[c].Ending })
+	return m.shrinks(r.copies()) || len(staying) < majority(len(r.copies()))
+}
+
+// urgentWaiting returns the urgent ranges that a leader could begin to move.
+func (m *Machine) urgentWaiting() (some []*keyRange) {
+	for i, target := range m.lead.target {
+		if r := m.ranges[i]; m.lead.rounds[i] == nil && m.urgent(r) && m.nextCopies(r, target) != nil {
+			if able, ready := m.deciders(r); ready && m.enough(r, able) {
+				some = append(some, r)
+			}
+		}
+	}
+	return some
+}
+
+// urgentFirst holds that a step begins to move no other range while an urgent one waits before and after it.
+func (p *proc) urgentFirst(waiting []*keyRange, sent []*ringpb.Packet) {
+	for _, packet := range sent {
+		if packet.GetPrepare() != nil {
+			waiting = slices.DeleteFunc(waiting, func(r *keyRange) bool { return r.id == int(packet.Range) })
+		}
+	}
+	for _, packet := range sent {
+		if packet.GetPrepare() == nil || p.m.urgent(p.m.ranges[packet.Range]) {
+			continue
+		}
+		for _, r := range p.m.urgentWaiting() {
+			if slices.Contains(waiting, r) {
+				p.w.fail("%s moves range %d before range %d of %v", p.name, packet.Range, r.id, r.copies())
+			}
+		}
+	}
 }
 
 // stall has the disk take long with records. If the process crashes meanwhile, it has them or not.
