@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"cmp"
 	"encoding/binary"
 
 	"github.com/pando-go/pando/clusterd"
@@ -119,7 +120,7 @@ func readPart(e *spread.Entry) (p part) {
 type sum struct {
 	table string
 	parts map[string]part
-	over  bool // some part has taken over others
+	over  map[string]int64 // by key: the rows that some part has taken over
 	total int64
 	owed  int64  // counted here while this node was cut off for long, and to be added again
 	owing string // the key and value of the part that has it, while that is being written
@@ -161,40 +162,33 @@ func (s *sum) tidy(m *spread.Machine) []spread.Write {
 }
 
 func (s *sum) changed(old, new *spread.Entry) {
-	var key string
-	var next part
+	key := cmp.Or(new, old).Key
+	before, next := s.parts[key], part{}
 	if new != nil {
-		key, next = new.Key, readPart(new)
-		s.total += next.n - s.parts[key].n
+		next = readPart(new)
 		s.parts[key] = next
 		if key+new.Value == s.owing {
 			s.owed, s.owing = 0, ""
 		}
 	} else {
-		key = old.Key
-		s.total -= s.parts[key].n
 		delete(s.parts, key)
 	}
-	if s.over || next.over != nil {
+	if before.over != nil || next.over != nil {
 		s.count()
+	} else if _, gone := s.over[key]; !gone {
+		s.total += next.n - before.n
 	}
 }
 
 // count adds up all parts, each number once.
 func (s *sum) count() {
-	over := map[string]int64{}
-	for _, p := range s.parts { // order: who has taken over the same has the same number
-		for key, n := range p.over {
-			over[key] = n
-		}
-	}
-	s.total, s.over = 0, len(over) > 0
+	s.total, s.over = 0, s.listedBesides("")
 	for key, p := range s.parts {
-		if _, gone := over[key]; !gone {
+		if _, gone := s.over[key]; !gone {
 			s.total += p.n
 		}
 	}
-	for _, n := range over {
+	for _, n := range s.over {
 		s.total += n
 	}
 }

@@ -45,3 +45,39 @@ func TestCounterOfShortRuns(t *testing.T) {
 		}
 	}
 }
+
+// TestCounterOfManyFormerRuns: nobody has read a counter while jobs left more parts than one row
+// could list. The first node that stays takes them over in turns.
+func TestCounterOfManyFormerRuns(t *testing.T) {
+	c := &counters{t: t, rng: rand.New(rand.NewPCG(1, 2)), now: time.Unix(1_800_000_000, 0), nodes: make([]*counterNode, 1), keep: 2 * time.Second}
+	const jobs, each = 70_000, 1 << 45 // large numbers fill a row sooner
+	c.uid = jobs
+	c.start(0)
+	c.run(time.Second, func() {})
+	n := c.nodes[0]
+	for uid := range uint64(jobs) {
+		c.write(n, spread.Write{Table: counterTable, Key: partKey(uid), Value: part{n: each}.text()})
+	}
+	for range 4 { // it steps in, lists some, deletes them, and lists more
+		c.run(2*c.keep, c.all(jobs*each))
+		c.write(n, n.sum.tidy(n.machine)...)
+	}
+	if got := len(n.sum.parts); got >= jobs {
+		t.Errorf("got %d rows, want fewer than the jobs have left", got)
+	}
+}
+
+// TestPartChangesWithoutRecount: while parts are taken over, the change of one does not add up all
+// others. Deleting them would take quadratic time, under the lock of the tables.
+func TestPartChangesWithoutRecount(t *testing.T) {
+	s, _ := newSum(counterTable)
+	list := part{over: map[string]int64{}}
+	for uid := range uint64(100) {
+		list.over[partKey(uid)] = 1
+	}
+	s.changed(nil, &spread.Entry{Key: partKey(100) + "+", Value: list.text()})
+	row := &spread.Entry{Key: partKey(7), Value: part{n: 1}.text()}
+	if got := testing.AllocsPerRun(10, func() { s.changed(nil, row); s.changed(row, nil) }); got > 0 || s.total != 100 {
+		t.Errorf("got %v allocations and the sum %d, want none and 100", got, s.total)
+	}
+}

@@ -11,6 +11,9 @@ import (
 // former member: once before each step of [sum.takeOver].
 const takeOverKeeps = 3
 
+// maxListed is how many parts are taken over at a time, so that their list fits into a value.
+const maxListed = 10_000
+
 // takeOver keeps a counter from growing with each restart: the oldest member that counts
 // takes over the parts of those that are gone. All members see the same sum at any time,
 // since each step waits until everybody has the one before:
@@ -36,8 +39,9 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 	held := func(key string) bool { row, _ := m.Get(s.table, key); return row != nil } // a tombstone too
 	// A member that lacks the tombstone of another list still counts what that names.
 	lists := slices.ContainsFunc(sortedKeys(mine.over), func(key string) bool { return len(key) > 8 && held(key) })
+	others := s.listedBesides(key)
 	for _, gone := range sortedKeys(mine.over) {
-		if !lists && !held(gone) && !s.listedBesides(key, gone) {
+		if _, listed := others[gone]; !lists && !held(gone) && !listed {
 			next.n += next.over[gone]
 			delete(next.over, gone)
 		}
@@ -48,7 +52,7 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 		case !m.Final(uidOf(gone), row):
 		case listed:
 			changes = append(changes, spread.Write{Table: s.table, Key: gone, Deleted: true})
-		default:
+		case len(next.over) < maxListed:
 			next.over[gone] = s.parts[gone].n
 			maps.Copy(next.over, s.parts[gone].over)
 		}
@@ -87,13 +91,15 @@ func (s *sum) oldest(m *spread.Machine, self uint64) bool {
 	return true
 }
 
-func (s *sum) listedBesides(own, gone string) bool {
-	for key, p := range s.parts { // order: one is enough
-		if _, listed := p.over[gone]; listed && key != own {
-			return true
+// listedBesides returns what the rows other than own have taken over.
+func (s *sum) listedBesides(own string) map[string]int64 {
+	over := map[string]int64{}
+	for key, p := range s.parts { // order: who has taken over the same has the same number
+		if key != own {
+			maps.Copy(over, p.over)
 		}
 	}
-	return false
+	return over
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

@@ -392,7 +392,7 @@ func TestNewMemberIsNotTakenOver(t *testing.T) {
 func TestTakingOverAList(t *testing.T) {
 	c := threeCounters(t)
 	first, late := c.nodes[0], c.nodes[2]
-	for len(first.sum.parts) != 3 || !first.sum.over {
+	for len(first.sum.parts) != 3 || len(first.sum.over) == 0 {
 		c.tidy(time.Second, func() {})
 	}
 	c.run(time.Second, func() {})
@@ -407,7 +407,7 @@ func TestTakingOverAList(t *testing.T) {
 		return false
 	}
 	c.tidy(4*time.Minute, c.all(3))
-	if n := len(late.sum.parts); lost < 200 || n != 2 || late.sum.over {
+	if n := len(late.sum.parts); lost < 200 || n != 2 || len(late.sum.over) > 0 {
 		t.Errorf("%d messages were lost, %d rows are left, with a list: %v; want 200, 2 and none", lost, n, late.sum.over)
 	}
 }
