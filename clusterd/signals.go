@@ -60,6 +60,10 @@ func until(ctx context.Context, signals <-chan os.Signal) (first context.Context
 // or the end of ctx make it leave within Config.LeaveTimeout; a second signal
 // stops it at once. It returns Err, or why the leave was cut short:
 // context.DeadlineExceeded after LeaveTimeout, ErrInterrupted at a second signal.
+//
+// SIGHUP is left to the program, since many reload at it. Unhandled, it ends the process like a
+// crash. To leave when the terminal is closed, pass the context of [signal.NotifyContext] for
+// SIGHUP, unless [signal.Ignored] reports that the program runs under nohup.
 func (n *Node) Run(ctx context.Context) error {
 	first, second, release := UntilSignal(ctx)
 	defer release()

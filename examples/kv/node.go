@@ -78,7 +78,9 @@ func nodeMain(args []string, w io.Writer) error {
 		return err
 	}
 	log := adminflag.Logger(w, cfg.json, cfg.level)
-	ctx, again, release := clusterd.UntilSignal(context.Background())
+	ctx, stop := launcher.UntilHangup(context.Background())
+	defer stop()
+	ctx, again, release := clusterd.UntilSignal(ctx)
 	defer release()
 	log.Info("starting", "version", version.String()) // from here on a broken pipe does not end the process
 	if cfg.stdin {

@@ -72,7 +72,9 @@ func (n *Node) Check() error {
 // when it has to end at once. The log goes to w.
 func (n *Node) Main(w io.Writer, run func(ctx context.Context, again <-chan struct{}) error) error {
 	n.Logger, n.Version = adminflag.Logger(w, n.json, &n.Level), version.String()
-	ctx, again, release := clusterd.UntilSignal(context.Background())
+	ctx, stop := launcher.UntilHangup(context.Background())
+	defer stop()
+	ctx, again, release := clusterd.UntilSignal(ctx)
 	defer release()
 	n.Logger.Info("starting", "version", n.Version) // from here on a broken pipe does not end the process
 	if n.stdin {
