@@ -12,7 +12,8 @@ import (
 // Counter is a number that every node adds to, without losing what others add meanwhile.
 // A node that was cut off for more than half an hour may lose what it added in that time, and
 // logs that: by then the others have added its part to another one. That takes a node which
-// reads or counts, and runs for half an hour; without one, each run that counts leaves its part.
+// reads or counts, and is the oldest of those for half an hour. Until there is one, each run that
+// counts leaves its part.
 type Counter struct{ table string }
 
 // NewCounter returns the counter of a name.

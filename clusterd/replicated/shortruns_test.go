@@ -81,3 +81,31 @@ func TestPartChangesWithoutRecount(t *testing.T) {
 		t.Errorf("got %v allocations and the sum %d, want none and 100", got, s.total)
 	}
 }
+
+// TestCounterOfNodesThatAllEndSoon: each node lists the parts of former ones, and ends before it
+// could delete them. The next one goes on from there, or each would leave a list of all before it.
+func TestCounterOfNodesThatAllEndSoon(t *testing.T) {
+	c := &counters{t: t, rng: rand.New(rand.NewPCG(1, 2)), now: time.Unix(1_800_000_000, 0), nodes: make([]*counterNode, 3), keep: 10 * time.Second}
+	for i := range c.nodes {
+		c.start(i)
+	}
+	const runs = 60
+	for run := range int64(runs) {
+		c.start(int(run % 3))
+		c.run(500*time.Millisecond, func() {})
+		c.add(c.nodes[run%3])
+		c.run(500*time.Millisecond, func() {})
+		c.tidy(7*time.Second, c.all(run+1))
+	}
+	got := 0
+	for _, p := range c.nodes[0].sum.parts {
+		got += 1 + len(p.over)
+	}
+	if got > 15*runs { // of 10 bytes
+		t.Errorf("%d runs have left %d numbers, want a few for each", runs, got)
+	}
+	c.tidy(2*time.Minute, c.all(runs))
+	if s := c.nodes[0].sum; len(s.parts) != 4 || len(s.over) > 0 {
+		t.Errorf("nodes that stay have %d rows and %d listed parts, want 4 and none", len(s.parts), len(s.over))
+	}
+}

@@ -46,9 +46,10 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 			delete(next.over, gone)
 		}
 	}
+	known := s.listedEverywhere(m)
 	for _, gone := range sortedKeys(s.parts) {
 		row, _ := m.Get(s.table, gone)
-		switch _, listed := mine.over[gone]; {
+		switch _, listed := known[gone]; {
 		case !m.Final(uidOf(gone), row):
 		case listed:
 			changes = append(changes, spread.Write{Table: s.table, Key: gone, Deleted: true})
@@ -89,6 +90,18 @@ func (s *sum) oldest(m *spread.Machine, self uint64) bool {
 		}
 	}
 	return true
+}
+
+// listedEverywhere returns the parts that all members know to be taken over. A list of a former
+// member counts too, or nodes that end before step 2 would each leave a copy of all lists before.
+func (s *sum) listedEverywhere(m *spread.Machine) map[string]int64 {
+	over := map[string]int64{}
+	for key, p := range s.parts { // order: who has taken over the same has the same number
+		if row, _ := m.Get(s.table, key); p.over != nil && (uidOf(key) == m.Self() || m.Final(uidOf(key), row)) {
+			maps.Copy(over, p.over)
+		}
+	}
+	return over
 }
 
 // listedBesides returns what the rows other than own have taken over.
