@@ -173,7 +173,11 @@ func (h *Handler) recover(*http.Request) (string, effect, error) {
 	case len(gone) == 0:
 		return "", nil, refuse(http.StatusConflict, "this node misses no member yet: try again when /cluster shows who is gone as unreachable")
 	}
-	return "the others go on for good without " + strings.Join(gone, ", "), h.node.Recover, nil
+	text := "the others go on for good without " + strings.Join(gone, ", ")
+	if _, err := durable.Table(h.node); err == nil {
+		text += "; durable shards that have lost most of their copies stay without a primary: restore what is left into a new cluster"
+	}
+	return text, h.node.Recover, nil
 }
 
 func (h *Handler) yield(*http.Request) (string, effect, error) {

@@ -266,3 +266,22 @@ func TestKindIsNotPassedOver(t *testing.T) {
 		c.want(2, "name one kind", "slots", "order", "-kind", "cart")
 	})
 }
+
+// TestMostCopiesAreGone: an operator is not led to think that recover brings durable entities
+// back, nor that their shards miss nothing.
+func TestMostCopiesAreGone(t *testing.T) {
+	withBackup(t, func(c *terminal, _, _ string) {
+		c.Kill(2)
+		c.Kill(3)
+		time.Sleep(10 * time.Second)
+		c.want(1, "pandoctl: n2:1: it does not answer", "status")
+		if got := c.must("recover"); !strings.Contains(got, "durable shards that have lost most of their copies stay without a primary") {
+			c.T.Errorf("recover: got %q, want a word on durable shards", got)
+		}
+		time.Sleep(10 * time.Second)
+		_, rows, _ := strings.Cut(c.must("shards"), "MOVES TO\n")
+		if cells := strings.Fields(rows); cells[1] != "-" || cells[3] != "-" {
+			c.T.Errorf("shards: got %q, want neither a primary nor a number of missing copies", rows)
+		}
+	})
+}

@@ -69,7 +69,7 @@ func judged(run func(context.Context, *call) error) func(context.Context, *call)
 }
 
 func sentence(p admin.Problem) string {
-	return strings.TrimSpace(p.Member+" "+p.Text) + " -> " + p.Cure
+	return strings.TrimPrefix(p.Member+": "+p.Text, ": ") + " -> " + p.Cure
 }
 
 // row prints cells, whose text may be users'.
@@ -202,7 +202,11 @@ func placements(w io.Writer, v admin.Shards) {
 		row(w, "SHARD", "PRIMARY", "OTHER COPIES", "MISSING", "MOVES TO")
 	}
 	for _, s := range v.Shards {
-		row(w, s.Shard, cmp.Or(s.Primary, "-"), cmp.Or(strings.Join(s.Replicas, ","), "-"), s.Missing, s.To)
+		var missing any = s.Missing
+		if s.Primary == "" { // only a primary knows
+			missing = "-"
+		}
+		row(w, s.Shard, cmp.Or(s.Primary, "-"), cmp.Or(strings.Join(s.Replicas, ","), "-"), missing, s.To)
 	}
 }
 
