@@ -97,9 +97,17 @@ func (s *Store) Apply(ops []store.Op, _ bool) error {
 	if deleted(s.handle) {
 		return s.wrap(errGone) // it can still be read, and copied
 	}
-	id, err := s.write(ops)
+	if err := s.commit(batch(ops)); err != nil {
+		return err
+	}
+	s.written(ops)
+	return nil
+}
+
+// commit carries out a transaction and deals with its failure. Callers hold writes.
+func (s *Store) commit(do func(*bolt.Tx) error) error {
+	id, err := s.update(do)
 	if err == nil {
-		s.written(ops)
 		return nil
 	}
 	s.failed = !full(err)

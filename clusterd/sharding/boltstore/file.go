@@ -26,6 +26,7 @@ type file struct {
 	pageSize int           // in bytes
 	place    []byte        // what placeOf returned when it was opened
 	copied   bool          // it was not made here, is a snapshot, or has lost a meta page
+	synced   bool          // its meta pages are known to be on the disk
 	reserved int64         // up to where the file has room that nobody else can take
 	ending   chan struct{} // closed when snapshots must let go of it
 }
@@ -124,8 +125,8 @@ func (f *file) close() error {
 	return f.db.Close()
 }
 
-// begin makes the bucket. It writes twice, which is both meta pages: after a sync that
-// failed, the operating system may take for written what is not on the disk.
+// begin makes the bucket. It writes twice, which replaces both meta pages: one may be damaged,
+// or have the mark of a snapshot.
 func (f *file) begin(path string) error {
 	if !f.isAt(path) {
 		return store.ErrLocked // another process has just put a copy in its place
@@ -137,7 +138,7 @@ func (f *file) begin(path string) error {
 	}
 	_ = wholefile.SyncDir(filepath.Dir(dir)) // it may not be ours to open
 	for range 2 {
-		err := f.db.Update(func(tx *bolt.Tx) error {
+		_, err := f.update(func(tx *bolt.Tx) error {
 			if err := checkFormat(tx); err != nil {
 				return err
 			}
@@ -158,21 +159,48 @@ func (f *file) isAt(path string) bool {
 	return err1 == nil && err2 == nil && os.SameFile(mine, there)
 }
 
-// write carries out a batch, all or nothing. It returns the id of the transaction, 0 if none began.
-func (f *file) write(ops []store.Op) (id uint64, err error) {
+// update carries out a transaction, all or nothing. It returns its id, 0 if none began.
+func (f *file) update(do func(*bolt.Tx) error) (id uint64, err error) {
+	if !f.synced {
+		if err := f.syncMetas(); err != nil {
+			return 0, err
+		}
+	}
 	err = guarded(func() error {
 		return f.db.Update(func(tx *bolt.Tx) error {
 			id = uint64(tx.ID())
-			b := tx.Bucket(bucket)
-			for _, op := range ops {
-				if err := apply(b, op); err != nil {
-					return err
-				}
-			}
-			return nil
+			return do(tx)
 		})
 	})
+	f.synced = err == nil
 	return id, err
+}
+
+// syncMetas puts both meta pages on the disk, since a transaction overwrites pages that older ones
+// refer to. It writes them anew: after a sync that failed, the operating system may take for
+// written what is not on the disk.
+func (f *file) syncMetas() error {
+	metas := make([]byte, 2*f.pageSize)
+	if _, err := f.handle.ReadAt(metas, 0); err != nil {
+		return err
+	}
+	if _, err := f.handle.WriteAt(metas, 0); err != nil {
+		return err
+	}
+	return f.handle.Sync()
+}
+
+// batch returns the transaction that applies ops.
+func batch(ops []store.Op) func(*bolt.Tx) error {
+	return func(tx *bolt.Tx) error {
+		b := tx.Bucket(bucket)
+		for _, op := range ops {
+			if err := apply(b, op); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
 }
 
 func apply(b *bolt.Bucket, op store.Op) error {

@@ -89,7 +89,7 @@ func TestShrinkBesideAKeptBatch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := next.write([]store.Op{store.Put([]byte("a"), []byte("v"))}); err != nil { // the first piece
+	if _, err := next.update(batch([]store.Op{store.Put([]byte("a"), []byte("v"))})); err != nil { // the first piece
 		t.Fatal(err)
 	}
 	applyWithoutRoom(t, s, store.Delete([]byte("a")), store.Delete([]byte("z")))
@@ -101,5 +101,65 @@ func TestShrinkBesideAKeptBatch(t *testing.T) {
 	}
 	if count(t, s) == 1 {
 		t.Error("got one key, want both or none")
+	}
+}
+
+// refuseMetas stands for a disk on which the store cannot put a meta page a second time.
+func refuseMetas(t *testing.T, f *file, path string) (undo func()) {
+	t.Helper()
+	readOnly, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	handle := f.handle
+	f.handle = readOnly
+	return func() { f.handle = handle; _ = readOnly.Close() }
+}
+
+// TestPowerCutAfterAKeptBatch: the meta page of a kept batch never reaches the disk, and the power
+// is cut just before the next write has its own. The disk has a whole tree by its old meta pages.
+func TestPowerCutAfterAKeptBatch(t *testing.T) {
+	value := func(c string) []byte { return bytes.Repeat([]byte(c), 100_000) }
+	for name, next := range map[string]func(*Store) error{
+		"write": func(s *Store) error { return s.Apply([]store.Op{store.Put([]byte("k"), value("c"))}, true) },
+		"adopt": (*Store).Adopt,
+		"open":  func(s *Store) error { return s.begin(s.path()) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := reopen(t, t.TempDir())
+			defer closeStore(t, s)
+			put(t, s, "k", string(value("a")))
+			before, err := os.ReadFile(s.path())
+			if err != nil {
+				t.Fatal(err)
+			}
+			applyWithoutRoom(t, s, store.Put([]byte("k"), value("b")))
+			undo := refuseMetas(t, &s.file, s.path())
+			if next(s) == nil {
+				t.Error("it has written before the meta page was on the disk")
+			}
+			undo()
+			disk, err := os.ReadFile(s.path())
+			if err != nil {
+				t.Fatal(err)
+			}
+			copy(disk, before[:2*s.pageSize])
+			dir := t.TempDir()
+			if err := os.WriteFile(filepath.Join(dir, fileName), disk, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			after, err := Open(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer closeStore(t, after)
+			var got []byte
+			if err := after.Range(nil, nil, func(_, v []byte) error { got = bytes.Clone(v); return nil }); err != nil || !bytes.Equal(got, value("a")) {
+				t.Errorf("got %.5q and %v, want %.5q", got, err, value("a"))
+			}
+			if err := next(s); err != nil {
+				t.Errorf("when the disk works again: %v", err)
+			}
+		})
 	}
 }

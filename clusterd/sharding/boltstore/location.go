@@ -2,7 +2,6 @@ package boltstore
 
 import (
 	"bytes"
-	"fmt"
 
 	bolt "go.etcd.io/bbolt"
 
@@ -62,9 +61,8 @@ func (s *Store) Adopt() error {
 	if err := s.mend(); err != nil {
 		return err
 	}
-	err := s.db.Update(func(tx *bolt.Tx) error { return tx.Bucket(placeBucket).Put(placeKey, s.place) })
-	if err != nil {
-		return fmt.Errorf("boltstore: %w", err)
+	if err := s.commit(func(tx *bolt.Tx) error { return tx.Bucket(placeBucket).Put(placeKey, s.place) }); err != nil {
+		return err
 	}
 	s.copied = false
 	return nil

@@ -98,7 +98,7 @@ func (s *Store) copyTo(next *file) error {
 		if err != nil && !errors.Is(err, errPiece) {
 			return err
 		}
-		if _, err := next.write(ops); err != nil {
+		if _, err := next.update(batch(ops)); err != nil {
 			return err
 		}
 		if err == nil {
@@ -115,7 +115,7 @@ func (s *Store) replace(next file) error {
 	if s.trail.broken {
 		return errTrail
 	}
-	if _, err := next.write(s.trail.ops); err != nil {
+	if _, err := next.update(batch(s.trail.ops)); err != nil {
 		return err
 	}
 	next.db.NoSync = false

@@ -154,7 +154,7 @@ func TestSoundFilesAreTaken(t *testing.T) {
 			ops = append(ops, store.DeleteRange(nil, nil))
 		}
 		err := db.Update(func(tx *bolt.Tx) error { _, err := tx.CreateBucketIfNotExists(bucket); return err })
-		_, failed := (&file{db: db}).write(ops)
+		_, failed := (&file{db: db, synced: true}).update(batch(ops))
 		if err := errors.Join(err, failed); err != nil {
 			t.Fatal(err)
 		}
