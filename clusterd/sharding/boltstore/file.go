@@ -27,6 +27,7 @@ type file struct {
 	place    []byte        // what placeOf returned when it was opened
 	copied   bool          // it was not made here, is a snapshot, or has lost a meta page
 	synced   bool          // its meta pages are known to be on the disk
+	metas    []byte        // those pages right after a failed write; the operating system may drop them
 	reserved int64         // up to where the file has room that nobody else can take
 	ending   chan struct{} // closed when snapshots must let go of it
 }
@@ -172,22 +173,33 @@ func (f *file) update(do func(*bolt.Tx) error) (id uint64, err error) {
 			return do(tx)
 		})
 	})
-	f.synced = err == nil
+	if f.synced, f.metas = err == nil, nil; !f.synced {
+		f.metas, _ = f.readMetas() // syncMetas tries again
+	}
 	return id, err
 }
 
 // syncMetas puts both meta pages on the disk, since a transaction overwrites pages that older ones
 // refer to. It writes them anew: after a sync that failed, the operating system may take for
 // written what is not on the disk.
-func (f *file) syncMetas() error {
-	metas := make([]byte, 2*f.pageSize)
-	if _, err := f.handle.ReadAt(metas, 0); err != nil {
-		return err
+func (f *file) syncMetas() (err error) {
+	if f.metas == nil {
+		if f.metas, err = f.readMetas(); err != nil {
+			return err
+		}
 	}
-	if _, err := f.handle.WriteAt(metas, 0); err != nil {
+	if _, err := f.handle.WriteAt(f.metas, 0); err != nil {
 		return err
 	}
 	return f.handle.Sync()
+}
+
+func (f *file) readMetas() ([]byte, error) {
+	metas := make([]byte, 2*f.pageSize)
+	if _, err := f.handle.ReadAt(metas, 0); err != nil {
+		return nil, err
+	}
+	return metas, nil
 }
 
 // batch returns the transaction that applies ops.

@@ -163,3 +163,28 @@ func TestPowerCutAfterAKeptBatch(t *testing.T) {
 		})
 	}
 }
+
+// TestKeptBatchLeavesTheCache: the operating system drops the meta page that it could not write, and
+// reads the old one again. bbolt still counts the pages of the old tree as free.
+func TestKeptBatchLeavesTheCache(t *testing.T) {
+	s := reopen(t, t.TempDir())
+	defer closeStore(t, s)
+	value := func(c string) []byte { return bytes.Repeat([]byte(c), 100_000) }
+	put(t, s, "k", string(value("a")))
+	metas := make([]byte, 2*s.pageSize)
+	if _, err := s.handle.ReadAt(metas, 0); err != nil {
+		t.Fatal(err)
+	}
+	applyWithoutRoom(t, s, store.Put([]byte("k"), value("b")))
+	if _, err := s.handle.WriteAt(metas, 0); err != nil {
+		t.Fatal(err)
+	}
+	for _, key := range []string{"x", "y", "z"} {
+		put(t, s, key, string(value(key)))
+	}
+	var got string
+	err := s.Range(nil, nil, func(k, v []byte) error { got += string(k) + string(v[:1]); return nil })
+	if err != nil || got != "kaxxyyzz" && got != "kbxxyyzz" {
+		t.Errorf("got %q and %v, want k with a or b, and the other keys with their own names", got, err)
+	}
+}

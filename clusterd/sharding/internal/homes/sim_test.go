@@ -41,6 +41,9 @@ type sim struct {
 	log     []string
 	packets int
 
+	cutLinks bool                    // each change of the cluster cuts a link for some seconds
+	cut      map[[2]string]time.Time // until when nothing goes from one address to another
+
 	sameEpoch bool // of all machines: what goes wrong is a panic then
 }
 
@@ -88,6 +91,7 @@ func newSim(t *testing.T, seed uint64) *sim {
 	s := &sim{
 		t: t, rnd: rand.New(rand.NewPCG(seed, 17)), now: time.Unix(1000, 0),
 		top: map[string]*[slots.Count]Epoch{}, running: map[string]map[uint16]*run{},
+		cut: map[[2]string]time.Time{},
 	}
 	for _, kind := range simKinds {
 		s.top[kind] = new([slots.Count]Epoch)
@@ -248,6 +252,9 @@ func (s *sim) drain(n *simNode) {
 
 func (s *sim) send(n *simNode, p Packet) {
 	s.packets++
+	if s.now.Before(s.cut[[2]string{n.Address, p.Peer.Address}]) {
+		return
+	}
 	for copies := 1; copies > 0; copies-- {
 		if s.rnd.Float64() < s.loss {
 			continue
@@ -450,6 +457,12 @@ func (s *sim) stir() {
 		return
 	}
 	n := live[s.rnd.IntN(len(live))]
+	if s.cutLinks {
+		to, d := live[s.rnd.IntN(len(live))], s.within(5*time.Second)
+		from := live[s.rnd.IntN(len(live))]
+		s.logf("cut %s to %s for %v", from, to, d)
+		s.cut[[2]string{from.Address, to.Address}] = s.now.Add(d)
+	}
 	gone := func(n *simNode) bool { m := s.view.Find(n.Node); return m == nil || m.Status != member.Up }
 	switch choice := s.rnd.IntN(10); {
 	case choice < 4 && len(live) < 7:
@@ -545,6 +558,9 @@ func runRandom(t *testing.T, seed uint64) { newSim(t, seed).random(seed) }
 
 func (s *sim) random(seed uint64) {
 	s.moves = []int{256, 1024, slots.Count}[seed%3]
+	if seed%4 == 0 { // the default, which adapts to long round trips and passes silent receivers by
+		s.moves, s.cutLinks = 0, true
+	}
 	s.loss = []float64{0, 0.05, 0.3}[seed%3]
 	s.slow = []time.Duration{2, 4, 8}[seed/3%3] * time.Second
 	s.up(s.start("10.0.0.1:7001", simKinds...))
