@@ -53,8 +53,7 @@ func holds(n *clusterd.Node) string {
 	for _, k := range sharding.Stats(n).Kinds {
 		slots += k.Slots
 	}
-	rows, _ := durable.Table(n) // none without durable entities
-	for _, row := range rows {
+	for _, row := range durableRows(n) {
 		if row.Primary == self {
 			shards++
 		}
@@ -203,8 +202,8 @@ func (h *Handler) logLevel(r *http.Request) (string, effect, error) {
 
 // move has a durable shard led by another node that keeps it.
 func (h *Handler) move(r *http.Request) (string, effect, error) {
-	rows, err := durable.Table(h.node)
-	if err != nil {
+	rows := durableRows(h.node)
+	if len(rows) == 0 {
 		return "", nil, refuse(http.StatusNotFound, "this program has no durable entities: slots of others move by themselves")
 	}
 	shard, err := strconv.Atoi(r.FormValue("shard"))

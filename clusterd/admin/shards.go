@@ -70,23 +70,44 @@ func (h *Handler) placements() Shards {
 
 // durableShards are none without durable entities.
 func durableShards(n *clusterd.Node) (all []Shard) {
-	members := map[string]bool{}
-	for _, m := range n.View().Members {
-		members[m.Address] = true
-	}
-	removed := func(address string) bool { return !members[address] }
-	rows, _ := durable.Table(n)
-	for _, row := range rows {
-		if removed(row.Primary) { // until another one has taken over
-			row.Primary = ""
-		}
-		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Primary: row.Primary, Replicas: slices.DeleteFunc(append([]string{}, row.Replicas...), removed), To: row.To, Epoch: row.Epoch}
+	for _, row := range durableRows(n) {
+		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Primary: row.Primary, Replicas: append([]string{}, row.Replicas...), To: row.To, Epoch: row.Epoch}
 		if s.Primary != "" {
 			s.Missing = max(row.Voters-1-len(s.Replicas), row.Filling) // who is being filled replaces who is gone
 		}
 		all = append(all, s)
 	}
 	return all
+}
+
+// durableRows is the table of durable shards with the copies that members have; none without
+// durable entities.
+func durableRows(n *clusterd.Node) []durable.Row {
+	members := map[string]bool{}
+	for _, m := range n.View().Members {
+		members[m.Address] = true
+	}
+	removed := func(address string) bool { return !members[address] }
+	self := n.Self().Address
+	rows, _ := durable.Table(n)
+	for i := range rows {
+		row := &rows[i]
+		if row.Primary == "" && !slices.Contains(row.Replicas, self) && hasCopy(n, row.First) { // it was the last primary, or has heard of none since its start
+			row.Replicas = append(row.Replicas, self)
+			slices.Sort(row.Replicas)
+		}
+		if removed(row.Primary) { // until another one has taken over
+			row.Primary = ""
+		}
+		row.Replicas = slices.DeleteFunc(row.Replicas, removed)
+	}
+	return rows
+}
+
+// hasCopy reports whether a node keeps the durable shard that a slot is in.
+func hasCopy(n *clusterd.Node, slot uint16) bool {
+	_, err := durable.Count(n, "", slot)
+	return err == nil
 }
 
 // withoutPrimary counts the shards whose entities do not answer.

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/ring"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/store"
+)
+
+// keeping runs n nodes, of which the first three have a service with a store that outlasts them.
+func keeping(t *testing.T, n int, service func(store.Store) clusterd.Service, f func(c *terminal)) {
+	t.Helper()
+	disks := [3]*store.Memory{{}, {}, {}}
+	runWith(t, n, func(i int) clusterd.Config {
+		cfg := clusterd.Config{Logger: slog.New(slog.DiscardHandler)}
+		if i <= len(disks) {
+			cfg.Services = []clusterd.Service{service(disks[i-1])}
+		}
+		return cfg
+	}, nil, func(c *terminal) {
+		time.Sleep(30 * time.Second) // for all copies
+		f(c)
+	})
+}
+
+func durableOn(s store.Store) clusterd.Service {
+	return durable.Host(durable.Config{Shards: 4, Store: s}, accounts)
+}
+
+func ringOn(s store.Store) clusterd.Service { return ring.Host(ring.Config{Store: s}) }
+
+// says runs a command that succeeds, and checks whether it prints a text.
+func (c *terminal) says(want bool, text, line string) {
+	c.T.Helper()
+	if got := c.must(strings.Fields(line)...); strings.Contains(got, text) != want {
+		c.T.Errorf("pandoctl %s: got %q; want %q in it: %t", line, got, text, want)
+	}
+}
+
+func (c *terminal) shards() []admin.Shard {
+	c.T.Helper()
+	var s admin.Shards
+	if err := json.Unmarshal([]byte(c.must("shards", "-o", "json")), &s); err != nil || len(s.Shards) == 0 {
+		c.T.Fatalf("got %+v, %v", s, err)
+	}
+	return s.Shards
+}
+
+// The node that is left has a copy of each shard, also of those whose primary it was.
+func TestShardsShowTheCopyOfTheSurvivor(t *testing.T) {
+	keeping(t, 3, durableOn, func(c *terminal) {
+		c.Kill(2)
+		c.Kill(3)
+		time.Sleep(10 * time.Second)
+		c.must("recover")
+		time.Sleep(30 * time.Second)
+		for _, s := range c.shards() {
+			if s.Primary != "" || !slices.Equal(s.Replicas, []string{"n1:1"}) {
+				c.T.Errorf("got %+v, want no primary, and the copy of n1:1", s)
+			}
+			c.want(1, "these do: n1:1\n", "move", fmt.Sprint(s.Shard), "n2:1") // which was removed
+		}
+	})
+}
+
+// A node that starts alone with its copies has heard of no primary, and shows them all the same.
+func TestShardsShowTheCopiesOfARestartedNode(t *testing.T) {
+	keeping(t, 7, durableOn, func(c *terminal) {
+		for i := 1; i <= 3; i++ {
+			c.Kill(i)
+		}
+		time.Sleep(time.Minute)
+		c.Restart(1)
+		time.Sleep(time.Minute)
+		h, err := admin.New(c.Node(1), admin.Config{})
+		if err != nil {
+			c.T.Fatal(err)
+		}
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/shards", nil))
+		if got := w.Body.String(); strings.Count(got, `"n1:1"`) != 4 {
+			c.T.Errorf("got %s, want a copy of each shard on n1:1", got)
+		}
+	})
+}
