@@ -173,10 +173,19 @@ func (h *Handler) recover(*http.Request) (string, effect, error) {
 		return "", nil, refuse(http.StatusConflict, "this node misses no member yet: try again when /cluster shows who is gone as unreachable")
 	}
 	text := "the others go on for good without " + strings.Join(gone, ", ")
-	if _, err := durable.Table(h.node); err == nil {
-		text += "; durable shards that have lost most of their copies stay without a primary: restore what is left into a new cluster"
+	if slices.ContainsFunc(durableRows(h.node), func(row durable.Row) bool { return !hasMajority(row, gone) }) {
+		text += "; durable shards that have lost most of their copies stay without a primary until nodes with those copies are back: if they are gone for good, restore what is left into a new cluster"
 	}
 	return text, h.node.Recover, nil
+}
+
+// hasMajority reports whether most copies of a shard are known to be on other members than these.
+func hasMajority(row durable.Row, without []string) bool {
+	left := 0
+	for _, address := range append([]string{row.Primary}, row.Replicas...) {
+		left += truth(address != "" && !slices.Contains(without, address))
+	}
+	return row.Voters > 0 && left > row.Voters/2
 }
 
 func (h *Handler) yield(*http.Request) (string, effect, error) {

@@ -94,3 +94,32 @@ func TestShardsShowTheCopiesOfARestartedNode(t *testing.T) {
 		}
 	})
 }
+
+// recover speaks of durable shards only if some have lost most of their copies.
+func TestRecoverWithMostCopiesLeft(t *testing.T) {
+	keeping(t, 5, durableOn, func(c *terminal) {
+		for i := 3; i <= 5; i++ {
+			c.Kill(i)
+		}
+		time.Sleep(10 * time.Second)
+		c.says(false, "durable", "recover")
+		c.Eventually("all shards have a primary", func() bool {
+			return len(c.Up(1)) == 2 && !slices.ContainsFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "" })
+		})
+	})
+}
+
+// What recover names as the cure works: the shards go on when a node is back with its copies.
+func TestShardsGoOnWhenACopyIsBackAfterRecover(t *testing.T) {
+	keeping(t, 3, durableOn, func(c *terminal) {
+		c.Kill(2)
+		c.Kill(3)
+		time.Sleep(10 * time.Second)
+		c.says(true, "until nodes with those copies are back", "recover")
+		time.Sleep(time.Minute)
+		c.Restart(2)
+		c.Eventually("all shards have a primary", func() bool {
+			return !slices.ContainsFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "" })
+		})
+	})
+}
