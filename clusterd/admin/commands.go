@@ -28,14 +28,16 @@ type effect func(ctx context.Context) error
 func nothing(context.Context) error { return nil }
 
 // leave answers before the node leaves.
-func (h *Handler) leave(*http.Request) (string, effect, error) {
+func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	self := h.node.Self().Address
-	text := fmt.Sprintf("%s hands over %s, leaves the cluster and ends", self, holds(h.node))
+	var text string
 	switch len(h.node.View().Members) {
 	case 0:
 		text = self + " ends; it is in no cluster"
 	case 1:
 		text = self + " is the last member: the cluster ends with it, and what is on no disk is lost"
+	default:
+		text = fmt.Sprintf("%s hands over %s, leaves the cluster and ends", self, holds(h.node)) + h.warning(r.Context(), self)
 	}
 	return text, func(context.Context) error {
 		time.AfterFunc(farewell, func() {
@@ -68,6 +70,33 @@ func holds(n *clusterd.Node) string {
 	return cmp.Or(strings.Join(all, " and "), "nothing")
 }
 
+// warning tells what data lacks copies already, if the member that is to go may keep some of it.
+// It is the end of a command's text, or "".
+func (h *Handler) warning(ctx context.Context, address string) string {
+	ctx, cancel := context.WithTimeout(ctx, reportTime) // the command itself needs the rest of relayTime
+	defer cancel()
+	nodes := h.reports(ctx)
+	if slices.ContainsFunc(nodes, func(n Report) bool { return n.Address == address && n.keepsNothing() }) {
+		return ""
+	}
+	var lacks []string
+	if gone := h.unreachable(); len(gone) > 0 { // their copies count as missing only once they are removed
+		lacks = append(lacks, "there is no answer from "+some(gone))
+	}
+	for _, p := range shortages(nodes, durableShards(h.node)) {
+		lacks = append(lacks, p.Text)
+	}
+	for _, n := range nodes {
+		if n.Store != nil && n.Store.Recovering > 0 {
+			lacks = append(lacks, fmt.Sprintf("%d copies on %s are being filled", n.Store.Recovering, n.Address))
+		}
+	}
+	if len(lacks) == 0 {
+		return ""
+	}
+	return "; warning, data may have too few copies without it: " + strings.Join(lacks, "; ")
+}
+
 func (h *Handler) down(r *http.Request) (string, effect, error) {
 	address := r.FormValue("member")
 	if address == "" {
@@ -77,14 +106,12 @@ func (h *Handler) down(r *http.Request) (string, effect, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	if err := h.needQuorum(); err != nil {
-		return "", nil, err
-	}
 	text := fmt.Sprintf("%s is removed from the cluster, with what it runs", m.Address)
 	if m.Reachable {
 		text += "; it is reachable, so it joins again as a new member unless its program sets StopWhenRemoved: leave would let it hand over and end"
+		text += h.warning(r.Context(), m.Address)
 	}
-	return text, func(ctx context.Context) error { return h.remove(ctx, m, r.RemoteAddr) }, nil
+	return text, func(ctx context.Context) error { return h.remove(ctx, m, r.RemoteAddr) }, h.needQuorum()
 }
 
 // remove waits for the removal of a member, unless the answer needs it: this node, or the one
@@ -133,7 +160,7 @@ func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 }
 
 func (h *Handler) shutdown(*http.Request) (string, effect, error) {
-	return fmt.Sprintf("all %d members stop what they run and end", len(h.node.View().Members)), h.stopAll, h.needQuorum()
+	return fmt.Sprintf("all %d members stop what they run and end; what is on no disk is lost", len(h.node.View().Members)), h.stopAll, h.needQuorum()
 }
 
 // stopAll waits until the cluster has agreed.

@@ -43,24 +43,11 @@ func problems(o Overview) []Problem {
 	if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.OtherCluster != "" }); i >= 0 { // each that has heard of it says the same
 		say(true, "", o.Nodes[i].OtherCluster, yieldCure)
 	}
-	if n := withoutPrimary(o.Shards.Shards); n > 0 && len(o.Cluster.Members) > 0 { // a node that has not joined knows of none
-		say(true, "", fmt.Sprintf("%d durable shards have no primary: their entities do not answer", n), primaryCure(o.Nodes))
+	shards := o.Shards.Shards
+	if len(o.Cluster.Members) == 0 { // a node that has not joined knows of no primary
+		shards = nil
 	}
-	if n := missing(o.Shards.Shards); n > 0 {
-		say(false, "", fmt.Sprintf("%d copies of durable shards are gone or being made", n),
-			"stop no other node until they are there; if a node is gone, start it again, or another one")
-	}
-	if n := missingOfRing(o.Nodes); n > 0 {
-		say(false, "", fmt.Sprintf("%d copies of the ring's ranges are gone or being made", n),
-			"stop no other node until they are there; if a node is gone, start it again, or another one")
-	}
-	if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NoQuorum > 0 }); i >= 0 {
-		say(true, "", fmt.Sprintf("%d ranges of the ring have lost most of their copies: calls at Quorum fail", o.Nodes[i].Ring.NoQuorum),
-			"start the nodes that are gone, with their directories")
-	} else if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NodesMissing > 0 }); i >= 0 {
-		say(false, "", fmt.Sprintf("nodes missing in the ring: %d; if one more stops, calls at Quorum may fail", o.Nodes[i].Ring.NodesMissing),
-			"start the node that is gone, or another one")
-	}
+	all = append(all, shortages(o.Nodes, shards)...)
 	if unfinalized(o) {
 		say(false, "", "timers and messages of durable entities are refused until the upgrade is finalized",
 			"finalize it, in a new cluster too, once nobody wants to go back to the release before")
@@ -84,6 +71,29 @@ func problems(o Overview) []Problem {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Problem) int { return truth(b.Urgent) - truth(a.Urgent) })
+	return all
+}
+
+// shortages are the problems of durable shards and of the ring that lack copies.
+func shortages(nodes []Report, shards []Shard) (all []Problem) {
+	const wait = "stop no other node until they are there; if a node is gone, start it again, or another one"
+	say := func(urgent bool, text, cure string) { all = append(all, Problem{"", text, cure, urgent}) }
+	if n := withoutPrimary(shards); n > 0 {
+		say(true, fmt.Sprintf("%d durable shards have no primary: their entities do not answer", n), primaryCure(nodes))
+	}
+	if n := missing(shards); n > 0 {
+		say(false, fmt.Sprintf("%d copies of durable shards are gone or being made", n), wait)
+	}
+	if n := missingOfRing(nodes); n > 0 {
+		say(false, fmt.Sprintf("%d copies of the ring's ranges are gone or being made", n), wait)
+	}
+	if i := slices.IndexFunc(nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NoQuorum > 0 }); i >= 0 {
+		say(true, fmt.Sprintf("%d ranges of the ring have lost most of their copies: calls at Quorum fail", nodes[i].Ring.NoQuorum),
+			"start the nodes that are gone, with their directories")
+	} else if i := slices.IndexFunc(nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NodesMissing > 0 }); i >= 0 {
+		say(false, fmt.Sprintf("nodes missing in the ring: %d; if one more stops, calls at Quorum may fail", nodes[i].Ring.NodesMissing),
+			"start the node that is gone, or another one")
+	}
 	return all
 }
 

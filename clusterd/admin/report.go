@@ -93,6 +93,11 @@ func (h *Handler) own() Report {
 	return r
 }
 
+// keepsNothing reports whether a node has answered, and has no part in durable shards or the ring.
+func (r *Report) keepsNothing() bool {
+	return r.Kinds != nil && (r.Store == nil || !r.Store.Ready) && (r.Ring == nil || r.Ring.ID == "")
+}
+
 func kindsOf(n *clusterd.Node) []Kind {
 	list := []Kind{}
 	for _, k := range sharding.Stats(n).Kinds {

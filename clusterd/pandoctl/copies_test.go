@@ -123,3 +123,34 @@ func TestShardsGoOnWhenACopyIsBackAfterRecover(t *testing.T) {
 		})
 	})
 }
+
+// An operator who asks first hears that copies are missing, if the node that is to go keeps data.
+func TestDryRunTellsOfMissingCopies(t *testing.T) {
+	for lack, service := range map[string]func(store.Store) clusterd.Service{
+		"4 copies of durable shards are gone": durableOn,
+		"nodes missing in the ring: 1":        ringOn,
+	} {
+		t.Run(lack, func(t *testing.T) {
+			keeping(t, 5, service, func(c *terminal) {
+				both := func(want bool, text, address string) {
+					c.T.Helper()
+					c.says(want, text, "leave -dry-run "+address)
+					c.says(want, text, "down -dry-run "+address)
+				}
+				both(false, "warning", "n2:1")
+				c.Kill(3)
+				c.Eventually("n1 and n2 miss n3", func() bool {
+					missed := func(m clusterd.Member) bool { return !m.Reachable }
+					return slices.ContainsFunc(c.Node(1).View().Members, missed) && slices.ContainsFunc(c.Node(2).View().Members, missed)
+				})
+				both(true, "no answer from n3:1", "n2:1")
+				c.says(false, "warning", "down -dry-run n3:1") // its copies are gone already
+				time.Sleep(time.Minute)
+				c.says(true, lack, "status")
+				both(true, lack, "n2:1")
+				both(false, "warning", "n4:1")
+				c.says(true, "what is on no disk is lost", "shutdown -dry-run")
+			})
+		})
+	}
+}
