@@ -67,6 +67,9 @@ func holds(n *clusterd.Node) string {
 	if shards > 0 {
 		all = append(all, fmt.Sprintf("%d durable shards", shards))
 	}
+	if r := ringOf(n); r != nil && r.Ranges > 0 {
+		all = append(all, fmt.Sprintf("%d ranges of the ring", r.Ranges))
+	}
 	return cmp.Or(strings.Join(all, " and "), "nothing")
 }
 

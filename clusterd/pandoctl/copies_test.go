@@ -154,3 +154,7 @@ func TestDryRunTellsOfMissingCopies(t *testing.T) {
 		})
 	}
 }
+
+func TestLeaveTellsOfTheRing(t *testing.T) {
+	keeping(t, 3, ringOn, func(c *terminal) { c.says(true, "hands over 512 ranges of the ring", "leave -dry-run n2:1") })
+}
