@@ -83,7 +83,7 @@ func (h *Handler) warning(ctx context.Context, address string) string {
 		return ""
 	}
 	var lacks []string
-	if gone := h.unreachable(); len(gone) > 0 { // their copies count as missing only once they are removed
+	if gone := unreachable(h.node.View().Members); len(gone) > 0 { // their copies count as missing only once they are removed
 		lacks = append(lacks, "there is no answer from "+some(gone))
 	}
 	for _, p := range shortages(nodes, durableShards(h.node)) {
@@ -178,15 +178,15 @@ func (h *Handler) stopAll(ctx context.Context) error {
 // needQuorum refuses a command that the cluster cannot agree on now. The node would keep
 // it, and carry it out at whatever time the others are back.
 func (h *Handler) needQuorum() error {
-	gone := h.unreachable()
+	gone := unreachable(h.node.View().Members)
 	if h.node.MayAct() || len(gone) == 0 { // a node that is joining or leaving holds no lease either
 		return nil
 	}
 	return refuse(http.StatusConflict, "this node hears no quorum, and misses %s: ask another node, or start those; if they are gone for good, recover first", some(gone))
 }
 
-func (h *Handler) unreachable() (addresses []string) {
-	for _, m := range h.node.View().Members {
+func unreachable(members []clusterd.Member) (addresses []string) {
+	for _, m := range members {
 		if !m.Reachable {
 			addresses = append(addresses, m.Address)
 		}
@@ -195,7 +195,7 @@ func (h *Handler) unreachable() (addresses []string) {
 }
 
 func (h *Handler) recover(*http.Request) (string, effect, error) {
-	gone := h.unreachable()
+	gone := unreachable(h.node.View().Members)
 	switch {
 	case h.node.MayAct():
 		return "", nil, refuse(http.StatusConflict, "this node hears a quorum: there is nothing to recover")

@@ -221,7 +221,7 @@ func TestCommandForWhoIsCutOff(t *testing.T) {
 			run(t, 3, func(int) Config { return Config{Token: token, LogLevel: &level} }, func(r *rig) {
 				r.Split([]int{1}, []int{2}, []int{3}) // so nobody is removed
 				if noticed {
-					r.Eventually("n1 misses both", func() bool { return len(r.at[0].unreachable()) == 2 })
+					r.Eventually("n1 misses both", func() bool { return len(unreachable(r.Node(1).View().Members)) == 2 })
 				}
 				if status, text := r.ask(1, "POST", "/loglevel?level=debug&at=n2:1", nil); status != http.StatusBadGateway {
 					r.T.Errorf("got %d %s", status, text)

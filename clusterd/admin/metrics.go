@@ -115,16 +115,15 @@ func truth(b bool) int {
 
 func (c collector) membership(to receiver) {
 	view := c.node.View()
-	byStatus, silent := map[string]int{}, 0
+	byStatus := map[string]int{}
 	for _, m := range view.Members {
 		byStatus[m.Status.String()]++
-		silent += truth(!m.Reachable)
 	}
 	for status, n := range byStatus {
 		gauge(to, "members", "Members of the cluster as this node sees them.", n, "status", status)
 	}
 	gauge(to, "node_unhealthy", "1 while this node should get no work: it is not Up, may not act, or leaves.", truth(c.node.Healthy() != nil))
-	gauge(to, "members_unreachable", "Members that do not answer, as this node sees it.", silent)
+	gauge(to, "members_unreachable", "Members that do not answer, as this node sees it.", len(unreachable(view.Members)))
 	gauge(to, "view_pending", "1 while a new view of the members is on its way.", truth(!view.Converged))
 	for reason, n := range reasons(c.node.System().DeadLetters()) {
 		counter(to, "dead_letters", "Messages that could not be delivered.", n, "reason", reason)

@@ -56,17 +56,17 @@ func problems(o Overview) []Problem {
 		say(true, "", fmt.Sprintf("the link between %s and %s is broken, though others reach both", l[0], l[1]),
 			"look at their logs for a certificate that is refused, else at the network between them: if it stays broken, one of them is removed until it works")
 	}
-	unreachable := map[string]bool{}
+	gone := map[string]bool{}
 	for _, m := range o.Cluster.Members {
 		if m.Reachable {
 			continue
 		}
-		unreachable[m.Address] = true
+		gone[m.Address] = true
 		say(true, m.Address, "it does not answer: its process has ended or is held still, or the network is cut",
 			"start it again, or remove it; with a quorum the cluster removes it by itself")
 	}
 	for _, n := range o.Nodes {
-		if !unreachable[n.Address] {
+		if !gone[n.Address] {
 			all = append(all, n.problems()...)
 		}
 	}

@@ -45,7 +45,7 @@ func (h *Handler) reports(ctx context.Context) []Report {
 
 // told is a member's report, or what is known without it.
 func (h *Handler) told(ctx context.Context, m clusterd.Member) Report {
-	report, err := Report{}, error(refuse(http.StatusBadGateway, "it is unreachable"))
+	report, err := Report{}, errors.New("it is unreachable")
 	switch {
 	case m.Address == h.node.Self().Address:
 		return h.own()

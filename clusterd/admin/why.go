@@ -73,13 +73,9 @@ func reason(err error) string {
 func explain(s clusterd.Snapshot, address string) (w Why, m clusterd.Member) {
 	w = Why{Address: address, Reasons: []string{}}
 	say := func(format string, args ...any) { w.Reasons = append(w.Reasons, fmt.Sprintf(format, args...)) }
-	var silent []string
 	for _, o := range s.Members {
 		if o.Address == address {
 			m = o
-		}
-		if !o.Reachable {
-			silent = append(silent, o.Address)
 		}
 	}
 	if m.Address == "" {
@@ -111,7 +107,7 @@ func explain(s clusterd.Snapshot, address string) (w Why, m clusterd.Member) {
 	if m.Address == s.Leader {
 		say("it leads: of the reachable members that are Up or Leaving it has the lowest address")
 	}
-	if !s.Converged && len(silent) > 0 {
+	if silent := unreachable(s.Members); !s.Converged && len(silent) > 0 {
 		say("a new view is on its way and these members do not answer: %s", some(silent))
 	}
 	return w, m

@@ -54,12 +54,24 @@ func shares(w io.Writer, v admin.Shards) {
 func peers(w io.Writer, v []admin.Peer) {
 	row(w, "PEER", "SENT", "RECEIVED", "QUEUED BYTES", "LOST", "LATENCY", "CONNECTS")
 	for _, p := range v {
-		lost := uint64(0)
-		for _, n := range p.Dropped {
-			lost += n
-		}
-		row(w, p.Address, p.Sent, p.Received, p.Queued, lost, seconds(p.AckLatency), p.Connects)
+		row(w, p.Address, p.Sent, p.Received, p.Queued, lost(p.Dropped), seconds(p.AckLatency), p.Connects)
 	}
+}
+
+// running counts the entities of a node, of all kinds.
+func running(n admin.Report) (sum int) {
+	for _, k := range n.Kinds {
+		sum += k.Entities
+	}
+	return sum
+}
+
+// lost counts dead letters, whatever their reason.
+func lost(byReason map[string]uint64) (sum uint64) {
+	for _, n := range byReason {
+		sum += n
+	}
+	return sum
 }
 
 func seconds(s float64) time.Duration {
@@ -114,11 +126,8 @@ func load(out io.Writer, v admin.Overview, before map[string]admin.Report, passe
 			}
 			return fmt.Sprintf("%.0f", float64(now-old)/passed)
 		}
-		entities, old := 0, before[n.Address].Traffic
-		for _, k := range n.Kinds {
-			entities += k.Entities
-		}
-		row(w, n.Address, rate(n.Traffic.Sent, old.Sent), rate(n.Traffic.Received, old.Received), entities, n.Waiting,
+		old := before[n.Address].Traffic
+		row(w, n.Address, rate(n.Traffic.Sent, old.Sent), rate(n.Traffic.Received, old.Received), running(n), n.Waiting,
 			n.Traffic.Queued, seconds(n.Traffic.AckLatency))
 	}
 	for _, p := range v.Problems {

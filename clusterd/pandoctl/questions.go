@@ -160,14 +160,7 @@ func nodes(w io.Writer, v []admin.Report) {
 			row(w, n.Address, "-", "-", "-", n.Reason)
 			continue
 		}
-		entities, lost := 0, uint64(0)
-		for _, k := range n.Kinds {
-			entities += k.Entities
-		}
-		for _, count := range n.DeadLetters {
-			lost += count
-		}
-		row(w, n.Address, entities, n.Waiting, lost, map[bool]string{true: "healthy", false: n.Reason}[n.Healthy])
+		row(w, n.Address, running(n), n.Waiting, lost(n.DeadLetters), map[bool]string{true: "healthy", false: n.Reason}[n.Healthy])
 	}
 }
 
