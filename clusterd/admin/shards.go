@@ -92,7 +92,7 @@ func durableRows(n *clusterd.Node) []durable.Row {
 	rows, _ := durable.Table(n)
 	for i := range rows {
 		row := &rows[i]
-		if row.Primary == "" && !slices.Contains(row.Replicas, self) && hasCopy(n, row.First) { // it was the last primary, or has heard of none since its start
+		if row.Primary == "" && !slices.Contains(row.Replicas, self) && hasCopy(n, row.First) { // it has heard of no primary since its start
 			row.Replicas = append(row.Replicas, self)
 			slices.Sort(row.Replicas)
 		}

@@ -2,6 +2,7 @@ package durable_test
 
 import (
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -39,7 +40,7 @@ func TestLastOneStoppedIsMissed(t *testing.T) {
 }
 
 // TestPrimaryThatLostItsGroup: two of three nodes are gone for good. The third one goes on
-// without them, and does not show itself as the primary of what it cannot serve.
+// without them, and does not show itself as the primary of what it cannot serve, but as a replica.
 func TestPrimaryThatLostItsGroup(t *testing.T) {
 	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
@@ -51,6 +52,8 @@ func TestPrimaryThatLostItsGroup(t *testing.T) {
 			for _, r := range rows {
 				if r.Primary == k.Address(1) {
 					n++
+				} else if !slices.Contains(r.Replicas, k.Address(1)) {
+					t.Errorf("shard %d: got the replicas %v, want node 1 among them", r.Shard, r.Replicas)
 				}
 			}
 			return n

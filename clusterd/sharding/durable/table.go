@@ -163,7 +163,7 @@ func (sh *shell) row(shard int) Row {
 		out.Primary = sh.names[r.Primary]
 	}
 	for _, id := range r.Replicas {
-		if a := sh.names[id]; a != "" && id != r.Primary {
+		if a := sh.names[id]; a != "" && (id != r.Primary || out.Primary == "") {
 			out.Replicas = append(out.Replicas, a)
 		}
 	}
