@@ -32,7 +32,8 @@ type closing struct {
 const closeRows = 4096
 
 // closeTimes begins agreements once in Keep, a few in each round, for ranges that this store is
-// the first copy of.
+// the first copy of. One that lacks an answer keeps its time: a copy may need longer than Keep to read,
+// and would begin anew for another time.
 func (m *Machine) closeTimes() {
 	if len(m.mark.todo) == 0 && (m.now.Sub(m.mark.at) >= m.cfg.Keep || m.mark.at.IsZero()) {
 		m.mark = mark{m.stamp(), m.now, m.mark.time, m.ranges}
@@ -43,9 +44,13 @@ func (m *Machine) closeTimes() {
 			continue
 		}
 		rows += r.n
-		r.closing = &closing{time: m.mark.before, now: m.wall(), sums: map[string]uint64{}}
+		upTo := m.mark.before
+		if r.closing != nil {
+			upTo = r.closing.time
+		}
+		r.closing = &closing{time: upTo, now: m.wall(), sums: map[string]uint64{}}
 		for _, c := range r.copies() {
-			m.send(c, r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: m.mark.before}})
+			m.send(c, r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: upTo}})
 		}
 	}
 }
@@ -58,8 +63,10 @@ func (m *Machine) close(r *keyRange, p *ringpb.Packet, c *ringpb.Close) {
 	if c.Time > r.state.Closed {
 		m.change(r, func(s *ringpb.State) { s.Closed = c.Time })
 	}
-	if at := r.pass; at == nil || at.goal == toAnswer && at.upTo < c.Time {
+	if at := r.pass; at == nil || at.goal == toAnswer && at.upTo != c.Time {
 		m.beginPass(r, &pass{goal: toAnswer, upTo: c.Time, asked: p})
+	} else if at.goal == toAnswer && at.next == LastPlace {
+		m.endPass(r, at) // it answers again
 	}
 }
 

@@ -42,3 +42,26 @@ func TestTombstonesGoInSteps(t *testing.T) {
 		t.Errorf("got %d entries, want %d", got, want)
 	}
 }
+
+// TestTombstonesOfALongPass: tombstones also go where reading takes longer than Keep, that of one range or
+// of all together, and though the copies are not equally quick.
+func TestTombstonesOfALongPass(t *testing.T) {
+	for _, ranges := range []int{1, simRanges} {
+		s := play(t, 3, 2*time.Second)
+		s.page = 1
+		for _, p := range s.procs {
+			p.crash()
+			for i, n := 0, 0; n < 6000; i++ {
+				e := &ringpb.Entry{Table: "t", Key: fmt.Append(nil, i), Time: began.UnixNano(), Deleted: n%100 == 0}
+				if positionOf(placeOf(e)) < ranges*positions/simRanges {
+					p.disk.store(Record{Place: placeOf(e), Entry: e})
+					n++
+				}
+			}
+			p.start()
+			p.skew = 0
+		}
+		s.c.m.cfg.page = 2
+		s.within(30*time.Second, s.graves)
+	}
+}
