@@ -191,6 +191,9 @@ func (m *Machine) Follow(now time.Time, v View) {
 	if m.view.Number == 0 {
 		m.learn()
 	}
+	if v.Number < m.view.Number {
+		clear(m.heard) // their views would pass for later ones
+	}
 	if v.Number != m.view.Number {
 		clear(m.open)
 		m.lead = leader{tables: map[string]*ringpb.Table{}, rounds: map[int]*proposal{}}

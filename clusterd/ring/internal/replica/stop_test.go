@@ -157,3 +157,19 @@ func TestStopsEndSoon(t *testing.T) {
 		}
 	}
 }
+
+// TestStopInANewCluster: what copies told in the views of a former cluster says nothing of a stop in the
+// next one, which counts from 1.
+func TestStopInANewCluster(t *testing.T) {
+	s := play(t, 5, time.Hour)
+	s.view += 100
+	s.wait(10 * time.Second)
+	_, release := s.hold(func(p *ringpb.Packet) bool { return p.To == s.d.name })
+	s.view = 1
+	s.wait(time.Second)
+	s.suggest(s.a, s.b, s.d)
+	s.d.ending = true
+	s.waits(s.d, 3*time.Second, "it is a copy and does not know")
+	release()
+	s.goes(s.d, 5*time.Second)
+}
