@@ -301,8 +301,12 @@ func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 	if away := slices.IndexFunc(next, m.isAway); away >= 0 && out >= 0 && m.stays(added) && m.stays(next[out]) {
 		out = away // else the range would depend on the new store for its quorum
 	}
-	if free := m.freeFor(r); free != "" && m.members[added].Ending && out >= 0 && !m.stays(next[out]) {
-		added, next[len(next)-1] = free, free
+	if free := m.freeFor(r); free != "" && m.members[added].Ending {
+		if out >= 0 && !m.stays(next[out]) {
+			added, next[len(next)-1] = free, free
+		} else if len(r.copies()) < m.cfg.Copies && m.stays(free) {
+			return append(slices.Clone(r.copies()), free) // copies that stop wait for that, and the added one may wait for them
+		}
 	}
 	switch {
 	case out >= 0 && (added == "" || m.stays(added) || !m.stays(next[out])):

@@ -173,3 +173,25 @@ func TestStopInANewCluster(t *testing.T) {
 	release()
 	s.goes(s.d, 5*time.Second)
 }
+
+// TestStopsWhileCopiesAreTooFew: nodes stop while a ring grows to its number of copies. Each waits for the
+// copies that its ranges lack, so these must not be kept for another one that stops.
+func TestStopsWhileCopiesAreTooFew(t *testing.T) {
+	for seed := range uint64(20) {
+		w := newWorld(seed, 2, 4, rules{})
+		for _, p := range w.procs {
+			p.m.cfg.Expect = 2
+		}
+		w.run(5 * time.Second)
+		for range 3 {
+			w.add()
+		}
+		w.run(w.now + w.between(time.Second, 1500*time.Millisecond))
+		for _, i := range w.rng.Perm(5)[:4] {
+			w.procs[i].stop(false)
+		}
+		if w.within(7*time.Second, w.stopping); w.err != nil {
+			t.Errorf("seed %d: %v", seed, w.err)
+		}
+	}
+}
