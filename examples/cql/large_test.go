@@ -93,11 +93,11 @@ func TestStatementsThatMultiply(t *testing.T) {
 	})
 }
 
-// busyStore has no time for partitions with the word late until their request has ended.
+// busyStore has no time for keys with the word late until their request has ended.
 type busyStore struct{ store }
 
 func (s busyStore) write(ctx context.Context, m mutation, l native.Level) error {
-	if strings.Contains(m.partition, "late") {
+	if strings.Contains(m.partition+m.key, "late") {
 		<-ctx.Done()
 	}
 	return s.store.write(ctx, m, l)
@@ -131,4 +131,21 @@ func TestWriteThatNeverBegins(t *testing.T) {
 			t.Errorf("%q: got %x, want %x", err, got, want)
 		}
 	}
+}
+
+// TestRangeThatIsHalfDeleted: a deletion whose later rows were never begun has removed the earlier ones.
+func TestRangeThatIsHalfDeleted(t *testing.T) {
+	play(t, 1, func(k *kit) {
+		v, rows := k.connect(1), strings.Builder{}
+		for i := range removedAtOnce {
+			fmt.Fprintf(&rows, "INSERT INTO shop.t (p, k) VALUES (1, 'early%d');", i)
+		}
+		talk(v, keyspace, "created", "CREATE TABLE shop.t (p int, k text, PRIMARY KEY (p, k))", "created",
+			"BEGIN BATCH "+rows.String()+"INSERT INTO shop.t (p, k) VALUES (1, 'late'); APPLY BATCH", "void")
+		k.servers[1].store = busyStore{k.servers[1].store}
+		if got := v.cql("DELETE FROM shop.t WHERE p = 1"); !strings.HasPrefix(got, "error 1100") {
+			t.Errorf("got %s, want error 1100", got)
+		}
+		talk(v, "SELECT k FROM shop.t WHERE p = 1", "late")
+	})
 }

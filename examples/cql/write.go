@@ -305,7 +305,7 @@ func (s *server) removeRange(ctx context.Context, ch *change, r *request) error 
 	if level == native.Any {
 		level = native.One // for the reads
 	}
-	for more := true; more; {
+	for first, more := true, true; more; first = false {
 		var rows []stored
 		if rows, more, err = s.store.rows(ctx, ch.table, in, removedAtOnce, level); err != nil || len(rows) == 0 {
 			return err
@@ -314,7 +314,9 @@ func (s *server) removeRange(ctx context.Context, ch *change, r *request) error 
 		for _, at := range rows {
 			all = append(all, mutation{table: ch.table, place: at.place, written: written, chosen: chosen}.final())
 		}
-		if err := s.writeAll(ctx, all, r.Level); err != nil {
+		if err := s.writeAll(ctx, all, r.Level); !first && !begun(err) {
+			return partly(r.Level)
+		} else if err != nil {
 			return err
 		}
 		in.from = rows[len(rows)-1].key + "\x00"
@@ -343,9 +345,14 @@ func (s *server) writeAll(ctx context.Context, all []mutation, level native.Leve
 	wait.Wait()
 	err := cmp.Or(errs...)
 	if !begun(err) && slices.ContainsFunc(errs, begun) {
-		return &native.Error{Code: native.CodeWriteTimeout, Text: "some rows were not written in time", Level: level, Need: 1, WriteType: "SIMPLE"}
+		return partly(level)
 	}
 	return err
+}
+
+// partly is the error of a statement of whose rows only some were begun.
+func partly(level native.Level) error {
+	return &native.Error{Code: native.CodeWriteTimeout, Text: "some rows were not written in time", Level: level, Need: 1, WriteType: "SIMPLE"}
 }
 
 // begun reports whether the ring has begun a write that ended this way.
