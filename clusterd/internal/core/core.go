@@ -57,6 +57,7 @@ func New(cfg Config) (*Core, error) {
 	if err := errors.Join(engineErr, joinErr); err != nil {
 		return nil, err
 	}
+	cfg.Former.GivenUp = false // it is not handed on: the node may get data anew
 	return &Core{self: cfg.Self, engine: e, join: j, downing: strategy, left: cfg.Former, stores: stores{own: join.Stores, known: join.Stores}}, nil
 }
 

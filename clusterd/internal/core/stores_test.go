@@ -97,3 +97,18 @@ func TestReplacedDataIsForgotten(t *testing.T) {
 	p.up(b, []string{a}, func(c *core.Config) { c.Former = heir })
 	p.until(20*time.Second, "together again", p.together)
 }
+
+// TestDataIsGivenUpOnce: a node has joined after a Yield, and has data again. It leaves because the
+// cluster keeps other data. Nobody has given up what it has now.
+func TestDataIsGivenUpOnce(t *testing.T) {
+	p := newPump(t)
+	p.up(a, []string{a})
+	p.up(b, []string{a})
+	p.until(5*time.Second, "together", p.together)
+	yielded := func(c *core.Config) { c.Former.GivenUp = true }
+	x, y := p.up(c, []string{a}, keeping("kv=1"), yielded), p.up(d, []string{b}, keeping("kv=2"), yielded)
+	p.until(20*time.Second, "one has left", func() bool { return len(x.causes())+len(y.causes()) == 1 })
+	if x.Heir().GivenUp || y.Heir().GivenUp {
+		t.Error("the next incarnation gives its data up")
+	}
+}
