@@ -78,7 +78,10 @@ type part struct {
 
 func partKey(uid uint64) string { return string(binary.BigEndian.AppendUint64(nil, uid)) }
 
-// uidOf is who writes a row.
+// listKey is that of the row with what a member has taken over.
+func listKey(uid uint64) string { return partKey(uid) + "+" }
+
+// uidOf is the member that a row belongs to.
 func uidOf(key string) uint64 {
 	if len(key) < 8 {
 		return 0
@@ -123,43 +126,44 @@ type sum struct {
 	parts map[string]part
 	over  map[string]int64 // by key: the rows that some part has taken over
 	total int64
-	owed  int64  // counted here while this node was cut off for long, and to be added again
-	owing string // the key and value of the part that has it, while that is being written
 }
 
 func newSum(table string) (*sum, *tables.Watcher) {
 	s := &sum{table: table, parts: map[string]part{}}
-	return s, &tables.Watcher{Changed: s.changed, Lost: s.lost, Tidy: s.tidy}
+	return s, &tables.Watcher{Changed: s.changed, Lost: s.lost, Tidy: s.takeOver}
 }
 
-// lost takes note of a part of this node that was given up after a long cut. As long as
-// the others have the part as it was before, what it has counted since is known. What it had
-// taken over counts at the others as it did before.
-func (s *sum) lost(l spread.Lost) {
-	e := l.Entry
-	if e.Key != partKey(uidOf(e.Key)) {
-		return
+// lost brings back a part that this node gave up after a long cut. It writes the whole number under
+// the same key, since any member may have any earlier one. What this node had taken over counts at
+// the others as it did before.
+func (s *sum) lost(m *spread.Machine, l spread.Lost) []spread.Write {
+	e, keeps := l.Entry, takeOverKeeps
+	if e.Key == listKey(uidOf(e.Key)) {
+		return nil
 	}
-	before, known := s.parts[e.Key]
-	for _, p := range s.parts { // order: who has taken over the same has the same number
-		if n, listed := p.over[e.Key]; listed {
-			before.n, known = n, true
-		}
+	if e.Stamp.Node != uidOf(e.Key) { // it was brought back before, perhaps when the first step was made
+		keeps--
 	}
-	if known || l.Keeps < takeOverKeeps { // else they may have added it to another part
-		s.owed += readPart(e).n - before.n
+	row, held := m.Get(s.table, e.Key)
+	switch _, listed := s.over[e.Key]; {
+	case held && row.Stamp.Compare(e.Stamp) > 0: // a store had missed the last changes
+		return nil
+	case listed:
+		return s.rest(m, e.Key, readPart(e).n)
+	case !held && l.Keeps >= keeps: // they may have added it to another part
+		return nil
 	}
+	return []spread.Write{{Table: s.table, Key: e.Key, Value: e.Value}}
 }
 
-// tidy adds what is owed, then makes the table smaller.
-func (s *sum) tidy(m *spread.Machine) []spread.Write {
-	if s.owed == 0 {
-		return s.takeOver(m)
+// rest writes what a part has beyond the number that it was taken over with. That is a part with a
+// key of its own, so it counts once, whoever writes it and however often.
+func (s *sum) rest(m *spread.Machine, key string, n int64) []spread.Write {
+	n, key = n-s.over[key], key+"-"
+	if row, _ := m.Get(s.table, key); n == 0 || row != nil {
+		return nil
 	}
-	key := partKey(m.Self())
-	own := part{n: s.parts[key].n + s.owed}.text()
-	s.owing = key + own
-	return []spread.Write{{Table: s.table, Key: key, Value: own}}
+	return []spread.Write{{Table: s.table, Key: key, Value: part{n: n}.text()}}
 }
 
 func (s *sum) changed(old, new *spread.Entry) {
@@ -168,9 +172,6 @@ func (s *sum) changed(old, new *spread.Entry) {
 	if new != nil {
 		next = readPart(new)
 		s.parts[key] = next
-		if key+new.Value == s.owing {
-			s.owed, s.owing = 0, ""
-		}
 	} else {
 		delete(s.parts, key)
 	}

@@ -31,7 +31,10 @@ func (f *feed) changed(old, new *spread.Entry) {
 	f.add(i)
 }
 
-func (f *feed) lost(l spread.Lost) { f.add(&item{key: l.Entry.Key, entry: l.Entry, lost: true}) }
+func (f *feed) lost(_ *spread.Machine, l spread.Lost) []spread.Write {
+	f.add(&item{key: l.Entry.Key, entry: l.Entry, lost: true})
+	return nil
+}
 
 func (f *feed) add(i *item) {
 	f.items = append(f.items, i)

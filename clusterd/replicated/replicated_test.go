@@ -391,6 +391,9 @@ func TestLongCut(t *testing.T) {
 		k.HealAll()
 		k.Settle()
 		everywhere(k, "false false new", get, 1, 2, 3)
+		if got := hits.At(k.Node(3)).Value(); got != 7 {
+			k.T.Errorf("the node that is back counts %d, want 7 at once", got)
+		}
 		everywhere(k, "7", func(n *clusterd.Node) string { return fmt.Sprint(hits.At(n).Value()) }, 1, 2, 3)
 		select {
 		case got := <-lost:

@@ -32,7 +32,7 @@ func TestCounterOfShortRuns(t *testing.T) {
 					}
 				})
 				for _, n := range c.nodes {
-					c.write(n, n.sum.tidy(n.machine)...)
+					c.write(n, n.sum.takeOver(n.machine)...)
 				}
 			}
 		}
@@ -60,7 +60,7 @@ func TestCounterOfManyFormerRuns(t *testing.T) {
 	}
 	for range 4 { // it steps in, lists some, deletes them, and lists more
 		c.run(2*c.keep, c.all(jobs*each))
-		c.write(n, n.sum.tidy(n.machine)...)
+		c.write(n, n.sum.takeOver(n.machine)...)
 	}
 	if got := len(n.sum.parts); got >= jobs {
 		t.Errorf("got %d rows, want fewer than the jobs have left", got)

@@ -26,7 +26,7 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 	if _, counts := s.parts[partKey(self)]; !counts {
 		return s.stepIn(m)
 	}
-	key := partKey(self) + "+"
+	key := listKey(self)
 	row, _ := m.Get(s.table, key)
 	if !s.oldest(m, self) || row != nil && !m.Everywhere(row) {
 		return nil
@@ -52,9 +52,14 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 		switch _, listed := known[gone]; {
 		case !m.Final(uidOf(gone), row):
 		case listed:
+			changes = append(changes, s.rest(m, gone, s.parts[gone].n)...) // it may have come back as it was listed
 			changes = append(changes, spread.Write{Table: s.table, Key: gone, Deleted: true})
 		case len(next.over) < maxListed:
-			next.over[gone] = s.parts[gone].n
+			n, listed := s.over[gone] // all lists have the same number
+			if !listed {
+				n = s.parts[gone].n
+			}
+			next.over[gone] = n
 			maps.Copy(next.over, s.parts[gone].over)
 		}
 	}

@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"bytes"
+	"cmp"
 	"flag"
 	"math/rand/v2"
 	"slices"
@@ -35,8 +36,9 @@ type counterNode struct {
 	machine *spread.Machine
 	sum     *sum
 	away    bool     // the others cannot be reached
-	uids    []uint64 // that it has counted under
+	keys    []string // of the parts that it has written
 	high    int64    // what it has counted up to
+	alone   int64    // what it has added during its last cut
 }
 
 const counterTable = "counter/hits"
@@ -77,14 +79,22 @@ func (c *counters) run(d time.Duration, check func()) {
 }
 
 func (c *counters) ready(n *counterNode) {
-	rd := n.machine.Ready()
+	rd, again := n.machine.Ready(), []spread.Write(nil)
 	for _, e := range rd.Events {
 		switch e := e.(type) {
 		case spread.Changed:
-			n.sum.changed(e.Old, e.New)
+			if cmp.Or(e.New, e.Old).Table == counterTable {
+				n.sum.changed(e.Old, e.New)
+			}
 		case spread.Lost:
-			n.sum.lost(e)
+			again = append(again, n.sum.lost(n.machine, e)...)
 		}
+	}
+	if !n.machine.Filled() && n.machine.Total().Keys == 0 { // it has given up its memory, and may copy from one that knows less
+		n.high = c.least() + n.alone
+	}
+	if len(again) > 0 {
+		c.write(n, again...)
 	}
 	for _, p := range rd.Packets {
 		for _, to := range c.nodes {
@@ -96,10 +106,29 @@ func (c *counters) ready(n *counterNode) {
 	}
 }
 
+// least is the lowest sum of those that have the tables.
+func (c *counters) least() int64 {
+	var sums []int64
+	for _, n := range c.nodes {
+		if n.machine.Filled() || n.machine.Total().Keys > 0 {
+			sums = append(sums, n.sum.total)
+		}
+	}
+	if len(sums) == 0 {
+		return 0
+	}
+	return slices.Min(sums)
+}
+
 func (c *counters) write(n *counterNode, changes ...spread.Write) {
 	c.t.Helper()
 	if err := n.machine.Write(c.now, changes...); err != nil {
 		c.t.Fatal(err)
+	}
+	for _, w := range changes {
+		if w.Key != listKey(n.self.UID) && !w.Deleted && !slices.Contains(n.keys, w.Key) {
+			n.keys = append(n.keys, w.Key)
+		}
 	}
 	c.ready(n)
 }
@@ -135,7 +164,7 @@ func TestCounterForgetsItsNodes(t *testing.T) {
 		for range 4 {
 			c.run(time.Second, check)
 			for _, n := range c.nodes {
-				c.write(n, n.sum.tidy(n.machine)...)
+				c.write(n, n.sum.takeOver(n.machine)...)
 			}
 		}
 	}
@@ -148,26 +177,26 @@ func TestCounterForgetsItsNodes(t *testing.T) {
 
 // add has a node count one more.
 func (c *counters) add(n *counterNode) {
-	if !slices.Contains(n.uids, n.self.UID) {
-		n.uids = append(n.uids, n.self.UID)
-	}
 	key := partKey(n.self.UID)
 	own := part{n: n.sum.parts[key].n + 1}
+	if n.away {
+		n.alone++
+	}
 	c.write(n, spread.Write{Table: counterTable, Key: key, Value: own.text()})
 }
 
 // known reports whether all others have what a process has counted.
 func (c *counters) known(n *counterNode) bool {
-	for _, uid := range n.uids {
-		mine, ok := n.machine.Get(counterTable, partKey(uid))
+	for _, key := range n.keys {
+		mine, ok := n.machine.Get(counterTable, key)
 		if ok && slices.ContainsFunc(c.nodes, func(o *counterNode) bool {
-			has, _ := o.machine.Get(counterTable, partKey(uid))
+			has, _ := o.machine.Get(counterTable, key)
 			return o.away || has == nil || has.Stamp != mine.Stamp
 		}) {
 			return false
 		}
 	}
-	return true
+	return n.machine.Filled() // else it may have a part to bring back
 }
 
 // comeBack has a node that was removed join again, with what it has.
@@ -188,7 +217,7 @@ func TestCounterKeepsWhatWasCounted(t *testing.T) {
 }
 
 func countUnderFaults(t *testing.T, seed uint64) {
-	c := &counters{t: t, rng: rand.New(rand.NewPCG(seed, 3)), now: time.Unix(1_800_000_000, 0), nodes: make([]*counterNode, 4), keep: 40 * time.Second}
+	c := &counters{t: t, rng: rand.New(rand.NewPCG(seed, 3)), now: time.Unix(1_800_000_000, 0), nodes: make([]*counterNode, 4), keep: 24 * time.Second}
 	for i := range c.nodes {
 		c.start(i)
 	}
@@ -200,6 +229,14 @@ func countUnderFaults(t *testing.T, seed uint64) {
 			if n.sum.total > want {
 				t.Fatalf("%v counts %d, and only %d were counted", n.self, n.sum.total, want)
 			}
+			if !n.machine.Filled() {
+				continue
+			}
+			for key, listed := range n.sum.over {
+				if p, ok := n.sum.parts[key]; ok && p.n != listed { // see TestCounterPartListedAsItComesBack
+					n.high = 0
+				}
+			}
 			if n.sum.total < n.high {
 				t.Fatalf("%v counts %d, and has counted %d before", n.self, n.sum.total, n.high)
 			}
@@ -208,7 +245,7 @@ func countUnderFaults(t *testing.T, seed uint64) {
 	}
 	var back time.Time // of the one that is away
 	c.loss = 0.2
-	for range 200 {
+	for range 300 {
 		for range c.rng.IntN(4) {
 			c.add(c.nodes[c.rng.IntN(len(c.nodes))])
 			want++
@@ -219,7 +256,9 @@ func countUnderFaults(t *testing.T, seed uint64) {
 		case one >= 0 && c.now.After(back):
 			c.comeBack(c.nodes[one])
 		case one < 0 && c.rng.IntN(10) == 0:
-			c.nodes[i].away, back = true, c.now.Add(time.Duration(c.rng.IntN(4000))*time.Millisecond)
+			longest := []time.Duration{4 * time.Second, 4 * time.Second, 2 * c.keep}[c.rng.IntN(3)] // some lose their memory
+			c.nodes[i].alone = 0
+			c.nodes[i].away, back = true, c.now.Add(time.Duration(c.rng.Int64N(int64(longest))))
 			c.decide()
 		case one < 0 && c.rng.IntN(4) == 0 && c.known(c.nodes[i]):
 			c.start(i)
@@ -227,7 +266,7 @@ func countUnderFaults(t *testing.T, seed uint64) {
 		c.run(time.Duration(c.rng.IntN(1000))*time.Millisecond, atMost)
 		for _, n := range c.nodes {
 			if c.rng.IntN(2) == 0 {
-				c.write(n, n.sum.tidy(n.machine)...)
+				c.write(n, n.sum.takeOver(n.machine)...)
 			}
 		}
 	}
@@ -240,7 +279,7 @@ func countUnderFaults(t *testing.T, seed uint64) {
 	for range 300 { // all steps of taking over
 		c.run(time.Second, atMost)
 		for _, n := range c.nodes {
-			c.write(n, n.sum.tidy(n.machine)...)
+			c.write(n, n.sum.takeOver(n.machine)...)
 		}
 	}
 	for _, n := range c.nodes {
@@ -251,8 +290,10 @@ func countUnderFaults(t *testing.T, seed uint64) {
 }
 
 // threeCounters has each of three nodes count one, and then the last of them start again.
-func threeCounters(t *testing.T) *counters {
-	c := &counters{t: t, rng: rand.New(rand.NewPCG(1, 2)), now: time.Unix(1_800_000_000, 0), nodes: make([]*counterNode, 3), keep: 10 * time.Second}
+func threeCounters(t *testing.T) *counters { return threeCountersKeeping(t, 10*time.Second) }
+
+func threeCountersKeeping(t *testing.T, keep time.Duration) *counters {
+	c := &counters{t: t, rng: rand.New(rand.NewPCG(1, 2)), now: time.Unix(1_800_000_000, 0), nodes: make([]*counterNode, 3), keep: keep}
 	for i := range c.nodes {
 		c.start(i)
 	}
@@ -286,7 +327,7 @@ func TestTakingOverWaitsForAll(t *testing.T) {
 			}
 		})
 		for _, n := range c.nodes {
-			c.write(n, n.sum.tidy(n.machine)...)
+			c.write(n, n.sum.takeOver(n.machine)...)
 		}
 	}
 	if n := len(late.sum.parts); lost < 200 || n != 3 {
@@ -311,7 +352,7 @@ func TestCounterCutOffWhileTakingOver(t *testing.T) {
 			oldest := c.nodes[0]
 			for range 200 {
 				c.run(time.Second, func() {})
-				changes := oldest.sum.tidy(oldest.machine)
+				changes := oldest.sum.takeOver(oldest.machine)
 				if i := slices.IndexFunc(changes, func(w spread.Write) bool { return len(w.Key) > 8 }); i >= 0 {
 					adds := readPart(&spread.Entry{Value: changes[i].Value}).n > 0
 					oldest.away = adds == (step == "add up")
@@ -330,7 +371,7 @@ func TestCounterCutOffWhileTakingOver(t *testing.T) {
 			for range 60 {
 				c.run(time.Second, func() {})
 				for _, n := range c.nodes {
-					c.write(n, n.sum.tidy(n.machine)...)
+					c.write(n, n.sum.takeOver(n.machine)...)
 				}
 			}
 			for _, n := range c.nodes {
@@ -347,7 +388,7 @@ func (c *counters) tidy(d time.Duration, check func()) {
 	for range d / time.Second {
 		c.run(time.Second, check)
 		for _, n := range c.nodes {
-			c.write(n, n.sum.tidy(n.machine)...)
+			c.write(n, n.sum.takeOver(n.machine)...)
 		}
 	}
 }

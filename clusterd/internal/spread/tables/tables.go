@@ -129,10 +129,13 @@ func (t *Tables) do(f func(now time.Time, m *spread.Machine)) {
 	defer t.unlock()
 	f(t.Now(), t.machine)
 	t.filled.Store(t.machine.Filled())
-	rd := t.machine.Ready()
-	t.packets, t.wake = append(t.packets, rd.Packets...), rd.Wake
-	for _, e := range rd.Events {
-		t.tell(e)
+	for more := true; more; {
+		rd, lost := t.machine.Ready(), t.lost
+		t.packets, t.wake = append(t.packets, rd.Packets...), rd.Wake
+		for _, e := range rd.Events {
+			t.tell(e)
+		}
+		more = t.lost > lost // watchers may have written
 	}
 }
 
@@ -162,7 +165,7 @@ func (t *Tables) tell(e spread.Event) {
 		t.lost++
 		for _, w := range t.watchers[e.Entry.Table] {
 			if w.Lost != nil {
-				w.Lost(e)
+				_ = t.machine.Write(t.Now(), w.Lost(t.machine, e)...) // without room it stays lost, which is logged
 			}
 		}
 	case spread.Reached:

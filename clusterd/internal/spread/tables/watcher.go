@@ -13,7 +13,8 @@ import (
 // lock of the tables: they are quick and call nothing of them.
 type Watcher struct {
 	Changed func(old, new *spread.Entry) // nil = there is none
-	Lost    func(spread.Lost)            // may be nil
+	// Lost returns what to write at once in the place of a lost entry; may be nil.
+	Lost func(m *spread.Machine, l spread.Lost) []spread.Write
 	// Tidy is asked once a minute for changes that make the table smaller; may be nil.
 	Tidy func(m *spread.Machine) []spread.Write
 

@@ -1,0 +1,114 @@
+package replicated
+
+import (
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/spread"
+	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
+)
+
+// TestCounterPartThatAnotherHas: a node comes back without its memory, and copies from a member
+// that lacks its last addition. Another member has that, and it counts once.
+func TestCounterPartThatAnotherHas(t *testing.T) {
+	c := threeCountersKeeping(t, 10*time.Minute)
+	source, other, cut := c.nodes[0], c.nodes[2], c.nodes[1]
+	c.run(time.Second, func() {})
+	c.lost = func(to *counterNode, m *spreadpb.Packet) bool {
+		return to == source && (m.From == other.self.UID || len(rowsOf(m)) > 0)
+	}
+	c.add(cut)
+	c.run(time.Second, func() {})
+	if source.sum.total != 3 || other.sum.total != 4 {
+		t.Fatalf("the members count %d and %d, want 3 and 4", source.sum.total, other.sum.total)
+	}
+	cut.away = true
+	c.decide()
+	c.run(6*time.Minute, func() {})
+	c.comeBack(cut)
+	c.tidy(time.Second, func() {})
+	c.lost = nil
+	c.tidy(5*time.Second, func() {})
+	c.all(4)()
+}
+
+// TestCounterBringsItsPartBackAtOnce: what a node has added during a cut is with the others as soon
+// as it is back, at each step of taking over. It may end before it tidies up.
+func TestCounterBringsItsPartBackAtOnce(t *testing.T) {
+	for _, away := range []time.Duration{6 * time.Second, 16 * time.Second, 26 * time.Second} {
+		t.Run(away.String(), func(t *testing.T) {
+			c := threeCounters(t)
+			cut := c.cutAndAdd(1)
+			c.tidy(away, func() {})
+			c.comeBack(cut)
+			c.run(time.Second, func() {})
+			c.start(1)
+			c.run(time.Second, func() {})
+			c.tidy(time.Minute, c.all(4))
+		})
+	}
+}
+
+// TestCounterPartListedAsItComesBack: the oldest node lists a part before it hears that its node
+// has brought back a newer number. The difference counts in the end, also if that oldest node ends.
+func TestCounterPartListedAsItComesBack(t *testing.T) {
+	for _, ends := range []bool{false, true} {
+		c := threeCounters(t)
+		c.tidy(time.Minute, func() {})
+		oldest, cut := c.nodes[0], c.cutAndAdd(1)
+		c.add(c.nodes[2])
+		c.run(15*time.Second, func() {})
+		list := oldest.sum.takeOver(oldest.machine) // on its way until the node is back
+		c.comeBack(cut)
+		c.run(time.Second, func() {})
+		c.write(oldest, list...)
+		c.run(time.Second, func() {})
+		if ends {
+			c.run(5*time.Second, func() {})
+			c.start(0)
+		}
+		c.tidy(2*time.Minute, func() {
+			for _, p := range cut.sum.parts {
+				if n, listed := p.over[partKey(2)]; listed && n != 1 {
+					t.Fatalf("a list has %d for the part, want 1 as in the first", n)
+				}
+			}
+		})
+		c.all(5)()
+	}
+}
+
+// TestCounterFromAStoreThatLags: a process comes back with an older number of its part than the
+// others have. Theirs stays.
+func TestCounterFromAStoreThatLags(t *testing.T) {
+	c := threeCounters(t)
+	c.run(time.Second, func() {})
+	n := c.nodes[1]
+	c.add(n)
+	memory, stored := n.machine.Memory(), n.rows()
+	c.add(n)
+	c.run(time.Second, func() {})
+	n.away = true
+	c.decide()
+	c.run(6*time.Second, func() {})
+	c.start(1)
+	c.nodes[1].machine.Restore(c.now, memory, stored)
+	c.tidy(5*time.Second, func() {})
+	c.all(5)()
+}
+
+// cutAndAdd has the others remove a node, which then counts one more.
+func (c *counters) cutAndAdd(i int) *counterNode {
+	c.run(time.Second, func() {})
+	n := c.nodes[i]
+	n.away = true
+	c.decide()
+	c.add(n)
+	return n
+}
+
+// rows returns the counter as a store would have it.
+func (n *counterNode) rows() (list []*spread.Entry) {
+	n.machine.All(counterTable, func(e *spread.Entry) { list = append(list, spread.EntryOf(e.Row())) })
+	return list
+}
