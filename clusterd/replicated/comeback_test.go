@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"strconv"
 	"testing"
 	"time"
 
@@ -95,6 +96,23 @@ func TestCounterFromAStoreThatLags(t *testing.T) {
 	c.nodes[1].machine.Restore(c.now, memory, stored)
 	c.tidy(5*time.Second, func() {})
 	c.all(5)()
+}
+
+// TestCounterWhileItCopies: a node that was cut off for long gets the sum of parts that it still has
+// one by one. It does not count both while it copies the rest.
+func TestCounterWhileItCopies(t *testing.T) {
+	c := threeCounters(t)
+	for i := range 2000 {
+		c.write(c.nodes[0], spread.Write{Table: "t" + strconv.Itoa(i%100), Key: strconv.Itoa(i)})
+	}
+	c.run(time.Second, func() {})
+	cut := c.nodes[1]
+	cut.away = true
+	c.decide()
+	c.tidy(time.Minute, c.all(3))
+	c.lost = func(*counterNode, *spreadpb.Packet) bool { c.all(3)(); return false } // looks between any two messages
+	c.comeBack(cut)
+	c.tidy(5*time.Second, c.all(3))
 }
 
 // cutAndAdd has the others remove a node, which then counts one more.

@@ -61,6 +61,10 @@ func (j *join) hear(list []*Entry) bool {
 	return true
 }
 
+// withholds reports whether a copied entry is told only when the copy is complete. The program still
+// knows the memory that was given up, and a mixture of both is a state that no member ever had.
+func (j *join) withholds(e *Entry) bool { return len(j.lost) > 0 && !e.Owned }
+
 // noMemory is less than any time.
 const noMemory = -1
 
@@ -109,6 +113,11 @@ func (m *Machine) begin() {
 	before, writes := *j, inOrder(j.early)
 	*j = join{ready: true, former: j.former}
 	m.joined, m.restored = m.clock.read(m.now), nil
+	m.tree.all(func(e *Entry) {
+		if before.withholds(e) {
+			m.changed(nil, e)
+		}
+	})
 	for _, e := range slices.Concat(before.copied, before.lost) {
 		m.changed(e, m.tree.get(e.place, e.Table, e.Key))
 	}

@@ -170,7 +170,7 @@ func (m *Machine) mergeHeld(e *Entry) bool {
 		return false
 	}
 	m.tree.replace(old, e)
-	if m.join.early[Name{e.Table, e.Key}] == nil {
+	if m.join.early[Name{e.Table, e.Key}] == nil && !m.join.withholds(e) {
 		m.changed(old, e)
 	}
 	return true
