@@ -21,6 +21,7 @@ type join struct {
 	news   []*Entry              // what was heard, some of it perhaps newer than the copy
 	lost   []*Entry              // a memory that was not welcome
 	copied []*Entry              // what was copied from a member that went before it was all
+	untold []Changed             // what the copy has changed so far, see withholds
 	next   time.Time             // when to ask the next member
 	asked  int                   // how often
 
@@ -113,11 +114,9 @@ func (m *Machine) begin() {
 	before, writes := *j, inOrder(j.early)
 	*j = join{ready: true, former: j.former}
 	m.joined, m.restored = m.clock.read(m.now), nil
-	m.tree.all(func(e *Entry) {
-		if before.withholds(e) {
-			m.changed(nil, e)
-		}
-	})
+	for _, c := range before.untold {
+		m.changed(c.Old, c.New)
+	}
 	for _, e := range slices.Concat(before.copied, before.lost) {
 		m.changed(e, m.tree.get(e.place, e.Table, e.Key))
 	}

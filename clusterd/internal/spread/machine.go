@@ -153,7 +153,7 @@ func (m *Machine) Removed(now time.Time, next member.Node) {
 		m.join.former = &spreadpb.Former{Uid: m.cfg.Self.UID, Low: m.marks.best, Purged: m.purged, Kept: true}
 	} else {
 		m.join.early, m.join.bytes = before.early, before.bytes
-		m.join.lost, m.join.copied = before.lost, before.copied
+		m.join.lost, m.join.copied, m.join.untold = before.lost, before.copied, before.untold
 	}
 	m.tree.eachOwned(func(e *Entry) { // the rows of this node are written anew under its next UID
 		if !e.Deleted && e.Stamp.Node == m.cfg.Self.UID && m.join.early[Name{e.Table, e.Key}] == nil {

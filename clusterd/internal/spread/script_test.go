@@ -122,3 +122,36 @@ func TestAnswerToAMemoryThatIsGone(t *testing.T) {
 		t.Error("the read has ended without a value that the member who answered has")
 	}
 }
+
+// TestWatcherThatBeginsDuringTheCopy: a node has given up its memory. A watcher begins with the keys
+// that were copied so far, and hears of their deletion, which comes with the same copy.
+func TestWatcherThatBeginsDuringTheCopy(t *testing.T) {
+	const keys = 40
+	w := newWorld(1, 3, rules{})
+	w.play(5 * time.Second)
+	p := w.procs[0]
+	p.write(Write{Table: "t", Key: "memory"})
+	w.play(time.Second)
+	w.play(w.keep, 1)
+	for i := range keys {
+		w.procs[1].write(Write{Table: "t", Key: strconv.Itoa(i), Value: strings.Repeat("x", answerBytes/10)})
+	}
+	w.play(time.Second, 1)
+	p.side = 0
+	for end := w.now + time.Minute; len(p.m.join.lost) == 0 || p.m.Total().Keys == 0; w.run(w.now + time.Millisecond) {
+		if w.now > end || w.err != nil {
+			t.Fatalf("the node was not seen with a part of the copy; error: %v", w.err)
+		}
+	}
+	p.watch()
+	for _, o := range w.procs {
+		for i := range keys {
+			if o != p || i%2 == 0 { // the node deletes some of them too
+				o.write(Write{Table: "t", Key: strconv.Itoa(i), Deleted: true})
+			}
+		}
+	}
+	if w.settle(); w.err != nil {
+		t.Error(w.err)
+	}
+}

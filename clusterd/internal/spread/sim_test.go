@@ -57,6 +57,7 @@ type proc struct {
 	waits map[uint64]func() // what follows once a write has reached most, or a question
 	lost  int
 	wrote map[string]string // by key of the counters: what it has written last, unless it was told of the loss
+	told  map[Name]*Entry   // what a watcher of all tables knows
 }
 
 type event struct {
@@ -131,7 +132,32 @@ func (w *world) startByItsClock(p *proc) {
 	if w.disks {
 		p.restore()
 	}
+	p.watch()
 	w.dropGone()
+}
+
+// watch begins a watcher with what the process holds.
+func (p *proc) watch() {
+	p.told = map[Name]*Entry{}
+	p.m.tree.all(func(e *Entry) {
+		if e, ok := p.m.Get(e.Table, e.Key); ok {
+			p.told[Name{e.Table, e.Key}] = e
+		}
+	})
+}
+
+// checkTold compares what the watcher knows with what the process holds.
+func (p *proc) checkTold() {
+	live := 0
+	p.m.tree.all(func(e *Entry) {
+		if !e.Deleted && p.told[Name{e.Table, e.Key}] != e {
+			p.w.fail("the watcher of %v was not told of %s/%s", p.node, e.Table, e.Key)
+		}
+		live += boolInt(!e.Deleted)
+	})
+	if len(p.told) != live {
+		p.w.fail("the watcher of %v knows %d keys, want %d", p.node, len(p.told), live)
+	}
 }
 
 // ready reports whether a process that runs has tables.
@@ -209,8 +235,10 @@ func (p *proc) hear(e Event) {
 		delete(p.waits, e.ID)
 	case Changed:
 		if e.New == nil {
+			delete(p.told, Name{e.Old.Table, e.Old.Key})
 			return
 		}
+		p.told[Name{e.New.Table, e.New.Key}] = e.New
 		key := e.New.Table + e.New.Key
 		if t := p.dead[key]; e.New.born().Compare(t) <= 0 && p.m.join.ready {
 			p.w.fail("%v has %q again, written at %v and deleted at %v", p.node, key, e.New.born(), t)
@@ -439,6 +467,7 @@ func (w *world) equal() {
 		if !p.m.join.ready {
 			w.fail("%v has no tables yet", p.node)
 		}
+		p.checkTold()
 		if p.m.dump() != w.procs[0].m.dump() {
 			w.fail("%v and %v differ: one has\n%s, the other\n%s", p.node, w.procs[0].node, beyond(p.m, w.procs[0].m), beyond(w.procs[0].m, p.m))
 		}

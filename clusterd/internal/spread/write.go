@@ -170,7 +170,9 @@ func (m *Machine) mergeHeld(e *Entry) bool {
 		return false
 	}
 	m.tree.replace(old, e)
-	if m.join.early[Name{e.Table, e.Key}] == nil && !m.join.withholds(e) {
+	if m.join.withholds(e) {
+		m.join.untold = append(m.join.untold, Changed{old, e})
+	} else if m.join.early[Name{e.Table, e.Key}] == nil {
 		m.changed(old, e)
 	}
 	return true
