@@ -115,6 +115,38 @@ func TestCounterWhileItCopies(t *testing.T) {
 	c.tidy(5*time.Second, c.all(3))
 }
 
+// TestCounterWhileItCatchesUp: after the end of all, the first node has an old store with single parts.
+// It does not count them beside their sum, which it copies from a node with a better store.
+func TestCounterWhileItCatchesUp(t *testing.T) {
+	c := threeCounters(t)
+	c.run(time.Second, func() {})
+	worse, worseRows := c.nodes[1].machine.Memory(), c.nodes[1].rows()
+	c.start(1)
+	c.tidy(time.Minute, func() {})
+	better, betterRows := c.nodes[0].machine.Memory(), c.nodes[0].rows()
+	for i := range 2000 {
+		betterRows = append(betterRows, spread.EntryOf((&spread.Entry{Table: "t" + strconv.Itoa(i%100), Key: strconv.Itoa(i), Stamp: spread.Stamp{Time: better.Time, Node: 1}}).Row()))
+	}
+	c.nodes = nil
+	c.startFrom(worse, worseRows)
+	c.run(time.Second, c.all(3))
+	c.startFrom(better, betterRows)
+	c.lost = func(*counterNode, *spreadpb.Packet) bool { c.all(3)(); return false } // looks between any two messages
+	c.run(3*time.Second, c.all(3))
+	if got := c.nodes[0].machine.Total().Keys; got < 2000 {
+		t.Errorf("the first node has %d keys, want all of the better store", got)
+	}
+}
+
+// startFrom adds a process with a store.
+func (c *counters) startFrom(memory *spreadpb.Memory, rows []*spread.Entry) {
+	n := c.newNode(len(c.nodes))
+	n.machine.Restore(c.now, memory, rows)
+	n.machine.All(counterTable, func(e *spread.Entry) { n.sum.changed(nil, e) })
+	c.nodes = append(c.nodes, n)
+	c.decide()
+}
+
 // cutAndAdd has the others remove a node, which then counts one more.
 func (c *counters) cutAndAdd(i int) *counterNode {
 	c.run(time.Second, func() {})

@@ -45,12 +45,16 @@ const counterTable = "counter/hits"
 
 // start puts a new process in the place of one.
 func (c *counters) start(i int) {
+	c.nodes[i] = c.newNode(i)
+	c.decide()
+}
+
+func (c *counters) newNode(i int) *counterNode {
 	c.uid++
 	n := &counterNode{self: member.Node{Address: "n" + strconv.Itoa(i), UID: c.uid}}
 	n.machine = spread.New(spread.Config{Self: n.self, Rand: c.rng, Keep: c.keep, Round: 100 * time.Millisecond})
 	n.sum, _ = newSum(counterTable)
-	c.nodes[i] = n
-	c.decide()
+	return n
 }
 
 // decide has all follow the view of those that can be reached.

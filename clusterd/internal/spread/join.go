@@ -20,7 +20,7 @@ type join struct {
 	bytes  int                   // of that
 	news   []*Entry              // what was heard, some of it perhaps newer than the copy
 	lost   []*Entry              // a memory that was not welcome
-	copied []*Entry              // what was copied from a member that went before it was all
+	copied []*Entry              // what was copied from a member that went before it was all, or given up to catch up
 	untold []Changed             // what the copy has changed so far, see withholds
 	next   time.Time             // when to ask the next member
 	asked  int                   // how often
@@ -63,8 +63,8 @@ func (j *join) hear(list []*Entry) bool {
 }
 
 // withholds reports whether a copied entry is told only when the copy is complete. The program still
-// knows the memory that was given up, and a mixture of both is a state that no member ever had.
-func (j *join) withholds(e *Entry) bool { return len(j.lost) > 0 && !e.Owned }
+// knows the entries that were given up, and a mixture of both is a state that no member ever had.
+func (j *join) withholds(e *Entry) bool { return len(j.lost)+len(j.copied) > 0 && !e.Owned }
 
 // noMemory is less than any time.
 const noMemory = -1
