@@ -10,10 +10,11 @@ import (
 )
 
 // Counter is a number that every node adds to, without losing what others add meanwhile.
-// A node that was cut off for more than half an hour may lose what it added in that time, and
-// logs that: by then the others have added its part to another one. That takes a node which
-// reads or counts, and is the oldest of those for half an hour. Until there is one, each run that
-// counts leaves its part.
+// A node that was cut off for more than half an hour, or for 20 minutes right after another long cut,
+// may lose what it added in that time, and logs that: by then the others have added its part to
+// another one. That takes a node which reads or counts, and is the oldest of those for half an
+// hour. Until there is one, each run that counts leaves its part. A node that crashes and starts
+// again just then may take back the last additions that its store had missed.
 type Counter struct{ table string }
 
 // NewCounter returns the counter of a name.
