@@ -18,7 +18,7 @@ import (
 //
 // A service calls it during Install if it finds data there, so that the node knows
 // before it joins; else, from any goroutine, as soon as there is some. Both are 1 to
-// 64 letters, digits, '-', '_' or '.'.
+// 64 letters, digits, '-', '_' or '.'. Once [Node.DataGivenUp] is true it has no effect.
 func (n *Node) KeepsData(service, id string) error { return n.keepsData(0, service, id) }
 
 // keepsData is KeepsData for a service that knows of so many yields.
@@ -71,7 +71,8 @@ func (n *Node) giveUpData() {
 // DataGivenUp reports whether an operator has given up the data that services told of by
 // KeepsData, in favour of that of the cluster that this node is in now: see Node.Yield. A
 // service uses nothing of its data then, and leaves it as it is. Package ring goes on with its
-// data unless a member has another ring. Any goroutine.
+// data unless a member has another ring, and a durable host that had none takes the store of
+// this cluster. Any goroutine.
 func (n *Node) DataGivenUp() bool { return n.givenUp.Load() }
 
 // info is what this node tells the other members of itself.
