@@ -1,6 +1,7 @@
 package spread
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -19,9 +20,8 @@ type join struct {
 	early  map[Name]*Entry       // what was written here
 	bytes  int                   // of that
 	news   []*Entry              // what was heard, some of it perhaps newer than the copy
-	lost   []*Entry              // a memory that was not welcome
-	copied []*Entry              // what was copied from a member that went before it was all, or given up to catch up
-	untold []Changed             // what the copy has changed so far, see withholds
+	old    *hashTree             // tables that were given up, see [Machine.visible]; nil = none
+	lost   bool                  // those are a memory that was not welcome
 	next   time.Time             // when to ask the next member
 	asked  int                   // how often
 
@@ -62,9 +62,30 @@ func (j *join) hear(list []*Entry) bool {
 	return true
 }
 
-// withholds reports whether a copied entry is told only when the copy is complete. The program still
-// knows the entries that were given up, and a mixture of both is a state that no member ever had.
-func (j *join) withholds(e *Entry) bool { return len(j.lost)+len(j.copied) > 0 && !e.Owned }
+// visible is what the program reads and is told of, beside its early writes. Tables that were given
+// up stay so until the copy is complete: a mixture of both is a state that no member ever had.
+func (m *Machine) visible() *hashTree { return cmp.Or(m.join.old, &m.tree) }
+
+// tellCopy tells how the tables differ from what the program has known of them.
+func (m *Machine) tellCopy() {
+	j := &m.join
+	for _, e := range inOrder(j.early) {
+		m.changed(e, m.tree.get(e.place, e.Table, e.Key))
+	}
+	if j.old == nil {
+		return
+	}
+	j.old.all(func(e *Entry) {
+		if j.early[Name{e.Table, e.Key}] == nil {
+			m.changed(e, m.tree.get(e.place, e.Table, e.Key))
+		}
+	})
+	m.tree.all(func(e *Entry) {
+		if m.held(e.place, e.Table, e.Key) == nil {
+			m.changed(nil, e)
+		}
+	})
+}
 
 // noMemory is less than any time.
 const noMemory = -1
@@ -110,22 +131,14 @@ func (m *Machine) decideFirst() {
 
 // begin has this node take part.
 func (m *Machine) begin() {
+	m.tellCopy()
 	j := &m.join
 	before, writes := *j, inOrder(j.early)
 	*j = join{ready: true, former: j.former}
 	m.joined, m.restored = m.clock.read(m.now), nil
-	for _, c := range before.untold {
-		m.changed(c.Old, c.New)
-	}
-	for _, e := range slices.Concat(before.copied, before.lost) {
-		m.changed(e, m.tree.get(e.place, e.Table, e.Key))
-	}
 	again := m.writeAgain(before.early)
-	for _, e := range before.lost { // is told if this node wrote it, and perhaps no other member had it
-		now := m.tree.get(e.place, e.Table, e.Key)
-		if again[Name{e.Table, e.Key}] == nil && !e.Owned && slices.Contains(m.earlier, e.Stamp.Node) && e.Stamp.Time > j.former.Low && (now == nil || now.Stamp != e.Stamp) {
-			m.emit(Lost{e, int((m.joined - j.former.Low) / int64(m.cfg.Keep))})
-		}
+	if before.lost {
+		m.tellLost(before.old, again)
 	}
 	writes = append(writes, inOrder(again)...)
 	for _, e := range before.news {
@@ -141,6 +154,20 @@ func (m *Machine) begin() {
 		m.send(n, &spreadpb.Packet_Report{Report: &spreadpb.Report{}}) // of nothing, but that it takes part
 	}
 	m.raiseMark()
+}
+
+// tellLost hands over what this node wrote into a memory that was given up, and perhaps no other
+// member had.
+func (m *Machine) tellLost(memory *hashTree, again map[Name]*Entry) {
+	low := m.join.former.Low
+	memory.all(func(e *Entry) {
+		if e.Deleted || e.Owned || e.Stamp.Time <= low || !slices.Contains(m.earlier, e.Stamp.Node) || again[Name{e.Table, e.Key}] != nil {
+			return
+		}
+		if now := m.tree.get(e.place, e.Table, e.Key); now == nil || now.Stamp != e.Stamp {
+			m.emit(Lost{e, int((m.joined - low) / int64(m.cfg.Keep))})
+		}
+	})
 }
 
 // writeAgain returns the writes that somebody still waits for and that went with a memory
@@ -160,16 +187,11 @@ func (m *Machine) writeAgain(early map[Name]*Entry) map[Name]*Entry {
 // forget gives up a memory that is too old to be told from what was deleted since, or a
 // copy that was not finished. It reports whether there was any.
 func (m *Machine) forget() bool {
-	had := m.tree.root.n > 0
-	to := &m.join.copied
-	if m.join.former.Kept {
-		to = &m.join.lost
+	old := m.tree
+	had := old.root.n > 0
+	if had && m.join.old == nil {
+		m.join.old, m.join.lost = &old, m.join.former.Kept
 	}
-	m.tree.all(func(e *Entry) {
-		if !e.Deleted {
-			*to = append(*to, e)
-		}
-	})
 	m.tree, m.purged, m.inherited, m.marks.best = hashTree{unstored: m.tree.unstored}, 0, 0, 0
 	if u := m.tree.unstored; u != nil {
 		*u = Unstored{Forget: true, Rows: map[Name]*Entry{}}

@@ -153,7 +153,7 @@ func (m *Machine) Removed(now time.Time, next member.Node) {
 		m.join.former = &spreadpb.Former{Uid: m.cfg.Self.UID, Low: m.marks.best, Purged: m.purged, Kept: true}
 	} else {
 		m.join.early, m.join.bytes = before.early, before.bytes
-		m.join.lost, m.join.copied, m.join.untold = before.lost, before.copied, before.untold
+		m.join.old, m.join.lost = before.old, before.lost
 	}
 	m.tree.eachOwned(func(e *Entry) { // the rows of this node are written anew under its next UID
 		if !e.Deleted && e.Stamp.Node == m.cfg.Self.UID && m.join.early[Name{e.Table, e.Key}] == nil {
@@ -216,10 +216,9 @@ func (m *Machine) Total() Size { return Size{m.tree.root.n, m.tree.bytes} }
 // Sizes looks at every entry.
 func (m *Machine) Sizes() map[string]Size {
 	all := map[string]Size{}
-	m.tree.all(func(e *Entry) {
-		if s := all[e.Table]; !e.Deleted {
-			all[e.Table] = Size{s.Keys + 1, s.Bytes + e.Size()}
-		}
+	m.eachBelow(Prefix{}, func(e *Entry) {
+		s := all[e.Table]
+		all[e.Table] = Size{s.Keys + 1, s.Bytes + e.Size()}
 	})
 	return all
 }

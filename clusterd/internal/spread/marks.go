@@ -111,9 +111,6 @@ func (m *Machine) dropOwned() {
 		}
 	})
 	for _, e := range over {
-		m.tree.replace(e, nil)
-		if m.join.early[Name{e.Table, e.Key}] == nil {
-			m.changed(e, nil)
-		}
+		m.replace(e, nil)
 	}
 }

@@ -123,9 +123,9 @@ func TestAnswerToAMemoryThatIsGone(t *testing.T) {
 	}
 }
 
-// TestWatcherThatBeginsDuringTheCopy: a node has given up its memory. A watcher begins with the keys
-// that were copied so far, and hears of their deletion, which comes with the same copy.
-func TestWatcherThatBeginsDuringTheCopy(t *testing.T) {
+// TestReadDuringTheCopy: a node has given up its memory. Until the copy is complete it reads that
+// memory, and nothing of the keys that were copied so far, some of which are deleted meanwhile.
+func TestReadDuringTheCopy(t *testing.T) {
 	const keys = 40
 	w := newWorld(1, 3, rules{})
 	w.play(5 * time.Second)
@@ -138,12 +138,14 @@ func TestWatcherThatBeginsDuringTheCopy(t *testing.T) {
 	}
 	w.play(time.Second, 1)
 	p.side = 0
-	for end := w.now + time.Minute; len(p.m.join.lost) == 0 || p.m.Total().Keys == 0; w.run(w.now + time.Millisecond) {
+	for end := w.now + time.Minute; !p.m.join.lost || p.m.Total().Keys == 0; w.run(w.now + time.Millisecond) {
 		if w.now > end || w.err != nil {
 			t.Fatalf("the node was not seen with a part of the copy; error: %v", w.err)
 		}
 	}
-	p.watch()
+	if got := p.m.Sizes()["t"].Keys; got != 1 || p.told[Name{"t", "memory"}] == nil {
+		t.Errorf("a reader finds %d keys and a watcher knows %d, want the one of the memory", got, len(p.told))
+	}
 	for _, o := range w.procs {
 		for i := range keys {
 			if o != p || i%2 == 0 { // the node deletes some of them too

@@ -1,6 +1,7 @@
 package spread
 
 import (
+	"cmp"
 	"container/heap"
 	"fmt"
 	"maps"
@@ -146,17 +147,19 @@ func (p *proc) watch() {
 	})
 }
 
-// checkTold compares what the watcher knows with what the process holds.
+// checkTold compares what the watcher knows with what a reader finds.
 func (p *proc) checkTold() {
 	live := 0
-	p.m.tree.all(func(e *Entry) {
-		if !e.Deleted && p.told[Name{e.Table, e.Key}] != e {
-			p.w.fail("the watcher of %v was not told of %s/%s", p.node, e.Table, e.Key)
-		}
-		live += boolInt(!e.Deleted)
-	})
+	for table := range p.m.Sizes() { // order: a count
+		p.m.All(table, func(e *Entry) {
+			if got, _ := p.m.Get(e.Table, e.Key); got != e || p.told[Name{e.Table, e.Key}] != e {
+				p.w.fail("the watcher of %v was not told of %s/%s", p.node, e.Table, e.Key)
+			}
+			live++
+		})
+	}
 	if len(p.told) != live {
-		p.w.fail("the watcher of %v knows %d keys, want %d", p.node, len(p.told), live)
+		p.w.fail("the watcher of %v knows %d keys, a reader finds %d", p.node, len(p.told), live)
 	}
 }
 
@@ -201,6 +204,9 @@ func (p *proc) step(do func(now time.Time)) {
 	for _, e := range rd.Events {
 		p.hear(e)
 	}
+	if !ready || !m.join.ready { // else it takes too long
+		p.checkTold()
+	}
 	for _, packet := range rd.Packets {
 		w.send(p, packet)
 	}
@@ -234,11 +240,15 @@ func (p *proc) hear(e Event) {
 		p.waits[e.ID]()
 		delete(p.waits, e.ID)
 	case Changed:
-		if e.New == nil {
-			delete(p.told, Name{e.Old.Table, e.Old.Key})
+		some := cmp.Or(e.New, e.Old)
+		name := Name{some.Table, some.Key}
+		if p.told[name] != e.Old {
+			p.w.fail("the watcher of %v knows %v, and hears that %v is replaced", p.node, p.told[name], e.Old)
+		}
+		if p.told[name] = e.New; e.New == nil {
+			delete(p.told, name)
 			return
 		}
-		p.told[Name{e.New.Table, e.New.Key}] = e.New
 		key := e.New.Table + e.New.Key
 		if t := p.dead[key]; e.New.born().Compare(t) <= 0 && p.m.join.ready {
 			p.w.fail("%v has %q again, written at %v and deleted at %v", p.node, key, e.New.born(), t)

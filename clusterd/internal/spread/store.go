@@ -91,20 +91,20 @@ func (m *Machine) behind(purged int64) bool {
 // What is newer stays.
 func (m *Machine) catchUp(with member.Node, purged int64) {
 	m.join = newJoin(&spreadpb.Former{Uid: m.cfg.Self.UID})
-	m.join.catchesUp = true
+	m.join.catchesUp, m.join.old = true, &hashTree{}
 	for _, e := range m.tree.root.appendTo(nil) {
+		if !e.Deleted { // a tombstone can stand in one tree only
+			m.join.old.replace(nil, e)
+		}
 		if e.born().Time > purged {
 			continue
 		}
 		m.tree.replace(e, nil)
-		switch {
-		case e.Deleted:
-		case e.Stamp.Time >= m.begun, e.Stamp.Node == m.cfg.Self.UID: // merged with a newer write, or written by a clock that was behind
+		if !e.Deleted && (e.Stamp.Time >= m.begun || e.Stamp.Node == m.cfg.Self.UID) { // merged with a newer write, or written by a clock that was behind
 			again := *e
 			again.after = 0
 			m.join.write(&again)
-		default:
-			m.join.copied = append(m.join.copied, e)
+			m.changed(e, &again)
 		}
 	}
 	m.purged, m.inherited = 0, 0

@@ -1,6 +1,7 @@
 package spread
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -132,19 +133,28 @@ func (m *Machine) held(place uint64, table, key string) *Entry {
 			return e
 		}
 	}
-	return m.tree.get(place, table, key)
+	return m.visible().get(place, table, key)
 }
 
 // All calls f with every live entry of a table, in no order that means anything.
 func (m *Machine) All(table string, f func(*Entry)) {
+	m.eachBelow(tablePrefix(table), func(e *Entry) {
+		if e.Table == table {
+			f(e)
+		}
+	})
+}
+
+// eachBelow calls f with every live entry that is held below a prefix.
+func (m *Machine) eachBelow(prefix Prefix, f func(*Entry)) {
 	for _, e := range m.join.early { // order: none is promised
-		if e.Table == table && !e.Deleted {
+		if !e.Deleted && prefix.has(e.place) {
 			f(e)
 		}
 	}
-	below := m.tree.at(tablePrefix(table))
+	below := m.visible().at(prefix)
 	below.each(func(e *Entry) {
-		if !e.Deleted && e.Table == table && m.join.early[Name{e.Table, e.Key}] == nil {
+		if !e.Deleted && m.join.early[Name{e.Table, e.Key}] == nil {
 			f(e)
 		}
 	})
@@ -169,13 +179,16 @@ func (m *Machine) mergeHeld(e *Entry) bool {
 	if e = m.newer(old, e); e == old {
 		return false
 	}
+	m.replace(old, e)
+	return true
+}
+
+// replace changes the tree, and tells the program if it reads that.
+func (m *Machine) replace(old, e *Entry) {
 	m.tree.replace(old, e)
-	if m.join.withholds(e) {
-		m.join.untold = append(m.join.untold, Changed{old, e})
-	} else if m.join.early[Name{e.Table, e.Key}] == nil {
+	if some := cmp.Or(e, old); m.join.old == nil && m.join.early[Name{some.Table, some.Key}] == nil {
 		m.changed(old, e)
 	}
-	return true
 }
 
 // newer returns old unless the other entry has something that it lacks.
