@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -70,8 +71,8 @@ func TestCounterPartListedAsItComesBack(t *testing.T) {
 		}
 		c.tidy(2*time.Minute, func() {
 			for _, p := range cut.sum.parts {
-				if n, listed := p.over[partKey(2)]; listed && n != 1 {
-					t.Fatalf("a list has %d for the part, want 1 as in the first", n)
+				if got, listed := p.over[partKey(2)]; listed && got.n != 1 {
+					t.Fatalf("a list has %d for the part, want 1 as in the first", got.n)
 				}
 			}
 		})
@@ -80,22 +81,26 @@ func TestCounterPartListedAsItComesBack(t *testing.T) {
 }
 
 // TestCounterFromAStoreThatLags: a process comes back with an older number of its part than the
-// others have. Theirs stays.
+// others have. Theirs stays, at each step of taking over.
 func TestCounterFromAStoreThatLags(t *testing.T) {
-	c := threeCounters(t)
-	c.run(time.Second, func() {})
-	n := c.nodes[1]
-	c.add(n)
-	memory, stored := n.machine.Memory(), n.rows()
-	c.add(n)
-	c.run(time.Second, func() {})
-	n.away = true
-	c.decide()
-	c.run(6*time.Second, func() {})
-	c.start(1)
-	c.nodes[1].machine.Restore(c.now, memory, stored)
-	c.tidy(5*time.Second, func() {})
-	c.all(5)()
+	for _, away := range []time.Duration{6 * time.Second, 16 * time.Second, 26 * time.Second, 36 * time.Second} {
+		t.Run(away.String(), func(t *testing.T) {
+			c := threeCounters(t)
+			c.run(time.Second, func() {})
+			n := c.nodes[1]
+			c.add(n)
+			memory, stored := n.machine.Memory(), n.rows()
+			c.add(n)
+			c.run(time.Second, func() {})
+			n.away = true
+			c.decide()
+			c.tidy(away, func() {})
+			c.nodes = slices.Delete(c.nodes, 1, 2)
+			c.startFrom(memory, stored)
+			c.run(time.Second, func() {})
+			c.tidy(time.Minute, c.all(5))
+		})
+	}
 }
 
 // TestCounterWhileItCopies: a node that was cut off for long gets the sum of parts that it still has

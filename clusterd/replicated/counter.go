@@ -13,8 +13,7 @@ import (
 // A node that was cut off for more than half an hour, or for 20 minutes right after another long cut,
 // may lose what it added in that time, and logs that: by then the others have added its part to
 // another one. That takes a node which reads or counts, and is the oldest of those for half an
-// hour. Until there is one, each run that counts leaves its part. A node that crashes and starts
-// again just then may take back the last additions that its store had missed.
+// hour. Until there is one, each run that counts leaves its part.
 type Counter struct{ table string }
 
 // NewCounter returns the counter of a name.
@@ -74,8 +73,11 @@ func (a CounterAt) Value() (total int64) {
 // over from those that are gone.
 type part struct {
 	n    int64
-	over map[string]int64 // by key: rows that no longer count, since this one has their numbers
+	over map[string]taken // by key: rows that no longer count, since this one has their numbers
 }
+
+// taken is the number of a row that was taken over, with the time of that row.
+type taken struct{ n, time int64 }
 
 func partKey(uid uint64) string { return string(binary.BigEndian.AppendUint64(nil, uid)) }
 
@@ -94,7 +96,7 @@ func (p part) text() string {
 	b := binary.AppendVarint(nil, p.n)
 	for _, key := range sortedKeys(p.over) {
 		b = append(binary.AppendUvarint(b, uint64(len(key))), key...)
-		b = binary.AppendVarint(b, p.over[key])
+		b = binary.AppendVarint(binary.AppendVarint(b, p.over[key].n), p.over[key].time)
 	}
 	return string(b)
 }
@@ -113,10 +115,15 @@ func readPart(e *spread.Entry) (p part) {
 		if n, size = binary.Varint(b); size <= 0 {
 			break
 		}
-		if p.over == nil {
-			p.over = map[string]int64{}
+		b = b[size:]
+		var time int64
+		if time, size = binary.Varint(b); size <= 0 {
+			break
 		}
-		p.over[key] = n
+		if p.over == nil {
+			p.over = map[string]taken{}
+		}
+		p.over[key] = taken{n, time}
 	}
 	return p
 }
@@ -125,7 +132,7 @@ func readPart(e *spread.Entry) (p part) {
 type sum struct {
 	table string
 	parts map[string]part
-	over  map[string]int64 // by key: the rows that some part has taken over
+	over  map[string]taken // by key: the rows that some part has taken over
 	total int64
 }
 
@@ -150,7 +157,7 @@ func (s *sum) lost(m *spread.Machine, l spread.Lost) []spread.Write {
 	case held && row.Stamp.Compare(e.Stamp) > 0: // a store had missed the last changes
 		return nil
 	case listed:
-		return s.rest(m, e.Key, readPart(e).n)
+		return s.rest(m, e)
 	case !held && l.Keeps >= keeps: // they may have added it to another part
 		return nil
 	}
@@ -158,10 +165,12 @@ func (s *sum) lost(m *spread.Machine, l spread.Lost) []spread.Write {
 }
 
 // rest writes what a part has beyond the number that it was taken over with. That is a part with a
-// key of its own, so it counts once, whoever writes it and however often.
-func (s *sum) rest(m *spread.Machine, key string, n int64) []spread.Write {
-	n, key = n-s.over[key], key+"-"
-	if row, _ := m.Get(s.table, key); n == 0 || row != nil {
+// key of its own, so it counts once, whoever writes it and however often. An older row is from a
+// store that had missed the last changes.
+func (s *sum) rest(m *spread.Machine, e *spread.Entry) []spread.Write {
+	listed := s.over[e.Key]
+	n, key := readPart(e).n-listed.n, e.Key+"-"
+	if row, _ := m.Get(s.table, key); n == 0 || row != nil || e.Stamp.Time <= listed.time {
 		return nil
 	}
 	return []spread.Write{{Table: s.table, Key: key, Value: part{n: n}.text()}}
@@ -191,7 +200,7 @@ func (s *sum) count() {
 			s.total += p.n
 		}
 	}
-	for _, n := range s.over {
-		s.total += n
+	for _, t := range s.over {
+		s.total += t.n
 	}
 }

@@ -71,9 +71,9 @@ func TestCounterOfManyFormerRuns(t *testing.T) {
 // others. Deleting them would take quadratic time, under the lock of the tables.
 func TestPartChangesWithoutRecount(t *testing.T) {
 	s, _ := newSum(counterTable)
-	list := part{over: map[string]int64{}}
+	list := part{over: map[string]taken{}}
 	for uid := range uint64(100) {
-		list.over[partKey(uid)] = 1
+		list.over[partKey(uid)] = taken{n: 1}
 	}
 	s.changed(nil, &spread.Entry{Key: partKey(100) + "+", Value: list.text()})
 	row := &spread.Entry{Key: partKey(7), Value: part{n: 1}.text()}

@@ -34,7 +34,7 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 	mine := s.parts[key]
 	next := part{mine.n, maps.Clone(mine.over)}
 	if next.over == nil {
-		next.over = map[string]int64{}
+		next.over = map[string]taken{}
 	}
 	held := func(key string) bool { row, _ := m.Get(s.table, key); return row != nil } // a tombstone too
 	// A member that lacks the tombstone of another list still counts what that names.
@@ -42,7 +42,7 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 	others := s.listedBesides(key)
 	for _, gone := range sortedKeys(mine.over) {
 		if _, listed := others[gone]; !lists && !held(gone) && !listed {
-			next.n += next.over[gone]
+			next.n += next.over[gone].n
 			delete(next.over, gone)
 		}
 	}
@@ -52,14 +52,14 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 		switch _, listed := known[gone]; {
 		case !m.Final(uidOf(gone), row):
 		case listed:
-			changes = append(changes, s.rest(m, gone, s.parts[gone].n)...) // it may have come back as it was listed
+			changes = append(changes, s.rest(m, row)...) // it may have come back as it was listed
 			changes = append(changes, spread.Write{Table: s.table, Key: gone, Deleted: true})
 		case len(next.over) < maxListed:
-			n, listed := s.over[gone] // all lists have the same number
+			t, listed := s.over[gone] // all lists have the same number
 			if !listed {
-				n = s.parts[gone].n
+				t = taken{s.parts[gone].n, row.Stamp.Time}
 			}
-			next.over[gone] = n
+			next.over[gone] = t
 			maps.Copy(next.over, s.parts[gone].over)
 		}
 	}
@@ -99,8 +99,8 @@ func (s *sum) oldest(m *spread.Machine, self uint64) bool {
 
 // listedEverywhere returns the parts that all members know to be taken over. A list of a former
 // member counts too, or nodes that end before step 2 would each leave a copy of all lists before.
-func (s *sum) listedEverywhere(m *spread.Machine) map[string]int64 {
-	over := map[string]int64{}
+func (s *sum) listedEverywhere(m *spread.Machine) map[string]taken {
+	over := map[string]taken{}
 	for key, p := range s.parts { // order: who has taken over the same has the same number
 		if row, _ := m.Get(s.table, key); p.over != nil && (uidOf(key) == m.Self() || m.Final(uidOf(key), row)) {
 			maps.Copy(over, p.over)
@@ -110,8 +110,8 @@ func (s *sum) listedEverywhere(m *spread.Machine) map[string]int64 {
 }
 
 // listedBesides returns what the rows other than own have taken over.
-func (s *sum) listedBesides(own string) map[string]int64 {
-	over := map[string]int64{}
+func (s *sum) listedBesides(own string) map[string]taken {
+	over := map[string]taken{}
 	for key, p := range s.parts { // order: who has taken over the same has the same number
 		if key != own {
 			maps.Copy(over, p.over)

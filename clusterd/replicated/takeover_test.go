@@ -237,7 +237,7 @@ func countUnderFaults(t *testing.T, seed uint64) {
 				continue
 			}
 			for key, listed := range n.sum.over {
-				if p, ok := n.sum.parts[key]; ok && p.n != listed { // see TestCounterPartListedAsItComesBack
+				if p, ok := n.sum.parts[key]; ok && p.n != listed.n { // see TestCounterPartListedAsItComesBack
 					n.high = 0
 				}
 			}
