@@ -35,6 +35,9 @@ type Entry struct {
 	pqueue.Place // among the tombstones
 	place        uint64
 	after        int64 // of a merged value: the time of the newest deletion that it is known to follow
+	// own is a merged write of a node without tables as it is made again once it has them: without
+	// its memory, which may have been deleted. nil = there is no difference.
+	own *Entry
 }
 
 // Before reports whether a tombstone goes before another one.

@@ -148,7 +148,7 @@ func (m *Machine) begin() {
 		if e.after != 0 && before.early[Name{e.Table, e.Key}] == e { // it has followed a deletion here
 			m.write(Write{Table: e.Table, Key: e.Key, Deleted: true, Merged: true})
 		}
-		m.write(Write{Table: e.Table, Key: e.Key, Value: e.Payload(), Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged})
+		m.write(Write{Table: e.Table, Key: e.Key, Value: cmp.Or(e.own, e).Payload(), Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged})
 	}
 	for _, n := range m.others() {
 		m.send(n, &spreadpb.Packet_Report{Report: &spreadpb.Report{}}) // of nothing, but that it takes part

@@ -76,7 +76,7 @@ func (m *Machine) write(w Write) {
 		e.Value = m.generation(old, e) + w.Value
 	}
 	if !m.join.ready {
-		m.mergeEarly(e)
+		m.mergeEarly(old, e)
 		m.join.write(e)
 		m.changed(old, e)
 		return
@@ -86,16 +86,24 @@ func (m *Machine) write(w Write) {
 	}
 }
 
-// mergeEarly has a merged value of a node without tables include the write before it, whose place
-// it takes. Their stamps decide nothing: the node may have taken over another clock in between.
-func (m *Machine) mergeEarly(e *Entry) {
-	switch before := m.join.early[Name{e.Table, e.Key}]; {
-	case before == nil || !e.Merged || e.Deleted:
-	case before.Deleted:
-		e.after = before.Stamp.Time
-	default:
-		e.Value, e.after = e.Value[:generationSize]+m.joinValues(before, e), before.after
+// mergeEarly has a merged value of a node without tables include the one whose place it takes.
+// Their stamps decide nothing: the node may have taken over another clock in between.
+func (m *Machine) mergeEarly(old, e *Entry) {
+	if old == nil || !e.Merged || e.Deleted {
+		return
 	}
+	early := m.join.early[Name{e.Table, e.Key}] != nil
+	if old.Deleted {
+		if early {
+			e.after = old.Stamp.Time
+		}
+		return
+	}
+	own, generation := *e, e.Value[:generationSize]
+	if early {
+		own.Value, e.after = generation+m.joinValues(cmp.Or(old.own, old), e), old.after
+	}
+	e.Value, e.own = generation+m.joinValues(old, e), &own
 }
 
 // generationSize is how many bytes of a merged value name its generation.

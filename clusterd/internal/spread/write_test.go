@@ -26,6 +26,33 @@ func TestFirstWrite(t *testing.T) {
 	}
 }
 
+// TestMergedWriteBeforeTheTables: a process reads its writes merged with what its store has. If
+// others have deleted that meanwhile, the writes do not bring it back.
+func TestMergedWriteBeforeTheTables(t *testing.T) {
+	for deleted, want := range map[bool]string{false: "abxy", true: "xy"} {
+		w := newWorld(1, 3, rules{})
+		w.keepDisks()
+		w.play(5 * time.Second)
+		p, other := w.procs[0], w.procs[1]
+		p.write(Write{Table: "t", Key: "k", Value: "ab", Merged: true})
+		w.play(time.Second)
+		if p.off = true; deleted {
+			other.write(Write{Table: "t", Key: "k", Deleted: true, Merged: true})
+			w.play(2 * w.keep)
+		}
+		w.restart(p)
+		p.write(Write{Table: "t", Key: "k", Value: "x", Merged: true})
+		p.write(Write{Table: "t", Key: "k", Value: "y", Merged: true})
+		if e, _ := p.m.Get("t", "k"); e.Payload() != "abxy" {
+			t.Errorf("before it has the tables the process reads %q, want abxy", e.Payload())
+		}
+		w.settle()
+		if e, _ := other.m.Get("t", "k"); e.Payload() != want || w.err != nil {
+			t.Errorf("deleted: %v; in the end it is %q, want %q; error: %v", deleted, e.Payload(), want, w.err)
+		}
+	}
+}
+
 // TestFull: while a member can neither be reached nor removed, tombstones stay and take
 // room. Then writes are refused, and nothing is forgotten to make some.
 func TestFull(t *testing.T) {
