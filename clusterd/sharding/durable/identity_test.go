@@ -57,6 +57,38 @@ func TestLateIdentityIsNotHeld(t *testing.T) {
 	}
 }
 
+// posting is a still node that counts its packets.
+type posting struct {
+	still
+	packets int
+}
+
+func (p *posting) Post(member.Node, string, []byte) { p.packets++ }
+
+// TestHeldIdentityIsGivenUp: an identity that this host holds, or is writing, when it yields may be
+// in force on other nodes. The coordinator of the other cluster does not hear of it, or it would go on with it.
+func TestHeldIdentityIsGivenUp(t *testing.T) {
+	held := &durablepb.Charter{Id: 1, Shards: 1}
+	for _, tt := range []struct {
+		name   string
+		before bootstrap
+		want   error
+	}{
+		{"none", bootstrap{}, nil},
+		{"being written", bootstrap{writing: true}, ErrForeignStore},
+		{"held", bootstrap{identity: held}, ErrForeignStore},
+	} {
+		sh, node := newStillShell(t, new(store.Memory)), new(posting)
+		sh.svc.node, sh.membership.foreign, sh.bootstrap = node, map[member.Node]bool{}, tt.before
+		sh.step(sh.base, yielded{})
+		sh.bootstrap.identity, sh.bootstrap.writing = held, false // the write ends, or the other cluster gives one
+		sh.receive(sh.base, packet{member.Node{Address: "b:1"}, marshal(&durablepb.Packet{Body: &durablepb.Packet_Census{Census: &durablepb.Census{}}})})
+		if got := sh.status.Fault; got != tt.want || (node.packets == 1) != (tt.want == nil) {
+			t.Errorf("%s: got fault %v and %d answers, want %v, and an answer only without a fault", tt.name, got, node.packets, tt.want)
+		}
+	}
+}
+
 // TestStoreOfTheFuture: it says so before anything else of it is read.
 func TestStoreOfTheFuture(t *testing.T) {
 	k := clusterd.Config{
