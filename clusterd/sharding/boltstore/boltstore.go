@@ -106,7 +106,10 @@ func (s *Store) Apply(ops []store.Op, _ bool) error {
 
 // commit carries out a transaction and deals with its failure. Callers hold writes.
 func (s *Store) commit(do func(*bolt.Tx) error) error {
-	id, err := s.update(do)
+	id, err := s.update(func(tx *bolt.Tx) error {
+		s.endReads()
+		return do(tx)
+	})
 	if err == nil {
 		return nil
 	}
@@ -118,6 +121,18 @@ func (s *Store) commit(do func(*bolt.Tx) error) error {
 		return fmt.Errorf("boltstore: %w: %w", store.ErrFull, err)
 	}
 	return fmt.Errorf("boltstore: %w", err)
+}
+
+// endReads comes before the first write after a kept batch, which takes the pages that the batch has
+// freed. Reads may have begun by the older tree until now, when the batch's meta page is on the disk.
+func (s *Store) endReads() {
+	if !s.kept {
+		return
+	}
+	s.mu.Lock() // ranges end
+	defer s.mu.Unlock()
+	close(s.ending)
+	s.ending, s.kept = make(chan struct{}), false
 }
 
 // metaAt returns where the meta page of a transaction has its content.
@@ -138,14 +153,12 @@ func (s *Store) unsynced(id uint64) {
 	if s.trail != nil {
 		s.trail.broken = true // the copy may have a part of the batch
 	}
-	s.mu.Lock() // earlier reads end, and none begins by half a meta page
-	defer s.mu.Unlock()
 	if !s.failed {
-		// The next write takes the pages that the batch has freed, though snapshots still read them.
-		close(s.ending)
-		s.ending = make(chan struct{})
+		s.kept = true
 		return
 	}
+	s.mu.Lock() // no read begins by half a meta page
+	defer s.mu.Unlock()
 	var meta [metaSize + 8]byte // with its checksum
 	if _, err := s.handle.ReadAt(meta[:], s.metaAt(id-1)); err == nil {
 		_, _ = s.handle.WriteAt(meta[:], s.metaAt(id)) // a disk that refuses this too keeps the batch, whole

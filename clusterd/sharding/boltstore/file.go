@@ -27,6 +27,7 @@ type file struct {
 	place    []byte        // what placeOf returned when it was opened
 	copied   bool          // it was not made here, is a snapshot, or has lost a meta page
 	synced   bool          // its meta pages are known to be on the disk
+	kept     bool          // its last batch is there though its sync has failed
 	metas    []byte        // those pages right after a failed write; the operating system may drop them
 	reserved int64         // up to where the file has room that nobody else can take
 	ending   chan struct{} // closed when snapshots must let go of it

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"syscall"
 	"testing"
 
@@ -31,8 +32,24 @@ func applyWithoutRoom(t *testing.T, s *Store, ops ...store.Op) {
 	}
 }
 
+// keepMetas returns what puts the present meta pages back, as an operating system does that drops
+// a page which it could not write.
+func keepMetas(t *testing.T, s *Store) (drop func()) {
+	t.Helper()
+	metas, err := s.readMetas()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return func() {
+		if _, err := s.handle.WriteAt(metas, 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // TestSnapshotBesideAKeptBatch: bbolt reuses the pages that a kept batch has freed, though a
-// snapshot still reads them. That snapshot is right or fails, and the next one is right.
+// snapshot still reads them: one from before the batch, or from while the operating system has dropped
+// its meta page. That snapshot is right or fails, and the next one is right.
 func TestSnapshotBesideAKeptBatch(t *testing.T) {
 	s := reopen(t, t.TempDir())
 	defer closeStore(t, s)
@@ -66,11 +83,15 @@ func TestSnapshotBesideAKeptBatch(t *testing.T) {
 		return nil
 	}
 	put(t, s, "k", string(value("a")))
-	before := begin()
+	before, drop := begin(), keepMetas(t, s)
 	applyWithoutRoom(t, s, store.Put([]byte("k"), value("b")))
+	drop()
+	dropped := begin()
 	put(t, s, "k", string(value("c")))
-	if err := finish(before, "a"); err != nil && !errors.Is(err, os.ErrClosed) {
-		t.Error(err)
+	for _, snap := range []*Snapshot{before, dropped} {
+		if err := finish(snap, "a"); err != nil && !errors.Is(err, os.ErrClosed) {
+			t.Error(err)
+		}
 	}
 	if err := finish(begin(), "c"); err != nil {
 		t.Error(err)
@@ -171,14 +192,9 @@ func TestKeptBatchLeavesTheCache(t *testing.T) {
 	defer closeStore(t, s)
 	value := func(c string) []byte { return bytes.Repeat([]byte(c), 100_000) }
 	put(t, s, "k", string(value("a")))
-	metas := make([]byte, 2*s.pageSize)
-	if _, err := s.handle.ReadAt(metas, 0); err != nil {
-		t.Fatal(err)
-	}
+	drop := keepMetas(t, s)
 	applyWithoutRoom(t, s, store.Put([]byte("k"), value("b")))
-	if _, err := s.handle.WriteAt(metas, 0); err != nil {
-		t.Fatal(err)
-	}
+	drop()
 	for _, key := range []string{"x", "y", "z"} {
 		put(t, s, key, string(value(key)))
 	}
@@ -186,5 +202,32 @@ func TestKeptBatchLeavesTheCache(t *testing.T) {
 	err := s.Range(nil, nil, func(k, v []byte) error { got += string(k) + string(v[:1]); return nil })
 	if err != nil || got != "kaxxyyzz" && got != "kbxxyyzz" {
 		t.Errorf("got %q and %v, want k with a or b, and the other keys with their own names", got, err)
+	}
+}
+
+// TestRangeBesideAKeptBatch: a read begins while the meta page of a kept batch is dropped. The
+// next write changes nothing under it.
+func TestRangeBesideAKeptBatch(t *testing.T) {
+	s := reopen(t, t.TempDir())
+	defer closeStore(t, s)
+	value := func(c string) []byte { return bytes.Repeat([]byte(c), 100_000) }
+	put(t, s, "k", string(value("a")))
+	drop := keepMetas(t, s)
+	applyWithoutRoom(t, s, store.Put([]byte("k"), value("b")))
+	drop()
+	written := make(chan error, 1)
+	err := s.Range(nil, nil, func(_, v []byte) error {
+		go func() { written <- s.Apply([]store.Op{store.Put([]byte("k"), value("c"))}, true) }()
+		for len(written) == 0 && s.mu.TryRLock() { // until the write is done, or waits for this read
+			s.mu.RUnlock()
+			runtime.Gosched()
+		}
+		if !bytes.Equal(v, value("a")) {
+			t.Errorf("got %.5q, want %.5q", v, value("a"))
+		}
+		return nil
+	})
+	if err := errors.Join(err, <-written); err != nil {
+		t.Error(err)
 	}
 }
