@@ -1,7 +1,9 @@
 package homes
 
 import (
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -61,5 +63,71 @@ func TestSilentReceiver(t *testing.T) {
 			arrived(c.silent, kind)
 			arrived(c.other, kind)
 		}
+	}
+}
+
+// TestSilentCargoSlowsNobody: cargo that waits for a silent receiver fills no link, so the moves to
+// a distant one become as many as without cargo.
+func TestSilentCargoSlowsNobody(t *testing.T) {
+	l := newLab(t)
+	names := []string{"a", "b", "c"}
+	for _, name := range names {
+		l.machines[name] = New(Config{Self: labNode(name), Kinds: l.kinds})
+	}
+	a := l.machines["a"]
+	l.enter("a", 1, "a")
+	l.slow = "a"
+	for _, name := range names {
+		l.enter(name, 2, names...)
+	}
+	l.pass()
+	l.slow = ""
+	k := a.kind("room")
+	first := k.stopping.First(1)
+	var cargo []Cargo
+	for slot := range first.Slots() {
+		cargo = append(cargo, Cargo{Slot: slot, Data: make([]byte, 4*firstWindow)})
+	}
+	if err := a.Step(l.now, Stopped{Kind: "room", Slots: k.stopping.Clone(), Cargo: cargo}); err != nil {
+		t.Fatal(err)
+	}
+	l.drain("a")
+	silent, most := a.out[0].to, 0
+	for range 400 { // a step is one way of a round trip of 100 ms
+		l.now = l.now.Add(50 * time.Millisecond)
+		flight := l.flight
+		l.flight = nil
+		l.deliver(slices.DeleteFunc(flight, func(f flying) bool { return f.to == silent }))
+		a.Tick(l.now)
+		l.drain("a")
+		most = max(most, k.extra)
+	}
+	if want := 15 * k.pace; most != want {
+		t.Errorf("got %d more moves at a time, want %d", most, want)
+	}
+}
+
+// TestSilenceIsNoRoundTrip: a node that leaves stays for a round trip after its last hand-over. A
+// link that was cut for a while does not make that longer.
+func TestSilenceIsNoRoundTrip(t *testing.T) {
+	l := newLab(t, "a", "b")
+	a := l.machines["a"]
+	l.enter("a", 1, "a")
+	l.enter("a", 2, "a", "b")
+	l.enter("b", 2, "a", "b")
+	l.pass()
+	for range 30 {
+		l.flight, l.now = nil, l.now.Add(time.Second)
+		a.Tick(l.now)
+		l.drain("a")
+	}
+	for range 3 {
+		l.settle()
+		l.now = l.now.Add(time.Second)
+		a.Tick(l.now)
+		l.drain("a")
+	}
+	if got, held := a.RoundTrip(), l.machines["b"].Held("room").Len(); got != 0 || held != slots.Count/2 {
+		t.Errorf("got a round trip of %v and %d slots handed over, want none and half of all", got, held)
 	}
 }

@@ -127,10 +127,10 @@ func (t *transfer) data(i int) []byte {
 }
 
 // acknowledged takes note that the part at a place in open has arrived.
-func (t *transfer) acknowledged(now time.Time, at int) {
+func (t *transfer) acknowledged(now time.Time, m *Machine, at int) {
 	p := t.open[at]
 	t.open = slices.Delete(t.open, at, at+1)
-	t.window.acknowledged(len(t.data(p.index)), now.Sub(p.sent))
+	t.window.acknowledged(len(t.data(p.index)), now.Sub(p.sent), m.cfg.Retry)
 }
 
 // got takes the receiver's acknowledgement. One of a hand-over that is not
@@ -149,7 +149,7 @@ func (m *Machine) got(now time.Time, from member.Node, b Got) error {
 	}
 	if !b.All {
 		if at := slices.IndexFunc(t.open, func(p openPart) bool { return p.index == int(b.Index) }); at >= 0 {
-			t.acknowledged(now, at)
+			t.acknowledged(now, m, at)
 			t.timer.reset()
 			t.await(now, m)
 			m.sendParts(now)
@@ -157,7 +157,7 @@ func (m *Machine) got(now time.Time, from member.Node, b Got) error {
 		return nil
 	}
 	for len(t.open) > 0 {
-		t.acknowledged(now, 0)
+		t.acknowledged(now, m, 0)
 	}
 	m.out = slices.Delete(m.out, i, i+1)
 	t.kind.transit -= t.slots.Len()
@@ -177,7 +177,7 @@ const farAway = 10 * time.Millisecond
 // and fewer while cargo fills the link. At 64 for each round trip of 100 ms, a node would take
 // longer to leave than it may.
 func (m *Machine) speedUp(t *transfer) {
-	backlog := slices.ContainsFunc(m.out, func(o *transfer) bool { return o.next < o.count })
+	backlog := slices.ContainsFunc(m.out, func(o *transfer) bool { return o.next < o.count && !o.window.silent })
 	switch k := t.kind; {
 	case backlog || len(t.packed) > t.window.size:
 		k.extra /= 2

@@ -41,9 +41,10 @@ func (m *Machine) trimWindows() {
 	})
 }
 
-// acknowledged takes note of a part that has arrived, and of how long that took.
-func (w *window) acknowledged(bytes int, took time.Duration) {
-	if !w.measured || took < w.fastest {
+// acknowledged takes note of a part that has arrived, and of how long that took. A time in which
+// it was sent four times, as to a silent member, tells nothing of the distance.
+func (w *window) acknowledged(bytes int, took, retry time.Duration) {
+	if took < (1+2+4)*retry && (!w.measured || took < w.fastest) {
 		w.fastest, w.measured = took, true
 	}
 	switch {
