@@ -182,13 +182,14 @@ func (h *home) accept(m *call, d *durablepb.Delivery) {
 }
 
 // refused is called when a message that was sent has failed. What could only not be stored
-// comes again, and for a day what only a newer program can read; else it is taken, so that
-// the next ones can come.
+// comes again, and for a day what only a newer program can read, or wants a timer too many;
+// else it is taken, so that the next ones can come.
 func (h *home) refused(c *Context, p parcel, err error) {
 	again := transient(err)
-	if errors.Is(err, errUnread) && !late(p.Send, h.began, time.Now()) {
-		again = true
-		h.svc.log.Warn("message of another entity waits for a newer program", "kind", c.Kind(), "id", c.ID(), "error", err)
+	if errors.Is(err, errUnread) || errors.Is(err, errTimers) {
+		if again = !late(p.Send, h.began, time.Now()); again {
+			h.svc.log.Warn("message of another entity waits", "kind", c.Kind(), "id", c.ID(), "error", err)
+		}
 	}
 	if again || h.svc.cfg.without.refusal {
 		return

@@ -54,9 +54,9 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	if err != nil {
 		return fmt.Errorf("durable: timer: %w", err)
 	}
-	if !c.roomFor(name) && !c.home.svc.cfg.without.bounds {
-		c.fault = ErrFull
-		return ErrFull
+	if err := c.roomFor(name); err != nil && !c.home.svc.cfg.without.bounds {
+		c.fault = err
+		return err
 	}
 	c.home.armed++
 	c.arm(&durablepb.Timer{
@@ -66,14 +66,20 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	return nil
 }
 
-// roomFor tells whether the entity may have a timer of a name, beside those that this message
-// leaves it.
-func (c *Context) roomFor(name string) bool {
+// errTimers is the ErrFull of an entity that has all its timers. That may last for ever.
+var errTimers = fmt.Errorf("%w: an entity has at most %d timers", ErrFull, maxTimers)
+
+// roomFor tells why the entity may not have a timer of a name, beside those that this message
+// leaves it; nil if it may.
+func (c *Context) roomFor(name string) error {
 	rec := c.entity.rec
 	if _, old := rec.timer(name); !old && c.home.rep.pending() >= maxPending {
-		return false
+		return ErrFull
 	}
-	return rec.pending()+c.moreTimers < maxTimers || c.hasTimer(name)
+	if rec.pending()+c.moreTimers >= maxTimers && !c.hasTimer(name) {
+		return errTimers
+	}
+	return nil
 }
 
 // hasTimer tells whether this message so far leaves the entity a timer of a name.
