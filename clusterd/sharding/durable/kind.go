@@ -109,9 +109,14 @@ const (
 	maxAlways = 1000 // entities of a kind
 )
 
+// goodKind tells whether a kind may have a name. It allows more than [Kind] says, since stores may have such names.
+func goodKind(name string) bool {
+	return router.GoodID(name) && len(name) <= maxKind && !strings.ContainsAny(name, "/#$")
+}
+
 func (k Kind[M]) kind() (*kind, error) {
 	switch {
-	case k.Name == "" || len(k.Name) > maxKind || strings.ContainsAny(k.Name, "/#$"):
+	case !goodKind(k.Name):
 		return nil, fmt.Errorf("kind %q: want 1 to %d letters, digits, '-', '_' or '.'", k.Name, maxKind)
 	case k.New == nil:
 		return nil, fmt.Errorf("kind %q has no constructor", k.Name)

@@ -79,6 +79,9 @@ func (r *reader) read(ctx context.Context, yield func(Entry, error) bool) (bool,
 			return false, err
 		}
 		for _, e := range page.GetEntities() {
+			if err := ctx.Err(); err != nil {
+				return false, err
+			}
 			if !yield(Entry{e.GetId(), e.GetState(), len(e.GetEvents()) > 0}, nil) {
 				return false, nil
 			}

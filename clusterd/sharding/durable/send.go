@@ -58,10 +58,10 @@ func (c *Context) Send(to actor.Addressable, msg proto.Message) error {
 // receiver reads a ref. Who is no durable entity has no kind here, and the text of its ref
 // as the id.
 func (c *Context) receiver(to actor.Addressable) (key, error) {
-	pid, sys := to.PID(), c.System()
-	if pid == nil {
+	if to == nil || to.PID() == nil {
 		return key{}, errors.New("durable: send: to the zero Ref")
 	}
+	pid, sys := to.PID(), c.System()
 	volatile := key{id: actor.RefOf[any](sys, pid).String()}
 	if pid.Address != actor.EntityAddress {
 		return volatile, nil
@@ -73,7 +73,7 @@ func (c *Context) receiver(to actor.Addressable) (key, error) {
 	if c.home.svc.kinds[kind] != nil {
 		return key{kind, id}, nil
 	}
-	if _, known := sys.Proto().ProcessRegistry.Get(pid); !known {
+	if _, known := sys.Proto().ProcessRegistry.Get(pid); !known || !goodKind(kind) {
 		return key{}, errNoKind(kind)
 	}
 	return volatile, nil
