@@ -139,7 +139,7 @@ func (a *Alone) Restart() error {
 // RetryStarts ends the pause of entities that always run and could not start.
 func (a *Alone) RetryStarts() { a.home.self.Tell(retryStarts{}) }
 
-// State reads the state of a [Stateful]; false if it has none.
+// State reads the state of a [Stateful]; false if it has neither a state nor a timer.
 func (a *Alone) State(kind, id string, into proto.Message) (bool, error) {
 	rec := a.svc.shell.replica(0).get(key{kind, id})
 	if rec == nil {

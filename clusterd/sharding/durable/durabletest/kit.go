@@ -15,7 +15,9 @@
 // A Kit is an [actortest.Kit]: its Ask, its probes and its rules of time serve here too.
 // Answers, states, timers and what entities send each other are as on a node; no cluster,
 // no copies and no disk are there. For these take package clustertest. An answer that
-// could not travel between nodes fails the ask; its size is not checked.
+// could not travel between nodes fails the ask; its size is not checked. Messages to
+// entities are not checked for either, since nodes may have codecs. Timers and sends work
+// as in a cluster with clusterd.Config.FinalizeUpgrades.
 package durabletest
 
 import (
@@ -73,7 +75,7 @@ func (k *Kit) Restart() {
 	k.Settle()
 }
 
-// State settles and reads the state of a durable.Stateful; false if it has none.
+// State settles and reads the state of a durable.Stateful; false if it has neither a state nor a timer.
 func (k *Kit) State(kind durable.AnyKind, id string, into proto.Message) bool {
 	k.Helper()
 	k.Settle()
