@@ -133,19 +133,57 @@ func TestWriteThatNeverBegins(t *testing.T) {
 	}
 }
 
-// TestRangeThatIsHalfDeleted: a deletion whose later rows were never begun has removed the earlier ones.
+// TestRangeThatIsHalfDeleted: a deletion that has removed some rows ends with WriteTimeout, whatever
+// keeps it from the others. Clients take the other errors to mean that nothing was written.
 func TestRangeThatIsHalfDeleted(t *testing.T) {
 	play(t, 1, func(k *kit) {
-		v, rows := k.connect(1), strings.Builder{}
-		for i := range removedAtOnce {
-			fmt.Fprintf(&rows, "INSERT INTO shop.t (p, k) VALUES (1, 'early%d');", i)
+		v, sound := k.connect(1), k.servers[1].store
+		talk(v, keyspace, "created", "CREATE TABLE shop.t (p int, k text, PRIMARY KEY (p, k))", "created")
+		unavailable := &native.Error{Code: native.CodeUnavailable}
+		for _, c := range []struct {
+			name  string
+			early int // rows before the one that stays
+			store store
+			want  string
+		}{
+			{"a later write is not begun", removedAtOnce, busyStore{sound}, "error 1100"},
+			{"a later read is late", removedAtOnce, failingStore{sound, &native.Error{Code: native.CodeReadTimeout}, nil}, "error 1100"},
+			{"a later read lacks copies", removedAtOnce, failingStore{sound, unavailable, nil}, "error 1100"},
+			{"a later write lacks copies", removedAtOnce, failingStore{sound, nil, unavailable}, "error 1100"},
+			{"a write of the first page lacks copies", 1, failingStore{sound, nil, unavailable}, "error 1100"},
+			{"the only write lacks copies", 0, failingStore{sound, nil, unavailable}, "error 1000"},
+		} {
+			rows := strings.Builder{}
+			for i := range c.early {
+				fmt.Fprintf(&rows, "INSERT INTO shop.t (p, k) VALUES (1, 'early%d');", i)
+			}
+			talk(v, "BEGIN BATCH "+rows.String()+"INSERT INTO shop.t (p, k) VALUES (1, 'late'); APPLY BATCH", "void")
+			k.servers[1].store = c.store
+			if got := v.cql("DELETE FROM shop.t WHERE p = 1"); !strings.HasPrefix(got, c.want) {
+				t.Errorf("%s: got %s, want %s", c.name, got, c.want)
+			}
+			k.servers[1].store = sound
+			talk(v, "SELECT k FROM shop.t WHERE p = 1", "late")
 		}
-		talk(v, keyspace, "created", "CREATE TABLE shop.t (p int, k text, PRIMARY KEY (p, k))", "created",
-			"BEGIN BATCH "+rows.String()+"INSERT INTO shop.t (p, k) VALUES (1, 'late'); APPLY BATCH", "void")
-		k.servers[1].store = busyStore{k.servers[1].store}
-		if got := v.cql("DELETE FROM shop.t WHERE p = 1"); !strings.HasPrefix(got, "error 1100") {
-			t.Errorf("got %s, want error 1100", got)
-		}
-		talk(v, "SELECT k FROM shop.t WHERE p = 1", "late")
 	})
+}
+
+// failingStore cannot read beyond the first page of a partition, nor write keys with the word late.
+type failingStore struct {
+	store
+	read, written error
+}
+
+func (s failingStore) rows(ctx context.Context, t *table, in span, limit int, l native.Level) ([]stored, bool, error) {
+	if in.from != "" && s.read != nil {
+		return nil, false, s.read
+	}
+	return s.store.rows(ctx, t, in, limit, l)
+}
+
+func (s failingStore) write(ctx context.Context, m mutation, l native.Level) error {
+	if strings.Contains(m.key, "late") && s.written != nil {
+		return s.written
+	}
+	return s.store.write(ctx, m, l)
 }

@@ -307,7 +307,9 @@ func (s *server) removeRange(ctx context.Context, ch *change, r *request) error 
 	}
 	for first, more := true, true; more; first = false {
 		var rows []stored
-		if rows, more, err = s.store.rows(ctx, ch.table, in, removedAtOnce, level); err != nil || len(rows) == 0 {
+		if rows, more, err = s.store.rows(ctx, ch.table, in, removedAtOnce, level); err != nil && !first {
+			return partly(r.Level, err)
+		} else if err != nil || len(rows) == 0 {
 			return err
 		}
 		var all []mutation
@@ -315,7 +317,7 @@ func (s *server) removeRange(ctx context.Context, ch *change, r *request) error 
 			all = append(all, mutation{table: ch.table, place: at.place, written: written, chosen: chosen}.final())
 		}
 		if err := s.writeAll(ctx, all, r.Level); !first && !begun(err) {
-			return partly(r.Level)
+			return partly(r.Level, err)
 		} else if err != nil {
 			return err
 		}
@@ -345,20 +347,21 @@ func (s *server) writeAll(ctx context.Context, all []mutation, level native.Leve
 	wait.Wait()
 	err := cmp.Or(errs...)
 	if !begun(err) && slices.ContainsFunc(errs, begun) {
-		return partly(level)
+		return partly(level, err)
 	}
 	return err
 }
 
-// partly is the error of a statement of whose rows only some were begun.
-func partly(level native.Level) error {
-	return &native.Error{Code: native.CodeWriteTimeout, Text: "some rows were not written in time", Level: level, Need: 1, WriteType: "SIMPLE"}
+// partly is the error of a statement of whose rows only some were begun. Clients take the error
+// of the others to mean that nothing was written.
+func partly(level native.Level, others error) error {
+	return &native.Error{Code: native.CodeWriteTimeout, Text: "some rows were not written: " + others.Error(), Level: level, Need: 1, WriteType: "SIMPLE"}
 }
 
 // begun reports whether the ring has begun a write that ended this way.
 func begun(err error) bool {
 	var fault *native.Error
-	return !errors.As(err, &fault) || fault.Code != native.CodeOverloaded
+	return !errors.As(err, &fault) || fault.Code != native.CodeOverloaded && fault.Code != native.CodeUnavailable
 }
 
 // batch is several changes.
