@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -203,10 +204,21 @@ func (h *Handler) recover(*http.Request) (string, effect, error) {
 		return "", nil, refuse(http.StatusConflict, "this node misses no member yet: try again when /cluster shows who is gone as unreachable")
 	}
 	text := "the others go on for good without " + strings.Join(gone, ", ")
-	if slices.ContainsFunc(durableRows(h.node), func(row durable.Row) bool { return !hasMajority(row, gone) }) {
+	rows := durableRows(h.node)
+	if len(rows) == 0 && h.missesData("durable") || slices.ContainsFunc(rows, func(row durable.Row) bool { return !hasMajority(row, gone) }) {
 		text += "; durable shards that have lost most of their copies stay without a primary until nodes with those copies are back: if they are gone for good, restore what is left into a new cluster"
 	}
+	if h.missesData("ring") { // the ring counts such ranges only once the members are removed
+		text += "; ranges of the ring may have lost most of their copies, so that calls at Quorum fail: if status then says so, " + ringCure
+	}
 	return text, h.node.Recover, nil
+}
+
+// missesData reports whether a member that is unreachable keeps data of a service.
+func (h *Handler) missesData(service string) bool {
+	return slices.ContainsFunc(h.node.View().Members, func(m clusterd.Member) bool {
+		return !m.Reachable && strings.Contains(" "+memberOf(m).Meta[core.StoresKey], " "+service+"=")
+	})
 }
 
 // hasMajority reports whether most copies of a shard are known to be on other members than these.

@@ -88,14 +88,16 @@ func shortages(nodes []Report, shards []Shard) (all []Problem) {
 		say(false, fmt.Sprintf("%d copies of the ring's ranges are gone or being made", n), wait)
 	}
 	if i := slices.IndexFunc(nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NoQuorum > 0 }); i >= 0 {
-		say(true, fmt.Sprintf("%d ranges of the ring have lost most of their copies: calls at Quorum fail", nodes[i].Ring.NoQuorum),
-			"start the nodes that are gone, with their directories")
+		say(true, fmt.Sprintf("%d ranges of the ring have lost most of their copies: calls at Quorum fail", nodes[i].Ring.NoQuorum), ringCure)
 	} else if i := slices.IndexFunc(nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NodesMissing > 0 }); i >= 0 {
 		say(false, fmt.Sprintf("nodes missing in the ring: %d; if one more stops, calls at Quorum may fail", nodes[i].Ring.NodesMissing),
 			"start the node that is gone, or another one")
 	}
 	return all
 }
+
+// ringCure is what helps ranges of the ring that have lost most of their copies.
+const ringCure = "start the nodes that are gone, with their directories, or at their addresses if they had none. If the directories are lost, read what is left at One and write it into a new cluster"
 
 // primaryCure is what helps shards without a primary. Those of a cluster that still waits for
 // its first nodes have lost nothing.

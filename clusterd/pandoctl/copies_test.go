@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/ring"
@@ -102,7 +104,7 @@ func TestRecoverWithMostCopiesLeft(t *testing.T) {
 			c.Kill(i)
 		}
 		time.Sleep(10 * time.Second)
-		c.says(false, "durable", "recover")
+		c.says(false, "copies", "recover")
 		c.Eventually("all shards have a primary", func() bool {
 			return len(c.Up(1)) == 2 && !slices.ContainsFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "" })
 		})
@@ -122,6 +124,55 @@ func TestShardsGoOnWhenACopyIsBackAfterRecover(t *testing.T) {
 			return !slices.ContainsFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "" })
 		})
 	})
+}
+
+// recover warns of the ring, and what it names as the cure works, with disks and without.
+func TestRingGoesOnWhenCopiesAreBackAfterRecover(t *testing.T) {
+	inMemory := func(store.Store) clusterd.Service { return ringOn(nil) }
+	for name, service := range map[string]func(store.Store) clusterd.Service{"on disks": ringOn, "in memory": inMemory} {
+		t.Run(name, func(t *testing.T) {
+			keeping(t, 3, service, func(c *terminal) {
+				const lost = "512 ranges of the ring have lost most of their copies"
+				words := ring.NewTable[*wrapperspb.StringValue]("words").At(c.Node(1))
+				if err := words.Put(c.T.Context(), "a", wrapperspb.String("b"), ring.All); err != nil {
+					c.T.Fatal(err)
+				}
+				found := func(level ring.Level) bool {
+					_, ok, err := words.Get(c.T.Context(), "a", level)
+					return ok && err == nil
+				}
+				c.Kill(2)
+				c.Kill(3)
+				time.Sleep(10 * time.Second)
+				c.says(true, "ranges of the ring may have lost most of their copies", "recover")
+				time.Sleep(10 * time.Second)
+				c.want(1, lost, "status")
+				c.want(1, "read what is left at One", "status")
+				c.says(true, lost, "ring")
+				if !found(ring.One) || found(ring.Quorum) {
+					c.T.Error("want the key at One, and not at Quorum")
+				}
+				c.Restart(2)
+				c.Restart(3)
+				c.Eventually("the key is there at Quorum", func() bool { return found(ring.Quorum) })
+			})
+		})
+	}
+}
+
+// A node that has no part in the data warns of it all the same.
+func TestRecoverAtANodeWithoutData(t *testing.T) {
+	for text, service := range map[string]func(store.Store) clusterd.Service{"durable shards": durableOn, "the ring": ringOn} {
+		t.Run(text, func(t *testing.T) {
+			keeping(t, 4, service, func(c *terminal) {
+				for i := 1; i <= 3; i++ {
+					c.Kill(i)
+				}
+				time.Sleep(10 * time.Second)
+				c.says(true, text, "recover -admin n4:1")
+			})
+		})
+	}
 }
 
 // An operator who asks first hears that copies are missing, if the node that is to go keeps data.

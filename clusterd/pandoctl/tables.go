@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"strings"
 
@@ -28,14 +29,19 @@ func tables(w io.Writer, v []admin.Table) {
 
 func rings(w io.Writer, v []admin.Report) {
 	row(w, "NODE", "RANGES", "FILLING", "LEAVING", "KEYS", "")
+	lost := 0
 	for _, n := range v {
 		switch r := n.Ring; {
 		case r != nil:
 			row(w, n.Address, r.Ranges, r.Filling, r.Leaving, r.Entries, strings.TrimSpace(r.Waiting+" "+r.StoreFault))
+			lost = max(lost, r.NoQuorum)
 		case n.Healthy:
 			row(w, n.Address, "", "", "", "", "has no part of it")
 		default:
 			row(w, n.Address, "", "", "", "", n.Reason)
 		}
+	}
+	if lost > 0 {
+		row(w, fmt.Sprintf("%d ranges of the ring have lost most of their copies: pandoctl status tells what helps", lost))
 	}
 }
