@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -268,6 +269,15 @@ func (h *Handler) move(r *http.Request) (string, effect, error) {
 	if !slices.Contains(row.Replicas, to) {
 		return "", nil, refuse(http.StatusBadRequest, "to=%q keeps no copy of shard %d: these do: %s", to, shard, strings.Join(row.Replicas, ", "))
 	}
-	text := fmt.Sprintf("shard %d goes from %s to %s", shard, cmp.Or(row.Primary, "nobody"), to)
-	return text, func(ctx context.Context) error { return durable.Transfer(ctx, h.node, row.First, to) }, h.needQuorum()
+	err = h.needQuorum()
+	if err == nil && row.Primary == "" {
+		err = refuse(http.StatusConflict, "shard %d has no primary that could hand it over: it gets one by itself once most of its copies are there", shard)
+	}
+	return fmt.Sprintf("shard %d goes from %s to %s", shard, row.Primary, to), func(ctx context.Context) error {
+		err := durable.Transfer(ctx, h.node, row.First, to)
+		if errors.Is(err, durable.ErrNoReplica) {
+			return fmt.Errorf("%s leaves or is gone, or has lost its copy of shard %d", to, shard)
+		}
+		return err
+	}, err
 }

@@ -40,7 +40,7 @@ type Shard struct {
 	Primary  string   `json:"primary"`      // "" = none is known
 	Replicas []string `json:"replicas"`     // the other nodes that have its data
 	Missing  int      `json:"missing"`      // copies that are gone or are being filled
-	To       string   `json:"to,omitempty"` // who is to become the primary
+	To       string   `json:"to,omitempty"` // to whom the primary hands over
 	Epoch    uint64   `json:"epoch"`
 }
 
@@ -71,8 +71,9 @@ func (h *Handler) placements() Shards {
 // durableShards are none without durable entities.
 func durableShards(n *clusterd.Node) (all []Shard) {
 	for _, row := range durableRows(n) {
-		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Primary: row.Primary, Replicas: append([]string{}, row.Replicas...), To: row.To, Epoch: row.Epoch}
+		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Primary: row.Primary, Replicas: append([]string{}, row.Replicas...), Epoch: row.Epoch}
 		if s.Primary != "" {
+			s.To = row.To                                              // without a primary it is only planned, and may never be
 			s.Missing = max(row.Voters-1-len(s.Replicas), row.Filling) // who is being filled replaces who is gone
 		}
 		all = append(all, s)

@@ -68,8 +68,8 @@ func TestShardsShowTheCopyOfTheSurvivor(t *testing.T) {
 		c.must("recover")
 		time.Sleep(30 * time.Second)
 		for _, s := range c.shards() {
-			if s.Primary != "" || !slices.Equal(s.Replicas, []string{"n1:1"}) {
-				c.T.Errorf("got %+v, want no primary, and the copy of n1:1", s)
+			if s.Primary != "" || s.To != "" || !slices.Equal(s.Replicas, []string{"n1:1"}) {
+				c.T.Errorf("got %+v, want no primary, no move, and the copy of n1:1", s)
 			}
 			c.want(1, "these do: n1:1\n", "move", fmt.Sprint(s.Shard), "n2:1") // which was removed
 		}
@@ -173,6 +173,18 @@ func TestRecoverAtANodeWithoutData(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A move that cannot be done is refused at once, or ends with the name of who is in its way.
+func TestMoveThatCannotBeDone(t *testing.T) {
+	keeping(t, 3, durableOn, func(c *terminal) {
+		shard := fmt.Sprint(slices.IndexFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "n1:1" }))
+		c.Kill(3)
+		c.want(1, "n3:1 leaves or is gone, or has lost its copy", "move", shard, "n3:1")
+		c.Kill(2)
+		time.Sleep(time.Minute)
+		c.want(1, "has no primary", "move", shard, "n1:1", "-dry-run")
+	})
 }
 
 // An operator who asks first hears that copies are missing, if the node that is to go keeps data.
