@@ -187,6 +187,29 @@ func TestMoveThatCannotBeDone(t *testing.T) {
 	})
 }
 
+// A node that was given an old copy of its disk cannot stand in for the one that is to go.
+func TestWarningOfCopiesThatAreBeingFilled(t *testing.T) {
+	disks := []*store.Memory{{}, {}, {}}
+	runWith(t, 3, func(i int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{durableOn(disks[i-1])}, Logger: slog.New(slog.DiscardHandler)}
+	}, nil, func(c *terminal) {
+		time.Sleep(30 * time.Second)
+		c.says(false, "warning", "leave -dry-run n1:1")
+		c.Kill(2)
+		time.Sleep(10 * time.Second)
+		c.Kill(3) // it may know more than the old copy, which waits for it
+		disks[1] = disks[1].Copy()
+		c.Restart(2)
+		c.Eventually("n2 is a member", func() bool { return slices.Contains(c.Up(1), "n2:1") })
+		if _, err := admin.New(c.Node(2), admin.Config{}); err != nil {
+			c.T.Fatal(err)
+		}
+		time.Sleep(10 * time.Second)
+		c.says(true, "4 copies on n2:1 are being filled", "leave -dry-run n1:1")
+		c.says(true, "4 copies on n2:1 are being filled", "down -dry-run n1:1")
+	})
+}
+
 // An operator who asks first hears that copies are missing, if the node that is to go keeps data.
 func TestDryRunTellsOfMissingCopies(t *testing.T) {
 	for lack, service := range map[string]func(store.Store) clusterd.Service{
