@@ -39,7 +39,11 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	case 1:
 		text = self + " is the last member: the cluster ends with it, and what is on no disk is lost"
 	default:
-		text = fmt.Sprintf("%s hands over %s, leaves the cluster and ends", self, holds(h.node)) + h.warning(r.Context(), self)
+		text = fmt.Sprintf("%s hands over %s, leaves the cluster and ends", self, holds(h.node))
+		if part := ringOf(h.node); part != nil && part.Ranges > 0 {
+			text += fmt.Sprintf("; its %d ranges of the ring are handed over only if they are in memory: keep its directory until status misses no copies", part.Ranges)
+		}
+		text += h.warning(r.Context(), self)
 	}
 	return text, func(context.Context) error {
 		time.AfterFunc(farewell, func() {
@@ -68,9 +72,6 @@ func holds(n *clusterd.Node) string {
 	}
 	if shards > 0 {
 		all = append(all, fmt.Sprintf("%d durable shards", shards))
-	}
-	if r := ringOf(n); r != nil && r.Ranges > 0 {
-		all = append(all, fmt.Sprintf("%d ranges of the ring", r.Ranges))
 	}
 	return cmp.Or(strings.Join(all, " and "), "nothing")
 }

@@ -241,6 +241,9 @@ func TestDryRunTellsOfMissingCopies(t *testing.T) {
 	}
 }
 
+// What a ring has on a disk is not handed over, so the operator must not delete it at once.
 func TestLeaveTellsOfTheRing(t *testing.T) {
-	keeping(t, 3, ringOn, func(c *terminal) { c.says(true, "hands over 512 ranges of the ring", "leave -dry-run n2:1") })
+	keeping(t, 3, ringOn, func(c *terminal) {
+		c.says(true, "its 512 ranges of the ring are handed over only if they are in memory", "leave -dry-run n2:1")
+	})
 }
