@@ -141,7 +141,7 @@ func (r *Report) problems() (all []Problem) {
 	}{
 		{!r.Healthy, !passing, r.Reason, "it takes no work until this is over; pandoctl why " + r.Address + " tells more"},
 		{ring.StoreFault != "", true, "the ring cannot write to its disk: " + ring.StoreFault, "make room, or replace the disk"},
-		{store.Unused, true, "its store is not used: " + store.Fault, "stop it, and start it with its own directory, or an empty one"},
+		{store.Unused, true, "its store is not used: " + store.Fault, "start it again with its own directory, whose copies shards may need after a yield; if that does not help, with an empty one"},
 		{store.Fault != "" && !store.Unused && !store.Full, true, "its store has failed: " + store.Fault, "look at its disk, and start it again; with an empty directory it fills from the others"},
 		{store.Full && store.Fault == "", true, "its disk is full: it takes only what deletes", "delete, or give it a larger disk"},
 		{store.Full && store.Fault != "", true, "its disk is full, and takes not even what deletes", "make room on it; the node goes on by itself"},
