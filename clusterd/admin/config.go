@@ -30,7 +30,7 @@ type Config struct {
 	// LogLevel is the level of the program's logger, for the command loglevel. Default: there
 	// is no such command.
 	LogLevel *slog.LevelVar
-	// Backup begins a copy of what this node keeps on its disk, for the command backup:
+	// Backup begins a copy of the store of durable entities, for the command backup:
 	//
 	//	func() (admin.Copy, error) { return data.Snapshot() } // data is a *boltstore.Store
 	//

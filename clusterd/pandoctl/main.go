@@ -84,7 +84,7 @@ func commands() []command {
 		{"yield", "", "ends this cluster, and joins the other one of the same name that was met", 0, 0, do("/yield")},
 		{"shutdown", "", "stops the whole cluster", 0, 0, do("/shutdown")},
 		{"loglevel", "LEVEL [ADDRESS]", "debug, info, warn or error", 2, 1, do("/loglevel", "level", "at")},
-		{"backup", "FILE", "copies what the node that is asked keeps on its disk", 1, 1, backup},
+		{"backup", "FILE", "copies the durable entities of the node that is asked, not its part of the ring", 1, 1, backup},
 		{"restore", "FOLDER FILE...", "makes a new cluster's first store of the backups of all nodes", 1000, 2, restore},
 	}
 }
