@@ -163,9 +163,6 @@ func opsOf(records []replica.Record) (ops []store.Op, err error) {
 			ops = append(ops, store.Delete(entryKey(rec.Place)))
 		case rec.Place != "":
 			put(entryKey(rec.Place), rec.Entry)
-		case rec.State == nil:
-			from, to := replica.RangePlaces(rec.Range)
-			ops = append(ops, store.DeleteRange(entryKey(from), entryKey(to)))
 		default:
 			put(binary.BigEndian.AppendUint16([]byte{tagState}, uint16(rec.Range)), rec.State)
 		}

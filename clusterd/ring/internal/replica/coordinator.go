@@ -248,7 +248,9 @@ func (m *Machine) keep(op *operation) {
 	if !m.cfg.off.hint {
 		m.merge(op.r, op.Write)
 	}
-	op.r.handed, op.r.taken = 0, nil
+	if op.r.handed, op.r.taken = 0, nil; op.r.reads(toClear) {
+		op.r.pass = nil
+	}
 	m.end(op, Result{})
 }
 

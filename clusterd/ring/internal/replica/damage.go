@@ -56,7 +56,7 @@ func (m *Machine) heal() {
 func (m *Machine) refill(r *keyRange) {
 	m.beginPass(r, &pass{goal: toRecount, upTo: math.MaxInt64})
 	m.endPull(r)
-	r.sources, r.closing, r.askAgain = nil, nil, m.now
+	r.sources, r.taken, r.closing, r.askAgain = nil, nil, nil, m.now
 	m.setDamaged(r)
 }
 

@@ -13,7 +13,6 @@ type rows interface {
 	get(place string) *ringpb.Entry
 	set(place string, e *ringpb.Entry) // nil: there is none any more
 	between(from, to string, back bool) iter.Seq2[string, *ringpb.Entry]
-	clear()
 }
 
 type row struct {
@@ -53,5 +52,3 @@ func (s *memoryRows) between(from, to string, back bool) iter.Seq2[string, *ring
 		s.tree.Ascend(from, func(place string, e *ringpb.Entry) bool { return place < to && yield(place, e) })
 	}
 }
-
-func (s *memoryRows) clear() { s.tree.Clear() }

@@ -76,7 +76,7 @@ func (r *keyRange) count(place string, e *ringpb.Entry, sign int) {
 	if c := r.checks[leaf]; c != nil && place < string(c.next) {
 		c.sum += sum
 	}
-	if p := r.pass; p != nil && p.goal != toDrop && place < p.next && when(e) <= p.upTo {
+	if p := r.pass; p != nil && p.counts() && place < p.next && when(e) <= p.upTo {
 		p.seen.count(place, e, sign)
 	}
 	r.leaves[leaf] += sum

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
@@ -16,11 +17,12 @@ func (m *Machine) owes(r *keyRange) bool {
 	return was && !m.cfg.off.leftover && r.handed != r.phase() && !slices.Contains(r.copies(), m.cfg.Self)
 }
 
-// leftTaken forgets what is left once all copies have it. They are filled then, so
-// nobody needs it for that either.
+// leftTaken begins to delete what is left once all copies have it. They are filled then, so
+// nobody needs it for that either. The floor goes first: it would keep these entries out
+// if the store is given the range again.
 func (m *Machine) leftTaken(r *keyRange, p *ringpb.Packet, t *ringpb.Taken) {
-	if t.Sum != r.sum || !m.owes(r) {
-		return // it began before the last write was kept here
+	if t.Sum != r.sum || !m.owes(r) || r.reads(toRecount) {
+		return // it began before the last write was kept here, or before damage was counted
 	}
 	if r.taken == nil {
 		r.taken = map[string]bool{}
@@ -29,11 +31,8 @@ func (m *Machine) leftTaken(r *keyRange, p *ringpb.Packet, t *ringpb.Taken) {
 	if slices.ContainsFunc(r.copies(), func(c string) bool { return !r.taken[c] }) {
 		return
 	}
-	r.handed = r.phase()
-	r.rows.clear()
-	r.forget()
-	m.out.Records = append(m.out.Records, Record{Range: r.id})
-	m.change(r, func(s *ringpb.State) { s.Closed, s.Floor, s.Damaged = 0, 0, false })
+	m.change(r, func(s *ringpb.State) { s.Closed, s.Floor = 0, 0 })
+	m.beginPass(r, &pass{goal: toClear, upTo: math.MaxInt64})
 }
 
 // Idle reports whether this store is free to go: no range counts on it, all who are there

@@ -70,7 +70,7 @@ type Record struct {
 	Place    string
 	Entry    *ringpb.Entry // nil: there is none any more
 	Range    int
-	State    *ringpb.State // nil: its entries are gone
+	State    *ringpb.State
 }
 
 // Ready is what the shell of a [Machine] has to do: first to store Records, durably, then
@@ -140,13 +140,13 @@ func New(cfg Config) *Machine {
 		ops: map[uint64]*operation{}, open: map[string]*ringpb.Census{}, ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
 	}
 	if cfg.Disk != nil {
-		m.disk = &onDisk{disk: cfg.Disk, cleared: map[int]bool{}, recent: cache{limit: cfg.Cache}}
+		m.disk = &onDisk{disk: cfg.Disk, recent: cache{limit: cfg.Cache}}
 	}
 	for i := range m.ranges {
 		r := &keyRange{id: i, of: len(m.ranges), state: &ringpb.State{Copies: &ringpb.Copies{}}, rows: &memoryRows{}}
 		m.ranges[i] = r
 		if m.disk != nil {
-			r.rows = &diskRows{onDisk: m.disk, id: i, from: r.leafPlace(0), to: r.leafPlace(leaves)}
+			r.rows = &diskRows{onDisk: m.disk, from: r.leafPlace(0), to: r.leafPlace(leaves)}
 		}
 	}
 	return m

@@ -20,8 +20,7 @@ type Disk interface {
 // used lately.
 type onDisk struct {
 	disk    Disk
-	pending memoryRows   // changes since the last Stored; absent means deleted
-	cleared map[int]bool // ranges that are deleted with all that the disk has of them
+	pending memoryRows // changes since the last Stored; absent means deleted
 	recent  cache
 	damaged []string // places of entries that the disk has changed
 }
@@ -32,14 +31,13 @@ var absent = &ringpb.Entry{}
 // diskRows are the rows of one range.
 type diskRows struct {
 	*onDisk
-	id   int
 	from string
 	to   string
 }
 
 func (d *diskRows) get(place string) *ringpb.Entry {
 	switch e := d.pending.get(place); {
-	case e == absent, e == nil && d.cleared[d.id]:
+	case e == absent:
 		return nil
 	case e != nil:
 		return e
@@ -64,20 +62,9 @@ func (d *diskRows) set(place string, e *ringpb.Entry) {
 	d.recent.put(place, e)
 }
 
-func (d *diskRows) clear() {
-	for _, at := range d.changed(d.from, d.to) {
-		d.pending.set(at.place, nil)
-	}
-	d.cleared[d.id] = true
-	d.recent = cache{limit: d.recent.limit}
-}
-
 // stored yields what the disk has, and notes what it has changed.
 func (d *diskRows) stored(from, to string, back bool) iter.Seq2[string, *ringpb.Entry] {
 	return func(yield func(string, *ringpb.Entry) bool) {
-		if d.cleared[d.id] {
-			return
-		}
 		d.disk.Range(from, to, back, func(place string, e *ringpb.Entry) bool {
 			if e != nil {
 				return yield(place, e)
@@ -129,10 +116,7 @@ func (d *diskRows) between(from, to string, back bool) iter.Seq2[string, *ringpb
 }
 
 // written forgets the changes, which are on the disk now.
-func (d *onDisk) written() {
-	d.pending = memoryRows{}
-	clear(d.cleared)
-}
+func (d *onDisk) written() { d.pending = memoryRows{} }
 
 // cache has what was used lately, in two halves: when the younger one is full, the older one
 // goes.

@@ -10,7 +10,7 @@ import (
 
 // A range may be larger than memory, and requests wait while a store reads. So whatever needs all
 // of a range reads one page in each Tick. Nothing of a pass is stored: after a start, Load has counted
-// everything, and the next agreement finds the tombstones that are left.
+// everything, the next agreement finds the tombstones that are left, and a lost range is handed over again.
 
 // pageRows is the weight of a page.
 const pageRows = 4096
@@ -25,6 +25,7 @@ const (
 	toAnswer  goal = iota // a Close
 	toDrop                // tombstones up to the floor
 	toRecount             // what damage has left
+	toClear               // what was handed over
 )
 
 // pass is the reading of a range, from its first place to its last.
@@ -36,6 +37,9 @@ type pass struct {
 	next  string         // the place where to go on; LastPlace = it is through
 	seen  keyRange       // the sums of what is before it, changes since included
 }
+
+// counts reports whether a pass sums entries up, instead of deleting some.
+func (p *pass) counts() bool { return p.goal == toAnswer || p.goal == toRecount }
 
 // beginPass has a range read, instead of what it was read for. A range that waits keeps its turn;
 // else a recount goes first, since its range is not served meanwhile.
@@ -76,9 +80,9 @@ func (m *Machine) readOn() {
 			return // heal comes first
 		}
 		for _, at := range page {
-			if p.goal != toDrop {
+			if p.counts() {
 				p.seen.count(at.place, at.entry, 1)
-			} else if e := at.entry; e.Deleted || e.Expires != 0 && e.Expires <= p.now {
+			} else if e := at.entry; p.goal == toClear || e.Deleted || e.Expires != 0 && e.Expires <= p.now {
 				m.set(r, at.place, e, nil)
 			}
 		}
@@ -99,5 +103,9 @@ func (m *Machine) endPass(r *keyRange, p *pass) {
 	case toRecount:
 		r.forget()
 		r.leaves, r.sum, r.n, r.graves = p.seen.leaves, p.seen.sum, p.seen.n, p.seen.graves
+	case toClear:
+		r.forget()
+		r.handed = r.phase()
+		m.change(r, func(s *ringpb.State) { s.Damaged = false })
 	}
 }

@@ -124,7 +124,7 @@ func betweenPages(seed uint64) error {
 func (p *proc) miscounted() error {
 	for _, r := range p.m.passes {
 		at := r.pass
-		if at == nil || at.goal == toDrop || p.m.diskOut() || len(p.disk.flipped) > 0 {
+		if at == nil || !at.counts() || p.m.diskOut() || len(p.disk.flipped) > 0 {
 			continue
 		}
 		if at.goal == toRecount && (r.pull != nil || p.m.serves(r)) && !p.w.off.damage && !p.w.off.fill {

@@ -89,11 +89,6 @@ const LastPlace = "\xff\xff\xff"
 // positions is how many different first 16 bits there are.
 const positions = 1 << 16
 
-// RangePlaces returns the first place of a range, and the first behind it.
-func RangePlaces(id int) (from, to string) {
-	return positionPlace(id * (positions / Ranges)), positionPlace((id + 1) * (positions / Ranges))
-}
-
 // InTable reports whether a place is one of a table.
 func InTable(place, table string) bool {
 	return len(place) > 2 && strings.HasPrefix(place[2:], table+"\x00")

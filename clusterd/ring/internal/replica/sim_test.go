@@ -123,11 +123,6 @@ func (d *disk) store(rec Record) {
 	case rec.Place != "":
 		d.entries.set(rec.Place, rec.Entry)
 		delete(d.flipped, rec.Place)
-	case rec.State == nil:
-		const width = positions / simRanges
-		for _, place := range d.places(positionPlace(rec.Range*width), positionPlace((rec.Range+1)*width)) {
-			d.store(Record{Place: place})
-		}
 	default:
 		d.states[rec.Range] = rec.State
 	}
