@@ -642,7 +642,7 @@ func (p *proc) crash() {
 }
 
 // stop has a node end as the service does it: once others can do without its store, or after 10 s.
-// In the first case the store may never come back.
+// In the first case the store may never come back. A store whose disk is out is of no use to others, and does not wait.
 func (p *proc) stop(handsOver bool) {
 	if p.m == nil || p.ending || p.m.ID() == 0 { // where none is left who knows of the ring, another one is formed
 		return
@@ -655,7 +655,7 @@ func (p *proc) stop(handsOver bool) {
 			return
 		}
 		done := p.mayGo()
-		if !done && w.now < limit {
+		if !done && w.now < limit && (handsOver || !p.m.diskOut()) {
 			w.after(pulse, look)
 			return
 		}
