@@ -197,3 +197,23 @@ func TestMajoritiesGoBeforeJoins(t *testing.T) {
 		}
 	})
 }
+
+// neverMended has broken links stay, instead of costing one end its membership.
+func neverMended(cfg clusterd.Config) clusterd.Config {
+	cfg.Timing = engine.Lan()
+	cfg.Timing.Mend = 0
+	return cfg
+}
+
+// TestLeaveWhileTheLeaderMissesOne: the link between the first member and another one is broken. A third
+// one hands over all the same.
+func TestLeaveWhileTheLeaderMissesOne(t *testing.T) {
+	run(t, 5, func(i int) clusterd.Config { return neverMended(inMemory(i)) }, func(k kit) {
+		time.Sleep(10 * time.Second)
+		k.keepsKeys(func() {
+			k.Cut(1, 2)
+			k.closeAll(3)
+			k.HealAll()
+		})
+	})
+}

@@ -196,7 +196,7 @@ func (m *Machine) Follow(now time.Time, v View) {
 	}
 	if v.Number != m.view.Number {
 		clear(m.open)
-		m.lead = leader{tables: map[string]*ringpb.Table{}, rounds: map[int]*proposal{}}
+		m.lead = leader{since: now, tables: map[string]*ringpb.Table{}, rounds: map[int]*proposal{}}
 		m.news = true
 	}
 	m.view = v

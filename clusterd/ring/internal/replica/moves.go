@@ -88,6 +88,7 @@ func (m *Machine) adopt(r *keyRange, c *ringpb.Copies) {
 
 // leader is what the store on the leader's node knows, and proposes.
 type leader struct {
+	since  time.Time                // when it learned of the view
 	tables map[string]*ringpb.Table // by store
 	rounds map[int]*proposal        // by range
 	among  []slots.Member           // for whom

@@ -155,9 +155,10 @@ func (m *Machine) quorum(stores []string) (alive []string, need int) {
 const maxMoves = 64
 
 // plan has the leader give ranges other copies: where a store has come, goes, or is away
-// for long. A range changes one copy at a time, so that the others go on serving.
+// for long. A range changes one copy at a time, so that the others go on serving. A member that does
+// not send its table in time counts as unreachable: a broken link need not cost it its membership.
 func (m *Machine) plan() {
-	if m.view.leader() != m.cfg.Self || len(m.lead.tables) < len(m.view.Members) {
+	if m.view.leader() != m.cfg.Self || len(m.lead.tables) < len(m.view.Members) && m.now.Sub(m.lead.since) < patience {
 		return
 	}
 	target, moving := m.target(), 0
@@ -333,9 +334,9 @@ func (m *Machine) isAway(store string) bool {
 	return !member
 }
 
-// stays reports whether a store can be reached, and its node does not stop.
+// stays reports whether the leader reaches a store and has its table, and its node does not stop.
 func (m *Machine) stays(store string) bool {
-	return m.reaches(store) && !m.members[store].Ending
+	return m.reaches(store) && m.lead.tables[store] != nil && !m.members[store].Ending
 }
 
 // dispensable returns which copy goes first: one that is lost, away, leaving. If
