@@ -117,10 +117,19 @@ func (m *Machine) propose(r *keyRange, stores []string) {
 		pr.want.Zones = append(pr.want.Zones, m.zoneOf(r, s))
 	}
 	m.lead.rounds[r.id] = pr
-	for _, c := range r.copies() {
-		m.send(c, r, &ringpb.Packet_Prepare{Prepare: &ringpb.Prepare{Ballot: pr.ballot}})
-	}
+	m.askCopies(r, pr)
 	m.offer(r, pr)
+}
+
+// askCopies sends the present question of a round to the copies that have not answered it.
+func (m *Machine) askCopies(r *keyRange, pr *proposal) {
+	for _, c := range r.copies() {
+		if len(pr.accepts) == 0 && !pr.promises[c] {
+			m.send(c, r, &ringpb.Packet_Prepare{Prepare: &ringpb.Prepare{Ballot: pr.ballot}})
+		} else if len(pr.accepts) > 0 && !pr.accepts[c] {
+			m.send(c, r, &ringpb.Packet_Accept{Accept: &ringpb.Accept{Ballot: pr.ballot, Proposal: pr.want, View: m.view.Number}})
+		}
+	}
 }
 
 func (m *Machine) promised(r *keyRange, p *ringpb.Packet, a *ringpb.Promise) {
@@ -159,9 +168,7 @@ func (m *Machine) offer(r *keyRange, pr *proposal) {
 		return
 	}
 	pr.accepts[""] = true // it is under way
-	for _, c := range r.copies() {
-		m.send(c, r, &ringpb.Packet_Accept{Accept: &ringpb.Accept{Ballot: pr.ballot, Proposal: pr.want, View: m.view.Number}})
-	}
+	m.askCopies(r, pr)
 	m.decide(r, pr)
 }
 

@@ -154,6 +154,9 @@ func (m *Machine) quorum(stores []string) (alive []string, need int) {
 // maxMoves bounds how many ranges get other copies at a time.
 const maxMoves = 64
 
+// patience is how long a leader waits for the tables of a view, and for the end of a round.
+const patience = 2 * time.Second
+
 // plan has the leader give ranges other copies: where a store has come, goes, or is away
 // for long. A range changes one copy at a time, so that the others go on serving. A member that does
 // not send its table in time counts as unreachable: a broken link need not cost it its membership.
@@ -167,6 +170,7 @@ func (m *Machine) plan() {
 		if pr := m.lead.rounds[i]; pr != nil {
 			if m.now.Sub(pr.begun) < patience {
 				moving++
+				m.askCopies(r, pr)
 				continue
 			}
 			delete(m.lead.rounds, i)

@@ -15,8 +15,8 @@ import (
 // maxPulls bounds how many ranges a store fetches at a time.
 const maxPulls = 32
 
-// patience is how long a pull waits for an answer, at least.
-const patience = 2 * time.Second
+// maxRoundTrip is how long an answer to a pull counts as having taken, at most.
+const maxRoundTrip = 20 * time.Second
 
 // pull is one range being fetched from one store.
 type pull struct {
@@ -233,7 +233,7 @@ func (m *Machine) advance(r *keyRange) {
 		m.pulled(r)
 		return
 	}
-	pl.expires = m.now.Add(m.rtt.Timeout(m.now, patience))
+	pl.expires = m.now.Add(m.rtt.Timeout(m.now, 2*resendAfter))
 	m.post(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.phase(), Id: pl.id, Round: uint32(m.node)}, &ringpb.Packet_Fetch{Fetch: q})
 }
 
@@ -293,7 +293,7 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 
 // found takes in what another store had.
 func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
-	m.rtt.Answered(m.now, p.Id, 10*patience)
+	m.rtt.Answered(m.now, p.Id, maxRoundTrip)
 	pl := r.pull
 	if pl == nil || pl.from != p.From || pl.id != p.Id || p.Round != uint32(m.node) || int(f.Leaves) > len(pl.asked) {
 		return nil

@@ -299,7 +299,8 @@ func (p *proc) urgentFirst(waiting []*keyRange, sent []*ringpb.Packet) {
 		}
 	}
 	for _, packet := range sent {
-		if packet.GetPrepare() == nil || p.m.urgent(p.m.ranges[packet.Range]) {
+		pr := p.m.lead.rounds[int(packet.Range)]
+		if packet.GetPrepare() == nil || pr != nil && pr.begun.Before(p.m.now) || p.m.urgent(p.m.ranges[packet.Range]) {
 			continue
 		}
 		for _, r := range p.m.urgentWaiting() {

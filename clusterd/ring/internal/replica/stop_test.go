@@ -195,3 +195,22 @@ func TestStopsWhileCopiesAreTooFew(t *testing.T) {
 		}
 	}
 }
+
+// TestStopAfterALostPacket: a node that hands over has little time, so what gets lost is soon asked again.
+func TestStopAfterALostPacket(t *testing.T) {
+	for name, lost := range map[string]func(*ringpb.Packet) bool{
+		"prepare": func(p *ringpb.Packet) bool { return p.GetPrepare() != nil },
+		"accept":  func(p *ringpb.Packet) bool { return p.GetAccept() != nil },
+		"fetch":   func(p *ringpb.Packet) bool { return p.GetFetch() != nil },
+	} {
+		s := play(t, 4, time.Hour)
+		s.put(s.a, All, "1")
+		held, release := s.hold(func(p *ringpb.Packet) bool { return lost(p) && int(p.Range) == s.at(s.a).id })
+		s.c.leaving = true
+		s.await("a packet is lost", func() bool { return len(*held) > 0 })
+		release()
+		if s.wait(time.Second); !s.d.m.serves(s.at(s.d)) {
+			t.Errorf("%s: d has not taken the place of c after a second", name)
+		}
+	}
+}
