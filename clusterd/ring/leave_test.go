@@ -1,7 +1,10 @@
 package ring_test
 
 import (
+	"bytes"
 	"fmt"
+	"log/slog"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -216,4 +219,29 @@ func TestLeaveWhileTheLeaderMissesOne(t *testing.T) {
 			k.HealAll()
 		})
 	})
+}
+
+// TestLeaveTellsForWhomItWaits: a node does not hear a copy of its ranges, which may need it as a source.
+func TestLeaveTellsForWhomItWaits(t *testing.T) {
+	for _, config := range []func(int) clusterd.Config{inMemory, onDisks(newStores(3))} {
+		var log bytes.Buffer
+		var silent string
+		run(t, 3, func(i int) clusterd.Config {
+			cfg := neverMended(config(i))
+			if i == 3 {
+				cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
+			}
+			return cfg
+		}, func(k kit) {
+			time.Sleep(5 * time.Second)
+			k.Cut(2, 3)
+			if silent = k.Address(2); k.Node(3).Close() == nil {
+				k.T.Error("node 3 has not waited")
+			}
+			k.HealAll()
+		})
+		if !strings.Contains(log.String(), "members=["+silent+"]") {
+			t.Errorf("the log does not name %s:\n%s", silent, &log)
+		}
+	}
 }

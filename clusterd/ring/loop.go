@@ -1,6 +1,7 @@
 package ring
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -58,12 +59,24 @@ func (s *service) turn() (wait time.Duration, goOn bool) {
 	return s.due.Sub(s.Now()), true
 }
 
+// awaitEvery is how often a node that stops logs for whom it still waits.
+const awaitEvery = 3 * time.Second
+
 // spare reports whether others can do without this node.
 func (s *service) spare() bool {
-	if s.cfg.Store == nil {
-		return s.machine.Idle() // they have what was in memory
+	handsOver := s.cfg.Store == nil
+	if s.disk.fault() != "" || s.machine.Spare(handsOver) {
+		return true
 	}
-	return s.disk.fault() != "" || s.machine.Spare()
+	if now := s.Now(); now.Sub(s.awaited) >= awaitEvery {
+		members := map[string]bool{}
+		for store := range s.machine.Awaited(handsOver) {
+			members[s.addresses[store]] = true
+		}
+		s.awaited = now
+		s.Log.Info("the ring waits for other members before this node stops", "members", slices.Sorted(maps.Keys(members)))
+	}
+	return false
 }
 
 // take takes a message of another store.

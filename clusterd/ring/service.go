@@ -40,6 +40,7 @@ type service struct {
 	looked    time.Time // when it was last seen who can be reached
 	published time.Time // when status was made
 	warn      time.Time // when to log that the ring waits
+	awaited   time.Time // when it began to leave, or last logged for whom it waits
 	leaving   bool
 	shutdown  bool   // the whole cluster ends
 	told      uint64 // the identity that the node knows of
@@ -118,7 +119,7 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 
 // Leaving has the node hand over what it has in memory. What is on a disk stays there, and is replaced
 // if the node does not come back: it waits until others have replaced who went before it.
-func (s *service) Leaving() { s.do(func(time.Time) { s.leaving = true }) }
+func (s *service) Leaving() { s.do(func(now time.Time) { s.leaving, s.awaited = true, now }) }
 
 // Stop ends the goroutine and closes the store.
 func (s *service) Stop(ctx context.Context) {

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"cmp"
+	"iter"
 	"math"
 	"slices"
 
@@ -35,53 +36,60 @@ func (m *Machine) leftTaken(r *keyRange, p *ringpb.Packet, t *ringpb.Taken) {
 	m.beginPass(r, &pass{goal: toClear, upTo: math.MaxInt64})
 }
 
-// Idle reports whether this store is free to go: no range counts on it, all who are there
-// have taken over what it had, or nobody is left who could.
-func (m *Machine) Idle() bool {
-	if m.identity == nil || m.view.leader() == "" {
-		return true
-	}
-	if !m.identity.Open {
-		return false // it may be among the first copies
-	}
-	for _, r := range m.ranges {
-		if slices.Contains(r.copies(), m.cfg.Self) || m.owes(r) && slices.ContainsFunc(r.copies(), func(c string) bool {
-			_, member := m.members[c]
-			return member && !r.taken[c]
-		}) {
-			return false
+// Awaited yields the stores for which this one waits before its node may stop, once for each range. The leader
+// stands for copies that have yet to be replaced. With handsOver this store is about to lose what it has.
+func (m *Machine) Awaited(handsOver bool) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		switch {
+		case !handsOver:
+		case m.identity == nil || m.view.leader() == "":
+			return // nobody is left who could take over
+		case !m.identity.Open:
+			yield(m.view.leader()) // it may be among the first copies
+			return
+		}
+		for _, r := range m.ranges {
+			for _, c := range r.copies() {
+				waits := handsOver && m.untaken(r, c) || (m.untold(r, c) || !handsOver && m.needed(r, c)) && m.decides(r)
+				if waits && (c == m.cfg.Self || m.isAway(c)) {
+					c = m.view.leader()
+				}
+				if waits && !yield(c) {
+					return
+				}
+			}
 		}
 	}
-	return m.informed()
 }
 
-// Spare reports whether this store, which keeps what it has, may be away: no other copy of its ranges
-// is being made or could be. Else it may take along what most copies have acknowledged. Of stores
-// that stop together, each counts those before it as gone.
-func (m *Machine) Spare() bool {
-	return m.informed() && !slices.ContainsFunc(m.ranges, m.needed)
-}
-
-// needed reports whether a range cannot do without this store yet. A former copy is needed to fill the next ones.
-func (m *Machine) needed(r *keyRange) bool {
-	holds := slices.Contains(r.copies(), m.cfg.Self)
-	if !holds && !m.owes(r) || !m.decides(r) {
+// Spare reports whether this store waits for nobody before its node stops.
+func (m *Machine) Spare(handsOver bool) bool {
+	for range m.Awaited(handsOver) {
 		return false
 	}
-	replaces := holds && m.freeFor(r) != ""
-	if replaces && len(r.copies()) < m.cfg.Copies {
-		return true
+	return true
+}
+
+// untaken reports whether a copy of a range is this store, or a member that has yet to take over what this one had.
+func (m *Machine) untaken(r *keyRange, c string) bool {
+	return c == m.cfg.Self || m.owes(r) && !r.taken[c] && !m.isAway(c)
+}
+
+// needed reports whether a copy of a range is being made or could be, so that the range cannot do without this
+// store, which keeps what it has. Else it may take along what most copies have acknowledged. A former copy is
+// needed to fill the next ones. Of stores that stop together, each counts those before it as gone.
+func (m *Machine) needed(r *keyRange, c string) bool {
+	holds := slices.Contains(r.copies(), m.cfg.Self)
+	switch t := m.heard[c]; {
+	case !holds && !m.owes(r):
+		return false
+	case c == m.cfg.Self:
+		return len(r.copies()) < m.cfg.Copies && m.freeFor(r) != ""
+	case m.isAway(c) || holds && m.goesFirst(c):
+		return holds && m.freeFor(r) != ""
+	default:
+		return t == nil || t.Phases[r.id] != r.phase() || t.States[r.id] != isFilled
 	}
-	return slices.ContainsFunc(r.copies(), func(c string) bool {
-		switch t := m.heard[c]; {
-		case c == m.cfg.Self:
-			return false
-		case m.isAway(c) || holds && m.goesFirst(c):
-			return replaces
-		default:
-			return t == nil || t.Phases[r.id] != r.phase() || t.States[r.id] != isFilled
-		}
-	})
 }
 
 // decides reports whether enough copies of a range are there to decide who the next ones are.
@@ -90,22 +98,18 @@ func (m *Machine) decides(r *keyRange) bool {
 	return len(m.present(r)) >= need
 }
 
-// informed reports whether this store knows all ranges that count on it, or may come to. Their copies have
-// to say, after they have learned that its node stops, that they know no later phase and no proposal with
-// this store. From then on they accept only from leaders who know that, too.
-func (m *Machine) informed() bool {
-	for i, r := range m.ranges {
-		if m.decides(r) && slices.ContainsFunc(m.present(r), func(c string) bool {
-			if c == m.cfg.Self {
-				return slices.Contains(r.state.Proposal.GetStores(), c)
-			}
-			t := m.heard[c]
-			return t == nil || t.View < m.stopping || t.Phases[i] > r.phase() || t.Phases[i] == r.phase() && t.Proposals[i] == namesReceiver
-		}) {
-			return false
-		}
+// untold reports whether a copy may know that its range counts on this store, or may come to. Each member has
+// to say, after it has learned that this node stops, that it knows no later phase and no proposal with
+// this store. From then on it accepts only from leaders who know that, too.
+func (m *Machine) untold(r *keyRange, c string) bool {
+	switch t := m.heard[c]; {
+	case m.isAway(c):
+		return false
+	case c == m.cfg.Self:
+		return slices.Contains(r.state.Proposal.GetStores(), c)
+	default:
+		return t == nil || t.View < m.stopping || t.Phases[r.id] > r.phase() || t.Phases[r.id] == r.phase() && t.Proposals[r.id] == namesReceiver
 	}
-	return true
 }
 
 // goesFirst reports whether the node of another store that keeps what it has stops before this one. Each

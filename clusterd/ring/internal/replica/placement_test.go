@@ -108,7 +108,7 @@ func TestStopWaitsForTheNewCopy(t *testing.T) {
 		s.a.ending = true
 		s.wait(2 * time.Second)
 		happens(s.d)
-		if s.wait(5 * time.Second); s.err != nil || s.a.m.Spare() {
+		if s.wait(5 * time.Second); s.err != nil || s.a.m.Spare(false) {
 			t.Errorf("%s: a may go while d is not filled (%v)", name, s.err)
 		}
 	}
@@ -121,7 +121,7 @@ func TestStopDoesNotWaitForAFilledCopyWithoutDisk(t *testing.T) {
 	s.c.m.Unread()
 	s.wait(time.Minute)
 	s.a.ending = true
-	if s.wait(2 * time.Second); s.err != nil || !s.a.m.Spare() {
+	if s.wait(2 * time.Second); s.err != nil || !s.a.m.Spare(false) {
 		t.Errorf("a may not go (%v)", s.err)
 	}
 }

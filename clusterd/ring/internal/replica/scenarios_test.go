@@ -33,7 +33,7 @@ var scenarios = []rule{
 		s.put(s.d, Any, "1")
 		s.d.side = 0
 		s.d.leaving = true
-		s.await("d has handed it over", func() bool { return s.d.m.Idle() })
+		s.await("d has handed it over", func() bool { return s.d.m.Spare(true) })
 		s.d.crash()
 		s.d.away = true
 		s.get(s.a, Quorum, "1")
@@ -98,7 +98,7 @@ var scenarios = []rule{
 		s.put(s.c, One, "1")
 		s.all()
 		s.c.leaving = true
-		s.await("c is free to go", func() bool { return s.replaced() && s.c.m.Idle() })
+		s.await("c is free to go", func() bool { return s.replaced() && s.c.m.Spare(true) })
 		s.c.crash()
 		s.c.away = true
 		s.get(s.a, All, "1")

@@ -10,7 +10,7 @@ import (
 
 // mayGo reports whether a node knows that it stops, and need not wait any longer.
 func (p *proc) mayGo() bool {
-	return p.m.members[p.name].Ending && (p.leaving && p.m.Idle() || !p.leaving && p.m.Spare())
+	return p.m.members[p.name].Ending && p.m.Spare(p.leaving)
 }
 
 // waits holds that a node may not go at any moment of some time.
