@@ -66,7 +66,8 @@ type Config struct {
 	// at most IdleTimeout.
 	ControlIdleTimeout time.Duration
 	// ForgetAfter is how long an address without connection, message or watch
-	// is remembered. Of a removed one no more than its UID is. Default 24 h.
+	// is remembered. Its UID and how far its messages have come are kept beyond that, so
+	// that none comes twice, for about the MaxPeers addresses forgotten last. Default 24 h.
 	ForgetAfter time.Duration
 	// Codecs are asked in order, before those that are built in, who encodes a
 	// message that is sent and who decodes one that arrived. Their names must

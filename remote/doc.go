@@ -62,6 +62,8 @@
 // # Not promised
 //
 // Delivery: a dead letter may nevertheless have arrived when the connection
-// broke for good before the acknowledgement. Who a peer is: without TLS its
-// word is taken for its address. docs/security.md tells what holds against whom.
+// broke for good before the acknowledgement. A message may come twice if its
+// sender stays cut off while the receiver forgets about Config.MaxPeers other
+// addresses. Who a peer is: without TLS its word is taken for its address.
+// docs/security.md tells what holds against whom.
 package remote

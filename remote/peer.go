@@ -298,8 +298,10 @@ func (p *peer) turnOff(uid uint64) (gone map[watchKey]watch, deadLetter func()) 
 		p.mu.Unlock()
 		return gone, func() {}
 	}
-	p.uid = uid
-	conns := p.inbounds(func(k streamKey) bool { return k.lane == remotepb.Lane_LANE_USER })
+	conns := p.inbounds(func(k streamKey) bool { return k.lane == remotepb.Lane_LANE_USER || p.uid < uid })
+	if p.uid < uid { // the streams are those of an incarnation before it
+		p.uid, p.streams = uid, nil
+	}
 	watchers := p.watchers
 	p.watchers = nil
 	p.mu.Unlock()

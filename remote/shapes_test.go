@@ -118,9 +118,6 @@ func (w *shapeWorld) config(i int) Config {
 		Compressions: oneOf(w, nil, []Compression{runs{}}, []Compression{w.zstd, runs{}}, []Compression{runs{}, w.zstd}),
 		Codecs:       oneOf(w, nil, []Codec{JSON(map[string]any{"text": shapeJSON{}})}),
 	}
-	if c.MaxPeers != 0 { // see enter
-		c.ForgetAfter = 0
-	}
 	c.QueueBytes = c.MaxMessage + oneOf(w, 40_000, 1<<20)
 	w.locked(func() { c.TLSFiles, c.SecretFile = w.writeFiles(i) })
 	return c
@@ -169,7 +166,9 @@ func (w *shapeWorld) rotate() {
 func (w *shapeWorld) crowd(i int) {
 	for k := range 8 {
 		w.pause(20_000)
-		w.node(i).r.Post(Node{Address: fmt.Sprint("nobody", k, ":1")}, "beat", nil)
+		r := w.node(i).r
+		r.Post(Node{Address: fmt.Sprint("nobody", k, ":1")}, "beat", nil)
+		r.sweep(r.cfg.ForgetAfter) // as among many peers
 	}
 }
 
@@ -235,12 +234,8 @@ func (w *shapeWorld) start(i int, uid uint64) {
 	w.enter(i, sys, r)
 }
 
-// enter makes r the one at i. It sweeps only at MaxPeers: a sweep with a short ForgetAfter
-// drops tombstones during a cut, and messages may then come twice.
+// enter makes r the one at i.
 func (w *shapeWorld) enter(i int, sys *actor.System, r *Remote) {
-	r.mu.Lock()
-	r.sweepAt = math.MaxInt
-	r.mu.Unlock()
 	w.locked(func() { w.nodes[i] = &shapeNode{System: sys, r: r, i: i} })
 }
 

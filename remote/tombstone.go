@@ -2,6 +2,7 @@ package remote
 
 import (
 	"maps"
+	"slices"
 	"time"
 )
 
@@ -9,8 +10,8 @@ import (
 // more, and its node is removed, or it has been so for Config.ForgetAfter.
 // What stays of it is its tombstone: which incarnations were known and removed,
 // so that none of them comes back, and how far their messages have come, so that none
-// comes twice. A cluster whose nodes come and go under ever new addresses so costs a
-// tombstone for each, for that time.
+// comes twice. A sender keeps what was not acknowledged however long it is cut off, so a
+// tombstone with such numbers does not expire. It goes only to make room, the oldest first.
 
 // tombstone is what is left of a peer.
 type tombstone struct {
@@ -56,9 +57,7 @@ func (p *peer) forgetIf(unused time.Duration) {
 // takeStreams takes out the streams for the tombstone, without what waits in them. p.mu is held.
 func (p *peer) takeStreams() map[streamKey]*stream {
 	streams := p.streams
-	if p.streams = nil; p.isGone() {
-		return nil
-	}
+	p.streams = nil
 	for k, s := range streams {
 		if s.batch.Load() == 0 && s.system.Load() == 0 || len(s.reading) > 0 { // a reader that is stuck owns its stream
 			delete(streams, k)
@@ -124,7 +123,7 @@ func (q *userQueue) remember() {
 }
 
 // sweep forgets the peers that nobody has used for a time, and the tombstones
-// that are old.
+// that are old or find no room.
 func (r *Remote) sweep(unused time.Duration) {
 	for _, p := range r.allPeers() {
 		p.forgetIf(unused)
@@ -132,11 +131,13 @@ func (r *Remote) sweep(unused time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.sweepAt = 2*len(r.peers) + 64
-	maps.DeleteFunc(r.tombs, func(_ string, t tombstone) bool { return time.Since(t.since) >= r.cfg.ForgetAfter })
-	for a := range r.tombs { // there is room for so many; which ones go is chance
-		if len(r.tombs) <= r.cfg.MaxPeers {
-			break
+	maps.DeleteFunc(r.tombs, func(_ string, t tombstone) bool {
+		return len(t.streams) == 0 && time.Since(t.since) >= r.cfg.ForgetAfter
+	})
+	if limit := r.cfg.MaxPeers; len(r.tombs) > limit {
+		newest := slices.SortedFunc(maps.Keys(r.tombs), func(a, b string) int { return r.tombs[b].since.Compare(r.tombs[a].since) })
+		for _, a := range newest[limit-limit/8:] { // an eighth more, so that sorting is rare
+			delete(r.tombs, a)
 		}
-		delete(r.tombs, a)
 	}
 }

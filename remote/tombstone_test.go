@@ -1,0 +1,95 @@
+package remote
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func forgetful(c *Config) { c.ForgetAfter = time.Second }
+
+// sweepLater lets time pass and posts to so many new addresses that the node sweeps.
+func (n *node) sweepLater(d time.Duration) {
+	time.Sleep(d)
+	for i := range 300 {
+		n.r.Post(Node{Address: fmt.Sprintf("x%d:%d", time.Now().Unix(), i+1)}, "svc", nil)
+	}
+}
+
+// cutBeforeAck breaks a link when what was just sent has arrived and is not acknowledged.
+func (c *cluster) cutBeforeAck(a, b string) {
+	synctest.Wait()
+	c.Cut(a, b)
+	c.Reset(a, b)
+}
+
+// TestForgottenNodeRepeatsItsWindow: a node keeps what was not acknowledged however long a cut lasts.
+func TestForgottenNodeRepeatsItsWindow(t *testing.T) {
+	for _, removed := range []bool{false, true} {
+		t.Run(fmt.Sprint("removed=", removed), func(t *testing.T) {
+			bubble(t, func(c *cluster) {
+				a, b := c.start("a:1", 1, forgetful), c.start("b:1", 2)
+				b.tell(a.pid("box/a"), "once")
+				b.proto.Root.Stop(fresh(a.idler("x")))
+				c.cutBeforeAck("a:1", "b:1")
+				w, _ := a.watcher("w", a.idler("x"))
+				if removed {
+					a.r.Removed(b.node)
+				}
+				a.sweepLater(time.Minute)
+				a.sweepLater(time.Minute)
+				c.Heal("a:1", "b:1")
+				time.Sleep(time.Minute)
+				wantTexts(t, "mail", a.texts("box/a"), "once")
+				wantTexts(t, "ends of the second actor", w.take())
+			})
+		})
+	}
+}
+
+// TestOldestTombstonesMakeRoom: that of a node which was heard a moment ago is not among them.
+func TestOldestTombstonesMakeRoom(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		const limit = 16
+		a, b := c.start("a:1", 1, func(c *Config) { c.MaxPeers = limit }), c.start("b:1", 2)
+		var want []string
+		for round := range 20 {
+			want = append(want, fmt.Sprint(round))
+			b.tell(a.pid("box/a"), want[round])
+			c.cutBeforeAck("a:1", "b:1")
+			time.Sleep(2 * time.Second)
+			a.r.sweep(time.Second)
+			for i := range limit / 2 {
+				time.Sleep(time.Millisecond)
+				a.r.Removed(Node{fmt.Sprint("n", round, ":", i+1), 2})
+				a.r.sweep(time.Second)
+			}
+			c.Heal("a:1", "b:1")
+			time.Sleep(10 * time.Second)
+		}
+		wantTexts(t, "mail", a.texts("box/a"), want...)
+		if got := len(a.r.tombs); got > limit {
+			t.Errorf("got %d tombstones, want at most %d", got, limit)
+		}
+	})
+}
+
+// TestRemovalOfAnIncarnationThatWasNeverMet: the numbers of the one before are not taken for its own.
+func TestRemovalOfAnIncarnationThatWasNeverMet(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		time.Sleep(time.Hour)
+		b.proto.Root.Stop(a.pid("nobody"))
+		time.Sleep(time.Second)
+		c.crash(b)
+		a.r.Removed(Node{"b:1", 3})
+		b = c.start("b:1", 3)
+		svc := b.handle("svc")
+		b.r.Post(a.node, "svc", nil)
+		time.Sleep(time.Minute)
+		if _, failed := svc.take(); len(failed) > 0 {
+			t.Errorf("got %v, want control messages to pass", failed)
+		}
+	})
+}
