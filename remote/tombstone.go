@@ -59,7 +59,7 @@ func (p *peer) takeStreams() map[streamKey]*stream {
 	streams := p.streams
 	p.streams = nil
 	for k, s := range streams {
-		if s.batch.Load() == 0 && s.system.Load() == 0 || len(s.reading) > 0 { // a reader that is stuck owns its stream
+		if s.batch.Load() == 0 && s.system.Load() == 0 {
 			delete(streams, k)
 			continue
 		}
@@ -73,6 +73,11 @@ func (p *peer) takeStreams() map[streamKey]*stream {
 func (p *peer) inUse() bool {
 	if len(p.watching) > 0 || len(p.watchers) > 0 || p.isConnected() {
 		return true
+	}
+	for _, s := range p.streams {
+		if len(s.reading) > 0 { // a reader that is stuck has outlived its connection
+			return true
+		}
 	}
 	for _, l := range p.lanes() {
 		if l.isRunning() {

@@ -93,3 +93,20 @@ func TestRemovalOfAnIncarnationThatWasNeverMet(t *testing.T) {
 		}
 	})
 }
+
+// TestPeerWhoseReaderIsStuck is not forgotten: what the reader hands over has no number in the stream yet.
+func TestPeerWhoseReaderIsStuck(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1, forgetful), c.start("b:1", 2)
+		free := make(chan struct{})
+		a.onMail = func(mail) { <-free }
+		b.tell(a.pid("box/a"), "once")
+		time.Sleep(6 * time.Second) // the next connection waits for the reader
+		c.cutBeforeAck("a:1", "b:1")
+		a.sweepLater(time.Minute)
+		close(free)
+		c.Heal("a:1", "b:1")
+		time.Sleep(time.Minute)
+		wantTexts(t, "mail", a.texts("box/a"), "once")
+	})
+}
