@@ -54,16 +54,16 @@ func (p *peer) forgetIf(unused time.Duration) {
 	}
 }
 
-// takeStreams takes out the streams for the tombstone, without what waits in them. p.mu is held.
+// takeStreams takes out the streams for the tombstone, without parts of large messages.
+// A Terminated that is held stays: its watch may be at another spelling. p.mu is held.
 func (p *peer) takeStreams() map[streamKey]*stream {
 	streams := p.streams
 	p.streams = nil
 	for k, s := range streams {
-		if s.batch.Load() == 0 && s.system.Load() == 0 {
+		if s.batch.Load() == 0 && s.system.Load() == 0 && len(s.held) == 0 {
 			delete(streams, k)
 			continue
 		}
-		s.held = nil
 		s.partial.Discard()
 	}
 	return streams

@@ -1,10 +1,15 @@
 package remote
 
 import (
+	"context"
 	"fmt"
+	"net"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
 )
 
 func forgetful(c *Config) { c.ForgetAfter = time.Second }
@@ -109,4 +114,50 @@ func TestPeerWhoseReaderIsStuck(t *testing.T) {
 		time.Sleep(time.Minute)
 		wantTexts(t, "mail", a.texts("box/a"), "once")
 	})
+}
+
+// TestHeldEndOutlivesItsPeer: the watch is of another spelling, so it does not keep the peer
+// at which Terminated waits for the last message.
+func TestHeldEndOutlivesItsPeer(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		c.Alias("bee:1", "b:1")
+		var first atomic.Pointer[lossy]
+		a, b := c.start("a:1", 1, forgetful), c.start("b:1", 2, func(cfg *Config) {
+			cfg.UserLanes = 1
+			cfg.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+				conn, err := c.Dial(ctx, "b:1", address)
+				if l := (&lossy{Conn: conn}); err == nil && first.CompareAndSwap(nil, l) {
+					return l, nil
+				}
+				return conn, err
+			}
+		})
+		x := b.idler("x")
+		w, pid := a.watcher("w", &pa.PID{Address: "bee:1", Id: "x"})
+		b.tell(fresh(pid), "hello")
+		time.Sleep(time.Second)
+		first.Load().lose.Store(true)
+		b.tell(fresh(pid), "last words")
+		b.proto.Root.Stop(x)
+		time.Sleep(4 * time.Second)
+		c.cutBeforeAck("a:1", "b:1")
+		a.sweepLater(time.Minute)
+		wantTexts(t, "before the last message", w.take())
+		c.Heal("a:1", "b:1")
+		time.Sleep(time.Minute)
+		wantTexts(t, "after it", w.take(), "bee:1/x Stopped")
+	})
+}
+
+// lossy is a connection whose writes can be lost.
+type lossy struct {
+	net.Conn
+	lose atomic.Bool
+}
+
+func (c *lossy) Write(b []byte) (int, error) {
+	if c.lose.Load() {
+		return len(b), nil
+	}
+	return c.Conn.Write(b)
 }
