@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"runtime"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -160,4 +161,31 @@ func (c *lossy) Write(b []byte) (int, error) {
 		return len(b), nil
 	}
 	return c.Conn.Write(b)
+}
+
+// TestSweepWhileAWatchedActorStops: the peer is needed until its Terminated is acknowledged.
+func TestSweepWhileAWatchedActorStops(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2, forgetful)
+		x := b.idler("x")
+		w, _ := a.watcher("w", x)
+		time.Sleep(time.Minute) // only the watch is left
+		c.Cut("a:1", "b:1")
+		q := b.r.peer("a:1").userFor("w")
+		q.mu.Lock() // both come as far as this lock
+		for _, f := range []func(){func() { b.proto.Root.Stop(x) }, func() { b.r.sweep(time.Second) }} {
+			go f()
+			for range 10_000 {
+				runtime.Gosched()
+			}
+		}
+		q.mu.Unlock()
+		time.Sleep(time.Second)
+		if len(b.r.PeerStats()) != 1 {
+			t.Error("the peer is forgotten with a Terminated to send")
+		}
+		c.Heal("a:1", "b:1")
+		time.Sleep(time.Minute)
+		wantTexts(t, "the watcher", w.take(), "b:1/x Stopped")
+	})
 }

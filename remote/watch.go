@@ -135,19 +135,18 @@ func (p *peer) terminated(watcher *pa.PID, m *pa.Terminated) error {
 	_, id := p.r.sys.Portable(m.Who)
 	key := watchKey{watcher.Id, id}
 	p.mu.Lock()
+	defer p.mu.Unlock() // without the watch, only what is queued keeps the peer from being forgotten
 	number, ok := p.watchers[key]
 	delete(p.watchers, key)
-	uid := p.uid
-	p.mu.Unlock()
 	if !ok {
 		return nil // unwatched meanwhile, or of an incarnation that is gone
 	}
 	q := p.userFor(key.watcher)
-	t := mark{uid, systemMessage{
+	t := mark{p.uid, systemMessage{
 		op: remotepb.System_OP_TERMINATED, target: key.watcher, other: key.watchee, why: uint32(m.Why), lane: q.l.index, watch: number,
 	}}
 	if q.mark(&t) {
-		p.pushTerminated(t)
+		p.control.pushSystem(t.message)
 	}
 	return nil
 }
