@@ -48,8 +48,8 @@ func (p *peer) forgetIf(unused time.Duration) {
 	r.sweepAt--                // its tombstone too waits for a sweep
 	r.formerly += p.sentHere() // no more will come: its queues are shut
 	r.recent.CompareAndSwap(p, nil)
-	// Another spelling of an address is not told of the next incarnation, so it has to dial.
-	if p.uid != 0 && (!p.isGone() || p.canonical == "" || p.canonical == p.address) {
+	// Another spelling of an address is told of no removal or next incarnation, so it has to dial.
+	if p.uid != 0 && (p.canonical == "" || p.canonical == p.address) {
 		r.tombs[p.address] = tombstone{p.uid, p.removed, time.Now(), p.takeStreams()}
 	}
 }

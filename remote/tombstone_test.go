@@ -189,3 +189,19 @@ func TestSweepWhileAWatchedActorStops(t *testing.T) {
 		wantTexts(t, "the watcher", w.take(), "b:1/x Stopped")
 	})
 }
+
+// TestWatchByAForgottenSpelling ends as one on an address that has never answered: the
+// removal does not name that spelling.
+func TestWatchByAForgottenSpelling(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		c.Alias("bee:1", "b:1")
+		a, b := c.start("a:1", 1, forgetful, func(c *Config) { c.BackoffMax = time.Hour }), c.start("b:1", 2)
+		a.tell(&pa.PID{Address: "bee:1", Id: "box/b"}, "hello")
+		time.Sleep(5 * time.Minute)
+		c.crash(b)
+		w, _ := a.watcher("w", &pa.PID{Address: "bee:1", Id: "x"})
+		a.r.Removed(b.node)
+		time.Sleep(firstAnswer + 3*time.Hour)
+		wantTexts(t, "the watcher", w.take(), "bee:1/x AddressTerminated")
+	})
+}
