@@ -223,6 +223,9 @@ func TestSelfAfterRemoval(t *testing.T) {
 				if got := n.Self().Status; got != member.Removed {
 					t.Errorf("own status = %v, want removed", got)
 				}
+				if got := n.View().Members; len(got) != 3 || got[2].Status == member.Removed {
+					t.Errorf("View() lists %v, want what was known last", got)
+				}
 				<-n.Done()
 			})
 		})

@@ -424,9 +424,9 @@ func (n *Node) member(self member.Node) Member {
 	return Member{Node: self, Reachable: true, Info: now.info(n.kinds)}
 }
 
-// View is what this node knows of its cluster now; after a removal, what it knew last, until it
-// rejoins. The list of members is the caller's; the lists within a member's Info are shared, and
-// must not be changed.
+// View is what this node knows of its cluster now. After a removal it is what the node knew last,
+// itself included, until it rejoins; [Node.Self] tells that it is out. The list of members is the
+// caller's; the lists within a member's Info are shared, and must not be changed.
 func (n *Node) View() View {
 	s := n.hub.snapshot()
 	return View{
