@@ -2,9 +2,11 @@ package remote
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"net"
+	"syscall"
 	"time"
 
 	"github.com/pando-go/pando/remote/internal/remotepb"
@@ -20,6 +22,9 @@ func (r *Remote) open(ctx context.Context, address string, l *lane) (*outbound, 
 	if err != nil {
 		if isNobody(err) {
 			return nil, fmt.Errorf("%w: %s", ErrNobody, address)
+		}
+		if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
+			r.log.Warn("connections cannot be opened", "reason", err)
 		}
 		return nil, fmt.Errorf("remote: dial %s: %w", address, err)
 	}
