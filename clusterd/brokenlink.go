@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
@@ -17,25 +18,24 @@ type brokenLink struct {
 // followLinks tells the operator of links of this node that are broken: nobody is
 // unreachable then, and only the two ends know of what goes on between them. It waits
 // some heartbeats, since a link seems broken for one or two after a node was held up.
+// A joiner is not let in while its link is broken, so it goes on telling.
 func (n *Node) followLinks(now time.Time, s *engine.Snapshot) {
 	if len(s.BrokenLinks)+len(n.apart) == 0 {
 		return
 	}
 	apart := map[member.Node]brokenLink{}
 	for _, l := range s.BrokenLinks {
-		other := l.A
-		if other == n.self() {
-			other = l.B
-		} else if l.B != n.self() {
+		other, own := n.farEnd(l)
+		if !own {
 			continue
 		}
 		link, known := n.apart[other]
 		switch {
 		case !known:
 			link.since = now
-		case !link.told && now.Sub(link.since) >= 3*n.cfg.Timing.Heartbeat:
+		case (!link.told || n.upSince.IsZero()) && now.Sub(link.since) >= 3*n.cfg.Timing.Heartbeat:
 			n.log.Warn("link to a member is broken, though others reach it", "member", other.Address)
-			link.told = true
+			link.since, link.told = now, true
 		}
 		apart[other] = link
 	}
@@ -46,4 +46,12 @@ func (n *Node) followLinks(now time.Time, s *engine.Snapshot) {
 		}
 	}
 	n.apart = apart
+}
+
+// farEnd returns the other end of a link, if this node is one.
+func (n *Node) farEnd(l downing.Link) (_ member.Node, own bool) {
+	if l.A == n.self() {
+		return l.B, true
+	}
+	return l.A, l.B == n.self()
 }

@@ -203,3 +203,27 @@ func TestHealthyWaitsForMinMembers(t *testing.T) {
 		healthBecomes(k, 1, "")
 	})
 }
+
+// A node stays Joining while its link to a member is broken, as it is to one that has no file
+// descriptor left. Its log and Ready name that member, and it is Up once the link works.
+func TestJoinerTellsOfTheLinkThatHoldsItBack(t *testing.T) {
+	var logs [4]strings.Builder
+	clustertest.Run(t, 2, func(i int) clusterd.Config {
+		return clusterd.Config{Logger: slog.New(slog.NewTextHandler(&logs[i], nil))}
+	}, func(k *clustertest.Kit) {
+		k.Add() // the youngest is removed for the link
+		k.Settle()
+		k.Cut(2, 3)
+		time.Sleep(time.Minute)
+		ctx, cancel := context.WithTimeout(k.T.Context(), 4*time.Minute)
+		defer cancel()
+		if err := k.Node(3).Ready(ctx); err == nil || !strings.Contains(err.Error(), "link to "+k.Address(2)) {
+			k.T.Errorf("got %v, want to read of the link to node 2", err)
+		}
+		k.Heal(2, 3)
+		healthBecomes(k, 3, "")
+	})
+	if got := strings.Count(logs[3].String(), "link to a member is broken"); got < 4 || got > 6 {
+		t.Errorf("the log tells of the link %d times in 5 minutes, want once a minute", got)
+	}
+}

@@ -393,6 +393,11 @@ func (n *Node) admitted() string {
 	if n.cfg.MinMembers > len(s.Members) {
 		return fmt.Sprintf("%s; nobody more becomes Up before there are %d (MinMembers)", why, n.cfg.MinMembers)
 	}
+	for _, l := range s.BrokenLinks {
+		if other, ok := n.farEnd(l); ok {
+			return fmt.Sprintf("%s; its link to %s is broken, and it becomes Up when that works", why, other.Address)
+		}
+	}
 	return why + "; it becomes Up by a view, which takes a quorum, and the members of each role that MinByRole asks for"
 }
 
