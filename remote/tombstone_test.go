@@ -75,6 +75,7 @@ func TestOldestTombstonesMakeRoom(t *testing.T) {
 			time.Sleep(10 * time.Second)
 		}
 		wantTexts(t, "mail", a.texts("box/a"), want...)
+		a.close()
 		if got := len(a.r.tombs); got > limit {
 			t.Errorf("got %d tombstones, want at most %d", got, limit)
 		}
