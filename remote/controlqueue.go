@@ -2,6 +2,7 @@ package remote
 
 import (
 	"fmt"
+	"math"
 	"net"
 	"slices"
 	"sync"
@@ -63,6 +64,10 @@ type controlQueue struct {
 // push appends a post. One that finds no room fails. It is false, and nothing
 // was done, if the peer was forgotten.
 func (q *controlQueue) push(p *post) bool {
+	room := q.l.p.r.cfg.ControlMessages
+	if p.service == removals { // watches wait for these, which are posted once for a tunnel
+		room = math.MaxInt // ControlBytes bounds them
+	}
 	q.mu.Lock()
 	switch {
 	case q.forgotten:
@@ -73,7 +78,7 @@ func (q *controlQueue) push(p *post) bool {
 		q.l.p.r.count.controlDropped.Add(1)
 		q.endCall(p.call, &spawnResult{err: ErrClosed})
 		return true
-	case len(q.posts) >= q.l.p.r.cfg.ControlMessages || len(q.posts) > 0 && q.bytes+len(p.frame) > q.l.p.r.cfg.ControlBytes:
+	case len(q.posts) >= room || len(q.posts) > 0 && q.bytes+len(p.frame) > q.l.p.r.cfg.ControlBytes:
 		q.reject(p, ErrQueueFull)
 	default:
 		q.posts = append(q.posts, p)

@@ -645,3 +645,22 @@ func TestRemovalInATunnelThatLasts(t *testing.T) {
 		wantTexts(t, "the watcher", w.take(), "b:1/x AddressTerminated")
 	})
 }
+
+// TestClientAsksForRemovalsWithAFullQueue: it asks once for each tunnel, and control messages
+// have gathered while that was opened.
+func TestClientAsksForRemovalsWithAFullQueue(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 1)
+		web, _ := c.connect("web", 3, func(cfg *Config) { cfg.ControlMessages = 2 })
+		w, _ := web.watcher("w", a.idler("x"))
+		time.Sleep(time.Second)
+		c.Slow("web", "a:1", 100*time.Millisecond)
+		c.crash(a)
+		a = c.start("a:1", 2)
+		for range 1200 { // so the tunnel lasts
+			web.r.Post(Node{Address: "a:1"}, "beat", nil)
+			time.Sleep(50 * time.Millisecond)
+		}
+		wantTexts(t, "the watcher", w.take(), "a:1/x AddressTerminated")
+	})
+}
