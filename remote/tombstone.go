@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -140,9 +141,22 @@ func (r *Remote) sweep(unused time.Duration) {
 		return len(t.streams) == 0 && time.Since(t.since) >= r.cfg.ForgetAfter
 	})
 	if limit := r.cfg.MaxPeers; len(r.tombs) > limit {
-		newest := slices.SortedFunc(maps.Keys(r.tombs), func(a, b string) int { return r.tombs[b].since.Compare(r.tombs[a].since) })
-		for _, a := range newest[limit-limit/8:] { // an eighth more, so that sorting is rare
-			delete(r.tombs, a)
-		}
+		r.keepNewest(limit - limit/8) // so that sorting is rare
+	}
+}
+
+// keepNewest drops all tombstones but n. r.mu is held.
+func (r *Remote) keepNewest(n int) {
+	type aged struct {
+		address string
+		age     time.Duration
+	}
+	all, now := make([]aged, 0, len(r.tombs)), time.Now()
+	for a, t := range r.tombs {
+		all = append(all, aged{a, now.Sub(t.since)})
+	}
+	slices.SortFunc(all, func(a, b aged) int { return cmp.Compare(a.age, b.age) })
+	for _, t := range all[n:] {
+		delete(r.tombs, t.address)
 	}
 }
