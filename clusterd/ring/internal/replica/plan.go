@@ -285,12 +285,22 @@ func (m *Machine) expected(store string) bool {
 	return m.now.Sub(m.gone[store]) < m.cfg.Away && !waits || m.cfg.off.replace
 }
 
-// nextCopies returns the next copies of a range on its way to a target, nil if it is there. It
+// nextCopies returns the next copies of a range, nil if it stays as it is. The leader has to hear a quorum
+// of them: the others may have crashed, and nobody could replace them any more.
+func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
+	next := m.towards(r, target)
+	if alive, need := m.quorum(next); len(slices.DeleteFunc(alive, m.silent)) < need {
+		return nil
+	}
+	return next
+}
+
+// towards returns the next copies of a range on its way to a target, nil if it is there. It
 // replaces copies before it adds further ones: those that go may have little time. A copy that is
 // away goes only when another one takes its place, but then before any sound one. A store that is
 // away or about to stop gets only the place of another such one: two of them in a range may leave
 // it without a quorum. One about to stop gets none while another store is free: it may have gone already.
-func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
+func (m *Machine) towards(r *keyRange, target []slots.Node) []string {
 	isTarget := func(s string) bool { return slices.Contains(target, slots.Node(s)) }
 	next := slices.Clone(r.copies())
 	added := ""
@@ -338,10 +348,11 @@ func (m *Machine) isAway(store string) bool {
 	return !member
 }
 
-// stays reports whether the leader reaches a store and has its table, and its node does not stop.
-func (m *Machine) stays(store string) bool {
-	return m.reaches(store) && m.lead.tables[store] != nil && !m.members[store].Ending
-}
+// silent reports whether the leader does not reach a store, or lacks its table.
+func (m *Machine) silent(store string) bool { return !m.reaches(store) || m.lead.tables[store] == nil }
+
+// stays reports whether the leader hears a store, and its node does not stop.
+func (m *Machine) stays(store string) bool { return !m.silent(store) && !m.members[store].Ending }
 
 // dispensable returns which copy goes first: one that is lost, away, leaving. If
 // nobody takes its place, one that is away stays until another one leaves: after that

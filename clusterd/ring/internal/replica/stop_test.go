@@ -214,3 +214,34 @@ func TestStopAfterALostPacket(t *testing.T) {
 		}
 	}
 }
+
+// TestLeaveBesideACrash: nodes hand over while others have crashed for good and are still members. No range
+// comes to need one of these for its majority.
+func TestLeaveBesideACrash(t *testing.T) {
+	for _, c := range []struct{ nodes, crash, leave int }{{3, 1, 1}, {7, 2, 2}} {
+		for seed := range uint64(5) {
+			w := newWorld(seed, c.nodes, 3, rules{})
+			w.run(20 * time.Second)
+			others := w.rng.Perm(c.nodes - 1)
+			for _, i := range others[:c.crash] {
+				w.procs[1+i].crash()
+				w.procs[1+i].away = true
+			}
+			noQuorum := func() (n int) {
+				for _, r := range w.procs[0].m.ranges {
+					if left := slices.DeleteFunc(slices.Clone(r.copies()), func(c string) bool { return w.proc(c).away }); len(left) < majority(len(r.copies())) {
+						n++
+					}
+				}
+				return n
+			}
+			want := noQuorum()
+			for _, i := range others[c.crash:][:c.leave] {
+				w.procs[1+i].ending, w.procs[1+i].leaving = true, true
+			}
+			if w.run(w.now + 15*time.Second); noQuorum() != want || w.err != nil {
+				t.Errorf("%+v, seed %d: %d ranges have no majority, want %d; error: %v", c, seed, noQuorum(), want, w.err)
+			}
+		}
+	}
+}
