@@ -22,6 +22,7 @@ type join struct {
 	news   []*Entry              // what was heard, some of it perhaps newer than the copy
 	old    *hashTree             // tables that were given up, see [Machine.visible]; nil = none
 	lost   bool                  // those are a memory that was not welcome
+	untold map[Name]*Entry       // early writes while they are made again: the program hears only of the result
 	next   time.Time             // when to ask the next member
 	asked  int                   // how often
 
@@ -66,12 +67,9 @@ func (j *join) hear(list []*Entry) bool {
 // up stay so until the copy is complete: a mixture of both is a state that no member ever had.
 func (m *Machine) visible() *hashTree { return cmp.Or(m.join.old, &m.tree) }
 
-// tellCopy tells how the tables differ from what the program has known of them.
+// tellCopy tells how the tables differ from what the program has known of them, its early writes aside.
 func (m *Machine) tellCopy() {
 	j := &m.join
-	for _, e := range inOrder(j.early) {
-		m.changed(e, m.tree.get(e.place, e.Table, e.Key))
-	}
 	if j.old == nil {
 		return
 	}
@@ -134,7 +132,7 @@ func (m *Machine) begin() {
 	m.tellCopy()
 	j := &m.join
 	before, writes := *j, inOrder(j.early)
-	*j = join{ready: true, former: j.former}
+	*j = join{ready: true, former: j.former, untold: j.early}
 	m.joined, m.restored = m.clock.read(m.now), nil
 	again := m.writeAgain(before.early)
 	if before.lost {
@@ -150,6 +148,10 @@ func (m *Machine) begin() {
 		}
 		m.write(Write{Table: e.Table, Key: e.Key, Value: cmp.Or(e.own, e).Payload(), Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged})
 	}
+	for _, e := range inOrder(j.untold) {
+		m.changed(e, m.tree.get(e.place, e.Table, e.Key))
+	}
+	j.untold = nil
 	for _, n := range m.others() {
 		m.send(n, &spreadpb.Packet_Report{Report: &spreadpb.Report{}}) // of nothing, but that it takes part
 	}

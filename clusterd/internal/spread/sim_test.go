@@ -59,6 +59,7 @@ type proc struct {
 	lost  int
 	wrote map[string]string // by key of the counters: what it has written last, unless it was told of the loss
 	told  map[Name]*Entry   // what a watcher of all tables knows
+	stays Name              // it must never hear that this one goes
 }
 
 type event struct {
@@ -246,7 +247,9 @@ func (p *proc) hear(e Event) {
 			p.w.fail("the watcher of %v knows %v, and hears that %v is replaced", p.node, p.told[name], e.Old)
 		}
 		if p.told[name] = e.New; e.New == nil {
-			delete(p.told, name)
+			if delete(p.told, name); name == p.stays {
+				p.w.fail("the watcher of %v hears that %v goes", p.node, name)
+			}
 			return
 		}
 		key := e.New.Table + e.New.Key

@@ -194,7 +194,8 @@ func (m *Machine) mergeHeld(e *Entry) bool {
 // replace changes the tree, and tells the program if it reads that.
 func (m *Machine) replace(old, e *Entry) {
 	m.tree.replace(old, e)
-	if some := cmp.Or(e, old); m.join.old == nil && m.join.early[Name{some.Table, some.Key}] == nil {
+	some, j := cmp.Or(e, old), &m.join
+	if name := (Name{some.Table, some.Key}); j.old == nil && j.early[name] == nil && j.untold[name] == nil {
 		m.changed(old, e)
 	}
 }

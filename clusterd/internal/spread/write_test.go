@@ -111,3 +111,22 @@ func TestAwaitWhatHasLeft(t *testing.T) {
 		t.Error("not told within 200ms")
 	}
 }
+
+// TestOwnRowStaysWhileItJoins: a watcher does not hear that a row goes which the process has written before it
+// had the tables, or under its last UID. A publisher would miss that subscriber in between.
+func TestOwnRowStaysWhileItJoins(t *testing.T) {
+	for name, away := range map[string]time.Duration{"a first join": 0, "with its memory": 5 * time.Second, "without": time.Minute} {
+		w := newWorld(1, 3, rules{})
+		w.play(5 * time.Second)
+		p := w.procs[0]
+		if away == 0 {
+			w.start(p)
+		}
+		p.write(Write{Table: "own", Key: "k", Owned: true})
+		p.stays = Name{"own", "k"}
+		w.play(away, 1)
+		if w.settle(); w.err != nil {
+			t.Errorf("%s: %v", name, w.err)
+		}
+	}
+}
