@@ -238,7 +238,7 @@ func (m *Machine) Ready() Ready {
 	out := m.out
 	m.out = Ready{}
 	if len(m.view.Members) > 1 {
-		out.Wake = earliest(m.push.wake(), m.pullWake())
+		out.Wake = earliest(m.push.wake(m.join.ready), m.pullWake())
 	}
 	return out
 }

@@ -80,9 +80,10 @@ func (p *push) add(e *Entry) {
 	}
 }
 
-func (p *push) wake() (at time.Time) {
+// wake is when there is something to do. Loads leave only from a node that has the tables.
+func (p *push) wake(ready bool) (at time.Time) {
 	at = p.tree.Due()
-	if len(p.keys) > 0 && p.tree.Len() < maxLoads {
+	if len(p.keys) > 0 && p.tree.Len() < maxLoads && ready {
 		at = earliest(at, p.next)
 	}
 	if len(p.waits) > 0 {

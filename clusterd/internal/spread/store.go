@@ -93,9 +93,11 @@ func (m *Machine) catchUp(with member.Node, purged int64) {
 	m.join = newJoin(&spreadpb.Former{Uid: m.cfg.Self.UID})
 	m.join.catchesUp, m.join.old = true, &hashTree{}
 	for _, e := range m.tree.root.appendTo(nil) {
-		if !e.Deleted { // a tombstone can stand in one tree only
-			m.join.old.replace(nil, e)
+		shown := e
+		if e.Deleted { // a tombstone can stand in one tree only
+			shown = &Entry{Table: e.Table, Key: e.Key, Stamp: e.Stamp, Deleted: true, Owned: e.Owned, Merged: e.Merged, place: e.place}
 		}
+		m.join.old.replace(nil, shown)
 		if e.born().Time > purged {
 			continue
 		}

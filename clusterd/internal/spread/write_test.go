@@ -130,3 +130,27 @@ func TestOwnRowStaysWhileItJoins(t *testing.T) {
 		}
 	}
 }
+
+// TestAwaitADeletionWhileItCatchesUp: a tombstone that only this node has is waited for, without a busy loop.
+func TestAwaitADeletionWhileItCatchesUp(t *testing.T) {
+	w := newWorld(1, 3, rules{})
+	w.play(5 * time.Second)
+	p, reached := w.procs[0], false
+	p.waits[1] = func() { reached = true }
+	p.write(Write{Table: "t", Key: "k", Value: "v"})
+	w.play(time.Second)
+	p.write(Write{Table: "t", Key: "k", Deleted: true})
+	p.step(func(now time.Time) {
+		p.m.catchUp(w.procs[1].node, 1)
+		p.m.Await(now, 1, "t", "k", All)
+	})
+	if wake := p.m.Ready().Wake; !wake.After(p.time()) {
+		t.Fatal("the process asks for a Tick at once, though it cannot send the deletion yet")
+	}
+	if reached {
+		t.Error("all are said to have a deletion that has not left")
+	}
+	if w.settle(); !reached || w.err != nil {
+		t.Errorf("in the end all have it: %v, want true; error: %v", reached, w.err)
+	}
+}
