@@ -412,6 +412,9 @@ func (w *world) decide(side int, reached func(*proc, int) bool) {
 			next = append(next, p)
 		}
 	}
+	if knows := func(p *proc) bool { return p.disk.identity != nil }; slices.ContainsFunc(w.procs, knows) && !slices.ContainsFunc(next, knows) {
+		return // these would form another ring, see protocol.md
+	}
 	var shown []Member
 	for _, p := range next {
 		shown = append(shown, Member{Store: p.name, Zone: p.zone, Leaving: p.leaving, Ending: p.ending})
