@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -195,6 +196,78 @@ func TestYieldGivesTheStoreUp(t *testing.T) {
 		k.Restart(4)
 		settled(k, 1, 1, 4)
 		bumps(k, 4, 20, 4)
+	})
+}
+
+// TestUnusedStoreIsNotPlannedFor: also by a coordinator that starts after the yield. The node
+// with that store shows no move of the cluster that has ended.
+func TestUnusedStoreIsNotPlannedFor(t *testing.T) {
+	d := new(disks)
+	config := func(i int) clusterd.Config {
+		cfg := hosts(d, durable.Config{Shards: 4})(i)
+		cfg.ReportIslands = true
+		return cfg
+	}
+	clustertest.Run(t, 4, config, func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3, 4)
+		k.Split([]int{1, 2, 3}, []int{4})
+		time.Sleep(10 * time.Second)
+		if err := k.Node(4).Recover(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		time.Sleep(10 * time.Second)
+		k.HealAll()
+		time.Sleep(20 * time.Second)
+		if err := k.Node(4).Yield(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		k.Eventually("one cluster", func() bool { return len(k.Up(1)) == 4 && len(k.Up(4)) == 4 })
+		for _, when := range []string{"after the yield", "with a new coordinator"} {
+			time.Sleep(20 * time.Second)
+			for i := 1; i <= 4; i++ {
+				rows, err := durable.Table(k.Node(i))
+				if err != nil || slices.ContainsFunc(rows, func(r durable.Row) bool { return r.To != "" || r.Filling > 0 }) {
+					k.T.Errorf("%s: node %d has %+v, %v, want no move", when, i, rows, err)
+				}
+			}
+			k.Restart(1)
+		}
+	})
+}
+
+// TestUnusedStoreAfterARejoin: the node with the lowest address has yielded, and comes back under
+// another UID. It is not taken for the coordinator, and does not tell the others of its identity.
+func TestUnusedStoreAfterARejoin(t *testing.T) {
+	d := new(disks)
+	config := func(i int) clusterd.Config {
+		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 1})(i)
+		cfg.Seeds = [][]string{{"n1:1"}, {"n2:1"}, {"n2:1"}, {"n2:1", "n3:1", "n1:1"}}[i-1]
+		return cfg
+	}
+	clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
+		bumps(k, 1, 20, 1)
+		bumps(k, 2, 20, 1)
+		k.Add()
+		settled(k, 1, 2, 3, 4)
+		time.Sleep(10 * time.Second)
+		if err := k.Node(1).Yield(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		one := func() bool { return len(k.Up(1)) == 4 && len(k.Up(2)) == 4 }
+		k.Eventually("one cluster", one)
+		time.Sleep(5 * time.Second)
+		k.Split([]int{1}, []int{2, 3, 4})
+		k.Eventually("node 1 is removed", func() bool { return len(k.Up(2)) == 3 })
+		time.Sleep(5 * time.Second)
+		k.HealAll()
+		k.Eventually("node 1 is back", one)
+		time.Sleep(10 * time.Second)
+		for i := 1; i <= 4; i++ {
+			if s, err := durable.StatusOf(k.Node(i)); err != nil || errors.Is(s.Fault, durable.ErrForeignStore) != (i == 1) {
+				k.T.Fatalf("node %d: got %v, %v, want a fault on node 1 alone", i, s.Fault, err)
+			}
+		}
+		bumps(k, 1, 20, 2)
 	})
 }
 

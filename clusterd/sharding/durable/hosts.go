@@ -33,6 +33,10 @@ type membership struct {
 	foreign map[member.Node]bool // members whose stores belong to other data
 }
 
+func newMembership() membership {
+	return membership{byID: map[uint64]host{}, foreign: map[member.Node]bool{}}
+}
+
 // host is a member that keeps shards.
 type host struct {
 	id      uint64
@@ -47,8 +51,9 @@ type host struct {
 // follow takes over a view.
 func (sh *shell) follow(now time.Time, v viewed) {
 	c := &sh.membership
-	if c.byID == nil {
-		c.byID, c.foreign = map[uint64]host{}, map[member.Node]bool{}
+	if sh.status.Fault == ErrForeignStore { // also under the UID of a rejoin, or it might be the coordinator
+		c.foreign[member.Node{Address: sh.svc.address, UID: sh.svc.sys.UID()}] = true
+		sh.planner.spread = now.Add(spreadEvery) // a joiner of the first release panics if it is told before its view
 	}
 	known := map[member.Node]bool{}
 	for _, m := range c.members {
@@ -237,9 +242,6 @@ func (sh *shell) receive(now time.Time, in packet) {
 	}
 	switch b := p.GetBody().(type) {
 	case *durablepb.Packet_Census:
-		if sh.abandon() {
-			return // its identity counts for nothing
-		}
 		sh.tellIdentity(in.from)
 	case *durablepb.Packet_Answer:
 		sh.answered(in.from, p.GetView(), b.Answer)

@@ -239,10 +239,11 @@ func (sh *shell) takeIdentity(now time.Time, from member.Node, ch *durablepb.Cha
 	}})
 }
 
-// tellIdentity answers the coordinator.
+// tellIdentity answers the coordinator, which plans once all hosts have. An identity that is
+// given up counts for nothing: see tellForeign.
 func (sh *shell) tellIdentity(to member.Node) {
-	if to.Address == sh.svc.address {
-		return // bootstrapStep looks at its own
+	if sh.abandon() || to.Address == sh.svc.address { // bootstrapStep looks at its own
+		return
 	}
 	answer := &durablepb.Census{Charter: sh.bootstrap.identity, Order: sh.planner.seenOrder, Departed: sh.departed()}
 	sh.post(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: answer}})
@@ -263,7 +264,7 @@ func (sh *shell) abandon() bool {
 	if !sh.bootstrap.givenUp {
 		return false
 	}
-	if sh.status.Fault == nil {
+	if sh.status.Fault != ErrForeignStore {
 		sh.beForeign(member.Node{Address: sh.svc.address})
 	}
 	return true
@@ -277,11 +278,19 @@ func (sh *shell) beForeign(by member.Node) {
 	sh.setStatus(func(s *Status) { s.Fault, s.Founded = ErrForeignStore, false })
 	sh.retire()
 	sh.forget(0)
+	sh.mu.Lock()
+	clear(sh.wishes)
+	sh.mu.Unlock()
+	sh.tellForeign()
+	sh.membership.hosts = slices.DeleteFunc(sh.membership.hosts, func(h host) bool { return h.id == sh.self })
+}
+
+// tellForeign tells all members that this node is no host. It is repeated for those who start
+// later, or missed it, or know this node by a former UID.
+func (sh *shell) tellForeign() {
 	for _, m := range sh.membership.members {
 		sh.post(m, &durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})
 	}
-	sh.membership.foreign[member.Node{Address: sh.svc.address, UID: sh.svc.sys.UID()}] = true
-	sh.membership.hosts = slices.DeleteFunc(sh.membership.hosts, func(h host) bool { return h.id == sh.self })
 }
 
 // retire ends this node's part in all shards until its next start, which reads the store

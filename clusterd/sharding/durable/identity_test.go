@@ -15,7 +15,6 @@ import (
 // refused, and its groups direct no messages.
 func TestForeignStoreIsNotRead(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
-	sh.membership.foreign = map[member.Node]bool{}
 	l := &sh.locals[0]
 	l.replica.Store(newReplica(0, sh.span()))
 	l.role = groups.RoleChange{Role: groups.Replica, Term: 9, Primary: sh.self}
@@ -38,6 +37,15 @@ func TestRowsOfForeignStoreAreForgotten(t *testing.T) {
 	sh.receive(sh.base, packet{b.node, marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
 	if got := sh.rows[0].Primary; got != sh.self || sh.svc.groups.Primary(0) != sh.svc.address {
 		t.Errorf("primary %d, messages go to %q, want this node", got, sh.svc.groups.Primary(0))
+	}
+}
+
+// TestForeignBeforeTheFirstView: the other node may have the view with this one sooner.
+func TestForeignBeforeTheFirstView(t *testing.T) {
+	sh, b := newStillShell(t, new(store.Memory)), member.Node{Address: "b:1", UID: 2}
+	sh.receive(sh.base, packet{b, marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
+	if !sh.membership.foreign[b] {
+		t.Error("it is not noted")
 	}
 }
 
@@ -79,7 +87,7 @@ func TestHeldIdentityIsGivenUp(t *testing.T) {
 		{"held", bootstrap{identity: held}, ErrForeignStore},
 	} {
 		sh, node := newStillShell(t, new(store.Memory)), new(posting)
-		sh.svc.node, sh.membership.foreign, sh.bootstrap = node, map[member.Node]bool{}, tt.before
+		sh.svc.node, sh.bootstrap = node, tt.before
 		sh.step(sh.base, yielded{})
 		sh.bootstrap.identity, sh.bootstrap.writing = held, false // the write ends, or the other cluster gives one
 		sh.receive(sh.base, packet{member.Node{Address: "b:1"}, marshal(&durablepb.Packet{Body: &durablepb.Packet_Census{Census: &durablepb.Census{}}})})

@@ -121,6 +121,8 @@ func newShell(svc *service, host bool) (*shell, error) {
 		shown:   shown{rows: make([]groups.Row, n), lost: make([]time.Time, n), wishes: make([]uint64, n)},
 		runs:    runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		planner: planner{sets: svc.numberedShards(), departed: map[uint64]bool{}}, layout: layout{map[uint32]snapshotID{}},
+
+		membership: newMembership(),
 	}
 	if host {
 		if err := sh.open(); err != nil {

@@ -107,6 +107,9 @@ func (sh *shell) spread(now time.Time) {
 	}
 	sh.planner.spread = now.Add(spreadEvery)
 	sh.spreadAll()
+	if sh.status.Fault == ErrForeignStore {
+		sh.tellForeign()
+	}
 }
 
 func (sh *shell) spreadAll() {
