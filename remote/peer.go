@@ -204,7 +204,7 @@ func (p *peer) answered(w *remotepb.Welcome, kind remotepb.Lane) error {
 func (p *peer) meet(uid uint64) (newest uint64, ok bool) {
 	newest, ok, deadLetter := p.turnTo(uid)
 	deadLetter()
-	if ok && isTunnelled(p.address) { // a client takes the place of its former self, which nobody else removes
+	if ok && p.isTunnelled() { // nobody removes a client, and a client may have missed the removal of a node
 		gone, _ := p.turnOff(uid - 1)
 		p.r.tellRemoved(gone)
 	}

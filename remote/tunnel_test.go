@@ -664,3 +664,43 @@ func TestClientAsksForRemovalsWithAFullQueue(t *testing.T) {
 		wantTexts(t, "the watcher", w.take(), "a:1/x AddressTerminated")
 	})
 }
+
+// TestClientWatchesWhileItsTunnelOpens: it takes the node for the incarnation that it knew, and has
+// asked about removals already. The watch ends, or is on the new one.
+func TestClientWatchesWhileItsTunnelOpens(t *testing.T) {
+	for after := time.Duration(0); after < time.Second; after += 100 * time.Millisecond {
+		bubble(t, func(c *cluster) {
+			a := c.start("a:1", 1)
+			web, _ := c.connect("web", 3)
+			web.tell(a.pid("box/a"), "hello")
+			time.Sleep(time.Minute)
+			c.crash(a)
+			a = c.start("a:1", 2)
+			x := a.idler("x")
+			time.Sleep(time.Minute)
+			c.Slow("web", "a:1", 100*time.Millisecond)
+			web.r.Post(Node{Address: "a:1"}, "beat", nil)
+			time.Sleep(after + time.Millisecond)
+			w, _ := web.watcher("w", fresh(x))
+			time.Sleep(time.Minute)
+			a.proto.Root.Stop(x)
+			time.Sleep(time.Minute)
+			if got := w.take(); len(got) != 1 {
+				t.Errorf("a watch after %v: got %v, want one end", after, got)
+			}
+		})
+	}
+}
+
+// TestClientWatchesAFormerIncarnation by a ref that names it, and was not there to hear of its removal.
+func TestClientWatchesAFormerIncarnation(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a := c.start("a:1", 2)
+		web, _ := c.connect("web", 3)
+		web.watcher("keeps the tunnel", a.idler("x"))
+		time.Sleep(time.Second)
+		w, _ := web.watcher("w", &pa.PID{Address: "a:1", Id: "y#1"})
+		time.Sleep(time.Minute)
+		wantTexts(t, "the watcher", w.take(), "a:1/y#1 AddressTerminated")
+	})
+}
