@@ -66,7 +66,7 @@ type Config struct {
 	// at most IdleTimeout.
 	ControlIdleTimeout time.Duration
 	// ForgetAfter is how long an address without connection, message or watch
-	// is remembered. Its UID and how far its messages have come are kept beyond that, so
+	// is remembered. How far its messages have come is kept beyond that, so
 	// that none comes twice, for about the MaxPeers addresses forgotten last. Default 24 h.
 	ForgetAfter time.Duration
 	// Codecs are asked in order, before those that are built in, who encodes a

@@ -220,7 +220,8 @@ func (p *peer) turnTo(uid uint64) (newest uint64, ok bool, deadLetter func()) {
 		p.mu.Unlock()
 		return old, uid == old, func() {}
 	}
-	p.uid, p.former = uid, old
+	p.former = old
+	p.setUID(uid)
 	awaited := old <= p.removed && p.r.refusal() == nil // what waits came after the removal
 	conns, watchers := p.unmeet(old, uid)
 	p.mu.Unlock()
@@ -300,7 +301,8 @@ func (p *peer) turnOff(uid uint64) (gone map[watchKey]watch, deadLetter func()) 
 	}
 	conns := p.inbounds(func(k streamKey) bool { return k.lane == remotepb.Lane_LANE_USER || p.uid < uid })
 	if p.uid < uid { // the streams are those of an incarnation before it
-		p.uid, p.streams = uid, nil
+		p.streams = nil
+		p.setUID(uid)
 	}
 	watchers := p.watchers
 	p.watchers = nil

@@ -199,9 +199,10 @@ func (r *Remote) peerWithin(limit int, address string) *peer {
 	p := r.peers[address]
 	if p == nil && len(r.peers) < limit {
 		p = newPeer(r, address)
-		t := r.tombs[address]
-		p.uid, p.removed, p.streams = t.uid, t.removed, t.streams
-		delete(r.tombs, address)
+		if t := r.tombs[address]; !t.expired {
+			p.uid, p.removed = t.uid, t.removed
+			p.recall()
+		}
 		if p.isGone() { // as turnOff has left it
 			for _, q := range p.users {
 				q.refuse = r.refusal()

@@ -2,23 +2,33 @@ package remote
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
+
+	"github.com/pando-go/pando/remote/internal/wire"
 )
 
 // A peer is forgotten when it has no connection, message, watch or question any
 // more, and its node is removed, or it has been so for Config.ForgetAfter.
 // What stays of it is its tombstone: which incarnations were known and removed,
 // so that none of them comes back, and how far their messages have come, so that none
-// comes twice. A sender keeps what was not acknowledged however long it is cut off, so a
-// tombstone with such numbers does not expire. It goes only to make room, the oldest first.
+// comes twice. After ForgetAfter the address counts as unknown. The numbers stay, since a sender
+// keeps what was not acknowledged however long it is cut off. They go only to make room, the oldest first.
 
 // tombstone is what is left of a peer.
 type tombstone struct {
 	uid, removed uint64
 	since        time.Time
-	streams      map[streamKey]*stream // how far messages have come: the sender may repeat some
+	expired      bool       // it holds only for the streams
+	streams      []progress // of the incarnation uid, which may repeat messages
+}
+
+// progress is what is left of a stream.
+type progress struct {
+	key           streamKey
+	batch, system uint64
+	partial       wire.Partial // without its bytes
+	held          map[watchKey]heldWatch
 }
 
 // unusedAtLimit is how long a peer must be unused to be forgotten when there are
@@ -51,23 +61,48 @@ func (p *peer) forgetIf(unused time.Duration) {
 	r.recent.CompareAndSwap(p, nil)
 	// Another spelling of an address is told of no removal or next incarnation, so it has to dial.
 	if p.uid != 0 && (p.canonical == "" || p.canonical == p.address) {
-		r.tombs[p.address] = tombstone{p.uid, p.removed, time.Now(), p.takeStreams()}
+		r.tombs[p.address] = tombstone{p.uid, p.removed, time.Now(), false, p.takeStreams()}
 	}
 }
 
 // takeStreams takes out the streams for the tombstone, without parts of large messages.
 // A Terminated that is held stays: its watch may be at another spelling. p.mu is held.
-func (p *peer) takeStreams() map[streamKey]*stream {
-	streams := p.streams
-	p.streams = nil
-	for k, s := range streams {
-		if s.batch.Load() == 0 && s.system.Load() == 0 && len(s.held) == 0 {
-			delete(streams, k)
-			continue
+func (p *peer) takeStreams() (all []progress) {
+	for k, s := range p.streams {
+		if batch, system := s.batch.Load(), s.system.Load(); batch != 0 || system != 0 || len(s.held) > 0 {
+			s.partial.Discard()
+			all = append(all, progress{k, batch, system, s.partial, s.held})
 		}
-		s.partial.Discard()
 	}
-	return streams
+	p.streams = nil
+	return all
+}
+
+// recall ends the tombstone of a peer whose incarnation is known, and takes the streams
+// over if they are of that one. r.mu is held, and p.mu unless the peer is new.
+func (p *peer) recall() {
+	t := p.r.tombs[p.address]
+	delete(p.r.tombs, p.address)
+	if t.uid != p.uid {
+		return
+	}
+	for _, was := range t.streams {
+		s := p.stream(was.key)
+		s.batch.Store(was.batch)
+		s.system.Store(was.system)
+		s.partial, s.held = was.partial, was.held
+		s.holds.Store(len(s.held) > 0)
+	}
+}
+
+// setUID notes a newer incarnation. The first may be that of a tombstone that has expired. p.mu is held.
+func (p *peer) setUID(uid uint64) {
+	first := p.uid == 0
+	if p.uid = uid; first && !p.forgotten {
+		p.r.mu.Lock()
+		defer p.r.mu.Unlock()
+		p.recall()
+	}
 }
 
 // inUse reports whether anything needs the peer. p.mu is held.
@@ -137,9 +172,16 @@ func (r *Remote) sweep(unused time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.sweepAt = 2*len(r.peers) + 64
-	maps.DeleteFunc(r.tombs, func(_ string, t tombstone) bool {
-		return len(t.streams) == 0 && time.Since(t.since) >= r.cfg.ForgetAfter
-	})
+	for a, t := range r.tombs {
+		switch {
+		case t.expired || time.Since(t.since) < r.cfg.ForgetAfter:
+		case len(t.streams) == 0:
+			delete(r.tombs, a)
+		default:
+			t.expired, t.removed = true, 0
+			r.tombs[a] = t
+		}
+	}
 	if limit := r.cfg.MaxPeers; len(r.tombs) > limit {
 		r.keepNewest(limit - limit/8) // so that sorting is rare
 	}

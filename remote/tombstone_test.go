@@ -206,3 +206,38 @@ func TestWatchByAForgottenSpelling(t *testing.T) {
 		wantTexts(t, "the watcher", w.take(), "bee:1/x AddressTerminated")
 	})
 }
+
+// TestAddressIsNewAfterForgetAfter: the numbers that stay do not stand in the way of a process that
+// comes there later, of which no cluster tells.
+func TestAddressIsNewAfterForgetAfter(t *testing.T) {
+	for _, tt := range []struct {
+		name    string
+		removed bool
+		uid     uint64
+	}{{"higher UID", false, 6}, {"lower UID", false, 4}, {"after a removal", true, 6}} {
+		t.Run(tt.name, func(t *testing.T) {
+			bubble(t, func(c *cluster) {
+				a, b := c.start("a:1", 1, forgetful), c.start("b:1", 5)
+				b.tell(a.pid("box/a"), "hello")
+				time.Sleep(time.Second)
+				c.crash(b)
+				if tt.removed {
+					a.r.Removed(b.node)
+				}
+				a.sweepLater(time.Minute)
+				a.sweepLater(time.Minute)
+				b = c.start("b:1", tt.uid)
+				x := b.idler("x")
+				a.tell(b.pid("box/b"), "to the new one")
+				w, _ := a.watcher("w", fresh(x))
+				time.Sleep(time.Second)
+				b.proto.Root.Stop(x)
+				b.tell(a.pid("box/a"), "from the new one")
+				time.Sleep(time.Minute)
+				wantTexts(t, "its mail", b.texts("box/b"), "to the new one")
+				wantTexts(t, "the other's", a.texts("box/a"), "hello", "from the new one")
+				wantTexts(t, "the watcher", w.take(), "b:1/x Stopped")
+			})
+		})
+	}
+}
