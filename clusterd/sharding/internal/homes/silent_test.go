@@ -108,7 +108,7 @@ func TestSilentCargoSlowsNobody(t *testing.T) {
 }
 
 // TestSilenceIsNoRoundTrip: a node that leaves stays for a round trip after its last hand-over. A
-// link that was cut for a while does not make that longer.
+// link that was cut for a while adds 2 s to that at most.
 func TestSilenceIsNoRoundTrip(t *testing.T) {
 	l := newLab(t, "a", "b")
 	a := l.machines["a"]
@@ -127,7 +127,28 @@ func TestSilenceIsNoRoundTrip(t *testing.T) {
 		a.Tick(l.now)
 		l.drain("a")
 	}
-	if got, held := a.RoundTrip(), l.machines["b"].Held("room").Len(); got != 0 || held != slots.Count/2 {
-		t.Errorf("got a round trip of %v and %d slots handed over, want none and half of all", got, held)
+	if got, held := a.RoundTrip(), l.machines["b"].Held("room").Len(); got > 2*time.Second || held != slots.Count/2 {
+		t.Errorf("got a round trip of %v and %d slots handed over, want at most 2s and half of all", got, held)
+	}
+}
+
+// TestLongRoundTripIsNoSilence: a node that leaves stays for it.
+func TestLongRoundTripIsNoSilence(t *testing.T) {
+	const way = time.Second
+	l := newLab(t, "a", "b")
+	a := l.machines["a"]
+	l.enter("a", 1, "a")
+	l.enter("a", 2, "a", "b")
+	l.enter("b", 2, "a", "b")
+	l.pass()
+	for range 60 {
+		flight := l.flight
+		l.flight, l.now = nil, l.now.Add(way)
+		l.deliver(flight)
+		a.Tick(l.now)
+		l.drain("a")
+	}
+	if got, held := a.RoundTrip(), l.machines["b"].Held("room").Len(); got != 2*way || held != slots.Count/2 {
+		t.Errorf("got a round trip of %v and %d slots handed over, want %v and half of all", got, held, 2*way)
 	}
 }

@@ -127,10 +127,10 @@ func (t *transfer) data(i int) []byte {
 }
 
 // acknowledged takes note that the part at a place in open has arrived.
-func (t *transfer) acknowledged(now time.Time, m *Machine, at int) {
+func (t *transfer) acknowledged(now time.Time, at int) {
 	p := t.open[at]
 	t.open = slices.Delete(t.open, at, at+1)
-	t.window.acknowledged(len(t.data(p.index)), now.Sub(p.sent), m.cfg.Retry)
+	t.window.acknowledged(len(t.data(p.index)), now.Sub(p.sent))
 }
 
 // got takes the receiver's acknowledgement. One of a hand-over that is not
@@ -149,7 +149,7 @@ func (m *Machine) got(now time.Time, from member.Node, b Got) error {
 	}
 	if !b.All {
 		if at := slices.IndexFunc(t.open, func(p openPart) bool { return p.index == int(b.Index) }); at >= 0 {
-			t.acknowledged(now, m, at)
+			t.acknowledged(now, at)
 			t.timer.reset()
 			t.await(now, m)
 			m.sendParts(now)
@@ -157,7 +157,7 @@ func (m *Machine) got(now time.Time, from member.Node, b Got) error {
 		return nil
 	}
 	for len(t.open) > 0 {
-		t.acknowledged(now, m, 0)
+		t.acknowledged(now, 0)
 	}
 	m.out = slices.Delete(m.out, i, i+1)
 	t.kind.transit -= t.slots.Len()

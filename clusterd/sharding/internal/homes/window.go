@@ -41,10 +41,9 @@ func (m *Machine) trimWindows() {
 	})
 }
 
-// acknowledged takes note of a part that has arrived, and of how long that took. A time in which
-// it was sent four times, as to a silent member, tells nothing of the distance.
-func (w *window) acknowledged(bytes int, took, retry time.Duration) {
-	if took < (1+2+4)*retry && (!w.measured || took < w.fastest) {
+// acknowledged takes note of a part that has arrived, and of how long that took.
+func (w *window) acknowledged(bytes int, took time.Duration) {
+	if !w.measured || took < w.fastest {
 		w.fastest, w.measured = took, true
 	}
 	switch {
@@ -58,9 +57,10 @@ func (w *window) acknowledged(bytes int, took, retry time.Duration) {
 }
 
 // RoundTrip returns that to the farthest member that was handed something lately; 0 if there is none.
+// It is at most the longest pause between two sendings: a member that was silent seems very far.
 func (m *Machine) RoundTrip() (longest time.Duration) {
 	for _, w := range m.windows { // order: the maximum
 		longest = max(longest, w.fastest)
 	}
-	return longest
+	return min(longest, 8*m.cfg.Retry)
 }
