@@ -479,7 +479,7 @@ func (w *shapeWorld) play() {
 		w.locked(func() { x.stopped = true })
 		n.Proto().Root.Stop(n.Proto().NewLocalPID(x.name))
 	}
-	time.Sleep(2 * time.Minute)
+	w.awaitRoom()
 	w.locked(w.check)
 	close(stop)
 	time.Sleep(10 * time.Minute)
@@ -488,6 +488,19 @@ func (w *shapeWorld) play() {
 		w.must(errors.Join(n.r.Close(context.Background()), n.Close(context.Background())))
 	}
 	time.Sleep(time.Minute)
+}
+
+// awaitRoom waits for two minutes, and then for as long as connections are refused, within a
+// limit: at MaxConns lanes take turns, and each keeps its place for IdleTimeout.
+func (w *shapeWorld) awaitRoom() {
+	refused := func() uint64 { return w.node(0).r.count.refused.Load() + w.node(1).r.count.refused.Load() }
+	time.Sleep(time.Minute)
+	for range 30 {
+		before := refused()
+		if time.Sleep(time.Minute); refused() == before {
+			return
+		}
+	}
 }
 
 func (w *shapeWorld) check() {
