@@ -656,7 +656,7 @@ func TestClientAsksForRemovalsWithAFullQueue(t *testing.T) {
 		time.Sleep(time.Second)
 		c.Slow("web", "a:1", 100*time.Millisecond)
 		c.crash(a)
-		a = c.start("a:1", 2)
+		c.start("a:1", 2)
 		for range 1200 { // so the tunnel lasts
 			web.r.Post(Node{Address: "a:1"}, "beat", nil)
 			time.Sleep(50 * time.Millisecond)
