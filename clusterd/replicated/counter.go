@@ -73,7 +73,7 @@ func (a CounterAt) Value() (total int64) {
 // over from those that are gone.
 type part struct {
 	n    int64
-	over map[string]taken // by key: rows that no longer count, since this one has their numbers
+	over map[string]taken // by key: rows that do not count, since this one has their numbers
 }
 
 // taken is the number of a row that was taken over, with the time of that row.

@@ -163,17 +163,21 @@ func stayApart(t *testing.T, names [2]string) {
 	})
 }
 
+// twoClusters has node 1 form a cluster, and nodes 2 and 3 another. Node 4 joins that, and makes them meet.
+func twoClusters(d *disks) func(int) clusterd.Config {
+	return func(i int) clusterd.Config {
+		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 1})(i)
+		cfg.Seeds = [][]string{{"n1:1"}, {"n2:1"}, {"n2:1"}, {"n2:1", "n3:1", "n1:1"}}[i-1]
+		return cfg
+	}
+}
+
 // TestYieldGivesTheStoreUp: of two clusters with different data the larger one yields on
 // an operator's word. Its nodes join the other, whose data holds, and take part in that
 // once they have started with empty disks.
 func TestYieldGivesTheStoreUp(t *testing.T) {
 	d := new(disks)
-	config := func(i int) clusterd.Config {
-		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 1})(i)
-		cfg.Seeds = [][]string{{"n1:1"}, {"n2:1"}, {"n2:1"}, {"n2:1", "n3:1", "n1:1"}}[i-1]
-		return cfg
-	}
-	clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
+	clustertest.Run(t, 3, twoClusters(d), func(k *clustertest.Kit) {
 		bumps(k, 1, 20, 1)
 		bumps(k, 1, 20, 2)
 		bumps(k, 2, 20, 1)
@@ -239,12 +243,7 @@ func TestUnusedStoreIsNotPlannedFor(t *testing.T) {
 // another UID. It is not taken for the coordinator, and does not tell the others of its identity.
 func TestUnusedStoreAfterARejoin(t *testing.T) {
 	d := new(disks)
-	config := func(i int) clusterd.Config {
-		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 1})(i)
-		cfg.Seeds = [][]string{{"n1:1"}, {"n2:1"}, {"n2:1"}, {"n2:1", "n3:1", "n1:1"}}[i-1]
-		return cfg
-	}
-	clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
+	clustertest.Run(t, 3, twoClusters(d), func(k *clustertest.Kit) {
 		bumps(k, 1, 20, 1)
 		bumps(k, 2, 20, 1)
 		k.Add()
