@@ -20,7 +20,7 @@ import (
 
 // This file says where things stand in a store:
 //
-//	m format             1
+//	m format             1, or "restoring" until Backup.Restore has ended
 //	m name               the store's, drawn when it was empty
 //	m identity           the ring's
 //	s RANGE              state of a range
@@ -34,9 +34,10 @@ var (
 )
 
 const (
-	tagState = 's'
-	tagEntry = 'e'
-	format   = "1"
+	tagState  = 's'
+	tagEntry  = 'e'
+	format    = "1"
+	restoring = "restoring"
 )
 
 func draw() string { return fmt.Sprintf("%016x", rand.Uint64()) }
@@ -46,20 +47,32 @@ func openStore(s store.Store) (name string, err error) {
 	if c, ok := s.(store.Copied); ok && c.Copied() {
 		return "", ErrCopiedStore
 	}
-	err = readStore(s, []byte("m"), []byte("n"), func(key, value []byte) error {
-		switch {
-		case string(key) == string(keyName):
-			name = string(value)
-		case string(key) == string(keyFormat) && string(value) != format:
-			return fmt.Errorf("ring: the store has format %.10q, which this release does not know", value)
-		}
-		return nil
-	})
-	if err != nil || name != "" {
+	if name, err = nameOf(s); err != nil || name != "" {
 		return name, err
 	}
 	name = draw()
 	return name, s.Apply([]store.Op{store.Put(keyFormat, []byte(format)), store.Put(keyName, []byte(name))}, true)
+}
+
+// nameOf returns the name of a store, "" if no ring has used it, and whether this release can use it.
+func nameOf(s store.Store) (name string, err error) {
+	has := format
+	err = readStore(s, []byte("m"), []byte("n"), func(key, value []byte) error {
+		switch string(key) {
+		case string(keyName):
+			name = string(value)
+		case string(keyFormat):
+			has = string(value)
+		}
+		return nil
+	})
+	switch {
+	case err != nil || has == format:
+		return name, err
+	case has == restoring:
+		return name, errors.New("ring: a restore into this store did not end: delete the store, and restore again")
+	}
+	return name, fmt.Errorf("ring: the store has format %.10q, which this release does not know", has)
 }
 
 // loadStore calls f with all else that is in a store.

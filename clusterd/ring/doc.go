@@ -14,7 +14,8 @@
 // Of two writes the newer one wins, or a function of the table merges both: [Merge]. Keys of
 // one [Part] are read in their order. When nodes come, go or are lost, copies move by
 // themselves, one at a time for each range of keys, and only while most copies of the range
-// can be reached. docs/ring.md says what each level promises and loses.
+// can be reached. docs/ring.md says what each level promises and loses. Where most are lost for good,
+// a [Backup] makes a new ring of the stores that are left.
 //
 // # Concurrency
 //

@@ -20,8 +20,10 @@ var (
 	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
 	ErrNotInstalled = errors.New("ring: not installed on this node: add ring.Host to Services")
 	// ErrCopiedStore: the store is a copy of another one, or was moved to another disk.
-	// Start the node with an empty directory: the others fill it.
-	ErrCopiedStore = errors.New("ring: the store is a copy and may lack what the original got since: use an empty one")
+	// Start the node with an empty directory: the others fill it. If most stores are copies, see [Backup].
+	ErrCopiedStore = errors.New("ring: the store is a copy and may lack what the original got since: use an empty one, or if most nodes have copies, make a new ring of them with pandoctl restore")
+	// ErrRangesLost: add the copies of more nodes to the [Backup], or set its AcceptLoss.
+	ErrRangesLost = errors.New("ring: some ranges are in none of the copies")
 )
 
 // CopiesError tells how many copies a call has lacked. It matches [ErrTooFew] or

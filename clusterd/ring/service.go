@@ -70,7 +70,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 	s.status.Store(&Status{})
 	conf := replica.Config{
 		Self: replica.Volatile(n.System().Address(), draw()), Copies: cfg.Copies, Expect: cfg.Expect, Away: cfg.Rebuild,
-		Keep: cfg.keep, Cache: cfg.Cache, Rand: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())),
+		Keep: cfg.keep, Cache: cfg.Cache, Rand: newRand(),
 	}
 	if cfg.Store != nil {
 		name, err := openStore(cfg.Store)
@@ -87,6 +87,8 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 	}
 	return s, nil
 }
+
+func newRand() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
 
 // tellIdentity tells the node whose data it has, so that it joins no cluster with other
 // data.

@@ -129,8 +129,11 @@ func (m *Machine) valid(r *keyRange, e *ringpb.Entry) bool {
 	return e != nil && when(e) > 0 && len(e.Key)+len(e.Partition) > 0 && m.rangeOf(placeOf(e)) == r
 }
 
+// isCopy reports whether this store is one of the range's copies, filled or not.
+func (m *Machine) isCopy(r *keyRange) bool { return slices.Contains(r.copies(), m.cfg.Self) }
+
 // serves reports whether this store answers requests for the range: it is one of its
 // copies, and has all that was acknowledged in the phases before.
 func (m *Machine) serves(r *keyRange) bool {
-	return slices.Contains(r.copies(), m.cfg.Self) && (!m.lacks(r) || m.cfg.off.fill)
+	return m.isCopy(r) && (!m.lacks(r) || m.cfg.off.fill)
 }

@@ -15,7 +15,7 @@ import (
 // owes reports whether this store has lost a range and still has to hand it over.
 func (m *Machine) owes(r *keyRange) bool {
 	was := r.leaves != nil || slices.Contains(r.state.Copies.Before, m.cfg.Self)
-	return was && !m.cfg.off.leftover && r.handed != r.phase() && !slices.Contains(r.copies(), m.cfg.Self)
+	return was && !m.cfg.off.leftover && r.handed != r.phase() && !m.isCopy(r)
 }
 
 // leftTaken begins to delete what is left once all copies have it. They are filled then, so
@@ -79,7 +79,7 @@ func (m *Machine) untaken(r *keyRange, c string) bool {
 // store, which keeps what it has. Else it may take along what most copies have acknowledged. A former copy is
 // needed to fill the next ones. Of stores that stop together, each counts those before it as gone.
 func (m *Machine) needed(r *keyRange, c string) bool {
-	holds := slices.Contains(r.copies(), m.cfg.Self)
+	holds := m.isCopy(r)
 	switch t := m.heard[c]; {
 	case !holds && !m.owes(r):
 		return false

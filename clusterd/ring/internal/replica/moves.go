@@ -24,7 +24,7 @@ func (m *Machine) prepare(r *keyRange, p *ringpb.Packet, q *ringpb.Prepare) erro
 	if q.Ballot == nil {
 		return ErrMalformed
 	}
-	if !slices.Contains(r.copies(), m.cfg.Self) {
+	if !m.isCopy(r) {
 		return nil
 	}
 	if compareBallots(q.Ballot, r.state.Promised) > 0 {
@@ -46,7 +46,7 @@ func (m *Machine) accept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) error 
 	if m.view.Number == 0 || a.View < m.view.Number {
 		return nil
 	}
-	if !slices.Contains(r.copies(), m.cfg.Self) || compareBallots(a.Ballot, r.state.Promised) < 0 || m.lacks(r) && !m.cfg.off.accept {
+	if !m.isCopy(r) || compareBallots(a.Ballot, r.state.Promised) < 0 || m.lacks(r) && !m.cfg.off.accept {
 		return nil
 	}
 	m.change(r, func(s *ringpb.State) { s.Promised, s.Accepted, s.Proposal = a.Ballot, a.Ballot, a.Proposal })

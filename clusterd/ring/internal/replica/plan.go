@@ -62,7 +62,7 @@ func (m *Machine) sendTable(to string, answer bool) {
 			t.Proposals[i] = namesOthers
 		}
 		switch {
-		case !slices.Contains(r.copies(), m.cfg.Self):
+		case !m.isCopy(r):
 		case m.diskOut():
 			t.States[i] = isOut
 		case m.lacks(r):

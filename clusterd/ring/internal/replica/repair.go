@@ -144,7 +144,7 @@ func (m *Machine) askSums(r *keyRange, peer string, purpose ringpb.Purpose) {
 
 // lacks reports whether this store is a copy that has to be filled.
 func (m *Machine) lacks(r *keyRange) bool {
-	return (r.state.Filled < r.phase() || r.state.Damaged) && slices.Contains(r.copies(), m.cfg.Self)
+	return (r.state.Filled < r.phase() || r.state.Damaged) && m.isCopy(r)
 }
 
 // filledUp ends the filling of a range once enough copies of the phase before have been
@@ -172,7 +172,7 @@ func (m *Machine) beginPull(r *keyRange, p *ringpb.Packet, s *ringpb.Sums) error
 		return ErrMalformed
 	}
 	m.observe(s.Clock)
-	if r.pull != nil || r.reads(toRecount) || m.pulls >= maxPulls || !slices.Contains(r.copies(), m.cfg.Self) {
+	if r.pull != nil || r.reads(toRecount) || m.pulls >= maxPulls || !m.isCopy(r) {
 		return nil
 	}
 	known := slices.Contains(r.copies(), p.From) || r.state.Filled < r.phase() && slices.Contains(r.state.Copies.Before, p.From)

@@ -851,6 +851,7 @@ func story(seed uint64, off rules) error {
 	for _, p := range w.procs {
 		p.start()
 	}
+	w.backups(rand.New(rand.NewPCG(seed, 3)))
 	w.live(40 * time.Second)
 	w.settle()
 	return w.err

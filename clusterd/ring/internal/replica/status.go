@@ -24,7 +24,7 @@ func (m *Machine) Status() Status {
 		switch {
 		case m.owes(r):
 			s.Leaving++
-		case !slices.Contains(r.copies(), m.cfg.Self):
+		case !m.isCopy(r):
 		case m.lacks(r):
 			s.Filling++
 			fallthrough

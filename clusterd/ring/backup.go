@@ -1,0 +1,230 @@
+package ring
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/ring/internal/replica"
+	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
+	"github.com/pando-go/pando/clusterd/sharding/store"
+)
+
+// Backup is copies of the stores of one ring, of which [Backup.Restore] makes a new ring. If
+// Lost and Uncertain are 0, it has all that was acknowledged at Quorum before the first copy began.
+type Backup struct {
+	// Lost is how many of the 512 ranges none of the copies keeps.
+	Lost int
+	// Uncertain is how many other ranges may lack writes or deletions: fewer than half of
+	// their nodes have an undamaged copy here.
+	Uncertain int
+	// AcceptLoss lets Restore go on although ranges are lost. Their keys are then missing.
+	AcceptLoss bool
+
+	copies []store.Store
+	merger *replica.Backup
+}
+
+// ReadBackup reads and checks all that is in copies of stores; boltstore.OpenCopy opens one. They may
+// have been made at different moments, and must stay open and unchanged while the Backup is used.
+// progress, if not nil, is told how much of all is done.
+func ReadBackup(ctx context.Context, copies []store.Store, progress func(done, all int)) (*Backup, error) {
+	var machines []*replica.Machine
+	for i, s := range copies {
+		m, err := loadCopy(ctx, s, meter(progress, i, len(copies)))
+		if err != nil {
+			return nil, fmt.Errorf("copy %d: %w", i+1, err)
+		}
+		machines = append(machines, m)
+	}
+	merger, err := replica.NewBackup(machines)
+	if err != nil {
+		return nil, fmt.Errorf("ring: %w", err)
+	}
+	b := &Backup{copies: copies, merger: merger}
+	b.Lost, b.Uncertain = merger.Gaps()
+	return b, nil
+}
+
+// IsStore reports whether a store, or a copy of one, is that of a ring and not of another service.
+func IsStore(s store.Store) bool {
+	name, _ := nameOf(s) // who goes on to read it gets the error
+	return name != ""
+}
+
+func loadCopy(ctx context.Context, s store.Store, reached func(place string)) (*replica.Machine, error) {
+	name, err := nameOf(s)
+	if err != nil {
+		return nil, err
+	}
+	if name == "" {
+		return nil, errors.New("ring: it is not the store of a ring")
+	}
+	m := replica.New(replica.Config{Self: name, Rand: newRand(), Disk: &disk{}}) // with a disk it keeps no entries
+	return m, loadStore(s, func(rec replica.Record) error {
+		if rec.Entry != nil {
+			reached(rec.Place)
+		}
+		return errors.Join(context.Cause(ctx), m.Load(rec))
+	})
+}
+
+// meter tells progress in one of some walks over all places, which hashing spreads evenly.
+func meter(progress func(done, all int), walk, walks int) (reached func(place string)) {
+	last := byte(0)
+	return func(place string) {
+		if progress != nil && place[0] > last {
+			last = place[0]
+			progress(walk*255+int(last), walks*255)
+		}
+	}
+}
+
+// Restore fills empty stores with the newest that the copies have of each key, or returns
+// [ErrRangesLost]. Each store is for one node, at any address; further nodes join with empty ones.
+// Up to Config.Copies stores get everything, more get a part each. The new ring has an id of its own,
+// so it never mixes with the old one.
+//
+// progress is as for [ReadBackup]. After an error the stores are to be deleted.
+func (b *Backup) Restore(ctx context.Context, into []store.Store, progress func(done, all int)) error {
+	if b.Lost > 0 && !b.AcceptLoss {
+		return fmt.Errorf("%w: %d of %d", ErrRangesLost, b.Lost, replica.Ranges)
+	}
+	machines, err := beginRestore(into)
+	if err != nil {
+		return err
+	}
+	b.merger.Form(machines)
+	var page []replica.Record
+	size, reached := 0, meter(progress, 0, 1)
+	for rec, err := range b.merged() {
+		if err := errors.Join(err, context.Cause(ctx)); err != nil {
+			return err
+		}
+		reached(rec.Place)
+		if page, size = append(page, rec), size+len(rec.Place)+proto.Size(rec.Entry); size >= restoreBytes {
+			if err := writePage(into, machines, page); err != nil {
+				return err
+			}
+			page, size = page[:0], 0
+		}
+	}
+	if err := writePage(into, machines, page); err != nil {
+		return err
+	}
+	return endRestore(into, machines)
+}
+
+// restoreBytes is about how much is written at a time.
+const restoreBytes = 1 << 20
+
+// beginRestore names empty stores, and marks them so that no node starts with a part of the data.
+func beginRestore(into []store.Store) (machines []*replica.Machine, err error) {
+	if len(into) == 0 {
+		return nil, errors.New("ring: there is no store to restore into")
+	}
+	for i, s := range into {
+		name := draw()
+		err := s.Range(nil, nil, func(_, _ []byte) error { return errors.New("it is not empty") })
+		if err == nil {
+			err = s.Apply([]store.Op{store.Put(keyFormat, []byte(restoring)), store.Put(keyName, []byte(name))}, true)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("ring: restore into store %d: %w", i+1, err)
+		}
+		machines = append(machines, replica.New(replica.Config{Self: name, Rand: newRand()}))
+	}
+	return machines, nil
+}
+
+// writePage gives each store the entries of its ranges.
+func writePage(into []store.Store, machines []*replica.Machine, page []replica.Record) error {
+	ops, err := opsOf(page)
+	if err != nil {
+		return err
+	}
+	for i, s := range into {
+		var own []store.Op
+		for k, rec := range page {
+			if machines[i].Keeps(rec.Place) {
+				own = append(own, ops[k])
+			}
+		}
+		if err := s.Apply(own, true); err != nil {
+			return fmt.Errorf("ring: restore into store %d: %w", i+1, err)
+		}
+	}
+	return nil
+}
+
+// endRestore makes the stores those of a ring.
+func endRestore(into []store.Store, machines []*replica.Machine) error {
+	for i, s := range into {
+		ops, err := opsOf(machines[i].Ready().Records)
+		if err == nil {
+			err = s.Apply(append(ops, store.Put(keyFormat, []byte(format))), true)
+		}
+		if err != nil {
+			return fmt.Errorf("ring: restore into store %d: %w", i+1, err)
+		}
+	}
+	return nil
+}
+
+// merged walks all copies side by side, and yields what stays in each place.
+func (b *Backup) merged() iter.Seq2[replica.Record, error] {
+	return func(yield func(replica.Record, error) bool) {
+		n := len(b.copies)
+		heads, entries := make([]replica.Record, n), make([]*ringpb.Entry, n)
+		var nexts []func() (replica.Record, error, bool)
+		for _, s := range b.copies {
+			next, stop := iter.Pull2(intact(s))
+			defer stop()
+			nexts = append(nexts, next)
+		}
+		for place := ""; ; {
+			first := replica.LastPlace
+			for i, next := range nexts {
+				var err error
+				if heads[i].Place == place {
+					heads[i], err, _ = next()
+				}
+				if err != nil {
+					yield(replica.Record{}, fmt.Errorf("copy %d: %w", i+1, err))
+					return
+				}
+				first = min(first, heads[i].Place)
+			}
+			if place = first; place == replica.LastPlace {
+				return
+			}
+			clear(entries)
+			for i, head := range heads {
+				if head.Place == place {
+					entries[i] = head.Entry
+				}
+			}
+			if e := b.merger.Merge(place, entries); e != nil && !yield(replica.Record{Place: place, Entry: e}, nil) {
+				return
+			}
+		}
+	}
+}
+
+// intact yields the undamaged entries of a store in the order of their places, and then LastPlace.
+func intact(s store.Store) iter.Seq2[replica.Record, error] {
+	return func(yield func(replica.Record, error) bool) {
+		err := loadStore(s, func(rec replica.Record) error {
+			if rec.Entry != nil && !yield(rec, nil) {
+				return errEnough
+			}
+			return nil
+		})
+		if !errors.Is(err, errEnough) {
+			yield(replica.Record{Place: replica.LastPlace}, err)
+		}
+	}
+}

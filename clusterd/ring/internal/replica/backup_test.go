@@ -1,0 +1,96 @@
+package replica
+
+import (
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
+)
+
+// backup returns a machine that has loaded a copy of the disk.
+func (p *proc) backup() *Machine {
+	d := &disk{identity: p.disk.identity, states: maps.Clone(p.disk.states), entries: &memoryRows{}, flipped: maps.Clone(p.disk.flipped)}
+	for place, e := range p.disk.entries.between("", LastPlace, false) {
+		d.entries.set(place, e)
+	}
+	m := New(Config{Self: p.name, Rand: rand.New(rand.NewPCG(0, 0)), Disk: d, ranges: simRanges})
+	if err := d.load(m); err != nil {
+		p.w.fail("%s: backup: %v", p.name, err)
+	}
+	return m
+}
+
+// restored returns what a new ring would have for a key, and whether the backup vouches for that.
+func (b *Backup) restored(key string) (e *ringpb.Entry, certain bool) {
+	at := keyPlace(key)
+	var entries []*ringpb.Entry
+	for _, m := range b.stores {
+		entries = append(entries, m.rangeOf(at).rows.get(at))
+	}
+	return b.Merge(at, entries), b.certain(b.stores[0].rangeOf(at).id)
+}
+
+// backups copies some of the disks each second, each at another moment. A range that is called
+// certain must be as good as a read at Quorum from before the first copy. rng leaves the story as it is.
+func (w *world) backups(rng *rand.Rand) {
+	w.after(time.Second, func() { w.backups(rng) })
+	begun, log, takes := w.now, w.log, 30*time.Second>>rng.IntN(10)
+	var stores []*Machine
+	for _, p := range w.procs {
+		if rng.IntN(3) > 0 {
+			w.after(time.Duration(rng.Int64N(int64(takes))), func() { stores = append(stores, p.backup()) })
+		}
+	}
+	w.after(takes, func() {
+		b, err := NewBackup(stores)
+		if err != nil {
+			return // none of them knew of the ring
+		}
+		if e, certain := b.restored(logKey); certain && !strings.HasSuffix(string(e.GetValue()), log) {
+			w.fail("a backup begun at %v has %q after %q", begun, e.GetValue(), log)
+		}
+		for _, key := range slices.Sorted(maps.Keys(w.history)) {
+			switch e, certain := b.restored(key); {
+			case !certain:
+			case key != mergedKey:
+				w.check(&call{key: key, begun: begun}, string(e.GetValue()))
+			default:
+				for _, c := range w.history[key] {
+					if c.strong() && c.ended < begun && !slices.ContainsFunc(e.GetMerged().GetVersions(), func(v *ringpb.Version) bool { return string(v.Value) == c.value }) {
+						w.fail("a backup begun at %v lacks %q to be merged", begun, c.value)
+					}
+				}
+			}
+		}
+	})
+}
+
+// TestBackupOfDifferentAges: an old copy brings no value back whose tombstone is gone, and a new one
+// that has lost a value to its disk does not have that taken for deleted.
+func TestBackupOfDifferentAges(t *testing.T) {
+	s := set(3, 5*time.Second, rules{})
+	check := func(want string, wantCertain bool, stores ...*Machine) {
+		t.Helper()
+		b, err := NewBackup(stores)
+		if err != nil || s.err != nil {
+			t.Fatal(err, s.err)
+		}
+		if e, certain := b.restored(s.key); string(e.GetValue()) != want || certain != wantCertain {
+			t.Errorf("got %q, certain: %t; want %q, %t", e.GetValue(), certain, want, wantCertain)
+		}
+	}
+	s.put(s.a, All, "1")
+	old := s.c.backup()
+	check("1", false, old, s.c.backup()) // two copies of one store are one
+	s.put(s.a, All, "")
+	s.await("the tombstone is gone", func() bool { return s.graves() == nil })
+	check("", true, old, s.a.backup())
+
+	damaged := s.a.backup()
+	damaged.setDamaged(damaged.rangeOf(keyPlace(s.key)))
+	check("1", false, old, damaged)
+}
