@@ -3,22 +3,25 @@ package admin
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 )
 
 // backup streams a copy of the node's store, in place of the JSON of other commands.
 func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
-	dry, err := h.authorize(r)
-	if err == nil && h.cfg.Backup == nil {
-		err = refuse(http.StatusNotFound, "this node keeps nothing that can be copied: its program sets no admin.Config.Backup")
+	dry, err := h.authorize(r, "store")
+	var begin func() (Copy, error)
+	if err == nil {
+		begin, err = h.cfg.store(r.FormValue("store"))
 	}
 	if err != nil {
 		respond(w, nil, err)
 		return
 	}
-	c, err := h.cfg.Backup()
+	c, err := begin()
 	if err != nil {
 		respond(w, nil, refuse(http.StatusInternalServerError, "the copy cannot begin: %s", err))
 		return
@@ -35,6 +38,21 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 		h.log.Warn("a backup was not completed", "to", r.RemoteAddr, "error", err)
 		panic(http.ErrAbortHandler) // the reader must see that it does not have all
 	}
+}
+
+// store returns what begins a copy. Of several stores none is the default: it would pass for all.
+func (c *Config) store(name string) (func() (Copy, error), error) {
+	switch {
+	case c.Stores[name] != nil:
+		return c.Stores[name], nil
+	case len(c.Stores) > 0:
+		return nil, refuse(http.StatusBadRequest, "name one store of this node at a time: %s", some(slices.Sorted(maps.Keys(c.Stores))))
+	case c.Backup == nil:
+		return nil, refuse(http.StatusNotFound, "this node keeps nothing that can be copied: its program sets no admin.Config.Backup")
+	case name != "":
+		return nil, refuse(http.StatusBadRequest, "this node has one store, without a name: leave %q out", name)
+	}
+	return c.Backup, nil
 }
 
 // patient writes at once, with a time limit for each write in place of one for all.

@@ -30,12 +30,15 @@ type Config struct {
 	// LogLevel is the level of the program's logger, for the command loglevel. Default: there
 	// is no such command.
 	LogLevel *slog.LevelVar
-	// Backup begins a copy of the store of durable entities, for the command backup:
+	// Backup begins a copy of the node's store, for the command backup:
 	//
 	//	func() (admin.Copy, error) { return data.Snapshot() } // data is a *boltstore.Store
 	//
 	// Default: there is no such command.
 	Backup func() (Copy, error)
+	// Stores takes the place of Backup in a program with several, such as one for durable entities
+	// and one for the ring. The command names the one that it wants.
+	Stores map[string]func() (Copy, error)
 	// Ready is asked by GET /ready once the node is healthy: an error says why the program
 	// wants no work yet. It must return when its context ends, after a second at most.
 	Ready func(ctx context.Context) error
@@ -60,6 +63,9 @@ func (c *Config) validate() error {
 	}
 	if strings.ContainsFunc(c.Token, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		faults = append(faults, errors.New("admin: Token has a blank, the end of a line or another character that no request can carry: was it read from a file?"))
+	}
+	if c.Backup != nil && len(c.Stores) > 0 {
+		faults = append(faults, errors.New("admin: Backup and Stores are both set: give each store its name in Stores"))
 	}
 	if c.Drain < 0 {
 		faults = append(faults, fmt.Errorf("admin: Drain is %v: want 0 or more", c.Drain))

@@ -83,7 +83,7 @@ func (h *Handler) routes() {
 	h.command("/yield", "this cluster ends, and joins the other one of the same name that it has met", h.yield)
 	h.command("/move", "shard=NUMBER, to=ADDRESS: another node that keeps a durable shard leads it; all else rebalances by itself", h.move, "shard", "to")
 	h.command("/loglevel", "level=debug, info, warn or error", h.logLevel, "level")
-	h.direct("POST /backup", "a copy of this node's durable entities, not of its part of the ring", limit(h.busy, h.backup))
+	h.direct("POST /backup", "a copy of this node's store; store=NAME: of one of several", limit(h.busy, h.backup))
 	h.metrics()
 	h.page()
 }

@@ -97,7 +97,7 @@ func shortages(nodes []Report, shards []Shard) (all []Problem) {
 }
 
 // ringCure is what helps ranges of the ring that have lost most of their copies.
-const ringCure = "start the nodes that are gone, with their directories, or at their addresses if they had none. If the directories are lost, read what is left at One and write it into a new cluster"
+const ringCure = "start the nodes that are gone, with their directories, or at their addresses if they had none. If the directories are lost, restore what is left into a new cluster"
 
 // primaryCure is what helps shards without a primary. Those of a cluster that still waits for
 // its first nodes have lost nothing.

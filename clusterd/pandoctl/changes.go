@@ -51,6 +51,7 @@ func rebalance(_ context.Context, c *call) error {
 // backup writes a file that is there when it is whole.
 func backup(ctx context.Context, c *call) error {
 	path := c.args[0]
+	c.args = c.args[1:] // the rest is for the node
 	if err := vacant(path); err != nil {
 		return err
 	}
@@ -63,7 +64,7 @@ func backup(ctx context.Context, c *call) error {
 		if err := errors.Join(file.Close(), os.Remove(draft)); err != nil {
 			return err
 		}
-		return do("/backup")(ctx, c)
+		return do("/backup", "store")(ctx, c)
 	}
 	n, err := download(ctx, c, file)
 	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
@@ -97,7 +98,7 @@ func undone(work string, err error) error {
 }
 
 func download(ctx context.Context, c *call, w io.Writer) (int64, error) {
-	body, err := c.stream(ctx, http.MethodPost, "/backup")
+	body, err := c.stream(ctx, http.MethodPost, "/backup", c.values("store"))
 	if err != nil {
 		return 0, err
 	}

@@ -147,7 +147,7 @@ func TestRingGoesOnWhenCopiesAreBackAfterRecover(t *testing.T) {
 				c.says(true, "ranges of the ring may have lost most of their copies", "recover")
 				time.Sleep(10 * time.Second)
 				c.want(1, lost, "status")
-				c.want(1, "read what is left at One", "status")
+				c.want(1, "restore what is left", "status")
 				c.says(true, lost, "ring")
 				if !found(ring.One) || found(ring.Quorum) {
 					c.T.Error("want the key at One, and not at Quorum")

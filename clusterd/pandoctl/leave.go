@@ -26,7 +26,7 @@ func leave(ctx context.Context, c *call) error {
 	if c.dry {
 		return command(ctx, c)
 	}
-	body, err := c.stream(ctx, http.MethodGet, "/events") // before the command, to miss nothing
+	body, err := c.stream(ctx, http.MethodGet, "/events", nil) // before the command, to miss nothing
 	if err != nil {
 		return err
 	}

@@ -40,15 +40,15 @@ type program struct {
 // options are the flags, which may stand before a command or after it.
 type options struct {
 	admin, tokenFile, ca, output, kind string
-	dry                                bool
+	dry, acceptLoss                    bool
 }
 
 // call is one command with what it was given.
 type call struct {
 	*client
 	options
-	args []string
-	out  io.Writer
+	args      []string
+	out, errs io.Writer
 }
 
 // command is one thing that pandoctl does.
@@ -84,8 +84,8 @@ func commands() []command {
 		{"yield", "", "ends this cluster, and joins the other one of the same name that was met", 0, 0, do("/yield")},
 		{"shutdown", "", "stops the whole cluster", 0, 0, do("/shutdown")},
 		{"loglevel", "LEVEL [ADDRESS]", "debug, info, warn or error", 2, 1, do("/loglevel", "level", "at")},
-		{"backup", "FILE", "copies the durable entities of the node that is asked, not its part of the ring", 1, 1, backup},
-		{"restore", "FOLDER FILE...", "makes a new cluster's first store of the backups of all nodes", 1000, 2, restore},
+		{"backup", "FILE [STORE]", "copies the store of the node that is asked, or one of several", 2, 1, backup},
+		{"restore", "FOLDER FILE...", "makes a new cluster's first store of the backups of all nodes; several folders: with commas", 1000, 2, restore},
 	}
 }
 
@@ -131,6 +131,7 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 	f.StringVar(&o.output, "o", "text", "`format`: text or json")
 	f.StringVar(&o.kind, "kind", "", "shards, slots: `name` of a kind of entities")
 	f.BoolVar(&o.dry, "dry-run", false, "only tell what a command would do")
+	f.BoolVar(&o.acceptLoss, "accept-loss", false, "restore: do without the ranges of a ring that none of the copies has")
 	words, err := parse(f, args)
 	if errors.Is(err, flag.ErrHelp) || err == nil && (len(words) == 0 || words[0] == "help") {
 		f.SetOutput(p.errs)
@@ -156,11 +157,14 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 		if o.kind != "" && c.name != "shards" && c.name != "slots" {
 			return usagef("-kind is for shards and slots, not for %s", c.name)
 		}
+		if o.acceptLoss && c.name != "restore" {
+			return usagef("-accept-loss is for restore, not for %s", c.name)
+		}
 		asked, err := p.client(o)
 		if err != nil {
 			return err
 		}
-		return c.run(ctx, &call{asked, o, words[1:], p.out})
+		return c.run(ctx, &call{asked, o, words[1:], p.out, p.errs})
 	}
 	return usagef("there is no command %q: try -h", words[0])
 }

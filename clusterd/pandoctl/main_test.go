@@ -45,12 +45,22 @@ func run(t *testing.T, f func(k *terminal)) {
 // runWith has n nodes with a configuration and a store of one's own.
 func runWith(t *testing.T, n int, node func(int) clusterd.Config, backup func(i int) (admin.Copy, error), f func(k *terminal)) {
 	t.Helper()
+	runAdmins(t, n, node, func(i int) admin.Config {
+		return admin.Config{Backup: func() (admin.Copy, error) { return backup(i) }}
+	}, f)
+}
+
+// runAdmins has n nodes whose admin services have a configuration of one's own.
+func runAdmins(t *testing.T, n int, node func(int) clusterd.Config, service func(int) admin.Config, f func(k *terminal)) {
+	t.Helper()
 	clustertest.Run(t, n, node, func(k *clustertest.Kit) {
 		k.Settle()
 		c := &terminal{Kit: k, network: memnet.New()}
 		for i := 1; i <= n; i++ {
 			k.Eventually("the node hears a quorum", k.Node(i).MayAct)
-			h, err := admin.New(k.Node(i), admin.Config{Token: token, LogLevel: &c.level, Backup: func() (admin.Copy, error) { return backup(i) }})
+			cfg := service(i)
+			cfg.Token, cfg.LogLevel = token, &c.level
+			h, err := admin.New(k.Node(i), cfg)
 			if err != nil {
 				k.T.Fatal(err)
 			}
@@ -106,6 +116,8 @@ func TestCommands(t *testing.T) {
 			{"peers", 0, "n3:1"},
 			{"peers n2:1", 0, "n3:1"},
 			{"move 1 n2:1", 1, "no durable entities"},
+			{"backup " + saved + " rows", 1, "one store, without a name"},
+			{"status -accept-loss", 2, "is for restore"},
 			{"move 1", 2, "pandoctl move SHARD ADDRESS"},
 			{"restore " + saved + ".d " + saved, 2, "copy.db"},
 			{"restore " + filepath.Dir(saved) + " " + saved, 2, "nothing is written over"},

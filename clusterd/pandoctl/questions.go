@@ -204,7 +204,7 @@ func placements(w io.Writer, v admin.Shards) {
 }
 
 func watch(ctx context.Context, c *call) error {
-	body, err := c.stream(ctx, http.MethodGet, "/events")
+	body, err := c.stream(ctx, http.MethodGet, "/events", nil)
 	if err != nil {
 		return err
 	}

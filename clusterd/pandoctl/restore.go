@@ -6,69 +6,173 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
+	replicated "github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
-// restore asks no node: it makes the folder with which the first node of a new cluster
-// starts. The others get their part from there.
+// restorePlan is what can be made of some copies.
+type restorePlan struct {
+	gaps string // the end of a sentence; "" = nothing may be missing
+	fill func(into []store.Store) error
+}
+
+// restore asks no node: it makes the folders with which the first nodes of a new cluster
+// start. The others get their part from there.
 func restore(ctx context.Context, c *call) (err error) {
-	folder, files := filepath.Clean(c.args[0]), c.args[1:]
-	if err := vacant(folder); err != nil {
+	folders, err := newFolders(c.args[0])
+	if err != nil {
 		return err
 	}
 	var copies []store.Store
-	defer func() {
-		for _, s := range copies {
-			err = errors.Join(err, s.Close())
-		}
-	}()
-	for _, file := range files {
+	defer func() { err = errors.Join(err, closeAll(copies)) }()
+	for _, file := range c.args[1:] {
 		s, err := boltstore.OpenCopy(file)
 		if err != nil {
 			return usagef("%s", err)
 		}
 		copies = append(copies, s)
 	}
-	uncertain, err := durable.Uncertain(copies)
+	what, planner := serviceOf(copies[0])
+	for i, s := range copies {
+		if other, _ := serviceOf(s); other != what {
+			return usagef("%s has %s, and %s %s: restore each into a folder of its own", c.args[1], what, c.args[1+i], other)
+		}
+	}
+	plan, err := planner(ctx, c, copies)
 	if err != nil {
 		return err
 	}
-	note := ""
-	if uncertain > 0 {
-		note = fmt.Sprintf("; the last changes may be missing: of %d shards there are copies of too few nodes", uncertain)
-	}
-	draft := folder + ".part"
 	if c.dry {
-		if _, err := os.Lstat(draft); err == nil {
-			return undone("restore", fmt.Errorf("%s: %w", draft, os.ErrExist))
-		}
-		return c.tell(admin.Effect{DryRun: true, Text: folder + " gets all shards, which these copies have" + note})
+		return c.tell(admin.Effect{DryRun: true, Text: "restore " + what + " into " + strings.Join(folders, ", ") + plan.gaps})
 	}
-	if err := os.MkdirAll(filepath.Dir(draft), 0o700); err != nil {
-		return usagef("%s", err)
-	}
-	if err := os.Mkdir(draft, 0o700); err != nil {
-		return undone("restore", err)
-	}
-	if err := fill(ctx, draft, copies); err != nil {
-		return errors.Join(err, os.RemoveAll(draft))
-	}
-	if err := wholefile.Rename(draft, folder); err != nil {
+	if err := fillFolders(folders, plan.fill); err != nil {
 		return err
 	}
-	return c.tell(admin.Effect{Text: folder + " is complete: start the first node of the new cluster with it" + note})
+	text := " is complete: start the first node of the new cluster with it"
+	if len(folders) > 1 {
+		text = " are complete: start a node of the new cluster with each"
+	}
+	return c.tell(admin.Effect{Text: strings.Join(folders, ", ") + text + plan.gaps})
 }
 
-// fill makes a store of copies.
-func fill(ctx context.Context, folder string, copies []store.Store) error {
-	into, err := boltstore.Open(folder)
-	if err != nil {
-		return err
+// newFolders reads a list of folders that are not there yet.
+func newFolders(list string) (folders []string, err error) {
+	for name := range strings.SplitSeq(list, ",") {
+		folder := filepath.Clean(name)
+		if name == "" || slices.Contains(folders, folder) {
+			return nil, usagef("%s: want different folders with commas between them", list)
+		}
+		if err := vacant(folder); err != nil {
+			return nil, err
+		}
+		if _, err := os.Lstat(folder + ".part"); err == nil {
+			return nil, undone("restore", fmt.Errorf("%s.part: %w", folder, os.ErrExist))
+		}
+		folders = append(folders, folder)
 	}
-	return errors.Join(durable.Restore(ctx, []store.Store{into}, copies, nil), into.Close())
+	return folders, nil
+}
+
+// serviceOf tells what a store has, and how that is restored.
+func serviceOf(s store.Store) (string, func(context.Context, *call, []store.Store) (restorePlan, error)) {
+	switch {
+	case ring.IsStore(s):
+		return "the ring", planRing
+	case replicated.IsStore(s):
+		return "replicated data", planReplicated
+	}
+	return "durable entities", planDurable
+}
+
+func planDurable(ctx context.Context, c *call, copies []store.Store) (p restorePlan, err error) {
+	uncertain, err := durable.Uncertain(copies)
+	if uncertain > 0 {
+		p.gaps = fmt.Sprintf("; the last changes may be missing: of %d shards there are copies of too few nodes", uncertain)
+	}
+	p.fill = func(into []store.Store) error { return durable.Restore(ctx, into, copies, c.progress("written")) }
+	return p, err
+}
+
+func planRing(ctx context.Context, c *call, copies []store.Store) (p restorePlan, err error) {
+	b, err := ring.ReadBackup(ctx, copies, c.progress("checked"))
+	if err != nil {
+		return p, err
+	}
+	if b.AcceptLoss = c.acceptLoss; b.Lost > 0 {
+		if !b.AcceptLoss {
+			return p, fmt.Errorf("%d ranges of the ring are in none of the copies: add those of more nodes, or do without their keys by -accept-loss", b.Lost)
+		}
+		p.gaps = fmt.Sprintf("; the keys of %d ranges are lost", b.Lost)
+	}
+	if b.Uncertain > 0 {
+		p.gaps += fmt.Sprintf("; changes may be missing: of %d ranges there are undamaged copies of too few nodes", b.Uncertain)
+	}
+	p.fill = func(into []store.Store) error { return b.Restore(ctx, into, c.progress("written")) }
+	return p, nil
+}
+
+func planReplicated(ctx context.Context, c *call, copies []store.Store) (restorePlan, error) {
+	if len(copies) > 1 || strings.Contains(c.args[0], ",") {
+		return restorePlan{}, usagef("every node has all replicated data: restore the newest copy alone, into one folder")
+	}
+	return restorePlan{fill: func(into []store.Store) error { return replicated.Restore(ctx, into[0], copies[0]) }}, nil
+}
+
+// progress tells every few seconds how far long work is.
+func (c *call) progress(what string) func(done, all int) {
+	told := time.Now()
+	return func(done, all int) {
+		if time.Since(told) >= 3*time.Second {
+			told = time.Now()
+			fmt.Fprintf(c.errs, "%d %% %s\n", 100*done/all, what)
+		}
+	}
+}
+
+// fillFolders has new stores filled, which get their names once all are complete.
+func fillFolders(folders []string, fill func(into []store.Store) error) (err error) {
+	var drafts []string
+	var into []store.Store
+	defer func() {
+		err = errors.Join(err, closeAll(into))
+		for i, draft := range drafts {
+			if err == nil {
+				err = wholefile.Rename(draft, folders[i])
+			} else {
+				err = errors.Join(err, os.RemoveAll(draft))
+			}
+		}
+	}()
+	for _, folder := range folders {
+		draft := folder + ".part"
+		if err := os.MkdirAll(filepath.Dir(draft), 0o700); err != nil {
+			return usagef("%s", err)
+		}
+		if err := os.Mkdir(draft, 0o700); err != nil {
+			return undone("restore", err)
+		}
+		drafts = append(drafts, draft)
+		s, err := boltstore.Open(draft)
+		if err != nil {
+			return err
+		}
+		into = append(into, s)
+	}
+	return fill(into)
+}
+
+func closeAll(stores []store.Store) (err error) {
+	for _, s := range stores {
+		err = errors.Join(err, s.Close())
+	}
+	return err
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"strings"
 	"time"
 
@@ -23,13 +24,13 @@ type stream struct {
 }
 
 // stream sends a request. The answer is the caller's to close.
-func (c *client) stream(ctx context.Context, method, path string) (*stream, error) {
+func (c *client) stream(ctx context.Context, method, path string, values url.Values) (*stream, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	silence := time.AfterFunc(patience, func() {
 		cancel(&silentError{fmt.Errorf("%s has sent nothing for %v", c.base, patience)})
 	})
 	defer silence.Stop()
-	body, err := c.open(ctx, method, path, nil)
+	body, err := c.open(ctx, method, path, values)
 	if err != nil {
 		cancel(nil)
 		return nil, err

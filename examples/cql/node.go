@@ -53,6 +53,7 @@ type nodeConfig struct {
 	replicas     int
 	limits       limits
 	access       access
+	stores       map[string]func() (admin.Copy, error) // for backups, once dir is open
 }
 
 func nodeMain(args []string, w io.Writer) error {
@@ -102,7 +103,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 		return err
 	}
 	defer node.Close()
-	if err := adminflag.Serve(ctx, node, cfg.Admin, admin.Config{LogLevel: &cfg.Level}); err != nil {
+	if err := adminflag.Serve(ctx, node, cfg.Admin, admin.Config{LogLevel: &cfg.Level, Stores: cfg.stores}); err != nil {
 		return endpoint.Taken("admin", cfg.Admin, err)
 	}
 	if err := adminflag.Ready(ctx, node, log, sharedFlags); err != nil { // clients that come meanwhile wait for their first answer
@@ -167,6 +168,10 @@ func keep(cfg *nodeConfig) (id string, services []clusterd.Service, err error) {
 	if err != nil {
 		_ = rows.Close() // nothing was written
 		return "", nil, cli.Usagef("-dir %s: %s", cfg.dir, err)
+	}
+	cfg.stores = map[string]func() (admin.Copy, error){
+		"rows":   func() (admin.Copy, error) { return rows.Snapshot() },
+		"schema": func() (admin.Copy, error) { return schema.Snapshot() },
 	}
 	return id, []clusterd.Service{ring.Host(ring.Config{Copies: cfg.replicas, Store: rows}), replicated.Host(replicated.StoredIn(schema))}, nil
 }

@@ -82,7 +82,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/ring/internal/token", Pure: true},
 		{Dir: "clusterd/ring/internal/replica", Imports: []string{"clusterd/internal/rtt", "clusterd/ring/internal", "clusterd/slots"}, Pure: true},
 		{Dir: "clusterd/admin", Imports: []string{"actor", "clusterd", "remote"}},
-		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/wholefile", "clusterd/sharding", "remote/textfile"}, Program: true},
+		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/internal/spread/tables", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "remote/textfile"}, Program: true},
 		{Dir: "examples/internal/seedflag", Imports: []string{"examples/internal", "seedjoin/discovery"}, Program: true},
 		{Dir: "examples", Imports: []string{"actor", "mailbox", "remote", "clusterd", "examples/internal/launcher", "examples/internal/seedflag"}, Program: true},
 	}

@@ -1,0 +1,87 @@
+package main
+
+import (
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/replicated"
+	"github.com/pando-go/pando/clusterd/ring"
+	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+)
+
+// database runs two nodes that each have half of a ring in DIR/rowsN, and replicated data in DIR/schemaN.
+func database(t *testing.T, dir string, f func(c *terminal)) {
+	t.Helper()
+	stores := map[int]map[string]func() (admin.Copy, error){1: {}, 2: {}}
+	open := func(name string, i int) *boltstore.Store {
+		s, err := boltstore.Open(filepath.Join(dir, fmt.Sprint(name, i)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		stores[i][name] = func() (admin.Copy, error) { return s.Snapshot() }
+		return s
+	}
+	runAdmins(t, 2, func(i int) clusterd.Config {
+		return clusterd.Config{Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{
+			ring.Host(ring.Config{Copies: 1, Expect: 2, Store: open("rows", i)}), replicated.Host(replicated.StoredIn(open("schema", i))),
+		}}
+	}, func(i int) admin.Config { return admin.Config{Stores: stores[i]} }, f)
+}
+
+// ends holds that a command line exits with a code, and prints a text to either side.
+func (c *terminal) ends(line string, code int, want string) {
+	c.T.Helper()
+	var out strings.Builder
+	if got, errs := c.do(c.T.Context(), &out, strings.Fields(line)...); got != code || !strings.Contains(out.String()+errs, want) {
+		c.T.Errorf("%s: got %d and %q, want %d and %q", line, got, out.String()+errs, code, want)
+	}
+}
+
+// Backups of a running ring and of replicated data make a new cluster that has both.
+func TestRestoreRingAndReplicatedData(t *testing.T) {
+	t.Chdir(t.TempDir())
+	numbers, limits := ring.NewTable[*wrapperspb.Int64Value]("numbers"), replicated.NewMap[string]("limits")
+	database(t, "old", func(c *terminal) {
+		for i := range int64(20) {
+			if err := numbers.At(c.Node(1)).Put(c.T.Context(), fmt.Sprint(i), wrapperspb.Int64(i)); err != nil {
+				c.T.Fatal(err)
+			}
+		}
+		if err := limits.At(c.Node(1)).Set("a", "1"); err != nil {
+			c.T.Fatal(err)
+		}
+		time.Sleep(time.Second) // replicated data is stored a moment later
+		c.ends("backup r1", 1, "at a time: rows, schema")
+		c.ends("backup r1 row", 1, "at a time: rows, schema")
+		c.ends("backup r1 rows -dry-run", 0, "bytes are copied")
+		c.ends("backup r1 rows", 0, "r1 has")
+		c.ends("backup r2 rows -admin n2:1", 0, "r2 has")
+		c.ends("backup s schema -admin n2:1", 0, "s has")
+		c.ends("restore x r1 s", 2, "r1 has the ring, and s replicated data")
+		c.ends("restore x s s", 2, "the newest copy alone")
+		c.ends("restore x,./x r1 r2", 2, "different folders")
+		c.ends("restore x, r1 r2", 2, "different folders")
+		c.ends("restore x,r1/y r1 r2", 2, "r1")
+		c.ends("restore x r1", 1, "256 ranges of the ring are in none of the copies")
+		c.ends("restore x r1 r2 -dry-run", 0, "would do: restore the ring into x\n")
+		c.ends("restore x r1 -accept-loss", 0, "the keys of 256 ranges are lost")
+		c.ends("restore new/rows1,new/rows2 r1 r2", 0, "with each\n")
+		c.ends("restore new/schema1 s", 0, "with it\n")
+	})
+	database(t, "new", func(c *terminal) {
+		for i := range int64(20) {
+			if got, ok, err := numbers.At(c.Node(2)).Get(c.T.Context(), fmt.Sprint(i)); !ok || got.Value != i {
+				c.T.Errorf("got %v, %v, want %d", got, err, i)
+			}
+		}
+		c.Eventually("node 2 has the replicated data", func() bool { got, _ := limits.At(c.Node(2)).Get("a"); return got == "1" })
+	})
+}
