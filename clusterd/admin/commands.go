@@ -89,7 +89,7 @@ func (h *Handler) warning(ctx context.Context, address string) string {
 	if gone := unreachable(h.node.View().Members); len(gone) > 0 { // their copies count as missing only once they are removed
 		lacks = append(lacks, "there is no answer from "+some(gone))
 	}
-	for _, p := range shortages(nodes, durableShards(h.node)) {
+	for _, p := range shortages(nodes, h.clusterShards(ctx, nodes)) {
 		lacks = append(lacks, p.Text)
 	}
 	for _, n := range nodes {
@@ -218,9 +218,11 @@ func (h *Handler) recover(*http.Request) (string, effect, error) {
 
 // missesData reports whether a member that is unreachable keeps data of a service.
 func (h *Handler) missesData(service string) bool {
-	return slices.ContainsFunc(h.node.View().Members, func(m clusterd.Member) bool {
-		return !m.Reachable && strings.Contains(" "+memberOf(m).Meta[core.StoresKey], " "+service+"=")
-	})
+	return slices.ContainsFunc(h.node.View().Members, func(m clusterd.Member) bool { return !m.Reachable && keepsData(m, service) })
+}
+
+func keepsData(m clusterd.Member, service string) bool {
+	return strings.Contains(" "+memberOf(m).Meta[core.StoresKey], " "+service+"=")
 }
 
 // hasMajority reports whether most copies of a shard are known to be on other members than these.

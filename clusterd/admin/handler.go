@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"crypto/subtle"
 	"encoding/json"
@@ -207,10 +208,11 @@ func checkArguments(form url.Values, known []string) error {
 	return nil
 }
 
-// answer serves what f returns as JSON, here or at the member that the request names.
+// answer serves what f returns as JSON, here or at the member that the request names. What needs the
+// table of durable shards goes to a member that has one.
 func (h *Handler) answer(pattern, about string, f func(r *http.Request) (any, error)) {
 	h.describe(pattern, about)
-	local := limit(h.busy, func(w http.ResponseWriter, r *http.Request) {
+	local := func(w http.ResponseWriter, r *http.Request) {
 		select {
 		case <-h.node.Done(): // in a program that serves on, it knows nothing new
 			respond(w, nil, clusterd.ErrStopped)
@@ -218,15 +220,18 @@ func (h *Handler) answer(pattern, about string, f func(r *http.Request) (any, er
 			v, err := f(r)
 			respond(w, v, err)
 		}
-	})
-	h.relayed.HandleFunc(pattern, local)
-	h.all.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+	}
+	h.relayed.HandleFunc(pattern, limit(h.busy, local))
+	h.all.HandleFunc(pattern, limit(h.busy, func(w http.ResponseWriter, r *http.Request) {
+		if !r.Form.Has("at") && (pattern == "GET /shards" || pattern == "POST /move") && h.lacksShards() {
+			r.Form.Set("at", cmp.Or(shardsHost(h.reports(r.Context())), h.node.Self().Address))
+		}
 		if at := r.FormValue("at"); at != "" && at != h.node.Self().Address {
-			limit(h.busy, h.relay)(w, r)
+			h.relay(w, r)
 			return
 		}
 		local(w, r)
-	})
+	}))
 }
 
 // direct serves what no other node passes on: streams, probes and metrics.

@@ -26,7 +26,8 @@ type Problem struct {
 }
 
 func (h *Handler) overview(r *http.Request) (any, error) {
-	o := Overview{Nodes: h.reports(r.Context()), Shards: h.placements()}
+	o := Overview{Nodes: h.reports(r.Context())}
+	o.Shards = h.placements(h.clusterShards(r.Context(), o.Nodes))
 	o.Cluster = clusterOf(h.node.Self().Address, snapshotOf(r.Context(), h.node)) // at last: a dead node's report was waited for
 	o.Problems = problems(o)
 	return o, nil

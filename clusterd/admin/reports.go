@@ -50,7 +50,7 @@ func (h *Handler) told(ctx context.Context, m clusterd.Member) Report {
 	case m.Address == h.node.Self().Address:
 		return h.own()
 	case m.Reachable:
-		report, err = h.reportOf(ctx, m.Address)
+		err = h.get(ctx, m.Address, "/node", &report)
 	}
 	if err != nil {
 		return Report{
@@ -61,16 +61,16 @@ func (h *Handler) told(ctx context.Context, m clusterd.Member) Report {
 	return report
 }
 
-// reportOf asks another member for its report.
-func (h *Handler) reportOf(ctx context.Context, address string) (report Report, err error) {
+// get asks another member a question, and decodes the answer.
+func (h *Handler) get(ctx context.Context, address, path string, answer any) error {
 	ctx, cancel := context.WithTimeout(ctx, reportTime)
 	defer cancel()
-	a, err := h.ask(ctx, address, relayedRequest{Method: http.MethodGet, Path: "/node"})
+	a, err := h.ask(ctx, address, relayedRequest{Method: http.MethodGet, Path: path})
 	if err == nil && a.Status != http.StatusOK {
 		err = refuse(a.Status, "%s is busy", address)
 	}
 	if err == nil {
-		err = json.Unmarshal(a.Body, &report)
+		err = json.Unmarshal(a.Body, answer)
 	}
-	return report, err
+	return err
 }

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 	"slices"
 
@@ -49,7 +50,7 @@ func (h *Handler) shards(r *http.Request) (any, error) {
 	stored, _ := durable.Kinds(h.node) // none without durable entities
 	switch {
 	case wanted == "":
-		return h.placements(), nil
+		return h.placements(durableShards(h.node)), nil
 	case slices.Contains(kinds, wanted):
 		return Shards{Kinds: []Placement{placementOf(h.node, wanted, true)}}, nil
 	case slices.Contains(stored, wanted): // all durable kinds are in the same shards
@@ -59,13 +60,37 @@ func (h *Handler) shards(r *http.Request) (any, error) {
 }
 
 // placements are those of all kinds, and the durable shards.
-func (h *Handler) placements() Shards {
-	answer := Shards{Kinds: []Placement{}}
+func (h *Handler) placements(shards []Shard) Shards {
+	answer := Shards{Kinds: []Placement{}, Shards: shards}
 	for _, kind := range allKinds(h.node) {
 		answer.Kinds = append(answer.Kinds, placementOf(h.node, kind, false))
 	}
-	answer.Shards = durableShards(h.node)
 	return answer
+}
+
+// lacksShards reports whether other members keep durable shards of which this node hears nothing: it has
+// neither durable.Host nor durable.Proxy.
+func (h *Handler) lacksShards() bool {
+	return storeOf(h.node) == nil && slices.ContainsFunc(h.node.View().Members, func(m clusterd.Member) bool { return keepsData(m, "durable") })
+}
+
+// shardsHost returns a member that keeps durable shards and answers, or "".
+func shardsHost(nodes []Report) string {
+	for _, n := range nodes {
+		if n.Store != nil && n.Store.Ready && !n.Store.Unused {
+			return n.Address
+		}
+	}
+	return ""
+}
+
+// clusterShards are the durable shards as this node knows them, or else as another one does.
+func (h *Handler) clusterShards(ctx context.Context, nodes []Report) []Shard {
+	var told Shards
+	if host := shardsHost(nodes); host != "" && storeOf(h.node) == nil && h.get(ctx, host, "/shards", &told) == nil {
+		return told.Shards
+	}
+	return durableShards(h.node)
 }
 
 // durableShards are none without durable entities.

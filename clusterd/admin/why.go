@@ -25,7 +25,7 @@ func (h *Handler) why(r *http.Request) (any, error) {
 	if address == self {
 		own = h.own()
 	} else if m.Reachable {
-		own, _ = h.reportOf(r.Context(), address) // without the service there it says nothing
+		_ = h.get(r.Context(), address, "/node", &own) // without the service there it says nothing
 	}
 	switch {
 	case own.Reason == "":

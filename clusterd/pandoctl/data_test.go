@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -195,5 +196,28 @@ func TestTopicsTablesAndRing(t *testing.T) {
 		if got := c.must("ring"); !strings.Contains(got, "has no part of it") {
 			t.Errorf("ring: got %q", got)
 		}
+	})
+}
+
+// A node without durable entities answers for those of the others.
+func TestShardsAtANodeWithoutThem(t *testing.T) {
+	node := func(i int) clusterd.Config {
+		cfg := clusterd.Config{Logger: slog.New(slog.DiscardHandler)}
+		if i > 1 {
+			cfg.Services = []clusterd.Service{durable.Host(durable.Config{Shards: 8, Replicas: 1, Expect: 2}, accounts)}
+		}
+		return cfg
+	}
+	runWith(t, 3, node, nil, func(c *terminal) {
+		c.Eventually("all is well", func() bool { code, _ := c.do(c.T.Context(), io.Discard, "status", "-admin", "n2:1"); return code == 0 })
+		time.Sleep(5 * time.Second) // until n1 has heard who keeps data
+		c.ends("shards", 0, c.must("shards", "-admin", "n2:1"))
+		c.ends("shards -kind account", 0, c.must("shards", "-kind", "account", "-admin", "n2:1"))
+		c.ends("shards -kind acount", 1, "the kinds are: account")
+		c.ends("move 9 n2:1", 1, "want a number below 8")
+		c.Kill(3)
+		c.Eventually("n3 is removed", func() bool { return len(c.Node(2).View().Members) == 2 })
+		c.ends("status", 1, "4 durable shards have no primary")
+		c.ends("down n2:1 -dry-run", 0, "4 durable shards have no primary")
 	})
 }
