@@ -94,3 +94,28 @@ func TestBackupOfDifferentAges(t *testing.T) {
 	damaged.setDamaged(damaged.rangeOf(keyPlace(s.key)))
 	check("1", false, old, damaged)
 }
+
+// TestGapsWhileARangeMoves: random stories seldom copy a store at these moments.
+func TestGapsWhileARangeMoves(t *testing.T) {
+	copies := func(phase uint64, before, stores string) *ringpb.Copies {
+		return &ringpb.Copies{Phase: phase, Before: strings.Fields(before), Stores: strings.Fields(stores)}
+	}
+	shrunk, pair := copies(2, "a b c", "a b"), copies(1, "", "a b")
+	for _, tt := range []struct {
+		name            string
+		state           *ringpb.State // of a, the only store that was copied
+		lost, uncertain int
+	}{
+		{"one of two has each write", &ringpb.State{Copies: shrunk, Filled: 2}, 0, 0},
+		{"but not yet those of b and c", &ringpb.State{Copies: shrunk, Filled: 1}, 0, 1},
+		{"b and c may have gone on", &ringpb.State{Copies: pair, Filled: 1, Proposal: copies(2, "a b", "a b c")}, 0, 1},
+		{"a new copy has nothing", &ringpb.State{Copies: copies(2, "b", "a b")}, 1, 0},
+		{"a former one may have deleted it", &ringpb.State{Copies: copies(2, "a", "b"), Filled: 1}, 1, 0},
+	} {
+		m := New(Config{Self: "a", Rand: rand.New(rand.NewPCG(0, 0)), ranges: 1})
+		m.ranges[0].state = tt.state
+		if lost, uncertain := (&Backup{[]*Machine{m}}).Gaps(); lost != tt.lost || uncertain != tt.uncertain {
+			t.Errorf("%s: got %d lost and %d uncertain, want %d and %d", tt.name, lost, uncertain, tt.lost, tt.uncertain)
+		}
+	}
+}
