@@ -35,10 +35,10 @@ type counterNode struct {
 	self    member.Node
 	machine *spread.Machine
 	sum     *sum
-	away    bool     // the others cannot be reached
-	keys    []string // of the parts that it has written
-	high    int64    // what it has counted up to
-	alone   int64    // what it has added during its last cut
+	away    bool            // the others cannot be reached
+	keys    map[string]bool // of the parts that it has written
+	high    int64           // what it has counted up to
+	alone   int64           // what it has added during its last cut
 }
 
 const counterTable = "counter/hits"
@@ -51,7 +51,7 @@ func (c *counters) start(i int) {
 
 func (c *counters) newNode(i int) *counterNode {
 	c.uid++
-	n := &counterNode{self: member.Node{Address: "n" + strconv.Itoa(i), UID: c.uid}}
+	n := &counterNode{keys: map[string]bool{}, self: member.Node{Address: "n" + strconv.Itoa(i), UID: c.uid}}
 	n.machine = spread.New(spread.Config{Self: n.self, Rand: c.rng, Keep: c.keep, Round: 100 * time.Millisecond})
 	n.sum, _ = newSum(counterTable)
 	return n
@@ -130,8 +130,8 @@ func (c *counters) write(n *counterNode, changes ...spread.Write) {
 		c.t.Fatal(err)
 	}
 	for _, w := range changes {
-		if w.Key != listKey(n.self.UID) && !w.Deleted && !slices.Contains(n.keys, w.Key) {
-			n.keys = append(n.keys, w.Key)
+		if w.Key != listKey(n.self.UID) && !w.Deleted {
+			n.keys[w.Key] = true
 		}
 	}
 	c.ready(n)
@@ -191,7 +191,7 @@ func (c *counters) add(n *counterNode) {
 
 // known reports whether all others have what a process has counted.
 func (c *counters) known(n *counterNode) bool {
-	for _, key := range n.keys {
+	for key := range n.keys {
 		mine, ok := n.machine.Get(counterTable, key)
 		if ok && slices.ContainsFunc(c.nodes, func(o *counterNode) bool {
 			has, _ := o.machine.Get(counterTable, key)
@@ -415,7 +415,7 @@ func TestNewMemberIsNotTakenOver(t *testing.T) {
 	c := threeCounters(t)
 	c.tidy(time.Minute, func() {})
 	oldest := c.nodes[0]
-	fresh := &counterNode{self: member.Node{Address: "n3", UID: 100}}
+	fresh := &counterNode{keys: map[string]bool{}, self: member.Node{Address: "n3", UID: 100}}
 	fresh.machine = spread.New(spread.Config{Self: fresh.self, Rand: c.rng, Keep: c.keep, Round: 100 * time.Millisecond})
 	fresh.sum, _ = newSum(counterTable)
 	c.nodes = append(c.nodes, fresh)
