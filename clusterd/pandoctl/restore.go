@@ -68,8 +68,8 @@ func restore(ctx context.Context, c *call) (err error) {
 func newFolders(list string) (folders []string, err error) {
 	for name := range strings.SplitSeq(list, ",") {
 		folder := filepath.Clean(name)
-		if name == "" || slices.Contains(folders, folder) {
-			return nil, usagef("%s: want different folders with commas between them", list)
+		if name == "" || slices.ContainsFunc(folders, func(other string) bool { return inside(other, folder) || inside(folder, other) }) {
+			return nil, usagef("%s: want different folders with commas between them, none inside another", list)
 		}
 		if err := vacant(folder); err != nil {
 			return nil, err
@@ -80,6 +80,12 @@ func newFolders(list string) (folders []string, err error) {
 		folders = append(folders, folder)
 	}
 	return folders, nil
+}
+
+// inside reports whether a path is a folder itself, or below it.
+func inside(folder, path string) bool {
+	rel, err := filepath.Rel(folder, path)
+	return err == nil && filepath.IsLocal(rel)
 }
 
 // serviceOf tells what a store has, and how that is restored.

@@ -68,6 +68,7 @@ func TestRestoreRingAndReplicatedData(t *testing.T) {
 		c.ends("restore x r1 s", 2, "r1 has the ring, and s replicated data")
 		c.ends("restore x s s", 2, "the newest copy alone")
 		c.ends("restore x,./x r1 r2", 2, "different folders")
+		c.ends("restore x,x/y r1 r2", 2, "none inside another")
 		c.ends("restore x, r1 r2", 2, "different folders")
 		c.ends("restore x,r1/y r1 r2", 2, "r1")
 		c.ends("restore x r1", 1, "256 ranges of the ring are in none of the copies")
