@@ -111,12 +111,16 @@ func stillFilled(before, t *ringpb.Table) *ringpb.Table {
 // watchStores notes since when stores of ranges are no members.
 func (m *Machine) watchStores() {
 	gone := map[string]time.Time{}
-	for _, r := range m.ranges {
-		for _, s := range slices.Concat(r.copies(), r.state.Copies.Before) {
-			if _, member := m.members[s]; !member {
+	note := func(stores []string) {
+		for _, s := range stores {
+			if m.isAway(s) {
 				gone[s] = cmp.Or(m.gone[s], m.now)
 			}
 		}
+	}
+	for _, r := range m.ranges {
+		note(r.copies())
+		note(r.state.Copies.Before)
 	}
 	m.gone = gone
 	maps.DeleteFunc(m.heard, func(s string, _ *ringpb.Table) bool {
@@ -302,6 +306,9 @@ func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 // it without a quorum. One about to stop gets none while another store is free: it may have gone already.
 func (m *Machine) towards(r *keyRange, target []slots.Node) []string {
 	isTarget := func(s string) bool { return slices.Contains(target, slots.Node(s)) }
+	if len(target) == len(r.copies()) && !slices.ContainsFunc(r.copies(), func(s string) bool { return !isTarget(s) }) {
+		return nil
+	}
 	next := slices.Clone(r.copies())
 	added := ""
 	for _, s := range target {

@@ -15,10 +15,18 @@ type Status struct {
 
 // Status looks at all ranges.
 func (m *Machine) Status() Status {
-	s := Status{Stores: len(m.view.Members), Missing: m.missing()}
+	s := Status{Stores: len(m.view.Members)}
+	want := 0 // copies, as far as there are stores for them
+	for _, store := range m.view.Members {
+		if !store.Leaving {
+			want = min(want+1, m.cfg.Copies)
+		}
+	}
 	for _, r := range m.ranges {
 		s.Entries += r.n
-		if 2*len(m.present(r)) <= len(r.copies()) {
+		there := m.present(r)
+		s.Missing += m.missing(r, there, want)
+		if 2*len(there) <= len(r.copies()) {
 			s.NoQuorum++
 		}
 		switch {
@@ -35,33 +43,25 @@ func (m *Machine) Status() Status {
 	return s
 }
 
-// present returns the copies of a range whose stores are members.
+// present returns the copies of a range whose stores are members. The caller does not change them.
 func (m *Machine) present(r *keyRange) []string {
+	if !slices.ContainsFunc(r.copies(), m.isAway) {
+		return r.copies()
+	}
 	return slices.DeleteFunc(slices.Clone(r.copies()), m.isAway)
 }
 
-// missing counts copies that nobody can rely on, as far as there are stores for them. Of those that
-// are yet to be given to one, the first copy of the range that is there tells; of those that are not
-// whole, the leader.
-func (m *Machine) missing() (n int) {
-	want := 0
-	for _, store := range m.view.Members {
-		if !store.Leaving {
-			want = min(want+1, m.cfg.Copies)
-		}
+// missing counts the copies of a range that nobody can rely on. Of those that are yet to be given to a
+// store, the first copy that is there tells; of one that is not whole, the leader.
+func (m *Machine) missing(r *keyRange, there []string, want int) (n int) {
+	if len(there) > 0 && there[0] == m.cfg.Self {
+		n = max(want-len(there), 0)
 	}
-	leads := m.view.leader() == m.cfg.Self
-	for i, r := range m.ranges {
-		there := m.present(r)
-		if len(there) > 0 && there[0] == m.cfg.Self {
-			n += max(want-len(there), 0)
-		}
-		if leads && slices.ContainsFunc(there, func(c string) bool {
-			t := m.lead.tables[c]
-			return t != nil && (t.Phases[i] != r.phase() || t.States[i] < isFilled)
-		}) {
-			n++ // a range changes one copy at a time
-		}
+	if m.view.leader() == m.cfg.Self && slices.ContainsFunc(there, func(c string) bool {
+		t := m.lead.tables[c]
+		return t != nil && (t.Phases[r.id] != r.phase() || t.States[r.id] < isFilled)
+	}) {
+		n++ // a range changes one copy at a time
 	}
 	return n
 }
