@@ -4,7 +4,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -92,8 +91,12 @@ func (h *half) consume(p []byte) int {
 	s := &h.segments[0]
 	n := copy(p, s.buf[s.from:])
 	if s.from += n; s.from == len(s.buf) {
-		h.spare = s.buf[:0]
-		h.segments = slices.Delete(h.segments, 0, 1)
+		h.spare, s.buf = s.buf[:0], nil
+		if len(h.segments) == 1 {
+			h.segments = h.segments[:0] // the next write allocates nothing
+		} else {
+			h.segments = h.segments[1:]
+		}
 	}
 	if h.size == window {
 		h.changed.Broadcast() // the writer may wait for room

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"strconv"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -16,7 +17,7 @@ import (
 )
 
 // pipe returns a network and both ends of a connection from a:1 to b:1.
-func pipe(t *testing.T) (n *memnet.Network, a, b net.Conn) {
+func pipe(t testing.TB) (n *memnet.Network, a, b net.Conn) {
 	t.Helper()
 	n = memnet.New()
 	ln, err := n.Listen("b:1")
@@ -275,6 +276,25 @@ func TestCutHidesTheEndOfThePeer(t *testing.T) {
 					t.Error("read after the cut: got bytes, want an error")
 				}
 			})
+		})
+	}
+}
+
+// BenchmarkBacklog: a write and a read cost the same, however many small writes wait between them.
+func BenchmarkBacklog(b *testing.B) {
+	for _, waiting := range []int{0, 5000, 50_000} {
+		b.Run(strconv.Itoa(waiting), func(b *testing.B) {
+			_, from, to := pipe(b)
+			one := make([]byte, 1)
+			for range waiting {
+				from.Write(one)
+			}
+			for b.Loop() {
+				from.Write(one)
+				if _, err := to.Read(one); err != nil {
+					b.Fatal(err)
+				}
+			}
 		})
 	}
 }
