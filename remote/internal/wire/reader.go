@@ -107,7 +107,7 @@ func (r *Reader) fill(n int) error {
 	if size, most := len(r.buf), max(n, bufferMax); r.full && size < most {
 		r.grow(min(4*size, most))
 	}
-	if r.from+n > len(r.buf) || r.to == len(r.buf) {
+	if r.from > 0 && (r.from+n > len(r.buf) || r.to == len(r.buf)) {
 		r.to = copy(r.buf, r.buf[r.from:r.to])
 		r.from = 0
 	}
