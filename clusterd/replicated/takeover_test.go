@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/internal/spread"
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
@@ -215,6 +216,7 @@ func (c *counters) comeBack(n *counterNode) {
 // come back, and others are replaced, nobody counts too much or less than before, and in
 // the end nothing is missing.
 func TestCounterKeepsWhatWasCounted(t *testing.T) {
+	race.SkipPure(t)
 	for seed := range *runsFlag {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) { countUnderFaults(t, seed) })
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
 // Each start of a node in a crash loop leaves a joiner to remove. The others must go on
@@ -42,6 +43,7 @@ func TestCrashLoopHoldsNobodyUp(t *testing.T) {
 // Pods that crash at once, each at a new address, are silent long before they are suspected. If
 // they became voters meanwhile, one more crash would cost the quorum.
 func TestDeadJoinersGetNoVote(t *testing.T) {
+	race.SkipPure(t)
 	for seed := range uint64(4) {
 		s := largeCluster(t, Config{Seed: seed}, 6)
 		for id := 10; id < 60; id++ {

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
 // A view can be active where n2 has only acknowledged it. Whom it admitted hosts under a
@@ -42,6 +44,7 @@ start n1`, "\n") {
 // A view that n2 has only acknowledged is active elsewhere, and has removed somebody whom n2 would
 // go on with. What that one hosted runs at a member without a vote, whose lease outlasts the voters.
 func TestNoSuccessionWithAMemberThatAnAcknowledgedViewRemoves(t *testing.T) {
+	race.SkipPure(t)
 	for removed, script := range map[string]string{
 		"the leader": `nonvoting n3
 start n1 n2 n3

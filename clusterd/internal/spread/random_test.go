@@ -3,6 +3,8 @@ package spread
 import (
 	"flag"
 	"testing"
+
+	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
 var (
@@ -15,6 +17,7 @@ var (
 // wrong by a year, a node that gets answers and gives none. Whatever was deleted stays away, no
 // count is lost untold, and soon after the last fault all nodes are equal, without tombstones.
 func TestRandom(t *testing.T) {
+	race.SkipPure(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		if err := story(seed, rules{}); err != nil {
 			t.Errorf("seed %d: %v", seed, err)

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
 var findFlag = flag.Uint64("find", 0, "TestRules tries this many seeds for a rule in place of the stored one")
@@ -59,6 +61,7 @@ func yearAhead(off rules) error {
 
 // TestRules shows what each rule of the protocol is there for. -find=N looks for seeds.
 func TestRules(t *testing.T) {
+	race.SkipPure(t)
 	for _, c := range withoutOne {
 		t.Run(strings.ReplaceAll(c.name, " ", "-"), func(t *testing.T) {
 			if *findFlag > 0 {

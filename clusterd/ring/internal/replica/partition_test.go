@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
@@ -45,6 +46,7 @@ func (s *stage) fill() {
 // TestLargePartitionIsFilledInPieces: no question of a new copy grows with the partition, or
 // it would outgrow a message. All questions together name each row a few times.
 func TestLargePartitionIsFilledInPieces(t *testing.T) {
+	race.SkipPure(t)
 	const rows = 30_000
 	s := partition(rows)
 	named, largest := 0, 0
@@ -129,6 +131,7 @@ func lonelyRow(i int) *ringpb.Entry {
 // TestLargePartitionIsScrubbedInSteps: requests wait while a store reads, so no step reads a whole partition.
 // Rows that are written between the steps are not taken for damage, and one that the disk has lost is missed.
 func TestLargePartitionIsScrubbedInSteps(t *testing.T) {
+	race.SkipPure(t)
 	const rows = 50_000
 	m, d, step := lonely(t, rows)
 	r, now, most := m.ranges[0], began, 0
@@ -205,6 +208,7 @@ func TestTombstoneOfALargePartition(t *testing.T) {
 // TestScrubPassesAPartitionThatIsCompared: another copy asks for a large partition each second, and so it is
 // that one's question which ends each verification. The scrub goes on to the rest of the disk all the same.
 func TestScrubPassesAPartitionThatIsCompared(t *testing.T) {
+	race.SkipPure(t)
 	m, d, step := lonely(t, checkRows+100)
 	step(func() { m.Tick(began) })
 	r, leaf := m.ranges[0], positionOf(placeOf(lonelyRow(0)))/(positions/leaves)

@@ -6,12 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
 // TestLargeRangeIsReadInPages: requests wait while a store reads. So no step reads or drops much of a
 // range, whether tombstones go or damage is found, and whether its rows are many or large.
 func TestLargeRangeIsReadInPages(t *testing.T) {
+	race.SkipPure(t)
 	for _, c := range []struct{ rows, size, most int }{{100_000, 0, 25_000}, {200, 1 << 20, 50}} {
 		own, value := newDisk(), make([]byte, c.size)
 		d := &reader{disk: &own}
@@ -55,6 +57,7 @@ func TestLargeRangeIsReadInPages(t *testing.T) {
 // TestBetweenPages: writes, repairs, damage, restarts and a move come while three copies read a range
 // row by row. What is counted is what they have, no value is lost and none comes back.
 func TestBetweenPages(t *testing.T) {
+	race.SkipPure(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		if err := betweenPages(seed); err != nil {
 			t.Errorf("seed %d: %.500v", seed, err)

@@ -3,6 +3,8 @@ package replica
 import (
 	"flag"
 	"testing"
+
+	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
 var (
@@ -15,6 +17,7 @@ var (
 // stop, some for good, clocks that are wrong by an hour and change. Reads at Quorum and backups are never stale, no
 // conditional write is lost, and soon after the last fault all copies are equal, without tombstones.
 func TestRandom(t *testing.T) {
+	race.SkipPure(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		if err := story(seed, rules{}); err != nil {
 			t.Errorf("seed %d: %.1500v", seed, err)

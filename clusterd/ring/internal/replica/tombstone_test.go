@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
@@ -46,6 +47,7 @@ func TestTombstonesGoInSteps(t *testing.T) {
 // TestTombstonesOfALongPass: tombstones also go where reading takes longer than Keep, that of one range or
 // of all together, and though the copies are not equally quick.
 func TestTombstonesOfALongPass(t *testing.T) {
+	race.SkipPure(t)
 	for _, ranges := range []int{1, simRanges} {
 		s := play(t, 3, 2*time.Second)
 		s.page = 1

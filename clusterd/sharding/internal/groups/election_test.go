@@ -5,11 +5,14 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
 // TestStartOnABusyMachine: packets are under way for up to 200 ms when all nodes start again,
 // so several stand for one shard. Who is elected and voted out at once stands again soon.
 func TestStartOnABusyMachine(t *testing.T) {
+	race.SkipPure(t)
 	for seed := range uint64(5) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { testSlowStart(t, seed) })
 	}
