@@ -3,6 +3,7 @@ package durable_test
 import (
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -28,12 +29,8 @@ func BenchmarkAsk(b *testing.B) {
 
 // BenchmarkBusyEntity is many askers of one entity with a state of 8 KiB, on a disk.
 func BenchmarkBusyEntity(b *testing.B) {
-	data, err := boltstore.Open(b.TempDir())
-	if err != nil {
-		b.Fatal(err)
-	}
-	kind := durable.NewKind("ledger", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &ledger{} })
-	ref := durable.Ref(startAlone(b, data, kind), kind, "busy")
+	kind := ledgers(8 << 10)
+	ref := durable.Ref(startAlone(b, tempStore(b), kind), kind, "busy")
 	measureAsks(b, 1, func(int) actor.Envelope { return ref.With(wrapperspb.Int64(1)) })
 }
 
@@ -44,14 +41,54 @@ func BenchmarkBusyJournal(b *testing.B) {
 	measureAsks(b, 1, func(int) actor.Envelope { return ref.With(wrapperspb.Int64(1)) })
 }
 
-// ledger changes a little of a large state.
-type ledger struct{ wrapperspb.BytesValue }
+// BenchmarkReplicated is writes of 500 entities with a copy on each of three nodes, over loopback.
+// The bytes allocated for a write tell how often its state is copied.
+func BenchmarkReplicated(b *testing.B) {
+	for _, where := range []string{"memory", "disk"} {
+		for _, size := range []int{128, 8 << 10, 64 << 10} {
+			b.Run(fmt.Sprintf("%s/%d", where, size), func(b *testing.B) {
+				kind := ledgers(size)
+				var node *clusterd.Node
+				var seeds []string
+				for range 3 {
+					cfg := durable.Config{Replicas: 3}
+					if where == "disk" {
+						cfg.Store = tempStore(b)
+					}
+					node = startNode(b, seeds, cfg, kind)
+					seeds = []string{node.System().Address()}
+				}
+				measureAsks(b, 500, func(i int) actor.Envelope {
+					return durable.Ref(node, kind, fmt.Sprint("l", i)).With(wrapperspb.Int64(1))
+				})
+			})
+		}
+	}
+}
+
+func tempStore(b *testing.B) store.Store {
+	data, err := boltstore.Open(b.TempDir())
+	if err != nil {
+		b.Fatal(err)
+	}
+	return data
+}
+
+// ledger changes a little of a state of some size.
+type ledger struct {
+	wrapperspb.BytesValue
+	size int
+}
+
+func ledgers(size int) durable.Kind[*wrapperspb.Int64Value] {
+	return durable.NewKind("ledger", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &ledger{size: size} })
+}
 
 func (l *ledger) State() proto.Message { return &l.BytesValue }
 
 func (l *ledger) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
 	if l.Value == nil {
-		l.Value = make([]byte, 8<<10)
+		l.Value = make([]byte, l.size)
 	}
 	l.Value[0]++
 	c.Reply(m)
@@ -69,9 +106,14 @@ func benchmarkAsk(b *testing.B, level durable.Level, add int64) {
 
 // startAlone starts a cluster of one node, which ends with the benchmark.
 func startAlone(b *testing.B, data store.Store, kind durable.AnyKind) *clusterd.Node {
+	return startNode(b, nil, durable.Config{Replicas: 1, Store: data}, kind)
+}
+
+// startNode starts a node that joins the seeds, or is the first if there are none.
+func startNode(b *testing.B, seeds []string, cfg durable.Config, kind durable.AnyKind) *clusterd.Node {
 	node, err := clusterd.Start(b.Context(), clusterd.Config{
-		Name: "bench", Listen: "127.0.0.1:0", FoundAlone: true, Logger: slog.New(slog.DiscardHandler),
-		Services: []clusterd.Service{durable.Host(durable.Config{Replicas: 1, Store: data}, kind)},
+		Name: "bench", Listen: "127.0.0.1:0", Seeds: seeds, FoundAlone: seeds == nil, Logger: slog.New(slog.DiscardHandler),
+		Services: []clusterd.Service{durable.Host(cfg, kind)},
 	})
 	if err != nil {
 		b.Fatal(err)
@@ -96,9 +138,10 @@ func measureAsks(b *testing.B, entities int, question func(entity int) actor.Env
 	b.ReportAllocs()
 	b.SetParallelism(32)
 	b.ResetTimer()
+	var next atomic.Int64 // askers that went in step would share their writes
 	b.RunParallel(func(pb *testing.PB) {
-		for i := 0; pb.Next(); i++ {
-			ask(i)
+		for pb.Next() {
+			ask(int(next.Add(1)))
 		}
 	})
 }
