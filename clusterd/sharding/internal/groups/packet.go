@@ -15,7 +15,7 @@ import (
 // counts.
 func (m *Machine) receive(in Receive) error {
 	var pkt groupspb.Packet
-	if err := proto.Unmarshal(in.Data, &pkt); err != nil {
+	if err := decodePacket(in.Data, &pkt); err != nil {
 		return ErrPacket
 	}
 	if pkt.From != in.From || pkt.To != m.cfg.Self || !validID(in.From) || in.From == m.cfg.Self {
@@ -124,7 +124,7 @@ func (m *Machine) receiveItem(from uint64, item *groupspb.Item) error {
 		return ErrShard
 	}
 	var msg *raftpb.Message
-	if item.Raft != nil {
+	if len(item.Raft) > 0 {
 		msg = new(raftpb.Message)
 		if proto.Unmarshal(item.Raft, msg) != nil || !m.validMessage(from, msg) {
 			return ErrPacket

@@ -18,7 +18,7 @@ type peer struct {
 	id     uint64
 	beats  []*group         // with a line in the next heartbeat
 	echoes []*groupspb.Echo // answers to its heartbeats
-	items  []*groupspb.Item
+	items  []unpacked
 	bytes  int // of the items
 	used   bool
 	disk   diskState
@@ -97,11 +97,7 @@ func (g *group) send(msg *raftpb.Message) {
 			return // as if it was lost: the library asks with each heartbeat
 		}
 	}
-	data, err := proto.Marshal(msg)
-	if err != nil {
-		panic(err) // a message of the library's own making
-	}
-	g.post(msg.GetTo(), &groupspb.Item{Raft: data}, len(data))
+	g.enqueue(msg.GetTo(), unpacked{new(groupspb.Item), msg, proto.Size(msg)})
 }
 
 // repeats reports whether the same entries are on their way, and else notes that they are now. A link
@@ -119,19 +115,24 @@ func (g *group) repeats(msg *raftpb.Message) bool {
 	return false
 }
 
-// post queues an item for a node. One that has no room among the peers gets
-// none, as if it was lost.
+// post queues an item of about a size for a node.
 func (g *group) post(to uint64, item *groupspb.Item, size int) {
+	g.enqueue(to, unpacked{item: item, size: size})
+}
+
+// enqueue adds to the next packet for a node. One that has no room among the peers gets
+// nothing, as if it was lost.
+func (g *group) enqueue(to uint64, u unpacked) {
 	p, err := g.m.peer(to)
 	if err != nil || to == g.m.cfg.Self {
 		return
 	}
-	item.Shard, item.Group = g.shard, g.id
-	if len(p.items) > 0 && p.bytes+size > g.m.cfg.Limits.PacketBytes {
+	u.item.Shard, u.item.Group = g.shard, g.id
+	if len(p.items) > 0 && p.bytes+u.size > g.m.cfg.Limits.PacketBytes {
 		g.m.pack(p)
 	}
-	p.items = append(p.items, item)
-	p.bytes += size + entryOverhead
+	p.items = append(p.items, u)
+	p.bytes += u.size + entryOverhead
 	if p.bytes >= g.m.cfg.Limits.PacketBytes {
 		g.m.pack(p)
 	}
@@ -148,14 +149,10 @@ func (m *Machine) flush() {
 
 // pack makes one packet of what waits for a peer.
 func (m *Machine) pack(p *peer) {
-	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.beatFor(p), Echoes: p.echoes, Items: p.items,
+	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.beatFor(p), Echoes: p.echoes,
 		PlanView: m.plan.newest.view, PlanNumber: m.plan.newest.number, Full: m.disk >= full, Refuses: m.disk == refuses, Recovers: true,
 		Standby: m.cfg.Standby}
-	data, err := proto.Marshal(pkt)
-	if err != nil {
-		panic(err) // a message of our own making
-	}
-	m.out.Packets = append(m.out.Packets, Packet{To: p.id, Data: data})
+	m.out.Packets = append(m.out.Packets, Packet{To: p.id, Data: encodePacket(pkt, p.items)})
 	p.echoes, p.items, p.bytes = nil, nil, 0
 }
 

@@ -471,11 +471,11 @@ func TestPeersAreForgotten(t *testing.T) {
 		t.Errorf("%d peers, want at most 3", len(m.peers))
 	}
 	for _, p := range m.peers {
-		p.items = append(p.items, nil)
+		p.items = append(p.items, unpacked{})
 	}
 	for len(m.peers) < 3 {
 		p, _ := m.peer(uint64(200 + len(m.peers)))
-		p.items = append(p.items, nil)
+		p.items = append(p.items, unpacked{})
 	}
 	if _, err := m.peer(300); err != ErrPeers {
 		t.Errorf("one more than are in use: got %v, want %v", err, ErrPeers)
