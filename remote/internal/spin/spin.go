@@ -9,8 +9,8 @@
 // long. Where both must share a processor, spinning makes it 1.7 times as long.
 //
 // Between two looks other goroutines run, first the one that the last message has woken. One
-// goroutine of a process spins at a time, and only while messages come soon enough: a link with a
-// longer round trip, or a rare message, costs nothing.
+// goroutine of a process spins at a time, and only while messages come soon enough: a rare message
+// costs nothing, and a link whose round trip stays over 100 µs about 2 % of a processor at most.
 package spin
 
 import (
@@ -22,10 +22,17 @@ import (
 
 const (
 	// limit is how long one Read spins. It covers a round trip between two sides that sleep, or
-	// they would never begin.
-	limit = 100 * time.Microsecond
+	// they would never begin. That takes 130 µs on a slow virtual machine.
+	limit = 250 * time.Microsecond
 	// proof is how many messages in a row must have come within it before.
 	proof = 4
+	// A message that takes slow though the reader spins is held up by the link or by work, and
+	// spinning gains little. When maxSlow more were slow than were not, it ends until the next period.
+	slow    = 100 * time.Microsecond
+	maxSlow = 16
+	// period is by the wall clock, so two sides on one machine try again together. Neither is
+	// quick while the other sleeps.
+	period = 200 * time.Millisecond
 )
 
 // taken is set while a goroutine of this process spins.
@@ -41,7 +48,9 @@ type socket interface {
 type spinner struct {
 	socket
 	expected bool
-	prompt   int // expected messages in a row that have come within the limit, up to proof
+	prompt   int   // expected messages in a row that have come within the limit, up to proof
+	period   int64 // the number of that of the last expected message
+	slow     int   // in it: the slow messages less the others, not below 0
 }
 
 // New returns conn with the means to spin, or as it is if it is no socket.
@@ -66,8 +75,15 @@ func (c *spinner) Read(b []byte) (n int, err error) {
 	}
 	c.expected = false
 	start := time.Now()
-	if c.prompt == proof {
-		n, err = c.spin(b, start)
+	if now := start.UnixNano() / int64(period); now != c.period {
+		c.period, c.slow = now, 0
+	}
+	if c.prompt == proof && c.slow < maxSlow {
+		if n, err = c.spin(b, start); time.Since(start) >= slow {
+			c.slow++
+		} else {
+			c.slow = max(c.slow-1, 0)
+		}
 	}
 	if n == 0 && err == nil {
 		n, err = c.socket.Read(b)

@@ -120,3 +120,57 @@ func TestSpinsOnlyWhereItPays(t *testing.T) {
 		})
 	}
 }
+
+// link is a socket on which each byte comes a round trip after it is first looked for. A reader
+// that sleeps takes some time more to wake.
+type link struct {
+	net.Conn
+	trip, wake time.Duration
+	waited     time.Duration // for the next byte
+	spun       time.Duration // in all
+}
+
+func (l *link) Read([]byte) (int, error) {
+	time.Sleep(l.trip - l.waited + l.wake)
+	l.waited = 0
+	return 1, nil
+}
+
+func (l *link) TryRead([]byte) (int, error) {
+	const look = 10 * time.Microsecond
+	time.Sleep(look)
+	if l.spun, l.waited = l.spun+look, l.waited+look; l.waited < l.trip {
+		return 0, nil
+	}
+	l.waited = 0
+	return 1, nil
+}
+
+// TestSlowWakingIsToldFromASlowLink: to a reader that sleeps the two look the same.
+func TestSlowWakingIsToldFromASlowLink(t *testing.T) {
+	withProcessors(t, 2, func(t *testing.T) {
+		l := new(link)
+		r := expecting{New(l)}
+		for _, phase := range []struct {
+			name        string
+			trip, wake  time.Duration // µs
+			least, most float64       // the part of the time in which it spins
+		}{
+			{"slow waking", 50, 100, 0.95, 1},
+			{"slow link", 140, 10, 0, 0.025},
+			{"slower link", 230, 10, 0, 0.025},
+			{"slow waking again", 50, 100, 0.7, 1},
+			{"far link", 1000, 10, 0, 0.001},
+		} {
+			*l = link{trip: phase.trip * time.Microsecond, wake: phase.wake * time.Microsecond}
+			for begun := time.Now(); time.Since(begun) < time.Second; {
+				if _, err := r.Read(make([]byte, 1)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if got := l.spun.Seconds(); got < phase.least || got > phase.most {
+				t.Errorf("%s: it spins for %.3f of the time, want %v to %v", phase.name, got, phase.least, phase.most)
+			}
+		}
+	})
+}
