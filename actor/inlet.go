@@ -39,6 +39,8 @@ func (in *Inlet) Deliver(from *pa.PID, header map[string]string, msg any) {
 // DeliverAll hands in several messages of one type at once, without a sender or
 // headers. It keeps nothing of the slice. If that is false it has handed in none:
 // only [Inlet.Deliver] knows what becomes of them.
+//
+// Deprecated: use [Inlet.Deliver] for each.
 func (in *Inlet) DeliverAll(msgs []any) bool {
 	c := in.core()
 	return c != nil && c.ours() && !isSystem(msgs[0]) && !isBatch(msgs[0]) && c.box.PostAll(msgs)
@@ -46,6 +48,8 @@ func (in *Inlet) DeliverAll(msgs []any) bool {
 
 // Turn is the turn of an idle actor that a message has woken: see [Inlet.Lend].
 // The zero Turn is none.
+//
+// Deprecated: [Inlet.Deliver] needs none.
 type Turn struct{ c *core }
 
 // IsZero reports whether there is nothing to run.
