@@ -20,8 +20,9 @@ const (
 	// processor's cache.
 	maxInFlight = 256
 	bytesPerMs  = 2 << 20
-	// maxAhead is how many batches may wait for the lane before senders do that may wait,
-	// for the same reason. They go on when half of them are left.
+	// maxAhead is how many batches may wait for the lane before Ref.Send blocks, until half of
+	// them are left. Else one such sender would keep the queue full, and what others tell the
+	// peer would become dead letters.
 	maxAhead = 16
 	// fragmentWindow is how many bytes of fragments may be written and not
 	// acknowledged: what a small message may find before it on its connection.
