@@ -26,8 +26,9 @@ const (
 	limit = 250 * time.Microsecond
 	// proof is how many messages in a row must have come within it before.
 	proof = 4
-	// A message that takes slow though the reader spins is held up by the link or by work, and
-	// spinning gains little. When maxSlow more were slow than were not, it ends until the next period.
+	// A message is slow if it takes this long though the reader spins: the link or work holds it up,
+	// and spinning gains little. Once slow ones outnumber quick ones by maxSlow, the reader gives
+	// up until the next period.
 	slow    = 100 * time.Microsecond
 	maxSlow = 16
 	// period is by the wall clock, so two sides on one machine try again together. Neither is
@@ -49,8 +50,8 @@ type spinner struct {
 	socket
 	expected bool
 	prompt   int   // expected messages in a row that have come within the limit, up to proof
-	period   int64 // the number of that of the last expected message
-	slow     int   // in it: the slow messages less the others, not below 0
+	period   int64 // in which the last message was expected, counted from 1970
+	slow     int   // slow messages less quick ones in that period, not below 0
 }
 
 // New returns conn with the means to spin, or as it is if it is no socket.
@@ -81,7 +82,7 @@ func (c *spinner) Read(b []byte) (n int, err error) {
 	if c.prompt == proof && c.slow < maxSlow {
 		if n, err = c.spin(b, start); time.Since(start) >= slow {
 			c.slow++
-		} else {
+		} else if n > 0 {
 			c.slow = max(c.slow-1, 0)
 		}
 	}

@@ -174,3 +174,20 @@ func TestSlowWakingIsToldFromASlowLink(t *testing.T) {
 		}
 	})
 }
+
+// TestSlowLinkAmongOthers: a message for which another reader had the right to spin was not quick.
+func TestSlowLinkAmongOthers(t *testing.T) {
+	withProcessors(t, 2, func(t *testing.T) {
+		defer taken.Store(false)
+		l := &link{trip: 150 * time.Microsecond}
+		r := expecting{New(l)}
+		for begun := time.Now(); time.Since(begun) < time.Second; taken.Store(!taken.Load()) {
+			if _, err := r.Read(make([]byte, 1)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := l.spun.Seconds(); got > 0.025 {
+			t.Errorf("it spins for %.3f of the time, want 0.025 at most", got)
+		}
+	})
+}
