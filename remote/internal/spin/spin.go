@@ -5,8 +5,8 @@
 //	spin.Expect(conn) // the next Read may spin
 //
 // A processor with nothing to do sleeps, and to wake it takes longer than all the rest of a round
-// trip. Without spinning a single ask between two processes of one machine takes four times as
-// long. Where both must share a processor, spinning makes it 1.7 times as long.
+// trip. Without spinning a single ask between two processes of one machine takes 2.5 to 4 times
+// as long, depending on the machine. Where both must share a processor, spinning gains nothing.
 //
 // Between two looks other goroutines run, first the one that the last message has woken. One
 // goroutine of a process spins at a time, and only while messages come soon enough: a rare message
