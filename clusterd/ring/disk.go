@@ -50,6 +50,9 @@ func openStore(s store.Store) (name string, err error) {
 	if name, err = nameOf(s); err != nil || name != "" {
 		return name, err
 	}
+	if err := loadStore(s, func(replica.Record) error { return nil }); err != nil {
+		return "", err // before the first write, which would ruin the store of another service
+	}
 	name = draw()
 	return name, s.Apply([]store.Op{store.Put(keyFormat, []byte(format)), store.Put(keyName, []byte(name))}, true)
 }

@@ -263,3 +263,20 @@ func TestDiskOutOfLeader(t *testing.T) {
 		full.Store(false)
 	})
 }
+
+// TestStoreOfAnotherService: it is refused unchanged. With a key of the ring in it, its owner would refuse it too.
+func TestStoreOfAnotherService(t *testing.T) {
+	s := new(store.Memory)
+	if err := s.Apply([]store.Op{store.Put([]byte("f"), []byte("pando tables 1"))}, true); err != nil {
+		t.Fatal(err)
+	}
+	node, err := clusterd.Start(t.Context(), clusterd.Config{
+		Name: "swapped", Listen: "127.0.0.1:0", FoundAlone: true, Services: []clusterd.Service{ring.Host(ring.Config{Store: s})},
+	})
+	if err == nil {
+		_ = node.Close()
+	}
+	if !strings.Contains(fmt.Sprint(err), "a directory of its own") || ring.IsStore(s) {
+		t.Errorf("got %v, written to: %t; want it refused unchanged", err, ring.IsStore(s))
+	}
+}
