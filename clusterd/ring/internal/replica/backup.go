@@ -31,7 +31,8 @@ func NewBackup(stores []*Machine) (*Backup, error) {
 //
 // A store that was away may have a value whose tombstone the others have dropped. So up to the
 // highest low watermark only the stores that have reached it count. That of a damaged store
-// proves nothing: what it lacks may not have been deleted.
+// proves nothing: what it lacks may not have been deleted. It ends deletions only for
+// that store's own entries.
 func (b *Backup) Merge(place string, entries []*ringpb.Entry) (merged *ringpb.Entry) {
 	var floor, proven int64
 	for _, m := range b.stores {
@@ -40,13 +41,17 @@ func (b *Backup) Merge(place string, entries []*ringpb.Entry) (merged *ringpb.En
 			proven = max(proven, s.Floor)
 		}
 	}
+	var ahead *ringpb.Entry
 	for i, e := range entries {
-		s := b.stores[i].rangeOf(place).state
-		if e != nil && (when(e) > proven || s.Floor == proven && !s.Damaged) {
-			merged = join(merged, e, floor)
+		switch s := b.stores[i].rangeOf(place).state; {
+		case e == nil || when(e) <= proven && (s.Floor < proven || s.Damaged):
+		case s.Floor > proven:
+			ahead = join(ahead, e, floor)
+		default:
+			merged = join(merged, e, proven)
 		}
 	}
-	return merged
+	return join(merged, ahead, floor)
 }
 
 // Gaps counts the ranges that none of the stores keeps, and the others that may lack a write which

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -93,6 +94,26 @@ func TestBackupOfDifferentAges(t *testing.T) {
 	damaged := s.a.backup()
 	damaged.setDamaged(damaged.rangeOf(keyPlace(s.key)))
 	check("1", false, old, damaged)
+}
+
+// TestBackupWithALateDamagedCopy: of two early copies one has missed the deletion of a merged value. That a
+// damaged one has dropped the tombstone since does not undo the deletion, nor does that take a later value.
+func TestBackupWithALateDamagedCopy(t *testing.T) {
+	b := &Backup{}
+	for _, state := range []*ringpb.State{{Floor: 3, Damaged: true}, {}, {}} {
+		m := New(Config{Rand: rand.New(rand.NewPCG(0, 0)), ranges: 1})
+		m.ranges[0].state = state
+		b.stores = append(b.stores, m)
+	}
+	value := func(at int64) *ringpb.Entry {
+		return &ringpb.Entry{Time: at, Merged: &ringpb.Merged{Versions: []*ringpb.Version{{Id: uint64(at)}}}}
+	}
+	tombstone := &ringpb.Entry{Time: 2, Deleted: true}
+	for _, later := range []*ringpb.Entry{nil, value(4)} {
+		if got, want := b.Merge(keyPlace(mergedKey), []*ringpb.Entry{later, value(1), tombstone}), cmp.Or(later, tombstone); got != want {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	}
 }
 
 // TestGapsWhileARangeMoves: random stories seldom copy a store at these moments.
