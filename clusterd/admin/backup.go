@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -8,7 +9,13 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 )
+
+// flushTime is how long a backup waits for replicated data to be stored. Then it goes on: a disk
+// that takes no writes is still worth copying.
+const flushTime = 5 * time.Second
 
 // backup streams a copy of the node's store, in place of the JSON of other commands.
 func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
@@ -21,6 +28,9 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 		respond(w, nil, err)
 		return
 	}
+	ctx, cancel := context.WithTimeout(r.Context(), flushTime)
+	defer cancel()
+	tables.Of(h.node).Flush(ctx)
 	c, err := begin()
 	if err != nil {
 		respond(w, nil, refuse(http.StatusInternalServerError, "the copy cannot begin: %s", err))

@@ -1,6 +1,7 @@
 package tables
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 type disk struct {
 	store  store.Store
 	tables *Tables
+	flush  chan struct{} // unbuffered: each token begins a write
 	ended  chan struct{}
 	saved  time.Time // when it last wrote; owned by the goroutine
 }
@@ -55,8 +57,23 @@ func (t *Tables) Keep(s store.Store) error {
 		return err
 	}
 	t.do(func(now time.Time, m *spread.Machine) { m.Restore(now, memory, entries) })
-	t.disk = &disk{store: s, tables: t, ended: make(chan struct{})}
+	t.disk = &disk{store: s, tables: t, flush: make(chan struct{}), ended: make(chan struct{})}
 	return nil
+}
+
+// Flush waits until the store has what this node holds now, or until ctx or the node ends.
+// Without tables or a store it does nothing. Any goroutine.
+func (t *Tables) Flush(ctx context.Context) {
+	if t == nil || t.disk == nil {
+		return
+	}
+	for range 2 { // the second token is taken when the write for the first has ended
+		select {
+		case t.disk.flush <- struct{}{}:
+		case <-t.disk.ended:
+		case <-ctx.Done():
+		}
+	}
 }
 
 func load(s store.Store) (memory *spreadpb.Memory, entries []*spread.Entry, err error) {
@@ -95,6 +112,7 @@ func (d *disk) run() {
 	for last := false; !last; {
 		select {
 		case <-tick.C:
+		case <-d.flush:
 		case <-d.tables.Ended:
 			last = true
 		}
