@@ -84,6 +84,8 @@ func newFolders(list string) (folders []string, err error) {
 
 // inside reports whether a path is a folder itself, or below it.
 func inside(folder, path string) bool {
+	folder, _ = filepath.Abs(folder) // without a working directory no draft can be made either
+	path, _ = filepath.Abs(path)
 	rel, err := filepath.Rel(folder, path)
 	return err == nil && filepath.IsLocal(rel)
 }
@@ -128,7 +130,7 @@ func planRing(ctx context.Context, c *call, copies []store.Store) (p restorePlan
 
 func planReplicated(ctx context.Context, c *call, copies []store.Store) (restorePlan, error) {
 	if len(copies) > 1 || strings.Contains(c.args[0], ",") {
-		return restorePlan{}, usagef("every node has all replicated data: restore the newest copy alone, into one folder")
+		return restorePlan{}, usagef("only nodes can merge replicated data: restore each copy alone, into the folder of one node, and start these nodes together")
 	}
 	return restorePlan{fill: func(into []store.Store) error { return replicated.Restore(ctx, into[0], copies[0]) }}, nil
 }

@@ -47,7 +47,8 @@ func (c *terminal) ends(line string, code int, want string) {
 
 // Backups of a running ring and of replicated data make a new cluster that has both.
 func TestRestoreRingAndReplicatedData(t *testing.T) {
-	t.Chdir(t.TempDir())
+	dir := t.TempDir()
+	t.Chdir(dir)
 	numbers, limits := ring.NewTable[*wrapperspb.Int64Value]("numbers"), replicated.NewMap[string]("limits")
 	database(t, "old", func(c *terminal) {
 		for i := range int64(20) {
@@ -58,7 +59,7 @@ func TestRestoreRingAndReplicatedData(t *testing.T) {
 		if err := limits.At(c.Node(1)).Set("a", "1"); err != nil {
 			c.T.Fatal(err)
 		}
-		time.Sleep(time.Second) // replicated data is stored a moment later
+		time.Sleep(time.Second) // replicated data reaches node 2 a moment later
 		c.ends("backup r1", 1, "at a time: rows, schema")
 		c.ends("backup r1 row", 1, "at a time: rows, schema")
 		c.ends("backup r1 rows -dry-run", 0, "bytes are copied")
@@ -66,9 +67,10 @@ func TestRestoreRingAndReplicatedData(t *testing.T) {
 		c.ends("backup r2 rows -admin n2:1", 0, "r2 has")
 		c.ends("backup s schema -admin n2:1", 0, "s has")
 		c.ends("restore x r1 s", 2, "r1 has the ring, and s replicated data")
-		c.ends("restore x s s", 2, "the newest copy alone")
+		c.ends("restore x s s", 2, "each copy alone")
 		c.ends("restore x,./x r1 r2", 2, "different folders")
 		c.ends("restore x,x/y r1 r2", 2, "none inside another")
+		c.ends("restore z,../"+filepath.Base(dir)+"/z/y r1 r2", 2, "none inside another")
 		c.ends("restore x, r1 r2", 2, "different folders")
 		c.ends("restore x,r1/y r1 r2", 2, "r1")
 		c.ends("restore x r1", 1, "256 ranges of the ring are in none of the copies")
@@ -84,5 +86,28 @@ func TestRestoreRingAndReplicatedData(t *testing.T) {
 			}
 		}
 		c.Eventually("node 2 has the replicated data", func() bool { got, _ := limits.At(c.Node(2)).Get("a"); return got == "1" })
+	})
+}
+
+// A backup has what its node has just written, and the new nodes merge what only one of the copies has.
+func TestRestoreReplicatedDataOfEachNode(t *testing.T) {
+	t.Chdir(t.TempDir())
+	limits := replicated.NewMap[string]("limits")
+	database(t, "old", func(c *terminal) {
+		time.Sleep(time.Second)
+		c.Cut(1, 2)
+		for i := 1; i <= 2; i++ {
+			if err := limits.At(c.Node(i)).Set(fmt.Sprint(i), "x"); err != nil {
+				c.T.Fatal(err)
+			}
+			c.ends(fmt.Sprintf("backup s%d schema -admin n%[1]d:1", i), 0, "has")
+			c.ends(fmt.Sprintf("restore new/schema%d s%[1]d", i), 0, "is complete")
+		}
+		c.HealAll()
+	})
+	database(t, "new", func(c *terminal) {
+		for i := 1; i <= 2; i++ {
+			c.Eventually("a node has the other one's write", func() bool { _, ok := limits.At(c.Node(i)).Get(fmt.Sprint(3 - i)); return ok })
+		}
 	})
 }
