@@ -161,10 +161,10 @@ func folderOf(clients string) string {
 func unserved(dir string, clients []string) string {
 	there := nodesIn(dir)
 	switch {
-	case dir != "" && hasID(dir):
+	case dir != "" && isNodeDir(dir):
 		return fmt.Sprintf("%s is the folder of a single node, whose rows are not served: start that one with cql node -dir %[1]s", dir)
 	case len(there) > 0 && !slices.ContainsFunc(clients, func(a string) bool { return slices.Contains(there, folderOf(a)) }):
-		return fmt.Sprintf("%s has the rows of other nodes, too, which are not served: those at %s for clients", dir, strings.Join(there, ", "))
+		return fmt.Sprintf("%s has the rows of other nodes, too, which are not served: those in %s. A node's folder is named by its address for clients", dir, strings.Join(there, ", "))
 	}
 	return ""
 }

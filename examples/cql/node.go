@@ -195,6 +195,10 @@ func idIn(dir string) (string, error) {
 	if there := nodesIn(dir); len(there) > 0 {
 		return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
+	if s, err := boltstore.OpenCopy(dir); err == nil {
+		_ = s.Close() // it was only read
+		return "", cli.Usagef("-dir %s is a store itself: a node has its stores in the folders rows and schema of -dir", dir)
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", cli.Usagef("-dir: %s", err)
 	}
@@ -205,19 +209,20 @@ func idIn(dir string) (string, error) {
 	return id, nil
 }
 
-// nodesIn are the folders of nodes in a directory, which a launcher has made.
+// nodesIn are the folders of nodes in a directory, which a launcher or a restore has made.
 func nodesIn(dir string) (names []string) {
 	list, _ := os.ReadDir(dir) // what is no directory has none
 	for _, e := range list {
-		if hasID(filepath.Join(dir, e.Name())) {
+		if isNodeDir(filepath.Join(dir, e.Name())) {
 			names = append(names, e.Name())
 		}
 	}
 	return names
 }
 
-// hasID tells whether a node has used a directory.
-func hasID(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, idFile))
-	return err == nil
+// isNodeDir tells whether a node has used a directory, or rows were restored into it.
+func isNodeDir(dir string) bool {
+	_, noID := os.Stat(filepath.Join(dir, idFile))
+	_, noRows := os.Stat(filepath.Join(dir, "rows"))
+	return noID == nil || noRows == nil
 }

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 )
 
 // A node in the launcher's directory would start without the rows that are there.
@@ -30,12 +32,36 @@ func TestRowsThatAreNotServed(t *testing.T) {
 	for _, c := range []struct{ dir, clients, want string }{
 		{"", "127.0.0.1:9042", ""},
 		{dir, "127.0.0.1:9042", ""},
-		{dir, "127.0.0.11:9042", "those at 127.0.0.1"},
+		{dir, "127.0.0.11:9042", "those in 127.0.0.1"},
 		{own, "127.0.0.1:9042", "cql node -dir " + own},
 	} {
 		if got := unserved(c.dir, rowOf(c.clients)); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("-dir %s -clients %s: got %q, want %q", c.dir, c.clients, got, c.want)
 		}
+	}
+}
+
+// A restore makes stores, and no id. One folder too high or too low, a node would start without them.
+func TestDirBesideARestore(t *testing.T) {
+	dir := t.TempDir()
+	own := filepath.Join(dir, "1")
+	rows, err := boltstore.Open(filepath.Join(own, "rows"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := rows.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if unserved(dir, rowOf("127.0.0.1:9042")) == "" || unserved(own, rowOf("127.0.0.1:9042")) == "" {
+		t.Error("the launcher does not tell of the rows")
+	}
+	for _, wrong := range []string{dir, filepath.Join(own, "rows")} {
+		if _, err := idIn(wrong); err == nil {
+			t.Errorf("-dir %s is taken", wrong)
+		}
+	}
+	if _, err := idIn(own); err != nil {
+		t.Error(err)
 	}
 }
 
