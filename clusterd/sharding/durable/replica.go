@@ -8,10 +8,9 @@ import (
 	"slices"
 	"sync"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -49,10 +48,10 @@ func newReplica(first uint16, span int) *replica {
 	return &replica{first: first, span: span, kinds: map[string]*table{}, rung: map[*timer]struct{}{}, out: newOutbox(), in: map[uint32]*inbound{}}
 }
 
-// apply carries out a command of the log. It reports whether it counted.
+// apply carries out a command of the log, which it may keep. It reports whether it counted.
 func (r *replica) apply(data []byte) (run, seq uint64, ok bool, err error) {
 	var cmd durablepb.Command
-	if err := proto.Unmarshal(data, &cmd); err != nil {
+	if err := nocopy.Unmarshal(data, &cmd, len(data)); err != nil {
 		return 0, 0, false, fmt.Errorf("command: %w", err)
 	}
 	return cmd.GetRun(), cmd.GetSeq(), r.commit(&cmd), nil

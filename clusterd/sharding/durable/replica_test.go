@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -163,4 +164,23 @@ func FuzzStored(f *testing.F) {
 			_, _ = load(&m)
 		}
 	})
+}
+
+// TestReplicaSharesLargeValuesWithTheLog: a follower copies no state or event that fills a command.
+func TestReplicaSharesLargeValuesWithTheLog(t *testing.T) {
+	r, value := newReplica(0, slots.Count), bytes.Repeat([]byte("x"), nocopy.MinSize)
+	var log [][]byte
+	for i, ch := range []*durablepb.Change{{Replace: true, State: value}, {Events: []*durablepb.Event{{Data: value}}}} {
+		ch.Kind, ch.Id = "k", "id"
+		log = append(log, marshal(&durablepb.Command{Run: 1, Seq: uint64(i + 1), Changes: []*durablepb.Change{ch}}))
+		if _, _, ok, err := r.apply(log[i]); !ok {
+			t.Fatalf("command %d does not count: %v", i, err)
+		}
+	}
+	rec := r.get(key{"k", "id"})
+	for i, got := range [][]byte{rec.state, rec.events[0].data} {
+		if !bytes.Equal(got, value) || &got[0] != &log[i][bytes.Index(log[i], value)] {
+			t.Errorf("command %d: the replica has a copy, or another value", i)
+		}
+	}
 }

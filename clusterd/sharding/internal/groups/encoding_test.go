@@ -9,6 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/unknownfields"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
 )
 
 func marshalled(t testing.TB, m proto.Message) []byte {
@@ -58,22 +59,30 @@ func TestPacketsAreProtobuf(t *testing.T) {
 	}
 }
 
-// TestLogKeepsNoPacket: else one small entry would hold all of a packet in memory.
-func TestLogKeepsNoPacket(t *testing.T) {
-	tr := newTestCluster(t, 3, Config{Shards: 1})
-	tr.create(0, 1, 2, 3)
+// TestOnlyLargeEntriesKeepTheirPacket: a small one would hold many others in memory.
+func TestOnlyLargeEntriesKeepTheirPacket(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 4})
+	for shard := range uint32(4) {
+		tr.create(shard, 1, 2, 3)
+	}
 	var packets [][]byte
 	tr.alter = func(b []byte) []byte {
 		packets = append(packets, b)
 		return b
 	}
-	tr.write(1, 0, All, "x")
+	sizes := []int{nocopy.MinSize / 2, nocopy.MinSize, nocopy.MinSize, nocopy.MinSize / 2}
+	for shard, size := range sizes {
+		tr.step(1, Propose{Shard: uint32(shard), ID: 1, Level: All, Data: append([]byte("a="), make([]byte, size)...)})
+	}
+	tr.settle()
 	for _, b := range packets {
 		clear(b)
 	}
-	log := tr.node(2).m.groups[0].st.log
-	if got := log[len(log)-1].GetData(); len(packets) == 0 || !bytes.Contains(got, []byte("x")) {
-		t.Errorf("the entry is %q after %d packets were overwritten", got, len(packets))
+	for shard, size := range sizes {
+		log := tr.node(2).m.groups[shard].st.log
+		if kept := log[len(log)-1].GetData()[0] == 0; kept != (size >= nocopy.MinSize) {
+			t.Errorf("shard %d: an entry of %d bytes keeps its packet: %v", shard, size, kept)
+		}
 	}
 }
 

@@ -4,11 +4,10 @@ import (
 	"errors"
 	"math"
 
-	"google.golang.org/protobuf/proto"
-
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
 )
 
 // receive takes a packet apart. What is refused of it is reported; the rest
@@ -46,7 +45,7 @@ func (m *Machine) receive(in Receive) error {
 		note(m.receiveEcho(in.From, e))
 	}
 	for _, item := range pkt.Items {
-		note(m.receiveItem(in.From, item))
+		note(m.receiveItem(in.From, item, len(in.Data)))
 	}
 	return errors.Join(faults...)
 }
@@ -119,14 +118,14 @@ func (m *Machine) receiveEcho(from uint64, e *groupspb.Echo) error {
 }
 
 // receiveItem hands a message to its group.
-func (m *Machine) receiveItem(from uint64, item *groupspb.Item) error {
+func (m *Machine) receiveItem(from uint64, item *groupspb.Item, packetSize int) error {
 	if item.Shard >= uint32(m.cfg.Shards) {
 		return ErrShard
 	}
 	var msg *raftpb.Message
 	if len(item.Raft) > 0 {
 		msg = new(raftpb.Message)
-		if proto.Unmarshal(item.Raft, msg) != nil || !m.validMessage(from, msg) {
+		if nocopy.Unmarshal(item.Raft, msg, packetSize) != nil || !m.validMessage(from, msg) {
 			return ErrPacket
 		}
 	}

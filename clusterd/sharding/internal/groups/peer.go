@@ -9,11 +9,13 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
 )
 
 // peer is another node and what is on its way to it: at each Ready one packet,
-// or more if it grew large. A packet is not much larger than the largest command, or
-// than Limits.PacketBytes: what the transport cannot carry would never get through.
+// or more if it grew large; a large item travels alone. A packet is not much larger than the
+// largest command, or than Limits.PacketBytes: what the transport cannot carry would never
+// get through.
 type peer struct {
 	id     uint64
 	beats  []*group         // with a line in the next heartbeat
@@ -128,12 +130,13 @@ func (g *group) enqueue(to uint64, u unpacked) {
 		return
 	}
 	u.item.Shard, u.item.Group = g.shard, g.id
-	if len(p.items) > 0 && p.bytes+u.size > g.m.cfg.Limits.PacketBytes {
+	alone := u.size >= nocopy.MinSize // the receiver can then keep the packet in place of a copy
+	if len(p.items) > 0 && (alone || p.bytes+u.size > g.m.cfg.Limits.PacketBytes) {
 		g.m.pack(p)
 	}
 	p.items = append(p.items, u)
 	p.bytes += u.size + entryOverhead
-	if p.bytes >= g.m.cfg.Limits.PacketBytes {
+	if alone || p.bytes >= g.m.cfg.Limits.PacketBytes {
 		g.m.pack(p)
 	}
 }
