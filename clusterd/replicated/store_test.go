@@ -3,9 +3,11 @@ package replicated_test
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -109,5 +111,68 @@ func TestEndWithAFullDisk(t *testing.T) {
 		next = disk
 		k.Restart(3)
 		everywhere(k, "too much", func(n *clusterd.Node) string { v, _ := names.At(n).Get("key"); return v }, 3)
+	})
+}
+
+// TestLateStore: a store that comes too late after a restart of all nodes is discarded. If the
+// cluster lacks something of it, that is logged, whoever wrote it.
+func TestLateStore(t *testing.T) {
+	for name, c := range map[string]struct {
+		late          time.Duration
+		empty, delete bool // the first node has lost its store; it has missed a deletion
+		has, told     bool
+	}{
+		"in time":           {late: 4 * time.Minute, empty: true, has: true},
+		"late":              {late: 6 * time.Minute, empty: true, told: true},
+		"much later":        {late: 25 * time.Minute, empty: true, told: true},
+		"with a deletion":   {late: 6 * time.Minute, delete: true, has: true, told: true},
+		"with nothing more": {late: 6 * time.Minute, has: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var told atomic.Bool
+			log := slog.New(hook(func(message string) { told.CompareAndSwap(false, strings.Contains(message, "too long to bring")) }))
+			stores := []*store.Memory{{}, {}}
+			clustertest.Run(t, 2, func(i int) clusterd.Config {
+				return clusterd.Config{Logger: log, Services: []clusterd.Service{replicated.Host(replicated.StoredIn(stores[i-1]))}}
+			}, func(k *clustertest.Kit) {
+				must(k, names.At(k.Node(1)).Set("key", "value"))
+				time.Sleep(time.Minute)
+				if k.Kill(1); c.delete {
+					must(k, names.At(k.Node(2)).Delete("key"))
+				}
+				time.Sleep(time.Second)
+				if k.Kill(2); c.empty {
+					stores[0] = &store.Memory{}
+				}
+				k.Restart(1)
+				time.Sleep(c.late)
+				k.Restart(2)
+				time.Sleep(10 * time.Second)
+				if _, has := names.At(k.Node(2)).Get("key"); has != c.has || told.Load() != c.told {
+					k.T.Errorf("got the key: %t, a warning: %t; want %t, %t", has, told.Load(), c.has, c.told)
+				}
+			})
+		})
+	}
+}
+
+// TestOutdatedStore: no loss is logged for a store that has merely missed changes of a running cluster.
+func TestOutdatedStore(t *testing.T) {
+	log, stores := slog.New(hook(func(message string) {
+		if strings.Contains(message, "too long to bring") {
+			t.Errorf("got %q", message)
+		}
+	})), []*store.Memory{{}, {}}
+	clustertest.Run(t, 2, func(i int) clusterd.Config {
+		return clusterd.Config{Logger: log, Services: []clusterd.Service{replicated.Host(replicated.StoredIn(stores[i-1]))}}
+	}, func(k *clustertest.Kit) {
+		m := names.At(k.Node(1))
+		must(k, errors.Join(m.Set("changed", "old"), m.Set("deleted", "old")))
+		time.Sleep(time.Minute)
+		must(k, k.Node(2).Leave(k.T.Context()))
+		must(k, errors.Join(m.Set("changed", "new"), m.Delete("deleted")))
+		time.Sleep(12 * time.Minute)
+		k.Restart(2)
+		everywhere(k, "map[changed:new]", func(n *clusterd.Node) string { return fmt.Sprint(maps.Collect(names.At(n).All())) }, 2)
 	})
 }

@@ -131,6 +131,9 @@ func (m *Machine) decideFirst() {
 func (m *Machine) begin() {
 	m.tellCopy()
 	j := &m.join
+	if j.lost && m.restored != nil {
+		m.tellDiscarded()
+	}
 	before, writes := *j, inOrder(j.early)
 	*j = join{ready: true, former: j.former, untold: j.early}
 	m.joined, m.restored = m.clock.read(m.now), nil
@@ -156,6 +159,23 @@ func (m *Machine) begin() {
 		m.send(n, &spreadpb.Packet_Report{Report: &spreadpb.Report{}}) // of nothing, but that it takes part
 	}
 	m.raiseMark()
+}
+
+// tellDiscarded counts what a discarded store has and the copied tables lack, whoever wrote it.
+func (m *Machine) tellDiscarded() {
+	unseen, n := m.join.former.Low < m.begun, 0 // the store has never been part of these tables
+	m.join.old.all(func(e *Entry) {
+		lacks := !e.Deleted && (unseen || e.Stamp.Time > m.purged) // else it was deleted, and the tombstone dropped
+		if now := m.tree.get(e.place, e.Table, e.Key); now != nil {
+			lacks = now.Stamp.Compare(e.Stamp) < 0 || unseen && e.Merged && now.Value != e.Value
+		}
+		if lacks {
+			n++
+		}
+	})
+	if n > 0 {
+		m.emit(Discarded{n})
+	}
 }
 
 // tellLost hands over what this node wrote into a memory that was given up, and perhaps no other

@@ -20,7 +20,7 @@ type Packet struct {
 	Message *spreadpb.Packet
 }
 
-// Event is a [Changed], [Reached] or [Lost].
+// Event is a [Changed], [Reached], [Lost] or [Discarded].
 type Event interface{ event() }
 
 // Changed tells that this node has another value of a key, by its own write or that of
@@ -37,6 +37,11 @@ type Lost struct {
 	Keeps int // how often Config.Keep has passed since all members last had all that this node had
 }
 
-func (Changed) event() {}
-func (Reached) event() {}
-func (Lost) event()    {}
+// Discarded tells that a store came too late to be merged, and how many of its entries the
+// cluster may never have had.
+type Discarded struct{ Entries int }
+
+func (Discarded) event() {}
+func (Changed) event()   {}
+func (Reached) event()   {}
+func (Lost) event()      {}

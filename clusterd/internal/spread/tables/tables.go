@@ -43,6 +43,7 @@ type Tables struct {
 	waits    map[uint64]chan struct{}
 	number   uint64
 	lost     int
+	dropped  int // entries of a discarded store, to be logged
 	closed   bool
 	unmerged []unmerged // to be logged
 }
@@ -168,6 +169,8 @@ func (t *Tables) tell(e spread.Event) {
 				_ = t.machine.Write(t.Now(), w.Lost(t.machine, e)...) // without room it stays lost, which is logged
 			}
 		}
+	case spread.Discarded:
+		t.dropped += e.Entries
 	case spread.Reached:
 		if done := t.waits[e.ID]; done != nil {
 			close(done)
@@ -329,10 +332,13 @@ func (t *Tables) turn() (wait time.Duration, goOn bool) {
 // send sends what waits and returns how long there is nothing to do.
 func (t *Tables) send() time.Duration {
 	t.mu.Lock()
-	packets, wake, lost := t.packets, t.wake, t.lost
-	t.packets, t.lost = nil, 0
+	packets, wake, lost, dropped := t.packets, t.wake, t.lost, t.dropped
+	t.packets, t.lost, t.dropped = nil, 0, 0
 	t.mu.Unlock()
-	if lost > 0 {
+	if dropped > 0 {
+		t.Log.Warn("this node was cut off for too long to bring its changes back", "entries", max(dropped, lost),
+			"why", "its store came over 5 minutes late, and was replaced by the cluster's replicated data: to get it back, restore all nodes and start them together")
+	} else if lost > 0 {
 		t.Log.Warn("this node was cut off for too long to bring its changes back", "entries", lost)
 	}
 	for _, p := range packets {
