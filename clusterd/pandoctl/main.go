@@ -131,7 +131,7 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 	f.StringVar(&o.output, "o", "text", "`format`: text or json")
 	f.StringVar(&o.kind, "kind", "", "shards, slots: `name` of a kind of entities")
 	f.BoolVar(&o.dry, "dry-run", false, "only tell what a command would do")
-	f.BoolVar(&o.acceptLoss, "accept-loss", false, "restore: do without the ranges of a ring that none of the copies has")
+	f.BoolVar(&o.acceptLoss, "accept-loss", false, "restore: go on although the copies may lack changes, or whole ranges of a ring")
 	words, err := parse(f, args)
 	if errors.Is(err, flag.ErrHelp) || err == nil && (len(words) == 0 || words[0] == "help") {
 		f.SetOutput(p.errs)

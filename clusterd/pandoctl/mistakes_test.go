@@ -61,7 +61,7 @@ func TestSecondRestoreLeavesTheFirstAlone(t *testing.T) {
 func TestRestoreTakesAnyNewFolder(t *testing.T) {
 	withBackup(t, func(c *terminal, dir, file string) {
 		for _, folder := range []string{dir + "/new/", dir + "/data/1"} {
-			c.want(0, "", "restore", folder, file)
+			c.want(0, "", "restore", "-accept-loss", folder, file)
 			if list, err := os.ReadDir(folder); len(list) == 0 {
 				c.T.Errorf("%s has nothing: %v", folder, err)
 			}
@@ -86,7 +86,7 @@ func TestBackupToWhereNoFileCanBe(t *testing.T) {
 			c.want(2, "standard output", "restore", "-", file, dry)
 		}
 		c.want(0, "", "backup", "copy.db", "-dry-run")
-		c.want(0, "", "restore", "new/1", file, "-dry-run")
+		c.want(0, "", "restore", "-accept-loss", "new/1", file, "-dry-run")
 		if left, _ := filepath.Glob("*"); len(left) != 1 {
 			c.T.Errorf("got files %q, want only busy.db.part", left)
 		}

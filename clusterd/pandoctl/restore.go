@@ -12,6 +12,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/admin"
 	replicated "github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -39,7 +40,7 @@ func restore(ctx context.Context, c *call) (err error) {
 		if err != nil {
 			return usagef("%s", err)
 		}
-		copies = append(copies, s)
+		copies = append(copies, storeformat.File{Store: s, Path: file})
 	}
 	what, planner := serviceOf(copies[0])
 	for i, s := range copies {
@@ -50,6 +51,9 @@ func restore(ctx context.Context, c *call) (err error) {
 	plan, err := planner(ctx, c, copies)
 	if err != nil {
 		return err
+	}
+	if plan.gaps != "" && !c.acceptLoss {
+		return fmt.Errorf("nothing is restored%s: add the copies of more nodes, or go on with -accept-loss", plan.gaps)
 	}
 	if c.dry {
 		return c.tell(admin.Effect{DryRun: true, Text: "restore " + what + " into " + strings.Join(folders, ", ") + plan.gaps})
@@ -95,7 +99,7 @@ func serviceOf(s store.Store) (string, func(context.Context, *call, []store.Stor
 	switch {
 	case ring.IsStore(s):
 		return "the ring", planRing
-	case replicated.IsStore(s):
+	case storeformat.Replicated.Owns(s):
 		return "replicated data", planReplicated
 	}
 	return "durable entities", planDurable
@@ -116,10 +120,7 @@ func planRing(ctx context.Context, c *call, copies []store.Store) (p restorePlan
 		return p, err
 	}
 	if b.AcceptLoss = c.acceptLoss; b.Lost > 0 {
-		if !b.AcceptLoss {
-			return p, fmt.Errorf("%d ranges of the ring are in none of the copies: add those of more nodes, or do without their keys by -accept-loss", b.Lost)
-		}
-		p.gaps = fmt.Sprintf("; the keys of %d ranges are lost", b.Lost)
+		p.gaps = fmt.Sprintf("; the keys of %d ranges are in none of the copies", b.Lost)
 	}
 	if b.Uncertain > 0 {
 		p.gaps += fmt.Sprintf("; changes may be missing: of %d ranges there are undamaged copies of too few nodes", b.Uncertain)
@@ -131,6 +132,9 @@ func planRing(ctx context.Context, c *call, copies []store.Store) (p restorePlan
 func planReplicated(ctx context.Context, c *call, copies []store.Store) (restorePlan, error) {
 	if len(copies) > 1 || strings.Contains(c.args[0], ",") {
 		return restorePlan{}, usagef("only nodes can merge replicated data: restore each copy alone, into the folder of one node, and start these nodes together")
+	}
+	if err := replicated.CheckCopy(copies[0]); err != nil {
+		return restorePlan{}, storeformat.CopyError(copies, 0, err)
 	}
 	return restorePlan{fill: func(into []store.Store) error { return replicated.Restore(ctx, into[0], copies[0]) }}, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -36,7 +37,12 @@ func ReadBackup(ctx context.Context, copies []store.Store, progress func(done, a
 	for i, s := range copies {
 		m, err := loadCopy(ctx, s, meter(progress, i, len(copies)))
 		if err != nil {
-			return nil, fmt.Errorf("copy %d: %w", i+1, err)
+			return nil, storeformat.CopyError(copies, i, err)
+		}
+		for k, other := range machines {
+			if m.ID() != 0 && other.ID() != 0 && m.ID() != other.ID() {
+				return nil, fmt.Errorf("ring: copies %s and %s are of different rings", storeformat.CopyName(copies, k), storeformat.CopyName(copies, i))
+			}
 		}
 		machines = append(machines, m)
 	}
@@ -193,7 +199,7 @@ func (b *Backup) merged() iter.Seq2[replica.Record, error] {
 					heads[i], err, _ = next()
 				}
 				if err != nil {
-					yield(replica.Record{}, fmt.Errorf("copy %d: %w", i+1, err))
+					yield(replica.Record{}, storeformat.CopyError(b.copies, i, err))
 					return
 				}
 				first = min(first, heads[i].Place)

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
@@ -55,7 +56,7 @@ func (in installer) Install(n *clusterd.Node) error {
 	}
 	s, err := newService(n, cfg)
 	if err != nil {
-		return err
+		return storeformat.NodeError(err)
 	}
 	return errors.Join(
 		s.tellIdentity(),

@@ -13,6 +13,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -29,7 +30,7 @@ import (
 // The last two and the identity end with a checksum of key and value.
 var (
 	keyFormat   = []byte("mformat")
-	keyName     = []byte("mname")
+	keyName     = []byte(storeformat.Ring)
 	keyIdentity = []byte("midentity")
 )
 
@@ -44,14 +45,17 @@ func draw() string { return fmt.Sprintf("%016x", rand.Uint64()) }
 
 // openStore returns the name of a store, which an empty one is given now.
 func openStore(s store.Store) (name string, err error) {
+	if name, err = nameOf(s); err != nil {
+		return "", err
+	}
 	if c, ok := s.(store.Copied); ok && c.Copied() {
 		return "", ErrCopiedStore
 	}
-	if name, err = nameOf(s); err != nil || name != "" {
-		return name, err
+	if name != "" {
+		return name, nil
 	}
 	if err := loadStore(s, func(replica.Record) error { return nil }); err != nil {
-		return "", err // before the first write, which would ruin the store of another service
+		return "", err // before the first write, which would ruin a store with other data
 	}
 	name = draw()
 	return name, s.Apply([]store.Op{store.Put(keyFormat, []byte(format)), store.Put(keyName, []byte(name))}, true)
@@ -59,6 +63,9 @@ func openStore(s store.Store) (name string, err error) {
 
 // nameOf returns the name of a store, "" if no ring has used it, and whether this release can use it.
 func nameOf(s store.Store) (name string, err error) {
+	if err := guarded(func() error { return storeformat.Ring.Check(s) }); err != nil {
+		return "", err
+	}
 	has := format
 	err = readStore(s, []byte("m"), []byte("n"), func(key, value []byte) error {
 		switch string(key) {
@@ -108,7 +115,7 @@ func readStore(s store.Store, from, to []byte, f func(key, value []byte) error) 
 func guarded(read func() error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("ring: the disk has damaged the store: use an empty one, which other nodes fill: %v", p)
+			err = fmt.Errorf("ring: the store is %w: %v", storeformat.ErrDamaged, p)
 		}
 	}()
 	return read()
@@ -129,7 +136,7 @@ func recordOf(key, value []byte) (rec replica.Record, err error) {
 		return rec, fmt.Errorf("ring: the store has a key %.20q that is not the ring's: give it a directory of its own", key)
 	}
 	if err != nil || !intact {
-		err = fmt.Errorf("ring: the disk has damaged %.20q: use an empty store, which other nodes fill", key)
+		err = fmt.Errorf("ring: record %.20q is %w", key, storeformat.ErrDamaged)
 	}
 	return rec, err
 }
@@ -292,5 +299,5 @@ func (d *disk) page(from, to string, back bool, rows int) (p page, err error) {
 	if errors.Is(err, errEnough) {
 		err = nil
 	}
-	return p, err
+	return p, storeformat.NodeError(err)
 }

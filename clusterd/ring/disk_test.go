@@ -267,7 +267,7 @@ func TestDiskOutOfLeader(t *testing.T) {
 // TestStoreOfAnotherService: it is refused unchanged. With a key of the ring in it, its owner would refuse it too.
 func TestStoreOfAnotherService(t *testing.T) {
 	s := new(store.Memory)
-	if err := s.Apply([]store.Op{store.Put([]byte("f"), []byte("pando tables 1"))}, true); err != nil {
+	if err := s.Apply([]store.Op{store.Put([]byte("theirs"), nil)}, true); err != nil {
 		t.Fatal(err)
 	}
 	node, err := clusterd.Start(t.Context(), clusterd.Config{

@@ -64,6 +64,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/pubsub", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/internal/harness"},
 		{Dir: "clusterd/internal/inbox"},
+		{Dir: "clusterd/internal/storeformat", Imports: []string{"clusterd/sharding/store"}},
 		{Dir: "clusterd/internal/pqueue", Pure: true},
 		{Dir: "clusterd/internal/rtt", Pure: true},
 		{Dir: "clusterd/internal/race"},
@@ -83,7 +84,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/ring/internal/token", Pure: true},
 		{Dir: "clusterd/ring/internal/replica", Imports: []string{"clusterd/internal/rtt", "clusterd/ring/internal", "clusterd/slots"}, Pure: true},
 		{Dir: "clusterd/admin", Imports: []string{"actor", "clusterd", "remote"}},
-		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/internal/spread/tables", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "remote/textfile"}, Program: true},
+		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/internal/spread/tables", "clusterd/internal/storeformat", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "remote/textfile"}, Program: true},
 		{Dir: "examples/internal/seedflag", Imports: []string{"examples/internal", "seedjoin/discovery"}, Program: true},
 		{Dir: "examples", Imports: []string{"actor", "mailbox", "remote", "clusterd", "examples/internal/launcher", "examples/internal/seedflag"}, Program: true},
 	}

@@ -2,11 +2,11 @@ package durable
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -27,7 +27,7 @@ import (
 // large, or are more than a number, have a checksum.
 
 var (
-	keyNode     = []byte("mnode")
+	keyNode     = []byte(storeformat.Durable)
 	keyIdentity = []byte("mcharter")
 )
 
@@ -161,14 +161,14 @@ func dropEntries(shard uint32, index uint64) store.Op {
 const entryHead = 9
 
 func entryRecord(k []byte, e groups.Entry) []byte {
-	b := make([]byte, entryHead, entryHead+sumSize+len(e.Data))
+	b := make([]byte, entryHead, entryHead+storeformat.SumSize+len(e.Data))
 	binary.BigEndian.PutUint64(b, e.Term)
 	b[entryHead-1] = byte(e.Kind)
 	if len(e.Data) == 0 {
 		return b
 	}
-	b = append(b[:entryHead+sumSize], e.Data...)
-	seal(b[entryHead:], k, b[:entryHead])
+	b = append(b[:entryHead+storeformat.SumSize], e.Data...)
+	storeformat.Seal(b[entryHead:], k, b[:entryHead])
 	return b
 }
 
@@ -178,7 +178,7 @@ func parseEntry(k, b []byte) (e groups.Entry, err error) {
 	}
 	head := b[:entryHead]
 	e = groups.Entry{Index: binary.BigEndian.Uint64(k[5:]), Term: binary.BigEndian.Uint64(head), Kind: groups.Kind(head[8])}
-	data, err := unseal(b[entryHead:], k, head)
+	data, err := storeformat.Unseal(b[entryHead:], k, head)
 	e.Data = append([]byte(nil), data...)
 	return e, err
 }
@@ -202,6 +202,9 @@ type loaded struct {
 
 // load reads a store.
 func load(s store.Store) (*loaded, error) {
+	if err := storeformat.Durable.Check(s); err != nil {
+		return nil, err
+	}
 	l := &loaded{layout: layout{map[uint32]snapshotID{}}}
 	at := map[uint32]int{}
 	of := func(k []byte) (*groups.Stored, error) {
@@ -220,11 +223,8 @@ func load(s store.Store) (*loaded, error) {
 	if err == nil {
 		err = s.Range([]byte{tagPart + 1}, nil, func(k, v []byte) error { return l.read(k, v, of) })
 	}
-	if errors.Is(err, errDamaged) {
-		err = fmt.Errorf("%w: start with an empty directory, which the other nodes fill, or restore a backup", err)
-	}
 	if err != nil {
-		return nil, fmt.Errorf("store: %w", err)
+		return nil, fmt.Errorf("store: %w", storeformat.NodeError(err))
 	}
 	return l, nil
 }
@@ -269,15 +269,6 @@ func (l *loaded) read(k, v []byte, of func([]byte) (*groups.Stored, error)) erro
 		return fmt.Errorf("record %q: %w", k, err)
 	}
 	return nil
-}
-
-// parse reads a record that sealed has made.
-func parse(k, v []byte, m proto.Message) error {
-	b, err := unseal(v, k)
-	if err != nil {
-		return err
-	}
-	return proto.Unmarshal(b, m)
 }
 
 // readSnapshot returns up to max bytes of a snapshot from an offset on.

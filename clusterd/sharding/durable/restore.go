@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -41,11 +43,14 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 	for i, s := range copies {
 		version, err := protocolOf(s)
 		if err != nil {
-			return fmt.Errorf("durable: copy %d: %w", i+1, err)
+			return fmt.Errorf("durable: %w", storeformat.CopyError(copies, i, err))
 		}
 		protocol = max(protocol, version)
 	}
 	for i, s := range into {
+		if reflect.ValueOf(s).Comparable() && slices.Contains(into[:i], s) {
+			return fmt.Errorf("durable: store %d is given twice", i+1)
+		}
 		if err := wantEmpty(s, nil, nil); err != nil {
 			return fmt.Errorf("store %d: %w", i+1, err)
 		}
@@ -104,20 +109,21 @@ func Uncertain(copies []store.Store) (shards int, err error) {
 // yet has nothing to add, and does not spoil the others.
 func identityOf(copies []store.Store) (*durablepb.Charter, error) {
 	var first *durablepb.Charter
+	var firstName string
 	for i, s := range copies {
-		ch := new(durablepb.Charter)
+		ch, name := new(durablepb.Charter), storeformat.CopyName(copies, i)
 		err := s.Range(keyIdentity, append(bytes.Clone(keyIdentity), 0), func(k, v []byte) error { return parse(k, v, ch) })
-		switch {
+		switch err := errors.Join(err, storeformat.Durable.Check(s)); {
 		case err != nil:
-			return nil, fmt.Errorf("durable: copy %d: %w", i+1, err)
+			return nil, fmt.Errorf("durable: %w", storeformat.CopyError(copies, i, err))
 		case !ch.GetOpen():
 			if wantEmpty(s, []byte{tagHard}, []byte{tagHard + 1}) != nil {
-				return nil, fmt.Errorf("durable: copy %d has shards of an unknown cluster: it is damaged, or its restore did not end", i+1)
+				return nil, fmt.Errorf("durable: copy %s has shards of an unknown cluster: it is damaged, or its restore did not end", name)
 			}
 		case first == nil:
-			first = ch
+			first, firstName = ch, name
 		case ch.GetId() != first.GetId():
-			return nil, fmt.Errorf("copies 1 and %d: %w", i+1, ErrForeignStore)
+			return nil, fmt.Errorf("copies %s and %s: %w", firstName, name, ErrForeignStore)
 		}
 	}
 	if first == nil {
@@ -138,7 +144,7 @@ func restoreShard(ch *durablepb.Charter, shard int, into, copies []store.Store) 
 	}
 	state, err := best.state(slots.Count / int(ch.GetShards()))
 	if err != nil {
-		return err
+		return storeformat.CopyError(copies, best.position, err)
 	}
 	members := firstMembers(ch, shard)
 	meta := groups.SnapshotMeta{Index: best.index, Term: best.term, Voters: slices.Sorted(slices.Values(members)), Size: uint64(len(state))}
@@ -156,20 +162,20 @@ func restoreShard(ch *durablepb.Charter, shard int, into, copies []store.Store) 
 // newestOf returns the newest copy of a shard.
 func newestOf(copies []store.Store, shard uint32) (best *storedShard, err error) {
 	nodes := map[string]bool{} // two backups of one node are one copy
-	for _, s := range copies {
+	for i, s := range copies {
 		c, err := readShard(s, shard)
 		if err != nil {
-			return nil, fmt.Errorf("shard %d: %w", shard, err)
+			return nil, fmt.Errorf("shard %d: %w", shard, storeformat.CopyError(copies, i, err))
 		}
 		if c == nil {
 			continue
 		}
 		err = s.Range(keyNode, append(bytes.Clone(keyNode), 0), func(_, id []byte) error { nodes[string(id)] = true; return nil })
 		if err != nil {
-			return nil, fmt.Errorf("shard %d: %w", shard, err)
+			return nil, fmt.Errorf("shard %d: %w", shard, storeformat.CopyError(copies, i, err))
 		}
 		if best == nil || best.olderThan(c) {
-			best = c
+			best, c.position = c, i
 		}
 	}
 	if best == nil {
@@ -211,6 +217,7 @@ const partMany = 16 * partSize
 // storedShard is one copy of a shard.
 type storedShard struct {
 	from        store.Store
+	position    int // of from among the copies, if this is the newest
 	stored      groups.Stored
 	snapshot    snapshotID
 	term, index uint64          // where its log ends

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/spread"
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
@@ -31,9 +32,9 @@ const (
 	batchOps    = 4096
 )
 
-// The keys of a store: the format, the memory, and a row for each entry.
+// The keys of a store: the format, the memory, and a row for each entry. The last two have checksums.
 var (
-	formatKey = []byte("f")
+	formatKey = []byte(storeformat.Replicated)
 	memoryKey = []byte("m")
 	rowsEnd   = []byte("s")
 )
@@ -54,7 +55,12 @@ func (t *Tables) Keep(s store.Store) error {
 	}
 	memory, entries, err := load(s)
 	if err != nil {
-		return err
+		return storeformat.NodeError(err)
+	}
+	if !storeformat.Replicated.Owns(s) { // now, so that a service that is installed next refuses the store
+		if err := s.Apply([]store.Op{store.Put(formatKey, []byte(format))}, true); err != nil {
+			return err
+		}
 	}
 	t.do(func(now time.Time, m *spread.Machine) { m.Restore(now, memory, entries) })
 	t.disk = &disk{store: s, tables: t, flush: make(chan struct{}), ended: make(chan struct{})}
@@ -77,14 +83,22 @@ func (t *Tables) Flush(ctx context.Context) {
 }
 
 func load(s store.Store) (memory *spreadpb.Memory, entries []*spread.Entry, err error) {
+	if err := storeformat.Replicated.Check(s); err != nil {
+		return nil, nil, err
+	}
 	known := false
 	err = s.Range(nil, nil, func(key, value []byte) error {
-		if string(key) == string(formatKey) {
-			known = string(value) == format
+		if string(key) == string(formatKey) && string(value) == format {
+			known = true
+			return nil
 		}
-		switch {
-		case !known:
+		if !known {
 			return ErrStore
+		}
+		value, err := storeformat.Unseal(value, key)
+		switch {
+		case err != nil:
+			return fmt.Errorf("record %.60q: %w", key, err)
 		case string(key) == string(memoryKey):
 			memory = &spreadpb.Memory{}
 			return proto.Unmarshal(value, memory)
@@ -154,7 +168,6 @@ func (d *disk) changes(last bool) (ops []store.Op) {
 		return nil
 	}
 	d.saved = now
-	ops = append(ops, store.Put(formatKey, []byte(format)))
 	if changes.Forget {
 		ops = append(ops, store.DeleteRange(memoryKey, rowsEnd))
 	}
@@ -164,18 +177,10 @@ func (d *disk) changes(last bool) (ops []store.Op) {
 			ops = append(ops, store.Delete(key))
 			continue
 		}
-		ops = append(ops, store.Put(key, marshal(e.Row())))
+		ops = append(ops, store.Put(key, storeformat.Marshal(key, e.Row())))
 	}
 	if memory != nil {
-		ops = append(ops, store.Put(memoryKey, marshal(memory)))
+		ops = append(ops, store.Put(memoryKey, storeformat.Marshal(memoryKey, memory)))
 	}
 	return ops
-}
-
-func marshal(m proto.Message) []byte {
-	b, err := proto.Marshal(m)
-	if err != nil {
-		panic(fmt.Sprintf("tables: a message of numbers and bytes cannot be encoded: %v", err))
-	}
-	return b
 }

@@ -8,22 +8,17 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// IsStore reports whether tables of any release were kept in a store.
-func IsStore(s store.Store) (is bool) {
-	_ = s.Range(formatKey, []byte("f\x00"), func(_, value []byte) error { // who goes on to read it gets the error
-		is = bytes.HasPrefix(value, []byte("pando tables "))
-		return nil
-	})
-	return is
+// CheckCopy returns an error unless a node could start with all tables from a copy.
+func CheckCopy(s store.Store) error {
+	memory, _, err := load(s)
+	if err == nil && memory == nil {
+		return errors.New("its node had not got all replicated data yet: take that of another one")
+	}
+	return err
 }
 
-// Restore fills an empty store from a copy, if a node could start with all tables from that.
+// Restore fills an empty store from a copy that has passed [CheckCopy].
 func Restore(ctx context.Context, into, from store.Store) error {
-	if memory, _, err := load(from); err != nil {
-		return err
-	} else if memory == nil {
-		return errors.New("the copy is of a node that had not got all replicated data yet: take that of another one")
-	}
 	var ops []store.Op
 	err := from.Range(nil, nil, func(key, value []byte) (err error) {
 		if ops = append(ops, store.Put(bytes.Clone(key), bytes.Clone(value))); len(ops) == batchOps {

@@ -2,7 +2,6 @@ package replica
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
@@ -12,16 +11,12 @@ import (
 // ring that is made of them begins with.
 type Backup struct{ stores []*Machine }
 
-// NewBackup takes machines that were loaded and never run.
+// NewBackup takes machines of one ring that were loaded and never run.
 func NewBackup(stores []*Machine) (*Backup, error) {
-	first := slices.IndexFunc(stores, func(m *Machine) bool { return m.ID() != 0 })
-	if first < 0 {
+	if !slices.ContainsFunc(stores, func(m *Machine) bool { return m.ID() != 0 }) {
 		return nil, errors.New("no copy is of a node that was in a ring yet")
 	}
-	for i, m := range stores {
-		if m.ID() != 0 && m.ID() != stores[first].ID() {
-			return nil, fmt.Errorf("copies %d and %d are of different rings", first+1, i+1)
-		}
+	for _, m := range stores {
 		m.noteDamage()
 	}
 	return &Backup{stores}, nil

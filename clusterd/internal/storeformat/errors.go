@@ -1,0 +1,39 @@
+package storeformat
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/pando-go/pando/clusterd/sharding/store"
+)
+
+// File is a copy of a store that errors name by its path.
+type File struct {
+	store.Store
+	Path string // as the operator gave it
+}
+
+// CopyName returns the path of copies[i] if that is a [File], else its position from 1.
+func CopyName(copies []store.Store, i int) string {
+	if f, ok := copies[i].(File); ok {
+		return f.Path
+	}
+	return strconv.Itoa(i + 1)
+}
+
+// CopyError wraps an error of reading copies[i] with its name, and [ErrDamaged] with advice too.
+func CopyError(copies []store.Store, i int, err error) error {
+	if errors.Is(err, ErrDamaged) {
+		err = fmt.Errorf("%w: restore from the other copies", err)
+	}
+	return fmt.Errorf("copy %s: %w", CopyName(copies, i), err)
+}
+
+// NodeError wraps an error of reading a node's own store with advice, if it matches [ErrDamaged].
+func NodeError(err error) error {
+	if errors.Is(err, ErrDamaged) {
+		return fmt.Errorf("%w: start with an empty directory, which the other nodes fill, or restore a backup", err)
+	}
+	return err
+}
