@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -67,7 +68,7 @@ func Entities(ctx context.Context, n *clusterd.Node, kind string) iter.Seq2[Entr
 type reader struct {
 	s    *service
 	ask  *durablepb.List
-	open string // the address of the node that keeps further pages, "" if there are none
+	open string // the address of the node that may keep further pages, "" if there is none
 }
 
 // read yields the entities of the shard; false if it has not come to their end.
@@ -113,14 +114,16 @@ func (r *reader) next(ctx context.Context) (*durablepb.Page, error) {
 	err := ErrNoPrimary
 	for end := time.Now().Add(r.s.cfg.MaxWait); time.Now().Before(end); {
 		if at := r.s.groups.Primary(int(r.ask.GetShard())); at != "" {
+			if at != r.open { // the reader draws the id, so it can give up a listing before the first answer
+				r.ask.Listing, r.open = drawID(), at
+			}
 			var page *durablepb.Page
 			if page, err = actor.Ask[*durablepb.Page](ctx, r.lister(at).With(proto.CloneOf(r.ask)).Within(pageWait)); err == nil {
 				if n := len(page.GetEntities()); n > 0 {
 					r.ask.After = page.GetEntities()[n-1].GetId()
 				}
-				r.ask.Listing, r.open = page.GetListing(), ""
-				if page.GetMore() {
-					r.open = at
+				if r.ask.Listing = page.GetListing(); !page.GetMore() {
+					r.open = ""
 				}
 				return page, nil
 			}
@@ -219,7 +222,7 @@ func (l *lister) page(ask listCall, now time.Time) (*durablepb.Page, error) {
 		if len(l.listings) >= maxListings {
 			return nil, ErrFull
 		}
-		id, at = drawID(), r.list(ask.GetKind()) // not counted: readers bring the ids of former primaries
+		id, at = cmp.Or(id, drawID()), r.list(ask.GetKind())
 		l.listings[id] = at
 	}
 	at.used = now

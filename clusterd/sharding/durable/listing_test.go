@@ -1,10 +1,13 @@
 package durable_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
@@ -75,6 +78,30 @@ func TestLoopsThatEndEarly(t *testing.T) {
 					k.T.Fatalf("loop %d: %v", i+1, err)
 				}
 				break
+			}
+		}
+	})
+}
+
+// TestListingsCancelledBeforeTheirFirstPage: they leave room for other readers too.
+func TestListingsCancelledBeforeTheirFirstPage(t *testing.T) {
+	twoPages(t, func(k *clustertest.Kit) {
+		if err := durable.Transfer(k.T.Context(), k.Node(1), 0, k.Address(2)); err != nil {
+			k.T.Fatal(err)
+		}
+		k.Slow(1, 2, 5*time.Millisecond)
+		for range 100 {
+			ctx, cancel := context.WithTimeout(k.T.Context(), time.Millisecond)
+			for _, err := range durable.Entities(ctx, k.Node(1), "a") {
+				if !errors.Is(err, context.DeadlineExceeded) {
+					k.T.Fatalf("got %v, want the context's error", err)
+				}
+			}
+			cancel()
+		}
+		for _, err := range durable.Entities(k.T.Context(), k.Node(1), "a") {
+			if err != nil {
+				k.T.Fatal(err)
 			}
 		}
 	})

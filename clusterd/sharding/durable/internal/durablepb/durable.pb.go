@@ -500,7 +500,7 @@ type List struct {
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
 	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
 	After         string                 `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`      // the last id that is known
-	Listing       uint64                 `protobuf:"varint,4,opt,name=listing,proto3" json:"listing,omitempty"` // of the page before; 0: none
+	Listing       uint64                 `protobuf:"varint,4,opt,name=listing,proto3" json:"listing,omitempty"` // drawn by the reader for each primary; 0: by the primary
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
