@@ -192,8 +192,10 @@ func (r *record) arm(k key, list []*durablepb.Timer) {
 	}
 }
 
-// Before is the order in which timers are due.
-func (t *timer) Before(o *timer) bool { return t.due < o.due }
+// Before is the order in which timers are due: those of one moment as they were set.
+func (t *timer) Before(o *timer) bool {
+	return cmp.Or(cmp.Compare(t.due, o.due), cmp.Compare(t.run, o.run), cmp.Compare(t.seq, o.seq)) < 0
+}
 
 // wind follows the change of an entity's timers. Callers hold the lock.
 func (r *replica) wind(before, after *record, names []*durablepb.Timer) {

@@ -253,3 +253,28 @@ func TestTimerSetAnewByItsOwnStartComesAgain(t *testing.T) {
 		})
 	}
 }
+
+// TestTimersOfOneMoment: they come in the order in which they were set. On a node the clock goes
+// on between two calls of After, and in a kit it does not.
+func TestTimersOfOneMoment(t *testing.T) {
+	digits := script{receive: func(c *durable.Context, got *int64, m int64) (err error) {
+		*got = *got*10 + m
+		for i := int64(1); m == 0 && i <= 5 && err == nil; i++ {
+			err = c.After(time.Minute, fmt.Sprint(9-i), wrapperspb.Int64(i))
+		}
+		return err
+	}}.kind("digits")
+	for _, restart := range []bool{false, true} {
+		durabletest.Run(t, func(k *durabletest.Kit) {
+			digits.Ref(k.System(), "d").Tell(wrapperspb.Int64(0))
+			if restart {
+				k.Restart()
+			}
+			k.Advance(time.Hour)
+			var got wrapperspb.Int64Value
+			if k.State(digits, "d", &got); got.Value != 12345 {
+				k.Errorf("restart %v: got %d, want 12345", restart, got.Value)
+			}
+		}, digits)
+	}
+}
