@@ -21,6 +21,10 @@ func (h *home) handle(m *call) {
 		h.giveBack(m)
 		return
 	}
+	if d, ok := m.msg.(*durablepb.Delivery); ok {
+		h.accept(m, d) // before Started, which a repeated message must not call
+		return
+	}
 	e := h.entity(m)
 	if e.fault == nil && !h.prepare(e, m) {
 		h.handle(m)
@@ -30,10 +34,6 @@ func (h *home) handle(m *call) {
 		h.decline(m, e.fault)
 		h.ringLater(m.msg)
 		h.forget(e)
-		return
-	}
-	if d, ok := m.msg.(*durablepb.Delivery); ok {
-		h.accept(m, d)
 		return
 	}
 	_, starts := m.msg.(begin)

@@ -95,3 +95,32 @@ func TestRepeatedSendsAreNoDeadLetters(t *testing.T) {
 		}
 	})
 }
+
+// TestRepeatedSendStartsNobody: a message deletes its receiver, and is repeated since the
+// confirmation is slow. Started must not bring the entity back then.
+func TestRepeatedSendStartsNobody(t *testing.T) {
+	plan := script{
+		started: func(c *durable.Context, _ *int64) error { return c.After(time.Hour, "bill", wrapperspb.Int64(0)) },
+		receive: func(c *durable.Context, _ *int64, _ int64) error { c.Delete(); return nil },
+	}.kind("plan")
+	relay := script{receive: func(c *durable.Context, _ *int64, m int64) error {
+		c.Reply(wrapperspb.Int64(m))
+		return c.Send(plan.Ref(c.System(), "p"), wrapperspb.Int64(m))
+	}}.kind("relay")
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1}, plan, relay)}}
+	}, func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		time.Sleep(5 * time.Second)
+		for i := 1; i <= 3; i++ {
+			k.Slow(i, i%3+1, 300*time.Millisecond)
+		}
+		if _, err := durable.Ask[any](k.T.Context(), durable.Ref(k.Node(1), relay, "r").With(wrapperspb.Int64(1))); err != nil {
+			k.T.Fatal(err)
+		}
+		time.Sleep(10 * time.Second)
+		for e, err := range durable.Entities(k.T.Context(), k.Node(1), plan.Name) {
+			k.T.Errorf("got the entity %q, %v, want none", e.ID, err)
+		}
+	})
+}
