@@ -135,9 +135,12 @@ func (c *Context) receive(msg any) (ch *durablepb.Change, err error) {
 // undo answers a message that failed, and starts the entity again from the state
 // before it. Where nobody would hear of that, the message is a dead letter.
 func (h *home) undo(c *Context, m *call, err error) {
-	if _, starts := m.msg.(begin); starts {
+	switch m.msg.(type) {
+	case begin:
 		h.renew(c.entity) // whoever wants it to stand tries again, after a pause
-	} else {
+	case fire, parcel:
+		h.reviveWithPause(c.entity)
+	default:
 		h.revive(c.entity)
 	}
 	switch msg := m.msg.(type) {

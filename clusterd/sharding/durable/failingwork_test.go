@@ -1,0 +1,44 @@
+package durable_test
+
+import (
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
+)
+
+// TestWorkThatAlwaysFails: Started gives an entity that always runs a message, whose failure
+// starts it again. That goes on, with pauses.
+func TestWorkThatAlwaysFails(t *testing.T) {
+	work := wrapperspb.Int64(1)
+	for name, begin := range map[string]func(*durable.Context) error{
+		"timer": func(c *durable.Context) error { return c.After(0, "work", work) },
+		"send":  func(c *durable.Context) error { return c.Send(actor.EntityRef[any](c.System(), "job", "j"), work) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			var tries atomic.Int64
+			job := script{
+				started: func(c *durable.Context, _ *int64) error { return begin(c) },
+				receive: func(*durable.Context, *int64, int64) error {
+					if tries.Add(1) >= 1000 {
+						return nil // else a loop without pauses would hang the test
+					}
+					return errors.New("no")
+				},
+			}.kind("job")
+			job.Always = []string{"j"}
+			durabletest.Run(t, func(k *durabletest.Kit) {
+				k.Advance(10 * time.Second)
+				if got := tries.Load(); got < 10 || got > 30 {
+					k.Errorf("got %d tries in 10 s, want 10 to 30", got)
+				}
+			}, job)
+		})
+	}
+}
