@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -230,7 +231,7 @@ func (sh *shell) takeIdentity(now time.Time, from member.Node, ch *durablepb.Cha
 		return
 	}
 	f.writing = true
-	sh.disk.put(job{ops: []store.Op{store.Put(keyIdentity, sealed(keyIdentity, ch))}, sync: true, done: func() {
+	sh.disk.put(job{ops: []store.Op{store.Put(keyIdentity, storeformat.Marshal(keyIdentity, ch))}, sync: true, done: func() {
 		sh.put(identityWritten{func() {
 			f.writing, f.identity = false, ch
 			sh.tellIdentity(from)

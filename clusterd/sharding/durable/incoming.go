@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 )
@@ -74,7 +75,7 @@ func (in *incoming) finish(meta groups.SnapshotMeta) *replica {
 	if in == nil || in.state == nil || in.index != meta.Index || uint64(in.at) != meta.Size || in.kindEnd > meta.Size {
 		return nil
 	}
-	if _, err := unseal(in.data); err != nil {
+	if _, err := storeformat.Unseal(in.data); err != nil {
 		return nil
 	}
 	in.state.run, in.state.seq = in.rest.GetRun(), in.rest.GetSeq()

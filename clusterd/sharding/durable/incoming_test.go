@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -58,13 +59,13 @@ func TestInstallDoesNotGrowWithTheShard(t *testing.T) {
 		data []byte
 		part int
 	}{ // order: each is for itself
-		"large":        {sealed(nil, shardOfSize(5000)), 64 << 10},
-		"byte by byte": {sealed(nil, shardOfSize(300)), 1},
+		"large":        {storeformat.Marshal(nil, shardOfSize(5000)), 64 << 10},
+		"byte by byte": {storeformat.Marshal(nil, shardOfSize(300)), 1},
 		"no checksum":  {marshal(shardOfSize(300)), 100},
 	} {
 		t.Run(name, func(t *testing.T) {
 			sh := newStillShell(t, new(store.Memory))
-			sh.stage(sealed(nil, shardOfSize(500))[:999], 100) // another sender has begun
+			sh.stage(storeformat.Marshal(nil, shardOfSize(500))[:999], 100) // another sender has begun
 			in := sh.arrive(t, c.data, c.part)
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
@@ -87,14 +88,14 @@ func TestInstallDoesNotGrowWithTheShard(t *testing.T) {
 
 // TestDamagedSnapshotIsNotInstalled: the sender's disk has changed a byte, or lost the end.
 func TestDamagedSnapshotIsNotInstalled(t *testing.T) {
-	sh, data := newStillShell(t, new(store.Memory)), sealed(nil, shardOfSize(1))
+	sh, data := newStillShell(t, new(store.Memory)), storeformat.Marshal(nil, shardOfSize(1))
 	for at := 1; at < len(data); at++ {
 		changed := bytes.Clone(data)
 		changed[at] ^= 0x82
 		for _, damaged := range [][]byte{changed, data[:at]} {
 			sh.write(groups.Ready{Batch: 1, Writes: []groups.Write{{Destroy: true}}})
-			if err := sh.install(sh.arrive(t, damaged, 7)); !errors.Is(err, errDamaged) {
-				t.Errorf("at byte %d: got %v, want errDamaged", at, err)
+			if err := sh.install(sh.arrive(t, damaged, 7)); !errors.Is(err, storeformat.ErrChecksum) {
+				t.Errorf("at byte %d: got %v, want a wrong checksum", at, err)
 			}
 		}
 	}

@@ -116,7 +116,7 @@ func (l *layout) ops(ops []store.Op, w groups.Write) []store.Op {
 	}
 	if w.Hard {
 		k := shardKey(tagHard, shard)
-		ops = append(ops, store.Put(k, sealed(k, &durablepb.Hard{
+		ops = append(ops, store.Put(k, storeformat.Marshal(k, &durablepb.Hard{
 			Group: w.Group, Term: w.Term, Vote: w.Vote, Commit: w.Commit,
 		})))
 	}
@@ -147,7 +147,7 @@ func (l *layout) stage(ops []store.Op, shard uint32) []store.Op {
 func (l *layout) hold(ops []store.Op, shard uint32, m *groups.SnapshotMeta, from byte) []store.Op {
 	l.holds[shard] = snapshotID{m.Index, from}
 	k := shardKey(tagSnapshot, shard)
-	return append(ops, store.Put(k, sealed(k, &durablepb.Snapshot{
+	return append(ops, store.Put(k, storeformat.Marshal(k, &durablepb.Snapshot{
 		Index: m.Index, Term: m.Term, Voters: m.Voters, Learners: m.Learners, Size: m.Size, Taken: from == takenHere,
 	})))
 }
@@ -174,7 +174,7 @@ func entryRecord(k []byte, e groups.Entry) []byte {
 
 func parseEntry(k, b []byte) (e groups.Entry, err error) {
 	if len(k) != 13 || len(b) < entryHead {
-		return e, errDamaged
+		return e, storeformat.ErrChecksum
 	}
 	head := b[:entryHead]
 	e = groups.Entry{Index: binary.BigEndian.Uint64(k[5:]), Term: binary.BigEndian.Uint64(head), Kind: groups.Kind(head[8])}
@@ -238,7 +238,7 @@ func (l *loaded) read(k, v []byte, of func([]byte) (*groups.Stored, error)) erro
 		return nil
 	case string(k) == string(keyIdentity):
 		l.identity = new(durablepb.Charter)
-		return parse(k, v, l.identity)
+		return storeformat.Unmarshal(k, v, l.identity)
 	}
 	s, err := of(k)
 	if err != nil {
@@ -247,11 +247,11 @@ func (l *loaded) read(k, v []byte, of func([]byte) (*groups.Stored, error)) erro
 	switch k[0] {
 	case tagHard:
 		var h durablepb.Hard
-		err = parse(k, v, &h)
+		err = storeformat.Unmarshal(k, v, &h)
 		s.Group, s.Term, s.Vote, s.Commit = h.GetGroup(), h.GetTerm(), h.GetVote(), h.GetCommit()
 	case tagSnapshot:
 		var m durablepb.Snapshot
-		err = parse(k, v, &m)
+		err = storeformat.Unmarshal(k, v, &m)
 		s.Snapshot = groups.SnapshotMeta{Index: m.GetIndex(), Term: m.GetTerm(), Voters: m.GetVoters(), Learners: m.GetLearners(), Size: m.GetSize()}
 		from := byte(received)
 		if m.GetTaken() {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -223,7 +224,7 @@ func (sh *shell) snapshot(r groups.SnapshotRequest) {
 
 // writeSnapshot writes a snapshot piece by piece.
 func (sh *shell) writeSnapshot(shard uint32, index uint64, f *frozen) {
-	b := sealed(nil, f.message())
+	b := storeformat.Marshal(nil, f.message())
 	drop := store.DeleteRange(partsOf(shard, takenHere, index))
 	ops, failed := []store.Op{drop}, false // by the disk's goroutine
 	fail := func() { failed = true }

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -233,7 +234,7 @@ func (r *replica) load(s store.Store, shard uint32, id snapshotID, size uint64) 
 // restore replaces everything by a snapshot.
 func (r *replica) restore(data []byte) error {
 	var in durablepb.Shard
-	if err := parse(nil, data, &in); err != nil {
+	if err := storeformat.Unmarshal(nil, data, &in); err != nil {
 		return fmt.Errorf("shard: %w", err)
 	}
 	fresh := newReplica(r.first, r.span)

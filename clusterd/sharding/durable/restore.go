@@ -72,7 +72,7 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 		}
 	}
 	for i, s := range into { // the last step: without it the store is none
-		if err := writeNow(s, protocolOp(protocol), store.Put(keyNode, nodeID(ch.GetNodes()[i])), store.Put(keyIdentity, sealed(keyIdentity, ch))); err != nil {
+		if err := writeNow(s, protocolOp(protocol), store.Put(keyNode, nodeID(ch.GetNodes()[i])), store.Put(keyIdentity, storeformat.Marshal(keyIdentity, ch))); err != nil {
 			return err
 		}
 	}
@@ -112,7 +112,7 @@ func identityOf(copies []store.Store) (*durablepb.Charter, error) {
 	var firstName string
 	for i, s := range copies {
 		ch, name := new(durablepb.Charter), storeformat.CopyName(copies, i)
-		err := s.Range(keyIdentity, append(bytes.Clone(keyIdentity), 0), func(k, v []byte) error { return parse(k, v, ch) })
+		err := s.Range(keyIdentity, append(bytes.Clone(keyIdentity), 0), func(k, v []byte) error { return storeformat.Unmarshal(k, v, ch) })
 		switch err := errors.Join(err, storeformat.Durable.Check(s)); {
 		case err != nil:
 			return nil, fmt.Errorf("durable: %w", storeformat.CopyError(copies, i, err))
@@ -270,5 +270,5 @@ func (c *storedShard) state(span int) ([]byte, error) {
 			return nil, fmt.Errorf("entry %d: %w", e.Index, err)
 		}
 	}
-	return sealed(nil, r.freeze().message()), nil
+	return storeformat.Marshal(nil, r.freeze().message()), nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -26,7 +27,7 @@ func TestUncertainBesideAnOpenChange(t *testing.T) {
 					Group: 1, Install: &groups.SnapshotMeta{Index: 1, Term: 1, Voters: []uint64{1, 2, 3}},
 					Hard: true, Term: 2, Commit: c.commit, Entries: []groups.Entry{{Index: 2, Term: 2, Kind: groups.Change, Data: remove}},
 				})
-				identity := sealed(keyIdentity, &durablepb.Charter{Id: 1, Shards: 1, Open: true})
+				identity := storeformat.Marshal(keyIdentity, &durablepb.Charter{Id: 1, Shards: 1, Open: true})
 				if err := s.Apply(append(ops, store.Put(keyNode, nodeID(id+1)), store.Put(keyIdentity, identity)), true); err != nil {
 					t.Fatal(err)
 				}
