@@ -22,12 +22,15 @@ const (
 	packetSize  = 256 << 10 // their bytes, but for the last one
 	firstRepeat = 500 * time.Millisecond
 	lastRepeat  = 10 * time.Second
+	warnAfter   = time.Minute // without a confirmation
 
 	// What nobody takes for a day ends, if this primary has tried for an hour: it may be
 	// the first one after a week-end at which all nodes were down.
 	giveUpAfter = 24 * time.Hour
 	tryFor      = time.Hour
 )
+
+var errUnconfirmed = errors.New("not confirmed for a minute: see that all nodes host the kind, and the log of the receiver's primary")
 
 // post is a receiver to which something is under way.
 type post struct {
@@ -37,6 +40,7 @@ type post struct {
 	taken uint64    // it has confirmed everything up to this number
 	sent  uint64    // the last number that was sent
 	pause time.Duration
+	since time.Time     // of the first try that it has not answered, if it is a durable entity
 	wait  time.Duration // for an answer, if it is no durable entity
 	next  time.Time     // when to send, again or for the first time
 }
@@ -102,6 +106,11 @@ func (h *home) deliver(c *actor.Context[any], p *post, now time.Time) {
 		return
 	}
 	p.sent = list[len(list)-1].GetNumber()
+	if p.pause == 0 {
+		p.since = now
+	} else if now.Sub(p.since) >= warnAfter {
+		h.svc.log.Warn("message of another entity waits", "kind", p.to.kind, "id", p.to.id, "error", errUnconfirmed)
+	}
 	h.retry(p, now)
 	if h.svc.kinds[p.to.kind] != nil {
 		h.svc.sys.Proto().Root.Send(p.to.pid(h.svc.sys), &pa.MessageEnvelope{

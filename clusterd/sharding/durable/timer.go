@@ -315,6 +315,7 @@ func (h *home) wakeAt(c *actor.Context[any], at time.Time) {
 func (h *home) fire(t *timer, now time.Time) {
 	k := h.svc.kinds[t.key.kind]
 	if k == nil {
+		h.svc.log.Warn("message of a timer failed", "kind", t.key.kind, "id", t.key.id, "timer", t.name, "error", errNoKind(t.key.kind))
 		return // a program that hosts it comes with another primary
 	}
 	m := &call{k, t.key.id, fire{t}, nil, now, nil}
