@@ -12,8 +12,8 @@ import (
 // Starter is a behavior that has something to do when it starts: before its first message,
 // and again, on a fresh behavior, after its primary has changed, after an error has undone a
 // message, and when it is needed after Config.Idle. Entities of Kind.Always and
-// Kind.Remember start without a message; after a pause if timers or sends for them fail twice
-// within a second.
+// Kind.Remember start without a message; after a pause if two sends for them fail within a
+// second. A timer that has failed, and that Started sets for at once, waits a second.
 type Starter interface {
 	// Started may do what Receive may. An error leaves the entity as it was, and is
 	// what the asker gets whose message has started it. If it deletes an entity that has
@@ -161,23 +161,6 @@ func (h *home) revive(e *entity) {
 	h.renew(e)
 	if e.stands() && !h.svc.cfg.without.restart {
 		h.waker.add(e.kind, e.key)
-		h.self.Tell(wake{})
-	}
-}
-
-// reviveWithPause is revive after a timer or a send has failed. Started may cause that message
-// anew, so without a pause the two would take turns for ever, each with a write.
-func (h *home) reviveWithPause(e *entity) {
-	before := e.failed
-	e.failed = time.Now()
-	if !e.stands() || e.failed.Sub(before) >= ringAgain {
-		h.revive(e)
-		return
-	}
-	h.renew(e)
-	w := &h.waker
-	if w.again = append(w.again, e.key); w.next.IsZero() {
-		w.next = e.failed.Add(ringAgain)
 		h.self.Tell(wake{})
 	}
 }

@@ -23,10 +23,11 @@ type entity struct {
 	change int               // the place of its newest change in that
 	taken  map[uint32]uint64 // by shard: the last message that it has taken, of those in commands
 	used   time.Time
-	failed time.Time     // when a timer or a send for it failed last
 	place  *list.Element // in home.recent, nil if it stands
 	up     bool          // its behavior has started
 	preset bool          // its constructor makes a state that is not empty
+
+	backoff *backoff // nil until a timer or a send for it fails
 
 	holdSeq   uint64 // its outputs up to this command wait, or waited,
 	holdLevel Level  // for this level

@@ -138,8 +138,8 @@ func (h *home) undo(c *Context, m *call, err error) {
 	switch m.msg.(type) {
 	case begin:
 		h.renew(c.entity) // whoever wants it to stand tries again, after a pause
-	case fire, parcel:
-		h.reviveWithPause(c.entity)
+	case parcel:
+		h.reviveAfterSend(c.entity)
 	default:
 		h.revive(c.entity)
 	}

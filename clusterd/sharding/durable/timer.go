@@ -58,6 +58,9 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 		c.fault = err
 		return err
 	}
+	if e := c.entity; !e.up && e.backoff != nil { // in Started
+		t = e.backoff.due(name, t)
+	}
 	c.home.armed++
 	c.arm(&durablepb.Timer{
 		Name: name, Due: nanos(t), Run: c.home.run, Seq: c.home.armed,
@@ -378,6 +381,7 @@ func (h *home) ringLater(msg any) {
 // missed is called when a timer's message has failed. What the behavior refused is over;
 // what could not be stored, or not be read yet, comes again.
 func (h *home) missed(c *Context, t fire, err error) {
+	c.entity.failures().timerFailed(t.name, time.Now())
 	end := &durablepb.Change{Kind: t.key.kind, Id: t.key.id, Timers: []*durablepb.Timer{{Name: t.name}}}
 	if transient(err) || errors.Is(err, errUnread) || !t.renewed && h.propose(c.entity, c.level, end) != nil {
 		h.ringLater(t)

@@ -20,6 +20,9 @@ func TestWorkThatAlwaysFails(t *testing.T) {
 	for name, begin := range map[string]func(*durable.Context) error{
 		"timer": func(c *durable.Context) error { return c.After(0, "work", work) },
 		"send":  func(c *durable.Context) error { return c.Send(actor.EntityRef[any](c.System(), "job", "j"), work) },
+		"two timers": func(c *durable.Context) error {
+			return errors.Join(c.After(0, "a", work), c.After(0, "b", work))
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var tries atomic.Int64
@@ -40,5 +43,35 @@ func TestWorkThatAlwaysFails(t *testing.T) {
 				}
 			}, job)
 		})
+	}
+}
+
+// TestFailingTimerDelaysNoOther: the pause is for the timer that has failed, and only if Started
+// has chosen none.
+func TestFailingTimerDelaysNoOther(t *testing.T) {
+	for _, c := range []struct {
+		after     time.Duration // for the one that fails
+		bad, good int64         // at least, in half a second
+	}{{0, 1, 50}, {100 * time.Millisecond, 5, 50}} {
+		var bad, good atomic.Int64
+		job := script{
+			started: func(x *durable.Context, _ *int64) error {
+				return errors.Join(x.After(c.after, "bad", wrapperspb.Int64(0)), x.After(0, "good", wrapperspb.Int64(1)))
+			},
+			receive: func(x *durable.Context, _ *int64, m int64) error {
+				if m == 0 {
+					bad.Add(1)
+					return errors.New("no")
+				}
+				good.Add(1)
+				return x.After(10*time.Millisecond, "good", wrapperspb.Int64(1))
+			},
+		}.kind("job")
+		job.Always = []string{"j"}
+		durabletest.Run(t, func(k *durabletest.Kit) {
+			if k.Advance(500 * time.Millisecond); bad.Load() < c.bad || good.Load() < c.good {
+				k.Errorf("got %d and %d messages, want %+v", bad.Load(), good.Load(), c)
+			}
+		}, job)
 	}
 }
