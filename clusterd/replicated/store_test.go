@@ -130,7 +130,7 @@ func TestLateStore(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var told atomic.Bool
-			log := slog.New(hook(func(message string) { told.CompareAndSwap(false, strings.Contains(message, "too long to bring")) }))
+			log := slog.New(hook(func(message string) { told.CompareAndSwap(false, strings.Contains(message, "was discarded")) }))
 			stores := []*store.Memory{{}, {}}
 			clustertest.Run(t, 2, func(i int) clusterd.Config {
 				return clusterd.Config{Logger: log, Services: []clusterd.Service{replicated.Host(replicated.StoredIn(stores[i-1]))}}
@@ -159,7 +159,7 @@ func TestLateStore(t *testing.T) {
 // TestOutdatedStore: no loss is logged for a store that has merely missed changes of a running cluster.
 func TestOutdatedStore(t *testing.T) {
 	log, stores := slog.New(hook(func(message string) {
-		if strings.Contains(message, "too long to bring") {
+		if strings.Contains(message, "was discarded") || strings.Contains(message, "too long to bring") {
 			t.Errorf("got %q", message)
 		}
 	})), []*store.Memory{{}, {}}

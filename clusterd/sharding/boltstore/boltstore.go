@@ -58,7 +58,7 @@ func MaxSize(n int) Option { return func(s *Store) { s.limit = n } }
 //
 // Open reads the whole tree, and refuses a file that is cut short or whose structure is damaged,
 // without changing it. A file that is missing or has no bytes is a new store. Keys and values
-// have no checksums here: durable entities and the ring add their own.
+// have no checksums here: durable entities, the ring and replicated data add their own.
 func Open(dir string, opts ...Option) (*Store, error) {
 	s := &Store{dir: dir, quit: make(chan struct{})}
 	for _, o := range opts {

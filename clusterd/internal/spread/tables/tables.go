@@ -336,8 +336,7 @@ func (t *Tables) send() time.Duration {
 	t.packets, t.lost, t.dropped = nil, 0, 0
 	t.mu.Unlock()
 	if dropped > 0 {
-		t.Log.Warn("this node was cut off for too long to bring its changes back", "entries", max(dropped, lost),
-			"why", "its store came over 5 minutes late, and was replaced by the cluster's replicated data: to get it back, restore all nodes and start them together")
+		t.Log.Warn("stored replicated data was discarded", "entries", max(dropped, lost))
 	} else if lost > 0 {
 		t.Log.Warn("this node was cut off for too long to bring its changes back", "entries", lost)
 	}
