@@ -94,6 +94,9 @@ func meter(progress func(done, all int), walk, walks int) (reached func(place st
 // Up to Config.Copies stores get everything, more get a part each. The new ring has an id of its own,
 // so it never mixes with the old one.
 //
+// The stores must be on their final disks: a copy gets [ErrCopiedStore]. It cannot tell whether another
+// copy has run under its name, whose acknowledged writes and Paxos promises it would lack.
+//
 // progress is as for [ReadBackup]. After an error the stores are to be deleted.
 func (b *Backup) Restore(ctx context.Context, into []store.Store, progress func(done, all int)) error {
 	if b.Lost > 0 && !b.AcceptLoss {

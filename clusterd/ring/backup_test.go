@@ -145,3 +145,32 @@ func TestRestoreRefuses(t *testing.T) {
 	check(read(ctx, old...), "canceled")
 	check(read(t.Context(), half), "did not end")
 }
+
+// TestRestoredStoreIsCopied: nothing in the copy tells whether its original has run since, so it is
+// refused. The error names a way that works: one node restores from it, and the others start empty.
+func TestRestoredStoreIsCopied(t *testing.T) {
+	old, rows, _ := usedStores(t, 3)
+	elsewhere, stores := new(store.Memory), emptyStores(3)
+	if err := readBackup(t, old...).Restore(t.Context(), asStores(elsewhere), nil); err != nil {
+		t.Fatal(err)
+	}
+	copied := elsewhere.Copy()
+	node, err := clusterd.Start(t.Context(), clusterd.Config{
+		Name: "copied", Listen: "127.0.0.1:0", FoundAlone: true, Services: []clusterd.Service{ring.Host(ring.Config{Store: copied})},
+	})
+	if err == nil {
+		_ = node.Close()
+	}
+	if !errors.Is(err, ring.ErrCopiedStore) || !strings.Contains(err.Error(), "on one node") {
+		t.Errorf("got %v, want ErrCopiedStore, and where to restore", err)
+	}
+	b := readBackup(t, copied)
+	if err := b.Restore(t.Context(), asStores(stores[0]), nil); err != nil || b.Uncertain > 0 {
+		t.Fatalf("got %v with %d uncertain", err, b.Uncertain)
+	}
+	run(t, 3, onDisks(stores), func(k kit) {
+		if got := k.scan(3); !slices.Equal(got, rows) {
+			k.T.Errorf("got %.12q, want %.12q", got, rows)
+		}
+	})
+}
