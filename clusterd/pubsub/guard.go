@@ -17,14 +17,14 @@ type guard struct {
 	hub       *hub
 	routers   map[string]*follower          // by the router's ref
 	topics    map[string]map[*follower]bool // the same by topic
-	reachable map[string]bool               // as the routers know it; nil = they differ
+	reachable map[string]bool               // as the routers know it
 }
 
 func newGuard(h *hub) *guard {
 	return &guard{hub: h, routers: map[string]*follower{}, topics: map[string]map[*follower]bool{}}
 }
 
-// What a guard is told.
+// What a guard is told, beside each subscription that changes in a topic with a router.
 type (
 	subscribed struct {
 		who     *pa.PID
@@ -49,65 +49,65 @@ func (g *guard) Receive(c *actor.Context[any], m any) error {
 		c.Watch(m.router)
 		g.enter(m.router.String(), m.follower)
 	case refresh:
+		g.hub.queued.Delete(m)
 		g.refresh()
+	case subscription:
+		g.hub.queued.Delete(m)
+		wanted := g.hub.reaches(m.ref, g.reachable) && g.hub.subscribed(m.topic, m.ref)
+		for f := range g.topics[m.topic] { // order: each by itself
+			f.renew(m.ref, wanted)
+		}
 	}
 	return nil
 }
 
 // enter notes a router, which may have the name of one whose end is not known yet.
 func (g *guard) enter(router string, f *follower) {
-	former := g.routers[router]
-	g.routers[router] = f
+	g.forget(router)
+	g.refresh()
 	if g.topics[f.topic] == nil {
 		g.topics[f.topic] = map[*follower]bool{}
-		g.hub.followers.follow(f.topic, true)
+		g.hub.routed.Store(f.topic, nil)
 	}
-	g.topics[f.topic][f] = true
-	g.forget(former)
-	now := g.hub.reachable()
-	f.update(g.hub.wanted(f.topic, now))
-	if !maps.Equal(now, g.reachable) { // the others know less
-		g.reachable = nil
-	}
+	g.routers[router], g.topics[f.topic][f] = f, true
+	f.update(g.hub.wanted(f.topic, g.reachable))
 }
 
-func (g *guard) forget(f *follower) {
+func (g *guard) forget(router string) {
+	f := g.routers[router]
 	if f == nil {
 		return
 	}
+	delete(g.routers, router)
 	if delete(g.topics[f.topic], f); len(g.topics[f.topic]) == 0 {
 		delete(g.topics, f.topic)
-		g.hub.followers.follow(f.topic, false)
+		g.hub.routed.Delete(f.topic)
 	}
 }
 
-// refresh has the routers follow what has changed.
+// refresh has the routers follow a change of reachability.
 func (g *guard) refresh() {
-	news, before := g.hub.followers.take(), g.reachable
-	g.reachable = g.hub.reachable()
-	if !maps.Equal(before, g.reachable) {
+	if now := g.hub.reachable(); !maps.Equal(now, g.reachable) {
+		g.reachable = now
 		for _, f := range g.routers { // order: each by itself
-			f.update(g.hub.wanted(f.topic, g.reachable))
-		}
-	}
-	for topic, refs := range news { // order: each by itself
-		for f := range g.topics[topic] {
-			for ref := range refs {
-				f.renew(ref, g.hub.reaches(ref, g.reachable) && g.hub.subscribed(topic, ref))
-			}
+			f.update(g.hub.wanted(f.topic, now))
 		}
 	}
 }
 
 // Terminated hears of an actor that has stopped.
 func (g *guard) Terminated(c *actor.Context[any], who actor.Gone) error {
-	g.forget(g.routers[who.Ref])
-	delete(g.routers, who.Ref)
 	return g.ended(c, who.Ref, who.PID)
 }
 
+// ended forgets a subscriber or a router, unless it is the successor of the actor that has stopped.
 func (g *guard) ended(c *actor.Context[any], ref string, who *pa.PID) error {
 	stays, err := g.hub.ended(ref, who)
+	if f := g.routers[ref]; f != nil && f.process != nil && f.process == inbox.Of(c.System().Proto(), who) {
+		stays = f.process
+	} else {
+		g.forget(ref)
+	}
 	if stays != nil { // the watch may have ended with the one before it
 		c.After(inbox.WatchAgain, subscribed{who, stays})
 	}

@@ -32,16 +32,20 @@ const prefix = "$topic/"
 
 // hub is a node's side of all topics.
 type hub struct {
-	followers followers
-	node      *clusterd.Node
-	sys       *actor.System
-	tables    *tables.Tables
-	guard     actor.Ref[any]         // watches subscribers
-	change    sync.Mutex             // held while watching and the table follow each other
-	watching  map[string]*subscriber // by ref, those of this node; under change
-	mu        sync.RWMutex           // guards what follows
-	topics    map[string]*topic
-	total     int // subscriptions of all topics
+	node   *clusterd.Node
+	sys    *actor.System
+	tables *tables.Tables
+	guard  actor.Ref[any] // watches subscribers
+
+	firstRouter sync.Once
+	routed      sync.Map // the set of topics that have a router here
+	queued      sync.Map // the set of notifications that the guard has yet to take
+
+	change   sync.Mutex             // held while watching and the table follow each other
+	watching map[string]*subscriber // by ref, those of this node; under change
+	mu       sync.RWMutex           // guards what follows
+	topics   map[string]*topic
+	total    int // subscriptions of all topics
 }
 
 // subscriber is an actor of this node.
@@ -188,7 +192,9 @@ func (h *hub) changed(old, new *spread.Entry) {
 	if len(t.all) == 0 {
 		delete(h.topics, s.topic)
 	}
-	h.followers.changed(h, s)
+	if _, ok := h.routed.Load(s.topic); ok {
+		h.notify(s)
+	}
 }
 
 func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {

@@ -2,12 +2,13 @@ package pubsub
 
 import (
 	"context"
-	"sync"
-	"sync/atomic"
+
+	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
 )
 
 // Router starts an actor that shares out what it gets among the subscribers of a topic on
@@ -20,13 +21,13 @@ func Router[M any](n *clusterd.Node, name string, t Topic[M], r actor.Routing[M]
 	if err != nil {
 		return actor.Ref[M]{}, err
 	}
-	// Who ends leaves the topic, and the end of one may become known after the begin of the
-	// next with that name: so the topic alone decides who is a routee.
+	// A subscriber that stops leaves the topic. Its end may become known after the start of the
+	// next one with that name, so the topic alone decides who is a routee.
 	group, err := actor.Group(n.System(), name, nil, r, actor.KeepRoutees())
 	if err != nil {
 		return group, err
 	}
-	f := &follower{topic: t.name, change: func(text string, joins bool) {
+	f := &follower{topic: t.name, process: inbox.Of(h.sys.Proto(), group.PID()), change: func(text string, joins bool) {
 		switch ref, err := actor.ParseRef[M](n.System(), text); {
 		case err != nil:
 		case joins:
@@ -36,16 +37,17 @@ func Router[M any](n *clusterd.Node, name string, t Topic[M], r actor.Routing[M]
 		}
 	}}
 	f.update(h.wanted(t.name, h.reachable()))
-	h.followers.begin(h)
+	h.firstRouter.Do(func() { go h.followMembers() })
 	h.guard.Tell(follow{f, actor.RefOf[any](n.System(), group.PID())})
 	return group, nil
 }
 
 // follower keeps the routees of one router. It is owned by the guard.
 type follower struct {
-	topic  string
-	has    map[string]bool // the routees, by ref
-	change func(ref string, joins bool)
+	topic   string
+	process pa.Process      // tells the router from a later one of the same name
+	has     map[string]bool // the routees, by ref
+	change  func(ref string, joins bool)
 }
 
 // update makes the routees those that are wanted.
@@ -63,85 +65,33 @@ func (f *follower) update(wanted map[string]bool) {
 	f.has = wanted
 }
 
-// renew is update for one subscriber that has come or gone, or both.
+// renew is update for one subscriber that has come or gone, or both. A routee is added again,
+// since another actor may have its name now.
 func (f *follower) renew(text string, wanted bool) {
-	if f.has[text] {
-		f.change(text, false)
-		delete(f.has, text)
-	}
 	if wanted {
 		f.change(text, true)
 		f.has[text] = true
+	} else if f.has[text] {
+		f.change(text, false)
+		delete(f.has, text)
 	}
 }
 
-// followers tell the guard what its routers have to know: once for all that changes until
-// it looks.
-type followers struct {
-	active atomic.Bool
-	mu     sync.Mutex
-	topics map[string]bool            // that have a router
-	news   map[string]map[string]bool // who has come or gone, by topic and ref
-	told   bool                       // the guard will look
-}
-
-// begin follows who can be reached, until the node ends.
-func (f *followers) begin(h *hub) {
-	if !f.active.CompareAndSwap(false, true) {
-		return
-	}
-	go func() {
-		for e := range h.node.Events(context.Background()) {
-			switch e.(type) {
-			case engine.Snapshot, engine.MemberChanged, engine.ReachabilityChanged:
-				f.mu.Lock()
-				f.tell(h)
-				f.mu.Unlock()
-			}
+// followMembers tells the guard when reachability may have changed, until the node ends.
+func (h *hub) followMembers() {
+	for e := range h.node.Events(context.Background()) {
+		switch e.(type) {
+		case engine.Snapshot, engine.MemberChanged, engine.ReachabilityChanged:
+			h.notify(refresh{})
 		}
-	}()
-}
-
-// changed notes that a subscriber has come or gone.
-func (f *followers) changed(h *hub, s subscription) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if !f.topics[s.topic] {
-		return
-	}
-	if f.news[s.topic] == nil {
-		f.news[s.topic] = map[string]bool{}
-	}
-	f.news[s.topic][s.ref] = true
-	f.tell(h)
-}
-
-func (f *followers) tell(h *hub) {
-	if !f.told {
-		f.told = true
-		h.guard.Tell(refresh{})
 	}
 }
 
-// follow has the guard hear of a topic, from now on or no more.
-func (f *followers) follow(topic string, on bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if on {
-		f.topics[topic] = true
-		return
+// notify tells the guard what to look at, unless the same message is still in its mailbox.
+func (h *hub) notify(m any) {
+	if _, queued := h.queued.LoadOrStore(m, nil); !queued {
+		h.guard.Tell(m)
 	}
-	delete(f.topics, topic)
-	delete(f.news, topic)
-}
-
-// take returns the news.
-func (f *followers) take() map[string]map[string]bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	news := f.news
-	f.told, f.news = false, map[string]map[string]bool{}
-	return news
 }
 
 // wanted are the subscribers of a topic that can be reached, by their refs.

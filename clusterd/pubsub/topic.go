@@ -164,7 +164,6 @@ func (host) Install(n *clusterd.Node) error {
 		return nil // several parts of a program may each have a Host
 	}
 	h := &hub{node: n, sys: n.System(), tables: all, topics: map[string]*topic{}, watching: map[string]*subscriber{}}
-	h.followers.topics, h.followers.news = map[string]bool{}, map[string]map[string]bool{}
 	if h.guard, err = actor.Spawn(h.sys, "", func() actor.Behavior[any] { return newGuard(h) }); err != nil {
 		return fmt.Errorf("pubsub: %w", err)
 	}
