@@ -271,6 +271,15 @@ func (l *loaded) read(k, v []byte, of func([]byte) (*groups.Stored, error)) erro
 	return nil
 }
 
+// readWholeSnapshot returns a snapshot, which must have the given size.
+func readWholeSnapshot(s store.Store, shard uint32, id snapshotID, size uint64) ([]byte, error) {
+	data, err := readSnapshot(s, shard, id.from, id.index, 0, int(size))
+	if err == nil && uint64(len(data)) != size {
+		err = fmt.Errorf("snapshot %d has %d bytes, want %d", id.index, len(data), size)
+	}
+	return data, err
+}
+
 // readSnapshot returns up to max bytes of a snapshot from an offset on.
 func readSnapshot(s store.Store, shard uint32, from byte, index, offset uint64, max int) ([]byte, error) {
 	var out []byte

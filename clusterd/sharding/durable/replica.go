@@ -221,12 +221,9 @@ var errForeignEntity = errors.New("an entity of another shard")
 
 // load replaces everything by a snapshot that is stored.
 func (r *replica) load(s store.Store, shard uint32, id snapshotID, size uint64) error {
-	data, err := readSnapshot(s, shard, id.from, id.index, 0, int(size))
+	data, err := readWholeSnapshot(s, shard, id, size)
 	if err != nil {
 		return err
-	}
-	if uint64(len(data)) != size {
-		return fmt.Errorf("snapshot %d has %d bytes, want %d", id.index, len(data), size)
 	}
 	return r.restore(data)
 }

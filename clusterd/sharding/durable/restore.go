@@ -79,7 +79,7 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 	return nil
 }
 
-// CheckCopies reports whether [Restore] would find each shard in one of the copies.
+// CheckCopies reports whether [Restore] would find each shard in one of the copies, undamaged.
 func CheckCopies(copies []store.Store) error {
 	_, err := Uncertain(copies)
 	return err
@@ -97,6 +97,9 @@ func Uncertain(copies []store.Store) (shards int, err error) {
 		best, err := newestOf(copies, shard)
 		if err != nil {
 			return 0, err
+		}
+		if err := best.verifySnapshot(); err != nil {
+			return 0, fmt.Errorf("shard %d: %w", shard, storeformat.CopyError(copies, best.position, err))
 		}
 		if newest, committed := best.stored.Voters(); !best.covers(newest) || !best.covers(committed) {
 			shards++
@@ -250,6 +253,15 @@ func readShard(s store.Store, shard uint32) (*storedShard, error) {
 // in the other.
 func (c *storedShard) olderThan(o *storedShard) bool {
 	return c.term < o.term || c.term == o.term && c.index < o.index
+}
+
+// verifySnapshot checks the snapshot's size and checksum. readShard has checked the log.
+func (c *storedShard) verifySnapshot() error {
+	data, err := readWholeSnapshot(c.from, c.stored.Shard, c.snapshot, c.stored.Snapshot.Size)
+	if err == nil {
+		_, err = storeformat.Unseal(data)
+	}
+	return err
 }
 
 // state carries out the log on the snapshot. The end of the log may never have been

@@ -1,6 +1,8 @@
 package durable
 
 import (
+	"bytes"
+	"errors"
 	"testing"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -9,7 +11,36 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/slots"
 )
+
+// TestCheckFindsWhatRestoreRefuses: a backup is checked so that its restore holds no surprise.
+func TestCheckFindsWhatRestoreRefuses(t *testing.T) {
+	r := newReplica(0, slots.Count)
+	if _, _, ok, err := r.apply(command(1, 1, "a", "1")); !ok || err != nil {
+		t.Fatal(ok, err)
+	}
+	state := storeformat.Marshal(nil, r.freeze().message())
+	flipped := bytes.Clone(state)
+	flipped[len(flipped)-1] ^= 1
+	for name, stored := range map[string][]byte{"whole": state, "flipped": flipped, "cut": state[:len(state)-1], "missing": nil} {
+		t.Run(name, func(t *testing.T) {
+			s := new(store.Memory)
+			identity := storeformat.Marshal(keyIdentity, &durablepb.Charter{Id: 1, Shards: 1, Open: true})
+			if err := errors.Join(
+				writeShard(s, 0, 1, groups.SnapshotMeta{Index: 5, Term: 1, Voters: []uint64{1}, Size: uint64(len(state))}, stored),
+				writeNow(s, store.Put(keyNode, nodeID(1)), store.Put(keyIdentity, identity)),
+			); err != nil {
+				t.Fatal(err)
+			}
+			copies, want := []store.Store{s}, name != "whole"
+			checked, restored := CheckCopies(copies), Restore(t.Context(), []store.Store{new(store.Memory)}, copies, nil)
+			if (checked != nil) != want || (restored != nil) != want {
+				t.Errorf("check: %v; restore: %v; want errors: %t", checked, restored, want)
+			}
+		})
+	}
+}
 
 // TestUncertainBesideAnOpenChange: the log of node 1 ends with a change that takes node 3 out of
 // three voters. Unless that is committed, nodes 2 and 3 may have gone on without it.
