@@ -20,7 +20,9 @@ import (
 // is sent is stored with what this message changes, and repeated until the receiver has
 // handled it: over moves, crashes of either side, and restarts of all nodes. A receiver gets
 // what the entities of one shard send it in the order in which they did; one that is not
-// durable may get a message again after later ones.
+// durable may get a message again after later ones. A kind is durable if this node's [Host]
+// has it; with package sharding, any other kind is taken for one of that package. So all nodes
+// must host a new durable kind before entities send to it.
 //
 // What the receiver's behavior returns as an error, or a message that it does not accept,
 // is not repeated: it is a dead letter, and counts in [Status]. So is what is for an actor

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
@@ -66,6 +67,27 @@ func TestWorkForAKindThatIsNotHosted(t *testing.T) {
 				t.Errorf("want %q in the log:\n%s", c.want, &log)
 			}
 		})
+	}
+}
+
+// TestSendToAForgottenKind: with package sharding any kind may be another node's, so Send cannot
+// refuse one that nobody was given. The log tells that the message waits.
+func TestSendToAForgottenKind(t *testing.T) {
+	forgotten := later("job", nil)
+	relay := later("relay", func(c *durable.Context) error { return c.Send(forgotten.Ref(c.System(), "j"), wrapperspb.Int64(1)) })
+	var log bytes.Buffer
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{
+			FinalizeUpgrades: true, Logger: slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn})),
+			Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1, Replicas: 1}, relay), sharding.Proxy()},
+		}
+	}, func(k *clustertest.Kit) {
+		time.Sleep(10 * time.Second)
+		durable.Ref(k.Node(1), relay, "r").Tell(wrapperspb.Int64(1))
+		time.Sleep(3 * time.Minute)
+	})
+	if want := `message of another entity waits.*job/j.*error=`; !regexp.MustCompile(want).Match(log.Bytes()) {
+		t.Errorf("want %q in the log:\n%s", want, &log)
 	}
 }
 

@@ -57,6 +57,9 @@ func (h *home) heard(m handled, now time.Time) {
 	case h.MayAct() && (h.lastWord(p.to, m.err) || late(m.send, p.began, now)): // who is removed itself takes the others for that
 		h.abandon(p, m.send, m.err)
 	default:
+		if now.Sub(time.Unix(0, m.send.GetSince())) >= warnAfter && now.Sub(p.began) >= warnAfter {
+			h.svc.log.Warn("message of another entity waits", "to", p.to.id, "error", m.err)
+		}
 		h.retry(p, now)
 	}
 }
