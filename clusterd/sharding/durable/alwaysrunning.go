@@ -13,7 +13,8 @@ import (
 // and again, on a fresh behavior, after its primary has changed, after an error has undone a
 // message, and when it is needed after Config.Idle. Entities of Kind.Always and
 // Kind.Remember start without a message; after a pause if two sends for them fail within a
-// second. A timer that has failed, and that Started sets for at once, waits a second.
+// second. A timer that has failed, and that Started sets for at once, waits a second. A message
+// that Started sends to its own entity waits half a second after the one before has failed.
 type Starter interface {
 	// Started may do what Receive may. An error leaves the entity as it was, and is
 	// what the asker gets whose message has started it. If it deletes an entity that has

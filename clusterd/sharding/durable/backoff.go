@@ -2,7 +2,10 @@ package durable
 
 import (
 	"maps"
+	"slices"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 )
 
 // A message that fails starts its entity again, and Started may cause that message anew: by a
@@ -13,6 +16,9 @@ import (
 type backoff struct {
 	send   time.Time            // when one for it failed last
 	timers map[string]time.Time // by name: when they did
+
+	own   []uint64  // numbers of the sends that Started has addressed to the entity itself, ascending
+	until time.Time // one of these has failed, and the next waits until then
 }
 
 func (e *entity) failures() *backoff {
@@ -37,9 +43,33 @@ func (b *backoff) due(name string, t time.Time) time.Time {
 	return t
 }
 
+// noteOwnSends remembers which of the sends of Started are for the entity itself.
+func (e *entity) noteOwnSends(sends []*durablepb.Send) {
+	for _, s := range sends {
+		if (key{s.GetKind(), s.GetId()}) == e.key {
+			b := e.failures()
+			b.own = append(b.own, s.GetNumber())
+		}
+	}
+}
+
+// isOwnSend reports whether an entity's own start has sent it a message. Sends arrive in order,
+// so it forgets the earlier ones.
+func (h *home) isOwnSend(e *entity, t *durablepb.Taken) bool {
+	if e.backoff == nil || int(t.GetShard()) != h.shard {
+		return false
+	}
+	i, own := slices.BinarySearch(e.backoff.own, t.GetNumber())
+	e.backoff.own = e.backoff.own[i:]
+	return own
+}
+
 // reviveAfterSend is revive, after a pause if another send has just failed.
-func (h *home) reviveAfterSend(e *entity) {
+func (h *home) reviveAfterSend(e *entity, t *durablepb.Taken) {
 	b, now := e.failures(), time.Now()
+	if h.isOwnSend(e, t) {
+		b.until = now.Add(firstRepeat) // when the outbox sends it again
+	}
 	again := now.Sub(b.send) < ringAgain
 	if b.send = now; !again || !e.stands() {
 		h.revive(e)

@@ -17,9 +17,12 @@ import (
 // starts it again. That goes on, with pauses.
 func TestWorkThatAlwaysFails(t *testing.T) {
 	work := wrapperspb.Int64(1)
+	send := func(c *durable.Context) error { return c.Send(actor.EntityRef[any](c.System(), "job", "j"), work) }
 	for name, begin := range map[string]func(*durable.Context) error{
-		"timer": func(c *durable.Context) error { return c.After(0, "work", work) },
-		"send":  func(c *durable.Context) error { return c.Send(actor.EntityRef[any](c.System(), "job", "j"), work) },
+		"timer":          func(c *durable.Context) error { return c.After(0, "work", work) },
+		"send":           send,
+		"two sends":      func(c *durable.Context) error { return errors.Join(send(c), send(c)) },
+		"timer and send": func(c *durable.Context) error { return errors.Join(c.After(0, "work", work), send(c)) },
 		"two timers": func(c *durable.Context) error {
 			return errors.Join(c.After(0, "a", work), c.After(0, "b", work))
 		},
@@ -38,12 +41,42 @@ func TestWorkThatAlwaysFails(t *testing.T) {
 			job.Always = []string{"j"}
 			durabletest.Run(t, func(k *durabletest.Kit) {
 				k.Advance(10 * time.Second)
-				if got := tries.Load(); got < 10 || got > 30 {
-					k.Errorf("got %d tries in 10 s, want 10 to 30", got)
+				if got := tries.Load(); got < 10 || got > 40 {
+					k.Errorf("got %d tries in 10 s, want 10 to 40", got)
 				}
 			}, job)
 		})
 	}
+}
+
+// TestFailingSendsOfOthersDoNotWait: there is no pause for messages that the entity's start has
+// not caused, also if it sends itself one that succeeds.
+func TestFailingSendsOfOthersDoNotWait(t *testing.T) {
+	var failed atomic.Int64
+	job := script{
+		started: func(c *durable.Context, _ *int64) error {
+			return c.Send(actor.EntityRef[any](c.System(), "job", "j"), wrapperspb.Int64(0))
+		},
+		receive: func(_ *durable.Context, _ *int64, m int64) error {
+			if m == 0 {
+				return nil
+			}
+			failed.Add(1)
+			return errors.New("no")
+		},
+	}.kind("job")
+	sender := script{started: func(c *durable.Context, _ *int64) (err error) {
+		for range 50 {
+			err = errors.Join(err, c.Send(job.Ref(c.System(), "j"), wrapperspb.Int64(1)))
+		}
+		return err
+	}}.kind("sender")
+	sender.Always = []string{"s"}
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		if k.Advance(100 * time.Millisecond); failed.Load() != 50 {
+			k.Errorf("got %d messages, want 50", failed.Load())
+		}
+	}, job, sender)
 }
 
 // TestFailingTimerDelaysNoOther: the pause is for the timer that has failed, and only if Started

@@ -27,7 +27,7 @@ type entity struct {
 	up     bool          // its behavior has started
 	preset bool          // its constructor makes a state that is not empty
 
-	backoff *backoff // nil until a timer or a send for it fails
+	backoff *backoff // nil until it is needed
 
 	holdSeq   uint64 // its outputs up to this command wait, or waited,
 	holdLevel Level  // for this level

@@ -61,6 +61,9 @@ func (h *home) handle(m *call) {
 	if ch.GetFirst() && !slices.Contains(h.folding, e) {
 		h.folding = append(h.folding, e)
 	}
+	if starts {
+		e.noteOwnSends(c.sends)
+	}
 	e.took(c.taken)
 	h.hold(e, c.level, m, own, c.out)
 	switch {
@@ -135,23 +138,19 @@ func (c *Context) receive(msg any) (ch *durablepb.Change, err error) {
 // undo answers a message that failed, and starts the entity again from the state
 // before it. Where nobody would hear of that, the message is a dead letter.
 func (h *home) undo(c *Context, m *call, err error) {
-	switch m.msg.(type) {
-	case begin:
-		h.renew(c.entity) // whoever wants it to stand tries again, after a pause
-	case parcel:
-		h.reviveAfterSend(c.entity)
-	default:
-		h.revive(c.entity)
-	}
 	switch msg := m.msg.(type) {
 	case begin:
+		h.renew(c.entity) // its caller tries again, after a pause
 		c.entity.fault = fmt.Errorf("%w: it cannot start: %w", ErrNotDone, err)
 		h.svc.log.Warn("durable entity cannot start", "kind", c.Kind(), "id", c.ID(), "error", err)
 	case fire:
+		h.revive(c.entity)
 		h.missed(c, msg, err)
 	case parcel:
+		h.reviveAfterSend(c.entity, msg.taken)
 		h.refused(c, msg, err)
 	default:
+		h.revive(c.entity)
 		if m.from == nil || errors.As(err, new(*wrongType)) {
 			h.svc.sys.DeadLetter(c.entity.key.pid(h.svc.sys), m.from, m.msg, err)
 			return

@@ -173,6 +173,9 @@ func (h *home) accept(m *call, d *durablepb.Delivery) {
 	for _, s := range d.GetSends() {
 		if s.GetNumber() > last {
 			t := &durablepb.Taken{Shard: d.GetShard(), Number: s.GetNumber(), Low: d.GetLow()}
+			if h.isOwnSend(e, t) && time.Now().Before(e.backoff.until) {
+				break
+			}
 			h.handle(&call{m.kind, m.id, parcel{s, t}, nil, m.when, nil})
 			if e.taken[d.GetShard()] != s.GetNumber() {
 				break
