@@ -181,7 +181,7 @@ func (w *world) checkHolders(shard uint32) {
 			continue
 		}
 		g, c := n.m.groups[shard], w.conf[shard]
-		if !g.blank() && g.conf.index > c.Index && g.serves() || c.Epoch > 0 && g.conf.index > c.Index {
+		if !g.blank() && g.conf.index > c.Index && g.isPrimary() || c.Epoch > 0 && g.conf.index > c.Index {
 			w.conf[shard] = Row{Epoch: g.term, Index: g.conf.index, Replicas: g.conf.voters}
 		}
 	}

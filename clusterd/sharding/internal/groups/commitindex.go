@@ -7,79 +7,80 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 )
 
-// How followers learn the commit index. The library tells it at once, in a message that each
-// follower answers: half of all messages where writes come one by one. But nobody waits for a
-// follower to apply, and the next entries tell the index too. Where none come soon, a heartbeat
-// does, one for all such groups: a follower's state is read by durable.Peek, and by what it
-// has applied it makes room on a full disk.
+// The library sends each new commit index at once, in an append that each follower answers. That is
+// half of all messages when writes come one by one. Nobody waits for a follower to apply, so these
+// appends are dropped and the next entries carry the index. If none come soon, one heartbeat
+// carries it for all such groups: durable.Peek reads a follower's state, and a follower frees disk
+// space only by applying.
 
 // commitDelay is how long a follower may not know that the end of its log is committed.
 const commitDelay = 10 * time.Millisecond
 
-// withholdsCommit tells whether an append is not sent, since it has no news but the commit index.
-func (g *group) withholdsCommit(msg *raftpb.Message) bool {
+// maybeDelayCommit reports whether to drop an append whose only news is the commit index. It
+// schedules a heartbeat in its place.
+func (g *group) maybeDelayCommit(msg *raftpb.Message) bool {
 	mem := g.member(msg.GetTo())
 	if mem == nil {
 		return false
 	}
-	mem.untold = false
-	if len(msg.GetEntries()) > 0 || mem.state != tracker.StateReplicate || g.change.proposed {
+	mem.commitDelayed = false
+	if len(msg.GetEntries()) > 0 || mem.state != tracker.StateReplicate || g.pendingConf.proposed {
 		return false
 	}
-	if mem.asked {
-		mem.asked = false
+	if mem.needsProbe {
+		mem.needsProbe = false
 		return false
 	}
-	mem.untold = msg.GetCommit() >= g.last // else more is under way, and will be committed
-	if mem.untold && g.m.tellCommits.IsZero() {
-		g.m.tellCommits = g.m.now.Add(commitDelay)
+	mem.commitDelayed = msg.GetCommit() >= g.lastIndex // else more is under way, and will be committed
+	if mem.commitDelayed && g.m.flushCommitsAt.IsZero() {
+		g.m.flushCommitsAt = g.m.now.Add(commitDelay)
 	}
 	return true
 }
 
-// beatUntold has a heartbeat tell what was withheld, when that is due.
-func (m *Machine) beatUntold() {
-	if m.tellCommits.IsZero() || m.tellCommits.After(m.now) {
+// flushCommits sends the delayed commit indexes in heartbeats, once they are due.
+func (m *Machine) flushCommits() {
+	if m.flushCommitsAt.IsZero() || m.flushCommitsAt.After(m.now) {
 		return
 	}
-	m.tellCommits = time.Time{}
-	for _, g := range m.led {
+	m.flushCommitsAt = time.Time{}
+	for _, g := range m.leading {
 		for i := range g.members {
-			if mem := &g.members[i]; mem.untold && mem.peer != nil {
-				mem.untold, mem.peer.beats = false, append(mem.peer.beats, g)
+			if mem := &g.members[i]; mem.commitDelayed && mem.peer != nil {
+				mem.commitDelayed, mem.peer.heartbeats = false, append(mem.peer.heartbeats, g)
 			}
 		}
 	}
 }
 
-// Without a leader the commit index travels with PreVotes. Replicas go by the configuration that they
-// have applied, so a candidate may need the vote of one that takes itself for no voter. If that one
-// has the newer log it refuses, and it never stands itself. Whichever of the two knows that the change
-// is committed tells the other. Earlier releases ignore the two fields.
+// Without a leader the commit index travels with PreVotes. Replicas use the configuration that they
+// have applied, so a candidate may need the vote of a replica that believes it is no voter. If that
+// replica has the newer log it rejects the candidate, and never campaigns itself. Whichever of the
+// two knows that the change is committed tells the other. Earlier releases ignore the two fields.
 
-// attachCommit names the newest applied entry in a PreVote, and in its refusal by who is no voter.
+// attachCommit names the last applied entry in a PreVote, and in a non-voter's rejection of one.
 func (g *group) attachCommit(msg *raftpb.Message) {
-	if msg.GetType() == raftpb.MsgPreVote || msg.GetReject() && !g.conf.votes(g.m.cfg.Self) {
-		term, _ := g.st.Term(g.applied) // 0 matches no entry
+	if msg.GetType() == raftpb.MsgPreVote || msg.GetReject() && !g.conf.isVoter(g.m.cfg.Self) {
+		term, _ := g.storage.Term(g.applied) // 0 matches no entry
 		msg.Commit, msg.RejectHint = new(g.applied), new(term)
 	}
 }
 
-// adoptCommit commits the entry that a message names, if the log has it. The library takes that
-// from a leader only, so the sender passes for one and is then forgotten.
+// adoptCommit commits the entry that a message names, if the log has it. The library accepts a
+// commit index only from a leader, so the sender is presented as one and then forgotten.
 func (g *group) adoptCommit(msg *raftpb.Message) {
-	if g.rn == nil || msg.GetCommit() <= g.commit || g.m.now.Before(g.guard) {
+	if g.rn == nil || msg.GetCommit() <= g.commit || g.m.now.Before(g.guardUntil) {
 		return
 	}
-	if term, err := g.st.Term(msg.GetCommit()); err != nil || term != msg.GetRejectHint() {
+	if term, err := g.storage.Term(msg.GetCommit()); err != nil || term != msg.GetRejectHint() {
 		return // a candidate would become a follower for nothing, at each try
 	}
-	g.guarded(func() {
+	g.failOnPanic(func() {
 		_ = g.rn.Step(&raftpb.Message{
 			Type: raftpb.MsgApp.Enum(), From: msg.From, To: msg.To, Term: new(g.term),
 			Index: msg.Commit, LogTerm: msg.RejectHint, Commit: msg.Commit,
 		})
 		_ = g.rn.ForgetLeader()
 	})
-	g.m.touch(g)
+	g.m.markDirty(g)
 }

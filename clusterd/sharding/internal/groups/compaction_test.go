@@ -11,7 +11,7 @@ import (
 // asked for if the log behind this one is too long, also when nothing more is written,
 // and not before.
 func TestSlowSnapshots(t *testing.T) {
-	tr := newTestCluster(t, 1, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, KeepEntries: 5}})
+	tr := newTestCluster(t, 1, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, KeepEntries: 5}})
 	tr.create(0, 1)
 	tr.slowSnapshots = true
 	n := tr.node(1)
@@ -25,14 +25,14 @@ func TestSlowSnapshots(t *testing.T) {
 		tr.reportSnapshots(n)
 		tr.settle()
 		if len(n.taken) != c.then {
-			t.Errorf("round %d: then %d snapshots are under way, want %d; the log takes %d bytes", i, len(n.taken), c.then, n.m.groups[0].logged)
+			t.Errorf("round %d: then %d snapshots are under way, want %d; the log takes %d bytes", i, len(n.taken), c.then, n.m.groups[0].logBytes)
 		}
 	}
 }
 
 // TestSnapshotThatFailed: it is tried again, also if nothing more is written.
 func TestSnapshotThatFailed(t *testing.T) {
-	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, KeepEntries: 5}})
+	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, KeepEntries: 5}})
 	tr.create(0, 1, 2, 3)
 	tr.slowSnapshots = true
 	for w := range 30 {
@@ -56,12 +56,12 @@ func TestSnapshotThatFailed(t *testing.T) {
 // TestSnapshotAfterDeleting: what was written once and deleted makes room, also if there was
 // none at first for the snapshot without it.
 func TestSnapshotAfterDeleting(t *testing.T) {
-	tr := newTestCluster(t, 1, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost}})
+	tr := newTestCluster(t, 1, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead}})
 	tr.create(0, 1)
 	tr.step(1, Resized{}) // as after an Install
 	tr.slowSnapshots = true
 	n := tr.node(1)
-	large := 100 * entryCost
+	large := 100 * entryStorageOverhead
 	tr.write(1, 0, Quorum, strings.Repeat("x", large))
 	tr.step(1, Resized{Bytes: large})
 	tr.reportSnapshots(n)
@@ -82,7 +82,7 @@ func TestSnapshotAfterDeleting(t *testing.T) {
 // TestVolatileLog: it stays short without a snapshot. Who lacks what it had gets one that is
 // made for him.
 func TestVolatileLog(t *testing.T) {
-	const room = 20 * entryCost
+	const room = 20 * entryStorageOverhead
 	tr := newTestCluster(t, 3, Config{Shards: 1, Volatile: true, Limits: Limits{LogBytes: room, LagBytes: 1}})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -93,8 +93,8 @@ func TestVolatileLog(t *testing.T) {
 	}
 	write()
 	for _, n := range tr.nodes {
-		if g := n.m.groups[0]; g.logged >= room || len(g.st.log) > 100 || len(n.disk.shard(0).snapshots) > 1 {
-			t.Errorf("node %d has %d entries of %d bytes and %d snapshots", n.id, len(g.st.log), g.logged, len(n.disk.shard(0).snapshots))
+		if g := n.m.groups[0]; g.logBytes >= room || len(g.storage.log) > 100 || len(n.disk.shard(0).snapshots) > 1 {
+			t.Errorf("node %d has %d entries of %d bytes and %d snapshots", n.id, len(g.storage.log), g.logBytes, len(n.disk.shard(0).snapshots))
 		}
 	}
 	tr.drop = cutOff(3)
@@ -110,24 +110,24 @@ func TestVolatileLog(t *testing.T) {
 // member keeps it long that is not done for every write, and it is short again once that has all.
 func TestVolatileLogThatAMemberLacks(t *testing.T) {
 	const lag, writes = 500, 2000
-	tr := newTestCluster(t, 3, Config{Shards: 1, Volatile: true, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: lag * entryCost}})
+	tr := newTestCluster(t, 3, Config{Shards: 1, Volatile: true, Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: lag * entryStorageOverhead}})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
 	tr.drop = cutOff(3)
 	g, copied, longest := tr.node(1).m.groups[0], 0, 0
 	for range writes {
-		base := g.st.base.Index
-		if tr.write(1, 0, Quorum, ""); g.st.base.Index != base {
-			copied += len(g.st.log)
+		base := g.storage.base.Index
+		if tr.write(1, 0, Quorum, ""); g.storage.base.Index != base {
+			copied += len(g.storage.log)
 		}
-		longest = max(longest, len(g.st.log))
+		longest = max(longest, len(g.storage.log))
 	}
 	if copied > 5*writes || longest > lag*3/2 {
 		t.Errorf("%d entries were copied, and the log had %d; want at most %d and %d", copied, longest, 5*writes, lag*3/2)
 	}
 	tr.drop = nil
 	tr.run(time.Second)
-	if got := len(g.st.log); got > 20 {
+	if got := len(g.storage.log); got > 20 {
 		t.Errorf("the log has %d entries when all members have them, want at most 20", got)
 	}
 }
@@ -136,7 +136,7 @@ func TestVolatileLogThatAMemberLacks(t *testing.T) {
 // asks for no other while its slow disk installs that. The shell would answer at once that it has
 // a newer one, and be asked again without end.
 func TestNoSnapshotWhileOneIsInstalled(t *testing.T) {
-	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: 1, KeepEntries: 5}})
+	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: 1, KeepEntries: 5}})
 	tr.create(0, 1, 2, 3)
 	tr.slowSnapshots = true
 	for _, tr.drop = range []func(from, to uint64) bool{nil, cutOff(3)} {
@@ -148,13 +148,13 @@ func TestNoSnapshotWhileOneIsInstalled(t *testing.T) {
 	n := tr.node(3)
 	tr.drop, tr.late = nil, []uint64{3}
 	for range 20 {
-		if n.m.groups[0].installing == 0 {
+		if n.m.groups[0].installingIndex == 0 {
 			tr.synced(n)
 			tr.run(100 * time.Millisecond)
 		}
 	}
-	if g := n.m.groups[0]; g.installing <= g.applied || len(n.taken) != 1 {
-		t.Fatalf("the test is for a snapshot that is installed and one that is taken: got %d and %v", g.installing, n.taken)
+	if g := n.m.groups[0]; g.installingIndex <= g.applied || len(n.taken) != 1 {
+		t.Fatalf("the test is for a snapshot that is installed and one that is taken: got %d and %v", g.installingIndex, n.taken)
 	}
 	tr.reportSnapshots(n)
 	if tr.settle(); len(n.taken) > 0 {

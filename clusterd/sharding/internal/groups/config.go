@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Config says who this node is and how patient its groups are. The zero value
-// of a field means its default.
+// Config identifies this node and sets the timing and limits of its groups. The zero value of a
+// field means its default.
 type Config struct {
 	// Self is the stable id of this node's data directory: drawn at random when
 	// the directory is made, never used by another one. Not 0 and not one of the
@@ -48,14 +48,14 @@ type Timing struct {
 	LeaseOfOthers time.Duration
 	// Drift is ρ, the largest error of a node's clock rate. Default 0.05.
 	Drift float64
-	// Patience is how long a replica waits for a heartbeat before it stands for
-	// election; at least [Timing.Guard]. Default 2.6 s.
+	// Patience is the election timeout: how long a replica waits for a heartbeat before it
+	// campaigns; at least [Timing.Guard]. Default 2.6 s.
 	Patience time.Duration
 	// Spread is the largest jitter that is added to Patience. Default 2 Beat.
 	Spread time.Duration
-	// Release bounds a transfer of leadership, with the time of a packet to the next
-	// primary and back: drained and taken over by then, or the old one starts again under a
-	// new term. Default 2 Beat.
+	// Release, plus a round trip to the transferee, bounds each phase of a leadership transfer:
+	// draining and taking over. If the second times out, the old primary campaigns in a new term.
+	// Default 2 Beat.
 	Release time.Duration
 }
 
@@ -113,8 +113,8 @@ func orDefault[T int | time.Duration | float64](field *T, def T) {
 	}
 }
 
-// filled returns cfg with its defaults, or every fault at once.
-func (cfg Config) filled() (Config, error) {
+// withDefaults returns cfg with its defaults, or every fault at once.
+func (cfg Config) withDefaults() (Config, error) {
 	t, l := &cfg.Timing, &cfg.Limits
 	orDefault(&cfg.Shards, 256)
 	orDefault(&t.Beat, 250*time.Millisecond)

@@ -62,18 +62,18 @@ func (d *disk) mirror(m *Machine, states map[uint32]*state, queue []Ready) {
 			continue // its beginning, its end or both are still to be written
 		}
 		s.group, s.log = g.id, nil
-		s.term, s.vote, s.commit = g.st.hard.GetTerm(), g.st.hard.GetVote(), g.st.hard.GetCommit()
-		b := g.st.base
+		s.term, s.vote, s.commit = g.storage.hardState.GetTerm(), g.storage.hardState.GetVote(), g.storage.hardState.GetCommit()
+		b := g.storage.base
 		if b.Index > max(s.snap.Index, s.image.Index) {
 			c := g.confAt(g.applied)
 			s.imageData = states[g.shard].encode(m.cfg.Self)
 			s.image = SnapshotMeta{Index: g.applied, Voters: c.voters, Learners: c.learners, Size: uint64(len(s.imageData))}
-			s.image.Term, _ = g.st.Term(g.applied)
+			s.image.Term, _ = g.storage.Term(g.applied)
 		}
 		if b.Index > 0 && b.Index < max(s.snap.Index, s.image.Index) {
 			s.log = append(s.log, b)
 		}
-		for _, e := range g.st.log {
+		for _, e := range g.storage.log {
 			s.log = append(s.log, fromRaft(e))
 		}
 	}

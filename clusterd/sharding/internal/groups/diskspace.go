@@ -2,63 +2,62 @@ package groups
 
 import "time"
 
-// What full disks mean for a group. A command that needs room is not proposed unless a
-// majority has it; the shell sees to that with Roomy, and proposes the rest: what
-// deletes. While a majority has room, the others are spared: they keep what is left for
-// the groups that cannot do without them.
+// A command that needs disk space is proposed only if a majority has room. The shell checks that
+// with Roomy, and still proposes deletions. While a majority has room, members with full disks get
+// no entries: they keep their remaining space for the groups that cannot do without them.
 //
-// A primary whose disk refuses everything would apply nothing more, since it applies what
-// it has stored, and could not even read after its last command. So it hands each shard to
-// a member that can write, with the first command that a majority has stored without it.
+// A primary applies only what it has stored. With an unwritable disk it would apply nothing more,
+// and could not even serve reads after its last command. So it transfers each shard to a member
+// that can write, as soon as a majority has stored a command without it.
 
-// diskState is what a node's disk takes.
+// diskState says which writes a node's disk accepts.
 type diskState uint8
 
 const (
-	roomy   diskState = iota
-	full              // what deletes, and the groups' own records
-	refuses           // nothing
+	diskOK         diskState = iota
+	diskFull                 // only deletions and the groups' own records
+	diskUnwritable           // none
 )
 
 func (r Room) state() diskState {
 	switch {
 	case r.Refuses:
-		return refuses
+		return diskUnwritable
 	case r.Full:
-		return full
+		return diskFull
 	}
-	return roomy
+	return diskOK
 }
 
-// Roomy tells whether a majority of a shard's voters answers and has room on its disks,
-// or none is known to be full. At its primary only. One that has just taken over takes
-// who has not answered yet for somebody who will.
-func (m *Machine) Roomy(shard uint32) bool { return m.most(shard, full) }
+// Roomy reports whether a majority of a shard's voters is active and has room on its disks, or no
+// disk is known to be full. It is valid only at the primary. A new primary counts voters that have
+// not answered yet as active.
+func (m *Machine) Roomy(shard uint32) bool { return m.diskQuorum(shard, diskFull) }
 
-// Writable tells the same of disks that take what deletes. Without it a command would
-// wait, and whoever reads after it, until there is room.
-func (m *Machine) Writable(shard uint32) bool { return m.most(shard, refuses) }
+// Writable is like Roomy, for disks that accept at least deletions. If it is false, a command and
+// all reads after it would wait until there is room.
+func (m *Machine) Writable(shard uint32) bool { return m.diskQuorum(shard, diskUnwritable) }
 
-func (m *Machine) most(shard uint32, bad diskState) bool {
+func (m *Machine) diskQuorum(shard uint32, bad diskState) bool {
 	g, err := m.group(shard)
-	return err == nil && g.most(bad, m.start.Add(time.Duration(g.since-1)))
+	return err == nil && g.diskQuorum(bad, m.start.Add(time.Duration(g.electedStamp-1)))
 }
 
-// most tells whether a majority answers whose disks are better than bad, or none is as
-// bad. It takes all voters as heard at a time, or later.
-func (g *group) most(bad diskState, heard time.Time) bool {
-	well, ill := 0, 0
+// diskQuorum reports whether a majority of the voters is active with disks better than bad, or no
+// voter's disk is that bad. Every voter counts as having answered at activeAt.
+func (g *group) diskQuorum(bad diskState, activeAt time.Time) bool {
+	healthy, unhealthy := 0, 0
 	for i := range g.members {
 		mem := &g.members[i]
 		switch {
 		case mem.learner:
 		case mem.disk(g.m) >= bad:
-			ill++
-		case mem.id == g.m.cfg.Self, g.m.now.Sub(maxTime(mem.heardAt, heard)) < g.m.cfg.Timing.Lease:
-			well++
+			unhealthy++
+		case mem.id == g.m.cfg.Self, g.m.now.Sub(maxTime(mem.lastAckAt, activeAt)) < g.m.cfg.Timing.Lease:
+			healthy++
 		}
 	}
-	return ill == 0 || well > len(g.conf.voters)/2
+	return unhealthy == 0 || healthy > len(g.conf.voters)/2
 }
 
 func (mem *member) disk(m *Machine) diskState {
@@ -68,25 +67,26 @@ func (mem *member) disk(m *Machine) diskState {
 	case mem.peer != nil:
 		return mem.peer.disk
 	}
-	return roomy
+	return diskOK
 }
 
-// spares tells whether a member is sent no entries.
-func (g *group) spares(id uint64) bool {
-	p := g.m.known(id)
-	return p != nil && (p.disk == refuses || p.disk == full && g.leads() && g.most(full, time.Time{}))
+// pausedForDisk reports whether the state of a member's disk stops replication to it.
+func (g *group) pausedForDisk(id uint64) bool {
+	p := g.m.findPeer(id)
+	return p != nil &&
+		(p.disk == diskUnwritable || p.disk == diskFull && g.isLeader() && g.diskQuorum(diskFull, time.Time{}))
 }
 
-// yields tells whether the group is to be led by another one, whatever is under way: the
-// others have stored what this node cannot. Before they show that they write, it may be
-// the best primary that there is.
-func (g *group) yields() bool { return g.m.disk == refuses && g.applied < g.settled() }
+// blockedByDisk reports whether a majority has stored entries that this leader's disk refuses. It
+// must then transfer leadership, whatever is in flight. Until the others have shown that they can
+// write, it may be the best primary there is.
+func (g *group) blockedByDisk() bool { return g.m.disk == diskUnwritable && g.applied < g.ackIndex() }
 
-// writer is the member with the newest log of those that can lead, 0 if there is none.
-func (g *group) writer() (id uint64) {
+// mostUpToDateTransferee returns the member with the longest log of those that can lead, or 0.
+func (g *group) mostUpToDateTransferee() (id uint64) {
 	newest := uint64(0)
 	for _, mem := range g.members {
-		if g.fit(mem.id) != 0 && mem.match > newest {
+		if g.canLead(mem.id) != 0 && mem.match > newest {
 			id, newest = mem.id, mem.match
 		}
 	}

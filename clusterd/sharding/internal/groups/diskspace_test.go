@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// TestFullDisks: a full replica is spared while the others have room, gets everything
+// TestFullDisks: a full replica gets no entries while the others have room, gets everything
 // once one of those is lost or full, and catches up when it has room again.
 func TestFullDisks(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
@@ -67,7 +67,7 @@ func TestNewPrimaryCountsOnRoom(t *testing.T) {
 	tr.step(3, Room{Full: true})
 	tr.run(time.Second)
 	tr.drop = cutOff(1)
-	leads := func() bool { return tr.node(2).m.groups[0].serves() || tr.node(3).m.groups[0].serves() }
+	leads := func() bool { return tr.node(2).m.groups[0].isPrimary() || tr.node(3).m.groups[0].isPrimary() }
 	for range 1000 {
 		if leads() {
 			break
@@ -75,7 +75,7 @@ func TestNewPrimaryCountsOnRoom(t *testing.T) {
 		tr.run(10 * time.Millisecond)
 	}
 	for _, id := range []uint64{2, 3} {
-		if m := tr.node(id).m; m.groups[0].serves() && !m.Roomy(0) {
+		if m := tr.node(id).m; m.groups[0].isPrimary() && !m.Roomy(0) {
 			t.Errorf("node %d refuses what needs room before node 1 could answer", id)
 		}
 	}

@@ -12,7 +12,7 @@
 //     one batch and report it with [Persisted], apply Installs and Applies, see
 //     Roles and Acks, take and read snapshots.
 //
-// clusterd/sharding/internal/groups/protocol.md draws the protocol: elections by log position with votes that
+// protocol.md in this directory describes the protocol: elections by log position with votes that
 // are stored first, changes of one replica at a time, the primary's lease, moves.
 //
 // # What is promised

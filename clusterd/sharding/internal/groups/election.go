@@ -7,20 +7,19 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// forced marks the votes asked for by the receiver of a transfer: the leader
-// has given its lease up, so promises to it need not be kept.
-const forced = "CampaignTransfer"
+// campaignTransfer is the library's context on the vote requests of a transferee. Such a vote is
+// forced: the leader has released its lease, so the guard does not apply.
+const campaignTransfer = "CampaignTransfer"
 
-// draw returns an election jitter. The voters but for the last leader have their
-// parts of the spread one after the other, so that two of them hardly ever stand at
-// one time and split the votes; which one is first differs from shard to shard, so
-// that the shards of a lost node are shared by the others. Within a part it is
-// random: nodes may differ in what they take for the voters.
-func (g *group) draw() time.Duration {
+// randomJitter returns an election jitter. Each voter except the last leader has its own interval
+// of Timing.Spread, so split votes are rare. The order differs from shard to shard, which spreads
+// the shards of a lost node over the others. Within its interval the jitter is random, since nodes
+// may disagree on who the voters are.
+func (g *group) randomJitter() time.Duration {
 	spread, n, rank := int64(g.m.cfg.Timing.Spread), int64(0), int64(0)
 	for _, id := range g.conf.voters {
 		switch {
-		case id == g.guardFor:
+		case id == g.guardLeader:
 			continue
 		case id == g.m.cfg.Self:
 			rank = n
@@ -32,71 +31,69 @@ func (g *group) draw() time.Duration {
 	return time.Duration(spread*rank/n + g.m.rng.Int64N(max(spread/(2*n), 1)))
 }
 
-func (g *group) patience() time.Duration {
-	return g.m.cfg.Timing.Patience + g.m.reluctance() + g.jitter
+func (g *group) electionTimeout() time.Duration {
+	return g.m.cfg.Timing.Patience + g.m.standbyDelay() + g.jitter
 }
 
-// timeout is called when the group's timer fires.
-func (g *group) timeout() {
+// handleTimeout is called when the group's timer fires.
+func (g *group) handleTimeout() {
 	switch {
 	case g.rn == nil:
-		g.due = time.Time{}
-	case g.leads():
-		g.overdue()
-	case g.lost:
-		g.recall()
+		g.deadline = time.Time{}
+	case g.isLeader():
+		g.checkQuorum()
+	case g.recovering:
+		g.requestRecovery()
 	case g.blank():
-		g.due = time.Time{} // woken again by whoever counts it as a member
+		g.deadline = time.Time{} // a message from a leader restarts the timer
 	default:
-		g.ask()
-		g.stand()
+		g.askIfRemoved()
+		g.campaign()
 	}
 }
 
-// stand has the replica stand for election, first without consequences
-// (PreVote). Its own vote is bound by its promises like any other.
-func (g *group) stand() {
-	g.jitter = g.draw()
-	if g.m.now.Before(g.guard) {
-		g.due = g.guard
+// campaign starts an election with a PreVote. The guard applies to the replica's own vote too.
+func (g *group) campaign() {
+	g.jitter = g.randomJitter()
+	if g.m.now.Before(g.guardUntil) {
+		g.deadline = g.guardUntil
 		return
 	}
-	g.due = g.m.now.Add((g.m.cfg.Timing.Spread + g.m.reluctance() + 2*g.jitter) * g.backoff())
-	if !g.conf.votes(g.m.cfg.Self) || g.m.disk == refuses || !g.complete() {
+	g.deadline = g.m.now.Add((g.m.cfg.Timing.Spread + g.m.standbyDelay() + 2*g.jitter) * g.electionBackoff())
+	if !g.conf.isVoter(g.m.cfg.Self) || g.m.disk == diskUnwritable || !g.fullyRecovered() {
 		return
 	}
-	g.stood = g.m.stamp()
-	g.guarded(func() {
+	g.campaignStamp = g.m.stamp()
+	g.failOnPanic(func() {
 		_ = g.rn.ForgetLeader() // refused only in a mode that is not used
 		_ = g.rn.Campaign()     // refused while a change of the configuration is unapplied
 	})
-	g.m.touch(g)
+	g.m.markDirty(g)
 }
 
-// backoff is how many times as long as usual an election may take: once for each in a row in
-// which this replica has voted in vain. Votes are stored before they count, and on slow disks
-// every election would else be ended by the next.
-func (g *group) backoff() time.Duration {
-	const most = 16
-	led := g.end().term
-	if led >= g.failedTerm {
-		g.failed = 0
+// electionBackoff returns the factor on an election's timeout: the number of consecutive failed
+// elections in which this replica has voted. Votes are stored before they count, so on slow disks
+// each election would otherwise be cut short by the next.
+func (g *group) electionBackoff() time.Duration {
+	const maxBackoff = 16
+	lastLogTerm := g.lastPosition().term
+	if lastLogTerm >= g.lastFailedTerm {
+		g.failedElections = 0
 	}
-	if g.vote != 0 && g.term > max(led, g.failedTerm) {
-		g.failed, g.failedTerm = min(g.failed+1, most), g.term
+	if g.vote != 0 && g.term > max(lastLogTerm, g.lastFailedTerm) {
+		g.failedElections, g.lastFailedTerm = min(g.failedElections+1, maxBackoff), g.term
 	}
-	return time.Duration(max(g.failed, 1))
+	return time.Duration(max(g.failedElections, 1))
 }
 
-// obey has the replica stand because its leader said so, with forced votes, and
-// tells whether it does. The library refuses while a change of the configuration is
-// committed and not applied, such as the one that made this node a voter, and would
-// forget the order; here it stands as long as the term does.
-func (g *group) obey() bool {
-	if g.called != g.term || g.state != raft.StateFollower || !g.complete() {
+// maybeCampaignTransfer campaigns with forced votes if the leader has sent MsgTimeoutNow, and
+// reports whether it did. The library drops that message while a configuration change is committed
+// but not applied, such as this node's promotion. So it is retried until the term ends.
+func (g *group) maybeCampaignTransfer() bool {
+	if g.timeoutNowTerm != g.term || g.state != raft.StateFollower || !g.fullyRecovered() {
 		return false
 	}
-	g.stood = g.m.stamp()
+	g.campaignStamp = g.m.stamp()
 	_ = g.rn.Step(&raftpb.Message{
 		Type: raftpb.MsgTimeoutNow.Enum(), From: new(g.lead), To: new(g.m.cfg.Self), Term: new(g.term),
 	})
@@ -105,46 +102,46 @@ func (g *group) obey() bool {
 
 // mayVote tells whether a candidate's request may reach the library.
 func (g *group) mayVote(msg *raftpb.Message) bool {
-	if g.blank() && g.mark == (position{}) && !g.m.without.blankRefuses {
+	if g.blank() && g.recoveryTarget == (logPosition{}) && !g.m.without.blankRefuses {
 		return false
 	}
-	if !g.complete() && (position{msg.GetLogTerm(), msg.GetIndex()}).less(g.mark) || msg.GetTerm() <= g.above {
+	if !g.fullyRecovered() && (logPosition{msg.GetLogTerm(), msg.GetIndex()}).less(g.recoveryTarget) ||
+		msg.GetTerm() <= g.voteAboveTerm {
 		return false
 	}
-	if string(msg.GetContext()) == forced || g.m.without.guard {
+	if string(msg.GetContext()) == campaignTransfer || g.m.without.guard {
 		return true
 	}
-	if g.leads() {
+	if g.isLeader() {
 		return !g.m.now.Before(g.leaseEnd())
 	}
-	return !g.m.now.Before(g.guard) || g.guardFor == msg.GetFrom()
+	return !g.m.now.Before(g.guardUntil) || g.guardLeader == msg.GetFrom()
 }
 
-// overdue is called at a leader when a quorum should have answered by now. One
-// that has not heard from a quorum steps down (CheckQuorum), so that its
-// heartbeats, which may still arrive, keep nobody from electing another.
-func (g *group) overdue() {
+// checkQuorum handles a leader's timeout. A leader that has not heard from a quorum steps down: its
+// heartbeats may still arrive, and would keep the others from electing a new one.
+func (g *group) checkQuorum() {
 	t := g.m.cfg.Timing
-	if len(g.unsent) > 0 { // their pause is over
-		g.m.touch(g)
+	if len(g.queuedEntries) > 0 { // pendingConf.pauseUntil has held them back
+		g.m.markDirty(g)
 	}
-	if h := g.handover; h.to != 0 {
-		g.m.touch(g)
-		if h.until.After(g.m.now) || h.sent {
-			g.due = maxTime(h.until, g.m.now.Add(t.Beat))
+	if tr := g.transfer; tr.transferee != 0 {
+		g.m.markDirty(g)
+		if tr.deadline.After(g.m.now) || tr.timeoutNowSent {
+			g.deadline = maxTime(tr.deadline, g.m.now.Add(t.Beat))
 			return
 		}
 	}
 	due := g.leaseEnd()
-	if begun := g.m.start.Add(time.Duration(g.since - 1)).Add(t.Lease); begun.After(due) {
-		due = begun
+	if firstLeaseEnd := g.m.start.Add(time.Duration(g.electedStamp - 1)).Add(t.Lease); firstLeaseEnd.After(due) {
+		due = firstLeaseEnd
 	}
-	if due = due.Add(t.Spread); due.After(g.m.now) && !g.forsaken() {
-		g.due = due
+	if due = due.Add(t.Spread); due.After(g.m.now) && !g.isIsolatedStandby() {
+		g.deadline = due
 		return
 	}
 	g.stepDown()
-	g.due = g.m.now.Add(g.patience())
+	g.deadline = g.m.now.Add(g.electionTimeout())
 }
 
 // stepDown ends this node's leadership within the term. The library compares
@@ -154,25 +151,23 @@ func (g *group) stepDown() {
 		g.step(&raftpb.Message{Type: raftpb.MsgCheckQuorum.Enum(), From: new(raft.LocalAppendThread)})
 	}
 	if g.rn != nil {
-		g.refresh()
+		g.syncStatus()
 	}
 }
 
-// renew ends the term and stands again at once: the own lease is given up, so
-// the election may be forced. It begins a term in which a member that was removed
-// in this one can be added again, or which a member that stood in vain accepts.
-// Nobody else was told to stand, so that the votes it forces were promised to this
-// node alone.
-func (g *group) renew() {
+// renewTerm ends the term and campaigns again at once. In the new term a removed member can be
+// added again, and a member whose failed campaign raised its term accepts this leader. The votes
+// may be forced: the guards that they override protect only this node's lease, which it gives up.
+func (g *group) renewTerm() {
 	self := g.m.cfg.Self
-	g.raise(g.term + 1)
+	g.raiseTerm(g.term + 1)
 	if g.rn == nil {
 		return
 	}
-	g.stood = g.m.stamp()
+	g.campaignStamp = g.m.stamp()
 	g.step(&raftpb.Message{Type: raftpb.MsgTimeoutNow.Enum(), From: new(self), To: new(self), Term: new(g.term)})
-	g.due = g.m.now.Add(g.patience())
-	g.postpone(g.due)
+	g.deadline = g.m.now.Add(g.electionTimeout())
+	g.setDeadline(g.deadline)
 }
 
 func maxTime(a, b time.Time) time.Time {

@@ -10,7 +10,7 @@ import (
 )
 
 // TestStartOnABusyMachine: packets are under way for up to 200 ms when all nodes start again,
-// so several stand for one shard. Who is elected and voted out at once stands again soon.
+// so several campaign for one shard. A leader that is voted out at once soon campaigns again.
 func TestStartOnABusyMachine(t *testing.T) {
 	race.SkipPure(t)
 	for seed := range uint64(5) {

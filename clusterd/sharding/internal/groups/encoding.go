@@ -21,44 +21,44 @@ const (
 	raftField  = 3
 )
 
-// unpacked is an item that waits for its packet.
-type unpacked struct {
+// queuedItem is an item that waits for the next packet to its peer.
+type queuedItem struct {
 	item *groupspb.Item
 	msg  *raftpb.Message // takes the place of item.Raft; may be nil
 	size int             // of msg; without one about that of the item
 }
 
 // encodePacket is proto.Marshal of a packet with these items.
-func encodePacket(pkt *groupspb.Packet, items []unpacked) []byte {
+func encodePacket(pkt *groupspb.Packet, items []queuedItem) []byte {
 	const framing = 12 // two tags and two lengths, at most
 	size := proto.Size(pkt)
-	for _, u := range items {
-		if size += framing + proto.Size(u.item); u.msg != nil {
-			size += u.size
+	for _, q := range items {
+		if size += framing + proto.Size(q.item); q.msg != nil {
+			size += q.size
 		}
 	}
 	b := appendMessage(make([]byte, 0, size), pkt)
-	for _, u := range items {
-		size := measured.Size(u.item)
-		if u.msg != nil {
-			size += protowire.SizeTag(raftField) + protowire.SizeBytes(u.size)
+	for _, q := range items {
+		size := cachedSize.Size(q.item)
+		if q.msg != nil {
+			size += protowire.SizeTag(raftField) + protowire.SizeBytes(q.size)
 		}
-		if b = appendMessage(appendHead(b, itemsField, size), u.item); u.msg != nil {
-			b = appendMessage(appendHead(b, raftField, u.size), u.msg)
+		if b = appendMessage(appendFieldHeader(b, itemsField, size), q.item); q.msg != nil {
+			b = appendMessage(appendFieldHeader(b, raftField, q.size), q.msg)
 		}
 	}
 	return b
 }
 
-// measured encodes messages that have not changed since proto.Size was called.
-var measured = proto.MarshalOptions{UseCachedSize: true}
+// cachedSize encodes messages that have not changed since proto.Size was called.
+var cachedSize = proto.MarshalOptions{UseCachedSize: true}
 
-func appendHead(b []byte, field protowire.Number, size int) []byte {
+func appendFieldHeader(b []byte, field protowire.Number, size int) []byte {
 	return protowire.AppendVarint(protowire.AppendTag(b, field, protowire.BytesType), uint64(size))
 }
 
 func appendMessage(b []byte, m proto.Message) []byte {
-	b, err := measured.MarshalAppend(b, m)
+	b, err := cachedSize.MarshalAppend(b, m)
 	if err != nil {
 		panic(err) // a message of our own making, or of the library's
 	}

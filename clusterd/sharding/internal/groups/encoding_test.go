@@ -27,7 +27,7 @@ func samplePacket(t testing.TB, size int) ([]byte, *groupspb.Packet) {
 	data := bytes.Repeat([]byte("x"), size)
 	entries := &raftpb.Message{Type: raftpb.MsgApp.Enum(), Entries: []*raftpb.Entry{{Data: data}}}
 	answer := &raftpb.Message{Type: raftpb.MsgAppResp.Enum(), Index: new(uint64(7))}
-	items := []unpacked{
+	items := []queuedItem{
 		{&groupspb.Item{}, answer, proto.Size(answer)},
 		{&groupspb.Item{Shard: 300, Group: 1 << 60}, entries, proto.Size(entries)},
 		{item: &groupspb.Item{Shard: 1, Part: &groupspb.Part{Data: data}}},
@@ -79,7 +79,7 @@ func TestOnlyLargeEntriesKeepTheirPacket(t *testing.T) {
 		clear(b)
 	}
 	for shard, size := range sizes {
-		log := tr.node(2).m.groups[shard].st.log
+		log := tr.node(2).m.groups[shard].storage.log
 		if kept := log[len(log)-1].GetData()[0] == 0; kept != (size >= nocopy.MinSize) {
 			t.Errorf("shard %d: an entry of %d bytes keeps its packet: %v", shard, size, kept)
 		}

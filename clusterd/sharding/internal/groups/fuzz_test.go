@@ -15,7 +15,7 @@ import (
 // fuzzTrio is a cluster in the middle of its work: two shards with a primary,
 // one of which this node leads, and one that is blank here.
 func fuzzTrio(t testing.TB) *testCluster {
-	tr := newTestCluster(t, 3, Config{Shards: 4, Limits: Limits{LogBytes: 4 * entryCost, LagBytes: 1, KeepEntries: 2, PartBytes: 32}})
+	tr := newTestCluster(t, 3, Config{Shards: 4, Limits: Limits{LogBytes: 4 * entryStorageOverhead, LagBytes: 1, KeepEntries: 2, PartBytes: 32}})
 	tr.create(0, 1, 2, 3)
 	tr.create(1, 2, 1, 3)
 	tr.create(2, 2, 3)

@@ -24,7 +24,7 @@ func TestOneWriteForOneCommand(t *testing.T) {
 		if got := n.m.lastBatch - before[i]; got != commands {
 			t.Errorf("node %d wrote %d batches for %d commands", n.id, got, commands)
 		}
-		if got, want := n.disk.shard(0).commit, n.m.groups[0].last-1; got != want {
+		if got, want := n.disk.shard(0).commit, n.m.groups[0].lastIndex-1; got != want {
 			t.Errorf("node %d has stored that entry %d is committed, want %d", n.id, got, want)
 		}
 	}

@@ -15,13 +15,13 @@ type Create struct {
 	// that two groups that were created for one shard never mix. Not 0; small
 	// numbers are shorter on the wire.
 	Group uint64
-	// Members are the first replicas. The first of them stands for election at
-	// once, the others only if it fails to.
+	// Members are the first replicas. The first of them campaigns at once, the others only if it is
+	// not elected.
 	Members []uint64
 }
 
-// Plan says where replicas and primaries of shards should be. Each node gets
-// each plan; a group's present primary walks to it one replica at a time.
+// Plan says where replicas and primaries of shards should be. Each node gets each plan; a group's
+// present primary carries it out one replica at a time.
 type Plan struct {
 	// View and Number order plans: one that is older than the last is ignored.
 	View, Number uint64
@@ -33,7 +33,7 @@ type Plan struct {
 	Lost []uint64
 }
 
-// PlanRow is the wish for one shard.
+// PlanRow is the desired placement of one shard.
 type PlanRow struct {
 	Shard uint32
 	// Members are the wanted replicas, not empty.
@@ -101,8 +101,8 @@ type Resized struct {
 
 // Room tells whether this node's disk has room for more. Tell it again with each change.
 type Room struct {
-	// Full: there is room for votes and for what deletes, and the node goes on to serve.
-	// While a majority of a group has more, it is sent no entries.
+	// Full: there is room only for votes and deletions, and the node keeps serving. It is sent no
+	// entries while a majority of the group has room.
 	Full bool
 	// Refuses: no write succeeds, not even those. The node follows and leads nothing, as
 	// long as others can.
@@ -181,7 +181,7 @@ type SnapshotMeta struct {
 	Size uint64
 }
 
-// Kind tells commands from what the group says to itself.
+// Kind distinguishes commands from configuration changes.
 type Kind uint8
 
 const (
@@ -214,5 +214,5 @@ const (
 	Primary
 )
 
-// never is a moment that does not come: the lease of a group of one.
+// never is the end of a sole voter's lease.
 var never = time.Unix(1<<40, 0)

@@ -18,14 +18,14 @@ func TestHeartbeatAfterAVote(t *testing.T) {
 	tr.drop = func(from, to uint64) bool { return from == 2 || to == 2 }
 	tr.run(5 * time.Second)
 	tr.drop = cutOff(1, 2)
-	for tr.now.Before(tr.node(3).m.groups[0].guard) {
+	for tr.now.Before(tr.node(3).m.groups[0].guardUntil) {
 		tr.run(time.Millisecond)
 	}
-	tr.node(2).m.groups[0].stand()
+	tr.node(2).m.groups[0].campaign()
 	tr.deliver(3, tr.hold(2)[3]) // PreVote
 	tr.deliver(2, tr.hold(3)[2])
 	vote := tr.hold(2)[3]
-	tr.node(1).m.beat()
+	tr.node(1).m.bcastHeartbeats()
 	tr.deliver(3, append(vote, tr.hold(1)[3]...))
 	answers := tr.hold(3)
 	tr.deliver(1, answers[1])
@@ -51,10 +51,10 @@ func TestSnapshotEndsAsTheNextBegins(t *testing.T) {
 		tr.write(1, 0, Quorum, fmt.Sprint("w", i))
 	}
 	next := tr.node(2).m.groups[0]
-	if first.Size == 0 || next.st.snap.Index <= first.Index {
-		t.Fatalf("snapshots %+v and %+v: the test is for two", first, next.st.snap)
+	if first.Size == 0 || next.storage.snap.Index <= first.Index {
+		t.Fatalf("snapshots %+v and %+v: the test is for two", first, next.storage.snap)
 	}
-	next.sendPart(&outgoing{to: 3, meta: next.st.snap}, 0, tr.node(2).disk.shard(0).snapshots[next.st.snap.Index][:10])
+	next.sendPart(&outgoingSnapshot{to: 3, meta: next.storage.snap}, 0, tr.node(2).disk.shard(0).snapshots[next.storage.snap.Index][:10])
 	tr.late = nil
 	tr.synced(n)
 	tr.deliver(3, tr.hold(2)[3])

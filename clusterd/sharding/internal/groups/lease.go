@@ -7,173 +7,170 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// The lease of a primary (rules L1 to L3 over one group, and D3).
+// The lease of a primary.
 //
-// A node's heartbeat to another carries its own stamp and a line for every
-// group that it leads there. The other answers with the same stamp and the
-// groups in which it follows; for each of these it grants nobody else a vote
-// during Timing.Guard, by its own clock. So from the moment of the stamp on the
-// primary has Timing.Lease in which no quorum can elect another: the stamp is
-// older than the promise, and Guard is longer than Lease by twice the drift.
+// A Beat from one node to another carries the sender's stamp and a groupHeartbeat for every group
+// that it leads there. The receiver answers with an Echo: the same stamp, and the groups in which
+// it follows the sender. In these it votes for nobody else during Timing.Guard, by its own clock.
+// So no other primary can be elected for Timing.Lease after a stamp that a quorum has answered: the
+// stamp is older than the guard, and Guard is longer than Lease by twice the drift.
 //
-// A line says what Raft's MsgHeartbeat says. One that would change nothing in
-// the replica is answered without a call into the Raft library; so a heartbeat
-// of an idle group costs a comparison at the one side and a store at the other.
+// A groupHeartbeat stands for Raft's MsgHeartbeat. One that changes nothing is answered without a
+// call into the library. So an idle group costs a comparison at the follower and an assignment at
+// the leader.
 
-// support is what a replica owes and knows as a follower.
-type support struct {
-	// guard is until when it votes for nobody but guardFor.
-	guard    time.Time
-	guardFor uint64
-	// due is when the group's timer fires: for a follower its patience ends, for
-	// a leader the time in which a quorum must have answered.
-	due time.Time
-	// jitter is added to the patience until the next election.
+// electionState decides when a replica may vote and when it campaigns.
+type electionState struct {
+	// The replica votes only for guardLeader until guardUntil.
+	guardUntil  time.Time
+	guardLeader uint64
+	// deadline is when the group's timer fires: a follower's election timeout, or a leader's next
+	// quorum check.
+	deadline time.Time
+	// jitter is part of the election timeout until the next election.
 	jitter time.Duration
-	// stood is when it last stood for election, by its own stamps.
-	stood int64
-	// failed counts the elections in a row that had no result; the last was for failedTerm.
-	failed, failedTerm uint64
-	// called is the term whose leader, which gave its lease up, told this node to
-	// stand.
-	called uint64
+	// campaignStamp is when the replica last campaigned.
+	campaignStamp int64
+	// failedElections counts consecutive elections without a winner, up to lastFailedTerm.
+	failedElections, lastFailedTerm uint64
+	// timeoutNowTerm is the term of the last MsgTimeoutNow that the replica accepted.
+	timeoutNowTerm uint64
 }
 
-// line is one group's part of a heartbeat.
-type line struct {
+// groupHeartbeat is one group's part of a Beat.
+type groupHeartbeat struct {
 	shard               uint32
 	group, term, commit uint64
 }
 
-// beat has every peer sent a heartbeat of all groups led here.
-func (m *Machine) beat() {
-	for _, g := range m.led {
-		g.beat()
+// bcastHeartbeats queues the heartbeats of all groups led here.
+func (m *Machine) bcastHeartbeats() {
+	for _, g := range m.leading {
+		g.bcastHeartbeat()
 	}
 }
 
-// beat has the members of one group sent a heartbeat with the next Ready.
-func (g *group) beat() {
+// bcastHeartbeat queues a heartbeat to each member, for the next Ready.
+func (g *group) bcastHeartbeat() {
 	for i := range g.members {
 		if mem := &g.members[i]; mem.peer != nil {
-			mem.peer.beats = append(mem.peer.beats, g)
+			mem.peer.heartbeats = append(mem.peer.heartbeats, g)
 		}
 	}
 }
 
-// lineFor is what the group says in a heartbeat to a member. The commit index
-// is no higher than what that member has: a heartbeat does not tell which log
-// it speaks of.
-func (g *group) lineFor(id uint64) (line, bool) {
-	if !g.leads() || g.released {
-		return line{}, false
+// heartbeatFor returns the group's heartbeat for a member. The commit index is capped at the
+// member's match index, since its log may differ from the leader's beyond that.
+func (g *group) heartbeatFor(id uint64) (groupHeartbeat, bool) {
+	if !g.isLeader() || g.leaseReleased {
+		return groupHeartbeat{}, false
 	}
 	mem := g.member(id)
 	if mem == nil {
-		return line{}, false
+		return groupHeartbeat{}, false
 	}
-	return line{shard: g.shard, group: g.id, term: g.term, commit: min(mem.match, g.commit)}, true
+	return groupHeartbeat{shard: g.shard, group: g.id, term: g.term, commit: min(mem.match, g.commit)}, true
 }
 
-// follow handles one line of a heartbeat and tells whether it is supported.
-func (m *Machine) follow(from uint64, l line) bool {
-	g := m.groups[l.shard]
+// handleHeartbeat handles one group's heartbeat and reports whether to acknowledge it.
+func (m *Machine) handleHeartbeat(from uint64, hb groupHeartbeat) bool {
+	g := m.groups[hb.shard]
 	if g == nil {
-		g = m.blankFor(l.shard, l.group)
+		g = m.openBlank(hb.shard, hb.group)
 	}
-	if g == nil || g.rn == nil || !g.same(l.group) {
+	if g == nil || g.rn == nil || !g.acceptGroupID(hb.group) {
 		return false
 	}
-	if g.forgotten(from, l) {
-		g.forget()
+	if g.lostAckedEntries(from, hb) {
+		g.startRecovery()
 	}
-	if g.waits(from) {
-		g.quietSince = g.m.now
+	if g.mustRecoverFirst(from) {
+		g.leaderlessSince = g.m.now
 		return false
 	}
-	if g.term != l.term || g.lead != from || g.commit < min(l.commit, g.st.last()) {
-		g.expand(from, l)
-		if g.rn == nil || g.term != l.term || g.lead != from {
+	if g.term != hb.term || g.lead != from || g.commit < min(hb.commit, g.storage.lastIndex()) {
+		g.stepHeartbeat(from, hb)
+		if g.rn == nil || g.term != hb.term || g.lead != from {
 			return false
 		}
 	}
-	g.heard()
+	g.recordLeaderContact()
 	return true
 }
 
-// expand gives the library the heartbeat that a line stands for.
-func (g *group) expand(from uint64, l line) {
+// stepHeartbeat passes a groupHeartbeat to the library as a MsgHeartbeat.
+func (g *group) stepHeartbeat(from uint64, hb groupHeartbeat) {
 	g.step(&raftpb.Message{
 		Type: raftpb.MsgHeartbeat.Enum(), From: new(from), To: new(g.m.cfg.Self),
-		Term: new(l.term), Commit: new(min(l.commit, g.st.last())),
+		Term: new(hb.term), Commit: new(min(hb.commit, g.storage.lastIndex())),
 	})
 	if g.rn != nil {
-		g.refresh()
+		g.syncStatus()
 	}
 }
 
-// refresh takes over term and leader between two Readies.
-func (g *group) refresh() {
+// syncStatus reads the library's HardState and SoftState between two Readies.
+func (g *group) syncStatus() {
 	s := g.rn.BasicStatus()
 	g.term, g.vote, g.commit = s.GetTerm(), s.GetVote(), s.GetCommit()
-	g.changed(s.Lead, s.RaftState)
+	g.setSoftState(s.Lead, s.RaftState)
 }
 
-// heard renews the promise to the leader that was just heard.
-func (g *group) heard() {
+// recordLeaderContact restarts the election timeout and the guard.
+func (g *group) recordLeaderContact() {
 	now := g.m.now
-	if g.guardFor != g.lead {
-		g.guardFor = g.lead
-		g.jitter = g.draw()
+	if g.guardLeader != g.lead {
+		g.guardLeader = g.lead
+		g.jitter = g.randomJitter()
 	}
-	g.postpone(now.Add(g.patience()))
+	g.setDeadline(now.Add(g.electionTimeout()))
 	if !g.m.without.guard {
-		g.guard = now.Add(g.m.cfg.Timing.Guard())
+		g.guardUntil = now.Add(g.m.cfg.Timing.Guard())
 	}
 }
 
-// restarted begins the life of a replica that was stored. It may have answered
-// a primary just before the restart and does not know whom.
-func (g *group) restarted() {
-	g.jitter = g.draw()
-	if !g.m.without.restartGuard && (g.lost || !g.blank()) {
-		g.guard, g.guardFor = g.m.now.Add(g.m.cfg.Timing.Guard()), 0
+// startTimers starts the guard and the timer of a replica that was just opened. It may have
+// answered a primary just before the restart, and does not know which one.
+func (g *group) startTimers() {
+	g.jitter = g.randomJitter()
+	if !g.m.without.restartGuard && (g.recovering || !g.blank()) {
+		g.guardUntil, g.guardLeader = g.m.now.Add(g.m.cfg.Timing.Guard()), 0
 	}
-	if g.lost {
-		g.quietSince = g.m.now
-		g.postpone(g.m.now)
+	if g.recovering {
+		g.leaderlessSince = g.m.now
+		g.setDeadline(g.m.now)
 		return
 	}
-	g.postpone(g.m.now.Add(g.patience()))
+	g.setDeadline(g.m.now.Add(g.electionTimeout()))
 }
 
-// echoed takes a member's answer to the heartbeat of stamp.
-func (g *group) echoed(from uint64, stamp int64) {
+// handleHeartbeatResp records that a member has answered the heartbeat sent at stamp.
+func (g *group) handleHeartbeatResp(from uint64, stamp int64) {
 	mem := g.member(from)
-	if !g.leads() || mem == nil || stamp < g.since {
+	if !g.isLeader() || mem == nil || stamp < g.electedStamp {
 		return
 	}
 	if g.m.without.ownStamp {
 		stamp = g.m.stamp()
 	}
-	if stamp >= mem.stamp {
-		mem.stamp, mem.trip = stamp, time.Duration(g.m.stamp()-stamp)
+	if stamp >= mem.ackedStamp {
+		mem.ackedStamp, mem.rtt = stamp, time.Duration(g.m.stamp()-stamp)
 	}
-	mem.heardAt = g.m.now
-	g.review()
-	if !mem.level(g) {
-		g.nudge(from)
+	mem.lastAckAt = g.m.now
+	g.markLeaseDirty()
+	if !mem.upToDate(g) {
+		g.stepHeartbeatResp(from)
 	}
-	if !g.serves() || len(g.waiting) > 0 || len(g.waitingAll) > 0 || g.busy() {
-		g.m.touch(g)
+	if !g.isPrimary() || len(g.awaitingQuorum) > 0 || len(g.awaitingAll) > 0 || g.hasLeaderWork() {
+		g.m.markDirty(g)
 	}
 }
 
-// nudge tells the library that a member answered: it then sends again what that
-// member lacks.
-func (g *group) nudge(id uint64) {
+// stepHeartbeatResp passes a MsgHeartbeatResp to the library, which then resends what the member
+// lacks.
+func (g *group) stepHeartbeatResp(id uint64) {
 	if mem := g.member(id); mem != nil {
-		mem.asked = true
+		mem.needsProbe = true
 	}
 	g.step(&raftpb.Message{
 		Type: raftpb.MsgHeartbeatResp.Enum(), From: new(id), To: new(g.m.cfg.Self), Term: new(g.term),
@@ -183,17 +180,17 @@ func (g *group) nudge(id uint64) {
 // leaseEnd is the end of the lease: T_f after the newest stamp that a quorum,
 // with itself, answered.
 func (g *group) leaseEnd() time.Time {
-	if !g.leads() || g.released {
+	if !g.isLeader() || g.leaseReleased {
 		return time.Time{}
 	}
 	var buf [16]int64
 	stamps := buf[:0]
 	for _, mem := range g.members {
 		if !mem.learner && mem.id != g.m.cfg.Self {
-			stamps = append(stamps, mem.stamp)
+			stamps = append(stamps, mem.ackedStamp)
 		}
 	}
-	if !g.conf.votes(g.m.cfg.Self) {
+	if !g.conf.isVoter(g.m.cfg.Self) {
 		return time.Time{}
 	}
 	need := (len(stamps) + 1) / 2 // a majority of the voters, without itself
@@ -208,17 +205,17 @@ func (g *group) leaseEnd() time.Time {
 	return g.m.start.Add(time.Duration(s - 1)).Add(g.m.cfg.Timing.Lease)
 }
 
-// review has the next Ready say that the lease or the room of the shard may have changed.
-func (g *group) review() {
-	if !g.reviewed {
-		g.reviewed = true
-		g.m.reviewed = append(g.m.reviewed, g)
+// markLeaseDirty lists the shard in the next Ready.Leases.
+func (g *group) markLeaseDirty() {
+	if !g.leaseDirty {
+		g.leaseDirty = true
+		g.m.dirtyLeases = append(g.m.dirtyLeases, g)
 	}
 }
 
-func (m *Machine) reviewAll() {
-	for _, g := range m.led {
-		g.review()
+func (m *Machine) markLeasesDirty() {
+	for _, g := range m.leading {
+		g.markLeaseDirty()
 	}
 }
 
@@ -233,7 +230,7 @@ func (m *Machine) CanServe(shard uint32, now time.Time) bool {
 // Lease returns the epoch in which this node is the primary and the end of its
 // lease; the zero time if it is not the primary. It changes with every Step.
 func (m *Machine) Lease(shard uint32) (term uint64, end time.Time) {
-	if int(shard) >= len(m.groups) || m.groups[shard] == nil || !m.groups[shard].serves() {
+	if int(shard) >= len(m.groups) || m.groups[shard] == nil || !m.groups[shard].isPrimary() {
 		return 0, time.Time{}
 	}
 	g := m.groups[shard]

@@ -2,24 +2,24 @@ package groups
 
 import "fmt"
 
-// brokenLog is what the Raft library panics with when a replica's data
+// raftPanic is what the Raft library panics with when a replica's data
 // contradicts its group; Machine turns it into a Failure of that one replica.
-type brokenLog string
+type raftPanic string
 
-// quiet is the logger of every group: what the library has to say is visible
-// as roles, rows and failures. Only its panics are kept.
-type quiet struct{}
+// discardLogger is the logger of every group. It keeps only the library's panics: all else is
+// visible as roles, rows and failures.
+type discardLogger struct{}
 
-func (quiet) Debug(...any)            {}
-func (quiet) Debugf(string, ...any)   {}
-func (quiet) Error(...any)            {}
-func (quiet) Errorf(string, ...any)   {}
-func (quiet) Info(...any)             {}
-func (quiet) Infof(string, ...any)    {}
-func (quiet) Warning(...any)          {}
-func (quiet) Warningf(string, ...any) {}
+func (discardLogger) Debug(...any)            {}
+func (discardLogger) Debugf(string, ...any)   {}
+func (discardLogger) Error(...any)            {}
+func (discardLogger) Errorf(string, ...any)   {}
+func (discardLogger) Info(...any)             {}
+func (discardLogger) Infof(string, ...any)    {}
+func (discardLogger) Warning(...any)          {}
+func (discardLogger) Warningf(string, ...any) {}
 
-func (quiet) Fatal(v ...any)            { panic(brokenLog(fmt.Sprint(v...))) }
-func (quiet) Fatalf(f string, v ...any) { panic(brokenLog(fmt.Sprintf(f, v...))) }
-func (quiet) Panic(v ...any)            { panic(brokenLog(fmt.Sprint(v...))) }
-func (quiet) Panicf(f string, v ...any) { panic(brokenLog(fmt.Sprintf(f, v...))) }
+func (discardLogger) Fatal(v ...any)            { panic(raftPanic(fmt.Sprint(v...))) }
+func (discardLogger) Fatalf(f string, v ...any) { panic(raftPanic(fmt.Sprintf(f, v...))) }
+func (discardLogger) Panic(v ...any)            { panic(raftPanic(fmt.Sprint(v...))) }
+func (discardLogger) Panicf(f string, v ...any) { panic(raftPanic(fmt.Sprintf(f, v...))) }

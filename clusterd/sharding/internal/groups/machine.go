@@ -18,25 +18,25 @@ type Machine struct {
 	start time.Time // of the first input: the zero of this node's stamps
 	now   time.Time // of the newest input
 
-	groups   []*group // by shard; nil where there is no replica
-	led      []*group // those that this node leads, by shard
-	dirty    []*group // those to be drained by the next Ready
-	spare    []*group // the list that was drained last, for the next one
-	timers   pqueue.Queue[*group]
-	roomless []*group // those whose snapshot could not be taken
-	reviewed []*group // those whose lease or room may have changed
-	peers    []*peer  // by id
+	groups          []*group // by shard; nil where there is no replica
+	leading         []*group // those that this node leads, by shard
+	dirty           []*group // those to be drained by the next Ready
+	dirtyBuf        []*group // the previous dirty list, for reuse
+	timers          pqueue.Queue[*group]
+	snapshotRetries []*group // those whose snapshot could not be taken
+	dirtyLeases     []*group // those whose lease or room may have changed
+	peers           []*peer  // by id
 
-	batches   []batch // handed out, not yet reported durable
-	building  batch   // of the Ready under construction
-	lastBatch uint64
-	out       Ready
+	inflightBatches []batch // handed out, not yet reported durable
+	nextBatch       batch   // of the Ready under construction
+	lastBatch       uint64
+	out             Ready
 
-	nextBeat    time.Time
-	tellCommits time.Time // when followers are told what was withheld; zero: nothing was
-	plan        plan
-	sending     int // snapshots under way from here
-	disk        diskState
+	nextHeartbeatAt time.Time
+	flushCommitsAt  time.Time // when delayed commit indexes are sent; zero: there are none
+	plan            plan
+	activeSnapshots int // snapshots that this node is sending
+	disk            diskState
 
 	// without takes a part of the protocol out, for tests that show what it is
 	// there for.
@@ -45,10 +45,10 @@ type Machine struct {
 
 // New returns the machine of a node that holds what is stored. Replicas that
 // are stored start as followers; they vote for nobody until a primary that
-// they may have supported before the restart has no lease any more. A replica
+// they may have answered before the restart has no lease any more. A replica
 // whose stored log makes no sense is stopped and comes as a Failure.
 func New(cfg Config, stored []Stored) (*Machine, error) {
-	cfg, err := cfg.filled()
+	cfg, err := cfg.withDefaults()
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func New(cfg Config, stored []Stored) (*Machine, error) {
 		if m.groups[s.Shard] != nil {
 			return nil, ErrExists
 		}
-		if _, err := m.open(s); err != nil && !errors.Is(err, ErrBroken) {
+		if _, err := m.openGroup(s); err != nil && !errors.Is(err, ErrBroken) {
 			return nil, err
 		}
 	}
@@ -75,34 +75,34 @@ func New(cfg Config, stored []Stored) (*Machine, error) {
 // Step takes one input. An error means that it was refused and nothing has
 // changed, but for a packet of several messages, of which the others count.
 func (m *Machine) Step(now time.Time, in Input) error {
-	m.advance(now)
+	m.advanceClock(now)
 	switch in := in.(type) {
 	case Receive:
-		return m.receive(in)
+		return m.handlePacket(in)
 	case Propose:
-		return m.propose(in)
+		return m.handlePropose(in)
 	case Persisted:
-		return m.persisted(in)
+		return m.handlePersisted(in)
 	case Create:
-		return m.create(in)
+		return m.handleCreate(in)
 	case Plan:
-		return m.planned(in)
+		return m.handlePlan(in)
 	case SnapshotReady:
-		return m.snapshotReady(in)
+		return m.handleSnapshotReady(in)
 	case Resized:
-		return m.resized(in)
+		return m.handleResized(in)
 	case Room:
 		m.disk = in.state()
-		m.reviewAll()
+		m.markLeasesDirty()
 		return nil
 	case SnapshotPart:
-		return m.snapshotPart(in)
+		return m.handleSnapshotPart(in)
 	case Transfer:
-		return m.transferTo(in)
+		return m.handleTransfer(in)
 	case Abandon:
-		return m.abandon(in)
+		return m.handleAbandon(in)
 	case Unreachable:
-		return m.unreachable(in)
+		return m.handleUnreachable(in)
 	case Broken:
 		g, err := m.group(in.Shard)
 		if err == nil {
@@ -113,16 +113,16 @@ func (m *Machine) Step(now time.Time, in Input) error {
 	return ErrInput
 }
 
-// advance takes note of the time, which never goes back.
-func (m *Machine) advance(now time.Time) {
+// advanceClock sets m.now, which never goes back. The first call starts the groups' timers.
+func (m *Machine) advanceClock(now time.Time) {
 	if m.start.IsZero() {
-		m.start, m.now, m.nextBeat = now, now, now.Add(m.cfg.Timing.Beat)
+		m.start, m.now, m.nextHeartbeatAt = now, now, now.Add(m.cfg.Timing.Beat)
 		for shard, g := range m.groups {
 			switch {
 			case g != nil:
-				g.restarted()
+				g.startTimers()
 			case m.cfg.Copied: // it may have been a member of any group
-				_, _ = m.open(Stored{Shard: uint32(shard)}) // an empty one opens
+				_, _ = m.openGroup(Stored{Shard: uint32(shard)}) // an empty replica cannot fail to open
 			}
 		}
 	}
@@ -131,32 +131,33 @@ func (m *Machine) advance(now time.Time) {
 	}
 }
 
-// stamp is this node's clock as it stands in heartbeats.
+// stamp returns this node's clock as heartbeats carry it: nanoseconds since m.start, plus one so
+// that 0 can mean none.
 func (m *Machine) stamp() int64 { return int64(m.now.Sub(m.start)) + 1 }
 
 // Tick does what time makes due: heartbeats, elections, the end of leases.
 func (m *Machine) Tick(now time.Time) {
-	m.advance(now)
-	for m.timers.Len() > 0 && !m.timers.First().alarm.at.After(m.now) {
+	m.advanceClock(now)
+	for m.timers.Len() > 0 && !m.timers.First().timer.at.After(m.now) {
 		g := m.timers.First()
-		if g.due.After(m.now) {
-			m.setAlarm(g, g.due) // it was put off since
+		if g.deadline.After(m.now) {
+			m.setTimer(g, g.deadline) // the deadline was extended
 			continue
 		}
-		g.timeout()
-		m.setAlarm(g, g.due)
+		g.handleTimeout()
+		m.setTimer(g, g.deadline)
 	}
 	m.retrySnapshots()
-	m.beatUntold()
-	if !m.nextBeat.After(m.now) {
-		m.reviewAll() // who has not answered for a while does not count as roomy
-		m.beat()
-		m.nextBeat = m.now.Add(m.cfg.Timing.Beat)
+	m.flushCommits()
+	if !m.nextHeartbeatAt.After(m.now) {
+		m.markLeasesDirty() // a member that has gone silent no longer counts for Roomy
+		m.bcastHeartbeats()
+		m.nextHeartbeatAt = m.now.Add(m.cfg.Timing.Beat)
 	}
 }
 
-// touch has g drained by the next Ready.
-func (m *Machine) touch(g *group) {
+// markDirty queues g for the next Ready.
+func (m *Machine) markDirty(g *group) {
 	if !g.dirty {
 		g.dirty = true
 		m.dirty = append(m.dirty, g)
@@ -167,76 +168,76 @@ func (m *Machine) touch(g *group) {
 func (m *Machine) Ready() Ready {
 	for len(m.dirty) > 0 {
 		list := m.dirty
-		m.dirty = m.spare[:0]
-		m.spare = list
+		m.dirty = m.dirtyBuf[:0]
+		m.dirtyBuf = list
 		slices.SortFunc(list, byShard)
 		for _, g := range list {
 			g.dirty = false
-			g.drain()
+			g.drainReady()
 		}
 		m.closeBatch()
 	}
-	m.flush()
-	for _, g := range m.reviewed {
-		g.reviewed = false
+	m.flushPeers()
+	for _, g := range m.dirtyLeases {
+		g.leaseDirty = false
 		m.out.Leases = append(m.out.Leases, g.shard)
 	}
-	m.reviewed = m.reviewed[:0]
+	m.dirtyLeases = m.dirtyLeases[:0]
 	out := m.out
 	m.out = Ready{}
-	out.Wake = m.wake()
+	out.Wake = m.nextWake()
 	return out
 }
 
-// closeBatch gives the writes under construction a number, unless nobody has
-// to wait for anything.
+// closeBatch moves nextBatch into the Ready under construction. A batch without writes gets no
+// number.
 func (m *Machine) closeBatch() {
-	b := m.building
-	m.building = batch{}
-	if len(b.waits) == 0 && len(b.writes) == 0 {
+	b := m.nextBatch
+	m.nextBatch = batch{}
+	if len(b.afterWrites) == 0 && len(b.writes) == 0 {
 		return
 	}
 	if len(b.writes) == 0 {
-		// Only answers, which wait for what is under way, if anything is.
-		if n := len(m.batches); n > 0 {
-			m.batches[n-1].waits = append(m.batches[n-1].waits, b.waits...)
+		// There are only responses. They wait for the last batch in flight, if there is one.
+		if n := len(m.inflightBatches); n > 0 {
+			m.inflightBatches[n-1].afterWrites = append(m.inflightBatches[n-1].afterWrites, b.afterWrites...)
 		} else {
-			m.deliver(b)
+			m.completeBatch(b)
 		}
 		return
 	}
 	if m.out.Batch == 0 {
 		m.lastBatch++
 		m.out.Batch = m.lastBatch
-		m.batches = append(m.batches, batch{number: m.lastBatch})
+		m.inflightBatches = append(m.inflightBatches, batch{number: m.lastBatch})
 	}
-	open := &m.batches[len(m.batches)-1]
+	open := &m.inflightBatches[len(m.inflightBatches)-1]
 	if len(m.out.Writes) == 0 {
-		open.waits, m.out.Writes = b.waits, b.writes
+		open.afterWrites, m.out.Writes = b.afterWrites, b.writes
 	} else {
-		open.waits, m.out.Writes = append(open.waits, b.waits...), append(m.out.Writes, b.writes...)
+		open.afterWrites, m.out.Writes = append(open.afterWrites, b.afterWrites...), append(m.out.Writes, b.writes...)
 	}
 	m.out.Sync = m.out.Sync || b.sync
 }
 
-func (m *Machine) wake() time.Time {
+func (m *Machine) nextWake() time.Time {
 	at := time.Time{}
 	earliest := func(t time.Time) {
 		if at.IsZero() || t.Before(at) {
 			at = t
 		}
 	}
-	if len(m.led) > 0 {
-		earliest(m.nextBeat)
+	if len(m.leading) > 0 {
+		earliest(m.nextHeartbeatAt)
 	}
-	if !m.tellCommits.IsZero() {
-		earliest(m.tellCommits)
+	if !m.flushCommitsAt.IsZero() {
+		earliest(m.flushCommitsAt)
 	}
 	if m.timers.Len() > 0 {
-		earliest(m.timers.First().alarm.at)
+		earliest(m.timers.First().timer.at)
 	}
-	for _, g := range m.roomless {
-		earliest(g.again)
+	for _, g := range m.snapshotRetries {
+		earliest(g.snapshotRetryAt)
 	}
 	return at
 }
@@ -253,8 +254,8 @@ func (m *Machine) group(shard uint32) (*group, error) {
 	return nil, ErrNoReplica
 }
 
-// create starts the first replica of a new group here.
-func (m *Machine) create(in Create) error {
+// handleCreate starts the first replica of a new group here.
+func (m *Machine) handleCreate(in Create) error {
 	if int(in.Shard) >= len(m.groups) {
 		return ErrShard
 	}
@@ -271,19 +272,19 @@ func (m *Machine) create(in Create) error {
 		m.timers.Remove(old)
 	}
 	s.Snapshot = SnapshotMeta{Index: 1, Term: 1, Voters: members}
-	g, err := m.open(s)
+	g, err := m.openGroup(s)
 	if err != nil {
 		return err
 	}
 	g.write(Write{Install: &s.Snapshot, Hard: true, Term: s.Term, Vote: s.Vote, Commit: 1})
-	m.building.sync = true
+	m.nextBatch.sync = true
 	m.out.Installs = append(m.out.Installs, Install{Shard: g.shard, SnapshotMeta: s.Snapshot})
-	g.guard = time.Time{} // nobody can have been supported
-	g.postpone(m.now.Add(g.patience()))
+	g.guardUntil = time.Time{} // a new group has had no primary
+	g.setDeadline(m.now.Add(g.electionTimeout()))
 	if in.Members[0] == m.cfg.Self {
-		g.stand()
+		g.campaign()
 	}
-	m.touch(g)
+	m.markDirty(g)
 	return nil
 }
 
@@ -296,12 +297,12 @@ func validMembers(sorted []uint64) bool {
 	return len(sorted) > 0
 }
 
-// unreachable has the library send less ahead to a node, and again.
-func (m *Machine) unreachable(in Unreachable) error {
-	for _, g := range m.led {
+// handleUnreachable makes the library stop pipelining appends to a node, and probe it.
+func (m *Machine) handleUnreachable(in Unreachable) error {
+	for _, g := range m.leading {
 		if g.rn != nil && g.member(in.Node) != nil {
-			g.guarded(func() { g.rn.ReportUnreachable(in.Node) })
-			m.touch(g)
+			g.failOnPanic(func() { g.rn.ReportUnreachable(in.Node) })
+			m.markDirty(g)
 		}
 	}
 	return nil

@@ -92,7 +92,7 @@ func TestResync(t *testing.T) {
 		full   bool
 	}{{"delta", 5, false}, {"full", 60, true}} {
 		t.Run(c.name, func(t *testing.T) {
-			tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: 1, KeepEntries: 10, PartBytes: 50}})
+			tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: 1, KeepEntries: 10, PartBytes: 50}})
 			tr.create(0, 1, 2, 3)
 			tr.run(time.Second)
 			tr.drop = cutOff(3)
@@ -154,7 +154,7 @@ func TestSnapshotResumes(t *testing.T) {
 // one has a snapshot of the same index with the same content, in other bytes: the
 // receiver must not put the two halves together.
 func TestSnapshotOfTheNextPrimary(t *testing.T) {
-	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: 1, KeepEntries: 5, PartBytes: 50, Window: 1}})
+	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: 1, KeepEntries: 5, PartBytes: 50, Window: 1}})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
 	tr.drop = cutOff(3)
@@ -168,7 +168,7 @@ func TestSnapshotOfTheNextPrimary(t *testing.T) {
 	}
 	sent := 0
 	tr.drop = func(from, to uint64) bool {
-		if st := tr.node(3).m.groups[0].snapshotReceiver; st.have >= 50 {
+		if st := tr.node(3).m.groups[0].snapshotReceiver; st.durableBytes >= 50 {
 			sent++
 		}
 		return sent > 0 && (from == 1 || to == 1)
@@ -191,7 +191,7 @@ func TestSnapshotBegunAgain(t *testing.T) {
 	tr.late = []uint64{3}
 	for _, from := range []uint64{1, 2, 1} {
 		part := &groupspb.Part{Term: g.term, Index: 1000, IndexTerm: 1, Voters: []uint64{1, 2, 3}, Size: 20, Data: make([]byte, 10)}
-		if err := g.receivePart(from, part); err != nil {
+		if err := g.handlePart(from, part); err != nil {
 			t.Fatal(err)
 		}
 		tr.ready(n)
@@ -201,7 +201,7 @@ func TestSnapshotBegunAgain(t *testing.T) {
 	}
 	for i, want := range []uint64{0, 0, 10} {
 		tr.step(3, Persisted{Batch: n.late[i]})
-		if have := g.snapshotReceiver.have; have != want {
+		if have := g.snapshotReceiver.durableBytes; have != want {
 			t.Errorf("after part %d, %d bytes of the snapshot count as durable, want %d", i+1, have, want)
 		}
 	}
@@ -213,10 +213,10 @@ func TestSnapshotOfTheLastTerm(t *testing.T) {
 	tr := leftBehind(t)
 	tr.drop, tr.late = nil, []uint64{3}
 	tr.run(300 * time.Millisecond)
-	if tr.node(3).m.groups[0].snapshotReceiver.queued == 0 {
+	if tr.node(3).m.groups[0].snapshotReceiver.queuedBytes == 0 {
 		t.Fatal("no snapshot is under way")
 	}
-	tr.node(1).m.groups[0].renew()
+	tr.node(1).m.groups[0].renewTerm()
 	tr.run(500 * time.Millisecond)
 	tr.wantPrimary(0, 1)
 	tr.late = nil
@@ -235,7 +235,7 @@ func TestSnapshotThatIsFollowedByTheNext(t *testing.T) {
 	tr.run(300 * time.Millisecond)
 	tr.synced(tr.node(3)) // all parts are there
 	tr.settle()
-	first := tr.node(3).m.groups[0].installing
+	first := tr.node(3).m.groups[0].installingIndex
 	for i := 0; i < 100 && tr.node(3).m.groups[0].snapshotReceiver.meta.Index == first; i++ {
 		tr.write(1, 0, Quorum, fmt.Sprint("w", i))
 		tr.run(100 * time.Millisecond)
@@ -255,7 +255,7 @@ func TestSnapshotThatIsFollowedByTheNext(t *testing.T) {
 // TestLostReceiverHoldsNothingUp: a replica dies for good while it is sent a snapshot.
 // It keeps neither the log from being shortened nor its successor from being filled.
 func TestLostReceiverHoldsNothingUp(t *testing.T) {
-	tr := newTestCluster(t, 4, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: 1, KeepEntries: 5, PartBytes: 50, Window: 1, Transfers: 1}})
+	tr := newTestCluster(t, 4, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: 1, KeepEntries: 5, PartBytes: 50, Window: 1, Transfers: 1}})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
 	tr.drop = cutOff(3)
@@ -264,7 +264,7 @@ func TestLostReceiverHoldsNothingUp(t *testing.T) {
 	}
 	lost := false
 	tr.drop = func(from, to uint64) bool {
-		lost = lost || tr.node(3).m.groups[0].snapshotReceiver.have > 0
+		lost = lost || tr.node(3).m.groups[0].snapshotReceiver.durableBytes > 0
 		return lost && (from == 3 || to == 3)
 	}
 	tr.run(10 * time.Second)
@@ -401,7 +401,7 @@ func TestSuccessorIsLostToo(t *testing.T) {
 }
 
 // TestHandoverOverASlowLink: the news that the next primary has taken over comes later than a
-// hand-over lasts elsewhere. The old one waits for it, and begins no term of its own.
+// transfer lasts elsewhere. The old one waits for it, and begins no term of its own.
 func TestHandoverOverASlowLink(t *testing.T) {
 	for name, slow := range map[string]func(a, b uint64) bool{ // order: each is for itself
 		"from the first":    func(a, b uint64) bool { return a == 1 || b == 1 },
@@ -435,7 +435,7 @@ func TestHandoverOverASlowLink(t *testing.T) {
 // leftBehind returns a group whose third replica is cut off, and so far behind that it needs a snapshot.
 func leftBehind(t *testing.T) *testCluster {
 	t.Helper()
-	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryCost, LagBytes: 1, KeepEntries: 5}})
+	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: 1, KeepEntries: 5}})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
 	tr.drop = cutOff(3)
@@ -483,12 +483,12 @@ func TestPauseEndsByItself(t *testing.T) {
 	tr.delay = func(uint64, uint64) time.Duration { return beat / 2 }
 	tr.plan(1, 1, 2)
 	sent := 0
-	for ; len(g.unsent) == 0 && sent < 100; sent++ {
+	for ; len(g.queuedEntries) == 0 && sent < 100; sent++ {
 		tr.run(beat / 5)
 		tr.step(1, Propose{ID: uint64(sent + 1), Level: Quorum, Data: []byte("a=v")})
 		tr.settle()
 	}
-	if len(g.unsent) == 0 {
+	if len(g.queuedEntries) == 0 {
 		t.Fatal("nothing was held back")
 	}
 	tr.drop = cutOff(2)
@@ -500,7 +500,7 @@ func TestPauseEndsByItself(t *testing.T) {
 
 // TestMoveUnderAHeavyLoad: node 4 keeps pace with the log, and always lacks hundreds of entries that
 // are on their way to it. It becomes a voter and the primary all the same. One that is behind by
-// more than the patience does not.
+// more than the election timeout does not.
 func TestMoveUnderAHeavyLoad(t *testing.T) {
 	for _, c := range []struct {
 		name         string
@@ -528,8 +528,8 @@ func TestMoveUnderAHeavyLoad(t *testing.T) {
 				tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Members: c.plan, Primary: c.primary}}})
 			}
 			for range steps {
-				for i := range uint64(catchUp) {
-					_ = tr.node(1).m.Step(tr.now, Propose{ID: i + 1, Level: Quorum, Data: []byte("a=")}) // refused in a handover
+				for i := range uint64(maxCaughtUpLag) {
+					_ = tr.node(1).m.Step(tr.now, Propose{ID: i + 1, Level: Quorum, Data: []byte("a=")}) // refused in a transfer
 				}
 				tr.settle()
 				tr.run(timing.Beat / 5)

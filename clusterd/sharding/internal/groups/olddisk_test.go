@@ -71,7 +71,7 @@ func (w *world) waitsForLost(shard uint32) bool {
 		if g.conf.index > index {
 			index, voters = g.conf.index, g.conf.voters
 		}
-		if g.lost {
+		if g.recovering {
 			copies = append(copies, n.id)
 		}
 	}

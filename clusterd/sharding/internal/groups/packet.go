@@ -10,9 +10,8 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
 )
 
-// receive takes a packet apart. What is refused of it is reported; the rest
-// counts.
-func (m *Machine) receive(in Receive) error {
+// handlePacket decodes a packet and dispatches its parts. An error in one does not stop the others.
+func (m *Machine) handlePacket(in Receive) error {
 	var pkt groupspb.Packet
 	if err := decodePacket(in.Data, &pkt); err != nil {
 		return ErrPacket
@@ -20,10 +19,10 @@ func (m *Machine) receive(in Receive) error {
 	if pkt.From != in.From || pkt.To != m.cfg.Self || !validID(in.From) || in.From == m.cfg.Self {
 		return ErrPacket
 	}
-	m.plan.newest = m.plan.newest.max(version{pkt.PlanView, pkt.PlanNumber})
-	if p, err := m.peer(in.From); err == nil {
-		p.recovers, p.standby = pkt.Recovers, pkt.Standby
-		p.earlier = !p.recovers
+	m.plan.newestSeen = m.plan.newestSeen.max(planVersion{pkt.PlanView, pkt.PlanNumber})
+	if p, err := m.ensurePeer(in.From); err == nil {
+		p.supportsRecovery, p.standby = pkt.Recovers, pkt.Standby
+		p.legacy = !p.supportsRecovery
 	}
 	var faults []error
 	note := func(err error) {
@@ -31,46 +30,46 @@ func (m *Machine) receive(in Receive) error {
 			faults = append(faults, err)
 		}
 	}
-	if p := m.known(in.From); p != nil {
+	if p := m.findPeer(in.From); p != nil {
 		disk := Room{pkt.Full, pkt.Refuses}.state()
 		if p.disk != disk {
-			m.reviewAll()
+			m.markLeasesDirty()
 		}
 		p.disk = disk
 	}
 	if pkt.Beat != nil {
-		note(m.receiveBeat(in.From, pkt.Beat))
+		note(m.handleBeat(in.From, pkt.Beat))
 	}
 	for _, e := range pkt.Echoes {
-		note(m.receiveEcho(in.From, e))
+		note(m.handleEcho(in.From, e))
 	}
 	for _, item := range pkt.Items {
-		note(m.receiveItem(in.From, item, len(in.Data)))
+		note(m.handleItem(in.From, item, len(in.Data)))
 	}
 	return errors.Join(faults...)
 }
 
-// receiveBeat follows the lines of a heartbeat and answers them.
-func (m *Machine) receiveBeat(from uint64, b *groupspb.Beat) error {
+// handleBeat handles the heartbeats in a Beat and queues the Echo.
+func (m *Machine) handleBeat(from uint64, b *groupspb.Beat) error {
 	n := len(b.Shards)
 	if n == 0 || n > m.cfg.Shards || len(b.Groups) != n || len(b.Terms) != n || len(b.Commits) != n {
 		return ErrPacket
 	}
-	p, err := m.peer(from)
+	p, err := m.ensurePeer(from)
 	if err != nil {
 		return err
 	}
 	echo := &groupspb.Echo{Boot: b.Boot, Stamp: b.Stamp, Shards: make([]uint32, 0, n)}
 	shard, prev := uint32(0), -1
 	for i := range n {
-		if shard, err = m.next(shard, b.Shards[i], i); err != nil {
+		if shard, err = m.decodeShardDelta(shard, b.Shards[i], i); err != nil {
 			return err
 		}
 		if b.Terms[i] == 0 {
 			return ErrPacket
 		}
-		if m.follow(from, line{shard, b.Groups[i], b.Terms[i], b.Commits[i]}) {
-			echo.Shards = append(echo.Shards, delta(shard, prev))
+		if m.handleHeartbeat(from, groupHeartbeat{shard, b.Groups[i], b.Terms[i], b.Commits[i]}) {
+			echo.Shards = append(echo.Shards, encodeShardDelta(shard, prev))
 			prev = int(shard)
 		}
 	}
@@ -84,8 +83,8 @@ func (m *Machine) receiveBeat(from uint64, b *groupspb.Beat) error {
 	return nil
 }
 
-// next decodes one shard of a growing list.
-func (m *Machine) next(prev, diff uint32, i int) (uint32, error) {
+// decodeShardDelta decodes element i of a sorted, delta-encoded list of shards.
+func (m *Machine) decodeShardDelta(prev, diff uint32, i int) (uint32, error) {
 	shard := uint64(diff)
 	if i > 0 {
 		if diff == 0 {
@@ -99,26 +98,26 @@ func (m *Machine) next(prev, diff uint32, i int) (uint32, error) {
 	return uint32(shard), nil
 }
 
-// receiveEcho counts the support that a heartbeat found. An answer to an
-// earlier life of this process, or one that was never asked for, counts not.
-func (m *Machine) receiveEcho(from uint64, e *groupspb.Echo) error {
+// handleEcho handles the heartbeat responses in an Echo. It ignores an Echo for an earlier start of
+// this node, or with a stamp that cannot have been sent.
+func (m *Machine) handleEcho(from uint64, e *groupspb.Echo) error {
 	if e.Boot != m.cfg.Boot || e.Stamp <= 0 || e.Stamp > m.stamp() {
 		return nil
 	}
 	shard, err := uint32(0), error(nil)
 	for i, diff := range e.Shards {
-		if shard, err = m.next(shard, diff, i); err != nil {
+		if shard, err = m.decodeShardDelta(shard, diff, i); err != nil {
 			return err
 		}
 		if g := m.groups[shard]; g != nil {
-			g.echoed(from, e.Stamp)
+			g.handleHeartbeatResp(from, e.Stamp)
 		}
 	}
 	return nil
 }
 
-// receiveItem hands a message to its group.
-func (m *Machine) receiveItem(from uint64, item *groupspb.Item, packetSize int) error {
+// handleItem hands a message to its group.
+func (m *Machine) handleItem(from uint64, item *groupspb.Item, packetSize int) error {
 	if item.Shard >= uint32(m.cfg.Shards) {
 		return ErrShard
 	}
@@ -131,7 +130,7 @@ func (m *Machine) receiveItem(from uint64, item *groupspb.Item, packetSize int) 
 	}
 	g := m.groups[item.Shard]
 	if g == nil && (msg != nil && msg.GetType() == raftpb.MsgApp || item.Part != nil || item.Recovery != nil) {
-		g = m.blankFor(item.Shard, item.Group)
+		g = m.openBlank(item.Shard, item.Group)
 	}
 	if g == nil {
 		return ErrNoReplica
@@ -139,24 +138,24 @@ func (m *Machine) receiveItem(from uint64, item *groupspb.Item, packetSize int) 
 	if g.rn == nil {
 		return ErrBroken
 	}
-	if !g.same(item.Group) && (item.Recovery == nil || item.Group != 0) {
+	if !g.acceptGroupID(item.Group) && (item.Recovery == nil || item.Group != 0) {
 		return ErrGroup
 	}
 	switch {
 	case msg != nil:
-		return g.receive(msg)
+		return g.handleRaftMessage(msg)
 	case item.Part != nil:
-		return g.receivePart(from, item.Part)
+		return g.handlePart(from, item.Part)
 	case item.Got != nil:
-		return g.receiveGot(from, item.Got)
+		return g.handlePartAck(from, item.Got)
 	case item.Gone != nil:
-		return g.receiveGone(from, item.Gone)
+		return g.handleGone(from, item.Gone)
 	case item.Ask != nil:
-		return g.receiveAsk(from, item.Ask)
+		return g.handleAsk(from, item.Ask)
 	case item.Recovery != nil:
-		return g.receiveRecovery(from, item.Recovery)
+		return g.handleRecovery(from, item.Recovery)
 	case item.Recovered != nil:
-		return g.receiveRecovered(from, item.Recovered)
+		return g.handleRecovered(from, item.Recovered)
 	}
 	return ErrPacket
 }
@@ -200,39 +199,38 @@ func validEntries(msg *raftpb.Message) bool {
 	return true
 }
 
-// same tells whether a message's group is this one. A blank replica that has
-// never known a group becomes the one that it first hears of.
-func (g *group) same(id uint64) bool {
+// acceptGroupID reports whether a message's group is this one. A blank replica adopts the id.
+func (g *group) acceptGroupID(id uint64) bool {
 	if g.blank() && id != 0 {
 		g.id = id
 	}
 	return g.id == id
 }
 
-// blankFor makes the empty replica of a group that counts this node in.
-func (m *Machine) blankFor(shard uint32, id uint64) *group {
+// openBlank creates a blank replica for a group that has contacted this node.
+func (m *Machine) openBlank(shard uint32, id uint64) *group {
 	if id == 0 {
 		return nil
 	}
-	g, err := m.open(Stored{Shard: shard, Group: id})
+	g, err := m.openGroup(Stored{Shard: shard, Group: id})
 	if err != nil {
 		return nil
 	}
 	return g
 }
 
-// receive gives a message to the library.
-func (g *group) receive(msg *raftpb.Message) error {
-	if g.waits(msg.GetFrom()) {
+// handleRaftMessage filters a peer's message and passes it to the library.
+func (g *group) handleRaftMessage(msg *raftpb.Message) error {
+	if g.mustRecoverFirst(msg.GetFrom()) {
 		return nil
 	}
 	switch msg.GetType() {
 	case raftpb.MsgVote, raftpb.MsgPreVote:
-		if g.leads() && !g.conf.has(msg.GetFrom()) {
-			g.tellGone(msg.GetFrom())
+		if g.isLeader() && !g.conf.isMember(msg.GetFrom()) {
+			g.maybeSendGone(msg.GetFrom())
 			return nil
 		}
-		if !g.conf.votes(g.m.cfg.Self) {
+		if !g.conf.isVoter(g.m.cfg.Self) {
 			defer g.adoptCommit(msg)
 		}
 		if !g.mayVote(msg) {
@@ -241,25 +239,25 @@ func (g *group) receive(msg *raftpb.Message) error {
 	case raftpb.MsgPreVoteResp:
 		defer g.adoptCommit(msg)
 	case raftpb.MsgTimeoutNow:
-		if g.m.cfg.Standby || g.m.disk == refuses {
-			return nil // whoever sent it takes the shard back
+		if g.m.cfg.Standby || g.m.disk == diskUnwritable {
+			return nil // the sender's transfer times out
 		}
-		g.called = msg.GetTerm()
-		g.m.touch(g)
+		g.timeoutNowTerm = msg.GetTerm()
+		g.m.markDirty(g)
 		return nil
 	case raftpb.MsgApp:
 		if msg.GetTerm() < g.term {
 			break
 		}
-		defer g.follows(msg.GetFrom(), msg.GetTerm())
+		defer g.recordAppendFrom(msg.GetFrom(), msg.GetTerm())
 	}
 	g.step(msg)
 	return nil
 }
 
-// follows renews the patience with a leader that has just sent entries.
-func (g *group) follows(from, term uint64) {
+// recordAppendFrom counts an append as contact with the leader, if the leader sent it.
+func (g *group) recordAppendFrom(from, term uint64) {
 	if g.rn != nil && g.lead == from && g.term == term {
-		g.heard()
+		g.recordLeaderContact()
 	}
 }

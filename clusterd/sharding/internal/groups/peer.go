@@ -17,180 +17,180 @@ import (
 // largest command, or than Limits.PacketBytes: what the transport cannot carry would never
 // get through.
 type peer struct {
-	id     uint64
-	beats  []*group         // with a line in the next heartbeat
-	echoes []*groupspb.Echo // answers to its heartbeats
-	items  []unpacked
-	bytes  int // of the items
-	used   bool
-	disk   diskState
+	id         uint64
+	heartbeats []*group         // the groups of the next Beat
+	echoes     []*groupspb.Echo // answers to its heartbeats
+	items      []queuedItem
+	bytes      int // of the items
+	inUse      bool
+	disk       diskState
 
-	standby  bool
-	recovers bool   // it answers replicas that have to recover
-	earlier  bool   // it was heard, and is of a release that does not
-	lost     uint64 // its start in which it said first that its replicas have to
-	lostAt   int64  // when it did, by this node's stamps
+	standby          bool
+	supportsRecovery bool   // it answers Recovery requests
+	legacy           bool   // it is known to run an earlier release, which does not
+	recoveryBoot     uint64 // the Boot of its last Recovery request
+	recoveryStamp    int64  // when the first request with that Boot arrived
 }
 
 // maxEchoes bounds the heartbeats that one packet answers; older ones are worth
 // less than the newest.
 const maxEchoes = 4
 
-// peer finds or makes the record of a node.
-func (m *Machine) peer(id uint64) (*peer, error) {
-	at, found := m.place(id)
+// ensurePeer returns the record of a node, and creates it if needed.
+func (m *Machine) ensurePeer(id uint64) (*peer, error) {
+	at, found := m.peerIndex(id)
 	if found {
 		return m.peers[at], nil
 	}
 	if len(m.peers) >= m.cfg.Limits.Peers {
-		m.forgetPeers()
+		m.evictIdlePeers()
 		if len(m.peers) >= m.cfg.Limits.Peers {
 			return nil, ErrPeers
 		}
-		at, _ = m.place(id)
+		at, _ = m.peerIndex(id)
 	}
 	p := &peer{id: id}
 	m.peers = slices.Insert(m.peers, at, p)
 	return p, nil
 }
 
-// known returns the record of a node, nil if there is none.
-func (m *Machine) known(id uint64) *peer {
-	if at, found := m.place(id); found {
+// findPeer returns the record of a node, nil if there is none.
+func (m *Machine) findPeer(id uint64) *peer {
+	if at, found := m.peerIndex(id); found {
 		return m.peers[at]
 	}
 	return nil
 }
 
-// place is where the record of a node stands, or would.
-func (m *Machine) place(id uint64) (at int, found bool) {
+// peerIndex returns the index of a node in m.peers, or where to insert it.
+func (m *Machine) peerIndex(id uint64) (at int, found bool) {
 	return slices.BinarySearchFunc(m.peers, id, func(p *peer, id uint64) int { return cmp.Compare(p.id, id) })
 }
 
-// forgetPeers makes room: those that are in no group led here and for whom
-// nothing waits, such as nodes that lost their disks and came back as others.
-func (m *Machine) forgetPeers() {
+// evictIdlePeers drops the peers that are in no group led here and have nothing queued, such as
+// nodes that lost their disks and came back with new ids.
+func (m *Machine) evictIdlePeers() {
 	for _, p := range m.peers {
-		p.used = len(p.beats) > 0 || len(p.echoes) > 0 || len(p.items) > 0
+		p.inUse = len(p.heartbeats) > 0 || len(p.echoes) > 0 || len(p.items) > 0
 	}
-	for _, g := range m.led {
+	for _, g := range m.leading {
 		for _, mem := range g.members {
 			if mem.peer != nil {
-				mem.peer.used = true
+				mem.peer.inUse = true
 			}
 		}
 	}
-	m.peers = slices.DeleteFunc(m.peers, func(p *peer) bool { return !p.used })
+	m.peers = slices.DeleteFunc(m.peers, func(p *peer) bool { return !p.inUse })
 }
 
-// send queues a message of the library. Snapshots go in parts; answers to
-// heartbeats are not sent, since the echo of the line has said it already.
+// send queues a message of the library. Snapshots go in parts. Heartbeats and their responses are
+// dropped, since Beat and Echo replace them.
 func (g *group) send(msg *raftpb.Message) {
 	switch msg.GetType() {
 	case raftpb.MsgSnap:
-		g.beginSnapshot(msg)
+		g.startSnapshotSend(msg)
 		return
 	case raftpb.MsgHeartbeatResp, raftpb.MsgHeartbeat:
 		return
 	case raftpb.MsgPreVote, raftpb.MsgPreVoteResp:
 		g.attachCommit(msg)
 	case raftpb.MsgApp:
-		if len(msg.GetEntries()) > 0 && (g.spares(msg.GetTo()) || g.repeats(msg)) || g.withholdsCommit(msg) {
-			return // as if it was lost: the library asks with each heartbeat
+		if len(msg.GetEntries()) > 0 && (g.pausedForDisk(msg.GetTo()) || g.dedupAppend(msg)) || g.maybeDelayCommit(msg) {
+			return // as if it was lost: the library retries after each heartbeat
 		}
 	}
-	g.enqueue(msg.GetTo(), unpacked{new(groupspb.Item), msg, proto.Size(msg)})
+	g.enqueue(msg.GetTo(), queuedItem{new(groupspb.Item), msg, proto.Size(msg)})
 }
 
-// repeats reports whether the same entries are on their way, and else notes that they are now. A link
-// keeps the order: they are not lost before a later heartbeat is answered. The library would send
-// them with each answer to an earlier one, and so fill a slow link.
-func (g *group) repeats(msg *raftpb.Message) bool {
+// dedupAppend reports whether the same entries are already in flight, and otherwise records them.
+// Links keep order, so entries count as lost only once a later heartbeat is answered. The library
+// would resend them after each response to an earlier one, and so fill a slow link.
+func (g *group) dedupAppend(msg *raftpb.Message) bool {
 	mem := g.member(msg.GetTo())
 	if mem == nil {
 		return false
 	}
-	if mem.sentAfter == msg.GetIndex() && mem.stamp < mem.sent {
+	if mem.lastAppendPrev == msg.GetIndex() && mem.ackedStamp < mem.lastAppendStamp {
 		return true
 	}
-	mem.sent, mem.sentAfter = g.m.stamp(), msg.GetIndex()
+	mem.lastAppendStamp, mem.lastAppendPrev = g.m.stamp(), msg.GetIndex()
 	return false
 }
 
-// post queues an item of about a size for a node.
-func (g *group) post(to uint64, item *groupspb.Item, size int) {
-	g.enqueue(to, unpacked{item: item, size: size})
+// sendItem queues an item for a node. size is an estimate in bytes.
+func (g *group) sendItem(to uint64, item *groupspb.Item, size int) {
+	g.enqueue(to, queuedItem{item: item, size: size})
 }
 
-// enqueue adds to the next packet for a node. One that has no room among the peers gets
-// nothing, as if it was lost.
-func (g *group) enqueue(to uint64, u unpacked) {
-	p, err := g.m.peer(to)
+// enqueue adds an item to the next packet for a node. It drops the item if the node is beyond
+// Limits.Peers.
+func (g *group) enqueue(to uint64, q queuedItem) {
+	p, err := g.m.ensurePeer(to)
 	if err != nil || to == g.m.cfg.Self {
 		return
 	}
-	u.item.Shard, u.item.Group = g.shard, g.id
-	alone := u.size >= nocopy.MinSize // the receiver can then keep the packet in place of a copy
-	if len(p.items) > 0 && (alone || p.bytes+u.size > g.m.cfg.Limits.PacketBytes) {
-		g.m.pack(p)
+	q.item.Shard, q.item.Group = g.shard, g.id
+	alone := q.size >= nocopy.MinSize // the receiver can then keep the packet in place of a copy
+	if len(p.items) > 0 && (alone || p.bytes+q.size > g.m.cfg.Limits.PacketBytes) {
+		g.m.flushPeer(p)
 	}
-	p.items = append(p.items, u)
-	p.bytes += u.size + entryOverhead
+	p.items = append(p.items, q)
+	p.bytes += q.size + entryWireOverhead
 	if alone || p.bytes >= g.m.cfg.Limits.PacketBytes {
-		g.m.pack(p)
+		g.m.flushPeer(p)
 	}
 }
 
-// flush packs what waits for all peers.
-func (m *Machine) flush() {
+func (m *Machine) flushPeers() {
 	for _, p := range m.peers {
-		if len(p.beats) > 0 || len(p.echoes) > 0 || len(p.items) > 0 {
-			m.pack(p)
+		if len(p.heartbeats) > 0 || len(p.echoes) > 0 || len(p.items) > 0 {
+			m.flushPeer(p)
 		}
 	}
 }
 
-// pack makes one packet of what waits for a peer.
-func (m *Machine) pack(p *peer) {
-	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.beatFor(p), Echoes: p.echoes,
-		PlanView: m.plan.newest.view, PlanNumber: m.plan.newest.number, Full: m.disk >= full, Refuses: m.disk == refuses, Recovers: true,
-		Standby: m.cfg.Standby}
+// flushPeer encodes all that is queued for a peer as one packet.
+func (m *Machine) flushPeer(p *peer) {
+	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.buildBeat(p), Echoes: p.echoes,
+		PlanView: m.plan.newestSeen.view, PlanNumber: m.plan.newestSeen.number,
+		Full: m.disk >= diskFull, Refuses: m.disk == diskUnwritable, Recovers: true, Standby: m.cfg.Standby}
 	m.out.Packets = append(m.out.Packets, Packet{To: p.id, Data: encodePacket(pkt, p.items)})
 	p.echoes, p.items, p.bytes = nil, nil, 0
 }
 
-// beatFor makes the heartbeat for a peer, with the stamp of now.
-func (m *Machine) beatFor(p *peer) *groupspb.Beat {
-	if len(p.beats) == 0 {
+// buildBeat turns the heartbeats queued for a peer into a Beat with the current stamp.
+func (m *Machine) buildBeat(p *peer) *groupspb.Beat {
+	if len(p.heartbeats) == 0 {
 		return nil
 	}
-	slices.SortFunc(p.beats, byShard)
-	n := len(p.beats)
+	slices.SortFunc(p.heartbeats, byShard)
+	n := len(p.heartbeats)
 	b := &groupspb.Beat{
 		Boot: m.cfg.Boot, Stamp: m.stamp(),
-		Shards: make([]uint32, 0, n), Groups: make([]uint64, 0, n), Terms: make([]uint64, 0, n), Commits: make([]uint64, 0, n),
+		Shards: make([]uint32, 0, n), Groups: make([]uint64, 0, n),
+		Terms: make([]uint64, 0, n), Commits: make([]uint64, 0, n),
 	}
 	prev := -1
-	for _, g := range p.beats {
-		l, ok := g.lineFor(p.id)
-		if !ok || int(l.shard) == prev {
+	for _, g := range p.heartbeats {
+		hb, ok := g.heartbeatFor(p.id)
+		if !ok || int(hb.shard) == prev {
 			continue
 		}
-		b.Shards = append(b.Shards, delta(l.shard, prev))
-		b.Groups = append(b.Groups, l.group)
-		b.Terms = append(b.Terms, l.term)
-		b.Commits = append(b.Commits, l.commit)
-		prev = int(l.shard)
+		b.Shards = append(b.Shards, encodeShardDelta(hb.shard, prev))
+		b.Groups = append(b.Groups, hb.group)
+		b.Terms = append(b.Terms, hb.term)
+		b.Commits = append(b.Commits, hb.commit)
+		prev = int(hb.shard)
 	}
-	p.beats = p.beats[:0]
+	p.heartbeats = p.heartbeats[:0]
 	if prev < 0 {
 		return nil
 	}
 	return b
 }
 
-// delta encodes a growing list of shards; prev is -1 at the first.
-func delta(shard uint32, prev int) uint32 {
+// encodeShardDelta encodes one element of a sorted list of shards; prev is -1 for the first.
+func encodeShardDelta(shard uint32, prev int) uint32 {
 	if prev < 0 {
 		return shard
 	}

@@ -7,43 +7,43 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// plan is the newest wish for every shard. Packets carry the version of the
-// newest plan that a node has heard of: one that has an older plan takes no step,
-// or two primaries with different plans would hand a shard to and fro.
+// plan is the desired placement of every shard. Packets carry the newest plan version that their
+// sender has seen. A node with an older plan does not act on it: two primaries with different plans
+// would transfer a shard back and forth.
 type plan struct {
-	mine, newest version
-	since        time.Time  // when mine came
-	rows         []*PlanRow // by shard
-	lost         []uint64   // see Plan.Lost
+	version, newestSeen planVersion
+	receivedAt          time.Time  // of version
+	rows                []*PlanRow // by shard
+	lost                []uint64   // see Plan.Lost
 }
 
-// version orders plans.
-type version struct{ view, number uint64 }
+// planVersion orders plans.
+type planVersion struct{ view, number uint64 }
 
-func (v version) less(o version) bool {
+func (v planVersion) less(o planVersion) bool {
 	return v.view < o.view || v.view == o.view && v.number < o.number
 }
 
-func (v version) max(o version) version {
+func (v planVersion) max(o planVersion) planVersion {
 	if v.less(o) {
 		return o
 	}
 	return v
 }
 
-// change is a change of the configuration that was proposed and is not applied.
-type change struct {
+// confChange is a configuration change that is not yet applied.
+type confChange struct {
 	proposed bool
-	member   uint64   // whom it is about
-	voters   []uint64 // as they will be
+	member   uint64   // the member that is added, promoted or removed
+	voters   []uint64 // after the change
 
-	pause time.Time // before it is proposed: until when commands are kept out of the log
+	pauseUntil time.Time // prepareConfChange keeps new commands out of the log until then
 }
 
-// planned takes a plan over and has the groups that are led here walk to it.
-func (m *Machine) planned(in Plan) error {
-	v := version{in.View, in.Number}
-	if v.less(m.plan.mine) {
+// handlePlan stores a plan and wakes the groups led here to carry it out.
+func (m *Machine) handlePlan(in Plan) error {
+	v := planVersion{in.View, in.Number}
+	if v.less(m.plan.version) {
 		return nil
 	}
 	for _, row := range in.Rows {
@@ -54,118 +54,121 @@ func (m *Machine) planned(in Plan) error {
 			return ErrMember
 		}
 	}
-	if m.plan.mine.less(v) {
-		m.plan.since = m.now
+	if m.plan.version.less(v) {
+		m.plan.receivedAt = m.now
 	}
-	m.plan.mine, m.plan.newest, m.plan.lost = v, m.plan.newest.max(v), slices.Clone(in.Lost)
+	m.plan.version, m.plan.newestSeen, m.plan.lost = v, m.plan.newestSeen.max(v), slices.Clone(in.Lost)
 	for _, row := range in.Rows {
 		m.plan.rows[row.Shard] = &PlanRow{Shard: row.Shard, Members: sorted(row.Members), Primary: row.Primary}
-		if g := m.groups[row.Shard]; g != nil && g.rn != nil && g.leads() {
-			m.touch(g)
+		if g := m.groups[row.Shard]; g != nil && g.rn != nil && g.isLeader() {
+			m.markDirty(g)
 		}
 	}
 	return nil
 }
 
-// wish is the plan's row for the group, or nil.
-func (g *group) wish() *PlanRow {
+// planRow returns the plan's row for the group; nil if there is none or the plan is out of date.
+func (g *group) planRow() *PlanRow {
 	p := &g.m.plan
-	if p.mine.less(p.newest) {
+	if p.version.less(p.newestSeen) {
 		return nil
 	}
 	return p.rows[g.shard]
 }
 
-// fulfilled tells whether the configuration is as planned.
-func (g *group) fulfilled() bool {
-	w := g.wish()
-	return w == nil || len(g.conf.learners) == 0 && slices.Equal(g.conf.voters, w.Members) &&
-		(w.Primary == 0 || w.Primary == g.m.cfg.Self)
+// matchesPlan reports whether the configuration and the primary are as planned.
+func (g *group) matchesPlan() bool {
+	row := g.planRow()
+	return row == nil || len(g.conf.learners) == 0 && slices.Equal(g.conf.voters, row.Members) &&
+		(row.Primary == 0 || row.Primary == g.m.cfg.Self)
 }
 
-// busy tells whether the group has to be looked at again with each answer.
-func (g *group) busy() bool {
-	return g.handover.to != 0 || len(g.untold) > 0 || len(g.outs) > 0 || !g.fulfilled() || g.yields()
+// hasLeaderWork reports whether each heartbeat response has to run advanceLeader.
+func (g *group) hasLeaderWork() bool {
+	return g.transfer.transferee != 0 || len(g.unnotified) > 0 || len(g.outgoingSnapshots) > 0 ||
+		!g.matchesPlan() || g.blockedByDisk()
 }
 
-// reform takes the next step towards the plan, one replica at a time: add the
-// learners, promote each once it has caught up, then take one away that is not
-// wanted. So the group never has fewer data holders than it had. See also lostVoter.
-func (g *group) reform() {
-	g.tellRemoved()
-	if !g.established || g.released || g.change.proposed || g.handover.to != 0 || g.fulfilled() {
+// reconcileConf proposes the next change towards the plan, one replica at a time: add the learners,
+// promote each once it has caught up, then remove a voter that is not planned. So the group never
+// has fewer data holders than it had. See also lostVoter.
+func (g *group) reconcileConf() {
+	g.notifyRemoved()
+	if !g.established || g.leaseReleased || g.pendingConf.proposed || g.transfer.transferee != 0 || g.matchesPlan() {
 		return
 	}
 	if !g.m.now.Before(g.leaseEnd()) {
 		return
 	}
-	if typ, id := g.nextChange(); id != 0 {
-		g.propose(typ, id)
+	if typ, id := g.nextConfChange(); id != 0 {
+		g.proposeConfChange(typ, id)
 	}
 }
 
-func (g *group) nextChange() (raftpb.ConfChangeType, uint64) {
-	w := g.wish()
+func (g *group) nextConfChange() (raftpb.ConfChangeType, uint64) {
+	row := g.planRow()
 	for _, id := range g.conf.learners {
-		if !slices.Contains(w.Members, id) {
+		if !slices.Contains(row.Members, id) {
 			return raftpb.ConfChangeRemoveNode, id
 		}
 		if !g.caughtUp(id, g.m.cfg.Timing.Patience) {
 			continue
 		}
-		if lost := g.lostVoter(); lost != 0 && g.prepare(minus(g.conf.voters, []uint64{lost})) {
+		if lost := g.lostVoter(); lost != 0 && g.prepareConfChange(minus(g.conf.voters, []uint64{lost})) {
 			return raftpb.ConfChangeRemoveNode, lost
 		}
-		if g.prepare(with(g.conf.voters, id)) {
+		if g.prepareConfChange(plus(g.conf.voters, id)) {
 			return raftpb.ConfChangeAddNode, id
 		}
 	}
-	missing := minus(w.Members, g.conf.voters)
-	for _, id := range minus(g.conf.voters, w.Members) {
-		if id != g.m.cfg.Self && (len(missing) == 0 || g.replaced(id)) && g.prepare(minus(g.conf.voters, []uint64{id})) {
+	missing := minus(row.Members, g.conf.voters)
+	for _, id := range minus(g.conf.voters, row.Members) {
+		if id != g.m.cfg.Self && (len(missing) == 0 || g.canRemoveEarly(id)) &&
+			g.prepareConfChange(minus(g.conf.voters, []uint64{id})) {
 			return raftpb.ConfChangeRemoveNode, id
 		}
 	}
-	return g.learn(minus(missing, g.conf.learners))
+	return g.addLearnerChange(minus(missing, g.conf.learners))
 }
 
-// replaced tells whether a voter that is not wanted goes while other members are still being filled.
-// It is silent, the group has enough voters without it, and it raises their majority.
-func (g *group) replaced(id uint64) bool {
+// canRemoveEarly reports whether an unplanned voter may be removed while new members still catch
+// up: it is inactive, the group has enough voters without it, and it raises the quorum.
+func (g *group) canRemoveEarly(id uint64) bool {
 	n := len(g.conf.voters)
-	return !g.answers(id, true) && n > len(g.wish().Members) && n%2 == 0
+	return !g.recentlyActive(id, true) && n > len(g.planRow().Members) && n%2 == 0
 }
 
-// lostVoter returns a voter that goes before a learner is promoted, or 0. One voter more than an odd
-// number raises the majority, which would then need the new one: two sound voters of four.
-// One that is only away goes afterwards, since the group may yet need it.
+// lostVoter returns a voter with a lost disk to remove before a learner is promoted, or 0. Adding
+// to an odd number of voters raises the quorum, which would then depend on the new one: only two of
+// the other three work. A voter that is merely unreachable is removed afterwards, since the group
+// may yet need it.
 func (g *group) lostVoter() uint64 {
 	if len(g.conf.voters)%2 == 0 {
 		return 0
 	}
-	for _, id := range minus(g.conf.voters, g.wish().Members) {
-		if slices.Contains(g.m.plan.lost, id) && id != g.m.cfg.Self && !g.answers(id, true) {
+	for _, id := range minus(g.conf.voters, g.planRow().Members) {
+		if slices.Contains(g.m.plan.lost, id) && id != g.m.cfg.Self && !g.recentlyActive(id, true) {
 			return id
 		}
 	}
 	return 0
 }
 
-// learn is the step that makes the first of these a learner. The others follow at once:
-// one that is slow holds nobody up.
-func (g *group) learn(ids []uint64) (raftpb.ConfChangeType, uint64) {
+// addLearnerChange returns the change that adds the first of ids as a learner. The others are added
+// right after it, so a slow learner delays nobody.
+func (g *group) addLearnerChange(ids []uint64) (raftpb.ConfChangeType, uint64) {
 	switch {
 	case len(ids) == 0:
 		return 0, 0
-	case slices.Contains(g.removed, ids[0]) && !g.m.without.renewFirst:
-		g.renewal = max(g.renewal, g.term)
+	case slices.Contains(g.removedInTerm, ids[0]) && !g.m.without.renewFirst:
+		g.renewAboveTerm = max(g.renewAboveTerm, g.term)
 		return 0, 0
 	}
 	return raftpb.ConfChangeAddLearnerNode, ids[0]
 }
 
-// with and minus are sets as growing lists.
-func with(set []uint64, id uint64) []uint64 {
+// plus and minus treat sorted slices as sets.
+func plus(set []uint64, id uint64) []uint64 {
 	return slices.Compact(sorted(append(slices.Clone(set), id)))
 }
 
@@ -173,90 +176,90 @@ func minus(set, less []uint64) []uint64 {
 	return slices.DeleteFunc(slices.Clone(set), func(id uint64) bool { return slices.Contains(less, id) })
 }
 
-// catchUp is how many entries a member may lack and still count as caught up, however slow it is.
-const catchUp = 64
+// maxCaughtUpLag is how many entries a member may lack and count as caught up, however slow it is.
+const maxCaughtUpLag = 64
 
 // caughtUp tells whether a member has about the whole log: all but a few entries, or all that
 // there was a short time ago. Under a heavy load many entries are on their way at all times.
 func (g *group) caughtUp(id uint64, within time.Duration) bool {
 	mem := g.member(id)
-	return mem != nil && mem.match >= g.conf.index && (mem.match+catchUp >= g.last || g.m.now.Sub(mem.had) < within)
+	return mem != nil && mem.match >= g.conf.index &&
+		(mem.match+maxCaughtUpLag >= g.lastIndex || g.m.now.Sub(mem.prevRoundStart) < within)
 }
 
-// prepare tells whether the group can change to these voters now: a majority of them answers
-// and has what is committed. Members that are far away never have the last of a steady load, so
-// it pauses new commands for them now and then.
-func (g *group) prepare(voters []uint64) (ready bool) {
-	if !g.mostAnswer(voters) {
+// prepareConfChange reports whether the group can change to these voters now: a majority of them is
+// active and has all committed entries. Under a steady load distant members never have them all, so
+// it pauses new commands now and then.
+func (g *group) prepareConfChange(voters []uint64) (ready bool) {
+	if !g.quorumActive(voters) {
 		return false
 	}
-	has, t := g.quorumIndex(voters), g.m.cfg.Timing
+	stored, t := g.quorumIndex(voters), g.m.cfg.Timing
 	behind := slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool { return g.caughtUp(id, t.Release) })
-	near := has+catchUp >= g.commit || 2*len(behind) < len(voters)
-	if has < g.commit && near && g.m.now.Sub(g.change.pause) >= t.Patience {
-		g.change.pause = g.m.now.Add(t.Release)
+	near := stored+maxCaughtUpLag >= g.commit || 2*len(behind) < len(voters)
+	if stored < g.commit && near && g.m.now.Sub(g.pendingConf.pauseUntil) >= t.Patience {
+		g.pendingConf.pauseUntil = g.m.now.Add(t.Release)
 	}
-	return has >= g.commit
+	return stored >= g.commit
 }
 
-// mostAnswer tells whether a majority of the next voters answers.
-func (g *group) mostAnswer(voters []uint64) bool {
-	answering, trusted := 0, g.wish().Members
+// quorumActive reports whether a majority of the given voters has answered recently.
+func (g *group) quorumActive(voters []uint64) bool {
+	active, trusted := 0, g.planRow().Members
 	if len(trusted) < len(voters) && len(voters) < len(g.conf.voters) {
-		trusted = nil // a plan may keep the place of one that is gone: it has a majority only as a whole
+		trusted = nil // the plan may list a dead member, and has a majority only as a whole
 	}
 	for _, id := range voters {
-		if id == g.m.cfg.Self || g.answers(id, slices.Contains(trusted, id)) {
-			answering++
+		if id == g.m.cfg.Self || g.recentlyActive(id, slices.Contains(trusted, id)) {
+			active++
 		}
 	}
-	return answering > len(voters)/2
+	return active > len(voters)/2
 }
 
-// answers tells whether a member was heard lately. One that is not trusted may have
-// gone for good just before the plan: it must have been heard since.
-func (g *group) answers(id uint64, trusted bool) bool {
+// recentlyActive reports whether a member has answered within a lease. Unless it is trusted, it
+// must have answered since the plan arrived: it may have died just before.
+func (g *group) recentlyActive(id uint64, trusted bool) bool {
 	mem, t := g.member(id), g.m.cfg.Timing
-	if mem == nil || g.m.now.Sub(mem.heardAt) >= t.Lease {
+	if mem == nil || g.m.now.Sub(mem.lastAckAt) >= t.Lease {
 		return false
 	}
-	return trusted || mem.heardAt.Sub(g.m.plan.since) >= t.Beat
+	return trusted || mem.lastAckAt.Sub(g.m.plan.receivedAt) >= t.Beat
 }
 
-// propose puts a change of one member into the log.
-func (g *group) propose(typ raftpb.ConfChangeType, id uint64) {
+func (g *group) proposeConfChange(typ raftpb.ConfChangeType, id uint64) {
 	next := g.conf.voters
 	switch typ {
 	case raftpb.ConfChangeAddNode:
-		next = with(next, id)
+		next = plus(next, id)
 	case raftpb.ConfChangeRemoveNode:
 		next = minus(next, []uint64{id})
 	}
 	cc := &raftpb.ConfChangeV2{Changes: []*raftpb.ConfChangeSingle{{Type: typ.Enum(), NodeId: new(id)}}}
 	if g.rn.ProposeConfChange(cc) == nil {
-		g.change = change{proposed: true, member: id, voters: next}
-		g.m.touch(g)
+		g.pendingConf = confChange{proposed: true, member: id, voters: next}
+		g.m.markDirty(g)
 	}
 }
 
-// reconfigured is called when a change was applied.
-func (g *group) reconfigured() {
-	if !g.leads() {
+// completeConfChange updates the leader's state after a configuration change was applied.
+func (g *group) completeConfChange() {
+	if !g.isLeader() {
 		return
 	}
-	g.change = change{}
+	g.pendingConf = confChange{}
 	for _, mem := range g.members {
-		if !g.conf.has(mem.id) {
-			g.removed = append(g.removed, mem.id)
-			g.untold = append(g.untold, mem.id)
-			g.endSnapshot(mem.id)
-			g.spreadRemoval()
+		if !g.conf.isMember(mem.id) {
+			g.removedInTerm = append(g.removedInTerm, mem.id)
+			g.unnotified = append(g.unnotified, mem.id)
+			g.endSnapshotSend(mem.id)
+			g.proposeRemovalBarrier()
 		}
 	}
-	g.enroll()
-	g.beat()
-	if due := g.m.now.Add(g.m.cfg.Timing.Lease); g.due.After(due) {
-		g.postpone(due) // the lease of an only voter had no end
+	g.rebuildMembers()
+	g.bcastHeartbeat()
+	if due := g.m.now.Add(g.m.cfg.Timing.Lease); g.deadline.After(due) {
+		g.setDeadline(due) // the lease of an only voter had no end
 	}
-	g.m.touch(g)
+	g.m.markDirty(g)
 }

@@ -47,12 +47,12 @@ func TestSnapshotOfAFormerPrimary(t *testing.T) {
 	tr.create(0, 1, 2, 3)
 	tr.wantPrimary(0, 1)
 	m := tr.node(1).m
-	m.groups[0].take(raft.Ready{
+	m.groups[0].handleReady(raft.Ready{
 		SoftState: &raft.SoftState{RaftState: raft.StateFollower},
 		Messages:  []*raftpb.Message{{Type: raftpb.MsgSnap.Enum(), From: new(uint64(1)), To: new(uint64(2))}},
 	})
-	if m.sending != 0 {
-		t.Errorf("%d snapshots are under way from who leads nothing", m.sending)
+	if m.activeSnapshots != 0 {
+		t.Errorf("%d snapshots are under way from who leads nothing", m.activeSnapshots)
 	}
 }
 
@@ -85,7 +85,7 @@ func TestCommitTravelsWithEntries(t *testing.T) {
 		tr.step(1, Propose{ID: uint64(writes + i + 1), Level: Quorum, Data: []byte("a=y")})
 		tr.settle()
 	}
-	if in := tr.node(1).m.wake().Sub(tr.now); in > commitDelay {
+	if in := tr.node(1).m.nextWake().Sub(tr.now); in > commitDelay {
 		t.Errorf("the primary wakes in %v", in)
 	}
 	tr.run(commitDelay)
@@ -234,9 +234,9 @@ func TestHandoverTakesNoTime(t *testing.T) {
 	}
 }
 
-// TestHandoverToANewVoter: the order to stand comes in one packet with the news that
+// TestHandoverToANewVoter: MsgTimeoutNow comes in one packet with the news that
 // the change by which its receiver votes is committed. Before that is applied the
-// Raft library refuses to stand.
+// Raft library refuses to campaign.
 func TestHandoverToANewVoter(t *testing.T) {
 	tr := newTestCluster(t, 9, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
@@ -363,7 +363,7 @@ func TestStandbyHearsOnlyStandbys(t *testing.T) {
 }
 
 func TestRestartFromDisk(t *testing.T) {
-	cfg := Config{Shards: 2, Limits: Limits{LogBytes: 10 * entryCost, LagBytes: 1, KeepEntries: 4}}
+	cfg := Config{Shards: 2, Limits: Limits{LogBytes: 10 * entryStorageOverhead, LagBytes: 1, KeepEntries: 4}}
 	tr := newTestCluster(t, 3, cfg)
 	tr.create(0, 1, 2, 3)
 	tr.create(1, 2, 3, 1)
@@ -463,7 +463,7 @@ func TestPeersAreForgotten(t *testing.T) {
 	s := newSingle(t, Config{Self: 1, Boot: 1, Shards: 1, Limits: Limits{Peers: 3}})
 	m := s.m
 	for id := range uint64(20) {
-		if _, err := m.peer(100 + id); err != nil {
+		if _, err := m.ensurePeer(100 + id); err != nil {
 			t.Fatalf("peer %d: %v", id, err)
 		}
 	}
@@ -471,13 +471,13 @@ func TestPeersAreForgotten(t *testing.T) {
 		t.Errorf("%d peers, want at most 3", len(m.peers))
 	}
 	for _, p := range m.peers {
-		p.items = append(p.items, unpacked{})
+		p.items = append(p.items, queuedItem{})
 	}
 	for len(m.peers) < 3 {
-		p, _ := m.peer(uint64(200 + len(m.peers)))
-		p.items = append(p.items, unpacked{})
+		p, _ := m.ensurePeer(uint64(200 + len(m.peers)))
+		p.items = append(p.items, queuedItem{})
 	}
-	if _, err := m.peer(300); err != ErrPeers {
+	if _, err := m.ensurePeer(300); err != ErrPeers {
 		t.Errorf("one more than are in use: got %v, want %v", err, ErrPeers)
 	}
 }

@@ -16,35 +16,34 @@ import (
 // does by ticks of its own: elections and leases by the caller's clock,
 // heartbeats shared per pair of nodes, acknowledgements, moves.
 //
-// The library is never ticked: it draws its election jitter from a global
-// source, and its ticks would touch every idle group. What a tick would do is
-// done by due times here.
+// The library is never ticked: it draws its election jitter from a global source, and its ticks
+// would touch every idle group. Deadlines take the place of ticks.
 type group struct {
-	m     *Machine
-	shard uint32
-	id    uint64
-	rn    *raft.RawNode // nil once broken
-	st    *storage
+	m       *Machine
+	shard   uint32
+	id      uint64
+	rn      *raft.RawNode // nil once broken
+	storage *storage
 
-	// As the library last said.
+	// The library's HardState and SoftState, as last read.
 	term, vote, commit uint64
 	lead               uint64
 	state              raft.StateType
 
-	applied uint64
-	last    uint64 // newest index in the log, durable or not
-	conf    conf
-	confs   []conf // of the applied log since the snapshot, oldest first
-	role    RoleChange
-	row     Row
-	dirty   bool
+	applied     uint64
+	lastIndex   uint64 // newest index in the log, durable or not
+	conf        conf
+	confHistory []conf // of the applied log since the snapshot, oldest first
+	role        RoleChange
+	row         Row
+	dirty       bool
 
-	reviewed bool // it is in the machine's list of that name
+	leaseDirty bool // the group is in Machine.dirtyLeases
 
-	alarm
-	hardStates
-	support
-	recovering
+	timer
+	hardStateWriter
+	electionState
+	recoveryState
 	leaderState
 	snapshotSender
 	compaction
@@ -54,38 +53,39 @@ type group struct {
 // conf is a group's configuration and the index of the entry that made it.
 type conf struct {
 	index            uint64
-	voters, learners []uint64 // growing
+	voters, learners []uint64 // sorted
 }
 
-func (c conf) votes(id uint64) bool  { return slices.Contains(c.voters, id) }
-func (c conf) learns(id uint64) bool { return slices.Contains(c.learners, id) }
-func (c conf) has(id uint64) bool    { return c.votes(id) || c.learns(id) }
+func (c conf) isVoter(id uint64) bool   { return slices.Contains(c.voters, id) }
+func (c conf) isLearner(id uint64) bool { return slices.Contains(c.learners, id) }
+func (c conf) isMember(id uint64) bool  { return c.isVoter(id) || c.isLearner(id) }
 
-// open makes the replica of what is stored, or a blank one. One whose log makes
-// no sense is there, but stopped.
-func (m *Machine) open(s Stored) (*group, error) {
+// openGroup creates a replica from stored state, which may be empty. A replica with a corrupt log
+// is registered, but stopped.
+func (m *Machine) openGroup(s Stored) (*group, error) {
 	g := &group{m: m, shard: s.Shard, id: s.Group}
-	g.lost = m.cfg.Copied && !m.without.recovery
-	g.live, g.held = -1, -1
+	g.recovering = m.cfg.Copied && !m.without.recovery
+	g.stateBytes, g.snapStateBytes = -1, -1
 	m.groups[s.Shard] = g
 	var err error
-	if g.st, err = load(s); err != nil {
+	if g.storage, err = loadStorage(s); err != nil {
 		g.fail(err)
 		return nil, err
 	}
-	g.guarded(func() { g.rn, err = raft.NewRawNode(g.raftConfig()) })
+	g.failOnPanic(func() { g.rn, err = raft.NewRawNode(g.raftConfig()) })
 	if g.rn == nil {
 		return nil, errors.Join(ErrBroken, err)
 	}
-	g.term, g.vote, g.commit = g.st.hard.GetTerm(), g.st.hard.GetVote(), g.st.hard.GetCommit()
-	g.applied, g.last = g.st.snap.Index, g.st.last()
+	hs := g.storage.hardState
+	g.term, g.vote, g.commit = hs.GetTerm(), hs.GetVote(), hs.GetCommit()
+	g.applied, g.lastIndex = g.storage.snap.Index, g.storage.lastIndex()
 	stored := hardState{g.term, g.vote, g.commit}
-	g.hardStates = hardStates{newest: stored, written: stored, lastChange: g.last}
-	g.restore(g.st.snap)
-	g.rename()
-	m.touch(g)
+	g.hardStateWriter = hardStateWriter{latestHardState: stored, writtenHardState: stored, lastConfIndex: g.lastIndex}
+	g.restoreConf(g.storage.snap)
+	g.resetSnapshotSource()
+	m.markDirty(g)
 	if !m.start.IsZero() {
-		g.restarted()
+		g.startTimers()
 	}
 	return g, nil
 }
@@ -96,8 +96,8 @@ func (g *group) raftConfig() *raft.Config {
 		ID:                        g.m.cfg.Self,
 		ElectionTick:              10, // never ticked
 		HeartbeatTick:             1,
-		Storage:                   g.st,
-		Applied:                   g.st.snap.Index,
+		Storage:                   g.storage,
+		Applied:                   g.storage.snap.Index,
 		AsyncStorageWrites:        true,
 		MaxSizePerMsg:             uint64(l.MessageBytes),
 		MaxCommittedSizePerReady:  uint64(l.ApplyBytes),
@@ -105,26 +105,26 @@ func (g *group) raftConfig() *raft.Config {
 		PreVote:                   !g.m.without.preVote,
 		DisableProposalForwarding: true,
 		StepDownOnRemoval:         true,
-		Logger:                    quiet{},
+		Logger:                    discardLogger{},
 	}
 }
 
-// restore takes over the configuration of a snapshot.
-func (g *group) restore(meta SnapshotMeta) {
+// restoreConf resets the configuration to that of a snapshot.
+func (g *group) restoreConf(meta SnapshotMeta) {
 	g.conf = conf{index: meta.Index, voters: slices.Sorted(slices.Values(meta.Voters)), learners: slices.Sorted(slices.Values(meta.Learners))}
-	g.confs = append(g.confs[:0], g.conf)
+	g.confHistory = append(g.confHistory[:0], g.conf)
 }
 
-// blank tells whether there is nothing here but perhaps a remembered vote: such
-// a replica neither stands nor votes, since it may have been destroyed and would
-// lend its vote to a log that lacks what it once acknowledged.
-func (g *group) blank() bool { return g.last == 0 }
+// blank reports whether the replica has neither log nor snapshot. Such a replica neither campaigns
+// nor votes: it may have been destroyed, and could elect a log that lacks what it once
+// acknowledged.
+func (g *group) blank() bool { return g.lastIndex == 0 }
 
-func (g *group) leads() bool { return g.state == raft.StateLeader }
+func (g *group) isLeader() bool { return g.state == raft.StateLeader }
 
-// guarded runs f, which calls the library. The library panics where a replica's
-// data contradicts its group; then this one replica is stopped.
-func (g *group) guarded(f func()) {
+// failOnPanic runs f, which calls the library. The library panics when a replica's data contradicts
+// its group; then only this replica is stopped.
+func (g *group) failOnPanic(f func()) {
 	defer func() {
 		if r := recover(); r != nil {
 			g.fail(fmt.Errorf("%w: %v", ErrBroken, r))
@@ -135,97 +135,97 @@ func (g *group) guarded(f func()) {
 
 // fail stops the replica until the next start.
 func (g *group) fail(err error) {
-	g.lose()
+	g.stopLeading()
 	g.rn, g.state, g.lead = nil, raft.StateFollower, 0
 	g.m.timers.Remove(g)
-	g.announce()
+	g.publishRoleAndRow()
 	g.m.out.Failures = append(g.m.out.Failures, Failure{Shard: g.shard, Err: err})
 }
 
-// step gives the library a message. A later term is taken over at once: the next input may
-// come before the next Ready, and a leader of the earlier term must get no more support.
+// step passes a message to the library. It adopts a higher term at once: the next input may come
+// before the next Ready, and the old term's leader must get no more heartbeat responses.
 func (g *group) step(msg *raftpb.Message) {
-	g.guarded(func() { _ = g.rn.Step(msg) })                                            // a refusal is the answer to a stale message
-	if g.rn != nil && msg.GetTerm() > g.term && g.rn.BasicStatus().GetTerm() > g.term { // a PreVote begins none
-		g.refresh()
+	g.failOnPanic(func() { _ = g.rn.Step(msg) }) // only stale messages are refused
+	// Ask the library, since the higher term of a PreVote is not adopted.
+	if g.rn != nil && msg.GetTerm() > g.term && g.rn.BasicStatus().GetTerm() > g.term {
+		g.syncStatus()
 	}
-	g.m.touch(g)
+	g.m.markDirty(g)
 }
 
-// drain moves everything the library has ready into the machine's output.
-func (g *group) drain() {
+// drainReady moves everything the library has ready into the machine's output.
+func (g *group) drainReady() {
 	if g.rn == nil {
 		return
 	}
-	g.guarded(func() {
-		g.submit()
-		for g.rn.HasReady() || g.obey() {
-			g.take(g.rn.Ready())
+	g.failOnPanic(func() {
+		g.flushProposals()
+		for g.rn.HasReady() || g.maybeCampaignTransfer() {
+			g.handleReady(g.rn.Ready())
 		}
-		g.answerRecoveries()
+		g.flushRecoveryReplies()
 	})
 	if g.rn == nil {
 		return
 	}
-	if g.leads() {
-		g.govern()
-		g.review()
+	if g.isLeader() {
+		g.advanceLeader()
+		g.markLeaseDirty()
 	}
-	g.limitLog()
-	g.announce()
+	g.maybeCompact()
+	g.publishRoleAndRow()
 }
 
-// take handles one Ready of the library.
-func (g *group) take(rd raft.Ready) {
+func (g *group) handleReady(rd raft.Ready) {
 	if !raft.IsEmptyHardState(rd.HardState) {
 		g.term, g.vote, g.commit = rd.GetTerm(), rd.GetVote(), rd.GetCommit()
 	}
 	if rd.SoftState != nil {
-		g.changed(rd.SoftState.Lead, rd.SoftState.RaftState)
+		g.setSoftState(rd.SoftState.Lead, rd.SoftState.RaftState)
 	}
 	if n := len(rd.Entries); n > 0 {
-		g.last = rd.Entries[n-1].GetIndex()
-		g.appended(rd.Entries)
+		g.lastIndex = rd.Entries[n-1].GetIndex()
+		g.trackAppended(rd.Entries)
 	}
 	for _, msg := range rd.Messages {
 		switch msg.GetTo() {
 		case raft.LocalAppendThread:
-			g.persist(msg, rd.MustSync)
+			g.handleStorageAppend(msg, rd.MustSync)
 		case raft.LocalApplyThread:
-			g.apply(msg)
+			g.handleStorageApply(msg)
 		default:
 			g.send(msg)
 		}
 	}
 }
 
-// changed takes note of another leader or state.
-func (g *group) changed(lead uint64, state raft.StateType) {
-	was := g.leads()
+// setSoftState records the leader and the Raft state, and handles a change of leadership.
+func (g *group) setSoftState(lead uint64, state raft.StateType) {
+	was := g.isLeader()
 	g.lead, g.state = lead, state
 	switch {
-	case was && !g.leads():
-		g.lose()
-	case !was && g.leads():
-		g.win()
+	case was && !g.isLeader():
+		g.stopLeading()
+	case !was && g.isLeader():
+		g.becomeLeader()
 	}
 	if lead != 0 && lead != g.m.cfg.Self {
-		g.heard()
+		g.recordLeaderContact()
 	}
 }
 
-// apply hands committed entries over. They count as applied at once: the shell
-// applies in the order of what it is handed.
-func (g *group) apply(msg *raftpb.Message) {
+// handleStorageApply hands committed entries to the shell. They count as applied at once, since the
+// shell applies them in order.
+func (g *group) handleStorageApply(msg *raftpb.Message) {
 	for _, e := range msg.GetEntries() {
 		g.applied = e.GetIndex()
-		g.logged += cost(e)
+		g.logBytes += entrySize(e)
 		switch {
 		case e.GetType() != raftpb.EntryNormal:
-			g.reconfigure(e)
+			g.applyConfChange(e)
 		case len(e.GetData()) > 0:
-			id := g.claim(e)
-			g.unsized = true
+			id := g.trackApplied(e)
+			g.stateBytesStale = true
 			g.m.out.Applies = append(g.m.out.Applies, Apply{
 				Shard: g.shard, Index: e.GetIndex(), Term: e.GetTerm(), Data: e.GetData(), ID: id,
 			})
@@ -236,27 +236,26 @@ func (g *group) apply(msg *raftpb.Message) {
 	}
 }
 
-// reconfigure applies a change of the configuration.
-func (g *group) reconfigure(e *raftpb.Entry) {
+func (g *group) applyConfChange(e *raftpb.Entry) {
 	var cc raftpb.ConfChangeV2
 	if err := proto.Unmarshal(e.GetData(), &cc); err != nil {
 		panic(err) // stops this replica: what is committed cannot be skipped
 	}
 	cs := g.rn.ApplyConfChange(&cc)
 	g.conf = conf{index: e.GetIndex(), voters: sorted(cs.GetVoters()), learners: sorted(cs.GetLearners())}
-	g.confs = append(g.confs, g.conf)
+	g.confHistory = append(g.confHistory, g.conf)
 	if cc.GetChanges()[0].GetType() == raftpb.ConfChangeAddLearnerNode {
-		g.st.fresh = e.GetIndex()
-		g.st.wanted = g.leads() // it will be asked for in a moment
+		g.storage.minSnapIndex = e.GetIndex()
+		g.storage.snapshotWanted = g.isLeader() // the new learner is about to need one
 	}
-	g.reconfigured()
+	g.completeConfChange()
 }
 
 func sorted(ids []uint64) []uint64 { return slices.Sorted(slices.Values(ids)) }
 
-// announce reports a change of role and, at the leader, of the row.
-func (g *group) announce() {
-	now := RoleChange{Shard: g.shard, Term: g.term, Primary: g.lead, Role: g.roleNow()}
+// publishRoleAndRow reports a changed role and, at the leader, a changed row.
+func (g *group) publishRoleAndRow() {
+	now := RoleChange{Shard: g.shard, Term: g.term, Primary: g.lead, Role: g.currentRole()}
 	if now != g.role && (now.Role != None || g.role.Role != None) {
 		g.role = now
 		g.m.out.Roles = append(g.m.out.Roles, now)
@@ -267,30 +266,30 @@ func (g *group) announce() {
 	if r := g.row; r.Epoch != g.term || r.Index != g.conf.index {
 		g.row = Row{Shard: g.shard, Epoch: g.term, Index: g.conf.index, Primary: g.m.cfg.Self,
 			Replicas: slices.Clone(g.conf.voters), Learners: slices.Clone(g.conf.learners)}
-		if !g.serves() {
+		if !g.isPrimary() {
 			g.row.Primary = 0
 		}
 		g.m.out.Rows = append(g.m.out.Rows, g.row)
 	}
 }
 
-func (g *group) roleNow() Role {
+func (g *group) currentRole() Role {
 	self := g.m.cfg.Self
 	switch {
 	case g.rn == nil || g.blank():
 		return None
-	case g.serves():
+	case g.isPrimary():
 		return Primary
-	case g.conf.votes(self):
+	case g.conf.isVoter(self):
 		return Replica
 	}
 	return Learner
 }
 
-// postpone sets the group's timer; zero: none.
-func (g *group) postpone(due time.Time) {
-	g.due = due
-	if !g.Queued() || due.Before(g.alarm.at) {
-		g.m.setAlarm(g, due)
+// setDeadline sets when handleTimeout is called; zero: never.
+func (g *group) setDeadline(due time.Time) {
+	g.deadline = due
+	if !g.Queued() || due.Before(g.timer.at) {
+		g.m.setTimer(g, due)
 	}
 }

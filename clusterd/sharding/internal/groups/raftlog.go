@@ -12,29 +12,29 @@ import (
 // that was reported with Persisted. It implements raft.Storage without a lock:
 // the machine has one caller.
 type storage struct {
-	hard *raftpb.HardState
-	snap SnapshotMeta
+	hardState *raftpb.HardState
+	snap      SnapshotMeta
 	// base is the entry before the log: its index and term alone count.
 	base Entry
 	log  []*raftpb.Entry
-	// before is what the log's entries up to the snapshot take.
-	before int
-	// fresh is the least index of a snapshot that may be sent: a receiver must
-	// be a member of the configuration in it. wanted: there was none.
-	fresh  uint64
-	wanted bool
+	// bytesBeforeSnap is the size of the log's entries up to the snapshot.
+	bytesBeforeSnap int
+	// minSnapIndex is the lowest index of a snapshot that may be sent: the receiver must be a
+	// member in its configuration. snapshotWanted is set when a newer snapshot is needed.
+	minSnapIndex   uint64
+	snapshotWanted bool
 }
 
-// load checks what is stored: a log without gaps whose terms do not fall, that
-// goes on from the snapshot.
-func load(s Stored) (*storage, error) {
+// loadStorage checks and loads a stored log. It must continue from the snapshot, without gaps or
+// decreasing terms.
+func loadStorage(s Stored) (*storage, error) {
 	st := &storage{snap: s.Snapshot, base: Entry{Index: s.Snapshot.Index, Term: s.Snapshot.Term}}
 	entries := s.Entries
 	if len(entries) > 0 && entries[0].Index <= s.Snapshot.Index {
 		st.base, entries = entries[0], entries[1:]
 	}
 	if term := max(s.Term, s.Snapshot.Term); term != 0 {
-		st.hard = &raftpb.HardState{Term: new(term), Vote: new(s.Vote), Commit: new(max(s.Commit, s.Snapshot.Index))}
+		st.hardState = &raftpb.HardState{Term: new(term), Vote: new(s.Vote), Commit: new(max(s.Commit, s.Snapshot.Index))}
 	}
 	for prev, i := st.base, 0; i < len(entries); i++ {
 		e := entries[i]
@@ -63,19 +63,19 @@ func fromRaft(e *raftpb.Entry) Entry {
 	return Entry{Index: e.GetIndex(), Term: e.GetTerm(), Kind: kind, Data: e.GetData()}
 }
 
-func (st *storage) last() uint64 { return st.base.Index + uint64(len(st.log)) }
+func (st *storage) lastIndex() uint64 { return st.base.Index + uint64(len(st.log)) }
 
 func (st *storage) push(e *raftpb.Entry) {
 	st.log = append(st.log, e)
 	if e.GetIndex() <= st.snap.Index {
-		st.before += cost(e)
+		st.bytesBeforeSnap += entrySize(e)
 	}
 }
 
-// cost is about what an entry takes of the disk and, as long, of the memory.
-func cost(e *raftpb.Entry) int { return entryCost + len(e.GetData()) }
+// entrySize estimates the bytes that an entry takes on the disk, and in memory.
+func entrySize(e *raftpb.Entry) int { return entryStorageOverhead + len(e.GetData()) }
 
-const entryCost = 128
+const entryStorageOverhead = 128
 
 // append puts entries in place of all from the first one's index on.
 func (st *storage) append(entries []*raftpb.Entry) {
@@ -85,14 +85,14 @@ func (st *storage) append(entries []*raftpb.Entry) {
 	if len(entries) == 0 {
 		return
 	}
-	st.cut(entries[0].GetIndex())
+	st.truncateFrom(entries[0].GetIndex())
 	for _, e := range entries {
 		st.push(e)
 	}
 }
 
-// cut drops the entries from index on.
-func (st *storage) cut(index uint64) {
+// truncateFrom drops the entries from index on.
+func (st *storage) truncateFrom(index uint64) {
 	keep := int(index - st.base.Index - 1)
 	if keep >= len(st.log) {
 		return
@@ -101,15 +101,15 @@ func (st *storage) cut(index uint64) {
 	st.log = st.log[:keep:keep]
 }
 
-// install empties the log: the snapshot stands for all of it.
-func (st *storage) install(meta SnapshotMeta) {
-	*st = storage{hard: st.hard, snap: meta, base: Entry{Index: meta.Index, Term: meta.Term}}
+// applySnapshot empties the log: the snapshot stands for all of it.
+func (st *storage) applySnapshot(meta SnapshotMeta) {
+	*st = storage{hardState: st.hardState, snap: meta, base: Entry{Index: meta.Index, Term: meta.Term}}
 }
 
-// taken moves the snapshot forward within the log.
-func (st *storage) taken(meta SnapshotMeta) {
+// advanceSnapshot moves the snapshot forward within the log.
+func (st *storage) advanceSnapshot(meta SnapshotMeta) {
 	for _, e := range st.between(st.snap.Index, meta.Index) {
-		st.before += cost(e)
+		st.bytesBeforeSnap += entrySize(e)
 	}
 	st.snap = meta
 }
@@ -128,14 +128,14 @@ func (st *storage) compact(index uint64) {
 	}
 	last := st.log[n-1]
 	for _, e := range st.between(st.base.Index, min(index, st.snap.Index)) {
-		st.before -= cost(e)
+		st.bytesBeforeSnap -= entrySize(e)
 	}
 	st.base = Entry{Index: last.GetIndex(), Term: last.GetTerm()}
 	st.log = append([]*raftpb.Entry(nil), st.log[n:]...)
 }
 
 func (st *storage) InitialState() (*raftpb.HardState, *raftpb.ConfState, error) {
-	return st.hard, confState(st.snap), nil
+	return st.hardState, confState(st.snap), nil
 }
 
 func confState(m SnapshotMeta) *raftpb.ConfState {
@@ -146,13 +146,13 @@ func (st *storage) Entries(lo, hi, maxSize uint64) ([]*raftpb.Entry, error) {
 	if lo <= st.base.Index {
 		return nil, raft.ErrCompacted
 	}
-	if hi > st.last()+1 {
+	if hi > st.lastIndex()+1 {
 		return nil, raft.ErrUnavailable
 	}
 	from := lo - st.base.Index - 1
 	to, size := from, uint64(0)
 	for end := hi - st.base.Index - 1; to < end; to++ {
-		size += uint64(len(st.log[to].GetData())) + entryOverhead
+		size += uint64(len(st.log[to].GetData())) + entryWireOverhead
 		if to > from && size > maxSize {
 			break
 		}
@@ -160,8 +160,8 @@ func (st *storage) Entries(lo, hi, maxSize uint64) ([]*raftpb.Entry, error) {
 	return st.log[from:to:to], nil
 }
 
-// entryOverhead is about what an entry has on the wire beside its data.
-const entryOverhead = 16
+// entryWireOverhead estimates the encoded size of an entry without its data.
+const entryWireOverhead = 16
 
 func (st *storage) Term(i uint64) (uint64, error) {
 	switch {
@@ -169,19 +169,19 @@ func (st *storage) Term(i uint64) (uint64, error) {
 		return st.base.Term, nil
 	case i < st.base.Index:
 		return 0, raft.ErrCompacted
-	case i > st.last():
+	case i > st.lastIndex():
 		return 0, raft.ErrUnavailable
 	}
 	return st.log[i-st.base.Index-1].GetTerm(), nil
 }
 
-func (st *storage) LastIndex() (uint64, error)  { return st.last(), nil }
+func (st *storage) LastIndex() (uint64, error)  { return st.lastIndex(), nil }
 func (st *storage) FirstIndex() (uint64, error) { return st.base.Index + 1, nil }
 
 // Snapshot describes the newest snapshot; its data travels in parts of its own.
 func (st *storage) Snapshot() (*raftpb.Snapshot, error) {
-	if st.snap.Index < max(st.fresh, st.base.Index) {
-		st.wanted = true
+	if st.snap.Index < max(st.minSnapIndex, st.base.Index) {
+		st.snapshotWanted = true
 		return nil, raft.ErrSnapshotTemporarilyUnavailable
 	}
 	return toSnapshot(st.snap), nil

@@ -204,7 +204,7 @@ func (w *world) operate() {
 	n := w.nodes[w.rng.IntN(len(w.nodes))]
 	for _, i := range w.rng.Perm(len(w.nodes)) { // mostly somebody who serves
 		c := w.nodes[i]
-		if c.m != nil && c.m.groups[shard] != nil && c.m.groups[shard].serves() {
+		if c.m != nil && c.m.groups[shard] != nil && c.m.groups[shard].isPrimary() {
 			n = c
 			break
 		}
@@ -310,7 +310,7 @@ func (n *simNode) refuse(refuses bool) {
 func (w *world) victim() *simNode {
 	if w.rng.IntN(2) == 0 {
 		for _, i := range w.rng.Perm(len(w.nodes)) {
-			if n := w.nodes[i]; n.m != nil && len(n.m.led) > 0 {
+			if n := w.nodes[i]; n.m != nil && len(n.m.leading) > 0 {
 				return n
 			}
 		}
@@ -391,7 +391,7 @@ func (w *world) transfer() {
 		if n.m == nil || n.until.After(w.now) {
 			continue
 		}
-		for _, g := range n.m.led {
+		for _, g := range n.m.leading {
 			to := g.conf.voters[w.rng.IntN(len(g.conf.voters))]
 			if n.step(Transfer{Shard: g.shard, To: to}) == nil {
 				w.stats.transfers++
@@ -424,7 +424,7 @@ func (w *world) wipe(n *simNode) {
 			}
 		}
 		// A majority must be left of those that have the data.
-		if n.m != nil && n.m.groups[shard] != nil && n.m.groups[shard].leads() || !w.spares(shard, n) {
+		if n.m != nil && n.m.groups[shard] != nil && n.m.groups[shard].isLeader() || !w.spares(shard, n) {
 			return
 		}
 	}
@@ -469,7 +469,7 @@ func (w *world) mayCount(shard uint32, id uint64) bool {
 		if slices.Contains(s.snap.Voters, id) {
 			return true
 		}
-		if n.m != nil && n.m.groups[shard] != nil && n.m.groups[shard].conf.has(id) {
+		if n.m != nil && n.m.groups[shard] != nil && n.m.groups[shard].conf.isMember(id) {
 			return true
 		}
 	}
@@ -524,7 +524,7 @@ func (w *world) unsettled() string {
 			if g == nil {
 				continue
 			}
-			if g.serves() {
+			if g.isPrimary() {
 				primary = n
 			}
 			if !slices.Contains(want, n.id) && !g.blank() {
@@ -548,12 +548,12 @@ func (w *world) unsettled() string {
 func (g *group) debug() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "shard %d id %d blank %v state %d term %d vote %d lost %v mark %v failed %d lead %d commit %d applied %d last %d base %d snap %+v conf %+v own %d serving %v released %v handover %+v change %+v removed %v untold %v snapshotReceiver %+v lease %v due %v guard %v",
-		g.shard, g.id, g.blank(), g.state, g.term, g.vote, g.lost, g.mark, g.failed, g.lead, g.commit, g.applied, g.last, g.st.base.Index, g.st.snap, g.conf, g.own, g.serves(), g.released, g.handover,
-		g.change, g.removed, g.untold, g.snapshotReceiver, g.leaseEnd().Sub(g.m.now), g.due.Sub(g.m.now), g.guard.Sub(g.m.now))
+		g.shard, g.id, g.blank(), g.state, g.term, g.vote, g.recovering, g.recoveryTarget, g.failedElections, g.lead, g.commit, g.applied, g.lastIndex, g.storage.base.Index, g.storage.snap, g.conf, g.termStartIndex, g.isPrimary(), g.leaseReleased, g.transfer,
+		g.pendingConf, g.removedInTerm, g.unnotified, g.snapshotReceiver, g.leaseEnd().Sub(g.m.now), g.deadline.Sub(g.m.now), g.guardUntil.Sub(g.m.now))
 	for _, mem := range g.members {
 		fmt.Fprintf(&b, "\n      member %+v", mem)
 	}
-	for _, s := range g.outs {
+	for _, s := range g.outgoingSnapshots {
 		fmt.Fprintf(&b, "\n      ships %+v", *s)
 	}
 	return b.String()

@@ -2,10 +2,10 @@ package groups
 
 import "time"
 
-// Ready is everything the machine wants done, of all shards together, in this
-// order: apply nothing before what was handed over earlier is applied; send
-// Packets at any time after the Leases that have ended (none depends on a write that was not yet reported with
-// Persisted); make Writes durable as one batch.
+// Ready is the work that the machine asks of the shell, for all shards together. The shell applies
+// it after that of earlier Readies, and makes Writes durable as one batch. It may send Packets as
+// soon as it has handled the Leases that ended: no packet depends on a write that was not yet
+// reported with Persisted.
 type Ready struct {
 	// Batch is the number of this batch of writes, to be reported with
 	// Persisted; 0: nothing to write. Several batches may be open.
@@ -173,9 +173,9 @@ type Row struct {
 	Index uint64
 	// Primary is 0 while a standby leads.
 	Primary uint64
-	// Replicas are the voters, the primary among them, growing.
+	// Replicas are the voters, including the primary, sorted.
 	Replicas []uint64
-	// Learners are replicas that catch up, growing.
+	// Learners are replicas that catch up, sorted.
 	Learners []uint64
 }
 
@@ -185,10 +185,10 @@ type Failure struct {
 	Err   error
 }
 
-// Recovery is a replica that was told what it may have forgotten.
+// Recovery reports a replica that has learned how much of the log it may have lost.
 type Recovery struct {
 	Shard uint32
-	// Copies: most of the others are copies too, so what the newest of all replicas has
-	// holds, and more may have been acknowledged.
+	// Copies: most of the other replicas are copies too. The newest of all logs wins, and
+	// acknowledged writes may be missing from it.
 	Copies bool
 }

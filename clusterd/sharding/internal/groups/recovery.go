@@ -12,201 +12,201 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
-// A replica may have forgotten what it acknowledged and whom it voted for: its disk
-// is a copy of what it was some time ago. It must recover first (Viewstamped
-// Replication Revisited, section 4.3). Until then it neither votes nor stands, and
-// answers no leader, so that nobody counts on it. It asks the others, and either of
-// these will do:
+// A replica whose disk is an old copy may have lost acknowledged entries and votes. It must recover
+// first (Viewstamped Replication Revisited, section 4.3). Until then it neither votes nor
+// campaigns, and answers no leader, so that no quorum counts it. It asks the others, and needs one
+// of these:
 //
-//   - The answer of a leader that stood for election after it was first asked. Those
-//     who elected it are a majority without this replica, so it has all that was
-//     acknowledged. A leader that stood earlier begins a new term to be able to
-//     answer. The new term also makes it forget what this replica had confirmed.
-//   - If there is no leader, the answers of a majority of the other voters, or of all
-//     of them if some have to recover themselves. Each promises to heed no earlier
-//     term, so that nothing can be acknowledged behind the asker's back.
+//   - The reply of a leader that campaigned after it was first asked. A majority without this
+//     replica elected it, so it has all acknowledged entries. A leader that campaigned earlier
+//     first renews its term, which also resets this replica's match index.
+//   - If there is no leader, the replies of a majority of the other voters, or of all of them if
+//     some are recovering too. Each promises to reject earlier terms, so that an old leader can
+//     commit nothing that the replies do not cover.
 //
-// Each acknowledged entry is in the log of one of those who answered. The newest
-// position among these logs is the mark: until the replica's own log has reached it,
-// the replica votes for nobody whose log has not.
+// Each acknowledged entry is in the log of a replica that answered. The newest position among these
+// logs is the recovery target. Until its own log has reached the target, the replica votes only for
+// candidates whose log has.
 
-// recovering is what a replica knows of its own recovery, and what it promised to
-// others in theirs.
-type recovering struct {
-	lost       bool
-	quietSince time.Time // when it began, or heard a leader last
-	caller     uint64    // who spoke last of the group
-	round      uint64    // the term that the others are to promise; 0: a leader is asked for
-	replies    map[uint64]*groupspb.Recovered
-	mark       position
-	above      uint64 // it votes in later terms only
+// recoveryState holds a replica's own recovery, and its promises to other recovering replicas.
+type recoveryState struct {
+	recovering      bool
+	leaderlessSince time.Time // the start of the recovery, or the last heartbeat since
+	lastSender      uint64    // of a heartbeat or Raft message of this group
+	recoveryTerm    uint64    // the term for the others to promise; 0: only a leader answers
+	recoveryReplies map[uint64]*groupspb.Recovered
+	recoveryTarget  logPosition
+	voteAboveTerm   uint64
 
-	// promised is the newest term that this replica has only since it promised it,
-	// before the newest one until then.
-	promised, before uint64
-	owed             []*groupspb.Recovered // answers that wait until the promise is durable
-	owedTo           []uint64
+	// promisedTerm is the last term that this replica entered only by promising it.
+	// termBeforePromise is the last term that it entered otherwise.
+	promisedTerm, termBeforePromise uint64
+	pendingReplies                  []*groupspb.Recovered // they wait until the promise is durable
+	pendingRepliesTo                []uint64
 }
 
-// position is where a log ends. Of two logs the one with the greater position has all
-// that was committed in the other.
-type position struct{ term, index uint64 }
+// logPosition is the end of a log. Of two logs, the one with the greater position has all that was
+// committed in the other.
+type logPosition struct{ term, index uint64 }
 
-func (p position) less(o position) bool {
+func (p logPosition) less(o logPosition) bool {
 	return p.term < o.term || p.term == o.term && p.index < o.index
 }
 
-// end is where the durable log ends.
-func (g *group) end() position {
-	term, err := g.st.Term(g.st.last())
+// lastPosition is where the durable log ends.
+func (g *group) lastPosition() logPosition {
+	term, err := g.storage.Term(g.storage.lastIndex())
 	if err != nil {
-		panic(err) // it is there
+		panic(err) // the last index always has a term
 	}
-	return position{term, g.st.last()}
+	return logPosition{term, g.storage.lastIndex()}
 }
 
-// recoveryStep is by how much more than any term it has heard of a replica asks the
-// others to promise. It may have voted for a candidate that nobody else has heard of,
-// which may have stood in vain a few times.
-const recoveryStep = 8
+// recoveryTermMargin is how far recoveryTerm lies above every term that the replica has seen. It
+// may have voted for a candidate that nobody else has heard of, and that has lost a few elections.
+const recoveryTermMargin = 8
 
-// forget has the replica recover.
-func (g *group) forget() {
-	if !g.lost {
-		g.lost, g.quietSince, g.round, g.replies = true, g.m.now, 0, nil
-		g.postpone(g.m.now)
+func (g *group) startRecovery() {
+	if !g.recovering {
+		g.recovering, g.leaderlessSince, g.recoveryTerm, g.recoveryReplies = true, g.m.now, 0, nil
+		g.setDeadline(g.m.now)
 	}
 }
 
-// forgotten tells whether a heartbeat speaks of entries that this replica confirmed
-// to its leader and does not have.
-func (g *group) forgotten(from uint64, l line) bool {
-	return l.commit > g.last && l.term >= g.term && !g.leads() && g.m.recovers(from) && g.allRecover() && !g.m.without.recovery
+// lostAckedEntries reports whether a heartbeat commits entries that this replica has acknowledged
+// and no longer has, and recovery is possible.
+func (g *group) lostAckedEntries(from uint64, hb groupHeartbeat) bool {
+	return hb.commit > g.lastIndex && hb.term >= g.term && !g.isLeader() &&
+		g.m.supportsRecovery(from) && g.votersSupportRecovery() && !g.m.without.recovery
 }
 
-// allRecover tells whether no voter is known to be of an earlier release, which answers
-// no replica that has to recover: a majority without it may not be there.
-func (g *group) allRecover() bool {
+// votersSupportRecovery reports whether no voter is known to run an earlier release. Such a voter
+// never answers a Recovery, and there may be no majority without it.
+func (g *group) votersSupportRecovery() bool {
 	for _, id := range g.conf.voters {
-		if p, err := g.m.peer(id); err == nil && p.earlier {
+		if p, err := g.m.ensurePeer(id); err == nil && p.legacy {
 			return false
 		}
 	}
 	return true
 }
 
-// waits tells whether the replica has to recover before it heeds what a node says. One
-// of an earlier release answers never, so the replica takes part as it would have there.
-func (g *group) waits(from uint64) bool {
-	if g.lost && !g.m.recovers(from) {
-		g.recovered(position{}, 0, false)
+// mustRecoverFirst reports whether the replica has to ignore a node's message until it has
+// recovered. A node of an earlier release never answers a Recovery, so its message ends the
+// recovery: the replica takes part as it would in that release.
+func (g *group) mustRecoverFirst(from uint64) bool {
+	if g.recovering && !g.m.supportsRecovery(from) {
+		g.finishRecovery(logPosition{}, 0, false)
 	}
-	g.caller = from
-	return g.lost
+	g.lastSender = from
+	return g.recovering
 }
 
-// recovers tells whether a node answers replicas that have to recover.
-func (m *Machine) recovers(id uint64) bool {
-	p, err := m.peer(id)
-	return err == nil && p.recovers
+func (m *Machine) supportsRecovery(id uint64) bool {
+	p, err := m.ensurePeer(id)
+	return err == nil && p.supportsRecovery
 }
 
-// recall asks, again and again.
-func (g *group) recall() {
+// requestRecovery sends a Recovery to all possible members. It runs once per Timing.Beat.
+func (g *group) requestRecovery() {
 	t, self := g.m.cfg.Timing, g.m.cfg.Self
-	g.due = g.m.now.Add(t.Beat)
-	if g.round == 0 && g.m.now.Sub(g.quietSince) >= t.Patience && (g.conf.votes(self) || g.caller != 0) {
-		g.round = g.term + recoveryStep
+	g.deadline = g.m.now.Add(t.Beat)
+	if g.recoveryTerm == 0 && g.m.now.Sub(g.leaderlessSince) >= t.Patience &&
+		(g.conf.isVoter(self) || g.lastSender != 0) {
+		g.recoveryTerm = g.term + recoveryTermMargin
 	}
-	whom := slices.Concat(g.conf.voters, g.newest().GetVoters(), g.named())
-	if g.caller != 0 {
-		whom = append(whom, g.caller)
+	ids := slices.Concat(g.conf.voters, g.mostUpToDateReply().GetVoters(), g.possibleMembers())
+	if g.lastSender != 0 {
+		ids = append(ids, g.lastSender)
 	}
-	whom = minus(slices.Compact(sorted(whom)), []uint64{self})
-	for _, id := range whom {
-		g.post(id, &groupspb.Item{Recovery: &groupspb.Recovery{Boot: g.m.cfg.Boot, Now: g.term, Term: g.round, Blank: g.blank()}}, 0)
+	ids = minus(slices.Compact(sorted(ids)), []uint64{self})
+	for _, id := range ids {
+		g.sendItem(id, &groupspb.Item{Recovery: &groupspb.Recovery{
+			Boot: g.m.cfg.Boot, Now: g.term, Term: g.recoveryTerm, Blank: g.blank(),
+		}}, 0)
 	}
-	if g.round != 0 {
-		g.weigh()
+	if g.recoveryTerm != 0 {
+		g.maybeFinishRecovery()
 	}
 }
 
-// receiveRecovery answers a replica that has to recover.
-func (g *group) receiveRecovery(from uint64, in *groupspb.Recovery) error {
-	p, err := g.m.peer(from)
+// handleRecovery answers a replica that has to recover.
+func (g *group) handleRecovery(from uint64, in *groupspb.Recovery) error {
+	p, err := g.m.ensurePeer(from)
 	if err != nil || in.Term >= 1<<62 || in.Now >= 1<<62 {
 		return err
 	}
-	if p.lost != in.Boot {
-		p.lost, p.lostAt = in.Boot, g.m.stamp()
+	if p.recoveryBoot != in.Boot {
+		p.recoveryBoot, p.recoveryStamp = in.Boot, g.m.stamp()
 	}
 	switch {
-	case !g.leads():
-		g.promise(from, in)
-	case !g.conf.has(from) && in.Blank:
-		if g.established && g.m.now.Before(g.leaseEnd()) { // it is not missed
-			g.post(from, &groupspb.Item{Recovered: &groupspb.Recovered{Boot: in.Boot, Term: g.term, Leads: true}}, 0)
+	case !g.isLeader():
+		g.promiseTerm(from, in)
+	case !g.conf.isMember(from) && in.Blank:
+		if g.established && g.m.now.Before(g.leaseEnd()) { // the group does not depend on the sender
+			g.sendItem(from, &groupspb.Item{Recovered: &groupspb.Recovered{Boot: in.Boot, Term: g.term, Leads: true}}, 0)
 		}
-	case !g.conf.has(from):
-		return g.receiveAsk(from, &groupspb.Ask{Term: in.Now})
-	case g.stood <= p.lostAt || in.Now > g.term:
-		g.renewal = max(g.renewal, in.Now, g.term)
-		g.member(from).lost = true
-		g.m.touch(g)
-	case g.own != 0:
-		g.post(from, &groupspb.Item{Recovered: &groupspb.Recovered{
-			Boot: in.Boot, Term: g.term, Leads: true, LastTerm: g.term, Last: g.own,
+	case !g.conf.isMember(from):
+		return g.handleAsk(from, &groupspb.Ask{Term: in.Now})
+	case g.campaignStamp <= p.recoveryStamp || in.Now > g.term:
+		g.renewAboveTerm = max(g.renewAboveTerm, in.Now, g.term)
+		g.member(from).recovering = true
+		g.m.markDirty(g)
+	case g.termStartIndex != 0:
+		g.sendItem(from, &groupspb.Item{Recovered: &groupspb.Recovered{
+			Boot: in.Boot, Term: g.term, Leads: true, LastTerm: g.term, Last: g.termStartIndex,
 		}}, 0)
 	}
 	return nil
 }
 
-// promise has the replica heed no term before the one that is asked for, unless it may
-// have a leader: that one will answer.
-func (g *group) promise(to uint64, in *groupspb.Recovery) {
-	if in.Term == 0 || g.m.now.Before(g.guard) {
+// promiseTerm makes the replica reject all terms before the requested one. It does nothing during
+// the guard: there may be a leader, which will answer.
+func (g *group) promiseTerm(to uint64, in *groupspb.Recovery) {
+	if in.Term == 0 || g.m.now.Before(g.guardUntil) {
 		return
 	}
-	if g.promised != g.term {
-		g.before = g.term
+	if g.promisedTerm != g.term {
+		g.termBeforePromise = g.term
 	}
 	if g.term < in.Term {
-		g.raise(in.Term)
-		g.promised = in.Term
+		g.raiseTerm(in.Term)
+		g.promisedTerm = in.Term
 	}
 	if g.rn == nil {
 		return
 	}
-	g.owed = append(g.owed, &groupspb.Recovered{Boot: in.Boot, Asked: in.Term, Promised: g.before < in.Term})
-	g.owedTo = append(g.owedTo, to)
-	g.m.touch(g)
+	g.pendingReplies = append(g.pendingReplies,
+		&groupspb.Recovered{Boot: in.Boot, Asked: in.Term, Promised: g.termBeforePromise < in.Term})
+	g.pendingRepliesTo = append(g.pendingRepliesTo, to)
+	g.m.markDirty(g)
 }
 
-// raise begins a later term, without a vote.
-func (g *group) raise(term uint64) {
+// raiseTerm begins a later term, without a vote.
+func (g *group) raiseTerm(term uint64) {
 	self := g.m.cfg.Self
 	g.step(&raftpb.Message{Type: raftpb.MsgVote.Enum(), From: new(self), To: new(self), Term: new(term)})
 }
 
-// answerRecoveries sends what is owed once all that the replica has written and may
-// still confirm to an earlier leader is durable.
-func (g *group) answerRecoveries() {
-	for i, a := range g.owed {
-		to := g.owedTo[i]
-		g.m.building.waits = append(g.m.building.waits, wait{g: g, done: func() {
+// flushRecoveryReplies sends the pending replies once all earlier writes are durable. The replica
+// may still acknowledge those to an earlier leader.
+func (g *group) flushRecoveryReplies() {
+	for i, a := range g.pendingReplies {
+		to := g.pendingRepliesTo[i]
+		g.m.nextBatch.afterWrites = append(g.m.nextBatch.afterWrites, afterWrite{g: g, done: func() {
 			if g.rn == nil || g.m.groups[g.shard] != g {
 				return
 			}
-			end := g.end()
+			end := g.lastPosition()
 			a.Voters, a.Former = g.votersInLog()
-			if end.less(g.mark) { // it answers for what it had, whose voters it does not know
-				end, a.Voters, a.Former = g.mark, nil, nil
+			if end.less(g.recoveryTarget) { // it reports the log that it lost, whose voters it does not know
+				end, a.Voters, a.Former = g.recoveryTarget, nil, nil
 			}
-			a.Term, a.LastTerm, a.Last, a.Lost = g.term, end.term, end.index, g.lost
-			g.post(to, &groupspb.Item{Recovered: a}, 0)
+			a.Term, a.LastTerm, a.Last, a.Lost = g.term, end.term, end.index, g.recovering
+			g.sendItem(to, &groupspb.Item{Recovered: a}, 0)
 		}})
 	}
-	g.owed, g.owedTo = nil, nil
+	g.pendingReplies, g.pendingRepliesTo = nil, nil
 }
 
 // Voters are those of the newest configuration that is stored, and those of the newest that is
@@ -227,7 +227,7 @@ func (s Stored) Voters() (newest, committed []uint64) {
 // applied, of the one before: one change at a time is made, so that one is committed.
 func (g *group) votersInLog() (newest, former []uint64) {
 	newest = g.conf.voters
-	for _, e := range g.st.log {
+	for _, e := range g.storage.log {
 		if e.GetIndex() > g.conf.index && e.GetType() == raftpb.EntryConfChangeV2 {
 			newest, former = votersAfter(newest, e), newest
 		}
@@ -244,7 +244,7 @@ func votersAfter(voters []uint64, e *raftpb.Entry) []uint64 {
 	for _, c := range cc.GetChanges() {
 		switch c.GetType() {
 		case raftpb.ConfChangeAddNode:
-			voters = with(voters, c.GetNodeId())
+			voters = plus(voters, c.GetNodeId())
 		case raftpb.ConfChangeRemoveNode:
 			voters = minus(voters, []uint64{c.GetNodeId()})
 		}
@@ -252,55 +252,57 @@ func votersAfter(voters []uint64, e *raftpb.Entry) []uint64 {
 	return voters
 }
 
-// receiveRecovered takes an answer.
-func (g *group) receiveRecovered(from uint64, in *groupspb.Recovered) error {
-	if !g.lost || in.Boot != g.m.cfg.Boot || in.Term >= 1<<62 {
+// handleRecovered handles a reply to this replica's Recovery.
+func (g *group) handleRecovered(from uint64, in *groupspb.Recovered) error {
+	if !g.recovering || in.Boot != g.m.cfg.Boot || in.Term >= 1<<62 {
 		return nil
 	}
-	end := position{in.LastTerm, in.Last}
+	end := logPosition{in.LastTerm, in.Last}
 	switch {
 	case in.Leads && in.Last == 0:
-		g.recovered(end, 0, false) // it was no member
+		g.finishRecovery(end, 0, false) // it was no member
 	case in.Leads && in.Term >= g.term:
-		g.step(&raftpb.Message{ // so that no earlier leader is heeded
-			Type: raftpb.MsgHeartbeat.Enum(), From: new(from), To: new(g.m.cfg.Self), Term: new(in.Term), Commit: new(uint64(0)),
+		g.step(&raftpb.Message{ // adopt the term, to reject earlier leaders
+			Type: raftpb.MsgHeartbeat.Enum(), From: new(from), To: new(g.m.cfg.Self),
+			Term: new(in.Term), Commit: new(uint64(0)),
 		})
-		g.recovered(end, in.Term, false)
-	case in.Leads || g.round == 0 || in.Asked != g.round:
+		g.finishRecovery(end, in.Term, false)
+	case in.Leads || g.recoveryTerm == 0 || in.Asked != g.recoveryTerm:
 	case !in.Promised:
-		g.round, g.replies = max(g.round, in.Term)+recoveryStep, nil
-		g.postpone(g.m.now)
+		g.recoveryTerm, g.recoveryReplies = max(g.recoveryTerm, in.Term)+recoveryTermMargin, nil
+		g.setDeadline(g.m.now)
 	default:
-		if g.replies == nil {
-			g.replies = map[uint64]*groupspb.Recovered{}
+		if g.recoveryReplies == nil {
+			g.recoveryReplies = map[uint64]*groupspb.Recovered{}
 		}
-		g.replies[from] = in
-		g.weigh()
+		g.recoveryReplies[from] = in
+		g.maybeFinishRecovery()
 	}
 	return nil
 }
 
-// newest is the answer with the newest log, or this replica's own; a mark is no log. Of equal
-// logs it is that of a node that knows the newest configuration to be committed.
-func (g *group) newest() *groupspb.Recovered {
-	end := g.end()
+// mostUpToDateReply returns the reply with the newest log, counting this replica's own. It skips
+// replies that report only a recovery target. Of equal logs it prefers one whose last configuration
+// is known to be committed.
+func (g *group) mostUpToDateReply() *groupspb.Recovered {
+	end := g.lastPosition()
 	best := &groupspb.Recovered{LastTerm: end.term, Last: end.index}
 	best.Voters, best.Former = g.votersInLog()
-	for _, id := range slices.Sorted(maps.Keys(g.replies)) {
-		a := g.replies[id]
-		has, gets := position{best.LastTerm, best.Last}, position{a.LastTerm, a.Last}
-		if len(a.Voters) > 0 && (has.less(gets) || has == gets && len(a.Former) < len(best.Former)) {
+	for _, id := range slices.Sorted(maps.Keys(g.recoveryReplies)) {
+		a := g.recoveryReplies[id]
+		bestEnd, replyEnd := logPosition{best.LastTerm, best.Last}, logPosition{a.LastTerm, a.Last}
+		if len(a.Voters) > 0 && (bestEnd.less(replyEnd) || bestEnd == replyEnd && len(a.Former) < len(best.Former)) {
 			best = a
 		}
 	}
 	return best
 }
 
-// named are all that may know more of the group: the members that the newest plan names,
-// those that were about to become voters, and the nodes that talked with this one.
-func (g *group) named() []uint64 {
+// possibleMembers returns the nodes that may know more of the group: its learners, its planned
+// members, and all peers.
+func (g *group) possibleMembers() []uint64 {
 	ids := slices.Clone(g.conf.learners)
-	if w := g.wish(); w != nil {
+	if w := g.planRow(); w != nil {
 		ids = append(ids, w.Members...)
 	}
 	for _, p := range g.m.peers {
@@ -309,87 +311,85 @@ func (g *group) named() []uint64 {
 	return slices.Compact(sorted(ids))
 }
 
-// alone tells whether nobody knows of another member than this one, which was the only
-// one: what it let into the group since then would be known to that one alone.
-func (g *group) alone() bool {
-	for _, id := range g.named() {
-		if id != g.m.cfg.Self && g.replies[id] == nil {
+// confirmedSoleMember reports whether all possible members have replied and no leader has appeared
+// for a long time. A sole voter needs that: only the members that it added after the copy was made
+// would know of the change.
+func (g *group) confirmedSoleMember() bool {
+	for _, id := range g.possibleMembers() {
+		if id != g.m.cfg.Self && g.recoveryReplies[id] == nil {
 			return false
 		}
 	}
-	return g.m.now.Sub(g.quietSince) >= 4*g.m.cfg.Timing.Patience
+	return g.m.now.Sub(g.leaderlessSince) >= 4*g.m.cfg.Timing.Patience
 }
 
-// weigh ends the recovery if those who answered know all that was acknowledged. Who
-// the voters are is what the newest log says: no later configuration was ever in force
-// without one of them.
-func (g *group) weigh() {
-	newest := g.newest()
+// maybeFinishRecovery ends the recovery if the replies cover all acknowledged entries. It takes the
+// voters from the newest log: no later configuration was ever in force without one of them.
+func (g *group) maybeFinishRecovery() {
+	newest := g.mostUpToDateReply()
 	if !slices.Contains(slices.Concat(newest.Voters, newest.Former), g.m.cfg.Self) {
-		return // it is no voter any more: a leader will fill or release it
+		return // it is no longer a voter: a leader will catch it up or send Gone
 	}
-	enough, copies := g.answered(newest.Voters)
-	if len(newest.Former) > 0 && !g.left(newest) {
-		also, more := g.answered(newest.Former)
-		enough, copies = enough && also, copies || more
+	enough, copies := g.recoveryQuorum(newest.Voters)
+	if len(newest.Former) > 0 && !g.removedVoterDestroyed(newest) {
+		formerEnough, formerCopies := g.recoveryQuorum(newest.Former)
+		enough, copies = enough && formerEnough, copies || formerCopies
 	}
-	if !enough || slices.Equal(newest.Voters, []uint64{g.m.cfg.Self}) && !g.alone() {
+	if !enough || slices.Equal(newest.Voters, []uint64{g.m.cfg.Self}) && !g.confirmedSoleMember() {
 		return
 	}
-	mark := position{}
+	target := logPosition{}
 	for _, id := range slices.Concat(newest.Voters, newest.Former) {
-		if end := (position{g.replies[id].GetLastTerm(), g.replies[id].GetLast()}); mark.less(end) {
-			mark = end
+		if end := (logPosition{g.recoveryReplies[id].GetLastTerm(), g.recoveryReplies[id].GetLast()}); target.less(end) {
+			target = end
 		}
 	}
-	g.raise(max(g.term, g.round))
-	g.recovered(mark, g.round, copies)
+	g.raiseTerm(max(g.term, g.recoveryTerm))
+	g.finishRecovery(target, g.recoveryTerm, copies)
 }
 
-// left tells whether a voter that the newest configuration leaves out has destroyed its
-// replica. It was told to only once that configuration was committed, so that the one
-// before it counts no more.
-func (g *group) left(newest *groupspb.Recovered) bool {
+// removedVoterDestroyed reports whether a voter that the newest configuration removes has destroyed
+// its replica. That proves the configuration committed, so the former one no longer counts.
+func (g *group) removedVoterDestroyed(newest *groupspb.Recovered) bool {
 	return slices.ContainsFunc(minus(newest.Former, newest.Voters), func(id uint64) bool {
-		a := g.replies[id]
+		a := g.recoveryReplies[id]
 		return a != nil && a.Last == 0 && !a.Lost
 	})
 }
 
-// answered tells whether enough of the other voters answered: a majority of them, or, if too
-// many are copies too, all. One that has nothing may have been a member and destroyed
-// what it had.
-func (g *group) answered(voters []uint64) (enough, copies bool) {
-	others, heard, whole := minus(voters, []uint64{g.m.cfg.Self}), 0, 0
+// recoveryQuorum reports whether enough of the other voters have replied: a majority, or all if too
+// many of them are copies too. A blank replica does not count, since it may have destroyed its log.
+func (g *group) recoveryQuorum(voters []uint64) (enough, copies bool) {
+	others, replied, intact := minus(voters, []uint64{g.m.cfg.Self}), 0, 0
 	for _, id := range others {
-		if a := g.replies[id]; a != nil && a.Last > 0 {
-			heard++
+		if a := g.recoveryReplies[id]; a != nil && a.Last > 0 {
+			replied++
 			if !a.Lost {
-				whole++
+				intact++
 			}
 		}
 	}
-	copies = whole <= len(others)/2
-	return !copies || heard == len(others), copies
+	copies = intact <= len(others)/2
+	return !copies || replied == len(others), copies
 }
 
-// recovered lets the replica take part again.
-func (g *group) recovered(mark position, above uint64, copies bool) {
+// finishRecovery lets the replica take part again.
+func (g *group) finishRecovery(target logPosition, voteAboveTerm uint64, copies bool) {
 	if g.rn == nil {
 		return
 	}
-	g.lost, g.replies, g.mark, g.above = false, nil, mark, above
+	g.recovering, g.recoveryReplies, g.recoveryTarget, g.voteAboveTerm = false, nil, target, voteAboveTerm
 	g.m.out.Recoveries = append(g.m.out.Recoveries, Recovery{Shard: g.shard, Copies: copies})
-	g.postpone(g.m.now.Add(g.patience()))
-	g.m.touch(g)
+	g.setDeadline(g.m.now.Add(g.electionTimeout()))
+	g.m.markDirty(g)
 }
 
-// complete tells whether the log has all that this replica may have forgotten.
-func (g *group) complete() bool {
-	if g.mark != (position{}) && !g.end().less(g.mark) {
-		g.mark = position{}
+// fullyRecovered reports whether the recovery has ended and the log has reached its target.
+func (g *group) fullyRecovered() bool {
+	if g.recoveryTarget != (logPosition{}) && !g.lastPosition().less(g.recoveryTarget) {
+		g.recoveryTarget = logPosition{}
 	}
-	return !g.lost && g.mark == position{}
+	return !g.recovering && g.recoveryTarget == logPosition{}
 }
 
 // Recovering is how many replicas of this node have to recover, or to be filled with
@@ -398,7 +398,7 @@ func (g *group) complete() bool {
 func (m *Machine) Recovering() int {
 	n := 0
 	for _, g := range m.groups {
-		if g != nil && g.rn != nil && !g.complete() {
+		if g != nil && g.rn != nil && !g.fullyRecovered() {
 			n++
 		}
 	}

@@ -95,7 +95,7 @@ func TestRecoveryUnderLoad(t *testing.T) {
 		}
 	}
 	tr.write(tr.primary(0), 0, All, "333")
-	if d := tr.node(3).disk.shard(0); d.log[len(d.log)-1].Index != tr.node(1).m.groups[0].last {
+	if d := tr.node(3).disk.shard(0); d.log[len(d.log)-1].Index != tr.node(1).m.groups[0].lastIndex {
 		t.Error("node 3 does not have what was acknowledged at All")
 	}
 }
@@ -173,17 +173,17 @@ func TestOldLeaderAnswersNoRecovery(t *testing.T) {
 	tr.rewind(3, old[3], true)
 	m := tr.node(3).m
 	for _, p := range m.peers {
-		p.recovers = false
-		p.earlier = !p.recovers
+		p.supportsRecovery = false
+		p.legacy = !p.supportsRecovery
 	}
-	m.follow(1, tr.node(1).m.groups[0].mustLine(3))
-	if m.groups[0].lost {
+	m.handleHeartbeat(1, tr.node(1).m.groups[0].mustLine(3))
+	if m.groups[0].recovering {
 		t.Error("it waits for an answer that never comes")
 	}
 }
 
-func (g *group) mustLine(to uint64) line {
-	l, ok := g.lineFor(to)
+func (g *group) mustLine(to uint64) groupHeartbeat {
+	l, ok := g.heartbeatFor(to)
 	if !ok {
 		panic("no heartbeat")
 	}
@@ -217,8 +217,8 @@ func TestCopyAnswersACopy(t *testing.T) {
 	tr.write(1, 0, Quorum, "x")
 	tr.drop = cutOff(1, 3)
 	tr.rewind(2, two, true)
-	end := tr.node(1).m.groups[0].end()
-	tr.node(2).m.groups[0].recovered(end, 0, false)
+	end := tr.node(1).m.groups[0].lastPosition()
+	tr.node(2).m.groups[0].finishRecovery(end, 0, false)
 	tr.rewind(3, three, true)
 	tr.drop = cutOff(1)
 	tr.run(30 * time.Second)
@@ -234,7 +234,7 @@ func TestLateQuestionOfARecovery(t *testing.T) {
 	tr, _ := recoveryTrio(t)
 	tr.drop = cutOff(3)
 	tr.step(1, Propose{ID: 7, Level: Quorum, Data: []byte("a=2")})
-	if err := tr.node(1).m.groups[0].receiveRecovery(2, &groupspb.Recovery{Boot: 77}); err != nil {
+	if err := tr.node(1).m.groups[0].handleRecovery(2, &groupspb.Recovery{Boot: 77}); err != nil {
 		t.Fatal(err)
 	}
 	tr.run(2 * time.Second)

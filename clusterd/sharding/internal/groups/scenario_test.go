@@ -71,7 +71,7 @@ func (tr *testCluster) begin(id uint64, off rules, copied bool) {
 	}
 	m.without = off
 	for _, s := range n.disk.stored() {
-		if _, err := m.open(s); err != nil {
+		if _, err := m.openGroup(s); err != nil {
 			tr.t.Fatal(err)
 		}
 		n.state[s.Shard] = decodeState(n.disk.shards[s.Shard].snapshots[s.Snapshot.Index])
@@ -80,7 +80,7 @@ func (tr *testCluster) begin(id uint64, off rules, copied bool) {
 	m.Tick(tr.now)
 }
 
-// TestGuard: node 3 hears nothing of 1 and stands; then 1 hears nothing of 2 any more.
+// TestGuard: node 3 hears nothing of 1 and campaigns; then 1 hears nothing of 2 any more.
 // Without its promise to 1, node 2 would vote for 3 while 1 still has the lease that
 // 2 gave it.
 func TestGuard(t *testing.T) {
@@ -93,7 +93,7 @@ func TestGuard(t *testing.T) {
 }
 
 // TestRestartGuard: node 1 leads with the support of 2; 3 hears nothing of 1
-// and stands in vain. Now 2 restarts and 1 hears no more of it. If 2 did not
+// and campaigns in vain. Now 2 restarts and 1 hears no more of it. If 2 did not
 // wait, it would vote for 3 while 1 still has the lease that 2 gave it.
 func TestRestartGuard(t *testing.T) {
 	withAndWithout(t, rules{restartGuard: true}, func(tr *testCluster, off rules) {
@@ -197,7 +197,7 @@ func TestReturnOfAMember(t *testing.T) {
 		want := !off.renewFirst
 		tr.drop, tr.endless = nil, !want
 		tr.run(5 * time.Second)
-		if back := tr.node(1).m.groups[0].conf.votes(3); back != want {
+		if back := tr.node(1).m.groups[0].conf.isVoter(3); back != want {
 			tr.t.Errorf("node 3 is a voter again: got %v, want %v", back, want)
 		}
 	})
@@ -219,7 +219,7 @@ func TestJointAck(t *testing.T) {
 		tr.deliver(2, removal)
 		tr.deliver(1, tr.hold(2)[1])
 		tr.ready(tr.node(1))
-		if g := tr.node(1).m.groups[0]; g.conf.votes(2) {
+		if g := tr.node(1).m.groups[0]; g.conf.isVoter(2) {
 			tr.t.Fatal("node 2 is still a voter")
 		}
 		want := 0
@@ -237,7 +237,7 @@ func TestJointAck(t *testing.T) {
 	})
 }
 
-// TestBlankRefuses: node 3 has missed that the group shrank to node 1, and stands. The vote of
+// TestBlankRefuses: node 3 has missed that the group shrank to node 1, and campaigns. The vote of
 // node 2, which has destroyed its replica, would give it a majority of the voters that it knows.
 func TestBlankRefuses(t *testing.T) {
 	withAndWithout(t, rules{blankRefuses: true}, func(tr *testCluster, off rules) {

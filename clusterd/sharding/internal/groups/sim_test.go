@@ -155,12 +155,12 @@ func newWorld(seed uint64, off rules) *world {
 		without: off, beatLen: 50 * time.Millisecond, spread: 150 * time.Millisecond,
 	}
 	if seed%4 == 0 {
-		w.spread = 5 * time.Millisecond // many stand at one time
+		w.spread = 5 * time.Millisecond // many campaign at one time
 	}
 	w.lazy = seed%8 == 5
 	w.lag = 1
 	if seed%3 == 0 {
-		w.lag = 40 * entryCost
+		w.lag = 40 * entryStorageOverhead
 	}
 	w.tight = seed%7 == 2
 	w.barred = seed%13 == 7
@@ -231,7 +231,7 @@ func (w *world) config(n *simNode) Config {
 	return Config{
 		Self: n.id, Boot: n.boot, Copied: n.copied, Standby: n.standby(), Volatile: w.prompt, Shards: w.shards, Seed: w.rng.Uint64(),
 		Timing: Timing{Beat: w.beatLen, Lease: 400 * time.Millisecond, Patience: 500 * time.Millisecond, Spread: w.spread, Release: 150 * time.Millisecond},
-		Limits: Limits{LogBytes: 20 * entryCost, LagBytes: w.lag, KeepEntries: 8, PartBytes: 64, Window: 2, Transfers: 2, MessageBytes: 200, Inflight: 4, ApplyBytes: 300, Open: 32},
+		Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: w.lag, KeepEntries: 8, PartBytes: 64, Window: 2, Transfers: 2, MessageBytes: 200, Inflight: 4, ApplyBytes: 300, Open: 32},
 	}
 }
 
@@ -248,7 +248,7 @@ func (n *simNode) start() {
 	}
 	m.without = w.without
 	for _, s := range stored {
-		if _, err := m.open(s); err != nil {
+		if _, err := m.openGroup(s); err != nil {
 			w.failf("open: %v", err)
 			return
 		}
@@ -460,7 +460,7 @@ func (n *simNode) snapshots(rd Ready) {
 			n.do(life, func() {
 				data, ok := n.disk.shard(r.Shard).snapshots[r.Index]
 				if !ok && n.m.groups[r.Shard] != nil {
-					s := n.m.groups[r.Shard].outgoing(r.To)
+					s := n.m.groups[r.Shard].snapshotTo(r.To)
 					if s == nil || s.meta.Index != r.Index {
 						return // the read came too late
 					}

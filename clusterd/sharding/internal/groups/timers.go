@@ -6,22 +6,22 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
-// alarm is a group's place among the timers of all. A timer that is put off, as every
-// heartbeat does with a follower's, stays there: it is put right when its old time comes.
-// So a heartbeat costs no work here.
-type alarm struct {
+// timer is a group's entry in the timer heap. Extending a deadline, as every heartbeat does at a
+// follower, leaves the entry in place: Tick moves it when its old time comes. So a heartbeat costs
+// no heap operation.
+type timer struct {
 	pqueue.Place
-	at time.Time // not after the group's due time
+	at time.Time // not after the group's deadline
 }
 
-// Before is the order in which timers are looked at.
+// Before orders the timer heap.
 func (g *group) Before(o *group) bool {
-	return g.alarm.at.Before(o.alarm.at) || g.alarm.at.Equal(o.alarm.at) && g.shard < o.shard
+	return g.timer.at.Before(o.timer.at) || g.timer.at.Equal(o.timer.at) && g.shard < o.shard
 }
 
-// setAlarm has a group looked at when its time comes; the zero time is never.
-func (m *Machine) setAlarm(g *group, at time.Time) {
-	if g.alarm.at = at; at.IsZero() {
+// setTimer moves a group's entry in the heap; the zero time removes it.
+func (m *Machine) setTimer(g *group, at time.Time) {
+	if g.timer.at = at; at.IsZero() {
 		m.timers.Remove(g)
 		return
 	}

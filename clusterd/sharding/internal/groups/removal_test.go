@@ -25,7 +25,7 @@ func TestPrimaryDiesAsItRemoves(t *testing.T) {
 	tr := newTestCluster(t, 4, Config{Shards: 1})
 	tr.create(0, 1, 2, 3, 4)
 	tr.run(time.Second)
-	tr.drop = func(from, to uint64) bool { return from == 1 && to != 4 && !tr.node(1).m.groups[0].conf.has(4) }
+	tr.drop = func(from, to uint64) bool { return from == 1 && to != 4 && !tr.node(1).m.groups[0].conf.isMember(4) }
 	tr.plan(1, 1, 2, 3)
 	tr.settle()
 	tr.drop = cutOff(1)
@@ -39,7 +39,7 @@ func TestPrimaryDiesAsItRemoves(t *testing.T) {
 }
 
 // TestRemovedMemberHasTheNewestLog: as node 1 dies, only 4 knows that its removal is committed, and
-// only 4 has the entry after it. So it neither stands nor votes for the others, who need its vote.
+// only 4 has the entry after it. So it neither campaigns nor votes for the others, who need its vote.
 func TestRemovedMemberHasTheNewestLog(t *testing.T) {
 	tr := newTestCluster(t, 4, Config{Shards: 1})
 	tr.create(0, 1, 2, 3, 4)
@@ -55,7 +55,7 @@ func TestRemovedMemberHasTheNewestLog(t *testing.T) {
 	tr.deliver(4, append(write, tr.hold(1)[4]...))
 	tr.drop = cutOff(1)
 	tr.settle()
-	if tr.node(4).m.groups[0].conf.has(4) {
+	if tr.node(4).m.groups[0].conf.isMember(4) {
 		t.Fatal("node 4 does not know of its removal")
 	}
 	tr.run(10 * time.Second)
@@ -65,32 +65,32 @@ func TestRemovedMemberHasTheNewestLog(t *testing.T) {
 }
 
 // TestPromotedMemberHasTheNewestLog: as node 1 dies, only 4 does not know that it is a voter, and
-// only 4 has the entry after its promotion. It neither stands nor votes for the others either.
+// only 4 has the entry after its promotion. It neither campaigns nor votes for the others either.
 func TestPromotedMemberHasTheNewestLog(t *testing.T) {
 	tr := newTestCluster(t, 4, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
 	g := tr.node(1).m.groups[0]
-	promotes := func() bool { return slices.Contains(g.change.voters, 4) }
+	promotes := func() bool { return slices.Contains(g.pendingConf.voters, 4) }
 	tr.drop = func(from, to uint64) bool { return to == 1 && promotes() }
 	tr.plan(1, 1, 2, 3, 4)
 	for !promotes() {
 		tr.run(time.Millisecond)
 	}
-	promotion := g.last
+	promotion := g.lastIndex
 	tr.step(1, Propose{ID: 1, Level: Quorum, Data: []byte("a=x")})
 	tr.deliver(4, tr.hold(1)[4])
 	for _, id := range []uint64{2, 3} {
 		g.step(&raftpb.Message{Type: raftpb.MsgAppResp.Enum(), From: &id, Term: new(g.term), Index: &promotion})
 	}
 	tr.hold(1)
-	g.beat()
+	g.bcastHeartbeat()
 	beats := tr.hold(1)
 	tr.deliver(2, beats[2])
 	tr.deliver(3, beats[3])
 	tr.drop = cutOff(1)
 	tr.settle()
-	if tr.node(4).m.groups[0].conf.votes(4) || !tr.node(2).m.groups[0].conf.votes(4) {
+	if tr.node(4).m.groups[0].conf.isVoter(4) || !tr.node(2).m.groups[0].conf.isVoter(4) {
 		t.Fatal("the test is for a promotion that all know of but node 4")
 	}
 	tr.run(10 * time.Second)
@@ -110,7 +110,7 @@ func TestLastMemberCrashesAsItRemoves(t *testing.T) {
 	for _, p := range n.m.Ready().Packets { // its writes are lost
 		tr.deliver(p.To, []Receive{{From: 1, Data: p.Data}})
 	}
-	if n.m.groups[0].conf.has(2) {
+	if n.m.groups[0].conf.isMember(2) {
 		t.Fatal("node 2 is still a member")
 	}
 	tr.restart(1, rules{})
@@ -127,9 +127,9 @@ func TestQuestionOfWhoReturns(t *testing.T) {
 	tr.drop = cutOff(3)
 	tr.plan(1, 1, 2)
 	tr.run(time.Second)
-	tr.node(1).m.groups[0].renew()
+	tr.node(1).m.groups[0].renewTerm()
 	tr.run(time.Second)
-	tr.node(3).m.groups[0].ask()
+	tr.node(3).m.groups[0].askIfRemoved()
 	question := tr.hold(3)[1]
 	tr.plan(2, 1, 2, 3)
 	change := tr.hold(1)[2]
