@@ -57,6 +57,8 @@ func (t Turn) IsZero() bool { return t.c == nil }
 
 // Run handles the message, and those that have come since, up to the number after
 // which other actors get their turn. The actor may block.
+//
+// Deprecated: [Inlet.Deliver] needs no such call.
 func (t Turn) Run() { t.c.box.RunHeld() }
 
 // Lend is Deliver for a caller that lends an idle actor its goroutine, so that

@@ -106,6 +106,8 @@ func (b *Box) PostUserMessage(msg any) {
 // handled without a change of goroutines, which takes longer than a short turn. A
 // mailbox whose dispatcher is no [Pool] is never held: somebody has decided where
 // its actor runs.
+//
+// Deprecated: use [Box.PostUserMessage].
 func (b *Box) PostHeld(msg any) (held bool) {
 	_, batch := batchOf(msg)
 	if _, ok := b.wiring.to.(*Pool); batch || !ok {
@@ -128,6 +130,8 @@ func (b *Box) PostHeld(msg any) (held bool) {
 
 // RunHeld is the turn of a mailbox that PostHeld has held. What the turn leaves
 // goes to the dispatcher. The actor may block in it, or end the goroutine.
+//
+// Deprecated: [Box.PostUserMessage] needs no such call.
 func (b *Box) RunHeld() { b.run(nil) }
 
 // PostSystemMessage queues a message ahead of all user messages. No limit holds it
