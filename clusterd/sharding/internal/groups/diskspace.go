@@ -86,7 +86,7 @@ func (g *group) blockedByDisk() bool { return g.m.disk == diskUnwritable && g.ap
 func (g *group) mostUpToDateTransferee() (id uint64) {
 	newest := uint64(0)
 	for _, mem := range g.members {
-		if g.canLead(mem.id) != 0 && mem.match > newest {
+		if g.canLead(mem.id) && mem.match > newest {
 			id, newest = mem.id, mem.match
 		}
 	}

@@ -34,6 +34,8 @@ type leaderState struct {
 	// removedInTerm are the members removed in this term. They return only in a later one: their
 	// late responses would be mistaken for those of the new replica.
 	removedInTerm []uint64
+	// unnotified are those of them that were not yet sent Gone.
+	unnotified []uint64
 	// removalBarrier is the index of the empty entry appended after the last removal was applied.
 	removalBarrier uint64
 }

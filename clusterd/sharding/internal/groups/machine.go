@@ -259,7 +259,7 @@ func (m *Machine) handleCreate(in Create) error {
 	if int(in.Shard) >= len(m.groups) {
 		return ErrShard
 	}
-	members := slices.Sorted(slices.Values(in.Members))
+	members := sorted(in.Members)
 	if in.Group == 0 || !validMembers(members) || !slices.Contains(members, m.cfg.Self) {
 		return ErrMember
 	}

@@ -111,7 +111,7 @@ func (g *group) raftConfig() *raft.Config {
 
 // restoreConf resets the configuration to that of a snapshot.
 func (g *group) restoreConf(meta SnapshotMeta) {
-	g.conf = conf{index: meta.Index, voters: slices.Sorted(slices.Values(meta.Voters)), learners: slices.Sorted(slices.Values(meta.Learners))}
+	g.conf = conf{index: meta.Index, voters: sorted(meta.Voters), learners: sorted(meta.Learners)}
 	g.confHistory = append(g.confHistory[:0], g.conf)
 }
 

@@ -17,8 +17,7 @@ import (
 // the receiver reports durable; what was lost is sent again from there.
 type snapshotSender struct {
 	outgoingSnapshots []*outgoingSnapshot
-	unnotified        []uint64 // removed members that were not yet sent Gone
-	droppedBelow      uint64   // the index of the last SnapshotDrop
+	droppedBelow      uint64 // the index of the last SnapshotDrop
 
 	// snapshotSource identifies the encoding of this replica's snapshots. Replicas encode the same
 	// state in different bytes. So a receiver must start over after this replica has installed
@@ -212,7 +211,6 @@ func (g *group) endSnapshotSends() {
 	for len(g.outgoingSnapshots) > 0 {
 		g.endSnapshotSend(g.outgoingSnapshots[0].to)
 	}
-	g.unnotified = nil
 }
 
 // dropOldSnapshots releases the snapshots that are neither the newest nor being sent.

@@ -125,25 +125,28 @@ func (g *group) pickTransferee() uint64 {
 		return 0
 	}
 	if row.Primary != 0 {
-		to, filling := g.canLead(row.Primary), g.m.now.Sub(g.m.plan.receivedAt) < 2*g.m.cfg.Timing.Patience
-		if to != 0 || filling || slices.Contains(row.Members, self) {
-			return to
+		if g.canLead(row.Primary) {
+			return row.Primary
+		}
+		recentPlan := g.m.now.Sub(g.m.plan.receivedAt) < 2*g.m.cfg.Timing.Patience
+		if recentPlan || slices.Contains(row.Members, self) {
+			return 0
 		}
 	}
 	for _, id := range row.Members {
-		if g.canLead(id) != 0 {
+		if g.canLead(id) {
 			return id
 		}
 	}
 	return 0
 }
 
-// canLead returns id if that member is an active voter that has caught up, can write and is no
-// standby.
-func (g *group) canLead(id uint64) uint64 {
+// canLead reports whether another member is an active voter that has caught up, can write and is
+// no standby.
+func (g *group) canLead(id uint64) bool {
 	mem := g.member(id)
-	if mem == nil || mem.peer == nil || mem.peer.standby || mem.learner || mem.disk(g.m) == diskUnwritable || !g.caughtUp(id, g.transferTimeout(id)) || g.m.now.Sub(mem.lastAckAt) >= 3*g.m.cfg.Timing.Beat {
-		return 0
+	if mem == nil || mem.peer == nil || mem.peer.standby || mem.learner || mem.disk(g.m) == diskUnwritable {
+		return false
 	}
-	return id
+	return g.caughtUp(id, g.transferTimeout(id)) && g.m.now.Sub(mem.lastAckAt) < 3*g.m.cfg.Timing.Beat
 }
