@@ -5,14 +5,13 @@ import (
 	"slices"
 )
 
-// The rebalancing by load: how uneven it must be before anything moves, and how
-// much may move by one decision. Each exchange costs two hand-overs, so small
-// differences are left alone.
+// These limit rebalancing by load. Each swap costs two hand-offs, so small differences are left
+// alone.
 const (
-	tolerance = 1.2 // times a node's fair share
-	maxSwaps  = 64
-	worth     = 200 // an exchange moves at least one part in so many of a node's share
-	margin    = 1.1 // times the load of a unit's new home must be below that of the old one
+	overloadFactor = 1.2 // a node is overloaded above this multiple of its fair share
+	maxSwaps       = 64
+	minGainDivisor = 200 // a swap moves at least a node's fair share divided by this
+	gainMargin     = 1.1 // the target's new load times this must be below the source's old load
 )
 
 // Relieve exchanges hot units of overloaded nodes for cold units of idle ones,
@@ -23,100 +22,100 @@ const (
 // for ever. Only primaries count, and a unit's other holders are left alone. The result
 // is a function of the arguments; current is not changed.
 func Relieve(current [][]Node, load []uint64, members []Member) [][]Node {
-	r := newRelief(current, load, members)
+	lb := newLoadBalancer(current, load, members)
 	for range maxSwaps {
-		if !r.swap() {
+		if !lb.swapBest() {
 			break
 		}
 	}
-	return r.units
+	return lb.units
 }
 
-type relief struct {
-	units   [][]Node
-	load    []uint64
-	nodes   []Node
-	weight  []float64
-	busy    []float64 // by node
-	by      [][]int   // by node: the units that it is the primary of, coldest first
-	average float64   // for weight 1
+type loadBalancer struct {
+	units       [][]Node
+	unitLoad    []uint64
+	nodes       []Node
+	weight      []float64
+	nodeLoad    []float64 // by node
+	unitsByNode [][]int   // by node: the units that it is the primary of, coldest first
+	average     float64   // for weight 1
 }
 
-func newRelief(current [][]Node, load []uint64, members []Member) *relief {
-	r := &relief{units: slices.Clone(current), load: load}
+func newLoadBalancer(current [][]Node, load []uint64, members []Member) *loadBalancer {
+	lb := &loadBalancer{units: slices.Clone(current), unitLoad: load}
 	index := map[Node]int{}
 	weights := 0.0
 	for _, m := range members {
-		index[m.Node] = len(r.nodes)
-		r.nodes = append(r.nodes, m.Node)
-		r.weight = append(r.weight, float64(max(m.Weight, 1)))
-		weights += r.weight[len(r.weight)-1]
+		index[m.Node] = len(lb.nodes)
+		lb.nodes = append(lb.nodes, m.Node)
+		lb.weight = append(lb.weight, float64(max(m.Weight, 1)))
+		weights += lb.weight[len(lb.weight)-1]
 	}
-	r.busy, r.by = make([]float64, len(r.nodes)), make([][]int, len(r.nodes))
+	lb.nodeLoad, lb.unitsByNode = make([]float64, len(lb.nodes)), make([][]int, len(lb.nodes))
 	total := 0.0
 	for u, unit := range current {
 		if len(unit) == 0 {
 			continue
 		}
 		if i, ok := index[unit[0]]; ok {
-			r.by[i] = append(r.by[i], u)
-			r.busy[i] += float64(load[u])
+			lb.unitsByNode[i] = append(lb.unitsByNode[i], u)
+			lb.nodeLoad[i] += float64(load[u])
 			total += float64(load[u])
 		}
 	}
-	for _, list := range r.by {
+	for _, list := range lb.unitsByNode {
 		slices.SortStableFunc(list, func(a, b int) int { return cmp.Compare(load[a], load[b]) })
 	}
-	r.average = total / max(weights, 1)
-	return r
+	lb.average = total / max(weights, 1)
+	return lb
 }
 
-// swap makes the exchange that helps most; false if none does.
-func (r *relief) swap() bool {
+// swapBest makes the swap that helps most, and reports whether there was one.
+func (lb *loadBalancer) swapBest() bool {
 	top, low := 0, 0
-	for i := range r.nodes {
-		if r.busy[i]/r.weight[i] > r.busy[top]/r.weight[top] {
+	for i := range lb.nodes {
+		if lb.nodeLoad[i]/lb.weight[i] > lb.nodeLoad[top]/lb.weight[top] {
 			top = i
 		}
-		if r.busy[i]/r.weight[i] < r.busy[low]/r.weight[low] {
+		if lb.nodeLoad[i]/lb.weight[i] < lb.nodeLoad[low]/lb.weight[low] {
 			low = i
 		}
 	}
-	if len(r.nodes) < 2 || r.busy[top] <= tolerance*r.average*r.weight[top] || len(r.by[low]) == 0 {
+	if len(lb.nodes) < 2 || lb.nodeLoad[top] <= overloadFactor*lb.average*lb.weight[top] || len(lb.unitsByNode[low]) == 0 {
 		return false
 	}
-	cold, least := r.by[low][0], r.average*r.weight[top]/worth
-	for k := len(r.by[top]) - 1; k >= 0; k-- { // the hottest that is not too hot
-		hot := r.by[top][k]
-		gain := float64(r.load[hot]) - float64(r.load[cold])
+	cold, least := lb.unitsByNode[low][0], lb.average*lb.weight[top]/minGainDivisor
+	for k := len(lb.unitsByNode[top]) - 1; k >= 0; k-- { // the hottest that is not too hot
+		hot := lb.unitsByNode[top][k]
+		gain := float64(lb.unitLoad[hot]) - float64(lb.unitLoad[cold])
 		if gain <= 0 || gain < least {
 			return false
 		}
-		if margin*(r.busy[low]+gain)/r.weight[low] < r.busy[top]/r.weight[top] {
-			r.exchange(top, low, k)
-			r.busy[top] -= gain
-			r.busy[low] += gain
+		if gainMargin*(lb.nodeLoad[low]+gain)/lb.weight[low] < lb.nodeLoad[top]/lb.weight[top] {
+			lb.swapUnits(top, low, k)
+			lb.nodeLoad[top] -= gain
+			lb.nodeLoad[low] += gain
 			return true
 		}
 	}
 	return false
 }
 
-// exchange swaps unit k of node top with the coldest of node low.
-func (r *relief) exchange(top, low, k int) {
-	hot, cold := r.by[top][k], r.by[low][0]
-	r.put(hot, r.nodes[top], r.nodes[low])
-	r.put(cold, r.nodes[low], r.nodes[top])
-	r.by[top] = slices.Insert(slices.Delete(r.by[top], k, k+1), 0, cold)
-	r.by[low] = append(r.by[low][1:], hot)
+// swapUnits swaps unit k of node top with the coldest of node low.
+func (lb *loadBalancer) swapUnits(top, low, k int) {
+	hot, cold := lb.unitsByNode[top][k], lb.unitsByNode[low][0]
+	lb.movePrimary(hot, lb.nodes[top], lb.nodes[low])
+	lb.movePrimary(cold, lb.nodes[low], lb.nodes[top])
+	lb.unitsByNode[top] = slices.Insert(slices.Delete(lb.unitsByNode[top], k, k+1), 0, cold)
+	lb.unitsByNode[low] = append(lb.unitsByNode[low][1:], hot)
 }
 
-// put makes another node the primary of a unit.
-func (r *relief) put(u int, from, to Node) {
-	unit := slices.Clone(r.units[u])
+// movePrimary makes another node the primary of a unit.
+func (lb *loadBalancer) movePrimary(u int, from, to Node) {
+	unit := slices.Clone(lb.units[u])
 	if k := slices.Index(unit, to); k > 0 {
 		unit[k] = from // it was a replica: they change places
 	}
 	unit[0] = to
-	r.units[u] = unit
+	lb.units[u] = unit
 }

@@ -47,10 +47,10 @@ func TestRelieve(t *testing.T) {
 		if _, now := tally(units); fmt.Sprint(now) != fmt.Sprint(counts) {
 			t.Fatalf("seed %d: nodes have %v units, want %v as before", seed, now, counts)
 		}
-		if before <= tolerance || after > max(tolerance, before/2) {
+		if before <= overloadFactor || after > max(overloadFactor, before/2) {
 			t.Errorf("seed %d: the busiest node has %.2f times its share, after %.2f", seed, after, before)
 		}
-		if again := Relieve(units, load, h.members); after <= tolerance && !slices.EqualFunc(again, units, slices.Equal) {
+		if again := Relieve(units, load, h.members); after <= overloadFactor && !slices.EqualFunc(again, units, slices.Equal) {
 			t.Errorf("seed %d: something moves though the load is even", seed)
 		}
 	}
@@ -107,7 +107,7 @@ func TestRelieveKeepsCopies(t *testing.T) {
 		}
 	}
 	next := Relieve(units, load, members)
-	if after := busiest(next, load, members); after > tolerance {
+	if after := busiest(next, load, members); after > overloadFactor {
 		t.Errorf("the busiest has %.2f times its share", after)
 	}
 	for u, unit := range next {

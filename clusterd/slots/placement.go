@@ -5,8 +5,8 @@ import "slices"
 // Placement says which nodes hold a key. [Placed] is the one of slots; a token
 // ring is another.
 type Placement interface {
-	// Replicas returns the nodes that hold key, the first in charge first. The
-	// caller must not change the slice.
+	// Replicas returns the nodes that hold key, the primary first. The caller must not change the
+	// slice.
 	Replicas(key string) []Node
 
 	// Next returns the placement over other members, and what has to be copied
@@ -18,7 +18,7 @@ type Placement interface {
 // range of positions. For slots a position is a slot, for a ring a token.
 type Movement struct {
 	First, Last uint64 // both in the range
-	From        Node   // who holds them and is in charge; "" = nobody has any
+	From        Node   // their primary; "" = no node holds them
 	To          Node
 }
 
@@ -30,8 +30,8 @@ type Placed struct {
 
 var _ Placement = (*Placed)(nil)
 
-// NewPlaced returns a placement over nobody of 16384 slots in units of equally
-// many neighbours. units is a power of two, 1 to [Count]; anything else panics.
+// NewPlaced returns a placement without members, which divides the 16384 slots into units of equal
+// size. units is a power of two, 1 to [Count]; anything else panics.
 func NewPlaced(p Planner, units int) *Placed {
 	if units < 1 || units > Count || units&(units-1) != 0 {
 		panic("slots: the number of units is no power of two from 1 to 16384")
@@ -50,13 +50,13 @@ func (p *Placed) Next(members []Member) (Placement, []Movement) {
 	return &Placed{p.planner, next}, Movements(p.units, next)
 }
 
-// Movements returns the copies that a change of units takes: which nodes need
-// which slots. Neighbouring slots that take the same way are one movement.
-// from has as many units as to.
+// Movements returns what has to be copied to get from one plan to another: which nodes need which
+// slots. Neighbouring slots with the same source and target are one movement. from has as many
+// units as to.
 func Movements(from, to [][]Node) []Movement {
 	var list []Movement
 	width := uint64(Count / max(len(to), 1))
-	open := map[[2]Node]int{} // by way: its movement that ends at the last unit
+	open := map[[2]Node]int{} // by source and target: the index of their last movement
 	for u := range to {
 		source := Node("")
 		if len(from[u]) > 0 {
@@ -67,12 +67,12 @@ func Movements(from, to [][]Node) []Movement {
 			if slices.Contains(from[u], node) {
 				continue
 			}
-			way := [2]Node{source, node}
-			if i, ok := open[way]; ok && list[i].Last+1 == first {
+			route := [2]Node{source, node}
+			if i, ok := open[route]; ok && list[i].Last+1 == first {
 				list[i].Last += width
 				continue
 			}
-			open[way] = len(list)
+			open[route] = len(list)
 			list = append(list, Movement{first, first + width - 1, source, node})
 		}
 	}

@@ -44,88 +44,88 @@ type Planner struct {
 // zones as copies no replica is in its primary's zone; where zones differ in
 // size that may cost balance.
 func (p Planner) Plan(current [][]Node, members []Member) [][]Node {
-	b := newBoard(max(p.Copies, 1), current, members)
-	if len(b.members) > 0 {
-		b.shed()
-		b.fill()
-		b.electAll()
+	a := newAssignment(max(p.Copies, 1), current, members)
+	if len(a.members) > 0 {
+		a.dropExcess()
+		a.placeMissing()
+		a.balancePrimaries()
 	}
-	return b.result()
+	return a.result()
 }
 
-// board is a plan in the making. Nodes are indices into members.
-type board struct {
-	members []Member
-	copies  int // wanted of each unit
-	perZone int // of one unit, at most
-	zone    []int
-	zones   int
-	units   [][]int // holders; the primary first once elected
-	before  [][]int // by unit: the holders that it had
-	fixed   []bool  // by unit: its primary stays; nil = none does
-	quota   []int   // copies of each node
-	count   []int
+// assignment is a plan under construction. Nodes are indices into members.
+type assignment struct {
+	members    []Member
+	copies     int // wanted of each unit
+	maxPerZone int // of one unit, at most
+	zone       []int
+	zones      int
+	units      [][]int // holders; the primary first after balancePrimaries
+	previous   [][]int // by unit: the holders that it had
+	pinned     []bool  // by unit: its primary stays; nil = none does
+	quota      []int   // copies of each node
+	count      []int
 }
 
-func newBoard(copies int, current [][]Node, members []Member) *board {
-	b := &board{members: slices.Clone(members)}
-	slices.SortFunc(b.members, func(x, y Member) int { return cmp.Compare(x.Node, y.Node) })
-	b.members = slices.CompactFunc(b.members, func(x, y Member) bool { return x.Node == y.Node })
-	b.copies = min(copies, len(b.members))
-	b.scaleWeights(len(current))
-	b.numberZones()
-	b.count = make([]int, len(b.members))
+func newAssignment(copies int, current [][]Node, members []Member) *assignment {
+	a := &assignment{members: slices.Clone(members)}
+	slices.SortFunc(a.members, func(x, y Member) int { return cmp.Compare(x.Node, y.Node) })
+	a.members = slices.CompactFunc(a.members, func(x, y Member) bool { return x.Node == y.Node })
+	a.copies = min(copies, len(a.members))
+	a.scaleWeights(len(current))
+	a.numberZones()
+	a.count = make([]int, len(a.members))
 	index := map[Node]int{}
-	for i, m := range b.members {
+	for i, m := range a.members {
 		index[m.Node] = i
 	}
-	b.units, b.before = make([][]int, len(current)), make([][]int, len(current))
-	room := make([]int, 2*len(current)*b.copies) // for the holders of all units, now and before
+	a.units, a.previous = make([][]int, len(current)), make([][]int, len(current))
+	room := make([]int, 2*len(current)*a.copies) // for the holders of all units, now and before
 	for u, holders := range current {
-		at := 2 * u * b.copies
-		unit, before := room[at:at:at+b.copies], room[at+b.copies:at+b.copies]
+		at := 2 * u * a.copies
+		unit, before := room[at:at:at+a.copies], room[at+a.copies:at+a.copies]
 		for _, node := range holders {
-			if i, ok := index[node]; ok && len(unit) < b.copies && b.allowed(unit, i) {
+			if i, ok := index[node]; ok && len(unit) < a.copies && a.canHold(unit, i) {
 				unit = append(unit, i)
-				b.count[i]++
+				a.count[i]++
 			}
 		}
-		b.units[u], b.before[u] = unit, append(before, unit...)
+		a.units[u], a.previous[u] = unit, append(before, unit...)
 	}
-	b.setQuotas()
-	return b
+	a.setQuotas()
+	return a
 }
 
 // scaleWeights makes each weight at least 1, and their sum small enough to be multiplied by
 // the number of all copies.
-func (b *board) scaleWeights(units int) {
-	limit, divisor := math.MaxInt/(len(b.members)+1)/(units*b.copies+1)+1, 1
-	for _, m := range b.members {
+func (a *assignment) scaleWeights(units int) {
+	limit, divisor := math.MaxInt/(len(a.members)+1)/(units*a.copies+1)+1, 1
+	for _, m := range a.members {
 		divisor = max(divisor, m.Weight/limit+1)
 	}
-	for i, m := range b.members {
-		b.members[i].Weight = max(m.Weight/divisor, 1)
+	for i, m := range a.members {
+		a.members[i].Weight = max(m.Weight/divisor, 1)
 	}
 }
 
-func (b *board) numberZones() {
+func (a *assignment) numberZones() {
 	index := map[string]int{}
-	for _, m := range b.members {
+	for _, m := range a.members {
 		if _, ok := index[m.Zone]; !ok {
 			index[m.Zone] = len(index)
 		}
-		b.zone = append(b.zone, index[m.Zone])
+		a.zone = append(a.zone, index[m.Zone])
 	}
-	b.zones = len(index)
-	b.perZone = (b.copies + max(b.zones, 1) - 1) / max(b.zones, 1)
-	b.perZone = max(b.perZone, b.minPerZone())
+	a.zones = len(index)
+	a.maxPerZone = (a.copies + max(a.zones, 1) - 1) / max(a.zones, 1)
+	a.maxPerZone = max(a.maxPerZone, a.minPerZone())
 }
 
 // minPerZone is the least number of copies of a unit that one zone must take when
 // the other zones have too few nodes.
-func (b *board) minPerZone() int {
-	size := make([]int, b.zones)
-	for _, z := range b.zone {
+func (a *assignment) minPerZone() int {
+	size := make([]int, a.zones)
+	for _, z := range a.zone {
 		size[z]++
 	}
 	for limit := 1; ; limit++ {
@@ -133,88 +133,88 @@ func (b *board) minPerZone() int {
 		for _, n := range size {
 			room += min(n, limit)
 		}
-		if room >= b.copies {
+		if room >= a.copies {
 			return limit
 		}
 	}
 }
 
-// allowed tells whether a unit may have one more copy at node i.
-func (b *board) allowed(unit []int, i int) bool {
+// canHold tells whether a unit may have one more copy at node i.
+func (a *assignment) canHold(unit []int, i int) bool {
 	same := 0
 	for _, o := range unit {
 		if o == i {
 			return false
 		}
-		if b.zone[o] == b.zone[i] {
+		if a.zone[o] == a.zone[i] {
 			same++
 		}
 	}
-	return same < b.perZone
+	return same < a.maxPerZone
 }
 
 // setQuotas shares the copies among the zones, then each zone's among its nodes.
-func (b *board) setQuotas() {
-	zones := make([]claim, b.zones)
-	for i, m := range b.members {
-		z := &zones[b.zone[i]]
+func (a *assignment) setQuotas() {
+	zones := make([]quotaRequest, a.zones)
+	for i, m := range a.members {
+		z := &zones[a.zone[i]]
 		z.weight += m.Weight
-		z.have += b.count[i]
-		z.limit = min(z.limit+len(b.units), b.perZone*len(b.units))
+		z.have += a.count[i]
+		z.limit = min(z.limit+len(a.units), a.maxPerZone*len(a.units))
 	}
-	b.quota = make([]int, len(b.members))
-	for z, total := range share(b.copies*len(b.units), zones) {
-		var nodes []claim
+	a.quota = make([]int, len(a.members))
+	for z, total := range apportion(a.copies*len(a.units), zones) {
+		var nodes []quotaRequest
 		var which []int
-		for i, m := range b.members {
-			if b.zone[i] == z {
-				nodes = append(nodes, claim{weight: m.Weight, have: b.count[i], limit: len(b.units)})
+		for i, m := range a.members {
+			if a.zone[i] == z {
+				nodes = append(nodes, quotaRequest{weight: m.Weight, have: a.count[i], limit: len(a.units)})
 				which = append(which, i)
 			}
 		}
-		for k, n := range share(total, nodes) {
-			b.quota[which[k]] = n
+		for k, n := range apportion(total, nodes) {
+			a.quota[which[k]] = n
 		}
 	}
 }
 
-// shed drops copies of nodes that have more than their quota: from the last
-// units, so that what stays is a run, and replicas rather than primaries. A unit
-// loses a second one only at last: a single newcomer could not take both.
-func (b *board) shed() {
-	b.shedReplicas()
+// dropExcess drops copies from nodes that are over their quota. It starts at the last unit, so that
+// a contiguous range stays, and prefers replicas to primaries. A unit loses a second copy only as a
+// last resort, since a single new node could not take both.
+func (a *assignment) dropExcess() {
+	a.dropExcessReplicas()
 	for _, second := range []bool{false, true} {
-		for u := len(b.units) - 1; u >= 0; u-- {
-			for k := len(b.units[u]) - 1; k >= 0; k-- {
-				if i := b.units[u][k]; b.count[i] > b.quota[i] && (second || len(b.units[u]) == b.copies) {
-					b.drop(u, k)
+		for u := len(a.units) - 1; u >= 0; u-- {
+			for k := len(a.units[u]) - 1; k >= 0; k-- {
+				if i := a.units[u][k]; a.count[i] > a.quota[i] && (second || len(a.units[u]) == a.copies) {
+					a.dropCopy(u, k)
 				}
 			}
 		}
 	}
 }
 
-// shedReplicas drops at most one replica of each unit, of the node that has the fewest
-// others to choose from: one that leads many units would else lose some of those.
-func (b *board) shedReplicas() {
-	choice := make([]int, len(b.members)) // of each node: replicas in the units to come, less those it has to drop
+// dropExcessReplicas drops at most one replica of each unit, from the node with the fewest other
+// replicas to choose from. A node with many primaries would otherwise lose some of those.
+func (a *assignment) dropExcessReplicas() {
+	choice := make([]int, len(a.members)) // of each node: replicas in the units to come, less those it has to drop
 	for i := range choice {
-		choice[i] = b.quota[i] - b.count[i]
+		choice[i] = a.quota[i] - a.count[i]
 	}
-	for _, unit := range b.units {
-		if len(unit) == b.copies {
+	for _, unit := range a.units {
+		if len(unit) == a.copies {
 			for _, i := range unit[1:] {
 				choice[i]++
 			}
 		}
 	}
-	for u := len(b.units) - 1; u >= 0; u-- {
-		unit, drop := b.units[u], 0
-		if len(unit) < b.copies {
+	for u := len(a.units) - 1; u >= 0; u-- {
+		unit, drop := a.units[u], 0
+		if len(unit) < a.copies {
 			continue
 		}
 		for k := len(unit) - 1; k > 0; k-- {
-			if i := unit[k]; b.count[i] > b.quota[i] && (drop == 0 || choice[i] < choice[unit[drop]]) {
+			if i := unit[k]; a.count[i] > a.quota[i] && (drop == 0 || choice[i] < choice[unit[drop]]) {
 				drop = k
 			}
 		}
@@ -224,67 +224,67 @@ func (b *board) shedReplicas() {
 			}
 		}
 		if drop > 0 {
-			b.drop(u, drop)
+			a.dropCopy(u, drop)
 		}
 	}
 }
 
-func (b *board) drop(u, k int) {
-	b.count[b.units[u][k]]--
-	b.units[u] = slices.Delete(b.units[u], k, k+1)
+func (a *assignment) dropCopy(u, k int) {
+	a.count[a.units[u][k]]--
+	a.units[u] = slices.Delete(a.units[u], k, k+1)
 }
 
-// had tells whether node i held unit u before the plan.
-func (b *board) had(u, i int) bool { return slices.Contains(b.before[u], i) }
+// heldBefore tells whether node i held unit u before the plan.
+func (a *assignment) heldBefore(u, i int) bool { return slices.Contains(a.previous[u], i) }
 
-// fill gives units that lack copies to nodes that lack units. The node that got
-// the last unit goes on as long as it can, so that it gets a run.
-func (b *board) fill() {
+// placeMissing gives the missing copies of units to nodes that are under their quota. With single
+// copies the same node is picked as long as possible, so that it gets a contiguous range.
+func (a *assignment) placeMissing() {
 	last := 0
-	for u := range b.units {
-		for len(b.units[u]) < b.copies {
-			i := b.taker(u, last)
-			if (i < 0 || b.count[i] >= b.quota[i]) && b.swap(u) { // none that lacks a copy can have this one
+	for u := range a.units {
+		for len(a.units[u]) < a.copies {
+			i := a.pickNode(u, last)
+			if (i < 0 || a.count[i] >= a.quota[i]) && a.placeBySwap(u) { // no node under its quota can hold u
 				continue
 			}
 			if i < 0 {
 				break
 			}
-			b.units[u] = append(b.units[u], i)
-			b.count[i]++
+			a.units[u] = append(a.units[u], i)
+			a.count[i]++
 			last = i
 		}
 	}
 }
 
-// taker returns the node that is to get a copy of unit u: of those that can have it the one
-// that lacks the most, or is least over its quota. It is -1 if none can.
-func (b *board) taker(u, last int) int {
-	if b.copies == 1 && b.count[last] < b.quota[last] {
+// pickNode returns the node for a new copy of unit u: of those that can hold it, the one furthest
+// under its quota, or least over it. It returns -1 if none can.
+func (a *assignment) pickNode(u, last int) int {
+	if a.copies == 1 && a.count[last] < a.quota[last] {
 		return last
 	}
 	best := -1
-	for i := range b.members {
-		if (best < 0 || b.quota[i]-b.count[i] > b.quota[best]-b.count[best]) && b.allowed(b.units[u], i) {
+	for i := range a.members {
+		if (best < 0 || a.quota[i]-a.count[i] > a.quota[best]-a.count[best]) && a.canHold(a.units[u], i) {
 			best = i
 		}
 	}
 	return best
 }
 
-// swap makes room for unit u: some other unit v gives a copy to a node that
-// lacks some, and the node that had it takes u. First come those that move no more
-// data: a new copy has not moved yet, and a node that had u only keeps it in place of v.
-func (b *board) swap(u int) bool {
+// placeBySwap places a copy of unit u on a node that passes its copy of another unit v to a node
+// under its quota. It first tries swaps that move no extra data: the copy of v is new, or the node
+// held u before.
+func (a *assignment) placeBySwap(u int) bool {
 	for pass := range 2 {
-		for v := range b.units {
-			for k := len(b.units[v]) - 1; k >= 0; k-- {
-				y := b.units[v][k]
-				costs := b.had(v, y) && !b.had(u, y)
-				if v == u || costs != (pass == 1) || !b.allowed(b.units[u], y) {
+		for v := range a.units {
+			for k := len(a.units[v]) - 1; k >= 0; k-- {
+				y := a.units[v][k]
+				costs := a.heldBefore(v, y) && !a.heldBefore(u, y)
+				if v == u || costs != (pass == 1) || !a.canHold(a.units[u], y) {
 					continue
 				}
-				if b.swapWith(u, v, k) {
+				if a.swapWith(u, v, k) {
 					return true
 				}
 			}
@@ -293,27 +293,27 @@ func (b *board) swap(u int) bool {
 	return false
 }
 
-func (b *board) swapWith(u, v, k int) bool {
-	y := b.units[v][k]
-	rest := slices.Delete(append(make([]int, 0, 8), b.units[v]...), k, k+1) // on the stack
-	for d := range b.members {
-		if b.count[d] >= b.quota[d] || !b.allowed(rest, d) {
+func (a *assignment) swapWith(u, v, k int) bool {
+	y := a.units[v][k]
+	rest := slices.Delete(append(make([]int, 0, 8), a.units[v]...), k, k+1) // on the stack
+	for d := range a.members {
+		if a.count[d] >= a.quota[d] || !a.canHold(rest, d) {
 			continue
 		}
-		b.units[v] = append(slices.Delete(b.units[v], k, k+1), d)
-		b.units[u] = append(b.units[u], y)
-		b.count[d]++
+		a.units[v] = append(slices.Delete(a.units[v], k, k+1), d)
+		a.units[u] = append(a.units[u], y)
+		a.count[d]++
 		return true
 	}
 	return false
 }
 
-func (b *board) result() [][]Node {
-	out, all := make([][]Node, len(b.units)), make([]Node, 0, len(b.units)*b.copies)
-	for u, unit := range b.units {
+func (a *assignment) result() [][]Node {
+	out, all := make([][]Node, len(a.units)), make([]Node, 0, len(a.units)*a.copies)
+	for u, unit := range a.units {
 		start := len(all)
 		for _, i := range unit {
-			all = append(all, b.members[i].Node)
+			all = append(all, a.members[i].Node)
 		}
 		out[u] = slices.Clip(all[start:])
 	}

@@ -15,18 +15,18 @@ func TestShare(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		total  int
-		claims []claim
+		claims []quotaRequest
 		want   []int
 	}{
-		{"even", 9, []claim{{1, 0, 9}, {1, 0, 9}, {1, 0, 9}}, []int{3, 3, 3}},
-		{"the rest stays where it is", 10, []claim{{1, 3, 9}, {1, 4, 9}, {1, 3, 9}}, []int{3, 4, 3}},
-		{"weights", 12, []claim{{1, 0, 12}, {3, 0, 12}, {2, 0, 12}}, []int{2, 6, 4}},
-		{"a limit gives to the others", 12, []claim{{1, 0, 12}, {4, 0, 4}, {1, 0, 12}}, []int{4, 4, 4}},
-		{"limits below the total", 12, []claim{{1, 0, 3}, {1, 0, 4}}, []int{3, 4}},
+		{"even", 9, []quotaRequest{{1, 0, 9}, {1, 0, 9}, {1, 0, 9}}, []int{3, 3, 3}},
+		{"the rest stays where it is", 10, []quotaRequest{{1, 3, 9}, {1, 4, 9}, {1, 3, 9}}, []int{3, 4, 3}},
+		{"weights", 12, []quotaRequest{{1, 0, 12}, {3, 0, 12}, {2, 0, 12}}, []int{2, 6, 4}},
+		{"a limit gives to the others", 12, []quotaRequest{{1, 0, 12}, {4, 0, 4}, {1, 0, 12}}, []int{4, 4, 4}},
+		{"limits below the total", 12, []quotaRequest{{1, 0, 3}, {1, 0, 4}}, []int{3, 4}},
 		{"nobody", 12, nil, []int{}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got := share(c.total, c.claims); !slices.Equal(got, c.want) {
+			if got := apportion(c.total, c.claims); !slices.Equal(got, c.want) {
 				t.Errorf("share = %v, want %v", got, c.want)
 			}
 		})

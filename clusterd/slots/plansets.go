@@ -5,28 +5,28 @@ import (
 	"slices"
 )
 
-// PlanSets is Plan for units of which some sets are to be even by themselves, copies and
-// primaries, the first set most of all. Over all units copies may differ by one more for
-// each set. A set lists units by their indexes in current.
+// PlanSets is like Plan, but also balances copies and primaries within each of the given sets, the
+// first set with priority. Over all units copies may differ by one more for each set. A set lists
+// units by their indexes in current.
 //
-// A unit that stands in a set several times weighs so many among the set's primaries. These are
-// as even as handing one unit to another holder, or two holders trading one each, can make them.
-// The weights of members do not count there.
+// A unit that is listed n times in a set has weight n among the set's primaries. These are balanced
+// as far as moving one primary, or swapping two, can do it. The weights of members do not count
+// there.
 func (p Planner) PlanSets(current [][]Node, members []Member, sets ...[]int) [][]Node {
 	if len(sets) == 0 || len(members) == 0 {
 		return p.Plan(current, members)
 	}
-	b := newBoard(max(p.Copies, 1), p.placeSets(current, members, sets), members)
-	b.fixed = make([]bool, len(current))
+	a := newAssignment(max(p.Copies, 1), p.placeSets(current, members, sets), members)
+	a.pinned = make([]bool, len(current))
 	for _, set := range sets {
-		for s := newScale(b, set); s.improve(); {
+		for s := newSetBalancer(a, set); s.improve(); {
 		}
 		for _, u := range set {
-			b.fixed[u] = true
+			a.pinned[u] = true
 		}
 	}
-	b.electAll()
-	return b.result()
+	a.balancePrimaries()
+	return a.result()
 }
 
 // placeSets plans who holds copies: of each set by itself, then of all other units.
@@ -44,46 +44,46 @@ func (p Planner) placeSets(current [][]Node, members []Member, sets [][]int) [][
 				which, units, done[u] = append(which, u), append(units, current[u]), true
 			}
 		}
-		b := newBoard(max(p.Copies, 1), units, members)
-		b.shed()
-		b.fill()
-		for i, unit := range b.result() {
+		a := newAssignment(max(p.Copies, 1), units, members)
+		a.dropExcess()
+		a.placeMissing()
+		for i, unit := range a.result() {
 			plan[which[i]] = unit
 		}
 	}
 	return plan
 }
 
-// scale weighs the primaries of one set.
-type scale struct {
-	*board
-	weight  []int // by unit; 0: not of the set
-	weights []int // that there are, growing
-	load    []int // by node: what the units weigh that it leads
+// setBalancer balances the weighted primaries of one set.
+type setBalancer struct {
+	*assignment
+	unitWeight []int // by unit; 0: not of the set
+	weights    []int // the distinct unit weights and 0, sorted
+	load       []int // by node: the total weight of its primaries
 }
 
-func newScale(b *board, set []int) *scale {
-	s := &scale{board: b, weight: make([]int, len(b.units)), load: make([]int, len(b.members))}
+func newSetBalancer(a *assignment, set []int) *setBalancer {
+	s := &setBalancer{assignment: a, unitWeight: make([]int, len(a.units)), load: make([]int, len(a.members))}
 	for _, u := range set {
-		s.weight[u]++
-		s.load[b.units[u][0]]++
+		s.unitWeight[u]++
+		s.load[a.units[u][0]]++
 	}
-	s.weights = slices.Compact(slices.Sorted(slices.Values(append([]int{0}, s.weight...))))
+	s.weights = slices.Compact(slices.Sorted(slices.Values(append([]int{0}, s.unitWeight...))))
 	return s
 }
 
 // improve brings the loads of two nodes nearer to each other, the most unequal ones first, and
 // tells whether it could.
-func (s *scale) improve() bool {
+func (s *setBalancer) improve() bool {
 	nodes := make([]int, len(s.members))
 	for i := range nodes {
 		nodes[i] = i
 	}
 	slices.SortStableFunc(nodes, func(i, j int) int { return cmp.Compare(s.load[i], s.load[j]) })
-	chain := s.chains()
+	chain := s.chainFinder()
 	for _, heavy := range slices.Backward(nodes) {
 		for _, light := range nodes {
-			if s.load[heavy]-s.load[light] > 1 && s.trade(chain, heavy, light) {
+			if s.load[heavy]-s.load[light] > 1 && s.swapPrimaries(chain, heavy, light) {
 				return true
 			}
 		}
@@ -91,17 +91,17 @@ func (s *scale) improve() bool {
 	return false
 }
 
-// chains returns a function that finds a chain of units that weigh weights[k] from one node to
+// chainFinder returns a function that finds a chain of units that weigh weights[k] from one node to
 // another, nil if there is none. One search from a node serves all others, until a primary moves.
-func (s *scale) chains() func(k, from, to int) []int {
-	led, via := make([][][]int, len(s.weights)), make([][]int, len(s.weights)*len(s.members))
+func (s *setBalancer) chainFinder() func(k, from, to int) []int {
+	byPrimary, via := make([][][]int, len(s.weights)), make([][]int, len(s.weights)*len(s.members))
 	return func(k, from, to int) []int {
-		if led[k] == nil {
-			led[k] = s.led(func(u int) bool { return s.weight[u] == s.weights[k] && !s.fixed[u] })
+		if byPrimary[k] == nil {
+			byPrimary[k] = s.unitsByPrimary(func(u int) bool { return s.unitWeight[u] == s.weights[k] && !s.pinned[u] })
 		}
 		at := from*len(s.weights) + k
-		if via[at] == nil && len(led[k][from]) > 0 {
-			via[at], _ = s.search(led[k], from, func(int) bool { return false })
+		if via[at] == nil && len(byPrimary[k][from]) > 0 {
+			via[at], _ = s.findChain(byPrimary[k], from, func(int) bool { return false })
 		}
 		if via[at] == nil || via[at][to] < 0 {
 			return nil
@@ -110,9 +110,9 @@ func (s *scale) chains() func(k, from, to int) []int {
 	}
 }
 
-// trade has a node give a unit to another one for nothing, else for a lighter one. Each goes along
-// a chain of units of its own weight, so the nodes between keep their loads.
-func (s *scale) trade(chain func(k, from, to int) []int, heavy, light int) bool {
+// swapPrimaries moves a primary from node heavy to node light, and if necessary a lighter one back.
+// Each moves along a chain of units of its own weight, so the nodes between keep their loads.
+func (s *setBalancer) swapPrimaries(chain func(k, from, to int) []int, heavy, light int) bool {
 	for k, take := range s.weights {
 		var back []int
 		if take > 0 {
@@ -128,8 +128,8 @@ func (s *scale) trade(chain func(k, from, to int) []int, heavy, light int) bool 
 			if forth == nil {
 				continue
 			}
-			if s.pass(heavy, light, forth); back != nil {
-				s.pass(light, heavy, back)
+			if s.shiftAlongChain(heavy, light, forth); back != nil {
+				s.shiftAlongChain(light, heavy, back)
 			}
 			s.load[heavy] -= give - take
 			s.load[light] += give - take

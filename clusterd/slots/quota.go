@@ -2,21 +2,20 @@ package slots
 
 import "slices"
 
-// claim is one of those among whom something is shared.
-type claim struct {
+// quotaRequest describes a node or a zone to apportion.
+type quotaRequest struct {
 	weight int
 	have   int // units that it has already
-	limit  int // that it can have at most
+	limit  int // the most units that it can hold
 }
 
-// share divides total units by weight. Each claim gets its exact share rounded
-// down or up, within its limit; what a limit keeps back goes to the others.
-// Rounded up are those that have more than the floor already, for they would
-// have to give a unit away; then those with the larger fractions.
-func share(total int, claims []claim) []int {
-	out := make([]int, len(claims))
-	open := make([]int, 0, len(claims))
-	for i := range claims {
+// apportion divides total units by weight (the largest remainder method). Each request gets its
+// exact share rounded down or up, within its limit; the excess goes to the others. Requests that
+// already have more than the floor are rounded up first, since they would have to give a unit away.
+func apportion(total int, reqs []quotaRequest) []int {
+	out := make([]int, len(reqs))
+	open := make([]int, 0, len(reqs))
+	for i := range reqs {
 		open = append(open, i)
 	}
 	for {
@@ -25,34 +24,34 @@ func share(total int, claims []claim) []int {
 			rest -= n
 		}
 		for _, i := range open {
-			weight += claims[i].weight
+			weight += reqs[i].weight
 		}
-		full := func(i int) bool { return rest*claims[i].weight >= claims[i].limit*weight }
+		full := func(i int) bool { return rest*reqs[i].weight >= reqs[i].limit*weight }
 		if !slices.ContainsFunc(open, full) {
-			round(rest, weight, claims, open, out)
+			roundShares(rest, weight, reqs, open, out)
 			return out
 		}
 		open = slices.DeleteFunc(open, func(i int) bool {
 			if !full(i) {
 				return false
 			}
-			out[i] = claims[i].limit
+			out[i] = reqs[i].limit
 			return true
 		})
 	}
 }
 
-// round shares rest among the open claims, none of which reaches its limit.
-func round(rest, weight int, claims []claim, open, out []int) {
+// roundShares divides rest among the open requests, none of which reaches its limit.
+func roundShares(rest, weight int, reqs []quotaRequest, open, out []int) {
 	left := rest
 	for _, i := range open {
-		out[i] = rest * claims[i].weight / weight
+		out[i] = rest * reqs[i].weight / weight
 		left -= out[i]
 	}
-	fraction := func(i int) int { return rest * claims[i].weight % weight }
+	fraction := func(i int) int { return rest * reqs[i].weight % weight }
 	slices.SortStableFunc(open, func(i, j int) int {
 		fi, fj := fraction(i), fraction(j)
-		hi, hj := fi > 0 && claims[i].have > out[i], fj > 0 && claims[j].have > out[j]
+		hi, hj := fi > 0 && reqs[i].have > out[i], fj > 0 && reqs[j].have > out[j]
 		switch {
 		case hi && !hj:
 			return -1

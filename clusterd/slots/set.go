@@ -198,8 +198,8 @@ func (s *Set) readBitmap(b []byte) bool {
 
 func (s *Set) readRanges(b []byte) bool {
 	for r, next := (reader{b: b}), uint64(0); len(r.b) > 0; {
-		first := next + r.below(Count)
-		last := first + r.below(Count)
+		first := next + r.uvarintBelow(Count)
+		last := first + r.uvarintBelow(Count)
 		if r.bad || last >= Count {
 			return false
 		}

@@ -127,30 +127,30 @@ func (t *Table) Digest() Digest { return t.digest }
 func (t *Table) Delta(of Digest) []Shard {
 	var list []Shard
 	for i, r := range t.rows {
-		if b := block(r.ID); t.changed[i] > 0 && of[b] != t.digest[b] {
+		if b := digestBlock(r.ID); t.changed[i] > 0 && of[b] != t.digest[b] {
 			list = append(list, r)
 		}
 	}
 	return list
 }
 
-// blocks is the number of sums in a digest.
-const blocks = 64
+// digestBlocks is the number of sums in a digest.
+const digestBlocks = 64
 
 // Digest sums up a table: for each 64th of the shards, taken by turns, the
 // exclusive or of its rows' hashes. Tables with equal rows have equal digests;
 // others, but for one case in 2^64, do not.
 //
 // Deprecated: Pando keeps no such table; see [Planner] for where slots go.
-type Digest [blocks]uint64
+type Digest [digestBlocks]uint64
 
-func block(shard uint16) int { return int(shard % blocks) }
+func digestBlock(shard uint16) int { return int(shard % digestBlocks) }
 
 // toggle adds a row, or takes it out again. Rows that were never assigned do
 // not count.
 func (d *Digest) toggle(s Shard) {
 	if s.Epoch > 0 || s.Primary != "" {
-		d[block(s.ID)] ^= s.hash()
+		d[digestBlock(s.ID)] ^= s.hash()
 	}
 }
 

@@ -68,7 +68,7 @@ func TestTableDelta(t *testing.T) {
 			t.Fatalf("seed %d: %d rows since, want at most 3", seed, len(a.Since(at)))
 		}
 		forB, forA := a.Delta(b.Digest()), b.Delta(a.Digest())
-		if len(forB) > 6*256/blocks {
+		if len(forB) > 6*256/digestBlocks {
 			t.Errorf("seed %d: a delta of %d rows for at most 6 blocks", seed, len(forB))
 		}
 		a.Merge(forA...)

@@ -31,11 +31,11 @@ func AppendRows(b []byte, rows []Shard) []byte {
 			n++
 		}
 		replicas := r.Replicas[:min(len(r.Replicas), MaxReplicas)]
-		for _, v := range []uint64{uint64(r.ID - next), uint64(n - 1), r.Epoch, d.of(string(r.Primary)), d.of(r.Zone), uint64(len(replicas))} {
+		for _, v := range []uint64{uint64(r.ID - next), uint64(n - 1), r.Epoch, d.intern(string(r.Primary)), d.intern(r.Zone), uint64(len(replicas))} {
 			runs = binary.AppendUvarint(runs, v)
 		}
 		for _, node := range replicas {
-			runs = binary.AppendUvarint(runs, d.of(string(node)))
+			runs = binary.AppendUvarint(runs, d.intern(string(node)))
 		}
 		next = r.ID + uint16(n)
 		i += n
@@ -54,7 +54,7 @@ type dictionary struct {
 	index map[string]uint64
 }
 
-func (d *dictionary) of(name string) uint64 {
+func (d *dictionary) intern(name string) uint64 {
 	i, ok := d.index[name]
 	if !ok {
 		i = uint64(len(d.names))
@@ -74,10 +74,10 @@ func ParseRows(b []byte, shards int) ([]Shard, error) {
 	r.names()
 	var rows []Shard
 	for next := uint64(0); len(r.b) > 0 && !r.bad; {
-		first := next + r.below(Count)
-		n := r.below(Count) + 1
+		first := next + r.uvarintBelow(Count)
+		n := r.uvarintBelow(Count) + 1
 		row := Shard{Epoch: r.uvarint(), Primary: Node(r.name()), Zone: r.name()}
-		for range r.below(MaxReplicas + 1) {
+		for range r.uvarintBelow(MaxReplicas + 1) {
 			row.Replicas = append(row.Replicas, Node(r.name()))
 		}
 		if r.bad || first+n > uint64(min(shards, Count)) {
@@ -113,8 +113,8 @@ func (r *reader) uvarint() uint64 {
 	return v
 }
 
-// below is uvarint for values that must be less than limit.
-func (r *reader) below(limit uint64) uint64 {
+// uvarintBelow is uvarint for values that must be less than limit.
+func (r *reader) uvarintBelow(limit uint64) uint64 {
 	v := r.uvarint()
 	if v >= limit {
 		r.bad = true
@@ -124,8 +124,8 @@ func (r *reader) below(limit uint64) uint64 {
 }
 
 func (r *reader) names() {
-	for range r.below(maxNames + 1) {
-		n := r.below(maxNameLen + 1)
+	for range r.uvarintBelow(maxNames + 1) {
+		n := r.uvarintBelow(maxNameLen + 1)
 		if r.bad || n > uint64(len(r.b)) {
 			r.bad = true
 			return
@@ -136,7 +136,7 @@ func (r *reader) names() {
 }
 
 func (r *reader) name() string {
-	i := r.below(uint64(len(r.dict)))
+	i := r.uvarintBelow(uint64(len(r.dict)))
 	if r.bad {
 		return ""
 	}
