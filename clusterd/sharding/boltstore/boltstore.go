@@ -21,23 +21,23 @@ import (
 // fileName is the one file in the directory.
 const fileName = "shards.db"
 
-// bucket is that of the data.
-var bucket = []byte("shards")
+// dataBucket holds the store's keys and values.
+var dataBucket = []byte("shards")
 
 // Store is a directory with one file. It implements store.Store, store.Sized and store.Reversed.
 type Store struct {
-	dir   string
-	limit int
-	quit  chan struct{}
-	once  sync.Once      // of Close
-	work  sync.WaitGroup // a copy is being made
+	dir        string
+	maxSize    int
+	quit       chan struct{}
+	closeOnce  sync.Once
+	background sync.WaitGroup // the goroutines of a compaction
 
-	writes sync.Mutex // held by whoever changes the file
-	failed bool       // the file must be opened anew; under writes
-	trail  *trail     // what was written since a copy was begun, nil if none is; under writes
-	rest   time.Time  // no copy before; under writes
+	writeMu       sync.Mutex // held to change the file; guards the next three fields
+	needsReopen   bool       // a write has failed
+	replay        *replayLog // nil unless a compaction is running
+	nextCompactAt time.Time  // the earliest start of the next compaction
 
-	mu sync.RWMutex // held for writing by whoever puts another file in its place
+	mu sync.RWMutex // held for writing to replace the file
 	file
 }
 
@@ -51,7 +51,7 @@ type Option func(*Store)
 
 // MaxSize bounds the file: a batch that would let it grow beyond n bytes fails
 // with store.ErrFull. Default 0: as much as the disk has.
-func MaxSize(n int) Option { return func(s *Store) { s.limit = n } }
+func MaxSize(n int) Option { return func(s *Store) { s.maxSize = n } }
 
 // Open opens a directory, made if it is not there. The error matches
 // store.ErrLocked if another process has it open.
@@ -67,7 +67,7 @@ func Open(dir string, opts ...Option) (*Store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("boltstore: %w", err)
 	}
-	f, err := openFile(s.path(), s.limit)
+	f, err := openFile(s.path(), s.maxSize)
 	if errors.Is(err, errDamaged) {
 		err = fmt.Errorf("%w: start with an empty directory, which the other nodes fill, or restore a backup", err)
 	}
@@ -75,10 +75,10 @@ func Open(dir string, opts ...Option) (*Store, error) {
 		return nil, s.wrap(err)
 	}
 	s.file = f
-	if err := os.RemoveAll(s.path() + draft); err != nil {
+	if err := os.RemoveAll(s.path() + compactSuffix); err != nil {
 		return nil, errors.Join(s.wrap(err), s.db.Close())
 	}
-	s.reserve()
+	s.preallocate()
 	return s, nil
 }
 
@@ -89,86 +89,87 @@ func (s *Store) wrap(err error) error { return fmt.Errorf("boltstore: %s: %w", s
 // Apply implements store.Store. Every batch is synced: bbolt knows no other way that
 // keeps its file whole. Callers that have several batches put them into one.
 func (s *Store) Apply(ops []store.Op, _ bool) error {
-	s.writes.Lock()
-	defer s.writes.Unlock()
-	if err := s.mend(); err != nil {
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
+	if err := s.reopenIfNeeded(); err != nil {
 		return err
 	}
-	if deleted(s.handle) {
-		return s.wrap(errGone) // it can still be read, and copied
+	if isUnlinked(s.handle) {
+		return s.wrap(errFileGone) // it can still be read, and copied
 	}
-	if err := s.commit(batch(ops)); err != nil {
+	if err := s.commit(batchTx(ops)); err != nil {
 		return err
 	}
-	s.written(ops)
+	s.afterApply(ops)
 	return nil
 }
 
-// commit carries out a transaction and deals with its failure. Callers hold writes.
+// commit runs a transaction and handles its failure. Callers hold writeMu.
 func (s *Store) commit(do func(*bolt.Tx) error) error {
 	id, err := s.update(func(tx *bolt.Tx) error {
-		s.endReads()
+		s.endStaleReads()
 		return do(tx)
 	})
 	if err == nil {
 		return nil
 	}
-	s.failed = !full(err)
+	s.needsReopen = !isDiskFull(err)
 	if s.hasMeta(id) {
-		s.unsynced(id)
+		s.handleFailedSync(id)
 	}
-	if !s.failed {
+	if !s.needsReopen {
 		return fmt.Errorf("boltstore: %w: %w", store.ErrFull, err)
 	}
 	return fmt.Errorf("boltstore: %w", err)
 }
 
-// endReads comes before the first write after a kept batch, which takes the pages that the batch has
-// freed. Reads may have begun by the older tree until now, when the batch's meta page is on the disk.
-func (s *Store) endReads() {
-	if !s.kept {
+// endStaleReads ends all reads before the first write after an unsynced batch, since that write
+// reuses the pages that the batch has freed. Reads may have started on the older tree until now,
+// when the batch's meta page is on the disk.
+func (s *Store) endStaleReads() {
+	if !s.unsyncedBatch {
 		return
 	}
-	s.mu.Lock() // ranges end
+	s.mu.Lock() // waits for running ranges
 	defer s.mu.Unlock()
-	close(s.ending)
-	s.ending, s.kept = make(chan struct{}), false
+	close(s.abortSnapshots)
+	s.abortSnapshots, s.unsyncedBatch = make(chan struct{}), false
 }
 
-// metaAt returns where the meta page of a transaction has its content.
-func (s *Store) metaAt(id uint64) int64 { return int64(id%2)*int64(s.pageSize) + headerSize }
+// metaOffset returns where the meta page of a transaction has its content.
+func (s *Store) metaOffset(id uint64) int64 { return int64(id%2)*int64(s.pageSize) + headerSize }
 
-// hasMeta tells whether the meta page of a transaction is in the file. bbolt then reads by it.
+// hasMeta reports whether the meta page of a transaction is in the file. bbolt then uses its tree.
 func (s *Store) hasMeta(id uint64) bool {
 	var meta [metaSize]byte
-	_, err := s.handle.ReadAt(meta[:], s.metaAt(id))
+	_, err := s.handle.ReadAt(meta[:], s.metaOffset(id))
 	return err == nil && id != 0 && native.Uint64(meta[metaSize-8:]) == id
 }
 
-// unsynced deals with a transaction of which only the last sync has failed. It is taken back: the
-// other meta page, whose tree is whole until the next write, takes the place of its own. The file
-// must be opened anew before that write, which takes room; so on a full disk the batch is left
-// there, whole, and the store can still be read. Callers hold writes.
-func (s *Store) unsynced(id uint64) {
-	if s.trail != nil {
-		s.trail.broken = true // the copy may have a part of the batch
+// handleFailedSync rolls back a transaction of which only the last sync has failed. It overwrites
+// the transaction's meta page with the other one, whose tree is intact until the next write. The
+// file must be reopened before that write, which needs disk space. So on a full disk the whole
+// batch is kept instead, and the store stays readable. Callers hold writeMu.
+func (s *Store) handleFailedSync(id uint64) {
+	if s.replay != nil {
+		s.replay.incomplete = true // the compaction may have copied a part of the batch
 	}
-	if !s.failed {
-		s.kept = true
+	if !s.needsReopen {
+		s.unsyncedBatch = true
 		return
 	}
-	s.mu.Lock() // no read begins by half a meta page
+	s.mu.Lock() // no read may see a half-written meta page
 	defer s.mu.Unlock()
 	var meta [metaSize + 8]byte // with its checksum
-	if _, err := s.handle.ReadAt(meta[:], s.metaAt(id-1)); err == nil {
-		_, _ = s.handle.WriteAt(meta[:], s.metaAt(id)) // a disk that refuses this too keeps the batch, whole
+	if _, err := s.handle.ReadAt(meta[:], s.metaOffset(id-1)); err == nil {
+		_, _ = s.handle.WriteAt(meta[:], s.metaOffset(id)) // a disk that refuses this too keeps the batch, whole
 		_ = s.handle.Sync()
 	}
 }
 
-// full tells whether a write failed for lack of room. bbolt passes some errors of the
+// isDiskFull tells whether a write failed for lack of room. bbolt passes some errors of the
 // operating system on as text.
-func full(err error) bool {
+func isDiskFull(err error) bool {
 	if errors.Is(err, berrors.ErrMaxSizeReached) {
 		return true
 	}
@@ -180,16 +181,16 @@ func full(err error) bool {
 	return false
 }
 
-// errGone: what is written now would not be there after a restart.
-var errGone = errors.New("the file was deleted, moved or replaced, or its disk is not mounted")
+// errFileGone: what is written now would not be there after a restart.
+var errFileGone = errors.New("the file was deleted, moved or replaced, or its disk is not mounted")
 
-// mend opens the file anew after a write that failed for another reason than room:
-// bbolt has then perhaps nothing of it in its memory. Callers hold writes.
-func (s *Store) mend() error {
+// reopenIfNeeded reopens the file after a write that failed for another reason than a full disk:
+// bbolt may have lost its memory map. Callers hold writeMu.
+func (s *Store) reopenIfNeeded() error {
 	if isClosed(s.quit) {
 		return s.wrap(berrors.ErrDatabaseNotOpen)
 	}
-	if !s.failed {
+	if !s.needsReopen {
 		return nil
 	}
 	s.mu.Lock()
@@ -198,14 +199,14 @@ func (s *Store) mend() error {
 		_ = s.file.close() // it has failed already
 		s.db = nil
 	}
-	if here, err := placeOf(s.path()); err != nil || !bytes.Equal(here, s.place) {
-		return s.wrap(errGone) // opening it would make a new one
+	if id, err := fileIDOf(s.path()); err != nil || !bytes.Equal(id, s.id) {
+		return s.wrap(errFileGone) // opening it would make a new one
 	}
-	f, err := openFile(s.path(), s.limit)
+	f, err := openFile(s.path(), s.maxSize)
 	if err != nil {
 		return s.wrap(err)
 	}
-	s.file, s.failed = f, false
+	s.file, s.needsReopen = f, false
 	return nil
 }
 
@@ -224,9 +225,9 @@ func (s *Store) read(f func(*bolt.DB) error) error {
 	if !errors.Is(err, berrors.ErrInvalidMapping) && !errors.Is(err, berrors.ErrDatabaseNotOpen) {
 		return err
 	}
-	s.writes.Lock()
-	err = s.mend()
-	s.writes.Unlock()
+	s.writeMu.Lock()
+	err = s.reopenIfNeeded()
+	s.writeMu.Unlock()
 	if err != nil {
 		return err
 	}
@@ -239,12 +240,12 @@ func (s *Store) view(f func(*bolt.DB) error) error {
 	if s.db == nil {
 		return berrors.ErrDatabaseNotOpen
 	}
-	return guarded(func() error { return f(s.db) })
+	return catchDamage(func() error { return f(s.db) })
 }
 
 func rangeOf(db *bolt.DB, from, to []byte, f func(key, value []byte) error) error {
 	return db.View(func(tx *bolt.Tx) error {
-		c := tx.Bucket(bucket).Cursor()
+		c := tx.Bucket(dataBucket).Cursor()
 		for k, v := c.Seek(from); k != nil && (to == nil || bytes.Compare(k, to) < 0); k, v = c.Next() {
 			if err := f(k, v); err != nil {
 				return err
@@ -256,7 +257,7 @@ func rangeOf(db *bolt.DB, from, to []byte, f func(key, value []byte) error) erro
 
 func rangeBack(db *bolt.DB, from, to []byte, f func(key, value []byte) error) error {
 	return db.View(func(tx *bolt.Tx) error {
-		c := tx.Bucket(bucket).Cursor()
+		c := tx.Bucket(dataBucket).Cursor()
 		k, v := c.Last()
 		if to != nil {
 			if at, _ := c.Seek(to); at != nil {
@@ -276,7 +277,7 @@ func rangeBack(db *bolt.DB, from, to []byte, f func(key, value []byte) error) er
 
 // Close implements store.Store. A second call does nothing; other calls after it fail.
 func (s *Store) Close() (err error) {
-	s.once.Do(func() { err = s.close() })
+	s.closeOnce.Do(func() { err = s.close() })
 	return err
 }
 
@@ -291,7 +292,7 @@ func isClosed(c <-chan struct{}) bool {
 
 func (s *Store) close() error {
 	close(s.quit)
-	s.work.Wait()
+	s.background.Wait()
 	if s.db == nil {
 		return nil
 	}
@@ -301,9 +302,9 @@ func (s *Store) close() error {
 	return nil
 }
 
-// Space implements store.Sized: what is free is that of the disk, or below MaxSize, and
-// what the file has that is not used, but for a quarter of it: that is in pieces, too
-// small for what is large.
+// Space implements store.Sized. Free is the free space of the disk, or that below MaxSize, plus the
+// file's unused pages. Unused pages up to a quarter of the file do not count: they are too
+// fragmented for large values.
 func (s *Store) Space() (store.Space, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -318,9 +319,9 @@ func (s *Store) Space() (store.Space, error) {
 	if err != nil {
 		return store.Space{}, s.wrap(err)
 	}
-	if s.limit > 0 {
-		free = min(free, max(0, int64(s.limit)-size-allocSize))
+	if s.maxSize > 0 {
+		free = min(free, max(0, int64(s.maxSize)-size-allocSize))
 	}
-	whole := max(0, idle-size/4)
-	return store.Space{Used: size - idle, Free: free + min(whole, math.MaxInt64-free)}, nil
+	usable := max(0, idle-size/4)
+	return store.Space{Used: size - idle, Free: free + min(usable, math.MaxInt64-free)}, nil
 }

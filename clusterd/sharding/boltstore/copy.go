@@ -18,9 +18,9 @@ import (
 // takes room in the store's file until it is closed. A write waits for that only if the file
 // has grown by 16 GiB since it was opened; on Windows and 32-bit systems, whenever it doubles.
 type Snapshot struct {
-	tx     *bolt.Tx
-	ending chan struct{} // of its file
-	quit   chan struct{} // of the store, which may have another file by then
+	tx    *bolt.Tx
+	abort chan struct{} // of its file
+	quit  chan struct{} // of the store, which may have another file by then
 }
 
 // Snapshot begins a copy. Any goroutine; Close must follow, before that of the store.
@@ -34,7 +34,7 @@ func (s *Store) Snapshot() (*Snapshot, error) {
 	if err != nil {
 		return nil, fmt.Errorf("boltstore: %w", err)
 	}
-	return &Snapshot{tx, s.ending, s.quit}, nil
+	return &Snapshot{tx, s.abortSnapshots, s.quit}, nil
 }
 
 // Size is how many bytes WriteTo writes.
@@ -43,10 +43,10 @@ func (s *Snapshot) Size() int64 { return s.tx.Size() }
 // WriteTo writes a file that [OpenCopy] opens. It fails if the store is closed meanwhile,
 // and may fail after a write of the store has failed: nobody waits for a slow w.
 func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
-	var ended error // bbolt makes a text of it
+	var ended error // bbolt does not wrap the writer's error
 	first := true
-	n, err := s.tx.WriteTo(writer(func(b []byte) (int, error) {
-		if isClosed(s.ending) || isClosed(s.quit) {
+	n, err := s.tx.WriteTo(writerFunc(func(b []byte) (int, error) {
+		if isClosed(s.abort) || isClosed(s.quit) {
 			ended = os.ErrClosed
 			return 0, ended
 		}
@@ -65,12 +65,12 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	return n, nil
 }
 
-type writer func([]byte) (int, error)
+type writerFunc func([]byte) (int, error)
 
 // Write calls w.
-func (w writer) Write(b []byte) (int, error) { return w(b) }
+func (w writerFunc) Write(b []byte) (int, error) { return w(b) }
 
-// Close ends it.
+// Close releases the snapshot.
 func (s *Snapshot) Close() error { return s.tx.Rollback() }
 
 // Copy is a copy of a store, to be read only. It implements store.Store.
@@ -90,11 +90,11 @@ func OpenCopy(path string) (*Copy, error) {
 		err = errors.New("it is empty")
 	}
 	if err == nil {
-		err = whole(path)
+		err = verifyFile(path)
 	}
 	var db *bolt.DB
 	if err == nil {
-		db, err = bolt.Open(path, 0o600, &bolt.Options{Timeout: lockWait, ReadOnly: true})
+		db, err = bolt.Open(path, 0o600, &bolt.Options{Timeout: lockTimeout, ReadOnly: true})
 	}
 	if errors.Is(err, berrors.ErrTimeout) {
 		err = store.ErrLocked
@@ -104,7 +104,7 @@ func OpenCopy(path string) (*Copy, error) {
 	}
 	c := &Copy{db}
 	err = db.View(func(tx *bolt.Tx) error {
-		if tx.Bucket(bucket) == nil {
+		if tx.Bucket(dataBucket) == nil {
 			return errors.New("it has no shards")
 		}
 		return checkFormat(tx)
@@ -122,7 +122,7 @@ func (c *Copy) Apply([]store.Op, bool) error {
 
 // Range implements store.Store.
 func (c *Copy) Range(from, to []byte, f func(key, value []byte) error) error {
-	return guarded(func() error { return rangeOf(c.db, from, to, f) })
+	return catchDamage(func() error { return rangeOf(c.db, from, to, f) })
 }
 
 // Close implements store.Store.

@@ -106,9 +106,9 @@ func TestSnapshotLetsTheStoreEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	var closed sync.WaitGroup
-	_, err = snap.WriteTo(writer(func(b []byte) (int, error) {
+	_, err = snap.WriteTo(writerFunc(func(b []byte) (int, error) {
 		closed.Go(func() { closeStore(t, s) }) // once: the next piece fails
-		<-snap.ending
+		<-snap.abort
 		return len(b), nil
 	}))
 	if !errors.Is(err, os.ErrClosed) {
@@ -193,8 +193,8 @@ func TestSnapshotOfShrunkFileLetsTheStoreEnd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.trail = new(trail)
-	s.shrink()
+	s.replay = new(replayLog)
+	s.compact()
 	if _, err := snap.WriteTo(io.Discard); err != nil {
 		t.Errorf("while the store is open: %v", err)
 	}

@@ -19,28 +19,28 @@ import (
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
-// file is an open file.
+// file is an open bbolt database.
 type file struct {
-	db       *bolt.DB      // nil if it could not be opened anew
-	handle   *os.File      // of db, which closes it
-	pageSize int           // in bytes
-	place    []byte        // what placeOf returned when it was opened
-	copied   bool          // it was not made here, is a snapshot, or has lost a meta page
-	synced   bool          // its meta pages are known to be on the disk
-	kept     bool          // its last batch is there though its sync has failed
-	metas    []byte        // those pages right after a failed write; the operating system may drop them
-	reserved int64         // up to where the file has room that nobody else can take
-	ending   chan struct{} // closed when snapshots must let go of it
+	db             *bolt.DB      // nil if reopening has failed
+	handle         *os.File      // of db, which closes it
+	pageSize       int           // in bytes
+	id             []byte        // what fileIDOf returned when it was opened
+	copied         bool          // it was not made here, is a snapshot, or has lost a meta page
+	metasSynced    bool          // its meta pages are known to be on the disk
+	unsyncedBatch  bool          // its last batch is there though its sync has failed
+	metas          []byte        // those pages right after a failed write; the operating system may drop them
+	preallocated   int64         // the offset up to which disk space is allocated
+	abortSnapshots chan struct{} // closed when open snapshots must end
 }
 
-// lockWait is how long Open waits for a process that is just ending.
-const lockWait = time.Second
+// lockTimeout is how long Open waits for a process that is just ending.
+const lockTimeout = time.Second
 
 // allocSize is by how much a file grows.
 const allocSize = 1 << 20
 
 func openFile(path string, limit int) (f file, err error) {
-	if err = whole(path); err == nil {
+	if err = verifyFile(path); err == nil {
 		err = f.open(path, limit)
 	}
 	if errors.Is(err, berrors.ErrTimeout) {
@@ -57,15 +57,15 @@ func (f *file) open(path string, limit int) error {
 		}
 		return err
 	}
-	f.db.AllocSize, f.pageSize, f.ending = allocSize, f.db.Info().PageSize, make(chan struct{})
-	if err := f.begin(path); err != nil {
+	f.db.AllocSize, f.pageSize, f.abortSnapshots = allocSize, f.db.Info().PageSize, make(chan struct{})
+	if err := f.initialize(path); err != nil {
 		return errors.Join(err, f.db.Close())
 	}
 	return nil
 }
 
 func (f *file) openDB(path string, limit int) error {
-	return guarded(func() (err error) {
+	return catchDamage(func() (err error) {
 		options := f.options(limit)
 		options.InitialMmapSize = mapSize(path, limit)
 		if f.db, err = bolt.Open(path, 0o600, options); errors.Is(err, syscall.ENOMEM) { // ulimit -v
@@ -94,7 +94,7 @@ func mapSize(path string, limit int) int {
 
 func (f *file) options(limit int) *bolt.Options {
 	return &bolt.Options{
-		Timeout: lockWait,
+		Timeout: lockTimeout,
 		// The list of free pages follows from the tree; not writing it saves a part
 		// of each commit, and costs a walk over the tree at the start.
 		NoFreelistSync: true,
@@ -110,8 +110,9 @@ func (f *file) options(limit int) *bolt.Options {
 
 var errDamaged = errors.New("the file is damaged")
 
-// guarded calls f, which reads or writes a file. bbolt panics at a page that is damaged.
-func guarded(f func() error) (err error) {
+// catchDamage calls f and returns a panic or memory fault as errDamaged: bbolt panics at a damaged
+// page.
+func catchDamage(f func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if r := recover(); r != nil {
@@ -121,15 +122,15 @@ func guarded(f func() error) (err error) {
 	return f()
 }
 
-// close waits for those who read it.
+// close aborts snapshots and waits for all readers.
 func (f *file) close() error {
-	close(f.ending)
+	close(f.abortSnapshots)
 	return f.db.Close()
 }
 
-// begin makes the bucket. It writes twice, which replaces both meta pages: one may be damaged,
-// or have the mark of a snapshot.
-func (f *file) begin(path string) error {
+// initialize creates the buckets. It commits twice to replace both meta pages: one may be damaged,
+// or carry snapshotMark.
+func (f *file) initialize(path string) error {
 	if !f.isAt(path) {
 		return store.ErrLocked // another process has just put a copy in its place
 	}
@@ -144,8 +145,8 @@ func (f *file) begin(path string) error {
 			if err := checkFormat(tx); err != nil {
 				return err
 			}
-			_, err := tx.CreateBucketIfNotExists(bucket)
-			return errors.Join(err, f.locate(tx, path))
+			_, err := tx.CreateBucketIfNotExists(dataBucket)
+			return errors.Join(err, f.detectCopy(tx, path))
 		})
 		if err != nil {
 			return err
@@ -163,18 +164,18 @@ func (f *file) isAt(path string) bool {
 
 // update carries out a transaction, all or nothing. It returns its id, 0 if none began.
 func (f *file) update(do func(*bolt.Tx) error) (id uint64, err error) {
-	if !f.synced {
+	if !f.metasSynced {
 		if err := f.syncMetas(); err != nil {
 			return 0, err
 		}
 	}
-	err = guarded(func() error {
+	err = catchDamage(func() error {
 		return f.db.Update(func(tx *bolt.Tx) error {
 			id = uint64(tx.ID())
 			return do(tx)
 		})
 	})
-	if f.synced, f.metas = err == nil, nil; !f.synced {
+	if f.metasSynced, f.metas = err == nil, nil; !f.metasSynced {
 		f.metas, _ = f.readMetas() // syncMetas tries again
 	}
 	return id, err
@@ -203,12 +204,12 @@ func (f *file) readMetas() ([]byte, error) {
 	return metas, nil
 }
 
-// batch returns the transaction that applies ops.
-func batch(ops []store.Op) func(*bolt.Tx) error {
+// batchTx returns the transaction that applies ops.
+func batchTx(ops []store.Op) func(*bolt.Tx) error {
 	return func(tx *bolt.Tx) error {
-		b := tx.Bucket(bucket)
+		b := tx.Bucket(dataBucket)
 		for _, op := range ops {
-			if err := apply(b, op); err != nil {
+			if err := applyOp(b, op); err != nil {
 				return err
 			}
 		}
@@ -216,7 +217,7 @@ func batch(ops []store.Op) func(*bolt.Tx) error {
 	}
 }
 
-func apply(b *bolt.Bucket, op store.Op) error {
+func applyOp(b *bolt.Bucket, op store.Op) error {
 	if op.To == nil {
 		return b.Put(op.Key, op.Value)
 	}
@@ -240,12 +241,12 @@ func (f *file) size() (size, idle int64, err error) {
 	return size, int64(f.db.Stats().FreeAlloc), err
 }
 
-// reserve sees to it that the file can grow a little even if others fill the disk: what
-// deletes something must be written first.
-func (f *file) reserve() {
+// preallocate reserves disk space so that the file can grow a little even if others fill the disk.
+// Deleting data needs a write too.
+func (f *file) preallocate() {
 	size, _, err := f.size()
 	room := min(max(size/8, 1<<20), 64<<20)
-	if err == nil && size+room/2 > f.reserved && allocate(f.handle, size, room) == nil {
-		f.reserved = size + room
+	if err == nil && size+room/2 > f.preallocated && allocate(f.handle, size, room) == nil {
+		f.preallocated = size + room
 	}
 }

@@ -91,7 +91,7 @@ func TestFileShrinks(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s.work.Wait()
+	s.background.Wait()
 	if got := size(); got > before/4 {
 		t.Errorf("the file has %d bytes after most of %d were deleted", got, before)
 	}
@@ -172,7 +172,7 @@ func TestFileIsGone(t *testing.T) {
 			} else if err := os.Remove(file); err != nil {
 				t.Fatal(err)
 			}
-			if err := putSized(s, 1, 10); !errors.Is(err, errGone) {
+			if err := putSized(s, 1, 10); !errors.Is(err, errFileGone) {
 				t.Errorf("got %v, want errGone", err)
 			}
 			if _, err := os.Stat(file); err == nil {
@@ -193,8 +193,8 @@ func TestFileIsGone(t *testing.T) {
 	}
 }
 
-// TestShrinkSparesAnotherStore: the folder was moved while in use, and another store has its path.
-func TestShrinkSparesAnotherStore(t *testing.T) {
+// TestCompactionSparesAnotherStore: the folder was moved while in use, and another store has its path.
+func TestCompactionSparesAnotherStore(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("a folder that is in use cannot be moved")
 	}
@@ -207,8 +207,8 @@ func TestShrinkSparesAnotherStore(t *testing.T) {
 	other := reopen(t, dir)
 	put(t, other, "k", "v")
 	closeStore(t, other)
-	s.trail = new(trail)
-	s.shrink()
+	s.replay = new(replayLog)
+	s.compact()
 	if c, err := OpenCopy(dir); err != nil {
 		t.Errorf("the other store: %v", err)
 	} else {
@@ -216,36 +216,36 @@ func TestShrinkSparesAnotherStore(t *testing.T) {
 	}
 }
 
-// TestShrinkAfterOneThatFailed: the disk was full when a draft was begun, and a part of it is left.
-func TestShrinkAfterOneThatFailed(t *testing.T) {
+// TestCompactionAfterOneThatFailed: the disk was full when a new file was begun, and a part of it is left.
+func TestCompactionAfterOneThatFailed(t *testing.T) {
 	s := reopen(t, t.TempDir())
 	defer closeStore(t, s)
-	overwrite(t, s.path()+draft, make([]byte, 4096))
+	overwrite(t, s.path()+compactSuffix, make([]byte, 4096))
 	old := s.db
-	s.trail = new(trail)
-	if s.shrink(); s.db == old {
+	s.replay = new(replayLog)
+	if s.compact(); s.db == old {
 		t.Error("the file was not replaced")
 	}
 }
 
-// TestShrinkTakesNoDraftOfAnother: a store whose folder was moved has begun a draft at the path of
+// TestCompactionTakesNoFileOfAnother: a store whose folder was moved has begun a new file at the path of
 // this one's, which must not get the name of this one's file.
-func TestShrinkTakesNoDraftOfAnother(t *testing.T) {
+func TestCompactionTakesNoFileOfAnother(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("a file that is in use cannot be deleted")
 	}
 	s := reopen(t, t.TempDir())
 	put(t, s, "k", "v")
-	s.trail = new(trail)
-	next, err := openFile(s.path()+draft, 0)
+	s.replay = new(replayLog)
+	next, err := openFile(s.path()+compactSuffix, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(s.copyTo(&next), os.Remove(s.path()+draft)); err != nil {
+	if err := errors.Join(s.copyTo(&next), os.Remove(s.path()+compactSuffix)); err != nil {
 		t.Fatal(err)
 	}
-	overwrite(t, s.path()+draft, nil)
-	if s.replace(next) != nil {
+	overwrite(t, s.path()+compactSuffix, nil)
+	if s.replaceFile(next) != nil {
 		_ = next.db.Close() // as shrink does
 	}
 	closeStore(t, s)

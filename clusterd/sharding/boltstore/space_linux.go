@@ -17,7 +17,7 @@ func available(dir string) (int64, error) {
 // keepSize is FALLOC_FL_KEEP_SIZE.
 const keepSize = 1
 
-// allocate takes room of the disk for a part of a file, which does not seem longer.
+// allocate reserves disk space for a range of a file without changing the file's size.
 func allocate(f *os.File, from, n int64) error {
 	return syscall.Fallocate(int(f.Fd()), keepSize, from, n)
 }

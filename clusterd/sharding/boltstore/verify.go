@@ -32,8 +32,8 @@ const (
 
 var native = binary.NativeEndian
 
-// whole returns an error that matches errDamaged unless bbolt can safely open the file.
-func whole(path string) error {
+// verifyFile returns an error that matches errDamaged unless bbolt can safely open the file.
+func verifyFile(path string) error {
 	info, err := os.Stat(path)
 	if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
 		return nil // a new one
@@ -52,12 +52,13 @@ func whole(path string) error {
 	if err != nil {
 		return err
 	}
-	err = guarded(func() error { return db.View(func(tx *bolt.Tx) error { return verify(tx, f.handle) }) })
+	err = catchDamage(func() error { return db.View(func(tx *bolt.Tx) error { return verifyTx(tx, f.handle) }) })
 	return errors.Join(err, db.Close())
 }
 
-// verify walks over all pages that tx reaches. It panics at damage, as bbolt does: see guarded.
-func verify(tx *bolt.Tx, file *os.File) error {
+// verifyTx walks over all pages that tx reaches. It panics at damage, as bbolt does: see
+// catchDamage.
+func verifyTx(tx *bolt.Tx, file *os.File) error {
 	info, err := file.Stat()
 	if err != nil {
 		return err
@@ -66,37 +67,37 @@ func verify(tx *bolt.Tx, file *os.File) error {
 		return fmt.Errorf("%w (it has %d bytes of %d)", errDamaged, info.Size(), tx.Size())
 	}
 	size := tx.DB().Info().PageSize
-	t := tree{file: file, pageSize: size, seen: make([]bool, tx.Size()/int64(size))}
+	t := treeVerifier{file: file, pageSize: size, seen: make([]bool, tx.Size()/int64(size))}
 	t.walk(uint64(tx.Cursor().Bucket().Root()), nil, nil, bucketValue)
-	if first, _ := tx.Cursor().First(); first != nil && tx.Bucket(bucket) == nil {
+	if first, _ := tx.Cursor().First(); first != nil && tx.Bucket(dataBucket) == nil {
 		return fmt.Errorf("%w (it has no shards, or is another program's)", errDamaged)
 	}
 	return nil
 }
 
-// tree is a walk over the pages of a file.
-type tree struct {
+// treeVerifier walks over the pages of a file.
+type treeVerifier struct {
 	file     io.ReaderAt
 	pageSize int
 	seen     []bool   // by page
-	spare    [][]byte // buffers that no level of the walk uses
+	freeBufs [][]byte // buffers that no level of the walk uses
 }
 
 // walk verifies the subtree at a page. Its keys are from ≤ key < to, and its leaves' elements have flags.
-func (t *tree) walk(id uint64, from, to []byte, flags uint32) {
+func (t *treeVerifier) walk(id uint64, from, to []byte, flags uint32) {
 	var page []byte
-	if n := len(t.spare); n > 0 {
-		page, t.spare = t.spare[n-1][:0], t.spare[:n-1]
+	if n := len(t.freeBufs); n > 0 {
+		page, t.freeBufs = t.freeBufs[n-1][:0], t.freeBufs[:n-1]
 	}
-	page = t.read(page, id, 1)
+	page = t.readPages(page, id, 1)
 	must(native.Uint64(page) == id, id, "has another id")
-	page = t.read(page, id+1, uint64(native.Uint32(page[12:])))
-	t.node(id, slices.Clip(page), from, to, flags)
-	t.spare = append(t.spare, page)
+	page = t.readPages(page, id+1, uint64(native.Uint32(page[12:])))
+	t.verifyNode(id, slices.Clip(page), from, to, flags)
+	t.freeBufs = append(t.freeBufs, page)
 }
 
-// read appends n pages to b. A page belongs to one node, so no loop is followed.
-func (t *tree) read(b []byte, first, n uint64) []byte {
+// readPages appends n pages to b. A page belongs to one node, so no loop is followed.
+func (t *treeVerifier) readPages(b []byte, first, n uint64) []byte {
 	pages := uint64(len(t.seen))
 	must(2 <= first && first <= pages && n <= pages-first, first, "is out of bounds")
 	for id := first; id < first+n; id++ {
@@ -111,9 +112,9 @@ func (t *tree) read(b []byte, first, n uint64) []byte {
 	return b
 }
 
-// node verifies the elements of a page. Their keys and values follow them without a gap,
+// verifyNode verifies the elements of a page. Their keys and values follow them without a gap,
 // which gives away a wrong count, offset or size.
-func (t *tree) node(id uint64, page, from, to []byte, flags uint32) {
+func (t *treeVerifier) verifyNode(id uint64, page, from, to []byte, flags uint32) {
 	kind, count := native.Uint16(page[8:]), int(native.Uint16(page[10:]))
 	must(kind == leafPage || kind == branchPage && count > 0, id, "is neither leaf nor branch")
 	next := headerSize + count*elementSize
@@ -136,17 +137,17 @@ func (t *tree) node(id uint64, page, from, to []byte, flags uint32) {
 		}
 		must(native.Uint32(element) == flags, id, "mixes buckets and values")
 		if flags == bucketValue {
-			t.bucket(id, value)
+			t.verifyBucket(id, value)
 		}
 	}
 }
 
-func (t *tree) bucket(id uint64, value []byte) {
+func (t *treeVerifier) verifyBucket(id uint64, value []byte) {
 	if root := native.Uint64(value); root != 0 {
 		t.walk(root, nil, nil, 0)
 		return
 	}
-	t.node(id, value[bucketSize:], nil, nil, 0)
+	t.verifyNode(id, value[bucketSize:], nil, nil, 0)
 }
 
 // pairOf returns the key and value of the element at an offset, and where they start.
@@ -170,9 +171,9 @@ func must(ok bool, page uint64, fault string) {
 // A [Snapshot] sets it: written over the file that it is from, it has the inode of the original.
 const snapshotMark = headerSize + metaSize + 8
 
-// outdated tells whether a file is a snapshot, or one of its two meta pages has a wrong checksum.
-// bbolt then takes the other one without a word, which may be that of the batch before the last.
-func outdated(file io.ReaderAt, pageSize int) (bool, error) {
+// mayBeStale reports whether a file is a snapshot, or one of its two meta pages has a wrong
+// checksum. bbolt then silently uses the other one, which may be that of the batch before the last.
+func mayBeStale(file io.ReaderAt, pageSize int) (bool, error) {
 	for page := range 2 {
 		var b [snapshotMark + 1]byte
 		if _, err := file.ReadAt(b[:], int64(page*pageSize)); err != nil {

@@ -85,7 +85,7 @@ func TestDamageSaysWhatToDo(t *testing.T) {
 		}
 	}
 	for name, damaged := range map[string][]byte{
-		"name of the bucket": bytes.ReplaceAll(content, bucket, []byte("shardr")),
+		"name of the bucket": bytes.ReplaceAll(content, dataBucket, []byte("shardr")),
 		"order of keys":      bytes.ReplaceAll(content, []byte("000013"), []byte("100013")),
 		"loop":               loop,
 		"no meta page":       append(make([]byte, 2*size), content[2*size:]...),
@@ -140,7 +140,7 @@ func TestSoundFilesAreTaken(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	key := func() []byte { return fmt.Appendf(nil, "%04d%s", rng.IntN(10_000), make([]byte, 1<<rng.IntN(13))) }
 	for round := range 300 {
-		if err := db.View(func(tx *bolt.Tx) error { return verify(tx, handle) }); err != nil {
+		if err := db.View(func(tx *bolt.Tx) error { return verifyTx(tx, handle) }); err != nil {
 			t.Fatalf("round %d: %v", round, err)
 		}
 		var ops []store.Op
@@ -153,8 +153,8 @@ func TestSoundFilesAreTaken(t *testing.T) {
 		if round%50 == 49 {
 			ops = append(ops, store.DeleteRange(nil, nil))
 		}
-		err := db.Update(func(tx *bolt.Tx) error { _, err := tx.CreateBucketIfNotExists(bucket); return err })
-		_, failed := (&file{db: db, synced: true}).update(batch(ops))
+		err := db.Update(func(tx *bolt.Tx) error { _, err := tx.CreateBucketIfNotExists(dataBucket); return err })
+		_, failed := (&file{db: db, metasSynced: true}).update(batchTx(ops))
 		if err := errors.Join(err, failed); err != nil {
 			t.Fatal(err)
 		}

@@ -22,30 +22,29 @@ type Memory struct {
 	// with ErrFull, unless it deletes as much. Zero: none. Set it before the first call.
 	Limit int
 
-	mu     sync.RWMutex
-	copied bool
-	shelf  []*shelf // sorted by prefix
-	bytes  int
-	undo   []undo // what was changed since the last sync
+	mu      sync.RWMutex
+	copied  bool
+	buckets []*bucket // sorted by prefix
+	bytes   int
+	undo    []undoRecord // what was changed since the last sync
 }
 
-// shelf has the pairs whose keys begin alike. Keys that are appended, as those of
-// a log are, cost little then, however many others there are.
-type shelf struct {
+// bucket holds the pairs whose keys share a prefix. Appending keys, as a log does, is then cheap
+// however many other keys there are.
+type bucket struct {
 	prefix string
 	keys   []string // sorted
 	values map[string][]byte
 }
 
-// prefixLen is how much of a key says on which shelf it stands. A shorter key has
-// a shelf of its own.
+// prefixLen is how many bytes of a key select its bucket. A shorter key has a bucket of its own.
 const prefixLen = 5
 
-// undo is what a key was before a change.
-type undo struct {
-	key   string
-	value []byte
-	there bool
+// undoRecord is what a key was before a change.
+type undoRecord struct {
+	key     string
+	value   []byte
+	existed bool
 }
 
 var (
@@ -68,7 +67,7 @@ func (m *Memory) Apply(ops []Op, sync bool) error {
 			m.set(string(op.Key), op.Value)
 			continue
 		}
-		m.drop(string(op.Key), string(op.To), len(op.To) == 0)
+		m.deleteRange(string(op.Key), string(op.To), len(op.To) == 0)
 	}
 	if m.Limit > 0 && m.bytes > max(m.Limit, before) {
 		m.revert(kept)
@@ -92,82 +91,82 @@ func (m *Memory) Space() (Space, error) {
 
 // set changes one key and remembers what it was. Callers hold the lock.
 func (m *Memory) set(key string, value []byte) {
-	sh := m.find(key)
-	old, was := sh.values[key]
-	m.undo = append(m.undo, undo{key, old, was})
-	m.put(sh, key, value, true)
+	b := m.ensureBucket(key)
+	old, existed := b.values[key]
+	m.undo = append(m.undo, undoRecord{key, old, existed})
+	m.put(b, key, value, true)
 }
 
-func (m *Memory) put(sh *shelf, key string, value []byte, there bool) {
-	if old, was := sh.values[key]; was {
+func (m *Memory) put(b *bucket, key string, value []byte, exists bool) {
+	if old, existed := b.values[key]; existed {
 		m.bytes -= len(key) + len(old)
-		if !there {
-			at, _ := slices.BinarySearch(sh.keys, key)
-			sh.keys = slices.Delete(sh.keys, at, at+1)
-			delete(sh.values, key)
+		if !exists {
+			at, _ := slices.BinarySearch(b.keys, key)
+			b.keys = slices.Delete(b.keys, at, at+1)
+			delete(b.values, key)
 		}
-	} else if there {
-		at, _ := slices.BinarySearch(sh.keys, key)
-		sh.keys = slices.Insert(sh.keys, at, key)
+	} else if exists {
+		at, _ := slices.BinarySearch(b.keys, key)
+		b.keys = slices.Insert(b.keys, at, key)
 	}
-	if there {
-		sh.values[key] = value
+	if exists {
+		b.values[key] = value
 		m.bytes += len(key) + len(value)
 	}
 }
 
-// find returns the shelf of a key, made if needed. Callers hold the lock.
-func (m *Memory) find(key string) *shelf {
-	at, there := m.place(key)
-	if !there {
+// ensureBucket returns the bucket of a key, and creates it if needed. Callers hold the lock.
+func (m *Memory) ensureBucket(key string) *bucket {
+	at, exists := m.bucketIndex(key)
+	if !exists {
 		prefix := key[:min(len(key), prefixLen)]
-		m.shelf = slices.Insert(m.shelf, at, &shelf{prefix: prefix, values: map[string][]byte{}})
+		m.buckets = slices.Insert(m.buckets, at, &bucket{prefix: prefix, values: map[string][]byte{}})
 	}
-	return m.shelf[at]
+	return m.buckets[at]
 }
 
-// place returns where the shelf of a key stands, or would stand.
-func (m *Memory) place(key string) (at int, there bool) {
+// bucketIndex returns the index of a key's bucket, or where to insert it.
+func (m *Memory) bucketIndex(key string) (at int, exists bool) {
 	prefix := key[:min(len(key), prefixLen)]
-	return slices.BinarySearchFunc(m.shelf, prefix, func(s *shelf, p string) int { return strings.Compare(s.prefix, p) })
+	return slices.BinarySearchFunc(m.buckets, prefix, func(s *bucket, p string) int { return strings.Compare(s.prefix, p) })
 }
 
-// drop deletes a range, of each shelf all at once, and remembers what was there.
-// Shelves that are empty then go. Callers hold the lock.
-func (m *Memory) drop(from, to string, endless bool) {
-	m.eachShelf(from, to, endless, func(sh *shelf, at, end int) {
-		for _, k := range sh.keys[at:end] {
-			old := sh.values[k]
-			m.undo = append(m.undo, undo{k, old, true})
+// deleteRange deletes a range of keys, records them for undo, and removes empty buckets. Callers
+// hold the lock.
+func (m *Memory) deleteRange(from, to string, unbounded bool) {
+	m.eachBucket(from, to, unbounded, func(b *bucket, at, end int) {
+		for _, k := range b.keys[at:end] {
+			old := b.values[k]
+			m.undo = append(m.undo, undoRecord{k, old, true})
 			m.bytes -= len(k) + len(old)
-			delete(sh.values, k)
+			delete(b.values, k)
 		}
-		sh.keys = slices.Delete(sh.keys, at, end)
+		b.keys = slices.Delete(b.keys, at, end)
 	})
-	first, _ := m.place(from)
+	first, _ := m.bucketIndex(from)
 	end := first
-	for end < len(m.shelf) && (endless || m.shelf[end].prefix < to) {
+	for end < len(m.buckets) && (unbounded || m.buckets[end].prefix < to) {
 		end++
 	}
-	kept := slices.DeleteFunc(m.shelf[first:end], func(sh *shelf) bool { return len(sh.keys) == 0 })
-	m.shelf = slices.Delete(m.shelf, first+len(kept), end)
+	kept := slices.DeleteFunc(m.buckets[first:end], func(b *bucket) bool { return len(b.keys) == 0 })
+	m.buckets = slices.Delete(m.buckets, first+len(kept), end)
 }
 
-// eachShelf calls f with the keys of a range, those from at on and before end on one
-// shelf. Callers hold the lock.
-func (m *Memory) eachShelf(from, to string, endless bool, f func(sh *shelf, at, end int)) {
-	first, _ := m.place(from) // all keys of the shelves before are smaller
-	for _, sh := range m.shelf[first:] {
-		if !endless && sh.prefix >= to {
+// eachBucket calls f for each bucket with keys in the range, which are b.keys[at:end]. Callers hold
+// the lock.
+func (m *Memory) eachBucket(from, to string, unbounded bool, f func(b *bucket, at, end int)) {
+	first, _ := m.bucketIndex(from) // all keys of earlier buckets are smaller
+	for _, b := range m.buckets[first:] {
+		if !unbounded && b.prefix >= to {
 			break
 		}
-		at, _ := slices.BinarySearch(sh.keys, from)
-		end := len(sh.keys)
-		if !endless {
-			end, _ = slices.BinarySearch(sh.keys, to)
+		at, _ := slices.BinarySearch(b.keys, from)
+		end := len(b.keys)
+		if !unbounded {
+			end, _ = slices.BinarySearch(b.keys, to)
 		}
 		if at < end {
-			f(sh, at, end)
+			f(b, at, end)
 		}
 	}
 }
@@ -177,9 +176,9 @@ func (m *Memory) Range(from, to []byte, f func(key, value []byte) error) error {
 	m.mu.RLock()
 	var list []string
 	var values [][]byte
-	m.eachShelf(string(from), string(to), to == nil, func(sh *shelf, at, end int) {
-		for _, k := range sh.keys[at:end] {
-			list, values = append(list, k), append(values, sh.values[k])
+	m.eachBucket(string(from), string(to), to == nil, func(b *bucket, at, end int) {
+		for _, k := range b.keys[at:end] {
+			list, values = append(list, k), append(values, b.values[k])
 		}
 	})
 	m.mu.RUnlock()
@@ -202,10 +201,10 @@ func (m *Memory) Crash() {
 	m.revert(0)
 }
 
-// revert undoes the changes since there were so many. Callers hold the lock.
+// revert undoes the changes in m.undo[to:]. Callers hold the lock.
 func (m *Memory) revert(to int) {
 	for _, u := range slices.Backward(m.undo[to:]) {
-		m.put(m.find(u.key), u.key, u.value, u.there)
+		m.put(m.ensureBucket(u.key), u.key, u.value, u.existed)
 	}
 	m.undo = m.undo[:to]
 }

@@ -37,7 +37,7 @@ type Copied interface {
 // node would read is not written to it.
 type Volatile interface {
 	Store
-	// Volatile says so, and does nothing.
+	// Volatile is a marker method and does nothing.
 	Volatile()
 }
 

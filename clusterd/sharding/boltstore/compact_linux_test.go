@@ -6,13 +6,13 @@ import (
 	"testing"
 )
 
-// TestShrinkCannotSyncTheFolder: the process is out of file descriptors when the copy has got the
+// TestCompactionCannotSyncTheFolder: the process is out of file descriptors when the copy has got the
 // file's name. The store goes on with the file of that name.
-func TestShrinkCannotSyncTheFolder(t *testing.T) {
+func TestCompactionCannotSyncTheFolder(t *testing.T) {
 	s := reopen(t, t.TempDir())
 	put(t, s, "before", "v")
-	s.trail = new(trail)
-	next, err := openFile(s.path()+draft, 0)
+	s.replay = new(replayLog)
+	next, err := openFile(s.path()+compactSuffix, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,7 +23,7 @@ func TestShrinkCannotSyncTheFolder(t *testing.T) {
 	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Max: limit.Max}); err != nil {
 		t.Fatal(err)
 	}
-	if s.replace(next) != nil {
+	if s.replaceFile(next) != nil {
 		_ = next.db.Close() // as shrink does
 	}
 	early := putSized(s, 0, 1)

@@ -7,10 +7,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// placeOf names a file in a way that no other file shares: by its inode, and when that
-// was made, as numbers are used again. It stays the same when the file is renamed or
-// written over, or its disk is mounted elsewhere.
-func placeOf(path string) ([]byte, error) {
+// fileIDOf identifies a file by its inode number and, since those are reused, its birth time. The
+// ID stays the same when the file is renamed or overwritten, or its disk is mounted elsewhere.
+func fileIDOf(path string) ([]byte, error) {
 	var s unix.Statx_t
 	err := unix.Statx(unix.AT_FDCWD, path, 0, unix.STATX_INO|unix.STATX_BTIME, &s)
 	if err == unix.ENOSYS || err == unix.EPERM { // Linux before 4.11, or a sandbox as old: the inode alone
@@ -29,8 +28,8 @@ func placeOf(path string) ([]byte, error) {
 	return b, nil
 }
 
-// deleted tells whether an open file has no name any more.
-func deleted(f *os.File) bool {
+// isUnlinked tells whether an open file has no name any more.
+func isUnlinked(f *os.File) bool {
 	var s unix.Stat_t
 	return unix.Fstat(int(f.Fd()), &s) == nil && s.Nlink == 0
 }

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestDeletedKeysLeaveNoShelves: keys that begin with a hash, as those of a ring do, have a shelf each.
-func TestDeletedKeysLeaveNoShelves(t *testing.T) {
+// TestDeletedKeysLeaveNoBuckets: keys that begin with a hash, as those of a ring do, have a bucket each.
+func TestDeletedKeysLeaveNoBuckets(t *testing.T) {
 	key := func(i int) []byte { return fmt.Appendf(nil, "%05d/key", i) }
 	var m Memory
 	apply := func(ops ...Op) {
@@ -33,8 +33,8 @@ func TestDeletedKeysLeaveNoShelves(t *testing.T) {
 		if err := m.Range(nil, nil, func(_, _ []byte) error { keys++; return nil }); err != nil {
 			t.Fatal(err)
 		}
-		if keys != c.left || len(m.shelf) != c.left {
-			t.Errorf("deleted from %q to %q: got %d keys on %d shelves, want %d of each", c.op.Key, c.op.To, keys, len(m.shelf), c.left)
+		if keys != c.left || len(m.buckets) != c.left {
+			t.Errorf("deleted from %q to %q: got %d keys on %d buckets, want %d of each", c.op.Key, c.op.To, keys, len(m.buckets), c.left)
 		}
 	}
 }

@@ -47,10 +47,10 @@ func keepMetas(t *testing.T, s *Store) (drop func()) {
 	}
 }
 
-// TestSnapshotBesideAKeptBatch: bbolt reuses the pages that a kept batch has freed, though a
+// TestSnapshotBesideAnUnsyncedBatch: bbolt reuses the pages that an unsynced batch has freed, though a
 // snapshot still reads them: one from before the batch, or from while the operating system has dropped
 // its meta page. That snapshot is right or fails, and the next one is right.
-func TestSnapshotBesideAKeptBatch(t *testing.T) {
+func TestSnapshotBesideAnUnsyncedBatch(t *testing.T) {
 	s := reopen(t, t.TempDir())
 	defer closeStore(t, s)
 	value := func(c string) []byte { return bytes.Repeat([]byte(c), 100_000) }
@@ -98,26 +98,26 @@ func TestSnapshotBesideAKeptBatch(t *testing.T) {
 	}
 }
 
-// TestShrinkBesideAKeptBatch: a batch is kept between two pieces of the copy that is to take the
+// TestCompactionBesideAnUnsyncedBatch: a batch is kept between two chunks of the copy that is to take the
 // place of the file. The store never has half of it.
-func TestShrinkBesideAKeptBatch(t *testing.T) {
+func TestCompactionBesideAnUnsyncedBatch(t *testing.T) {
 	s := reopen(t, t.TempDir())
 	defer closeStore(t, s)
 	put(t, s, "a", "v")
 	put(t, s, "z", "v")
-	s.trail = new(trail)
-	next, err := openFile(s.path()+draft, 0)
+	s.replay = new(replayLog)
+	next, err := openFile(s.path()+compactSuffix, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := next.update(batch([]store.Op{store.Put([]byte("a"), []byte("v"))})); err != nil { // the first piece
+	if _, err := next.update(batchTx([]store.Op{store.Put([]byte("a"), []byte("v"))})); err != nil { // the first piece
 		t.Fatal(err)
 	}
 	applyWithoutRoom(t, s, store.Delete([]byte("a")), store.Delete([]byte("z")))
 	if err := s.copyTo(&next); err != nil {
 		t.Fatal(err)
 	}
-	if s.replace(next) != nil {
+	if s.replaceFile(next) != nil {
 		defer next.db.Close()
 	}
 	if count(t, s) == 1 {
@@ -137,14 +137,14 @@ func refuseMetas(t *testing.T, f *file, path string) (undo func()) {
 	return func() { f.handle = handle; _ = readOnly.Close() }
 }
 
-// TestPowerCutAfterAKeptBatch: the meta page of a kept batch never reaches the disk, and the power
+// TestPowerCutAfterAnUnsyncedBatch: the meta page of an unsynced batch never reaches the disk, and the power
 // is cut just before the next write has its own. The disk has a whole tree by its old meta pages.
-func TestPowerCutAfterAKeptBatch(t *testing.T) {
+func TestPowerCutAfterAnUnsyncedBatch(t *testing.T) {
 	value := func(c string) []byte { return bytes.Repeat([]byte(c), 100_000) }
 	for name, next := range map[string]func(*Store) error{
 		"write": func(s *Store) error { return s.Apply([]store.Op{store.Put([]byte("k"), value("c"))}, true) },
 		"adopt": (*Store).Adopt,
-		"open":  func(s *Store) error { return s.begin(s.path()) },
+		"open":  func(s *Store) error { return s.initialize(s.path()) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := reopen(t, t.TempDir())
@@ -185,9 +185,9 @@ func TestPowerCutAfterAKeptBatch(t *testing.T) {
 	}
 }
 
-// TestKeptBatchLeavesTheCache: the operating system drops the meta page that it could not write, and
+// TestUnsyncedBatchLeavesTheCache: the operating system drops the meta page that it could not write, and
 // reads the old one again. bbolt still counts the pages of the old tree as free.
-func TestKeptBatchLeavesTheCache(t *testing.T) {
+func TestUnsyncedBatchLeavesTheCache(t *testing.T) {
 	s := reopen(t, t.TempDir())
 	defer closeStore(t, s)
 	value := func(c string) []byte { return bytes.Repeat([]byte(c), 100_000) }
@@ -205,9 +205,9 @@ func TestKeptBatchLeavesTheCache(t *testing.T) {
 	}
 }
 
-// TestRangeBesideAKeptBatch: a read begins while the meta page of a kept batch is dropped. The
+// TestRangeBesideAnUnsyncedBatch: a read begins while the meta page of an unsynced batch is dropped. The
 // next write changes nothing under it.
-func TestRangeBesideAKeptBatch(t *testing.T) {
+func TestRangeBesideAnUnsyncedBatch(t *testing.T) {
 	s := reopen(t, t.TempDir())
 	defer closeStore(t, s)
 	value := func(c string) []byte { return bytes.Repeat([]byte(c), 100_000) }
