@@ -11,12 +11,12 @@ type changelog struct {
 
 type change struct {
 	address string
-	row     bool
+	isRow   bool
 }
 
 const maxChanges = 512
 
-func (l *changelog) note(address string, row bool) {
+func (l *changelog) add(address string, row bool) {
 	if len(l.changes) >= maxChanges {
 		l.changes = append(l.changes[:0], l.changes[maxChanges/2:]...)
 	}

@@ -8,23 +8,22 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Delegate hands each piece of news down a [Tree] of its own: 2(n-1) messages,
-// reports included, whatever k is. Only who is the first to know begins one, so
-// news that a peer brought otherwise goes no further by itself.
+// Delegate hands each piece of news down a [Tree] of its own: 2(n-1) messages, reports included,
+// whatever k is. Only the origin of the news starts a tree; news that arrives in another way is not
+// forwarded.
 //
-// What changes in one round goes out together. A node that hears of more than
-// busy rumours in a round leaves its own news to anti-entropy, which costs the
-// same however many have changed.
+// What changes in one round goes out together. A node that hears of more than 64 rumours in a round
+// leaves its own news to anti-entropy, which costs the same however many have changed.
 type Delegate struct {
-	cfg   Config
-	tree  *Tree[Rumour, Facts]
-	all   func() []member.Node
-	news  Facts  // not sent off yet
-	begun uint64 // rumours of this node so far
-	heard int    // rumours heard since the last round
+	cfg             Config
+	tree            *Tree[Rumour, Facts]
+	members         func() []member.Node
+	unsent          Facts
+	rumoursStarted  uint64
+	rumoursReceived int // since the last round
 }
 
-const busy = 64
+const maxRumoursPerRound = 64
 
 func newDelegate(cfg Config) *Delegate {
 	tree := TreeConfig{
@@ -37,10 +36,10 @@ func newDelegate(cfg Config) *Delegate {
 }
 
 // Aim implements [Strategy].
-func (s *Delegate) Aim(all func() []member.Node) { s.all = all }
+func (s *Delegate) Aim(all func() []member.Node) { s.members = all }
 
 // Changed implements [Strategy].
-func (s *Delegate) Changed(_ time.Time, _ uint64, news Facts) { s.news.join(news) }
+func (s *Delegate) Changed(_ time.Time, _ uint64, news Facts) { s.unsent.add(news) }
 
 // Heard implements [Strategy].
 func (s *Delegate) Heard(now time.Time, from member.Node, note *Note, news Facts) []Letter {
@@ -50,7 +49,7 @@ func (s *Delegate) Heard(now time.Time, from member.Node, note *Note, news Facts
 	case note.Report != 0:
 		s.tree.Hear(now, from, note.Rumour, note.Ticket, note.Missing, note.Report)
 	default:
-		s.heard++
+		s.rumoursReceived++
 		s.tree.Take(now, from, note.Rumour, note.Ticket, news, note.Share)
 	}
 	return letters(s.tree.Flush())
@@ -58,27 +57,27 @@ func (s *Delegate) Heard(now time.Time, from member.Node, note *Note, news Facts
 
 // Next implements [Strategy].
 func (s *Delegate) Next(now time.Time, r *rand.Rand) []Letter {
-	if !s.news.empty() {
-		if s.heard <= busy && s.all != nil {
-			s.begin(now, r)
+	if !s.unsent.empty() {
+		if s.rumoursReceived <= maxRumoursPerRound && s.members != nil {
+			s.startRumours(now, r)
 		}
-		s.news = Facts{}
+		s.unsent = Facts{}
 	}
-	s.heard = 0
+	s.rumoursReceived = 0
 	return s.CatchUp(now, r)
 }
 
 // CatchUp implements [Strategy].
 func (s *Delegate) CatchUp(now time.Time, _ *rand.Rand) []Letter { return letters(s.tree.Next(now)) }
 
-// begin sends off the news, in as many rumours as its size asks for.
-func (s *Delegate) begin(now time.Time, r *rand.Rand) {
-	others := slices.DeleteFunc(slices.Clone(s.all()), func(n member.Node) bool { return n == s.cfg.Self })
+// startRumours sends the unsent news, split by size into rumours.
+func (s *Delegate) startRumours(now time.Time, r *rand.Rand) {
+	others := slices.DeleteFunc(slices.Clone(s.members()), func(n member.Node) bool { return n == s.cfg.Self })
 	c := collector{limit: s.cfg.MaxBytes / 2}
-	c.facts(s.news.newest())
+	c.facts(s.unsent.compact())
 	for _, part := range c.parts {
-		s.begun++
-		s.tree.Begin(now, Rumour{s.cfg.Self, s.begun}, part, others, r)
+		s.rumoursStarted++
+		s.tree.Begin(now, Rumour{s.cfg.Self, s.rumoursStarted}, part, others, r)
 	}
 }
 

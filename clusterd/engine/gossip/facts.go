@@ -21,24 +21,22 @@ type Facts struct {
 
 func (f *Facts) empty() bool { return len(f.Records)+len(f.Rows) == 0 }
 
-// join adds news. Slices that others may hold are not written to.
-func (f *Facts) join(news Facts) {
+// add adds news. Slices that others may hold are not written to.
+func (f *Facts) add(news Facts) {
 	f.Records = append(f.Records[:len(f.Records):len(f.Records)], news.Records...)
 	f.Rows = append(f.Rows[:len(f.Rows):len(f.Rows)], news.Rows...)
 }
 
-// newest returns news sorted by address, as tables are, without what later news in
-// it replaces: of a joiner there is first that it was accepted, and then what it
-// says of itself.
-func (f *Facts) newest() Facts {
+// compact returns the news sorted by address, with only the last fact of each. For example, a
+// joiner's own record replaces that of its acceptance.
+func (f *Facts) compact() Facts {
 	return Facts{
 		Records: lastOfEach(f.Records, func(r *member.Record) string { return r.Address }),
 		Rows:    lastOfEach(f.Rows, func(r *reach.Row) string { return r.Observer.Address }),
 	}
 }
 
-// lastOfEach returns the last fact of each address: whoever tells of an address
-// again knows what it told before.
+// lastOfEach returns the last fact of each address, which includes the earlier ones.
 func lastOfEach[F any](facts []F, address func(F) string) []F {
 	sorted := slices.Clone(facts)
 	slices.SortStableFunc(sorted, func(a, b F) int { return member.CompareAddress(address(a), address(b)) })
@@ -51,7 +49,7 @@ func lastOfEach[F any](facts []F, address func(F) string) []F {
 	return last
 }
 
-// Inquiry asks a peer for what it has in some buckets beside what is had here.
+// Inquiry asks a peer for the facts in some buckets that this node lacks.
 type Inquiry struct {
 	Buckets []uint32
 	Have    []uint64 // hashes of all facts in them
@@ -62,7 +60,7 @@ type Inquiry struct {
 func (t *Table) Since(seq uint64) []Facts {
 	c := collector{limit: t.limit()}
 	for _, change := range t.log.since(seq) {
-		if change.row {
+		if change.isRow {
 			c.row(t.Row(change.address))
 		} else {
 			c.record(t.Record(change.address))
@@ -83,19 +81,19 @@ func (t *Table) Compare(buckets []uint32, have []uint64) (lacking []Facts, unkno
 	for _, b := range buckets {
 		parts[b%Buckets] = true
 	}
-	met := make(map[uint64]bool, len(have))
+	matched := make(map[uint64]bool, len(have))
 	for _, hash := range have {
-		met[hash] = false
+		matched[hash] = false
 	}
 	lacking = t.collect(func(hash uint64) bool {
-		if _, held := met[hash]; held {
-			met[hash] = true
+		if _, held := matched[hash]; held {
+			matched[hash] = true
 			return false
 		}
 		return parts[bucket(hash)]
 	})
 	for _, hash := range have {
-		if !met[hash] {
+		if !matched[hash] {
 			unknown = append(unknown, hash)
 		}
 	}
@@ -108,12 +106,12 @@ func (t *Table) Pick(hashes []uint64) []Facts {
 	return t.collect(func(hash uint64) bool { return wanted[hash] })
 }
 
-// Inquire returns what to ask a peer whose buckets have these digests, divided
-// so that each inquiry fits into a message and stands for itself.
+// Inquire returns what to ask a peer whose buckets have these digests, divided so that each inquiry
+// fits into a message and is self-contained.
 func (t *Table) Inquire(digests []uint64) []Inquiry {
 	var have [Buckets][]uint64
 	differs := func(i uint32) bool { return int(i) < len(digests) && t.buckets[i] != digests[i] }
-	t.each(func(hash uint64) {
+	t.eachHash(func(hash uint64) {
 		if i := bucket(hash); differs(i) {
 			have[i] = append(have[i], hash)
 		}
@@ -132,7 +130,7 @@ func (t *Table) Inquire(digests []uint64) []Inquiry {
 	return asks
 }
 
-func (t *Table) each(visit func(hash uint64)) {
+func (t *Table) eachHash(visit func(hash uint64)) {
 	for _, r := range t.records {
 		visit(r.Hash())
 	}

@@ -54,8 +54,8 @@ func (s *factSet[F]) put(f F) {
 	}
 }
 
-// drop returns the hash of the fact that it removed, 0 when there was none.
-func (s *factSet[F]) drop(address string) (former uint64) {
+// remove returns the hash of the fact that it removed, 0 when there was none.
+func (s *factSet[F]) remove(address string) (former uint64) {
 	i, found := s.search(address)
 	if !found {
 		return 0

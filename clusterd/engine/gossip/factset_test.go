@@ -33,7 +33,7 @@ func TestShelf(t *testing.T) {
 				}
 			default:
 				address := node(first).Address
-				former := s.drop(address)
+				former := s.remove(address)
 				if held, ok := twin[address]; ok != (former != 0) || ok && held.Hash() != former {
 					t.Fatalf("seed %d: dropped %x of %s, want %v", seed, former, address, held)
 				}

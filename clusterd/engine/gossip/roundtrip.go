@@ -2,72 +2,71 @@ package gossip
 
 import "time"
 
-// roundTrip is how long a message there and its answer take of late, as TCP estimates it
-// (RFC 6298, section 2). A tree that were as patient as its configuration says, and no
-// more, would take shares back from nodes that are merely busy and hand them to others,
-// which makes all of them busier: where answers took three times as long, the same
-// news went round for ever, at the rate that the processors allowed.
-type roundTrip struct {
-	least     time.Duration // as configured
-	steady    bool          // it stays so
-	mean, dev time.Duration // of what was heard; 0: nothing yet
-	twice     int           // answers in a row to what had to be sent twice
-	back      []handed      // taken back unheard, oldest first: their answers tell most
+// rttEstimator estimates the round-trip time as TCP does (RFC 6298, section 2). With a fixed
+// timeout a tree would reassign the shares of nodes that are merely busy, which makes all nodes
+// busier. Once answers take three times as long as configured, the same news would circulate for
+// ever.
+type rttEstimator struct {
+	minimum       time.Duration // as configured
+	fixed         bool          // the timeout is always the minimum
+	mean, dev     time.Duration // of the samples; 0 = none yet
+	retransmitted int           // consecutive answers that came after a retransmission
+	reclaimed     []sentShare   // shares reclaimed without an answer, oldest first: their samples matter most
 }
 
-// handed is a share that was handed out.
-type handed struct {
+// sentShare is what the estimator needs to know of a share.
+type sentShare struct {
 	ticket uint64
-	at     time.Time // when
-	single bool      // it is answered when it comes, and not when it is served
+	sentAt time.Time
+	leaf   bool // the share is empty, so it is answered on receipt
 }
 
 const (
-	maxSlow = 64 // times as long as configured a hop may take, at most
-	maxBack = 64
-	// manyTwice is how many answers in a row to what was sent twice are no chance any
-	// more: a message or two may have been lost, but not all of them.
-	manyTwice = 6
+	maxTimeoutFactor = 64 // the timeout is at most so many times the minimum
+	maxReclaimed     = 64
+	// retransmitThreshold is how many consecutive answers after a retransmission indicate delay
+	// rather than loss. From then on they count as samples.
+	retransmitThreshold = 6
 )
 
-// hop is how long to wait for one answer.
-func (p *roundTrip) hop() time.Duration {
-	if p.steady {
-		return p.least
+// timeout is how long to wait for one answer.
+func (p *rttEstimator) timeout() time.Duration {
+	if p.fixed {
+		return p.minimum
 	}
-	return min(max(p.least, p.mean+4*p.dev), maxSlow*p.least)
+	return min(max(p.minimum, p.mean+4*p.dev), maxTimeoutFactor*p.minimum)
 }
 
-// heard takes a first answer into account. twice tells that the share had to be sent
-// again before it came.
-func (p *roundTrip) heard(now time.Time, h handed, report Report, twice bool) {
-	if !h.single && report != Begun {
+// observe takes a sample from the first answer to a share. resent says that the share was
+// retransmitted before the answer came.
+func (p *rttEstimator) observe(now time.Time, h sentShare, report Report, resent bool) {
+	if !h.leaf && report != Begun {
 		return
 	}
-	if p.twice++; !twice {
-		p.twice = 0
-	} else if p.twice < manyTwice {
+	if p.retransmitted++; !resent {
+		p.retransmitted = 0
+	} else if p.retransmitted < retransmitThreshold {
 		return
 	}
-	took := max(p.least, now.Sub(h.at)) // in time is in time: a quick answer makes no later one slow
-	p.mean = max(p.least, p.mean)
+	took := max(p.minimum, now.Sub(h.sentAt)) // a fast answer must not shorten later timeouts
+	p.mean = max(p.minimum, p.mean)
 	p.dev += ((p.mean - took).Abs() - p.dev) / 4
 	p.mean += (took - p.mean) / 8
 }
 
-// takenBack remembers a share whose answer may still come.
-func (p *roundTrip) takenBack(h handed) {
-	if p.back = append(p.back, h); len(p.back) > maxBack {
-		p.back = p.back[1:]
+// addReclaimed remembers a share whose answer may still come.
+func (p *rttEstimator) addReclaimed(h sentShare) {
+	if p.reclaimed = append(p.reclaimed, h); len(p.reclaimed) > maxReclaimed {
+		p.reclaimed = p.reclaimed[1:]
 	}
 }
 
-// late is heard for a share that was taken back, if ticket is one's.
-func (p *roundTrip) late(now time.Time, ticket uint64, report Report) {
-	for i, h := range p.back {
+// observeReclaimed takes a sample from the answer to a reclaimed share, if ticket names one.
+func (p *rttEstimator) observeReclaimed(now time.Time, ticket uint64, report Report) {
+	for i, h := range p.reclaimed {
 		if h.ticket == ticket {
-			p.back = append(p.back[:i], p.back[i+1:]...)
-			p.heard(now, h, report, false)
+			p.reclaimed = append(p.reclaimed[:i], p.reclaimed[i+1:]...)
+			p.observe(now, h, report, false)
 			return
 		}
 	}

@@ -73,52 +73,52 @@ func TestSlowAnswersMakeNoStorm(t *testing.T) {
 
 // TestPaceForgetsSlowness: after a slow time a tree becomes as quick as before.
 func TestPaceForgetsSlowness(t *testing.T) {
-	p := roundTrip{least: 50 * time.Millisecond}
+	p := rttEstimator{minimum: 50 * time.Millisecond}
 	at := time.Unix(0, 0)
-	hear := func(took time.Duration) { p.heard(at.Add(took), handed{at: at, single: true}, Final, false) }
-	if hear(5 * time.Millisecond); p.hop() != p.least {
-		t.Errorf("got %v after a quick answer, want %v", p.hop(), p.least)
+	hear := func(took time.Duration) { p.observe(at.Add(took), sentShare{sentAt: at, leaf: true}, Final, false) }
+	if hear(5 * time.Millisecond); p.timeout() != p.minimum {
+		t.Errorf("got %v after a quick answer, want %v", p.timeout(), p.minimum)
 	}
 	for range 10 {
 		hear(time.Second)
 	}
-	if h := p.hop(); h < time.Second || h > 64*p.least {
+	if h := p.timeout(); h < time.Second || h > 64*p.minimum {
 		t.Errorf("got %v after answers that took a second", h)
 	}
 	for range 100 {
 		hear(5 * time.Millisecond)
 	}
-	if p.hop() > p.least+time.Millisecond {
-		t.Errorf("got %v after a hundred quick answers, want %v", p.hop(), p.least)
+	if p.timeout() > p.minimum+time.Millisecond {
+		t.Errorf("got %v after a hundred quick answers, want %v", p.timeout(), p.minimum)
 	}
 }
 
 // TestPaceOfWhatWasSentTwice: one answer to two messages may mean that the first was
 // lost; many in a row mean that answers are slow.
 func TestPaceOfWhatWasSentTwice(t *testing.T) {
-	p := roundTrip{least: 50 * time.Millisecond}
+	p := rttEstimator{minimum: 50 * time.Millisecond}
 	at := time.Unix(0, 0)
-	hear := func(twice bool) { p.heard(at.Add(time.Second), handed{at: at, single: true}, Final, twice) }
-	for range manyTwice - 1 {
+	hear := func(twice bool) { p.observe(at.Add(time.Second), sentShare{sentAt: at, leaf: true}, Final, twice) }
+	for range retransmitThreshold - 1 {
 		hear(true)
 	}
-	if p.hop() != p.least {
-		t.Errorf("got %v after %d answers to what was sent twice, want %v", p.hop(), manyTwice-1, p.least)
+	if p.timeout() != p.minimum {
+		t.Errorf("got %v after %d answers to what was sent twice, want %v", p.timeout(), retransmitThreshold-1, p.minimum)
 	}
-	if hear(true); p.hop() < time.Second {
-		t.Errorf("got %v after one more, want more than a second", p.hop())
+	if hear(true); p.timeout() < time.Second {
+		t.Errorf("got %v after one more, want more than a second", p.timeout())
 	}
 }
 
 // TestPaceOfAnswersInTime: where answers take all the time that they may, each estimate
 // is the configuration's, and not some multiple of the first answer.
 func TestPaceOfAnswersInTime(t *testing.T) {
-	p := roundTrip{least: 50 * time.Millisecond}
+	p := rttEstimator{minimum: 50 * time.Millisecond}
 	at := time.Unix(0, 0)
 	for _, took := range []time.Duration{50, 1, 50, 30} {
-		p.heard(at.Add(took*time.Millisecond), handed{at: at, single: true}, Final, false)
-		if p.hop() != p.least {
-			t.Errorf("got %v after an answer that took %v ms, want %v", p.hop(), int(took), p.least)
+		p.observe(at.Add(took*time.Millisecond), sentShare{sentAt: at, leaf: true}, Final, false)
+		if p.timeout() != p.minimum {
+			t.Errorf("got %v after an answer that took %v ms, want %v", p.timeout(), int(took), p.minimum)
 		}
 	}
 }

@@ -13,60 +13,60 @@ import (
 // messages about one digest.
 type Random struct{ peerSampler }
 
-// Memory tells, round by round, k random peers among those not told the
-// current digest: told is whom it was sent to and who showed the same digest.
+// Memory tells, round by round, k random peers among those not told the current digest: a peer
+// counts as told if it was sent the digest or showed the same one.
 //
 // Literally run, each node would go on to tell all others, n(n-1) messages in
 // all. So a node stops after 2k·(log2(n)+1) peers; the few that nobody has told
 // by then are found by anti-entropy. Up to some 30 nodes that is everybody.
 type Memory struct{ peerSampler }
 
-// peerSampler is what the strategies that draw their peers at random have in
-// common: the nodes, whom not to draw, and the pace.
+// peerSampler is what the strategies that draw their peers at random have in common: the nodes,
+// which of them are informed, and the schedule of extra rounds.
 type peerSampler struct {
-	cfg    Config
-	once   bool          // nobody is told twice
-	nodes  []member.Node // all, this one too
-	digest uint64
-	told   bitset // of indices of nodes; this one counts as told
-	count  int    // how many are told
-	sent   int    // since the digest changed
-	rounds int    // since the digest changed
-	due    time.Time
+	cfg           Config
+	skipInformed  bool          // nobody is told twice
+	nodes         []member.Node // all, this one too
+	digest        uint64
+	informed      bitset // indices into nodes; includes this node
+	informedCount int
+	sent          int // since the digest changed
+	rounds        int // since the digest changed
+	extraRoundAt  time.Time
 }
 
 // Aim implements [Strategy]: it takes over what is known of the nodes that stay.
 func (a *peerSampler) Aim(all func() []member.Node) {
 	nodes := all()
-	told := newBitset(len(nodes))
+	informed := newBitset(len(nodes))
 	for i, n := range nodes {
-		if j, ok := a.find(n); n == a.cfg.Self || ok && a.told.has(j) {
-			told.add(i)
+		if j, ok := a.find(n); n == a.cfg.Self || ok && a.informed.has(j) {
+			informed.add(i)
 		}
 	}
-	a.nodes, a.told, a.count = nodes, told, told.count()
+	a.nodes, a.informed, a.informedCount = nodes, informed, informed.count()
 }
 
 // Changed implements [Strategy].
 func (a *peerSampler) Changed(now time.Time, digest uint64, _ Facts) {
-	if a.renew(digest) {
-		a.hurry(now)
+	if a.setDigest(digest) {
+		a.scheduleExtraRound(now)
 	}
 }
 
 // Heard implements [Strategy].
 func (a *peerSampler) Heard(_ time.Time, from member.Node, note *Note, _ Facts) []Letter {
-	if a.once && note.Digest == a.digest {
-		a.mark(from)
+	if a.skipInformed && note.Digest == a.digest {
+		a.markInformed(from)
 	}
 	return nil
 }
 
 // Lost implements [Strategy].
 func (a *peerSampler) Lost(_ time.Time, peer member.Node) {
-	if i, ok := a.find(peer); a.once && ok && a.told.has(i) {
-		a.told.drop(i)
-		a.count--
+	if i, ok := a.find(peer); a.skipInformed && ok && a.informed.has(i) {
+		a.informed.remove(i)
+		a.informedCount--
 	}
 }
 
@@ -75,14 +75,14 @@ func (a *peerSampler) Next(now time.Time, r *rand.Rand) []Letter {
 	if a.digest == 0 {
 		return nil
 	}
-	drawn := a.draw(min(a.cfg.Fanout, a.rest()), r)
-	if a.once {
+	drawn := a.sample(min(a.cfg.Fanout, a.sendBudget()), r)
+	if a.skipInformed {
 		for _, i := range drawn {
-			a.told.add(i)
+			a.informed.add(i)
 		}
-		a.count += len(drawn)
+		a.informedCount += len(drawn)
 	}
-	a.pace(now, len(drawn), a.rounds+1 < steps(a.cfg.Fanout, len(a.nodes)))
+	a.finishRound(now, len(drawn), a.rounds+1 < steps(a.cfg.Fanout, len(a.nodes)))
 	return a.letters(drawn, func() Note { return Note{Digest: a.digest} })
 }
 
@@ -90,52 +90,50 @@ func (a *peerSampler) Next(now time.Time, r *rand.Rand) []Letter {
 func (a *peerSampler) CatchUp(now time.Time, r *rand.Rand) []Letter { return a.Next(now, r) }
 
 // Due implements [Strategy].
-func (a *peerSampler) Due() time.Time { return a.due }
+func (a *peerSampler) Due() time.Time { return a.extraRoundAt }
 
 func (a *peerSampler) find(n member.Node) (int, bool) {
 	return slices.BinarySearchFunc(a.nodes, n, member.Node.Compare)
 }
 
-// renew forgets who was told, since there is something new, and reports
-// whether that is so.
-func (a *peerSampler) renew(digest uint64) bool {
+// setDigest reports whether the digest is new, and if so forgets which peers are informed.
+func (a *peerSampler) setDigest(digest uint64) bool {
 	if digest == a.digest {
 		return false
 	}
-	a.digest, a.sent, a.rounds, a.count = digest, 0, 0, 0
-	clear(a.told)
-	a.mark(a.cfg.Self)
+	a.digest, a.sent, a.rounds, a.informedCount = digest, 0, 0, 0
+	clear(a.informed)
+	a.markInformed(a.cfg.Self)
 	return true
 }
 
-func (a *peerSampler) mark(n member.Node) {
-	if i, ok := a.find(n); ok && !a.told.has(i) {
-		a.told.add(i)
-		a.count++
+func (a *peerSampler) markInformed(n member.Node) {
+	if i, ok := a.find(n); ok && !a.informed.has(i) {
+		a.informed.add(i)
+		a.informedCount++
 	}
 }
 
-// rest is how many more messages the stop rule allows.
-func (a *peerSampler) rest() int {
+// sendBudget is how many more messages the stop rule allows.
+func (a *peerSampler) sendBudget() int {
 	if a.cfg.Endless {
 		return len(a.nodes)
 	}
-	return enough(a.cfg.Fanout, len(a.nodes)-1) - a.sent
+	return maxSendsPerDigest(a.cfg.Fanout, len(a.nodes)-1) - a.sent
 }
 
-// draw picks up to n nodes, each at most once, evenly among those that are not
-// told. It tells nobody.
-func (a *peerSampler) draw(n int, r *rand.Rand) []int {
-	free := len(a.nodes) - a.count
+// sample picks up to n distinct uninformed nodes, uniformly at random. It does not mark them.
+func (a *peerSampler) sample(n int, r *rand.Rand) []int {
+	free := len(a.nodes) - a.informedCount
 	n = min(n, free)
 	if n <= 0 {
 		return nil
 	}
 	drawn := make([]int, 0, n)
-	if free < len(a.nodes)/2 || n*2 > free { // guessing would take too long
+	if free < len(a.nodes)/2 || n*2 > free { // rejection sampling would take too long
 		list := make([]int, 0, free)
 		for i := range a.nodes {
-			if !a.told.has(i) {
+			if !a.informed.has(i) {
 				list = append(list, i)
 			}
 		}
@@ -146,28 +144,28 @@ func (a *peerSampler) draw(n int, r *rand.Rand) []int {
 		return append(drawn, list[:n]...)
 	}
 	for len(drawn) < n {
-		if i := r.IntN(len(a.nodes)); !a.told.has(i) && !slices.Contains(drawn, i) {
+		if i := r.IntN(len(a.nodes)); !a.informed.has(i) && !slices.Contains(drawn, i) {
 			drawn = append(drawn, i)
 		}
 	}
 	return drawn
 }
 
-// pace notes a round, and when the next one is due while few have seen the
-// change: until they can be half of the cluster.
-func (a *peerSampler) pace(now time.Time, sent int, few bool) {
+// finishRound counts a round. It schedules an extra one while few nodes have seen the change, which
+// means fewer than half.
+func (a *peerSampler) finishRound(now time.Time, sent int, few bool) {
 	a.sent += sent
 	a.rounds++
-	a.due = time.Time{}
+	a.extraRoundAt = time.Time{}
 	if a.cfg.Extra > 0 && few && sent > 0 {
-		a.due = now.Add(a.cfg.Extra)
+		a.extraRoundAt = now.Add(a.cfg.Extra)
 	}
 }
 
-// hurry has the first round of a change come early.
-func (a *peerSampler) hurry(now time.Time) {
-	if a.cfg.Extra > 0 && a.due.IsZero() && len(a.nodes) > 1 {
-		a.due = now.Add(a.cfg.Extra)
+// scheduleExtraRound makes the first round after a change come early.
+func (a *peerSampler) scheduleExtraRound(now time.Time) {
+	if a.cfg.Extra > 0 && a.extraRoundAt.IsZero() && len(a.nodes) > 1 {
+		a.extraRoundAt = now.Add(a.cfg.Extra)
 	}
 }
 

@@ -14,29 +14,28 @@ import (
 // and both merge. When the set is full, the node knows that all know: that is
 // what its n/8 bytes a message buy; they do not buy fewer messages.
 //
-// What is heard takes part from the next round on: a round's messages all show
-// its beginning.
+// Received sets are merged in the next round, so all messages of a round carry the same set.
 type SeenSet struct {
 	peerSampler
-	names uint64 // hash of the nodes in their order
-	seen  bitset // who has seen the digest, as far as is known here
-	heard bitset // to be added to seen
-	shown bitset // a copy of seen for messages; nil = to be made
+	nodesHash uint64 // hash of the nodes in their order
+	seen      bitset // who has seen the digest, as far as is known here
+	received  bitset // to be added to seen
+	seenCopy  bitset // a copy of seen for messages; nil = to be made
 }
 
 // Aim implements [Strategy].
 func (s *SeenSet) Aim(all func() []member.Node) {
 	s.peerSampler.Aim(all)
-	s.names = 1
+	s.nodesHash = 1
 	for _, n := range s.nodes {
-		s.names = bits.RotateLeft64(s.names, 7)*0x9e3779b97f4a7c15 ^ n.UID
+		s.nodesHash = bits.RotateLeft64(s.nodesHash, 7)*0x9e3779b97f4a7c15 ^ n.UID
 	}
 	s.reset()
 }
 
 // reset leaves in the set only this node.
 func (s *SeenSet) reset() {
-	s.seen, s.heard, s.shown = newBitset(len(s.nodes)), newBitset(len(s.nodes)), nil
+	s.seen, s.received, s.seenCopy = newBitset(len(s.nodes)), newBitset(len(s.nodes)), nil
 	if i, ok := s.find(s.cfg.Self); ok {
 		s.seen.add(i)
 	}
@@ -44,18 +43,18 @@ func (s *SeenSet) reset() {
 
 // Changed implements [Strategy].
 func (s *SeenSet) Changed(now time.Time, digest uint64, _ Facts) {
-	if s.renew(digest) {
+	if s.setDigest(digest) {
 		s.reset()
-		s.hurry(now)
+		s.scheduleExtraRound(now)
 	}
 }
 
 // Heard implements [Strategy].
 func (s *SeenSet) Heard(_ time.Time, from member.Node, note *Note, _ Facts) []Letter {
-	if note.Digest == 0 || note.Digest != s.digest || note.Peers != s.names || len(note.Seen) != len(s.heard) {
+	if note.Digest == 0 || note.Digest != s.digest || note.Peers != s.nodesHash || len(note.Seen) != len(s.received) {
 		return nil
 	}
-	s.heard.or(note.Seen)
+	s.received.or(note.Seen)
 	if note.Answer {
 		return nil
 	}
@@ -63,10 +62,10 @@ func (s *SeenSet) Heard(_ time.Time, from member.Node, note *Note, _ Facts) []Le
 }
 
 func (s *SeenSet) note(answer bool) Note {
-	if s.shown == nil {
-		s.shown = slices.Clone(s.seen)
+	if s.seenCopy == nil {
+		s.seenCopy = slices.Clone(s.seen)
 	}
-	return Note{Digest: s.digest, Answer: answer, Peers: s.names, Seen: s.shown}
+	return Note{Digest: s.digest, Answer: answer, Peers: s.nodesHash, Seen: s.seenCopy}
 }
 
 // Next implements [Strategy].
@@ -74,12 +73,12 @@ func (s *SeenSet) Next(now time.Time, r *rand.Rand) []Letter {
 	if s.digest == 0 {
 		return nil
 	}
-	s.seen.or(s.heard)
-	s.shown = nil
-	copy(s.told, s.seen)
-	s.count = s.told.count()
-	drawn := s.draw(min(s.cfg.Fanout, s.rest()), r)
-	s.pace(now, len(drawn), 2*s.count < len(s.nodes))
+	s.seen.or(s.received)
+	s.seenCopy = nil
+	copy(s.informed, s.seen)
+	s.informedCount = s.informed.count()
+	drawn := s.sample(min(s.cfg.Fanout, s.sendBudget()), r)
+	s.finishRound(now, len(drawn), 2*s.informedCount < len(s.nodes))
 	return s.letters(drawn, func() Note { return s.note(false) })
 }
 

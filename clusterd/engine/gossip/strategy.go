@@ -14,9 +14,8 @@ import (
 // One is owned by one engine. What a strategy does not reach, anti-entropy
 // does.
 type Strategy interface {
-	// Aim tells that there are other members than before. all returns them,
-	// this node among them, sorted; it may be called until the next Aim, and
-	// what it returns is kept and must not be written to.
+	// Aim tells that the membership has changed. all returns them, this node among them, sorted; it
+	// may be called until the next Aim, and what it returns is kept and must not be written to.
 	Aim(all func() []member.Node)
 	// Changed tells that the facts known here have a new digest. news is that
 	// part of the change of which this node is the first to know; it is empty
@@ -104,8 +103,8 @@ func ParseKind(name string) (Kind, error) {
 // DefaultFanout is k, the number of peers that are told in one round.
 const DefaultFanout = 2
 
-// maxFanout is all that a share or a note may name. A greater k means the same, and
-// would be counted up to, or overflow.
+// maxFanout is the most nodes that a share or a note may name. A greater k has the same effect, but
+// would make loops long or overflow.
 const maxFanout = 1 << 14
 
 // fanoutOf returns the k that a configuration asks for.
@@ -143,7 +142,7 @@ func New(cfg Config) Strategy {
 	}
 	switch cfg.Strategy {
 	case ByMemory:
-		return &Memory{peerSampler{cfg: cfg, once: true}}
+		return &Memory{peerSampler{cfg: cfg, skipInformed: true}}
 	case ByRandom:
 		return &Random{peerSampler{cfg: cfg}}
 	case BySeenSet:
@@ -162,6 +161,6 @@ func steps(fanout, n int) int {
 	return steps
 }
 
-// enough is after how many messages about one digest a node stops: some twice
-// as many as the last node to hear of it has to wait for, on average.
-func enough(fanout, peers int) int { return 2 * fanout * (bits.Len(uint(peers)) + 1) }
+// maxSendsPerDigest returns after how many messages about one digest a node stops. That is about
+// twice what it takes on average to reach the last node.
+func maxSendsPerDigest(fanout, peers int) int { return 2 * fanout * (bits.Len(uint(peers)) + 1) }

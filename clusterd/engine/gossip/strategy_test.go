@@ -46,7 +46,7 @@ func TestStrategiesStop(t *testing.T) {
 			for range 2000 {
 				sent += len(s.Next(time.Time{}, r))
 			}
-			if most := enough(DefaultFanout, n-1); sent > most || n > 1 && sent == 0 {
+			if most := maxSendsPerDigest(DefaultFanout, n-1); sent > most || n > 1 && sent == 0 {
 				t.Errorf("%s among %d: got %d sends about one digest, want 1 to %d", kind, n, sent, most)
 			}
 		}
@@ -151,7 +151,7 @@ func TestBusyDelegateLeavesItsNewsToAntiEntropy(t *testing.T) {
 		}
 		return count
 	}
-	for i := range uint64(busy + 1) {
+	for i := range uint64(maxRumoursPerRound + 1) {
 		s.Heard(now, all[1], &Note{Rumour: Rumour{all[1], i + 1}, Ticket: i + 1, Share: all[2:3]}, Facts{})
 	}
 	now = s.Due()

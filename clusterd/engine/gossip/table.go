@@ -83,9 +83,9 @@ func (t *Table) MergeRecord(r *member.Record) (old, now *member.Record) {
 		}
 		former = old.Hash()
 	}
-	t.fold(former, r.Hash())
+	t.updateDigests(former, r.Hash())
 	t.records.put(record{r})
-	t.log.note(r.Address, false)
+	t.log.add(r.Address, false)
 	return old, r
 }
 
@@ -99,20 +99,20 @@ func (t *Table) MergeRow(r *reach.Row) (old, now *reach.Row) {
 		}
 		former = old.Hash()
 	}
-	t.fold(former, r.Hash())
+	t.updateDigests(former, r.Hash())
 	t.rows.put(row{r})
-	t.log.note(r.Observer.Address, true)
+	t.log.add(r.Observer.Address, true)
 	return old, r
 }
 
 // DropRecord forgets the record of an address.
-func (t *Table) DropRecord(address string) { t.fold(t.records.drop(address), 0) }
+func (t *Table) DropRecord(address string) { t.updateDigests(t.records.remove(address), 0) }
 
 // DropRow forgets the row of the observer at an address.
-func (t *Table) DropRow(address string) { t.fold(t.rows.drop(address), 0) }
+func (t *Table) DropRow(address string) { t.updateDigests(t.rows.remove(address), 0) }
 
-// fold takes one hash out of the digests and another one in; 0 = none.
-func (t *Table) fold(former, now uint64) {
+// updateDigests takes one hash out of the digests and another one in; 0 = none.
+func (t *Table) updateDigests(former, now uint64) {
 	t.digest ^= former ^ now
 	if former != 0 {
 		t.buckets[bucket(former)] ^= former
@@ -122,6 +122,6 @@ func (t *Table) fold(former, now uint64) {
 	}
 }
 
-// bucket is of a fact's hash, not of its address: it need not be kept, and two
-// versions of one fact are found by the two buckets that differ.
+// bucket returns the bucket of a fact. It depends on the hash, not on the address, so it need not
+// be stored. Two versions of one fact show as two buckets that differ.
 func bucket(hash uint64) uint32 { return uint32(hash % Buckets) }

@@ -11,10 +11,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
-// Tree hands loads down to an audience, without anybody telling anybody twice:
-// who has to serve m others divides them into k+1 shares, hands each of k of
-// them the load and one share, keeps the last and goes on with that. n nodes
-// know it after ⌈log_(k+1) n⌉ steps, by n-1 messages.
+// Tree hands loads down to an audience, without anybody telling anybody twice: a node that has to
+// serve m others divides them into k+1 shares, hands each of k of them the load and one share,
+// keeps the last and goes on with that. n nodes know it after ⌈log_(k+1) n⌉ steps, by n-1 messages.
 //
 // A node answers with one report once its whole share is served, so a report
 // is a proof and nobody can fake it by answering early: it names
@@ -29,18 +28,18 @@ import (
 // soon as a node waits only for nodes that are late, so that one dead node does
 // not keep the knowledge of all the others from the origin.
 //
-// K names a load, P is what is handed on. Whoever takes a load is told once;
-// repeating it is the caller's to notice. The zero Tree is not usable.
+// K names a load, P is what is handed on. The caller must detect a load that arrives twice. The
+// zero Tree is not usable.
 type Tree[K comparable, P any] struct {
-	cfg       TreeConfig
-	tasks     map[origin[K]]*task[K, P]
-	done      []*task[K, P]              // those of tasks that are finished, oldest first: to answer whoever asks again
-	children  map[uint64]*child[K, P]    // of all tasks, by ticket
-	timers    pqueue.Queue[*child[K, P]] // the one that is late first
-	roundTrip roundTrip
-	waiting   []*task[K, P] // Paced: those with somebody left to hand on
-	drawn     uint64        // tickets so far
-	out       []Parcel[K, P]
+	cfg        TreeConfig
+	tasks      map[origin[K]]*task[K, P]
+	done       []*task[K, P]              // the finished tasks, oldest first, kept to answer retransmissions
+	children   map[uint64]*child[K, P]    // of all tasks, by ticket
+	timers     pqueue.Queue[*child[K, P]] // the children by deadline
+	rtt        rttEstimator
+	queued     []*task[K, P] // Paced: the tasks that have unassigned nodes
+	lastTicket uint64
+	outbox     []Parcel[K, P]
 }
 
 // TreeConfig describes a [Tree].
@@ -54,8 +53,8 @@ type TreeConfig struct {
 	Self   member.Node
 	Fanout int           // k; 0 = DefaultFanout
 	Hop    time.Duration // what one message there and its answer may take, if nobody is busy; required
-	// Steady has it wait for answers as long as Hop says, also where they take longer
-	// of late. Who is in a hurry, and begins one load at a time, may do that.
+	// Steady fixes the timeout at Hop, even when recent answers took longer. It suits a caller that
+	// needs low latency and begins one load at a time.
 	Steady bool
 	// Paced makes a node send k messages in each call of Next, as the literature
 	// counts rounds; else everything goes out at once.
@@ -76,7 +75,7 @@ type TreeConfig struct {
 type Parcel[K comparable, P any] struct {
 	To      member.Node
 	Key     K
-	Ticket  uint64        // of the share, drawn by who hands it out; a report returns it
+	Ticket  uint64        // of the share, assigned by its sender; a report returns it
 	Load    P             // zero in a report
 	Share   []member.Node // whom the receiver is to serve
 	Report  Report        // 0 in a load
@@ -95,15 +94,15 @@ const (
 
 // task is a share that this node took over from a parent, or a whole audience.
 type task[K comparable, P any] struct {
-	origin  origin[K]
-	load    P
-	size    int           // of the share
-	rest    []member.Node // not handed on yet; may share memory with others: never written to
-	open    []*child[K, P]
-	missing []member.Node // given up
-	told    bool          // the parent was told who is late
-	waits   bool          // it is among those waiting
-	until   time.Time     // finished: when it may be forgotten; else zero
+	origin      origin[K]
+	load        P
+	size        int           // of the share
+	unassigned  []member.Node // not handed on yet; may share memory with others: never written to
+	children    []*child[K, P]
+	missing     []member.Node // given up
+	partialSent bool          // the parent was sent a Partial report
+	queued      bool          // it is in Tree.queued
+	expiresAt   time.Time     // finished: when it may be forgotten; else zero
 }
 
 // origin tells where a share comes from. One parent may hand a node several
@@ -114,10 +113,10 @@ type origin[K comparable] struct {
 	ticket uint64
 }
 
-// The patience of a tree and its memory.
+// The limits on a tree's retries and memory.
 const (
-	maxTries   = 3    // how often a node is told that does not answer
-	maxAnswers = 8    // how often a node may say that it is at it
+	maxTries   = 3    // how often a load is sent to a node that does not answer
+	maxReports = 8    // how many reports a child may send before its final one
 	maxTasks   = 1024 // beyond it a node reports that it serves nobody
 	maxDone    = 256
 
@@ -134,7 +133,7 @@ func NewTree[K comparable, P any](cfg TreeConfig) *Tree[K, P] {
 	if cfg.Doubt == nil {
 		cfg.Doubt = func(member.Node) bool { return false }
 	}
-	return &Tree[K, P]{cfg: cfg, roundTrip: roundTrip{least: cfg.Hop, steady: cfg.Steady}, tasks: map[origin[K]]*task[K, P]{}, children: map[uint64]*child[K, P]{}}
+	return &Tree[K, P]{cfg: cfg, rtt: rttEstimator{minimum: cfg.Hop, fixed: cfg.Steady}, tasks: map[origin[K]]*task[K, P]{}, children: map[uint64]*child[K, P]{}}
 }
 
 // Begin hands a load to an audience, in the order that the configuration asks
@@ -144,22 +143,21 @@ func (t *Tree[K, P]) Begin(now time.Time, key K, load P, audience []member.Node,
 	t.tasks[k.origin] = k
 	for _, n := range audience {
 		if t.cfg.Doubt(n) {
-			t.hand(now, k, n, nil)
+			t.assignShare(now, k, n, nil)
 		} else {
-			k.rest = append(k.rest, n)
+			k.unassigned = append(k.unassigned, n)
 		}
 	}
-	if t.cfg.Self.IsZero() || len(k.rest) < reach.All {
-		r.Shuffle(len(k.rest), func(i, j int) { k.rest[i], k.rest[j] = k.rest[j], k.rest[i] })
+	if t.cfg.Self.IsZero() || len(k.unassigned) < reach.All {
+		r.Shuffle(len(k.unassigned), func(i, j int) { k.unassigned[i], k.unassigned[j] = k.unassigned[j], k.unassigned[i] })
 	} else {
-		reach.Sort(t.cfg.Self, k.rest)
+		reach.Sort(t.cfg.Self, k.unassigned)
 	}
-	t.pursue(now, k)
+	t.advance(now, k)
 }
 
-// Take takes over a share from a parent. What this node serves already, or has
-// served, it reports on. A share of nobody is served at once, however often it
-// comes, and not remembered: most are.
+// Take takes over a share from a parent. A repeated share is only answered with a report. An empty
+// share, as most are, is answered at once and not remembered.
 func (t *Tree[K, P]) Take(now time.Time, parent member.Node, key K, ticket uint64, load P, share []member.Node) {
 	from := origin[K]{key, parent, ticket}
 	if len(share) == 0 {
@@ -167,72 +165,71 @@ func (t *Tree[K, P]) Take(now time.Time, parent member.Node, key K, ticket uint6
 		return
 	}
 	if k := t.tasks[from]; k != nil {
-		if k.until.IsZero() {
+		if k.expiresAt.IsZero() {
 			t.report(from, Begun, nil)
 		} else {
 			t.report(from, Final, k.missing)
 		}
 		return
 	}
-	k := &task[K, P]{origin: from, load: load, size: len(share), rest: share}
+	k := &task[K, P]{origin: from, load: load, size: len(share), unassigned: share}
 	if t.Len() >= maxTasks {
-		k.rest, k.missing = nil, share
+		k.unassigned, k.missing = nil, share
 	}
 	t.tasks[from] = k
-	if len(k.rest) > t.cfg.Confirm {
+	if len(k.unassigned) > t.cfg.Confirm {
 		t.report(from, Begun, nil)
 	}
-	t.pursue(now, k)
+	t.advance(now, k)
 }
 
-// Hear takes a report and returns who is known by it to be reached, that
-// was not before.
+// Hear handles a report and returns the nodes that it newly shows to be reached.
 func (t *Tree[K, P]) Hear(now time.Time, from member.Node, key K, ticket uint64, missing []member.Node, report Report) (reached []member.Node) {
 	c := t.children[ticket]
 	if c == nil {
-		t.roundTrip.late(now, ticket, report)
+		t.rtt.observeReclaimed(now, ticket, report)
 		return nil
 	}
 	if c.node != from || c.task.origin.key != key {
 		return nil
 	}
-	if !c.heard {
-		t.roundTrip.heard(now, c.handed(), report, c.tries > 1)
-		c.heard, reached = true, append(reached, c.node)
+	if !c.reported {
+		t.rtt.observe(now, c.sentShare(), report, c.tries > 1)
+		c.reported, reached = true, append(reached, c.node)
 	}
 	if report != Begun {
-		c.left, reached = part(c.left, set(missing), reached)
+		c.unreached, reached = splitMissing(c.unreached, set(missing), reached)
 	}
 	c.tries = 1
-	c.answers++
+	c.reports++
 	switch {
 	case report == Final:
-		c.task.missing = append(c.task.missing, c.left...)
-		t.drop(c)
-	case c.answers > maxAnswers:
+		c.task.missing = append(c.task.missing, c.unreached...)
+		t.removeChild(c)
+	case c.reports > maxReports:
 		t.reclaim(now, c)
 	default:
 		c.late = c.late || report == Partial
-		hops := t.hops(len(c.left) + 1)
+		hops := t.hops(len(c.unreached) + 1)
 		if c.late { // it tries each of them as often as anybody may be tried
 			hops += maxTries
 		}
-		t.await(c, now, hops)
+		t.setDeadline(c, now, hops)
 	}
-	t.pursue(now, c.task)
+	t.advance(now, c.task)
 	return reached
 }
 
-// part returns those nodes that are in lacks, and appends the others to gone.
-func part(nodes []member.Node, lacks map[member.Node]bool, gone []member.Node) (left, all []member.Node) {
+// splitMissing returns the nodes that are in missing, and appends the others to reached.
+func splitMissing(nodes []member.Node, missing map[member.Node]bool, reached []member.Node) (left, all []member.Node) {
 	for _, n := range nodes {
-		if lacks[n] {
+		if missing[n] {
 			left = append(left, n)
 		} else {
-			gone = append(gone, n)
+			reached = append(reached, n)
 		}
 	}
-	return left, gone
+	return left, reached
 }
 
 // Lost tells that a message to a node was lost, or that it is suspected: what it
@@ -242,8 +239,8 @@ func (t *Tree[K, P]) Lost(now time.Time, n member.Node) {
 		if c.node != n {
 			continue
 		}
-		if t.await(c, now, 0); len(c.share) > 0 {
-			c.tries = maxTries + 1 // ask nobody again whom nothing reaches
+		if t.setDeadline(c, now, 0); len(c.share) > 0 {
+			c.tries = maxTries + 1 // do not retry an unreachable node
 		}
 	}
 }
@@ -254,15 +251,15 @@ func (t *Tree[K, P]) Drop(match func(K) bool) {
 		if !match(from.key) {
 			continue
 		}
-		for _, c := range slices.Clone(k.open) {
-			t.drop(c)
+		for _, c := range slices.Clone(k.children) {
+			t.removeChild(c)
 		}
 		delete(t.tasks, from)
 	}
 	dropped := func(k *task[K, P]) bool { return match(k.origin.key) }
 	t.done = slices.DeleteFunc(t.done, dropped)
-	t.waiting = slices.DeleteFunc(t.waiting, dropped)
-	t.out = slices.DeleteFunc(t.out, func(p Parcel[K, P]) bool { return match(p.Key) })
+	t.queued = slices.DeleteFunc(t.queued, dropped)
+	t.outbox = slices.DeleteFunc(t.outbox, func(p Parcel[K, P]) bool { return match(p.Key) })
 }
 
 // Serving reports whether this node has begun a load that is still on its way.
@@ -271,41 +268,41 @@ func (t *Tree[K, P]) Serving(key K) bool { return t.tasks[origin[K]{key: key}] !
 // Len returns how many loads are on their way from here.
 func (t *Tree[K, P]) Len() int { return len(t.tasks) - len(t.done) }
 
-// Next looks after everybody who is late and returns what is to be sent.
+// Next handles the timeouts and returns what is to be sent.
 func (t *Tree[K, P]) Next(now time.Time) []Parcel[K, P] {
-	t.forget(now)
+	t.pruneDone(now)
 	var moved []*task[K, P]
-	for t.timers.Len() > 0 && !now.Before(t.timers.First().due) {
+	for t.timers.Len() > 0 && !now.Before(t.timers.First().deadline) {
 		c := t.timers.First()
-		if t.stillWaits(now, c) {
+		if t.extendDeadline(now, c) {
 			continue
 		}
 		moved = append(moved, c.task)
-		if c.tries < t.limit(c) {
+		if c.tries < t.maxTriesFor(c) {
 			c.late = true
-			t.tell(now, c, 1)
+			t.sendShare(now, c, 1)
 		} else {
 			t.reclaim(now, c)
 		}
 	}
 	for _, k := range moved {
-		if k.until.IsZero() {
-			t.pursue(now, k)
+		if k.expiresAt.IsZero() {
+			t.advance(now, k)
 		}
 	}
-	moved, t.waiting = t.waiting, nil
+	moved, t.queued = t.queued, nil
 	for _, k := range moved {
-		k.waits = false
+		k.queued = false
 		t.divide(now, k)
-		t.pursue(now, k)
+		t.advance(now, k)
 	}
 	return t.Flush()
 }
 
 // Flush returns what is to be sent after an input.
 func (t *Tree[K, P]) Flush() []Parcel[K, P] {
-	out := t.out
-	t.out = nil
+	out := t.outbox
+	t.outbox = nil
 	return out
 }
 
@@ -314,30 +311,31 @@ func (t *Tree[K, P]) Due() time.Time {
 	if t.timers.Len() == 0 {
 		return time.Time{}
 	}
-	return t.timers.First().due
+	return t.timers.First().deadline
 }
 
-// pursue hands on what there is, and reports when there is nothing left.
-func (t *Tree[K, P]) pursue(now time.Time, k *task[K, P]) {
-	for !t.cfg.Paced && len(k.rest) > 0 {
+// advance assigns a task's remaining nodes to children. It reports to the parent when the task is
+// finished, or waits only for late children.
+func (t *Tree[K, P]) advance(now time.Time, k *task[K, P]) {
+	for !t.cfg.Paced && len(k.unassigned) > 0 {
 		t.divide(now, k)
 	}
 	switch {
-	case len(k.rest) > 0:
-		if !k.waits {
-			k.waits = true
-			t.waiting = append(t.waiting, k)
+	case len(k.unassigned) > 0:
+		if !k.queued {
+			k.queued = true
+			t.queued = append(t.queued, k)
 		}
-	case len(k.open) == 0:
+	case len(k.children) == 0:
 		t.finish(now, k)
-	case !k.told && !slices.ContainsFunc(k.open, func(c *child[K, P]) bool { return !c.late }):
-		k.told = true
+	case !k.partialSent && !slices.ContainsFunc(k.children, func(c *child[K, P]) bool { return !c.late }):
+		k.partialSent = true
 		missing := slices.Clone(k.missing)
-		for _, c := range k.open {
-			if !c.heard {
+		for _, c := range k.children {
+			if !c.reported {
 				missing = append(missing, c.node)
 			}
-			missing = append(missing, c.left...)
+			missing = append(missing, c.unreached...)
 		}
 		t.report(k.origin, Partial, missing)
 	}
@@ -346,23 +344,23 @@ func (t *Tree[K, P]) pursue(now time.Time, k *task[K, P]) {
 // divide makes one step: k+1 shares of nearly equal size, one of them kept.
 func (t *Tree[K, P]) divide(now time.Time, k *task[K, P]) {
 	fanout := t.cfg.Fanout
-	group := len(k.rest) + 1
+	group := len(k.unassigned) + 1
 	keep := max(1, group/(fanout+1)) - 1
-	others := k.rest[keep:]
-	k.rest = k.rest[:keep:keep]
+	others := k.unassigned[keep:]
+	k.unassigned = k.unassigned[:keep:keep]
 	for i := range fanout {
 		part := others[len(others)*i/fanout : len(others)*(i+1)/fanout]
 		for len(part) > 0 {
-			size := t.fit(part)
-			head, share := t.choose(part[:size:size])
-			t.hand(now, k, head, share)
+			size := t.countFitting(part)
+			head, share := t.chooseRelay(part[:size:size])
+			t.assignShare(now, k, head, share)
 			part = part[size:]
 		}
 	}
 }
 
-// fit returns how many nodes of a part fit into one share and its head.
-func (t *Tree[K, P]) fit(part []member.Node) int {
+// countFitting returns how many nodes of a part fit into one share and its head.
+func (t *Tree[K, P]) countFitting(part []member.Node) int {
 	if t.cfg.MaxShare == 0 {
 		return len(part)
 	}
@@ -375,9 +373,8 @@ func (t *Tree[K, P]) fit(part []member.Node) int {
 	return len(part)
 }
 
-// choose picks who of a part is handed the rest of it: the first that can be
-// relied on.
-func (t *Tree[K, P]) choose(part []member.Node) (head member.Node, share []member.Node) {
+// chooseRelay splits a part into its first reliable node and the share that this node is to serve.
+func (t *Tree[K, P]) chooseRelay(part []member.Node) (head member.Node, share []member.Node) {
 	i := max(0, slices.IndexFunc(part, func(n member.Node) bool { return !t.cfg.Doubt(n) }))
 	if i == 0 {
 		return part[0], part[1:len(part):len(part)]
@@ -385,34 +382,33 @@ func (t *Tree[K, P]) choose(part []member.Node) (head member.Node, share []membe
 	return part[i], slices.Concat(part[:i], part[i+1:])
 }
 
-// hand hands a share to a node.
-func (t *Tree[K, P]) hand(now time.Time, k *task[K, P], n member.Node, share []member.Node) {
-	c := t.add(&child[K, P]{task: k, node: n, share: share, left: share})
+func (t *Tree[K, P]) assignShare(now time.Time, k *task[K, P], n member.Node, share []member.Node) {
+	c := t.addChild(&child[K, P]{task: k, node: n, share: share, unreached: share})
 	hops := t.hops(len(share) + 1)
 	if len(share) > t.cfg.Confirm {
 		hops = 1
 	}
-	t.tell(now, c, hops)
+	t.sendShare(now, c, hops)
 }
 
-func (t *Tree[K, P]) tell(now time.Time, c *child[K, P], hops int) {
+func (t *Tree[K, P]) sendShare(now time.Time, c *child[K, P], hops int) {
 	c.tries++
-	if c.at.IsZero() {
-		c.at = now
+	if c.firstSentAt.IsZero() {
+		c.firstSentAt = now
 	}
-	t.await(c, now, hops)
-	t.out = append(t.out, Parcel[K, P]{To: c.node, Key: c.task.origin.key, Ticket: c.ticket, Load: c.task.load, Share: c.share})
+	t.setDeadline(c, now, hops)
+	t.outbox = append(t.outbox, Parcel[K, P]{To: c.node, Key: c.task.origin.key, Ticket: c.ticket, Load: c.task.load, Share: c.share})
 }
 
 // hops is how many a group of nodes may take: the way down, a step each, and the
 // reports on the way up.
 func (t *Tree[K, P]) hops(group int) int { return 2*steps(t.cfg.Fanout, group) + 1 }
 
-// stillWaits puts off what a child that seems late has coming, if by what was heard
-// meanwhile it is not late.
-func (t *Tree[K, P]) stillWaits(now time.Time, c *child[K, P]) bool {
-	if late := c.since.Add(time.Duration(c.hops) * t.roundTrip.hop()); now.Before(late) {
-		t.await(c, c.since, c.hops)
+// extendDeadline moves a child's deadline if the round-trip estimate has grown enough since it was
+// set, and reports whether it did.
+func (t *Tree[K, P]) extendDeadline(now time.Time, c *child[K, P]) bool {
+	if late := c.waitingSince.Add(time.Duration(c.hops) * t.rtt.timeout()); now.Before(late) {
+		t.setDeadline(c, c.waitingSince, c.hops)
 		return true
 	}
 	return false
@@ -421,18 +417,18 @@ func (t *Tree[K, P]) stillWaits(now time.Time, c *child[K, P]) bool {
 // reclaim takes back what a child has not served. If it never answered, it
 // gets one more chance to be told at all, without a share.
 func (t *Tree[K, P]) reclaim(now time.Time, c *child[K, P]) {
-	t.drop(c)
-	if !c.heard {
-		t.roundTrip.takenBack(c.handed())
+	t.removeChild(c)
+	if !c.reported {
+		t.rtt.addReclaimed(c.sentShare())
 	}
 	switch {
-	case c.heard:
+	case c.reported:
 	case len(c.share) > 0 && c.tries < maxTries:
-		t.tell(now, t.add(&child[K, P]{task: c.task, node: c.node, tries: c.tries, late: true}), 1)
+		t.sendShare(now, t.addChild(&child[K, P]{task: c.task, node: c.node, tries: c.tries, late: true}), 1)
 	default:
 		c.task.missing = append(c.task.missing, c.node)
 	}
-	c.task.rest = slices.Concat(c.task.rest, c.left)
+	c.task.unassigned = slices.Concat(c.task.unassigned, c.unreached)
 }
 
 // finish reports to the parent, and remembers that for as long as it may ask
@@ -444,14 +440,14 @@ func (t *Tree[K, P]) finish(now time.Time, k *task[K, P]) {
 	}
 	t.report(k.origin, Final, k.missing)
 	var none P
-	k.load, k.rest, k.open, k.until = none, nil, nil, now.Add(time.Duration((maxTries+1)*t.hops(k.size+1))*t.roundTrip.hop())
+	k.load, k.unassigned, k.children, k.expiresAt = none, nil, nil, now.Add(time.Duration((maxTries+1)*t.hops(k.size+1))*t.rtt.timeout())
 	t.done = append(t.done, k)
-	t.forget(now)
+	t.pruneDone(now)
 }
 
-// forget drops what nobody asks about any more, and the oldest beyond a limit.
-func (t *Tree[K, P]) forget(now time.Time) {
-	for len(t.done) > maxDone || len(t.done) > 0 && !now.Before(t.done[0].until) {
+// pruneDone drops the finished tasks that have expired, and the oldest beyond maxDone.
+func (t *Tree[K, P]) pruneDone(now time.Time) {
+	for len(t.done) > maxDone || len(t.done) > 0 && !now.Before(t.done[0].expiresAt) {
 		delete(t.tasks, t.done[0].origin)
 		t.done[0] = nil
 		t.done = t.done[1:]
@@ -461,6 +457,6 @@ func (t *Tree[K, P]) forget(now time.Time) {
 // report tells the parent of a share how far this node is with it.
 func (t *Tree[K, P]) report(of origin[K], report Report, missing []member.Node) {
 	if !of.parent.IsZero() {
-		t.out = append(t.out, Parcel[K, P]{To: of.parent, Key: of.key, Ticket: of.ticket, Report: report, Missing: missing})
+		t.outbox = append(t.outbox, Parcel[K, P]{To: of.parent, Key: of.key, Ticket: of.ticket, Report: report, Missing: missing})
 	}
 }
