@@ -9,8 +9,8 @@ type DownAll struct{}
 
 // Quorum implements [Strategy]: all voters.
 func (DownAll) Quorum(v *member.View, have func(member.Node) bool) bool {
-	t := count(v, have)
-	return t.voters > 0 && t.have == t.voters
+	t := countVoters(v, have)
+	return t.voters > 0 && t.onSide == t.voters
 }
 
 // String returns "down-all".

@@ -28,16 +28,16 @@ type LeaseMajority struct {
 	TTL time.Duration
 }
 
-const defaultLease = 5 * time.Second
+const defaultLeaseTTL = 5 * time.Second
 
-// Quorum implements [Strategy]: a majority. It tells who may try for the lease
-// first; what is decided is for the holder.
+// Quorum implements [Strategy]: a majority. It only says which side may try for the lease first.
+// The holder decides the views.
 func (LeaseMajority) Quorum(v *member.View, have func(member.Node) bool) bool {
-	return count(v, have).majority()
+	return countVoters(v, have).majority()
 }
 
 // Lease implements [Leased].
-func (s LeaseMajority) Lease() time.Duration { return cmp.Or(s.TTL, defaultLease) }
+func (s LeaseMajority) Lease() time.Duration { return cmp.Or(s.TTL, defaultLeaseTTL) }
 
 // String returns "lease-majority", and after a colon the TTL if there is one.
 func (s LeaseMajority) String() string {

@@ -10,7 +10,7 @@ type KeepMajority struct{}
 
 // Quorum implements [Strategy].
 func (KeepMajority) Quorum(v *member.View, have func(member.Node) bool) bool {
-	return count(v, have).majority()
+	return countVoters(v, have).majority()
 }
 
 // Least implements [Sized].

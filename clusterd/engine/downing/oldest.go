@@ -11,14 +11,14 @@ type KeepOldest struct{}
 // Quorum implements [Strategy]: the oldest and one more, or all but the
 // oldest; of two, the oldest.
 func (KeepOldest) Quorum(v *member.View, have func(member.Node) bool) bool {
-	t := count(v, have)
+	t := countVoters(v, have)
 	if t.voters <= 2 {
 		return t.withOldest
 	}
 	if t.withOldest {
-		return t.have >= 2
+		return t.onSide >= 2
 	}
-	return t.have == t.voters-1
+	return t.onSide == t.voters-1
 }
 
 // String returns "keep-oldest".

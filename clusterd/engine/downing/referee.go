@@ -2,10 +2,9 @@ package downing
 
 import "github.com/pando-go/pando/clusterd/engine/member"
 
-// KeepReferee keeps the side that can reach one chosen node, for example one
-// in a third place that both halves of a data centre reach. It is the cure for
-// clusters of two. While the referee is not a voter, a majority decides, as in
-// [KeepMajority]; if it dies without leaving, the others wait until an
+// KeepReferee keeps the side that can reach one chosen node, for example one in a third place that
+// both halves of a data centre reach. It suits clusters of two. While the referee is not a voter, a
+// majority decides, as in [KeepMajority]; if it dies without leaving, the others wait until an
 // operator recovers the cluster.
 type KeepReferee struct {
 	// Address is the referee's advertised host:port.
@@ -17,7 +16,7 @@ func (s KeepReferee) Quorum(v *member.View, have func(member.Node) bool) bool {
 	if m := v.At(s.Address); m != nil && m.Votes() {
 		return have(m.Node)
 	}
-	return count(v, have).majority()
+	return countVoters(v, have).majority()
 }
 
 // String returns "keep-referee:" and the address.

@@ -15,13 +15,13 @@ type StaticQuorum struct {
 	Size int
 }
 
-// Quorum implements [Strategy]: Size voters. A view with fewer is one of a
-// cluster that still grows, or that shrank in order: all its voters together
-// decide, since otherwise a first member could never admit anybody. In a view too
-// large for Size a majority is needed as well, so that never two sides go on.
+// Quorum implements [Strategy]: Size voters. A view with fewer is one of a cluster that still
+// grows, or that shrank in order: all its voters together decide, since otherwise a first member
+// could never admit anybody. In a view too large for Size a majority is needed as well, so that at
+// most one side goes on.
 func (s StaticQuorum) Quorum(v *member.View, have func(member.Node) bool) bool {
-	t := count(v, have)
-	return t.majority() && t.have >= min(s.Size, t.voters)
+	t := countVoters(v, have)
+	return t.majority() && t.onSide >= min(s.Size, t.voters)
 }
 
 // Limit implements [Limiter]: 2·Size−1 voters. One more and both halves of a

@@ -44,11 +44,11 @@ func MayAct(s Strategy, v *member.View, have func(member.Node) bool) bool {
 // tally is what the strategies count in a view.
 type tally struct {
 	voters     int
-	have       int  // voters on this side
+	onSide     int  // voters on this side
 	withOldest bool // the one with the lowest upNumber is on this side
 }
 
-func count(v *member.View, have func(member.Node) bool) tally {
+func countVoters(v *member.View, have func(member.Node) bool) tally {
 	var t tally
 	lowest := ^uint64(0)
 	for i := range v.Members {
@@ -59,7 +59,7 @@ func count(v *member.View, have func(member.Node) bool) tally {
 		t.voters++
 		has := have(m.Node)
 		if has {
-			t.have++
+			t.onSide++
 		}
 		if m.UpNumber < lowest {
 			lowest, t.withOldest = m.UpNumber, has
@@ -71,5 +71,5 @@ func count(v *member.View, have func(member.Node) bool) tally {
 // majority reports whether this side has more than half of the voters, or
 // exactly half of them with the oldest.
 func (t tally) majority() bool {
-	return 2*t.have > t.voters || 2*t.have == t.voters && t.withOldest
+	return 2*t.onSide > t.voters || 2*t.onSide == t.voters && t.withOldest
 }

@@ -11,8 +11,8 @@ import (
 // A member that became unreachable this often within the window flaps: it is
 // removed alone and without waiting for it to stay away.
 const (
-	flaps      = 3
-	flapWindow = 60 * time.Second
+	flapThreshold = 3
+	flapWindow    = 60 * time.Second
 )
 
 // StableAfter returns how long a member of a cluster of n must have been
@@ -26,18 +26,18 @@ func StableAfter(base time.Duration, n int) time.Duration {
 // own timer, so that new trouble elsewhere does not postpone downing for ever.
 // The zero value is ready to use.
 type Timers struct {
-	subjects  []subject // sorted by node
-	suspected time.Time // when the last new suspicion was heard
+	subjects        []subject // sorted by node
+	lastSuspicionAt time.Time // when the last new suspicion was heard
 }
 
 type subject struct {
-	node   member.Node
-	since  time.Time   // when it became unreachable; zero = it is reachable
-	onsets []time.Time // of the last unreachable times within the window, oldest first
+	node             member.Node
+	unreachableSince time.Time   // when it became unreachable; zero = it is reachable
+	onsets           []time.Time // when it became unreachable within flapWindow, oldest first
 }
 
 // Accused tells that a new suspicion was heard.
-func (t *Timers) Accused(now time.Time) { t.suspected = now }
+func (t *Timers) Accused(now time.Time) { t.lastSuspicionAt = now }
 
 // Update tells who is unreachable now; nodes are sorted. Members that are not
 // known any more must be left out: what is known of them is forgotten in time.
@@ -45,28 +45,28 @@ func (t *Timers) Update(now time.Time, unreachable []member.Node) {
 	for i := range t.subjects {
 		s := &t.subjects[i]
 		if !member.Among(unreachable, s.node) {
-			s.since = time.Time{}
+			s.unreachableSince = time.Time{}
 		}
 		s.onsets = slices.DeleteFunc(s.onsets, func(o time.Time) bool { return now.Sub(o) > flapWindow })
 	}
 	for _, n := range unreachable {
-		t.begin(now, n)
+		t.startTimer(now, n)
 	}
-	t.subjects = slices.DeleteFunc(t.subjects, func(s subject) bool { return s.since.IsZero() && len(s.onsets) == 0 })
+	t.subjects = slices.DeleteFunc(t.subjects, func(s subject) bool { return s.unreachableSince.IsZero() && len(s.onsets) == 0 })
 }
 
-func (t *Timers) begin(now time.Time, n member.Node) {
+func (t *Timers) startTimer(now time.Time, n member.Node) {
 	i, ok := slices.BinarySearchFunc(t.subjects, n, func(s subject, n member.Node) int { return s.node.Compare(n) })
 	if !ok {
 		t.subjects = slices.Insert(t.subjects, i, subject{node: n})
 	}
 	s := &t.subjects[i]
-	if !s.since.IsZero() {
+	if !s.unreachableSince.IsZero() {
 		return
 	}
-	s.since = now
+	s.unreachableSince = now
 	s.onsets = append(s.onsets, now)
-	if len(s.onsets) > flaps {
+	if len(s.onsets) > flapThreshold {
 		s.onsets = s.onsets[1:]
 	}
 }
@@ -76,25 +76,25 @@ func (t *Timers) begin(now time.Time, n member.Node) {
 // the latest after 2·stable a subject goes whatever else happens. A subject
 // that flaps goes alone.
 func (t *Timers) Due(now time.Time, stable, quiet time.Duration) []member.Node {
-	calm := now.Sub(t.suspected) >= quiet
-	var all, late []member.Node
-	ripe := false
+	noNewSuspicion := now.Sub(t.lastSuspicionAt) >= quiet
+	var all, overdue []member.Node
+	anyStable := false
 	for _, s := range t.subjects {
-		if s.since.IsZero() {
+		if s.unreachableSince.IsZero() {
 			continue
 		}
-		if calm && len(s.onsets) >= flaps {
+		if noNewSuspicion && len(s.onsets) >= flapThreshold {
 			return []member.Node{s.node}
 		}
-		away := now.Sub(s.since)
-		ripe = ripe || away >= stable
+		elapsed := now.Sub(s.unreachableSince)
+		anyStable = anyStable || elapsed >= stable
 		all = append(all, s.node)
-		if away >= 2*stable {
-			late = append(late, s.node)
+		if elapsed >= 2*stable {
+			overdue = append(overdue, s.node)
 		}
 	}
-	if calm && ripe {
+	if noNewSuspicion && anyStable {
 		return all
 	}
-	return late
+	return overdue
 }

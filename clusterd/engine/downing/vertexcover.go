@@ -12,14 +12,13 @@ type Link struct {
 	A, B member.Node
 }
 
-// maxCover bounds the search for the smallest cover: a cluster with more
-// broken links to cover than that is cut, which the quorum judges, and needs
-// the best answer less than an answer in time.
+// maxCover bounds the search for the smallest cover. A cluster that needs a larger one is
+// partitioned, which the quorum resolves, and a timely answer matters more than the best one.
 const maxCover = 12
 
-// maxLooks bounds how many voters one search has the strategy look at. A leader
-// searches at each beat for as long as links are broken.
-const maxLooks = 1 << 17
+// maxVoterChecks bounds how many voters the strategy examines in one search. A leader searches at
+// each heartbeat tick while links are broken.
+const maxVoterChecks = 1 << 17
 
 // Cover returns, sorted, the smallest set of members without whom no link is
 // broken and who leave a quorum behind: a minimum vertex cover of the graph of
@@ -34,28 +33,28 @@ func Cover(v *member.View, links []Link, s Strategy) []member.Node {
 	if len(g.edges) == 0 {
 		return nil
 	}
-	places := make(map[member.Node]int, len(g.nodes))
+	vertexOf := make(map[member.Node]int, len(g.nodes))
 	for i, n := range g.nodes {
-		places[n] = i
+		vertexOf[n] = i
 	}
-	looks := 0
-	leaves := func(cover []int) bool {
-		looks += len(v.Members)
-		return looks <= max(maxLooks, len(v.Members)) && s.Quorum(v, func(n member.Node) bool {
-			at, ends := places[n]
-			return !ends || !slices.Contains(cover, at)
+	checks := 0
+	leavesQuorum := func(cover []int) bool {
+		checks += len(v.Members)
+		return checks <= max(maxVoterChecks, len(v.Members)) && s.Quorum(v, func(n member.Node) bool {
+			at, isVertex := vertexOf[n]
+			return !isVertex || !slices.Contains(cover, at)
 		})
 	}
 	var best []int
-	if most := g.greedy(); len(most) > maxCover {
-		if leaves(most) {
-			best = most
+	if greedy := g.greedy(); len(greedy) > maxCover {
+		if leavesQuorum(greedy) {
+			best = greedy
 		}
 	} else {
 		// A smallest set that leaves a quorum may be larger than the smallest of
 		// all: the search goes on to where every broken link has both ends in it.
 		for size := 1; size <= min(len(g.nodes), maxCover) && best == nil; size++ {
-			best = g.search(nil, size, leaves)
+			best = g.search(nil, size, leavesQuorum)
 		}
 	}
 	cover := make([]member.Node, len(best))
@@ -69,9 +68,9 @@ func Cover(v *member.View, links []Link, s Strategy) []member.Node {
 // graph has the members at broken links as vertices, youngest first: the
 // search tries these before the older ones.
 type graph struct {
-	nodes []member.Node
-	edges [][2]int // smaller vertex first, sorted, no repetition
-	tight bool     // a cover was found that does not fit
+	nodes   []member.Node
+	edges   [][2]int // smaller vertex first, sorted, no repetition
+	pruning bool     // a cover was found that leaves no quorum
 }
 
 func newGraph(v *member.View, links []Link) *graph {
@@ -95,8 +94,8 @@ func newGraph(v *member.View, links []Link) *graph {
 	return g
 }
 
-// open returns the first link that chosen leaves broken.
-func (g *graph) open(chosen []int) (edge [2]int, found bool) {
+// firstUncovered returns the first link that chosen leaves broken.
+func (g *graph) firstUncovered(chosen []int) (edge [2]int, found bool) {
 	for _, e := range g.edges {
 		if !slices.Contains(chosen, e[0]) && !slices.Contains(chosen, e[1]) {
 			return e, true
@@ -105,38 +104,36 @@ func (g *graph) open(chosen []int) (edge [2]int, found bool) {
 	return [2]int{}, false
 }
 
-// search returns a cover that fits, has chosen in it and at most room members
-// more, nil if there is none. Either end of the first open link must be in it, so
-// the search branches in two, is at most room deep, and comes by every cover that
-// can spare nobody. One that could would leave no more behind than one that
-// cannot. Whatever has a set in it that does not fit does not fit either, so once
-// there was one, sets are asked about while they grow.
-func (g *graph) search(chosen []int, room int, fits func(cover []int) bool) []int {
-	edge, found := g.open(chosen)
-	if (!found || g.tight) && !fits(chosen) {
-		g.tight = true
+// search extends chosen by at most budget members to a cover that leaves a quorum; nil if there is
+// none. One end of the first uncovered link must be in it, so the search branches in two and visits
+// every minimal cover. If a set leaves no quorum, no superset does. So other covers need no visit,
+// and after the first failure partial sets are checked too.
+func (g *graph) search(chosen []int, budget int, leavesQuorum func(cover []int) bool) []int {
+	edge, found := g.firstUncovered(chosen)
+	if (!found || g.pruning) && !leavesQuorum(chosen) {
+		g.pruning = true
 		return nil
 	}
 	if !found {
 		return slices.Clone(chosen)
 	}
-	if room == 0 {
+	if budget == 0 {
 		return nil
 	}
 	for _, vertex := range edge {
-		if cover := g.search(append(chosen[:len(chosen):len(chosen)], vertex), room-1, fits); cover != nil {
+		if cover := g.search(append(chosen[:len(chosen):len(chosen)], vertex), budget-1, leavesQuorum); cover != nil {
 			return cover
 		}
 	}
 	return nil
 }
 
-// greedy takes the member with the most open links until none is left.
+// greedy takes the member with the most uncovered links until none is left.
 func (g *graph) greedy() []int {
 	var chosen []int
 	for {
 		degree := make([]int, len(g.nodes))
-		most := -1
+		best := -1
 		for _, e := range g.edges {
 			if slices.Contains(chosen, e[0]) || slices.Contains(chosen, e[1]) {
 				continue
@@ -145,13 +142,13 @@ func (g *graph) greedy() []int {
 			degree[e[1]]++
 		}
 		for vertex, d := range degree {
-			if d > 0 && (most < 0 || d > degree[most]) {
-				most = vertex
+			if d > 0 && (best < 0 || d > degree[best]) {
+				best = vertex
 			}
 		}
-		if most < 0 {
+		if best < 0 {
 			return chosen
 		}
-		chosen = append(chosen, most)
+		chosen = append(chosen, best)
 	}
 }

@@ -124,7 +124,7 @@ func TestCoverWithoutAnAnswerIsQuick(t *testing.T) {
 		if got := Cover(view(n), links, a); len(got) > 0 {
 			t.Errorf("%s: got %v, want nobody", s, got)
 		}
-		if a.times > maxLooks/n {
+		if a.times > maxVoterChecks/n {
 			t.Errorf("%s was asked %d times about %d members", s, a.times, n)
 		}
 	}

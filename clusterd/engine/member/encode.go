@@ -8,14 +8,14 @@ import "encoding/binary"
 func (r *Record) AppendBinary(b []byte) []byte {
 	b = r.Node.AppendBinary(b)
 	b = binary.AppendUvarint(b, r.Accepted)
-	b = append(b, byte(r.Wanted), flag(r.Weakly))
+	b = append(b, byte(r.Wanted), boolByte(r.Weakly))
 	b = binary.AppendUvarint(b, r.Removed)
 	return r.Own.appendBinary(b)
 }
 
 func (o *Own) appendBinary(b []byte) []byte {
 	b = binary.AppendUvarint(b, o.Version)
-	b = append(b, flag(o.Present)|flag(o.Leaving)<<1|flag(o.Drained)<<2|flag(o.Halt)<<3)
+	b = append(b, boolByte(o.Present)|boolByte(o.Leaving)<<1|boolByte(o.Drained)<<2|boolByte(o.Halt)<<3)
 	return o.Info.appendBinary(b)
 }
 
@@ -49,7 +49,7 @@ func appendString(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-func flag(set bool) byte {
+func boolByte(set bool) byte {
 	if set {
 		return 1
 	}

@@ -16,8 +16,8 @@ type Info struct {
 	Kinds   []string // names of the entity kinds that the member hosts
 	Meta    []Pair   // sorted by key; at most 1 KiB in all
 
-	// NonVoting tells that the member asks for no vote: it works, comes and goes, and no
-	// quorum shall miss it. A view grants that: see [Entry.Votes].
+	// NonVoting tells that the member asks for no vote: it hosts as others do, but no quorum
+	// depends on it. A view grants that: see [Entry.Votes].
 	NonVoting bool
 
 	// Leaving is how long the member may take to hand over, where that is longer than
@@ -27,14 +27,14 @@ type Info struct {
 	// Protocol is the newest version of the cluster's protocol that the member
 	// speaks; 0 = 1. See [Info.Tell].
 	Protocol uint32
-	// Finalized is the version of the protocol that the member wants finalized: on
-	// an operator's word, or since what it has stored needs it. In a view it is the one
-	// that is, the same for all members. 0 = 1.
+	// Finalized is the version of the protocol that the member wants finalized: at an operator's
+	// request, or since what it has stored needs it. In a view it is the finalized version, the
+	// same for all members. 0 = 1.
 	Finalized uint32
 
-	// Voteless is set in views alone: the member has no vote. It is not the member's own
-	// word, NonVoting, since a leader of version 1 writes into a view what members tell,
-	// and counts all of them.
+	// Voteless is set in views alone: the member has no vote. It is separate from the member's
+	// request, NonVoting, since a leader of version 1 writes into a view what members tell, and
+	// counts all of them.
 	Voteless bool
 }
 

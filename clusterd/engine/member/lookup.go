@@ -34,10 +34,10 @@ func (v *View) Find(n Node) *Entry {
 // Beside yields, sorted by address, the entries that two views have at each
 // address. One of them is nil where the other view alone has one.
 func Beside(a, b *View) iter.Seq2[*Entry, *Entry] {
-	return beside(a.Members, b.Members, addressOfEntry)
+	return pairByAddress(a.Members, b.Members, addressOfEntry)
 }
 
-func beside[T any](a, b []T, address func(*T) string) iter.Seq2[*T, *T] {
+func pairByAddress[T any](a, b []T, address func(*T) string) iter.Seq2[*T, *T] {
 	return Pairs(a, Each(b), func(x, y *T) int { return CompareAddress(address(x), address(y)) })
 }
 
@@ -80,8 +80,8 @@ func (v *View) Tombstone(address string) *Tombstone {
 // member.
 func (v *View) Buries(n Node) bool { return v.BuriesBeside(v.At(n.Address), n) }
 
-// BuriesBeside is [View.Buries] for who knows the entry e at the address of n
-// already; nil = there is none.
+// BuriesBeside is [View.Buries] for a caller that knows the entry e at the address of n already;
+// nil = there is none.
 func (v *View) BuriesBeside(e *Entry, n Node) bool {
 	if e != nil {
 		return e.UID > n.UID // no address has both a member and a tombstone

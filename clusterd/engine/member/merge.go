@@ -9,9 +9,8 @@ import (
 // idempotent, so records may travel in any order and any number of times. The
 // result is a or b itself when the other one brings nothing new.
 //
-// The higher UID replaces the lower. Within one UID a tombstone replaces what
-// the member said of itself, the member's own part goes by its version, and a
-// wish to have it out never ends.
+// The higher UID replaces the lower. Within one UID a tombstone replaces what the member said of
+// itself, the member's own part goes by its version, and a request to remove it is never withdrawn.
 func Merge(a, b *Record) *Record {
 	switch {
 	case a == b || a.UID > b.UID:
@@ -45,7 +44,7 @@ func Merge(a, b *Record) *Record {
 	return &m
 }
 
-// covers reports whether all that o has beside its own part is in r: both live.
+// covers reports whether r includes everything in o except Own. Both must be live.
 func (r *Record) covers(o *Record) bool {
 	return r.Accepted >= o.Accepted && (r.Weakly || !o.Weakly) && r.Wanted >= o.Wanted
 }

@@ -141,7 +141,7 @@ func TestCompareAddressAgainstItsTwin(t *testing.T) {
 	}
 	for range 200_000 {
 		a, b := draw(), draw()
-		if got, want := CompareAddress(a, b), compareOdd(a, b); got != want {
+		if got, want := CompareAddress(a, b), compareAddressSlow(a, b); got != want {
 			t.Fatalf("CompareAddress(%q, %q): got %d, want %d", a, b, got, want)
 		}
 	}

@@ -53,10 +53,10 @@ func CompareAddress(a, b string) int {
 	if a == b {
 		return 0
 	}
-	ac, bc := plainPort(a), plainPort(b)
+	ac, bc := plainPortIndex(a), plainPortIndex(b)
 	switch {
 	case ac < 0 || bc < 0:
-		return compareOdd(a, b)
+		return compareAddressSlow(a, b)
 	case a[:ac] != b[:bc]:
 		return strings.Compare(a[:ac], b[:bc])
 	case len(a) != len(b):
@@ -65,32 +65,32 @@ func CompareAddress(a, b string) int {
 	return strings.Compare(a, b)
 }
 
-// longest is how many digits a plain port has at most.
-const longest = 9
+// maxPortDigits is how many digits a plain port has at most.
+const maxPortDigits = 9
 
-// plainPort returns where the colon before the port is, -1 unless that is a
-// number as people write it.
-func plainPort(address string) int {
+// plainPortIndex returns where the colon before the port is, -1 unless that is a decimal number
+// without leading zeros.
+func plainPortIndex(address string) int {
 	i := len(address)
 	for i > 0 && '0' <= address[i-1] && address[i-1] <= '9' {
 		i--
 	}
-	if i == 0 || i == len(address) || len(address)-i > longest || address[i-1] != ':' || address[i] == '0' {
+	if i == 0 || i == len(address) || len(address)-i > maxPortDigits || address[i-1] != ':' || address[i] == '0' {
 		return -1
 	}
 	return i - 1
 }
 
-// compareOdd is CompareAddress for any two addresses. Where host and port are
-// equal as numbers the text decides, so that only equal addresses are equal.
-func compareOdd(a, b string) int {
-	ah, ap := split(a)
-	bh, bp := split(b)
+// compareAddressSlow is CompareAddress for any two addresses. Where host and port are equal as
+// numbers the text decides, so that only equal addresses are equal.
+func compareAddressSlow(a, b string) int {
+	ah, ap := splitHostPort(a)
+	bh, bp := splitHostPort(b)
 	return cmp.Or(strings.Compare(ah, bh), cmp.Compare(ap, bp), strings.Compare(a, b))
 }
 
-// split returns port -1 for what is not host:port.
-func split(address string) (host string, port int) {
+// splitHostPort returns port -1 for what is not host:port.
+func splitHostPort(address string) (host string, port int) {
 	colon := strings.LastIndexByte(address, ':')
 	if colon < 0 {
 		return address, -1

@@ -23,13 +23,12 @@ type Patch struct {
 	// Removed lists, sorted by address, the tombstones that are new or changed.
 	Removed []Tombstone
 
-	// What it was made from. Apply of from is to by the law that Diff keeps; a
-	// receiver in the same process (there are thousands in the simulator) need
-	// not build a copy to come to that. Never on the wire.
+	// The views that Diff was given. Apply(from) equals to, so a receiver in the same process
+	// (there are thousands in the simulator) need not build a copy. Never on the wire.
 	from, to *View
 }
 
-// Diff returns what makes next of base.
+// Diff returns the patch that turns base into next.
 func Diff(base, next *View) *Patch {
 	p := &Patch{Base: base.Number, BaseTerm: base.Term, Head: *next, from: base, to: next}
 	p.Head.Members, p.Head.Removed = nil, nil
@@ -95,7 +94,7 @@ func (i *Info) equal(o *Info) bool {
 
 // diff compares two lists sorted by address.
 func diff[T any](base, next []T, address func(*T) string, equal func(a, b *T) bool) (gone []string, set []T) {
-	for was, is := range beside(base, next, address) {
+	for was, is := range pairByAddress(base, next, address) {
 		switch {
 		case is == nil:
 			gone = append(gone, address(was))
@@ -106,11 +105,11 @@ func diff[T any](base, next []T, address func(*T) string, equal func(a, b *T) bo
 	return gone, set
 }
 
-// apply is the way back. Lists from outside that are not sorted make a list
-// that Validate refuses.
+// apply is the inverse of diff. Lists from outside that are not sorted make a list that Validate
+// refuses.
 func apply[T any](base []T, gone []string, set []T, address func(*T) string) []T {
 	next := make([]T, 0, max(0, len(base)+len(set)-len(gone)))
-	for was, is := range beside(base, set, address) {
+	for was, is := range pairByAddress(base, set, address) {
 		left := was != nil && len(gone) > 0 && gone[0] == address(was)
 		if left {
 			gone = gone[1:]

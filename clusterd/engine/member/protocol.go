@@ -21,16 +21,16 @@ func (i *Info) finalized() uint32 { return max(1, i.Finalized) }
 // speak. It follows from the view alone, so that all who know the view agree on it.
 // It falls when an older node joins: see [View.Finalized].
 func (v *View) Protocol() uint32 {
-	return least(v, (*Info).Speaks)
+	return minVersion(v, (*Info).Speaks)
 }
 
 // Finalized returns the version of the protocol that an operator has finalized, at
 // least 1. No member of the view, and of any later one, speaks only older versions.
 func (v *View) Finalized() uint32 {
-	return least(v, (*Info).finalized)
+	return minVersion(v, (*Info).finalized)
 }
 
-func least(v *View, of func(*Info) uint32) uint32 {
+func minVersion(v *View, of func(*Info) uint32) uint32 {
 	if len(v.Members) == 0 {
 		return 1
 	}
@@ -47,21 +47,21 @@ func least(v *View, of func(*Info) uint32) uint32 {
 // Finalized and the bits below, its second one the steps of Leaving. Those nodes count
 // it as bytes of Meta, and hash it in its place.
 const (
-	newest       = 0x1f // number of a version that a pair can tell
+	maxVersion   = 0x1f // number of a version that a pair can tell
 	nonVotingBit = 0x20
 	votelessBit  = 0x40
 
-	leavingStep = 30 * time.Second
-	mostSteps   = 120
+	leavingStep     = 30 * time.Second
+	maxLeavingSteps = 120
 )
 
 // LeavingIn returns [Info.Leaving] for d: what can travel, and no less than d up to an hour.
 func LeavingIn(d time.Duration) time.Duration {
-	return min(mostSteps, (d+leavingStep-1)/leavingStep) * leavingStep
+	return min(maxLeavingSteps, (d+leavingStep-1)/leavingStep) * leavingStep
 }
 
-// character returns a text of one byte, without making one.
-func character(b uint32) string { return string([]byte{byte(b)}) }
+// byteString returns a string of one byte, without allocating.
+func byteString(b uint32) string { return string([]byte{byte(b)}) }
 
 // Tell sets the version of the protocol that the member speaks. It reports false, and
 // the member stays one of version 1, where Meta has no room for the byte.
@@ -76,16 +76,16 @@ func (i *Info) Tell(protocol uint32) bool {
 	return i.Speaks() == protocol
 }
 
-// versions returns the pair that tells the versions; its key is "" where there is
-// nothing to tell.
-func (i *Info) versions() Pair {
+// versionPair returns the pair that tells the versions; its key is "" where there is nothing to
+// tell.
+func (i *Info) versionPair() Pair {
 	if i.Protocol <= 1 {
 		return Pair{}
 	}
-	p := Pair{Key: character(min(i.Protocol, newest))}
+	p := Pair{Key: byteString(min(i.Protocol, maxVersion))}
 	var value uint32
 	if i.Finalized > 1 {
-		value = min(i.Finalized, newest)
+		value = min(i.Finalized, maxVersion)
 	}
 	if i.NonVoting {
 		value |= nonVotingBit
@@ -94,28 +94,28 @@ func (i *Info) versions() Pair {
 		value |= votelessBit
 	}
 	if value != 0 || i.Leaving > 0 {
-		p.Value = character(value)
+		p.Value = byteString(value)
 	}
 	if i.Leaving > 0 {
-		p.Value += character(uint32(LeavingIn(i.Leaving) / leavingStep))
+		p.Value += byteString(uint32(LeavingIn(i.Leaving) / leavingStep))
 	}
 	return p
 }
 
 // Reserved reports whether a key of Meta is kept for the versions.
-func Reserved(key string) bool { return len(key) == 1 && key[0] > 1 && key[0] <= newest }
+func Reserved(key string) bool { return len(key) == 1 && key[0] > 1 && key[0] <= maxVersion }
 
 // Pairs returns Meta as it travels: with the versions.
 func (i *Info) Pairs() []Pair {
-	told := i.versions()
-	if told.Key == "" {
+	pair := i.versionPair()
+	if pair.Key == "" {
 		return i.Meta
 	}
-	at := slices.IndexFunc(i.Meta, func(p Pair) bool { return told.Key < p.Key })
+	at := slices.IndexFunc(i.Meta, func(p Pair) bool { return pair.Key < p.Key })
 	if at < 0 {
 		at = len(i.Meta)
 	}
-	return slices.Insert(slices.Clip(i.Meta), at, told)
+	return slices.Insert(slices.Clip(i.Meta), at, pair)
 }
 
 // SetPairs is the inverse of Pairs.
@@ -129,12 +129,12 @@ func (i *Info) SetPairs(pairs []Pair) {
 		if len(p.Value) > 0 {
 			value := p.Value[0]
 			i.NonVoting, i.Voteless = value&nonVotingBit != 0, value&votelessBit != 0
-			if finalized := uint32(value & newest); finalized > 1 { // 1 is never told, and would be lost on the way on
+			if finalized := uint32(value & maxVersion); finalized > 1 { // 1 is never told, and would be lost on the way on
 				i.Finalized = finalized
 			}
 		}
 		if len(p.Value) > 1 {
-			i.Leaving = time.Duration(min(mostSteps, p.Value[1])) * leavingStep
+			i.Leaving = time.Duration(min(maxLeavingSteps, p.Value[1])) * leavingStep
 		}
 		if len(pairs) > 1 {
 			i.Meta = append(append(make([]Pair, 0, len(pairs)-1), pairs[:at]...), pairs[at+1:]...)

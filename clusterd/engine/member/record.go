@@ -2,10 +2,9 @@ package member
 
 import "errors"
 
-// Record holds the facts known of an address: who was last accepted there and
-// what is said of it. It is keyed by address and holds the highest UID only.
-// A record with Removed set is a tombstone: it carries nothing but the node,
-// the two view numbers and the cause.
+// Record holds the facts known of an address: who was last accepted there and what is said of it.
+// It is keyed by address and holds the highest UID only. A record with Removed set is a tombstone:
+// it carries nothing but the node, the number of the view that removed it and the cause.
 type Record struct {
 	Node
 	// Accepted is the number of the view under which the member was accepted.
@@ -15,8 +14,8 @@ type Record struct {
 	// Own is the part that the member itself writes.
 	Own Own
 
-	// Weakly tells that a joiner was found fit while no view could be decided:
-	// its status is WeaklyUp. It is never taken back.
+	// Weakly tells that a joiner was ready to become Up while no view could be decided: its status
+	// is WeaklyUp. It is never taken back.
 	Weakly bool
 
 	// Wanted tells that somebody wants the member out, and why; 0 = nobody.
@@ -26,7 +25,7 @@ type Record struct {
 	// 0 = it lives.
 	Removed uint64
 
-	hashed *Record // whose hash it is: in a copy that of another one; nil = it is not known
+	hashed *Record // the record that hash and size were computed for, so that a copy recomputes them; nil = none
 	hash   uint64
 	size   int
 }

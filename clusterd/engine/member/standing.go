@@ -8,7 +8,7 @@ type Standing struct {
 	Lease        bool   // may act
 	Leaving      bool   // on its way out: lets nobody in
 	Steward      bool   // a monitor node: one of the three lowest reachable Up addresses, which invite the seeds (rule S3)
-	OtherSteward Node   // the lowest monitor node but this one: who asks here to no avail is sent there; zero = none
+	OtherSteward Node   // the lowest monitor node but this one: a joiner that this node cannot accept is sent there; zero = none
 	Change       uint64 // differs from before when Members or Voters do
 	Members      Roll   // every address in use, Joining to Down, as it is when asked; nil = none
 	Voters       Roll   // those of the view, likewise

@@ -13,7 +13,7 @@ const (
 	Up                         // a full member and voter
 	Leaving                    // asked to leave; still a voter, handing over
 	Exiting                    // drained; about to be removed
-	Down                       // wanted out; about to be removed
+	Down                       // marked for removal; about to be removed
 	Removed                    // no longer a member; its UID never returns
 )
 
@@ -36,8 +36,8 @@ func (s Status) Hosts() bool { return s == Up || s == Leaving }
 // Deprecated: whether a member votes, its status alone does not tell: see [Entry.Votes].
 func (s Status) Votes() bool { return s.Hosts() }
 
-// Cause tells why a member is wanted out or was removed. Where two causes
-// meet, the greater one stands.
+// Cause tells why a member is marked for removal or was removed. Where two causes meet, the greater
+// one stands.
 type Cause uint8
 
 // The causes. The zero Cause means that nobody wants the member out.

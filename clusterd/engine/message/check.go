@@ -67,7 +67,7 @@ func (d *Delta) check() error {
 
 func (a *Aside) check() error { return checkNote(&a.Note) }
 
-// checkNote refuses a note whose nodes could not be written to.
+// checkNote refuses a note that is too large or names invalid nodes.
 func checkNote(n *gossip.Note) error {
 	if len(n.Seen) > MaxFacts {
 		return fmt.Errorf("note with %d seen", 64*len(n.Seen))

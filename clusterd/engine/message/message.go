@@ -19,9 +19,9 @@ type Body interface {
 // the newest stamp that the sender had of the receiver.
 type Heartbeat struct {
 	Stamp   int64  // the sender's own monotonic clock, opaque to the receiver
-	Echo    int64  // the newest stamp had from the receiver; 0 = none
+	Echo    int64  // the newest stamp received from the receiver; 0 = none
 	Lease   int64  // nanoseconds that the sender's lease lasts yet; 0 = it holds none
-	Reply   bool   // sent in answer to a heartbeat; never answered itself
+	Reply   bool   // sent in answer to a heartbeat; answered only if it brings the first echo
 	View    uint64 // number of the highest view that the sender acknowledged
 	Decided uint64 // number of the newest view that it knows decided
 	Active  uint64 // number of the newest view that it knows active
@@ -199,12 +199,12 @@ type PingRequest struct {
 	Stamp   int64       // the asker's own monotonic clock, opaque to all others
 }
 
-// PingAck is a sign of life on its way from Subject, through the helper that asked
-// it, to Asker.
+// PingAck answers a PingRequest. It travels from Subject, through the helper that asked it, to
+// Asker.
 type PingAck struct {
 	Subject member.Node // who lives
-	Asker   member.Node // as sought
-	Stamp   int64       // as sought
+	Asker   member.Node // as in the PingRequest
+	Stamp   int64       // as in the PingRequest
 	Counter uint64      // of the subject's loop, as in Heartbeat
 	View    uint64      // number of the highest view that the subject acknowledged
 	Decided uint64      // number of the newest view that it knows decided
@@ -227,5 +227,5 @@ type Ended struct {
 // of the new branch.
 type Recovered struct {
 	From member.Identity // the identity before
-	View *member.View    // the first view of the branch: decided and active
+	View *member.View    // a decided view of the branch, normally its first
 }

@@ -22,24 +22,24 @@ type Page struct {
 	Ages   *Ages           // with Record, as in a Welcome
 	From   member.Identity // of the receiver before a recovery; zero = there was none
 
-	// What it is a part of. A receiver in the same process (there are thousands
-	// in the simulator) need not build a copy. Never on the wire.
+	// The view that the page is a part of. A receiver in the same process (there are thousands in
+	// the simulator) need not build a copy. Never on the wire.
 	whole *member.View
 }
 
 // size is how many entries the view has.
 func (p *Page) size() int { return int(p.Members) + int(p.Buried) }
 
-// Pages cuts a view from an entry on into at most so many pages. none means
-// that the whole view fits into one message.
-func Pages(v *member.View, first, limit, most int) (list []*Page) {
+// Pages splits a view, from entry first on, into at most maxPages pages of about limit bytes. A
+// view that fits into one message gives one page.
+func Pages(v *member.View, first, limit, maxPages int) (list []*Page) {
 	size := len(v.Members) + len(v.Removed)
-	for at := first; at < size && len(list) < most; {
+	for at := first; at < size && len(list) < maxPages; {
 		p := &Page{Head: *v, Members: uint32(len(v.Members)), Buried: uint32(len(v.Removed)), First: uint32(at), whole: v}
 		p.Head.Members, p.Head.Removed = nil, nil
 		next := at
-		for bytes := 0; next < size && (bytes == 0 || bytes+weight(v, next) <= limit); next++ {
-			bytes += weight(v, next)
+		for bytes := 0; next < size && (bytes == 0 || bytes+entrySize(v, next) <= limit); next++ {
+			bytes += entrySize(v, next)
 		}
 		members := len(v.Members)
 		p.Entries = v.Members[min(at, members):min(next, members)]
@@ -52,8 +52,8 @@ func Pages(v *member.View, first, limit, most int) (list []*Page) {
 	return list
 }
 
-// weight is about how many bytes an entry of a view has in a message.
-func weight(v *member.View, at int) int {
+// entrySize is about how many bytes an entry of a view has in a message.
+func entrySize(v *member.View, at int) int {
 	const fixed = 32 // numbers, and the heads of fields
 	if at >= len(v.Members) {
 		return fixed + len(v.Removed[at-len(v.Members)].Address)

@@ -12,21 +12,21 @@ type PartialView struct {
 	View   member.View // what is there of it, from the beginning
 	Newest Page        // for what it says beside its entries
 
-	extent [2]uint32 // of the view: members and tombstones
+	counts [2]uint32 // of the view: members and tombstones
 	whole  *member.View
 }
 
 // Have returns how many entries are there.
 func (a *PartialView) Have() int { return len(a.View.Members) + len(a.View.Removed) }
 
-// Take adds what follows on what is there, and reports whether anything did.
+// Take adds the entries of a page that continue the view, and reports whether there were any.
 func (a *PartialView) Take(p *Page) (added bool, err error) {
-	extent := [2]uint32{p.Members, p.Buried}
+	counts := [2]uint32{p.Members, p.Buried}
 	switch {
 	case a.View.Number != p.Head.Number || a.View.Term != p.Head.Term:
-		a.View, a.extent, a.whole = p.Head, extent, p.whole
-	case a.extent != extent:
-		return false, fmt.Errorf("page of a view of %v entries, others say %v", extent, a.extent)
+		a.View, a.counts, a.whole = p.Head, counts, p.whole
+	case a.counts != counts:
+		return false, fmt.Errorf("page of a view of %v entries, others say %v", counts, a.counts)
 	}
 	record, ages, former := cmp.Or(p.Record, a.Newest.Record), cmp.Or(p.Ages, a.Newest.Ages), cmp.Or(p.From, a.Newest.From)
 	a.Newest = *p
@@ -39,14 +39,14 @@ func (a *PartialView) Take(p *Page) (added bool, err error) {
 		return false, nil // a page before it is lacking, or it came before
 	}
 	members := p.Entries[min(skip, len(p.Entries)):]
-	buried := p.Removed[max(skip-len(p.Entries), 0):]
+	tombstones := p.Removed[max(skip-len(p.Entries), 0):]
 	if w := a.whole; w != nil { // all pages so far are of it: its own entries will do
-		m, b := len(a.View.Members)+len(members), len(a.View.Removed)+len(buried)
+		m, b := len(a.View.Members)+len(members), len(a.View.Removed)+len(tombstones)
 		a.View.Members, a.View.Removed = w.Members[:m:m], w.Removed[:b:b]
 		return true, nil
 	}
 	a.View.Members = append(a.View.Members, members...)
-	a.View.Removed = append(a.View.Removed, buried...)
+	a.View.Removed = append(a.View.Removed, tombstones...)
 	return true, nil
 }
 

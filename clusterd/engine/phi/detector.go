@@ -15,8 +15,8 @@ type Config struct {
 	// Interval is how often an answer is expected; 0 = 250 ms. It stands for
 	// the measured intervals until there are some.
 	Interval time.Duration
-	// Deviation is the least standard deviation that is reckoned with, so that
-	// a punctual link does not make the detector nervous; 0 = 50 ms.
+	// Deviation is the minimum standard deviation, so that a very regular link does not make the
+	// detector oversensitive; 0 = 50 ms.
 	Deviation time.Duration
 	// Pause is added to the mean interval: a stall this long is no failure;
 	// 0 = 1.9 s.
@@ -34,20 +34,19 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// window is how many intervals are remembered. At four answers a second that
-// is a quarter of a minute: long enough for a deviation, short enough to
-// follow a network that got slower.
-const window = 60
+// windowSize is how many intervals are remembered. At four answers a second that is a quarter of a
+// minute: long enough for a deviation, short enough to follow a network that got slower.
+const windowSize = 60
 
 // Detector suspects one observed node. Create it with [New].
 type Detector struct {
-	cfg       Config
-	last      time.Duration // when the last answer came, or the first one was asked for
-	intervals [window]uint32
-	count     int    // intervals filled
-	next      int    // where the next interval goes
-	sum       uint64 // of the intervals, in units of 100 µs
-	squares   uint64
+	cfg         Config
+	lastHeardAt time.Duration // when the last answer came, or the first one was asked for
+	intervals   [windowSize]uint32
+	count       int    // intervals filled
+	next        int    // where the next interval goes
+	sum         uint64 // of the intervals, in units of 100 µs
+	squares     uint64
 }
 
 // unit is what intervals are counted in: in 32 bits it covers five days, and
@@ -60,39 +59,39 @@ const maxInterval = uint64(time.Hour / unit)
 // New returns a detector that has expected answers since now: a node that
 // never answers is suspected as well.
 func New(cfg Config, now time.Duration) *Detector {
-	return &Detector{cfg: cfg.withDefaults(), last: now}
+	return &Detector{cfg: cfg.withDefaults(), lastHeardAt: now}
 }
 
 // Heard tells that an answer came. The interval before it is learnt only if
 // the silence was not suspect: how long an outage lasted says nothing about
 // how punctual answers are.
 func (d *Detector) Heard(now time.Duration) {
-	if now < d.last {
+	if now < d.lastHeardAt {
 		return
 	}
-	if d.count > 0 || now > d.last {
+	if d.count > 0 || now > d.lastHeardAt {
 		if !d.Suspect(now) {
-			d.learn(now - d.last)
+			d.addSample(now - d.lastHeardAt)
 		}
 	}
-	d.last = now
+	d.lastHeardAt = now
 }
 
-func (d *Detector) learn(interval time.Duration) {
+func (d *Detector) addSample(interval time.Duration) {
 	value := min(uint64(interval/unit), maxInterval)
-	if d.count == window {
+	if d.count == windowSize {
 		old := uint64(d.intervals[d.next])
 		d.sum, d.squares = d.sum-old, d.squares-old*old
 	} else {
 		d.count++
 	}
 	d.intervals[d.next] = uint32(value)
-	d.next = (d.next + 1) % window
+	d.next = (d.next + 1) % windowSize
 	d.sum, d.squares = d.sum+value, d.squares+value*value
 }
 
 // Silence returns how long no answer has come.
-func (d *Detector) Silence(now time.Duration) time.Duration { return max(0, now-d.last) }
+func (d *Detector) Silence(now time.Duration) time.Duration { return max(0, now-d.lastHeardAt) }
 
 // Suspect reports whether φ has reached the threshold after a silence of at
 // least After.
@@ -120,7 +119,7 @@ func (d *Detector) moments() (mean, deviation time.Duration) {
 	guess := uint64(d.cfg.Interval / unit)
 	low, high := guess*3/4, guess*5/4
 	n, sum, squares := uint64(d.count), d.sum, d.squares
-	if n < window {
+	if n < windowSize {
 		n, sum, squares = n+2, sum+low+high, squares+low*low+high*high
 	}
 	m := float64(sum) / float64(n)

@@ -1,7 +1,7 @@
 // Package phi is the accrual failure detector: how sure one node is, from the
 // times at which another one answered, that no answer will come any more.
 //
-//	d := phi.New(phi.Config{Interval: 250 * time.Millisecond})
+//	d := phi.New(phi.Config{Interval: 250 * time.Millisecond}, now)
 //	d.Heard(now)                // an answer came
 //	if d.Suspect(now) { … }     // it should have come by now
 //

@@ -107,12 +107,12 @@ func TestOutagesAreNotLearnt(t *testing.T) {
 }
 
 func TestTheWindowForgets(t *testing.T) {
-	d, now := steady(Config{}, time.Second, window)
-	for range window {
+	d, now := steady(Config{}, time.Second, windowSize)
+	for range windowSize {
 		now += 250 * ms
 		d.Heard(now)
 	}
-	fresh, last := steady(Config{}, 250*ms, window)
+	fresh, last := steady(Config{}, 250*ms, windowSize)
 	if got, want := d.Phi(now+2300*ms), fresh.Phi(last+2300*ms); got != want {
 		t.Errorf("φ: got %v, a detector that never heard the old intervals has %v", got, want)
 	}

@@ -4,14 +4,13 @@
 //
 //	unreachable := observers.Unreachable(rows, members)
 //
-// so one bad link never makes anybody unreachable, and silence is never a vote
-// of health: a node cut off alone needs nobody else to see that all are gone.
+// so one bad link never makes anybody unreachable, and silent members do not count against a
+// suspicion: a node cut off alone needs nobody else to see that all are gone.
 //
 // [Nearest] says whom a node monitors.
 //
 // Everything here is a pure function of its arguments.
 //
-// What makes a node suspect is package phi's, and that helpers do not reach the
-// subject either: then the observer would list it in [Row.Around] instead, as
-// somebody who lives behind a broken link.
+// An observer suspects a node when package phi says so and indirect probes fail too. If they
+// succeed, it lists the node in [Row.Around] instead: the node is alive behind a broken link.
 package reach

@@ -39,35 +39,35 @@ func Ring(self member.Node, others []member.Node, skip func(member.Node) bool) [
 // Nearest finds the ring successors of a node among those that it is offered,
 // one by one, in any order and any number of times. The zero value is unusable.
 type Nearest struct {
-	here   uint64
-	places [Successors]place // sorted by distance
-	count  int
+	selfHash  uint64
+	positions [Successors]position // sorted by distance
+	count     int
 }
 
 // NewNearest returns a Nearest that was offered nobody.
-func NewNearest(self member.Node) Nearest { return Nearest{here: placeOf(self).hash} }
+func NewNearest(self member.Node) Nearest { return Nearest{selfHash: positionOf(self).hash} }
 
 // Offer takes n into account.
 func (s *Nearest) Offer(n member.Node) {
-	p := placeOf(n)
-	p.hash -= s.here // wraps: the distance walked
-	if s.count == Successors && p.compare(s.places[Successors-1]) >= 0 || s.Has(n) {
+	p := positionOf(n)
+	p.hash -= s.selfHash // wraps: the distance walked
+	if s.count == Successors && p.compare(s.positions[Successors-1]) >= 0 || s.Has(n) {
 		return
 	}
 	if s.count < Successors {
 		s.count++
 	}
 	i := s.count - 1
-	for ; i > 0 && p.compare(s.places[i-1]) < 0; i-- {
-		s.places[i] = s.places[i-1]
+	for ; i > 0 && p.compare(s.positions[i-1]) < 0; i-- {
+		s.positions[i] = s.positions[i-1]
 	}
-	s.places[i] = p
+	s.positions[i] = p
 }
 
 // Has reports whether n is one of those found.
 func (s *Nearest) Has(n member.Node) bool {
 	for i := range s.count {
-		if s.places[i].node == n {
+		if s.positions[i].node == n {
 			return true
 		}
 	}
@@ -76,25 +76,25 @@ func (s *Nearest) Has(n member.Node) bool {
 
 // AppendTo appends those found, the nearest first.
 func (s *Nearest) AppendTo(list []member.Node) []member.Node {
-	for _, p := range s.places[:s.count] {
+	for _, p := range s.positions[:s.count] {
 		list = append(list, p.node)
 	}
 	return list
 }
 
-// place is a node's place on the ring: neighbours by address often share a
-// host, neighbours by hash seldom do.
-type place struct {
+// position is a node's place on the ring: neighbours by address often share a host, neighbours by
+// hash seldom do.
+type position struct {
 	hash uint64
 	node member.Node
 }
 
-func placeOf(n member.Node) place {
+func positionOf(n member.Node) position {
 	var text [64]byte
-	return place{xxhash.Sum64(binary.BigEndian.AppendUint64(append(text[:0], n.Address...), n.UID)), n}
+	return position{xxhash.Sum64(binary.BigEndian.AppendUint64(append(text[:0], n.Address...), n.UID)), n}
 }
 
-func (p place) compare(o place) int {
+func (p position) compare(o position) int {
 	if c := cmp.Compare(p.hash, o.hash); c != 0 {
 		return c
 	}
@@ -103,14 +103,14 @@ func (p place) compare(o place) int {
 
 // Sort orders nodes as a walk along the ring from self meets them.
 func Sort(self member.Node, nodes []member.Node) {
-	here := placeOf(self)
-	places := make([]place, len(nodes))
+	here := positionOf(self)
+	positions := make([]position, len(nodes))
 	for i, n := range nodes {
-		places[i] = placeOf(n)
-		places[i].hash -= here.hash // wraps: the distance walked from self
+		positions[i] = positionOf(n)
+		positions[i].hash -= here.hash // wraps: the distance walked from self
 	}
-	slices.SortFunc(places, place.compare)
-	for i := range places {
-		nodes[i] = places[i].node
+	slices.SortFunc(positions, position.compare)
+	for i := range positions {
+		nodes[i] = positions[i].node
 	}
 }

@@ -21,7 +21,7 @@ type Row struct {
 	// live, and the link between the two is broken. Sorted; none is in Accused.
 	Around []member.Node
 
-	hashed *Row // whose hash it is: in a copy that of another one; nil = it is not known
+	hashed *Row // the row that hash and size were computed for, so that a copy recomputes them; nil = none
 	hash   uint64
 	size   int
 }
@@ -105,7 +105,7 @@ func (r *Row) Validate() error {
 	return r.Observer.Validate()
 }
 
-// Empty reports whether the row says nothing against anybody.
+// Empty reports whether the row lists no suspicion and no broken link.
 func (r *Row) Empty() bool { return len(r.Accused) == 0 && len(r.Around) == 0 }
 
 // Accuses reports whether the row suspects n.

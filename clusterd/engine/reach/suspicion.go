@@ -6,12 +6,13 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// enough suspecting members make a member unreachable however many others are heard.
-const enough = 3
+// maxNeeded is how many suspecting members make a member unreachable, however many others are
+// heard.
+const maxNeeded = 3
 
 // Needed returns how many suspecting members make a member unreachable for a node that
 // heard this many other members recently: min(3, 1 + heard).
-func Needed(heard int) int { return min(enough, 1+heard) }
+func Needed(heard int) int { return min(maxNeeded, 1+heard) }
 
 // Count returns how many observers suspect each subject. Only observers that
 // counts accepts are counted: members that no acknowledged view removes.
@@ -35,10 +36,10 @@ type Observers struct {
 	Needed func() int             // how many suspecting members it takes: see [Needed]
 }
 
-// Unreachable returns, sorted, those of the subjects whom enough members suspect. A second
-// count leaves out what is said by those who would be unreachable themselves and are not
-// heard: who died while it suspected somebody cannot take that back, and would hold up the
-// very quorum that could remove it.
+// Unreachable returns, sorted, those of the subjects whom enough members suspect. A second count
+// leaves out what is said by those who would be unreachable themselves and are not heard. A member
+// that died while it suspected somebody cannot take that back, and would hold up the very quorum
+// that could remove it.
 func (o Observers) Unreachable(rows []*Row, subject func(member.Node) bool) []member.Node {
 	all := o.suspectedBy(rows, o.Counts, subject)
 	if len(all) == 0 {

@@ -23,15 +23,15 @@ const (
 	V3Promise
 	// V3: a leader decides by its own acknowledgement alone.
 	V3Quorum
-	// V3: a quorum of whom the leader can reach is enough.
+	// V3: a quorum of the voters that the leader can reach is enough.
 	V3Voters
 	// V3: a view adds more members than the one before has voters.
 	V3Size
 	// V4: a view is active as soon as it is decided.
 	V4All
-	// V4: who removes somebody does not wait for the end of his lease.
+	// V4: a leader does not wait for the lease of a removed member to end.
 	V4Wait
-	// V4: who removes somebody waits for half as long as it must.
+	// V4: a leader that removes a member waits for half as long as it must.
 	V4Half
 	// V4: the wait is left out though the removed was answered recently.
 	V4Quiet
@@ -46,7 +46,7 @@ const (
 	L1Echo
 	// L2: a voter that has gone on to a newer view supports.
 	L2Newer
-	// L2: whom an acknowledged view removes is still answered.
+	// L2: a member that an acknowledged view removes is still answered.
 	L2Removed
 	// L3: the lease counts from when an answer arrived.
 	L3Stamp
@@ -55,19 +55,19 @@ const (
 	// L3: the quorum of a view that was acknowledged and is not known to be
 	// decided is not asked for.
 	L3Later
-	// Who gets the lease outside the cluster goes on although a
-	// former holder may have decided what it does not know.
+	// A node that gets the lease outside the cluster goes on although a former holder may have
+	// decided what it does not know.
 	LeaseNote
-	// Who gets the lease outside the cluster takes the silence of the
-	// removed for the end of what they leaned on.
+	// A node that gets the lease outside the cluster takes the silence of the removed for the end
+	// of the leases that were passed on to them.
 	LeaseWait
-	// L4: who has said that it drained still has a lease.
+	// L4: a node that has said that it drained still has a lease.
 	L4Drained
-	// L5: who has a lease does not look at the clock before it begins something.
+	// L5: a node that has a lease does not look at the clock before it begins something.
 	L5Clock
 	// One suspecting member makes a member unreachable.
 	Accusers
-	// SWIM: who is silent is suspected though others reach it.
+	// SWIM: a node that is silent is suspected though others reach it.
 	Probes
 	// Tombstones are pruned by age, and no low watermark keeps the dead out.
 	Floor
@@ -79,17 +79,17 @@ const (
 	S2Promise
 	// S3: nobody invites the seeds.
 	S3Invite
-	// S4: who has no lease does not name its cluster.
+	// S4: a node that has no lease does not name its cluster.
 	S4Names
 	// S5: nobody gives up a cluster that lost its quorum in restarts.
 	S5Void
 
-	end
+	ruleLimit
 )
 
-// about is what is known of a rule: its name in scripts and the invariant that
-// breaks without it.
-var about = [end]struct{ name, breaks, text string }{
+// ruleInfo is what is known of a rule: its name in scripts and the invariant that breaks without
+// it.
+var ruleInfo = [ruleLimit]struct{ name, breaks, text string }{
 	V1Removed: {"V1-removed", "status", "a view lists whom it and the views before it removed"},
 	V2Read:    {"V2-read", "I2", "a new leader asks a quorum for the newest view before it proposes"},
 	V2Finish:  {"V2-finish", "I2", "a view that somebody acknowledged is proposed again unchanged, first"},
@@ -127,8 +127,8 @@ var about = [end]struct{ name, breaks, text string }{
 
 // All returns every rule, in the order of the protocol page.
 func All() []Rule {
-	all := make([]Rule, 0, end-1)
-	for r := Rule(1); r < end; r++ {
+	all := make([]Rule, 0, ruleLimit-1)
+	for r := Rule(1); r < ruleLimit; r++ {
 		all = append(all, r)
 	}
 	return all
@@ -136,17 +136,17 @@ func All() []Rule {
 
 // String returns the name of the rule, as scripts and commands spell it.
 func (r Rule) String() string {
-	if r == 0 || r >= end {
+	if r == 0 || r >= ruleLimit {
 		return fmt.Sprintf("rule(%d)", uint8(r))
 	}
-	return about[r].name
+	return ruleInfo[r].name
 }
 
 // Text returns what the rule says.
-func (r Rule) Text() string { return about[r].text }
+func (r Rule) Text() string { return ruleInfo[r].text }
 
 // Breaks returns the name of the invariant that does not hold without the rule.
-func (r Rule) Breaks() string { return about[r].breaks }
+func (r Rule) Breaks() string { return ruleInfo[r].breaks }
 
 // Set is what is taken out. The zero Set takes out nothing.
 type Set struct{ bits uint64 }
@@ -180,7 +180,7 @@ var ErrUnknown = errors.New("rules: no such rule")
 func Parse(names string) (Set, error) {
 	var s Set
 	for _, name := range strings.Fields(names) {
-		r := named(name)
+		r := byName(name)
 		if r == 0 {
 			return Set{}, fmt.Errorf("%w: %s", ErrUnknown, name)
 		}
@@ -189,7 +189,7 @@ func Parse(names string) (Set, error) {
 	return s, nil
 }
 
-func named(name string) Rule {
+func byName(name string) Rule {
 	for _, r := range All() {
 		if r.String() == name {
 			return r
