@@ -11,9 +11,9 @@ import (
 
 // Older reports whether m became Up before o. A member that was never Up is
 // younger than all that were.
-func (m Member) Older(o Member) bool { return m.rank() < o.rank() }
+func (m Member) Older(o Member) bool { return m.ageRank() < o.ageRank() }
 
-func (m Member) rank() uint64 { return m.UpNumber - 1 } // 0 wraps: the youngest
+func (m Member) ageRank() uint64 { return m.UpNumber - 1 } // 0 wraps: the youngest
 
 // ByAge returns the members that have been Up, oldest first.
 func (s Snapshot) ByAge() []Member {

@@ -8,52 +8,51 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )
 
-// broken returns the broken links. They are collected where they are asked for,
-// which every beat does: while many join, rows change with nearly every message.
-func (e *Engine) broken() brokenlink.Links {
+// brokenLinks returns the broken links. It collects them on demand, which happens at each heartbeat
+// tick, because rows change with nearly every message while many nodes join.
+func (e *Engine) brokenLinks() brokenlink.Links {
 	r := &e.reachability
-	if e.stale.take(staleLinks) {
+	if e.stale.testAndClear(staleLinks) {
 		former := r.brokenLinks
-		r.brokenLinks = former.Update(e.now, r.rows, e.heeds)
-		if !r.brokenLinks.Same(former) {
+		r.brokenLinks = former.Update(e.now, r.rows, e.trustsObserver)
+		if !r.brokenLinks.Equal(former) {
 			e.stale.mark(staleSnapshot)
 		}
 	}
 	return r.brokenLinks
 }
 
-// heeds reports whether the one who wrote a row of the table counts or is listed.
-// The table has rows of live records only, so that it is unless it was removed.
-func (e *Engine) heeds(observer member.Node) bool {
+// trustsObserver reports whether the broken links in an observer's row count. The table has rows of
+// live records only, so they count unless the observer was removed.
+func (e *Engine) trustsObserver(observer member.Node) bool {
 	if observer == e.self {
-		return e.counts(observer)
+		return e.countsAsObserver(observer)
 	}
 	return !e.views.Decided.Buries(observer)
 }
 
-// removeBrokenLinks has the leader want those out who keep a link broken for too long.
-// While somebody is unreachable it waits for that to be decided first, at most twice as
-// long: with the unreachable the links to them may go as well.
+// removeBrokenLinks makes the leader request the removal of members whose links stay broken for too
+// long. While a member is unreachable it waits twice as long, because the broken links may go away
+// when that member is removed.
 func (e *Engine) removeBrokenLinks() {
-	patience, broken := e.cfg.Timing.Mend, e.broken()
-	if len(broken) == 0 || patience == 0 || !e.consensus.Leads() || !e.lease.HeldFor(e.cfg.Timing.Accuse) {
+	timeout, broken := e.cfg.Timing.Mend, e.brokenLinks()
+	if len(broken) == 0 || timeout == 0 || !e.consensus.Leads() || !e.lease.HeldFor(e.cfg.Timing.Accuse) {
 		return
 	}
 	if e.anyUnreachable() {
-		patience *= 2
+		timeout *= 2
 	}
-	for _, n := range broken.Cost(e.now, patience, e.views.Decided, e.cfg.Downing, e.stands) {
-		e.want(n, member.CauseUnreachable)
+	for _, n := range broken.MembersToRemove(e.now, timeout, e.views.Decided, e.cfg.Downing, e.isHealthyMember) {
+		e.requestRemoval(n, member.CauseUnreachable)
 	}
 }
 
-// stands reports whether n is a member that nobody has found lost yet.
-func (e *Engine) stands(n member.Node) bool {
-	return e.views.Decided.Find(n) != nil && e.reachability.reachable(n) && e.roster().Wanted(n) == 0
+// isHealthyMember reports whether n is a reachable member whose removal nobody has requested.
+func (e *Engine) isHealthyMember(n member.Node) bool {
+	return e.views.Decided.Find(n) != nil && e.reachability.reachable(n) && e.roster().RemovalCause(n) == 0
 }
 
-// suspecting returns the rows that say something against somebody, of which there
-// are few.
-func (e *Engine) suspecting() []*reach.Row {
+// nonEmptyRows returns the rows that list a suspicion or a broken link. There are few.
+func (e *Engine) nonEmptyRows() []*reach.Row {
 	return slices.DeleteFunc(e.table.Rows(), (*reach.Row).Empty)
 }

@@ -20,7 +20,7 @@ import (
 // are good defaults.
 type Config struct {
 	Self   member.Node // this incarnation; its UID from member.NextUID
-	Info   member.Info // what this node tells of itself; Protocol 0 = that of this build
+	Info   member.Info // this node's metadata; Protocol 0 = that of this build
 	Timing Timing      // zero = Lan
 	Rand   *rand.Rand  // all random choices; owned by the engine from then on
 
@@ -32,9 +32,8 @@ type Config struct {
 	// MinByRole is as MinMembers for the members that have a role; roles that
 	// are not listed have no minimum.
 	MinByRole map[string]int
-	// Downing tells which voters of a view decide the next one and so which
-	// side of a cut lives; nil = downing.KeepMajority. Must be the same on all
-	// nodes.
+	// Downing tells which voters of a view decide the next one and so which side of a partition
+	// survives; nil = downing.KeepMajority. Must be the same on all nodes.
 	Downing downing.Strategy
 	// FinalizeUpgrades has a leader finalize each version of the protocol that all members
 	// speak, as [Finalize] does, and a new cluster begin with that of this node.
@@ -42,11 +41,11 @@ type Config struct {
 	// Gossip is how news is spread; zero = gossip.ByDelegate. Should be the same
 	// on all nodes.
 	Gossip gossip.Kind
-	// Without takes rules of the protocol out. It is for the simulator, which
-	// proves so that its invariants can fail.
+	// Without takes rules of the protocol out. The simulator uses it to prove that its invariants
+	// can fail.
 	Without rules.Set
-	// Detector makes what judges the silence of one observed node that has
-	// expected answers since now; nil = phi.New with what Timing says.
+	// Detector creates the failure detector for one observed node, whose answers are expected from
+	// now on; nil = phi.New with the values of Timing.
 	Detector func(now time.Duration) Detector
 	// Fanout is k: to how many peers a node passes news on in one step, and how
 	// many branches the tree has that broadcasts travel; 0 = gossip.DefaultFanout.
@@ -97,10 +96,9 @@ func (c Config) validated() (Config, error) {
 	return c, errors.Join(faults...)
 }
 
-// longest is how long a duration of a Timing may be. Multiples of them are reckoned
-// with, and one that overflows is over at once: who meant "never" would have members
-// removed without any wait.
-const longest = 365 * 24 * time.Hour
+// maxDuration limits each duration of a Timing. The engine multiplies them, and a timeout that
+// overflows expires at once: a value meant as "never" would remove members without any wait.
+const maxDuration = 365 * 24 * time.Hour
 
 func (t Timing) validate() []error {
 	var faults []error
@@ -116,8 +114,8 @@ func (t Timing) validate() []error {
 		{"Found", t.Found, true}, {"GiveUp", t.GiveUp, true}, {"WeaklyUp", t.WeaklyUp, true},
 	} {
 		switch {
-		case f.d > longest:
-			faults = append(faults, fmt.Errorf("engine: Timing.%s is %v, want at most %v", f.name, f.d, longest))
+		case f.d > maxDuration:
+			faults = append(faults, fmt.Errorf("engine: Timing.%s is %v, want at most %v", f.name, f.d, maxDuration))
 		case f.d <= 0 && !f.optional:
 			faults = append(faults, fmt.Errorf("engine: Timing.%s is %v, want more than 0", f.name, f.d))
 		}

@@ -50,11 +50,11 @@ func TestAtRestANodeWakesForHeartbeats(t *testing.T) {
 		p.cluster(names(1 + others)...)
 		p.run(10 * time.Second)
 		b := p.get(names(1)[0])
-		before, seconds := b.loops, 20
+		before, seconds := b.loopCounter, 20
 		p.run(time.Duration(seconds) * time.Second)
 		// The timer, and a heartbeat of each of the others.
 		want := (1 + others) * seconds * int(time.Second/Lan().Heartbeat)
-		if got := int(b.loops - before); got < want-3 || got > want+10 {
+		if got := int(b.loopCounter - before); got < want-3 || got > want+10 {
 			t.Errorf("beside %d others a node had %d inputs in %d s, want some %d", others, got, seconds, want)
 		}
 	}

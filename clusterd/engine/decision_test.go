@@ -213,7 +213,7 @@ func TestTheDeadStayDead(t *testing.T) {
 	p.cluster("a", "b", "c")
 	c := p.get("c")
 	late := &Message{From: p.get("b").self, To: p.get("a").self, Identity: c.id, Body: &Delta{
-		Records: []*member.Record{c.own()},
+		Records: []*member.Record{c.ownRecord()},
 	}}
 	p.crash("c")
 	p.wantUp(10*time.Second, "a", "b")

@@ -164,12 +164,12 @@ func TestMemoryIsBounded(t *testing.T) {
 	if err := a.admit(Admit{Node: member.Node{Address: "c:1", UID: 1}}); !errors.Is(err, ErrFull) {
 		t.Errorf("got %v for one more, want %v", err, ErrFull)
 	}
-	if a.merge(&member.Record{Node: member.Node{Address: "c:1", UID: 1}}) {
+	if a.mergeRecord(&member.Record{Node: member.Node{Address: "c:1", UID: 1}}) {
 		t.Error("a record is taken beyond the limit")
 	}
 	stranger := member.Node{Address: "x:1", UID: 7}
 	for _, b := range []Body{&Ended{}, &Ack{Term: a.consensus.Inspect().Ballot.Term, Number: 9}, &Promise{Term: a.consensus.Inspect().Ballot.Term}} {
-		_ = a.handle(stranger, nil, b)
+		_ = a.dispatchMessage(stranger, nil, b)
 	}
 	a.consensus.Ended(stranger)
 	if c := a.consensus.Inspect(); c.Ended > 0 || c.Ballot.Acked(stranger) || c.Ballot.HasPromise(stranger) {

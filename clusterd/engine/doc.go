@@ -14,16 +14,15 @@
 //		e.Tick(now)
 //	}
 //
-// # What is decided, what is told
+// # Facts and views
 //
-// Facts travel by gossip and merge in any order: who is joining, who wants to
-// leave or is wanted out, who suspects whom. What is decided is a chain of
-// numbered views. The leader, whom each node derives by itself, proposes the
-// next one; it is decided by the acknowledgements of a quorum of the last
-// view's voters and active when all its own voters know it. Members become Up,
-// Leaving, Exiting and Removed in a view and nowhere else; events tell of
-// active views. clusterd/engine/protocol.md has the states, the messages and the
-// rules; what comments call rule V4 or L2 is explained there.
+// Facts travel by gossip and merge in any order: who is joining, who wants to leave or is to be
+// removed, who suspects whom. What is decided is a chain of numbered views. The leader, whom each
+// node derives by itself, proposes the next one; it is decided by the acknowledgements of a quorum
+// of the last view's voters and active when all its own voters know it. Members become Up, Leaving,
+// Exiting and Removed in a view and nowhere else; events tell of active views.
+// clusterd/engine/protocol.md has the states, the messages and the rules; what comments call rule
+// V4 or L2 is explained there.
 //
 // # Where to look
 //
@@ -36,7 +35,7 @@
 //	who leads?                        leader
 //	what is the next view?            proposal
 //	how is it decided?                consensus; what is known of the views: viewchain
-//	who may act?                      quorumlease, externallease; after a cut: downing
+//	who may act?                      quorumlease, externallease; after a partition: downing
 //	what do nodes say to each other?  message
 //
 // # The lease

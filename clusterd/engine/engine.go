@@ -19,22 +19,22 @@ import (
 // Engine is the membership core of one node: a function of its state, the
 // input and now. It is owned by one goroutine. Create it with [New].
 type Engine struct {
-	cfg   Config
-	self  member.Node
-	now   time.Time // of the newest input
-	loops uint64    // inputs and ticks so far
+	cfg         Config
+	self        member.Node
+	now         time.Time // of the newest input
+	loopCounter uint64    // inputs and ticks so far
 
-	id        member.Identity // zero = not a member yet
-	expect    member.Node     // from whom a Welcome is expected
-	wasMember bool            // of a decided view
-	removed   bool            // this incarnation is over
+	id          member.Identity // zero = not a member yet
+	welcomeFrom member.Node     // from whom a Welcome is expected
+	wasMember   bool            // of a decided view
+	removed     bool            // this incarnation is over
 
 	// What the node knows.
-	views       viewchain.Chain
-	table       gossip.Table
-	applied     uint64 // number of the newest view whose tombstones are in table
-	peers       peers.Table
-	partialView *partialView // a view that comes in pages; nil = none does
+	views             viewchain.Chain
+	table             gossip.Table
+	tombstonesApplied uint64 // number of the newest view whose tombstones are in table
+	peers             peers.Table
+	partialView       *partialView // a view that comes in pages; nil = none does
 
 	// The protocols, which share that and the detector's clock.
 	gossiper  *gossiper.Gossiper
@@ -43,18 +43,18 @@ type Engine struct {
 	lease     *quorumlease.Lease
 	external  *externallease.Holder // nil unless a lease outside the cluster decides
 
-	// What follows from their answers.
-	stale        stale // what of it has to be worked out anew
-	seen         seen
-	reachability reachability
-	timers       downing.Timers
-	hosting      hosting
-	succession   succession
+	// State that is derived from the protocols.
+	stale         stale // which parts of it must be recomputed
+	rosterCache   rosterCache
+	reachability  reachability
+	downingTimers downing.Timers
+	hosting       hosting
+	succession    succession
 
-	nextBeat time.Time
-	wake     time.Time // when Tick was last said to be due
-	out      []*Message
-	shown    shown
+	nextHeartbeatAt time.Time
+	wakeAt          time.Time // when Tick was last said to be due
+	outbox          []*Message
+	published       published
 }
 
 // New returns an engine that has not joined a cluster: it forms one with
@@ -74,9 +74,9 @@ func New(cfg Config) (*Engine, error) {
 	e.lease = e.newLease()
 	e.consensus = e.newConsensus()
 	e.table.Limit = e.cfg.MaxMessage
-	e.shown.last = Snapshot{Self: e.self}
-	e.shown.told.base = &member.View{}
-	e.shown.standing, e.stale = nowhere(), staleSnapshot|staleMembers
+	e.published.snapshot = Snapshot{Self: e.self}
+	e.published.previous.view = &member.View{}
+	e.published.standing, e.stale = nonMemberStanding(), staleSnapshot|staleMembers
 	return e, nil
 }
 
@@ -86,11 +86,11 @@ func (e *Engine) Step(now time.Time, in Input) error {
 	if e.removed {
 		return ErrRemoved
 	}
-	e.advance(now)
-	if err := e.take(in); err != nil {
+	e.advanceClock(now)
+	if err := e.dispatch(in); err != nil {
 		return err
 	}
-	e.react()
+	e.reconcile()
 	return nil
 }
 
@@ -100,57 +100,57 @@ func (e *Engine) Tick(now time.Time) {
 	if e.removed {
 		return
 	}
-	e.advance(now)
+	e.advanceClock(now)
 	e.retryPages()
 	if e.id.IsZero() {
 		return
 	}
-	if !e.now.Before(e.nextBeat) {
-		e.beat()
+	if !e.now.Before(e.nextHeartbeatAt) {
+		e.heartbeatTick()
 	}
-	if e.stale.has(stalePeers) { // the beat may have changed facts
-		e.refresh()
+	if e.stale.has(stalePeers) { // heartbeatTick may have changed facts
+		e.refreshPeers()
 	}
 	e.gossiper.Tick()
 	e.consensus.Tick()
 	e.lease.Tick()
-	e.stale.mark(staleLead)
-	e.react()
+	e.stale.mark(staleLeaderActions)
+	e.reconcile()
 }
 
-// advance moves the clock, which never goes back. An engine that is called
-// late was stalled, and suspects nobody for what it slept through.
-func (e *Engine) advance(now time.Time) {
+// advanceClock moves the clock, which never goes back. An engine that is called late was stalled,
+// and does not count the stall as silence of its peers.
+func (e *Engine) advanceClock(now time.Time) {
 	before := e.now
 	e.now = e.detector.Advance(now)
-	e.loops++
-	// Several inputs may come before the Tick that is overdue: only the first was slept for.
-	if late := min(e.now.Sub(e.wake), e.now.Sub(before)); !e.wake.IsZero() && late > e.cfg.Timing.Heartbeat {
-		e.detector.Slept(late)
+	e.loopCounter++
+	// Several inputs may come before the Tick that is overdue: only the first counts the stall.
+	if late := min(e.now.Sub(e.wakeAt), e.now.Sub(before)); !e.wakeAt.IsZero() && late > e.cfg.Timing.Heartbeat {
+		e.detector.AddStall(late)
 	}
 }
 
-// react brings everything that is derived up to date and acts on it.
-func (e *Engine) react() {
+// reconcile recomputes all stale derived state and acts on it.
+func (e *Engine) reconcile() {
 	if e.removed || e.id.IsZero() {
 		return
 	}
 	if e.stale.has(stalePeers) {
-		e.refresh()
+		e.refreshPeers()
 	}
 	if e.stale.has(staleReachability) {
 		e.updateReachability()
 	}
 	e.renewLease()
-	for !e.removed && e.stale.take(staleLead) {
-		e.stale.markIf(e.consensus.Drive(), staleLead)
+	for !e.removed && e.stale.testAndClear(staleLeaderActions) {
+		e.stale.markIf(e.consensus.Drive(), staleLeaderActions)
 		if e.stale.has(stalePeers) {
-			e.refresh()
+			e.refreshPeers()
 			e.updateReachability()
 			e.renewLease()
 		}
 	}
-	e.departAlone()
+	e.leaveIfLastMember()
 	e.updateHosting()
 }
 
@@ -169,21 +169,21 @@ type Ready struct {
 // input or batch of inputs.
 func (e *Engine) Ready() Ready {
 	e.publish()
-	e.wake = e.due()
-	rd := Ready{Lease: e.Lease(), Messages: e.out, Events: e.shown.events, Wake: e.wake}
+	e.wakeAt = e.nextWake()
+	rd := Ready{Lease: e.Lease(), Messages: e.outbox, Events: e.published.events, Wake: e.wakeAt}
 	if e.external != nil {
 		rd.Claims = e.external.Claims()
 	}
-	e.out, e.shown.events = nil, nil
+	e.outbox, e.published.events = nil, nil
 	return rd
 }
 
-func (e *Engine) due() time.Time {
+func (e *Engine) nextWake() time.Time {
 	if e.removed || e.id.IsZero() {
 		return e.partialView.dueAt()
 	}
 	round, news := e.gossiper.Due()
-	return earliest(e.partialView.dueAt(), e.nextBeat, round, news, e.consensus.Due(), e.lease.Until())
+	return earliest(e.partialView.dueAt(), e.nextHeartbeatAt, round, news, e.consensus.Due(), e.lease.Until())
 }
 
 // earliest returns the first of the times that are set.
@@ -203,5 +203,5 @@ func (e *Engine) send(to member.Node, b Body) {
 	if to == e.self {
 		return
 	}
-	e.out = append(e.out, &Message{From: e.self, To: to, Identity: e.id, Body: b})
+	e.outbox = append(e.outbox, &Message{From: e.self, To: to, Identity: e.id, Body: b})
 }

@@ -24,7 +24,7 @@ var (
 	ErrMember = errors.New("engine: already a member of a cluster")
 	// ErrForeign: the message is of another cluster or branch.
 	ErrForeign = errors.New("engine: message of another cluster")
-	// ErrUnexpected: a Welcome from whom none was expected.
+	// ErrUnexpected: a Welcome came from a node that was not asked for one.
 	ErrUnexpected = errors.New("engine: unexpected welcome")
 	// ErrStranger: facts from a node that is neither in a view nor joining
 	// here; they are not merged.
@@ -40,9 +40,9 @@ var (
 	ErrUnknown = errors.New("engine: no such member")
 	// ErrShutdown: the whole cluster is shutting down and lets nobody in.
 	ErrShutdown = errors.New("engine: the cluster is shutting down")
-	// ErrHasQuorum: Recover was told of a cluster that can decide by itself.
+	// ErrHasQuorum: Recover was requested in a cluster that can decide by itself.
 	ErrHasQuorum = errors.New("engine: the cluster has its quorum")
-	// ErrNotLeaving: Drained was told of a node that does not leave.
+	// ErrNotLeaving: Drained was reported for a node that is not leaving.
 	ErrNotLeaving = errors.New("engine: not leaving")
 )
 
@@ -58,7 +58,7 @@ func (e *OldUIDError) Error() string {
 // OutdatedError refuses to finalize an upgrade that is not complete.
 type OutdatedError struct {
 	Protocol uint32        // the version that was to be finalized
-	Members  []member.Node // who speaks only older ones, sorted
+	Members  []member.Node // the members that speak only older versions, sorted
 }
 
 // Error names the members.
@@ -88,4 +88,4 @@ func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrMalformed, fmt.Sprintf(format, args...))
 }
 
-func faulty(err error) error { return fmt.Errorf("%w: %w", ErrMalformed, err) }
+func wrapMalformed(err error) error { return fmt.Errorf("%w: %w", ErrMalformed, err) }

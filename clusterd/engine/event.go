@@ -26,7 +26,7 @@ type MemberChanged struct {
 // ReachabilityChanged tells that a member became unreachable or reachable.
 type ReachabilityChanged struct{ Member Member }
 
-// InfoChanged tells that a member tells something else of itself.
+// InfoChanged tells that a member's Info has changed.
 type InfoChanged struct{ Member Member }
 
 // LeaderChanged tells the leader that this node derives.

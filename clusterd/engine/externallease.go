@@ -12,20 +12,21 @@ import (
 // [downing.Leased]. The answer is [Granted] or [Denied].
 type Claim = externallease.Claim
 
-// hold keeps the lease outside the cluster where it belongs: with the leader of the
-// larger side, or of the smaller one when the larger did not take it for long.
-func (e *Engine) hold() {
-	if e.external == nil || e.external.Waits(e.now) {
+// maintainExternalLease acquires, renews or releases the external lease. It belongs with the leader
+// of the larger side, or of the smaller side when the larger has not taken it for a while.
+func (e *Engine) maintainExternalLease() {
+	if e.external == nil || e.external.ClaimPending(e.now) {
 		return
 	}
 	majority := e.cfg.Downing.Quorum(e.views.Decided, func(n member.Node) bool { return n == e.self || e.reachability.reachable(n) })
-	patient := e.external.Patient(e.now, majority, e.cfg.Timing.drift())
-	// Whom an acknowledged view removes cannot lead, and would keep the others from finishing it.
-	if e.removed || e.reachability.leader != e.self || !e.views.Decided.Votes(e.self) || e.views.Removes(e.self) || !patient {
-		e.releaseLease()
+	mayAcquire := e.external.MayAcquire(e.now, majority, e.cfg.Timing.drift())
+	// A node that an acknowledged view removes cannot lead. Its lease would keep the others from
+	// finishing that view.
+	if e.removed || e.reachability.leader != e.self || !e.views.Decided.Votes(e.self) || e.views.Removes(e.self) || !mayAcquire {
+		e.releaseExternalLease()
 		return
 	}
-	e.external.Keep(e.now, e.detector.Stamp(), e.ackedNote())
+	e.external.AcquireOrRenew(e.now, e.detector.Stamp(), e.ackedNote())
 }
 
 // ackedNote is the newest view that this node has acknowledged, as a holder would note
@@ -39,34 +40,33 @@ func (e *Engine) ackedNote() externallease.Note {
 	return n
 }
 
-// releaseLease gives up what this node holds.
-func (e *Engine) releaseLease() {
+func (e *Engine) releaseExternalLease() {
 	if e.external != nil && e.external.Release() {
-		e.sourceChanged()
+		e.externalLeaseChanged()
 	}
 }
 
-// sourceChanged has what rests on the lease outside worked out anew.
-func (e *Engine) sourceChanged() {
-	e.lease.Changed()
-	e.stale.mark(staleLead)
+// externalLeaseChanged invalidates the state that depends on the external lease.
+func (e *Engine) externalLeaseChanged() {
+	e.lease.Invalidate()
+	e.stale.mark(staleLeaderActions)
 }
 
-func (e *Engine) granted(g Granted) {
+func (e *Engine) onGranted(g Granted) {
 	if e.external == nil || e.id.IsZero() {
 		return
 	}
 	switch e.external.Granted(e.now, g.Stamp, g.Number, g.Note, e.ackedNote(), e.without(rules.LeaseNote)) {
 	case externallease.TooLate:
 		return
-	case externallease.Taken:
+	case externallease.Acquired:
 		e.consensus.StepDown() // terms begin with the number of the grant
 	}
-	e.sourceChanged()
+	e.externalLeaseChanged()
 }
 
-func (e *Engine) denied(d Denied) {
+func (e *Engine) onDenied(d Denied) {
 	if e.external != nil && e.external.Denied(d.Stamp, d.Lost) {
-		e.sourceChanged()
+		e.externalLeaseChanged()
 	}
 }

@@ -17,27 +17,27 @@ func (e *Engine) newGossiper() *gossiper.Gossiper {
 		Interval: t.Gossip, Rand: e.cfg.Rand, Clock: &e.detector.Clock, Table: &e.table, Views: &e.views, Peers: &e.peers, Send: e.send,
 		Strategy: gossip.Config{
 			Self: e.self, Strategy: e.cfg.Gossip, Fanout: e.cfg.Fanout,
-			Extra: t.Gossip / 3, Hop: t.hop(), MaxBytes: e.cfg.MaxMessage, Doubt: e.doubts,
+			Extra: t.Gossip / 3, Hop: t.hopTimeout(), MaxBytes: e.cfg.MaxMessage, Doubt: e.isUnreliable,
 		},
 	})
 }
 
-// merge merges a record and reports whether that changed anything.
-func (e *Engine) merge(r *member.Record) bool {
-	if e.early(r) || !e.admissible(r) {
+// mergeRecord merges a record and reports whether that changed anything.
+func (e *Engine) mergeRecord(r *member.Record) bool {
+	if e.isAheadOfView(r) || !e.admissible(r) {
 		return false
 	}
 	if !r.Live() {
-		buried := *r
-		buried.Normalize()
-		r = &buried
+		tombstone := *r
+		tombstone.Normalize()
+		r = &tombstone
 	}
 	old, now := e.table.MergeRecord(r)
 	if now == old {
 		return false
 	}
-	e.stale.mark(stalePeers | staleLead | staleSnapshot | staleMembers | staleHosting)
-	e.shown.touched = append(e.shown.touched, touch{old, now})
+	e.stale.mark(stalePeers | staleLeaderActions | staleSnapshot | staleMembers | staleHosting)
+	e.published.recordChanges = append(e.published.recordChanges, recordChange{old, now})
 	if row := e.table.Row(r.Address); row != nil && (row.Observer != now.Node || !now.Live()) {
 		e.table.DropRow(r.Address)
 		e.stale.mark(staleReachability)
@@ -45,11 +45,11 @@ func (e *Engine) merge(r *member.Record) bool {
 	return true
 }
 
-// early reports whether a record tells of a removal that no view has told of here. That
-// view comes soon, with all its tombstones. Until then a view before it may become
-// active, which still lists the removed: users would see it go and come back. The record
-// of a later incarnation tells as much of the one whose place it takes.
-func (e *Engine) early(r *member.Record) bool {
+// isAheadOfView reports whether a record implies a removal by a view that this node has not learned
+// yet. That view comes soon, with all its tombstones. Until then an earlier view, which still lists
+// the member, may become active: users would see the member go and come back. The record of a later
+// incarnation implies the removal of the one that it replaces.
+func (e *Engine) isAheadOfView(r *member.Record) bool {
 	if r.Live() && r.Address != e.self.Address && r.Accepted > e.views.Decided.Number+1 {
 		old := e.table.Record(r.Address)
 		return old != nil && old.Live() && old.UID < r.UID
@@ -57,8 +57,8 @@ func (e *Engine) early(r *member.Record) bool {
 	return !r.Live() && r.Node != e.self && r.Removed > e.views.Decided.Number
 }
 
-// admissible refuses what pruning must keep away: a record that is not held and
-// is so old that its tombstone may be gone.
+// admissible reports whether a record may enter the table. An unknown address is refused if the
+// table is full, or if the record is so old that its tombstone may have been pruned.
 func (e *Engine) admissible(r *member.Record) bool {
 	if r.Node == e.self || e.table.Record(r.Address) != nil {
 		return true
@@ -73,10 +73,10 @@ func (e *Engine) admissible(r *member.Record) bool {
 	return max(r.Accepted, r.Removed) > d.Floor
 }
 
-// manyRows is how many rows may suspect somebody before a further one waits for the
-// next beat: when a third of a large cluster is cut off hundreds come within a moment,
-// and to weigh them goes through all.
-const manyRows = 64
+// rowBatchThreshold is the number of non-empty rows from which a new row waits for the next
+// heartbeat tick. When a third of a large cluster is cut off, hundreds arrive at once, and each
+// evaluation reads all of them.
+const rowBatchThreshold = 64
 
 // mergeRow merges a row of a live member and reports whether that changed
 // anything.
@@ -89,50 +89,49 @@ func (e *Engine) mergeRow(row *reach.Row) bool {
 	if now == old {
 		return false
 	}
-	if len(e.reachability.rows) < manyRows {
+	if len(e.reachability.rows) < rowBatchThreshold {
 		e.stale.mark(staleReachability)
 	} else {
 		e.stale.mark(staleRows)
 	}
 	for _, n := range row.Accused {
 		if old == nil || !old.Accuses(n) {
-			e.timers.Accused(e.now)
+			e.downingTimers.Accused(e.now)
 			break
 		}
 	}
 	return true
 }
 
-// own returns this node's record; it is a member.
-func (e *Engine) own() *member.Record { return e.table.Record(e.self.Address) }
+// ownRecord returns this node's record. The node must be a member.
+func (e *Engine) ownRecord() *member.Record { return e.table.Record(e.self.Address) }
 
-// restate changes what this node says of itself, and tells those who act on it
-// at once.
-func (e *Engine) restate(change func(*member.Own)) {
-	r := *e.own()
+// updateOwnRecord changes the part of the record that this node owns, and announces it.
+func (e *Engine) updateOwnRecord(change func(*member.Own)) {
+	r := *e.ownRecord()
 	change(&r.Own)
 	r.Own.Version++
-	e.merge(&r)
-	e.announce(factOf(e.own()))
+	e.mergeRecord(&r)
+	e.announce(factOf(e.ownRecord()))
 }
 
-// want raises the wish to have n out.
-func (e *Engine) want(n member.Node, cause member.Cause) {
+// requestRemoval marks n for removal in its record, and announces that.
+func (e *Engine) requestRemoval(n member.Node, cause member.Cause) {
 	r := member.Record{Node: n, Accepted: e.views.Decided.Number}
-	if held := e.roster().Of(n); held != nil {
+	if held := e.roster().Record(n); held != nil {
 		r = *held
 	}
 	if r.Wanted >= cause {
 		return
 	}
 	r.Wanted = cause
-	e.merge(&r)
+	e.mergeRecord(&r)
 	e.announce(factOf(e.table.Record(n.Address)))
 }
 
-// push sends facts to the leader and the monitor nodes at once: gossip would take a
-// few rounds to bring them to whoever acts on them.
-func (e *Engine) push(f gossip.Facts) {
+// pushToLeaderAndMonitors sends facts directly to the nodes that act on them. Gossip would take a
+// few rounds.
+func (e *Engine) pushToLeaderAndMonitors(f gossip.Facts) {
 	to := append([]member.Node{e.reachability.leader}, e.reachability.monitors...)
 	slices.SortFunc(to, member.Node.Compare)
 	d := e.gossiper.Delta(f)
@@ -146,7 +145,7 @@ func (e *Engine) push(f gossip.Facts) {
 // announce pushes facts of which this node is the first to know, and has
 // gossip bring them to everybody.
 func (e *Engine) announce(f gossip.Facts) {
-	e.push(f)
+	e.pushToLeaderAndMonitors(f)
 	e.gossiper.Announce(f)
 }
 

@@ -4,38 +4,37 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// A cluster speaks the newest version of the protocol that all its members speak:
-// that falls again when an older node joins. What cannot be taken back, such as a new
-// kind of stored record, waits until an operator has finalized the version. His wish is
-// a fact, as a shutdown is; a view grants it, in what it says of each member, where
-// nodes of version 1 pass it on. No view has both a finalized version and a member
-// that does not speak it:
+// A cluster speaks the newest version of the protocol that all its members speak: that falls again
+// when an older node joins. What cannot be taken back, such as a new kind of stored record, waits
+// until an operator has finalized the version. The request is a fact, as a shutdown is. A view
+// grants it in each member's Info, where nodes of version 1 pass it on. No view has both a
+// finalized version and a member that does not speak it:
 //
 //	view.Finalized() <= view.Protocol()
 //
 // and from one view to the next the finalized version never falls.
 
-// finalize asks for it on behalf of an operator.
+// finalize requests that this node's protocol version be finalized.
 func (e *Engine) finalize() error {
 	version := e.cfg.Info.Speaks()
-	if old := e.outdated(version); len(old) > 0 {
+	if old := e.outdatedMembers(version); len(old) > 0 {
 		return &OutdatedError{Protocol: version, Members: old}
 	}
 	if e.cfg.Info.Finalized < version {
 		e.cfg.Info.Finalized = version
-		e.restate(e.introduce)
+		e.updateOwnRecord(e.markPresent)
 	}
 	return nil
 }
 
-// outdated lists the members, joining ones too, that speak only older versions.
-func (e *Engine) outdated(version uint32) []member.Node {
+// outdatedMembers lists the members, joining ones too, that speak only older versions.
+func (e *Engine) outdatedMembers(version uint32) []member.Node {
 	var old []member.Node
-	for m, r := range e.roster().Places() {
+	for m, r := range e.roster().ByAddress() {
 		switch {
 		case m != nil && m.Info.Speaks() < version:
 			old = append(old, m.Node)
-		case e.roster().Joins(m, r) && r.Own.Info.Speaks() < version:
+		case e.roster().IsJoiner(m, r) && r.Own.Info.Speaks() < version:
 			old = append(old, r.Node)
 		}
 	}

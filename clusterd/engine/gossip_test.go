@@ -55,7 +55,7 @@ func TestAnybodyIsDrawn(t *testing.T) {
 	b := p.get(all[7])
 	met := map[member.Node]bool{}
 	for range 400 {
-		met[b.peers.Anybody()] = true
+		met[b.peers.RandomPeer()] = true
 	}
 	if len(met) != 29 || met[b.self] || met[member.Node{}] {
 		t.Errorf("drew %v, want all 29 others", met)

@@ -64,7 +64,7 @@ func TestAGapIsNobodyElsesConcern(t *testing.T) {
 	p.cluster("a", "b", "c", "d", "e")
 	b, d := p.get("b"), p.get("d")
 	p.cut("b", "d")
-	p.until(Lan().Accuse, "b reaches d by way of others", func() bool { return b.detector.Indirect(b.peers.Link(d.self)) })
+	p.until(Lan().Accuse, "b reaches d by way of others", func() bool { return b.detector.IndirectOnly(b.peers.Link(d.self)) })
 	p.heal()
 	for end := p.now.Add(5 * time.Second); p.now.Before(end); p.run(50 * time.Millisecond) {
 		for _, name := range []string{"b", "d"} {

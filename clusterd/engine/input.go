@@ -23,22 +23,20 @@ type Admit struct {
 	Info member.Info
 }
 
-// Replace wants an old incarnation down, because a newer one asks for its
-// address.
+// Replace requests the removal of an old incarnation, because a newer one asks for its address.
 type Replace struct{ Old member.Node }
 
-// Hail tells of a member of this cluster that this node may not know, or that
-// knows more: the two compare what they know. A node that was removed while it
-// was cut off learns it so, though all whom it knew are gone.
+// Hail tells of a member of this cluster that this node may not know, or that knows more: the two
+// compare what they know. A node that was removed while it was cut off learns of its removal this
+// way, even if all the members that it knew are gone.
 type Hail struct{ Node member.Node }
 
 // Abandon tells that the cluster is lost: too many of its members are gone for
 // anything to be decided ever again. This incarnation ends.
 type Abandon struct{}
 
-// Describe changes what this node tells of itself: an application version that
-// is known late, another kind that it hosts. Before the join it replaces
-// [Config.Info].
+// Describe changes this node's Info: an application version that is known late, another kind that
+// it hosts. Before the join it replaces [Config.Info].
 type Describe struct{ Info member.Info }
 
 // Leave tells that this node wants to leave.
@@ -61,14 +59,13 @@ type Shutdown struct{}
 // to the release before.
 type Finalize struct{}
 
-// Recover tells that an operator takes it upon himself that those whom this
-// node cannot reach are gone for good, though they were a majority. This node
-// and the voters that it hears go on under a new branch of the cluster's
-// identity; whoever comes back of the others is of another cluster then.
+// Recover tells that an operator asserts that the members that this node cannot reach are gone for
+// good, though they were a majority. This node and the voters that it hears go on under a new
+// branch of the cluster's identity; if one of the others comes back, it belongs to another cluster.
 type Recover struct{}
 
-// Succeed tells that the new processes at the addresses of [Standing.Replaced] agree
-// that this node and those that it hears go on without their former selves.
+// Succeed tells that the new processes at the addresses of [Standing.Replaced] agree that this node
+// and those that it hears go on without the former incarnations.
 type Succeed struct{ Replaced []member.Node }
 
 // Granted answers a [Claim] that was carried out.

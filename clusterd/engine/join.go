@@ -6,9 +6,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// form makes this node the first member: the only member, Up, and view 1 is
-// decided and active.
-func (e *Engine) form(f Found) error {
+// formCluster makes this node the first member: the only member, Up, and view 1 is decided and
+// active.
+func (e *Engine) formCluster(f Found) error {
 	if !e.id.IsZero() {
 		return ErrMember
 	}
@@ -32,42 +32,42 @@ func (e *Engine) form(f Found) error {
 	}
 	view.Open = e.cfg.minimums.Met(view.Members, nil)
 	e.views.Promised = view.Term
-	e.begin(view, 1, &member.Record{Node: e.self})
+	e.becomeMember(view, 1, &member.Record{Node: e.self})
 	return nil
 }
 
-// begin starts the life of a member.
-func (e *Engine) begin(v *member.View, active uint64, own *member.Record) {
+// becomeMember starts the protocols with this node's first view.
+func (e *Engine) becomeMember(v *member.View, active uint64, own *member.Record) {
 	e.partialView = nil
-	e.nextBeat = e.now
+	e.nextHeartbeatAt = e.now
 	e.consensus.Learn(v)
 	e.consensus.Activate(active)
-	e.merge(own)
-	e.refresh()
+	e.mergeRecord(own)
+	e.refreshPeers()
 	e.updateReachability()
-	e.restate(e.introduce) // whoever welcomed this node tells the others
+	e.updateOwnRecord(e.markPresent) // whoever welcomed this node tells the others
 	e.gossiper.Start()
 }
 
-// introduce is what a member says of itself when it has come.
-func (e *Engine) introduce(o *member.Own) {
+// markPresent fills in the record of a node that has joined.
+func (e *Engine) markPresent(o *member.Own) {
 	o.Present, o.Info = true, e.cfg.Info
 }
 
-func (e *Engine) await(x Expect) error {
+func (e *Engine) expectWelcome(x Expect) error {
 	if !e.id.IsZero() {
 		return ErrMember
 	}
 	if x.From.Address == "" {
 		return malformed("welcome expected from nobody")
 	}
-	e.expect = x.From
+	e.welcomeFrom = x.From
 	return nil
 }
 
-// expects reports whether this node has asked a node to let it in.
-func (e *Engine) expects(n member.Node) bool {
-	return n.Address == e.expect.Address && (e.expect.UID == 0 || n.UID == e.expect.UID)
+// expectsWelcomeFrom reports whether this node has asked a node to let it in.
+func (e *Engine) expectsWelcomeFrom(n member.Node) bool {
+	return n.Address == e.welcomeFrom.Address && (e.welcomeFrom.UID == 0 || n.UID == e.welcomeFrom.UID)
 }
 
 // onWelcome makes this node a member. A repeated Welcome changes nothing.
@@ -81,38 +81,38 @@ func (e *Engine) onWelcome(from member.Node, id member.Identity, w *Welcome) err
 		}
 		return ErrMember
 	}
-	if !e.expects(from) {
+	if !e.expectsWelcomeFrom(from) {
 		return ErrUnexpected
 	}
 	if w.Record.Node != e.self || w.View.Buries(e.self) {
 		return malformed("welcome of %s to view %d", w.Record.Node, w.View.Number)
 	}
 	e.id = id
-	e.views.Inherit(w.Ages, e.now)
-	e.begin(w.View, w.Active, w.Record)
-	e.gossiper.SendFacts(from, factOf(e.own()))
+	e.views.InheritAges(w.Ages, e.now)
+	e.becomeMember(w.View, w.Active, w.Record)
+	e.gossiper.SendFacts(from, factOf(e.ownRecord()))
 	return nil
 }
 
-// admit accepts a joiner and welcomes it. One that is a member already was
-// welcomed in vain and is welcomed again.
+// admit accepts a joiner and welcomes it. A joiner that is known already has missed its Welcome and
+// gets another.
 func (e *Engine) admit(a Admit) error {
 	if err := a.Node.Validate(); err != nil {
-		return faulty(err)
+		return wrapMalformed(err)
 	}
 	if err := a.Info.Validate(); err != nil {
-		return faulty(err)
+		return wrapMalformed(err)
 	}
 	switch {
 	case e.views.Decided.Shutdown:
 		return ErrShutdown
-	case !e.accepting():
+	case !e.acceptsJoiners():
 		return ErrNotAccepting
 	}
 	if err := e.checkJoiner(a.Node); err != nil {
 		return err
 	}
-	if !e.known(a.Node) {
+	if !e.isMemberOrJoiner(a.Node) {
 		if err := e.checkLimit(&a.Info); err != nil {
 			return err
 		}
@@ -121,37 +121,37 @@ func (e *Engine) admit(a Admit) error {
 			Accepted: e.views.Decided.Number + 1,
 			Own:      member.Own{Info: a.Info.Canonical()},
 		}
-		if !e.merge(r) {
+		if !e.mergeRecord(r) {
 			return ErrFull
 		}
 		e.announce(factOf(r))
 	}
-	e.refresh()
-	e.welcome(a.Node)
+	e.refreshPeers()
+	e.sendWelcome(a.Node)
 	return nil
 }
 
-// checkLimit refuses one more joiner where those that are here are all that the
-// strategy allows. Joiners count: else more would be let in than can become Up. Who
-// asks for no vote does not, as long as all know of that.
+// checkLimit refuses a joiner if the cluster has as many members as the strategy allows. Joiners
+// count, or more would be accepted than can become Up. Non-voting nodes do not count, provided that
+// all members support them.
 func (e *Engine) checkLimit(joiner *member.Info) error {
 	l, ok := e.cfg.Downing.(downing.Limiter)
 	if !ok {
 		return nil
 	}
-	spared := min(joiner.Speaks(), e.views.Decided.Protocol()) >= 2
-	if spared && joiner.NonVoting {
+	nonVotingAllowed := min(joiner.Speaks(), e.views.Decided.Protocol()) >= 2
+	if nonVotingAllowed && joiner.NonVoting {
 		return nil
 	}
 	taken := 0
 	count := func(i *member.Info) {
-		if !spared || !i.NonVoting {
+		if !nonVotingAllowed || !i.NonVoting {
 			taken++
 		}
 	}
-	for m, r := range e.roster().Places() {
+	for m, r := range e.roster().ByAddress() {
 		switch {
-		case e.roster().Joins(m, r):
+		case e.roster().IsJoiner(m, r):
 			count(&r.Own.Info)
 		case m != nil && m.Status.Hosts():
 			count(&m.Info)
@@ -163,8 +163,8 @@ func (e *Engine) checkLimit(joiner *member.Info) error {
 	return nil
 }
 
-// accepting reports whether this node may let joiners in.
-func (e *Engine) accepting() bool { return e.lease.Holds() && !e.own().Own.Leaving }
+// acceptsJoiners reports whether this node may let joiners in.
+func (e *Engine) acceptsJoiners() bool { return e.lease.Holds() && !e.ownRecord().Own.Leaving }
 
 // checkJoiner refuses a node whose address is in use by another incarnation or
 // whose UID is not above all that were there.
@@ -190,15 +190,15 @@ func (e *Engine) checkJoiner(n member.Node) error {
 	return nil
 }
 
-// welcome sends a joiner the newest decided view, its own record and then
-// everything that is known.
-func (e *Engine) welcome(n member.Node) {
+// sendWelcome sends a joiner the newest decided view, its own record and then everything that is
+// known.
+func (e *Engine) sendWelcome(n member.Node) {
 	r := e.table.Record(n.Address)
 	if r == nil || r.Node != n {
 		r = &member.Record{Node: n, Accepted: e.views.Decided.Number + 1}
 	}
 	if p := e.peers.Find(n); p != nil {
-		p.Progress, p.Welcomed = gossiper.Progress{}, true
+		p.Progress, p.WelcomedHere = gossiper.Progress{}, true
 	}
 	if e.consensus.SendPages(n, 0, r, member.Identity{}) {
 		return // it asks for the facts when it has the view

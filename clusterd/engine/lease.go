@@ -22,13 +22,12 @@ func (l Lease) Valid(now time.Time) bool { return l.View != 0 && now.Before(l.Un
 
 // hosting is what the node's lease means for what is hosted here.
 type hosting struct {
-	lease  Lease // after the last input that was not refused
-	barred bool  // there is none, whatever this node has: it is not Up or Leaving, or has drained
+	lease      Lease // after the last input that was not refused
+	disallowed bool  // the node may not host, even with a lease: it is not Up or Leaving, or has drained
 }
 
-// Lease returns the lease of what is hosted here, as of the last input that was
-// not refused; it may have ended since. Of a node that has said that it drained
-// there is none.
+// Lease returns the lease of what is hosted here, as of the last input that was not refused; it may
+// have ended since. A node that has drained has none.
 func (e *Engine) Lease() Lease {
 	if e.removed {
 		return Lease{}
@@ -40,7 +39,7 @@ func (e *Engine) newLease() *quorumlease.Lease {
 	t := &e.cfg.Timing
 	return quorumlease.New(quorumlease.Config{
 		Self: e.self, Downing: e.cfg.Downing, Heartbeat: t.Heartbeat, Drift: t.drift(), Without: e.cfg.Without,
-		Length: t.leaseFor, OfOthers: t.LeaseOfOthers,
+		Length: t.leaseFor, LengthOfOthers: t.LeaseOfOthers,
 		Clock: &e.detector.Clock, Views: &e.views, External: e.external,
 		Supporters: e.peers.Supporters, SupportOf: e.peers.SupportOf,
 	})
@@ -48,7 +47,7 @@ func (e *Engine) newLease() *quorumlease.Lease {
 
 func (e *Engine) renewLease() {
 	if e.lease.Renew() {
-		e.stale.mark(staleLead | staleSnapshot)
+		e.stale.mark(staleLeaderActions | staleSnapshot)
 	}
 }
 
@@ -60,10 +59,10 @@ func (e *Engine) updateHosting() {
 		return
 	}
 	h.lease = Lease{}
-	if e.stale.take(staleHosting) {
-		h.barred = !v.Acked.Hosts(e.self) || v.Removes(e.self) || e.own().Own.Drained && !e.without(rules.L4Drained)
+	if e.stale.testAndClear(staleHosting) {
+		h.disallowed = !v.Acked.Hosts(e.self) || v.Removes(e.self) || e.ownRecord().Own.Drained && !e.without(rules.L4Drained)
 	}
-	if e.lease.Holds() && !h.barred {
+	if e.lease.Holds() && !h.disallowed {
 		h.lease = Lease{View: v.Decided.Number, Until: e.lease.Until()}
 	}
 }

@@ -319,7 +319,7 @@ func TestFenceCoversALargerView(t *testing.T) {
 			small.Removed = []member.Tombstone{{Node: large.Members[1000].Node, View: 3, Cause: member.CauseDown}}
 			a.views.Learn(&small, p.now, time.Hour)
 			a.views.Activate(first.Number + active)
-			if got, lease := a.lease.Fence(), a.cfg.Timing.leaseFor(len(large.Members)); got < lease {
+			if got, lease := a.lease.FencingDelay(), a.cfg.Timing.leaseFor(len(large.Members)); got < lease {
 				t.Errorf("got a wait of %v, want more than the lease of %v", got, lease)
 			}
 		})
@@ -337,9 +337,9 @@ func TestPassedOnLeaseShrinksWithTheView(t *testing.T) {
 		large.Members = append(large.Members, member.Entry{Node: member.Node{Address: fmt.Sprintf("d%04d:1", i), UID: 1}, Status: member.Up})
 	}
 	c.views.Learn(&large, p.now, time.Hour)
-	c.lease.Hear(a.self, time.Time{}, &Heartbeat{Echo: c.detector.Stamp(), Lease: int64(time.Hour)})
+	c.lease.OnHeartbeat(a.self, time.Time{}, &Heartbeat{Echo: c.detector.Stamp(), Lease: int64(time.Hour)})
 	c.views.Learn(&small, p.now, time.Hour)
-	c.lease.Changed()
+	c.lease.Invalidate()
 	c.lease.Renew()
 	if got := c.lease.Until().Sub(p.now); got > Lan().LeaseFor {
 		t.Errorf("got a lease for %v, want at most %v", got, Lan().LeaseFor)

@@ -11,18 +11,18 @@ import (
 
 // nextView returns the next view, or nil when there is nothing to decide yet. Its
 // term is left to the caller.
-func (e *Engine) nextView(drafts *proposal.Drafts) *member.View {
-	lost := e.lost()
-	if len(lost) == 0 && !e.busy() && !e.views.Prunable(e.now, e.cfg.Timing.Tombstones) {
-		drafts.Rest()
+func (e *Engine) nextView(builder *proposal.Builder) *member.View {
+	lost := e.dueForDowning()
+	if len(lost) == 0 && !e.changesPending() && !e.views.Prunable(e.now, e.cfg.Timing.Tombstones) {
+		builder.ResetBatch()
 		return nil
 	}
-	next, due := drafts.Next(&proposal.Config{
+	next, due := builder.Next(&proposal.Config{
 		Self: e.self, Downing: e.cfg.Downing, Minimums: e.cfg.minimums, MaxMessage: e.cfg.MaxMessage,
-		Tombstones: e.cfg.Timing.Tombstones, Gather: e.cfg.Timing.Gossip, Without: e.cfg.Without,
+		Tombstones: e.cfg.Timing.Tombstones, BatchWindow: e.cfg.Timing.Gossip, Without: e.cfg.Without,
 	}, &proposal.Situation{
-		Roster: e.roster(), Now: e.now, Views: &e.views, Count: e.peers.Listed() + 1,
-		Whole: !e.anyUnreachable(), Lost: lost, Fit: e.fit,
+		Roster: e.roster(), Now: e.now, Views: &e.views, RosterSize: e.peers.Len() + 1,
+		AllReachable: !e.anyUnreachable(), DueForDowning: lost, CanBecomeUp: e.canBecomeUp,
 	})
 	e.consensus.DriveAt(due)
 	return next
@@ -35,62 +35,65 @@ func (e *Engine) anyUnreachable() bool {
 	})
 }
 
-// reuse is for how long after a failure a newcomer at the same address must
-// prove itself before it becomes Up.
-const reuse = time.Minute
+// addressReuseWindow is for how long after a failure a joiner at the same address must answer for a
+// while before it becomes Up.
+const addressReuseWindow = time.Minute
 
-// fit reports whether a joiner may become Up: it has been welcomed, has answered
-// a heartbeat and was just heard, so that its vote does not cost the others their
-// lease, is reachable, has no broken link to a member and, where another incarnation at its
-// address has just failed, has answered for a while. Those without whom this node went
-// on are needed at once.
-func (e *Engine) fit(r *member.Record) bool {
+// canBecomeUp reports whether a joiner may become Up. It must have been welcomed, be reachable and
+// have no broken link to a member. It must have answered a heartbeat and have just been heard, so
+// that its vote does not cost the others their lease. If an incarnation at its address has just
+// failed, it must have answered for a while, except after a succession, which needs it at once.
+func (e *Engine) canBecomeUp(r *member.Record) bool {
 	if !r.Own.Present {
 		return false
 	}
 	p := e.peers.Find(r.Node)
-	if p == nil || p.Answered.IsZero() || !e.speaks(r.Node) || p.Suspected || !e.reachability.reachable(r.Node) || e.broken().Bar(r.Node, e.views.Decided) || e.views.Decided.At(r.Address) != nil {
+	if p == nil || p.AnsweringSince.IsZero() || !e.justHeard(r.Node) || p.Suspected ||
+		!e.reachability.reachable(r.Node) || e.brokenLinks().BlocksJoiner(r.Node, e.views.Decided) ||
+		e.views.Decided.At(r.Address) != nil {
 		return false
 	}
 	t := e.views.Decided.Tombstone(r.Address)
-	if t == nil || t.Cause == member.CauseLeft || t.View == e.succession.view || e.now.Sub(e.views.LearntAt(t.View)) > reuse {
+	if t == nil || t.Cause == member.CauseLeft || t.View == e.succession.view ||
+		e.now.Sub(e.views.LearntAt(t.View)) > addressReuseWindow {
 		return true
 	}
-	fit := p.Answered.Add(e.cfg.Timing.Accuse)
-	if e.now.Before(fit) {
-		e.consensus.DriveAt(fit)
+	readyAt := p.AnsweringSince.Add(e.cfg.Timing.Accuse)
+	if e.now.Before(readyAt) {
+		e.consensus.DriveAt(readyAt)
 		return false
 	}
 	return true
 }
 
-// cull raises the wish to have joiners out that vanished before they were Up:
-// lost ones, and ghosts that were accepted but never came.
-func (e *Engine) cull() {
+// removeFailedJoiners requests the removal of joiners that stayed unreachable, or that were
+// accepted and never confirmed their Welcome.
+func (e *Engine) removeFailedJoiners() {
 	if !e.consensus.Leads() {
 		return
 	}
-	lost := e.lost()
-	ghost := e.cfg.Timing.Found + 2*e.cfg.Timing.Accuse
+	due := e.dueForDowning()
+	joinTimeout := e.cfg.Timing.Found + 2*e.cfg.Timing.Accuse
 	for _, p := range e.peers.All() {
 		if e.views.Decided.Find(p.Node) != nil {
 			continue
 		}
-		if member.Among(lost, p.Node) || !p.Present && e.now.Sub(p.Since) > ghost {
-			e.want(p.Node, member.CauseUnreachable)
+		if member.Among(due, p.Node) || !p.Present && e.now.Sub(p.Since) > joinTimeout {
+			e.requestRemoval(p.Node, member.CauseUnreachable)
 		}
 	}
 }
 
-// giveWay wants this node out if it leads and has lacked a quorum for T_giveup, though others may
-// have one. While a cluster changes its strategy, a node that needs a quorum by both can live on
-// the lease of one that needs less. Nothing is decided then, and nobody gives the cluster up.
-func (e *Engine) giveWay() {
-	if !e.consensus.Leads() || len(e.lost()) == 0 {
+// downSelfWithoutQuorum requests this node's removal if it leads and has lacked a quorum for
+// T_giveup, though others may have one. While a cluster changes its strategy, a node that needs a
+// quorum by both can live on the lease of one that needs less. Nothing is decided then, and nobody
+// gives the cluster up.
+func (e *Engine) downSelfWithoutQuorum() {
+	if !e.consensus.Leads() || len(e.dueForDowning()) == 0 {
 		return
 	}
-	s, v, there := e.cfg.Downing, e.views.Decided, e.reachability.reachable
-	if !s.Quorum(v, there) && downing.MayAct(s, v, there) && len(e.timers.Due(e.now, e.cfg.Timing.GiveUp, 0)) > 0 {
-		e.want(e.self, member.CauseDown)
+	s, v, reachable := e.cfg.Downing, e.views.Decided, e.reachability.reachable
+	if !s.Quorum(v, reachable) && downing.MayAct(s, v, reachable) && len(e.downingTimers.Due(e.now, e.cfg.Timing.GiveUp, 0)) > 0 {
+		e.requestRemoval(e.self, member.CauseDown)
 	}
 }

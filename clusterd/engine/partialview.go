@@ -7,31 +7,29 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/message"
 )
 
-// A view of ten thousand members is more than a message may hold. It is sent in
-// pages then, to a joiner, to whoever lacks it, and after a recovery. Each page
-// stands for itself: it names the view and the place of its first entry. A
-// receiver keeps what it has from the beginning on, and asks for the rest from
-// there: of whoever sent it a page last, which need not be the one that began,
-// since a number and a term name one content everywhere. So whatever is lost,
-// repeated or overtaken costs one burst, and nothing begins anew unless the
-// sender has gone on to a newer view meanwhile.
+// A view of ten thousand members is more than a message may hold. It is sent in pages then, to a
+// joiner, to whoever lacks it, and after a recovery. Each page is self-contained: it names the view
+// and the place of its first entry. A receiver keeps what it has from the beginning on, and asks
+// for the rest from there: of whoever sent it a page last, which need not be the one that began,
+// since a number and a term name one content everywhere. So whatever is lost, repeated or overtaken
+// costs one burst, and nothing begins anew unless the sender has gone on to a newer view meanwhile.
 
-// pageTries is how often a question is put without a page in answer.
-const pageTries = 3
+// maxPageRetries is how often an unanswered request for pages is repeated.
+const maxPageRetries = 3
 
-// partialView is a view that is being gathered.
+// partialView is a view that is being assembled from pages.
 type partialView struct {
 	message.PartialView
-	id     member.Identity
-	source member.Node // who sent the newest page
-	due    time.Time   // when it is asked for again
-	tries  int
+	id      member.Identity
+	source  member.Node // who sent the newest page
+	retryAt time.Time   // when it is asked for again
+	retries int
 }
 
-// onPage gathers. A page of what is known here, or of a view older than the one
-// that is being gathered, is of no use.
+// onPage adds a page to the partial view. It ignores pages of a known view, and of a view older
+// than the partial one.
 func (e *Engine) onPage(from member.Node, id member.Identity, p *Page) error {
-	if err := e.expectsPage(from, id, p); err != nil {
+	if err := e.checkPageSender(from, id, p); err != nil {
 		return err
 	}
 	a := e.partialView
@@ -46,32 +44,32 @@ func (e *Engine) onPage(from member.Node, id member.Identity, p *Page) error {
 	e.partialView = a
 	added, err := a.Take(p)
 	if err != nil {
-		return faulty(err)
+		return wrapMalformed(err)
 	}
 	if a.source = from; added {
-		a.tries = 0
+		a.retries = 0
 	}
 	if view := a.Complete(); view != nil {
 		e.partialView = nil
-		return e.complete(a, view)
+		return e.deliverAssembledView(a, view)
 	}
-	a.due = e.now.Add(e.cfg.Timing.Retry)
+	a.retryAt = e.now.Add(e.cfg.Timing.Retry)
 	if p.Last {
-		e.askOn()
+		e.requestNextPages()
 	}
 	return nil
 }
 
-// expectsPage refuses pages of whoever could not have sent the whole view.
-func (e *Engine) expectsPage(from member.Node, id member.Identity, p *Page) error {
+// checkPageSender refuses pages from a node that may not send the whole view.
+func (e *Engine) checkPageSender(from member.Node, id member.Identity, p *Page) error {
 	switch {
 	case id.IsZero():
 		return malformed("page of no cluster")
 	case e.id.IsZero():
-		if !e.expects(from) {
+		if !e.expectsWelcomeFrom(from) {
 			return ErrUnexpected
 		}
-	case e.id != id && !e.follows(from, id):
+	case e.id != id && !e.mayFollowRecovery(from, id):
 		return ErrForeign
 	case e.id != id && p.From != e.id && (e.partialView == nil || e.partialView.id != id):
 		return ErrForeign
@@ -79,9 +77,8 @@ func (e *Engine) expectsPage(from member.Node, id member.Identity, p *Page) erro
 	return nil
 }
 
-// complete does with a view that is all there what its message would have
-// brought about.
-func (e *Engine) complete(a *partialView, view *member.View) error {
+// deliverAssembledView handles a completed view as if it had arrived in one message.
+func (e *Engine) deliverAssembledView(a *partialView, view *member.View) error {
 	var whole Body
 	switch p := &a.Newest; {
 	case e.id.IsZero() && p.Record != nil:
@@ -101,32 +98,31 @@ func (e *Engine) complete(a *partialView, view *member.View) error {
 	return err
 }
 
-// askOn asks for the pages that follow on what is there.
-func (e *Engine) askOn() {
+func (e *Engine) requestNextPages() {
 	a := e.partialView
-	a.due = e.now.Add(e.cfg.Timing.Retry)
-	e.out = append(e.out, &Message{From: e.self, To: a.source, Identity: a.id, Body: &Lack{
+	a.retryAt = e.now.Add(e.cfg.Timing.Retry)
+	e.outbox = append(e.outbox, &Message{From: e.self, To: a.source, Identity: a.id, Body: &Lack{
 		Number: a.View.Number, Term: a.View.Term, First: uint32(a.Have()),
 	}})
 }
 
-// retryPages asks again for the pages of a partial view that do not come. One that
-// is given up is begun anew when its view is heard of again.
+// retryPages repeats the request for missing pages. After the last retry it drops the partial view,
+// which starts again when this node next hears of the view.
 func (e *Engine) retryPages() {
 	a := e.partialView
-	if a == nil || e.now.Before(a.due) {
+	if a == nil || e.now.Before(a.retryAt) {
 		return
 	}
-	if a.tries++; a.tries > pageTries {
+	if a.retries++; a.retries > maxPageRetries {
 		e.partialView = nil
 		return
 	}
-	e.askOn()
+	e.requestNextPages()
 }
 
 func (a *partialView) dueAt() time.Time {
 	if a == nil {
 		return time.Time{}
 	}
-	return a.due
+	return a.retryAt
 }

@@ -58,7 +58,7 @@ func TestPagesComeTogether(t *testing.T) {
 			t.Fatal(err)
 		}
 		record := &member.Record{Node: self, Accepted: v.Number}
-		begin := message.Pages(v, 0, 1000, consensus.Burst)
+		begin := message.Pages(v, 0, 1000, consensus.PagesPerRequest)
 		for _, p := range begin {
 			p.Record = record
 		}
@@ -90,7 +90,7 @@ func TestPagesComeTogether(t *testing.T) {
 			}
 			for _, m := range e.Ready().Messages {
 				if l, ok := m.Body.(*Lack); ok && m.Identity == id && m.To == acceptor && rng.IntN(5) > 0 {
-					way = append(way, message.Pages(v, int(l.First), []int{1000, 1777}[rng.IntN(2)], consensus.Burst)...)
+					way = append(way, message.Pages(v, int(l.First), []int{1000, 1777}[rng.IntN(2)], consensus.PagesPerRequest)...)
 				}
 			}
 		}

@@ -354,7 +354,7 @@ func TestPrunedByAView(t *testing.T) {
 			t.Errorf("%s: not pruned: floor %d, %v", b.name, v.Floor, b.table.Record("d:1"))
 		}
 	}
-	if p.get("b").merge(&old) {
+	if p.get("b").mergeRecord(&old) {
 		t.Error("a late record brings the dead back")
 	}
 	b := p.get("b")

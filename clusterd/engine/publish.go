@@ -9,38 +9,36 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// shown is what the caller has been shown, and what is to be shown next. The list
-// of members is made when somebody asks for it: events are made of the addresses
-// at which something changed.
-type shown struct {
-	touched  []touch // records that changed since the last events
-	events   []Event // to be handed over
-	last     Snapshot
-	changes  uint64 // how often last was brought up to date
-	standing Standing
-	told     account
-	counted  uint64         // the changes that events have told of
-	active   []*member.View // that became active since the last events
-	leased   bool           // events have told of a lease
-	end      *SelfRemoved   // to be told; nil = not, or told already
+// published holds the state that the caller sees, and the events that wait for it. The member list
+// is built on demand; events are computed from the changed addresses alone.
+type published struct {
+	recordChanges  []recordChange // records that changed since the last events
+	events         []Event        // to be handed over
+	snapshot       Snapshot
+	changes        uint64 // how often snapshot was brought up to date
+	standing       Standing
+	previous       eventState
+	changesEmitted uint64         // the value of changes at the last events
+	activatedViews []*member.View // that became active since the last events
+	leaseHeld      bool           // the last lease event was LeaseBack
+	selfRemoved    *SelfRemoved   // waits to be emitted; nil = not removed, or already emitted
 }
 
-// account is the state that events have told of, beside the records that have not
-// changed since.
-type account struct {
-	last        Snapshot     // without members
-	base        *member.View // of the members; number 0 = nobody was told of
+// eventState is the state that events are computed from, apart from the records.
+type eventState struct {
+	outline     Snapshot     // without members
+	view        *member.View // the source of the members; number 0 = no events yet
 	unreachable []member.Node
 }
 
 // Snapshot returns everything that this node knows of its cluster. It is
 // immutable, and cheap while nothing changes.
 func (e *Engine) Snapshot() Snapshot {
-	e.show()
-	if !e.id.IsZero() && e.stale.take(staleMembers) {
-		e.shown.last.Members = e.members()
+	e.refreshSnapshot()
+	if !e.id.IsZero() && e.stale.testAndClear(staleMembers) {
+		e.published.snapshot.Members = e.members()
 	}
-	s := e.shown.last
+	s := e.published.snapshot
 	s.Lease = e.Lease()
 	return s
 }
@@ -48,8 +46,8 @@ func (e *Engine) Snapshot() Snapshot {
 // Outline returns a [Snapshot] without its members, which takes no time and
 // memory for each of them.
 func (e *Engine) Outline() Snapshot {
-	e.show()
-	s := e.shown.last
+	e.refreshSnapshot()
+	s := e.published.snapshot
 	s.Members, s.Lease = nil, e.Lease()
 	return s
 }
@@ -58,21 +56,21 @@ func (e *Engine) Outline() Snapshot {
 // [Engine.InspectViews] return may have changed, but for the lease and what is
 // promised.
 func (e *Engine) Changes() uint64 {
-	e.show()
-	return e.shown.changes
+	e.refreshSnapshot()
+	return e.published.changes
 }
 
-func (e *Engine) show() {
-	if e.removed || e.id.IsZero() || !e.stale.take(staleSnapshot) {
+func (e *Engine) refreshSnapshot() {
+	if e.removed || e.id.IsZero() || !e.stale.testAndClear(staleSnapshot) {
 		return
 	}
-	e.shown.changes++
-	members := e.shown.last.Members
-	e.shown.last = e.outline()
+	e.published.changes++
+	members := e.published.snapshot.Members
+	e.published.snapshot = e.outline()
 	if !e.stale.has(staleMembers) {
-		e.shown.last.Members = members
+		e.published.snapshot.Members = members
 	}
-	e.shown.standing = e.stand()
+	e.published.standing = e.computeStanding()
 }
 
 func (e *Engine) outline() Snapshot {
@@ -90,8 +88,8 @@ func (e *Engine) outline() Snapshot {
 	return s
 }
 
-// base is the view whose members users are shown.
-func (e *Engine) base() *member.View {
+// visibleView is the view whose members users are shown.
+func (e *Engine) visibleView() *member.View {
 	if e.views.Active == nil || e.without(rules.V5Active) {
 		return e.views.Decided
 	}
@@ -101,9 +99,9 @@ func (e *Engine) base() *member.View {
 // members lists the members of the newest active view, whose statuses they
 // have, and beside it those that are on their way into one.
 func (e *Engine) members() []Member {
-	is := account{base: e.base(), unreachable: e.reachability.unreachable}
-	list := make([]Member, 0, len(is.base.Members))
-	for m, r := range (roster.Roster{View: is.base, Facts: &e.table}).Places() {
+	is := eventState{view: e.visibleView(), unreachable: e.reachability.unreachable}
+	list := make([]Member, 0, len(is.view.Members))
+	for m, r := range (roster.Roster{View: is.view, Facts: &e.table}).ByAddress() {
 		if row, listed := is.member(m, r); listed {
 			list = append(list, row)
 		}
@@ -111,9 +109,9 @@ func (e *Engine) members() []Member {
 	return list
 }
 
-// member is one row of members: that of an address with this entry and this
-// record, each of which may be nil.
-func (a *account) member(m *member.Entry, r *member.Record) (Member, bool) {
+// member returns the Member for an address with this entry and this record, and whether there is
+// one. Either may be nil.
+func (a *eventState) member(m *member.Entry, r *member.Record) (Member, bool) {
 	switch {
 	case m != nil:
 		row := memberOf(m, a.unreachable)
@@ -121,7 +119,7 @@ func (a *account) member(m *member.Entry, r *member.Record) (Member, bool) {
 			row.Info = r.Own.Info
 		}
 		return row, true
-	case a.base.Number != 0 && r != nil && r.Live() && !a.base.BuriesBeside(nil, r.Node):
+	case a.view.Number != 0 && r != nil && r.Live() && !a.view.BuriesBeside(nil, r.Node):
 		row := Member{Node: r.Node, Status: member.Joining, Reachable: !member.Among(a.unreachable, r.Node), Info: r.Own.Info}
 		if r.Weakly {
 			row.Status = member.WeaklyUp
@@ -150,105 +148,103 @@ func (e *Engine) listMembers(v *member.View) []Member {
 	return list
 }
 
-// publish turns what has changed since the last call into events: members in
-// the order of their addresses, then what they tell of themselves,
-// reachability, the leader, role leaders, the shutdown, the lease, active views,
-// and the end. So whoever follows the events of a snapshot holds the next snapshot.
+// publish turns the changes since the last call into events. The order is: members by address with
+// their Info, reachability, the leader, role leaders, the shutdown, the lease, active views,
+// SelfRemoved. Applying the events to one snapshot gives the next.
 func (e *Engine) publish() {
 	if e.id.IsZero() {
 		return
 	}
-	e.show()
-	if !e.removed && e.shown.counted != e.shown.changes {
-		e.shown.counted = e.shown.changes
+	e.refreshSnapshot()
+	if !e.removed && e.published.changesEmitted != e.published.changes {
+		e.published.changesEmitted = e.published.changes
 		e.publishChanges()
 	}
 	e.publishLease()
-	for _, v := range e.shown.active {
-		e.shown.events = append(e.shown.events, ViewActive{
+	for _, v := range e.published.activatedViews {
+		e.published.events = append(e.published.events, ViewActive{
 			Number: v.Number, Leader: v.Term.Leader.Address, Shutdown: v.Shutdown, Members: e.listMembers(v),
 			Protocol: v.Protocol(), Finalized: v.Finalized(),
 		})
 	}
-	e.shown.active = nil
-	if e.shown.end != nil {
-		e.shown.events = append(e.shown.events, *e.shown.end)
-		e.shown.end = nil
+	e.published.activatedViews = nil
+	if e.published.selfRemoved != nil {
+		e.published.events = append(e.published.events, *e.published.selfRemoved)
+		e.published.selfRemoved = nil
 	}
 }
 
-// publishChanges tells what differs between the state that was told and the one
-// that is.
+// publishChanges emits the differences between the previous state and the current one.
 func (e *Engine) publishChanges() {
-	was := &e.shown.told
-	is := account{last: e.shown.last, base: e.base(), unreachable: e.reachability.unreachable}
-	is.last.Members = nil
-	if was.base != is.base || len(e.shown.touched) > 0 || !slices.Equal(was.unreachable, is.unreachable) {
+	was := &e.published.previous
+	is := eventState{outline: e.published.snapshot, view: e.visibleView(), unreachable: e.reachability.unreachable}
+	is.outline.Members = nil
+	if was.view != is.view || len(e.published.recordChanges) > 0 || !slices.Equal(was.unreachable, is.unreachable) {
 		e.publishMembers(was, &is)
 	}
-	if was.last.Leader != is.last.Leader {
-		e.shown.events = append(e.shown.events, LeaderChanged{Leader: is.last.Leader})
+	if was.outline.Leader != is.outline.Leader {
+		e.published.events = append(e.published.events, LeaderChanged{Leader: is.outline.Leader})
 	}
-	e.diffRoles(was.last.RoleLeaders, is.last.RoleLeaders)
-	if is.last.Shutdown && !was.last.Shutdown {
-		e.shown.events = append(e.shown.events, ClusterShutdown{})
+	e.diffRoles(was.outline.RoleLeaders, is.outline.RoleLeaders)
+	if is.outline.Shutdown && !was.outline.Shutdown {
+		e.published.events = append(e.published.events, ClusterShutdown{})
 	}
 	*was = is
 }
 
 // publishMembers goes through all addresses at which something may have changed,
 // in their order.
-func (e *Engine) publishMembers(was, is *account) {
-	if e.seen.touches < len(e.shown.touched) {
-		e.seen.view = nil // it has not seen all of them and must look at everything
+func (e *Engine) publishMembers(was, is *eventState) {
+	if e.rosterCache.changesApplied < len(e.published.recordChanges) {
+		e.rosterCache.view = nil // refreshPeers has missed some changes and must rebuild
 	}
-	former := e.formerly()
-	if e.seen.touches, e.shown.touched = 0, e.shown.touched[:0]; cap(e.shown.touched) > 64 {
-		e.shown.touched = nil // a joiner was told of everybody at once: that is over
+	former := e.oldestRecordChanges()
+	if e.rosterCache.changesApplied, e.published.recordChanges = 0, e.published.recordChanges[:0]; cap(e.published.recordChanges) > 64 {
+		e.published.recordChanges = nil // free the large buffer from the join
 	}
 	var later []Event
 	for _, address := range e.changedAddresses(was, is, former) {
 		r := e.table.Record(address)
 		old := r
-		if len(former) > 0 && former[0].now.Address == address { // it is among the suspects
+		if len(former) > 0 && former[0].current.Address == address { // its record has changed
 			old, former = former[0].old, former[1:]
 		}
-		entry := is.base.At(address)
+		entry := is.view.At(address)
 		m, listed := is.member(entry, r)
-		if was.base != is.base {
-			entry = was.base.At(address)
+		if was.view != is.view {
+			entry = was.view.At(address)
 		}
 		o, known := was.member(entry, old)
 		if e.diffMember(o, known, m, listed) {
 			later = append(later, ReachabilityChanged{Member: m})
 		}
 	}
-	e.shown.events = append(e.shown.events, later...)
+	e.published.events = append(e.published.events, later...)
 }
 
-// formerly returns the oldest touch of each address, sorted. Thousands of facts
-// come at once, and sorted.
-func (e *Engine) formerly() []touch {
-	former := slices.Clone(e.shown.touched)
-	byAddress := func(a, b touch) int { return member.CompareAddress(a.now.Address, b.now.Address) }
+// oldestRecordChanges returns the oldest change of each address, sorted. The changes are often
+// sorted already, when thousands of facts arrive at once.
+func (e *Engine) oldestRecordChanges() []recordChange {
+	former := slices.Clone(e.published.recordChanges)
+	byAddress := func(a, b recordChange) int { return member.CompareAddress(a.current.Address, b.current.Address) }
 	if !slices.IsSortedFunc(former, byAddress) {
 		slices.SortStableFunc(former, byAddress)
 	}
-	return slices.CompactFunc(former, func(a, b touch) bool { return a.now.Address == b.now.Address })
+	return slices.CompactFunc(former, func(a, b recordChange) bool { return a.current.Address == b.current.Address })
 }
 
-// changedAddresses returns the addresses where a member may have changed: whose record
-// was touched, whose entries differ, and who became unreachable or reachable.
-func (e *Engine) changedAddresses(was, is *account, former []touch) []string {
+// changedAddresses returns the addresses where a member may have changed: its record, its entry in
+// the view or its reachability differs.
+func (e *Engine) changedAddresses(was, is *eventState, former []recordChange) []string {
 	list := make([]string, 0, len(former))
 	for _, t := range former {
-		list = append(list, t.now.Address)
+		list = append(list, t.current.Address)
 	}
-	if was.base == is.base && len(was.unreachable)+len(is.unreachable) == 0 {
+	if was.view == is.view && len(was.unreachable)+len(is.unreachable) == 0 {
 		return list
 	}
-	if was.base != is.base {
-		list = e.differing(list, was.base, is.base)
+	if was.view != is.view {
+		list = e.appendChangedEntries(list, was.view, is.view)
 	}
 	for _, n := range was.unreachable {
 		if !member.Among(is.unreachable, n) {
@@ -264,9 +260,9 @@ func (e *Engine) changedAddresses(was, is *account, former []touch) []string {
 	return slices.Compact(list)
 }
 
-// differing appends the addresses whose entries differ between two views; where
-// there was no view, all addresses.
-func (e *Engine) differing(list []string, was, is *member.View) []string {
+// appendChangedEntries appends the addresses whose entries differ between two views; where there
+// was no view, all addresses.
+func (e *Engine) appendChangedEntries(list []string, was, is *member.View) []string {
 	if was.Number == 0 {
 		for r := range e.table.Records() {
 			list = append(list, r.Address)
@@ -287,21 +283,21 @@ func (e *Engine) differing(list []string, was, is *member.View) []string {
 // member's reachability has.
 func (e *Engine) diffMember(was Member, known bool, is Member, listed bool) (reachability bool) {
 	if known && (!listed || was.Node != is.Node) {
-		e.lostMember(was)
+		e.publishRemoval(was)
 		known = false
 	}
 	switch {
 	case !listed:
 		return false
 	case !known:
-		e.shown.events = append(e.shown.events, MemberChanged{Member: is})
+		e.published.events = append(e.published.events, MemberChanged{Member: is})
 		return false
 	}
 	if was.Status != is.Status {
-		e.shown.events = append(e.shown.events, MemberChanged{Member: is, Previous: was.Status})
+		e.published.events = append(e.published.events, MemberChanged{Member: is, Previous: was.Status})
 	}
 	if !sameInfo(&was.Info, &is.Info) {
-		e.shown.events = append(e.shown.events, InfoChanged{Member: is})
+		e.published.events = append(e.published.events, InfoChanged{Member: is})
 	}
 	return was.Reachable != is.Reachable
 }
@@ -310,12 +306,12 @@ func (e *Engine) diffMember(was Member, known bool, is Member, listed bool) (rea
 func (e *Engine) publishLease() {
 	held := e.hosting.lease.View != 0
 	switch {
-	case held && !e.shown.leased:
-		e.shown.events = append(e.shown.events, LeaseBack{Lease: e.hosting.lease})
-	case !held && e.shown.leased:
-		e.shown.events = append(e.shown.events, LeaseLost{})
+	case held && !e.published.leaseHeld:
+		e.published.events = append(e.published.events, LeaseBack{Lease: e.hosting.lease})
+	case !held && e.published.leaseHeld:
+		e.published.events = append(e.published.events, LeaseLost{})
 	}
-	e.shown.leased = held
+	e.published.leaseHeld = held
 }
 
 // diffRoles compares two lists of role leaders, sorted by role.
@@ -324,20 +320,20 @@ func (e *Engine) diffRoles(was, is []RoleLeader) {
 	for old, l := range member.Pairs(was, member.Each(is), byRole) {
 		switch {
 		case l == nil:
-			e.shown.events = append(e.shown.events, RoleLeaderChanged{Role: old.Role})
+			e.published.events = append(e.published.events, RoleLeaderChanged{Role: old.Role})
 		case old == nil || *old != *l:
-			e.shown.events = append(e.shown.events, RoleLeaderChanged{Role: l.Role, Leader: l.Leader})
+			e.published.events = append(e.published.events, RoleLeaderChanged{Role: l.Role, Leader: l.Leader})
 		}
 	}
 }
 
-func (e *Engine) lostMember(m Member) {
+func (e *Engine) publishRemoval(m Member) {
 	lost := MemberChanged{Member: m, Previous: m.Status}
 	lost.Member.Status = member.Removed
 	if t := e.views.Decided.Tombstone(m.Address); t != nil && t.Node == m.Node {
 		lost.Cause = t.Cause.String()
 	}
-	e.shown.events = append(e.shown.events, lost)
+	e.published.events = append(e.published.events, lost)
 }
 
 // Inspect returns what the invariants of a simulator look at.

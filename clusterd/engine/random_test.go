@@ -137,7 +137,7 @@ func (p *pump) stranded(b *box) bool {
 		return false
 	}
 	for _, other := range p.nodes {
-		if other.alive && other.Standing().Lease && slices.Contains(b.peers.Everybody(), other.self) {
+		if other.alive && other.Standing().Lease && slices.Contains(b.peers.PresentNodes(), other.self) {
 			return false
 		}
 	}

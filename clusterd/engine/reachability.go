@@ -16,8 +16,8 @@ type reachability struct {
 	unreachable []member.Node    // sorted
 	leader      member.Node      // zero = none
 	monitors    []member.Node    // the three lowest reachable Up voters
-	rows        []*reach.Row     // that say something against somebody; collected when rows or members change
-	brokenLinks brokenlink.Links // see broken
+	rows        []*reach.Row     // the non-empty rows; collected when rows or members change
+	brokenLinks brokenlink.Links // see Engine.brokenLinks
 }
 
 // reachable reports whether n is reachable; this node always is.
@@ -27,13 +27,13 @@ func (v *reachability) reachable(n member.Node) bool { return !member.Among(v.un
 // alone changes whom this node hears and so who is unreachable; the leader and
 // the monitor nodes follow from that, the views and the facts.
 func (e *Engine) updateReachability() {
-	stale := e.stale.take(staleReachability | staleRows)
+	stale := e.stale.testAndClear(staleReachability | staleRows)
 	if stale {
-		e.reachability.rows = e.suspecting()
+		e.reachability.rows = e.nonEmptyRows()
 		e.stale.mark(staleLinks)
 	}
 	unreachable := e.findUnreachable()
-	e.timers.Update(e.now, unreachable)
+	e.downingTimers.Update(e.now, unreachable)
 	if !stale && slices.Equal(unreachable, e.reachability.unreachable) {
 		return
 	}
@@ -41,23 +41,23 @@ func (e *Engine) updateReachability() {
 	e.reachability.unreachable = unreachable
 	candidates := e.candidates()
 	e.reachability.leader, e.reachability.monitors = candidates.Leader(), candidates.Monitors()
-	if !slices.Equal(former.monitors, e.reachability.monitors) || e.reachability.leader == e.self && !e.peers.Full() {
+	if !slices.Equal(former.monitors, e.reachability.monitors) || e.reachability.leader == e.self && !e.peers.TracksAll() {
 		e.chooseTargets()
 	}
 	if former.leader != e.reachability.leader || !slices.Equal(former.unreachable, unreachable) {
-		e.stale.mark(staleLead | staleSnapshot | staleMembers)
+		e.stale.mark(staleLeaderActions | staleSnapshot | staleMembers)
 	}
 }
 
-// findUnreachable returns, sorted, who has enough suspecting members.
+// findUnreachable returns, sorted, the nodes that enough members suspect.
 func (e *Engine) findUnreachable() []member.Node {
 	if len(e.reachability.rows) == 0 {
 		return nil
 	}
 	o := reach.Observers{
-		Counts: e.counts,
-		Hears:  func(n member.Node) bool { return e.detector.Hears(e.peers.Link(n)) },
-		Needed: func() int { return reach.Needed(e.heard()) },
+		Counts: e.countsAsObserver,
+		Hears:  func(n member.Node) bool { return e.detector.Responsive(e.peers.Link(n)) },
+		Needed: func() int { return reach.Needed(e.countResponsive()) },
 	}
 	if e.without(rules.Accusers) {
 		o.Needed = func() int { return 1 }
@@ -68,19 +68,18 @@ func (e *Engine) findUnreachable() []member.Node {
 	})
 }
 
-// counts reports whether n is listened to. This node always listens to itself:
-// while its own removal is not decided it may be the one who must finish that.
-func (e *Engine) counts(n member.Node) bool {
+// countsAsObserver reports whether the suspicions of n count. This node's own count until its
+// removal is decided, because it may have to finish that view.
+func (e *Engine) countsAsObserver(n member.Node) bool {
 	return e.views.Decided.Find(n) != nil && (n == e.self || !e.views.Removes(n))
 }
 
-// heard returns how many members answered recently. Whom this node suspects although
-// it answers, because it does not act, is none of those who could join in the
-// suspicion.
-func (e *Engine) heard() int {
+// countResponsive returns how many members answered recently. It omits members that answer but are
+// suspected for making no progress, since they cannot confirm a suspicion.
+func (e *Engine) countResponsive() int {
 	count := 0
 	for _, p := range e.peers.All() {
-		if !p.Suspected && e.counts(p.Node) && e.detector.Hears(&p.Link) {
+		if !p.Suspected && e.countsAsObserver(p.Node) && e.detector.Responsive(&p.Link) {
 			count++
 		}
 	}
@@ -89,27 +88,31 @@ func (e *Engine) heard() int {
 
 // candidates are those who may lead, as this node sees them.
 func (e *Engine) candidates() *leader.Candidates {
-	return &leader.Candidates{View: e.views.Decided, Reachable: e.reachability.reachable, Going: e.going, Removed: e.views.Removes}
+	return &leader.Candidates{
+		View: e.views.Decided, Reachable: e.reachability.reachable,
+		RemovalPending: e.removalPending, Removed: e.views.Removes,
+	}
 }
 
-// going reports whether n is wanted out, or an acknowledged view removes it.
-func (e *Engine) going(n member.Node) bool { return e.roster().Wanted(n) != 0 || e.views.Removes(n) }
+// removalPending reports whether n is marked for removal, or an acknowledged view removes it.
+func (e *Engine) removalPending(n member.Node) bool {
+	return e.roster().RemovalCause(n) != 0 || e.views.Removes(n)
+}
 
-// lost returns, sorted, who has been unreachable for long enough to be
-// removed. While this node had no lease it may have been the one that was cut
-// off: what it then held against others counts no more. They have T_acc from
-// the return of the lease to be heard, and silence before that is no news.
-func (e *Engine) lost() []member.Node {
+// dueForDowning returns, sorted, the nodes that have been unreachable for long enough to be
+// removed. While this node had no lease it may have been cut off itself, so its suspicions from
+// that time prove nothing. The others get T_acc from the return of the lease to answer.
+func (e *Engine) dueForDowning() []member.Node {
 	if !e.lease.HeldFor(e.cfg.Timing.Accuse) {
 		return nil
 	}
 	stable := downing.StableAfter(e.cfg.Timing.StableAfter, len(e.views.Decided.Members))
-	return e.timers.Due(e.now, stable, e.cfg.Timing.Accuse/2)
+	return e.downingTimers.Due(e.now, stable, e.cfg.Timing.Accuse/2)
 }
 
-// doubts reports whether n is better not relied on to pass something on. A tree
-// asks this of everybody in turn, so nothing is remembered of whoever is asked about.
-func (e *Engine) doubts(n member.Node) bool {
-	p := e.peers.Known(n)
-	return p != nil && (p.Suspected || e.detector.Indirect(&p.Link)) || !e.reachability.reachable(n)
+// isUnreliable reports whether n should not be used as a relay. A tree asks this about every node,
+// so it creates no peer entry.
+func (e *Engine) isUnreliable(n member.Node) bool {
+	p := e.peers.Peek(n)
+	return p != nil && (p.Suspected || e.detector.IndirectOnly(&p.Link)) || !e.reachability.reachable(n)
 }

@@ -8,59 +8,59 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/message"
 )
 
-// take dispatches an input.
-func (e *Engine) take(in Input) error {
+// dispatch passes an input to its handler.
+func (e *Engine) dispatch(in Input) error {
 	switch in := in.(type) {
 	case *Message:
 		return e.receive(in)
 	case Found:
-		return e.form(in)
+		return e.formCluster(in)
 	case Expect:
-		return e.await(in)
+		return e.expectWelcome(in)
 	case Describe:
 		return e.describe(in)
 	case Granted:
-		e.granted(in)
+		e.onGranted(in)
 	case Denied:
-		e.denied(in)
+		e.onDenied(in)
 	case SendFailed:
-		e.sendFailed(in)
+		e.onSendFailed(in)
 	case nil:
 		return malformed("no input")
 	default:
 		if e.id.IsZero() {
 			return ErrNotMember
 		}
-		return e.command(in)
+		return e.dispatchCommand(in)
 	}
 	return nil
 }
 
-// command dispatches what only a member can do.
-func (e *Engine) command(in Input) error {
+// dispatchCommand handles the commands that only a member accepts.
+func (e *Engine) dispatchCommand(in Input) error {
 	switch in := in.(type) {
 	case Admit:
 		return e.admit(in)
 	case Replace:
 		return e.replace(in)
 	case Hail:
-		return e.contact(in)
+		return e.onHail(in)
 	case Abandon:
-		e.finish("cluster lost")
+		e.markRemoved("cluster lost")
 	case Leave:
 		e.leave()
 	case Drained:
-		return e.drained()
+		return e.markDrained()
 	case Down:
 		return e.down(in)
 	case Shutdown:
-		e.shutdown()
+		e.requestShutdown()
 	case Finalize:
 		return e.finalize()
 	case Recover:
 		return e.recover()
 	case Succeed:
-		return e.succeed(in)
+		return e.completeSuccession(in)
 	default:
 		return malformed("input of type %T", in)
 	}
@@ -72,7 +72,7 @@ func (e *Engine) receive(m *Message) error {
 		return malformed("empty message")
 	}
 	if err := cmp.Or(m.From.Validate(), message.Check(m.Body)); err != nil {
-		return faulty(err)
+		return wrapMalformed(err)
 	}
 	if m.To != e.self || m.From == e.self {
 		return ErrNotForMe
@@ -90,19 +90,19 @@ func (e *Engine) receive(m *Message) error {
 		return e.onRecovered(m.From, m.Identity, r)
 	}
 	if m.Identity != e.id {
-		if e.fetches(m.From, m.Identity) {
+		if e.redirectJoiner(m.From, m.Identity) {
 			return nil
 		}
 		return ErrForeign
 	}
 	if g, ok := m.Body.(*Gone); ok {
-		e.end(g.Cause)
+		e.terminate(g.Cause)
 		return nil
 	}
 	p := e.peers.Find(m.From)
 	if p == nil { // whoever is in the peer table was not removed
 		if _, ok := m.Body.(*Ended); ok {
-			e.stale.markIf(e.consensus.Ended(m.From), staleLead)
+			e.stale.markIf(e.consensus.Ended(m.From), staleLeaderActions)
 			return nil
 		}
 		if t := e.roster().Tombstone(m.From); t.UID != 0 {
@@ -110,12 +110,12 @@ func (e *Engine) receive(m *Message) error {
 			return nil
 		}
 	}
-	return e.handle(m.From, p, m.Body)
+	return e.dispatchMessage(m.From, p, m.Body)
 }
 
-// handle dispatches the body of a message from a node that was not removed, and
-// of which p is remembered; nil for a stranger.
-func (e *Engine) handle(from member.Node, p *peers.Peer, b Body) error {
+// dispatchMessage handles a message from a node that was not removed. p is nil if the sender is
+// unknown.
+func (e *Engine) dispatchMessage(from member.Node, p *peers.Peer, b Body) error {
 	switch b := b.(type) {
 	case *Heartbeat:
 		e.onHeartbeat(from, p, b)
@@ -136,26 +136,26 @@ func (e *Engine) handle(from member.Node, p *peers.Peer, b Body) error {
 		return e.onPingAck(from, b)
 	default:
 		again, err := e.consensus.Receive(from, b)
-		e.stale.markIf(again, staleLead)
+		e.stale.markIf(again, staleLeaderActions)
 		if err != nil {
-			return faulty(err)
+			return wrapMalformed(err)
 		}
 	}
 	return nil
 }
 
-// known reports whether n is in a view here or joining here.
-func (e *Engine) known(n member.Node) bool {
+// isMemberOrJoiner reports whether n is in a view here or joining here.
+func (e *Engine) isMemberOrJoiner(n member.Node) bool {
 	if e.views.Decided.Find(n) != nil || e.views.Acked.Find(n) != nil {
 		return true
 	}
-	r := e.roster().Of(n)
+	r := e.roster().Record(n)
 	return r != nil && r.Live()
 }
 
-func (e *Engine) sendFailed(f SendFailed) {
+func (e *Engine) onSendFailed(f SendFailed) {
 	if p := e.peers.Find(f.To); p != nil {
 		e.gossiper.SendFailed(f.To, &p.Progress)
-		e.consensus.Lost(f.To)
+		e.consensus.ReportUnreachable(f.To)
 	}
 }

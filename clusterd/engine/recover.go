@@ -7,12 +7,11 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// A cluster that has lost its quorum decides nothing ever again, and must not:
-// the others may be alive on the far side of a cut. Only an operator can know
-// that they are gone. Recovery therefore changes the cluster's identity: those
-// who go on do so under a new branch, and if the others come back after all,
-// two branches of one cluster meet as strangers, not as members that have each
-// other removed.
+// A cluster that has lost its quorum decides nothing ever again, and must not: the others may be
+// alive on the other side of a partition. Only an operator can know that they are gone. Recovery
+// therefore changes the cluster's identity: those who go on do so under a new branch, and if the
+// others come back after all, two branches of one cluster meet as separate clusters, not as members
+// that have each other removed.
 
 // recover goes on with the members that this node hears.
 func (e *Engine) recover() error {
@@ -26,19 +25,19 @@ func (e *Engine) recover() error {
 	return nil
 }
 
-// newBranch moves this node and the members that it hears to a new branch. Of those that
-// ended nobody need wait for the leases.
+// newBranch moves this node and the members that it hears to a new branch. Nobody has to wait for
+// the leases of the nodes in ended.
 func (e *Engine) newBranch(ended []member.Node) {
 	from := e.id
 	id := member.Identity{Cluster: from.Cluster, Branch: member.NextUID(e.now, from.Branch, e.cfg.Rand.Uint64())}
-	e.adopt(id, e.survivors())
+	e.adoptBranch(id, e.survivorView())
 	e.consensus.LeadRecovery(from, ended)
-	e.stale.mark(staleLead)
+	e.stale.mark(staleLeaderActions)
 }
 
-// survivors returns the view that follows the newest one acknowledged here,
-// with no other members than this node, which votes, and those that it hears.
-func (e *Engine) survivors() *member.View {
+// survivorView returns the view that follows the newest one acknowledged here, with no other
+// members than this node, which votes, and those that it hears.
+func (e *Engine) survivorView() *member.View {
 	former := e.views.Decided
 	v := *former
 	v.Number = e.views.Acked.Number + 1
@@ -53,7 +52,7 @@ func (e *Engine) survivors() *member.View {
 			v.Members = append(v.Members, m)
 			continue
 		}
-		v.Removed = append(v.Removed, member.Tombstone{Node: m.Node, View: v.Number, Cause: max(member.CauseDown, e.roster().Wanted(m.Node))})
+		v.Removed = append(v.Removed, member.Tombstone{Node: m.Node, View: v.Number, Cause: max(member.CauseDown, e.roster().RemovalCause(m.Node))})
 	}
 	slices.SortFunc(v.Removed, func(a, b member.Tombstone) int { return a.Node.Compare(b.Node) })
 	return &v
@@ -61,17 +60,17 @@ func (e *Engine) survivors() *member.View {
 
 // survives reports whether this node would take n along to a new branch.
 func (e *Engine) survives(n member.Node) bool {
-	return n == e.self || e.detector.Hears(e.peers.Link(n)) && e.reachability.reachable(n) && e.roster().Wanted(n) == 0
+	return n == e.self || e.detector.Responsive(e.peers.Link(n)) && e.reachability.reachable(n) && e.roster().RemovalCause(n) == 0
 }
 
-// adopt moves this member to another branch. What peers said of views of the
-// former branch is void.
-func (e *Engine) adopt(id member.Identity, v *member.View) {
+// adoptBranch moves this member to another branch. What peers said of views of the former branch is
+// void.
+func (e *Engine) adoptBranch(id member.Identity, v *member.View) {
 	e.id = id
 	for _, p := range e.peers.All() {
 		p.Acked, p.Decided, p.Support = 0, 0, time.Time{}
 		if v.Find(p.Node) == nil {
-			p.Answered = time.Time{} // a joiner has yet to come along
+			p.AnsweringSince = time.Time{} // a joiner has yet to come along
 		}
 	}
 	e.hosting = hosting{}
@@ -80,11 +79,10 @@ func (e *Engine) adopt(id member.Identity, v *member.View) {
 	e.consensus.Adopt(v)
 }
 
-// fetches tells a joiner that was let in before this node went on under a new branch to
-// come along, and reports whether the sender is one. It is in no view, so no view brings
-// it the news.
-func (e *Engine) fetches(from member.Node, id member.Identity) bool {
-	r, record := e.consensus.Recovery(), e.roster().Of(from)
+// redirectJoiner sends Recovered to a joiner that was accepted on the former branch, and reports
+// whether the sender is one. Such a joiner is in no view, so nothing else tells it.
+func (e *Engine) redirectJoiner(from member.Node, id member.Identity) bool {
+	r, record := e.consensus.Recovery(), e.roster().Record(from)
 	if r == nil || r.From != id || len(r.View.Members) >= largeCluster || record == nil || !record.Live() || r.View.Find(from) != nil {
 		return false
 	}
@@ -92,24 +90,24 @@ func (e *Engine) fetches(from member.Node, id member.Identity) bool {
 	return true
 }
 
-// onRecovered follows a recovery. Whoever still has a lease has a cluster that
-// lives, and whoever was a member and is not among the survivors was given up.
+// onRecovered moves this node to the new branch. It refuses if it still has a lease, since its
+// cluster works, or if it was a member and is not among the survivors.
 func (e *Engine) onRecovered(from member.Node, id member.Identity, r *Recovered) error {
 	if e.id == id { // followed before; the answer was lost
-		e.answer(from)
+		e.sendHeartbeatReply(from)
 		return nil
 	}
 	left := r.View.Find(e.self) == nil && e.wasMember || r.View.Buries(e.self)
-	if r.From != e.id || !e.follows(from, id) || left || r.View.Number <= e.views.Decided.Number {
+	if r.From != e.id || !e.mayFollowRecovery(from, id) || left || r.View.Number <= e.views.Decided.Number {
 		return ErrForeign
 	}
-	e.adopt(id, r.View)
-	e.answer(from)
+	e.adoptBranch(id, r.View)
+	e.sendHeartbeatReply(from)
 	return nil
 }
 
-// follows reports whether a recovery that a node tells of may concern this one:
-// it has no quorum, and knows that node.
-func (e *Engine) follows(from member.Node, id member.Identity) bool {
-	return id.Cluster == e.id.Cluster && !e.lease.Holds() && e.known(from)
+// mayFollowRecovery reports whether a recovery that a node tells of may concern this one: it has no
+// quorum, and knows that node.
+func (e *Engine) mayFollowRecovery(from member.Node, id member.Identity) bool {
+	return id.Cluster == e.id.Cluster && !e.lease.Holds() && e.isMemberOrJoiner(from)
 }

@@ -8,67 +8,64 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// roster is who is there, as this node knows.
+// roster returns the members and joiners that this node knows.
 func (e *Engine) roster() roster.Roster { return roster.Roster{View: e.views.Decided, Facts: &e.table} }
 
-// seen is what was last derived from the roster.
-type seen struct {
-	view    *member.View // the decided view that the peers are of; nil = they are out of date
-	touches int          // how many of those since the last events the peers have taken in
-	busy    bool         // see Engine.busy
+// rosterCache is what was last derived from the roster.
+type rosterCache struct {
+	view           *member.View // the decided view that the peer table was built from; nil = it must be rebuilt
+	changesApplied int          // how many of published.recordChanges the peer table has applied
+	changesPending bool         // see Engine.changesPending
 }
 
-// busy reports whether somebody is on the way in or out, as far as views and
-// facts tell. Only those ask who would have something to do then.
-func (e *Engine) busy() bool {
-	if e.stale.take(staleBusy) {
-		e.seen.busy = e.roster().Busy()
+// changesPending reports whether a node is joining or leaving, or a view has something else to
+// record. It is computed on demand, since few nodes need it.
+func (e *Engine) changesPending() bool {
+	if e.stale.testAndClear(staleChangesPending) {
+		e.rosterCache.changesPending = e.roster().ChangesPending()
 	}
-	return e.seen.busy
+	return e.rosterCache.changesPending
 }
 
-// touch is a change of a record since the last events.
-type touch struct {
-	old *member.Record // nil = there was none
-	now *member.Record
+// recordChange is a change of a record since the last events.
+type recordChange struct {
+	old     *member.Record // nil = there was none
+	current *member.Record
 }
 
-// refresh brings the peers up to date with the newest view and the facts. Every
-// change of either comes through here. A new view is gone through as a whole, as
-// is the first one; otherwise only the addresses that facts have touched are.
-func (e *Engine) refresh() {
-	e.stale.take(stalePeers)
-	e.stale.mark(staleReachability | staleSnapshot | staleBusy)
+// refreshPeers brings the peer table up to date after each change of the view or the facts. A new
+// view rebuilds the table; otherwise only the changed records are applied.
+func (e *Engine) refreshPeers() {
+	e.stale.testAndClear(stalePeers)
+	e.stale.mark(staleReachability | staleSnapshot | staleChangesPending)
 	before := e.peers.Changes()
-	if e.seen.view != e.views.Decided {
-		e.peers.Survey(e.oversees(), 2*e.lease.Fence())
+	if e.rosterCache.view != e.views.Decided {
+		e.peers.Rebuild(e.isLeaderOrMonitor(), 2*e.lease.FencingDelay())
 	} else {
-		for _, t := range e.shown.touched[e.seen.touches:] {
-			e.peers.Recheck(t.old, t.now)
+		for _, t := range e.published.recordChanges[e.rosterCache.changesApplied:] {
+			e.peers.Update(t.old, t.current)
 		}
 	}
-	e.seen.view, e.seen.touches = e.views.Decided, len(e.shown.touched)
+	e.rosterCache.view, e.rosterCache.changesApplied = e.views.Decided, len(e.published.recordChanges)
 	e.chooseTargets()
 	if e.peers.Changes() != before {
 		e.gossiper.PeersChanged()
 	}
 }
 
-// oversees reports whether this node is the leader or a monitor node, as far as it
-// knows.
-func (e *Engine) oversees() bool {
+func (e *Engine) isLeaderOrMonitor() bool {
 	return e.reachability.leader == e.self || slices.Contains(e.reachability.monitors, e.self)
 }
 
 // chooseTargets has the detector choose anew whom this node watches, after members, monitor
 // nodes or suspicions have changed.
 func (e *Engine) chooseTargets() {
-	if e.oversees() {
-		e.peers.Fill()
+	if e.isLeaderOrMonitor() {
+		e.peers.TrackAll()
 	}
-	e.detector.Choose(e.peers.Present(), detector.Monitors{
-		Nodes:   e.reachability.monitors,
-		Members: e.cfg.Timing.monitorEvery(len(e.views.Decided.Members)),
-		Joiners: e.cfg.Timing.monitorEvery(e.peers.Present() + 1),
+	e.detector.ChooseTargets(e.peers.NumPresent(), detector.Monitors{
+		Nodes:          e.reachability.monitors,
+		MemberInterval: e.cfg.Timing.monitorInterval(len(e.views.Decided.Members)),
+		JoinerInterval: e.cfg.Timing.monitorInterval(e.peers.NumPresent() + 1),
 	})
 }

@@ -9,27 +9,28 @@ import (
 
 // Standing returns what the join machine needs to know.
 func (e *Engine) Standing() Standing {
-	e.show()
-	return e.shown.standing
+	e.refreshSnapshot()
+	return e.published.standing
 }
 
-// nowhere is the standing of who is no member.
-func nowhere() Standing { return Standing{Members: member.Nodes(nil), Voters: member.Nodes(nil)} }
+func nonMemberStanding() Standing {
+	return Standing{Members: member.Nodes(nil), Voters: member.Nodes(nil)}
+}
 
-func (e *Engine) stand() Standing {
+func (e *Engine) computeStanding() Standing {
 	return Standing{
 		Identity:     e.id,
 		View:         e.views.Decided.Number,
 		Lease:        e.lease.Holds(),
-		Leaving:      e.own().Own.Leaving || e.views.Decided.Shutdown,
+		Leaving:      e.ownRecord().Own.Leaving || e.views.Decided.Shutdown,
 		Steward:      slices.Contains(e.reachability.monitors, e.self),
 		OtherSteward: e.otherMonitor(),
 		Change:       e.peers.Changes(),
-		Members:      inUse{e},
+		Members:      addressesInUse{e},
 		Voters:       voters{e},
 		Finalized:    e.views.Decided.Finalized(),
 		Protocol:     e.views.Decided.Protocol(),
-		Replaced:     e.succession.waiting,
+		Replaced:     e.succession.replaced,
 	}
 }
 
@@ -43,15 +44,15 @@ func (e *Engine) otherMonitor() member.Node {
 	return member.Node{}
 }
 
-// inUse is the roll of every address in use, as the engine knows them when it is
-// asked: Joining to Down.
-type inUse struct{ e *Engine }
+// addressesInUse is a [member.Roll] of all nodes from Joining to Down. It reads the engine's
+// current state.
+type addressesInUse struct{ e *Engine }
 
 // Len implements [member.Roll].
-func (u inUse) Len() int { return u.e.peers.Listed() + 1 }
+func (u addressesInUse) Len() int { return u.e.peers.Len() + 1 }
 
 // Find implements [member.Roll].
-func (u inUse) Find(address string) (member.Node, bool) {
+func (u addressesInUse) Find(address string) (member.Node, bool) {
 	if m := u.e.views.Decided.At(address); m != nil {
 		return m.Node, true
 	}
@@ -62,9 +63,9 @@ func (u inUse) Find(address string) (member.Node, bool) {
 }
 
 // All implements [member.Roll].
-func (u inUse) All() iter.Seq[member.Node] {
+func (u addressesInUse) All() iter.Seq[member.Node] {
 	return func(yield func(member.Node) bool) {
-		for m, r := range u.e.roster().Places() {
+		for m, r := range u.e.roster().ByAddress() {
 			if m != nil && !yield(m.Node) || m == nil && r.Live() && !yield(r.Node) {
 				return
 			}
@@ -72,7 +73,7 @@ func (u inUse) All() iter.Seq[member.Node] {
 	}
 }
 
-// voters is the roll of those of the newest decided view.
+// voters is a [member.Roll] of the voters of the newest decided view.
 type voters struct{ e *Engine }
 
 // Len implements [member.Roll].

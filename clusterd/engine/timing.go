@@ -11,19 +11,19 @@ type Timing struct {
 	Gossip      time.Duration // between two gossip rounds
 	Heartbeat   time.Duration // between two heartbeats to one peer
 	Accuse      time.Duration // T_acc: the shortest silence after which a monitor suspects
-	Probe       time.Duration // silence after which others are asked to look, before the suspicion; 0 = half of Accuse, as in all presets
+	Probe       time.Duration // silence after which indirect probes start, before the suspicion; 0 = half of Accuse, as in all presets
 	Phi         float64       // φ from which silence is suspect: 8 is one chance in a hundred million; 0 = 8
-	Deviation   time.Duration // the least standard deviation of answers that is reckoned with; 0 = 50 ms
+	Deviation   time.Duration // the minimum standard deviation of the intervals between answers; 0 = 50 ms
 	Pause       time.Duration // a stall that is added to what is expected of an answer; 0 = 1.9 s
 	StableAfter time.Duration // base of the stable time before downing; grows with the logarithm of the size
 	Mend        time.Duration // a link between two members that stays broken for so long costs one of them its membership; 0 = never
 	LeaseFor    time.Duration // T_f: how long a quorum's answers let this node act; at least four heartbeats
 	Drift       float64       // ρ: by how much the rate of a clock may be wrong, as a part of 1; 0 = 0.05
 	Found       time.Duration // T_found: how long a first seed collects answers
-	GiveUp      time.Duration // T_giveup: how long a memory of a lost cluster binds
+	GiveUp      time.Duration // T_giveup: how long a node waits for a cluster that has lost its quorum
 	Retry       time.Duration // between two tries of a join, a broadcast or a hand-over
-	WeaklyUp    time.Duration // after so long without a new view fit joiners are WeaklyUp; 0 = never
-	Leave       time.Duration // who asked to leave and has not drained after this is removed as if it were down
+	WeaklyUp    time.Duration // after so long without a new view healthy joiners become WeaklyUp; 0 = never
+	Leave       time.Duration // a leaving member that has not drained after this is removed as if it were down
 	Tombstones  time.Duration // how long a removed UID is remembered; less than a day is for tests
 
 	// LeaseOfOthers is how long others may hold a lease, if longer than LeaseFor: while a
@@ -101,23 +101,21 @@ func (t Timing) probeAfter() time.Duration { return cmp.Or(t.Probe, t.Accuse/2) 
 // drift returns ρ.
 func (t Timing) drift() float64 { return cmp.Or(t.Drift, 0.05) }
 
-// monitorEvery returns how often a node and a monitor node that does not monitor it
-// exchange heartbeats in a cluster of n: so rarely that n of them cost a
-// monitor node no more than 2,000 in a second, but at least twice in T_acc. A lease lasts
-// four times as long, and what was removed holds one for that time: with a longer
-// one a crash would not be over when it is found, and each would hold up joins and
-// leaves. It is a multiple of the interval between heartbeats, and so stays the same
-// while a few members come and go.
-func (t Timing) monitorEvery(n int) time.Duration {
+// monitorInterval returns the heartbeat interval between a monitor node and a node that it does not
+// monitor, in a cluster of n. It limits a monitor node to 2,000 heartbeats a second, but is at most
+// T_acc/2. A lease lasts four intervals. A longer one would outlast the detection of a crash, and
+// hold up joins and leaves. The result is a multiple of Heartbeat, so it stays the same while a few
+// members come and go.
+func (t Timing) monitorInterval(n int) time.Duration {
 	beats := (time.Duration(n)*500*time.Microsecond + t.Heartbeat - 1) / t.Heartbeat
 	return max(1, min(beats, t.Accuse/2/t.Heartbeat)) * t.Heartbeat
 }
 
-// hop returns how long a message and its answer take at most when nothing is wrong.
-func (t Timing) hop() time.Duration { return t.Gossip / 4 }
+// hopTimeout returns how long a message and its answer take at most when nothing is wrong.
+func (t Timing) hopTimeout() time.Duration { return t.Gossip / 4 }
 
 // leaseFor returns T_f for a cluster of n: beyond a thousand
 // members the monitor nodes are heard from less often.
 func (t *Timing) leaseFor(n int) time.Duration {
-	return max(t.LeaseFor, 4*t.monitorEvery(n))
+	return max(t.LeaseFor, 4*t.monitorInterval(n))
 }

@@ -19,8 +19,8 @@ type link struct {
 	since time.Time // when it was first collected
 }
 
-// Update returns the links that somebody who counts reports at now, whichever end it is.
-// Those that were broken before keep their age.
+// Update returns the links that an observer at either end reports, if counts accepts it. Those that
+// were broken before keep their age.
 func (former Links) Update(now time.Time, rows []*reach.Row, counts func(observer member.Node) bool) Links {
 	var links Links
 	for _, row := range rows {
@@ -50,8 +50,8 @@ func (links Links) Pairs() []downing.Link {
 	return pairs
 }
 
-// Same reports whether two lists have the same links, whatever their age.
-func (links Links) Same(others Links) bool {
+// Equal reports whether two lists have the same links, whatever their age.
+func (links Links) Equal(others Links) bool {
 	return slices.EqualFunc(links, others, func(a, b link) bool { return a.Link == b.Link })
 }
 
@@ -64,18 +64,18 @@ func between(a, b member.Node) downing.Link {
 
 func (l link) compare(o link) int { return cmp.Or(l.A.Compare(o.A), l.B.Compare(o.B)) }
 
-// Cost returns the members of v that have to go. All links between two who stand, that
-// is, whom nobody has found lost yet, choose the set, so that one node that loses its
-// links one after another goes alone; only ends of a link that has lasted go.
-func (links Links) Cost(now time.Time, patience time.Duration, v *member.View, s downing.Strategy, stands func(member.Node) bool) []member.Node {
+// MembersToRemove returns the members of v that have to go. The set covers all broken links between
+// healthy members, so a node that loses its links one after another goes alone. Only ends of a link
+// that has been broken for timeout are returned.
+func (links Links) MembersToRemove(now time.Time, timeout time.Duration, v *member.View, s downing.Strategy, healthy func(member.Node) bool) []member.Node {
 	var broken []downing.Link
 	var ends []member.Node // of links that have lasted
 	for _, l := range links {
-		if !stands(l.A) || !stands(l.B) {
+		if !healthy(l.A) || !healthy(l.B) {
 			continue
 		}
 		broken = append(broken, l.Link)
-		if now.Sub(l.since) >= patience {
+		if now.Sub(l.since) >= timeout {
 			ends = append(ends, l.A, l.B)
 		}
 	}
@@ -85,9 +85,9 @@ func (links Links) Cost(now time.Time, patience time.Duration, v *member.View, s
 	return slices.DeleteFunc(downing.Cover(v, broken, s), func(n member.Node) bool { return !slices.Contains(ends, n) })
 }
 
-// Bar reports whether a joiner has a broken link to a member of v: it would be removed
-// for that again.
-func (links Links) Bar(joiner member.Node, v *member.View) bool {
+// BlocksJoiner reports whether a joiner has a broken link to a member of v: it would be removed for
+// that again.
+func (links Links) BlocksJoiner(joiner member.Node, v *member.View) bool {
 	return slices.ContainsFunc(links, func(l link) bool {
 		return l.A == joiner && v.Find(l.B) != nil || l.B == joiner && v.Find(l.A) != nil
 	})

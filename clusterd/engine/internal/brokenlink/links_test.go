@@ -29,7 +29,7 @@ func TestCost(t *testing.T) {
 	all := func(member.Node) bool { return true }
 	at := func(s int) time.Time { return time.Unix(int64(s), 0) }
 	cost := func(l Links, s int) []member.Node {
-		return l.Cost(at(s), 10*time.Second, v, downing.KeepMajority{}, all)
+		return l.MembersToRemove(at(s), 10*time.Second, v, downing.KeepMajority{}, all)
 	}
 
 	links := Links(nil).Update(at(0), []*reach.Row{row("b", "d")}, all)
@@ -40,7 +40,7 @@ func TestCost(t *testing.T) {
 	if got, want := cost(links, 10), []member.Node{node("d")}; !slices.Equal(got, want) {
 		t.Errorf("after 10 s: got %v, want %v", got, want)
 	}
-	if !links.Bar(node("b"), v) || links.Bar(node("a"), v) {
+	if !links.BlocksJoiner(node("b"), v) || links.BlocksJoiner(node("a"), v) {
 		t.Error("b has a broken link, a has none")
 	}
 	whole := links.Update(at(11), nil, all)

@@ -6,45 +6,45 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// activate sees the decided view become active: when all its voters know it.
-// Whoever led it does so, and the leader of the day if that one is gone.
-func (c *Consensus) activate() {
-	l := &c.lead
+// maybeActivate activates the decided view once all its Up and Leaving members know it. The
+// proposer of the view does that, or the current leader if the proposer is gone.
+func (c *Consensus) maybeActivate() {
+	l := &c.proposer
 	v := c.views.Decided
-	mine := l.ballot.Proposal != nil && l.ballot.Proposal.Number == v.Number
-	if c.views.Settled() || !mine && !c.Leads() {
+	proposedHere := l.ballot.Proposal != nil && l.ballot.Proposal.Number == v.Number
+	if c.views.DecidedIsActive() || !proposedHere && !c.Leads() {
 		return
 	}
-	if patience := c.changed.Add(c.cfg.Retry); !mine && c.now().Before(patience) {
-		c.DriveAt(patience) // whoever led it is likely at work
+	if takeOverAt := c.changedAt.Add(c.cfg.Retry); !proposedHere && c.now().Before(takeOverAt) {
+		c.DriveAt(takeOverAt) // its proposer is probably still working on it
 		return
 	}
-	missing := c.missing(v, mine)
+	missing := c.unconfirmedMembers(v, proposedHere)
 	if len(missing) == 0 {
-		if from := c.fenced(mine); c.now().Before(from) {
+		if from := c.fencingDeadline(proposedHere); c.now().Before(from) {
 			c.DriveAt(from)
 			return
 		}
 		c.Activate(v.Number)
-		l.ballot.Done()
-		c.launch(broadcastID{commitBroadcast, v.Term, v.Number}, c.commit(), c.otherMembers())
-		c.node.Led()
+		l.ballot.ClearProposal()
+		c.broadcast(broadcastID{commitBroadcast, v.Term, v.Number}, c.decidedCommit(), c.otherMembers())
+		c.node.ActivatedAsLeader()
 		return
 	}
-	if !c.now().Before(l.remind) {
-		l.remind = c.now().Add(c.cfg.Retry)
+	if !c.now().Before(l.resendCommitAt) {
+		l.resendCommitAt = c.now().Add(c.cfg.Retry)
 		for _, n := range missing {
-			c.inform(n)
+			c.sendDecided(n)
 		}
 		c.poll(missing)
 	}
-	c.DriveAt(l.remind)
+	c.DriveAt(l.resendCommitAt)
 }
 
-// inform tells the decided view to who does not know it. Who has not come along since a
-// recovery is in the branch before it, and would refuse a plain Commit.
-func (c *Consensus) inform(n member.Node) {
-	r, p := c.lead.recovery, c.cfg.Peers.Link(n)
+// sendDecided sends the decided view to a node that does not know it. A node that has not followed
+// a recovery yet is on the former branch, and would refuse a plain Commit.
+func (c *Consensus) sendDecided(n member.Node) {
+	r, p := c.proposer.recovery, c.cfg.Peers.Link(n)
 	switch {
 	case r == nil || p != nil && p.Decided >= r.View.Number:
 		c.sendCommit(n)
@@ -53,16 +53,16 @@ func (c *Consensus) inform(n member.Node) {
 	}
 }
 
-// missing returns who may host by the decided view, voter or not, and has not shown
-// that it knows it.
-func (c *Consensus) missing(v *member.View, mine bool) []member.Node {
+// unconfirmedMembers returns the Up and Leaving members of v, voters or not, that have not shown
+// that they know it.
+func (c *Consensus) unconfirmedMembers(v *member.View, proposedHere bool) []member.Node {
 	var missing []member.Node
 	if c.without(rules.V4All) {
 		return nil
 	}
 	for i := range v.Members {
 		m := &v.Members[i]
-		if !m.Status.Hosts() || m.Node == c.cfg.Self || mine && c.lead.ballot.Acked(m.Node) {
+		if !m.Status.Hosts() || m.Node == c.cfg.Self || proposedHere && c.proposer.ballot.Acked(m.Node) {
 			continue
 		}
 		if p := c.cfg.Peers.Link(m.Node); p == nil || p.Decided < v.Number {
@@ -72,8 +72,8 @@ func (c *Consensus) missing(v *member.View, mine bool) []member.Node {
 	return missing
 }
 
-// helpers is how many others are asked about those who do not answer.
-const helpers = 3
+// pollHelpers is how many others are asked about those who do not answer.
+const pollHelpers = 3
 
 // poll asks some others about those who do not answer: they may have a link
 // that this node lacks.
@@ -90,7 +90,7 @@ func (c *Consensus) poll(missing []member.Node) {
 			continue
 		}
 		c.node.Send(n, &message.Poll{View: c.views.Decided.Number, Nodes: missing})
-		if asked++; asked == helpers {
+		if asked++; asked == pollHelpers {
 			return
 		}
 	}
@@ -100,7 +100,7 @@ func (c *Consensus) poll(missing []member.Node) {
 // the others.
 func (c *Consensus) onPoll(from member.Node, q *message.Poll) {
 	if q.View > c.views.Decided.Number {
-		c.node.Behind(from)
+		c.node.CatchUpFrom(from)
 		return
 	}
 	var vouched []member.Node
@@ -118,12 +118,12 @@ func (c *Consensus) onPoll(from member.Node, q *message.Poll) {
 	}
 }
 
-// onVouch believes what a helper has heard.
+// onVouch records which nodes know the view according to a helper.
 func (c *Consensus) onVouch(v *message.Vouch) {
 	for _, n := range v.Nodes {
 		if p := c.cfg.Peers.Link(n); p != nil && v.View > p.Decided && v.View <= c.views.Decided.Number {
 			p.Decided = v.View
-			c.news = true
+			c.driveDue = true
 		}
 	}
 }

@@ -12,8 +12,8 @@ import (
 // who is missing, and the leader judges that. A broadcast is dropped
 // everywhere as soon as a higher term is promised there.
 //
-// A broadcast carries the difference between two views. Who lacks the former one
-// asks for the whole (Lack), and serves its share when that has come.
+// A broadcast carries the difference between two views. A node that lacks the former one asks for
+// the whole (Lack), and serves its share when that has come.
 
 // broadcastID names a broadcast: a later proposal, or another leader's, is another broadcast.
 type broadcastID struct {
@@ -30,20 +30,20 @@ const (
 	commitBroadcast
 )
 
-// relay is what this node adds up for the broadcast that it passes on: one at a
-// time, since a higher term ends the others.
+// relay holds the answers that this node aggregates for the broadcast that it forwards. There is
+// one at a time, since a higher term ends the others.
 type relay struct {
-	promise  message.Promise // of the highest term promised
-	loud     bool            // somebody acknowledged the accept round who is not quiet (rule V4)
-	ballot   broadcastID     // the accept round that loud is about
-	launched broadcastID     // the last broadcast that this node led
-	held     *held           // a broadcast whose base is asked for
+	promise     message.Promise // of the highest term promised
+	notQuiet    bool            // some node acknowledged the accept round without Quiet (rule V4)
+	acceptID    broadcastID     // the accept round that notQuiet refers to
+	lastStarted broadcastID     // the last broadcast that this node led
+	deferred    *deferredAccept // nil = none
 }
 
-// held is a broadcast that waits for the view that it builds on.
-type held struct {
-	from      member.Node
-	broadcast *message.Accept
+// deferredAccept is an Accept that waits for its base view, which this node has requested.
+type deferredAccept struct {
+	from   member.Node
+	accept *message.Accept
 }
 
 func (c *Consensus) newTree() *gossip.Tree[broadcastID, message.Body] {
@@ -53,58 +53,56 @@ func (c *Consensus) newTree() *gossip.Tree[broadcastID, message.Body] {
 		Fanout:   c.cfg.Fanout,
 		Hop:      c.cfg.Hop,
 		MaxShare: c.cfg.MaxMessage / 2,
-		Doubt:    func(n member.Node) bool { return c.node.Doubts(n) || c.views.Removes(n) },
+		Doubt:    func(n member.Node) bool { return c.node.Unreliable(n) || c.views.Removes(n) },
 	})
 }
 
-// launch sends a broadcast down a tree to its audience. Whom the tree has not
-// brought an answer of when it is done, the next calls ask straight: where links
-// are slower than the tree is patient, answers come too late for it, but each
-// still counts for its sender.
-func (c *Consensus) launch(id broadcastID, load message.Body, audience []member.Node) {
+// broadcast sends a message down a tree to its audience. Once the tree has finished, further calls
+// with the same id send directly. On slow links answers come too late for the tree, but each still
+// counts for its sender.
+func (c *Consensus) broadcast(id broadcastID, load message.Body, audience []member.Node) {
 	switch {
 	case c.broadcasts.Serving(id) || len(audience) == 0:
-	case c.relay.launched == id:
+	case c.relay.lastStarted == id:
 		for _, n := range audience {
 			c.node.Send(n, load)
 		}
 	default:
-		c.relay.launched = id
+		c.relay.lastStarted = id
 		c.broadcasts.Begin(c.now(), id, load, audience, c.cfg.Rand)
-		c.ship()
+		c.flushBroadcasts()
 	}
 }
 
-// passOn takes over a share of a broadcast, and sends what comes of it.
-func (c *Consensus) passOn(from member.Node, id broadcastID, load message.Body, leg message.Leg) {
+// forward takes over a share of a broadcast and sends the resulting messages.
+func (c *Consensus) forward(from member.Node, id broadcastID, load message.Body, leg message.Leg) {
 	c.broadcasts.Take(c.now(), from, id, leg.Ticket, load, leg.Share)
-	c.ship()
+	c.flushBroadcasts()
 }
 
-// tally reads what came up a broadcast and returns who is known by it to be reached:
-// the sender in any case.
-func (c *Consensus) tally(from member.Node, id broadcastID, t *message.Tally) []member.Node {
+// onTally handles the report of a subtree and returns the nodes that it shows to be reached, always
+// including the sender.
+func (c *Consensus) onTally(from member.Node, id broadcastID, t *message.Tally) []member.Node {
 	reached := c.broadcasts.Hear(c.now(), from, id, t.Ticket, t.Missing, t.Report)
-	c.ship()
+	c.flushBroadcasts()
 	return append(reached, from)
 }
 
-// ship sends what the broadcasts want sent.
-func (c *Consensus) ship() { c.shipAll(c.broadcasts.Flush()) }
+func (c *Consensus) flushBroadcasts() { c.sendParcels(c.broadcasts.Flush()) }
 
-func (c *Consensus) shipAll(parcels []gossip.Parcel[broadcastID, message.Body]) {
+func (c *Consensus) sendParcels(parcels []gossip.Parcel[broadcastID, message.Body]) {
 	for i := range parcels {
 		p := &parcels[i]
 		if p.Report == 0 {
-			c.node.Send(p.To, onLeg(p.Load, message.Leg{Ticket: p.Ticket, Share: p.Share}))
+			c.node.Send(p.To, withLeg(p.Load, message.Leg{Ticket: p.Ticket, Share: p.Share}))
 			continue
 		}
-		c.node.Send(p.To, c.answer(p.Key, message.Tally{Ticket: p.Ticket, Report: p.Report, Missing: p.Missing}))
+		c.node.Send(p.To, c.aggregatedReply(p.Key, message.Tally{Ticket: p.Ticket, Report: p.Report, Missing: p.Missing}))
 	}
 }
 
-// onLeg returns a copy of a broadcast for one of those who pass it on.
-func onLeg(load message.Body, leg message.Leg) message.Body {
+// withLeg returns a copy of a broadcast for one of those who pass it on.
+func withLeg(load message.Body, leg message.Leg) message.Body {
 	switch w := load.(type) {
 	case *message.Prepare:
 		copied := *w
@@ -122,42 +120,42 @@ func onLeg(load message.Body, leg message.Leg) message.Body {
 	return load
 }
 
-// answer returns what goes up a broadcast, with what was added up here.
-func (c *Consensus) answer(id broadcastID, t message.Tally) message.Body {
+// aggregatedReply returns the reply to a broadcast for this node and its share.
+func (c *Consensus) aggregatedReply(id broadcastID, t message.Tally) message.Body {
 	switch id.kind {
 	case prepareBroadcast:
 		p := c.relay.promise
 		p.Tally = t
 		return &p
 	case acceptBroadcast:
-		return &message.Ack{Term: id.term, Number: id.number, Quiet: id == c.relay.ballot && !c.relay.loud, Tally: t}
+		return &message.Ack{Term: id.term, Number: id.number, Quiet: id == c.relay.acceptID && !c.relay.notQuiet, Tally: t}
 	}
 	return &message.Known{Term: id.term, Number: id.number, Tally: t}
 }
 
-// abort drops the broadcasts of lower terms than the one that is promised now.
-func (c *Consensus) abort() {
+// abortLowerTerms drops the broadcasts of lower terms than the one that is promised now.
+func (c *Consensus) abortLowerTerms() {
 	now := c.views.Promised
 	c.broadcasts.Drop(func(id broadcastID) bool { return id.kind != commitBroadcast && id.term.Compare(now) < 0 })
-	if c.relay.held != nil && c.relay.held.broadcast.Term.Compare(now) < 0 {
-		c.relay.held = nil
+	if c.relay.deferred != nil && c.relay.deferred.accept.Term.Compare(now) < 0 {
+		c.relay.deferred = nil
 	}
 }
 
-// resume takes up the broadcast that waited for its base.
-func (c *Consensus) resume() {
-	h := c.relay.held
-	if h == nil || c.views.Decided.Number < h.broadcast.Change.Base {
+// resumeDeferredAccept handles the deferred Accept once its base view is known.
+func (c *Consensus) resumeDeferredAccept() {
+	h := c.relay.deferred
+	if h == nil || c.views.Decided.Number < h.accept.Change.Base {
 		return
 	}
-	c.relay.held = nil
-	// What is malformed now was not sent by a sound node; there is nobody to tell.
-	_ = c.onAccept(h.from, h.broadcast)
+	c.relay.deferred = nil
+	// Only a faulty node sends a malformed Accept, and no caller is left to take the error.
+	_ = c.onAccept(h.from, h.accept)
 }
 
-// onKnown hears who knows a view that was committed down the tree.
+// onKnown records which nodes a Commit has reached.
 func (c *Consensus) onKnown(from member.Node, k *message.Known) {
-	for _, n := range c.tally(from, broadcastID{commitBroadcast, k.Term, k.Number}, &k.Tally) {
+	for _, n := range c.onTally(from, broadcastID{commitBroadcast, k.Term, k.Number}, &k.Tally) {
 		if p := c.cfg.Peers.Link(n); p != nil && k.Number > p.Decided && k.Number <= c.views.Decided.Number {
 			p.Decided = k.Number
 		}

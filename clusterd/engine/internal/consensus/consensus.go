@@ -33,7 +33,7 @@ type Config struct {
 	Clock    *detector.Clock
 	Peers    detector.Peers // tell which views the others know
 	Lease    *quorumlease.Lease
-	External *externallease.Holder // takes the place of the quorum; nil = there is no lease outside the cluster
+	External *externallease.Holder // takes the place of the quorum; nil = there is no external lease
 }
 
 // Node is the rest of the node: what the consensus asks, and whom it tells.
@@ -42,21 +42,21 @@ type Node interface {
 	Identity() member.Identity
 	// Leader returns who leads, as this node sees it; zero = nobody.
 	Leader() member.Node
-	// Reachable reports whether n is.
+	// Reachable reports whether n is reachable.
 	Reachable(n member.Node) bool
-	// Doubts reports whether n is better not relied on to pass something on.
-	Doubts(n member.Node) bool
+	// Unreliable reports whether n should not be used as a relay.
+	Unreliable(n member.Node) bool
 	// Removed reports whether this incarnation is over.
 	Removed() bool
 	// NextView returns what a leader should propose, without its term; nil = nothing.
-	NextView(*proposal.Drafts) *member.View
+	NextView(*proposal.Builder) *member.View
 
 	// Send sends a message.
 	Send(to member.Node, b message.Body)
-	// Answer sends a heartbeat, which tells the views that this node knows.
-	Answer(to member.Node)
-	// Behind tells of somebody who knows a newer view.
-	Behind(n member.Node)
+	// SendHeartbeatReply sends a heartbeat, which tells the views that this node knows.
+	SendHeartbeatReply(to member.Node)
+	// CatchUpFrom starts anti-entropy with a node that knows a newer view.
+	CatchUpFrom(n member.Node)
 
 	// Acknowledged tells that a proposal is the newest view here.
 	Acknowledged()
@@ -64,10 +64,11 @@ type Node interface {
 	Decided(*member.View)
 	// Activated tells that the decided view is active.
 	Activated(*member.View)
-	// Led tells that it was this node that saw to that, and has told the others.
-	Led()
-	// End tells that a view which this node cannot make out removes it.
-	End(member.Cause)
+	// ActivatedAsLeader tells that this node activated the view itself and has broadcast the
+	// commit.
+	ActivatedAsLeader()
+	// Terminate tells that this node was removed by a view whose base it lacks.
+	Terminate(member.Cause)
 }
 
 // Consensus is one node's part in deciding views. Create it with [New].
@@ -75,14 +76,14 @@ type Consensus struct {
 	cfg  Config
 	node Node
 
-	views   *viewchain.Chain
-	changed time.Time            // when one of them last did
-	ended   map[member.Node]bool // removed nodes that said that they hold no lease any more; nil = none
+	views     *viewchain.Chain
+	changedAt time.Time            // when a view was last acknowledged, decided or activated
+	ended     map[member.Node]bool // removed nodes that said that they hold no lease any more; nil = none
 
-	lead       lead
+	proposer   proposer
 	broadcasts *gossip.Tree[broadcastID, message.Body]
 	relay      relay
-	news       bool // for a leader
+	driveDue   bool // the proposer has something new to act on
 }
 
 // New returns the part of a node that knows no view yet: see [Consensus.Learn].
@@ -121,33 +122,33 @@ func (c *Consensus) Receive(from member.Node, b message.Body) (again bool, err e
 	default:
 		err = fmt.Errorf("body of type %T", b)
 	}
-	return c.takeNews(), err
+	return c.takeDriveDue(), err
 }
 
-func (c *Consensus) takeNews() bool {
-	news := c.news
-	c.news = false
-	return news
+func (c *Consensus) takeDriveDue() bool {
+	due := c.driveDue
+	c.driveDue = false
+	return due
 }
 
-// Tick sends again what broadcasts have waited for too long.
+// Tick retransmits the broadcasts that have timed out.
 func (c *Consensus) Tick() {
 	if due := c.broadcasts.Due(); !due.IsZero() && !c.now().Before(due) {
-		c.shipAll(c.broadcasts.Next(c.now()))
+		c.sendParcels(c.broadcasts.Next(c.now()))
 	}
 }
 
-// Lost tells that n is probably gone: broadcasts go round it.
-func (c *Consensus) Lost(n member.Node) { c.broadcasts.Lost(c.now(), n) }
+// ReportUnreachable tells that n is probably gone: broadcasts go round it.
+func (c *Consensus) ReportUnreachable(n member.Node) { c.broadcasts.Lost(c.now(), n) }
 
 // Due returns when [Consensus.Tick] and [Consensus.Drive] are due; zero = not by themselves.
-func (c *Consensus) Due() time.Time { return earliest(c.broadcasts.Due(), c.lead.due) }
+func (c *Consensus) Due() time.Time { return earliest(c.broadcasts.Due(), c.proposer.driveAt) }
 
 // DriveAt makes [Consensus.Drive] due at a time, at the latest. The zero time changes nothing.
-func (c *Consensus) DriveAt(t time.Time) { c.lead.due = earliest(c.lead.due, t) }
+func (c *Consensus) DriveAt(t time.Time) { c.proposer.driveAt = earliest(c.proposer.driveAt, t) }
 
-// Changed returns when a view was last acknowledged, decided or activated here.
-func (c *Consensus) Changed() time.Time { return c.changed }
+// ChangedAt returns when a view was last acknowledged, decided or activated here.
+func (c *Consensus) ChangedAt() time.Time { return c.changedAt }
 
 // Inspection is what tests look at.
 type Inspection struct {
@@ -158,7 +159,7 @@ type Inspection struct {
 
 // Inspect returns what tests look at.
 func (c *Consensus) Inspect() Inspection {
-	return Inspection{Ballot: &c.lead.ballot, Ended: len(c.ended), Broadcasts: c.broadcasts.Len()}
+	return Inspection{Ballot: &c.proposer.ballot, Ended: len(c.ended), Broadcasts: c.broadcasts.Len()}
 }
 
 func (c *Consensus) now() time.Time { return c.cfg.Clock.Now() }

@@ -5,10 +5,10 @@
 //	voter.go       a voter (Paxos: acceptor) promises a term and acknowledges proposals
 //	learner.go     everybody learns that a view is decided
 //
-// A quorum of the voters of one view decides the next. Two things are added to Paxos. A
-// decided view is active, and placement follows it, only when all its members know it
-// (activation.go) and no lease of whom it removes can hold any more (fencingdelay.go). And
-// messages to all travel down a tree, their answers up (broadcast.go).
+// A quorum of the voters of one view decides the next. Two things are added to Paxos. A decided
+// view is active, and placement follows it, only when all its members know it (activation.go) and
+// no lease of a member that it removes can hold any more (fencingdelay.go). And messages to all
+// travel down a tree, their answers up (broadcast.go).
 //
 //	again := c.Drive()               // whenever something has changed, and at c.Due()
 //	again, err := c.Receive(from, m) // a message came; again = call Drive

@@ -8,55 +8,54 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// Fencing by waiting (rule V4). A view that removes somebody is active, and what the
-// removed hosted may start elsewhere, only when no lease of theirs can hold any
-// more. From the moment when all voters have acknowledged the view none of them
-// answers the removed, so the last lease that rests on an answer ends T_f later
-// by the clock of its holder. The leader waits for T_w by its own, which is as
-// long at the worst rates of the two: see [quorumlease.Lease.Fence].
+// Fencing by waiting (rule V4). A view that removes somebody is active, and what the removed hosted
+// may start elsewhere, only when no lease of theirs can hold any more. From the moment when all
+// voters have acknowledged the view none of them answers the removed, so the last lease that rests
+// on an answer ends T_f later by the clock of its holder. The leader waits for T_w by its own,
+// which is as long at the worst rates of the two: see [quorumlease.Lease.FencingDelay].
 //
 // Mostly it need not wait. A node that crashed or was cut off has been silent
 // for longer than that when it is removed, and every acknowledgement says so.
 
-// unfenced reports whether somebody who may hold a lease was removed since the
-// newest view that is known to be active. Who left had drained and holds none;
-// who has shown that it ended holds none either.
-func (c *Consensus) unfenced() bool {
+// needsFencing reports whether a member that may hold a lease was removed since the newest view
+// known to be active. A member that left has drained and holds none, nor does one that has sent
+// Ended.
+func (c *Consensus) needsFencing() bool {
 	since := c.views.ActiveNumber()
 	return !c.without(rules.V4Wait) && slices.ContainsFunc(c.views.Decided.Removed, func(t member.Tombstone) bool {
 		return t.View > since && t.Cause != member.CauseLeft && !c.ended[t.Node]
 	})
 }
 
-// fenced returns from when on the decided view may be active, now that all its
-// voters know it; a time long past means at once.
-func (c *Consensus) fenced(mine bool) time.Time {
-	if !c.unfenced() {
+// fencingDeadline returns from when on the decided view may be active, now that all its voters know
+// it; a time long past means at once.
+func (c *Consensus) fencingDeadline(proposedHere bool) time.Time {
+	if !c.needsFencing() {
 		return time.Time{}
 	}
-	l := &c.lead
-	if l.known != c.views.Decided.Number {
-		l.known, l.knownAt = c.views.Decided.Number, c.now()
+	l := &c.proposer
+	if l.confirmedView != c.views.Decided.Number {
+		l.confirmedView, l.confirmedAt = c.views.Decided.Number, c.now()
 	}
-	from := l.knownAt
-	if since := c.leantSince(); mine && since.Before(from) && c.allQuiet() {
+	from := l.confirmedAt
+	if since := c.quietSince(); proposedHere && since.Before(from) && c.allQuiet() {
 		from = since
 	}
-	return from.Add(c.cfg.Lease.Fence())
+	return from.Add(c.cfg.Lease.FencingDelay())
 }
 
-// leantSince returns since when no removed node can have got a lease, where all have been
-// quiet. Whoever the view before removed was not asked about, and who has not heard of that
-// view may lean on voters who are not asked any more: until that view was decided. Beside a
-// lease outside the cluster the removed may have leaned on a former holder alone.
-func (c *Consensus) leantSince() time.Time {
+// quietSince returns the time after which no removed node can have got a lease, provided that all
+// members are quiet. That is when the previous view was decided. The acks say nothing about nodes
+// which that view removed, and a node that missed it may rely on former voters. With an external
+// lease, a removed node may have relied on the former holder alone.
+func (c *Consensus) quietSince() time.Time {
 	switch {
 	case c.without(rules.V4Base):
 		return time.Time{}
-	case c.cfg.External != nil && c.cfg.External.Since().After(c.views.Formerly) && !c.without(rules.LeaseWait):
-		return c.cfg.External.Since()
+	case c.cfg.External != nil && c.cfg.External.HeldSince().After(c.views.PrevDecidedAt) && !c.without(rules.LeaseWait):
+		return c.cfg.External.HeldSince()
 	}
-	return c.views.Formerly
+	return c.views.PrevDecidedAt
 }
 
 // allQuiet reports whether every member of the decided view has acknowledged
@@ -64,14 +63,13 @@ func (c *Consensus) leantSince() time.Time {
 // Members that do not vote are asked too: one that has become Exiting may have
 // passed its last lease on.
 //
-// They must be a quorum of the view before, too, together with such removed
-// members as acknowledged and were as quiet: then every quorum that a removed
-// member could lean on has one of them. It goes without saying when the survivors
-// decided among themselves, and where leases come from the holder of the one outside. But
-// one of two halves may decide with the help of somebody whom it removes, and the rest, who
-// are a quorum with him, support each other until he hears of it.
+// The quiet nodes, removed ones included, must also be a quorum of the previous view. Then every
+// quorum that could support a removed member contains one of them. That holds anyway when the
+// survivors decided alone, and is not needed with an external lease. But one half may decide with
+// the vote of a member that it removes. The other half is a quorum with that member, and keeps its
+// leases until the member hears of the view.
 func (c *Consensus) allQuiet() bool {
-	b := &c.lead.ballot
+	b := &c.proposer.ballot
 	for i := range c.views.Decided.Members {
 		if !b.Quiet(c.views.Decided.Members[i].Node) {
 			return false
@@ -80,19 +78,20 @@ func (c *Consensus) allQuiet() bool {
 	return c.cfg.External != nil || c.without(rules.V4Quorum) || b.Base != nil && c.cfg.Downing.Quorum(b.Base, b.Quiet)
 }
 
-// quiet reports whether this node has answered nobody whom v removes for T_w.
-func (c *Consensus) quiet(v *member.View) bool {
+// isQuiet reports whether this node has answered nobody whom v removes for T_w.
+func (c *Consensus) isQuiet(v *member.View) bool {
 	if c.without(rules.V4Quiet) {
 		return true
 	}
-	wait := c.cfg.Lease.Fence()
+	wait := c.cfg.Lease.FencingDelay()
 	for m, next := range member.Beside(c.views.Decided, v) {
 		if m == nil || next != nil && next.UID == m.UID || m.Node == c.cfg.Self {
 			continue
 		}
-		// Whom this node has no peer of it has answered nothing for longer, if it still deals with it.
+		// A listed node's link is dropped only after more than T_w without an echo, so a new link
+		// counts as quiet. Nothing is known about a node that is no longer listed.
 		p := c.cfg.Peers.Link(m.Node)
-		if p == nil || !p.Echoed.IsZero() && c.now().Sub(p.Echoed) < wait {
+		if p == nil || !p.LastEchoedAt.IsZero() && c.now().Sub(p.LastEchoedAt) < wait {
 			return false
 		}
 	}

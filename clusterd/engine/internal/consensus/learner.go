@@ -11,8 +11,8 @@ import (
 
 // How a node learns that a view is decided or active, and tells others.
 
-// Burst is how many pages of a view answer one question.
-const Burst = 4
+// PagesPerRequest is how many pages of a view answer one request.
+const PagesPerRequest = 4
 
 // Learn takes a view that is known to be decided. What it removes is
 // gone for good.
@@ -20,9 +20,9 @@ func (c *Consensus) Learn(v *member.View) {
 	if !c.views.Learn(v, c.now(), c.cfg.Tombstones) {
 		return
 	}
-	c.lead.ballot.Decided(v)
-	c.lead.resend = time.Time{} // a prepare round for this view need not wait for that of the last
-	c.changed = c.now()
+	c.proposer.ballot.Decided(v)
+	c.proposer.resendAt = time.Time{} // a prepare round for this view need not wait for that of the last
+	c.changedAt = c.now()
 	c.node.Decided(v)
 }
 
@@ -32,21 +32,21 @@ func (c *Consensus) Activate(number uint64) {
 		return
 	}
 	c.ended = nil
-	c.lead.rest = time.Time{} // whoever was at work is done
-	c.changed = c.now()
+	c.proposer.backoffUntil = time.Time{} // any rival leader has finished
+	c.changedAt = c.now()
 	c.node.Activated(c.views.Active)
 }
 
 // onCommit learns a decided view, and answers while the sender still has to
 // find out who knows it.
 func (c *Consensus) onCommit(from member.Node, m *message.Commit) error {
-	view, err := c.committed(m)
+	view, err := c.resolveCommit(m)
 	if err != nil {
 		return err
 	}
 	if view == nil {
 		if i := slices.IndexFunc(m.Change.Removed, func(t member.Tombstone) bool { return t.Node == c.cfg.Self }); i >= 0 {
-			c.node.End(m.Change.Removed[i].Cause) // whoever told it may be the last one, and end now
+			c.node.Terminate(m.Change.Removed[i].Cause) // the sender may be the last member, and terminate now
 			return nil
 		}
 		c.node.Send(from, &message.Lack{Number: m.Change.Head.Number})
@@ -63,17 +63,16 @@ func (c *Consensus) onCommit(from member.Node, m *message.Commit) error {
 		c.Activate(m.Active)
 	}
 	if m.Ticket != 0 {
-		c.passOn(from, broadcastID{commitBroadcast, view.Term, view.Number}, m, m.Leg)
+		c.forward(from, broadcastID{commitBroadcast, view.Term, view.Number}, m, m.Leg)
 	} else if m.Active < view.Number && view.Number <= c.views.Decided.Number {
-		c.node.Answer(from)
+		c.node.SendHeartbeatReply(from)
 	}
-	c.resume()
+	c.resumeDeferredAccept()
 	return nil
 }
 
-// committed returns the view of a commit; nil where this node lacks what it is
-// the difference to.
-func (c *Consensus) committed(m *message.Commit) (view *member.View, err error) {
+// resolveCommit returns the view of a commit; nil if this node lacks the base of its patch.
+func (c *Consensus) resolveCommit(m *message.Commit) (view *member.View, err error) {
 	switch decided := c.views.Decided; {
 	case m.View != nil:
 		view = m.View
@@ -85,7 +84,7 @@ func (c *Consensus) committed(m *message.Commit) (view *member.View, err error) 
 		if view, _, err = c.views.Resolve(m.Change); err != nil {
 			return nil, err
 		}
-		c.views.Keep(m.Change)
+		c.views.CachePatch(m.Change)
 	}
 	if view != nil && m.Active > view.Number {
 		return nil, fmt.Errorf("view %d active before it is decided", m.Active)
@@ -93,21 +92,21 @@ func (c *Consensus) committed(m *message.Commit) (view *member.View, err error) 
 	return view, nil
 }
 
-// commit tells of the newest decided view to those who most likely know the one
+// decidedCommit returns a Commit of the newest decided view, for nodes that probably know the view
 // before it.
-func (c *Consensus) commit() *message.Commit {
+func (c *Consensus) decidedCommit() *message.Commit {
 	return c.commitOf(c.views.Decided)
 }
 
 func (c *Consensus) commitOf(v *member.View) *message.Commit {
-	if p := c.views.Kept(v); p != nil {
+	if p := c.views.CachedPatch(v); p != nil {
 		return &message.Commit{Change: p, Active: c.views.ActiveNumber()}
 	}
 	if len(message.Pages(v, 0, c.cfg.MaxMessage, 2)) <= 1 {
 		return &message.Commit{View: v, Active: c.views.ActiveNumber()}
 	}
-	// It does not fit into a message. A difference to no view that anybody has
-	// names it all the same: who knows it needs no more, who does not asks.
+	// The view does not fit into a message. A patch that applies to no view still identifies it: a
+	// node that has the view needs no more, and the others ask for it.
 	name := &member.Patch{Base: v.Number - 1, Head: *v}
 	name.Head.Members, name.Head.Removed = nil, nil
 	return &message.Commit{Change: name, Active: c.views.ActiveNumber()}
@@ -115,8 +114,8 @@ func (c *Consensus) commitOf(v *member.View) *message.Commit {
 
 // sendCommit tells one node of the newest decided view.
 func (c *Consensus) sendCommit(to member.Node) {
-	if c.views.Kept(c.views.Decided) != nil {
-		c.node.Send(to, c.commit())
+	if c.views.CachedPatch(c.views.Decided) != nil {
+		c.node.Send(to, c.decidedCommit())
 		return
 	}
 	c.SendView(to)
@@ -134,7 +133,7 @@ func (c *Consensus) SendView(to member.Node) {
 // fits into one message. The pages carry the record of a joiner, or the identity from
 // which a recovery leads, if these are not zero.
 func (c *Consensus) SendPages(to member.Node, first int, r *member.Record, from member.Identity) bool {
-	list := message.Pages(c.views.Decided, first, c.cfg.MaxMessage, Burst)
+	list := message.Pages(c.views.Decided, first, c.cfg.MaxMessage, PagesPerRequest)
 	if first == 0 && len(list) <= 1 {
 		return false
 	}
@@ -148,8 +147,7 @@ func (c *Consensus) SendPages(to member.Node, first int, r *member.Record, from 
 	return true
 }
 
-// onLack sends the newest decided view in full to who cannot make it of what it
-// has, or what it lacks of it.
+// onLack sends the newest decided view, or its remaining pages, to a node that asks for it.
 func (c *Consensus) onLack(from member.Node, l *message.Lack) {
 	switch v := c.views.Decided; {
 	case l.Number > v.Number:
@@ -172,7 +170,7 @@ func (c *Consensus) CompareViews(from member.Node, view, active uint64) (behind,
 		c.SendView(from)
 		return false, again
 	case view < decided, view == decided && active < mine: // most have the view from its broadcast; else they ask
-		c.node.Send(from, c.commit())
+		c.node.Send(from, c.decidedCommit())
 		return false, again
 	}
 	return view > decided || active > mine, again

@@ -14,44 +14,44 @@ import (
 // has a quorum decide it, and sees it become active. Who leads is said in package leader, and
 // how the others answer in voter.go.
 
-// lead is what a node keeps while it leads, or tries to.
-type lead struct {
+// proposer is what a node keeps while it leads, or tries to.
+type proposer struct {
 	ballot   proposal.Ballot
-	drafts   proposal.Drafts
+	builder  proposal.Builder
 	recovery *message.Recovered // what the survivors of a recovery are told until they show that they know; nil = none
 
-	known   uint64    // number of the view that all its voters are known to know
-	knownAt time.Time // since when
+	confirmedView uint64    // number of the view that all its voters are known to know
+	confirmedAt   time.Time // since when
 
-	tried  time.Time // when this node last drew a term
-	resend time.Time // when the unanswered messages of a broadcast are due again
-	remind time.Time // when those who do not know the decided view are told again
-	rest   time.Time // no new proposal before: another leader is at work
-	lost   int       // refusals since the last view
-	seen   uint64    // the highest counter of a term that beat this node's
+	campaignedAt   time.Time // when this node last drew a term
+	resendAt       time.Time // when the unanswered messages of a broadcast are due again
+	resendCommitAt time.Time // when those who do not know the decided view are told again
+	backoffUntil   time.Time // no new proposal before: another leader is at work
+	refusals       int       // refusals since the last view
+	highestCounter uint64    // the highest counter of a term that beat this node's
 
-	due time.Time // when Drive wants to be called again; zero = not by itself
+	driveAt time.Time // when Drive wants to be called again; zero = not by itself
 }
 
-// stepDown gives way to a higher term: whatever is in flight is for its leader to
-// find, and this node leaves it in peace until a time.
-func (l *lead) stepDown(until time.Time) { l.ballot, l.rest = proposal.Ballot{}, until }
+// stepDown abandons this node's ballot and proposes nothing until the given time. The next leader's
+// prepare round finds whatever was in flight.
+func (l *proposer) stepDown(until time.Time) { l.ballot, l.backoffUntil = proposal.Ballot{}, until }
 
 // Drive does what there is to do for a leader: follow the proposal in flight,
 // see the decided view become active, propose the next. It reports whether it is due
 // again at once.
 func (c *Consensus) Drive() (again bool) {
-	l := &c.lead
-	l.due = time.Time{}
-	if l.ballot.Overtaken(c.views.Decided) {
-		l.ballot.Done()
+	l := &c.proposer
+	l.driveAt = time.Time{}
+	if l.ballot.Superseded(c.views.Decided) {
+		l.ballot.ClearProposal()
 	}
 	if v := l.ballot.Proposal; v != nil && v.Number > c.views.Decided.Number {
-		c.pursue()
-	} else if c.activate(); c.Leads() {
+		c.driveProposal()
+	} else if c.maybeActivate(); c.Leads() {
 		c.propose()
 	}
-	return c.takeNews()
+	return c.takeDriveDue()
 }
 
 // Leads reports whether this node is the leader and may act as one.
@@ -60,7 +60,7 @@ func (c *Consensus) Leads() bool { return c.node.Leader() == c.cfg.Self && c.cfg
 // propose starts what is due: a prepare round when this node has just taken over,
 // else the next view.
 func (c *Consensus) propose() {
-	l := &c.lead
+	l := &c.proposer
 	if c.cfg.External != nil && !c.cfg.External.Holds(c.now()) {
 		return // only its holder leads
 	}
@@ -70,18 +70,18 @@ func (c *Consensus) propose() {
 	if c.views.Promised.Compare(l.ballot.Term) > 0 {
 		l.ballot.Term = member.Term{}
 	}
-	next, unfinished := c.node.NextView(&l.drafts), l.ballot.Unfinished()
-	astray := next == nil && unfinished == nil && c.astray()
-	if next == nil && unfinished == nil && !astray {
+	next, unfinished := c.node.NextView(&l.builder), l.ballot.Unfinished()
+	orphaned := next == nil && unfinished == nil && c.hasOrphanedProposal()
+	if next == nil && unfinished == nil && !orphaned {
 		return
 	}
-	if c.now().Before(l.rest) {
-		c.DriveAt(l.rest)
+	if c.now().Before(l.backoffUntil) {
+		c.DriveAt(l.backoffUntil)
 		return
 	}
 	switch {
-	case l.ballot.Term.Counter == 0 || astray:
-		c.takeOver()
+	case l.ballot.Term.Counter == 0 || orphaned:
+		c.campaign()
 	case !c.promisedByQuorum():
 		c.sendPrepare()
 	case unfinished != nil:
@@ -92,11 +92,11 @@ func (c *Consensus) propose() {
 	}
 }
 
-// astray reports whether somebody acknowledged a view that was never decided
-// here, and nobody has finished it for a while: its leader is gone.
-func (c *Consensus) astray() bool {
-	patience := 2 * c.cfg.Retry
-	if c.now().Sub(c.changed) < patience || c.now().Sub(c.lead.tried) < patience {
+// hasOrphanedProposal reports whether somebody acknowledged a view that was never decided here, and
+// nobody has finished it for a while: its leader is gone.
+func (c *Consensus) hasOrphanedProposal() bool {
+	timeout := 2 * c.cfg.Retry
+	if c.now().Sub(c.changedAt) < timeout || c.now().Sub(c.proposer.campaignedAt) < timeout {
 		return false
 	}
 	decided := c.views.Decided.Number
@@ -111,39 +111,38 @@ func (c *Consensus) astray() bool {
 	return false
 }
 
-// takeOver draws a term above all that this node has heard of, promises it to
-// itself and reads what the voters know.
-func (c *Consensus) takeOver() {
-	l := &c.lead
-	counter := max(c.views.Promised.Counter, l.seen)
+// campaign picks a term above all that this node has seen, promises it and starts the prepare
+// round.
+func (c *Consensus) campaign() {
+	l := &c.proposer
+	counter := max(c.views.Promised.Counter, l.highestCounter)
 	if c.cfg.External != nil {
-		counter = max(counter, c.cfg.External.LeastCounter())
+		counter = max(counter, c.cfg.External.MinCounter())
 	}
 	if counter++; counter == 0 {
 		return // terms are used up: only a forged one can bring that about
 	}
 	l.stepDown(time.Time{})
-	l.tried, l.resend = c.now(), time.Time{}
+	l.campaignedAt, l.resendAt = c.now(), time.Time{}
 	l.ballot = proposal.Prepare(member.Term{Counter: counter, Leader: c.cfg.Self})
 	c.views.Promised = l.ballot.Term
 	if c.views.Acked != c.views.Decided {
-		c.found(c.views.Acked, c.views.Ballot)
+		c.recordUnfinished(c.views.Acked, c.views.Ballot)
 	}
 	c.sendPrepare()
-	c.news = c.promisedByQuorum() // nobody needs to be waited for
+	c.driveDue = c.promisedByQuorum() // nobody needs to be waited for
 }
 
-// found notes a view that may be decided, though nobody here knows that.
-func (c *Consensus) found(v *member.View, under member.Term) {
+// recordUnfinished notes a view that may be decided, though nobody here knows that.
+func (c *Consensus) recordUnfinished(v *member.View, ballot member.Term) {
 	if !c.without(rules.V2Finish) {
-		c.lead.ballot.Found(v, under)
+		c.proposer.ballot.RecordUnfinished(v, ballot)
 	}
 }
 
-// promisedByQuorum reports whether enough voters are bound to this node's term
-// and have shown what they know. The holder of a lease outside the cluster needs
-// none: the note beside the lease has told that nothing is decided that it does not
-// know.
+// promisedByQuorum reports whether enough voters are bound to this node's term and have shown what
+// they know. The holder of an external lease needs none: the note beside the lease has told that
+// nothing is decided that it does not know.
 func (c *Consensus) promisedByQuorum() bool {
 	switch {
 	case c.without(rules.V2Read):
@@ -151,18 +150,18 @@ func (c *Consensus) promisedByQuorum() bool {
 	case c.cfg.External != nil:
 		return c.cfg.External.Holds(c.now())
 	}
-	return c.cfg.Downing.Quorum(c.views.Decided, c.lead.ballot.HasPromise)
+	return c.cfg.Downing.Quorum(c.views.Decided, c.proposer.ballot.HasPromise)
 }
 
-// sendPrepare asks who has not promised yet, now and again: the voters, and others who may
-// have acknowledged a view that must be finished, though no quorum needs them.
+// sendPrepare sends Prepare, once in each retry interval, to the members that have not promised. No
+// quorum needs the non-voting ones, but they may have acknowledged a view that must be finished.
 func (c *Consensus) sendPrepare() {
-	l := &c.lead
+	l := &c.proposer
 	if c.without(rules.V2Read) {
 		return
 	}
-	if !c.now().Before(l.resend) {
-		l.resend = c.now().Add(c.cfg.Retry)
+	if !c.now().Before(l.resendAt) {
+		l.resendAt = c.now().Add(c.cfg.Retry)
 		var asked []member.Node
 		for i := range c.views.Decided.Members {
 			m := &c.views.Decided.Members[i]
@@ -171,22 +170,22 @@ func (c *Consensus) sendPrepare() {
 			}
 		}
 		base := c.views.Decided.Number
-		c.launch(broadcastID{prepareBroadcast, l.ballot.Term, base}, &message.Prepare{Term: l.ballot.Term, Base: base}, asked)
+		c.broadcast(broadcastID{prepareBroadcast, l.ballot.Term, base}, &message.Prepare{Term: l.ballot.Term, Base: base}, asked)
 	}
-	c.DriveAt(l.resend)
+	c.DriveAt(l.resendAt)
 }
 
-// onPromise counts promises and keeps the newest view that they show; on the
-// way up they are added up.
+// onPromise counts promises and keeps the newest view that they show. A relay aggregates them
+// instead.
 func (c *Consensus) onPromise(from member.Node, p *message.Promise) error {
-	l := &c.lead
+	l := &c.proposer
 	if !c.views.Decided.Hosts(from) {
 		return nil // nobody asked it
 	}
 	mine := p.Term == l.ballot.Term && p.Term.Counter != 0
 	if !mine {
-		c.addUp(p)
-		c.tally(from, broadcastID{prepareBroadcast, p.Term, p.Base}, &p.Tally)
+		c.aggregatePromise(p)
+		c.onTally(from, broadcastID{prepareBroadcast, p.Term, p.Base}, &p.Tally)
 		return nil
 	}
 	var acked *member.View
@@ -197,22 +196,22 @@ func (c *Consensus) onPromise(from member.Node, p *message.Promise) error {
 		}
 		acked = view
 	}
-	reached := c.tally(from, broadcastID{prepareBroadcast, p.Term, p.Base}, &p.Tally)
+	reached := c.onTally(from, broadcastID{prepareBroadcast, p.Term, p.Base}, &p.Tally)
 	if p.Newer != 0 {
 		// One of them knows a later view decided, and has sent it. It has not shown
 		// what it acknowledged after that view, so all of them are asked again.
 		return nil
 	}
 	if acked != nil {
-		c.found(acked, p.Ballot)
+		c.recordUnfinished(acked, p.Ballot)
 	}
-	l.ballot.Promised(reached...)
-	c.news = true
+	l.ballot.RecordPromise(reached...)
+	c.driveDue = true
 	return nil
 }
 
-// addUp joins the promise of a share with what is known of this node's.
-func (c *Consensus) addUp(p *message.Promise) {
+// aggregatePromise merges a subtree's promise into the one that this node will send up.
+func (c *Consensus) aggregatePromise(p *message.Promise) {
 	sum := &c.relay.promise
 	if sum.Term != p.Term || sum.Base != p.Base {
 		return // of another broadcast than the one that is passed on
@@ -223,9 +222,9 @@ func (c *Consensus) addUp(p *message.Promise) {
 	}
 }
 
-// newerAcked reports whether what p shows matters more than what was added up: a
-// view that builds on a later one, under whatever ballot. Somebody who is behind
-// may have acknowledged an earlier view again under a higher one.
+// newerAcked reports whether the view in p takes precedence over that in sum. A later base wins,
+// whatever the ballot. Somebody who is behind may have acknowledged an earlier view again under a
+// higher one.
 func newerAcked(p, sum *message.Promise) bool {
 	if p.Acked.Base != sum.Acked.Base {
 		return p.Acked.Base > sum.Acked.Base
@@ -236,55 +235,55 @@ func newerAcked(p, sum *message.Promise) bool {
 // sendAccept sends a proposal to all members of the decided view and of the
 // proposed one.
 func (c *Consensus) sendAccept(v *member.View) {
-	l := &c.lead
-	l.ballot.Propose(v, c.views.Decided, c.cfg.Self, c.quiet(v))
-	l.drafts.Rest()
+	l := &c.proposer
+	l.ballot.Propose(v, c.views.Decided, c.cfg.Self, c.isQuiet(v))
+	l.builder.ResetBatch()
 	c.acknowledge(v, l.ballot.Term)
-	l.resend = time.Time{}
-	c.pursue()
+	l.resendAt = time.Time{}
+	c.driveProposal()
 }
 
-// pursue sends the proposal to who has not acknowledged it, and decides it
-// when the acknowledgements are a quorum.
-func (c *Consensus) pursue() {
-	l := &c.lead
-	if !c.now().Before(l.resend) && c.cfg.Lease.Holds() {
-		l.resend = c.now().Add(c.cfg.Retry)
+// driveProposal sends the proposal to the members that have not acknowledged it, and decides it
+// once a quorum has.
+func (c *Consensus) driveProposal() {
+	l := &c.proposer
+	if !c.now().Before(l.resendAt) && c.cfg.Lease.Holds() {
+		l.resendAt = c.now().Add(c.cfg.Retry)
 		var asked []member.Node
 		for _, n := range audience(c.views.Decided, l.ballot.Proposal) {
 			if !l.ballot.Acked(n) {
 				asked = append(asked, n)
 			}
 		}
-		broadcast := &message.Accept{Term: l.ballot.Term, Change: c.views.Change(l.ballot.Proposal)}
-		c.launch(broadcastID{acceptBroadcast, l.ballot.Term, l.ballot.Proposal.Number}, broadcast, asked)
+		broadcast := &message.Accept{Term: l.ballot.Term, Change: c.views.PatchTo(l.ballot.Proposal)}
+		c.broadcast(broadcastID{acceptBroadcast, l.ballot.Term, l.ballot.Proposal.Number}, broadcast, asked)
 	}
-	if c.acknowledged() {
+	if c.ackedByQuorum() {
 		c.decide()
 		return
 	}
-	if c.cfg.Lease.Holds() { // else the return of the lease is what it waits for
-		c.DriveAt(l.resend)
+	if c.cfg.Lease.Holds() { // otherwise it waits for the lease to return
+		c.DriveAt(l.resendAt)
 	}
 }
 
-// acknowledged reports whether a quorum of the last view's voters has
-// acknowledged the proposal: of all of them, whether they can be reached or not.
-func (c *Consensus) acknowledged() bool {
+// ackedByQuorum reports whether a quorum of the last view's voters has acknowledged the proposal:
+// of all of them, whether they can be reached or not.
+func (c *Consensus) ackedByQuorum() bool {
 	if c.cfg.External != nil {
-		return c.cfg.External.Holds(c.now()) && c.sealed()
+		return c.cfg.External.Holds(c.now()) && c.confirmWithExternalLease()
 	}
-	acked := c.lead.ballot.Acked
+	acked := c.proposer.ballot.Acked
 	if c.without(rules.V3Voters) {
-		acked = func(n member.Node) bool { return c.lead.ballot.Acked(n) || !c.node.Reachable(n) }
+		acked = func(n member.Node) bool { return c.proposer.ballot.Acked(n) || !c.node.Reachable(n) }
 	}
 	return c.without(rules.V3Quorum) || c.cfg.Downing.Quorum(c.views.Decided, acked)
 }
 
-// decide makes the proposal the decided view. Whom it removes hears of it at
-// once, everybody else when it is active.
+// decide makes the proposal the decided view. The members that it removes are told at once,
+// everybody else when it is active.
 func (c *Consensus) decide() {
-	l := &c.lead
+	l := &c.proposer
 	v := l.ballot.Proposal
 	commit := c.commitOf(v)
 	for _, t := range v.Removed {
@@ -297,7 +296,7 @@ func (c *Consensus) decide() {
 			c.node.Send(v.Members[i].Node, commit)
 		}
 	}
-	l.lost, l.remind = 0, l.resend
+	l.refusals, l.resendCommitAt = 0, l.resendAt
 	c.Learn(v)
 }
 
@@ -319,45 +318,44 @@ func audience(a, b *member.View) []member.Node {
 // count for nothing.
 func (c *Consensus) onAck(from member.Node, a *message.Ack) {
 	id := broadcastID{acceptBroadcast, a.Term, a.Number}
-	if id == c.relay.ballot && !a.Quiet {
-		c.relay.loud = true
+	if id == c.relay.acceptID && !a.Quiet {
+		c.relay.notQuiet = true
 	}
-	reached := c.tally(from, id, &a.Tally)
-	b := &c.lead.ballot
+	reached := c.onTally(from, id, &a.Tally)
+	b := &c.proposer.ballot
 	switch {
 	case b.Proposal == nil || a.Term.Counter == 0 || a.Term != b.Term || a.Number != b.Proposal.Number:
 	case c.views.Decided.Find(from) == nil && b.Proposal.Find(from) == nil: // nobody asked it
 	default:
-		b.Ack(a.Quiet, reached...)
-		c.news = true
+		b.RecordAck(a.Quiet, reached...)
+		c.driveDue = true
 	}
 }
 
-// onRefusal gives up a term that a higher one has beaten. The first time this
-// node tries again at once: the higher term may be an old one that it had not
-// heard of. After that it gives way for a random while, since somebody else
-// takes himself for the leader too.
+// onRefusal gives up a term that a higher one has beaten. The first time this node tries again at
+// once: the higher term may be an old one that it had not heard of. After that it backs off for a
+// random time, since another node also acts as the leader.
 func (c *Consensus) onRefusal(r *message.Refusal) {
-	l := &c.lead
+	l := &c.proposer
 	if r.Term.Counter == 0 || r.Term != l.ballot.Term || r.Highest.Compare(r.Term) <= 0 {
 		return
 	}
-	l.seen = max(l.seen, r.Highest.Counter)
-	l.lost++
-	rest := c.now()
-	if l.lost > 1 {
+	l.highestCounter = max(l.highestCounter, r.Highest.Counter)
+	l.refusals++
+	until := c.now()
+	if l.refusals > 1 {
 		retry := c.cfg.Retry
-		rest = c.now().Add(retry/2 + time.Duration(c.cfg.Rand.Int64N(int64(retry))))
+		until = c.now().Add(retry/2 + time.Duration(c.cfg.Rand.Int64N(int64(retry))))
 	}
-	l.stepDown(rest)
-	c.news = true
+	l.stepDown(until)
+	c.driveDue = true
 }
 
-// sealed reports whether the proposal in flight is decided: it is noted beside the
-// lease, which is done once all its voters that can be reached have acknowledged
-// it, so that none of them is behind.
-func (c *Consensus) sealed() bool {
-	l, v := &c.lead, c.lead.ballot.Proposal
+// confirmWithExternalLease stores the proposal in the note of the external lease, which decides it,
+// and reports whether that is done. It first waits for the acks of all reachable voters, so that
+// none of them is behind.
+func (c *Consensus) confirmWithExternalLease() bool {
+	l, v := &c.proposer, c.proposer.ballot.Proposal
 	for i := range v.Members {
 		if m := &v.Members[i]; m.Votes() && !l.ballot.Acked(m.Node) && c.node.Reachable(m.Node) {
 			return false
@@ -369,4 +367,4 @@ func (c *Consensus) sealed() bool {
 }
 
 // StepDown gives up this node's term, so that it draws a new one if it goes on to lead.
-func (c *Consensus) StepDown() { c.lead.stepDown(time.Time{}) }
+func (c *Consensus) StepDown() { c.proposer.stepDown(time.Time{}) }

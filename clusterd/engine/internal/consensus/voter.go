@@ -11,26 +11,27 @@ import (
 // onPrepare promises to acknowledge no lower term and tells the newest view.
 func (c *Consensus) onPrepare(from member.Node, w *message.Prepare) {
 	leader := w.Term.Leader
-	if leader == c.cfg.Self || c.refuses(w.Term) {
+	if leader == c.cfg.Self || c.refuseLowerTerm(w.Term) {
 		return
 	}
 	c.promise(w.Term)
 	if sum := &c.relay.promise; sum.Term != w.Term || sum.Base < w.Base {
-		c.relay.promise = c.promised(w)
+		c.relay.promise = c.ownPromise(w)
 	} else if sum.Base > w.Base {
 		return // the leader has asked about a later view since, and that sum must stay
 	}
 	if c.relay.promise.Newer != 0 {
 		c.SendView(leader)
 	}
-	c.passOn(from, broadcastID{prepareBroadcast, w.Term, w.Base}, w, w.Leg)
+	c.forward(from, broadcastID{prepareBroadcast, w.Term, w.Base}, w, w.Leg)
 	if w.Base > c.views.Decided.Number {
-		c.node.Behind(leader)
+		c.node.CatchUpFrom(leader)
 	}
 }
 
-// refuses tells the leader of a term if this node is bound to a higher one.
-func (c *Consensus) refuses(t member.Term) bool {
+// refuseLowerTerm sends a Refusal if this node has promised a term above t, and reports whether it
+// did.
+func (c *Consensus) refuseLowerTerm(t member.Term) bool {
 	if t.Compare(c.views.Promised) >= 0 || c.without(rules.V3Promise) {
 		return false
 	}
@@ -42,13 +43,13 @@ func (c *Consensus) refuses(t member.Term) bool {
 func (c *Consensus) promise(t member.Term) {
 	if c.views.Promised != t {
 		c.views.Promised = t
-		c.lead.stepDown(c.now().Add(c.cfg.Retry))
-		c.abort()
+		c.proposer.stepDown(c.now().Add(c.cfg.Retry))
+		c.abortLowerTerms()
 	}
 }
 
-// promised is this node's own part of the promise.
-func (c *Consensus) promised(w *message.Prepare) message.Promise {
+// ownPromise is this node's own part of the promise.
+func (c *Consensus) ownPromise(w *message.Prepare) message.Promise {
 	p := message.Promise{Term: w.Term, Base: w.Base}
 	switch {
 	case c.views.Decided.Number > w.Base:
@@ -62,7 +63,7 @@ func (c *Consensus) promised(w *message.Prepare) message.Promise {
 // onAccept acknowledges a proposal that no promise forbids.
 func (c *Consensus) onAccept(from member.Node, w *message.Accept) error {
 	leader := w.Term.Leader
-	if leader == c.cfg.Self || c.refuses(w.Term) {
+	if leader == c.cfg.Self || c.refuseLowerTerm(w.Term) {
 		return nil
 	}
 	if w.Change.Head.Number < c.views.Acked.Number {
@@ -76,20 +77,20 @@ func (c *Consensus) onAccept(from member.Node, w *message.Accept) error {
 		}
 	}
 	c.promise(w.Term)
-	c.passOn(from, broadcastID{acceptBroadcast, w.Term, w.Change.Head.Number}, w, w.Leg)
+	c.forward(from, broadcastID{acceptBroadcast, w.Term, w.Change.Head.Number}, w, w.Leg)
 	return nil
 }
 
-// accept takes the proposal of a broadcast as the newest view. Where its base is not
-// known here, it asks for that and reports false; so it does where the base
-// tells that this node was removed.
+// accept takes the proposal of a broadcast as the newest view. Where its base is not known here, it
+// asks for that and reports false. It also reports false if the base shows that this node was
+// removed.
 func (c *Consensus) accept(from member.Node, w *message.Accept) (known bool, err error) {
 	view, base, err := c.views.Resolve(w.Change)
 	switch {
 	case err != nil:
 		return false, err
 	case view == nil:
-		c.relay.held = &held{from, w}
+		c.relay.deferred = &deferredAccept{from, w}
 		c.node.Send(from, &message.Lack{Number: w.Change.Base})
 		return false, nil
 	}
@@ -101,11 +102,11 @@ func (c *Consensus) accept(from member.Node, w *message.Accept) (known bool, err
 		return false, nil
 	}
 	c.promise(w.Term)
-	c.views.Keep(w.Change)
-	if id := (broadcastID{acceptBroadcast, w.Term, view.Number}); c.relay.ballot != id {
-		// Once for each broadcast: what others of its share have said stays said when
-		// the broadcast comes again.
-		c.relay.ballot, c.relay.loud = id, !c.quiet(view)
+	c.views.CachePatch(w.Change)
+	if id := (broadcastID{acceptBroadcast, w.Term, view.Number}); c.relay.acceptID != id {
+		// Reset only for a new broadcast: a retransmission must not erase what the subtree has
+		// reported.
+		c.relay.acceptID, c.relay.notQuiet = id, !c.isQuiet(view)
 	}
 	c.acknowledge(view, w.Term)
 	return true, nil
@@ -123,25 +124,24 @@ func newVoters(base, v *member.View) int {
 	return count
 }
 
-// Hint brings a voter without a lease a view that it has not heard of. The
-// leader of that view may be gone. Whoever acknowledged it supports nobody who
-// did not, so its successor would never get a lease, and never finish it. It reports
-// whether it has sent anything; once in two retries is enough.
-func (c *Consensus) Hint(to member.Node, h *message.Heartbeat) bool {
+// MaybeSendPending sends an undecided view to a voter that has no lease and has not seen that view.
+// Its proposer may be gone. Nodes that acknowledged it support no node that did not, so the next
+// leader would never get a lease to finish it. It reports whether it sent anything; once in two
+// retry intervals is enough.
+func (c *Consensus) MaybeSendPending(to member.Node, h *message.Heartbeat) bool {
 	v := c.views
 	if v.Acked == v.Decided || v.Compare(h.View, h.Ballot) <= 0 || h.Decided != v.Decided.Number || h.Lease > 0 ||
-		v.Removes(to) || c.now().Sub(c.changed) < c.cfg.Retry {
+		v.Removes(to) || c.now().Sub(c.changedAt) < c.cfg.Retry {
 		return false
 	}
-	c.node.Send(to, &message.Pending{Ballot: v.Ballot, Change: v.Change(v.Acked)})
+	c.node.Send(to, &message.Pending{Ballot: v.Ballot, Change: v.PatchTo(v.Acked)})
 	return true
 }
 
-// onPending takes over a view that somebody else acknowledged, and what it takes
-// away. It is no acknowledgement, since no leader counts it, and it breaks no promise.
-// To a leader who asks it is shown under the ballot under which it was acknowledged, so
-// one that was decided is still found. A lease may come to rest on it, so no proposal of
-// a lower term is taken afterwards.
+// onPending adopts a view that another node acknowledged, with its removals. No leader counts this
+// as an acknowledgement, and it breaks no promise. A later promise shows the view under its
+// original ballot, so a decided view is still found. A lease may come to depend on it, so this node
+// accepts no lower term afterwards.
 func (c *Consensus) onPending(q *message.Pending) error {
 	view, base, err := c.views.Resolve(q.Change)
 	if err != nil || view == nil {
@@ -155,7 +155,7 @@ func (c *Consensus) onPending(q *message.Pending) error {
 	if q.Ballot.Compare(v.Promised) > 0 {
 		c.promise(q.Ballot)
 	}
-	v.Acked, v.Ballot, c.changed = view, q.Ballot, c.now()
+	v.Acked, v.Ballot, c.changedAt = view, q.Ballot, c.now()
 	c.node.Acknowledged()
 	return nil
 }
@@ -163,7 +163,7 @@ func (c *Consensus) onPending(q *message.Pending) error {
 // acknowledge takes a proposal as the newest view.
 func (c *Consensus) acknowledge(v *member.View, ballot member.Term) {
 	if c.views.Acknowledge(v, ballot) {
-		c.changed = c.now()
+		c.changedAt = c.now()
 		c.node.Acknowledged()
 	}
 }

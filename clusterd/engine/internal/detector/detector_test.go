@@ -61,20 +61,20 @@ func watching(n int, monitors ...member.Node) *table {
 	t := &table{now: time.Unix(1e9, 0)}
 	v := &member.View{Number: 1, Members: []member.Entry{{Node: node(0), Status: member.Up}}}
 	t.Detector = New(Config{
-		Self: node(0), Heartbeat: beat, Accuse: accuse, Probe: probe,
+		Self: node(0), Heartbeat: beat, SuspectAfter: accuse, ProbeAfter: probe,
 		Rand: rand.New(rand.NewPCG(1, 2)), Views: &t.views, Peers: t,
-		New: func(_, patience, now time.Duration) Judge { return &lateness{now, patience} },
+		NewLinkDetector: func(_, patience, now time.Duration) LinkDetector { return &lateness{now, patience} },
 	})
 	t.Advance(t.now)
 	for i := range n {
 		v.Members = append(v.Members, member.Entry{Node: node(i + 1), Status: member.Up})
-		l := t.Detector.Link(node(i+1), true)
+		l := t.Detector.NewLink(node(i+1), true)
 		l.Acked, l.Decided = 1, 1
 		t.links = append(t.links, &l)
 	}
 	t.views.Learn(v, t.now, time.Hour)
-	t.Survey()
-	t.Choose(n, Monitors{Nodes: monitors, Members: beat, Joiners: beat})
+	t.RebuildRing()
+	t.ChooseTargets(n, Monitors{Nodes: monitors, MemberInterval: beat, JoinerInterval: beat})
 	return t
 }
 
@@ -84,10 +84,10 @@ func (t *table) pass(silent ...int) Report {
 	t.Advance(t.now)
 	for i, l := range t.links {
 		if !slices.Contains(silent, i+1) {
-			t.Hear(l, &message.Heartbeat{Stamp: t.Stamp(), Echo: t.Stamp(), Counter: uint64(t.Stamp()), View: 1, Decided: 1})
+			t.OnHeartbeat(l, &message.Heartbeat{Stamp: t.Stamp(), Echo: t.Stamp(), Counter: uint64(t.Stamp()), View: 1, Decided: 1})
 		}
 	}
-	return t.Judge()
+	return t.Check()
 }
 
 // A member that falls silent is looked for by others, then suspected, and taken back
@@ -104,12 +104,12 @@ func TestSilence(t *testing.T) {
 		r = d.pass(2)
 		silence += beat
 		for _, p := range r.Probes {
-			if asked++; p.Ask.Subject != node(2) || len(p.To) != probeHelpers || slices.Contains(p.To, node(2)) {
-				t.Errorf("got %v asked about %v, want the others about %v", p.To, p.Ask.Subject, node(2))
+			if asked++; p.Request.Subject != node(2) || len(p.To) != probeHelpers || slices.Contains(p.To, node(2)) {
+				t.Errorf("got %v asked about %v, want the others about %v", p.To, p.Request.Subject, node(2))
 			}
 		}
-		if r.Changed && (!slices.Equal(r.Suspected, []member.Node{node(2)}) || !slices.Equal(r.Lost, r.Suspected)) {
-			t.Errorf("suspects %v, of which %v anew; want %v", r.Suspected, r.Lost, node(2))
+		if r.Changed && (!slices.Equal(r.Suspected, []member.Node{node(2)}) || !slices.Equal(r.NewlySuspected, r.Suspected)) {
+			t.Errorf("suspects %v, of which %v anew; want %v", r.Suspected, r.NewlySuspected, node(2))
 		}
 	}
 	if silence < accuse || silence > accuse+beat || asked != probeTries {
@@ -129,7 +129,7 @@ func TestIndirectProbe(t *testing.T) {
 	vouch := func(r Report) {
 		for _, p := range r.Probes {
 			counter++
-			d.Vouched(d.links[1], &message.PingAck{Subject: node(2), Asker: node(0), Stamp: p.Ask.Stamp, Counter: counter, View: 1, Decided: 1})
+			d.OnPingAck(d.links[1], &message.PingAck{Subject: node(2), Asker: node(0), Stamp: p.Request.Stamp, Counter: counter, View: 1, Decided: 1})
 		}
 	}
 	var last Report
@@ -139,8 +139,8 @@ func TestIndirectProbe(t *testing.T) {
 			t.Fatalf("suspects %v, whom others reach", last.Suspected)
 		}
 	}
-	if !slices.Equal(last.Around, []member.Node{node(2)}) {
-		t.Errorf("reaches %v by way of others alone, want %v", last.Around, node(2))
+	if !slices.Equal(last.IndirectOnly, []member.Node{node(2)}) {
+		t.Errorf("reaches %v by way of others alone, want %v", last.IndirectOnly, node(2))
 	}
 	for counter = 0; len(last.Suspected) == 0; last = d.pass(2) { // its loop stands still now
 		vouch(last)
@@ -156,19 +156,19 @@ func TestUselessSigns(t *testing.T) {
 	d.pass()
 	l := d.links[1]
 	old := d.Stamp()
-	if d.Vouched(l, &message.PingAck{Stamp: old, View: 9}); d.Indirect(l) {
+	if d.OnPingAck(l, &message.PingAck{Stamp: old, View: 9}); d.IndirectOnly(l) {
 		t.Error("a sign that nobody asked for was taken")
 	}
 	for range int(accuse/beat) + 2 {
 		d.pass(2)
 	}
-	if d.Vouched(l, &message.PingAck{Stamp: old, View: 9}); d.Indirect(l) {
+	if d.OnPingAck(l, &message.PingAck{Stamp: old, View: 9}); d.IndirectOnly(l) {
 		t.Error("a sign from before the silence was taken")
 	}
-	if d.Hear(l, &message.Heartbeat{Echo: old + 1}); d.Hears(l) {
+	if d.OnHeartbeat(l, &message.Heartbeat{Echo: old + 1}); d.Responsive(l) {
 		t.Error("an answer to a heartbeat from before the silence was taken for a new one")
 	}
-	if d.Vouched(l, &message.PingAck{Stamp: d.Stamp()}); !d.Indirect(l) {
+	if d.OnPingAck(l, &message.PingAck{Stamp: d.Stamp()}); !d.IndirectOnly(l) {
 		t.Error("a new sign was not taken")
 	}
 }
@@ -178,13 +178,13 @@ func TestUselessSigns(t *testing.T) {
 func TestDeafOnlyByItsWord(t *testing.T) {
 	d := watching(2)
 	l := d.links[0]
-	l.Acked, l.Since, l.spoke = 0, d.now.Add(-time.Hour), d.now
-	d.views.Learned = d.now.Add(time.Second - 2*accuse)
-	if d.deaf(l) {
+	l.Acked, l.Since, l.lastHeardAt = 0, d.now.Add(-time.Hour), d.now
+	d.views.DecidedAt = d.now.Add(time.Second - 2*accuse)
+	if d.lagsBehindView(l) {
 		t.Error("deaf by what it said before it had time to take in the view")
 	}
-	d.views.Learned = d.now.Add(-time.Second - 2*accuse)
-	if !d.deaf(l) {
+	d.views.DecidedAt = d.now.Add(-time.Second - 2*accuse)
+	if !d.lagsBehindView(l) {
 		t.Error("not deaf though it had time to take in the view, and did not")
 	}
 }
@@ -195,7 +195,7 @@ func TestSleepIsNoSilence(t *testing.T) {
 	d.pass()
 	d.now = d.now.Add(time.Hour)
 	d.Advance(d.now)
-	d.Slept(time.Hour)
+	d.AddStall(time.Hour)
 	if r := d.pass(1, 2, 3, 4); r.Changed {
 		t.Errorf("suspects %v after an hour of sleep", r.Suspected)
 	}
@@ -215,16 +215,16 @@ func TestChoose(t *testing.T) {
 		{100, reach.Successors, reach.Successors, nil},
 		{100, reach.Successors, 100, []member.Node{node(0)}},
 	} {
-		if d := watching(c.others, c.monitors...); len(d.targets) != c.targets || len(d.judged) != c.watched {
-			t.Errorf("of %d others got %d targets and %d watched, want %d and %d", c.others, len(d.targets), len(d.judged), c.targets, c.watched)
+		if d := watching(c.others, c.monitors...); len(d.targets) != c.targets || len(d.checked) != c.watched {
+			t.Errorf("of %d others got %d targets and %d watched, want %d and %d", c.others, len(d.targets), len(d.checked), c.targets, c.watched)
 		}
 	}
 	d := watching(100)
 	first := d.targets[0]
 	first.Suspected = true
-	d.Choose(100, Monitors{Members: beat, Joiners: beat})
-	if want := reach.Successors + 1; !slices.Contains(d.targets, first) || len(d.targets) != want || len(d.judged) != want {
-		t.Errorf("beside %v, which is suspected, there are %d targets and %d watched, want %d", first.Node, len(d.targets), len(d.judged), want)
+	d.ChooseTargets(100, Monitors{MemberInterval: beat, JoinerInterval: beat})
+	if want := reach.Successors + 1; !slices.Contains(d.targets, first) || len(d.targets) != want || len(d.checked) != want {
+		t.Errorf("beside %v, which is suspected, there are %d targets and %d watched, want %d", first.Node, len(d.targets), len(d.checked), want)
 	}
 }
 
@@ -233,9 +233,9 @@ func TestChoose(t *testing.T) {
 func TestPaceOfMembersAmongManyJoiners(t *testing.T) {
 	d := watching(40, node(0))
 	joiner := node(1000)
-	l := d.Detector.Link(joiner, true)
+	l := d.Detector.NewLink(joiner, true)
 	d.links = append(d.links, &l)
-	d.Choose(5000, Monitors{Nodes: []member.Node{node(0)}, Members: 2 * beat, Joiners: 5 * beat})
+	d.ChooseTargets(5000, Monitors{Nodes: []member.Node{node(0)}, MemberInterval: 2 * beat, JoinerInterval: 5 * beat})
 	for _, l := range d.links {
 		want := 2 * beat
 		switch {
@@ -244,8 +244,8 @@ func TestPaceOfMembersAmongManyJoiners(t *testing.T) {
 		case l.Node == joiner:
 			want = 5 * beat
 		}
-		if l.every != want {
-			t.Errorf("%s expects a heartbeat every %v, want %v", l.Node.Address, l.every, want)
+		if l.interval != want {
+			t.Errorf("%s expects a heartbeat every %v, want %v", l.Node.Address, l.interval, want)
 		}
 	}
 }
@@ -255,13 +255,13 @@ func TestPaceOfMembersAmongManyJoiners(t *testing.T) {
 func TestRareHeartbeats(t *testing.T) {
 	d := watching(1)
 	l := d.links[0]
-	l.pace(20 * beat)
+	l.setInterval(20 * beat)
 	var first time.Time
 	var after []time.Duration
 	for len(after) < 5 {
 		d.now = d.now.Add(beat)
 		d.Advance(d.now)
-		if !d.turn(l) {
+		if !d.heartbeatDue(l) {
 			continue
 		}
 		if first.IsZero() {
@@ -275,11 +275,11 @@ func TestRareHeartbeats(t *testing.T) {
 	const beats = 400
 	count := 0
 	for i := range beats {
-		l.pace(time.Duration(20+i%2) * beat)
-		l.echo = d.Stamp() // it answers
+		l.setInterval(time.Duration(20+i%2) * beat)
+		l.lastEcho = d.Stamp() // it answers
 		d.now = d.now.Add(beat)
 		d.Advance(d.now)
-		if d.turn(l) {
+		if d.heartbeatDue(l) {
 			count++
 		}
 	}
@@ -292,10 +292,10 @@ func TestRareHeartbeats(t *testing.T) {
 // between two of them: a joiner would never become Up.
 func TestSpeaksAtThePaceOfOthers(t *testing.T) {
 	d := watching(1)
-	d.cfg.OfOthers = 4 * beat
+	d.cfg.HeartbeatOfOthers = 4 * beat
 	d.pass()
 	for i := 1; i <= 8; i++ {
-		if d.pass(1); d.Speaks(d.links[0]) != (i < 8) {
+		if d.pass(1); d.JustHeard(d.links[0]) != (i < 8) {
 			t.Errorf("silent for %d heartbeats: speaks %t", i, i == 8)
 		}
 	}

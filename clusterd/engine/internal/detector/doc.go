@@ -11,14 +11,14 @@
 // The owner keeps a [Link] to each node that it deals with, and tells a [Detector]
 // what comes in:
 //
-//	d.Advance(now)            // before anything else
-//	d.Hear(link, heartbeat)   // a heartbeat came
-//	report := d.Judge()       // once in each interval: who is suspected, whom to ask about whom
-//	for link := range d.Due { // the same: who gets a heartbeat now
+//	d.Advance(now)                 // before anything else
+//	d.OnHeartbeat(link, heartbeat) // a heartbeat came
+//	report := d.Check()            // once in each interval: who is suspected, which probes to send
+//	for link := range d.Due {      // the same: who gets a heartbeat now
 //
-// A small cluster exchanges heartbeats among all. In a large one each node has few
-// successors on a ring that it monitors, beside the three monitor nodes of the cluster,
-// which hear all: see [Detector.Choose].
+// A small cluster exchanges heartbeats among all. In a large one each node has few successors on a
+// ring that it monitors, beside the three monitor nodes of the cluster, which hear all: see
+// [Detector.ChooseTargets].
 //
 // A Detector is owned by one goroutine. It has no clock and sends nothing itself.
 package detector

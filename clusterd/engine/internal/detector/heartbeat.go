@@ -10,31 +10,30 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )
 
-// Config describes a detector. All fields are required, but for OfOthers and Probe.
+// Config describes a detector. All fields are required, except HeartbeatOfOthers and ProbeAfter.
 type Config struct {
-	Self      member.Node
-	Heartbeat time.Duration // between two heartbeats to one node
-	OfOthers  time.Duration // the same of a node with another timing, at most; 0 = there is none
-	Accuse    time.Duration // the shortest silence that is suspect
-	Probe     time.Duration // the silence after which others are asked to look; 0 = they never are
-	Rand      *rand.Rand
-	Views     *viewchain.Chain // of the owner
-	Peers     Peers
+	Self              member.Node
+	Heartbeat         time.Duration // between two heartbeats to one node
+	HeartbeatOfOthers time.Duration // the same of a node with another timing, at most; 0 = there is none
+	SuspectAfter      time.Duration // the shortest silence that is suspect
+	ProbeAfter        time.Duration // the silence after which indirect probes start; 0 = never
+	Rand              *rand.Rand
+	Views             *viewchain.Chain // of the owner
+	Peers             Peers
 
-	// New returns a judge of answers that come at an interval from now on. A silence
-	// shorter than patience is never suspect.
-	New func(interval, patience, now time.Duration) Judge
+	// NewLinkDetector returns a detector for answers that come at an interval from now on. A
+	// silence shorter than minSilence is never suspect.
+	NewLinkDetector func(interval, patience, now time.Duration) LinkDetector
 }
 
-// Peers are the others that a detector has to do with. Their owner keeps them.
+// Peers are the other nodes. The detector's owner keeps them.
 type Peers interface {
 	// Others yields all of them, sorted by address, and whether each was welcomed and
 	// knows the cluster.
 	Others(yield func(member.Node, bool) bool)
-	// Links yields what is remembered of some, sorted by address.
+	// Links yields the links that exist, sorted by address.
 	Links(yield func(*Link) bool)
-	// Link returns what is remembered of one, which begins when it is first asked for; nil
-	// for who is none of the others.
+	// Link returns the link to a node, creating it on first use; nil for an unknown node.
 	Link(member.Node) *Link
 }
 
@@ -42,66 +41,65 @@ type Peers interface {
 type Detector struct {
 	Clock
 	cfg     Config
-	targets []*Link // to whom heartbeats go by themselves
-	judged  []*Link // those watched or suspected: whose silence this node looks at
+	targets []*Link // the nodes that get periodic heartbeats
+	checked []*Link // the watched or suspected nodes, which Check examines
 
-	nearest reach.Nearest // of the others that are not suspected, on the ring
-	passed  []member.Node // whom this node suspects, and the ring passes over
-	astray  bool          // nearest is out of date
+	successors reach.Nearest // of the others that are not suspected, on the ring
+	skipped    []member.Node // the suspected nodes, which the ring skips
+	ringStale  bool          // successors is out of date
 }
 
-// New returns a detector that watches nobody until [Detector.Choose].
-func New(cfg Config) *Detector { return &Detector{cfg: cfg, nearest: reach.NewNearest(cfg.Self)} }
+// New returns a detector that watches nobody until [Detector.ChooseTargets].
+func New(cfg Config) *Detector { return &Detector{cfg: cfg, successors: reach.NewNearest(cfg.Self)} }
 
-// Link returns a link to a node that becomes known now.
-func (d *Detector) Link(n member.Node, present bool) Link {
-	return Link{Node: n, Present: present, Since: d.now, moved: d.Attention()}
+// NewLink returns a link to a node that becomes known now.
+func (d *Detector) NewLink(n member.Node, present bool) Link {
+	return Link{Node: n, Present: present, Since: d.now, counterMovedAt: d.AwakeTime()}
 }
 
-// Hear takes a heartbeat. It reports whether the node says something new, and whether it
-// must get one at once: the next heartbeat answers this one, unless there is none, or
-// only in a while.
-func (d *Detector) Hear(l *Link, h *message.Heartbeat) (news, answer bool) {
-	first := l.Answered.IsZero()
-	l.stamp = max(l.stamp, h.Stamp)
-	if h.Echo > l.echo && h.Echo <= d.Stamp() {
-		d.answered(l, h.Echo)
+// OnHeartbeat handles a heartbeat. It reports whether the sender has made progress, and whether it
+// needs an immediate reply. Normally the next periodic heartbeat is the reply, unless none is due
+// soon.
+func (d *Detector) OnHeartbeat(l *Link, h *message.Heartbeat) (progressed, answer bool) {
+	first := l.AnsweringSince.IsZero()
+	l.peerStamp = max(l.peerStamp, h.Stamp)
+	if h.Echo > l.lastEcho && h.Echo <= d.Stamp() {
+		d.recordEcho(l, h.Echo)
 	}
-	begun := first && !l.Answered.IsZero()
-	news = d.progress(l, h.Counter, h.View, h.Decided) || begun
+	firstEcho := first && !l.AnsweringSince.IsZero()
+	progressed = d.recordProgress(l, h.Counter, h.View, h.Decided) || firstEcho
 	if h.Reply {
-		return news, begun // so that it is answered as well, once
+		return progressed, firstEcho // so that it is answered as well, once
 	}
-	return news, first || !l.target || l.every > d.cfg.Heartbeat
+	return progressed, first || !l.target || l.interval > d.cfg.Heartbeat
 }
 
-// answered notes an echo that is new: only that shows that the way there and the way back
-// both work. One of a stamp so old that its sender would be suspected by now tells
-// nothing of the present.
-func (d *Detector) answered(l *Link, echo int64) {
-	l.echo = echo
+// recordEcho records a new echo, the only proof that both directions work. An echo of a stamp older
+// than the suspicion timeout does not show that the node is alive now.
+func (d *Detector) recordEcho(l *Link, echo int64) {
+	l.lastEcho = echo
 	if d.tooOld(l, echo) {
 		return
 	}
-	if !d.Hears(l) {
-		l.Answered = d.now
+	if !d.Responsive(l) {
+		l.AnsweringSince = d.now
 	}
-	l.heard, l.indirect = d.Attention(), nil
-	if l.judge != nil {
-		l.judge.Heard(l.heard)
+	l.lastAnswerAt, l.indirect = d.AwakeTime(), nil
+	if l.detector != nil {
+		l.detector.Heard(l.lastAnswerAt)
 	}
 }
 
 func (d *Detector) tooOld(l *Link, stamp int64) bool {
-	return time.Duration(d.Stamp()-stamp) > d.patience(l)
+	return time.Duration(d.Stamp()-stamp) > d.suspicionTimeout(l)
 }
 
-// progress notes what a node says of its loop and of the views that it knows, and reports
-// whether it knows newer ones.
-func (d *Detector) progress(l *Link, counter, acked, decided uint64) bool {
-	l.spoke = d.now
+// recordProgress records a node's loop counter and view numbers, and reports whether the latter
+// have grown.
+func (d *Detector) recordProgress(l *Link, counter, acked, decided uint64) bool {
+	l.lastHeardAt = d.now
 	if counter > l.counter {
-		l.counter, l.moved = counter, d.Attention()
+		l.counter, l.counterMovedAt = counter, d.AwakeTime()
 	}
 	if decided <= l.Decided && acked <= l.Acked {
 		return false
@@ -110,33 +108,32 @@ func (d *Detector) progress(l *Link, counter, acked, decided uint64) bool {
 	return true
 }
 
-// Due yields who gets a heartbeat in this beat.
+// Due yields the links that get a heartbeat in this tick.
 func (d *Detector) Due(yield func(*Link) bool) {
 	for _, l := range d.targets {
-		if d.turn(l) && !yield(l) {
+		if d.heartbeatDue(l) && !yield(l) {
 			return
 		}
 	}
 }
 
-// turn reports whether a node gets a heartbeat in this beat. In a large cluster a
-// monitor node gets one now and then only; they begin at random, so that it does not
-// get all at once. One without an answer is sent again, at doubling intervals:
-// where heartbeats are seconds apart, two lost packets would else be a silence of
-// which everybody hears.
-func (d *Detector) turn(l *Link) bool {
+// heartbeatDue reports whether a node gets a heartbeat in this tick. In a large cluster a monitor
+// node gets them less often, at a random phase so that they do not all arrive at once. An
+// unanswered one is repeated with exponential backoff. Otherwise, with heartbeats seconds apart,
+// two lost packets would cause a suspicion.
+func (d *Detector) heartbeatDue(l *Link) bool {
 	switch {
-	case l.every <= d.cfg.Heartbeat:
+	case l.interval <= d.cfg.Heartbeat:
 		return true
-	case l.due.IsZero() || l.due.Sub(d.now) > l.every:
-		l.due = d.now.Add(time.Duration(d.cfg.Rand.Int64N(int64(l.every))))
+	case l.nextSendAt.IsZero() || l.nextSendAt.Sub(d.now) > l.interval:
+		l.nextSendAt = d.now.Add(time.Duration(d.cfg.Rand.Int64N(int64(l.interval))))
 	}
-	if !d.now.Before(l.due) {
-		l.due, l.asked, l.again = d.now.Add(l.every), d.Stamp(), d.cfg.Heartbeat
+	if !d.now.Before(l.nextSendAt) {
+		l.nextSendAt, l.sentStamp, l.retryAfter = d.now.Add(l.interval), d.Stamp(), d.cfg.Heartbeat
 		return true
 	}
-	if l.echo < l.asked && time.Duration(d.Stamp()-l.asked) >= l.again {
-		l.again *= 2
+	if l.lastEcho < l.sentStamp && time.Duration(d.Stamp()-l.sentStamp) >= l.retryAfter {
+		l.retryAfter *= 2
 		return true
 	}
 	return false

@@ -6,42 +6,42 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Link is what a node knows of another by the heartbeats that the two exchange. Create
-// it with [Detector.Link]. Its exported fields are to be read by the owner, who may set
-// Acked and Decided when he hears of them otherwise.
+// Link is what a node knows of another by the heartbeats that the two exchange. Create it with
+// [Detector.NewLink]. Its exported fields are to be read by the owner, which may set Acked and
+// Decided when it learns them from other messages.
 type Link struct {
-	Node      member.Node
-	Present   bool      // it was welcomed and knows the cluster
-	Suspected bool      // by this node
-	Since     time.Time // when it became known here, was welcomed or began to be watched
-	Answered  time.Time // when the present run of answers began; zero = it never answered
-	Echoed    time.Time // when this node last gave it an answer; zero = never
-	Acked     uint64    // number of the newest view that it said it acknowledged
-	Decided   uint64    // number of the newest view that it said it knows decided
+	Node           member.Node
+	Present        bool      // it was welcomed and knows the cluster
+	Suspected      bool      // by this node
+	Since          time.Time // when it became known here, was welcomed or began to be watched
+	AnsweringSince time.Time // when the present run of answers began; zero = it never answered
+	LastEchoedAt   time.Time // when this node last gave it an answer; zero = never
+	Acked          uint64    // number of the newest view that it said it acknowledged
+	Decided        uint64    // number of the newest view that it said it knows decided
 
-	judge    Judge          // nil while it is neither watched nor suspected
+	detector LinkDetector   // nil while it is neither watched nor suspected
 	indirect *indirectProbe // nil while it answers
-	target   bool           // heartbeats go to it by themselves
+	target   bool           // it gets periodic heartbeats
 	watched  bool           // it is suspected when it is silent
 
-	echo    int64         // the newest stamp of this node that it echoed; 0 = none
-	heard   time.Duration // attention at its newest answer
-	stamp   int64         // the newest stamp had from it, to be echoed
-	given   int64         // the newest stamp of it that this node echoed; 0 = none
-	counter uint64        // of its loop
-	moved   time.Duration // attention when its counter last moved
-	spoke   time.Time     // when it last told of its loop and its views
+	lastEcho       int64         // the newest stamp of this node that it echoed; 0 = none
+	lastAnswerAt   time.Duration // awake time of its newest answer
+	peerStamp      int64         // its newest stamp, to be echoed
+	echoedStamp    int64         // the newest stamp of it that this node echoed; 0 = none
+	counter        uint64        // of its loop
+	counterMovedAt time.Duration // awake time when its counter last grew
+	lastHeardAt    time.Time     // when it last told of its loop and its views
 
-	every time.Duration // between two heartbeats to it
-	due   time.Time     // when the next one is due, where that is not at every beat
-	asked int64         // the stamp of the last one, then,
-	again time.Duration // and how long after it the next is sent if it has no answer
+	interval   time.Duration // between two heartbeats to it
+	nextSendAt time.Time     // used only if the interval is longer than one tick
+	sentStamp  int64         // the stamp of the last such heartbeat
+	retryAfter time.Duration // how long after sentStamp it is repeated if unanswered
 }
 
-// Judge says from the times of a node's answers whether its silence is suspect. A new one
-// is made for each node that is watched from now on. Times are of [Clock.Attention]. It is
-// owned by the detector.
-type Judge interface {
+// LinkDetector says from the times of a node's answers whether its silence is suspect. A new one is
+// made for each node that is watched from now on. Times are of [Clock.AwakeTime]. It is owned by
+// the detector.
+type LinkDetector interface {
 	// Heard tells that the node answered: an echo of a stamp that it had not
 	// echoed before.
 	Heard(now time.Duration)
@@ -50,42 +50,43 @@ type Judge interface {
 	Suspect(now time.Duration) bool
 }
 
-// Welcomed notes that the node is there and knows the cluster now.
-func (d *Detector) Welcomed(l *Link) {
+// MarkPresent notes that the node is there and knows the cluster now.
+func (d *Detector) MarkPresent(l *Link) {
 	if !l.Present {
-		l.Present, l.Since, l.moved, l.judge = true, d.now, d.Attention(), nil
+		l.Present, l.Since, l.counterMovedAt, l.detector = true, d.now, d.AwakeTime(), nil
 	}
 }
 
 // InUse reports whether the detector needs to remember the link.
-func (d *Detector) InUse(l *Link) bool { return l.target || l.watched || l.Suspected || d.Hears(l) }
-
-// Hears reports whether the node answered recently; nil never did.
-func (d *Detector) Hears(l *Link) bool {
-	return l != nil && !l.Answered.IsZero() && d.Attention()-l.heard <= d.patience(l)
+func (d *Detector) InUse(l *Link) bool {
+	return l.target || l.watched || l.Suspected || d.Responsive(l)
 }
 
-// Speaks reports whether the node was just heard, answer or not.
-func (d *Detector) Speaks(l *Link) bool {
-	return l != nil && d.now.Sub(l.spoke) < 2*max(d.cfg.Heartbeat, d.cfg.OfOthers, l.every)
+// Responsive reports whether the node answered recently; nil never did.
+func (d *Detector) Responsive(l *Link) bool {
+	return l != nil && !l.AnsweringSince.IsZero() && d.AwakeTime()-l.lastAnswerAt <= d.suspicionTimeout(l)
+}
+
+// JustHeard reports whether the node was just heard, answer or not.
+func (d *Detector) JustHeard(l *Link) bool {
+	return l != nil && d.now.Sub(l.lastHeardAt) < 2*max(d.cfg.Heartbeat, d.cfg.HeartbeatOfOthers, l.interval)
 }
 
 // entry returns the node's entry in the decided view, nil for none.
 func (d *Detector) entry(l *Link) *member.Entry { return d.cfg.Views.Decided.Find(l.Node) }
 
-// Echo returns the newest stamp had from the node, which answers it; 0 = none.
+// Echo returns the newest stamp received from the node, and records that it was echoed; 0 = none.
 func (d *Detector) Echo(l *Link) int64 {
-	if l.stamp != l.given { // once more gives it nothing: its lease counts from the stamp
-		l.given, l.Echoed = l.stamp, d.now
+	if l.peerStamp != l.echoedStamp { // a repeated echo does not extend its lease, which counts from the stamp
+		l.echoedStamp, l.LastEchoedAt = l.peerStamp, d.now
 	}
-	return l.stamp
+	return l.peerStamp
 }
 
-// pace sets how often heartbeats are exchanged. The judge learns anew what to expect.
-// When the next one is due stays as it is: while members come and go, the pace changes
-// with each, and the other would not hear of this node for as long.
-func (l *Link) pace(every time.Duration) {
-	if l.every != every {
-		l.every, l.judge = every, nil
+// setInterval sets the heartbeat interval and resets the link's detector. It keeps nextSendAt: the
+// interval may change with each join or leave, which would postpone the heartbeat again and again.
+func (l *Link) setInterval(interval time.Duration) {
+	if l.interval != interval {
+		l.interval, l.detector = interval, nil
 	}
 }

@@ -7,74 +7,74 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/message"
 )
 
-// Report is what a look at all who are watched has shown.
+// Report is the result of [Detector.Check].
 type Report struct {
 	Suspected []member.Node // sorted
-	// Around are those that would be suspected if nobody else reached them: links are
-	// broken, not nodes. Sorted. Some lost packets are no such case, and of no interest to
-	// anybody else.
-	Around  []member.Node
-	Lost    []member.Node // of Suspected, those that were not before
-	Changed bool          // somebody is suspected, or no longer
-	Probes  []Probe       // to be sent
+	// IndirectOnly lists, sorted, the nodes that would be suspected without indirect probes: the
+	// link is broken, not the node. A few lost packets do not put a node here.
+	IndirectOnly   []member.Node
+	NewlySuspected []member.Node // a subset of Suspected
+	Changed        bool          // somebody is suspected, or no longer
+	Probes         []Probe       // to be sent
 }
 
 // Probe asks some others whether they reach somebody.
 type Probe struct {
-	To  []member.Node
-	Ask *message.PingRequest
+	To      []member.Node
+	Request *message.PingRequest
 }
 
-// Judge looks at all who are watched. Whom this node suspected it goes on looking at until
-// an answer or the removal, also when it no longer monitors it.
-func (d *Detector) Judge() Report {
+// Check examines all watched nodes. A suspected node is examined until it answers or is removed,
+// even if this node no longer monitors it.
+func (d *Detector) Check() Report {
 	var r Report
 	var helpers []member.Node
-	for _, l := range d.judged {
-		if len(r.Probes) < maxProbed && d.wantsProbe(l) {
+	for _, l := range d.checked {
+		if len(r.Probes) < maxProbed && d.probeDue(l) {
 			if helpers == nil {
 				helpers = d.helpers()
 			}
 			r.Probes = append(r.Probes, d.probe(l, helpers))
 		}
-		silent := d.silent(l)
-		if silent != l.Suspected {
-			l.Suspected, r.Changed = silent, true
-			if silent {
-				r.Lost = append(r.Lost, l.Node)
+		suspected := d.shouldSuspect(l)
+		if suspected != l.Suspected {
+			l.Suspected, r.Changed = suspected, true
+			if suspected {
+				r.NewlySuspected = append(r.NewlySuspected, l.Node)
 			}
 		}
 		switch {
-		case silent:
+		case suspected:
 			r.Suspected = append(r.Suspected, l.Node)
-		case d.Indirect(l) && l.judge.Suspect(d.Attention()):
-			r.Around = append(r.Around, l.Node)
+		case d.IndirectOnly(l) && l.detector.Suspect(d.AwakeTime()):
+			r.IndirectOnly = append(r.IndirectOnly, l.Node)
 		}
 	}
 	return r
 }
 
-// silent reports whether nothing proves that a node lives: no echo and no sign of life
-// by way of others, or a loop that stands still though heartbeats go on.
-func (d *Detector) silent(l *Link) bool {
-	return l.judge.Suspect(d.Attention()) && !d.Indirect(l) || d.Attention()-l.moved > 2*d.patience(l) || d.deaf(l)
+// shouldSuspect reports whether a node answers neither heartbeats nor indirect probes, has a loop
+// counter that stands still, or lags behind the decided view.
+func (d *Detector) shouldSuspect(l *Link) bool {
+	return l.detector.Suspect(d.AwakeTime()) && !d.IndirectOnly(l) ||
+		d.AwakeTime()-l.counterMovedAt > 2*d.suspicionTimeout(l) || d.lagsBehindView(l)
 }
 
-// deaf reports whether a node answers heartbeats but has long not taken in the view
-// that is decided. Without it no view becomes active, so it is as bad as one
-// that is silent. This bounds every broadcast. Only what it said after that time
-// shows it: in a large cluster it is heard of every few seconds.
-func (d *Detector) deaf(l *Link) bool {
-	v, patience := d.cfg.Views, 2*d.cfg.Accuse
-	if l.Acked >= v.Decided.Number || l.spoke.Sub(v.Learned) <= patience || l.spoke.Sub(l.Since) <= patience {
+// lagsBehindView reports whether a node answers heartbeats but has long failed to learn the decided
+// view. No view becomes active without it, so it is treated as silent. This bounds every broadcast.
+// Only a message received after the timeout is evidence, since in a large cluster heartbeats are
+// seconds apart.
+func (d *Detector) lagsBehindView(l *Link) bool {
+	v, timeout := d.cfg.Views, 2*d.cfg.SuspectAfter
+	if l.Acked >= v.Decided.Number || l.lastHeardAt.Sub(v.DecidedAt) <= timeout || l.lastHeardAt.Sub(l.Since) <= timeout {
 		return false
 	}
 	m := d.entry(l)
 	return m != nil && m.Status.Hosts()
 }
 
-// patience returns the shortest silence that is suspect, which is longer on a link
-// on which heartbeats are rare.
-func (d *Detector) patience(l *Link) time.Duration {
-	return d.cfg.Accuse + 2*(max(l.every, d.cfg.Heartbeat)-d.cfg.Heartbeat)
+// suspicionTimeout returns the shortest silence that is suspect, which is longer on a link on which
+// heartbeats are rare.
+func (d *Detector) suspicionTimeout(l *Link) time.Duration {
+	return d.cfg.SuspectAfter + 2*(max(l.interval, d.cfg.Heartbeat)-d.cfg.Heartbeat)
 }

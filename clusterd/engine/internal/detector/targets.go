@@ -11,48 +11,47 @@ import (
 // Monitors are the nodes that hear from all in a large cluster.
 type Monitors struct {
 	Nodes []member.Node
-	// Members and Joiners tell how often heartbeats go between a monitor node and one that
-	// it does not monitor: one that is in the decided view, or is not. They differ where a
-	// few hundred have let in thousands. Members keep the pace that their lease is reckoned
-	// with, for with that of all nobody could lead; joiners have no lease.
-	Members, Joiners time.Duration
+	// MemberInterval and JoinerInterval are the heartbeat intervals between a monitor node and a
+	// node that it does not monitor. They differ when a few hundred members have accepted thousands
+	// of joiners. Members keep the interval that their lease length assumes, or nobody could lead;
+	// joiners have no lease.
+	MemberInterval, JoinerInterval time.Duration
 }
 
-// Choose chooses to whom heartbeats go by themselves, and whom this node suspects when it
-// is silent. Of so many others that know the cluster a node watches its successors on the
-// ring, or all if they are few. Heartbeats go to the monitor nodes too, and to whomever it
-// suspects, so that an answer takes the suspicion back. To be called when the others, the
-// monitor nodes or the suspected have changed, never for a heartbeat.
-func (d *Detector) Choose(others int, m Monitors) {
-	d.passOver()
+// ChooseTargets selects the nodes that get periodic heartbeats, and those that are suspected when
+// silent. others is the number of present peers. A node watches its ring successors, or all peers
+// if they are few. Heartbeats also go to the monitor nodes, and to suspected nodes so that an
+// answer can clear the suspicion. Call it when the peers, the monitor nodes or the suspicions
+// change, not for each heartbeat.
+func (d *Detector) ChooseTargets(others int, m Monitors) {
+	d.skipSuspected()
 	large := others+1 > reach.All
-	d.target(d.monitored(large), d.cfg.Heartbeat)
+	d.addTargets(d.monitored(large), d.cfg.Heartbeat)
 	if large {
-		d.target(m.Nodes, m.pace(d.cfg.Views.Decided.Find(d.cfg.Self)))
+		d.addTargets(m.Nodes, m.interval(d.cfg.Views.Decided.Find(d.cfg.Self)))
 	}
 	monitor := slices.Contains(m.Nodes, d.cfg.Self)
-	d.targets, d.judged = d.targets[:0], d.judged[:0]
+	d.targets, d.checked = d.targets[:0], d.checked[:0]
 	for l := range d.cfg.Peers.Links {
 		if l.target {
 			d.targets = append(d.targets, l)
 		} else {
-			l.pace(m.pace(d.entry(l)))
+			l.setInterval(m.interval(d.entry(l)))
 		}
-		d.watch(l, l.Present && (l.target || monitor))
+		d.setWatched(l, l.Present && (l.target || monitor))
 	}
 }
 
-// pace returns how often heartbeats go to one with this entry in the decided view, or none.
-func (m Monitors) pace(entry *member.Entry) time.Duration {
+// interval returns how often heartbeats go to one with this entry in the decided view, or none.
+func (m Monitors) interval(entry *member.Entry) time.Duration {
 	if entry == nil {
-		return m.Joiners
+		return m.JoinerInterval
 	}
-	return m.Members
+	return m.MemberInterval
 }
 
-// passOver has the ring pass over those who are suspected, so that somebody else is
-// watched in their place.
-func (d *Detector) passOver() {
+// skipSuspected makes the ring skip the suspected nodes, so that others are watched in their place.
+func (d *Detector) skipSuspected() {
 	var suspected []member.Node // mostly nobody
 	for l := range d.cfg.Peers.Links {
 		l.target = false
@@ -60,40 +59,40 @@ func (d *Detector) passOver() {
 			suspected = append(suspected, l.Node)
 		}
 	}
-	if d.astray || !slices.Equal(suspected, d.passed) {
-		d.passed = suspected
-		d.Survey()
+	if d.ringStale || !slices.Equal(suspected, d.skipped) {
+		d.skipped = suspected
+		d.RebuildRing()
 	}
 }
 
-// Survey finds the successors on the ring anew. It returns how many others there are, and
-// how many of them know the cluster.
-func (d *Detector) Survey() (all, present int) {
-	d.nearest, d.astray = reach.NewNearest(d.cfg.Self), false
+// RebuildRing finds the successors on the ring anew. It returns how many others there are, and how
+// many of them know the cluster.
+func (d *Detector) RebuildRing() (all, present int) {
+	d.successors, d.ringStale = reach.NewNearest(d.cfg.Self), false
 	for n, is := range d.cfg.Peers.Others {
 		all++
 		if !is {
 			continue
 		}
 		present++
-		if !member.Among(d.passed, n) {
-			d.nearest.Offer(n)
+		if !member.Among(d.skipped, n) {
+			d.successors.Offer(n)
 		}
 	}
 	return all, present
 }
 
-// Came takes in one more node that knows the cluster.
-func (d *Detector) Came(n member.Node) { d.nearest.Offer(n) }
+// AddPeer adds a node that knows the cluster to the ring.
+func (d *Detector) AddPeer(n member.Node) { d.successors.Offer(n) }
 
-// Left takes in that a node is none of the others any more.
-func (d *Detector) Left(n member.Node) { d.astray = d.astray || d.nearest.Has(n) }
+// RemovePeer takes a node out of the ring.
+func (d *Detector) RemovePeer(n member.Node) { d.ringStale = d.ringStale || d.successors.Has(n) }
 
 // monitored returns whom this node monitors, the suspected among them: see [reach.Nearest].
 func (d *Detector) monitored(large bool) []member.Node {
-	all := slices.Clone(d.passed)
+	all := slices.Clone(d.skipped)
 	if large {
-		return d.nearest.AppendTo(all)
+		return d.successors.AppendTo(all)
 	}
 	for n, present := range d.cfg.Peers.Others {
 		if present {
@@ -103,28 +102,28 @@ func (d *Detector) monitored(large bool) []member.Node {
 	return all
 }
 
-// target has heartbeats sent to some nodes that have none yet.
-func (d *Detector) target(nodes []member.Node, every time.Duration) {
+// addTargets starts periodic heartbeats to those of the nodes that get none yet.
+func (d *Detector) addTargets(nodes []member.Node, interval time.Duration) {
 	for _, n := range nodes {
 		if l := d.cfg.Peers.Link(n); l != nil && !l.target {
 			l.target = true
-			l.pace(every)
+			l.setInterval(interval)
 		}
 	}
 }
 
-// watch has a node suspected from now on when it is silent, or no longer. Whom this node
-// suspects is judged all the same.
-func (d *Detector) watch(l *Link, watched bool) {
+// setWatched sets whether a node's silence leads to a suspicion. A node that is suspected already
+// is checked in either case.
+func (d *Detector) setWatched(l *Link, watched bool) {
 	if watched && !l.watched {
-		l.Since, l.moved = d.now, d.Attention()
+		l.Since, l.counterMovedAt = d.now, d.AwakeTime()
 	}
 	if l.watched = watched; !watched && !l.Suspected {
-		l.judge = nil
+		l.detector = nil
 		return
 	}
-	if l.judge == nil {
-		l.judge = d.cfg.New(max(l.every, d.cfg.Heartbeat), d.patience(l), d.Attention())
+	if l.detector == nil {
+		l.detector = d.cfg.NewLinkDetector(max(l.interval, d.cfg.Heartbeat), d.suspicionTimeout(l), d.AwakeTime())
 	}
-	d.judged = append(d.judged, l)
+	d.checked = append(d.checked, l)
 }

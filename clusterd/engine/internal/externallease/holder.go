@@ -20,17 +20,17 @@ type Holder struct {
 	ttl   time.Duration
 	retry time.Duration // between two claims
 
-	until   time.Time // when what it holds ends; zero = it holds nothing
-	since   time.Time // since when it has held it without a break
-	number  uint64    // of its grant
-	note    Note      // stored with it
-	pending Claim     // waits for an answer; Stamp 0 = none
-	asked   time.Time // when that was sent
-	open    bool      // the last claim has no answer: the store may yet grant it, however late
-	next    time.Time // no new claim before
-	lesser  time.Time // since when the node's side has no majority; zero = it has one
-	barred  Note      // what this node had acknowledged when it gave the lease back for being behind
-	claims  []Claim
+	expiresAt     time.Time // zero = the node does not hold the lease
+	heldSince     time.Time // since when it has held it without a break
+	grantNumber   uint64
+	note          Note      // stored with it
+	pending       Claim     // waits for an answer; Stamp 0 = none
+	sentAt        time.Time // when that was sent
+	unanswered    bool      // the last claim has no answer: the store may yet grant it, however late
+	nextClaimAt   time.Time // no new claim before
+	minoritySince time.Time // since when the node's side has no majority; zero = it has one
+	behindNote    Note      // what this node had acknowledged when it gave the lease back for being behind
+	claims        []Claim
 }
 
 // New returns a holder that holds nothing yet. The pause after a claim is shorter than the
@@ -40,103 +40,104 @@ func New(owner string, ttl, retry time.Duration) *Holder {
 }
 
 // Holds reports whether the node holds the lease.
-func (h *Holder) Holds(now time.Time) bool { return now.Before(h.until) }
+func (h *Holder) Holds(now time.Time) bool { return now.Before(h.expiresAt) }
 
 // Until returns when what the node holds ends; zero = it holds nothing.
-func (h *Holder) Until() time.Time { return h.until }
+func (h *Holder) Until() time.Time { return h.expiresAt }
 
-// Since returns since when the node has held the lease without a break.
-func (h *Holder) Since() time.Time { return h.since }
+// HeldSince returns since when the node has held the lease without a break.
+func (h *Holder) HeldSince() time.Time { return h.heldSince }
 
-// Waits reports whether a claim may yet be answered. One that is too old is forgotten.
-func (h *Holder) Waits(now time.Time) bool {
-	if h.pending.Stamp != 0 && now.Sub(h.asked) < h.ttl {
+// ClaimPending reports whether a claim may yet be answered. One that is too old is forgotten.
+func (h *Holder) ClaimPending(now time.Time) bool {
+	if h.pending.Stamp != 0 && now.Sub(h.sentAt) < h.ttl {
 		return true
 	}
 	h.pending = Claim{}
 	return false
 }
 
-// Patient reports whether the node's side may try for the lease: at once with a majority,
-// else when the other side had time to take it, twice as long as it takes to see that its
-// holder is gone. drift is by how much the rate of a clock may be wrong.
-func (h *Holder) Patient(now time.Time, majority bool, drift float64) bool {
+// MayAcquire reports whether the node's side may try for the lease. A majority may at once. A
+// minority waits twice as long as a lease takes to expire, so that the majority can take it first.
+// drift is the maximum error of a clock's rate.
+func (h *Holder) MayAcquire(now time.Time, majority bool, drift float64) bool {
 	if majority {
-		h.lesser = time.Time{}
+		h.minoritySince = time.Time{}
 		return true
 	}
-	if h.lesser.IsZero() {
-		h.lesser = now
+	if h.minoritySince.IsZero() {
+		h.minoritySince = now
 	}
-	return now.Sub(h.lesser) >= time.Duration(2*float64(h.ttl)*(1+drift)/(1-drift))
+	return now.Sub(h.minoritySince) >= time.Duration(2*float64(h.ttl)*(1+drift)/(1-drift))
 }
 
-// Keep acquires the lease, or renews it when that is due. mine is what the node has
-// acknowledged: who gave the lease back for being behind tries again when it has learnt more.
-func (h *Holder) Keep(now time.Time, stamp int64, mine Note) {
+// AcquireOrRenew acquires the lease, or renews it when that is due. mine is what the node has
+// acknowledged. A node that gave the lease back for being behind tries again when it has learnt
+// more.
+func (h *Holder) AcquireOrRenew(now time.Time, stamp int64, mine Note) {
 	switch {
 	case !h.Holds(now):
-		if !now.Before(h.next) && (h.barred == Note{} || h.barred != mine) {
-			h.ask(now, stamp, Claim{})
+		if !now.Before(h.nextClaimAt) && (h.behindNote == Note{} || h.behindNote != mine) {
+			h.sendClaim(now, stamp, Claim{})
 		}
-	case now.Sub(h.asked) >= h.ttl/3:
-		h.ask(now, stamp, Claim{Renew: true, Note: h.note.String()})
+	case now.Sub(h.sentAt) >= h.ttl/3:
+		h.sendClaim(now, stamp, Claim{Renew: true, Note: h.note.String()})
 	}
 }
 
-func (h *Holder) ask(now time.Time, stamp int64, c Claim) {
+func (h *Holder) sendClaim(now time.Time, stamp int64, c Claim) {
 	c.Stamp, c.Owner, c.TTL = stamp, h.owner, h.ttl
-	h.pending, h.asked, h.next, h.open = c, now, now.Add(h.retry), true
+	h.pending, h.sentAt, h.nextClaimAt, h.unanswered = c, now, now.Add(h.retry), true
 	h.claims = append(h.claims, c)
 }
 
 // Release gives up what the node holds, or may yet be granted, and reports whether it held
 // anything. It holds nothing from now on, whether or not the release arrives.
 func (h *Holder) Release() (held bool) {
-	if held = !h.until.IsZero(); held || h.open {
+	if held = !h.expiresAt.IsZero(); held || h.unanswered {
 		h.claims = append(h.claims, Claim{Owner: h.owner, Release: true})
 	}
-	h.until, h.pending, h.open = time.Time{}, Claim{}, false
+	h.expiresAt, h.pending, h.unanswered = time.Time{}, Claim{}, false
 	return held
 }
 
-// Answer is what came of a claim that was granted.
-type Answer uint8
+// GrantResult is what came of a claim that was granted.
+type GrantResult uint8
 
-// The answers.
+// The results.
 const (
-	TooLate Answer = iota // nobody waits for it any more
-	Behind                // the lease was given back: a former holder may have decided what this node does not know
-	Renewed               // the node holds the lease, as before
-	Taken                 // the node holds the lease under a new grant: see LeastCounter
+	TooLate  GrantResult = iota // nobody waits for it any more
+	Behind                      // the lease was given back: a former holder may have decided what this node does not know
+	Renewed                     // the node holds the lease, as before
+	Acquired                    // the node holds the lease under a new grant: see MinCounter
 )
 
-// Granted takes the lease, from the moment at which it was asked for. note is what the
-// last holder stored, of an acquisition; mine is what this node has acknowledged.
-// unchecked has nobody give the lease back.
-func (h *Holder) Granted(now time.Time, stamp int64, number uint64, note string, mine Note, unchecked bool) Answer {
-	asked := h.pending
-	if asked.Stamp == 0 || stamp != asked.Stamp {
+// Granted takes the lease, from the moment at which it was asked for. note is what the last holder
+// stored, of an acquisition; mine is what this node has acknowledged. unchecked skips the
+// comparison of the two.
+func (h *Holder) Granted(now time.Time, stamp int64, number uint64, note string, mine Note, unchecked bool) GrantResult {
+	claim := h.pending
+	if claim.Stamp == 0 || stamp != claim.Stamp {
 		return TooLate
 	}
-	h.pending, h.open = Claim{}, false
-	if asked.Renew {
-		note = asked.Note
+	h.pending, h.unanswered = Claim{}, false
+	if claim.Renew {
+		note = claim.Note
 	}
 	if !h.Holds(now) {
-		h.since = now
+		h.heldSince = now
 	}
-	h.until = h.asked.Add(asked.TTL)
+	h.expiresAt = h.sentAt.Add(claim.TTL)
 	n, known := ParseNote(note)
 	if !known || n.Compare(mine) > 0 && !unchecked {
-		h.barred = mine
+		h.behindNote = mine
 		h.Release()
 		return Behind
 	}
-	former := h.number
-	h.number, h.note, h.barred = number, n, Note{}
+	former := h.grantNumber
+	h.grantNumber, h.note, h.behindNote = number, n, Note{}
 	if former != number {
-		return Taken
+		return Acquired
 	}
 	return Renewed
 }
@@ -147,9 +148,9 @@ func (h *Holder) Denied(stamp int64, lost bool) bool {
 	if h.pending.Stamp == 0 || stamp != h.pending.Stamp {
 		return false
 	}
-	h.pending, h.open = Claim{}, false
+	h.pending, h.unanswered = Claim{}, false
 	if lost {
-		h.until = time.Time{}
+		h.expiresAt = time.Time{}
 	}
 	return lost
 }
@@ -161,20 +162,21 @@ func (h *Holder) Confirm(now time.Time, stamp int64, decision Note) (done bool, 
 	case h.note == decision:
 		return true, time.Time{}
 	case h.pending.Stamp != 0:
-	case now.Before(h.next):
-		return false, h.next
+	case now.Before(h.nextClaimAt):
+		return false, h.nextClaimAt
 	default:
-		h.ask(now, stamp, Claim{Renew: true, Note: decision.String()})
+		h.sendClaim(now, stamp, Claim{Renew: true, Note: decision.String()})
 	}
 	return false, time.Time{}
 }
 
-// grantBits is how many bits of a term's counter are a holder's own to draw.
+// grantBits is how many low bits of a term's counter a holder may use. The bits above them are the
+// number of its grant.
 const grantBits = 32
 
-// LeastCounter returns what the counters of this node's terms must exceed: all that
-// holders before it drew.
-func (h *Holder) LeastCounter() uint64 { return h.number << grantBits }
+// MinCounter returns what the counters of this node's terms must exceed: all that holders before it
+// drew.
+func (h *Holder) MinCounter() uint64 { return h.grantNumber << grantBits }
 
 // Claims hands over what is to be carried out, in order, and forgets it.
 func (h *Holder) Claims() []Claim {

@@ -11,7 +11,7 @@ import (
 
 // CompareWith has the next round send a digest to a peer that was seen to know other facts or
 // a newer view, in place of any other; the zero node is nobody.
-func (g *Gossiper) CompareWith(n member.Node) { g.compare = n }
+func (g *Gossiper) CompareWith(n member.Node) { g.compareWith = n }
 
 // SendDigest begins an exchange of digests at once.
 func (g *Gossiper) SendDigest(to member.Node) { g.cfg.Send(to, g.digest()) }
@@ -34,7 +34,7 @@ func (g *Gossiper) digest() *message.Digest {
 func (g *Gossiper) OnDigest(from member.Node, d *message.Digest, behind bool) {
 	differ := !g.Agrees(from, d.Facts)
 	if differ {
-		g.mix()
+		g.startRandomDigests()
 	}
 	switch {
 	case len(d.Buckets) == 0 && (differ || behind):
@@ -69,28 +69,26 @@ func (g *Gossiper) Agrees(from member.Node, digest uint64) bool {
 		return false
 	}
 	if p := g.cfg.Peers.Progress(from); p != nil {
-		if p.before == g.table.Seq() { // as with nearly every heartbeat
+		if p.prevSentSeq == g.table.Seq() { // as with nearly every heartbeat
 			return true
 		}
 		*p = UpToDate(g.table)
 	}
 	g.Announce(gossip.Facts{})
-	g.post(g.strategy.Heard(g.now(), from, &gossip.Note{Digest: digest}, gossip.Facts{}))
+	g.sendLetters(g.strategy.Heard(g.now(), from, &gossip.Note{Digest: digest}, gossip.Facts{}))
 	return true
 }
 
-// mix has digests go to anybody for as many rounds as an epidemic takes to
-// reach all: facts differ somewhere.
+// startRandomDigests sends digests to random peers for as many rounds as an epidemic takes to reach
+// all nodes. It is called when facts are seen to differ.
 //
-// A digest to anybody would always mix best, and would have each node keep a connection
-// to every other. So at rest the heartbeats have it, which go to successors on the ring. The
-// ring is ordered by hashes, so whom news did not reach is scattered over it, and the ring
-// connects all: wherever some know a fact and others do not, two neighbours differ and find
-// that out with the next heartbeat. From then on these two, and all whom they come to differ
-// with, draw among all members until they have long met nobody who differs, as an epidemic
-// wants it. And now and then everybody does, since nodes that list different members have
+// Random peers always mix best, but each node would keep a connection to every other. So at rest
+// the digests travel in heartbeats to the ring successors. The ring is ordered by hash and connects
+// all nodes. If only some know a fact, two neighbours differ and notice with the next heartbeat.
+// They, and all nodes that they then differ from, pick random peers until they stop finding
+// differences. Every node also does so now and then, since nodes with different member lists have
 // different rings.
-func (g *Gossiper) mix() {
-	rounds := bits.Len(uint(g.cfg.Peers.Present())) + 1
-	g.mixing = g.now().Add(time.Duration(rounds) * g.cfg.Interval)
+func (g *Gossiper) startRandomDigests() {
+	rounds := bits.Len(uint(g.cfg.Peers.NumPresent())) + 1
+	g.randomDigestsUntil = g.now().Add(time.Duration(rounds) * g.cfg.Interval)
 }

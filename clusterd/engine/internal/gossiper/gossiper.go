@@ -25,21 +25,20 @@ type Config struct {
 
 // Peers are the others that know the cluster. Their owner keeps them.
 type Peers interface {
-	// Present returns how many they are.
-	Present() int
-	// Anybody draws one of them; there is one.
-	Anybody() member.Node
-	// Everybody returns them and this node, sorted by address.
-	Everybody() []member.Node
-	// Progress returns how far n was told; nil for who is none of the others.
+	// NumPresent returns how many they are.
+	NumPresent() int
+	// RandomPeer picks one of them. There must be at least one.
+	RandomPeer() member.Node
+	// PresentNodes returns them and this node, sorted by address.
+	PresentNodes() []member.Node
+	// Progress returns which changes n was sent; nil for an unknown node.
 	Progress(n member.Node) *Progress
 }
 
-// Progress is how far one peer was told of the changes of the table. The zero value is
-// that of one who knows nothing.
+// Progress records which changes of the table a peer was sent. The zero value means none.
 type Progress struct {
-	told   uint64 // the last change that was sent to it
-	before uint64 // told, before the last message
+	sentSeq     uint64 // the last change that was sent to it
+	prevSentSeq uint64 // sentSeq before the last message
 }
 
 // UpToDate returns the progress of a peer that needs to hear of later changes only.
@@ -51,10 +50,10 @@ type Gossiper struct {
 	table    *gossip.Table
 	strategy gossip.Strategy // nil until Start
 
-	next    time.Time   // round
-	mixing  time.Time   // until then digests go to anybody: facts were seen to differ
-	rested  uint64      // the digest of the facts when the last round had no news; 0 = it had some
-	compare member.Node // a peer that was seen to know other facts or a newer view; zero = nobody
+	nextRoundAt        time.Time
+	randomDigestsUntil time.Time   // see startRandomDigests
+	idleDigest         uint64      // the digest of the facts when the last round had no news; 0 = it had some
+	compareWith        member.Node // a peer that was seen to know other facts or a newer view; zero = nobody
 }
 
 // New returns a gossiper that takes nothing but [Gossiper.Announce] and
@@ -63,7 +62,7 @@ func New(cfg Config) *Gossiper { return &Gossiper{cfg: cfg, table: cfg.Table} }
 
 // Start begins the rounds: the node is a member.
 func (g *Gossiper) Start() {
-	g.next = g.now().Add(time.Duration(g.cfg.Rand.Int64N(int64(g.cfg.Interval)))) // so that nodes do not act in step
+	g.nextRoundAt = g.now().Add(time.Duration(g.cfg.Rand.Int64N(int64(g.cfg.Interval)))) // so that nodes do not act in step
 	g.strategy = gossip.New(g.cfg.Strategy)
 	g.PeersChanged()
 }
@@ -71,7 +70,7 @@ func (g *Gossiper) Start() {
 // PeersChanged tells that somebody came or went.
 func (g *Gossiper) PeersChanged() {
 	if g.strategy != nil {
-		g.strategy.Aim(g.cfg.Peers.Everybody)
+		g.strategy.Aim(g.cfg.Peers.PresentNodes)
 	}
 }
 
@@ -82,22 +81,22 @@ func (g *Gossiper) Announce(f gossip.Facts) {
 	}
 }
 
-// Lost tells that n is probably gone: news go round it.
-func (g *Gossiper) Lost(n member.Node) { g.strategy.Lost(g.now(), n) }
+// ReportUnreachable tells that n is probably gone: news go round it.
+func (g *Gossiper) ReportUnreachable(n member.Node) { g.strategy.Lost(g.now(), n) }
 
 // SendFailed tells that the last message to a peer did not arrive.
 func (g *Gossiper) SendFailed(n member.Node, p *Progress) {
-	p.told = p.before
-	g.Lost(n)
+	p.sentSeq = p.prevSentSeq
+	g.ReportUnreachable(n)
 }
 
 // Tick does a round if one is due, and what the strategy has to do between two.
 func (g *Gossiper) Tick() {
-	if !g.now().Before(g.next) {
+	if !g.now().Before(g.nextRoundAt) {
 		g.round()
 	}
 	if due := g.strategy.Due(); !due.IsZero() && !g.now().Before(due) {
-		g.post(g.strategy.CatchUp(g.now(), g.cfg.Rand))
+		g.sendLetters(g.strategy.CatchUp(g.now(), g.cfg.Rand))
 	}
 }
 
@@ -106,37 +105,38 @@ func (g *Gossiper) Tick() {
 // node at rest wakes for these alone.
 func (g *Gossiper) Due() (round, strategy time.Time) {
 	switch now := g.now(); {
-	case g.rested == g.table.Digest() && g.compare.IsZero() && !now.Before(g.mixing):
-	case g.next.Before(now):
+	case g.idleDigest == g.table.Digest() && g.compareWith.IsZero() && !now.Before(g.randomDigestsUntil):
+	case g.nextRoundAt.Before(now):
 		round = now
 	default:
-		round = g.next
+		round = g.nextRoundAt
 	}
 	return round, g.strategy.Due()
 }
 
-// far is one in how many rounds has a digest to anybody while nothing is seen to differ.
-const far = 64
+// randomDigestEvery is the mean number of rounds between digests to a random peer while no facts
+// are seen to differ.
+const randomDigestEvery = 64
 
-// round sends the news to some peers, and a digest to whom this node was seen to differ
-// from, which finds whatever the news did not reach.
+// round sends the news to some peers, and a digest to a peer whose facts were seen to differ. The
+// digest finds whatever the news did not reach.
 func (g *Gossiper) round() {
 	now := g.now()
-	g.next = now.Add(g.cfg.Interval)
-	if g.rested = g.table.Digest(); g.cfg.Peers.Present() == 0 {
+	g.nextRoundAt = now.Add(g.cfg.Interval)
+	if g.idleDigest = g.table.Digest(); g.cfg.Peers.NumPresent() == 0 {
 		return
 	}
 	g.Announce(gossip.Facts{})
 	if news := g.strategy.Next(now, g.cfg.Rand); len(news) > 0 {
-		g.rested = 0
-		g.post(news)
+		g.idleDigest = 0
+		g.sendLetters(news)
 	}
-	if now.Before(g.mixing) || g.cfg.Rand.IntN(far) == 0 {
-		g.SendDigest(g.cfg.Peers.Anybody())
+	if now.Before(g.randomDigestsUntil) || g.cfg.Rand.IntN(randomDigestEvery) == 0 {
+		g.SendDigest(g.cfg.Peers.RandomPeer())
 	}
-	if !g.compare.IsZero() {
-		g.SendDigest(g.compare)
-		g.compare = member.Node{}
+	if !g.compareWith.IsZero() {
+		g.SendDigest(g.compareWith)
+		g.compareWith = member.Node{}
 	}
 }
 
@@ -144,21 +144,21 @@ func (g *Gossiper) round() {
 func (g *Gossiper) OnDelta(from member.Node, d *message.Delta) {
 	g.Agrees(from, d.Facts)
 	g.Announce(gossip.Facts{})
-	g.post(g.strategy.Heard(g.now(), from, &d.Note, gossip.Facts{Records: d.Records, Rows: d.Rows}))
+	g.sendLetters(g.strategy.Heard(g.now(), from, &d.Note, gossip.Facts{Records: d.Records, Rows: d.Rows}))
 }
 
-// OnAside reads what gossip says without facts.
+// OnAside handles a gossip message that carries no facts.
 func (g *Gossiper) OnAside(from member.Node, a *message.Aside) {
-	g.post(g.strategy.Heard(g.now(), from, &a.Note, gossip.Facts{}))
+	g.sendLetters(g.strategy.Heard(g.now(), from, &a.Note, gossip.Facts{}))
 }
 
-// post sends what the strategy wants sent.
-func (g *Gossiper) post(letters []gossip.Letter) {
+// sendLetters sends what the strategy wants sent.
+func (g *Gossiper) sendLetters(letters []gossip.Letter) {
 	for i := range letters {
 		l := &letters[i]
 		switch {
 		case l.Latest:
-			g.tell(l.To, l.Note)
+			g.sendChanges(l.To, l.Note)
 		case len(l.News.Records)+len(l.News.Rows) > 0:
 			g.send(l.To, []gossip.Facts{l.News}, l.Note)
 		default:
@@ -167,18 +167,18 @@ func (g *Gossiper) post(letters []gossip.Letter) {
 	}
 }
 
-// tell sends a peer what has changed since it was last told.
-func (g *Gossiper) tell(n member.Node, note gossip.Note) {
+// sendChanges sends a peer what has changed since it was last told.
+func (g *Gossiper) sendChanges(n member.Node, note gossip.Note) {
 	p := g.cfg.Peers.Progress(n)
 	if p == nil {
 		return
 	}
-	parts := g.table.Since(p.told)
+	parts := g.table.Since(p.sentSeq)
 	if len(parts) == 0 {
 		g.cfg.Send(n, &message.Aside{Note: note})
 		return
 	}
-	p.before, p.told = p.told, g.table.Seq()
+	p.prevSentSeq, p.sentSeq = p.sentSeq, g.table.Seq()
 	g.send(n, parts, note)
 }
 
@@ -186,20 +186,20 @@ func (g *Gossiper) tell(n member.Node, note gossip.Note) {
 func (g *Gossiper) SendAll(to member.Node) {
 	g.SendFacts(to, g.table.All()...)
 	if p := g.cfg.Peers.Progress(to); p != nil {
-		p.told = g.table.Seq()
+		p.sentSeq = g.table.Seq()
 	}
 }
 
 // SendFacts sends facts at once, a message for each part.
 func (g *Gossiper) SendFacts(to member.Node, parts ...gossip.Facts) { g.send(to, parts, gossip.Note{}) }
 
-// maxAhead is how many bytes of facts go to one peer at once, which must fit into the
+// maxBurstBytes is how many bytes of facts go to one peer at once, which must fit into the
 // transport's queue; what is left over is found by a later round.
-const maxAhead = 512 << 10
+const maxBurstBytes = 512 << 10
 
 // send sends facts, the note with the last of them: whoever reads it has all that goes with it.
 func (g *Gossiper) send(to member.Node, parts []gossip.Facts, note gossip.Note) {
-	parts = parts[:min(len(parts), max(1, maxAhead/g.cfg.Strategy.MaxBytes))]
+	parts = parts[:min(len(parts), max(1, maxBurstBytes/g.cfg.Strategy.MaxBytes))]
 	for i, f := range parts {
 		d := g.Delta(f)
 		if i == len(parts)-1 {

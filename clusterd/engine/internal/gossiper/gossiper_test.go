@@ -22,9 +22,9 @@ type rig struct {
 	digests map[member.Node]int
 }
 
-func (r *rig) Present() int                   { return len(r.all) - 1 }
-func (r *rig) Anybody() member.Node           { return r.all[1+r.rand.IntN(r.Present())] }
-func (r *rig) Everybody() []member.Node       { return r.all }
+func (r *rig) NumPresent() int                { return len(r.all) - 1 }
+func (r *rig) RandomPeer() member.Node        { return r.all[1+r.rand.IntN(r.NumPresent())] }
+func (r *rig) PresentNodes() []member.Node    { return r.all }
 func (r *rig) Progress(member.Node) *Progress { return nil }
 
 func newRig() *rig {

@@ -1,6 +1,6 @@
-// Package leader says who leads. Nobody is elected: every node derives the leader from what
-// it knows, by the same rule, so that those who know the same name the same. Two nodes that
-// take themselves for the leader do no harm: what one of them proposes a quorum decides.
+// Package leader says who leads. Nobody is elected: every node derives the leader from what it
+// knows, by the same rule, so that those who know the same name the same. Two nodes that take
+// themselves for the leader do no harm: a proposal needs a quorum.
 package leader
 
 import (
@@ -15,24 +15,24 @@ const Monitors = 3
 
 // Candidates are the members of a view, as one node sees them.
 type Candidates struct {
-	View      *member.View
-	Reachable func(member.Node) bool
-	Going     func(member.Node) bool // somebody wants it out, or a view that is acknowledged removes it
-	Removed   func(member.Node) bool // the latter; asked only of one that is going
+	View           *member.View
+	Reachable      func(member.Node) bool
+	RemovalPending func(member.Node) bool // it is marked for removal, or an acknowledged view removes it
+	Removed        func(member.Node) bool // the latter; called only if RemovalPending is true
 }
 
-// Leader returns the lowest address among the reachable voters, zero if nobody is
-// reachable. One that is going leads only where nobody else can: it may not hear that it
-// should. Of those, one that a view removes comes last, since it has no lease once it has
-// acknowledged that. Without a voter the next best status counts, so that all name the same node.
+// Leader returns the lowest address among the reachable voters, zero if nobody is reachable. One
+// whose removal is pending leads only where nobody else can: it may not hear that it should. Of
+// those, one that a view removes comes last, since it has no lease once it has acknowledged that.
+// Without a voter the next best status counts, so that all name the same node.
 func (c *Candidates) Leader() member.Node {
-	best, least := member.Node{}, 4
+	best, bestRank := member.Node{}, 4
 	for i := range c.View.Members {
 		m := &c.View.Members[i]
-		if r := c.rank(m); r < least && c.Reachable(m.Node) {
-			best, least = m.Node, r
+		if r := c.rank(m); r < bestRank && c.Reachable(m.Node) {
+			best, bestRank = m.Node, r
 		}
-		if least == 0 {
+		if bestRank == 0 {
 			break // nobody after it is better
 		}
 	}
@@ -43,7 +43,7 @@ func (c *Candidates) rank(m *member.Entry) int {
 	switch {
 	case !m.Votes():
 		return 3
-	case !c.Going(m.Node):
+	case !c.RemovalPending(m.Node):
 		return 0
 	case c.Removed(m.Node):
 		return 2
@@ -60,21 +60,21 @@ type OfRole struct {
 // OfRoles returns, sorted by role, the leader of each role, chosen as the leader is.
 func (c *Candidates) OfRoles() []OfRole {
 	var list []OfRole
-	going := map[string]bool{}
+	leaderPending := map[string]bool{}
 	for i := range c.View.Members {
 		m := &c.View.Members[i]
 		if len(m.Info.Roles) == 0 || !m.Status.Hosts() || !c.Reachable(m.Node) {
 			continue
 		}
-		goes := c.Going(m.Node)
+		pending := c.RemovalPending(m.Node)
 		for _, role := range m.Info.Roles {
 			at := slices.IndexFunc(list, func(l OfRole) bool { return l.Role == role })
 			switch {
 			case at < 0:
 				list = append(list, OfRole{role, m.Address})
-				going[role] = goes
-			case going[role] && !goes:
-				list[at].Leader, going[role] = m.Address, false
+				leaderPending[role] = pending
+			case leaderPending[role] && !pending:
+				list[at].Leader, leaderPending[role] = m.Address, false
 			}
 		}
 	}

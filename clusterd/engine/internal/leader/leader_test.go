@@ -30,7 +30,7 @@ func candidates(text string) *Candidates {
 	}
 	unreachable := has("-")
 	c.Reachable = func(n member.Node) bool { return !unreachable(n) }
-	c.Going, c.Removed = has("!"), has("!!")
+	c.RemovalPending, c.Removed = has("!"), has("!!")
 	return c
 }
 

@@ -55,8 +55,8 @@ func (t *Table) SupportOf(n member.Node) time.Time {
 	return time.Time{}
 }
 
-// Present implements [gossiper.Peers].
-func (t *Table) Present() int { return t.present }
+// NumPresent implements [gossiper.Peers].
+func (t *Table) NumPresent() int { return t.present }
 
 // Progress implements [gossiper.Peers].
 func (t *Table) Progress(n member.Node) *gossiper.Progress {
@@ -66,8 +66,8 @@ func (t *Table) Progress(n member.Node) *gossiper.Progress {
 	return nil
 }
 
-// Everybody implements [gossiper.Peers].
-func (t *Table) Everybody() []member.Node {
+// PresentNodes implements [gossiper.Peers].
+func (t *Table) PresentNodes() []member.Node {
 	list := make([]member.Node, 0, t.present+1)
 	for n, present := range t.Others {
 		if present {
@@ -78,11 +78,11 @@ func (t *Table) Everybody() []member.Node {
 	return slices.Insert(list, i, t.Self)
 }
 
-// Anybody implements [gossiper.Peers]. Where they are many it guesses first: to count
-// them off would take too long.
-func (t *Table) Anybody() member.Node {
+// RandomPeer implements [gossiper.Peers]. In a large cluster it tries rejection sampling first,
+// because iterating over all peers takes too long.
+func (t *Table) RandomPeer() member.Node {
 	if t.present > reach.All {
-		if n := t.guess(); !n.IsZero() {
+		if n := t.samplePeer(); !n.IsZero() {
 			return n
 		}
 	}
@@ -98,15 +98,13 @@ func (t *Table) Anybody() member.Node {
 	return member.Node{}
 }
 
-// guesses is how often somebody is drawn from lists that have others too.
-const guesses = 32
+const maxSampleTries = 32
 
-// guess draws members and records until it comes upon one of the others that
-// know the cluster; zero if it does not. Each has one chance: as a member, else
-// by its record.
-func (t *Table) guess() member.Node {
+// samplePeer picks random members and records until it finds a present peer; zero if it finds none.
+// A member's record is rejected, so that all peers are equally likely.
+func (t *Table) samplePeer() member.Node {
 	v := t.Views.Decided
-	for range guesses {
+	for range maxSampleTries {
 		i := t.Rand.IntN(len(v.Members) + t.Facts.Len())
 		var drawn member.Node
 		if i < len(v.Members) {

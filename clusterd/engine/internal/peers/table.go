@@ -17,15 +17,15 @@ import (
 type Peer struct {
 	detector.Link // its heartbeats
 
-	Progress gossiper.Progress
-	Support  time.Time // newest stamp of this node that it echoed and that counts for the lease; zero = none
-	Hinted   time.Time // when it was last told of an undecided view
-	Leaving  time.Time // when it was seen to be Leaving in a decided view; zero = it is not
-	Welcomed bool      // by this node, so it passes on what the other says of itself
+	Progress      gossiper.Progress
+	Support       time.Time // newest stamp of this node that it echoed and that counts for the lease; zero = none
+	PendingSentAt time.Time // when it was last told of an undecided view
+	LeavingSince  time.Time // when it was seen to be Leaving in a decided view; zero = it is not
+	WelcomedHere  bool      // this node welcomed it, and so gossips its record
 }
 
-// Table is all whom a node deals with: the members that live, but itself. Its exported fields
-// are set before it is used.
+// Table holds a node's peers: all live members and joiners except itself. Set its exported fields
+// before use.
 type Table struct {
 	Self     member.Node
 	Views    *viewchain.Chain
@@ -36,16 +36,16 @@ type Table struct {
 	peers []*Peer // sorted by address
 	index map[member.Node]*Peer
 
-	listed  int    // how many others there are
-	present int    // how many of them were welcomed: heartbeats and gossip go to these
-	changes uint64 // how often who they are has changed
-	full    bool   // there is a peer of everybody
+	count     int    // how many others there are
+	present   int    // how many of them were welcomed: heartbeats and gossip go to these
+	changes   uint64 // how often who they are has changed
+	tracksAll bool   // there is a Peer for every node
 }
 
 func (t *Table) roster() roster.Roster { return roster.Roster{View: t.Views.Decided, Facts: t.Facts} }
 
-// Lists reports whether n is one of the others.
-func (t *Table) Lists(n member.Node) bool {
+// Contains reports whether n is one of the others.
+func (t *Table) Contains(n member.Node) bool {
 	if n == t.Self || n.IsZero() || t.Views.Decided == nil {
 		return false
 	}
@@ -53,29 +53,29 @@ func (t *Table) Lists(n member.Node) bool {
 	return who == n
 }
 
-// Listed returns how many others there are, welcomed or not.
-func (t *Table) Listed() int { return t.listed }
+// Len returns how many others there are, welcomed or not.
+func (t *Table) Len() int { return t.count }
 
 // Changes counts how often that, or who they are, has changed.
 func (t *Table) Changes() uint64 { return t.changes }
 
-// Find returns the peer of one of the others, nil for anybody else.
+// Find returns the Peer of a node, creating it on first use; nil for an unknown node.
 func (t *Table) Find(n member.Node) *Peer {
-	if p := t.index[n]; p != nil || !t.Lists(n) {
+	if p := t.index[n]; p != nil || !t.Contains(n) {
 		return p
 	}
 	if t.index == nil {
 		t.index = map[member.Node]*Peer{}
 	}
 	_, present := t.roster().At(n.Address)
-	p := &Peer{Link: t.Detector.Link(n, present), Progress: gossiper.UpToDate(t.Facts)}
+	p := &Peer{Link: t.Detector.NewLink(n, present), Progress: gossiper.UpToDate(t.Facts)}
 	i, _ := t.search(n)
 	t.peers, t.index[n] = slices.Insert(t.peers, i, p), p
 	return p
 }
 
-// Known is [Table.Find], but makes no peer.
-func (t *Table) Known(n member.Node) *Peer { return t.index[n] }
+// Peek is [Table.Find], but makes no peer.
+func (t *Table) Peek(n member.Node) *Peer { return t.index[n] }
 
 // All returns the peers that there are, sorted by address. It is not to be changed or kept.
 func (t *Table) All() []*Peer { return t.peers }
@@ -85,81 +85,82 @@ func (t *Table) search(n member.Node) (int, bool) {
 	return slices.BinarySearchFunc(t.peers, n, func(p *Peer, n member.Node) int { return p.Node.Compare(n) })
 }
 
-// Fill makes a peer of everybody, and of whoever comes until the next [Table.Survey].
-func (t *Table) Fill() {
-	if !t.full {
-		t.full = true
+// TrackAll creates a Peer for every node, and for each that is added until the next
+// [Table.Rebuild].
+func (t *Table) TrackAll() {
+	if !t.tracksAll {
+		t.tracksAll = true
 		for n := range t.Others {
 			t.Find(n)
 		}
 	}
 }
 
-// Full reports whether [Table.Fill] still holds.
-func (t *Table) Full() bool { return t.full }
+// TracksAll reports whether [Table.TrackAll] is still in effect.
+func (t *Table) TracksAll() bool { return t.tracksAll }
 
-// Survey goes through the decided view as a whole. It drops the peers of who is gone, and
-// unless this node oversees the cluster those of which it has no need. One that was answered
-// stays for so long: a lease may rest on that.
-func (t *Table) Survey(oversees bool, answered time.Duration) {
-	t.listed, t.present = t.Detector.Survey()
-	t.full = false
+// Rebuild updates the table from the whole decided view. It drops the peers of removed nodes and,
+// unless keepAll is set, those that are not in use. A peer stays for keepEchoed after its last
+// echo, because its lease may depend on that.
+func (t *Table) Rebuild(keepAll bool, keepEchoed time.Duration) {
+	t.count, t.present = t.Detector.RebuildRing()
+	t.tracksAll = false
 	t.changes++
 	now, v := t.Detector.Now(), t.Views.Decided
 	t.peers = slices.DeleteFunc(t.peers, func(p *Peer) bool {
 		n, present := t.roster().At(p.Node.Address)
-		needed := oversees || t.Detector.InUse(&p.Link) || p.Welcomed && v.Find(p.Node) == nil || !p.Leaving.IsZero() ||
-			!p.Echoed.IsZero() && now.Sub(p.Echoed) <= answered
+		needed := keepAll || t.Detector.InUse(&p.Link) || p.WelcomedHere && v.Find(p.Node) == nil || !p.LeavingSince.IsZero() ||
+			!p.LastEchoedAt.IsZero() && now.Sub(p.LastEchoedAt) <= keepEchoed
 		if n != p.Node || !needed {
 			delete(t.index, p.Node)
 			return true
 		}
 		if present {
-			t.Detector.Welcomed(&p.Link)
+			t.Detector.MarkPresent(&p.Link)
 		}
 		return false
 	})
 	for i := range v.Members {
 		if m := &v.Members[i]; m.Status == member.Leaving {
-			if p := t.Find(m.Node); p != nil && p.Leaving.IsZero() {
-				p.Leaving = now // the leave deadline counts from here
+			if p := t.Find(m.Node); p != nil && p.LeavingSince.IsZero() {
+				p.LeavingSince = now // the leave deadline counts from here
 			}
 		}
 	}
 }
 
-// Recheck takes in that a record has changed; old is nil where there was none.
-func (t *Table) Recheck(old, now *member.Record) {
+// Update applies the change of a record; old is nil if there was none.
+func (t *Table) Update(old, now *member.Record) {
 	if now.Address == t.Self.Address {
 		return
 	}
 	m := t.Views.Decided.At(now.Address)
-	was, greeted := t.roster().Listed(m, old)
-	is, present := t.roster().Listed(m, now)
-	if was == is && greeted == present {
+	was, wasPresent := t.roster().Resolve(m, old)
+	is, present := t.roster().Resolve(m, now)
+	if was == is && wasPresent == present {
 		return
 	}
 	t.changes++
-	t.listed += one(!is.IsZero()) - one(!was.IsZero())
-	t.present += one(present) - one(greeted)
+	t.count += boolToInt(!is.IsZero()) - boolToInt(!was.IsZero())
+	t.present += boolToInt(present) - boolToInt(wasPresent)
 	if was != is && !was.IsZero() {
-		t.Detector.Left(was)
+		t.Detector.RemovePeer(was)
 		if i, found := t.search(was); found {
 			t.peers = slices.Delete(t.peers, i, i+1)
 			delete(t.index, was)
 		}
 	}
 	if present {
-		t.Detector.Came(is)
+		t.Detector.AddPeer(is)
 	}
 	if p := t.index[is]; p != nil && present {
-		t.Detector.Welcomed(&p.Link)
-	} else if t.full {
+		t.Detector.MarkPresent(&p.Link)
+	} else if t.tracksAll {
 		t.Find(is)
 	}
 }
 
-func one(is bool) int {
+func boolToInt(is bool) int {
 	if is {
 		return 1
 	}

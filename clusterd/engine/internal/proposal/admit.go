@@ -9,19 +9,19 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// sortJoiners buries joiners that are wanted out, have left or came too late
-// for a cluster that is shutting down, and lists those that may become Up.
-func (d *draft) sortJoiners() {
-	for m, r := range d.Places() {
+// classifyJoiners removes the joiners that are marked for removal, have left or came too late for a
+// cluster that is shutting down. It lists those that may become Up.
+func (d *draft) classifyJoiners() {
+	for m, r := range d.ByAddress() {
 		switch {
-		case m != nil || !d.Joins(m, r): // the member goes first: an address has one tombstone
+		case m != nil || !d.IsJoiner(m, r): // the member goes first: an address has one tombstone
 		case r.Wanted != 0:
 			d.remove(r.Node, r.Wanted)
 		case r.Own.Leaving || d.next.Shutdown:
 			d.remove(r.Node, member.CauseLeft)
 		case r.Own.Info.Speaks() < d.finalized:
 			d.remove(r.Node, member.CauseDown) // it was let in while the upgrade was being finalized
-		case d.Fit(r):
+		case d.CanBecomeUp(r):
 			d.joiners = append(d.joiners, r)
 		}
 	}
@@ -30,23 +30,23 @@ func (d *draft) sortJoiners() {
 // admit makes joiners Up: no more of those who vote than the rules allow, and no more than
 // a broadcast can carry.
 func (d *draft) admit() {
-	if len(d.joiners) == 0 || !d.enough() {
-		d.drafts.Rest()
+	if len(d.joiners) == 0 || !d.minimumsMet() {
+		d.builder.ResetBatch()
 		return
 	}
-	if !d.changed && len(d.joiners) < d.View.Voters() && !d.gathered() {
+	if !d.changed && len(d.joiners) < d.View.Voters() && !d.batchComplete() {
 		return
 	}
-	size, room := 0, min(d.newVoters(), d.room())
+	size, room := 0, min(d.maxNewVoters(), d.voterCapacity())
 	for _, r := range d.joiners {
-		votes := d.votes(&r.Own.Info)
+		votes := d.shouldVote(&r.Own.Info)
 		if votes && room == 0 {
 			continue
 		}
 		if size += len(r.Address) + r.Own.Info.Size(); size > 4*d.MaxMessage && d.changed {
 			break // the rest has its turn in the next view
 		}
-		if !d.span.add(&r.Own.Info) {
+		if !d.versions.add(&r.Own.Info) {
 			continue // it speaks too old a version for what somebody here needs, or the reverse
 		}
 		m := member.Entry{Node: r.Node, Status: member.Up, UpNumber: d.next.NextUp, Info: r.Own.Info}
@@ -59,19 +59,18 @@ func (d *draft) admit() {
 	}
 }
 
-// newVoters returns how many voters the view may add: as many as there were, so that these
-// can always drop newcomers who vanish (rule V3).
-func (d *draft) newVoters() int {
+// maxNewVoters returns how many voters the view may add: as many as there were, so that these can
+// always drop newcomers who vanish (rule V3).
+func (d *draft) maxNewVoters() int {
 	if d.Without.Has(rules.V3Size) {
 		return len(d.joiners)
 	}
 	return d.View.Voters()
 }
 
-// room returns for how many more voters the strategy leaves room. Two members may
-// each have let in the last one that it allows: whoever is too many stays
-// Joining until somebody leaves.
-func (d *draft) room() int {
+// voterCapacity returns for how many more voters the strategy leaves room. Two members may each
+// have let in the last one that it allows: a surplus joiner stays Joining until somebody leaves.
+func (d *draft) voterCapacity() int {
 	l, ok := d.Downing.(downing.Limiter)
 	if !ok {
 		return math.MaxInt
@@ -79,21 +78,21 @@ func (d *draft) room() int {
 	return max(0, l.Limit()-d.next.Voters())
 }
 
-// enough reports whether the configured least numbers of members are there. They
-// do not bind voters who all want to leave: these must let joiners in first.
-func (d *draft) enough() bool {
+// minimumsMet reports whether the configured least numbers of members are there. They do not bind
+// voters who all want to leave: these must let joiners in first.
+func (d *draft) minimumsMet() bool {
 	return d.View.Open || d.Minimums.Met(d.next.Members, d.joiners) ||
 		!slices.ContainsFunc(d.next.Members, func(m member.Entry) bool { return m.Status == member.Up })
 }
 
-// gathered waits for more joiners for a while after the first.
-func (d *draft) gathered() bool {
-	gather := &d.drafts.gather
-	if gather.IsZero() {
-		*gather = d.Now.Add(d.Gather)
+// batchComplete reports whether the wait for more joiners is over. The first call starts that wait.
+func (d *draft) batchComplete() bool {
+	deadline := &d.builder.batchDeadline
+	if deadline.IsZero() {
+		*deadline = d.Now.Add(d.BatchWindow)
 	}
-	if d.Now.Before(*gather) {
-		d.due = *gather
+	if d.Now.Before(*deadline) {
+		d.due = *deadline
 		return false
 	}
 	return true

@@ -44,9 +44,9 @@ func TestOneContentANumber(t *testing.T) {
 				for _, name := range names {
 					if v := voters[name]; reaches(name, b.Term) {
 						if v.promised = b.Term; v.acked != nil {
-							b.Found(v.acked, v.under)
+							b.RecordUnfinished(v.acked, v.under)
 						}
-						b.Promised(node(name))
+						b.RecordPromise(node(name))
 					}
 				}
 			case quorum(b.HasPromise):
@@ -58,7 +58,7 @@ func TestOneContentANumber(t *testing.T) {
 				for _, name := range names {
 					if v := voters[name]; reaches(name, b.Term) {
 						v.promised, v.under, v.acked = b.Term, b.Term, next
-						b.Ack(false, node(name))
+						b.RecordAck(false, node(name))
 					}
 				}
 				if quorum(b.Acked) {
@@ -67,7 +67,7 @@ func TestOneContentANumber(t *testing.T) {
 					}
 					decided = next
 				}
-				b.Found(next, b.Term) // it is sent again until it is decided
+				b.RecordUnfinished(next, b.Term) // it is sent again until it is decided
 			}
 		}
 		if decided != nil {
@@ -83,8 +83,8 @@ func TestBallot(t *testing.T) {
 	a, b := node("a"), node("b")
 	ballot := Prepare(member.Term{Counter: 3, Leader: a})
 	early, late := &member.View{Number: 2}, &member.View{Number: 2}
-	ballot.Found(late, member.Term{Counter: 2})
-	ballot.Found(early, member.Term{Counter: 1})
+	ballot.RecordUnfinished(late, member.Term{Counter: 2})
+	ballot.RecordUnfinished(early, member.Term{Counter: 1})
 	if ballot.Unfinished() != late {
 		t.Error("a view that was acknowledged under a lower term is finished")
 	}
@@ -93,14 +93,14 @@ func TestBallot(t *testing.T) {
 		t.Error("what is decided is to be finished")
 	}
 	ballot.Propose(&member.View{Number: 3, Term: ballot.Term}, early, a, true)
-	ballot.Ack(false, b)
+	ballot.RecordAck(false, b)
 	if !ballot.Acked(b) || !ballot.HasPromise(b) || ballot.Quiet(b) || !ballot.Quiet(a) {
 		t.Errorf("got %+v after an acknowledgement that was not quiet", ballot)
 	}
-	if ballot.Overtaken(early) || !ballot.Overtaken(&member.View{Number: 3}) || !ballot.Overtaken(&member.View{Number: 4}) {
+	if ballot.Superseded(early) || !ballot.Superseded(&member.View{Number: 3}) || !ballot.Superseded(&member.View{Number: 4}) {
 		t.Error("a proposal is overtaken by another view of its number, or a later one, and by no other")
 	}
-	if ballot.Done(); ballot.Acked(b) || !ballot.HasPromise(b) {
+	if ballot.ClearProposal(); ballot.Acked(b) || !ballot.HasPromise(b) {
 		t.Error("a promise lasts as long as its term, an acknowledgement as long as the proposal")
 	}
 }

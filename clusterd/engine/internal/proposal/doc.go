@@ -2,7 +2,7 @@
 // to Leaving to Exiting, who becomes Up, who votes, and which version of the protocol is
 // finalized. Only the leader asks for one, and whether it is decided is up to the voters.
 //
-//	next, due := drafts.Next(&config, &situation)
+//	next, due := builder.Next(&config, &situation)
 //
 // next is nil when there is nothing to decide yet, and due when that may change by itself.
 //

@@ -12,54 +12,55 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// Config is what a leader goes by.
+// Config holds the settings that views are built with.
 type Config struct {
-	Self       member.Node
-	Downing    downing.Strategy
-	Minimums   Minimums
-	MaxMessage int           // about how many bytes a message has
-	Tombstones time.Duration // for how long a removed UID is remembered
-	Gather     time.Duration // for how long a batch of joiners is open
-	Without    rules.Set
+	Self        member.Node
+	Downing     downing.Strategy
+	Minimums    Minimums
+	MaxMessage  int           // about how many bytes a message has
+	Tombstones  time.Duration // for how long a removed UID is remembered
+	BatchWindow time.Duration // for how long a batch of joiners is open
+	Without     rules.Set
 }
 
 // Situation is what a leader knows when it asks for the next view.
 type Situation struct {
 	roster.Roster
-	Now   time.Time
-	Views *viewchain.Chain
-	Count int                       // how many the roster has
-	Whole bool                      // everybody in the last view can be reached
-	Lost  []member.Node             // who has been unreachable for long enough, sorted
-	Fit   func(*member.Record) bool // whether a joiner may become Up
+	Now           time.Time
+	Views         *viewchain.Chain
+	RosterSize    int                       // members and joiners
+	AllReachable  bool                      // everybody in the last view can be reached
+	DueForDowning []member.Node             // who has been unreachable for long enough, sorted
+	CanBecomeUp   func(*member.Record) bool // whether a joiner may become Up
 }
 
-// Drafts is what a leader remembers between two views. The zero value is ready to use.
-type Drafts struct {
-	gather time.Time // when the batch of joiners is closed; zero = there is none
-	vain   vain
+// Builder builds views, and holds what a leader remembers between two. The zero value is ready to
+// use.
+type Builder struct {
+	batchDeadline time.Time // when the batch of joiners is closed; zero = there is none
+	lastNoop      draftInputs
 }
 
-// Rest tells that there is nobody on the way in or out.
-func (a *Drafts) Rest() { a.gather = time.Time{} }
+// ResetBatch ends the wait for more joiners.
+func (b *Builder) ResetBatch() { b.batchDeadline = time.Time{} }
 
 // Next returns the next view, or nil when there is nothing to decide yet; then due is when
 // to ask again without any news, zero for never. The term is left to the caller.
-func (a *Drafts) Next(cfg *Config, s *Situation) (next *member.View, due time.Time) {
-	calm := s.Views.Settled() && s.Whole
-	made := vain{base: s.View, calm: calm, lost: s.Lost, facts: s.Facts.Seq()}
-	if a.vain.equal(&made) && (!calm || a.open(s)) {
-		if calm {
-			due = a.gather
+func (b *Builder) Next(cfg *Config, s *Situation) (next *member.View, due time.Time) {
+	converged := s.Views.DecidedIsActive() && s.AllReachable
+	inputs := draftInputs{base: s.View, converged: converged, dueForDowning: s.DueForDowning, factsSeq: s.Facts.Seq()}
+	if b.lastNoop.equal(&inputs) && (!converged || b.batchOpen(s)) {
+		if converged {
+			due = b.batchDeadline
 		}
 		return nil, due
 	}
-	d := &draft{Config: cfg, Situation: s, drafts: a, calm: calm, next: *s.View, finalized: s.View.Finalized()}
+	d := &draft{Config: cfg, Situation: s, builder: b, converged: converged, next: *s.View, finalized: s.View.Finalized()}
 	d.next.Number++
 	d.next.Members = make([]member.Entry, 0, len(s.View.Members))
-	d.write()
+	d.build()
 	if !d.changed {
-		a.vain = made
+		b.lastNoop = inputs
 		return nil, d.due
 	}
 	d.finish()
@@ -67,67 +68,67 @@ func (a *Drafts) Next(cfg *Config, s *Situation) (next *member.View, due time.Ti
 	return &view, d.due
 }
 
-// vain is what a draft was made of in which nothing was to be decided. A leader of
-// thousands makes drafts of thousands, and hears something new of each.
-type vain struct {
-	base  *member.View
-	calm  bool
-	lost  []member.Node
-	facts uint64 // the last change of the table
+// draftInputs identifies what a draft was built from. The builder skips inputs that last gave no
+// change, since a draft costs O(n) and each of n members may trigger one.
+type draftInputs struct {
+	base          *member.View
+	converged     bool
+	dueForDowning []member.Node
+	factsSeq      uint64 // the last change of the table
 }
 
-func (v *vain) equal(o *vain) bool {
-	return v.base == o.base && v.calm == o.calm && v.facts == o.facts && slices.Equal(v.lost, o.lost)
+func (v *draftInputs) equal(o *draftInputs) bool {
+	return v.base == o.base && v.converged == o.converged && v.factsSeq == o.factsSeq && slices.Equal(v.dueForDowning, o.dueForDowning)
 }
 
-// open reports whether the batch of joiners is open, and will be however many of them
-// become fit meanwhile: they are too few to close it.
-func (a *Drafts) open(s *Situation) bool {
-	return !a.gather.IsZero() && s.Now.Before(a.gather) && s.Count-len(s.View.Members) < s.View.Voters()
+// batchOpen reports whether the batch of joiners stays open even if all of them become ready: they
+// are too few to close it early.
+func (b *Builder) batchOpen(s *Situation) bool {
+	return !b.batchDeadline.IsZero() && s.Now.Before(b.batchDeadline) && s.RosterSize-len(s.View.Members) < s.View.Voters()
 }
 
 // draft is the next view in the making.
 type draft struct {
 	*Config
 	*Situation
-	drafts  *Drafts
-	calm    bool // the last view is active and everybody in it reachable
-	next    member.View
-	gone    []member.Tombstone
-	joiners []*member.Record
-	changed bool
-	due     time.Time
+	builder   *Builder
+	converged bool // the last view is active and everybody in it reachable
+	next      member.View
+	removed   []member.Tombstone
+	joiners   []*member.Record
+	changed   bool
+	due       time.Time
 
-	spared    bool   // members that ask for no vote get none: see spares
-	span      span   // of the protocol's versions
-	finalized uint32 // the version that the view says is finalized
+	nonVotingAllowed bool // see allowsNonVoting
+	versions         versionRange
+	finalized        uint32 // the version that the view says is finalized
 }
 
-func (d *draft) write() {
+func (d *draft) build() {
 	d.keepOrRemove()
-	d.span = d.spanned()
-	d.halt()
+	d.versions = d.memberVersions()
+	d.applyShutdown()
 	// A node in a crash loop leaves a joiner to remove at each start. That must neither
 	// overtake a view that is not active yet, nor keep others from coming and going.
-	if d.calm || d.changed {
-		d.sortJoiners()
+	if d.converged || d.changed {
+		d.classifyJoiners()
 	}
-	if !d.calm || len(d.next.Members) < len(d.View.Members) {
+	if !d.converged || len(d.next.Members) < len(d.View.Members) {
 		return
 	}
-	if d.spared = d.spares(); d.keepsOwnVote() {
+	if d.nonVotingAllowed = d.allowsNonVoting(); d.keepsOwnVote() {
 		return
 	}
-	if !d.shiftVotes() {
-		d.leave()
+	if !d.reassignVotes() {
+		d.advanceLeavers()
 		d.admit()
 	}
-	d.changed = d.changed || d.Views.Prunable(d.Now, d.Tombstones) || d.span.finalized > d.finalized
-	d.finalized = d.span.finalized
+	d.changed = d.changed || d.Views.Prunable(d.Now, d.Tombstones) || d.versions.finalized > d.finalized
+	d.finalized = d.versions.finalized
 }
 
-// halt says to all that somebody asked the whole cluster to stop.
-func (d *draft) halt() {
+// applyShutdown sets Shutdown in the view if a member has requested it.
+func (d *draft) applyShutdown() {
 	if d.next.Shutdown {
 		return
 	}
@@ -175,13 +176,13 @@ func (d *draft) lowWatermark() uint64 {
 // replaced by later incarnations.
 func (d *draft) tombstones() []member.Tombstone {
 	byAddress := func(a, b *member.Tombstone) int { return member.CompareAddress(a.Address, b.Address) }
-	slices.SortFunc(d.gone, func(a, b member.Tombstone) int { return a.Node.Compare(b.Node) })
+	slices.SortFunc(d.removed, func(a, b member.Tombstone) int { return a.Node.Compare(b.Node) })
 	carried := d.View.Removed
 	if d.Without.Has(rules.Floor) || d.Without.Has(rules.V1Removed) {
 		carried = nil
 	}
-	list := make([]member.Tombstone, 0, len(carried)+len(d.gone))
-	for old, gone := range member.Pairs(carried, member.Each(d.gone), byAddress) {
+	list := make([]member.Tombstone, 0, len(carried)+len(d.removed))
+	for old, gone := range member.Pairs(carried, member.Each(d.removed), byAddress) {
 		if t := cmp.Or(gone, old); t.View > d.next.Floor && d.next.At(t.Address) == nil {
 			list = append(list, *t)
 		}

@@ -20,7 +20,7 @@ import (
 type stage struct {
 	Config
 	Situation
-	drafts Drafts
+	drafts Builder
 	views  viewchain.Chain
 	facts  gossip.Table
 }
@@ -31,7 +31,7 @@ func node(name string) member.Node { return member.Node{Address: name, UID: 1} }
 func lead(members string) *stage {
 	s := &stage{Config: Config{
 		Self: node("a"), Downing: downing.KeepMajority{}, Minimums: Minimums{{Count: 1}},
-		MaxMessage: 64 << 10, Tombstones: time.Hour, Gather: time.Second,
+		MaxMessage: 64 << 10, Tombstones: time.Hour, BatchWindow: time.Second,
 	}}
 	v := &member.View{Number: 1, Open: true, NextUp: 1}
 	for _, word := range strings.Fields(members) {
@@ -41,7 +41,7 @@ func lead(members string) *stage {
 		v.NextUp++
 		s.say(word[:1], func(r *member.Record) { r.Own.Info = info })
 	}
-	s.Situation = Situation{Now: time.Unix(1e9, 0), Views: &s.views, Whole: true, Fit: func(*member.Record) bool { return true }}
+	s.Situation = Situation{Now: time.Unix(1e9, 0), Views: &s.views, AllReachable: true, CanBecomeUp: func(*member.Record) bool { return true }}
 	s.decide(v)
 	return s
 }
@@ -66,9 +66,9 @@ func (s *stage) say(name string, change func(*member.Record)) {
 
 // next returns the next view in short, such as "a b:leaving; removed c", and decides it.
 func (s *stage) next() string {
-	s.Count = 0
+	s.RosterSize = 0
 	for range s.All() {
-		s.Count++
+		s.RosterSize++
 	}
 	situation := s.Situation // the engine makes one for each call
 	v, _ := s.drafts.Next(&s.Config, &situation)
@@ -132,11 +132,11 @@ func TestRemovalsWaitForNothing(t *testing.T) {
 	s := lead("a b c")
 	s.say("d", join)
 	s.say("b", leaving)
-	s.Whole = false
+	s.AllReachable = false
 	s.want(t, "somebody is unreachable", "")
-	s.Lost = []member.Node{node("c")}
+	s.DueForDowning = []member.Node{node("c")}
 	s.want(t, "it has been for long", "a b -c:unreachable")
-	s.Lost, s.Whole = nil, true
+	s.DueForDowning, s.AllReachable = nil, true
 	s.want(t, "the rest has its turn", "a b:leaving d")
 }
 
@@ -146,10 +146,10 @@ func TestJoining(t *testing.T) {
 	s := lead("a b")
 	s.say("c", join)
 	s.want(t, "one joins two", "")
-	if _, due := s.drafts.Next(&s.Config, &s.Situation); !due.Equal(s.Now.Add(s.Gather)) {
-		t.Errorf("it is due at %v, want after %v", due, s.Gather)
+	if _, due := s.drafts.Next(&s.Config, &s.Situation); !due.Equal(s.Now.Add(s.BatchWindow)) {
+		t.Errorf("it is due at %v, want after %v", due, s.BatchWindow)
 	}
-	s.Now = s.Now.Add(s.Gather)
+	s.Now = s.Now.Add(s.BatchWindow)
 	s.want(t, "nobody else came", "a b c")
 	for _, name := range []string{"d", "e", "f", "g", "h"} {
 		s.say(name, join)
@@ -171,9 +171,9 @@ func TestMinimums(t *testing.T) {
 	if s.View.Open {
 		t.Error("the cluster is open with two of three members")
 	}
-	s.Now = s.Now.Add(s.Gather)
+	s.Now = s.Now.Add(s.BatchWindow)
 	s.next()
-	s.Now = s.Now.Add(s.Gather)
+	s.Now = s.Now.Add(s.BatchWindow)
 	s.want(t, "the batch is closed", "a b c")
 	if !s.View.Open {
 		t.Error("the cluster is not open though all are there")
@@ -212,11 +212,11 @@ func TestNothingNewCostsNothing(t *testing.T) {
 	s.next()
 	looked := 0
 	s.say("d", join)
-	s.Fit = func(*member.Record) bool { looked++; return false }
+	s.CanBecomeUp = func(*member.Record) bool { looked++; return false }
 	for range 5 {
 		s.want(t, "d is not fit", "")
 	}
-	s.Whole = false
+	s.AllReachable = false
 	for range 5 {
 		s.want(t, "somebody is unreachable", "")
 	}
@@ -226,7 +226,7 @@ func TestNothingNewCostsNothing(t *testing.T) {
 	if got := testing.AllocsPerRun(5, func() { s.drafts.Next(&s.Config, &s.Situation) }); got != 0 {
 		t.Errorf("got %v allocations while nothing has changed, want no draft", got)
 	}
-	if s.Lost = []member.Node{node("c")}; !slices.Contains(strings.Fields(s.next()), "-c:unreachable") {
+	if s.DueForDowning = []member.Node{node("c")}; !slices.Contains(strings.Fields(s.next()), "-c:unreachable") {
 		t.Error("what has changed was overlooked")
 	}
 }

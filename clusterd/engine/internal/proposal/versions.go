@@ -2,13 +2,14 @@ package proposal
 
 import "github.com/pando-go/pando/clusterd/engine/member"
 
-// span is what has to fit together in a view: the newest version of the protocol that all
+// versionRange is what has to fit together in a view: the newest version of the protocol that all
 // members speak, and the newest that somebody wants finalized.
-type span struct{ protocol, finalized uint32 }
+type versionRange struct{ protocol, finalized uint32 }
 
-// add takes one more member in, unless that would tear the span.
-func (s *span) add(i *member.Info) bool {
-	next := span{min(s.protocol, i.Speaks()), max(s.finalized, i.Finalized)}
+// add includes one more member. It refuses, and reports false, if the finalized version would
+// exceed the one that all speak.
+func (s *versionRange) add(i *member.Info) bool {
+	next := versionRange{min(s.protocol, i.Speaks()), max(s.finalized, i.Finalized)}
 	if next.protocol < next.finalized {
 		return false
 	}
@@ -16,10 +17,10 @@ func (s *span) add(i *member.Info) bool {
 	return true
 }
 
-// spanned returns the span of the members that stay, with those of their wishes that
-// can be granted.
-func (d *draft) spanned() span {
-	s := span{protocol: ^uint32(0), finalized: d.finalized}
+// memberVersions returns the version range of the members that stay, including those of their
+// requests to finalize that can be granted.
+func (d *draft) memberVersions() versionRange {
+	s := versionRange{protocol: ^uint32(0), finalized: d.finalized}
 	for i := range d.next.Members {
 		s.protocol = min(s.protocol, d.next.Members[i].Info.Speaks())
 	}

@@ -9,38 +9,37 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Support finds since when a node has had a quorum of a view behind it. It keeps little: a
-// list only to fill it again, and the view in which all who ever supported the node are no
-// quorum, which in a large cluster is so for everybody but the monitor nodes. The zero
-// Support is ready.
+// Support computes since when a quorum of a view has supported a node. It caches the view in which
+// all supporters together are no quorum. In a large cluster that is the case for all but the
+// monitor nodes. The zero Support is ready to use.
 type Support struct {
-	times  []time.Time // of those who support the node and vote, newest first
-	vain   *member.View
-	of     *member.View // the view whose voters were counted last
-	voters int
+	times       []time.Time // of those who support the node and vote, newest first
+	noQuorumIn  *member.View
+	countedView *member.View // the view whose voters were counted last
+	voters      int
 }
 
-// Grew tells that somebody supports the node who never did before.
-func (b *Support) Grew() { b.vain = nil }
+// SupporterAdded tells that somebody supports the node who never did before.
+func (b *Support) SupporterAdded() { b.noQuorumIn = nil }
 
 // Since returns the newest time since which those who answered self are a quorum of v
 // with it; zero if they are none, now if it is one by itself. answered yields them sorted
 // by address, each with the time of its newest answer, and newest returns that of one; zero =
 // it never did.
 func (b *Support) Since(now time.Time, self member.Node, v *member.View, s downing.Strategy, answered iter.Seq2[member.Node, time.Time], newest func(member.Node) time.Time) time.Time {
-	if b.vain == v {
+	if b.noQuorumIn == v {
 		return time.Time{}
 	}
-	b.gather(v, answered)
+	b.collectTimes(v, answered)
 	quorum := func(since time.Time) bool {
 		return s.Quorum(v, func(n member.Node) bool {
 			at := newest(n)
 			return n == self || !at.IsZero() && !at.Before(since)
 		})
 	}
-	low, high := b.least(v, s), len(b.times)
+	low, high := b.minSupporters(v, s), len(b.times)
 	if low > high {
-		b.vain = v
+		b.noQuorumIn = v
 		return time.Time{}
 	}
 	slices.SortFunc(b.times, func(a, b time.Time) int { return b.Compare(a) })
@@ -54,11 +53,11 @@ func (b *Support) Since(now time.Time, self member.Node, v *member.View, s downi
 		return since(low)
 	}
 	if !quorum(time.Time{}) {
-		b.vain = v
+		b.noQuorumIn = v
 		return time.Time{}
 	}
-	// Each one more makes a quorum more likely and its start earlier: the fewest
-	// that are one are the newest.
+	// Search for the fewest supporters, newest first, that are a quorum: they give the latest
+	// start.
 	for low++; low < high; {
 		if middle := int(uint(low+high) / 2); quorum(since(middle)) {
 			high = middle
@@ -69,12 +68,12 @@ func (b *Support) Since(now time.Time, self member.Node, v *member.View, s downi
 	return since(high)
 }
 
-// gather collects since when each who votes has supported the node.
-func (b *Support) gather(v *member.View, answered iter.Seq2[member.Node, time.Time]) {
+// collectTimes collects since when each who votes has supported the node.
+func (b *Support) collectTimes(v *member.View, answered iter.Seq2[member.Node, time.Time]) {
 	b.times = b.times[:0]
 	members := v.Members
 	for n, at := range answered {
-		// Both are sorted: where everybody supports the node the next one is next.
+		// Both are sorted: where everybody supports the node no search is needed.
 		if len(members) == 0 || members[0].Node != n {
 			members = v.After(n)
 		}
@@ -88,15 +87,15 @@ func (b *Support) gather(v *member.View, answered iter.Seq2[member.Node, time.Ti
 	}
 }
 
-// least returns how many others who vote a quorum of v with the node has at least. In a
-// large cluster they are too few wherever somebody new answers.
-func (b *Support) least(v *member.View, s downing.Strategy) int {
+// minSupporters returns how many other voters a quorum of v needs at least. In a large cluster this
+// spares most nodes the quorum check each time a new peer answers.
+func (b *Support) minSupporters(v *member.View, s downing.Strategy) int {
 	sized, ok := s.(downing.Sized)
 	if !ok {
 		return 0
 	}
-	if b.of != v {
-		b.of, b.voters = v, v.Voters()
+	if b.countedView != v {
+		b.countedView, b.voters = v, v.Voters()
 	}
 	return max(0, sized.Least(b.voters)-1)
 }

@@ -16,16 +16,16 @@ type Roster struct {
 	Facts *gossip.Table
 }
 
-// At returns who at an address is dealt with, zero for nobody, and whether that
-// one was welcomed and knows the cluster.
+// At returns the live node at an address, zero for none, and whether it is present: it was welcomed
+// and knows the cluster.
 func (r Roster) At(address string) (n member.Node, present bool) {
-	return r.Listed(r.View.At(address), r.Facts.Record(address))
+	return r.Resolve(r.View.At(address), r.Facts.Record(address))
 }
 
-// Listed is [Roster.At] for who knows what the view and the facts have at an address; one or
-// both may be nil. Whom an undecided view removes is dealt with: its acknowledgement may
-// yet be needed.
-func (r Roster) Listed(m *member.Entry, f *member.Record) (n member.Node, present bool) {
+// Resolve is [Roster.At] for a caller that has the entry and the record of the address; either may
+// be nil. A member that an undecided view removes is still returned, since its acknowledgement may
+// be needed.
+func (r Roster) Resolve(m *member.Entry, f *member.Record) (n member.Node, present bool) {
 	switch {
 	case f != nil && f.Live() && (m == nil || f.UID > m.UID):
 		if r.View.BuriesBeside(m, f.Node) {
@@ -38,80 +38,79 @@ func (r Roster) Listed(m *member.Entry, f *member.Record) (n member.Node, presen
 	return m.Node, true
 }
 
-// All yields, sorted by address, who is dealt with, and whether each was welcomed and
-// knows the cluster.
+// All yields the live nodes, sorted by address, and whether each is present.
 func (r Roster) All() iter.Seq2[member.Node, bool] {
 	return func(yield func(member.Node, bool) bool) {
-		for m, f := range r.Places() {
-			if n, present := r.Listed(m, f); !n.IsZero() && !yield(n, present) {
+		for m, f := range r.ByAddress() {
+			if n, present := r.Resolve(m, f); !n.IsZero() && !yield(n, present) {
 				return
 			}
 		}
 	}
 }
 
-// Places yields, sorted by address, what the view and the facts have of each address: an
-// entry, a record, or both.
-func (r Roster) Places() iter.Seq2[*member.Entry, *member.Record] {
+// ByAddress yields, sorted by address, what the view and the facts have of each address: an entry,
+// a record, or both.
+func (r Roster) ByAddress() iter.Seq2[*member.Entry, *member.Record] {
 	return member.Pairs(r.View.Members, r.Facts.Records(), func(m *member.Entry, f *member.Record) int {
 		return member.CompareAddress(m.Address, f.Address)
 	})
 }
 
-// Joins reports whether the record, if there is one, is of somebody who is in no decided
-// view; m is what the view has at that address, or nil.
-func (r Roster) Joins(m *member.Entry, f *member.Record) bool {
+// IsJoiner reports whether the record, if there is one, is of somebody who is in no decided view; m
+// is what the view has at that address, or nil.
+func (r Roster) IsJoiner(m *member.Entry, f *member.Record) bool {
 	return f != nil && f.Live() && (m == nil || m.UID != f.UID) && !r.View.BuriesBeside(m, f.Node)
 }
 
-// Joining is [Roster.Joins] for who knows the record alone.
-func (r Roster) Joining(f *member.Record) bool { return r.Joins(r.View.At(f.Address), f) }
+// Joining is [Roster.IsJoiner] for a caller that has only the record.
+func (r Roster) Joining(f *member.Record) bool { return r.IsJoiner(r.View.At(f.Address), f) }
 
-// Busy reports whether somebody is on the way in or out, or tells of itself what the view
-// has yet to say.
-func (r Roster) Busy() bool {
-	for m, f := range r.Places() {
-		if r.moving(m, f) {
+// ChangesPending reports whether a node is joining or leaving, or has changed its Info in a way
+// that a view must record.
+func (r Roster) ChangesPending() bool {
+	for m, f := range r.ByAddress() {
+		if r.changePending(m, f) {
 			return true
 		}
 	}
 	return false
 }
 
-func (r Roster) moving(m *member.Entry, f *member.Record) bool {
+func (r Roster) changePending(m *member.Entry, f *member.Record) bool {
 	switch {
 	case m != nil && m.Status != member.Up:
 		return true
 	case f == nil:
 		return false
 	case m == nil:
-		return f.Live() && (wants(f) || !r.View.BuriesBeside(nil, f.Node))
+		return f.Live() && (requestsExit(f) || !r.View.BuriesBeside(nil, f.Node))
 	case f.UID > m.UID || f.UID == m.UID && !f.Live():
 		return true
 	}
-	return f.Live() && wants(f) ||
-		f.Node == m.Node && (!SamePlace(&m.Info, &f.Own.Info) || f.Own.Info.Finalized > m.Info.Finalized || f.Own.Info.NonVoting && m.Votes())
+	return f.Live() && requestsExit(f) ||
+		f.Node == m.Node && (!SamePlacement(&m.Info, &f.Own.Info) || f.Own.Info.Finalized > m.Info.Finalized || f.Own.Info.NonVoting && m.Votes())
 }
 
-// wants reports whether somebody wants this node to go, or it the cluster.
-func wants(f *member.Record) bool { return f.Wanted != 0 || f.Own.Leaving || f.Own.Halt }
+// requestsExit reports whether a record asks for the node's removal, its leave or a cluster
+// shutdown.
+func requestsExit(f *member.Record) bool { return f.Wanted != 0 || f.Own.Leaving || f.Own.Halt }
 
-// SamePlace reports whether placement sees no difference between what a member
-// tells now and what the view says of it.
-func SamePlace(a, b *member.Info) bool {
+// SamePlacement reports whether two Infos are equal in all that placement uses.
+func SamePlacement(a, b *member.Info) bool {
 	return a.Zone == b.Zone && slices.Equal(a.Roles, b.Roles) && slices.Equal(a.Kinds, b.Kinds)
 }
 
-// Wanted returns why somebody wants n out, 0 for nobody.
-func (r Roster) Wanted(n member.Node) member.Cause {
-	if f := r.Of(n); f != nil {
+// RemovalCause returns why n is marked for removal; 0 if it is not.
+func (r Roster) RemovalCause(n member.Node) member.Cause {
+	if f := r.Record(n); f != nil {
 		return f.Wanted
 	}
 	return 0
 }
 
-// Of returns the record of n, nil for none.
-func (r Roster) Of(n member.Node) *member.Record {
+// Record returns the record of n, nil for none.
+func (r Roster) Record(n member.Node) *member.Record {
 	if f := r.Facts.Record(n.Address); f != nil && f.Node == n {
 		return f
 	}

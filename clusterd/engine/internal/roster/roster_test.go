@@ -17,8 +17,8 @@ type place struct {
 	dead   bool   // the record says that it was removed
 }
 
-// dealtWith is Listed in plain words: the newest incarnation that lives and that the view
-// does not know to be gone.
+// dealtWith is Resolve in plain words: the newest incarnation that lives and that the view does not
+// know to be gone.
 func (p place) dealtWith() uint64 {
 	newest, dead := p.entry, false
 	if p.record >= newest {
@@ -100,7 +100,7 @@ func TestBusy(t *testing.T) {
 		r, facts := &member.Record{Node: n}, &gossip.Table{}
 		c.change(r)
 		facts.MergeRecord(r)
-		if got := (Roster{v, facts}).Busy(); got != c.busy {
+		if got := (Roster{v, facts}).ChangesPending(); got != c.busy {
 			t.Errorf("%s: got busy %t, want %t", c.name, got, c.busy)
 		}
 	}

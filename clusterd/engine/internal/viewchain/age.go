@@ -14,12 +14,12 @@ type age struct {
 	at     time.Time
 }
 
-// agesKept is how many points in time are remembered at most, spread over the
-// life of a tombstone: pruning is that much coarser than the clock.
-const agesKept = 144
+// maxAges is how many points in time are remembered at most, spread over the life of a tombstone:
+// pruning is that much coarser than the clock.
+const maxAges = 144
 
-func (c *Chain) grow(number uint64, now time.Time, keep time.Duration) {
-	if n := len(c.ages); n > 1 && now.Sub(c.ages[n-2].at) < keep/agesKept {
+func (c *Chain) recordAge(number uint64, now time.Time, keep time.Duration) {
+	if n := len(c.ages); n > 1 && now.Sub(c.ages[n-2].at) < keep/maxAges {
 		c.ages[n-1] = age{number, now}
 	} else {
 		c.ages = append(c.ages, age{number, now})
@@ -29,22 +29,22 @@ func (c *Chain) grow(number uint64, now time.Time, keep time.Duration) {
 	}
 }
 
-// Ages returns what a joiner is told of them.
+// Ages returns the ages of the views, for a joiner.
 func (c *Chain) Ages(now time.Time) *message.Ages {
-	told := &message.Ages{}
+	ages := &message.Ages{}
 	for _, a := range c.ages {
-		told.Views = append(told.Views, message.Age{Number: a.number, Age: now.Sub(a.at)})
+		ages.Views = append(ages.Views, message.Age{Number: a.number, Age: now.Sub(a.at)})
 	}
-	return told
+	return ages
 }
 
-// Inherit takes what a joiner was told, before it learns its first view. The time that the
+// InheritAges takes what a joiner was told, before it learns its first view. The time that the
 // message took is not counted, so no view seems older than it is.
-func (c *Chain) Inherit(told *message.Ages, now time.Time) {
-	if told == nil {
+func (c *Chain) InheritAges(ages *message.Ages, now time.Time) {
+	if ages == nil {
 		return
 	}
-	for _, a := range told.Views {
+	for _, a := range ages.Views {
 		c.ages = append(c.ages, age{a.Number, now.Add(-a.Age)})
 	}
 }

@@ -14,16 +14,16 @@ import (
 //
 // because a proposal comes with the decided view before it.
 type Chain struct {
-	Promised member.Term  // no lower term is acknowledged
-	Ballot   member.Term  // under which Acked was acknowledged, while it is undecided
-	Acked    *member.View // the newest view acknowledged or known decided
-	Decided  *member.View // the newest view known decided
-	Active   *member.View // the newest view known active; nil = none yet
-	Learned  time.Time    // when Decided was learnt to be so
-	Formerly time.Time    // Learned, of the decided view before it
+	Promised      member.Term  // no lower term is acknowledged
+	Ballot        member.Term  // under which Acked was acknowledged, while it is undecided
+	Acked         *member.View // the newest view acknowledged or known decided
+	Decided       *member.View // the newest view known decided
+	Active        *member.View // the newest view known active; nil = none yet
+	DecidedAt     time.Time    // when this node learnt that Decided is decided
+	PrevDecidedAt time.Time    // the same for the decided view before it
 
-	latest *member.Patch // the last difference between two views that came in or went out; nil = none
-	ages   []age         // when views were learnt to be decided, oldest first
+	cachedPatch *member.Patch // the last difference between two views that came in or went out; nil = none
+	ages        []age         // when views were learnt to be decided, oldest first
 }
 
 // ActiveNumber returns the number of the newest active view, 0 for none.
@@ -37,8 +37,8 @@ func (c *Chain) ActiveNumber() uint64 {
 // Converged reports whether the newest view known here is active.
 func (c *Chain) Converged() bool { return c.Active != nil && c.Active == c.Acked }
 
-// Settled reports whether the newest decided view is active.
-func (c *Chain) Settled() bool { return c.Active == c.Decided }
+// DecidedIsActive reports whether the newest decided view is active.
+func (c *Chain) DecidedIsActive() bool { return c.Active == c.Decided }
 
 // Removes reports whether a view that this node acknowledged removes n: its
 // heartbeats are echoed no more, even before the view is decided.
@@ -63,25 +63,25 @@ func (c *Chain) Acknowledge(v *member.View, ballot member.Term) bool {
 	return v != former
 }
 
-// Learn takes a view that is known to be decided, and reports whether it is a newer one.
-// For how long tombstones are kept tells how long its age is of interest.
+// Learn takes a view that is known to be decided, and reports whether it is a newer one. keep is
+// the lifetime of tombstones, and so of the view's age.
 func (c *Chain) Learn(v *member.View, now time.Time, keep time.Duration) bool {
 	if c.Decided != nil && v.Number <= c.Decided.Number {
 		return false
 	}
 	c.Decided = v
-	c.Formerly, c.Learned = c.Learned, now
+	c.PrevDecidedAt, c.DecidedAt = c.DecidedAt, now
 	if c.Acked == nil || c.Acked.Number <= v.Number {
 		c.Acked, c.Ballot = v, member.Term{}
 	}
-	c.grow(v.Number, now, keep)
+	c.recordAge(v.Number, now, keep)
 	return true
 }
 
 // Activate takes the newest decided view as active if it has that number, and reports
 // whether it was not before.
 func (c *Chain) Activate(number uint64) bool {
-	if number < c.Decided.Number || c.Settled() {
+	if number < c.Decided.Number || c.DecidedIsActive() {
 		return false
 	}
 	c.Active = c.Decided

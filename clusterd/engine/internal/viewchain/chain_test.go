@@ -69,7 +69,7 @@ func TestResolve(t *testing.T) {
 	var there, here Chain
 	there.Learn(view(2), time.Time{}, time.Hour)
 	here.Learn(view(2), time.Time{}, time.Hour)
-	p := there.Change(view(3))
+	p := there.PatchTo(view(3))
 	got, base, err := here.Resolve(p)
 	if err != nil || base != here.Decided || fmt.Sprint(*got) != fmt.Sprint(*view(3)) {
 		t.Errorf("got %v on %v, %v; want view 3 on view 2", got, base, err)
