@@ -41,17 +41,11 @@ func (s *service) noteOtherRing(v clusterd.ViewActive) {
 
 // standAside has the stores of the other ring leave this one out. A store without a ring is not told:
 // it would take over the identity.
-func (s *service) standAside() (wait time.Duration) {
+func (s *service) standAside() {
 	if now := s.Now(); !now.Before(s.due) {
 		s.due = now.Add(time.Second)
 		for _, store := range s.otherRing {
 			s.Send(s.addresses[store], s.machine.Introduce(store))
 		}
 	}
-	if s.leaving {
-		s.leaving = false
-		s.Node.Drained(serviceName)
-	}
-	s.publish()
-	return s.due.Sub(s.Now())
 }

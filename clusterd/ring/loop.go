@@ -36,8 +36,20 @@ func (s *service) turn() (wait time.Duration, goOn bool) {
 		}
 	}
 	if s.givenUp {
-		return s.standAside(), true
+		s.standAside()
+	} else {
+		s.advance()
 	}
+	if s.leaving && (s.givenUp || s.shutdown || s.spare()) {
+		s.leaving = false
+		s.Node.Drained(serviceName)
+	}
+	s.publish()
+	return s.due.Sub(s.Now()), true
+}
+
+// advance ticks the machine if that is due, stores its records, and then sends its messages.
+func (s *service) advance() {
 	if now := s.Now(); !now.Before(s.due) {
 		s.due = time.Time{}
 		s.machine.Tick(now)
@@ -51,12 +63,6 @@ func (s *service) turn() (wait time.Duration, goOn bool) {
 		s.due = rd.Wake
 	}
 	s.send(rd)
-	if s.leaving && (s.shutdown || s.spare()) {
-		s.leaving = false
-		s.Node.Drained(serviceName)
-	}
-	s.publish()
-	return s.due.Sub(s.Now()), true
 }
 
 // awaitEvery is how often a node that stops logs for whom it still waits.

@@ -107,7 +107,7 @@ func (m *Machine) list(r *keyRange, p *ringpb.Packet, q *ringpb.List) error {
 	}
 	out := &listing{q: q, Listed: &ringpb.Listed{Floor: r.state.Floor, Clock: m.clock}}
 	out.Late = q.Ballot != nil && r.ballots[from].before > r.rows.get(from).GetTime()
-	if q.Reverse {
+	if to = min(to, r.leafPlace(leaves)); q.Reverse {
 		r.listBack(out, from, to)
 	} else {
 		r.list(out, from, to)
@@ -150,7 +150,6 @@ func (r *keyRange) list(l *listing, from, to string) {
 		}
 		return
 	}
-	to = min(to, r.leafPlace(leaves))
 	for at := tableFrom(from, l.q.Table); at < to; {
 		next := to
 		for place, e := range r.rows.between(at, to, false) {

@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// rows are the entries of a range in the order of their places.
+// rows are the entries of a range in the order of their places. Callers keep within the range.
 type rows interface {
 	get(place string) *ringpb.Entry
 	set(place string, e *ringpb.Entry) // nil: there is none any more

@@ -18,16 +18,13 @@ const (
 
 // keyRange is one part of the ring, with what this store has of it.
 type keyRange struct {
-	id     int
-	of     int           // how many ranges there are
-	state  *ringpb.State // immutable: see Machine.change
-	rows   rows
-	leaves *[leaves]uint64 // the sums of what is in them; nil = it never had anything
-	sum    uint64          // of all leaves
-	n      int             // entries
-	graves int             // those that are tombstones, or will expire
-	checks map[int]*check  // by leaf
-	pass   *pass           // nil = it is not being read
+	id    int
+	of    int           // how many ranges there are
+	state *ringpb.State // immutable: see Machine.change
+	rows  rows
+	summary
+	checks map[int]*check // by leaf
+	pass   *pass          // nil = it is not being read
 
 	sources  map[string]bool // who was copied from in this phase
 	askAgain time.Time       // for the sums of another one
@@ -38,6 +35,14 @@ type keyRange struct {
 	closing  *closing
 	ballots  map[string]promise // by place
 	pledged  int64              // no conditional write up to this time is taken
+}
+
+// summary is the hash tree of a range, with two levels, and its counts.
+type summary struct {
+	leaves *[leaves]uint64 // the sums of what is in them; nil = it never had anything
+	sum    uint64          // of all leaves
+	n      int             // entries
+	graves int             // those that are tombstones, or will expire
 }
 
 // rangeOf returns the range of a place.
@@ -93,11 +98,6 @@ func (r *keyRange) leafSum(id int) uint64 {
 		return 0
 	}
 	return r.leaves[id]
-}
-
-// forget empties the sums.
-func (r *keyRange) forget() {
-	r.leaves, r.sum, r.n, r.graves, r.checks, r.pass = nil, 0, 0, 0, nil, nil
 }
 
 // piece yields what a leaf has from one place up to another. An empty one is no bound.

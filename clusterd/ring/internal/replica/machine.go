@@ -146,7 +146,7 @@ func New(cfg Config) *Machine {
 		r := &keyRange{id: i, of: len(m.ranges), state: &ringpb.State{Copies: &ringpb.Copies{}}, rows: &memoryRows{}}
 		m.ranges[i] = r
 		if m.disk != nil {
-			r.rows = &diskRows{onDisk: m.disk, from: r.leafPlace(0), to: r.leafPlace(leaves)}
+			r.rows = m.disk
 		}
 	}
 	return m
@@ -268,8 +268,8 @@ func (m *Machine) receive(p *ringpb.Packet) error {
 	if id := m.ID(); id == 0 || p.Ring != id {
 		return nil // whoever is behind is told by the census
 	}
-	if m.diskOut() {
-		return m.coordinate(m.ranges[p.Range], p)
+	if m.diskOut() && needsDisk(m.ranges[p.Range], p) {
+		return nil
 	}
 	switch b := p.Body.(type) {
 	case *ringpb.Packet_Table:

@@ -102,7 +102,7 @@ type proposal struct {
 	want     *ringpb.Copies
 	accepted *ringpb.Ballot // of what want was found with
 	promises map[string]bool
-	accepts  map[string]bool
+	accepts  map[string]bool // nil until a quorum has promised
 	begun    time.Time
 }
 
@@ -111,7 +111,7 @@ func (m *Machine) propose(r *keyRange, stores []string) {
 	pr := &proposal{ // a ballot from before a restart may still be around, even with the same time
 		begun: m.now, ballot: &ringpb.Ballot{Counter: uint64(m.stamp()), Store: fmt.Sprintf("%s/%x", m.cfg.Self, m.node)},
 		want:     &ringpb.Copies{Phase: r.phase() + 1, Stores: stores, Before: r.copies()},
-		promises: map[string]bool{}, accepts: map[string]bool{},
+		promises: map[string]bool{},
 	}
 	for _, s := range stores {
 		pr.want.Zones = append(pr.want.Zones, m.zoneOf(r, s))
@@ -124,9 +124,9 @@ func (m *Machine) propose(r *keyRange, stores []string) {
 // askCopies sends the present question of a round to the copies that have not answered it.
 func (m *Machine) askCopies(r *keyRange, pr *proposal) {
 	for _, c := range r.copies() {
-		if len(pr.accepts) == 0 && !pr.promises[c] {
+		if pr.accepts == nil && !pr.promises[c] {
 			m.send(c, r, &ringpb.Packet_Prepare{Prepare: &ringpb.Prepare{Ballot: pr.ballot}})
-		} else if len(pr.accepts) > 0 && !pr.accepts[c] {
+		} else if pr.accepts != nil && !pr.accepts[c] {
 			m.send(c, r, &ringpb.Packet_Accept{Accept: &ringpb.Accept{Ballot: pr.ballot, Proposal: pr.want, View: m.view.Number}})
 		}
 	}
@@ -134,7 +134,7 @@ func (m *Machine) askCopies(r *keyRange, pr *proposal) {
 
 func (m *Machine) promised(r *keyRange, p *ringpb.Packet, a *ringpb.Promise) {
 	pr := m.lead.rounds[r.id]
-	if pr == nil || len(pr.accepts) > 0 {
+	if pr == nil || pr.accepts != nil {
 		return
 	}
 	if c := compareBallots(a.Ballot, pr.ballot); c != 0 {
@@ -164,17 +164,17 @@ func (m *Machine) enough(r *keyRange, some map[string]bool) bool {
 
 // offer asks the copies to accept once most have promised.
 func (m *Machine) offer(r *keyRange, pr *proposal) {
-	if len(pr.accepts) > 0 || !m.enough(r, pr.promises) {
+	if pr.accepts != nil || !m.enough(r, pr.promises) {
 		return
 	}
-	pr.accepts[""] = true // it is under way
+	pr.accepts = map[string]bool{}
 	m.askCopies(r, pr)
 	m.decide(r, pr)
 }
 
 func (m *Machine) accepted(r *keyRange, p *ringpb.Packet, a *ringpb.Accepted) {
 	pr := m.lead.rounds[r.id]
-	if pr == nil || compareBallots(a.Ballot, pr.ballot) != 0 {
+	if pr == nil || pr.accepts == nil || compareBallots(a.Ballot, pr.ballot) != 0 {
 		return
 	}
 	pr.accepts[p.From] = true

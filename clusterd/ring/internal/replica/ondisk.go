@@ -16,8 +16,7 @@ type Disk interface {
 	Range(from, to string, back bool, f func(place string, e *ringpb.Entry) bool)
 }
 
-// onDisk has what is on a disk, with what is not there yet, and keeps in memory what was
-// used lately.
+// onDisk is the rows of all ranges: what a disk has, the changes that are not there yet, and a cache.
 type onDisk struct {
 	disk    Disk
 	pending memoryRows // changes since the last Stored; absent means deleted
@@ -28,14 +27,7 @@ type onDisk struct {
 // absent stands for an entry that was deleted.
 var absent = &ringpb.Entry{}
 
-// diskRows are the rows of one range.
-type diskRows struct {
-	*onDisk
-	from string
-	to   string
-}
-
-func (d *diskRows) get(place string) *ringpb.Entry {
+func (d *onDisk) get(place string) *ringpb.Entry {
 	switch e := d.pending.get(place); {
 	case e == absent:
 		return nil
@@ -52,7 +44,7 @@ func (d *diskRows) get(place string) *ringpb.Entry {
 	return nil
 }
 
-func (d *diskRows) set(place string, e *ringpb.Entry) {
+func (d *onDisk) set(place string, e *ringpb.Entry) {
 	if e == nil {
 		d.pending.set(place, absent)
 		d.recent.drop(place)
@@ -63,7 +55,7 @@ func (d *diskRows) set(place string, e *ringpb.Entry) {
 }
 
 // stored yields what the disk has, and notes what it has changed.
-func (d *diskRows) stored(from, to string, back bool) iter.Seq2[string, *ringpb.Entry] {
+func (d *onDisk) stored(from, to string, back bool) iter.Seq2[string, *ringpb.Entry] {
 	return func(yield func(string, *ringpb.Entry) bool) {
 		d.disk.Range(from, to, back, func(place string, e *ringpb.Entry) bool {
 			if e != nil {
@@ -78,7 +70,7 @@ func (d *diskRows) stored(from, to string, back bool) iter.Seq2[string, *ringpb.
 }
 
 // changed returns what is not on the disk yet.
-func (d *diskRows) changed(from, to string) (rows []row) {
+func (d *onDisk) changed(from, to string) (rows []row) {
 	for place, e := range d.pending.between(from, to, false) {
 		rows = append(rows, row{place, e})
 	}
@@ -86,9 +78,8 @@ func (d *diskRows) changed(from, to string) (rows []row) {
 }
 
 // between yields what has changed over what the disk has.
-func (d *diskRows) between(from, to string, back bool) iter.Seq2[string, *ringpb.Entry] {
+func (d *onDisk) between(from, to string, back bool) iter.Seq2[string, *ringpb.Entry] {
 	return func(yield func(string, *ringpb.Entry) bool) {
-		from, to := max(from, d.from), min(to, d.to)
 		changed := d.changed(from, to)
 		if back {
 			slices.Reverse(changed)

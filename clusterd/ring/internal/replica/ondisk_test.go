@@ -25,7 +25,7 @@ func TestBackwardOnDisk(t *testing.T) {
 	own := newDisk()
 	d := &reader{disk: &own}
 	from, to := PartitionPlaces("t", "p", "", "")
-	rows := &diskRows{onDisk: &onDisk{disk: d}, from: from, to: to}
+	rows := &onDisk{disk: d}
 	r := &keyRange{of: Ranges, state: &ringpb.State{}, rows: rows}
 	want := 0
 	for i := range n {
@@ -67,7 +67,7 @@ func TestReadAgain(t *testing.T) {
 	e := &ringpb.Entry{Table: "t", Key: []byte("k"), Time: 1}
 	own.store(Record{Place: placeOf(e), Entry: e})
 	disk := &onDisk{disk: d, recent: cache{limit: 1 << 20}}
-	r := &keyRange{id: positionOf(placeOf(e)) / (positions / Ranges), of: Ranges, state: &ringpb.State{}, rows: &diskRows{onDisk: disk, to: LastPlace}}
+	r := &keyRange{id: positionOf(placeOf(e)) / (positions / Ranges), of: Ranges, state: &ringpb.State{}, rows: disk}
 	for range 3 {
 		l := &listing{q: &ringpb.List{Table: "t", Limit: 1}, Listed: &ringpb.Listed{}}
 		if r.list(l, placeOf(e), placeOf(e)+"\x00"); len(l.Entries) != 1 || l.Next != nil {

@@ -101,10 +101,9 @@ func (m *Machine) endPass(r *keyRange, p *pass) {
 	case toDrop:
 		r.pass = nil
 	case toRecount:
-		r.forget()
-		r.leaves, r.sum, r.n, r.graves = p.seen.leaves, p.seen.sum, p.seen.n, p.seen.graves
+		r.summary, r.checks, r.pass = p.seen.summary, nil, nil
 	case toClear:
-		r.forget()
+		r.summary, r.checks, r.pass = summary{}, nil, nil
 		r.handed = r.phase()
 		m.change(r, func(s *ringpb.State) { s.Damaged = false })
 	}

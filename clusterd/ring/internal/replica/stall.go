@@ -1,7 +1,7 @@
 package replica
 
 import (
-	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -22,13 +22,8 @@ func (m *Machine) Stall(now time.Time) {
 	for _, op := range m.ended {
 		m.await(op)
 	}
-	var all []*operation
-	for _, op := range m.ops { // order: sorted below
-		all = append(all, op)
-	}
-	slices.SortFunc(all, func(a, b *operation) int { return cmp.Compare(a.ID, b.ID) })
-	for _, op := range all {
-		m.begin(op) // this copy may have answered
+	for _, id := range slices.Sorted(maps.Keys(m.ops)) {
+		m.begin(m.ops[id]) // this copy may have answered
 	}
 }
 
@@ -43,17 +38,13 @@ func (m *Machine) Unread() {
 // Readable tells that the disk can be read.
 func (m *Machine) Readable() { m.unread = false }
 
-// coordinate takes what concerns requests and plans of this store while it is no copy.
-func (m *Machine) coordinate(r *keyRange, p *ringpb.Packet) error {
-	switch b := p.Body.(type) {
-	case *ringpb.Packet_Table:
-		return m.hearTable(p, b.Table)
-	case *ringpb.Packet_Copies:
-		return m.hearCopies(p, b.Copies)
+// needsDisk reports whether a message is for this store as a copy, not as a coordinator or leader.
+func needsDisk(r *keyRange, p *ringpb.Packet) bool {
+	switch p.Body.(type) {
+	case *ringpb.Packet_Table, *ringpb.Packet_Copies:
+		return false
 	case *ringpb.Packet_Written, *ringpb.Packet_Listed, *ringpb.Packet_Mended, *ringpb.Packet_Promise, *ringpb.Packet_Accepted:
-		if p.Phase == r.phase() {
-			return m.hearRange(r, p)
-		}
+		return p.Phase != r.phase()
 	}
-	return nil
+	return true
 }
