@@ -120,22 +120,14 @@ func (t *hashTree) count(e *Entry, n int) {
 }
 
 func (p *part) exchange(old, e *Entry) {
-	if old == nil {
+	switch i := slices.Index(p.held, old); {
+	case old == nil:
 		p.held = append(p.held, e)
-		return
-	}
-	for i, h := range p.held {
-		if h != old {
-			continue
-		}
-		if e != nil {
-			p.held[i] = e
-			return
-		}
-		last := len(p.held) - 1
-		p.held[i], p.held[last] = p.held[last], nil
-		p.held = p.held[:last]
-		return
+	case i < 0:
+	case e != nil:
+		p.held[i] = e
+	default:
+		p.held = slices.Delete(p.held, i, i+1)
 	}
 }
 

@@ -196,7 +196,7 @@ func (m *Machine) tellLost(memory *hashTree, again map[Name]*Entry) {
 // that was given up, but for those that were made without tables.
 func (m *Machine) writeAgain(early map[Name]*Entry) map[Name]*Entry {
 	again := map[Name]*Entry{}
-	for _, w := range m.push.live() { // oldest first
+	for _, w := range m.push.waits.Scan { // oldest first
 		e := w.entry
 		name, now := Name{e.Table, e.Key}, m.tree.get(e.place, e.Table, e.Key)
 		if w.asks == 0 && early[name] == nil && (now == nil || now.Stamp.Compare(e.Stamp) < 0) {
@@ -218,7 +218,7 @@ func (m *Machine) forget() bool {
 	if u := m.tree.unstored; u != nil {
 		*u = Unstored{Forget: true, Rows: map[Name]*Entry{}}
 	}
-	for _, w := range m.push.live() { // what this node had from others is gone too
+	for _, w := range m.push.waits.Scan { // what this node had from others is gone too
 		if w.load, w.has = 0, map[uint64]bool{}; w.asks != 0 {
 			m.push.unask(w) // answers on their way leave out what it had
 		}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tidwall/btree"
+
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
@@ -21,10 +23,9 @@ type push struct {
 	waiting
 }
 
-// waiting has the waits. One that ends is not searched for, since thousands may end at once.
+// waiting has the reads and writes that wait for a level.
 type waiting struct {
-	waits []*wait // oldest first; up to half of them have ended, see live
-	byID  map[uint64]*wait
+	waits btree.Map[uint64, *wait] // by id, so the oldest is first
 	byAsk map[uint64]*wait
 	due   time.Time // none of the waits is due before; zero = there is none
 }
@@ -67,7 +68,7 @@ var atOnce = time.Unix(0, 0)
 func newPush(self member.Node) push {
 	return push{
 		queued: map[uint64]bool{}, next: atOnce,
-		waiting: waiting{byID: map[uint64]*wait{}, byAsk: map[uint64]*wait{}},
+		waiting: waiting{byAsk: map[uint64]*wait{}},
 		tree:    gossip.NewTree[Load, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare}),
 	}
 }
@@ -86,7 +87,7 @@ func (p *push) wake(ready bool) (at time.Time) {
 	if len(p.keys) > 0 && p.tree.Len() < maxLoads && ready {
 		at = earliest(at, p.next)
 	}
-	if len(p.waits) > 0 {
+	if p.waits.Len() > 0 {
 		at = earliest(at, p.due)
 	}
 	return at
@@ -94,28 +95,17 @@ func (p *push) wake(ready bool) (at time.Time) {
 
 // wait adds a wait.
 func (p *push) wait(w *wait) {
-	if len(p.waits) == 0 {
+	if p.waits.Len() == 0 {
 		p.due = w.due
 	}
-	p.waits, p.due = append(p.waits, w), earliest(p.due, w.due)
-	p.byID[w.id] = w
+	p.due = earliest(p.due, w.due)
+	p.waits.Set(w.id, w)
 }
 
 // end takes a wait out.
 func (p *push) end(w *wait) {
-	delete(p.byID, w.id)
+	p.waits.Delete(w.id)
 	p.unask(w)
-	if len(p.waits) > 2*len(p.byID) {
-		p.live()
-	}
-}
-
-// live returns the waits that have not ended, oldest first.
-func (p *push) live() []*wait {
-	if len(p.waits) > len(p.byID) {
-		p.waits = slices.DeleteFunc(p.waits, func(w *wait) bool { return p.byID[w.id] != w })
-	}
-	return p.waits
 }
 
 // Idle reports whether all others have what this node wrote, or were given up. What it wrote
@@ -127,7 +117,7 @@ func (m *Machine) Idle() bool {
 // spread sends what waits.
 func (m *Machine) spread() {
 	p := &m.push
-	if len(p.waits) > 0 && !m.now.Before(p.due) {
+	if p.waits.Len() > 0 && !m.now.Before(p.due) {
 		m.waitOn()
 	}
 	if len(p.keys) > 0 && !m.now.Before(p.next) && p.tree.Len() < maxLoads && m.join.ready {
@@ -140,7 +130,7 @@ func (m *Machine) spread() {
 func (m *Machine) waitOn() {
 	p := &m.push
 	p.due = time.Time{}
-	for _, w := range p.live() {
+	for _, w := range p.waits.Scan {
 		if !m.now.Before(w.due) {
 			w.due = m.now.Add(m.rtt.Timeout(m.now, again))
 			switch {
@@ -181,7 +171,7 @@ func (m *Machine) load() {
 		}
 		sent[k.place] = true
 	}
-	for _, w := range p.live() { // but reads: who takes the entry may have a newer one
+	for _, w := range p.waits.Scan { // but reads: who takes the entry may have a newer one
 		if w.asks == 0 && w.load == 0 && sent[w.entry.place] {
 			w.load = p.number
 		}
@@ -229,7 +219,7 @@ func (m *Machine) hearReport(from member.Node, r *spreadpb.Report) {
 	if load.Origin != m.cfg.Self {
 		return
 	}
-	for _, w := range m.push.live() {
+	for _, w := range m.push.waits.Scan {
 		if w.load != load.Number {
 			continue
 		}
@@ -241,7 +231,7 @@ func (m *Machine) hearReport(from member.Node, r *spreadpb.Report) {
 }
 
 // Await has a [Reached] with this id follow once enough members have the newest value of
-// a key, or a newer one.
+// a key, or a newer one. Ids rise from call to call.
 func (m *Machine) Await(now time.Time, id uint64, table, key string, level Level) {
 	m.now = now
 	place := placeOf(table, key)
@@ -308,14 +298,14 @@ func (m *Machine) fetched(from member.Node, a *spreadpb.Answer) {
 
 // Forget ends an [Machine.Await] or a [Machine.Fetch].
 func (m *Machine) Forget(id uint64) {
-	if w := m.push.byID[id]; w != nil {
+	if w, ok := m.push.waits.Get(id); ok {
 		m.push.end(w)
 	}
 }
 
 // settle tells of the writes that enough members have.
 func (m *Machine) settle() {
-	for _, w := range slices.Clone(m.push.live()) {
+	for _, w := range m.push.waits.Values() {
 		m.settleOne(w)
 	}
 }

@@ -118,7 +118,7 @@ func TestAnswerToAMemoryThatIsGone(t *testing.T) {
 	hear(answers()) // it gives up its memory
 	hear(answers()) // and copies
 	hear(late)
-	if _, ok := p.m.Get("most", "k"); !ok && len(p.m.push.waits) == 0 {
+	if _, ok := p.m.Get("most", "k"); !ok && p.m.push.waits.Len() == 0 {
 		t.Error("the read has ended without a value that the member who answered has")
 	}
 }

@@ -23,11 +23,10 @@ type Watcher struct {
 
 // tidy has the watchers tidy up.
 func (t *Tables) tidy() {
-	if now := t.Now(); now.Before(t.tidied.Add(time.Minute)) {
+	if t.Now().Sub(t.tidied) < time.Minute {
 		return
-	} else {
-		t.tidied = now
 	}
+	t.tidied = t.Now()
 	t.do(func(now time.Time, m *spread.Machine) {
 		for _, table := range slices.Sorted(maps.Keys(t.watchers)) {
 			for _, w := range t.watchers[table] {
