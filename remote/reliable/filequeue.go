@@ -1,12 +1,14 @@
 package reliable
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"io/fs"
 	"os"
+	"sync"
 
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
@@ -18,14 +20,22 @@ import (
 //		Queue: &reliable.FileQueue{Path: "payments"},
 //	})
 //
-// Do not put an older copy of the file back under the same producer id. A consumer that lives
-// on would take new messages for the ones that had their numbers, and confirm them unhandled.
+// Before you put an older copy of the file back, or cut it off, restart the consumer. One that
+// lives on takes new messages for those that had their numbers. The producer then logs an error
+// and keeps them until the consumer restarts. They are lost if the producer restarts first, and
+// one is lost unnoticed if the queue was empty and just one message behind.
+//
+// There is no lock on the file. After a second Open of it, the calls of the former opener fail;
+// what that one stores during the Open may be lost.
 type FileQueue struct {
-	Path string // the folder must be there; nothing else may use the file
+	Path string // the folder must be there; no file is an empty queue; nothing else may use it
 
-	end     int64 // of what is written
-	limit   int64 // beyond it the file is written anew, without what is confirmed
-	inDoubt bool  // that has failed, so the file may be the old or the new one
+	mu      sync.Mutex // two producers may have been given one Config by mistake
+	id      []byte     // stream and epoch, as Open has written them
+	last    uint64     // number of the last message
+	end     int64      // of what is written
+	limit   int64      // beyond it the file is written anew, without what is confirmed
+	inDoubt bool       // after a failure the file may not end at end, and must be written anew
 }
 
 // The file has records one after the other, the first of which is a queueState.
@@ -38,6 +48,7 @@ const (
 const (
 	queueHead  = 4 + 1 + 8 + 4 // checksum of the rest, sort, number, length of the body
 	queueSpare = 1 << 20       // bytes that may be of no use any more
+	sector     = 512           // bytes that a disk writes whole or not at all
 )
 
 func appendRecord(b []byte, sort byte, number uint64, body []byte) []byte {
@@ -62,62 +73,116 @@ func cutRecord(b []byte) (sort byte, number uint64, body []byte, size int) {
 	return b[4], binary.BigEndian.Uint64(b[5:]), b[queueHead:size:size], size
 }
 
-// Open begins an incarnation. Its error is the disk's, or tells that the file is damaged.
+// Open begins an incarnation, and needs room for a copy of what is unconfirmed. Its error is the
+// disk's, or tells at which byte the file is damaged. Cutting it off there gives up the rest.
+//
+// A last record that is cut short or has a sector of zeros is dropped, as a crash leaves such
+// records. Damage of that shape cannot be told from it: see [State.Dropped].
 func (q *FileQueue) Open() (State, error) {
-	s, err := q.load()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	all, err := q.load()
 	if err != nil {
 		return State{}, err
 	}
-	if s.Stream == 0 {
-		s.Stream = NewStream()
-	}
+	s := all.state
 	s.Epoch++
+	q.id, q.last = s.id(), s.last()
 	return s, q.rewrite(s)
 }
 
-// Append keeps a message.
+// Append keeps a message. Its error is the disk's, or tells that another uses the file.
 func (q *FileQueue) Append(seq uint64, message []byte) error {
-	return q.add(appendRecord(nil, queueMessage, seq, message))
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if seq != q.last+1 {
+		return fmt.Errorf("reliable: %s: message %d appended, next is %d: do two producers share the queue?", q.Path, seq, q.last+1)
+	}
+	if q.inDoubt {
+		if err := q.compact(0); err != nil {
+			return err
+		}
+	}
+	if err := q.add(appendRecord(nil, queueMessage, seq, message)); err != nil {
+		return err
+	}
+	q.last = seq
+	return nil
 }
 
 // Confirm forgets all messages up to seq.
 func (q *FileQueue) Confirm(seq uint64) error {
-	if err := q.add(appendRecord(nil, queueConfirmed, seq, nil)); err != nil || q.end < q.limit {
-		return err
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !q.inDoubt && q.add(appendRecord(nil, queueConfirmed, seq, nil)) == nil && q.end < q.limit {
+		return nil
 	}
-	return q.compact()
+	return q.compact(seq) // also after a failure: only this frees room on a full disk
 }
 
-// compact writes the file anew, without what is confirmed.
-func (q *FileQueue) compact() error {
-	s, err := q.load()
+// compact writes the file anew, without what is confirmed in it or up to seq.
+func (q *FileQueue) compact(seq uint64) error {
+	all, err := q.load()
 	if err != nil {
 		return err
 	}
-	return q.rewrite(s)
+	s := &all.state
+	if !bytes.Equal(s.id(), q.id) || s.last() < q.last || s.Confirmed > q.last {
+		return q.errChanged()
+	}
+	s.Unconfirmed = s.Unconfirmed[:q.last-s.Confirmed] // without that of an Append which failed
+	if err := all.Confirm(seq); err != nil {
+		return err
+	}
+	return q.rewrite(*s)
 }
 
-// add writes a record behind the last one. What a former try has left there is of no use.
+// add writes a record behind the last one.
 func (q *FileQueue) add(record []byte) error {
-	if q.inDoubt {
-		if err := q.compact(); err != nil {
-			return err
-		}
-	}
-	f, err := os.OpenFile(q.Path, os.O_WRONLY, 0)
+	f, err := os.OpenFile(q.Path, os.O_RDWR, 0)
 	if err != nil {
+		return err
+	}
+	defer f.Close() // Sync has reported what Close could
+	if err := q.checkUnchanged(f); err != nil {
 		return err
 	}
 	_, err = f.WriteAt(record, q.end)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		q.end += int64(len(record))
+	if err = errors.Join(err, f.Sync()); err != nil {
+		// The rest of it behind a shorter record would look like damage.
+		q.inDoubt = errors.Join(f.Truncate(q.end), f.Sync()) != nil
+		return err
 	}
-	return err
+	q.end += int64(len(record))
+	return nil
+}
+
+// checkUnchanged fences by the epoch, since a [Queue] has no Close that could release a lock.
+func (q *FileQueue) checkUnchanged(f *os.File) error {
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	if info.Size() == q.end {
+		id := make([]byte, len(q.id))
+		if _, err := f.ReadAt(id, queueHead); err != nil || bytes.Equal(id, q.id) {
+			return err
+		}
+	}
+	return q.errChanged()
+}
+
+func (q *FileQueue) errChanged() error {
+	return fmt.Errorf("reliable: %s was opened by another producer, or changed, while in use", q.Path)
+}
+
+// id is the body of a queueState.
+func (s State) id() []byte {
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, s.Stream), s.Epoch)
 }
 
 func (q *FileQueue) rewrite(s State) error {
-	id := binary.BigEndian.AppendUint64(nil, s.Stream)
-	data := appendRecord(nil, queueState, s.Confirmed, binary.BigEndian.AppendUint64(id, s.Epoch))
+	data := appendRecord(nil, queueState, s.Confirmed, s.id())
 	for i, m := range s.Unconfirmed {
 		data = appendRecord(data, queueMessage, s.Confirmed+uint64(i)+1, m)
 	}
@@ -131,17 +196,17 @@ func (q *FileQueue) rewrite(s State) error {
 }
 
 // load reads the file; no file is an empty queue.
-func (q *FileQueue) load() (State, error) {
+func (q *FileQueue) load() (*MemoryQueue, error) {
 	data, err := os.ReadFile(q.Path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return State{}, nil
+		return NewMemoryQueue(), nil
 	}
 	if err != nil {
-		return State{}, err
+		return nil, err
 	}
-	var all MemoryQueue
-	for len(data) > 0 {
-		sort, number, body, size := cutRecord(data)
+	all, at := new(MemoryQueue), 0
+	for {
+		sort, number, body, size := cutRecord(data[at:])
 		if size == 0 {
 			break
 		}
@@ -156,22 +221,58 @@ func (q *FileQueue) load() (State, error) {
 			err = fmt.Errorf("a record of sort %d", sort)
 		}
 		if err != nil {
-			return State{}, fmt.Errorf("reliable: %s is damaged: %w", q.Path, err)
+			return nil, fmt.Errorf("reliable: %s is damaged at byte %d: %w", q.Path, at, err)
 		}
-		data = data[size:]
-	}
-	// A record that was not written to its end is the last one: nobody was told of it.
-	most := all.state.Confirmed + uint64(len(all.state.Unconfirmed)+len(data))
-	for i := range len(data) - queueHead + 1 {
-		if binary.BigEndian.Uint64(data[i+5:]) > most {
-			continue // no record has that number; checksums from everywhere would take minutes
-		}
-		if _, _, _, size := cutRecord(data[i:]); size > 0 {
-			return State{}, fmt.Errorf("reliable: %s is damaged: a record before its end cannot be read", q.Path)
-		}
+		at += size
 	}
 	if all.state.Stream == 0 {
-		return State{}, fmt.Errorf("reliable: %s is damaged, or no queue", q.Path)
+		return nil, fmt.Errorf("reliable: %s is damaged, or no queue", q.Path)
 	}
-	return all.state, nil
+	// A torn write is the last one, and lacks its end or whole sectors. Nobody was told of it.
+	rest := data[at:]
+	if hasFullLength(rest) && !hasZeroSector(rest, at) || hasRecord(rest, all.state.last()) {
+		return nil, fmt.Errorf("reliable: %s is damaged at byte %d, after message %d", q.Path, at, all.state.last())
+	}
+	all.state.Dropped = len(rest)
+	return all, nil
+}
+
+// hasFullLength reports whether the unreadable record that b begins with was written to its end.
+// A confirmation does not count: without it messages are only repeated.
+func hasFullLength(b []byte) bool {
+	if len(b) <= queueHead {
+		return false
+	}
+	body := b[queueHead:]
+	if int64(binary.BigEndian.Uint32(b[13:])) <= int64(len(body)) {
+		return true
+	}
+	// If only the length is damaged, the checksum fits the bytes that are there.
+	return bytes.HasPrefix(appendRecord(nil, b[4], binary.BigEndian.Uint64(b[5:]), body), b[:4])
+}
+
+// hasZeroSector reports whether b, at this offset of the file, has only zeros in some sector.
+// A sector that a power cut kept from the disk reads so; etcd's WAL has the same rule.
+func hasZeroSector(b []byte, at int) bool {
+	for len(b) > 0 {
+		n := min(len(b), sector-at%sector)
+		if bytes.Count(b[:n], []byte{0}) == n {
+			return true
+		}
+		b, at = b[n:], at+n
+	}
+	return false
+}
+
+// hasRecord reports whether a record can be read anywhere in b, which follows message last.
+func hasRecord(b []byte, last uint64) bool {
+	for i := range len(b) - queueHead + 1 {
+		if binary.BigEndian.Uint64(b[i+5:]) > last+uint64(len(b)) {
+			continue // no record has that number; checksums from everywhere would take minutes
+		}
+		if _, _, _, size := cutRecord(b[i:]); size > 0 {
+			return true
+		}
+	}
+	return false
 }

@@ -40,7 +40,13 @@ type State struct {
 	Confirmed uint64
 	// Unconfirmed are the messages after that, in order.
 	Unconfirmed [][]byte
+	// Dropped is how many unreadable bytes Open has cut off the end; the producer logs it.
+	// After a crash they are a write that never returned. Otherwise messages may be lost.
+	Dropped int
 }
+
+// last is the number of the last message that was appended.
+func (s State) last() uint64 { return s.Confirmed + uint64(len(s.Unconfirmed)) }
 
 // lastStream is what NewStream has returned last.
 var lastStream atomic.Uint64
@@ -91,7 +97,7 @@ func (q *MemoryQueue) Open() (State, error) {
 func (q *MemoryQueue) Append(seq uint64, message []byte) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if want := q.state.Confirmed + uint64(len(q.state.Unconfirmed)) + 1; seq != want {
+	if want := q.state.last() + 1; seq != want {
 		return fmt.Errorf("reliable: message %d appended, next is %d", seq, want)
 	}
 	q.state.Unconfirmed = append(q.state.Unconfirmed, message)
