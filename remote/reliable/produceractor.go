@@ -68,6 +68,7 @@ type producer struct {
 	core    *flow.Pool
 	self    string     // the text of the actor's ref, for acks
 	stored  uint64     // confirmed, as the queue knows
+	behind  bool       // flow.ErrBehind was logged
 	flushes []flushing // by seq
 	timer   actor.Timer
 	armed   time.Time // when the timer fires; zero: it does not run
@@ -82,6 +83,9 @@ func (b *producer) Started(c *actor.Context[any]) error {
 		}
 		b.state = &s
 	}
+	if b.state.Dropped > 0 {
+		c.Log().Warn("torn record dropped", "producer", b.id, "bytes", b.state.Dropped, "after", b.state.last())
+	}
 	b.self = c.Self().String()
 	b.begin(c, b.state)
 	b.stored = b.state.Confirmed
@@ -92,6 +96,7 @@ func (b *producer) Started(c *actor.Context[any]) error {
 	for _, m := range b.state.Unconfirmed {
 		b.core.Offer(time.Now(), m)
 	}
+	b.core.Restored()
 	b.state = nil
 	b.step(c)
 	return nil
@@ -121,7 +126,10 @@ func (b *producer) Receive(c *actor.Context[any], m any) error {
 			c.Reply(outcome{err})
 		}
 	case *reliablepb.Ack:
-		if err := b.core.Ack(time.Now(), m); err != nil {
+		if err := b.core.Ack(time.Now(), m); errors.Is(err, flow.ErrBehind) && !b.behind {
+			b.behind = true
+			c.Log().Error("queue behind its consumer", "producer", b.id, "err", err)
+		} else if err != nil {
 			c.Log().Debug("ack ignored", "reason", err)
 		}
 	case flush:

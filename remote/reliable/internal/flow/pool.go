@@ -95,6 +95,13 @@ func NewSingle(id, worker string, stream, epoch, base uint64, t Timing) *Pool {
 	return p
 }
 
+// Restored is [Producer.Restored] for all workers.
+func (p *Pool) Restored() {
+	for _, l := range p.lanes {
+		l.p.Restored()
+	}
+}
+
 // Done is the highest number up to which all are confirmed.
 func (p *Pool) Done() uint64 { return p.done }
 

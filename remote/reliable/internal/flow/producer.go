@@ -8,6 +8,10 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
+// ErrBehind is Ack's error if the consumer has a number that was never sent. The queue has lost
+// its end or is an older copy, so that consumer takes new messages for those that it has.
+var ErrBehind = errors.New("flow: the consumer has more than was sent")
+
 // Timing of a producer.
 type Timing struct {
 	Resend    time.Duration // until the oldest unconfirmed message is sent again
@@ -27,6 +31,7 @@ type Producer struct {
 
 	base    uint64   // the oldest unconfirmed number; the next one if there is none
 	waiting [][]byte // payloads from base on
+	highest uint64   // that this incarnation has sent, or a former one may have
 
 	session  uint64 // of the consumer; 0: none has answered
 	received uint64 // in this session
@@ -41,10 +46,13 @@ type Producer struct {
 }
 
 // NewProducer returns a producer whose first message gets the number base. What a
-// former incarnation left unconfirmed is offered again by the caller, in order.
+// former incarnation left unconfirmed is offered again by the caller, in order: see [Producer.Restored].
 func NewProducer(id string, stream, epoch, base uint64, t Timing) *Producer {
-	return &Producer{id: id, stream: stream, epoch: epoch, timing: t, base: base, sent: base - 1, pause: t.Resend}
+	return &Producer{id: id, stream: stream, epoch: epoch, timing: t, base: base, highest: base - 1, sent: base - 1, pause: t.Resend}
 }
+
+// Restored tells that a former incarnation may have sent all that was offered so far.
+func (p *Producer) Restored() { p.highest = p.Next() - 1 }
 
 // Next is the number of the next message.
 func (p *Producer) Next() uint64 { return p.base + uint64(len(p.waiting)) }
@@ -91,6 +99,7 @@ func (p *Producer) pump(now time.Time) {
 }
 
 func (p *Producer) emit(seq uint64, probe bool) {
+	p.highest = max(p.highest, seq)
 	p.out = append(p.out, &reliablepb.Letter{
 		Producer: p.id, Stream: p.stream, Epoch: p.epoch,
 		Seq: seq, Base: p.base, Probe: probe, Message: p.waiting[seq-p.base],
@@ -120,8 +129,10 @@ func (p *Producer) Ack(now time.Time, a *reliablepb.Ack) error {
 		return fmt.Errorf("flow: ack of stream %d epoch %d, this is %d epoch %d", a.Stream, a.Epoch, p.stream, p.epoch)
 	case a.Session == 0:
 		return errors.New("flow: ack without a session")
-	case a.Received >= p.Next() || a.Confirmed > a.Received:
-		return fmt.Errorf("flow: ack of %d received and %d confirmed, next is %d", a.Received, a.Confirmed, p.Next())
+	case a.Received > p.highest:
+		return fmt.Errorf("%w: %d, not %d", ErrBehind, a.Received, p.highest)
+	case a.Confirmed > a.Received:
+		return fmt.Errorf("flow: ack of %d received and %d confirmed", a.Received, a.Confirmed)
 	}
 	progress := p.meet(a.Session)
 	progress = raise(&p.received, a.Received) || progress

@@ -247,6 +247,7 @@ func (d *depot) restart() {
 	for _, m := range d.stored {
 		d.p.Offer(d.w.now, m)
 	}
+	d.p.Restored()
 	d.ready()
 }
 

@@ -15,6 +15,7 @@ func TestSingleGoesOn(t *testing.T) {
 	for range 3 {
 		p.Offer(now, nil)
 	}
+	p.Restored()
 	if err := p.Ack(now, &reliablepb.Ack{Stream: 1, Epoch: 2, Session: 1, Received: 7, Confirmed: 7, UpTo: 9}); err != nil {
 		t.Fatal(err)
 	}
