@@ -110,16 +110,10 @@ func (l *subscriptions) drop(actor, topic string) (told []<-chan error) {
 func (l *subscriptions) change(w *wish, wanted bool) <-chan error {
 	told := make(chan error, 1)
 	w.wanted, w.refused, w.waiting = wanted, nil, append(w.waiting, told)
-	l.settle(w)
-	l.tell()
-	return told
-}
-
-// tell wakes who greets the gateway. Callers hold the lock.
-func (l *subscriptions) tell() {
-	if len(l.open) > 0 {
+	if l.settle(w); len(l.open) > 0 {
 		l.wake()
 	}
+	return told
 }
 
 // wake has the gateway greeted at once.
@@ -130,11 +124,13 @@ func (l *subscriptions) wake() {
 	}
 }
 
-// remind is tell for who does not hold the lock.
+// remind has the gateway greeted again if changes are left to send.
 func (l *subscriptions) remind() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.tell()
+	if len(l.open) > 0 {
+		l.wake()
+	}
 }
 
 // settle decides what is to be done about a wish. Callers hold the lock.
@@ -216,7 +212,6 @@ func (l *subscriptions) answered(g greeting, refused map[int]string) {
 		l.held--
 		l.settle(w)
 	}
-	l.tell()
 }
 
 // forgotten has the next greeting tell everything: there is another gateway, or nobody
