@@ -79,6 +79,9 @@ func cutRecord(b []byte) (sort byte, number uint64, body []byte, size int) {
 // A last record that is cut short or has a sector of zeros is dropped, as a crash leaves such
 // records. Damage of that shape cannot be told from it: see [State.Dropped].
 func (q *FileQueue) Open() (State, error) {
+	if q.Path == "" {
+		return State{}, errors.New("reliable: FileQueue.Path is empty")
+	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	all, err := q.load()
@@ -114,6 +117,9 @@ func (q *FileQueue) Append(seq uint64, message []byte) error {
 func (q *FileQueue) Confirm(seq uint64) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	if seq == q.last {
+		q.limit = queueSpare // nothing is left to copy
+	}
 	if !q.inDoubt && q.add(appendRecord(nil, queueConfirmed, seq, nil)) == nil && q.end < q.limit {
 		return nil
 	}

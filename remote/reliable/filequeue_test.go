@@ -159,3 +159,23 @@ func TestFileQueueAfterAFailedCompaction(t *testing.T) {
 		t.Errorf("got %d messages after %d, %v, want 1 after 1", len(s.Unconfirmed), s.Confirmed, err)
 	}
 }
+
+// TestFileQueueShrinksAfterABacklog, also one that it was opened with.
+func TestFileQueueShrinksAfterABacklog(t *testing.T) {
+	q, _ := fileWith(t, make([]byte, 2<<20))
+	_, err := q.Open()
+	if err := errors.Join(err, q.Confirm(1)); err != nil {
+		t.Fatal(err)
+	}
+	if data, err := os.ReadFile(q.Path); err != nil || len(data) > 100 {
+		t.Errorf("got %d bytes, %v, want at most 100", len(data), err)
+	}
+}
+
+func TestFileQueueWithoutAPath(t *testing.T) {
+	t.Chdir(t.TempDir())
+	_, err := new(reliable.FileQueue).Open()
+	if left, _ := os.ReadDir("."); err == nil || len(left) > 0 {
+		t.Errorf("got %v and the files %v, want an error and none", err, left)
+	}
+}
