@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 
 	pa "github.com/asynkron/protoactor-go/actor"
+	"github.com/tidwall/btree"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
@@ -61,10 +62,9 @@ type topic struct {
 }
 
 type group struct {
-	here   []*pa.PID                // in no order
-	at     map[string]int           // where in here, by id
-	others map[string]int           // by the address of another node: how many it has
-	all    atomic.Pointer[audience] // nil = not known since the last change
+	here   btree.Map[string, *pa.PID] // by id; unlike a map it can be indexed, for a random pick
+	others map[string]int             // by the address of another node: how many it has
+	all    atomic.Pointer[audience]   // nil = not known since the last change
 }
 
 // audience is whom a message goes to that everybody gets: the subscribers here, and the
@@ -76,7 +76,7 @@ func (g *group) audience(topic string) *audience {
 	if a := g.all.Load(); a != nil {
 		return a
 	}
-	a := &audience{here: slices.Clone(g.here)}
+	a := &audience{here: g.here.Values()}
 	for address := range g.others { // order: each gets the message by itself
 		a.nodes = append(a.nodes, place(address, "0", "", topic))
 	}
@@ -200,7 +200,7 @@ func (h *hub) changed(old, new *spread.Entry) {
 func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 	g := t.groups[s.group]
 	if g == nil {
-		g = &group{at: map[string]int{}, others: map[string]int{}}
+		g = &group{others: map[string]int{}}
 		t.groups[s.group] = g
 	}
 	g.all.Store(nil)
@@ -208,45 +208,22 @@ func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 	case joins:
 		t.all[s] = true
 		if who.Address == self {
-			g.add(who)
+			g.here.Set(who.Id, who)
 		} else {
 			g.others[who.Address]++
 		}
 		return
 	case who.Address == self:
-		g.forget(who.Id)
+		g.here.Delete(who.Id)
 	default:
 		if g.others[who.Address]--; g.others[who.Address] == 0 {
 			delete(g.others, who.Address)
 		}
 	}
 	delete(t.all, s)
-	if len(g.here)+len(g.others) == 0 {
+	if g.here.Len()+len(g.others) == 0 {
 		delete(t.groups, s.group)
 	}
-}
-
-// add notes a subscriber of this node.
-func (g *group) add(who *pa.PID) {
-	if _, ok := g.at[who.Id]; !ok {
-		g.at[who.Id] = len(g.here)
-		g.here = append(g.here, who)
-	}
-}
-
-// forget takes out a subscriber of this node. The last one gets its place, since thousands
-// may stop at once.
-func (g *group) forget(id string) {
-	i, ok := g.at[id]
-	if !ok {
-		return
-	}
-	last := len(g.here) - 1
-	g.here[i] = g.here[last]
-	g.at[g.here[i].Id] = i
-	g.here[last] = nil
-	g.here = g.here[:last]
-	delete(g.at, id)
 }
 
 func (h *hub) members(name string) []subscription {
@@ -292,7 +269,7 @@ func (h *hub) publish(name string, m any) {
 	}
 	reachable := h.reachable()
 	for _, group := range groups {
-		h.one("0", group, name, m, reachable)
+		h.deliverOne(h.pick("0", group, name, reachable), name, m)
 	}
 }
 
@@ -302,51 +279,41 @@ func (h *hub) deliver(to []*pa.PID, m any) {
 	}
 }
 
-// one sends a message to one member of a group, each as likely as the others, here or on a
-// node that is reachable.
-func (h *hub) one(hops, group, name string, m any, reachable map[string]bool) {
-	who, address := h.pick(group, name, reachable)
-	switch {
-	case who != nil:
-		h.sys.Proto().Root.Send(who, m)
-	case address != "":
-		h.sys.Proto().Root.Send(place(address, hops, group, name), m)
-	default:
+// deliverOne sends a message to the member that was picked of a group, or makes it a dead letter.
+func (h *hub) deliverOne(to *pa.PID, name string, m any) {
+	if to == nil {
 		h.sys.DeadLetter(&pa.PID{Address: h.sys.Address(), Id: prefix + name}, nil, m, actor.ErrNoActor)
+		return
 	}
+	h.sys.Proto().Root.Send(to, m)
 }
 
-func (h *hub) pick(name, of string, reachable map[string]bool) (*pa.PID, string) {
+// pick returns where to send for one member of a group, each as likely as the others, here or on a
+// node that is reachable. A nil map means here only. It returns nil if there is no such member.
+func (h *hub) pick(hops, group, name string, reachable map[string]bool) *pa.PID {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
-	t := h.topics[of]
-	if t == nil || t.groups[name] == nil {
-		return nil, ""
+	t := h.topics[name]
+	if t == nil || t.groups[group] == nil {
+		return nil
 	}
-	g := t.groups[name]
-	total := len(g.here)
-	for address, n := range g.others {
+	g := t.groups[group]
+	node, total := "", g.here.Len()
+	for address, n := range g.others { // order: weighted reservoir sampling is fair in any
+		if reachable == nil {
+			break
+		}
 		if reachable[address] {
-			total += n
+			if total += n; rand.IntN(total) < n {
+				node = address
+			}
 		}
 	}
-	if total == 0 {
-		return nil, ""
+	if node != "" {
+		return place(node, hops, group, name)
 	}
-	i := rand.IntN(total)
-	if i < len(g.here) {
-		return g.here[i], ""
-	}
-	i -= len(g.here)
-	for address, n := range g.others {
-		if !reachable[address] {
-			continue
-		}
-		if i -= n; i < 0 {
-			return nil, address
-		}
-	}
-	return nil, ""
+	_, who, _ := g.here.GetAt(rand.IntN(max(g.here.Len(), 1)))
+	return who
 }
 
 // receive takes a message that another node passed on. If the group has no member here
@@ -360,22 +327,19 @@ func (h *hub) receive(to *pa.PID, msg any) {
 	if err != nil {
 		return
 	}
+	if group != "" {
+		who := h.pick(hops, group, name, nil)
+		if who == nil && hops == "0" {
+			who = h.pick("1", group, name, h.reachable())
+		}
+		h.deliverOne(who, name, m)
+		return
+	}
 	h.mu.RLock()
 	var here []*pa.PID
-	if t := h.topics[name]; t != nil && t.groups[group] != nil {
-		if g := t.groups[group]; group == "" {
-			here = g.audience(name).here
-		} else if len(g.here) > 0 { // the audience is copied anew after each change
-			here = []*pa.PID{g.here[rand.IntN(len(g.here))]}
-		}
+	if t := h.topics[name]; t != nil && t.groups[""] != nil {
+		here = t.groups[""].audience(name).here
 	}
 	h.mu.RUnlock()
-	switch {
-	case group == "" || len(here) > 0:
-		h.deliver(here, m)
-	case hops == "0":
-		h.one("1", group, name, m, h.reachable())
-	default: // it has come far enough
-		h.one("1", group, name, m, nil)
-	}
+	h.deliver(here, m)
 }

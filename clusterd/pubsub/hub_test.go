@@ -30,11 +30,11 @@ func TestSubscribersHere(t *testing.T) {
 		}
 		got := map[string]bool{}
 		if g := top.groups[""]; g != nil {
-			for _, who := range g.here {
+			for _, who := range g.here.Values() {
 				got[who.Id] = true
 			}
-			if len(g.here) != len(want) {
-				t.Fatalf("step %d: %d subscribers, want %d", step, len(g.here), len(want))
+			if g.here.Len() != len(want) {
+				t.Fatalf("step %d: %d subscribers, want %d", step, g.here.Len(), len(want))
 			}
 		}
 		if !maps.Equal(got, want) {
