@@ -708,7 +708,7 @@ func TestNodeThatHasLeftIsNoAlarm(t *testing.T) {
 				k.T.Fatal(err)
 			}
 			<-n.Done()
-			r := h.own()
+			r := h.ownReport()
 			if got := r.problems(); len(got) != 1 || got[0].Urgent != downed {
 				k.T.Errorf("downed %t: with the status %q got %+v", downed, r.Status, got)
 			}

@@ -44,7 +44,7 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 	h.log.Info("admin command", "command", "backup", "from", r.RemoteAddr, "bytes", c.Size())
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Content-Length", strconv.FormatInt(c.Size(), 10))
-	if _, err := c.WriteTo(newPatient(w)); err != nil {
+	if _, err := c.WriteTo(newStreamWriter(w)); err != nil {
 		h.log.Warn("a backup was not completed", "to", r.RemoteAddr, "error", err)
 		panic(http.ErrAbortHandler) // the reader must see that it does not have all
 	}
@@ -56,7 +56,7 @@ func (c *Config) store(name string) (func() (Copy, error), error) {
 	case c.Stores[name] != nil:
 		return c.Stores[name], nil
 	case len(c.Stores) > 0:
-		return nil, refuse(http.StatusBadRequest, "name one store of this node at a time: %s", some(slices.Sorted(maps.Keys(c.Stores))))
+		return nil, refuse(http.StatusBadRequest, "name one store of this node at a time: %s", abbreviate(slices.Sorted(maps.Keys(c.Stores))))
 	case c.Backup == nil:
 		return nil, refuse(http.StatusNotFound, "this node keeps nothing that can be copied: its program sets no admin.Config.Backup")
 	case name != "":
@@ -65,20 +65,20 @@ func (c *Config) store(name string) (func() (Copy, error), error) {
 	return c.Backup, nil
 }
 
-// patient writes at once, with a time limit for each write in place of one for all.
-type patient struct {
+// streamWriter writes at once, with a time limit for each write in place of one for all.
+type streamWriter struct {
 	w  http.ResponseWriter
 	rc *http.ResponseController
 }
 
-func newPatient(w http.ResponseWriter) *patient {
-	p := &patient{w, http.NewResponseController(w)}
+func newStreamWriter(w http.ResponseWriter) *streamWriter {
+	p := &streamWriter{w, http.NewResponseController(w)}
 	_ = p.rc.SetReadDeadline(time.Time{}) // a server without deadlines has none to change
 	return p
 }
 
 // Write implements io.Writer.
-func (p *patient) Write(b []byte) (int, error) {
+func (p *streamWriter) Write(b []byte) (int, error) {
 	_ = p.rc.SetWriteDeadline(time.Now().Add(requestTime))
 	n, err := p.w.Write(b)
 	return n, errors.Join(err, p.rc.Flush())

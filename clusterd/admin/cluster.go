@@ -105,11 +105,11 @@ func among(members []clusterd.Member) string {
 	if len(all) == 0 {
 		return "there are 0"
 	}
-	return fmt.Sprintf("there are %d: %s", len(all), some(all))
+	return fmt.Sprintf("there are %d: %s", len(all), abbreviate(all))
 }
 
-// some names as many addresses as there is room for in a sentence.
-func some(addresses []string) string {
+// abbreviate names as many addresses as there is room for in a sentence.
+func abbreviate(addresses []string) string {
 	const most = 8
 	if len(addresses) > most {
 		return fmt.Sprintf("%s and %d others", strings.Join(addresses[:most], ", "), len(addresses)-most)

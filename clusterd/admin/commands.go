@@ -19,9 +19,9 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// farewell is how long a node that was told to leave waits, so that the answer gets out
+// leaveDelay is how long a node that was told to leave waits, so that the answer gets out
 // before its connections end.
-const farewell = 200 * time.Millisecond
+const leaveDelay = 200 * time.Millisecond
 
 // effect does what a command has told that it would do.
 type effect func(ctx context.Context) error
@@ -46,7 +46,7 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 		text += h.warning(r.Context(), self)
 	}
 	return text, func(context.Context) error {
-		time.AfterFunc(farewell, func() {
+		time.AfterFunc(leaveDelay, func() {
 			if err := h.node.Close(); err != nil { // ends with the node, within LeaveTimeout
 				h.log.Warn("admin command: the node was stopped before it had left", "error", err)
 			}
@@ -87,7 +87,7 @@ func (h *Handler) warning(ctx context.Context, address string) string {
 	}
 	var lacks []string
 	if gone := unreachable(h.node.View().Members); len(gone) > 0 { // their copies count as missing only once they are removed
-		lacks = append(lacks, "there is no answer from "+some(gone))
+		lacks = append(lacks, "there is no answer from "+abbreviate(gone))
 	}
 	for _, p := range shortages(nodes, h.clusterShards(ctx, nodes)) {
 		lacks = append(lacks, p.Text)
@@ -158,7 +158,7 @@ func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 	}
 	switch {
 	case len(old) > 0:
-		return "", nil, refuse(http.StatusConflict, "these members run the release before: %s", some(old))
+		return "", nil, refuse(http.StatusConflict, "these members run the release before: %s", abbreviate(old))
 	case s.Finalized >= member.Protocol:
 		return "the upgrade is finalized already", nothing, nil
 	}
@@ -185,7 +185,7 @@ func (h *Handler) needQuorum() error {
 	if h.node.MayAct() || len(gone) == 0 { // a node that is joining or leaving holds no lease either
 		return nil
 	}
-	return refuse(http.StatusConflict, "this node hears no quorum, and misses %s: ask another node, or start those; if they are gone for good, recover first", some(gone))
+	return refuse(http.StatusConflict, "this node hears no quorum, and misses %s: ask another node, or start those; if they are gone for good, recover first", abbreviate(gone))
 }
 
 func unreachable(members []clusterd.Member) (addresses []string) {
@@ -211,7 +211,7 @@ func (h *Handler) recover(*http.Request) (string, effect, error) {
 		text += "; durable shards that have lost most of their copies stay without a primary until nodes with those copies are back: if they are gone for good, restore what is left into a new cluster"
 	}
 	if h.missesData("ring") { // the ring counts such ranges only once the members are removed
-		text += "; ranges of the ring may have lost most of their copies, so that calls at Quorum fail: if status then says so, " + ringCure
+		text += "; ranges of the ring may have lost most of their copies, so that calls at Quorum fail: if status then says so, " + ringRemedy
 	}
 	return text, h.node.Recover, nil
 }
@@ -229,7 +229,7 @@ func keepsData(m clusterd.Member, service string) bool {
 func hasMajority(row durable.Row, without []string) bool {
 	left := 0
 	for _, address := range append([]string{row.Primary}, row.Replicas...) {
-		left += truth(address != "" && !slices.Contains(without, address))
+		left += boolInt(address != "" && !slices.Contains(without, address))
 	}
 	return row.Voters > 0 && left > row.Voters/2
 }

@@ -28,7 +28,7 @@ func (l *connections) changed(c net.Conn, state http.ConnState) {
 		oldest := l.open[0]
 		l.open = l.open[1:]
 		if encrypted, ok := oldest.(*tls.Conn); ok {
-			oldest = encrypted.NetConn() // without a farewell, which could take its time
+			oldest = encrypted.NetConn() // without a close_notify, which could take its time
 		}
 		_ = oldest.Close() // its handler sees it
 	case http.StateClosed:

@@ -14,8 +14,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 )
 
-// pulse is how often a silent stream shows that it lives.
-const pulse = 15 * time.Second
+// keepAliveEvery is how often a silent stream shows that it lives.
+const keepAliveEvery = 15 * time.Second
 
 // Event is what GET /events sends: first everything, then each change.
 type Event struct {
@@ -46,8 +46,8 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
 	defer func() { cancel(); following.Wait() }()
 
 	w.Header().Set("Content-Type", "text/event-stream")
-	out := newPatient(w)
-	tick := time.NewTicker(pulse)
+	out := newStreamWriter(w)
+	tick := time.NewTicker(keepAliveEvery)
 	defer tick.Stop()
 	for {
 		text := ": still here\n\n"

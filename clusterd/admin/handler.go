@@ -68,7 +68,7 @@ func (h *Handler) routes() {
 		return clusterOf(h.node.Self().Address, snapshotOf(r.Context(), h.node)), nil
 	})
 	h.question("/why", "member=ADDRESS: why a member, or a node that is none, is in its state", h.why, "member")
-	h.question("/node", "this node: health, entities by kind, dead letters by reason, its store", func(*http.Request) (any, error) { return h.own(), nil })
+	h.question("/node", "this node: health, entities by kind, dead letters by reason, its store", func(*http.Request) (any, error) { return h.ownReport(), nil })
 	h.question("/nodes", "the same of all members", func(r *http.Request) (any, error) { return h.reports(r.Context()), nil })
 	h.question("/peers", "the connections of this node: messages, queues, latency", func(*http.Request) (any, error) { return peersOf(h.node), nil })
 	h.question("/shards", "kind=NAME: where slots are; without it how many each node has, and durable shards with their copies", h.shards, "kind")
@@ -107,7 +107,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.all.ServeHTTP(w, r)
 }
 
-// list is what GET / answers to who is no browser.
+// list is what GET / answers to clients other than browsers.
 func (h *Handler) list(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	fmt.Fprintf(w, "%s\n\nPOST needs the header Authorization: Bearer TOKEN; dry-run=true only tells what it would do.\n"+

@@ -106,7 +106,7 @@ func describe(name, about string, labels []string) (desc *prometheus.Desc, value
 	return prometheus.NewDesc("pando_"+name, about, names, nil), values
 }
 
-func truth(b bool) int {
+func boolInt(b bool) int {
 	if b {
 		return 1
 	}
@@ -122,9 +122,9 @@ func (c collector) membership(to receiver) {
 	for status, n := range byStatus {
 		gauge(to, "members", "Members of the cluster as this node sees them.", n, "status", status)
 	}
-	gauge(to, "node_unhealthy", "1 while this node should get no work: it is not Up, may not act, or leaves.", truth(c.node.Healthy() != nil))
+	gauge(to, "node_unhealthy", "1 while this node should get no work: it is not Up, may not act, or leaves.", boolInt(c.node.Healthy() != nil))
 	gauge(to, "members_unreachable", "Members that do not answer, as this node sees it.", len(unreachable(view.Members)))
-	gauge(to, "view_pending", "1 while a new view of the members is on its way.", truth(!view.Converged))
+	gauge(to, "view_pending", "1 while a new view of the members is on its way.", boolInt(!view.Converged))
 	for reason, n := range reasons(c.node.System().DeadLetters()) {
 		counter(to, "dead_letters", "Messages that could not be delivered.", n, "reason", reason)
 	}
@@ -157,7 +157,7 @@ func (c collector) store(to receiver) {
 	counter(to, "entity_sends_undelivered", "Messages of durable entities that nobody handled.", s.Undelivered)
 	gauge(to, "store_used_bytes", "Bytes that the store of durable entities takes.", s.Space.Used)
 	gauge(to, "store_free_bytes", "Bytes that it has left.", s.Space.Free)
-	gauge(to, "store_full", "1 while it has no room but for what deletes.", truth(s.Full))
+	gauge(to, "store_full", "1 while it has no room but for what deletes.", boolInt(s.Full))
 	gauge(to, "store_write_seconds", "What a write to it takes of late, until it is on the disk.", s.WriteTime.Seconds())
 	gauge(to, "store_slow_write_seconds", "The same, if it is unusually long.", s.SlowWrites.Seconds())
 	gauge(to, "store_lag_changes", "Changes that other nodes' copies lack of a shard whose primary is here, at most.", s.Lag)
@@ -184,6 +184,6 @@ func (c collector) tables(to receiver) {
 		gauge(to, "ring_copies_missing", "Copies of ranges that are being made or should be, on whatever node. Each is told by one node.", s.Missing)
 		gauge(to, "ring_nodes_missing", "How many more nodes the ring needs for all copies of each key.", s.NodesMissing)
 		gauge(to, "ring_entries", "Keys of the ring that this node has, those deleted lately included.", s.Entries)
-		gauge(to, "ring_store_failing", "1 while the disk of the ring cannot be written.", truth(s.StoreFault != ""))
+		gauge(to, "ring_store_failing", "1 while the disk of the ring cannot be written.", boolInt(s.StoreFault != ""))
 	}
 }

@@ -42,7 +42,7 @@ func problems(o Overview) []Problem {
 		say(false, "", "the whole cluster is shutting down", "wait until all nodes have ended, then start them again")
 	}
 	if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.OtherCluster != "" }); i >= 0 { // each that has heard of it says the same
-		say(true, "", o.Nodes[i].OtherCluster, yieldCure)
+		say(true, "", o.Nodes[i].OtherCluster, yieldRemedy)
 	}
 	shards := o.Shards.Shards
 	if len(o.Cluster.Members) == 0 { // a node that has not joined knows of no primary
@@ -71,7 +71,7 @@ func problems(o Overview) []Problem {
 			all = append(all, n.problems()...)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Problem) int { return truth(b.Urgent) - truth(a.Urgent) })
+	slices.SortStableFunc(all, func(a, b Problem) int { return boolInt(b.Urgent) - boolInt(a.Urgent) })
 	return all
 }
 
@@ -80,7 +80,7 @@ func shortages(nodes []Report, shards []Shard) (all []Problem) {
 	const wait = "stop no other node until they are there; if a node is gone, start it again, or another one"
 	say := func(urgent bool, text, cure string) { all = append(all, Problem{"", text, cure, urgent}) }
 	if n := withoutPrimary(shards); n > 0 {
-		say(true, fmt.Sprintf("%d durable shards have no primary: their entities do not answer", n), primaryCure(nodes))
+		say(true, fmt.Sprintf("%d durable shards have no primary: their entities do not answer", n), primaryRemedy(nodes))
 	}
 	if n := missing(shards); n > 0 {
 		say(false, fmt.Sprintf("%d copies of durable shards are gone or being made", n), wait)
@@ -89,7 +89,7 @@ func shortages(nodes []Report, shards []Shard) (all []Problem) {
 		say(false, fmt.Sprintf("%d copies of the ring's ranges are gone or being made", n), wait)
 	}
 	if i := slices.IndexFunc(nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NoQuorum > 0 }); i >= 0 {
-		say(true, fmt.Sprintf("%d ranges of the ring have lost most of their copies: calls at Quorum fail", nodes[i].Ring.NoQuorum), ringCure)
+		say(true, fmt.Sprintf("%d ranges of the ring have lost most of their copies: calls at Quorum fail", nodes[i].Ring.NoQuorum), ringRemedy)
 	} else if i := slices.IndexFunc(nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NodesMissing > 0 }); i >= 0 {
 		say(false, fmt.Sprintf("nodes missing in the ring: %d; if one more stops, calls at Quorum may fail", nodes[i].Ring.NodesMissing),
 			"start the node that is gone, or another one")
@@ -97,12 +97,12 @@ func shortages(nodes []Report, shards []Shard) (all []Problem) {
 	return all
 }
 
-// ringCure is what helps ranges of the ring that have lost most of their copies.
-const ringCure = "start the nodes that are gone, with their directories, or at their addresses if they had none. If the directories are lost, restore what is left into a new cluster"
+// ringRemedy is what helps ranges of the ring that have lost most of their copies.
+const ringRemedy = "start the nodes that are gone, with their directories, or at their addresses if they had none. If the directories are lost, restore what is left into a new cluster"
 
-// primaryCure is what helps shards without a primary. Those of a cluster that still waits for
+// primaryRemedy is what helps shards without a primary. Those of a cluster that still waits for
 // its first nodes have lost nothing.
-func primaryCure(nodes []Report) string {
+func primaryRemedy(nodes []Report) string {
 	waits := slices.IndexFunc(nodes, func(n Report) bool { return n.Store != nil && n.Store.Waiting != "" })
 	if waits >= 0 && !slices.ContainsFunc(nodes, func(n Report) bool { return n.Store != nil && n.Store.Ready }) {
 		return "they have not begun yet: " + nodes[waits].Store.Waiting

@@ -22,8 +22,8 @@ const actorName = "pando.admin"
 // command that waits.
 const relayTime = commandTime + 2*time.Second
 
-// knockTime is how long it may take for the question before a command. Both fit into requestTime.
-const knockTime = 5 * time.Second
+// pingTime is how long it may take for the question before a command. Both fit into requestTime.
+const pingTime = 5 * time.Second
 
 // maxAnswer is below what a message between nodes may have by default, 4 MiB.
 const maxAnswer = 4<<20 - 4<<10
@@ -52,7 +52,7 @@ func (h *Handler) relay(w http.ResponseWriter, r *http.Request) {
 	r.Form.Del("at")
 	pass := h.ask
 	if r.Method == http.MethodPost {
-		pass = h.order
+		pass = h.relayCommand
 	}
 	a, err := pass(r.Context(), at, relayedRequest{r.Method, r.URL.Path, r.Form, r.Header.Get("Authorization")})
 	if err != nil {
@@ -64,10 +64,10 @@ func (h *Handler) relay(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(a.Body) // whoever asked is gone
 }
 
-// order passes a command on once the member has answered a question. What is sent cannot be taken
+// relayCommand passes a command on once the member has answered a question. What is sent cannot be taken
 // back: it would wait for the member, and be carried out whenever that is reached again.
-func (h *Handler) order(ctx context.Context, at string, command relayedRequest) (relayedAnswer, error) {
-	first, cancel := context.WithTimeout(ctx, knockTime)
+func (h *Handler) relayCommand(ctx context.Context, at string, command relayedRequest) (relayedAnswer, error) {
+	first, cancel := context.WithTimeout(ctx, pingTime)
 	defer cancel()
 	if a, err := h.ask(first, at, relayedRequest{Method: http.MethodGet, Path: "/peers"}); err != nil {
 		return a, err

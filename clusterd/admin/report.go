@@ -67,7 +67,7 @@ type Store struct {
 	Undelivered int `json:"undelivered,omitempty"` // messages of durable entities that nobody handled
 }
 
-func (h *Handler) own() Report {
+func (h *Handler) ownReport() Report {
 	self := h.node.Self()
 	r := Report{
 		Address: self.Address, Kinds: kindsOf(h.node), Waiting: sharding.Stats(h.node).Waiting,

@@ -20,14 +20,14 @@ const (
 )
 
 // reports is the answer to GET /nodes: what each member says of itself, in the order of
-// addresses. Who does not answer has that as the reason why it is not healthy. A node that is
+// addresses. A member that does not answer has that as the reason why it is not healthy. A node that is
 // no member tells of itself alone, and why it is none.
 func (h *Handler) reports(ctx context.Context) []Report {
 	ctx, cancel := context.WithTimeout(ctx, commandTime)
 	defer cancel()
 	members := h.node.View().Members
 	if !slices.ContainsFunc(members, func(m clusterd.Member) bool { return m.Address == h.node.Self().Address }) {
-		return []Report{h.own()}
+		return []Report{h.ownReport()}
 	}
 	all := make([]Report, len(members))
 	free := make(chan struct{}, askedAtOnce)
@@ -36,19 +36,19 @@ func (h *Handler) reports(ctx context.Context) []Report {
 		free <- struct{}{}
 		asking.Go(func() {
 			defer func() { <-free }()
-			all[i] = h.told(ctx, m)
+			all[i] = h.reportOf(ctx, m)
 		})
 	}
 	asking.Wait()
 	return all
 }
 
-// told is a member's report, or what is known without it.
-func (h *Handler) told(ctx context.Context, m clusterd.Member) Report {
+// reportOf is a member's report, or what is known without it.
+func (h *Handler) reportOf(ctx context.Context, m clusterd.Member) Report {
 	report, err := Report{}, errors.New("it is unreachable")
 	switch {
 	case m.Address == h.node.Self().Address:
-		return h.own()
+		return h.ownReport()
 	case m.Reachable:
 		err = h.get(ctx, m.Address, "/node", &report)
 	}

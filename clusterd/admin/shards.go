@@ -56,7 +56,7 @@ func (h *Handler) shards(r *http.Request) (any, error) {
 	case slices.Contains(stored, wanted): // all durable kinds are in the same shards
 		return Shards{Kinds: []Placement{}, Shards: durableShards(h.node)}, nil
 	}
-	return nil, refuse(http.StatusNotFound, "no member hosts entities of kind %q; the kinds are: %s", wanted, cmp.Or(some(slices.Concat(stored, kinds)), "none"))
+	return nil, refuse(http.StatusNotFound, "no member hosts entities of kind %q; the kinds are: %s", wanted, cmp.Or(abbreviate(slices.Concat(stored, kinds)), "none"))
 }
 
 // placements are those of all kinds, and the durable shards.

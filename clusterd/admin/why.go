@@ -23,14 +23,14 @@ func (h *Handler) why(r *http.Request) (any, error) {
 	w, m := explain(snapshotOf(r.Context(), h.node), address)
 	own := Report{}
 	if address == self {
-		own = h.own()
+		own = h.ownReport()
 	} else if m.Reachable {
 		_ = h.get(r.Context(), address, "/node", &own) // without the service there it says nothing
 	}
 	switch {
 	case own.Reason == "":
-	case address == self && m.Address == "": // what others know of who is no member is no use here
-		w.Reasons = append([]string{own.Reason}, cures(own.Reason)...)
+	case address == self && m.Address == "": // what others know of a non-member is no use here
+		w.Reasons = append([]string{own.Reason}, remedies(own.Reason)...)
 	default:
 		w.Reasons = append(w.Reasons, "it says itself: "+own.Reason)
 	}
@@ -38,16 +38,16 @@ func (h *Handler) why(r *http.Request) (any, error) {
 		w.Reasons = append(w.Reasons, err.Error())
 	}
 	if own.OtherCluster != "" {
-		w.Reasons = append(w.Reasons, own.OtherCluster, yieldCure)
+		w.Reasons = append(w.Reasons, own.OtherCluster, yieldRemedy)
 	}
 	return w, nil
 }
 
-// yieldCure is what helps when two clusters have met and do not become one by themselves.
-const yieldCure = "to make them one, say yield to the one that is to end; to keep both, correct the seeds of the node that knows both, or give one another name"
+// yieldRemedy is what helps when two clusters have met and do not become one by themselves.
+const yieldRemedy = "to make them one, say yield to the one that is to end; to keep both, correct the seeds of the node that knows both, or give one another name"
 
-// cures are what helps a node that is not let in, where the reason does not say it itself.
-func cures(reason string) (all []string) {
+// remedies are what helps a node that is not let in, where the reason does not say it itself.
+func remedies(reason string) (all []string) {
 	for _, c := range []struct{ sign, cure string }{
 		{"settings differ", "make them equal, and start this node again"},
 		{"only the first seed forms one", "start the first seed, the one at the head of the list; if it is gone for good, start all nodes with a list that begins with another one"},
@@ -108,7 +108,7 @@ func explain(s clusterd.Snapshot, address string) (w Why, m clusterd.Member) {
 		say("it leads: of the reachable members that are Up or Leaving it has the lowest address")
 	}
 	if silent := unreachable(s.Members); !s.Converged && len(silent) > 0 {
-		say("a new view is on its way and these members do not answer: %s", some(silent))
+		say("a new view is on its way and these members do not answer: %s", abbreviate(silent))
 	}
 	return w, m
 }

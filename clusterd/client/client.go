@@ -46,28 +46,28 @@ type Config struct {
 
 // Client is a program's access to a cluster.
 type Client struct {
-	sys     *actor.System
-	remote  atomic.Pointer[remote.Remote]
-	log     *slog.Logger
-	seeds   []string
-	gateway atomic.Pointer[pa.PID]              // a member; the id names its incarnation, once that is known
-	refused atomic.Pointer[remote.RefusedError] // why a member does not let this client connect, until one answers
-	home    atomic.Value                        // the address of the member that has last answered
-	ousted  atomic.Bool                         // another program has taken this one's place there; never cleared, or the two would take it in turns
-	awaited atomic.Pointer[awaited]             // nil unless a greeting is under way
-	subs    *subscriptions
-	through atomic.Uint64 // stands for the present gateway in the ids to which topics come
-	guard   actor.Ref[any]
-	quit    context.CancelFunc
-	ended   chan struct{}
-	once    sync.Once
+	sys          *actor.System
+	remote       atomic.Pointer[remote.Remote]
+	log          *slog.Logger
+	seeds        []string
+	gateway      atomic.Pointer[pa.PID]              // a member; the id names its incarnation, once that is known
+	refused      atomic.Pointer[remote.RefusedError] // why a member does not let this client connect, until one answers
+	lastGateway  atomic.Value                        // the address of the member that has last answered
+	superseded   atomic.Bool                         // another program has taken this one's place there; never cleared, or the two would take it in turns
+	awaited      atomic.Pointer[awaited]             // nil unless a greeting is under way
+	subs         *subscriptions
+	gatewayEpoch atomic.Uint64 // stands for the present gateway in the ids to which topics come
+	guard        actor.Ref[any]
+	quit         context.CancelFunc
+	ended        chan struct{}
+	once         sync.Once
 
-	// Owned by who greets: Connect, then follow.
-	others  []string // the members that can take the gateway's place
-	beyond  []string // while the gateway reaches no quorum: those that may
-	left    []string // the gateways that did not stay, as long as the present one names them
-	sought  int      // how many of these were asked
-	silence int      // how many did not answer since; it is logged when it has doubled
+	// Owned by the goroutine that greets: Connect, then keepAlive.
+	others     []string // the members that can take the gateway's place
+	candidates []string // while the gateway reaches no quorum: those that may
+	left       []string // the gateways that did not stay, as long as the present one names them
+	probed     int      // how many of these were asked
+	failures   int      // how many did not answer since; it is logged when it has doubled
 }
 
 // Connect returns once a member has answered. ctx bounds this call only; when it ends
@@ -104,7 +104,7 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	}
 	following, quit := context.WithCancel(context.Background())
 	c.quit = quit
-	go c.follow(following)
+	go c.keepAlive(following)
 	return c, nil
 }
 
@@ -132,9 +132,9 @@ func start(cfg Config) (*Client, error) {
 		return nil, errors.Join(err, sys.Close(context.Background()))
 	}
 	sys.Subscribe(c.hearRefusal)
-	c.through.Store(rand.Uint64())
-	sys.HandlePrefix(heard, inbox.Func(c.hear))
-	sys.HandlePrefix(leaves, inbox.Func(func(*pa.PID, any) { c.subs.wake() }))
+	c.gatewayEpoch.Store(rand.Uint64())
+	sys.HandlePrefix(deliveryPrefix, inbox.Func(c.deliver))
+	sys.HandlePrefix(leavePrefix, inbox.Func(func(*pa.PID, any) { c.subs.wake() }))
 	// the process behind all refs of entities
 	way := inbox.Func(func(to *pa.PID, msg any) { c.send("entity", to.Id, msg) })
 	sys.Proto().ProcessRegistry.RegisterAddressResolver(func(pid *pa.PID) (pa.Process, bool) {

@@ -23,8 +23,8 @@ import (
 //	$client/WHAT//TO/
 const prefix = "$client/"
 
-// published is the key under which members show that they are gateways.
-const published = "client"
+// gatewayKey is the key under which members show that they are gateways.
+const gatewayKey = "client"
 
 // A greeting and its answer. Fields are only ever added.
 type (
@@ -54,11 +54,11 @@ type (
 // stays reports whether the gateway that answers is one to turn to.
 func (w *welcome) stays() bool { return slices.Contains(w.Nodes, w.Self) }
 
-// keep is how long a gateway keeps the subscriptions of a client that is silent.
-const keep = 5 * greetEvery
+// sessionTimeout is how long a gateway keeps the subscriptions of a client that is silent.
+const sessionTimeout = 5 * greetEvery
 
-// leaves is the id by which a gateway that is about to leave has its clients greet it at once.
-const leaves = "$gateway-leaves/"
+// leavePrefix is the id by which a gateway that is about to leave has its clients greet it at once.
+const leavePrefix = "$gateway-leaves/"
 
 // Gateway is a service for clusterd.Config.Services: clients may connect to this node.
 // It takes whoever the node's certificates and secrets let in.
@@ -68,10 +68,10 @@ type service struct{}
 
 // Install is called by clusterd.Start.
 func (service) Install(n *clusterd.Node) error {
-	if err := n.Publish(published, "1"); err != nil {
+	if err := n.Publish(gatewayKey, "1"); err != nil {
 		return fmt.Errorf("client: %w", err)
 	}
-	g := &gateway{node: n, clients: map[string]*guest{}}
+	g := &gateway{node: n, clients: map[string]*session{}}
 	n.OnLeave(clusterd.BeforeLeave, "clients take other gateways", g.leave)
 	n.System().HandlePrefix(prefix, inbox.Func(g.receive))
 	return nil
@@ -81,12 +81,12 @@ func (service) Install(n *clusterd.Node) error {
 type gateway struct {
 	node    *clusterd.Node
 	mu      sync.Mutex
-	clients map[string]*guest // by address
+	clients map[string]*session // by address
 	leaving bool
 }
 
-// guest is a client.
-type guest struct {
+// session is what a gateway keeps of a client.
+type session struct {
 	greeted time.Time
 	silent  *time.Timer                     // ends it
 	turned  chan struct{}                   // nil until this node leaves; closed when the client has turned away, or cannot
@@ -125,7 +125,7 @@ func (g *gateway) leave(ctx context.Context) error {
 		if time.Since(who.greeted) < 2*greetEvery {
 			who.turned = make(chan struct{})
 			turned = append(turned, who.turned)
-			g.node.System().Proto().Root.Send(&pa.PID{Address: client, Id: leaves}, []byte{})
+			g.node.System().Proto().Root.Send(&pa.PID{Address: client, Id: leavePrefix}, []byte{})
 		}
 	}
 	g.mu.Unlock()
@@ -170,7 +170,7 @@ func (g *gateway) others(reachable bool) (list []string) {
 		if leaving && m.Address == g.node.System().Address() {
 			continue
 		}
-		gateway := slices.ContainsFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == published })
+		gateway := slices.ContainsFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == gatewayKey })
 		if gateway && m.Reachable == reachable && m.Status == member.Up {
 			list = append(list, m.Address)
 		}
@@ -185,11 +185,11 @@ func (g *gateway) subscribe(client string, hello greeting) (refused map[int]stri
 	defer g.mu.Unlock()
 	who := g.clients[client]
 	if who == nil {
-		who = &guest{proxies: map[subscription]actor.Ref[any]{}, silent: time.AfterFunc(keep, func() { g.forget(client) })}
+		who = &session{proxies: map[subscription]actor.Ref[any]{}, silent: time.AfterFunc(sessionTimeout, func() { g.forget(client) })}
 		g.clients[client] = who
 	}
 	who.greeted = time.Now()
-	who.silent.Reset(keep)
+	who.silent.Reset(sessionTimeout)
 	if !hello.Whole && hello.Has != len(who.proxies) {
 		return nil, true
 	}
@@ -216,7 +216,7 @@ func (g *gateway) forget(client string) {
 	}
 }
 
-func (g *gateway) change(client string, who *guest, hello greeting) map[int]string {
+func (g *gateway) change(client string, who *session, hello greeting) map[int]string {
 	drop := hello.Drop
 	if hello.Whole {
 		wanted := map[subscription]bool{}
@@ -248,7 +248,7 @@ func (g *gateway) change(client string, who *guest, hello greeting) map[int]stri
 }
 
 // proxy starts an actor that subscribes for one of a client.
-func (g *gateway) proxy(client string, who *guest, s subscription) error {
+func (g *gateway) proxy(client string, who *session, s subscription) error {
 	sys, to := g.node.System(), &pa.PID{Address: client, Id: s.Actor}
 	proxy, err := actor.Spawn(sys, "", actor.Func(func(_ *actor.Context[any], m any) error {
 		sys.Proto().Root.Send(to, m)

@@ -14,34 +14,34 @@ import (
 type subscriptions struct {
 	news chan struct{} // holds a token when there is something to tell
 
-	mu      sync.Mutex                    // guards what follows
-	all     map[string]map[string][]*wish // by actor and topic
-	process map[string]pa.Process         // tells an actor from a later one of the same name
-	open    map[*wish]bool                // of which the gateway has to hear
-	refused map[*wish]bool                // by a gateway that took another one's place
-	held    int                           // how many the gateway has
-	whole   bool                          // which ones it has is not known
+	mu      sync.Mutex                                 // guards what follows
+	all     map[string]map[string][]*subscriptionState // by actor and topic
+	process map[string]pa.Process                      // tells an actor from a later one of the same name
+	pending map[*subscriptionState]bool                // of which the gateway has to hear
+	refused map[*subscriptionState]bool                // by a gateway that took another one's place
+	held    int                                        // how many the gateway has
+	whole   bool                                       // which ones it has is not known
 }
 
 func newSubscriptions() *subscriptions {
 	return &subscriptions{
 		news: make(chan struct{}, 1), whole: true,
-		all: map[string]map[string][]*wish{}, process: map[string]pa.Process{}, open: map[*wish]bool{}, refused: map[*wish]bool{},
+		all: map[string]map[string][]*subscriptionState{}, process: map[string]pa.Process{}, pending: map[*subscriptionState]bool{}, refused: map[*subscriptionState]bool{},
 	}
 }
 
-// wish is one subscription.
-type wish struct {
+// subscriptionState is what the client wants of one subscription, and what the gateway has.
+type subscriptionState struct {
 	subscription
 	wanted  bool
 	held    bool         // by the gateway
 	asked   bool         // a greeting with it is under way
 	refused error        // why the gateway does not take it
-	waiting []chan error // of who wants to know
+	waiting []chan error // of the calls that wait for the gateway
 }
 
-// maxTold is how many subscriptions are in one greeting, so that it fits into a message.
-const maxTold = 1000
+// maxChanges is how many subscriptions are in one greeting, so that it fits into a message.
+const maxChanges = 1000
 
 // add returns a channel that gets what the gateway says. Those of an earlier actor with the
 // same name end.
@@ -58,17 +58,17 @@ func (l *subscriptions) add(s subscription, by pa.Process) <-chan error {
 	}
 	w := l.find(s)
 	if w == nil {
-		w = &wish{subscription: s}
+		w = &subscriptionState{subscription: s}
 		if l.all[s.Actor] == nil {
-			l.all[s.Actor] = map[string][]*wish{}
+			l.all[s.Actor] = map[string][]*subscriptionState{}
 		}
 		l.all[s.Actor][s.Topic] = append(l.all[s.Actor][s.Topic], w)
 	}
 	return l.change(w, true)
 }
 
-// find returns the wish for a subscription, nil if there is none.
-func (l *subscriptions) find(s subscription) *wish {
+// find returns the state of a subscription, nil if there is none.
+func (l *subscriptions) find(s subscription) *subscriptionState {
 	for _, w := range l.all[s.Actor][s.Topic] {
 		if w.subscription == s {
 			return w
@@ -78,7 +78,7 @@ func (l *subscriptions) find(s subscription) *wish {
 }
 
 // of returns all that an actor has.
-func (l *subscriptions) of(actor string) []*wish {
+func (l *subscriptions) of(actor string) []*subscriptionState {
 	return slices.Concat(slices.Collect(maps.Values(l.all[actor]))...)
 }
 
@@ -107,10 +107,10 @@ func (l *subscriptions) drop(actor, topic string) (told []<-chan error) {
 	return told
 }
 
-func (l *subscriptions) change(w *wish, wanted bool) <-chan error {
+func (l *subscriptions) change(w *subscriptionState, wanted bool) <-chan error {
 	told := make(chan error, 1)
 	w.wanted, w.refused, w.waiting = wanted, nil, append(w.waiting, told)
-	if l.settle(w); len(l.open) > 0 {
+	if l.settle(w); len(l.pending) > 0 {
 		l.wake()
 	}
 	return told
@@ -128,14 +128,14 @@ func (l *subscriptions) wake() {
 func (l *subscriptions) remind() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.open) > 0 {
+	if len(l.pending) > 0 {
 		l.wake()
 	}
 }
 
-// settle decides what is to be done about a wish. Callers hold the lock.
-func (l *subscriptions) settle(w *wish) {
-	delete(l.open, w)
+// settle decides what is to be done about a subscription. Callers hold the lock.
+func (l *subscriptions) settle(w *subscriptionState) {
+	delete(l.pending, w)
 	delete(l.refused, w)
 	switch {
 	case w.asked:
@@ -146,7 +146,7 @@ func (l *subscriptions) settle(w *wish) {
 	case w.refused != nil:
 		w.wanted = false
 	case w.wanted != w.held:
-		l.open[w] = true
+		l.pending[w] = true
 		return
 	}
 	for _, told := range w.waiting {
@@ -158,9 +158,9 @@ func (l *subscriptions) settle(w *wish) {
 	}
 }
 
-func (l *subscriptions) remove(w *wish) {
+func (l *subscriptions) remove(w *subscriptionState) {
 	topics := l.all[w.Actor]
-	topics[w.Topic] = slices.DeleteFunc(topics[w.Topic], func(o *wish) bool { return o == w })
+	topics[w.Topic] = slices.DeleteFunc(topics[w.Topic], func(o *subscriptionState) bool { return o == w })
 	if len(topics[w.Topic]) == 0 {
 		delete(topics, w.Topic)
 	}
@@ -171,13 +171,13 @@ func (l *subscriptions) remove(w *wish) {
 }
 
 // greeting returns what to tell the gateway. [subscriptions.answered] or
-// [subscriptions.forgotten] follows.
+// [subscriptions.reset] follows.
 func (l *subscriptions) greeting() greeting {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	g := greeting{Whole: l.whole, Has: l.held}
-	for w := range l.open { // order: each by itself
-		if len(g.Add)+len(g.Drop) == maxTold {
+	for w := range l.pending { // order: each by itself
+		if len(g.Add)+len(g.Drop) == maxChanges {
 			break
 		}
 		if w.asked = true; w.wanted {
@@ -185,7 +185,7 @@ func (l *subscriptions) greeting() greeting {
 		} else {
 			g.Drop = append(g.Drop, w.subscription)
 		}
-		delete(l.open, w)
+		delete(l.pending, w)
 	}
 	return g
 }
@@ -214,9 +214,9 @@ func (l *subscriptions) answered(g greeting, refused map[int]string) {
 	}
 }
 
-// forgotten has the next greeting tell everything: there is another gateway, or nobody
+// reset has the next greeting tell everything: there is another gateway, or nobody
 // knows what the last one has heard.
-func (l *subscriptions) forgotten() {
+func (l *subscriptions) reset() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.whole, l.held = true, 0

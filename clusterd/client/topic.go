@@ -40,25 +40,25 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 	return c.wait(ctx, told)
 }
 
-// heard begins the ids to which a gateway sends what is published:
+// deliveryPrefix begins the ids to which a gateway sends what is published:
 //
 //	$heard/THROUGH/ACTOR
-const heard = "$heard/"
+const deliveryPrefix = "$heard/"
 
 // addressed returns subscriptions with the ids to which the present gateway is to send.
 func (c *Client) addressed(all []subscription) []subscription {
 	all = slices.Clone(all)
 	for i := range all {
-		all[i].Actor = heard + strconv.FormatUint(c.through.Load(), 36) + "/" + all[i].Actor
+		all[i].Actor = deliveryPrefix + strconv.FormatUint(c.gatewayEpoch.Load(), 36) + "/" + all[i].Actor
 	}
 	return all
 }
 
-// hear passes on what is published, unless it comes through a former gateway: an actor would
+// deliver passes on what is published, unless it comes through a former gateway: an actor would
 // get it twice.
-func (c *Client) hear(to *pa.PID, msg any) {
-	through, who, _ := strings.Cut(strings.TrimPrefix(to.Id, heard), "/")
-	if through == strconv.FormatUint(c.through.Load(), 36) {
+func (c *Client) deliver(to *pa.PID, msg any) {
+	through, who, _ := strings.Cut(strings.TrimPrefix(to.Id, deliveryPrefix), "/")
+	if through == strconv.FormatUint(c.gatewayEpoch.Load(), 36) {
 		c.sys.Proto().Root.Send(&pa.PID{Address: c.sys.Address(), Id: who}, msg)
 	}
 }

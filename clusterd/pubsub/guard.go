@@ -14,19 +14,19 @@ import (
 // guard ends the subscriptions of actors that have stopped, and keeps the routers in step
 // with the subscribers.
 type guard struct {
-	hub       *hub
+	mediator  *mediator
 	routers   map[string]*follower          // by the router's ref
 	topics    map[string]map[*follower]bool // the same by topic
 	reachable map[string]bool               // as the routers know it
 }
 
-func newGuard(h *hub) *guard {
-	return &guard{hub: h, routers: map[string]*follower{}, topics: map[string]map[*follower]bool{}}
+func newGuard(h *mediator) *guard {
+	return &guard{mediator: h, routers: map[string]*follower{}, topics: map[string]map[*follower]bool{}}
 }
 
 // What a guard is told, beside each subscription that changes in a topic with a router.
 type (
-	subscribed struct {
+	watch struct {
 		who     *pa.PID
 		process pa.Process
 	}
@@ -40,7 +40,7 @@ type (
 // Receive watches whom it hears of.
 func (g *guard) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
-	case subscribed:
+	case watch:
 		ref := actor.RefOf[any](c.System(), m.who)
 		if c.Watch(ref); inbox.Of(c.System().Proto(), m.who) != m.process { // the watch may have met the next of that name
 			return g.ended(c, ref.String(), m.who)
@@ -49,11 +49,11 @@ func (g *guard) Receive(c *actor.Context[any], m any) error {
 		c.Watch(m.router)
 		g.enter(m.router.String(), m.follower)
 	case refresh:
-		g.hub.queued.Delete(m)
+		g.mediator.queued.Delete(m)
 		g.refresh()
 	case subscription:
-		g.hub.queued.Delete(m)
-		wanted := g.hub.reaches(m.ref, g.reachable) && g.hub.subscribed(m.topic, m.ref)
+		g.mediator.queued.Delete(m)
+		wanted := g.mediator.reaches(m.ref, g.reachable) && g.mediator.subscribed(m.topic, m.ref)
 		for f := range g.topics[m.topic] { // order: each by itself
 			f.renew(m.ref, wanted)
 		}
@@ -67,10 +67,10 @@ func (g *guard) enter(router string, f *follower) {
 	g.refresh()
 	if g.topics[f.topic] == nil {
 		g.topics[f.topic] = map[*follower]bool{}
-		g.hub.routed.Store(f.topic, nil)
+		g.mediator.routed.Store(f.topic, nil)
 	}
 	g.routers[router], g.topics[f.topic][f] = f, true
-	f.update(g.hub.wanted(f.topic, g.reachable))
+	f.update(g.mediator.wanted(f.topic, g.reachable))
 }
 
 func (g *guard) forget(router string) {
@@ -81,16 +81,16 @@ func (g *guard) forget(router string) {
 	delete(g.routers, router)
 	if delete(g.topics[f.topic], f); len(g.topics[f.topic]) == 0 {
 		delete(g.topics, f.topic)
-		g.hub.routed.Delete(f.topic)
+		g.mediator.routed.Delete(f.topic)
 	}
 }
 
 // refresh has the routers follow a change of reachability.
 func (g *guard) refresh() {
-	if now := g.hub.reachable(); !maps.Equal(now, g.reachable) {
+	if now := g.mediator.reachable(); !maps.Equal(now, g.reachable) {
 		g.reachable = now
 		for _, f := range g.routers { // order: each by itself
-			f.update(g.hub.wanted(f.topic, now))
+			f.update(g.mediator.wanted(f.topic, now))
 		}
 	}
 }
@@ -102,14 +102,14 @@ func (g *guard) Terminated(c *actor.Context[any], who actor.Gone) error {
 
 // ended forgets a subscriber or a router, unless it is the successor of the actor that has stopped.
 func (g *guard) ended(c *actor.Context[any], ref string, who *pa.PID) error {
-	stays, err := g.hub.ended(ref, who)
+	stays, err := g.mediator.ended(ref, who)
 	if f := g.routers[ref]; f != nil && f.process != nil && f.process == inbox.Of(c.System().Proto(), who) {
 		stays = f.process
 	} else {
 		g.forget(ref)
 	}
 	if stays != nil { // the watch may have ended with the one before it
-		c.After(inbox.WatchAgain, subscribed{who, stays})
+		c.After(inbox.WatchAgain, watch{who, stays})
 	}
 	if errors.Is(err, clusterd.ErrStopped) {
 		return nil

@@ -21,7 +21,7 @@ func TestGoneBeforeItIsWatched(t *testing.T) {
 	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {
 		n, topic := k.Node(1), NewTopic[string]("news")
 		idle := actor.Func(func(*actor.Context[string], string) error { return nil })
-		h, _ := hubOf(n)
+		h, _ := mediatorOf(n)
 		slow := &follower{has: map[string]bool{"": true}, change: func(string, bool) { time.Sleep(time.Second) }}
 		h.guard.Tell(follow{slow, h.guard})
 		first, err := actor.Spawn(n.System(), "reader", idle)
@@ -39,7 +39,7 @@ func TestGoneBeforeItIsWatched(t *testing.T) {
 // TestRouteeStaysWhileSubscribed: a subscriber that joins a group too is not taken out of a router
 // for a moment. Its messages would go to another one meanwhile, or become dead letters.
 func TestRouteeStaysWhileSubscribed(t *testing.T) {
-	withSubscriber(t, func(t *testing.T, h *hub, topic Topic[string], who actor.Ref[string]) {
+	withSubscriber(t, func(t *testing.T, h *mediator, topic Topic[string], who actor.Ref[string]) {
 		h.guard.Tell(follow{&follower{topic: topic.name, change: func(ref string, joins bool) {
 			if !joins {
 				t.Errorf("%s was taken out", ref)
@@ -59,7 +59,7 @@ func TestRouteeStaysWhileSubscribed(t *testing.T) {
 // TestRouterOutlivesItsPredecessor: a router follows its topic although the guard hears only after
 // its start that the one before it, of the same name, has stopped.
 func TestRouterOutlivesItsPredecessor(t *testing.T) {
-	withSubscriber(t, func(t *testing.T, h *hub, topic Topic[string], who actor.Ref[string]) {
+	withSubscriber(t, func(t *testing.T, h *mediator, topic Topic[string], who actor.Ref[string]) {
 		router, err := Router(h.node, "router", topic, actor.RoundRobin[string])
 		if err != nil {
 			t.Fatal(err)
@@ -78,7 +78,7 @@ func TestRouterOutlivesItsPredecessor(t *testing.T) {
 }
 
 // withSubscriber runs f on one node, whose topic has one subscriber.
-func withSubscriber(t *testing.T, f func(*testing.T, *hub, Topic[string], actor.Ref[string])) {
+func withSubscriber(t *testing.T, f func(*testing.T, *mediator, Topic[string], actor.Ref[string])) {
 	hosts := func(int) clusterd.Config { return clusterd.Config{Services: []clusterd.Service{Host()}} }
 	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {
 		n, topic := k.Node(1), NewTopic[string]("news")
@@ -86,7 +86,7 @@ func withSubscriber(t *testing.T, f func(*testing.T, *hub, Topic[string], actor.
 		if err = errors.Join(err, topic.Subscribe(n, who)); err != nil {
 			k.T.Fatal(err)
 		}
-		h, _ := hubOf(n)
+		h, _ := mediatorOf(n)
 		f(k.T, h, topic, who)
 	})
 }

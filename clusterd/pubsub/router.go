@@ -17,7 +17,7 @@ import (
 // the routers of all nodes give equal keys to the same subscriber. name is that of the
 // actor; "" = any. It runs until it is stopped, or the node is.
 func Router[M any](n *clusterd.Node, name string, t Topic[M], r actor.Routing[M]) (actor.Ref[M], error) {
-	h, err := t.hub(n)
+	h, err := t.mediator(n)
 	if err != nil {
 		return actor.Ref[M]{}, err
 	}
@@ -78,7 +78,7 @@ func (f *follower) renew(text string, wanted bool) {
 }
 
 // followMembers tells the guard when reachability may have changed, until the node ends.
-func (h *hub) followMembers() {
+func (h *mediator) followMembers() {
 	for e := range h.node.Events(context.Background()) {
 		switch e.(type) {
 		case engine.Snapshot, engine.MemberChanged, engine.ReachabilityChanged:
@@ -88,14 +88,14 @@ func (h *hub) followMembers() {
 }
 
 // notify tells the guard what to look at, unless the same message is still in its mailbox.
-func (h *hub) notify(m any) {
+func (h *mediator) notify(m any) {
 	if _, queued := h.queued.LoadOrStore(m, nil); !queued {
 		h.guard.Tell(m)
 	}
 }
 
 // wanted are the subscribers of a topic that can be reached, by their refs.
-func (h *hub) wanted(name string, reachable map[string]bool) map[string]bool {
+func (h *mediator) wanted(name string, reachable map[string]bool) map[string]bool {
 	list := map[string]bool{}
 	for _, s := range h.members(name) {
 		if h.reaches(s.ref, reachable) {
@@ -105,13 +105,13 @@ func (h *hub) wanted(name string, reachable map[string]bool) map[string]bool {
 	return list
 }
 
-func (h *hub) reaches(text string, reachable map[string]bool) bool {
+func (h *mediator) reaches(text string, reachable map[string]bool) bool {
 	ref, err := actor.ParseRef[any](h.sys, text)
 	return err == nil && reachable[ref.PID().GetAddress()]
 }
 
 // subscribed reports whether an actor is among the subscribers of a topic.
-func (h *hub) subscribed(name, ref string) bool {
+func (h *mediator) subscribed(name, ref string) bool {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	t := h.topics[name]

@@ -20,7 +20,7 @@ type TopicStats struct {
 
 // StatsOf returns a node's counts, or [ErrNotInstalled]. Any goroutine.
 func StatsOf(n *clusterd.Node) (Stats, error) {
-	h, err := hubOf(n)
+	h, err := mediatorOf(n)
 	if err != nil {
 		return Stats{}, err
 	}
@@ -32,7 +32,7 @@ func StatsOf(n *clusterd.Node) (Stats, error) {
 // Largest returns the topics with the most subscribers, at most that many, the largest
 // first. It looks at all topics. Errors: [ErrNotInstalled].
 func Largest(n *clusterd.Node, most int) ([]TopicStats, error) {
-	h, err := hubOf(n)
+	h, err := mediatorOf(n)
 	if err != nil {
 		return nil, err
 	}
@@ -52,9 +52,9 @@ func Largest(n *clusterd.Node, most int) ([]TopicStats, error) {
 	return slices.Clone(all[:min(len(all), max(most, 0))]), nil
 }
 
-func hubOf(n *clusterd.Node) (*hub, error) {
+func mediatorOf(n *clusterd.Node) (*mediator, error) {
 	if all := tables.Of(n); all != nil {
-		if h, ok := tables.Existing[*hub](all, table); ok {
+		if h, ok := tables.Existing[*mediator](all, table); ok {
 			return h, nil
 		}
 	}

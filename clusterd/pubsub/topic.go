@@ -59,7 +59,7 @@ func GroupOf(opts ...Option) string {
 // [Topic.Unsubscribe]. Subscribing twice is subscribing once. An actor with a chosen name is
 // exposed to other nodes until it stops. Errors: those of the package.
 func (t Topic[M]) Subscribe(n *clusterd.Node, who actor.Ref[M], opts ...Option) error {
-	h, err := t.hub(n)
+	h, err := t.mediator(n)
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (t Topic[M]) Subscribe(n *clusterd.Node, who actor.Ref[M], opts ...Option) 
 
 // Unsubscribe ends all subscriptions that an actor has to the topic.
 func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
-	h, err := t.hub(n)
+	h, err := t.mediator(n)
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 // Publish sends a message to all subscribers, on this node and on others. One that cannot
 // travel, being too large or of no type that a codec knows, is a dead letter here.
 func (t Topic[M]) Publish(n *clusterd.Node, m M) error {
-	h, err := t.hub(n)
+	h, err := t.mediator(n)
 	if err != nil {
 		return err
 	}
@@ -113,7 +113,7 @@ type Member[M any] struct {
 // Members yields the subscribers that this node knows of, in no particular order.
 func (t Topic[M]) Members(n *clusterd.Node) iter.Seq[Member[M]] {
 	return func(yield func(Member[M]) bool) {
-		h, err := t.hub(n)
+		h, err := t.mediator(n)
 		if err != nil {
 			return
 		}
@@ -131,11 +131,11 @@ func (t Topic[M]) Members(n *clusterd.Node) iter.Seq[Member[M]] {
 	}
 }
 
-func (t Topic[M]) hub(n *clusterd.Node) (*hub, error) {
+func (t Topic[M]) mediator(n *clusterd.Node) (*mediator, error) {
 	if err := topicname.Check(t.name, ""); err != nil {
 		return nil, err
 	}
-	return hubOf(n)
+	return mediatorOf(n)
 }
 
 // table has a row for each subscription, which belongs to the subscriber's node.
@@ -160,14 +160,14 @@ func (host) Install(n *clusterd.Node) error {
 	if err = errors.Join(err, n.RequireMessageSize(1<<20)); err != nil { // for a part of the subscriptions
 		return fmt.Errorf("pubsub: %w", err)
 	}
-	if _, ok := tables.Existing[*hub](all, table); ok {
+	if _, ok := tables.Existing[*mediator](all, table); ok {
 		return nil // several parts of a program may each have a Host
 	}
-	h := &hub{node: n, sys: n.System(), tables: all, topics: map[string]*topic{}, watching: map[string]*subscriber{}}
+	h := &mediator{node: n, sys: n.System(), tables: all, topics: map[string]*topic{}, watching: map[string]*subscriber{}}
 	if h.guard, err = actor.Spawn(h.sys, "", func() actor.Behavior[any] { return newGuard(h) }); err != nil {
 		return fmt.Errorf("pubsub: %w", err)
 	}
-	tables.Shared(all, table, func() (*hub, *tables.Watcher) { return h, &tables.Watcher{Changed: h.changed} })
+	tables.Shared(all, table, func() (*mediator, *tables.Watcher) { return h, &tables.Watcher{Changed: h.changed} })
 	n.System().HandlePrefix(prefix, inbox.Func(h.receive))
 	return nil
 }

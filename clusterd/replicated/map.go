@@ -161,8 +161,8 @@ type Change[V any] struct {
 	Lost bool
 }
 
-// Changes yields what the map has, then each change, until ctx or the node ends. Who is
-// slow gets the newest value of a key and not those before it.
+// Changes yields what the map has, then each change, until ctx or the node ends. A slow
+// reader gets the newest value of a key and not those before it.
 func (a MapAt[V]) Changes(ctx context.Context) iter.Seq[Change[V]] {
 	return func(yield func(Change[V]) bool) {
 		if a.err != nil {

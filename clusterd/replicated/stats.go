@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 )
 
-// Stats is how much a node keeps for this package and for pubsub, what was deleted lately
+// Stats is how much a node keeps for this package and for pubsub, what was deleted recently
 // included.
 type Stats struct{ Keys, Bytes int }
 

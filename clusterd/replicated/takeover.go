@@ -101,7 +101,7 @@ func (s *sum) oldest(m *spread.Machine, self uint64) bool {
 // member counts too, or nodes that end before step 2 would each leave a copy of all lists before.
 func (s *sum) listedEverywhere(m *spread.Machine) map[string]taken {
 	over := map[string]taken{}
-	for key, p := range s.parts { // order: who has taken over the same has the same number
+	for key, p := range s.parts { // order: all lists have the same number for a part
 		if row, _ := m.Get(s.table, key); p.over != nil && (uidOf(key) == m.Self() || m.Final(uidOf(key), row)) {
 			maps.Copy(over, p.over)
 		}
@@ -112,7 +112,7 @@ func (s *sum) listedEverywhere(m *spread.Machine) map[string]taken {
 // listedBesides returns what the rows other than own have taken over.
 func (s *sum) listedBesides(own string) map[string]taken {
 	over := map[string]taken{}
-	for key, p := range s.parts { // order: who has taken over the same has the same number
+	for key, p := range s.parts { // order: all lists have the same number for a part
 		if key != own {
 			maps.Copy(over, p.over)
 		}

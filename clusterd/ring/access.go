@@ -38,8 +38,8 @@ func (a *access) done(took time.Duration) {
 	a.failing.Store(nil)
 }
 
-// repeat has the store do something until it does. It returns false if the node ends before.
-func repeat(quit chan struct{}, do func() error, failed func(error)) bool {
+// retry has the store do something until it does. It returns false if the node ends before.
+func retry(quit chan struct{}, do func() error, failed func(error)) bool {
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
 		err := do()
 		if err == nil {
@@ -69,7 +69,7 @@ func (d *disk) write(do func() error) bool {
 	d.writing = w
 	go func() {
 		defer close(w.ended)
-		w.done = repeat(d.quit, do, func(err error) {
+		w.done = retry(d.quit, do, func(err error) {
 			d.writes.fault(err.Error())
 			select {
 			case w.failed <- struct{}{}:
@@ -110,9 +110,9 @@ func (d *disk) read(do func() error) {
 	begun := time.Since(d.made)
 	d.reading.Store(int64(begun))
 	d.watch()
-	done := repeat(d.quit, do, func(err error) {
+	done := retry(d.quit, do, func(err error) {
 		d.reads.fault(err.Error())
-		d.leave(begun)
+		d.abandonRead(begun)
 	})
 	took := time.Since(d.made) - begun
 	if d.reading.CompareAndSwap(int64(begun), 0) {
@@ -137,14 +137,14 @@ func (d *disk) watch() {
 		case begun <= 0:
 		case time.Since(d.made)-begun < d.reads.limit():
 			d.watch()
-		case d.leave(begun):
+		case d.abandonRead(begun):
 			d.reads.late()
 		}
 	})
 }
 
-// leave has the service go on without the goroutine that reads, if that is at it still.
-func (d *disk) leave(begun time.Duration) bool {
+// abandonRead has the service go on without the goroutine that reads, if that is at it still.
+func (d *disk) abandonRead(begun time.Duration) bool {
 	left := d.reading.CompareAndSwap(int64(begun), -1)
 	if left {
 		go d.goOn()

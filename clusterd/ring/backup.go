@@ -57,7 +57,7 @@ func ReadBackup(ctx context.Context, copies []store.Store, progress func(done, a
 
 // IsStore reports whether a store, or a copy of one, is that of a ring and not of another service.
 func IsStore(s store.Store) bool {
-	name, _ := nameOf(s) // who goes on to read it gets the error
+	name, _ := nameOf(s) // a later read gets the error
 	return name != ""
 }
 
@@ -136,7 +136,7 @@ func beginRestore(into []store.Store) (machines []*replica.Machine, err error) {
 		return nil, errors.New("ring: there is no store to restore into")
 	}
 	for i, s := range into {
-		name := draw()
+		name := newStoreName()
 		err := s.Range(nil, nil, func(_, _ []byte) error { return errors.New("it is not empty") })
 		if err == nil {
 			err = s.Apply([]store.Op{store.Put(keyFormat, []byte(restoring)), store.Put(keyName, []byte(name))}, true)

@@ -39,7 +39,7 @@ func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok b
 	if req.Stamped || req.Level != replica.Quorum || t.table.merge != nil {
 		return errors.New("ring: Change takes no level and no Stamp, and its table merges nothing")
 	}
-	ctx, cancel := context.WithTimeout(ctx, longest)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	c := &change[M]{TableAt: t, key: req.Write, f: f}
 	for pause := time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {

@@ -22,7 +22,7 @@ type Config struct {
 	// directory of its own. Values are read from it. It is closed when the node has ended;
 	// if Start fails, it is the caller's. Nil: everything is in memory.
 	Store store.Store
-	// Cache is how many bytes of what was used lately stay in memory beside a Store. Zero:
+	// Cache is how many bytes of what was used recently stay in memory beside a Store. Zero:
 	// 64 MiB.
 	Cache int
 	// Copies is how many nodes have each key, if there are so many: the same on all

@@ -41,7 +41,7 @@ const (
 	restoring = "restoring"
 )
 
-func draw() string { return fmt.Sprintf("%016x", rand.Uint64()) }
+func newStoreName() string { return fmt.Sprintf("%016x", rand.Uint64()) }
 
 // openStore returns the name of a store, which an empty one is given now.
 func openStore(s store.Store) (name string, err error) {
@@ -57,13 +57,13 @@ func openStore(s store.Store) (name string, err error) {
 	if err := loadStore(s, func(replica.Record) error { return nil }); err != nil {
 		return "", err // before the first write, which would ruin a store with other data
 	}
-	name = draw()
+	name = newStoreName()
 	return name, s.Apply([]store.Op{store.Put(keyFormat, []byte(format)), store.Put(keyName, []byte(name))}, true)
 }
 
 // nameOf returns the name of a store, "" if no ring has used it, and whether this release can use it.
 func nameOf(s store.Store) (name string, err error) {
-	if err := guarded(func() error { return storeformat.Ring.Check(s) }); err != nil {
+	if err := recoverDamage(func() error { return storeformat.Ring.Check(s) }); err != nil {
 		return "", err
 	}
 	has := format
@@ -108,11 +108,11 @@ func loadStore(s store.Store, f func(replica.Record) error) error {
 }
 
 func readStore(s store.Store, from, to []byte, f func(key, value []byte) error) error {
-	return guarded(func() error { return s.Range(from, to, f) })
+	return recoverDamage(func() error { return s.Range(from, to, f) })
 }
 
-// guarded reads a disk that may have changed the order of what it keeps: bbolt panics then.
-func guarded(read func() error) (err error) {
+// recoverDamage reads a disk that may have changed the order of what it keeps: bbolt panics then.
+func recoverDamage(read func() error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("ring: the store is %w: %v", storeformat.ErrDamaged, p)
@@ -285,7 +285,7 @@ func (d *disk) page(from, to string, back bool, rows int) (p page, err error) {
 		}
 	}
 	size := 0
-	err = guarded(func() error {
+	err = recoverDamage(func() error {
 		return read(entryKey(from), entryKey(to), func(key, value []byte) error {
 			if rows == 0 || size >= pageBytes {
 				p.more = true

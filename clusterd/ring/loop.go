@@ -24,7 +24,7 @@ func (s *service) turn() (wait time.Duration, goOn bool) {
 	if s.disk.readable() {
 		s.machine.Readable()
 	}
-	s.look()
+	s.followReachability()
 	for s.items = append(s.items, s.Inbox.Take()...); len(s.items) > 0; {
 		item := s.items[0]
 		s.items = s.items[1:]
@@ -32,7 +32,7 @@ func (s *service) turn() (wait time.Duration, goOn bool) {
 		case func(now time.Time):
 			in(s.Now())
 		case *ringpb.Packet:
-			s.take(in)
+			s.receive(in)
 		}
 	}
 	if s.givenUp {
@@ -40,7 +40,7 @@ func (s *service) turn() (wait time.Duration, goOn bool) {
 	} else {
 		s.advance()
 	}
-	if s.leaving && (s.givenUp || s.shutdown || s.spare()) {
+	if s.leaving && (s.givenUp || s.shutdown || s.mayStop()) {
 		s.leaving = false
 		s.Node.Drained(serviceName)
 	}
@@ -55,7 +55,7 @@ func (s *service) advance() {
 		s.machine.Tick(now)
 	}
 	rd := s.machine.Ready()
-	if !s.keep(rd) {
+	if !s.persist(rd) {
 		s.machine.Stall(s.Now())
 		rd = s.machine.Ready()
 	}
@@ -68,8 +68,8 @@ func (s *service) advance() {
 // awaitEvery is how often a node that stops logs for whom it still waits.
 const awaitEvery = 3 * time.Second
 
-// spare reports whether others can do without this node.
-func (s *service) spare() bool {
+// mayStop reports whether others can do without this node.
+func (s *service) mayStop() bool {
 	handsOver := s.cfg.Store == nil
 	if s.disk.fault() != "" || s.machine.Spare(handsOver) {
 		return true
@@ -85,8 +85,8 @@ func (s *service) spare() bool {
 	return false
 }
 
-// take takes a message of another store.
-func (s *service) take(p *ringpb.Packet) {
+// receive takes a message of another store.
+func (s *service) receive(p *ringpb.Packet) {
 	if p.To != s.store || s.givenUp {
 		return
 	}
@@ -95,8 +95,8 @@ func (s *service) take(p *ringpb.Packet) {
 	}
 }
 
-// look tells the machine who can be reached.
-func (s *service) look() {
+// followReachability tells the machine who can be reached.
+func (s *service) followReachability() {
 	const every = 100 * time.Millisecond
 	now := s.Now()
 	if now.Sub(s.looked) < every {
@@ -120,9 +120,9 @@ func (s *service) look() {
 	}
 }
 
-// keep stores records, durably. It returns false if that takes long: then nothing that came with
+// persist stores records, durably. It returns false if that takes long: then nothing that came with
 // them may be told.
-func (s *service) keep(rd replica.Ready) bool {
+func (s *service) persist(rd replica.Ready) bool {
 	if rd.Damaged > 0 {
 		s.Log.Error("the disk has damaged data of the ring, which other nodes replace", "places", rd.Damaged)
 	}

@@ -13,7 +13,7 @@ import (
 
 // Copies know nothing of the functions of [Merge]. They keep all values that were written
 // without knowing of each other; whoever reads merges them, and whoever writes puts one
-// value in the place of those that he has read.
+// value in the place of those that were read.
 
 // putMerged writes a value merged with what is there.
 func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M) (err error) {
@@ -21,7 +21,7 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 	if level == replica.Any {
 		level = replica.One
 	}
-	ctx, cancel := context.WithTimeout(ctx, longest)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	key := req.Write
 	after := int64(0) // the newest deletion that is known

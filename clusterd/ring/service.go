@@ -69,7 +69,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 	s.disk = newDisk(cfg.Store, s.Log, s.Quit, s.goOn)
 	s.status.Store(&Status{})
 	conf := replica.Config{
-		Self: replica.Volatile(n.System().Address(), draw()), Copies: cfg.Copies, Expect: cfg.Expect, Away: cfg.Rebuild,
+		Self: replica.Volatile(n.System().Address(), newStoreName()), Copies: cfg.Copies, Expect: cfg.Expect, Away: cfg.Rebuild,
 		Keep: cfg.keep, Cache: cfg.Cache, Rand: newRand(),
 	}
 	if cfg.Store != nil {
@@ -114,7 +114,7 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	s.do(func(time.Time) {
 		s.view, s.addresses, s.shutdown, s.looked, s.published = view, addresses, v.Shutdown, time.Time{}, time.Time{}
 		s.noteOtherRing(v)
-		s.look()
+		s.followReachability()
 	})
 	s.Run(s.turn)
 }
@@ -140,8 +140,8 @@ func (s *service) Stop(ctx context.Context) {
 }
 
 const (
-	// longest is how long a call takes at most if its context has no end.
-	longest = 10 * time.Second
+	// callTimeout is how long a call takes at most if its context has no end.
+	callTimeout = 10 * time.Second
 	// maxQueue bounds the calls that the goroutine has yet to begin with: while it waits for the disk,
 	// those that nobody waits for any more stay among them.
 	maxQueue = 1024
@@ -155,7 +155,7 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 	if s == nil {
 		return replica.Result{}, ErrNotInstalled
 	}
-	ctx, cancel := context.WithTimeout(ctx, longest)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	if err := context.Cause(ctx); err != nil {
 		return replica.Result{}, err
@@ -182,7 +182,7 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 	})
 	select {
 	case res := <-answer:
-		return res, s.because(errorOf(res))
+		return res, s.withReason(errorOf(res))
 	case <-s.Quit:
 		return replica.Result{}, clusterd.ErrStopped
 	case <-ctx.Done():
@@ -199,7 +199,7 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 		return res, nil
 	case <-s.Quit:
 		return replica.Result{}, clusterd.ErrStopped
-	case <-time.After(graceful):
+	case <-time.After(expireGrace):
 	}
 	if req.Write != nil {
 		return replica.Result{}, s.late(ctx, ErrUnknownOutcome)
@@ -207,8 +207,8 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 	return replica.Result{}, s.late(ctx, ErrTooFew)
 }
 
-// because tells for what a ring that is not formed waits, and that this node's own copies are out.
-func (s *service) because(err error) error {
+// withReason tells for what a ring that is not formed waits, and that this node's own copies are out.
+func (s *service) withReason(err error) error {
 	if !errors.Is(err, ErrTooFew) && !errors.Is(err, ErrUnknownOutcome) {
 		return err
 	}
@@ -223,9 +223,9 @@ func (s *service) because(err error) error {
 
 // late is the error of a call that has ended with its context.
 func (s *service) late(ctx context.Context, err error) error {
-	return fmt.Errorf("%w: %w", s.because(err), context.Cause(ctx))
+	return fmt.Errorf("%w: %w", s.withReason(err), context.Cause(ctx))
 }
 
-// graceful is how long a call whose context has ended waits for the goroutine, which may
+// expireGrace is how long a call whose context has ended waits for the goroutine, which may
 // wait for its disk.
-const graceful = 100 * time.Millisecond
+const expireGrace = 100 * time.Millisecond

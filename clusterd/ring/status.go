@@ -30,7 +30,7 @@ type Status struct {
 	// NoQuorum is how many ranges have lost most of their copies, so that Quorum fails for their
 	// keys. Every node tells the same.
 	NoQuorum int `json:"noQuorum,omitempty"`
-	// Entries is how many keys it has, those that were deleted lately included.
+	// Entries is how many keys it has, those that were deleted recently included.
 	Entries int `json:"entries"`
 	// StoreFault is why the disk cannot be written or read at the moment, "" if it can.
 	StoreFault string `json:"fault,omitempty"`

@@ -3,7 +3,7 @@ package spread
 import "time"
 
 // clock is the cluster's: a hybrid logical clock (Kulkarni et al., 2014). Only the
-// member that begins the tables reads it off its own wall clock. Who joins takes over
+// member that begins the tables reads it off its own wall clock. A joining node takes over
 // the time of whom it copies from, so a machine whose clock is wrong by a year neither
 // wins over the others nor loses to them.
 type clock struct {

@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
-// hashTree holds the entries of all tables in the order of their keys' hashes, with a
+// hashTree is a Merkle tree. It holds the entries of all tables in the order of their keys' hashes, with a
 // sum of what is in each part. Two trees with one content have equal sums, and from
 // unequal ones the way down leads to what differs. A part that grows is divided into
 // sixteen, so the tree is as deep as its content asks for.

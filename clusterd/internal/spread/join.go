@@ -100,9 +100,9 @@ func age(f *spreadpb.Former) int64 {
 // up to date, or was the first.
 func (m *Machine) Filled() bool { return m.join.ready && (m.pull == nil || !m.pull.joins) }
 
-// decideFirst begins the tables if no member of the view has any and this one brings the
+// bootstrap begins the tables if no member of the view has any and this one brings the
 // newest memory; among equals it is the oldest.
-func (m *Machine) decideFirst() {
+func (m *Machine) bootstrap() {
 	j := &m.join
 	if m.cfg.off.copyFirst && !j.ready {
 		m.begin()
@@ -158,7 +158,7 @@ func (m *Machine) begin() {
 	for _, n := range m.others() {
 		m.send(n, &spreadpb.Packet_Report{Report: &spreadpb.Report{}}) // of nothing, but that it takes part
 	}
-	m.raiseMark()
+	m.raiseWatermark()
 }
 
 // tellDiscarded counts what a discarded store has and the copied tables lack, whoever wrote it.
@@ -227,9 +227,9 @@ func (m *Machine) forget() bool {
 	return had
 }
 
-// welcomes reports whether a former member may keep its memory: it has all tombstones
+// mayKeepState reports whether a former member may keep its memory: it has all tombstones
 // that were dropped here, and here is all that it has dropped any of.
-func (m *Machine) welcomes(f *spreadpb.Former) bool {
+func (m *Machine) mayKeepState(f *spreadpb.Former) bool {
 	since := m.clock.read(m.now) - int64(m.cfg.Keep/2)
 	left, known := m.gone[f.Uid]
 	if f.Stored && m.young() && f.Low >= m.purged { // whoever began the tables may not have known it

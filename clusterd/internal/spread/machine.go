@@ -57,10 +57,10 @@ type Machine struct {
 	joined    int64 // when this node began to take part
 	view      View
 	restored  *spreadpb.Memory // what a store had, until this node takes part
-	gone      map[uint64]int64 // members that were removed lately, and when
+	gone      map[uint64]int64 // members that were removed recently, and when
 	earlier   []uint64         // the UIDs that this node has written under before
-	taking    map[uint64]bool  // the members known to take part: they have copied the tables
-	marks     marks
+	active    map[uint64]bool  // the members known to take part: they have copied the tables
+	marks     watermarks
 	voters    []*spreadpb.Voters // the members of earlier views that still count for Most, see enough
 	join      join
 	push      push
@@ -101,7 +101,7 @@ func New(cfg Config) *Machine {
 	cfg.Keep = cmp.Or(cfg.Keep, 10*time.Minute)
 	cfg.Round = cmp.Or(cfg.Round, time.Second)
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, 1<<30)
-	m := &Machine{cfg: cfg, gone: map[uint64]int64{}, taking: map[uint64]bool{}}
+	m := &Machine{cfg: cfg, gone: map[uint64]int64{}, active: map[uint64]bool{}}
 	m.push = newPush(cfg.Self)
 	m.join = newJoin(&spreadpb.Former{})
 	return m
@@ -121,8 +121,8 @@ func (m *Machine) Follow(now time.Time, v View) {
 	m.view = v
 	m.join.others = map[member.Node]int64{}
 	m.dropOwned()
-	m.decideFirst()
-	m.raiseMark()
+	m.bootstrap()
+	m.raiseWatermark()
 }
 
 // leaveBehind notes which members the view no longer has.
@@ -131,7 +131,7 @@ func (m *Machine) leaveBehind(v View) {
 	for _, n := range m.view.Members {
 		if v.index(n) < 0 {
 			m.gone[n.UID] = t
-			delete(m.taking, n.UID)
+			delete(m.active, n.UID)
 			m.push.tree.Lost(m.now, n)
 		}
 	}
@@ -161,14 +161,14 @@ func (m *Machine) Removed(now time.Time, next member.Node) {
 		}
 	})
 	m.cfg.Self, m.earlier = next, append(m.earlier, m.cfg.Self.UID)
-	m.view, m.voters, m.pull, m.marks = View{}, nil, nil, marks{best: m.marks.best}
+	m.view, m.voters, m.pull, m.marks = View{}, nil, nil, watermarks{best: m.marks.best}
 	waiting, number := m.push.waiting, m.push.number
 	m.push = newPush(next)
 	m.push.waiting, m.push.number = waiting, number
 }
 
-// Receive takes a message of another member. Those of others are refused: who was
-// removed is not heard, and who is not in the view yet says it again.
+// Receive takes a message of another member. Those of others are refused: a removed
+// node is not heard, and one that is not in the view yet says it again.
 func (m *Machine) Receive(now time.Time, msg *spreadpb.Packet) error {
 	m.now = now
 	from, self := msg.From, m.cfg.Self.UID
@@ -189,8 +189,8 @@ func (m *Machine) Receive(now time.Time, msg *spreadpb.Packet) error {
 	if m.join.ready {
 		m.purge(msg.Purged)
 	}
-	if msg.Time > 0 && !m.taking[from] {
-		m.taking[from] = true
+	if msg.Time > 0 && !m.active[from] {
+		m.active[from] = true
 		m.settle()
 	}
 	switch body := msg.Body.(type) {

@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
-// pull compares this node's tree with that of another, part by part from the root, and
-// fetches what it lacks. The other one keeps no state for it. It is what mends all that
+// pull is anti-entropy: it compares this node's tree with that of another, part by part from the root, and
+// fetches what it lacks. The other one keeps no state for it. It is what repairs all that
 // got lost on its way down the tree of package gossip, and how a new member comes to its
 // tables.
 type pull struct {
@@ -33,22 +33,22 @@ const (
 	answerBytes = 256 << 10 // about, of one message with entries
 	askTimeout  = 500 * time.Millisecond
 	askTries    = 2                     // the next round asks somebody else
-	copyTries   = 20                    // who has a part of the tables would begin again
-	firstAsk    = 20 * time.Millisecond // who was asked may not have the view yet in which the asker is
+	copyTries   = 20                    // a node with a part of the tables would begin again
+	firstAsk    = 20 * time.Millisecond // the peer may not have the view yet in which the asker is
 	firstTries  = 5                     // each twice as long as the one before
 )
 
 // compare begins a comparison when it is time, and looks after the one that is on.
 func (m *Machine) compare() {
 	if len(m.view.Members) < 2 {
-		m.raiseMark() // no comparison will, and its tombstones would fill the tables
+		m.raiseWatermark() // no comparison will, and its tombstones would fill the tables
 		return
 	}
 	if p := m.pull; p != nil {
 		if m.now.Before(p.due) {
 			return
 		}
-		if p.tries++; p.tries < m.patience(p) && m.view.index(p.peer) >= 0 {
+		if p.tries++; p.tries < m.maxTries(p) && m.view.index(p.peer) >= 0 {
 			p.todo, p.asked = append(p.todo, p.asked...), nil
 			m.ask()
 			return
@@ -57,20 +57,20 @@ func (m *Machine) compare() {
 	}
 	if !m.join.ready {
 		if !m.now.Before(m.join.next) {
-			m.begins(m.nextToAsk())
+			m.beginPull(m.nextToAsk())
 		}
 		return
 	}
 	if r := m.roundNow(); r != m.round {
-		if m.round = r; m.hurries() { // a comparison may outlast a short round, and no distance must be left out
+		if m.round = r; m.shortRounds() { // a comparison may outlast a short round, and no distance must be left out
 			r, m.marks.rounds = m.marks.rounds, m.marks.rounds+1
 		}
-		m.begins(m.partner(r))
+		m.beginPull(m.partner(r))
 	}
 }
 
-// patience is how often to ask the same member.
-func (m *Machine) patience(p *pull) int {
+// maxTries is how often to ask the same member.
+func (m *Machine) maxTries(p *pull) int {
 	switch {
 	case m.join.ready:
 		return askTries
@@ -80,11 +80,11 @@ func (m *Machine) patience(p *pull) int {
 	return copyTries
 }
 
-// hurries reports whether rounds are short: Most may have to wait until no earlier view counts.
-func (m *Machine) hurries() bool { return !m.Settled() && !m.cfg.off.hurry }
+// shortRounds reports whether rounds are short: Most may have to wait until no earlier view counts.
+func (m *Machine) shortRounds() bool { return !m.Settled() && !m.cfg.off.hurry }
 
 func (m *Machine) roundTime() int64 {
-	if m.hurries() {
+	if m.shortRounds() {
 		return int64(m.cfg.Round / 10)
 	}
 	return int64(m.cfg.Round)
@@ -102,7 +102,7 @@ func (m *Machine) partner(round int64) member.Node {
 	return m.view.Members[(m.view.index(m.cfg.Self)+distance)%n]
 }
 
-func (m *Machine) begins(with member.Node) {
+func (m *Machine) beginPull(with member.Node) {
 	m.pull = &pull{peer: with, view: m.view.Number, todo: []Prefix{{}}, joins: !m.join.ready}
 	m.ask()
 }
@@ -160,7 +160,7 @@ func (m *Machine) answer(to member.Node, q *spreadpb.Ask) {
 		a.Best = m.join.former.Low
 	}
 	if a.Ready {
-		a.Welcome = q.Former != nil && m.welcomes(q.Former)
+		a.Welcome = q.Former != nil && m.mayKeepState(q.Former)
 		a.Begun, a.Best = m.begun, m.marks.best
 		if q.Former != nil && !m.cfg.off.moves {
 			a.Views = append(slices.Clone(m.voters), m.view.voters())
@@ -207,7 +207,7 @@ func (m *Machine) find(prefix Prefix, part *spreadpb.Part, room *int) *spreadpb.
 
 // hearAnswer takes in what a member has, and asks on.
 func (m *Machine) hearAnswer(from member.Node, msg *spreadpb.Packet, a *spreadpb.Answer) {
-	m.rtt.Answered(m.now, a.Number, longest(a))
+	m.rtt.Answered(m.now, a.Number, maxRoundTrip(a))
 	p := m.pull
 	if p == nil || p.peer != from || p.number != a.Number {
 		m.fetched(from, a)
@@ -218,7 +218,7 @@ func (m *Machine) hearAnswer(from member.Node, msg *spreadpb.Packet, a *spreadpb
 		if !m.join.ready {
 			m.join.others[from] = age(&spreadpb.Former{Low: a.Best, Kept: a.Kept})
 			m.join.next = m.now.Add(joinRetry)
-			m.decideFirst()
+			m.bootstrap()
 		}
 		return
 	}
@@ -242,8 +242,8 @@ func (m *Machine) hearAnswer(from member.Node, msg *spreadpb.Packet, a *spreadpb
 	m.pulled(p)
 }
 
-// longest is how long an answer may take on a link of 1 Mbit/s to the other side of the world.
-func longest(a *spreadpb.Answer) time.Duration {
+// maxRoundTrip is how long an answer may take on a link of 1 Mbit/s to the other side of the world.
+func maxRoundTrip(a *spreadpb.Answer) time.Duration {
 	size := 0
 	for _, f := range a.Parts {
 		for _, row := range f.Rows {

@@ -53,13 +53,13 @@ const (
 )
 
 const (
-	pace      = 10 * time.Millisecond // between two loads
-	loadBytes = 256 << 10             // about
-	maxLoads  = 128                   // on their way; beyond it changes wait and leave together
-	hop       = 200 * time.Millisecond
-	maxShare  = 64 << 10
-	again     = time.Second
-	maxSpared = 7 // the tree may be waiting a minute, after answers that were late
+	batchEvery  = 10 * time.Millisecond // between two loads
+	batchBytes  = 256 << 10             // about
+	maxLoads    = 128                   // on their way; beyond it changes wait and leave together
+	hop         = 200 * time.Millisecond
+	maxShare    = 64 << 10
+	resendAfter = time.Second
+	maxSpared   = 7 // the tree may be waiting a minute, after answers that were late
 )
 
 // atOnce is a time that is always past, where the zero one means never.
@@ -118,21 +118,21 @@ func (m *Machine) Idle() bool {
 func (m *Machine) spread() {
 	p := &m.push
 	if p.waits.Len() > 0 && !m.now.Before(p.due) {
-		m.waitOn()
+		m.resendWaits()
 	}
 	if len(p.keys) > 0 && !m.now.Before(p.next) && p.tree.Len() < maxLoads && m.join.ready {
-		m.load()
+		m.sendBatch()
 	}
 	m.dispatch(p.tree.Next(m.now))
 }
 
-// waitOn sends again what nobody has answered for some time.
-func (m *Machine) waitOn() {
+// resendWaits sends again what nobody has answered for some time.
+func (m *Machine) resendWaits() {
 	p := &m.push
 	p.due = time.Time{}
 	for _, w := range p.waits.Scan {
 		if !m.now.Before(w.due) {
-			w.due = m.now.Add(m.rtt.Timeout(m.now, again))
+			w.due = m.now.Add(m.rtt.Timeout(m.now, resendAfter))
 			switch {
 			case w.asks != 0:
 				m.askAll(w)
@@ -147,8 +147,8 @@ func (m *Machine) waitOn() {
 	}
 }
 
-// load sends the next load down the tree.
-func (m *Machine) load() {
+// sendBatch sends the next load down the tree.
+func (m *Machine) sendBatch() {
 	p := &m.push
 	others := m.others()
 	if len(others) == 0 {
@@ -160,7 +160,7 @@ func (m *Machine) load() {
 	sent := map[uint64]bool{}
 	size, n := 0, 0
 	for _, k := range p.keys {
-		if size >= loadBytes {
+		if size >= batchBytes {
 			break
 		}
 		n++
@@ -171,7 +171,7 @@ func (m *Machine) load() {
 		}
 		sent[k.place] = true
 	}
-	for _, w := range p.waits.Scan { // but reads: who takes the entry may have a newer one
+	for _, w := range p.waits.Scan { // not reads: a node that takes the entry may have a newer one
 		if w.asks == 0 && w.load == 0 && sent[w.entry.place] {
 			w.load = p.number
 		}
@@ -179,7 +179,7 @@ func (m *Machine) load() {
 	if p.keys = p.keys[n:]; len(p.keys) == 0 {
 		p.keys = nil
 	}
-	p.next = m.now.Add(pace)
+	p.next = m.now.Add(batchEvery)
 	p.tree.Begin(m.now, Load{m.cfg.Self, p.number}, list, others, m.cfg.Rand)
 }
 
@@ -243,7 +243,7 @@ func (m *Machine) Await(now time.Time, id uint64, table, key string, level Level
 	if m.join.ready {
 		m.push.add(e) // it may have left already
 	}
-	w := &wait{id: id, entry: e, level: level, due: now.Add(again), has: map[uint64]bool{}}
+	w := &wait{id: id, entry: e, level: level, due: now.Add(resendAfter), has: map[uint64]bool{}}
 	m.push.wait(w)
 	m.settleOne(w)
 }
@@ -253,7 +253,7 @@ func (m *Machine) Await(now time.Time, id uint64, table, key string, level Level
 func (m *Machine) Fetch(now time.Time, id uint64, table, key string, level Level) {
 	m.now = now
 	e := &Entry{Table: table, Key: key, place: placeOf(table, key)}
-	w := &wait{id: id, entry: e, level: level, due: now.Add(again), has: map[uint64]bool{}}
+	w := &wait{id: id, entry: e, level: level, due: now.Add(resendAfter), has: map[uint64]bool{}}
 	m.push.wait(w)
 	m.askAll(w)
 	m.settleOne(w)
@@ -321,7 +321,7 @@ func (m *Machine) settleOne(w *wait) {
 // enough reports whether as many members have a write, or have answered a question, as
 // its level asks for. Most is most of the members of each view that still counts.
 func (m *Machine) enough(w *wait) bool {
-	has := func(uid uint64) bool { return uid == m.cfg.Self.UID || w.has[uid] && m.taking[uid] }
+	has := func(uid uint64) bool { return uid == m.cfg.Self.UID || w.has[uid] && m.active[uid] }
 	now := m.view.voters()
 	if w.level == All {
 		return !slices.ContainsFunc(now.Uids, func(uid uint64) bool { return !has(uid) })

@@ -11,6 +11,6 @@ type rules struct {
 	clock      bool // who joins takes over the cluster's time
 	generation bool // merged values from before and after a deletion never meet
 	moves      bool // most of the members of earlier views count too, until all have what was written then
-	owner      bool // rows of who is no member are not taken
+	owner      bool // rows of non-members are not taken
 	hurry      bool // rounds are short until the members have settled
 }

@@ -114,7 +114,7 @@ func TestAnswerToAMemoryThatIsGone(t *testing.T) {
 	}
 	p.m.Fetch(p.time(), 1, "most", "k", Most)
 	late := answers()
-	p.m.begins(lacks.node)
+	p.m.beginPull(lacks.node)
 	hear(answers()) // it gives up its memory
 	hear(answers()) // and copies
 	hear(late)

@@ -68,7 +68,7 @@ func (m *Machine) Memory() *spreadpb.Memory {
 	return &spreadpb.Memory{Uid: m.cfg.Self.UID, Members: members, Low: m.marks.best, Purged: m.purged, Time: m.clock.read(m.now)}
 }
 
-// young reports whether the tables were begun so lately that other stores may still come.
+// young reports whether the tables were begun so recently that other stores may still come.
 func (m *Machine) young() bool { return m.begun >= m.clock.read(m.now)-int64(m.cfg.Keep/2) }
 
 // observe takes note of another member's time. Young tables may have been begun by a clock that was
@@ -110,5 +110,5 @@ func (m *Machine) catchUp(with member.Node, purged int64) {
 		}
 	}
 	m.purged, m.inherited = 0, 0
-	m.begins(with)
+	m.beginPull(with)
 }

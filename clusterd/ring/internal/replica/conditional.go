@@ -29,21 +29,21 @@ type promise struct {
 // maxBallots is how many keys of a range have a ballot of their own.
 const maxBallots = 512
 
-// pledgeAhead is how far ahead a copy stores that it has made promises: so it seldom has to.
-const pledgeAhead = time.Second
+// promiseAhead is how far ahead a copy stores that it has made promises: so it seldom has to.
+const promiseAhead = time.Second
 
-// pledge promises to take no lower ballot for a key, unless it has promised more already.
-func (m *Machine) pledge(r *keyRange, place string, b *ringpb.Stamp) bool {
+// promiseBallot promises to take no lower ballot for a key, unless it has promised more already.
+func (m *Machine) promiseBallot(r *keyRange, place string, b *ringpb.Stamp) bool {
 	m.observe(b.Time)
 	if !m.accepts(r, place, r.rows.get(place), b) {
 		return false
 	}
 	if len(r.ballots) >= maxBallots {
 		for _, old := range r.ballots { // order: the highest is the same in any
-			r.pledged = max(r.pledged, old.ballot.Time)
+			r.promisedUpTo = max(r.promisedUpTo, old.ballot.Time)
 		}
 		r.ballots = nil
-		if b.Time <= r.pledged {
+		if b.Time <= r.promisedUpTo {
 			return false
 		}
 	}
@@ -51,10 +51,10 @@ func (m *Machine) pledge(r *keyRange, place string, b *ringpb.Stamp) bool {
 		r.ballots = map[string]promise{}
 	}
 	if last := r.ballots[place].ballot.GetTime(); last != b.Time {
-		r.ballots[place] = promise{b, max(last, r.pledged)}
+		r.ballots[place] = promise{b, max(last, r.promisedUpTo)}
 	}
 	if b.Time > r.state.Pledged {
-		m.change(r, func(s *ringpb.State) { s.Pledged = b.Time + int64(pledgeAhead) })
+		m.change(r, func(s *ringpb.State) { s.Pledged = b.Time + int64(promiseAhead) })
 	}
 	return true
 }
@@ -64,7 +64,7 @@ func (m *Machine) pledge(r *keyRange, place string, b *ringpb.Stamp) bool {
 func (m *Machine) accepts(r *keyRange, place string, held *ringpb.Entry, b *ringpb.Stamp) bool {
 	reaches := func(time int64, node uint64) bool { return b.Time > time || b.Time == time && b.Node == node }
 	last := r.ballots[place].ballot
-	promised := b.Time > r.pledged && reaches(last.GetTime(), last.GetNode())
+	promised := b.Time > r.promisedUpTo && reaches(last.GetTime(), last.GetNode())
 	return reaches(held.GetTime(), held.GetNode()) && (promised || m.cfg.off.pledge)
 }
 
@@ -103,7 +103,7 @@ func (m *Machine) decided(op *operation) {
 	switch {
 	case taken >= need:
 		m.end(op, Result{})
-	case op.overtaken() && m.heardAll(op):
+	case op.preempted() && m.heardAll(op):
 		m.end(op, Result{Err: ErrAgain})
 	}
 }
@@ -113,9 +113,9 @@ func (m *Machine) heardAll(op *operation) bool {
 	return !slices.ContainsFunc(op.r.copies(), func(c string) bool { return op.answers[c] == nil && m.reaches(c) })
 }
 
-// overtaken reports whether a copy has refused the ballot of a request. To begin again with a
+// preempted reports whether a copy has refused the ballot of a request. To begin again with a
 // higher one is always safe, so such a request does not wait long for copies that are silent.
-func (op *operation) overtaken() bool {
+func (op *operation) preempted() bool {
 	for _, a := range op.answers { // order: one is enough
 		if a.listed.GetRefused() || op.Ballot.Stamp != nil && a.written.Refused {
 			return true
@@ -124,13 +124,13 @@ func (op *operation) overtaken() bool {
 	return false
 }
 
-// maxLine is how many of the last conditional writes an entry names.
-const maxLine = 16
+// maxHistory is how many of the last conditional writes an entry names.
+const maxHistory = 16
 
 // After returns the line of a conditional write that follows an entry.
 func After(held *ringpb.Entry, b Ballot) []*ringpb.Stamp {
 	line := slices.Concat([]*ringpb.Stamp{b.Stamp}, held.Line)
-	return line[:min(len(line), maxLine)]
+	return line[:min(len(line), maxHistory)]
 }
 
 // Follows reports whether an entry follows from a conditional write; known is false if that
@@ -138,5 +138,5 @@ func After(held *ringpb.Entry, b Ballot) []*ringpb.Stamp {
 func Follows(e *ringpb.Entry, b Ballot) (yes, known bool) {
 	line := e.GetLine()
 	yes = slices.ContainsFunc(line, func(s *ringpb.Stamp) bool { return s.Time == b.Stamp.Time && s.Node == b.Stamp.Node })
-	return yes, yes || len(line) < maxLine || line[maxLine-1].Time < b.Stamp.Time
+	return yes, yes || len(line) < maxHistory || line[maxHistory-1].Time < b.Stamp.Time
 }

@@ -64,9 +64,9 @@ type operation struct {
 	repeats   int
 	again     time.Time
 	answers   map[string]*reply
-	sums      map[string]*ringpb.Listed // answers without their entries, which are large
+	digests   map[string]*ringpb.Listed // answers without their entries, which are large
 	fetching  bool                      // a copy is asked for these
-	mending   bool                      // copies are given what they lack
+	repairing bool                      // copies are given what they lack
 	restamped bool
 }
 
@@ -103,7 +103,7 @@ func (m *Machine) Do(now time.Time, req Request) {
 	}
 	m.await(op)
 	m.begin(op)
-	m.settle()
+	m.deliverLocal()
 }
 
 // Expire ends a request before its deadline.
@@ -143,8 +143,8 @@ func (m *Machine) stamped(op *operation, above int64) *ringpb.Entry {
 
 // begin asks the copies of the range as they are now.
 func (m *Machine) begin(op *operation) {
-	op.phase, op.answers, op.mending, op.restamped = op.r.phase(), map[string]*reply{}, false, false
-	op.sums = map[string]*ringpb.Listed{}
+	op.phase, op.answers, op.repairing, op.restamped = op.r.phase(), map[string]*reply{}, false, false
+	op.digests = map[string]*ringpb.Listed{}
 	op.round++
 	if op.phase == 0 {
 		op.again = m.now
@@ -157,10 +157,10 @@ func (m *Machine) begin(op *operation) {
 	need, have := m.tally(op.Level, op.r, m.reaches)
 	if have < need && (op.Write == nil || !op.sent) && !m.cfg.off.count {
 		switch {
-		case m.now.Before(m.sure):
+		case m.now.Before(m.learnedBy):
 			op.again = m.now // there may be others by now
 		case op.Write != nil && op.Level == Any && !m.diskOut():
-			m.keep(op)
+			m.storeHint(op)
 		default:
 			m.end(op, Result{Err: ErrTooFew, Short: Short{need, have, false}})
 		}
@@ -186,7 +186,7 @@ func (m *Machine) ask(op *operation) {
 				a.given = a.lacks
 			}
 			if len(a.given) > 0 {
-				m.post(p, &ringpb.Packet_Mend{Mend: mendOf(a.given)})
+				m.post(p, &ringpb.Packet_Mend{Mend: repairOf(a.given)})
 			}
 		case op.Write != nil:
 			m.post(p, &ringpb.Packet_Write{Write: &ringpb.Write{Entry: op.Write, Conditional: op.Ballot.Stamp != nil}})
@@ -196,7 +196,7 @@ func (m *Machine) ask(op *operation) {
 	}
 }
 
-func mendOf(rows []row) *ringpb.Mend {
+func repairOf(rows []row) *ringpb.Mend {
 	out := &ringpb.Mend{}
 	for _, at := range rows {
 		out.Entries = append(out.Entries, at.entry)
@@ -220,7 +220,7 @@ func (m *Machine) resend() {
 			m.expire(op)
 		case op.phase != op.r.phase() || !op.sent:
 			m.begin(op)
-		case op.overtaken():
+		case op.preempted():
 			m.end(op, Result{Err: ErrAgain})
 		default:
 			op.repeats++
@@ -233,7 +233,7 @@ func (m *Machine) expire(op *operation) {
 	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.answers[c] != nil })
 	switch {
 	case op.Write != nil && op.Level == Any && op.phase > 0 && !m.diskOut():
-		m.keep(op)
+		m.storeHint(op)
 	case op.Write != nil && op.sent:
 		m.end(op, Result{Err: ErrUnknownOutcome, Short: Short{need, have, true}})
 	default:
@@ -241,9 +241,9 @@ func (m *Machine) expire(op *operation) {
 	}
 }
 
-// keep ends a write at Any that reaches no copy. The coordinator has it like what a store keeps of
+// storeHint ends a write at Any that reaches no copy. The coordinator has it like what a store keeps of
 // a range that it has lost: until all copies have taken it over.
-func (m *Machine) keep(op *operation) {
+func (m *Machine) storeHint(op *operation) {
 	op.sent = true
 	if !m.cfg.off.hint {
 		m.merge(op.r, op.Write)
@@ -341,13 +341,13 @@ func (m *Machine) listed(p *ringpb.Packet, l *ringpb.Listed) error {
 	if l.Sum == 0 {
 		op.take(p.From, l)
 	} else {
-		op.sums[p.From] = l
+		op.digests[p.From] = l
 	}
-	m.complete(op)
+	m.matchDigests(op)
 	if op.Prepare {
 		m.prepared(op)
 	} else {
-		m.judge(op)
+		m.resolveRead(op)
 	}
 	return nil
 }
@@ -360,15 +360,15 @@ func (op *operation) take(from string, l *ringpb.Listed) {
 	op.answers[from] = a
 }
 
-// complete gives answers that are only a sum the entries of a copy that has the same. One of
+// matchDigests gives answers that are only a sum the entries of a copy that has the same. One of
 // them is asked for its entries first, then those that have others.
-func (m *Machine) complete(op *operation) {
+func (m *Machine) matchDigests(op *operation) {
 	for _, c := range op.r.copies() {
-		l := op.sums[c]
+		l := op.digests[c]
 		if l == nil || op.fetching && len(op.answers) == 0 {
 			continue
 		}
-		delete(op.sums, c)
+		delete(op.digests, c)
 		if same := op.listed(l.Sum); same != nil {
 			op.take(c, &ringpb.Listed{Entries: same.Entries, Next: same.Next, Floor: l.Floor, Late: l.Late})
 			continue
@@ -383,33 +383,33 @@ func (m *Machine) complete(op *operation) {
 // listed returns the answer of a copy whose entries have a sum.
 func (op *operation) listed(sum uint64) *ringpb.Listed {
 	for _, a := range op.answers { // order: those with the sum are the same
-		if sumOfListed(a.listed) == sum {
+		if digestOf(a.listed) == sum {
 			return a.listed
 		}
 	}
 	return nil
 }
 
-// mended hears that a copy has taken what it lacked.
-func (m *Machine) mended(p *ringpb.Packet, d *ringpb.Mended) {
+// readRepaired hears that a copy has taken what it lacked.
+func (m *Machine) readRepaired(p *ringpb.Packet, d *ringpb.Mended) {
 	op := m.waiting(p)
 	if op == nil || op.answers[p.From] == nil {
 		return
 	}
 	a := op.answers[p.From]
-	if len(a.given) == 0 || mendOf(a.given).Sum != d.Sum {
+	if len(a.given) == 0 || repairOf(a.given).Sum != d.Sum {
 		return
 	}
 	for _, at := range a.given {
 		a.rows[at.place] = at.entry
 	}
 	a.given = nil
-	m.judge(op)
+	m.resolveRead(op)
 }
 
-// judge answers a read once as many copies have what it returns as have to answer: else the
+// resolveRead answers a read once as many copies have what it returns as have to answer: else the
 // next one could see less.
-func (m *Machine) judge(op *operation) {
+func (m *Machine) resolveRead(op *operation) {
 	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.answers[c] != nil })
 	if have < need {
 		return
@@ -426,8 +426,8 @@ func (m *Machine) judge(op *operation) {
 	_, alike := m.tally(op.Level, op.r, func(c string) bool { a := op.answers[c]; return a != nil && len(a.lacks) == 0 })
 	if alike >= need || m.cfg.off.readRepair {
 		m.end(op, m.result(op, best, next))
-	} else if !op.mending {
-		op.mending = true
+	} else if !op.repairing {
+		op.repairing = true
 		m.ask(op)
 	}
 }

@@ -35,7 +35,7 @@ func (m *Machine) write(r *keyRange, p *ringpb.Packet, w *ringpb.Write) error {
 	takes := when(e) > r.state.Closed || m.cfg.off.closed
 	covers := e.Deleted && held.GetMerged() != nil && held.Time > e.Time
 	before := held
-	if takes = takes && !r.crowded(held, e); takes {
+	if takes = takes && !r.tooManySiblings(held, e); takes {
 		held = m.merge(r, e)
 	}
 	out := &ringpb.Written{Refused: !takes, Clock: m.clock}
@@ -55,9 +55,9 @@ func (m *Machine) write(r *keyRange, p *ringpb.Packet, w *ringpb.Write) error {
 	return nil
 }
 
-// crowded reports whether too many values of a key would wait to be merged. Who has read them
+// tooManySiblings reports whether too many values of a key would wait to be merged. A writer that has read them
 // puts one in their place, and is let in.
-func (r *keyRange) crowded(held, e *ringpb.Entry) bool {
+func (r *keyRange) tooManySiblings(held, e *ringpb.Entry) bool {
 	if e.Merged == nil {
 		return false
 	}
@@ -70,8 +70,8 @@ func (r *keyRange) crowded(held, e *ringpb.Entry) bool {
 	return n > maxVersions || n > 1 && proto.Size(both) > max(maxWaiting, size)
 }
 
-// mend takes what was read from other copies and is newer.
-func (m *Machine) mend(r *keyRange, p *ringpb.Packet, d *ringpb.Mend) error {
+// readRepair takes what was read from other copies and is newer.
+func (m *Machine) readRepair(r *keyRange, p *ringpb.Packet, d *ringpb.Mend) error {
 	if !m.serves(r) {
 		return nil
 	}
@@ -101,7 +101,7 @@ func (m *Machine) list(r *keyRange, p *ringpb.Packet, q *ringpb.List) error {
 	if !m.serves(r) {
 		return nil
 	}
-	if q.Ballot != nil && !m.pledge(r, from, q.Ballot) {
+	if q.Ballot != nil && !m.promiseBallot(r, from, q.Ballot) {
 		m.answer(p, r, &ringpb.Packet_Listed{Listed: &ringpb.Listed{Refused: true, Clock: m.clock}})
 		return nil
 	}
@@ -113,14 +113,14 @@ func (m *Machine) list(r *keyRange, p *ringpb.Packet, q *ringpb.List) error {
 		r.list(out, from, to)
 	}
 	if out.size > m.cfg.unasked && !q.Whole && p.From != m.cfg.Self {
-		out.Sum, out.Entries, out.Next = sumOfListed(out.Listed), nil, nil
+		out.Sum, out.Entries, out.Next = digestOf(out.Listed), nil, nil
 	}
 	m.answer(p, r, &ringpb.Packet_Listed{Listed: out.Listed})
 	return nil
 }
 
-// sumOfListed is a hash of what a copy has listed.
-func sumOfListed(l *ringpb.Listed) uint64 {
+// digestOf is a hash of what a copy has listed.
+func digestOf(l *ringpb.Listed) uint64 {
 	sum := hashOf(string(l.Next))
 	for _, e := range l.Entries {
 		sum = mix(sum, sumOf(e))

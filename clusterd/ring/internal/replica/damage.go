@@ -12,8 +12,8 @@ import (
 // the entry, and answers nobody in that range until it has copied from so many others that
 // they have every write that most copies had taken.
 
-// hurt reports whether the disk has just been found to have changed something of a range.
-func (m *Machine) hurt(r *keyRange) bool {
+// newlyDamaged reports whether the disk has just been found to have changed something of a range.
+func (m *Machine) newlyDamaged(r *keyRange) bool {
 	return m.disk != nil && slices.ContainsFunc(m.disk.damaged, func(place string) bool { return m.rangeOf(place) == r })
 }
 
@@ -34,8 +34,8 @@ func (m *Machine) setDamaged(r *keyRange) {
 	}
 }
 
-// heal begins to repair what was found to be damaged.
-func (m *Machine) heal() {
+// repairDamage begins to repair what was found to be damaged.
+func (m *Machine) repairDamage() {
 	if m.noteDamage(); m.disk == nil || m.diskOut() {
 		return
 	}
@@ -61,20 +61,20 @@ func (m *Machine) refill(r *keyRange) {
 }
 
 const (
-	// scrubbed is how many leaves are read in a round: a store of a million keys is through in
+	// scrubLeaves is how many leaves are read in a round: a store of a million keys is through in
 	// little more than an hour.
-	scrubbed = 16
+	scrubLeaves = 16
 	// checkRows is the weight of what is read of a leaf at a time to verify it: requests wait meanwhile.
 	checkRows = 1 << 14
 )
 
 // scrub reads a little of what is on the disk, so that damage is found while other copies
-// can mend it.
+// can repair it.
 func (m *Machine) scrub() {
 	if m.disk == nil {
 		return
 	}
-	for range scrubbed {
+	for range scrubLeaves {
 		if r, leaf := m.toScrub(); r.leaves == nil {
 			m.scrubs++
 		} else if !m.checkLeaf(r, leaf) {
@@ -122,7 +122,7 @@ func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 
 // verify takes the sum of what was read of a leaf. If it is wrong, something is not where it was put.
 func (m *Machine) verify(r *keyRange, leaf int, sum uint64) {
-	if sum != r.leafSum(leaf) && !m.hurt(r) && !r.reads(toRecount) {
+	if sum != r.leafSum(leaf) && !m.newlyDamaged(r) && !r.reads(toRecount) {
 		m.out.Damaged++
 		m.refill(r)
 	}

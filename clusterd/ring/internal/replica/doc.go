@@ -9,6 +9,10 @@
 // request: it asks all copies of the key's range and answers once as many have answered as
 // the level says. protocol.md has the rules and what happens without each of them.
 //
+// Messages and stored records have older names for some things: Mend is read repair, Leftover is
+// hand-off, Census is the agreement on the ring's identity, and Floor is the low watermark of
+// tombstones. A copy is a replica, and a phase is the epoch of a range's set of replicas.
+//
 // # Concurrency
 //
 // A [Machine] is a plain value for one goroutine, without I/O, clock or lock. Entries and

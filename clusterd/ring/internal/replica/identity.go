@@ -13,16 +13,16 @@ import (
 // they hold the same, it is open, and the ring begins its work. So no second one is drawn
 // wherever a store of the first turns up.
 
-// tellCensus asks the stores that have not answered, or tells them of an open identity.
-func (m *Machine) tellCensus() {
+// askIdentities asks the stores that have not answered, or tells them of an open identity.
+func (m *Machine) askIdentities() {
 	if m.view.leader() != m.cfg.Self {
 		return
 	}
-	m.open[m.cfg.Self] = m.census(true)
+	m.identities[m.cfg.Self] = m.identityMessage(true)
 	all := m.agreeIdentity()
 	for _, n := range m.view.Members {
-		if a := m.open[n.Store]; n.Store != m.cfg.Self && (a == nil || !proto.Equal(a.Identity, m.identity)) {
-			m.post(&ringpb.Packet{To: n.Store}, &ringpb.Packet_Census{Census: m.census(false)})
+		if a := m.identities[n.Store]; n.Store != m.cfg.Self && (a == nil || !proto.Equal(a.Identity, m.identity)) {
+			m.post(&ringpb.Packet{To: n.Store}, &ringpb.Packet_Census{Census: m.identityMessage(false)})
 			all = false
 		}
 	}
@@ -30,11 +30,11 @@ func (m *Machine) tellCensus() {
 		open := proto.CloneOf(m.identity)
 		open.Open = true
 		m.holdIdentity(open)
-		m.tellCensus()
+		m.askIdentities()
 	}
 }
 
-func (m *Machine) census(answer bool) *ringpb.Census {
+func (m *Machine) identityMessage(answer bool) *ringpb.Census {
 	return &ringpb.Census{View: m.view.Number, Identity: m.identity, Answer: answer}
 }
 
@@ -48,7 +48,7 @@ func (m *Machine) Introduce(to string) *ringpb.Packet {
 // agreeIdentity reports whether all stores have answered, and draws an identity if none
 // has one.
 func (m *Machine) agreeIdentity() bool {
-	if len(m.open) < len(m.view.Members) && !(m.cfg.off.identity && len(m.open) >= m.cfg.Expect) {
+	if len(m.identities) < len(m.view.Members) && !(m.cfg.off.identity && len(m.identities) >= m.cfg.Expect) {
 		return false
 	}
 	if m.identity != nil || len(m.view.Members) < m.cfg.Expect {
@@ -66,8 +66,8 @@ func (m *Machine) agreeIdentity() bool {
 	return true
 }
 
-// hearCensus takes over a better identity, and answers.
-func (m *Machine) hearCensus(p *ringpb.Packet, c *ringpb.Census) error {
+// hearIdentity takes over a better identity, and answers.
+func (m *Machine) hearIdentity(p *ringpb.Packet, c *ringpb.Census) error {
 	if id := c.Identity; id != nil {
 		if id.Id == 0 || len(id.Stores) == 0 || len(id.Zones) != len(id.Stores) || id.Copies == 0 {
 			return ErrMalformed
@@ -81,9 +81,9 @@ func (m *Machine) hearCensus(p *ringpb.Packet, c *ringpb.Census) error {
 		m.followMembers()
 	}
 	if !c.Answer {
-		m.post(&ringpb.Packet{To: p.From}, &ringpb.Packet_Census{Census: m.census(true)})
+		m.post(&ringpb.Packet{To: p.From}, &ringpb.Packet_Census{Census: m.identityMessage(true)})
 	} else if c.View == m.view.Number {
-		m.open[p.From] = c
+		m.identities[p.From] = c
 	}
 	return nil
 }
@@ -110,7 +110,7 @@ func (m *Machine) holdIdentity(id *ringpb.Identity) {
 	if !id.Open {
 		return
 	}
-	m.learn()
+	m.learnCopies()
 	for i, r := range m.ranges {
 		if r.phase() > 0 {
 			continue

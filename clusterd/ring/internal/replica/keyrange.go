@@ -26,23 +26,23 @@ type keyRange struct {
 	checks map[int]*check // by leaf
 	pass   *pass          // nil = it is not being read
 
-	sources  map[string]bool // who was copied from in this phase
-	askAgain time.Time       // for the sums of another one
-	turn     int             // which other copy is compared with next
-	pull     *pull
-	taken    map[string]bool // the copies that have taken over what is left here
-	handed   uint64          // the phase whose copies all have what was left here
-	closing  *closing
-	ballots  map[string]promise // by place
-	pledged  int64              // no conditional write up to this time is taken
+	sources      map[string]bool // who was copied from in this phase
+	askAgain     time.Time       // for the sums of another one
+	turn         int             // which other copy is compared with next
+	pull         *pull
+	taken        map[string]bool // the copies that have taken over what is left here
+	handed       uint64          // the phase whose copies all have what was left here
+	closing      *closing
+	ballots      map[string]promise // by place
+	promisedUpTo int64              // no conditional write up to this time is taken
 }
 
 // summary is the hash tree of a range, with two levels, and its counts.
 type summary struct {
-	leaves *[leaves]uint64 // the sums of what is in them; nil = it never had anything
-	sum    uint64          // of all leaves
-	n      int             // entries
-	graves int             // those that are tombstones, or will expire
+	leaves     *[leaves]uint64 // the sums of what is in them; nil = it never had anything
+	sum        uint64          // of all leaves
+	n          int             // entries
+	tombstones int             // those that are tombstones, or will expire
 }
 
 // rangeOf returns the range of a place.
@@ -88,7 +88,7 @@ func (r *keyRange) count(place string, e *ringpb.Entry, sign int) {
 	r.sum += sum
 	r.n += sign
 	if e.Deleted || e.Expires != 0 {
-		r.graves += sign
+		r.tombstones += sign
 	}
 }
 
@@ -135,5 +135,5 @@ func (m *Machine) isCopy(r *keyRange) bool { return slices.Contains(r.copies(), 
 // serves reports whether this store answers requests for the range: it is one of its
 // copies, and has all that was acknowledged in the phases before.
 func (m *Machine) serves(r *keyRange) bool {
-	return m.isCopy(r) && (!m.lacks(r) || m.cfg.off.fill)
+	return m.isCopy(r) && (!m.needsFill(r) || m.cfg.off.fill)
 }

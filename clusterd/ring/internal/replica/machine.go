@@ -88,42 +88,42 @@ var ErrMalformed = errors.New("malformed")
 
 // Machine is the part of one store in the ring. See the package for what it does.
 type Machine struct {
-	cfg      Config
-	now      time.Time
-	ahead    time.Duration // of the wall clock, which somebody may set: values expire by it
-	clock    int64         // the newest time that was given or heard of
-	node     uint64        // drawn with each start: tells the stamps, ballots and questions of this process from others
-	identity *ringpb.Identity
-	open     map[string]*ringpb.Census // the answers in this view
-	ranges   []*keyRange
-	view     View
-	members  map[string]Member
-	zone     string               // of this store
-	foreign  map[string]bool      // stores of another ring
-	gone     map[string]time.Time // stores of ranges that are no members, and since when
-	stopping uint64               // the view in which this store learned that its node stops; 0 = it does not
-	ops      map[uint64]*operation
-	writing  int                      // bytes of values in them
-	ending   []*operation             // their results come with the next Ready,
-	ended    []*operation             // or came with the last one
-	stalled  bool                     // the disk takes nothing: see Stall
-	unread   bool                     // it cannot be read
-	heard    map[string]*ringpb.Table // how far others were last time: see stillFilled
-	lead     leader
-	mark     mark
-	round    time.Time // when the next comparisons are due
-	rounds   int
-	news     bool      // the leader should know how far this store is
-	told     time.Time // when it was told
-	sure     time.Time // when this store knows who the copies are
-	pulls    int
-	rtt      rtt.Estimator
-	local    []*ringpb.Packet // to this store itself
-	dirty    []int            // ranges whose state has to be stored
-	passes   []*keyRange      // those that wait to be read
-	disk     *onDisk          // nil = all is in memory
-	scrubs   int              // leaves whose entries were read again
-	out      Ready
+	cfg        Config
+	now        time.Time
+	ahead      time.Duration // of the wall clock, which somebody may set: values expire by it
+	clock      int64         // the newest time that was given or heard of
+	node       uint64        // drawn with each start: tells the stamps, ballots and questions of this process from others
+	identity   *ringpb.Identity
+	identities map[string]*ringpb.Census // the answers in this view
+	ranges     []*keyRange
+	view       View
+	members    map[string]Member
+	zone       string               // of this store
+	foreign    map[string]bool      // stores of another ring
+	gone       map[string]time.Time // stores of ranges that are no members, and since when
+	stopping   uint64               // the view in which this store learned that its node stops; 0 = it does not
+	ops        map[uint64]*operation
+	writing    int                      // bytes of values in them
+	ending     []*operation             // their results come with the next Ready,
+	ended      []*operation             // or came with the last one
+	stalled    bool                     // the disk takes nothing: see Stall
+	unread     bool                     // it cannot be read
+	heard      map[string]*ringpb.Table // how far others were last time: see stillFilled
+	lead       leader
+	purges     purgeCycle
+	round      time.Time // when the next comparisons are due
+	rounds     int
+	tableDue   bool      // the leader should know how far this store is
+	told       time.Time // when it was told
+	learnedBy  time.Time // when this store knows who the copies are
+	pulls      int
+	rtt        rtt.Estimator
+	local      []*ringpb.Packet // to this store itself
+	dirty      []int            // ranges whose state has to be stored
+	passes     []*keyRange      // those that wait to be read
+	disk       *onDisk          // nil = all is in memory
+	scrubs     int              // leaves whose entries were read again
+	out        Ready
 }
 
 // New returns a machine that has what Load is given, and no view.
@@ -137,7 +137,7 @@ func New(cfg Config) *Machine {
 	}
 	m := &Machine{
 		cfg: cfg, node: cfg.Rand.Uint64(), members: map[string]Member{}, foreign: map[string]bool{}, heard: map[string]*ringpb.Table{}, gone: map[string]time.Time{},
-		ops: map[uint64]*operation{}, open: map[string]*ringpb.Census{}, ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
+		ops: map[uint64]*operation{}, identities: map[string]*ringpb.Census{}, ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
 	}
 	if cfg.Disk != nil {
 		m.disk = &onDisk{disk: cfg.Disk, recent: cache{limit: cfg.Cache}}
@@ -168,7 +168,7 @@ func (m *Machine) Load(rec Record) error {
 		}
 		m.observe(when(rec.Entry))
 	case rec.State != nil && rec.Range < len(m.ranges) && rec.State.Copies != nil:
-		m.ranges[rec.Range].state, m.ranges[rec.Range].pledged = rec.State, rec.State.Pledged
+		m.ranges[rec.Range].state, m.ranges[rec.Range].promisedUpTo = rec.State, rec.State.Pledged
 		m.observe(max(rec.State.Closed, rec.State.Pledged))
 	default:
 		return ErrMalformed
@@ -189,25 +189,25 @@ func (m *Machine) ID() uint64 {
 func (m *Machine) Follow(now time.Time, v View) {
 	m.now = now
 	if m.view.Number == 0 {
-		m.learn()
+		m.learnCopies()
 	}
 	if v.Number < m.view.Number {
 		clear(m.heard) // their views would pass for later ones
 	}
 	if v.Number != m.view.Number {
-		clear(m.open)
+		clear(m.identities)
 		m.lead = leader{since: now, tables: map[string]*ringpb.Table{}, rounds: map[int]*proposal{}}
-		m.news = true
+		m.tableDue = true
 	}
 	m.view = v
 	m.followMembers()
-	m.settle()
+	m.deliverLocal()
 }
 
-// learn has the leader tell who the copies are now: this store may know those of long ago.
-func (m *Machine) learn() { m.news, m.sure = true, m.now.Add(2*time.Second) }
+// learnCopies has the leader tell who the copies are now: this store may know those of long ago.
+func (m *Machine) learnCopies() { m.tableDue, m.learnedBy = true, m.now.Add(2*time.Second) }
 
-// followMembers leaves out who has the data of another ring: an operator has given it up.
+// followMembers leaves out stores with the data of another ring: an operator has given it up.
 func (m *Machine) followMembers() {
 	m.view.Members = slices.DeleteFunc(slices.Clone(m.view.Members), func(n Member) bool { return m.foreign[n.Store] })
 	clear(m.members)
@@ -228,12 +228,12 @@ func (m *Machine) followMembers() {
 func (m *Machine) Receive(now time.Time, p *ringpb.Packet) error {
 	m.now = now
 	err := m.receive(p)
-	m.settle()
+	m.deliverLocal()
 	return err
 }
 
-// settle handles what the store has sent to itself.
-func (m *Machine) settle() {
+// deliverLocal handles what the store has sent to itself.
+func (m *Machine) deliverLocal() {
 	for len(m.local) > 0 {
 		p := m.local[0]
 		m.local = m.local[1:]
@@ -241,7 +241,7 @@ func (m *Machine) settle() {
 			panic(fmt.Sprintf("ring: own message: %v", err))
 		}
 	}
-	m.heal()
+	m.repairDamage()
 }
 
 // Stored tells that the records of the last Ready are on the disk.
@@ -259,14 +259,14 @@ func (m *Machine) receive(p *ringpb.Packet) error {
 	switch b := p.Body.(type) {
 	case *ringpb.Packet_Census:
 		if !m.stalled {
-			return m.hearCensus(p, b.Census)
+			return m.hearIdentity(p, b.Census)
 		}
 		return nil
 	case nil:
 		return ErrMalformed
 	}
 	if id := m.ID(); id == 0 || p.Ring != id {
-		return nil // whoever is behind is told by the census
+		return nil // whoever is behind is told by askIdentities
 	}
 	if m.diskOut() && needsDisk(m.ranges[p.Range], p) {
 		return nil
@@ -306,9 +306,9 @@ func (m *Machine) hearRange(r *keyRange, p *ringpb.Packet) error {
 	case *ringpb.Packet_Listed:
 		return m.listed(p, b.Listed)
 	case *ringpb.Packet_Mend:
-		return m.mend(r, p, b.Mend)
+		return m.readRepair(r, p, b.Mend)
 	case *ringpb.Packet_Mended:
-		m.mended(p, b.Mended)
+		m.readRepaired(p, b.Mended)
 	case *ringpb.Packet_Sums:
 		return m.beginPull(r, p, b.Sums)
 	case *ringpb.Packet_Fetch:
@@ -320,21 +320,21 @@ func (m *Machine) hearRange(r *keyRange, p *ringpb.Packet) error {
 			m.askSums(r, p.From, ringpb.Purpose_TAKE_OVER)
 		}
 	case *ringpb.Packet_Taken:
-		m.leftTaken(r, p, b.Taken)
+		m.handedOff(r, p, b.Taken)
 	case *ringpb.Packet_Close:
 		m.close(r, p, b.Close)
 	case *ringpb.Packet_Closed:
 		m.closed(r, p, b.Closed)
 	case *ringpb.Packet_Floor:
-		m.raiseFloor(r, b.Floor)
+		m.raiseWatermark(r, b.Floor)
 	default:
 		return ErrMalformed
 	}
 	return nil
 }
 
-// pulse is how often requests and repairs are looked at.
-const pulse = 50 * time.Millisecond
+// tickEvery is how often requests and repairs are looked at.
+const tickEvery = 50 * time.Millisecond
 
 // Tick tells that time has passed.
 func (m *Machine) Tick(now time.Time) {
@@ -343,7 +343,7 @@ func (m *Machine) Tick(now time.Time) {
 	if !now.Before(m.round) {
 		m.beginRound()
 	}
-	if m.ID() != 0 && (m.news || m.lead.moving) && now.Sub(m.told) >= 4*pulse {
+	if m.ID() != 0 && (m.tableDue || m.lead.moving) && now.Sub(m.told) >= 4*tickEvery {
 		m.tellLeader()
 		m.plan()
 	}
@@ -351,18 +351,18 @@ func (m *Machine) Tick(now time.Time) {
 		m.readOn()
 		m.fill()
 	}
-	m.settle()
+	m.deliverLocal()
 }
 
 // beginRound does what is due each second.
 func (m *Machine) beginRound() {
 	m.round = m.now.Add(time.Second)
 	if m.ID() == 0 && len(m.view.Members) >= m.cfg.Expect {
-		m.round = m.now.Add(pulse) // the program waits for the ring
+		m.round = m.now.Add(tickEvery) // the program waits for the ring
 	}
 	m.rounds++
 	if !m.stalled {
-		m.tellCensus()
+		m.askIdentities()
 	}
 	if m.ID() == 0 {
 		return
@@ -372,7 +372,7 @@ func (m *Machine) beginRound() {
 	m.plan()
 	if !m.diskOut() {
 		m.compare()
-		m.closeTimes()
+		m.beginPurges()
 		m.scrub()
 	}
 }
@@ -380,7 +380,7 @@ func (m *Machine) beginRound() {
 // Ready hands over what there is to do.
 func (m *Machine) Ready() Ready {
 	if m.stalled {
-		out := Ready{Packets: m.out.Packets, Results: m.out.Results, Wake: m.now.Add(pulse)}
+		out := Ready{Packets: m.out.Packets, Results: m.out.Results, Wake: m.now.Add(tickEvery)}
 		m.out.Packets, m.out.Results, m.ending = nil, nil, nil
 		return out
 	}
@@ -392,8 +392,8 @@ func (m *Machine) Ready() Ready {
 	m.dirty, m.out = nil, Ready{}
 	m.ending, m.ended = nil, m.ending
 	out.Wake = m.round
-	if len(m.ops) > 0 || m.pulls > 0 || m.news || m.lead.moving || slices.ContainsFunc(m.ranges, m.lacks) {
-		out.Wake = m.now.Add(pulse)
+	if len(m.ops) > 0 || m.pulls > 0 || m.tableDue || m.lead.moving || slices.ContainsFunc(m.ranges, m.needsFill) {
+		out.Wake = m.now.Add(tickEvery)
 	}
 	if len(m.passes) > 0 && !m.unread {
 		out.Wake = m.now.Add(time.Millisecond)
@@ -408,7 +408,7 @@ func (m *Machine) send(to string, r *keyRange, body ringpb.Body) {
 
 // answer sends the answer to a request.
 func (m *Machine) answer(p *ringpb.Packet, r *keyRange, body ringpb.Body) {
-	if m.hurt(r) {
+	if m.newlyDamaged(r) {
 		return // it may lack something
 	}
 	m.post(&ringpb.Packet{To: p.From, Range: p.Range, Phase: r.phase(), Id: p.Id, Round: p.Round}, body)

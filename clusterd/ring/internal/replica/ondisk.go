@@ -109,7 +109,7 @@ func (d *onDisk) between(from, to string, back bool) iter.Seq2[string, *ringpb.E
 // written forgets the changes, which are on the disk now.
 func (d *onDisk) written() { d.pending = memoryRows{} }
 
-// cache has what was used lately, in two halves: when the younger one is full, the older one
+// cache has what was used recently, in two halves: when the younger one is full, the older one
 // goes.
 type cache struct {
 	limit      int // bytes

@@ -60,7 +60,7 @@ func TestBackwardOnDisk(t *testing.T) {
 	}
 }
 
-// TestReadAgain: what was read lately is in memory, and read from the disk no more.
+// TestReadAgain: what was read recently is in memory, and read from the disk no more.
 func TestReadAgain(t *testing.T) {
 	own := newDisk()
 	d := &reader{disk: &own}
@@ -89,7 +89,7 @@ func TestCacheBound(t *testing.T) {
 		},
 		"changes": func(i int) *ringpb.Entry {
 			e := &ringpb.Entry{}
-			for range maxLine {
+			for range maxHistory {
 				e.Line = append(e.Line, &ringpb.Stamp{Time: int64(i)})
 			}
 			return e

@@ -195,7 +195,7 @@ func TestTombstoneOfALargePartition(t *testing.T) {
 	r.closing = &closing{time: began.UnixNano(), sums: map[string]uint64{}}
 	n := step(func() {
 		m.send("a", r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: began.UnixNano()}})
-		m.settle()
+		m.deliverLocal()
 	})
 	for len(m.passes) > 0 {
 		n += step(func() { m.Tick(began) }) - 1 // a page looks at the first row of the next one

@@ -23,7 +23,7 @@ type goal int
 
 const (
 	toAnswer  goal = iota // a Close
-	toDrop                // tombstones up to the floor
+	toDrop                // tombstones up to the low watermark
 	toRecount             // what damage has left
 	toClear               // what was handed over
 )
@@ -76,8 +76,8 @@ func (m *Machine) readOn() {
 				page = append(page, row{place, e})
 			}
 		}
-		if m.hurt(r) {
-			return // heal comes first
+		if m.newlyDamaged(r) {
+			return // repairDamage comes first
 		}
 		for _, at := range page {
 			if p.counts() {
@@ -96,7 +96,7 @@ func (m *Machine) readOn() {
 // endPass does what a range was read for.
 func (m *Machine) endPass(r *keyRange, p *pass) {
 	switch p.goal {
-	case toAnswer: // the pass stays: raiseFloor needs its sum
+	case toAnswer: // the pass stays: raiseWatermark needs its sum
 		m.answer(p.asked, r, &ringpb.Packet_Closed{Closed: &ringpb.Closed{Time: p.upTo, Sum: p.seen.sum, Now: m.wall()}})
 	case toDrop:
 		r.pass = nil

@@ -185,9 +185,9 @@ func TestTakenInAfterTheAnswer(t *testing.T) {
 	step(func() { m.close(r, &ringpb.Packet{From: "a"}, &ringpb.Close{Time: at}); m.readOn() })
 	sum := m.local[0].GetClosed().Sum
 	step(func() { m.merge(r, lonelyRow(10)) })
-	step(func() { m.raiseFloor(r, &ringpb.Floor{Time: at, Sum: sum}); m.Tick(began) })
-	if r.state.Floor != 0 || r.graves != 1 {
-		t.Errorf("got floor %d and %d tombstones, want 0 and 1", r.state.Floor, r.graves)
+	step(func() { m.raiseWatermark(r, &ringpb.Floor{Time: at, Sum: sum}); m.Tick(began) })
+	if r.state.Floor != 0 || r.tombstones != 1 {
+		t.Errorf("got floor %d and %d tombstones, want 0 and 1", r.state.Floor, r.tombstones)
 	}
 }
 
@@ -200,7 +200,7 @@ func TestDamageDuringARecount(t *testing.T) {
 	for _, i := range []int{0, 5, rows - 1} {
 		place := placeOf(lonelyRow(i))
 		d.flipped[place] = true
-		step(func() { r.rows.get(place); m.settle() })
+		step(func() { r.rows.get(place); m.deliverLocal() })
 		step(func() { m.Tick(began) })
 	}
 	for len(m.passes) > 0 {

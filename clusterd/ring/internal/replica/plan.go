@@ -40,7 +40,7 @@ func (m *Machine) tellTable() {
 
 // tellLeader also tells the stores whose nodes wait to stop: their turn would come too seldom.
 func (m *Machine) tellLeader() {
-	m.news, m.told = false, m.now
+	m.tableDue, m.told = false, m.now
 	for _, n := range m.view.Members {
 		if n.Store == m.view.leader() || n.Ending {
 			m.sendTable(n.Store, false)
@@ -65,7 +65,7 @@ func (m *Machine) sendTable(to string, answer bool) {
 		case !m.isCopy(r):
 		case m.diskOut():
 			t.States[i] = isOut
-		case m.lacks(r):
+		case m.needsFill(r):
 			t.States[i] = notFilled
 		default:
 			t.States[i] = isFilled
@@ -158,21 +158,21 @@ func (m *Machine) quorum(stores []string) (alive []string, need int) {
 // maxMoves bounds how many ranges get other copies at a time.
 const maxMoves = 64
 
-// patience is how long a leader waits for the tables of a view, and for the end of a round.
-const patience = 2 * time.Second
+// leaderTimeout is how long a leader waits for the tables of a view, and for the end of a round.
+const leaderTimeout = 2 * time.Second
 
 // plan has the leader give ranges other copies: where a store has come, goes, or is away
 // for long. A range changes one copy at a time, so that the others go on serving. A member that does
 // not send its table in time counts as unreachable: a broken link need not cost it its membership.
 func (m *Machine) plan() {
-	if m.view.leader() != m.cfg.Self || len(m.lead.tables) < len(m.view.Members) && m.now.Sub(m.lead.since) < patience {
+	if m.view.leader() != m.cfg.Self || len(m.lead.tables) < len(m.view.Members) && m.now.Sub(m.lead.since) < leaderTimeout {
 		return
 	}
 	target, moving := m.target(), 0
 	for _, r := range m.byUrgency() {
 		i := r.id
 		if pr := m.lead.rounds[i]; pr != nil {
-			if m.now.Sub(pr.begun) < patience {
+			if m.now.Sub(pr.begun) < leaderTimeout {
 				moving++
 				m.askCopies(r, pr)
 				continue

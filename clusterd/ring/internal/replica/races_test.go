@@ -153,7 +153,7 @@ func TestDamageWhileCopied(t *testing.T) {
 	t.Run("changed", func(t *testing.T) {
 		damageWhileCopied(t, func(s *stage) {
 			s.b.disk.flipped[keyPlace(s.key)] = true
-			s.b.step(func(time.Time) { s.at(s.b).dump(); s.b.m.settle() })
+			s.b.step(func(time.Time) { s.at(s.b).dump(); s.b.m.deliverLocal() })
 		})
 	})
 	t.Run("missing", func(t *testing.T) {
@@ -201,7 +201,7 @@ func TestSumsFromBeforeDamage(t *testing.T) {
 	s.put(s.a, Quorum, "1")
 	s.among(s.a, s.c)
 	s.a.flip()
-	s.a.step(func(time.Time) { s.at(s.a).dump(); s.a.m.settle() })
+	s.a.step(func(time.Time) { s.at(s.a).dump(); s.a.m.deliverLocal() })
 	s.deliver(late...)
 	s.wait(5 * time.Second)
 	s.get(s.c, Quorum, "1")
@@ -337,7 +337,7 @@ func TestSourceThatHasHandedOver(t *testing.T) {
 // damage has the disk of a store change the entry of a key, and the store find that.
 func (s *stage) damage(p *proc, key string) {
 	p.disk.flipped[keyPlace(key)] = true
-	p.step(func(time.Time) { s.at(p).dump(); p.m.settle() })
+	p.step(func(time.Time) { s.at(p).dump(); p.m.deliverLocal() })
 }
 
 // TestDamagedCopyAndFormerOne: a damaged copy takes in what is as old as dropped tombstones. It

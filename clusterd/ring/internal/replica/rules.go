@@ -18,7 +18,7 @@ type rules struct {
 	count      bool // a request that too few copies can answer is refused before it begins
 	hint       bool // a write at Any that reaches no copy stays with its coordinator
 	exact      bool // copies ask only about parts that differ
-	leftover   bool // who loses a range hands over what only it has
+	leftover   bool // a store that loses a range hands over what only it has
 	replace    bool // others take the place of a store that stays away
 	name       bool // an emptied store is another one; here the simulator sees to it
 	identity   bool // a ring is formed once all stores of a view have said that they know of none

@@ -162,7 +162,7 @@ var withoutOne = []rule{
 		s.await("d takes the place of c", s.replaced)
 		s.wait(time.Second)
 		r := s.a.m.rangeOf(keyPlace(s.key))
-		s.a.step(func(now time.Time) { s.a.m.propose(r, []string{s.a.name, s.d.name}); s.a.m.settle() })
+		s.a.step(func(now time.Time) { s.a.m.propose(r, []string{s.a.name, s.d.name}); s.a.m.deliverLocal() })
 		s.wait(time.Second)
 		s.mute = comparing
 		s.deaf[s.b] = true

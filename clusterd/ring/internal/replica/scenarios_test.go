@@ -268,7 +268,7 @@ func TestBallotsAfterRestart(t *testing.T) {
 			names = append(names, p.name)
 		}
 		p.m.observe(began.Add(2 * time.Hour).UnixNano()) // as by an entry from a clock that is ahead
-		p.step(func(time.Time) { p.m.propose(p.m.ranges[r], names); p.m.settle() })
+		p.step(func(time.Time) { p.m.propose(p.m.ranges[r], names); p.m.deliverLocal() })
 		s.wait(200 * time.Millisecond)
 		return p.m.ranges[r].state.Copies
 	}

@@ -660,7 +660,7 @@ func (p *proc) stop(handsOver bool) {
 		}
 		done := p.mayGo()
 		if !done && w.now < limit && (handsOver || !p.m.diskOut()) {
-			w.after(pulse, look)
+			w.after(tickEvery, look)
 			return
 		}
 		p.away = done && !w.badDisk && p.replaceable()
@@ -781,7 +781,7 @@ func (w *world) running() []*proc {
 func (w *world) graves() error {
 	for _, p := range w.running() {
 		for i := range p.m.ranges {
-			if n := p.m.ranges[i].graves; n > 0 {
+			if n := p.m.ranges[i].tombstones; n > 0 {
 				return fmt.Errorf("%s still has %d tombstones of range %d", p.name, n, i)
 			}
 		}

@@ -30,10 +30,10 @@ func (m *Machine) Status() Status {
 			s.NoQuorum++
 		}
 		switch {
-		case m.owes(r):
+		case m.handsOff(r):
 			s.Leaving++
 		case !m.isCopy(r):
-		case m.lacks(r):
+		case m.needsFill(r):
 			s.Filling++
 			fallthrough
 		default:

@@ -15,7 +15,7 @@ func (p *proc) mayGo() bool {
 
 // waits holds that a node may not go at any moment of some time.
 func (s *stage) waits(p *proc, during time.Duration, why string) {
-	for end := s.now + during; s.now < end; s.wait(pulse) {
+	for end := s.now + during; s.now < end; s.wait(tickEvery) {
 		if p.mayGo() {
 			s.fail("%s may go while %s", p.name, why)
 		}
@@ -39,7 +39,7 @@ func (s *stage) suggest(copies ...*proc) {
 	leader := s.procs[0]
 	leader.step(func(time.Time) {
 		leader.m.propose(s.at(leader), stores)
-		leader.m.settle()
+		leader.m.deliverLocal()
 	})
 	s.wait(100 * time.Millisecond)
 }

@@ -12,8 +12,8 @@ import (
 // answers with the sum of what it has up to it. If all copies had the same, tombstones up
 // to then go: whatever is as old and not held was deleted, and is refused.
 
-// mark is a time of the cluster's clock, and when it was that.
-type mark struct {
+// purgeCycle is a time of the cluster's clock, and when it was that.
+type purgeCycle struct {
 	time   int64
 	at     time.Time
 	before int64       // the time of the mark before this one; 0 = there was none
@@ -31,20 +31,20 @@ type closing struct {
 // range more. Each copy reads all of them.
 const closeRows = 4096
 
-// closeTimes begins agreements once in Keep, a few in each round, for ranges that this store is
+// beginPurges begins agreements once in Keep, a few in each round, for ranges that this store is
 // the first copy of. One that lacks an answer keeps its time: a copy may need longer than Keep to read,
 // and would begin anew for another time.
-func (m *Machine) closeTimes() {
-	if len(m.mark.todo) == 0 && (m.now.Sub(m.mark.at) >= m.cfg.Keep || m.mark.at.IsZero()) {
-		m.mark = mark{m.stamp(), m.now, m.mark.time, m.ranges}
+func (m *Machine) beginPurges() {
+	if len(m.purges.todo) == 0 && (m.now.Sub(m.purges.at) >= m.cfg.Keep || m.purges.at.IsZero()) {
+		m.purges = purgeCycle{m.stamp(), m.now, m.purges.time, m.ranges}
 	}
-	for rows := 0; rows < closeRows && len(m.mark.todo) > 0; m.mark.todo = m.mark.todo[1:] {
-		r := m.mark.todo[0]
-		if m.mark.before == 0 || r.graves == 0 || !m.serves(r) || r.copies()[0] != m.cfg.Self {
+	for rows := 0; rows < closeRows && len(m.purges.todo) > 0; m.purges.todo = m.purges.todo[1:] {
+		r := m.purges.todo[0]
+		if m.purges.before == 0 || r.tombstones == 0 || !m.serves(r) || r.copies()[0] != m.cfg.Self {
 			continue
 		}
 		rows += r.n
-		upTo := m.mark.before
+		upTo := m.purges.before
 		if r.closing != nil {
 			upTo = r.closing.time
 		}
@@ -90,10 +90,10 @@ func (m *Machine) closed(r *keyRange, p *ringpb.Packet, c *ringpb.Closed) {
 	}
 }
 
-// raiseFloor drops the tombstones that all copies have, unless this one has taken
-// something in since it was asked. The floor rises before the first one goes: from then on it
+// raiseWatermark drops the tombstones that all copies have, unless this one has taken
+// something in since it was asked. The low watermark rises before the first one goes: from then on it
 // is what keeps their values out.
-func (m *Machine) raiseFloor(r *keyRange, f *ringpb.Floor) {
+func (m *Machine) raiseWatermark(r *keyRange, f *ringpb.Floor) {
 	if !m.serves(r) || f.Time <= r.state.Floor {
 		return
 	}

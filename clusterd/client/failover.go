@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	greetEvery = time.Second // the gateway keeps subscriptions for some of these
-	patience   = time.Second // with a gateway from which nothing comes
-	retryEvery = 100 * time.Millisecond
+	greetEvery     = time.Second // the gateway keeps subscriptions for some of these
+	silenceTimeout = time.Second // with a gateway from which nothing comes
+	retryEvery     = 100 * time.Millisecond
 )
 
-// follow greets the gateway now and then, and when there is something to tell.
-func (c *Client) follow(ctx context.Context) {
+// keepAlive greets the gateway now and then, and when there is something to tell.
+func (c *Client) keepAlive(ctx context.Context) {
 	defer close(c.ended)
 	ticker := time.NewTicker(greetEvery)
 	defer ticker.Stop()
@@ -31,37 +31,37 @@ func (c *Client) follow(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			if c.subs.known() {
-				c.part(context.Background(), c.gateway.Load().Address)
+				c.signOff(context.Background(), c.gateway.Load().Address)
 			}
 			return
 		case <-ticker.C:
 			c.subs.retry()
-			c.seek(ctx)
+			c.findQuorum(ctx)
 		case <-c.subs.news:
 		}
 		if err := c.greet(ctx); err != nil && ctx.Err() == nil {
-			c.turn(err)
+			c.failOver(err)
 		}
 	}
 }
 
-// part tells a gateway that nothing more comes from this client, and has it forget the subscriptions.
-func (c *Client) part(ctx context.Context, at string) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// signOff tells a gateway that nothing more comes from this client, and has it forget the subscriptions.
+func (c *Client) signOff(ctx context.Context, at string) {
+	ctx, cancel := context.WithTimeout(ctx, silenceTimeout)
 	defer cancel()
 	_, _ = c.ask(ctx, at, greeting{Whole: true, Last: true}) // or it does so by itself, later
 }
 
-// seek looks for a member that is in touch with a quorum, while the gateway is not. Until one
+// findQuorum looks for a member that is in touch with a quorum, while the gateway is not. Until one
 // answers the gateway stays: it still serves the topics of its own side.
-func (c *Client) seek(ctx context.Context) {
+func (c *Client) findQuorum(ctx context.Context) {
 	at := c.gateway.Load().Address
-	others := slices.DeleteFunc(slices.Clone(c.beyond), func(a string) bool { return a == at })
+	others := slices.DeleteFunc(slices.Clone(c.candidates), func(a string) bool { return a == at })
 	if len(others) == 0 {
 		return
 	}
-	c.sought++
-	next := others[c.sought%len(others)]
+	c.probed++
+	next := others[c.probed%len(others)]
 	if answer, err := c.ask(ctx, next, greeting{}); err == nil && !answer.Apart && answer.stays() {
 		c.log.Info("gateway reaches no quorum; taking another", "gateway", at, "next", next)
 		c.move(ctx, next)
@@ -72,31 +72,31 @@ func (c *Client) seek(ctx context.Context) {
 func (c *Client) move(ctx context.Context, next string) {
 	before := c.gateway.Load().Address
 	c.gateway.Store(&pa.PID{Address: next}) // first, so that the last greeting follows all messages
-	c.part(ctx, before)
-	c.turnTo(next)
-	c.beyond = nil
-	c.subs.forgotten()
+	c.signOff(ctx, before)
+	c.useGateway(next)
+	c.candidates = nil
+	c.subs.reset()
 	c.subs.wake() // the next one may be leaving too, and waits only for clients that it knows
 }
 
-// turn takes another member for gateway.
-func (c *Client) turn(why error) {
+// failOver takes another member for gateway.
+func (c *Client) failOver(why error) {
 	before := c.gateway.Load().Address
-	others := slices.DeleteFunc(slices.Concat(c.others, c.beyond, c.seeds), func(a string) bool { return a == before })
+	others := slices.DeleteFunc(slices.Concat(c.others, c.candidates, c.seeds), func(a string) bool { return a == before })
 	if len(others) == 0 {
 		return
 	}
 	next := others[rand.IntN(len(others))]
-	c.turnTo(next)
-	if c.silence++; c.silence&(c.silence-1) == 0 {
-		c.log.Warn("gateway does not answer; trying another", "gateway", before, "next", next, "reason", why, "times", c.silence)
+	c.useGateway(next)
+	if c.failures++; c.failures&(c.failures-1) == 0 {
+		c.log.Warn("gateway does not answer; trying another", "gateway", before, "next", next, "reason", why, "times", c.failures)
 	}
 }
 
-// turnTo takes a member for gateway. The one before may not know yet, and go on to send what
+// useGateway takes a member for gateway. The one before may not know yet, and go on to send what
 // is published: that is ignored.
-func (c *Client) turnTo(next string) {
-	c.through.Store(rand.Uint64())
+func (c *Client) useGateway(next string) {
+	c.gatewayEpoch.Store(rand.Uint64())
 	c.gateway.Store(&pa.PID{Address: next})
 }
 
@@ -105,20 +105,20 @@ func (c *Client) greet(ctx context.Context) error {
 	at, hello := c.gateway.Load().Address, c.subs.greeting()
 	answer, err := c.ask(ctx, at, hello)
 	if err != nil || answer.Lost {
-		c.subs.forgotten()
+		c.subs.reset()
 	}
 	refused := c.refused.Load()
 	switch {
 	case err != nil && refused != nil:
-		return errors.Join(fmt.Errorf("%w: %w", err, refused), c.rise(ctx, refused))
+		return errors.Join(fmt.Errorf("%w: %w", err, refused), c.reincarnate(ctx, refused))
 	case err != nil:
 		return err
 	}
 	c.refused.Store(nil)
-	c.silence = 0
-	c.meet(at)
+	c.failures = 0
+	c.noteIncarnation(at)
 	c.hearQuorum(answer)
-	c.home.Store(at)
+	c.lastGateway.Store(at)
 	if c.others = answer.Nodes; !answer.Lost {
 		c.subs.answered(hello, answer.Refused)
 	}
@@ -146,17 +146,17 @@ func (c *Client) moveOn(ctx context.Context, answer welcome) {
 // knows nobody, so those that were known before count too.
 func (c *Client) hearQuorum(answer welcome) {
 	if !answer.Apart {
-		c.beyond = nil
+		c.candidates = nil
 		return
 	}
-	all := slices.Concat(c.beyond, answer.Beyond, c.others, c.seeds)
+	all := slices.Concat(c.candidates, answer.Beyond, c.others, c.seeds)
 	slices.Sort(all)
-	c.beyond = slices.Compact(all)
+	c.candidates = slices.Compact(all)
 }
 
-// meet notes which incarnation of the gateway has answered. What a former one was asked is
+// noteIncarnation notes which incarnation of the gateway has answered. What a former one was asked is
 // answered no more.
-func (c *Client) meet(at string) {
+func (c *Client) noteIncarnation(at string) {
 	r, before := c.remote.Load(), c.gateway.Load()
 	for _, p := range r.PeerStats() {
 		if now := actor.NodePID(at, p.UID); p.Address == at && now.Id != before.Id {
@@ -195,18 +195,18 @@ func (c *Client) ask(ctx context.Context, at string, hello greeting) (answer wel
 func (c *Client) hearRefusal(event any) {
 	refused := (*remote.RefusedError)(nil)
 	if l, ok := event.(*actor.DeadLetter); ok && errors.As(l.Reason, &refused) {
-		if refused.Code == remote.CodeUID && c.home.Load() == l.To.GetAddress() {
-			c.ousted.Store(true)
+		if refused.Code == remote.CodeUID && c.lastGateway.Load() == l.To.GetAddress() {
+			c.superseded.Store(true)
 		}
 		c.refused.Store(refused)
 	}
 }
 
-// rise comes back under a UID above that of a former self, whose clock was ahead of this
+// reincarnate comes back under a UID above that of a former self, whose clock was ahead of this
 // one. Where the member that refuses has answered before, another program has taken this
 // one's place since, and keeps it.
-func (c *Client) rise(ctx context.Context, refused *remote.RefusedError) error {
-	if refused.Code != remote.CodeUID || refused.Exceed < c.sys.UID() || c.ousted.Load() {
+func (c *Client) reincarnate(ctx context.Context, refused *remote.RefusedError) error {
+	if refused.Code != remote.CodeUID || refused.Exceed < c.sys.UID() || c.superseded.Load() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, closeTime)

@@ -74,7 +74,7 @@ func TestGroupIsNotCopiedForOneMessage(t *testing.T) {
 		member := inbox.Func(func(*pa.PID, any) { heard++ })
 		sys.Proto().ProcessRegistry.RegisterAddressResolver(func(*pa.PID) (pa.Process, bool) { return member, true })
 		top := &topic{all: map[subscription]bool{}, groups: map[string]*group{}}
-		h := &hub{sys: sys, topics: map[string]*topic{"t": top}}
+		h := &mediator{sys: sys, topics: map[string]*topic{"t": top}}
 		change := func(i int, joins bool) {
 			id := fmt.Sprint(i)
 			top.change(subscription{"t", "g", id}, &pa.PID{Address: "here", Id: id}, joins, "here")
@@ -86,7 +86,7 @@ func TestGroupIsNotCopiedForOneMessage(t *testing.T) {
 		runtime.ReadMemStats(&before)
 		for i := range messages {
 			change(i, false)
-			h.receive(place("here", "0", "g", "t"), "job")
+			h.receive(mediatorPID("here", "0", "g", "t"), "job")
 		}
 		runtime.ReadMemStats(&after)
 		if each := (after.TotalAlloc - before.TotalAlloc) / messages; heard != messages || each > members {

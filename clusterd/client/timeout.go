@@ -21,7 +21,7 @@ import (
 // longestWait bounds the wait for an answer of a gateway that is not silent.
 const longestWait = time.Minute
 
-var errSilent = errors.New("silent for " + patience.String())
+var errSilent = errors.New("silent for " + silenceTimeout.String())
 
 // awaited is a member whose answer a client waits for.
 type awaited struct {
@@ -46,7 +46,7 @@ func (c *Client) listening(dial dialer) dialer {
 		}
 		// Only the first counts: a proxy may accept and close one after the other.
 		if w := c.awaited.Load(); w != nil && w.address == address && !w.connected.Swap(true) {
-			w.silence.Reset(patience)
+			w.silence.Reset(silenceTimeout)
 		}
 		return &connection{rawsocket.New(conn), c, address}, nil
 	}
@@ -59,11 +59,11 @@ type connection struct {
 	address string
 }
 
-// Read puts off the end of the client's patience.
+// Read restarts the silence timeout.
 func (c *connection) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	if w := c.client.awaited.Load(); n > 0 && w != nil && w.address == c.address {
-		w.silence.Reset(patience)
+		w.silence.Reset(silenceTimeout)
 	}
 	return n, err
 }
@@ -78,7 +78,7 @@ func (c *Client) exchange(ctx context.Context, at string, question []byte, repea
 	defer asking.Wait()
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
-	w := &awaited{address: at, silence: time.AfterFunc(patience, func() { end(errSilent) })}
+	w := &awaited{address: at, silence: time.AfterFunc(silenceTimeout, func() { end(errSilent) })}
 	defer w.silence.Stop()
 	c.awaited.Store(w)
 	defer c.awaited.Store(nil)

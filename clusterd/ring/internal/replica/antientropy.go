@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// This file makes copies equal. A store compares sums with another one and fetches what
+// Anti-entropy makes copies equal. A store compares sums with another one and fetches what
 // it lacks; the other one does the same in its turn.
 
 // maxPulls bounds how many ranges a store fetches at a time.
@@ -36,7 +36,7 @@ func (m *Machine) compare() {
 	to := map[string]*ringpb.Compare{}
 	for _, r := range m.ranges {
 		for _, c := range r.copies() {
-			if m.owes(r) && !r.taken[c] {
+			if m.handsOff(r) && !r.taken[c] {
 				m.send(c, r, &ringpb.Packet_Leftover{Leftover: &ringpb.Leftover{}})
 			}
 		}
@@ -74,16 +74,16 @@ func (m *Machine) hearCompare(p *ringpb.Packet, c *ringpb.Compare) error {
 		switch {
 		case c.Phases[i] != r.phase():
 			m.send(p.From, r, &ringpb.Packet_Copies{Copies: r.state.Copies})
-		case m.tells(r, c.Purpose, c.Sums[i]):
+		case m.sharesSums(r, c.Purpose, c.Sums[i]):
 			m.send(p.From, r, &ringpb.Packet_Sums{Sums: m.sums(r)})
 		}
 	}
 	return nil
 }
 
-// tells reports whether a store with another sum is told what is here. Who is filled must
-// not copy from who lacks something, but two damaged copies may need each other.
-func (m *Machine) tells(r *keyRange, purpose ringpb.Purpose, sum uint64) bool {
+// sharesSums reports whether a store with another sum is told what is here. A new copy must
+// not be filled from a damaged one, but two damaged copies may need each other.
+func (m *Machine) sharesSums(r *keyRange, purpose ringpb.Purpose, sum uint64) bool {
 	switch purpose {
 	case ringpb.Purpose_REPAIR:
 		return m.serves(r) && sum != r.sum
@@ -111,10 +111,10 @@ func (m *Machine) fill() {
 		if r.pull != nil && !m.now.Before(r.pull.expires) {
 			m.endPull(r)
 		}
-		if r.pull != nil || !m.lacks(r) || r.reads(toRecount) || m.pulls+asked >= maxPulls || m.now.Before(r.askAgain) {
+		if r.pull != nil || !m.needsFill(r) || r.reads(toRecount) || m.pulls+asked >= maxPulls || m.now.Before(r.askAgain) {
 			continue
 		}
-		if m.filledUp(r) {
+		if m.finishFill(r) {
 			continue
 		}
 		stores, _ := m.sourcesOf(r)
@@ -142,15 +142,15 @@ func (m *Machine) askSums(r *keyRange, peer string, purpose ringpb.Purpose) {
 	m.send(peer, r, &ringpb.Packet_Compare{Compare: c})
 }
 
-// lacks reports whether this store is a copy that has to be filled.
-func (m *Machine) lacks(r *keyRange) bool {
+// needsFill reports whether this store is a copy that has to be filled.
+func (m *Machine) needsFill(r *keyRange) bool {
 	return (r.state.Filled < r.phase() || r.state.Damaged) && m.isCopy(r)
 }
 
-// filledUp ends the filling of a range once enough copies of the phase before have been
+// finishFill ends the filling of a range once enough copies of the phase before have been
 // copied from. This one counts if it was among them: it takes no more writes of theirs. What
 // these copies had promised lies before their clocks, and holds here, too.
-func (m *Machine) filledUp(r *keyRange) bool {
+func (m *Machine) finishFill(r *keyRange) bool {
 	stores, need := m.sourcesOf(r)
 	have := 0
 	for _, s := range stores {
@@ -161,9 +161,11 @@ func (m *Machine) filledUp(r *keyRange) bool {
 	if have < need {
 		return false
 	}
-	r.pledged = max(r.pledged, m.clock)
-	m.change(r, func(s *ringpb.State) { s.Filled, s.Damaged, s.Pledged = r.phase(), false, max(s.Pledged, r.pledged) })
-	m.news = true
+	r.promisedUpTo = max(r.promisedUpTo, m.clock)
+	m.change(r, func(s *ringpb.State) {
+		s.Filled, s.Damaged, s.Pledged = r.phase(), false, max(s.Pledged, r.promisedUpTo)
+	})
+	m.tableDue = true
 	return true
 }
 
@@ -181,7 +183,7 @@ func (m *Machine) beginPull(r *keyRange, p *ringpb.Packet, s *ringpb.Sums) error
 	}
 	r.pull = &pull{from: p.From, left: !known, sums: s}
 	m.pulls++
-	m.advance(r)
+	m.fetchNext(r)
 	return nil
 }
 
@@ -199,9 +201,9 @@ const fetchLeaves = 16
 // in one leaf, whatever its size, so a question may end within a leaf, and the next one goes on there.
 const fetchBytes = 1 << 20
 
-// advance asks for the next leaves that differ. A damaged copy asks for all: the sums may be older
+// fetchNext asks for the next leaves that differ. A damaged copy asks for all: the sums may be older
 // than what it has lost.
-func (m *Machine) advance(r *keyRange) {
+func (m *Machine) fetchNext(r *keyRange) {
 	pl, q, size := r.pull, &ringpb.Fetch{}, 0
 	pl.id = m.rtt.Ask(m.now)
 	for ; pl.next < leaves && len(q.Leaves) < fetchLeaves; pl.next++ {
@@ -299,10 +301,10 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 		return nil
 	}
 	if f.Damaged && r.state.Filled < r.phase() && !m.onlySource(r) {
-		m.endPull(r) // with its floor, what it lacks would count as deleted
+		m.endPull(r) // with its low watermark, what it lacks would count as deleted
 		return nil
 	}
-	whole := !pl.left && !f.Damaged // it has all that was not deleted up to its floor
+	whole := !pl.left && !f.Damaged // it has all that was not deleted up to its low watermark
 	before := r.sum
 	for _, e := range f.Entries {
 		if !m.valid(r, e) {
@@ -326,7 +328,7 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 		// All was refused, so the same question would get the same answer. One that ends behind these entries fits.
 		pl.until = placeOf(f.Entries[len(f.Entries)-1]) + "\x00"
 	}
-	m.advance(r)
+	m.fetchNext(r)
 	return nil
 }
 
@@ -361,12 +363,12 @@ func (m *Machine) pulled(r *keyRange) {
 			s.Floor, s.Closed = max(s.Floor, pl.sums.Floor), max(s.Closed, pl.sums.Closed)
 		})
 	}
-	if m.lacks(r) {
+	if m.needsFill(r) {
 		if r.sources == nil {
 			r.sources = map[string]bool{}
 		}
 		r.sources[pl.from], r.askAgain = true, m.now // the next one is asked at once: a node may wait to leave
-		m.filledUp(r)
+		m.finishFill(r)
 	}
 }
 

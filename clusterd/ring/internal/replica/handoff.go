@@ -12,17 +12,17 @@ import (
 // A store that is no copy of a range any more hands over what it has: it may be the only
 // one with a write at One, and the next copies may need it to be filled.
 
-// owes reports whether this store has lost a range and still has to hand it over.
-func (m *Machine) owes(r *keyRange) bool {
+// handsOff reports whether this store has lost a range and still has to hand it over.
+func (m *Machine) handsOff(r *keyRange) bool {
 	was := r.leaves != nil || slices.Contains(r.state.Copies.Before, m.cfg.Self)
 	return was && !m.cfg.off.leftover && r.handed != r.phase() && !m.isCopy(r)
 }
 
-// leftTaken begins to delete what is left once all copies have it. They are filled then, so
-// nobody needs it for that either. The floor goes first: it would keep these entries out
+// handedOff begins to delete what is left once all copies have it. They are filled then, so
+// nobody needs it for that either. The low watermark goes first: it would keep these entries out
 // if the store is given the range again.
-func (m *Machine) leftTaken(r *keyRange, p *ringpb.Packet, t *ringpb.Taken) {
-	if t.Sum != r.sum || !m.owes(r) || r.reads(toRecount) {
+func (m *Machine) handedOff(r *keyRange, p *ringpb.Packet, t *ringpb.Taken) {
+	if t.Sum != r.sum || !m.handsOff(r) || r.reads(toRecount) {
 		return // it began before the last write was kept here, or before damage was counted
 	}
 	if r.taken == nil {
@@ -72,7 +72,7 @@ func (m *Machine) Spare(handsOver bool) bool {
 
 // untaken reports whether a copy of a range is this store, or a member that has yet to take over what this one had.
 func (m *Machine) untaken(r *keyRange, c string) bool {
-	return c == m.cfg.Self || m.owes(r) && !r.taken[c] && !m.isAway(c)
+	return c == m.cfg.Self || m.handsOff(r) && !r.taken[c] && !m.isAway(c)
 }
 
 // needed reports whether a copy of a range is being made or could be, so that the range cannot do without this
@@ -81,7 +81,7 @@ func (m *Machine) untaken(r *keyRange, c string) bool {
 func (m *Machine) needed(r *keyRange, c string) bool {
 	holds := m.isCopy(r)
 	switch t := m.heard[c]; {
-	case !holds && !m.owes(r):
+	case !holds && !m.handsOff(r):
 		return false
 	case c == m.cfg.Self:
 		return len(r.copies()) < m.cfg.Copies && m.freeFor(r) != ""

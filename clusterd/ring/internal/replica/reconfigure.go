@@ -46,7 +46,7 @@ func (m *Machine) accept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) error 
 	if m.view.Number == 0 || a.View < m.view.Number {
 		return nil
 	}
-	if !m.isCopy(r) || compareBallots(a.Ballot, r.state.Promised) < 0 || m.lacks(r) && !m.cfg.off.accept {
+	if !m.isCopy(r) || compareBallots(a.Ballot, r.state.Promised) < 0 || m.needsFill(r) && !m.cfg.off.accept {
 		return nil
 	}
 	m.change(r, func(s *ringpb.State) { s.Promised, s.Accepted, s.Proposal = a.Ballot, a.Ballot, a.Proposal })
@@ -54,7 +54,7 @@ func (m *Machine) accept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) error 
 	return nil
 }
 
-// hearCopies learns the copies of a range, or tells them to who is behind.
+// hearCopies learns the copies of a range, or tells them to a store that is behind.
 func (m *Machine) hearCopies(p *ringpb.Packet, c *ringpb.Copies) error {
 	r := m.ranges[p.Range]
 	switch {
@@ -81,8 +81,8 @@ func (m *Machine) adopt(r *keyRange, c *ringpb.Copies) {
 	m.change(r, func(s *ringpb.State) {
 		s.Copies, s.Promised, s.Accepted, s.Proposal = c, nil, nil, nil
 	})
-	if m.lacks(r) {
-		m.filledUp(r)
+	if m.needsFill(r) {
+		m.finishFill(r)
 	}
 }
 

@@ -6,10 +6,10 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
-// marks is what this node knows of who has what, since the view became active. A member
+// watermarks is what this node knows of who has what, since the view became active. A member
 // that had removed ones among its senders before says nothing of that time: what it
 // heard from them it has told by the time it speaks of the new view.
-type marks struct {
+type watermarks struct {
 	seen []int64 // this node has all that the member had at that time
 	low  []int64 // the member has all that any had at that time
 	best int64   // all members had all that any had at that time, in whatever view
@@ -18,8 +18,8 @@ type marks struct {
 }
 
 // next returns the marks of the next view: none yet.
-func (k *marks) next(members int) marks {
-	return marks{seen: make([]int64, members), low: make([]int64, members), best: k.best}
+func (k *watermarks) next(members int) watermarks {
+	return watermarks{seen: make([]int64, members), low: make([]int64, members), best: k.best}
 }
 
 // compared notes that this node has all that a member had when it began to answer.
@@ -30,7 +30,7 @@ func (m *Machine) compared(peer int, t int64, a *spreadpb.Answer) {
 	}
 	for i, n := range m.view.Members {
 		if a.Seen[i] > 0 {
-			m.taking[n.UID] = true
+			m.active[n.UID] = true
 		}
 		k.seen[i] = max(k.seen[i], a.Seen[i])
 		if i != self {
@@ -39,13 +39,13 @@ func (m *Machine) compared(peer int, t int64, a *spreadpb.Answer) {
 	}
 	k.seen[peer] = max(k.seen[peer], t)
 	k.low[self] = max(k.low[self], a.Low[peer])
-	m.raiseMark()
+	m.raiseWatermark()
 }
 
-// raiseMark lets tombstones go that can have no victim any more: all members have all
+// raiseWatermark drops tombstones that are no longer needed: all members have all
 // that any had at that time, so none holds what they deleted. They stay for Keep all the
 // same, for those who come back.
-func (m *Machine) raiseMark() {
+func (m *Machine) raiseWatermark() {
 	self, k := m.view.index(m.cfg.Self), &m.marks
 	if self < 0 || !m.join.ready {
 		return

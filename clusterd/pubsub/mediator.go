@@ -31,8 +31,8 @@ import (
 // #123 from looking like an id that is meant for an incarnation.
 const prefix = "$topic/"
 
-// hub is a node's side of all topics.
-type hub struct {
+// mediator is a node's side of all topics.
+type mediator struct {
 	node   *clusterd.Node
 	sys    *actor.System
 	tables *tables.Tables
@@ -64,32 +64,32 @@ type topic struct {
 type group struct {
 	here   btree.Map[string, *pa.PID] // by id; unlike a map it can be indexed, for a random pick
 	others map[string]int             // by the address of another node: how many it has
-	all    atomic.Pointer[audience]   // nil = not known since the last change
+	all    atomic.Pointer[recipients] // nil = not known since the last change
 }
 
-// audience is whom a message goes to that everybody gets: the subscribers here, and the
+// recipients is whom a message goes to that everybody gets: the subscribers here, and the
 // topic's place on each other node.
-type audience struct{ here, nodes []*pa.PID }
+type recipients struct{ here, nodes []*pa.PID }
 
-// audience returns that of a topic. Callers hold the hub's lock, for reading at least.
-func (g *group) audience(topic string) *audience {
+// recipients returns that of a topic. Callers hold the mediator's lock, for reading at least.
+func (g *group) recipients(topic string) *recipients {
 	if a := g.all.Load(); a != nil {
 		return a
 	}
-	a := &audience{here: g.here.Values()}
+	a := &recipients{here: g.here.Values()}
 	for address := range g.others { // order: each gets the message by itself
-		a.nodes = append(a.nodes, place(address, "0", "", topic))
+		a.nodes = append(a.nodes, mediatorPID(address, "0", "", topic))
 	}
 	g.all.Store(a)
 	return a
 }
 
-// place is where another node takes what it passes on.
-func place(address, hops, group, topic string) *pa.PID {
+// mediatorPID is where another node takes what it passes on.
+func mediatorPID(address, hops, group, topic string) *pa.PID {
 	return &pa.PID{Address: address, Id: prefix + hops + "/" + url.PathEscape(group) + "/" + topic + "/"}
 }
 
-func (h *hub) subscribe(s subscription, who *pa.PID) error {
+func (h *mediator) subscribe(s subscription, who *pa.PID) error {
 	h.change.Lock()
 	defer h.change.Unlock()
 	rows := []spread.Write{{Table: table, Key: s.key(), Owned: true}}
@@ -108,7 +108,7 @@ func (h *hub) subscribe(s subscription, who *pa.PID) error {
 	if known == nil {
 		known = &subscriber{now, map[string][]string{}}
 		h.watching[s.ref] = known
-		h.guard.Tell(subscribed{who, now})
+		h.guard.Tell(watch{who, now})
 	}
 	known.groups[s.topic] = append(known.groups[s.topic], s.group)
 	if h.sys.Reach(who.Id) == actor.ReachNamed {
@@ -117,7 +117,7 @@ func (h *hub) subscribe(s subscription, who *pa.PID) error {
 	return nil
 }
 
-func (h *hub) unsubscribe(ref, topic string) error {
+func (h *mediator) unsubscribe(ref, topic string) error {
 	h.change.Lock()
 	defer h.change.Unlock()
 	known := h.watching[ref]
@@ -132,7 +132,7 @@ func (h *hub) unsubscribe(ref, topic string) error {
 }
 
 // ended ends the subscriptions of an actor that has stopped, or returns the subscriber that has its name.
-func (h *hub) ended(ref string, who *pa.PID) (stays pa.Process, err error) {
+func (h *mediator) ended(ref string, who *pa.PID) (stays pa.Process, err error) {
 	h.change.Lock()
 	defer h.change.Unlock()
 	known := h.watching[ref]
@@ -163,7 +163,7 @@ func (s *subscriber) ends(ref string) (rows []spread.Write) {
 	return rows
 }
 
-func (h *hub) write(rows ...spread.Write) error {
+func (h *mediator) write(rows ...spread.Write) error {
 	err := h.tables.Write(rows...)
 	if errors.Is(err, spread.ErrTooLarge) {
 		return fmt.Errorf("%w: %w", ErrBadName, err)
@@ -172,7 +172,7 @@ func (h *hub) write(rows ...spread.Write) error {
 }
 
 // changed follows the table.
-func (h *hub) changed(old, new *spread.Entry) {
+func (h *mediator) changed(old, new *spread.Entry) {
 	s, ok := read(cmp.Or(new, old))
 	if !ok {
 		return
@@ -226,7 +226,7 @@ func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 	}
 }
 
-func (h *hub) members(name string) []subscription {
+func (h *mediator) members(name string) []subscription {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	if t := h.topics[name]; t != nil {
@@ -236,7 +236,7 @@ func (h *hub) members(name string) []subscription {
 }
 
 // reachable are the addresses of the members that can be reached, and this node's before it is one.
-func (h *hub) reachable() map[string]bool {
+func (h *mediator) reachable() map[string]bool {
 	list := map[string]bool{h.sys.Address(): true}
 	for _, m := range h.node.View().Members {
 		list[m.Address] = m.Reachable
@@ -245,18 +245,18 @@ func (h *hub) reachable() map[string]bool {
 }
 
 // publish sends a message to whoever gets every one, and to one member of each group.
-func (h *hub) publish(name string, m any) {
+func (h *mediator) publish(name string, m any) {
 	h.mu.RLock()
 	t := h.topics[name]
 	if t == nil {
 		h.mu.RUnlock()
 		return
 	}
-	var all audience
+	var all recipients
 	var groups []string
 	for group, g := range t.groups {
 		if group == "" {
-			all = *g.audience(name)
+			all = *g.recipients(name)
 		} else {
 			groups = append(groups, group)
 		}
@@ -273,14 +273,14 @@ func (h *hub) publish(name string, m any) {
 	}
 }
 
-func (h *hub) deliver(to []*pa.PID, m any) {
+func (h *mediator) deliver(to []*pa.PID, m any) {
 	for _, who := range to {
 		h.sys.Proto().Root.Send(who, m)
 	}
 }
 
 // deliverOne sends a message to the member that was picked of a group, or makes it a dead letter.
-func (h *hub) deliverOne(to *pa.PID, name string, m any) {
+func (h *mediator) deliverOne(to *pa.PID, name string, m any) {
 	if to == nil {
 		h.sys.DeadLetter(&pa.PID{Address: h.sys.Address(), Id: prefix + name}, nil, m, actor.ErrNoActor)
 		return
@@ -290,7 +290,7 @@ func (h *hub) deliverOne(to *pa.PID, name string, m any) {
 
 // pick returns where to send for one member of a group, each as likely as the others, here or on a
 // node that is reachable. A nil map means here only. It returns nil if there is no such member.
-func (h *hub) pick(hops, group, name string, reachable map[string]bool) *pa.PID {
+func (h *mediator) pick(hops, group, name string, reachable map[string]bool) *pa.PID {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	t := h.topics[name]
@@ -310,7 +310,7 @@ func (h *hub) pick(hops, group, name string, reachable map[string]bool) *pa.PID 
 		}
 	}
 	if node != "" {
-		return place(node, hops, group, name)
+		return mediatorPID(node, hops, group, name)
 	}
 	_, who, _ := g.here.GetAt(rand.IntN(max(g.here.Len(), 1)))
 	return who
@@ -318,7 +318,7 @@ func (h *hub) pick(hops, group, name string, reachable map[string]bool) *pa.PID 
 
 // receive takes a message that another node passed on. If the group has no member here
 // any more it goes to another node, once.
-func (h *hub) receive(to *pa.PID, msg any) {
+func (h *mediator) receive(to *pa.PID, msg any) {
 	_, m, _ := pa.UnwrapEnvelope(msg)
 	hops, rest, _ := strings.Cut(strings.TrimPrefix(to.Id, prefix), "/")
 	escaped, name, _ := strings.Cut(rest, "/")
@@ -338,7 +338,7 @@ func (h *hub) receive(to *pa.PID, msg any) {
 	h.mu.RLock()
 	var here []*pa.PID
 	if t := h.topics[name]; t != nil && t.groups[""] != nil {
-		here = t.groups[""].audience(name).here
+		here = t.groups[""].recipients(name).here
 	}
 	h.mu.RUnlock()
 	h.deliver(here, m)
