@@ -124,6 +124,12 @@ func (a *Alone) Sent() []Sent {
 	return slices.Clone(a.sent)
 }
 
+// Stop ends all behaviors. Messages wait for [Alone.Restart].
+func (a *Alone) Stop() {
+	a.svc.groups.Direct(0, member.Node{}, a.run, nil)
+	a.home.tell(func(n *news) { n.turns = append(n.turns, turn{last: n.progress}) })
+}
+
 // Restart ends all behaviors and goes on with what is stored, as after a crash of all
 // nodes. Messages that wait are handled afterwards.
 func (a *Alone) Restart() error {
@@ -131,7 +137,7 @@ func (a *Alone) Restart() error {
 	if err := rep.restore(marshal(a.svc.shell.replica(0).freeze().message())); err != nil {
 		return fmt.Errorf("durable: restart: %w", err)
 	}
-	a.home.tell(func(n *news) { n.turns = append(n.turns, turn{last: n.progress}) })
+	a.Stop()
 	a.begin(rep)
 	return nil
 }

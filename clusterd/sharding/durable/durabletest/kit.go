@@ -36,6 +36,7 @@ import (
 type Kit struct {
 	*actortest.Kit
 	alone *durable.Alone
+	net   *network
 }
 
 // Run calls f in a bubble of virtual time with a system that runs entities of some kinds:
@@ -45,17 +46,21 @@ func Run(t *testing.T, f func(k *Kit), kinds ...durable.AnyKind) {
 	t.Helper()
 	actortest.Run(t, func(k *actortest.Kit) {
 		k.Helper()
+		net := newNetwork(k.System())
 		alone, err := durable.RunAlone(k.System(), kinds...)
 		if err != nil {
 			k.Fatalf("durabletest: %v", err)
 		}
 		k.Settle() // else what always runs would race with f
-		f(&Kit{k, alone})
+		f(&Kit{k, alone, net})
 	})
 }
 
 // Host is [actortest.Kit.Host]. An entity that always runs, and could not start without these
 // kinds, starts now.
+//
+// Unlike on a node, these entities have no sharding.Term, and their answers need not be able to
+// travel. The asker of one that cannot start does not get sharding.ErrNotStarted.
 func (k *Kit) Host(kinds ...actor.AnyKind) {
 	k.Helper()
 	k.Settle()
@@ -65,10 +70,15 @@ func (k *Kit) Host(kinds ...actor.AnyKind) {
 }
 
 // Restart settles, ends all behaviors and goes on with what is stored, as after a crash of
-// all nodes.
+// all nodes. Entities of [Kit.Host] start afresh with their next message. Restart waits up to
+// ten seconds for their handlers and Stopped; what they tell entities meanwhile is a dead letter.
+// Actors that the test has spawned live on.
 func (k *Kit) Restart() {
 	k.Helper()
 	k.Settle()
+	k.alone.Stop()
+	k.Settle()
+	k.net.crash()
 	if err := k.alone.Restart(); err != nil {
 		k.Fatalf("durabletest: %v", err)
 	}
