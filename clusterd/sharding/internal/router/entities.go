@@ -168,10 +168,8 @@ func (t *Tokens) quiesce(ctx context.Context) error {
 // oneRunning names an entity that runs, for an error.
 func (t *Tokens) oneRunning() (text string) {
 	t.scan(func(s *slot) bool {
-		for _, q := range s.queues { // order: any will do
-			if text == "" && q.entity != nil {
-				text = fmt.Sprintf(", among them %s %q", s.kind, q.id)
-			}
+		if id := s.oneRunning(); id != "" {
+			text = fmt.Sprintf(", among them %s %q", s.kind, id)
 		}
 		return false
 	})

@@ -135,10 +135,10 @@ func (t *Tokens) release(a homes.Release) *homes.Stopped {
 	out := &homes.Stopped{Kind: a.Kind, Slots: new(slots.Set)}
 	t.kinds[a.Kind].held.Add(-int64(a.Slots.Len()))
 	var busy []*slot
-	entities := 0
+	entities, now := 0, t.second(time.Now())
 	for number := range a.Slots.Slots() {
 		s := t.locked(key{a.Kind, number})
-		s.state = closing
+		s.state, s.closing = closing, now
 		s.dismiss()
 		if ok, cargo := t.closed(s); ok {
 			out.Slots.Add(number)
@@ -149,7 +149,27 @@ func (t *Tokens) release(a homes.Release) *homes.Stopped {
 		s.shard.Unlock()
 	}
 	t.moveEach(entities > manyEntities, busy, (*slot).close)
+	if len(busy) > 0 {
+		time.AfterFunc(slowStop, func() { t.warnSlow(busy, now) })
+	}
 	return out
+}
+
+// slowStop is how long an entity may hold up a move before the log names it. Messages for its
+// slot have not expired by then.
+const slowStop = homeWait / 2
+
+// warnSlow names one entity of each slot that has been closing since then.
+func (t *Tokens) warnSlow(list []*slot, since uint32) {
+	for _, s := range list {
+		s.shard.RLock()
+		id, slow := s.oneRunning(), s.state == closing && s.closing == since
+		s.shard.RUnlock()
+		if slow && id != "" && !t.stopped.Load() {
+			t.log.Warn("entities did not stop in time", "kind", s.kind, "id", id,
+				"error", "its slot cannot move until its handler returns: give long work to actor.Go")
+		}
+	}
 }
 
 // close tells what runs in a closing slot to stop, and to take its state along. Those that are

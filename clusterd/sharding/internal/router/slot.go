@@ -42,6 +42,7 @@ type slot struct {
 	leaves  []*shardpb.Entity // states that move with the slot
 	cargo   *homes.Cargo      // states that came with it, until they are unpacked: nothing starts before
 	home    Home              // that runs a shard here; nil for tokens
+	closing uint32            // when it began to close last, by [Tokens.second]
 	late    bool              // messages of this node may still come by the old home
 }
 
@@ -113,6 +114,16 @@ func (s *slot) queue(id string) *queue {
 		s.queues[id] = q
 	}
 	return q
+}
+
+// oneRunning returns the id of an entity that runs; "" if none does. Callers hold the lock.
+func (s *slot) oneRunning() string {
+	for id, q := range s.queues { // order: any will do
+		if q.entity != nil {
+			return id
+		}
+	}
+	return ""
 }
 
 // visit calls f for each pending queue, with the lock, which f gives up. It is itself
