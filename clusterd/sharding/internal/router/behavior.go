@@ -2,6 +2,7 @@ package router
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"google.golang.org/protobuf/proto"
@@ -63,8 +64,17 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 // Receive passes a message on.
 func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
 	b.run.took = true // the entity cannot tell a timer that brings a message from one that does not
-	return b.user.Receive(c, m)
+	lease := b.run.tokens.lease.Load()
+	err := b.user.Receive(c, m)
+	if err != nil && lease.Err() != nil && !errors.As(err, new(*actor.Failure)) {
+		return fmt.Errorf("%w: %w", err, errLeaseLost)
+	}
+	return err
 }
+
+// errLeaseLost is added to the error of a handler whose context ended with the lease. That is no
+// refusal of the message: the code is that of durable.ErrUnknownOutcome, so a send is repeated.
+var errLeaseLost = &actor.Failure{Code: "durable.unknown-outcome", Text: "its node lost the lease meanwhile"}
 
 // Stopped takes the snapshot if the entity moves, then passes the word on. One that has
 // not started moves on with the state that it came with; one that stops itself before its
