@@ -18,6 +18,14 @@ import (
 // once and then with pauses of up to ten seconds. Passivation leaves it alone. Of ids
 // like those of [Numbered] each node gets its share. A kind has at most 1000 of them.
 //
+// Started must return, or the entity cannot move: give a loop to [actor.Go]. Its context also
+// ends when the node loses its lease for a moment, and Started is not called again then. So
+// begin the loop anew when its result comes.
+//
+// Where the lists of nodes differ, that of the entity's home counts. An id that was taken off the
+// list still runs on after a move with [Remember] or a [Mover]'s state. With [OnRole] nothing runs
+// while no member has the role.
+//
 // Two clusters, as after [clusterd.Node.Recover] while the others live, have one each.
 // What must be single beyond that is of a durable kind; [Term] fences what is outside.
 func Always(ids ...string) Option {
@@ -33,7 +41,8 @@ func Numbered(n int) []string { return homes.Numbered(n) }
 const SingletonID = "singleton"
 
 // Singleton is [Host] for a kind of which one entity always runs in the cluster. Its ref
-// is Ref(node, k, SingletonID): another id would be another entity, beside it.
+// is Ref(node, k, SingletonID): another id would be another entity, beside it. Singletons with
+// the same hosts run on one node, as they have one id; [Always] with other ids spreads them.
 func Singleton[M any](k actor.Kind[M], opts ...Option) clusterd.Service {
 	return Host(k, append(slices.Clip(opts), Always(SingletonID))...)
 }
