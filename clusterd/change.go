@@ -10,21 +10,21 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Timing and Downing change by two rolls. Nodes of the first one know what the second
-// brings, by NextTiming and NextDowning, and get on with both: they hold leases for the
-// shorter time and wait for the longer one, and need a quorum by either strategy. So at no
-// time two nodes meet of which one relies on what the other does not do.
+// Timing and Downing change in two rolling restarts. After the first, nodes know the new values
+// from NextTiming and NextDowning and are compatible with old and new. They hold leases for the
+// shorter time, wait for the longer one, and need a quorum under both strategies. So no node ever
+// relies on a guarantee that a peer does not give.
 
-// timing is what the node keeps to.
+// timing returns the timing in effect.
 func (c *Config) timing() engine.Timing {
 	if c.NextTiming == (engine.Timing{}) {
 		return c.Timing
 	}
-	return between(c.Timing, c.NextTiming)
+	return jointTiming(c.Timing, c.NextTiming)
 }
 
-func between(a, b engine.Timing) engine.Timing {
-	never := func(a, b time.Duration) time.Duration { // where 0 is for ever
+func jointTiming(a, b engine.Timing) engine.Timing {
+	never := func(a, b time.Duration) time.Duration { // 0 means for ever
 		if a == 0 || b == 0 {
 			return 0
 		}
@@ -42,12 +42,12 @@ func between(a, b engine.Timing) engine.Timing {
 	}
 }
 
-// downing is what decides for the node.
+// downing returns the strategy in effect.
 func (c *Config) downing() downing.Strategy {
 	if c.NextDowning == nil {
 		return c.Downing
 	}
-	return bothStrategies{c.Downing, c.NextDowning}
+	return jointStrategy{c.Downing, c.NextDowning}
 }
 
 func isLeased(s downing.Strategy) bool {
@@ -55,25 +55,25 @@ func isLeased(s downing.Strategy) bool {
 	return ok
 }
 
-// bothStrategies has the quorums that two strategies have in common. Each has a voter in
-// common with any quorum of either.
-type bothStrategies struct{ now, next downing.Strategy }
+// jointStrategy accepts only sets that are quorums under both strategies, as in Raft's joint
+// consensus. Such a set intersects every quorum of either strategy.
+type jointStrategy struct{ current, next downing.Strategy }
 
 // Quorum implements downing.Strategy.
-func (s bothStrategies) Quorum(v *member.View, have func(member.Node) bool) bool {
-	return s.now.Quorum(v, have) && s.next.Quorum(v, have)
+func (s jointStrategy) Quorum(v *member.View, have func(member.Node) bool) bool {
+	return s.current.Quorum(v, have) && s.next.Quorum(v, have)
 }
 
-// Either reports whether there is a quorum by one of the two, which is all that a node of
-// the other roll asks for.
-func (s bothStrategies) Either(v *member.View, have func(member.Node) bool) bool {
-	return s.now.Quorum(v, have) || s.next.Quorum(v, have)
+// Either reports whether one of the two strategies has a quorum. That is all that a node with only
+// that strategy requires.
+func (s jointStrategy) Either(v *member.View, have func(member.Node) bool) bool {
+	return s.current.Quorum(v, have) || s.next.Quorum(v, have)
 }
 
 // Limit implements downing.Limiter.
-func (s bothStrategies) Limit() int {
+func (s jointStrategy) Limit() int {
 	limit := math.MaxInt
-	for _, one := range []downing.Strategy{s.now, s.next} {
+	for _, one := range []downing.Strategy{s.current, s.next} {
 		if l, ok := one.(downing.Limiter); ok {
 			limit = min(limit, l.Limit())
 		}
@@ -82,4 +82,4 @@ func (s bothStrategies) Limit() int {
 }
 
 // String names both.
-func (s bothStrategies) String() string { return s.now.String() + ", next " + s.next.String() }
+func (s jointStrategy) String() string { return s.current.String() + ", next " + s.next.String() }

@@ -15,7 +15,7 @@ func TestTimingsThatMeet(t *testing.T) {
 	presets := []engine.Timing{engine.Fast(), engine.Lan(), engine.Wan()}
 	for _, from := range presets {
 		for _, to := range presets {
-			both := between(from, to)
+			both := jointTiming(from, to)
 			for _, alone := range []engine.Timing{from, to} {
 				for _, pair := range [][2]engine.Timing{{both, alone}, {alone, both}, {both, both}} {
 					holds, waits := pair[0], pair[1]
@@ -45,7 +45,7 @@ func TestStrategiesThatMeet(t *testing.T) {
 	all := []downing.Strategy{downing.KeepMajority{}, downing.KeepOldest{}, downing.KeepReferee{Address: "n2:1"}, downing.StaticQuorum{Size: 4}, downing.DownAll{}}
 	for _, from := range all {
 		for _, to := range all {
-			both := bothStrategies{from, to}
+			both := jointStrategy{from, to}
 			for mask := range 1 << 5 {
 				for _, alone := range []downing.Strategy{from, to, both} {
 					if side(both, mask) && side(alone, ^mask) {

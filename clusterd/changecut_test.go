@@ -19,7 +19,7 @@ func TestACutWhileTheStrategyChanges(t *testing.T) {
 		Seed: 1, Seeds: []int{1, 2, 3}, Rejoin: time.Second, Timing: engine.Fast(), Downing: referee,
 		New: func(c core.Config) (sim.Machine, error) {
 			if c.Self.Address != referee.Address {
-				c.Downing = bothStrategies{referee, downing.KeepMajority{}}
+				c.Downing = jointStrategy{referee, downing.KeepMajority{}}
 			}
 			m, err := core.New(c)
 			cores[c.Self.Address] = m
@@ -53,7 +53,7 @@ crash n1
 start n1
 run 20s`).Run(sim.Config{Downing: referee, New: func(c core.Config) (sim.Machine, error) {
 		if c.Self.Address != referee.Address {
-			c.Downing = bothStrategies{referee, downing.KeepMajority{}}
+			c.Downing = jointStrategy{referee, downing.KeepMajority{}}
 		}
 		return core.New(c)
 	}})

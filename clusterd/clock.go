@@ -5,80 +5,77 @@ import (
 	"time"
 )
 
-// clock tells the time of the membership and of the fence. Go's monotonic clock
-// stands still while the machine sleeps, and a lease that was good before would
-// seem good after hours. This one goes on: to the protocol a machine that slept is
-// a process that was stopped.
+// clock is the time source of the membership and the fence. Go's monotonic clock stops while the
+// machine is suspended, so a lease would still look valid hours later. This clock keeps running: to
+// the protocol a suspended machine is a paused process.
 //
-// Reading the clock that knows of sleep costs a system call. So whoever reads
-// often looks at the wall clock beside the monotonic one, which costs nothing
-// more, and asks only when one has moved without the other.
+// Reading the boot time, which includes suspension, costs a system call. So the clock compares the
+// wall clock with the monotonic one, which is free, and reads the boot time only when they diverge.
 type clock struct {
-	source clockSource
-	begun  time.Time    // with a monotonic reading
-	offset int64        // of whole to running when it began
-	ahead  atomic.Int64 // of wall to running when slept was last looked at
-	slept  atomic.Int64 // since it began; never less than before
+	source     clockSource
+	start      time.Time    // with a monotonic reading
+	bootOffset int64        // boot time minus running time, at start
+	wallOffset atomic.Int64 // wall time minus running time, when slept was last measured
+	slept      atomic.Int64 // time suspended since start; never decreases
 }
 
-// clockSource is what a machine has, in nanoseconds since any moments. Tests bring
-// their own.
+// clockSource provides the machine's clocks, in nanoseconds since arbitrary origins. Tests fake it.
 type clockSource interface {
 	now() (wall, running int64) // running stands still while the machine sleeps
-	whole() int64               // as running, asleep or not
+	bootTime() int64            // like running, but includes sleep
 }
 
-// notice is by how much two clocks may drift apart before the third is asked.
-const notice = 10 * time.Millisecond
+// skewTolerance is how far wall and running time may diverge before the boot time is read.
+const skewTolerance = 10 * time.Millisecond
 
 func newClock() *clock {
-	begun := time.Now()
-	return clockOf(machine{begun}, begun)
+	start := time.Now()
+	return newClockFrom(systemClock{start}, start)
 }
 
-func clockOf(s clockSource, begun time.Time) *clock {
-	c := &clock{source: s, begun: begun}
+func newClockFrom(s clockSource, start time.Time) *clock {
+	c := &clock{source: s, start: start}
 	wall, running := s.now()
-	c.offset = s.whole() - running
-	c.ahead.Store(wall - running)
+	c.bootOffset = s.bootTime() - running
+	c.wallOffset.Store(wall - running)
 	return c
 }
 
 // elapsed is how long the clock has run. Any goroutine.
 func (c *clock) elapsed() time.Duration {
 	wall, running := c.source.now()
-	if moved := time.Duration(wall - running - c.ahead.Load()); moved > notice || moved < -notice {
-		c.look()
+	if moved := time.Duration(wall - running - c.wallOffset.Load()); moved > skewTolerance || moved < -skewTolerance {
+		c.measureSleep()
 	}
 	return time.Duration(running + c.slept.Load())
 }
 
 // now is the time for the core. Only its differences mean something, and only to
 // other times of this clock.
-func (c *clock) now() time.Time { return c.begun.Add(c.elapsed()) }
+func (c *clock) now() time.Time { return c.start.Add(c.elapsed()) }
 
-// look finds out how long the machine has slept. A goroutine that is held up
-// between two readings takes too little for sleep, never too much, and tries again.
-func (c *clock) look() {
+// measureSleep updates slept. If the goroutine stalls between two readings, the result is too low,
+// never too high, and it tries again.
+func (c *clock) measureSleep() {
 	for range 4 {
 		wall, before := c.source.now()
-		whole := c.source.whole()
+		boot := c.source.bootTime()
 		_, after := c.source.now()
-		slept := whole - after - c.offset
+		slept := boot - after - c.bootOffset
 		for old := c.slept.Load(); slept > old && !c.slept.CompareAndSwap(old, slept); {
 			old = c.slept.Load()
 		}
-		if time.Duration(after-before) < notice {
-			c.ahead.Store(wall - before)
+		if time.Duration(after-before) < skewTolerance {
+			c.wallOffset.Store(wall - before)
 			return
 		}
 	}
 }
 
-// machine is the clockSource of the machine that this process runs on.
-type machine struct{ begun time.Time }
+// systemClock is the clockSource of the machine that this process runs on.
+type systemClock struct{ start time.Time }
 
-func (m machine) now() (wall, running int64) {
+func (m systemClock) now() (wall, running int64) {
 	now := time.Now()
-	return now.UnixNano(), int64(now.Sub(m.begun))
+	return now.UnixNano(), int64(now.Sub(m.start))
 }

@@ -2,9 +2,9 @@
 
 package clusterd
 
-// whole is Go's clock, which goes on during sleep on Windows. Elsewhere nothing
-// tells that the machine slept.
-func (m machine) whole() int64 {
+// bootTime falls back to Go's clock, which includes sleep on Windows. On other systems sleep goes
+// undetected.
+func (m systemClock) bootTime() int64 {
 	_, running := m.now()
 	return running
 }

@@ -12,7 +12,7 @@ import (
 type bed struct{ wall, running, slept int64 }
 
 func (b *bed) now() (wall, running int64) { return b.wall, b.running }
-func (b *bed) whole() int64               { return b.running + b.slept }
+func (b *bed) bootTime() int64            { return b.running + b.slept }
 
 func (b *bed) work(d time.Duration)  { b.wall, b.running = b.wall+int64(d), b.running+int64(d) }
 func (b *bed) sleep(d time.Duration) { b.wall, b.slept = b.wall+int64(d), b.slept+int64(d) }
@@ -36,14 +36,14 @@ func TestLeaseRunsOutDuringSleep(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			b := &bed{wall: math.MaxInt64 / 2, running: 7}
-			c := clockOf(b, time.Now())
+			c := newClockFrom(b, time.Now())
 			f := &fence{clock: c}
 			f.set(engine.Lease{View: 1, Until: c.now().Add(5 * time.Second)})
-			if !f.holds() {
+			if !f.mayAct() {
 				t.Fatal("a lease of five seconds does not hold")
 			}
 			tt.what(b)
-			if got := f.holds(); got != tt.want {
+			if got := f.mayAct(); got != tt.want {
 				t.Errorf("holds: got %v, want %v", got, tt.want)
 			}
 		})
@@ -55,14 +55,14 @@ func TestClockGoesOn(t *testing.T) {
 	c := newClock()
 	last := c.elapsed()
 	for range 1000 {
-		c.look()
+		c.measureSleep()
 		now := c.elapsed()
 		if now < last {
 			t.Fatalf("got %v after %v", now, last)
 		}
 		last = now
 	}
-	if real := time.Since(c.begun); last > real+notice {
+	if real := time.Since(c.start); last > real+skewTolerance {
 		t.Errorf("the clock shows %v after %v", last, real)
 	}
 }
@@ -73,7 +73,7 @@ func BenchmarkFence(b *testing.B) {
 	f.set(engine.Lease{View: 1, Until: c.now().Add(time.Hour)})
 	b.ReportAllocs()
 	for b.Loop() {
-		if !f.holds() {
+		if !f.mayAct() {
 			b.Fatal("the lease does not hold")
 		}
 	}

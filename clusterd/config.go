@@ -42,7 +42,7 @@ type Config struct {
 	// Seeds are the contact points, the same list on every node, the first seed
 	// at its head. This node may be one of them, under any spelling.
 	Seeds []string
-	// Symmetric lets every seed found, not the first alone, so that no one node
+	// Symmetric lets any seed form the cluster, not only the first, so that no one node
 	// is needed to start a cluster: of the seeds that a majority answers the
 	// lowest address forms the cluster. It must be the same on every node.
 	Symmetric bool
@@ -55,7 +55,7 @@ type Config struct {
 	// there are, two parts of the nodes could each form a cluster.
 	Expect int
 	// FoundAlone lets this node form a cluster without asking a majority of
-	// the seeds. It can make a second cluster: an operator's word of last resort.
+	// the seeds. It can make a second cluster: an operator's last resort.
 	FoundAlone bool
 	// Roles say which kinds this node hosts, Zone spreads the copies of durable
 	// entities, Version is the program's: while hosts differ in it, entities prefer those
@@ -110,7 +110,7 @@ type Config struct {
 	// go. Where both have the key the values must be equal.
 	OptionalSettings []string
 	// ReportIslands only tells, by IslandDetected, when another cluster of the
-	// same name is found; Node.Yield is the operator's word then. By default the
+	// same name is found; an operator then decides by Node.Yield. By default the
 	// later one of the two ends by itself once a majority of it has reached the
 	// other, and its nodes join that one; what they had in memory is lost. Clusters
 	// whose services keep different data only tell in any case: see Node.KeepsData.
@@ -123,20 +123,20 @@ type Config struct {
 	Downing downing.Strategy
 	// MinMembers is how many nodes must have arrived before joining nodes become
 	// Up and entities are placed. It counts for the start of a cluster only. Zero:
-	// 1. The leader's counts; other values are told in the log.
+	// 1. The leader's counts; other values are logged.
 	MinMembers int
 	// MinByRole is the same for nodes that have a role. Default none.
 	MinByRole map[string]int
 	// Timing is a preset of all durations: engine.Fast, Lan or Wan. Zero: Lan.
 	Timing engine.Timing
 	// NextTiming and NextDowning are what the next roll will bring. A node that has them
-	// gets on with nodes that have either: see docs/upgrading.md. Zero: no change.
+	// is compatible with nodes that have either: see docs/upgrading.md. Zero: no change.
 	NextTiming  engine.Timing
 	NextDowning downing.Strategy
 	// FinalizeUpgrades ends each upgrade as soon as every member runs the new release, as
 	// Node.FinalizeUpgrade does, and lets a new cluster begin so: then timers and Send of
 	// durable entities work at once, and no node of the release before is let in. By default
-	// that waits for your word. It should be the same on all nodes.
+	// that waits for Node.FinalizeUpgrade. It should be the same on all nodes.
 	FinalizeUpgrades bool
 	// LeaveTimeout bounds Close, and how long running handlers of hosted actors
 	// may take to return after a removal. Zero: 10 s, or thirty heartbeats if that is
@@ -233,7 +233,7 @@ func (c *Config) checkMeta() error {
 	return errors.Join(faults...)
 }
 
-// checkMembership reports what the engine would not take, or could never fulfil.
+// checkMembership reports settings that the engine would reject or could never satisfy.
 func (c *Config) checkMembership(fault func(format string, args ...any)) {
 	c.checkStrategy("Downing", c.Downing, fault)
 	c.checkStrategy("NextDowning", c.NextDowning, fault)
@@ -288,7 +288,7 @@ func (c *Config) checkStrategy(field string, s downing.Strategy, fault func(form
 	}
 }
 
-// checkTransport reports what remote.Listen would not take.
+// checkTransport reports settings that remote.Listen would reject.
 func (c *Config) checkTransport() error {
 	var err error
 	if t := c.Transport; t.TLS != nil || t.TLSFiles != (remote.TLSFiles{}) || t.Secrets != nil || t.SecretFile != "" || t.Plaintext ||
@@ -302,7 +302,7 @@ func (c *Config) checkTransport() error {
 	return errors.Join(err, c.transport().Check(address))
 }
 
-// transport is what remote is to be told.
+// transport returns the configuration for remote.Listen.
 func (c *Config) transport() remote.Config {
 	t := c.Transport
 	t.TLS, t.TLSFiles, t.Plaintext = c.TLS, c.TLSFiles, c.Plaintext

@@ -10,16 +10,16 @@ import (
 	"github.com/pando-go/pando/seedjoin/discovery"
 )
 
-// lookout is the goroutine that asks Config.Discovery.
-type lookout struct {
-	cancel context.CancelFunc
-	done   chan struct{}         // closed when it has ended
-	fault  atomic.Pointer[error] // why the last look failed; nil, or of nil, if it did not
+// discoveryWatcher is the handle of the goroutine that polls Config.Discovery.
+type discoveryWatcher struct {
+	cancel  context.CancelFunc
+	done    chan struct{}         // closed when it has ended
+	lastErr atomic.Pointer[error] // of the last lookup; nil or a pointer to nil if it succeeded
 }
 
-// failed tells why the source has no answer, "" while it has.
-func (l *lookout) failed() string {
-	if err := l.fault.Load(); err != nil && *err != nil {
+// errorText returns why the last lookup failed, or "" if it succeeded.
+func (l *discoveryWatcher) errorText() string {
+	if err := l.lastErr.Load(); err != nil && *err != nil {
 		return (*err).Error()
 	}
 	return ""
@@ -42,8 +42,8 @@ func (c *Config) checkDiscovery(fault func(format string, args ...any)) {
 	}
 }
 
-// startDiscovery begins to ask the source, if there is one. It goes on for as
-// long as the node lives: the monitor nodes of a cluster invite those that come.
+// startDiscovery starts polling the source, if there is one. Polling continues after the join,
+// since the cluster's monitor nodes invite contact points that appear later.
 func (n *Node) startDiscovery() {
 	if n.cfg.Discovery.Source == nil {
 		return
@@ -51,16 +51,16 @@ func (n *Node) startDiscovery() {
 	cfg := n.cfg.Discovery
 	cfg.Logger = cmp.Or(cfg.Logger, n.log)
 	ctx, cancel := context.WithCancel(context.Background())
-	n.lookout.cancel, n.lookout.done = cancel, make(chan struct{})
-	tell := cfg.Failed
+	n.discovery.cancel, n.discovery.done = cancel, make(chan struct{})
+	onFailure := cfg.Failed
 	cfg.Failed = func(err error) {
-		n.lookout.fault.Store(&err)
-		if tell != nil {
-			tell(err)
+		n.discovery.lastErr.Store(&err)
+		if onFailure != nil {
+			onFailure(err)
 		}
 	}
 	go func() {
-		defer close(n.lookout.done)
+		defer close(n.discovery.done)
 		err := discovery.Watch(ctx, cfg, func(l discovery.List) {
 			n.inbox.Put(seedjoin.Seeds{Addresses: l.Addresses, Unsettled: !l.Stable}, 0)
 		})
@@ -70,25 +70,25 @@ func (n *Node) startDiscovery() {
 	}()
 }
 
-// stopDiscovery does not wait longer than ctx for a source that does not heed its own.
+// stopDiscovery stops polling. ctx bounds the wait for a source that ignores cancellation.
 func (n *Node) stopDiscovery(ctx context.Context) {
-	if n.lookout.cancel == nil {
+	if n.discovery.cancel == nil {
 		return
 	}
-	n.lookout.cancel()
+	n.discovery.cancel()
 	select {
-	case <-n.lookout.done:
+	case <-n.discovery.done:
 	case <-ctx.Done():
 		n.log.Warn("the source of Discovery does not stop, and is left behind", "source", fmt.Sprintf("%T", n.cfg.Discovery.Source))
 	}
 }
 
-// tellContacts hands the core what was found. Called by the loop.
-func (n *Node) tellContacts() {
+// updateContacts passes the discovered contact points to the core. Called by the loop.
+func (n *Node) updateContacts() {
 	if len(n.contacts.Addresses) == 0 {
 		return
 	}
-	if err := n.tellCore(n.contacts); err != nil {
+	if err := n.stepCore(n.contacts); err != nil {
 		n.log.Error("contact points refused", "error", err)
 	}
 }

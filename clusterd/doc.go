@@ -53,10 +53,9 @@
 //
 // # Fencing
 //
-// What must run once in the cluster runs under a lease made of a quorum's
-// heartbeats. A node that is cut off or held still loses it by its own clock,
-// before the others start what it hosted: [Node.MayAct] tells, and services hear
-// of it by [Attached].Fenced.
+// What must run once in the cluster runs under a lease that a quorum's heartbeats renew. A node
+// that is cut off or paused loses the lease by its own clock, before the others start what it
+// hosted. [Node.MayAct] reports this, and services are notified by [Attached].Fenced.
 //
 // # Leaving
 //

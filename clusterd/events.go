@@ -10,110 +10,109 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// eventLimit is how many events may wait for one reader. A reader further
-// behind gets a new Snapshot in their place.
+// eventLimit is how many events may be queued for one subscriber. A subscriber that falls further
+// behind gets a new Snapshot instead.
 const eventLimit = 256
 
-// hub keeps the newest snapshot and hands events to every reader.
-type hub struct {
-	mu      sync.Mutex
-	now     engine.Snapshot
-	readers map[*reader]struct{}
-	ended   bool
+// eventHub keeps the newest snapshot and delivers events to every subscriber.
+type eventHub struct {
+	mu          sync.Mutex
+	latest      engine.Snapshot
+	subscribers map[*subscriber]struct{}
+	closed      bool
 }
 
-// reader is one running loop over Events.
-type reader struct {
+// subscriber is one running loop over Events.
+type subscriber struct {
 	queue []engine.Event // under the hub's mu
-	wake  chan struct{}  // holds a token while there is news
+	wake  chan struct{}  // signalled when events are queued or the hub closes
 }
 
-func newHub(first engine.Snapshot) *hub {
-	return &hub{now: first, readers: map[*reader]struct{}{}}
+func newEventHub(first engine.Snapshot) *eventHub {
+	return &eventHub{latest: first, subscribers: map[*subscriber]struct{}{}}
 }
 
 // snapshot returns the newest snapshot.
-func (h *hub) snapshot() engine.Snapshot {
+func (h *eventHub) snapshot() engine.Snapshot {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.now
+	return h.latest
 }
 
-// identify tells of which cluster this node is, which services ask for before the view is
-// published.
-func (h *hub) identify(id member.Identity) {
+// setIdentity sets the cluster identity early, since services read it before the view is published.
+func (h *eventHub) setIdentity(id member.Identity) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.now.Identity = id
+	h.latest.Identity = id
 }
 
-// publish hands events and the snapshot that follows them to all readers.
-func (h *hub) publish(events []engine.Event, after engine.Snapshot) {
+// publish stores the snapshot that follows the events, and queues the events for all subscribers.
+func (h *eventHub) publish(events []engine.Event, after engine.Snapshot) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.now = after
+	h.latest = after
 	if len(events) == 0 {
 		return
 	}
-	for r := range h.readers {
+	for r := range h.subscribers {
 		if len(r.queue)+len(events) > eventLimit {
 			r.queue = append(r.queue[:0], after)
 		} else {
 			r.queue = append(r.queue, events...)
 		}
-		r.poke()
+		r.notify()
 	}
 }
 
-// end lets every reader finish after what waits for it.
-func (h *hub) end() {
+// close ends every subscription once its queued events are delivered.
+func (h *eventHub) close() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.ended = true
-	for r := range h.readers {
-		r.poke()
+	h.closed = true
+	for r := range h.subscribers {
+		r.notify()
 	}
 }
 
-func (r *reader) poke() {
+func (r *subscriber) notify() {
 	select {
 	case r.wake <- struct{}{}:
 	default:
 	}
 }
 
-func (h *hub) subscribe() *reader {
+func (h *eventHub) subscribe() *subscriber {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	r := &reader{queue: []engine.Event{h.now}, wake: make(chan struct{}, 1)}
-	h.readers[r] = struct{}{}
+	r := &subscriber{queue: []engine.Event{h.latest}, wake: make(chan struct{}, 1)}
+	h.subscribers[r] = struct{}{}
 	return r
 }
 
-func (h *hub) unsubscribe(r *reader) {
+func (h *eventHub) unsubscribe(r *subscriber) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	delete(h.readers, r)
+	delete(h.subscribers, r)
 }
 
-// take returns what waits for r and whether nothing will follow.
-func (h *hub) take(r *reader) (events []engine.Event, last bool) {
+// dequeue returns r's queued events and whether they are the last.
+func (h *eventHub) dequeue(r *subscriber) (events []engine.Event, last bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	events = r.queue
 	r.queue = nil
-	return events, h.ended
+	return events, h.closed
 }
 
 // events is the iterator behind Node.Events.
-func (h *hub) events(ctx context.Context) iter.Seq[engine.Event] {
+func (h *eventHub) events(ctx context.Context) iter.Seq[engine.Event] {
 	return func(yield func(engine.Event) bool) {
 		r := h.subscribe()
 		defer h.unsubscribe(r)
 		for {
-			events, last := h.take(r)
+			events, last := h.dequeue(r)
 			for _, e := range events {
-				if ctx.Err() != nil || !yield(unshared(e)) {
+				if ctx.Err() != nil || !yield(cloneEvent(e)) {
 					return
 				}
 			}
@@ -129,8 +128,8 @@ func (h *hub) events(ctx context.Context) iter.Seq[engine.Event] {
 	}
 }
 
-// unshared gives a reader its own list of members: the engine and the services keep theirs.
-func unshared(e engine.Event) engine.Event {
+// cloneEvent copies an event's list of members, which the engine and the services still use.
+func cloneEvent(e engine.Event) engine.Event {
 	switch e := e.(type) {
 	case Snapshot:
 		e.Members = slices.Clone(e.Members)

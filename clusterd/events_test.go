@@ -29,7 +29,7 @@ func leaders(events iter.Seq[engine.Event]) []string {
 
 func TestEventsAreASnapshotThenChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := newHub(engine.Snapshot{})
+		h := newEventHub(engine.Snapshot{})
 		h.publish([]engine.Event{leaderIs("a")}, engine.Snapshot{Leader: "a"})
 		var got []string
 		go func() { got = leaders(h.events(t.Context())) }()
@@ -37,7 +37,7 @@ func TestEventsAreASnapshotThenChanges(t *testing.T) {
 		h.publish([]engine.Event{leaderIs("b"), leaderIs("c")}, engine.Snapshot{Leader: "c"})
 		synctest.Wait()
 		h.publish([]engine.Event{leaderIs("d")}, engine.Snapshot{Leader: "d"})
-		h.end()
+		h.close()
 		synctest.Wait()
 		if want := []string{"snapshot:a", "b", "c", "d"}; !slices.Equal(got, want) {
 			t.Errorf("events = %q, want %q", got, want)
@@ -46,7 +46,7 @@ func TestEventsAreASnapshotThenChanges(t *testing.T) {
 }
 
 func TestSlowReaderGetsANewSnapshot(t *testing.T) {
-	h := newHub(engine.Snapshot{})
+	h := newEventHub(engine.Snapshot{})
 	next, stop := iter.Pull(h.events(t.Context()))
 	defer stop()
 	next()
@@ -66,7 +66,7 @@ func TestSlowReaderGetsANewSnapshot(t *testing.T) {
 
 func TestEventsEndWithTheirContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := newHub(engine.Snapshot{})
+		h := newEventHub(engine.Snapshot{})
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := false
 		go func() {
@@ -76,8 +76,8 @@ func TestEventsEndWithTheirContext(t *testing.T) {
 		synctest.Wait()
 		cancel()
 		synctest.Wait()
-		if !ended || len(h.readers) != 0 {
-			t.Errorf("ended = %v, readers = %d, want true, 0", ended, len(h.readers))
+		if !ended || len(h.subscribers) != 0 {
+			t.Errorf("ended = %v, readers = %d, want true, 0", ended, len(h.subscribers))
 		}
 	})
 }

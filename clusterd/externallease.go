@@ -10,45 +10,45 @@ import (
 	"github.com/pando-go/pando/clusterd/lease"
 )
 
-// claimLimit is how many claims may wait. There are seldom two: an engine waits for
-// an answer before it claims again, but for what it releases.
+// claimLimit is how many claims may be queued. There are seldom two: except for a release, the
+// engine waits for a result before it claims again.
 const claimLimit = 16
 
-// leaseWorker carries out what the core wants done with the lease outside the cluster,
-// one claim after another in a goroutine of its own, since a store may take long.
-// The core counts what it holds from when it asked, so answers may be late.
+// leaseWorker executes the core's claims on the external lease, one at a time. It has its own
+// goroutine, since a store may be slow. Late results are safe, because the core counts a lease from
+// the time of the request.
 type leaseWorker struct {
-	store   lease.Store
-	answer  func(claimAnswer)
-	log     *slog.Logger
-	claims  chan engine.Claim
-	cancel  context.CancelFunc
-	done    chan struct{} // closed when the goroutine has ended
-	trouble string        // owned by the goroutine: what was last logged
+	store     lease.Store
+	onResult  func(claimResult)
+	log       *slog.Logger
+	claims    chan engine.Claim
+	cancel    context.CancelFunc
+	done      chan struct{} // closed when the goroutine has ended
+	lastError string        // the error text last logged; owned by the goroutine
 }
 
-// claimAnswer is what came of a claim.
-type claimAnswer struct {
+// claimResult is the store's response to a claim.
+type claimResult struct {
 	owner string // the incarnation that claimed
 	input core.Input
 }
 
 // newLeaseWorker starts a worker; stop ends it.
-func newLeaseWorker(store lease.Store, log *slog.Logger, answer func(claimAnswer)) *leaseWorker {
+func newLeaseWorker(store lease.Store, log *slog.Logger, answer func(claimResult)) *leaseWorker {
 	ctx, cancel := context.WithCancel(context.Background())
-	w := &leaseWorker{store: store, answer: answer, log: log, claims: make(chan engine.Claim, claimLimit), cancel: cancel, done: make(chan struct{})}
+	w := &leaseWorker{store: store, onResult: answer, log: log, claims: make(chan engine.Claim, claimLimit), cancel: cancel, done: make(chan struct{})}
 	go func() {
 		defer close(w.done)
 		for claim := range w.claims {
-			w.carryOut(ctx, claim)
+			w.execute(ctx, claim)
 		}
 	}()
 	return w
 }
 
-// put hands a claim over. One that finds no room is forgotten: the core claims
-// again. Called by the loop, not after stop; a nil worker has no store.
-func (w *leaseWorker) put(claim engine.Claim) {
+// enqueue queues a claim, or drops it if the queue is full: the core retries. It does nothing on a
+// nil worker. Called by the loop, never after stop.
+func (w *leaseWorker) enqueue(claim engine.Claim) {
 	if w == nil {
 		return
 	}
@@ -58,8 +58,8 @@ func (w *leaseWorker) put(claim engine.Claim) {
 	}
 }
 
-// stop waits until what was put has been carried out, as far as ctx allows: a store
-// that does not heed its own context is left behind.
+// stop waits until the queued claims are executed or ctx ends. It abandons a store that ignores
+// cancellation.
 func (w *leaseWorker) stop(ctx context.Context) {
 	if w == nil {
 		return
@@ -72,13 +72,13 @@ func (w *leaseWorker) stop(ctx context.Context) {
 	w.cancel()
 }
 
-// carryOut asks the store. An answer that comes later than the TTL is worth
-// nothing, and one that comes soon leaves time to ask again.
-func (w *leaseWorker) carryOut(ctx context.Context, claim engine.Claim) {
+// execute calls the store. Acquire and Renew time out after half the TTL: a response after the TTL
+// is useless, and an early timeout leaves time to retry.
+func (w *leaseWorker) execute(ctx context.Context, claim engine.Claim) {
 	if claim.Release {
 		bound, cancel := context.WithTimeout(ctx, stopTimeout)
 		defer cancel()
-		w.tell(w.store.Release(bound, claim.Owner))
+		w.logStoreError(w.store.Release(bound, claim.Owner))
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, claim.TTL/2)
@@ -90,28 +90,27 @@ func (w *leaseWorker) carryOut(ctx context.Context, claim engine.Claim) {
 	} else {
 		grant, err = w.store.Acquire(ctx, claim.Owner, claim.TTL)
 	}
-	w.tell(err)
-	a := claimAnswer{owner: claim.Owner, input: engine.Granted{Stamp: claim.Stamp, Number: grant.Number, Note: grant.Note}}
+	w.logStoreError(err)
+	a := claimResult{owner: claim.Owner, input: engine.Granted{Stamp: claim.Stamp, Number: grant.Number, Note: grant.Note}}
 	if err != nil {
 		a.input = engine.Denied{Stamp: claim.Stamp, Lost: errors.Is(err, lease.ErrLost)}
 	}
-	w.answer(a)
+	w.onResult(a)
 }
 
-// tell logs what is wrong with the store, once for each thing that is. That somebody
-// else holds the lease is nothing wrong.
-func (w *leaseWorker) tell(err error) {
+// logStoreError logs the store's error when it changes. A lease held by another owner is no error.
+func (w *leaseWorker) logStoreError(err error) {
 	text := ""
 	if held := (*lease.HeldError)(nil); err != nil && !errors.As(err, &held) {
 		text = err.Error()
 	}
 	switch {
-	case text != "" && text != w.trouble:
+	case text != "" && text != w.lastError:
 		w.log.Warn("the lease outside the cluster is not to be had", "error", text)
-	case text == "" && w.trouble != "":
+	case text == "" && w.lastError != "":
 		w.log.Info("the lease outside the cluster can be asked for again")
 	}
-	w.trouble = text
+	w.lastError = text
 }
 
 // startLeaseWorker starts the worker of a node whose strategy has a lease.
@@ -120,16 +119,16 @@ func (n *Node) startLeaseWorker() {
 	if !ok {
 		return
 	}
-	n.leaseWorker = newLeaseWorker(m.Store, n.log, func(a claimAnswer) { n.inbox.Put(a, 0) })
+	n.leaseWorker = newLeaseWorker(m.Store, n.log, func(a claimResult) { n.inbox.Put(a, 0) })
 }
 
-// claimAnswered hands the core an answer, unless it is to a claim of a former
-// incarnation. Called by the loop.
-func (n *Node) claimAnswered(a claimAnswer) {
+// handleClaimResult passes a result to the core, unless a former incarnation made the claim. Called
+// by the loop.
+func (n *Node) handleClaimResult(a claimResult) {
 	if a.owner != n.self().String() {
 		return
 	}
-	if err := n.tellCore(a.input); err != nil {
+	if err := n.stepCore(a.input); err != nil {
 		n.log.Debug("an answer of the lease came too late", "error", err)
 	}
 }

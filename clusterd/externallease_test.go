@@ -57,19 +57,19 @@ func (slowStore) Release(ctx context.Context, _ string) error {
 // again, and a stop waits no longer than its context.
 func TestLeaseWorkerBoundsAStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var answers []claimAnswer
-		c := newLeaseWorker(slowStore{}, slog.New(slog.DiscardHandler), func(a claimAnswer) { answers = append(answers, a) })
+		var answers []claimResult
+		c := newLeaseWorker(slowStore{}, slog.New(slog.DiscardHandler), func(a claimResult) { answers = append(answers, a) })
 		began := time.Now()
-		c.put(engine.Claim{Stamp: 1, Owner: "a", TTL: 4 * time.Second})
-		c.put(engine.Claim{Stamp: 2, Owner: "a", TTL: 4 * time.Second, Renew: true})
+		c.enqueue(engine.Claim{Stamp: 1, Owner: "a", TTL: 4 * time.Second})
+		c.enqueue(engine.Claim{Stamp: 2, Owner: "a", TTL: 4 * time.Second, Renew: true})
 		time.Sleep(5 * time.Second)
 		synctest.Wait()
-		want := []claimAnswer{{"a", engine.Denied{Stamp: 1}}, {"a", engine.Denied{Stamp: 2, Lost: true}}}
+		want := []claimResult{{"a", engine.Denied{Stamp: 1}}, {"a", engine.Denied{Stamp: 2, Lost: true}}}
 		if len(answers) != 2 || answers[0] != want[0] || answers[1] != want[1] {
 			t.Errorf("got %v, want %v", answers, want)
 		}
 		for range 2 * claimLimit { // what finds no room is forgotten
-			c.put(engine.Claim{Owner: "a", Release: true})
+			c.enqueue(engine.Claim{Owner: "a", Release: true})
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -79,7 +79,7 @@ func TestLeaseWorkerBoundsAStore(t *testing.T) {
 		}
 	})
 	var none *leaseWorker // of a node without a store
-	none.put(engine.Claim{})
+	none.enqueue(engine.Claim{})
 	none.stop(t.Context())
 }
 

@@ -7,17 +7,16 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 )
 
-// fence tells whether this node may act for its cluster at this moment. It
-// follows the lease of rule L3, which a quorum's heartbeats extend all the
-// time: a node that is cut off, or was held still, is fenced by its own clock
-// before the others can have begun what it did.
+// fence tracks whether this node may act for its cluster. It follows the lease of rule L3, which a
+// quorum's heartbeats keep extending. A node that is cut off or paused is fenced by its own clock
+// before the others can take over its work.
 type fence struct {
 	clock *clock
-	until atomic.Int64 // when the clock has elapsed so many nanoseconds; 0 = fenced
+	until atomic.Int64 // the lease's expiry, as a value of clock.elapsed; 0 = fenced
 }
 
-// holds reports whether the node may act now. Any goroutine.
-func (f *fence) holds() bool { return int64(f.clock.elapsed()) < f.until.Load() }
+// mayAct reports whether the node may act now. Any goroutine.
+func (f *fence) mayAct() bool { return int64(f.clock.elapsed()) < f.until.Load() }
 
 // set follows the lease.
 func (f *fence) set(l engine.Lease) {
@@ -25,7 +24,7 @@ func (f *fence) set(l engine.Lease) {
 		f.until.Store(0)
 		return
 	}
-	f.until.Store(int64(l.Until.Sub(f.clock.begun)))
+	f.until.Store(int64(l.Until.Sub(f.clock.start)))
 }
 
 // MayAct reports whether this node may run now what must run only once in the
@@ -34,35 +33,35 @@ func (f *fence) set(l engine.Lease) {
 // finish: a goroutine cannot be stopped, so what it does to the outside world
 // must carry the epoch of its home, or be harmless when done late. Any
 // goroutine.
-func (n *Node) MayAct() bool { return n.fence.holds() }
+func (n *Node) MayAct() bool { return n.fence.mayAct() }
 
-// watchFence tells the services when the fence falls or rises. Called by the loop.
-func (n *Node) watchFence(now, clock time.Time) {
-	if holds := n.core.Lease().Valid(clock); holds != n.held {
+// checkFence notifies the services when the lease expires or is regained. Called by the loop.
+func (n *Node) checkFence(now, clock time.Time) {
+	if valid := n.core.Lease().Valid(clock); valid != n.leaseValid {
 		switch {
-		case !holds && !n.asked:
+		case !valid && !n.draining:
 			n.log.Warn("no contact with a quorum: what is hosted here pauses")
-			n.pausing = true
-		case holds && n.pausing:
+			n.fenceLogged = true
+		case valid && n.fenceLogged:
 			n.log.Info("contact with a quorum again: what is hosted here goes on")
-			n.pausing = false
+			n.fenceLogged = false
 		}
-		n.tellFence(now, holds)
+		n.notifyFence(now, valid)
 	}
 }
 
-// dropFence fences a node that was removed. Called by the loop.
-func (n *Node) dropFence() {
+// revokeLease fences a node that was removed or is stopping. Called by the loop.
+func (n *Node) revokeLease() {
 	n.fence.set(engine.Lease{})
-	if n.held {
-		n.tellFence(time.Now(), false)
+	if n.leaseValid {
+		n.notifyFence(time.Now(), false)
 	}
 }
 
-func (n *Node) tellFence(now time.Time, holds bool) {
-	n.held = holds
+func (n *Node) notifyFence(now time.Time, valid bool) {
+	n.leaseValid = valid
 	for _, a := range n.attached {
-		a.service.Fenced(!holds)
-		a.tick = now
+		a.service.Fenced(!valid)
+		a.tickAt = now
 	}
 }

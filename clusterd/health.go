@@ -7,9 +7,9 @@ import (
 )
 
 var (
-	errLeaving = errors.New("clusterd: this node is leaving")
-	errTooFew  = errors.New("clusterd: the cluster runs nothing before it has had the members that MinMembers and MinByRole ask for")
-	errFenced  = errors.New("clusterd: this node hears no quorum of the members, so what it hosts pauses: it goes on by itself once they reach each other again")
+	errLeaving       = errors.New("clusterd: this node is leaving")
+	errTooFewMembers = errors.New("clusterd: the cluster runs nothing before it has had the members that MinMembers and MinByRole ask for")
+	errFenced        = errors.New("clusterd: this node hears no quorum of the members, so what it hosts pauses: it goes on by itself once they reach each other again")
 )
 
 // Healthy returns nil while this node does all its work: it is Up, is not leaving, may
@@ -23,8 +23,8 @@ func (n *Node) Healthy() error {
 	n.mu.Unlock()
 	switch {
 	case isClosed(n.done):
-		return n.ended()
-	case isClosed(n.parting):
+		return n.stoppedErr()
+	case isClosed(n.leaveCalled):
 		return errLeaving
 	case !isClosed(up):
 		return n.whyNotUp(nil)
@@ -32,13 +32,13 @@ func (n *Node) Healthy() error {
 		return errFenced
 	}
 	if s := n.hub.snapshot(); s.View > 0 && !s.Open {
-		return errTooFew
+		return errTooFewMembers
 	}
-	return n.servicesWait()
+	return n.checkServicesReady()
 }
 
-// servicesWait tells for what a service waits, nil if none does.
-func (n *Node) servicesWait() error {
+// checkServicesReady returns an error for the first service that still waits for other nodes.
+func (n *Node) checkServicesReady() error {
 	for _, a := range n.attached {
 		s, ok := a.service.(Starting)
 		if !ok {
@@ -60,15 +60,15 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-// ended is Err, or ErrStopped where that is nil.
-func (n *Node) ended() error {
+// stoppedErr is Err, or ErrStopped where that is nil.
+func (n *Node) stoppedErr() error {
 	if err := n.Err(); err != nil {
 		return err
 	}
 	return ErrStopped
 }
 
-// ping is put into the inbox to see the loop take it.
+// ping is a liveness probe: the loop closes it on receipt.
 type ping chan struct{}
 
 // Alive waits until the node's goroutine has shown that it works, which takes
@@ -85,9 +85,9 @@ func (n *Node) Alive(ctx context.Context) error {
 	select {
 	case <-seen:
 		return nil
-	case <-n.looped:
+	case <-n.loopDone:
 		if isClosed(n.done) {
-			return n.ended()
+			return n.stoppedErr()
 		}
 		return nil
 	case <-ctx.Done():

@@ -10,11 +10,10 @@ import (
 // Beyond it the newest are dropped: every control protocol repeats itself.
 const packetLimit = 8192
 
-// newInbox returns the loop's queue. A packet counts as one, a command as nothing: these
-// are few.
+// newInbox returns the loop's queue. Only packets count against the limit; commands are few.
 func newInbox() *inbox.Inbox { return inbox.Limited(packetLimit) }
 
-// What waits in it, beside what other files have.
+// Items of the inbox. Others are declared beside their handlers.
 type (
 	// packet came from another node.
 	packet struct {
@@ -23,7 +22,7 @@ type (
 		to      uint64 // the UID that this node had when it came
 		payload []byte
 	}
-	// sendFailed is what became of a posted packet.
+	// handleSendFailed reports that a posted packet was not delivered.
 	sendFailed struct {
 		service string
 		from    uint64 // the UID that this node had when it posted
@@ -36,7 +35,7 @@ type (
 		input core.Input
 		done  chan<- error
 	}
-	leave   struct{}
-	poked   struct{ service string }
-	drained struct{ service string }
+	leaveRequest   struct{}
+	tickRequest    struct{ service string }
+	serviceDrained struct{ service string }
 )

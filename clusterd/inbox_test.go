@@ -14,7 +14,7 @@ func TestInboxDropsPacketsNotCommands(t *testing.T) {
 	for range packetLimit + 3 {
 		b.Put(packet{}, 1)
 	}
-	if !b.Put(leave{}, 0) {
+	if !b.Put(leaveRequest{}, 0) {
 		t.Error("put of a command into a full inbox = false, want true")
 	}
 	if got := len(b.Take()); got != packetLimit+1 {
@@ -36,7 +36,7 @@ func TestInboxClosed(t *testing.T) {
 		t.Errorf("items left behind = %d, want 1", got)
 	}
 	b.Put(packet{}, 1)
-	if b.Put(leave{}, 0) || len(b.Take()) != 0 {
+	if b.Put(leaveRequest{}, 0) || len(b.Take()) != 0 {
 		t.Error("a closed inbox still takes items")
 	}
 }
@@ -66,7 +66,7 @@ func TestDroppedPacketsAreTold(t *testing.T) {
 	} {
 		log.Reset()
 		overflow(tt.by)
-		n.tellDropped(now.Add(tt.at))
+		n.logDroppedPackets(now.Add(tt.at))
 		if got := log.String(); tt.want == "" && got != "" || !strings.Contains(got, tt.want) {
 			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 		}

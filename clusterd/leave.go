@@ -22,26 +22,26 @@ import (
 // It waits for the handlers of this node's actors and entities, so these call it in a
 // goroutine of its own: else the entity is not handed over, and the end takes until a timeout.
 func (n *Node) Leave(ctx context.Context) error {
-	n.partOnce.Do(func() { close(n.parting) }) // first: whoever asks in a phase of leaving hears it
-	n.inbox.Put(leave{}, 0)
+	n.leaveOnce.Do(func() { close(n.leaveCalled) }) // first, so that Healthy fails in every leave phase
+	n.inbox.Put(leaveRequest{}, 0)
 	select {
 	case <-n.done:
 	case <-ctx.Done():
 	}
-	if isClosed(n.done) { // of both, select takes any
+	if isClosed(n.done) { // select picks at random if both are ready
 		return nil
 	}
 	n.stop()
 	<-n.done
-	return fmt.Errorf("clusterd: leave: %w%s", context.Cause(ctx), n.heldUp())
+	return fmt.Errorf("clusterd: leave: %w%s", context.Cause(ctx), n.undrainedSuffix())
 }
 
-// heldUp says which services had not handed over when a leave was cut short. To be called
-// once done is closed.
-func (n *Node) heldUp() string {
+// undrainedSuffix names, for an error text, the services that had not handed over when a leave was
+// cut short. It may be called only once done is closed.
+func (n *Node) undrainedSuffix() string {
 	var by []string
 	for _, a := range n.attached {
-		if n.asked && !a.drained {
+		if n.draining && !a.drained {
 			by = append(by, a.name)
 		}
 	}
@@ -58,9 +58,8 @@ func (n *Node) Close() error {
 	return n.Leave(ctx)
 }
 
-// endWithin is for a shutdown of the whole cluster, whose last members may have no
-// quorum to leave by.
-func (n *Node) endWithin(d time.Duration) {
+// leaveWithin bounds the leave in a cluster shutdown, where the last members may have no quorum.
+func (n *Node) leaveWithin(d time.Duration) {
 	ctx, cancel := context.WithTimeout(context.Background(), d)
 	defer cancel()
 	if err := n.Leave(ctx); err != nil {
@@ -68,10 +67,9 @@ func (n *Node) endWithin(d time.Duration) {
 	}
 }
 
-// Down asks the cluster to remove the member at address, which an operator
-// knows to be gone or wants gone. It returns once this node has taken the wish
-// up; the removal shows in Events. A node that still runs joins again as a new
-// member, unless it has Config.StopWhenRemoved.
+// Down asks the cluster to remove the member at address, which an operator knows to be gone or
+// wants gone. It returns once this node has accepted the request; the removal shows in Events. A
+// node that still runs joins again as a new member, unless it has Config.StopWhenRemoved.
 //
 // The request cannot be taken back. Without a quorum it is kept, and carried out
 // whenever there is one again, even if the member is back by then and ctx has ended.
@@ -84,10 +82,9 @@ func (n *Node) Down(ctx context.Context, address string) error {
 	return n.command(ctx, "down "+address, engine.Down{Address: address})
 }
 
-// Shutdown stops the whole cluster: once a view says so nobody is let in and
-// nothing is handed over or taken over any more; each node stops what it hosts,
-// leaves and ends, and its phases of leaving run. It returns once this node has
-// taken the wish up; Done tells when this node has ended.
+// Shutdown stops the whole cluster. Once a view says so, no node is admitted and nothing is handed
+// over or taken over. Each node stops what it hosts, runs its phases of leaving and ends. Shutdown
+// returns once this node has accepted the request; Done tells when this node has ended.
 //
 // The request cannot be taken back. Without a quorum it is kept, and stops the cluster
 // whenever there is one again, also by [Node.Recover], and even if ctx has ended by then.
@@ -99,31 +96,31 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	return n.command(ctx, "shutdown", engine.Shutdown{})
 }
 
-// Recover is an operator's word that the members which this node does not hear
-// are gone for good, when so many are that no quorum is left: this node and the
-// voters that it hears go on without them, under a new branch of the cluster's
-// identity. Call it on one node only, once its View shows who is gone as
-// unreachable: who is not missed yet counts as heard, and it may take a second call
-// there. Should the
-// others live after all, both sides find each other as separate clusters: see
-// IslandDetected and Config.ReportIslands. It returns once this node has taken
-// the wish up. Errors: one that says so while this node has a
-// quorum, ErrNotMember, ErrStopped, ctx's.
+// Recover declares the members that this node cannot reach gone for good, when so many are lost
+// that no quorum is left. This node and the voters that it reaches go on without them, under a new
+// branch of the cluster's identity.
+//
+// Call it on one node only, once its View shows the lost members as unreachable. A member that is
+// not yet suspected counts as reachable, so a second call there may be needed. If the others are
+// alive after all, both sides find each other as separate clusters: see IslandDetected and
+// Config.ReportIslands.
+//
+// It returns once this node has accepted the request. Errors: one that says so while this node has
+// a quorum, ErrNotMember, ErrStopped, ctx's.
 func (n *Node) Recover(ctx context.Context) error {
 	return n.command(ctx, "recover", engine.Recover{})
 }
 
-// Yield is an operator's word about a separate cluster, another cluster of the same name
-// that IslandDetected told of: the cluster of this node ends, and all its nodes
-// join the other one. What they had in memory is lost, and what services keep on disks
-// is not used there: see DataGivenUp. It returns once this node
-// has taken the wish up. Nothing happens where no separate cluster is known, or where it
-// does not answer within Timing.Found that it has a quorum. Errors: ErrStopped, ctx's.
+// Yield dissolves this node's cluster: all its nodes join the separate cluster of the same name
+// that IslandDetected reported. What they had in memory is lost, and what services keep on disks is
+// not used there: see DataGivenUp. It returns once this node has accepted the request. Nothing
+// happens if no separate cluster is known, or if it does not answer within Timing.Found that it has
+// a quorum. Errors: ErrStopped, ctx's.
 func (n *Node) Yield(ctx context.Context) error {
 	return n.command(ctx, "yield", seedjoin.Yield{})
 }
 
-// command has the core take an input.
+// command sends an input to the core through the loop and waits for the result.
 func (n *Node) command(ctx context.Context, verb string, in core.Input) error {
 	done := make(chan error, 1)
 	if !n.inbox.Put(command{in, done}, 0) {
@@ -161,31 +158,30 @@ func (n *Node) beginLeave() {
 	n.enterPhase(BeforeLeave)
 }
 
-// phaseOver goes on with leaving. Called by the loop.
-func (n *Node) phaseOver(p Phase) {
+// handlePhaseDone takes the next step of leaving. Called by the loop.
+func (n *Node) handlePhaseDone(p Phase) {
 	switch p {
 	case BeforeLeave:
-		n.depart()
+		n.leaveCluster()
 	case HandedOver:
-		if err := n.tellCore(engine.Drained{}); err != nil {
+		if err := n.stepCore(engine.Drained{}); err != nil {
 			n.log.Debug("drained too late", "error", err)
 		}
 	}
 }
 
-// depart passes the wish to leave on to the core. A node that never joined has
-// nobody to tell and just ends.
-func (n *Node) depart() {
+// leaveCluster passes the leave request to the core. A node that never joined just stops.
+func (n *Node) leaveCluster() {
 	if n.core.Snapshot().Identity.IsZero() { // it never joined, or is about to rejoin
-		n.over = true
+		n.exitLoop = true
 		return
 	}
-	if err := n.tellCore(engine.Leave{}); err != nil {
+	if err := n.stepCore(engine.Leave{}); err != nil {
 		n.log.Warn("leave refused; stopping", "error", err)
-		n.over = true
+		n.exitLoop = true
 		return
 	}
 	if n.core.Snapshot().Shutdown {
-		n.askToDrain(time.Now()) // no view makes it Leaving: nothing is handed over
+		n.startDrain(time.Now()) // no view makes it Leaving: nothing is handed over
 	}
 }

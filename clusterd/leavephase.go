@@ -38,7 +38,7 @@ func (p Phase) String() string {
 	return [...]string{"before leave", "handed over", "after leave"}[p]
 }
 
-// phases holds what is to be done at the end of a node.
+// phases holds the tasks that OnLeave registered.
 type phases struct {
 	mu    sync.Mutex
 	tasks [phaseCount][]*leaveTask
@@ -91,22 +91,22 @@ func (s *phases) reached(p Phase) bool {
 	return s.begun[p]
 }
 
-// phaseOver tells the loop that the tasks of a phase are through.
-type phaseOver struct{ phase Phase }
+// phaseDone tells the loop that the tasks of a phase have finished.
+type phaseDone struct{ phase Phase }
 
-// enterPhase runs the tasks of a phase beside the loop, which goes on with
-// phaseOver: meanwhile the node serves its cluster as before. Called by the loop.
+// enterPhase runs the tasks of a phase in the background, then sends phaseDone to the loop.
+// Meanwhile the node serves its cluster as before. Called by the loop.
 func (n *Node) enterPhase(p Phase) {
 	tasks := n.phases.begin(p)
 	if len(tasks) == 0 {
-		n.inbox.Put(phaseOver{p}, 0)
+		n.inbox.Put(phaseDone{p}, 0)
 		return
 	}
 	n.background.Go(func() {
-		ctx, cancel := n.untilHalt()
+		ctx, cancel := n.haltContext()
 		defer cancel()
 		n.runTasks(ctx, p, tasks)
-		n.inbox.Put(phaseOver{p}, 0)
+		n.inbox.Put(phaseDone{p}, 0)
 	})
 }
 
@@ -120,7 +120,7 @@ func (n *Node) runTasks(ctx context.Context, p Phase, tasks []*leaveTask) {
 	}
 	outcomes := make(chan outcome, len(tasks)) // nobody may be there to receive
 	for _, t := range tasks {
-		go func() { outcomes <- outcome{t, t.guarded(ctx)} }()
+		go func() { outcomes <- outcome{t, t.runRecovering(ctx)} }()
 	}
 	for open := tasks; len(open) > 0; {
 		select {
@@ -130,13 +130,13 @@ func (n *Node) runTasks(ctx context.Context, p Phase, tasks []*leaveTask) {
 			}
 			open = slices.DeleteFunc(slices.Clone(open), func(t *leaveTask) bool { return t == o.task })
 		case <-ctx.Done():
-			n.log.Warn("tasks of leaving are not waited for any longer", "phase", p.String(), "tasks", names(open))
+			n.log.Warn("tasks of leaving are not waited for any longer", "phase", p.String(), "tasks", taskNames(open))
 			return
 		}
 	}
 }
 
-func (t *leaveTask) guarded(ctx context.Context) (err error) {
+func (t *leaveTask) runRecovering(ctx context.Context) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("panic: %v\n%s", p, debug.Stack())
@@ -145,7 +145,7 @@ func (t *leaveTask) guarded(ctx context.Context) (err error) {
 	return t.run(ctx)
 }
 
-func names(tasks []*leaveTask) string {
+func taskNames(tasks []*leaveTask) string {
 	var list []string
 	for _, t := range tasks {
 		list = append(list, t.name)

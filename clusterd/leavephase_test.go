@@ -313,7 +313,7 @@ func TestRunFollowsSignals(t *testing.T) {
 				n := c.start(cfg)
 				c.ready(n)
 				signals := make(chan os.Signal)
-				first, second, release := until(t.Context(), signals)
+				first, second, release := watchSignals(t.Context(), signals)
 				defer release()
 				result := make(chan error, 1)
 				go func() { result <- n.run(first, second) }()

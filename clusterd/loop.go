@@ -21,18 +21,19 @@ import (
 // stop when the node ends.
 const stopTimeout = 5 * time.Second
 
-// stopLeast is what a service gets to close its store, though one before it has used that time up.
-const stopLeast = time.Second
+// minStopTimeout is the time that a service gets to close its store, even if earlier services have
+// used up stopTimeout.
+const minStopTimeout = time.Second
 
 // loop owns the core and the services. It ends when the node is removed, has
 // left, or is told to halt.
 func (n *Node) loop() {
-	defer n.finish()
+	defer n.tearDown()
 	n.wake = n.clock.now() // the first Tick starts the core
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
-		select { // what else ends the wait pokes the inbox: each case costs time
+		select { // other wake-ups poke the inbox, since each case costs time
 		case <-n.inbox.Ready():
 		case <-timer.C:
 		}
@@ -44,14 +45,14 @@ func (n *Node) loop() {
 			n.step(time.Now(), item)
 		}
 		now := time.Now()
-		n.tellDropped(now)
+		n.logDroppedPackets(now)
 		n.tick(now)
-		if n.carryOut(now) && !n.rejoin() || n.over {
+		if n.processReady(now) && !n.rejoin() || n.exitLoop {
 			return
 		}
 		now = time.Now() // a rejoin takes its time
 		clock := n.clock.now()
-		n.watchFence(now, clock)
+		n.checkFence(now, clock)
 		timer.Reset(n.nextTick(now, clock))
 	}
 }
@@ -63,47 +64,47 @@ func (n *Node) halted() bool { return isClosed(n.halt) || isClosed(n.cfg.Harness
 func (n *Node) step(now time.Time, item any) {
 	switch item := item.(type) {
 	case packet:
-		n.receive(item)
+		n.handlePacket(item)
 	case sendFailed:
-		n.sendFailed(item)
+		n.handleSendFailed(item)
 	case command:
-		item.done <- n.obey(item.input)
-	case leave:
+		item.done <- n.handleCommand(item.input)
+	case leaveRequest:
 		n.beginLeave()
-	case phaseOver:
-		n.phaseOver(item.phase)
-	case claimAnswer:
-		n.claimAnswered(item)
+	case phaseDone:
+		n.handlePhaseDone(item.phase)
+	case claimResult:
+		n.handleClaimResult(item)
 	case seedjoin.Seeds:
 		n.contacts = item
-		n.tellContacts()
-	case kept:
-		n.keeps(item)
-	case poked:
+		n.updateContacts()
+	case dataReport:
+		n.handleDataReport(item)
+	case tickRequest:
 		if a := n.attachment(item.service); a != nil {
-			a.tick = now
+			a.tickAt = now
 		}
-	case drained:
-		n.drain(item.service)
+	case serviceDrained:
+		n.markDrained(item.service)
 	case ping:
 		close(item)
 	}
 }
 
-// obey passes the input of a command on to the core.
-func (n *Node) obey(in core.Input) error {
+// handleCommand passes the input of a command to the core.
+func (n *Node) handleCommand(in core.Input) error {
 	if _, ok := in.(engine.Describe); ok {
 		in = engine.Describe{Info: n.info()}
 	}
-	return n.tellCore(in)
+	return n.stepCore(in)
 }
 
-// tellCore has the core take an input, by the clock that goes on during sleep.
-func (n *Node) tellCore(in core.Input) error { return n.core.Step(n.clock.now(), in) }
+// stepCore steps the core with the clock that includes sleep.
+func (n *Node) stepCore(in core.Input) error { return n.core.Step(n.clock.now(), in) }
 
-func (n *Node) receive(p packet) {
+func (n *Node) handlePacket(p packet) {
 	if p.to != n.self().UID {
-		return // it waited through a rejoin: what it gives the former incarnation, others have by now
+		return // queued before a rejoin: what it grants the former incarnation is stale
 	}
 	if p.service != memberService {
 		if a := n.attachment(p.service); a != nil {
@@ -113,14 +114,14 @@ func (n *Node) receive(p packet) {
 	}
 	in, err := wire.Decode(p.from, p.payload)
 	if err == nil {
-		err = n.tellCore(in)
+		err = n.stepCore(in)
 	}
 	if err != nil {
 		n.log.Debug("control packet refused", "from", p.from, "error", err)
 	}
 }
 
-func (n *Node) sendFailed(f sendFailed) {
+func (n *Node) handleSendFailed(f sendFailed) {
 	if f.service != memberService {
 		if a := n.attachment(f.service); a != nil {
 			a.service.SendFailed(f.to, f.payload, f.err)
@@ -131,14 +132,14 @@ func (n *Node) sendFailed(f sendFailed) {
 		return // it waited through a rejoin, and would count as a fresh vote for forming a cluster
 	}
 	in := core.SendFailed{To: f.to, Nobody: errors.Is(f.err, remote.ErrNobody)}
-	// Whoever is stopping refuses nobody: it will be gone in a moment.
+	// A peer that is closing does not count as a refusal: it will be gone in a moment.
 	if refused := (*remote.RefusedError)(nil); errors.As(f.err, &refused) && refused.Code != remote.CodeClosing {
 		in.Refused, in.Exceed = refused.Text, refused.Exceed
 	}
 	if unknown := (*net.DNSError)(nil); errors.As(f.err, &unknown) && n.upSince.IsZero() {
 		n.log.Warn("address cannot be looked up", "to", f.to.Address, "error", unknown)
 	}
-	if err := n.tellCore(in); err != nil {
+	if err := n.stepCore(in); err != nil {
 		n.log.Debug("failed send ignored", "to", f.to, "error", err)
 	}
 }
@@ -152,8 +153,8 @@ func (n *Node) tick(now time.Time) {
 		n.core.Tick(t)
 	}
 	for _, a := range n.attached {
-		if !a.tick.IsZero() && !now.Before(a.tick) {
-			a.tick = a.service.Tick(now)
+		if !a.tickAt.IsZero() && !now.Before(a.tickAt) {
+			a.tickAt = a.service.Tick(now)
 		}
 	}
 }
@@ -167,85 +168,85 @@ func (n *Node) nextTick(now, clock time.Time) time.Duration {
 		}
 	}
 	sooner(n.wake, clock)
-	if n.held {
+	if n.leaseValid {
 		sooner(n.core.Lease().Until, clock)
 	}
 	for _, a := range n.attached {
-		sooner(a.tick, now)
+		sooner(a.tickAt, now)
 	}
 	return max(wait, 0)
 }
 
-// tellDropped tells of control packets that found the inbox full, once a minute.
-func (n *Node) tellDropped(now time.Time) {
+// logDroppedPackets logs how many control packets the full inbox dropped, once a minute at most.
+func (n *Node) logDroppedPackets(now time.Time) {
 	dropped := n.inbox.Dropped()
-	if dropped == n.dropped || now.Sub(n.toldDropped) < throttle.Window {
+	if dropped == n.dropsLogged || now.Sub(n.dropsLoggedAt) < throttle.Window {
 		return
 	}
-	n.log.Warn("control packets dropped: this node does not keep up with what others send", "packets", dropped-n.dropped)
-	n.dropped, n.toldDropped = dropped, now
+	n.log.Warn("control packets dropped: this node does not keep up with what others send", "packets", dropped-n.dropsLogged)
+	n.dropsLogged, n.dropsLoggedAt = dropped, now
 }
 
-// carryOut does what the core asks for until it asks for nothing more. It
-// reports whether this node is no longer a member.
-func (n *Node) carryOut(now time.Time) (removed bool) {
+// processReady handles the core's output until there is none left. It reports whether this node is
+// no longer a member.
+func (n *Node) processReady(now time.Time) (removed bool) {
 	for {
 		rd := n.core.Ready()
 		n.wake = rd.Wake
-		n.fence.set(n.core.Lease()) // before packets may tell others that it is given up
+		n.fence.set(n.core.Lease()) // before packets announce that the lease is given up
 		for _, p := range rd.Packets {
 			n.send(p)
 		}
 		for _, c := range rd.Claims {
-			n.leaseWorker.put(c)
+			n.leaseWorker.enqueue(c)
 		}
 		for _, note := range rd.Notes {
-			n.take(now, note)
+			n.recordNote(now, note)
 		}
 		for _, e := range rd.Events {
-			n.precede(now, e)
+			n.beforePublish(now, e)
 		}
 		known := n.core.Snapshot()
 		n.hub.publish(rd.Events, known)
-		n.followLinks(now, &known)
+		n.logBrokenLinks(now, &known)
 		for _, e := range rd.Events {
-			removed = n.apply(now, e) || removed
+			removed = n.afterPublish(now, e) || removed
 		}
-		if removed || len(rd.Events) == 0 { // nothing else tells the core anything
+		if removed || len(rd.Events) == 0 { // only event handlers step the core again
 			return removed
 		}
 	}
 }
 
-// roomSize is how much room is kept for the next packet: nearly all are heartbeats.
-const roomSize = 1 << 10
+// maxEncodeBuf is the largest buffer that is kept for reuse: nearly all packets are heartbeats.
+const maxEncodeBuf = 1 << 10
 
 func (n *Node) send(p *core.Packet) {
-	payload, err := wire.Append(n.encoded[:0], p)
+	payload, err := wire.Append(n.encodeBuf[:0], p)
 	if err != nil {
 		n.log.Error("control packet cannot be encoded", "to", p.To, "error", err)
 		return
 	}
 	n.Post(p.To, memberService, payload)
-	if cap(payload) <= roomSize {
-		n.encoded = payload
+	if cap(payload) <= maxEncodeBuf {
+		n.encodeBuf = payload
 	}
 }
 
-// outdated is when a refusal that did not come again is no longer why this node waits:
-// it is told every 30 s while it lasts.
-const outdated = time.Minute
+// reportTTL is how long a refusal or the sighting of another cluster stays current. A refusal is
+// reported again every 30 s while it lasts.
+const reportTTL = time.Minute
 
-// take logs a note and keeps it for Ready, which rather tells of a refusal than
-// of the waiting that follows it.
-func (n *Node) take(now time.Time, note core.Note) {
+// recordNote logs a note and keeps it for Ready. A recent refusal takes precedence over the notes
+// of waiting that follow it.
+func (n *Node) recordNote(now time.Time, note core.Note) {
 	if note.Orderly {
 		n.log.Info("member replaced", "by", note.By, "why", note.Text)
 		return
 	}
 	n.mu.Lock()
-	if note.Refused || !n.note.Refused || now.Sub(n.noted) > outdated {
-		n.note, n.noted = note, now
+	if note.Refused || !n.note.Refused || now.Sub(n.notedAt) > reportTTL {
+		n.note, n.notedAt = note, now
 	}
 	n.mu.Unlock()
 	if note.Alarm {
@@ -259,58 +260,58 @@ func (n *Node) take(now time.Time, note core.Note) {
 	n.log.Warn("waiting", "for", note.By, "why", note.Text)
 }
 
-// precede does what must be done before users hear of an event. Who sees a view finds
-// the services following it: what is sent to an entity then goes to its new home, and
-// not to a member that the view removed.
-func (n *Node) precede(now time.Time, e engine.Event) {
+// beforePublish applies the effects of an event that must precede its delivery to users. Services
+// get a view first, so a user who sees it and sends to an entity reaches the new home, not a
+// removed member.
+func (n *Node) beforePublish(now time.Time, e engine.Event) {
 	switch e := e.(type) {
 	case engine.MemberChanged:
 		if e.Previous == 0 && e.Member.Status != member.Removed {
-			n.life.Load().remote.Known(remote.Node(e.Member.Node))
+			n.incarnation.Load().remote.Known(remote.Node(e.Member.Node))
 		}
 	case engine.ViewActive:
-		n.viewActive(now, e)
+		n.handleViewActive(now, e)
 	case engine.SelfRemoved:
-		n.life.Load().removed.Store(true)
-		n.lower()
+		n.incarnation.Load().removed.Store(true)
+		n.markNotUp()
 	}
 }
 
-// apply lets the parts of the node follow one event.
-func (n *Node) apply(now time.Time, e engine.Event) (removed bool) {
+// afterPublish applies the remaining effects of an event.
+func (n *Node) afterPublish(now time.Time, e engine.Event) (removed bool) {
 	switch e := e.(type) {
 	case engine.MemberChanged:
-		n.memberChanged(now, e)
+		n.handleMemberChanged(now, e)
 	case engine.ReachabilityChanged:
 		n.log.Info("reachability changed", "member", e.Member.Address, "reachable", e.Member.Reachable)
 	case engine.LeaderChanged:
 		n.log.Info("leader changed", "leader", e.Leader)
 	case engine.IslandDetected:
-		n.met.Store(&encounter{e, now})
+		n.otherCluster.Store(&clusterSighting{e, now})
 	case engine.ClusterShutdown:
 		n.log.Info("the whole cluster is shutting down")
 		n.beginLeave()
-		go n.endWithin(n.cfg.LeaveTimeout + n.cfg.Timing.Leave)
+		go n.leaveWithin(n.cfg.LeaveTimeout + n.cfg.Timing.Leave)
 	case engine.SelfRemoved:
-		n.lower() // again: an event just before this one may have told that the node was Up
-		n.selfRemoved(e)
+		n.markNotUp() // again: an earlier event of this batch may have marked the node Up
+		n.handleSelfRemoved(e)
 		return true
 	}
 	return false
 }
 
-func (n *Node) memberChanged(now time.Time, e engine.MemberChanged) {
+func (n *Node) handleMemberChanged(now time.Time, e engine.MemberChanged) {
 	m := e.Member
-	if met := n.met.Load(); met != nil && e.Previous == 0 && m.Address == met.event.By {
-		n.met.Store(nil) // it has come over; if its cluster lives on, other members tell of it
+	if other := n.otherCluster.Load(); other != nil && e.Previous == 0 && m.Address == other.event.By {
+		n.otherCluster.Store(nil) // it joined us; if its cluster lives on, other members report it
 	}
 	if m.Status == member.Removed {
-		if hadLeft(e) {
+		if leftGracefully(e) {
 			n.sys.HandedOver(m.Address, m.UID)
 		}
-		n.life.Load().remote.Removed(remote.Node(m.Node))
+		n.incarnation.Load().remote.Removed(remote.Node(m.Node))
 	}
-	if m.Status == member.Removed && !hadLeft(e) {
+	if m.Status == member.Removed && !leftGracefully(e) {
 		n.log.Warn("member removed without leaving", "member", m.Address, "uid", fmt.Sprintf("%x", m.UID), "status", m.Status.String(), "cause", e.Cause)
 	} else {
 		n.log.Info("member changed", "member", m.Address, "status", m.Status.String())
@@ -318,19 +319,19 @@ func (n *Node) memberChanged(now time.Time, e engine.MemberChanged) {
 	switch {
 	case m.Node != n.self():
 	case m.Status == member.Up:
-		n.raise(now)
+		n.markUp(now)
 	case m.Status == member.Leaving: // the services have the view by now
-		n.askToDrain(now)
+		n.startDrain(now)
 	}
 }
 
-// hadLeft reports whether a removed member had asked to leave and handed over.
-func hadLeft(e engine.MemberChanged) bool {
+// leftGracefully reports whether a removed member had asked to leave and handed over.
+func leftGracefully(e engine.MemberChanged) bool {
 	return e.Cause == member.CauseLeft.String() || e.Previous == member.Exiting
 }
 
-// raise notes that this incarnation is Up, which it becomes once.
-func (n *Node) raise(now time.Time) {
+// markUp releases the callers of Ready, once for each incarnation.
+func (n *Node) markUp(now time.Time) {
 	if !n.upSince.IsZero() {
 		return
 	}
@@ -341,23 +342,23 @@ func (n *Node) raise(now time.Time) {
 	n.note = core.Note{}
 }
 
-// viewActive hands a view to the services, which move what they place.
-func (n *Node) viewActive(now time.Time, v engine.ViewActive) {
-	n.followProtocol(v)
-	n.hub.identify(n.core.Snapshot().Identity)
+// handleViewActive hands a view to the services, which move what they place.
+func (n *Node) handleViewActive(now time.Time, v engine.ViewActive) {
+	n.updateProtocol(v)
+	n.hub.setIdentity(n.core.Snapshot().Identity)
 	for _, a := range n.attached {
 		a.service.ViewActive(v)
-		a.tick = now
+		a.tickAt = now
 	}
 }
 
-// askToDrain has the services hand over. Before the cluster has its least number of members
-// they get no view, and have nothing to hand over.
-func (n *Node) askToDrain(now time.Time) {
-	if n.asked {
+// startDrain asks the services to hand over. Until the cluster has its minimum of members they get
+// no view, and have nothing to hand over.
+func (n *Node) startDrain(now time.Time) {
+	if n.draining {
 		return
 	}
-	n.asked = true
+	n.draining = true
 	open := n.core.Snapshot().Open
 	for _, a := range n.attached {
 		if !open {
@@ -365,14 +366,14 @@ func (n *Node) askToDrain(now time.Time) {
 			continue
 		}
 		a.service.Leaving()
-		a.tick = now
+		a.tickAt = now
 	}
-	n.drain("") // where nothing hands over
+	n.markDrained("") // in case no service has to hand over
 }
 
-// drain notes that a service has handed over. When all have, the next phase
-// begins, after which the core is told.
-func (n *Node) drain(service string) {
+// markDrained records that a service has handed over. When all have, phase HandedOver begins, and
+// after it the core gets engine.Drained.
+func (n *Node) markDrained(service string) {
 	if a := n.attachment(service); a != nil {
 		a.drained = true
 	}
@@ -381,18 +382,18 @@ func (n *Node) drain(service string) {
 			return
 		}
 	}
-	if !n.phases.reached(HandedOver) { // entered again, it would be over while its tasks run
+	if !n.phases.reached(HandedOver) { // a second entry would send phaseDone while the tasks run
 		n.enterPhase(HandedOver)
 	}
 }
 
-func (n *Node) selfRemoved(e engine.SelfRemoved) {
+func (n *Node) handleSelfRemoved(e engine.SelfRemoved) {
 	switch {
 	case n.leaving && e.Cause != member.CauseLeft.String() && !n.phases.reached(HandedOver):
 		n.log.Warn("removed from the cluster before it had handed over everything", "cause", e.Cause)
 		n.fail(ErrRemoved)
-	case n.leaving, e.Cause == member.CauseLeft.String(): // the latter when all were told to stop
-		n.leaving, n.orderly = true, true
+	case n.leaving, e.Cause == member.CauseLeft.String(): // the latter in a cluster shutdown
+		n.leaving, n.leftGracefully = true, true
 		n.log.Info("left the cluster")
 	case n.cfg.StopWhenRemoved:
 		n.log.Error("removed from the cluster", "cause", e.Cause)
@@ -405,17 +406,16 @@ func (n *Node) selfRemoved(e engine.SelfRemoved) {
 // fail keeps the first reason why the node ends.
 func (n *Node) fail(err error) { n.err = cmp.Or(n.err, err) }
 
-// lastPhases runs the last phase; a node that is cut short has none. In a shutdown of the
-// cluster, or between a removal and the next life, a node is out of it before it has come to
-// the others: they are made up for.
-func (n *Node) lastPhases() {
+// runRemainingPhases runs AfterLeave, unless the node was halted. A node that leaves in a cluster
+// shutdown or during a rejoin is out before it reaches the earlier phases, so these run here too.
+func (n *Node) runRemainingPhases() {
 	if n.halted() {
 		return
 	}
-	ctx, cancel := n.untilHalt()
+	ctx, cancel := n.haltContext()
 	defer cancel()
 	p := AfterLeave
-	if n.orderly {
+	if n.leftGracefully {
 		p = BeforeLeave
 	}
 	for ; p < phaseCount; p++ {
@@ -425,29 +425,29 @@ func (n *Node) lastPhases() {
 	}
 }
 
-// finish stops everything that Start began, in the reverse order.
-func (n *Node) finish() {
+// tearDown stops everything that Start began, in the reverse order.
+func (n *Node) tearDown() {
 	n.closeInbox()
-	n.dropFence() // nothing hosted begins any more
+	n.revokeLease() // nothing hosted begins any more
 	n.background.Wait()
-	n.lastPhases()
+	n.runRemainingPhases()
 	end := time.Now().Add(stopTimeout)
 	ctx, cancel := context.WithDeadline(context.Background(), end)
 	defer cancel()
 	for _, a := range n.attached {
-		own, cancel := context.WithTimeout(context.Background(), max(time.Until(end), stopLeast))
+		own, cancel := context.WithTimeout(context.Background(), max(time.Until(end), minStopTimeout))
 		a.service.Stop(own)
 		cancel()
 	}
-	if err := n.life.Load().remote.Close(ctx); err != nil {
+	if err := n.incarnation.Load().remote.Close(ctx); err != nil {
 		n.log.Warn("connections did not close in time", "error", err)
 	}
-	n.end(ctx)
+	n.release(ctx)
 }
 
 // closeInbox refuses what waits for the loop, and all that comes later.
 func (n *Node) closeInbox() {
-	close(n.looped)
+	close(n.loopDone)
 	for _, item := range n.inbox.Close() {
 		if c, ok := item.(command); ok {
 			c.done <- ErrStopped
@@ -455,14 +455,14 @@ func (n *Node) closeInbox() {
 	}
 }
 
-// end stops the actors and releases whoever waits for the node. A Start that fails
-// half-way ends so too.
-func (n *Node) end(ctx context.Context) {
+// release stops the actors and the workers, and unblocks those who wait for the node. A Start that
+// fails half-way calls it too.
+func (n *Node) release(ctx context.Context) {
 	if err := n.sys.Close(ctx); err != nil {
 		n.log.Warn("actors did not stop in time", "error", err)
 	}
 	n.stopDiscovery(ctx)
-	n.leaseWorker.stop(ctx) // last: it has worked meanwhile, and its store may take all the time
-	n.hub.end()
+	n.leaseWorker.stop(ctx) // last, since its store may use up the timeout
+	n.hub.close()
 	close(n.done)
 }

@@ -26,7 +26,7 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// The words of membership, as the engine defines them.
+// The membership types of package engine.
 type (
 	// Member is one member of the cluster as this node sees it.
 	Member = engine.Member
@@ -60,97 +60,96 @@ type View struct {
 // Node is one running cluster node. Its methods may be called from any
 // goroutine.
 type Node struct {
-	cfg     Config
-	log     *slog.Logger
-	address string // the one that the cluster knows; the same for every incarnation
-	bound   string // what is listened on, with the port that was really bound
-	sys     *actor.System
-	life    atomic.Pointer[incarnation] // changes when the node rejoins, by the loop
-	inbox   *inbox.Inbox
-	hub     *hub
-	clock   *clock
-	fence   *fence
+	cfg          Config
+	log          *slog.Logger
+	address      string // the one that the cluster knows; the same for every incarnation
+	boundAddress string // what is listened on, with the port that was really bound
+	sys          *actor.System
+	incarnation  atomic.Pointer[incarnation] // replaced by the loop when the node rejoins
+	inbox        *inbox.Inbox
+	hub          *eventHub
+	clock        *clock
+	fence        *fence
 
 	installed
-	membership
-	admission
-	ending
+	loopState
+	readiness
+	stopState
 
-	described atomic.Pointer[Description] // by Describe; nil = as cfg says
-	givenUp   atomic.Bool                 // an operator gave up the data that services keep here; set by the loop
-	rejoining atomic.Bool                 // the loop is between two incarnations, and takes nothing from the inbox
-	finalized atomic.Uint32               // the version of the protocol that is; 0 = 1. It never falls
-	met       atomic.Pointer[encounter]   // nil = no other cluster was heard of, or it has merged with this one
+	description  atomic.Pointer[Description]     // set by Describe; nil = as in cfg
+	dataGivenUp  atomic.Bool                     // an operator gave up the services' data; set by the loop
+	rejoining    atomic.Bool                     // the loop is between incarnations and does not read the inbox
+	finalized    atomic.Uint32                   // the finalized protocol version; 0 = 1. It never decreases
+	otherCluster atomic.Pointer[clusterSighting] // nil = none was seen, or it has merged with this one
 }
 
 // installed is what the services and the configuration have put into a node. It is fixed
 // once the node has started, before there is any goroutine.
 type installed struct {
-	started     bool
-	kinds       []string
-	terms       []seedjoin.Setting // compared with those of whoever joins
-	published   map[string]string  // pairs of Meta that are the services'
-	attached    []*attachment
-	lookout     lookout
-	leaseWorker *leaseWorker // nil = no lease outside the cluster
+	started         bool
+	kinds           []string
+	serviceSettings []seedjoin.Setting // compared with those of joining nodes
+	serviceMeta     map[string]string  // the pairs of Meta that services published
+	attached        []*attachment
+	discovery       discoveryWatcher
+	leaseWorker     *leaseWorker // nil = no lease outside the cluster
 }
 
-// membership is what the loop knows of this node's way into its cluster and out of it. The
-// loop alone reads and writes it.
-type membership struct {
-	core     *core.Core
-	rng      *rand.Rand
-	wake     time.Time       // when the core's Tick is due
-	encoded  []byte          // room for the next packet
-	stores   seedjoin.Stores // the data that services keep here, without what was given up
-	yields   int             // how often the data was given up
-	contacts seedjoin.Seeds  // what Discovery found last
-	common   uint32          // the newest version of the protocol that all members of the last view speak
+// loopState is owned by the loop goroutine.
+type loopState struct {
+	core           *core.Core
+	rng            *rand.Rand
+	wake           time.Time       // when the core's Tick is due
+	encodeBuf      []byte          // reused for the next packet
+	stores         seedjoin.Stores // the data that services keep here, without what was given up
+	dataGeneration int             // how often the data was given up
+	contacts       seedjoin.Seeds  // what Discovery found last
+	commonProtocol uint32          // the newest version that all members of the last view speak
 
-	upSince time.Time                  // when this incarnation became Up; zero = it is not
-	retries int                        // rejoins in a row that did not last
-	apart   map[member.Node]brokenLink // by its other end
-	leaving bool                       // Leave was asked for
-	orderly bool                       // it has left in order
-	asked   bool                       // services were told that the node leaves
-	over    bool                       // nothing is left to wait for
-	held    bool                       // the services were last told that the fence holds
-	pausing bool                       // so says the log
+	upSince        time.Time                  // when this incarnation became Up; zero = it is not
+	rejoinAttempts int                        // consecutive rejoins without stableUptime between them
+	brokenLinks    map[member.Node]brokenLink // by its other end
+	leaving        bool                       // Leave was requested
+	leftGracefully bool
+	draining       bool // the services were asked to hand over
+	exitLoop       bool // the loop ends without waiting for a removal
+	leaseValid     bool // as last reported to the services
+	fenceLogged    bool // the loss of the lease was logged, its return not yet
 
-	dropped     uint64    // the control packets that the log tells of
-	toldDropped time.Time // when it last did
+	dropsLogged   uint64 // the count of dropped control packets when last logged
+	dropsLoggedAt time.Time
 }
 
-// admission is what Ready tells of the present incarnation.
-type admission struct {
-	mu    sync.Mutex
-	up    chan struct{} // closed once it is Up
-	note  core.Note     // the newest reason why it is not Up yet
-	noted time.Time     // when that was told
+// readiness is the state behind Ready, for the current incarnation.
+type readiness struct {
+	mu      sync.Mutex
+	up      chan struct{} // closed once it is Up
+	note    core.Note     // the newest reason why it is not Up yet
+	notedAt time.Time     // when note was set
 }
 
-// ending is how a node ends.
-type ending struct {
-	phases     phases
-	background sync.WaitGroup // phases that run beside the loop
-	parting    chan struct{}  // closed once Leave was called
-	partOnce   sync.Once
-	halt       chan struct{} // closed to end the loop at once
-	haltOnce   sync.Once
-	looped     chan struct{} // closed when the loop has ended
-	done       chan struct{} // closed when everything has
-	err        error         // why it ends, nil if it was asked to; by the loop, and to be read once done is closed
+// stopState coordinates the end of a node.
+type stopState struct {
+	phases      phases
+	background  sync.WaitGroup // phases that run beside the loop
+	leaveCalled chan struct{}  // closed once Leave was called
+	leaveOnce   sync.Once
+	halt        chan struct{} // closed to end the loop at once
+	haltOnce    sync.Once
+	loopDone    chan struct{} // closed when the loop has ended
+	done        chan struct{} // closed when everything has
+	err         error         // nil after a requested stop; set by the loop, read once done is closed
 }
 
-// incarnation is one life of a node in its cluster: from joining to removal.
+// incarnation is a node's membership under one UID, from joining to removal.
 type incarnation struct {
 	self    member.Node
 	remote  *remote.Remote // nil during Install
-	removed atomic.Bool    // the engine's snapshots stay as they were before that
+	removed atomic.Bool    // the engine's snapshots do not show the node's own removal
 }
 
 // self is the incarnation that this node is now.
-func (n *Node) self() member.Node { return n.life.Load().self }
+func (n *Node) self() member.Node { return n.incarnation.Load().self }
 
 // Start binds cfg.Listen, installs the services and begins to join. It returns
 // as soon as the node listens; Ready waits until it is a member. ctx bounds
@@ -187,8 +186,8 @@ func (c *Config) listen(ctx context.Context) (net.Listener, error) {
 	return ln, nil
 }
 
-// bound is Listen with the port that was really bound.
-func (c *Config) bound(ln net.Listener) (string, error) {
+// boundAddress is Listen with the port that was really bound.
+func (c *Config) boundAddress(ln net.Listener) (string, error) {
 	host, port, err := net.SplitHostPort(c.Listen)
 	if err != nil || port != "0" {
 		return c.Listen, err
@@ -198,29 +197,29 @@ func (c *Config) bound(ln net.Listener) (string, error) {
 }
 
 func newNode(cfg Config, ln net.Listener) (*Node, error) {
-	bound, err := cfg.bound(ln)
+	bound, err := cfg.boundAddress(ln)
 	if err != nil {
 		return nil, fmt.Errorf("clusterd: %w", err)
 	}
 	address := cmp.Or(cfg.Advertise, bound)
 	n := &Node{
-		cfg:        cfg,
-		address:    address,
-		bound:      bound,
-		log:        throttle.Logger(cfg.Logger).With("node", address),
-		inbox:      newInbox(),
-		clock:      newClock(),
-		installed:  installed{published: map[string]string{}},
-		membership: membership{rng: newRand()},
-		admission:  admission{up: make(chan struct{})},
-		ending: ending{
-			parting: make(chan struct{}), halt: make(chan struct{}), looped: make(chan struct{}), done: make(chan struct{}),
+		cfg:          cfg,
+		address:      address,
+		boundAddress: bound,
+		log:          throttle.Logger(cfg.Logger).With("node", address),
+		inbox:        newInbox(),
+		clock:        newClock(),
+		installed:    installed{serviceMeta: map[string]string{}},
+		loopState:    loopState{rng: newRand()},
+		readiness:    readiness{up: make(chan struct{})},
+		stopState: stopState{
+			leaveCalled: make(chan struct{}), halt: make(chan struct{}), loopDone: make(chan struct{}), done: make(chan struct{}),
 		},
 	}
 	n.fence = &fence{clock: n.clock}
 	uid := member.NextUID(time.Now(), 0, n.rng.Uint64())
-	n.life.Store(&incarnation{self: member.Node{Address: address, UID: uid}})
-	n.hub = newHub(engine.Snapshot{Self: n.self()})
+	n.incarnation.Store(&incarnation{self: member.Node{Address: address, UID: uid}})
+	n.hub = newEventHub(engine.Snapshot{Self: n.self()})
 	n.sys, err = actor.NewSystem(actor.Config{
 		Name: cfg.Name, Address: address, UID: uid, Logger: cfg.Logger.With("node", address), Dispatcher: cfg.Harness.Dispatcher,
 		Tracer: cfg.Tracer, Small: cfg.Harness.Small,
@@ -233,7 +232,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 		ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 		defer cancel()
 		n.closeInbox()
-		n.end(ctx)
+		n.release(ctx)
 		return nil, err
 	}
 	n.started = true
@@ -267,8 +266,8 @@ func (n *Node) assemble(ln net.Listener) error {
 	if err != nil {
 		return fmt.Errorf("clusterd: %w", err)
 	}
-	n.life.Store(&incarnation{self: n.self(), remote: r})
-	n.letIn(r)
+	n.incarnation.Store(&incarnation{self: n.self(), remote: r})
+	n.registerHandlers(r)
 	return nil
 }
 
@@ -278,8 +277,8 @@ func (n *Node) newCore(self member.Node, former core.Heir) (*core.Core, error) {
 		n.giveUpData()
 	}
 	cfg := &n.cfg
-	info, settings := n.info(), slices.Concat(cfg.settings(), n.terms)
-	if err := checkTold(info, settings); err != nil {
+	info, settings := n.info(), slices.Concat(cfg.settings(), n.serviceSettings)
+	if err := checkEncodable(info, settings); err != nil {
 		return nil, err
 	}
 	return core.New(core.Config{
@@ -291,7 +290,7 @@ func (n *Node) newCore(self member.Node, former core.Heir) (*core.Core, error) {
 		Join: seedjoin.Config{
 			Name: cfg.Name, Stores: n.stores, Settings: settings, Versions: n.versions(),
 			Seeds: cfg.Seeds, Symmetric: cfg.Symmetric || cfg.Discovery.Source != nil, Expect: cfg.Expect,
-			// The operator's word is for this start: whoever rejoins has been in a cluster.
+			// FoundAlone applies to the first start only, unless the node has no seeds to ask.
 			FoundAlone: cfg.FoundAlone && (former.Exceed == 0 || len(cfg.Seeds) == 0 && cfg.Discovery.Source == nil),
 			ReportOnly: cfg.ReportIslands,
 		},
@@ -299,16 +298,16 @@ func (n *Node) newCore(self member.Node, former core.Heir) (*core.Core, error) {
 	})
 }
 
-// letIn lets the packets of an incarnation in.
-func (n *Node) letIn(r *remote.Remote) {
-	n.handle(r, memberService)
+// registerHandlers routes the control packets of an incarnation's transport to the inbox.
+func (n *Node) registerHandlers(r *remote.Remote) {
+	n.registerHandler(r, memberService)
 	for _, a := range n.attached {
-		n.handle(r, a.name)
+		n.registerHandler(r, a.name)
 	}
 }
 
-// handle lets a service's packets into the inbox.
-func (n *Node) handle(r *remote.Remote, service string) {
+// registerHandler routes one service's packets and send failures to the inbox.
+func (n *Node) registerHandler(r *remote.Remote, service string) {
 	uid := n.self().UID
 	r.Handle(service, remote.Service{
 		Receive: func(from remote.Node, payload []byte) {
@@ -326,7 +325,7 @@ func (n *Node) Expose(names ...string) {
 		n.cfg.Expose = append(n.cfg.Expose, names...)
 		return
 	}
-	n.life.Load().remote.Expose(names...)
+	n.incarnation.Load().remote.Expose(names...)
 }
 
 // newRand seeds the generator of the protocol cores; they draw from nothing else.
@@ -349,25 +348,25 @@ func (n *Node) Ready(ctx context.Context) error {
 	case <-n.done:
 	case <-ctx.Done():
 	}
-	switch { // of several, select takes any
+	switch { // select picks at random if several are ready
 	case isClosed(n.done):
-		return n.ended()
+		return n.stoppedErr()
 	case isClosed(up):
 		return nil
 	}
 	return n.whyNotUp(context.Cause(ctx))
 }
 
-// whyNotUp tells who refuses this node, or for what it waits; cause is why nobody waits
-// for it any longer, or nil.
+// whyNotUp returns which node refuses this one, or what it waits for. cause is why the caller
+// stopped waiting, or nil.
 func (n *Node) whyNotUp(cause error) error {
 	switch {
-	case isClosed(n.looped):
+	case isClosed(n.loopDone):
 		return &WaitingError{For: "this node is out of its cluster, and is about to end", Cause: cause}
 	case n.rejoining.Load():
 		return &WaitingError{For: "this node was removed from its cluster, and is about to join again", Cause: cause}
 	}
-	if why := n.admitted(); why != "" {
+	if why := n.whyStillJoining(); why != "" {
 		return &WaitingError{For: why, Cause: cause}
 	}
 	n.mu.Lock()
@@ -376,14 +375,14 @@ func (n *Node) whyNotUp(cause error) error {
 		return &RefusedError{By: n.note.By, Reason: n.note.Text}
 	}
 	why := n.note.String()
-	if fault := n.lookout.failed(); fault != "" {
+	if fault := n.discovery.errorText(); fault != "" {
 		why = strings.TrimPrefix(why+"; "+fault, "; ")
 	}
 	return &WaitingError{For: why, Cause: cause}
 }
 
-// admitted tells for what this node waits once a cluster has let it in; "" = none has.
-func (n *Node) admitted() string {
+// whyStillJoining returns what an admitted node waits for, or "" if no cluster has admitted it.
+func (n *Node) whyStillJoining() string {
 	s := n.hub.snapshot()
 	i := slices.IndexFunc(s.Members, func(m Member) bool { return m.Node == n.self() })
 	if i < 0 {
@@ -394,7 +393,7 @@ func (n *Node) admitted() string {
 		return fmt.Sprintf("%s; nobody more becomes Up before there are %d (MinMembers)", why, n.cfg.MinMembers)
 	}
 	for _, l := range s.BrokenLinks {
-		if other, ok := n.farEnd(l); ok {
+		if other, ok := n.linkPeer(l); ok {
 			return fmt.Sprintf("%s; its link to %s is broken, and it becomes Up when that works", why, other.Address)
 		}
 	}
@@ -410,9 +409,9 @@ func (n *Node) Timing() engine.Timing { return n.cfg.timing() }
 // Self is this node as a member; its Status is 0 before it has joined, and Removed once it knows
 // that it is out. Its UID changes when the node rejoins after a removal.
 func (n *Node) Self() Member {
-	life := n.life.Load()
-	m := n.member(life.self)
-	if life.removed.Load() {
+	inc := n.incarnation.Load()
+	m := n.member(inc.self)
+	if inc.removed.Load() {
 		m.Status = member.Removed
 	}
 	return m
@@ -425,7 +424,7 @@ func (n *Node) member(self member.Node) Member {
 			return m
 		}
 	}
-	now := n.config(n.described.Load())
+	now := n.configWith(n.description.Load())
 	return Member{Node: self, Reachable: true, Info: now.info(n.kinds)}
 }
 
@@ -449,8 +448,8 @@ func (n *Node) View() View {
 // node. Lists of members are the reader's, as with [Node.View].
 func (n *Node) Events(ctx context.Context) iter.Seq[Event] { return n.hub.events(ctx) }
 
-// encounter is the newest sign of another cluster of the same name.
-type encounter struct {
+// clusterSighting is the latest report of another cluster of the same name.
+type clusterSighting struct {
 	event IslandDetected
 	at    time.Time
 }
@@ -459,11 +458,11 @@ type encounter struct {
 // the same name: see IslandDetected. It is forgotten once this node joins anew, or the member
 // that told of it joins this cluster. Any goroutine.
 func (n *Node) OtherCluster() (e IslandDetected, ok bool) {
-	met := n.met.Load()
-	if met == nil || time.Since(met.at) > outdated {
+	other := n.otherCluster.Load()
+	if other == nil || time.Since(other.at) > reportTTL {
 		return e, false
 	}
-	return met.event, true
+	return other.event, true
 }
 
 // Done is closed when the node has ended: it left, was closed, or was removed

@@ -14,13 +14,13 @@ import (
 //		return News.Subscribe(clusterd.NodeOf(c.System()), c.Self())
 //	}
 func NodeOf(s *actor.System) *Node {
-	of, _ := s.Proto().Extensions.Get(nodeID).(extension)
+	of, _ := s.Proto().Extensions.Get(extensionID).(extension)
 	return of.node
 }
 
 // extension is how a system knows its node.
 type extension struct{ node *Node }
 
-var nodeID = extensions.NextExtensionID()
+var extensionID = extensions.NextExtensionID()
 
-func (extension) ExtensionID() extensions.ExtensionID { return nodeID }
+func (extension) ExtensionID() extensions.ExtensionID { return extensionID }

@@ -21,34 +21,34 @@ import (
 // new UID, seeks the cluster as a freshly started process would.
 
 const (
-	lasting    = time.Minute      // an incarnation that was Up for so long was no failure
-	retryFirst = time.Second      // before the second rejoin in a row
-	retryMost  = 30 * time.Second // before any
-	bindEvery  = 100 * time.Millisecond
-	tickEvery  = 100 * time.Millisecond // of services, in the pause
-	farewell   = time.Second            // for what waits to be sent under the old UID
+	stableUptime        = time.Minute // an incarnation that was Up this long resets the backoff
+	minRejoinBackoff    = time.Second // before the second rejoin in a row
+	maxRejoinBackoff    = 30 * time.Second
+	rebindInterval      = 100 * time.Millisecond
+	backoffTickInterval = 100 * time.Millisecond // for services, during the backoff
+	flushTimeout        = time.Second            // for messages still queued under the old UID
 )
 
-// rejoin begins a new life after a removal. False: the node ends.
+// rejoin starts a new incarnation after a removal. It returns false if the node must end instead.
 func (n *Node) rejoin() bool {
 	if n.leaving || n.cfg.StopWhenRemoved {
 		return false
 	}
-	ctx, cancel := n.untilHalt()
+	ctx, cancel := n.haltContext()
 	defer cancel()
 	n.rejoining.Store(true)
 	defer n.rejoining.Store(false)
-	n.asked = false
-	n.dropFence()
-	err := n.dropHosted(ctx)
+	n.draining = false
+	n.revokeLease()
+	err := n.stopHosted(ctx)
 	if err == nil {
 		err = n.reincarnate(ctx)
 	}
 	switch {
 	case ctx.Err() != nil: // told to halt meanwhile
 		return false
-	case err == errLeaving: // it is out, and joins nobody for the time of its phases
-		n.orderly = true
+	case err == errLeaving: // already out: it does not rejoin just to run its leave phases
+		n.leftGracefully = true
 		return false
 	case err != nil:
 		n.log.Error("cannot join again; the node ends", "error", err)
@@ -58,9 +58,8 @@ func (n *Node) rejoin() bool {
 	return true
 }
 
-// untilHalt returns a context that ends when the node is told to stop, and what ends the
-// watch for that.
-func (n *Node) untilHalt() (context.Context, context.CancelFunc) {
+// haltContext returns a context that is cancelled when the node is halted.
+func (n *Node) haltContext() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan struct{})
 	go func() {
@@ -76,13 +75,13 @@ func (n *Node) untilHalt() (context.Context, context.CancelFunc) {
 	return ctx, func() { cancel(); <-ended }
 }
 
-// lower makes Ready wait again.
-func (n *Node) lower() {
+// markNotUp makes Ready wait again.
+func (n *Node) markNotUp() {
 	if n.upSince.IsZero() {
 		return
 	}
-	if time.Since(n.upSince) >= lasting {
-		n.retries = 0
+	if time.Since(n.upSince) >= stableUptime {
+		n.rejoinAttempts = 0
 	}
 	n.upSince = time.Time{}
 	n.mu.Lock()
@@ -90,8 +89,8 @@ func (n *Node) lower() {
 	n.up = make(chan struct{})
 }
 
-// dropHosted has all services end what they run here.
-func (n *Node) dropHosted(ctx context.Context) error {
+// stopHosted has all services end what they run here.
+func (n *Node) stopHosted(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.LeaveTimeout)
 	defer cancel()
 	var errs []error
@@ -104,24 +103,24 @@ func (n *Node) dropHosted(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// reincarnate replaces the connections and the core. The new core seeks the cluster
-// after the pause; watches, asks and the view of the old incarnation end before it.
+// reincarnate replaces the connections and the core. The new core starts joining after the backoff;
+// watches, asks and the view of the old incarnation end before it.
 func (n *Node) reincarnate(ctx context.Context) error {
-	old := n.life.Load().remote
-	bound, cancel := context.WithTimeout(ctx, farewell)
+	old := n.incarnation.Load().remote
+	bound, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()
 	// An error means that something under way was not sent: it has become dead letters.
 	_ = old.Close(bound)
-	if isClosed(n.parting) {
+	if isClosed(n.leaveCalled) {
 		return errLeaving
 	}
-	ln, err := n.bindAgain(ctx)
+	ln, err := n.rebind(ctx)
 	if err != nil {
 		return err
 	}
-	heir := n.core.Heir()
-	self := member.Node{Address: n.address, UID: member.NextUID(time.Now(), heir.Exceed, n.rng.Uint64())}
-	c, err := n.newCore(self, heir)
+	former := n.core.Heir()
+	self := member.Node{Address: n.address, UID: member.NextUID(time.Now(), former.Exceed, n.rng.Uint64())}
+	c, err := n.newCore(self, former)
 	if err != nil {
 		ln.Close()
 		return err
@@ -132,21 +131,21 @@ func (n *Node) reincarnate(ctx context.Context) error {
 		ln.Close()
 		return err
 	}
-	n.start(c)
-	n.life.Store(&incarnation{self: self, remote: r})
-	if err := n.pause(ctx); err != nil {
+	n.replaceCore(c)
+	n.incarnation.Store(&incarnation{self: self, remote: r})
+	if err := n.backOff(ctx); err != nil {
 		return err
 	}
 	n.wake = n.clock.now()
-	n.tellContacts()
-	n.letIn(r)
+	n.updateContacts()
+	n.registerHandlers(r)
 	return nil
 }
 
-// start makes c the core and tells readers of Events that all begins anew.
-func (n *Node) start(c *core.Core) {
-	n.core, n.apart = c, nil
-	n.met.Store(nil)
+// replaceCore installs c and sends its first Snapshot to the subscribers of Events.
+func (n *Node) replaceCore(c *core.Core) {
+	n.core, n.brokenLinks = c, nil
+	n.otherCluster.Store(nil)
 	n.mu.Lock()
 	n.note = core.Note{}
 	n.mu.Unlock()
@@ -154,41 +153,41 @@ func (n *Node) start(c *core.Core) {
 	n.hub.publish([]engine.Event{first}, first)
 }
 
-// pause waits longer with each rejoin that did not last, so that a node that is removed over
-// and over does not keep its cluster busy. It returns errLeaving at once if the node is to leave.
-func (n *Node) pause(ctx context.Context) error {
+// backOff waits longer after each short-lived incarnation, so that a node that is removed
+// repeatedly does not keep its cluster busy. It returns errLeaving as soon as Leave is called.
+func (n *Node) backOff(ctx context.Context) error {
 	wait := time.Duration(0)
-	if n.retries++; n.retries > 1 {
-		d := min(retryFirst<<min(n.retries-2, 10), retryMost)
+	if n.rejoinAttempts++; n.rejoinAttempts > 1 {
+		d := min(minRejoinBackoff<<min(n.rejoinAttempts-2, 10), maxRejoinBackoff)
 		wait = d/2 + time.Duration(n.rng.Int64N(int64(d/2)))
 	}
 	for end := time.Now().Add(wait); time.Now().Before(end); {
 		select {
-		case <-time.After(min(tickEvery, time.Until(end))):
-		case <-n.parting:
+		case <-time.After(min(backoffTickInterval, time.Until(end))):
+		case <-n.leaveCalled:
 			return errLeaving
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 		for _, a := range n.attached { // all, since a Poke waits in the inbox
-			a.tick = a.service.Tick(time.Now())
+			a.tickAt = a.service.Tick(time.Now())
 		}
 	}
 	return nil
 }
 
-// bindAgain listens where the node listened before. Somebody else may hold the
-// port for a moment, such as a connection of this machine that goes out.
-func (n *Node) bindAgain(ctx context.Context) (net.Listener, error) {
+// rebind listens on the node's address again. It retries, since another socket, such as an outgoing
+// connection, may hold the port for a moment.
+func (n *Node) rebind(ctx context.Context) (net.Listener, error) {
 	cfg := n.cfg
-	cfg.Listen = n.bound
+	cfg.Listen = n.boundAddress
 	for end := time.Now().Add(n.cfg.LeaveTimeout); ; {
 		ln, err := cfg.listen(ctx)
 		if err == nil || time.Now().After(end) {
 			return ln, err
 		}
 		select {
-		case <-time.After(bindEvery):
+		case <-time.After(rebindInterval):
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}

@@ -65,7 +65,7 @@ type Starting interface {
 type attachment struct {
 	name    string
 	service Attached
-	tick    time.Time // when Tick is due; zero = never. Owned by the loop.
+	tickAt  time.Time // when Tick is due; zero = never. Owned by the loop.
 	drained bool      // owned by the loop
 }
 
@@ -105,22 +105,22 @@ func (n *Node) Publish(key, value string) error {
 	if err := with.checkMeta(); err != nil {
 		return fmt.Errorf("clusterd: publish: %w", err)
 	}
-	n.cfg.Meta, n.published[key] = with.Meta, value
+	n.cfg.Meta, n.serviceMeta[key] = with.Meta, value
 	return nil
 }
 
-// Compare has the cluster let nobody in for whom the value of key differs: he is
-// refused with both values. Who does not have the key, since he lacks the service or
-// is of an older release, is let in. It is for what would lose or double state if nodes
-// did not agree on it. For services, during Install; a key is like "durable.shards".
+// Compare makes the cluster refuse a node whose value for key differs; the refusal names both
+// values. A node without the key, which lacks the service or runs an older release, is admitted.
+// Use it for settings on which nodes must agree so as not to lose or duplicate state. For services,
+// during Install; a key is like "durable.shards".
 func (n *Node) Compare(key, value string) error {
 	if n.started {
 		return errStarted
 	}
-	if slices.ContainsFunc(n.terms, func(s seedjoin.Setting) bool { return s.Key == key }) {
+	if slices.ContainsFunc(n.serviceSettings, func(s seedjoin.Setting) bool { return s.Key == key }) {
 		return fmt.Errorf("clusterd: two services of this node have %q: one needs another name", key)
 	}
-	n.terms = append(n.terms, seedjoin.Setting{Key: key, Value: value, Rule: seedjoin.MayMiss})
+	n.serviceSettings = append(n.serviceSettings, seedjoin.Setting{Key: key, Value: value, Rule: seedjoin.MayMiss})
 	return nil
 }
 
@@ -167,15 +167,15 @@ func (n *Node) attachment(name string) *attachment {
 // Post sends a control message to the same service on another member. It never
 // blocks; what cannot arrive comes back by SendFailed. Any goroutine, but not during Install.
 func (n *Node) Post(to member.Node, service string, payload []byte) {
-	n.life.Load().remote.Post(remote.Node(to), service, payload)
+	n.incarnation.Load().remote.Post(remote.Node(to), service, payload)
 }
 
 // Poke asks for a Tick of the service soon. Any goroutine.
-func (n *Node) Poke(service string) { n.inbox.Put(poked{service}, 0) }
+func (n *Node) Poke(service string) { n.inbox.Put(tickRequest{service}, 0) }
 
 // Drained tells that the service has handed over everything it had. Any
 // goroutine, after Attached.Leaving.
-func (n *Node) Drained(service string) { n.inbox.Put(drained{service}, 0) }
+func (n *Node) Drained(service string) { n.inbox.Put(serviceDrained{service}, 0) }
 
 // RequireMessageSize returns an error if Config.Transport lets no message of so many bytes through.
 // For services, during Install: their messages would be dropped, and they would wait for ever.

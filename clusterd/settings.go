@@ -10,12 +10,11 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// settings are what a cluster compares when a node wants to join. Whoever has
-// another lease or waits less for suspicions would break what the others rely
-// on, so those must be equal; how long this node tries before it gives up is
-// its own business and only told.
+// settings returns what a cluster compares when a node joins. A node with another lease duration or
+// a shorter wait for suspicions would break what the others rely on, so those must match.
+// Differences in settings that do not affect safety are only reported.
 func (c *Config) settings() []seedjoin.Setting {
-	list := append(c.vital(), []seedjoin.Setting{
+	list := append(c.safetySettings(), []seedjoin.Setting{
 		{Key: "gossip", Value: c.Gossip.String(), Rule: seedjoin.MayDiffer},
 		{Key: "min-members", Value: c.minimums(), Rule: seedjoin.MayDiffer},
 		{Key: "timing.gossip", Value: c.Timing.Gossip.String(), Rule: seedjoin.MayDiffer},
@@ -24,7 +23,7 @@ func (c *Config) settings() []seedjoin.Setting {
 	}...)
 	if c.NextTiming != (engine.Timing{}) || c.NextDowning != nil {
 		next := Config{Timing: cmp.Or(c.NextTiming, c.Timing), Downing: cmp.Or(c.NextDowning, c.Downing)}
-		for _, s := range next.vital() {
+		for _, s := range next.safetySettings() {
 			list = append(list, seedjoin.Setting{Key: seedjoin.Next + s.Key, Value: s.Value, Rule: seedjoin.MayDiffer})
 		}
 	}
@@ -38,8 +37,8 @@ func (c *Config) settings() []seedjoin.Setting {
 	return list
 }
 
-// vital are those on which the cluster's safety rests.
-func (c *Config) vital() []seedjoin.Setting {
+// safetySettings returns the settings that must match on all nodes.
+func (c *Config) safetySettings() []seedjoin.Setting {
 	t := c.Timing
 	return []seedjoin.Setting{
 		{Key: "downing", Value: c.Downing.String()},

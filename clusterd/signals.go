@@ -10,11 +10,11 @@ import (
 	"time"
 )
 
-// signalPause is how long a second signal counts as the first: some programs send one to a
+// signalDebounce is how long a second signal counts as the first: some programs send one to a
 // process and, in the next moment, to its group. Nobody presses Ctrl-C twice as fast.
-const signalPause = 100 * time.Millisecond
+const signalDebounce = 100 * time.Millisecond
 
-// brokenPipe is never read. Programs that this one starts would inherit a signal that is ignored.
+// brokenPipe is never read. signal.Ignore is not used, since child processes would inherit it.
 var brokenPipe = make(chan os.Signal, 1)
 
 // UntilSignal returns a context that ends with the first SIGINT or SIGTERM, or
@@ -27,11 +27,11 @@ func UntilSignal(ctx context.Context) (first context.Context, second <-chan stru
 	signal.Notify(brokenPipe, syscall.SIGPIPE)
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	first, second, end := until(ctx, signals)
+	first, second, end := watchSignals(ctx, signals)
 	return first, second, func() { signal.Stop(signals); end() }
 }
 
-func until(ctx context.Context, signals <-chan os.Signal) (first context.Context, second <-chan struct{}, release func()) {
+func watchSignals(ctx context.Context, signals <-chan os.Signal) (first context.Context, second <-chan struct{}, release func()) {
 	first, cancel := context.WithCancel(ctx)
 	again, stop, done := make(chan struct{}), make(chan struct{}), make(chan struct{})
 	go func() {
@@ -47,7 +47,7 @@ func until(ctx context.Context, signals <-chan os.Signal) (first context.Context
 			case at.IsZero():
 				at = time.Now()
 				cancel()
-			case time.Since(at) >= signalPause:
+			case time.Since(at) >= signalDebounce:
 				close(again)
 				return
 			}

@@ -32,7 +32,7 @@ func TestSystemNobodyReadsOutput(t *testing.T) {
 }
 
 func TestSignalsAreReleasedTwice(t *testing.T) {
-	first, _, release := until(t.Context(), nil)
+	first, _, release := watchSignals(t.Context(), nil)
 	release()
 	release()
 	<-first.Done()

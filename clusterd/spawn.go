@@ -15,5 +15,5 @@ import (
 //
 // Errors are those of [remote.Spawn]. After ctx's error the actor may have been started.
 func Spawn[M any](ctx context.Context, n *Node, address string, k actor.Kind[M], id, name string) (actor.Ref[M], error) {
-	return remote.Spawn(ctx, n.life.Load().remote, address, k, id, name)
+	return remote.Spawn(ctx, n.incarnation.Load().remote, address, k, id, name)
 }

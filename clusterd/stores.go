@@ -21,8 +21,8 @@ import (
 // 64 letters, digits, '-', '_' or '.'. Once [Node.DataGivenUp] is true it has no effect.
 func (n *Node) KeepsData(service, id string) error { return n.keepsData(0, service, id) }
 
-// keepsData is KeepsData for a service that knows of so many yields.
-func (n *Node) keepsData(yields int, service, id string) error {
+// keepsData is KeepsData for a given value of dataGeneration.
+func (n *Node) keepsData(generation int, service, id string) error {
 	if !validName(service) || !validName(id) {
 		return fmt.Errorf("clusterd: data %q of service %q: want 1 to 64 letters, digits, '-', '_' or '.' for each", id, service)
 	}
@@ -31,39 +31,40 @@ func (n *Node) keepsData(yields int, service, id string) error {
 		n.stores = n.stores.With(stores)
 		return nil
 	}
-	if !n.inbox.Put(kept{stores, yields}, 0) {
+	if !n.inbox.Put(dataReport{stores, generation}, 0) {
 		return ErrStopped
 	}
 	return nil
 }
 
-// kept is a service's word of its data. It holds only if the data was given up as often as the service knows.
-type kept struct {
-	stores seedjoin.Stores
-	yields int
+// dataReport announces a service's data. It is stale if the data was given up since its generation.
+type dataReport struct {
+	stores     seedjoin.Stores
+	generation int
 }
 
-// keeps takes note of data that has come into being, or that goes on. Called by the loop.
-func (n *Node) keeps(k kept) {
+// handleDataReport records new or resumed data and passes it to the core. Called by the loop.
+func (n *Node) handleDataReport(k dataReport) {
 	stores := n.stores.With(k.stores)
-	if k.yields != n.yields || stores == n.stores {
+	if k.generation != n.dataGeneration || stores == n.stores {
 		return
 	}
 	n.stores = stores
-	if err := n.tellCore(core.Keep{Stores: stores, Info: n.info()}); err != nil {
+	if err := n.stepCore(core.Keep{Stores: stores, Info: n.info()}); err != nil {
 		n.log.Warn("the other members are not told which data is kept here", "error", err)
 	}
 }
 
-// giveUpData forgets the data here, and tells the services that may go on with theirs. Called by the loop.
+// giveUpData forgets which data is kept here, and notifies the services that can resume with
+// theirs. Called by the loop.
 func (n *Node) giveUpData() {
-	n.givenUp.Store(true)
+	n.dataGivenUp.Store(true)
 	n.stores = ""
-	n.yields++
-	yields := n.yields
+	n.dataGeneration++
+	generation := n.dataGeneration
 	for _, a := range n.attached {
 		if s, ok := a.service.(core.Resuming); ok {
-			s.GivenUp(func(service, id string) error { return n.keepsData(yields, service, id) })
+			s.GivenUp(func(service, id string) error { return n.keepsData(generation, service, id) })
 		}
 	}
 }
@@ -73,15 +74,15 @@ func (n *Node) giveUpData() {
 // service uses nothing of its data then, and leaves it as it is. Package ring goes on with its
 // data unless a member has another ring, and a durable host that had none takes the store of
 // this cluster. Any goroutine.
-func (n *Node) DataGivenUp() bool { return n.givenUp.Load() }
+func (n *Node) DataGivenUp() bool { return n.dataGivenUp.Load() }
 
-// info is what this node tells the other members of itself.
+// info returns the member.Info that this node publishes.
 func (n *Node) info() member.Info {
-	cfg := n.config(n.described.Load())
+	cfg := n.configWith(n.description.Load())
 	if n.stores != "" {
 		with := map[string]string{core.StoresKey: string(n.stores)}
 		maps.Copy(with, cfg.Meta)
-		if size := metaSize(with); size < metaLimit { // one byte tells the protocol
+		if size := metaSize(with); size < metaLimit { // one byte is kept for the protocol version
 			cfg.Meta = with
 		} else { // the service's own checks remain
 			n.log.Warn("no room is left in Meta to tell which data is kept here", "bytes", size, "limit", metaLimit)

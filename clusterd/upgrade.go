@@ -29,7 +29,7 @@ import (
 func (n *Node) FinalizeUpgrade(ctx context.Context) error {
 	const verb = "finalize upgrade"
 	for range n.Events(ctx) {
-		if n.Finalized() >= n.speaks() {
+		if n.Finalized() >= n.maxProtocol() {
 			return nil
 		}
 		if !n.MayAct() && slices.ContainsFunc(n.hub.snapshot().Members, func(m Member) bool { return !m.Reachable }) {
@@ -58,15 +58,15 @@ func (n *Node) RequireProtocol(version uint32) error {
 	if n.started {
 		return errStarted
 	}
-	if version > n.speaks() {
-		return fmt.Errorf("clusterd: what is stored needs protocol version %d, and this release speaks versions up to %d: start a newer one", version, n.speaks())
+	if version > n.maxProtocol() {
+		return fmt.Errorf("clusterd: what is stored needs protocol version %d, and this release speaks versions up to %d: start a newer one", version, n.maxProtocol())
 	}
 	n.finalized.Store(max(n.finalized.Load(), version))
 	return nil
 }
 
-// speaks is the newest version of the protocol that this node speaks.
-func (n *Node) speaks() uint32 {
+// maxProtocol is the newest version of the protocol that this node speaks.
+func (n *Node) maxProtocol() uint32 {
 	if played := n.cfg.Harness.Protocol; played != 0 {
 		return played
 	}
@@ -74,17 +74,17 @@ func (n *Node) speaks() uint32 {
 }
 
 func (n *Node) versions() seedjoin.Versions {
-	return seedjoin.Versions{Min: n.Finalized(), Max: n.speaks()}
+	return seedjoin.Versions{Min: n.Finalized(), Max: n.maxProtocol()}
 }
 
-// followProtocol takes over what a view says of the protocol. Called by the loop.
-func (n *Node) followProtocol(v engine.ViewActive) {
+// updateProtocol adopts the protocol versions of a view. Called by the loop.
+func (n *Node) updateProtocol(v engine.ViewActive) {
 	if v.Finalized > n.Finalized() {
 		n.finalized.Store(v.Finalized)
 		n.log.Info("upgrade finalized", "protocol", v.Finalized)
 	}
-	if n.common != 0 && n.common < v.Protocol && v.Leader == n.address && !n.cfg.FinalizeUpgrades {
+	if n.commonProtocol != 0 && n.commonProtocol < v.Protocol && v.Leader == n.address && !n.cfg.FinalizeUpgrades {
 		n.log.Info("every member runs the new release: Node.FinalizeUpgrade can end the upgrade", "protocol", v.Protocol)
 	}
-	n.common = v.Protocol
+	n.commonProtocol = v.Protocol
 }
