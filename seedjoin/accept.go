@@ -10,79 +10,78 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// maxChecks bounds the addresses that are being looked at; the one looked at
-// longest makes room.
-const maxChecks = 256
+// maxAddressChecks bounds the pending address checks; the oldest is evicted.
+const maxAddressChecks = 256
 
-// maxText is how many bytes a refusal has room for.
-const maxText = 64 << 10
+// maxRefusalText is the longest text of a refusal, in bytes.
+const maxRefusalText = 64 << 10
 
-// check is a look at an address that a joiner and a known member both claim:
-// who answers there now?
-type check struct {
-	by    member.Node // the joiner
-	old   member.Node // the member
-	stamp Stamp       // of the question
+// addressCheck is a probe that finds out which process answers at an address that a joiner and a
+// known member both claim.
+type addressCheck struct {
+	joiner member.Node
+	old    member.Node // the member
+	stamp  Stamp       // of the first probe
 }
 
-// mayAdmit reports whether this member can let somebody in.
+// mayAdmit reports whether this member can admit a joiner.
 func (m *Machine) mayAdmit() bool { return m.joined() && m.standing.Lease && !m.standing.Leaving }
 
 func (m *Machine) onJoin(from member.Node, j Join) {
-	if r, ok := m.objection(from, j); ok {
+	if r, ok := m.refusalFor(from, j); ok {
 		m.send(from, r)
 		return
 	}
-	old, ok := m.holder(from.Address)
+	old, ok := m.memberAt(from.Address)
 	if !ok || old.UID == from.UID {
-		if _, notes := compare(j.Settings, m.cfg.Settings); notes != "" && !ok {
+		if _, notes := compareSettings(j.Settings, m.cfg.Settings); notes != "" && !ok {
 			m.emit(Differs{Node: from, Text: notes})
 		}
 		m.emit(Admit{Node: from, Info: j.Info})
 		return
 	}
-	m.lookAt(from, old)
-	m.remember(from)
+	m.startAddressCheck(from, old)
+	m.addWaiter(from)
 	m.send(from, Refusal{Code: Wait, Text: fmt.Sprintf(
 		"%s is still a member at this address; %s waits until it is removed", old, from)})
 }
 
-// objection finds what keeps from out for good, or from this member.
-func (m *Machine) objection(from member.Node, j Join) (Refusal, bool) {
+// refusalFor returns the refusal that a Join gets from this member, if any.
+func (m *Machine) refusalFor(from member.Node, j Join) (Refusal, bool) {
 	if j.Name != m.cfg.Name {
 		return m.wrongName(j.Name), true
 	}
 	if !m.mayAdmit() {
-		return Refusal{Code: AskAnother, Text: m.whyNot()}, true
+		return Refusal{Code: AskAnother, Text: m.whyNotAdmitting()}, true
 	}
-	if v := m.spoken(); !j.Versions.Meets(v) {
-		return Refusal{Code: WrongVersion, Text: mismatch(j.Versions, v)}, true
+	if v := m.clusterVersions(); !j.Versions.Meets(v) {
+		return Refusal{Code: WrongVersion, Text: versionMismatchText(j.Versions, v)}, true
 	}
 	if faults := j.Stores.Differ(m.stores); faults != "" {
 		return Refusal{Code: WrongSettings, Text: fmt.Sprintf(
 			"the store of this node belongs to other data than the cluster's: %s; a node that is to join starts with an empty store", faults)}, true
 	}
-	if faults, _ := compare(j.Settings, m.cfg.Settings); faults != "" {
+	if faults, _ := compareSettings(j.Settings, m.cfg.Settings); faults != "" {
 		text := "settings differ from the cluster's: " + faults
-		return Refusal{Code: WrongSettings, Text: strings.ToValidUTF8(text[:min(len(text), maxText)], "")}, true
+		return Refusal{Code: WrongSettings, Text: strings.ToValidUTF8(text[:min(len(text), maxRefusalText)], "")}, true
 	}
 	if from.Address == m.cfg.Self.Address {
 		return inUse(m.cfg.Self), true
 	}
-	if old, ok := m.holder(from.Address); ok && from.UID < old.UID {
+	if old, ok := m.memberAt(from.Address); ok && from.UID < old.UID {
 		return staleUID(from, old.UID), true
 	}
 	return Refusal{}, false
 }
 
-// spoken is the versions of the protocol in which a joiner can speak with all members.
-func (m *Machine) spoken() Versions {
+// clusterVersions returns the protocol versions in which a joiner can speak with all members.
+func (m *Machine) clusterVersions() Versions {
 	v := m.cfg.Versions
 	return Versions{Min: max(v.Min, m.standing.Finalized), Max: min(v.Max, cmp.Or(m.standing.Protocol, v.Max))}
 }
 
-// mismatch tells the operator of a joiner which side is too old.
-func mismatch(joiner, cluster Versions) string {
+// versionMismatchText tells the operator of a joiner which side is too old.
+func versionMismatchText(joiner, cluster Versions) string {
 	text := fmt.Sprintf("protocol versions: this node speaks %s, the cluster %s", joiner, cluster)
 	if joiner.Max < cluster.Min {
 		return text + "; its upgrade was finalized, so start this node with a newer release"
@@ -90,81 +89,79 @@ func mismatch(joiner, cluster Versions) string {
 	return text + "; what this node has stored needs that, so upgrade all members first"
 }
 
-func (m *Machine) whyNot() string {
+func (m *Machine) whyNotAdmitting() string {
 	if !m.joined() {
 		return "this node is in no cluster at the moment"
 	}
 	return "this node is leaving, or its cluster cannot decide at the moment"
 }
 
-// holder is the member that is known at an address.
-func (m *Machine) holder(address string) (member.Node, bool) {
+// memberAt returns the member that is known at an address.
+func (m *Machine) memberAt(address string) (member.Node, bool) {
 	return m.standing.Members.Find(address)
 }
 
-// lists reports whether n is a member, as far as is known here.
-func (m *Machine) lists(n member.Node) bool {
-	held, ok := m.holder(n.Address)
+// hasMember reports whether n is a member, as far as is known here.
+func (m *Machine) hasMember(n member.Node) bool {
+	held, ok := m.memberAt(n.Address)
 	return ok && held == n
 }
 
-// lookAt asks who is at the joiner's address now.
-func (m *Machine) lookAt(joiner, old member.Node) {
+// startAddressCheck probes the joiner's address.
+func (m *Machine) startAddressCheck(joiner, old member.Node) {
 	m.probe(joiner.Address)
-	if slices.ContainsFunc(m.checks, func(c check) bool { return c.by == joiner && c.old == old }) {
-		return // the answer to any of the questions will do
+	if slices.ContainsFunc(m.addressChecks, func(c addressCheck) bool { return c.joiner == joiner && c.old == old }) {
+		return // the answer to any of the probes will do
 	}
-	m.checks = slices.DeleteFunc(m.checks, func(c check) bool { return c.by.Address == joiner.Address })
-	if len(m.checks) >= maxChecks {
-		m.checks = slices.Delete(m.checks, 0, 1)
+	m.addressChecks = slices.DeleteFunc(m.addressChecks, func(c addressCheck) bool { return c.joiner.Address == joiner.Address })
+	if len(m.addressChecks) >= maxAddressChecks {
+		m.addressChecks = slices.Delete(m.addressChecks, 0, 1)
 	}
-	m.checks = append(m.checks, check{by: joiner, old: old, stamp: m.stamped})
+	m.addressChecks = append(m.addressChecks, addressCheck{joiner: joiner, old: old, stamp: m.lastStamp})
 }
 
-// checked takes the answer from an address that was looked at, and reports whether it
-// was that.
-func (m *Machine) checked(from member.Node, a Answer) bool {
-	i := slices.IndexFunc(m.checks, func(c check) bool {
-		return c.by.Address == a.Asked && a.Stamp >= c.stamp && a.Stamp <= m.elapsed()
+// finishAddressCheck resolves the address check that a answers, and reports whether there was one.
+func (m *Machine) finishAddressCheck(from member.Node, a Answer) bool {
+	i := slices.IndexFunc(m.addressChecks, func(c addressCheck) bool {
+		return c.joiner.Address == a.Asked && a.Stamp >= c.stamp && a.Stamp <= m.elapsed()
 	})
 	if i < 0 {
 		return false
 	}
-	c := m.checks[i]
-	m.checks = slices.Delete(m.checks, i, i+1)
+	c := m.addressChecks[i]
+	m.addressChecks = slices.Delete(m.addressChecks, i, i+1)
 	switch {
-	case from == c.by:
-		m.emit(Replaced{Old: c.old, By: c.by})
-	case from.UID > c.by.UID:
-		m.send(c.by, staleUID(c.by, from.UID))
+	case from == c.joiner:
+		m.emit(Replaced{Old: c.old, By: c.joiner})
+	case from.UID > c.joiner.UID:
+		m.send(c.joiner, staleUID(c.joiner, from.UID))
 	default:
-		m.send(c.by, inUse(from))
+		m.send(c.joiner, inUse(from))
 	}
 	return true
 }
 
-// doubt notes that something sent to a seed failed. Though a member may hold the
-// address, its process may have been followed by another, which must hear of
-// the cluster before it forms one.
-func (m *Machine) doubt(c *contact, f SendFailed) {
+// suspectSeed records a failed send to a seed. A member may be known at the address, but a new
+// process may have replaced it, and that one must learn of the cluster before it forms another.
+func (m *Machine) suspectSeed(c *contact, f SendFailed) {
 	if m.joined() && c.seed && f.Refused == "" {
-		c.doubted = m.now
+		c.suspectedAt = m.now
 	}
 }
 
-// checkFailed takes that nobody listens at an address that was looked at.
-func (m *Machine) checkFailed(address string) {
-	i := slices.IndexFunc(m.checks, func(c check) bool { return c.by.Address == address })
+// onConnectionRefused resolves a pending check of the address: the old member is gone.
+func (m *Machine) onConnectionRefused(address string) {
+	i := slices.IndexFunc(m.addressChecks, func(c addressCheck) bool { return c.joiner.Address == address })
 	if i < 0 {
 		return
 	}
-	c := m.checks[i]
-	m.checks = slices.Delete(m.checks, i, i+1)
-	m.emit(Replaced{Old: c.old, By: c.by})
+	c := m.addressChecks[i]
+	m.addressChecks = slices.Delete(m.addressChecks, i, i+1)
+	m.emit(Replaced{Old: c.old, By: c.joiner})
 }
 
-// denied passes on that the engine would not take a joiner.
-func (m *Machine) denied(d Denied) {
+// onDenied sends a refusal to a joiner that the engine rejected.
+func (m *Machine) onDenied(d Denied) {
 	if d.Exceed != 0 {
 		m.send(d.Node, staleUID(d.Node, d.Exceed))
 		return
@@ -195,17 +192,17 @@ func staleUID(n member.Node, known uint64) Refusal {
 		"a later incarnation than %s is known at this address: the UID must exceed %x", n, known)}
 }
 
-// waiter is somebody to call when there is something to say.
+// waiter is a node to invite as soon as it can be admitted.
 type waiter struct {
 	node member.Node
 	at   time.Time
 }
 
-// maxWaiters bounds them; they ask again anyway.
+// maxWaiters bounds the waiters. An evicted one asks again anyway.
 const maxWaiters = 128
 
-// remember notes that n asked in vain.
-func (m *Machine) remember(n member.Node) {
+// addWaiter records that n asked when it could not be admitted.
+func (m *Machine) addWaiter(n member.Node) {
 	m.waiters = slices.DeleteFunc(m.waiters, func(w waiter) bool { return w.node.Address == n.Address })
 	if len(m.waiters) >= maxWaiters {
 		m.waiters = slices.Delete(m.waiters, 0, 1)
@@ -213,9 +210,9 @@ func (m *Machine) remember(n member.Node) {
 	m.waiters = append(m.waiters, waiter{node: n, at: m.now})
 }
 
-// callWaiters invites who asked in vain, now that it can be let in, so that
-// nobody sleeps through the formation. Those whose address is still held wait on.
-func (m *Machine) callWaiters() {
+// inviteWaiters invites the waiters that can now be admitted, so that they need not wait for their
+// next retry. Those whose address a member still holds keep waiting.
+func (m *Machine) inviteWaiters() {
 	if !m.mayAdmit() {
 		return
 	}
@@ -223,7 +220,7 @@ func (m *Machine) callWaiters() {
 		if m.now.Sub(w.at) > m.cfg.Found {
 			return true // gone, or it has asked another
 		}
-		if _, held := m.holder(w.node.Address); held {
+		if _, held := m.memberAt(w.node.Address); held {
 			return false
 		}
 		m.invite(w.node, w.node.Address)

@@ -11,110 +11,105 @@ import (
 
 // promise binds a vote to one candidate for a while (rule S2).
 type promise struct {
-	to    member.Node
-	until time.Time
-	stamp Stamp  // of the candidate's question
-	asked string // how the candidate spells this process
-	void  bool   // the candidate was told of a cluster since
+	to            member.Node
+	until         time.Time
+	stamp         Stamp  // of the candidate's probe
+	probedAddress string // how the candidate spells this process
+	revoked       bool   // the candidate was told of a cluster since
 }
 
-func (p promise) binds(now time.Time) bool { return now.Before(p.until) }
+func (p promise) active(now time.Time) bool { return now.Before(p.until) }
 
-// candidate reports whether this process would form a cluster.
-func (m *Machine) candidate() bool { return !m.since.IsZero() }
+// isCandidate reports whether this process is collecting votes to form a cluster.
+func (m *Machine) isCandidate() bool { return !m.candidateSince.IsZero() }
 
-// considerCandidacy begins or ends it. Only answers to questions put since it
-// began count, so a new one asks at once; an ended one asks at once, too, which
-// tells the others that their votes are free again.
-func (m *Machine) considerCandidacy() {
-	m.considerAbstaining()
-	may := m.first() && !m.named() && !m.remembers() && !m.dissolved() && !m.promise.binds(m.now) && !m.now.Before(m.abstain)
+// updateCandidacy starts or ends the candidacy, and then probes at once. A new candidate must,
+// since only answers to later probes count. A former candidate's probes release the promises.
+func (m *Machine) updateCandidacy() {
+	m.maybeAbstain()
+	may := m.mayForm() && !m.knowsOfCluster() && !m.remembersFormer() && !m.recentlyDissolved() && !m.promise.active(m.now) && !m.now.Before(m.abstainUntil)
 	switch {
-	case may && !m.candidate():
-		m.since, m.stalled, m.asSince, m.nextAsk = m.now, 0, m.stamp(), m.now
-	case !may && m.candidate():
-		m.stepBack()
+	case may && !m.isCandidate():
+		m.candidateSince, m.stalled, m.candidateStamp, m.nextProbe = m.now, 0, m.nextStamp(), m.now
+	case !may && m.isCandidate():
+		m.stepDown()
 	}
 }
 
-// considerAbstaining ends a candidacy that leads nowhere, for a while. Where
-// every seed is a candidate the lowest address is given way to, though its
-// answers may be lost on a link that is open in one direction only; the
-// promises that it holds are free again while it abstains, and the next one has
-// time to form a cluster.
-func (m *Machine) considerAbstaining() {
-	if !m.cfg.Symmetric || !m.candidate() || m.now.Sub(m.since) < 3*m.cfg.Found {
+// maybeAbstain suspends a candidacy that wins no majority. With Symmetric all candidates defer to
+// the lowest address, even if a one-way link loses their answers to it. While it abstains, the
+// promises to it are released and the next candidate has time to form a cluster.
+func (m *Machine) maybeAbstain() {
+	if !m.cfg.Symmetric || !m.isCandidate() || m.now.Sub(m.candidateSince) < 3*m.cfg.Found {
 		return
 	}
-	if votes, of := m.votes(); 2*votes <= of {
-		m.abstain = m.now.Add(m.jitter(2 * m.cfg.Found))
-		m.stepBack()
+	if votes, total := m.countVotes(); 2*votes <= total {
+		m.abstainUntil = m.now.Add(m.jitter(2 * m.cfg.Found))
+		m.stepDown()
 	}
 }
 
-func (m *Machine) stepBack() { m.since, m.nextAsk = time.Time{}, m.now }
+func (m *Machine) stepDown() { m.candidateSince, m.nextProbe = time.Time{}, m.now }
 
-// settle decides who gets this process's vote when from asks. A candidate has
-// its own, and gives it up to a lower address alone.
-func (m *Machine) settle(from member.Node, p Probe) {
+// updatePromise grants or releases this process's vote on a probe. A candidate votes for itself,
+// and gives that up only for a lower address.
+func (m *Machine) updatePromise(from member.Node, p Probe) {
 	if !p.Candidate {
 		if m.promise.to == from && p.Stamp > m.promise.stamp {
-			m.promise = promise{} // from has stepped back
+			m.promise = promise{} // from has stepped down
 		}
 		return
 	}
 	switch {
-	case m.candidate() && member.CompareAddress(from.Address, m.cfg.Self.Address) >= 0:
+	case m.isCandidate() && member.CompareAddress(from.Address, m.cfg.Self.Address) >= 0:
 		return
 	case m.without(rules.S2Promise):
 		return
-	case m.promise.binds(m.now) && !m.promise.serves(from, p.Stamp):
+	case m.promise.active(m.now) && !m.promise.renewableBy(from, p.Stamp):
 		return
 	}
-	m.promise = promise{to: from, until: m.now.Add(2 * m.cfg.Found), stamp: p.Stamp, asked: p.Asked}
-	if m.candidate() {
-		m.stepBack()
+	m.promise = promise{to: from, until: m.now.Add(2 * m.cfg.Found), stamp: p.Stamp, probedAddress: p.Asked}
+	if m.isCandidate() {
+		m.stepDown()
 	}
 }
 
-// takeBack corrects a "no cluster" that has been overtaken: the candidate that got
-// it may wait for T_found/6 only, and no monitor node need know of it by then. Its
-// question is answered once more.
-func (m *Machine) takeBack() {
-	if m.promise.void || !m.promise.binds(m.now) {
+// revokeVote answers the candidate's probe again, once this process has learned of a cluster. The
+// candidate may wait only T_found/6, and perhaps no monitor node knows of it by then.
+func (m *Machine) revokeVote() {
+	if m.promise.revoked || !m.promise.active(m.now) {
 		return
 	}
-	if m.witness(m.promise.to) == nil {
+	if m.referral(m.promise.to) == nil {
 		return
 	}
-	m.promise.void = true
-	m.answer(m.promise.to, m.promise.asked, m.promise.stamp)
+	m.promise.revoked = true
+	m.sendAnswer(m.promise.to, m.promise.probedAddress, m.promise.stamp)
 }
 
-// serves reports whether the promise may be given to from: it has it already,
-// or is a later incarnation of who has it.
-func (p promise) serves(from member.Node, stamp Stamp) bool {
+// renewableBy reports whether from may renew the promise: it holds it already, or is a later
+// incarnation of the holder.
+func (p promise) renewableBy(from member.Node, stamp Stamp) bool {
 	if from == p.to {
 		return stamp >= p.stamp
 	}
 	return from.Address == p.to.Address && from.UID > p.to.UID
 }
 
-// votes counts the seeds, this process included, that are known to be in no
-// cluster, among how many: as many as a complete list has, though fewer may be
-// known by now. Two spellings of one process are one seed. One that is of a cluster
-// with other data is none of this one's: its word is no vote, and none is missed.
-func (m *Machine) votes() (votes, of int) {
-	for i, c := range m.contacts[:m.seeds] {
-		if c.said == elsewhere || slices.ContainsFunc(m.contacts[:i], c.sameProcess) {
+// countVotes returns how many seeds, this process included, are known to be in no cluster, and the
+// total, which is at least Config.Expect. Two spellings of one process are one seed. A seed of a
+// cluster with other data counts in neither number.
+func (m *Machine) countVotes() (votes, total int) {
+	for i, c := range m.contacts[:m.numSeeds] {
+		if c.reply == replyOtherData || slices.ContainsFunc(m.contacts[:i], c.sameProcess) {
 			continue
 		}
-		of++
-		if c.self || m.votesFor(c) {
+		total++
+		if c.self || m.hasVoteOf(c) {
 			votes++
 		}
 	}
-	return votes, max(of, m.cfg.Expect)
+	return votes, max(total, m.cfg.Expect)
 }
 
 // sameProcess reports whether two contacts are spellings of one process.
@@ -122,72 +117,70 @@ func (c *contact) sameProcess(d *contact) bool {
 	return c.self && d.self || c.node.UID != 0 && c.node == d.node
 }
 
-// votesFor reports whether c's word is a vote that still holds: a promise is
-// kept for 2·T_found from when the question arrived, so one asked at most
-// T_found ago holds though the clocks differ.
-func (m *Machine) votesFor(c *contact) bool {
-	switch c.said {
-	case none:
-		return c.stamp > m.asSince && m.elapsed()-c.stamp <= m.cfg.Found
-	case nobody:
-		return m.now.Sub(c.heard) <= m.cfg.Found
+// hasVoteOf reports whether c's last reply is a vote that is still valid. A promise lasts 2·T_found
+// from the arrival of the probe, so a vote requested at most T_found ago holds despite clock drift.
+func (m *Machine) hasVoteOf(c *contact) bool {
+	switch c.reply {
+	case replyNoCluster:
+		return c.stamp > m.candidateStamp && m.elapsed()-c.stamp <= m.cfg.Found
+	case replyNotListening:
+		return m.now.Sub(c.repliedAt) <= m.cfg.Found
 	}
 	return false
 }
 
-// minPause is the least time for which a first seed listens for an invitation:
-// three times what a transport may take to dial a seed again that refused.
-const minPause = 300 * time.Millisecond
+// minInviteWait is the least time for which a first seed waits for an invitation: three times what
+// a transport may take to redial a seed that refused.
+const minInviteWait = 300 * time.Millisecond
 
-// punctual is how late a machine may be called without being stalled.
-const punctual = 20 * time.Millisecond
+// stallThreshold is how late a machine may be called before that counts as a stall.
+const stallThreshold = 20 * time.Millisecond
 
-// noteLate notes for how long this process was stalled while it was a candidate:
-// in that time it heard nobody, so it does not count as listening.
-func (m *Machine) noteLate() {
-	if late := m.now.Sub(m.due); !m.due.IsZero() && late > punctual {
+// recordStall adds up the time for which this process was stalled. It received nothing then, so
+// that time does not count towards the wait for an invitation.
+func (m *Machine) recordStall() {
+	if late := m.now.Sub(m.wakeAt); !m.wakeAt.IsZero() && late > stallThreshold {
 		m.stalled += late
 	}
-	m.due = time.Time{}
+	m.wakeAt = time.Time{}
 }
 
 // formAt is when this process forms a cluster if nothing more is heard; zero = not with
 // what it knows.
 //
-// When a majority is known but somebody is silent, that one may be in a cluster
-// whose monitor nodes invite every T_found/3 (rule S3): T_found gives them three tries.
-// When everybody has answered or refused the connection, the one case left is a
-// cluster in which no seed is, or whose seeds have just been restarted; its
-// monitor nodes then try the seeds ten times as often (see [Machine.inviteAt]),
-// so a sixth of T_found will do: twice a heartbeat. Not where a
-// seed is of another cluster: whose place it has in the list may be a member of this.
+// If a majority has voted but a seed is silent, that seed may be in a cluster whose monitor nodes
+// invite every T_found/3 (rule S3): T_found gives them three tries. If all seeds have answered or
+// refused the connection, a cluster can only exist without seeds, or with seeds that just
+// restarted. Its monitor nodes then invite ten times as often (see [Machine.inviteAt]), so
+// T_found/6, two heartbeats, is enough. The short wait does not apply if a seed is of another
+// cluster: the list may name it by mistake for a member of this one.
 func (m *Machine) formAt() time.Time {
-	if !m.candidate() || m.unsettled {
+	if !m.isCandidate() || m.unsettled {
 		return time.Time{}
 	}
-	votes, of := m.votes()
+	votes, total := m.countVotes()
 	switch {
-	case of == 0: // FoundAlone without any seed: there is nobody to wait for
-		return m.since
-	case votes == of && !slices.ContainsFunc(m.contacts[:m.seeds], func(c *contact) bool { return c.said == elsewhere }):
-		return m.since.Add(m.pause() + m.stalled)
-	case 2*votes > of, m.cfg.FoundAlone, m.without(rules.S1Silence):
-		return m.since.Add(m.cfg.Found + m.stalled)
+	case total == 0: // FoundAlone without any seed: there is nobody to wait for
+		return m.candidateSince
+	case votes == total && !slices.ContainsFunc(m.contacts[:m.numSeeds], func(c *contact) bool { return c.reply == replyOtherData }):
+		return m.candidateSince.Add(m.inviteWait() + m.stalled)
+	case 2*votes > total, m.cfg.FoundAlone, m.without(rules.S1Silence):
+		return m.candidateSince.Add(m.cfg.Found + m.stalled)
 	}
 	return time.Time{}
 }
 
-// pause is for how long a process listens though everybody has answered.
-func (m *Machine) pause() time.Duration { return max(m.cfg.Found/6, minPause) }
+// inviteWait is how long a process waits for an invitation although all have answered.
+func (m *Machine) inviteWait() time.Duration { return max(m.cfg.Found/6, minInviteWait) }
 
-func (m *Machine) considerForming() {
+func (m *Machine) maybeForm() {
 	at := m.formAt()
 	if at.IsZero() || m.now.Before(at) {
 		return
 	}
 	id := m.newClusterID()
-	m.known = member.Identity{Cluster: id}
-	m.since = time.Time{}
+	m.cluster = member.Identity{Cluster: id}
+	m.candidateSince = time.Time{}
 	m.emit(Founded{ID: id})
 }
 

@@ -19,8 +19,8 @@ const MaxSeeds = 64
 // Protocol is the newest version of the cluster's protocol that this build speaks.
 const Protocol = member.Protocol
 
-// oldest is the oldest version of the protocol that this build speaks.
-const oldest = 1
+// minProtocol is the oldest version of the protocol that this build speaks.
+const minProtocol = 1
 
 // Config of one machine. [New] copies it.
 type Config struct {
@@ -33,9 +33,9 @@ type Config struct {
 	Contacts   []string        // further addresses to ask, such as members of a cluster known before; they have no vote
 	Shun       member.Identity // a cluster that this process has just left for another one: for GiveUp it does not count; zero = none
 	Former     Former          // the cluster that the incarnation before this one was removed from; zero = none
-	ReportOnly bool            // separate clusters are told, and healed only on the operator's word, [Yield]
-	Leased     bool            // leases come from outside the cluster: once it had one, to be without tells nothing of its members
-	Durable    bool            // this process holds data that outlives it: its cluster joins another one on the operator's word alone
+	ReportOnly bool            // separate clusters are reported, and merged only on an operator's [Yield]
+	Leased     bool            // leases come from an external store, so losing one says nothing about the members
+	Durable    bool            // this process holds durable data: its cluster joins another only on an operator's [Yield]
 	FoundAlone bool            // the operator's override of S1: as the first seed form the cluster although a majority is silent; needed with empty Seeds
 	Found      time.Duration   // T_found, for how long a first seed collects answers; 0 = 3 s
 	Retry      time.Duration   // between two tries of a join; 0 = 500 ms
@@ -76,7 +76,7 @@ func (c Config) withDefaults() Config {
 	c.Found = cmp.Or(c.Found, 3*time.Second)
 	c.Retry = cmp.Or(c.Retry, 500*time.Millisecond)
 	c.GiveUp = cmp.Or(c.GiveUp, 10*c.Found)
-	c.Versions = cmp.Or(c.Versions, Versions{Min: oldest, Max: Protocol})
+	c.Versions = cmp.Or(c.Versions, Versions{Min: minProtocol, Max: Protocol})
 	c.Seeds = slices.Clone(c.Seeds)
 	c.Contacts = slices.Clone(c.Contacts)
 	c.Former.Voters = slices.Clone(c.Former.Voters)
@@ -100,7 +100,7 @@ func (c Config) validate() error {
 	fault(len(c.Seeds) == 0 && !c.FoundAlone && c.Expect == 0, "Seeds is empty, and neither FoundAlone nor Expect is set: this node could neither join nor found")
 	fault(c.Expect < 0 || c.Expect > MaxSeeds, "Expect is %d, want at most %d", c.Expect, MaxSeeds)
 	fault(c.Expect > 0 && !c.Symmetric, "Expect is set without Symmetric: a list that changes has no head")
-	fault(len(c.Contacts) > maxMet, "%d Contacts, at most %d are allowed", len(c.Contacts), maxMet)
+	fault(len(c.Contacts) > maxLearnedContacts, "%d Contacts, at most %d are allowed", len(c.Contacts), maxLearnedContacts)
 	fault(len(c.Seeds) > MaxSeeds, "%d seeds, at most %d are allowed", len(c.Seeds), MaxSeeds)
 	fault(slices.Contains(c.Seeds, ""), "Seeds has an empty address")
 	fault(c.Found < 0, "Found is negative: %s", c.Found)

@@ -8,46 +8,46 @@ import (
 )
 
 // MaxContacts is how many [Config.Contacts] there may be.
-const MaxContacts = maxMet
+const MaxContacts = maxLearnedContacts
 
-// maxMet bounds the contacts that are not configured.
-const maxMet = 16
+// maxLearnedContacts bounds the contacts that are not configured.
+const maxLearnedContacts = 16
 
-// said is what a contact told last.
-type said uint8
+// reply classifies a contact's last response.
+type reply uint8
 
 const (
-	silent    said = iota // nothing yet
-	none                  // it knows of no cluster
-	nobody                // no process listens there
-	forming               // it knows of one that is forming
-	named                 // it named a cluster
-	refused               // it would not talk: another cluster name, or the handshake failed
-	elsewhere             // it is of a cluster that keeps other data than this process, or than most of its seeds
+	noReply           reply = iota // nothing yet
+	replyNoCluster                 // it knows of no cluster
+	replyNotListening              // no process listens there
+	replyForming                   // it knows of one that is forming
+	replyCluster                   // it named a cluster
+	replyRefused                   // it would not talk: another cluster name, or the handshake failed
+	replyOtherData                 // it is of a cluster that keeps other data than this process, or than most of its seeds
 )
 
-// contact is an address to ask: a configured seed, or somebody met on the way.
+// contact is an address to probe: a configured one, or one learned from a message.
 type contact struct {
-	address string // as configured, or as advertised
-	seed    bool   // configured
-	self    bool   // it is this process
-	lasting bool   // given at the start, though no seed: it is never forgotten
+	address   string // as configured, or as advertised
+	seed      bool   // configured
+	self      bool   // it is this process
+	permanent bool   // from Config.Contacts: it never expires
 
-	node  member.Node // who was there last; zero = nobody yet
-	said  said
-	stamp Stamp     // of the question that said answers
-	heard time.Time // when it was said
+	node      member.Node // the last incarnation seen there; zero = none yet
+	reply     reply
+	stamp     Stamp // of the probe that reply answers
+	repliedAt time.Time
 
-	identity  member.Identity // with named
-	stores    Stores          // the identity of the data that it, or its cluster, last told of: it outlives the process there
-	lease     bool            // with named: it may be asked to let me in
-	firsthand bool            // with named: by a member itself
-	failures  int             // joins that came to nothing there
+	identity  member.Identity // with replyCluster
+	stores    Stores          // the data identity that it last reported; kept when its process restarts
+	lease     bool            // with replyCluster: it can admit this process
+	firsthand bool            // with replyCluster: it is a member itself
+	failures  int             // failed attempts to join through it
 
-	invited time.Time
-	foreign member.Identity // a cluster with other data than this process's that it was of
-	apart   time.Time       // when it last was known to be
-	doubted time.Time       // when something sent to the member there last failed
+	invitedAt   time.Time
+	foreign     member.Identity // the cluster with other data that it belonged to
+	foreignAt   time.Time       // when it was last seen with other data
+	suspectedAt time.Time       // when a send to the member there last failed
 }
 
 // contact returns the contact of that spelling, or nil.
@@ -60,71 +60,70 @@ func (m *Machine) contact(address string) *contact {
 	return nil
 }
 
-// meet returns the contact of a node, a new one if need be.
-func (m *Machine) meet(n member.Node) *contact {
+// ensureContact returns the contact of a node, and adds it if necessary.
+func (m *Machine) ensureContact(n member.Node) *contact {
 	for _, c := range m.contacts {
 		if c.node == n || c.address == n.Address {
 			return c
 		}
 	}
-	if len(m.contacts)-m.seeds >= maxMet+len(m.cfg.Contacts) {
-		m.contacts = slices.Delete(m.contacts, m.seeds+len(m.cfg.Contacts), m.seeds+len(m.cfg.Contacts)+1) // the oldest
+	if len(m.contacts)-m.numSeeds >= maxLearnedContacts+len(m.cfg.Contacts) {
+		m.contacts = slices.Delete(m.contacts, m.numSeeds+len(m.cfg.Contacts), m.numSeeds+len(m.cfg.Contacts)+1) // the oldest
 	}
-	c := &contact{address: n.Address, self: n == m.cfg.Self, heard: m.now}
+	c := &contact{address: n.Address, self: n == m.cfg.Self, repliedAt: m.now}
 	m.contacts = append(m.contacts, c)
 	if m.seeking() {
-		m.nextAsk = m.now
+		m.nextProbe = m.now
 	}
 	return c
 }
 
-// hears notes what a contact said in answer to the question of that stamp.
-func (c *contact) hears(what said, now time.Time, stamp Stamp) {
-	c.said, c.heard, c.stamp = what, now, stamp
+// setReply records the contact's reply to the probe with that stamp.
+func (c *contact) setReply(what reply, now time.Time, stamp Stamp) {
+	c.reply, c.repliedAt, c.stamp = what, now, stamp
 	c.identity, c.lease, c.firsthand = member.Identity{}, false, false
 }
 
-// names notes that a contact named a cluster.
-func (c *contact) names(id member.Identity, lease, firsthand bool) {
-	c.said, c.identity, c.lease, c.firsthand = named, id, lease, firsthand
+// setCluster records that the contact named a cluster.
+func (c *contact) setCluster(id member.Identity, lease, firsthand bool) {
+	c.reply, c.identity, c.lease, c.firsthand = replyCluster, id, lease, firsthand
 }
 
-// forget drops what is too old: what was said of a cluster binds for GiveUp.
-func (m *Machine) forget() {
+// expireContacts drops learned contacts and reports of a cluster that are older than GiveUp.
+func (m *Machine) expireContacts() {
 	old := m.now.Add(-m.cfg.GiveUp)
 	m.contacts = slices.DeleteFunc(m.contacts, func(c *contact) bool {
-		return !c.seed && !c.lasting && c.heard.Before(old)
+		return !c.seed && !c.permanent && c.repliedAt.Before(old)
 	})
 	for _, c := range m.contacts {
-		if (c.said == named || c.said == elsewhere) && c.heard.Before(old) {
-			c.hears(silent, m.now, c.stamp)
+		if (c.reply == replyCluster || c.reply == replyOtherData) && c.repliedAt.Before(old) {
+			c.setReply(noReply, m.now, c.stamp)
 		}
 	}
 }
 
-// named reports whether somebody named a cluster, so that forming is out of
-// the question.
-func (m *Machine) named() bool {
-	return slices.ContainsFunc(m.contacts, func(c *contact) bool { return !c.self && c.said == named })
+// knowsOfCluster reports whether a contact has named a cluster, which rules out forming one.
+func (m *Machine) knowsOfCluster() bool {
+	return slices.ContainsFunc(m.contacts, func(c *contact) bool { return !c.self && c.reply == replyCluster })
 }
 
-// first reports whether this process may form a cluster: it is the first seed, the head
-// of the list; or any seed if that is symmetric; or alone without any list. One that asks
-// for no vote forms none: it would be left alone with it.
-func (m *Machine) first() bool {
+// mayForm reports whether this process may form a cluster: it is the first seed, any seed with
+// Symmetric, or has no seeds at all. A non-voting node forms none, since it would be the only
+// voter.
+func (m *Machine) mayForm() bool {
 	switch {
 	case m.cfg.Info.NonVoting:
 		return false
-	case m.seeds == 0:
+	case m.numSeeds == 0:
 		return m.cfg.Expect == 0
 	case m.cfg.Symmetric:
-		return slices.ContainsFunc(m.contacts[:m.seeds], func(c *contact) bool { return c.self })
+		return slices.ContainsFunc(m.contacts[:m.numSeeds], func(c *contact) bool { return c.self })
 	}
 	return m.contacts[0].self
 }
 
-// replaceSeeds takes a list that was looked up anew. Seeds that are no longer in
-// it are still asked for a while, as if they had been met.
+// replaceSeeds installs a newly discovered list. Seeds that are no longer in it become learned
+// contacts, and so are still probed for a while.
 func (m *Machine) replaceSeeds(in Seeds) {
 	if len(in.Addresses) == 0 {
 		return
@@ -137,8 +136,8 @@ func (m *Machine) replaceSeeds(in Seeds) {
 		}
 		c := m.contact(s)
 		if c == nil {
-			c = &contact{address: s, self: s == m.cfg.Self.Address, heard: m.now}
-			m.nextAsk = m.now
+			c = &contact{address: s, self: s == m.cfg.Self.Address, repliedAt: m.now}
+			m.nextProbe = m.now
 		}
 		seeds = append(seeds, c)
 	}
@@ -149,20 +148,19 @@ func (m *Machine) replaceSeeds(in Seeds) {
 	for _, c := range seeds {
 		c.seed = true
 	}
-	m.seeds = len(seeds)
-	m.contacts = append(seeds, rest[:min(len(rest), maxMet)]...)
+	m.numSeeds = len(seeds)
+	m.contacts = append(seeds, rest[:min(len(rest), maxLearnedContacts)]...)
 }
 
-// dissolved reports whether this process has just left a cluster for another one. It
-// knows that one to live, and forms nothing: its seeds may be on no side but its
-// own, and whom it was told to ask may have died since.
-func (m *Machine) dissolved() bool {
-	return !m.cfg.Shun.IsZero() && m.now.Sub(m.begun) < m.cfg.GiveUp
+// recentlyDissolved reports whether this process has just left its cluster for another one. It
+// knows that the other exists, so it forms none: its seeds may all be on its own side, and the
+// contact that it was given may have died.
+func (m *Machine) recentlyDissolved() bool {
+	return !m.cfg.Shun.IsZero() && m.now.Sub(m.startedAt) < m.cfg.GiveUp
 }
 
-// shuns reports whether a cluster is the one that this process has just left
-// for another, because of a separate cluster: some of it may not have heard yet that it
-// ends, and would let this process in again.
-func (m *Machine) shuns(id member.Identity) bool {
-	return id == m.cfg.Shun && m.dissolved()
+// isDissolvedCluster reports whether id is the cluster that this process has just left for another.
+// Some of its members may not know yet that it is dissolved, and would readmit this process.
+func (m *Machine) isDissolvedCluster(id member.Identity) bool {
+	return id == m.cfg.Shun && m.recentlyDissolved()
 }

@@ -56,27 +56,25 @@ func (s Stores) Differ(there Stores) string {
 	return strings.Join(diffs, "; ")
 }
 
-// apart notes that a contact is a member of a cluster with other data than that of
-// the store here, or seeks such a one: then id is zero. It is as good as not there: it
-// neither lets this process in, nor votes, nor counts among the seeds of which a majority
-// is needed.
-func (m *Machine) apart(c *contact, id member.Identity, stores Stores) bool {
+// excludeIfOtherData excludes a contact whose data differs from the store here, and reports whether
+// it did. id is zero if the contact is in no cluster yet. An excluded contact is not asked for
+// admission, does not vote and does not count among the seeds.
+func (m *Machine) excludeIfOtherData(c *contact, id member.Identity, stores Stores) bool {
 	why := m.stores.Differ(stores)
 	if why == "" {
 		return false
 	}
-	m.turnFrom(c, id, fmt.Sprintf(
+	m.excludeContact(c, id, fmt.Sprintf(
 		"whose data is not that of the store here: %s; this node goes on seeking its own", why),
 		"; or, if this node is to join that cluster, start it with an empty store")
 	return true
 }
 
-// keepToSeeds has a process without data of its own take that of its seeds for it, also
-// while their cluster is down or not formed yet: else anybody who has one of them in its
-// list could lead this process into another cluster, where after a restart of all nobody
-// would know it. A member is as one that is apart if more seeds have other data than have
-// that of its cluster.
-func (m *Machine) keepToSeeds() {
+// excludeMinorityData makes a process without data follow the data of its seeds, even while their
+// cluster is down or not yet formed. It excludes a member if more seeds have other data than have
+// that member's. Otherwise any node that lists one of these seeds could draw this process into
+// another cluster, where no node would know it after a full restart.
+func (m *Machine) excludeMinorityData() {
 	if !m.seeking() || m.stores != "" {
 		return
 	}
@@ -85,8 +83,8 @@ func (m *Machine) keepToSeeds() {
 			continue
 		}
 		for _, o := range m.contacts {
-			if why := o.stores.Differ(c.stores); why != "" && m.seedsWith(o) > m.seedsWith(c) {
-				m.turnFrom(c, c.identity, fmt.Sprintf(
+			if why := o.stores.Differ(c.stores); why != "" && m.countSeedsLike(o) > m.countSeedsLike(c) {
+				m.excludeContact(c, c.identity, fmt.Sprintf(
 					"whose data is not what most of this node's seeds have (at %s, %s); this node joins those", o.address, why),
 					"; or, if those are gone for good, start this node again")
 				break
@@ -95,47 +93,47 @@ func (m *Machine) keepToSeeds() {
 	}
 }
 
-// seedsWith counts the seeds that are of a contact's cluster, or have the same data.
-func (m *Machine) seedsWith(c *contact) (n int) {
-	for _, s := range m.contacts[:m.seeds] {
-		if s.with(c) {
+// countSeedsLike counts the seeds that are of a contact's cluster, or have the same data.
+func (m *Machine) countSeedsLike(c *contact) (n int) {
+	for _, s := range m.contacts[:m.numSeeds] {
+		if s.sameClusterOrData(c) {
 			n++
 		}
 	}
 	return n
 }
 
-// with reports whether two contacts are of one cluster, or have the same data.
-func (c *contact) with(d *contact) bool {
+// sameClusterOrData reports whether two contacts are of one cluster, or have the same data.
+func (c *contact) sameClusterOrData(d *contact) bool {
 	return c.firsthand && d.firsthand && c.identity == d.identity ||
 		c.stores != "" && d.stores != "" && c.stores.Differ(d.stores) == ""
 }
 
-// turnFrom notes that a contact is of a cluster that this process does not belong to.
-func (m *Machine) turnFrom(c *contact, id member.Identity, why, otherwise string) {
-	c.said, c.foreign, c.apart = elsewhere, id, m.now
-	cure := "take it out of this node's seeds"
+// excludeContact marks a contact as part of a foreign cluster and tells the operator.
+func (m *Machine) excludeContact(c *contact, id member.Identity, why, otherwise string) {
+	c.reply, c.foreign, c.foreignAt = replyOtherData, id, m.now
+	remedy := "take it out of this node's seeds"
 	if !c.seed {
-		cure = "take this node out of its seeds"
+		remedy = "take this node out of its seeds"
 	}
-	m.emit(Apart{By: c.address, Barred: m.astray(), Why: fmt.Sprintf(
-		"%s is of another cluster of the same name, %s. Correct the list: %s%s", c.address, why, cure, otherwise)})
+	m.emit(Apart{By: c.address, Barred: m.onlyForeignContacts(), Why: fmt.Sprintf(
+		"%s is of another cluster of the same name, %s. Correct the list: %s%s", c.address, why, remedy, otherwise)})
 }
 
-// astray reports whether all that this process could ask is of other data.
-func (m *Machine) astray() bool {
-	return !m.first() && !slices.ContainsFunc(m.contacts, func(c *contact) bool { return !c.self && c.said != elsewhere })
-}
-
-// knownApart reports whether a cluster that somebody has heard of was found to have
+// onlyForeignContacts reports whether this process may form no cluster and all its contacts have
 // other data.
-func (m *Machine) knownApart(id member.Identity) bool {
-	return slices.ContainsFunc(m.contacts, func(c *contact) bool { return c.foreign == id && m.now.Sub(c.apart) < m.cfg.GiveUp })
+func (m *Machine) onlyForeignContacts() bool {
+	return !m.mayForm() && !slices.ContainsFunc(m.contacts, func(c *contact) bool { return !c.self && c.reply != replyOtherData })
 }
 
-// torn returns two contacts whose clusters keep different data, and as many seeds are of
-// one as of the other: see keepToSeeds. This process joins neither. nil = there are none.
-func (m *Machine) torn() (a, b *contact) {
+// isForeignCluster reports whether the cluster was recently found to have other data.
+func (m *Machine) isForeignCluster(id member.Identity) bool {
+	return slices.ContainsFunc(m.contacts, func(c *contact) bool { return c.foreign == id && m.now.Sub(c.foreignAt) < m.cfg.GiveUp })
+}
+
+// dataConflict returns two contacts whose clusters keep different data and have equally many seeds
+// (see excludeMinorityData), or nil. This process joins neither.
+func (m *Machine) dataConflict() (a, b *contact) {
 	for i, a := range m.contacts {
 		if !a.isMember() || a.stores == "" {
 			continue
@@ -152,18 +150,17 @@ func (m *Machine) torn() (a, b *contact) {
 	return nil, nil
 }
 
-// isMember reports whether the contact is a member of a cluster by its own word.
-func (c *contact) isMember() bool { return !c.self && c.said == named && c.firsthand }
+// isMember reports whether the contact itself said that it is a member of a cluster.
+func (c *contact) isMember() bool { return !c.self && c.reply == replyCluster && c.firsthand }
 
-// tellTorn says that this process cannot tell which cluster it belongs to, to its
-// operator and to both clusters. Who has been asked before the second one was heard
-// of may still let it in.
-func (m *Machine) tellTorn() {
-	a, b := m.torn()
-	if a == nil || m.now.Before(m.tornAt()) {
+// reportDataConflict tells the operator and both clusters that this process cannot choose between
+// them. A Join that was sent before the second cluster was known may still succeed.
+func (m *Machine) reportDataConflict() {
+	a, b := m.dataConflict()
+	if a == nil || m.now.Before(m.conflictReportAt()) {
 		return
 	}
-	m.nextTorn = m.now.Add(tellEvery)
+	m.nextConflictReport = m.now.Add(reportInterval)
 	why := a.stores.Differ(b.stores)
 	m.emit(Apart{By: a.address, Barred: true, Why: fmt.Sprintf(
 		"%s and %s are of two clusters of the same name with different data, and as many seeds of this node are of one as of the other: it joins neither. Give it the seeds of one cluster only (at %s, %s)",
@@ -172,21 +169,20 @@ func (m *Machine) tellTorn() {
 	m.send(b.node, Look{Own: b.identity, Other: a.identity, At: a.node})
 }
 
-// tornAt is when tellTorn may speak again.
-func (m *Machine) tornAt() time.Time {
-	if m.join.tries > 0 && m.join.next.After(m.nextTorn) {
+// conflictReportAt is when reportDataConflict may report again.
+func (m *Machine) conflictReportAt() time.Time {
+	if m.join.tries > 0 && m.join.next.After(m.nextConflictReport) {
 		return m.join.next
 	}
-	return m.nextTorn
+	return m.nextConflictReport
 }
 
-// hearsOut reports whether this process, which has no data of its own, waits a moment
-// with joining a cluster that keeps some: seeds that have not spoken yet may be of
-// another.
-func (m *Machine) hearsOut(c *contact) bool {
-	if c.stores == "" || m.stores != "" || !m.now.Before(m.begun.Add(m.cfg.Found/6)) {
+// awaitsOtherSeeds reports whether this process, which has no data, delays joining a cluster that
+// has some. Seeds that have not answered yet may belong to another cluster.
+func (m *Machine) awaitsOtherSeeds(c *contact) bool {
+	if c.stores == "" || m.stores != "" || !m.now.Before(m.startedAt.Add(m.cfg.Found/6)) {
 		return false
 	}
-	open := slices.ContainsFunc(m.contacts[:m.seeds], func(s *contact) bool { return !s.self && s.said == silent })
-	return open && 2*m.seedsWith(c) <= m.seeds
+	open := slices.ContainsFunc(m.contacts[:m.numSeeds], func(s *contact) bool { return !s.self && s.reply == noReply })
+	return open && 2*m.countSeedsLike(c) <= m.numSeeds
 }

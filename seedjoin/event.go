@@ -31,18 +31,17 @@ type Denied struct {
 	Text   string // the other reason
 }
 
-// Seeds replaces the list of seeds, which somebody has looked up anew. It needs
-// Symmetric: a list that changes has no head. Those beyond MaxSeeds are ignored.
-// What was heard of the seeds that stay is kept; an empty list changes nothing,
-// since whoever looks it up is rather mistaken than alone.
+// Seeds replaces the list of seeds with a newly discovered one. It needs Symmetric: a list that
+// changes has no head. Addresses beyond MaxSeeds are ignored. The replies of the seeds that stay
+// are kept. An empty list changes nothing, since it more likely comes from a faulty lookup.
 type Seeds struct {
 	Addresses []string
 	Unsettled bool // the list still changes: it is asked, and nothing is formed on it
 }
 
-// Yield is an operator's word: this node's cluster is to end, and its members
-// are to join the separate cluster that was told of last. It is ignored where no separate cluster
-// is known, and lapses unless that one says within T_found that it may act. The data of this side is lost.
+// Yield is an operator's request to dissolve this node's cluster and join the separate cluster that
+// was last reported. It is ignored if none is known, and lapses unless that one says within T_found
+// that it may act. The data of this side is lost.
 type Yield struct{}
 
 func (*Message) input()   {}
@@ -79,9 +78,8 @@ type (
 	// Replaced: By runs at Old's address and Old does not answer there; the
 	// engine is to want Old down. Repeats while By keeps asking.
 	Replaced struct{ Old, By member.Node }
-	// Hail: Node is a member of this cluster that the engine does not know, or
-	// that knows a newer view; the engine is to compare notes with it. Repeats
-	// while this process has no lease.
+	// Hail: Node is a member of this cluster that the engine does not know, or that knows a newer
+	// view; the engine is to exchange state with it. Repeats while this process has no lease.
 	Hail struct{ Node member.Node }
 	// Lost: the cluster cannot come back (rule S5); the engine is to end this
 	// incarnation. Comes once after a lease was lost.
@@ -105,7 +103,7 @@ type (
 	// Repeats while that is so.
 	Apart struct {
 		By     string // address
-		Why    string // for the operator, with what he can do
+		Why    string // for the operator, with the remedy
 		Barred bool   // this process joins nobody because of it
 	}
 	// Differs: for the log. Node is let in although its settings differ.
@@ -128,7 +126,7 @@ type (
 	Yielded struct {
 		From, To member.Identity
 		By       member.Node // a member of the other cluster, to ask for admission
-		Asked    bool        // an operator's word: the data here is given up for that of the other
+		Asked    bool        // an operator requested it: the data here is given up for that of the other
 	}
 )
 

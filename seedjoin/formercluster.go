@@ -6,13 +6,14 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Former is the cluster that the incarnation before this one, of the same
-// process, was removed from. It decided that with a quorum, so it lives: while
-// this process remembers it, it forms nothing and names it to who asks, for a
-// majority of the seeds may be on this side of a cut and know of nothing (rule S5).
-// The memory is void when those who voted have no majority left: voters who were removed
-// too do not count, and half of the others have restarted and remember nothing. Silence
-// does not make it void; an operator does, by restarting the process.
+// Former is the cluster that removed the previous incarnation of this process. The removal took a
+// quorum, so that cluster is alive. While this process remembers it, it forms none and names it in
+// its answers: a majority of the seeds may be on this side of a cut and know of no cluster (rule
+// S5).
+//
+// The process forgets it when its voters have no majority left: not counting voters that were
+// removed too, half have restarted and remember nothing. Silence is not enough; in that case an
+// operator must restart the process.
 type Former struct {
 	Identity member.Identity // zero = there was none
 	Voters   []member.Node   // of the last view that was known, sorted by address
@@ -23,35 +24,35 @@ type Former struct {
 	Quorum func(have func(member.Node) bool) bool
 }
 
-// former is what has become of it.
-type former struct {
-	void     bool
-	ended    map[member.Node]bool // voters whose addresses have another incarnation, which is no member; true: it remembers nothing
-	place    int                  // where in the list of voters the next round of questions begins
-	replaced map[member.Node]bool // voters at whose addresses a cluster keeps other data now
+// formerState is what this process has learned about Config.Former since its removal.
+type formerState struct {
+	forgotten bool
+	ended     map[member.Node]bool // voters whose addresses have another incarnation, which is no member; true: it remembers nothing
+	cursor    int                  // where in the list of voters the next round of probes begins
+	replaced  map[member.Node]bool // voters at whose addresses a cluster keeps other data now
 }
 
-// remembers reports whether this process would join its former cluster rather
+// remembersFormer reports whether this process would join its former cluster rather
 // than form another.
-func (m *Machine) remembers() bool {
-	return !m.cfg.Former.Identity.IsZero() && !m.former.void && m.known.IsZero()
+func (m *Machine) remembersFormer() bool {
+	return !m.cfg.Former.Identity.IsZero() && !m.former.forgotten && m.cluster.IsZero()
 }
 
-// askFormer asks some of the voters who are not asked as contacts.
-func (m *Machine) askFormer() {
-	if !m.remembers() {
+// probeFormerVoters probes the next batch of former voters, except those that are contacts.
+func (m *Machine) probeFormerVoters() {
+	if !m.remembersFormer() {
 		return
 	}
-	for _, v := range turn(m.cfg.Former.Voters, &m.former.place) {
+	for _, v := range nextBatch(m.cfg.Former.Voters, &m.former.cursor) {
 		if m.contact(v.Address) == nil && v.Address != m.cfg.Self.Address {
 			m.probe(v.Address)
 		}
 	}
 }
 
-// replacedData takes an answer as news of what the former cluster kept. It is gone when
-// most of those who voted are of a cluster with other data: it was in memory alone.
-func (m *Machine) replacedData(from member.Node, a Answer) {
+// updateFormerData drops the former cluster's data identity once most of its voters are in a
+// cluster with other data. That data was then in memory only, and is gone.
+func (m *Machine) updateFormerData(from member.Node, a Answer) {
 	v, ok := member.Nodes(m.cfg.Former.Voters).Find(from.Address)
 	if !ok || !m.seeking() || a.State != Member || m.cfg.Former.Stores.Differ(a.Stores) == "" {
 		return
@@ -62,14 +63,14 @@ func (m *Machine) replacedData(from member.Node, a Answer) {
 	}
 }
 
-// formerly takes an answer as news of the former cluster.
-func (m *Machine) formerly(from member.Node, a Answer) {
+// updateFormerVoter records what an answer shows about a voter of the former cluster.
+func (m *Machine) updateFormerVoter(from member.Node, a Answer) {
 	v, ok := member.Nodes(m.cfg.Former.Voters).Find(from.Address)
-	if !ok || !m.remembers() {
+	if !ok || !m.remembersFormer() {
 		return
 	}
 	if a.State == Member && a.Identity == m.cfg.Former.Identity && m.contact(a.Asked) == nil {
-		m.meet(from) // it can let this process in
+		m.ensureContact(from) // it can let this process in
 	}
 	if from.UID <= v.UID {
 		return
@@ -80,7 +81,7 @@ func (m *Machine) formerly(from member.Node, a Answer) {
 	}
 	m.former.ended[v] = a.Identity != m.cfg.Former.Identity
 	quorum := m.cfg.Former.Quorum
-	m.former.void = m.formerHasNoMajority() && (quorum == nil || !quorum(m.mayBeFormer))
+	m.former.forgotten = m.formerHasNoMajority() && (quorum == nil || !quorum(m.mayBeInFormer))
 }
 
 // formerHasNoMajority reports whether at least half of the voters who were not removed
@@ -91,34 +92,34 @@ func (m *Machine) formerHasNoMajority() bool {
 		switch {
 		case m.former.ended[v]:
 			restarted++
-		case m.mayBeFormer(v):
+		case m.mayBeInFormer(v):
 			left++
 		}
 	}
 	return restarted >= left
 }
 
-// silentFormer returns some voters of the former cluster, for the operator.
-func (m *Machine) silentFormer() []string {
+// remainingFormerVoters lists, for the operator, some voters that may still be in that cluster.
+func (m *Machine) remainingFormerVoters() []string {
 	var list []string
 	for _, v := range m.cfg.Former.Voters {
-		if m.mayBeFormer(v) && len(list) < maxNamed {
+		if m.mayBeInFormer(v) && len(list) < maxReportedAddresses {
 			list = append(list, v.Address)
 		}
 	}
 	return list
 }
 
-// mayBeFormer reports whether a voter may still be in the former cluster.
-func (m *Machine) mayBeFormer(v member.Node) bool {
+// mayBeInFormer reports whether a voter may still be in the former cluster.
+func (m *Machine) mayBeInFormer(v member.Node) bool {
 	_, ended := m.former.ended[v]
 	voter, _ := member.Nodes(m.cfg.Former.Voters).Find(v.Address)
 	return voter == v && !ended && v.Address != m.cfg.Self.Address
 }
 
-// witnessOfFormer is the voter to whom others are sent who ask for a cluster.
-func (m *Machine) witnessOfFormer() member.Node {
-	i := slices.IndexFunc(m.cfg.Former.Voters, m.mayBeFormer)
+// formerReferral returns the former voter that this process names in its answers.
+func (m *Machine) formerReferral() member.Node {
+	i := slices.IndexFunc(m.cfg.Former.Voters, m.mayBeInFormer)
 	if i < 0 {
 		return m.cfg.Self
 	}

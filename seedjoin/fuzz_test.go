@@ -56,14 +56,14 @@ func FuzzStep(f *testing.F) {
 				}
 			}
 		}
-		if len(m.contacts) > MaxSeeds+2*maxMet || len(m.separateCluster.reached) > 2 {
+		if len(m.contacts) > MaxSeeds+2*maxLearnedContacts || len(m.separateCluster.reached) > 2 {
 			t.Fatalf("remembers %d contacts, and %d voters that reached a separate cluster", len(m.contacts), len(m.separateCluster.reached))
 		}
-		if formed > 1 || formed == 1 && !m.cfg.Symmetric && !m.first() {
-			t.Fatalf("formed %d times as first=%v", formed, m.first())
+		if formed > 1 || formed == 1 && !m.cfg.Symmetric && !m.mayForm() {
+			t.Fatalf("formed %d times as first=%v", formed, m.mayForm())
 		}
-		if len(m.memory.words) > 2 {
-			t.Fatalf("remembers the words of %d, has 2 voters", len(m.memory.words))
+		if len(m.leaseLoss.peers) > 2 {
+			t.Fatalf("remembers the words of %d, has 2 voters", len(m.leaseLoss.peers))
 		}
 	})
 }

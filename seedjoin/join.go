@@ -7,30 +7,30 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// maxTries is how often a member is asked for admission before another is.
-const maxTries = 3
+// maxJoinTries is how often a member is asked for admission before another is.
+const maxJoinTries = 3
 
-// attempt is the admission being asked for.
-type attempt struct {
-	to    member.Node // zero = none
-	tries int         // without an answer
-	next  time.Time
-	wait  string // why the member lets me wait; "" = it does not
-	told  bool   // it refused: that was told, there is no more to say
+// joinAttempt is the pending request for admission.
+type joinAttempt struct {
+	to         member.Node // zero = none
+	tries      int         // without an answer
+	next       time.Time
+	waitReason string // the text of a Wait refusal; "" = none
+	refused    bool   // a Refused event has reported it, so no Waiting is needed
 }
 
 // tryJoin asks a holder of a lease for admission, again and again (rule S4).
 func (m *Machine) tryJoin() {
-	if m.join.tries >= maxTries && !m.now.Before(m.join.next) {
+	if m.join.tries >= maxJoinTries && !m.now.Before(m.join.next) {
 		m.giveUpOn(m.join.to)
 	}
-	m.tellTorn()
-	c := m.target()
+	m.reportDataConflict()
+	c := m.joinTarget()
 	if c == nil || m.now.Before(m.joinAt(c)) {
 		return
 	}
 	if c.node != m.join.to {
-		m.join = attempt{to: c.node}
+		m.join = joinAttempt{to: c.node}
 	}
 	m.join.tries++
 	m.join.next = m.now.Add(m.jitter(m.cfg.Retry))
@@ -46,37 +46,37 @@ func (m *Machine) tryJoin() {
 
 // joinAt is when c is to be asked.
 func (m *Machine) joinAt(c *contact) time.Time {
-	if m.hearsOut(c) {
-		return m.begun.Add(m.cfg.Found / 6)
+	if m.awaitsOtherSeeds(c) {
+		return m.startedAt.Add(m.cfg.Found / 6)
 	}
 	return m.join.next
 }
 
-// target is the member to ask: the one that is being asked, else the first in
+// joinTarget is the member to ask: the one that is being asked, else the first in
 // the list. Of two clusters the older one is chosen, since the younger is
 // dissolved when separate clusters meet; where neither is, since they keep different
 // data, nobody is asked.
-func (m *Machine) target() *contact {
-	if a, _ := m.torn(); a != nil {
+func (m *Machine) joinTarget() *contact {
+	if a, _ := m.dataConflict(); a != nil {
 		return nil
 	}
 	var best *contact
 	for _, c := range m.contacts {
-		if c.self || c.said != named || !c.lease || c.node.UID == 0 {
+		if c.self || c.reply != replyCluster || !c.lease || c.node.UID == 0 {
 			continue
 		}
 		if c.node == m.join.to {
 			return c
 		}
-		if best == nil || c.before(best) {
+		if best == nil || c.preferredTo(best) {
 			best = c
 		}
 	}
 	return best
 }
 
-// before reports whether c is the better one to ask.
-func (c *contact) before(d *contact) bool {
+// preferredTo reports whether c is the better one to ask.
+func (c *contact) preferredTo(d *contact) bool {
 	return cmp.Or(c.identity.Cluster.Compare(d.identity.Cluster), cmp.Compare(c.failures, d.failures)) < 0
 }
 
@@ -89,7 +89,7 @@ func (m *Machine) giveUpOn(n member.Node) {
 			c.failures++
 		}
 	}
-	m.join = attempt{}
+	m.join = joinAttempt{}
 }
 
 func (m *Machine) onRefusal(from member.Node, r Refusal) {
@@ -97,35 +97,35 @@ func (m *Machine) onRefusal(from member.Node, r Refusal) {
 		return
 	}
 	if r.Code == WrongName {
-		m.refusedByName(from, r)
+		m.onWrongName(from, r)
 		return
 	}
 	if from != m.join.to {
 		return // late: it was given up on
 	}
-	waited := m.join.wait != ""
-	m.join.tries, m.join.wait, m.join.told = 0, "", false
+	waited := m.join.waitReason != ""
+	m.join.tries, m.join.waitReason, m.join.refused = 0, "", false
 	switch r.Code {
 	case AskAnother:
 		m.giveUpOn(from)
 	case Wait:
-		m.join.wait = r.Text
-		if soon := m.now.Add(time.Second); !waited && soon.Before(m.nextTell) {
-			m.nextTell = soon // it mostly has passed by then
+		m.join.waitReason = r.Text
+		if soon := m.now.Add(time.Second); !waited && soon.Before(m.nextReport) {
+			m.nextReport = soon // the wait is usually over by then
 		}
 		m.join.next = m.now.Add(m.jitter(m.cfg.Retry))
 	default:
-		m.join.told = true
+		m.join.refused = true
 		m.join.next = m.now.Add(m.jitter(4 * m.cfg.Retry))
 		m.emit(Refused{By: from.Address, Code: r.Code, Text: r.Text, Exceed: r.Exceed})
 	}
 }
 
-// refusedByName notes that a contact is of another cluster: it will not vote.
-func (m *Machine) refusedByName(from member.Node, r Refusal) {
+// onWrongName notes that a contact is of another cluster: it will not vote.
+func (m *Machine) onWrongName(from member.Node, r Refusal) {
 	for _, c := range m.contacts {
 		if c.address == from.Address || c.node == from {
-			c.hears(refused, m.now, m.elapsed())
+			c.setReply(replyRefused, m.now, m.elapsed())
 		}
 	}
 	m.emit(Refused{By: from.Address, Code: r.Code, Text: r.Text})

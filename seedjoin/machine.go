@@ -13,37 +13,37 @@ import (
 type Machine struct {
 	cfg Config
 
-	begun    time.Time // the first Tick or Step; zero = not yet
-	now      time.Time // of the newest input; never moves back
-	standing Standing
-	known    member.Identity // the cluster this process is, or ever was, a member of
+	startedAt time.Time // the first Tick or Step; zero = not yet
+	now       time.Time // of the newest input; never moves back
+	standing  Standing
+	cluster   member.Identity // the cluster this process is, or ever was, a member of
 
-	contacts  []*contact // the seeds in their order, then who was met on the way
-	seeds     int        // how many of them are seeds
-	unsettled bool       // the list of seeds still changes: nothing is formed
-	nextAsk   time.Time  // while seeking
-	nextTell  time.Time  // the next Waiting
-	nextTorn  time.Time  // the next word on two clusters of which neither is joined
-	stores    Stores     // the identity of the data of this process and its cluster; "" = none is known
+	contacts           []*contact // the seeds in their order, then the other contacts
+	numSeeds           int        // how many of them are seeds
+	unsettled          bool       // the list of seeds still changes: nothing is formed
+	nextProbe          time.Time  // while seeking
+	nextReport         time.Time  // the next Waiting
+	nextConflictReport time.Time  // the earliest time for reportDataConflict
+	stores             Stores     // the identity of the data of this process and its cluster; "" = none is known
 
-	since   time.Time     // this process is a candidate since then; zero = it is none
-	stalled time.Duration // of that, for how long it was called too late to hear anybody
-	due     time.Time     // when it was to be called, as Ready said; zero = not yet, or it was
-	abstain time.Time     // it is none until then, though it may: see considerCandidacy
-	asSince Stamp         // later than every question put before since
-	promise promise       // the candidate that has this process's vote
+	candidateSince time.Time     // zero = not a candidate
+	stalled        time.Duration // time lost to stalls during the candidacy or quorum recovery
+	wakeAt         time.Time     // the Wake of the last Ready; zero = none is pending
+	abstainUntil   time.Time     // see maybeAbstain
+	candidateStamp Stamp         // later than every probe sent before candidateSince
+	promise        promise       // the candidate that has this process's vote
 
-	join            attempt
-	waiters         []waiter // who asked before there was anything to say
-	checks          []check  // addresses whose present incarnation is being looked at
-	memory          memory
-	acted           bool // this process has had a lease
-	former          former
-	succession      succession
+	join            joinAttempt
+	waiters         []waiter
+	addressChecks   []addressCheck
+	leaseLoss       leaseLoss
+	hadLease        bool
+	former          formerState
+	recovery        quorumRecovery
 	separateCluster separateCluster
 
-	stamped Stamp // the newest given out
-	out     Ready
+	lastStamp Stamp
+	out       Ready
 }
 
 // New returns a machine that rests until its first Tick. The error lists every
@@ -54,17 +54,17 @@ func New(cfg Config) (*Machine, error) {
 		return nil, err
 	}
 	m := &Machine{cfg: cfg, stores: cfg.Stores.With(cfg.Former.Stores)}
-	m.former = former{ended: map[member.Node]bool{}, replaced: map[member.Node]bool{}}
-	unroll(&m.standing)
+	m.former = formerState{ended: map[member.Node]bool{}, replaced: map[member.Node]bool{}}
+	fillNilLists(&m.standing)
 	for _, s := range cfg.Seeds {
 		if m.contact(s) == nil {
 			m.contacts = append(m.contacts, &contact{address: s, seed: true, self: s == cfg.Self.Address})
 		}
 	}
-	m.seeds = len(m.contacts)
+	m.numSeeds = len(m.contacts)
 	for _, s := range cfg.Contacts {
 		if m.contact(s) == nil && s != cfg.Self.Address {
-			m.contacts = append(m.contacts, &contact{address: s, lasting: true})
+			m.contacts = append(m.contacts, &contact{address: s, permanent: true})
 		}
 	}
 	return m, nil
@@ -73,7 +73,7 @@ func New(cfg Config) (*Machine, error) {
 // Step takes one input. An error means that it was refused and that nothing
 // changed.
 func (m *Machine) Step(now time.Time, in Input) error {
-	if err := m.accepts(in); err != nil {
+	if err := m.checkInput(in); err != nil {
 		return err
 	}
 	m.advance(now)
@@ -81,41 +81,41 @@ func (m *Machine) Step(now time.Time, in Input) error {
 	case *Message:
 		m.receive(in)
 	case Stand:
-		m.stand(in.Standing)
+		m.onStanding(in.Standing)
 	case SendFailed:
-		m.sendFailed(in)
+		m.onSendFailed(in)
 	case Denied:
-		m.denied(in)
+		m.onDenied(in)
 	case Seeds:
 		m.replaceSeeds(in)
 	case Holds:
 		m.stores = in.Stores
 	case Yield:
-		m.dissolveOnWord()
+		m.onYieldRequest()
 	}
-	m.act()
+	m.runDue()
 	return nil
 }
 
 // Tick tells that time has passed. The first Tick starts the machine.
 func (m *Machine) Tick(now time.Time) {
 	m.advance(now)
-	m.act()
+	m.runDue()
 }
 
 // Ready hands over what there is to do, and forgets it.
 func (m *Machine) Ready() Ready {
 	rd := m.out
-	rd.Wake = m.wake()
-	m.due = rd.Wake
+	rd.Wake = m.nextWake()
+	m.wakeAt = rd.Wake
 	m.out = Ready{}
 	return rd
 }
 
-func (m *Machine) accepts(in Input) error {
+func (m *Machine) checkInput(in Input) error {
 	switch in := in.(type) {
 	case *Message:
-		return m.acceptsMessage(in)
+		return m.checkMessage(in)
 	case Stand, SendFailed, Denied, Holds, Yield:
 		return nil
 	case Seeds:
@@ -127,7 +127,7 @@ func (m *Machine) accepts(in Input) error {
 	return fmt.Errorf("%w: %T", ErrUnknownInput, in)
 }
 
-func (m *Machine) acceptsMessage(msg *Message) error {
+func (m *Machine) checkMessage(msg *Message) error {
 	switch {
 	case msg == nil, msg.From.Address == "", msg.From.UID == 0, msg.Body == nil:
 		return ErrMalformed
@@ -142,19 +142,19 @@ func (m *Machine) acceptsMessage(msg *Message) error {
 }
 
 func (m *Machine) advance(now time.Time) {
-	if m.begun.IsZero() {
-		m.begun, m.now = now, now
-		m.nextTell, m.nextTorn = now.Add(m.cfg.Found), now.Add(m.cfg.Found/6)
+	if m.startedAt.IsZero() {
+		m.startedAt, m.now = now, now
+		m.nextReport, m.nextConflictReport = now.Add(m.cfg.Found), now.Add(m.cfg.Found/6)
 	}
 	if now.After(m.now) {
 		m.now = now
 	}
-	m.noteLate()
+	m.recordStall()
 }
 
 func (m *Machine) receive(msg *Message) {
 	if msg.From == m.cfg.Self {
-		m.metMyself(msg.Body)
+		m.onOwnMessage(msg.Body)
 		return
 	}
 	switch b := msg.Body.(type) {
@@ -177,9 +177,8 @@ func (m *Machine) receive(msg *Message) {
 	}
 }
 
-// metMyself learns from a message that came back to its sender under which
-// spelling this process is reached.
-func (m *Machine) metMyself(b Body) {
+// onOwnMessage learns, from a message that came back to its sender, which contact is this process.
+func (m *Machine) onOwnMessage(b Body) {
 	asked := ""
 	switch b := b.(type) {
 	case Probe:
@@ -194,11 +193,11 @@ func (m *Machine) metMyself(b Body) {
 	}
 }
 
-func (m *Machine) stand(s Standing) {
+func (m *Machine) onStanding(s Standing) {
 	joined := s.Identity != m.standing.Identity
-	unroll(&s)
+	fillNilLists(&s)
 	m.standing = s
-	m.recollect()
+	m.trackLeaseLoss()
 	m.trackQuorumLoss()
 	if joined { // or out of a cluster
 		m.separateCluster = separateCluster{}
@@ -206,15 +205,15 @@ func (m *Machine) stand(s Standing) {
 	if s.Identity.IsZero() {
 		return
 	}
-	m.known = s.Identity
+	m.cluster = s.Identity
 	if joined {
-		m.join = attempt{}
+		m.join = joinAttempt{}
 	}
-	m.callWaiters()
+	m.inviteWaiters()
 }
 
-// unroll puts empty rolls where there are none.
-func unroll(s *Standing) {
+// fillNilLists replaces nil lists of members and voters with empty ones.
+func fillNilLists(s *Standing) {
 	if s.Members == nil {
 		s.Members = member.Nodes(nil)
 	}
@@ -225,32 +224,32 @@ func unroll(s *Standing) {
 
 // seeking reports whether this process looks for a cluster. One that is or was
 // a member does not: what comes after a removal is a new incarnation.
-func (m *Machine) seeking() bool { return m.known.IsZero() }
+func (m *Machine) seeking() bool { return m.cluster.IsZero() }
 
 // joined reports whether the engine is in a cluster now.
 func (m *Machine) joined() bool { return !m.standing.Identity.IsZero() }
 
-// act does what is due now.
-func (m *Machine) act() {
+// runDue does the work that is due now.
+func (m *Machine) runDue() {
 	if !m.seeking() {
 		m.inviteSeeds()
-		m.recall()
-		m.succeed()
-		m.heal()
+		m.tickLeaseLoss()
+		m.tickQuorumRecovery()
+		m.tickMerge()
 		return
 	}
-	m.forget()
-	m.considerCandidacy()
-	m.ask()
-	m.considerForming()
+	m.expireContacts()
+	m.updateCandidacy()
+	m.probeContacts()
+	m.maybeForm()
 	if m.seeking() {
 		m.tryJoin()
-		m.tellWaiting()
+		m.reportWaiting()
 	}
 }
 
-// wake is the earliest of what act waits for.
-func (m *Machine) wake() time.Time {
+// nextWake returns the earliest time at which runDue has work.
+func (m *Machine) nextWake() time.Time {
 	var w time.Time
 	earliest := func(t time.Time) {
 		if !t.IsZero() && (w.IsZero() || t.Before(w)) {
@@ -258,20 +257,20 @@ func (m *Machine) wake() time.Time {
 		}
 	}
 	switch {
-	case m.begun.IsZero():
+	case m.startedAt.IsZero():
 	case !m.seeking():
 		earliest(m.nextInvite())
-		earliest(m.memory.next)
-		earliest(m.succession.next)
-		earliest(m.healAt())
+		earliest(m.leaseLoss.next)
+		earliest(m.recovery.next)
+		earliest(m.mergeWake())
 	default:
-		earliest(m.nextAsk)
-		earliest(m.nextTell)
+		earliest(m.nextProbe)
+		earliest(m.nextReport)
 		earliest(m.formAt())
-		if c := m.target(); c != nil {
+		if c := m.joinTarget(); c != nil {
 			earliest(m.joinAt(c))
-		} else if a, _ := m.torn(); a != nil {
-			earliest(m.tornAt())
+		} else if a, _ := m.dataConflict(); a != nil {
+			earliest(m.conflictReportAt())
 		}
 	}
 	return w
@@ -283,15 +282,15 @@ func (m *Machine) send(to member.Node, b Body) {
 
 func (m *Machine) emit(e Event) { m.out.Events = append(m.out.Events, e) }
 
-// stamp is now on this machine's own clock, and later than every stamp before,
-// so that the order of two questions shows although no time passed between.
-func (m *Machine) stamp() Stamp {
-	m.stamped = max(m.stamped+1, m.now.Sub(m.begun))
-	return m.stamped
+// nextStamp returns the time on this machine's own clock. Stamps increase strictly, so two probes
+// are ordered even if no time passed between them.
+func (m *Machine) nextStamp() Stamp {
+	m.lastStamp = max(m.lastStamp+1, m.now.Sub(m.startedAt))
+	return m.lastStamp
 }
 
-// elapsed is now on this machine's own clock, no question put.
-func (m *Machine) elapsed() Stamp { return max(m.stamped, m.now.Sub(m.begun)) }
+// elapsed returns the time on this machine's own clock without using up a stamp.
+func (m *Machine) elapsed() Stamp { return max(m.lastStamp, m.now.Sub(m.startedAt)) }
 
 // without reports whether the simulator has taken a rule out.
 func (m *Machine) without(r rules.Rule) bool { return m.cfg.Without.Has(r) }

@@ -93,9 +93,9 @@ func TestBounds(t *testing.T) {
 		m.Ready()
 		seeker.Ready()
 	}
-	if len(m.checks) > maxChecks || len(seeker.waiters) > maxWaiters || len(seeker.contacts) > len(abc)+maxMet {
+	if len(m.addressChecks) > maxAddressChecks || len(seeker.waiters) > maxWaiters || len(seeker.contacts) > len(abc)+maxLearnedContacts {
 		t.Errorf("got %d checks, %d waiters, %d contacts; want at most %d, %d, %d",
-			len(m.checks), len(seeker.waiters), len(seeker.contacts), maxChecks, maxWaiters, len(abc)+maxMet)
+			len(m.addressChecks), len(seeker.waiters), len(seeker.contacts), maxAddressChecks, maxWaiters, len(abc)+maxLearnedContacts)
 	}
 }
 

@@ -124,7 +124,7 @@ type Reached struct {
 type Yielding struct {
 	Own, Other member.Identity
 	At         member.Node
-	Asked      bool // an operator's word
+	Asked      bool // an operator requested it
 }
 
 func (Probe) body()    {}

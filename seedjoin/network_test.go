@@ -318,7 +318,7 @@ func (w *world) check() {
 		if !p.stand.Identity.IsZero() {
 			living[p.stand.Identity] = true
 		}
-		if p.formed > 0 && p.cfg.Expect == 0 && !p.m.first() { // a list that is looked up changes
+		if p.formed > 0 && p.cfg.Expect == 0 && !p.m.mayForm() { // a list that is looked up changes
 			w.t.Fatalf("%s is not the first seed and formed\n%s", p.self, w.state())
 		}
 		if p.formed > 1 {

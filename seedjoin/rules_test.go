@@ -112,7 +112,7 @@ func TestAnOvertakenAnswerDoesNotCount(t *testing.T) {
 	s.from(b, Answer{Asked: b, Stamp: s.elapsed(), State: Member, Identity: id})
 	s.from(b, Answer{Asked: b, Stamp: early, State: None})
 	s.pass(4 * time.Second)
-	if !s.named() {
+	if !s.knowsOfCluster() {
 		t.Error("an older answer replaced a newer one")
 	}
 }
@@ -120,7 +120,7 @@ func TestAnOvertakenAnswerDoesNotCount(t *testing.T) {
 func TestAnAnswerFromTheFutureDoesNotCount(t *testing.T) {
 	s := newSolo(t, a, a, b)
 	s.from(b, Answer{Asked: b, Stamp: s.elapsed() + 1, State: None})
-	if votes, _ := s.votes(); votes != 1 {
+	if votes, _ := s.countVotes(); votes != 1 {
 		t.Errorf("got %d votes, want only its own", votes)
 	}
 }

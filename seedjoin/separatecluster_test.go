@@ -221,8 +221,8 @@ func TestShunnedClusterDoesNotCount(t *testing.T) {
 	p := w.up(a, []string{a, b}, func(c *Config) { c.Shun = left })
 	m := p.m
 	w.step(p, &Message{From: member.Node{Address: b, UID: 9}, To: p.self, Body: Invite{Asked: a, Name: "test", Identity: left}})
-	w.step(p, &Message{From: member.Node{Address: b, UID: 9}, To: p.self, Body: Answer{Asked: b, Stamp: m.stamped, State: Member, Identity: left, Lease: true}})
-	if m.target() != nil || m.named() {
+	w.step(p, &Message{From: member.Node{Address: b, UID: 9}, To: p.self, Body: Answer{Asked: b, Stamp: m.lastStamp, State: Member, Identity: left, Lease: true}})
+	if m.joinTarget() != nil || m.knowsOfCluster() {
 		t.Error("the cluster that was left counts")
 	}
 }

@@ -26,22 +26,22 @@ const (
 	MayDiffer             // a difference is told to the operator and keeps nobody out
 )
 
-// Next begins the key of a value that a node will have after the next roll. It gets on with
-// those that have it already. Whether all others do is for the operator to see to, who is
-// told.
+// Next prefixes the key of a value that a node will have after the next rolling restart. The node
+// is compatible with those that have the value already. The operator is told, and must ensure that
+// all other nodes are too.
 const Next = "next."
 
-// announces tells whether a list has a value for a key as the next one.
-func announces(list []Setting, key, value string) bool {
+// announcesNext tells whether a list has a value for a key as the next one.
+func announcesNext(list []Setting, key, value string) bool {
 	return slices.ContainsFunc(list, func(s Setting) bool { return s.Key == Next+key && s.Value == value })
 }
 
-// compare tells, key by key, where a joiner's settings differ from the cluster's: faults
-// keep the joiner out, notes are only told; "" = none. Both lists are sorted by key.
-func compare(joiner, cluster []Setting) (faults, notes string) {
+// compareSettings lists where a joiner's settings differ from the cluster's: faults keep the joiner
+// out, notes are only reported; "" = none. Both lists are sorted by key.
+func compareSettings(joiner, cluster []Setting) (faults, notes string) {
 	var f, n []string
 	byKey := func(a, b *Setting) int { return strings.Compare(a.Key, b.Key) }
-	for here, there := range member.Pairs(present(joiner), member.Each(present(cluster)), byKey) {
+	for here, there := range member.Pairs(currentSettings(joiner), member.Each(currentSettings(cluster)), byKey) {
 		var rule Rule
 		var text string
 		switch {
@@ -53,7 +53,7 @@ func compare(joiner, cluster []Setting) (faults, notes string) {
 			continue
 		default:
 			rule, text = min(here.Rule, there.Rule), fmt.Sprintf("%s is %q here and %q in the cluster", here.Key, here.Value, there.Value)
-			if announces(cluster, here.Key, here.Value) || announces(joiner, here.Key, there.Value) {
+			if announcesNext(cluster, here.Key, here.Value) || announcesNext(joiner, here.Key, there.Value) {
 				rule, text = MayDiffer, text+", of which all members must know by now"
 			}
 		}
@@ -67,7 +67,7 @@ func compare(joiner, cluster []Setting) (faults, notes string) {
 	return strings.Join(f, "; "), strings.Join(n, "; ")
 }
 
-// present returns the settings without those that are announced as the next ones.
-func present(list []Setting) []Setting {
+// currentSettings returns the settings without those that are announced as the next ones.
+func currentSettings(list []Setting) []Setting {
 	return slices.DeleteFunc(slices.Clone(list), func(s Setting) bool { return strings.HasPrefix(s.Key, Next) })
 }

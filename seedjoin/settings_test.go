@@ -35,7 +35,7 @@ func TestCompare(t *testing.T) {
 	}
 	for _, tc := range cases {
 		t.Run(tc.name, func(t *testing.T) {
-			faults, notes := compare(tc.joiner, tc.cluster)
+			faults, notes := compareSettings(tc.joiner, tc.cluster)
 			if faults != tc.faults || notes != tc.notes {
 				t.Errorf("got %q and %q, want %q and %q", faults, notes, tc.faults, tc.notes)
 			}

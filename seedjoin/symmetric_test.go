@@ -115,16 +115,16 @@ func TestReplaceSeeds(t *testing.T) {
 	w := newWorld(t, 1)
 	p := w.up(d, nil, expect(2))
 	w.step(p, Seeds{Addresses: []string{a, b, a, ""}})
-	if got := p.m.seeds; got != 2 {
+	if got := p.m.numSeeds; got != 2 {
 		t.Fatalf("got %d seeds, want 2: doubles and empty ones do not count", got)
 	}
 	kept := p.m.contact(b)
 	w.step(p, Seeds{Addresses: []string{c, b}})
-	if p.m.contact(b) != kept || p.m.seeds != 2 || p.m.contact(a) == nil || p.m.contact(a).seed {
-		t.Errorf("got %d seeds, want b kept, c added, and a no seed any more", p.m.seeds)
+	if p.m.contact(b) != kept || p.m.numSeeds != 2 || p.m.contact(a) == nil || p.m.contact(a).seed {
+		t.Errorf("got %d seeds, want b kept, c added, and a no seed any more", p.m.numSeeds)
 	}
 	w.step(p, Seeds{})
-	if p.m.seeds != 2 {
+	if p.m.numSeeds != 2 {
 		t.Error("an empty list changed something")
 	}
 	var many []string
@@ -132,8 +132,8 @@ func TestReplaceSeeds(t *testing.T) {
 		many = append(many, fmt.Sprintf("10.1.0.%d:1", i))
 	}
 	w.step(p, Seeds{Addresses: many})
-	if p.m.seeds != MaxSeeds || len(p.m.contacts) > MaxSeeds+maxMet {
-		t.Errorf("got %d seeds of %d contacts, want at most %d", p.m.seeds, len(p.m.contacts), MaxSeeds)
+	if p.m.numSeeds != MaxSeeds || len(p.m.contacts) > MaxSeeds+maxLearnedContacts {
+		t.Errorf("got %d seeds of %d contacts, want at most %d", p.m.numSeeds, len(p.m.contacts), MaxSeeds)
 	}
 	fixed := newSolo(t, a, a, b)
 	if err := fixed.Step(fixed.at, Seeds{Addresses: abc}); !errors.Is(err, ErrFixedSeeds) {

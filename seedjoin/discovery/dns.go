@@ -27,7 +27,7 @@ func (d DNS) Discover(ctx context.Context) ([]string, error) {
 	// and a server that fails for one kind of record would make half a list.
 	for _, family := range []string{"ip4", "ip6"} {
 		ips, err := resolver(d.Server).LookupNetIP(ctx, family, d.Name)
-		if err = failure(err, d.Server); err != nil {
+		if err = lookupError(err, d.Server); err != nil {
 			return nil, err
 		}
 		var list []string
@@ -56,7 +56,7 @@ func (s SRV) Discover(ctx context.Context) ([]string, error) {
 	}
 	_, records, err := resolver(s.Server).LookupSRV(ctx, "", "", s.Name)
 	if err != nil {
-		return nil, failure(err, s.Server)
+		return nil, lookupError(err, s.Server)
 	}
 	var list []string
 	for _, r := range records {
@@ -75,10 +75,10 @@ func resolver(server string) *net.Resolver {
 	}}
 }
 
-// failure is the error of a lookup at a server. A name that does not exist is none: a service
-// whose pods have not started has no records. Nor is a name in the hosts file whose addresses
-// are of the other family, which net tells by an AddrError.
-func failure(err error, server string) error {
+// lookupError wraps the error of a lookup. It returns nil for a name that does not exist: a service
+// whose pods have not started has no records. It also does for a name in the hosts file that has
+// only addresses of the other family, which net reports as an AddrError.
+func lookupError(err error, server string) error {
 	dns, isDNS := errors.AsType[*net.DNSError](err)
 	switch {
 	case err == nil, isDNS && dns.IsNotFound, !isDNS && errors.As(err, new(*net.AddrError)):

@@ -25,15 +25,15 @@ func (f *File) Discover(context.Context) ([]string, error) {
 		return nil, fmt.Errorf("discovery: %w", err)
 	}
 	defer file.Close()
-	list, err := addresses(file)
+	list, err := readAddresses(file)
 	if err != nil {
 		return nil, fmt.Errorf("discovery: %s: %w", f.Path, err)
 	}
 	return list, nil
 }
 
-// addresses reads one address a line.
-func addresses(r io.Reader) (list []string, err error) {
+// readAddresses reads one address a line.
+func readAddresses(r io.Reader) (list []string, err error) {
 	text, err := io.ReadAll(io.LimitReader(r, maxFile+1))
 	switch {
 	case err != nil:

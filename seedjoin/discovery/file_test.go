@@ -74,7 +74,7 @@ func TestLongFile(t *testing.T) {
 	if err != nil || len(got) != 10_000 {
 		t.Fatalf("got %d addresses, %v, want all", len(got), err)
 	}
-	if used, _, err := tidy(got); err != nil || len(used) != Limit {
+	if used, _, err := normalize(got); err != nil || len(used) != Limit {
 		t.Errorf("%d are used, %v, want %d", len(used), err, Limit)
 	}
 }

@@ -27,9 +27,8 @@ type Static []string
 // Discover returns the list.
 func (s Static) Discover(context.Context) ([]string, error) { return slices.Clone(s), nil }
 
-// OneFamily is for sources that list a process under all its addresses: it drops
-// the IPv6 ones if there are others. Else a process would count as two seeds, and
-// its word about itself as half of all.
+// OneFamily is for sources that list a process under all its addresses: it drops the IPv6 ones if
+// there are others. Otherwise a process would count as two seeds, and vote twice.
 func OneFamily(list []string) []string {
 	isIPv6 := func(address string) bool { return strings.HasPrefix(address, "[") }
 	if rest := slices.DeleteFunc(slices.Clone(list), isIPv6); len(rest) > 0 {
@@ -42,14 +41,14 @@ func OneFamily(list []string) []string {
 // taken, by which all nodes choose alike.
 const Limit = 64
 
-// tidy sorts, drops doubles and what is beyond the limit, and refuses a list
-// with something that is no address: half a list is worse than an old one.
-func tidy(list []string) (tidied []string, dropped int, err error) {
+// normalize sorts the list, and drops duplicates and entries beyond the limit. It rejects a list
+// with an invalid address: a partial list is worse than an old one.
+func normalize(list []string) (normalized []string, dropped int, err error) {
 	var faults []error
 	list = slices.Clone(list)
 	for i, a := range list {
 		list[i] = strings.TrimSpace(a)
-		if fault := check(list[i]); fault != nil && len(faults) < 3 {
+		if fault := checkAddress(list[i]); fault != nil && len(faults) < 3 {
 			faults = append(faults, fault)
 		}
 	}
@@ -62,7 +61,7 @@ func tidy(list []string) (tidied []string, dropped int, err error) {
 	return list[:len(list)-dropped], dropped, nil
 }
 
-func check(address string) error {
+func checkAddress(address string) error {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil || strings.ContainsAny(host, " \t\r\n/#@") || !utf8.ValidString(host) {
 		return fmt.Errorf("%w: %.100q: want host:port", ErrBadList, address)

@@ -17,13 +17,13 @@ import (
 // Config of [Watch].
 type Config struct {
 	Source  Source        // required
-	Every   time.Duration // between two looks; 0 = 5 s
+	Every   time.Duration // between two lookups; 0 = 5 s
 	Margin  time.Duration // for so long a list must have stayed the same to be Stable; 0 = 5 s
-	Timeout time.Duration // of one look; 0 = 5 s
+	Timeout time.Duration // of one lookup; 0 = 5 s
 	Backoff time.Duration // after the first failure, doubled with each further one up to 30 s; 0 = 500 ms
 	Logger  *slog.Logger  // nil = slog.Default
-	// Failed is told why a look failed, and nil once one works again. It is called by the
-	// goroutine of Watch. nil = nobody is told.
+	// Failed is called with the error of a lookup, and with nil once one works again, on the
+	// goroutine of Watch. It may be nil.
 	Failed func(error)
 }
 
@@ -71,48 +71,48 @@ func Watch(ctx context.Context, cfg Config, changed func(List)) error {
 	if err != nil {
 		return err
 	}
-	w := watch{cfg: cfg, changed: changed}
+	w := watcher{cfg: cfg, changed: changed}
 	for {
 		select {
-		case <-time.After(w.look(ctx)):
+		case <-time.After(w.poll(ctx)):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
 }
 
-// watch is the state of one Watch, owned by its goroutine.
-type watch struct {
-	cfg     Config
-	changed func(List)
-	now     List
-	since   time.Time // when the list last changed, or was seen again after a failure
-	fails   int       // in a row
-	told    string    // the failure that was logged last
+// watcher is the state of one Watch, owned by its goroutine.
+type watcher struct {
+	cfg       Config
+	changed   func(List)
+	current   List
+	since     time.Time // when the list last changed, or was seen again after a failure
+	failures  int       // in a row
+	lastError string    // the failure that was logged last
 }
 
-// look asks the source once and returns the pause until the next look.
-func (w *watch) look(ctx context.Context) time.Duration {
+// poll queries the source once and returns the delay until the next poll.
+func (w *watcher) poll(ctx context.Context) time.Duration {
 	found, err := w.discover(ctx)
 	switch {
 	case ctx.Err() != nil:
 		return 0
 	case err != nil:
-		return w.failed(err)
-	case w.fails > 0:
+		return w.handleError(err)
+	case w.failures > 0:
 		w.cfg.Logger.Info("discovery works again", "contacts", len(found))
-		w.fails, w.told, w.since = 0, "", time.Now()
+		w.failures, w.lastError, w.since = 0, "", time.Now()
 		w.cfg.Failed(nil)
 	}
-	w.take(found)
+	w.update(found)
 	pause := w.cfg.Every
-	if !w.now.Stable && len(w.now.Addresses) > 0 { // to notice in time that it is
+	if !w.current.Stable && len(w.current.Addresses) > 0 { // to notice in time that it has become stable
 		pause = min(pause, max(w.cfg.Margin/5, 10*time.Millisecond))
 	}
 	return jitter(pause)
 }
 
-func (w *watch) discover(ctx context.Context) (_ []string, err error) {
+func (w *watcher) discover(ctx context.Context) (_ []string, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("discovery: %T: panic: %v", w.cfg.Source, v)
@@ -124,42 +124,42 @@ func (w *watch) discover(ctx context.Context) (_ []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	tidied, dropped, err := tidy(list)
+	normalized, dropped, err := normalize(list)
 	if dropped > 0 {
-		w.cfg.Logger.Warn("discovery found more contact points than are used", "used", len(tidied), "dropped", dropped)
+		w.cfg.Logger.Warn("discovery found more contact points than are used", "used", len(normalized), "dropped", dropped)
 	}
-	return tidied, err
+	return normalized, err
 }
 
-// take compares what was found with what is known.
-func (w *watch) take(found []string) {
+// update reports the list if it has changed or become stable.
+func (w *watcher) update(found []string) {
 	switch now := time.Now(); {
 	case len(found) == 0:
-		w.since = now // whatever comes next is news
-	case !slices.Equal(found, w.now.Addresses):
+		w.since = now // the stable margin starts over
+	case !slices.Equal(found, w.current.Addresses):
 		w.cfg.Logger.Info("contact points changed", "contacts", found)
-		w.now, w.since = List{Addresses: slices.Clone(found)}, now // found is the callee's
+		w.current, w.since = List{Addresses: slices.Clone(found)}, now // found is the callee's
 		w.changed(List{Addresses: found})
-	case !w.now.Stable && now.Sub(w.since) >= w.cfg.Margin:
-		w.now.Stable = true
+	case !w.current.Stable && now.Sub(w.since) >= w.cfg.Margin:
+		w.current.Stable = true
 		w.changed(List{Addresses: found, Stable: true})
 	}
 }
 
-// ownPort is where the text of a network error has the local port, another one at each try.
-var ownPort = regexp.MustCompile(`:\d+->`)
+// localPort is where the text of a network error has the local port, another one at each try.
+var localPort = regexp.MustCompile(`:\d+->`)
 
-// failed logs a failure, the same one once, and returns how long to wait. What
+// handleError logs a failure, the same one once, and returns how long to wait. What
 // was known stays; it is not stable before it was seen again for the margin.
-func (w *watch) failed(err error) time.Duration {
-	if text := ownPort.ReplaceAllString(err.Error(), "->"); text != w.told {
-		w.told = text
-		w.cfg.Logger.Warn("discovery failed; the last list stays", "error", err, "contacts", len(w.now.Addresses))
+func (w *watcher) handleError(err error) time.Duration {
+	if text := localPort.ReplaceAllString(err.Error(), "->"); text != w.lastError {
+		w.lastError = text
+		w.cfg.Logger.Warn("discovery failed; the last list stays", "error", err, "contacts", len(w.current.Addresses))
 		w.cfg.Failed(err)
 	}
 	first := min(w.cfg.Backoff, maxBackoff) // or the shift overflows
-	pause := min(first<<min(w.fails, 10), maxBackoff)
-	w.fails++
+	pause := min(first<<min(w.failures, 10), maxBackoff)
+	w.failures++
 	return jitter(pause)
 }
 

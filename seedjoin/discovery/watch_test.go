@@ -215,9 +215,9 @@ func TestLongestPause(t *testing.T) {
 
 // TestLongestBackoff: doubling does not overflow into no pause, or a negative one.
 func TestLongestBackoff(t *testing.T) {
-	w := watch{cfg: Config{Backoff: math.MaxInt64, Logger: slog.New(slog.DiscardHandler), Failed: func(error) {}}}
+	w := watcher{cfg: Config{Backoff: math.MaxInt64, Logger: slog.New(slog.DiscardHandler), Failed: func(error) {}}}
 	for i := range 20 {
-		if pause := w.failed(errors.New("no answer")); pause < maxBackoff/2 {
+		if pause := w.handleError(errors.New("no answer")); pause < maxBackoff/2 {
 			t.Fatalf("failure %d: got a pause of %v, want about %v", i+1, pause, maxBackoff)
 		}
 	}
@@ -236,15 +236,15 @@ func TestTidy(t *testing.T) {
 	for i := range 100 {
 		many = append(many, fmt.Sprintf("10.0.0.%d:7000", 199-i))
 	}
-	list, dropped, err := tidy(many)
+	list, dropped, err := normalize(many)
 	if err != nil || len(list) != Limit || dropped != 100-Limit || list[0] != "10.0.0.100:7000" {
 		t.Errorf("got %d from %s, %d dropped, %v; want the %d lowest", len(list), list[0], dropped, err, Limit)
 	}
-	if list, _, err := tidy([]string{"a:1", " a:1", "b:1\r"}); err != nil || !slices.Equal(list, []string{"a:1", "b:1"}) {
+	if list, _, err := normalize([]string{"a:1", " a:1", "b:1\r"}); err != nil || !slices.Equal(list, []string{"a:1", "b:1"}) {
 		t.Errorf("with spaces around: got %q, %v, want a:1 and b:1", list, err)
 	}
 	for _, bad := range []string{"", "a", ":1", "a:0", "a:65536", "a:x", "a:1:2", "- a:1", "a b:1", "u@a:1", "a\xff:1", strings.Repeat("x", 600) + ":1"} {
-		if _, _, err := tidy([]string{"a:1", bad}); !errors.Is(err, ErrBadList) {
+		if _, _, err := normalize([]string{"a:1", bad}); !errors.Is(err, ErrBadList) {
 			t.Errorf("%.20q: got %v, want %v", bad, err, ErrBadList)
 		}
 	}
@@ -254,11 +254,11 @@ func FuzzTidy(f *testing.F) {
 	f.Add("a:1\nb:1\na:1")
 	f.Add("[::1]:5\n:1\nx")
 	f.Fuzz(func(t *testing.T, text string) {
-		list, err := addresses(strings.NewReader(text))
+		list, err := readAddresses(strings.NewReader(text))
 		if err != nil {
 			return
 		}
-		got, _, err := tidy(list)
+		got, _, err := normalize(list)
 		if err == nil && (len(got) > Limit || len(slices.Compact(slices.Clone(got))) != len(got)) {
 			t.Errorf("got %q, want at most %d, none twice", got, Limit)
 		}

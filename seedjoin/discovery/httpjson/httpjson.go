@@ -48,17 +48,17 @@ func (s Source) Discover(ctx context.Context) ([]string, error) {
 	if s.Header != nil {
 		r.Header = s.Header.Clone()
 	}
-	answer, err := cmp.Or(s.Client, http.DefaultClient).Do(r)
+	resp, err := cmp.Or(s.Client, http.DefaultClient).Do(r)
 	if err != nil {
 		return nil, fmt.Errorf("discovery: %w", err)
 	}
-	defer answer.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(answer.Body, maxBody+1))
+	defer resp.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxBody+1))
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("discovery: GET %s: %w", shown, err)
-	case answer.StatusCode != http.StatusOK:
-		return nil, fmt.Errorf("discovery: GET %s: %s", shown, answer.Status)
+	case resp.StatusCode != http.StatusOK:
+		return nil, fmt.Errorf("discovery: GET %s: %s", shown, resp.Status)
 	case len(body) > maxBody:
 		return nil, fmt.Errorf("%w: GET %s: more than %d bytes", discovery.ErrBadList, shown, maxBody)
 	}

@@ -5,15 +5,15 @@ import (
 	"strconv"
 )
 
-// sliceList is what is read of an EndpointSliceList of discovery.k8s.io/v1.
-type sliceList struct {
+// endpointSliceList is what is read of an EndpointSliceList of discovery.k8s.io/v1.
+type endpointSliceList struct {
 	Metadata struct {
 		Continue string `json:"continue"`
 	} `json:"metadata"`
-	Items []slice `json:"items"`
+	Items []endpointSlice `json:"items"`
 }
 
-type slice struct {
+type endpointSlice struct {
 	Endpoints []endpoint `json:"endpoints"`
 	Ports     []port     `json:"ports"`
 }
@@ -32,8 +32,8 @@ type port struct {
 	Port *int   `json:"port"`
 }
 
-// append adds the addresses of a slice.
-func (s *slice) append(list []string, name string) []string {
+// appendAddresses adds the addresses of a slice.
+func (s *endpointSlice) appendAddresses(list []string, name string) []string {
 	p, ok := s.port(name)
 	if !ok {
 		return list
@@ -48,7 +48,7 @@ func (s *slice) append(list []string, name string) []string {
 }
 
 // port finds the port of a name. Without one the only port will do.
-func (s *slice) port(name string) (int, bool) {
+func (s *endpointSlice) port(name string) (int, bool) {
 	for _, p := range s.Ports {
 		if p.Port != nil && (p.Name == name || name == "" && len(s.Ports) == 1) {
 			return *p.Port, true
@@ -58,7 +58,7 @@ func (s *slice) port(name string) (int, bool) {
 }
 
 // portNames is never nil.
-func (s *slice) portNames() []string {
+func (s *endpointSlice) portNames() []string {
 	names := []string{}
 	for _, p := range s.Ports {
 		names = append(names, p.Name)

@@ -36,7 +36,7 @@ var errExpired = errors.New("kubernetes: the list has expired")
 
 // Discover lists the endpoints. Pods none of which has the port are a discovery.ErrConfig.
 func (s *Source) Discover(ctx context.Context) ([]string, error) {
-	base, err := s.base()
+	base, err := s.listURL()
 	if err != nil {
 		return nil, err
 	}
@@ -45,9 +45,9 @@ func (s *Source) Discover(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	defer client.CloseIdleConnections()
-	list, err := s.pages(ctx, client, base)
+	list, err := s.listAll(ctx, client, base)
 	if errors.Is(err, errExpired) { // it changed much while it was read: once more from its head
-		list, err = s.pages(ctx, client, base)
+		list, err = s.listAll(ctx, client, base)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("discovery: kubernetes: %w", err)
@@ -55,9 +55,9 @@ func (s *Source) Discover(ctx context.Context) ([]string, error) {
 	return list, nil
 }
 
-// base is the request without its page. It looks for the pod first: outside of one there is
-// no service account either.
-func (s *Source) base() (*url.URL, error) {
+// listURL returns the URL of the first page. It checks for a pod first: outside of one there is no
+// service account either.
+func (s *Source) listURL() (*url.URL, error) {
 	u, err := s.pod().Server()
 	if err != nil {
 		return nil, fmt.Errorf("%w: kubernetes: %w; without Kubernetes, Seeds takes the place of Discovery", discovery.ErrConfig, err)
@@ -95,8 +95,8 @@ func (s *Source) client() (*http.Client, error) {
 	return client, nil
 }
 
-// pages reads the whole list.
-func (s *Source) pages(ctx context.Context, client *http.Client, base *url.URL) ([]string, error) {
+// listAll reads the whole list.
+func (s *Source) listAll(ctx context.Context, client *http.Client, base *url.URL) ([]string, error) {
 	var list, others []string // others are the ports of a slice that has pods, and not this port
 	next := ""
 	for range maxPages {
@@ -106,12 +106,12 @@ func (s *Source) pages(ctx context.Context, client *http.Client, base *url.URL) 
 			q.Set("continue", next)
 			u.RawQuery = q.Encode()
 		}
-		page, err := s.page(ctx, client, u.String())
+		page, err := s.getPage(ctx, client, u.String())
 		if err != nil {
 			return nil, err
 		}
 		for _, item := range page.Items {
-			list = item.append(list, s.Port)
+			list = item.appendAddresses(list, s.Port)
 			if _, ok := item.port(s.Port); !ok && len(item.Endpoints) > 0 {
 				others = item.portNames()
 			}
@@ -127,8 +127,8 @@ func (s *Source) pages(ctx context.Context, client *http.Client, base *url.URL) 
 	return nil, fmt.Errorf("%w: more than %d pages", discovery.ErrBadList, maxPages)
 }
 
-// page makes one request.
-func (s *Source) page(ctx context.Context, client *http.Client, address string) (*sliceList, error) {
+// getPage makes one request.
+func (s *Source) getPage(ctx context.Context, client *http.Client, address string) (*endpointSliceList, error) {
 	token, err := s.pod().Secret("token")
 	if err != nil {
 		return nil, err
@@ -139,23 +139,23 @@ func (s *Source) page(ctx context.Context, client *http.Client, address string) 
 	}
 	r.Header.Set("Authorization", "Bearer "+token)
 	r.Header.Set("Accept", "application/json")
-	answer, err := client.Do(r)
+	resp, err := client.Do(r)
 	if err != nil {
 		return nil, err
 	}
-	defer answer.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(answer.Body, maxBody+1))
+	defer resp.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxBody+1))
 	switch {
 	case err != nil:
 		return nil, err
-	case answer.StatusCode == http.StatusGone:
+	case resp.StatusCode == http.StatusGone:
 		return nil, errExpired
-	case answer.StatusCode != http.StatusOK:
-		return nil, Refusal(answer.Status, body)
+	case resp.StatusCode != http.StatusOK:
+		return nil, Refusal(resp.Status, body)
 	case len(body) > maxBody:
 		return nil, fmt.Errorf("%w: more than %d bytes", discovery.ErrBadList, maxBody)
 	}
-	page := new(sliceList)
+	page := new(endpointSliceList)
 	if err := json.Unmarshal(body, page); err != nil {
 		return nil, fmt.Errorf("%w: %w", discovery.ErrBadList, err)
 	}

@@ -293,12 +293,12 @@ func FuzzSlices(f *testing.F) {
 	f.Add([]byte(`{"items":[`+sliceOf(7000, pod("10.0.0.1", `"ready":true`))+`]}`), "cluster")
 	f.Add([]byte(`{"items":[{"ports":[null],"endpoints":[null]}]}`), "")
 	f.Fuzz(func(t *testing.T, body []byte, name string) {
-		var page sliceList
+		var page endpointSliceList
 		if json.Unmarshal(body, &page) != nil {
 			return
 		}
 		for i := range page.Items {
-			page.Items[i].append(nil, name)
+			page.Items[i].appendAddresses(nil, name)
 		}
 	})
 }

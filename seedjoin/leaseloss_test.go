@@ -216,7 +216,7 @@ func TestAnInvitationHails(t *testing.T) {
 // one to a question that was never put says nothing at all.
 func TestAnswersThatAreNotAsked(t *testing.T) {
 	c := newCutOff(t, five...)
-	for _, stamp := range []Stamp{c.m.memory.stamp, time.Hour} {
+	for _, stamp := range []Stamp{c.m.leaseLoss.stamp, time.Hour} {
 		for _, v := range five[1:] {
 			v.UID++
 			step(t, c.m, c.now, &Message{From: v, To: five[0], Body: Answer{Asked: v.Address, Stamp: stamp, State: None}})
@@ -237,7 +237,7 @@ func TestLargeClusterIsAskedInTurn(t *testing.T) {
 	}
 	c := newCutOff(t, many...)
 	c.run(13 * time.Second) // ten rounds
-	if most := 11 * askAtOnce; c.probes == 0 || c.probes > most {
+	if most := 11 * probeBatch; c.probes == 0 || c.probes > most {
 		t.Errorf("asked %d times in ten rounds, want 1 to %d", c.probes, most)
 	}
 	for _, n := range many[1:] {
@@ -248,7 +248,7 @@ func TestLargeClusterIsAskedInTurn(t *testing.T) {
 		t.Error("most have restarted, and that was not found out")
 	}
 	c.lease(false, many[:3]...)
-	if got := len(c.m.memory.words); got > 3 {
+	if got := len(c.m.leaseLoss.peers); got > 3 {
 		t.Errorf("remembers the words of %d, want those of the newest view's voters", got)
 	}
 }
