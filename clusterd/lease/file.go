@@ -26,12 +26,12 @@ type File struct {
 // maxFile bounds what is read of a file that somebody else may have written.
 const maxFile = 16 << 10
 
-// lockEvery is how often a lock that somebody holds is tried for.
-const lockEvery = 2 * time.Millisecond
+// lockRetryInterval is the delay between attempts to take the file lock.
+const lockRetryInterval = 2 * time.Millisecond
 
 // Load implements Register.
 func (f *File) Load(ctx context.Context) (r Record, err error) {
-	err = f.locked(ctx, func() error {
+	err = f.withLock(ctx, func() error {
 		r, err = f.read()
 		return err
 	})
@@ -44,7 +44,7 @@ func (f *File) Swap(ctx context.Context, old, next Record) error {
 	if !utf8.ValidString(next.Owner) || !utf8.ValidString(next.Note) {
 		return fmt.Errorf("%w: a file keeps owners and notes of UTF-8 only", ErrBadRecord)
 	}
-	return f.locked(ctx, func() error {
+	return f.withLock(ctx, func() error {
 		now, err := f.read()
 		if err != nil {
 			return err
@@ -56,8 +56,8 @@ func (f *File) Swap(ctx context.Context, old, next Record) error {
 	})
 }
 
-// locked runs do while no other process does so for this file.
-func (f *File) locked(ctx context.Context, do func() error) error {
+// withLock runs do while no other process does so for this file.
+func (f *File) withLock(ctx context.Context, do func() error) error {
 	lock, err := os.OpenFile(f.Path+".lock", os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return err
@@ -71,7 +71,7 @@ func (f *File) locked(ctx context.Context, do func() error) error {
 			return do()
 		}
 		select {
-		case <-time.After(lockEvery):
+		case <-time.After(lockRetryInterval):
 		case <-ctx.Done():
 			return fmt.Errorf("lock %s: %w", lock.Name(), context.Cause(ctx))
 		}

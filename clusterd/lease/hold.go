@@ -24,7 +24,7 @@ func Hold(ctx context.Context, s Store, owner string, ttl time.Duration, work fu
 		return fmt.Errorf("%w: a TTL of %v", ErrBadRecord, ttl)
 	}
 	owner += " " + rand.Text()
-	began, grant, err := wait(ctx, s, owner, ttl)
+	began, grant, err := acquire(ctx, s, owner, ttl)
 	if err != nil {
 		return err
 	}
@@ -56,8 +56,8 @@ func Hold(ctx context.Context, s Store, owner string, ttl time.Duration, work fu
 	return work(held, grant.Number)
 }
 
-// wait acquires the lease, and returns from when on it lasts.
-func wait(ctx context.Context, s Store, owner string, ttl time.Duration) (time.Time, Grant, error) {
+// acquire waits for the lease, and returns the time from which its TTL counts.
+func acquire(ctx context.Context, s Store, owner string, ttl time.Duration) (time.Time, Grant, error) {
 	for {
 		began := time.Now()
 		grant, err := s.Acquire(ctx, owner, ttl)

@@ -62,7 +62,7 @@ type Register interface {
 }
 
 // New returns a Store that keeps its lease in a register.
-func New(r Register) Store { return &keeper{register: r} }
+func New(r Register) Store { return &registerStore{register: r} }
 
 // drift is ρ: by how much the rate of a clock may be wrong.
 const drift = 0.05
@@ -70,37 +70,37 @@ const drift = 0.05
 // longestWait is about 292 years: what is longer would overflow a Duration.
 const longestWait = 1<<63 - 1<<10
 
-// keeper is a Store over a Register.
-type keeper struct {
+// registerStore is a Store over a Register.
+type registerStore struct {
 	register Register
 
-	mu    sync.Mutex
-	seen  Record    // the newest that was loaded
-	since time.Time // when it was first seen as it is
+	mu             sync.Mutex
+	last           Record    // the newest that was loaded
+	unchangedSince time.Time // when it was first loaded
 }
 
-// load loads the record and notes since when it is as it is.
-func (k *keeper) load(ctx context.Context) (r Record, unchanged time.Duration, err error) {
-	if r, err = k.register.Load(ctx); err != nil {
+// load returns the record and for how long this store has seen it unchanged.
+func (s *registerStore) load(ctx context.Context) (r Record, unchanged time.Duration, err error) {
+	if r, err = s.register.Load(ctx); err != nil {
 		return Record{}, 0, fmt.Errorf("lease: load: %w", err)
 	}
 	if len(r.Owner) > MaxText || len(r.Note) > MaxText || r.TTL < 0 || r.Number >= 1<<31 {
 		return Record{}, 0, ErrBadRecord
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	now := time.Now() // after the answer: it is no older than that
-	if r.Sequence != k.seen.Sequence || r.Owner != k.seen.Owner || k.since.IsZero() {
-		k.seen, k.since = r, now
+	if r.Sequence != s.last.Sequence || r.Owner != s.last.Owner || s.unchangedSince.IsZero() {
+		s.last, s.unchangedSince = r, now
 	}
-	return r, now.Sub(k.since), nil
+	return r, now.Sub(s.unchangedSince), nil
 }
 
-func (k *keeper) Acquire(ctx context.Context, owner string, ttl time.Duration) (Grant, error) {
+func (s *registerStore) Acquire(ctx context.Context, owner string, ttl time.Duration) (Grant, error) {
 	if owner == "" || len(owner) > MaxText || ttl < 0 {
 		return Grant{}, fmt.Errorf("%w: an owner of %d bytes, a TTL of %v", ErrBadRecord, len(owner), ttl)
 	}
-	old, unchanged, err := k.load(ctx)
+	old, unchanged, err := s.load(ctx)
 	if err != nil {
 		return Grant{}, err
 	}
@@ -111,7 +111,7 @@ func (k *keeper) Acquire(ctx context.Context, owner string, ttl time.Duration) (
 			return Grant{}, &HeldError{Owner: old.Owner, For: wait - unchanged}
 		}
 	}
-	next, err := k.swap(ctx, owner, old, func(r *Record) {
+	next, err := s.swap(ctx, owner, old, func(r *Record) {
 		if r.TTL = ttl; r.Owner != owner {
 			r.Owner, r.Number = owner, r.Number+1
 		}
@@ -122,54 +122,54 @@ func (k *keeper) Acquire(ctx context.Context, owner string, ttl time.Duration) (
 	return Grant{next.Number, next.Note}, err
 }
 
-func (k *keeper) Renew(ctx context.Context, owner string, ttl time.Duration, note string) (Grant, error) {
+func (s *registerStore) Renew(ctx context.Context, owner string, ttl time.Duration, note string) (Grant, error) {
 	if len(note) > MaxText || ttl < 0 {
 		return Grant{}, fmt.Errorf("%w: a note of %d bytes, at most %d, a TTL of %v", ErrBadRecord, len(note), MaxText, ttl)
 	}
-	old, _, err := k.load(ctx)
+	old, _, err := s.load(ctx)
 	switch {
 	case err != nil:
 		return Grant{}, err
 	case old.Owner != owner, owner == "":
 		return Grant{}, ErrLost
 	}
-	next, err := k.swap(ctx, owner, old, func(r *Record) { r.TTL, r.Note = ttl, note })
+	next, err := s.swap(ctx, owner, old, func(r *Record) { r.TTL, r.Note = ttl, note })
 	if errors.Is(err, ErrConflict) {
 		err = ErrLost
 	}
 	return Grant{next.Number, next.Note}, err
 }
 
-func (k *keeper) Release(ctx context.Context, owner string) error {
-	old, _, err := k.load(ctx)
+func (s *registerStore) Release(ctx context.Context, owner string) error {
+	old, _, err := s.load(ctx)
 	if err != nil || old.Owner != owner {
 		return err
 	}
-	if _, err = k.swap(ctx, owner, old, func(r *Record) { r.Owner = "" }); errors.Is(err, ErrConflict) {
+	if _, err = s.swap(ctx, owner, old, func(r *Record) { r.Owner = "" }); errors.Is(err, ErrConflict) {
 		return nil // it is somebody else's by now
 	}
 	return err
 }
 
-// swapTries is how often a record is replaced that others change beside the lease.
+// swapTries bounds the attempts of swap when conflicts do not come from another holder.
 const swapTries = 5
 
 // swap changes a record for owner. A conflict need not mean another holder: people and
 // controllers put labels on an object, an answer that got lost may have been a good one, and an
 // earlier request of owner may be carried out late. So the record is looked at again first.
-func (k *keeper) swap(ctx context.Context, owner string, old Record, change func(*Record)) (Record, error) {
+func (s *registerStore) swap(ctx context.Context, owner string, old Record, change func(*Record)) (Record, error) {
 	for try := 1; ; try++ {
 		next := old
 		next.Sequence++
 		change(&next)
-		err := k.register.Swap(ctx, old, next)
+		err := s.register.Swap(ctx, old, next)
 		if err == nil {
 			return next, nil
 		}
 		if !errors.Is(err, ErrConflict) || try == swapTries {
 			return next, fmt.Errorf("lease: swap: %w", err)
 		}
-		now, loadErr := k.register.Load(ctx)
+		now, loadErr := s.register.Load(ctx)
 		next.Version = now.Version
 		switch {
 		case loadErr != nil:

@@ -18,11 +18,11 @@ type Config struct {
 	// Join says what the engine does not need to know. Self, Info, Rand, Without, Leased, Views and
 	// the durations follow from the above; Contacts, Shun and Former from what is below.
 	Join   seedjoin.Config
-	Former Heir // what the incarnation before left to this one; zero = there was none
+	Former Heir // from the previous incarnation; zero = there was none
 }
 
-// parts returns the configurations of both parts. The node tells its versions of the protocol
-// to all members as well as to whom it asks for admission.
+// parts returns the configurations of the engine and the join machine. Both get the node's protocol
+// versions: the engine publishes them, and the machine sends them in its Join.
 func (c Config) parts() (engine.Config, seedjoin.Config) {
 	e, j := c.Config, c.Join
 	v := cmp.Or(j.Versions, seedjoin.Versions{Min: 1, Max: member.Protocol})
@@ -33,13 +33,13 @@ func (c Config) parts() (engine.Config, seedjoin.Config) {
 	j.Found, j.Retry, j.GiveUp = t.Found, t.Retry, t.GiveUp
 	j.Contacts, j.Shun, j.Former = c.Former.Contacts, c.Former.Shun, c.Former.Cluster
 	_, j.Leased = e.Downing.(downing.Leased)
-	e.Rand, j.Rand = split(c.Rand), split(c.Rand)
+	e.Rand, j.Rand = splitRand(c.Rand), splitRand(c.Rand)
 	return e, j
 }
 
-// split draws a generator from another, so that one part's draws do not shift
+// splitRand draws a generator from another, so that one part's draws do not shift
 // the other's. nil stays nil, which the parts report as a fault.
-func split(r *rand.Rand) *rand.Rand {
+func splitRand(r *rand.Rand) *rand.Rand {
 	if r == nil {
 		return nil
 	}

@@ -22,15 +22,15 @@ type Core struct {
 	downing  downing.Strategy
 	standing seedjoin.Standing // as the machine knows it
 
-	told                 uint64 // the engine's changes when the machine was last told of its standing
+	syncedChanges        uint64 // engine.Changes when standing was last compared
 	engineWake, joinWake time.Time
-	begun                bool // the first Tick came
-	asked                bool // join had an input since it was last drained
+	started              bool // the first Tick came
+	joinDirty            bool // join had an input since it was last drained
 
-	notes  notes
-	over   bool // this incarnation was told that it cannot join any more
+	notes  recentNotes
+	ended  bool // the core itself has ended this incarnation
 	heir   Heir
-	left   Heir   // by the incarnation before this one
+	former Heir   // from the previous incarnation
 	cause  string // of the end, where the machine decided it; "" = the engine did
 	stores stores
 
@@ -58,28 +58,28 @@ func New(cfg Config) (*Core, error) {
 		return nil, err
 	}
 	cfg.Former.GivenUp = false // it is not handed on: the node may get data anew
-	return &Core{self: cfg.Self, engine: e, join: j, downing: strategy, left: cfg.Former, stores: stores{own: join.Stores, known: join.Stores}}, nil
+	return &Core{self: cfg.Self, engine: e, join: j, downing: strategy, former: cfg.Former, stores: stores{own: join.Stores, cluster: join.Stores}}, nil
 }
 
 // Step takes one input. An error means that it was refused.
 func (c *Core) Step(now time.Time, in Input) error {
 	err := c.step(now, in)
-	c.settle(now)
+	c.propagate(now)
 	return err
 }
 
 func (c *Core) step(now time.Time, in Input) error {
 	switch in := in.(type) {
 	case *Packet:
-		return c.receive(now, in)
+		return c.handlePacket(now, in)
 	case SendFailed:
-		return c.sendFailed(now, in)
+		return c.handleSendFailed(now, in)
 	case Keep:
-		return c.keep(now, in)
+		return c.handleKeep(now, in)
 	case engine.Input:
 		return c.engine.Step(now, in)
 	case seedjoin.Seeds, seedjoin.Yield:
-		return c.tell(now, in.(seedjoin.Input))
+		return c.stepJoin(now, in.(seedjoin.Input))
 	}
 	return fmt.Errorf("%w: %T", ErrUnknownInput, in)
 }
@@ -89,19 +89,19 @@ func (c *Core) Tick(now time.Time) {
 	if due(now, c.engineWake) {
 		c.engine.Tick(now)
 	}
-	if !c.begun || due(now, c.joinWake) {
-		c.begun, c.asked = true, true
+	if !c.started || due(now, c.joinWake) {
+		c.started, c.joinDirty = true, true
 		c.join.Tick(now)
 	}
-	c.settle(now)
+	c.propagate(now)
 }
 
 // due reports whether a Tick is due that one of the two parts asked for.
 func due(now, wake time.Time) bool { return !wake.IsZero() && !now.Before(wake) }
 
-// tell gives the join machine an input.
-func (c *Core) tell(now time.Time, in seedjoin.Input) error {
-	c.asked = true
+// stepJoin gives the join machine an input.
+func (c *Core) stepJoin(now time.Time, in seedjoin.Input) error {
+	c.joinDirty = true
 	return c.join.Step(now, in)
 }
 
@@ -130,7 +130,7 @@ func (c *Core) Changes() uint64 { return c.engine.Changes() }
 // Outline returns the snapshot without its members: see [engine.Engine.Outline].
 func (c *Core) Outline() engine.Snapshot { return c.engine.Outline() }
 
-// Heir is what an incarnation that has ended leaves to the next one.
+// Heir is the state that an ended incarnation passes to the next one.
 type Heir struct {
 	Exceed   uint64          // the number that the next UID must exceed
 	Contacts []string        // addresses of the cluster to join, beside the seeds
@@ -144,14 +144,14 @@ func (c *Core) Heir() Heir {
 	h := c.heir
 	h.Exceed = max(h.Exceed, c.self.UID)
 	if h.Contacts == nil {
-		h.Contacts = c.acquaintances()
+		h.Contacts = c.rejoinContacts()
 	}
 	return h
 }
 
-// bequeath notes which cluster removed this node, if one did: the cause of a
-// view. A cluster that was lost, or given up for another, is not remembered.
-func (c *Core) bequeath(gone engine.SelfRemoved) {
+// recordFormerCluster records the cluster for the next incarnation, if a view removed this node. A
+// cluster that was lost or dissolved is not remembered.
+func (c *Core) recordFormerCluster(gone engine.SelfRemoved) {
 	switch gone.Cause {
 	case member.CauseUnreachable.String(), member.CauseDown.String(), member.CauseReplaced.String():
 		voters := slices.Collect(c.standing.Voters.All())
@@ -160,14 +160,14 @@ func (c *Core) bequeath(gone engine.SelfRemoved) {
 		}
 		last, strategy := c.engine.InspectViews().Decided, c.downing
 		quorum := func(have func(member.Node) bool) bool { return downing.MayAct(strategy, last, have) }
-		c.heir.Cluster = seedjoin.Former{Identity: c.standing.Identity, Voters: voters, Stores: c.stores.known, Quorum: quorum}
+		c.heir.Cluster = seedjoin.Former{Identity: c.standing.Identity, Voters: voters, Stores: c.stores.cluster, Quorum: quorum}
 	}
 }
 
-// acquaintances returns members of the cluster that this node was in. The next
+// rejoinContacts returns members of the cluster that this node was in. The next
 // incarnation asks them too: the seeds may have gone in the meantime. They are
 // taken from all over the list, since neighbours may be gone together.
-func (c *Core) acquaintances() []string {
+func (c *Core) rejoinContacts() []string {
 	var known []string
 	for _, m := range c.Snapshot().Members {
 		if m.Node != c.self {
@@ -193,36 +193,35 @@ func (c *Core) Inspect() engine.Inspection { return c.engine.Inspect() }
 // InspectViews is Inspect without the tables: see [engine.Engine.InspectViews].
 func (c *Core) InspectViews() engine.Inspection { return c.engine.InspectViews() }
 
-func (c *Core) receive(now time.Time, p *Packet) error {
+func (c *Core) handlePacket(now time.Time, p *Packet) error {
 	if err := p.check(c.self); err != nil {
 		return err
 	}
 	if p.Engine != nil {
 		return c.engine.Step(now, p.Engine)
 	}
-	return c.tell(now, p.Join)
+	return c.stepJoin(now, p.Join)
 }
 
-// sendFailed tells both parts: which of them the lost packet was of is not
+// handleSendFailed tells both parts: which of them the lost packet was of is not
 // known, and what it tells of the address is true for both.
-func (c *Core) sendFailed(now time.Time, f SendFailed) error {
+func (c *Core) handleSendFailed(now time.Time, f SendFailed) error {
 	if f.Exceed > c.self.UID {
-		c.followed(now, f.Exceed)
+		c.handleSuperseded(now, f.Exceed)
 	}
 	return errors.Join(
 		c.engine.Step(now, engine.SendFailed{To: f.To}),
-		c.tell(now, seedjoin.SendFailed{To: f.To, Nobody: f.Nobody, Refused: f.Refused, Exceed: f.Exceed}),
+		c.stepJoin(now, seedjoin.SendFailed{To: f.To, Nobody: f.Nobody, Refused: f.Refused, Exceed: f.Exceed}),
 	)
 }
 
-// settle carries news between the two parts until neither has any. It ends:
-// the machine's events follow from inputs alone, and it is told the engine's
-// standing only when that differs.
-func (c *Core) settle(now time.Time) {
+// propagate passes outputs between the two parts until neither has any. It terminates: the machine
+// emits events only on input, and gets the engine's standing only when that has changed.
+func (c *Core) propagate(now time.Time) {
 	for again := true; again; {
 		c.drainEngine(now)
-		told := c.tellStanding(now)
-		again = c.drainJoin(now) || told
+		synced := c.syncStanding(now)
+		again = c.drainJoin(now) || synced
 	}
 }
 
@@ -235,59 +234,59 @@ func (c *Core) drainEngine(now time.Time) {
 	c.out.Claims = append(c.out.Claims, rd.Claims...)
 	for _, e := range rd.Events {
 		if gone, ok := e.(engine.SelfRemoved); ok {
-			c.bequeath(gone)
+			c.recordFormerCluster(gone)
 			gone.Cause = cmp.Or(c.cause, gone.Cause)
 			e = gone
 		}
 		c.out.Events = append(c.out.Events, e)
-		c.observe(now, e)
+		c.observeStores(now, e)
 	}
 }
 
-// tellStanding tells the machine what the engine knows, if that is new.
-func (c *Core) tellStanding(now time.Time) bool {
-	if change := c.engine.Changes(); change == c.told && change != 0 {
+// syncStanding passes the engine's standing to the machine if it has changed, and reports that.
+func (c *Core) syncStanding(now time.Time) bool {
+	if change := c.engine.Changes(); change == c.syncedChanges && change != 0 {
 		return false
 	} else {
-		c.told = change
+		c.syncedChanges = change
 	}
 	s := c.engine.Standing()
-	if same(&s, &c.standing) {
+	if sameStanding(&s, &c.standing) {
 		return false
 	}
 	c.standing = s
 	// A Stand is never refused.
-	_ = c.tell(now, seedjoin.Stand{Standing: s})
+	_ = c.stepJoin(now, seedjoin.Stand{Standing: s})
 	return true
 }
 
-func same(a, b *seedjoin.Standing) bool {
+func sameStanding(a, b *seedjoin.Standing) bool {
 	return a.Identity == b.Identity && a.View == b.View && a.Lease == b.Lease && a.Leaving == b.Leaving &&
 		a.Steward == b.Steward && a.OtherSteward == b.OtherSteward && a.Change == b.Change &&
 		a.Finalized == b.Finalized && a.Protocol == b.Protocol &&
 		slices.Equal(a.Replaced, b.Replaced)
 }
 
-// drainJoin acts on what the machine wants, and reports whether that may have
-// changed the engine. A machine that had no input wants what it wanted before.
+// drainJoin handles the machine's output, and reports whether that may have changed the engine. A
+// machine that had no input has no new output.
 func (c *Core) drainJoin(now time.Time) bool {
-	if !c.asked {
+	if !c.joinDirty {
 		return false
 	}
-	c.asked = false
+	c.joinDirty = false
 	rd := c.join.Ready()
 	c.joinWake = rd.Wake
 	for _, m := range rd.Messages {
 		c.out.Packets = append(c.out.Packets, &Packet{From: m.From, To: m.To, Join: m})
 	}
 	for _, e := range rd.Events {
-		c.obey(now, e)
+		c.handleJoinEvent(now, e)
 	}
 	return len(rd.Events) > 0
 }
 
-// obey turns a decision of the machine into an input of the engine.
-func (c *Core) obey(now time.Time, e seedjoin.Event) {
+// handleJoinEvent turns a decision of the machine into an input of the engine.
+func (c *Core) handleJoinEvent(now time.Time, e seedjoin.Event) {
 	switch e := e.(type) {
 	case seedjoin.Founded:
 		c.command(now, engine.Found{ID: e.ID})
@@ -302,7 +301,7 @@ func (c *Core) obey(now time.Time, e seedjoin.Event) {
 	case seedjoin.Agreed:
 		c.command(now, engine.Succeed(e))
 	case seedjoin.Yielded:
-		c.yielded(now, e)
+		c.handleYielded(now, e)
 	case seedjoin.Island:
 		c.out.Events = append(c.out.Events, engine.IslandDetected{
 			By: e.By.Address, Other: e.Other, Size: e.Size, Own: e.Own, Plan: e.Plan,
@@ -310,28 +309,28 @@ func (c *Core) obey(now time.Time, e seedjoin.Event) {
 	case seedjoin.Admit:
 		c.admit(now, e)
 	case seedjoin.Refused:
-		c.refused(e)
+		c.handleRefused(e)
 	}
-	if n, ok := note(e); ok {
-		c.notice(now, n)
+	if n, ok := noteFor(e); ok {
+		c.emitNote(now, n)
 	}
 }
 
-// notice passes a note on, unless it was told recently.
-func (c *Core) notice(now time.Time, n Note) {
+// emitNote outputs a note, unless it was emitted recently.
+func (c *Core) emitNote(now time.Time, n Note) {
 	if c.notes.isNew(now, n) {
 		c.out.Notes = append(c.out.Notes, n)
 	}
 }
 
-// refused ends this incarnation when it can never be let in: it was accepted and
+// handleRefused ends this incarnation when it can never be let in: it was accepted and
 // removed again before it heard of that, or a later one has its address. The
 // engine is no member and so does not learn it by itself.
-func (c *Core) refused(r seedjoin.Refused) {
-	if c.over || r.Code != seedjoin.StaleUID || !c.standing.Identity.IsZero() {
+func (c *Core) handleRefused(r seedjoin.Refused) {
+	if c.ended || r.Code != seedjoin.StaleUID || !c.standing.Identity.IsZero() {
 		return
 	}
-	c.over, c.heir = true, c.left // it was in no cluster, and goes on remembering the last one
+	c.ended, c.heir = true, c.former // it was in no cluster, and goes on remembering the last one
 	c.heir.Exceed = r.Exceed
 	cause := member.CauseReplaced
 	if r.Exceed == c.self.UID {
@@ -340,29 +339,29 @@ func (c *Core) refused(r seedjoin.Refused) {
 	c.out.Events = append(c.out.Events, engine.SelfRemoved{Cause: cause.String()})
 }
 
-// followed ends this incarnation while it joins, if a member knows a later one at its
-// address: that member never talks to it again, so its links could not all work, which they
-// must before it is Up. One that is Up is removed by the others if that link is missed.
-func (c *Core) followed(now time.Time, by uint64) {
+// handleSuperseded ends a joining incarnation if a member knows a later one at its address. That
+// member never talks to it again, and it needs all its links to become Up. An incarnation that is
+// already Up is removed by the others if the link is missed.
+func (c *Core) handleSuperseded(now time.Time, by uint64) {
 	members := c.Snapshot().Members
 	i := slices.IndexFunc(members, func(m engine.Member) bool { return m.Node == c.self })
 	if i < 0 || members[i].Status != member.Joining && members[i].Status != member.WeaklyUp {
 		return
 	}
-	c.heir, c.cause = c.left, member.CauseReplaced.String()
+	c.heir, c.cause = c.former, member.CauseReplaced.String()
 	c.heir.Exceed = by
 	c.command(now, engine.Abandon{})
 }
 
-// yielded ends this incarnation, whose members join another cluster.
-func (c *Core) yielded(now time.Time, y seedjoin.Yielded) {
+// handleYielded ends this incarnation, since its cluster dissolves into another.
+func (c *Core) handleYielded(now time.Time, y seedjoin.Yielded) {
 	c.heir.Contacts, c.heir.Shun, c.heir.GivenUp = []string{y.By.Address}, y.From, y.Asked
 	c.cause = CauseYielded
 	c.command(now, engine.Abandon{})
 }
 
-// command gives the engine an order. One that comes too late, since the engine
-// has moved on in the same step, is refused by it and comes again if need be.
+// command steps the engine and ignores the error. The engine refuses a command that became stale
+// within the same step, and the machine repeats it if necessary.
 func (c *Core) command(now time.Time, in engine.Input) { _ = c.engine.Step(now, in) }
 
 // admit has the engine welcome a joiner, or the machine say why it would not.
@@ -379,5 +378,5 @@ func (c *Core) admit(now time.Time, a seedjoin.Admit) {
 	var limit *engine.LimitError
 	d.Full = errors.As(err, &limit)
 	// A Denied is never refused.
-	_ = c.tell(now, d)
+	_ = c.stepJoin(now, d)
 }

@@ -11,12 +11,12 @@ import (
 
 // Note is a line for the operator, and why Ready has not returned.
 type Note struct {
-	Refused bool   // the cluster refused this node: surfaces as clusterd.RefusedError
-	Alarm   bool   // an operator must act
-	Orderly bool   // nothing is wrong and nobody waits
-	By      string // address; of several, joined by ", "
-	Text    string
-	matter  string // what it is about, if the rest may change while that stays the same; "" = the rest
+	Refused  bool   // the cluster refused this node: surfaces as clusterd.RefusedError
+	Alarm    bool   // an operator must act
+	Orderly  bool   // nothing is wrong and nobody waits
+	By       string // address; of several, joined by ", "
+	Text     string
+	dedupKey string // identifies repeats whose text may vary; "" = the whole note does
 }
 
 // String is the text, after the addresses if it does not name them itself.
@@ -28,15 +28,15 @@ func (n Note) String() string {
 	return n.Text
 }
 
-// note makes a line of what an operator should know.
-func note(e seedjoin.Event) (Note, bool) {
+// noteFor returns the operator's note for an event, if it has one.
+func noteFor(e seedjoin.Event) (Note, bool) {
 	switch e := e.(type) {
 	case seedjoin.Waiting:
 		return Note{By: strings.Join(e.For, ", "), Text: e.Why}, true
 	case seedjoin.Refused:
 		return Note{Refused: true, By: e.By, Text: e.Text}, true
 	case seedjoin.Apart:
-		return Note{Refused: e.Barred, Alarm: true, By: e.By, Text: e.Why, matter: e.Why}, true
+		return Note{Refused: e.Barred, Alarm: true, By: e.By, Text: e.Why, dedupKey: e.Why}, true
 	case seedjoin.Replaced:
 		return Note{Orderly: true, By: e.By.Address, Text: fmt.Sprintf("%s took the place of %s, which is wanted down", e.By, e.Old)}, true
 	case seedjoin.Lost:
@@ -48,7 +48,7 @@ func note(e seedjoin.Event) (Note, bool) {
 		}
 		return Note{By: strings.Join(addresses, ", "), Text: "restarted, and nobody else is missing: the cluster goes on without a quorum"}, true
 	case seedjoin.Island:
-		return Note{Alarm: e.Stays, By: e.By.Address, matter: fmt.Sprint(e.Other, e.Plan), Text: fmt.Sprintf(
+		return Note{Alarm: e.Stays, By: e.By.Address, dedupKey: fmt.Sprint(e.Other, e.Plan), Text: fmt.Sprintf(
 			"another cluster of the same name lives: %s branch %d with %d members, beside this one with %d; %s",
 			e.Other.Cluster, e.Other.Branch, e.Size, e.Own, e.Plan)}, true
 	case seedjoin.Yielded:
@@ -60,29 +60,29 @@ func note(e seedjoin.Event) (Note, bool) {
 }
 
 const (
-	repeatAfter = 30 * time.Second // before the same note is told again
-	remindAfter = 10 * time.Minute // the same for an alarm
-	maxNotes    = 64               // remembered; the oldest makes room
+	repeatAfter      = 30 * time.Second // before the same note is emitted again
+	repeatAlarmAfter = 10 * time.Minute // the same for an alarm
+	maxNotes         = 64               // remembered; the oldest is evicted
 )
 
-// notes remembers what was told recently.
-type notes []told
+// recentNotes suppresses repeated notes.
+type recentNotes []emittedNote
 
-type told struct {
+type emittedNote struct {
 	note Note
 	at   time.Time
 }
 
-func (ns *notes) isNew(now time.Time, n Note) bool {
-	*ns = slices.DeleteFunc(*ns, func(t told) bool {
-		return now.Sub(t.at) >= remindAfter || !t.note.Alarm && now.Sub(t.at) >= repeatAfter
+func (ns *recentNotes) isNew(now time.Time, n Note) bool {
+	*ns = slices.DeleteFunc(*ns, func(t emittedNote) bool {
+		return now.Sub(t.at) >= repeatAlarmAfter || !t.note.Alarm && now.Sub(t.at) >= repeatAfter
 	})
-	if slices.ContainsFunc(*ns, func(t told) bool { return t.note == n || n.matter != "" && t.note.matter == n.matter }) {
+	if slices.ContainsFunc(*ns, func(t emittedNote) bool { return t.note == n || n.dedupKey != "" && t.note.dedupKey == n.dedupKey }) {
 		return false
 	}
 	if len(*ns) >= maxNotes {
 		*ns = slices.Delete(*ns, 0, 1)
 	}
-	*ns = append(*ns, told{note: n, at: now})
+	*ns = append(*ns, emittedNote{note: n, at: now})
 	return true
 }

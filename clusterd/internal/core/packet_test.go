@@ -66,7 +66,7 @@ func TestNewReportsEveryFault(t *testing.T) {
 }
 
 func TestNotesAreNotRepeated(t *testing.T) {
-	var ns notes
+	var ns recentNotes
 	now := time.Unix(1e9, 0)
 	n := Note{Refused: true, By: "a", Text: "no"}
 	steps := []struct {

@@ -25,14 +25,13 @@ type Resuming interface {
 	GivenUp(keepsData func(service, id string) error)
 }
 
-// stores is what is known of the data of this node and its cluster. Members tell it
-// in their metadata, so those know it too that keep none, and let nobody in who has
-// other data. Two who start at the same moment may get in all the same, before the
-// cluster has any data: of these the one that is Up for longest stays.
+// stores holds the data identities of this node and its cluster. Members publish theirs in their
+// metadata, so even members without data refuse a joiner with other data. Two nodes with different
+// data may still both join before the cluster has any; the one that has been Up longest stays.
 type stores struct {
-	own   seedjoin.Stores // of this node
-	known seedjoin.Stores // of the cluster
-	torn  bool            // members tell of different ones
+	own      seedjoin.Stores // of this node
+	cluster  seedjoin.Stores // of the cluster
+	conflict bool            // members publish different identities
 }
 
 func storesOf(info *member.Info) seedjoin.Stores {
@@ -43,75 +42,75 @@ func storesOf(info *member.Info) seedjoin.Stores {
 	return seedjoin.Stores(info.Meta[i].Value)
 }
 
-// keep takes what a service of this node tells of its data.
-func (c *Core) keep(now time.Time, in Keep) error {
+// handleKeep publishes the data identities of this node's services.
+func (c *Core) handleKeep(now time.Time, in Keep) error {
 	if err := c.engine.Step(now, engine.Describe{Info: in.Info}); err != nil {
 		return err
 	}
 	c.stores.own = in.Stores
-	c.learn(now, in.Stores)
+	c.mergeStores(now, in.Stores)
 	return nil
 }
 
-// learn takes the word of a member.
-func (c *Core) learn(now time.Time, told seedjoin.Stores) {
-	if told == "" {
+// mergeStores adds the identities that a member published to those of the cluster.
+func (c *Core) mergeStores(now time.Time, published seedjoin.Stores) {
+	if published == "" {
 		return
 	}
-	c.stores.torn = c.stores.torn || c.stores.known.Differ(told) != ""
-	c.know(now, c.stores.known.With(told))
+	c.stores.conflict = c.stores.conflict || c.stores.cluster.Differ(published) != ""
+	c.setClusterStores(now, c.stores.cluster.With(published))
 }
 
-func (c *Core) know(now time.Time, known seedjoin.Stores) {
-	if known == c.stores.known {
+func (c *Core) setClusterStores(now time.Time, known seedjoin.Stores) {
+	if known == c.stores.cluster {
 		return
 	}
-	c.stores.known = known
+	c.stores.cluster = known
 	// A Holds is never refused.
-	_ = c.tell(now, seedjoin.Holds{Stores: known})
+	_ = c.stepJoin(now, seedjoin.Holds{Stores: known})
 }
 
-// observe looks at an event of the engine for what members tell of their data.
-func (c *Core) observe(now time.Time, e engine.Event) {
+// observeStores reads the members' data identities from an event of the engine.
+func (c *Core) observeStores(now time.Time, e engine.Event) {
 	switch e := e.(type) {
 	case engine.MemberChanged:
 		if e.Member.Status != member.Removed {
-			c.learn(now, storesOf(&e.Member.Info))
+			c.mergeStores(now, storesOf(&e.Member.Info))
 		}
 	case engine.InfoChanged:
-		c.learn(now, storesOf(&e.Member.Info))
+		c.mergeStores(now, storesOf(&e.Member.Info))
 	case engine.ViewActive:
 	default:
 		return
 	}
-	if c.stores.torn {
-		c.compareStores(now)
+	if c.stores.conflict {
+		c.resolveStoreConflict(now)
 	}
 }
 
-// compareStores finds which data the cluster keeps where its members tell of
-// different ones: that of who is Up for longest. Whoever has other data leaves.
-func (c *Core) compareStores(now time.Time) {
+// resolveStoreConflict picks the data of the member that has been Up longest as the cluster's. This
+// node leaves if its own differs.
+func (c *Core) resolveStoreConflict(now time.Time) {
 	members := slices.Clone(c.Snapshot().Members)
 	slices.SortStableFunc(members, func(a, b engine.Member) int { // those that are not Up yet last
 		return cmp.Compare(a.UpNumber-1, b.UpNumber-1)
 	})
 	var known seedjoin.Stores
-	c.stores.torn = false
+	c.stores.conflict = false
 	for i := range members {
-		told := storesOf(&members[i].Info)
-		if known.Differ(told) != "" {
-			c.stores.torn = true
+		published := storesOf(&members[i].Info)
+		if known.Differ(published) != "" {
+			c.stores.conflict = true
 			continue
 		}
-		known = known.With(told)
+		known = known.With(published)
 	}
-	c.know(now, known)
-	if why := c.stores.own.Differ(known); why != "" && !c.over {
-		c.over, c.cause = true, CauseOtherData
-		c.heir = c.left
-		c.heir.Contacts = []string{} // its members are none to ask
-		c.notice(now, Note{Alarm: true, Text: "this node leaves a cluster of the same name that keeps other data than its store, and goes on seeking its own: " + why})
+	c.setClusterStores(now, known)
+	if why := c.stores.own.Differ(known); why != "" && !c.ended {
+		c.ended, c.cause = true, CauseOtherData
+		c.heir = c.former
+		c.heir.Contacts = []string{} // not nil, or Heir would list this cluster's members
+		c.emitNote(now, Note{Alarm: true, Text: "this node leaves a cluster of the same name that keeps other data than its store, and goes on seeking its own: " + why})
 		c.command(now, engine.Abandon{})
 	}
 }

@@ -28,19 +28,19 @@ type layout []field
 
 // field is one field of a message.
 type field struct {
-	name    protoreflect.FullName
-	number  protowire.Number
-	form    protowire.Type // of each element
-	in      reflect.Type   // of each element in memory, not of a pointer to it
-	place   []int          // in the struct
-	list    bool
-	most    int    // elements of a list
-	length  int    // bytes of each string
-	message layout // of each element; nil = it is none
+	name     protoreflect.FullName
+	number   protowire.Number
+	wireType protowire.Type // of each element
+	goType   reflect.Type   // of each element in memory, not of a pointer to it
+	index    []int          // in the struct, for FieldByIndex
+	list     bool
+	maxCount int    // elements of a list
+	maxLen   int    // bytes of each string
+	message  layout // of each element; nil = not a message
 }
 
-// elsewhere has the fields that are in a struct of their own in memory.
-var elsewhere = map[protoreflect.FullName]string{
+// nestedFields maps the fields that are in a nested struct in memory to their paths.
+var nestedFields = map[protoreflect.FullName]string{
 	"pando.clusterd.v1.Join.min_version": "Versions.Min",
 	"pando.clusterd.v1.Join.max_version": "Versions.Max",
 }
@@ -52,18 +52,18 @@ func layoutOf(md protoreflect.MessageDescriptor, t reflect.Type) layout {
 		if fd.ContainingOneof() != nil {
 			continue // the body of a packet
 		}
-		name := cmp.Or(elsewhere[fd.FullName()], strings.ReplaceAll(string(fd.Name()), "_", ""))
-		var place []int
+		name := cmp.Or(nestedFields[fd.FullName()], strings.ReplaceAll(string(fd.Name()), "_", ""))
+		var index []int
 		in := t
 		for part := range strings.SplitSeq(name, ".") {
 			at, ok := in.FieldByNameFunc(func(s string) bool { return strings.EqualFold(s, part) })
 			if !ok {
 				panic(fmt.Sprintf("wire: %v has no %s", t, fd.FullName()))
 			}
-			place, in = append(place, at.Index...), at.Type
+			index, in = append(index, at.Index...), at.Type
 		}
 		f := fieldOf(fd, in)
-		f.place = place
+		f.index = index
 		l = append(l, make(layout, max(0, int(f.number)+1-len(l)))...)
 		l[f.number] = *f
 	}
@@ -72,31 +72,31 @@ func layoutOf(md protoreflect.MessageDescriptor, t reflect.Type) layout {
 
 // fieldOf returns a field that has type t in memory.
 func fieldOf(fd protoreflect.FieldDescriptor, t reflect.Type) *field {
-	f := &field{name: fd.FullName(), number: fd.Number(), list: fd.IsList(), most: limit(fd), length: limit(fd)}
+	f := &field{name: fd.FullName(), number: fd.Number(), list: fd.IsList(), maxCount: limit(fd), maxLen: limit(fd)}
 	if f.list {
-		t, f.length = t.Elem(), maxString
+		t, f.maxLen = t.Elem(), maxString
 	}
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	f.in = t
+	f.goType = t
 	switch fd.Kind() {
 	case protoreflect.MessageKind:
-		f.form, f.message = protowire.BytesType, layoutOf(fd.Message(), t)
+		f.wireType, f.message = protowire.BytesType, layoutOf(fd.Message(), t)
 	case protoreflect.StringKind, protoreflect.BytesKind:
-		f.form = protowire.BytesType
+		f.wireType = protowire.BytesType
 	case protoreflect.Fixed64Kind:
-		f.form = protowire.Fixed64Type
+		f.wireType = protowire.Fixed64Type
 	default:
-		f.form = protowire.VarintType
+		f.wireType = protowire.VarintType
 	}
 	return f
 }
 
-// budget is how many messages a packet may have yet.
+// budget is how many more messages a packet may contain.
 type budget int
 
-func (b *budget) take() error {
+func (b *budget) spend() error {
 	if *b--; *b < 0 {
 		return fmt.Errorf("%w: more than %d messages in a packet", ErrTooLarge, maxMessages)
 	}
@@ -105,8 +105,8 @@ func (b *budget) take() error {
 
 var infoType = reflect.TypeFor[member.Info]()
 
-func (l layout) append(dst []byte, v reflect.Value, room *budget) ([]byte, error) {
-	if err := room.take(); err != nil {
+func (l layout) append(dst []byte, v reflect.Value, remaining *budget) ([]byte, error) {
+	if err := remaining.spend(); err != nil {
 		return dst, err
 	}
 	if v.Type() == infoType {
@@ -117,49 +117,49 @@ func (l layout) append(dst []byte, v reflect.Value, room *budget) ([]byte, error
 	var err error
 	for i := range l {
 		if f := &l[i]; f.number != 0 && err == nil {
-			dst, err = f.append(dst, v.FieldByIndex(f.place), room)
+			dst, err = f.append(dst, v.FieldByIndex(f.index), remaining)
 		}
 	}
 	return dst, err
 }
 
-func (f *field) append(dst []byte, v reflect.Value, room *budget) (_ []byte, err error) {
+func (f *field) append(dst []byte, v reflect.Value, remaining *budget) (_ []byte, err error) {
 	switch {
 	case v.IsZero():
 		return dst, nil
 	case !f.list:
-		return f.appendOne(dst, v, room)
-	case v.Len() > f.most:
+		return f.appendOne(dst, v, remaining)
+	case v.Len() > f.maxCount:
 		return dst, f.tooMany()
-	case f.form != protowire.BytesType: // numbers are packed
+	case f.wireType != protowire.BytesType: // numbers are packed
 		dst = append(protowire.AppendTag(dst, f.number, protowire.BytesType), 0)
 		begin := len(dst)
 		for i := range v.Len() {
 			dst = f.appendNumber(dst, v.Index(i))
 		}
-		return enclose(dst, begin), nil
+		return patchLength(dst, begin), nil
 	}
 	for i := 0; i < v.Len() && err == nil; i++ {
-		dst, err = f.appendOne(dst, v.Index(i), room)
+		dst, err = f.appendOne(dst, v.Index(i), remaining)
 	}
 	return dst, err
 }
 
 func (f *field) tooMany() error {
-	return fmt.Errorf("%w: more than %d %s", ErrTooLarge, f.most, f.name)
+	return fmt.Errorf("%w: more than %d %s", ErrTooLarge, f.maxCount, f.name)
 }
 
 // appendOne appends an element with its number.
-func (f *field) appendOne(dst []byte, v reflect.Value, room *budget) ([]byte, error) {
-	dst = protowire.AppendTag(dst, f.number, f.form)
+func (f *field) appendOne(dst []byte, v reflect.Value, remaining *budget) ([]byte, error) {
+	dst = protowire.AppendTag(dst, f.number, f.wireType)
 	switch {
-	case f.form != protowire.BytesType:
+	case f.wireType != protowire.BytesType:
 		return f.appendNumber(dst, v), nil
 	case f.message != nil:
 		dst = append(dst, 0)
 		begin := len(dst)
-		dst, err := f.message.append(dst, reflect.Indirect(v), room)
-		return enclose(dst, begin), err
+		dst, err := f.message.append(dst, reflect.Indirect(v), remaining)
+		return patchLength(dst, begin), err
 	case v.Kind() == reflect.Array:
 		return protowire.AppendBytes(dst, v.Bytes()), nil
 	}
@@ -168,8 +168,8 @@ func (f *field) appendOne(dst []byte, v reflect.Value, room *budget) ([]byte, er
 
 func (f *field) checkString(s string) error {
 	switch {
-	case len(s) > f.length:
-		return fmt.Errorf("%w: %s of %d bytes, at most %d", ErrTooLarge, f.name, len(s), f.length)
+	case len(s) > f.maxLen:
+		return fmt.Errorf("%w: %s of %d bytes, at most %d", ErrTooLarge, f.name, len(s), f.maxLen)
 	case !utf8.ValidString(s):
 		return fmt.Errorf("%w: %s is no UTF-8", ErrMalformed, f.name)
 	}
@@ -178,7 +178,7 @@ func (f *field) checkString(s string) error {
 
 func (f *field) appendNumber(dst []byte, v reflect.Value) []byte {
 	switch {
-	case f.form == protowire.Fixed64Type:
+	case f.wireType == protowire.Fixed64Type:
 		return protowire.AppendFixed64(dst, v.Uint())
 	case v.Kind() == reflect.Bool:
 		return protowire.AppendVarint(dst, protowire.EncodeBool(v.Bool()))
@@ -188,9 +188,9 @@ func (f *field) appendNumber(dst []byte, v reflect.Value) []byte {
 	return protowire.AppendVarint(dst, v.Uint())
 }
 
-// enclose writes the length of what begins there into the byte before it, or makes room for
-// more than one.
-func enclose(dst []byte, begin int) []byte {
+// patchLength writes the length of dst[begin:] into the byte reserved before it, and widens that if
+// the varint is longer.
+func patchLength(dst []byte, begin int) []byte {
 	length := uint64(len(dst) - begin)
 	if dst[begin-1] = byte(length); length < 0x80 {
 		return dst
@@ -198,20 +198,20 @@ func enclose(dst []byte, begin int) []byte {
 	return slices.Replace(dst, begin-1, begin, protowire.AppendVarint(nil, length)...)
 }
 
-// next takes a field off an encoded message. value is without its length.
-func next(b []byte) (number protowire.Number, form protowire.Type, value, rest []byte, err error) {
-	number, form, head := protowire.ConsumeTag(b)
+// consumeField parses the first field of an encoded message. value has no length prefix.
+func consumeField(b []byte) (number protowire.Number, wireType protowire.Type, value, rest []byte, err error) {
+	number, wireType, head := protowire.ConsumeTag(b)
 	n := head
-	if head >= 0 && form == protowire.BytesType {
+	if head >= 0 && wireType == protowire.BytesType {
 		value, n = protowire.ConsumeBytes(b[head:])
 	} else if head >= 0 {
-		n = protowire.ConsumeFieldValue(number, form, b[head:])
+		n = protowire.ConsumeFieldValue(number, wireType, b[head:])
 		value = b[head : head+max(n, 0)]
 	}
 	if n < 0 {
 		return 0, 0, nil, nil, fmt.Errorf("%w: %w", ErrMalformed, protowire.ParseError(n))
 	}
-	return number, form, value, b[head+n:], nil
+	return number, wireType, value, b[head+n:], nil
 }
 
 // field returns the field of a number, nil for one that is not known.
@@ -222,18 +222,18 @@ func (l layout) field(number protowire.Number) *field {
 	return &l[number]
 }
 
-// decode fills v. What is not known, or has another form, is of a later version.
-func (l layout) decode(v reflect.Value, b []byte, room *budget) error {
-	if err := room.take(); err != nil {
+// decode fills v. It skips fields of unknown number or wire type, which a later version may send.
+func (l layout) decode(v reflect.Value, b []byte, remaining *budget) error {
+	if err := remaining.spend(); err != nil {
 		return err
 	}
 	for len(b) > 0 {
-		number, form, value, rest, err := next(b)
+		number, wireType, value, rest, err := consumeField(b)
 		if err != nil {
 			return err
 		}
 		if f := l.field(number); f != nil {
-			if err := f.decode(v.FieldByIndex(f.place), form, value, room); err != nil {
+			if err := f.decode(v.FieldByIndex(f.index), wireType, value, remaining); err != nil {
 				return err
 			}
 		}
@@ -246,49 +246,49 @@ func (l layout) decode(v reflect.Value, b []byte, room *budget) error {
 	return nil
 }
 
-func (f *field) decode(v reflect.Value, form protowire.Type, value []byte, room *budget) error {
+func (f *field) decode(v reflect.Value, wireType protowire.Type, value []byte, remaining *budget) error {
 	switch {
-	case f.list && form == protowire.BytesType && f.form != form: // packed
+	case f.list && wireType == protowire.BytesType && f.wireType != wireType: // packed
 		for len(value) > 0 {
-			n := protowire.ConsumeFieldValue(f.number, f.form, value)
+			n := protowire.ConsumeFieldValue(f.number, f.wireType, value)
 			if n < 0 {
 				return fmt.Errorf("%w: %w", ErrMalformed, protowire.ParseError(n))
 			}
-			if err := f.decodeNext(v, value[:n], room); err != nil {
+			if err := f.decodeNext(v, value[:n], remaining); err != nil {
 				return err
 			}
 			value = value[n:]
 		}
 		return nil
-	case f.form != form:
+	case f.wireType != wireType:
 		return nil
 	case f.list:
-		return f.decodeNext(v, value, room)
+		return f.decodeNext(v, value, remaining)
 	}
-	return f.decodeOne(v, value, room)
+	return f.decodeOne(v, value, remaining)
 }
 
 // decodeNext adds an element to a list.
-func (f *field) decodeNext(list reflect.Value, value []byte, room *budget) error {
+func (f *field) decodeNext(list reflect.Value, value []byte, remaining *budget) error {
 	n := list.Len()
-	if n >= f.most {
+	if n >= f.maxCount {
 		return f.tooMany()
 	}
 	list.Grow(1)
 	list.SetLen(n + 1)
-	return f.decodeOne(list.Index(n), value, room)
+	return f.decodeOne(list.Index(n), value, remaining)
 }
 
-func (f *field) decodeOne(v reflect.Value, value []byte, room *budget) error {
+func (f *field) decodeOne(v reflect.Value, value []byte, remaining *budget) error {
 	if v.Kind() == reflect.Pointer {
-		v.Set(reflect.New(f.in))
+		v.Set(reflect.New(f.goType))
 		v = v.Elem()
 	}
 	switch {
-	case f.form != protowire.BytesType:
+	case f.wireType != protowire.BytesType:
 		return f.decodeNumber(v, value)
 	case f.message != nil:
-		return f.message.decode(v, value, room)
+		return f.message.decode(v, value, remaining)
 	case v.Kind() == reflect.Array:
 		if len(value) != 0 && len(value) != v.Len() {
 			return fmt.Errorf("%w: %s of %d bytes in place of %d", ErrMalformed, f.name, len(value), v.Len())
@@ -302,7 +302,7 @@ func (f *field) decodeOne(v reflect.Value, value []byte, room *budget) error {
 
 func (f *field) decodeNumber(v reflect.Value, value []byte) error {
 	var x uint64
-	if f.form == protowire.Fixed64Type {
+	if f.wireType == protowire.Fixed64Type {
 		x, _ = protowire.ConsumeFixed64(value)
 	} else {
 		x, _ = protowire.ConsumeVarint(value)

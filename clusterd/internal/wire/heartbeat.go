@@ -10,10 +10,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/core"
 )
 
-// Nearly all packets of a cluster at rest are heartbeats. By the tables of fields.go they
-// would cost a sixth of what its nodes do, so they are written and read by hand, in the form
-// that the tables give them. What is unusual about one is left to the tables: a text that
-// they refuse, a ballot, a field of a later version.
+// Nearly all packets of an idle cluster are heartbeats. Through the tables of fields.go they would
+// cost a sixth of a node's work, so this fast path encodes and decodes the same bytes by hand. It
+// leaves unusual heartbeats to the tables: an invalid string, a ballot, a field of a later version.
 
 // The numbers of the fields of a packet with a heartbeat.
 const (
@@ -22,7 +21,7 @@ const (
 	heartbeatNumber = 10
 )
 
-// appendHeartbeat is false, and has appended nothing, if the packet is for the tables.
+// appendHeartbeat returns false, and appends nothing, if the fast path does not apply.
 func appendHeartbeat(dst []byte, p *core.Packet, h *engine.Heartbeat) ([]byte, bool) {
 	to, id := p.To, p.Engine.Identity
 	if to.Address == "" || len(to.Address) > 512 || !utf8.ValidString(to.Address) || id.IsZero() || h.Ballot != (member.Term{}) {
@@ -31,12 +30,12 @@ func appendHeartbeat(dst []byte, p *core.Packet, h *engine.Heartbeat) ([]byte, b
 	begin := len(dst) + 2
 	dst = append(dst, toNumber<<3|byte(protowire.BytesType), 0)
 	dst = protowire.AppendString(append(dst, 1<<3|byte(protowire.BytesType)), to.Address)
-	dst = enclose(appendFixed(dst, 2, to.UID), begin)
+	dst = patchLength(appendFixed(dst, 2, to.UID), begin)
 
 	begin = len(dst) + 2
 	dst = append(dst, identityNumber<<3|byte(protowire.BytesType), 0)
 	dst = protowire.AppendBytes(append(dst, 1<<3|byte(protowire.BytesType)), id.Cluster[:])
-	dst = enclose(appendVarint(dst, 2, id.Branch), begin)
+	dst = patchLength(appendVarint(dst, 2, id.Branch), begin)
 
 	begin = len(dst) + 2
 	dst = append(dst, heartbeatNumber<<3|byte(protowire.BytesType), 0)
@@ -48,7 +47,7 @@ func appendHeartbeat(dst []byte, p *core.Packet, h *engine.Heartbeat) ([]byte, b
 	dst = appendVarint(dst, 6, h.Decided)
 	dst = appendVarint(dst, 7, h.Active)
 	dst = appendVarint(dst, 8, h.Counter)
-	return enclose(appendFixed(dst, 9, h.Facts), begin), true
+	return patchLength(appendFixed(dst, 9, h.Facts), begin), true
 }
 
 func appendVarint(dst []byte, number byte, x uint64) []byte {
@@ -65,28 +64,28 @@ func appendFixed(dst []byte, number byte, x uint64) []byte {
 	return protowire.AppendFixed64(append(dst, number<<3|byte(protowire.Fixed64Type)), x)
 }
 
-// letter is a packet with a heartbeat.
-type letter struct {
+// heartbeatPacket holds the parts of a decoded heartbeat in one allocation.
+type heartbeatPacket struct {
 	packet  core.Packet
 	message engine.Message
 	body    engine.Heartbeat
 }
 
-// decodeHeartbeat returns nil if the packet is for the tables.
+// decodeHeartbeat returns nil if the fast path does not apply.
 func decodeHeartbeat(from member.Node, payload []byte) *core.Packet {
-	var l *letter
+	var l *heartbeatPacket
 	var to member.Node
 	var id member.Identity
-	ok := each(payload, func(number protowire.Number, form protowire.Type, value []byte) bool {
+	ok := eachField(payload, func(number protowire.Number, wireType protowire.Type, value []byte) bool {
 		switch {
-		case form != protowire.BytesType || l != nil:
+		case wireType != protowire.BytesType || l != nil:
 			return false
 		case number == toNumber:
 			return decodeNode(&to, value)
 		case number == identityNumber:
 			return decodeIdentity(&id, value)
 		case number == heartbeatNumber:
-			l = new(letter)
+			l = new(heartbeatPacket)
 			return decodeBody(&l.body, value)
 		}
 		return false
@@ -99,11 +98,11 @@ func decodeHeartbeat(from member.Node, payload []byte) *core.Packet {
 	return &l.packet
 }
 
-// each hands over the fields of a message, and reports whether all were taken.
-func each(b []byte, take func(number protowire.Number, form protowire.Type, value []byte) bool) bool {
+// eachField calls visit for each field of a message, and reports whether all were accepted.
+func eachField(b []byte, visit func(number protowire.Number, wireType protowire.Type, value []byte) bool) bool {
 	for len(b) > 0 {
-		number, form, value, rest, err := next(b)
-		if err != nil || !take(number, form, value) {
+		number, wireType, value, rest, err := consumeField(b)
+		if err != nil || !visit(number, wireType, value) {
 			return false
 		}
 		b = rest
@@ -112,11 +111,11 @@ func each(b []byte, take func(number protowire.Number, form protowire.Type, valu
 }
 
 func decodeNode(n *member.Node, b []byte) bool {
-	return each(b, func(number protowire.Number, form protowire.Type, value []byte) bool {
+	return eachField(b, func(number protowire.Number, wireType protowire.Type, value []byte) bool {
 		switch {
-		case number == 1 && form == protowire.BytesType && len(value) <= 512 && utf8.Valid(value):
+		case number == 1 && wireType == protowire.BytesType && len(value) <= 512 && utf8.Valid(value):
 			n.Address = string(value)
-		case number == 2 && form == protowire.Fixed64Type:
+		case number == 2 && wireType == protowire.Fixed64Type:
 			n.UID, _ = protowire.ConsumeFixed64(value)
 		default:
 			return false
@@ -126,11 +125,11 @@ func decodeNode(n *member.Node, b []byte) bool {
 }
 
 func decodeIdentity(id *member.Identity, b []byte) bool {
-	return each(b, func(number protowire.Number, form protowire.Type, value []byte) bool {
+	return eachField(b, func(number protowire.Number, wireType protowire.Type, value []byte) bool {
 		switch {
-		case number == 1 && form == protowire.BytesType && len(value) == len(id.Cluster):
+		case number == 1 && wireType == protowire.BytesType && len(value) == len(id.Cluster):
 			copy(id.Cluster[:], value)
-		case number == 2 && form == protowire.VarintType:
+		case number == 2 && wireType == protowire.VarintType:
 			id.Branch, _ = protowire.ConsumeVarint(value)
 		default:
 			return false
@@ -141,11 +140,11 @@ func decodeIdentity(id *member.Identity, b []byte) bool {
 
 func decodeBody(h *engine.Heartbeat, b []byte) bool {
 	var numbers [9]uint64
-	if !each(b, func(number protowire.Number, form protowire.Type, value []byte) bool {
+	if !eachField(b, func(number protowire.Number, wireType protowire.Type, value []byte) bool {
 		switch {
-		case number < 9 && form == protowire.VarintType:
+		case number < 9 && wireType == protowire.VarintType:
 			numbers[number], _ = protowire.ConsumeVarint(value)
-		case number == 9 && form == protowire.Fixed64Type:
+		case number == 9 && wireType == protowire.Fixed64Type:
 			h.Facts, _ = protowire.ConsumeFixed64(value)
 		default:
 			return false

@@ -14,13 +14,13 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// head is what a packet has beside its body.
-type head struct {
+// header is what a packet has beside its body.
+type header struct {
 	To       member.Node
 	Identity member.Identity // with engine messages
 }
 
-// bodies has what a packet may say, by its name in the protobuf definition.
+// bodies maps the protobuf name of each body to a value of its Go type.
 var bodies = map[protoreflect.Name]any{
 	"heartbeat":    engine.Heartbeat{},
 	"digest":       engine.Digest{},
@@ -56,18 +56,18 @@ var bodies = map[protoreflect.Name]any{
 	"yielding":     seedjoin.Yielding{},
 }
 
-// The fields of a packet: those of its head, and the bodies by number and by type.
+// The fields of a packet: those of its header, and the bodies by number and by type.
 var (
-	packet   = (*wirepb.Packet)(nil).ProtoReflect().Descriptor()
-	heads    = layoutOf(packet, reflect.TypeFor[head]())
-	byNumber = map[protowire.Number]*field{}
-	byType   = map[reflect.Type]*field{}
+	packetDescriptor = (*wirepb.Packet)(nil).ProtoReflect().Descriptor()
+	headerLayout     = layoutOf(packetDescriptor, reflect.TypeFor[header]())
+	byNumber         = map[protowire.Number]*field{}
+	byType           = map[reflect.Type]*field{}
 )
 
 func init() {
 	for name, body := range bodies {
 		t := reflect.TypeOf(body)
-		f := fieldOf(packet.Fields().ByName(name), t)
+		f := fieldOf(packetDescriptor.Fields().ByName(name), t)
 		byNumber[f.number], byType[t] = f, f
 	}
 }
@@ -85,9 +85,9 @@ func Append(dst []byte, p *core.Packet) ([]byte, error) {
 	return appendPacket(dst, p)
 }
 
-// appendPacket is Append by the tables.
+// appendPacket is Append without the fast path.
 func appendPacket(dst []byte, p *core.Packet) ([]byte, error) {
-	h := head{To: p.To}
+	h := header{To: p.To}
 	var body reflect.Value
 	switch {
 	case p.Engine != nil && p.Join == nil:
@@ -100,10 +100,10 @@ func appendPacket(dst []byte, p *core.Packet) ([]byte, error) {
 	if !body.IsValid() || byType[body.Type()] == nil {
 		return dst, ErrUnknownBody
 	}
-	room := budget(maxMessages)
-	out, err := heads.append(dst, reflect.ValueOf(&h).Elem(), &room)
+	remaining := budget(maxMessages)
+	out, err := headerLayout.append(dst, reflect.ValueOf(&h).Elem(), &remaining)
 	if err == nil {
-		out, err = byType[body.Type()].appendOne(out, body, &room)
+		out, err = byType[body.Type()].appendOne(out, body, &remaining)
 	}
 	if size := len(out) - len(dst); err == nil && size > MaxPayload {
 		err = fmt.Errorf("%w: packet of %d bytes, at most %d", ErrTooLarge, size, MaxPayload)
@@ -135,21 +135,21 @@ func Decode(from member.Node, payload []byte) (*core.Packet, error) {
 	return decodePacket(from, payload)
 }
 
-// decodePacket is Decode by the tables.
+// decodePacket is Decode without the fast path.
 func decodePacket(from member.Node, payload []byte) (*core.Packet, error) {
-	room := budget(maxMessages)
-	var h head
+	remaining := budget(maxMessages)
+	var h header
 	var body reflect.Value // a pointer
 	for len(payload) > 0 {
-		number, form, value, rest, err := next(payload)
+		number, wireType, value, rest, err := consumeField(payload)
 		if err != nil {
 			return nil, err
 		}
-		if f := heads.field(number); f != nil {
-			err = f.decode(reflect.ValueOf(&h).Elem().FieldByIndex(f.place), form, value, &room)
-		} else if f := byNumber[number]; f != nil && form == f.form {
-			body = reflect.New(f.in)
-			err = f.decodeOne(body.Elem(), value, &room)
+		if f := headerLayout.field(number); f != nil {
+			err = f.decode(reflect.ValueOf(&h).Elem().FieldByIndex(f.index), wireType, value, &remaining)
+		} else if f := byNumber[number]; f != nil && wireType == f.wireType {
+			body = reflect.New(f.goType)
+			err = f.decodeOne(body.Elem(), value, &remaining)
 		}
 		if err != nil {
 			return nil, err

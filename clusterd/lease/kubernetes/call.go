@@ -23,10 +23,9 @@ const maxBody = 256 << 10
 // namespace for "". It returns the status of the answer, with an error unless that
 // is a good one.
 //
-// An API server that has died does not say so. So half of the time that ctx leaves
-// must do for the first try, and the other half is for a new connection. A request whose
-// connection breaks is made again too: it names the version that it changes.
-// One that is overloaded says when to come again.
+// A dead API server does not close its connections. So the first try gets half of the time that ctx
+// leaves, and the other half is for a new connection. A request whose connection breaks is also
+// retried, which is safe since it names the version that it changes. call honours Retry-After.
 func (r *Register) call(ctx context.Context, method, name string, body, into *object) (code int, err error) {
 	for {
 		code, err = r.tryTwice(ctx, method, name, body, into)
@@ -45,15 +44,15 @@ func (r *Register) call(ctx context.Context, method, name string, body, into *ob
 	}
 }
 
-// busyError is a refusal that is over after a while.
+// busyError is a response with Retry-After.
 type busyError struct {
 	wait time.Duration
 	error
 }
 
-// askedToWait reads Retry-After, which the API server gives in seconds.
-func askedToWait(answer *http.Response) (wait time.Duration, ok bool) {
-	seconds, err := strconv.ParseUint(answer.Header.Get("Retry-After"), 10, 16)
+// retryAfter reads Retry-After, which the API server gives in seconds.
+func retryAfter(resp *http.Response) (wait time.Duration, ok bool) {
+	seconds, err := strconv.ParseUint(resp.Header.Get("Retry-After"), 10, 16)
 	return time.Duration(max(seconds, 1)) * time.Second, err == nil
 }
 
@@ -70,46 +69,46 @@ func (r *Register) tryTwice(ctx context.Context, method, name string, body, into
 }
 
 func (r *Register) try(ctx context.Context, method, name string, body, into *object) (code int, err error) {
-	request, err := r.request(ctx, method, name, body)
+	request, err := r.newRequest(ctx, method, name, body)
 	if err != nil {
 		return 0, err
 	}
-	client, err := r.trusting()
+	client, err := r.httpClient()
 	if err != nil {
 		return 0, err
 	}
-	answer, err := client.Do(request)
+	resp, err := client.Do(request)
 	if err != nil {
 		return 0, err
 	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, maxBody+1))
+	defer resp.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(resp.Body, maxBody+1))
 	switch {
 	case err != nil:
-		return answer.StatusCode, err
+		return resp.StatusCode, err
 	case len(text) > maxBody:
-		return answer.StatusCode, fmt.Errorf("%w: kubernetes: an answer of more than %d bytes", lease.ErrBadRecord, maxBody)
-	case answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode == http.StatusServiceUnavailable:
-		err := kubernetes.Refusal(answer.Status, text)
-		if wait, ok := askedToWait(answer); ok {
-			return answer.StatusCode, &busyError{wait, err}
+		return resp.StatusCode, fmt.Errorf("%w: kubernetes: an answer of more than %d bytes", lease.ErrBadRecord, maxBody)
+	case resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable:
+		err := kubernetes.Refusal(resp.Status, text)
+		if wait, ok := retryAfter(resp); ok {
+			return resp.StatusCode, &busyError{wait, err}
 		}
-		return answer.StatusCode, err
-	case answer.StatusCode == http.StatusForbidden:
-		return answer.StatusCode, fmt.Errorf("%w: %w", errForbidden, kubernetes.Refusal(answer.Status, text))
-	case answer.StatusCode/100 != 2:
-		return answer.StatusCode, fmt.Errorf("kubernetes: %w", kubernetes.Refusal(answer.Status, text))
+		return resp.StatusCode, err
+	case resp.StatusCode == http.StatusForbidden:
+		return resp.StatusCode, fmt.Errorf("%w: %w", errForbidden, kubernetes.Refusal(resp.Status, text))
+	case resp.StatusCode/100 != 2:
+		return resp.StatusCode, fmt.Errorf("kubernetes: %w", kubernetes.Refusal(resp.Status, text))
 	case into == nil:
-		return answer.StatusCode, nil
+		return resp.StatusCode, nil
 	}
 	if err := json.Unmarshal(text, into); err != nil {
-		return answer.StatusCode, fmt.Errorf("%w: kubernetes: %w", lease.ErrBadRecord, err)
+		return resp.StatusCode, fmt.Errorf("%w: kubernetes: %w", lease.ErrBadRecord, err)
 	}
-	return answer.StatusCode, nil
+	return resp.StatusCode, nil
 }
 
-// request is one request without its connection.
-func (r *Register) request(ctx context.Context, method, name string, body *object) (*http.Request, error) {
+// newRequest builds an authenticated request.
+func (r *Register) newRequest(ctx context.Context, method, name string, body *object) (*http.Request, error) {
 	u, err := r.pod().Server()
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrConfig, err)
@@ -155,9 +154,9 @@ func (r *Register) pod() kubernetes.Pod {
 	return kubernetes.Pod{API: r.API, Account: r.Account}
 }
 
-// trusting returns a client that trusts the API server's authority, made anew when
+// httpClient returns a client that trusts the API server's authority, made anew when
 // that changes.
-func (r *Register) trusting() (*http.Client, error) {
+func (r *Register) httpClient() (*http.Client, error) {
 	ca, err := r.pod().Secret("ca.crt")
 	if err != nil {
 		return nil, fmt.Errorf("kubernetes: %w", err)

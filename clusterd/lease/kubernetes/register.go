@@ -26,10 +26,10 @@ type Register struct {
 	API       string // "" = https at KUBERNETES_SERVICE_HOST and _PORT; a URL such as https://10.0.0.1:6443
 	Account   string // folder of the service account; "" = where Kubernetes mounts it
 
-	uncopied atomic.Bool // the copy is not up to date
+	copyStale atomic.Bool // the last write of the copy failed
 
 	mu     sync.Mutex
-	ca     string       // that client trusts
+	ca     string       // the CA that client trusts
 	client *http.Client // nil before the first request
 }
 
@@ -102,24 +102,23 @@ func (r *Register) load(ctx context.Context, name string) (lease.Record, error) 
 	return o.record()
 }
 
-// Swap implements lease.Register. The copy follows when it would tell something else
-// than how often the lease was renewed.
+// Swap implements lease.Register. It also updates the copy, unless only the sequence has changed.
 func (r *Register) Swap(ctx context.Context, old, next lease.Record) error {
 	if err := r.swap(ctx, r.Name, old.Version, next); err != nil {
 		return err
 	}
-	if old.Version == "" || old.Owner != next.Owner || old.Note != next.Note || old.TTL != next.TTL || r.uncopied.Load() {
-		r.uncopied.Store(r.copy(ctx, next) != nil)
+	if old.Version == "" || old.Owner != next.Owner || old.Note != next.Note || old.TTL != next.TTL || r.copyStale.Load() {
+		r.copyStale.Store(r.writeCopy(ctx, next) != nil)
 	}
 	return nil
 }
 
-// copy keeps the record a second time. An error costs nothing as long as nobody
+// writeCopy keeps the record a second time. An error costs nothing as long as nobody
 // deletes the Lease, so the next renewal tries again.
-func (r *Register) copy(ctx context.Context, rec lease.Record) error {
+func (r *Register) writeCopy(ctx context.Context, rec lease.Record) error {
 	former, err := r.load(ctx, r.Name+copySuffix)
 	if errors.Is(err, errForbidden) {
-		return nil // by a role that names the Lease
+		return nil // the RBAC role allows only the Lease itself
 	}
 	if err != nil || former.Sequence > rec.Sequence { // the next holder may have been faster
 		return err
