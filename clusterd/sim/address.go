@@ -5,35 +5,35 @@ import (
 	"strings"
 )
 
-// Hosts of simulated addresses. Ports order addresses as ids order nodes, and
-// alias is another spelling of the same host, as localhost is of 127.0.0.1.
+// Prefixes of simulated addresses. The port is the node's id, so addresses sort as ids do.
+// aliasPrefix is another spelling of the same host, as localhost is of 127.0.0.1.
 const (
-	host  = "sim:"
-	alias = "alias:"
+	hostPrefix  = "sim:"
+	aliasPrefix = "alias:"
 )
 
 // Address returns the address of node id: "sim:3" for 3.
-func Address(id int) string { return host + strconv.Itoa(id) }
+func Address(id int) string { return hostPrefix + strconv.Itoa(id) }
 
 // Alias returns another spelling of the address of node id: "alias:3" for 3.
-func Alias(id int) string { return alias + strconv.Itoa(id) }
+func Alias(id int) string { return aliasPrefix + strconv.Itoa(id) }
 
 // idOf returns the node that an address of either spelling reaches, 0 for none.
 func idOf(address string) int {
-	port, ok := strings.CutPrefix(address, host)
+	port, ok := strings.CutPrefix(address, hostPrefix)
 	if !ok {
-		if port, ok = strings.CutPrefix(address, alias); !ok {
+		if port, ok = strings.CutPrefix(address, aliasPrefix); !ok {
 			return 0
 		}
 	}
-	return number(port)
+	return parseID(port)
 }
 
 // MaxID is the largest id of a node: a typing error must not fill the memory.
 const MaxID = 20_000
 
-// number reads the id of a node, 0 for none.
-func number(text string) int {
+// parseID reads the id of a node, 0 for none.
+func parseID(text string) int {
 	id, err := strconv.Atoi(text)
 	if err != nil || id < 1 || id > MaxID {
 		return 0
@@ -44,5 +44,5 @@ func number(text string) int {
 // name returns what people call node id: "n3" for 3.
 func name(id int) string { return "n" + strconv.Itoa(id) }
 
-// plain rewrites addresses in text as people call the nodes: sim:3 becomes n3.
-func plain(text string) string { return strings.ReplaceAll(text, host, "n") }
+// withNodeNames rewrites addresses in text as people call the nodes: sim:3 becomes n3.
+func withNodeNames(text string) string { return strings.ReplaceAll(text, hostPrefix, "n") }

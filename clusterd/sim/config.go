@@ -40,8 +40,8 @@ type Config struct {
 	// ReportIslands has nodes only tell of other clusters of their name.
 	ReportIslands bool
 
-	// Sealed holds that nobody writes to a packet once it was sent: real
-	// packets are copied by the network, simulated ones are shared. It is slow.
+	// Sealed checks that nobody writes to a packet once it was sent: real packets are copied by the
+	// network, simulated ones are shared. It is slow.
 	Sealed bool
 
 	// Without takes rules of the protocol out: an invariant should break.
@@ -69,17 +69,17 @@ type Config struct {
 // Link is the quality of one direction between two nodes.
 type Link struct {
 	Min, Max  time.Duration // delay, drawn evenly between them
-	Loss      float64       // part of the packets that vanish without a word, 0 to 1
+	Loss      float64       // fraction of the packets that are silently dropped, 0 to 1
 	Duplicate float64       // part that arrives twice, the second up to 100 delays later
 	Reorder   float64       // part that may overtake what was sent before
 }
 
-// good is the link of a quiet local network.
-var good = Link{Min: 200 * time.Microsecond, Max: 2 * time.Millisecond}
+// defaultLink is the link of a quiet local network.
+var defaultLink = Link{Min: 200 * time.Microsecond, Max: 2 * time.Millisecond}
 
 func (c Config) withDefaults() Config {
 	c.Name = cmp.Or(c.Name, "sim")
-	c.Link = cmp.Or(c.Link, good)
+	c.Link = cmp.Or(c.Link, defaultLink)
 	c.Tail = cmp.Or(c.Tail, 80)
 	c.Timeout = cmp.Or(c.Timeout, time.Second)
 	c.Drain = cmp.Or(c.Drain, 200*time.Millisecond)

@@ -12,7 +12,7 @@ import (
 // with its own idea of the next view, and some are a view or two behind. In the end the
 // cluster must become calm.
 func ConsensusStress(seed uint64) Script {
-	g := &author{rng: rand.New(rand.NewPCG(seed, 4)), seeds: 2}
+	g := &generator{rng: rand.New(rand.NewPCG(seed, 4)), seeds: 2}
 	nodes := 4 + g.rng.IntN(4)
 	if g.chance(5) {
 		nodes += 7 // answers are added up over more than one level, and leases are passed on
@@ -28,60 +28,61 @@ func ConsensusStress(seed uint64) Script {
 	g.write("drift 0.05")
 	g.write("rejoin 100ms")
 	g.write("seeds n1 n2")
-	g.spare(g.rng)
+	g.chooseNonVoters(g.rng)
 	for range 8 {
-		g.write("start %s", list(g.all))
+		g.write("start %s", nodeList(g.all))
 		if g.chance(80) {
 			g.write("settle 5s")
 		} else {
-			g.pass(time.Second) // so that views which let joiners in are contested too
+			g.runUpTo(time.Second) // so that views which let joiners in are contested too
 		}
-		g.contest()
+		g.contestLeadership()
 		g.write("heal")
 	}
 	g.repair(g.all[:g.seeds])
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 
-// contest is one round of it. The lowest two lead, each when it takes the other for going.
-func (g *author) contest() {
-	if g.chance(80) { // wishes stay where they were made, so that leaders differ
-		g.write("lose delta %s > %s", list(g.all), list(g.all))
+// contestLeadership writes one round. The two lowest nodes both lead, each once it considers the
+// other down.
+func (g *generator) contestLeadership() {
+	if g.chance(80) { // down requests do not spread, so that leaders differ
+		g.write("lose delta %s > %s", nodeList(g.all), nodeList(g.all))
 	}
 	for _, kind := range []string{"accept", "accept", "commit", "commit"} { // by these a node catches up
-		g.holdUp(kind, 70)
+		g.maybeFilter(kind, 70)
 	}
 	for _, kind := range []string{"prepare", "promise", "ack", "refusal", "pending", "heartbeat", "gone"} {
-		g.holdUp(kind, 25)
+		g.maybeFilter(kind, 25)
 	}
 	if g.chance(20) {
-		g.write("leave %s", name(g.one()))
-		g.pass(300 * time.Millisecond)
+		g.write("leave %s", name(g.randomNode()))
+		g.runUpTo(300 * time.Millisecond)
 	}
 	for range 1 + g.rng.IntN(4) {
-		g.wish(3+g.rng.IntN(len(g.all)-2), 1)
+		g.requestDown(3+g.rng.IntN(len(g.all)-2), 1)
 	}
-	g.wish(1, 2)
+	g.requestDown(1, 2)
 	for range g.rng.IntN(3) {
-		g.wish(g.one(), 1+g.rng.IntN(3))
+		g.requestDown(g.randomNode(), 1+g.rng.IntN(3))
 	}
 	if g.chance(20) {
-		g.nap()
+		g.freezeBriefly()
 	} else if g.chance(20) {
-		g.oneWay()
+		g.cutOneWay()
 	}
-	g.pass(1500 * time.Millisecond)
+	g.runUpTo(1500 * time.Millisecond)
 }
 
-// wish has an operator at a node want a member down, and lets a few round trips pass or many.
-func (g *author) wish(id, at int) {
+// requestDown has an operator at a node down a member, and then lets a random time pass.
+func (g *generator) requestDown(id, at int) {
 	g.write("down %s at %s", name(id), name(at))
-	g.pass(2 * time.Millisecond << g.rng.IntN(7))
+	g.runUpTo(2 * time.Millisecond << g.rng.IntN(7))
 }
 
-// holdUp has a kind of messages late or lost in p of 100 cases: those of the first leader, those
-// to the second, those to some nodes, or all.
-func (g *author) holdUp(kind string, p int) {
+// maybeFilter delays or drops one kind of message, with a probability of p percent: those from the
+// first leader, those to the second, those to some nodes, or all.
+func (g *generator) maybeFilter(kind string, p int) {
 	if !g.chance(p) {
 		return
 	}
@@ -92,11 +93,11 @@ func (g *author) holdUp(kind string, p int) {
 	case 1, 2:
 		to = g.all[1:2]
 	case 3:
-		to = g.some(1 + g.rng.IntN(len(g.all)))
+		to = g.randomNodes(1 + g.rng.IntN(len(g.all)))
 	}
 	if g.chance(50) {
-		g.write("lose %s %s > %s", kind, list(from), list(to))
+		g.write("lose %s %s > %s", kind, nodeList(from), nodeList(to))
 	} else {
-		g.write("delay %s %s > %s %v", kind, list(from), list(to), 20*time.Millisecond<<g.rng.IntN(6))
+		g.write("delay %s %s > %s %v", kind, nodeList(from), nodeList(to), 20*time.Millisecond<<g.rng.IntN(6))
 	}
 }

@@ -9,20 +9,19 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Calm holds what must be true once the network has been quiet for a while:
-// the nodes ids, or all that run if none are named, are up and converged in
-// one cluster of just them, with one leader. It returns the failure, if any,
-// and soon nobody has an excuse to be removed any more: a removal that was under
-// way may be decided still.
+// Calm checks what must be true once the network has been quiet for a while: the nodes ids, or all
+// that run if none are named, are up and converged in one cluster of just them, with one leader. It
+// returns the failure, if any. Earlier faults then justify a removal only for a short time more,
+// since one that was under way may still be decided.
 func (s *Sim) Calm(ids ...int) error {
-	if what := s.amiss(ids...); what != "" {
+	if what := s.whyNotCalm(ids...); what != "" {
 		s.fail("calm", "%s", what)
 		return s.Err()
 	}
-	if len(s.cuts)+len(s.holdups) == 0 {
+	if len(s.cuts)+len(s.filters) == 0 {
 		for _, n := range s.nodes[1:] {
 			if n.disturbed {
-				n.excusedUntil = s.now + s.timing().Found
+				n.removableUntil = s.now + s.timing().Found
 			}
 			n.disturbed = n.frozen
 		}
@@ -30,45 +29,43 @@ func (s *Sim) Calm(ids ...int) error {
 	return s.Err()
 }
 
-// Finish is [Sim.Settle] and [Sim.Calm] for a world in which anything may have
-// happened. I8 promises calm only where the network is whole, where the newest
-// decided view still has a quorum of its voters or S5 ends what is left of it,
-// and where there is somebody to form the cluster or to ask and as many are there as was
-// configured. Where two clusters exist for a reason they need not become one, but
-// then they must have told of each other: see [Sim.checkTold].
+// Finish is [Sim.Settle] and [Sim.Calm] after arbitrary faults. I8 promises calm only under these
+// conditions: the network is whole; the newest decided view still has a quorum, or S5 ends what is
+// left of it; a seed runs that can form the cluster or answer; and the configured minimum of nodes
+// runs. Two clusters that exist legitimately need not merge, but must have reported each other.
 func (s *Sim) Finish(d time.Duration) error {
 	if s.Settle(d) {
 		return s.Calm()
 	}
-	if sides := s.sides(); sides != nil && s.err == nil {
-		s.finishSides(sides)
+	if sides := s.nodesByData(); sides != nil && s.err == nil {
+		s.finishByData(sides)
 		return s.Err()
 	}
 	switch {
-	case s.err != nil || !s.promised():
-	case !s.separateClusters && len(s.law.closing) == 0 || !s.sideBySide(): // who did not hear of a shutdown may be left in what it ended
-		s.fail("I8", "after %v: %s", d, s.amiss())
+	case s.err != nil || !s.mustConverge():
+	case !s.separateClusters && len(s.oracle.shuttingDown) == 0 || !s.mayStaySeparate(): // nodes that missed a shutdown may remain in the ended cluster
+		s.fail("I8", "after %v: %s", d, s.whyNotCalm())
 	default:
-		s.checkTold(s.now - d)
+		s.checkSeparateReported(s.now - d)
 	}
 	return s.Err()
 }
 
-// promised reports whether the rules promise calm to the nodes ids, which share a
-// list of seeds; to all if none are named.
-func (s *Sim) promised(ids ...int) bool {
+// mustConverge reports whether the rules promise calm to the nodes ids, which share a list of
+// seeds; to all if none are named.
+func (s *Sim) mustConverge(ids ...int) bool {
 	live := s.live(ids)
-	if s.frozen() || len(s.cuts) > 0 || s.unreliable() || s.stuck(live) && !s.lives(live) || len(live) < s.cfg.MinMembers {
+	if s.anyFrozen() || len(s.cuts) > 0 || s.unreliable() || s.stuck(live) && !s.anyLiveQuorum(live) || len(live) < s.cfg.MinMembers {
 		return false
 	}
-	if s.leased() && s.noteLost(live) {
+	if s.usesExternalLease() && s.notedViewLost(live) {
 		return false
 	}
 	seeds := s.seeds
 	if len(ids) > 0 {
-		seeds = slices.DeleteFunc(slices.Clone(live[0].seeds), func(a string) bool { return s.foreign(live[0], s.node(idOf(a))) })
+		seeds = slices.DeleteFunc(slices.Clone(live[0].seeds), func(a string) bool { return s.runsWithOtherData(live[0], s.node(idOf(a))) })
 	}
-	if s.lives(live) {
+	if s.anyLiveQuorum(live) {
 		return slices.ContainsFunc(seeds, func(a string) bool { return s.node(idOf(a)).running() })
 	}
 	return len(seeds) > 0 && s.node(idOf(seeds[0])).running()
@@ -78,7 +75,7 @@ func (s *Sim) promised(ids ...int) bool {
 func (s *Sim) clusters(live []*node) []member.Identity {
 	var list []member.Identity
 	for _, n := range live {
-		if id := n.seen.holds.Identity; !id.IsZero() && !slices.Contains(list, id) {
+		if id := n.seen.views.Identity; !id.IsZero() && !slices.Contains(list, id) {
 			list = append(list, id)
 		}
 	}
@@ -86,16 +83,15 @@ func (s *Sim) clusters(live []*node) []member.Identity {
 	return list
 }
 
-// sideBySide reports whether clusters may stay beside each other: they only tell
-// of each other when they were configured so, and of two branches that live nobody
-// but an operator knows the right one. All others heal, and who is
-// left behind without a quorum yields alone.
-func (s *Sim) sideBySide() bool {
+// mayStaySeparate reports whether several clusters may remain: they are configured only to report
+// each other, or they are two live branches, between which an operator must choose. All other
+// clusters merge, and a node left without a quorum joins the other cluster alone.
+func (s *Sim) mayStaySeparate() bool {
 	list := s.clusters(s.live(nil))
 	if len(list) < 2 || s.cfg.ReportIslands {
 		return len(list) >= 2
 	}
-	list = slices.DeleteFunc(list, func(id member.Identity) bool { return !s.alive(id) })
+	list = slices.DeleteFunc(list, func(id member.Identity) bool { return !s.hasLiveQuorum(id) })
 	for i := 1; i < len(list); i++ {
 		if list[i].Cluster == list[i-1].Cluster {
 			return true
@@ -104,53 +100,55 @@ func (s *Sim) sideBySide() bool {
 	return false
 }
 
-// checkTold holds that each cluster beside another has told of one, or been told of
-// by one, since then. Of several others a node tells of the oldest only.
-func (s *Sim) checkTold(since time.Duration) {
+// checkSeparateReported checks that each cluster has reported another, or been reported by one,
+// since then. A node reports only the oldest of several others.
+func (s *Sim) checkSeparateReported(since time.Duration) {
 	list := s.clusters(s.live(nil))
 	for _, id := range list {
-		told := slices.ContainsFunc(list, func(other member.Identity) bool {
-			return s.law.told[[2]member.Identity{id, other}] > since || s.law.told[[2]member.Identity{other, id}] > since
+		reported := slices.ContainsFunc(list, func(other member.Identity) bool {
+			return s.oracle.reportedAt[[2]member.Identity{id, other}] > since || s.oracle.reportedAt[[2]member.Identity{other, id}] > since
 		})
-		if !told {
+		if !reported {
 			s.fail("island", "cluster %s branch %d and another are side by side, and nobody tells", id.Cluster, id.Branch)
 		}
 	}
 }
 
-// lives reports whether any cluster that somebody of live is in has a quorum.
-func (s *Sim) lives(live []*node) bool { return slices.ContainsFunc(s.clusters(live), s.alive) }
+// anyLiveQuorum reports whether any cluster that somebody of live is in has a quorum.
+func (s *Sim) anyLiveQuorum(live []*node) bool {
+	return slices.ContainsFunc(s.clusters(live), s.hasLiveQuorum)
+}
 
-func (s *Sim) frozen() bool {
+func (s *Sim) anyFrozen() bool {
 	return slices.ContainsFunc(s.nodes[1:], func(n *node) bool { return n.frozen })
 }
 
-// stuck reports whether somebody is in a cluster that has no quorum left, or remembers
-// one that removed it, and has no way to find that out: too few of its last voters'
-// addresses answer, or the others are a quorum. Who remembers one waits until its process is started anew.
+// stuck reports whether a node cannot find out that its cluster, or the one that removed it, has no
+// quorum left. That is so if too few of the last voters' addresses answer, or the silent ones are a
+// quorum. A removed node then waits until its process is restarted.
 func (s *Sim) stuck(live []*node) bool {
 	for _, n := range live {
-		switch last := n.seen.holds.Decided; {
+		switch last := n.seen.views.Decided; {
 		case last == nil:
 			// Voters that it removed as well tell nothing of the others.
-			former := n.heir.Cluster
+			former := n.former.Cluster
 			others := slices.DeleteFunc(slices.Clone(former.Voters), func(v member.Node) bool {
 				o := s.node(idOf(v.Address))
-				return o.running() && o.heir.Cluster.Identity == former.Identity
+				return o.running() && o.former.Cluster.Identity == former.Identity
 			})
-			if len(others) > 0 && (!s.mostAnswer(others) || former.Quorum(s.absent)) {
+			if len(others) > 0 && (!s.majorityRunning(others) || former.Quorum(s.absent)) {
 				return true
 			}
-		case s.alive(n.seen.holds.Identity):
-		case !s.mostAnswer(votersOf(last)), s.quorum(last, s.absent), s.quorum(n.seen.holds.Acked, s.absent):
+		case s.hasLiveQuorum(n.seen.views.Identity):
+		case !s.majorityRunning(votersOf(last)), s.quorum(last, s.absent), s.quorum(n.seen.views.Acked, s.absent):
 			return true
 		}
 	}
 	return false
 }
 
-// mostAnswer reports whether a process runs at most of the addresses.
-func (s *Sim) mostAnswer(list []member.Node) bool {
+// majorityRunning reports whether a process runs at most of the addresses.
+func (s *Sim) majorityRunning(list []member.Node) bool {
 	answers := 0
 	for _, n := range list {
 		if !s.absent(n) {
@@ -163,50 +161,47 @@ func (s *Sim) mostAnswer(list []member.Node) bool {
 // absent reports whether no process runs at the address of a node.
 func (s *Sim) absent(n member.Node) bool { return !s.node(idOf(n.Address)).running() }
 
-// alive reports whether a quorum of a cluster's newest decided view runs, and of
-// each view that somebody who runs has acknowledged since. Such a view may have
-// been decided by those who died: nobody can know, so nobody gets a lease without
-// a quorum of both (rule L3).
-func (s *Sim) alive(id member.Identity) bool {
+// hasLiveQuorum reports whether a quorum runs of a cluster's newest decided view, and of each later
+// view that a running node has acknowledged. Nodes that died may have decided such a view, so a
+// lease needs a quorum of both (rule L3).
+func (s *Sim) hasLiveQuorum(id member.Identity) bool {
 	var newest *member.View
 	for _, n := range s.live(nil) {
-		if h := &n.seen.holds; h.Identity == id && h.Decided != nil && (newest == nil || h.Decided.Number > newest.Number) {
+		if h := &n.seen.views; h.Identity == id && h.Decided != nil && (newest == nil || h.Decided.Number > newest.Number) {
 			newest = h.Decided
 		}
 	}
-	if newest == nil || !s.quorum(newest, s.there) {
+	if newest == nil || !s.quorum(newest, s.isResponsive) {
 		return false
 	}
 	for _, n := range s.live(nil) {
-		if h := &n.seen.holds; h.Identity == id && h.Acked != nil && h.Acked.Number > newest.Number && !s.quorum(h.Acked, s.there) {
+		if h := &n.seen.views; h.Identity == id && h.Acked != nil && h.Acked.Number > newest.Number && !s.quorum(h.Acked, s.isResponsive) {
 			return false
 		}
 	}
 	return true
 }
 
-// deserted reports whether all who run of a cluster are on their way out.
-func (s *Sim) deserted(id member.Identity) bool {
-	return !slices.ContainsFunc(s.live(nil), func(n *node) bool { return n.seen.holds.Identity == id && !n.leaving })
+// allLeaving reports whether all running nodes of a cluster are leaving.
+func (s *Sim) allLeaving(id member.Identity) bool {
+	return !slices.ContainsFunc(s.live(nil), func(n *node) bool { return n.seen.views.Identity == id && !n.leaving })
 }
 
-// there reports whether this very incarnation runs.
-func (s *Sim) there(who member.Node) bool {
+// isResponsive reports whether this incarnation runs and is not frozen.
+func (s *Sim) isResponsive(who member.Node) bool {
 	n := s.node(idOf(who.Address))
 	return n.running() && !n.frozen && n.self == who
 }
 
 // Amiss returns what is not calm, as [Sim.Calm] checks it, "" if all is.
-func (s *Sim) Amiss() string { return plain(s.amiss()) }
+func (s *Sim) Amiss() string { return withNodeNames(s.whyNotCalm()) }
 
-// amiss returns what is not calm, "" if all is. What a node lists is looked at
-// member by member, unless it follows from what was looked at before: nodes that
-// hold the same facts and the same view, and find everybody reachable, list the
-// same.
-func (s *Sim) amiss(ids ...int) string {
-	if sides := s.sides(); len(ids) == 0 && sides != nil {
+// whyNotCalm returns why the nodes are not calm, or "". It skips a node's member list if an equal
+// one was checked: nodes with the same facts and view, and no unreachable member, list the same.
+func (s *Sim) whyNotCalm(ids ...int) string {
+	if sides := s.nodesByData(); len(ids) == 0 && sides != nil {
 		for _, side := range sides {
-			if what := s.amiss(side...); what != "" {
+			if what := s.whyNotCalm(side...); what != "" {
 				return what
 			}
 		}
@@ -219,7 +214,7 @@ func (s *Sim) amiss(ids ...int) string {
 	first := live[0].machine.Outline()
 	for _, n := range live {
 		snap := n.machine.Outline()
-		if what := s.amissAt(n, &snap, &first, live); what != "" {
+		if what := s.outlineMismatch(n, &snap, &first, live); what != "" {
 			return what
 		}
 	}
@@ -229,7 +224,7 @@ func (s *Sim) amiss(ids ...int) string {
 		if held.Facts != 0 && held.Unreachable == 0 && good[held.Facts] {
 			continue
 		}
-		if what := s.amissMembers(n, n.machine.Snapshot().Members, live); what != "" {
+		if what := s.membersMismatch(n, n.machine.Snapshot().Members, live); what != "" {
 			return what
 		}
 		good[held.Facts] = true
@@ -242,9 +237,8 @@ func (s *Sim) live(ids []int) []*node {
 	return slices.DeleteFunc(s.pick(ids), func(n *node) bool { return !n.running() })
 }
 
-// amissAt returns what is wrong with what n shows beside its members, where it
-// must agree with first, the snapshot of another node.
-func (s *Sim) amissAt(n *node, snap, first *engine.Snapshot, live []*node) string {
+// outlineMismatch compares n's snapshot, apart from its members, with first, that of another node.
+func (s *Sim) outlineMismatch(n *node, snap, first *engine.Snapshot, live []*node) string {
 	switch {
 	case snap.Identity.IsZero():
 		return fmt.Sprintf("%s has not joined", name(n.id))
@@ -260,8 +254,8 @@ func (s *Sim) amissAt(n *node, snap, first *engine.Snapshot, live []*node) strin
 	return ""
 }
 
-// amissMembers compares the members that n lists with the nodes that live.
-func (s *Sim) amissMembers(n *node, members []engine.Member, live []*node) string {
+// membersMismatch compares the members that n lists with the nodes that live.
+func (s *Sim) membersMismatch(n *node, members []engine.Member, live []*node) string {
 	for i := range members {
 		m := &members[i]
 		switch id := idOf(m.Address); {

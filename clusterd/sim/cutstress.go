@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// CutStress draws a script that invites a second cluster, under any strategy; nodes 0 = 3 to 5.
-// Cuts begin while
-// a view is being decided, open for a moment and outlast T_giveup, and nodes restart behind them.
+// CutStress draws a script that provokes a second cluster, under any strategy; nodes 0 = 3 to 5.
+// Cuts begin while a view is being decided, heal for a moment and outlast T_giveup, and nodes
+// restart behind them.
 func CutStress(seed uint64, nodes int) Script {
-	g := &author{rng: rand.New(rand.NewPCG(seed, 5))}
+	g := &generator{rng: rand.New(rand.NewPCG(seed, 5))}
 	if nodes == 0 {
 		nodes = 3 + g.rng.IntN(3)
 	}
@@ -25,29 +25,29 @@ func CutStress(seed uint64, nodes int) Script {
 	g.write("rejoin %dms", 1+g.rng.IntN(2000))
 	g.write("symmetric %t", g.chance(50))
 	g.seeds = 1 + g.rng.IntN(nodes)
-	g.write("seeds %s", list(g.all[:g.seeds]))
-	g.spare(g.rng)
+	g.write("seeds %s", nodeList(g.all[:g.seeds]))
+	g.chooseNonVoters(g.rng)
 	early := max(1, nodes-g.rng.IntN(3))
-	g.write("start %s", list(g.all[:early]))
+	g.write("start %s", nodeList(g.all[:early]))
 	g.write("settle 5s")
 	behind := g.rng.IntN(early)
 	if g.chance(80) { // it acknowledges the next view, and does not learn that it is decided
-		g.write("lose commit%s %s > %s", []string{"", " heartbeat"}[g.rng.IntN(2)], list(g.all), name(g.all[behind]))
+		g.write("lose commit%s %s > %s", []string{"", " heartbeat"}[g.rng.IntN(2)], nodeList(g.all), name(g.all[behind]))
 	}
 	if early < nodes {
-		g.write("start %s", list(g.all))
+		g.write("start %s", nodeList(g.all))
 		g.write("run %dms", 100+g.rng.IntN(300))
 	} else {
 		for range g.rng.IntN(3) {
-			g.wish(g.one(), 1)
+			g.requestDown(g.randomNode(), 1)
 		}
 	}
 	if 1 < early && early < nodes && g.chance(50) { // all other voters that it knows restart
-		others := list(slices.Delete(slices.Clone(g.all[:early]), behind, behind+1))
-		g.write("cut %s | %s", list(g.all[:early]), list(g.all[early:]))
+		others := nodeList(slices.Delete(slices.Clone(g.all[:early]), behind, behind+1))
+		g.write("cut %s | %s", nodeList(g.all[:early]), nodeList(g.all[early:]))
 		g.write("crash %s", others)
 		g.write("start %s", others)
-		g.pass(6 * time.Second)
+		g.runUpTo(6 * time.Second)
 	}
 	for range 1 + g.rng.IntN(2) {
 		g.longCut()
@@ -57,30 +57,30 @@ func CutStress(seed uint64, nodes int) Script {
 }
 
 // longCut cuts the nodes in two, and restarts some meanwhile.
-func (g *author) longCut() {
+func (g *generator) longCut() {
 	if len(g.all) < 2 {
 		return
 	}
 	order, first := shuffled(g.rng, g.all), 1+g.rng.IntN(len(g.all)-1)
-	cut := func() { g.write("cut %s | %s", list(order[:first]), list(order[first:])) }
+	cut := func() { g.write("cut %s | %s", nodeList(order[:first]), nodeList(order[first:])) }
 	cut()
 	for range 1 + g.rng.IntN(3) {
 		if g.chance(40) { // long enough for some to hear that they were removed
-			g.pass(8 * time.Second)
+			g.runUpTo(8 * time.Second)
 			g.write("heal")
-			g.pass(time.Second)
+			g.runUpTo(time.Second)
 			cut()
 		}
 		if g.chance(60) {
-			ids := list(g.some(1 + g.rng.IntN(2)))
+			ids := nodeList(g.randomNodes(1 + g.rng.IntN(2)))
 			g.write("crash %s", ids)
 			g.write("start %s", ids)
 		}
-		g.pass(6 * time.Second)
+		g.runUpTo(6 * time.Second)
 	}
 	if g.chance(50) {
 		g.write("run 22s")
 	}
 	g.write("heal")
-	g.pass(3 * time.Second)
+	g.runUpTo(3 * time.Second)
 }

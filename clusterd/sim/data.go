@@ -19,14 +19,14 @@ func (s *Sim) Keep(id int, data string) {
 
 // List gives node id seeds of its own, for its next start.
 func (s *Sim) List(id int, seeds ...int) {
-	s.node(id).list = nil
+	s.node(id).ownSeeds = nil
 	for _, seed := range seeds {
-		s.node(id).list = append(s.node(id).list, Address(seed))
+		s.node(id).ownSeeds = append(s.node(id).ownSeeds, Address(seed))
 	}
 }
 
-// stores is what a disk with data tells the node.
-func stores(data string) seedjoin.Stores {
+// storesFor returns the store identity of a disk with that data.
+func storesFor(data string) seedjoin.Stores {
 	if data == "" {
 		return ""
 	}
@@ -37,33 +37,33 @@ func infoWith(data string) member.Info {
 	if data == "" {
 		return member.Info{}
 	}
-	return member.Info{Meta: []member.Pair{{Key: core.StoresKey, Value: string(stores(data))}}}
+	return member.Info{Meta: []member.Pair{{Key: core.StoresKey, Value: string(storesFor(data))}}}
 }
 
-// checkData holds that node n is in no cluster with other data than its own.
+// checkData checks that node n is in no cluster with other data than its own.
 func (s *Sim) checkData(n *node, id member.Identity) {
 	if id.IsZero() || n.data == "" {
 		return
 	}
-	if kept, ok := s.law.data[id.Cluster]; ok && kept != n.data {
+	if kept, ok := s.oracle.data[id.Cluster]; ok && kept != n.data {
 		s.fail("data", "%s has data %s, and is in a cluster that keeps %s", name(n.id), n.data, kept)
 	}
-	s.law.data[id.Cluster] = n.data
+	s.oracle.data[id.Cluster] = n.data
 }
 
-// copied gives a member the data of its cluster.
-func (s *Sim) copied(n *node) {
-	data, ok := s.law.data[n.seen.holds.Identity.Cluster]
+// copyClusterData gives a member the data of its cluster.
+func (s *Sim) copyClusterData(n *node) {
+	data, ok := s.oracle.data[n.seen.views.Identity.Cluster]
 	if n.data != "" || !ok {
 		return
 	}
 	n.data = data
-	_ = s.step(n, core.Keep{Stores: stores(data), Info: infoWith(data)}) // recorded there
+	_ = s.step(n, core.Keep{Stores: storesFor(data), Info: infoWith(data)}) // recorded there
 }
 
-// checkEnd holds that no cluster with data ends in favour of one with other data.
-func (s *Sim) checkEnd(n *node, cause string) {
-	if cause != yielded {
+// checkYield checks that no cluster with data ends in favour of one with other data.
+func (s *Sim) checkYield(n *node, cause string) {
+	if cause != causeYielded {
 		return
 	}
 	for _, address := range n.machine.Heir().Contacts { // of whom its members are to join
@@ -73,8 +73,8 @@ func (s *Sim) checkEnd(n *node, cause string) {
 	}
 }
 
-// sides are the running nodes of each data, nil unless there are several.
-func (s *Sim) sides() [][]int {
+// nodesByData are the running nodes of each data, nil unless there are several.
+func (s *Sim) nodesByData() [][]int {
 	var kept []string
 	var sides [][]int
 	for _, n := range s.live(nil) {
@@ -93,17 +93,17 @@ func (s *Sim) sides() [][]int {
 	return sides
 }
 
-// finishSides is Finish where clusters with different data live side by side: each is
+// finishByData is Finish where clusters with different data live side by side: each is
 // to become calm by itself.
-func (s *Sim) finishSides(sides [][]int) {
+func (s *Sim) finishByData(sides [][]int) {
 	for _, side := range sides {
-		if what := s.amiss(side...); what != "" && s.promised(side...) {
+		if what := s.whyNotCalm(side...); what != "" && s.mustConverge(side...) {
 			s.fail("I8", "of those with data %s: %s", s.node(side[0]).data, what)
 		}
 	}
 }
 
-// foreign reports whether a node runs that keeps other data than n.
-func (s *Sim) foreign(n, o *node) bool { return o.running() && dataDiffers(n, o) }
+// runsWithOtherData reports whether o runs and keeps other data than n.
+func (s *Sim) runsWithOtherData(n, o *node) bool { return o.running() && dataDiffers(n, o) }
 
 func dataDiffers(n, o *node) bool { return n.data != "" && o.data != "" && n.data != o.data }

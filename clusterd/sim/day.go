@@ -41,29 +41,29 @@ func (r DayReport) String() string {
 		r.Passed, r.Stalls, r.Unreachable, r.Removed, r.Leaders, r.Packets, r.Events)
 }
 
-// longBirth is how long the nodes may take to form the cluster.
-const longBirth = 5 * time.Minute
+// formTimeout is how long the nodes may take to form the cluster.
+const formTimeout = 5 * time.Minute
 
-// Run lives through the day and tells how it goes after each stall; told may be
-// nil. The error is the invariant that broke, or that the cluster did not form.
-func (d Day) Run(told func(DayReport)) (DayReport, error) {
+// Run simulates the day and calls progress, which may be nil, after each stall. The error is the
+// invariant that broke, or that the cluster did not form.
+func (d Day) Run(progress func(DayReport)) (DayReport, error) {
 	d = d.withDefaults()
 	if d.Nodes < 1 || d.Stall < 0 || d.Every <= d.Stall {
 		return DayReport{}, fmt.Errorf("sim: a day of %d nodes, of which one stands still for %v every %v", d.Nodes, d.Stall, d.Every)
 	}
 	s := New(Config{
 		Seed: d.Seed, Seeds: []int{1, 2, 3}, Timing: d.Timing,
-		Link:  Link{Min: good.Min, Max: d.Delay, Loss: d.Loss},
+		Link:  Link{Min: defaultLink.Min, Max: d.Delay, Loss: d.Loss},
 		Watch: 1 + d.Nodes/64,
 	})
 	for id := 1; id <= d.Nodes; id++ {
 		s.Start(id)
 	}
-	if !s.Settle(longBirth) {
-		return DayReport{}, cmp.Or(s.Err(), fmt.Errorf("sim: %d nodes have not formed a cluster after %v: %s", d.Nodes, longBirth, s.Amiss()))
+	if !s.Settle(formTimeout) {
+		return DayReport{}, cmp.Or(s.Err(), fmt.Errorf("sim: %d nodes have not formed a cluster after %v: %s", d.Nodes, formTimeout, s.Amiss()))
 	}
-	begun, removed := s.now, len(s.law.removed)
-	s.tally = tally{}
+	begun, removed := s.now, len(s.oracle.removed)
+	s.counts = eventCounts{}
 	rng := rand.New(rand.NewPCG(d.Seed, 3))
 	var r DayReport
 	for s.now-begun < d.Length {
@@ -75,11 +75,11 @@ func (d Day) Run(told func(DayReport)) (DayReport, error) {
 		s.Thaw(id)
 		s.Run(end - s.now)
 		r = DayReport{
-			Passed: s.now - begun, Stalls: r.Stalls + 1, Unreachable: s.tally.unreachable, Leaders: s.tally.leaders,
-			Removed: len(s.law.removed) - removed, Packets: s.packets, Events: s.count,
+			Passed: s.now - begun, Stalls: r.Stalls + 1, Unreachable: s.counts.unreachable, Leaders: s.counts.leaders,
+			Removed: len(s.oracle.removed) - removed, Packets: s.packets, Events: s.eventCount,
 		}
-		if told != nil {
-			told(r)
+		if progress != nil {
+			progress(r)
 		}
 		if s.Err() != nil {
 			return r, s.Err()
@@ -97,13 +97,13 @@ func (d Day) withDefaults() Day {
 	return d
 }
 
-// tally counts what all nodes have told of each other.
-type tally struct {
+// eventCounts counts membership events over all nodes.
+type eventCounts struct {
 	unreachable uint64
 	leaders     uint64
 }
 
-func (t *tally) note(e engine.Event) {
+func (t *eventCounts) add(e engine.Event) {
 	switch e := e.(type) {
 	case engine.ReachabilityChanged:
 		if !e.Member.Reachable {

@@ -37,10 +37,10 @@ func (s *Sim) fail(invariant, format string, args ...any) {
 	}
 	s.err = &Failure{
 		Invariant: invariant,
-		Detail:    plain(fmt.Sprintf(format, args...)),
+		Detail:    withNodeNames(fmt.Sprintf(format, args...)),
 		Seed:      s.cfg.Seed,
 		At:        s.now,
-		Event:     s.count,
+		Event:     s.eventCount,
 		Tail:      s.Tail(),
 	}
 }

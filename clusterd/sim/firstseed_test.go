@@ -30,14 +30,14 @@ var (
 func TestTraps(t *testing.T) {
 	for _, trap := range []struct {
 		name  string
-		write func(*author)
+		write func(*generator)
 	}{
-		{"first seed last", (*author).firstSeedLast},
-		{"first seed restarts", (*author).firstSeedRestarts},
-		{"two heads", (*author).twoHeads},
-		{"two lists without a common seed", (*author).twoLists},
-		{"all seeds restart", (*author).allSeedsRestart},
-		{"twenty at once", (*author).twentyAtOnce},
+		{"first seed last", (*generator).firstSeedLast},
+		{"first seed restarts", (*generator).firstSeedRestarts},
+		{"two heads", (*generator).twoHeads},
+		{"two lists without a common seed", (*generator).twoLists},
+		{"all seeds restart", (*generator).allSeedsRestart},
+		{"twenty at once", (*generator).twentyAtOnce},
 	} {
 		t.Run(trap.name, func(t *testing.T) {
 			t.Parallel()
@@ -53,18 +53,18 @@ func TestTraps(t *testing.T) {
 // trapEnd is the longest that the end of a scenario may take.
 const trapEnd = 3 * time.Minute
 
-func tryTrap(t *testing.T, seed uint64, write func(*author), sum *trapSum) {
+func tryTrap(t *testing.T, seed uint64, write func(*generator), sum *trapSum) {
 	t.Helper()
-	g := &author{rng: rand.New(rand.NewPCG(seed, 2))}
+	g := &generator{rng: rand.New(rand.NewPCG(seed, 2))}
 	g.write("seed %d", seed)
 	g.sky()
 	write(g)
-	p := player{cfg: Config{ReportIslands: seed%2 == 0}}
+	p := interpreter{cfg: Config{ReportIslands: seed%2 == 0}}
 	fail := func(format string, args ...any) {
 		t.Errorf("repeat with -traps 1 -traps-from %d: %s\nthe scenario:\n%s", seed, fmt.Sprintf(format, args...), strings.Join(g.lines, "\n"))
 	}
 	for _, l := range g.lines {
-		if _, err := p.play(l); err != nil {
+		if _, err := p.exec(l); err != nil {
 			fail("%s: %v", l, err)
 			return
 		}
@@ -73,7 +73,7 @@ func tryTrap(t *testing.T, seed uint64, write func(*author), sum *trapSum) {
 	for !p.sim.trapped() {
 		p.sim.Run(50 * time.Millisecond)
 		if err := p.sim.Err(); err != nil || p.sim.Now()-began > trapEnd {
-			fail("after %v: %s %v\n%s", p.sim.Now()-began, p.sim.amiss(), err, strings.Join(p.sim.stateText(nil), "\n"))
+			fail("after %v: %s %v\n%s", p.sim.Now()-began, p.sim.whyNotCalm(), err, strings.Join(p.sim.stateText(nil), "\n"))
 			return
 		}
 	}
@@ -88,12 +88,12 @@ type trapSum struct {
 }
 
 func (t *trapSum) add(s *Sim, took time.Duration) {
-	if s.amiss() == "" {
+	if s.whyNotCalm() == "" {
 		t.took = append(t.took, took)
 	} else {
 		t.separateClusters++
 	}
-	if len(s.law.chains) > 1 {
+	if len(s.oracle.chains) > 1 {
 		t.formed++
 	}
 	t.events += s.Events()
@@ -110,7 +110,7 @@ func (t *trapSum) String() string {
 }
 
 // trapped reports whether the scenario has ended well.
-func (s *Sim) trapped() bool { return s.amiss() == "" || s.cfg.ReportIslands && s.apart() }
+func (s *Sim) trapped() bool { return s.whyNotCalm() == "" || s.cfg.ReportIslands && s.apart() }
 
 // apart reports whether those that run are two clusters, each calm in itself,
 // and somebody on each side was told both sizes.
@@ -134,7 +134,7 @@ func (s *Sim) apart() bool {
 		}
 		for _, n := range group {
 			snap := n.machine.Snapshot()
-			if s.amissAt(n, &snap, &first, group)+s.amissMembers(n, snap.Members, group) != "" {
+			if s.outlineMismatch(n, &snap, &first, group)+s.membersMismatch(n, snap.Members, group) != "" {
 				return false
 			}
 		}
@@ -146,7 +146,7 @@ func (s *Sim) apart() bool {
 }
 
 // sky chooses the timing and the links of a trap.
-func (g *author) sky() {
+func (g *generator) sky() {
 	if g.chance(60) {
 		g.write("timing fast")
 	}
@@ -160,34 +160,34 @@ func (g *author) sky() {
 }
 
 // people draws how many nodes and seeds there are, and writes the list.
-func (g *author) people(nodes, seeds int) {
+func (g *generator) people(nodes, seeds int) {
 	for id := range nodes {
 		g.all = append(g.all, id+1)
 	}
 	g.seeds = seeds
-	g.write("seeds %s", list(g.all[:seeds]))
+	g.write("seeds %s", nodeList(g.all[:seeds]))
 }
 
 // trickle starts nodes in any order, some at once, some up to d later.
-func (g *author) trickle(ids []int, d time.Duration) {
+func (g *generator) trickle(ids []int, d time.Duration) {
 	order := shuffled(g.rng, ids)
 	for len(order) > 0 {
 		k := 1 + g.rng.IntN(len(order))
-		g.write("start %s", list(order[:k]))
+		g.write("start %s", nodeList(order[:k]))
 		if order = order[k:]; len(order) > 0 {
-			g.pass(d)
+			g.runUpTo(d)
 		}
 	}
 }
 
-func (g *author) firstSeedLast() {
+func (g *generator) firstSeedLast() {
 	g.people(3+g.rng.IntN(5), 2+g.rng.IntN(2))
 	g.trickle(g.all[1:], 2*time.Second)
-	g.pass(10 * time.Second)
+	g.runUpTo(10 * time.Second)
 	g.write("start n1")
 }
 
-func (g *author) firstSeedRestarts() {
+func (g *generator) firstSeedRestarts() {
 	g.people(3+g.rng.IntN(5), 2+g.rng.IntN(2))
 	g.trickle(g.all, time.Second)
 	g.write("settle 90s")
@@ -198,19 +198,19 @@ func (g *author) firstSeedRestarts() {
 
 // gap is how long what was killed stays away: often not at all, or less than
 // it takes the others to notice.
-func (g *author) gap() {
+func (g *generator) gap() {
 	switch g.rng.IntN(4) {
 	case 0:
 	case 1:
-		g.pass(300 * time.Millisecond)
+		g.runUpTo(300 * time.Millisecond)
 	default:
-		g.pass(12 * time.Second)
+		g.runUpTo(12 * time.Second)
 	}
 }
 
 // twoHeads gives n1 and whoever starts with it a list that n1 heads, n2 and the
 // others the reverse.
-func (g *author) twoHeads() {
+func (g *generator) twoHeads() {
 	g.people(4+g.rng.IntN(4), 2+g.rng.IntN(2))
 	batches := [][]int{{1}, {2}}
 	for _, id := range g.all[2:] {
@@ -221,10 +221,10 @@ func (g *author) twoHeads() {
 	lists[1][0], lists[1][1] = 2, 1
 	first := g.rng.IntN(2)
 	for _, k := range []int{first, 1 - first} {
-		g.write("seeds %s", list(lists[k]))
+		g.write("seeds %s", nodeList(lists[k]))
 		g.trickle(batches[k], time.Second)
 		if k == first {
-			g.pass(2 * time.Second)
+			g.runUpTo(2 * time.Second)
 		}
 	}
 }
@@ -232,34 +232,34 @@ func (g *author) twoHeads() {
 // twoLists have no seed in common: two clusters come of them for certain. They
 // are cut off from each other meanwhile, which is the excuse that the invariant
 // on forming wants. They hear of each other from a node that has both lists.
-func (g *author) twoLists() {
+func (g *generator) twoLists() {
 	a, b := 1+g.rng.IntN(3), 2+g.rng.IntN(3)
 	g.people(a+b, 1)
 	left, right := g.all[:a], g.all[a:]
-	g.write("cut %s | %s", list(left), list(right))
+	g.write("cut %s | %s", nodeList(left), nodeList(right))
 	g.trickle(left, time.Second)
-	g.pass(2 * time.Second)
-	g.write("seeds %s", list(right[:1]))
+	g.runUpTo(2 * time.Second)
+	g.write("seeds %s", nodeList(right[:1]))
 	g.trickle(right, time.Second)
 	g.write("run 20s")
 	g.write("heal")
-	g.pass(2 * time.Second)
+	g.runUpTo(2 * time.Second)
 	g.write("seeds %s %s", name(left[0]), name(right[0]))
 	g.write("start n%d", a+b+1)
 }
 
-func (g *author) allSeedsRestart() {
+func (g *generator) allSeedsRestart() {
 	seeds := 1 + g.rng.IntN(3)
 	g.people(2*seeds+1+g.rng.IntN(3), seeds)
 	g.trickle(g.all, time.Second)
 	g.write("settle 90s")
-	g.write("crash %s", list(g.all[:seeds]))
+	g.write("crash %s", nodeList(g.all[:seeds]))
 	g.gap()
 	g.trickle(g.all[:seeds], 500*time.Millisecond)
 }
 
-func (g *author) twentyAtOnce() {
+func (g *generator) twentyAtOnce() {
 	g.people(20, 3)
 	g.all = shuffled(g.rng, g.all)
-	g.write("start %s", list(g.all))
+	g.write("start %s", nodeList(g.all))
 }

@@ -45,7 +45,7 @@ func (s *Sim) stateOf(n *node) string {
 	if snap.Leader == "" {
 		text += " no leader"
 	} else {
-		text += " leader " + plain(snap.Leader)
+		text += " leader " + withNodeNames(snap.Leader)
 	}
 	if !snap.Converged {
 		text += " not converged"
@@ -89,7 +89,7 @@ func (s *Sim) incarnationText(who member.Node) string {
 
 // clusterName names clusters A, B, … in the order in which they were formed.
 func (s *Sim) clusterName(id member.Identity) string {
-	all := slices.SortedFunc(maps.Keys(s.law.chains), member.Identity.Compare)
+	all := slices.SortedFunc(maps.Keys(s.oracle.chains), member.Identity.Compare)
 	return string(rune('A' + slices.Index(all, id)))
 }
 
@@ -119,7 +119,7 @@ func (s *Sim) eventLine(e engine.Event) string {
 	case engine.ViewActive:
 		return fmt.Sprintf("view %d is active with %d members", e.Number, len(e.Members))
 	}
-	return plain(e.String())
+	return withNodeNames(e.String())
 }
 
 // noteText returns what operators read since the last time, repetitions once.
@@ -127,7 +127,7 @@ func (s *Sim) noteText(ids []int) []string {
 	var out []string
 	for _, n := range s.pick(ids) {
 		for _, note := range n.notes {
-			text := name(n.id) + ": " + plain(noteText(note))
+			text := name(n.id) + ": " + withNodeNames(noteText(note))
 			if !slices.Contains(out, text) {
 				out = append(out, text)
 			}

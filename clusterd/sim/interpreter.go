@@ -13,8 +13,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// player plays the commands of a script.
-type player struct {
+// interpreter runs the commands of a script.
+type interpreter struct {
 	cfg Config
 	sim *Sim // nil until a command needs it
 }
@@ -22,16 +22,16 @@ type player struct {
 // ErrCommand is returned for a line of a script that makes no sense.
 var ErrCommand = errors.New("sim: not a command")
 
-// play runs one command, which is not empty, and returns what it prints.
-func (p *player) play(text string) ([]string, error) {
+// exec runs one command, which is not empty, and returns what it prints.
+func (p *interpreter) exec(text string) ([]string, error) {
 	args := strings.Fields(text)
 	word, args := args[0], args[1:]
 	if done, err := p.configure(word, args); done {
 		return nil, err
 	}
-	p.world()
-	if ask, ok := questions[word]; ok {
-		ids, err := nodes(args)
+	p.ensureSim()
+	if ask, ok := queries[word]; ok {
+		ids, err := parseNodes(args)
 		if err != nil {
 			return nil, err
 		}
@@ -48,15 +48,15 @@ func (p *player) play(text string) ([]string, error) {
 	return out, err
 }
 
-// world makes the world on first use.
-func (p *player) world() {
+// ensureSim makes the world on first use.
+func (p *interpreter) ensureSim() {
 	if p.sim == nil {
 		p.sim = New(p.cfg)
 	}
 }
 
 // configure runs the commands that must come before there is a world.
-func (p *player) configure(word string, args []string) (done bool, err error) {
+func (p *interpreter) configure(word string, args []string) (done bool, err error) {
 	set, ok := settings[word]
 	if !ok {
 		return false, nil
@@ -93,7 +93,7 @@ var settings = map[string]func(*Config, string) error{
 	},
 	"downing": func(c *Config, v string) (err error) {
 		if id, ok := strings.CutPrefix(v, "keep-referee:n"); ok {
-			v = "keep-referee:" + host + id
+			v = "keep-referee:" + hostPrefix + id
 		}
 		c.Downing, err = downing.Parse(v)
 		return err
@@ -116,8 +116,8 @@ func set[T any](field func(*Config) *T, read func(string) (T, error)) func(*Conf
 	}
 }
 
-// questions print something about nodes, all of them if none are named.
-var questions = map[string]func(*Sim, []int) []string{
+// queries print something about nodes, all of them if none are named.
+var queries = map[string]func(*Sim, []int) []string{
 	"state":  (*Sim).stateText,
 	"voters": (*Sim).voterText,
 	"events": (*Sim).eventText,
@@ -125,51 +125,51 @@ var questions = map[string]func(*Sim, []int) []string{
 }
 
 var commands = map[string]func(*Sim, []string) ([]string, error){
-	"seeds":    spell,
-	"data":     withLast("a word", func(s *Sim, id int, word string) error { s.Keep(id, strings.TrimPrefix(word, "-")); return nil }),
-	"list":     listSeeds,
-	"protocol": withLast("a version", speak),
+	"seeds":    cmdSeeds,
+	"data":     withLastArg("a word", func(s *Sim, id int, word string) error { s.Keep(id, strings.TrimPrefix(word, "-")); return nil }),
+	"list":     cmdList,
+	"protocol": withLastArg("a version", cmdProtocol),
 
-	"nonvoting": each(quiet(func(s *Sim, id int) { s.NonVoting(id, true) })),
-	"voting":    each(quiet(func(s *Sim, id int) { s.NonVoting(id, false) })),
+	"nonvoting": forEachNode(infallible(func(s *Sim, id int) { s.NonVoting(id, true) })),
+	"voting":    forEachNode(infallible(func(s *Sim, id int) { s.NonVoting(id, false) })),
 
-	"name":     rename,
-	"alone":    each(quiet((*Sim).FoundAlone)),
-	"start":    each(quiet((*Sim).Start)),
-	"restart":  each(quiet((*Sim).Start)),
-	"crash":    each(quiet((*Sim).Crash)),
-	"freeze":   each(quiet((*Sim).Freeze)),
-	"thaw":     each(quiet((*Sim).Thaw)),
-	"leave":    each((*Sim).Leave),
-	"shutdown": each((*Sim).Shutdown),
-	"recover":  each((*Sim).Recover),
-	"down":     down,
-	"cut":      cut,
-	"delay":    holdUp(false),
-	"lose":     holdUp(true),
-	"heal":     heal,
-	"links":    links,
-	"store":    outside,
-	"slow":     withLast("a duration", drag),
-	"run":      run,
-	"settle":   settle,
-	"finish":   finish,
-	"calm":     calm,
+	"name":     cmdName,
+	"alone":    forEachNode(infallible((*Sim).FoundAlone)),
+	"start":    forEachNode(infallible((*Sim).Start)),
+	"restart":  forEachNode(infallible((*Sim).Start)),
+	"crash":    forEachNode(infallible((*Sim).Crash)),
+	"freeze":   forEachNode(infallible((*Sim).Freeze)),
+	"thaw":     forEachNode(infallible((*Sim).Thaw)),
+	"leave":    forEachNode((*Sim).Leave),
+	"shutdown": forEachNode((*Sim).Shutdown),
+	"recover":  forEachNode((*Sim).Recover),
+	"down":     cmdDown,
+	"cut":      cmdCut,
+	"delay":    cmdFilter(false),
+	"lose":     cmdFilter(true),
+	"heal":     cmdHeal,
+	"links":    cmdLinks,
+	"store":    cmdStore,
+	"slow":     withLastArg("a duration", cmdSlow),
+	"run":      cmdRun,
+	"settle":   cmdSettle,
+	"finish":   cmdFinish,
+	"calm":     cmdCalm,
 }
 
-// quiet makes a command of a method that cannot fail.
-func quiet(f func(*Sim, int)) func(*Sim, int) error {
+// infallible makes a command of a method that cannot fail.
+func infallible(f func(*Sim, int)) func(*Sim, int) error {
 	return func(s *Sim, id int) error {
 		f(s, id)
 		return nil
 	}
 }
 
-// each makes a command that does the same to all nodes named. What a machine
+// forEachNode makes a command that does the same to all nodes named. What a machine
 // refuses is part of the scenario.
-func each(f func(*Sim, int) error) func(*Sim, []string) ([]string, error) {
+func forEachNode(f func(*Sim, int) error) func(*Sim, []string) ([]string, error) {
 	return func(s *Sim, args []string) (out []string, err error) {
-		ids, err := nodes(args)
+		ids, err := parseNodes(args)
 		for _, id := range ids {
 			if refused := f(s, id); refused != nil {
 				out = append(out, refused.Error())
@@ -179,12 +179,12 @@ func each(f func(*Sim, int) error) func(*Sim, []string) ([]string, error) {
 	}
 }
 
-// nodes reads names of nodes.
-func nodes(args []string) ([]int, error) {
+// parseNodes reads names of nodes.
+func parseNodes(args []string) ([]int, error) {
 	var ids []int
 	for _, a := range args {
 		digits, ok := strings.CutPrefix(a, "n")
-		id := number(digits)
+		id := parseID(digits)
 		if !ok || id == 0 {
 			return nil, fmt.Errorf("%w: %s is no node", ErrCommand, a)
 		}
@@ -193,13 +193,13 @@ func nodes(args []string) ([]int, error) {
 	return ids, nil
 }
 
-func spell(s *Sim, args []string) ([]string, error) {
+func cmdSeeds(s *Sim, args []string) ([]string, error) {
 	var list []string
 	for _, a := range args {
-		if other, ok := strings.CutPrefix(a, strings.TrimSuffix(alias, ":")); ok {
-			a = alias + other
+		if other, ok := strings.CutPrefix(a, strings.TrimSuffix(aliasPrefix, ":")); ok {
+			a = aliasPrefix + other
 		} else {
-			a = strings.Replace(a, "n", host, 1)
+			a = strings.Replace(a, "n", hostPrefix, 1)
 		}
 		if idOf(a) == 0 {
 			return nil, fmt.Errorf("%w: %s is no node", ErrCommand, a)
@@ -210,13 +210,13 @@ func spell(s *Sim, args []string) ([]string, error) {
 	return nil, nil
 }
 
-// withLast makes a command that does the same to all nodes named, with what is named last.
-func withLast(what string, f func(s *Sim, id int, last string) error) func(*Sim, []string) ([]string, error) {
+// withLastArg makes a command that does the same to all nodes named, with what is named last.
+func withLastArg(what string, f func(s *Sim, id int, last string) error) func(*Sim, []string) ([]string, error) {
 	return func(s *Sim, args []string) ([]string, error) {
 		if len(args) < 2 {
 			return nil, fmt.Errorf("%w: it takes nodes and %s", ErrCommand, what)
 		}
-		ids, err := nodes(args[:len(args)-1])
+		ids, err := parseNodes(args[:len(args)-1])
 		for _, id := range ids {
 			if wrong := f(s, id, args[len(args)-1]); wrong != nil {
 				return nil, wrong
@@ -226,8 +226,8 @@ func withLast(what string, f func(s *Sim, id int, last string) error) func(*Sim,
 	}
 }
 
-// speak has a node play an older release.
-func speak(s *Sim, id int, version string) error {
+// cmdProtocol has a node play an older release.
+func cmdProtocol(s *Sim, id int, version string) error {
 	v, err := strconv.ParseUint(version, 10, 32)
 	if err == nil {
 		s.Speak(id, uint32(v))
@@ -235,9 +235,9 @@ func speak(s *Sim, id int, version string) error {
 	return err
 }
 
-// listSeeds gives nodes seeds of their own: list A | S.
-func listSeeds(s *Sim, args []string) ([]string, error) {
-	ids, seeds, _, err := groups(args)
+// cmdList gives nodes seeds of their own: list A | S.
+func cmdList(s *Sim, args []string) ([]string, error) {
+	ids, seeds, _, err := parseGroups(args)
 	if err != nil {
 		return nil, err
 	}
@@ -247,19 +247,19 @@ func listSeeds(s *Sim, args []string) ([]string, error) {
 	return nil, nil
 }
 
-func rename(s *Sim, args []string) ([]string, error) {
+func cmdName(s *Sim, args []string) ([]string, error) {
 	if len(args) != 2 {
 		return nil, fmt.Errorf("%w: name takes a node and a name", ErrCommand)
 	}
-	ids, err := nodes(args[:1])
+	ids, err := parseNodes(args[:1])
 	if err == nil {
 		s.Rename(ids[0], args[1])
 	}
 	return nil, err
 }
 
-func down(s *Sim, args []string) ([]string, error) {
-	ids, err := nodes(slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "at" }))
+func cmdDown(s *Sim, args []string) ([]string, error) {
+	ids, err := parseNodes(slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "at" }))
 	if err != nil || len(ids) != 2 {
 		return nil, errors.Join(err, fmt.Errorf("%w: down N at M", ErrCommand))
 	}
@@ -269,19 +269,19 @@ func down(s *Sim, args []string) ([]string, error) {
 	return nil, nil
 }
 
-// groups reads `A | B` or `A > B`.
-func groups(args []string) (a, b []int, sign string, err error) {
+// parseGroups reads `A | B` or `A > B`.
+func parseGroups(args []string) (a, b []int, sign string, err error) {
 	at := slices.IndexFunc(args, func(s string) bool { return s == "|" || s == ">" })
 	if at < 1 || at == len(args)-1 {
 		return nil, nil, "", fmt.Errorf("%w: two lists of nodes with | or > between them", ErrCommand)
 	}
-	a, errA := nodes(args[:at])
-	b, errB := nodes(args[at+1:])
+	a, errA := parseNodes(args[:at])
+	b, errB := parseNodes(args[at+1:])
 	return a, b, args[at], errors.Join(errA, errB)
 }
 
-func cut(s *Sim, args []string) ([]string, error) {
-	a, b, sign, err := groups(args)
+func cmdCut(s *Sim, args []string) ([]string, error) {
+	a, b, sign, err := parseGroups(args)
 	switch {
 	case err != nil:
 	case sign == ">":
@@ -292,19 +292,19 @@ func cut(s *Sim, args []string) ([]string, error) {
 	return nil, err
 }
 
-func heal(s *Sim, args []string) ([]string, error) {
+func cmdHeal(s *Sim, args []string) ([]string, error) {
 	if len(args) == 0 {
 		s.Heal()
 		return nil, nil
 	}
-	a, b, _, err := groups(args)
+	a, b, _, err := parseGroups(args)
 	if err == nil {
 		s.HealBetween(a, b)
 	}
 	return nil, err
 }
 
-func links(s *Sim, args []string) ([]string, error) {
+func cmdLinks(s *Sim, args []string) ([]string, error) {
 	l := Link{}
 	if len(args) < 3 || len(args)%2 == 0 || args[1] != "to" {
 		return nil, fmt.Errorf("%w: links D to D [loss P] [duplicate P] [reorder P]", ErrCommand)
@@ -315,7 +315,7 @@ func links(s *Sim, args []string) ([]string, error) {
 	if err := errors.Join(errs[:]...); err != nil {
 		return nil, err
 	}
-	if l.Min < 0 || l.Max < l.Min || l.Max > longest {
+	if l.Min < 0 || l.Max < l.Min || l.Max > maxDelay {
 		return nil, fmt.Errorf("%w: links take %v to %v", ErrCommand, l.Min, l.Max)
 	}
 	for i := 3; i < len(args); i += 2 {
@@ -333,16 +333,16 @@ func links(s *Sim, args []string) ([]string, error) {
 	return nil, nil
 }
 
-// outside cuts nodes off the lease outside the cluster, heals that, or tells who
+// cmdStore cuts nodes off the lease outside the cluster, heals that, or tells who
 // holds it.
-func outside(s *Sim, args []string) ([]string, error) {
+func cmdStore(s *Sim, args []string) ([]string, error) {
 	if len(args) == 0 {
 		if id := s.StoreOwner(); id != 0 {
 			return []string{name(id) + " holds the lease"}, nil
 		}
 		return []string{"nobody holds the lease"}, nil
 	}
-	ids, err := nodes(args[1:])
+	ids, err := parseNodes(args[1:])
 	switch {
 	case err == nil && args[0] == "cut" && len(ids) > 0:
 		s.CutStore(ids...)
@@ -354,15 +354,15 @@ func outside(s *Sim, args []string) ([]string, error) {
 	return nil, err
 }
 
-func drag(s *Sim, id int, late string) error {
-	d, err := span([]string{late})
+func cmdSlow(s *Sim, id int, late string) error {
+	d, err := parseDuration([]string{late})
 	if err == nil {
 		s.Slow(id, d)
 	}
 	return err
 }
 
-func span(args []string) (time.Duration, error) {
+func parseDuration(args []string) (time.Duration, error) {
 	if len(args) != 1 {
 		return 0, fmt.Errorf("%w: one duration", ErrCommand)
 	}
@@ -373,35 +373,35 @@ func span(args []string) (time.Duration, error) {
 	return d, err
 }
 
-func run(s *Sim, args []string) ([]string, error) {
-	d, err := span(args)
+func cmdRun(s *Sim, args []string) ([]string, error) {
+	d, err := parseDuration(args)
 	if err == nil {
 		s.Run(d)
 	}
 	return nil, err
 }
 
-func settle(s *Sim, args []string) ([]string, error) {
-	d, err := span(args)
+func cmdSettle(s *Sim, args []string) ([]string, error) {
+	d, err := parseDuration(args)
 	if err != nil {
 		return nil, err
 	}
 	if !s.Settle(d) {
-		return []string{"not calm: " + plain(s.amiss())}, nil
+		return []string{"not calm: " + withNodeNames(s.whyNotCalm())}, nil
 	}
 	return nil, s.Calm()
 }
 
-func finish(s *Sim, args []string) ([]string, error) {
-	d, err := span(args)
+func cmdFinish(s *Sim, args []string) ([]string, error) {
+	d, err := parseDuration(args)
 	if err == nil {
 		err = s.Finish(d)
 	}
 	return nil, err
 }
 
-func calm(s *Sim, args []string) ([]string, error) {
-	ids, err := nodes(args)
+func cmdCalm(s *Sim, args []string) ([]string, error) {
+	ids, err := parseNodes(args)
 	if err != nil {
 		return nil, err
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Invariants lists every check by name, with what it holds. The names I2 to I6
-// are those of the protocol page.
+// Invariants lists every check by name, with what it asserts. The names I2 to I6 are those of the
+// protocol page.
 func Invariants() []member.Pair {
 	return []member.Pair{
 		{Key: "I1", Value: "at most one process can begin a message of a hosted name"},
@@ -37,57 +37,57 @@ func Invariants() []member.Pair {
 
 // history is what one incarnation has shown so far.
 type history struct {
-	count uint64 // of its machine's changes when it was last looked at
-	last  engine.Snapshot
-	known map[string]sighting // by address
-	holds engine.Inspection
+	changes uint64 // Machine.Changes at the last check
+	last    engine.Snapshot
+	known   map[string]knownMember // by address
+	views   engine.Inspection
 
-	expelled member.Identity // the cluster that is known to have removed it; zero = none
-	leased   time.Duration   // when it was last seen with a lease
-	waited   bool            // it went without one for T_giveup before that
+	removedFrom      member.Identity // the cluster that is known to have removed it; zero = none
+	lastLeaseAt      time.Duration   // when it was last seen with a lease
+	leaseWaitExpired bool            // it went without one for T_giveup before that
 }
 
-// sighting is the newest that an incarnation knew of an address.
-type sighting struct {
+// knownMember is the latest that an incarnation showed for an address.
+type knownMember struct {
 	uid    uint64
 	status member.Status
 }
 
-// check holds every invariant against node n, whom the last event changed.
+// check checks every invariant on node n, which the last event changed.
 func (s *Sim) check(n *node) {
 	count := n.machine.Changes()
-	if count == n.seen.count && count != 0 {
+	if count == n.seen.changes && count != 0 {
 		s.checkLeases(n, false)
 		return
 	}
-	n.seen.count = count
+	n.seen.changes = count
 	changed := false
-	if now := n.machine.InspectViews(); moved(&now, &n.seen.holds) {
+	if now := n.machine.InspectViews(); viewsChanged(&now, &n.seen.views) {
 		s.checkViews(n, &now)
-		n.seen.holds = now
+		n.seen.views = now
 		changed = true
 	}
 	s.checkLeases(n, changed)
 	if !s.watches(n) {
 		return
 	}
-	if snap := n.machine.Snapshot(); !same(&snap, &n.seen.last) {
+	if snap := n.machine.Snapshot(); !sameSnapshot(&snap, &n.seen.last) {
 		s.checkSnapshot(n, &snap)
-		s.see(Sight{Node: n.id, Snapshot: snap})
+		s.observe(Sight{Node: n.id, Snapshot: snap})
 	}
 }
 
 // watches reports whether what n shows its user is looked at member by member.
 func (s *Sim) watches(n *node) bool { return s.cfg.Watch == 0 || n.id%s.cfg.Watch == 0 }
 
-// moved reports whether a machine holds other views than before.
-func moved(now, before *engine.Inspection) bool {
+// viewsChanged reports whether a machine holds other views than before.
+func viewsChanged(now, before *engine.Inspection) bool {
 	return now.Acked != before.Acked || now.Decided != before.Decided || now.Active != before.Active
 }
 
-// same reports whether nothing can have changed between two snapshots of one
+// sameSnapshot reports whether nothing can have changed between two snapshots of one
 // machine: they are immutable, so one slice means one content.
-func same(a, b *engine.Snapshot) bool {
+func sameSnapshot(a, b *engine.Snapshot) bool {
 	if a.Identity != b.Identity || a.Leader != b.Leader || a.Converged != b.Converged || a.View != b.View ||
 		len(a.Members) != len(b.Members) {
 		return false
@@ -99,7 +99,7 @@ func same(a, b *engine.Snapshot) bool {
 func (s *Sim) checkSnapshot(n *node, snap *engine.Snapshot) {
 	h := &n.seen
 	if h.known == nil {
-		h.known = map[string]sighting{}
+		h.known = map[string]knownMember{}
 	}
 	for i := range snap.Members {
 		m := &snap.Members[i]
@@ -119,7 +119,7 @@ func (h *history) markGone(before, now []engine.Member) {
 	byAddress := func(a, b *engine.Member) int { return member.CompareAddress(a.Address, b.Address) }
 	for old, m := range member.Pairs(before, member.Each(now), byAddress) {
 		if m == nil {
-			h.known[old.Address] = sighting{uid: old.UID, status: member.Removed}
+			h.known[old.Address] = knownMember{uid: old.UID, status: member.Removed}
 		}
 	}
 }
@@ -147,18 +147,18 @@ func (s *Sim) checkMember(n *node, snap *engine.Snapshot, m *engine.Member) {
 	case ok && m.UID == old.uid && m.Status < old.status:
 		s.fail("status", "%s moves %v back from %v to %v", name(n.id), m.Node, old.status, m.Status)
 	}
-	n.seen.known[m.Address] = sighting{uid: m.UID, status: m.Status}
+	n.seen.known[m.Address] = knownMember{uid: m.UID, status: m.Status}
 	s.checkUpNumber(n, snap.Identity, m.Node, m.UpNumber)
 }
 
-// checkUpNumber holds I6 over all nodes of one cluster.
+// checkUpNumber checks I6 over all nodes of one cluster.
 func (s *Sim) checkUpNumber(n *node, id member.Identity, who member.Node, number uint64) {
 	if number == 0 {
 		return
 	}
 	key := incarnation{id, who}
-	if old, ok := s.law.upNumbers[key]; ok && old != number {
+	if old, ok := s.oracle.upNumbers[key]; ok && old != number {
 		s.fail("I6", "%s gives %v upNumber %d, which was %d", name(n.id), who, number, old)
 	}
-	s.law.upNumbers[key] = number
+	s.oracle.upNumbers[key] = number
 }

@@ -68,7 +68,7 @@ func (s *Sim) everybodyAcks(v *member.View) {
 	for _, m := range v.Members {
 		acks[m.Node] = true
 	}
-	s.law.acks[proposal{cluster, v.Number, v.Term}] = acks
+	s.oracle.acks[proposal{cluster, v.Number, v.Term}] = acks
 }
 
 // TestInvariantsCanFail feeds each check with nodes that break it, and nothing else.
@@ -207,7 +207,7 @@ func TestCalmCanFail(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			for _, f := range []func(*Sim) error{func(s *Sim) error { return s.Calm() }, func(s *Sim) error { return s.Finish(0) }} {
 				s := convergedPair()
-				if what := s.amiss(); what != "" {
+				if what := s.whyNotCalm(); what != "" {
 					t.Fatalf("a good world is not calm: %s", what)
 				}
 				tt.change(&s.node(2).machine.(*fake).snap)
@@ -250,7 +250,7 @@ func TestPacketChangedOnItsWay(t *testing.T) {
 	s.Run(time.Second)
 	at(1).send(s.node(2).self)
 	p := at(1).ready.Packets[0]
-	s.settle(s.node(1))
+	s.processReady(s.node(1))
 	p.From.UID++
 	s.Run(time.Second)
 	wantFailure(t, s.Err(), "sealed")
@@ -322,7 +322,7 @@ func TestSeparateClustersTellOfEachOther(t *testing.T) {
 // a cut.
 func twoClusters() (*Sim, func(id int) *fake) {
 	s, at := fakes(Config{Seeds: []int{1}, ReportIslands: true})
-	s.excused = time.Hour
+	s.graceUntil = time.Hour
 	for id := 1; id <= 2; id++ {
 		s.FoundAlone(id)
 		s.Start(id)

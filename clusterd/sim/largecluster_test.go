@@ -22,7 +22,7 @@ func largeCluster(tb testing.TB, cfg Config, n int) *Sim {
 		s.Start(id)
 	}
 	if !s.Settle(time.Minute) {
-		tb.Fatalf("%d nodes did not form a cluster in a minute: %v %s", n, s.Err(), s.amiss())
+		tb.Fatalf("%d nodes did not form a cluster in a minute: %v %s", n, s.Err(), s.whyNotCalm())
 	}
 	return s
 }
@@ -53,14 +53,14 @@ func fiftyNodes(t *testing.T, cfg Config) *Sim {
 	formed := s.Now()
 	s.Crash(17)
 	if !s.Settle(time.Minute) {
-		t.Fatalf("n17 crashed and was not removed: %v %s", s.Err(), s.amiss())
+		t.Fatalf("n17 crashed and was not removed: %v %s", s.Err(), s.whyNotCalm())
 	}
 	removed := s.Now() - formed
 	if err := s.Leave(23); err != nil {
 		t.Fatal(err)
 	}
 	if !s.Settle(time.Minute) {
-		t.Fatalf("n23 did not get away: %v %s", s.Err(), s.amiss())
+		t.Fatalf("n23 did not get away: %v %s", s.Err(), s.whyNotCalm())
 	}
 	if err := s.Calm(); err != nil {
 		t.Fatal(err)

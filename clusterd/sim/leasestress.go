@@ -26,7 +26,7 @@ func Siege(seed uint64) Script { return LeaseStress(seed) }
 func SiegeOfLease(seed uint64) Script { return ExternalLeaseStress(seed) }
 
 func leaseStress(seed uint64, downing string) Script {
-	g := &author{rng: rand.New(rand.NewPCG(seed, 2)), leased: downing != ""}
+	g := &generator{rng: rand.New(rand.NewPCG(seed, 2)), leased: downing != ""}
 	nodes := 3 + g.rng.IntN(3)
 	if seed%8 == 7 {
 		nodes = 10 + g.rng.IntN(5) // most lean on the leases of monitor nodes
@@ -42,33 +42,33 @@ func leaseStress(seed uint64, downing string) Script {
 	g.write("drift 0.05")
 	g.write("rejoin %dms", 200+g.rng.IntN(2000))
 	g.write("seeds n1 n2")
-	g.write("start %s", list(g.all))
+	g.write("start %s", nodeList(g.all))
 	g.write("run 6s")
 	for range 6 + g.rng.IntN(10) {
 		g.disturbLeases()
-		g.pass(1500 * time.Millisecond)
+		g.runUpTo(1500 * time.Millisecond)
 	}
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 
 // disturbLeases does one thing that a lease may not survive.
-func (g *author) disturbLeases() {
+func (g *generator) disturbLeases() {
 	if g.leased && g.chance(20) {
 		if g.chance(40) {
 			g.write("store heal")
 		} else {
-			g.write("store cut %s", list(g.some(1+g.rng.IntN(len(g.all)))))
+			g.write("store cut %s", nodeList(g.randomNodes(1+g.rng.IntN(len(g.all)))))
 		}
 		return
 	}
 	switch g.rng.IntN(12) {
 	case 0, 1, 2:
-		ids := shuffled(g.rng, g.some(2))
+		ids := shuffled(g.rng, g.randomNodes(2))
 		g.write("down n%d at n%d", ids[0], ids[1])
 	case 3, 4:
-		g.nap()
+		g.freezeBriefly()
 	case 5, 6:
-		g.oneWay()
+		g.cutOneWay()
 	case 7:
 		g.partition()
 	case 8:
@@ -77,14 +77,13 @@ func (g *author) disturbLeases() {
 	case 9, 10:
 		g.write("links 1ms to %dms loss 0.%02d duplicate 0.1 reorder 0.3", 10+g.rng.IntN(600), g.rng.IntN(20))
 	case 11:
-		g.fair()
+		g.resetLinks()
 	}
 }
 
-// nap stops a node for about as long as a lease lasts, before or after it was
-// wanted out.
-func (g *author) nap() {
-	id := g.some(1)[0]
+// freezeBriefly freezes a node for about the length of a lease, perhaps before or after downing it.
+func (g *generator) freezeBriefly() {
+	id := g.randomNodes(1)[0]
 	stop := []string{fmt.Sprintf("freeze n%d", id)}
 	if g.chance(50) {
 		by := 1 + id%len(g.all)
@@ -96,16 +95,16 @@ func (g *author) nap() {
 	for _, line := range stop {
 		g.write("%s", line)
 		if g.chance(50) {
-			g.pass(300 * time.Millisecond)
+			g.runUpTo(300 * time.Millisecond)
 		}
 	}
-	g.pass(2500 * time.Millisecond)
+	g.runUpTo(2500 * time.Millisecond)
 	g.write("thaw n%d", id)
 }
 
-// oneWay cuts what one node says to some others, or what they say to it.
-func (g *author) oneWay() {
-	order := shuffled(g.rng, g.some(len(g.all)))
+// cutOneWay cuts the links from one node to some others, or from them to it.
+func (g *generator) cutOneWay() {
+	order := shuffled(g.rng, g.randomNodes(len(g.all)))
 	one, rest := order[:1], order[1:1+g.rng.IntN(len(order)-1)]
 	if len(rest) == 0 {
 		rest = order[1:2]
@@ -113,6 +112,6 @@ func (g *author) oneWay() {
 	if g.chance(50) {
 		one, rest = rest, one
 	}
-	g.write("cut %s > %s", list(one), list(rest))
+	g.write("cut %s > %s", nodeList(one), nodeList(rest))
 	g.cut = true
 }

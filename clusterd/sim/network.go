@@ -10,56 +10,54 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/core"
 )
 
-// Up to these a link is no excuse for anything.
+// A link within these limits justifies no removal and no second cluster.
 const (
-	fair = 0.05
-	slow = 50 * time.Millisecond
+	maxHealthyLoss  = 0.05
+	maxHealthyDelay = 50 * time.Millisecond
 )
 
-// sluggish is how late a node may be without an excuse to be removed.
-const sluggish = 100 * time.Millisecond
+// maxHealthyLag is how slow a node may be before that justifies its removal.
+const maxHealthyLag = 100 * time.Millisecond
 
 // bad reports whether a link may cost a node its membership.
-func (l Link) bad() bool { return l.Loss > fair || l.Max > slow }
+func (l Link) bad() bool { return l.Loss > maxHealthyLoss || l.Max > maxHealthyDelay }
 
-// few is how many suspecting members make a member unreachable in a cluster that is not
-// tiny. Who has lost fewer links than that is still well.
-const few = 3
+// suspicionsNeeded is how many members must suspect another to make it unreachable, except in a
+// tiny cluster. A node that has lost fewer links is still healthy.
+const suspicionsNeeded = 3
 
-// troubled reports whether node n may be removed for the faults of the network:
-// as many members have a bad link to it as it takes to suspect it, which is one
-// more than some member hears, at most a few. A joiner is in no view yet, and
-// one bad link may be the one that it needs.
-func (s *Sim) troubled(n *node) bool {
+// poorlyConnected reports whether network faults justify removing n: enough members may suspect it.
+// The threshold is one more than the fewest peers that any member reaches, and at most
+// suspicionsNeeded. For a joiner, which is in no view yet, one bad link is enough.
+func (s *Sim) poorlyConnected(n *node) bool {
 	if s.unreliable() {
 		return true
 	}
 	peers, needed := s.nodes[1:], 1
-	if v := s.newest(n); v != nil {
+	if v := s.newestViewWith(n); v != nil {
 		peers = s.nodesOf(v)
-		needed = few
+		needed = suspicionsNeeded
 		for _, o := range peers {
 			if o != n && o.running() {
-				needed = min(needed, 1+s.heard(o, peers))
+				needed = min(needed, 1+s.countReachable(o, peers))
 			}
 		}
 	}
 	suspecters := 0
 	for _, o := range peers {
-		if s.loses(o, n, peers) {
+		if s.maySuspect(o, n, peers) {
 			suspecters++
 		}
 	}
 	return suspecters >= needed
 }
 
-// seekers is how many helpers a node asks about another that is silent.
-const seekers = 3
+// indirectProbes is how many helpers get a ping-req about a silent node.
+const indirectProbes = 3
 
-// loses reports whether node o may take n for silent: their link is cut, and it
-// cannot rely on the others to reach n. Of those that it hears so many lack a link
-// to n that it may ask no one else.
-func (s *Sim) loses(o, n *node, peers []*node) bool {
+// maySuspect reports whether o may suspect n: their link is cut, and indirect probes may fail too,
+// because packets are lost or all chosen helpers lack a link to n.
+func (s *Sim) maySuspect(o, n *node, peers []*node) bool {
 	if !s.cutOff(o, n) {
 		return false
 	}
@@ -73,11 +71,11 @@ func (s *Sim) loses(o, n *node, peers []*node) bool {
 			reach++
 		}
 	}
-	return reach == 0 || fail >= seekers || s.cfg.Link.Loss > 0
+	return reach == 0 || fail >= indirectProbes || s.cfg.Link.Loss > 0
 }
 
-// heard returns how many of peers node n can hear.
-func (s *Sim) heard(n *node, peers []*node) (count int) {
+// countReachable returns how many of peers node n can hear.
+func (s *Sim) countReachable(n *node, peers []*node) (count int) {
 	for _, o := range peers {
 		if o != n && o.running() && !o.frozen && !s.cutOff(o, n) {
 			count++
@@ -89,10 +87,10 @@ func (s *Sim) heard(n *node, peers []*node) (count int) {
 // cutOff reports whether the link between two nodes is cut, one way or both.
 func (s *Sim) cutOff(a, b *node) bool { return s.isCut(a.id, b.id) || s.isCut(b.id, a.id) }
 
-// newest returns the newest decided view that lists node n, nil if none does.
-func (s *Sim) newest(n *node) *member.View {
-	for _, c := range s.law.chains { // order: a UID is in one cluster
-		if v := c.views[len(c.views)-1]; holds(v, n.self) {
+// newestViewWith returns the newest decided view that lists node n, nil if none does.
+func (s *Sim) newestViewWith(n *node) *member.View {
+	for _, c := range s.oracle.chains { // order: a UID is in one cluster
+		if v := c.views[len(c.views)-1]; inView(v, n.self) {
 			return v
 		}
 	}
@@ -109,13 +107,13 @@ func (s *Sim) nodesOf(v *member.View) []*node {
 	return list
 }
 
-// trouble excuses the removal of everybody whose links have become too few.
-func (s *Sim) trouble() {
-	if len(s.cuts)+len(s.holdups) == 0 {
+// markDisturbed marks every poorly connected node as one that may be removed.
+func (s *Sim) markDisturbed() {
+	if len(s.cuts)+len(s.filters) == 0 {
 		return
 	}
 	for _, n := range s.nodes[1:] {
-		n.disturbed = n.disturbed || s.troubled(n)
+		n.disturbed = n.disturbed || s.poorlyConnected(n)
 	}
 }
 
@@ -143,24 +141,24 @@ func (s *Sim) CutOneWay(a, b []int) {
 			}
 		}
 	}
-	s.trouble()
+	s.markDisturbed()
 }
 
 // Heal ends all cuts, and what a script delays or loses by its kind.
 func (s *Sim) Heal() {
 	s.recordAction("heal")
-	if s.holdsUpHeartbeats() {
-		s.excused = s.now + aftermath
+	if s.filtersHeartbeats() {
+		s.graceUntil = s.now + faultGrace
 	}
-	s.excuse()
+	s.startFaultGrace()
 	clear(s.cuts)
-	s.holdups = nil
+	s.filters = nil
 }
 
 // HealBetween ends the cuts between the nodes of a and those of b, both ways.
 func (s *Sim) HealBetween(a, b []int) {
 	s.recordAction("heal %v | %v", a, b)
-	s.excuse()
+	s.startFaultGrace()
 	for _, from := range a {
 		for _, to := range b {
 			delete(s.cuts, pair{from, to})
@@ -169,23 +167,23 @@ func (s *Sim) HealBetween(a, b []int) {
 	}
 }
 
-// aftermath is for how long a fault of the network excuses a second cluster after it has ended.
-const aftermath = 10 * time.Second
+// faultGrace is how long after its end a network fault still justifies a second cluster.
+const faultGrace = 10 * time.Second
 
-// excuse lets what a cut began end in a second cluster for a while, and in the
-// removal of who had a broken link for long.
-func (s *Sim) excuse() {
+// startFaultGrace is called before cuts heal. For a while they still justify a second cluster, and
+// a link that was broken for long justifies the removal of its ends.
+func (s *Sim) startFaultGrace() {
 	for p := range s.cuts { // order: all get the same
-		s.node(p.from).cutUntil, s.node(p.to).cutUntil = s.now+aftermath, s.now+aftermath
+		s.node(p.from).cutGraceUntil, s.node(p.to).cutGraceUntil = s.now+faultGrace, s.now+faultGrace
 	}
 	for _, n := range s.nodes[1:] {
-		n.disturbed = n.disturbed || s.worn(n)
+		n.disturbed = n.disturbed || s.linkBrokenTooLong(n)
 	}
 }
 
-// worn reports whether a link of node n has been broken for so long that one of
+// linkBrokenTooLong reports whether a link of node n has been broken for so long that one of
 // its ends may be removed, by a clock that is fast.
-func (s *Sim) worn(n *node) bool {
+func (s *Sim) linkBrokenTooLong(n *node) bool {
 	mend := s.timing().Mend
 	if mend == 0 {
 		return false
@@ -205,8 +203,8 @@ func (s *Sim) SetLink(from, to int, l Link) { s.links[pair{from, to}] = l }
 func (s *Sim) SetLinks(l Link) {
 	s.recordAction("links %v to %v, loss %g, duplicate %g, reorder %g", l.Min, l.Max, l.Loss, l.Duplicate, l.Reorder)
 	if l.bad() || s.cfg.Link.bad() {
-		s.excused = s.now + aftermath
-		s.excuse()
+		s.graceUntil = s.now + faultGrace
+		s.startFaultGrace()
 	}
 	s.cfg.Link = l
 	clear(s.links)
@@ -225,24 +223,24 @@ func (s *Sim) send(from *node, p *core.Packet) {
 	}
 	to := idOf(p.To.Address)
 	if to == 0 {
-		s.report(from, core.SendFailed{To: p.To, Nobody: true}, s.cfg.Link.Max)
+		s.reportSendFailed(from, core.SendFailed{To: p.To, Nobody: true}, s.cfg.Link.Max)
 		return
 	}
 	link := s.link(from.id, to)
 	if link.Loss > 0 && s.rng.Float64() < link.Loss {
 		return
 	}
-	switch late := s.heldUp(from.id, to, p); late {
+	switch late := s.filterDelay(from.id, to, p); late {
 	case never:
 		return
 	case 0:
 		s.dispatch(from, to, p, link.Min, link)
 	default: // later packets overtake it
-		s.push(event{at: s.now + link.Min + late, kind: deliver, from: from.id, to: to, packet: p, extra: s.seal(p)})
+		s.push(event{at: s.now + link.Min + late, kind: evDeliver, from: from.id, to: to, packet: p, extra: s.seal(p)})
 	}
 	if link.Duplicate > 0 && s.rng.Float64() < link.Duplicate {
 		late := time.Duration(s.rng.Int64N(int64(100*link.Max) + 1))
-		s.push(event{at: s.now + late, kind: deliver, from: from.id, to: to, packet: p, extra: s.seal(p)})
+		s.push(event{at: s.now + late, kind: evDeliver, from: from.id, to: to, packet: p, extra: s.seal(p)})
 	}
 }
 
@@ -255,7 +253,7 @@ func (s *Sim) dispatch(from *node, to int, p *core.Packet, delay time.Duration, 
 	if link.Reorder == 0 || s.rng.Float64() >= link.Reorder {
 		at = from.inOrder(to, s.now, at)
 	}
-	s.push(event{at: at, kind: deliver, from: from.id, to: to, packet: p, extra: s.seal(p)})
+	s.push(event{at: at, kind: evDeliver, from: from.id, to: to, packet: p, extra: s.seal(p)})
 }
 
 // inOrder returns at, or later when an earlier packet to the same node is later.
@@ -274,12 +272,12 @@ func (n *node) inOrder(to int, now, at time.Duration) time.Duration {
 	return at
 }
 
-// seal has a packet known again by a hash, with Config.Sealed.
-func (s *Sim) seal(p *core.Packet) *extra {
+// seal records a packet's hash, with Config.Sealed, to detect later writes.
+func (s *Sim) seal(p *core.Packet) *eventExtra {
 	if !s.cfg.Sealed {
 		return nil
 	}
-	return &extra{seal: hashOf(p)}
+	return &eventExtra{seal: hashOf(p)}
 }
 
 func hashOf(p *core.Packet) uint64 { return xxhash.Sum64String(contentOf(p)) }
@@ -305,7 +303,7 @@ func (s *Sim) isCut(from, to int) bool {
 func (s *Sim) arrive(from, to *node, p *core.Packet) {
 	switch back := s.link(to.id, from.id).Max; {
 	case s.isCut(from.id, to.id):
-		s.report(from, core.SendFailed{To: p.To}, s.cfg.Timeout)
+		s.reportSendFailed(from, core.SendFailed{To: p.To}, s.cfg.Timeout)
 	case !to.running():
 		s.refuse(to, from, core.SendFailed{To: p.To, Nobody: true}, back)
 	case from.name != to.name:
@@ -323,12 +321,12 @@ func (s *Sim) refuse(to, from *node, f core.SendFailed, delay time.Duration) {
 	if s.isCut(to.id, from.id) {
 		f, delay = core.SendFailed{To: f.To}, s.cfg.Timeout
 	}
-	s.report(from, f, delay)
+	s.reportSendFailed(from, f, delay)
 }
 
-// report tells the sender after delay that a packet did not arrive.
-func (s *Sim) report(to *node, f core.SendFailed, delay time.Duration) {
+// reportSendFailed tells the sender after delay that a packet did not arrive.
+func (s *Sim) reportSendFailed(to *node, f core.SendFailed, delay time.Duration) {
 	if to.running() {
-		s.push(event{at: s.now + delay, kind: failed, to: to.id, uid: to.self.UID, extra: &extra{fail: &f}})
+		s.push(event{at: s.now + delay, kind: evSendFailed, to: to.id, uid: to.self.UID, extra: &eventExtra{fail: &f}})
 	}
 }

@@ -9,16 +9,16 @@ import (
 )
 
 // NonVoting has node id ask for no vote from its next start on, or for one again.
-func (s *Sim) NonVoting(id int, spared bool) {
-	s.recordAction("nonvoting n%d %t", id, spared)
-	s.node(id).spared = spared
+func (s *Sim) NonVoting(id int, nonVoting bool) {
+	s.recordAction("nonvoting n%d %t", id, nonVoting)
+	s.node(id).nonVoting = nonVoting
 }
 
 // Speak has node id speak no newer version of the protocol than that from its next start
 // on, as an older release does; 0 = the newest.
 func (s *Sim) Speak(id int, protocol uint32) {
 	s.recordAction("protocol n%d %d", id, protocol)
-	s.node(id).speaks = protocol
+	s.node(id).maxProtocol = protocol
 }
 
 func versions(newest uint32) seedjoin.Versions {
@@ -32,7 +32,7 @@ func versions(newest uint32) seedjoin.Versions {
 func (s *Sim) voterText(ids []int) []string {
 	var out []string
 	for _, n := range s.pick(ids) {
-		v := n.seen.holds.Decided
+		v := n.seen.views.Decided
 		if !n.running() || v == nil {
 			continue
 		}

@@ -7,8 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Sight is one thing that an onlooker sees: see [Config.Seen]. Either a node
-// shows something new, or the world does something.
+// Sight is one observation for [Config.Seen]: a node's new snapshot, or an action of the simulator.
 type Sight struct {
 	At       time.Duration   // since the start of the world
 	Node     int             // whose process it is; 0 = the world's
@@ -16,7 +15,7 @@ type Sight struct {
 	Action   string          // what the world does, as the transcript tells it
 }
 
-func (s *Sim) see(what Sight) {
+func (s *Sim) observe(what Sight) {
 	if s.cfg.Seen != nil {
 		what.At = s.now
 		s.cfg.Seen(what)

@@ -67,8 +67,8 @@ type line struct {
 	text   string
 }
 
-// output is how lines of output begin in a script.
-const output = "    "
+// outputIndent is how lines of output begin in a script.
+const outputIndent = "    "
 
 // ParseScript reads a script and forgets the output in it. It may begin with a byte-order
 // mark, and its lines may end in CRLF.
@@ -76,7 +76,7 @@ func ParseScript(text string) Script {
 	var s Script
 	text = strings.TrimPrefix(text, "\ufeff")
 	for i, l := range strings.Split(strings.TrimRight(text, "\r\n"), "\n") {
-		if !strings.HasPrefix(l, output) {
+		if !strings.HasPrefix(l, outputIndent) {
 			s.lines = append(s.lines, line{i + 1, strings.TrimSpace(l)})
 		}
 	}
@@ -95,19 +95,19 @@ type Outcome struct {
 // Run plays the script in a new world. The error is the first invariant that
 // broke, a *[Failure], or the first line that makes no sense.
 func (sc Script) Run(cfg Config) (Outcome, error) {
-	p := player{cfg: cfg}
+	p := interpreter{cfg: cfg}
 	var text strings.Builder
 	for _, l := range sc.lines {
 		fmt.Fprintln(&text, l.text)
 		if l.text == "" || strings.HasPrefix(l.text, "#") {
 			continue
 		}
-		out, err := p.play(l.text)
+		out, err := p.exec(l.text)
 		if err != nil {
 			return p.outcome(text.String()), fmt.Errorf("line %d: %s: %w", l.number, l.text, err)
 		}
 		for _, t := range out {
-			fmt.Fprintf(&text, "%s%s\n", output, t)
+			fmt.Fprintf(&text, "%s%s\n", outputIndent, t)
 		}
 	}
 	return p.outcome(text.String()), nil
@@ -122,7 +122,7 @@ func (sc Script) String() string {
 	return text.String()
 }
 
-func (p *player) outcome(text string) Outcome {
-	p.world()
+func (p *interpreter) outcome(text string) Outcome {
+	p.ensureSim()
 	return Outcome{Text: text, Hash: p.sim.Hash(), Events: p.sim.Events(), Packets: p.sim.Packets(), Time: p.sim.Now()}
 }

@@ -98,9 +98,9 @@ func TestScriptsAsEditorsSaveThem(t *testing.T) {
 
 // TestRulesThatAreTakenOutAddUp: a line takes one rule, so two need two lines.
 func TestRulesThatAreTakenOutAddUp(t *testing.T) {
-	p := player{}
+	p := interpreter{}
 	for _, text := range []string{"without S1-silence", "without V2-read"} {
-		if _, err := p.play(text); err != nil {
+		if _, err := p.exec(text); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -9,174 +9,174 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// The protocol of package seedjoin admits a second cluster only where nobody who makes it
-// can know of the first: see "What can still go wrong" on its page. So a fault of the network
-// excuses those who have restarted or missed views, and nobody else.
+// Package seedjoin allows a second cluster only if none of the nodes that form it can know of the
+// first: see "What can still go wrong" in its protocol.md. So a network fault justifies one only
+// for nodes that have restarted or missed views.
 
-// acquaintance is what a process knows of a cluster that it is in, or was in before it rejoined.
-type acquaintance struct {
+// clusterKnowledge is what a process knows of a cluster that it is in, or was in before it rejoined.
+type clusterKnowledge struct {
 	id             member.Identity
 	decided, acked *member.View
 	since          time.Duration // when it came into that cluster
 }
 
-// acquaint notes the views that n holds now.
-func (s *Sim) acquaint(n *node, now *engine.Inspection) {
+// updateKnowledge notes the views that n holds now.
+func (s *Sim) updateKnowledge(n *node, now *engine.Inspection) {
 	if now.Decided == nil {
 		return
 	}
-	if n.knows.id != now.Identity {
-		n.knows.id, n.knows.since = now.Identity, s.now
+	if n.knowledge.id != now.Identity {
+		n.knowledge.id, n.knowledge.since = now.Identity, s.now
 	}
-	n.knows.decided, n.knows.acked = now.Decided, now.Acked
+	n.knowledge.decided, n.knowledge.acked = now.Decided, now.Acked
 }
 
-// bequeath leaves what the next incarnation of n must know. One that was removed by a
-// view remembers the decided one alone, and one that has yielded nothing.
-func (n *node) bequeath(cause string) {
+// carryKnowledge reduces n's knowledge to what its next incarnation must know: only the decided
+// view after a removal by a view, and nothing after it left for another cluster.
+func (n *node) carryKnowledge(cause string) {
 	switch cause {
-	case lostCluster:
-	case yielded, otherData:
-		n.knows = acquaintance{}
+	case causeClusterLost:
+	case causeYielded, causeOtherData:
+		n.knowledge = clusterKnowledge{}
 	default:
-		n.knows.acked = n.knows.decided
+		n.knowledge.acked = n.knowledge.decided
 	}
 }
 
-// noteLease keeps track of how long n goes without a lease.
-func (s *Sim) noteLease(n *node) {
-	if s.lease(n) {
-		n.seen.waited, n.seen.leased = s.waited(n), s.now
+// trackLease keeps track of how long n goes without a lease.
+func (s *Sim) trackLease(n *node) {
+	if s.hasLease(n) {
+		n.seen.leaseWaitExpired, n.seen.lastLeaseAt = s.leaseWaitExpired(n), s.now
 	}
 }
 
-// waited reports whether n has ever had no lease for T_giveup, by a clock that is fast.
-func (s *Sim) waited(n *node) bool {
-	return n.seen.waited || s.now-max(n.seen.leased, n.started) >= s.timing().GiveUp*9/10
+// leaseWaitExpired reports whether n has ever had no lease for T_giveup, by a clock that is fast.
+func (s *Sim) leaseWaitExpired(n *node) bool {
+	return n.seen.leaseWaitExpired || s.now-max(n.seen.lastLeaseAt, n.startedAt) >= s.timing().GiveUp*9/10
 }
 
 func (s *Sim) timing() engine.Timing { return cmp.Or(s.cfg.Timing, engine.Lan()) }
 
-// mustKnow reports whether the process at n has no right to take cluster id for ended: a quorum
-// of a view that it knew is still in it, and has not waited in vain. The members of next do not count.
-func (s *Sim) mustKnow(n *node, id member.Identity, next *member.View) bool {
+// mustKnowAlive reports whether n's process may not consider cluster id ended: a quorum of a view
+// that it knew is still in that cluster and has not timed out. The members of next do not count.
+func (s *Sim) mustKnowAlive(n *node, id member.Identity, next *member.View) bool {
 	stays := func(who member.Node) bool {
 		o := s.node(idOf(who.Address))
-		return o.running() && o.self == who && o.seen.holds.Identity == id && !s.waited(o) && !holds(next, who)
+		return o.running() && o.self == who && o.seen.views.Identity == id && !s.leaseWaitExpired(o) && !inView(next, who)
 	}
-	return n.running() && !id.IsZero() && n.knows.id == id && (s.quorum(n.knows.decided, stays) || s.quorum(n.knows.acked, stays))
+	return n.running() && !id.IsZero() && n.knowledge.id == id && (s.quorum(n.knowledge.decided, stays) || s.quorum(n.knowledge.acked, stays))
 }
 
-// checkForming holds that nobody forms a cluster beside one that could have answered. Nothing
-// excuses taking silence for an answer: a majority of the seeds must have been there to say no.
-// Nor may n, or half of the seeds, have known better.
+// checkForming checks that n forms no cluster beside one that could have answered. Silence never
+// counts as a vote, so a majority of the seeds must have been able to vote. Neither n nor half of
+// the seeds may know of a live cluster.
 func (s *Sim) checkForming(n *node) {
-	if len(s.law.chains) > 0 && s.silent(n) {
+	if len(s.oracle.chains) > 0 && s.lacksSeedMajority(n) {
 		s.fail("one", "%s forms a second cluster, though most seeds cannot have said no", name(n.id))
 	}
-	if s.mustKnow(n, n.knows.id, nil) {
+	if s.mustKnowAlive(n, n.knowledge.id, nil) {
 		s.fail("one", "%s forms a second cluster beside a quorum of the one that it was in", name(n.id))
 	}
-	for id := range s.law.chains { // order: any one decides
+	for id := range s.oracle.chains { // order: any one decides
 		knowing := 0
 		for _, address := range n.seeds {
-			// One that has just joined may have said no before, and one that has just rejoined refused the connection, as nodes of the first release do.
+			// A seed that has just joined may have voted before. One that has just rejoined refused
+			// the connection, as nodes of the first release do.
 			o := s.node(idOf(address))
-			if s.now-max(o.knows.since, o.started) > 2*s.timing().Found && !dataDiffers(n, o) && s.mustKnow(o, id, nil) {
+			if s.now-max(o.knowledge.since, o.startedAt) > 2*s.timing().Found && !dataDiffers(n, o) && s.mustKnowAlive(o, id, nil) {
 				knowing++
 			}
 		}
-		if !s.alone[n.id] && 2*knowing >= len(n.seeds) && knowing > 0 {
+		if !s.formAlone[n.id] && 2*knowing >= len(n.seeds) && knowing > 0 {
 			s.fail("one", "%s forms a second cluster, though half of the seeds know of one that has a quorum", name(n.id))
 		}
 	}
-	s.checkBeside(n)
+	s.checkNoLiveCluster(n)
 }
 
-// checkSuccession holds that a cluster goes on without a quorum only where the voters whom it leaves
-// behind have ended, or are heard and do not hear.
-// Unless n has missed a view, I1 and I3 hold across the two branches.
+// checkSuccession checks that a cluster goes on without a quorum only if the voters that it leaves
+// behind have ended, or can send but not receive. Unless n has missed a view, I1 and I3 hold across
+// the two branches.
 func (s *Sim) checkSuccession(n *node, id member.Identity, v *member.View) {
-	former := &n.seen.holds
+	former := &n.seen.views
 	for _, who := range votersOf(former.Decided) {
 		o := s.node(idOf(who.Address))
 		deaf := o.disturbed && !o.frozen && !s.isCut(o.id, n.id)
-		if !holds(v, who) && o.running() && o.self == who && !deaf {
+		if !inView(v, who) && o.running() && o.self == who && !deaf {
 			s.fail("one", "%s goes on under a new branch without %v, which runs", name(n.id), who)
 		}
 	}
-	if s.mustKnow(n, former.Identity, v) {
+	if s.mustKnowAlive(n, former.Identity, v) {
 		s.fail("one", "%s goes on under a new branch beside a quorum of a view that it acknowledged", name(n.id))
 	}
-	if !s.missed(former) {
-		s.law.succeeds[id] = former.Identity
-		s.law.claims[id] = s.law.claims[former.Identity]
+	if !s.missedView(former) {
+		s.oracle.predecessor[id] = former.Identity
+		s.oracle.claims[id] = s.oracle.claims[former.Identity]
 	}
-	s.checkBeside(n)
+	s.checkNoLiveCluster(n)
 }
 
-// missed reports whether a view was decided, or a later branch begun, of which a node holds nothing.
-func (s *Sim) missed(held *engine.Inspection) bool {
-	for id := range s.law.chains { // order: any one decides
+// missedView reports whether a view was decided, or a later branch begun, of which a node holds nothing.
+func (s *Sim) missedView(held *engine.Inspection) bool {
+	for id := range s.oracle.chains { // order: any one decides
 		if id.Cluster == held.Identity.Cluster && id.Branch > held.Identity.Branch {
 			return true
 		}
 	}
-	views := s.law.chains[held.Identity].views
+	views := s.oracle.chains[held.Identity].views
 	last := views[len(views)-1]
 	return last.Number > held.Decided.Number && contentOf(last) != contentOf(held.Acked)
 }
 
-// checkBeside holds that n begins no cluster, nor a branch of its own, beside one that lives and
-// that it can hear. One without a quorum may be followed by another, and so may one that shuts down,
-// or all of whose members leave: it lets nobody in any more, so that who starts again meanwhile has
-// nothing to join. Joiners of a cluster whose voters are gone keep nobody from forming one, and stay
-// beside it where separate clusters are reported. A cluster that goes on under a new branch stays
-// beside others as it was before.
-func (s *Sim) checkBeside(n *node) {
-	former := n.seen.holds.Identity
-	for id := range s.law.chains { // order: any one decides
+// checkNoLiveCluster checks that n starts no cluster or branch beside a live cluster that it can
+// hear. A cluster may be followed by another if it has no quorum, shuts down, or all its members
+// leave: it admits no one, so a restarted node has nothing to join. Joiners of a cluster whose
+// voters are gone prevent no new cluster, and remain beside it with Config.ReportIslands. A new
+// branch is compared only with the branches of its own cluster.
+func (s *Sim) checkNoLiveCluster(n *node) {
+	former := n.seen.views.Identity
+	for id := range s.oracle.chains { // order: any one decides
 		if !former.IsZero() && id.Cluster != former.Cluster {
 			continue
 		}
-		if data := s.law.data[id.Cluster]; data != "" && n.data != "" && data != n.data {
-			continue // that is none of its business
+		if data := s.oracle.data[id.Cluster]; data != "" && n.data != "" && data != n.data {
+			continue // a cluster with other data does not count
 		}
 		switch {
-		case s.unheard(n, id):
+		case s.mayHaveMissedInvite(n, id):
 			s.separateClusters = true
-		case s.alive(id) && !s.law.closing[id] && !s.deserted(id):
+		case s.hasLiveQuorum(id) && !s.oracle.shuttingDown[id] && !s.allLeaving(id):
 			s.fail("one", "%s forms a second cluster beside one that lives", name(n.id))
-		case s.cfg.ReportIslands && !s.votersLeft(id):
+		case s.cfg.ReportIslands && !s.anyVoterRuns(id):
 			s.separateClusters = true
 		}
 	}
 }
 
-// unheard reports whether the call of a member of cluster id may have failed to reach n: that
-// member sleeps, or their link is cut or bad, or was so of late.
-func (s *Sim) unheard(n *node, id member.Identity) bool {
-	return s.cfg.Link.bad() || s.holdsUpHeartbeats() || s.now < s.excused || slices.ContainsFunc(s.live(nil), func(o *node) bool {
-		return o.seen.holds.Identity == id && (o.frozen || s.cutOff(o, n) || s.now < min(o.cutUntil, n.cutUntil))
+// mayHaveMissedInvite reports whether an invitation from cluster id may have failed to reach n: a
+// member is frozen, or their link is or recently was cut or bad.
+func (s *Sim) mayHaveMissedInvite(n *node, id member.Identity) bool {
+	return s.cfg.Link.bad() || s.filtersHeartbeats() || s.now < s.graceUntil || slices.ContainsFunc(s.live(nil), func(o *node) bool {
+		return o.seen.views.Identity == id && (o.frozen || s.cutOff(o, n) || s.now < min(o.cutGraceUntil, n.cutGraceUntil))
 	})
 }
 
-// votersLeft reports whether anybody who runs is a voter of cluster id, as far as
+// anyVoterRuns reports whether anybody who runs is a voter of cluster id, as far as
 // that node itself knows.
-func (s *Sim) votersLeft(id member.Identity) bool {
+func (s *Sim) anyVoterRuns(id member.Identity) bool {
 	for _, n := range s.live(nil) {
-		if h := &n.seen.holds; h.Identity == id && h.Decided != nil && h.Decided.Votes(n.self) {
+		if h := &n.seen.views; h.Identity == id && h.Decided != nil && h.Decided.Votes(n.self) {
 			return true
 		}
 	}
 	return false
 }
 
-// silent reports whether node n cannot have had the word of a majority of its
-// seeds: since it started, or for as long as an answer holds, nothing in the
-// world has changed, and too few of them could answer and are in no cluster.
-func (s *Sim) silent(n *node) bool {
-	if s.alone[n.id] || s.cfg.Link.bad() || s.changed > n.started && s.now-s.changed < s.timing().Found {
+// lacksSeedMajority reports whether n cannot have the votes of a majority of its seeds. Too few of
+// them are reachable and in no cluster, and nothing has changed since n started, or for as long as
+// a vote is valid.
+func (s *Sim) lacksSeedMajority(n *node) bool {
+	if s.formAlone[n.id] || s.cfg.Link.bad() || s.lastActionAt > n.startedAt && s.now-s.lastActionAt < s.timing().Found {
 		return false
 	}
 	votes, of := 0, len(n.seeds)
@@ -187,7 +187,7 @@ func (s *Sim) silent(n *node) bool {
 			votes++
 		case dataDiffers(n, o):
 			of-- // it may have said so before it ended
-		case o.running() && !o.frozen && !s.cutOff(o, n) && o.seen.holds.Identity.IsZero():
+		case o.running() && !o.frozen && !s.cutOff(o, n) && o.seen.views.Identity.IsZero():
 			votes++
 		}
 	}

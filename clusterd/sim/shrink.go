@@ -8,12 +8,12 @@ import (
 // Shrink returns a shorter script that breaks the same invariant, as short as
 // leaving lines out makes it. A script that breaks none comes back as it was.
 func Shrink(sc Script, cfg Config) Script {
-	want := broken(sc, cfg)
+	want := brokenInvariant(sc, cfg)
 	if want == "" {
 		return sc
 	}
 	for size := len(sc.lines) / 2; size > 0; {
-		shorter := without(sc, size, func(s Script) bool { return broken(s, cfg) == want })
+		shorter := dropBlocks(sc, size, func(s Script) bool { return brokenInvariant(s, cfg) == want })
 		if len(shorter.lines) == len(sc.lines) {
 			size /= 2
 		}
@@ -22,8 +22,8 @@ func Shrink(sc Script, cfg Config) Script {
 	return sc
 }
 
-// without leaves out blocks of size lines, from the end on, as long as fails says so.
-func without(sc Script, size int, fails func(Script) bool) Script {
+// dropBlocks leaves out blocks of size lines, from the end on, as long as fails says so.
+func dropBlocks(sc Script, size int, fails func(Script) bool) Script {
 	for at := len(sc.lines) - size; at >= 0; at -= size {
 		shorter := Script{slices.Delete(slices.Clone(sc.lines), at, at+size)}
 		if fails(shorter) {
@@ -34,8 +34,8 @@ func without(sc Script, size int, fails func(Script) bool) Script {
 	return sc
 }
 
-// broken returns the name of the invariant that the script breaks, "" if none.
-func broken(sc Script, cfg Config) string {
+// brokenInvariant returns the name of the invariant that the script breaks, "" if none.
+func brokenInvariant(sc Script, cfg Config) string {
 	_, err := sc.Run(cfg)
 	if f, ok := errors.AsType[*Failure](err); ok {
 		return f.Invariant

@@ -23,26 +23,26 @@ type Sim struct {
 	seq   uint64
 	now   time.Duration
 
-	nodes []*node // by id; nodes[0] stays empty
-	seeds []string
-	alone map[int]bool
-	cuts  map[pair]time.Duration // when each began
-	links map[pair]Link
+	nodes     []*node // by id; nodes[0] stays empty
+	seeds     []string
+	formAlone map[int]bool
+	cuts      map[pair]time.Duration // when each began
+	links     map[pair]Link
 
-	holdups []holdup // the first that fits a message counts
+	filters []messageFilter // the first that fits a message counts
 
-	count            uint64 // events that happened
+	eventCount       uint64 // events that happened
 	packets          uint64 // packets that were sent
-	bytes            uint64 // that those had while size was set
+	bytes            uint64 // of the packets sent while size was set
 	size             func(*core.Packet) int
 	log              transcript
-	law              law
-	excused          time.Duration // until then a second cluster may be formed because of bad links
-	changed          time.Duration // when the world was last changed from outside
+	oracle           oracle
+	graceUntil       time.Duration // until then a second cluster may be formed because of bad links
+	lastActionAt     time.Duration // when the world was last changed from outside
 	separateClusters bool          // two clusters exist, and there was a reason
 
 	recovering bool // an operator's recovery is being carried out
-	tally      tally
+	counts     eventCounts
 	store      store
 	err        *Failure
 }
@@ -54,14 +54,14 @@ func New(cfg Config) *Sim {
 		cfg.New = newCore
 	}
 	s := &Sim{
-		cfg:   cfg,
-		rng:   rand.New(rand.NewPCG(cfg.Seed, 0)),
-		nodes: []*node{nil},
-		alone: map[int]bool{},
-		cuts:  map[pair]time.Duration{},
-		links: map[pair]Link{},
-		log:   transcript{most: cfg.Tail, out: cfg.Transcript},
-		law:   newLaw(),
+		cfg:       cfg,
+		rng:       rand.New(rand.NewPCG(cfg.Seed, 0)),
+		nodes:     []*node{nil},
+		formAlone: map[int]bool{},
+		cuts:      map[pair]time.Duration{},
+		links:     map[pair]Link{},
+		log:       transcript{tailLen: cfg.Tail, out: cfg.Transcript},
+		oracle:    newOracle(),
 	}
 	for _, id := range cfg.Seeds {
 		s.seeds = append(s.seeds, Address(id))
@@ -77,15 +77,15 @@ func (s *Sim) Spell(seeds ...string) { s.seeds = seeds }
 func (s *Sim) Rename(id int, cluster string) { s.node(id).name = cluster }
 
 // FoundAlone sets the operator's override of rule S1 for the next start of node id.
-func (s *Sim) FoundAlone(id int) { s.alone[id] = true }
+func (s *Sim) FoundAlone(id int) { s.formAlone[id] = true }
 
 // Start starts node id, again under a new UID if it ran before. It does
 // nothing when the node is running.
-func (s *Sim) Start(id int) { s.begin(s.node(id), core.Heir{}) }
+func (s *Sim) Start(id int) { s.startIncarnation(s.node(id), core.Heir{}) }
 
-// begin starts an incarnation. One that follows another in the same process has what
-// that one left to it.
-func (s *Sim) begin(n *node, former core.Heir) {
+// startIncarnation starts n unless it runs. former comes from the previous incarnation in the same
+// process, if any.
+func (s *Sim) startIncarnation(n *node, former core.Heir) {
 	if n.running() {
 		return
 	}
@@ -95,17 +95,18 @@ func (s *Sim) begin(n *node, former core.Heir) {
 	}
 }
 
-// Crash ends the process of node id without a word, as SIGKILL does.
+// Crash ends the process of node id abruptly, as SIGKILL does.
 func (s *Sim) Crash(id int) {
 	s.recordAction("crash n%d", id)
 	n := s.node(id)
 	n.disturbed = true
 	s.halt(n, "crashed")
-	s.trouble()
+	s.markDisturbed()
 }
 
-// order notes what an operator tells node id, and fails where no process hears it.
-func (s *Sim) order(id int, format string, args ...any) (*node, error) {
+// operatorCommand records an operator's command to node id. It fails if the node is stopped or
+// frozen.
+func (s *Sim) operatorCommand(id int, format string, args ...any) (*node, error) {
 	s.recordAction(format, args...)
 	n, what := s.node(id), fmt.Sprintf(format, args...)
 	switch {
@@ -120,7 +121,7 @@ func (s *Sim) order(id int, format string, args ...any) (*node, error) {
 // Leave tells node id to leave. Its services report that they have handed
 // over after Config.Drain. The error is the machine's.
 func (s *Sim) Leave(id int) error {
-	n, err := s.order(id, "leave n%d", id)
+	n, err := s.operatorCommand(id, "leave n%d", id)
 	if err != nil {
 		return err
 	}
@@ -130,13 +131,13 @@ func (s *Sim) Leave(id int) error {
 		n.leaving = before
 		return err
 	}
-	s.push(event{at: s.now + s.cfg.Drain, kind: drained, to: id, uid: uid})
+	s.push(event{at: s.now + s.cfg.Drain, kind: evDrained, to: id, uid: uid})
 	return nil
 }
 
 // Down tells node at that an operator wants node id out. The error is the machine's.
 func (s *Sim) Down(at, id int) error {
-	n, err := s.order(at, "down n%d at n%d", id, at)
+	n, err := s.operatorCommand(at, "down n%d at n%d", id, at)
 	if err != nil {
 		return err
 	}
@@ -147,12 +148,12 @@ func (s *Sim) Down(at, id int) error {
 // Shutdown tells node at that an operator wants the whole cluster to stop: every
 // node drains and leaves. The error is the machine's.
 func (s *Sim) Shutdown(at int) error {
-	n, err := s.order(at, "shutdown at n%d", at)
+	n, err := s.operatorCommand(at, "shutdown at n%d", at)
 	if err != nil {
 		return err
 	}
 	if err = s.step(n, engine.Shutdown{}); err == nil {
-		s.law.closing[n.seen.holds.Identity] = true
+		s.oracle.shuttingDown[n.seen.views.Identity] = true
 	}
 	return err
 }
@@ -160,13 +161,13 @@ func (s *Sim) Shutdown(at int) error {
 // Recover tells node at that an operator lets those whom it hears go on without
 // a quorum, under a new branch. The error is the machine's.
 func (s *Sim) Recover(at int) error {
-	n, err := s.order(at, "recover at n%d", at)
+	n, err := s.operatorCommand(at, "recover at n%d", at)
 	if err != nil {
 		return err
 	}
 	excused := make([]bool, len(s.nodes))
 	for i, o := range s.nodes[1:] {
-		excused[i+1], o.disturbed = o.disturbed, true // whom it does not hear is left behind
+		excused[i+1], o.disturbed = o.disturbed, true // nodes that it does not reach are left behind
 	}
 	s.recovering = true
 	err = s.step(n, engine.Recover{})
@@ -183,7 +184,7 @@ func (s *Sim) Freeze(id int) {
 	s.recordAction("freeze n%d", id)
 	n := s.node(id)
 	n.frozen, n.disturbed = n.running(), true
-	s.trouble()
+	s.markDisturbed()
 }
 
 // Thaw lets node id go on. What waited happens now, in its order; an overdue
@@ -194,13 +195,13 @@ func (s *Sim) Thaw(id int) {
 		return
 	}
 	s.recordAction("thaw n%d", id)
-	held := n.held
-	n.frozen, n.held = false, nil
+	held := n.deferred
+	n.frozen, n.deferred = false, nil
 	if s.rng.Uint64()&1 == 0 {
 		slices.SortStableFunc(held, func(a, b event) int { return wakeFirst(a) - wakeFirst(b) })
 	}
 	for _, e := range held {
-		if e.kind == wake {
+		if e.kind == evWake {
 			n.timer = s.now
 		}
 		e.at = s.now
@@ -209,7 +210,7 @@ func (s *Sim) Thaw(id int) {
 }
 
 func wakeFirst(e event) int {
-	if e.kind == wake {
+	if e.kind == evWake {
 		return 0
 	}
 	return 1
@@ -222,7 +223,7 @@ func (s *Sim) Run(d time.Duration) {
 		e := s.queue.First()
 		s.queue.Remove(e)
 		s.now = e.at
-		s.happen(e)
+		s.handleEvent(e)
 	}
 	if s.err == nil {
 		s.now = end
@@ -232,62 +233,61 @@ func (s *Sim) Run(d time.Duration) {
 // Settle lets time pass until [Sim.Calm] finds nothing amiss, at most d. It
 // looks every tenth of a second and reports whether that came about.
 func (s *Sim) Settle(d time.Duration) bool {
-	const look = 100 * time.Millisecond
+	const step = 100 * time.Millisecond
 	for end := s.now + d; s.err == nil && s.now < end; {
-		s.Run(look)
-		if s.err == nil && s.amiss() == "" {
+		s.Run(step)
+		if s.err == nil && s.whyNotCalm() == "" {
 			return true
 		}
 	}
 	return false
 }
 
-// happen makes one event happen.
-func (s *Sim) happen(e *event) {
+func (s *Sim) handleEvent(e *event) {
 	n := s.nodes[e.to]
 	if e.uid != 0 && e.uid != n.self.UID {
 		return // it concerned an incarnation that is gone
 	}
-	if n.frozen && e.kind != claims {
-		if e.kind != wake || e.at == n.timer {
-			n.held = append(n.held, *e)
+	if n.frozen && e.kind != evClaim {
+		if e.kind != evWake || e.at == n.timer {
+			n.deferred = append(n.deferred, *e)
 		}
 		return
 	}
 	switch e.kind {
-	case deliver:
-		s.record(record{kind: deliver, from: e.from, to: e.to, packet: e.packet})
+	case evDeliver:
+		s.record(record{kind: evDeliver, from: e.from, to: e.to, packet: e.packet})
 		if e.extra != nil && e.extra.seal != hashOf(e.packet) {
 			s.fail("sealed", "somebody wrote to this packet of %s after it was sent", name(e.from))
 		}
 		s.arrive(s.nodes[e.from], n, e.packet)
-	case claims:
-		s.claimed(n, e.extra.claim)
-	case rejoin:
-		s.begin(n, n.heir)
+	case evClaim:
+		s.handleClaim(n, e.extra.claim)
+	case evRejoin:
+		s.startIncarnation(n, n.former)
 	default:
 		if n.running() {
-			s.own(n, e)
+			s.handleLocalEvent(n, e)
 		}
 	}
 }
 
-// own makes an event of a running node's own happen.
-func (s *Sim) own(n *node, e *event) {
+// handleLocalEvent handles an event that needs a running process.
+func (s *Sim) handleLocalEvent(n *node, e *event) {
 	switch e.kind {
-	case failed:
-		s.record(record{kind: failed, to: e.to, fail: e.extra.fail})
+	case evSendFailed:
+		s.record(record{kind: evSendFailed, to: e.to, fail: e.extra.fail})
 		_ = s.step(n, *e.extra.fail) // recorded there
-	case drained:
-		s.record(record{kind: drained, to: e.to})
+	case evDrained:
+		s.record(record{kind: evDrained, to: e.to})
 		_ = s.step(n, engine.Drained{})
-	case closing:
+	case evShutdown:
 		_ = s.Leave(e.to) // recorded there
-	case copied:
-		s.copied(n)
-	case answered:
+	case evCopyData:
+		s.copyClusterData(n)
+	case evClaimResult:
 		_ = s.step(n, e.extra.answer)
-	case wake:
+	case evWake:
 		s.tick(n, e)
 	}
 }
@@ -296,9 +296,9 @@ func (s *Sim) own(n *node, e *event) {
 func (s *Sim) step(n *node, in core.Input) error {
 	err := n.machine.Step(s.clock(n), in)
 	if err != nil {
-		s.record(record{kind: action, to: n.id, text: "refuses: " + err.Error()})
+		s.record(record{kind: evAction, to: n.id, text: "refuses: " + err.Error()})
 	}
-	done := s.settle(n)
+	done := s.processReady(n)
 	if _, ok := in.(*core.Packet); ok && err != nil && done > 0 {
 		s.fail("step", "%s refused an input (%v) and yet had %d things to do", name(n.id), err, done)
 	}
@@ -310,14 +310,14 @@ func (s *Sim) step(n *node, in core.Input) error {
 func (s *Sim) Slow(id int, d time.Duration) {
 	s.recordAction("slow n%d %v", id, d)
 	n := s.node(id)
-	n.slow = min(d, longest)
-	if d > sluggish {
+	n.slow = min(d, maxDelay)
+	if d > maxHealthyLag {
 		n.disturbed = true
 	}
 }
 
 // clock is what the node's own clock shows.
-func (s *Sim) clock(n *node) time.Time { return epoch.Add(n.local(s.now)) }
+func (s *Sim) clock(n *node) time.Time { return epoch.Add(n.localTime(s.now)) }
 
 // push queues an event.
 func (s *Sim) push(e event) {
@@ -336,7 +336,7 @@ func (s *Sim) node(id int) *node {
 		if s.cfg.Skew > 0 {
 			n.skew = time.Duration(s.rng.Int64N(int64(s.cfg.Skew)))
 		}
-		if d := int64(s.cfg.Drift * parts); d > 0 {
+		if d := int64(s.cfg.Drift * million); d > 0 {
 			n.drift = s.rng.Int64N(2*d+1) - d
 		}
 		s.nodes = append(s.nodes, n)
@@ -344,9 +344,9 @@ func (s *Sim) node(id int) *node {
 	return s.nodes[id]
 }
 
-// generator returns a generator of its own for one incarnation, so that what
+// randFor returns a generator of its own for one incarnation, so that what
 // one node draws does not change what another does.
-func (s *Sim) generator(uid uint64) *rand.Rand {
+func (s *Sim) randFor(uid uint64) *rand.Rand {
 	return rand.New(rand.NewPCG(s.cfg.Seed, uid))
 }
 
@@ -354,7 +354,7 @@ func (s *Sim) generator(uid uint64) *rand.Rand {
 func (s *Sim) Now() time.Duration { return s.now }
 
 // Events returns how many events have happened.
-func (s *Sim) Events() uint64 { return s.count }
+func (s *Sim) Events() uint64 { return s.eventCount }
 
 // Packets returns how many packets have been sent.
 func (s *Sim) Packets() uint64 { return s.packets }

@@ -120,7 +120,7 @@ func TestDriftingClocks(t *testing.T) {
 	slowest, fastest := at(1).ticks, at(1).ticks
 	for id := 1; id <= 20; id++ {
 		slowest, fastest = min(slowest, at(id).ticks), max(fastest, at(id).ticks)
-		at := s.node(id).local(s.node(id).world(time.Hour))
+		at := s.node(id).localTime(s.node(id).worldTime(time.Hour))
 		if at < time.Hour || at > time.Hour+2*time.Millisecond {
 			t.Errorf("n%d shows %v when it should show an hour", id, at)
 		}

@@ -12,10 +12,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/core"
 )
 
-// store is the one lease that is kept outside the clusters of a world, for nodes
-// whose strategy is downing.Leased. It is as unkind as the rules allow: it gives
-// the lease away as early as the fastest clock of a waiting node would, and its
-// answers may be lost or late.
+// store is the external lease of a world, for nodes whose strategy is downing.Leased. It is as
+// adversarial as the rules allow: it gives the lease away as early as the fastest clock of a
+// waiting node would, and its answers may be lost or late.
 type store struct {
 	owner  string
 	number uint64
@@ -52,16 +51,16 @@ func (s *Sim) StoreOwner() int {
 	return idOf(address)
 }
 
-// leased reports whether the lease decides.
-func (s *Sim) leased() bool {
+// usesExternalLease reports whether the lease decides.
+func (s *Sim) usesExternalLease() bool {
 	_, ok := s.cfg.Downing.(downing.Leased)
 	return ok
 }
 
-// claim sends a claim on its way. Those of a node are carried out in order.
-func (s *Sim) claim(n *node, c engine.Claim) {
-	n.claimed = max(n.claimed, s.now+s.storeLag())
-	s.push(event{at: n.claimed, kind: claims, to: n.id, uid: n.self.UID, extra: &extra{claim: &c}})
+// sendClaim sends a claim on its way. Those of a node are carried out in order.
+func (s *Sim) sendClaim(n *node, c engine.Claim) {
+	n.claimArrivesAt = max(n.claimArrivesAt, s.now+s.storeLag())
+	s.push(event{at: n.claimArrivesAt, kind: evClaim, to: n.id, uid: n.self.UID, extra: &eventExtra{claim: &c}})
 }
 
 // storeLag is how long a claim or an answer is under way: as long as a packet.
@@ -69,8 +68,8 @@ func (s *Sim) storeLag() time.Duration {
 	return s.cfg.Link.Min + time.Duration(s.rng.Int64N(int64(s.cfg.Link.Max)))
 }
 
-// claimed carries out a claim and answers.
-func (s *Sim) claimed(n *node, c *engine.Claim) {
+// handleClaim carries out a claim and answers.
+func (s *Sim) handleClaim(n *node, c *engine.Claim) {
 	if s.store.cut[n.id] {
 		if !c.Release {
 			s.respond(n, engine.Denied{Stamp: c.Stamp})
@@ -118,11 +117,10 @@ func (s *Sim) respond(n *node, answer core.Input) {
 	if s.cfg.Link.Loss > 0 && s.rng.Float64() < s.cfg.Link.Loss {
 		return // the node gives up waiting by itself
 	}
-	s.push(event{at: s.now + s.storeLag(), kind: answered, to: n.id, uid: n.self.UID, extra: &extra{answer: answer}})
+	s.push(event{at: s.now + s.storeLag(), kind: evClaimResult, to: n.id, uid: n.self.UID, extra: &eventExtra{answer: answer}})
 }
 
-// checkNoted holds for a view that a holder of the lease decided that it was noted
-// beside it first.
+// checkNoted checks that a view decided by the lease holder was first written to the lease's note.
 func (s *Sim) checkNoted(id member.Identity, v *member.View) {
 	if !s.store.has(id, v.Number) {
 		s.fail("I4", "view %d is taken as decided, and was not noted beside the lease", v.Number)
@@ -134,16 +132,16 @@ func (st *store) has(id member.Identity, number uint64) bool {
 	return st.noted[fmt.Sprintf("%x %d %d", id.Cluster[:], id.Branch, number)]
 }
 
-// noteLost reports whether a view is noted that none of live has acknowledged: of one of their
+// notedViewLost reports whether a view is noted that none of live has acknowledged: of one of their
 // clusters, or of a later one that has ended. None of them may take the lease then, until an operator steps in.
-func (s *Sim) noteLost(live []*node) bool {
+func (s *Sim) notedViewLost(live []*node) bool {
 	list := s.clusters(live)
 	if noted, _, _ := strings.Cut(s.store.note, " "); len(list) > 0 && noted > fmt.Sprintf("%x", list[len(list)-1].Cluster[:]) {
 		return true
 	}
 	return slices.ContainsFunc(list, func(id member.Identity) bool {
 		return !slices.ContainsFunc(live, func(n *node) bool {
-			h := &n.seen.holds
+			h := &n.seen.views
 			return h.Identity == id && !s.store.has(id, h.Acked.Number+1)
 		})
 	})

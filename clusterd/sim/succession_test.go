@@ -12,7 +12,7 @@ import (
 // A view can be active where n2 has only acknowledged it. Whom it admitted hosts under a
 // lease, which must have ended before a branch without that member becomes active.
 func TestASuccessionWaitsForTheLeaseOfANewMember(t *testing.T) {
-	var p player
+	var p interpreter
 	for _, l := range strings.Split(`seeds n1
 start n1 n2
 settle 10s
@@ -22,12 +22,12 @@ run 300ms
 cut n1 n2 | n3
 crash n1
 start n1`, "\n") {
-		if _, err := p.play(l); err != nil {
+		if _, err := p.exec(l); err != nil {
 			t.Fatal(err)
 		}
 	}
 	s := p.sim
-	n2, n3 := &s.node(2).seen.holds, &s.node(3).seen.holds
+	n2, n3 := &s.node(2).seen.views, &s.node(3).seen.views
 	if _, leased := s.Lease(3); !leased || n3.Active.Number != n2.Decided.Number+1 {
 		t.Fatalf("n3 has a lease: %t, in view %d; want one in the view after %d", leased, n3.Active.Number, n2.Decided.Number)
 	}

@@ -16,7 +16,7 @@ import (
 type record struct {
 	at       time.Duration
 	number   uint64 // the event during which it was written
-	kind     kind
+	kind     eventKind
 	from, to int // 0 = nobody
 	packet   *core.Packet
 	fail     *core.SendFailed
@@ -27,28 +27,28 @@ type record struct {
 // transcript keeps the newest records, a hash of all, and writes out all of
 // them when there is somebody to read.
 type transcript struct {
-	tail []record // the newest, and at most as many before them
-	most int      // of tail that are shown
-	hash uint64
-	out  io.Writer
-	line []byte // to be used again
+	tail    []record // the newest, and at most as many before them
+	tailLen int      // how many records Tail returns
+	hash    uint64
+	out     io.Writer
+	line    []byte // to be used again
 }
 
 // record notes what happens.
 func (s *Sim) record(r record) {
-	if r.kind != action {
-		s.count++
+	if r.kind != evAction {
+		s.eventCount++
 	}
-	r.at, r.number = s.now, s.count
+	r.at, r.number = s.now, s.eventCount
 	s.log.add(r)
 }
 
 // recordAction notes what the world does.
 func (s *Sim) recordAction(format string, args ...any) {
-	s.changed = s.now
+	s.lastActionAt = s.now
 	text := fmt.Sprintf(format, args...)
-	s.record(record{kind: action, text: text})
-	s.see(Sight{Action: plain(text)})
+	s.record(record{kind: evAction, text: text})
+	s.observe(Sight{Action: withNodeNames(text)})
 }
 
 func (t *transcript) add(r record) {
@@ -65,10 +65,10 @@ func (t *transcript) add(r record) {
 		_, _ = t.out.Write(b[line:]) // a writer that fails shows in its own test
 	}
 	t.hash, t.line = xxhash.Sum64(b), b
-	if r.kind == wake || t.most == 0 {
+	if r.kind == evWake || t.tailLen == 0 {
 		return // timers would fill the tail and tell nothing
 	}
-	t.tail = remember(t.tail, r, 2*t.most)
+	t.tail = appendBounded(t.tail, r, 2*t.tailLen)
 }
 
 // Hash returns a fingerprint of all that has happened: equal for equal runs.
@@ -77,7 +77,7 @@ func (s *Sim) Hash() uint64 { return s.log.hash }
 
 // Tail returns the newest lines of the transcript, oldest first.
 func (s *Sim) Tail() []string {
-	records := s.log.tail[max(0, len(s.log.tail)-s.log.most):]
+	records := s.log.tail[max(0, len(s.log.tail)-s.log.tailLen):]
 	lines := make([]string, 0, len(records))
 	for i := range records {
 		lines = append(lines, clip(string(records[i].appendTo(nil))))
@@ -85,12 +85,12 @@ func (s *Sim) Tail() []string {
 	return lines
 }
 
-// widest is how much of a line a tail shows.
-const widest = 400
+// maxLineWidth is how much of a line a tail shows.
+const maxLineWidth = 400
 
 func clip(line string) string {
-	if len(line) > widest {
-		return line[:widest] + "…"
+	if len(line) > maxLineWidth {
+		return line[:maxLineWidth] + "…"
 	}
 	return line
 }
@@ -103,20 +103,20 @@ func (r *record) appendTo(b []byte) []byte {
 	}
 	switch {
 	case r.packet != nil:
-		b = fmt.Appendf(b, "<- %s %s", name(r.from), plain(contentOf(r.packet)))
+		b = fmt.Appendf(b, "<- %s %s", name(r.from), withNodeNames(contentOf(r.packet)))
 	case r.fail != nil:
-		b = fmt.Appendf(b, "could not send to %s%s", plain(r.fail.To.String()), why(r.fail))
+		b = fmt.Appendf(b, "could not send to %s%s", withNodeNames(r.fail.To.String()), failureSuffix(r.fail))
 	case r.event != nil:
-		b = fmt.Appendf(b, "* %s", plain(r.event.String()))
+		b = fmt.Appendf(b, "* %s", withNodeNames(r.event.String()))
 	case r.text != "":
-		b = append(b, plain(r.text)...)
+		b = append(b, withNodeNames(r.text)...)
 	default:
 		b = append(b, r.kind.String()...)
 	}
 	return b
 }
 
-func why(f *core.SendFailed) string {
+func failureSuffix(f *core.SendFailed) string {
 	switch {
 	case f.Nobody:
 		return ": nobody there"

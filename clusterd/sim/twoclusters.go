@@ -10,7 +10,7 @@ import (
 // RandomPair draws a script as [Random] does, of two clusters of one name that keep
 // different data. Some nodes have seeds of both, also where that cluster's own are down.
 func RandomPair(seed uint64, nodes int) Script {
-	g := &author{rng: rand.New(rand.NewPCG(seed, 3))}
+	g := &generator{rng: rand.New(rand.NewPCG(seed, 3))}
 	if nodes == 0 {
 		nodes = 2 + g.rng.IntN(7)
 	}
@@ -22,38 +22,38 @@ func RandomPair(seed uint64, nodes int) Script {
 	for id := range max(nodes, 2) {
 		g.all = append(g.all, id+1)
 	}
-	g.pair()
-	g.birth()
+	g.splitInTwo()
+	g.startAll()
 	for range 2 + g.rng.IntN(8) {
 		g.faultOfTwoClusters()
-		g.pass(10 * time.Second)
+		g.runUpTo(10 * time.Second)
 	}
 	g.repair(g.all)
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 
-// pair parts the nodes, and gives each side its data and its seeds.
-func (g *author) pair() {
-	order := shuffled(g.rng, g.some(len(g.all)))
+// splitInTwo parts the nodes, and gives each side its data and its seeds.
+func (g *generator) splitInTwo() {
+	order := shuffled(g.rng, g.randomNodes(len(g.all)))
 	at := 1 + g.rng.IntN(len(order)-1)
 	g.sides = [2][]int{order[:at], order[at:]}
 	for i, side := range g.sides {
-		g.write("data %s %s", list(side), []string{"x", "y"}[i])
+		g.write("data %s %s", nodeList(side), []string{"x", "y"}[i])
 		seeds := side[:min(len(side), 1+g.rng.IntN(3))]
-		g.write("list %s | %s", list(side), list(seeds))
+		g.write("list %s | %s", nodeList(side), nodeList(seeds))
 		other := g.sides[1-i]
 		for _, id := range side {
 			if !g.chance(40) {
 				continue
 			}
 			mixed := append(slices.Clone(seeds), other[:min(len(other), 1+g.rng.IntN(2))]...)
-			g.write("list %s | %s", name(id), list(mixed))
+			g.write("list %s | %s", name(id), nodeList(mixed))
 		}
 	}
 }
 
 // faultOfTwoClusters does one thing to the clusters.
-func (g *author) faultOfTwoClusters() {
+func (g *generator) faultOfTwoClusters() {
 	switch n := g.rng.IntN(100); {
 	case n < 25:
 		g.crash()
@@ -61,26 +61,26 @@ func (g *author) faultOfTwoClusters() {
 		g.restart()
 	case n < 55: // all of one, while the other lives
 		side := g.sides[g.rng.IntN(2)]
-		g.write("crash %s", list(side))
-		g.down = append(g.down, side...)
+		g.write("crash %s", nodeList(side))
+		g.crashed = append(g.crashed, side...)
 	case n < 60:
-		g.depart()
+		g.leave()
 	case n < 66:
 		g.wipe()
 	case n < 80:
 		g.partition()
 	case n < 86:
-		g.stall()
+		g.toggleFreeze()
 	case n < 92:
 		g.varyLinks()
 	default:
-		g.drag()
+		g.toggleSlow()
 	}
 }
 
 // wipe has a node start with an empty disk: not the one of its side that may form the
 // cluster anew, since that one would form another store.
-func (g *author) wipe() {
+func (g *generator) wipe() {
 	side := g.sides[g.rng.IntN(2)]
 	if len(side) > 1 {
 		id := side[1+g.rng.IntN(len(side)-1)]

@@ -9,31 +9,31 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// law is what the world knows to be decided, whoever learned of it first.
-type law struct {
-	chains    map[member.Identity]*chain
-	upNumbers map[incarnation]uint64
-	expelled  map[incarnation]int // whose removal is active, and the node that first knew
-	activeAt  map[member.Identity]uint64
-	claims    map[member.Identity]*[names][]claim
-	placed    *member.View // the view that owners is about; nil = none
-	owners    [names]member.Node
-	removed   map[incarnation]uint64 // number of the first known view without it
-	acks      map[proposal]map[member.Node]bool
-	beyond    map[incarnation]uint64 // number of the newest view that it acknowledged
+// oracle is the global knowledge that invariants are checked against: all that any node decided.
+type oracle struct {
+	chains         map[member.Identity]*chain
+	upNumbers      map[incarnation]uint64
+	activeRemovals map[incarnation]int // whose removal is active, and the node that first knew
+	newestActive   map[member.Identity]uint64
+	claims         map[member.Identity]*[hostedNames][]claim
+	ownersView     *member.View // the view that owners is about; nil = none
+	owners         [hostedNames]member.Node
+	removed        map[incarnation]uint64 // number of the first known view without it
+	acks           map[proposal]map[member.Node]bool
+	newestAcked    map[incarnation]uint64 // number of the newest view that it acknowledged
 
-	data    map[member.ClusterID]string          // that a cluster keeps
-	told    map[[2]member.Identity]time.Duration // when the first of two clusters last told of the second
-	closing map[member.Identity]bool             // which an operator shuts down: it sends joiners away
+	data         map[member.ClusterID]string          // that a cluster keeps
+	reportedAt   map[[2]member.Identity]time.Duration // when the first cluster last reported the second
+	shuttingDown map[member.Identity]bool             // which an operator shuts down: it sends joiners away
 
-	born     map[member.Identity]uint64          // number of the view with which an operator began a branch: nobody decided it
-	succeeds map[member.Identity]member.Identity // the branch that one has followed, knowing all its views
+	branchStart map[member.Identity]uint64          // number of a branch's first view, which no quorum decided
+	predecessor map[member.Identity]member.Identity // the branch that one has followed, knowing all its views
 }
 
 // incarnation is a node in one cluster.
 type incarnation struct {
-	id  member.Identity
-	who member.Node
+	id   member.Identity
+	node member.Node
 }
 
 // proposal names the content of a view: a leader writes each number once.
@@ -45,31 +45,31 @@ type proposal struct {
 
 // chain holds the decided views of one identity, sorted by number.
 type chain struct {
-	views []*member.View
-	by    []int // who was the first to know each
+	views       []*member.View
+	firstSeenBy []int // who was the first to know each
 }
 
-func newLaw() law {
-	return law{
-		chains:    map[member.Identity]*chain{},
-		upNumbers: map[incarnation]uint64{},
-		removed:   map[incarnation]uint64{},
-		expelled:  map[incarnation]int{},
-		activeAt:  map[member.Identity]uint64{},
-		claims:    map[member.Identity]*[names][]claim{},
-		acks:      map[proposal]map[member.Node]bool{},
-		beyond:    map[incarnation]uint64{},
-		closing:   map[member.Identity]bool{},
-		data:      map[member.ClusterID]string{},
-		told:      map[[2]member.Identity]time.Duration{},
-		succeeds:  map[member.Identity]member.Identity{},
-		born:      map[member.Identity]uint64{},
+func newOracle() oracle {
+	return oracle{
+		chains:         map[member.Identity]*chain{},
+		upNumbers:      map[incarnation]uint64{},
+		removed:        map[incarnation]uint64{},
+		activeRemovals: map[incarnation]int{},
+		newestActive:   map[member.Identity]uint64{},
+		claims:         map[member.Identity]*[hostedNames][]claim{},
+		acks:           map[proposal]map[member.Node]bool{},
+		newestAcked:    map[incarnation]uint64{},
+		shuttingDown:   map[member.Identity]bool{},
+		data:           map[member.ClusterID]string{},
+		reportedAt:     map[[2]member.Identity]time.Duration{},
+		predecessor:    map[member.Identity]member.Identity{},
+		branchStart:    map[member.Identity]uint64{},
 	}
 }
 
-// checkViews holds I2 and I4 when what node n holds has changed.
+// checkViews checks I2 and I4 when what node n holds has changed.
 func (s *Sim) checkViews(n *node, now *engine.Inspection) {
-	before := &n.seen.holds
+	before := &n.seen.views
 	s.checkData(n, now.Identity)
 	s.checkAdvance(n, "acknowledged", before, now, before.Acked, now.Acked)
 	s.checkAdvance(n, "decided", before, now, before.Decided, now.Decided)
@@ -78,22 +78,22 @@ func (s *Sim) checkViews(n *node, now *engine.Inspection) {
 		s.fail("I2", "%s holds view %d active beyond what it knows decided", name(n.id), now.Active.Number)
 	}
 	if now.Acked != nil {
-		s.acked(n, now)
+		s.recordAck(n, now)
 	}
-	if id := now.Identity; id.Branch != 0 && s.law.born[id] == 0 && now.Decided != nil {
-		s.law.born[id] = now.Decided.Number
+	if id := now.Identity; id.Branch != 0 && s.oracle.branchStart[id] == 0 && now.Decided != nil {
+		s.oracle.branchStart[id] = now.Decided.Number
 	}
 	if now.Active != before.Active {
 		s.checkActive(n, now)
 	}
-	if now.Active != nil && now.Active.Number >= s.law.born[now.Identity] { // else it is of the branch before
-		s.enter(n, now.Identity, now.Active)
+	if now.Active != nil && now.Active.Number >= s.oracle.branchStart[now.Identity] { // else it is of the branch before
+		s.recordDecided(n, now.Identity, now.Active)
 	}
-	s.enter(n, now.Identity, now.Decided)
-	s.acquaint(n, now)
+	s.recordDecided(n, now.Identity, now.Decided)
+	s.updateKnowledge(n, now)
 }
 
-// checkAdvance holds that one node never goes back, nor to another cluster.
+// checkAdvance checks that one node never goes back, nor to another cluster.
 func (s *Sim) checkAdvance(n *node, what string, was, is *engine.Inspection, before, now *member.View) {
 	switch {
 	case before == nil:
@@ -106,49 +106,49 @@ func (s *Sim) checkAdvance(n *node, what string, was, is *engine.Inspection, bef
 	}
 }
 
-// checkActive holds V4: whoever takes a view for active, all its voters have
-// acknowledged it, or a later one, and so have those who host without a vote.
+// checkActive checks V4: a node considers a view active only if all its voters and non-voting hosts
+// have acknowledged it or a later one.
 func (s *Sim) checkActive(n *node, now *engine.Inspection) {
 	v := now.Active
-	acks := s.law.acks[proposal{now.Identity, v.Number, v.Term}]
+	acks := s.oracle.acks[proposal{now.Identity, v.Number, v.Term}]
 	for i := range v.Members {
 		m := &v.Members[i]
-		if m.Status.Hosts() && !acks[m.Node] && s.law.beyond[incarnation{now.Identity, m.Node}] <= v.Number {
+		if m.Status.Hosts() && !acks[m.Node] && s.oracle.newestAcked[incarnation{now.Identity, m.Node}] <= v.Number {
 			s.fail("active", "%s takes view %d for active, which %v has not acknowledged", name(n.id), v.Number, m.Node)
 		}
 	}
 }
 
-// acked notes that n acknowledged a view.
-func (s *Sim) acked(n *node, now *engine.Inspection) {
-	if n.seen.holds.Acked == now.Acked {
+// recordAck notes that n acknowledged a view.
+func (s *Sim) recordAck(n *node, now *engine.Inspection) {
+	if n.seen.views.Acked == now.Acked {
 		return
 	}
 	key := proposal{now.Identity, now.Acked.Number, now.Acked.Term}
-	if s.law.acks[key] == nil {
-		s.law.acks[key] = map[member.Node]bool{}
+	if s.oracle.acks[key] == nil {
+		s.oracle.acks[key] = map[member.Node]bool{}
 	}
-	s.law.acks[key][n.self] = true
-	s.law.beyond[incarnation{now.Identity, n.self}] = now.Acked.Number
+	s.oracle.acks[key][n.self] = true
+	s.oracle.newestAcked[incarnation{now.Identity, n.self}] = now.Acked.Number
 }
 
-// enter puts a decided view into the chain of its cluster, or compares it with
+// recordDecided puts a decided view into the chain of its cluster, or compares it with
 // the one that is there.
-func (s *Sim) enter(n *node, id member.Identity, v *member.View) {
+func (s *Sim) recordDecided(n *node, id member.Identity, v *member.View) {
 	if v == nil {
 		return
 	}
-	c := s.law.chains[id]
+	c := s.oracle.chains[id]
 	if c == nil {
 		switch {
 		case id.Branch == 0:
 			s.checkForming(n)
 		case !s.recovering: // else an operator made it
-			s.law.closing[id] = s.law.closing[n.seen.holds.Identity]
+			s.oracle.shuttingDown[id] = s.oracle.shuttingDown[n.seen.views.Identity]
 			s.checkSuccession(n, id, v)
 		}
 		c = &chain{}
-		s.law.chains[id] = c
+		s.oracle.chains[id] = c
 	}
 	i, found := slices.BinarySearchFunc(c.views, v.Number, func(w *member.View, k uint64) int {
 		return cmp.Compare(w.Number, k)
@@ -156,12 +156,12 @@ func (s *Sim) enter(n *node, id member.Identity, v *member.View) {
 	if found {
 		if c.views[i] != v && contentOf(c.views[i]) != contentOf(v) {
 			s.fail("I2", "view %d is %s at %s and %s at %s",
-				v.Number, contentOf(c.views[i]), name(c.by[i]), contentOf(v), name(n.id))
+				v.Number, contentOf(c.views[i]), name(c.firstSeenBy[i]), contentOf(v), name(n.id))
 		}
 		return
 	}
 	c.views = slices.Insert(c.views, i, v)
-	c.by = slices.Insert(c.by, i, n.id)
+	c.firstSeenBy = slices.Insert(c.firstSeenBy, i, n.id)
 	s.checkEntries(n, id, v)
 	if i > 0 {
 		s.checkStep(n, id, c.views[i-1], v)
@@ -169,7 +169,7 @@ func (s *Sim) enter(n *node, id member.Identity, v *member.View) {
 	if i+1 < len(c.views) {
 		s.checkStep(n, id, v, c.views[i+1])
 	}
-	s.trouble()
+	s.markDisturbed()
 }
 
 // checkEntries looks at a new decided view by itself.
@@ -180,7 +180,7 @@ func (s *Sim) checkEntries(n *node, id member.Identity, v *member.View) {
 			s.checkOrder(n, v.Members[i-1].Node, m.Node)
 		}
 		s.checkUpNumber(n, id, m.Node, m.UpNumber)
-		if k, ok := s.law.removed[incarnation{id, m.Node}]; ok && k < v.Number {
+		if k, ok := s.oracle.removed[incarnation{id, m.Node}]; ok && k < v.Number {
 			s.fail("removed", "view %d lists %v, which view %d had removed", v.Number, m.Node, k)
 		}
 	}
@@ -189,7 +189,7 @@ func (s *Sim) checkEntries(n *node, id member.Identity, v *member.View) {
 // checkStep compares two decided views, a the earlier. Others may lie between
 // that nobody has shown yet.
 func (s *Sim) checkStep(n *node, id member.Identity, a, b *member.View) {
-	if b.Number == a.Number+1 && b.Number != s.law.born[id] {
+	if b.Number == a.Number+1 && b.Number != s.oracle.branchStart[id] {
 		s.checkDecided(id, a, b)
 	}
 	for i := range a.Members {
@@ -197,7 +197,7 @@ func (s *Sim) checkStep(n *node, id member.Identity, a, b *member.View) {
 		now := b.At(old.Address)
 		switch {
 		case now == nil || now.UID > old.UID:
-			s.removedBy(n, id, b, old.Node)
+			s.recordRemoval(n, id, b, old.Node)
 		case now.UID < old.UID:
 			s.fail("I5", "view %d has %v after %v", b.Number, now.Node, old.Node)
 		case now.Status < old.Status:
@@ -206,18 +206,18 @@ func (s *Sim) checkStep(n *node, id member.Identity, a, b *member.View) {
 	}
 }
 
-// checkDecided holds V3 for b, which follows a without a gap: a quorum of a's
+// checkDecided checks V3 for b, which follows a without a gap: a quorum of a's
 // voters has acknowledged b, and b adds no more than a has. A leader that is a quorum
 // by itself may go through several views at once, so whoever acknowledged a later view
 // counts too.
 func (s *Sim) checkDecided(id member.Identity, a, b *member.View) {
-	acks := s.law.acks[proposal{id, b.Number, b.Term}]
-	if s.leased() {
+	acks := s.oracle.acks[proposal{id, b.Number, b.Term}]
+	if s.usesExternalLease() {
 		s.checkNoted(id, b)
-	} else if !s.quorum(a, func(who member.Node) bool { return acks[who] || s.law.beyond[incarnation{id, who}] > b.Number }) {
+	} else if !s.quorum(a, func(who member.Node) bool { return acks[who] || s.oracle.newestAcked[incarnation{id, who}] > b.Number }) {
 		s.fail("I4", "view %d is taken as decided without a quorum of view %d: %d acknowledged it", b.Number, a.Number, len(acks))
 	}
-	if newcomers(a, b) > max(1, a.Voters()) {
+	if addedVoters(a, b) > max(1, a.Voters()) {
 		s.fail("I4", "view %d adds more voters than view %d has", b.Number, a.Number)
 	}
 }
@@ -250,18 +250,18 @@ func majority(v *member.View, have func(member.Node) bool) bool {
 	return 2*some > all || 2*some == all && oldest != nil && have(oldest.Node)
 }
 
-// removedBy notes that view v removes who, and asks whether it deserved that.
-func (s *Sim) removedBy(n *node, id member.Identity, v *member.View, who member.Node) {
+// recordRemoval records that view v removes a node, and checks that the removal was justified.
+func (s *Sim) recordRemoval(n *node, id member.Identity, v *member.View, who member.Node) {
 	key := incarnation{id, who}
-	if k, ok := s.law.removed[key]; !ok || v.Number < k {
-		s.law.removed[key] = v.Number
+	if k, ok := s.oracle.removed[key]; !ok || v.Number < k {
+		s.oracle.removed[key] = v.Number
 	}
-	if !s.law.closing[id] {
+	if !s.oracle.shuttingDown[id] {
 		s.checkHealthy(n, who)
 	}
 }
 
-// checkHealthy holds that who is not a healthy node that wanted to stay.
+// checkHealthy fails if the removed node was healthy and wanted to stay.
 func (s *Sim) checkHealthy(n *node, who member.Node) {
 	id := idOf(who.Address)
 	if id == 0 || s.node(id).self != who {
@@ -272,11 +272,11 @@ func (s *Sim) checkHealthy(n *node, who member.Node) {
 	}
 }
 
-// holds reports whether this very incarnation is in the view.
-func holds(v *member.View, who member.Node) bool { return v != nil && v.Find(who) != nil }
+// inView reports whether this very incarnation is in the view.
+func inView(v *member.View, who member.Node) bool { return v != nil && v.Find(who) != nil }
 
-// newcomers counts who votes in b and did not in a.
-func newcomers(a, b *member.View) (n int) {
+// addedVoters counts who votes in b and did not in a.
+func addedVoters(a, b *member.View) (n int) {
 	for i := range b.Members {
 		if m := &b.Members[i]; m.Votes() && !a.Votes(m.Node) {
 			n++
@@ -294,12 +294,12 @@ func votersOf(v *member.View) (list []member.Node) {
 	return list
 }
 
-// checkVoters holds I4 for what a node shows: its voters are those of views.
+// checkVoters checks I4 for what a node shows: its voters are those of views.
 func (s *Sim) checkVoters(n *node, snap *engine.Snapshot) {
-	decided, active := n.seen.holds.Decided, n.seen.holds.Active
+	decided, active := n.seen.views.Decided, n.seen.views.Active
 	for i := range snap.Members {
 		m := &snap.Members[i]
-		if m.UpNumber != 0 && !holds(decided, m.Node) && !holds(active, m.Node) {
+		if m.UpNumber != 0 && !inView(decided, m.Node) && !inView(active, m.Node) {
 			s.fail("I4", "%s shows %v as a voter, which no view that it knows decided lists", name(n.id), m.Node)
 		}
 	}
@@ -308,7 +308,7 @@ func (s *Sim) checkVoters(n *node, snap *engine.Snapshot) {
 	}
 }
 
-// checkShown holds V5: what a node shows of those with an upNumber is what its
+// checkShown checks V5: what a node shows of those with an upNumber is what its
 // active view says of them. Both lists are sorted.
 func (s *Sim) checkShown(n *node, snap *engine.Snapshot, active *member.View) {
 	byAddress := func(m *engine.Member, e *member.Entry) int { return member.CompareAddress(m.Address, e.Address) }

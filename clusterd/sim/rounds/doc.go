@@ -10,10 +10,9 @@
 // runs. Beside them stand two models of what is not ours: delegation that is
 // confirmed hop by hop, and the broadcast of hashicorp/memberlist.
 //
-// In a round every node that knows sends what its strategy says, by what it
-// knew when the round began; then what arrived is read, and answered. A report
-// that an answer calls forth goes up in the next round. Loss takes messages of
-// every sort. Who is dead is still on everybody's list.
+// In a round every informed node sends what its strategy says, based on what it knew when the round
+// began. Then the messages are delivered and answered. A report that an answer triggers is sent in
+// the next round. Loss affects every kind of message. Dead nodes stay on all member lists.
 //
 // # Concurrency
 //

@@ -2,10 +2,9 @@ package rounds
 
 import "slices"
 
-// hopByHop is delegation as it is usually drawn: who is handed a share confirms
-// that at once. What was not confirmed comes back to the sender in the next
-// round, three times at most for one target. A node that confirms and crashes
-// takes its share with it.
+// hopByHop is textbook delegation: a node confirms a share as soon as it receives it. An
+// unconfirmed share returns to the sender in the next round, at most three times for one target. If
+// a node confirms and then crashes, its share is lost.
 func hopByHop(w *world) {
 	const tries = 3
 	type push struct {
@@ -31,12 +30,12 @@ func hopByHop(w *world) {
 			}
 		}
 		for _, p := range pushes {
-			if w.sent(p.to) {
+			if w.transmit(p.to) {
 				if w.learn(p.to) {
 					tried[p.to] = map[int]int{}
 				}
 				rest[p.to] = slices.Concat(rest[p.to], p.share)
-				confirmed := w.sent(p.from)
+				confirmed := w.transmit(p.from)
 				if w.fatal[p.to] {
 					w.crash(p.to)
 				}
@@ -82,7 +81,7 @@ const (
 // three random peers a round, to RetransmitMult·⌈log10(n+1)⌉ of them in all.
 // Nobody answers.
 func memberlist(w *world) {
-	limit := retransmitMult * decades(w.Nodes)
+	limit := retransmitMult * decimalDigits(w.Nodes)
 	left := make([]int, w.Nodes)
 	left[0] = limit
 	for busy := true; busy; {
@@ -96,7 +95,7 @@ func memberlist(w *world) {
 			for _, to := range w.pick(i, min(gossipNodes, left[i])) {
 				busy = true
 				left[i]--
-				if w.sent(to) {
+				if w.transmit(to) {
 					heard = append(heard, to)
 				}
 			}
@@ -126,8 +125,8 @@ func (w *world) pick(self, n int) []int {
 	return picked
 }
 
-// decades returns ⌈log10(n+1)⌉.
-func decades(n int) int {
+// decimalDigits returns ⌈log10(n+1)⌉.
+func decimalDigits(n int) int {
 	d := 0
 	for reach := 1; reach < n+1; reach *= 10 {
 		d++

@@ -22,7 +22,7 @@ type Summary struct {
 // Repeat makes as many runs as it is told, numbered from 0.
 func Repeat(s Setup, seed uint64, runs int) Summary {
 	sum := Summary{Setup: s, Runs: runs}
-	var rounds, messages, silence, total tally
+	var rounds, messages, silence, total accumulator
 	for i := range runs {
 		r := Run(s, seed, uint64(i))
 		rounds.add(r.Rounds)
@@ -38,15 +38,15 @@ func Repeat(s Setup, seed uint64, runs int) Summary {
 	return sum
 }
 
-// tally adds up.
-type tally struct{ n, sum, squares, most float64 }
+// accumulator collects the samples of a Figure.
+type accumulator struct{ n, sum, squares, max float64 }
 
-func (t *tally) add(i int) {
+func (t *accumulator) add(i int) {
 	x := float64(i)
-	t.n, t.sum, t.squares, t.most = t.n+1, t.sum+x, t.squares+x*x, max(t.most, x)
+	t.n, t.sum, t.squares, t.max = t.n+1, t.sum+x, t.squares+x*x, max(t.max, x)
 }
 
-func (t *tally) figure() Figure {
+func (t *accumulator) figure() Figure {
 	mean := t.sum / t.n
-	return Figure{Mean: mean, SD: math.Sqrt(max(0, t.squares/t.n-mean*mean)), Max: t.most}
+	return Figure{Mean: mean, SD: math.Sqrt(max(0, t.squares/t.n-mean*mean)), Max: t.max}
 }

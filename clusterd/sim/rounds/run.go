@@ -9,7 +9,7 @@ import (
 func Run(s Setup, seed, number uint64) Result {
 	w := newWorld(s, seed, number)
 	if kind, ok := s.Way.strategy(); ok {
-		newTroop(w, kind).run()
+		newCluster(w, kind).run()
 	} else if s.Way == Memberlist {
 		memberlist(w)
 	} else {
@@ -18,29 +18,29 @@ func Run(s Setup, seed, number uint64) Result {
 	return w.result()
 }
 
-// troop is a cluster of strategies.
-type troop struct {
+// cluster runs one gossip.Strategy for each node.
+type cluster struct {
 	*world
 	strategies []gossip.Strategy // nil while a node does not know
 	kind       gossip.Kind
 	all        []member.Node
-	flight     []mail // answers that arrive in the next round
+	inflight   []envelope // answers that arrive in the next round
 }
 
-type mail struct {
+type envelope struct {
 	from int
 	gossip.Letter
 }
 
-func newTroop(w *world, kind gossip.Kind) *troop {
-	t := &troop{world: w, strategies: make([]gossip.Strategy, w.Nodes), kind: kind, all: everybody(w.Nodes)}
-	t.begin(0, news)
+func newCluster(w *world, kind gossip.Kind) *cluster {
+	t := &cluster{world: w, strategies: make([]gossip.Strategy, w.Nodes), kind: kind, all: allNodes(w.Nodes)}
+	t.startStrategy(0, news)
 	return t
 }
 
-// begin gives a node that has just heard the news its strategy. Before that
+// startStrategy gives a node that has just heard the news its strategy. Before that
 // it would have had nothing to do.
-func (t *troop) begin(i int, fresh gossip.Facts) {
+func (t *cluster) startStrategy(i int, fresh gossip.Facts) {
 	s := gossip.New(gossip.Config{
 		Self:     nodeOf(i),
 		Strategy: t.kind,
@@ -53,24 +53,24 @@ func (t *troop) begin(i int, fresh gossip.Facts) {
 	t.strategies[i] = s
 }
 
-// patience is after how many rounds a run is given up as endless.
-const patience = 10_000
+// maxRounds is after how many rounds a run is given up as endless.
+const maxRounds = 10_000
 
 // run goes on until all know, or, for a strategy that stops by itself, until
 // it is silent.
-func (t *troop) run() {
+func (t *cluster) run() {
 	omniscient := t.Way == Random || t.Way == Memory || t.Way == Recall || t.Way == SeenSet && t.Dead+t.Fatal > 0
-	for t.round < patience {
+	for t.round < maxRounds {
 		t.round++
 		letters := t.send()
-		t.read(letters)
-		if t.told == t.live && omniscient {
+		t.deliverAll(letters)
+		if t.informed == t.live && omniscient {
 			return
 		}
-		if t.told == t.live && t.Way == SeenSet && t.res.Silence == 0 && t.res.Total == 0 {
+		if t.informed == t.live && t.Way == SeenSet && t.res.Silence == 0 && t.res.Total == 0 {
 			t.res.Total = t.res.Messages // until all know; exchanged below
 		}
-		if len(letters) == 0 && len(t.flight) == 0 && t.idle() {
+		if len(letters) == 0 && len(t.inflight) == 0 && t.idle() {
 			break
 		}
 	}
@@ -83,47 +83,47 @@ func (t *troop) run() {
 	t.res.Total = t.res.Messages
 }
 
-// send collects what all nodes send in this round: what their strategies say,
-// and the reports that the last round called forth.
-func (t *troop) send() []mail {
-	letters := t.flight
-	t.flight = nil
+// send collects the messages of this round: those of the strategies, and the reports that the last
+// round triggered.
+func (t *cluster) send() []envelope {
+	letters := t.inflight
+	t.inflight = nil
 	for i, s := range t.strategies {
 		if s == nil || !t.alive[i] {
 			continue
 		}
 		for _, l := range s.Next(clock(t.round), t.rng) {
-			letters = append(letters, mail{i, l})
+			letters = append(letters, envelope{i, l})
 		}
 	}
 	return letters
 }
 
-// read delivers the letters of a round, then the answers to them. What those
-// call forth waits for the next round.
-func (t *troop) read(letters []mail) {
-	var answers []mail
+// deliverAll delivers the messages of a round, then their answers. Messages that the answers
+// trigger wait for the next round.
+func (t *cluster) deliverAll(letters []envelope) {
+	var answers []envelope
 	for _, m := range letters {
 		answers = append(answers, t.deliver(m)...)
 	}
 	for _, m := range answers {
-		t.flight = append(t.flight, t.deliver(m)...)
+		t.inflight = append(t.inflight, t.deliver(m)...)
 	}
 }
 
-func (t *troop) deliver(m mail) (answers []mail) {
+func (t *cluster) deliver(m envelope) (answers []envelope) {
 	to := indexOf(m.To)
-	if !t.sent(to) {
+	if !t.transmit(to) {
 		return nil
 	}
 	carries := m.Latest || len(m.News.Rows) > 0
 	fresh := carries && t.learn(to)
 	if fresh {
-		t.begin(to, gossip.Facts{})
+		t.startStrategy(to, gossip.Facts{})
 	}
 	if t.Way != Memory { // which remembers only what it sent itself
 		for _, l := range t.strategies[to].Heard(clock(t.round), nodeOf(m.from), &m.Note, m.News) {
-			answers = append(answers, mail{to, l})
+			answers = append(answers, envelope{to, l})
 		}
 	}
 	if fresh && t.fatal[to] {
@@ -133,7 +133,7 @@ func (t *troop) deliver(m mail) (answers []mail) {
 }
 
 // idle reports whether no strategy waits for anything.
-func (t *troop) idle() bool {
+func (t *cluster) idle() bool {
 	for i, s := range t.strategies {
 		if s != nil && t.alive[i] && !s.Due().IsZero() {
 			return false

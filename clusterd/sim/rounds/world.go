@@ -10,17 +10,17 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )
 
-// world is who lives, who knows, and what was sent.
+// world tracks which nodes are alive and informed, and counts messages.
 type world struct {
 	Setup
-	rng   *rand.Rand
-	alive []bool
-	fatal []bool
-	knows []bool
-	round int
-	live  int // nodes that live
-	told  int // nodes that live and know
-	res   Result
+	rng      *rand.Rand
+	alive    []bool
+	fatal    []bool
+	knows    []bool
+	round    int
+	live     int // nodes that live
+	informed int // nodes that live and know
+	res      Result
 }
 
 func newWorld(s Setup, seed, run uint64) *world {
@@ -29,30 +29,30 @@ func newWorld(s Setup, seed, run uint64) *world {
 	for i := range w.alive {
 		w.alive[i] = true
 	}
-	w.strike(s.Dead, func(i int) { w.alive[i] = false })
-	w.strike(s.Fatal, func(i int) { w.fatal[i] = true })
+	w.forFraction(s.Dead, func(i int) { w.alive[i] = false })
+	w.forFraction(s.Fatal, func(i int) { w.fatal[i] = true })
 	for _, alive := range w.alive {
 		if alive {
 			w.live++
 		}
 	}
-	w.knows[0], w.told = true, 1
+	w.knows[0], w.informed = true, 1
 	return w
 }
 
-// strike has a part of the nodes meet their fate, one at least, but not node 0.
-func (w *world) strike(part float64, fate func(i int)) {
+// forFraction calls f for a random fraction of the nodes, rounded up, but never for node 0.
+func (w *world) forFraction(part float64, f func(i int)) {
 	if part == 0 {
 		return
 	}
-	struck := min(w.Nodes-1, int(math.Ceil(part*float64(w.Nodes))))
-	for _, i := range w.rng.Perm(w.Nodes - 1)[:struck] {
-		fate(i + 1)
+	count := min(w.Nodes-1, int(math.Ceil(part*float64(w.Nodes))))
+	for _, i := range w.rng.Perm(w.Nodes - 1)[:count] {
+		f(i + 1)
 	}
 }
 
-// sent counts a message and reports whether it arrives.
-func (w *world) sent(to int) bool {
+// transmit counts a message and reports whether it arrives.
+func (w *world) transmit(to int) bool {
 	w.res.Messages++
 	return w.alive[to] && (w.Loss == 0 || w.rng.Float64() >= w.Loss)
 }
@@ -63,8 +63,8 @@ func (w *world) learn(i int) bool {
 		return false
 	}
 	w.knows[i] = true
-	w.told++
-	if w.told == w.live {
+	w.informed++
+	if w.informed == w.live {
 		w.res.Rounds = w.round
 	}
 	return true
@@ -75,9 +75,9 @@ func (w *world) crash(i int) {
 	w.alive[i] = false
 	w.live--
 	if w.knows[i] {
-		w.told--
+		w.informed--
 	}
-	if w.told == w.live && w.res.Rounds == 0 {
+	if w.informed == w.live && w.res.Rounds == 0 {
 		w.res.Rounds = w.round
 	}
 }
@@ -87,8 +87,8 @@ func (w *world) crash(i int) {
 // not counted; what a difference costs is: the answer with the buckets, the
 // request, and the news.
 func (w *world) repair() {
-	w.res.Untold = w.live - w.told
-	for w.told < w.live {
+	w.res.Untold = w.live - w.informed
+	for w.informed < w.live {
 		w.round++
 		var pairs [][2]int
 		for i, alive := range w.alive {
@@ -99,7 +99,7 @@ func (w *world) repair() {
 		for _, p := range pairs {
 			arrives := true
 			for range 3 {
-				arrives = arrives && w.sent(p[0])
+				arrives = arrives && w.transmit(p[0])
 				w.res.Repairs++
 			}
 			if arrives {
@@ -123,7 +123,7 @@ func nodeOf(i int) member.Node { return member.Node{Address: "n", UID: uint64(i)
 
 func indexOf(n member.Node) int { return int(n.UID) - 1 }
 
-func everybody(n int) []member.Node {
+func allNodes(n int) []member.Node {
 	nodes := make([]member.Node, n)
 	for i := range nodes {
 		nodes[i] = nodeOf(i)

@@ -15,38 +15,37 @@ import (
 	"github.com/pando-go/pando/clusterd/sim"
 )
 
-// Of a large cluster: how long it may take to form and to take in one more, after what
-// time the last news has been told to everybody who may be told of it, and for
-// how long the large cluster is watched at rest then.
+// The phases of a large cluster's run: the limit for forming or for one more join, the time for
+// gossip to die down, and the time for which the idle cluster is measured.
 const (
-	patience = 2 * time.Minute
-	echoes   = 30 * time.Second
-	rest     = 10 * time.Second
+	settleTimeout = 2 * time.Minute
+	quiesceTime   = 30 * time.Second
+	idleTime      = 10 * time.Second
 )
 
-// watched is of how many nodes of a very large cluster the lists of members are
-// looked at: that takes some 400 bytes of each member.
-const watched = 32
+// watchedNodes is how many nodes of a very large cluster have their member lists checked. Each
+// takes some 400 bytes for each member.
+const watchedNodes = 32
 
-// room is how much memory a large cluster takes before garbage is collected more often,
-// in bytes: what it keeps is less, and in all it should stay below 4 GiB.
-const room = 3700 << 20
+// memoryLimit is the soft limit of the heap, in bytes. The live heap is smaller, and the process
+// should stay below 4 GiB.
+const memoryLimit = 3700 << 20
 
-// tell is how often it is told how far a large cluster is that takes long.
-const tell = time.Minute
+// largeProgressInterval is the time between progress lines while a large cluster forms.
+const largeProgressInterval = time.Minute
 
-// grow forms a large cluster through three seeds, all nodes at once or some at a
+// runLargeCluster forms a large cluster through three seeds, all nodes at once or some at a
 // time, watches it at rest and lets one more node join. Links take 1 to 5 ms and lose 1 %.
-func (o options) grow(out io.Writer, cfg sim.Config) error {
+func (o options) runLargeCluster(out io.Writer, cfg sim.Config) error {
 	if o.batch < 0 {
 		return fmt.Errorf("pandosim: -batch %d, want how many nodes start at a time, or 0 for all", o.batch)
 	}
-	debug.SetMemoryLimit(room)
+	debug.SetMemoryLimit(memoryLimit)
 	timing := engine.Lan()
 	timing.Gossip = o.interval
 	watch := 0
 	if o.largeCluster > 200 {
-		watch = max(64, o.largeCluster/watched)
+		watch = max(64, o.largeCluster/watchedNodes)
 	}
 	s := sim.New(sim.Config{
 		Seed:   max(o.seed, 1),
@@ -58,10 +57,10 @@ func (o options) grow(out io.Writer, cfg sim.Config) error {
 		MaxMessage: o.message,
 		Without:    cfg.Without,
 	})
-	l := lap{sim: s, nodes: o.largeCluster, out: out}
+	l := meter{sim: s, nodes: o.largeCluster, out: out}
 	if o.message > 0 {
 		s.Weigh(l.size)
-		defer func() { fmt.Fprintf(out, "the largest message had %d bytes: %s\n", l.most, l.which) }()
+		defer func() { fmt.Fprintf(out, "the largest message had %d bytes: %s\n", l.largestSize, l.largestType) }()
 	}
 	for id := 1; id <= o.largeCluster; id++ {
 		s.Start(id)
@@ -72,13 +71,13 @@ func (o options) grow(out io.Writer, cfg sim.Config) error {
 			}
 		}
 	}
-	s.Run(echoes)
+	s.Run(quiesceTime)
 	l.begin()
-	s.Run(rest)
+	s.Run(idleTime)
 	l.print("at rest for")
 	l.begin()
 	s.Weigh(l.size) // encodes every packet
-	s.Run(rest / 5)
+	s.Run(idleTime / 5)
 	if o.message == 0 {
 		s.Weigh(nil)
 	}
@@ -91,62 +90,62 @@ func (o options) grow(out io.Writer, cfg sim.Config) error {
 }
 
 // size is how many bytes a packet has in a frame. It notes the largest.
-func (l *lap) size(p *core.Packet) int {
+func (l *meter) size(p *core.Packet) int {
 	b, err := wire.Append(l.scratch[:0], p)
 	if err != nil {
 		return 0
 	}
-	if l.scratch = b; len(b) > l.most {
-		l.most, l.which = len(b), "of the join machine"
+	if l.scratch = b; len(b) > l.largestSize {
+		l.largestSize, l.largestType = len(b), "of the join machine"
 		if p.Engine != nil {
-			l.which = fmt.Sprintf("%T", p.Engine.Body)
+			l.largestType = fmt.Sprintf("%T", p.Engine.Body)
 		}
 	}
 	return len(b)
 }
 
-// lap measures a stretch of a simulation.
-type lap struct {
-	sim     *sim.Sim
-	nodes   int
-	out     io.Writer
-	began   time.Time
-	busy    time.Duration // processor time so far
-	at      time.Duration
-	events  uint64
-	packets uint64
-	bytes   uint64
-	scratch []byte
-	most    int    // bytes of the largest packet
-	which   string // what that was
+// meter measures a stretch of a simulation.
+type meter struct {
+	sim         *sim.Sim
+	nodes       int
+	out         io.Writer
+	began       time.Time
+	busy        time.Duration // processor time so far
+	at          time.Duration
+	events      uint64
+	packets     uint64
+	bytes       uint64
+	scratch     []byte
+	largestSize int    // bytes of the largest packet
+	largestType string // what that was
 }
 
-func (l *lap) begin() {
+func (l *meter) begin() {
 	l.began, l.at, l.busy = time.Now(), l.sim.Now(), processorTime()
 	l.events, l.packets, l.bytes = l.sim.Events(), l.sim.Packets(), l.sim.Bytes()
 }
 
 // settle runs until everybody is up and converged.
-func (l *lap) settle(what string) error {
+func (l *meter) settle(what string) error {
 	l.begin()
-	const look = 100 * time.Millisecond
-	told := l.began
-	for end := l.at + patience; l.sim.Now() < end && l.sim.Err() == nil; {
-		if l.sim.Settle(look) {
+	const step = 100 * time.Millisecond
+	printedAt := l.began
+	for end := l.at + settleTimeout; l.sim.Now() < end && l.sim.Err() == nil; {
+		if l.sim.Settle(step) {
 			l.print(what)
 			return nil
 		}
-		if time.Since(told) > tell {
-			told = time.Now()
+		if time.Since(printedAt) > largeProgressInterval {
+			printedAt = time.Now()
 			fmt.Fprintf(os.Stderr, "after %v: %.1f s simulated, %d events; %s\n",
-				told.Sub(l.began).Round(time.Second), (l.sim.Now() - l.at).Seconds(), l.sim.Events()-l.events, l.sim.Amiss())
+				printedAt.Sub(l.began).Round(time.Second), (l.sim.Now() - l.at).Seconds(), l.sim.Events()-l.events, l.sim.Amiss())
 		}
 	}
-	return cmp.Or(l.sim.Err(), fmt.Errorf("%d nodes were not calm after %v: %s", l.nodes, patience, l.sim.Amiss()))
+	return cmp.Or(l.sim.Err(), fmt.Errorf("%d nodes were not calm after %v: %s", l.nodes, settleTimeout, l.sim.Amiss()))
 }
 
 // print tells what the stretch took, simulated and real, and what it cost.
-func (l *lap) print(what string) {
+func (l *meter) print(what string) {
 	real := time.Since(l.began)
 	simulated := l.sim.Now() - l.at
 	busy := processorTime() - l.busy

@@ -134,15 +134,15 @@ func (o options) run(out io.Writer) error {
 	case o.stress != "" && (stresses[o.stress] == nil || o.nodes != 0):
 		return errors.New("pandosim: -stress takes consensus, cuts, lease or external-lease, and draws the number of nodes itself")
 	case o.report != "":
-		return o.picture(out, cfg)
+		return o.writeReport(out, cfg)
 	case o.largeCluster > 0:
-		return o.grow(out, cfg)
+		return o.runLargeCluster(out, cfg)
 	case o.script != "":
-		return o.play(out, cfg)
+		return o.runScript(out, cfg)
 	case o.seed != 0:
-		return o.one(out, cfg)
+		return o.runSeed(out, cfg)
 	}
-	return o.many(out, cfg)
+	return o.runSeeds(out, cfg)
 }
 
 // stresses draw the scenarios of -stress.
@@ -165,8 +165,8 @@ func (o options) config() (sim.Config, error) {
 	return sim.Config{Without: without}, err
 }
 
-// play plays a script file.
-func (o options) play(out io.Writer, cfg sim.Config) error {
+// runScript plays a script file.
+func (o options) runScript(out io.Writer, cfg sim.Config) error {
 	text, err := os.ReadFile(o.script)
 	if err != nil {
 		return err
@@ -176,21 +176,21 @@ func (o options) play(out io.Writer, cfg sim.Config) error {
 	return err
 }
 
-// one runs a single seed and prints its scenario.
-func (o options) one(out io.Writer, cfg sim.Config) error {
+// runSeed runs a single seed and prints its scenario.
+func (o options) runSeed(out io.Writer, cfg sim.Config) error {
 	scenario := o.draw(o.seed)
 	got, err := scenario.Run(cfg)
 	fmt.Fprint(out, got.Text)
 	if err != nil {
-		o.tell(out, scenario, cfg, err)
+		o.printFailure(out, scenario, cfg, err)
 		return errFailed
 	}
 	fmt.Fprintf(out, "# %d events, %d packets, %v simulated, hash %016x\n", got.Events, got.Packets, got.Time, got.Hash)
 	return nil
 }
 
-// tell prints a failure and its shortest scenario.
-func (o options) tell(out io.Writer, scenario sim.Script, cfg sim.Config, err error) {
+// printFailure prints a failure and its shortest scenario.
+func (o options) printFailure(out io.Writer, scenario sim.Script, cfg sim.Config, err error) {
 	fmt.Fprintln(out, err)
 	if o.shrink {
 		fmt.Fprintf(out, "the shortest scenario that fails so:\n%s", sim.Shrink(scenario, cfg))

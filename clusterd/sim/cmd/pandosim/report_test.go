@@ -19,7 +19,7 @@ func examplePage(t *testing.T) string {
 	p := page{
 		Title:  "cuts & <heals>",
 		Spread: []spread{{Nodes: 5, Fanout: 2, Rounds: 1.5, Messages: 31}, {Nodes: 50, Fanout: 2, Rounds: 3.5, Messages: 310}},
-		Rest:   []resting{{Nodes: 5, Messages: 16.5, Bytes: 1234}},
+		Rest:   []idleCost{{Nodes: 5, Messages: 16.5, Bytes: 1234}},
 	}
 	if err := (options{seed: 3, nodes: 3}).replay(&p, sim.Config{}); err != nil {
 		t.Fatal(err)
@@ -54,9 +54,9 @@ func TestPageHasTheData(t *testing.T) {
 	_, rest, _ := strings.Cut(text, "const data = ")
 	line, _, found := strings.Cut(rest, ";\n")
 	var data struct {
-		Spread []spread  `json:"spread"`
-		Rest   []resting `json:"rest"`
-		Frames []frame   `json:"frames"`
+		Spread []spread   `json:"spread"`
+		Rest   []idleCost `json:"rest"`
+		Frames []frame    `json:"frames"`
 	}
 	if err := json.Unmarshal([]byte(line), &data); !found || err != nil {
 		t.Fatalf("the data cannot be read: %v", err)

@@ -26,7 +26,7 @@ type page struct {
 	Title  string
 	Story  string   // the script of the replay, with its output
 	Spread []spread // how news spreads, by size and fan-out
-	Rest   []resting
+	Rest   []idleCost
 	Frames []frame // the replay
 }
 
@@ -38,8 +38,8 @@ type spread struct {
 	Messages float64 `json:"messages"` // that were sent meanwhile, beyond those at rest
 }
 
-// resting tells what a cluster costs that has nothing to do.
-type resting struct {
+// idleCost is the traffic of an idle cluster.
+type idleCost struct {
 	Nodes    int     `json:"n"`
 	Messages float64 `json:"messages"` // sent a node and second
 	Bytes    float64 `json:"bytes"`    // sent a node and second
@@ -61,24 +61,24 @@ var (
 	fanouts = []int{1, 2, 3}
 )
 
-const spreads = 5
+const spreadSamples = 5
 
-// picture writes a page of pictures: how news spreads, what a cluster costs at
+// writeReport writes a page of pictures: how news spreads, what a cluster costs at
 // rest, and a replay of a scenario.
-func (o options) picture(out io.Writer, cfg sim.Config) error {
+func (o options) writeReport(out io.Writer, cfg sim.Config) error {
 	p := page{Title: "Pando, simulated"}
 	if err := o.replay(&p, cfg); err != nil {
 		return err
 	}
 	for _, n := range sizes {
 		for _, k := range fanouts {
-			s, err := news(n, k)
+			s, err := measureSpread(n, k)
 			if err != nil {
 				return err
 			}
 			p.Spread = append(p.Spread, s)
 		}
-		p.Rest = append(p.Rest, atRest(n))
+		p.Rest = append(p.Rest, measureIdle(n))
 	}
 	file, err := os.Create(o.report)
 	if err != nil {
@@ -157,15 +157,15 @@ func frameOf(s sim.Sight) frame {
 		for len(row) < id {
 			row = append(row, '.')
 		}
-		row[id-1] = letter(m)
+		row[id-1] = statusLetter(m)
 	}
 	f.Row = string(row)
 	return f
 }
 
-// letter is how a row shows a member: j, w, u, l, e or d for its status, in
+// statusLetter is how a row shows a member: j, w, u, l, e or d for its status, in
 // upper case while it is unreachable.
-func letter(m engine.Member) byte {
+func statusLetter(m engine.Member) byte {
 	c := m.Status.String()[0]
 	if !m.Reachable {
 		c -= 'a' - 'A'
@@ -173,8 +173,8 @@ func letter(m engine.Member) byte {
 	return c
 }
 
-// world returns a cluster of n nodes that has come to rest.
-func world(seed uint64, n, fanout int) *sim.Sim {
+// idleCluster returns a cluster of n nodes that has come to rest.
+func idleCluster(seed uint64, n, fanout int) *sim.Sim {
 	s := sim.New(sim.Config{Seed: seed, Seeds: []int{1, 2, 3}, Fanout: fanout})
 	for id := 1; id <= n; id++ {
 		s.Start(id)
@@ -184,15 +184,14 @@ func world(seed uint64, n, fanout int) *sim.Sim {
 	return s
 }
 
-// news has one member after the other tell something new of itself, and waits
-// until all know it.
-func news(n, fanout int) (spread, error) {
-	s := world(1, n, fanout)
+// measureSpread changes one member's version at a time, and waits until all nodes know it.
+func measureSpread(n, fanout int) (spread, error) {
+	s := idleCluster(1, n, fanout)
 	at, packets := s.Now(), s.Packets()
 	s.Run(5 * time.Second)
 	usual := float64(s.Packets()-packets) / (s.Now() - at).Seconds()
 	got := spread{Nodes: n, Fanout: fanout}
-	for i := range spreads {
+	for i := range spreadSamples {
 		id, version := n-i%n, fmt.Sprint("v", i+1)
 		began, sent := s.Now(), s.Packets()
 		if err := s.Describe(id, member.Info{Version: version}); err != nil {
@@ -202,21 +201,21 @@ func news(n, fanout int) (spread, error) {
 			s.Run(10 * time.Millisecond)
 		}
 		took := s.Now() - began
-		got.Rounds += float64(took) / float64(engine.Lan().Gossip) / spreads
-		got.Messages += max(0, float64(s.Packets()-sent)-usual*took.Seconds()) / spreads
+		got.Rounds += float64(took) / float64(engine.Lan().Gossip) / spreadSamples
+		got.Messages += max(0, float64(s.Packets()-sent)-usual*took.Seconds()) / spreadSamples
 		s.Run(2 * time.Second)
 	}
 	return got, s.Err()
 }
 
-// atRest weighs what a cluster sends that has nothing to do.
-func atRest(n int) resting {
-	s := world(2, n, 0)
-	s.Weigh(new(lap).size)
+// measureIdle measures the traffic of an idle cluster.
+func measureIdle(n int) idleCost {
+	s := idleCluster(2, n, 0)
+	s.Weigh(new(meter).size)
 	at, packets := s.Now(), s.Packets()
 	s.Run(5 * time.Second)
 	each := 1 / (s.Now() - at).Seconds() / float64(n)
-	return resting{Nodes: n, Messages: float64(s.Packets()-packets) * each, Bytes: float64(s.Bytes()) * each}
+	return idleCost{Nodes: n, Messages: float64(s.Packets()-packets) * each, Bytes: float64(s.Bytes()) * each}
 }
 
 // Lines returns the scenario for the page.

@@ -26,9 +26,9 @@ func (o options) more(runs int, elapsed time.Duration) bool {
 	return runs < o.runs
 }
 
-// many runs one seed after another, as many at a time as there are processors. Worlds share
+// runSeeds runs one seed after another, as many at a time as there are processors. Worlds share
 // nothing, so each worker has its own.
-func (o options) many(out io.Writer, cfg sim.Config) error {
+func (o options) runSeeds(out io.Writer, cfg sim.Config) error {
 	if o.length < 0 || !o.more(0, 0) {
 		return fmt.Errorf("pandosim: -n %d -for %v, want at least one scenario and no negative time", o.runs, o.length)
 	}
@@ -55,7 +55,7 @@ func (o options) many(out io.Writer, cfg sim.Config) error {
 		workers.Wait()
 		close(results)
 	}()
-	t := tally{options: o, first: first, began: began, told: began}
+	t := tally{options: o, first: first, began: began, printedAt: began}
 	for r := range results {
 		t.count(out, cfg, r)
 	}
@@ -69,14 +69,14 @@ func (o options) many(out io.Writer, cfg sim.Config) error {
 // tally adds up results.
 type tally struct {
 	options
-	first          uint64    // seed
-	began, told    time.Time // of the last line on progress
-	runs, failures int
-	all            sim.Outcome
+	first            uint64    // seed
+	began, printedAt time.Time // of the run, and of the last progress line
+	runs, failures   int
+	all              sim.Outcome
 }
 
-// tellEvery is how often a long run says how far it is.
-const tellEvery = 15 * time.Second
+// progressInterval is how often a long run says how far it is.
+const progressInterval = 15 * time.Second
 
 // count takes one result, prints it if it is a failure, and says now and then
 // how far the run is.
@@ -89,17 +89,17 @@ func (t *tally) count(out io.Writer, cfg sim.Config, r result) {
 		t.failures++
 		fmt.Fprintf(out, "seed %d: %s\n", r.seed, firstLine(r.err))
 		if t.failures == 1 {
-			t.tell(out, t.draw(r.seed), cfg, r.err)
+			t.printFailure(out, t.draw(r.seed), cfg, r.err)
 		}
 	}
-	if time.Since(t.told) >= tellEvery {
-		t.told = time.Now()
-		fmt.Fprintf(out, "%s; %v to go\n", t, t.left().Round(time.Second))
+	if time.Since(t.printedAt) >= progressInterval {
+		t.printedAt = time.Now()
+		fmt.Fprintf(out, "%s; %v to go\n", t, t.timeLeft().Round(time.Second))
 	}
 }
 
-// left is how long the rest takes at the rate so far.
-func (t *tally) left() time.Duration {
+// timeLeft is how long the rest takes at the rate so far.
+func (t *tally) timeLeft() time.Duration {
 	took := time.Since(t.began)
 	if t.length > 0 {
 		return max(0, t.length-took)
