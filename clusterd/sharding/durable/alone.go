@@ -10,9 +10,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Alone runs durable entities in an actor system without a cluster and without a disk: for
@@ -34,10 +34,15 @@ type Sent struct {
 }
 
 // lone is a node that has no others.
-type lone struct{ node }
+type lone struct {
+	node
+	sys *actor.System
+}
 
-func (lone) MayAct() bool { return true }
-func (lone) Poke(string)  {}
+func (l lone) System() *actor.System { return l.sys }
+func (lone) Timing() engine.Timing   { return engine.Timing{} }
+func (lone) MayAct() bool            { return true }
+func (lone) Poke(string)             {}
 
 // RunAlone begins to run entities of some kinds, without a state. Refs of the system reach
 // them; they end with it.
@@ -46,18 +51,12 @@ func RunAlone(sys *actor.System, kinds ...AnyKind) (*Alone, error) {
 }
 
 func runAlone(sys *actor.System, cfg Config, kinds ...AnyKind) (*Alone, error) {
-	svc := &service{node: lone{}, cfg: cfg.withDefaults(), sys: sys, log: throttle.Logger(sys.Log()), address: sys.Address()}
-	var err error
-	if svc.kinds, err = kindsOf(kinds); err != nil {
+	byName, err := kindsOf(kinds)
+	if err != nil {
 		return nil, err
 	}
-	if svc.groups, err = svc.newGroups(); err != nil {
-		return nil, err
-	}
-	if svc.desk, err = actor.Spawn(sys, "", actor.Func(deskReceive)); err != nil {
-		return nil, err
-	}
-	if svc.shell, err = newShell(svc, false); err != nil {
+	svc, err := newService(lone{sys: sys}, cfg.withDefaults(), byName, false)
+	if err != nil {
 		return nil, err
 	}
 	svc.shell.ends[0].Store(math.MaxInt64)
