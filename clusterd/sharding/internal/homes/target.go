@@ -12,9 +12,8 @@ import (
 // groups returns the kinds of the view, those with the same hosts together:
 // they share homes, so that keys with the same tag live together. Kinds with numbered
 // entities share theirs only with those that have as many.
-func (m *Machine) groups() [][]string {
-	var order []string
-	by := map[string][]string{}
+func (m *Machine) groups() (list [][]string) {
+	index := map[string]int{} // into list
 	for _, kind := range m.view.kinds() {
 		var b strings.Builder
 		for _, h := range m.view.Hosts(kind) {
@@ -22,14 +21,11 @@ func (m *Machine) groups() [][]string {
 			b.WriteByte(' ')
 		}
 		b.WriteString(strconv.Itoa(m.view.numbered(kind)))
-		if key := b.String(); by[key] == nil {
-			order = append(order, key)
+		if i, ok := index[b.String()]; ok {
+			list[i] = append(list[i], kind)
+		} else {
+			index[b.String()], list = len(list), append(list, []string{kind})
 		}
-		by[b.String()] = append(by[b.String()], kind)
-	}
-	list := make([][]string, 0, len(order))
-	for _, key := range order {
-		list = append(list, by[key])
 	}
 	return list
 }
