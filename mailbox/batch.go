@@ -8,9 +8,9 @@ func batchOf(msg any) (pa.MessageBatch, bool) {
 	return b, ok
 }
 
-// answersItself tells a batch that must reach the actor behind its members, since an asker
-// gets its answer from it.
-func answersItself(batch any) bool {
+// needsAutoResponse reports whether the batch itself must reach the actor after its members,
+// because an asker gets its answer from it.
+func needsAutoResponse(batch any) bool {
 	env, ok := batch.(*pa.MessageEnvelope)
 	if !ok || env.Sender == nil {
 		return false
@@ -41,7 +41,7 @@ func (b *Box) PostAll(msgs []any) bool {
 	for _, msg := range msgs {
 		b.user.push(b.wiring.chunks, msg)
 	}
-	b.unlock(b.user.n > 0 && b.state.is(0, suspended))
+	b.unlockAndDispatchIf(b.user.n > 0 && b.state.is(0, suspended))
 	return true
 }
 
@@ -65,8 +65,8 @@ type Carrier interface {
 	Carried() any
 }
 
-// ranked is what a message is ranked by.
-func ranked(msg any) any {
+// rankingKey returns the message that the user's priority function sees.
+func rankingKey(msg any) any {
 	msg = pa.UnwrapEnvelopeMessage(msg)
 	if c, ok := msg.(Carrier); ok {
 		if m := c.Carried(); m != nil {

@@ -16,32 +16,31 @@ import (
 // message sees that nobody runs it, and whoever runs it sees that nothing is left,
 // under the same lock: a wake-up cannot be lost.
 type Box struct {
-	// The first cache line is the senders' and the second the runner's, who is in
-	// the first only when it has handled all that it took from there. Where both
-	// wrote to one line, each message would move it from core to core and back,
-	// which takes longer than all the rest that is done for a message.
-	mu     sync.Mutex
-	user   fifo
-	system chain
-	wiring *wiring
-	state  state
-	lane   uint16 // where it ran last; written by the runner
+	// Senders write the first cache line and the runner the second. The runner touches the first
+	// only when it has handled all that it took from there. If both wrote one line, each message
+	// would move it between cores, which costs more than all other work for a message.
+	mu         sync.Mutex
+	user       fifo
+	system     chunkQueue
+	wiring     *wiring
+	state      state
+	lastWorker uint16 // id of the worker that ran it last; written by the runner
 
-	invoker pa.MessageInvoker
-	out     *chunk       // what the runner took; owned by it
-	left    atomic.Int32 // of the messages that the runner took, those not handled
-	urgent  atomic.Bool  // system is not empty; lets the runner look without the lock
-	apart   bool         // out is not to be handled as it comes: suspended or ordered; owned by the runner
+	invoker   pa.MessageInvoker
+	local     *chunk       // messages that the runner took from user; owned by the runner
+	localLen  atomic.Int32 // how many of those are not handled yet
+	hasSystem atomic.Bool  // system is not empty; lets the runner look without the lock
+	slowPath  bool         // suspended or ordered: local is not popped directly; owned by the runner
 }
 
-// alone is a mailbox that is no part of anything else: padded to whole cache lines.
-type alone struct {
+// paddedBox is a mailbox that is not embedded, padded to whole cache lines.
+type paddedBox struct {
 	Box
 	_ [24]byte
 }
 
-// state is a set of flags. They are written under Box.mu: while the mailbox is
-// scheduled by its runner only, which therefore may read them without.
+// state is a set of flags, written under Box.mu. While the mailbox is scheduled only its runner
+// writes them, so the runner may read them without the lock.
 type state uint8
 
 const (
@@ -50,10 +49,10 @@ const (
 	suspended       // no user messages until resumed
 	closed          // no user messages any more
 	limited         // wiring.limit is not nil
-	ordered         // wiring.order is not nil
+	ordered         // wiring.priority is not nil
 )
 
-// is tells whether, of the flags in mask, those in want are set and no others.
+// is reports whether, of the flags in mask, those in want are set and no others.
 func (s state) is(want, mask state) bool { return s&mask == want }
 
 // Init says whom the messages are for and who runs the mailbox. Call it once,
@@ -75,7 +74,7 @@ func (b *Box) RegisterHandlers(inv pa.MessageInvoker, d pa.Dispatcher) {
 func (b *Box) Start() {
 	b.mu.Lock()
 	b.state |= started
-	b.unlock(b.system.tail != nil || b.user.n > 0 && b.state.is(0, suspended))
+	b.unlockAndDispatchIf(b.system.tail != nil || b.user.n > 0 && b.state.is(0, suspended))
 }
 
 // PostUserMessage queues a message, or the members of a batch. It never blocks.
@@ -83,13 +82,13 @@ func (b *Box) Start() {
 func (b *Box) PostUserMessage(msg any) {
 	if batch, ok := batchOf(msg); ok {
 		b.postBatch(batch)
-		if !answersItself(msg) {
+		if !needsAutoResponse(msg) {
 			return
 		}
 	}
 	b.mu.Lock()
 	if b.state&(limited|closed) != 0 {
-		b.postStrict(msg)
+		b.postOrRefuse(msg)
 		return
 	}
 	b.user.push(b.wiring.chunks, msg)
@@ -97,7 +96,7 @@ func (b *Box) PostUserMessage(msg any) {
 		b.mu.Unlock()
 		return
 	}
-	b.dispatch()
+	b.unlockAndDispatch()
 }
 
 // PostHeld is PostUserMessage for a caller that lends the actor its goroutine: if
@@ -110,13 +109,13 @@ func (b *Box) PostUserMessage(msg any) {
 // Deprecated: use [Box.PostUserMessage].
 func (b *Box) PostHeld(msg any) (held bool) {
 	_, batch := batchOf(msg)
-	if _, ok := b.wiring.to.(*Pool); batch || !ok {
+	if _, ok := b.wiring.scheduler.(*Pool); batch || !ok {
 		b.PostUserMessage(msg)
 		return false
 	}
 	b.mu.Lock()
 	if b.state&(limited|closed) != 0 {
-		b.postStrict(msg)
+		b.postOrRefuse(msg)
 		return false
 	}
 	defer b.mu.Unlock()
@@ -139,8 +138,8 @@ func (b *Box) RunHeld() { b.run(nil) }
 func (b *Box) PostSystemMessage(msg any) {
 	b.mu.Lock()
 	b.system.push(b.wiring.chunks, msg, 0)
-	b.urgent.Store(true)
-	b.unlock(true)
+	b.hasSystem.Store(true)
+	b.unlockAndDispatchIf(true)
 }
 
 // UserMessageCount is the number of user messages that wait. Of a mailbox that is
@@ -148,7 +147,7 @@ func (b *Box) PostSystemMessage(msg any) {
 func (b *Box) UserMessageCount() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return int(b.user.n + b.left.Load())
+	return int(b.user.n + b.localLen.Load())
 }
 
 // Close ends the mailbox: from now on user messages are refused with ErrClosed,
@@ -160,14 +159,14 @@ func (b *Box) Close(each func(msg any)) {
 	b.state |= closed
 	rest := b.user
 	b.user = fifo{}
-	waiting, spared := b.wiring.limit.abandon()
-	rest.n -= spared.n
+	waiting, exempt := b.wiring.limit.drain()
+	rest.n -= exempt.n
 	b.mu.Unlock()
 	for _, w := range waiting {
 		w.done <- ErrClosed
 	}
-	if spared.n > 0 {
-		b.drain(&spared, each)
+	if exempt.n > 0 {
+		b.drain(&exempt, each)
 	}
 	b.drain(&rest, each)
 }
@@ -181,19 +180,19 @@ func (b *Box) Discard(void func(msg any) bool) {
 	defer b.mu.Unlock()
 	rest, l := b.user, b.wiring.limit
 	b.user = fifo{}
-	sift := func(msg any) {
+	filter := func(msg any) {
 		if !void(msg) {
 			b.user.push(b.wiring.chunks, msg)
 		}
 	}
-	for b.out != nil {
-		sift(b.popOut())
+	for b.local != nil {
+		filter(b.popLocal())
 	}
-	for ; l != nil && l.spared.n > 0; rest.n-- {
-		sift(l.spared.pop(b.wiring.chunks))
+	for ; l != nil && l.exempt.n > 0; rest.n-- {
+		filter(l.exempt.pop(b.wiring.chunks))
 	}
 	for rest.n > 0 {
-		sift(rest.pop(b.wiring.chunks))
+		filter(rest.pop(b.wiring.chunks))
 	}
 	if l != nil {
 		b.admitWaiters(l)
@@ -219,42 +218,42 @@ func (b *Box) Acquire() bool {
 func (b *Box) Release() {
 	b.mu.Lock()
 	b.state &^= scheduled
-	b.unlock(b.system.tail != nil || b.user.n > 0)
+	b.unlockAndDispatchIf(b.system.tail != nil || b.user.n > 0)
 }
 
 // drain hands out what the runner took and then rest, in order.
 func (b *Box) drain(rest *fifo, each func(any)) {
-	o := b.wiring.order
-	hand := func(msg any) {
-		if o == nil || !tryAdd(o, msg) {
+	o := b.wiring.priority
+	emit := func(msg any) {
+		if o == nil || !tryPush(o, msg) {
 			each(msg)
 		}
 	}
-	for b.out != nil {
-		hand(b.popOut())
+	for b.local != nil {
+		emit(b.popLocal())
 	}
 	for rest.n > 0 {
-		hand(rest.pop(b.wiring.chunks))
+		emit(rest.pop(b.wiring.chunks))
 	}
 	for o != nil && o.len() > 0 {
-		each(nextAnyway(o))
+		each(popIgnoringPanic(o))
 	}
-	b.left.Store(0)
+	b.localLen.Store(0)
 }
 
-// unlock leaves mu and hands the mailbox to the dispatcher if there is work,
-// nobody has it yet and it has been started.
-func (b *Box) unlock(work bool) {
+// unlockAndDispatchIf releases mu. It hands the mailbox to the dispatcher if there is work and
+// the mailbox is started but not scheduled.
+func (b *Box) unlockAndDispatchIf(work bool) {
 	if !work || !b.state.is(started, started|scheduled) {
 		b.mu.Unlock()
 		return
 	}
-	b.dispatch()
+	b.unlockAndDispatch()
 }
 
-// dispatch leaves mu and hands the mailbox to the dispatcher.
-func (b *Box) dispatch() {
+// unlockAndDispatch releases mu and hands the mailbox to the dispatcher.
+func (b *Box) unlockAndDispatch() {
 	b.state |= scheduled
 	b.mu.Unlock()
-	b.wiring.to.schedule(b, b.lane, false)
+	b.wiring.scheduler.schedule(b, b.lastWorker, false)
 }

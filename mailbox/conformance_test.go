@@ -231,15 +231,15 @@ func wantCount(t *testing.T, b *Box, want int) {
 // wantEmpty checks that nothing is reachable from an idle mailbox but its wiring.
 func wantEmpty(t *testing.T, b *Box) {
 	t.Helper()
-	if b.user != (fifo{}) || b.system != (chain{}) || b.out != nil {
-		t.Errorf("an idle mailbox holds memory: user %+v, system %+v, out %v", b.user, b.system, b.out)
+	if b.user != (fifo{}) || b.system != (chunkQueue{}) || b.local != nil {
+		t.Errorf("an idle mailbox holds memory: user %+v, system %+v, out %v", b.user, b.system, b.local)
 	}
-	switch o := b.wiring.order.(type) {
+	switch o := b.wiring.priority.(type) {
 	case *heap:
 		if o.items != nil {
 			t.Errorf("an idle heap has %d slots, want none", cap(o.items))
 		}
-	case *levels:
+	case *levelQueues:
 		for i, q := range o.queues {
 			if q != (fifo{}) {
 				t.Errorf("level %d of an idle mailbox holds memory: %+v", i, q)

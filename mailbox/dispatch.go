@@ -15,60 +15,60 @@ func (f runFunc) run(*worker) { f() }
 
 // scheduler is a dispatcher as a mailbox sees it.
 type scheduler interface {
-	// schedule has r run once. home is the lane where it ran last, 0 for none.
-	// again tells that it had its turn and must wait behind the others.
-	schedule(r runner, home uint16, again bool)
+	// schedule has r run once. lastWorker is the id of the worker that ran it last, 0 for none.
+	// requeued means that it has had its turn and must wait behind the others.
+	schedule(r runner, lastWorker uint16, requeued bool)
 	Throughput() int
 }
 
 // wiring is what a mailbox needs beside its queues. Plain mailboxes on a Pool or
 // an Inline share their dispatcher's; one with state of its own has its own.
 type wiring struct {
-	to     scheduler
-	chunks *chunks
-	order  order  // nil: order of arrival
-	limit  *limit // nil: none
+	scheduler scheduler
+	chunks    *chunkPool
+	priority  priorityQueue // nil: order of arrival
+	limit     *limit        // nil: none
 }
 
-// foreign is a dispatcher of another package, which takes functions only.
-type foreign struct {
+// foreignDispatcher is a dispatcher of another package, which takes functions only.
+type foreignDispatcher struct {
 	pa.Dispatcher
 	fn func() // the mailbox's run, bound once: scheduling allocates nothing
 }
 
-func (f *foreign) schedule(runner, uint16, bool) { f.Schedule(f.fn) }
+func (f *foreignDispatcher) schedule(runner, uint16, bool) { f.Schedule(f.fn) }
 
-// isPlain tells a wiring that holds nothing of one mailbox alone.
-func (w *wiring) isPlain() bool { return w == nil || w.order == nil && w.limit == nil }
+// isShareable reports whether w holds no state of a single mailbox.
+func (w *wiring) isShareable() bool { return w == nil || w.priority == nil && w.limit == nil }
 
 // wire connects the mailbox to a dispatcher.
 func (b *Box) wire(d pa.Dispatcher) {
 	shared, w := sharedWiring(d), b.wiring
-	if w.isPlain() && shared != nil {
+	if w.isShareable() && shared != nil {
 		b.wiring = shared
 		return
 	}
-	if w.isPlain() {
-		w = &wiring{chunks: w.cache()}
+	if w.isShareable() {
+		w = &wiring{chunks: w.chunksOrNew()}
 		b.wiring = w
 	}
 	if w.limit != nil {
 		b.state |= limited
 	}
-	if w.order != nil {
+	if w.priority != nil {
 		b.state |= ordered
-		b.apart = true
+		b.slowPath = true
 	}
 	if shared != nil {
-		w.to, w.chunks = shared.to, shared.chunks
+		w.scheduler, w.chunks = shared.scheduler, shared.chunks
 	} else {
-		w.to = &foreign{d, func() { b.run(nil) }}
+		w.scheduler = &foreignDispatcher{d, func() { b.run(nil) }}
 	}
 }
 
-func (w *wiring) cache() *chunks {
+func (w *wiring) chunksOrNew() *chunkPool {
 	if w == nil {
-		return new(chunks)
+		return new(chunkPool)
 	}
 	return w.chunks
 }

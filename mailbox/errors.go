@@ -17,8 +17,8 @@ var (
 	ErrSelfSend = fmt.Errorf("%w, and only the sender itself could make room", ErrFull)
 )
 
-// errDisplaced is the reason for what DropOldest gives up.
-var errDisplaced = fmt.Errorf("%w, a newer message took the place", ErrFull)
+// errEvicted is the reason for what DropOldest gives up.
+var errEvicted = fmt.Errorf("%w, a newer message took the place", ErrFull)
 
 // ErrGoexit is the failure, in EscalateFailure, of an actor that called
 // runtime.Goexit, as a test's FailNow does. It is no panic and has no stack.

@@ -5,30 +5,30 @@ import "sync"
 const (
 	// chunkLen makes a chunk 512 bytes, a size class of the allocator.
 	chunkLen = 29
-	// longLen makes a long chunk 4 KB, with the header that the allocator adds.
-	longLen = 253
-	// longFrom is how many messages must wait for the next chunk to be a long one.
+	// longChunkLen makes a long chunk 4 KB, with the header that the allocator adds.
+	longChunkLen = 253
+	// longChunkThreshold is how many messages must wait for the next chunk to be a long one.
 	// A long queue does not fit in a core's cache, and memory is fetched ahead only
 	// within a chunk.
-	longFrom = 4 * chunkLen
+	longChunkThreshold = 4 * chunkLen
 )
 
-// chunk is one link of a chain: items[r:w] are queued.
+// chunk is one link of a chunkQueue: items[r:w] are queued.
 type chunk struct {
-	next  *chunk
-	r, w  uint16
-	told  uint16 // how much of r Box.left knows of
-	items []any  // in the same piece of memory
+	next    *chunk
+	r, w    uint16
+	counted uint16 // how much of r has been subtracted from Box.localLen
+	items   []any  // in the same piece of memory
 }
 
 type shortChunk struct {
 	chunk
-	room [chunkLen]any
+	storage [chunkLen]any
 }
 
 type longChunk struct {
 	chunk
-	room [longLen]any
+	storage [longChunkLen]any
 }
 
 // pop takes the oldest item; the caller has checked that there is one.
@@ -39,32 +39,32 @@ func (k *chunk) pop() any {
 	return m
 }
 
-// chunks recycles empty chunks among the mailboxes of one dispatcher.
-type chunks struct {
+// chunkPool recycles empty chunks among the mailboxes of one dispatcher.
+type chunkPool struct {
 	short, long sync.Pool // of *chunk
 }
 
-func (c *chunks) get() *chunk {
+func (c *chunkPool) get() *chunk {
 	if k, ok := c.short.Get().(*chunk); ok {
 		return k
 	}
 	k := new(shortChunk)
-	k.items = k.room[:]
+	k.items = k.storage[:]
 	return &k.chunk
 }
 
-func (c *chunks) getLong() *chunk {
+func (c *chunkPool) getLong() *chunk {
 	if k, ok := c.long.Get().(*chunk); ok {
 		return k
 	}
 	k := new(longChunk)
-	k.items = k.room[:]
+	k.items = k.storage[:]
 	return &k.chunk
 }
 
 // put takes back a chunk whose items have all been popped, hence are nil.
-func (c *chunks) put(k *chunk) {
-	k.next, k.r, k.w, k.told = nil, 0, 0, 0
+func (c *chunkPool) put(k *chunk) {
+	k.next, k.r, k.w, k.counted = nil, 0, 0, 0
 	if len(k.items) == chunkLen {
 		c.short.Put(k)
 	} else {
@@ -72,21 +72,21 @@ func (c *chunks) put(k *chunk) {
 	}
 }
 
-// chain is a queue of chunks. tail.next is the head, so that a chain costs one
-// pointer, which is nil when the chain is empty. It is not safe for concurrent use.
-type chain struct{ tail *chunk }
+// chunkQueue is a circular list of chunks. tail.next is the head, so the queue costs one pointer,
+// which is nil when it is empty. It is not safe for concurrent use.
+type chunkQueue struct{ tail *chunk }
 
-// push appends m to the n items that there are, or to fewer.
-func (q *chain) push(c *chunks, m any, n int32) {
+// push appends m. n is a hint of the queue's length, which selects the size of a new chunk.
+func (q *chunkQueue) push(c *chunkPool, m any, n int32) {
 	k := q.tail
 	if k == nil || int(k.w) == len(k.items) {
-		k = q.extend(c, n > longFrom)
+		k = q.extend(c, n > longChunkThreshold)
 	}
 	k.items[k.w] = m
 	k.w++
 }
 
-func (q *chain) extend(c *chunks, long bool) *chunk {
+func (q *chunkQueue) extend(c *chunkPool, long bool) *chunk {
 	var k *chunk
 	if long {
 		k = c.getLong()
@@ -103,7 +103,7 @@ func (q *chain) extend(c *chunks, long bool) *chunk {
 }
 
 // pop takes the oldest item; the caller has checked that there is one.
-func (q *chain) pop(c *chunks) any {
+func (q *chunkQueue) pop(c *chunkPool) any {
 	head := q.tail.next
 	m := head.pop()
 	if head.r < head.w {
@@ -118,8 +118,8 @@ func (q *chain) pop(c *chunks) any {
 	return m
 }
 
-// take moves everything out, as a list from the oldest chunk to nil.
-func (q *chain) take() *chunk {
+// takeAll moves everything out, as a list from the oldest chunk to nil.
+func (q *chunkQueue) takeAll() *chunk {
 	if q.tail == nil {
 		return nil
 	}
@@ -133,25 +133,25 @@ func (q *chain) take() *chunk {
 // nothing here and a burst leaves nothing behind. It is not safe for concurrent use.
 type fifo struct {
 	first    any // the oldest, if hasFirst
-	chain    chain
+	rest     chunkQueue
 	n        int32
 	hasFirst bool
 }
 
-func (q *fifo) push(c *chunks, m any) {
+func (q *fifo) push(c *chunkPool, m any) {
 	q.n++
 	if q.n == 1 {
 		q.first, q.hasFirst = m, true
 		return
 	}
-	q.chain.push(c, m, q.n)
+	q.rest.push(c, m, q.n)
 }
 
 // pop takes the oldest message; the caller has checked n.
-func (q *fifo) pop(c *chunks) any {
+func (q *fifo) pop(c *chunkPool) any {
 	q.n--
 	if !q.hasFirst {
-		return q.chain.pop(c)
+		return q.rest.pop(c)
 	}
 	m := q.first
 	q.first, q.hasFirst = nil, false

@@ -2,17 +2,17 @@ package mailbox
 
 import "sync"
 
-// keepHeap is the capacity up to which a heap's memory is used again.
-const keepHeap = 1024
+// maxPooledHeap is the capacity up to which a heap's memory is used again.
+const maxPooledHeap = 1024
 
-// heap is an order by a user's less; equals keep their order of arrival. It is
+// heap is a priorityQueue ordered by a user's less; equals keep their order of arrival. It is
 // container/heap with one difference: a less that panics leaves it as it was.
 type heap struct {
-	less  func(a, b any) bool
-	items []item
-	count uint64 // of messages added
-	cache *sync.Pool
-	box   *[]item // what items goes back to the cache in
+	less    func(a, b any) bool
+	items   []item
+	nextSeq uint64
+	cache   *sync.Pool
+	pooled  *[]item // holds items while that is in the cache
 }
 
 type item struct {
@@ -23,24 +23,24 @@ type item struct {
 func (o *heap) len() int { return len(o.items) }
 
 func (o *heap) before(a, b item) (first bool) {
-	told := false
+	returned := false
 	defer func() {
-		if told {
+		if returned {
 			return
 		}
-		if x, y := isExempt(a.msg), isExempt(b.msg); x || y { // as in levels
+		if x, y := isExempt(a.msg), isExempt(b.msg); x || y { // as in levelQueues.level
 			_ = recover()
 			first = y && (!x || a.seq < b.seq)
 		}
 	}()
-	x, y := ranked(a.msg), ranked(b.msg)
+	x, y := rankingKey(a.msg), rankingKey(b.msg)
 	first = o.less(x, y) || a.seq < b.seq && !o.less(y, x)
-	told = true
+	returned = true
 	return first
 }
 
-func (o *heap) add(msg any) {
-	it := item{msg, o.count}
+func (o *heap) push(msg any) {
+	it := item{msg, o.nextSeq}
 	at := len(o.items)
 	if at == 0 {
 		o.before(it, it) // if less panics at it, it does so now, and not with each message that follows
@@ -49,8 +49,8 @@ func (o *heap) add(msg any) {
 		at = (at - 1) / 2
 	}
 	// The place is found; from here on nothing panics.
-	o.count++
-	o.provide()
+	o.nextSeq++
+	o.allocate()
 	o.items = append(o.items, it)
 	for i := len(o.items) - 1; i > at; i = (i - 1) / 2 {
 		o.items[i] = o.items[(i-1)/2]
@@ -58,12 +58,12 @@ func (o *heap) add(msg any) {
 	o.items[at] = it
 }
 
-func (o *heap) next() any {
+func (o *heap) pop() any {
 	msg := o.items[0].msg
 	last := len(o.items) - 1
 	moved := o.items[last]
 	var path [64]int // deeper than any heap
-	depth := o.path(&path, moved, last)
+	depth := o.siftDownPath(&path, moved, last)
 	at := 0
 	for _, child := range path[:depth] {
 		o.items[at] = o.items[child]
@@ -78,9 +78,9 @@ func (o *heap) next() any {
 	return msg
 }
 
-// path finds the way down from the top along which items must move up so that
+// siftDownPath finds the way down from the top along which items must move up so that
 // moved can take the last one's place, in a heap of n without it.
-func (o *heap) path(path *[64]int, moved item, n int) (depth int) {
+func (o *heap) siftDownPath(path *[64]int, moved item, n int) (depth int) {
 	for child := 1; child < n; child = 2*child + 1 {
 		if right := child + 1; right < n && o.before(o.items[right], o.items[child]) {
 			child = right
@@ -94,24 +94,24 @@ func (o *heap) path(path *[64]int, moved item, n int) (depth int) {
 	return depth
 }
 
-// provide gets memory for a heap that has none.
-func (o *heap) provide() {
+// allocate gets memory for a heap that has none.
+func (o *heap) allocate() {
 	if o.items != nil {
 		return
 	}
 	if box, ok := o.cache.Get().(*[]item); ok {
-		o.box = box
+		o.pooled = box
 		o.items = (*box)[:0]
 		return
 	}
-	o.box, o.items = new([]item), make([]item, 0, 16)
+	o.pooled, o.items = new([]item), make([]item, 0, 16)
 }
 
 // release gives an empty heap's memory back.
 func (o *heap) release() {
-	if cap(o.items) <= keepHeap {
-		*o.box = o.items
-		o.cache.Put(o.box)
+	if cap(o.items) <= maxPooledHeap {
+		*o.pooled = o.items
+		o.cache.Put(o.pooled)
 	}
-	o.box, o.items = nil, nil
+	o.pooled, o.items = nil, nil
 }

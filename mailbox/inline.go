@@ -27,8 +27,8 @@ func (d *Inline) schedule(r runner, _ uint16, _ bool) {
 	d.drain()
 }
 
-// drain is entered with mu held and leaves it free. What a runner leaves behind
-// that ends the goroutine is run while it ends.
+// drain is called with mu held and releases it. If a runner ends the goroutine, the deferred call
+// runs the rest of the queue.
 func (d *Inline) drain() {
 	defer func() {
 		if d.queue.n > 0 {
@@ -39,11 +39,11 @@ func (d *Inline) drain() {
 		d.mu.Unlock()
 	}()
 	for d.queue.n > 0 {
-		d.step(d.queue.pop())
+		d.runUnlocked(d.queue.pop())
 	}
 }
 
-func (d *Inline) step(r runner) {
+func (d *Inline) runUnlocked(r runner) {
 	d.mu.Unlock()
 	defer d.mu.Lock()
 	r.run(nil)
@@ -56,7 +56,7 @@ func (d *Inline) shared() *wiring {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.wiring == nil {
-		d.wiring = &wiring{to: d, chunks: new(chunks)}
+		d.wiring = &wiring{scheduler: d, chunks: new(chunkPool)}
 	}
 	return d.wiring
 }

@@ -10,32 +10,32 @@ import (
 // mailbox that exists already, so two can never share one.
 type Producer = pa.MailboxProducer
 
-// produce makes the producer of a kind. own is called for each mailbox and adds
-// what that one has alone; nil for a plain kind.
-func produce(own func(*wiring)) Producer {
-	c := new(chunks)
+// newProducer returns a Producer. own adds the state of each single mailbox; it is nil if there
+// is none.
+func newProducer(own func(*wiring)) Producer {
+	c := new(chunkPool)
 	if own == nil {
 		plain := &wiring{chunks: c}
-		return func() pa.Mailbox { return produced(plain) }
+		return func() pa.Mailbox { return newPaddedBox(plain) }
 	}
 	return func() pa.Mailbox {
 		w := &wiring{chunks: c}
 		own(w)
-		return produced(w)
+		return newPaddedBox(w)
 	}
 }
 
-func produced(w *wiring) *Box { return &(&alone{Box: Box{wiring: w}}).Box }
+func newPaddedBox(w *wiring) *Box { return &(&paddedBox{Box: Box{wiring: w}}).Box }
 
 // Unbounded makes FIFO mailboxes without a limit. An idle one owns no buffer.
-func Unbounded() Producer { return produce(nil) }
+func Unbounded() Producer { return newProducer(nil) }
 
-// Bounded makes FIFO mailboxes in which at most n messages wait, not counting the
-// one in hand; less than 1 means 1. What becomes of more is p's affair. System
-// messages, and those that are [Exempt], do not mind the limit.
+// Bounded makes FIFO mailboxes in which at most n messages wait, not counting the one being
+// handled; less than 1 means 1. p decides what becomes of more. The limit does not apply to
+// system messages and those that are [Exempt].
 func Bounded(n int, p Policy) Producer {
-	most := int32(min(max(1, n), 1<<30))
-	return produce(func(w *wiring) { w.limit = &limit{most: most, policy: p} })
+	capacity := int32(min(max(1, n), 1<<30))
+	return newProducer(func(w *wiring) { w.limit = &limit{capacity: capacity, policy: p} })
 }
 
 // StablePriority makes mailboxes that hand out, of what waits, the message of the
@@ -53,8 +53,8 @@ func StablePriority(levelCount int, level func(msg any) int) Producer {
 		of := func(msg any) int { return min(max(0, level(msg)), levelCount-1) }
 		return StablePriorityFunc(func(a, b any) bool { return of(a) < of(b) })
 	}
-	return produce(func(w *wiring) {
-		w.order = &levels{wiring: w, rank: level, queues: make([]fifo, max(1, levelCount))}
+	return newProducer(func(w *wiring) {
+		w.priority = &levelQueues{wiring: w, rank: level, queues: make([]fifo, max(1, levelCount))}
 	})
 }
 
@@ -63,7 +63,7 @@ func StablePriority(levelCount int, level func(msg any) int) Producer {
 // a message costs about 2·log₂ n calls when n wait.
 func StablePriorityFunc(less func(a, b any) bool) Producer {
 	cache := new(sync.Pool)
-	return produce(func(w *wiring) { w.order = &heap{less: less, cache: cache} })
+	return newProducer(func(w *wiring) { w.priority = &heap{less: less, cache: cache} })
 }
 
 // Control is a message that overtakes all others in a ControlAware mailbox.

@@ -3,22 +3,22 @@ package mailbox
 // maxLevels bounds the queues of a mailbox: each takes memory, and is searched.
 const maxLevels = 1024
 
-// levels is an order of a few ranks, each a queue.
-type levels struct {
+// levelQueues is a priorityQueue with one FIFO for each of a few levels.
+type levelQueues struct {
 	wiring *wiring // for its chunks, which are known at Init
 	rank   func(msg any) int
 	queues []fifo
 	n      int
 }
 
-func (o *levels) add(msg any) {
+func (o *levelQueues) push(msg any) {
 	o.queues[o.level(msg)].push(o.wiring.chunks, msg)
 	o.n++
 }
 
-// level asks the user's function. What is exempt, such as the order to stop, may be
-// of a type that it does not expect: then it comes last.
-func (o *levels) level(msg any) (l int) {
+// level calls the user's function. An exempt message, such as PoisonPill, may have a type that
+// the function does not expect. If it panics at one, that message comes last.
+func (o *levelQueues) level(msg any) (l int) {
 	last := len(o.queues) - 1
 	if isExempt(msg) {
 		defer func() {
@@ -27,10 +27,10 @@ func (o *levels) level(msg any) (l int) {
 			}
 		}()
 	}
-	return min(max(0, o.rank(ranked(msg))), last)
+	return min(max(0, o.rank(rankingKey(msg))), last)
 }
 
-func (o *levels) next() any {
+func (o *levelQueues) pop() any {
 	o.n--
 	for i := range o.queues {
 		if q := &o.queues[i]; q.n > 0 {
@@ -40,4 +40,4 @@ func (o *levels) next() any {
 	panic("mailbox: levels.next without a message")
 }
 
-func (o *levels) len() int { return o.n }
+func (o *levelQueues) len() int { return o.n }

@@ -65,7 +65,7 @@ func (m *model) post(msg any) {
 	case m.limit == 0 || len(m.user) < m.limit || entryOf(msg).exempt:
 		m.user = append(m.user, msg)
 	case m.policy == DropOldest && oldest >= 0:
-		m.refuse(m.user[oldest], errDisplaced)
+		m.refuse(m.user[oldest], errEvicted)
 		m.user = append(slices.Delete(m.user, oldest, oldest+1), msg)
 	default:
 		m.refuse(msg, ErrFull)

@@ -5,102 +5,101 @@ import (
 	"time"
 )
 
-// watch sees to it that the monitor looks before long.
-func (p *Pool) watch() {
+// armMonitor makes sure that the monitor runs soon.
+func (p *Pool) armMonitor() {
 	if p.armed.Load() {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.arm()
+	p.armMonitorLocked()
 }
 
-// arm starts the monitor: at its next look, a worker that is still in the turn it
-// is in now counts as blocked.
-func (p *Pool) arm() {
+// armMonitorLocked sets the monitor's timer. When it fires, a worker that is still in its present
+// turn counts as blocked.
+func (p *Pool) armMonitorLocked() {
 	if p.closed || p.armed.Swap(true) {
 		return
 	}
-	p.each(func(w *worker) { w.seen = w.turns })
+	p.eachWorker(func(w *worker) { w.turnsWhenArmed = w.turns })
 	p.armedAt = time.Now()
 	if p.timer == nil {
-		p.timer = time.AfterFunc(stuckAfter, p.look)
+		p.timer = time.AfterFunc(blockedAfter, p.monitor)
 	} else {
-		p.timer.Reset(stuckAfter)
+		p.timer.Reset(blockedAfter)
 	}
 }
 
-func (p *Pool) disarm() {
+func (p *Pool) disarmMonitor() {
 	if p.timer != nil {
 		p.timer.Stop()
 	}
 	p.armed.Store(false)
 }
 
-// look is the monitor, on its timer's goroutine. It exists only while runs wait
-// for workers that are busy: it finds those that are blocked, and sends for
-// others in their place.
-func (p *Pool) look() {
+// monitor finds blocked workers and wakes others in their place. It runs on its timer's
+// goroutine, and repeats only while runs are queued.
+func (p *Pool) monitor() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
 		return
 	}
 	p.armed.Store(false)
-	if !p.pending() {
-		p.rest()
+	if !p.hasQueued() {
+		p.trimIdle()
 		return
 	}
-	if p.overloaded() || p.markStuck() {
-		p.extra = 0
+	if p.overloaded() || p.markBlocked() {
+		p.extraSpares = 0
 	} else {
-		p.extra = min(max(1, 2*p.extra), maxSpares)
+		p.extraSpares = min(max(1, 2*p.extraSpares), maxSpares)
 	}
-	p.count()
-	if p.waiting() {
+	p.updateCanWake()
+	if p.hasStealable() {
 		p.wakeWorkerLocked(nil)
 	}
-	if p.pending() {
-		p.arm()
+	if p.hasQueued() {
+		p.armMonitorLocked()
 	}
 }
 
-// rest is the monitor's last look, when nothing waits any more.
-func (p *Pool) rest() {
-	p.extra = 0
-	p.count()
-	p.each(func(w *worker) { w.ring.trim() })
+// trimIdle drops the allowance of spares and oversized queues, when nothing is queued any more.
+func (p *Pool) trimIdle() {
+	p.extraSpares = 0
+	p.updateCanWake()
+	p.eachWorker(func(w *worker) { w.queue.trim() })
 }
 
-// pending tells whether anything waits, be it for its lane's owner.
-func (p *Pool) pending() bool {
-	return slices.ContainsFunc(p.lanes, (*worker).pending)
+// hasQueued reports whether any run is queued, including in runNext.
+func (p *Pool) hasQueued() bool {
+	return slices.ContainsFunc(p.workers, (*worker).hasQueued)
 }
 
-// markStuck finds the workers that have not come back since the last look, and
-// tells whether any has.
-func (p *Pool) markStuck() (progress bool) {
-	p.each(func(w *worker) {
+// markBlocked marks the busy workers that have not finished a turn since the monitor was armed.
+// It reports whether any worker has finished one.
+func (p *Pool) markBlocked() (progress bool) {
+	p.eachWorker(func(w *worker) {
 		switch {
-		case w.turns != w.seen:
+		case w.turns != w.turnsWhenArmed:
 			progress = true
-		case w.busy && !w.stuck:
-			w.stuck = true
-			p.stuck++
-			w.disown()
+		case w.busy && !w.blocked:
+			w.blocked = true
+			p.blocked++
+			w.releaseQueue()
 		}
 	})
 	return progress
 }
 
-// each visits the workers that have a goroutine.
-func (p *Pool) each(visit func(*worker)) {
+// eachWorker visits the workers that have a goroutine.
+func (p *Pool) eachWorker(visit func(*worker)) {
 	one := func(w *worker) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		visit(w)
 	}
-	for _, w := range p.lanes {
+	for _, w := range p.workers {
 		if w.alive {
 			one(w)
 		}

@@ -25,7 +25,7 @@ func TestOverload(t *testing.T) {
 		{"it shrinks", 3 * time.Second, 1, false},
 		{"and what was usual is too long", 3 * time.Second, 20, true},
 	} {
-		if got := o.holds(begun.Add(step.at), step.queued, 2); got != step.want {
+		if got := o.observe(begun.Add(step.at), step.queued, 2); got != step.want {
 			t.Fatalf("%s: spares are held back: %v, want %v", step.name, got, step.want)
 		}
 	}

@@ -11,19 +11,18 @@ import (
 const (
 	// defaultThroughput is protoactor's own figure.
 	defaultThroughput = 300
-	// stuckAfter is how long a worker may be busy with one turn, while others
+	// blockedAfter is how long a worker may be busy with one turn, while others
 	// wait, before it counts as blocked.
-	stuckAfter = time.Millisecond
+	blockedAfter = time.Millisecond
 	// maxSpares bounds the goroutines that stand in for blocked workers.
 	maxSpares = 10000
-	// maxWorkers is what a mailbox's memory of its lane can hold.
+	// maxWorkers keeps worker ids within Box.lastWorker.
 	maxWorkers = 1 << 15
 )
 
-// Pool is a dispatcher: a fixed set of workers, each with a run queue of its own,
-// its lane. A mailbox is queued in the lane where it ran last; a worker whose lane
-// is empty steals from the others. One pool serves a whole system. Its methods may
-// be called from any goroutine.
+// Pool is a dispatcher: a fixed set of workers, each with a run queue of its own. A mailbox is
+// queued at the worker that ran it last; a worker whose queue is empty steals from the others.
+// One pool serves a whole system. Its methods may be called from any goroutine.
 //
 // A worker that stays in one turn while others wait counts as blocked; a spare
 // takes its place until it returns. As long as all workers block, the number
@@ -31,20 +30,20 @@ const (
 type Pool struct {
 	wiring     *wiring // of the plain mailboxes; apart from what is written often
 	throughput int
-	lanes      []*worker // the workers proper; fixed
+	workers    []*worker // fixed; without the spares
 
 	// Read without a lock by those who schedule.
 	searching atomic.Int32  // workers that look for runs, or were woken to do so
-	help      atomic.Bool   // a worker is parked, or may be started
-	armed     atomic.Bool   // the monitor will look
-	recent    atomic.Uint32 // the lane for a run that has none: whoever woke last
+	canWake   atomic.Bool   // a worker is parked, or may be started
+	armed     atomic.Bool   // the monitor's timer is set
+	lastWoken atomic.Uint32 // index of the worker that gets the runs without a lastWorker
 
-	mu     sync.Mutex
-	spares map[*worker]struct{}
-	parked []*worker // last in first out
-	alive  int       // goroutines
-	stuck  int       // of these, those that count as blocked
-	extra  int       // spares allowed while everybody blocks
+	mu          sync.Mutex
+	spares      map[*worker]struct{}
+	parked      []*worker // last in first out
+	alive       int       // goroutines
+	blocked     int       // of these, those that count as blocked
+	extraSpares int       // spares allowed while everybody blocks
 
 	timer    *time.Timer // of the monitor
 	armedAt  time.Time   // when that was set
@@ -67,11 +66,11 @@ func NewPool(workers, throughput int) *Pool {
 		throughput = defaultThroughput
 	}
 	p := &Pool{throughput: throughput, done: make(chan struct{}), spares: map[*worker]struct{}{}}
-	p.wiring = &wiring{to: p, chunks: new(chunks)}
+	p.wiring = &wiring{scheduler: p, chunks: new(chunkPool)}
 	for i := range min(workers, maxWorkers) {
-		p.lanes = append(p.lanes, newWorker(p, uint16(i+1)))
+		p.workers = append(p.workers, newWorker(p, uint16(i+1)))
 	}
-	p.help.Store(true)
+	p.canWake.Store(true)
 	return p
 }
 
@@ -82,53 +81,52 @@ func (p *Pool) Throughput() int { return p.throughput }
 // drops fn: what is posted then stays in its mailbox for good.
 func (p *Pool) Schedule(fn func()) { p.schedule(runFunc(fn), 0, false) }
 
-// schedule queues r in its lane, and wakes somebody for it if need be.
-func (p *Pool) schedule(r runner, home uint16, again bool) {
-	if home == 0 {
-		home = uint16(p.recent.Load()) + 1
+// schedule queues r at the worker that ran it last, and wakes a worker if needed.
+func (p *Pool) schedule(r runner, lastWorker uint16, requeued bool) {
+	if lastWorker == 0 {
+		lastWorker = uint16(p.lastWoken.Load()) + 1
 	}
-	w := p.lanes[home-1]
-	if w.push(r, again) {
+	w := p.workers[lastWorker-1]
+	if w.push(r, requeued) {
 		p.wakeWorker(w)
 	} else {
-		p.watch()
+		p.armMonitor()
 	}
 }
 
-// wakeWorker sees to it that somebody comes for what was queued in a lane: a worker
-// that is looking already, a parked or new one, or the monitor that finds out who
-// is blocked. One worker at a time is enough, since whoever finds something while
-// there is more rouses the next.
-func (p *Pool) wakeWorker(lane *worker) {
+// wakeWorker makes sure that a run queued at target is picked up: by a searching worker, by a
+// parked or new one, or through the monitor. One wake-up at a time is enough, since a worker that
+// finds a run wakes the next if there are more.
+func (p *Pool) wakeWorker(target *worker) {
 	if p.searching.Load() > 0 {
-		p.watch() // it does not take what a busy lane keeps for its owner
+		p.armMonitor() // the searching worker may leave a busy worker's runNext alone
 		return
 	}
-	if !p.help.Load() && p.armed.Load() {
+	if !p.canWake.Load() && p.armed.Load() {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.wakeWorkerLocked(lane)
+	p.wakeWorkerLocked(target)
 }
 
-func (p *Pool) wakeWorkerLocked(lane *worker) {
+func (p *Pool) wakeWorkerLocked(target *worker) {
 	if p.closed || !p.searching.CompareAndSwap(0, 1) {
-		p.arm() // as in wakeWorker
+		p.armMonitorLocked() // as in wakeWorker
 		return
 	}
 	w := p.unpark()
 	if w == nil {
-		w = p.start()
+		w = p.startWorker()
 	}
 	if w == nil {
 		p.searching.Add(-1)
-		p.arm()
+		p.armMonitorLocked()
 		return
 	}
-	w.wokenFor = lane
-	if w.lane != 0 {
-		p.recent.Store(uint32(w.lane) - 1)
+	w.wokenFor = target
+	if w.id != 0 {
+		p.lastWoken.Store(uint32(w.id) - 1)
 	}
 	w.wake <- struct{}{}
 }
@@ -141,38 +139,37 @@ func (p *Pool) unpark() *worker {
 	}
 	w := p.parked[last]
 	p.parked = p.parked[:last]
-	p.count()
+	p.updateCanWake()
 	return w
 }
 
-// start gives a goroutine to a worker that has none, or to a spare if that is
-// called for; nil if not. It waits to be woken.
-func (p *Pool) start() *worker {
+// startWorker starts the goroutine of a worker that has none, or else of a new spare. It returns
+// nil if no more may start. The goroutine waits to be woken.
+func (p *Pool) startWorker() *worker {
 	if !p.mayStart() {
 		return nil
 	}
-	w := p.vacant()
+	w := p.unstartedWorker()
 	if w == nil {
 		w = newWorker(p, 0)
 		p.spares[w] = struct{}{}
 	}
-	w.begin()
+	w.markAlive()
 	p.alive++
-	p.count()
-	go p.work(w)
+	p.updateCanWake()
+	go p.runWorker(w)
 	return w
 }
 
 func (p *Pool) mayStart() bool {
-	return p.alive-p.stuck < len(p.lanes)+p.extra && p.alive < len(p.lanes)+maxSpares
+	return p.alive-p.blocked < len(p.workers)+p.extraSpares && p.alive < len(p.workers)+maxSpares
 }
 
-// count brings help up to date.
-func (p *Pool) count() { p.help.Store(len(p.parked) > 0 || p.mayStart()) }
+func (p *Pool) updateCanWake() { p.canWake.Store(len(p.parked) > 0 || p.mayStart()) }
 
-// vacant finds a worker without a goroutine.
-func (p *Pool) vacant() *worker {
-	for _, w := range p.lanes {
+// unstartedWorker finds a worker without a goroutine.
+func (p *Pool) unstartedWorker() *worker {
+	for _, w := range p.workers {
 		if !w.alive {
 			return w
 		}
@@ -198,7 +195,7 @@ func (p *Pool) Shutdown(ctx context.Context) error {
 	case <-p.done:
 		return nil
 	case <-ctx.Done():
-		p.abandon()
+		p.forceClose()
 		return ctx.Err()
 	}
 }
@@ -222,7 +219,7 @@ func (p *Pool) finishClose() {
 	if !p.closing || p.alive > 0 {
 		return
 	}
-	p.drop()
+	p.forceCloseLocked()
 	select {
 	case <-p.done:
 	default:
@@ -230,17 +227,17 @@ func (p *Pool) finishClose() {
 	}
 }
 
-func (p *Pool) abandon() {
+func (p *Pool) forceClose() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.drop()
+	p.forceCloseLocked()
 }
 
-// drop gives up all that waits.
-func (p *Pool) drop() {
+// forceCloseLocked drops all queued runs and refuses new ones.
+func (p *Pool) forceCloseLocked() {
 	p.closed = true
-	p.disarm()
-	for _, w := range p.lanes {
+	p.disarmMonitor()
+	for _, w := range p.workers {
 		w.close()
 	}
 }

@@ -14,7 +14,7 @@ import (
 func counts(p *Pool) (alive, stuck int, armed bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.alive, p.stuck, p.armed.Load()
+	return p.alive, p.blocked, p.armed.Load()
 }
 
 func TestBlockedWorkersAreCompensated(t *testing.T) {
@@ -29,7 +29,7 @@ func TestBlockedWorkersAreCompensated(t *testing.T) {
 		ran := make(chan struct{})
 		p.Schedule(func() { close(ran) })
 		<-ran
-		if d := time.Since(begun); d > 20*stuckAfter {
+		if d := time.Since(begun); d > 20*blockedAfter {
 			t.Errorf("a run waited %v behind %d blocked ones", d, blockers)
 		}
 		close(release)
@@ -42,7 +42,7 @@ func TestBlockedWorkersAreCompensated(t *testing.T) {
 }
 
 // TestAskInsideAnActor has an actor wait for another that it has just written to:
-// the message is in front of the lane whose owner blocks.
+// the message is in the runNext of a worker that blocks.
 func TestAskInsideAnActor(t *testing.T) {
 	for _, workers := range []int{1, 2} {
 		synctest.Test(t, func(t *testing.T) {
@@ -61,14 +61,14 @@ func TestAskInsideAnActor(t *testing.T) {
 			begun := time.Now()
 			a.PostUserMessage(nil)
 			<-done
-			if d := time.Since(begun); d > 2*stuckAfter {
+			if d := time.Since(begun); d > 2*blockedAfter {
 				t.Errorf("%d workers: %d questions took %v, want one detection at most", workers, rounds, d)
 			}
 		})
 	}
 }
 
-// TestBusyFrontIsNotForgotten wears the wake-ups of a lane down to where they are
+// TestBusyFrontIsNotForgotten wears the wake-ups of a worker down to where they are
 // left out, and then has its owner block with a run in front.
 func TestBusyFrontIsNotForgotten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -76,22 +76,22 @@ func TestBusyFrontIsNotForgotten(t *testing.T) {
 		defer p.Close()
 		release, ran := make(chan struct{}), make(chan struct{})
 		p.Schedule(func() {
-			w := p.lanes[0]
+			w := p.workers[0]
 			if !w.busy {
-				w = p.lanes[1]
+				w = p.workers[1]
 			}
 			for range 20 {
-				w.judge(false)
+				w.recordWakeUp(false)
 			}
 			b := newBox(Unbounded(), &quiet{onUser: func(any) { close(ran) }}, p)
-			b.lane = w.lane
+			b.lastWorker = w.id
 			b.PostUserMessage(nil)
 			<-release
 		})
 		begun := time.Now()
 		<-ran
-		if d := time.Since(begun); d == 0 || d > 2*stuckAfter {
-			t.Errorf("a run waited %v in front of a blocked worker, want more than 0 and at most %v", d, 2*stuckAfter)
+		if d := time.Since(begun); d == 0 || d > 2*blockedAfter {
+			t.Errorf("a run waited %v in front of a blocked worker, want more than 0 and at most %v", d, 2*blockedAfter)
 		}
 		close(release)
 	})
@@ -114,7 +114,7 @@ func TestComputingWorkersDoNotStarveOthers(t *testing.T) {
 	stop.Store(true)
 }
 
-// TestPingPongDoesNotStarveOthers has two actors keep a lane's front busy for as
+// TestPingPongDoesNotStarveOthers has two actors keep a worker's runNext busy for as
 // long as a third one, further behind, has not run.
 func TestPingPongDoesNotStarveOthers(t *testing.T) {
 	p := NewPool(1, 0)
@@ -170,7 +170,7 @@ func TestWorkersNeverExceedTheirNumber(t *testing.T) {
 	})
 }
 
-// TestWorkIsStolen has one turn fill its own lane: the other workers must help.
+// TestWorkIsStolen has one turn fill its own queue: the other workers must help.
 func TestWorkIsStolen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const workers = 4
@@ -191,7 +191,7 @@ func TestWorkIsStolen(t *testing.T) {
 		})
 		begun := time.Now()
 		<-all
-		if d := time.Since(begun); d > 2*stuckAfter {
+		if d := time.Since(begun); d > 2*blockedAfter {
 			t.Errorf("%d workers took up %d runs after %v", workers-1, workers-1, d)
 		}
 		close(release)
@@ -282,12 +282,12 @@ func TestLaneGivesUpABurst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := NewPool(1, 0)
 		defer p.Close()
-		for range 10 * keepRing {
+		for range 10 * maxRetainedRing {
 			p.Schedule(func() {})
 		}
 		time.Sleep(time.Second)
-		if w := p.lanes[0]; w.large() {
-			t.Errorf("an idle lane keeps %d slots, want at most %d", len(w.ring.ring), keepRing)
+		if w := p.workers[0]; w.oversized() {
+			t.Errorf("an idle worker keeps %d slots, want at most %d", len(w.queue.ring), maxRetainedRing)
 		}
 	})
 }
@@ -316,7 +316,7 @@ func TestFrontIsNotMissed(t *testing.T) {
 				p.Schedule(func() { <-release })
 				time.Sleep(time.Second)
 				var ran atomic.Bool
-				busy, free := p.lanes[0], p.lanes[1]
+				busy, free := p.workers[0], p.workers[1]
 				free.push(runFunc(func() { <-release }), false)
 				busy.push(runFunc(func() { ran.Store(true) }), false)
 				wake(p, busy, free)

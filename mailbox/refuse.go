@@ -28,7 +28,7 @@ func (b *Box) refuse(msg any, reason error) {
 	}
 }
 
-// isExempt tells what no limit may cost.
+// isExempt reports whether msg ignores the limit: see [Exempt].
 func isExempt(msg any) bool {
 	switch pa.UnwrapEnvelopeMessage(msg).(type) {
 	case *pa.PoisonPill, Exempt:

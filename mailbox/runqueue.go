@@ -1,7 +1,7 @@
 package mailbox
 
-// keepRing is the capacity that a trimmed runQueue keeps.
-const keepRing = 1024
+// maxRetainedRing is the capacity that a trimmed runQueue keeps.
+const maxRetainedRing = 1024
 
 // runQueue is a ring of scheduled runs. It is not safe for concurrent use.
 type runQueue struct {
@@ -25,13 +25,13 @@ func (q *runQueue) pop() runner {
 	return r
 }
 
-// large tells that there is something to trim.
-func (q *runQueue) large() bool { return len(q.ring) > keepRing }
+// oversized reports whether the ring is larger than trim would keep.
+func (q *runQueue) oversized() bool { return len(q.ring) > maxRetainedRing }
 
 // trim gives up what a burst left behind, if the queue is empty. It is not done
 // at once, since where there was one burst there will be another.
 func (q *runQueue) trim() {
-	if q.n == 0 && q.large() {
+	if q.n == 0 && q.oversized() {
 		*q = runQueue{}
 	}
 }

@@ -130,7 +130,7 @@ func (m *member) enter() {
 }
 
 // InvokeUserMessage checks the order, and writes to another member now and then,
-// which makes lanes' fronts busy.
+// which keeps the workers' runNext busy.
 func (m *member) InvokeUserMessage(msg any) {
 	m.enter()
 	defer m.in.Store(false)

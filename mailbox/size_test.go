@@ -10,7 +10,7 @@ func TestSize(t *testing.T) {
 	if got, want := unsafe.Sizeof(Box{}), uintptr(104); got > want {
 		t.Errorf("a Box is %d bytes, want at most %d", got, want)
 	}
-	if got, want := unsafe.Sizeof(alone{}), uintptr(128); got != want {
+	if got, want := unsafe.Sizeof(paddedBox{}), uintptr(128); got != want {
 		t.Errorf("a mailbox of its own is %d bytes, want %d, two cache lines", got, want)
 	}
 	if got, want := unsafe.Sizeof(worker{}), uintptr(256); got != want {

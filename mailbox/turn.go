@@ -7,7 +7,7 @@ import pa "github.com/asynkron/protoactor-go/actor"
 func (b *Box) run(w *worker) {
 	var current any // what a panic is blamed on
 	more, returned := false, false
-	b.enter(w)
+	b.beginTurn(w)
 	defer func() {
 		if !returned {
 			defer b.requeue() // a supervisor may end the goroutine
@@ -16,31 +16,31 @@ func (b *Box) run(w *worker) {
 			b.requeue()
 		}
 	}()
-	more = b.turn(max(1, b.wiring.to.Throughput()), &current)
+	more = b.turn(max(1, b.wiring.scheduler.Throughput()), &current)
 	returned = true
 }
 
 // requeue ends a turn that may have left something.
 func (b *Box) requeue() {
-	b.leave()
-	b.wiring.to.schedule(b, b.lane, true)
+	b.endTurn()
+	b.wiring.scheduler.schedule(b, b.lastWorker, true)
 }
 
-// enter notes where the mailbox runs.
-func (b *Box) enter(w *worker) {
-	if w != nil && w.lane != 0 && w.lane != b.lane {
-		b.lane = w.lane
+// beginTurn notes where the mailbox runs.
+func (b *Box) beginTurn(w *worker) {
+	if w != nil && w.id != 0 && w.id != b.lastWorker {
+		b.lastWorker = w.id
 	}
 	if b.state&limited != 0 {
-		b.wiring.limit.enter(w)
+		b.wiring.limit.setRunner(w)
 	}
 }
 
-// leave is the end of a turn, while the mailbox is still this runner's.
-func (b *Box) leave() {
-	b.tell()
+// endTurn must be called while this runner still owns the mailbox.
+func (b *Box) endTurn() {
+	b.syncLocalLen()
 	if b.state&limited != 0 {
-		b.wiring.limit.leave()
+		b.wiring.limit.clearRunner()
 	}
 }
 
@@ -57,19 +57,19 @@ func (b *Box) escalate(reason, msg any) {
 // turn handles up to limit messages and tells whether there may be more.
 func (b *Box) turn(limit int, current *any) (more bool) {
 	for limit > 0 {
-		if b.urgent.Load() {
+		if b.hasSystem.Load() {
 			b.invokeSystem(current)
 			limit--
 			continue
 		}
 		var msg any
-		if b.out != nil && !b.apart {
-			msg = b.popOut()
+		if b.local != nil && !b.slowPath {
+			msg = b.popLocal()
 		} else {
-			var found outcome
-			if msg, found = b.next(current); found == idle {
+			var found pollResult
+			if msg, found = b.next(current); found == foundNothing {
 				return false
-			} else if found == again {
+			} else if found == foundSystem {
 				continue
 			}
 		}
@@ -80,43 +80,43 @@ func (b *Box) turn(limit int, current *any) (more bool) {
 	return true
 }
 
-// outcome is what the runner found.
-type outcome uint8
+// pollResult is what the runner found.
+type pollResult uint8
 
 const (
-	idle    outcome = iota // nothing; the mailbox is not scheduled any more
-	message                // a user message
-	again                  // a system message has come: look again
+	foundNothing pollResult = iota // nothing; the mailbox is not scheduled any more
+	foundUser                      // a user message
+	foundSystem                    // a system message has come: look again
 )
 
-// next finds the runner's next user message when out has none.
-func (b *Box) next(current *any) (any, outcome) {
+// next finds the next user message when the runner cannot pop it from local.
+func (b *Box) next(current *any) (any, pollResult) {
 	if b.state&ordered != 0 {
 		return b.nextOrdered(current)
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if found := b.look(b.user.n > 0); found != message {
+	if found := b.poll(b.user.n > 0); found != foundUser {
 		return nil, found
 	}
 	if b.state&limited != 0 {
-		return b.takeOne(), message
+		return b.takeOne(), foundUser
 	}
-	return b.takeAll(), message
+	return b.takeAll(), foundUser
 }
 
-// look tells what there is to do; if nothing, the mailbox is idle from then on.
-// It is called under mu.
-func (b *Box) look(some bool) outcome {
+// poll returns what there is to do. If there is nothing, it ends the turn and marks the mailbox
+// as not scheduled. It is called under mu.
+func (b *Box) poll(hasUser bool) pollResult {
 	switch {
 	case b.system.tail != nil:
-		return again
-	case some && b.state.is(0, suspended):
-		return message
+		return foundSystem
+	case hasUser && b.state.is(0, suspended):
+		return foundUser
 	}
-	b.leave()
+	b.endTurn()
 	b.state &^= scheduled
-	return idle
+	return foundNothing
 }
 
 // takeAll makes all waiting messages the runner's own, and returns the oldest. An
@@ -124,16 +124,16 @@ func (b *Box) look(some bool) outcome {
 func (b *Box) takeAll() any {
 	msg := b.user.first
 	if b.user.n > 1 {
-		b.left.Add(b.user.n - 1)
-		b.out = b.user.chain.take()
+		b.localLen.Add(b.user.n - 1)
+		b.local = b.user.rest.takeAll()
 	}
 	b.user = fifo{}
 	return msg
 }
 
-// popOut takes the oldest message of those that the runner took.
-func (b *Box) popOut() any {
-	k := b.out
+// popLocal takes the oldest message of those that the runner took.
+func (b *Box) popLocal() any {
+	k := b.local
 	msg := k.pop()
 	if k.r == k.w {
 		b.recycle(k)
@@ -141,18 +141,18 @@ func (b *Box) popOut() any {
 	return msg
 }
 
-// recycle gives up the first chunk of out, which is empty.
+// recycle returns the first chunk of local, which is empty, to the pool.
 func (b *Box) recycle(k *chunk) {
-	b.tell()
-	b.out = k.next
+	b.syncLocalLen()
+	b.local = k.next
 	b.wiring.chunks.put(k)
 }
 
-// tell brings left up to date, which for speed is not done message by message.
-func (b *Box) tell() {
-	if k := b.out; k != nil && k.told != k.r {
-		b.left.Add(int32(k.told) - int32(k.r))
-		k.told = k.r
+// syncLocalLen updates localLen, which for speed is not done at each message.
+func (b *Box) syncLocalLen() {
+	if k := b.local; k != nil && k.counted != k.r {
+		b.localLen.Add(int32(k.counted) - int32(k.r))
+		k.counted = k.r
 	}
 }
 
@@ -160,16 +160,16 @@ func (b *Box) invokeSystem(current *any) {
 	b.mu.Lock()
 	msg := b.system.pop(b.wiring.chunks)
 	if b.system.tail == nil {
-		b.urgent.Store(false)
+		b.hasSystem.Store(false)
 	}
 	switch msg.(type) {
 	case *pa.SuspendMailbox:
 		b.state |= suspended
-		b.apart = true
+		b.slowPath = true
 		b.mu.Unlock()
 	case *pa.ResumeMailbox:
 		b.state &^= suspended
-		b.apart = b.state&ordered != 0
+		b.slowPath = b.state&ordered != 0
 		b.mu.Unlock()
 	default:
 		b.mu.Unlock()

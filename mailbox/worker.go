@@ -7,69 +7,67 @@ import (
 )
 
 const (
-	// maxStreak is how many runs in a row may be taken from the front of a lane
-	// before one that has waited longer.
-	maxStreak = 3
-	// maxGrant bounds the wake-ups that a lane leaves out in a row.
-	maxGrant = 4096
-	// timeEvery is after how many turns an owner looks at the clock, and longTurn
-	// how long they must have taken on average for a wake-up to be worth its cost.
-	timeEvery = 16
-	longTurn  = 5 * time.Microsecond
+	// maxRunNextStreak is how many runs in a row may be taken from runNext before one from the
+	// queue.
+	maxRunNextStreak = 3
+	// maxWakeBackoff bounds the wake-ups that are skipped in a row.
+	maxWakeBackoff = 4096
+	// A worker reads the clock every turnsPerSample turns. If they took more than longTurn on
+	// average, a wake-up is worth its cost.
+	turnsPerSample = 16
+	longTurn       = 5 * time.Microsecond
 )
 
 // worker is one goroutine of a pool and its run queue.
 //
-// A run that is scheduled in the lane of a busy worker goes to the front, since
-// most likely it is that worker's own doing, and what it handles next is warm in
-// its cache. If it is alone there, waking another worker seldom helps: before that
-// one has come, the owner has taken it. A worker that was woken for such a run and
-// finds nothing therefore grants the lane some wake-ups to be left out, twice as
-// many each time; one that does find something takes that back. Where turns are
-// long none is left out. The monitor covers the case that a single one is, or that
-// the owner blocks: then a run may wait for a millisecond though a worker is free.
+// A run that is scheduled at a busy worker goes to runNext, as in Go's scheduler. Most likely
+// that worker scheduled it, and has its data in cache. If no other run is queued, waking another
+// worker seldom helps, since the owner takes the run first. So each wake-up that finds nothing
+// doubles the number of wake-ups to skip, and one that finds work resets it. None is skipped
+// while turns are long. The monitor covers a single long turn and an owner that blocks: then a
+// run may wait for a millisecond though a worker is free.
 type worker struct {
-	pool     *Pool
-	lane     uint16 // from 1; 0 for a spare, in whose lane nobody queues
-	wake     chan struct{}
-	wokenFor *worker  // the lane that it was woken for; set by the waker
-	id       uint64   // of its goroutine, 0 until asked for
-	marks    []uint64 // turns of each lane at its last look round
+	pool        *Pool
+	id          uint16 // from 1; 0 for a spare, at which nothing is queued
+	wake        chan struct{}
+	wokenFor    *worker  // the worker whose queue caused the wake-up; set by the waker
+	goid        uint64   // of its goroutine, 0 until asked for
+	victimTurns []uint64 // turns of each worker at the last attempt to steal from it
 
-	mu      sync.Mutex
-	front   runner // taken before ring
-	ring    runQueue
-	busy    bool      // its owner will look here before it does anything else
-	streak  int       // how often front was taken in a row
-	turns   uint64    // how often the owner has come back here, from 1
-	grant   int       // wake-ups that were to be left out at the last count
-	skip    int       // of these, those yet to be left out
-	timedAt time.Time // when the owner last looked at the clock
-	slow    bool      // its turns have been long of late
-	stuck   bool      // counted in Pool.stuck; changed under Pool.mu too
-	closed  bool      // takes no more runs, and has none
+	mu          sync.Mutex
+	runNext     runner // taken before queue
+	queue       runQueue
+	busy        bool      // in a turn, after which it checks its own queue first
+	streak      int       // how often runNext was taken in a row
+	turns       uint64    // counts calls of pop, from 1
+	wakeBackoff int       // how many wake-ups to skip after the last useless one
+	wakesToSkip int       // how many of those remain
+	sampledAt   time.Time // when the worker last read the clock
+	longTurns   bool      // the turns of the last sample were long
+	blocked     bool      // counted in Pool.blocked; changed under Pool.mu too
+	closed      bool      // takes no more runs, and has none
 
-	told int32 // load
+	lastLoad int32 // the value last stored in load
 
-	load atomic.Int32 // twice what is in ring, and 1 if busy
+	load atomic.Int32 // twice the length of queue, plus 1 if busy
 
 	// Guarded by Pool.mu.
-	alive   bool // has a goroutine
-	retired bool // a spare that is not needed any more
-	seen    uint64
+	alive          bool // has a goroutine
+	retired        bool // a spare that is not needed any more
+	turnsWhenArmed uint64
 
-	_ [40]byte // to whole cache lines, or senders that lock a lane slow down the worker beside it
+	_ [40]byte // pads to whole cache lines, or locking mu would slow down the next worker
 }
 
-func newWorker(p *Pool, lane uint16) *worker {
-	return &worker{pool: p, lane: lane, wake: make(chan struct{}, 1), turns: 1}
+func newWorker(p *Pool, id uint16) *worker {
+	return &worker{pool: p, id: id, wake: make(chan struct{}, 1), turns: 1}
 }
 
-// begin readies a worker for its goroutine.
-func (w *worker) begin() {
+// markAlive readies a worker for its goroutine.
+func (w *worker) markAlive() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.alive, w.seen = true, w.turns
+	w.alive, w.turnsWhenArmed = true, w.turns
 }
 
 // goroutine is the id of the goroutine that asks, which is the worker's own if
@@ -78,149 +76,147 @@ func (w *worker) goroutine() uint64 {
 	if w == nil {
 		return goroutineID()
 	}
-	if w.id == 0 {
-		w.id = goroutineID()
+	if w.goid == 0 {
+		w.goid = goroutineID()
 	}
-	return w.id
+	return w.goid
 }
 
 // push queues a run and tells whether somebody should be woken for it.
-func (w *worker) push(r runner, again bool) (wake bool) {
+func (w *worker) push(r runner, requeued bool) (wake bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.closed {
 		return false
 	}
-	alone := w.front == nil && w.ring.n == 0
-	if w.busy && !again {
-		w.front, r = r, w.front
+	alone := w.runNext == nil && w.queue.n == 0
+	if w.busy && !requeued {
+		w.runNext, r = r, w.runNext
 	}
 	if r != nil {
-		w.ring.push(r)
+		w.queue.push(r)
 	}
-	w.measure()
-	if w.busy && alone && w.skip > 0 && !w.slow {
-		w.skip--
+	w.publishLoad()
+	if w.busy && alone && w.wakesToSkip > 0 && !w.longTurns {
+		w.wakesToSkip--
 		return false
 	}
 	return true
 }
 
-// measure brings load up to date. An atomic store costs as much as a lock, and a
-// lane whose owner is busy with one thing after another has nothing to tell.
-func (w *worker) measure() {
-	load := 2 * int32(w.ring.n)
+// publishLoad updates load only if it has changed. An atomic store costs as much as a lock, and
+// the load of a worker that handles one run after another stays the same.
+func (w *worker) publishLoad() {
+	load := 2 * int32(w.queue.n)
 	if w.busy {
 		load++
 	}
-	if load != w.told {
-		w.told = load
+	if load != w.lastLoad {
+		w.lastLoad = load
 		w.load.Store(load)
 	}
 }
 
-// pop takes the owner's next run, nil if its lane is empty. stuck tells that it
-// has been taken for blocked.
-func (w *worker) pop() (r runner, stuck bool) {
+// pop takes the worker's next run, nil if it has none. blocked means that the monitor has marked
+// the worker as blocked.
+func (w *worker) pop() (r runner, blocked bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.turns++; w.turns%timeEvery == 0 {
-		w.timeTurns(time.Now())
+	if w.turns++; w.turns%turnsPerSample == 0 {
+		w.sampleTurns(time.Now())
 	}
 	switch {
-	case w.front != nil && (w.streak < maxStreak || w.ring.n == 0):
-		r, w.front = w.front, nil
+	case w.runNext != nil && (w.streak < maxRunNextStreak || w.queue.n == 0):
+		r, w.runNext = w.runNext, nil
 		w.streak++
-	case w.ring.n > 0:
-		r = w.ring.pop()
+	case w.queue.n > 0:
+		r = w.queue.pop()
 		w.streak = 0
 	}
 	w.busy = r != nil
-	w.measure()
-	return r, w.stuck
+	w.publishLoad()
+	return r, w.blocked
 }
 
-// timeTurns finds out how long turns are.
-func (w *worker) timeTurns(now time.Time) {
-	w.slow = now.Sub(w.timedAt) > timeEvery*longTurn
-	w.timedAt = now
+// sampleTurns finds out how long turns are.
+func (w *worker) sampleTurns(now time.Time) {
+	w.longTurns = now.Sub(w.sampledAt) > turnsPerSample*longTurn
+	w.sampledAt = now
 }
 
-// give hands half of what waits to another worker, as far as there is room. What
-// is in front is kept for the owner, unless that is in the turn it was in at mark.
-func (w *worker) give(to []runner, mark *uint64) (n int) {
+// stealHalf moves half of w's queue into to, as far as there is room. It takes runNext only if w
+// is still in the turn that the previous attempt stored in mark.
+func (w *worker) stealHalf(to []runner, mark *uint64) (n int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for half := (w.ring.n + 1) / 2; n < min(half, len(to)); n++ {
-		to[n] = w.ring.pop()
+	for half := (w.queue.n + 1) / 2; n < min(half, len(to)); n++ {
+		to[n] = w.queue.pop()
 	}
-	if n == 0 && w.front != nil && *mark == w.turns {
-		to[0], w.front = w.front, nil
+	if n == 0 && w.runNext != nil && *mark == w.turns {
+		to[0], w.runNext = w.runNext, nil
 		n = 1
 	}
 	*mark = w.turns
-	w.measure()
+	w.publishLoad()
 	return n
 }
 
-// accept begins a turn with what was got elsewhere: the first is run, the others
-// are queued.
-func (w *worker) accept(got []runner) runner {
+// acceptStolen returns the first stolen run and queues the others.
+func (w *worker) acceptStolen(got []runner) runner {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, r := range got[1:] {
 		if !w.closed {
-			w.ring.push(r)
+			w.queue.push(r)
 		}
 	}
 	w.busy = true
-	w.measure()
+	w.publishLoad()
 	return got[0]
 }
 
-// judge draws the lesson from a wake-up that this lane caused, and tells whether a run is
-// still in front. Nobody else is woken for that one.
-func (w *worker) judge(useful bool) (left bool) {
+// recordWakeUp adjusts the back-off after a wake-up that w's queue caused. It reports whether a
+// run is still in runNext, since no other worker is woken for that one.
+func (w *worker) recordWakeUp(useful bool) (left bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if useful {
-		w.grant = 0
+		w.wakeBackoff = 0
 	} else {
-		w.grant = min(max(1, 2*w.grant), maxGrant)
+		w.wakeBackoff = min(max(1, 2*w.wakeBackoff), maxWakeBackoff)
 	}
-	w.skip = w.grant
-	return w.front != nil
+	w.wakesToSkip = w.wakeBackoff
+	return w.runNext != nil
 }
 
-// disown gives up the lane: what is in it, and comes to it, is for others.
-func (w *worker) disown() {
-	if w.front != nil {
-		w.ring.push(w.front)
-		w.front = nil
+// releaseQueue lets other workers steal all that is or will be queued at w.
+func (w *worker) releaseQueue() {
+	if w.runNext != nil {
+		w.queue.push(w.runNext)
+		w.runNext = nil
 	}
 	w.busy = false
-	w.grant, w.skip = 0, 0
-	w.measure()
+	w.wakeBackoff, w.wakesToSkip = 0, 0
+	w.publishLoad()
 }
 
-// pending tells whether there is anything in the lane.
-func (w *worker) pending() bool {
+func (w *worker) hasQueued() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.front != nil || w.ring.n > 0
+	return w.runNext != nil || w.queue.n > 0
 }
 
-// large tells that the lane holds more memory than it should for long.
-func (w *worker) large() bool {
+// oversized reports whether the queue should be trimmed.
+func (w *worker) oversized() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.ring.large()
+	return w.queue.oversized()
 }
 
-// close drops what is in the lane and what will come.
+// close drops the queued runs and refuses new ones.
 func (w *worker) close() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.front, w.ring, w.closed = nil, runQueue{}, true
-	w.measure()
+	w.runNext, w.queue, w.closed = nil, runQueue{}, true
+	w.publishLoad()
 }

@@ -6,15 +6,15 @@ import (
 )
 
 const (
-	// rounds is how often a worker searches all lanes before it parks.
-	rounds = 4
+	// stealRounds is how often a worker searches all queues before it parks.
+	stealRounds = 4
 	// maxSteal bounds what is stolen at a time.
 	maxSteal = 64
 )
 
-// work is a worker's goroutine.
-func (p *Pool) work(w *worker) {
-	defer p.end(w) // also when an actor calls runtime.Goexit
+// runWorker is a worker's goroutine.
+func (p *Pool) runWorker(w *worker) {
+	defer p.exitWorker(w) // also when an actor calls runtime.Goexit
 	<-w.wake
 	for r := p.findWork(w); r != nil; r = p.next(w) {
 		r.run(w)
@@ -23,11 +23,11 @@ func (p *Pool) work(w *worker) {
 
 // next is the worker's next run, for which it may have to wait; nil tells it to end.
 func (p *Pool) next(w *worker) runner {
-	r, stuck := w.pop()
-	if stuck {
-		p.cameBack(w)
+	r, blocked := w.pop()
+	if blocked {
+		p.handleUnblocked(w)
 	}
-	if w.lane == 0 && p.surplus() {
+	if w.id == 0 && p.hasSurplus() {
 		return nil
 	}
 	if r == nil {
@@ -37,19 +37,19 @@ func (p *Pool) next(w *worker) runner {
 	return r
 }
 
-// findWork looks for work in all lanes, and parks when there is none. It is entered
-// counted in searching, and leaves uncounted.
+// findWork searches all queues, and parks when they are empty. The worker is counted in searching
+// on entry, but not on return.
 func (p *Pool) findWork(w *worker) runner {
 	for {
-		r := p.searchLanes(w)
-		if lane := w.wokenFor; lane != nil {
+		r := p.search(w)
+		if target := w.wokenFor; target != nil {
 			w.wokenFor = nil
-			if lane.judge(r != nil) {
-				p.watch()
+			if target.recordWakeUp(r != nil) {
+				p.armMonitor()
 			}
 		}
 		if r != nil {
-			if p.searching.Add(-1) == 0 && p.waiting() {
+			if p.searching.Add(-1) == 0 && p.hasStealable() {
 				p.wakeWorker(w)
 			}
 			return r
@@ -60,13 +60,13 @@ func (p *Pool) findWork(w *worker) runner {
 	}
 }
 
-// searchLanes tries all lanes a few times.
-func (p *Pool) searchLanes(w *worker) runner {
-	if w.marks == nil {
-		w.marks = make([]uint64, len(p.lanes))
+// search tries all queues a few times.
+func (p *Pool) search(w *worker) runner {
+	if w.victimTurns == nil {
+		w.victimTurns = make([]uint64, len(p.workers))
 	}
-	clear(w.marks)
-	for round := range rounds {
+	clear(w.victimTurns)
+	for round := range stealRounds {
 		if round > 0 {
 			runtime.Gosched()
 		}
@@ -77,17 +77,17 @@ func (p *Pool) searchLanes(w *worker) runner {
 	return nil
 }
 
-// steal tries each lane once, its own first.
+// steal tries each queue once, the worker's own first.
 func (p *Pool) steal(w *worker) runner {
 	var got [maxSteal]runner
 	room := got[:]
-	if w.lane == 0 {
+	if w.id == 0 {
 		room = got[:1]
 	}
-	first := max(1, int(w.lane)) - 1
-	for i := range p.lanes {
-		at := (first + i) % len(p.lanes)
-		v := p.lanes[at]
+	first := max(1, int(w.id)) - 1
+	for i := range p.workers {
+		at := (first + i) % len(p.workers)
+		v := p.workers[at]
 		if v.load.Load() == 0 {
 			continue
 		}
@@ -97,16 +97,16 @@ func (p *Pool) steal(w *worker) runner {
 			}
 			continue
 		}
-		if n := v.give(room, &w.marks[at]); n > 0 {
-			return w.accept(got[:n])
+		if n := v.stealHalf(room, &w.victimTurns[at]); n > 0 {
+			return w.acceptStolen(got[:n])
 		}
 	}
 	return nil
 }
 
-// waiting tells whether there is anything that a worker may take at once.
-func (p *Pool) waiting() bool {
-	for _, w := range p.lanes {
+// hasStealable reports whether there is anything that a worker may take at once.
+func (p *Pool) hasStealable() bool {
+	for _, w := range p.workers {
 		if w.load.Load() > 1 {
 			return true
 		}
@@ -121,20 +121,20 @@ func (p *Pool) waiting() bool {
 func (p *Pool) park(w *worker) bool {
 	p.mu.Lock()
 	p.searching.Add(-1)
-	p.extra = 0
-	p.count()
-	if p.closed || w.lane == 0 && p.alive-p.stuck > len(p.lanes) {
+	p.extraSpares = 0
+	p.updateCanWake()
+	if p.closed || w.id == 0 && p.alive-p.blocked > len(p.workers) {
 		p.mu.Unlock()
 		return false
 	}
-	if w.large() {
-		p.arm() // the monitor will trim
+	if w.oversized() {
+		p.armMonitorLocked() // the monitor will trim
 	}
 	p.parked = append(p.parked, w)
-	p.count()
-	if p.waiting() || p.closing {
+	p.updateCanWake()
+	if p.hasStealable() || p.closing {
 		p.unpark()
-		ends := !p.waiting()
+		ends := !p.hasStealable()
 		if !ends {
 			p.searching.Add(1)
 		}
@@ -146,33 +146,33 @@ func (p *Pool) park(w *worker) bool {
 	return !w.retired
 }
 
-// cameBack is called by a worker that was taken for blocked.
-func (p *Pool) cameBack(w *worker) {
+// handleUnblocked is called by a worker that was marked as blocked and has finished its turn.
+func (p *Pool) handleUnblocked(w *worker) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.unstick(w)
-	if p.alive-p.stuck > len(p.lanes)+p.extra {
-		p.retire()
+	p.clearBlocked(w)
+	if p.alive-p.blocked > len(p.workers)+p.extraSpares {
+		p.retireSpare()
 	}
 }
 
-func (p *Pool) unstick(w *worker) {
+func (p *Pool) clearBlocked(w *worker) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.stuck {
-		w.stuck = false
-		p.stuck--
-		p.count()
+	if w.blocked {
+		w.blocked = false
+		p.blocked--
+		p.updateCanWake()
 	}
 }
 
-// retire ends a spare that is parked, if there is one. Those that run find out by
+// retireSpare ends a spare that is parked, if there is one. Those that run find out by
 // themselves.
-func (p *Pool) retire() {
+func (p *Pool) retireSpare() {
 	for i, w := range p.parked {
-		if w.lane == 0 {
+		if w.id == 0 {
 			p.parked = slices.Delete(p.parked, i, i+1)
-			p.count()
+			p.updateCanWake()
 			w.retired = true
 			w.wake <- struct{}{}
 			return
@@ -180,27 +180,27 @@ func (p *Pool) retire() {
 	}
 }
 
-// surplus tells a spare that it can go, since a blocked worker has come back.
-func (p *Pool) surplus() bool {
+// hasSurplus reports whether more workers run than are allowed, so that a spare can exit.
+func (p *Pool) hasSurplus() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.alive-p.stuck > len(p.lanes)+p.extra
+	return p.alive-p.blocked > len(p.workers)+p.extraSpares
 }
 
-// end removes a worker's goroutine.
-func (p *Pool) end(w *worker) {
+// exitWorker removes a worker's goroutine.
+func (p *Pool) exitWorker(w *worker) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.unstick(w)
+	p.clearBlocked(w)
 	w.mu.Lock()
 	w.turns++
-	w.disown()
+	w.releaseQueue()
 	w.mu.Unlock()
-	w.alive, w.id = false, 0
+	w.alive, w.goid = false, 0
 	p.alive--
 	delete(p.spares, w)
-	p.count()
-	if p.waiting() {
+	p.updateCanWake()
+	if p.hasStealable() {
 		p.wakeWorkerLocked(w)
 	}
 	p.finishClose()

@@ -17,16 +17,16 @@ type Answerer interface {
 // PostFrom is PostUserMessage of an envelope with msg and from, who waits for an answer.
 //
 // Deprecated: post the envelope.
-func (b *Box) PostFrom(msg any, from *pa.PID) { b.PostUserMessage(asked(msg, from)) }
+func (b *Box) PostFrom(msg any, from *pa.PID) { b.PostUserMessage(withSender(msg, from)) }
 
 // PostWaitFrom is PostFrom as PostWait.
 //
 // Deprecated: post the envelope.
 func (b *Box) PostWaitFrom(ctx context.Context, msg any, from *pa.PID) error {
-	return b.PostWait(ctx, asked(msg, from))
+	return b.PostWait(ctx, withSender(msg, from))
 }
 
-func asked(msg any, from *pa.PID) any {
+func withSender(msg any, from *pa.PID) any {
 	if from == nil {
 		return msg
 	}

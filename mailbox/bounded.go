@@ -48,9 +48,9 @@ type Waiter interface {
 	PostWait(ctx context.Context, msg any) error
 }
 
-// Exempt is a message, or a message in an envelope, that no limit may cost: it
-// enters a full mailbox and is not displaced. protoactor's PoisonPill is treated
-// likewise, or a full mailbox could not be stopped.
+// Exempt is a message, or a message in an envelope, to which no limit applies: it enters a full
+// mailbox and is not evicted. protoactor's PoisonPill is treated likewise, or a full mailbox
+// could not be stopped.
 type Exempt interface {
 	// ExemptFromLimit does nothing but mark the type.
 	ExemptFromLimit()
@@ -58,11 +58,11 @@ type Exempt interface {
 
 // limit is what makes a mailbox bounded. Its fields but runner are under Box.mu.
 type limit struct {
-	most    int32
-	policy  Policy
-	waiters list.List     // of *waiter: those for whom there was no room
-	spared  fifo          // exempt messages, older than all in Box.user, whose n counts them too
-	runner  atomic.Uint64 // the goroutine that runs the mailbox, 0 if none does
+	capacity int32
+	policy   Policy
+	waiters  list.List     // of *waiter: those for whom there was no room
+	exempt   fifo          // skipped by evictOldest; older than all in Box.user, and counted in its n
+	runner   atomic.Uint64 // the goroutine that runs the mailbox, 0 if none does
 }
 
 // waiter is a sender that waits for room.
@@ -71,47 +71,45 @@ type waiter struct {
 	done chan error // gets one value: nil when the message was queued
 }
 
-// postStrict posts to a mailbox that may refuse. It is entered with mu held and
-// leaves it free.
-func (b *Box) postStrict(msg any) {
+// postOrRefuse posts to a bounded or closed mailbox. It is called with mu held and releases it.
+func (b *Box) postOrRefuse(msg any) {
 	if b.state&closed != 0 {
 		b.mu.Unlock()
 		b.refuse(msg, ErrClosed)
 		return
 	}
 	if b.hasRoom(msg) {
-		b.admit(msg)
+		b.pushAndUnlock(msg)
 		return
 	}
-	if oldest, ok := b.displace(); ok {
-		b.admit(msg)
-		b.refuse(oldest, errDisplaced)
+	if oldest, ok := b.evictOldest(); ok {
+		b.pushAndUnlock(msg)
+		b.refuse(oldest, errEvicted)
 		return
 	}
 	b.mu.Unlock()
 	b.refuse(msg, ErrFull)
 }
 
-// displace takes out the oldest message that a limit may cost, if the policy says so and there
-// is one. Those before it are spared, so that each is looked at once, however many they are.
-func (b *Box) displace() (oldest any, ok bool) {
+// evictOldest removes the oldest message that is not exempt, if the policy is DropOldest. Exempt
+// messages before it move to limit.exempt, so that each is examined only once.
+func (b *Box) evictOldest() (oldest any, ok bool) {
 	l := b.wiring.limit
-	for l.policy == DropOldest && b.user.n > l.spared.n {
+	for l.policy == DropOldest && b.user.n > l.exempt.n {
 		if oldest = b.user.pop(b.wiring.chunks); !isExempt(oldest) {
 			return oldest, true
 		}
-		l.spared.push(b.wiring.chunks, oldest)
+		l.exempt.push(b.wiring.chunks, oldest)
 		b.user.n++
 	}
 	return nil, false
 }
 
-func (b *Box) hasRoom(msg any) bool { return b.user.n < b.wiring.limit.most || isExempt(msg) }
+func (b *Box) hasRoom(msg any) bool { return b.user.n < b.wiring.limit.capacity || isExempt(msg) }
 
-// admit queues a message and leaves mu.
-func (b *Box) admit(msg any) {
+func (b *Box) pushAndUnlock(msg any) {
 	b.user.push(b.wiring.chunks, msg)
-	b.unlock(b.state.is(0, suspended))
+	b.unlockAndDispatchIf(b.state.is(0, suspended))
 }
 
 // BackPressures reports whether PostWait waits for room in this mailbox.
@@ -145,7 +143,7 @@ func (b *Box) postWait(ctx context.Context, msg any) error {
 		b.mu.Unlock()
 		return ErrClosed
 	case l == nil || b.hasRoom(msg):
-		b.admit(msg)
+		b.pushAndUnlock(msg)
 		return nil
 	case l.policy == Fail:
 		b.mu.Unlock()
@@ -154,7 +152,7 @@ func (b *Box) postWait(ctx context.Context, msg any) error {
 		b.mu.Unlock()
 		return b.waitForRoom(ctx, msg)
 	}
-	b.postStrict(msg)
+	b.postOrRefuse(msg)
 	return nil
 }
 
@@ -168,32 +166,32 @@ func (b *Box) waitForRoom(ctx context.Context, msg any) error {
 		b.mu.Unlock()
 		return ErrClosed
 	case b.hasRoom(msg):
-		b.admit(msg)
+		b.pushAndUnlock(msg)
 		return nil
 	case l.runner.Load() == self:
 		b.mu.Unlock()
 		return ErrSelfSend
 	}
 	w := &waiter{msg: msg, done: make(chan error, 1)}
-	place := l.waiters.PushBack(w)
+	elem := l.waiters.PushBack(w)
 	b.mu.Unlock()
 	select {
 	case err := <-w.done:
 		return err
 	case <-ctx.Done():
-		return b.giveUp(place, w, ctx)
+		return b.cancelWait(elem, w, ctx)
 	}
 }
 
-// giveUp takes a waiter out, unless it was served meanwhile.
-func (b *Box) giveUp(place *list.Element, w *waiter, ctx context.Context) error {
+// cancelWait takes a waiter out, unless it was served meanwhile.
+func (b *Box) cancelWait(elem *list.Element, w *waiter, ctx context.Context) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	select {
 	case err := <-w.done:
 		return err
 	default:
-		b.wiring.limit.waiters.Remove(place)
+		b.wiring.limit.waiters.Remove(elem)
 		return ctx.Err()
 	}
 }
@@ -203,9 +201,9 @@ func (b *Box) giveUp(place *list.Element, w *waiter, ctx context.Context) error 
 // limit is exact and the oldest is always at hand.
 func (b *Box) takeOne() any {
 	l := b.wiring.limit
-	if l.spared.n > 0 { // and nobody waits for room
+	if l.exempt.n > 0 { // and nobody waits for room
 		b.user.n--
-		return l.spared.pop(b.wiring.chunks)
+		return l.exempt.pop(b.wiring.chunks)
 	}
 	msg := b.user.pop(b.wiring.chunks)
 	b.admitWaiters(l)
@@ -214,35 +212,34 @@ func (b *Box) takeOne() any {
 
 // admitWaiters gives the room that there is to those who waited longest. It is called under mu.
 func (b *Box) admitWaiters(l *limit) {
-	for l.waiters.Len() > 0 && b.user.n < l.most {
+	for l.waiters.Len() > 0 && b.user.n < l.capacity {
 		w := l.waiters.Remove(l.waiters.Front()).(*waiter)
 		b.user.push(b.wiring.chunks, w.msg)
 		w.done <- nil
 	}
 }
 
-// enter notes which goroutine runs the mailbox, if anybody is ever to ask.
-func (l *limit) enter(w *worker) {
+// setRunner records which goroutine runs the mailbox. Only BackPressure needs it, for ErrSelfSend.
+func (l *limit) setRunner(w *worker) {
 	if l.policy == BackPressure {
 		l.runner.Store(w.goroutine())
 	}
 }
 
-// leave is the end of a turn.
-func (l *limit) leave() {
+func (l *limit) clearRunner() {
 	if l.policy == BackPressure {
 		l.runner.Store(0)
 	}
 }
 
-// abandon hands over all who wait, and what was spared.
-func (l *limit) abandon() (all []*waiter, spared fifo) {
+// drain removes and returns the waiters and the exempt messages.
+func (l *limit) drain() (all []*waiter, exempt fifo) {
 	if l == nil {
 		return nil, fifo{}
 	}
-	spared, l.spared = l.spared, fifo{}
+	exempt, l.exempt = l.exempt, fifo{}
 	for l.waiters.Len() > 0 {
 		all = append(all, l.waiters.Remove(l.waiters.Front()).(*waiter))
 	}
-	return all, spared
+	return all, exempt
 }

@@ -123,13 +123,13 @@ func TestHeapAgainstSort(t *testing.T) {
 			}
 			return a.([2]int)[0] < b.([2]int)[0]
 		})
-		h := p().(*Box).wiring.order.(*heap)
+		h := p().(*Box).wiring.priority.(*heap)
 		var ref [][2]int
 		for i := range 300 {
 			if rng.IntN(3) > 0 || h.len() == 0 {
 				m := [2]int{rng.IntN(10), i}
 				bomb = rng.IntN(20)
-				if tryAdd(h, m) {
+				if tryPush(h, m) {
 					ref = append(ref, m)
 					slices.SortStableFunc(ref, func(a, b [2]int) int { return a[0] - b[0] })
 				}
@@ -151,20 +151,20 @@ func TestHeapAgainstSort(t *testing.T) {
 
 func tryNext(h *heap) (msg any, ok bool) {
 	defer func() { _ = recover() }()
-	return h.next(), true
+	return h.pop(), true
 }
 
 func TestHeapGivesUpABurst(t *testing.T) {
 	b, _, d := start(t, StablePriorityFunc(func(a, b any) bool { return a.(int) < b.(int) }))
-	for i := range 10 * keepHeap {
+	for i := range 10 * maxPooledHeap {
 		b.PostUserMessage(-i)
 	}
 	d.runAll()
 	wantEmpty(t, b)
-	h := b.wiring.order.(*heap)
-	h.provide()
-	if got := cap(h.items); got > keepHeap {
-		t.Errorf("a burst left %d slots behind, want at most %d", got, keepHeap)
+	h := b.wiring.priority.(*heap)
+	h.allocate()
+	if got := cap(h.items); got > maxPooledHeap {
+		t.Errorf("a burst left %d slots behind, want at most %d", got, maxPooledHeap)
 	}
 }
 

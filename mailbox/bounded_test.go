@@ -15,7 +15,7 @@ import (
 )
 
 func TestFullMailbox(t *testing.T) {
-	full, displaced := ErrFull.Error(), errDisplaced.Error()
+	full, displaced := ErrFull.Error(), errEvicted.Error()
 	for _, tt := range []struct {
 		policy  Policy
 		got     []string
@@ -47,7 +47,7 @@ func TestFullMailbox(t *testing.T) {
 }
 
 func TestReasonsMatchErrFull(t *testing.T) {
-	for _, err := range []error{ErrFull, errDisplaced, ErrSelfSend} {
+	for _, err := range []error{ErrFull, errEvicted, ErrSelfSend} {
 		if !errors.Is(err, ErrFull) {
 			t.Errorf("%v does not match ErrFull", err)
 		}
@@ -91,7 +91,7 @@ func TestDropOldestBehindWhatIsExempt(t *testing.T) {
 	}
 	d.runAll()
 	wantGot(t, s, text(pill), text(pill), "3", text(pill), "4")
-	wantRefused(t, s, "1: "+errDisplaced.Error(), "2: "+errDisplaced.Error())
+	wantRefused(t, s, "1: "+errEvicted.Error(), "2: "+errEvicted.Error())
 }
 
 // TestCloseAfterDisplacing: what was passed over is left like the rest, and first.
