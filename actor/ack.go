@@ -8,56 +8,56 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 )
 
-// ackMark ends the id of an asker who wants to know that its message was handled.
-const ackMark = "!"
+// ackSuffix ends the id of an asker that wants an acknowledgement.
+const ackSuffix = "!"
 
-// Ack has the ask end also when the actor has handled the message without an answer: with
-// an *emptypb.Empty. A message that was stashed is handled when it comes out again, and one
-// whose [Replier] was taken when that answers. A node of the first release tells nothing.
+// Ack makes the ask also end, with an *emptypb.Empty, when the actor handles the message without
+// answering. A stashed message counts as handled after it is unstashed, and one whose [Replier]
+// was taken when that answers. A node of the first release sends no acknowledgement.
 func (e Envelope) Ack() Envelope {
 	e.ack = true
 	return e
 }
 
-// asker is who waits for the answer to e under a correlation.
-func (e Envelope) asker(corr uint64) question {
+// replyTarget returns where the answer to e goes, given its correlation id.
+func (e Envelope) replyTarget(corr uint64) replyTarget {
 	if !e.ack {
-		return question{corr: corr}
+		return replyTarget{corr: corr}
 	}
 	pid := askerPID(corr)
-	pid.Id += ackMark
-	return question{asker: pid}
+	pid.Id += ackSuffix
+	return replyTarget{asker: pid}
 }
 
-// corrOf reads the correlation of an asker's id; 0 if there is none.
-func corrOf(id string) uint64 {
-	corr, _ := strconv.ParseUint(strings.TrimSuffix(id, ackMark), 36, 64)
+// correlationOf reads the correlation of an asker's id; 0 if there is none.
+func correlationOf(id string) uint64 {
+	corr, _ := strconv.ParseUint(strings.TrimSuffix(id, ackSuffix), 36, 64)
 	return corr
 }
 
 // Acknowledgement returns what to answer an asker whose message was handled without an
 // answer; false if that is to get none. For services that handle messages themselves.
 func Acknowledgement(asker *pa.PID) (answer any, wanted bool) {
-	if isAsker(asker) && strings.HasSuffix(asker.Id, ackMark) {
+	if isAsker(asker) && strings.HasSuffix(asker.Id, ackSuffix) {
 		return &emptypb.Empty{}, true
 	}
 	return nil, false
 }
 
-// isAck tells an acknowledgement, which nobody misses who does not wait for it any more.
+// isAck reports whether answer is an acknowledgement. A late one is not a dead letter.
 func isAck(id string, answer any) bool {
 	_, ok := answer.(*emptypb.Empty)
-	return ok && strings.HasSuffix(id, ackMark)
+	return ok && strings.HasSuffix(id, ackSuffix)
 }
 
-// acknowledge is called when the message in hand was handled and somebody still waits. Who
-// has taken the Replier says by the answer when that is so.
+// acknowledge is called when the current message was handled and its asker still waits. If the
+// behavior took the Replier, its answer serves as the acknowledgement.
 func (c *core) acknowledge() {
-	if c.x != nil && c.x.passed != nil && c.x.passed == c.asked.asker {
-		c.x.passed = nil // the message may come back
+	if c.x != nil && c.x.forwardedAsker != nil && c.x.forwardedAsker == c.replyTo.asker {
+		c.x.forwardedAsker = nil // the message may come back
 		return
 	}
-	if answer, wanted := Acknowledgement(c.asked.asker); wanted && c.asked.rep == nil {
-		c.asked.reply(c, answer)
+	if answer, wanted := Acknowledgement(c.replyTo.asker); wanted && c.replyTo.replier == nil {
+		c.replyTo.reply(c, answer)
 	}
 }

@@ -34,7 +34,7 @@ func Adapt[A, B any](to Ref[B], f func(A) B) Ref[A] {
 		panic("actor: Adapt without a function")
 	}
 	a := &adapter[A, B]{to: to, f: f}
-	a.self, _ = to.sys.proto.ProcessRegistry.Add(a, to.sys.anonymous())
+	a.self, _ = to.sys.proto.ProcessRegistry.Add(a, to.sys.nextAnonymousID())
 	if to.PID().Address != EntityAddress {
 		to.sys.sendSystem(to.PID(), &pa.Watch{Watcher: a.self})
 	}
@@ -47,16 +47,16 @@ type adapter[A, B any] struct {
 	to   Ref[B]
 	f    func(A) B
 
-	ended    atomic.Bool // set under mu
-	mu       sync.Mutex
-	watchers pa.PIDSet
+	terminated atomic.Bool // set under mu
+	mu         sync.Mutex
+	watchers   pa.PIDSet
 }
 
 // SendUserMessage maps a message and passes it on.
 func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 	_, bare, from := pa.UnwrapEnvelope(msg)
 	if _, ok := bare.(*pa.PoisonPill); ok {
-		a.leave()
+		a.stop()
 		return
 	}
 	m, err := a.adapt(bare)
@@ -64,21 +64,21 @@ func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 		a.to.sys.DeadLetter(a.self, from, bare, err)
 		return
 	}
-	a.to.sys.follow(&question{asker: from}, a.to.pid)
+	a.to.sys.trackForward(&replyTarget{asker: from}, a.to.pid)
 	if header := headerOf(msg); len(header) > 0 {
-		a.to.sys.send(a.to.PID(), seal(m, from, header))
+		a.to.sys.send(a.to.PID(), wrapEnvelope(m, from, header))
 	} else {
-		a.to.sys.sendAs(a.to.cell, a.to.pid, m, question{asker: from})
+		a.to.sys.sendAs(a.to.cell, a.to.pid, m, replyTarget{asker: from})
 	}
 }
 
-// SendWait maps a message and waits for room at the actor behind.
+// SendWait maps a message and waits for room at the target.
 func (a *adapter[A, B]) SendWait(ctx context.Context, _ *pa.PID, msg any) error {
 	m, err := a.adapt(pa.UnwrapEnvelopeMessage(msg))
 	if err != nil {
 		return err
 	}
-	return a.to.sys.sendWait(ctx, a.to.PID(), seal(m, nil, headerOf(msg)))
+	return a.to.sys.sendWait(ctx, a.to.PID(), wrapEnvelope(m, nil, headerOf(msg)))
 }
 
 func headerOf(msg any) map[string]string {
@@ -89,22 +89,22 @@ func headerOf(msg any) map[string]string {
 }
 
 func (a *adapter[A, B]) adapt(msg any) (m B, err error) {
-	if a.ended.Load() {
+	if a.terminated.Load() {
 		return m, ErrStopped
 	}
 	in, ok := msg.(A)
 	if !ok {
-		return m, explain(ErrMessageType, fmt.Sprintf("actor: this adapter accepts %v, not %T", reflect.TypeFor[A](), msg))
+		return m, withText(ErrMessageType, fmt.Sprintf("actor: this adapter accepts %v, not %T", reflect.TypeFor[A](), msg))
 	}
 	defer func() {
 		if r := recover(); r != nil {
-			err = explain(ErrMessageType, fmt.Sprintf("actor: adapter panicked: %v", r))
+			err = withText(ErrMessageType, fmt.Sprintf("actor: adapter panicked: %v", r))
 		}
 	}()
 	return a.f(in), nil
 }
 
-// SendSystemMessage hears of the end of the actor behind, and of who watches.
+// SendSystemMessage handles watches, Stop and the termination of the target.
 func (a *adapter[A, B]) SendSystemMessage(_ *pa.PID, msg any) {
 	switch msg := msg.(type) {
 	case *pa.Watch:
@@ -112,24 +112,24 @@ func (a *adapter[A, B]) SendSystemMessage(_ *pa.PID, msg any) {
 	case *pa.Unwatch:
 		a.unwatch(msg.Watcher)
 	case *pa.Terminated:
-		a.end(msg.Why)
+		a.terminate(msg.Why)
 	case *pa.Stop:
-		a.leave()
+		a.stop()
 	}
 }
 
-// Stop ends the adapter, not the actor behind.
-func (a *adapter[A, B]) Stop(*pa.PID) { a.leave() }
+// Stop ends the adapter, not its target.
+func (a *adapter[A, B]) Stop(*pa.PID) { a.stop() }
 
 func (a *adapter[A, B]) watch(who *pa.PID) {
 	a.mu.Lock()
-	ended := a.ended.Load()
+	ended := a.terminated.Load()
 	if !ended {
 		a.watchers.Add(who)
 	}
 	a.mu.Unlock()
 	if ended {
-		a.tell(who, pa.TerminatedReason_NotFound)
+		a.sendTerminated(who, pa.TerminatedReason_NotFound)
 	}
 }
 
@@ -139,28 +139,29 @@ func (a *adapter[A, B]) unwatch(who *pa.PID) {
 	a.watchers.Remove(who)
 }
 
-// leave ends the adapter while the actor behind lives on.
-func (a *adapter[A, B]) leave() {
-	if a.end(pa.TerminatedReason_Stopped) && a.to.PID().Address != EntityAddress {
+// stop ends the adapter while its target lives on.
+func (a *adapter[A, B]) stop() {
+	if a.terminate(pa.TerminatedReason_Stopped) && a.to.PID().Address != EntityAddress {
 		a.to.sys.sendSystem(a.to.PID(), &pa.Unwatch{Watcher: a.self})
 	}
 }
 
-// end takes the adapter out of its system; false means that this was done before.
-func (a *adapter[A, B]) end(why pa.TerminatedReason) bool {
+// terminate unregisters the adapter and notifies its watchers. It returns false if that was done
+// before.
+func (a *adapter[A, B]) terminate(why pa.TerminatedReason) bool {
 	a.mu.Lock()
-	first, watchers := !a.ended.Swap(true), a.watchers.Values()
+	first, watchers := !a.terminated.Swap(true), a.watchers.Values()
 	a.watchers = pa.PIDSet{}
 	a.mu.Unlock()
 	if first {
 		a.to.sys.proto.ProcessRegistry.Remove(a.self)
 	}
 	for _, w := range watchers {
-		a.tell(w, why)
+		a.sendTerminated(w, why)
 	}
 	return first
 }
 
-func (a *adapter[A, B]) tell(who *pa.PID, why pa.TerminatedReason) {
+func (a *adapter[A, B]) sendTerminated(who *pa.PID, why pa.TerminatedReason) {
 	a.to.sys.sendSystem(who, &pa.Terminated{Who: a.self, Why: why})
 }

@@ -25,74 +25,74 @@ import (
 // time-out of its own, Within is much cheaper than a context for each. In an actor,
 // use [AskThen], which does not block it.
 func Ask[R any](ctx context.Context, e Envelope) (R, error) {
-	s := e.begin(ctx)
-	corr, wire, err := e.pose(ctx, s.header)
+	s := e.startSpan(ctx)
+	corr, replyCh, err := e.startAsk(ctx, s.header)
 	var r R
 	if err == nil {
-		r, err = await[R](ctx, e, corr, wire)
+		r, err = await[R](ctx, e, corr, replyCh)
 	}
 	s.end(err)
 	return r, err
 }
 
-// begin starts the span of an ask, if ctx is of a trace.
-func (e Envelope) begin(ctx context.Context) step {
+// startSpan starts the span of an ask, if ctx carries a trace.
+func (e Envelope) startSpan(ctx context.Context) sendSpan {
 	if e.sys == nil || e.sys.tracer == nil {
-		return step{}
+		return sendSpan{}
 	}
-	return e.sys.begin(ctx, "ask", e.pid(), e.msg)
+	return e.sys.startSpan(ctx, "ask", e.pid(), e.msg)
 }
 
 // send sends the message of e with headers, nil for none.
-func (e Envelope) send(from question, header map[string]string) {
+func (e Envelope) send(from replyTarget, header map[string]string) {
 	if header == nil {
 		e.sys.sendAs(e.cell, e.to, e.msg, from)
 		return
 	}
-	e.sys.send(e.pid(), seal(e.msg, from.pid(), header))
+	e.sys.send(e.pid(), wrapEnvelope(e.msg, from.pid(), header))
 }
 
-// pose sends a question, whose answer comes through wire.
-func (e Envelope) pose(ctx context.Context, header map[string]string) (corr uint64, wire chan any, err error) {
+// startAsk registers an ask and sends its message. The answer arrives on replyCh.
+func (e Envelope) startAsk(ctx context.Context, header map[string]string) (corr uint64, replyCh chan any, err error) {
 	if err := e.check(ctx); err != nil {
-		return 0, nil, e.fail(err)
+		return 0, nil, e.askError(err)
 	}
 	a := e.sys.asks
-	wire, ok := a.wires.Get().(chan any)
+	replyCh, ok := a.replyChans.Get().(chan any)
 	if !ok {
-		wire = make(chan any, 1)
+		replyCh = make(chan any, 1)
 	}
-	limit := e.limit
-	if limit == 0 {
-		limit = forever
+	timeout := e.timeout
+	if timeout == 0 {
+		timeout = forever
 	}
-	corr, err = a.enter(call{to: e.to, wire: wire}, limit)
+	corr, err = a.add(pendingAsk{to: e.to, replyCh: replyCh}, timeout)
 	if err != nil {
-		return 0, nil, e.fail(err)
+		return 0, nil, e.askError(err)
 	}
-	e.send(e.asker(corr), header)
-	return corr, wire, nil
+	e.send(e.replyTarget(corr), header)
+	return corr, replyCh, nil
 }
 
-// await waits for the one answer that a question gets, or gives it up.
-func await[R any](ctx context.Context, e Envelope, corr uint64, wire chan any) (none R, _ error) {
+// await waits for the answer to an ask, or cancels the ask when ctx ends.
+func await[R any](ctx context.Context, e Envelope, corr uint64, replyCh chan any) (none R, _ error) {
 	a := e.sys.asks
 	var answer any
 	if done := ctx.Done(); done == nil {
-		answer = <-wire
+		answer = <-replyCh
 	} else {
 		select {
-		case answer = <-wire:
+		case answer = <-replyCh:
 		case <-done:
-			if _, mine := a.take(corr); mine {
-				a.wires.Put(wire)
-				return none, e.fail(contextError(ctx))
+			if _, removed := a.remove(corr); removed {
+				a.replyChans.Put(replyCh)
+				return none, e.askError(contextError(ctx))
 			}
-			answer = <-wire // somebody is answering at this moment
+			answer = <-replyCh // somebody is answering at this moment
 		}
 	}
-	a.wires.Put(wire)
-	return as[R](e, answer)
+	a.replyChans.Put(replyCh)
+	return answerAs[R](e, answer)
 }
 
 func (e Envelope) check(ctx context.Context) error {
@@ -101,15 +101,15 @@ func (e Envelope) check(ctx context.Context) error {
 		return ErrNoActor
 	case ctx.Err() != nil:
 		return contextError(ctx)
-	case e.limit < 0:
+	case e.timeout < 0:
 		return errDeadline
 	}
 	return nil
 }
 
-func (e Envelope) fail(err error) error { return &AskError{Ref: e.ref(), Err: err} }
+func (e Envelope) askError(err error) error { return &AskError{Ref: e.ref(), Err: err} }
 
-// pid is whom the message is for, nil if it is for nobody.
+// pid returns the receiver, nil for the zero Ref.
 func (e Envelope) pid() *pa.PID {
 	if e.to == nil && e.cell != nil {
 		return e.cell.self()
@@ -131,14 +131,14 @@ func contextError(ctx context.Context) error {
 	return errCancelled
 }
 
-// as turns what came back into what was asked for.
-func as[R any](e Envelope, answer any) (R, error) {
+// answerAs converts an answer to R, or to the error that it stands for.
+func answerAs[R any](e Envelope, answer any) (R, error) {
 	var none R
 	switch x := answer.(type) {
 	case *actorpb.Failure:
 		return none, asError(e.ref(), x)
 	case *pa.DeadLetterResponse:
-		return none, e.fail(e.sys.absentAt(e.pid()))
+		return none, e.askError(e.sys.notFoundReason(e.pid()))
 	case R:
 		return x, nil
 	case nil:
@@ -149,19 +149,19 @@ func as[R any](e Envelope, answer any) (R, error) {
 	return none, &AnswerTypeError{Ref: e.ref(), Got: fmt.Sprintf("%T", answer), Want: reflect.TypeFor[R]().String()}
 }
 
-// absentAt is the reason why nobody was found at pid, if nothing better is known.
-func (s *System) absentAt(pid *pa.PID) error {
+// notFoundReason returns the default error for a pid that resolves to no process.
+func (s *System) notFoundReason(pid *pa.PID) error {
 	switch {
 	case s.isLocal(pid):
-		return s.absent(pid.Id)
+		return s.localNotFoundReason(pid.Id)
 	case pid.GetAddress() == EntityAddress:
 		return errNoKind
 	}
 	return ErrNoActor
 }
 
-// errNoKind is the reason where no service looks for an entity.
-var errNoKind = explain(ErrNoActor, "actor: no such actor: this node does not know its kind: add Host or Proxy of the kind to Services, in a test Kit.Host")
+// errNoKind is the reason when no service resolves an entity's ref.
+var errNoKind = withText(ErrNoActor, "actor: no such actor: this node does not know its kind: add Host or Proxy of the kind to Services, in a test Kit.Host")
 
 // AskThen asks from inside an actor without blocking it. The answer, or the error
 // that Ask would have returned, is passed to then, and what then returns is handled
@@ -171,7 +171,7 @@ var errNoKind = explain(ErrNoActor, "actor: no such actor: this node does not kn
 // is never called. [Context.None] is for when there is nothing to handle.
 func AskThen[R, M any](c *Context[M], e Envelope, d time.Duration, then func(R, error) M) {
 	if x := c.cell.x; x != nil && x.trace != nil {
-		s := e.begin(x.trace)
+		s := e.startSpan(x.trace)
 		askThen(c, e, d, s.header, func(r R, err error) M { s.end(err); return then(r, err) })
 		return
 	}
@@ -182,74 +182,74 @@ func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[st
 	cell := c.cell
 	fail := func(err error) {
 		var none R
-		cell.later(func() { cell.bring(func() M { return then(none, err) }) })
+		cell.postFunc(func() { cell.handleResult(func() M { return then(none, err) }) })
 	}
 	if e.to == nil && e.cell == nil {
-		fail(e.fail(ErrNoActor))
+		fail(e.askError(ErrNoActor))
 		return
 	}
-	if e.limit != 0 {
-		d = min(d, e.limit)
+	if e.timeout != 0 {
+		d = min(d, e.timeout)
 	}
-	corr, err := cell.enter(e.to, d, func(answer any) {
-		r, err := as[R](e, answer)
-		cell.bring(func() M { return then(r, err) })
+	corr, err := cell.addAsk(e.to, d, func(answer any) {
+		r, err := answerAs[R](e, answer)
+		cell.handleResult(func() M { return then(r, err) })
 	})
 	if err != nil {
-		fail(e.fail(err))
+		fail(e.askError(err))
 		return
 	}
-	e.send(e.asker(corr), header)
+	e.send(e.replyTarget(corr), header)
 }
 
-// asking is a question of an actor, and then the message in which the answer comes
-// to it: one piece of memory for both.
-type asking struct {
-	internal
-	core   *core
-	gen    uint32 // of the behavior that asks
-	corr   uint64
-	answer any
-	finish func(answer any) // runs in the actor
+// askContinuation is a pending ask of an actor. It is also the message that brings the answer to
+// the actor, which saves an allocation.
+type askContinuation struct {
+	internalMessage
+	core     *core
+	gen      uint32 // of the behavior that asks
+	corr     uint64
+	answer   any
+	callback func(answer any) // runs in the actor
 }
 
-// Carried is nil: what comes of the answer is known once the actor has seen it.
-func (a *asking) Carried() any { return nil }
+// Carried returns nil: the resulting message is not known until the callback has run.
+func (a *askContinuation) Carried() any { return nil }
 
-// answered brings the answer, from any goroutine, once.
-func (a *asking) answered(answer any) {
+// post queues the answer for the actor. It is called once, from any goroutine.
+func (a *askContinuation) post(answer any) {
 	a.answer = answer
 	a.core.postUser(a)
 }
 
-// end hands the answer to the behavior, if that is still there.
-func (a *asking) end() {
+// run calls the callback, unless the behavior has stopped or restarted since it asked.
+func (a *askContinuation) run() {
 	if a.gen == a.core.gen {
-		delete(a.core.x.calls, a.corr)
-		a.finish(a.answer)
+		delete(a.core.x.asks, a.corr)
+		a.callback(a.answer)
 	}
 }
 
-// enter adds a question of this actor; finish runs in the actor.
-func (c *core) enter(to *pa.PID, d time.Duration, finish func(answer any)) (uint64, error) {
-	a := &asking{core: c, gen: c.gen, finish: finish}
-	corr, err := c.sys.asks.enter(call{to: to, asking: a}, d)
+// addAsk registers an ask of this actor. The callback runs in the actor.
+func (c *core) addAsk(to *pa.PID, d time.Duration, callback func(answer any)) (uint64, error) {
+	a := &askContinuation{core: c, gen: c.gen, callback: callback}
+	corr, err := c.sys.asks.add(pendingAsk{to: to, continuation: a}, d)
 	if err != nil {
 		return 0, err
 	}
 	a.corr = corr
 	x := c.extra()
-	if x.calls == nil {
-		x.calls = map[uint64]struct{}{}
+	if x.asks == nil {
+		x.asks = map[uint64]struct{}{}
 	}
-	x.calls[corr] = struct{}{}
+	x.asks[corr] = struct{}{}
 	return corr, nil
 }
 
-// giveUp ends the questions of a behavior that is no more.
-func (c *core) giveUp() {
-	for corr := range c.x.calls {
-		c.sys.asks.take(corr)
+// cancelAsks removes the pending asks of a behavior that has ended.
+func (c *core) cancelAsks() {
+	for corr := range c.x.asks {
+		c.sys.asks.remove(corr)
 	}
-	c.x.calls = nil
+	c.x.asks = nil
 }

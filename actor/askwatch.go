@@ -6,56 +6,56 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// askWatchers are the actors that want to know when a question has ended: whoever works
-// for an asker need not go on once that has given up.
+// askWatchers are the actors that want to know when an ask has ended, so that they can stop
+// working for an asker that has given up.
 type askWatchers struct {
-	sys *System
-	by  map[uint64][]*pa.PID // by correlation
+	sys           *System
+	byCorrelation map[uint64][]*pa.PID
 }
 
-// watch tells who watches the end of a question; at once if that is over.
-func (a *asks) watch(asker, who *pa.PID) {
-	corr := corrOf(asker.Id)
+// watch has Terminated sent to who when the ask ends, or at once if it has ended.
+func (a *askTable) watch(asker, who *pa.PID) {
+	corr := correlationOf(asker.Id)
 	if !a.shard(corr).watch(a.sys, corr, who) {
 		a.sys.sendSystem(who, &pa.Terminated{Who: asker, Why: pa.TerminatedReason_NotFound})
 	}
 }
 
-// watch is false if nobody waits.
+// watch returns false if the ask is not pending.
 func (sh *askShard) watch(s *System, corr uint64, who *pa.PID) bool {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
-	if _, waits := sh.calls[corr]; !waits {
+	if _, ok := sh.pending[corr]; !ok {
 		return false
 	}
 	if sh.watchers == nil {
 		sh.watchers = &askWatchers{s, map[uint64][]*pa.PID{}}
 	}
-	if w := sh.watchers; !slices.ContainsFunc(w.by[corr], who.Equal) {
-		w.by[corr] = append(w.by[corr], who)
+	if w := sh.watchers; !slices.ContainsFunc(w.byCorrelation[corr], who.Equal) {
+		w.byCorrelation[corr] = append(w.byCorrelation[corr], who)
 	}
 	return true
 }
 
-func (a *asks) unwatch(asker, who *pa.PID) {
-	corr := corrOf(asker.Id)
+func (a *askTable) unwatch(asker, who *pa.PID) {
+	corr := correlationOf(asker.Id)
 	sh := a.shard(corr)
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	if w := sh.watchers; w != nil {
-		if w.by[corr] = slices.DeleteFunc(w.by[corr], who.Equal); len(w.by[corr]) == 0 {
-			delete(w.by, corr)
+		if w.byCorrelation[corr] = slices.DeleteFunc(w.byCorrelation[corr], who.Equal); len(w.byCorrelation[corr]) == 0 {
+			delete(w.byCorrelation, corr)
 		}
 	}
 }
 
-// ended tells who watches a question. It is called with the shard's lock, under which
-// nothing is sent.
-func (w *askWatchers) ended(corr uint64) {
-	if w == nil || len(w.by[corr]) == 0 {
+// notify sends Terminated to the watchers of an ask. It does so on another goroutine, because the
+// caller holds the shard's lock.
+func (w *askWatchers) notify(corr uint64) {
+	if w == nil || len(w.byCorrelation[corr]) == 0 {
 		return
 	}
-	all := w.by[corr]
-	delete(w.by, corr)
+	all := w.byCorrelation[corr]
+	delete(w.byCorrelation, corr)
 	w.sys.tasks.run(func() { w.sys.sendAll(all, &pa.Terminated{Who: askerPID(corr)}) })
 }

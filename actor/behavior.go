@@ -6,7 +6,7 @@ import (
 
 // Behavior is what an actor does. It handles one message at a time, on one
 // goroutine at a time, so its state needs no lock. An error or a panic goes to the
-// supervisor, and to who asked as *Failure; the message is not tried again.
+// supervisor, and to the asker as *Failure; the message is not tried again.
 type Behavior[M any] interface {
 	// Receive handles one message.
 	Receive(c *Context[M], m M) error
@@ -30,11 +30,11 @@ type Stopper[M any] interface {
 // Watcher is optional: Terminated is called exactly once for each watched ref,
 // when its actor has stopped or will never be heard of again.
 type Watcher[M any] interface {
-	// Terminated hears who is no more; its error is a failure of the actor.
+	// Terminated reports which actor has ended. Its error is a failure of the watcher.
 	Terminated(c *Context[M], who Gone) error
 }
 
-// Gone is a watched actor that is no more.
+// Gone is a watched actor that has terminated.
 type Gone struct {
 	PID *pa.PID // as it was watched
 	Ref string  // the text of the ref

@@ -15,16 +15,16 @@ type cell[M any] struct {
 	ctx      Context[M]
 }
 
-// turn is a message and who asked it.
-type turn struct {
-	msg   any
-	asked question
-	age   uint64 // of one that was stashed: its place among them
+// delivery is a message and its asker.
+type delivery struct {
+	msg     any
+	replyTo replyTarget
+	seq     uint64 // the position of a stashed message in the stash
 }
 
-// receive takes what the cell has in hand.
+// receive handles the current message.
 func (c *cell[M]) receive() {
-	if c.user {
+	if c.isUserMsg {
 		c.receiveUser()
 		return
 	}
@@ -32,37 +32,37 @@ func (c *cell[M]) receive() {
 	case *pa.Started:
 		c.start()
 	case *pa.Restarting:
-		c.restarting()
+		c.handleRestarting()
 	case *pa.Stopped:
-		c.endTurns(c.lastCause())
+		c.stopBehavior(c.lastCause())
 	case *pa.Terminated:
-		c.gone(msg)
+		c.handleWatchedTerminated(msg)
 	}
 }
 
 func (c *cell[M]) receiveUser() {
-	if m, ok := c.accept(); ok {
-		c.run(m)
-		c.after()
+	if m, ok := c.typedMessage(); ok {
+		c.invoke(m)
+		c.afterMessage()
 	}
 }
 
-// take is receiveUser without a guard.
-func (c *cell[M]) take() {
-	m, ok := c.accept()
+// receiveDirect is receiveUser without recovery from panics.
+func (c *cell[M]) receiveDirect() {
+	m, ok := c.typedMessage()
 	if !ok {
 		return
 	}
 	if err := c.behavior.Receive(&c.ctx, m); err != nil {
-		c.failAt(err)
+		c.failMessage(err)
 	}
-	c.after()
+	c.afterMessage()
 }
 
-// accept is the message in hand if the behavior takes it.
-func (c *cell[M]) accept() (m M, ok bool) {
+// typedMessage returns the current message as an M, or false if it is not for the behavior.
+func (c *cell[M]) typedMessage() (m M, ok bool) {
 	if m, ok = c.msg.(M); !ok {
-		c.refuse()
+		c.rejectType()
 		return m, false
 	}
 	switch c.msg.(type) {
@@ -72,17 +72,17 @@ func (c *cell[M]) accept() (m M, ok bool) {
 	return m, true
 }
 
-// after is what follows a message from the mailbox.
-func (c *cell[M]) after() {
-	if c.kept != nil {
-		asked := c.asked // who may wait for an acknowledgement still
+// afterMessage replays what a message from the mailbox has unstashed.
+func (c *cell[M]) afterMessage() {
+	if c.stash != nil {
+		replyTo := c.replyTo // the asker may still wait for an acknowledgement
 		c.replayStash()
-		c.asked = asked
+		c.replyTo = replyTo
 	}
 }
 
-// refuse is for what only the untyped side can send.
-func (c *cell[M]) refuse() {
+// rejectType dead-letters a message that is not an M, which only the untyped side can send.
+func (c *cell[M]) rejectType() {
 	switch c.msg.(type) {
 	case *pa.DeadLetterResponse, *pa.Touch, *pa.ReceiveTimeout:
 		return
@@ -90,48 +90,48 @@ func (c *cell[M]) refuse() {
 		return
 	}
 	text := fmt.Sprintf("actor: accepts %v, not %T", reflect.TypeFor[M](), c.msg)
-	c.sys.DeadLetter(c.self(), c.asked.pid(), c.msg, explain(ErrMessageType, text))
-	c.asked = question{}
+	c.sys.DeadLetter(c.self(), c.replyTo.pid(), c.msg, withText(ErrMessageType, text))
+	c.replyTo = replyTarget{}
 }
 
-// run has the behavior take the message in hand, whose typed form is m.
-func (c *cell[M]) run(m M) {
-	if err := guarded(func() error { return c.behavior.Receive(&c.ctx, m) }); err != nil {
-		c.failAt(err)
+// invoke calls Receive with m, the current message.
+func (c *cell[M]) invoke(m M) {
+	if err := safeCall(func() error { return c.behavior.Receive(&c.ctx, m) }); err != nil {
+		c.failMessage(err)
 	}
 }
 
-// failAt is a failure at the message in hand.
-func (c *cell[M]) failAt(err error) {
+// failMessage reports a failure at the current message to the asker and the supervisor.
+func (c *cell[M]) failMessage(err error) {
 	c.traceFailure(err)
-	c.asked.fail(&c.core, err)
-	c.asked = question{}
+	c.replyTo.fail(&c.core, err)
+	c.replyTo = replyTarget{}
 	c.fail(err, nil, c.msg)
 }
 
-// handle is run for a message that does not come from the mailbox.
-func (c *cell[M]) handle(t turn) {
+// handle is invoke for a message that does not come from the mailbox.
+func (c *cell[M]) handle(t delivery) {
 	m, _ := t.msg.(M) // a nil interface stays one
-	c.msg, c.env, c.asked = t.msg, nil, t.asked
+	c.msg, c.env, c.replyTo = t.msg, nil, t.replyTo
 	if c.x != nil {
 		c.x.trace = nil // that of the message that has unstashed this one
 	}
-	c.run(m)
+	c.invoke(m)
 	c.acknowledge()
-	c.drop()
+	c.clearCurrent()
 }
 
-// handleThen is handle for what a signal brings.
-func (c *cell[M]) handleThen(m any) {
-	c.handle(turn{msg: m})
+// handleAndReplay handles the message of a timer, and then what it has unstashed.
+func (c *cell[M]) handleAndReplay(m any) {
+	c.handle(delivery{msg: m})
 	c.replayStash()
 }
 
-// bring handles what a function of Go or AskThen returns, unless that is None.
-func (c *cell[M]) bring(then func() M) {
-	c.none = false
-	if m := then(); !c.none {
-		c.handle(turn{msg: m})
+// handleResult handles what a function of Go or AskThen returns, unless that is None.
+func (c *cell[M]) handleResult(then func() M) {
+	c.noResult = false
+	if m := then(); !c.noResult {
+		c.handle(delivery{msg: m})
 	}
 	c.replayStash()
 }
@@ -139,34 +139,34 @@ func (c *cell[M]) bring(then func() M) {
 // start brings the behavior up, the first time or after a restart.
 func (c *cell[M]) start() {
 	if s, ok := c.behavior.(Starter[M]); ok {
-		if err := guarded(func() error { return s.Started(&c.ctx) }); err != nil {
+		if err := safeCall(func() error { return s.Started(&c.ctx) }); err != nil {
 			c.fail(err, nil, nil)
 			return
 		}
 	}
-	c.goOn()
+	c.replayDeferred()
 }
 
-// goOn tells what happened while the actor waited for its supervisor, and then
-// hands out what was stashed.
-func (c *cell[M]) goOn() {
-	for c.x != nil && len(c.x.gone) > 0 && c.busy() {
-		g := *c.x.gone[0]
-		if c.x.gone = c.x.gone[1:]; g.PID != nil {
-			c.x.untell(c.sys.key(g.PID))
-			c.tellGone(g)
+// replayDeferred delivers the terminations that arrived while the actor waited for its
+// supervisor, and then the unstashed messages.
+func (c *cell[M]) replayDeferred() {
+	for c.x != nil && len(c.x.deferredGone) > 0 && c.canReceive() {
+		g := *c.x.deferredGone[0]
+		if c.x.deferredGone = c.x.deferredGone[1:]; g.PID != nil {
+			c.x.dropDeferredGone(c.sys.watchKey(g.PID))
+			c.callTerminated(g)
 		}
 	}
 	c.replayStash()
 }
 
-// restarting ends the behavior that failed.
-func (c *cell[M]) restarting() {
-	defer c.disown()
-	c.endTurns(c.lastCause())
+// handleRestarting ends the behavior that failed.
+func (c *cell[M]) handleRestarting() {
+	defer c.unwatchChildren()
+	c.stopBehavior(c.lastCause())
 }
 
-// lastCause is why the behavior ends: nil unless it is for its failure.
+// lastCause returns the failure that ends the behavior, or nil if it ends for another reason.
 func (c *cell[M]) lastCause() error {
 	if c.x == nil {
 		return nil
@@ -174,31 +174,31 @@ func (c *cell[M]) lastCause() error {
 	return c.x.cause
 }
 
-// endTurns is the end of a behavior.
-func (c *cell[M]) endTurns(cause error) {
+// stopBehavior cancels the behavior's context, calls its Stopped and discards it.
+func (c *cell[M]) stopBehavior(cause error) {
 	c.endLifetime() // Stopped may wait for work to end
 	defer func() {  // Stopped may call Goexit, as a test's FailNow does
 		c.endBehavior()
 		c.behavior = nil
 	}()
 	if c.behavior != nil {
-		c.stopBehavior(cause)
+		c.callStopped(cause)
 	}
 }
 
-func (c *cell[M]) stopBehavior(cause error) {
+func (c *cell[M]) callStopped(cause error) {
 	s, ok := c.behavior.(Stopper[M])
 	if !ok {
 		return
 	}
-	if err := guarded(func() error { s.Stopped(&c.ctx, cause); return nil }); err != nil {
+	if err := safeCall(func() error { s.Stopped(&c.ctx, cause); return nil }); err != nil {
 		c.sys.log.Error("actor failed while stopping", "actor", c.sys.format(c.self()), "err", err)
 	}
 }
 
-func (c *cell[M]) endsSilently() bool {
+func (c *cell[M]) stopsWithoutUserCode() bool {
 	_, ok := c.behavior.(Stopper[M])
-	return !ok && c.kept == nil
+	return !ok && c.stash == nil
 }
 
 func (c *cell[M]) release() { c.new = nil }

@@ -43,8 +43,8 @@ type Config struct {
 	Tracer trace.Tracer
 }
 
-// filled returns a copy in which defaults stand for zero values.
-func (c Config) filled() Config {
+// withDefaults returns a copy in which defaults stand for zero values.
+func (c Config) withDefaults() Config {
 	c.Name = cmp.Or(c.Name, "local")
 	if c.UID == 0 {
 		c.UID = uint64(time.Now().UnixMilli())<<20 | rand.Uint64N(1<<20)
@@ -80,6 +80,7 @@ func validateAddress(address string) error {
 
 func notAddress(r rune) bool { return r <= ' ' || r == 0x7f || strings.ContainsRune("/@#%?", r) }
 
-// quietLogger is given to protoactor, and by it to actors: of its own nothing below Warn
-// passes, so that it is silent at start and about what this package reports itself.
+// quietLogger returns the logger for protoactor, which passes it on to actors. It drops
+// protoactor's own records below Warn: those at start, and those about what this package reports
+// itself.
 func quietLogger(l *slog.Logger) *slog.Logger { return slog.New(&warnHandler{l.Handler()}) }

@@ -35,41 +35,41 @@ func (c *Context[M]) Log() *slog.Logger {
 func (c *Context[M]) Context() context.Context { return c.cell.lifetime() }
 
 // Proto is protoactor's context of the same actor, for what has no typed form.
-func (c *Context[M]) Proto() pa.Context { return c.cell.shown() }
+func (c *Context[M]) Proto() pa.Context { return c.cell.decoratedContext() }
 
-// Reply answers the message in hand. The first answer wins; another one, or one
+// Reply answers the current message. The first answer wins; another one, or one
 // that nobody asked for, is a dead letter. To reach askers on other nodes an
 // answer must be a proto.Message.
-func (c *Context[M]) Reply(answer any) { c.cell.asked.reply(&c.cell.core, answer) }
+func (c *Context[M]) Reply(answer any) { c.cell.replyTo.reply(&c.cell.core, answer) }
 
 // Fail answers with a *Failure that says err, if nobody has answered. It does not
 // make the actor fail. An err that wraps a *Failure lends it its Code.
-func (c *Context[M]) Fail(err error) { c.cell.asked.fail(&c.cell.core, err) }
+func (c *Context[M]) Fail(err error) { c.cell.replyTo.fail(&c.cell.core, err) }
 
-// Replier takes over answering the message in hand, later and from any goroutine.
+// Replier takes over answering the current message, later and from any goroutine.
 func (c *Context[M]) Replier() Replier {
-	q := &c.cell.asked
-	if q.rep == nil {
-		q.rep = &replier{sys: c.cell.sys, self: &c.cell.core, asker: *q}
-		if !q.nobody() {
-			q.rep.owed = &c.cell.extra().duties.owed
-			q.rep.owed.Add(1)
+	q := &c.cell.replyTo
+	if q.replier == nil {
+		q.replier = &replier{sys: c.cell.sys, self: &c.cell.core, asker: *q}
+		if !q.isEmpty() {
+			q.replier.pendingReplies = &c.cell.extra().pending.replies
+			q.replier.pendingReplies.Add(1)
 		}
 	}
-	return Replier{q.rep}
+	return Replier{q.replier}
 }
 
-// Forward passes the message in hand on to another actor, which may answer its
+// Forward passes the current message on to another actor, which may answer its
 // asker in place of this one.
 func (c *Context[M]) Forward(to Ref[M]) {
-	from := c.cell.asked.claim()
-	c.cell.asked = question{}
+	from := c.cell.replyTo.claim()
+	c.cell.replyTo = replyTarget{}
 	if to.IsZero() {
 		c.cell.sys.DeadLetter(nil, from.pid(), c.cell.msg, ErrNoActor)
 		return
 	}
-	c.cell.sys.follow(&from, to.pid)
-	c.cell.pass(to.cell, to.pid, from)
+	c.cell.sys.trackForward(&from, to.pid)
+	c.cell.forwardCurrent(to.cell, to.pid, from)
 }
 
 // Watch asks for Terminated, once, when the actor has stopped or its node is
@@ -82,8 +82,8 @@ func (c *Context[M]) Watch(who Addressable) {
 	switch pid := who.PID(); {
 	case pid == nil:
 		cell := c.cell
-		cell.later(func() {
-			cell.tellGone(Gone{Why: ErrNoActor})
+		cell.postFunc(func() {
+			cell.callTerminated(Gone{Why: ErrNoActor})
 			cell.replayStash()
 		})
 	case pid.Address == EntityAddress:
@@ -101,13 +101,13 @@ func (c *Context[M]) Unwatch(who Addressable) {
 	}
 }
 
-// Stash keeps the message in hand, with its asker, until Unstash. ErrStashFull
+// Stash keeps the current message, with its asker, until Unstash. ErrStashFull
 // beyond 1000 messages; another error where there is none, as in Started.
-func (c *Context[M]) Stash() error { return c.cell.hold() }
+func (c *Context[M]) Stash() error { return c.cell.stashCurrent() }
 
-// Unstash hands out what was stashed, oldest first, after the message in hand and
+// Unstash hands out what was stashed, oldest first, after the current message and
 // before the mailbox. A restart does so too.
-func (c *Context[M]) Unstash() { c.cell.kept.unstash() }
+func (c *Context[M]) Unstash() { c.cell.stash.unstash() }
 
 // Become makes b the behavior from the next message on. A restart returns to the
 // one that the actor was spawned with. b's Started is not called.
@@ -133,25 +133,25 @@ func (c *Context[M]) Every(d time.Duration, m M) Timer {
 // None is what a function given to [Go] or [AskThen] returns when the actor has nothing
 // to handle: return c.None().
 func (c *Context[M]) None() M {
-	c.cell.none = true
+	c.cell.noResult = true
 	var none M
 	return none
 }
 
-// Stop ends the actor after the call in hand. What is queued becomes dead letters.
+// Stop ends the actor after the current call. What is queued becomes dead letters.
 func (c *Context[M]) Stop() {
-	c.cell.ending = true
+	c.cell.stopRequested = true
 	c.cell.postSystem(stopMessage)
 }
 
-// place puts children under this actor.
-func (c *Context[M]) place(name string) (place, error) {
+// spawnTarget puts children under this actor.
+func (c *Context[M]) spawnTarget(name string) (spawnTarget, error) {
 	s := c.cell.sys
 	if s.closed.Load() || c.cell.phase != running {
-		return place{}, fmt.Errorf("spawn %q: %w", name, ErrStopped)
+		return spawnTarget{}, fmt.Errorf("spawn %q: %w", name, ErrStopped)
 	}
 	if name == "" {
-		name = s.anonymous()
+		name = s.nextAnonymousID()
 	}
-	return place{sys: s, id: c.cell.id() + "/" + name, name: name, parent: &c.cell.core}, nil
+	return spawnTarget{sys: s, id: c.cell.id() + "/" + name, name: name, parent: &c.cell.core}, nil
 }

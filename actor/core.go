@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/mailbox"
 )
 
-// phase is how far a cell is on its way.
+// phase is the lifecycle state of a cell.
 type phase uint8
 
 const (
@@ -24,95 +24,95 @@ const (
 // core is the cell of an actor: what protoactor splits into its actorContext and
 // its ActorProcess. It is the actor's pa.Context and pa.Supervisor and what its
 // mailbox invokes; [process] is the same memory as a pa.Process. What kinds of
-// cells differ in is the handler: [cell] for typed actors, [plainCell] for others.
+// cells differ in is the handler: [cell] for typed actors, [untypedCell] for others.
 //
 // All fields are owned by the goroutine that runs the mailbox, except those that
 // do not change after the spawn, and dead.
 type core struct {
-	// A cache line that senders read and hardly anybody writes.
+	// Senders read this cache line, and it is rarely written.
 	sys    *System
 	name   *string                // its id, nil if it is anonymous
 	num    uint64                 // what makes an anonymous actor's id
-	pid    atomic.Pointer[pa.PID] // the actor's own, once somebody wanted it
+	pid    atomic.Pointer[pa.PID] // the actor's own, made on first use
 	parent *pa.PID                // of a cell, of a plain protoactor actor, or of the guardian
-	plan   *plan
-	other  *otherBox   // used in place of box, if the actor was given a mailbox
-	dead   atomic.Bool // has left the registry; who still holds the process must look again
-	gen    uint32      // counts behaviors; what belongs to an earlier one is void
+	config *spawnConfig
+	custom *customMailbox // used in place of box, if the actor was given a mailbox
+	dead   atomic.Bool    // unregistered; holders of the process must look the id up again
+	gen    uint32         // counts behaviors; signals and asks of an earlier one are stale
 
 	// The mailbox begins with the line that senders write, and continues with one
 	// that is the runner's alone, as is all that follows.
 	box mailbox.Box
 
-	up     bool // Started was handled
-	ending bool // Stop was called: nothing but stopping follows
-	failed bool // waiting for the supervisor's decision
-	user   bool // the message in hand comes from the user queue
-	none   bool // None was called
-	phase  phase
-	// straight: no middleware and the like stand between mailbox and handler.
-	straight bool
-	over     atomic.Bool // its last words are said, and nobody runs the mailbox for long
-	place    uint32      // in the roster; under its lock
-	h        handler
-	msg      any // in hand, without its envelope
-	env      *pa.MessageEnvelope
-	asked    question
-	waiting  *ticket      // who waits for the end in Stop
-	sup      *supervision // since the first failure; then the same for ever
-	kept     *stash       // nil if nothing was ever stashed
-	x        *extra       // what most actors never need
+	started       bool // Started was handled
+	stopRequested bool // Stop was called: nothing but stopping follows
+	failed        bool // waiting for the supervisor's decision
+	isUserMsg     bool // the current message comes from the user queue
+	noResult      bool // None was called
+	phase         phase
+	// unfiltered means that no middleware or decorator stands between mailbox and handler.
+	unfiltered  bool
+	terminated  atomic.Bool // Stopped has run and the mailbox is closed
+	anonIndex   uint32      // in its anonymousShard; under that one's lock
+	h           handler
+	msg         any // the current message, without its envelope
+	env         *pa.MessageEnvelope
+	replyTo     replyTarget
+	stopWaiters *stopWaiter  // a linked list
+	sup         *supervision // set at the first failure and never replaced
+	stash       *stash       // nil if nothing was ever stashed
+	x           *extra       // what most actors never need
 }
 
-// handler is what the engine leaves to the kind of cell.
+// handler is the part of a cell that differs between typed and untyped actors.
 type handler interface {
 	// actor is what pa.Context.Actor shows.
 	actor() pa.Actor
-	// receive takes core.msg; if not core.user, it is one of the lifecycle.
+	// receive handles core.msg, which is a lifecycle message unless core.isUserMsg is set.
 	receive()
-	// take is receive for a user message straight from the mailbox, which sees to
-	// panics itself: a guard at each message would cost more than all the rest.
-	take()
+	// receiveDirect is receive for a user message straight from the mailbox, which recovers from
+	// panics itself. Recovering at each message would cost more than all the rest.
+	receiveDirect()
 	// incarnate makes a new behavior for a restart.
 	incarnate() error
-	// goOn is called when the actor is back from a failure.
-	goOn()
-	// hold keeps the message in hand until goOn after a restart.
-	hold() error
-	// endsSilently tells that nobody's code runs at the actor's end.
-	endsSilently() bool
-	// release drops what the user's state hangs on: refs keep the cell beyond its end.
+	// replayDeferred is called when the actor has recovered from a failure.
+	replayDeferred()
+	// stashCurrent stashes the current message.
+	stashCurrent() error
+	// stopsWithoutUserCode reports whether stopping the actor calls none of the user's code.
+	stopsWithoutUserCode() bool
+	// release drops the references to the user's state, since refs keep the cell after it stops.
 	release()
 }
 
-// extra is made when first used.
+// extra holds the state that most actors never need. It is allocated on first use.
 type extra struct {
-	children pa.PIDSet
-	watchers pa.PIDSet
-	watched  map[string]watched // by key
-	gone     []*Gone            // to be told after the restart; one without a PID is void
-	goneAt   map[string]*Gone   // the same by key
-	pending  []*pa.PID          // children whose failure became this actor's
-	forAll   map[any]func()     // by system message: sends it to all children, once; kept until failuresSeen comes
-	calls    map[uint64]struct{}
-	duties   duties
-	timers   *timers
-	silence  silence
-	poison   map[string]int // failures by type of message
-	cause    error          // the failure that is not over
-	quit     bool           // Goexit was called by a behavior that ended, or a child's supervisor: no failure of this one
-	rs       *pa.RestartStatistics
-	idle     idleTimer
-	exts     contextExtensions
-	shown    pa.Context // what decorators made of the core
-	passed   *pa.PID    // the asker whom protoactor's Forward has left to another to acknowledge
-	peer     *pa.PID    // whom the actor asked last, and
-	peerCore *core      // that one's cell
+	children       pa.PIDSet
+	watchers       pa.PIDSet
+	watched        map[string]watchEntry // by watchKey
+	deferredGone   []*Gone               // delivered after recovery; one without a PID was dropped
+	deferredByKey  map[string]*Gone      // the same by watchKey
+	escalated      []*pa.PID             // children whose failure became this actor's
+	broadcasts     map[any]func()        // by system message, until failureBatchEnd: see broadcastOnce
+	asks           map[uint64]struct{}
+	pending        pendingWork
+	timers         *timers
+	idle           idleTracker
+	failureCounts  map[string]int // by type of message
+	cause          error          // the failure from which the actor has not recovered
+	ignoreGoexit   bool           // a stopping behavior or a child's supervisor called Goexit
+	restartStats   *pa.RestartStatistics
+	receiveTimer   receiveTimer
+	exts           contextExtensions
+	decorated      pa.Context // what decorators made of the core
+	forwardedAsker *pa.PID    // Forward has left its acknowledgement to the next actor
+	lastTarget     *pa.PID    // of Request
+	lastTargetCore *core      // cached cell of lastTarget
 
-	trace  context.Context // of the message in hand; nil if it is of no trace
-	life   context.Context // nil until asked for
-	cancel context.CancelFunc
-	logger *slog.Logger
+	trace    context.Context // of the current message; nil if that is not traced
+	lifetime context.Context // nil until asked for
+	cancel   context.CancelFunc
+	logger   *slog.Logger
 }
 
 // self is the actor's own PID. Any goroutine may call it.
@@ -122,13 +122,13 @@ func (c *core) self() *pa.PID {
 	}
 	pid := c.sys.proto.NewLocalPID(c.id())
 	if c.name == nil {
-		return c.sys.roster.introduce(c, pid)
+		return c.sys.anonymous.publishPID(c, pid)
 	}
 	c.pid.CompareAndSwap(nil, pid)
 	return c.pid.Load()
 }
 
-// id is what its PID calls the actor. Any goroutine may ask.
+// id returns the Id of the actor's PID. Any goroutine may call it.
 func (c *core) id() string {
 	if c.name == nil {
 		return c.sys.anonymousID(c.num)
@@ -146,75 +146,76 @@ func (c *core) extra() *extra {
 // signal is a message of this package to one of its actors. It runs in the actor,
 // if the behavior that it was meant for is still there.
 type signal struct {
-	internal
+	internalMessage
 	gen     uint32
 	run     func()
 	carried any // a timer's message
 }
 
-// Carried is by what a mailbox with an order ranks the signal.
+// Carried returns the message by which a priority mailbox ranks the signal.
 func (s *signal) Carried() any { return s.carried }
 
-// internal marks what is no message of the user's.
-type internal struct{}
+// internalMessage is embedded in the messages that this package sends to its own actors.
+type internalMessage struct{}
 
 // IgnoreDeadLetterLogging tells protoactor that losing one is nothing to log.
-func (internal) IgnoreDeadLetterLogging() {}
+func (internalMessage) IgnoreDeadLetterLogging() {}
 
-// ExemptFromLimit: what an actor waits for itself is not lost for want of room.
-func (internal) ExemptFromLimit() {}
+// ExemptFromLimit keeps a full mailbox from dropping the actor's own timers and results.
+func (internalMessage) ExemptFromLimit() {}
 
-// NotInfluenceReceiveTimeout: a signal is no sign of life from outside.
-func (internal) NotInfluenceReceiveTimeout() {}
+// NotInfluenceReceiveTimeout keeps a signal from resetting idle timers.
+func (internalMessage) NotInfluenceReceiveTimeout() {}
 
-// otherBox is a mailbox of a kind that was asked for.
-type otherBox struct{ pa.Mailbox }
+// customMailbox is a mailbox given by WithMailbox.
+type customMailbox struct{ pa.Mailbox }
 
-// ours tells that the mailbox is the cell's own, which nobody else looks into.
-func (c *core) ours() bool { return c.other == nil }
+// hasDefaultMailbox reports whether the actor uses the embedded mailbox, whose messages no other
+// code sees.
+func (c *core) hasDefaultMailbox() bool { return c.custom == nil }
 
 // queue is the mailbox, for those who count its messages.
-func (c *core) queue() sized {
-	if c.other == nil {
+func (c *core) queue() messageCounter {
+	if c.custom == nil {
 		return &c.box
 	}
-	return c.other
+	return c.custom
 }
 
-// backPressures tells that senders may wait for room in the mailbox.
+// backPressures reports whether senders may wait for room in the mailbox.
 func (c *core) backPressures() bool {
-	if c.ours() {
+	if c.hasDefaultMailbox() {
 		return false
 	}
-	b, ok := c.other.Mailbox.(interface{ BackPressures() bool })
+	b, ok := c.custom.Mailbox.(interface{ BackPressures() bool })
 	return ok && b.BackPressures()
 }
 
 // postUser queues a message for the actor. Any goroutine may call it.
 func (c *core) postUser(msg any) {
-	if c.other == nil {
+	if c.custom == nil {
 		c.box.PostUserMessage(msg)
 	} else {
-		c.other.PostUserMessage(msg)
+		c.custom.PostUserMessage(msg)
 	}
 }
 
 // postSystem queues a message ahead of all others. Any goroutine may call it.
 func (c *core) postSystem(msg any) {
-	if c.other == nil {
+	if c.custom == nil {
 		c.box.PostSystemMessage(msg)
 	} else {
-		c.other.PostSystemMessage(msg)
+		c.custom.PostSystemMessage(msg)
 	}
 }
 
-// discardVoid takes out of the mailbox what the timers, work and asks of earlier behaviors have
-// left there: an actor that cannot start never comes to it, and each try would add more. It
-// returns how much there is of the present behavior.
-func (c *core) discardVoid() (own int) {
+// discardStale removes the messages that timers, Go and asks of earlier behaviors left in the
+// mailbox. An actor that cannot start never handles them, and each attempt would add more. It
+// returns how many such messages belong to the present behavior.
+func (c *core) discardStale() (own int) {
 	b, ok := any(&c.box).(discarder)
-	if c.other != nil {
-		b, ok = c.other.Mailbox.(discarder)
+	if c.custom != nil {
+		b, ok = c.custom.Mailbox.(discarder)
 	}
 	if ok {
 		b.Discard(func(msg any) bool {
@@ -222,7 +223,7 @@ func (c *core) discardVoid() (own int) {
 			switch m := msg.(type) {
 			case *signal:
 				gen = m.gen
-			case *asking:
+			case *askContinuation:
 				gen = m.gen
 			default:
 				return false
@@ -239,66 +240,67 @@ func (c *core) discardVoid() (own int) {
 // discarder is a [mailbox.Box], or a mailbox around one.
 type discarder interface{ Discard(void func(any) bool) }
 
-// closeBox ends the mailbox; what is in it becomes dead letters.
-func (c *core) closeBox() {
-	if c.other == nil {
-		c.box.Close(c.leftOver)
+// closeMailbox ends the mailbox; what is in it becomes dead letters.
+func (c *core) closeMailbox() {
+	if c.custom == nil {
+		c.box.Close(c.deadLetterStopped)
 		return
 	}
-	if b, ok := c.other.Mailbox.(interface{ Close(each func(any)) }); ok { // a [mailbox.Box], or around one
-		b.Close(c.leftOver)
+	if b, ok := c.custom.Mailbox.(interface{ Close(each func(any)) }); ok { // a [mailbox.Box], or around one
+		b.Close(c.deadLetterStopped)
 	} else { // it may be suspended, and would keep what it has
 		c.postSystem(resumeMessage)
 	}
 }
 
-func (c *core) leftOver(msg any) { c.undelivered(msg, ErrStopped) }
+func (c *core) deadLetterStopped(msg any) { c.deadLetter(msg, ErrStopped) }
 
 // Refuse is called by the mailbox, on the sender's goroutine.
-func (c *core) Refuse(msg any, reason error) { c.undelivered(msg, boxError(reason)) }
+func (c *core) Refuse(msg any, reason error) { c.deadLetter(msg, mailboxError(reason)) }
 
-// boxError puts a mailbox's reason in this package's terms.
-func boxError(err error) error {
+// mailboxError puts a mailbox's reason in this package's terms.
+func mailboxError(err error) error {
 	switch {
 	case errors.Is(err, mailbox.ErrFull):
-		return explain(ErrMailboxFull, err.Error())
+		return withText(ErrMailboxFull, err.Error())
 	case errors.Is(err, mailbox.ErrClosed):
 		return ErrStopped
 	}
 	return err
 }
 
-// later runs f in the actor, behind what is queued.
-func (c *core) later(f func()) { c.postUser(&signal{gen: c.gen, run: f}) }
+// postFunc runs f in the actor, behind what is queued.
+func (c *core) postFunc(f func()) { c.postUser(&signal{gen: c.gen, run: f}) }
 
-// busy tells whether the behavior may be called.
-func (c *core) busy() bool { return c.phase == running && !c.ending && !c.failed }
+// canReceive reports whether the behavior may be called.
+func (c *core) canReceive() bool { return c.phase == running && !c.stopRequested && !c.failed }
 
-// lifetime is done when the behavior ends, or what WithContext named.
+// lifetime returns a context that is done when the behavior ends or the parent given by
+// WithContext is done.
 func (c *core) lifetime() context.Context {
 	x := c.extra()
-	if x.life != nil && x.life.Err() != nil { // the parent's: see WithContext
+	if x.lifetime != nil && x.lifetime.Err() != nil { // the parent's: see WithContext
 		c.endLifetime()
 	}
-	if x.life == nil {
+	if x.lifetime == nil {
 		parent := context.Background()
-		if c.plan.parent != nil {
-			parent = c.plan.parent()
+		if c.config.parentContext != nil {
+			parent = c.config.parentContext()
 		}
-		x.life, x.cancel = context.WithCancel(parent)
+		x.lifetime, x.cancel = context.WithCancel(parent)
 	}
-	return x.life
+	return x.lifetime
 }
 
 // endLifetime may come before the rest of endBehavior: Stopped may wait for work.
 func (c *core) endLifetime() {
 	if c.x != nil && c.x.cancel != nil {
 		c.x.cancel()
-		c.x.life, c.x.cancel = nil, nil
+		c.x.lifetime, c.x.cancel = nil, nil
 	}
 }
 
-// endBehavior voids all that belongs to the behavior.
+// endBehavior cancels the behavior's context, timers and asks, and makes its signals stale.
 func (c *core) endBehavior() {
 	c.gen++
 	if c.x == nil {
@@ -307,6 +309,6 @@ func (c *core) endBehavior() {
 	c.endLifetime()
 	c.x.timers.stop()
 	c.x.timers = nil
-	c.x.idle = idleTimer{}
-	c.giveUp()
+	c.x.receiveTimer = receiveTimer{}
+	c.cancelAsks()
 }

@@ -36,8 +36,7 @@ type DeadLetterCounts struct {
 	Other       uint64 // any other reason
 }
 
-// of is the count of a reason.
-func (c *DeadLetterCounts) of(reason error) *uint64 {
+func (c *DeadLetterCounts) counterFor(reason error) *uint64 {
 	for _, k := range [...]struct {
 		reason error
 		count  *uint64
@@ -55,44 +54,44 @@ func (c *DeadLetterCounts) of(reason error) *uint64 {
 
 // DeadLetters counts what could not be delivered.
 func (s *System) DeadLetters() DeadLetterCounts {
-	s.letters.mu.Lock()
-	defer s.letters.mu.Unlock()
-	return s.letters.counts
+	s.deadLetters.mu.Lock()
+	defer s.deadLetters.mu.Unlock()
+	return s.deadLetters.counts
 }
 
-// DeadLetter reports a message that could not be delivered: it is counted and
-// published, and who asked, if from is somebody who did, gets the *AskError that
-// matches reason. So does who waits for an answer that cannot be sent. Programs that
-// count protoactor's *pa.DeadLetterEvent get one as well. For remote and services; any
-// goroutine may call it.
+// DeadLetter reports a message that could not be delivered: it is counted and published. If from
+// is an asker, it gets the *AskError that matches reason. So does an asker whose answer cannot be
+// sent. Programs that count protoactor's *pa.DeadLetterEvent get one as well. For remote and
+// services; any goroutine may call it.
 func (s *System) DeadLetter(to, from *pa.PID, msg any, reason error) {
-	if l := s.lose(to, from, msg, reason); l != nil {
+	if l := s.recordDeadLetter(to, from, msg, reason); l != nil {
 		e := &pa.DeadLetterEvent{PID: l.To, Message: l.Message, Sender: l.From}
-		s.echoes.Store(e, nil)
-		defer s.echoes.Delete(e)
-		s.announce(e)
+		s.ownEvents.Store(e, nil)
+		defer s.ownEvents.Delete(e)
+		s.publishEvent(e)
 	}
 }
 
-// lose is DeadLetter without protoactor's event; nil if the message is none.
-func (s *System) lose(to, from *pa.PID, msg any, reason error) *DeadLetter {
+// recordDeadLetter is DeadLetter without protoactor's event. It returns nil if the message does
+// not count as a dead letter.
+func (s *System) recordDeadLetter(to, from *pa.PID, msg any, reason error) *DeadLetter {
 	if s.Repeated(to, msg) {
 		return nil
 	}
 	if _, m, sender := pa.UnwrapEnvelope(msg); sender != nil {
 		msg, from = m, sender
 	}
-	if s.answerAnyway(to, msg, reason) {
+	if s.reportLostAnswer(to, msg, reason) {
 		return nil
 	}
-	s.tellAsker(to, s.comeHome(from), reason)
+	s.notifyAsker(to, s.localizeAsker(from), reason)
 	l := &DeadLetter{To: s.addressee(to), From: from, Message: msg, Reason: reason}
-	s.publish(l)
+	s.publishDeadLetter(l)
 	return l
 }
 
-// tellAsker spares the asker the wait. A protoactor actor is told in its own way.
-func (s *System) tellAsker(to, from *pa.PID, reason error) {
+// notifyAsker fails the sender's ask at once. A protoactor actor gets a DeadLetterResponse.
+func (s *System) notifyAsker(to, from *pa.PID, reason error) {
 	switch {
 	case from == nil:
 	case isAsker(from):
@@ -102,20 +101,20 @@ func (s *System) tellAsker(to, from *pa.PID, reason error) {
 	}
 }
 
-func (s *System) publish(l *DeadLetter) {
-	count := s.letters.counts.of(l.Reason)
-	s.letters.mu.Lock()
+func (s *System) publishDeadLetter(l *DeadLetter) {
+	count := s.deadLetters.counts.counterFor(l.Reason)
+	s.deadLetters.mu.Lock()
 	*count++
-	s.letters.mu.Unlock()
+	s.deadLetters.mu.Unlock()
 	if s.owned || l.From != nil && !s.proto.Config.DeadLetterRequestLogging { // else protoactor logs it
-		s.logLetter(l)
+		s.logDeadLetter(l)
 	}
-	s.announce(l)
+	s.publishEvent(l)
 }
 
-// logLetter logs a few dead letters, and how many it has left out.
-func (s *System) logLetter(l *DeadLetter) {
-	ok, left := s.letterLog.admit(time.Now())
+// logDeadLetter logs a few dead letters, and how many it has left out.
+func (s *System) logDeadLetter(l *DeadLetter) {
+	ok, suppressed := s.deadLetterLog.allow(time.Now())
 	if !ok {
 		return
 	}
@@ -123,13 +122,13 @@ func (s *System) logLetter(l *DeadLetter) {
 		slog.String("to", s.format(l.To)), slog.String("type", typeOf(l.Message)),
 		slog.Any("reason", l.Reason),
 	}
-	if left > 0 {
-		attrs = append(attrs, slog.Uint64("left_out", left))
+	if suppressed > 0 {
+		attrs = append(attrs, slog.Uint64("left_out", suppressed))
 	}
-	s.letterLog.out.Info("dead letter", attrs...)
+	s.deadLetterLog.out.Info("dead letter", attrs...)
 }
 
-// typeOf is for people. A message that was not decoded says of what type it is.
+// typeOf names a message's type for the log. An undecoded message reports its wire type.
 func typeOf(msg any) string {
 	if m, ok := msg.(interface{ WireType() string }); ok {
 		return m.WireType()
@@ -143,30 +142,30 @@ const (
 	logWindow = 10 * time.Second
 )
 
-// letterLog limits a log's rate. It has no timer: what was left out is told with
-// the next line.
-type letterLog struct {
-	out *slog.Logger // waits for no stuck log: a node's own goroutines lose messages, too
+// deadLetterLog limits the rate at which dead letters are logged. It has no timer: the next line
+// reports how many were suppressed.
+type deadLetterLog struct {
+	out *slog.Logger // does not block, since a node's own goroutines report dead letters too
 
-	mu    sync.Mutex
-	begun time.Time
-	lines int
-	left  uint64
+	mu          sync.Mutex
+	windowStart time.Time
+	lines       int
+	suppressed  uint64
 }
 
-func (l *letterLog) admit(now time.Time) (ok bool, left uint64) {
+func (l *deadLetterLog) allow(now time.Time) (ok bool, suppressed uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if now.Sub(l.begun) >= logWindow {
-		l.begun, l.lines = now, 0
+	if now.Sub(l.windowStart) >= logWindow {
+		l.windowStart, l.lines = now, 0
 	}
 	if l.lines == logBurst {
-		l.left++
+		l.suppressed++
 		return false, 0
 	}
 	l.lines++
-	left, l.left = l.left, 0
-	return true, left
+	suppressed, l.suppressed = l.suppressed, 0
+	return true, suppressed
 }
 
 // Subscribe calls f for each event on Proto().EventStream, such as *[DeadLetter]
@@ -181,18 +180,18 @@ func (s *System) Subscribe(f func(event any)) (cancel func()) {
 	var calls atomic.Int32 // on all goroutines; it spares most calls a look at their stack
 	sub := s.proto.EventStream.Subscribe(func(event any) {
 		defer calls.Add(-1)
-		if calls.Add(1) <= maxNested || nested() <= maxNested {
-			s.guard(f, event)
+		if calls.Add(1) <= maxRecursionDepth || recursionDepth() <= maxRecursionDepth {
+			s.callSubscriber(f, event)
 		}
 	})
 	return func() { s.proto.EventStream.Unsubscribe(sub) }
 }
 
-// maxNested is how many calls of a subscriber may be on one stack.
-const maxNested = 2
+// maxRecursionDepth is how many calls of a subscriber may be on one stack.
+const maxRecursionDepth = 2
 
-// nested counts how often its caller is on the stack.
-func nested() int {
+// recursionDepth counts how often its caller is on the stack.
+func recursionDepth() int {
 	var pcs [512]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
 	caller, more := frames.Next()
@@ -206,11 +205,11 @@ func nested() int {
 	return n
 }
 
-// announce publishes an event of this package.
-func (s *System) announce(event any) { s.guard(s.proto.EventStream.Publish, event) }
+// publishEvent publishes an event of this package.
+func (s *System) publishEvent(event any) { s.callSubscriber(s.proto.EventStream.Publish, event) }
 
-// guard calls a handler, whose panic is its own affair.
-func (s *System) guard(f func(any), event any) {
+// callSubscriber calls f, and logs its panic.
+func (s *System) callSubscriber(f func(any), event any) {
 	defer func() {
 		if r := recover(); r != nil {
 			s.log.Error("event handler panicked", "event", fmt.Sprintf("%T", event), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
@@ -225,32 +224,32 @@ func (s *System) onDeadLetter(event any) {
 	if !ok {
 		return
 	}
-	if _, ours := s.echoes.Load(l); ours {
+	if _, ours := s.ownEvents.Load(l); ours {
 		return
 	}
 	if w, ok := l.Message.(*pa.Watch); ok && s.owned {
 		s.sendSystem(w.Watcher, &pa.Terminated{Who: l.PID, Why: pa.TerminatedReason_NotFound})
 	}
 	switch {
-	case !isLetter(l.Message):
+	case !isUserMessage(l.Message):
 	case s.owned:
-		s.lose(l.PID, l.Sender, l.Message, s.lostReason(l.PID))
+		s.recordDeadLetter(l.PID, l.Sender, l.Message, s.deadLetterReason(l.PID))
 	default: // protoactor has told the sender
-		s.publish(&DeadLetter{To: l.PID, From: l.Sender, Message: l.Message, Reason: s.lostReason(l.PID)})
+		s.publishDeadLetter(&DeadLetter{To: l.PID, From: l.Sender, Message: l.Message, Reason: s.deadLetterReason(l.PID)})
 	}
 }
 
-func (s *System) lostReason(to *pa.PID) error {
+func (s *System) deadLetterReason(to *pa.PID) error {
 	if to == nil {
 		return ErrNoAsker // protoactor's Respond to nobody
 	}
-	return s.absentAt(to)
+	return s.notFoundReason(to)
 }
 
-// isLetter tells a user's message from what the system sends itself.
-func isLetter(msg any) bool {
+// isUserMessage reports whether msg is the user's, and not one that the system sends itself.
+func isUserMessage(msg any) bool {
 	switch msg.(type) {
-	case pa.SystemMessage, pa.MailboxMessage, *pa.PoisonPill, *signal, *asking:
+	case pa.SystemMessage, pa.MailboxMessage, *pa.PoisonPill, *signal, *askContinuation:
 		return false
 	}
 	return !IsRefusal(msg)

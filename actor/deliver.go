@@ -22,8 +22,8 @@ type Sender interface {
 	SendWait(ctx context.Context, to *pa.PID, msg any) error
 }
 
-// Awaiter is a process whose answers come by a connection that who waits for one
-// may read, in place of being woken by who does.
+// Awaiter is a process whose answers arrive on a connection that the asker may read itself,
+// instead of being woken by the reader.
 //
 // Deprecated: answers come as soon without it, and nobody calls Await any more.
 type Awaiter interface {
@@ -35,10 +35,10 @@ type Awaiter interface {
 // prefixTable is read at each delivery and written before traffic.
 type prefixTable struct {
 	mu   sync.Mutex
-	list atomic.Pointer[[]prefixed]
+	list atomic.Pointer[[]prefixRoute]
 }
 
-type prefixed struct {
+type prefixRoute struct {
 	prefix string
 	p      pa.Process
 }
@@ -57,13 +57,13 @@ func (t *prefixTable) find(id string) pa.Process {
 // HandlePrefix routes what is delivered for ids that begin with prefix, such as
 // "$entity/", to p. Its SendUserMessage gets a PID with the whole id, and the raw
 // message, or a *pa.MessageEnvelope if somebody waits for an answer. Call it
-// before traffic. It governs [System.Deliver] only: protoactor looks up local
+// before traffic. It applies to [System.Deliver] only: protoactor looks up local
 // PIDs in its registry by itself, so local senders must call Deliver as well.
 func (s *System) HandlePrefix(prefix string, p pa.Process) {
 	t := &s.prefixes
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	list := []prefixed{{prefix, p}}
+	list := []prefixRoute{{prefix, p}}
 	if old := t.list.Load(); old != nil {
 		list = append(slices.Clone(*old), list...)
 	}
@@ -76,12 +76,11 @@ func (s *System) HandlePrefix(prefix string, p pa.Process) {
 // takes users' messages too, the protocol's own messages are Repeaters in its place.
 type Repeater interface{ Repeats() }
 
-// Relay marks a process behind [System.HandlePrefix] whose ids are those of a message on its
-// way. Addressee tells whom a message to such an id is for, and a dead letter names; nil if
-// that is the id itself.
+// Relay marks a process behind [System.HandlePrefix] that passes messages on. Addressee returns
+// the final receiver of a message to id, which a dead letter names; nil if that is the id itself.
 type Relay interface{ Addressee(id string) *pa.PID }
 
-// addressee is whom a message to a PID is for: see [Relay].
+// addressee returns the final receiver of a message to a PID: see [Relay].
 func (s *System) addressee(to *pa.PID) *pa.PID {
 	if relay, ok := s.prefixes.find(to.GetId()).(Relay); ok {
 		return cmp.Or(relay.Addressee(to.Id), to)
@@ -108,17 +107,17 @@ func (s *System) Deliver(id string, from *pa.PID, msg any) { s.DeliverWith(id, f
 func (s *System) DeliverWith(id string, from *pa.PID, header map[string]string, msg any) {
 	bare, uid, pinned := CutUID(id)
 	to := &pa.PID{Address: s.proto.ProcessRegistry.Address, Id: bare}
-	from = s.comeHome(from)
+	from = s.localizeAsker(from)
 	switch p := s.prefixes.find(bare); {
 	case pinned && uid != s.uid.Load():
 		to.Id = id
-		s.DeadLetter(to, from, msg, explain(ErrNoActor, "actor: that incarnation of the node is gone"))
+		s.DeadLetter(to, from, msg, withText(ErrNoActor, "actor: that incarnation of the node is gone"))
 	case strings.HasPrefix(bare, askPrefix):
-		s.asks.answer(to, bare[len(askPrefix):], seal(msg, from, header))
+		s.asks.handleAnswer(to, bare[len(askPrefix):], wrapEnvelope(msg, from, header))
 	case isSystem(msg):
-		s.DeadLetter(to, from, msg, explain(ErrMessageType, fmt.Sprintf("actor: %T is no user message", msg)))
+		s.DeadLetter(to, from, msg, withText(ErrMessageType, fmt.Sprintf("actor: %T is no user message", msg)))
 	case p != nil:
-		p.SendUserMessage(to, seal(msg, from, header))
+		p.SendUserMessage(to, wrapEnvelope(msg, from, header))
 	default:
 		s.deliverActor(to, from, header, msg)
 	}
@@ -135,9 +134,9 @@ func (s *System) DeliverAnswer(id []byte, from *pa.PID, header map[string]string
 	s.DeliverWith(string(id), from, header, msg)
 }
 
-// comeHome gives an asker of this system its local form again: its question may
-// have been passed on to another node and come back, or not have left at all.
-func (s *System) comeHome(from *pa.PID) *pa.PID {
+// localizeAsker restores the local PID of an asker of this system. Its ask may have been
+// forwarded to another node and back, or may never have left.
+func (s *System) localizeAsker(from *pa.PID) *pa.PID {
 	if from == nil || !s.isLocal(from) {
 		return from
 	}
@@ -150,10 +149,10 @@ func (s *System) comeHome(from *pa.PID) *pa.PID {
 func (s *System) deliverActor(to, from *pa.PID, header map[string]string, msg any) {
 	p, ok := s.proto.ProcessRegistry.GetLocal(to.Id)
 	if !ok || isInternal(to.Id) {
-		s.DeadLetter(to, from, msg, s.absent(to.Id))
+		s.DeadLetter(to, from, msg, s.localNotFoundReason(to.Id))
 		return
 	}
-	p.SendUserMessage(to, seal(msg, from, header))
+	p.SendUserMessage(to, wrapEnvelope(msg, from, header))
 }
 
 func isSystem(msg any) bool {
@@ -161,14 +160,14 @@ func isSystem(msg any) bool {
 	return ok
 }
 
-// isInternal tells the processes that are nobody's business from outside;
-// protoactor's guardians even panic at a message.
+// isInternal reports whether id is a process that other nodes must not reach. protoactor's
+// guardians even panic at a message.
 func isInternal(id string) bool {
 	return id == guardianID || id == "deadletter" || id == "eventstream" || strings.HasPrefix(id, "guardian$")
 }
 
-// seal is a message with who waits for an answer and its headers, if any.
-func seal(msg any, from *pa.PID, header map[string]string) any {
+// wrapEnvelope puts msg in an envelope if it has a sender or headers.
+func wrapEnvelope(msg any, from *pa.PID, header map[string]string) any {
 	if from == nil && len(header) == 0 {
 		return msg
 	}
@@ -189,25 +188,25 @@ func (s *System) Portable(pid *pa.PID) (address, id string) {
 	return pid.Address, pid.Id
 }
 
-// Passed notes where the question of an asker is now: it ends when that node is removed. Where
+// Passed notes where the ask of an asker is now: it ends when that node is removed. Where
 // actors move it is a [NodePID]: see [System.HandedOver]. For askers of other systems it must
 // be one, or nil once they have their answer.
 func (s *System) Passed(asker, to *pa.PID) {
 	switch {
 	case asker == nil:
 	case asker.Address == askAddress:
-		s.asks.pass(corrOf(asker.Id), to)
+		s.asks.setTarget(correlationOf(asker.Id), to)
 	case isForwarded(asker, to):
-		s.forwarded.pass(asker, to)
+		s.forwarded.setTarget(asker, to)
 	}
 }
 
-// HandedOver tells that what moves has left a node in order, before that is removed. The
-// questions that were passed to it are answered from elsewhere.
+// HandedOver records that a node has handed off its movable actors before its removal. The asks
+// that were passed to it are answered from elsewhere.
 func (s *System) HandedOver(address string, uid uint64) {
 	node := NodePID(address, uid)
-	s.forwarded.leave(address, uid)
-	s.asks.sift(nil, func(c *call) bool {
+	s.forwarded.removeNode(address, uid)
+	s.asks.completeIf(nil, func(c *pendingAsk) bool {
 		if c.to != nil && c.to.Id == node.Id && c.to.Address == node.Address {
 			c.to = nil
 		}
@@ -218,11 +217,11 @@ func (s *System) HandedOver(address string, uid uint64) {
 // NodeRemoved ends the asks that wait for an answer of the node at address with
 // ErrNodeRemoved. Those to a ref that names another incarnation wait on.
 func (s *System) NodeRemoved(address string, uid uint64) {
-	gone := refusal(explain(ErrNodeRemoved, fmt.Sprintf("%v: %s#%s", ErrNodeRemoved, address, strconv.FormatUint(uid, 16))))
+	gone := refusal(withText(ErrNodeRemoved, fmt.Sprintf("%v: %s#%s", ErrNodeRemoved, address, strconv.FormatUint(uid, 16))))
 	node := NodePID(address, uid)
-	s.asks.sift(gone, func(c *call) bool {
-		if c.to.GetAddress() == severalNodes {
-			return c.strike(node)
+	s.asks.completeIf(gone, func(c *pendingAsk) bool {
+		if c.to.GetAddress() == multiNodeAddress {
+			return c.removeNode(node)
 		}
 		if c.to == nil || c.to.Address != address {
 			return false
@@ -230,7 +229,7 @@ func (s *System) NodeRemoved(address string, uid uint64) {
 		_, of, pinned := CutUID(c.to.Id)
 		return !pinned || of == uid
 	})
-	for _, asker := range s.forwarded.leave(address, uid) {
+	for _, asker := range s.forwarded.removeNode(address, uid) {
 		s.send(asker, gone)
 	}
 }

@@ -29,7 +29,7 @@
 // An actor handles one message at a time. A [Ref], a [System], a [Replier] and a
 // [Timer] may be used from any goroutine; a [Context] only during the call that
 // it was passed to. An actor may block: another goroutine takes its place in the
-// pool. Messages are not copied: who has sent one must not change it.
+// pool. Messages are not copied: the sender must not change one afterwards.
 //
 // # The untyped side
 //

@@ -45,11 +45,11 @@ var (
 	ErrStashFull = errors.New("actor: stash is full")
 )
 
-// errDeadline and errCancelled are how a context ends an ask, errLate how a limit does.
+// A context ends an ask with errDeadline or errCancelled, a time-out with errAskTimeout.
 var (
-	errDeadline  = fmt.Errorf("%w (%w)", ErrTimeout, context.DeadlineExceeded)
-	errLate      = &reasonText{ErrTimeout.Error(), errDeadline}
-	errCancelled = fmt.Errorf("actor: ask given up: %w", context.Canceled)
+	errDeadline   = fmt.Errorf("%w (%w)", ErrTimeout, context.DeadlineExceeded)
+	errAskTimeout = &reasonError{ErrTimeout.Error(), errDeadline}
+	errCancelled  = fmt.Errorf("actor: ask given up: %w", context.Canceled)
 )
 
 // AskError tells why an ask got no answer. It matches exactly one of ErrNoActor,
@@ -57,7 +57,7 @@ var (
 // context.DeadlineExceeded), context.Canceled, ErrMessageType, ErrNotPortable,
 // ErrUnknownKind and ErrNotExposed; and ErrAnswerLost, if that holds for the answer.
 type AskError struct {
-	Ref string // whom was asked
+	Ref string // the actor that was asked
 	Err error  // why
 }
 
@@ -69,7 +69,7 @@ func (e *AskError) Unwrap() error { return e.Err }
 
 // AnswerTypeError tells that an answer came and is of another type than was asked for.
 type AnswerTypeError struct {
-	Ref  string // whom was asked
+	Ref  string // the actor that was asked
 	Got  string // the answer's Go type
 	Want string // the Go type that Ask was called with
 }

@@ -9,7 +9,7 @@ func Registered(s *System) map[string]bool {
 	for _, c := range s.cells() {
 		ids[c.id()] = true
 	}
-	s.each(func(id string, p any) {
+	s.eachProcess(func(id string, p any) {
 		if _, ok := p.(*process); ok {
 			ids[id] = true
 		}
@@ -17,12 +17,12 @@ func Registered(s *System) map[string]bool {
 	return ids
 }
 
-// OpenAsks counts the questions that wait.
+// OpenAsks counts the pending asks.
 func OpenAsks(s *System) (n int) {
 	for i := range s.asks.shards {
 		sh := &s.asks.shards[i]
 		sh.mu.Lock()
-		n += len(sh.calls)
+		n += len(sh.pending)
 		sh.mu.Unlock()
 	}
 	return n

@@ -10,48 +10,48 @@ import (
 )
 
 const (
-	// forwardedAge is for how long a question is remembered at least, if there is room.
-	forwardedAge = 5 * time.Minute
-	// maxForwarded is how many are remembered at least, and half of how many at most.
+	// forwardedTTL is how long an ask is remembered at least, if there is room.
+	forwardedTTL = 5 * time.Minute
+	// maxForwarded is the capacity of each of the two generations.
 	maxForwarded = 1 << 17
 )
 
-// forwardedAsks are the questions of other systems that a service of this one has passed on to a
-// third. Only here is it known where they are: who asked hears from here when that node is
-// removed. One that is forgotten too early waits for its deadline. Who has an answer already
-// ignores what comes later.
+// forwardedAsks are the asks of other systems that a service of this one has forwarded to a
+// third. Only this system knows where they are, so it notifies the asker when that node is
+// removed. An ask that is forgotten too early waits for its deadline. An asker that has its
+// answer ignores the notice.
 type forwardedAsks struct {
-	mu         sync.Mutex
-	young, old map[outsideAsker]*pa.PID // the node that has the question
-	since      time.Time                // the first of the young ones
-	room       int                      // for the young ones; 0 = maxForwarded
+	mu                sync.Mutex
+	current, previous map[remoteAsker]*pa.PID // two generations; the node that has the ask
+	rotatedAt         time.Time               // when current was made
+	capacity          int                     // of current; 0 = maxForwarded
 }
 
-// outsideAsker is an asker of another system.
-type outsideAsker struct{ address, id string }
+// remoteAsker is an asker of another system.
+type remoteAsker struct{ address, id string }
 
-// pass notes who has a question now; nil: it is answered.
-func (f *forwardedAsks) pass(asker, to *pa.PID) {
-	who := outsideAsker{asker.Address, asker.Id}
+// setTarget records which node has an ask now. Nil means that it was answered.
+func (f *forwardedAsks) setTarget(asker, to *pa.PID) {
+	who := remoteAsker{asker.Address, asker.Id}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	delete(f.old, who)
+	delete(f.previous, who)
 	if to == nil {
-		delete(f.young, who)
+		delete(f.current, who)
 		return
 	}
-	if now := time.Now(); f.young == nil || len(f.young) == cmp.Or(f.room, maxForwarded) || now.Sub(f.since) > forwardedAge {
-		f.young, f.old, f.since = map[outsideAsker]*pa.PID{}, f.young, now
+	if now := time.Now(); f.current == nil || len(f.current) == cmp.Or(f.capacity, maxForwarded) || now.Sub(f.rotatedAt) > forwardedTTL {
+		f.current, f.previous, f.rotatedAt = map[remoteAsker]*pa.PID{}, f.current, now
 	}
-	f.young[who] = to
+	f.current[who] = to
 }
 
-// leave forgets the questions that a node has, and returns who asked.
-func (f *forwardedAsks) leave(address string, uid uint64) (askers []*pa.PID) {
+// removeNode forgets the asks that a node has, and returns their askers.
+func (f *forwardedAsks) removeNode(address string, uid uint64) (askers []*pa.PID) {
 	node := NodePID(address, uid)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, all := range []map[outsideAsker]*pa.PID{f.old, f.young} {
+	for _, all := range []map[remoteAsker]*pa.PID{f.previous, f.current} {
 		for who, at := range all { // order: each by itself
 			if at.Id == node.Id && at.Address == node.Address {
 				delete(all, who)
@@ -62,7 +62,7 @@ func (f *forwardedAsks) leave(address string, uid uint64) (askers []*pa.PID) {
 	return askers
 }
 
-// isForwarded reports whether a service has passed on a question of another system.
+// isForwarded reports whether a service has passed on an ask of another system.
 func isForwarded(asker, to *pa.PID) bool {
 	return strings.HasPrefix(asker.Id, askPrefix) && (to == nil || strings.HasPrefix(to.Id, "#"))
 }

@@ -13,26 +13,26 @@ import (
 // not answered, and never more than there is room for.
 func TestForwardedAsks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := forwardedAsks{room: 100}
+		v := forwardedAsks{capacity: 100}
 		asker := func(i int) *pa.PID { return &pa.PID{Address: "web~client:1", Id: fmt.Sprint(askPrefix, i)} }
 		a, b := NodePID("a:1", 1), NodePID("b:1", 1)
-		v.pass(asker(1), a)
-		v.pass(asker(2), a)
-		v.pass(asker(3), b)
-		v.pass(asker(2), nil) // answered
-		time.Sleep(forwardedAge + time.Second)
-		v.pass(asker(4), a)
-		v.pass(asker(3), a) // the actor has moved
-		if got := v.leave("a:1", 2); len(got) > 0 {
+		v.setTarget(asker(1), a)
+		v.setTarget(asker(2), a)
+		v.setTarget(asker(3), b)
+		v.setTarget(asker(2), nil) // answered
+		time.Sleep(forwardedTTL + time.Second)
+		v.setTarget(asker(4), a)
+		v.setTarget(asker(3), a) // the actor has moved
+		if got := v.removeNode("a:1", 2); len(got) > 0 {
 			t.Errorf("%v asked another incarnation", got)
 		}
-		if got := len(v.leave("a:1", 1)); got != 3 {
+		if got := len(v.removeNode("a:1", 1)); got != 3 {
 			t.Errorf("%d questions are at the node, want 3", got)
 		}
 		for i := range 300 {
-			v.pass(asker(i), b)
+			v.setTarget(asker(i), b)
 		}
-		if got := len(v.leave("b:1", 1)); got != 200 {
+		if got := len(v.removeNode("b:1", 1)); got != 200 {
 			t.Errorf("%d questions are known, want 200", got)
 		}
 	})

@@ -6,29 +6,28 @@ import (
 	"time"
 )
 
-// gathering is a question that a router has passed to all its routees. It is
-// owned by the router.
-type gathering struct {
-	asker Replier
-	left  int   // routees that have neither answered nor failed
-	err   error // of the first one to fail
+// gatherState is an ask that a router has passed to all its routees. It is owned by the router.
+type gatherState struct {
+	asker     Replier
+	remaining int   // routees that have neither answered nor failed
+	err       error // of the first one to fail
 }
 
-// gathered is what became of the question at one routee.
+// gathered is the result from one routee.
 type gathered struct {
-	of     *gathering
+	state  *gatherState
 	answer any
 	err    error
 }
 
-// gather asks all routees the question in hand.
+// gather asks all routees the current message.
 func (r *router[M]) gather(c *Context[any], m M, within time.Duration) {
-	g := &gathering{asker: c.Replier(), left: len(r.routees)}
-	if r.open == nil {
-		r.open = map[*gathering]bool{}
+	g := &gatherState{asker: c.Replier(), remaining: len(r.routees)}
+	if r.gathers == nil {
+		r.gathers = map[*gatherState]bool{}
 	}
-	r.open[g] = true
-	_, ack := Acknowledgement(c.cell.asked.asker)
+	r.gathers[g] = true
+	_, ack := Acknowledgement(c.cell.replyTo.asker)
 	for _, to := range r.routees {
 		e := to.ref.With(m)
 		e.ack = ack
@@ -36,28 +35,28 @@ func (r *router[M]) gather(c *Context[any], m M, within time.Duration) {
 	}
 }
 
-// gathered enters one result.
-func (r *router[M]) gathered(m *gathered) {
-	g := m.of
-	g.left, g.err = g.left-1, cmp.Or(g.err, m.err)
+// handleGathered answers the asker at the first success, or when all routees have failed.
+func (r *router[M]) handleGathered(m *gathered) {
+	g := m.state
+	g.remaining, g.err = g.remaining-1, cmp.Or(g.err, m.err)
 	switch {
-	case !r.open[g]: // the asker has its answer
+	case !r.gathers[g]: // the asker has its answer
 	case m.err == nil:
-		delete(r.open, g)
+		delete(r.gathers, g)
 		g.asker.Reply(m.answer)
-	case g.left == 0:
-		delete(r.open, g)
+	case g.remaining == 0:
+		delete(r.gathers, g)
 		g.fail(g.err)
 	}
 }
 
-// fail tells the asker what a direct question would have told it.
-func (g *gathering) fail(err error) {
+// fail gives the asker the error that a direct ask would have returned.
+func (g *gatherState) fail(err error) {
 	if f, ok := errors.AsType[*Failure](err); ok {
 		g.asker.Fail(f)
 		return
 	}
 	if q := g.asker.r; q.claim() {
-		q.sys.tellAsker(q.self.self(), q.asker.pid(), err)
+		q.sys.notifyAsker(q.self.self(), q.asker.pid(), err)
 	}
 }

@@ -17,13 +17,13 @@ type guardian struct {
 	sys  *System
 	self *pa.PID
 
-	// children counts those that live. Who they are stands in the registry, so a
-	// million of them cost nothing here.
-	children tally
+	// children counts the live children. System.cells finds them, so a million of them cost
+	// nothing here.
+	children waitGroup
 }
 
-// stopAll stops all children and waits for them. The system is closed by now, so
-// whoever is entered later stops by itself.
+// stopAll stops all children and waits for them. The system is closed by now, so an actor that
+// registers later stops itself.
 func (g *guardian) stopAll(ctx context.Context) error {
 	for _, c := range g.sys.cells() {
 		if c.parent == g.self {
@@ -33,25 +33,25 @@ func (g *guardian) stopAll(ctx context.Context) error {
 	return g.children.wait(ctx)
 }
 
-// SendSystemMessage hears of children that failed, on their goroutines.
+// SendSystemMessage handles the failures of children, on their goroutines.
 func (g *guardian) SendSystemMessage(_ *pa.PID, msg any) {
 	if f, ok := msg.(*pa.Failure); ok {
-		g.failed(f)
+		g.handleFailure(f)
 	}
 }
 
-func (g *guardian) failed(f *pa.Failure) {
+func (g *guardian) handleFailure(f *pa.Failure) {
 	stopIt := func(err error) {
 		g.sys.log.Error("actor is stopped: its failure was escalated to the top", "actor", g.sys.format(f.Who), "err", err)
-		g.sys.directed(f, pa.StopDirective)
-		g.sys.sendSystem(f.Who, giveUpMessage)
+		g.sys.publishDirective(f, pa.StopDirective)
+		g.sys.sendSystem(f.Who, supervisorStopMessage)
 	}
-	attempt(func() { g.sys.supervise(nil, f, stopIt) }, func(r any) {
+	tryCall(func() { g.sys.supervise(nil, f, stopIt) }, func(r any) {
 		stopIt(fmt.Errorf("supervisor panicked: %v\n%s", r, debug.Stack()))
 	})
 }
 
-// SendUserMessage: nobody has anything to say to the guardian.
+// SendUserMessage dead-letters the message: the guardian accepts none.
 func (g *guardian) SendUserMessage(pid *pa.PID, msg any) {
 	g.sys.DeadLetter(pid, nil, msg, ErrNoActor)
 }

@@ -23,10 +23,9 @@ func mix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// anonPrefix is what the ids of this incarnation's anonymous actors begin with: it
-// tells them, as a rule, from those of another incarnation. That mail for one of
-// those reaches nobody here is the affair of the tag. The prefix is short,
-// since each actor pays for its id.
+// anonPrefix returns the prefix of this incarnation's anonymous ids. It usually differs between
+// incarnations, but it is the tag that keeps messages for another incarnation from reaching an
+// actor here. The prefix is short, since each id takes memory.
 func anonPrefix(uid uint64) string {
 	return "$" + strconv.FormatUint(mix(uid)>>54, 36) + "."
 }
@@ -45,16 +44,16 @@ func newTagKey() (k tagKey) {
 	return k
 }
 
-// anonymous returns an id that was never used before in the cluster.
-func (s *System) anonymous() string { return s.anonymousID(s.counter.Add(1)) }
+// nextAnonymousID returns an id that was never used before in the cluster.
+func (s *System) nextAnonymousID() string { return s.anonymousID(s.anonSeq.Add(1)) }
 
 // anonymousID returns the id of the n-th anonymous actor: prefix, number, tag. It
 // is a function of n alone, so the id need not exist before somebody asks for it.
 func (s *System) anonymousID(n uint64) string {
 	var b [64]byte
-	id := strconv.AppendUint(append(b[:0], s.anon...), n, 36)
+	id := strconv.AppendUint(append(b[:0], s.anonPrefix...), n, 36)
 	var in [len(tagKey{}) + 8]byte
-	copy(in[:], s.tags[:])
+	copy(in[:], s.tagKey[:])
 	binary.LittleEndian.PutUint64(in[len(tagKey{}):], n)
 	sum := sha256.Sum256(in[:])
 	for r, i := binary.LittleEndian.Uint64(sum[:8]), 0; i < tagLen; r, i = r/36, i+1 {
@@ -63,20 +62,20 @@ func (s *System) anonymousID(n uint64) string {
 	return string(id)
 }
 
-// existed tells whether an id is that of an anonymous actor of this incarnation.
-func (s *System) existed(id string) bool {
+// wasIssued reports whether an id is that of an anonymous actor of this incarnation.
+func (s *System) wasIssued(id string) bool {
 	last := id[strings.LastIndexByte(id, '/')+1:]
-	n, ok := strings.CutPrefix(last, s.anon)
+	n, ok := strings.CutPrefix(last, s.anonPrefix)
 	if !ok || len(n) <= tagLen {
 		return false
 	}
 	i, err := strconv.ParseUint(n[:len(n)-tagLen], 36, 64)
-	return err == nil && i <= s.counter.Load() && last == s.anonymousID(i)
+	return err == nil && i <= s.anonSeq.Load() && last == s.anonymousID(i)
 }
 
-// absent is the reason why nobody is found at a local id.
-func (s *System) absent(id string) error {
-	if s.closed.Load() || s.existed(id) {
+// localNotFoundReason returns the error for a local id that is not registered.
+func (s *System) localNotFoundReason(id string) error {
+	if s.closed.Load() || s.wasIssued(id) {
 		return ErrStopped
 	}
 	return ErrNoActor

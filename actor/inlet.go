@@ -10,11 +10,11 @@ import (
 // spares each of them the way through the registry: an actor that was found is
 // used until it has stopped. An Inlet belongs to one goroutine.
 type Inlet struct {
-	sys   *System
-	id    string
-	to    *pa.PID // what processes are told that the message was sent to
-	known *core   // nil: to be looked up
-	slow  bool    // the id is none of a plain actor's: System.Deliver knows
+	sys      *System
+	id       string
+	to       *pa.PID // what processes are told that the message was sent to
+	cached   *core   // nil: to be looked up
+	slowPath bool    // the id needs the special cases of System.Deliver
 }
 
 // Inlet returns an inlet for a local id.
@@ -22,7 +22,7 @@ func (s *System) Inlet(id string) *Inlet {
 	_, _, pinned := CutUID(id)
 	return &Inlet{
 		sys: s, id: id, to: &pa.PID{Address: s.proto.ProcessRegistry.Address, Id: id},
-		slow: pinned || strings.HasPrefix(id, askPrefix) || isInternal(id) || s.prefixes.find(id) != nil,
+		slowPath: pinned || strings.HasPrefix(id, askPrefix) || isInternal(id) || s.prefixes.find(id) != nil,
 	}
 }
 
@@ -32,7 +32,7 @@ func (in *Inlet) Deliver(from *pa.PID, header map[string]string, msg any) {
 	if c := in.core(); c == nil || header != nil || isSystem(msg) {
 		s.DeliverWith(in.id, from, header, msg)
 	} else {
-		s.sendAs(c, in.to, msg, question{asker: s.comeHome(from)})
+		s.sendAs(c, in.to, msg, replyTarget{asker: s.localizeAsker(from)})
 	}
 }
 
@@ -43,7 +43,7 @@ func (in *Inlet) Deliver(from *pa.PID, header map[string]string, msg any) {
 // Deprecated: use [Inlet.Deliver] for each.
 func (in *Inlet) DeliverAll(msgs []any) bool {
 	c := in.core()
-	return c != nil && c.ours() && !isSystem(msgs[0]) && !isBatch(msgs[0]) && c.box.PostAll(msgs)
+	return c != nil && c.hasDefaultMailbox() && !isSystem(msgs[0]) && !isBatch(msgs[0]) && c.box.PostAll(msgs)
 }
 
 // Turn is the turn of an idle actor that a message has woken: see [Inlet.Lend].
@@ -68,12 +68,12 @@ func (t Turn) Run() { t.c.box.RunHeld() }
 // Deprecated: use [Inlet.Deliver].
 func (in *Inlet) Lend(from *pa.PID, header map[string]string, msg any) Turn {
 	c := in.core()
-	if c == nil || header != nil || !c.ours() || isSystem(msg) || isBatch(msg) {
+	if c == nil || header != nil || !c.hasDefaultMailbox() || isSystem(msg) || isBatch(msg) {
 		in.Deliver(from, header, msg)
 		return Turn{}
 	}
-	q := question{asker: in.sys.comeHome(from)}
-	if !q.nobody() {
+	q := replyTarget{asker: in.sys.localizeAsker(from)}
+	if !q.isEmpty() {
 		msg = in.sys.requests.get(msg, q)
 	}
 	if c.box.PostHeld(msg) {
@@ -84,12 +84,12 @@ func (in *Inlet) Lend(from *pa.PID, header map[string]string, msg any) Turn {
 
 // core finds the actor; nil if there is none, or it is not one of ours.
 func (in *Inlet) core() *core {
-	if in.slow {
+	if in.slowPath {
 		return nil
 	}
-	if c := in.known; c != nil && !c.dead.Load() {
+	if c := in.cached; c != nil && !c.dead.Load() {
 		return c
 	}
-	in.known = in.sys.coreOf(in.to)
-	return in.known
+	in.cached = in.sys.coreOf(in.to)
+	return in.cached
 }

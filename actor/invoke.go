@@ -12,106 +12,103 @@ import (
 
 // InvokeUserMessage is called by the mailbox.
 func (c *core) InvokeUserMessage(msg any) {
-	if c.phase != running || c.ending {
-		c.undelivered(msg, ErrStopped)
+	if c.phase != running || c.stopRequested {
+		c.deadLetter(msg, ErrStopped)
 		return
 	}
-	if !c.up {
-		c.begin() // which cannot fail: see launch
+	if !c.started {
+		c.handleStarted() // which cannot fail: see launch
 	}
 	switch m := msg.(type) {
 	case *request:
-		c.msg, c.asked = m.msg, m.from
+		c.msg, c.replyTo = m.msg, m.from
 		c.sys.requests.put(m)
 	case *pa.MessageEnvelope:
-		c.msg, c.env, c.asked = m.Message, m, question{asker: m.Sender}
+		c.msg, c.env, c.replyTo = m.Message, m, replyTarget{asker: m.Sender}
 	case *signal:
 		if m.gen == c.gen {
 			m.run()
 		}
 		return
-	case *asking:
-		m.end()
+	case *askContinuation:
+		m.run()
 		return
 	default:
 		c.msg = m
 	}
-	c.user = true
-	if c.env == nil || len(c.env.Header) == 0 || !c.takeTraced() {
-		c.take()
+	c.isUserMsg = true
+	if c.env == nil || len(c.env.Header) == 0 || !c.handleTraced() {
+		c.handleUserMessage()
 	}
-	c.user = false
-	c.drop()
+	c.isUserMsg = false
+	c.clearCurrent()
 }
 
-// drop forgets the message in hand.
-func (c *core) drop() {
+func (c *core) clearCurrent() {
 	c.msg = nil
-	if c.asked != (question{}) { // a pointer is written only if it must be: the garbage collector looks at each
-		c.asked = question{}
+	if c.replyTo != (replyTarget{}) { // a pointer is written only if it must be: the garbage collector looks at each
+		c.replyTo = replyTarget{}
 	}
 	if c.env != nil {
 		c.env = nil
 	}
 }
 
-// take handles the user message in hand.
-func (c *core) take() {
-	if c.x != nil && c.x.silence.watched {
-		c.x.silence.broken(c.msg)
+func (c *core) handleUserMessage() {
+	if c.x != nil && c.x.idle.enabled {
+		c.x.idle.touch(c.msg)
 	}
 	msg := c.msg
 	switch _, end := msg.(*pa.PoisonPill); {
-	case end && c.straight:
-		c.poisoned()
+	case end && c.unfiltered:
+		c.handlePoisonPill()
 		return
-	case c.straight:
-		c.h.take()
+	case c.unfiltered:
+		c.h.receiveDirect()
 	default:
 		c.dispatch()
 	}
-	if !c.asked.nobody() {
+	if !c.replyTo.isEmpty() {
 		c.autoRespond(msg)
 	}
-	if c.x != nil && c.x.silence.watched {
-		c.x.silence.broken(msg) // it begins again when the message has been handled
+	if c.x != nil && c.x.idle.enabled {
+		c.x.idle.touch(msg) // the idle time starts again after the message
 	}
 }
 
-// autoRespond gives an asker who still waits the answer that some messages bring, or that
-// its message was handled.
+// autoRespond sends the response of a pa.AutoRespond message, and an acknowledgement if one is
+// wanted.
 func (c *core) autoRespond(msg any) {
-	if m, ok := msg.(pa.AutoRespond); ok && c.busy() {
-		c.Respond(m.GetAutoResponse(c.shown()))
+	if m, ok := msg.(pa.AutoRespond); ok && c.canReceive() {
+		c.Respond(m.GetAutoResponse(c.decoratedContext()))
 	}
 	c.acknowledge()
 }
 
-// poisoned is the order to stop, come to its turn.
-func (c *core) poisoned() {
-	if c.ours() && c.straight {
+func (c *core) handlePoisonPill() {
+	if c.hasDefaultMailbox() && c.unfiltered {
 		c.beginStop(false)
-	} else { // its mailbox may want to see the order, or middleware has it in hand
+	} else { // a custom mailbox may want to see the Stop, or middleware is still running
 		c.postSystem(stopMessage)
 	}
 }
 
-// dispatch leads the message in hand through the middleware, if there is any.
+// dispatch leads the current message through the middleware, if there is any.
 func (c *core) dispatch() {
 	switch {
-	case c.plan.receive != nil:
-		c.plan.receive(c.shown(), c.envelope())
-	case c.plan.decorate != nil:
-		c.shown().Receive(c.envelope())
+	case c.config.receive != nil:
+		c.config.receive(c.decoratedContext(), c.envelope())
+	case c.config.decorate != nil:
+		c.decoratedContext().Receive(c.envelope())
 	default:
 		c.h.receive()
 	}
 }
 
-// envelope is the message in hand in protoactor's form.
+// envelope is the current message in protoactor's form.
 func (c *core) envelope() *pa.MessageEnvelope {
 	if c.env == nil {
-		c.env = &pa.MessageEnvelope{Message: c.msg, Sender: c.asked.pid()}
+		c.env = &pa.MessageEnvelope{Message: c.msg, Sender: c.replyTo.pid()}
 	}
 	return c.env
 }
@@ -119,11 +116,11 @@ func (c *core) envelope() *pa.MessageEnvelope {
 // Receive is the inner end of the middleware, which may have changed the envelope.
 func (c *core) Receive(env *pa.MessageEnvelope) {
 	c.msg, c.env = env.Message, env
-	if env.Sender != c.asked.asker {
-		c.asked = question{asker: env.Sender}
+	if env.Sender != c.replyTo.asker {
+		c.replyTo = replyTarget{asker: env.Sender}
 	}
-	if _, end := c.msg.(*pa.PoisonPill); end && c.user {
-		c.poisoned()
+	if _, end := c.msg.(*pa.PoisonPill); end && c.isUserMsg {
+		c.handlePoisonPill()
 		return
 	}
 	c.h.receive()
@@ -133,11 +130,11 @@ func (c *core) Receive(env *pa.MessageEnvelope) {
 func (c *core) InvokeSystemMessage(msg any) {
 	switch m := msg.(type) {
 	case *pa.Started:
-		if !c.up && c.phase == running {
-			c.begin()
+		if !c.started && c.phase == running {
+			c.handleStarted()
 		}
 	case *pa.Stop:
-		c.beginStop(m == giveUpMessage)
+		c.beginStop(m == supervisorStopMessage)
 	case *pa.Restart:
 		c.beginRestart()
 	case resumed:
@@ -149,15 +146,15 @@ func (c *core) InvokeSystemMessage(msg any) {
 			c.x.watchers.Remove(m.Watcher)
 		}
 	case *pa.Terminated:
-		c.terminated(m)
+		c.handleTerminated(m)
 	case *pa.Failure:
-		c.childFailed(m)
-	case failuresSeen:
+		c.handleChildFailure(m)
+	case failureBatchEnd:
 		if c.x != nil {
-			c.x.forAll = nil
+			c.x.broadcasts = nil
 		}
-	case *ticket:
-		c.addTicket(m)
+	case *stopWaiter:
+		c.addStopWaiter(m)
 		c.superviseItself()
 	default:
 		c.sys.log.Warn("unknown system message", "actor", c.sys.format(c.self()), "type", fmt.Sprintf("%T", msg))
@@ -171,26 +168,26 @@ var errNoReason = errors.New("actor: failed for no reason")
 // of an actor, of middleware, of a continuation, and Goexit. A pa.Supervisor
 // calls it for what the actor's children did.
 func (c *core) EscalateFailure(reason, msg any) {
-	if c.x != nil && c.x.quit {
-		c.x.quit = false
+	if c.x != nil && c.x.ignoreGoexit {
+		c.x.ignoreGoexit = false
 		c.sys.log.Error("actor failed while stopping", "actor", c.sys.format(c.self()), "err", reason)
 		if c.msg == nil { // else the next behavior has failed too, while the goroutine ended
 			return
 		}
 	}
 	err := c.asError(reason)
-	bare, from := c.msg, c.asked
-	if !c.user && from.nobody() { // else the question in hand is one from the stash
-		bare, from = open(msg)
+	bare, from := c.msg, c.replyTo
+	if !c.isUserMsg && from.isEmpty() { // else the current message is an ask from the stash
+		bare, from = unwrapEnvelope(msg)
 	}
-	c.user = false
+	c.isUserMsg = false
 	typed := c.h.actor() == nil
-	if typed || from.rep != nil || isAsker(from.pid()) { // a plain actor that asked would not know what to do with it
+	if typed || from.replier != nil || isAsker(from.pid()) { // an untyped actor that asked would not expect a failure
 		from.fail(c, err)
 	}
-	c.drop()
+	c.clearCurrent()
 	switch bare.(type) {
-	case *signal, *asking: // no message, but what brings one
+	case *signal, *askContinuation: // internal, not the user's message
 		bare = nil
 	}
 	defer func() {
@@ -217,13 +214,13 @@ func (c *core) asError(reason any) error {
 	return &panicError{value: reason, stack: debug.Stack()}
 }
 
-// undelivered buries a message that the actor will not take.
-func (c *core) undelivered(msg any, reason error) {
-	bare, from := open(msg)
+// deadLetter reports a message that the actor will not handle.
+func (c *core) deadLetter(msg any, reason error) {
+	bare, from := unwrapEnvelope(msg)
 	if q, ok := msg.(*request); ok {
 		c.sys.requests.put(q)
 	}
-	if isLetter(bare) {
+	if isUserMessage(bare) {
 		c.sys.DeadLetter(c.self(), from.pid(), bare, reason)
 	}
 }

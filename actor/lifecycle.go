@@ -10,31 +10,31 @@ import (
 	"github.com/pando-go/pando/mailbox"
 )
 
-// begin tells the actor that it runs, the first time or after a restart.
-func (c *core) begin() {
-	c.up = true
-	c.recovered()
-	c.sup.begin(true)
-	c.lifecycle(startedMessage)
+// handleStarted delivers Started, the first time or after a restart.
+func (c *core) handleStarted() {
+	c.started = true
+	c.clearFailure()
+	c.sup.recordStart(true)
+	c.invokeLifecycle(startedMessage)
 	if !c.failed {
-		c.sup.begin(false)
+		c.sup.recordStart(false)
 	}
 }
 
-// lifecycle has the actor take a message that the cell makes itself.
-func (c *core) lifecycle(msg any) {
-	c.user, c.msg = false, msg
+// invokeLifecycle delivers a lifecycle message to the actor.
+func (c *core) invokeLifecycle(msg any) {
+	c.isUserMsg, c.msg = false, msg
 	c.dispatch()
-	c.drop()
+	c.clearCurrent()
 }
 
-// farewell is lifecycle on the way to an end, which no panic holds up. Nor does
-// Goexit, if what follows is deferred.
-func (c *core) farewell(msg any) {
-	attempt(func() { c.lifecycle(msg) }, func(r any) {
-		c.drop()
+// invokeLifecycleSafely is invokeLifecycle during a stop or restart, which a panic must not
+// interrupt. Goexit does not interrupt it either, if the caller defers the next step.
+func (c *core) invokeLifecycleSafely(msg any) {
+	tryCall(func() { c.invokeLifecycle(msg) }, func(r any) {
+		c.clearCurrent()
 		if r == mailbox.ErrGoexit {
-			c.extra().quit = true
+			c.extra().ignoreGoexit = true
 			return
 		}
 		c.sys.log.Error("actor failed while stopping", "actor", c.sys.format(c.self()),
@@ -43,39 +43,38 @@ func (c *core) farewell(msg any) {
 }
 
 // beginStop stops the children first.
-func (c *core) beginStop(givenUp bool) {
+func (c *core) beginStop(bySupervisor bool) {
 	if c.phase >= stopping {
 		return
 	}
-	if c.x != nil && !givenUp {
+	if c.x != nil && !bySupervisor {
 		c.x.cause = nil
 	}
 	c.phase = stopping
-	c.sup.end()
-	defer c.endChildren()
-	if c.up {
-		c.farewell(stoppingMessage)
+	c.sup.stop()
+	defer c.stopChildrenThenFinish()
+	if c.started {
+		c.invokeLifecycleSafely(stoppingMessage)
 	}
 }
 
 // beginRestart ends the behavior. A restart that comes too late must not bring a
 // stopped actor back to life.
 func (c *core) beginRestart() {
-	if c.phase != running || c.ending || !c.up && !c.failed { // one that has not begun is as new
+	if c.phase != running || c.stopRequested || !c.started && !c.failed { // an actor that has not started needs no restart
 		return
 	}
 	c.phase = restarting
-	if !c.failed { // restarted for another's failure: its mail waits all the same
+	if !c.failed { // restarted for a sibling's failure, so not suspended yet
 		c.postSystem(suspendMessage)
 	}
-	defer c.endChildren()
-	if c.up {
-		c.farewell(restartingMessage)
+	defer c.stopChildrenThenFinish()
+	if c.started {
+		c.invokeLifecycleSafely(restartingMessage)
 	}
 }
 
-// endChildren comes before the actor's own end or restart.
-func (c *core) endChildren() {
+func (c *core) stopChildrenThenFinish() {
 	c.stopChildren()
 	c.tryFinish()
 }
@@ -85,13 +84,13 @@ func (c *core) stopChildren() {
 	if c.x == nil {
 		return
 	}
-	c.sys.sendAll(c.x.pending, giveUpMessage)
+	c.sys.sendAll(c.x.escalated, supervisorStopMessage)
 	for _, child := range slices.Backward(c.x.children.Values()) {
 		c.sys.sendSystem(child, stopMessage)
 	}
 }
 
-// tryFinish goes on when the last child has ended.
+// tryFinish completes the restart or stop once the last child has terminated.
 func (c *core) tryFinish() {
 	if c.x != nil && !c.x.children.Empty() {
 		return
@@ -99,78 +98,79 @@ func (c *core) tryFinish() {
 	switch c.phase {
 	case restarting:
 		if c.x != nil {
-			c.x.pending = nil // they have ended
+			c.x.escalated = nil // they have ended
 		}
 		c.restart()
 	case stopping:
-		c.finish()
+		c.finishStop()
 	}
 }
 
 func (c *core) restart() {
-	c.phase, c.up, c.failed = running, false, false
-	c.endBehavior()   // middleware may have kept Restarting from the actor
-	c.kept.unstash()  // the stash is the new behavior's first mail
-	c.sup.begin(true) // a constructor that fails has not run, however long ago the last start was
+	c.phase, c.started, c.failed = running, false, false
+	c.endBehavior()         // middleware may have kept Restarting from the actor
+	c.stash.unstash()       // the new behavior gets the stash first
+	c.sup.recordStart(true) // a constructor that fails has not run, however long ago the last start was
 	if err := c.h.incarnate(); err != nil {
 		c.fail(err, err, nil)
 		return
 	}
-	c.begin()
+	c.handleStarted()
 	if !c.failed {
 		c.postSystem(resumeMessage)
-		c.h.goOn()
+		c.h.replayDeferred()
 	}
 }
 
-// resume is the end of a failure that cost the actor nothing.
+// resume continues after a failure with the same behavior.
 func (c *core) resume() {
 	switch {
 	case c.phase != running:
 	case !c.failed:
 		c.postSystem(resumeMessage)
-	case !c.up: // there is nothing to go on with
+	case !c.started: // the constructor failed, so there is no behavior
 		c.restart()
 	default:
 		c.postSystem(resumeMessage)
-		c.sup.begin(false)
-		c.recovered()
-		c.h.goOn()
+		c.sup.recordStart(false)
+		c.clearFailure()
+		c.h.replayDeferred()
 	}
 }
 
-// recovered ends a failure, also for the children that escalated theirs.
-func (c *core) recovered() {
+// clearFailure also resumes the children that escalated their failures.
+func (c *core) clearFailure() {
 	if c.failed = false; c.x != nil {
-		pending := c.x.pending
-		c.x.cause, c.x.pending = nil, nil
+		pending := c.x.escalated
+		c.x.cause, c.x.escalated = nil, nil
 		c.sys.sendAll(pending, resumeMessage)
 	}
 }
 
-// finish is the end of the actor. What nobody will take any more becomes dead letters.
-func (c *core) finish() {
+// finishStop unregisters the actor and delivers Stopped.
+func (c *core) finishStop() {
 	c.unwatchAll()
 	c.sys.unregister(c)
-	defer c.conclude()
-	c.farewell(stoppedMessage)
+	defer c.cleanUp()
+	c.invokeLifecycleSafely(stoppedMessage)
 }
 
-// conclude is what follows the actor's last words.
-func (c *core) conclude() {
+// cleanUp runs after Stopped. Stashed and queued messages become dead letters.
+func (c *core) cleanUp() {
 	c.endBehavior()
 	c.h.release()
 	c.phase = stopped
-	c.kept.deadLetter(c)
-	c.closeBox()
-	c.over.Store(true)
+	c.stash.deadLetter(c)
+	c.closeMailbox()
+	c.terminated.Store(true)
 	x := c.x
 	c.x = nil
-	c.tellEnd(x)
+	c.notifyTerminated(x)
 }
 
-// tellEnd tells everybody once, also a parent that watches.
-func (c *core) tellEnd(x *extra) {
+// notifyTerminated notifies watchers, callers of Stop and the parent. A parent that watches is
+// notified once.
+func (c *core) notifyTerminated(x *extra) {
 	var ended pa.SystemMessage
 	tell := func(pid *pa.PID) {
 		if ended == nil {
@@ -184,10 +184,10 @@ func (c *core) tellEnd(x *extra) {
 		}
 		x.watchers.ForEach(func(_ int, pid *pa.PID) { tell(pid) })
 	}
-	for t := c.waiting; t != nil; t = t.next {
+	for t := c.stopWaiters; t != nil; t = t.next {
 		close(t.done)
 	}
-	c.waiting = nil
+	c.stopWaiters = nil
 	switch {
 	case c.parent == nil:
 	case c.parent == c.sys.guardian.self:
@@ -198,57 +198,56 @@ func (c *core) tellEnd(x *extra) {
 }
 
 func (c *core) addWatcher(pid *pa.PID) {
-	if c.phase == stopped || c.phase == stopping && !c.sys.isPatient(pid) {
+	if c.phase == stopped || c.phase == stopping && !c.sys.waitsForTermination(pid) {
 		c.sys.sendSystem(pid, &pa.Terminated{Who: c.self()})
 		return
 	}
 	c.extra().watchers.Add(pid)
 }
 
-// isPatient tells that a watcher waits for the very end of an actor that is stopping: its
-// name is free then. Protoactor's futures and actors are told at once, as they are there:
-// a child may wait for its parent while it ends with it.
-func (s *System) isPatient(watcher *pa.PID) bool {
+// waitsForTermination reports whether a new watcher of a stopping actor is notified only after it
+// has terminated, when its name is free. Futures and untyped actors are notified at once, as in
+// protoactor: a child may wait for its parent while both stop.
+func (s *System) waitsForTermination(watcher *pa.PID) bool {
 	if !s.isLocal(watcher) {
 		return true
 	}
 	p, _ := s.proto.ProcessRegistry.GetLocal(watcher.Id)
 	switch p := p.(type) {
-	case *waiter:
+	case *terminationWaiter:
 		return true
 	case *process:
-		_, plain := (*core)(p).h.(*plainCell)
-		return !plain
+		_, untyped := (*core)(p).h.(*untypedCell)
+		return !untyped
 	}
 	return false
 }
 
-// terminated hears of the end of a child, of a watched actor, or of something
-// that was watched once.
-func (c *core) terminated(t *pa.Terminated) {
-	if c.x != nil && !c.replaced(t.Who) {
+// handleTerminated handles the termination of a child, or of an actor that is or was watched.
+func (c *core) handleTerminated(t *pa.Terminated) {
+	if c.x != nil && !c.isReplacedChild(t.Who) {
 		c.x.children.Remove(c.childPID(t.Who))
 	}
 	switch c.phase {
 	case running:
-		c.lifecycle(t)
+		c.invokeLifecycle(t)
 	case restarting, stopping: // an untyped actor may fail at it, and would wait for ever
 		defer c.tryFinish()
-		c.farewell(t)
+		c.invokeLifecycleSafely(t)
 	}
 }
 
-// replaced tells that another child has the name of one that has ended: its parent
-// may stop a child and spawn the next before it hears of the end.
-func (c *core) replaced(who *pa.PID) bool {
+// isReplacedChild reports whether a new child has the name of the terminated one. A parent may
+// stop a child and spawn the next before it receives Terminated.
+func (c *core) isReplacedChild(who *pa.PID) bool {
 	if next := c.sys.coreOf(who); next != nil {
 		return next.self() != who && next.parent == c.self()
 	}
 	// One under protoactor's own context is known by the PID that its spawn has returned.
-	return c.sys.isLocal(who) && c.sys.taken(who.Id) && c.isChild(who) && !slices.Contains(c.x.children.Values(), who)
+	return c.sys.isLocal(who) && c.sys.isRegistered(who.Id) && c.isChild(who) && !slices.Contains(c.x.children.Values(), who)
 }
 
-// childPID is pid the way children are entered.
+// childPID returns pid in the form in which extra.children stores it.
 func (c *core) childPID(pid *pa.PID) *pa.PID {
 	if !c.sys.isLocal(pid) {
 		return pid

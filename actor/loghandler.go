@@ -10,7 +10,7 @@ import (
 // warnHandler passes on what actors log, and what protoactor itself does at Warn or above.
 type warnHandler struct{ slog.Handler }
 
-// Handle looks who logs.
+// Handle drops a record below Warn if protoactor logged it.
 func (h *warnHandler) Handle(ctx context.Context, r slog.Record) error {
 	if r.Level < slog.LevelWarn && r.PC != 0 {
 		at, _ := runtime.CallersFrames([]uintptr{r.PC}).Next()

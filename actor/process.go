@@ -19,7 +19,7 @@ func (p *process) SendUserMessage(pid *pa.PID, msg any) {
 		c.postUser(msg)
 		return
 	}
-	c.sys.sendPastDead(pid, c, msg)
+	c.sys.sendToSuccessor(pid, c, msg)
 }
 
 // SendSystemMessage queues a message ahead of all user messages.
@@ -43,9 +43,9 @@ func (p *process) Stop(pid *pa.PID) { p.SendSystemMessage(pid, stopMessage) }
 // SendWait is SendUserMessage that waits for room in a bounded mailbox.
 func (p *process) SendWait(ctx context.Context, pid *pa.PID, msg any) error {
 	c := (*core)(p)
-	if c.other != nil && !c.dead.Load() {
-		if w, ok := c.other.Mailbox.(mailbox.Waiter); ok {
-			return boxError(w.PostWait(ctx, msg))
+	if c.custom != nil && !c.dead.Load() {
+		if w, ok := c.custom.Mailbox.(mailbox.Waiter); ok {
+			return mailboxError(w.PostWait(ctx, msg))
 		}
 	}
 	p.SendUserMessage(pid, msg)
@@ -58,53 +58,52 @@ type resumed struct{}
 
 // Messages without content are shared.
 var (
-	startedMessage    = &pa.Started{}
-	stoppingMessage   = &pa.Stopping{}
-	stoppedMessage    = &pa.Stopped{}
-	restartingMessage = &pa.Restarting{}
-	stopMessage       = &pa.Stop{}
-	giveUpMessage     = &pa.Stop{} // a supervisor's: the actor ends for its failure
-	restartMessage    = &pa.Restart{}
-	suspendMessage    = &pa.SuspendMailbox{}
-	resumeMessage     = &pa.ResumeMailbox{}
-	poisonMessage     = &pa.PoisonPill{}
+	startedMessage        = &pa.Started{}
+	stoppingMessage       = &pa.Stopping{}
+	stoppedMessage        = &pa.Stopped{}
+	restartingMessage     = &pa.Restarting{}
+	stopMessage           = &pa.Stop{}
+	supervisorStopMessage = &pa.Stop{} // the actor stops because of its failure
+	restartMessage        = &pa.Restart{}
+	suspendMessage        = &pa.SuspendMailbox{}
+	resumeMessage         = &pa.ResumeMailbox{}
+	poisonMessage         = &pa.PoisonPill{}
 )
 
-// sendPastDead is for a PID that remembers the process of an actor that is gone:
-// its name may be another's by now.
-func (s *System) sendPastDead(pid *pa.PID, gone *core, msg any) {
+// sendToSuccessor handles a message to a stopped actor whose process a PID has cached. It goes to
+// the actor that has the name now, or becomes a dead letter.
+func (s *System) sendToSuccessor(pid *pa.PID, gone *core, msg any) {
 	if q, ok := s.proto.ProcessRegistry.GetLocal(gone.id()); ok {
-		q.SendUserMessage(pid, plainMessage(msg))
+		q.SendUserMessage(pid, toProtoactorMessage(msg))
 		return
 	}
-	gone.undelivered(msg, s.absent(gone.id()))
+	gone.deadLetter(msg, s.localNotFoundReason(gone.id()))
 }
 
-// register makes the cell known by an id; false means that it is taken.
-func (s *System) register(id string, c *core) bool {
+// registerID makes the cell known by an id; false means that it is taken.
+func (s *System) registerID(id string, c *core) bool {
 	return s.proto.ProcessRegistry.LocalPIDs.GetBucket(id).SetIfAbsent(id, (*process)(c))
 }
 
-// forget takes an id out of the registry.
-func (s *System) forget(id string) { s.proto.ProcessRegistry.LocalPIDs.GetBucket(id).Remove(id) }
+func (s *System) unregisterID(id string) { s.proto.ProcessRegistry.LocalPIDs.GetBucket(id).Remove(id) }
 
-// admit makes a new cell known; false means that its id is taken.
-func (s *System) admit(c *core) bool {
+// register makes a new cell known; false means that its id is taken.
+func (s *System) register(c *core) bool {
 	if c.name == nil {
-		s.roster.add(c)
+		s.anonymous.add(c)
 		return true
 	}
-	return s.register(*c.name, c)
+	return s.registerID(*c.name, c)
 }
 
-// unregister takes it out again. It is marked only then: who finds the mark looks
-// for a successor under the same id.
+// unregister removes a cell, and only then marks it dead: a sender that sees the mark looks for a
+// successor under the same id.
 func (s *System) unregister(c *core) {
 	if c.name == nil {
-		s.roster.remove(c)
+		s.anonymous.remove(c)
 		return
 	}
-	s.forget(*c.name)
+	s.unregisterID(*c.name)
 	c.dead.Store(true)
 }
 

@@ -19,16 +19,16 @@ var (
 	_ pa.Process        = (*process)(nil)
 )
 
-// shown is the context that the actor sees: the core, or what decorators made of it.
-func (c *core) shown() pa.Context {
-	if c.plan.decorate == nil {
+// decoratedContext is the context that the actor sees: the core, or what decorators made of it.
+func (c *core) decoratedContext() pa.Context {
+	if c.config.decorate == nil {
 		return c
 	}
 	x := c.extra()
-	if x.shown == nil {
-		x.shown = c.plan.decorate(c)
+	if x.decorated == nil {
+		x.decorated = c.config.decorate(c)
 	}
-	return x.shown
+	return x.decorated
 }
 
 // ActorSystem is protoactor's side of the system.
@@ -59,44 +59,44 @@ func (c *core) Children() []*pa.PID {
 	return append([]*pa.PID{}, c.x.children.Values()...)
 }
 
-// Message is the one in hand.
+// Message returns the current message.
 func (c *core) Message() any { return c.msg }
 
-// MessageHeader is that of the message in hand; nil if nobody waits for an answer
+// MessageHeader is that of the current message; nil if nobody waits for an answer
 // and there is none.
 func (c *core) MessageHeader() pa.ReadonlyMessageHeader {
 	switch {
 	case c.env != nil:
 		return pa.UnwrapEnvelopeHeader(c.env)
-	case !c.asked.nobody():
+	case !c.replyTo.isEmpty():
 		return pa.UnwrapEnvelopeHeader(noHeader)
 	}
 	return nil
 }
 
-// noHeader is the envelope of who asks without a header.
+// noHeader is the envelope of an ask without a header.
 var noHeader = &pa.MessageEnvelope{}
 
-// Sender waits for an answer to the message in hand; nil if nobody does.
-func (c *core) Sender() *pa.PID { return c.asked.pid() }
+// Sender waits for an answer to the current message; nil if nobody does.
+func (c *core) Sender() *pa.PID { return c.replyTo.pid() }
 
-// Respond answers the message in hand. Without a sender the answer is a dead letter.
+// Respond answers the current message. Without a sender the answer is a dead letter.
 func (c *core) Respond(answer any) {
-	if c.plan.send != nil && !c.asked.nobody() {
+	if c.config.send != nil && !c.replyTo.isEmpty() {
 		c.Send(c.Sender(), answer)
 		return
 	}
-	c.sys.answer(c, c.asked, answer)
+	c.sys.answer(c, c.replyTo, answer)
 }
 
-// Stash keeps the message in hand, with its sender, until the actor has restarted;
+// Stash keeps the current message, with its sender, until the actor has restarted;
 // then what was stashed comes first, oldest first. Beyond the limit of 1000, and
 // for a message of the lifecycle, it panics.
 func (c *core) Stash() {
-	if !c.user {
+	if !c.isUserMsg {
 		panic("actor: only user messages can be stashed")
 	}
-	if err := c.h.hold(); err != nil {
+	if err := c.h.stashCurrent(); err != nil {
 		panic(err)
 	}
 }
@@ -105,10 +105,10 @@ func (c *core) Stash() {
 func (c *core) Watch(who *pa.PID) {
 	if !c.isChild(who) {
 		if c.h.actor() != nil { // a typed actor has noted it already, if it is to hear of the end
-			c.extra().enterWatch(c.sys.key(who), watched{pid: who, own: who})
+			c.extra().addWatch(c.sys.watchKey(who), watchEntry{pid: who, expected: who})
 		} else if c.x != nil {
-			if w := c.x.watched[c.sys.key(who)]; w.exact {
-				who = w.own
+			if w := c.x.watched[c.sys.watchKey(who)]; w.exact {
+				who = w.expected
 			}
 		}
 		c.sys.sendSystem(who, &pa.Watch{Watcher: c.self()})
@@ -119,42 +119,41 @@ func (c *core) Watch(who *pa.PID) {
 func (c *core) Unwatch(who *pa.PID) {
 	if !c.isChild(who) {
 		if c.x != nil {
-			delete(c.x.watched, c.sys.key(who))
+			delete(c.x.watched, c.sys.watchKey(who))
 		}
 		c.sys.sendSystem(who, &pa.Unwatch{Watcher: c.self()})
 	}
 }
 
-// Forward passes the message in hand on, with its sender and headers.
+// Forward passes the current message on, with its sender and headers.
 func (c *core) Forward(to *pa.PID) {
 	if isSystem(c.msg) {
 		c.sys.log.Error("a system message cannot be forwarded", "actor", c.sys.format(c.self()))
 		return
 	}
-	if _, wanted := Acknowledgement(c.asked.asker); wanted {
-		c.extra().passed = c.asked.asker
+	if _, wanted := Acknowledgement(c.replyTo.asker); wanted {
+		c.extra().forwardedAsker = c.replyTo.asker
 	}
-	c.sys.follow(&c.asked, to)
+	c.sys.trackForward(&c.replyTo, to)
 	switch {
-	case c.plan.send != nil || c.env != nil:
+	case c.config.send != nil || c.env != nil:
 		c.Send(to, c.envelope())
 	default:
-		c.sys.sendAs(nil, to, c.msg, c.asked)
+		c.sys.sendAs(nil, to, c.msg, c.replyTo)
 	}
 }
 
-// ReenterAfter calls then in the actor, in its turn among the messages, when the
-// future has ended; the message in hand is then again the one that is now. A
-// restart or a stop before that voids it.
+// ReenterAfter queues a call of then in the actor when the future completes. During that call,
+// the current message is restored. A restart or a stop before that cancels the call.
 func (c *core) ReenterAfter(f *pa.Future, then func(res any, err error)) {
-	msg, env, asked := c.msg, c.env, c.asked
-	corr, err := c.enter(nil, forever, func(answer any) {
-		c.msg, c.env, c.asked = msg, env, asked
-		c.user = true
+	msg, env, replyTo := c.msg, c.env, c.replyTo
+	corr, err := c.addAsk(nil, forever, func(answer any) {
+		c.msg, c.env, c.replyTo = msg, env, replyTo
+		c.isUserMsg = true
 		res, err := futureResult(answer)
 		then(res, err)
-		c.user = false
-		c.drop()
+		c.isUserMsg = false
+		c.clearCurrent()
 	})
 	if err == nil {
 		f.PipeTo(askerPID(corr))
@@ -171,8 +170,8 @@ func futureResult(answer any) (any, error) {
 
 // Send sends a message from nobody.
 func (c *core) Send(to *pa.PID, msg any) {
-	if c.plan.send != nil {
-		c.plan.send(c.shown(), to, pa.WrapEnvelope(msg))
+	if c.config.send != nil {
+		c.config.send(c.decoratedContext(), to, pa.WrapEnvelope(msg))
 		return
 	}
 	c.sys.send(to, msg)
@@ -180,15 +179,15 @@ func (c *core) Send(to *pa.PID, msg any) {
 
 // Request sends a message whose answer comes to this actor as a message.
 func (c *core) Request(to *pa.PID, msg any) {
-	if c.plan.send != nil {
+	if c.config.send != nil {
 		c.RequestWithCustomSender(to, msg, c.self())
 		return
 	}
 	x := c.extra()
-	if x.peer != to || x.peerCore == nil || x.peerCore.dead.Load() {
-		x.peer, x.peerCore = to, c.sys.coreOf(to)
+	if x.lastTarget != to || x.lastTargetCore == nil || x.lastTargetCore.dead.Load() {
+		x.lastTarget, x.lastTargetCore = to, c.sys.coreOf(to)
 	}
-	c.sys.sendAs(x.peerCore, to, msg, question{back: c})
+	c.sys.sendAs(x.lastTargetCore, to, msg, replyTarget{cell: c})
 }
 
 // RequestWithCustomSender sends a message whose answer goes to sender.
@@ -217,21 +216,21 @@ func (c *core) SpawnPrefix(props *pa.Props, prefix string) *pa.PID {
 
 // SpawnNamed starts a child, whose id is the parent's, "/" and name.
 func (c *core) SpawnNamed(props *pa.Props, name string) (*pa.PID, error) {
-	spawn := c.plan.spawn
+	spawn := c.config.spawn
 	if spawn == nil {
 		spawn = c.sys.spawnProps
 	}
-	pid, err := spawn(c.sys.proto, c.id()+"/"+name, props, c.shown())
+	pid, err := spawn(c.sys.proto, c.id()+"/"+name, props, c.decoratedContext())
 	if err == nil {
 		c.addChild(pid)
 	}
 	return pid, err
 }
 
-// addChild enters a child. One that is born too late is told to stop.
+// addChild records a child, and stops it if the parent is already stopping or restarting.
 func (c *core) addChild(pid *pa.PID) {
 	x := c.extra()
-	x.children.Remove(pid) // that of an earlier child of the name: see replaced
+	x.children.Remove(pid) // that of an earlier child of the name: see isReplacedChild
 	x.children.Add(pid)
 	if c.phase != running {
 		c.sys.sendSystem(pid, stopMessage)
@@ -277,7 +276,7 @@ type contextExtensions map[ctxext.ContextExtensionID]ctxext.ContextExtension
 func (c *core) RestartChildren(pids ...*pa.PID) { c.sys.sendAll(pids, restartMessage) }
 
 // StopChildren is the part of pa.Supervisor that stops.
-func (c *core) StopChildren(pids ...*pa.PID) { c.sys.sendAll(pids, giveUpMessage) }
+func (c *core) StopChildren(pids ...*pa.PID) { c.sys.sendAll(pids, supervisorStopMessage) }
 
 // ResumeChildren is the part of pa.Supervisor that goes on.
 func (c *core) ResumeChildren(pids ...*pa.PID) { c.sys.sendAll(pids, resumeMessage) }

@@ -37,23 +37,23 @@ func fullProto(quiet *slog.Logger) *pa.ActorSystem {
 		pa.WithLoggerFactory(func(*pa.ActorSystem) *slog.Logger { return quiet }),
 		pa.WithDeadLetterThrottleInterval(time.Millisecond),
 	)
-	slim(ps.ProcessRegistry)
+	shrinkRegistry(ps.ProcessRegistry)
 	return ps
 }
 
 // registryBuckets makes a registry of a thousand locks, for each bucket has 32.
 const registryBuckets = 32
 
-// narrow machines have one bucket: protoactor takes the hash of a name for an int, which
-// is negative there for half of them, and no index.
-const narrow = strconv.IntSize == 32
+// is32Bit machines get one bucket. protoactor converts the hash of a name to an int, which there
+// is negative for half of all names, and so is not a valid index.
+const is32Bit = strconv.IntSize == 32
 
-// slim has a new registry do with 90 KB: protoactor's 1024 buckets take 3 MB, which the
-// garbage collector looks at each time.
-func slim(r *pa.ProcessRegistryValue) {
-	few := registry(registryBuckets)
-	if narrow {
-		few = registry(1)
+// shrinkRegistry reduces a new registry to 90 KB. protoactor's 1024 buckets take 3 MB, which the
+// garbage collector scans in each cycle.
+func shrinkRegistry(r *pa.ProcessRegistryValue) {
+	few := newRegistry(registryBuckets)
+	if is32Bit {
+		few = newRegistry(1)
 	}
 	for _, bucket := range r.LocalPIDs.LocalPIDs {
 		bucket.IterCb(func(id string, p any) { few.GetBucket(id).Set(id, p) })
@@ -61,7 +61,7 @@ func slim(r *pa.ProcessRegistryValue) {
 	r.LocalPIDs = few
 }
 
-func registry(buckets int) *pa.SliceMap {
+func newRegistry(buckets int) *pa.SliceMap {
 	m := &pa.SliceMap{LocalPIDs: make([]cmap.ConcurrentMap, buckets)}
 	for i := range m.LocalPIDs {
 		m.LocalPIDs[i] = cmap.New()
@@ -69,21 +69,21 @@ func registry(buckets int) *pa.SliceMap {
 	return m
 }
 
-// silent is a protoactor system of which small ones are copies: its unexported
+// protoTemplate is a protoactor system of which small ones are copies: its unexported
 // fields cannot be set from outside. It is never changed, nor shut down.
-var silent = sync.OnceValue(func() pa.ActorSystem {
+var protoTemplate = sync.OnceValue(func() pa.ActorSystem {
 	return *fullProto(slog.New(slog.DiscardHandler))
 })
 
 // smallProto does what pa.NewActorSystem does, with one bucket in the registry in
 // place of 1024, which is where that one's 9 ms and 3 MB go.
 func smallProto(uid uint64) *pa.ActorSystem {
-	ps := silent()
+	ps := protoTemplate()
 	ps.ID = strconv.FormatUint(uid, 36)
 	ps.ProcessRegistry = &pa.ProcessRegistryValue{
 		ActorSystem: &ps,
 		Address:     noHost,
-		LocalPIDs:   registry(1),
+		LocalPIDs:   newRegistry(1),
 	}
 	ps.Root = pa.NewRootContext(&ps, pa.EmptyMessageHeader)
 	ps.Guardians = pa.NewGuardians(&ps)

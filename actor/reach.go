@@ -48,8 +48,8 @@ func (s *System) Exposed(name string) bool {
 	return ok
 }
 
-// isAnonymous tells whether one part of a path was drawn by this incarnation. The
-// id need not be one that exists: only who was told it can name one that does.
+// isAnonymous reports whether a part of the path has this incarnation's anonymous prefix. It does
+// not check that the id exists, since an existing one cannot be guessed.
 func (s *System) isAnonymous(id string) bool {
-	return strings.HasPrefix(id, s.anon) || strings.Contains(id, "/"+s.anon)
+	return strings.HasPrefix(id, s.anonPrefix) || strings.Contains(id, "/"+s.anonPrefix)
 }

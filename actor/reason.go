@@ -10,8 +10,7 @@ import (
 	"github.com/pando-go/pando/actor/internal/actorpb"
 )
 
-// reasons pairs what travels with what errors.Is finds, in the order in which
-// they are tried.
+// reasons maps the reasons on the wire to sentinels, in the order in which they are tried.
 var reasons = [...]struct {
 	wire actorpb.Reason
 	err  error
@@ -28,7 +27,7 @@ var reasons = [...]struct {
 	{actorpb.Reason_REASON_NOT_EXPOSED, ErrNotExposed},
 }
 
-// refusal is what an asker gets when its question was not delivered.
+// refusal is what an asker gets when its ask was not delivered.
 func refusal(reason error) *actorpb.Failure {
 	answered := errors.Is(reason, ErrAnswerLost)
 	for _, r := range reasons {
@@ -43,11 +42,11 @@ func refusal(reason error) *actorpb.Failure {
 	return &actorpb.Failure{Reason: actorpb.Reason_REASON_OTHER, Text: fmt.Sprint(reason), Answered: answered}
 }
 
-// failed is what an asker gets when the behavior said no.
-func failed(err error) *actorpb.Failure {
-	// Sprint outlives an Error that panics, as that of a nil pointer in an error does.
+// behaviorFailure is what an asker gets when the behavior failed or called Fail.
+func behaviorFailure(err error) *actorpb.Failure {
+	// Sprint recovers if Error panics, as it may for a nil pointer in an error.
 	out := &actorpb.Failure{Reason: actorpb.Reason_REASON_FAILED, Text: fmt.Sprint(err)}
-	_ = guarded(func() error { // so may its Unwrap, and the asker must be told all the same
+	_ = safeCall(func() error { // Unwrap may panic too, and the asker still needs an answer
 		if f, ok := errors.AsType[*Failure](err); ok {
 			out.Code = f.Code
 		}
@@ -56,12 +55,14 @@ func failed(err error) *actorpb.Failure {
 	return out
 }
 
-// longestText is what is kept of a failure's text when all of it is too much for another node.
-const longestText = 1024
+// maxFailureText is the length in bytes to which a failure's text is cut if it cannot be sent
+// whole.
+const maxFailureText = 1024
 
-// answerAnyway tells an asker that the answer cannot reach it. It reports whether that
-// was a failure, which then goes with a text that can travel: nothing is lost.
-func (s *System) answerAnyway(to *pa.PID, answer any, reason error) bool {
+// reportLostAnswer tells an asker that its answer cannot be delivered. If the answer is a
+// failure, it is sent again with a truncated text. The result is then true, since nothing is
+// lost.
+func (s *System) reportLostAnswer(to *pa.PID, answer any, reason error) bool {
 	if !isAsker(to) || !errors.Is(reason, ErrNotPortable) && !errors.Is(reason, ErrMailboxFull) {
 		return false
 	}
@@ -69,20 +70,20 @@ func (s *System) answerAnyway(to *pa.PID, answer any, reason error) bool {
 	if !failed {
 		f = refusal(fmt.Errorf("%w: %w", ErrAnswerLost, reason))
 	}
-	short := &actorpb.Failure{Reason: f.Reason, Answered: f.Answered, Code: portable(f.Code), Text: portable(f.Text)}
+	short := &actorpb.Failure{Reason: f.Reason, Answered: f.Answered, Code: truncateText(f.Code), Text: truncateText(f.Text)}
 	if failed && short.Code == f.Code && short.Text == f.Text {
 		return false // it was tried
 	}
-	s.send(s.comeHome(to), short)
+	s.send(s.localizeAsker(to), short)
 	return failed
 }
 
-// portable is a text that any node can take.
-func portable(text string) string {
-	return strings.ToValidUTF8(text[:min(len(text), longestText)], "\uFFFD")
+// truncateText cuts text to maxFailureText and makes it valid UTF-8, so that any node accepts it.
+func truncateText(text string) string {
+	return strings.ToValidUTF8(text[:min(len(text), maxFailureText)], "\uFFFD")
 }
 
-// asError is the asker's end of refusal and failed.
+// asError is the inverse of refusal and behaviorFailure.
 func asError(ref string, f *actorpb.Failure) error {
 	if f.GetReason() == actorpb.Reason_REASON_FAILED {
 		return &Failure{Code: f.GetCode(), Text: f.GetText()}
@@ -91,29 +92,29 @@ func asError(ref string, f *actorpb.Failure) error {
 		if r.wire == f.GetReason() {
 			err := r.err
 			if err == ErrTimeout {
-				err = errLate
+				err = errAskTimeout
 			}
 			if f.GetAnswered() {
 				err = fmt.Errorf("%w: %w", ErrAnswerLost, err)
 			}
-			return &AskError{Ref: ref, Err: explain(err, f.GetText())}
+			return &AskError{Ref: ref, Err: withText(err, f.GetText())}
 		}
 	}
 	return &AskError{Ref: ref, Err: errors.New(f.GetText())}
 }
 
-// reasonText is a sentinel in the words of who met it.
-type reasonText struct {
+// reasonError matches a sentinel but has a more specific text.
+type reasonError struct {
 	text string
 	err  error
 }
 
-func (e *reasonText) Error() string { return e.text }
-func (e *reasonText) Unwrap() error { return e.err }
+func (e *reasonError) Error() string { return e.text }
+func (e *reasonError) Unwrap() error { return e.err }
 
 // Is matches the error of a service, such as sharding.ErrNobody, of which only the sentinel
 // and the words reach an asker.
-func (e *reasonText) Is(target error) bool {
+func (e *reasonError) Is(target error) bool {
 	for _, r := range reasons {
 		if errors.Is(e.err, r.err) && errors.Is(target, r.err) {
 			return strings.HasPrefix(e.text, target.Error())
@@ -122,15 +123,15 @@ func (e *reasonText) Is(target error) bool {
 	return false
 }
 
-func explain(err error, text string) error {
+func withText(err error, text string) error {
 	if text == "" || text == err.Error() {
 		return err
 	}
-	return &reasonText{text, err}
+	return &reasonError{text, err}
 }
 
-// IsRefusal tells an answer that stands for "not delivered" or "failed". It is small, and
-// remote lets it pass where a queue is full: who asked must not wait for nothing.
+// IsRefusal reports whether an answer stands for "not delivered" or "failed". It is small, and
+// remote lets it into a full queue, so that the asker does not wait in vain.
 func IsRefusal(answer any) bool {
 	switch answer.(type) {
 	case *actorpb.Failure, *pa.DeadLetterResponse:

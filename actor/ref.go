@@ -80,9 +80,9 @@ func (r Ref[M]) Send(ctx context.Context, m M) error {
 		return err
 	}
 	msg := any(m)
-	s := r.sys.begin(ctx, "tell", pid, msg)
+	s := r.sys.startSpan(ctx, "tell", pid, msg)
 	if s.header != nil {
-		msg = seal(msg, nil, s.header)
+		msg = wrapEnvelope(msg, nil, s.header)
 	}
 	err := r.sys.sendWait(ctx, pid, msg)
 	s.end(err)
@@ -93,7 +93,7 @@ func (r Ref[M]) Send(ctx context.Context, m M) error {
 func (s *System) sendWait(ctx context.Context, pid *pa.PID, msg any) error {
 	p, ok := s.proto.ProcessRegistry.Get(pid)
 	if !ok {
-		return s.absentAt(pid)
+		return s.notFoundReason(pid)
 	}
 	if w, ok := p.(Sender); ok {
 		return w.SendWait(ctx, pid, msg)
@@ -107,13 +107,13 @@ func (r Ref[M]) With(m M) Envelope { return Envelope{to: r.pid, sys: r.sys, cell
 
 // Envelope is a message with its receiver, whose types fit.
 type Envelope struct {
-	to   *pa.PID // nil if cell tells
+	to   *pa.PID // may be nil if cell is set
 	sys  *System
 	cell *core // to's, if known
 	msg  any
-	// limit is how long to wait for the answer, 0 for as long as the context says.
-	limit time.Duration
-	ack   bool // see Ack
+	// timeout is how long to wait for the answer, 0 for as long as the context says.
+	timeout time.Duration
+	ack     bool // see Ack
 }
 
 // Within bounds the wait for the answer: after d the ask ends with ErrTimeout, if
@@ -121,8 +121,8 @@ type Envelope struct {
 // bound costs next to nothing, where a context of its own for each ask costs more
 // than the ask. d of zero or less is over already.
 func (e Envelope) Within(d time.Duration) Envelope {
-	if e.limit = d; d <= 0 {
-		e.limit = -1
+	if e.timeout = d; d <= 0 {
+		e.timeout = -1
 	}
 	return e
 }
@@ -156,5 +156,5 @@ func (r Ref[M]) local() *core { return r.cell }
 // System is the system that the ref was made in, nil for the zero Ref.
 func (r Ref[M]) System() *System { return r.sys }
 
-// IsZero tells the zero Ref.
+// IsZero reports whether r is the zero Ref.
 func (r Ref[M]) IsZero() bool { return r.pid == nil && r.cell == nil }

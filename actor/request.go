@@ -8,17 +8,16 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// request is the envelope among cells: a message and who waits for an answer. The
-// cell that takes it out of its mailbox copies it and gives it back, so a question
-// costs no memory. It never reaches anybody else, who might keep it.
+// request is the pooled envelope between cells. The receiving cell copies it and returns it to
+// the pool, so an ask does not allocate. It never reaches other code, which might keep it.
 type request struct {
 	msg  any
-	from question
+	from replyTarget
 }
 
-type requests struct{ pool sync.Pool }
+type requestPool struct{ pool sync.Pool }
 
-func (r *requests) get(msg any, from question) *request {
+func (r *requestPool) get(msg any, from replyTarget) *request {
 	q, ok := r.pool.Get().(*request)
 	if !ok {
 		q = new(request)
@@ -27,13 +26,13 @@ func (r *requests) get(msg any, from question) *request {
 	return q
 }
 
-func (r *requests) put(q *request) {
+func (r *requestPool) put(q *request) {
 	*q = request{}
 	r.pool.Put(q)
 }
 
 // sendAs passes a message on whose answer goes to from. to is pid's cell, if known.
-func (s *System) sendAs(to *core, pid *pa.PID, msg any, from question) {
+func (s *System) sendAs(to *core, pid *pa.PID, msg any, from replyTarget) {
 	if to == nil || to.dead.Load() {
 		if pid == nil && to != nil {
 			pid = to.self()
@@ -42,18 +41,18 @@ func (s *System) sendAs(to *core, pid *pa.PID, msg any, from question) {
 	}
 	switch {
 	case to == nil:
-		s.send(pid, seal(msg, from.pid(), nil))
-	case from.nobody():
+		s.send(pid, wrapEnvelope(msg, from.pid(), nil))
+	case from.isEmpty():
 		(*process)(to).SendUserMessage(pid, msg)
-	case !to.ours() || isBatch(msg): // the mailbox may look into it, or takes it apart
-		(*process)(to).SendUserMessage(pid, seal(msg, from.pid(), nil))
+	case !to.hasDefaultMailbox() || isBatch(msg): // the mailbox may look into it, or takes it apart
+		(*process)(to).SendUserMessage(pid, wrapEnvelope(msg, from.pid(), nil))
 	default:
 		(*process)(to).SendUserMessage(pid, s.requests.get(msg, from))
 	}
 }
 
-// pass sends the message in hand on, with its headers.
-func (c *core) pass(to *core, pid *pa.PID, from question) {
+// forwardCurrent sends the current message on, with its headers.
+func (c *core) forwardCurrent(to *core, pid *pa.PID, from replyTarget) {
 	if c.env == nil || len(c.env.Header) == 0 {
 		c.sys.sendAs(to, pid, c.msg, from)
 		return
@@ -61,24 +60,25 @@ func (c *core) pass(to *core, pid *pa.PID, from question) {
 	if pid == nil {
 		pid = to.self()
 	}
-	c.sys.send(pid, seal(c.msg, from.pid(), c.env.Header))
+	c.sys.send(pid, wrapEnvelope(c.msg, from.pid(), c.env.Header))
 }
 
-// follow lets a question that is passed on to another node end when that is removed. A nil
-// pid is that of a cell.
-func (s *System) follow(from *question, to *pa.PID) {
+// trackForward makes an ask that is forwarded to another node fail when that node is removed. A
+// nil to stands for a local cell.
+func (s *System) trackForward(from *replyTarget, to *pa.PID) {
 	if to != nil && !s.isLocal(to) {
 		s.Passed(from.pid(), to)
 	}
 }
 
-// severalNodes is the address of a PID that stands for all the nodes that have a question. Its
-// id lists them, as ADDRESS or ADDRESS#UID, with spaces between.
-const severalNodes = "$nodes"
+// multiNodeAddress is the address of a PID that stands for all the nodes that have an ask. Its id
+// lists them, as ADDRESS or ADDRESS#UID, separated by spaces.
+const multiNodeAddress = "$nodes"
 
-// followAll lets a question that is passed on to other nodes only end when the last is removed.
-func (s *System) followAll(from question, to []*routee) {
-	if from.nobody() {
+// trackBroadcast makes an ask whose routees are all remote fail when the last of their nodes is
+// removed.
+func (s *System) trackBroadcast(from replyTarget, to []*routee) {
+	if from.isEmpty() {
 		return
 	}
 	var nodes []string
@@ -91,13 +91,13 @@ func (s *System) followAll(from question, to []*routee) {
 		nodes = append(nodes, pid.Address+pid.Id[len(bare):])
 	}
 	slices.Sort(nodes)
-	s.Passed(from.pid(), pa.NewPID(severalNodes, strings.Join(slices.Compact(nodes), " ")))
+	s.Passed(from.pid(), pa.NewPID(multiNodeAddress, strings.Join(slices.Compact(nodes), " ")))
 }
 
-// strike takes a node off the list of a question that several have. It is true if none is left.
-func (c *call) strike(node *pa.PID) bool {
+// removeNode takes a node off the list of a broadcast ask, and reports whether none is left.
+func (c *pendingAsk) removeNode(node *pa.PID) bool {
 	left := slices.DeleteFunc(strings.Split(c.to.Id, " "), func(n string) bool { return n == node.Address || n == node.Address+node.Id })
-	c.to = pa.NewPID(severalNodes, strings.Join(left, " "))
+	c.to = pa.NewPID(multiNodeAddress, strings.Join(left, " "))
 	return len(left) == 0
 }
 
@@ -106,21 +106,21 @@ func isBatch(msg any) bool {
 	return ok
 }
 
-// plainMessage is a message in a form that anybody understands.
-func plainMessage(msg any) any {
+// toProtoactorMessage replaces a pooled request by protoactor's envelope.
+func toProtoactorMessage(msg any) any {
 	if q, ok := msg.(*request); ok {
-		return seal(q.msg, q.from.pid(), nil)
+		return wrapEnvelope(q.msg, q.from.pid(), nil)
 	}
 	return msg
 }
 
-// open takes a message out of whatever envelope it is in.
-func open(msg any) (bare any, from question) {
+// unwrapEnvelope takes a message out of whatever envelope it is in.
+func unwrapEnvelope(msg any) (bare any, from replyTarget) {
 	switch m := msg.(type) {
 	case *request:
 		return m.msg, m.from
 	case *pa.MessageEnvelope:
-		return m.Message, question{asker: m.Sender}
+		return m.Message, replyTarget{asker: m.Sender}
 	}
-	return msg, question{}
+	return msg, replyTarget{}
 }

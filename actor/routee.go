@@ -14,14 +14,14 @@ import (
 // router.
 type routee struct {
 	ref  Ref[any]
-	text string // of the ref
-	hash uint64 // its place in a consistent hash
-	box  sized  // nil if it cannot be seen
-	slot int    // in a pool
+	text string         // of the ref
+	hash uint64         // its place in a consistent hash
+	box  messageCounter // nil if it cannot be seen
+	slot int            // in a pool
 }
 
-// sized is a mailbox as far as a router looks.
-type sized interface{ UserMessageCount() int }
+// messageCounter is what a router needs of a mailbox.
+type messageCounter interface{ UserMessageCount() int }
 
 // refAs claims that an actor accepts another type.
 func refAs[B, A any](r Ref[A]) Ref[B] { return Ref[B]{pid: r.pid, sys: r.sys, cell: r.cell} }
@@ -34,8 +34,8 @@ func newRoutee(ref Ref[any], place string) *routee {
 	return r
 }
 
-// waiting is the number of messages in the routee's mailbox.
-func (r *routee) waiting() int {
+// mailboxLen is the number of messages in the routee's mailbox.
+func (r *routee) mailboxLen() int {
 	if r.box == nil {
 		return math.MaxInt
 	}
@@ -49,56 +49,55 @@ type pool[M any] struct {
 	slots []slot
 }
 
-// slot is the place of a routee, by which its keys and its name last longer than
-// the routee itself.
+// slot is a position in a pool. It outlives its routee, so a replacement gets the same keys.
 type slot struct {
-	born time.Time // when who is in it came
-	ends int       // how many ended young, one after the other
-	made int       // routees so far, also before the router was restarted
+	startedAt  time.Time // of the present routee
+	earlyStops int       // consecutive routees that stopped early or failed to spawn
+	spawned    int       // routees so far, also before the router was restarted
 }
 
-// name is never used twice, so that nothing meant for a routee reaches another.
-func (s *slot) name(i int) string {
-	s.made++
-	if s.made == 1 {
+// nextName never repeats a name, so that nothing meant for a routee reaches another.
+func (s *slot) nextName(i int) string {
+	s.spawned++
+	if s.spawned == 1 {
 		return strconv.Itoa(i + 1)
 	}
-	return fmt.Sprintf("%d-%d", i+1, s.made)
+	return fmt.Sprintf("%d-%d", i+1, s.spawned)
 }
 
-// fill starts the routee of an empty slot.
-func (p *pool[M]) fill(c *Context[any], r *router[M], i int) {
-	ref, err := Spawn(c, p.slots[i].name(i), p.new, p.opts...)
+// spawnRoutee starts the routee of an empty slot.
+func (p *pool[M]) spawnRoutee(c *Context[any], r *router[M], i int) {
+	ref, err := Spawn(c, p.slots[i].nextName(i), p.new, p.opts...)
 	if err != nil {
 		if !errors.Is(err, ErrStopped) {
 			c.Log().Error("router cannot start a routee", "slot", i+1, "err", err)
-			p.later(c, i)
+			p.retryLater(c, i)
 		}
 		return
 	}
 	to := newRoutee(refAs[any](ref), strconv.Itoa(i+1))
-	to.slot, p.slots[i].born = i, time.Now()
+	to.slot, p.slots[i].startedAt = i, time.Now()
 	r.add(to)
 	c.Watch(ref)
 }
 
-// ended replaces the routee of a slot that is no more.
-func (p *pool[M]) ended(c *Context[any], r *router[M], i int) {
+// replaceRoutee refills a slot: at once the first time, with back-off if its routees keep stopping.
+func (p *pool[M]) replaceRoutee(c *Context[any], r *router[M], i int) {
 	s := &p.slots[i]
-	if time.Since(s.born) >= calm {
-		s.ends = 0
+	if time.Since(s.startedAt) >= failureResetAfter {
+		s.earlyStops = 0
 	}
-	if s.ends == 0 {
-		s.ends++
-		p.fill(c, r, i)
+	if s.earlyStops == 0 {
+		s.earlyStops++
+		p.spawnRoutee(c, r, i)
 	} else {
-		p.later(c, i)
+		p.retryLater(c, i)
 	}
 }
 
-// later tries again after a pause that doubles.
-func (p *pool[M]) later(c *Context[any], i int) {
+// retryLater tries again after a pause that doubles.
+func (p *pool[M]) retryLater(c *Context[any], i int) {
 	s := &p.slots[i]
-	s.ends++
-	c.After(Backoff{}.pause(s.ends-1), &refill{i})
+	s.earlyStops++
+	c.After(Backoff{}.delay(s.earlyStops-1), &refill{i})
 }

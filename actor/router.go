@@ -15,9 +15,9 @@ const maxPool = 1 << 24
 // Pool starts a router and, as its children, size routees that it shares messages
 // out to. opts are those of the routees. A routee that stops is replaced: at once,
 // or after a growing pause if that happens to it again and again. One that fails
-// is its supervisor's affair; if that escalates, the whole pool is restarted.
+// is left to its supervisor; if that escalates, the whole pool is restarted.
 //
-// The ref is used like that of one routee: a question is passed on with its asker.
+// The ref is used like that of one routee: an ask is passed on with its asker.
 // What one sender sends through a router to the same routee keeps its order.
 // Stopping the router stops the routees, and what is queued for them becomes dead
 // letters. A router never waits for room, not for [Ref.Send] either: what a routee's full
@@ -32,7 +32,7 @@ func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Ro
 		faults = append(faults, errors.New("actor: a pool needs a constructor"))
 	}
 	p := &pool[M]{new: new, opts: opts, slots: make([]slot, size)}
-	return route(in, name, r, faults, nil, func(b *router[M]) { b.pool = p })
+	return spawnRouter(in, name, r, faults, nil, func(b *router[M]) { b.pool = p })
 }
 
 // Group starts a router that shares messages out to actors which exist already,
@@ -48,12 +48,12 @@ func Group[M any](in Spawner, name string, routees []Ref[M], r Routing[M], opts 
 		}
 	}
 	members := slices.Clone(routees)
-	return route(in, name, r, faults, opts, func(b *router[M]) { b.members = &members })
+	return spawnRouter(in, name, r, faults, opts, func(b *router[M]) { b.members = &members })
 }
 
 // KeepRoutees has a [Group] keep routees that have ended until [RemoveRoutee]: for
 // whoever knows from elsewhere which ones there are.
-func KeepRoutees() SpawnOption { return optionFunc(func(p *plan) { p.keeps = true }) }
+func KeepRoutees() SpawnOption { return optionFunc(func(p *spawnConfig) { p.keepRoutees = true }) }
 
 // AddRoutee adds an actor to a group, behind the messages that the group has got
 // already; one that is in it stays as it is.
@@ -66,8 +66,8 @@ func RemoveRoutee[M any](group, who Ref[M]) { tellRouter(group, &leaveGroup{refA
 // moment. Errors are those of Ask; ErrMessageType for an actor that is no router.
 func Routees[M any](ctx context.Context, of Ref[M]) ([]Ref[M], error) {
 	e := refAs[any](of).With(&listRoutees{})
-	if !mayRoute(of) {
-		return nil, e.fail(errNoRouter)
+	if !mayBeRouter(of) {
+		return nil, e.askError(errNoRouter)
 	}
 	return Ask[[]Ref[M]](ctx, e)
 }
@@ -80,31 +80,31 @@ type (
 	refill      struct{ slot int }
 )
 
-// ExemptFromLimit keeps a full mailbox from costing a change of the group.
+// ExemptFromLimit keeps a full mailbox from dropping a change of the group.
 func (*joinGroup) ExemptFromLimit() {}
 
 // ExemptFromLimit is as for joinGroup.
 func (*leaveGroup) ExemptFromLimit() {}
 
-var errNoRouter = explain(ErrMessageType, "actor: this actor is no router")
+var errNoRouter = withText(ErrMessageType, "actor: this actor is no router")
 
-// mayRoute is false for a cell that is no router: a behavior that takes any message
-// would be given what is none of the user's.
-func mayRoute[M any](r Ref[M]) bool {
+// mayBeRouter is false for a cell that is not a router. It keeps a router's control messages from
+// a behavior that accepts any message.
+func mayBeRouter[M any](r Ref[M]) bool {
 	c := r.sys.coreOf(r.PID())
-	return c == nil || c.plan.router
+	return c == nil || c.config.isRouter
 }
 
 func tellRouter[M any](router Ref[M], msg any) {
-	if !mayRoute(router) {
+	if !mayBeRouter(router) {
 		router.sys.DeadLetter(router.PID(), nil, msg, errNoRouter)
 		return
 	}
 	refAs[any](router).Tell(msg)
 }
 
-// route spawns a router that setup completes.
-func route[M any](in Spawner, name string, r Routing[M], faults []error, opts []SpawnOption, setup func(*router[M])) (Ref[M], error) {
+// spawnRouter spawns a router that setup completes.
+func spawnRouter[M any](in Spawner, name string, r Routing[M], faults []error, opts []SpawnOption, setup func(*router[M])) (Ref[M], error) {
 	if r == nil {
 		faults = append(faults, errors.New("actor: a router needs a Routing"))
 	} else {
@@ -113,19 +113,19 @@ func route[M any](in Spawner, name string, r Routing[M], faults []error, opts []
 	if err := errors.Join(faults...); err != nil {
 		return Ref[M]{}, fmt.Errorf("spawn router %q: %w", name, err)
 	}
-	routes := optionFunc(func(p *plan) { p.router = true })
+	routes := optionFunc(func(p *spawnConfig) { p.isRouter = true })
 	opts = append([]SpawnOption{routes, WithSupervisor(SupervisorFunc(superviseRouter))}, opts...)
 	// The behavior takes any message, so that a router can be told of its routees.
 	ref, err := Spawn(in, name, func() Behavior[any] {
-		b := &router[M]{strategy: r(), at: map[string]int{}}
+		b := &router[M]{strategy: r(), index: map[string]int{}}
 		setup(b)
 		return b
 	}, opts...)
 	return refAs[M](ref), err
 }
 
-// superviseRouter keeps a message whose key function panics from costing all
-// routees their lives. What has no message was escalated by a routee.
+// superviseRouter resumes after a panic of the key function, since a restart would stop all
+// routees. A fault without a message was escalated by a routee.
 func superviseRouter(f Fault) Decision {
 	if f.Message != nil {
 		return Resume()
@@ -138,17 +138,17 @@ func superviseRouter(f Fault) Decision {
 type router[M any] struct {
 	strategy Strategy[M]
 	routees  []*routee
-	at       map[string]int // where among the routees, by text
+	index    map[string]int // into routees, by the text of the ref
 	members  *[]Ref[M]      // of a group, to begin with; a restart keeps them
 	pool     *pool[M]       // nil for a group
-	open     map[*gathering]bool
+	gathers  map[*gatherState]bool
 }
 
 // Started finds the first routees.
 func (r *router[M]) Started(c *Context[any]) error {
 	if r.pool != nil {
 		for i := range r.pool.slots {
-			r.pool.fill(c, r, i)
+			r.pool.spawnRoutee(c, r, i)
 		}
 		return nil
 	}
@@ -158,47 +158,47 @@ func (r *router[M]) Started(c *Context[any]) error {
 	return nil
 }
 
-// Receive shares out a message, or hears of a change.
+// Receive routes a message or handles a control message.
 func (r *router[M]) Receive(c *Context[any], msg any) error {
 	switch m := msg.(type) {
 	case *refill:
-		r.pool.fill(c, r, m.slot)
+		r.pool.spawnRoutee(c, r, m.slot)
 	case *gathered:
-		r.gathered(m)
+		r.handleGathered(m)
 	case *listRoutees:
 		c.Reply(r.list())
 	case *joinGroup:
-		r.change(c, msg, func() { r.join(c, m.who) })
+		r.changeGroup(c, msg, func() { r.join(c, m.who) })
 	case *leaveGroup:
-		r.change(c, msg, func() { r.leave(c, m.who) })
+		r.changeGroup(c, msg, func() { r.leave(c, m.who) })
 	case M:
-		r.share(c, m)
+		r.route(c, m)
 	default: // only the untyped side can send it
 		refuseMessage[M](c, msg)
 	}
 	return nil
 }
 
-// Terminated hears of the end of a routee.
+// Terminated removes a routee, and replaces it in a pool.
 func (r *router[M]) Terminated(c *Context[any], who Gone) error {
-	if to := r.drop(who.Ref); to != nil && r.pool != nil {
-		r.pool.ended(c, r, to.slot)
+	if to := r.remove(who.Ref); to != nil && r.pool != nil {
+		r.pool.replaceRoutee(c, r, to.slot)
 	}
 	return nil
 }
 
-// Stopped tells who still waits that there will be no answer.
+// Stopped saves a group's members for a restart, and fails the pending gathers.
 func (r *router[M]) Stopped(*Context[any], error) {
 	if r.pool == nil {
 		*r.members = r.list()
 	}
-	for g := range r.open {
+	for g := range r.gathers {
 		g.fail(ErrStopped)
 	}
 }
 
-// share passes the message in hand on.
-func (r *router[M]) share(c *Context[any], m M) {
+// route passes the current message on.
+func (r *router[M]) route(c *Context[any], m M) {
 	if len(r.routees) == 0 {
 		c.Forward(Ref[any]{}) // a dead letter, of which the asker hears
 		return
@@ -208,15 +208,15 @@ func (r *router[M]) share(c *Context[any], m M) {
 		c.Forward(r.routees[i].ref)
 		return
 	}
-	asked := c.cell.asked
-	if s, ok := r.strategy.(interface{ gathers() time.Duration }); ok && !asked.nobody() {
+	replyTo := c.cell.replyTo
+	if s, ok := r.strategy.(interface{ gathers() time.Duration }); ok && !replyTo.isEmpty() {
 		r.gather(c, m, s.gathers())
 		return
 	}
-	c.cell.asked = question{} // the routees' to answer
-	c.cell.sys.followAll(asked, r.routees)
+	c.cell.replyTo = replyTarget{} // the routees answer
+	c.cell.sys.trackBroadcast(replyTo, r.routees)
 	for _, to := range r.routees {
-		c.cell.pass(to.ref.cell, to.ref.pid, asked)
+		c.cell.forwardCurrent(to.ref.cell, to.ref.pid, replyTo)
 	}
 }
 
@@ -228,8 +228,8 @@ func (r *router[M]) list() []Ref[M] {
 	return out
 }
 
-// change is for groups only.
-func (r *router[M]) change(c *Context[any], msg any, do func()) {
+// changeGroup calls do in a group. A pool refuses the message.
+func (r *router[M]) changeGroup(c *Context[any], msg any, do func()) {
 	if r.pool != nil {
 		refuseMessage[M](c, msg)
 		return
@@ -240,48 +240,48 @@ func (r *router[M]) change(c *Context[any], msg any, do func()) {
 // refuseMessage is for what a router of M does not take.
 func refuseMessage[M any](c *Context[any], msg any) {
 	text := fmt.Sprintf("actor: this router accepts %v, not %T", reflect.TypeFor[M](), msg)
-	c.System().DeadLetter(c.Self().PID(), c.Proto().Sender(), msg, explain(ErrMessageType, text))
+	c.System().DeadLetter(c.Self().PID(), c.Proto().Sender(), msg, withText(ErrMessageType, text))
 }
 
-// join also takes note that another actor has the name of one that may have ended.
+// join adds a routee. It replaces one of the same name, which may have terminated.
 func (r *router[M]) join(c *Context[any], who Ref[any]) {
 	if who.IsZero() {
 		return
 	}
 	r.add(newRoutee(who, who.String()))
-	if who.PID().Address != EntityAddress && !c.cell.plan.keeps {
+	if who.PID().Address != EntityAddress && !c.cell.config.keepRoutees {
 		c.Watch(who)
 	}
 }
 
 func (r *router[M]) add(to *routee) {
-	if i, ok := r.at[to.text]; ok {
+	if i, ok := r.index[to.text]; ok {
 		r.routees[i] = to
 		return
 	}
-	r.at[to.text] = len(r.routees)
+	r.index[to.text] = len(r.routees)
 	r.routees = append(r.routees, to)
 }
 
 func (r *router[M]) leave(c *Context[any], who Ref[any]) {
 	if !who.IsZero() {
-		r.drop(who.String())
+		r.remove(who.String())
 		c.Unwatch(who)
 	}
 }
 
-// drop gives the place of a routee to the last one, since thousands may go at once. It returns
-// the routee, nil if there is none.
-func (r *router[M]) drop(text string) *routee {
-	i, ok := r.at[text]
+// remove returns the removed routee, or nil. It moves the last routee into the gap, since
+// thousands may go at once.
+func (r *router[M]) remove(text string) *routee {
+	i, ok := r.index[text]
 	if !ok {
 		return nil
 	}
 	gone, last := r.routees[i], len(r.routees)-1
 	r.routees[i] = r.routees[last]
-	r.at[r.routees[i].text] = i
+	r.index[r.routees[i].text] = i
 	r.routees[last] = nil
 	r.routees = r.routees[:last]
-	delete(r.at, text)
+	delete(r.index, text)
 	return gone
 }

@@ -25,16 +25,16 @@ type Strategy[M any] interface {
 // toAll is what pick returns for all routees.
 const toAll = -1
 
-// plainly is embedded where there is nothing to validate.
-type plainly struct{}
+// noValidation is embedded where there is nothing to validate.
+type noValidation struct{}
 
-func (plainly) validate() error { return nil }
+func (noValidation) validate() error { return nil }
 
 // RoundRobin gives each routee its turn.
 func RoundRobin[M any]() Strategy[M] { return &roundRobin[M]{} }
 
 type roundRobin[M any] struct {
-	plainly
+	noValidation
 	next int
 }
 
@@ -47,34 +47,34 @@ func (s *roundRobin[M]) pick(_ M, among []*routee) int {
 // Random draws a routee for each message.
 func Random[M any]() Strategy[M] { return random[M]{} }
 
-type random[M any] struct{ plainly }
+type random[M any] struct{ noValidation }
 
 func (random[M]) pick(_ M, among []*routee) int { return rand.IntN(len(among)) }
 
 // Broadcast gives each message to all routees. Of their answers the first one
-// reaches the asker and the others are dead letters: for questions there is
+// reaches the asker and the others are dead letters: for asks there is
 // [ScatterGather].
 func Broadcast[M any]() Strategy[M] { return broadcast[M]{} }
 
-type broadcast[M any] struct{ plainly }
+type broadcast[M any] struct{ noValidation }
 
 func (broadcast[M]) pick(M, []*routee) int { return toAll }
 
-// SmallestMailbox picks the routee for which the fewest messages wait, beside the
-// one that it has in hand; equal ones take turns. A mailbox that cannot be seen, such as that of an actor on another
+// SmallestMailbox picks the routee for which the fewest messages wait, not counting the current
+// one; equal ones take turns. A mailbox that cannot be seen, such as that of an actor on another
 // node, counts as fuller than any other.
-func SmallestMailbox[M any]() Strategy[M] { return &smallest[M]{} }
+func SmallestMailbox[M any]() Strategy[M] { return &smallestMailbox[M]{} }
 
-type smallest[M any] struct {
-	plainly
+type smallestMailbox[M any] struct {
+	noValidation
 	next int
 }
 
-func (s *smallest[M]) pick(_ M, among []*routee) int {
+func (s *smallestMailbox[M]) pick(_ M, among []*routee) int {
 	best, least := 0, math.MaxInt
 	for i := range among {
 		at := (s.next + i) % len(among)
-		n := among[at].waiting()
+		n := among[at].mailboxLen()
 		if i == 0 || n < least {
 			best, least = at, n
 		}
@@ -91,21 +91,21 @@ func (s *smallest[M]) pick(_ M, among []*routee) int {
 // choice depends on key and refs alone, in a pool on key and size, so it is the
 // same after a restart and on other nodes. key must not be nil nor keep m.
 func ConsistentHash[M any](key func(m M) string) Routing[M] {
-	return func() Strategy[M] { return consistent[M]{key} }
+	return func() Strategy[M] { return consistentHash[M]{key} }
 }
 
-// consistent hashes by rendezvous: each routee draws a number for the key, and the
+// consistentHash hashes by rendezvous: each routee draws a number for the key, and the
 // highest wins. Taking one away leaves the order of the others as it was.
-type consistent[M any] struct{ key func(M) string }
+type consistentHash[M any] struct{ key func(M) string }
 
-func (s consistent[M]) validate() error {
+func (s consistentHash[M]) validate() error {
 	if s.key == nil {
 		return errors.New("actor: ConsistentHash needs a key function")
 	}
 	return nil
 }
 
-func (s consistent[M]) pick(m M, among []*routee) int {
+func (s consistentHash[M]) pick(m M, among []*routee) int {
 	h := xxhash.Sum64String(s.key(m))
 	best, top := 0, uint64(0)
 	for i, r := range among {
@@ -116,22 +116,22 @@ func (s consistent[M]) pick(m M, among []*routee) int {
 	return best
 }
 
-// ScatterGather gives a question to all routees and its asker the first answer
+// ScatterGather gives an ask to all routees and its asker the first answer
 // that is no failure. If all fail the asker gets what the first one to fail said;
 // if some fail and the others say nothing within d, ErrTimeout. A message that
 // nobody waits for is broadcast.
 func ScatterGather[M any](d time.Duration) Routing[M] {
-	return func() Strategy[M] { return scatter[M]{within: d} }
+	return func() Strategy[M] { return scatterGather[M]{within: d} }
 }
 
-type scatter[M any] struct{ within time.Duration }
+type scatterGather[M any] struct{ within time.Duration }
 
-func (scatter[M]) pick(M, []*routee) int { return toAll }
+func (scatterGather[M]) pick(M, []*routee) int { return toAll }
 
 // gathers tells the router to collect answers.
-func (s scatter[M]) gathers() time.Duration { return s.within }
+func (s scatterGather[M]) gathers() time.Duration { return s.within }
 
-func (s scatter[M]) validate() error {
+func (s scatterGather[M]) validate() error {
 	if s.within <= 0 {
 		return errors.New("actor: ScatterGather needs a positive duration")
 	}

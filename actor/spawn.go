@@ -10,11 +10,11 @@ import (
 // Spawner is where an actor can be spawned: a *System, or the *Context of the
 // actor that becomes its parent.
 type Spawner interface {
-	// place checks a name, completes it to an id, and tells under whom it goes.
-	place(name string) (p place, err error)
+	// spawnTarget returns the id and the parent for a new actor of that name.
+	spawnTarget(name string) (p spawnTarget, err error)
 }
 
-type place struct {
+type spawnTarget struct {
 	sys    *System
 	id     string // "" for one that is made when somebody asks
 	name   string // the id's last part
@@ -33,32 +33,32 @@ func Spawn[M any](in Spawner, name string, new func() Behavior[M], opts ...Spawn
 	return spawnIn(in, name, new, opts)
 }
 
-func (s *System) place(name string) (place, error) {
+func (s *System) spawnTarget(name string) (spawnTarget, error) {
 	if s.closed.Load() {
-		return place{}, fmt.Errorf("spawn %q: %w", name, ErrStopped)
+		return spawnTarget{}, fmt.Errorf("spawn %q: %w", name, ErrStopped)
 	}
-	return place{sys: s, id: name}, nil
+	return spawnTarget{sys: s, id: name}, nil
 }
 
 // spawnIn is Spawn without a check of the name.
 func spawnIn[M any](in Spawner, name string, new func() Behavior[M], opts []SpawnOption) (Ref[M], error) {
-	p, err := in.place(name)
+	p, err := in.spawnTarget(name)
 	if err != nil {
 		return Ref[M]{}, err
 	}
 	parent := p.parent
-	if parent != nil && parent.plan.spawn != nil { // the user's middleware wants a say
+	if parent != nil && parent.config.spawn != nil { // go through the user's spawn middleware
 		pid, err := parent.SpawnNamed(Props(new, opts...), p.name)
 		if err != nil {
 			return Ref[M]{}, err
 		}
 		return Ref[M]{pid: pid, sys: p.sys, cell: p.sys.coreOf(pid)}, nil
 	}
-	under := p.sys.guardian.self
+	parentPID := p.sys.guardian.self
 	if parent != nil {
-		under = parent.self()
+		parentPID = parent.self()
 	}
-	c, err := spawnCell(p.sys, p.id, under, new, p.sys.plan(opts))
+	c, err := spawnCell(p.sys, p.id, parentPID, new, p.sys.spawnConfig(opts))
 	if err != nil {
 		return Ref[M]{}, err
 	}
@@ -75,7 +75,7 @@ var errNoSystem = errors.New("actor: no System was made for this protoactor syst
 // NewSystem or brought in by Adopt. As there, spawning panics if new does when
 // Spawn has no error to return. Protoactor's own options work as those of this package.
 func Props[M any](new func() Behavior[M], opts ...SpawnOption) *pa.Props {
-	return propsFor(opts, func(s *System, id string, parent *pa.PID, p *plan) (*pa.PID, error) {
+	return propsFor(opts, func(s *System, id string, parent *pa.PID, p *spawnConfig) (*pa.PID, error) {
 		c, err := spawnCell(s, id, parent, new, p)
 		if err != nil {
 			return nil, err
@@ -85,8 +85,8 @@ func Props[M any](new func() Behavior[M], opts ...SpawnOption) *pa.Props {
 }
 
 // spawnCell starts a typed actor.
-func spawnCell[M any](s *System, id string, parent *pa.PID, new func() Behavior[M], p *plan) (*core, error) {
-	if id != "" && s.taken(id) {
+func spawnCell[M any](s *System, id string, parent *pa.PID, new func() Behavior[M], p *spawnConfig) (*core, error) {
+	if id != "" && s.isRegistered(id) {
 		return nil, fmt.Errorf("spawn %q: %w", id, ErrNameTaken)
 	}
 	first, err := construct(new)
@@ -102,7 +102,7 @@ func spawnCell[M any](s *System, id string, parent *pa.PID, new func() Behavior[
 	return &c.core, nil
 }
 
-// spawnError is what launch returned for who spawns.
+// spawnError wraps an error of launch for the caller of Spawn.
 func spawnError(id string, err error) error {
 	if _, ok := err.(*panicError); ok {
 		return &SpawnError{Name: id, Err: err}
@@ -110,8 +110,9 @@ func spawnError(id string, err error) error {
 	return fmt.Errorf("spawn %q: %w", id, err)
 }
 
-// taken tells early that an id is in use, before user code runs in vain.
-func (s *System) taken(id string) bool {
+// isRegistered reports whether an id is in use. Spawn checks it before it runs the user's
+// constructor.
+func (s *System) isRegistered(id string) bool {
 	_, ok := s.proto.ProcessRegistry.GetLocal(id)
 	return ok
 }
@@ -119,30 +120,30 @@ func (s *System) taken(id string) bool {
 // launch registers a cell and lets it run. The error is ErrNameTaken, ErrStopped if
 // the system was closed while the behavior was made, or a panic of an option's. If
 // starting the actor does nothing that can be seen, it waits for the first message.
-func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *plan, starts bool) error {
+func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *spawnConfig, starts bool) error {
 	select {
-	case <-s.ended: // a parent of protoactor's may outlive an adopted system
+	case <-s.terminated: // a parent of protoactor's may outlive an adopted system
 		return ErrStopped
 	default:
 	}
 	if parent == nil {
 		parent = s.guardian.self
 	}
-	c.sys, c.h, c.plan, c.parent = s, h, p, parent
-	c.straight = !p.filtered()
+	c.sys, c.h, c.config, c.parent = s, h, p, parent
+	c.unfiltered = !p.filtered()
 	if id == "" {
-		c.num = s.counter.Add(1)
+		c.num = s.anonSeq.Add(1)
 	} else {
 		name := id // the parameter itself would go to the heap for anonymous actors too
 		c.name = &name
 	}
-	runs := p.dispatcher
-	if runs == nil {
-		runs = s.pool
+	dispatcher := p.dispatcher
+	if dispatcher == nil {
+		dispatcher = s.dispatcher
 	}
 	if p.mailbox == nil {
-		c.box.Init(c, runs)
-	} else if err := c.makeBox(runs); err != nil {
+		c.box.Init(c, dispatcher)
+	} else if err := c.makeMailbox(dispatcher); err != nil {
 		return err
 	}
 	top := parent == s.guardian.self
@@ -153,7 +154,7 @@ func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *plan, 
 			return ErrStopped
 		}
 	}
-	if !s.admit(c) {
+	if !s.register(c) {
 		if top {
 			s.guardian.children.done()
 		}
@@ -161,43 +162,43 @@ func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *plan, 
 	}
 	var err error
 	if len(p.inits) > 0 {
-		err = c.init()
+		err = c.runOnInit()
 	}
-	if err == nil && (starts || !c.ours() || !c.straight) {
+	if err == nil && (starts || !c.hasDefaultMailbox() || !c.unfiltered) {
 		c.postSystem(startedMessage)
 	}
 	if err != nil || top && s.closed.Load() { // spawned while Close was listing
 		c.postSystem(stopMessage)
 	}
-	if c.ours() {
+	if c.hasDefaultMailbox() {
 		c.box.Start()
 	} else {
-		c.other.Start()
+		c.custom.Start()
 	}
 	return err
 }
 
-// makeBox gives the actor the mailbox that it was spawned with.
-func (c *core) makeBox(runs pa.Dispatcher) (err error) {
-	defer catch(&err)
-	c.other = &otherBox{c.plan.mailbox()}
-	c.other.RegisterHandlers(c, runs)
+// makeMailbox gives the actor the mailbox that it was spawned with.
+func (c *core) makeMailbox(dispatcher pa.Dispatcher) (err error) {
+	defer recoverInto(&err)
+	c.custom = &customMailbox{c.config.mailbox()}
+	c.custom.RegisterHandlers(c, dispatcher)
 	return nil
 }
 
-// init calls what WithOnInit was given. It may have told others of the actor, so one
+// runOnInit calls what WithOnInit was given. It may have told others of the actor, so one
 // that fails here ends like any other.
-func (c *core) init() (err error) {
-	defer catch(&err)
-	for _, init := range c.plan.inits {
-		init(c.shown())
+func (c *core) runOnInit() (err error) {
+	defer recoverInto(&err)
+	for _, init := range c.config.inits {
+		init(c.decoratedContext())
 	}
 	return nil
 }
 
 // construct calls the user's constructor.
 func construct[M any](new func() Behavior[M]) (b Behavior[M], err error) {
-	defer catch(&err)
+	defer recoverInto(&err)
 	b = new()
 	if b == nil {
 		return nil, errors.New("the constructor returned nil")

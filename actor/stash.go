@@ -13,47 +13,47 @@ const maxStash = 1000
 
 // stash is what an actor has kept for later.
 type stash struct {
-	kept   []turn // in the order in which they were stashed
-	replay []turn // unstashed, oldest first: handled before the mailbox
-	count  uint64 // of messages that were stashed for the first time
-	hand   uint64 // which of them is in hand, 0 if it is another message
+	stashed    []delivery // in the order in which they were stashed
+	replay     []delivery // unstashed, oldest first: handled before the mailbox
+	lastSeq    uint64     // counts messages that are stashed for the first time
+	currentSeq uint64     // of the current message; 0 if that is not from the stash
 }
 
-// add keeps the message that the core has in hand, with its asker.
+// add stashes the current message with its asker.
 func (s *stash) add(c *core) error {
-	if len(s.kept)+len(s.replay) >= maxStash {
+	if len(s.stashed)+len(s.replay) >= maxStash {
 		return ErrStashFull
 	}
-	age := s.hand
-	if age == 0 {
-		s.count++
-		age = s.count
+	seq := s.currentSeq
+	if seq == 0 {
+		s.lastSeq++
+		seq = s.lastSeq
 	}
-	s.kept = append(s.kept, turn{c.msg, c.asked, age})
-	c.asked = question{}
+	s.stashed = append(s.stashed, delivery{c.msg, c.replyTo, seq})
+	c.replyTo = replyTarget{}
 	return nil
 }
 
 // unstash queues what was kept ahead of everything else, in the order in which it
 // came: a message may have been taken from here and stashed again.
 func (s *stash) unstash() {
-	if s != nil && len(s.kept) > 0 {
-		s.replay = append(s.kept, s.replay...)
-		s.kept = nil
-		slices.SortStableFunc(s.replay, func(a, b turn) int { return cmp.Compare(a.age, b.age) })
+	if s != nil && len(s.stashed) > 0 {
+		s.replay = append(s.stashed, s.replay...)
+		s.stashed = nil
+		slices.SortStableFunc(s.replay, func(a, b delivery) int { return cmp.Compare(a.seq, b.seq) })
 	}
 }
 
 // next takes the oldest message that was unstashed.
-func (s *stash) next() (turn, bool) {
+func (s *stash) next() (delivery, bool) {
 	if s == nil {
-		return turn{}, false
+		return delivery{}, false
 	}
-	if s.hand = 0; len(s.replay) == 0 {
-		return turn{}, false
+	if s.currentSeq = 0; len(s.replay) == 0 {
+		return delivery{}, false
 	}
 	t := s.replay[0]
-	s.hand, s.replay[0] = t.age, turn{}
+	s.currentSeq, s.replay[0] = t.seq, delivery{}
 	if s.replay = s.replay[1:]; len(s.replay) == 0 {
 		s.replay = nil
 	}
@@ -65,28 +65,28 @@ func (s *stash) deadLetter(c *core) {
 	if s == nil {
 		return
 	}
-	for _, t := range append(s.replay, s.kept...) {
-		from := t.asked.claim()
+	for _, t := range append(s.replay, s.stashed...) {
+		from := t.replyTo.claim()
 		c.sys.DeadLetter(c.self(), from.pid(), t.msg, ErrStopped)
 	}
-	s.kept, s.replay = nil, nil
+	s.stashed, s.replay = nil, nil
 }
 
-func (s *stash) holds() bool { return s != nil && len(s.kept)+len(s.replay) > 0 }
+func (s *stash) hasMessages() bool { return s != nil && len(s.stashed)+len(s.replay) > 0 }
 
-// errNoMessage: what is in hand is nothing that Receive could take later.
+// errNoMessage is returned when there is no current message that Receive could handle later.
 var errNoMessage = errors.New("actor: no message in hand that could be stashed")
 
-// keep stashes the message in hand, whatever it is.
-func (c *core) keep() error {
-	if c.kept == nil {
-		c.kept = &stash{}
+// pushStash stashes the current message, whatever it is.
+func (c *core) pushStash() error {
+	if c.stash == nil {
+		c.stash = &stash{}
 	}
-	return c.kept.add(c)
+	return c.stash.add(c)
 }
 
-// hold stashes the message in hand.
-func (c *cell[M]) hold() error {
+// stashCurrent refuses lifecycle messages and those that are not an M.
+func (c *cell[M]) stashCurrent() error {
 	_, ok := c.msg.(M)
 	switch c.msg.(type) {
 	case pa.SystemMessage, pa.AutoReceiveMessage: // of the lifecycle
@@ -95,20 +95,20 @@ func (c *cell[M]) hold() error {
 	if !ok {
 		return errNoMessage
 	}
-	return c.keep()
+	return c.pushStash()
 }
 
 // replayStash handles what was unstashed, as long as the behavior lasts.
 func (c *cell[M]) replayStash() {
-	if c.kept == nil {
+	if c.stash == nil {
 		return
 	}
-	for c.busy() {
-		if len(c.kept.replay) > 0 && c.postponed(c.replayStash) {
-			c.kept.hand = 0
+	for c.canReceive() {
+		if len(c.stash.replay) > 0 && c.tryPostpone(c.replayStash) {
+			c.stash.currentSeq = 0
 			return
 		}
-		t, ok := c.kept.next()
+		t, ok := c.stash.next()
 		if !ok {
 			return
 		}
@@ -116,12 +116,12 @@ func (c *cell[M]) replayStash() {
 	}
 }
 
-// postponed tells that the mailbox lets nothing begin for the present, as that of an entity
-// without a lease. It has then taken f, to run before any of its messages.
-func (c *core) postponed(f func()) bool {
-	if c.ours() {
+// tryPostpone reports whether the mailbox is paused, as that of an entity without a lease is. If
+// so, the mailbox has queued f ahead of all its messages.
+func (c *core) tryPostpone(f func()) bool {
+	if c.hasDefaultMailbox() {
 		return false
 	}
-	b, ok := c.other.Mailbox.(interface{ Postpone(msg any) bool })
+	b, ok := c.custom.Mailbox.(interface{ Postpone(msg any) bool })
 	return ok && b.Postpone(&signal{gen: c.gen, run: f})
 }

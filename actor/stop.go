@@ -29,9 +29,9 @@ func Stop(ctx context.Context, who Addressable) error {
 			if !c.dead.Load() {
 				return stopError(c.sys, c.self, c.stopAndWait(ctx))
 			}
-			// It may be at its last words still. Then its name may be another's.
-			if !c.over.Load() {
-				if err := c.awaitEnd(ctx); err != nil {
+			// Its Stopped may still be running, and another actor may have its name by now.
+			if !c.terminated.Load() {
+				if err := c.awaitTermination(ctx); err != nil {
 					return stopError(c.sys, c.self, err)
 				}
 			}
@@ -58,78 +58,76 @@ func stopError(sys *System, who func() *pa.PID, err error) error {
 	return fmt.Errorf("stop %s: %w", sys.format(who()), err)
 }
 
-// ticket is somebody who waits for an actor's end in Stop.
-type ticket struct {
-	next *ticket         // owned by the actor
-	room int             // how many more come before those that nobody waits for are cleared away
-	ctx  context.Context // nobody waits after its end
-	done chan struct{}   // closed at the actor's end
+// stopWaiter is a caller that waits for an actor to terminate.
+type stopWaiter struct {
+	next       *stopWaiter     // owned by the actor
+	untilPrune int             // how many more are added before the list is pruned
+	ctx        context.Context // the caller has given up when this is done
+	done       chan struct{}   // closed at the actor's end
 }
 
-// addTicket also clears away those that nobody waits for, whenever there are twice as many as
-// the last time.
-func (c *core) addTicket(t *ticket) {
+// addStopWaiter also prunes the waiters that have given up, whenever the list has doubled.
+func (c *core) addStopWaiter(t *stopWaiter) {
 	if c.phase == stopped {
 		close(t.done)
 		return
 	}
-	if t.next, c.waiting = c.waiting, t; t.next == nil {
+	if t.next, c.stopWaiters = c.stopWaiters, t; t.next == nil {
 		return
 	}
-	if t.room = t.next.room - 1; t.room >= 0 {
+	if t.untilPrune = t.next.untilPrune - 1; t.untilPrune >= 0 {
 		return
 	}
-	t.room = 0
+	t.untilPrune = 0
 	for p := &t.next; *p != nil; {
 		if (*p).ctx.Err() != nil {
 			*p = (*p).next
 		} else {
 			p = &(*p).next
-			t.room++
+			t.untilPrune++
 		}
 	}
 }
 
-// stopIsDue tells an actor that cannot start, and so never comes to the order to stop,
-// that it need not try again: it has no other mail, or a Stop has given up waiting.
-// own is how many of the queued messages come from the behavior's timers, work and asks.
+// stopIsDue reports whether an actor that cannot start, and so never reaches its PoisonPill,
+// should stop now. That is so if it has no other messages, or a Stop has given up waiting. own is
+// how many of the queued messages come from the behavior's timers, Go and asks.
 func (c *core) stopIsDue(own int) bool {
 	orders := 0
-	for t := c.waiting; t != nil; t = t.next {
+	for t := c.stopWaiters; t != nil; t = t.next {
 		if orders++; t.ctx.Err() != nil {
 			return true
 		}
 	}
-	return orders > 0 && !c.kept.holds() && c.queue().UserMessageCount() <= orders+own
+	return orders > 0 && !c.stash.hasMessages() && c.queue().UserMessageCount() <= orders+own
 }
 
-// endIdle stops an actor that has nothing to do, on the caller's goroutine: two
-// changes of goroutine cost more than such an end. It is not done where the end has
-// code of the user's to run or others to wait for, which may take its time.
-func (c *core) endIdle() bool {
-	if !c.ours() || !c.box.Acquire() {
+// tryStopIdle stops an idle actor on the caller's goroutine, which costs less than two goroutine
+// switches. It returns false if stopping might run user code or wait for other actors.
+func (c *core) tryStopIdle() bool {
+	if !c.hasDefaultMailbox() || !c.box.Acquire() {
 		return false
 	}
 	defer c.box.Release()
-	if c.phase != running || c.ending || c.failed || c.x != nil || !c.straight || !c.h.endsSilently() {
+	if c.phase != running || c.stopRequested || c.failed || c.x != nil || !c.unfiltered || !c.h.stopsWithoutUserCode() {
 		return false
 	}
 	c.phase = stopping
-	c.finish()
+	c.finishStop()
 	return true
 }
 
 // stopAndWait stops the actor behind what is queued for it.
 func (c *core) stopAndWait(ctx context.Context) error {
-	if c.endIdle() {
+	if c.tryStopIdle() {
 		return nil
 	}
-	return c.awaitEnd(ctx, poisonMessage)
+	return c.awaitTermination(ctx, poisonMessage)
 }
 
-// awaitEnd gives the actor orders and waits until it has stopped.
-func (c *core) awaitEnd(ctx context.Context, orders ...any) error {
-	t := &ticket{ctx: ctx, done: make(chan struct{})}
+// awaitTermination sends the actor orders as user messages and waits until it has stopped.
+func (c *core) awaitTermination(ctx context.Context, orders ...any) error {
+	t := &stopWaiter{ctx: ctx, done: make(chan struct{})}
 	c.postSystem(t)
 	for _, o := range orders {
 		(*process)(c).SendUserMessage(nil, o)
@@ -137,7 +135,7 @@ func (c *core) awaitEnd(ctx context.Context, orders ...any) error {
 	select {
 	case <-t.done:
 		return nil
-	case <-c.sys.ended: // nobody will take the ticket out of the mailbox
+	case <-c.sys.terminated: // the mailbox will not run again
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -146,8 +144,8 @@ func (c *core) awaitEnd(ctx context.Context, orders ...any) error {
 
 // waitTerminated watches pid, does what should make it stop, and waits.
 func (s *System) waitTerminated(ctx context.Context, pid *pa.PID, stop func()) error {
-	w := &waiter{done: make(chan struct{}, 1)}
-	self, _ := s.proto.ProcessRegistry.Add(w, s.anonymous())
+	w := &terminationWaiter{done: make(chan struct{}, 1)}
+	self, _ := s.proto.ProcessRegistry.Add(w, s.nextAnonymousID())
 	defer s.proto.ProcessRegistry.Remove(self)
 	s.sendSystem(pid, &pa.Watch{Watcher: self})
 	stop()
@@ -160,14 +158,14 @@ func (s *System) waitTerminated(ctx context.Context, pid *pa.PID, stop func()) e
 	}
 }
 
-// waiter is a process that waits for one Terminated.
-type waiter struct{ done chan struct{} }
+// terminationWaiter is a process that waits for one Terminated.
+type terminationWaiter struct{ done chan struct{} }
 
 // SendUserMessage ignores what no one should send here.
-func (w *waiter) SendUserMessage(*pa.PID, any) {}
+func (w *terminationWaiter) SendUserMessage(*pa.PID, any) {}
 
-// SendSystemMessage wakes who waits.
-func (w *waiter) SendSystemMessage(_ *pa.PID, msg any) {
+// SendSystemMessage signals done on Terminated.
+func (w *terminationWaiter) SendSystemMessage(_ *pa.PID, msg any) {
 	if _, ok := msg.(*pa.Terminated); ok {
 		select {
 		case w.done <- struct{}{}:
@@ -176,5 +174,5 @@ func (w *waiter) SendSystemMessage(_ *pa.PID, msg any) {
 	}
 }
 
-// Stop does nothing: who waits removes the waiter.
-func (w *waiter) Stop(*pa.PID) {}
+// Stop does nothing: waitTerminated removes the process.
+func (w *terminationWaiter) Stop(*pa.PID) {}

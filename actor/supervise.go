@@ -14,8 +14,9 @@ import (
 	"github.com/pando-go/pando/mailbox"
 )
 
-// calm is how long an actor must run without failing to be as good as new.
-const calm = 10 * time.Second
+// failureResetAfter is how long an actor must run without failing for its failure count to be
+// reset.
+const failureResetAfter = 10 * time.Second
 
 // maxHistory is how many failures of an actor are remembered one by one.
 const maxHistory = 256
@@ -31,15 +32,15 @@ func (e *panicError) Error() string { return fmt.Sprint("panic: ", e.value) }
 // Unwrap shows what an asker is told.
 func (e *panicError) Unwrap() error { return &Failure{Code: "panic", Text: e.Error()} }
 
-// guarded calls the user's code, whose panic is an error.
-func guarded(f func() error) (err error) {
-	defer catch(&err)
+// safeCall calls the user's code and returns its panic as an error.
+func safeCall(f func() error) (err error) {
+	defer recoverInto(&err)
 	return f()
 }
 
-// attempt calls f, and then failed if f did not return: with its panic, or ErrGoexit if it
+// tryCall calls f, and then failed if f did not return: with its panic, or ErrGoexit if it
 // ended the goroutine.
-func attempt(f func(), failed func(reason any)) {
+func tryCall(f func(), failed func(reason any)) {
 	returned := false
 	defer func() {
 		if r := recover(); !returned {
@@ -50,8 +51,8 @@ func attempt(f func(), failed func(reason any)) {
 	returned = true
 }
 
-// catch is deferred around calls of the user's code.
-func catch(err *error) {
+// recoverInto is deferred around calls of the user's code.
+func recoverInto(err *error) {
 	if r := recover(); r != nil {
 		*err = &panicError{value: r, stack: debug.Stack()}
 	}
@@ -68,48 +69,48 @@ func (f *fault) Unwrap() error { return f.Err }
 type supervision struct {
 	undecided atomic.Pointer[pa.Failure] // whoever takes it out carries out the decision
 
-	mu     sync.Mutex
-	last   Fault
-	begun  time.Time   // when it last began to run, after a failure
-	starts bool        // it does not run yet
-	timer  *time.Timer // of a restart to come
-	ended  bool        // the actor has stopped
+	mu           sync.Mutex
+	last         Fault
+	runningSince time.Time   // when it last began to run, after a failure
+	starting     bool        // the actor has not finished starting
+	timer        *time.Timer // of a restart to come
+	stopped      bool        // the actor has stopped
 }
 
-// enter counts a failure and completes what is known of it.
-func (v *supervision) enter(f Fault) Fault {
+// recordFailure counts a failure and returns f with Failures and history filled in.
+func (v *supervision) recordFailure(f Fault) Fault {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	now := time.Now()
-	if v.starts { // it has not run at all, however long the start took
-		v.begun = now
+	if v.starting { // it has not run at all, however long the start took
+		v.runningSince = now
 	}
-	if v.begun.IsZero() || now.Sub(v.begun) < calm {
+	if v.runningSince.IsZero() || now.Sub(v.runningSince) < failureResetAfter {
 		f.Failures = v.last.Failures + 1
 	} else {
 		f.Failures = 1
 	}
-	f.history = append(v.last.history, lapse{v.begun, now})
+	f.history = append(v.last.history, runInterval{v.runningSince, now})
 	if n := len(f.history) - maxHistory; n > 0 {
-		f.history = append([]lapse(nil), f.history[n:]...)
+		f.history = append([]runInterval(nil), f.history[n:]...)
 	}
 	v.last = f
 	return f
 }
 
-func (v *supervision) fault() Fault {
+func (v *supervision) lastFault() Fault {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.last
 }
 
-// begin notes that the actor is about to start, or the time from which it must keep calm.
-// A restart that was still to come is not needed any more.
-func (v *supervision) begin(starts bool) {
+// recordStart records that the actor is about to start or, if starting is false, that it runs
+// from now on. It cancels a scheduled restart.
+func (v *supervision) recordStart(starting bool) {
 	if v != nil {
 		v.mu.Lock()
 		defer v.mu.Unlock()
-		v.begun, v.starts = time.Now(), starts
+		v.runningSince, v.starting = time.Now(), starting
 		if v.timer != nil {
 			v.timer.Stop()
 			v.timer = nil
@@ -117,24 +118,24 @@ func (v *supervision) begin(starts bool) {
 	}
 }
 
-// after plans a restart, unless the actor has stopped meanwhile.
-func (v *supervision) after(d time.Duration, restart func()) {
+// scheduleRestart calls restart after d. It sets no timer if the actor has stopped.
+func (v *supervision) scheduleRestart(d time.Duration, restart func()) {
 	if d <= 0 {
 		restart()
 		return
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if !v.ended {
+	if !v.stopped {
 		v.timer = time.AfterFunc(d, restart)
 	}
 }
 
-func (v *supervision) end() {
+func (v *supervision) stop() {
 	if v != nil {
 		v.mu.Lock()
 		defer v.mu.Unlock()
-		v.ended = true
+		v.stopped = true
 		if v.timer != nil {
 			v.timer.Stop()
 		}
@@ -155,31 +156,31 @@ func (c *core) fail(err error, reason, msg any) {
 	if p, ok := err.(*panicError); ok {
 		f.Stack = string(p.stack)
 	}
-	f = c.sup.enter(f)
-	c.report(f)
-	c.sys.announce(&f)
+	f = c.sup.recordFailure(f)
+	c.logFailure(f)
+	c.sys.publishEvent(&f)
 	if c.failed {
 		return // a decision is on its way
 	}
 	x := c.extra()
 	c.failed, x.cause = true, err
 	c.postSystem(suspendMessage)
-	if !c.up || c.sup.starts {
-		if own := c.discardVoid(); c.stopIsDue(own) {
+	if !c.started || c.sup.starting {
+		if own := c.discardStale(); c.stopIsDue(own) {
 			c.postSystem(stopMessage)
 		}
 	}
-	c.escalate(x, f, reason, msg)
+	c.notifySupervisor(x, f, reason, msg)
 }
 
-func (c *core) escalate(x *extra, f Fault, reason, msg any) {
-	if x.rs == nil || x.rs.FailureCount() > maxHistory {
-		x.rs = pa.NewRestartStatistics()
+func (c *core) notifySupervisor(x *extra, f Fault, reason, msg any) {
+	if x.restartStats == nil || x.restartStats.FailureCount() > maxHistory {
+		x.restartStats = pa.NewRestartStatistics()
 	}
-	if _, plain := c.h.(*plainCell); !plain || reason == nil {
+	if _, untyped := c.h.(*untypedCell); !untyped || reason == nil {
 		reason = &fault{f}
 	}
-	m := &pa.Failure{Who: c.self(), Reason: reason, RestartStats: x.rs, Message: msg}
+	m := &pa.Failure{Who: c.self(), Reason: reason, RestartStats: x.restartStats, Message: msg}
 	c.sup.undecided.Store(m)
 	defer func() { // the supervisor may end the goroutine
 		if c.sup.undecided.Load() == m { // else they would pile up at a parent that waits
@@ -189,162 +190,164 @@ func (c *core) escalate(x *extra, f Fault, reason, msg any) {
 	c.superviseItself()
 }
 
-// superviseItself does not wait for the parent while somebody waits in Stop, or may wait for room:
-// that may be the parent. A strategy of the parent, which an untyped one may be itself, is left to it.
+// superviseItself applies the actor's supervisor without the parent, while a caller waits in Stop
+// or may wait for room. That caller may be the parent. If the parent has a strategy, or is
+// untyped and so may be one, the decision stays with it.
 func (c *core) superviseItself() {
-	if !c.failed || c.waiting == nil && !c.backPressures() {
+	if !c.failed || c.stopWaiters == nil && !c.backPressures() {
 		return
 	}
 	m, parent := c.sup.undecided.Load(), c.sys.coreOf(c.parent)
-	if m == nil || parent == nil || parent.plan.children != nil {
+	if m == nil || parent == nil || parent.config.childStrategy != nil {
 		return
 	}
-	if _, plain := parent.h.(*plainCell); !plain {
-		_ = guarded(func() error { c.sys.supervise(nil, m, nil); return nil }) // the parent meets the panic too
+	if _, untyped := parent.h.(*untypedCell); !untyped {
+		_ = safeCall(func() error { c.sys.supervise(nil, m, nil); return nil }) // the parent meets the panic too
 	}
 }
 
-// childFailed leaves the decision to the strategy that the actor was given, or
+// handleChildFailure leaves the decision to the strategy that the actor was given, or
 // is; else to the child's own supervisor.
-func (c *core) childFailed(m *pa.Failure) {
-	attempt(func() { c.decide(m) }, func(r any) { // of the user's supervisor: nobody else will decide
+func (c *core) handleChildFailure(m *pa.Failure) {
+	tryCall(func() { c.superviseChild(m) }, func(r any) { // of the user's supervisor: nobody else will decide
 		if r == mailbox.ErrGoexit {
-			c.extra().quit = true
+			c.extra().ignoreGoexit = true
 		}
 		c.sys.log.Error("actor is stopped: its supervisor panicked", "actor", c.sys.format(m.Who),
 			"panic", fmt.Sprint(r), "stack", string(debug.Stack()))
-		c.sys.sendSystem(m.Who, giveUpMessage)
+		c.sys.sendSystem(m.Who, supervisorStopMessage)
 	})
 }
 
-func (c *core) decide(m *pa.Failure) {
-	strategy := c.plan.children
+func (c *core) superviseChild(m *pa.Failure) {
+	strategy := c.config.childStrategy
 	if s, ok := c.h.actor().(pa.SupervisorStrategy); ok {
 		strategy = s
 	}
 	if strategy != nil {
-		strategy.HandleFailure(c.sys.proto, deciding{c, m.Who}, m.Who, m.RestartStats, m.Reason, m.Message)
+		strategy.HandleFailure(c.sys.proto, strategyParent{c, m.Who}, m.Who, m.RestartStats, m.Reason, m.Message)
 		return
 	}
 	c.sys.supervise(c, m, func(err error) {
 		x := c.extra()
-		x.pending = append(x.pending, m.Who)
+		x.escalated = append(x.escalated, m.Who)
 		c.fail(err, nil, nil)
 	})
 }
 
-// deciding is the parent as a protoactor strategy sees it, with the child that has failed.
-type deciding struct {
+// strategyParent is the parent as a protoactor strategy sees it, with the child that has failed.
+type strategyParent struct {
 	*core
 	child *pa.PID
 }
 
 // EscalateFailure has the child wait for what becomes of its parent.
-func (d deciding) EscalateFailure(reason, msg any) {
+func (d strategyParent) EscalateFailure(reason, msg any) {
 	x := d.extra()
-	x.pending = append(x.pending, d.child)
+	x.escalated = append(x.escalated, d.child)
 	d.core.EscalateFailure(reason, msg)
 }
 
-// supervise carries out what the child's supervisor decides; up makes the parent
-// fail. parent is nil at the top. Without up, what concerns others is left to the parent.
-func (s *System) supervise(parent *core, m *pa.Failure, up func(error)) {
+// supervise carries out what the child's supervisor decides; failParent escalates. parent is nil
+// at the top. If failParent is nil, decisions that affect other actors are left to the parent.
+func (s *System) supervise(parent *core, m *pa.Failure, failParent func(error)) {
 	child := s.coreOf(m.Who)
 	switch {
-	case child == nil && s.taken(m.Who.Id):
-		s.directed(m, pa.RestartDirective)
-		s.supervisePlain(m.Who, m.RestartStats)
+	case child == nil && s.isRegistered(m.Who.Id):
+		s.publishDirective(m, pa.RestartDirective)
+		s.superviseForeign(m.Who, m.RestartStats)
 		return
 	case child == nil || child.self() != m.Who: // it has ended since, and its name may be another's
 		return
 	case child.sup.undecided.Load() != m:
 		return
 	}
-	f := child.sup.fault()
-	d := child.plan.supervisor.Decide(f)
-	if up == nil && (d.all || d.action == escalate) || !child.sup.undecided.CompareAndSwap(m, nil) {
+	f := child.sup.lastFault()
+	d := child.config.supervisor.Decide(f)
+	if failParent == nil && (d.all || d.action == actionEscalate) || !child.sup.undecided.CompareAndSwap(m, nil) {
 		return
 	}
 	all := d.all && parent != nil
 	switch d.action {
-	case resume:
-		s.directed(m, pa.ResumeDirective)
+	case actionResume:
+		s.publishDirective(m, pa.ResumeDirective)
 		s.sendSystem(m.Who, resumeMessage)
-	case stop:
-		s.directed(m, pa.StopDirective)
+	case actionStop:
+		s.publishDirective(m, pa.StopDirective)
 		if all {
-			parent.forAll(giveUpMessage)()
+			parent.broadcastOnce(supervisorStopMessage)()
 		} else {
-			s.sendSystem(m.Who, giveUpMessage)
+			s.sendSystem(m.Who, supervisorStopMessage)
 		}
-	case escalate:
-		up(fmt.Errorf("child %s failed: %w", f.Ref, f.Err))
+	case actionEscalate:
+		failParent(fmt.Errorf("child %s failed: %w", f.Ref, f.Err))
 	default:
-		s.directed(m, pa.RestartDirective)
+		s.publishDirective(m, pa.RestartDirective)
 		if all {
-			child.sup.after(d.after, parent.forAll(restartMessage))
+			child.sup.scheduleRestart(d.after, parent.broadcastOnce(restartMessage))
 		} else {
-			child.sup.after(d.after, func() { child.postSystem(restartMessage) }) // by then its name may be another's
+			child.sup.scheduleRestart(d.after, func() { child.postSystem(restartMessage) }) // by then its name may be another's
 		}
 	}
 }
 
-// failuresSeen is what a parent tells itself: it comes behind the failures that wait.
-type failuresSeen struct{}
+// failureBatchEnd is a marker that a parent queues for itself behind the failures that wait.
+type failureBatchEnd struct{}
 
-// forAll returns what sends a system message to all children. The failures that wait at the
-// parent share one restart or stop: one for each would be n² for n siblings.
-func (c *core) forAll(msg any) func() {
+// broadcastOnce returns a function that sends a system message to all children, once. The
+// failures queued at the parent share one restart or stop: one for each would be n² for n
+// siblings.
+func (c *core) broadcastOnce(msg any) func() {
 	x := c.extra()
-	if x.forAll == nil {
-		x.forAll = map[any]func(){}
-		c.postSystem(failuresSeen{})
+	if x.broadcasts == nil {
+		x.broadcasts = map[any]func(){}
+		c.postSystem(failureBatchEnd{})
 	}
-	if x.forAll[msg] == nil {
+	if x.broadcasts[msg] == nil {
 		all := c.Children()
-		x.forAll[msg] = sync.OnceFunc(func() { c.sys.sendAll(all, msg) })
+		x.broadcasts[msg] = sync.OnceFunc(func() { c.sys.sendAll(all, msg) })
 	}
-	return x.forAll[msg]
+	return x.broadcasts[msg]
 }
 
-// directed publishes a decision as protoactor's strategies do.
-func (s *System) directed(m *pa.Failure, d pa.Directive) {
-	s.announce(&pa.SupervisorEvent{Child: m.Who, Reason: m.Reason, Directive: d})
+// publishDirective publishes a decision as protoactor's strategies do.
+func (s *System) publishDirective(m *pa.Failure, d pa.Directive) {
+	s.publishEvent(&pa.SupervisorEvent{Child: m.Who, Reason: m.Reason, Directive: d})
 }
 
-// supervisePlain restarts a child that runs under protoactor's own context.
-func (s *System) supervisePlain(child *pa.PID, rs *pa.RestartStatistics) {
+// superviseForeign restarts a child that runs under protoactor's own context.
+func (s *System) superviseForeign(child *pa.PID, rs *pa.RestartStatistics) {
 	n := 1
 	if rs != nil {
-		if rs.NumberOfFailures(calm) == 0 || rs.FailureCount() > 100 {
+		if rs.NumberOfFailures(failureResetAfter) == 0 || rs.FailureCount() > 100 {
 			rs.Reset()
 		}
 		rs.Fail()
 		n = rs.FailureCount()
 	}
 	failed, _ := s.proto.ProcessRegistry.Get(child)
-	time.AfterFunc(Backoff{}.pause(n), func() {
+	time.AfterFunc(Backoff{}.delay(n), func() {
 		if p, ok := s.proto.ProcessRegistry.Get(child); ok && p == failed { // its name may be another's
 			p.SendSystemMessage(child, restartMessage)
 		}
 	})
 }
 
-// report logs a failure: with the stack for the first of its kind, by a count that
-// doubles for those that follow.
-func (c *core) report(f Fault) {
+// logFailure logs the first failure for a message type with its stack, and later ones when their
+// count is a power of two.
+func (c *core) logFailure(f Fault) {
 	kind, x := fmt.Sprintf("%T", f.Message), c.extra()
-	if x.poison == nil {
-		x.poison = map[string]int{}
+	if x.failureCounts == nil {
+		x.failureCounts = map[string]int{}
 	}
-	x.poison[kind]++
-	n := x.poison[kind]
+	x.failureCounts[kind]++
+	n := x.failureCounts[kind]
 	if n&(n-1) != 0 {
 		return
 	}
 	attrs := []any{slog.String("actor", f.Ref), slog.String("message", kind), slog.Any("err", f.Err)}
-	if !c.ours() {
-		if of, ok := c.other.Mailbox.(interface{ LogAttrs() []any }); ok { // the mailbox of an entity knows which it is
+	if !c.hasDefaultMailbox() {
+		if of, ok := c.custom.Mailbox.(interface{ LogAttrs() []any }); ok { // the mailbox of an entity knows which it is
 			attrs = append(attrs, of.LogAttrs()...)
 		}
 	}

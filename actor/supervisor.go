@@ -29,18 +29,18 @@ type Fault struct {
 	// actor ran for ten seconds without failing.
 	Failures int
 
-	history []lapse // the last failures, this one included, oldest first
+	history []runInterval // the last failures, this one included, oldest first
 }
 
-// lapse is the time from a restart or a resumption to the failure that followed. The
+// runInterval is the time from a restart or a resumption to the failure that followed. The
 // first one has no beginning.
-type lapse struct{ begun, failed time.Time }
+type runInterval struct{ startedAt, failedAt time.Time }
 
 // Within counts the failures in the last d, this one included; at most 256.
 func (f Fault) Within(d time.Duration) int {
 	n := len(f.history)
 	for i, l := range f.history {
-		if f.history[n-1].failed.Sub(l.failed) < d {
+		if f.history[n-1].failedAt.Sub(l.failedAt) < d {
 			return n - i
 		}
 	}
@@ -52,7 +52,7 @@ func (f Fault) Within(d time.Duration) int {
 func (f Fault) Streak(calm time.Duration) (n int) {
 	for i := len(f.history) - 1; i >= 0; i-- {
 		n++
-		if l := f.history[i]; l.begun.IsZero() || l.failed.Sub(l.begun) >= calm {
+		if l := f.history[i]; l.startedAt.IsZero() || l.failedAt.Sub(l.startedAt) >= calm {
 			break
 		}
 	}
@@ -77,24 +77,24 @@ func (d Decision) ForAll() Decision {
 type action uint8
 
 const (
-	restartIt action = iota
-	resume
-	stop
-	escalate
+	actionRestart action = iota
+	actionResume
+	actionStop
+	actionEscalate
 )
 
 // Restart replaces the behavior by a new one after a while. What arrives
 // meanwhile waits; stashed messages come first; children are stopped.
-func Restart(after time.Duration) Decision { return Decision{action: restartIt, after: after} }
+func Restart(after time.Duration) Decision { return Decision{action: actionRestart, after: after} }
 
 // Resume goes on with the next message and the behavior as it is.
-func Resume() Decision { return Decision{action: resume} }
+func Resume() Decision { return Decision{action: actionResume} }
 
 // StopIt stops the actor.
-func StopIt() Decision { return Decision{action: stop} }
+func StopIt() Decision { return Decision{action: actionStop} }
 
 // Escalate makes the parent fail in turn. Without a parent the actor is stopped.
-func Escalate() Decision { return Decision{action: escalate} }
+func Escalate() Decision { return Decision{action: actionEscalate} }
 
 // Backoff restarts an actor, after a pause that doubles with each failure.
 type Backoff struct {
@@ -115,17 +115,17 @@ type Backoff struct {
 
 // Decide is Restart, or the end beyond the limit.
 func (b Backoff) Decide(f Fault) Decision {
-	row := f.Failures
+	streak := f.Failures
 	if b.Reset > 0 {
-		row = f.Streak(b.Reset)
+		streak = f.Streak(b.Reset)
 	}
-	counted := row
+	counted := streak
 	if b.Within > 0 {
 		counted = f.Within(b.Within)
 	}
 	switch {
 	case b.Limit <= 0 || counted <= b.Limit:
-		return Restart(b.pause(row))
+		return Restart(b.delay(streak))
 	case b.Escalate:
 		return Escalate()
 	}
@@ -138,7 +138,7 @@ func AllForOne(s Supervisor) Supervisor {
 	return SupervisorFunc(func(f Fault) Decision { return s.Decide(f).ForAll() })
 }
 
-func (b Backoff) pause(failures int) time.Duration {
+func (b Backoff) delay(failures int) time.Duration {
 	low, high, jitter := b.Min, b.Max, b.Jitter
 	if low <= 0 {
 		low = 10 * time.Millisecond
@@ -146,7 +146,7 @@ func (b Backoff) pause(failures int) time.Duration {
 	if high <= 0 {
 		high = max(low, 10*time.Second)
 	}
-	high = min(high, longest) // neither doubling nor jitter may overflow
+	high = min(high, maxTimeout) // neither doubling nor jitter may overflow
 	if jitter == 0 {
 		jitter = 0.2
 	}

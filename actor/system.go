@@ -32,49 +32,49 @@ type System struct {
 	log     *slog.Logger
 	tracer  trace.Tracer // nil: nothing is traced
 
-	pool      pa.Dispatcher
-	ownPool   *mailbox.Pool // pool, if it ends with the system
-	defaults  *plan         // of actors without options
-	asks      *asks
-	forwarded forwardedAsks
-	requests  requests
-	guardian  *guardian
-	roster    roster
-	kinds     sync.Map // AnyKind by name
-	exposed   sync.Map // names: see SetExposed
-	prefixes  prefixTable
-	letters   struct {
+	dispatcher  pa.Dispatcher
+	ownPool     *mailbox.Pool // the dispatcher, if the system made it and must close it
+	defaults    *spawnConfig  // of actors without options
+	asks        *askTable
+	forwarded   forwardedAsks
+	requests    requestPool
+	guardian    *guardian
+	anonymous   anonymousSet
+	kinds       sync.Map // AnyKind by name
+	exposed     sync.Map // names: see SetExposed
+	prefixes    prefixTable
+	deadLetters struct {
 		mu     sync.Mutex
 		counts DeadLetterCounts
 	}
-	letterLog letterLog
-	echoes    sync.Map // *pa.DeadLetterEvent that this system publishes at the moment
-	tasks     tally    // goroutines
+	deadLetterLog deadLetterLog
+	ownEvents     sync.Map  // *pa.DeadLetterEvent that this system publishes at the moment
+	tasks         waitGroup // goroutines
 
 	spawnProps pa.SpawnFunc // spawns any Props under any parent
 
-	anon    string // prefix of anonymous ids
-	tags    tagKey // of their ends
-	counter atomic.Uint64
-	closed  atomic.Bool
-	ended   chan struct{} // closed when Close has seen the last actor end: the pool may be gone
-	end     sync.Once
+	anonPrefix    string // of anonymous ids
+	tagKey        tagKey // for the tags of anonymous ids
+	anonSeq       atomic.Uint64
+	closed        atomic.Bool
+	terminated    chan struct{} // closed when Close has seen the last actor end: the pool may be gone
+	terminateOnce sync.Once
 }
 
 // NewSystem makes a system of its own. The error lists every fault of cfg.
 func NewSystem(cfg Config) (*System, error) {
-	cfg = cfg.filled()
+	cfg = cfg.withDefaults()
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	return connect(newProto(cfg), cfg, true)
+	return newSystem(newProto(cfg), cfg, true)
 }
 
 // Adopt brings refs, asks and remote to a protoactor system that runs already.
 // cfg.Address may be empty, which means ps's own. Closing the result stops what
 // was spawned through it, not ps. A system can be adopted once.
 func Adopt(ps *pa.ActorSystem, cfg Config) (*System, error) {
-	cfg = cfg.filled()
+	cfg = cfg.withDefaults()
 	own := ps.ProcessRegistry.Address
 	if own == noHost {
 		own = ""
@@ -89,33 +89,33 @@ func Adopt(ps *pa.ActorSystem, cfg Config) (*System, error) {
 	if err != nil {
 		return nil, err
 	}
-	return connect(ps, cfg, false)
+	return newSystem(ps, cfg, false)
 }
 
-func connect(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
+func newSystem(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
 	s := &System{
 		proto: ps, owned: owned, small: cfg.Small,
 		name: cfg.Name, address: cfg.Address, log: cfg.Logger, tracer: cfg.Tracer,
-		anon: anonPrefix(cfg.UID), tags: newTagKey(),
+		anonPrefix: anonPrefix(cfg.UID), tagKey: newTagKey(),
 
-		defaults:   &plan{supervisor: Backoff{}},
-		spawnProps: terminalSpawn(),
-		letterLog:  letterLog{out: throttle.Logger(cfg.Logger)},
-		ended:      make(chan struct{}),
+		defaults:      &spawnConfig{supervisor: Backoff{}},
+		spawnProps:    terminalSpawn(),
+		deadLetterLog: deadLetterLog{out: throttle.Logger(cfg.Logger)},
+		terminated:    make(chan struct{}),
 	}
 	s.uid.Store(cfg.UID)
-	if narrow && !owned {
-		slim(ps.ProcessRegistry)
+	if is32Bit && !owned {
+		shrinkRegistry(ps.ProcessRegistry)
 	}
 	s.guardian = &guardian{sys: s, self: ps.NewLocalPID(guardianID)}
 	if _, ok := ps.ProcessRegistry.Add(s.guardian, guardianID); !ok {
 		return nil, errors.New("actor: this protoactor system has been adopted before")
 	}
-	if s.pool = cfg.Dispatcher; s.pool == nil {
+	if s.dispatcher = cfg.Dispatcher; s.dispatcher == nil {
 		s.ownPool = mailbox.NewPool(0, 0)
-		s.pool = s.ownPool
+		s.dispatcher = s.ownPool
 	}
-	s.asks = newAsks(s)
+	s.asks = newAskTable(s)
 	ps.ProcessRegistry.RegisterAddressResolver(s.asks.resolve)
 	ps.EventStream.Subscribe(s.onDeadLetter)
 	return s, nil
@@ -177,7 +177,7 @@ func (s *System) Close(ctx context.Context) error {
 func (s *System) close(ctx context.Context) error {
 	err := s.guardian.stopAll(ctx)
 	if err == nil {
-		err = s.sweep(ctx)
+		err = s.stopRemaining(ctx)
 	}
 	if err == nil {
 		err = s.tasks.wait(ctx)
@@ -186,17 +186,17 @@ func (s *System) close(ctx context.Context) error {
 		err = s.ownPool.Shutdown(ctx)
 	}
 	if err == nil {
-		s.end.Do(func() { close(s.ended) })
+		s.terminateOnce.Do(func() { close(s.terminated) })
 	}
 	return err
 }
 
-// sweep stops what the guardian does not know, until there is none: cells under
+// stopRemaining stops what the guardian does not know, until there is none: cells under
 // protoactor's own guardians, and, if the system is ours, plain protoactor actors.
-func (s *System) sweep(ctx context.Context) error {
+func (s *System) stopRemaining(ctx context.Context) error {
 	for {
 		var left []*pa.PID
-		s.each(func(id string, p any) {
+		s.eachProcess(func(id string, p any) {
 			if _, plain := p.(*pa.ActorProcess); plain && s.owned {
 				left = append(left, s.proto.NewLocalPID(id))
 			}
@@ -212,7 +212,7 @@ func (s *System) sweep(ctx context.Context) error {
 		}
 		for _, c := range cells {
 			c.postSystem(stopMessage)
-			if err := c.awaitEnd(ctx); err != nil {
+			if err := c.awaitTermination(ctx); err != nil {
 				return err
 			}
 		}
@@ -221,23 +221,23 @@ func (s *System) sweep(ctx context.Context) error {
 
 // cells lists the cells that live, in no order.
 func (s *System) cells() (all []*core) {
-	s.each(func(_ string, p any) {
+	s.eachProcess(func(_ string, p any) {
 		if p, ok := p.(*process); ok && p.name != nil {
 			all = append(all, (*core)(p))
 		}
 	})
-	s.roster.each(func(c *core) { all = append(all, c) })
+	s.anonymous.each(func(c *core) { all = append(all, c) })
 	return all
 }
 
-// each calls f for all that is registered, under a lock.
-func (s *System) each(f func(id string, p any)) {
+// eachProcess calls f for all that is registered, under a lock.
+func (s *System) eachProcess(f func(id string, p any)) {
 	for _, bucket := range s.proto.ProcessRegistry.LocalPIDs.LocalPIDs {
 		bucket.IterCb(f)
 	}
 }
 
-// isLocal tells whether pid is an actor's address in this system.
+// isLocal reports whether pid is an actor's address in this system.
 func (s *System) isLocal(pid *pa.PID) bool {
 	return pid.Address == noHost || pid.Address == s.proto.ProcessRegistry.Address
 }

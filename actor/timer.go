@@ -8,9 +8,9 @@ import (
 // Timer is a message to come. The zero Timer does nothing.
 type Timer struct{ t *timer }
 
-// Stop makes sure that the message does not come any more, not even if it is
-// queued already. Any goroutine may call it; from another than the actor's, a
-// message may be in hand at that moment.
+// Stop makes sure that the message does not come any more, not even if it is queued already. Any
+// goroutine may call it; if that is not the actor's, the actor may be handling the message at
+// that moment.
 func (t Timer) Stop() {
 	if t.t != nil {
 		t.t.stop()
@@ -18,9 +18,9 @@ func (t Timer) Stop() {
 }
 
 type timer struct {
-	of    *timers
-	every time.Duration // 0 = once
-	post  func()        // queues the message
+	owner    *timers
+	interval time.Duration // 0 = once
+	post     func()        // queues the message
 
 	mu      sync.Mutex
 	clock   *time.Timer
@@ -28,7 +28,7 @@ type timer struct {
 	stopped bool
 }
 
-// timers are those of one behavior that may still ring.
+// timers holds the timers of one behavior that may still fire.
 type timers struct {
 	mu   sync.Mutex
 	live map[*timer]struct{}
@@ -40,13 +40,13 @@ func (s *timers) add(t *timer) {
 	s.live[t] = struct{}{}
 }
 
-func (s *timers) drop(t *timer) {
+func (s *timers) remove(t *timer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.live, t)
 }
 
-// stop is the end of the behavior.
+// stop stops all timers when the behavior ends.
 func (s *timers) stop() {
 	if s == nil {
 		return
@@ -60,14 +60,14 @@ func (s *timers) stop() {
 	}
 }
 
-// newTimer makes one of the behavior's.
+// newTimer makes a timer that ends with the behavior.
 func (c *core) newTimer(every time.Duration) *timer {
 	x := c.extra()
 	if x.timers == nil {
 		x.timers = &timers{live: map[*timer]struct{}{}}
 	}
-	t := &timer{of: x.timers, every: every}
-	t.of.add(t)
+	t := &timer{owner: x.timers, interval: every}
+	t.owner.add(t)
 	return t
 }
 
@@ -77,14 +77,14 @@ func (t *timer) start(d time.Duration) {
 	t.clock = time.AfterFunc(d, t.fire)
 }
 
-// fire is the clock's goroutine. A tick for which the last one still waits is
-// left out, so that a slow actor is not buried in ticks.
+// fire runs on the time.Timer's goroutine. It skips a tick while the last one is still queued, so
+// that ticks do not pile up at a slow actor.
 func (t *timer) fire() {
 	t.mu.Lock()
 	post := !t.stopped && !t.queued
 	t.queued = t.queued || post
-	if t.every > 0 && !t.stopped {
-		t.clock.Reset(t.every)
+	if t.interval > 0 && !t.stopped {
+		t.clock.Reset(t.interval)
 	}
 	t.mu.Unlock()
 	if post {
@@ -96,7 +96,7 @@ func (t *timer) fire() {
 // most of them, must not keep them all.
 func (t *timer) stop() {
 	t.halt()
-	t.of.drop(t)
+	t.owner.remove(t)
 }
 
 func (t *timer) halt() {
@@ -106,8 +106,8 @@ func (t *timer) halt() {
 	t.clock.Stop()
 }
 
-// due is asked by the actor when the message's turn has come.
-func (t *timer) due() bool {
+// dequeue records that the tick has left the mailbox, and reports whether to deliver it.
+func (t *timer) dequeue() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.queued = false
@@ -118,10 +118,10 @@ func (c *cell[M]) schedule(d, every time.Duration, m M) Timer {
 	t := c.newTimer(every)
 	sig := &signal{gen: c.gen, carried: m, run: func() {
 		if every == 0 {
-			t.of.drop(t)
+			t.owner.remove(t)
 		}
-		if t.due() {
-			c.handleThen(m)
+		if t.dequeue() {
+			c.handleAndReplay(m)
 		}
 	}}
 	t.post = func() { c.postUser(sig) }

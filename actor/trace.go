@@ -17,14 +17,14 @@ import (
 // carries it, in the form of W3C Trace Context, so messages without a trace stay as they
 // are.
 
-// step is the span of one message on its way; the zero step is none.
-type step struct {
+// sendSpan is the span of a message that is sent. The zero value means no tracing.
+type sendSpan struct {
 	span   trace.Span
-	header map[string]string // that tells the receiver
+	header map[string]string // carries the trace to the receiver
 }
 
 // end ends the span; err is what went wrong.
-func (s step) end(err error) {
+func (s sendSpan) end(err error) {
 	if s.span == nil {
 		return
 	}
@@ -34,13 +34,13 @@ func (s step) end(err error) {
 	s.span.End()
 }
 
-// begin starts the span of a message that is sent, if ctx is of a trace.
-func (s *System) begin(ctx context.Context, name string, to *pa.PID, msg any) step {
+// startSpan starts the span of a message that is sent, if ctx carries a trace.
+func (s *System) startSpan(ctx context.Context, name string, to *pa.PID, msg any) sendSpan {
 	if s.tracer == nil || !isTraced(ctx) {
-		return step{}
+		return sendSpan{}
 	}
 	ctx, span := s.Trace(ctx, name, trace.SpanKindProducer, s.format(to), msg)
-	return step{span, TraceHeader(ctx, nil)}
+	return sendSpan{span, TraceHeader(ctx, nil)}
 }
 
 func isTraced(ctx context.Context) bool { return trace.SpanContextFromContext(ctx).IsValid() }
@@ -70,7 +70,7 @@ func TraceHeader(ctx context.Context, header map[string]string) map[string]strin
 	return with
 }
 
-// Trace is the context of the message in hand: that of the actor with the span in which
+// Trace is the context of the current message: that of the actor with the span in which
 // the message is handled. What is given it, such as [Ask], [TellIn], an HTTP client or a
 // database, goes on with the trace. Without a trace it is Context, as it is for a message
 // that was stashed.
@@ -87,13 +87,14 @@ func TellIn[M any](ctx context.Context, to Ref[M], m M) {
 		to.Tell(m)
 		return
 	}
-	s := to.sys.begin(ctx, "tell", to.PID(), m)
-	to.sys.send(to.PID(), seal(m, nil, s.header))
+	s := to.sys.startSpan(ctx, "tell", to.PID(), m)
+	to.sys.send(to.PID(), wrapEnvelope(m, nil, s.header))
 	s.end(nil)
 }
 
-// takeTraced handles the user message in hand if that is of a trace. A panic passes through.
-func (c *core) takeTraced() bool {
+// handleTraced handles the current user message in a span, or returns false if it carries no
+// trace. A panic passes through.
+func (c *core) handleTraced() bool {
 	if c.sys.tracer == nil {
 		return false
 	}
@@ -112,13 +113,13 @@ func (c *core) takeTraced() bool {
 		x.trace = nil
 		span.End()
 	}()
-	c.env = &pa.MessageEnvelope{Message: c.msg, Sender: c.env.Sender, Header: TraceHeader(ctx, c.env.Header)} // for who gets it next
-	c.take()
+	c.env = &pa.MessageEnvelope{Message: c.msg, Sender: c.env.Sender, Header: TraceHeader(ctx, c.env.Header)} // for Forward
+	c.handleUserMessage()
 	returned = true
 	return true
 }
 
-// traceFailure notes in the span of the message in hand why it failed.
+// traceFailure notes in the span of the current message why it failed.
 func (c *core) traceFailure(err error) {
 	if c.x != nil && c.x.trace != nil {
 		trace.SpanFromContext(c.x.trace).SetStatus(codes.Error, err.Error())

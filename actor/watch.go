@@ -2,18 +2,18 @@ package actor
 
 import pa "github.com/asynkron/protoactor-go/actor"
 
-// watched is an actor whose end is to be told.
-type watched struct {
-	pid *pa.PID // as it was watched
-	own *pa.PID // that of the cell which had the name then, as its Terminated has it; else pid
-	// exact: own is a copy of pid that was made for this watch. A Terminated with another
-	// is of an earlier watch, and was in the mailbox when that was taken back.
+// watchEntry is an actor that this one watches.
+type watchEntry struct {
+	pid      *pa.PID // as it was watched
+	expected *pa.PID // in its Terminated: the PID of the cell that had the name then, else pid
+	// exact means that expected is a copy of pid made for this watch. A Terminated with another
+	// pointer belongs to an earlier watch, and was already queued at its Unwatch.
 	exact bool
 }
 
-// key is what identifies an actor, whichever way its PID is written. A local id with a UID
+// watchKey is what identifies an actor, whichever way its PID is written. A local id with a UID
 // is of an earlier incarnation, so of another actor.
-func (s *System) key(pid *pa.PID) string {
+func (s *System) watchKey(pid *pa.PID) string {
 	if s.isLocal(pid) {
 		return "/" + pid.Id
 	}
@@ -23,22 +23,22 @@ func (s *System) key(pid *pa.PID) string {
 
 // watch is Watch of a typed actor, which hears only of what it watches.
 func (c *core) watch(pid *pa.PID) {
-	key, x, own := c.sys.key(pid), c.extra(), pid
-	now := c.sys.coreOf(pid)
-	if now != nil {
-		own = now.self()
+	key, x, expected := c.sys.watchKey(pid), c.extra(), pid
+	current := c.sys.coreOf(pid)
+	if current != nil {
+		expected = current.self()
 	}
 	known, ok := x.watched[key]
-	if successor := now != nil && own == pid && own != known.own; ok && !successor {
-		x.watched[key] = watched{pid, known.own, known.exact}
+	if successor := current != nil && expected == pid && expected != known.expected; ok && !successor {
+		x.watched[key] = watchEntry{pid, known.expected, known.exact}
 		return
 	}
 	exact := !c.sys.isLocal(pid) && c.sys.keepsWatchedPID(pid)
 	if exact {
-		own = pa.NewPID(pid.Address, pid.Id)
+		expected = pa.NewPID(pid.Address, pid.Id)
 	}
-	x.untell(key) // the new watch brings its own news
-	x.enterWatch(key, watched{pid, own, exact})
+	x.dropDeferredGone(key) // the new watch gets its own Terminated
+	x.addWatch(key, watchEntry{pid, expected, exact})
 	c.Watch(pid)
 }
 
@@ -50,9 +50,9 @@ func (s *System) keepsWatchedPID(pid *pa.PID) bool {
 	return ok
 }
 
-func (x *extra) enterWatch(key string, w watched) {
+func (x *extra) addWatch(key string, w watchEntry) {
 	if x.watched == nil {
-		x.watched = map[string]watched{}
+		x.watched = map[string]watchEntry{}
 	}
 	x.watched[key] = w
 }
@@ -61,16 +61,16 @@ func (c *core) unwatch(pid *pa.PID) {
 	if c.x == nil {
 		return
 	}
-	key := c.sys.key(pid)
+	key := c.sys.watchKey(pid)
 	if _, ok := c.x.watched[key]; ok {
 		delete(c.x.watched, key)
 		c.Unwatch(pid)
 	}
-	c.x.untell(key)
+	c.x.dropDeferredGone(key)
 }
 
-// unwatchAll is the end of who watches: those who live on must not keep its address.
-// It comes before another can have its name, whose watches would be meant too.
+// unwatchAll removes a stopping actor's watches, so that others do not keep its address. It runs
+// before the name is free, or it would remove a successor's watches too.
 func (c *core) unwatchAll() {
 	if c.x == nil || len(c.x.watched) == 0 {
 		return
@@ -82,58 +82,57 @@ func (c *core) unwatchAll() {
 	c.x.watched = nil
 }
 
-// tellLater keeps the news of an end until the actor is back from its failure.
-func (x *extra) tellLater(key string, g *Gone) {
-	if x.goneAt == nil {
-		x.goneAt = map[string]*Gone{}
+// deferGone keeps a termination until the actor has recovered from its failure.
+func (x *extra) deferGone(key string, g *Gone) {
+	if x.deferredByKey == nil {
+		x.deferredByKey = map[string]*Gone{}
 	}
-	x.gone, x.goneAt[key] = append(x.gone, g), g
+	x.deferredGone, x.deferredByKey[key] = append(x.deferredGone, g), g
 }
 
-// untell drops what was to be told of an actor's end.
-func (x *extra) untell(key string) {
-	if g := x.goneAt[key]; g != nil {
-		delete(x.goneAt, key)
+func (x *extra) dropDeferredGone(key string) {
+	if g := x.deferredByKey[key]; g != nil {
+		delete(x.deferredByKey, key)
 		*g = Gone{}
 	}
 }
 
-// disown forgets the children, whom a restart stops: their end is no news.
-func (c *core) disown() {
+// unwatchChildren drops the watches of the children that a restart stops, so that the new
+// behavior gets no Terminated for them.
+func (c *core) unwatchChildren() {
 	if c.x == nil || len(c.x.watched) == 0 {
 		return
 	}
 	for _, pid := range c.x.children.Values() {
-		delete(c.x.watched, c.sys.key(pid))
+		delete(c.x.watched, c.sys.watchKey(pid))
 	}
 }
 
-// gone hears of the end of a child, of a watched actor, or of something that was
-// watched once.
-func (c *cell[M]) gone(t *pa.Terminated) {
+// handleWatchedTerminated passes a Terminated to the behavior if it matches a current watch.
+func (c *cell[M]) handleWatchedTerminated(t *pa.Terminated) {
 	if c.x == nil {
 		return
 	}
-	key := c.sys.key(t.Who)
+	key := c.sys.watchKey(t.Who)
 	w, ok := c.x.watched[key]
-	if !ok || w.own != t.Who && (w.exact || c.replaced(t.Who) || c.succeeded(t.Who, w.own)) { // the watch is the successor's
-		return
+	if !ok || w.expected != t.Who && (w.exact || c.isReplacedChild(t.Who) || c.isSuccessor(t.Who, w.expected)) {
+		return // not watched, or the watch is the successor's
 	}
 	delete(c.x.watched, key)
 	if c.phase >= stopping {
 		return
 	}
 	g := Gone{PID: w.pid, Ref: c.sys.format(w.pid), Why: goneReason(t.Why)}
-	if !c.busy() {
-		c.x.tellLater(key, &g)
+	if !c.canReceive() {
+		c.x.deferGone(key, &g)
 		return
 	}
-	c.tellGone(g)
+	c.callTerminated(g)
 	c.replayStash()
 }
 
-// succeeded tells that the actor at pid has the name of who, which has ended.
-func (c *core) succeeded(who, pid *pa.PID) bool {
+// isSuccessor reports whether the actor at pid now has the name of the terminated actor who.
+func (c *core) isSuccessor(who, pid *pa.PID) bool {
 	next := c.sys.coreOf(who)
 	return next != nil && next.self() == pid
 }
@@ -148,9 +147,9 @@ func goneReason(why pa.TerminatedReason) error {
 	return nil
 }
 
-func (c *cell[M]) tellGone(g Gone) {
+func (c *cell[M]) callTerminated(g Gone) {
 	if w, ok := c.behavior.(Watcher[M]); ok {
-		if err := guarded(func() error { return w.Terminated(&c.ctx, g) }); err != nil {
+		if err := safeCall(func() error { return w.Terminated(&c.ctx, g) }); err != nil {
 			c.fail(err, nil, g)
 		}
 	}

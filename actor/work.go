@@ -13,15 +13,15 @@ import (
 // runtime.Goexit is mailbox.ErrGoexit. [Context.None] is for when there is nothing to handle.
 func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then func(T, error) M) {
 	cell, ctx, gen := c.cell, c.cell.lifetime(), c.cell.gen
-	d := &cell.extra().duties
-	d.work.Add(1)
+	d := &cell.extra().pending
+	d.goroutines.Add(1)
 	cell.sys.tasks.run(func() {
-		defer d.work.Add(-1) // when the result is in the mailbox
+		defer d.goroutines.Add(-1) // when the result is in the mailbox
 		var v T
 		err := mailbox.ErrGoexit // unless work returns or panics
 		defer func() {
-			cell.postUser(&signal{gen: gen, run: func() { cell.bring(func() M { return then(v, err) }) }})
+			cell.postUser(&signal{gen: gen, run: func() { cell.handleResult(func() M { return then(v, err) }) }})
 		}()
-		err = guarded(func() (err error) { v, err = work(ctx); return err })
+		err = safeCall(func() (err error) { v, err = work(ctx); return err })
 	})
 }

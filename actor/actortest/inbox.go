@@ -7,22 +7,22 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// received is a message and who asked it.
+// received is a message and its asker.
 type received[M any] struct {
 	msg   M
 	asker actor.Replier
 }
 
-// inbox is what has come and was not taken.
+// inbox holds what a probe has received and the test has not read yet.
 type inbox[M any] struct {
-	news chan struct{} // holds one token if something has come since the last look
+	changed chan struct{} // holds one token if there was an update since the last check
 
-	mu    sync.Mutex
-	queue []received[M]
-	watch map[string]*actor.Gone // by the texts of the refs; nil while the actor lives
+	mu      sync.Mutex
+	queue   []received[M]
+	watched map[string]*actor.Gone // by the texts of the refs; nil while the actor lives
 }
 
-// await asks found now and whenever something comes, until it says yes; false after d.
+// await calls found now and after each update until it returns true. It returns false after d.
 func (in *inbox[M]) await(d time.Duration, found func() bool) bool {
 	for until := time.Now().Add(d); !found(); {
 		left := time.Until(until)
@@ -30,19 +30,19 @@ func (in *inbox[M]) await(d time.Duration, found func() bool) bool {
 			return false
 		}
 		select {
-		case <-in.news:
+		case <-in.changed:
 		case <-time.After(left):
 		}
 	}
 	return true
 }
 
-func (in *inbox[M]) add(change func()) {
+func (in *inbox[M]) update(change func()) {
 	in.mu.Lock()
 	change()
 	in.mu.Unlock()
 	select {
-	case in.news <- struct{}{}:
+	case in.changed <- struct{}{}:
 	default:
 	}
 }
@@ -60,11 +60,11 @@ func (in *inbox[M]) pop() (m received[M], ok bool) {
 func (in *inbox[M]) popGone(text string) (actor.Gone, bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	g := in.watch[text]
+	g := in.watched[text]
 	if g == nil {
 		return actor.Gone{}, false
 	}
-	delete(in.watch, text)
+	delete(in.watched, text)
 	return *g, true
 }
 
@@ -83,17 +83,17 @@ func (in *inbox[M]) list() (all []M) {
 	return all
 }
 
-func (in *inbox[M]) watched(text string) {
+func (in *inbox[M]) addWatch(text string) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if _, known := in.watch[text]; !known {
-		in.watch[text] = nil
+	if _, known := in.watched[text]; !known {
+		in.watched[text] = nil
 	}
 }
 
 func (in *inbox[M]) isWatched(text string) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	_, ok := in.watch[text]
+	_, ok := in.watched[text]
 	return ok
 }

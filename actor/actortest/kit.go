@@ -16,9 +16,9 @@ import (
 // Patience is how long expectations wait, in virtual time.
 const Patience = 3 * time.Second
 
-// limit is when an expectation fails. It lies behind Patience, since of two timers that are due
-// at one moment either may fire first.
-const limit = Patience + time.Nanosecond
+// expectTimeout is when an expectation fails. It is just after Patience, since of two timers that
+// are due at one moment either may fire first.
+const expectTimeout = Patience + time.Nanosecond
 
 // closeTimeout is how long actors may take to stop at the end, in virtual time.
 const closeTimeout = time.Minute
@@ -33,7 +33,7 @@ type Kit struct {
 	testing.TB
 	sys      *actor.System
 	entities *entities
-	log      log
+	log      eventLog
 }
 
 // Run calls f in a bubble with a fresh system. When f returns, all actors are
@@ -60,7 +60,7 @@ func run(t *testing.T, d pa.Dispatcher, f func(k *Kit)) {
 		t.Helper()
 		k := &Kit{TB: t, sys: newSystem(t, d)}
 		k.entities = newEntities(k.sys)
-		k.log.listen(k.sys)
+		k.log.subscribe(k.sys)
 		defer k.close()
 		f(k)
 	})
@@ -137,7 +137,7 @@ func Spawn[M any](k *Kit, new func() actor.Behavior[M], opts ...actor.SpawnOptio
 // Patience, or another one than an R; actor.Ask is for answers that are errors.
 func Ask[R any](k *Kit, e actor.Envelope) R {
 	k.Helper()
-	ctx, cancel := context.WithTimeout(k.Context(), limit)
+	ctx, cancel := context.WithTimeout(k.Context(), expectTimeout)
 	defer cancel()
 	r, err := actor.Ask[R](ctx, e)
 	if err != nil {
@@ -150,7 +150,7 @@ func Ask[R any](k *Kit, e actor.Envelope) R {
 // test fails if that takes longer than Patience.
 func (k *Kit) Stop(who actor.Addressable) {
 	k.Helper()
-	ctx, cancel := context.WithTimeout(k.Context(), limit)
+	ctx, cancel := context.WithTimeout(k.Context(), expectTimeout)
 	defer cancel()
 	if err := actor.Stop(ctx, who); err != nil {
 		k.Fatalf("Stop: %v", err)

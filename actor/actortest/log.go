@@ -9,14 +9,14 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// log keeps what the system publishes: dead letters and failures.
-type log struct {
+// eventLog keeps what the system publishes: dead letters and failures.
+type eventLog struct {
 	mu     sync.Mutex
 	dead   []*actor.DeadLetter
 	failed []*actor.Fault
 }
 
-func (l *log) listen(sys *actor.System) {
+func (l *eventLog) subscribe(sys *actor.System) {
 	sys.Proto().EventStream.Subscribe(func(event any) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -29,32 +29,32 @@ func (l *log) listen(sys *actor.System) {
 	})
 }
 
-func (l *log) deadLetters() []*actor.DeadLetter {
+func (l *eventLog) deadLetters() []*actor.DeadLetter {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clone(l.dead)
 }
 
-func (l *log) faults() []*actor.Fault {
+func (l *eventLog) faults() []*actor.Fault {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clone(l.failed)
 }
 
 // hints is what may explain why an expected message did not come.
-func (l *log) hints() string {
+func (l *eventLog) hints() string {
 	var b strings.Builder
 	for _, f := range l.faults() {
-		fmt.Fprintf(&b, "\nfailure of %s at %s: %v", f.Ref, show(f.Message), f.Err)
+		fmt.Fprintf(&b, "\nfailure of %s at %s: %v", f.Ref, formatMessage(f.Message), f.Err)
 	}
 	for _, d := range l.deadLetters() {
-		fmt.Fprintf(&b, "\ndead letter %s: %v", show(d.Message), d.Reason)
+		fmt.Fprintf(&b, "\ndead letter %s: %v", formatMessage(d.Message), d.Reason)
 	}
 	return b.String()
 }
 
-// show is a message in a failure's text.
-func show(m any) string {
+// formatMessage formats a message for the text of a test failure.
+func formatMessage(m any) string {
 	if m == nil {
 		return "nil"
 	}

@@ -14,10 +14,10 @@ import (
 // Probe is an actor that keeps what it receives until the test asks for it. It
 // stands for whoever the actor under test talks to.
 type Probe[M any] struct {
-	k    *Kit
-	ref  actor.Ref[M]
-	cmp  cmp.Options
-	last actor.Replier // of the message taken last
+	k         *Kit
+	ref       actor.Ref[M]
+	cmp       cmp.Options
+	lastAsker actor.Replier // of the message taken last
 
 	in inbox[M]
 }
@@ -27,8 +27,8 @@ type Probe[M any] struct {
 // when proto.Equal says so.
 func NewProbe[M any](k *Kit, opts ...cmp.Option) *Probe[M] {
 	k.Helper()
-	p := &Probe[M]{k: k, cmp: append(comparing(), opts...)}
-	p.in.news, p.in.watch = make(chan struct{}, 1), map[string]*actor.Gone{}
+	p := &Probe[M]{k: k, cmp: append(defaultCmpOptions(), opts...)}
+	p.in.changed, p.in.watched = make(chan struct{}, 1), map[string]*actor.Gone{}
 	// The behavior takes any message, so that the test can tell it whom to watch.
 	ref := Spawn(k, func() actor.Behavior[any] { return &recorder[M]{in: &p.in} })
 	p.ref = actor.RefOf[M](k.sys, ref.PID())
@@ -42,12 +42,12 @@ func (p *Probe[M]) Ref() actor.Ref[M] { return p.ref }
 // comes within Patience, or another one.
 func (p *Probe[M]) Want(m M) {
 	p.k.Helper()
-	got, ok := p.take()
+	got, ok := p.receive()
 	if !ok {
-		p.k.Fatalf("Want: nothing came within %v\nwant %s%s", Patience, show(m), p.k.log.hints())
+		p.k.Fatalf("Want: nothing came within %v\nwant %s%s", Patience, formatMessage(m), p.k.log.hints())
 	}
 	if diff := cmp.Diff(m, got, p.cmp); diff != "" {
-		p.k.Fatalf("Want: got another message (-want +got):\n%s%s", diff, p.queued())
+		p.k.Fatalf("Want: got another message (-want +got):\n%s%s", diff, p.formatQueued())
 	}
 }
 
@@ -57,14 +57,14 @@ func (p *Probe[M]) WantAll(ms ...M) {
 	p.k.Helper()
 	missing := slices.Clone(ms)
 	for len(missing) > 0 {
-		got, ok := p.take()
+		got, ok := p.receive()
 		if !ok {
 			p.k.Fatalf("WantAll: %d of %d came, nothing more within %v\nwant also%s%s",
-				len(ms)-len(missing), len(ms), Patience, list(missing), p.k.log.hints())
+				len(ms)-len(missing), len(ms), Patience, formatList(missing), p.k.log.hints())
 		}
 		i := slices.IndexFunc(missing, func(want M) bool { return cmp.Equal(want, got, p.cmp) })
 		if i < 0 {
-			p.k.Fatalf("WantAll: got %s\nwant one of%s%s", show(got), list(missing), p.queued())
+			p.k.Fatalf("WantAll: got %s\nwant one of%s%s", formatMessage(got), formatList(missing), p.formatQueued())
 		}
 		missing = slices.Delete(missing, i, i+1)
 	}
@@ -73,7 +73,7 @@ func (p *Probe[M]) WantAll(ms ...M) {
 // Next takes the next message. The test fails if none comes within Patience.
 func (p *Probe[M]) Next() M {
 	p.k.Helper()
-	m, ok := p.take()
+	m, ok := p.receive()
 	if !ok {
 		p.k.Fatalf("Next: nothing came within %v%s", Patience, p.k.log.hints())
 	}
@@ -89,7 +89,7 @@ func (p *Probe[M]) WantNone(d time.Duration) {
 		return p.in.len() > 0
 	}
 	if p.in.await(d, came) {
-		p.k.Fatalf("WantNone: got %d%s", p.in.len(), p.queued())
+		p.k.Fatalf("WantNone: got %d%s", p.in.len(), p.formatQueued())
 	}
 }
 
@@ -100,62 +100,61 @@ func (p *Probe[M]) Watch(who actor.Addressable) {
 	case pid == nil:
 		p.k.Fatalf("Watch: the zero Ref is nobody")
 	case pid.Address == actor.EntityAddress:
-		p.k.Fatalf("Watch: %s is an entity, which has no end", text(who))
+		p.k.Fatalf("Watch: %s is an entity, which has no end", refText(who))
 	}
-	p.in.watched(text(who))
+	p.in.addWatch(refText(who))
 	actor.RefOf[any](p.k.sys, p.ref.PID()).Tell(watch{who})
 	p.k.Settle()
 }
 
-// WantTerminated waits until an actor is no more, and returns what the probe was
+// WantTerminated waits until an actor has terminated, and returns what the probe was
 // told. It watches the actor if Watch has not been called; one that has stopped
 // before then counts as well. The test fails if the actor lives on for Patience.
 func (p *Probe[M]) WantTerminated(who actor.Addressable) actor.Gone {
 	p.k.Helper()
-	if who.PID() == nil || !p.in.isWatched(text(who)) {
+	if who.PID() == nil || !p.in.isWatched(refText(who)) {
 		p.Watch(who)
 	}
 	var gone actor.Gone
-	if !p.in.await(limit, func() (ok bool) { gone, ok = p.in.popGone(text(who)); return ok }) {
-		p.k.Fatalf("WantTerminated: %s lives on after %v%s", text(who), Patience, p.queued())
+	if !p.in.await(expectTimeout, func() (ok bool) { gone, ok = p.in.popGone(refText(who)); return ok }) {
+		p.k.Fatalf("WantTerminated: %s lives on after %v%s", refText(who), Patience, p.formatQueued())
 	}
 	return gone
 }
 
 // Reply answers the message that was taken last. The first answer wins.
-func (p *Probe[M]) Reply(answer any) { p.last.Reply(answer) }
+func (p *Probe[M]) Reply(answer any) { p.lastAsker.Reply(answer) }
 
 // Fail answers the message that was taken last with a *actor.Failure.
-func (p *Probe[M]) Fail(err error) { p.last.Fail(err) }
+func (p *Probe[M]) Fail(err error) { p.lastAsker.Fail(err) }
 
-// take waits for a message for up to Patience.
-func (p *Probe[M]) take() (M, bool) {
+// receive waits for a message for up to Patience.
+func (p *Probe[M]) receive() (M, bool) {
 	var m received[M]
-	came := p.in.await(limit, func() (ok bool) { m, ok = p.in.pop(); return ok })
+	came := p.in.await(expectTimeout, func() (ok bool) { m, ok = p.in.pop(); return ok })
 	if came {
-		p.last = m.asker
+		p.lastAsker = m.asker
 	}
 	return m.msg, came
 }
 
-// queued tells what else has come.
-func (p *Probe[M]) queued() string {
+// formatQueued lists the unread messages for the text of a test failure.
+func (p *Probe[M]) formatQueued() string {
 	p.k.Settle()
 	if all := p.in.list(); len(all) > 0 {
-		return "\nqueued" + list(all)
+		return "\nqueued" + formatList(all)
 	}
 	return "\nqueued: nothing"
 }
 
-func list[M any](ms []M) string {
+func formatList[M any](ms []M) string {
 	var b strings.Builder
 	for i, m := range ms {
-		fmt.Fprintf(&b, "\n\t%d: %s", i+1, show(m))
+		fmt.Fprintf(&b, "\n\t%d: %s", i+1, formatMessage(m))
 	}
 	return b.String()
 }
 
-// text identifies a ref.
-func text(who actor.Addressable) string {
+func refText(who actor.Addressable) string {
 	return actor.RefOf[any](who.System(), who.PID()).String()
 }

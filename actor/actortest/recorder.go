@@ -23,7 +23,7 @@ func (r *recorder[M]) Receive(c *actor.Context[any], msg any) error {
 		c.Watch(m.who)
 	case M:
 		got := received[M]{m, c.Replier()}
-		r.in.add(func() { r.in.queue = append(r.in.queue, got) })
+		r.in.update(func() { r.in.queue = append(r.in.queue, got) })
 	default: // only the untyped side can send it; a typed actor would refuse too
 		c.System().DeadLetter(c.Self().PID(), c.Proto().Sender(), msg,
 			fmt.Errorf("%w: probe of %v got %T", actor.ErrMessageType, reflect.TypeFor[M](), msg))
@@ -31,19 +31,19 @@ func (r *recorder[M]) Receive(c *actor.Context[any], msg any) error {
 	return nil
 }
 
-// Terminated keeps who is no more.
+// Terminated records the termination of a watched actor.
 func (r *recorder[M]) Terminated(_ *actor.Context[any], who actor.Gone) error {
-	r.in.add(func() { r.in.watch[who.Ref] = &who })
+	r.in.update(func() { r.in.watched[who.Ref] = &who })
 	return nil
 }
 
-// comparing says what makes two messages equal.
-func comparing() cmp.Options {
+// defaultCmpOptions says what makes two messages equal.
+func defaultCmpOptions() cmp.Options {
 	return cmp.Options{
 		cmp.Exporter(func(reflect.Type) bool { return true }),
 		cmp.FilterValues(
 			func(a, b actor.Addressable) bool { return isRef(a) && isRef(b) },
-			cmp.Comparer(func(a, b actor.Addressable) bool { return text(a) == text(b) })),
+			cmp.Comparer(func(a, b actor.Addressable) bool { return refText(a) == refText(b) })),
 		protocmp.Transform(),
 	}
 }

@@ -7,17 +7,17 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// silence is since when nobody has sent anything to an actor. It is owned by the
-// goroutine that runs the mailbox. A clock is read for actors with idle timers only.
-type silence struct {
-	watched bool
-	since   time.Time
+// idleTracker records when an actor last got a message. It is owned by the goroutine that runs
+// the mailbox. The clock is read only for actors with idle timers.
+type idleTracker struct {
+	enabled       bool
+	lastMessageAt time.Time
 }
 
-// broken notes a sign of life, if silence is watched.
-func (s *silence) broken(msg any) {
+// touch restarts the idle time, unless msg opts out of that.
+func (s *idleTracker) touch(msg any) {
 	if _, ok := msg.(pa.NotInfluenceReceiveTimeout); !ok {
-		s.since = time.Now()
+		s.lastMessageAt = time.Now()
 	}
 }
 
@@ -28,37 +28,36 @@ func (c *Context[M]) Idle(d time.Duration, m M) Timer {
 	if d <= 0 {
 		panic(fmt.Sprintf("actor: Idle(%v): the interval must be positive", d))
 	}
-	return Timer{c.cell.onSilence(d, m, func() { c.cell.handleThen(m) })}
+	return Timer{c.cell.onIdle(d, m, func() { c.cell.handleAndReplay(m) })}
 }
 
-// onSilence calls f, in the actor, after each d of silence. msg is what f will have the
-// actor handle.
-func (c *core) onSilence(d time.Duration, msg any, f func()) *timer {
-	t, set := c.newTimer(0), time.Now()
+// onIdle calls f, in the actor, after each d without a message. msg is what f delivers.
+func (c *core) onIdle(d time.Duration, msg any, f func()) *timer {
+	t, armedAt := c.newTimer(0), time.Now()
 	sig := &signal{gen: c.gen, carried: msg, run: func() {
-		if !t.due() {
+		if !t.dequeue() {
 			return
 		}
-		since := set
-		if heard := c.x.silence.since; heard.After(since) {
-			since = heard
+		since := armedAt
+		if last := c.x.idle.lastMessageAt; last.After(since) {
+			since = last
 		}
 		if left := d - time.Since(since); left > 0 {
-			t.again(left)
+			t.reset(left)
 			return
 		}
-		set = time.Now()
-		t.again(d)
+		armedAt = time.Now()
+		t.reset(d)
 		f()
 	}}
 	t.post = func() { c.postUser(sig) }
-	c.x.silence.watched = true
+	c.x.idle.enabled = true
 	t.start(d)
 	return t
 }
 
-// again sets the clock anew, unless the timer was stopped.
-func (t *timer) again(d time.Duration) {
+// reset restarts the timer, unless it was stopped.
+func (t *timer) reset(d time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.stopped {
@@ -66,8 +65,8 @@ func (t *timer) again(d time.Duration) {
 	}
 }
 
-// idleTimer is what SetReceiveTimeout began.
-type idleTimer struct {
+// receiveTimer is the timer of SetReceiveTimeout.
+type receiveTimer struct {
 	*timer
 	after time.Duration
 }
@@ -79,7 +78,7 @@ func (c *core) ReceiveTimeout() time.Duration {
 	if c.x == nil {
 		return 0
 	}
-	return c.x.idle.after
+	return c.x.receiveTimer.after
 }
 
 // SetReceiveTimeout has the actor receive *pa.ReceiveTimeout after each d without
@@ -93,19 +92,19 @@ func (c *core) SetReceiveTimeout(d time.Duration) {
 	}
 	c.CancelReceiveTimeout()
 	if d > 0 {
-		c.extra().idle = idleTimer{c.onSilence(d, nil, func() {
-			c.user, c.msg = true, receiveTimeout
+		c.extra().receiveTimer = receiveTimer{c.onIdle(d, nil, func() {
+			c.isUserMsg, c.msg = true, receiveTimeout
 			c.dispatch()
-			c.user = false
-			c.drop()
+			c.isUserMsg = false
+			c.clearCurrent()
 		}), d}
 	}
 }
 
 // CancelReceiveTimeout ends what SetReceiveTimeout began.
 func (c *core) CancelReceiveTimeout() {
-	if c.x != nil && c.x.idle.timer != nil {
-		c.x.idle.stop()
-		c.x.idle = idleTimer{}
+	if c.x != nil && c.x.receiveTimer.timer != nil {
+		c.x.receiveTimer.stop()
+		c.x.receiveTimer = receiveTimer{}
 	}
 }

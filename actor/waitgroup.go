@@ -6,24 +6,24 @@ import (
 	"sync/atomic"
 )
 
-// tally counts what belongs to a system and ends by itself: children, goroutines.
-type tally struct {
+// waitGroup counts a system's children or goroutines. Unlike sync.WaitGroup, it waits with a
+// context.
+type waitGroup struct {
 	n atomic.Int64
 
 	mu   sync.Mutex
 	zero chan struct{} // closed when n falls to 0; nil if nobody waits
 }
 
-func (t *tally) add() { t.n.Add(1) }
+func (t *waitGroup) add() { t.n.Add(1) }
 
-func (t *tally) done() {
+func (t *waitGroup) done() {
 	if t.n.Add(-1) == 0 {
-		t.check()
+		t.wakeIfZero()
 	}
 }
 
-// check wakes who waits, if none is left.
-func (t *tally) check() {
+func (t *waitGroup) wakeIfZero() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.zero != nil && t.n.Load() == 0 {
@@ -33,7 +33,7 @@ func (t *tally) check() {
 }
 
 // run counts f, which gets a goroutine of its own.
-func (t *tally) run(f func()) {
+func (t *waitGroup) run(f func()) {
 	t.add()
 	go func() {
 		defer t.done()
@@ -42,14 +42,14 @@ func (t *tally) run(f func()) {
 }
 
 // wait returns when none is left, or with ctx's error.
-func (t *tally) wait(ctx context.Context) error {
+func (t *waitGroup) wait(ctx context.Context) error {
 	t.mu.Lock()
 	if t.zero == nil {
 		t.zero = make(chan struct{})
 	}
 	zero := t.zero
 	t.mu.Unlock()
-	t.check()
+	t.wakeIfZero()
 	select {
 	case <-zero:
 		return nil

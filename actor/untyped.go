@@ -6,8 +6,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// plainCell is the cell of an untyped actor.
-type plainCell struct {
+// untypedCell is the cell of an untyped actor.
+type untypedCell struct {
 	core
 	producer pa.ProducerWithActorSystem
 	inner    pa.Actor
@@ -25,8 +25,8 @@ type plainCell struct {
 // Middleware, decorators, a mailbox and the like are given as options here, or to the
 // result by protoactor's own: Configure(pa.WithReceiverMiddleware(m)).
 func CellProps(producer pa.Producer, opts ...SpawnOption) *pa.Props {
-	spawn := func(s *System, id string, parent *pa.PID, p *plan) (*pa.PID, error) {
-		return s.spawnPlain(id, parent, func(*pa.ActorSystem) pa.Actor { return producer() }, p)
+	spawn := func(s *System, id string, parent *pa.PID, p *spawnConfig) (*pa.PID, error) {
+		return s.spawnUntyped(id, parent, func(*pa.ActorSystem) pa.Actor { return producer() }, p)
 	}
 	return propsFor(opts, spawn).Configure(pa.WithProducer(producer))
 }
@@ -38,9 +38,9 @@ func CellFunc(f pa.ReceiveFunc, opts ...SpawnOption) *pa.Props {
 
 var errNilActor = errors.New("the producer returned nil")
 
-func (s *System) spawnPlain(id string, parent *pa.PID, producer pa.ProducerWithActorSystem, p *plan) (*pa.PID, error) {
-	c := &plainCell{core: core{sys: s}, producer: producer}
-	if s.taken(id) {
+func (s *System) spawnUntyped(id string, parent *pa.PID, producer pa.ProducerWithActorSystem, p *spawnConfig) (*pa.PID, error) {
+	c := &untypedCell{core: core{sys: s}, producer: producer}
+	if s.isRegistered(id) {
 		return s.proto.NewLocalPID(id), pa.ErrNameExists
 	}
 	if err := c.incarnate(); err != nil {
@@ -56,8 +56,8 @@ func (s *System) spawnPlain(id string, parent *pa.PID, producer pa.ProducerWithA
 	return c.self(), nil
 }
 
-func (c *plainCell) incarnate() (err error) {
-	defer catch(&err)
+func (c *untypedCell) incarnate() (err error) {
+	defer recoverInto(&err)
 	c.inner = nil
 	if c.inner = c.producer(c.sys.proto); c.inner == nil {
 		return errNilActor
@@ -65,38 +65,38 @@ func (c *plainCell) incarnate() (err error) {
 	return nil
 }
 
-func (c *plainCell) actor() pa.Actor { return c.inner }
+func (c *untypedCell) actor() pa.Actor { return c.inner }
 
-func (c *plainCell) take() {
+func (c *untypedCell) receiveDirect() {
 	if c.inner != nil {
-		c.inner.Receive(c.shown())
+		c.inner.Receive(c.decoratedContext())
 	}
 }
 
-func (c *plainCell) receive() {
-	if msg, ok := c.msg.(*pa.Terminated); ok && !c.user && c.x != nil {
-		delete(c.x.watched, c.sys.key(msg.Who))
+func (c *untypedCell) receive() {
+	if msg, ok := c.msg.(*pa.Terminated); ok && !c.isUserMsg && c.x != nil {
+		delete(c.x.watched, c.sys.watchKey(msg.Who))
 	}
-	c.take()
+	c.receiveDirect()
 }
 
-func (c *plainCell) release() { c.producer, c.inner = nil, nil }
+func (c *untypedCell) release() { c.producer, c.inner = nil, nil }
 
-func (c *plainCell) hold() error { return c.keep() }
+func (c *untypedCell) stashCurrent() error { return c.pushStash() }
 
-// goOn hands out after a restart what was stashed.
-func (c *plainCell) goOn() {
-	for c.kept != nil && c.busy() {
-		t, ok := c.kept.next()
+// replayDeferred delivers the stashed messages after a restart.
+func (c *untypedCell) replayDeferred() {
+	for c.stash != nil && c.canReceive() {
+		t, ok := c.stash.next()
 		if !ok {
 			return
 		}
-		c.user, c.msg, c.env, c.asked = true, t.msg, nil, t.asked
-		c.core.take()
-		c.user = false
-		c.drop()
+		c.isUserMsg, c.msg, c.env, c.replyTo = true, t.msg, nil, t.replyTo
+		c.core.handleUserMessage()
+		c.isUserMsg = false
+		c.clearCurrent()
 	}
 }
 
-// endsSilently is never so: an untyped actor receives Stopping and Stopped.
-func (c *plainCell) endsSilently() bool { return false }
+// stopsWithoutUserCode is false: an untyped actor receives Stopping and Stopped.
+func (c *untypedCell) stopsWithoutUserCode() bool { return false }

@@ -13,9 +13,9 @@ const scheme = "pando://"
 // maxText bounds what ParseRef looks at, in bytes.
 const maxText = 4096
 
-// plain tells the bytes that stand for themselves in the text of a ref; all
-// others are written %XX.
-func plain(b byte) bool {
+// isUnescaped reports whether b stands for itself in the text of a ref. Other bytes are written
+// %XX.
+func isUnescaped(b byte) bool {
 	switch {
 	case b >= 'a' && b <= 'z', b >= 'A' && b <= 'Z', b >= '0' && b <= '9':
 		return true
@@ -26,7 +26,7 @@ func plain(b byte) bool {
 func escape(to *strings.Builder, s string) {
 	const hex = "0123456789ABCDEF"
 	for i := range len(s) {
-		if b := s[i]; plain(b) {
+		if b := s[i]; isUnescaped(b) {
 			to.WriteByte(b)
 		} else {
 			to.Write([]byte{'%', hex[b>>4], hex[b&15]})

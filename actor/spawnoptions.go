@@ -9,23 +9,23 @@ import (
 )
 
 // SpawnOption changes how an actor is spawned.
-type SpawnOption interface{ apply(*plan) }
+type SpawnOption interface{ apply(*spawnConfig) }
 
-// plan is how an actor is spawned. Many actors share one, and nobody changes it.
-type plan struct {
-	mailbox    mailbox.Producer // nil for the default
-	dispatcher pa.Dispatcher    // nil for the system's
-	supervisor Supervisor
-	children   pa.SupervisorStrategy // nil: each child's own supervisor
-	router     bool                  // the behavior is a router's
-	keeps      bool                  // which does not watch its routees
+// spawnConfig is the result of the SpawnOptions. It is immutable, and many actors share one.
+type spawnConfig struct {
+	mailbox       mailbox.Producer // nil for the default
+	dispatcher    pa.Dispatcher    // nil for the system's
+	supervisor    Supervisor
+	childStrategy pa.SupervisorStrategy // nil: each child's own supervisor
+	isRouter      bool
+	keepRoutees   bool // the router does not watch its routees
 
-	receivers  []pa.ReceiverMiddleware
-	senders    []pa.SenderMiddleware
-	spawners   []pa.SpawnMiddleware
-	decorators []pa.ContextDecorator
-	inits      []func(pa.Context)
-	parent     func() context.Context // nil: of contexts that depend on nothing else
+	receivers     []pa.ReceiverMiddleware
+	senders       []pa.SenderMiddleware
+	spawners      []pa.SpawnMiddleware
+	decorators    []pa.ContextDecorator
+	inits         []func(pa.Context)
+	parentContext func() context.Context // nil for context.Background
 
 	// The chains of the above, nil if there is nothing in them.
 	receive  pa.ReceiverFunc
@@ -34,31 +34,31 @@ type plan struct {
 	decorate pa.ContextDecoratorFunc
 }
 
-type optionFunc func(*plan)
+type optionFunc func(*spawnConfig)
 
-func (f optionFunc) apply(p *plan) { f(p) }
+func (f optionFunc) apply(p *spawnConfig) { f(p) }
 
 // WithMailbox gives the actor a mailbox made by p. The default is mailbox.Unbounded.
 func WithMailbox(p mailbox.Producer) SpawnOption {
-	return optionFunc(func(o *plan) { o.mailbox = p })
+	return optionFunc(func(o *spawnConfig) { o.mailbox = p })
 }
 
 // WithDispatcher has d run the actor, in place of the system's dispatcher. It must
 // outlive the actor.
 func WithDispatcher(d pa.Dispatcher) SpawnOption {
-	return optionFunc(func(o *plan) { o.dispatcher = d })
+	return optionFunc(func(o *spawnConfig) { o.dispatcher = d })
 }
 
 // WithSupervisor says what becomes of this actor when it fails. The default, and nil,
 // is Backoff{}: restart for ever.
 func WithSupervisor(s Supervisor) SpawnOption {
-	return optionFunc(func(o *plan) { o.supervisor = s })
+	return optionFunc(func(o *spawnConfig) { o.supervisor = s })
 }
 
 // WithStrategy has a protoactor strategy supervise the actor's children, in place
 // of the supervisors that they were spawned with.
 func WithStrategy(s pa.SupervisorStrategy) SpawnOption {
-	return optionFunc(func(o *plan) { o.children = s })
+	return optionFunc(func(o *spawnConfig) { o.childStrategy = s })
 }
 
 // WithReceiverMiddleware leads each message to the actor, also those of its
@@ -66,30 +66,30 @@ func WithStrategy(s pa.SupervisorStrategy) SpawnOption {
 // an envelope a message. What a typed actor brings itself does not pass there: messages
 // of timers, of [Go] and [AskThen], and those that come out of the stash.
 func WithReceiverMiddleware(m ...pa.ReceiverMiddleware) SpawnOption {
-	return optionFunc(func(o *plan) { o.receivers = append(o.receivers, m...) })
+	return optionFunc(func(o *spawnConfig) { o.receivers = append(o.receivers, m...) })
 }
 
 // WithSenderMiddleware leads what the actor sends by its pa.Context through
 // protoactor middleware. What it sends by a Ref does not pass there.
 func WithSenderMiddleware(m ...pa.SenderMiddleware) SpawnOption {
-	return optionFunc(func(o *plan) { o.senders = append(o.senders, m...) })
+	return optionFunc(func(o *spawnConfig) { o.senders = append(o.senders, m...) })
 }
 
 // WithSpawnMiddleware leads the spawning of the actor's children through
 // protoactor middleware.
 func WithSpawnMiddleware(m ...pa.SpawnMiddleware) SpawnOption {
-	return optionFunc(func(o *plan) { o.spawners = append(o.spawners, m...) })
+	return optionFunc(func(o *spawnConfig) { o.spawners = append(o.spawners, m...) })
 }
 
 // WithContextDecorator changes the pa.Context that the actor sees.
 func WithContextDecorator(d ...pa.ContextDecorator) SpawnOption {
-	return optionFunc(func(o *plan) { o.decorators = append(o.decorators, d...) })
+	return optionFunc(func(o *spawnConfig) { o.decorators = append(o.decorators, d...) })
 }
 
 // WithOnInit calls f with the actor's pa.Context when the actor has its address
 // and before its first message.
 func WithOnInit(f ...func(pa.Context)) SpawnOption {
-	return optionFunc(func(o *plan) { o.inits = append(o.inits, f...) })
+	return optionFunc(func(o *spawnConfig) { o.inits = append(o.inits, f...) })
 }
 
 // WithContext lets the contexts that the behavior gets depend on one more thing
@@ -97,30 +97,29 @@ func WithOnInit(f ...func(pa.Context)) SpawnOption {
 // If that one is done while the behavior lives on, the next is made anew. parent
 // may be called from any goroutine.
 func WithContext(parent func() context.Context) SpawnOption {
-	return optionFunc(func(o *plan) { o.parent = parent })
+	return optionFunc(func(o *spawnConfig) { o.parentContext = parent })
 }
 
-// plan is what the options come to.
-func (s *System) plan(opts []SpawnOption) *plan {
+// spawnConfig applies the options to the defaults.
+func (s *System) spawnConfig(opts []SpawnOption) *spawnConfig {
 	if len(opts) == 0 {
 		return s.defaults
 	}
-	p := &plan{}
+	p := &spawnConfig{}
 	for _, opt := range opts {
 		opt.apply(p)
 	}
 	if p.supervisor == nil {
 		p.supervisor = Backoff{}
 	}
-	p.link(s)
+	p.buildChains(s)
 	return p
 }
 
-// filtered tells that messages do not go to the actor straight.
-func (p *plan) filtered() bool { return p.receive != nil || p.decorate != nil }
+// filtered reports whether messages pass through middleware or a decorator.
+func (p *spawnConfig) filtered() bool { return p.receive != nil || p.decorate != nil }
 
-// link makes the chains.
-func (p *plan) link(s *System) {
+func (p *spawnConfig) buildChains(s *System) {
 	if len(p.receivers) > 0 {
 		p.receive = chain(p.receivers, func(ctx pa.ReceiverContext, env *pa.MessageEnvelope) { ctx.Receive(env) })
 	}
