@@ -1,7 +1,6 @@
 package actor
 
 import (
-	"cmp"
 	"errors"
 	"time"
 )
@@ -10,7 +9,7 @@ import (
 type gatherState struct {
 	asker     Replier
 	remaining int   // routees that have neither answered nor failed
-	err       error // of the first one to fail
+	err       error // a time-out if there was one, else the first failure
 }
 
 // gathered is the result from one routee.
@@ -38,7 +37,10 @@ func (r *router[M]) gather(c *Context[any], m M, within time.Duration) {
 // handleGathered answers the asker at the first success, or when all routees have failed.
 func (r *router[M]) handleGathered(m *gathered) {
 	g := m.state
-	g.remaining, g.err = g.remaining-1, cmp.Or(g.err, m.err)
+	g.remaining--
+	if g.err == nil || errors.Is(m.err, ErrTimeout) { // a silent routee may still handle the message
+		g.err = m.err
+	}
 	switch {
 	case !r.gathers[g]: // the asker has its answer
 	case m.err == nil:

@@ -258,6 +258,7 @@ func TestScatterGather(t *testing.T) {
 		{"silence is no answer", []func() actor.Behavior[job]{never, answer(0, "yes")}, "yes", nil, 0},
 		{"all fail", []func() actor.Behavior[job]{answer(0, no), answer(0, no)}, "", nil, 0},
 		{"all are silent", []func() actor.Behavior[job]{never, never}, "", actor.ErrTimeout, 5 * time.Second},
+		{"one fails and one is silent", []func() actor.Behavior[job]{answer(0, no), never}, "", actor.ErrTimeout, 5 * time.Second},
 		{"none", nil, "", actor.ErrNoActor, 0},
 	}
 	for _, test := range tests {
