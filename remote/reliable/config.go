@@ -27,19 +27,19 @@ type Config struct {
 	ResendMax time.Duration
 }
 
-func (c Config) filled() (Config, error) {
+func (c Config) withDefaults() (Config, error) {
 	var faults []error
-	fill(&faults, "Buffer", &c.Buffer, 1000)
-	fill(&faults, "MaxMessage", &c.MaxMessage, 1<<20)
-	fill(&faults, "Resend", &c.Resend, time.Second)
-	fill(&faults, "ResendMax", &c.ResendMax, max(30*time.Second, c.Resend))
+	setDefault(&faults, "Buffer", &c.Buffer, 1000)
+	setDefault(&faults, "MaxMessage", &c.MaxMessage, 1<<20)
+	setDefault(&faults, "Resend", &c.Resend, time.Second)
+	setDefault(&faults, "ResendMax", &c.ResendMax, max(30*time.Second, c.Resend))
 	if c.ResendMax < c.Resend {
 		faults = append(faults, fmt.Errorf("ResendMax %v is below Resend %v", c.ResendMax, c.Resend))
 	}
 	if c.Queue == nil {
 		c.Queue = noQueue{}
 	}
-	return c, faulty(faults)
+	return c, configError(faults)
 }
 
 // ConsumerConfig is the configuration of a [Consumer]. The zero value is good.
@@ -55,22 +55,22 @@ type ConsumerConfig struct {
 	Forget time.Duration
 }
 
-func (c ConsumerConfig) filled() (ConsumerConfig, error) {
+func (c ConsumerConfig) withDefaults() (ConsumerConfig, error) {
 	var faults []error
-	fill(&faults, "Window", &c.Window, 128)
-	fill(&faults, "Producers", &c.Producers, 1024)
-	fill(&faults, "Forget", &c.Forget, 10*time.Minute)
-	return c, faulty(faults)
+	setDefault(&faults, "Window", &c.Window, 128)
+	setDefault(&faults, "Producers", &c.Producers, 1024)
+	setDefault(&faults, "Forget", &c.Forget, 10*time.Minute)
+	return c, configError(faults)
 }
 
-func faulty(faults []error) error {
+func configError(faults []error) error {
 	if err := errors.Join(faults...); err != nil {
 		return fmt.Errorf("reliable: config: %w", err)
 	}
 	return nil
 }
 
-func fill[T int | time.Duration](faults *[]error, name string, field *T, value T) {
+func setDefault[T int | time.Duration](faults *[]error, name string, field *T, value T) {
 	if *field < 0 {
 		*faults = append(*faults, fmt.Errorf("%s is negative", name))
 	}

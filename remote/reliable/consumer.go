@@ -43,17 +43,20 @@ func (f handlerFunc[M]) Handle(c *Context, m M) error { return f(c, m) }
 // The actor takes nothing but that: another message is a dead letter. A faulty cfg
 // makes the first message of the actor fail; Validate tells before.
 func Consumer[M proto.Message](new func() Handler[M], cfg ConsumerConfig) func() actor.Behavior[any] {
-	cfg, err := cfg.filled()
+	cfg, err := cfg.withDefaults()
 	limits := flow.Limits{Window: uint64(cfg.Window), Producers: cfg.Producers, Forget: cfg.Forget}
 	return func() actor.Behavior[any] {
 		session := 1 + rand.Uint64N(1<<63) // of this incarnation
-		return &consumer[M]{err: err, h: new(), core: flow.NewConsumer(session, limits), from: make(map[string]sender), most: max(4096, 4*cfg.Producers)}
+		return &consumer[M]{
+			err: err, h: new(), core: flow.NewConsumer(session, limits),
+			ackTargets: make(map[string]ackTarget), maxAckTargets: max(4096, 4*cfg.Producers),
+		}
 	}
 }
 
 // Validate reports all faults of the configuration at once.
 func (c ConsumerConfig) Validate() error {
-	_, err := c.filled()
+	_, err := c.withDefaults()
 	return err
 }
 
@@ -126,47 +129,47 @@ type flushAcks struct{}
 // ExemptFromLimit makes it a mailbox.Exempt: no second one is sent while it is awaited.
 func (flushAcks) ExemptFromLimit() {}
 
-// drained is what a consumer tells itself when it starts. Letters before it were sent to a
-// former incarnation, and are dropped. Their base may be out of date, so they would repeat
-// what was confirmed. And a handler that keeps failing would take one out for each restart,
-// while a window of new ones comes in.
-type drained struct{ by *flow.Consumer }
+// startMarker is what a consumer tells itself when it starts. Letters before it were sent to a
+// former incarnation, and are dropped. Their base may be out of date, so they would repeat what was
+// confirmed. Also, a handler that keeps failing would consume one for each restart, while a window
+// of new ones arrives.
+type startMarker struct{ by *flow.Consumer }
 
 // ExemptFromLimit makes it a mailbox.Exempt: no letter is taken until it has come.
-func (drained) ExemptFromLimit() {}
+func (startMarker) ExemptFromLimit() {}
 
 // consumer is the actor around flow.Consumer.
 type consumer[M proto.Message] struct {
-	err      error
-	h        Handler[M]
-	core     *flow.Consumer
-	from     map[string]sender          // by producer
-	most     int                        // of them
-	drained  bool                       // its own drained has come
-	flushing bool                       // a flushAcks is in the mailbox
-	refused  uint64                     // letters
-	held     map[*confirmation]struct{} // not confirmed yet
+	err            error
+	h              Handler[M]
+	core           *flow.Consumer
+	ackTargets     map[string]ackTarget // by producer
+	maxAckTargets  int
+	sawStartMarker bool                       // that of this incarnation
+	flushing       bool                       // a flushAcks is in the mailbox
+	refused        uint64                     // letters
+	held           map[*confirmation]struct{} // not confirmed yet
 }
 
-// sender is where a producer wants its acks.
-type sender struct {
+// ackTarget is where a producer wants its acks.
+type ackTarget struct {
 	text string // of the ref
 	ref  actor.Ref[*reliablepb.Ack]
 }
 
 // Receive takes a letter, or what the actor told itself.
 func (b *consumer[M]) Receive(c *actor.Context[any], m any) error {
-	if _, own := m.(drained); b.err != nil && !own {
+	if _, own := m.(startMarker); b.err != nil && !own {
 		return b.err
 	}
 	var err error
 	switch m := m.(type) {
 	case *reliablepb.Letter:
-		err = b.letter(c, m)
+		err = b.handleLetter(c, m)
 	case *confirmation:
 		b.confirm(m)
-	case drained:
-		b.drained = b.drained || m.by == b.core
+	case startMarker:
+		b.sawStartMarker = b.sawStartMarker || m.by == b.core
 	case flushAcks:
 		b.flushing = false
 		b.flush()
@@ -175,22 +178,22 @@ func (b *consumer[M]) Receive(c *actor.Context[any], m any) error {
 		c.System().DeadLetter(c.Self().PID(), nil, m, fmt.Errorf("%w: a reliable consumer accepts what its producers send, not %T", actor.ErrMessageType, m))
 		return nil
 	}
-	b.answer(c)
+	b.scheduleAcks(c)
 	return err
 }
 
-func (b *consumer[M]) letter(c *actor.Context[any], l *reliablepb.Letter) error {
-	if len(l.Producer) > maxText || !b.learn(c, l.Producer, l.ReplyTo) {
-		b.refuse(c, l.Producer, errors.New("there is no ref to answer to"))
+func (b *consumer[M]) handleLetter(c *actor.Context[any], l *reliablepb.Letter) error {
+	if len(l.Producer) > maxText || !b.rememberAckTarget(c, l.Producer, l.ReplyTo) {
+		b.logRefused(c, l.Producer, errors.New("there is no ref to answer to"))
 		return nil
 	}
-	if !b.drained {
+	if !b.sawStartMarker {
 		b.core.Drop(l)
 		return nil
 	}
 	take, err := b.core.Letter(time.Now(), l)
 	if err != nil {
-		b.refuse(c, l.Producer, err)
+		b.logRefused(c, l.Producer, err)
 	}
 	if !take {
 		return nil
@@ -235,38 +238,38 @@ func (b *consumer[M]) confirm(h *confirmation) {
 	}
 }
 
-// refuse logs the 1st, 2nd, 4th … letter that was refused: whoever sends them must
+// logRefused logs the 1st, 2nd, 4th … letter that was refused: whoever sends them must
 // not fill the log.
-func (b *consumer[M]) refuse(c *actor.Context[any], producer string, reason error) {
+func (b *consumer[M]) logRefused(c *actor.Context[any], producer string, reason error) {
 	if b.refused++; b.refused&(b.refused-1) == 0 {
 		c.Log().Warn("letter refused", "producer", clip(producer), "reason", reason, "count", b.refused)
 	}
 }
 
-// learn keeps where a producer wants its acks. It forgets all of them when there
+// rememberAckTarget keeps where a producer wants its acks. It forgets all of them when there
 // are too many: each letter says it again.
-func (b *consumer[M]) learn(c *actor.Context[any], producer, text string) bool {
-	if text != "" && b.from[producer].text == text {
+func (b *consumer[M]) rememberAckTarget(c *actor.Context[any], producer, text string) bool {
+	if text != "" && b.ackTargets[producer].text == text {
 		return true
 	}
 	ref, err := actor.ParseRef[*reliablepb.Ack](c.System(), text)
 	if err != nil {
 		return false
 	}
-	if len(b.from) >= b.most {
-		clear(b.from)
+	if len(b.ackTargets) >= b.maxAckTargets {
+		clear(b.ackTargets)
 	}
-	b.from[producer] = sender{text, ref}
+	b.ackTargets[producer] = ackTarget{text, ref}
 	return true
 }
 
-// answer sends acks that are urgent, and sees to it that the others are not forgotten.
-func (b *consumer[M]) answer(c *actor.Context[any]) {
-	owes, urgent := b.core.Owes()
+// scheduleAcks sends the acks at once if one is urgent, and otherwise schedules a flushAcks.
+func (b *consumer[M]) scheduleAcks(c *actor.Context[any]) {
+	due, urgent := b.core.AcksDue()
 	switch {
 	case urgent:
 		b.flush()
-	case owes && !b.flushing:
+	case due && !b.flushing:
 		b.flushing = true
 		c.Self().Tell(flushAcks{})
 	}
@@ -274,13 +277,13 @@ func (b *consumer[M]) answer(c *actor.Context[any]) {
 
 func (b *consumer[M]) flush() {
 	for _, a := range b.core.Acks() {
-		b.from[a.Producer].ref.Tell(a) // to nobody if it was forgotten: the producer will ask
+		b.ackTargets[a.Producer].ref.Tell(a) // to nobody if it was forgotten: the producer will ask
 	}
 }
 
 // Started tells the handler, if it wants to know.
 func (b *consumer[M]) Started(c *actor.Context[any]) error {
-	c.Self().Tell(drained{b.core})
+	c.Self().Tell(startMarker{b.core})
 	if s, ok := b.h.(actor.Starter[any]); ok {
 		return s.Started(c)
 	}

@@ -30,12 +30,12 @@ import (
 type FileQueue struct {
 	Path string // the folder must be there; no file is an empty queue; nothing else may use it
 
-	mu      sync.Mutex // two producers may have been given one Config by mistake
-	id      []byte     // stream and epoch, as Open has written them
-	last    uint64     // number of the last message
-	end     int64      // of what is written
-	limit   int64      // beyond it the file is written anew, without what is confirmed
-	inDoubt bool       // after a failure the file may not end at end, and must be written anew
+	mu           sync.Mutex // two producers may have been given one Config by mistake
+	id           []byte     // stream and epoch, as Open has written them
+	last         uint64     // number of the last message
+	end          int64      // of what is written
+	compactAt    int64      // beyond it the file is written anew, without what is confirmed
+	needsRewrite bool       // after a failure the file may not end at end, and must be written anew
 }
 
 // The file has records one after the other, the first of which is a queueState.
@@ -46,14 +46,14 @@ const (
 )
 
 const (
-	queueHead  = 4 + 1 + 8 + 4 // checksum of the rest, sort, number, length of the body
+	queueHead  = 4 + 1 + 8 + 4 // checksum of the rest, kind, number, length of the body
 	queueSpare = 1 << 20       // bytes that may be of no use any more
 	sector     = 512           // bytes that a disk writes whole or not at all
 )
 
-func appendRecord(b []byte, sort byte, number uint64, body []byte) []byte {
+func appendRecord(b []byte, kind byte, number uint64, body []byte) []byte {
 	start := len(b)
-	b = append(b, 0, 0, 0, 0, sort)
+	b = append(b, 0, 0, 0, 0, kind)
 	b = binary.BigEndian.AppendUint64(b, number)
 	b = binary.BigEndian.AppendUint32(b, uint32(len(body)))
 	b = append(b, body...)
@@ -62,7 +62,7 @@ func appendRecord(b []byte, sort byte, number uint64, body []byte) []byte {
 }
 
 // cutRecord returns the length of the record that b begins with; 0 if there is none.
-func cutRecord(b []byte) (sort byte, number uint64, body []byte, size int) {
+func cutRecord(b []byte) (kind byte, number uint64, body []byte, size int) {
 	if len(b) < queueHead || int64(binary.BigEndian.Uint32(b[13:])) > int64(len(b)-queueHead) { // an int may have 32 bits
 		return
 	}
@@ -101,12 +101,12 @@ func (q *FileQueue) Append(seq uint64, message []byte) error {
 	if seq != q.last+1 {
 		return fmt.Errorf("reliable: %s: message %d appended, next is %d: do two producers share the queue?", q.Path, seq, q.last+1)
 	}
-	if q.inDoubt {
+	if q.needsRewrite {
 		if err := q.compact(0); err != nil {
 			return err
 		}
 	}
-	if err := q.add(appendRecord(nil, queueMessage, seq, message)); err != nil {
+	if err := q.writeRecord(appendRecord(nil, queueMessage, seq, message)); err != nil {
 		return err
 	}
 	q.last = seq
@@ -118,9 +118,9 @@ func (q *FileQueue) Confirm(seq uint64) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if seq == q.last {
-		q.limit = queueSpare // nothing is left to copy
+		q.compactAt = queueSpare // nothing is left to copy
 	}
-	if !q.inDoubt && q.add(appendRecord(nil, queueConfirmed, seq, nil)) == nil && q.end < q.limit {
+	if !q.needsRewrite && q.writeRecord(appendRecord(nil, queueConfirmed, seq, nil)) == nil && q.end < q.compactAt {
 		return nil
 	}
 	return q.compact(seq) // also after a failure: only this frees room on a full disk
@@ -143,8 +143,8 @@ func (q *FileQueue) compact(seq uint64) error {
 	return q.rewrite(*s)
 }
 
-// add writes a record behind the last one.
-func (q *FileQueue) add(record []byte) error {
+// writeRecord writes a record behind the last one.
+func (q *FileQueue) writeRecord(record []byte) error {
 	f, err := os.OpenFile(q.Path, os.O_RDWR, 0)
 	if err != nil {
 		return err
@@ -156,7 +156,7 @@ func (q *FileQueue) add(record []byte) error {
 	_, err = f.WriteAt(record, q.end)
 	if err = errors.Join(err, f.Sync()); err != nil {
 		// The rest of it behind a shorter record would look like damage.
-		q.inDoubt = errors.Join(f.Truncate(q.end), f.Sync()) != nil
+		q.needsRewrite = errors.Join(f.Truncate(q.end), f.Sync()) != nil
 		return err
 	}
 	q.end += int64(len(record))
@@ -193,11 +193,11 @@ func (q *FileQueue) rewrite(s State) error {
 		data = appendRecord(data, queueMessage, s.Confirmed+uint64(i)+1, m)
 	}
 	err := wholefile.Write(q.Path, data, 0o600)
-	if q.inDoubt = err != nil; q.inDoubt {
+	if q.needsRewrite = err != nil; q.needsRewrite {
 		return err
 	}
 	q.end = int64(len(data))
-	q.limit = 2*q.end + queueSpare
+	q.compactAt = 2*q.end + queueSpare
 	return nil
 }
 
@@ -212,19 +212,19 @@ func (q *FileQueue) load() (*MemoryQueue, error) {
 	}
 	all, at := new(MemoryQueue), 0
 	for {
-		sort, number, body, size := cutRecord(data[at:])
+		kind, number, body, size := cutRecord(data[at:])
 		if size == 0 {
 			break
 		}
 		switch {
-		case sort == queueState && len(body) == 16:
+		case kind == queueState && len(body) == 16:
 			all.state = State{Stream: binary.BigEndian.Uint64(body), Epoch: binary.BigEndian.Uint64(body[8:]), Confirmed: number}
-		case sort == queueMessage:
+		case kind == queueMessage:
 			err = all.Append(number, body)
-		case sort == queueConfirmed:
+		case kind == queueConfirmed:
 			err = all.Confirm(number)
 		default:
-			err = fmt.Errorf("a record of sort %d", sort)
+			err = fmt.Errorf("a record of sort %d", kind)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("reliable: %s is damaged at byte %d: %w", q.Path, at, err)

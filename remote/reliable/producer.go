@@ -14,10 +14,10 @@ import (
 // Producer sends messages that are kept and repeated until they are confirmed. All
 // methods may be called from any goroutine.
 type Producer[M proto.Message] struct {
-	id   string
-	ref  actor.Ref[any]
-	room *room
-	max  int // bytes of a message
+	id         string
+	ref        actor.Ref[any]
+	permits    *semaphore
+	maxMessage int // bytes of a message
 }
 
 // NewProducer starts a producer for one consumer, an actor with the behavior of
@@ -34,10 +34,10 @@ func NewProducer[M proto.Message](sys *actor.System, id string, to actor.Address
 	return newProducer[M](sys, cfg, &producer{id: id, refs: map[string]actor.Ref[any]{"": actor.RefOf[any](sys, to.PID())}})
 }
 
-// NewPool starts a producer whose messages go to workers: actors with the behavior
-// of [Consumer] that AddWorker names, each message to one of them. Workers pull: who
-// is slow gets less. What a worker had not confirmed when it stopped, or when its
-// node was removed, goes to another, and may so be done twice.
+// NewPool starts a producer whose messages go to workers: actors with the behavior of [Consumer]
+// that AddWorker names, each message to one of them. Workers pull: a slow one gets less. What a
+// worker had not confirmed when it stopped, or when its node was removed, goes to another, and may
+// so be done twice.
 //
 // A Config.Queue keeps all messages from the oldest unconfirmed one on. So it grows while
 // one message is stuck at a worker, and after a restart all of them are done again.
@@ -45,13 +45,13 @@ func NewPool[M proto.Message](sys *actor.System, id string, cfg Config) (*Produc
 	return newProducer[M](sys, cfg, &producer{id: id, refs: make(map[string]actor.Ref[any]), isPool: true})
 }
 
-// newProducer starts the actor that like tells of. Each incarnation is a copy.
-func newProducer[M proto.Message](sys *actor.System, cfg Config, like *producer) (*Producer[M], error) {
-	id := like.id
+// newProducer starts the actor. Each incarnation is a copy of template.
+func newProducer[M proto.Message](sys *actor.System, cfg Config, template *producer) (*Producer[M], error) {
+	id := template.id
 	if id == "" || len(id) > maxText || !utf8.ValidString(id) {
 		return nil, fmt.Errorf("reliable: producer id %.20q must be 1 to %d bytes of UTF-8", id, maxText)
 	}
-	cfg, err := cfg.filled()
+	cfg, err := cfg.withDefaults()
 	if err != nil {
 		return nil, err
 	}
@@ -60,21 +60,21 @@ func newProducer[M proto.Message](sys *actor.System, cfg Config, like *producer)
 		return nil, fmt.Errorf("reliable: producer %q: open the queue: %w", id, err)
 	}
 	n := len(state.Unconfirmed)
-	r := &room{limit: cfg.Buffer, kept: n, used: n}
-	like.cfg, like.room, like.state = cfg, r, &state
+	r := &semaphore{limit: cfg.Buffer, stored: n, used: n}
+	template.cfg, template.permits, template.state = cfg, r, &state
 	var opts []actor.SpawnOption
 	if _, none := cfg.Queue.(noQueue); none { // a restart would lose all
 		opts = append(opts, actor.WithSupervisor(actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Resume() })))
 	}
 	ref, err := actor.Spawn(sys, "", func() actor.Behavior[any] {
-		b := *like
-		like.state = nil // a restart opens the queue again
+		b := *template
+		template.state = nil // a restart opens the queue again
 		return &b
 	}, opts...)
 	if err != nil {
 		return nil, fmt.Errorf("reliable: producer %q: %w", id, err)
 	}
-	return &Producer[M]{id: id, ref: ref, room: r, max: cfg.MaxMessage}, nil
+	return &Producer[M]{id: id, ref: ref, permits: r, maxMessage: cfg.MaxMessage}, nil
 }
 
 // pack encodes a message of at most Config.MaxMessage bytes.
@@ -82,10 +82,10 @@ func (p *Producer[M]) pack(m M) ([]byte, error) {
 	payload, err := pack(m)
 	if err != nil {
 		err = fmt.Errorf("%w: %w", actor.ErrNotPortable, err)
-	} else if len(payload) > p.max {
-		err = fmt.Errorf("%w: %d bytes, limit %d", ErrTooLarge, len(payload), p.max)
+	} else if len(payload) > p.maxMessage {
+		err = fmt.Errorf("%w: %d bytes, limit %d", ErrTooLarge, len(payload), p.maxMessage)
 	}
-	return payload, p.named("send", err)
+	return payload, p.wrapErr("send", err)
 }
 
 // Send has m delivered. It returns when m is in the queue, and waits for that while
@@ -98,15 +98,15 @@ func (p *Producer[M]) Send(ctx context.Context, m M) error {
 	if err != nil {
 		return err
 	}
-	if err := p.room.wait(ctx); err != nil {
-		return p.named("send", err)
+	if err := p.permits.acquire(ctx); err != nil {
+		return p.wrapErr("send", err)
 	}
 	o := &offer{payload: payload, asked: true}
 	err = p.ask(ctx, o)
-	if err != nil && !o.taken.Swap(true) {
-		p.room.give(1) // the actor never saw it, or will leave it alone
+	if err != nil && !o.claimed.Swap(true) {
+		p.permits.release(1) // the actor never saw it, or will leave it alone
 	}
-	return p.named("send", err)
+	return p.wrapErr("send", err)
 }
 
 // TrySend is Send that never waits: ErrFull while Config.Buffer messages are
@@ -117,8 +117,8 @@ func (p *Producer[M]) TrySend(m M) error {
 	if err != nil {
 		return err
 	}
-	if err := p.room.take(); err != nil {
-		return p.named("send", err)
+	if err := p.permits.tryAcquire(); err != nil {
+		return p.wrapErr("send", err)
 	}
 	p.ref.Tell(&offer{payload: payload})
 	return nil
@@ -135,7 +135,7 @@ func (p *Producer[M]) TrySend(m M) error {
 //
 // ErrFull if Config.Buffer others wait already; ErrClosed.
 func WhenRoom[M proto.Message, A any](p *Producer[M], to actor.Ref[A], m A) error {
-	return p.named("wait for room", p.room.call(func() { to.Tell(m) }))
+	return p.wrapErr("wait for room", p.permits.whenAvailable(func() { to.Tell(m) }))
 }
 
 // Flush waits until everything that was sent before is confirmed. Errors: ctx's,
@@ -143,16 +143,16 @@ func WhenRoom[M proto.Message, A any](p *Producer[M], to actor.Ref[A], m A) erro
 func (p *Producer[M]) Flush(ctx context.Context) error {
 	for {
 		if err := p.ask(ctx, flush{ctx.Done()}); err != errRestarts {
-			return p.named("flush", err)
+			return p.wrapErr("flush", err)
 		}
 	}
 }
 
 // Unconfirmed is how many messages are sent, or are being sent, and not confirmed.
 func (p *Producer[M]) Unconfirmed() int {
-	p.room.mu.Lock()
-	defer p.room.mu.Unlock()
-	return p.room.used
+	p.permits.mu.Lock()
+	defer p.permits.mu.Unlock()
+	return p.permits.used
 }
 
 // AddWorker has a pool send to worker too, until RemoveWorker, or until it stops or
@@ -164,25 +164,25 @@ func (p *Producer[M]) Unconfirmed() int {
 // Do not add a worker under two spellings of its address: it serves only one of them.
 func (p *Producer[M]) AddWorker(ctx context.Context, worker actor.Addressable) error {
 	if worker.PID() == nil {
-		return p.named("add a worker", actor.ErrNoActor)
+		return p.wrapErr("add a worker", actor.ErrNoActor)
 	}
-	return p.named("add a worker", p.ask(ctx, addWorker{worker}))
+	return p.wrapErr("add a worker", p.ask(ctx, addWorker{worker}))
 }
 
 // RemoveWorker has a pool send to worker no more. What it has not confirmed goes to
 // the others.
 func (p *Producer[M]) RemoveWorker(ctx context.Context, worker actor.Addressable) error {
 	if worker.PID() == nil {
-		return p.named("remove a worker", actor.ErrNoActor)
+		return p.wrapErr("remove a worker", actor.ErrNoActor)
 	}
-	return p.named("remove a worker", p.ask(ctx, removeWorker{worker}))
+	return p.wrapErr("remove a worker", p.ask(ctx, removeWorker{worker}))
 }
 
 // Close stops the producer. What is unconfirmed stays in its queue. To have all of
 // it delivered, call Flush before.
 func (p *Producer[M]) Close(ctx context.Context) error {
-	p.room.close()
-	return p.named("close", actor.Stop(ctx, p.ref))
+	p.permits.close()
+	return p.wrapErr("close", actor.Stop(ctx, p.ref))
 }
 
 // ask asks the producer's actor, whose answer is nil or an error of this process.
@@ -199,7 +199,7 @@ func (p *Producer[M]) ask(ctx context.Context, m any) error {
 	return err
 }
 
-func (p *Producer[M]) named(what string, err error) error {
+func (p *Producer[M]) wrapErr(what string, err error) error {
 	if err == nil {
 		return nil
 	}

@@ -19,11 +19,11 @@ type (
 	offer struct {
 		payload []byte
 		asked   bool // somebody waits for the outcome
-		// taken says who gives the room back: the actor that took the message, or
-		// the sender that gave up before. Whoever sets it first does.
-		taken atomic.Bool
+		// claimed decides who releases the permit: the actor that took the message, or the sender
+		// that gave up before. Whoever sets it first does.
+		claimed atomic.Bool
 	}
-	flush        struct{ gaveUp <-chan struct{} }
+	flush        struct{ cancelled <-chan struct{} }
 	addWorker    struct{ who actor.Addressable }
 	removeWorker struct{ who actor.Addressable }
 	tick         struct{}
@@ -37,16 +37,16 @@ var errRestarts = errors.New("reliable: the producer restarts")
 // maxFlushes is how many calls of Flush may wait at a time.
 const maxFlushes = 1024
 
-// flushing is a call of Flush that waits.
-type flushing struct {
-	seq    uint64 // until all up to it are confirmed
-	done   actor.Replier
-	gaveUp <-chan struct{} // closed when the caller stops waiting
+// pendingFlush is a call of Flush that waits.
+type pendingFlush struct {
+	seq       uint64 // until all up to it are confirmed
+	done      actor.Replier
+	cancelled <-chan struct{} // closed when the caller stops waiting
 }
 
-func (f flushing) abandoned() bool {
+func (f pendingFlush) abandoned() bool {
 	select {
-	case <-f.gaveUp:
+	case <-f.cancelled:
 		return true
 	default:
 		return false
@@ -58,20 +58,20 @@ const maxWorkers = 4096
 
 // producer is the actor around a flow.Pool and its queue.
 type producer struct {
-	id     string
-	cfg    Config
-	room   *room
-	state  *State                    // of the first incarnation; nil: open the queue
-	refs   map[string]actor.Ref[any] // whom letters go to, by the keys of the workers; over restarts
-	isPool bool                      // else the one consumer is there for good
+	id      string
+	cfg     Config
+	permits *semaphore
+	state   *State                    // of the first incarnation; nil: open the queue
+	refs    map[string]actor.Ref[any] // whom letters go to, by the keys of the workers; over restarts
+	isPool  bool                      // else the one consumer is there for good
 
-	core    *flow.Pool
-	self    string     // the text of the actor's ref, for acks
-	stored  uint64     // confirmed, as the queue knows
-	behind  bool       // flow.ErrBehind was logged
-	flushes []flushing // by seq
-	timer   actor.Timer
-	armed   time.Time // when the timer fires; zero: it does not run
+	core            *flow.Pool
+	self            string         // the text of the actor's ref, for acks
+	storedConfirmed uint64         // confirmed, as the queue knows
+	loggedBehind    bool           // flow.ErrBehind was logged
+	flushes         []pendingFlush // by seq
+	timer           actor.Timer
+	firesAt         time.Time // when the timer fires; zero: it does not run
 }
 
 // Started offers again what the last incarnation left unconfirmed.
@@ -87,24 +87,24 @@ func (b *producer) Started(c *actor.Context[any]) error {
 		c.Log().Warn("torn record dropped", "producer", b.id, "bytes", b.state.Dropped, "after", b.state.last())
 	}
 	b.self = c.Self().String()
-	b.begin(c, b.state)
-	b.stored = b.state.Confirmed
+	b.initCore(c, b.state)
+	b.storedConfirmed = b.state.Confirmed
 	// After a restart the queue may hold more than was unconfirmed: what workers had
 	// confirmed out of order.
-	b.room.give(b.room.kept - len(b.state.Unconfirmed))
-	b.room.kept = len(b.state.Unconfirmed)
+	b.permits.release(b.permits.stored - len(b.state.Unconfirmed))
+	b.permits.stored = len(b.state.Unconfirmed)
 	for _, m := range b.state.Unconfirmed {
 		b.core.Offer(time.Now(), m)
 	}
 	b.core.Restored()
 	b.state = nil
-	b.step(c)
+	b.handleReady(c)
 	return nil
 }
 
-// begin makes the state machine. A pool takes over the workers of the incarnation before,
+// initCore makes the state machine. A pool takes over the workers of the incarnation before,
 // with streams above those of the last: a worker that lives on is given new ones.
-func (b *producer) begin(c *actor.Context[any], s *State) {
+func (b *producer) initCore(c *actor.Context[any], s *State) {
 	const streams = 20 // bits: workers that are added during an incarnation
 	t := flow.Timing{Resend: b.cfg.Resend, ResendMax: b.cfg.ResendMax}
 	if !b.isPool {
@@ -122,39 +122,39 @@ func (b *producer) begin(c *actor.Context[any], s *State) {
 func (b *producer) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
 	case *offer:
-		if err := b.offer(c, m); m.asked {
+		if err := b.handleOffer(c, m); m.asked {
 			c.Reply(outcome{err})
 		}
 	case *reliablepb.Ack:
-		if err := b.core.Ack(time.Now(), m); errors.Is(err, flow.ErrBehind) && !b.behind {
-			b.behind = true
+		if err := b.core.Ack(time.Now(), m); errors.Is(err, flow.ErrBehind) && !b.loggedBehind {
+			b.loggedBehind = true
 			c.Log().Error("queue behind its consumer", "producer", b.id, "err", err)
 		} else if err != nil {
 			c.Log().Debug("ack ignored", "reason", err)
 		}
 	case flush:
-		b.flush(c, m)
+		b.handleFlush(c, m)
 	case addWorker:
 		c.Reply(outcome{b.addWorker(c, m.who)})
 	case removeWorker:
 		c.Reply(outcome{b.removeWorker(c, m.who)})
 	case tick:
-		b.armed = time.Time{}
+		b.firesAt = time.Time{}
 		b.core.Tick(time.Now())
 	}
-	b.step(c)
+	b.handleReady(c)
 	return nil
 }
 
-// offer stores a message and has it sent. The sender has taken room for it.
-func (b *producer) offer(c *actor.Context[any], m *offer) (err error) {
-	if m.taken.Swap(true) {
+// handleOffer stores a message and has it sent. The sender has acquired a permit for it.
+func (b *producer) handleOffer(c *actor.Context[any], m *offer) (err error) {
+	if m.claimed.Swap(true) {
 		return nil // nobody waits for it any more
 	}
 	stored := false
 	defer func() {
 		if !stored { // also when the queue panics
-			b.room.give(1)
+			b.permits.release(1)
 		}
 	}()
 	if err := b.cfg.Queue.Append(b.core.Next(), m.payload); err != nil {
@@ -162,7 +162,7 @@ func (b *producer) offer(c *actor.Context[any], m *offer) (err error) {
 		return fmt.Errorf("store: %w", err)
 	}
 	stored = true
-	b.room.kept++
+	b.permits.stored++
 	b.core.Offer(time.Now(), m.payload)
 	return nil
 }
@@ -172,7 +172,7 @@ func (b *producer) Stopped(_ *actor.Context[any], cause error) {
 	err := errRestarts
 	if cause == nil {
 		err = ErrClosed
-		b.room.close()
+		b.permits.close()
 	}
 	for _, f := range b.flushes {
 		f.done.Reply(outcome{err})
@@ -180,9 +180,9 @@ func (b *producer) Stopped(_ *actor.Context[any], cause error) {
 	b.flushes = nil
 }
 
-func (b *producer) flush(c *actor.Context[any], m flush) {
+func (b *producer) handleFlush(c *actor.Context[any], m flush) {
 	if len(b.flushes) >= maxFlushes {
-		b.flushes = slices.DeleteFunc(b.flushes, flushing.abandoned)
+		b.flushes = slices.DeleteFunc(b.flushes, pendingFlush.abandoned)
 	}
 	switch seq := b.core.Next() - 1; {
 	case b.core.Done() >= seq:
@@ -190,7 +190,7 @@ func (b *producer) flush(c *actor.Context[any], m flush) {
 	case len(b.flushes) >= maxFlushes:
 		c.Reply(outcome{ErrFull})
 	default:
-		b.flushes = append(b.flushes, flushing{seq, c.Replier(), m.gaveUp})
+		b.flushes = append(b.flushes, pendingFlush{seq, c.Replier(), m.cancelled})
 	}
 }
 
@@ -211,8 +211,8 @@ func (b *producer) addWorker(c *actor.Context[any], who actor.Addressable) error
 	return nil
 }
 
-// workerKey is the text of a ref without the UID. An actor has one watch for all such refs,
-// and a consumer one stream for each producer, so a second lane would never be served.
+// workerKey is the text of a ref without the UID. An actor has one watch for all such refs, and a
+// consumer one stream for each producer, so a second stream would never be served.
 func workerKey(ref string) string {
 	key, _, _ := strings.Cut(ref, "#")
 	return key
@@ -242,35 +242,35 @@ func (b *producer) Terminated(c *actor.Context[any], who actor.Gone) error {
 	if _, ok := b.remove(who.Ref); ok {
 		c.Log().Warn("a worker is gone, its messages go to others", "worker", who.Ref)
 	}
-	b.step(c)
+	b.handleReady(c)
 	return nil
 }
 
-// step does what the state machine wants done.
-func (b *producer) step(c *actor.Context[any]) {
+// handleReady sends the state machine's letters, handles its confirmations and sets its timer.
+func (b *producer) handleReady(c *actor.Context[any]) {
 	out, confirmed, wake := b.core.Ready()
 	for _, d := range out {
 		d.Letter.ReplyTo = b.self
 		b.refs[d.Worker].Tell(d.Letter)
 	}
 	if confirmed > 0 {
-		b.confirmed(c, confirmed)
+		b.releaseConfirmed(c, confirmed)
 	}
 	b.arm(c, wake)
 }
 
-// confirmed frees what the last n messages took, before it tells those who wait
-// for them: they may look.
-func (b *producer) confirmed(c *actor.Context[any], n int) {
-	if done := b.core.Done(); done > b.stored {
+// releaseConfirmed releases the permits of n confirmed messages. It answers Flush only afterwards,
+// since the caller may check Unconfirmed at once.
+func (b *producer) releaseConfirmed(c *actor.Context[any], n int) {
+	if done := b.core.Done(); done > b.storedConfirmed {
 		if err := b.cfg.Queue.Confirm(done); err != nil {
 			c.Log().Error("the queue cannot store a confirmation", "seq", done, "err", err)
 		} else {
-			b.stored = done
+			b.storedConfirmed = done
 		}
 	}
-	b.room.kept -= n
-	b.room.give(n)
+	b.permits.stored -= n
+	b.permits.release(n)
 	for len(b.flushes) > 0 && b.flushes[0].seq <= b.core.Done() {
 		b.flushes[0].done.Reply(outcome{})
 		b.flushes = b.flushes[1:]
@@ -280,10 +280,10 @@ func (b *producer) confirmed(c *actor.Context[any], n int) {
 // arm has the timer fire at wake at the latest. One that fires earlier is let be: it
 // will be armed again then, and most acks need not touch it.
 func (b *producer) arm(c *actor.Context[any], wake time.Time) {
-	if wake.IsZero() || !b.armed.IsZero() && !b.armed.After(wake) {
+	if wake.IsZero() || !b.firesAt.IsZero() && !b.firesAt.After(wake) {
 		return
 	}
 	b.timer.Stop()
-	b.armed = wake
+	b.firesAt = wake
 	b.timer = c.After(max(0, time.Until(wake)), tick{})
 }

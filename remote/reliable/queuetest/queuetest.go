@@ -23,20 +23,20 @@ import (
 func Run(t *testing.T, fresh func(t *testing.T) (open func() reliable.Queue)) {
 	t.Helper()
 	for name, part := range map[string]func(*testing.T, func() reliable.Queue){
-		"a new queue is empty":           isEmpty,
-		"messages survive":               survive,
-		"confirmed messages are gone":    areGone,
-		"epochs grow and streams remain": grow,
-		"confirming is idempotent":       confirmTwice,
-		"bytes are returned as they are": anyBytes,
-		"numbers go on":                  goOn,
+		"a new queue is empty":           testNewIsEmpty,
+		"messages survive":               testMessagesSurvive,
+		"confirmed messages are gone":    testConfirmedAreGone,
+		"epochs grow and streams remain": testEpochsGrow,
+		"confirming is idempotent":       testConfirmTwice,
+		"bytes are returned as they are": testAnyBytes,
+		"numbers go on":                  testNumbersContinue,
 	} {
 		t.Run(name, func(t *testing.T) { part(t, fresh(t)) })
 	}
 }
 
-// opened opens a queue and its incarnation.
-func opened(t *testing.T, open func() reliable.Queue) (reliable.Queue, reliable.State) {
+// mustOpen opens a queue and its incarnation.
+func mustOpen(t *testing.T, open func() reliable.Queue) (reliable.Queue, reliable.State) {
 	t.Helper()
 	q := open()
 	s, err := q.Open()
@@ -78,36 +78,36 @@ func wantState(t *testing.T, s reliable.State, confirmed, last uint64) {
 	}
 }
 
-func isEmpty(t *testing.T, open func() reliable.Queue) {
-	_, s := opened(t, open)
+func testNewIsEmpty(t *testing.T, open func() reliable.Queue) {
+	_, s := mustOpen(t, open)
 	wantState(t, s, 0, 0)
 	if s.Stream == 0 || s.Epoch == 0 {
 		t.Errorf("got stream %d epoch %d, want neither 0", s.Stream, s.Epoch)
 	}
 }
 
-func survive(t *testing.T, open func() reliable.Queue) {
-	q, _ := opened(t, open)
+func testMessagesSurvive(t *testing.T, open func() reliable.Queue) {
+	q, _ := mustOpen(t, open)
 	appendAll(t, q, 1, 5)
-	_, s := opened(t, open)
+	_, s := mustOpen(t, open)
 	wantState(t, s, 0, 5)
 }
 
-func areGone(t *testing.T, open func() reliable.Queue) {
-	q, _ := opened(t, open)
+func testConfirmedAreGone(t *testing.T, open func() reliable.Queue) {
+	q, _ := mustOpen(t, open)
 	appendAll(t, q, 1, 5)
 	confirm(t, q, 3)
-	q, s := opened(t, open)
+	q, s := mustOpen(t, open)
 	wantState(t, s, 3, 5)
 	confirm(t, q, 5)
-	_, s = opened(t, open)
+	_, s = mustOpen(t, open)
 	wantState(t, s, 5, 5)
 }
 
-func grow(t *testing.T, open func() reliable.Queue) {
-	_, first := opened(t, open)
+func testEpochsGrow(t *testing.T, open func() reliable.Queue) {
+	_, first := mustOpen(t, open)
 	for epoch, n := first.Epoch, 0; n < 3; n++ {
-		_, s := opened(t, open)
+		_, s := mustOpen(t, open)
 		if s.Epoch <= epoch {
 			t.Errorf("epoch: got %d after %d", s.Epoch, epoch)
 		}
@@ -118,26 +118,26 @@ func grow(t *testing.T, open func() reliable.Queue) {
 	}
 }
 
-func confirmTwice(t *testing.T, open func() reliable.Queue) {
-	q, _ := opened(t, open)
+func testConfirmTwice(t *testing.T, open func() reliable.Queue) {
+	q, _ := mustOpen(t, open)
 	appendAll(t, q, 1, 5)
 	confirm(t, q, 3)
 	confirm(t, q, 3)
 	confirm(t, q, 2)
 	confirm(t, q, 0)
-	_, s := opened(t, open)
+	_, s := mustOpen(t, open)
 	wantState(t, s, 3, 5)
 }
 
-func anyBytes(t *testing.T, open func() reliable.Queue) {
+func testAnyBytes(t *testing.T, open func() reliable.Queue) {
 	all := []string{"", "\x00\n\xff", string(make([]byte, 100_000))}
-	q, _ := opened(t, open)
+	q, _ := mustOpen(t, open)
 	for i, m := range all {
 		if err := q.Append(uint64(i+1), []byte(m)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	_, s := opened(t, open)
+	_, s := mustOpen(t, open)
 	if len(s.Unconfirmed) != len(all) {
 		t.Fatalf("unconfirmed: got %d, want %d, of which the first is empty", len(s.Unconfirmed), len(all))
 	}
@@ -148,15 +148,15 @@ func anyBytes(t *testing.T, open func() reliable.Queue) {
 	}
 }
 
-func goOn(t *testing.T, open func() reliable.Queue) {
-	q, _ := opened(t, open)
+func testNumbersContinue(t *testing.T, open func() reliable.Queue) {
+	q, _ := mustOpen(t, open)
 	appendAll(t, q, 1, 5)
 	confirm(t, q, 5)
-	q, _ = opened(t, open)
+	q, _ = mustOpen(t, open)
 	appendAll(t, q, 6, 8)
-	q, s := opened(t, open)
+	q, s := mustOpen(t, open)
 	wantState(t, s, 5, 8)
 	appendAll(t, q, 9, 10) // behind what an earlier incarnation has left unconfirmed
-	_, s = opened(t, open)
+	_, s = mustOpen(t, open)
 	wantState(t, s, 5, 10)
 }

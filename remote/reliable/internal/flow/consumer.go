@@ -28,42 +28,44 @@ type Limits struct {
 // Consumer takes the letters of many producers, and each message once as long as it
 // lives. What it has in hand is at most the window of each producer.
 type Consumer struct {
-	session uint64
-	limits  Limits
-	from    map[string]*inflow
-	owing   []string          // producers that are owed an ack, in the order of their letters
-	urgent  bool              // one of them should not wait
-	strange []*reliablepb.Ack // to producers that it does not know
+	session       uint64
+	limits        Limits
+	producers     map[string]*producerState
+	acksDue       []string          // producers that are owed an ack, in the order of their letters
+	urgent        bool              // one of them should not wait
+	acksToUnknown []*reliablepb.Ack // to producers that it does not know
 }
 
-// inflow is what is known of one producer.
-type inflow struct {
-	stream, epoch uint64
-	received      uint64
-	hand          []uint64 // received and not confirmed, ascending
-	told          uint64   // demand, as the last ack said
-	gap           bool     // a gap was reported and nothing new came since
-	owed, resend  bool
-	heard         time.Time
+// producerState is what a consumer knows of one producer.
+type producerState struct {
+	stream, epoch  uint64
+	received       uint64
+	unconfirmed    []uint64 // received and not confirmed, ascending
+	grantedUpTo    uint64   // demand, as the last ack said
+	gapReported    bool     // a gap was reported and nothing new came since
+	ackDue, resend bool
+	lastLetterAt   time.Time
 }
 
 // confirmed is the number up to which all are done with.
-func (f *inflow) confirmed() uint64 {
-	if len(f.hand) > 0 {
-		return f.hand[0] - 1
+func (f *producerState) confirmed() uint64 {
+	if len(f.unconfirmed) > 0 {
+		return f.unconfirmed[0] - 1
 	}
 	return f.received
 }
 
 // upTo is the demand: as much beyond what was received as there is room for. It
 // never falls. One message that takes long does not hold up those behind it.
-func (f *inflow) upTo(window uint64) uint64 { return f.received + window - uint64(len(f.hand)) }
+func (f *producerState) upTo(window uint64) uint64 {
+	return f.received + window - uint64(len(f.unconfirmed))
+}
 
 // NewConsumer returns a consumer. Session must not be 0, and should be another than
 // that of the consumer that was there before: else producers notice later that it
 // has lost its memory.
 func NewConsumer(session uint64, l Limits) *Consumer {
-	return &Consumer{session: session, limits: l, from: make(map[string]*inflow)}
+	return &Consumer{session: session, limits: l, producers: make(map[string]*producerState)}
 }
 
 // Letter takes a letter and reports whether its message is new and next: then the
@@ -73,44 +75,44 @@ func (c *Consumer) Letter(now time.Time, l *reliablepb.Letter) (take bool, _ err
 	if l.Base == 0 || l.Seq < l.Base {
 		return false, fmt.Errorf("flow: letter %d with base %d", l.Seq, l.Base)
 	}
-	f, err := c.flow(now, l)
+	f, err := c.producerFor(now, l)
 	if f == nil {
 		return false, err
 	}
-	f.heard = now
+	f.lastLetterAt = now
 	if l.Base > f.received+1 {
-		// What is missing was confirmed by a predecessor: a letter of its time was
-		// all that this consumer had begun with.
-		f.received, f.gap = l.Base-1, false
+		// A former incarnation confirmed what is missing. This one had started from an old letter
+		// with an outdated base.
+		f.received, f.gapReported = l.Base-1, false
 	}
 	if l.Probe {
-		c.owe(l.Producer, f, true)
+		c.scheduleAck(l.Producer, f, true)
 	}
 	switch {
 	case l.Seq <= f.received: // the ack of it may be lost
-		c.owe(l.Producer, f, false)
+		c.scheduleAck(l.Producer, f, false)
 	case l.Seq > f.received+1:
-		if !f.gap { // once: the letters behind it would all say the same
-			f.gap = true
-			c.owe(l.Producer, f, true)
+		if !f.gapReported { // once: the letters behind it would all say the same
+			f.gapReported = true
+			c.scheduleAck(l.Producer, f, true)
 		}
-	case uint64(len(f.hand)) >= c.limits.Window: // more than was asked for
-		c.owe(l.Producer, f, false)
+	case uint64(len(f.unconfirmed)) >= c.limits.Window: // more than was asked for
+		c.scheduleAck(l.Producer, f, false)
 	default:
-		f.received, f.gap = l.Seq, false
-		f.hand = append(f.hand, l.Seq)
+		f.received, f.gapReported = l.Seq, false
+		f.unconfirmed = append(f.unconfirmed, l.Seq)
 		return true, nil
 	}
 	return false, nil
 }
 
-// flow returns what is known of the producer of a letter; nil if the letter is not
+// producerFor returns what is known of the producer of a letter; nil if the letter is not
 // to be looked at.
-func (c *Consumer) flow(now time.Time, l *reliablepb.Letter) (*inflow, error) {
-	f := c.from[l.Producer]
-	owed := f != nil && f.owed
+func (c *Consumer) producerFor(now time.Time, l *reliablepb.Letter) (*producerState, error) {
+	f := c.producers[l.Producer]
+	ackDue := f != nil && f.ackDue
 	if f != nil && (l.Stream < f.stream || l.Stream == f.stream && l.Epoch < f.epoch) {
-		if now.Sub(f.heard) < c.limits.Forget {
+		if now.Sub(f.lastLetterAt) < c.limits.Forget {
 			return nil, ErrStale
 		}
 		f = nil // it is a new one, whose clock was set back or whose queue was restored
@@ -120,14 +122,14 @@ func (c *Consumer) flow(now time.Time, l *reliablepb.Letter) (*inflow, error) {
 		f.epoch = l.Epoch // restarted with its queue: the numbers go on
 		return f, nil
 	case l.Seq != l.Base:
-		c.Drop(l) // not to be begun with
+		c.Drop(l) // a stream starts only at its base
 		return nil, nil
-	case f == nil && !c.room(now):
+	case f == nil && !c.makeRoom(now):
 		return nil, ErrTooMany
 	}
-	f = &inflow{stream: l.Stream, epoch: l.Epoch, received: l.Base - 1, owed: owed}
-	c.from[l.Producer] = f
-	c.owe(l.Producer, f, false) // opens the window
+	f = &producerState{stream: l.Stream, epoch: l.Epoch, received: l.Base - 1, ackDue: ackDue}
+	c.producers[l.Producer] = f
+	c.scheduleAck(l.Producer, f, false) // opens the window
 	return f, nil
 }
 
@@ -137,73 +139,73 @@ func (c *Consumer) Drop(l *reliablepb.Letter) {
 	const enough = 16
 	a := &reliablepb.Ack{Producer: l.Producer, Stream: l.Stream, Epoch: l.Epoch, Session: c.session, Resend: true}
 	known := func(s *reliablepb.Ack) bool { return proto.Equal(s, a) }
-	if len(c.strange) < enough && !slices.ContainsFunc(c.strange, known) {
-		c.strange = append(c.strange, a)
+	if len(c.acksToUnknown) < enough && !slices.ContainsFunc(c.acksToUnknown, known) {
+		c.acksToUnknown = append(c.acksToUnknown, a)
 	}
 }
 
-// room makes room for one more producer.
-func (c *Consumer) room(now time.Time) bool {
-	if len(c.from) < c.limits.Producers {
+// makeRoom makes room for one more producer.
+func (c *Consumer) makeRoom(now time.Time) bool {
+	if len(c.producers) < c.limits.Producers {
 		return true
 	}
-	maps.DeleteFunc(c.from, func(_ string, f *inflow) bool {
-		return len(f.hand) == 0 && !f.owed && now.Sub(f.heard) >= c.limits.Forget
+	maps.DeleteFunc(c.producers, func(_ string, f *producerState) bool {
+		return len(f.unconfirmed) == 0 && !f.ackDue && now.Sub(f.lastLetterAt) >= c.limits.Forget
 	})
-	return len(c.from) < c.limits.Producers
+	return len(c.producers) < c.limits.Producers
 }
 
-// Confirm tells that the application is done with a message that Letter took. They
-// may be confirmed in any order; the producer hears of the first so many.
+// Confirm tells that the application is done with a message that Letter took. They may be confirmed
+// in any order; acks report only the confirmed prefix.
 func (c *Consumer) Confirm(producer string, stream, seq uint64) {
-	f := c.from[producer]
+	f := c.producers[producer]
 	if f == nil || f.stream != stream {
 		return
 	}
-	i, ok := slices.BinarySearch(f.hand, seq)
+	i, ok := slices.BinarySearch(f.unconfirmed, seq)
 	if !ok {
 		return
 	}
-	f.hand = slices.Delete(f.hand, i, i+1)
-	c.owe(producer, f, false)
+	f.unconfirmed = slices.Delete(f.unconfirmed, i, i+1)
+	c.scheduleAck(producer, f, false)
 }
 
 // Reject undoes the last call of Letter, which took a message that the application then
 // failed at. It counts as lost, so the producer sends it again.
 func (c *Consumer) Reject(producer string) {
-	f := c.from[producer]
-	f.received, f.hand = f.received-1, f.hand[:len(f.hand)-1]
+	f := c.producers[producer]
+	f.received, f.unconfirmed = f.received-1, f.unconfirmed[:len(f.unconfirmed)-1]
 }
 
-func (c *Consumer) owe(producer string, f *inflow, resend bool) {
+func (c *Consumer) scheduleAck(producer string, f *producerState, resend bool) {
 	f.resend = f.resend || resend
-	if !f.owed {
-		f.owed = true
-		c.owing = append(c.owing, producer)
+	if !f.ackDue {
+		f.ackDue = true
+		c.acksDue = append(c.acksDue, producer)
 	}
-	c.urgent = c.urgent || f.resend || f.upTo(c.limits.Window)-f.told >= max(1, c.limits.Window/2)
+	c.urgent = c.urgent || f.resend || f.upTo(c.limits.Window)-f.grantedUpTo >= max(1, c.limits.Window/2)
 }
 
-// Owes reports whether acks wait to be sent, and whether one of them is urgent: a
-// producer could soon have used up its demand, or misses something. Those that are
-// not may wait until nothing else is to be done, so that one tells of many.
-func (c *Consumer) Owes() (owes, urgent bool) {
-	return len(c.owing)+len(c.strange) > 0, c.urgent || len(c.strange) > 0
+// AcksDue reports whether acks wait to be sent, and whether one is urgent: a producer is about to
+// run out of demand, or must resend. Other acks may wait until the consumer is idle, so that one
+// covers many letters.
+func (c *Consumer) AcksDue() (due, urgent bool) {
+	return len(c.acksDue)+len(c.acksToUnknown) > 0, c.urgent || len(c.acksToUnknown) > 0
 }
 
 // Acks hands over the acks that are owed.
 func (c *Consumer) Acks() []*reliablepb.Ack {
-	acks := c.strange
-	c.strange = nil
-	for _, id := range c.owing {
-		f := c.from[id]
+	acks := c.acksToUnknown
+	c.acksToUnknown = nil
+	for _, id := range c.acksDue {
+		f := c.producers[id]
 		upTo := f.upTo(c.limits.Window)
 		acks = append(acks, &reliablepb.Ack{
 			Producer: id, Stream: f.stream, Epoch: f.epoch, Session: c.session,
 			Received: f.received, Confirmed: f.confirmed(), UpTo: upTo, Resend: f.resend,
 		})
-		f.owed, f.resend, f.told = false, false, upTo
+		f.ackDue, f.resend, f.grantedUpTo = false, false, upTo
 	}
-	c.owing, c.urgent = c.owing[:0], false
+	c.acksDue, c.urgent = c.acksDue[:0], false
 	return acks
 }

@@ -79,19 +79,19 @@ func FuzzConsumer(f *testing.F) {
 			case 0, 1:
 				l := &reliablepb.Letter{Producer: name, Stream: in.next(3), Epoch: in.next(3), Seq: in.next(30), Base: in.next(30), Probe: in.next(2) == 1}
 				take, _ := c.Letter(now, l)
-				if f := c.from[name]; take && (f.received != l.Seq || f.hand[len(f.hand)-1] != l.Seq) {
+				if f := c.producers[name]; take && (f.received != l.Seq || f.unconfirmed[len(f.unconfirmed)-1] != l.Seq) {
 					t.Fatalf("took %d, received is %d", l.Seq, f.received)
 				}
 			case 2:
 				c.Confirm(name, in.next(3), in.next(30))
 				now = now.Add(time.Duration(in.next(4)) * time.Second)
 			}
-			if len(c.from) > producers || len(c.strange) > 16 {
-				t.Fatalf("%d producers are known, limit %d", len(c.from), producers)
+			if len(c.producers) > producers || len(c.acksToUnknown) > 16 {
+				t.Fatalf("%d producers are known, limit %d", len(c.producers), producers)
 			}
-			for _, f := range c.from { // order: each is checked
-				if len(f.hand) > window || len(f.hand) > 0 && f.hand[len(f.hand)-1] > f.received {
-					t.Fatalf("in hand are %v of %d received, window %d", f.hand, f.received, window)
+			for _, f := range c.producers { // order: each is checked
+				if len(f.unconfirmed) > window || len(f.unconfirmed) > 0 && f.unconfirmed[len(f.unconfirmed)-1] > f.received {
+					t.Fatalf("in hand are %v of %d received, window %d", f.unconfirmed, f.received, window)
 				}
 			}
 			if in.next(3) > 0 {

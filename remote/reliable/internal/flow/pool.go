@@ -15,22 +15,22 @@ import (
 // confirmed goes to the others, before everything younger. Each worker has a stream
 // of its own, so the numbers that it sees have no gaps.
 type Pool struct {
-	id       string
-	epoch    uint64
-	timing   Timing
-	streams  uint64 // of the last worker
-	lanes    byWake
-	byKey    map[string]*lane
-	byStream map[uint64]*lane
-	willing  list.List           // of the lanes that have demand, the next in turn first
-	sending  []*lane             // that may have letters for Ready
-	backlog  []entry             // waiting for a worker; oldest first, unless mixed
-	mixed    bool                // what removed workers had is at the end of the backlog
-	next     uint64              // number of the next message
-	done     uint64              // all up to it are confirmed
-	open     map[uint64]struct{} // the numbers that are not confirmed
-	finished int                 // confirmed since the last Ready
-	single   bool                // the one worker has the whole backlog: see NewSingle
+	id             string
+	epoch          uint64
+	timing         Timing
+	lastStream     uint64 // of the last worker
+	workers        byWake
+	byKey          map[string]*workerState
+	byStream       map[uint64]*workerState
+	withDemand     list.List           // of the workers that have demand, the next in turn first
+	sending        []*workerState      // that may have letters for Ready
+	backlog        []entry             // waiting for a worker; oldest first, unless unsorted
+	unsorted       bool                // what removed workers had is at the end of the backlog
+	next           uint64              // number of the next message
+	done           uint64              // all up to it are confirmed
+	unconfirmed    map[uint64]struct{} // the numbers that are not confirmed
+	newlyConfirmed int                 // confirmed since the last Ready
+	single         bool                // the one worker has the whole backlog: see NewSingle
 }
 
 // entry is a message with its number in the pool.
@@ -39,17 +39,17 @@ type entry struct {
 	payload []byte
 }
 
-// lane is one worker.
-type lane struct {
-	key  string
-	p    *Producer
-	seqs []uint64      // the pool's numbers of what p has unconfirmed
-	at   int           // its index in Pool.lanes
-	turn *list.Element // its place in Pool.willing; nil without demand
+// workerState is what a pool knows of one worker.
+type workerState struct {
+	key        string
+	p          *Producer
+	seqs       []uint64      // the pool's numbers of what p has unconfirmed
+	heapIndex  int           // its index in Pool.workers
+	demandElem *list.Element // its place in Pool.withDemand; nil without demand
 }
 
-// byWake is a [heap.Interface] of all lanes: the one whose Tick is due next comes first.
-type byWake []*lane
+// byWake is a [heap.Interface] of all workers: the one whose Tick is due next comes first.
+type byWake []*workerState
 
 func (h byWake) Len() int { return len(h) }
 
@@ -60,10 +60,10 @@ func (h byWake) Less(i, j int) bool {
 
 func (h byWake) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].at, h[j].at = i, j
+	h[i].heapIndex, h[j].heapIndex = i, j
 }
 
-func (h *byWake) Push(l any) { *h = append(*h, l.(*lane)) }
+func (h *byWake) Push(w any) { *h = append(*h, w.(*workerState)) }
 
 func (h *byWake) Pop() any {
 	*h = slices.Delete(*h, len(*h)-1, len(*h))
@@ -80,8 +80,8 @@ type Delivery struct {
 // Streams are numbered from epoch on, which grows with each incarnation.
 func NewPool(id string, epoch, base uint64, t Timing) *Pool {
 	return &Pool{
-		id: id, epoch: epoch, streams: epoch, timing: t, next: base, done: base - 1,
-		byKey: make(map[string]*lane), byStream: make(map[uint64]*lane), open: make(map[uint64]struct{}),
+		id: id, epoch: epoch, lastStream: epoch, timing: t, next: base, done: base - 1,
+		byKey: make(map[string]*workerState), byStream: make(map[uint64]*workerState), unconfirmed: make(map[uint64]struct{}),
 	}
 }
 
@@ -91,14 +91,14 @@ func NewPool(id string, epoch, base uint64, t Timing) *Pool {
 func NewSingle(id, worker string, stream, epoch, base uint64, t Timing) *Pool {
 	p := NewPool(id, epoch, base, t)
 	p.single = true
-	p.enter(worker, stream, base)
+	p.addWorker(worker, stream, base)
 	return p
 }
 
 // Restored is [Producer.Restored] for all workers.
 func (p *Pool) Restored() {
-	for _, l := range p.lanes {
-		l.p.Restored()
+	for _, w := range p.workers {
+		w.p.Restored()
 	}
 }
 
@@ -112,7 +112,7 @@ func (p *Pool) Next() uint64 { return p.next }
 // unconfirmed.
 func (p *Pool) Offer(now time.Time, payload []byte) uint64 {
 	p.backlog = append(p.backlog, entry{p.next, payload})
-	p.open[p.next] = struct{}{}
+	p.unconfirmed[p.next] = struct{}{}
 	p.next++
 	p.assign(now)
 	return p.next - 1
@@ -123,99 +123,99 @@ func (p *Pool) Add(now time.Time, worker string) bool {
 	if p.byKey[worker] != nil {
 		return false
 	}
-	p.streams++
-	p.enter(worker, p.streams, 1)
+	p.lastStream++
+	p.addWorker(worker, p.lastStream, 1)
 	p.assign(now)
 	return true
 }
 
-func (p *Pool) enter(worker string, stream, base uint64) {
-	l := &lane{key: worker, p: NewProducer(p.id, stream, p.epoch, base, p.timing), at: len(p.lanes)}
-	p.byKey[worker], p.byStream[stream] = l, l
-	heap.Push(&p.lanes, l)
-	p.changed(l)
+func (p *Pool) addWorker(worker string, stream, base uint64) {
+	w := &workerState{key: worker, p: NewProducer(p.id, stream, p.epoch, base, p.timing), heapIndex: len(p.workers)}
+	p.byKey[worker], p.byStream[stream] = w, w
+	heap.Push(&p.workers, w)
+	p.updateWorker(w)
 }
 
 // Remove takes a worker out. What it had not confirmed it may have done
 // nevertheless, and another will do it again.
 func (p *Pool) Remove(now time.Time, worker string) {
-	l := p.byKey[worker]
-	if l == nil {
+	w := p.byKey[worker]
+	if w == nil {
 		return
 	}
-	l.p.out = nil
+	w.p.out = nil
 	delete(p.byKey, worker)
-	delete(p.byStream, l.p.stream)
-	heap.Remove(&p.lanes, l.at)
-	if l.turn != nil {
-		p.willing.Remove(l.turn)
+	delete(p.byStream, w.p.stream)
+	heap.Remove(&p.workers, w.heapIndex)
+	if w.demandElem != nil {
+		p.withDemand.Remove(w.demandElem)
 	}
-	for i, seq := range l.seqs {
-		p.backlog, p.mixed = append(p.backlog, entry{seq, l.p.waiting[i]}), true
+	for i, seq := range w.seqs {
+		p.backlog, p.unsorted = append(p.backlog, entry{seq, w.p.unconfirmed[i]}), true
 	}
 	p.assign(now)
 }
 
 // assign hands out what there is demand for.
 func (p *Pool) assign(now time.Time) {
-	for len(p.backlog) > 0 && p.willing.Len() > 0 {
-		l := p.willing.Front().Value.(*lane)
-		p.willing.MoveToBack(l.turn)
-		if p.mixed { // not sorted in Remove, since all workers of a node go at once
+	for len(p.backlog) > 0 && p.withDemand.Len() > 0 {
+		w := p.withDemand.Front().Value.(*workerState)
+		p.withDemand.MoveToBack(w.demandElem)
+		if p.unsorted { // not sorted in Remove, since all workers of a node go at once
 			slices.SortFunc(p.backlog, func(a, b entry) int { return cmp.Compare(a.seq, b.seq) })
-			p.mixed = false
+			p.unsorted = false
 		}
 		e := p.backlog[0]
 		p.backlog[0] = entry{}
 		p.backlog = p.backlog[1:]
-		l.seqs = append(l.seqs, e.seq)
-		l.p.Offer(now, e.payload)
-		p.changed(l)
+		w.seqs = append(w.seqs, e.seq)
+		w.p.Offer(now, e.payload)
+		p.updateWorker(w)
 	}
 }
 
-// changed follows each input to a lane. It notes its letters, its timer and its demand, so that
-// no input looks at the other lanes: there may be thousands.
-func (p *Pool) changed(l *lane) {
-	if len(l.p.out) > 0 {
-		p.sending = append(p.sending, l)
+// updateWorker is called after each input to a worker. It records the worker's letters, timer and
+// demand, so that no input has to scan the others: there may be thousands.
+func (p *Pool) updateWorker(w *workerState) {
+	if len(w.p.out) > 0 {
+		p.sending = append(p.sending, w)
 	}
-	heap.Fix(&p.lanes, l.at)
-	switch wants := l.p.Demand() > 0 || p.single; {
-	case wants && l.turn == nil:
-		l.turn = p.willing.PushBack(l)
-	case !wants && l.turn != nil:
-		p.willing.Remove(l.turn)
-		l.turn = nil
+	heap.Fix(&p.workers, w.heapIndex)
+	switch wants := w.p.Demand() > 0 || p.single; {
+	case wants && w.demandElem == nil:
+		w.demandElem = p.withDemand.PushBack(w)
+	case !wants && w.demandElem != nil:
+		p.withDemand.Remove(w.demandElem)
+		w.demandElem = nil
 	}
 }
 
 // Ack takes what a worker says; see [Producer.Ack].
 func (p *Pool) Ack(now time.Time, a *reliablepb.Ack) error {
-	l := p.byStream[a.Stream]
-	if l == nil {
+	w := p.byStream[a.Stream]
+	if w == nil {
 		return ErrStale // of a worker that was removed
 	}
-	base := l.p.base
-	if err := l.p.Ack(now, a); err != nil {
+	base := w.p.base
+	if err := w.p.Ack(now, a); err != nil {
 		return err
 	}
-	n := l.p.base - base
-	for _, seq := range l.seqs[:n] {
-		p.finish(seq)
+	n := w.p.base - base
+	for _, seq := range w.seqs[:n] {
+		p.confirm(seq)
 	}
-	l.seqs = l.seqs[n:]
-	p.changed(l)
+	w.seqs = w.seqs[n:]
+	p.updateWorker(w)
 	p.assign(now)
 	return nil
 }
 
-// finish counts a message as confirmed.
-func (p *Pool) finish(seq uint64) {
-	p.finished++
-	delete(p.open, seq)
+// confirm counts a message as confirmed.
+func (p *Pool) confirm(seq uint64) {
+	p.newlyConfirmed++
+	delete(p.unconfirmed, seq)
 	for ; p.done+1 < p.next; p.done++ {
-		if _, ok := p.open[p.done+1]; ok {
+		if _, ok := p.unconfirmed[p.done+1]; ok {
 			return
 		}
 	}
@@ -224,28 +224,28 @@ func (p *Pool) finish(seq uint64) {
 // Tick tells that time has passed.
 func (p *Pool) Tick(now time.Time) {
 	for at := p.wake(); !at.IsZero() && !now.Before(at); at = p.wake() {
-		p.lanes[0].p.Tick(now)
-		p.changed(p.lanes[0])
+		p.workers[0].p.Tick(now)
+		p.updateWorker(p.workers[0])
 	}
 }
 
 func (p *Pool) wake() time.Time {
-	if len(p.lanes) == 0 {
+	if len(p.workers) == 0 {
 		return time.Time{}
 	}
-	return p.lanes[0].p.wake
+	return p.workers[0].p.wake
 }
 
 // Ready hands over the letters to send, how many messages were confirmed since the
 // last call, and when Tick is due; zero is never.
 func (p *Pool) Ready() (out []Delivery, confirmed int, wake time.Time) {
-	for _, l := range p.sending {
-		letters, _ := l.p.Ready()
+	for _, w := range p.sending {
+		letters, _ := w.p.Ready()
 		for _, letter := range letters {
-			out = append(out, Delivery{l.key, letter})
+			out = append(out, Delivery{w.key, letter})
 		}
 	}
 	clear(p.sending)
-	confirmed, p.finished, p.sending = p.finished, 0, p.sending[:0]
+	confirmed, p.newlyConfirmed, p.sending = p.newlyConfirmed, 0, p.sending[:0]
 	return out, confirmed, p.wake()
 }

@@ -29,33 +29,33 @@ type Producer struct {
 	stream, epoch uint64
 	timing        Timing
 
-	base    uint64   // the oldest unconfirmed number; the next one if there is none
-	waiting [][]byte // payloads from base on
-	highest uint64   // that this incarnation has sent, or a former one may have
+	base        uint64   // the oldest unconfirmed number; the next one if there is none
+	unconfirmed [][]byte // payloads from base on
+	highestSent uint64   // that this incarnation has sent, or a former one may have
 
-	session  uint64 // of the consumer; 0: none has answered
-	received uint64 // in this session
-	upTo     uint64 // demand of this session
-	sent     uint64 // the highest number sent to this session, and not known to be lost
-	resent   uint64 // the received number after which all was sent again last
-	probing  bool   // a probe is on its way
+	session     uint64 // of the consumer; 0: none has answered
+	received    uint64 // in this session
+	upTo        uint64 // demand of this session
+	sent        uint64 // the highest number sent to this session, and not known to be lost
+	resentAfter uint64 // the received number after which all was sent again last
+	probing     bool   // a probe is on its way
 
-	pause time.Duration
-	wake  time.Time // zero: nothing is unconfirmed
-	out   []*reliablepb.Letter
+	resendInterval time.Duration
+	wake           time.Time // zero: nothing is unconfirmed
+	out            []*reliablepb.Letter
 }
 
 // NewProducer returns a producer whose first message gets the number base. What a
 // former incarnation left unconfirmed is offered again by the caller, in order: see [Producer.Restored].
 func NewProducer(id string, stream, epoch, base uint64, t Timing) *Producer {
-	return &Producer{id: id, stream: stream, epoch: epoch, timing: t, base: base, highest: base - 1, sent: base - 1, pause: t.Resend}
+	return &Producer{id: id, stream: stream, epoch: epoch, timing: t, base: base, highestSent: base - 1, sent: base - 1, resendInterval: t.Resend}
 }
 
 // Restored tells that a former incarnation may have sent all that was offered so far.
-func (p *Producer) Restored() { p.highest = p.Next() - 1 }
+func (p *Producer) Restored() { p.highestSent = p.Next() - 1 }
 
 // Next is the number of the next message.
-func (p *Producer) Next() uint64 { return p.base + uint64(len(p.waiting)) }
+func (p *Producer) Next() uint64 { return p.base + uint64(len(p.unconfirmed)) }
 
 // Demand is how many messages more would be sent at once. Before the consumer is
 // known it is one.
@@ -78,31 +78,31 @@ func (p *Producer) limit() uint64 {
 // Offer takes a message and returns its number. The caller bounds how many are
 // unconfirmed.
 func (p *Producer) Offer(now time.Time, payload []byte) uint64 {
-	p.waiting = append(p.waiting, payload)
-	p.pump(now)
+	p.unconfirmed = append(p.unconfirmed, payload)
+	p.sendAllowed(now)
 	return p.Next() - 1
 }
 
-// pump sends what may be sent, and keeps the timer running while there is anything
+// sendAllowed sends what may be sent, and keeps the timer running while there is anything
 // to be confirmed.
-func (p *Producer) pump(now time.Time) {
+func (p *Producer) sendAllowed(now time.Time) {
 	for limit := min(p.limit(), p.Next()-1); p.sent < limit; {
 		p.sent++
 		p.emit(p.sent, false)
 	}
 	switch {
-	case len(p.waiting) == 0:
+	case len(p.unconfirmed) == 0:
 		p.wake = time.Time{}
 	case p.wake.IsZero():
-		p.wake = now.Add(p.pause)
+		p.wake = now.Add(p.resendInterval)
 	}
 }
 
 func (p *Producer) emit(seq uint64, probe bool) {
-	p.highest = max(p.highest, seq)
+	p.highestSent = max(p.highestSent, seq)
 	p.out = append(p.out, &reliablepb.Letter{
 		Producer: p.id, Stream: p.stream, Epoch: p.epoch,
-		Seq: seq, Base: p.base, Probe: probe, Message: p.waiting[seq-p.base],
+		Seq: seq, Base: p.base, Probe: probe, Message: p.unconfirmed[seq-p.base],
 	})
 }
 
@@ -116,9 +116,9 @@ func (p *Producer) Tick(now time.Time) {
 	p.emit(p.base, true)
 	p.probing = true
 	if p.session != 0 { // one that never answered may come up at any moment
-		p.pause = min(2*p.pause, p.timing.ResendMax)
+		p.resendInterval = min(2*p.resendInterval, p.timing.ResendMax)
 	}
-	p.wake = now.Add(p.pause)
+	p.wake = now.Add(p.resendInterval)
 }
 
 // Ack takes what the consumer says. Acks of another stream, of a former incarnation
@@ -129,37 +129,37 @@ func (p *Producer) Ack(now time.Time, a *reliablepb.Ack) error {
 		return fmt.Errorf("flow: ack of stream %d epoch %d, this is %d epoch %d", a.Stream, a.Epoch, p.stream, p.epoch)
 	case a.Session == 0:
 		return errors.New("flow: ack without a session")
-	case a.Received > p.highest:
-		return fmt.Errorf("%w: %d, not %d", ErrBehind, a.Received, p.highest)
+	case a.Received > p.highestSent:
+		return fmt.Errorf("%w: %d, not %d", ErrBehind, a.Received, p.highestSent)
 	case a.Confirmed > a.Received:
 		return fmt.Errorf("flow: ack of %d received and %d confirmed", a.Received, a.Confirmed)
 	}
-	progress := p.meet(a.Session)
+	progress := p.observeSession(a.Session)
 	progress = raise(&p.received, a.Received) || progress
 	progress = raise(&p.upTo, a.UpTo) || progress
 	progress = p.confirm(a.Confirmed) || progress
 	p.sent = max(p.sent, p.base-1)
-	if a.Resend && (p.probing || a.Received > p.resent) {
+	if a.Resend && (p.probing || a.Received > p.resentAfter) {
 		// Once for each number unless a probe asked: each letter that comes too
 		// early on the way there might report the same gap.
 		p.sent = max(a.Received, p.base-1)
-		p.resent, p.probing = a.Received, false
+		p.resentAfter, p.probing = a.Received, false
 	}
 	if progress {
-		p.pause, p.wake = p.timing.Resend, time.Time{}
+		p.resendInterval, p.wake = p.timing.Resend, time.Time{}
 	}
-	p.pump(now)
+	p.sendAllowed(now)
 	return nil
 }
 
-// meet begins a session if it is another one: that consumer has nothing of what is
-// unconfirmed, and has granted nothing. Should it be an old one whose ack was long
-// under way, the answer to the next letter leads back.
-func (p *Producer) meet(session uint64) bool {
+// observeSession resets the session state if the session has changed: that consumer has received
+// and granted nothing. If the ack was a delayed one of an old session, the answer to the next
+// letter restores the current one.
+func (p *Producer) observeSession(session uint64) bool {
 	if session == p.session {
 		return false
 	}
-	p.session, p.received, p.upTo, p.sent, p.resent = session, 0, 0, p.base-1, 0
+	p.session, p.received, p.upTo, p.sent, p.resentAfter = session, 0, 0, p.base-1, 0
 	return true
 }
 
@@ -175,8 +175,8 @@ func (p *Producer) confirm(seq uint64) bool {
 		return false
 	}
 	n := seq - p.base + 1
-	clear(p.waiting[:n]) // the payloads are not to live as long as the slice
-	p.waiting, p.base = p.waiting[n:], seq+1
+	clear(p.unconfirmed[:n]) // the payloads are not to live as long as the slice
+	p.unconfirmed, p.base = p.unconfirmed[n:], seq+1
 	return true
 }
 

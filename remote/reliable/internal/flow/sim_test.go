@@ -202,7 +202,7 @@ func (s *station) confirmOne() {
 }
 
 func (s *station) acks() {
-	owes, urgent := s.c.Owes()
+	owes, urgent := s.c.AcksDue()
 	if !owes || !urgent && s.w.r.IntN(2) == 0 {
 		if owes {
 			life := s.life
@@ -459,12 +459,12 @@ func (s *yard) doneBy(text string) int {
 // check holds after every event.
 func (s *yard) check() {
 	held := len(s.pool.backlog)
-	for _, l := range s.pool.lanes {
-		if len(l.seqs) != len(l.p.waiting) {
-			s.w.fail("%s: %d numbers for %d messages", l.key, len(l.seqs), len(l.p.waiting))
+	for _, l := range s.pool.workers {
+		if len(l.seqs) != len(l.p.unconfirmed) {
+			s.w.fail("%s: %d numbers for %d messages", l.key, len(l.seqs), len(l.p.unconfirmed))
 		}
-		if wants := l.p.Demand() > 0; wants != (l.turn != nil) || wants && len(s.pool.backlog) > 0 {
-			s.w.fail("%s: demand %d, in turn %t, backlog %d", l.key, l.p.Demand(), l.turn != nil, len(s.pool.backlog))
+		if wants := l.p.Demand() > 0; wants != (l.demandElem != nil) || wants && len(s.pool.backlog) > 0 {
+			s.w.fail("%s: demand %d, in turn %t, backlog %d", l.key, l.p.Demand(), l.demandElem != nil, len(s.pool.backlog))
 		}
 		if first := s.pool.wake(); !l.p.wake.IsZero() && (first.IsZero() || l.p.wake.Before(first)) {
 			s.w.fail("%s is due at %v, the pool at %v", l.key, l.p.wake, first)
