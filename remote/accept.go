@@ -12,21 +12,21 @@ import (
 	"github.com/pando-go/pando/remote/rawsocket"
 )
 
-// accepted are the connections from other nodes. The lock of the Remote guards them.
-type accepted struct {
+// inboundConns tracks the connections from other nodes. Remote.mu guards it.
+type inboundConns struct {
 	conns      map[net.Conn]struct{}
-	counted    int                // of them, those that count for MaxConns
-	carried    map[net.Conn]int   // by the connection of a tunnel: how many are in it
-	handshakes int                // of them without a handshake so far
-	sources    map[string]*origin // where they come from
+	counted    int                    // connections that count towards MaxConns
+	perTunnel  map[net.Conn]int       // connections in each tunnel, by its outer connection
+	handshakes int                    // connections whose handshake is not complete
+	perHost    map[string]*hostCounts // by hostKey
 }
 
-// drainTime is how long a reader may go on with what has arrived after a newer
-// connection of the same stream stands.
+// drainTime is how long a reader may go on with what has arrived after a newer connection of the
+// same stream is established.
 const drainTime = 200 * time.Millisecond
 
-// accept takes connections until the listener is closed.
-func (r *Remote) accept() {
+// acceptLoop accepts connections until the listener is closed.
+func (r *Remote) acceptLoop() {
 	wait := time.Duration(0)
 	for {
 		conn, err := r.ln.Accept()
@@ -38,24 +38,24 @@ func (r *Remote) accept() {
 			r.log.Warn("connections cannot be accepted", "reason", err)
 			select {
 			case <-time.After(wait):
-			case <-r.halt:
+			case <-r.closeStarted:
 			}
 			continue
 		}
 		wait = 0
-		r.take(conn)
+		r.acceptConn(conn)
 	}
 }
 
-// take serves a connection from another node, if the limits allow it.
-func (r *Remote) take(conn net.Conn) {
-	if code, reason := r.admit(conn); code != "" {
+// acceptConn serves a connection from another node, if the limits allow it.
+func (r *Remote) acceptConn(conn net.Conn) {
+	if code, reason := r.admitConn(conn); code != "" {
 		r.count.refused.Add(1)
 		r.warn(code, "connection refused", "remote", conn.RemoteAddr(), "reason", reason)
 		conn.Close()
 		return
 	}
-	go r.receive(conn)
+	go r.serveConn(conn)
 }
 
 func (r *Remote) isClosing() bool {
@@ -64,33 +64,33 @@ func (r *Remote) isClosing() bool {
 	return r.closing
 }
 
-// receive shakes hands on a connection from another node, and then serves it.
-// Close waits for it since admit.
-func (r *Remote) receive(plain net.Conn) {
-	defer r.hangUp(plain)
+// serveConn performs the handshake on a connection from another node, and then serves it. admitConn
+// has already added it to r.wg.
+func (r *Remote) serveConn(plain net.Conn) {
+	defer r.closeConn(plain)
 	plain.SetDeadline(time.Now().Add(r.cfg.HandshakeTimeout))
 	socket := spin.New(rawsocket.New(plain))
 	conn, err := r.acceptTLS(socket)
 	if err != nil {
-		r.greeted(plain)
+		r.handshakeDone(plain)
 		return
 	}
-	c, err := r.welcome(&bounded{Conn: conn})
-	r.greeted(plain)
+	c, err := r.serverHandshake(&silenceTimeoutConn{Conn: conn})
+	r.handshakeDone(plain)
 	if err == nil {
 		c.socket = socket
 		err = c.serve()
 	}
 	r.reportEnd(conn, err)
 	if c != nil {
-		c.end()
+		c.releaseStream()
 	}
 }
 
-// hangUp ends what admit began.
-func (r *Remote) hangUp(plain net.Conn) {
+// closeConn closes a connection and undoes admitConn.
+func (r *Remote) closeConn(plain net.Conn) {
 	plain.Close()
-	r.forget(plain)
+	r.releaseConn(plain)
 	r.wg.Done()
 }
 
@@ -125,21 +125,21 @@ func refuse(conn net.Conn, e *RefusedError, limit time.Duration) {
 	}
 }
 
-// welcome makes the handshake of the side that was called. A connection comes
-// back with an error too, once it has entered its stream.
-func (r *Remote) welcome(conn *bounded) (*inbound, error) {
+// serverHandshake performs the handshake of the accepting side. Once the connection is attached to
+// its stream, it is returned even with an error.
+func (r *Remote) serverHandshake(conn *silenceTimeoutConn) (*inbound, error) {
 	t, err := newHandshake(conn)
 	if err != nil {
 		return nil, err
 	}
-	hello, err := r.hearHello(t)
+	hello, err := r.readHello(t)
 	if err != nil {
 		return nil, err
 	}
-	c, err := r.letIn(t, conn, hello)
+	c, err := r.handleHello(t, conn, hello)
 	if d, ok := err.(denial); ok {
 		r.count.refused.Add(1)
-		if !d.late {
+		if !d.justReplaced {
 			r.warn(d.Code, "connection refused", "remote", conn.RemoteAddr(), "from", hello.Address, "reason", d.Text)
 		}
 		refuse(conn, d.RefusedError, r.cfg.HandshakeTimeout)
@@ -148,64 +148,64 @@ func (r *Remote) welcome(conn *bounded) (*inbound, error) {
 	return c, err
 }
 
-// letIn answers a hello. The order matters: first what any caller may know, then the proof
-// of the secret and of the address, and only for who has passed them a look at, or a
-// change of, what this node knows of its peers.
-func (r *Remote) letIn(t *handshake, conn *bounded, hello *remotepb.Hello) (*inbound, error) {
-	version, err := r.judge(hello)
+// handleHello answers a Hello. The order matters. The checks whose result any caller may know come
+// first, then the proofs of secret and address. Only a caller that has passed them causes peer
+// state to be read or changed.
+func (r *Remote) handleHello(t *handshake, conn *silenceTimeoutConn, hello *remotepb.Hello) (*inbound, error) {
+	version, err := r.checkHello(hello)
 	if err != nil {
 		return nil, err
 	}
 	secret, err := r.authenticate(t, hello)
 	if err == nil {
-		err = r.judgeIdentity(hello)
+		err = r.checkNotSelf(hello)
 	}
 	if err != nil {
 		return nil, err
 	}
 	c := newInbound(r, conn, t.frames, hello)
-	before, err := r.enter(c, hello.Address)
+	before, err := r.attachInbound(c, hello.Address)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.replace(before); err != nil {
+	if err := c.takeOverStream(before); err != nil {
 		return c, err
 	}
-	return c, r.agree(t, c, hello, version, secret)
+	return c, r.sendWelcome(t, c, hello, version, secret)
 }
 
-// enter makes a connection the reader of its stream at the peer that called. before is
+// attachInbound makes a connection the reader of its stream at the peer that called. before is
 // the reader that it replaces.
-func (r *Remote) enter(c *inbound, address string) (before *inbound, err error) {
+func (r *Remote) attachInbound(c *inbound, address string) (before *inbound, err error) {
 	for err = errForgotten; err == errForgotten; {
-		if c.p = r.peer(address); c.p == nil {
+		if c.p = r.ensurePeer(address); c.p == nil {
 			return nil, deny(CodeBusy, "too many addresses")
 		}
-		if c.p.livesDespite(c.uid) {
+		if c.p.knownUIDStillAnswers(c.uid) {
 			return nil, deny(CodeAddress, "another node answers at %s; advertise another address, or stop it", address)
 		}
-		before, err = c.p.enter(c)
+		before, err = c.p.attach(c)
 	}
 	return before, err
 }
 
-func (r *Remote) hearHello(t *handshake) (*remotepb.Hello, error) {
+func (r *Remote) readHello(t *handshake) (*remotepb.Hello, error) {
 	if err := t.frames.Magic(); err != nil {
 		return nil, err
 	}
 	if _, err := t.Write([]byte(wire.Magic)); err != nil {
 		return nil, err
 	}
-	kind, body, err := t.hear()
+	kind, body, err := t.readHashed()
 	if err != nil {
 		return nil, err
 	}
 	return wire.ParseHello(kind, body)
 }
 
-// authenticate lets only those go on who know the secret, if there is one, and
-// whose certificate is for the address that they claim, if there are any. The
-// secret that was proved comes back.
+// authenticate checks the caller's proof of the join secret, if one is configured. Under TLS it
+// also checks that the certificate covers the claimed address. It returns the secret that was
+// proved.
 func (r *Remote) authenticate(t *handshake, h *remotepb.Hello) (secret string, err error) {
 	switch secrets := r.secrets().accepted; {
 	case len(secrets) > 0:
@@ -215,14 +215,14 @@ func (r *Remote) authenticate(t *handshake, h *remotepb.Hello) (secret string, e
 	case len(h.Nonce) > 0:
 		return "", deny(CodeSecret, "%s has a join secret, and %s has none; give both the same", h.Address, r.self.Address)
 	}
-	if err := vouched(t.Conn, h.Address); err != nil {
+	if err := verifyPeerAddress(t.Conn, h.Address); err != nil {
 		return "", deny(CodeCertificate, "the caller says it is %s: %v; put the host of its address among the SANs", h.Address, err)
 	}
 	return secret, nil
 }
 
-// judge decides on what needs no proof.
-func (r *Remote) judge(h *remotepb.Hello) (version uint32, _ error) {
+// checkHello makes the checks that need no authentication, and negotiates the version.
+func (r *Remote) checkHello(h *remotepb.Hello) (version uint32, _ error) {
 	theirs, ours := wire.Versions{Min: h.MinVersion, Max: h.MaxVersion}, r.cfg.versions
 	version, ok := theirs.Common(ours)
 	switch {
@@ -238,8 +238,8 @@ func (r *Remote) judge(h *remotepb.Hello) (version uint32, _ error) {
 	return version, nil
 }
 
-// judgeIdentity decides on a caller that claims to be this node.
-func (r *Remote) judgeIdentity(h *remotepb.Hello) error {
+// checkNotSelf refuses a caller that claims this node's address with another UID.
+func (r *Remote) checkNotSelf(h *remotepb.Hello) error {
 	switch {
 	case h.Address == r.self.Address && h.Uid < r.self.UID:
 		return denyUID(r.self.UID, "%s is held by UID %d, not %d; a node that follows it needs a higher UID", h.Address, r.self.UID, h.Uid)
@@ -249,29 +249,29 @@ func (r *Remote) judgeIdentity(h *remotepb.Hello) error {
 	return nil
 }
 
-// agree sends the welcome, with the proof of the secret if the caller proved one,
+// sendWelcome sends the welcome, with the proof of the secret if the caller proved one,
 // and lifts the limits of the handshake.
-func (r *Remote) agree(t *handshake, c *inbound, h *remotepb.Hello, version uint32, secret string) error {
+func (r *Remote) sendWelcome(t *handshake, c *inbound, h *remotepb.Hello, version uint32, secret string) error {
 	w := &remotepb.Welcome{
 		Version: version, Cluster: r.sys.Name(), Address: r.self.Address, Uid: r.self.UID,
-		Received: c.stream.batch.Load(), MaxMessage: uint32(r.cfg.MaxMessage),
+		Received: c.stream.batchSeq.Load(), MaxMessage: uint32(r.cfg.MaxMessage),
 	}
 	if c.lane == remotepb.Lane_LANE_CONTROL {
-		w.Received = c.stream.system.Load()
+		w.Received = c.stream.systemSeq.Load()
 	} else {
 		w.Compression = r.cfg.chooseCompression(h.Compressions)
-		c.unpack = r.cfg.compression(w.Compression)
+		c.compression = r.cfg.compression(w.Compression)
 	}
-	if err := t.say("", wire.KindWelcome, w); err != nil {
+	if err := t.writeHashed("", wire.KindWelcome, w); err != nil {
 		return err
 	}
 	if secret != "" {
-		if err := t.say("", wire.KindProof, &remotepb.Proof{Mac: t.mac(roleAnswered, secret)}); err != nil {
+		if err := t.writeHashed("", wire.KindProof, &remotepb.Proof{Mac: t.mac(roleAnswered, secret)}); err != nil {
 			return err
 		}
 	}
 	c.SetDeadline(time.Time{})
-	t.Conn.(*bounded).limit = r.cfg.SilenceTimeout
+	t.Conn.(*silenceTimeoutConn).timeout = r.cfg.SilenceTimeout
 	if c.frames.Limit(wire.MaxFrame(0)); c.lane == remotepb.Lane_LANE_CONTROL {
 		c.frames.Limit(wire.MaxFrame(r.cfg.MaxMessage))
 	}

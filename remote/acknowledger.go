@@ -8,47 +8,45 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// acknowledger tells the other side of a connection what has been handled. It
-// does so after a number of frames or bytes, or a moment after the first that
-// has not been acknowledged: acknowledging each question would double the
-// packets of a conversation. That moment is longer for control frames, which
-// are heartbeats for the most part: nobody waits for their acknowledgement but
-// a node that closes, and it asks for it.
+// acknowledger sends delayed, cumulative acks on an inbound connection. An ack goes out after
+// ackFrames or ackBytes, or shortly after the first unacknowledged frame. Acknowledging each frame
+// would double the packets of an ask. The delay is longer for control frames, which are mostly
+// heartbeats. Only a closing node waits for their ack, and it requests one.
 type acknowledger struct {
-	c     *inbound
-	relax time.Duration // until control frames are acknowledged
+	c            *inbound
+	controlDelay time.Duration // how long the ack of a control frame is delayed
 
-	// writing holds one during a write, and guards buf. In a tunnel a write waits behind
-	// messages, and virtual time would stand still while somebody waits for a mutex.
+	// writing is a lock that is held during a write, and guards buf. It is a channel because a
+	// write in a tunnel may block, and synctest's clock stops while a goroutine waits for a mutex.
 	writing chan struct{}
 	buf     []byte
 
-	mu     sync.Mutex // guards what follows
-	posts  uint64     // control and spawn frames handled
-	frames int        // handled since the last acknowledgement
-	bytes  int        // of them
-	timer  *time.Timer
-	armed  bool
-	lazy   bool // the timer is set for a control frame
-	ended  bool
+	mu      sync.Mutex // guards what follows
+	posts   uint64     // control and spawn frames handled
+	frames  int        // handled since the last acknowledgement
+	bytes   int        // of them
+	timer   *time.Timer
+	armed   bool
+	lazy    bool // the timer is set for a control frame
+	stopped bool
 }
 
-// post counts a frame that has no number of its own.
-func (a *acknowledger) post() {
+// countPost counts a control or spawn frame. Those have no sequence number.
+func (a *acknowledger) countPost() {
 	a.mu.Lock()
 	a.posts++
 	a.mu.Unlock()
 }
 
-// due notes that a frame was handled, and acknowledges if that is due: at once
-// where the frame asks for it.
-func (a *acknowledger) due(kind wire.Kind, bytes int) error {
+// frameHandled counts a frame. It acknowledges at once if a limit is reached or the frame requests
+// an ack; otherwise it arms the timer.
+func (a *acknowledger) frameHandled(kind wire.Kind, bytes int) error {
 	a.mu.Lock()
 	a.frames++
 	a.bytes += bytes
 	if a.frames >= ackFrames || a.bytes >= ackBytes || kind == wire.KindAck {
 		a.mu.Unlock()
-		return a.now()
+		return a.ackNow()
 	}
 	if lazy := kind == wire.KindControl; !a.armed || a.lazy && !lazy {
 		a.arm(lazy)
@@ -57,10 +55,10 @@ func (a *acknowledger) due(kind wire.Kind, bytes int) error {
 	return nil
 }
 
-// relaxed is how long control frames may wait for their acknowledgement. A quarter of the
-// other side's time-out leaves it no doubt that this one lives. One that does not tell it may
-// have another than this node.
-func relaxed(h *remotepb.Hello, own time.Duration) time.Duration {
+// controlAckDelay returns how long the ack of a control frame may be delayed. A quarter of the
+// caller's AckTimeout is safe. A caller that does not announce its timeout may have a shorter one
+// than this node.
+func controlAckDelay(h *remotepb.Hello, own time.Duration) time.Duration {
 	if h.AckTimeout == 0 {
 		return own / 10
 	}
@@ -72,29 +70,29 @@ func (a *acknowledger) arm(lazy bool) {
 	a.armed, a.lazy = true, lazy
 	delay := ackDelay
 	if lazy {
-		delay = max(delay, a.relax)
+		delay = max(delay, a.controlDelay)
 	}
 	if a.timer == nil {
-		a.timer = time.AfterFunc(delay, a.ring)
+		a.timer = time.AfterFunc(delay, a.onTimer)
 	} else {
 		a.timer.Reset(delay)
 	}
 }
 
-func (a *acknowledger) ring() {
+func (a *acknowledger) onTimer() {
 	a.writing <- struct{}{}
 	defer func() { <-a.writing }()
 	a.mu.Lock()
 	a.armed = false
-	due := a.frames > 0 && !a.ended
+	due := a.frames > 0 && !a.stopped
 	a.mu.Unlock()
 	if due && a.write() != nil {
 		a.c.Close() // the reader notices
 	}
 }
 
-// now acknowledges what has been handled.
-func (a *acknowledger) now() error {
+// ackNow acknowledges what has been handled.
+func (a *acknowledger) ackNow() error {
 	a.writing <- struct{}{}
 	defer func() { <-a.writing }()
 	return a.write()
@@ -106,9 +104,9 @@ func (a *acknowledger) write() error {
 	a.frames, a.bytes = 0, 0
 	posts := a.posts
 	a.mu.Unlock()
-	ack := &remotepb.Ack{Batch: a.c.stream.batch.Load()}
+	ack := &remotepb.Ack{Batch: a.c.stream.batchSeq.Load()}
 	if a.c.lane == remotepb.Lane_LANE_CONTROL {
-		ack = &remotepb.Ack{Control: posts, System: a.c.stream.system.Load()}
+		ack = &remotepb.Ack{Control: posts, System: a.c.stream.systemSeq.Load()}
 	}
 	frame, err := wire.AppendFrame(a.buf[:0], wire.KindAck, ack)
 	if err != nil {
@@ -139,7 +137,7 @@ func (a *acknowledger) stop() {
 	defer func() { <-a.writing }()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.ended = true
+	a.stopped = true
 	if a.timer != nil {
 		a.timer.Stop()
 	}

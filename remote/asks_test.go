@@ -134,10 +134,10 @@ func TestAskerGivesUp(t *testing.T) {
 func TestAsksAcrossEndsOfConnections(t *testing.T) {
 	a, b, echo := asked(t)
 	for range 3 {
-		for _, p := range []*peer{a.r.peer(b.Address()), b.r.peer(a.Address())} {
+		for _, p := range []*peer{a.r.ensurePeer(b.Address()), b.r.ensurePeer(a.Address())} {
 			mustAnswer(t, echo, "before the end")
 			for _, q := range p.users {
-				q.l.drop(0)
+				q.l.dropConn(0)
 			}
 			mustAnswer(t, echo, "after the end")
 		}

@@ -37,7 +37,7 @@ func TestTellBesideSend(t *testing.T) {
 		var sender sync.WaitGroup
 		sender.Go(func() {
 			for text := string(make([]byte, 1000)); ctx.Err() == nil; {
-				if a.r.peer("b:1").route.SendWait(ctx, b.pid("box/1"), text) != nil {
+				if a.r.ensurePeer("b:1").route.SendWait(ctx, b.pid("box/1"), text) != nil {
 					return
 				}
 			}

@@ -164,7 +164,7 @@ func TestCovers(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			err = covers(leaf, tt.address)
+			err = checkCertificateAddress(leaf, tt.address)
 			if tt.want == "" && err != nil || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want)) {
 				t.Errorf("got %v, want %q", err, tt.want)
 			}

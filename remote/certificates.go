@@ -8,26 +8,26 @@ import (
 )
 
 const (
-	// warnBefore is how long before its end an operator hears of a certificate, each
-	// remindEvery. One that lives for less than shortLived is replaced by a machine,
-	// whose turn comes in the last third.
+	// Warnings about a certificate start warnBefore its expiry, and repeat every remindEvery. One
+	// that is valid for less than shortLived is taken to be renewed automatically, so warnings
+	// start only in its last third.
 	warnBefore  = 30 * 24 * time.Hour
 	shortLived  = 7 * 24 * time.Hour
 	remindEvery = 24 * time.Hour
 )
 
-// term is how long a certificate is good.
-type term struct {
-	what     string // for the log
-	whose    string
-	from, to time.Time
+// validity is the period in which a certificate is valid.
+type validity struct {
+	what                string // for the log
+	subject             string
+	notBefore, notAfter time.Time
 }
 
-// terms are those of what a node's own TLS needs: its certificate, and the last of
-// the authorities, which may be several while one replaces another.
-func (p *tlsPair) terms() (list []term) {
+// validities returns the periods of the node's certificate and of the authority that expires last.
+// There may be several authorities during a rotation.
+func (p *tlsPair) validities() (list []validity) {
 	if leaf := p.leaf(); leaf != nil {
-		list = append(list, term{"certificate", namesOf(leaf), leaf.NotBefore, leaf.NotAfter})
+		list = append(list, validity{"certificate", namesOf(leaf), leaf.NotBefore, leaf.NotAfter})
 	}
 	var last *x509.Certificate
 	for _, ca := range p.authorities {
@@ -36,7 +36,7 @@ func (p *tlsPair) terms() (list []term) {
 		}
 	}
 	if last != nil {
-		list = append(list, term{"authority", last.Subject.String(), last.NotBefore, last.NotAfter})
+		list = append(list, validity{"authority", last.Subject.String(), last.NotBefore, last.NotAfter})
 	}
 	return list
 }
@@ -68,55 +68,56 @@ func certificatesOf(text []byte) (list []*x509.Certificate) {
 	}
 }
 
-// tell logs what is wrong with a term at a moment, and returns when to look again.
-func (t term) tell(log *slog.Logger, now time.Time) (next time.Time) {
-	warnAt := t.to.Add(-warnBefore)
-	if life := t.to.Sub(t.from); life < shortLived {
-		warnAt = t.to.Add(-life / 3)
+// logExpiry logs if the certificate is not valid now or expires soon. It returns when to check
+// again.
+func (t validity) logExpiry(log *slog.Logger, now time.Time) (next time.Time) {
+	warnAt := t.notAfter.Add(-warnBefore)
+	if life := t.notAfter.Sub(t.notBefore); life < shortLived {
+		warnAt = t.notAfter.Add(-life / 3)
 	}
-	args := []any{"what", t.what, "for", t.whose}
+	args := []any{"what", t.what, "for", t.subject}
 	switch {
-	case now.Before(t.from):
-		log.Error("certificate is not valid yet: other nodes refuse it; is this machine's clock right?", append(args, "valid_from", t.from)...)
-		return sooner(t.from, now.Add(remindEvery))
+	case now.Before(t.notBefore):
+		log.Error("certificate is not valid yet: other nodes refuse it; is this machine's clock right?", append(args, "valid_from", t.notBefore)...)
+		return earlier(t.notBefore, now.Add(remindEvery))
 	case now.Before(warnAt):
 		return warnAt
-	case now.Before(t.to):
-		log.Warn("certificate expires soon: replace it", append(args, "expires", t.to, "left", t.to.Sub(now).Round(time.Minute))...)
-		return sooner(t.to, now.Add(remindEvery))
+	case now.Before(t.notAfter):
+		log.Warn("certificate expires soon: replace it", append(args, "expires", t.notAfter, "left", t.notAfter.Sub(now).Round(time.Minute))...)
+		return earlier(t.notAfter, now.Add(remindEvery))
 	}
-	log.Error("certificate has expired: other nodes refuse it; replace it", append(args, "expired", t.to)...)
+	log.Error("certificate has expired: other nodes refuse it; replace it", append(args, "expired", t.notAfter)...)
 	return now.Add(remindEvery)
 }
 
-func sooner(a, b time.Time) time.Time {
+func earlier(a, b time.Time) time.Time {
 	if b.Before(a) {
 		return b
 	}
 	return a
 }
 
-// lookEvery is how often files are looked at for certificates that were replaced.
-const lookEvery = 10 * time.Minute
+// certCheckInterval is how often the files are checked for new certificates.
+const certCheckInterval = 10 * time.Minute
 
-// watchCertificates tells of certificates that end, until Close. New ones are
-// looked at soon after they have taken the place of the old.
+// watchCertificates logs expiring certificates until Close. A replaced certificate is checked at
+// the next tick.
 func (r *Remote) watchCertificates() {
 	var known *tlsPair
 	var due time.Time
-	ticker := time.NewTicker(lookEvery)
+	ticker := time.NewTicker(certCheckInterval)
 	defer ticker.Stop()
 	for {
 		pair, now := r.tls(), time.Now()
 		if pair != known || !now.Before(due) {
 			known, due = pair, now.Add(remindEvery)
-			for _, t := range pair.terms() {
-				due = sooner(due, t.tell(r.log, now))
+			for _, t := range pair.validities() {
+				due = earlier(due, t.logExpiry(r.log, now))
 			}
 		}
 		select {
 		case <-ticker.C:
-		case <-r.halt:
+		case <-r.closeStarted:
 			return
 		}
 	}

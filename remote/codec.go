@@ -65,7 +65,7 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 	}
 	for _, c := range cs.list {
 		name, ok := "", false
-		out, err := guard(func() ([]byte, error) {
+		out, err := callCodec(func() ([]byte, error) {
 			if name, ok = c.TypeOf(msg); !ok {
 				return nil, nil
 			}
@@ -91,7 +91,7 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 	case []byte:
 		return typeBytes, appendBytes(b, m), nil
 	case string:
-		if len(m) > chunkBytes { // it goes from where it is
+		if len(m) > chunkBytes { // sent without a copy
 			return typeString, unsafe.Slice(unsafe.StringData(m), len(m)), nil
 		}
 		return typeString, append(b, m...), nil
@@ -99,8 +99,8 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 	return "", b, fmt.Errorf("%w: %T is neither a proto.Message nor []byte nor string, and no codec takes it", actor.ErrNotPortable, msg)
 }
 
-// guard calls a codec, whose messages may have methods of the user's that panic.
-func guard[T any](f func() (T, error)) (v T, err error) {
+// callCodec turns a panic into an error. A codec may call methods of the user's messages.
+func callCodec[T any](f func() (T, error)) (v T, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("panic: %v", r)
@@ -109,7 +109,7 @@ func guard[T any](f func() (T, error)) (v T, err error) {
 	return f()
 }
 
-// appendBytes is append, in pieces between which the goroutine can be stopped.
+// appendBytes is append, in pieces between which the goroutine can be preempted.
 func appendBytes(b, m []byte) []byte {
 	const piece = 1 << 20
 	b = slices.Grow(b, len(m))
@@ -119,10 +119,9 @@ func appendBytes(b, m []byte) []byte {
 	return append(b, m...)
 }
 
-// decoder makes messages of payloads of one type. It keeps nothing of a payload
-// but of one that it is given to keep: copying 64 MiB takes a processor, and the
-// garbage collector that waits for it, longer than a heartbeat may be late. It
-// belongs to one goroutine.
+// decoder decodes payloads of one type, and belongs to one goroutine. It retains the payload only
+// if keep is set. That avoids a copy: copying 64 MiB stalls a processor, and the garbage collector
+// with it, for longer than a heartbeat may be late.
 type decoder func(payload []byte, keep bool) (any, error)
 
 func decodeBytes(payload []byte, keep bool) (any, error) {
@@ -156,7 +155,7 @@ func (cs *codecs) decoder(typ string) decoder {
 	}
 	mt, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(typ))
 	if err != nil {
-		return failing(fmt.Errorf("%w: %w: %s is not linked into this program", actor.ErrNotPortable, ErrUnknownType, typ))
+		return failingDecoder(fmt.Errorf("%w: %w: %s is not linked into this program", actor.ErrNotPortable, ErrUnknownType, typ))
 	}
 	d := flat.NewDecoder(mt)
 	return func(payload []byte, _ bool) (any, error) {
@@ -172,7 +171,7 @@ func (cs *codecs) decoderOf(codec, name string) decoder {
 	for _, c := range cs.list {
 		if c.Name() == codec {
 			return func(p []byte, _ bool) (any, error) {
-				m, err := guard(func() (any, error) { return c.Decode(name, p) })
+				m, err := callCodec(func() (any, error) { return c.Decode(name, p) })
 				if err != nil {
 					return nil, fmt.Errorf("%w: %s:%s: %w", actor.ErrNotPortable, codec, name, err)
 				}
@@ -180,10 +179,10 @@ func (cs *codecs) decoderOf(codec, name string) decoder {
 			}
 		}
 	}
-	return failing(fmt.Errorf("%w: %w: this node has no codec %q", actor.ErrNotPortable, ErrUnknownType, codec))
+	return failingDecoder(fmt.Errorf("%w: %w: this node has no codec %q", actor.ErrNotPortable, ErrUnknownType, codec))
 }
 
-func failing(err error) decoder {
+func failingDecoder(err error) decoder {
 	return func([]byte, bool) (any, error) { return nil, err }
 }
 

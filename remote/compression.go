@@ -57,12 +57,12 @@ type packer struct {
 	min     int // shorter frames are left as they are
 	scratch []byte
 	packed  []byte
-	plain   int // frames to leave as they are, since those before did not shrink
+	skip    int // frames to leave as they are, since those before did not shrink
 }
 
-// pauseAfter is how many frames are left as they are after one that did not
+// skipAfterIncompressible is how many frames are left as they are after one that did not
 // shrink: what a user sends is much alike, and often compressed already.
-const pauseAfter = 16
+const skipAfterIncompressible = 16
 
 func newPacker(cfg Config, name string) *packer {
 	c := cfg.compression(name)
@@ -72,20 +72,20 @@ func newPacker(cfg Config, name string) *packer {
 	return &packer{c: c, min: cfg.CompressBytes}
 }
 
-// wants reports whether a frame would be compressed.
-func (p *packer) wants(b *batch) bool { return p != nil && b.len() >= p.min }
+// shouldPack reports whether compression is on and the frame is long enough for it.
+func (p *packer) shouldPack(b *batch) bool { return p != nil && b.len() >= p.min }
 
-// frame appends the frame of b, compressed if that makes it a tenth shorter.
-func (p *packer) frame(bufs net.Buffers, b *batch, stats *laneCounters) net.Buffers {
-	if p.wants(b) {
-		if p.plain--; p.plain < 0 {
+// appendFrame appends the frame of b, compressed if that makes it a tenth shorter.
+func (p *packer) appendFrame(bufs net.Buffers, b *batch, stats *laneCounters) net.Buffers {
+	if p.shouldPack(b) {
+		if p.skip--; p.skip < 0 {
 			if packed := p.pack(b); len(packed) < b.len()-b.len()/10 {
 				stats.packedFrom.Add(uint64(b.len()))
 				stats.packedTo.Add(uint64(len(packed)))
-				p.plain = 0
+				p.skip = 0
 				return append(bufs, packed)
 			}
-			p.plain = pauseAfter
+			p.skip = skipAfterIncompressible
 		}
 	}
 	bufs = append(bufs, b.buf)

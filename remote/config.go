@@ -30,10 +30,9 @@ type Config struct {
 	// TLSFiles is TLS from files that may be replaced while the node runs. Only
 	// one of the two may be set.
 	TLSFiles TLSFiles
-	// Secrets are join secrets: who calls, and who is called, must prove one in
-	// the handshake. The first is what this node proves, all are accepted, so
-	// that one can replace another node by node. At most 8, each at least 16
-	// bytes, drawn at random. Without TLS they protect the handshake only: see
+	// Secrets are join secrets: both sides must prove one in the handshake. The first is what this
+	// node proves, all are accepted, so that one can replace another node by node. At most 8, each
+	// at least 16 bytes, drawn at random. Without TLS they protect the handshake only: see
 	// docs/security.md. Default none.
 	Secrets []string
 	// SecretFile holds the same, one a line, and may be replaced while the node
@@ -60,18 +59,16 @@ type Config struct {
 	// IdleTimeout closes a connection that has carried nothing for so long; the
 	// next message opens it again. Default 1 min.
 	IdleTimeout time.Duration
-	// ControlIdleTimeout is the same for control connections. It is shorter, since
-	// a node now and then has a word for each of many, and must be longer than the
-	// longest pause between two heartbeats: 4 s in clusters of thousands. Default 15 s,
-	// at most IdleTimeout.
+	// ControlIdleTimeout is the same for control connections. It is shorter, since a node now and
+	// then sends one message to each of many peers, and must be longer than the longest pause
+	// between two heartbeats: 4 s in clusters of thousands. Default 15 s, at most IdleTimeout.
 	ControlIdleTimeout time.Duration
 	// ForgetAfter is how long an address without connection, message or watch
 	// is remembered. How far its messages have come is kept beyond that, so
 	// that none comes twice, for about the MaxPeers addresses forgotten last. Default 24 h.
 	ForgetAfter time.Duration
-	// Codecs are asked in order, before those that are built in, who encodes a
-	// message that is sent and who decodes one that arrived. Their names must
-	// differ.
+	// Codecs are asked in order, before those that are built in, to encode a message that is sent
+	// or to decode one that arrived. Their names must differ.
 	Codecs []Codec
 	// Compressions are offered to other nodes, best first; a connection uses the
 	// first one that both sides have. Default none.
@@ -142,28 +139,28 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Dial == nil {
 		c.Dial = dialTCP
 	}
-	fill(&faults, "UserLanes", &c.UserLanes, 2)
-	fill(&faults, "IdleTimeout", &c.IdleTimeout, time.Minute)
-	fill(&faults, "ControlIdleTimeout", &c.ControlIdleTimeout, min(15*time.Second, c.IdleTimeout))
-	fill(&faults, "ForgetAfter", &c.ForgetAfter, 24*time.Hour)
-	fill(&faults, "CompressBytes", &c.CompressBytes, 1024)
-	fill(&faults, "MaxMessage", &c.MaxMessage, 4<<20)
-	fill(&faults, "QueueBytes", &c.QueueBytes, 16<<20)
-	fill(&faults, "ControlMessages", &c.ControlMessages, 512)
-	fill(&faults, "ControlBytes", &c.ControlBytes, 1<<20)
-	fill(&faults, "DialTimeout", &c.DialTimeout, 2*time.Second)
-	fill(&faults, "HandshakeTimeout", &c.HandshakeTimeout, 5*time.Second)
-	fill(&faults, "SilenceTimeout", &c.SilenceTimeout, 5*time.Minute)
-	fill(&faults, "SpawnTimeout", &c.SpawnTimeout, 10*time.Second)
-	fill(&faults, "AckTimeout", &c.AckTimeout, 5*time.Second)
-	fill(&faults, "BackoffMin", &c.BackoffMin, 50*time.Millisecond)
-	fill(&faults, "BackoffMax", &c.BackoffMax, 2*time.Second)
-	fill(&faults, "MaxConns", &c.MaxConns, 4096)
-	fill(&faults, "MaxHandshakes", &c.MaxHandshakes, 256)
-	fill(&faults, "MaxConnsPerHost", &c.MaxConnsPerHost, 2048)
-	fill(&faults, "MaxHandshakesPerHost", &c.MaxHandshakesPerHost, 64)
-	fill(&faults, "MaxPeers", &c.MaxPeers, 1<<16)
-	fill(&faults, "MaxWatches", &c.MaxWatches, 1<<20)
+	setDefault(&faults, "UserLanes", &c.UserLanes, 2)
+	setDefault(&faults, "IdleTimeout", &c.IdleTimeout, time.Minute)
+	setDefault(&faults, "ControlIdleTimeout", &c.ControlIdleTimeout, min(15*time.Second, c.IdleTimeout))
+	setDefault(&faults, "ForgetAfter", &c.ForgetAfter, 24*time.Hour)
+	setDefault(&faults, "CompressBytes", &c.CompressBytes, 1024)
+	setDefault(&faults, "MaxMessage", &c.MaxMessage, 4<<20)
+	setDefault(&faults, "QueueBytes", &c.QueueBytes, 16<<20)
+	setDefault(&faults, "ControlMessages", &c.ControlMessages, 512)
+	setDefault(&faults, "ControlBytes", &c.ControlBytes, 1<<20)
+	setDefault(&faults, "DialTimeout", &c.DialTimeout, 2*time.Second)
+	setDefault(&faults, "HandshakeTimeout", &c.HandshakeTimeout, 5*time.Second)
+	setDefault(&faults, "SilenceTimeout", &c.SilenceTimeout, 5*time.Minute)
+	setDefault(&faults, "SpawnTimeout", &c.SpawnTimeout, 10*time.Second)
+	setDefault(&faults, "AckTimeout", &c.AckTimeout, 5*time.Second)
+	setDefault(&faults, "BackoffMin", &c.BackoffMin, 50*time.Millisecond)
+	setDefault(&faults, "BackoffMax", &c.BackoffMax, 2*time.Second)
+	setDefault(&faults, "MaxConns", &c.MaxConns, 4096)
+	setDefault(&faults, "MaxHandshakes", &c.MaxHandshakes, 256)
+	setDefault(&faults, "MaxConnsPerHost", &c.MaxConnsPerHost, 2048)
+	setDefault(&faults, "MaxHandshakesPerHost", &c.MaxHandshakesPerHost, 64)
+	setDefault(&faults, "MaxPeers", &c.MaxPeers, 1<<16)
+	setDefault(&faults, "MaxWatches", &c.MaxWatches, 1<<20)
 	// Multiples of these two are taken, which must not overflow.
 	c.AckTimeout, c.BackoffMin = min(c.AckTimeout, 100*365*24*time.Hour), min(c.BackoffMin, 24*time.Hour)
 	if len(c.Compressions) > maxCompressions {
@@ -183,20 +180,20 @@ func (c Config) withDefaults() (Config, error) {
 	return c, errors.Join(faults...)
 }
 
-// guards is what a Remote asks at each handshake.
-type guards struct {
+// credentials gives each handshake the current certificates and join secrets.
+type credentials struct {
 	tls     func() *tlsPair // nil: plain text
 	secrets func() joinSecrets
 }
 
-// guards reads the certificates and secrets for the node at self, which listens
+// loadCredentials reads the certificates and secrets for the node at self, which listens
 // at ln, and reports all faults at once.
-func (c *Config) guards(self string, ln net.Listener) (guards, error) {
-	var g guards
+func (c *Config) loadCredentials(self string, ln net.Listener) (credentials, error) {
+	var g credentials
 	var tlsErr, secretErr, plainErr error
 	g.tls, tlsErr = c.tlsSource(self)
 	g.secrets, secretErr = c.secretSource()
-	if c.TLS == nil && !c.TLSFiles.set() && !c.Plaintext && beyondLoopback(ln) {
+	if c.TLS == nil && !c.TLSFiles.isSet() && !c.Plaintext && beyondLoopback(ln) {
 		plainErr = fmt.Errorf("%v reaches beyond this machine without TLS: set TLS or TLSFiles, or Plaintext if that is meant", ln.Addr())
 	}
 	return g, errors.Join(tlsErr, secretErr, plainErr)
@@ -215,7 +212,7 @@ func beyondLoopback(ln net.Listener) bool {
 // yet. It reads the files that are named.
 func (c Config) Check(self string) error {
 	full, err := c.withDefaults()
-	_, err2 := full.guards(self, nil)
+	_, err2 := full.loadCredentials(self, nil)
 	return errors.Join(err, err2)
 }
 
@@ -235,7 +232,7 @@ func checkNames[T interface{ Name() string }](what, without string, list []T) er
 	return nil
 }
 
-func fill[T int | time.Duration](faults *[]error, name string, field *T, value T) {
+func setDefault[T int | time.Duration](faults *[]error, name string, field *T, value T) {
 	if *field < 0 {
 		*faults = append(*faults, fmt.Errorf("%s is negative", name))
 	}

@@ -7,16 +7,16 @@ import (
 	"github.com/pando-go/pando/remote/internal/tunnel"
 )
 
-// origin is what one machine has open here.
-type origin struct{ conns, handshakes int }
+// hostCounts counts the inbound connections of one host.
+type hostCounts struct{ conns, handshakes int }
 
-// inTunnel is how many connections in a tunnel do not count: for the limits a client is
-// one connection, as it is for the machines between.
-const inTunnel = 8
+// freeConnsPerTunnel is how many connections in a tunnel do not count towards the limits. A client
+// thus counts as one connection, as it does for the network in between.
+const freeConnsPerTunnel = 8
 
-// sourceOf names the machine that a connection comes from: its IP address, or the
+// hostKey names the machine that a connection comes from: its IP address, or the
 // /64 of an IPv6 one, since whoever has one such address has them all.
-func sourceOf(conn net.Conn) string {
+func hostKey(conn net.Conn) string {
 	a := conn.RemoteAddr()
 	if a == nil {
 		return ""
@@ -36,18 +36,18 @@ func sourceOf(conn net.Conn) string {
 	return prefix.String()
 }
 
-// admit counts a connection in, or says which limit forbids it. What it refuses has cost
-// nothing but the accept: no buffer, no goroutine.
-func (r *Remote) admit(conn net.Conn) (code, reason string) {
-	from := sourceOf(conn)
+// admitConn registers a connection, or returns the limit that forbids it. A refused connection
+// costs no buffer and no goroutine.
+func (r *Remote) admitConn(conn net.Conn) (code, reason string) {
+	from := hostKey(conn)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	s := r.sources[from]
+	s := r.perHost[from]
 	if s == nil {
-		s = new(origin)
+		s = new(hostCounts)
 	}
-	carrier := carrierOf(conn)
-	free := carrier != nil && r.carried[carrier] < inTunnel
+	carrier := outerConn(conn)
+	free := carrier != nil && r.perTunnel[carrier] < freeConnsPerTunnel
 	switch {
 	case r.closing:
 		return CodeClosing, "this node is stopping"
@@ -61,53 +61,53 @@ func (r *Remote) admit(conn net.Conn) (code, reason string) {
 		return CodeBusy, "limit reached: MaxHandshakesPerHost"
 	}
 	if carrier != nil {
-		r.carried[carrier]++
+		r.perTunnel[carrier]++
 	}
 	if !free {
 		s.conns++
 		r.counted++
 	}
 	s.handshakes++
-	r.sources[from] = s
+	r.perHost[from] = s
 	r.conns[conn] = struct{}{}
 	r.handshakes++
-	r.wg.Add(1) // until hangUp
+	r.wg.Add(1) // until closeConn
 	return "", ""
 }
 
-// carrierOf returns the connection of the tunnel that conn is in, nil if it is in none.
-func carrierOf(conn net.Conn) net.Conn {
+// outerConn returns the connection of the tunnel that conn is in, nil if it is in none.
+func outerConn(conn net.Conn) net.Conn {
 	if c, ok := conn.(*tunnel.Conn); ok {
 		return c.Outer()
 	}
 	return nil
 }
 
-// greeted tells that a connection has shaken hands, or failed to.
-func (r *Remote) greeted(conn net.Conn) {
+// handshakeDone records that a connection's handshake has succeeded or failed.
+func (r *Remote) handshakeDone(conn net.Conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.handshakes--
-	r.sources[sourceOf(conn)].handshakes--
+	r.perHost[hostKey(conn)].handshakes--
 }
 
-// forget counts a connection out.
-func (r *Remote) forget(conn net.Conn) {
+// releaseConn takes a connection out of the counts of admitConn.
+func (r *Remote) releaseConn(conn net.Conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	from, carrier := sourceOf(conn), carrierOf(conn)
-	s := r.sources[from]
-	if carrier == nil || r.carried[carrier] > inTunnel {
+	from, carrier := hostKey(conn), outerConn(conn)
+	s := r.perHost[from]
+	if carrier == nil || r.perTunnel[carrier] > freeConnsPerTunnel {
 		s.conns--
 		r.counted--
 	}
 	if carrier != nil {
-		if r.carried[carrier]--; r.carried[carrier] == 0 {
-			delete(r.carried, carrier)
+		if r.perTunnel[carrier]--; r.perTunnel[carrier] == 0 {
+			delete(r.perTunnel, carrier)
 		}
 	}
-	if s != nil && *s == (origin{}) { // nil: an uncounted connection has outlived its tunnel
-		delete(r.sources, from)
+	if s != nil && *s == (hostCounts{}) { // nil: an uncounted connection has outlived its tunnel
+		delete(r.perHost, from)
 	}
 	delete(r.conns, conn)
 }

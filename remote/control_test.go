@@ -115,7 +115,7 @@ func TestVersionIsTheHighestInCommon(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1, func(c *Config) { c.versions = wire.Versions{Min: 1, Max: 5} })
 		b := c.start("b:1", 2, func(c *Config) { c.versions = wire.Versions{Min: 3, Max: 4} })
-		conn, err := a.r.open(c.t.Context(), b.node.Address, a.r.peer(b.node.Address).control.l)
+		conn, err := a.r.openConn(c.t.Context(), b.node.Address, a.r.ensurePeer(b.node.Address).control.l)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -161,17 +161,17 @@ func TestPostsInARowDialAgainSoon(t *testing.T) {
 			}
 		}
 		post(5 * time.Second)
-		time.Sleep(hurried)
+		time.Sleep(urgentBackoff)
 		if _, failed := log.take(); len(failed) != posts {
 			t.Errorf("got %d failures of %d posts", len(failed), posts)
 		}
 		post(time.Second)
 		b := c.start("b:1", 2)
 		got := b.handle("svc")
-		post(hurried)
+		post(urgentBackoff)
 		synctest.Wait()
 		if arrived, _ := got.take(); len(arrived) == 0 {
-			t.Errorf("nothing arrived %v after the other side was back", hurried)
+			t.Errorf("nothing arrived %v after the other side was back", urgentBackoff)
 		}
 	})
 }
@@ -186,7 +186,7 @@ func TestControlQueueIsBounded(t *testing.T) {
 		}
 		a.r.Post(b.node, "svc", make([]byte, 2<<20))
 		synctest.Wait()
-		q := a.r.peer("b:1").control
+		q := a.r.ensurePeer("b:1").control
 		q.mu.Lock()
 		n := len(q.posts)
 		q.mu.Unlock()
@@ -261,7 +261,7 @@ func TestControlIsAcknowledgedLazily(t *testing.T) {
 // TestAckTimeoutsDiffer: one may wait for a shorter time than the other, for instance while
 // a new setting is rolled out, and may be of a release that does not tell it.
 func TestAckTimeoutsDiffer(t *testing.T) {
-	if got := relaxed(&remotepb.Hello{}, 5*time.Second); got > 500*time.Millisecond {
+	if got := controlAckDelay(&remotepb.Hello{}, 5*time.Second); got > 500*time.Millisecond {
 		t.Errorf("a release that tells nothing waits %v, and did 0.5s before", got)
 	}
 	for _, theirs := range []time.Duration{time.Second, 30 * time.Second, 5 * time.Minute} {

@@ -22,11 +22,11 @@ type post struct {
 	service string
 	payload []byte // a part of the frame, if there is one
 	call    uint64 // of a spawn request: its number; it has no service
-	err     error  // why it has failed, which is to be told
+	err     error  // the failure to report
 }
 
-// call is a spawn request that waits for its answer.
-type call struct {
+// spawnCall is a spawn request that waits for its answer.
+type spawnCall struct {
 	done chan spawnResult // holds one
 	sent bool
 }
@@ -37,35 +37,35 @@ type spawnResult struct {
 	err     error
 }
 
-// controlQueue holds what goes through the control lane of one peer: posts,
-// which fail when there is no connection, and system messages, which wait for
-// one. Failures are told on the lane's goroutine.
+// controlQueue holds what goes through the control lane of one peer: posts, which fail when there
+// is no connection, and system messages, which wait for one. Failures are reported on the lane's
+// goroutine.
 type controlQueue struct {
 	l *lane
 
-	mu        sync.Mutex
-	closed    bool
-	forgotten bool
-	posts     []*post   // not written yet
-	bytes     int       // of these
-	sent      []*post   // written on the connection, not acknowledged
-	acks      uint64    // posts acknowledged on the connection
-	since     time.Time // see waiting
-	uid       uint64    // of the connection; 0: there is none
-	rejects   []*post
-	calls     map[uint64]*call
-	lastCall  uint64
-	system    systemLog
-	idle      bool
-	urgent    bool // acknowledgements are asked for: the node closes
-	asked     bool // for those of all that is written
+	mu           sync.Mutex
+	closed       bool
+	forgotten    bool
+	posts        []*post   // not written yet
+	bytes        int       // of these
+	inflight     []*post   // written on the connection, not acknowledged
+	acks         uint64    // posts acknowledged on the connection
+	waitingSince time.Time // see laneQueue.awaitingAck
+	uid          uint64    // of the connection; 0: there is none
+	failed       []*post
+	calls        map[uint64]*spawnCall
+	lastCall     uint64
+	system       systemLog
+	idle         bool
+	flushing     bool // the node is closing, so acks are requested
+	ackRequested bool // an ack was requested for all that is written
 }
 
 // push appends a post. One that finds no room fails. It is false, and nothing
 // was done, if the peer was forgotten.
 func (q *controlQueue) push(p *post) bool {
 	room := q.l.p.r.cfg.ControlMessages
-	if p.service == removals { // watches wait for these, which are posted once for a tunnel
+	if p.service == removalsService { // watches wait for these, which are posted once for a tunnel
 		room = math.MaxInt // ControlBytes bounds them
 	}
 	q.mu.Lock()
@@ -79,7 +79,7 @@ func (q *controlQueue) push(p *post) bool {
 		q.endCall(p.call, &spawnResult{err: ErrClosed})
 		return true
 	case len(q.posts) >= room || len(q.posts) > 0 && q.bytes+len(p.frame) > q.l.p.r.cfg.ControlBytes:
-		q.reject(p, ErrQueueFull)
+		q.addFailed(p, ErrQueueFull)
 	default:
 		q.posts = append(q.posts, p)
 		q.bytes += len(p.frame)
@@ -89,10 +89,10 @@ func (q *controlQueue) push(p *post) bool {
 	return true
 }
 
-// fail tells the failure of a post that was not queued.
+// fail reports the failure of a post that was not queued.
 func (q *controlQueue) fail(p *post) {
 	q.mu.Lock()
-	q.reject(p, p.err)
+	q.addFailed(p, p.err)
 	q.unlockAndWake()
 }
 
@@ -114,30 +114,30 @@ func (q *controlQueue) unlockAndWake() {
 	}
 }
 
-// reject notes a failure. The list has the limit of the posts, and beyond
-// that, failures are only counted. q.mu is held.
-func (q *controlQueue) reject(p *post, err error) {
-	if p.call == 0 && len(q.rejects) >= q.l.p.r.cfg.ControlMessages+maxUnacked {
+// addFailed queues a failure for notifyPending. Beyond as many failures as there can be posts, they
+// are only counted. q.mu is held.
+func (q *controlQueue) addFailed(p *post, err error) {
+	if p.call == 0 && len(q.failed) >= q.l.p.r.cfg.ControlMessages+maxUnacked {
 		q.l.p.r.count.controlDropped.Add(1)
 		return
 	}
 	p.err = err
-	q.rejects = append(q.rejects, p)
+	q.failed = append(q.failed, p)
 }
 
-func (q *controlQueue) settle() {
+func (q *controlQueue) notifyPending() {
 	q.mu.Lock()
-	rejects := q.rejects
-	q.rejects = nil
+	rejects := q.failed
+	q.failed = nil
 	q.mu.Unlock()
 	for _, p := range rejects {
 		q.l.p.r.count.controlFailed.Add(1)
-		q.tell(p)
+		q.reportFailure(p)
 	}
 }
 
-// tell tells of a failure who had sent the post.
-func (q *controlQueue) tell(p *post) {
+// reportFailure reports a failed post to its service, or to the caller of Spawn.
+func (q *controlQueue) reportFailure(p *post) {
 	if p.call != 0 {
 		q.endCall(p.call, &spawnResult{err: p.err})
 		return
@@ -150,100 +150,100 @@ func (q *controlQueue) tell(p *post) {
 func (q *controlQueue) park() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.idle = len(q.rejects) == 0 && !q.sendable()
+	q.idle = len(q.failed) == 0 && !q.sendable()
 	return q.idle
 }
 
 func (q *controlQueue) sendable() bool {
-	return q.urgent && !q.asked && len(q.sent) > 0 || len(q.posts) > 0 && len(q.sent) < maxUnacked || q.system.sendable()
+	return q.flushing && !q.ackRequested && len(q.inflight) > 0 || len(q.posts) > 0 && len(q.inflight) < maxUnacked || q.system.sendable()
 }
 
-// hasten asks for acknowledgements, now and of all that comes: these are slow
-// otherwise, see [acknowledger].
-func (q *controlQueue) hasten() {
+// requestAcks requests immediate acks, now and for all later posts. Otherwise they are delayed: see
+// [acknowledger].
+func (q *controlQueue) requestAcks() {
 	q.mu.Lock()
-	q.urgent = true
-	if len(q.sent) == 0 {
+	q.flushing = true
+	if len(q.inflight) == 0 {
 		q.mu.Unlock()
 		return
 	}
 	q.unlockAndWake()
 }
 
-// hurry reports whether posts wait. If none do, the next one wakes the lane.
-func (q *controlQueue) hurry() bool {
+// hasUrgent reports whether posts wait. If none do, the next one wakes the lane.
+func (q *controlQueue) hasUrgent() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.idle = len(q.posts) == 0 && len(q.rejects) == 0
+	q.idle = len(q.posts) == 0 && len(q.failed) == 0
 	return len(q.posts) > 0
 }
 
-func (q *controlQueue) begin(c *outbound) {
+func (q *controlQueue) connected(c *outbound) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	w := c.welcome
-	q.uid, q.acks, q.asked = w.Uid, 0, false
+	q.uid, q.acks, q.ackRequested = w.Uid, 0, false
 	q.system.resume(w.Received)
 }
 
-func (q *controlQueue) next(b net.Buffers) net.Buffers {
+func (q *controlQueue) nextFrames(b net.Buffers) net.Buffers {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	waited := q.unacked()
-	b = q.system.next(b)
+	b = q.system.nextFrames(b)
 	n := 0
-	for n < len(q.posts) && len(q.sent) < maxUnacked {
+	for n < len(q.posts) && len(q.inflight) < maxUnacked {
 		p := q.posts[n]
 		n++
 		q.bytes -= len(p.frame)
 		if p.uid != 0 && p.uid != q.uid {
-			q.reject(p, &IncarnationError{Address: q.l.p.address, Want: p.uid, Got: q.uid})
+			q.addFailed(p, &IncarnationError{Address: q.l.p.address, Want: p.uid, Got: q.uid})
 			continue
 		}
 		if c := q.calls[p.call]; c != nil {
 			c.sent = true
 		}
-		q.sent = append(q.sent, p)
-		q.asked = false
+		q.inflight = append(q.inflight, p)
+		q.ackRequested = false
 		b = append(b, p.frame)
 	}
-	if q.urgent && !q.asked && len(q.sent) > 0 {
-		q.asked = true
-		b = append(b, []byte{0, 0, 0, 1, byte(wire.KindAck)}) // an empty one asks
+	if q.flushing && !q.ackRequested && len(q.inflight) > 0 {
+		q.ackRequested = true
+		b = append(b, []byte{0, 0, 0, 1, byte(wire.KindAck)}) // an empty Ack requests one
 	}
 	q.posts = slices.Delete(q.posts, 0, n)
 	if !waited && q.unacked() {
-		q.since = time.Now()
+		q.waitingSince = time.Now()
 	}
 	return b
 }
 
-func (q *controlQueue) written() {}
+func (q *controlQueue) writeDone() {}
 
-func (q *controlQueue) acked(a *remotepb.Ack) error {
+func (q *controlQueue) handleAck(a *remotepb.Ack) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if handed := q.acks + uint64(len(q.sent)); a.Control > handed || a.Control < q.acks {
+	if handed := q.acks + uint64(len(q.inflight)); a.Control > handed || a.Control < q.acks {
 		return wire.Malformed("ack of control message %d of %d", a.Control, handed)
 	}
-	q.sent, q.acks = slices.Delete(q.sent, 0, int(a.Control-q.acks)), a.Control
-	q.since = time.Now()
-	return q.system.acked(a.System)
+	q.inflight, q.acks = slices.Delete(q.inflight, 0, int(a.Control-q.acks)), a.Control
+	q.waitingSince = time.Now()
+	return q.system.handleAck(a.System)
 }
 
-func (q *controlQueue) waiting() (since time.Time, unacked bool) {
+func (q *controlQueue) awaitingAck() (since time.Time, unacked bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.since, q.unacked()
+	return q.waitingSince, q.unacked()
 }
 
 // unacked reports whether something is written and not acknowledged. q.mu is held.
-func (q *controlQueue) unacked() bool { return len(q.sent) > 0 || q.system.unacked() }
+func (q *controlQueue) unacked() bool { return len(q.inflight) > 0 || q.system.unacked() }
 
-// needed reports whether a spawn request waits for its answer, which comes on
+// needsConn reports whether a spawn request waits for its answer, which comes on
 // the same connection, or a watch goes through a tunnel.
-func (q *controlQueue) needed() bool {
-	if q.l.p.watchesThere() {
+func (q *controlQueue) needsConn() bool {
+	if q.l.p.hasTunnelledWatches() {
 		return true
 	}
 	q.mu.Lock()
@@ -251,33 +251,33 @@ func (q *controlQueue) needed() bool {
 	return len(q.calls) > 0
 }
 
-// retire ends the use of the connection, if nothing needs it. A push that comes
+// releaseIfIdle ends the use of the connection, if nothing needs it. A push that comes
 // now waits for the next.
-func (q *controlQueue) retire() bool {
+func (q *controlQueue) releaseIfIdle() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return len(q.calls) == 0 && !q.sendable() && !q.unacked()
 }
 
-// lost fails what was written and not acknowledged. What was not written waits
+// disconnected fails what was written and not acknowledged. What was not written waits
 // for the next connection.
-func (q *controlQueue) lost(err error) {
+func (q *controlQueue) disconnected(err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for _, p := range q.sent {
-		q.reject(p, err)
+	for _, p := range q.inflight {
+		q.addFailed(p, err)
 	}
-	q.sent, q.uid = nil, 0
+	q.inflight, q.uid = nil, 0
 	for id, c := range q.calls {
 		if c.sent {
 			c.done <- spawnResult{err: fmt.Errorf("%w: the actor may have been started", ErrLost)}
 			delete(q.calls, id)
 		}
 	}
-	q.system.lost()
+	q.system.disconnected()
 }
 
-func (q *controlQueue) unreachable(err error) {
+func (q *controlQueue) connectFailed(err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.failAll(err)
@@ -286,7 +286,7 @@ func (q *controlQueue) unreachable(err error) {
 // failAll fails what waits to be written. q.mu is held.
 func (q *controlQueue) failAll(err error) {
 	for _, p := range q.posts {
-		q.reject(p, err)
+		q.addFailed(p, err)
 	}
 	q.posts, q.bytes = nil, 0
 }
@@ -318,7 +318,7 @@ func (q *controlQueue) empty() bool {
 }
 
 func (q *controlQueue) isEmpty() bool {
-	return len(q.posts) == 0 && len(q.sent) == 0 && len(q.rejects) == 0 && q.system.empty()
+	return len(q.posts) == 0 && len(q.inflight) == 0 && len(q.failed) == 0 && q.system.empty()
 }
 
 // forget refuses everything from now on, if nothing is here.
@@ -335,9 +335,9 @@ func (q *controlQueue) newCall() (uint64, chan spawnResult) {
 	defer q.mu.Unlock()
 	q.lastCall++
 	if q.calls == nil {
-		q.calls = make(map[uint64]*call)
+		q.calls = make(map[uint64]*spawnCall)
 	}
-	c := &call{done: make(chan spawnResult, 1)}
+	c := &spawnCall{done: make(chan spawnResult, 1)}
 	q.calls[q.lastCall] = c
 	return q.lastCall, c.done
 }

@@ -9,8 +9,8 @@ import (
 // deadLetterBatch makes dead letters of the messages of a frame that will not be
 // sent, or not again.
 func (q *userQueue) deadLetterBatch(b *batch, reason error) {
-	if b.of != nil {
-		q.deadLetter(b.of.envelope(), reason)
+	if b.transfer != nil {
+		q.deadLetter(b.transfer.envelope(), reason)
 		return
 	}
 	if b.names == nil {
@@ -54,13 +54,13 @@ func (p *peer) deadLetter(e wire.Envelope, names nameTable, reason error) {
 	if err != nil { // a type that can be sent and not received
 		msg = undecoded(typ, e.Payload)
 	}
-	p.lose(to, from, msg, reason)
+	p.dropMessage(to, from, msg, reason)
 }
 
 // nameTable is either side of the table of names.
 type nameTable interface{ At(ref uint32) string }
 
-func textOf(s wire.Seen, names nameTable) string {
+func textOf(s wire.ParsedText, names nameTable) string {
 	if s.Ref != 0 {
 		return names.At(s.Ref)
 	}

@@ -13,25 +13,25 @@ import (
 // What a number in the table of names stands for, a receiver, a type, a sender, is
 // looked up once and kept.
 
-// handOver delivers messages, whatever becomes of each. keep says that their
-// payloads are theirs.
-func (c *inbound) handOver(b *wire.Batch, keep bool) {
+// deliverBatch delivers each message of a batch or makes it a dead letter. If keep is set, the
+// messages may retain their payloads.
+func (c *inbound) deliverBatch(b *wire.Batch, keep bool) {
 	if n := c.table.Resets(); n != c.resets { // the numbers mean something else now
-		c.resets, c.meanings, c.senders = n, nil, nil
+		c.resets, c.resolved, c.senders = n, nil, nil
 	}
 	c.r.count.received.Add(uint64(b.Len()))
 	c.stats.received.Add(uint64(b.Len()))
 	for i := 0; i < b.Len(); {
-		i = c.deliver(b, i, keep)
+		i = c.deliverFrom(b, i, keep)
 	}
 }
 
-// deliver hands in the messages from i on and returns where to go on: at the
-// end, or after one whose handling panicked.
-func (c *inbound) deliver(b *wire.Batch, i int, keep bool) (next int) {
+// deliverFrom delivers the messages from index i on. It returns where to continue: at the end, or
+// after a message whose handling panicked.
+func (c *inbound) deliverFrom(b *wire.Batch, i int, keep bool) (next int) {
 	defer func() {
 		if v := recover(); v != nil {
-			c.panicked(v)
+			c.reportPanic(v)
 			next = i + 1
 		}
 	}()
@@ -42,7 +42,7 @@ func (c *inbound) deliver(b *wire.Batch, i int, keep bool) (next int) {
 			c.resolve(e.Head, &d)
 		}
 		if d.refused != nil {
-			c.r.turnAway(d.to, d.from, undecoded(textOf(e.Type, &c.table), e.Payload), d.refused)
+			c.r.rejectMessage(d.to, d.from, undecoded(textOf(e.Type, &c.table), e.Payload), d.refused)
 			continue
 		}
 		msg, err := d.decoder(e.Payload, keep)
@@ -62,12 +62,12 @@ func (c *inbound) deliver(b *wire.Batch, i int, keep bool) (next int) {
 	return i
 }
 
-// destination is what a head comes to on this connection, for all envelopes of a
-// batch that share it.
+// destination is a resolved envelope head. The envelopes of a batch that share the head share it
+// too.
 type destination struct {
 	head    *wire.Head
 	answer  bool   // it is for an asker, whose id is used once: no string is made of it
-	to      string // else
+	to      string // the receiver's id, unless answer is set
 	refused error  // not nil: why other nodes may not reach that
 	from    *pa.PID
 	decoder decoder
@@ -81,18 +81,18 @@ func (c *inbound) resolve(h *wire.Head, d *destination) {
 		return
 	}
 	d.to = textOf(h.To, &c.table)
-	if pid := cutVia(d.to); pid != nil {
+	if pid := parseViaID(d.to); pid != nil {
 		d.receiver = relay{c.r, pid}
-		d.decoder = passOn(textOf(h.Type, &c.table))
+		d.decoder = relayDecoder(textOf(h.Type, &c.table))
 		return
 	}
 	if h.To.Ref == 0 {
-		d.refused = c.r.unreachable(d.to)
+		d.refused = c.r.checkExposed(d.to)
 		return
 	}
-	known := c.meaning(h.To.Ref)
-	if known.receiver == nil { // else it may be reached, and stays so
-		if d.refused = c.r.unreachable(d.to); d.refused != nil {
+	known := c.resolvedName(h.To.Ref)
+	if known.receiver == nil { // otherwise it is exposed, and exposure never ends
+		if d.refused = c.r.checkExposed(d.to); d.refused != nil {
 			return
 		}
 		known.receiver = c.r.sys.inlet(d.to)
@@ -100,49 +100,48 @@ func (c *inbound) resolve(h *wire.Head, d *destination) {
 	d.receiver = known.receiver
 }
 
-// meaning is what a name stands for that has a number, as far as it was looked up: the
-// receiver, and with it the actor that was found; or the type.
-type meaning struct {
+// resolvedName caches the receiver or the decoder that an entry of the name table stands for.
+type resolvedName struct {
 	receiver inlet
 	decoder  decoder
 }
 
-func (c *inbound) meaning(ref uint32) *meaning {
-	if more := c.table.Len() - len(c.meanings); more > 0 {
-		c.meanings = append(c.meanings, make([]meaning, more)...)
+func (c *inbound) resolvedName(ref uint32) *resolvedName {
+	if more := c.table.Len() - len(c.resolved); more > 0 {
+		c.resolved = append(c.resolved, make([]resolvedName, more)...)
 	}
-	return &c.meanings[ref-1]
+	return &c.resolved[ref-1]
 }
 
 // isAnswer reports whether an id is that of an asker of this incarnation. Whoever
 // knows such an id may answer. One that names an incarnation, or a client, is looked at as
 // other ids are.
-func isAnswer(to wire.Seen) bool {
+func isAnswer(to wire.ParsedText) bool {
 	return to.Ref == 0 && len(to.B) > len(askPrefix) && string(to.B[:len(askPrefix)]) == askPrefix &&
 		bytes.IndexByte(to.B, '#') < 0 && bytes.IndexByte(to.B, '~') < 0
 }
 
-// panicked reports a panic of code that handled an arrived message: a codec, or
+// reportPanic reports a panic of code that handled an arrived message: a codec, or
 // a subscriber of dead letters.
-func (c *inbound) panicked(v any) {
+func (c *inbound) reportPanic(v any) {
 	c.r.count.panics.Add(1)
 	c.r.log.Error("panic while handling a message", "from", c.p.address, "panic", v, "stack", string(debug.Stack()))
 }
 
-func (c *inbound) decoder(typ wire.Seen) decoder {
+func (c *inbound) decoder(typ wire.ParsedText) decoder {
 	if typ.Ref == 0 {
-		return c.literal(string(typ.B))
+		return c.literalDecoder(string(typ.B))
 	}
-	known := c.meaning(typ.Ref)
+	known := c.resolvedName(typ.Ref)
 	if known.decoder == nil {
 		known.decoder = c.r.codecs.decoder(c.table.At(typ.Ref))
 	}
 	return known.decoder
 }
 
-// literal returns the decoder of a type that has no number: of a large message,
+// literalDecoder returns the decoder of a type that has no number: of a large message,
 // or one that found the table full.
-func (c *inbound) literal(typ string) decoder {
+func (c *inbound) literalDecoder(typ string) decoder {
 	d := c.literals[typ]
 	if d == nil {
 		d = c.r.codecs.decoder(typ)
@@ -182,7 +181,7 @@ func (c *inbound) newSender(e *wire.Head) *pa.PID {
 	pid := &pa.PID{Address: c.p.address, Id: textOf(e.From, &c.table)}
 	if !e.FromAddress.IsZero() {
 		pid.Address = textOf(e.FromAddress, &c.table)
-		if client := cutVia(pid.Id); client != nil && pid.Address == c.r.self.Address {
+		if client := parseViaID(pid.Id); client != nil && pid.Address == c.r.self.Address {
 			return client // its message comes back
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/pando-go/pando/remote/rawsocket"
 )
 
-// open dials and shakes hands.
-func (r *Remote) open(ctx context.Context, address string, l *lane) (*outbound, error) {
+// openConn dials and performs the handshake.
+func (r *Remote) openConn(ctx context.Context, address string, l *lane) (*outbound, error) {
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.DialTimeout)
 	defer cancel()
 	conn, err := l.dial(ctx)
@@ -39,9 +39,9 @@ func (r *Remote) open(ctx context.Context, address string, l *lane) (*outbound, 
 	}
 	if err != nil {
 		conn.Close()
-		r.breakOff(ctx, conn)
+		r.closeSilentTunnel(ctx, conn)
 		if refusedWith(err, CodeSecret) {
-			l.p.unproved.Add(1)
+			l.p.secretRefusals.Add(1)
 		}
 		r.warnRefused(err, "no connection: refused", "to", address)
 		if r.reportMalformed(conn, err) {
@@ -53,7 +53,7 @@ func (r *Remote) open(ctx context.Context, address string, l *lane) (*outbound, 
 	return c, nil
 }
 
-// handshakeTLS is handshake within TLS, if this node is to use it.
+// handshakeTLS runs clientHandshake, inside TLS if that is configured.
 func (r *Remote) handshakeTLS(ctx context.Context, conn net.Conn, address string, l *lane) (*outbound, error) {
 	if r.tls != nil && tlsOf(conn) == nil {
 		var err error
@@ -61,14 +61,14 @@ func (r *Remote) handshakeTLS(ctx context.Context, conn net.Conn, address string
 			return nil, err
 		}
 	}
-	c, err := r.handshake(conn, address, l)
+	c, err := r.clientHandshake(conn, address, l)
 	if err != nil && r.tls != nil {
 		err = tlsError(err, address) // TLS 1.3 tells of a refused certificate only now
 	}
 	if err != nil {
 		return nil, err
 	}
-	if err := vouched(conn, c.welcome.Address); err != nil {
+	if err := verifyPeerAddress(conn, c.welcome.Address); err != nil {
 		err := refused(CodeCertificate, "%s says it is %s: %v", address, c.welcome.Address, err)
 		refuse(conn, err, r.cfg.AckTimeout)
 		return nil, err
@@ -76,29 +76,29 @@ func (r *Remote) handshakeTLS(ctx context.Context, conn net.Conn, address string
 	return c, nil
 }
 
-// handshake makes the handshake of the side that dialled.
-func (r *Remote) handshake(conn net.Conn, address string, l *lane) (*outbound, error) {
+// clientHandshake performs the handshake of the dialling side.
+func (r *Remote) clientHandshake(conn net.Conn, address string, l *lane) (*outbound, error) {
 	t, err := newHandshake(conn)
 	if err != nil {
 		return nil, err
 	}
-	secret, said := l.p.secret(), time.Now()
-	if err := t.say(wire.Magic, wire.KindHello, r.hello(address, l, secret != "")); err != nil {
+	secret, sentAt := l.p.secret(), time.Now()
+	if err := t.writeHashed(wire.Magic, wire.KindHello, r.newHello(address, l, secret != "")); err != nil {
 		return nil, err
 	}
 	if err := t.frames.Magic(); err != nil {
 		return nil, err
 	}
-	k, body, err := t.hear()
+	k, body, err := t.readHashed()
 	if err != nil {
 		return nil, err
 	}
-	took, challenged := time.Since(said), k == wire.KindChallenge
+	rtt, challenged := time.Since(sentAt), k == wire.KindChallenge
 	if challenged {
 		if err := t.prove(r.self.Address, address, body, k, secret, r.cfg.AckTimeout); err != nil {
 			return nil, err
 		}
-		if k, body, err = t.hear(); err != nil {
+		if k, body, err = t.readHashed(); err != nil {
 			return nil, err
 		}
 	}
@@ -109,11 +109,11 @@ func (r *Remote) handshake(conn net.Conn, address string, l *lane) (*outbound, e
 	case secret != "" && !challenged:
 		return nil, refused(CodeSecret, "%s did not ask for the join secret: it has none", address)
 	case challenged:
-		if err := t.hearProof(address, secret); err != nil {
+		if err := t.verifyProof(address, secret); err != nil {
 			return nil, err
 		}
 	}
-	return newOutbound(conn, l, t.frames, welcome, took), nil
+	return newOutbound(conn, l, t.frames, welcome, rtt), nil
 }
 
 // secret is the join secret to prove to a peer, "" if there is none.
@@ -122,11 +122,10 @@ func (p *peer) secret() string {
 	if len(own) == 0 {
 		return ""
 	}
-	return own[int(p.unproved.Load())%len(own)]
+	return own[int(p.secretRefusals.Load())%len(own)]
 }
 
-// hello introduces this node.
-func (r *Remote) hello(dialled string, l *lane, secret bool) *remotepb.Hello {
+func (r *Remote) newHello(dialled string, l *lane, secret bool) *remotepb.Hello {
 	h := &remotepb.Hello{
 		MinVersion: r.cfg.versions.Min, MaxVersion: r.cfg.versions.Max,
 		Cluster: r.sys.Name(), Address: r.self.Address, Uid: r.self.UID,

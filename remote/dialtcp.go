@@ -9,9 +9,9 @@ import (
 	"syscall"
 )
 
-// dialTCP opens a connection. Of a name with several addresses net tells what the first one
-// answered: that nobody listens there, as at the IPv6 address of a node that has only IPv4, says
-// nothing about the others. Who takes silence for that forms a second cluster.
+// dialTCP opens a connection. For a name with several addresses, package net returns only the first
+// error. A refusal there, as at the IPv6 address of an IPv4-only node, says nothing about the
+// others. A node that mistakes a silent seed for an absent one forms a second cluster.
 func dialTCP(ctx context.Context, address string) (net.Conn, error) {
 	var mu sync.Mutex
 	var tried []string

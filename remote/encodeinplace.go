@@ -14,13 +14,13 @@ import (
 // sendInPlace sends such a message if there is room, and returns its queue. It returns nil
 // for all others.
 func (p *peer) sendInPlace(pid *pa.PID, message any) *userQueue {
-	m, ok := p.r.codecs.protos.Again(message)
+	m, ok := p.r.codecs.protos.MatchLast(message)
 	if !ok || m.Size > p.r.cfg.MaxMessage || len(p.r.codecs.list) > 0 {
 		return nil
 	}
-	q := p.userFor(pid.Id)
+	q := p.queueFor(pid.Id)
 	wake, ok := q.sendInPlace(pid.Id, m)
-	q.finish(wake)
+	q.wakeLaneIf(wake)
 	if !ok {
 		return nil
 	}
@@ -31,22 +31,22 @@ func (p *peer) sendInPlace(pid *pa.PID, message any) *userQueue {
 func (q *userQueue) sendInPlace(to string, m flat.Message) (wake, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.refuse != nil || !q.stamp.FitsBare(q.names, to, m.Type) {
+	if q.refuseErr != nil || !q.headCache.MatchesBare(q.names, to, m.Type) {
 		return false, false
 	}
-	size := q.stamp.Size(m.Size)
-	if !q.fitsSize(size) || !q.quota.take(size) {
+	size := q.headCache.Size(m.Size)
+	if !q.canReuseHead(size) || !q.quota.acquire(size) {
 		return false, false
 	}
-	b := q.beginLike(m.Size, size)
+	b := q.appendCachedHead(m.Size, size)
 	end := len(b.buf) + m.Size
 	if b.buf = m.Append(b.buf); len(b.buf) != end { // somebody changes it meanwhile
 		b.buf = b.buf[:end-size]
 		b.count--
 		b.cost -= size
-		q.free(size)
-		return q.wakeup(), false // the lane takes the batch, if it is a new one
+		q.release(size)
+		return q.clearIdle(), false // the lane takes the batch, if it is a new one
 	}
 	q.stats.sent.Add(1)
-	return q.wakeup(), true
+	return q.clearIdle(), true
 }

@@ -14,17 +14,17 @@ func TestDirectSendTakesBackWhatChanged(t *testing.T) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		m := wrapperspb.String("text")
 		a.tell(b.pid("box/1"), m, m) // the receiver and the type have their numbers
-		p := a.r.peer("b:1")
-		q := p.userFor("box/1")
+		p := a.r.ensurePeer("b:1")
+		q := p.queueFor("box/1")
 		synctest.Wait()   // the lane sleeps: what is left of the batch goes out alone
 		before := q.bytes // not acknowledged yet
-		changed, _ := a.r.codecs.protos.Again(m)
+		changed, _ := a.r.codecs.protos.MatchLast(m)
 		changed.Size = 100
 		wake, ok := q.sendInPlace("box/1", changed)
 		if ok || !wake || q.bytes != before {
 			t.Errorf("got %v, wakeup %v and %d bytes, want the message refused, the lane woken and %d", ok, wake, q.bytes, before)
 		}
-		q.finish(wake)
+		q.wakeLaneIf(wake)
 		synctest.Wait()
 		if p.sendInPlace(b.pid("box/1"), m) == nil {
 			t.Error("got it refused as it is, want it sent")

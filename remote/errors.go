@@ -59,7 +59,7 @@ func refused(code, format string, args ...any) *RefusedError {
 // denial is a refusal by this node, of which the caller is still to be told.
 type denial struct {
 	*RefusedError
-	late bool // who called was replaced just before: no operator needs to hear of it
+	justReplaced bool // the caller is the previous incarnation, which is not worth a warning
 }
 
 func deny(code, format string, args ...any) error {

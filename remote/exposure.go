@@ -22,19 +22,18 @@ import (
 // it was given it, in a message or as the one who sends. Nothing has to be declared
 // for that, and refs passed around just work. See actor.ReachKnown.
 //
-// A name that somebody chose can be guessed, so it is reached only if it is exposed
-// here, or if the actor has shown itself by sending to another node under this
-// name: then answers must find it.
+// A name that somebody chose can be guessed, so it is reached only if it is exposed here, or if the
+// actor has sent to another node under this name: then answers must find it.
 type exposure struct {
 	mu       sync.RWMutex
 	names    map[string]struct{}
 	prefixes []string
-	shown    map[string]struct{} // names of actors that have sent to other nodes
-	pruned   time.Time
+	senders  map[string]struct{} // names of actors that have sent to other nodes
+	prunedAt time.Time
 }
 
-// maxShown bounds the table of actors that have shown themselves.
-const maxShown = 1 << 16
+// maxExposedSenders bounds exposure.senders.
+const maxExposedSenders = 1 << 16
 
 // checkExpose reports entries of Config.Expose that can never match.
 func checkExpose(names []string) error {
@@ -74,36 +73,36 @@ func (x *exposure) has(name string) bool {
 			return true
 		}
 	}
-	_, ok := x.shown[name]
+	_, ok := x.senders[name]
 	return ok
 }
 
-// show makes answers to a named local actor find it, from now on.
-func (r *Remote) show(id string) {
+// exposeSender exposes a named local actor that sends to another node, so that answers reach it.
+func (r *Remote) exposeSender(id string) {
 	if strings.HasPrefix(id, "$") || r.exposure.has(id) || r.sys.Reach(id) != actor.ReachNamed {
 		return
 	}
 	x := r.exposure
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if len(x.shown) >= maxShown && time.Since(x.pruned) >= time.Minute {
-		x.pruned = time.Now()
-		maps.DeleteFunc(x.shown, func(id string, _ struct{}) bool { // actors that are gone
+	if len(x.senders) >= maxExposedSenders && time.Since(x.prunedAt) >= time.Minute {
+		x.prunedAt = time.Now()
+		maps.DeleteFunc(x.senders, func(id string, _ struct{}) bool { // actors that are gone
 			_, ok := r.sys.Proto().ProcessRegistry.GetLocal(id)
 			return !ok
 		})
-		if len(x.shown) <= maxShown/2 { // the search has paid, and the next one is far
-			x.pruned = time.Time{}
+		if len(x.senders) <= maxExposedSenders/2 { // pruning freed enough that the next one need not be delayed
+			x.prunedAt = time.Time{}
 		}
 	}
-	if len(x.shown) >= maxShown {
+	if len(x.senders) >= maxExposedSenders {
 		return // it must be exposed to be answered: the refusal will say so
 	}
-	x.shown[id] = struct{}{}
+	x.senders[id] = struct{}{}
 }
 
-// unreachable is the reason why another node may not address an id, nil if it may.
-func (r *Remote) unreachable(id string) error {
+// checkExposed returns why another node may not address an id, or nil if it may.
+func (r *Remote) checkExposed(id string) error {
 	switch r.sys.Reach(id) {
 	case actor.ReachKnown:
 		return nil
@@ -123,9 +122,9 @@ func (r *Remote) unreachable(id string) error {
 	return fmt.Errorf("%w: %.100q at %s is reserved", actor.ErrNotExposed, id, r.self.Address)
 }
 
-// deny answers a system message that is not passed to its target: a watcher is told
+// rejectSystem answers a system message that is not passed to its target: a watcher is told
 // that there is nobody, as it would be for a name that nobody has.
-func (p *peer) deny(m *remotepb.System, reason error) {
+func (p *peer) rejectSystem(m *remotepb.System, reason error) {
 	var msg any
 	switch m.Op {
 	case remotepb.System_OP_WATCH:
@@ -138,12 +137,12 @@ func (p *peer) deny(m *remotepb.System, reason error) {
 	default:
 		return // there can be no watch to end
 	}
-	p.r.turnAway(m.Target, nil, msg, reason)
+	p.r.rejectMessage(m.Target, nil, msg, reason)
 }
 
-// turnAway makes a dead letter of what may not reach its receiver. The asker is
+// rejectMessage makes a dead letter of what may not reach its receiver. The asker is
 // told the reason.
-func (r *Remote) turnAway(id string, from *pa.PID, msg any, reason error) {
+func (r *Remote) rejectMessage(id string, from *pa.PID, msg any, reason error) {
 	if errors.Is(reason, actor.ErrNotExposed) {
 		r.count.notExposed.Add(1)
 	}

@@ -104,12 +104,12 @@ func TestWhoAsksIsReached(t *testing.T) {
 func TestShownActorsAreForgotten(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1, expose())
-		a.r.exposure.shown = make(map[string]struct{})
-		for i := range maxShown {
-			a.r.exposure.shown[fmt.Sprint("gone/", i)] = struct{}{}
+		a.r.exposure.senders = make(map[string]struct{})
+		for i := range maxExposedSenders {
+			a.r.exposure.senders[fmt.Sprint("gone/", i)] = struct{}{}
 		}
-		a.r.show("box/new")
-		if n := len(a.r.exposure.shown); n != 1 || !a.r.exposure.has("box/new") {
+		a.r.exposeSender("box/new")
+		if n := len(a.r.exposure.senders); n != 1 || !a.r.exposure.has("box/new") {
 			t.Errorf("got %d names, want only the new one", n)
 		}
 	})
@@ -259,13 +259,13 @@ func BenchmarkReach(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	r := &Remote{sys: actors{sys}, exposure: &exposure{}}
+	r := &Remote{sys: systemAdapter{sys}, exposure: &exposure{}}
 	r.Expose("worker/1")
 	for name, id := range map[string]string{"ask": "$ask/1", "anonymous": anonymous.PID().Id, "named": "worker/1"} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if err := r.unreachable(id); err != nil {
+				if err := r.checkExposed(id); err != nil {
 					b.Fatal(err)
 				}
 			}
@@ -277,9 +277,9 @@ func BenchmarkReach(b *testing.B) {
 func TestShownActorsThatComeAndGoFast(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1, expose())
-		for i := range 2*maxShown + 1 {
+		for i := range 2*maxExposedSenders + 1 {
 			name := fmt.Sprint("request/", i)
-			if a.r.show(name); !a.r.exposure.has(name) {
+			if a.r.exposeSender(name); !a.r.exposure.has(name) {
 				t.Fatalf("answers do not find %s", name)
 			}
 		}

@@ -15,34 +15,34 @@ import (
 
 // flows are those of one queue, whose lock guards them.
 type flows struct {
-	by      map[string]*flow // by receiverOf
-	turns   []*flow          // whose turn it is, first
-	partial int              // bytes of the envelopes that have begun
-	begun   int              // how many these are
-	lastID  uint64
+	byReceiver   map[string]*flow // by receiverOf
+	roundRobin   []*flow          // the first is served next
+	partialBytes int              // bytes of the envelopes that have begun
+	partialCount int              // how many these are
+	lastID       uint64
 }
 
 type flow struct {
 	to    string
-	after uint64 // how many open batches must have been taken before
-	items []item // what waits, oldest first
+	after uint64     // how many open batches must have been taken before
+	items []flowItem // what waits, oldest first
 }
 
-// item is a transfer or a batch.
-type item struct {
+// flowItem is a transfer or a batch.
+type flowItem struct {
 	t *transfer
 	b *batch
 }
 
 // transfer is one large message: an envelope that is taken in parts.
 type transfer struct {
-	id      uint64
-	to      string
-	head    []byte // the envelope up to its payload
-	payload []byte
-	off     int // how much of both has been taken
-	cost    int
-	marks   []mark
+	id           uint64
+	to           string
+	head         []byte // the envelope up to its payload
+	payload      []byte
+	off          int // how much of both has been taken
+	cost         int
+	terminations []pendingTerminated
 }
 
 func (t *transfer) size() int { return len(t.head) + len(t.payload) }
@@ -50,8 +50,7 @@ func (t *transfer) size() int { return len(t.head) + len(t.payload) }
 // envelope returns all of it.
 func (t *transfer) envelope() []byte { return append(slices.Clip(t.head), t.payload...) }
 
-// cut takes the next part.
-func (t *transfer) cut() []byte {
+func (t *transfer) nextFragment() []byte {
 	part := t.payload
 	if t.off < len(t.head) {
 		part = t.head[t.off:]
@@ -67,41 +66,41 @@ func (t *transfer) cut() []byte {
 const fragmentBytes = 64 << 10
 
 func (fs *flows) add(to string, after uint64) *flow {
-	if fs.by == nil {
-		fs.by = make(map[string]*flow)
+	if fs.byReceiver == nil {
+		fs.byReceiver = make(map[string]*flow)
 	}
 	f := &flow{to: to, after: after}
-	fs.by[to] = f
-	fs.turns = append(fs.turns, f)
+	fs.byReceiver[to] = f
+	fs.roundRobin = append(fs.roundRobin, f)
 	return f
 }
 
-func (fs *flows) transfer(e *wire.Outgoing, cost int) *transfer {
+func (fs *flows) newTransfer(e *wire.Outgoing, cost int) *transfer {
 	fs.lastID++
 	return &transfer{id: fs.lastID, to: receiverOf(e.To.S), head: e.AppendHead(nil), payload: e.Payload, cost: cost}
 }
 
-// take returns what goes next of the flow whose turn it is; nil: none may.
-func (fs *flows) take(q *userQueue) *batch {
-	for range len(fs.turns) {
-		f := fs.turns[0]
-		fs.turns = append(fs.turns[1:], f)
+// takeNext returns what goes next of the flow whose turn it is; nil: none may.
+func (fs *flows) takeNext(q *userQueue) *batch {
+	for range len(fs.roundRobin) {
+		f := fs.roundRobin[0]
+		fs.roundRobin = append(fs.roundRobin[1:], f)
 		for len(f.items) > 0 && f.items[0].isTooBig(q) {
 			q.tooBig = append(q.tooBig, f.items[0].t)
-			q.free(f.items[0].t.cost)
+			q.release(f.items[0].t.cost)
 			fs.pop(f)
 		}
-		if len(f.items) > 0 && fs.may(f, q) {
-			return fs.cut(f)
+		if len(f.items) > 0 && fs.canTake(f, q) {
+			return fs.takeFrom(f)
 		}
 	}
 	return nil
 }
 
-// ready reports whether take would find something.
+// ready reports whether takeNext would find something.
 func (fs *flows) ready(q *userQueue) bool {
-	for _, f := range fs.turns {
-		if fs.may(f, q) || f.items[0].isTooBig(q) {
+	for _, f := range fs.roundRobin {
+		if fs.canTake(f, q) || f.items[0].isTooBig(q) {
 			return true
 		}
 	}
@@ -109,12 +108,12 @@ func (fs *flows) ready(q *userQueue) bool {
 }
 
 // isTooBig reports whether the other side would not take the item.
-func (i item) isTooBig(q *userQueue) bool {
+func (i flowItem) isTooBig(q *userQueue) bool {
 	return i.t != nil && q.conn.c != nil && i.t.size() > q.conn.maxEnvelope
 }
 
-// may reports whether the first item of a flow can be taken.
-func (fs *flows) may(f *flow, q *userQueue) bool {
+// canTake reports whether the first item of a flow can be taken.
+func (fs *flows) canTake(f *flow, q *userQueue) bool {
 	t := f.items[0].t
 	switch {
 	case q.opened-uint64(len(q.open)) < f.after:
@@ -123,14 +122,14 @@ func (fs *flows) may(f *flow, q *userQueue) bool {
 		return true
 	case q.window.fragments >= fragmentWindow:
 		return false
-	case t.off > 0 || fs.begun == 0:
+	case t.off > 0 || fs.partialCount == 0:
 		return true
 	}
-	return fs.begun < wire.MaxTransfers && fs.partial+t.size() <= q.conn.maxPartial
+	return fs.partialCount < wire.MaxTransfers && fs.partialBytes+t.size() <= q.conn.maxPartial
 }
 
-// cut takes the first item of a flow, or the next part of it.
-func (fs *flows) cut(f *flow) *batch {
+// takeFrom takes the first item of a flow, or the next part of it.
+func (fs *flows) takeFrom(f *flow) *batch {
 	t := f.items[0].t
 	if t == nil {
 		b := f.items[0].b
@@ -138,14 +137,14 @@ func (fs *flows) cut(f *flow) *batch {
 		return b
 	}
 	if t.off == 0 {
-		fs.begun++
-		fs.partial += t.size()
+		fs.partialCount++
+		fs.partialBytes += t.size()
 	}
-	b := &batch{data: t.cut(), of: t}
+	b := &batch{data: t.nextFragment(), transfer: t}
 	if t.off == t.size() {
-		b.count, b.cost, b.marks = 1, t.cost, t.marks
-		fs.begun--
-		fs.partial -= t.size()
+		b.count, b.cost, b.terminations = 1, t.cost, t.terminations
+		fs.partialCount--
+		fs.partialBytes -= t.size()
 		fs.pop(f)
 	}
 	return b
@@ -155,19 +154,19 @@ func (fs *flows) cut(f *flow) *batch {
 func (fs *flows) pop(f *flow) {
 	f.items = slices.Delete(f.items, 0, 1)
 	if len(f.items) == 0 {
-		delete(fs.by, f.to)
-		fs.turns = slices.DeleteFunc(fs.turns, func(o *flow) bool { return o == f })
+		delete(fs.byReceiver, f.to)
+		fs.roundRobin = slices.DeleteFunc(fs.roundRobin, func(o *flow) bool { return o == f })
 	}
 }
 
 // abandon drops a transfer that has begun, if not all of it has been taken.
 func (fs *flows) abandon(t *transfer) bool {
-	f := fs.by[t.to]
+	f := fs.byReceiver[t.to]
 	if f == nil || f.items[0].t != t {
 		return false
 	}
-	fs.begun--
-	fs.partial -= t.size()
+	fs.partialCount--
+	fs.partialBytes -= t.size()
 	fs.pop(f)
 	return true
 }
@@ -175,15 +174,15 @@ func (fs *flows) abandon(t *transfer) bool {
 // drain takes out all that waits, as batches for dead letters.
 func (fs *flows) drain() []*batch {
 	var out []*batch
-	for _, f := range fs.turns {
+	for _, f := range fs.roundRobin {
 		for _, i := range f.items {
 			if i.t != nil {
-				out = append(out, &batch{of: i.t})
+				out = append(out, &batch{transfer: i.t})
 			} else {
 				out = append(out, i.b)
 			}
 		}
 	}
-	fs.by, fs.turns, fs.partial, fs.begun = nil, nil, 0, 0
+	fs.byReceiver, fs.roundRobin, fs.partialBytes, fs.partialCount = nil, nil, 0, 0
 	return out
 }

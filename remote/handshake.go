@@ -18,45 +18,44 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// handshake is a handshake under way, on either side. Every frame that is written or
-// read goes into one running hash, so that a proof vouches for all that was said
-// before it: versions, cluster, addresses, UIDs, lane and both nonces. Nothing of
-// it can be changed on the way, and none of it can be used again, since a part of
-// it was drawn by the side that checks the proof.
+// handshake is a handshake in progress, on either side. Every frame goes into a transcript hash, so
+// a proof covers all before it: versions, cluster, addresses, UIDs, lane and both nonces. None of
+// that can be changed in transit. A proof cannot be replayed, since its verifier chose one of the
+// nonces.
 type handshake struct {
 	net.Conn
-	frames *wire.Reader
-	sum    hash.Hash
+	frames     *wire.Reader
+	transcript hash.Hash
 }
 
 // newHandshake begins with what the two sides share already: nothing, or a TLS session.
 // Binding the proof to that keeps it from being passed on into another session.
 func newHandshake(conn net.Conn) (*handshake, error) {
-	t := &handshake{Conn: conn, frames: wire.NewReader(conn), sum: sha256.New()}
+	t := &handshake{Conn: conn, frames: wire.NewReader(conn), transcript: sha256.New()}
 	if c := tlsOf(conn); c != nil {
 		state := c.ConnectionState()
 		channel, err := state.ExportKeyingMaterial("EXPORTER-pando-join", nil, 32)
 		if err != nil {
 			return nil, fmt.Errorf("remote: bind the handshake to its TLS session: %w", err)
 		}
-		t.sum.Write(channel)
+		t.transcript.Write(channel)
 	}
 	return t, nil
 }
 
-// say writes a frame, after what is to come before it on the connection.
-func (t *handshake) say(before string, k wire.Kind, m proto.Message) error {
+// writeHashed writes before and then a frame. Only the frame is added to the transcript.
+func (t *handshake) writeHashed(before string, k wire.Kind, m proto.Message) error {
 	b, err := wire.AppendFrame([]byte(before), k, m)
 	if err != nil {
 		return err
 	}
-	t.sum.Write(b[len(before):])
+	t.transcript.Write(b[len(before):])
 	_, err = t.Write(b)
 	return err
 }
 
-// next reads a frame. Its body is valid until the next one. A refusal is an error.
-func (t *handshake) next() (wire.Kind, []byte, error) {
+// readFrame reads a frame. Its body is valid until the next one. A refusal is an error.
+func (t *handshake) readFrame() (wire.Kind, []byte, error) {
 	k, body, err := t.frames.Next()
 	if err == nil && k == wire.KindRefusal {
 		err = refusalOf(body)
@@ -64,22 +63,22 @@ func (t *handshake) next() (wire.Kind, []byte, error) {
 	return k, body, err
 }
 
-// hear is next for a frame that counts for the hash.
-func (t *handshake) hear() (wire.Kind, []byte, error) {
-	k, body, err := t.next()
+// readHashed reads a frame and adds it to the transcript.
+func (t *handshake) readHashed() (wire.Kind, []byte, error) {
+	k, body, err := t.readFrame()
 	if err == nil {
-		t.add(k, body)
+		t.hashFrame(k, body)
 	}
 	return k, body, err
 }
 
-// add hashes a frame as it stands on the wire.
-func (t *handshake) add(k wire.Kind, body []byte) {
+// hashFrame hashes a frame as it stands on the wire.
+func (t *handshake) hashFrame(k wire.Kind, body []byte) {
 	var head [wire.HeadLen]byte
 	binary.BigEndian.PutUint32(head[:], uint32(len(body)+1))
 	head[wire.HeadLen-1] = byte(k)
-	t.sum.Write(head[:])
-	t.sum.Write(body)
+	t.transcript.Write(head[:])
+	t.transcript.Write(body)
 }
 
 // The two roles of a proof. They differ, so that a proof sent back to its maker
@@ -89,17 +88,17 @@ const (
 	roleAnswered = "pando join 1: the side that answered"
 )
 
-// mac is the proof of a role by a secret for what was said so far.
+// mac returns a role's proof of a secret over the transcript so far.
 func (t *handshake) mac(role, secret string) []byte {
 	m := hmac.New(sha256.New, []byte(secret))
 	m.Write([]byte(role))
-	m.Write(t.sum.Sum(nil))
+	m.Write(t.transcript.Sum(nil))
 	return m.Sum(nil)
 }
 
-// check returns the secret by which a mac was made. All of them are tried, in
+// matchSecret returns the secret by which a mac was made. All of them are tried, in
 // constant time, so that the time tells nothing of any.
-func (t *handshake) check(mac []byte, role string, secrets []string) (secret string, ok bool) {
+func (t *handshake) matchSecret(mac []byte, role string, secrets []string) (secret string, ok bool) {
 	for _, s := range secrets {
 		if hmac.Equal(mac, t.mac(role, s)) {
 			secret, ok = s, true
@@ -114,13 +113,13 @@ func newNonce() []byte {
 	return b
 }
 
-// challenge is the part of the side that answers: it lets only those go on who
-// prove one of the secrets, and returns which.
+// challenge runs on the accepting side. It requires the proof of one of the secrets, and returns
+// that secret.
 func (t *handshake) challenge(self string, h *remotepb.Hello, secrets []string) (secret string, err error) {
-	if err := t.say("", wire.KindChallenge, &remotepb.Challenge{Nonce: newNonce()}); err != nil {
+	if err := t.writeHashed("", wire.KindChallenge, &remotepb.Challenge{Nonce: newNonce()}); err != nil {
 		return "", err
 	}
-	k, body, err := t.next()
+	k, body, err := t.readFrame()
 	if err != nil {
 		return "", err
 	}
@@ -128,11 +127,11 @@ func (t *handshake) challenge(self string, h *remotepb.Hello, secrets []string) 
 	if err != nil {
 		return "", err
 	}
-	secret, ok := t.check(proof.Mac, roleDialled, secrets)
+	secret, ok := t.matchSecret(proof.Mac, roleDialled, secrets)
 	if !ok {
 		return "", deny(CodeSecret, "%s has another join secret than %s; give both the same", h.Address, self)
 	}
-	t.add(k, body)
+	t.hashFrame(k, body)
 	return secret, nil
 }
 
@@ -147,12 +146,12 @@ func (t *handshake) prove(self, address string, body []byte, k wire.Kind, secret
 		refuse(t, err, limit)
 		return err
 	}
-	return t.say("", wire.KindProof, &remotepb.Proof{Mac: t.mac(roleDialled, secret)})
+	return t.writeHashed("", wire.KindProof, &remotepb.Proof{Mac: t.mac(roleDialled, secret)})
 }
 
-// hearProof reads the proof of the side that answered.
-func (t *handshake) hearProof(address, secret string) error {
-	k, body, err := t.next()
+// verifyProof reads and checks the proof of the accepting side.
+func (t *handshake) verifyProof(address, secret string) error {
+	k, body, err := t.readFrame()
 	if err != nil {
 		return err
 	}
@@ -169,7 +168,7 @@ func tlsOf(conn net.Conn) *tls.Conn {
 		switch c := conn.(type) {
 		case *tls.Conn:
 			return c
-		case *bounded:
+		case *silenceTimeoutConn:
 			conn = c.Conn
 		case *tunnel.Conn:
 			conn = c.Outer()

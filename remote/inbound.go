@@ -24,76 +24,77 @@ const (
 // all fields but those of the acknowledgement.
 type inbound struct {
 	net.Conn
-	socket net.Conn // below TLS
-	lone   int      // batches of one message in a row
-	r      *Remote
-	p      *peer
+	socket        net.Conn // below TLS
+	singleBatches int      // batches of one message in a row
+	r             *Remote
+	p             *peer
 	streamKey
-	uid    uint64
-	stream *stream
-	stats  *laneCounters
-	frames *wire.Reader
-	unpack Compression // nil: nothing compressed may come
-	reads  bool        // it has c.stream.reading
+	uid         uint64
+	stream      *stream
+	stats       *laneCounters
+	frames      *wire.Reader
+	compression Compression // nil: nothing compressed may come
+	ownsStream  bool        // it holds c.stream.reading
 
-	table    wire.Table
-	resets   int                // of the table, that the caches below know of
-	meanings []meaning          // of its names, by number
-	senders  map[uint64]*pa.PID // by the numbers of address and id
-	literals map[string]decoder // of types that have no number
-	arrived  wire.Batch
-	unpacked []byte
+	table     wire.Table
+	resets    int                // of the table, that the caches below know of
+	resolved  []resolvedName     // of its names, by number
+	senders   map[uint64]*pa.PID // by the numbers of address and id
+	literals  map[string]decoder // of types that have no number
+	readBatch wire.Batch
+	unpacked  []byte
 
 	ack acknowledger
 }
 
-func newInbound(r *Remote, conn *bounded, frames *wire.Reader, h *remotepb.Hello) *inbound {
+func newInbound(r *Remote, conn *silenceTimeoutConn, frames *wire.Reader, h *remotepb.Hello) *inbound {
 	c := &inbound{
 		Conn: conn, r: r, streamKey: streamKey{h.Lane, h.Index, h.Dialled}, uid: h.Uid,
 		frames: frames, ack: acknowledger{writing: make(chan struct{}, 1)},
 	}
-	c.ack.c, c.ack.relax = c, min(relaxed(h, r.cfg.AckTimeout), r.cfg.SilenceTimeout/2)
+	c.ack.c, c.ack.controlDelay = c, min(controlAckDelay(h, r.cfg.AckTimeout), r.cfg.SilenceTimeout/2)
 	return c
 }
 
-// replace waits for the reader before, if there is one: for a moment it may go
-// on with what has arrived.
-func (c *inbound) replace(before *inbound) error {
-	if c.follow(drainTime) {
+// takeOverStream waits for the stream's previous reader, if there is one. That reader has drainTime
+// to handle what has arrived; then its connection is closed.
+func (c *inbound) takeOverStream(before *inbound) error {
+	if c.acquireStream(drainTime) {
 		return nil
 	}
 	if before != nil {
 		before.Close()
 	}
-	if c.follow(c.r.cfg.HandshakeTimeout) {
+	if c.acquireStream(c.r.cfg.HandshakeTimeout) {
 		return nil
 	}
 	return fmt.Errorf("remote: a former connection of %s does not end", c.p.address)
 }
 
-// follow makes c the reader of its stream, unless somebody else is for so long.
-func (c *inbound) follow(limit time.Duration) bool {
+// acquireStream makes c the reader of its stream. It reports false if the stream is not free within
+// limit.
+func (c *inbound) acquireStream(limit time.Duration) bool {
 	select {
 	case c.stream.reading <- struct{}{}:
-		c.reads = true
+		c.ownsStream = true
 	case <-time.After(limit):
 	}
-	return c.reads
+	return c.ownsStream
 }
 
-// end leaves the stream to the next reader.
-func (c *inbound) end() {
-	c.p.exit(c)
-	if c.reads {
+// releaseStream leaves the stream to the next reader.
+func (c *inbound) releaseStream() {
+	c.p.detach(c)
+	if c.ownsStream {
 		<-c.stream.reading
 	}
-	c.p.forgetIf(c.r.cfg.ForgetAfter)
+	c.p.forgetIfUnused(c.r.cfg.ForgetAfter)
 }
 
 // serve handles frames until the connection ends, and tells why it did.
 func (c *inbound) serve() error {
 	if c.lane == remotepb.Lane_LANE_TUNNEL {
-		return c.p.accept(c.p.through(c.Conn, c.frames, false))
+		return c.p.serveTunnel(c.p.attachTunnel(c.Conn, c.frames, false))
 	}
 	defer c.ack.stop()
 	for {
@@ -101,41 +102,41 @@ func (c *inbound) serve() error {
 		if err != nil {
 			return err
 		}
-		if err := c.frame(kind, body); err != nil {
+		if err := c.handleFrame(kind, body); err != nil {
 			return err
 		}
 	}
 }
 
-// frame handles one frame.
-func (c *inbound) frame(kind wire.Kind, body []byte) error {
+// handleFrame handles one frame and schedules its ack.
+func (c *inbound) handleFrame(kind wire.Kind, body []byte) error {
 	c.r.count.receivedBytes.Add(uint64(len(body) + wire.HeadLen))
 	c.r.dump(c.p.address, false, c.lane, c.index, kind, body)
-	if err := c.handle(kind, body); err != nil {
-		c.ack.now() // so that the other side knows which frame it was
+	if err := c.dispatch(kind, body); err != nil {
+		c.ack.ackNow() // so that the other side knows which frame it was
 		return err
 	}
 	size := len(body)
 	if kind == wire.KindPacked {
 		size = len(c.unpacked) // what the other side keeps until it is acknowledged
 	}
-	return c.ack.due(kind, size)
+	return c.ack.frameHandled(kind, size)
 }
 
-func (c *inbound) handle(kind wire.Kind, body []byte) error {
-	if kind == wire.KindRefusal { // the caller does not like what the welcome said
+func (c *inbound) dispatch(kind wire.Kind, body []byte) error {
+	if kind == wire.KindRefusal { // the caller rejects the Welcome
 		return refusalOf(body)
 	}
 	if c.lane == remotepb.Lane_LANE_USER {
-		return c.user(kind, body)
+		return c.handleUserFrame(kind, body)
 	}
 	switch kind {
 	case wire.KindControl:
-		return c.control(body)
+		return c.handleControl(body)
 	case wire.KindSystem:
-		return c.system(body)
+		return c.handleSystem(body)
 	case wire.KindSpawn:
-		return c.spawn(body)
+		return c.handleSpawn(body)
 	case wire.KindAck: // asks for one
 		_, err := wire.Unmarshal[remotepb.Ack](kind, body)
 		return err
@@ -143,23 +144,23 @@ func (c *inbound) handle(kind wire.Kind, body []byte) error {
 	return wire.Malformed("%v on the control lane", kind)
 }
 
-func (c *inbound) user(kind wire.Kind, body []byte) error {
+func (c *inbound) handleUserFrame(kind wire.Kind, body []byte) error {
 	switch kind {
 	case wire.KindDefine:
 		return c.table.Define(body)
 	case wire.KindBatch:
-		return c.batch(body)
+		return c.handleBatch(body)
 	case wire.KindFragment:
-		return c.fragment(body)
+		return c.handleFragment(body)
 	case wire.KindPacked:
-		return c.packed(body)
+		return c.handlePacked(body)
 	}
 	return wire.Malformed("%v on a user lane", kind)
 }
 
-// packed handles a frame that was compressed.
-func (c *inbound) packed(body []byte) error {
-	if c.unpack == nil {
+// handlePacked handles a frame that was compressed.
+func (c *inbound) handlePacked(body []byte) error {
+	if c.compression == nil {
 		return wire.Malformed("packed frame without a compression agreed on")
 	}
 	p, err := wire.ParsePacked(body, wire.MaxFrame(0))
@@ -167,54 +168,54 @@ func (c *inbound) packed(body []byte) error {
 		return err
 	}
 	size := int(p.Size)
-	c.unpacked, err = c.unpack.Decompress(c.unpacked[:0], p.Data, size)
+	c.unpacked, err = c.compression.Decompress(c.unpacked[:0], p.Data, size)
 	if err != nil || len(c.unpacked) != size {
 		return wire.Malformed("packed frame: %d bytes of %d, %v", len(c.unpacked), size, err)
 	}
-	return c.user(wire.Kind(p.Kind), c.unpacked)
+	return c.handleUserFrame(wire.Kind(p.Kind), c.unpacked)
 }
 
-// batch delivers user messages. A batch that has been handled before is
+// handleBatch delivers user messages. A batch that has been handled before is
 // skipped; one that breaks a rule is not handled at all.
-func (c *inbound) batch(body []byte) error {
-	b := &c.arrived
+func (c *inbound) handleBatch(body []byte) error {
+	b := &c.readBatch
 	if err := b.Read(body, c.table.Len()); err != nil {
 		return err
 	}
-	if skip, err := c.seen(b.Seq); skip || err != nil {
+	if skip, err := c.isDuplicate(b.Seq); skip || err != nil {
 		return err
 	}
-	c.noteMany(b.Len() > 1 || c.frames.Buffered() > 0)
-	c.handOver(b, false)
-	if !c.p.many.Load() && isConversation(b) {
+	c.updateBusy(b.Len() > 1 || c.frames.Buffered() > 0)
+	c.deliverBatch(b, false)
+	if !c.p.busy.Load() && isAskOrAnswer(b) {
 		spin.Expect(c.socket)
 	}
-	c.p.arrived(c.stream, b.Seq)
+	c.p.advanceStream(c.stream, b.Seq)
 	return nil
 }
 
-// seen reports whether a frame has been handled before, on another connection. A gap in
+// isDuplicate reports whether a frame has been handled before, on another connection. A gap in
 // the numbers says that the sender has given up all that it had begun.
-func (c *inbound) seen(seq uint64) (bool, error) {
-	switch last := c.stream.batch.Load(); {
+func (c *inbound) isDuplicate(seq uint64) (bool, error) {
+	switch last := c.stream.batchSeq.Load(); {
 	case seq <= last:
 		return true, nil
 	case seq > last+1:
 		c.stream.partial = wire.Partial{}
 	}
-	if !c.p.is(c.uid) {
+	if !c.p.hasUID(c.uid) {
 		return false, &IncarnationError{Address: c.p.address, Want: c.uid}
 	}
 	return false, nil
 }
 
-// fragment gathers a large message, and delivers it once it is complete.
-func (c *inbound) fragment(body []byte) error {
+// handleFragment gathers a large message, and delivers it once it is complete.
+func (c *inbound) handleFragment(body []byte) error {
 	f, err := wire.ParseFragment(body)
 	if err != nil {
 		return err
 	}
-	if skip, err := c.seen(f.Seq); skip || err != nil {
+	if skip, err := c.isDuplicate(f.Seq); skip || err != nil {
 		return err
 	}
 	limit := c.r.cfg.MaxMessage
@@ -227,18 +228,18 @@ func (c *inbound) fragment(body []byte) error {
 		if err := b.ReadEnvelope(whole); err != nil {
 			return err
 		}
-		c.handOver(&b, true)
+		c.deliverBatch(&b, true)
 	}
-	c.p.arrived(c.stream, f.Seq)
+	c.p.advanceStream(c.stream, f.Seq)
 	return nil
 }
 
-func (c *inbound) control(body []byte) error {
+func (c *inbound) handleControl(body []byte) error {
 	m, err := wire.ParseControl(body)
 	if err != nil {
 		return err
 	}
-	defer c.ack.post()
+	defer c.ack.countPost()
 	c.r.count.control.Add(1)
 	c.stats.received.Add(1)
 	s, ok := c.r.service(string(m.Service))
@@ -246,11 +247,11 @@ func (c *inbound) control(body []byte) error {
 		c.r.count.noService.Add(1)
 		return nil
 	}
-	c.guarded(func() { s.Receive(Node{Address: c.p.address, UID: c.uid}, bytes.Clone(m.Payload)) })
+	c.callRecovering(func() { s.Receive(Node{Address: c.p.address, UID: c.uid}, bytes.Clone(m.Payload)) })
 	return nil
 }
 
-func (c *inbound) system(body []byte) error {
+func (c *inbound) handleSystem(body []byte) error {
 	m, err := wire.Unmarshal[remotepb.System](wire.KindSystem, body)
 	if err != nil {
 		return err
@@ -258,22 +259,22 @@ func (c *inbound) system(body []byte) error {
 	if m.Seq == 0 {
 		return wire.Malformed("system message without a sequence number")
 	}
-	if m.Seq <= c.stream.system.Load() {
+	if m.Seq <= c.stream.systemSeq.Load() {
 		return nil
 	}
-	if !c.p.is(c.uid) {
+	if !c.p.hasUID(c.uid) {
 		return &IncarnationError{Address: c.p.address, Want: c.uid}
 	}
 	c.stats.received.Add(1)
-	c.guarded(func() { err = c.p.system(c, m) })
-	c.stream.system.Store(m.Seq)
+	c.callRecovering(func() { err = c.p.handleSystem(c, m) })
+	c.stream.systemSeq.Store(m.Seq)
 	return err
 }
 
-func (c *inbound) guarded(f func()) {
+func (c *inbound) callRecovering(f func()) {
 	defer func() {
 		if v := recover(); v != nil {
-			c.panicked(v)
+			c.reportPanic(v)
 		}
 	}()
 	f()

@@ -15,34 +15,33 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// source is what a lane sends: a queue that outlives connections. A lane calls
-// it from its own goroutine; acked is called from that of the connection's
-// reader.
-type source interface {
-	park() bool                               // nothing can be sent now; the next push wakes the lane
-	begin(c *outbound)                        // a connection stands, nothing is written on it
-	next(bufs net.Buffers) net.Buffers        // appends what to write now; valid until written
-	written()                                 // the write is complete
-	acked(a *remotepb.Ack) error              // an error is a rule broken by the other side
-	waiting() (since time.Time, unacked bool) // since the last acknowledgement, or since one is expected
-	needed() bool                             // the connection is needed although all is acknowledged
-	retire() bool                             // nothing is sent on the connection any more; false if something waits
-	lost(err error)                           // the connection is gone; what it left open is sent again or has failed
-	unreachable(err error)                    // no connection could be made
-	settle()                                  // tells of failures; also between two tries
-	hurry() bool                              // something waits that shall not wait for the whole backoff; false: the next such push wakes the lane
+// laneQueue holds what a lane sends, and outlives connections. The lane calls it from its own
+// goroutine, except handleAck, which the connection's reader calls.
+type laneQueue interface {
+	park() bool                              // true if nothing can be sent; the next push then wakes the lane
+	connected(c *outbound)                   // called before the first write on a connection
+	nextFrames(bufs net.Buffers) net.Buffers // appends what to write now; valid until writeDone
+	writeDone()
+	handleAck(a *remotepb.Ack) error              // an error is a protocol violation by the peer
+	awaitingAck() (since time.Time, unacked bool) // since the last acknowledgement, or since one is expected
+	needsConn() bool                              // the connection is needed although all is acknowledged
+	releaseIfIdle() bool                          // gives up the connection; false if something waits
+	disconnected(err error)                       // what is unacknowledged is sent again or fails
+	connectFailed(err error)
+	notifyPending()  // reports failures and passes on Terminated; also during backoff
+	hasUrgent() bool // true shortens the backoff; if false, an urgent push wakes the lane
 }
 
-// hurried is the longest backoff while a source is in a hurry.
-const hurried = 100 * time.Millisecond
+// urgentBackoff is the longest backoff while a control message waits.
+const urgentBackoff = 100 * time.Millisecond
 
-// lastWords is how long the reader of a broken connection may still look for
+// refusalReadTimeout is how long the reader of a broken connection may still look for
 // the reason that the other side gave.
-const lastWords = 100 * time.Millisecond
+const refusalReadTimeout = 100 * time.Millisecond
 
-// firstAnswer is how long messages and watches wait for an address that has never answered
+// firstContactTimeout is how long messages and watches wait for an address that has never answered
 // and is no member's. Nobody will remove it, so it would be dialled for ever.
-const firstAnswer = 24 * time.Hour
+const firstContactTimeout = 24 * time.Hour
 
 // errIdle ends a connection that nobody has used for some time.
 var errIdle = errors.New("remote: idle")
@@ -51,14 +50,14 @@ var errIdle = errors.New("remote: idle")
 // after that until it has been idle for a while. Its goroutine runs while it
 // has a connection or wants one.
 type lane struct {
-	p     *peer
-	kind  remotepb.Lane
-	index uint32 // of a user lane
-	src   source
-	kick  chan struct{}
-	stats *laneCounters
-	down  atomic.Bool // the last try to connect failed, and the peer has not shown itself since
-	soon  atomic.Bool // the backoff is over
+	p           *peer
+	kind        remotepb.Lane
+	index       uint32 // of a user lane
+	queue       laneQueue
+	wakeup      chan struct{}
+	stats       *laneCounters
+	down        atomic.Bool // the last try to connect failed, and the peer has not dialled this node since
+	skipBackoff atomic.Bool
 
 	mu      sync.Mutex
 	running bool
@@ -68,22 +67,22 @@ type lane struct {
 }
 
 func newLane(p *peer, kind remotepb.Lane, index uint32) *lane {
-	return &lane{p: p, kind: kind, index: index, stats: new(laneCounters), kick: make(chan struct{}, 1)}
+	return &lane{p: p, kind: kind, index: index, stats: new(laneCounters), wakeup: make(chan struct{}, 1)}
 }
 
-// wake tells the lane that its source has something to send.
+// wake tells the lane that its queue has something to send.
 func (l *lane) wake() {
 	l.mu.Lock()
 	if !l.running && !l.closed {
 		ctx, cancel := context.WithCancel(context.Background())
 		l.running, l.cancel = true, cancel
-		if !l.p.r.start(func() { l.run(ctx) }) {
+		if !l.p.r.startGoroutine(func() { l.run(ctx) }) {
 			l.running, l.closed = false, true
 			cancel()
 		}
 	}
 	l.mu.Unlock()
-	l.poke()
+	l.notify()
 }
 
 // close ends the connection and the goroutine.
@@ -96,26 +95,25 @@ func (l *lane) close() {
 	}
 }
 
-// drop closes a connection that stands with another incarnation than uid; 0
-// closes it anyway.
-func (l *lane) drop(uid uint64) {
+// dropConn closes the connection unless it leads to incarnation uid. 0 closes it in any case.
+func (l *lane) dropConn(uid uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.conn != nil && (uid == 0 || l.conn.welcome.Uid != uid) {
-		l.conn.cut()
+		l.conn.abort()
 	}
 }
 
-// retry ends the wait between two tries to connect: the peer shows itself.
-func (l *lane) retry() {
+// retryNow ends the backoff. It is called when the peer has proved reachable.
+func (l *lane) retryNow() {
 	if l.down.Swap(false) {
-		l.soon.Store(true)
+		l.skipBackoff.Store(true)
 	}
-	l.poke()
+	l.notify()
 }
 
-// poke has the lane's goroutine look around.
-func (l *lane) poke() { signal(l.kick) }
+// notify wakes the lane's goroutine, but unlike wake does not start one.
+func (l *lane) notify() { signal(l.wakeup) }
 
 // isRunning reports whether the lane has a connection or wants one.
 func (l *lane) isRunning() bool {
@@ -124,12 +122,12 @@ func (l *lane) isRunning() bool {
 	return l.running
 }
 
-// rest ends the goroutine if there is nothing to send.
-func (l *lane) rest(ctx context.Context) bool {
-	needed := l.src.needed()
+// stopIfIdle ends the goroutine if there is nothing to send.
+func (l *lane) stopIfIdle(ctx context.Context) bool {
+	needed := l.queue.needsConn()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if ctx.Err() == nil && (needed || !l.src.park()) {
+	if ctx.Err() == nil && (needed || !l.queue.park()) {
 		return false
 	}
 	l.running = false
@@ -142,15 +140,15 @@ func (l *lane) run(ctx context.Context) {
 	failures := 0
 	var since time.Time // of the first of them
 	for {
-		l.src.settle()
-		l.p.r.touch() // what was lost with a connection waits no more
-		if l.rest(ctx) {
-			l.p.forgetIf(l.p.r.cfg.ForgetAfter)
+		l.queue.notifyPending()
+		l.p.r.wakeFlush() // what was lost with a connection waits no more
+		if l.stopIfIdle(ctx) {
+			l.p.forgetIfUnused(l.p.r.cfg.ForgetAfter)
 			return
 		}
 		c, err := l.p.connect(ctx, l)
 		l.down.Store(err != nil)
-		l.p.r.touch()
+		l.p.r.wakeFlush()
 		if err == nil {
 			failures = 0
 			l.serve(ctx, c)
@@ -162,15 +160,15 @@ func (l *lane) run(ctx context.Context) {
 			since = time.Now()
 		}
 		switch away := time.Since(since); {
-		case away >= firstAnswer && l.p.is(0):
-			err = fmt.Errorf("%w: %w", errAway, err)
-			l.p.forsake(firstAnswer)
+		case away >= firstContactTimeout && l.p.hasUID(0):
+			err = fmt.Errorf("%w: %w", errDisconnectedTooLong, err)
+			l.p.expireWatches(firstContactTimeout)
 		case l.p.isTunnelled() && away >= l.p.r.cfg.AckTimeout:
-			err = fmt.Errorf("%w: %w", errAway, err)
-			l.p.forgetIf(l.p.r.cfg.ForgetAfter)
+			err = fmt.Errorf("%w: %w", errDisconnectedTooLong, err)
+			l.p.forgetIfUnused(l.p.r.cfg.ForgetAfter)
 		}
-		l.src.unreachable(err)
-		l.pause(ctx, l.backoff(r, failures))
+		l.queue.connectFailed(err)
+		l.waitBackoff(ctx, l.backoff(r, failures))
 		failures++
 	}
 }
@@ -184,26 +182,26 @@ func (l *lane) backoff(r *rand.Rand, failures int) time.Duration {
 	return d - time.Duration(r.Int64N(int64(d)/2+1))
 }
 
-// pause waits for d, but not longer than hurried once the source is in a hurry,
-// and not at all once the peer shows itself.
-func (l *lane) pause(ctx context.Context, d time.Duration) {
+// waitBackoff waits for d, or at most urgentBackoff once an urgent message is queued. retryNow ends
+// the wait.
+func (l *lane) waitBackoff(ctx context.Context, d time.Duration) {
 	start := time.Now()
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	for {
-		l.src.settle()
-		if l.soon.Swap(false) {
+		l.queue.notifyPending()
+		if l.skipBackoff.Swap(false) {
 			return
 		}
-		if l.src.hurry() {
-			timer.Reset(max(0, min(d, hurried)-time.Since(start)))
+		if l.queue.hasUrgent() {
+			timer.Reset(max(0, min(d, urgentBackoff)-time.Since(start)))
 		}
 		select {
 		case <-timer.C:
 			return
 		case <-ctx.Done():
 			return
-		case <-l.kick:
+		case <-l.wakeup:
 		}
 	}
 }
@@ -211,7 +209,7 @@ func (l *lane) pause(ctx context.Context, d time.Duration) {
 // serve uses one connection until it ends.
 func (l *lane) serve(ctx context.Context, c *outbound) {
 	l.setConn(c)
-	if !l.p.is(c.welcome.Uid) { // a newer incarnation is known by now; drop may have missed c
+	if !l.p.hasUID(c.welcome.Uid) { // a newer incarnation is known by now; dropConn may have missed c
 		l.setConn(nil)
 		c.Close()
 		return
@@ -220,24 +218,24 @@ func (l *lane) serve(ctx context.Context, c *outbound) {
 	l.stats.connects.Add(1)
 	if l.kind == remotepb.Lane_LANE_CONTROL {
 		if l.p.isTunnelled() {
-			l.p.renew()
+			l.p.renewWatches()
 		}
-		l.p.unstick()
+		l.p.reconnectStalledLanes()
 	}
-	l.src.begin(c)
+	l.queue.connected(c)
 	stop := context.AfterFunc(ctx, func() { c.Close() })
 	ended := make(chan error, 1)
 	go func() {
-		ended <- l.read(c)
-		l.poke()
+		ended <- l.readLoop(c)
+		l.notify()
 	}()
-	err := l.write(ctx, c, ended)
+	err := l.writeLoop(ctx, c, ended)
 	if err == errIdle {
 		c.Close()
 		<-ended
 	} else {
-		c.SetReadDeadline(time.Now().Add(lastWords))
-		if readErr := <-ended; isProtocol(readErr) || err == nil {
+		c.SetReadDeadline(time.Now().Add(refusalReadTimeout))
+		if readErr := <-ended; isProtocolError(readErr) || err == nil {
 			err = readErr // the reader knows why the other side hung up
 		}
 		c.Close()
@@ -246,7 +244,7 @@ func (l *lane) serve(ctx context.Context, c *outbound) {
 	l.setConn(nil)
 	l.p.r.count.outbound.Add(-1)
 	l.p.r.log.Debug("connection ended", "to", l.p.address, "lane", l.kind, "index", l.index, "reason", err)
-	l.src.lost(err)
+	l.queue.disconnected(err)
 }
 
 func (l *lane) setConn(c *outbound) {
@@ -255,33 +253,33 @@ func (l *lane) setConn(c *outbound) {
 	l.conn = c
 }
 
-// isProtocol reports whether err says more than that a connection broke.
-func isProtocol(err error) bool {
+// isProtocolError reports whether err is a refusal or a protocol violation.
+func isProtocolError(err error) bool {
 	return errors.As(err, new(*RefusedError)) || errors.As(err, new(*wire.MalformedError))
 }
 
-// write sends what the source has, all that has gathered in one write, until
-// the connection ends. ended keeps its value for serve.
-func (l *lane) write(ctx context.Context, c *outbound, ended chan error) error {
+// writeLoop sends what the queue has, all that has gathered in one write, until the connection
+// ends. ended keeps its value for serve.
+func (l *lane) writeLoop(ctx context.Context, c *outbound, ended chan error) error {
 	w := newWatchdog(c)
 	defer w.timer.Stop()
 	var bufs net.Buffers
 	for {
-		bufs = l.src.next(bufs[:0])
+		bufs = l.queue.nextFrames(bufs[:0])
 		if len(bufs) > 0 {
-			w.arm(time.Now())
+			w.extendWriteDeadline(time.Now())
 			if err := c.send(bufs); err != nil {
 				return fmt.Errorf("%w: %w", ErrLost, err)
 			}
-			l.src.written()
+			l.queue.writeDone()
 			continue
 		}
-		l.src.settle()
-		if !l.src.park() {
+		l.queue.notifyPending()
+		if !l.queue.park() {
 			continue
 		}
-		l.p.r.touch()
-		<-l.kick // whatever it is: waiting for one thing costs a third of waiting for several
+		l.p.r.wakeFlush()
+		<-l.wakeup // one channel for all events: a receive costs a third of a select
 		select {
 		case err := <-ended: // also if ctx has, which closes the connection
 			ended <- err
@@ -291,28 +289,28 @@ func (l *lane) write(ctx context.Context, c *outbound, ended chan error) error {
 			return err
 		default:
 		}
-		if err := w.look(); err != nil {
+		if err := w.check(); err != nil {
 			return err
 		}
-		if l.kind == remotepb.Lane_LANE_USER && l.p.many.Load() {
-			// Those who can run and are about to send come first: what
-			// they send shares the write. Heartbeats do not wait.
+		if l.kind == remotepb.Lane_LANE_USER && l.p.busy.Load() {
+			// Let runnable senders go first, so that their messages share the write. Heartbeats do
+			// not wait.
 			runtime.Gosched()
 		}
 	}
 }
 
-// read handles what comes back on an outbound connection.
-func (l *lane) read(c *outbound) error {
+// readLoop handles what comes back on an outbound connection.
+func (l *lane) readLoop(c *outbound) error {
 	for {
 		kind, body, err := c.frames.Next()
 		if err == nil {
-			err = l.answer(c, kind, body)
+			err = l.handleFrame(c, kind, body)
 		}
 		if err != nil {
 			l.p.r.reportMalformed(c.Conn, err)
 			c.Close() // ends a write that waits
-			if isProtocol(err) {
+			if isProtocolError(err) {
 				return err
 			}
 			return fmt.Errorf("%w: %w", ErrLost, err)
@@ -320,15 +318,15 @@ func (l *lane) read(c *outbound) error {
 	}
 }
 
-func (l *lane) answer(c *outbound, kind wire.Kind, body []byte) error {
+func (l *lane) handleFrame(c *outbound, kind wire.Kind, body []byte) error {
 	l.p.r.dump(l.p.address, false, l.kind, l.index, kind, body)
 	switch kind {
 	case wire.KindAck:
 		a, err := wire.Unmarshal[remotepb.Ack](kind, body)
 		if err == nil {
-			err = l.src.acked(a)
+			err = l.queue.handleAck(a)
 		}
-		l.p.r.touch()
+		l.p.r.wakeFlush()
 		return err
 	case wire.KindRefusal:
 		return refusalOf(body)

@@ -62,8 +62,8 @@ func TestFloodFromOneHost(t *testing.T) {
 			t.Error("another host is kept out")
 		}
 		time.Sleep(6 * time.Second) // the handshakes run out
-		if s := b.r.Stats(); s.Inbound != 0 || len(b.r.sources) != 0 {
-			t.Errorf("got %d connections, %d sources left, want none", s.Inbound, len(b.r.sources))
+		if s := b.r.Stats(); s.Inbound != 0 || len(b.r.perHost) != 0 {
+			t.Errorf("got %d connections, %d sources left, want none", s.Inbound, len(b.r.perHost))
 		}
 
 		open = 0
@@ -102,7 +102,7 @@ func TestSourceOf(t *testing.T) {
 		{"@", "@"},
 		{"", ""},
 	} {
-		if got := sourceOf(&placed{address: tt.address}); got != tt.want {
+		if got := hostKey(&placed{address: tt.address}); got != tt.want {
 			t.Errorf("sourceOf(%q) = %q, want %q", tt.address, got, tt.want)
 		}
 	}

@@ -17,17 +17,17 @@ type outbound struct {
 	l       *lane
 	frames  *wire.Reader
 	welcome *remotepb.Welcome
-	took    time.Duration // the first answer of the handshake
+	rtt     time.Duration // measured in the handshake
 	packer  *packer       // nil: nothing is compressed
 }
 
-func newOutbound(conn net.Conn, l *lane, frames *wire.Reader, w *remotepb.Welcome, took time.Duration) *outbound {
-	return &outbound{Conn: conn, l: l, frames: frames, welcome: w, took: took, packer: newPacker(l.p.r.cfg, w.Compression)}
+func newOutbound(conn net.Conn, l *lane, frames *wire.Reader, w *remotepb.Welcome, rtt time.Duration) *outbound {
+	return &outbound{Conn: conn, l: l, frames: frames, welcome: w, rtt: rtt, packer: newPacker(l.p.r.cfg, w.Compression)}
 }
 
 // send writes bufs in one go.
 func (c *outbound) send(bufs net.Buffers) (err error) {
-	c.wrote(bufs)
+	c.recordWrite(bufs)
 	if len(bufs) == 1 {
 		_, err = c.Write(bufs[0])
 	} else {
@@ -40,9 +40,9 @@ func (c *outbound) send(bufs net.Buffers) (err error) {
 	return err
 }
 
-// cut ends the connection at once. Close says goodbye in TLS, and may wait for a peer that
-// takes nothing.
-func (c *outbound) cut() {
+// abort closes the connection at once. Close would send a TLS close_notify, which may block on a
+// peer that does not read.
+func (c *outbound) abort() {
 	if t, ok := c.Conn.(*tls.Conn); ok {
 		t.NetConn().Close()
 		return
@@ -50,8 +50,8 @@ func (c *outbound) cut() {
 	c.Close()
 }
 
-// wrote counts what is written.
-func (c *outbound) wrote(bufs net.Buffers) {
+// recordWrite counts what is written.
+func (c *outbound) recordWrite(bufs net.Buffers) {
 	n := 0
 	for _, b := range bufs {
 		n += len(b)

@@ -27,7 +27,7 @@ func TestMachineComesBack(t *testing.T) {
 				}
 			})
 			got := c.start("b:1", 2).handle("svc")
-			for end := on.Add(redialEvery + hurried); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+			for end := on.Add(hedgeInterval + urgentBackoff); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 				a.r.Post(Node{"b:1", 0}, "svc", nil)
 			}
 			if arrived, _ := got.take(); len(arrived) == 0 {
@@ -44,9 +44,9 @@ type countedClose struct {
 
 func (c countedClose) Close() error { c.open.Add(-1); return nil }
 
-// TestRedial: a slow link gets its connection, the first try tells why there is none, and no
+// TestDialHedged: a slow link gets its connection, the first try tells why there is none, and no
 // second connection stays open.
-func TestRedial(t *testing.T) {
+func TestDialHedged(t *testing.T) {
 	errFirst := errors.New("of the first try")
 	after := func(ctx context.Context, d time.Duration) error {
 		select {
@@ -60,7 +60,7 @@ func TestRedial(t *testing.T) {
 		dial func(ctx context.Context, try int32) error
 		want error
 	}{
-		"slow link": {dial: func(ctx context.Context, _ int32) error { return after(ctx, 5*redialEvery) }},
+		"slow link": {dial: func(ctx context.Context, _ int32) error { return after(ctx, 5*hedgeInterval) }},
 		"both open": {dial: func(ctx context.Context, try int32) error {
 			if try == 1 {
 				<-ctx.Done()
@@ -76,7 +76,7 @@ func TestRedial(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var tries, open atomic.Int32
-			conn, err := redial(t.Context(), "b:1", func(ctx context.Context, _ string) (net.Conn, error) {
+			conn, err := dialHedged(t.Context(), "b:1", func(ctx context.Context, _ string) (net.Conn, error) {
 				if err := c.dial(ctx, tries.Add(1)); err != nil {
 					return nil, err
 				}

@@ -24,7 +24,7 @@ const maxStreams = 256
 // the lanes to it and the watches in both directions. There is one for each
 // address, or spelling of it, until it is forgotten.
 //
-// Locks are taken in the order turn, mu, lane, queue, Remote.
+// Locks are taken in the order incarnationMu, mu, lane, queue, Remote.
 type peer struct {
 	r       *Remote
 	address string
@@ -34,26 +34,26 @@ type peer struct {
 	quota   *quota // of the user lanes
 	drops   dropCounters
 
-	spawns atomic.Int64 // requests of this peer that are carried out
-	many   atomic.Bool  // its last batch had more than one message
+	spawns atomic.Int64 // spawn requests of this peer in progress
+	busy   atomic.Bool  // its recent batches had several messages: see updateBusy
 
-	unproved atomic.Uint32 // how often a join secret of this node was of no use there
+	secretRefusals atomic.Uint32 // selects the join secret to try next
 
-	tunnel  atomic.Pointer[tunnel.Tunnel] // nil: none, or there is none now
-	digging chan struct{}                 // holds one while one is made
+	tunnel        atomic.Pointer[tunnel.Tunnel] // nil: none, or there is none now
+	tunnelDialing chan struct{}                 // a lock, held while a tunnel is dialled
 
-	turn sync.Mutex // held from one incarnation to the next, until the old is cleared away
+	incarnationMu sync.Mutex // held during a change of incarnation, until the old one is cleaned up
 
-	mu        sync.Mutex
-	forgotten bool
-	used      time.Time // when a connection of it ended, or it was made
-	uid       uint64    // the newest incarnation known; 0: none
-	former    uint64    // the incarnation known before that; 0: none
-	removed   uint64    // this incarnation, and all before it, are removed members
-	canonical string    // what the node itself says its address is; "" = unknown
-	streams   map[streamKey]*stream
-	watching  map[watchKey]watch  // local watchers of actors there
-	watchers  map[watchKey]uint64 // watchers there of local actors, with the number of the watch
+	mu          sync.Mutex
+	forgotten   bool
+	lastUsedAt  time.Time // when a connection of it ended, or it was made
+	uid         uint64    // the newest incarnation known; 0: none
+	previousUID uint64    // the incarnation known before that; 0: none
+	removedUID  uint64    // this incarnation, and all before it, are removed members
+	canonical   string    // what the node itself says its address is; "" = unknown
+	streams     map[streamKey]*stream
+	watching    map[watchKey]watch  // local watchers of actors there
+	watchers    map[watchKey]uint64 // watchers there of local actors, with the number of the watch
 }
 
 // streamKey names one of the sequences of numbers that a peer sends.
@@ -63,37 +63,36 @@ type streamKey struct {
 	dialled string
 }
 
-// stream is how far one such sequence has arrived. Its numbers and what is
-// partial belong to the goroutine that reads conn; the next reader waits for
-// it to end.
+// stream is the receiver's state of one such sequence. The sequence numbers and partial belong to
+// the goroutine that reads conn; the next reader waits for it to end.
 type stream struct {
-	batch, system atomic.Uint64
-	partial       wire.Partial
-	reading       chan struct{} // holds one while somebody reads
-	holds         atomic.Bool   // held is not empty
+	batchSeq, systemSeq atomic.Uint64
+	partial             wire.Partial
+	reading             chan struct{} // a lock, held by the reader
+	hasHeld             atomic.Bool   // held is not empty
 
-	conn *inbound               // under peer.mu
-	held map[watchKey]heldWatch // under peer.mu
+	conn *inbound                    // under peer.mu
+	held map[watchKey]heldTerminated // under peer.mu
 }
 
 // newPeer is called under r.mu.
 func newPeer(r *Remote, address string) *peer {
-	p := &peer{r: r, address: address, used: time.Now(), digging: make(chan struct{}, 1), quota: &quota{limit: int64(r.cfg.QueueBytes)}}
+	p := &peer{r: r, address: address, lastUsedAt: time.Now(), tunnelDialing: make(chan struct{}, 1), quota: &quota{limit: int64(r.cfg.QueueBytes)}}
 	p.route = &route{succession: r.succession, address: address}
 	p.route.p.Store(p)
-	// What was sent before the address was forgotten, the node there may
-	// remember: numbers go on above those, since no lane takes one each nanosecond.
-	first := uint64(time.Since(r.began))
+	// The peer may remember sequence numbers from before this node forgot it. The elapsed
+	// nanoseconds exceed those, since no lane uses a number each nanosecond.
+	first := uint64(time.Since(r.startedAt))
 	for i := range r.cfg.UserLanes {
 		l := newLane(p, remotepb.Lane_LANE_USER, uint32(i))
 		q := newUserQueue(l, first)
-		l.src = q
+		l.queue = q
 		p.users = append(p.users, q)
 	}
 	c := newLane(p, remotepb.Lane_LANE_CONTROL, 0)
 	p.control = &controlQueue{l: c, idle: true}
-	p.control.system.seq, p.control.system.taken = first, first
-	c.src = p.control
+	p.control.system.seq, p.control.system.lastWritten = first, first
+	c.queue = p.control
 	return p
 }
 
@@ -106,10 +105,10 @@ func (p *peer) lanes() []*lane {
 	return all
 }
 
-// userFor returns the queue for a receiver. Answers to asks share one: each is
+// queueFor returns the queue for a receiver. Answers to asks share one: each is
 // the only message to its receiver, so there is no order to keep, and together
 // they fill batches.
-func (p *peer) userFor(id string) *userQueue {
+func (p *peer) queueFor(id string) *userQueue {
 	if len(p.users) == 1 || strings.HasPrefix(id, askPrefix) {
 		return p.users[0]
 	}
@@ -150,8 +149,8 @@ func (p *peer) drainUsers(reason, refuse error) (deadLetter func()) {
 	}
 }
 
-// is reports whether uid is the incarnation that is there.
-func (p *peer) is(uid uint64) bool {
+// hasUID reports whether uid is the incarnation that is there.
+func (p *peer) hasUID(uid uint64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.uid == uid
@@ -164,22 +163,22 @@ func (p *peer) isAt(address string) bool {
 	return p.address == address || p.canonical == address
 }
 
-// connect opens a connection for a lane and meets the incarnation that answers.
+// connect opens a connection for a lane and records the incarnation that answers.
 func (p *peer) connect(ctx context.Context, l *lane) (*outbound, error) {
-	c, err := p.r.open(ctx, p.address, l)
+	c, err := p.r.openConn(ctx, p.address, l)
 	if err != nil {
 		return nil, err
 	}
-	if err := p.answered(c.welcome, l.kind); err != nil {
+	if err := p.handleWelcome(c.welcome, l.kind); err != nil {
 		c.Close()
 		return nil, err
 	}
 	return c, nil
 }
 
-func (p *peer) answered(w *remotepb.Welcome, kind remotepb.Lane) error {
-	removed := p.r.removedAt(w.Address)
-	if newest, ok := p.meet(w.Uid); !ok {
+func (p *peer) handleWelcome(w *remotepb.Welcome, kind remotepb.Lane) error {
+	removed := p.r.removedUID(w.Address)
+	if newest, ok := p.observeUID(w.Uid); !ok {
 		return &IncarnationError{Address: p.address, Want: newest, Got: w.Uid}
 	}
 	p.mu.Lock()
@@ -197,51 +196,50 @@ func (p *peer) answered(w *remotepb.Welcome, kind remotepb.Lane) error {
 	return nil
 }
 
-// meet notes which incarnation is at the address. A newer one ends all that was
-// agreed with the old: connections, sequences, queues and the watches that the
-// old one held. Watches on its actors stay until it is removed. An older one is
-// not ok; newest is what is known.
-func (p *peer) meet(uid uint64) (newest uint64, ok bool) {
-	newest, ok, deadLetter := p.turnTo(uid)
+// observeUID records which incarnation is at the address. A newer one ends the old one's
+// connections, streams, queued messages and watches. Watches on the old one's actors stay until it
+// is removed. For an older uid, ok is false. newest is the highest UID known.
+func (p *peer) observeUID(uid uint64) (newest uint64, ok bool) {
+	newest, ok, deadLetter := p.advanceIncarnation(uid)
 	deadLetter()
 	if ok && p.isTunnelled() { // nobody removes a client, and a client may have missed the removal of a node
-		gone, _ := p.turnOff(uid - 1)
-		p.r.tellRemoved(gone)
+		gone, _ := p.markRemoved(uid - 1)
+		p.r.notifyAddressTerminated(gone)
 	}
 	return newest, ok
 }
 
-func (p *peer) turnTo(uid uint64) (newest uint64, ok bool, deadLetter func()) {
-	p.turn.Lock()
-	defer p.turn.Unlock()
+func (p *peer) advanceIncarnation(uid uint64) (newest uint64, ok bool, deadLetter func()) {
+	p.incarnationMu.Lock()
+	defer p.incarnationMu.Unlock()
 	p.mu.Lock()
 	old := p.uid
 	if uid <= old {
 		p.mu.Unlock()
 		return old, uid == old, func() {}
 	}
-	p.former = old
+	p.previousUID = old
 	p.setUID(uid)
-	awaited := old <= p.removed && p.r.refusal() == nil // what waits came after the removal
-	conns, watchers := p.unmeet(old, uid)
+	awaited := old <= p.removedUID && p.r.removedPeerErr() == nil // what waits came after the removal
+	conns, watchers := p.resetIncarnation(old, uid)
 	p.mu.Unlock()
 	if old == 0 {
 		return uid, true, func() {}
 	}
 	p.r.log.Info("new incarnation", "member", p.address, "uid", fmt.Sprintf("%x", uid), "old", fmt.Sprintf("%x", old))
 	for _, l := range p.lanes() {
-		l.drop(uid)
+		l.dropConn(uid)
 	}
 	closeAll(conns)
-	p.purge(watchers)
+	p.dropWatchers(watchers)
 	if awaited {
 		return uid, true, func() {}
 	}
 	return uid, true, p.drainUsers(fmt.Errorf("%w: %s restarted", actor.ErrNodeRemoved, p.address), nil)
 }
 
-// unmeet takes out what belongs to the incarnation old. p.mu is held.
-func (p *peer) unmeet(old, uid uint64) (conns []*inbound, watchers map[watchKey]uint64) {
+// resetIncarnation takes out what belongs to the incarnation old. p.mu is held.
+func (p *peer) resetIncarnation(old, uid uint64) (conns []*inbound, watchers map[watchKey]uint64) {
 	if old == 0 {
 		for k, w := range p.watching {
 			if w.uid == 0 {
@@ -251,8 +249,8 @@ func (p *peer) unmeet(old, uid uint64) (conns []*inbound, watchers map[watchKey]
 		}
 		return nil, nil
 	}
-	p.control.reset() // what is pushed once p.mu is free is for the new one
-	p.rewatch()       // refs may have named the new one before it was met
+	p.control.reset()      // what is pushed once p.mu is free is for the new one
+	p.renewWatchesLocked() // refs may have named the new one before it was known here
 	conns = p.inbounds(anyStream)
 	watchers, p.watchers, p.streams = p.watchers, nil, nil
 	return conns, watchers
@@ -279,21 +277,21 @@ func closeAll(conns []*inbound) {
 
 // remove notes that uid, and all incarnations before it, are removed members.
 func (p *peer) remove(uid uint64) {
-	gone, deadLetter := p.turnOff(uid)
+	gone, deadLetter := p.markRemoved(uid)
 	deadLetter()
-	p.r.tellRemoved(gone)
-	p.forgetIf(p.r.cfg.ForgetAfter)
+	p.r.notifyAddressTerminated(gone)
+	p.forgetIfUnused(p.r.cfg.ForgetAfter)
 }
 
-func (p *peer) turnOff(uid uint64) (gone map[watchKey]watch, deadLetter func()) {
-	p.turn.Lock()
-	defer p.turn.Unlock()
+func (p *peer) markRemoved(uid uint64) (gone map[watchKey]watch, deadLetter func()) {
+	p.incarnationMu.Lock()
+	defer p.incarnationMu.Unlock()
 	p.mu.Lock()
-	if uid <= p.removed {
+	if uid <= p.removedUID {
 		p.mu.Unlock()
 		return nil, func() {}
 	}
-	p.removed = uid
+	p.removedUID = uid
 	gone = p.takeWatching(uid)
 	if p.uid > uid {
 		p.mu.Unlock()
@@ -308,39 +306,39 @@ func (p *peer) turnOff(uid uint64) (gone map[watchKey]watch, deadLetter func()) 
 	p.watchers = nil
 	p.mu.Unlock()
 	for _, q := range p.users {
-		q.l.drop(0)
+		q.l.dropConn(0)
 	}
 	closeAll(conns)
 	p.control.reset()
-	p.purge(watchers)
-	return gone, p.drainUsers(actor.ErrNodeRemoved, p.r.refusal())
+	p.dropWatchers(watchers)
+	return gone, p.drainUsers(actor.ErrNodeRemoved, p.r.removedPeerErr())
 }
 
-// refusal is why user messages to a removed member are refused. A client queues them: nobody
+// removedPeerErr is why user messages to a removed member are refused. A client queues them: nobody
 // dials it to tell of the next incarnation, so it has to dial itself.
-func (r *Remote) refusal() error {
+func (r *Remote) removedPeerErr() error {
 	if r.ln == nil {
 		return nil
 	}
 	return actor.ErrNodeRemoved
 }
 
-// livesDespite reports whether the incarnation that is known still answers at the address,
-// though a caller says that he followed it: two nodes advertise one address then, and would
-// end each other's connections by turns. It dials only while connections of the known one
-// stand, since those of a process that has ended are closed. Who cannot be asked is dead.
-func (p *peer) livesDespite(follower uint64) bool {
+// knownUIDStillAnswers reports whether the known incarnation still answers at its address, though a
+// caller claims to have replaced it. Two nodes then advertise one address, and would keep closing
+// each other's connections. It dials only while the known one has connections open, since those of
+// an ended process are closed. A node that cannot be reached counts as dead.
+func (p *peer) knownUIDStillAnswers(claimedUID uint64) bool {
 	p.mu.Lock()
 	known := p.uid
-	stand := known != 0 && known < follower && len(p.inbounds(anyStream)) > 0
+	connected := known != 0 && known < claimedUID && len(p.inbounds(anyStream)) > 0
 	p.mu.Unlock()
-	if !stand || p.isTunnelled() {
+	if !connected || p.isTunnelled() {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), p.r.cfg.HandshakeTimeout/5)
 	defer cancel()
-	question := newLane(p, remotepb.Lane_LANE_USER, wire.MaxLanes-1) // takes no stream from others
-	c, err := p.r.open(ctx, p.address, question)
+	probe := newLane(p, remotepb.Lane_LANE_USER, wire.MaxLanes-1) // takes no stream from others
+	c, err := p.r.openConn(ctx, p.address, probe)
 	if err != nil {
 		return false
 	}
@@ -348,10 +346,10 @@ func (p *peer) livesDespite(follower uint64) bool {
 	return c.welcome.Uid == known
 }
 
-// enter lets a connection of the peer in: it becomes the reader of its stream.
-// before is the reader that it replaces. The error is errForgotten or a denial.
-func (p *peer) enter(c *inbound) (before *inbound, err error) {
-	newest, ok := p.meet(c.uid)
+// attach makes an inbound connection the reader of its stream. before is the reader that it
+// replaces. The error is errForgotten or a denial.
+func (p *peer) attach(c *inbound) (before *inbound, err error) {
+	newest, ok := p.observeUID(c.uid)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
@@ -360,9 +358,9 @@ func (p *peer) enter(c *inbound) (before *inbound, err error) {
 	case !ok || c.uid != p.uid:
 		newest = max(newest, p.uid)
 		d := denyUID(newest, "UID %d at %s was followed by UID %d; start the node there with a higher one", c.uid, p.address, newest)
-		d.late = c.uid == p.former
+		d.justReplaced = c.uid == p.previousUID
 		return nil, d
-	case c.uid <= p.removed && c.lane == remotepb.Lane_LANE_USER:
+	case c.uid <= p.removedUID && c.lane == remotepb.Lane_LANE_USER:
 		return nil, deny(CodeRemoved, "%s with UID %d was removed from the cluster; it can join again with a new UID", p.address, c.uid)
 	}
 	s := p.stream(c.streamKey)
@@ -371,7 +369,7 @@ func (p *peer) enter(c *inbound) (before *inbound, err error) {
 	}
 	before, s.conn, c.stream, c.stats = s.conn, c, s, p.counters(c)
 	for _, l := range p.lanes() {
-		l.retry() // it can be reached, or soon
+		l.retryNow() // it can be reached, or soon
 	}
 	return before, nil
 }
@@ -390,12 +388,12 @@ func (p *peer) stream(key streamKey) *stream {
 	return s
 }
 
-// exit ends what enter began.
-func (p *peer) exit(c *inbound) {
+// detach undoes attach.
+func (p *peer) detach(c *inbound) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if c.stream.conn == c {
 		c.stream.conn = nil
 	}
-	p.used = time.Now()
+	p.lastUsedAt = time.Now()
 }

@@ -13,9 +13,8 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// route is the process of all PIDs with an address. A PID keeps the process
-// that it has resolved to for ever, but peers are forgotten and Remotes have
-// successors: the route finds the peer of now.
+// route is the process of all PIDs with an address. A PID keeps the process that it has resolved to
+// for ever, but peers are forgotten and Remotes have successors: the route finds the current peer.
 type route struct {
 	succession *succession
 	address    string
@@ -30,34 +29,33 @@ var (
 // errForgotten has the route look for the peer again.
 var errForgotten = errors.New("remote: peer was forgotten")
 
-// errPeers: too many addresses are known.
-var errPeers = fmt.Errorf("%w: too many addresses are known", actor.ErrMailboxFull)
+var errTooManyPeers = fmt.Errorf("%w: too many addresses are known", actor.ErrMailboxFull)
 
 // resolve is the address resolver of the actor system.
 func (r *Remote) resolve(pid *pa.PID) (pa.Process, bool) {
-	if p := r.known(pid.Address); p != nil {
+	if p := r.lookupPeer(pid.Address); p != nil {
 		return p.route, true
 	}
 	if pid.Address == actor.EntityAddress || pid.Address == r.self.Address || !wire.CheckAddress(pid.Address) {
 		return nil, false
 	}
-	p := r.peer(pid.Address)
+	p := r.ensurePeer(pid.Address)
 	if p == nil {
 		return nil, false
 	}
 	return p.route, true
 }
 
-// with calls f with the peer, once more if it was forgotten meanwhile.
-func (rt *route) with(f func(p *peer) error) error {
+// withPeer calls f with the peer, once more if it was forgotten meanwhile.
+func (rt *route) withPeer(f func(p *peer) error) error {
 	for {
 		err := f(rt.current())
 		if err != errForgotten {
 			return err
 		}
-		p := rt.succession.current.Load().peer(rt.address)
+		p := rt.succession.current.Load().ensurePeer(rt.address)
 		if p == nil {
-			return errPeers
+			return errTooManyPeers
 		}
 		rt.p.Store(p)
 	}
@@ -70,7 +68,7 @@ func (rt *route) current() *peer {
 	if p.r == now {
 		return p
 	}
-	if q := now.reach(rt.address); q != nil {
+	if q := now.ensureValidPeer(rt.address); q != nil {
 		rt.p.Store(q)
 		return q
 	}
@@ -83,23 +81,23 @@ func (rt *route) SendUserMessage(pid *pa.PID, message any) {
 	if rt.current().sendInPlace(pid, message) != nil {
 		return
 	}
-	err := rt.with(func(p *peer) error { return p.send(pid, message) })
+	err := rt.withPeer(func(p *peer) error { return p.send(pid, message) })
 	if err != nil {
 		_, msg, sender := pa.UnwrapEnvelope(message)
 		if m, ok := msg.(encoded); ok {
 			msg = undecoded(m.typ, m.payload)
 		}
-		rt.p.Load().lose(pid, sender, msg, err)
+		rt.p.Load().dropMessage(pid, sender, msg, err)
 	}
 }
 
 // SendWait queues a message; it waits for room until ctx ends.
 func (rt *route) SendWait(ctx context.Context, to *pa.PID, message any) error {
 	if q := rt.current().sendInPlace(to, message); q != nil {
-		q.ease(ctx)
+		q.waitForBacklog(ctx)
 		return nil
 	}
-	return rt.with(func(p *peer) error { return p.sendWait(ctx, to, message) })
+	return rt.withPeer(func(p *peer) error { return p.sendWait(ctx, to, message) })
 }
 
 // send queues a message. It and sendWait do not share more, since an envelope
@@ -108,21 +106,21 @@ func (p *peer) send(pid *pa.PID, message any) error {
 	var e wire.Outgoing
 	scratch, err := p.encode(&e, pid, message)
 	if err == nil {
-		q := p.userFor(pid.Id)
+		q := p.queueFor(pid.Id)
 		if err = q.push(&e); err == actor.ErrMailboxFull && actor.IsRefusal(message) {
-			err = q.pushUpTo(&e, q.quota.reserve())
+			err = q.pushUpTo(&e, q.quota.refusalLimit())
 		}
 	}
-	return p.sent(e.Payload, scratch, err)
+	return p.releaseScratch(e.Payload, scratch, err)
 }
 
 func (p *peer) sendWait(ctx context.Context, pid *pa.PID, message any) error {
 	var e wire.Outgoing
 	scratch, err := p.encode(&e, pid, message)
 	if err == nil {
-		err = p.userFor(pid.Id).pushWait(ctx, &e)
+		err = p.queueFor(pid.Id).pushWait(ctx, &e)
 	}
-	return p.sent(e.Payload, scratch, err)
+	return p.releaseScratch(e.Payload, scratch, err)
 }
 
 // encode makes an envelope on the sender's goroutine, outside of any lock. Its
@@ -139,13 +137,13 @@ func (p *peer) encode(e *wire.Outgoing, pid *pa.PID, message any) (scratch *[]by
 		err = fmt.Errorf("%w: %w: %d bytes, limit %d", actor.ErrNotPortable, ErrTooLarge, len(e.Payload), p.r.cfg.MaxMessage)
 	}
 	if err == nil {
-		p.from(e, sender)
+		p.setSender(e, sender)
 	}
 	return scratch, err
 }
 
-// sent ends what encode began.
-func (p *peer) sent(payload []byte, scratch *[]byte, err error) error {
+// releaseScratch returns the buffer of encode to its pool, and passes err through.
+func (p *peer) releaseScratch(payload []byte, scratch *[]byte, err error) error {
 	if cap(payload) <= chunkBytes/2 { // else the queue may have kept it
 		*scratch = payload[:0]
 	}
@@ -153,7 +151,7 @@ func (p *peer) sent(payload []byte, scratch *[]byte, err error) error {
 	return err
 }
 
-func (p *peer) from(e *wire.Outgoing, sender *pa.PID) {
+func (p *peer) setSender(e *wire.Outgoing, sender *pa.PID) {
 	if sender == nil {
 		return
 	}
@@ -161,7 +159,7 @@ func (p *peer) from(e *wire.Outgoing, sender *pa.PID) {
 	e.From.S = id
 	switch {
 	case address == p.r.self.Address:
-		p.r.show(id)
+		p.r.exposeSender(id)
 	case isTunnelled(address) && address != p.address:
 		e.From.S = viaID(address, id)
 	default:
@@ -171,9 +169,9 @@ func (p *peer) from(e *wire.Outgoing, sender *pa.PID) {
 
 // SendSystemMessage sends what concerns the life of an actor.
 func (rt *route) SendSystemMessage(pid *pa.PID, message any) {
-	err := rt.with(func(p *peer) error { return p.sendSystem(pid, message) })
-	if w, ok := message.(*pa.Watch); ok && err == errPeers { // as for a PID that cannot be resolved
-		rt.p.Load().r.toLocal(w.Watcher.Id, &pa.Terminated{Who: pid, Why: pa.TerminatedReason_NotFound})
+	err := rt.withPeer(func(p *peer) error { return p.sendSystem(pid, message) })
+	if w, ok := message.(*pa.Watch); ok && err == errTooManyPeers { // as for a PID that cannot be resolved
+		rt.p.Load().r.sendLocalSystem(w.Watcher.Id, &pa.Terminated{Who: pid, Why: pa.TerminatedReason_NotFound})
 	}
 	if err != nil {
 		rt.p.Load().r.sys.DeadLetter(pid, nil, message, err)
@@ -187,7 +185,7 @@ func (p *peer) sendSystem(pid *pa.PID, message any) error {
 	case *pa.Unwatch:
 		return p.unwatch(pid, m.Watcher)
 	case *pa.Terminated:
-		return p.terminated(pid, m)
+		return p.sendTerminated(pid, m)
 	case *pa.Stop:
 		return p.stop(pid)
 	}
@@ -208,7 +206,7 @@ func (p *peer) stop(pid *pa.PID) error {
 		return errForgotten
 	case !checkID(pid.Id):
 		return fmt.Errorf("%w: id is empty, too long or not UTF-8", actor.ErrNotPortable)
-	case p.isGone():
+	case p.isRemoved():
 		return actor.ErrNodeRemoved
 	case !p.control.pushSystem(systemMessage{op: remotepb.System_OP_STOP, target: pid.Id}):
 		return actor.ErrMailboxFull

@@ -27,8 +27,8 @@ func viaID(address, id string) string {
 	return viaPrefix + address + "/" + id
 }
 
-// cutVia returns the client's actor that an id of this node stands for, nil if it is none.
-func cutVia(id string) *pa.PID {
+// parseViaID returns the client's actor that an id of this node stands for, nil if it is none.
+func parseViaID(id string) *pa.PID {
 	rest, asker := strings.CutPrefix(id, askPrefix)
 	if !asker && !strings.HasPrefix(id, viaPrefix) {
 		return nil

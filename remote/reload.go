@@ -17,27 +17,25 @@ const reloadEvery = time.Second
 // maxFile is the limit of a file with certificates or secrets, in bytes.
 const maxFile = 1 << 20
 
-// reloader keeps what some files say, and follows them. It has no goroutine and
-// no watch of its own: callers that need the value ask for it, and if the last look was
-// a while ago the files are read again. They are small and handshakes are rare,
-// so reading them whole is cheaper than being clever about time stamps, which
-// some file systems and mounted volumes get wrong.
+// reloader caches a value that is parsed from files. It has no goroutine: get reads the files again
+// if the last check is reloadEvery ago. They are small and handshakes are rare, so it compares
+// their contents. Some file systems and mounted volumes get time stamps wrong.
 type reloader[T any] struct {
 	what  string
 	paths []string
 	log   *slog.Logger
 	parse func(content [][]byte) (T, error)
 
-	mu      sync.Mutex
-	value   T
-	content [][]byte // that value was made of, or that was found unusable since
-	looked  time.Time
-	failing string // the error that was logged last; "" = the files are good
+	mu        sync.Mutex
+	value     T
+	content   [][]byte // that value was made of, or that was found unusable since
+	checkedAt time.Time
+	lastErr   string // the error that was logged last; "" = the files are good
 }
 
 // newReloader reads the files for the first time, when they must be good.
 func newReloader[T any](what string, paths []string, log *slog.Logger, parse func([][]byte) (T, error)) (*reloader[T], error) {
-	r := &reloader[T]{what: what, paths: paths, log: log, parse: parse, looked: time.Now()}
+	r := &reloader[T]{what: what, paths: paths, log: log, parse: parse, checkedAt: time.Now()}
 	_, err := r.load()
 	return r, err
 }
@@ -47,15 +45,15 @@ func (r *reloader[T]) get() T {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := time.Now()
-	if now.Sub(r.looked) < reloadEvery {
+	if now.Sub(r.checkedAt) < reloadEvery {
 		return r.value
 	}
-	r.looked = now
+	r.checkedAt = now
 	if changed, err := r.load(); changed {
-		r.failing = ""
+		r.lastErr = ""
 		r.log.Info("files reloaded", "what", r.what)
-	} else if err != nil && r.failing != err.Error() {
-		r.failing = err.Error()
+	} else if err != nil && r.lastErr != err.Error() {
+		r.lastErr = err.Error()
 		r.log.Error("files cannot be used, the former stay in force", "what", r.what, "reason", err)
 	}
 	return r.value

@@ -51,16 +51,16 @@ type inlet interface {
 	Deliver(from *pa.PID, header map[string]string, msg any)
 }
 
-// actors makes a system of an actor.System.
-type actors struct{ *actor.System }
+// systemAdapter adapts an actor.System to the system interface.
+type systemAdapter struct{ *actor.System }
 
-func (a actors) inlet(id string) inlet { return a.System.Inlet(id) }
+func (a systemAdapter) inlet(id string) inlet { return a.System.Inlet(id) }
 
 // Remote connects one actor system to other nodes. Create it with [Listen].
 type Remote struct {
 	sys        system
 	self       Node
-	began      time.Time
+	startedAt  time.Time
 	cfg        Config
 	log        *slog.Logger
 	ln         net.Listener // nil: nobody can dial this node
@@ -68,33 +68,33 @@ type Remote struct {
 	codecs     codecs
 	succession *succession
 	lastWatch  atomic.Uint64 // the number of the newest watch of a local actor
-	guards
+	credentials
 	exposure *exposure // shared with successors, as the actors are
 
-	chunks  sync.Pool     // *[]byte of chunkBytes
-	scratch sync.Pool     // *[]byte for payloads
-	spawns  chan struct{} // a token for each spawn that runs
-	moved   chan struct{} // holds one after something was sent or acknowledged
-	halt    chan struct{} // closed when Close begins
-	done    chan struct{} // closed when Close is complete
-	wg      sync.WaitGroup
+	chunks       sync.Pool     // *[]byte of chunkBytes
+	scratch      sync.Pool     // *[]byte for payloads
+	spawns       chan struct{} // a token for each spawn that runs
+	flushWake    chan struct{} // signalled when something was sent or acknowledged
+	closeStarted chan struct{} // closed when Close begins
+	done         chan struct{} // closed when Close is complete
+	wg           sync.WaitGroup
 
 	mu       sync.Mutex
 	closing  bool // Close has been called
 	stopped  bool // nothing is started any more
 	services map[string]Service
 	knownPeers
-	accepted
+	inboundConns
 }
 
 // knownPeers are the other nodes. The lock of the Remote guards all but recent.
 type knownPeers struct {
-	recent   atomic.Pointer[peer] // of peers, the one last looked up
-	peers    map[string]*peer
-	aliases  map[*peer]struct{} // of them, those whose node has another address
-	sweepAt  int                // so many peers have the unused ones forgotten
-	formerly uint64             // user messages that were sent to peers that are forgotten
-	tombs    map[string]tombstone
+	recent          atomic.Pointer[peer] // of peers, the one last looked up
+	peers           map[string]*peer
+	aliases         map[*peer]struct{} // of them, those whose node has another address
+	sweepAt         int                // the number of peers that triggers the next sweep
+	sentToForgotten uint64             // user messages that were sent to peers that are forgotten
+	tombstones      map[string]tombstone
 }
 
 // maxSpawns is how many requests of other nodes are carried out at a time,
@@ -109,7 +109,7 @@ const (
 // anything. The address and UID of sys are what other nodes are told; ln may
 // listen elsewhere. Listen reports all faults of cfg at once.
 func Listen(sys *actor.System, ln net.Listener, cfg Config) (*Remote, error) {
-	return listen(actors{sys}, ln, cfg)
+	return listen(systemAdapter{sys}, ln, cfg)
 }
 
 func listen(sys system, ln net.Listener, cfg Config) (*Remote, error) {
@@ -118,51 +118,51 @@ func listen(sys system, ln net.Listener, cfg Config) (*Remote, error) {
 	if !wire.CheckAddress(self.Address) || self.UID == 0 {
 		return nil, fmt.Errorf("remote: address %q with UID %d cannot be reached by other nodes", self.Address, self.UID)
 	}
-	guards, err := cfg.guards(self.Address, ln)
+	creds, err := cfg.loadCredentials(self.Address, ln)
 	if err := errors.Join(cfgErr, err); err != nil {
 		return nil, fmt.Errorf("remote: config: %w", err)
 	}
-	r := newRemote(sys, self, ln, cfg, guards, &exposure{names: make(map[string]struct{}), shown: make(map[string]struct{})})
+	r := newRemote(sys, self, ln, cfg, creds, &exposure{names: make(map[string]struct{}), senders: make(map[string]struct{})})
 	r.Expose(cfg.Expose...)
 	r.succession = &succession{}
 	r.succession.current.Store(r)
 	sys.Proto().ProcessRegistry.RegisterAddressResolver(r.succession.resolve)
-	r.begun()
+	r.startLoops()
 	return r, nil
 }
 
-// begun starts what runs until Close.
-func (r *Remote) begun() {
+// startLoops starts what runs until Close.
+func (r *Remote) startLoops() {
 	if r.ln != nil {
-		r.start(r.accept)
+		r.startGoroutine(r.acceptLoop)
 	}
 	if r.tls != nil {
-		r.start(r.watchCertificates)
+		r.startGoroutine(r.watchCertificates)
 	}
 }
 
-func newRemote(sys system, self Node, ln net.Listener, cfg Config, guards guards, exposure *exposure) *Remote {
+func newRemote(sys system, self Node, ln net.Listener, cfg Config, creds credentials, exposure *exposure) *Remote {
 	r := &Remote{
-		sys: sys, self: self, began: time.Now(), cfg: cfg, log: cfg.Logger.With("node", self.Address), ln: ln,
-		guards: guards, exposure: exposure,
-		spawns:     make(chan struct{}, maxSpawns),
-		moved:      make(chan struct{}, 1),
-		halt:       make(chan struct{}),
-		done:       make(chan struct{}),
-		services:   make(map[string]Service),
-		codecs:     codecs{list: cfg.Codecs},
-		knownPeers: knownPeers{peers: make(map[string]*peer), aliases: make(map[*peer]struct{}), tombs: make(map[string]tombstone), sweepAt: 64},
-		accepted:   accepted{conns: make(map[net.Conn]struct{}), carried: make(map[net.Conn]int), sources: make(map[string]*origin)},
+		sys: sys, self: self, startedAt: time.Now(), cfg: cfg, log: cfg.Logger.With("node", self.Address), ln: ln,
+		credentials: creds, exposure: exposure,
+		spawns:       make(chan struct{}, maxSpawns),
+		flushWake:    make(chan struct{}, 1),
+		closeStarted: make(chan struct{}),
+		done:         make(chan struct{}),
+		services:     make(map[string]Service),
+		codecs:       codecs{list: cfg.Codecs},
+		knownPeers:   knownPeers{peers: make(map[string]*peer), aliases: make(map[*peer]struct{}), tombstones: make(map[string]tombstone), sweepAt: 64},
+		inboundConns: inboundConns{conns: make(map[net.Conn]struct{}), perTunnel: make(map[net.Conn]int), perHost: make(map[string]*hostCounts)},
 	}
-	r.services[removals] = Service{Receive: r.hearRemoval, Failed: r.repeatRemoval}
+	r.services[removalsService] = Service{Receive: r.handleRemoval, Failed: r.retryRemoval}
 	r.chunks.New = func() any { b := make([]byte, 0, chunkBytes); return &b }
 	r.scratch.New = func() any { b := make([]byte, 0, 512); return &b }
 	return r
 }
 
-// start runs f in a goroutine that Close waits for. It is false once Close has
+// startGoroutine runs f in a goroutine that Close waits for. It is false once Close has
 // stopped everything.
-func (r *Remote) start(f func()) bool {
+func (r *Remote) startGoroutine(f func()) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.stopped {
@@ -172,8 +172,8 @@ func (r *Remote) start(f func()) bool {
 	return true
 }
 
-// known returns the peer of an address, nil if there is none.
-func (r *Remote) known(address string) *peer {
+// lookupPeer returns the peer of an address, nil if there is none.
+func (r *Remote) lookupPeer(address string) *peer {
 	if p := r.recent.Load(); p != nil && p.address == address {
 		return p
 	}
@@ -186,26 +186,26 @@ func (r *Remote) known(address string) *peer {
 	return p
 }
 
-// peer returns the peer of an address, new if need be; nil if there are too many.
-func (r *Remote) peer(address string) *peer { return r.peerWithin(r.cfg.MaxPeers, address) }
+// ensurePeer returns the peer of an address, new if need be; nil if there are too many.
+func (r *Remote) ensurePeer(address string) *peer { return r.ensurePeerUpTo(r.cfg.MaxPeers, address) }
 
-func (r *Remote) peerWithin(limit int, address string) *peer {
-	if p := r.known(address); p != nil {
+func (r *Remote) ensurePeerUpTo(limit int, address string) *peer {
+	if p := r.lookupPeer(address); p != nil {
 		return p
 	}
-	r.makeRoom()
+	r.maybeSweep()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.peers[address]
 	if p == nil && len(r.peers) < limit {
 		p = newPeer(r, address)
-		if t := r.tombs[address]; !t.expired {
-			p.uid, p.removed = t.uid, t.removed
-			p.recall()
+		if t := r.tombstones[address]; !t.expired {
+			p.uid, p.removedUID = t.uid, t.removed
+			p.restoreFromTombstone()
 		}
-		if p.isGone() { // as turnOff has left it
+		if p.isRemoved() { // as markRemoved has left it
 			for _, q := range p.users {
-				q.refuse = r.refusal()
+				q.refuseErr = r.removedPeerErr()
 			}
 		}
 		r.peers[address] = p
@@ -216,8 +216,8 @@ func (r *Remote) peerWithin(limit int, address string) *peer {
 	return p
 }
 
-// makeRoom forgets peers, now and then, before another comes.
-func (r *Remote) makeRoom() {
+// maybeSweep forgets unused peers before one is added, if there are enough for a sweep.
+func (r *Remote) maybeSweep() {
 	r.mu.Lock()
 	n, at := len(r.peers), r.sweepAt
 	r.mu.Unlock()
@@ -229,12 +229,12 @@ func (r *Remote) makeRoom() {
 	}
 }
 
-// reach is peer for an address from outside; nil if it is none.
-func (r *Remote) reach(address string) *peer {
+// ensureValidPeer is ensurePeer for an unchecked address. It returns nil if that is invalid.
+func (r *Remote) ensureValidPeer(address string) *peer {
 	if !wire.CheckAddress(address) {
 		return nil
 	}
-	return r.peer(address)
+	return r.ensurePeer(address)
 }
 
 func (r *Remote) allPeers() []*peer {
@@ -247,7 +247,7 @@ func (r *Remote) allPeers() []*peer {
 // spelling.
 func (r *Remote) peersAt(address string) []*peer {
 	var at []*peer
-	if p := r.known(address); p != nil {
+	if p := r.lookupPeer(address); p != nil {
 		at = append(at, p)
 	}
 	r.mu.Lock()
@@ -261,17 +261,17 @@ func (r *Remote) peersAt(address string) []*peer {
 	return at
 }
 
-// removedAt returns the highest UID removed at an address.
-func (r *Remote) removedAt(address string) uint64 {
+// removedUID returns the highest UID removed at an address.
+func (r *Remote) removedUID(address string) uint64 {
 	r.mu.Lock()
-	p, t := r.peers[address], r.tombs[address]
+	p, t := r.peers[address], r.tombstones[address]
 	r.mu.Unlock()
 	if p == nil {
 		return t.removed
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.removed
+	return p.removedUID
 }
 
 // Service is the receiving end of one kind of control message.
@@ -307,7 +307,7 @@ func (r *Remote) service(name string) (Service, bool) {
 // a peer that cannot be reached fails after one try to connect. The payload is copied.
 func (r *Remote) Post(to Node, service string, payload []byte) {
 	m := &post{uid: to.UID, service: service}
-	p := r.reach(to.Address)
+	p := r.ensureValidPeer(to.Address)
 	if p == nil {
 		r.log.Error("control message dropped: address invalid or one too many", "to", to.Address, "service", service)
 		r.count.controlDropped.Add(1)
@@ -326,7 +326,7 @@ func (r *Remote) Post(to Node, service string, payload []byte) {
 	m.frame = wire.AppendControl(make([]byte, 0, wire.ControlHead+len(service)+len(payload)), service, payload)
 	m.payload = m.frame[len(m.frame)-len(payload):]
 	for p != nil && !p.control.push(m) { // it was forgotten a moment ago
-		p = r.reach(to.Address)
+		p = r.ensureValidPeer(to.Address)
 	}
 }
 
@@ -336,9 +336,9 @@ func (r *Remote) Known(n Node) {
 	if n.UID == 0 || n == r.self || !wire.CheckAddress(n.Address) {
 		return
 	}
-	r.peer(n.Address)
+	r.ensurePeer(n.Address)
 	for _, p := range r.peersAt(n.Address) {
-		p.meet(n.UID)
+		p.observeUID(n.UID)
 	}
 }
 
@@ -351,14 +351,14 @@ func (r *Remote) Removed(n Node) {
 	if n.UID == 0 || n == r.self || !wire.CheckAddress(n.Address) {
 		return
 	}
-	r.peerWithin(math.MaxInt, n.Address) // also at MaxPeers: it becomes a tombstone
+	r.ensurePeerUpTo(math.MaxInt, n.Address) // also at MaxPeers: it becomes a tombstone
 	for _, p := range r.peersAt(n.Address) {
 		if p.remove(n.UID); p.address != n.Address {
 			r.sys.NodeRemoved(p.address, n.UID)
 		}
 	}
 	r.sys.NodeRemoved(n.Address, n.UID)
-	r.tellClients(n)
+	r.postRemovalToClients(n)
 }
 
 // Close stops everything and waits for it; a second call waits for the first.
@@ -375,7 +375,7 @@ func (r *Remote) Close(ctx context.Context) error {
 	r.closing = true
 	r.mu.Unlock()
 	defer close(r.done)
-	close(r.halt)
+	close(r.closeStarted)
 	if r.ln != nil {
 		r.ln.Close()
 	}
@@ -420,11 +420,11 @@ func (p *peer) close() {
 // flush waits until each lane is empty, or cannot connect.
 func (r *Remote) flush(ctx context.Context) error {
 	for _, p := range r.allPeers() {
-		p.control.hasten()
+		p.control.requestAcks()
 	}
-	for r.busy() {
+	for r.hasUnflushed() {
 		select {
-		case <-r.moved:
+		case <-r.flushWake:
 		case <-ctx.Done():
 			return fmt.Errorf("remote: close: %w", errors.Join(ctx.Err(), context.Cause(ctx)))
 		}
@@ -432,7 +432,7 @@ func (r *Remote) flush(ctx context.Context) error {
 	return nil
 }
 
-func (r *Remote) busy() bool {
+func (r *Remote) hasUnflushed() bool {
 	for _, p := range r.allPeers() {
 		if !p.control.empty() && !p.control.l.down.Load() {
 			return true
@@ -446,8 +446,8 @@ func (r *Remote) busy() bool {
 	return false
 }
 
-// touch tells flush to look again.
-func (r *Remote) touch() { signal(r.moved) }
+// wakeFlush makes flush check the queues again.
+func (r *Remote) wakeFlush() { signal(r.flushWake) }
 
 // signal puts a token into a channel that holds one.
 func signal(c chan struct{}) {

@@ -45,10 +45,10 @@ func secretsOf(list []string) joinSecrets {
 // parseSecrets reads a file with one secret a line. Empty lines and those that
 // begin with '#' do not count.
 //
-// The first release read the bytes as they stood, with the mark or the empty halves
-// of characters that some editors write. Where all nodes had copies of such a file
-// those bytes were the secret, so they still are one too. A comment that was taken for
-// a secret is none any more: anybody could guess it.
+// The first release read the bytes as they stood, with the byte-order mark or the zero bytes of
+// UTF-16 that some editors write. Where all nodes had copies of such a file those bytes were the
+// secret, so they still are one too. A comment that was taken for a secret is none any more:
+// anybody could guess it.
 func parseSecrets(content []byte) (joinSecrets, error) {
 	list := secretLines(textfile.Decode(content))
 	if len(list) == 0 {
@@ -65,15 +65,16 @@ func parseSecrets(content []byte) (joinSecrets, error) {
 func secretLines(text string) (list []string) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
-		if bare := strings.TrimLeftFunc(line, isMark); bare != "" && bare[0] != '#' {
+		if bare := strings.TrimLeftFunc(line, isEncodingMark); bare != "" && bare[0] != '#' {
 			list = append(list, line)
 		}
 	}
 	return list
 }
 
-// isMark tells what an editor puts before the first character of a line.
-func isMark(r rune) bool { return r == '\ufeff' || r == 0 || r == utf8.RuneError }
+// isEncodingMark reports whether r is what a byte-order mark or UTF-16 leaves before a line's first
+// character.
+func isEncodingMark(r rune) bool { return r == '\ufeff' || r == 0 || r == utf8.RuneError }
 
 // secretSource returns what gives each handshake the join secrets.
 func (c *Config) secretSource() (func() joinSecrets, error) {

@@ -715,7 +715,7 @@ func TestNoWarningForCallersAtABadMoment(t *testing.T) {
 		forgetting.Wait()
 		b.close()
 		late, _ := net.Pipe()
-		b.r.take(late) // accepted just before the listener closed
+		b.r.acceptConn(late) // accepted just before the listener closed
 		if log.has("level=WARN", "refused") {
 			t.Errorf("got %s, want no warning", &log)
 		}

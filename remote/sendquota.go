@@ -7,18 +7,18 @@ import (
 
 // quota is what the user lanes to one peer may hold together, in bytes.
 type quota struct {
-	gate  // to those who wait for room
-	limit int64
-	used  atomic.Int64
+	notifier // wakes the senders that wait for room
+	limit    int64
+	used     atomic.Int64
 }
 
-// take reserves n bytes, if they are free.
-func (r *quota) take(n int) bool { return r.takeUpTo(r.limit, n) }
+// acquire reserves n bytes, if they are free.
+func (r *quota) acquire(n int) bool { return r.acquireUpTo(r.limit, n) }
 
-// reserve is the limit for refusals, which may take an eighth more.
-func (r *quota) reserve() int64 { return r.limit + r.limit/8 }
+// refusalLimit is the limit for refusals, which may take an eighth more.
+func (r *quota) refusalLimit() int64 { return r.limit + r.limit/8 }
 
-func (r *quota) takeUpTo(limit int64, n int) bool {
+func (r *quota) acquireUpTo(limit int64, n int) bool {
 	for {
 		used := r.used.Load()
 		if used+int64(n) > limit {
@@ -30,45 +30,45 @@ func (r *quota) takeUpTo(limit int64, n int) bool {
 	}
 }
 
-// free gives n bytes back.
-func (r *quota) free(n int) {
+// release gives n bytes back.
+func (r *quota) release(n int) {
 	if n == 0 {
 		return
 	}
 	r.used.Add(-int64(n))
-	r.open()
+	r.broadcast()
 }
 
-// gate is where goroutines wait for something to change. The zero gate is closed.
-type gate struct {
-	waits atomic.Bool // somebody waits, or did
+// notifier is a condition variable that can be used in a select. The zero value is ready.
+type notifier struct {
+	hasWaiters atomic.Bool // somebody waits, or did
 
-	mu    sync.Mutex
-	again chan struct{} // closed when the gate opens; nil: nobody waits
+	mu sync.Mutex
+	ch chan struct{} // closed by broadcast; nil: nobody waits
 }
 
-// wait returns a channel that is closed when the gate opens. Whoever called it looks
-// once more whether there is anything to wait for.
-func (g *gate) wait() <-chan struct{} {
+// wait returns a channel that the next broadcast closes. The caller must check its condition again
+// before it blocks.
+func (g *notifier) wait() <-chan struct{} {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.again == nil {
-		g.again = make(chan struct{})
-		g.waits.Store(true)
+	if g.ch == nil {
+		g.ch = make(chan struct{})
+		g.hasWaiters.Store(true)
 	}
-	return g.again
+	return g.ch
 }
 
-// open lets everybody who waits go on.
-func (g *gate) open() {
-	if !g.waits.Load() {
+// broadcast wakes all waiters.
+func (g *notifier) broadcast() {
+	if !g.hasWaiters.Load() {
 		return
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.again != nil {
-		close(g.again)
-		g.again = nil
-		g.waits.Store(false)
+	if g.ch != nil {
+		close(g.ch)
+		g.ch = nil
+		g.hasWaiters.Store(false)
 	}
 }

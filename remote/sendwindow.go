@@ -14,14 +14,14 @@ import (
 //	confirmed │ written │ taken for the connection │ to be taken
 //	          └ frames[0]  └ written                  └ sent
 type sendWindow struct {
-	frames    []*batch
-	sent      int       // how many of them have been taken for the connection
-	written   int       // how many of these have been written
-	bytes     int       // of all frames
-	fragments int       // bytes of fragments among them
-	seq       uint64    // of the newest frame
-	ack       uint64    // the highest number that was acknowledged
-	since     time.Time // of that, or since when one is expected
+	frames       []*batch
+	sent         int       // how many of them have been taken for the connection
+	written      int       // how many of these have been written
+	bytes        int       // of all frames
+	fragments    int       // bytes of fragments among them
+	seq          uint64    // of the newest frame
+	ack          uint64    // the highest number that was acknowledged
+	waitingSince time.Time // when ack last rose, or since when an ack is expected
 }
 
 // isFull reports whether as much is under way as may be.
@@ -50,8 +50,8 @@ func (w *sendWindow) abandon(transfer uint64) {
 	w.push(&batch{buf: end.AppendHead(nil), seq: w.seq})
 }
 
-// begin prepares for a new connection, whose other side has received frames up to a number.
-func (w *sendWindow) begin(received uint64) {
+// resume prepares for a new connection, whose other side has received frames up to a number.
+func (w *sendWindow) resume(received uint64) {
 	w.sent = 0
 	for _, b := range w.frames {
 		if b.seq <= received && b.tries > 0 {
@@ -71,21 +71,21 @@ func (w *sendWindow) acknowledge(seq uint64, now time.Time) bool {
 		return false
 	}
 	if seq > w.ack {
-		w.ack, w.since = seq, now
+		w.ack, w.waitingSince = seq, now
 	}
 	return true
 }
 
-// flush notes that what was taken for the connection is written.
-func (w *sendWindow) flush(now time.Time) {
+// markWritten notes that what was taken for the connection is written.
+func (w *sendWindow) markWritten(now time.Time) {
 	if w.written == 0 {
-		w.since = now
+		w.waitingSince = now
 	}
 	w.written = w.sent
 }
 
-// done returns the frames that are written and acknowledged, which drop forgets.
-func (w *sendWindow) done() []*batch {
+// ackedFrames returns the frames that are written and acknowledged, which drop forgets.
+func (w *sendWindow) ackedFrames() []*batch {
 	n := 0
 	for n < w.written && w.frames[n].seq <= w.ack {
 		n++
@@ -102,8 +102,8 @@ func (w *sendWindow) drop(n int) {
 	w.sent, w.written = w.sent-n, w.written-n
 }
 
-// hollow puts an empty batch in the place of a frame, whose number may be waited for.
-func (w *sendWindow) hollow(b *batch) {
+// blankFrame puts an empty batch in the place of a frame, whose number may be waited for.
+func (w *sendWindow) blankFrame(b *batch) {
 	w.bytes -= b.len()
 	w.fragments -= len(b.data)
 	*b = batch{buf: wire.BeginBatch(nil), tries: b.tries, seq: b.seq}
@@ -118,10 +118,10 @@ func (w *sendWindow) clear() { *w = sendWindow{seq: w.seq + 1, ack: w.seq + 1} }
 // seal completes a frame with its number.
 func (b *batch) seal(seq uint64) {
 	b.seq = seq
-	if b.of == nil {
+	if b.transfer == nil {
 		wire.EndBatch(b.buf, seq)
 		return
 	}
-	f := wire.Fragment{Seq: seq, Transfer: b.of.id, Size: uint64(b.of.size()), Data: b.data}
+	f := wire.Fragment{Seq: seq, Transfer: b.transfer.id, Size: uint64(b.transfer.size()), Data: b.data}
 	b.buf = f.AppendHead(make([]byte, 0, wire.FragmentHead))
 }

@@ -52,14 +52,14 @@ func Spawn[M any](ctx context.Context, r *Remote, address string, k actor.Kind[M
 	if err != nil {
 		return actor.Ref[M]{}, err
 	}
-	return actor.RefOf[M](r.sys.(actors).System, pid), nil
+	return actor.RefOf[M](r.sys.(systemAdapter).System, pid), nil
 }
 
 func (r *Remote) spawn(ctx context.Context, address, kind, id, name string) (*pa.PID, error) {
 	if address == r.self.Address {
-		return result(r.spawnHere(&remotepb.Spawn{Kind: kind, ActorId: id, Name: name}), address, kind, name)
+		return parseSpawned(r.spawnLocal(&remotepb.Spawn{Kind: kind, ActorId: id, Name: name}), address, kind, name)
 	}
-	p := r.reach(address)
+	p := r.ensureValidPeer(address)
 	if p == nil {
 		return nil, fmt.Errorf("remote: spawn %s: no address: %q", kind, address)
 	}
@@ -80,14 +80,14 @@ func (r *Remote) spawn(ctx context.Context, address, kind, id, name string) (*pa
 		if a.err != nil {
 			return nil, fmt.Errorf("remote: spawn %s at %s: %w", kind, address, a.err)
 		}
-		return result(a.answer, a.address, kind, name)
+		return parseSpawned(a.answer, a.address, kind, name)
 	case <-ctx.Done():
 		return nil, fmt.Errorf("remote: spawn %s at %s: %w", kind, address, ctx.Err())
 	}
 }
 
-// result makes a PID or an error of an answer.
-func result(a *remotepb.Spawned, address, kind, name string) (*pa.PID, error) {
+// parseSpawned makes a PID or an error of an answer.
+func parseSpawned(a *remotepb.Spawned, address, kind, name string) (*pa.PID, error) {
 	switch a.Code {
 	case "":
 		if !checkID(a.Actor) {
@@ -103,9 +103,9 @@ func result(a *remotepb.Spawned, address, kind, name string) (*pa.PID, error) {
 	return nil, fmt.Errorf("remote: spawn %s at %s: %w", kind, address, &actor.Failure{Code: a.Failure, Text: a.Text})
 }
 
-// spawn carries out a request of another node, in a goroutine of its own: the
+// handleSpawn carries out a request of another node, in a goroutine of its own: the
 // constructor is the user's and may take its time.
-func (c *inbound) spawn(body []byte) error {
+func (c *inbound) handleSpawn(body []byte) error {
 	m, err := wire.Unmarshal[remotepb.Spawn](wire.KindSpawn, body)
 	if err != nil {
 		return err
@@ -113,29 +113,29 @@ func (c *inbound) spawn(body []byte) error {
 	if n := max(len(m.Kind), len(m.ActorId), len(m.Name)); n > wire.MaxText {
 		return wire.Malformed("spawn: text of %d bytes, limit %d", n, wire.MaxText)
 	}
-	c.ack.post()
-	if a := c.r.judgeName(m.Name); a != nil {
+	c.ack.countPost()
+	if a := c.r.checkSpawnName(m.Name); a != nil {
 		c.r.count.notExposed.Add(1)
 		c.r.warn(a.Code, "spawn refused", "from", c.p.address, "kind", clip(m.Kind), "name", clip(m.Name))
 		return c.sendSpawned(m.Id, a)
 	}
-	if !c.p.takeSpawn() {
+	if !c.p.acquireSpawnToken() {
 		return c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: FailureBusy, Text: "too many actors are being started"})
 	}
-	if !c.r.start(func() { c.carryOut(m) }) {
-		c.p.giveSpawn()
+	if !c.r.startGoroutine(func() { c.runSpawn(m) }) {
+		c.p.releaseSpawnToken()
 		return ErrClosed
 	}
 	return nil
 }
 
-// judgeName refuses a name that the caller could not reach afterwards: so nobody
+// checkSpawnName refuses a name that the caller could not reach afterwards: so nobody
 // elsewhere can take a name that a service of this node counts on.
-func (r *Remote) judgeName(name string) *remotepb.Spawned {
+func (r *Remote) checkSpawnName(name string) *remotepb.Spawned {
 	if name == "" {
 		return nil
 	}
-	switch err := r.unreachable(name); {
+	switch err := r.checkExposed(name); {
 	case strings.ContainsRune(name, '#') || r.sys.Reach(name) != actor.ReachNamed:
 		return &remotepb.Spawned{Code: spawnBadName}
 	case err != nil:
@@ -144,10 +144,10 @@ func (r *Remote) judgeName(name string) *remotepb.Spawned {
 	return nil
 }
 
-// takeSpawn takes one of the tokens of the node and of the peer. The peer's are
+// acquireSpawnToken takes one of the tokens of the node and of the peer. The peer's are
 // fewer: constructors of one kind that hang do not keep other peers from starting
 // theirs.
-func (p *peer) takeSpawn() bool {
+func (p *peer) acquireSpawnToken() bool {
 	if p.spawns.Add(1) > maxPeerSpawns {
 		p.spawns.Add(-1)
 		return false
@@ -161,19 +161,19 @@ func (p *peer) takeSpawn() bool {
 	}
 }
 
-func (p *peer) giveSpawn() {
+func (p *peer) releaseSpawnToken() {
 	p.spawns.Add(-1)
 	<-p.r.spawns
 }
 
-// carryOut starts an actor and answers, in time. The constructor cannot be called
-// off: it keeps its token for as long as it runs, and what it makes after the
-// answer is stopped, since nobody knows of it.
-func (c *inbound) carryOut(m *remotepb.Spawn) {
+// runSpawn starts an actor and answers within SpawnTimeout. The constructor cannot be cancelled,
+// and keeps its token while it runs. An actor that starts after the timeout is stopped, since
+// nobody knows of it.
+func (c *inbound) runSpawn(m *remotepb.Spawn) {
 	made := make(chan *remotepb.Spawned, 1)
 	go func() {
-		defer c.p.giveSpawn()
-		made <- c.r.spawnHere(m)
+		defer c.p.releaseSpawnToken()
+		made <- c.r.spawnLocal(m)
 	}()
 	select {
 	case a := <-made:
@@ -182,11 +182,11 @@ func (c *inbound) carryOut(m *remotepb.Spawn) {
 	case <-time.After(c.r.cfg.SpawnTimeout):
 		c.r.warn(FailureTimeout, "starting an actor takes too long", "from", c.p.address, "kind", m.Kind)
 		c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: FailureTimeout, Text: "starting the actor took too long"})
-	case <-c.r.halt: // the connection ends, which tells the other side
+	case <-c.r.closeStarted: // the connection ends, which tells the other side
 	}
 	go func() { // Close does not wait for it
 		if a := <-made; a.Code == "" {
-			c.r.toLocal(a.Actor, &pa.Stop{})
+			c.r.sendLocalSystem(a.Actor, &pa.Stop{})
 		}
 	}()
 }
@@ -200,8 +200,7 @@ func (c *inbound) sendSpawned(id uint64, a *remotepb.Spawned) error {
 	return c.send(frame)
 }
 
-// spawnHere starts an actor of this node.
-func (r *Remote) spawnHere(m *remotepb.Spawn) (a *remotepb.Spawned) {
+func (r *Remote) spawnLocal(m *remotepb.Spawn) (a *remotepb.Spawned) {
 	defer func() {
 		if v := recover(); v != nil {
 			r.count.panics.Add(1)
@@ -224,5 +223,5 @@ func (r *Remote) spawnHere(m *remotepb.Spawn) (a *remotepb.Spawned) {
 	return &remotepb.Spawned{Code: spawnFailure, Failure: FailureSpawn, Text: clip(err.Error())}
 }
 
-// clip makes of a text for an operator one that any node can take.
+// clip shortens a text for an operator and makes it valid UTF-8, so that any node accepts it.
 func clip(s string) string { return strings.ToValidUTF8(s[:min(len(s), 2048)], "\uFFFD") }

@@ -113,9 +113,9 @@ func (d *dropCounters) of(reason error) *atomic.Uint64 {
 	return &d.other
 }
 
-// lose counts a user message for p that cannot be delivered, and makes it a dead letter,
+// dropMessage counts a user message for p that cannot be delivered, and makes it a dead letter,
 // unless nobody misses it.
-func (p *peer) lose(to, from *pa.PID, msg any, reason error) {
+func (p *peer) dropMessage(to, from *pa.PID, msg any, reason error) {
 	if errors.Is(reason, actor.ErrMailboxFull) {
 		p.r.count.overflow.Add(1)
 	}
@@ -126,19 +126,19 @@ func (p *peer) lose(to, from *pa.PID, msg any, reason error) {
 	}
 }
 
-// probe measures how long one acknowledgement takes. Its owner locks.
-type probe struct {
+// ackProbe measures how long one acknowledgement takes. Its owner locks.
+type ackProbe struct {
 	seq uint64 // 0: none is under way
 	at  time.Time
 }
 
-func (p *probe) start(seq uint64) {
+func (p *ackProbe) start(seq uint64) {
 	if p.seq == 0 {
 		p.seq, p.at = seq, time.Now()
 	}
 }
 
-func (p *probe) end(ack uint64, stats *laneCounters) {
+func (p *ackProbe) end(ack uint64, stats *laneCounters) {
 	if p.seq == 0 || ack < p.seq {
 		return
 	}
@@ -153,9 +153,9 @@ func (p *probe) end(ack uint64, stats *laneCounters) {
 // Stats returns the counters. Any goroutine.
 func (r *Remote) Stats() Stats {
 	r.mu.Lock()
-	peers, inbound, sent := len(r.peers), len(r.conns), r.formerly
+	peers, inbound, sent := len(r.peers), len(r.conns), r.sentToForgotten
 	for _, p := range r.peers {
-		sent += p.sentHere()
+		sent += p.sentCount()
 	}
 	r.mu.Unlock()
 	c := &r.count
@@ -173,9 +173,9 @@ func (r *Remote) Stats() Stats {
 	}
 }
 
-// sentHere is how many user messages were taken for the peer. Its lanes count them: a
+// sentCount is how many user messages were taken for the peer. Its lanes count them: a
 // counter of all would be one more that each message has to wait for.
-func (p *peer) sentHere() (n uint64) {
+func (p *peer) sentCount() (n uint64) {
 	for _, q := range p.users {
 		n += q.stats.sent.Load()
 	}
@@ -195,7 +195,7 @@ func (r *Remote) PeerStats() []PeerStats {
 
 func (p *peer) stats() PeerStats {
 	p.mu.Lock()
-	s := PeerStats{Address: p.address, UID: p.uid, Removed: p.isGone(), Queued: int(p.quota.used.Load())}
+	s := PeerStats{Address: p.address, UID: p.uid, Removed: p.isRemoved(), Queued: int(p.quota.used.Load())}
 	p.mu.Unlock()
 	d := &p.drops
 	s.Dropped = Drops{

@@ -43,11 +43,11 @@ func (r *Remote) Succeed(ln net.Listener) (*Remote, error) {
 	if self.UID <= r.self.UID {
 		return nil, &IncarnationError{Address: self.Address, Want: r.self.UID + 1, Got: self.UID}
 	}
-	next := newRemote(r.sys, self, ln, r.cfg, r.guards, r.exposure)
+	next := newRemote(r.sys, self, ln, r.cfg, r.credentials, r.exposure)
 	next.succession = r.succession
 	r.succession.current.Store(next)
 	r.dropPeers() // only now: a watch that is set on hearing of an end must not be left with r
-	next.begun()
+	next.startLoops()
 	return next, nil
 }
 

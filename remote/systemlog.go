@@ -43,16 +43,15 @@ type systemItem struct {
 	seq uint64
 }
 
-// systemLog holds the system messages that the other side has not
-// acknowledged. It is a set, not a history: what a newer one makes void is
-// forgotten, so its size is bounded by the watches that live, however long the
-// peer cannot be reached. Its owner locks.
+// systemLog holds the system messages that the other side has not acknowledged. It is a set, not a
+// history: a message that a newer one replaces is forgotten, so its size is bounded by the watches
+// that live, however long the peer cannot be reached. Its owner locks.
 type systemLog struct {
-	seq     uint64
-	taken   uint64 // the highest number written on the connection
-	pending map[systemKey]*systemItem
-	unsent  []*systemItem // in order; void ones are skipped
-	flight  []*systemItem // written, in order
+	seq         uint64
+	lastWritten uint64 // the highest number written on the connection
+	pending     map[systemKey]*systemItem
+	unsent      []*systemItem // in order; obsolete ones are skipped
+	inflight    []*systemItem // written, in order
 }
 
 // put adds a message. It is false when there is no room.
@@ -71,31 +70,31 @@ func (l *systemLog) put(m systemMessage) bool {
 	l.pending[m.key()] = item
 	l.unsent = append(l.unsent, item)
 	if len(l.unsent) > 2*len(l.pending)+64 {
-		l.unsent = slices.DeleteFunc(l.unsent, l.void)
+		l.unsent = slices.DeleteFunc(l.unsent, l.isObsolete)
 	}
 	return true
 }
 
-// void reports whether a newer message replaced the item, or it was acknowledged.
-func (l *systemLog) void(i *systemItem) bool { return l.pending[i.key()] != i }
+// isObsolete reports whether a newer message replaced the item, or it was acknowledged.
+func (l *systemLog) isObsolete(i *systemItem) bool { return l.pending[i.key()] != i }
 
 func (l *systemLog) sendable() bool { return len(l.unsent) > 0 }
-func (l *systemLog) unacked() bool  { return len(l.flight) > 0 }
+func (l *systemLog) unacked() bool  { return len(l.inflight) > 0 }
 func (l *systemLog) empty() bool    { return len(l.pending) == 0 }
 
 // resume begins a new connection, whose other side has received the messages
 // up to a number.
 func (l *systemLog) resume(received uint64) {
 	maps.DeleteFunc(l.pending, func(_ systemKey, i *systemItem) bool { return i.seq <= received })
-	l.lost()
+	l.disconnected()
 	slices.SortFunc(l.unsent, func(a, b *systemItem) int { return cmp.Compare(a.seq, b.seq) })
-	l.taken = min(received, l.seq)
+	l.lastWritten = min(received, l.seq)
 }
 
-// next appends the frames to write.
-func (l *systemLog) next(b net.Buffers) net.Buffers {
+// nextFrames appends the frames to write.
+func (l *systemLog) nextFrames(b net.Buffers) net.Buffers {
 	for _, i := range l.unsent {
-		if l.void(i) {
+		if l.isObsolete(i) {
 			continue
 		}
 		frame, err := wire.AppendFrame(nil, wire.KindSystem, &remotepb.System{
@@ -107,37 +106,37 @@ func (l *systemLog) next(b net.Buffers) net.Buffers {
 			continue
 		}
 		b = append(b, frame)
-		l.flight = append(l.flight, i)
-		l.taken = i.seq
+		l.inflight = append(l.inflight, i)
+		l.lastWritten = i.seq
 	}
 	clear(l.unsent)
 	l.unsent = l.unsent[:0]
 	return b
 }
 
-func (l *systemLog) acked(seq uint64) error {
-	if seq > l.taken {
+func (l *systemLog) handleAck(seq uint64) error {
+	if seq > l.lastWritten {
 		return wire.Malformed("ack of system message %d, which was not sent", seq)
 	}
 	n := 0
-	for n < len(l.flight) && l.flight[n].seq <= seq {
-		if i := l.flight[n]; !l.void(i) {
+	for n < len(l.inflight) && l.inflight[n].seq <= seq {
+		if i := l.inflight[n]; !l.isObsolete(i) {
 			delete(l.pending, i.key())
 		}
 		n++
 	}
-	l.flight = slices.Delete(l.flight, 0, n)
+	l.inflight = slices.Delete(l.inflight, 0, n)
 	return nil
 }
 
-// lost ends the connection: what was not acknowledged is to be sent again, in
+// disconnected ends the connection: what was not acknowledged is to be sent again, in
 // the order that resume will make.
-func (l *systemLog) lost() {
-	l.flight, l.unsent = nil, slices.AppendSeq(l.unsent[:0], maps.Values(l.pending))
+func (l *systemLog) disconnected() {
+	l.inflight, l.unsent = nil, slices.AppendSeq(l.unsent[:0], maps.Values(l.pending))
 }
 
 // clear forgets all messages. Numbers go on.
 func (l *systemLog) clear() {
 	clear(l.pending)
-	l.unsent, l.flight, l.taken = nil, nil, l.seq
+	l.unsent, l.inflight, l.lastWritten = nil, nil, l.seq
 }

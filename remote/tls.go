@@ -50,15 +50,15 @@ func pairOf(base *tls.Config) *tlsPair {
 	client.RootCAs = cmp.Or(client.RootCAs, client.ClientCAs)
 	if len(client.Certificates) > 0 && client.GetClientCertificate == nil {
 		client.GetClientCertificate = func(r *tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			return choose(client.Certificates, r), nil
+			return chooseCertificate(client.Certificates, r), nil
 		}
 	}
 	return &tlsPair{server: server, client: client}
 }
 
-// choose returns the certificate to show to the side that was called: one that it accepts,
-// else the first. Without any it could only say that none came, not what is wrong with it.
-func choose(all []tls.Certificate, r *tls.CertificateRequestInfo) *tls.Certificate {
+// chooseCertificate returns a client certificate that the server accepts, or else the first. If
+// none were sent, the server could not report what is wrong with it.
+func chooseCertificate(all []tls.Certificate, r *tls.CertificateRequestInfo) *tls.Certificate {
 	for i := range all {
 		if r.SupportsCertificate(&all[i]) == nil {
 			return &all[i]
@@ -87,18 +87,17 @@ func checkTLS(c *tls.Config, self string) error {
 	if len(c.Certificates) > 0 && len(c.Certificates[0].Certificate) > 0 {
 		if leaf, err := x509.ParseCertificate(c.Certificates[0].Certificate[0]); err != nil {
 			fault("Certificates: %w", err)
-		} else if err := covers(leaf, self); err != nil {
+		} else if err := checkCertificateAddress(leaf, self); err != nil {
 			fault("Certificates: %w", err)
 		}
 	}
 	return errors.Join(faults...)
 }
 
-// covers reports whether a certificate is for the node at an address: its host is
-// among the names and IP addresses. A certificate with URIs of the form
-// pando://host:port is for those addresses only, which tells apart the nodes of
-// one machine.
-func covers(leaf *x509.Certificate, address string) error {
+// checkCertificateAddress checks that a certificate is for the node at an address: its host is
+// among the names and IP addresses. A certificate with URIs of the form pando://host:port is for
+// those addresses only, which tells apart the nodes of one machine.
+func checkCertificateAddress(leaf *x509.Certificate, address string) error {
 	if address == "" { // of Config.Check: not known yet
 		return nil
 	}
@@ -144,7 +143,7 @@ func (f TLSFiles) load(self string, content [][]byte) (*tlsPair, error) {
 	if err != nil {
 		return nil, fmt.Errorf("certificate %s with key %s: %w", f.Cert, f.Key, err)
 	}
-	if err := covers(cert.Leaf, self); err != nil {
+	if err := checkCertificateAddress(cert.Leaf, self); err != nil {
 		return nil, fmt.Errorf("certificate %s: %w", f.Cert, err)
 	}
 	pool := x509.NewCertPool()
@@ -156,9 +155,9 @@ func (f TLSFiles) load(self string, content [][]byte) (*tlsPair, error) {
 	return pair, nil
 }
 
-// signed tells whether an authority that this node trusts has signed its own certificate,
-// whatever the time is.
-func (p *tlsPair) signed() bool {
+// trustsOwnCertificate tells whether an authority that this node trusts has signed its own
+// certificate, whatever the time is.
+func (p *tlsPair) trustsOwnCertificate() bool {
 	cert, between := p.server.Certificates[0], x509.NewCertPool()
 	for _, der := range cert.Certificate[1:] {
 		if c, err := x509.ParseCertificate(der); err == nil {
@@ -169,18 +168,18 @@ func (p *tlsPair) signed() bool {
 	return !errors.As(err, new(x509.UnknownAuthorityError))
 }
 
-// set tells whether any file is named.
-func (f TLSFiles) set() bool { return f != TLSFiles{} }
+// isSet tells whether any file is named.
+func (f TLSFiles) isSet() bool { return f != TLSFiles{} }
 
 // tlsSource returns what gives each handshake its configuration; nil for plain text.
 func (c *Config) tlsSource(self string) (func() *tlsPair, error) {
 	switch {
-	case c.TLS != nil && c.TLSFiles.set():
+	case c.TLS != nil && c.TLSFiles.isSet():
 		return nil, errors.New("both TLS and TLSFiles are set: want one")
 	case c.TLS != nil:
 		pair := pairOf(c.TLS)
 		return func() *tlsPair { return pair }, checkTLS(c.TLS, self)
-	case !c.TLSFiles.set():
+	case !c.TLSFiles.isSet():
 		return nil, nil
 	}
 	f := c.TLSFiles
@@ -193,7 +192,7 @@ func (c *Config) tlsSource(self string) (func() *tlsPair, error) {
 		switch {
 		case err != nil:
 			return nil, err
-		case pair.signed():
+		case pair.trustsOwnCertificate():
 			accepted = content[2]
 		case bytes.Equal(accepted, content[2]):
 			return nil, fmt.Errorf("certificate %s: none of the authorities in %s has signed it, as they had the former one", f.Cert, f.CA)
@@ -279,10 +278,10 @@ func (r *Remote) acceptTLS(plain net.Conn) (net.Conn, error) {
 	return nil, err
 }
 
-// vouched reports whether the certificate of the other side is for the address
-// that it claims. Without this, any member could speak for any other, and
-// end another's connections by claiming its address with a higher UID.
-func vouched(conn net.Conn, address string) error {
+// verifyPeerAddress checks that the certificate of the other side is for the address that it
+// claims. Without this, any member could speak for any other, and end another's connections by
+// claiming its address with a higher UID.
+func verifyPeerAddress(conn net.Conn, address string) error {
 	c := tlsOf(conn)
 	if c == nil {
 		return nil
@@ -291,5 +290,5 @@ func vouched(conn net.Conn, address string) error {
 	if state.Version < tls.VersionTLS13 || len(state.VerifiedChains) == 0 {
 		return errors.New("its certificate was not verified") // by a hook that gave another configuration
 	}
-	return covers(state.PeerCertificates[0], address)
+	return checkCertificateAddress(state.PeerCertificates[0], address)
 }

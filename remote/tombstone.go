@@ -19,16 +19,16 @@ import (
 type tombstone struct {
 	uid, removed uint64
 	since        time.Time
-	expired      bool       // it holds only for the streams
-	streams      []progress // of the incarnation uid, which may repeat messages
+	expired      bool             // only uid and streams still count, to detect duplicates
+	streams      []streamProgress // of the incarnation uid, which may repeat messages
 }
 
-// progress is what is left of a stream.
-type progress struct {
-	key           streamKey
-	batch, system uint64
-	partial       wire.Partial // without its bytes
-	held          map[watchKey]heldWatch
+// streamProgress is what is left of a stream.
+type streamProgress struct {
+	key                 streamKey
+	batchSeq, systemSeq uint64
+	partial             wire.Partial // without its bytes
+	held                map[watchKey]heldTerminated
 }
 
 // unusedAtLimit is how long a peer must be unused to be forgotten when there are
@@ -36,18 +36,18 @@ type progress struct {
 // always is.
 const unusedAtLimit = time.Minute
 
-// forgetIf forgets a peer if nothing needs it and it has been unused for so
+// forgetIfUnused forgets a peer if nothing needs it and it has been unused for so
 // long, or is removed.
-func (p *peer) forgetIf(unused time.Duration) {
+func (p *peer) forgetIfUnused(unused time.Duration) {
 	if isTunnelled(p.address) {
 		unused = min(unused, unusedAtLimit)
-		p.forsake(unused)
+		p.expireWatches(unused)
 	}
-	p.turn.Lock()
-	defer p.turn.Unlock()
+	p.incarnationMu.Lock()
+	defer p.incarnationMu.Unlock()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.forgotten || !p.isGone() && time.Since(p.used) < unused || p.inUse() || !p.shut() {
+	if p.forgotten || !p.isRemoved() && time.Since(p.lastUsedAt) < unused || p.inUse() || !p.forgetQueues() {
 		return
 	}
 	p.forgotten = true
@@ -56,42 +56,42 @@ func (p *peer) forgetIf(unused time.Duration) {
 	defer r.mu.Unlock()
 	delete(r.peers, p.address)
 	delete(r.aliases, p)
-	r.sweepAt--                // its tombstone too waits for a sweep
-	r.formerly += p.sentHere() // no more will come: its queues are shut
+	r.sweepAt--                        // its tombstone too waits for a sweep
+	r.sentToForgotten += p.sentCount() // no more will come: its queues are shut
 	r.recent.CompareAndSwap(p, nil)
 	// Another spelling of an address is told of no removal or next incarnation, so it has to dial.
 	if p.uid != 0 && (p.canonical == "" || p.canonical == p.address) {
-		r.tombs[p.address] = tombstone{p.uid, p.removed, time.Now(), false, p.takeStreams()}
+		r.tombstones[p.address] = tombstone{p.uid, p.removedUID, time.Now(), false, p.takeStreams()}
 	}
 }
 
 // takeStreams takes out the streams for the tombstone, without parts of large messages.
 // A Terminated that is held stays: its watch may be at another spelling. p.mu is held.
-func (p *peer) takeStreams() (all []progress) {
+func (p *peer) takeStreams() (all []streamProgress) {
 	for k, s := range p.streams {
-		if batch, system := s.batch.Load(), s.system.Load(); batch != 0 || system != 0 || len(s.held) > 0 {
+		if batch, system := s.batchSeq.Load(), s.systemSeq.Load(); batch != 0 || system != 0 || len(s.held) > 0 {
 			s.partial.Discard()
-			all = append(all, progress{k, batch, system, s.partial, s.held})
+			all = append(all, streamProgress{k, batch, system, s.partial, s.held})
 		}
 	}
 	p.streams = nil
 	return all
 }
 
-// recall ends the tombstone of a peer whose incarnation is known, and takes the streams
-// over if they are of that one. r.mu is held, and p.mu unless the peer is new.
-func (p *peer) recall() {
-	t := p.r.tombs[p.address]
-	delete(p.r.tombs, p.address)
+// restoreFromTombstone deletes the tombstone of a peer whose incarnation is known, and takes the
+// streams over if they are of that one. r.mu is held, and p.mu unless the peer is new.
+func (p *peer) restoreFromTombstone() {
+	t := p.r.tombstones[p.address]
+	delete(p.r.tombstones, p.address)
 	if t.uid != p.uid {
 		return
 	}
 	for _, was := range t.streams {
 		s := p.stream(was.key)
-		s.batch.Store(was.batch)
-		s.system.Store(was.system)
+		s.batchSeq.Store(was.batchSeq)
+		s.systemSeq.Store(was.systemSeq)
 		s.partial, s.held = was.partial, was.held
-		s.holds.Store(len(s.held) > 0)
+		s.hasHeld.Store(len(s.held) > 0)
 	}
 }
 
@@ -101,7 +101,7 @@ func (p *peer) setUID(uid uint64) {
 	if p.uid = uid; first && !p.forgotten {
 		p.r.mu.Lock()
 		defer p.r.mu.Unlock()
-		p.recall()
+		p.restoreFromTombstone()
 	}
 }
 
@@ -128,9 +128,9 @@ func (p *peer) isConnected() bool {
 	return p.tunnel.Load() != nil || len(p.inbounds(anyStream)) > 0
 }
 
-// shut has the queues refuse everything with errForgotten, if all are empty.
+// forgetQueues has the queues refuse everything with errForgotten, if all are empty.
 // p.mu is held.
-func (p *peer) shut() bool {
+func (p *peer) forgetQueues() bool {
 	n := 0
 	for n < len(p.users) && p.users[n].forget() {
 		n++
@@ -139,7 +139,7 @@ func (p *peer) shut() bool {
 		return true
 	}
 	for _, q := range p.users[:n] {
-		q.remember()
+		q.undoForget()
 	}
 	return false
 }
@@ -148,57 +148,57 @@ func (p *peer) shut() bool {
 func (q *userQueue) forget() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if len(q.window.frames) > 0 || len(q.open) > 0 || len(q.flows.by) > 0 {
+	if len(q.window.frames) > 0 || len(q.open) > 0 || len(q.flows.byReceiver) > 0 {
 		return false
 	}
-	q.kept, q.refuse = q.refuse, errForgotten
-	q.quota.open()
+	q.savedRefuseErr, q.refuseErr = q.refuseErr, errForgotten
+	q.quota.broadcast()
 	return true
 }
 
-// remember takes forget back.
-func (q *userQueue) remember() {
+// undoForget reverts forget.
+func (q *userQueue) undoForget() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.refuse = q.kept
+	q.refuseErr = q.savedRefuseErr
 }
 
 // sweep forgets the peers that nobody has used for a time, and the tombstones
 // that are old or find no room.
 func (r *Remote) sweep(unused time.Duration) {
 	for _, p := range r.allPeers() {
-		p.forgetIf(unused)
+		p.forgetIfUnused(unused)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.sweepAt = 2*len(r.peers) + 64
-	for a, t := range r.tombs {
+	for a, t := range r.tombstones {
 		switch {
 		case t.expired || time.Since(t.since) < r.cfg.ForgetAfter:
 		case len(t.streams) == 0:
-			delete(r.tombs, a)
+			delete(r.tombstones, a)
 		default:
 			t.expired, t.removed = true, 0
-			r.tombs[a] = t
+			r.tombstones[a] = t
 		}
 	}
-	if limit := r.cfg.MaxPeers; len(r.tombs) > limit {
-		r.keepNewest(limit - limit/8) // so that sorting is rare
+	if limit := r.cfg.MaxPeers; len(r.tombstones) > limit {
+		r.trimTombstones(limit - limit/8) // so that sorting is rare
 	}
 }
 
-// keepNewest drops all tombstones but n. r.mu is held.
-func (r *Remote) keepNewest(n int) {
+// trimTombstones drops all tombstones but n. r.mu is held.
+func (r *Remote) trimTombstones(n int) {
 	type aged struct {
 		address string
 		age     time.Duration
 	}
-	all, now := make([]aged, 0, len(r.tombs)), time.Now()
-	for a, t := range r.tombs {
+	all, now := make([]aged, 0, len(r.tombstones)), time.Now()
+	for a, t := range r.tombstones {
 		all = append(all, aged{a, now.Sub(t.since)})
 	}
 	slices.SortFunc(all, func(a, b aged) int { return cmp.Compare(a.age, b.age) })
 	for _, t := range all[n:] {
-		delete(r.tombs, t.address)
+		delete(r.tombstones, t.address)
 	}
 }

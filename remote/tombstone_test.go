@@ -76,7 +76,7 @@ func TestOldestTombstonesMakeRoom(t *testing.T) {
 		}
 		wantTexts(t, "mail", a.texts("box/a"), want...)
 		a.close()
-		if got := len(a.r.tombs); got > limit {
+		if got := len(a.r.tombstones); got > limit {
 			t.Errorf("got %d tombstones, want at most %d", got, limit)
 		}
 	})
@@ -172,7 +172,7 @@ func TestSweepWhileAWatchedActorStops(t *testing.T) {
 		w, _ := a.watcher("w", x)
 		time.Sleep(time.Minute) // only the watch is left
 		c.Cut("a:1", "b:1")
-		q := b.r.peer("a:1").userFor("w")
+		q := b.r.ensurePeer("a:1").queueFor("w")
 		q.mu.Lock() // both come as far as this lock
 		for _, f := range []func(){func() { b.proto.Root.Stop(x) }, func() { b.r.sweep(time.Second) }} {
 			go f()
@@ -202,7 +202,7 @@ func TestWatchByAForgottenSpelling(t *testing.T) {
 		c.crash(b)
 		w, _ := a.watcher("w", &pa.PID{Address: "bee:1", Id: "x"})
 		a.r.Removed(b.node)
-		time.Sleep(firstAnswer + 3*time.Hour)
+		time.Sleep(firstContactTimeout + 3*time.Hour)
 		wantTexts(t, "the watcher", w.take(), "bee:1/x AddressTerminated")
 	})
 }

@@ -527,27 +527,27 @@ func TestBatchesAreAnsweredInBatches(t *testing.T) {
 		} {
 			a.togetherTo(b.pid("box/1"), step.msgs)
 			synctest.Wait()
-			if got := b.r.peer("a:1").many.Load(); got != step.want {
+			if got := b.r.ensurePeer("a:1").busy.Load(); got != step.want {
 				t.Errorf("%s: got many %v, want %v", step.name, got, step.want)
 			}
 		}
 		wantTexts(t, "messages", b.texts("box/1"), "1", "2", "3", "4", "5", "6", "7")
-		for i := 2; i <= calmAfter; i++ {
-			if !b.r.peer("a:1").many.Load() {
-				t.Errorf("the connection is no longer busy after %d lone messages, want %d", i-1, calmAfter)
+		for i := 2; i <= singlesUntilNotBusy; i++ {
+			if !b.r.ensurePeer("a:1").busy.Load() {
+				t.Errorf("the connection is no longer busy after %d lone messages, want %d", i-1, singlesUntilNotBusy)
 			}
 			a.togetherTo(b.pid("box/1"), []any{"8"})
 			synctest.Wait()
 		}
-		if b.r.peer("a:1").many.Load() {
-			t.Errorf("got a busy connection after %d lone messages, want none", calmAfter)
+		if b.r.ensurePeer("a:1").busy.Load() {
+			t.Errorf("got a busy connection after %d lone messages, want none", singlesUntilNotBusy)
 		}
 	})
 }
 
 // togetherTo sends messages in one batch: the lane is not woken until all are there.
 func (n *node) togetherTo(to *pa.PID, msgs []any) {
-	q := n.r.peer(to.Address).userFor(to.Id)
+	q := n.r.ensurePeer(to.Address).queueFor(to.Id)
 	q.mu.Lock()
 	q.idle = false
 	q.mu.Unlock()

@@ -38,12 +38,12 @@ func Connect(sys *actor.System, cfg Config) (*Remote, error) {
 	return Listen(sys, nil, cfg)
 }
 
-// removals is the service by which clients hear of members that were removed: they have no
-// part in the cluster's verdicts. A message names an incarnation. From a client it is a question,
+// removalsService is the service by which clients hear of members that were removed: they have no
+// part in the membership protocol. A message names an incarnation. From a client it is a question,
 // which a node sends back if it knows that this one is gone.
-const removals = "$removals"
+const removalsService = "$removals"
 
-func (r *Remote) hearRemoval(from Node, b []byte) {
+func (r *Remote) handleRemoval(from Node, b []byte) {
 	if len(b) <= 8 {
 		return
 	}
@@ -51,21 +51,21 @@ func (r *Remote) hearRemoval(from Node, b []byte) {
 	case r.ln == nil:
 		r.Removed(n)
 	case !isTunnelled(from.Address): // a node would send it back in turn
-	case n.UID <= r.removedAt(n.Address), n.Address == r.self.Address && n.UID < r.self.UID:
+	case n.UID <= r.removedUID(n.Address), n.Address == r.self.Address && n.UID < r.self.UID:
 		r.postRemoval(from.Address, n)
 	}
 }
 
 func (r *Remote) postRemoval(to string, n Node) {
-	r.Post(Node{Address: to}, removals, append(binary.BigEndian.AppendUint64(nil, n.UID), n.Address...))
+	r.Post(Node{Address: to}, removalsService, append(binary.BigEndian.AppendUint64(nil, n.UID), n.Address...))
 }
 
-// repeatRemoval posts a message again while its tunnel stands: only with the next one does
-// the client ask anew. What the queue itself has refused would fail again without a pause.
-func (r *Remote) repeatRemoval(to Node, b []byte, err error) {
-	p := r.known(to.Address)
+// retryRemoval posts a failed message again while its tunnel is open, since the client asks again
+// only on a new tunnel. A message that the queue itself refused would fail again at once.
+func (r *Remote) retryRemoval(to Node, b []byte, err error) {
+	p := r.lookupPeer(to.Address)
 	if p != nil && p.tunnel.Load() != nil && err != ErrQueueFull && !errors.Is(err, ErrTooLarge) {
-		r.Post(to, removals, b)
+		r.Post(to, removalsService, b)
 	}
 }
 
@@ -85,7 +85,7 @@ func (r *Remote) askForRemovals(at string) {
 	}
 }
 
-func (r *Remote) tellClients(n Node) {
+func (r *Remote) postRemovalToClients(n Node) {
 	for _, p := range r.allPeers() {
 		if isTunnelled(p.address) && p.tunnel.Load() != nil {
 			r.postRemoval(p.address, n)
@@ -97,7 +97,7 @@ func (r *Remote) tellClients(n Node) {
 // name, and certificates for the same host, the one with the higher UID stays. "" is a name
 // that nobody else has.
 func TunnelAddress(name string, cfg Config) (string, error) {
-	host, err := cfg.certified()
+	host, err := cfg.certificateAddress()
 	if err != nil {
 		return "", err
 	}
@@ -108,8 +108,8 @@ func TunnelAddress(name string, cfg Config) (string, error) {
 	return address, nil
 }
 
-// certified returns host:port for which the certificate is good, whatever it is without one.
-func (c *Config) certified() (string, error) {
+// certificateAddress returns a host:port that the certificate covers, or a placeholder without TLS.
+func (c *Config) certificateAddress() (string, error) {
 	source, err := c.tlsSource("")
 	if err != nil {
 		return "", fmt.Errorf("remote: config: %w", err)
@@ -153,45 +153,45 @@ func isTunnelled(address string) bool { return strings.Contains(address, "~") }
 // isTunnelled reports whether all between this node and the peer goes through a tunnel.
 func (p *peer) isTunnelled() bool { return p.r.ln == nil || isTunnelled(p.address) }
 
-// errAway: a tunnel has been broken for a while, or an address has never answered.
-var errAway = errors.New("remote: no connection for too long")
+// errDisconnectedTooLong: a tunnel has been broken for a while, or an address has never answered.
+var errDisconnectedTooLong = errors.New("remote: no connection for too long")
 
 // dial opens a connection for a lane, within a tunnel if there is to be one.
 func (l *lane) dial(ctx context.Context) (net.Conn, error) {
 	p := l.p
 	switch t := p.tunnel.Load(); {
 	case l.kind == remotepb.Lane_LANE_CONTROL && !p.isTunnelled():
-		return redial(ctx, p.address, p.r.cfg.Dial)
+		return dialHedged(ctx, p.address, p.r.cfg.Dial)
 	case l.kind == remotepb.Lane_LANE_TUNNEL || !p.isTunnelled():
 		return p.r.cfg.Dial(ctx, p.address)
 	case t != nil:
 		return t.Dial()
 	case p.r.ln == nil:
-		return p.dig(ctx)
+		return p.dialTunnel(ctx)
 	}
 	return nil, fmt.Errorf("%w: it has no connection to this node", ErrNobody)
 }
 
-// dig opens a tunnel to the peer, and a connection in it.
-func (p *peer) dig(ctx context.Context) (net.Conn, error) {
+// dialTunnel opens a tunnel to the peer, and a connection in it.
+func (p *peer) dialTunnel(ctx context.Context) (net.Conn, error) {
 	select {
-	case p.digging <- struct{}{}:
-		defer func() { <-p.digging }()
+	case p.tunnelDialing <- struct{}{}:
+		defer func() { <-p.tunnelDialing }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 	if t := p.tunnel.Load(); t != nil {
 		return t.Dial()
 	}
-	c, err := p.r.open(ctx, p.address, newLane(p, remotepb.Lane_LANE_TUNNEL, 0))
+	c, err := p.r.openConn(ctx, p.address, newLane(p, remotepb.Lane_LANE_TUNNEL, 0))
 	if refusedWith(err, CodeMalformed) {
 		return nil, refused(CodeVersion, "%s is of a release that knows no tunnels", p.address)
 	}
 	if err != nil {
 		return nil, err
 	}
-	t := p.through(c.Conn, c.frames, true)
-	if !p.r.start(func() { p.r.log.Debug("tunnel ended", "to", p.address, "reason", p.accept(t)) }) {
+	t := p.attachTunnel(c.Conn, c.frames, true)
+	if !p.r.startGoroutine(func() { p.r.log.Debug("tunnel ended", "to", p.address, "reason", p.serveTunnel(t)) }) {
 		t.Close()
 		return nil, ErrClosed
 	}
@@ -199,82 +199,82 @@ func (p *peer) dig(ctx context.Context) (net.Conn, error) {
 	return t.Dial()
 }
 
-// breakOff ends the tunnel of a connection, so that the next is dialled anew, if nothing came
-// through it in all the time that a handshake has. A NAT may have forgotten it without a word;
-// the system would notice after a quarter of an hour.
-func (r *Remote) breakOff(ctx context.Context, conn net.Conn) {
+// closeSilentTunnel closes the tunnel of conn if nothing came through it during a handshake that
+// timed out. The next connection then dials a new tunnel. A NAT may have dropped the old one
+// silently, which TCP would notice only after a quarter of an hour.
+func (r *Remote) closeSilentTunnel(ctx context.Context, conn net.Conn) {
 	c, ok := conn.(*tunnel.Conn)
-	if ok && r.ln == nil && ctx.Err() == context.DeadlineExceeded && c.IsDeaf() {
+	if ok && r.ln == nil && ctx.Err() == context.DeadlineExceeded && c.TunnelSilent() {
 		c.Outer().Close()
 	}
 }
 
-// through makes a connection the tunnel to the peer.
-func (p *peer) through(conn net.Conn, frames *wire.Reader, dialled bool) *tunnel.Tunnel {
+// attachTunnel makes a connection the tunnel to the peer.
+func (p *peer) attachTunnel(conn net.Conn, frames *wire.Reader, dialled bool) *tunnel.Tunnel {
 	t := tunnel.New(conn, frames.Rest(), dialled, p.r.cfg.AckTimeout)
 	p.tunnel.Store(t)
 	for _, l := range p.lanes() {
-		l.retry()
+		l.retryNow()
 	}
 	return t
 }
 
-// accept takes the connections that the peer opens in a tunnel, until that ends.
-func (p *peer) accept(t *tunnel.Tunnel) error {
+// serveTunnel takes the connections that the peer opens in a tunnel, until that ends.
+func (p *peer) serveTunnel(t *tunnel.Tunnel) error {
 	defer p.tunnel.CompareAndSwap(t, nil)
 	for {
 		conn, err := t.Accept()
 		if err != nil {
 			return err
 		}
-		p.r.take(conn)
+		p.r.acceptConn(conn)
 	}
 }
 
-// watchesThere reports whether a watch needs the control lane in a tunnel. A client keeps
+// hasTunnelledWatches reports whether a watch needs the control lane in a tunnel. A client keeps
 // its tunnel open for watches in both directions, and a node must notice that a client is gone.
-func (p *peer) watchesThere() bool {
+func (p *peer) hasTunnelledWatches() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.isTunnelled() && len(p.watching)+len(p.watchers) > 0
 }
 
-// renew sets the watches of local actors once more: a node forgets those of a client that
+// renewWatches sets the watches of local actors once more: a node forgets those of a client that
 // was away, and either side drops a Terminated with the messages that it waits behind.
-func (p *peer) renew() {
+func (p *peer) renewWatches() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.rewatch()
+	p.renewWatchesLocked()
 }
 
-// askToRenew has the peer do so, after messages to it were dropped. It ends the peer's control
-// connection, which may have outlived the fault.
-func (p *peer) askToRenew() {
+// requestWatchRenewal makes the peer renew its watches, after messages to it were dropped. It ends
+// the peer's control connection, which may have outlived the fault.
+func (p *peer) requestWatchRenewal() {
 	p.mu.Lock()
 	conns := p.inbounds(func(k streamKey) bool { return k.lane == remotepb.Lane_LANE_CONTROL })
 	p.mu.Unlock()
 	closeAll(conns)
 }
 
-// forsake ends the watches in both directions if a peer that the cluster will not remove
+// expireWatches ends the watches in both directions if a peer that the cluster will not remove
 // has been away for so long. A client that comes back sets its own again.
-func (p *peer) forsake(away time.Duration) {
+func (p *peer) expireWatches(away time.Duration) {
 	var gone map[watchKey]watch
 	var watchers map[watchKey]uint64
-	p.turn.Lock()
+	p.incarnationMu.Lock()
 	p.mu.Lock()
-	if !p.isConnected() && time.Since(p.used) >= away {
+	if !p.isConnected() && time.Since(p.lastUsedAt) >= away {
 		gone, watchers, p.watching, p.watchers = p.watching, p.watchers, nil, nil
 		p.control.reset()
 	}
 	p.mu.Unlock()
-	p.purge(watchers)
-	p.turn.Unlock()
-	p.r.tellRemoved(gone)
+	p.dropWatchers(watchers)
+	p.incarnationMu.Unlock()
+	p.r.notifyAddressTerminated(gone)
 }
 
-// passOn returns the decoder of messages that are passed on.
-func passOn(typ string) decoder {
+// relayDecoder returns a decoder that leaves relayed messages encoded.
+func relayDecoder(typ string) decoder {
 	return func(payload []byte, keep bool) (any, error) {
 		if !keep {
 			payload = bytes.Clone(payload)

@@ -95,8 +95,8 @@ func TestTunnelCountsAsOne(t *testing.T) {
 		r := a.r
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if r.counted > 1 || len(r.carried) > 1 { // of the third, which goes on trying
-			t.Errorf("%d connections are counted and %d tunnels known, want 1 at most", r.counted, len(r.carried))
+		if r.counted > 1 || len(r.perTunnel) > 1 { // of the third, which goes on trying
+			t.Errorf("%d connections are counted and %d tunnels known, want 1 at most", r.counted, len(r.perTunnel))
 		}
 	})
 }
@@ -209,7 +209,7 @@ func TestTunnelTellsOfRemovals(t *testing.T) {
 		c.crash(b)
 		time.Sleep(time.Minute)
 		if got := w.take(); len(got) != 0 {
-			t.Errorf("got %q before the verdict", got)
+			t.Errorf("got %q before the removal", got)
 		}
 		a.r.Removed(b.node)
 		time.Sleep(time.Second)

@@ -12,62 +12,62 @@ import (
 // connection broke, the other side could not read one of them or wants none,
 // its node is gone, or this one stops.
 
-// lost ends the connection. What was not acknowledged is sent again on the next.
-func (q *userQueue) lost(err error) {
+// disconnected ends the connection. What was not acknowledged is sent again on the next.
+func (q *userQueue) disconnected(err error) {
 	q.mu.Lock()
 	var bad *batch
 	q.window.written = q.window.sent // what was acknowledged has been written
-	q.reap()
+	q.releaseAcked()
 	if refusedWith(err, CodeMalformed) && q.window.sent > 0 {
-		bad = q.giveUp() // the one that the other side could not read
+		bad = q.abandonFirstFrame() // the one that the other side could not read
 	}
 	q.conn = connState{}
-	q.goOn()
+	q.endBackpressure()
 	q.window.sent, q.window.written = 0, 0
 	q.mu.Unlock()
 	if bad != nil {
 		q.deadLetterBatch(bad, fmt.Errorf("%w: %w", actor.ErrNotPortable, err))
 	}
-	q.unreachable(err)
+	q.connectFailed(err)
 }
 
-// giveUp returns the first frame of the window, whose place an empty one takes: its
-// number may be waited for. If it is a part of a transfer, all of it is given
-// up. q.mu is held.
-func (q *userQueue) giveUp() *batch {
+// abandonFirstFrame returns the first frame of the window and leaves an empty one in its place,
+// since a Terminated may wait for its number. If the frame is a fragment, the whole transfer is
+// abandoned. q.mu is held.
+func (q *userQueue) abandonFirstFrame() *batch {
 	bad := *q.window.frames[0]
-	if bad.of == nil {
-		q.hollow(q.window.frames[0])
+	if bad.transfer == nil {
+		q.blankFrame(q.window.frames[0])
 		return &bad
 	}
 	for _, b := range q.window.frames {
-		if b.of == bad.of {
-			q.hollow(b)
+		if b.transfer == bad.transfer {
+			q.blankFrame(b)
 		}
 	}
-	if q.flows.abandon(bad.of) {
-		q.free(bad.of.cost)
-		q.marked = append(q.marked, bad.of.marks...) // all before it has arrived
+	if q.flows.abandon(bad.transfer) {
+		q.release(bad.transfer.cost)
+		q.terminations = append(q.terminations, bad.transfer.terminations...) // all before it has arrived
 	}
-	q.window.abandon(bad.of.id)
+	q.window.abandon(bad.transfer.id)
 	return &bad
 }
 
-// hollow makes an empty batch of a frame of the window. q.mu is held.
-func (q *userQueue) hollow(b *batch) {
-	q.free(b.cost)
-	q.window.hollow(b)
+// blankFrame makes an empty batch of a frame of the window. q.mu is held.
+func (q *userQueue) blankFrame(b *batch) {
+	q.release(b.cost)
+	q.window.blankFrame(b)
 }
 
-// unreachable makes dead letters of what waits when the other side refuses all of it.
-func (q *userQueue) unreachable(err error) {
+// connectFailed makes dead letters of what waits when the other side refuses all of it.
+func (q *userQueue) connectFailed(err error) {
 	switch {
 	case refusedWith(err, CodeRemoved):
 		q.drain(fmt.Errorf("%w: %w", actor.ErrNodeRemoved, err))()
-	case errors.Is(err, errAway), refusedWith(err, CodeCluster, CodeVersion, CodeUID, CodeAddress):
+	case errors.Is(err, errDisconnectedTooLong), refusedWith(err, CodeCluster, CodeVersion, CodeUID, CodeAddress):
 		q.drain(err)()
 		if q.l.p.isTunnelled() {
-			q.l.p.askToRenew()
+			q.l.p.requestWatchRenewal()
 		}
 	}
 }
@@ -81,16 +81,16 @@ func (q *userQueue) drain(reason error) (deadLetter func()) {
 	batches := append(q.window.frames, q.open...)
 	batches = append(batches, q.flows.drain()...)
 	q.window.clear() // acknowledgements that are still on their way are no fault
-	q.open, q.marked = nil, nil
-	q.free(q.bytes)
-	q.goOn()
+	q.open, q.terminations = nil, nil
+	q.release(q.bytes)
+	q.endBackpressure()
 	return func() {
 		done := map[*transfer]bool{} // each may be here in several parts
 		for _, b := range batches {
-			if !done[b.of] {
+			if !done[b.transfer] {
 				q.deadLetterBatch(b, reason)
 			}
-			done[b.of] = b.of != nil
+			done[b.transfer] = b.transfer != nil
 		}
 	}
 }
@@ -100,17 +100,17 @@ func (q *userQueue) drain(reason error) (deadLetter func()) {
 func (q *userQueue) refuseAll(reason error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.refuse != errStopped && q.refuse != errForgotten {
-		q.refuse = reason
+	if q.refuseErr != errStopped && q.refuseErr != errForgotten {
+		q.refuseErr = reason
 	}
-	q.quota.open()
+	q.quota.broadcast()
 }
 
 // empty reports whether nothing waits to be sent or acknowledged.
 func (q *userQueue) empty() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return len(q.window.frames) == 0 && len(q.open) == 0 && len(q.flows.by) == 0
+	return len(q.window.frames) == 0 && len(q.open) == 0 && len(q.flows.byReceiver) == 0
 }
 
 // refusedWith reports whether err is a refusal with one of the codes.

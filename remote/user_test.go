@@ -108,7 +108,7 @@ func TestMessageTooLargeForReceiver(t *testing.T) {
 func TestUnknownTypeIsADeadLetterThere(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
-		p := a.r.peer("b:1").userFor("box/1")
+		p := a.r.ensurePeer("b:1").queueFor("box/1")
 		if err := p.push(outgoing("box/1", "me", "no.such.Type", "x")); err != nil {
 			t.Fatal(err)
 		}
@@ -247,7 +247,7 @@ func TestFullQueue(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(c.t.Context(), time.Second)
 		defer cancel()
-		sender := a.r.peer("b:1").route
+		sender := a.r.ensurePeer("b:1").route
 		if err := sender.SendWait(ctx, b.pid("box/1"), string(make([]byte, 1000))); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("got %v, want the deadline", err)
 		}
@@ -278,7 +278,7 @@ func TestSendEases(t *testing.T) {
 		var sent atomic.Int32
 		go func() {
 			for range n {
-				if err := a.r.peer("b:1").route.SendWait(c.t.Context(), b.pid("box/1"), string(make([]byte, chunkBytes-1000))); err != nil {
+				if err := a.r.ensurePeer("b:1").route.SendWait(c.t.Context(), b.pid("box/1"), string(make([]byte, chunkBytes-1000))); err != nil {
 					c.t.Error(err)
 				}
 				sent.Add(1)
@@ -286,8 +286,8 @@ func TestSendEases(t *testing.T) {
 		}()
 		synctest.Wait()
 		const flies = bytesPerMs / chunkBytes
-		if got := int(sent.Load()); got < flies || got > flies+maxAhead+1 {
-			t.Errorf("got %d batches sent before the sender waits, want %d to %d", got, flies, flies+maxAhead+1)
+		if got := int(sent.Load()); got < flies || got > flies+maxBacklog+1 {
+			t.Errorf("got %d batches sent before the sender waits, want %d to %d", got, flies, flies+maxBacklog+1)
 		}
 		c.Heal("a:1", "b:1")
 		time.Sleep(5 * time.Second)
@@ -339,7 +339,7 @@ func TestSlowReaderCostsBoundedMemory(t *testing.T) {
 			a.tell(b.pid("box/1"), string(make([]byte, 1000)))
 		}
 		synctest.Wait()
-		q := a.r.peer("b:1").userFor("box/1")
+		q := a.r.ensurePeer("b:1").queueFor("box/1")
 		q.mu.Lock()
 		bytes, room := q.bytes, 0
 		for _, k := range append(q.open, q.window.frames...) {
@@ -483,7 +483,7 @@ func TestRefusalLasts(t *testing.T) {
 			synctest.Wait()
 			a.r.Removed(b.node)
 			b.r.Removed(a.node)
-			a.r.known("b:1").watch(b.pid("x#9"), a.pid("w")) // keeps the peer from being forgotten
+			a.r.lookupPeer("b:1").watch(b.pid("x#9"), a.pid("w")) // keeps the peer from being forgotten
 			c.Heal("a:1", "b:1")
 			time.Sleep(time.Second)
 			c.crash(b)
@@ -518,12 +518,12 @@ func TestForgottenPeerStaysForgotten(t *testing.T) {
 		held := b.pid("box/1")
 		a.tell(held, "hello")
 		time.Sleep(time.Second)
-		found := a.r.known("b:1")
+		found := a.r.lookupPeer("b:1")
 		c.crash(b)
 		a.r.Removed(b.node)
 		time.Sleep(time.Second)
 		b = c.start("b:1", 3)
-		found.meet(3)
+		found.observeUID(3)
 		a.r.Known(b.node)
 		a.tell(b.pid("box/1"), "1")
 		time.Sleep(time.Second)
@@ -562,7 +562,7 @@ func TestMessageAboveQueueBytes(t *testing.T) {
 		m := &pa.MessageEnvelope{Message: make([]byte, 1000), Header: map[string]string{"k": strings.Repeat("v", wire.MaxHeaderBytes-1)}}
 		ctx, cancel := context.WithTimeout(c.t.Context(), time.Hour)
 		defer cancel()
-		if err := a.r.peer("b:1").route.SendWait(ctx, b.pid("box/b"), m); !errors.Is(err, ErrTooLarge) {
+		if err := a.r.ensurePeer("b:1").route.SendWait(ctx, b.pid("box/b"), m); !errors.Is(err, ErrTooLarge) {
 			t.Errorf("Send: got %v, want ErrTooLarge", err)
 		}
 		a.tell(b.pid("box/b"), m)

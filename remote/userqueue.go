@@ -20,10 +20,10 @@ const (
 	// processor's cache.
 	maxInFlight = 256
 	bytesPerMs  = 2 << 20
-	// maxAhead is how many batches may wait for the lane before Ref.Send blocks, until half of
+	// maxBacklog is how many batches may wait for the lane before Ref.Send blocks, until half of
 	// them are left. Else one such sender would keep the queue full, and what others tell the
 	// peer would become dead letters.
-	maxAhead = 16
+	maxBacklog = 16
 	// fragmentWindow is how many bytes of fragments may be written and not
 	// acknowledged: what a small message may find before it on its connection.
 	fragmentWindow = 1 << 20
@@ -42,39 +42,39 @@ type userQueue struct {
 	pool  *sync.Pool // of batch buffers
 	stats *laneCounters
 
-	mu     sync.Mutex
-	refuse error // not nil: nothing is accepted
-	kept   error // what refuse was before errForgotten
-	bytes  int   // of all messages that are here
+	mu             sync.Mutex
+	refuseErr      error // not nil: nothing is accepted
+	savedRefuseErr error // what refuseErr was before errForgotten
+	bytes          int   // of all messages that are here
 	backlog
 	window sendWindow // what was taken
 	conn   connState
-	probe  probe
+	probe  ackProbe
 
-	idle   bool     // the lane sleeps; the next push wakes it
-	taking []*batch // what the lane writes now
+	idle    bool     // the lane sleeps; the next push wakes it
+	writing []*batch // what the lane writes now
 
-	marked []mark
-	tooBig []*transfer
+	terminations []pendingTerminated
+	tooBig       []*transfer
 }
 
 // backlog is what was not taken yet.
 type backlog struct {
-	open   []*batch // oldest first; only the last one grows
-	opened uint64   // batches that were ever opened
-	flows  flows
-	turn   bool // a flow is served before the open batches
-	names  *wire.Names
-	stamp  wire.Stamp  // of the last message whose texts all had numbers
-	ahead  atomic.Bool // there are so many open batches that whoever may wait does
-	eased  gate        // for that to end
+	open              []*batch // oldest first; only the last one grows
+	opened            uint64   // batches that were ever opened
+	flows             flows
+	flowsFirst        bool // a flow is served before the open batches
+	names             *wire.Names
+	headCache         wire.HeadCache // of the last message whose texts all had numbers
+	backpressure      atomic.Bool    // maxBacklog is reached: senders that may block do so
+	backpressureEnded notifier
 }
 
-// connState is what holds for the connection that stands.
+// connState is the state of the current connection.
 type connState struct {
 	c           *outbound
-	table       *wire.Names // that the other side has been told of,
-	defined     int         // and how much of it
+	table       *wire.Names // the name table that the peer knows
+	defined     int         // how many of its names the peer knows
 	packer      *packer
 	window      int // bytes that may be in flight
 	maxEnvelope int
@@ -84,16 +84,16 @@ type connState struct {
 // batch is one frame: a batch of envelopes, which grows until it is taken, or
 // a fragment of a transfer.
 type batch struct {
-	buf   []byte // the frame, for a fragment up to its data
-	data  []byte
-	seq   uint64 // 0 until it is taken
-	names *wire.Names
-	need  int // how many names the receiver must know to read it
-	count int // envelopes that end in it
-	tries int // connections that it was written to
-	cost  int // bytes that are free again when it is acknowledged
-	of    *transfer
-	marks []mark
+	buf          []byte // the frame, for a fragment up to its data
+	data         []byte
+	seq          uint64 // 0 until it is taken
+	names        *wire.Names
+	namesNeeded  int // how many names the receiver must know to read it
+	count        int // envelopes that end in it
+	tries        int // connections that it was written to
+	cost         int // bytes that are free again when it is acknowledged
+	transfer     *transfer
+	terminations []pendingTerminated
 }
 
 func (b *batch) len() int { return len(b.buf) + len(b.data) }
@@ -111,19 +111,19 @@ func (q *userQueue) push(e *wire.Outgoing) error { return q.pushUpTo(e, q.quota.
 // pushUpTo is push under another limit for all lanes to the peer, in bytes.
 func (q *userQueue) pushUpTo(e *wire.Outgoing, limit int64) error {
 	wake, err := q.append(e, limit)
-	q.finish(wake)
+	q.wakeLaneIf(wake)
 	return err
 }
 
-// finish is what a sender does after it has appended.
-func (q *userQueue) finish(wake bool) {
+// wakeLaneIf is called by a sender after it has appended and released q.mu.
+func (q *userQueue) wakeLaneIf(wake bool) {
 	if wake {
 		q.l.wake()
 	}
 }
 
-// check finds what would make e no envelope.
-func check(e *wire.Outgoing) error {
+// checkEnvelope returns why e cannot be sent, or nil.
+func checkEnvelope(e *wire.Outgoing) error {
 	for _, s := range [...]string{e.To.S, e.FromAddress.S, e.From.S, e.Type.S} {
 		if len(s) > wire.MaxText || !utf8.ValidString(s) {
 			return fmt.Errorf("%w: id or type of %d bytes is too long or not UTF-8", actor.ErrNotPortable, len(s))
@@ -143,65 +143,64 @@ func (q *userQueue) append(e *wire.Outgoing, limit int64) (wake bool, _ error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	n := len(e.Payload)
-	size := q.stamp.Size(n)
+	size := q.headCache.Size(n)
 	switch {
-	case q.refuse != nil:
-		return false, q.refuse
-	case !q.stamp.Fits(q.names, e) || !q.fitsSize(size):
-		if err := q.appendOther(e, limit); err != nil {
+	case q.refuseErr != nil:
+		return false, q.refuseErr
+	case !q.headCache.Matches(q.names, e) || !q.canReuseHead(size):
+		if err := q.appendUncached(e, limit); err != nil {
 			return false, err
 		}
-	case !q.quota.takeUpTo(limit, size):
+	case !q.quota.acquireUpTo(limit, size):
 		return false, actor.ErrMailboxFull
 	default:
-		b := q.beginLike(n, size)
+		b := q.appendCachedHead(n, size)
 		b.buf = append(b.buf, e.Payload...)
 	}
 	q.stats.sent.Add(1)
-	return q.wakeup(), nil
+	return q.clearIdle(), nil
 }
 
-// fitsSize reports whether an envelope of size bytes, with the head of the one before
-// it, may follow that. What has been checked and numbered for that one then holds for
-// this one. q.mu is held.
-func (q *userQueue) fitsSize(size int) bool {
-	if q.names.Stale() || len(q.flows.by) > 0 || isLarge(size) {
+// canReuseHead reports whether an envelope of size bytes may use the cached head, whose texts are
+// already checked and numbered. q.mu is held.
+func (q *userQueue) canReuseHead(size int) bool {
+	if q.names.Stale() || len(q.flows.byReceiver) > 0 || isLarge(size) {
 		return false
 	}
 	n := len(q.open)
 	return n == 0 || q.open[n-1].names == q.names
 }
 
-// beginLike begins such an envelope, for which there is room. Its payload of n bytes
-// is to be appended to the batch. q.mu is held.
-func (q *userQueue) beginLike(n, size int) *batch {
+// appendCachedHead begins an envelope with the cached head. The caller has acquired size bytes of
+// quota, and appends the payload of n bytes to the batch. q.mu is held.
+func (q *userQueue) appendCachedHead(n, size int) *batch {
 	q.bytes += size
-	b := q.last(size)
-	b.buf = q.stamp.AppendHead(b.buf, n)
-	b.need = q.names.Len()
+	b := q.tailBatch(size)
+	b.buf = q.headCache.AppendHead(b.buf, n)
+	b.namesNeeded = q.names.Len()
 	b.count++
 	b.cost += size
 	return b
 }
 
-// appendOther appends a message of which nothing is known, for which there is
-// room up to limit. q.mu is held.
-func (q *userQueue) appendOther(e *wire.Outgoing, limit int64) error {
-	if err := check(e); err != nil {
+// appendUncached checks and appends a message that cannot use the cached head. limit bounds the
+// quota. q.mu is held.
+func (q *userQueue) appendUncached(e *wire.Outgoing, limit int64) error {
+	if err := checkEnvelope(e); err != nil {
 		return err
 	}
 	size := e.MaxSize()
 	if int64(size) > limit { // no wait would help
 		return fmt.Errorf("%w: %w: %d bytes with ids and headers, QueueBytes is %d", actor.ErrNotPortable, ErrTooLarge, size, q.quota.limit)
 	}
-	if !q.quota.takeUpTo(limit, size) {
+	if !q.quota.acquireUpTo(limit, size) {
 		return actor.ErrMailboxFull
 	}
 	q.bytes += size
-	if len(q.flows.by) > 0 || isLarge(size) {
+	if len(q.flows.byReceiver) > 0 || isLarge(size) {
 		q.appendFlow(e, size)
 	} else {
-		q.addTo(q.last(size), e, size)
+		q.addTo(q.tailBatch(size), e, size)
 	}
 	return nil
 }
@@ -209,8 +208,9 @@ func (q *userQueue) appendOther(e *wire.Outgoing, limit int64) error {
 // isLarge reports whether an envelope of size bytes needs a transfer.
 func isLarge(size int) bool { return size > chunkBytes-wire.BatchHead }
 
-// wakeup reports whether the sender is to wake the lane. q.mu is held.
-func (q *userQueue) wakeup() (wake bool) {
+// clearIdle marks the lane as awake, and reports whether the sender is to wake the lane. q.mu is
+// held.
+func (q *userQueue) clearIdle() (wake bool) {
 	wake, q.idle = q.idle, false
 	return wake
 }
@@ -219,17 +219,17 @@ func (q *userQueue) wakeup() (wake bool) {
 // receiver. q.mu is held.
 func (q *userQueue) appendFlow(e *wire.Outgoing, size int) {
 	to := receiverOf(e.To.S)
-	f := q.flows.by[to]
+	f := q.flows.byReceiver[to]
 	switch {
 	case f == nil && !isLarge(size):
-		q.addTo(q.last(size), e, size)
+		q.addTo(q.tailBatch(size), e, size)
 	case isLarge(size):
 		if f == nil {
 			f = q.flows.add(to, q.opened)
 		}
-		f.items = append(f.items, item{t: q.flows.transfer(e, size)})
+		f.items = append(f.items, flowItem{t: q.flows.newTransfer(e, size)})
 	default:
-		q.addTo(q.lastOf(f, size), e, size)
+		q.addTo(q.flowTailBatch(f, size), e, size)
 	}
 }
 
@@ -238,54 +238,54 @@ func (q *userQueue) appendFlow(e *wire.Outgoing, size int) {
 func (q *userQueue) addTo(b *batch, e *wire.Outgoing, size int) {
 	n, before := b.names, len(b.buf)
 	numbered := wire.Outgoing{
-		To: ref(n, e.To.S), From: ref(n, e.From.S), FromAddress: n.Text(e.FromAddress.S), Type: n.Text(e.Type.S),
+		To: internID(n, e.To.S), From: internID(n, e.From.S), FromAddress: n.Text(e.FromAddress.S), Type: n.Text(e.Type.S),
 		Headers: e.Headers, Payload: e.Payload,
 	}
 	b.buf = wire.AppendEnvelope(b.buf, &numbered)
-	q.stamp.Cut(n, e, &numbered)
-	b.need = n.Len()
+	q.headCache.Store(n, e, &numbered)
+	b.namesNeeded = n.Len()
 	b.count++
 	cost := len(b.buf) - before
 	b.cost += cost
-	q.free(size - cost) // what the numbers have saved
+	q.release(size - cost) // what the numbers have saved
 }
 
 // askPrefix begins the ids of asks, which are used once.
 const askPrefix = "$ask/"
 
-// ref returns an id with its number, if it is worth one.
-func ref(n *wire.Names, id string) wire.Text {
+// internID returns an id with its number, if it is worth one.
+func internID(n *wire.Names, id string) wire.Text {
 	if len(id) > len(askPrefix) && id[:len(askPrefix)] == askPrefix {
 		return wire.Text{S: id}
 	}
-	return n.Often(id)
+	return n.TextIfRepeated(id)
 }
 
-// last returns the open batch to append size bytes to. q.mu is held.
-func (q *userQueue) last(size int) *batch {
-	if n := len(q.open); n > 0 && q.open[n-1].has(size) {
+// tailBatch returns the open batch to append size bytes to. q.mu is held.
+func (q *userQueue) tailBatch(size int) *batch {
+	if n := len(q.open); n > 0 && q.open[n-1].hasRoom(size) {
 		return q.open[n-1]
 	}
 	b := q.newBatch()
 	q.open = append(q.open, b)
 	q.opened++
-	if len(q.open) >= maxAhead && q.conn.c != nil {
-		q.ahead.Store(true)
+	if len(q.open) >= maxBacklog && q.conn.c != nil {
+		q.backpressure.Store(true)
 	}
 	return b
 }
 
-// lastOf is last for what follows a large message. q.mu is held.
-func (q *userQueue) lastOf(f *flow, size int) *batch {
-	if i := &f.items[len(f.items)-1]; i.b != nil && i.b.has(size) {
+// flowTailBatch is tailBatch for what follows a large message. q.mu is held.
+func (q *userQueue) flowTailBatch(f *flow, size int) *batch {
+	if i := &f.items[len(f.items)-1]; i.b != nil && i.b.hasRoom(size) {
 		return i.b
 	}
 	b := q.newBatch()
-	f.items = append(f.items, item{b: b})
+	f.items = append(f.items, flowItem{b: b})
 	return b
 }
 
-func (b *batch) has(size int) bool {
+func (b *batch) hasRoom(size int) bool {
 	return len(b.buf)+size <= chunkBytes && b.count < wire.MaxEnvelopes
 }
 
@@ -297,11 +297,11 @@ func (q *userQueue) newBatch() *batch {
 	return &batch{buf: wire.BeginBatch(buf), names: q.names}
 }
 
-// ease has a sender that may wait do so while much is ahead of its next message.
-func (q *userQueue) ease(ctx context.Context) {
-	for q.ahead.Load() {
-		wait := q.eased.wait()
-		if !q.ahead.Load() {
+// waitForBacklog blocks while the queue applies backpressure, or until ctx ends.
+func (q *userQueue) waitForBacklog(ctx context.Context) {
+	for q.backpressure.Load() {
+		wait := q.backpressureEnded.wait()
+		if !q.backpressure.Load() {
 			return
 		}
 		select {
@@ -312,15 +312,15 @@ func (q *userQueue) ease(ctx context.Context) {
 	}
 }
 
-// goOn ends that. q.mu is held.
-func (q *userQueue) goOn() {
-	if q.ahead.Load() {
-		q.ahead.Store(false)
-		q.eased.open()
+// endBackpressure wakes the senders in waitForBacklog. q.mu is held.
+func (q *userQueue) endBackpressure() {
+	if q.backpressure.Load() {
+		q.backpressure.Store(false)
+		q.backpressureEnded.broadcast()
 	}
 }
 
-// pushWait is push that waits for room, and eases.
+// pushWait is like push, but waits for quota before and for the backlog to shrink after.
 func (q *userQueue) pushWait(ctx context.Context, e *wire.Outgoing) error {
 	err := q.push(e)
 	for err == actor.ErrMailboxFull {
@@ -336,7 +336,7 @@ func (q *userQueue) pushWait(ctx context.Context, e *wire.Outgoing) error {
 		}
 	}
 	if err == nil {
-		q.ease(ctx)
+		q.waitForBacklog(ctx)
 	}
 	return err
 }

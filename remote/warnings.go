@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// orderly are refusals that are normal while members come and go. A node that was removed
+// expectedRefusals are refusals that are normal while members come and go. A node that was removed
 // or is stopping knows it, and a removal was logged where it was decided.
-var orderly = []string{CodeRemoved, CodeClosing}
+var expectedRefusals = []string{CodeRemoved, CodeClosing}
 
 // warnRefused logs why the other side refuses a connection, if err says that it does.
 func (r *Remote) warnRefused(err error, msg string, args ...any) {
@@ -20,7 +20,7 @@ func (r *Remote) warnRefused(err error, msg string, args ...any) {
 // when lines are held back, so that a flood of one does not hide another.
 func (r *Remote) warn(code, msg string, args ...any) {
 	args = append(args, "code", code)
-	if slices.Contains(orderly, code) {
+	if slices.Contains(expectedRefusals, code) {
 		r.log.Debug(msg, args...)
 		return
 	}

@@ -25,8 +25,8 @@ type watch struct {
 	number uint64
 }
 
-// isGone reports whether the newest incarnation is a removed member. p.mu is held.
-func (p *peer) isGone() bool { return p.uid != 0 && p.uid <= p.removed }
+// isRemoved reports whether the newest incarnation is a removed member. p.mu is held.
+func (p *peer) isRemoved() bool { return p.uid != 0 && p.uid <= p.removedUID }
 
 // watch begins a watch of a local actor on pid. It is idempotent.
 func (p *peer) watch(pid, watcher *pa.PID) error {
@@ -34,13 +34,13 @@ func (p *peer) watch(pid, watcher *pa.PID) error {
 		return fmt.Errorf("%w: the watcher is not of this node, or its id cannot be sent", actor.ErrNotPortable)
 	}
 	if !checkID(pid.Id) { // no actor has such an id
-		p.r.toLocal(watcher.Id, &pa.Terminated{Who: pid, Why: pa.TerminatedReason_NotFound})
+		p.r.sendLocalSystem(watcher.Id, &pa.Terminated{Who: pid, Why: pa.TerminatedReason_NotFound})
 		return nil
 	}
 	id, uid, _ := actor.CutUID(pid.Id)
 	gone, err := p.addWatching(watchKey{watcher.Id, id}, pid, uid)
 	if gone {
-		p.r.toLocal(watcher.Id, &pa.Terminated{Who: pid, Why: pa.TerminatedReason_AddressTerminated})
+		p.r.sendLocalSystem(watcher.Id, &pa.Terminated{Who: pid, Why: pa.TerminatedReason_AddressTerminated})
 	}
 	return err
 }
@@ -56,7 +56,7 @@ func (p *peer) addWatching(key watchKey, pid *pa.PID, uid uint64) (gone bool, er
 	if p.forgotten {
 		return false, errForgotten
 	}
-	if uid = cmp.Or(uid, p.uid); uid != 0 && uid <= p.removed {
+	if uid = cmp.Or(uid, p.uid); uid != 0 && uid <= p.removedUID {
 		return true, nil
 	}
 	if w, ok := p.watching[key]; ok {
@@ -82,8 +82,8 @@ func (p *peer) pushWatch(key watchKey) {
 	p.control.pushSystem(systemMessage{op: remotepb.System_OP_WATCH, target: key.watchee, other: key.watcher, watch: p.r.lastWatch.Load()})
 }
 
-// rewatch sends the watches on the present incarnation once more. p.mu is held.
-func (p *peer) rewatch() {
+// renewWatchesLocked sends the watches on the present incarnation once more. p.mu is held.
+func (p *peer) renewWatchesLocked() {
 	for k, w := range p.watching {
 		if w.uid == p.uid {
 			p.pushWatch(k)
@@ -123,15 +123,15 @@ func (p *peer) takeWatching(uid uint64) map[watchKey]watch {
 	return taken
 }
 
-// tellRemoved tells local watchers that the node of what they watched is gone.
-func (r *Remote) tellRemoved(watches map[watchKey]watch) {
+// notifyAddressTerminated tells local watchers that the node of what they watched is gone.
+func (r *Remote) notifyAddressTerminated(watches map[watchKey]watch) {
 	for k, w := range watches {
-		r.toLocal(k.watcher, &pa.Terminated{Who: w.pid, Why: pa.TerminatedReason_AddressTerminated})
+		r.sendLocalSystem(k.watcher, &pa.Terminated{Who: w.pid, Why: pa.TerminatedReason_AddressTerminated})
 	}
 }
 
-// terminated tells a watcher there that a local actor is gone.
-func (p *peer) terminated(watcher *pa.PID, m *pa.Terminated) error {
+// sendTerminated tells a watcher there that a local actor is gone.
+func (p *peer) sendTerminated(watcher *pa.PID, m *pa.Terminated) error {
 	_, id := p.r.sys.Portable(m.Who)
 	key := watchKey{watcher.Id, id}
 	p.mu.Lock()
@@ -141,40 +141,39 @@ func (p *peer) terminated(watcher *pa.PID, m *pa.Terminated) error {
 	if !ok {
 		return nil // unwatched meanwhile, or of an incarnation that is gone
 	}
-	q := p.userFor(key.watcher)
-	t := mark{p.uid, systemMessage{
+	q := p.queueFor(key.watcher)
+	t := pendingTerminated{p.uid, systemMessage{
 		op: remotepb.System_OP_TERMINATED, target: key.watcher, other: key.watchee, why: uint32(m.Why), lane: q.l.index, watch: number,
 	}}
-	if q.mark(&t) {
+	if q.orderTerminated(&t) {
 		p.control.pushSystem(t.message)
 	}
 	return nil
 }
 
-// mark is a Terminated that follows the user messages which were sent to the
-// watcher before it, on their lane: it goes out when the last of them is given
-// its number, and takes that along.
-type mark struct {
+// pendingTerminated is a Terminated that must follow the user messages sent to the watcher before
+// it. It is sent once the last of them has a sequence number, and carries that number.
+type pendingTerminated struct {
 	uid     uint64 // the incarnation that watches
 	message systemMessage
 }
 
-// mark notes t behind what waits for its receiver. It is true if nothing does;
-// then t can go, and says what is on its way.
-func (q *userQueue) mark(t *mark) bool {
+// orderTerminated queues t behind the messages that wait for its receiver. If none wait, it returns
+// true: the caller sends t, which then names the last frame in flight.
+func (q *userQueue) orderTerminated(t *pendingTerminated) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if f := q.flows.by[receiverOf(t.message.target)]; f != nil {
+	if f := q.flows.byReceiver[receiverOf(t.message.target)]; f != nil {
 		last := &f.items[len(f.items)-1]
 		if last.t != nil {
-			last.t.marks = append(last.t.marks, *t)
+			last.t.terminations = append(last.t.terminations, *t)
 		} else {
-			last.b.marks = append(last.b.marks, *t)
+			last.b.terminations = append(last.b.terminations, *t)
 		}
 		return false
 	}
 	if n := len(q.open); n > 0 {
-		q.open[n-1].marks = append(q.open[n-1].marks, *t)
+		q.open[n-1].terminations = append(q.open[n-1].terminations, *t)
 		return false
 	}
 	if len(q.window.frames) > 0 {
@@ -184,26 +183,26 @@ func (q *userQueue) mark(t *mark) bool {
 }
 
 // pushTerminated sends a Terminated to the incarnation that it is for.
-func (p *peer) pushTerminated(t mark) {
+func (p *peer) pushTerminated(t pendingTerminated) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.uid == t.uid && !p.isGone() {
+	if p.uid == t.uid && !p.isRemoved() {
 		p.control.pushSystem(t.message)
 	}
 }
 
-// heldWatch is a Terminated that came before the last user message that its
+// heldTerminated is a Terminated that came before the last user message that its
 // actor had sent to the watcher.
-type heldWatch struct {
+type heldTerminated struct {
 	after uint64
 	why   pa.TerminatedReason
 	watch uint64 // the highest number that it answers
 }
 
-// hold keeps a Terminated until the user messages before it have arrived; false
+// holdTerminated keeps a Terminated until the user messages before it have arrived; false
 // if they have. What is kept is bounded by the watches that local actors hold.
-func (p *peer) hold(c *inbound, key watchKey, m *remotepb.System) bool {
-	if m.After == 0 || !p.r.watches(p.address, key) {
+func (p *peer) holdTerminated(c *inbound, key watchKey, m *remotepb.System) bool {
+	if m.After == 0 || !p.r.isWatching(p.address, key) {
 		return false
 	}
 	p.mu.Lock()
@@ -212,20 +211,20 @@ func (p *peer) hold(c *inbound, key watchKey, m *remotepb.System) bool {
 	if s == nil {
 		return false
 	}
-	s.holds.Store(true) // before the number is looked at: see arrived
-	if s.batch.Load() >= m.After {
-		s.holds.Store(len(s.held) > 0)
+	s.hasHeld.Store(true) // before batchSeq is read: see advanceStream
+	if s.batchSeq.Load() >= m.After {
+		s.hasHeld.Store(len(s.held) > 0)
 		return false
 	}
 	if s.held == nil {
-		s.held = make(map[watchKey]heldWatch)
+		s.held = make(map[watchKey]heldTerminated)
 	}
-	s.held[key] = heldWatch{m.After, pa.TerminatedReason(m.Why), max(m.Watch, s.held[key].watch)}
+	s.held[key] = heldTerminated{m.After, pa.TerminatedReason(m.Why), max(m.Watch, s.held[key].watch)}
 	return true
 }
 
-// watches reports whether a local actor watches one at address.
-func (r *Remote) watches(address string, key watchKey) bool {
+// isWatching reports whether a local actor watches one at address.
+func (r *Remote) isWatching(address string, key watchKey) bool {
 	for _, p := range r.peersAt(address) {
 		p.mu.Lock()
 		_, ok := p.watching[key]
@@ -237,79 +236,79 @@ func (r *Remote) watches(address string, key watchKey) bool {
 	return false
 }
 
-// arrived notes that all of a stream up to seq was handled, and tells what was
-// held until then.
-func (p *peer) arrived(s *stream, seq uint64) {
-	s.batch.Store(seq)
-	if !s.holds.Load() {
+// advanceStream records that a stream was handled up to seq, and delivers each Terminated that was
+// held for that.
+func (p *peer) advanceStream(s *stream, seq uint64) {
+	s.batchSeq.Store(seq)
+	if !s.hasHeld.Load() {
 		return
 	}
 	p.mu.Lock()
-	due := map[watchKey]heldWatch{}
+	due := map[watchKey]heldTerminated{}
 	for k, h := range s.held {
 		if h.after <= seq {
 			due[k] = h
 			delete(s.held, k)
 		}
 	}
-	s.holds.Store(len(s.held) > 0)
+	s.hasHeld.Store(len(s.held) > 0)
 	p.mu.Unlock()
 	for k, h := range due {
-		p.r.gone(p.address, k, h.why, h.watch)
+		p.r.notifyTerminated(p.address, k, h.why, h.watch)
 	}
 }
 
-// purge ends watches that actors there held on local actors. It makes no dead
-// letters: p.turn is held.
-func (p *peer) purge(watchers map[watchKey]uint64) {
+// dropWatchers ends watches that actors there held on local actors. It makes no dead letters:
+// p.incarnationMu is held.
+func (p *peer) dropWatchers(watchers map[watchKey]uint64) {
 	for k := range watchers {
-		if pid, process, ok := p.r.local(k.watchee); ok {
+		if pid, process, ok := p.r.localProcess(k.watchee); ok {
 			process.SendSystemMessage(pid, &pa.Unwatch{Watcher: &pa.PID{Address: p.address, Id: k.watcher}})
 		}
 	}
 }
 
-// system handles a system message that came through the connection c.
-func (p *peer) system(c *inbound, m *remotepb.System) error {
+// handleSystem handles a system message that came through the connection c.
+func (p *peer) handleSystem(c *inbound, m *remotepb.System) error {
 	if !checkID(m.Target) || m.Op != remotepb.System_OP_STOP && !checkID(m.Other) {
 		return wire.Malformed("system message with an id that is empty, too long or not UTF-8")
 	}
 	if m.Op != remotepb.System_OP_TERMINATED { // that one is for the watcher
-		if err := p.r.unreachable(m.Target); err != nil {
-			p.deny(m, err)
+		if err := p.r.checkExposed(m.Target); err != nil {
+			p.rejectSystem(m, err)
 			return nil
 		}
 	}
 	switch m.Op {
 	case remotepb.System_OP_WATCH:
-		p.watched(c, m)
+		p.handleWatch(c, m)
 	case remotepb.System_OP_UNWATCH:
-		p.unwatched(watchKey{m.Other, m.Target})
+		p.handleUnwatch(watchKey{m.Other, m.Target})
 	case remotepb.System_OP_TERMINATED:
-		if key := (watchKey{m.Target, m.Other}); !p.hold(c, key, m) {
-			p.r.gone(p.address, key, pa.TerminatedReason(m.Why), m.Watch)
+		if key := (watchKey{m.Target, m.Other}); !p.holdTerminated(c, key, m) {
+			p.r.notifyTerminated(p.address, key, pa.TerminatedReason(m.Why), m.Watch)
 		}
 	case remotepb.System_OP_STOP:
-		p.r.toLocal(m.Target, &pa.Stop{})
+		p.r.sendLocalSystem(m.Target, &pa.Stop{})
 	}
 	return nil // another op is one of a later version
 }
 
-func (p *peer) watched(c *inbound, m *remotepb.System) {
+func (p *peer) handleWatch(c *inbound, m *remotepb.System) {
 	added, full := p.addWatcher(c, watchKey{m.Other, m.Target}, m.Watch)
 	if full {
 		p.r.log.Error("watch refused: limit reached", "from", p.address, "limit", p.r.cfg.MaxWatches)
-		p.deny(m, actor.ErrMailboxFull)
+		p.rejectSystem(m, actor.ErrMailboxFull)
 	}
 	if added {
-		p.r.toLocal(m.Target, &pa.Watch{Watcher: &pa.PID{Address: p.address, Id: m.Other}})
+		p.r.sendLocalSystem(m.Target, &pa.Watch{Watcher: &pa.PID{Address: p.address, Id: m.Other}})
 	}
 }
 
 func (p *peer) addWatcher(c *inbound, key watchKey, number uint64) (added, full bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if c.uid != p.uid || p.isGone() {
+	if c.uid != p.uid || p.isRemoved() {
 		return false, false
 	}
 	if _, renewed := p.watchers[key]; !renewed && len(p.watchers) >= p.r.cfg.MaxWatches {
@@ -320,21 +319,21 @@ func (p *peer) addWatcher(c *inbound, key watchKey, number uint64) (added, full 
 	}
 	p.watchers[key] = max(number, p.watchers[key]) // each spelling of this address has its own order
 	if p.isTunnelled() {
-		p.control.l.wake() // see watchesThere
+		p.control.l.wake() // see hasTunnelledWatches
 	}
 	return true, false
 }
 
-func (p *peer) unwatched(key watchKey) {
+func (p *peer) handleUnwatch(key watchKey) {
 	p.mu.Lock()
 	delete(p.watchers, key)
 	p.mu.Unlock()
-	p.r.toLocal(key.watchee, &pa.Unwatch{Watcher: &pa.PID{Address: p.address, Id: key.watcher}})
+	p.r.sendLocalSystem(key.watchee, &pa.Unwatch{Watcher: &pa.PID{Address: p.address, Id: key.watcher}})
 }
 
-// gone tells a local watcher that an actor at address is gone, if it still
+// notifyTerminated tells a local watcher that an actor at address is gone, if it still
 // watches it by a number up to upTo. A node that knows no numbers sends 0, which ends all.
-func (r *Remote) gone(address string, key watchKey, why pa.TerminatedReason, upTo uint64) {
+func (r *Remote) notifyTerminated(address string, key watchKey, why pa.TerminatedReason, upTo uint64) {
 	for _, p := range r.peersAt(address) {
 		p.mu.Lock()
 		w, ok := p.watching[key]
@@ -343,19 +342,20 @@ func (r *Remote) gone(address string, key watchKey, why pa.TerminatedReason, upT
 		}
 		p.mu.Unlock()
 		if ok {
-			r.toLocal(key.watcher, &pa.Terminated{Who: w.pid, Why: why})
+			r.sendLocalSystem(key.watcher, &pa.Terminated{Who: w.pid, Why: why})
 		}
 	}
 }
 
-// toLocal hands a system message to a local actor.
-func (r *Remote) toLocal(id string, m any) {
-	pid, process, _ := r.local(id)
+// sendLocalSystem hands a system message to a local actor.
+func (r *Remote) sendLocalSystem(id string, m any) {
+	pid, process, _ := r.localProcess(id)
 	process.SendSystemMessage(pid, m)
 }
 
-// local finds the actor or the asker with an id. If there is none, the process makes dead letters.
-func (r *Remote) local(id string) (_ *pa.PID, _ pa.Process, ok bool) {
+// localProcess finds the actor or the asker with an id. If there is none, the process makes dead
+// letters.
+func (r *Remote) localProcess(id string) (_ *pa.PID, _ pa.Process, ok bool) {
 	registry := r.sys.Proto().ProcessRegistry
 	pid := &pa.PID{Address: registry.Address, Id: id}
 	if corr, asker := strings.CutPrefix(id, askPrefix); asker {

@@ -83,7 +83,7 @@ func (n *node) idler(name string) *pa.PID {
 }
 
 func (n *node) tables(address string) (watching, watchers int) {
-	p := n.r.peer(address)
+	p := n.r.ensurePeer(address)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.watching), len(p.watchers)
@@ -130,7 +130,7 @@ func TestLaterSystemMessage(t *testing.T) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		there := b.idler("there")
 		a.watcher("w", there)
-		a.r.peer("b:1").control.pushSystem(systemMessage{op: 200, target: "there", other: "w"})
+		a.r.ensurePeer("b:1").control.pushSystem(systemMessage{op: 200, target: "there", other: "w"})
 		a.watcher("v", there)
 		wantTables(t, b, "a:1", 0, 2)
 		if s := b.r.Stats(); s.Malformed != 0 {
@@ -353,7 +353,7 @@ func TestTerminatedExactlyOnceUnderResets(t *testing.T) {
 func TestBoundedSystemLog(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
-		p := a.r.peer("b:1")
+		p := a.r.ensurePeer("b:1")
 		there, me := &pa.PID{Address: "b:1", Id: "there"}, a.pid("me")
 		for range 10_000 {
 			p.watch(there, me)
@@ -520,7 +520,7 @@ func TestWatchWhileARestartIsNoticed(t *testing.T) {
 				if line != "new incarnation" {
 					return
 				}
-				if err := a.r.known("b:1").watch(&pa.PID{Address: "b:1", Id: "x"}, pid); err != nil {
+				if err := a.r.lookupPeer("b:1").watch(&pa.PID{Address: "b:1", Id: "x"}, pid); err != nil {
 					t.Error(err)
 				}
 			}})
@@ -551,7 +551,7 @@ func TestRemovedAndForgotten(t *testing.T) {
 		c.crash(b)
 		a.r.Removed(b.node)
 		time.Sleep(time.Minute)
-		if a.r.known("b:1") != nil {
+		if a.r.lookupPeer("b:1") != nil {
 			t.Fatal("the peer is not forgotten")
 		}
 		failed := a.r.Stats().Failed
@@ -727,7 +727,7 @@ func TestTerminatedWithoutANumber(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		w, _ := a.watcher("w", b.idler("x"))
-		b.r.peer("a:1").control.pushSystem(systemMessage{op: remotepb.System_OP_TERMINATED, target: "w", other: "x"})
+		b.r.ensurePeer("a:1").control.pushSystem(systemMessage{op: remotepb.System_OP_TERMINATED, target: "w", other: "x"})
 		time.Sleep(time.Second)
 		wantTexts(t, "the watcher", w.take(), "b:1/x Stopped")
 	})
@@ -780,7 +780,7 @@ func TestTombstonesExpire(t *testing.T) {
 			a.r.Removed(Node{fmt.Sprint("n", i, ":1"), 2})
 			time.Sleep(time.Hour)
 		}
-		if got := len(a.r.tombs); got > 100 {
+		if got := len(a.r.tombstones); got > 100 {
 			t.Errorf("got %d tombstones, want those of a day and of at most 64 more", got)
 		}
 	})

@@ -8,56 +8,56 @@ import (
 	"github.com/pando-go/pando/remote/internal/remotepb"
 )
 
-// watchdog ends a connection whose other side acknowledges nothing, that takes
-// no bytes, or that nobody has used for a while. It looks when one of these may be
-// so, which is rare, so that messages need not set timers. The lane's goroutine owns it.
+// watchdog ends a connection whose other side acknowledges nothing, that takes no bytes, or that
+// nobody has used for a while. It checks only when one of these may be due, so that messages need
+// not set timers. The lane's goroutine owns it.
 type watchdog struct {
-	src   source
-	conn  *outbound
-	cfg   *Config
-	idle  time.Duration // of this sort of connection
-	begun time.Time
-	armed time.Time // when the write deadline was set
-	timer *time.Timer
-	rang  atomic.Bool
+	queue         laneQueue
+	conn          *outbound
+	cfg           *Config
+	idleTimeout   time.Duration // of this sort of connection
+	startedAt     time.Time
+	deadlineSetAt time.Time // when the write deadline was set
+	timer         *time.Timer
+	fired         atomic.Bool
 }
 
 func newWatchdog(conn *outbound) *watchdog {
 	cfg := &conn.l.p.r.cfg
-	w := &watchdog{src: conn.l.src, conn: conn, cfg: cfg, idle: cfg.IdleTimeout, begun: time.Now()}
+	w := &watchdog{queue: conn.l.queue, conn: conn, cfg: cfg, idleTimeout: cfg.IdleTimeout, startedAt: time.Now()}
 	if conn.l.kind == remotepb.Lane_LANE_CONTROL {
-		w.idle = cfg.ControlIdleTimeout
+		w.idleTimeout = cfg.ControlIdleTimeout
 	}
-	w.timer = time.AfterFunc(min(cfg.AckTimeout, w.idle), func() {
-		w.rang.Store(true)
-		conn.l.poke()
+	w.timer = time.AfterFunc(min(cfg.AckTimeout, w.idleTimeout), func() {
+		w.fired.Store(true)
+		conn.l.notify()
 	})
-	w.arm(w.begun)
+	w.extendWriteDeadline(w.startedAt)
 	return w
 }
 
-// arm is called before each write. It puts the write deadline off, well before
+// extendWriteDeadline is called before each write. It puts the write deadline off, well before
 // that comes: setting it anew for each write would cost as much as a message.
-func (w *watchdog) arm(now time.Time) {
-	if now.Sub(w.armed) >= w.cfg.AckTimeout/4 {
-		w.armed = now
+func (w *watchdog) extendWriteDeadline(now time.Time) {
+	if now.Sub(w.deadlineSetAt) >= w.cfg.AckTimeout/4 {
+		w.deadlineSetAt = now
 		w.conn.SetWriteDeadline(now.Add(w.cfg.AckTimeout + w.cfg.AckTimeout/2))
 	}
 }
 
-// look returns why the connection is to end, nil if it is not.
-func (w *watchdog) look() error {
-	if !w.rang.Load() {
+// check returns why the connection is to end, nil if it is not.
+func (w *watchdog) check() error {
+	if !w.fired.Load() {
 		return nil
 	}
-	w.rang.Store(false)
+	w.fired.Store(false)
 	now := time.Now()
-	w.arm(now)
-	since, open := w.src.waiting()
-	if since.Before(w.begun) {
-		since = w.begun
+	w.extendWriteDeadline(now)
+	since, open := w.queue.awaitingAck()
+	if since.Before(w.startedAt) {
+		since = w.startedAt
 	}
-	quiet, limit := now.Sub(since), w.idle
+	quiet, limit := now.Sub(since), w.idleTimeout
 	if open {
 		limit = w.cfg.AckTimeout
 	}
@@ -66,10 +66,10 @@ func (w *watchdog) look() error {
 	case next > 0:
 	case open:
 		return fmt.Errorf("%w: nothing acknowledged for %v", ErrLost, quiet)
-	case !w.src.needed() && w.src.retire():
+	case !w.queue.needsConn() && w.queue.releaseIfIdle():
 		return errIdle
 	default:
-		next = w.idle / 10
+		next = w.idleTimeout / 10
 	}
 	w.timer.Reset(min(next, w.cfg.AckTimeout)) // something may be sent right now
 	return nil

@@ -11,11 +11,11 @@ import (
 type conn struct {
 	n        *Network
 	from, to string
-	in, out  *half
+	in, out  *pipe
 	once     sync.Once
 }
 
-func newConn(n *Network, from, to string, in, out *half) *conn {
+func newConn(n *Network, from, to string, in, out *pipe) *conn {
 	return &conn{n: n, from: from, to: to, in: in, out: out}
 }
 
@@ -23,7 +23,7 @@ func (c *conn) Read(p []byte) (int, error) {
 	if len(p) == 0 {
 		return 0, nil
 	}
-	n, err := c.in.take(p)
+	n, err := c.in.read(p)
 	if err != nil && err != io.EOF {
 		err = opError("read", c.to, err)
 	}
@@ -31,7 +31,7 @@ func (c *conn) Read(p []byte) (int, error) {
 }
 
 func (c *conn) Write(p []byte) (int, error) {
-	n, err := c.out.put(p)
+	n, err := c.out.write(p)
 	if err != nil {
 		err = opError("write", c.to, err)
 	}
@@ -43,11 +43,11 @@ func (c *conn) Close() error {
 	c.once.Do(func() {
 		c.out.update(func() {
 			c.out.closed = true
-			c.out.write.stop()
+			c.out.writeDeadline.stop()
 		})
 		c.in.update(func() {
-			c.in.gone, c.in.segments, c.in.size = true, nil, 0
-			c.in.read.stop()
+			c.in.readerClosed, c.in.segments, c.in.size = true, nil, 0
+			c.in.readDeadline.stop()
 		})
 		c.n.mu.Lock()
 		delete(c.n.conns, c)
@@ -78,7 +78,7 @@ func (c *conn) SetDeadline(t time.Time) error {
 }
 
 func (c *conn) SetReadDeadline(t time.Time) error {
-	c.in.update(func() { c.in.read.until = t })
+	c.in.update(func() { c.in.readDeadline.until = t })
 	return nil
 }
 
@@ -86,7 +86,7 @@ func (c *conn) SetWriteDeadline(t time.Time) error {
 	h := c.out
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.write.until = t; h.size == window {
+	if h.writeDeadline.until = t; h.size == window {
 		h.changed.Broadcast()
 	}
 	return nil

@@ -99,7 +99,7 @@ func (n *Network) connect(from, address string) (*listener, *conn, chan struct{}
 	if l == nil {
 		return nil, nil, nil, opError("dial", address, os.NewSyscallError("connect", syscall.ECONNREFUSED))
 	}
-	return l, newConn(n, from, to, newHalf(back, out), newHalf(out, back)), nil, nil
+	return l, newConn(n, from, to, newPipe(back, out), newPipe(out, back)), nil, nil
 }
 
 func (n *Network) enqueue(ctx context.Context, l *listener, c *conn) (net.Conn, error) {

@@ -80,7 +80,7 @@ func (c *Conn) receive(b []byte, how func(fd uintptr) bool) (int, error) {
 	case c.in.errno == syscall.EAGAIN:
 		return 0, nil
 	case c.in.errno != 0:
-		return 0, c.fault("read", c.in.errno)
+		return 0, c.opError("read", c.in.errno)
 	case c.in.n == 0:
 		return 0, io.EOF
 	}
@@ -98,12 +98,12 @@ func (c *Conn) Write(b []byte) (int, error) {
 	err := c.raw.Write(c.out.try)
 	c.out.b = nil
 	if err == nil && c.out.errno != 0 {
-		err = c.fault("write", c.out.errno)
+		err = c.opError("write", c.out.errno)
 	}
 	return c.out.n, err
 }
 
-func (c *Conn) fault(call string, errno syscall.Errno) error {
+func (c *Conn) opError(call string, errno syscall.Errno) error {
 	return &net.OpError{
 		Op: call, Net: c.LocalAddr().Network(), Source: c.LocalAddr(), Addr: c.RemoteAddr(),
 		Err: os.NewSyscallError(call, errno),

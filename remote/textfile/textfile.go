@@ -15,8 +15,8 @@ import (
 )
 
 var (
-	mark16 = map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian, "\xfe\xff": binary.BigEndian}
-	plain  = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "") // files that were joined have a mark each
+	utf16BOMs  = map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian, "\xfe\xff": binary.BigEndian}
+	normalizer = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "") // files that were joined have a mark each
 )
 
 // Decode returns the text of a file in UTF-8, without byte-order marks, and with
@@ -24,22 +24,22 @@ var (
 // is no telling which characters were meant.
 func Decode(file []byte) string {
 	text := file
-	if order, rest := wide(file); order != nil {
-		text = narrow(rest, order)
+	if order, rest := detectUTF16(file); order != nil {
+		text = utf16ToUTF8(rest, order)
 	}
 	if !utf8.Valid(text) {
 		return string(file)
 	}
-	return plain.Replace(string(text))
+	return normalizer.Replace(string(text))
 }
 
-// wide recognises UTF-16, by its mark or by the empty half of each character. It
-// returns the order of its bytes, nil if it is none, and what follows the mark.
-func wide(file []byte) (binary.ByteOrder, []byte) {
+// detectUTF16 recognises UTF-16 by its byte-order mark, or by a zero byte in each character. It
+// returns the byte order, nil for other encodings, and what follows the mark.
+func detectUTF16(file []byte) (binary.ByteOrder, []byte) {
 	if len(file) < 2 || len(file)%2 != 0 {
 		return nil, nil
 	}
-	if order := mark16[string(file[:2])]; order != nil {
+	if order := utf16BOMs[string(file[:2])]; order != nil {
 		return order, file[2:]
 	}
 	var empty [2]bool // all first, and all second halves
@@ -58,8 +58,7 @@ func wide(file []byte) (binary.ByteOrder, []byte) {
 	return nil, nil
 }
 
-// narrow makes UTF-8 of UTF-16.
-func narrow(file []byte, order binary.ByteOrder) []byte {
+func utf16ToUTF8(file []byte, order binary.ByteOrder) []byte {
 	units := make([]uint16, 0, len(file)/2)
 	for i := 0; i < len(file); i += 2 {
 		units = append(units, order.Uint16(file[i:]))

@@ -39,22 +39,22 @@ func Logger(l *slog.Logger) *slog.Logger {
 	if _, ok := l.Handler().(*handler); ok {
 		return l
 	}
-	return slog.New(&handler{Handler: l.Handler(), lines: &lines{topics: make(map[topic]*past)}})
+	return slog.New(&handler{Handler: l.Handler(), limiter: &limiter{topics: make(map[topic]*history)}})
 }
 
-// handler is a slog.Handler in front of another. Those made by With share lines.
+// handler is a slog.Handler in front of another. Those made by With share the limiter.
 type handler struct {
 	slog.Handler
-	with  uint64 // hash of what With and WithGroup have added
-	lines *lines
+	attrsHash uint64 // hash of what With and WithGroup have added
+	limiter   *limiter
 }
 
 // Handle implements slog.Handler.
 func (h *handler) Handle(ctx context.Context, r slog.Record) error {
 	r = r.Clone() // it may be kept, and is added to
 	if r.Level >= slog.LevelWarn {
-		t, line := read(r, h.with)
-		ok, left := h.lines.admit(t, line, r.Time)
+		t, line := fingerprint(r, h.attrsHash)
+		ok, left := h.limiter.admit(t, line, r.Time)
 		if !ok {
 			return nil
 		}
@@ -62,28 +62,28 @@ func (h *handler) Handle(ctx context.Context, r slog.Record) error {
 			r.AddAttrs(slog.Uint64("left_out", left))
 		}
 	}
-	return h.lines.out.write(ctx, h.Handler, r)
+	return h.limiter.out.write(ctx, h.Handler, r)
 }
 
 // WithAttrs implements slog.Handler.
 func (h *handler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	next := &handler{Handler: h.Handler.WithAttrs(attrs), with: h.with, lines: h.lines}
+	next := &handler{Handler: h.Handler.WithAttrs(attrs), attrsHash: h.attrsHash, limiter: h.limiter}
 	for _, a := range attrs {
-		next.with = mix(next.with, a.String())
+		next.attrsHash = mix(next.attrsHash, a.String())
 	}
 	return next
 }
 
 // WithGroup implements slog.Handler.
 func (h *handler) WithGroup(name string) slog.Handler {
-	return &handler{Handler: h.Handler.WithGroup(name), with: mix(h.with, name), lines: h.lines}
+	return &handler{Handler: h.Handler.WithGroup(name), attrsHash: mix(h.attrsHash, name), limiter: h.limiter}
 }
 
 // topic is what lines are counted by: a flood of one code must not hide another.
 type topic struct{ message, code string }
 
-// read returns the topic of a record, and a hash of all that it says.
-func read(r slog.Record, with uint64) (t topic, line uint64) {
+// fingerprint returns the topic of a record, and a hash of all that it says.
+func fingerprint(r slog.Record, with uint64) (t topic, line uint64) {
 	t.message, line = r.Message, mix(with, r.Message)
 	r.Attrs(func(a slog.Attr) bool {
 		if a.Key == "code" {
@@ -115,54 +115,54 @@ func mix(sum uint64, text string) uint64 {
 	}{sum, text})
 }
 
-// lines remembers what was logged lately.
-type lines struct {
-	out outlet
+// limiter remembers what was logged recently.
+type limiter struct {
+	out writer
 
 	mu     sync.Mutex
-	topics map[topic]*past
+	topics map[topic]*history
 }
 
-// past is what was logged of one topic.
-type past struct {
-	shown []shown // in the last Window, oldest first
-	left  uint64  // since then
+// history is what was logged of one topic.
+type history struct {
+	logged  []loggedLine // in the last Window, oldest first
+	dropped uint64       // since the last line that was logged
 }
 
-type shown struct {
+type loggedLine struct {
 	line uint64
 	at   time.Time
 }
 
 // admit reports whether a line is to be logged, and how many were left out before.
-func (l *lines) admit(t topic, line uint64, now time.Time) (ok bool, left uint64) {
+func (l *limiter) admit(t topic, line uint64, now time.Time) (ok bool, left uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.topics[t]
 	if p == nil {
-		p = l.open(t, now)
+		p = l.addTopic(t, now)
 	}
-	p.shown = slices.DeleteFunc(p.shown, func(s shown) bool { return now.Sub(s.at) >= Window })
-	if len(p.shown) >= Burst || slices.ContainsFunc(p.shown, func(s shown) bool { return s.line == line }) {
-		p.left++
+	p.logged = slices.DeleteFunc(p.logged, func(s loggedLine) bool { return now.Sub(s.at) >= Window })
+	if len(p.logged) >= Burst || slices.ContainsFunc(p.logged, func(s loggedLine) bool { return s.line == line }) {
+		p.dropped++
 		return false, 0
 	}
-	p.shown = append(p.shown, shown{line, now})
-	left, p.left = p.left, 0
+	p.logged = append(p.logged, loggedLine{line, now})
+	left, p.dropped = p.dropped, 0
 	return true, left
 }
 
-// open begins a topic. Codes come from other nodes, so beyond the limit all share one, until
+// addTopic begins a topic. Codes come from other nodes, so beyond the limit all share one, until
 // others have been silent for a Window.
-func (l *lines) open(t topic, now time.Time) *past {
+func (l *limiter) addTopic(t topic, now time.Time) *history {
 	if len(l.topics) >= maxTopics {
-		maps.DeleteFunc(l.topics, func(_ topic, p *past) bool { return now.Sub(p.shown[len(p.shown)-1].at) >= Window })
+		maps.DeleteFunc(l.topics, func(_ topic, p *history) bool { return now.Sub(p.logged[len(p.logged)-1].at) >= Window })
 	}
 	if len(l.topics) >= maxTopics {
 		t = topic{}
 	}
 	if l.topics[t] == nil {
-		l.topics[t] = new(past)
+		l.topics[t] = new(history)
 	}
 	return l.topics[t]
 }

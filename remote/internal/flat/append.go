@@ -16,35 +16,35 @@ func (t *Type) Size(m unsafe.Pointer) (n int, ok bool) {
 	}
 	for _, f := range t.fields[1:] {
 		switch f.kind {
-		case flag:
+		case kindBool:
 			if *at[bool](m, f.offset) {
 				n += 2
 			}
-		case signed:
+		case kindInt32:
 			n += sizeVarint(uint64(*at[int32](m, f.offset)))
-		case unsigned:
+		case kindUint32:
 			n += sizeVarint(uint64(*at[uint32](m, f.offset)))
-		case long:
+		case kindInt64:
 			n += sizeVarint(*at[uint64](m, f.offset))
-		case zigzag:
+		case kindSint32:
 			n += sizeVarint(protowire.EncodeZigZag(int64(*at[int32](m, f.offset))))
-		case zigzags:
+		case kindSint64:
 			n += sizeVarint(protowire.EncodeZigZag(*at[int64](m, f.offset)))
-		case fixed32:
+		case kindFixed32:
 			if *at[uint32](m, f.offset) != 0 {
 				n += 5
 			}
-		case fixed64:
+		case kindFixed64:
 			if *at[uint64](m, f.offset) != 0 {
 				n += 9
 			}
-		case text:
+		case kindString:
 			v := *at[string](m, f.offset)
 			if !utf8.ValidString(v) {
 				return 0, false
 			}
 			n += sizeVarint(uint64(len(v))) + len(v)
-		case raw:
+		case kindBytes:
 			v := len(*at[[]byte](m, f.offset))
 			n += sizeVarint(uint64(v)) + v
 		}
@@ -72,29 +72,29 @@ func (t *Type) Append(b []byte, m unsafe.Pointer) ([]byte, bool) {
 	before := b
 	for _, f := range t.fields[1:] {
 		switch f.kind {
-		case flag:
+		case kindBool:
 			if *at[bool](m, f.offset) {
 				b = append(b, f.tag, 1)
 			}
-		case signed:
+		case kindInt32:
 			b = appendVarint(b, f.tag, uint64(*at[int32](m, f.offset)))
-		case unsigned:
+		case kindUint32:
 			b = appendVarint(b, f.tag, uint64(*at[uint32](m, f.offset)))
-		case long:
+		case kindInt64:
 			b = appendVarint(b, f.tag, *at[uint64](m, f.offset))
-		case zigzag:
+		case kindSint32:
 			b = appendVarint(b, f.tag, protowire.EncodeZigZag(int64(*at[int32](m, f.offset))))
-		case zigzags:
+		case kindSint64:
 			b = appendVarint(b, f.tag, protowire.EncodeZigZag(*at[int64](m, f.offset)))
-		case fixed32:
+		case kindFixed32:
 			if v := *at[uint32](m, f.offset); v != 0 {
 				b = binary.LittleEndian.AppendUint32(append(b, f.tag), v)
 			}
-		case fixed64:
+		case kindFixed64:
 			if v := *at[uint64](m, f.offset); v != 0 {
 				b = binary.LittleEndian.AppendUint64(append(b, f.tag), v)
 			}
-		case text:
+		case kindString:
 			v := *at[string](m, f.offset)
 			if !utf8.ValidString(v) {
 				return before, false
@@ -102,7 +102,7 @@ func (t *Type) Append(b []byte, m unsafe.Pointer) ([]byte, bool) {
 			if v != "" {
 				b = append(appendVarint(b, f.tag, uint64(len(v))), v...)
 			}
-		case raw:
+		case kindBytes:
 			if v := *at[[]byte](m, f.offset); len(v) > 0 {
 				b = append(appendVarint(b, f.tag, uint64(len(v))), v...)
 			}

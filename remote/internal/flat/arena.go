@@ -23,15 +23,15 @@ const (
 
 type arena struct {
 	used int
-	room [arenaSize - 8]byte
+	buf  [arenaSize - 8]byte
 }
 
 var arenas struct {
 	// free are arenas with room left. What nobody takes out leaves after two
 	// collections.
-	free  sync.Pool
-	count atomic.Int64
-	spent atomic.Bool // all are taken; until the next one comes back
+	free      sync.Pool
+	count     atomic.Int64
+	exhausted atomic.Bool // all are taken; until the next one comes back
 }
 
 // Copy returns a copy of v with no room behind it, nil if v is empty. It may be called
@@ -40,7 +40,7 @@ func Copy(v []byte) []byte {
 	if len(v) == 0 {
 		return nil
 	}
-	for minText <= len(v) && len(v) <= maxText && !arenas.spent.Load() {
+	for minText <= len(v) && len(v) <= maxText && !arenas.exhausted.Load() {
 		a, _ := arenas.free.Get().(*arena)
 		if a == nil {
 			if a = newArena(); a == nil {
@@ -48,10 +48,10 @@ func Copy(v []byte) []byte {
 			}
 		}
 		end := a.used + len(v)
-		if end > len(a.room) {
+		if end > len(a.buf) {
 			continue // full: from now on its texts keep it
 		}
-		c := a.room[a.used:end:end]
+		c := a.buf[a.used:end:end]
 		copy(c, v)
 		a.used = (end + 7) &^ 7
 		arenas.free.Put(a)
@@ -66,7 +66,7 @@ func Copy(v []byte) []byte {
 func newArena() *arena {
 	if arenas.count.Add(1) > maxArenas {
 		arenas.count.Add(-1)
-		arenas.spent.Store(true)
+		arenas.exhausted.Store(true)
 		return nil
 	}
 	a := new(arena)
@@ -83,5 +83,5 @@ func recycle(a *arena) {
 		runtime.SetFinalizer(a, recycle)
 		arenas.free.Put(a)
 	}
-	arenas.spent.Store(false)
+	arenas.exhausted.Store(false)
 }

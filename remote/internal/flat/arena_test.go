@@ -64,7 +64,7 @@ func TestArenasAllKept(t *testing.T) {
 	for range 2 * maxArenas * arenaSize / maxText {
 		kept = append(kept, Copy(v))
 	}
-	if !arenas.spent.Load() {
+	if !arenas.exhausted.Load() {
 		t.Errorf("after %d texts there are still arenas", len(kept))
 	}
 	n := 0.0

@@ -42,45 +42,44 @@ func (d *Decoder) Decode(payload []byte) (proto.Message, error) {
 // an eighth of an allocation. The price is that one that is kept keeps seven
 // neighbours, so large ones, which may hold much, are allocated one by one.
 const (
-	slabLen   = 8
-	slabRoom  = 512 // bytes of one allocation: the garbage collector is quickest with those
-	slabBytes = 256 // of a payload that counts as small
+	slabLen        = 8
+	maxSlabBytes   = 512 // bytes of one allocation: the garbage collector is quickest with those
+	maxSlabPayload = 256 // of a payload that counts as small
 )
 
 // slab allocates messages of one type, several at a time.
 type slab struct {
-	one  reflect.Type  // the message's struct
-	many reflect.Type  // array of it
-	n    int           // its length
-	none proto.Message // the nil pointer of the type
-	room unsafe.Pointer
-	left int // of room, at its end
+	elemType  reflect.Type  // the message's struct
+	arrayType reflect.Type  // array of it
+	n         int           // its length
+	typedNil  proto.Message // the nil pointer of the type
+	array     unsafe.Pointer
+	left      int // unused elements at the end of array
 }
 
 func newSlab(pointer reflect.Type) slab {
 	t := pointer.Elem()
-	n := min(slabLen, max(1, slabRoom/int(t.Size())))
-	return slab{one: t, many: reflect.ArrayOf(n, t), n: n, none: reflect.Zero(pointer).Interface().(proto.Message)}
+	n := min(slabLen, max(1, maxSlabBytes/int(t.Size())))
+	return slab{elemType: t, arrayType: reflect.ArrayOf(n, t), n: n, typedNil: reflect.Zero(pointer).Interface().(proto.Message)}
 }
 
 // new returns an empty message for a payload of size bytes.
 func (s *slab) new(size int) proto.Message {
-	if size > slabBytes {
-		return s.message(reflect.New(s.one).UnsafePointer())
+	if size > maxSlabPayload {
+		return s.message(reflect.New(s.elemType).UnsafePointer())
 	}
 	if s.left == 0 {
-		s.room, s.left = reflect.New(s.many).UnsafePointer(), s.n
+		s.array, s.left = reflect.New(s.arrayType).UnsafePointer(), s.n
 	}
-	m := s.message(unsafe.Add(s.room, s.one.Size()*uintptr(s.n-s.left)))
+	m := s.message(unsafe.Add(s.array, s.elemType.Size()*uintptr(s.n-s.left)))
 	s.left--
 	return m
 }
 
-// message returns the message at p. An interface is the type and the pointer, so that
-// of another struct is the nil pointer's with the pointer put in: reflect would take
-// as long to make it as the message to be read.
+// message returns the message at p. It copies the typed nil interface and sets its data word, since
+// reflect would take as long as decoding the message.
 func (s *slab) message(p unsafe.Pointer) proto.Message {
-	m := s.none
-	(*words)(unsafe.Pointer(&m))[1] = p
+	m := s.typedNil
+	(*ifaceWords)(unsafe.Pointer(&m))[1] = p
 	return m
 }

@@ -1,6 +1,5 @@
-// Package flat reads and writes protobuf messages. What package proto does is what it
-// does, but messages that are made of single numbers and texts, as most small ones are, it
-// reads and writes several times as fast.
+// Package flat reads and writes protobuf messages with the same results as package proto. It is
+// several times as fast for messages that have only singular scalar fields, as most small ones do.
 //
 //	name, b, err := types.Append(b, message)      // types is a flat.Types
 //	message, err := flat.NewDecoder(typ).Decode(b)

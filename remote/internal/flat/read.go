@@ -17,19 +17,19 @@ func (t *Type) Read(payload []byte, m unsafe.Pointer) bool {
 		if tag >= 0x80 {
 			return false
 		}
-		f := &t.fields[t.by[tag]]
+		f := &t.fields[t.byTag[tag]]
 		b = b[1:]
 		switch f.kind {
-		case none:
+		case kindNone:
 			return false
-		case fixed32:
+		case kindFixed32:
 			if len(b) < 4 {
 				return false
 			}
 			*at[uint32](m, f.offset) = binary.LittleEndian.Uint32(b)
 			b = b[4:]
 			continue
-		case fixed64:
+		case kindFixed64:
 			if len(b) < 8 {
 				return false
 			}
@@ -42,14 +42,14 @@ func (t *Type) Read(payload []byte, m unsafe.Pointer) bool {
 			return false
 		}
 		b = b[n:]
-		if f.kind < text {
+		if f.kind < kindString {
 			f.set(m, v)
 			continue
 		}
 		if v > uint64(len(b)) {
 			return false
 		}
-		if f.kind == raw {
+		if f.kind == kindBytes {
 			*at[[]byte](m, f.offset) = Copy(b[:v])
 		} else if !utf8.Valid(b[:v]) {
 			return false
@@ -65,15 +65,15 @@ func (t *Type) Read(payload []byte, m unsafe.Pointer) bool {
 // set sets a number that was written as a varint.
 func (f *field) set(m unsafe.Pointer, v uint64) {
 	switch f.kind {
-	case flag:
+	case kindBool:
 		*at[bool](m, f.offset) = v != 0
-	case signed, unsigned:
+	case kindInt32, kindUint32:
 		*at[uint32](m, f.offset) = uint32(v)
-	case long:
+	case kindInt64:
 		*at[uint64](m, f.offset) = v
-	case zigzag:
+	case kindSint32:
 		*at[int32](m, f.offset) = int32(protowire.DecodeZigZag(v & 0xffffffff))
-	case zigzags:
+	case kindSint64:
 		*at[int64](m, f.offset) = protowire.DecodeZigZag(v)
 	}
 }

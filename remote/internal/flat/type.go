@@ -11,9 +11,9 @@ import (
 
 // Type is a type of flat messages.
 type Type struct {
-	fields  []field    // by number; the first is none
-	by      [128]uint8 // index in fields by tag
-	unknown uintptr    // where the fields are that were read and not known
+	fields  []field    // by number; the first is a placeholder of kindNone
+	byTag   [128]uint8 // index in fields by tag
+	unknown uintptr    // offset of the unknown fields
 }
 
 type field struct {
@@ -26,41 +26,41 @@ type field struct {
 type kind uint8
 
 const (
-	none     kind = iota
-	flag          // bool
-	signed        // int32, as a varint of 64 bits
-	unsigned      // uint32
-	long          // int64 or uint64
-	zigzag        // int32
-	zigzags       // int64
-	fixed32       // any number of 32 bits
-	fixed64       // any number of 64 bits
-	text          // string, which is UTF-8
-	raw           // []byte
+	kindNone    kind = iota
+	kindBool         // bool
+	kindInt32        // int32, as a varint of 64 bits
+	kindUint32       // uint32
+	kindInt64        // int64 or uint64
+	kindSint32       // int32
+	kindSint64       // int64
+	kindFixed32      // any number of 32 bits
+	kindFixed64      // any number of 64 bits
+	kindString       // string, which is UTF-8
+	kindBytes        // []byte
 )
 
-// kinds says what there is for each kind of protobuf.
+// kinds maps each protobuf kind to its kind here, its wire type and its Go kind.
 var kinds = map[protoreflect.Kind]struct {
 	kind
 	wire protowire.Type
 	in   reflect.Kind
 }{
-	protoreflect.BoolKind:     {flag, protowire.VarintType, reflect.Bool},
-	protoreflect.EnumKind:     {signed, protowire.VarintType, reflect.Int32},
-	protoreflect.Int32Kind:    {signed, protowire.VarintType, reflect.Int32},
-	protoreflect.Uint32Kind:   {unsigned, protowire.VarintType, reflect.Uint32},
-	protoreflect.Int64Kind:    {long, protowire.VarintType, reflect.Int64},
-	protoreflect.Uint64Kind:   {long, protowire.VarintType, reflect.Uint64},
-	protoreflect.Sint32Kind:   {zigzag, protowire.VarintType, reflect.Int32},
-	protoreflect.Sint64Kind:   {zigzags, protowire.VarintType, reflect.Int64},
-	protoreflect.Fixed32Kind:  {fixed32, protowire.Fixed32Type, reflect.Uint32},
-	protoreflect.Sfixed32Kind: {fixed32, protowire.Fixed32Type, reflect.Int32},
-	protoreflect.FloatKind:    {fixed32, protowire.Fixed32Type, reflect.Float32},
-	protoreflect.Fixed64Kind:  {fixed64, protowire.Fixed64Type, reflect.Uint64},
-	protoreflect.Sfixed64Kind: {fixed64, protowire.Fixed64Type, reflect.Int64},
-	protoreflect.DoubleKind:   {fixed64, protowire.Fixed64Type, reflect.Float64},
-	protoreflect.StringKind:   {text, protowire.BytesType, reflect.String},
-	protoreflect.BytesKind:    {raw, protowire.BytesType, reflect.Slice},
+	protoreflect.BoolKind:     {kindBool, protowire.VarintType, reflect.Bool},
+	protoreflect.EnumKind:     {kindInt32, protowire.VarintType, reflect.Int32},
+	protoreflect.Int32Kind:    {kindInt32, protowire.VarintType, reflect.Int32},
+	protoreflect.Uint32Kind:   {kindUint32, protowire.VarintType, reflect.Uint32},
+	protoreflect.Int64Kind:    {kindInt64, protowire.VarintType, reflect.Int64},
+	protoreflect.Uint64Kind:   {kindInt64, protowire.VarintType, reflect.Uint64},
+	protoreflect.Sint32Kind:   {kindSint32, protowire.VarintType, reflect.Int32},
+	protoreflect.Sint64Kind:   {kindSint64, protowire.VarintType, reflect.Int64},
+	protoreflect.Fixed32Kind:  {kindFixed32, protowire.Fixed32Type, reflect.Uint32},
+	protoreflect.Sfixed32Kind: {kindFixed32, protowire.Fixed32Type, reflect.Int32},
+	protoreflect.FloatKind:    {kindFixed32, protowire.Fixed32Type, reflect.Float32},
+	protoreflect.Fixed64Kind:  {kindFixed64, protowire.Fixed64Type, reflect.Uint64},
+	protoreflect.Sfixed64Kind: {kindFixed64, protowire.Fixed64Type, reflect.Int64},
+	protoreflect.DoubleKind:   {kindFixed64, protowire.Fixed64Type, reflect.Float64},
+	protoreflect.StringKind:   {kindString, protowire.BytesType, reflect.String},
+	protoreflect.BytesKind:    {kindBytes, protowire.BytesType, reflect.Slice},
 }
 
 // maxNumber is the highest field number whose tag takes one byte.
@@ -85,11 +85,11 @@ func Of(t reflect.Type, d protoreflect.MessageDescriptor) *Type {
 			f.unknown = sf.Offset
 			known++
 		default:
-			n := number(sf)
-			if n < 1 || n > maxNumber || at[n].kind != none {
+			n := fieldNumber(sf)
+			if n < 1 || n > maxNumber || at[n].kind != kindNone {
 				return nil
 			}
-			if at[n] = of(sf, d.Fields().ByNumber(n)); at[n].kind == none {
+			if at[n] = fieldOf(sf, d.Fields().ByNumber(n)); at[n].kind == kindNone {
 				return nil
 			}
 		}
@@ -99,17 +99,17 @@ func Of(t reflect.Type, d protoreflect.MessageDescriptor) *Type {
 	}
 	f.fields = []field{{}}
 	for _, a := range at {
-		if a.kind != none {
-			f.by[a.tag] = uint8(len(f.fields))
+		if a.kind != kindNone {
+			f.byTag[a.tag] = uint8(len(f.fields))
 			f.fields = append(f.fields, a)
 		}
 	}
 	return &f
 }
 
-// number is the number of the protobuf field that is kept in a field of the struct,
+// fieldNumber is the number of the protobuf field that is kept in a field of the struct,
 // 0 if there is none.
-func number(sf reflect.StructField) protowire.Number {
+func fieldNumber(sf reflect.StructField) protowire.Number {
 	parts := strings.Split(sf.Tag.Get("protobuf"), ",")
 	if len(parts) < 2 {
 		return 0
@@ -118,9 +118,8 @@ func number(sf reflect.StructField) protowire.Number {
 	return protowire.Number(n)
 }
 
-// of returns none for a field that is not a single number or text, or that can be
-// absent.
-func of(sf reflect.StructField, d protoreflect.FieldDescriptor) field {
+// fieldOf returns kindNone for a field that is not a single number or text, or that can be absent.
+func fieldOf(sf reflect.StructField, d protoreflect.FieldDescriptor) field {
 	if d == nil || d.IsList() || d.IsMap() || d.HasPresence() {
 		return field{}
 	}

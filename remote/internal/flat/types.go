@@ -15,26 +15,26 @@ import (
 // zero Types is ready for use. There are at most as many types as are linked into the
 // program.
 type Types struct {
-	last atomic.Pointer[known]
-	all  sync.Map // of *known by the word of their messages
+	last atomic.Pointer[cachedType]
+	all  sync.Map // *cachedType by typeWord
 }
 
-// known is what does not change from one message of a type to the next.
-type known struct {
-	word unsafe.Pointer // of the type: see words; nil: one of many that share it
-	name string
-	flat *Type // nil: it is not flat
+// cachedType is what does not change from one message of a type to the next.
+type cachedType struct {
+	typeWord unsafe.Pointer // see ifaceWords; nil if several message types share the Go type
+	name     string
+	flat     *Type // nil: it is not flat
 }
 
-// words are those of an interface that holds a pointer: its type, or table of
-// methods, and the pointer.
-type words [2]unsafe.Pointer
+// ifaceWords are the two words of an interface that holds a pointer: its type or method table, and
+// the pointer.
+type ifaceWords [2]unsafe.Pointer
 
-func wordsOf(msg any) words { return *(*words)(unsafe.Pointer(&msg)) }
+func wordsOf(msg any) ifaceWords { return *(*ifaceWords)(unsafe.Pointer(&msg)) }
 
 // Append appends the encoded m to b and returns the name of its type.
 func (ts *Types) Append(b []byte, m proto.Message) (name string, _ []byte, err error) {
-	t := ts.of(m)
+	t := ts.lookup(m)
 	if p := wordsOf(m)[1]; t.flat != nil && p != nil {
 		if out, ok := t.flat.Append(b, p); ok {
 			return t.name, out, nil
@@ -49,29 +49,29 @@ type Message struct {
 	Type string // its full name
 	Size int    // bytes that Append will append, unless somebody changes it meanwhile
 	flat *Type
-	at   unsafe.Pointer
+	ptr  unsafe.Pointer
 }
 
-// Again returns msg if it is a flat message of the same type as the last one: most are.
-func (ts *Types) Again(msg any) (Message, bool) {
+// MatchLast returns msg if it is a flat message of the same type as the last one: most are.
+func (ts *Types) MatchLast(msg any) (Message, bool) {
 	t, w := ts.last.Load(), wordsOf(msg)
-	if t == nil || t.word != w[0] || t.flat == nil || w[1] == nil {
+	if t == nil || t.typeWord != w[0] || t.flat == nil || w[1] == nil {
 		return Message{}, false
 	}
 	n, ok := t.flat.Size(w[1])
-	return Message{Type: t.name, Size: n, flat: t.flat, at: w[1]}, ok
+	return Message{Type: t.name, Size: n, flat: t.flat, ptr: w[1]}, ok
 }
 
 // Append appends the encoded message to b.
 func (m Message) Append(b []byte) []byte {
-	b, _ = m.flat.Append(b, m.at)
+	b, _ = m.flat.Append(b, m.ptr)
 	return b
 }
 
-// of returns the type of m.
-func (ts *Types) of(m proto.Message) *known {
+// lookup returns the type of m.
+func (ts *Types) lookup(m proto.Message) *cachedType {
 	word := wordsOf(m)[0]
-	if t := ts.last.Load(); t != nil && t.word == word {
+	if t := ts.last.Load(); t != nil && t.typeWord == word {
 		return t
 	}
 	v, ok := ts.all.Load(word)
@@ -79,11 +79,11 @@ func (ts *Types) of(m proto.Message) *known {
 		name := string(m.ProtoReflect().Descriptor().FullName())
 		info, ok := generated(m)
 		if !ok { // one Go type may be many types of messages
-			return &known{name: name}
+			return &cachedType{name: name}
 		}
-		v, _ = ts.all.LoadOrStore(word, &known{word: word, name: name, flat: Of(info.GoReflectType.Elem(), info.Desc)})
+		v, _ = ts.all.LoadOrStore(word, &cachedType{typeWord: word, name: name, flat: Of(info.GoReflectType.Elem(), info.Desc)})
 	}
-	t := v.(*known)
+	t := v.(*cachedType)
 	ts.last.Store(t)
 	return t
 }

@@ -27,7 +27,7 @@ func TestTypesWriteWhatPackageProtoWrites(t *testing.T) {
 				t.Errorf("%T with %T: got %s %x %v, want %x %v", msg, m, name, got, err, want, wantErr)
 			}
 		}
-		if again, ok := types.Again(m); ok {
+		if again, ok := types.MatchLast(m); ok {
 			if got := again.Append(nil); string(got) != string(want) || again.Size != len(want) {
 				t.Errorf("%T again: got %x of %d, want %x", m, got, again.Size, want)
 			}

@@ -24,8 +24,8 @@ const (
 	// limit is how long one Read spins. It covers a round trip between two sides that sleep, or
 	// they would never begin. That takes 130 µs on a slow virtual machine.
 	limit = 250 * time.Microsecond
-	// proof is how many messages in a row must have come within it before.
-	proof = 4
+	// minStreak is how many messages in a row must arrive within limit before the reader spins.
+	minStreak = 4
 	// A message is slow if it takes this long though the reader spins: the link or work holds it up,
 	// and spinning gains little. Once slow ones outnumber quick ones by maxSlow, the reader gives
 	// up until the next period.
@@ -36,8 +36,8 @@ const (
 	period = 200 * time.Millisecond
 )
 
-// taken is set while a goroutine of this process spins.
-var taken atomic.Bool
+// spinning is set while a goroutine of this process spins.
+var spinning atomic.Bool
 
 // socket can be read without waiting, as a rawsocket.Conn.
 type socket interface {
@@ -45,11 +45,11 @@ type socket interface {
 	TryRead(b []byte) (int, error)
 }
 
-// spinner is a socket that can spin. Its fields belong to who reads.
+// spinner is a socket that can spin. Its fields belong to the reading goroutine.
 type spinner struct {
 	socket
 	expected bool
-	prompt   int   // expected messages in a row that have come within the limit, up to proof
+	streak   int   // expected messages in a row that have come within the limit, up to minStreak
 	period   int64 // in which the last message was expected, counted from 1970
 	slow     int   // slow messages less quick ones in that period, not below 0
 }
@@ -79,7 +79,7 @@ func (c *spinner) Read(b []byte) (n int, err error) {
 	if now := start.UnixNano() / int64(period); now != c.period {
 		c.period, c.slow = now, 0
 	}
-	if c.prompt == proof && c.slow < maxSlow {
+	if c.streak == minStreak && c.slow < maxSlow {
 		if n, err = c.spin(b, start); time.Since(start) >= slow {
 			c.slow++
 		} else if n > 0 {
@@ -89,8 +89,8 @@ func (c *spinner) Read(b []byte) (n int, err error) {
 	if n == 0 && err == nil {
 		n, err = c.socket.Read(b)
 	}
-	if c.prompt = min(c.prompt+1, proof); time.Since(start) >= limit {
-		c.prompt = 0
+	if c.streak = min(c.streak+1, minStreak); time.Since(start) >= limit {
+		c.streak = 0
 	}
 	return n, err
 }
@@ -98,10 +98,10 @@ func (c *spinner) Read(b []byte) (n int, err error) {
 // spin returns 0 and no error if nothing has come in time. With one processor it returns at
 // once: the scheduler would not look at the other connections meanwhile.
 func (c *spinner) spin(b []byte, start time.Time) (n int, err error) {
-	if runtime.GOMAXPROCS(0) == 1 || !taken.CompareAndSwap(false, true) {
+	if runtime.GOMAXPROCS(0) == 1 || !spinning.CompareAndSwap(false, true) {
 		return 0, nil
 	}
-	defer taken.Store(false)
+	defer spinning.Store(false)
 	for n == 0 && err == nil && time.Since(start) < limit {
 		runtime.Gosched()
 		n, err = c.TryRead(b)

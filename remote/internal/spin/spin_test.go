@@ -91,9 +91,9 @@ func TestSpinsOnlyWhereItPays(t *testing.T) {
 		taken      bool
 		want       int // tries
 	}{
-		"quick":           {gap: func(int) time.Duration { return soon }, processors: 2, want: messages + 1 - proof},
+		"quick":           {gap: func(int) time.Duration { return soon }, processors: 2, want: messages + 1 - minStreak},
 		"slow link":       {gap: func(int) time.Duration { return late }, processors: 2},
-		"falls silent":    {gap: func(i int) time.Duration { return []time.Duration{soon, late}[min(i/proof, 1)] }, processors: 2, want: 10},
+		"falls silent":    {gap: func(i int) time.Duration { return []time.Duration{soon, late}[min(i/minStreak, 1)] }, processors: 2, want: 10},
 		"not expected":    {gap: func(int) time.Duration { return soon }, processors: 2, unexpected: true},
 		"one processor":   {gap: func(int) time.Duration { return soon }, processors: 1},
 		"another spinner": {gap: func(int) time.Duration { return soon }, processors: 2, taken: true},
@@ -108,9 +108,9 @@ func TestSpinsOnlyWhereItPays(t *testing.T) {
 				if test.unexpected {
 					r = New(s)
 				}
-				taken.Store(test.taken)
+				spinning.Store(test.taken)
 				got, err := io.ReadAll(r)
-				if taken.Swap(false) != test.taken {
+				if spinning.Swap(false) != test.taken {
 					t.Error("it has not left the right to spin as it was")
 				}
 				if len(got) != messages || err != nil || s.tries != test.want {
@@ -178,10 +178,10 @@ func TestSlowWakingIsToldFromASlowLink(t *testing.T) {
 // TestSlowLinkAmongOthers: a message for which another reader had the right to spin was not quick.
 func TestSlowLinkAmongOthers(t *testing.T) {
 	withProcessors(t, 2, func(t *testing.T) {
-		defer taken.Store(false)
+		defer spinning.Store(false)
 		l := &link{trip: 150 * time.Microsecond}
 		r := expecting{New(l)}
-		for begun := time.Now(); time.Since(begun) < time.Second; taken.Store(!taken.Load()) {
+		for begun := time.Now(); time.Since(begun) < time.Second; spinning.Store(!spinning.Load()) {
 			if _, err := r.Read(make([]byte, 1)); err != nil {
 				t.Fatal(err)
 			}

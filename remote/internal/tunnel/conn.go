@@ -13,32 +13,32 @@ import (
 
 // Conn is a connection within a tunnel.
 type Conn struct {
-	t      *Tunnel
-	id     uint32
-	heard  uint64     // by the tunnel, before
-	writes sync.Mutex // one at a time
+	t            *Tunnel
+	id           uint32
+	framesAtOpen uint64     // Tunnel.framesRead when the connection was opened
+	writeMu      sync.Mutex // one at a time
 
-	mu      sync.Mutex // guards what follows
-	changed sync.Cond
-	in      bytes.Buffer // what has not been read
-	eaten   int          // bytes that were, and of which the other side has not been told
-	room    int          // bytes that may be sent
-	ended   bool         // by the other side
-	closed  bool         // by this one
+	mu         sync.Mutex // guards what follows
+	changed    sync.Cond
+	in         bytes.Buffer // what has not been read
+	consumed   int          // bytes read and not yet granted back to the other side
+	sendWindow int          // bytes that may be sent
+	peerClosed bool         // or the tunnel has ended
+	closed     bool         // by this side
 
-	reads, sends deadline
+	readDeadline, writeDeadline deadline
 }
 
 // deadline is one that Read or Write waits for.
 type deadline struct {
 	at    time.Time
-	timer *time.Timer // wakes who waits
+	timer *time.Timer // wakes the blocked call
 }
 
-func (d *deadline) isOver() bool { return !d.at.IsZero() && time.Until(d.at) <= 0 }
+func (d *deadline) expired() bool { return !d.at.IsZero() && time.Until(d.at) <= 0 }
 
 func newConn(t *Tunnel, id uint32) *Conn {
-	c := &Conn{t: t, id: id, heard: t.heard.Load(), room: window}
+	c := &Conn{t: t, id: id, framesAtOpen: t.framesRead.Load(), sendWindow: window}
 	c.changed.L = &c.mu
 	return c
 }
@@ -46,53 +46,52 @@ func newConn(t *Tunnel, id uint32) *Conn {
 // Outer is the connection that the tunnel runs on.
 func (c *Conn) Outer() net.Conn { return c.t.outer }
 
-// IsDeaf reports whether nothing has come through the tunnel since the connection was opened.
-func (c *Conn) IsDeaf() bool { return c.t.heard.Load() == c.heard }
+// TunnelSilent reports whether nothing has come through the tunnel since the connection was opened.
+func (c *Conn) TunnelSilent() bool { return c.t.framesRead.Load() == c.framesAtOpen }
 
-// handle takes a frame.
-func (c *Conn) handle(k kind, n int, body []byte) error {
+func (c *Conn) handleFrame(k kind, n int, body []byte) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	defer c.changed.Broadcast()
 	switch k {
-	case data:
-		if c.in.Len()+c.eaten+n > window {
+	case kindData:
+		if c.in.Len()+c.consumed+n > window {
 			return wire.Malformed("tunnel: more was sent than there is room for")
 		}
 		c.in.Write(body)
-	case room:
-		c.room += n
-	case end:
-		c.ended = true
+	case kindRoom:
+		c.sendWindow += n
+	case kindEnd:
+		c.peerClosed = true
 	default:
 		return wire.Malformed("tunnel: frame of kind %d", k)
 	}
 	return nil
 }
 
-// end is what comes of a tunnel that is at its end.
-func (c *Conn) end() { c.handle(end, 0, nil) }
+// end is called when the tunnel has ended.
+func (c *Conn) end() { c.handleFrame(kindEnd, 0, nil) }
 
 // Read returns what has arrived, and io.EOF after the last of it once the other side has
 // closed the connection, or the tunnel is at its end.
 func (c *Conn) Read(b []byte) (int, error) {
-	n, tell, err := c.take(b)
-	if tell > 0 {
-		c.t.send(c.id, room, tell, nil) // an error comes again
+	n, grant, err := c.readBuffered(b)
+	if grant > 0 {
+		c.t.send(c.id, kindRoom, grant, nil) // an error comes again
 	}
 	return n, err
 }
 
-func (c *Conn) take(b []byte) (n, tell int, err error) {
+func (c *Conn) readBuffered(b []byte) (n, grant int, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for c.in.Len() == 0 || c.closed || c.reads.isOver() {
+	for c.in.Len() == 0 || c.closed || c.readDeadline.expired() {
 		switch {
 		case c.closed:
 			return 0, 0, net.ErrClosed
-		case c.reads.isOver():
+		case c.readDeadline.expired():
 			return 0, 0, os.ErrDeadlineExceeded
-		case c.ended:
+		case c.peerClosed:
 			return 0, 0, io.EOF
 		}
 		c.changed.Wait()
@@ -101,22 +100,22 @@ func (c *Conn) take(b []byte) (n, tell int, err error) {
 	if c.in.Len() == 0 && c.in.Cap() > dataBytes {
 		c.in = bytes.Buffer{}
 	}
-	if c.eaten += n; c.eaten >= window/2 {
-		tell, c.eaten = c.eaten, 0
+	if c.consumed += n; c.consumed >= window/2 {
+		grant, c.consumed = c.consumed, 0
 	}
-	return n, tell, nil
+	return n, grant, nil
 }
 
 // Write returns when all is on the outer connection.
 func (c *Conn) Write(b []byte) (n int, err error) {
-	c.writes.Lock()
-	defer c.writes.Unlock()
+	c.writeMu.Lock()
+	defer c.writeMu.Unlock()
 	for n < len(b) {
 		k, err := c.reserve(min(len(b)-n, dataBytes))
 		if err != nil {
 			return n, err
 		}
-		if err := c.t.send(c.id, data, k, b[n:n+k]); err != nil {
+		if err := c.t.send(c.id, kindData, k, b[n:n+k]); err != nil {
 			return n, err
 		}
 		n += k
@@ -132,13 +131,13 @@ func (c *Conn) reserve(n int) (int, error) {
 		switch {
 		case c.closed:
 			return 0, net.ErrClosed
-		case c.ended:
+		case c.peerClosed:
 			return 0, io.ErrClosedPipe
-		case c.sends.isOver():
+		case c.writeDeadline.expired():
 			return 0, os.ErrDeadlineExceeded
-		case c.room > 0:
-			n = min(n, c.room)
-			c.room -= n
+		case c.sendWindow > 0:
+			n = min(n, c.sendWindow)
+			c.sendWindow -= n
 			return n, nil
 		}
 		c.changed.Wait()
@@ -156,13 +155,13 @@ func (c *Conn) Close() error {
 	c.closed = true
 	c.in = bytes.Buffer{}
 	c.changed.Broadcast()
-	for _, d := range []*deadline{&c.reads, &c.sends} {
+	for _, d := range []*deadline{&c.readDeadline, &c.writeDeadline} {
 		if d.timer != nil {
 			d.timer.Stop()
 		}
 	}
 	c.t.forget(c.id)
-	go c.t.send(c.id, end, 0, nil) // for the tunnel's timeout at most
+	go c.t.send(c.id, kindEnd, 0, nil) // for the tunnel's timeout at most
 	return nil
 }
 
@@ -179,12 +178,12 @@ func (c *Conn) SetDeadline(at time.Time) error {
 }
 
 // SetReadDeadline bounds Read, also one that waits.
-func (c *Conn) SetReadDeadline(at time.Time) error { return c.set(&c.reads, at) }
+func (c *Conn) SetReadDeadline(at time.Time) error { return c.setDeadline(&c.readDeadline, at) }
 
 // SetWriteDeadline bounds how long Write waits for room.
-func (c *Conn) SetWriteDeadline(at time.Time) error { return c.set(&c.sends, at) }
+func (c *Conn) SetWriteDeadline(at time.Time) error { return c.setDeadline(&c.writeDeadline, at) }
 
-func (c *Conn) set(d *deadline, at time.Time) error {
+func (c *Conn) setDeadline(d *deadline, at time.Time) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {

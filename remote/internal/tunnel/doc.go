@@ -1,13 +1,12 @@
 // Package tunnel carries connections within one, so that a program which nobody can dial
 // is reached through the connection that it has opened itself.
 //
-//	t := tunnel.New(conn, dialled, timeout)
+//	t := tunnel.New(conn, conn, dialled, timeout)
 //	near, err := t.Dial()  // either side opens connections,
 //	far, err := t.Accept() // which the other accepts
 //
-// Each behaves as one of TCP does: it has deadlines, room for what its reader leaves lying,
-// and an end of its own. Whoever writes does so on the connection itself, no goroutine is in
-// between.
+// Each behaves as one of TCP does: it has deadlines, a receive window, and closes independently.
+// Whoever writes does so on the connection itself, no goroutine is in between.
 //
 // A frame is the number of a connection (4 bytes), its kind (1), and a length (4), in big
 // endian. The side that dialled opens odd numbers and the other one even ones, each higher

@@ -24,30 +24,30 @@ const (
 type kind byte
 
 const (
-	data kind = 1 + iota
-	room
-	end
+	kindData kind = 1 + iota
+	kindRoom
+	kindEnd
 )
 
 // Tunnel is one side of a connection that carries others.
 type Tunnel struct {
-	outer    net.Conn
-	timeout  time.Duration // of a write
-	accepted chan *Conn
-	done     chan struct{} // closed when the outer connection is at its end
-	heard    atomic.Uint64 // how many frames have come
+	outer      net.Conn
+	timeout    time.Duration // of a write
+	accepted   chan *Conn
+	done       chan struct{} // closed when the outer connection is at its end
+	framesRead atomic.Uint64
 
-	// writing holds one during a write, and guards what follows. Virtual time would stand
-	// still while somebody waits for a mutex.
-	writing chan struct{}
-	out     []byte
-	armed   time.Time // when the outer connection's deadline was set
+	// writing is a lock that is held during a write, and guards what follows. It is a channel
+	// because synctest's clock stops while a goroutine waits for a mutex.
+	writing       chan struct{}
+	out           []byte
+	deadlineSetAt time.Time // when the outer connection's deadline was set
 
-	mu     sync.Mutex // guards what follows
-	conns  map[uint32]*Conn
-	opened uint32 // the last number of this side
-	seen   uint32 // and of the other one
-	broken error
+	mu          sync.Mutex // guards what follows
+	conns       map[uint32]*Conn
+	lastLocalID uint32
+	lastPeerID  uint32
+	err         error
 }
 
 // New takes over a connection, which is read from in. dialled says which side this is. A
@@ -58,11 +58,11 @@ func New(outer net.Conn, in io.Reader, dialled bool, timeout time.Duration) *Tun
 		accepted: make(chan *Conn, maxConns), done: make(chan struct{}), conns: make(map[uint32]*Conn),
 	}
 	if dialled {
-		t.opened = 1 // the next is 3
+		t.lastLocalID = 1 // the next is 3
 	} else {
-		t.seen = 1
+		t.lastPeerID = 1
 	}
-	go t.read(bufio.NewReader(in))
+	go t.readLoop(bufio.NewReader(in))
 	return t
 }
 
@@ -73,7 +73,7 @@ func (t *Tunnel) Dial() (net.Conn, error) {
 	defer func() { <-t.writing }()
 	c, err := t.open()
 	if err == nil {
-		err = t.write(c.id, data, 0, nil)
+		err = t.write(c.id, kindData, 0, nil)
 	}
 	if err != nil {
 		return nil, err
@@ -84,11 +84,11 @@ func (t *Tunnel) Dial() (net.Conn, error) {
 func (t *Tunnel) open() (*Conn, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.broken != nil {
-		return nil, t.broken
+	if t.err != nil {
+		return nil, t.err
 	}
-	t.opened += 2
-	return t.add(t.opened), nil
+	t.lastLocalID += 2
+	return t.add(t.lastLocalID), nil
 }
 
 // Accept waits for the next connection that the other side opens.
@@ -97,20 +97,20 @@ func (t *Tunnel) Accept() (net.Conn, error) {
 	case c := <-t.accepted:
 		return c, nil
 	case <-t.done:
-		return nil, t.broken
+		return nil, t.err
 	}
 }
 
 // Close ends the tunnel and all connections in it.
 func (t *Tunnel) Close() error { return t.outer.Close() }
 
-// read hands what arrives to the connections. It never waits for any of them, nor for a
+// readLoop hands what arrives to the connections. It never waits for any of them, nor for a
 // write: else two sides could wait for each other.
-func (t *Tunnel) read(in *bufio.Reader) {
+func (t *Tunnel) readLoop(in *bufio.Reader) {
 	err := t.readFrames(in)
 	t.outer.Close()
 	t.mu.Lock()
-	t.broken = fmt.Errorf("tunnel: %w", err)
+	t.err = fmt.Errorf("tunnel: %w", err)
 	conns := t.conns
 	t.conns = nil
 	t.mu.Unlock()
@@ -126,10 +126,10 @@ func (t *Tunnel) readFrames(r *bufio.Reader) error {
 		if _, err := io.ReadFull(r, head); err != nil {
 			return err
 		}
-		t.heard.Add(1)
+		t.framesRead.Add(1)
 		id, k, n := binary.BigEndian.Uint32(head), kind(head[4]), binary.BigEndian.Uint32(head[5:])
 		var body []byte
-		if k == data {
+		if k == kindData {
 			if n > dataBytes {
 				return wire.Malformed("tunnel: frame of %d bytes, limit %d", n, dataBytes)
 			}
@@ -140,7 +140,7 @@ func (t *Tunnel) readFrames(r *bufio.Reader) error {
 		}
 		c, err := t.find(id, k)
 		if err == nil && c != nil {
-			err = c.handle(k, int(n), body)
+			err = c.handleFrame(k, int(n), body)
 		}
 		if err != nil {
 			return err
@@ -153,13 +153,13 @@ func (t *Tunnel) readFrames(r *bufio.Reader) error {
 func (t *Tunnel) find(id uint32, k kind) (*Conn, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if c := t.conns[id]; c != nil || k != data || id%2 != t.seen%2 || id <= t.seen {
+	if c := t.conns[id]; c != nil || k != kindData || id%2 != t.lastPeerID%2 || id <= t.lastPeerID {
 		return c, nil
 	}
 	if len(t.conns) >= maxConns {
 		return nil, wire.Malformed("tunnel: more than %d connections", maxConns)
 	}
-	t.seen = id
+	t.lastPeerID = id
 	c := t.add(id)
 	select {
 	case t.accepted <- c:
@@ -195,8 +195,8 @@ func (t *Tunnel) write(id uint32, k kind, n int, body []byte) error {
 	t.out = append(t.out, byte(k))
 	t.out = binary.BigEndian.AppendUint32(t.out, uint32(n))
 	t.out = append(t.out, body...)
-	if now := time.Now(); now.Sub(t.armed) > t.timeout/4 { // for each write it would cost too much
-		t.armed = now
+	if now := time.Now(); now.Sub(t.deadlineSetAt) > t.timeout/4 { // for each write it would cost too much
+		t.deadlineSetAt = now
 		t.outer.SetWriteDeadline(now.Add(t.timeout + t.timeout/4))
 	}
 	_, err := t.outer.Write(t.out)

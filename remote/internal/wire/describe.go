@@ -8,8 +8,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// shown is how many bytes of a payload a description has.
-const shown = 64
+// maxDescribedBytes is how many bytes of a payload a description has.
+const maxDescribedBytes = 64
 
 // Describe returns what a frame says, for a person to read.
 func Describe(k Kind, body []byte) string {
@@ -29,8 +29,8 @@ func Describe(k Kind, body []byte) string {
 func shorten(m protoreflect.Message) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
-		case f.Kind() == protoreflect.BytesKind && len(v.Bytes()) > shown:
-			m.Set(f, protoreflect.ValueOfBytes(v.Bytes()[:shown]))
+		case f.Kind() == protoreflect.BytesKind && len(v.Bytes()) > maxDescribedBytes:
+			m.Set(f, protoreflect.ValueOfBytes(v.Bytes()[:maxDescribedBytes]))
 		case f.Kind() == protoreflect.MessageKind && f.IsList():
 			for i := range v.List().Len() {
 				shorten(v.List().Get(i).Message())

@@ -167,20 +167,20 @@ func (t Text) size() int {
 	return 0
 }
 
-// Seen is a text of an envelope that was read: Ref, its number in the table of
+// ParsedText is a text of an envelope that was read: Ref, its number in the table of
 // names, or if that is 0 the text itself, a part of the frame's body.
-type Seen struct {
+type ParsedText struct {
 	B   []byte
 	Ref uint32
 }
 
 // IsZero reports whether the text is absent.
-func (s Seen) IsZero() bool { return s.Ref == 0 && len(s.B) == 0 }
+func (s ParsedText) IsZero() bool { return s.Ref == 0 && len(s.B) == 0 }
 
 // Head is all of an envelope that was read but its payload. It refers to the
 // frame's body, except for Headers.
 type Head struct {
-	To, FromAddress, From, Type Seen
+	To, FromAddress, From, Type ParsedText
 	Headers                     map[string]string
 }
 
@@ -229,9 +229,9 @@ func (b *Batch) reset(body []byte) {
 // of the body obeys the rules or none of it counts.
 func (b *Batch) Read(body []byte, names int) error {
 	b.reset(body)
-	var like likeness
+	var prefix headPrefix
 	for at := 0; at < len(body); {
-		if from, to := like.next(body, at); to > 0 && len(b.spans) < MaxEnvelopes {
+		if from, to := prefix.match(body, at); to > 0 && len(b.spans) < MaxEnvelopes {
 			b.spans = append(b.spans, span{uint32(len(b.heads) - 1), uint32(from), uint32(to)})
 			at = to
 			continue
@@ -248,7 +248,7 @@ func (b *Batch) Read(body []byte, names int) error {
 			if len(b.spans) >= MaxEnvelopes {
 				return Malformed("batch of more than %d envelopes", MaxEnvelopes)
 			}
-			if err := b.add(at-len(f.b), at, names, &like); err != nil {
+			if err := b.add(at-len(f.b), at, names, &prefix); err != nil {
 				return err
 			}
 		}
@@ -262,14 +262,14 @@ func (b *Batch) Read(body []byte, names int) error {
 // ReadEnvelope reads an envelope, whose texts must be written out, as a batch of one.
 func (b *Batch) ReadEnvelope(envelope []byte) error {
 	b.reset(envelope)
-	return b.add(0, len(envelope), 0, new(likeness))
+	return b.add(0, len(envelope), 0, new(headPrefix))
 }
 
-// add reads the envelope at body[from:to], and what the next may be like.
-func (b *Batch) add(from, to, names int, like *likeness) error {
+// add reads the envelope at body[from:to], and sets prefix for the next one.
+func (b *Batch) add(from, to, names int, prefix *headPrefix) error {
 	b.heads = append(b.heads, Head{})
 	h := &b.heads[len(b.heads)-1]
-	p, err := h.parse(b.body[from:to], names, like)
+	p, err := h.parse(b.body[from:to], names, prefix)
 	if err != nil {
 		return err
 	}
@@ -277,13 +277,13 @@ func (b *Batch) add(from, to, names int, like *likeness) error {
 	return nil
 }
 
-// likeness is what an envelope begins with that has the same head as the one before;
-// nil: none has.
-type likeness []byte
+// headPrefix is the encoded head of the previous envelope, with which the next is compared. nil
+// matches nothing.
+type headPrefix []byte
 
-// next returns where the payload is of the envelope that the field at batch[at:] has
-// in it, and it ends where the field does; 0 if its head is another.
-func (l likeness) next(batch []byte, at int) (from, to int) {
+// match returns the bounds of the payload if the field at batch[at:] is an envelope with this head.
+// The payload ends where the field does. Otherwise it returns zeros.
+func (l headPrefix) match(batch []byte, at int) (from, to int) {
 	if l == nil || batch[at] != batchEnvelopes<<3|byte(protowire.BytesType) {
 		return 0, 0
 	}
@@ -319,8 +319,8 @@ func length(b []byte, at int) (n, next int) {
 // parse reads an envelope. It returns where its payload is, and what to compare the
 // next with: all up to the payload, if that is at the end. Headers are a map that each
 // message has of its own.
-func (h *Head) parse(b []byte, names int, like *likeness) (payload span, _ error) {
-	*like = b
+func (h *Head) parse(b []byte, names int, prefix *headPrefix) (payload span, _ error) {
+	*prefix = b
 	for at := 0; at < len(b); {
 		f, n := nextField(b[at:])
 		if n < 0 {
@@ -331,8 +331,8 @@ func (h *Head) parse(b []byte, names int, like *likeness) (payload span, _ error
 		switch {
 		case f.typ == protowire.BytesType && f.num == envelopePayload:
 			payload = span{from: uint32(end - len(f.b)), to: uint32(end)}
-			if *like = b[:at]; end < len(b) {
-				*like = nil
+			if *prefix = b[:at]; end < len(b) {
+				*prefix = nil
 			}
 		case f.typ == protowire.BytesType:
 			err = h.setBytes(f.num, f.b)
@@ -345,7 +345,7 @@ func (h *Head) parse(b []byte, names int, like *likeness) (payload span, _ error
 		at = end
 	}
 	if h.Headers != nil {
-		*like = nil
+		*prefix = nil
 	}
 	return payload, h.check()
 }
@@ -416,7 +416,7 @@ func (h *Head) setRef(num protowire.Number, v uint64, names int) error {
 	return nil
 }
 
-func (h *Head) text(num protowire.Number) *Seen {
+func (h *Head) text(num protowire.Number) *ParsedText {
 	switch num {
 	case envelopeTo:
 		return &h.To

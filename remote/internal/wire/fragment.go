@@ -88,7 +88,7 @@ type Partial struct {
 
 type transfer struct {
 	size uint64
-	got  []byte
+	data []byte
 }
 
 // Add takes a fragment in. Once an envelope is complete, it is returned; it is
@@ -106,20 +106,20 @@ func (p *Partial) Add(f Fragment, limit, total int) (envelope []byte, err error)
 		return nil, Malformed("more than %d envelopes or %d bytes of them have begun", MaxTransfers, total)
 	case t != nil && f.Size != t.size:
 		return nil, Malformed("fragment of an envelope of %d bytes, which had %d before", f.Size, t.size)
-	case t != nil && uint64(len(t.got)+len(f.Data)) > t.size:
+	case t != nil && uint64(len(t.data)+len(f.Data)) > t.size:
 		return nil, Malformed("fragments of more than %d bytes", t.size)
 	case t == nil:
 		t = p.begin(f)
 	}
-	if n := len(t.got) + len(f.Data); n > cap(t.got) && uint64(n) >= t.size/4 {
-		t.got = append(make([]byte, 0, t.size), t.got...) // a sender that has come so far goes on
+	if n := len(t.data) + len(f.Data); n > cap(t.data) && uint64(n) >= t.size/4 {
+		t.data = append(make([]byte, 0, t.size), t.data...) // a sender that has come so far goes on
 	}
-	t.got = append(t.got, f.Data...)
-	if uint64(len(t.got)) < t.size {
+	t.data = append(t.data, f.Data...)
+	if uint64(len(t.data)) < t.size {
 		return nil, nil
 	}
 	p.drop(f.Transfer)
-	return t.got, nil
+	return t.data, nil
 }
 
 // Discard frees what has been gathered. Add refuses a further part of those envelopes, so

@@ -15,11 +15,11 @@ const (
 // Numbers are given once and stay; when the table is full, texts are written
 // as they are.
 type Names struct {
-	refs   map[string]uint32
-	list   []string
-	bytes  int
-	misses int        // texts that found the table full
-	once   [64]uint32 // hashes of texts that were used once, some of them
+	refs     map[string]uint32
+	list     []string
+	bytes    int
+	misses   int        // texts that found the table full
+	seenOnce [64]uint32 // hashes of texts that were used once, some of them
 }
 
 // Len returns how many names there are.
@@ -37,15 +37,15 @@ func (n *Names) Text(s string) Text {
 	return n.add(s)
 }
 
-// Often is Text for texts of which many are used only once, such as the ids of
+// TextIfRepeated is Text for texts of which many are used only once, such as the ids of
 // entities: they would fill the table for nothing. The second use of s gives it
 // a number, if not too many others came between.
-func (n *Names) Often(s string) Text {
+func (n *Names) TextIfRepeated(s string) Text {
 	if ref := n.refs[s]; ref != 0 || s == "" {
 		return Text{Ref: ref}
 	}
-	if h := hash(s); n.once[h%uint32(len(n.once))] != h {
-		n.once[h%uint32(len(n.once))] = h
+	if h := hash(s); n.seenOnce[h%uint32(len(n.seenOnce))] != h {
+		n.seenOnce[h%uint32(len(n.seenOnce))] = h
 		return Text{S: s}
 	}
 	return n.add(s)

@@ -9,23 +9,23 @@ import (
 // The buffer of a Reader begins small, for the many connections that carry a
 // message now and then, and grows to bufferMax while it runs full: a reader that cannot keep up
 // then reads more at a time. It grows further for a longer frame, as that arrives, so that a
-// length alone costs its receiver nothing. It shrinks again to bufferRest.
+// length alone costs its receiver nothing. It shrinks again to bufferIdle.
 const (
-	bufferMin  = 4 << 10
-	bufferRest = 128 << 10
-	bufferMax  = 2 << 20
-	sparse     = 64 // reads in a row that fill less than an eighth, after which it shrinks
+	bufferMin   = 4 << 10
+	bufferIdle  = 128 << 10
+	bufferMax   = 2 << 20
+	shrinkAfter = 64 // reads in a row that fill less than an eighth, after which it shrinks
 )
 
 // Reader reads frames.
 type Reader struct {
-	r    io.Reader
-	max  int
-	buf  []byte // buf[from:to] has been read and not handed out
-	from int
-	to   int
-	full bool // the last read filled the buffer: there is more
-	few  int  // reads in a row that left most of it empty
+	r           io.Reader
+	max         int
+	buf         []byte // buf[from:to] has been read and not handed out
+	from        int
+	to          int
+	full        bool // the last read filled the buffer: there is more
+	sparseReads int  // reads in a row that left most of it empty
 }
 
 // NewReader returns a Reader that takes bodies of a handshake's length.
@@ -100,12 +100,12 @@ func (r *Reader) peek(n int) ([]byte, error) {
 func (r *Reader) fill(n int) error {
 	if r.from == r.to {
 		r.from, r.to = 0, 0
-		if r.few >= sparse && len(r.buf) > bufferRest {
-			r.buf = make([]byte, bufferRest)
+		if r.sparseReads >= shrinkAfter && len(r.buf) > bufferIdle {
+			r.buf = make([]byte, bufferIdle)
 		}
 	}
-	if size, most := len(r.buf), max(n, bufferMax); r.full && size < most {
-		r.grow(min(4*size, most))
+	if size, limit := len(r.buf), max(n, bufferMax); r.full && size < limit {
+		r.grow(min(4*size, limit))
 	}
 	if r.from > 0 && (r.from+n > len(r.buf) || r.to == len(r.buf)) {
 		r.to = copy(r.buf, r.buf[r.from:r.to])
@@ -114,8 +114,8 @@ func (r *Reader) fill(n int) error {
 	k, err := r.r.Read(r.buf[r.to:])
 	r.to += k
 	r.full = r.to == len(r.buf)
-	if r.few++; k > len(r.buf)/8 {
-		r.few = 0
+	if r.sparseReads++; k > len(r.buf)/8 {
+		r.sparseReads = 0
 	}
 	if k > 0 {
 		return nil // an error comes again

@@ -74,7 +74,7 @@ func TestBatchAgreesWithSchema(t *testing.T) {
 	}
 }
 
-func seen(s wire.Seen) wire.Text { return wire.Text{S: string(s.B), Ref: s.Ref} }
+func seen(s wire.ParsedText) wire.Text { return wire.Text{S: string(s.B), Ref: s.Ref} }
 
 func TestMaxSizeIsABound(t *testing.T) {
 	for i, e := range outgoing() {
@@ -371,7 +371,9 @@ func fuzzBatch(t *testing.T, body []byte, names int) {
 	}
 }
 
-func isText(got wire.Seen, s string, ref uint32) bool { return string(got.B) == s && got.Ref == ref }
+func isText(got wire.ParsedText, s string, ref uint32) bool {
+	return string(got.B) == s && got.Ref == ref
+}
 
 func FuzzHandshake(f *testing.F) {
 	f.Add(byte(wire.KindHello), frame(f, wire.KindHello, &remotepb.Hello{

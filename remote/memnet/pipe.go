@@ -13,26 +13,26 @@ import (
 // window is how many bytes one direction of a connection holds.
 const window = 64 << 10
 
-// link is one direction between two nodes. Who changes it wakes its connections afterwards.
+// link is one direction between two nodes. Whoever changes it wakes its connections afterwards.
 type link struct {
 	cut   atomic.Bool
 	delay atomic.Int64 // nanoseconds
 }
 
-// half is one direction of a connection. Reader and writer wait for its changes.
-type half struct {
+// pipe is one direction of a connection. Reader and writer wait for its changes.
+type pipe struct {
 	link *link // from the writer to the reader
 	back *link // by which the writer learns that the reader is gone
 
-	mu       sync.Mutex
-	changed  sync.Cond // with mu
-	segments []segment
-	size     int
-	spare    []byte   // the buffer of a segment that was read, for the next one
-	read     deadline // of the reader
-	write    deadline // of the writer
-	closed   bool     // by the writer, or by both ends
-	gone     bool     // the reader has closed
+	mu            sync.Mutex
+	changed       sync.Cond // with mu
+	segments      []segment
+	size          int
+	spare         []byte   // the buffer of a segment that was read, for the next one
+	readDeadline  deadline // of the reader
+	writeDeadline deadline // of the writer
+	closed        bool     // by the writer, or by both ends
+	readerClosed  bool
 
 	// The connection was reset at the reader's end, or at the writer's. The other end learns
 	// of it only over a link that is not cut.
@@ -45,49 +45,49 @@ type segment struct {
 	due  time.Time // zero = at once
 }
 
-func newHalf(l, back *link) *half {
-	h := &half{link: l, back: back}
+func newPipe(l, back *link) *pipe {
+	h := &pipe{link: l, back: back}
 	h.changed.L = &h.mu
 	return h
 }
 
-func (h *half) wake() { h.update(func() {}) }
+func (h *pipe) wake() { h.update(func() {}) }
 
-func (h *half) update(change func()) {
+func (h *pipe) update(change func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	change()
 	h.changed.Broadcast()
 }
 
-// take copies what has arrived, and waits until something has.
-func (h *half) take(p []byte) (int, error) {
+// read copies what has arrived, and waits until something has.
+func (h *pipe) read(p []byte) (int, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for {
 		switch {
-		case h.gone:
+		case h.readerClosed:
 			return 0, net.ErrClosed
-		case h.read.isOver():
+		case h.readDeadline.expired():
 			return 0, os.ErrDeadlineExceeded
 		case h.readReset, h.writeReset && !h.link.cut.Load():
 			return 0, syscall.ECONNRESET
 		case h.link.cut.Load():
-			h.wait(&h.read, time.Time{})
+			h.wait(&h.readDeadline, time.Time{})
 		case len(h.segments) > 0 && !h.segments[0].due.IsZero() && time.Until(h.segments[0].due) > 0:
-			h.wait(&h.read, h.segments[0].due)
+			h.wait(&h.readDeadline, h.segments[0].due)
 		case len(h.segments) > 0:
 			return h.consume(p), nil
 		case h.closed:
 			return 0, io.EOF
 		default:
-			h.wait(&h.read, time.Time{})
+			h.wait(&h.readDeadline, time.Time{})
 		}
 	}
 }
 
 // consume copies from the first segment. mu is held.
-func (h *half) consume(p []byte) int {
+func (h *pipe) consume(p []byte) int {
 	s := &h.segments[0]
 	n := copy(p, s.buf[s.from:])
 	if s.from += n; s.from == len(s.buf) {
@@ -105,22 +105,22 @@ func (h *half) consume(p []byte) int {
 	return n
 }
 
-// put takes all of p, and waits while there is no room.
-func (h *half) put(p []byte) (total int, err error) {
+// write takes all of p, and waits while there is no room.
+func (h *pipe) write(p []byte) (total int, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for len(p) > 0 {
 		switch {
 		case h.closed:
 			return total, net.ErrClosed
-		case h.write.isOver():
+		case h.writeDeadline.expired():
 			return total, os.ErrDeadlineExceeded
 		case h.writeReset, h.readReset && !h.back.cut.Load():
 			return total, syscall.ECONNRESET
-		case h.gone && !h.back.cut.Load():
+		case h.readerClosed && !h.back.cut.Load():
 			return total, syscall.EPIPE
 		case h.size == window:
-			h.wait(&h.write, time.Time{})
+			h.wait(&h.writeDeadline, time.Time{})
 		default:
 			n := min(len(p), window-h.size)
 			h.append(p[:n], total > 0)
@@ -132,7 +132,7 @@ func (h *half) put(p []byte) (total int, err error) {
 
 // append adds a segment, or more of the last one where a write goes on that has waited for
 // room: a reader that takes little at a time would leave thousands of them. mu is held.
-func (h *half) append(p []byte, goesOn bool) {
+func (h *pipe) append(p []byte, goesOn bool) {
 	var due time.Time
 	if delay := h.link.delay.Load(); delay > 0 {
 		due = time.Now().Add(time.Duration(delay))
@@ -149,30 +149,30 @@ func (h *half) append(p []byte, goesOn bool) {
 }
 
 // wait returns when something has changed, at due, or at the deadline. mu is held.
-func (h *half) wait(d *deadline, due time.Time) {
-	d.alarm(h, d.until)
+func (h *pipe) wait(d *deadline, due time.Time) {
+	d.wakeAt(h, d.until)
 	if !due.IsZero() {
-		d.alarm(h, due)
+		d.wakeAt(h, due)
 	}
 	h.changed.Wait()
 }
 
 // deadline ends the calls of one side.
 type deadline struct {
-	until time.Time // zero = none
-	timer *time.Timer
-	rings time.Time // when the timer does
+	until   time.Time // zero = none
+	timer   *time.Timer
+	firesAt time.Time
 }
 
-func (d *deadline) isOver() bool { return !d.until.IsZero() && time.Until(d.until) <= 0 }
+func (d *deadline) expired() bool { return !d.until.IsZero() && time.Until(d.until) <= 0 }
 
-// alarm wakes h at some time, or earlier. A timer that rings too early stays: most deadlines
-// are put off again and again and never come.
-func (d *deadline) alarm(h *half, at time.Time) {
-	if at.IsZero() || time.Until(d.rings) > 0 && !d.rings.After(at) {
+// wakeAt wakes h at some time, or earlier. A timer that fires too early stays: most deadlines are
+// put off again and again and never come.
+func (d *deadline) wakeAt(h *pipe, at time.Time) {
+	if at.IsZero() || time.Until(d.firesAt) > 0 && !d.firesAt.After(at) {
 		return
 	}
-	d.rings = at
+	d.firesAt = at
 	if d.timer == nil {
 		d.timer = time.AfterFunc(time.Until(at), h.wake)
 	} else {

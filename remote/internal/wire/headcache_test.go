@@ -7,15 +7,15 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// TestStampWritesWhatItWasCutFrom for payloads of all lengths of their length.
-func TestStampWritesWhatItWasCutFrom(t *testing.T) {
+// TestHeadCacheWritesWhatWasStored covers each size of the payload's length prefix.
+func TestHeadCacheWritesWhatWasStored(t *testing.T) {
 	var n wire.Names
 	e := wire.Outgoing{To: wire.Text{S: "to"}, From: wire.Text{S: "from"}, FromAddress: wire.Text{S: "a:1"}, Type: wire.Text{S: "type"}}
 	numbered := wire.Outgoing{To: n.Text("to"), From: n.Text("from"), FromAddress: n.Text("a:1"), Type: n.Text("type")}
-	var s wire.Stamp
-	s.Cut(&n, &e, &numbered)
-	if !s.Fits(&n, &e) {
-		t.Fatal("a stamp does not fit what it was cut from")
+	var s wire.HeadCache
+	s.Store(&n, &e, &numbered)
+	if !s.Matches(&n, &e) {
+		t.Fatal("the cache does not match what was stored")
 	}
 	for _, size := range []int{0, 1, 100, 127, 128, 20_000} {
 		numbered.Payload = make([]byte, size)
@@ -26,11 +26,11 @@ func TestStampWritesWhatItWasCutFrom(t *testing.T) {
 	}
 }
 
-func TestStampDoesNotFit(t *testing.T) {
+func TestHeadCacheMisses(t *testing.T) {
 	var n, other wire.Names
 	e := wire.Outgoing{To: wire.Text{S: "to"}, From: wire.Text{S: "from"}, Type: wire.Text{S: "type"}}
-	var s wire.Stamp
-	s.Cut(&n, &e, &wire.Outgoing{To: n.Text("to"), From: n.Text("from"), Type: n.Text("type")})
+	var s wire.HeadCache
+	s.Store(&n, &e, &wire.Outgoing{To: n.Text("to"), From: n.Text("from"), Type: n.Text("type")})
 	tests := []struct {
 		name  string
 		names *wire.Names
@@ -45,14 +45,14 @@ func TestStampDoesNotFit(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if s.Fits(tt.names, &tt.e) {
-				t.Error("the stamp fits, want not")
+			if s.Matches(tt.names, &tt.e) {
+				t.Error("the cache matches, want not")
 			}
 		})
 	}
-	var unnumbered wire.Stamp
-	if unnumbered.Cut(&n, &e, &wire.Outgoing{To: wire.Text{S: "to"}, From: n.Text("from"), Type: n.Text("type")}); unnumbered.Fits(&n, &e) {
-		t.Error("an envelope with a text that has no number made a stamp, want none")
+	var unnumbered wire.HeadCache
+	if unnumbered.Store(&n, &e, &wire.Outgoing{To: wire.Text{S: "to"}, From: n.Text("from"), Type: n.Text("type")}); unnumbered.Matches(&n, &e) {
+		t.Error("an envelope with a text that has no number was cached, want not")
 	}
 }
 

@@ -2,30 +2,30 @@ package wire
 
 import "google.golang.org/protobuf/encoding/protowire"
 
-// Stamp is the head of an envelope, kept for those that follow: most messages go
-// where the one before went, from the same sender, with the same type, and then
-// all but their payload is the same bytes. The zero Stamp fits nothing.
-type Stamp struct {
+// HeadCache is the head of an envelope, kept for those that follow: most messages go where the one
+// before went, from the same sender, with the same type, and then all but their payload is the same
+// bytes. The zero HeadCache matches nothing.
+type HeadCache struct {
 	to, fromAddress, from, typ string
 	names                      *Names
 	head                       []byte
 }
 
-// Fits reports whether the head of e, were it written with the names n, is the
-// stamp's. The texts of e must be strings, as they are before Cut.
-func (s *Stamp) Fits(n *Names, e *Outgoing) bool {
+// Matches reports whether the head of e, were it written with the names n, is the cached one. The
+// texts of e must be strings, as they are before Store.
+func (s *HeadCache) Matches(n *Names, e *Outgoing) bool {
 	return s.names == n && s.to == e.To.S && s.typ == e.Type.S && s.from == e.From.S &&
 		s.fromAddress == e.FromAddress.S && len(e.Headers) == 0
 }
 
-// FitsBare is Fits for an envelope that has but a receiver and a type.
-func (s *Stamp) FitsBare(n *Names, to, typ string) bool {
+// MatchesBare is Matches for an envelope that has but a receiver and a type.
+func (s *HeadCache) MatchesBare(n *Names, to, typ string) bool {
 	return s.names == n && s.to == to && s.typ == typ && s.from == ""
 }
 
-// Cut makes a stamp of e, whose texts numbered has with their numbers in n. What
-// has a text without a number makes none: the text might get one.
-func (s *Stamp) Cut(n *Names, e, numbered *Outgoing) {
+// Store caches the head of e; numbered is e with the numbers that its texts have in n. A head with
+// an unnumbered text is not cached, since the text might get a number later.
+func (s *HeadCache) Store(n *Names, e, numbered *Outgoing) {
 	for _, t := range [...]Text{numbered.To, numbered.FromAddress, numbered.From, numbered.Type} {
 		if t.S != "" {
 			return
@@ -38,10 +38,10 @@ func (s *Stamp) Cut(n *Names, e, numbered *Outgoing) {
 	s.head = numbered.appendTexts(s.head[:0])
 }
 
-// Size returns what Append appends for a payload of n bytes.
-func (s *Stamp) Size(n int) int { return 1 + protowire.SizeBytes(s.size(n)) }
+// Size returns the encoded size of an envelope with a payload of n bytes.
+func (s *HeadCache) Size(n int) int { return 1 + protowire.SizeBytes(s.size(n)) }
 
-func (s *Stamp) size(n int) int {
+func (s *HeadCache) size(n int) int {
 	if n == 0 {
 		return len(s.head)
 	}
@@ -50,7 +50,7 @@ func (s *Stamp) size(n int) int {
 
 // AppendHead appends an envelope to the batch that b ends with, up to its payload of
 // n bytes, which is to follow.
-func (s *Stamp) AppendHead(b []byte, n int) []byte {
+func (s *HeadCache) AppendHead(b []byte, n int) []byte {
 	b = append(b, batchEnvelopes<<3|byte(protowire.BytesType))
 	b = appendLen(b, s.size(n))
 	b = append(b, s.head...)
