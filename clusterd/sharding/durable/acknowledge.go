@@ -2,7 +2,7 @@ package durable
 
 import "github.com/pando-go/pando/clusterd/sharding/internal/groups"
 
-// When a change counts: who asked for it, and what an entity says of it, waits until then.
+// This file tells a home how far its commands have come, so that it can release their answers.
 
 // progress is how far a run's commands have come: into the log of the primary, into
 // the shard's state, and, for those that asked for it, to a level. A command that is
@@ -20,29 +20,29 @@ func levelOf(l Level) groups.Level {
 	return groups.Quorum
 }
 
-// acknowledge takes note of the end of a proposal.
-func (sh *shell) acknowledge(a groups.Ack) {
+// handleAck records the outcome of a proposal.
+func (sh *shell) handleAck(a groups.Ack) {
 	l := &sh.locals[a.Shard]
-	l.open--
-	if l.open == 0 {
-		defer sh.rested(int(a.Shard))
+	l.unacked--
+	if l.unacked == 0 {
+		defer sh.handleDrained(int(a.Shard))
 	}
 	if l.run == 0 || a.Result != groups.Done {
 		return
 	}
 	switch seq := a.ID >> levelBits; Level(a.ID & (1<<levelBits - 1)) {
 	case All:
-		l.told.all = max(l.told.all, seq)
-		l.told.quorum = max(l.told.quorum, seq)
-		sh.tellProgress(l)
+		l.progress.all = max(l.progress.all, seq)
+		l.progress.quorum = max(l.progress.quorum, seq)
+		sh.notifyProgress(l)
 	case Quorum:
-		l.told.quorum = max(l.told.quorum, seq)
-		sh.tellProgress(l)
+		l.progress.quorum = max(l.progress.quorum, seq)
+		sh.notifyProgress(l)
 	}
 }
 
-// tellProgress lets the home of a shard know.
-func (sh *shell) tellProgress(l *local) {
-	told := l.told
-	l.home.tell(func(n *news) { n.progress = told })
+// notifyProgress passes a shard's progress to its home.
+func (sh *shell) notifyProgress(l *localShard) {
+	told := l.progress
+	l.home.notify(func(n *updates) { n.progress = told })
 }

@@ -33,16 +33,16 @@ type Sent struct {
 	Message  proto.Message
 }
 
-// lone is a node that has no others.
-type lone struct {
+// loneNode is a node that has no others.
+type loneNode struct {
 	node
 	sys *actor.System
 }
 
-func (l lone) System() *actor.System { return l.sys }
-func (lone) Timing() engine.Timing   { return engine.Timing{} }
-func (lone) MayAct() bool            { return true }
-func (lone) Poke(string)             {}
+func (l loneNode) System() *actor.System { return l.sys }
+func (loneNode) Timing() engine.Timing   { return engine.Timing{} }
+func (loneNode) MayAct() bool            { return true }
+func (loneNode) Poke(string)             {}
 
 // RunAlone begins to run entities of some kinds, without a state. Refs of the system reach
 // them; they end with it.
@@ -55,7 +55,7 @@ func runAlone(sys *actor.System, cfg Config, kinds ...AnyKind) (*Alone, error) {
 	if err != nil {
 		return nil, err
 	}
-	svc, err := newService(lone{sys: sys}, cfg.withDefaults(), byName, false)
+	svc, err := newService(loneNode{sys: sys}, cfg.withDefaults(), byName, false)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,9 @@ func (a *Alone) begin(rep *replica) {
 	a.run++
 	a.svc.shell.locals[0].replica.Store(rep)
 	run := a.run
-	a.home.tell(func(n *news) { n.turns, n.progress = append(n.turns, turn{run: run, rep: rep}), progress{} })
+	a.home.notify(func(n *updates) {
+		n.runChanges, n.progress = append(n.runChanges, runChange{run: run, rep: rep}), progress{}
+	})
 	a.svc.groups.Direct(0, member.Node{Address: a.svc.address, UID: a.svc.sys.UID()}, run, a.home)
 }
 
@@ -85,14 +87,14 @@ func (a *Alone) apply(p proposal) {
 	if !rep.commit(p.cmd) {
 		return // of a run that has ended
 	}
-	a.note(p.cmd)
+	a.recordSends(p.cmd)
 	seq := p.cmd.GetSeq()
 	done := progress{seq, seq, seq, seq}
-	a.home.tell(func(n *news) { n.progress = done })
+	a.home.notify(func(n *updates) { n.progress = done })
 }
 
-// travels reports whether nodes can send each other an answer.
-func travels(answer any) bool {
+// isPortable reports whether nodes can send each other an answer.
+func isPortable(answer any) bool {
 	switch m := answer.(type) {
 	case proto.Message:
 		_, err := proto.Marshal(m)
@@ -103,8 +105,8 @@ func travels(answer any) bool {
 	return false
 }
 
-// note keeps what a command sends.
-func (a *Alone) note(cmd *durablepb.Command) {
+// recordSends keeps what a command sends.
+func (a *Alone) recordSends(cmd *durablepb.Command) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, ch := range cmd.GetChanges() {
@@ -126,7 +128,7 @@ func (a *Alone) Sent() []Sent {
 // Stop ends all behaviors. Messages wait for [Alone.Restart].
 func (a *Alone) Stop() {
 	a.svc.groups.Direct(0, member.Node{}, a.run, nil)
-	a.home.tell(func(n *news) { n.turns = append(n.turns, turn{last: n.progress}) })
+	a.home.notify(func(n *updates) { n.runChanges = append(n.runChanges, runChange{last: n.progress}) })
 }
 
 // Restart ends all behaviors and goes on with what is stored, as after a crash of all

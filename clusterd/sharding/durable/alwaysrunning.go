@@ -43,39 +43,42 @@ func (s *service) numberedShards() (sets [][]int) {
 	return sets
 }
 
-// begin is the message that starts an entity.
-type begin struct{}
+// startEntity is the message that starts an entity.
+type startEntity struct{}
 
-// stands tells whether an entity runs without a message, and for as long as its primary.
-func (e *entity) stands() bool { return e.kind.remember && e.rec != nil || e.kind.always[e.key.id] }
+// alwaysRuns reports whether an entity starts without a message and is never passivated.
+func (e *entity) alwaysRuns() bool { return e.kind.remember && e.rec != nil || e.kind.always[e.key.id] }
 
-// waker starts what stands: first all of it, then what had to be made anew.
-type waker struct {
-	list  [lanes][]key  // to start now
-	again []key         // that could not start, at the next time
-	next  time.Time     // zero = never
-	pause time.Duration // before that
+// startQueue has the always-running entities that are to be started: all of them when a run begins,
+// later those that restart.
+type startQueue struct {
+	ready   [lanes][]key  // to start now
+	failed  []key         // to start at retryAt
+	retryAt time.Time     // zero = never
+	backoff time.Duration // the pause that led to retryAt
 }
 
-func (w *waker) add(k *kind, keys ...key) { w.list[k.lane()] = append(w.list[k.lane()], keys...) }
+func (w *startQueue) add(k *kind, keys ...key) {
+	w.ready[k.lane()] = append(w.ready[k.lane()], keys...)
+}
 
 const (
-	wakeAtOnce = 100
-	firstPause = 10 * time.Millisecond
-	mostPause  = 10 * time.Second
+	startBatch      = 100
+	minStartBackoff = 10 * time.Millisecond
+	maxStartBackoff = 10 * time.Second
 )
 
-// muster finds what stands in the shard.
-func (h *home) muster() {
-	h.waker = waker{}
+// queueAlwaysRunning queues all always-running entities of the shard for their start.
+func (h *home) queueAlwaysRunning() {
+	h.starts = startQueue{}
 	for _, k := range h.svc.kinds { // order: entities do not matter to each other
 		for id := range k.always {
 			if h.svc.shardOf(slots.Of(id)) == h.shard {
-				h.waker.add(k, key{k.name, id})
+				h.starts.add(k, key{k.name, id})
 			}
 		}
 		if k.remember {
-			h.waker.add(k, h.rep.keys(k.name)...)
+			h.starts.add(k, h.rep.keys(k.name)...)
 		}
 	}
 }
@@ -94,74 +97,74 @@ func (r *replica) keys(kind string) (list []key) {
 	return list
 }
 
-// rouse starts some of what stands. What cannot start is tried again, after a pause that
-// grows as long as anything fails.
-func (h *home) rouse(c *actor.Context[any]) {
-	w, now := &h.waker, time.Now()
-	if !w.next.IsZero() && !now.Before(w.next) {
-		for _, k := range w.again {
+// startQueued starts a batch of queued entities. Those that fail are retried, with a backoff that grows
+// as long as any fails.
+func (h *home) startQueued(c *actor.Context[any]) {
+	w, now := &h.starts, time.Now()
+	if !w.retryAt.IsZero() && !now.Before(w.retryAt) {
+		for _, k := range w.failed {
 			w.add(h.svc.kinds[k.kind], k)
 		}
-		w.again, w.next = nil, time.Time{}
+		w.failed, w.retryAt = nil, time.Time{}
 	}
-	for lane := range w.list {
-		for n := 0; h.run != 0 && len(w.list[lane]) > 0; n++ {
-			if n == wakeAtOnce || h.busy(lane) || !h.MayAct() {
-				h.wakeAt(c, now.Add(firstPause)) // others have their turn
+	for lane := range w.ready {
+		for n := 0; h.run != 0 && len(w.ready[lane]) > 0; n++ {
+			if n == startBatch || h.busy(lane) || !h.MayAct() {
+				h.wakeAt(c, now.Add(minStartBackoff)) // others have their turn
 				break
 			}
-			k := w.list[lane][0]
-			w.list[lane] = w.list[lane][1:]
+			k := w.ready[lane][0]
+			w.ready[lane] = w.ready[lane][1:]
 			if !h.start(k, now) {
-				w.again = append(w.again, k)
+				w.failed = append(w.failed, k)
 			}
 		}
 	}
 	switch {
-	case len(w.again) == 0 && len(w.list[ordinary]) == 0:
-		w.pause = 0
-	case len(w.again) > 0 && w.next.IsZero():
-		w.pause = min(max(2*w.pause, firstPause), mostPause)
-		w.next = now.Add(w.pause)
+	case len(w.failed) == 0 && len(w.ready[defaultLane]) == 0:
+		w.backoff = 0
+	case len(w.failed) > 0 && w.retryAt.IsZero():
+		w.backoff = min(max(2*w.backoff, minStartBackoff), maxStartBackoff)
+		w.retryAt = now.Add(w.backoff)
 	}
-	h.wakeAt(c, w.next)
+	h.wakeAt(c, w.retryAt)
 }
 
-// start starts an entity that stands; false if it cannot.
+// start starts an always-running entity, and reports whether that is done.
 func (h *home) start(k key, now time.Time) bool {
-	m := &call{h.svc.kinds[k.kind], k.id, begin{}, nil, now, nil}
-	if !h.entity(m).stands() {
+	m := &call{h.svc.kinds[k.kind], k.id, startEntity{}, nil, now, nil}
+	if !h.entity(m).alwaysRuns() {
 		return true // deleted meanwhile
 	}
 	h.handle(m)
 	e := h.live[k]
 	if e != nil && e.fault != nil {
-		h.forget(e)
+		h.passivate(e)
 	}
-	return e != nil && e.up
+	return e != nil && e.started
 }
 
-// prepare has an entity started before its first message. It returns false if the message is
-// to be looked at again: New or Started has outlasted the lease, or Started has deleted the state.
-func (h *home) prepare(e *entity, m *call) bool {
-	if e.up {
+// ensureStarted calls Started before an entity's first message. It returns false if the caller must check
+// the message again: New or Started has outlasted the lease, or Started has deleted the state.
+func (h *home) ensureStarted(e *entity, m *call) bool {
+	if e.started {
 		return true
 	}
 	if _, starter := e.behavior.(Starter); !starter {
-		e.up = true
-	} else if _, starts := m.msg.(begin); starts {
+		e.started = true
+	} else if _, starts := m.msg.(startEntity); starts {
 		return true
 	} else {
-		h.handle(&call{m.kind, m.id, begin{}, nil, m.when, nil})
+		h.handle(&call{m.kind, m.id, startEntity{}, nil, m.when, nil})
 	}
-	return e.fault != nil || e.up && h.MayAct()
+	return e.fault != nil || e.started && h.MayAct()
 }
 
-// revive gives an entity a fresh behavior, and starts it if it stands.
-func (h *home) revive(e *entity) {
-	h.renew(e)
-	if e.stands() && !h.svc.cfg.without.restart {
-		h.waker.add(e.kind, e.key)
+// restart gives an entity a fresh behavior, and queues its start if it always runs.
+func (h *home) restart(e *entity) {
+	h.newBehavior(e)
+	if e.alwaysRuns() && !h.svc.cfg.without.restart {
+		h.starts.add(e.kind, e.key)
 		h.self.Tell(wake{})
 	}
 }

@@ -14,14 +14,14 @@ import (
 
 // backoff has the recent failures of an entity.
 type backoff struct {
-	send   time.Time            // when one for it failed last
-	timers map[string]time.Time // by name: when they did
+	sendFailedAt time.Time            // when a send to it failed last
+	timers       map[string]time.Time // by name: when each failed last
 
-	own   []uint64  // numbers of the sends that Started has addressed to the entity itself, ascending
-	until time.Time // one of these has failed, and the next waits until then
+	ownSends    []uint64  // numbers of the sends that Started has addressed to the entity itself, ascending
+	pausedUntil time.Time // one of these has failed, and the next waits until then
 }
 
-func (e *entity) failures() *backoff {
+func (e *entity) ensureBackoff() *backoff {
 	if e.backoff == nil {
 		e.backoff = &backoff{timers: map[string]time.Time{}}
 	}
@@ -30,14 +30,14 @@ func (e *entity) failures() *backoff {
 
 // timerFailed notes that, and forgets failures whose pause is over.
 func (b *backoff) timerFailed(name string, now time.Time) {
-	maps.DeleteFunc(b.timers, func(_ string, at time.Time) bool { return now.Sub(at) >= ringAgain })
+	maps.DeleteFunc(b.timers, func(_ string, at time.Time) bool { return now.Sub(at) >= retryDelay })
 	b.timers[name] = now
 }
 
 // due returns when a timer is due that Started sets for t. Only one that has just failed, and would
 // come at once, is put off. To put off the start would not do: any other timer starts the entity too.
 func (b *backoff) due(name string, t time.Time) time.Time {
-	if now, end := time.Now(), b.timers[name].Add(ringAgain); !t.After(now) && end.After(now) {
+	if now, end := time.Now(), b.timers[name].Add(retryDelay); !t.After(now) && end.After(now) {
 		return end
 	}
 	return t
@@ -47,8 +47,8 @@ func (b *backoff) due(name string, t time.Time) time.Time {
 func (e *entity) noteOwnSends(sends []*durablepb.Send) {
 	for _, s := range sends {
 		if (key{s.GetKind(), s.GetId()}) == e.key {
-			b := e.failures()
-			b.own = append(b.own, s.GetNumber())
+			b := e.ensureBackoff()
+			b.ownSends = append(b.ownSends, s.GetNumber())
 		}
 	}
 }
@@ -59,26 +59,26 @@ func (h *home) isOwnSend(e *entity, t *durablepb.Taken) bool {
 	if e.backoff == nil || int(t.GetShard()) != h.shard {
 		return false
 	}
-	i, own := slices.BinarySearch(e.backoff.own, t.GetNumber())
-	e.backoff.own = e.backoff.own[i:]
+	i, own := slices.BinarySearch(e.backoff.ownSends, t.GetNumber())
+	e.backoff.ownSends = e.backoff.ownSends[i:]
 	return own
 }
 
-// reviveAfterSend is revive, after a pause if another send has just failed.
-func (h *home) reviveAfterSend(e *entity, t *durablepb.Taken) {
-	b, now := e.failures(), time.Now()
+// restartAfterSend is restart, after a pause if another send has just failed.
+func (h *home) restartAfterSend(e *entity, t *durablepb.Taken) {
+	b, now := e.ensureBackoff(), time.Now()
 	if h.isOwnSend(e, t) {
-		b.until = now.Add(firstRepeat) // when the outbox sends it again
+		b.pausedUntil = now.Add(minResendBackoff) // when the outbox sends it again
 	}
-	again := now.Sub(b.send) < ringAgain
-	if b.send = now; !again || !e.stands() {
-		h.revive(e)
+	again := now.Sub(b.sendFailedAt) < retryDelay
+	if b.sendFailedAt = now; !again || !e.alwaysRuns() {
+		h.restart(e)
 		return
 	}
-	h.renew(e)
-	w := &h.waker
-	if w.again = append(w.again, e.key); w.next.IsZero() {
-		w.next = now.Add(ringAgain)
+	h.newBehavior(e)
+	w := &h.starts
+	if w.failed = append(w.failed, e.key); w.retryAt.IsZero() {
+		w.retryAt = now.Add(retryDelay)
 		h.self.Tell(wake{})
 	}
 }

@@ -38,7 +38,7 @@ func TestChangedOnDisk(t *testing.T) {
 			return "", err
 		}
 		r := newReplica(0, slots.Count)
-		if err := r.load(&m, 3, l.layout.holds[3], l.stored[0].Snapshot.Size); err != nil {
+		if err := r.load(&m, 3, l.layout.current[3], l.stored[0].Snapshot.Size); err != nil {
 			return "", err
 		}
 		return fmt.Sprint(l.identity, l.stored, r.freeze().message()), nil

@@ -52,17 +52,17 @@ func TestClock(t *testing.T) {
 				t.Fatalf("%s %s of %d rang, want %d", rang.key.id, rang.name, rang.due, due)
 			}
 		}
-		r.rewind()
+		r.requeueFiring()
 		ripe := 0
 		for _, at := range model {
 			if at <= int64(seq) {
 				ripe++
 			}
 		}
-		if got := len(slices.Collect(rung(r, int64(seq)))); got != ripe || r.pending() != len(model) {
-			t.Fatalf("%d of %d timers rang, want %d of %d", got, r.pending(), ripe, len(model))
+		if got := len(slices.Collect(rung(r, int64(seq)))); got != ripe || r.timerCount() != len(model) {
+			t.Fatalf("%d of %d timers rang, want %d of %d", got, r.timerCount(), ripe, len(model))
 		}
-		r.rewind()
+		r.requeueFiring()
 	}
 }
 
@@ -70,7 +70,7 @@ func TestClock(t *testing.T) {
 func rung(r *replica, now int64) func(func(*timer) bool) {
 	return func(yield func(*timer) bool) {
 		for {
-			if t, _ := r.ring(time.Unix(0, now)); t == nil || !yield(t) {
+			if t, _ := r.popDueTimer(time.Unix(0, now)); t == nil || !yield(t) {
 				return
 			}
 		}
@@ -101,7 +101,7 @@ func benchmarkRing(b *testing.B, pending int) {
 	}
 	i := 0
 	for b.Loop() {
-		if t, _ := r.ring(time.Unix(0, 1)); t != nil {
+		if t, _ := r.popDueTimer(time.Unix(0, 1)); t != nil {
 			b.Fatal("one rang early")
 		}
 		set(i%pending, int64(pending+i))
@@ -139,13 +139,13 @@ func TestWallClockIsSet(t *testing.T) {
 		k.Settle()
 		rep := a.svc.shell.replica(0)
 		rep.mu.Lock()
-		ring := rep.clock.First()
+		ring := rep.timers.First()
 		ring.due -= int64(1000 * time.Hour)
-		rep.clock.Set(ring)
+		rep.timers.Set(ring)
 		rep.mu.Unlock()
-		k.Advance(lookAgain)
+		k.Advance(maxAlarmDelay)
 		if len(rang) != 1 {
-			k.Errorf("got %d rings %v after it was due, want 1", len(rang), lookAgain)
+			k.Errorf("got %d rings %v after it was due, want 1", len(rang), maxAlarmDelay)
 		}
 	})
 }

@@ -22,10 +22,9 @@ const (
 	commandCost = 32       // bytes of a command beside its changes, at most
 )
 
-// add returns the command that takes up something of a size, which the log is to tell when
-// it reaches a level. What wants All, and may wait for a member that is away, has commands
-// of its own.
-func (h *home) add(level Level, size int) *durablepb.Command {
+// reserve returns the draft, with room for size more bytes and at this level at least. Changes at All
+// get commands of their own, since they may wait for an absent member.
+func (h *home) reserve(level Level, size int) *durablepb.Command {
 	d := &h.draft
 	if d.Command != nil && (d.size+size > draftBytes || (d.level == All) != (level == All)) {
 		h.submit()
@@ -45,20 +44,20 @@ func (h *home) propose(e *entity, level Level, ch *durablepb.Change) error {
 	if size+commandCost > maxCommand {
 		return fmt.Errorf("%w: a change of %d bytes, the limit is %d", ErrTooLarge, size, maxCommand)
 	}
-	e.rec = e.rec.become(ch)
+	e.rec = e.rec.applyInPlace(ch)
 	if h.supersedes(e, ch) {
-		h.draft.size -= proto.Size(h.draft.Changes[e.change])
+		h.draft.size -= proto.Size(h.draft.Changes[e.draftIndex])
 	}
-	cmd := h.add(level, size)
+	cmd := h.reserve(level, size)
 	if h.supersedes(e, ch) { // unless add has begun the next command
-		cmd.Changes[e.change] = ch
+		cmd.Changes[e.draftIndex] = ch
 		return nil
 	}
 	if last := h.drafted(e); onlyEvents(ch) && onlyEvents(last) {
 		last.Events = append(last.Events, ch.Events...)
 		return nil
 	}
-	e.last, e.change = h.seq, len(cmd.Changes)
+	e.lastSeq, e.draftIndex = h.seq, len(cmd.Changes)
 	cmd.Changes = append(cmd.Changes, ch)
 	return nil
 }
@@ -73,10 +72,10 @@ func (h *home) supersedes(e *entity, ch *durablepb.Change) bool {
 
 // drafted returns the entity's last change if that is still in the draft, else nil.
 func (h *home) drafted(e *entity) *durablepb.Change {
-	if h.draft.Command == nil || e.last != h.draft.Seq {
+	if h.draft.Command == nil || e.lastSeq != h.draft.Seq {
 		return nil
 	}
-	return h.draft.Changes[e.change]
+	return h.draft.Changes[e.draftIndex]
 }
 
 // onlyState tells whether a change is a new state and nothing else. What is sent or taken keeps

@@ -48,11 +48,11 @@ type Config struct {
 	without rules
 }
 
-// scratch is the store of a node that was given none.
-type scratch struct{ store.Memory }
+// volatileStore is the store of a node that was given none.
+type volatileStore struct{ store.Memory }
 
 // Volatile implements store.Volatile.
-func (*scratch) Volatile() {}
+func (*volatileStore) Volatile() {}
 
 func (c Config) withDefaults() Config {
 	set := func(p *int, v int) {
@@ -65,7 +65,7 @@ func (c Config) withDefaults() Config {
 	set(&c.Expect, c.Replicas)
 	set(&c.MaxLive, 4096)
 	if c.Store == nil {
-		c.Store = new(scratch)
+		c.Store = new(volatileStore)
 	}
 	if c.Rebuild == 0 {
 		c.Rebuild = 15 * time.Second

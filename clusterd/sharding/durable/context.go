@@ -23,34 +23,34 @@ import (
 // that the entity held before has left. If the primary is lost before that, it
 // never leaves, and the asker gets ErrUnknownOutcome.
 type Context struct {
-	home    *home
-	entity  *entity
-	from    *pa.PID // the asker, nil for nobody or once answered
-	level   Level
-	out     []output
-	events  []event
-	parts   parts // what is left of a snapshot after this message
-	tight   bool  // the disks are full
-	same    bool  // said to be unchanged
-	deleted bool
-	timers  []*durablepb.Timer // set or cancelled
-	sends   []*durablepb.Send
-	taken   *durablepb.Taken // what is handled was sent by another entity
-	fault   error            // which undoes the message, whatever the behavior returns
-	spares  bool             // it has asked for room, and does without what needs it
-	trace   context.Context  // of the message; nil if it is of no trace
+	home         *home
+	entity       *entity
+	from         *pa.PID // the asker, nil for nobody or once answered
+	level        Level
+	out          []output
+	events       []event
+	parts        parts // what is left of a snapshot after this message
+	diskFull     bool  // the disks are full
+	unchanged    bool  // said to be unchanged
+	deleted      bool
+	timers       []*durablepb.Timer // set or cancelled
+	sends        []*durablepb.Send
+	taken        *durablepb.Taken // set if the message is a send of another entity
+	fault        error            // which undoes the message, whatever the behavior returns
+	askedForRoom bool             // the behavior has called Room, and decides by itself
+	trace        context.Context  // of the message; nil if it is of no trace
 
-	moreTimers int // than the entity has stored, once timers are taken over; may be negative
+	timerDelta int // by how many this message changes the entity's timers
 }
 
-// output is something that waits to leave.
+// output is an answer, a failure or a callback that waits for its message's level.
 type output struct {
-	to     *pa.PID // an asker
-	answer any     // for to
-	fail   error   // for to, in place of answer
-	then   func()
-	by     *entity    // that gave then
-	write  trace.Span // that ends here, in place of all that
+	to        *pa.PID // an asker
+	answer    any     // for to
+	fail      error   // for to, in place of answer
+	then      func()
+	by        *entity    // that called Context.Then
+	writeSpan trace.Span // if set, the output only ends this span
 }
 
 // ID is the entity's id.
@@ -97,22 +97,23 @@ func (c *Context) copyAnswers() {
 // whatever err is.
 func (c *Context) Fail(err error) {
 	if c.from != nil {
-		c.out = append(c.out, output{to: c.from, fail: readable(err)})
+		c.out = append(c.out, output{to: c.from, fail: probeError(err)})
 		c.from = nil
 	}
 }
 
-// readable returns a behavior's error after it has read it. A nil pointer in it panics here,
-// as a fault of one message, and not later in the home of all entities of the shard.
-func readable(err error) error {
+// probeError reads a behavior's error and returns it. A nil pointer in it thus panics here and fails
+// one message, not later in the home of the whole shard.
+func probeError(err error) error {
 	if err != nil {
 		_ = failure(err)
 	}
 	return err
 }
 
-// ownFailures is for a message that has changed something: its asker must not be told to ask again.
-func (c *Context) ownFailures() {
+// maskNotDone keeps the failures of a message that has changed the state from matching ErrNotDone,
+// which would invite a retry.
+func (c *Context) maskNotDone() {
 	for i, o := range c.out {
 		if errors.Is(o.fail, ErrNotDone) {
 			c.out[i].fail = &actor.Failure{Text: "the change is stored, and the behavior failed with: " + o.fail.Error()}
@@ -135,7 +136,7 @@ func (c *Context) Level(l Level) { c.level = min(l, All) }
 // Unchanged tells that this message changes nothing, which spares the comparison
 // of the state of a [Stateful]. What it changed nevertheless is stored with the
 // next message that is not said to be so, or lost.
-func (c *Context) Unchanged() { c.same = true }
+func (c *Context) Unchanged() { c.unchanged = true }
 
 // Delete removes the entity's state. The next message finds a fresh behavior.
 // What else this message did to the state has no effect.
@@ -146,7 +147,7 @@ func (c *Context) Delete() { c.deleted = true }
 // that asks decides by itself: what it changes afterwards is stored, and should be what
 // deletes, or has an end.
 func (c *Context) Room() error {
-	c.spares = true
+	c.askedForRoom = true
 	if c.home.svc.shell.isFull(c.home.shard) {
 		return ErrDiskFull
 	}

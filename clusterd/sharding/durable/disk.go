@@ -19,8 +19,8 @@ import (
 // nothing that depends on it is acknowledged, and nothing after it is written.
 type disk struct {
 	store   store.Store
-	fault   func(error) // told of the first error of a row, and nil when it is over
-	look    func(gauge) // told what the disk is like, now and then
+	onFault func(error)     // gets the first of a series of errors, and nil when it is over
+	onStats func(diskStats) // gets each measurement
 	base    time.Time
 	began   atomic.Int64 // when the write that is under way began, after base; 0 = none is
 	failing atomic.Bool  // that one has failed
@@ -46,8 +46,8 @@ type job struct {
 // batchOps bounds one batch: about how many operations, at most one job more.
 const batchOps = 1 << 14
 
-func newDisk(s store.Store, fault func(error), look func(gauge)) *disk {
-	d := &disk{store: s, fault: fault, look: look, base: time.Now(), wake: make(chan struct{}, 1), quit: make(chan struct{}), ended: make(chan struct{})}
+func newDisk(s store.Store, onFault func(error), onStats func(diskStats)) *disk {
+	d := &disk{store: s, onFault: onFault, onStats: onStats, base: time.Now(), wake: make(chan struct{}, 1), quit: make(chan struct{}), ended: make(chan struct{})}
 	go d.loop()
 	return d
 }
@@ -77,7 +77,7 @@ func (d *disk) loop() {
 			d.measure()
 		case <-d.wake:
 		}
-		for jobs := d.take(); len(jobs) > 0; jobs = d.take() {
+		for jobs := d.nextBatch(); len(jobs) > 0; jobs = d.nextBatch() {
 			if !d.write(jobs) {
 				return
 			}
@@ -85,7 +85,7 @@ func (d *disk) loop() {
 	}
 }
 
-func (d *disk) take() []job {
+func (d *disk) nextBatch() []job {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	n, ops := 0, 0
@@ -102,37 +102,37 @@ func (d *disk) take() []job {
 
 // Between two tries of a batch that failed.
 const (
-	retryFirst = 50 * time.Millisecond
-	retryMost  = 2 * time.Second
+	minWriteBackoff = 50 * time.Millisecond
+	maxWriteBackoff = 2 * time.Second
 )
 
 // write makes jobs durable; false if the node stopped before.
 func (d *disk) write(jobs []job) bool {
-	ops, sync := joined(jobs)
+	ops, sync := mergeJobs(jobs)
 	d.began.Store(int64(time.Since(d.base)) + 1)
 	defer d.began.Store(0)
-	for pause := retryFirst; ; pause = min(2*pause, retryMost) {
+	for pause := minWriteBackoff; ; pause = min(2*pause, maxWriteBackoff) {
 		began := time.Now()
 		err := d.store.Apply(ops, sync)
 		if err == nil {
-			d.meter.wrote(time.Since(began))
+			d.meter.recordWrite(time.Since(began))
 			d.measure()
 			if d.failing.Swap(false) {
-				d.fault(nil)
+				d.onFault(nil)
 			}
 			break
 		}
 		if errors.Is(err, store.ErrFull) {
-			if left := spareable(jobs); len(left) < len(jobs) {
+			if left := dropOptionalJobs(jobs); len(left) < len(jobs) {
 				jobs = left
-				ops, sync = joined(jobs)
+				ops, sync = mergeJobs(jobs)
 				continue
 			}
 			d.meter.refused = true
 			d.measure()
 		}
 		if !d.failing.Swap(true) {
-			d.fault(err)
+			d.onFault(err)
 		}
 		timer := time.NewTimer(pause)
 		select {
@@ -150,8 +150,8 @@ func (d *disk) write(jobs []job) bool {
 	return true
 }
 
-// joined makes one batch of jobs.
-func joined(jobs []job) (ops []store.Op, sync bool) {
+// mergeJobs makes one batch of jobs.
+func mergeJobs(jobs []job) (ops []store.Op, sync bool) {
 	for _, j := range jobs {
 		ops = append(ops, j.ops...)
 		sync = sync || j.sync
@@ -159,8 +159,8 @@ func joined(jobs []job) (ops []store.Op, sync bool) {
 	return ops, sync
 }
 
-// spareable gives up the jobs that allow it and returns the others.
-func spareable(jobs []job) (left []job) {
+// dropOptionalJobs fails the jobs that may be left out, and returns the others.
+func dropOptionalJobs(jobs []job) (left []job) {
 	for _, j := range jobs {
 		if j.fail == nil {
 			left = append(left, j)
@@ -171,9 +171,9 @@ func spareable(jobs []job) (left []job) {
 	return left
 }
 
-// hangFor is how long a write may take that does not fail. A busy disk can be slow,
+// writeHangTimeout is how long a write may take that does not fail. A busy disk can be slow,
 // and where one is, the others mostly are too.
-const hangFor = 10 * time.Second
+const writeHangTimeout = 10 * time.Second
 
 // stuck reports whether the write that is under way has failed for a time, or hangs.
 func (d *disk) stuck(failing time.Duration) bool {
@@ -182,7 +182,7 @@ func (d *disk) stuck(failing time.Duration) bool {
 		return false
 	}
 	since := time.Since(d.base) - time.Duration(began)
-	return since >= hangFor || since >= failing && d.failing.Load()
+	return since >= writeHangTimeout || since >= failing && d.failing.Load()
 }
 
 // stop ends the goroutine and closes the store. What is still queued is as if it

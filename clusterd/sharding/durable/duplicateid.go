@@ -22,7 +22,7 @@ func (sh *shell) refuseDuplicates() {
 	c := &sh.membership
 	elder := map[uint64]host{}
 	for _, h := range c.hosts {
-		if e, ok := elder[h.id]; !ok || h.up < e.up {
+		if e, ok := elder[h.id]; !ok || h.upNumber < e.upNumber {
 			elder[h.id] = h
 		}
 	}
@@ -38,10 +38,10 @@ func (sh *shell) refuseDuplicates() {
 		sh.svc.log.Warn("another member uses the store of which the one here is a copy: this one takes no part while that one is there", "member", e.node.Address)
 		sh.setStatus(func(s *Status) { s.Fault = ErrStoreInUse })
 		if sh.machine != nil {
-			sh.retire()
-			sh.retired = true
+			sh.stopShards()
+			sh.shardsStopped = true
 		}
-	case was && !duplicate && !sh.retired:
+	case was && !duplicate && !sh.shardsStopped:
 		sh.setStatus(func(s *Status) { s.Fault = nil })
 	}
 }

@@ -13,19 +13,19 @@ import (
 
 // entity is an entity whose behavior is in memory.
 type entity struct {
-	*actorOf
-	key    key
-	kind   *kind
-	rec    *record           // the state with all that was proposed
-	fault  error             // why there is no behavior
-	parts  parts             // of its snapshot that are still to be proposed
-	last   uint64            // its newest command
-	change int               // the place of its newest change in that
-	taken  map[uint32]uint64 // by shard: the last message that it has taken, of those in commands
-	used   time.Time
-	place  *list.Element // in home.recent, nil if it stands
-	up     bool          // its behavior has started
-	preset bool          // its constructor makes a state that is not empty
+	*instance
+	key         key
+	kind        *kind
+	rec         *record           // the state with all that was proposed
+	fault       error             // why there is no behavior
+	parts       parts             // of its snapshot that are still to be proposed
+	lastSeq     uint64            // its newest command
+	draftIndex  int               // the place of its newest change in that
+	taken       map[uint32]uint64 // by shard: the last message that it has taken, of those in commands
+	usedAt      time.Time
+	lruElement  *list.Element // in the home's lru; nil if it always runs
+	started     bool          // its behavior has started
+	hasDefaults bool          // its constructor makes a state that is not empty
 
 	backoff *backoff // nil until it is needed
 
@@ -38,35 +38,35 @@ func (h *home) entity(m *call) *entity {
 	k := key{m.kind.name, m.id}
 	now := time.Now()
 	if e := h.live[k]; e != nil {
-		if e.used = now; e.place != nil {
-			h.recent.MoveToBack(e.place)
+		if e.usedAt = now; e.lruElement != nil {
+			h.lru.MoveToBack(e.lruElement)
 		}
 		return e
 	}
-	e := &entity{key: k, kind: m.kind, rec: h.rep.get(k).branch(), used: now}
-	h.enlist(e)
+	e := &entity{key: k, kind: m.kind, rec: h.rep.get(k).clone(), usedAt: now}
+	h.updateLRU(e)
 	h.live[k] = e
-	h.renew(e)
-	h.shrink()
+	h.newBehavior(e)
+	h.passivateExcess()
 	return e
 }
 
-// enlist keeps an entity among those that may leave the memory, unless it stands. With
+// updateLRU keeps an entity in the list of those that may be passivated, unless it always runs. With
 // Kind.Remember that changes as its state comes and goes.
-func (h *home) enlist(e *entity) {
-	switch stands := e.stands(); {
-	case stands && e.place != nil:
-		h.recent.Remove(e.place)
-		e.place = nil
-	case !stands && e.place == nil:
-		e.place = h.recent.PushBack(e)
+func (h *home) updateLRU(e *entity) {
+	switch always := e.alwaysRuns(); {
+	case always && e.lruElement != nil:
+		h.lru.Remove(e.lruElement)
+		e.lruElement = nil
+	case !always && e.lruElement == nil:
+		e.lruElement = h.lru.PushBack(e)
 	}
 }
 
-// renew gives an entity a fresh behavior with the state that was proposed last.
-func (h *home) renew(e *entity) {
-	e.up = false
-	h.guardApart(&Context{entity: e}, func() { e.fault = e.construct() }, func(reason any) { e.fault = fmt.Errorf("panic: %v", reason) })
+// newBehavior gives an entity a fresh behavior with the state that was proposed last.
+func (h *home) newBehavior(e *entity) {
+	e.started = false
+	h.guardOnGoroutine(&Context{entity: e}, func() { e.fault = e.construct() }, func(reason any) { e.fault = fmt.Errorf("panic: %v", reason) })
 	if e.fault != nil {
 		h.svc.log.Error("entity cannot start", "kind", e.key.kind, "id", e.key.id, "error", e.fault)
 		e.fault = fmt.Errorf("%w: %w", ErrNotDone, e.fault)
@@ -74,13 +74,13 @@ func (h *home) renew(e *entity) {
 }
 
 func (e *entity) construct() (err error) {
-	if e.actorOf, err = e.kind.start(e.key.id); err != nil {
+	if e.instance, err = e.kind.start(e.key.id); err != nil {
 		return err
 	}
 	if b, ok := e.behavior.(Stateful); ok {
-		e.preset = proto.Size(b.State()) > 0
+		e.hasDefaults = proto.Size(b.State()) > 0
 	}
-	return readable(e.rec.restore(e.behavior))
+	return probeError(e.rec.restore(e.behavior))
 }
 
 // proposeParts goes on with the snapshots of entities that have no message to take the next part
@@ -88,11 +88,11 @@ func (e *entity) construct() (err error) {
 // and never end one.
 func (h *home) proposeParts() {
 	sh := h.svc.shell
-	h.folding = slices.DeleteFunc(h.folding, func(e *entity) bool {
+	h.snapshotting = slices.DeleteFunc(h.snapshotting, func(e *entity) bool {
 		if len(e.parts.rest) == 0 || h.live[e.key] != e {
 			return true
 		}
-		if e.last <= h.applied && !h.busy(ordinary) && !sh.isFull(h.shard) && !sh.isShut(h.shard) {
+		if e.lastSeq <= h.applied && !h.busy(defaultLane) && !sh.isFull(h.shard) && !sh.isReadOnly(h.shard) {
 			ch := &durablepb.Change{Kind: e.key.kind, Id: e.key.id}
 			e.parts.next(ch)
 			_ = h.propose(e, Async, ch) // a part is never too large
@@ -101,39 +101,39 @@ func (h *home) proposeParts() {
 	})
 }
 
-// shrink lets those go that were used least recently, if there are too many.
-func (h *home) shrink() {
-	for at := h.recent.Front(); at != nil && h.recent.Len() > h.svc.cfg.MaxLive; {
+// passivateExcess passivates the least recently used entities beyond Config.MaxLive.
+func (h *home) passivateExcess() {
+	for at := h.lru.Front(); at != nil && h.lru.Len() > h.svc.cfg.MaxLive; {
 		e := at.Value.(*entity)
 		at = at.Next()
-		if at == nil || !h.forget(e) { // the newest is about to be used
+		if at == nil || !h.passivate(e) { // the newest is about to be used
 			return
 		}
 	}
 }
 
-// sweep lets those go that were not used for long.
-func (h *home) sweep(now time.Time) {
-	h.sweeper = false
-	for at := h.recent.Front(); at != nil; {
+// passivateIdle passivates the entities that had no message for Config.Idle.
+func (h *home) passivateIdle(now time.Time) {
+	h.sweepScheduled = false
+	for at := h.lru.Front(); at != nil; {
 		e := at.Value.(*entity)
 		at = at.Next()
-		if now.Sub(e.used) < h.svc.cfg.Idle {
+		if now.Sub(e.usedAt) < h.svc.cfg.Idle {
 			return
 		}
-		h.forget(e)
+		h.passivate(e)
 	}
 }
 
-// forget drops an entity's behavior, if the shard's state is up to it: the next
-// message starts it from there.
-func (h *home) forget(e *entity) bool {
-	if e.last > h.applied || e.holdSeq > h.reached[e.holdLevel] {
+// passivate drops an entity's behavior, if all its changes are applied. The next message starts it
+// from the shard's state.
+func (h *home) passivate(e *entity) bool {
+	if e.lastSeq > h.applied || e.holdSeq > h.reached[e.holdLevel] {
 		return false
 	}
 	delete(h.live, e.key)
-	if e.place != nil {
-		h.recent.Remove(e.place)
+	if e.lruElement != nil {
+		h.lru.Remove(e.lruElement)
 	}
 	return true
 }

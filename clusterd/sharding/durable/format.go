@@ -7,10 +7,10 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// A store tells which version of the cluster's protocol its records need. Before an
-// operator finalizes an upgrade nothing is written that the release before cannot
-// read, and a store tells nothing, which means version 1. A release that does not know
-// the key refuses the store with the key's text.
+// A store records which version of the cluster's protocol its records need. Until an operator
+// finalizes an upgrade, nothing is written that the release before cannot read. The key is absent
+// then, which means version 1. A release that does not know the key refuses the store with the
+// key's text.
 var keyProtocol = []byte("m protocol: this store needs a newer release")
 
 // protocolOf reads the version, before anything that it may have changed.
@@ -26,7 +26,7 @@ func protocolOf(s store.Store) (uint32, error) {
 	return version, err
 }
 
-// protocolOp has a store tell a version. The first is told by nothing.
+// protocolOp records a version. Version 1 has no record.
 func protocolOp(version uint32) store.Op {
 	if version == 1 {
 		return store.Delete(keyProtocol)
@@ -34,15 +34,15 @@ func protocolOp(version uint32) store.Op {
 	return store.Put(keyProtocol, binary.BigEndian.AppendUint32(nil, version))
 }
 
-// finalized has the store tell a version that was finalized. Records of new kinds may
-// be written once sh.protocol has it, which is when the disk does.
-func (sh *shell) finalized(version uint32) {
+// storeProtocol writes a finalized version to the store. Records of new kinds may be written once it is
+// on the disk, which sh.protocol shows.
+func (sh *shell) storeProtocol(version uint32) {
 	if !sh.host || version <= sh.protocol.Load() {
 		return
 	}
 	sh.disk.put(job{
 		ops:  []store.Op{protocolOp(version)},
 		sync: true,
-		done: func() { sh.put(told{version}) },
+		done: func() { sh.put(protocolWritten{version}) },
 	})
 }

@@ -24,9 +24,9 @@ func (h *home) guard(c *Context, f func(), failed func(reason any)) {
 	returned = true
 }
 
-// guardApart is guard on a goroutine of its own. Nothing stops runtime.Goexit, and the home may
+// guardOnGoroutine is guard on a goroutine of its own. Nothing stops runtime.Goexit, and the home may
 // be in the midst of other work.
-func (h *home) guardApart(c *Context, f func(), failed func(reason any)) {
+func (h *home) guardOnGoroutine(c *Context, f func(), failed func(reason any)) {
 	var call sync.WaitGroup
 	call.Go(func() { h.guard(c, f, failed) })
 	call.Wait()

@@ -18,38 +18,38 @@ import (
 func (h *home) handle(m *call) {
 	// The lease is checked by the real clock: this node may have been stopped for a while.
 	if h.run == 0 || !h.MayAct() {
-		h.giveBack(m)
+		h.returnToRouter(m)
 		return
 	}
 	if d, ok := m.msg.(*durablepb.Delivery); ok {
-		h.accept(m, d) // before Started, which a repeated message must not call
+		h.handleDelivery(m, d) // before Started, which a repeated message must not call
 		return
 	}
 	e := h.entity(m)
-	if e.fault == nil && !h.prepare(e, m) {
+	if e.fault == nil && !h.ensureStarted(e, m) {
 		h.handle(m)
 		return
 	}
 	if e.fault != nil {
-		h.decline(m, e.fault)
-		h.ringLater(m.msg)
-		h.forget(e)
+		h.reject(m, e.fault)
+		h.retryTimerLater(m.msg)
+		h.passivate(e)
 		return
 	}
-	_, starts := m.msg.(begin)
-	if starts && e.up {
+	_, starts := m.msg.(startEntity)
+	if starts && e.started {
 		return
 	}
-	c := &Context{home: h, entity: e, from: m.from, level: m.kind.level, parts: e.parts, tight: h.svc.shell.isFull(h.shard)}
-	defer h.enlist(e)
+	c := &Context{home: h, entity: e, from: m.from, level: m.kind.level, parts: e.parts, diskFull: h.svc.shell.isFull(h.shard)}
+	defer h.updateLRU(e)
 	ch, err := h.observe(c, m)
 	own := uint64(0)
 	if err == nil && ch != nil && !h.hasRoom(c, ch) {
 		err = ErrDiskFull
 	}
 	if err == nil && ch != nil {
-		c.ownFailures()
-		h.write(c, m)
+		c.maskNotDone()
+		h.startWriteSpan(c, m)
 		err = h.propose(e, c.level, ch)
 		own = h.seq
 	}
@@ -57,28 +57,29 @@ func (h *home) handle(m *call) {
 		h.undo(c, m, err)
 		return
 	}
-	e.parts, e.up = c.parts, true
-	if ch.GetFirst() && !slices.Contains(h.folding, e) {
-		h.folding = append(h.folding, e)
+	e.parts, e.started = c.parts, true
+	if ch.GetFirst() && !slices.Contains(h.snapshotting, e) {
+		h.snapshotting = append(h.snapshotting, e)
 	}
 	if starts {
 		e.noteOwnSends(c.sends)
 	}
-	e.took(c.taken)
+	e.markTaken(c.taken)
 	h.hold(e, c.level, m, own, c.out)
 	switch {
 	case c.deleted && starts && !ch.GetDelete(): // the next start would do the same
-		h.renew(e)
-		e.up = e.fault == nil
+		h.newBehavior(e)
+		e.started = e.fault == nil
 	case c.deleted:
-		h.revive(e)
+		h.restart(e)
 	}
 }
 
-// decline ends a message that no behavior has seen: its asker is told, else it is a dead letter.
-func (h *home) decline(m *call, err error) {
+// reject fails a message that no behavior has seen. Its asker gets the error; without one it is a
+// dead letter.
+func (h *home) reject(m *call, err error) {
 	switch m.msg.(type) {
-	case begin, fire, parcel: // it comes again
+	case startEntity, timerFired, incomingSend: // it comes again
 	default:
 		if m.from == nil {
 			h.svc.sys.DeadLetter(key{m.kind.name, m.id}.pid(h.svc.sys), nil, m.msg, err)
@@ -90,11 +91,11 @@ func (h *home) decline(m *call, err error) {
 // hasRoom tells whether the disks of the shard take a change.
 func (h *home) hasRoom(c *Context, ch *durablepb.Change) bool {
 	sh := h.svc.shell
-	return !sh.isShut(h.shard) && (c.spares || !sh.isFull(h.shard) || !c.entity.rec.grows(ch))
+	return !sh.isReadOnly(h.shard) && (c.askedForRoom || !sh.isFull(h.shard) || !c.entity.rec.grows(ch))
 }
 
-// receive calls the behavior, whose panic is its own affair, and returns what that has changed.
-// It is for messages from outside, to whose cost a goroutine would add too much.
+// receive calls the behavior, turns a panic into an error, and returns the change. It is for
+// messages from outside, for which a goroutine would cost too much.
 func (h *home) receive(c *Context, m *call) (ch *durablepb.Change, err error) {
 	h.guard(c, func() { ch, err = c.receive(m.msg) }, func(reason any) {
 		if err = h.panicked(c, reason); reason == errGoexit { // the callers do not go on
@@ -105,9 +106,10 @@ func (h *home) receive(c *Context, m *call) (ch *durablepb.Change, err error) {
 	return ch, err
 }
 
-// receiveApart is receive for what comes from within, which is one step of several.
-func (h *home) receiveApart(c *Context, m *call) (ch *durablepb.Change, err error) {
-	h.guardApart(c, func() { ch, err = c.receive(m.msg) }, func(reason any) { err = h.panicked(c, reason) })
+// receiveOnGoroutine is receive for starts, timers and sends. The home handles these in loops, which
+// runtime.Goexit must not end.
+func (h *home) receiveOnGoroutine(c *Context, m *call) (ch *durablepb.Change, err error) {
+	h.guardOnGoroutine(c, func() { ch, err = c.receive(m.msg) }, func(reason any) { err = h.panicked(c, reason) })
 	return ch, err
 }
 
@@ -117,40 +119,40 @@ func (h *home) panicked(c *Context, reason any) error {
 }
 
 func (c *Context) receive(msg any) (ch *durablepb.Change, err error) {
-	if msg, err = c.open(msg); err != nil {
+	if msg, err = c.unwrap(msg); err != nil {
 		return nil, err
 	}
 	call := c.entity.receive
-	if _, starts := msg.(begin); starts {
+	if _, starts := msg.(startEntity); starts {
 		call = func(c *Context, _ any) error { return c.entity.behavior.(Starter).Started(c) }
 	}
 	if err := cmp.Or(call(c, msg), c.fault); err != nil {
-		return nil, readable(err)
+		return nil, probeError(err)
 	}
 	if answer, wanted := actor.Acknowledgement(c.from); wanted {
 		c.Reply(answer)
 	}
 	c.copyAnswers()
 	ch, err = c.change()
-	return ch, readable(err)
+	return ch, probeError(err)
 }
 
 // undo answers a message that failed, and starts the entity again from the state
 // before it. Where nobody would hear of that, the message is a dead letter.
 func (h *home) undo(c *Context, m *call, err error) {
 	switch msg := m.msg.(type) {
-	case begin:
-		h.renew(c.entity) // its caller tries again, after a pause
+	case startEntity:
+		h.newBehavior(c.entity) // its caller tries again, after a pause
 		c.entity.fault = fmt.Errorf("%w: it cannot start: %w", ErrNotDone, err)
 		h.svc.log.Warn("durable entity cannot start", "kind", c.Kind(), "id", c.ID(), "error", err)
-	case fire:
-		h.revive(c.entity)
-		h.missed(c, msg, err)
-	case parcel:
-		h.reviveAfterSend(c.entity, msg.taken)
-		h.refused(c, msg, err)
+	case timerFired:
+		h.restart(c.entity)
+		h.timerFailed(c, msg, err)
+	case incomingSend:
+		h.restartAfterSend(c.entity, msg.taken)
+		h.sendFailed(c, msg, err)
 	default:
-		h.revive(c.entity)
+		h.restart(c.entity)
 		if m.from == nil || errors.As(err, new(*wrongType)) {
 			h.svc.sys.DeadLetter(c.entity.key.pid(h.svc.sys), m.from, m.msg, err)
 			return
@@ -161,15 +163,15 @@ func (h *home) undo(c *Context, m *call, err error) {
 	}
 }
 
-// hold lets a message's outputs leave in their order once they are safe. own is its
+// hold emits a message's outputs, in order, once their level is reached. own is the message's
 // command, 0 if it has none.
 func (h *home) hold(e *entity, level Level, m *call, own uint64, out []output) {
-	seq := e.last
+	seq := e.lastSeq
 	if e.holdSeq > h.reached[e.holdLevel] { // earlier ones still wait
 		level, seq = stronger(level, e.holdLevel), max(seq, e.holdSeq)
 	}
 	if level != Async && seq > h.reached[level] && seq > h.asked[level] {
-		h.add(level, 0) // nobody has asked yet when it reaches this level
+		h.reserve(level, 0) // nobody has asked yet when it reaches this level
 		seq = h.seq
 	}
 	if seq <= h.reached[level] {
@@ -197,10 +199,10 @@ func stronger(a, b Level) Level {
 func (h *home) emit(out []output) {
 	for _, o := range out {
 		switch {
-		case o.write != nil:
+		case o.writeSpan != nil:
 			o.endTrace(nil)
 		case o.then != nil:
-			h.then(&Context{entity: o.by}, o.then)
+			h.runCallback(&Context{entity: o.by}, o.then)
 		case o.fail != nil:
 			h.svc.refuse(o.to, o.fail)
 		default:
@@ -209,9 +211,9 @@ func (h *home) emit(out []output) {
 	}
 }
 
-// then calls what a behavior gave to Context.Then.
-func (h *home) then(c *Context, f func()) {
-	h.guardApart(c, f, func(reason any) {
+// runCallback calls what a behavior gave to Context.Then.
+func (h *home) runCallback(c *Context, f func()) {
+	h.guardOnGoroutine(c, f, func(reason any) {
 		h.svc.log.Error("callback of a durable entity panicked", "kind", c.Kind(), "id", c.ID(), "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
 	})
 }

@@ -19,12 +19,12 @@ import (
 // How much of a shard may be under way at its primary. What comes beyond it waits
 // in the backlog, and what comes when that is full is refused with ErrFull.
 const (
-	maxFlight      = 2048    // commands that are not applied
-	maxFlightBytes = 4 << 20 // the same in bytes; the last one may exceed it
-	maxCommand     = 3 << 20 // bytes of one command, which is one message to other nodes
-	maxHeld        = 16384   // messages whose outputs wait for their level
-	maxHeldAll     = 2048    // those of them that wait for All
-	maxBacklog     = 16384   // messages of each lane
+	maxInflight      = 2048    // commands that are not applied
+	maxInflightBytes = 4 << 20 // the same in bytes; the last one may exceed it
+	maxCommand       = 3 << 20 // bytes of one command, which is one message to other nodes
+	maxHeld          = 16384   // messages whose outputs wait for their level
+	maxHeldAll       = 2048    // those of them that wait for All
+	maxBacklog       = 16384   // messages of each lane
 )
 
 // home runs the entities of one shard while this node is its primary. It is an
@@ -51,14 +51,14 @@ type home struct {
 	commands
 	outputs
 	running
-	backlog [lanes][]*call
-	waker   waker
-	mail    mail
-	sent    uint64 // the last number of a send
+	backlog        [lanes][]*call
+	starts         startQueue
+	deliveries     deliveries
+	lastSendNumber uint64 // the last number of a send
 	alarms
 
-	mu   sync.Mutex
-	news news // under mu
+	mu      sync.Mutex
+	updates updates // under mu
 
 	handling atomic.Pointer[Context] // what a behavior has now; nil if none is called
 }
@@ -74,7 +74,7 @@ type commands struct {
 
 // outputs wait for the level of their messages.
 type outputs struct {
-	asked   [levels]uint64 // the newest command of which the log was asked to say when it reaches a level
+	asked   [levels]uint64 // by level: the newest command that was proposed at it
 	reached [levels]uint64
 	held    [levels][]held // by their commands, then in the order in which they came
 	waiting int            // in all of held
@@ -83,32 +83,32 @@ type outputs struct {
 
 // running are the entities whose behavior is in memory.
 type running struct {
-	live    map[key]*entity
-	recent  *list.List // of live, the least recently used first
-	folding []*entity  // whose snapshots are on their way, in parts
-	sweeper bool       // a sweep is due
+	live           map[key]*entity
+	lru            *list.List // of live, the least recently used first
+	snapshotting   []*entity  // whose snapshots are on their way, in parts
+	sweepScheduled bool       // a sweep is due
 }
 
-// alarms are for timers.
+// alarms is the home's one real timer, and the entities' timers that could not fire yet.
 type alarms struct {
-	armed uint64 // the last number of a timer in this run
-	bell  actor.Timer
-	alarm time.Time // when the bell rings; zero = it does not
-	again time.Time // when to try timers again whose messages could not be handled; zero = none
+	lastTimerSeq uint64 // the last number of a timer in this run
+	alarmTimer   actor.Timer
+	alarmAt      time.Time // what alarmTimer is set for; zero = it is not set
+	timerRetryAt time.Time // when to try timers again whose messages could not be handled; zero = none
 
-	parked []*timer // that are due, of kinds whose lane has no room
-	owed   []*timer // to be tried again, and not in the shard's state: see timer.renewed
+	parked          []*timer // that are due, of kinds whose lane has no room
+	unstoredRetries []*timer // to be tried again, and not in the shard's state: see timer.renewed
 }
 
-// news is what the shell has to tell a home.
-type news struct {
-	told     bool     // a wake is in the mailbox
-	turns    []turn   // ends and begins of runs, in order
-	progress progress // of the run after them
+// updates is what the shell has reported and the home has not yet read.
+type updates struct {
+	notified   bool        // a wake is in the mailbox
+	runChanges []runChange // ends and begins of runs, in order
+	progress   progress    // of the run after them
 }
 
-// turn is the end of a run, or the begin of one.
-type turn struct {
+// runChange is the end of a run, or the start of one.
+type runChange struct {
 	run  uint64   // that begins; 0 = one ends
 	rep  *replica // what it begins with
 	last progress // of the one that ends
@@ -134,20 +134,19 @@ type call struct {
 	header map[string]string
 }
 
-// What waits is in two lanes, since kinds at All may have to wait for a member that
-// is away, which is nothing to the others. They take half of maxHeldAll: others may
-// ask for All by the message.
+// The backlog has two lanes. Kinds at All may wait for an absent member, which must not block other
+// kinds. They may use half of maxHeldAll, since other kinds can ask for All in single messages.
 const (
-	ordinary = iota
-	strict   // of kinds at All
+	defaultLane = iota
+	allLane     // of kinds at All
 	lanes
 )
 
 func (k *kind) lane() int {
 	if k.level == All {
-		return strict
+		return allLane
 	}
-	return ordinary
+	return defaultLane
 }
 
 // Messages of a home beside calls.
@@ -160,7 +159,7 @@ type (
 )
 
 func newHome(svc *service, shard int) (*home, error) {
-	h := &home{svc: svc, shard: shard, running: running{live: map[key]*entity{}, recent: list.New()}}
+	h := &home{svc: svc, shard: shard, running: running{live: map[key]*entity{}, lru: list.New()}}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	h.cancel()
 	var err error
@@ -178,13 +177,13 @@ func (h *home) Take(kind, id string, msg any, since time.Time) {
 	h.self.Tell(&call{h.svc.kinds[kind], id, m, from, since, headerOf(msg)})
 }
 
-// giveBack lets the router look for the shard's next home.
-func (h *home) giveBack(m *call) {
+// returnToRouter lets the router look for the shard's next home.
+func (h *home) returnToRouter(m *call) {
 	switch m.msg.(type) {
-	case fire:
-		h.ringLater(m.msg)
+	case timerFired:
+		h.retryTimerLater(m.msg)
 		return
-	case begin, parcel: // whoever needs it does it again
+	case startEntity, incomingSend: // the start queue, or the sender, repeats it
 		return
 	}
 	msg := m.msg
@@ -199,28 +198,28 @@ func (h *home) giveBack(m *call) {
 func (h *home) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
 	case *call:
-		h.take(m)
+		h.admit(m)
 	case wake:
-		h.hear()
-		h.tend(c)
+		h.applyUpdates()
+		h.runDueWork(c)
 	case alarm:
-		h.alarm = time.Time{}
-		h.tend(c)
+		h.alarmAt = time.Time{}
+		h.runDueWork(c)
 	case *durablepb.Confirmed:
-		h.confirmed(m)
-		h.carry(c)
-	case handled:
-		h.heard(m, time.Now())
-		h.carry(c)
+		h.handleConfirmed(m)
+		h.deliverDue(c)
+	case askResult:
+		h.handleAskResult(m, time.Now())
+		h.deliverDue(c)
 	case retryStarts:
-		h.waker.next = time.Now()
-		h.tend(c)
+		h.starts.retryAt = time.Now()
+		h.runDueWork(c)
 	case sweep:
-		h.sweep(time.Now())
+		h.passivateIdle(time.Now())
 	}
 	h.flush()
-	if !h.sweeper && len(h.live) > 0 {
-		h.sweeper = true
+	if !h.sweepScheduled && len(h.live) > 0 {
+		h.sweepScheduled = true
 		c.After(h.svc.cfg.Idle/2+time.Millisecond, sweep{})
 	}
 	return nil
@@ -229,55 +228,54 @@ func (h *home) Receive(c *actor.Context[any], m any) error {
 // Stopped ends the context of the run with the node: its process may live on.
 func (h *home) Stopped(*actor.Context[any], error) { h.cancel() }
 
-// tend does what comes from within: it starts what stands, handles timers that are due, and
-// carries what was sent.
-func (h *home) tend(c *actor.Context[any]) {
-	h.rouse(c)
-	h.watchClock(c)
-	h.carry(c)
+// runDueWork starts queued entities, fires due timers and delivers sends.
+func (h *home) runDueWork(c *actor.Context[any]) {
+	h.startQueued(c)
+	h.fireDueTimers(c)
+	h.deliverDue(c)
 }
 
-// tell leaves news and sees to it that they are read. Any goroutine.
-func (h *home) tell(change func(*news)) {
+// notify records an update and wakes the home. Any goroutine.
+func (h *home) notify(change func(*updates)) {
 	h.mu.Lock()
-	change(&h.news)
-	told := h.news.told
-	h.news.told = true
+	change(&h.updates)
+	told := h.updates.notified
+	h.updates.notified = true
 	h.mu.Unlock()
 	if !told {
 		h.self.Tell(wake{})
 	}
 }
 
-// hear acts on the news, in the order in which things happened.
-func (h *home) hear() {
+// applyUpdates applies the shell's updates in their order.
+func (h *home) applyUpdates() {
 	h.mu.Lock()
-	n := h.news
-	h.news.told, h.news.turns = false, nil
+	n := h.updates
+	h.updates.notified, h.updates.runChanges = false, nil
 	h.mu.Unlock()
-	for _, t := range n.turns {
+	for _, t := range n.runChanges {
 		if t.run != 0 {
-			h.begin(t)
+			h.beginRun(t)
 			continue
 		}
-		h.reach(t.last)
-		h.end()
+		h.advance(t.last)
+		h.endRun()
 	}
 	if h.run != 0 {
-		h.reach(n.progress)
+		h.advance(n.progress)
 		h.proposeParts()
 	}
-	h.work()
+	h.drainBacklog()
 }
 
-// begin opens a run: this node is the primary, and has applied all that earlier
+// beginRun opens a run: this node is the primary, and has applied all that earlier
 // runs have committed.
-func (h *home) begin(t turn) {
+func (h *home) beginRun(t runChange) {
 	h.run, h.began, h.rep, h.seq, h.applied = t.run, time.Now(), t.rep, 0, 0
-	h.rep.rewind()
-	h.rep.listen()
-	h.muster()
-	h.mail, h.sent, h.armed, h.parked = mail{by: map[key]*post{}}, 0, 0, nil
+	h.rep.requeueFiring()
+	h.rep.trackReceivers()
+	h.queueAlwaysRunning()
+	h.deliveries, h.lastSendNumber, h.lastTimerSeq, h.parked = deliveries{byReceiver: map[key]*destination{}}, 0, 0, nil
 	h.asked, h.reached = [levels]uint64{}, [levels]uint64{}
 	term := t.run
 	if h.svc.cfg.without.term {
@@ -286,16 +284,16 @@ func (h *home) begin(t turn) {
 	h.ctx, h.cancel = context.WithCancel(router.WithTerm(context.Background(), "", term))
 }
 
-// end throws the run away. What the log had accepted may become durable or not;
-// those who wait for it learn that. What it had not accepted never will: nothing of
-// it has left, so its messages are handled anew by the next run, here or elsewhere.
-func (h *home) end() {
+// endRun discards the run. Commands that the log had accepted may commit or not, so their askers get
+// ErrUnknownOutcome. The others never will and had no outputs yet, so the next run handles their
+// messages again, here or elsewhere.
+func (h *home) endRun() {
 	if h.run == 0 {
 		return
 	}
 	h.cancel()
 	h.run = 0
-	h.rep.ignore()
+	h.rep.untrackReceivers()
 	var again []held
 	for l := range h.held {
 		for _, x := range h.held[l] {
@@ -303,27 +301,27 @@ func (h *home) end() {
 				again = append(again, x)
 				continue
 			}
-			h.disown(x.out)
+			h.failUnknownOutcome(x.out)
 		}
 		h.held[l] = nil
 	}
-	h.waiting, h.sizes, h.bytes, h.draft, h.folding = 0, nil, 0, draft{}, nil
+	h.waiting, h.sizes, h.bytes, h.draft, h.snapshotting = 0, nil, 0, draft{}, nil
 	clear(h.live)
-	h.recent.Init()
+	h.lru.Init()
 	slices.SortFunc(again, func(a, b held) int { return cmp.Compare(a.order, b.order) })
 	for _, x := range again {
-		h.giveBack(x.call)
+		h.returnToRouter(x.call)
 	}
 	for lane := range h.backlog {
 		for _, m := range h.backlog[lane] {
-			h.giveBack(m)
+			h.returnToRouter(m)
 		}
 		h.backlog[lane] = nil
 	}
 }
 
-// disown tells the askers that wait for outputs that these will not come.
-func (h *home) disown(out []output) {
+// failUnknownOutcome answers the askers of these outputs with ErrUnknownOutcome.
+func (h *home) failUnknownOutcome(out []output) {
 	for _, o := range out {
 		o.endTrace(ErrUnknownOutcome)
 		if o.to != nil {
@@ -332,8 +330,8 @@ func (h *home) disown(out []output) {
 	}
 }
 
-// reach lets out what has become safe.
-func (h *home) reach(p progress) {
+// advance records progress and releases the outputs whose level is reached.
+func (h *home) advance(p progress) {
 	if p.applied > h.applied {
 		n := min(int(p.applied-h.applied), len(h.sizes))
 		h.applied = p.applied
@@ -364,8 +362,8 @@ func (h *home) release(l Level) {
 	}
 }
 
-// work goes on with what had to wait.
-func (h *home) work() {
+// drainBacklog handles waiting messages while there is room.
+func (h *home) drainBacklog() {
 	for lane := range h.backlog {
 		for len(h.backlog[lane]) > 0 && !h.busy(lane) {
 			next := h.backlog[lane][0]
@@ -379,20 +377,20 @@ func (h *home) work() {
 	}
 }
 
-// busy tells that enough is under way for a lane.
+// busy reports whether a lane is at its limit of work in flight.
 func (h *home) busy(lane int) bool {
 	all := len(h.held[All])
-	return len(h.sizes) >= maxFlight || h.bytes >= maxFlightBytes || h.waiting >= maxHeld ||
-		all >= maxHeldAll || lane == strict && all >= maxHeldAll/2
+	return len(h.sizes) >= maxInflight || h.bytes >= maxInflightBytes || h.waiting >= maxHeld ||
+		all >= maxHeldAll || lane == allLane && all >= maxHeldAll/2
 }
 
-func (h *home) take(m *call) {
+func (h *home) admit(m *call) {
 	switch lane := m.kind.lane(); {
 	case len(h.backlog[lane]) == 0 && !h.busy(lane):
 		h.handle(m)
 	case len(h.backlog[lane]) < maxBacklog:
 		h.backlog[lane] = append(h.backlog[lane], m)
 	default:
-		h.decline(m, ErrFull)
+		h.reject(m, ErrFull)
 	}
 }

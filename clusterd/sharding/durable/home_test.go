@@ -51,8 +51,8 @@ func newStillHome(t *testing.T) *home {
 	}
 	sh.ends[0].Store(int64(time.Hour))
 	svc.shell = sh
-	h := &home{svc: svc, running: running{live: map[key]*entity{}, recent: list.New()}}
-	h.begin(turn{run: 1, rep: newReplica(0, sh.span())})
+	h := &home{svc: svc, running: running{live: map[key]*entity{}, lru: list.New()}}
+	h.beginRun(runChange{run: 1, rep: newReplica(0, sh.span())})
 	return h
 }
 
@@ -92,8 +92,8 @@ func TestNothingAcceptedIsHandledAgain(t *testing.T) {
 	if h.seq != 5 {
 		t.Fatalf("%d commands: the test is for three changes and two empty ones", h.seq)
 	}
-	h.reach(progress{accepted: 2})
-	h.end()
+	h.advance(progress{accepted: 2})
+	h.endRun()
 	next := new(nextHome)
 	h.svc.groups.Direct(0, member.Node{Address: "a:1"}, 1, next)
 	if again := next.taken; len(again) != 1 || again[0] != int64(3) {
@@ -111,7 +111,7 @@ func TestChangesShareACommand(t *testing.T) {
 	h := newStillHome(t)
 	tell := func(ids ...string) (changes []int) {
 		for _, id := range ids {
-			h.take(&call{kind: k, id: id, msg: int64(1)})
+			h.admit(&call{kind: k, id: id, msg: int64(1)})
 			h.flush()
 		}
 		for _, p := range h.svc.shell.inbox.Take() {
@@ -123,7 +123,7 @@ func TestChangesShareACommand(t *testing.T) {
 		t.Errorf("commands with %v changes, want one with the first", got)
 	}
 	tell("b", "c", "b")
-	h.reach(progress{accepted: 1})
+	h.advance(progress{accepted: 1})
 	if got := tell("a"); !slices.Equal(got, []int{4}) {
 		t.Errorf("commands with %v changes, want one with the last state of each", got)
 	}
@@ -143,7 +143,7 @@ func TestQuorumIsAskedForBesideAll(t *testing.T) {
 	h.submit()
 	for _, item := range h.svc.shell.inbox.Take() {
 		if p := item.(proposal); p.level == Quorum {
-			h.reach(progress{quorum: p.cmd.GetSeq()})
+			h.advance(progress{quorum: p.cmd.GetSeq()})
 		}
 	}
 	if !answered {
@@ -187,7 +187,7 @@ func TestPanicsBesideReceive(t *testing.T) {
 	if got := len(h.draft.Changes); h.seq != 1 || got != 1 {
 		t.Errorf("got %d states in %d commands, want the last in one", got, h.seq)
 	}
-	h.reach(progress{accepted: 1, applied: 1, quorum: 1})
+	h.advance(progress{accepted: 1, applied: 1, quorum: 1})
 	if h.waiting != 0 {
 		t.Errorf("%d messages wait", h.waiting)
 	}
@@ -208,25 +208,25 @@ func TestAllHoldsUpNobodyElse(t *testing.T) {
 	}
 	h, all, quorum := newStillHome(t), kindAt(All), kindAt(Quorum)
 	for range maxHeldAll + 1 {
-		h.take(&call{kind: all, id: "a", msg: int64(1)})
+		h.admit(&call{kind: all, id: "a", msg: int64(1)})
 		h.submit()
-		h.reach(progress{accepted: h.seq, applied: h.seq, quorum: h.seq})
+		h.advance(progress{accepted: h.seq, applied: h.seq, quorum: h.seq})
 	}
-	if len(h.backlog[strict]) == 0 {
+	if len(h.backlog[allLane]) == 0 {
 		t.Fatal("the test is for more messages at All than may be under way")
 	}
 	before := h.seq
-	h.take(&call{kind: quorum, id: "b", msg: int64(1)})
+	h.admit(&call{kind: quorum, id: "b", msg: int64(1)})
 	if h.seq != before+1 {
 		t.Error("a message at Quorum waits for those at All")
 	}
 	h.submit()
-	h.reach(progress{accepted: h.seq, applied: h.seq, quorum: h.seq, all: h.seq})
-	h.work()
+	h.advance(progress{accepted: h.seq, applied: h.seq, quorum: h.seq, all: h.seq})
+	h.drainBacklog()
 	h.submit()
-	h.reach(progress{accepted: h.seq, applied: h.seq, quorum: h.seq, all: h.seq})
-	h.work()
-	if len(h.backlog[strict]) > 0 || h.live[key{all.name, "a"}].behavior.(*sum).Value != maxHeldAll+1 {
+	h.advance(progress{accepted: h.seq, applied: h.seq, quorum: h.seq, all: h.seq})
+	h.drainBacklog()
+	if len(h.backlog[allLane]) > 0 || h.live[key{all.name, "a"}].behavior.(*sum).Value != maxHeldAll+1 {
 		t.Error("the messages at All were not handled once the member was back")
 	}
 }
@@ -281,14 +281,14 @@ func TestOutputs(t *testing.T) {
 					p.accepted += r.Uint64N(h.seq - p.accepted + 1)
 					p.quorum += r.Uint64N(p.accepted - p.quorum + 1)
 					p.all += r.Uint64N(p.quorum - p.all + 1)
-					h.reach(p)
+					h.advance(p)
 					for l, queue := range h.held {
 						if slices.ContainsFunc(queue, func(x held) bool { return x.seq <= h.reached[l] }) {
 							t.Fatalf("seed %d: an output at %v is safe and waits", seed, Level(l))
 						}
 					}
 				}
-				if h.reach(progress{h.seq, 0, h.seq, h.seq}); left != asked {
+				if h.advance(progress{h.seq, 0, h.seq, h.seq}); left != asked {
 					t.Errorf("seed %d: %v outputs have left of %v", seed, left, asked)
 				}
 			}
@@ -303,7 +303,7 @@ func TestToldBeyondTheBacklog(t *testing.T) {
 	h.waiting = maxHeld
 	before := h.svc.sys.DeadLetters()
 	for range maxBacklog + 1 {
-		h.take(&call{kind: &kind{name: "sum"}, id: "a", msg: int64(1)})
+		h.admit(&call{kind: &kind{name: "sum"}, id: "a", msg: int64(1)})
 	}
 	if h.svc.sys.DeadLetters() == before {
 		t.Error("got no dead letter, want one")

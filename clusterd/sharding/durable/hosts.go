@@ -39,21 +39,21 @@ func newMembership() membership {
 
 // host is a member that keeps shards.
 type host struct {
-	id      uint64
-	node    member.Node
-	zone    string
-	leaving bool
-	standby bool   // it is never a primary
-	up      uint64 // the order in which members became Up
-	version string // of its program
+	id       uint64
+	node     member.Node
+	zone     string
+	leaving  bool
+	standby  bool   // it is never a primary
+	upNumber uint64 // the order in which members became Up
+	version  string // of its program
 }
 
-// follow takes over a view.
-func (sh *shell) follow(now time.Time, v viewed) {
+// handleView updates the membership from a new active view.
+func (sh *shell) handleView(now time.Time, v viewChanged) {
 	c := &sh.membership
 	if sh.status.Fault == ErrForeignStore { // also under the UID of a rejoin, or it might be the coordinator
 		c.foreign[member.Node{Address: sh.svc.address, UID: sh.svc.sys.UID()}] = true
-		sh.planner.spread = now.Add(spreadEvery) // a joiner of the first release panics if it is told before its view
+		sh.planner.nextRowBroadcast = now.Add(rowBroadcastInterval) // a joiner of the first release panics if it is told before its view
 	}
 	known := map[member.Node]bool{}
 	for _, m := range c.members {
@@ -72,30 +72,30 @@ func (sh *shell) follow(now time.Time, v viewed) {
 		if !ok || c.foreign[m.Node] || m.Status != member.Up && m.Status != member.Leaving {
 			continue
 		}
-		h := host{id: id, node: m.Node, zone: m.Info.Zone, leaving: m.Status == member.Leaving, standby: isStandby(m), up: m.UpNumber, version: m.Info.Version}
+		h := host{id: id, node: m.Node, zone: m.Info.Zone, leaving: m.Status == member.Leaving, standby: isStandby(m), upNumber: m.UpNumber, version: m.Info.Version}
 		c.hosts = append(c.hosts, h)
 	}
 	sh.refuseDuplicates()
 	sh.forgetStores(v.Members)
-	sh.abandon()
+	sh.dropIfGivenUp()
 	if !slices.Equal(c.hosts, before) {
 		sh.planner.units = nil // the next plan goes on from where the shards are
 	}
-	sh.finalized(v.Finalized)
-	sh.nameAll()
-	sh.directAll()
-	sh.bootstrap.begin()
+	sh.storeProtocol(v.Finalized)
+	sh.publishAddresses()
+	sh.updateRoutes()
+	sh.bootstrap.reset()
 	clear(sh.planner.departed) // the hosts are asked again
 	if fresh {
-		sh.spreadAll()
+		sh.broadcastOwnRows()
 	}
-	sh.beat = now
+	sh.nextPeriodic = now
 }
 
 // forgetStores forgets the stores that no member shows and that have no copy, by the table or
 // by the plan. Where disks go with their nodes, each node that ever joined brought another one.
 func (sh *shell) forgetStores(members []clusterd.Member) {
-	current, _, _ := sh.current()
+	current, _, _ := sh.currentPlacement()
 	needed := holders(append(current, sh.planner.units...))
 	for _, m := range members {
 		if id, ok := idOf(m); ok {
@@ -103,7 +103,7 @@ func (sh *shell) forgetStores(members []clusterd.Member) {
 		}
 	}
 	maps.DeleteFunc(sh.membership.byID, func(id uint64, _ host) bool { return !needed[nodeOf(id)] })
-	maps.DeleteFunc(sh.planner.gone, func(id uint64, _ time.Time) bool { return !needed[nodeOf(id)] })
+	maps.DeleteFunc(sh.planner.goneSince, func(id uint64, _ time.Time) bool { return !needed[nodeOf(id)] })
 	maps.DeleteFunc(sh.health.disks, func(id uint64, _ *diskHistory) bool { return !needed[nodeOf(id)] })
 }
 
@@ -120,7 +120,7 @@ func (c *membership) forgetLeaves() {
 func idOf(m clusterd.Member) (uint64, bool) {
 	for _, p := range m.Info.Meta {
 		if p.Key == serviceName {
-			id := readID(p.Value)
+			id := parseID(p.Value)
 			return id, id != 0
 		}
 	}
@@ -134,8 +134,8 @@ func isStandby(m clusterd.Member) bool {
 	return slices.ContainsFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == standbyKey })
 }
 
-// readID is the inverse of shownID; 0 if text is none.
-func readID(text string) uint64 {
+// parseID is the inverse of formatID; 0 if text is none.
+func parseID(text string) uint64 {
 	b, err := hex.DecodeString(text)
 	if err != nil || len(b) != 8 {
 		return 0
@@ -143,10 +143,10 @@ func readID(text string) uint64 {
 	return binary.BigEndian.Uint64(b)
 }
 
-func shownID(id uint64) string { return hex.EncodeToString(binary.BigEndian.AppendUint64(nil, id)) }
+func formatID(id uint64) string { return hex.EncodeToString(binary.BigEndian.AppendUint64(nil, id)) }
 
-// nameAll lets users' calls know addresses.
-func (sh *shell) nameAll() {
+// publishAddresses makes the addresses of the stores known to other goroutines.
+func (sh *shell) publishAddresses() {
 	names := map[uint64]string{}
 	for id, h := range sh.membership.byID { // order: into a map
 		if !sh.membership.replaced(id) {
@@ -155,7 +155,7 @@ func (sh *shell) nameAll() {
 	}
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
-	sh.names = names
+	sh.addresses = names
 }
 
 // coordinator is the one host that forms the store and plans: of those that stay, the one with
@@ -199,26 +199,26 @@ func (sh *shell) node(id uint64) member.Node {
 // packets from one to the other take one lane, in order.
 const groupPrefix = "$durable.groups/"
 
-// send passes a packet of the groups on.
-func (sh *shell) send(p groups.Packet) {
+// sendGroupPacket sends a packet of the groups to another node.
+func (sh *shell) sendGroupPacket(p groups.Packet) {
 	to := sh.node(p.To).Address
 	if !sh.membership.present[to] || p.To == sh.self {
 		return // it is not known where, or its member is gone; Raft asks again
 	}
-	pid := &pa.PID{Address: to, Id: groupPrefix + shownID(p.To) + "/" + shownID(sh.self)}
+	pid := &pa.PID{Address: to, Id: groupPrefix + formatID(p.To) + "/" + formatID(sh.self)}
 	sh.svc.sys.Proto().Root.Send(pid, p.Data)
 }
 
-// takePacket takes a packet of another node's groups.
-func (sh *shell) takePacket(path string, msg any) {
+// receiveGroupPacket takes a packet of another node's groups.
+func (sh *shell) receiveGroupPacket(path string, msg any) {
 	_, m, _ := pa.UnwrapEnvelope(msg)
 	payload, ok := m.([]byte)
 	to, from, cut := strings.Cut(strings.TrimPrefix(path, groupPrefix), "/")
-	id := readID(from)
-	if !ok || !cut || id == 0 || sh.self == 0 || to != shownID(sh.self) {
+	id := parseID(from)
+	if !ok || !cut || id == 0 || sh.self == 0 || to != formatID(sh.self) {
 		return
 	}
-	sh.put(data{id, payload})
+	sh.put(groupPacket{id, payload})
 }
 
 // inlet is the process behind groupPrefix.
@@ -227,14 +227,14 @@ type inlet struct{ router.Inlet }
 // Repeats implements actor.Repeater: Raft sends again what it misses.
 func (inlet) Repeats() {}
 
-// post sends a control message to the service on another member.
-func (sh *shell) post(to member.Node, p *durablepb.Packet) {
+// sendControl sends a control message to the service on another member.
+func (sh *shell) sendControl(to member.Node, p *durablepb.Packet) {
 	p.View = sh.membership.view
 	sh.svc.node.Post(to, serviceName, marshal(p))
 }
 
-// receive takes a control message apart.
-func (sh *shell) receive(now time.Time, in packet) {
+// handleControl decodes a control message and dispatches it.
+func (sh *shell) handleControl(now time.Time, in controlPacket) {
 	var p durablepb.Packet
 	if err := proto.Unmarshal(in.payload, &p); err != nil {
 		sh.svc.log.Debug("durable packet refused", "from", in.from, "error", err)
@@ -242,31 +242,31 @@ func (sh *shell) receive(now time.Time, in packet) {
 	}
 	switch b := p.GetBody().(type) {
 	case *durablepb.Packet_Census:
-		sh.tellIdentity(in.from)
+		sh.replyIdentity(in.from)
 	case *durablepb.Packet_Answer:
-		sh.answered(in.from, p.GetView(), b.Answer)
+		sh.handleIdentityReply(in.from, p.GetView(), b.Answer)
 	case *durablepb.Packet_Charter:
 		if b.Charter.GetOpen() || p.GetView() >= sh.membership.view {
-			sh.takeIdentity(now, in.from, b.Charter)
+			sh.acceptIdentity(now, in.from, b.Charter)
 		} // else the newer view's coordinator may count on what is held here
 	case *durablepb.Packet_Rows:
-		sh.learnRows(b.Rows)
+		sh.handleRows(b.Rows)
 	case *durablepb.Packet_Plan:
-		sh.planned(now, p.GetView(), b.Plan)
+		sh.handlePlan(now, p.GetView(), b.Plan)
 	case *durablepb.Packet_Move:
 		sh.planner.pin(int(b.Move.GetShard()), b.Move.GetTo())
 		sh.replan(now)
 	case *durablepb.Packet_Health:
 		for _, h := range sh.membership.hosts {
 			if h.node == in.from {
-				sh.health.heard(now, h.id, diskProblem{b.Health.GetFull(), time.Duration(b.Health.GetWriteMicros()) * time.Microsecond})
+				sh.health.record(now, h.id, diskProblem{b.Health.GetFull(), time.Duration(b.Health.GetWriteMicros()) * time.Microsecond})
 			}
 		}
 	case *durablepb.Packet_Foreign:
 		sh.membership.foreign[in.from] = true
 		for _, h := range sh.membership.hosts {
 			if h.node == in.from {
-				sh.forget(h.id)
+				sh.forgetRows(h.id)
 			}
 		}
 		sh.membership.hosts = slices.DeleteFunc(sh.membership.hosts, func(h host) bool { return h.node == in.from })

@@ -35,19 +35,19 @@ import (
 
 // bootstrap is this node's part in agreeing on the store's identity.
 type bootstrap struct {
-	identity *durablepb.Charter // on the disk; nil = none
-	writing  bool
-	givenUp  bool                               // there was one when the node yielded
-	answers  map[member.Node]*durablepb.Charter // of this view's hosts; a nil one = none
-	settled  bool                               // all hosts have the open identity
-	short    bool                               // there are too few hosts for a new store
-	warn     time.Time                          // when to log that next
+	identity    *durablepb.Charter // on the disk; nil = none
+	writing     bool
+	givenUp     bool                               // there was one when the node yielded
+	answers     map[member.Node]*durablepb.Charter // of this view's hosts; a nil one = none
+	settled     bool                               // all hosts have the open identity
+	tooFewHosts bool                               // there are too few hosts for a new store
+	warnAt      time.Time                          // when to log that next
 
 	keepsData func(service, id string) error // tells the node of the store
 }
 
-// begin starts again in a new view.
-func (f *bootstrap) begin() { f.answers, f.settled = map[member.Node]*durablepb.Charter{}, false }
+// reset starts again in a new view.
+func (f *bootstrap) reset() { f.answers, f.settled = map[member.Node]*durablepb.Charter{}, false }
 
 // bootstrapStep takes the next step towards a common identity. It runs periodically.
 func (sh *shell) bootstrapStep(now time.Time) {
@@ -56,7 +56,7 @@ func (sh *shell) bootstrapStep(now time.Time) {
 		return
 	}
 	if f.identity.GetOpen() && sh.machine == nil && sh.status.Fault == nil {
-		sh.begin(now)
+		sh.startShards(now)
 	}
 	sh.awaitHosts(now)
 	coordinator, ok := sh.membership.coordinator()
@@ -64,14 +64,14 @@ func (sh *shell) bootstrapStep(now time.Time) {
 		return
 	}
 	f.answers[coordinator.node] = f.identity
-	if open := f.opened(); open != nil {
-		sh.enforce(now, open)
+	if open := f.openIdentity(); open != nil {
+		sh.spreadOpenIdentity(now, open)
 		return
 	}
 	all := true
 	for _, h := range sh.membership.hosts {
 		if _, ok := f.answers[h.node]; !ok {
-			sh.post(h.node, &durablepb.Packet{Body: &durablepb.Packet_Census{Census: &durablepb.Census{}}})
+			sh.sendControl(h.node, &durablepb.Packet{Body: &durablepb.Packet_Census{Census: &durablepb.Census{}}})
 			all = false
 		}
 	}
@@ -82,8 +82,8 @@ func (sh *shell) bootstrapStep(now time.Time) {
 
 // How long there may be too few hosts before that is logged, and how often.
 const (
-	shortFirst = 2 * time.Second
-	shortAgain = time.Minute
+	firstHostsWarning    = 2 * time.Second
+	hostsWarningInterval = time.Minute
 )
 
 // awaitHosts tells, on every host, that others must come before there is a store.
@@ -93,7 +93,7 @@ func (sh *shell) awaitHosts(now time.Time) {
 		return // it is not let in yet, and there may be a store
 	}
 	short := f.identity == nil && n < want
-	if !short && !f.short {
+	if !short && !f.tooFewHosts {
 		return
 	}
 	why := ""
@@ -102,18 +102,18 @@ func (sh *shell) awaitHosts(now time.Time) {
 	}
 	sh.setStatus(func(s *Status) { s.Waiting = why })
 	switch {
-	case !f.short || f.warn.IsZero():
-		f.warn = now.Add(shortFirst)
-	case short && !now.Before(f.warn):
+	case !f.tooFewHosts || f.warnAt.IsZero():
+		f.warnAt = now.Add(firstHostsWarning)
+	case short && !now.Before(f.warnAt):
 		sh.svc.log.Warn("durable entities wait", "why", why)
-		f.warn = now.Add(shortAgain)
+		f.warnAt = now.Add(hostsWarningInterval)
 	}
-	f.short = short
+	f.tooFewHosts = short
 }
 
-// opened is the open identity that most hosts have, the one with the lowest id of
+// openIdentity is the open identity that most hosts have, the one with the lowest id of
 // several; nil if none is known.
-func (f *bootstrap) opened() *durablepb.Charter {
+func (f *bootstrap) openIdentity() *durablepb.Charter {
 	count := map[uint64]int{}
 	var best *durablepb.Charter
 	for _, ch := range f.answers { // order: only counted
@@ -132,8 +132,8 @@ func (f *bootstrap) opened() *durablepb.Charter {
 	return best
 }
 
-// enforce tells the identity that is in force to those that do not have it.
-func (sh *shell) enforce(now time.Time, open *durablepb.Charter) {
+// spreadOpenIdentity sends the open identity to the hosts that lack it.
+func (sh *shell) spreadOpenIdentity(now time.Time, open *durablepb.Charter) {
 	f := &sh.bootstrap
 	f.settled = true
 	for _, h := range sh.membership.hosts {
@@ -142,9 +142,9 @@ func (sh *shell) enforce(now time.Time, open *durablepb.Charter) {
 		}
 		f.settled = false
 		if h.id == sh.self {
-			sh.takeIdentity(now, h.node, open)
+			sh.acceptIdentity(now, h.node, open)
 		} else {
-			sh.post(h.node, &durablepb.Packet{Body: &durablepb.Packet_Charter{Charter: open}})
+			sh.sendControl(h.node, &durablepb.Packet{Body: &durablepb.Packet_Charter{Charter: open}})
 		}
 	}
 }
@@ -159,7 +159,7 @@ func (sh *shell) agreeIdentity(now time.Time) {
 		}
 	}
 	if best == nil {
-		if best = sh.draw(); best == nil {
+		if best = sh.newIdentity(); best == nil {
 			return
 		}
 	}
@@ -170,26 +170,26 @@ func (sh *shell) agreeIdentity(now time.Time) {
 		}
 		all = false
 		if h.id == sh.self {
-			sh.takeIdentity(now, h.node, best)
+			sh.acceptIdentity(now, h.node, best)
 		} else {
-			sh.post(h.node, &durablepb.Packet{Body: &durablepb.Packet_Charter{Charter: best}})
+			sh.sendControl(h.node, &durablepb.Packet{Body: &durablepb.Packet_Charter{Charter: best}})
 		}
 	}
 	if all {
 		open := proto.CloneOf(best)
 		open.Open = true
 		self, _ := sh.membership.coordinator()
-		sh.takeIdentity(now, self.node, open)
+		sh.acceptIdentity(now, self.node, open)
 	}
 }
 
-// draw makes an identity, if there are hosts enough.
-func (sh *shell) draw() *durablepb.Charter {
+// newIdentity makes an identity, if there are hosts enough.
+func (sh *shell) newIdentity() *durablepb.Charter {
 	cfg := sh.svc.cfg
 	if len(sh.membership.hosts) < cfg.Expect {
 		return nil
 	}
-	ch := &durablepb.Charter{Id: drawID(), View: sh.membership.view, Shards: uint32(cfg.Shards), Replicas: uint32(cfg.Replicas)}
+	ch := &durablepb.Charter{Id: randomID(), View: sh.membership.view, Shards: uint32(cfg.Shards), Replicas: uint32(cfg.Replicas)}
 	for _, h := range sh.membership.hosts {
 		ch.Nodes = append(ch.Nodes, h.id)
 	}
@@ -197,21 +197,21 @@ func (sh *shell) draw() *durablepb.Charter {
 	return ch
 }
 
-// answered takes a host's answer about the identity that it has. One from another view than ours
+// handleIdentityReply takes a host's answer about the identity that it has. One from another view than ours
 // might be from before another coordinator gave it an identity.
-func (sh *shell) answered(from member.Node, view uint64, answer *durablepb.Census) {
+func (sh *shell) handleIdentityReply(from member.Node, view uint64, answer *durablepb.Census) {
 	if f := &sh.bootstrap; f.answers != nil && view == sh.membership.view {
 		f.answers[from] = answer.GetCharter()
-		sh.planner.floor = max(sh.planner.floor, answer.GetOrder())
+		sh.planner.maxReportedOrder = max(sh.planner.maxReportedOrder, answer.GetOrder())
 		for _, id := range answer.GetDeparted() {
 			sh.planner.departed[id] = true
 		}
-		sh.beat = time.Time{}
+		sh.nextPeriodic = time.Time{}
 	}
 }
 
-// takeIdentity takes an identity to hold, or the one that is in force.
-func (sh *shell) takeIdentity(now time.Time, from member.Node, ch *durablepb.Charter) {
+// acceptIdentity takes an identity to hold, or the one that is in force.
+func (sh *shell) acceptIdentity(now time.Time, from member.Node, ch *durablepb.Charter) {
 	f := &sh.bootstrap
 	have := f.identity
 	same := have.GetId() == ch.GetId()
@@ -219,10 +219,10 @@ func (sh *shell) takeIdentity(now time.Time, from member.Node, ch *durablepb.Cha
 	case f.writing || ch.GetId() == 0 || !sh.host:
 		return
 	case have.GetOpen() && ch.GetOpen() && !same:
-		sh.beForeign(from)
+		sh.becomeForeign(from)
 		return
 	case have.GetOpen() || same && !ch.GetOpen():
-		sh.tellIdentity(from)
+		sh.replyIdentity(from)
 		return
 	case int(ch.GetShards()) != sh.svc.cfg.Shards:
 		sh.setStatus(func(s *Status) {
@@ -234,69 +234,72 @@ func (sh *shell) takeIdentity(now time.Time, from member.Node, ch *durablepb.Cha
 	sh.disk.put(job{ops: []store.Op{store.Put(keyIdentity, storeformat.Marshal(keyIdentity, ch))}, sync: true, done: func() {
 		sh.put(identityWritten{func() {
 			f.writing, f.identity = false, ch
-			sh.tellIdentity(from)
-			sh.beat = now
+			sh.replyIdentity(from)
+			sh.nextPeriodic = now
 		}})
 	}})
 }
 
-// tellIdentity answers the coordinator, which plans once all hosts have. An identity that is
-// given up counts for nothing: see tellForeign.
-func (sh *shell) tellIdentity(to member.Node) {
-	if sh.abandon() || to.Address == sh.svc.address { // bootstrapStep looks at its own
+// replyIdentity answers the coordinator, which plans once all hosts have. An identity that is
+// given up counts for nothing: see broadcastForeign.
+func (sh *shell) replyIdentity(to member.Node) {
+	if sh.dropIfGivenUp() || to.Address == sh.svc.address { // bootstrapStep looks at its own
 		return
 	}
 	answer := &durablepb.Census{Charter: sh.bootstrap.identity, Order: sh.planner.seenOrder, Departed: sh.departed()}
-	sh.post(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: answer}})
+	sh.sendControl(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: answer}})
 }
 
 // GivenUp gives up the store that is here now, but none that this node gets afterwards.
-func (s *service) GivenUp(keepsData func(service, id string) error) { s.shell.put(yielded{keepsData}) }
+func (s *service) GivenUp(keepsData func(service, id string) error) {
+	s.shell.put(dataGivenUp{keepsData})
+}
 
-// giveUp takes note of that. An identity that is only held may be in force on other nodes.
-func (f *bootstrap) giveUp(in yielded) {
+// stopReplica records a call of GivenUp. It also gives up an identity that is only held, which may be
+// open on other nodes.
+func (f *bootstrap) giveUp(in dataGivenUp) {
 	if f.givenUp = f.identity != nil || f.writing; !f.givenUp {
 		f.keepsData = in.keepsData
 	}
 }
 
-// abandon takes this node's store out if an operator has given up its data.
-func (sh *shell) abandon() bool {
+// dropIfGivenUp takes this node's store out if an operator has given up its data.
+func (sh *shell) dropIfGivenUp() bool {
 	if !sh.bootstrap.givenUp {
 		return false
 	}
 	if sh.status.Fault != ErrForeignStore {
-		sh.beForeign(member.Node{Address: sh.svc.address})
+		sh.becomeForeign(member.Node{Address: sh.svc.address})
 	}
 	return true
 }
 
-// beForeign takes this node's store out: it belongs to other data.
-func (sh *shell) beForeign(by member.Node) {
+// becomeForeign takes this node's store out: it belongs to other data.
+func (sh *shell) becomeForeign(by member.Node) {
 	if sh.status.Fault == nil {
 		sh.svc.log.Error("the store here belongs to other data than the cluster's: nothing of it is used", "by", by.Address)
 	}
 	sh.setStatus(func(s *Status) { s.Fault, s.Founded = ErrForeignStore, false })
-	sh.retire()
-	sh.forget(0)
+	sh.stopShards()
+	sh.forgetRows(0)
 	sh.mu.Lock()
-	clear(sh.wishes)
+	clear(sh.plannedPrimaries)
 	sh.mu.Unlock()
-	sh.tellForeign()
+	sh.broadcastForeign()
 	sh.membership.hosts = slices.DeleteFunc(sh.membership.hosts, func(h host) bool { return h.id == sh.self })
 }
 
-// tellForeign tells all members that this node is no host. It is repeated for those who start
+// broadcastForeign tells all members that this node is no host. It is repeated for those who start
 // later, or missed it, or know this node by a former UID.
-func (sh *shell) tellForeign() {
+func (sh *shell) broadcastForeign() {
 	for _, m := range sh.membership.members {
-		sh.post(m, &durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})
+		sh.sendControl(m, &durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})
 	}
 }
 
-// retire ends this node's part in all shards until its next start, which reads the store
+// stopShards ends this node's part in all shards until its next start, which reads the store
 // again.
-func (sh *shell) retire() {
+func (sh *shell) stopShards() {
 	for shard := range sh.locals {
 		l := &sh.locals[shard]
 		sh.endRun(shard)
@@ -309,8 +312,8 @@ func (sh *shell) retire() {
 	sh.machine = nil
 }
 
-// begin starts the shards.
-func (sh *shell) begin(now time.Time) {
+// startShards starts the shards.
+func (sh *shell) startShards(now time.Time) {
 	ch := sh.bootstrap.identity
 	if err := sh.openMachine(now, ch); err != nil {
 		sh.svc.log.Error("the shards cannot start", "error", err)
@@ -318,9 +321,9 @@ func (sh *shell) begin(now time.Time) {
 		sh.machine = nil
 		return
 	}
-	_ = sh.bootstrap.keepsData(serviceName, shownID(ch.GetId())) // else the node has stopped
+	_ = sh.bootstrap.keepsData(serviceName, formatID(ch.GetId())) // else the node has stopped
 	sh.setStatus(func(s *Status) { s.Store, s.Founded, s.Waiting = ch.GetId(), true, "" })
-	sh.svc.log.Info("durable shards are at work", "store", shownID(ch.GetId()), "id", shownID(sh.self))
+	sh.svc.log.Info("durable shards are at work", "store", formatID(ch.GetId()), "id", formatID(sh.self))
 }
 
 // firstMembers are the first replicas of a shard, the first primary first: a run of

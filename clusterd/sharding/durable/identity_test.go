@@ -18,7 +18,7 @@ func TestForeignStoreIsNotRead(t *testing.T) {
 	l := &sh.locals[0]
 	l.replica.Store(newReplica(0, sh.span()))
 	l.role = groups.RoleChange{Role: groups.Replica, Term: 9, Primary: sh.self}
-	sh.beForeign(member.Node{Address: "b:1"})
+	sh.becomeForeign(member.Node{Address: "b:1"})
 	if sh.replica(0) != nil || l.role.Term != 0 {
 		t.Errorf("replica %v, role %+v, want none", sh.replica(0), l.role)
 	}
@@ -32,9 +32,9 @@ func TestRowsOfForeignStoreAreForgotten(t *testing.T) {
 	sh.membership = membership{hosts: []host{b}, byID: map[uint64]host{7: b}, foreign: map[member.Node]bool{}}
 	sh.lead[0] = struct{}{}
 	sh.locals[0].role, sh.locals[0].run = groups.RoleChange{Role: groups.Primary, Term: 3, Primary: sh.self}, 1
-	sh.learn([]groups.Row{{Epoch: 3, Index: 1, Primary: sh.self}}, true)
-	sh.learn([]groups.Row{{Epoch: 9, Index: 1, Primary: b.id}}, false)
-	sh.receive(sh.base, packet{b.node, marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
+	sh.mergeRows([]groups.Row{{Epoch: 3, Index: 1, Primary: sh.self}}, true)
+	sh.mergeRows([]groups.Row{{Epoch: 9, Index: 1, Primary: b.id}}, false)
+	sh.handleControl(sh.base, controlPacket{b.node, marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
 	if got := sh.rows[0].Primary; got != sh.self || sh.svc.groups.Primary(0) != sh.svc.address {
 		t.Errorf("primary %d, messages go to %q, want this node", got, sh.svc.groups.Primary(0))
 	}
@@ -43,7 +43,7 @@ func TestRowsOfForeignStoreAreForgotten(t *testing.T) {
 // TestForeignBeforeTheFirstView: the other node may have the view with this one sooner.
 func TestForeignBeforeTheFirstView(t *testing.T) {
 	sh, b := newStillShell(t, new(store.Memory)), member.Node{Address: "b:1", UID: 2}
-	sh.receive(sh.base, packet{b, marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
+	sh.handleControl(sh.base, controlPacket{b, marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
 	if !sh.membership.foreign[b] {
 		t.Error("it is not noted")
 	}
@@ -56,7 +56,7 @@ func TestLateIdentityIsNotHeld(t *testing.T) {
 	sh.membership.view, sh.bootstrap.identity = 5, &durablepb.Charter{Id: 1, Shards: 1, View: 5}
 	for view, want := range map[uint64]bool{4: false, 5: true} { // order: each is for itself
 		sh.bootstrap.writing = false
-		sh.receive(sh.base, packet{member.Node{Address: "b:1"}, marshal(&durablepb.Packet{
+		sh.handleControl(sh.base, controlPacket{member.Node{Address: "b:1"}, marshal(&durablepb.Packet{
 			View: view, Body: &durablepb.Packet_Charter{Charter: &durablepb.Charter{Id: 2, Shards: 1, View: view}},
 		})})
 		if got := sh.bootstrap.writing; got != want {
@@ -88,9 +88,9 @@ func TestHeldIdentityIsGivenUp(t *testing.T) {
 	} {
 		sh, node := newStillShell(t, new(store.Memory)), new(posting)
 		sh.svc.node, sh.bootstrap = node, tt.before
-		sh.step(sh.base, yielded{})
+		sh.step(sh.base, dataGivenUp{})
 		sh.bootstrap.identity, sh.bootstrap.writing = held, false // the write ends, or the other cluster gives one
-		sh.receive(sh.base, packet{member.Node{Address: "b:1"}, marshal(&durablepb.Packet{Body: &durablepb.Packet_Census{Census: &durablepb.Census{}}})})
+		sh.handleControl(sh.base, controlPacket{member.Node{Address: "b:1"}, marshal(&durablepb.Packet{Body: &durablepb.Packet_Census{Census: &durablepb.Census{}}})})
 		if got := sh.status.Fault; got != tt.want || (node.packets == 1) != (tt.want == nil) {
 			t.Errorf("%s: got fault %v and %d answers, want %v, and an answer only without a fault", tt.name, got, node.packets, tt.want)
 		}

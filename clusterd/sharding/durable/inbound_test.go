@@ -16,15 +16,15 @@ func TestNumbersOfFormerReceiversAreForgotten(t *testing.T) {
 		r, most := newReplica(0, slots.Count), 0
 		receiver := func(n uint64) key { return key{"order", fmt.Sprint(n)} }
 		for n := uint64(1); n <= 1000; n++ {
-			r.post(receiver(n), &durablepb.Change{Taken: &durablepb.Taken{Shard: 7, Number: n, Low: n}})
+			r.applySends(receiver(n), &durablepb.Change{Taken: &durablepb.Taken{Shard: 7, Number: n, Low: n}})
 			if n%restartEvery == 0 {
 				if err := r.restore(marshal(r.freeze().message())); err != nil {
 					t.Fatal(err)
 				}
 			}
 			most = max(most, len(r.in[7].last))
-			if r.taken(7, receiver(n)) != n || r.taken(7, receiver(n+1)) != n-1 {
-				t.Fatalf("message %d: its receiver has taken up to %d, the next one %d", n, r.taken(7, receiver(n)), r.taken(7, receiver(n+1)))
+			if r.lastTaken(7, receiver(n)) != n || r.lastTaken(7, receiver(n+1)) != n-1 {
+				t.Fatalf("message %d: its receiver has taken up to %d, the next one %d", n, r.lastTaken(7, receiver(n)), r.lastTaken(7, receiver(n+1)))
 			}
 		}
 		if most > 8 {

@@ -8,30 +8,30 @@ import (
 
 // What waits in the inbox.
 type (
-	// viewed is a view that became active, with its number over all clusters.
-	viewed struct {
+	// viewChanged is a view that became active, with its number over all clusters.
+	viewChanged struct {
 		clusterd.ViewActive
 		epoch uint64
 	}
-	// packet is a control message of another node's service.
-	packet struct {
+	// controlPacket is a control message of another node's service.
+	controlPacket struct {
 		from    member.Node
 		payload []byte
 	}
-	// data is a packet of another node's groups.
-	data struct {
+	// groupPacket is a packet of another node's groups.
+	groupPacket struct {
 		from    uint64
 		payload []byte
 	}
-	// proposal is a home's.
+	// proposal is a command that a home wants in its shard's log.
 	proposal struct {
 		shard int
 		level Level
 		cmd   *durablepb.Command
 		data  []byte // cmd, encoded
 	}
-	// written tells that a batch of the groups is durable.
-	written struct{ batch uint64 }
+	// batchWritten tells that a batch of the groups is durable.
+	batchWritten struct{ batch uint64 }
 	// snapshotWritten is a snapshot that is durable.
 	snapshotWritten struct {
 		shard uint32
@@ -40,14 +40,14 @@ type (
 	}
 	// identityWritten tells that an identity is durable.
 	identityWritten struct{ answer func() }
-	// yielded tells that an operator has given up the data here.
-	yielded struct {
+	// dataGivenUp tells that an operator has given up the data here.
+	dataGivenUp struct {
 		keepsData func(service, id string) error
 	}
-	// told tells that the store tells a version of the protocol.
-	told struct{ protocol uint32 }
-	// moving is an operator's wish.
-	moving struct {
+	// protocolWritten tells that a version of the protocol is on the disk.
+	protocolWritten struct{ protocol uint32 }
+	// transferRequest is a call of Transfer.
+	transferRequest struct {
 		shard int
 		to    string
 		done  chan<- error
@@ -61,9 +61,9 @@ type (
 func (sh *shell) put(item any) {
 	size := 0
 	switch in := item.(type) {
-	case packet:
+	case controlPacket:
 		size = len(in.payload) + 64
-	case data:
+	case groupPacket:
 		size = len(in.payload) + 64
 	}
 	sh.inbox.Put(item, size)

@@ -109,14 +109,14 @@ const (
 	maxAlways = 1000 // entities of a kind
 )
 
-// goodKind tells whether a kind may have a name. It allows more than [Kind] says, since stores may have such names.
-func goodKind(name string) bool {
+// validKind tells whether a kind may have a name. It allows more than [Kind] says, since stores may have such names.
+func validKind(name string) bool {
 	return router.GoodID(name) && len(name) <= maxKind && !strings.ContainsAny(name, "/#$")
 }
 
 func (k Kind[M]) kind() (*kind, error) {
 	switch {
-	case !goodKind(k.Name):
+	case !validKind(k.Name):
 		return nil, fmt.Errorf("kind %q: want 1 to %d letters, digits, '-', '_' or '.'", k.Name, maxKind)
 	case k.New == nil:
 		return nil, fmt.Errorf("kind %q has no constructor", k.Name)
@@ -129,17 +129,17 @@ func (k Kind[M]) kind() (*kind, error) {
 	case k.SnapshotEvery < 0:
 		return nil, fmt.Errorf("kind %q: SnapshotEvery %d must not be negative", k.Name, k.SnapshotEvery)
 	}
-	out := &kind{name: k.Name, level: k.Level, every: k.SnapshotEvery, remember: k.Remember, always: map[string]bool{}}
+	out := &kind{name: k.Name, level: k.Level, snapshotEvery: k.SnapshotEvery, remember: k.Remember, always: map[string]bool{}}
 	for _, id := range k.Always {
 		out.always[id] = true
 	}
-	out.start = func(id string) (*actorOf, error) {
+	out.start = func(id string) (*instance, error) {
 		b := k.New(id)
 		if b == nil {
 			return nil, errors.New("the constructor made no behavior")
 		}
 		accepts := func(m any) bool { _, ok := m.(M); return ok }
-		return &actorOf{behavior: b, accepts: accepts, receive: func(c *Context, m any) error {
+		return &instance{behavior: b, accepts: accepts, receive: func(c *Context, m any) error {
 			typed, ok := m.(M)
 			if !ok {
 				return &wrongType{fmt.Sprintf("durable: kind %s accepts %v, not %T", k.Name, reflect.TypeFor[M](), m)}
@@ -152,13 +152,13 @@ func (k Kind[M]) kind() (*kind, error) {
 
 // kind is a Kind without its type.
 type kind struct {
-	name  string
-	level Level
-	every int
+	name          string
+	level         Level
+	snapshotEvery int
 
 	always   map[string]bool // by id
 	remember bool
-	start    func(id string) (*actorOf, error)
+	start    func(id string) (*instance, error)
 
 	handled           atomic.Uint32    // messages, but for those from within
 	waiting, handling router.Stopwatch // of those that are measured
@@ -170,8 +170,8 @@ type wrongType struct{ text string }
 func (w *wrongType) Error() string { return w.text }
 func (w *wrongType) Unwrap() error { return actor.ErrMessageType }
 
-// actorOf is a behavior without its type.
-type actorOf struct {
+// instance is a behavior without its type.
+type instance struct {
 	behavior any
 	accepts  func(m any) bool // it is a message of the kind
 	receive  func(c *Context, m any) error

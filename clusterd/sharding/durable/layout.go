@@ -19,7 +19,7 @@ import (
 //	m charter               the identity of the cluster's store
 //	m protocol…             the version that all this needs; none is 1
 //	h SHARD                 group, term, vote, commit
-//	s SHARD                 which snapshot holds
+//	s SHARD                 which snapshot is current
 //	e SHARD INDEX           an entry of the log
 //	p SHARD FROM INDEX OFF  a piece of a snapshot, taken here (t) or received (r)
 //
@@ -65,7 +65,7 @@ func partsOf(shard uint32, from byte, index uint64) (first, end []byte) {
 	return partKey(shard, from, index, 0), partKey(shard, from, index+1, 0)
 }
 
-// snapshotID names the snapshot that holds for a shard.
+// snapshotID names a snapshot of a shard.
 type snapshotID struct {
 	index uint64
 	from  byte
@@ -89,14 +89,14 @@ func dropParts(ops []store.Op, shard uint32, limit uint64, keep snapshotID) []st
 	return ops
 }
 
-// layout turns what groups want written into operations. It knows which snapshot
-// holds for each shard; its owner is the shell.
-type layout struct{ holds map[uint32]snapshotID }
+// layout turns the groups' writes into operations of the store. It knows each shard's current
+// snapshot. The shell owns it.
+type layout struct{ current map[uint32]snapshotID }
 
 func (l *layout) ops(ops []store.Op, w groups.Write) []store.Op {
 	shard := w.Shard
 	if w.Destroy {
-		delete(l.holds, shard)
+		delete(l.current, shard)
 		ops = append(dropParts(ops, shard, 0, snapshotID{}),
 			store.Delete(shardKey(tagSnapshot, shard)), dropEntries(shard, 0))
 	}
@@ -108,11 +108,11 @@ func (l *layout) ops(ops []store.Op, w groups.Write) []store.Op {
 	}
 	if w.Install != nil {
 		ops = append(ops, dropEntries(shard, 0))
-		ops = l.hold(ops, shard, w.Install, received)
-		ops = dropParts(ops, shard, 0, l.holds[shard])
+		ops = l.setCurrent(ops, shard, w.Install, received)
+		ops = dropParts(ops, shard, 0, l.current[shard])
 	}
 	if w.Taken != nil {
-		ops = l.hold(ops, shard, w.Taken, takenHere)
+		ops = l.setCurrent(ops, shard, w.Taken, takenHere)
 	}
 	if w.Hard {
 		k := shardKey(tagHard, shard)
@@ -134,18 +134,18 @@ func (l *layout) ops(ops []store.Op, w groups.Write) []store.Op {
 }
 
 // stage makes room for a snapshot that begins to arrive: whatever arrived before
-// it goes, unless it is the one that holds.
+// it goes, unless it is the current one.
 func (l *layout) stage(ops []store.Op, shard uint32) []store.Op {
 	first, end := partKey(shard, received, 0, 0), append(shardKey(tagPart, shard), received+1)
-	if keep := l.holds[shard]; keep.from == received {
+	if keep := l.current[shard]; keep.from == received {
 		head, tail := partsOf(shard, received, keep.index)
 		return append(ops, store.DeleteRange(first, head), store.DeleteRange(tail, end))
 	}
 	return append(ops, store.DeleteRange(first, end))
 }
 
-func (l *layout) hold(ops []store.Op, shard uint32, m *groups.SnapshotMeta, from byte) []store.Op {
-	l.holds[shard] = snapshotID{m.Index, from}
+func (l *layout) setCurrent(ops []store.Op, shard uint32, m *groups.SnapshotMeta, from byte) []store.Op {
+	l.current[shard] = snapshotID{m.Index, from}
 	k := shardKey(tagSnapshot, shard)
 	return append(ops, store.Put(k, storeformat.Marshal(k, &durablepb.Snapshot{
 		Index: m.Index, Term: m.Term, Voters: m.Voters, Learners: m.Learners, Size: m.Size, Taken: from == takenHere,
@@ -257,7 +257,7 @@ func (l *loaded) read(k, v []byte, of func([]byte) (*groups.Stored, error)) erro
 		if m.GetTaken() {
 			from = takenHere
 		}
-		l.layout.holds[s.Shard] = snapshotID{m.GetIndex(), from}
+		l.layout.current[s.Shard] = snapshotID{m.GetIndex(), from}
 	case tagEntry:
 		var e groups.Entry
 		e, err = parseEntry(k, v)

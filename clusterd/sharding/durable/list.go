@@ -52,7 +52,7 @@ func Entities(ctx context.Context, n *clusterd.Node, kind string) iter.Seq2[Entr
 			err = errNoKind(kind)
 		}
 		for shard := 0; err == nil && shard < s.cfg.Shards; shard++ {
-			r := reader{s: s, ask: &durablepb.List{Shard: uint32(shard), Kind: kind}}
+			r := reader{s: s, request: &durablepb.List{Shard: uint32(shard), Kind: kind}}
 			var on bool
 			if on, err = r.read(ctx, yield); !on && err == nil {
 				return
@@ -66,9 +66,9 @@ func Entities(ctx context.Context, n *clusterd.Node, kind string) iter.Seq2[Entr
 
 // reader reads the pages of a shard.
 type reader struct {
-	s    *service
-	ask  *durablepb.List
-	open string // the address of the node that may keep further pages, "" if there is none
+	s       *service
+	request *durablepb.List
+	open    string // the address of the node that may keep further pages, "" if there is none
 }
 
 // read yields the entities of the shard; false if it has not come to their end.
@@ -96,7 +96,7 @@ func (r *reader) read(ctx context.Context, yield func(Entry, error) bool) (bool,
 // close gives up a listing that was not read to its end, since a node keeps only a few.
 func (r *reader) close() {
 	if r.open != "" {
-		r.lister(r.open).Tell(r.ask)
+		r.lister(r.open).Tell(r.request)
 	}
 }
 
@@ -105,24 +105,24 @@ func (r *reader) lister(address string) actor.Ref[proto.Message] {
 }
 
 const (
-	pageWait  = 5 * time.Second // for one answer
-	pageRetry = 50 * time.Millisecond
+	pageTimeout = 5 * time.Second // for one answer
+	pageRetry   = 50 * time.Millisecond
 )
 
 // next returns the next page, from whoever is the primary by now.
 func (r *reader) next(ctx context.Context) (*durablepb.Page, error) {
 	err := ErrNoPrimary
 	for end := time.Now().Add(r.s.cfg.MaxWait); time.Now().Before(end); {
-		if at := r.s.groups.Primary(int(r.ask.GetShard())); at != "" {
+		if at := r.s.groups.Primary(int(r.request.GetShard())); at != "" {
 			if at != r.open { // the reader draws the id, so it can give up a listing before the first answer
-				r.ask.Listing, r.open = drawID(), at
+				r.request.Listing, r.open = randomID(), at
 			}
 			var page *durablepb.Page
-			if page, err = actor.Ask[*durablepb.Page](ctx, r.lister(at).With(proto.CloneOf(r.ask)).Within(pageWait)); err == nil {
+			if page, err = actor.Ask[*durablepb.Page](ctx, r.lister(at).With(proto.CloneOf(r.request)).Within(pageTimeout)); err == nil {
 				if n := len(page.GetEntities()); n > 0 {
-					r.ask.After = page.GetEntities()[n-1].GetId()
+					r.request.After = page.GetEntities()[n-1].GetId()
 				}
-				if r.ask.Listing = page.GetListing(); !page.GetMore() {
+				if r.request.Listing = page.GetListing(); !page.GetMore() {
 					r.open = ""
 				}
 				return page, nil
@@ -136,7 +136,7 @@ func (r *reader) next(ctx context.Context) (*durablepb.Page, error) {
 		case <-time.After(pageRetry):
 		}
 	}
-	return nil, fmt.Errorf("durable: entities of shard %d: %w", r.ask.GetShard(), err)
+	return nil, fmt.Errorf("durable: entities of shard %d: %w", r.request.GetShard(), err)
 }
 
 // listID is the id under which a node answers.
@@ -146,7 +146,7 @@ const (
 	pageEntities = 1000
 	pageBytes    = 256 << 10
 	maxListings  = 64 // on one node
-	listingFor   = time.Minute
+	listingTTL   = time.Minute
 )
 
 // lister answers readers. It is an actor: to sort a large shard takes a while.
@@ -161,7 +161,7 @@ type listing struct {
 	used time.Time
 }
 
-// listCall is a request with who asks. Without an asker it ends its listing.
+// listCall is a request and its asker. Without an asker it ends its listing.
 type listCall struct {
 	*durablepb.List
 	from *pa.PID
@@ -190,7 +190,7 @@ func newLister(s *service) error {
 func (l *lister) Receive(c *actor.Context[any], m any) error {
 	now := time.Now()
 	for id, old := range l.listings { // order: each is for itself
-		if now.Sub(old.used) >= listingFor {
+		if now.Sub(old.used) >= listingTTL {
 			delete(l.listings, id)
 		}
 	}
@@ -203,7 +203,7 @@ func (l *lister) Receive(c *actor.Context[any], m any) error {
 			return nil
 		}
 		l.s.answer(ask.from, page)
-		c.After(listingFor, sweep{})
+		c.After(listingTTL, sweep{})
 	}
 	return nil
 }
@@ -222,7 +222,7 @@ func (l *lister) page(ask listCall, now time.Time) (*durablepb.Page, error) {
 		if len(l.listings) >= maxListings {
 			return nil, ErrFull
 		}
-		id, at = cmp.Or(id, drawID()), r.list(ask.GetKind())
+		id, at = cmp.Or(id, randomID()), r.list(ask.GetKind())
 		l.listings[id] = at
 	}
 	at.used = now

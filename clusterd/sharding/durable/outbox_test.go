@@ -21,11 +21,11 @@ func TestOutboxForgetsWhatIsConfirmed(t *testing.T) {
 		}
 		o.confirm(key{"k", "there"}, send("there"))
 	}
-	if got := len(o.order) + len(o.gone); got > 3*len(waiting) {
+	if got := len(o.order) + len(o.confirmed); got > 3*len(waiting) {
 		t.Errorf("%d numbers are remembered for %d messages under way", got, len(waiting))
 	}
 	for _, want := range append(waiting, o.sent+1) {
-		if got := o.low(); got != want {
+		if got := o.lowWatermark(); got != want {
 			t.Errorf("the lowest number that is not confirmed: got %d, want %d", got, want)
 		}
 		o.confirm(key{"k", "away"}, want)

@@ -37,12 +37,12 @@ func TestLargeSnapshotGoesInParts(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(1, 2))
 	k := key{"pile", "a"}
 	follower := newReplica(0, slots.Count)
-	e := &entity{kind: &kind{every: 4}, key: k, actorOf: &actorOf{behavior: &pile{}}}
+	e := &entity{kind: &kind{snapshotEvery: 4}, key: k, instance: &instance{behavior: &pile{}}}
 	var want []byte
 	seq, folds, most := uint64(0), 0, 0
 	for i := range 300 {
 		if rnd.IntN(50) == 0 { // it starts anew where the follower is
-			e = &entity{kind: e.kind, key: k, rec: follower.get(k).branch(), actorOf: &actorOf{behavior: &pile{}}}
+			e = &entity{kind: e.kind, key: k, rec: follower.get(k).clone(), instance: &instance{behavior: &pile{}}}
 			if err := e.rec.restore(e.behavior); err != nil {
 				t.Fatal(err)
 			}
@@ -57,7 +57,7 @@ func TestLargeSnapshotGoesInParts(t *testing.T) {
 			t.Fatal(err)
 		}
 		if rnd.IntN(20) == 0 { // the message fails after all
-			e.actorOf = &actorOf{behavior: &pile{}}
+			e.instance = &instance{behavior: &pile{}}
 			if err := e.rec.restore(e.behavior); err != nil {
 				t.Fatal(err)
 			}

@@ -12,20 +12,20 @@ import (
 
 // planInput is what a plan is made for.
 type planInput struct {
-	members []slots.Member // that may get replicas, by id
-	absent  []slots.Node   // that may keep what they have where nobody can take it, by id
-	leaving bool           // a host is on its way out
-	late    bool           // it has been for long: new copies are not waited for any more
+	members      []slots.Member // that may get replicas, by id
+	absent       []slots.Node   // that may keep what they have where nobody can take it, by id
+	leaving      bool           // a host is on its way out
+	leaveOverdue bool           // it has used a third of its time: new copies are not waited for any more
 
-	whole  [][]slots.Node      // the copies that are whole, by shard
-	roomy  []slots.Node        // hosts that are there and whose disks are well
-	burden map[slots.Node]bool // those whose disks are full or slow
+	complete  [][]slots.Node      // the copies that are whole, by shard
+	healthy   []slots.Node        // hosts that are there and whose disks are well
+	unhealthy map[slots.Node]bool // those whose disks are full or slow
 
 	standby map[slots.Node]bool
 }
 
 func (c planInput) equal(o planInput) bool {
-	return slices.Equal(c.members, o.members) && slices.Equal(c.absent, o.absent) && c.leaving == o.leaving && c.late == o.late
+	return slices.Equal(c.members, o.members) && slices.Equal(c.absent, o.absent) && c.leaving == o.leaving && c.leaveOverdue == o.leaveOverdue
 }
 
 // assign returns who is to hold each shard: what was planned before, as long as the
@@ -33,20 +33,20 @@ func (c planInput) equal(o planInput) bool {
 // are.
 func (p *planner) assign(copies int, current [][]slots.Node, known []bool, among planInput) [][]slots.Node {
 	if p.units != nil {
-		if p.among.equal(among) && !among.fillsAbsent(p.units) {
+		if p.input.equal(among) && !among.fillsAbsent(p.units) {
 			return p.units
 		}
 		current = p.units
 	}
 	units := slots.Planner{Copies: copies}.PlanSets(current, among.members, p.sets...)
 	for i := range units {
-		if among.late {
-			units[i] = among.staying(units[i], among.whole[i])
+		if among.leaveOverdue {
+			units[i] = among.staying(units[i], among.complete[i])
 		}
-		units[i] = among.keep(units[i], current[i], among.whole[i], copies)
+		units[i] = among.keepAbsent(units[i], current[i], among.complete[i], copies)
 	}
 	if p.units != nil || !slices.Contains(known, false) {
-		p.units, p.among = units, among
+		p.units, p.input = units, among
 	}
 	return units
 }
@@ -54,7 +54,7 @@ func (p *planner) assign(copies int, current [][]slots.Node, known []bool, among
 // fillsAbsent tells whether a plan waits for a copy at a host that is gone.
 func (c planInput) fillsAbsent(units [][]slots.Node) bool {
 	for shard, u := range units {
-		if slices.ContainsFunc(u, func(n slots.Node) bool { return slices.Contains(c.absent, n) && !slices.Contains(c.whole[shard], n) }) {
+		if slices.ContainsFunc(u, func(n slots.Node) bool { return slices.Contains(c.absent, n) && !slices.Contains(c.complete[shard], n) }) {
 			return true
 		}
 	}
@@ -76,20 +76,20 @@ func (c planInput) staying(unit, whole []slots.Node) (stay []slots.Node) {
 	return stay
 }
 
-// relieve gives copies that are still to be made to others than planned, where the planned
-// host has a disk that is full or slow. What such a host has whole it keeps.
-func (c planInput) relieve(units [][]slots.Node) [][]slots.Node {
-	if len(c.burden) == 0 {
+// avoidUnhealthyDisks moves planned new copies away from hosts whose disk is full or slow. Such a host keeps
+// the complete copies that it has.
+func (c planInput) avoidUnhealthyDisks(units [][]slots.Node) [][]slots.Node {
+	if len(c.unhealthy) == 0 {
 		return units
 	}
 	units, copies := slices.Clone(units), countCopies(units)
 	for shard, u := range units {
 		u = slices.Clone(u)
 		for i, n := range u {
-			if !c.burden[n] || slices.Contains(c.whole[shard], n) {
+			if !c.unhealthy[n] || slices.Contains(c.complete[shard], n) {
 				continue
 			}
-			if other := substitute(c.roomy, u, c.whole[shard], copies); other != "" {
+			if other := substitute(c.healthy, u, c.complete[shard], copies); other != "" {
 				u[i] = other
 				copies[other]++
 			}
@@ -99,21 +99,21 @@ func (c planInput) relieve(units [][]slots.Node) [][]slots.Node {
 	return units
 }
 
-// staff gives a shard that only standbys are to hold a host that can be its primary.
-func (c planInput) staff(units [][]slots.Node, replicas int, able map[slots.Node]bool) [][]slots.Node {
+// ensurePrimaryCandidate gives a shard that only standbys are to hold a host that can be its primary.
+func (c planInput) ensurePrimaryCandidate(units [][]slots.Node, replicas int, able map[slots.Node]bool) [][]slots.Node {
 	if len(c.standby) == 0 {
 		return units
 	}
 	units, copies := slices.Clone(units), countCopies(units)
-	hosts := slices.DeleteFunc(slices.Clone(c.roomy), func(n slots.Node) bool { return !able[n] })
+	hosts := slices.DeleteFunc(slices.Clone(c.healthy), func(n slots.Node) bool { return !able[n] })
 	if len(hosts) == 0 { // a disk that is full or slow is better than no primary
-		hosts = slices.DeleteFunc(slices.Sorted(maps.Keys(c.burden)), func(n slots.Node) bool { return c.standby[n] })
+		hosts = slices.DeleteFunc(slices.Sorted(maps.Keys(c.unhealthy)), func(n slots.Node) bool { return c.standby[n] })
 	}
 	for shard, u := range units {
 		if slices.ContainsFunc(u, func(n slots.Node) bool { return !c.standby[n] }) {
 			continue
 		}
-		if host := substitute(hosts, u, c.whole[shard], copies); host != "" {
+		if host := substitute(hosts, u, c.complete[shard], copies); host != "" {
 			units[shard] = append([]slots.Node{host}, u[:min(len(u), replicas-1)]...)
 			copies[host]++
 		}
@@ -146,10 +146,10 @@ func substitute(hosts, unit, whole []slots.Node, copies map[slots.Node]int) (bes
 	return best
 }
 
-// keep leaves replicas with absent hosts while a shard has too few others. While a host
-// leaves they must be fewer than those who stay, which are then a majority without it, and
-// whole: it would wait until its own copy is filled.
-func (c planInput) keep(unit, current, whole []slots.Node, copies int) []slots.Node {
+// keepAbsent leaves replicas with absent hosts while a shard has too few others. While a host leaves, the
+// absent ones must be fewer than those that stay, who are then a majority without it. Only complete
+// copies are kept, or the leaving host would wait for one to fill.
+func (c planInput) keepAbsent(unit, current, whole []slots.Node, copies int) []slots.Node {
 	room := copies - len(unit)
 	if c.leaving {
 		room, current = min(room, len(unit)-1), whole

@@ -24,39 +24,39 @@ import (
 
 // planner is the coordinator's memory. Another coordinator begins without one.
 type planner struct {
-	spread time.Time            // when rows are told again
-	number uint64               // of the newest plan
-	view   uint64               // in which it was made
-	order  uint64               // stands for that view where plans are compared
-	rows   []groups.PlanRow     // of the newest plan
-	told   time.Time            // when it was sent last
-	gone   map[uint64]time.Time // since when hosts are missing
-	leaves time.Time            // since when a host is on its way out; zero: none is
-	pins   map[int]uint64       // primaries that an operator chose
-	mixed  time.Time            // since when hosts differ in version; zero = they do not
+	nextRowBroadcast time.Time            // when rows are told again
+	number           uint64               // of the newest plan
+	view             uint64               // in which it was made
+	order            uint64               // stands for that view where plans are compared
+	rows             []groups.PlanRow     // of the newest plan
+	sentAt           time.Time            // when it was sent last
+	goneSince        map[uint64]time.Time // since when hosts are missing
+	leavingSince     time.Time            // since when a host is on its way out; zero: none is
+	pins             map[int]uint64       // primaries that an operator chose
+	mixedSince       time.Time            // since when hosts differ in version; zero = they do not
 
 	// departed are the stores that other hosts have seen leave or be replaced, which may have
 	// been before this node started.
 	departed map[uint64]bool
 
-	orphans time.Time // since when shards have no primary; zero = all have one
+	noPrimarySince time.Time // since when shards have no primary; zero = all have one
 
 	// units is what was planned for these members, with all rows known. It stands
 	// as long as they do: to plan again from half-made moves would send replicas
 	// elsewhere that are on their way.
 	units [][]slots.Node
-	among planInput
+	input planInput
 
 	// sets are shards that are even by themselves: see numberedShards.
 	sets [][]int
 
-	seen      uint64 // the view of the newest plan that this node has been told
-	seenOrder uint64 // its order
-	floor     uint64 // the highest order that hosts have answered with
+	seenView         uint64 // the view of the newest plan that this node has been told
+	seenOrder        uint64 // its order
+	maxReportedOrder uint64 // the highest order that hosts have answered with
 }
 
-// retell is how often a plan is sent again, for those who missed it.
-const retell = 10 * time.Second
+// planResendInterval is how often a plan is sent again, for those who missed it.
+const planResendInterval = 10 * time.Second
 
 // planRows is how many rows one packet has at most.
 const planRows = 512
@@ -74,37 +74,37 @@ func (sh *shell) replan(now time.Time) {
 	p := &sh.planner
 	other := !ok || coordinator.id != sh.self
 	if other { // this node does not see the end of what has begun
-		p.leaves, p.mixed, p.orphans = time.Time{}, time.Time{}, time.Time{}
+		p.leavingSince, p.mixedSince, p.noPrimarySince = time.Time{}, time.Time{}, time.Time{}
 	}
 	if other || sh.machine == nil || !sh.svc.node.MayAct() {
-		p.gone, p.units = nil, nil
+		p.goneSince, p.units = nil, nil
 		return
 	}
 	if !sh.bootstrap.settled { // as at the start of each view, which must not put off Config.Rebuild
 		return
 	}
-	sh.tellOrphans(now)
+	sh.warnNoPrimary(now)
 	rows := sh.plan(now)
 	same := slices.EqualFunc(rows, p.rows, func(a, b groups.PlanRow) bool {
 		return a.Shard == b.Shard && a.Primary == b.Primary && slices.Equal(a.Members, b.Members)
 	})
-	if same && p.view == sh.membership.view && now.Sub(p.told) < retell {
+	if same && p.view == sh.membership.view && now.Sub(p.sentAt) < planResendInterval {
 		return
 	}
 	if p.view != sh.membership.view {
 		// A host may have followed a plan of a younger cluster, which was dissolved. Its views
 		// have higher numbers than this one's ever will.
-		p.view, p.order, p.number = sh.membership.view, max(sh.membership.view, p.floor+1, p.seenOrder+1), 0
+		p.view, p.order, p.number = sh.membership.view, max(sh.membership.view, p.maxReportedOrder+1, p.seenOrder+1), 0
 	}
 	if !same {
 		p.number++
 	}
-	p.rows, p.told = rows, now
-	sh.tellPlan(now)
+	p.rows, p.sentAt = rows, now
+	sh.broadcastPlan(now)
 }
 
-// tellPlan sends the plan to all hosts.
-func (sh *shell) tellPlan(now time.Time) {
+// broadcastPlan sends the plan to all hosts.
+func (sh *shell) broadcastPlan(now time.Time) {
 	p := &sh.planner
 	for chunk := range slices.Chunk(p.rows, planRows) {
 		out := &durablepb.Plan{Number: p.number, Order: p.order}
@@ -113,16 +113,16 @@ func (sh *shell) tellPlan(now time.Time) {
 		}
 		for _, h := range sh.membership.hosts {
 			if h.id == sh.self {
-				sh.planned(now, p.view, out)
+				sh.handlePlan(now, p.view, out)
 			} else {
-				sh.post(h.node, &durablepb.Packet{Body: &durablepb.Packet_Plan{Plan: out}})
+				sh.sendControl(h.node, &durablepb.Packet{Body: &durablepb.Packet_Plan{Plan: out}})
 			}
 		}
 	}
 }
 
-// planned takes a plan over.
-func (sh *shell) planned(now time.Time, view uint64, in *durablepb.Plan) {
+// handlePlan passes a plan to the groups and publishes its primaries.
+func (sh *shell) handlePlan(now time.Time, view uint64, in *durablepb.Plan) {
 	out := groups.Plan{View: max(view, in.GetOrder()), Number: in.GetNumber()}
 	for id := range sh.membership.byID { // order: a set
 		if sh.membership.replaced(id) {
@@ -141,11 +141,11 @@ func (sh *shell) planned(now time.Time, view uint64, in *durablepb.Plan) {
 			sh.locals[i].planned = nil
 		}
 	}
-	sh.planner.seen, sh.planner.seenOrder = view, out.View
+	sh.planner.seenView, sh.planner.seenOrder = view, out.View
 	sh.mu.Lock()
 	for _, r := range out.Rows {
-		if int(r.Shard) < len(sh.wishes) {
-			sh.wishes[r.Shard] = r.Primary
+		if int(r.Shard) < len(sh.plannedPrimaries) {
+			sh.plannedPrimaries[r.Shard] = r.Primary
 		}
 	}
 	sh.mu.Unlock()
@@ -158,12 +158,12 @@ func (sh *shell) planned(now time.Time, view uint64, in *durablepb.Plan) {
 
 // plan computes the plan from where the shards are, for those whose row is known.
 func (sh *shell) plan(now time.Time) []groups.PlanRow {
-	current, whole, known := sh.current()
+	current, whole, known := sh.currentPlacement()
 	among, able := sh.candidates(now, current)
-	among.whole, among.late = whole, sh.planner.late(now, among.leaving, sh.svc.timing.Leave)
-	units := among.relieve(sh.planner.assign(sh.svc.cfg.Replicas, current, known, among))
-	units = among.staff(units, sh.svc.cfg.Replicas, able)
-	newest, leads := sh.newest(now), map[slots.Node]int{}
+	among.complete, among.leaveOverdue = whole, sh.planner.leaveOverdue(now, among.leaving, sh.svc.timing.Leave)
+	units := among.avoidUnhealthyDisks(sh.planner.assign(sh.svc.cfg.Replicas, current, known, among))
+	units = among.ensurePrimaryCandidate(units, sh.svc.cfg.Replicas, able)
+	newest, leads := sh.newestVersionHosts(now), map[slots.Node]int{}
 	for _, u := range units {
 		if len(u) > 0 {
 			leads[u[0]]++
@@ -189,9 +189,9 @@ func (sh *shell) plan(now time.Time) []groups.PlanRow {
 	return rows
 }
 
-// current is where the shards are, and which of these copies are whole; those of which
-// nothing is known yet count as where they were founded.
-func (sh *shell) current() (units, whole [][]slots.Node, known []bool) {
+// currentPlacement is where the shards are, and which of these copies are whole; those of which
+// nothing is known yet count as where they were created.
+func (sh *shell) currentPlacement() (units, whole [][]slots.Node, known []bool) {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	units, whole, known = make([][]slots.Node, len(sh.rows)), make([][]slots.Node, len(sh.rows)), make([]bool, len(sh.rows))
@@ -213,16 +213,16 @@ func (sh *shell) current() (units, whole [][]slots.Node, known []bool) {
 }
 
 // nodeOf names a store in a plan: in the order of ids.
-func nodeOf(id uint64) slots.Node { return slots.Node(shownID(id)) }
+func nodeOf(id uint64) slots.Node { return slots.Node(formatID(id)) }
 
-func idOfNode(n slots.Node) uint64 { return readID(string(n)) }
+func idOfNode(n slots.Node) uint64 { return parseID(string(n)) }
 
 // candidates are the hosts that a plan may use, and which of them are there and may
 // be primaries.
 func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planInput, able map[slots.Node]bool) {
 	present, able := map[slots.Node]bool{}, map[slots.Node]bool{}
 	avoided := sh.health.avoided(now, sh.membership.ids())
-	among.burden, among.standby = map[slots.Node]bool{}, map[slots.Node]bool{}
+	among.unhealthy, among.standby = map[slots.Node]bool{}, map[slots.Node]bool{}
 	for id, h := range sh.membership.byID { // order: a set
 		if h.standby {
 			among.standby[nodeOf(id)] = true
@@ -234,29 +234,29 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 			continue
 		}
 		n := nodeOf(h.id)
-		delete(sh.planner.gone, h.id)
+		delete(sh.planner.goneSince, h.id)
 		present[n], able[n] = true, !h.standby && !avoided[h.id]
 		if avoided[h.id] {
-			among.burden[n] = true
+			among.unhealthy[n] = true
 		} else {
-			among.roomy = append(among.roomy, n)
+			among.healthy = append(among.healthy, n)
 		}
 		among.members = append(among.members, slots.Member{Node: n, Zone: h.zone})
 	}
 	if sh.planner.units != nil {
 		current = sh.planner.units // whom the plan has left out already is not missed
 	}
-	if sh.planner.gone == nil {
-		sh.planner.gone = map[uint64]time.Time{}
+	if sh.planner.goneSince == nil {
+		sh.planner.goneSince = map[uint64]time.Time{}
 	}
 	for n := range holders(current) { // order: sorted below
 		if present[n] {
 			continue
 		}
 		id := idOfNode(n)
-		since, ok := sh.planner.gone[id]
+		since, ok := sh.planner.goneSince[id]
 		if !ok {
-			since, sh.planner.gone[id] = now, now
+			since, sh.planner.goneSince[id] = now, now
 		}
 		long, left := now.Sub(since) >= sh.svc.cfg.Rebuild, sh.membership.byID[id].leaving || sh.planner.departed[id]
 		switch {
@@ -274,7 +274,7 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 
 // departed lists the stores with replicas that this node has seen leave or be replaced.
 func (sh *shell) departed() (ids []uint64) {
-	current, _, _ := sh.current()
+	current, _, _ := sh.currentPlacement()
 	for n := range holders(current) { // order: a set
 		if id := idOfNode(n); sh.membership.byID[id].leaving || sh.membership.replaced(id) {
 			ids = append(ids, id)
@@ -283,16 +283,16 @@ func (sh *shell) departed() (ids []uint64) {
 	return ids
 }
 
-// late tells whether a host has been on its way out for a third of the time it has.
-func (p *planner) late(now time.Time, leaving bool, limit time.Duration) bool {
+// leaveOverdue tells whether a host has been on its way out for a third of the time it has.
+func (p *planner) leaveOverdue(now time.Time, leaving bool, limit time.Duration) bool {
 	if !leaving {
-		p.leaves = time.Time{}
+		p.leavingSince = time.Time{}
 		return false
 	}
-	if p.leaves.IsZero() {
-		p.leaves = now
+	if p.leavingSince.IsZero() {
+		p.leavingSince = now
 	}
-	return now.Sub(p.leaves) >= limit/3
+	return now.Sub(p.leavingSince) >= limit/3
 }
 
 func holders(units [][]slots.Node) map[slots.Node]bool {
@@ -332,32 +332,31 @@ func (sh *shell) primaryOf(shard int, unit []slots.Node, able map[slots.Node]boo
 
 // leave is how far this node is on its way out.
 type leave struct {
-	asked bool
-	told  bool
-	view  uint64 // the first one in which this node leaves
+	requested bool
+	reported  bool
+	view      uint64 // the first one in which this node leaves
 }
 
-// reportDrained reports that everything is handed over, once it is: by a plan that knows
-// that this node leaves, it is no primary, and a group in which it still has a replica is
-// as planned. Such a group keeps its place for it and has a majority without it. Before
-// that a majority may need it still: one of the others may have come just now. To groups for
-// which this node is as good as dead it has nothing to hand over, unless they need it for a majority.
+// reportDrained tells the node once all shards are handed over. That needs a plan that knows of the
+// leave. This node must be no primary, and each group with a replica here must be as planned. Such
+// a group has a majority without this node; before that it may not, since another member may have
+// just come. A node whose disk has stalled waits only if a group needs it for a majority.
 func (sh *shell) reportDrained() {
 	l := &sh.leaving
-	if !l.asked || l.told {
+	if !l.requested || l.reported {
 		return
 	}
-	if sh.machine != nil && (!sh.mute() || sh.needed()) {
-		if _, others := sh.membership.coordinator(); others && (sh.planner.seen < l.view || !sh.handedOver()) {
+	if sh.machine != nil && (!sh.diskStalled() || sh.neededForQuorum()) {
+		if _, others := sh.membership.coordinator(); others && (sh.planner.seenView < l.view || !sh.handedOver()) {
 			return
 		}
 	}
-	l.told = true
+	l.reported = true
 	sh.svc.node.Drained(serviceName)
 }
 
-// needed tells whether a group with a replica here has no majority among the hosts that stay.
-func (sh *shell) needed() bool {
+// neededForQuorum tells whether a group with a replica here has no majority among the hosts that stay.
+func (sh *shell) neededForQuorum() bool {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	for i, row := range sh.rows {

@@ -15,7 +15,7 @@ import (
 func TestPlanStandsWhileItIsCarriedOut(t *testing.T) {
 	nodes := []slots.Node{"a", "b", "c", "d"}
 	members := func(n int) planInput {
-		c := planInput{whole: make([][]slots.Node, 64)}
+		c := planInput{complete: make([][]slots.Node, 64)}
 		for _, node := range nodes[:n] {
 			c.members = append(c.members, slots.Member{Node: node})
 		}
@@ -64,7 +64,7 @@ func TestNoNewCopyAtALostHost(t *testing.T) {
 	current, known := [][]slots.Node{{"a", "b", "c"}}, []bool{true}
 	var p planner
 	for _, whole := range [][]slots.Node{{"a", "b", "c"}, {"a", "b"}} {
-		among.whole = [][]slots.Node{whole}
+		among.complete = [][]slots.Node{whole}
 		if got := p.assign(3, current, known, among); !slices.Equal(got[0], whole) {
 			t.Errorf("got %v, want %v", got[0], whole)
 		}
@@ -75,16 +75,16 @@ func TestNoNewCopyAtALostHost(t *testing.T) {
 // primary, and plans nothing for it. What was planned before does not let a node leave: the group
 // has lost another member, and needs it for a majority.
 func TestLeaverWaitsForItsRow(t *testing.T) {
-	sh := &shell{self: 3, locals: make([]local, 2)}
+	sh := &shell{self: 3, locals: make([]localShard, 2)}
 	sh.locals[0].role.Role, sh.rows = groups.Replica, []groups.Row{{Replicas: []uint64{1, 2, 3}}, {}}
 	mine, other := &durablepb.PlanRow{Members: []uint64{1, 2, 3}}, &durablepb.PlanRow{Shard: 1, Members: []uint64{2, 4, 5}}
-	sh.planned(time.Now(), 1, &durablepb.Plan{Rows: []*durablepb.PlanRow{mine, other}})
-	sh.planned(time.Now(), 2, &durablepb.Plan{Rows: []*durablepb.PlanRow{other}})
+	sh.handlePlan(time.Now(), 1, &durablepb.Plan{Rows: []*durablepb.PlanRow{mine, other}})
+	sh.handlePlan(time.Now(), 2, &durablepb.Plan{Rows: []*durablepb.PlanRow{other}})
 	if sh.handedOver() {
 		t.Error("it may go by the plan of an earlier view")
 	}
 	for _, row := range []*durablepb.PlanRow{mine, other} { // a plan may come in parts
-		sh.planned(time.Now(), 2, &durablepb.Plan{Number: 1, Rows: []*durablepb.PlanRow{row}})
+		sh.handlePlan(time.Now(), 2, &durablepb.Plan{Number: 1, Rows: []*durablepb.PlanRow{row}})
 	}
 	if !sh.handedOver() {
 		t.Error("it may not go though the plan keeps its place")

@@ -10,14 +10,14 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// This file carries out what the groups want.
+// This file handles groups.Ready: packets to send, writes, committed commands and snapshots.
 
-// pump does what the machine wants until it wants nothing more.
-func (sh *shell) pump(now time.Time) {
+// drainReady handles the machine's output until there is none.
+func (sh *shell) drainReady(now time.Time) {
 	for sh.machine != nil {
 		rd := sh.machine.Ready()
 		sh.wake = rd.Wake
-		sh.carryOut(now, rd)
+		sh.handleReady(now, rd)
 		if rd.Batch == 0 && len(rd.Packets)+len(rd.Installs)+len(rd.Applies)+len(rd.Roles)+len(rd.Acks)+
 			len(rd.Snapshots)+len(rd.Reads)+len(rd.Drops)+len(rd.Rows)+len(rd.Recoveries)+len(rd.Failures) == 0 {
 			return
@@ -25,30 +25,30 @@ func (sh *shell) pump(now time.Time) {
 	}
 }
 
-// carryOut does what one Ready asks for. Acknowledgements come before the roles: a
+// handleReady does what one Ready asks for. Acknowledgements come before the roles: a
 // primary that settles its last commands and ends its term in one step must not take
 // them for lost.
-func (sh *shell) carryOut(now time.Time, rd groups.Ready) {
+func (sh *shell) handleReady(now time.Time, rd groups.Ready) {
 	for _, shard := range rd.Leases {
-		sh.moved = append(sh.moved, int(shard))
+		sh.leaseChanged = append(sh.leaseChanged, int(shard))
 		if !sh.machine.CanServe(shard, now) { // a packet may let the next primary begin, however long the rest takes
 			sh.ends[shard].Store(0)
 		}
 	}
 	for _, p := range rd.Packets {
-		sh.send(p)
+		sh.sendGroupPacket(p)
 	}
 	for _, in := range rd.Installs { // before a write that puts the next in its place
-		sh.installed(now, in)
+		sh.handleInstall(now, in)
 	}
 	sh.write(rd)
 	for i, a := range rd.Applies {
 		if sh.apply(now, a); i+1 == len(rd.Applies) || rd.Applies[i+1].Shard != a.Shard {
-			sh.resized(now, a.Shard)
+			sh.reportSize(now, a.Shard)
 		}
 	}
 	for _, a := range rd.Acks {
-		sh.acknowledge(a)
+		sh.handleAck(a)
 	}
 	for _, r := range rd.Roles {
 		sh.changeRole(r)
@@ -57,17 +57,17 @@ func (sh *shell) carryOut(now time.Time, rd groups.Ready) {
 		sh.snapshot(r)
 	}
 	for _, r := range rd.Reads {
-		sh.read(now, r)
+		sh.handleSnapshotRead(now, r)
 	}
 	for _, d := range rd.Drops {
-		sh.drop(d)
+		sh.dropSnapshots(d)
 	}
-	sh.learn(rd.Rows, true)
+	sh.mergeRows(rd.Rows, true)
 	for _, r := range rd.Recoveries {
-		sh.recovered(r)
+		sh.handleRecovery(r)
 	}
 	for _, f := range rd.Failures {
-		sh.failed(f)
+		sh.reportFailure(f)
 	}
 }
 
@@ -87,38 +87,38 @@ func (sh *shell) write(rd groups.Ready) {
 		}
 	}
 	batch := rd.Batch
-	sh.disk.put(job{ops: ops, sync: rd.Sync, done: func() { sh.put(written{batch}) }})
+	sh.disk.put(job{ops: ops, sync: rd.Sync, done: func() { sh.put(batchWritten{batch}) }})
 }
 
-// installed replaces a shard's state by a snapshot that is durable here.
-func (sh *shell) installed(now time.Time, in groups.Install) {
+// handleInstall replaces a shard's state by a snapshot that is durable here.
+func (sh *shell) handleInstall(now time.Time, in groups.Install) {
 	if err := sh.install(in); err != nil {
-		sh.giveUp(now, in.Shard, err)
+		sh.stopReplica(now, in.Shard, err)
 		return
 	}
-	sh.resized(now, in.Shard)
+	sh.reportSize(now, in.Shard)
 }
 
-// resized lets the groups know how large a shard is.
-func (sh *shell) resized(now time.Time, shard uint32) {
+// reportSize lets the groups know how large a shard is.
+func (sh *shell) reportSize(now time.Time, shard uint32) {
 	if r := sh.locals[shard].replica.Load(); r != nil {
 		sh.input(now, groups.Resized{Shard: shard, Bytes: r.size()})
 	}
 }
 
-// giveUp stops a replica that lacks something from here on: it must not go on without.
-func (sh *shell) giveUp(now time.Time, shard uint32, err error) {
+// stopReplica stops a replica that could not apply an entry or a snapshot.
+func (sh *shell) stopReplica(now time.Time, shard uint32, err error) {
 	sh.locals[shard].replica.Store(nil)
 	sh.input(now, groups.Broken{Shard: shard, Err: err})
 }
 
 func (sh *shell) install(in groups.Install) error {
 	l := &sh.locals[in.Shard]
-	r := newReplica(sh.first(int(in.Shard)), sh.span())
+	r := newReplica(sh.firstSlot(int(in.Shard)), sh.span())
 	if built := l.incoming.finish(in.SnapshotMeta); built != nil {
 		r = built
 	} else if in.Size > 0 {
-		holds := sh.layout.holds[in.Shard]
+		holds := sh.layout.current[in.Shard]
 		if holds.index != in.Index {
 			return fmt.Errorf("snapshot %d is not stored", in.Index)
 		}
@@ -132,7 +132,7 @@ func (sh *shell) install(in groups.Install) error {
 }
 
 // advance notes how far the state is. A snapshot that has nothing newer is of no more use.
-func (l *local) advance(index uint64) {
+func (l *localShard) advance(index uint64) {
 	if l.applied = index; l.incoming != nil && l.incoming.index <= index {
 		l.incoming = nil
 	}
@@ -147,24 +147,24 @@ func (sh *shell) apply(now time.Time, a groups.Apply) {
 	}
 	l.advance(a.Index)
 	run, seq, ok, err := l.run, a.ID>>levelBits, false, error(nil)
-	if own := l.claim(seq); own != nil {
+	if own := l.takeOwnCommand(seq); own != nil {
 		ok = r.commit(own)
 	} else if run, seq, ok, err = r.apply(a.Data); err != nil {
-		sh.giveUp(now, a.Shard, err)
+		sh.stopReplica(now, a.Shard, err)
 		return
 	}
 	if ok && run == l.run {
-		l.told.applied = seq
-		sh.tellProgress(l)
-		if l.closing && l.rests() {
+		l.progress.applied = seq
+		sh.notifyProgress(l)
+		if l.closing && l.drained() {
 			sh.endRun(int(a.Shard))
 		}
 	}
 }
 
-// claim returns the command that a run has proposed under a number, nil if there is none:
-// who has made it need not decode it.
-func (l *local) claim(seq uint64) *durablepb.Command {
+// takeOwnCommand returns the command that this run has proposed under a number, or nil. Thus the primary
+// need not decode its own commands.
+func (l *localShard) takeOwnCommand(seq uint64) *durablepb.Command {
 	if seq == 0 || len(l.own) == 0 || l.own[0].GetSeq() != seq {
 		return nil
 	}
@@ -174,15 +174,15 @@ func (l *local) claim(seq uint64) *durablepb.Command {
 	return cmd
 }
 
-// offer proposes a home's command, unless its run is over: whoever counts on that
-// run hears of its end.
-func (sh *shell) offer(now time.Time, p proposal) {
+// handleProposal proposes a home's command. That of a run that is over is dropped: the home learns of the
+// run's end.
+func (sh *shell) handleProposal(now time.Time, p proposal) {
 	l := &sh.locals[p.shard]
 	seq := p.cmd.GetSeq()
 	if l.run != p.cmd.GetRun() || l.closing {
 		return
 	}
-	if sh.mute() {
+	if sh.diskStalled() {
 		sh.closeRun(now, p.shard)
 		return
 	}
@@ -192,10 +192,10 @@ func (sh *shell) offer(now time.Time, p proposal) {
 		sh.closeRun(now, p.shard)
 		return
 	}
-	l.open++
+	l.unacked++
 	l.own = append(l.own, p.cmd)
-	l.told.accepted = seq
-	sh.tellProgress(l)
+	l.progress.accepted = seq
+	sh.notifyProgress(l)
 }
 
 // levelBits is how many bits of a proposal's id tell its level; the others are its number.
@@ -205,16 +205,16 @@ const levelBits = 2
 // restarts than that take the numbers of the next term.
 const restartBits = 20
 
-// snapshot takes a picture of a shard and has it written.
+// snapshot freezes a shard's state and writes it in the background.
 func (sh *shell) snapshot(r groups.SnapshotRequest) {
 	l := &sh.locals[r.Shard]
 	rep := l.replica.Load()
 	if rep == nil {
 		return // given up
 	}
-	// What the groups say to themselves counts in the index and is not applied here.
+	// Raft's own entries count in the index and are not applied here.
 	index := max(l.applied, r.Index)
-	if held := sh.layout.holds[r.Shard].index; held >= index { // one came from another node meanwhile, in other bytes
+	if held := sh.layout.current[r.Shard].index; held >= index { // one came from another node meanwhile, in other bytes
 		sh.put(snapshotWritten{shard: r.Shard, index: held})
 		return
 	}
@@ -245,9 +245,9 @@ func (sh *shell) writeSnapshot(shard uint32, index uint64, f *frozen) {
 	sh.disk.put(job{ops: ops, sync: true, done: end, fail: func() { fail(); end() }})
 }
 
-// read gives the machine a piece of a snapshot.
-func (sh *shell) read(now time.Time, r groups.SnapshotRead) {
-	data, err := sh.piece(r)
+// handleSnapshotRead gives the machine a piece of a snapshot.
+func (sh *shell) handleSnapshotRead(now time.Time, r groups.SnapshotRead) {
+	data, err := sh.readSnapshotPart(r)
 	if err != nil {
 		sh.svc.log.Warn("snapshot cannot be read", "shard", r.Shard, "error", err)
 		data = nil
@@ -255,9 +255,9 @@ func (sh *shell) read(now time.Time, r groups.SnapshotRead) {
 	sh.input(now, groups.SnapshotPart{Shard: r.Shard, Index: r.Index, To: r.To, Offset: r.Offset, Data: data})
 }
 
-// piece reads it. The snapshot need not be the one that holds: a newer one may have
-// been taken since this one is on its way.
-func (sh *shell) piece(r groups.SnapshotRead) (data []byte, err error) {
+// readSnapshotPart reads from the store. The snapshot need not be the current one: a newer one may have been
+// taken during its transfer.
+func (sh *shell) readSnapshotPart(r groups.SnapshotRead) (data []byte, err error) {
 	for _, from := range []byte{takenHere, received} {
 		data, err = readSnapshot(sh.svc.cfg.Store, r.Shard, from, r.Index, r.Offset, r.Max)
 		if err != nil || len(data) > 0 {
@@ -267,13 +267,13 @@ func (sh *shell) piece(r groups.SnapshotRead) (data []byte, err error) {
 	return data, err
 }
 
-// drop deletes snapshots that nobody needs.
-func (sh *shell) drop(d groups.SnapshotDrop) {
-	sh.disk.put(job{ops: dropParts(nil, d.Shard, d.Index, sh.layout.holds[d.Shard])})
+// dropSnapshots deletes snapshots that nobody needs.
+func (sh *shell) dropSnapshots(d groups.SnapshotDrop) {
+	sh.disk.put(job{ops: dropParts(nil, d.Shard, d.Index, sh.layout.current[d.Shard])})
 }
 
-// failed reports a replica that was stopped.
-func (sh *shell) failed(f groups.Failure) {
+// reportFailure reports a replica that was stopped.
+func (sh *shell) reportFailure(f groups.Failure) {
 	sh.svc.log.Error("replica of a shard stopped", "shard", f.Shard, "error", f.Err)
 	sh.setStatus(func(s *Status) { s.Failed = append(s.Failed[:len(s.Failed):len(s.Failed)], int(f.Shard)) })
 }

@@ -17,7 +17,7 @@ import (
 
 // record is the durable state of one entity. That of a replica never changes: a change makes
 // a new one. Since each has one successor at most, that may use the room behind the
-// events. A running entity has a branch, which it changes in place.
+// events. A running entity has a clone, which it changes in place.
 type record struct {
 	state  []byte   // a Stateful's state, a Sourced's snapshot; nil if there never was one
 	events []event  // since then, oldest first
@@ -40,11 +40,11 @@ func (r *record) with(ch *durablepb.Change) *record {
 	if r != nil && !ch.GetDelete() {
 		r = new(*r)
 	}
-	return r.become(ch)
+	return r.applyInPlace(ch)
 }
 
-// become is with for a record that nobody else has: it is changed in place.
-func (r *record) become(ch *durablepb.Change) *record {
+// applyInPlace is with for a record that nobody else has: it is changed in place.
+func (r *record) applyInPlace(ch *durablepb.Change) *record {
 	switch {
 	case ch.GetDelete():
 		return nil
@@ -71,7 +71,7 @@ func (r *record) become(ch *durablepb.Change) *record {
 	}
 	next.stage(ch)
 	if len(ch.GetTimers()) > 0 {
-		next.arm(key{ch.GetKind(), ch.GetId()}, ch.GetTimers())
+		next.applyTimers(key{ch.GetKind(), ch.GetId()}, ch.GetTimers())
 		if next.state == nil && len(next.events)+len(next.staged)+len(next.timers) == 0 {
 			return nil // its last timer was all of it
 		}
@@ -166,8 +166,8 @@ func (r *record) sourced() bool {
 	return named || len(r.events)+len(r.staged) > 0
 }
 
-// branch is the same state, whose successors touch nothing of r's.
-func (r *record) branch() *record {
+// clone returns a copy that can be changed in place without touching r.
+func (r *record) clone() *record {
 	if r == nil {
 		return nil
 	}
@@ -185,7 +185,7 @@ func (r *record) restore(behavior any) error {
 			return nil // it has timers alone
 		}
 		state := b.State()
-		blank(state.ProtoReflect())
+		clearValues(state.ProtoReflect())
 		if err := (proto.UnmarshalOptions{Merge: true}).Unmarshal(r.state, state); err != nil {
 			return err
 		}
@@ -198,16 +198,16 @@ func (r *record) restore(behavior any) error {
 	return nil
 }
 
-// blank removes the values that a constructor has put into a state. Else they would stand in for
+// clearValues removes the values that a constructor has put into a state. Else they would stand in for
 // zeros, which are not encoded, and lists would have them twice. Unlike proto.Reset it keeps the
 // maps and inner messages that were allocated: the behavior may write to them.
-func blank(m protoreflect.Message) {
+func clearValues(m protoreflect.Message) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.IsMap():
 			v.Map().Range(func(k protoreflect.MapKey, _ protoreflect.Value) bool { v.Map().Clear(k); return true })
 		case f.Message() != nil && !f.IsList() && f.ContainingOneof() == nil:
-			blank(v.Message())
+			clearValues(v.Message())
 		default:
 			m.Clear(f)
 		}
@@ -281,14 +281,14 @@ func (c *Context) changeState() (*durablepb.Change, error) {
 	}
 	switch b := e.behavior.(type) {
 	case Stateful:
-		if c.same {
+		if c.unchanged {
 			return nil, nil
 		}
 		state, err := proto.MarshalOptions{Deterministic: true}.Marshal(b.State())
 		if err != nil {
 			return nil, fmt.Errorf("durable: state: %w", err)
 		}
-		if e.has(state) {
+		if e.hasState(state) {
 			return nil, nil
 		}
 		ch.Replace, ch.State = true, state
@@ -297,24 +297,24 @@ func (c *Context) changeState() (*durablepb.Change, error) {
 		if len(c.events) == 0 {
 			return nil, nil
 		}
-		return ch, c.sourced(b, ch)
+		return ch, c.changeSourced(b, ch)
 	}
 	return nil, nil
 }
 
-// has tells whether a Stateful would start with this state.
-func (e *entity) has(state []byte) bool {
+// hasState tells whether a Stateful would start with this state.
+func (e *entity) hasState(state []byte) bool {
 	if e.rec == nil || e.rec.state == nil {
-		return len(state) == 0 && !e.preset
+		return len(state) == 0 && !e.hasDefaults
 	}
 	return bytes.Equal(state, e.rec.state)
 }
 
-// due tells whether a snapshot is to take the place of the events, with those that
+// snapshotDue tells whether a snapshot is to take the place of the events, with those that
 // come now. Beyond the number that the kind may say they must also take as much room
 // as the last snapshot: else a large entity would be written anew again and again,
 // and so each change costs twice its own size at most, whatever the entity's.
-func (e *entity) due(more []event) bool {
+func (e *entity) snapshotDue(more []event) bool {
 	n, bytes, state := len(more), 0, 0
 	for _, ev := range more {
 		bytes += len(ev.data)
@@ -322,10 +322,10 @@ func (e *entity) due(more []event) bool {
 	if e.rec != nil {
 		n, bytes, state = n+len(e.rec.events), bytes+e.rec.bytes, len(e.rec.state)
 	}
-	if e.kind.every == 0 {
+	if e.kind.snapshotEvery == 0 {
 		return bytes+n*eventCost >= max(state, eventsRoom)
 	}
-	return n >= e.kind.every && max(bytes, n) >= state // an event without fields has no bytes
+	return n >= e.kind.snapshotEvery && max(bytes, n) >= state // an event without fields has no bytes
 }
 
 const (
@@ -333,11 +333,11 @@ const (
 	eventsRoom = 1 << 10 // of the events of an entity whose kind does not say
 )
 
-// sourced fills in events, or a snapshot in place of all of them. A large snapshot
+// changeSourced fills in events, or a snapshot in place of all of them. A large snapshot
 // goes along with this message's events and those of the next ones, part by part, so
 // that no command is larger than a message between nodes may be, and no message of
 // the entity waits for all of it.
-func (c *Context) sourced(b Sourced, ch *durablepb.Change) error {
+func (c *Context) changeSourced(b Sourced, ch *durablepb.Change) error {
 	e, size := c.entity, partBytes
 	for _, ev := range c.events {
 		ch.Events = append(ch.Events, &durablepb.Event{Type: ev.kind, Data: ev.data})
@@ -346,10 +346,10 @@ func (c *Context) sourced(b Sourced, ch *durablepb.Change) error {
 	switch {
 	case size > maxCommand:
 		return nil // the next one has room
-	case c.tight:
-		return c.fold(b, ch)
+	case c.diskFull:
+		return c.compactOnFullDisk(b, ch)
 	}
-	if len(c.parts.rest) == 0 && e.due(c.events) {
+	if len(c.parts.rest) == 0 && e.snapshotDue(c.events) {
 		state, err := snapshotOf(b)
 		if err != nil {
 			return err
@@ -367,11 +367,11 @@ func (c *Context) sourced(b Sourced, ch *durablepb.Change) error {
 	return nil
 }
 
-// fold has a snapshot take the place of all events while the disk is full, where that frees
+// compactOnFullDisk has a snapshot take the place of all events while the disk is full, where that frees
 // at least what it takes. It must be whole at once: parts of many entities would take the
 // room that is left, and give none back before the last of them. It looks at each of the first
 // events, since one may delete most of the state, and later after an eighth to a quarter more.
-func (c *Context) fold(b Sourced, ch *durablepb.Change) error {
+func (c *Context) compactOnFullDisk(b Sourced, ch *durablepb.Change) error {
 	rec := c.entity.rec
 	if rec == nil {
 		return nil
@@ -385,7 +385,7 @@ func (c *Context) fold(b Sourced, ch *durablepb.Change) error {
 		return err
 	}
 	room := int64(partBytes)
-	if g := c.home.svc.shell.gauge.Load(); g != nil && g.space != (store.Space{}) {
+	if g := c.home.svc.shell.diskStats.Load(); g != nil && g.space != (store.Space{}) {
 		room = min(g.space.Free/8, maxCommand/2) // others may do the same before the disk is measured again
 	}
 	if len(state) <= (len(rec.state)+rec.bytes)/2 && int64(len(state)) <= room {

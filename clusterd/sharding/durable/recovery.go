@@ -13,25 +13,25 @@ import (
 
 // recovery is how far that has come. It is owned by the shell's goroutine.
 type recovery struct {
-	copied bool
-	told   int       // replicas that heard what they may lack
-	newest int       // those for which the newest copy holds
-	logged time.Time // when the log was told last
+	copied     bool
+	recovered  int       // replicas that take part again
+	fromCopies int       // those of them whose group had only copies to recover from
+	logged     time.Time // when the log was told last
 }
 
-// remind is how often the log is told what cannot go on by itself.
-const remind = time.Minute
+// reminderInterval is how often a state that needs an operator is logged again.
+const reminderInterval = time.Minute
 
-// recovered takes note of a replica that takes part again.
-func (sh *shell) recovered(r groups.Recovery) {
-	sh.recovery.told++
+// handleRecovery takes note of a replica that takes part again.
+func (sh *shell) handleRecovery(r groups.Recovery) {
+	sh.recovery.recovered++
 	if r.Copies {
-		sh.recovery.newest++
+		sh.recovery.fromCopies++
 	}
 }
 
-// recover looks whether the store is complete, at each beat.
-func (sh *shell) recover(now time.Time) {
+// checkRecovery checks whether the store is complete. It runs periodically.
+func (sh *shell) checkRecovery(now time.Time) {
 	r := &sh.recovery
 	if !r.copied || sh.machine == nil {
 		return
@@ -42,21 +42,21 @@ func (sh *shell) recover(now time.Time) {
 	case left == 0:
 		r.copied = false
 		sh.disk.put(job{sync: true, done: sh.adopt})
-		sh.svc.log.Info("the copied store is complete", "replicas", r.told)
-		if r.newest > 0 {
-			sh.svc.log.Warn("most replicas came back as copies: what the newest of them has holds, and later changes are lost", "shards", r.newest)
+		sh.svc.log.Info("the copied store is complete", "replicas", r.recovered)
+		if r.fromCopies > 0 {
+			sh.svc.log.Warn("most replicas came back as copies: what the newest of them has holds, and later changes are lost", "shards", r.fromCopies)
 		}
 	case r.logged.IsZero():
 		sh.svc.log.Warn("the store here is a copy: its replicas take part once the other nodes have told what they may lack", "replicas", left)
 		r.logged = now
-	case now.Sub(r.logged) >= remind:
+	case now.Sub(r.logged) >= reminderInterval:
 		sh.svc.log.Error("replicas in a copied store wait for nodes that know what they may lack: start these, or restore a backup", "replicas", left)
 		r.logged = now
 	}
 }
 
-// tellLag notes how far the copies of other nodes are behind.
-func (sh *shell) tellLag() {
+// publishLag notes how far the copies of other nodes are behind.
+func (sh *shell) publishLag() {
 	if sh.machine != nil {
 		lag := sh.machine.Lag()
 		sh.setStatus(func(s *Status) { s.Lag = lag })

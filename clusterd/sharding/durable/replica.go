@@ -20,7 +20,7 @@ import (
 // that was applied last. All members of the group that have applied the same
 // entries have the same.
 //
-// The commands of a run, which is one primary's time in office, count from 1. One
+// The commands of a run, which is one unbroken period in which a home serves the shard, count from 1. One
 // that does not follow its predecessor is skipped by everybody: a primary sends
 // changes before the earlier ones are known to be in the log, and if one of them
 // got lost, those built on it must not count.
@@ -28,15 +28,15 @@ type replica struct {
 	first uint16 // the shard's first slot
 	span  int    // how many slots it has
 
-	mu    sync.RWMutex
-	run   uint64
-	seq   uint64
-	kinds map[string]*table
-	bytes int // what the entities take
-	clock pqueue.Queue[*timer]
-	rung  map[*timer]struct{} // whose messages are being handled
-	out   outbox
-	in    map[uint32]*inbound // by the sending shard
+	mu     sync.RWMutex
+	run    uint64
+	seq    uint64
+	kinds  map[string]*table
+	bytes  int // what the entities take
+	timers pqueue.Queue[*timer]
+	firing map[*timer]struct{} // whose messages are being handled
+	out    outbox
+	in     map[uint32]*inbound // by the sending shard
 }
 
 // table has the entities of one kind in a shard.
@@ -46,7 +46,7 @@ type table struct {
 }
 
 func newReplica(first uint16, span int) *replica {
-	return &replica{first: first, span: span, kinds: map[string]*table{}, rung: map[*timer]struct{}{}, out: newOutbox(), in: map[uint32]*inbound{}}
+	return &replica{first: first, span: span, kinds: map[string]*table{}, firing: map[*timer]struct{}{}, out: newOutbox(), in: map[uint32]*inbound{}}
 }
 
 // apply carries out a command of the log, which it may keep. It reports whether it counted.
@@ -87,7 +87,7 @@ func (r *replica) put(k key, ch *durablepb.Change) {
 	if at < 0 || at >= r.span {
 		return // not of this shard: no primary of ours proposes that
 	}
-	r.post(k, ch)
+	r.applySends(k, ch)
 	t := r.kinds[k.kind]
 	if t == nil {
 		t = &table{slots: make([]map[string]*record, r.span)}
@@ -96,7 +96,7 @@ func (r *replica) put(k key, ch *durablepb.Change) {
 	m := t.slots[at]
 	before := m[k.id]
 	next := before.with(ch)
-	r.wind(before, next, ch.GetTimers())
+	r.updateTimers(before, next, ch.GetTimers())
 	r.bytes += next.size(k) - before.size(k)
 	switch {
 	case next == nil && before != nil:
@@ -181,7 +181,7 @@ type frozenKind struct {
 func (r *replica) freeze() *frozen {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	f := &frozen{run: r.run, seq: r.seq, mail: r.mail()}
+	f := &frozen{run: r.run, seq: r.seq, mail: r.snapshotSends()}
 	for _, name := range slices.Sorted(maps.Keys(r.kinds)) {
 		t := r.kinds[name]
 		k := frozenKind{name: name, ids: make([]string, 0, t.count), records: make([]*record, 0, t.count)}
@@ -240,11 +240,11 @@ func (r *replica) restore(data []byte) error {
 			return err
 		}
 	}
-	fresh.sort(&in)
+	fresh.restoreSends(&in)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.run, r.seq, r.kinds, r.bytes = in.GetRun(), in.GetSeq(), fresh.kinds, fresh.bytes
-	r.clock, r.rung, r.out, r.in = fresh.clock, fresh.rung, fresh.out, fresh.in
+	r.timers, r.firing, r.out, r.in = fresh.timers, fresh.firing, fresh.out, fresh.in
 	return nil
 }
 

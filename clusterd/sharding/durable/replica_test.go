@@ -91,7 +91,7 @@ func TestBranchesShareNothing(t *testing.T) {
 	for i := range 5 {
 		base = add(base, fmt.Sprint(i))
 	}
-	a, b := add(base.branch(), "a"), add(base, "b")
+	a, b := add(base.clone(), "a"), add(base, "b")
 	if string(a.events[5].data) != "a" || string(b.events[5].data) != "b" || len(base.events) != 5 {
 		t.Errorf("got %v and %v", a.events, b.events)
 	}

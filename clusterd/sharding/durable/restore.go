@@ -55,9 +55,9 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 			return fmt.Errorf("store %d: %w", i+1, err)
 		}
 	}
-	ch := &durablepb.Charter{Id: drawID(), View: 1, Shards: old.GetShards(), Replicas: uint32(min(len(into), 3)), Open: true}
+	ch := &durablepb.Charter{Id: randomID(), View: 1, Shards: old.GetShards(), Replicas: uint32(min(len(into), 3)), Open: true}
 	for range into {
-		ch.Nodes = append(ch.Nodes, drawID())
+		ch.Nodes = append(ch.Nodes, randomID())
 	}
 	slices.Sort(ch.Nodes)
 	for shard := range int(ch.GetShards()) {
@@ -199,9 +199,9 @@ func (c *storedShard) covers(voters []uint64) bool {
 // seconds: sharding.Term follows from it, and the old cluster may have had later ones than its copies.
 func writeShard(s store.Store, shard uint32, group uint64, meta groups.SnapshotMeta, state []byte) error {
 	l := layout{map[uint32]snapshotID{}}
-	for at := 0; at < len(state); at += partMany {
+	for at := 0; at < len(state); at += restoreBatchBytes {
 		var ops []store.Op
-		for off := at; off < min(at+partMany, len(state)); off += partSize {
+		for off := at; off < min(at+restoreBatchBytes, len(state)); off += partSize {
 			part := state[off:min(off+partSize, len(state))]
 			ops = append(ops, store.Put(partKey(shard, received, meta.Index, uint64(off)), part))
 		}
@@ -214,8 +214,8 @@ func writeShard(s store.Store, shard uint32, group uint64, meta groups.SnapshotM
 	}), true)
 }
 
-// partMany is how many bytes of a snapshot are written at once.
-const partMany = 16 * partSize
+// restoreBatchBytes is how many bytes of a snapshot are written at once.
+const restoreBatchBytes = 16 * partSize
 
 // storedShard is one copy of a shard.
 type storedShard struct {
@@ -242,7 +242,7 @@ func readShard(s store.Store, shard uint32) (*storedShard, error) {
 	if meta.Index == 0 {
 		return nil, nil
 	}
-	c.snapshot, c.term, c.index = l.layout.holds[shard], meta.Term, meta.Index
+	c.snapshot, c.term, c.index = l.layout.current[shard], meta.Term, meta.Index
 	if n := len(c.stored.Entries); n > 0 && c.stored.Entries[n-1].Index > meta.Index {
 		c.term, c.index = c.stored.Entries[n-1].Term, c.stored.Entries[n-1].Index
 	}

@@ -12,15 +12,15 @@ import (
 // the newest version stays there, and one whose node leaves goes to such a node. The newest
 // version is that of the host that became Up last.
 
-// rollWait is after what time versions are taken for ones that are to stay together.
-const rollWait = 10 * time.Minute
+// maxRollTime is how long versions may differ before that no longer counts as a roll.
+const maxRollTime = 10 * time.Minute
 
-// newest returns the hosts of the newest version; nil if all have it, or no roll lasts so
+// newestVersionHosts returns the hosts of the newest version; nil if all have it, or no roll lasts so
 // long.
-func (sh *shell) newest(now time.Time) map[slots.Node]bool {
+func (sh *shell) newestVersionHosts(now time.Time) map[slots.Node]bool {
 	var youngest host
 	for _, h := range sh.membership.hosts {
-		if !h.leaving && h.up >= youngest.up {
+		if !h.leaving && h.upNumber >= youngest.upNumber {
 			youngest = h
 		}
 	}
@@ -35,11 +35,11 @@ func (sh *shell) newest(now time.Time) map[slots.Node]bool {
 	p := &sh.planner
 	switch {
 	case !mixed:
-		p.mixed = time.Time{}
+		p.mixedSince = time.Time{}
 		return nil
-	case p.mixed.IsZero():
-		p.mixed = now
-	case now.Sub(p.mixed) >= rollWait:
+	case p.mixedSince.IsZero():
+		p.mixedSince = now
+	case now.Sub(p.mixedSince) >= maxRollTime:
 		return nil
 	}
 	return newest

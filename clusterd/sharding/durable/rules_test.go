@@ -156,7 +156,7 @@ var ruleTests = []struct {
 		}
 		svc := &service{cfg: Config{Shards: 256, without: s.alone.svc.cfg.without}, kinds: map[string]*kind{"daemon": daemons}}
 		p := planner{sets: svc.numberedShards()}
-		members := planInput{whole: make([][]slots.Node, 256)}
+		members := planInput{complete: make([][]slots.Node, 256)}
 		for _, n := range []slots.Node{"a", "b", "c", "d"} {
 			members.members = append(members.members, slots.Member{Node: n})
 		}
@@ -190,7 +190,7 @@ var ruleTests = []struct {
 			s.Fatal(err)
 		}
 		old.in = reader
-		s.alone.home.tell(func(n *news) { n.turns = append(n.turns, turn{last: n.progress}) })
+		s.alone.home.notify(func(n *updates) { n.runChanges = append(n.runChanges, runChange{last: n.progress}) })
 		s.alone.begin(old)
 		s.tell("author", "send 2")
 		return unless(s.text("reader") == "2", "sent 2 after a restore, the reader has %q", s.text("reader"))

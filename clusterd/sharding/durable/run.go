@@ -9,10 +9,10 @@ import (
 
 // runs is what the shell knows of the homes at work.
 type runs struct {
-	lead      map[int]struct{} // the shards that this node is the primary of
-	unhealthy map[int]struct{} // of these, whose run ended since a proposal was refused
-	recheck   time.Time        // when to look at them again
-	moved     []int            // shards whose lease or room may have changed
+	lead         map[int]struct{} // the shards that this node is the primary of
+	unhealthy    map[int]struct{} // of these, whose run ended since a proposal was refused
+	recheck      time.Time        // when to look at them again
+	leaseChanged []int            // shards whose lease or room may have changed
 }
 
 // changeRole lets a home run its shard, or ends that, and directs messages.
@@ -37,7 +37,7 @@ func (sh *shell) changeRole(r groups.RoleChange) {
 		sh.beginRun(shard)
 		return
 	}
-	sh.direct(shard)
+	sh.updateRoute(shard)
 }
 
 // setLost notes since when this node has lost a shard that it was the primary of, unless the
@@ -50,13 +50,13 @@ func (sh *shell) setLost(shard int, since time.Time) {
 	}
 }
 
-// longWait is for how long a behavior may keep the other entities of its shard waiting
+// blockedWarnAfter is for how long a behavior may keep the other entities of its shard waiting
 // before the log names it.
-const longWait = time.Second
+const blockedWarnAfter = time.Second
 
-// tellWaiting names behaviors that wait, for an answer or a lock: nothing else would tell why
+// warnBlocked names behaviors that wait, for an answer or a lock: nothing else would tell why
 // their shards stand still.
-func (sh *shell) tellWaiting(now time.Time) {
+func (sh *shell) warnBlocked(now time.Time) {
 	for shard := range sh.lead { // order: each is for itself
 		l := &sh.locals[shard]
 		if l.home == nil {
@@ -65,7 +65,7 @@ func (sh *shell) tellWaiting(now time.Time) {
 		switch c := l.home.handling.Load(); {
 		case c != l.handling:
 			l.handling, l.since = c, now
-		case c != nil && now.Sub(l.since) >= longWait:
+		case c != nil && now.Sub(l.since) >= blockedWarnAfter:
 			sh.svc.log.Warn("a durable entity keeps its shard waiting", "kind", c.Kind(), "id", c.ID())
 		}
 	}
@@ -76,7 +76,7 @@ func (sh *shell) tellWaiting(now time.Time) {
 func (sh *shell) beginRun(shard int) {
 	l := &sh.locals[shard]
 	rep := l.replica.Load()
-	if l.role.Role != groups.Primary || l.run != 0 || l.open > 0 || rep == nil {
+	if l.role.Role != groups.Primary || l.run != 0 || l.unacked > 0 || rep == nil {
 		return
 	}
 	if l.home == nil {
@@ -89,9 +89,11 @@ func (sh *shell) beginRun(shard int) {
 	}
 	delete(sh.unhealthy, shard)
 	run := max(l.role.Term<<restartBits, l.lastRun+1, rep.run+1) // the replicas skip the commands of a lower one
-	l.run, l.lastRun, l.told = run, run, progress{}
-	l.home.tell(func(n *news) { n.turns, n.progress = append(n.turns, turn{run: run, rep: rep}), progress{} })
-	sh.moved = append(sh.moved, shard)
+	l.run, l.lastRun, l.progress = run, run, progress{}
+	l.home.notify(func(n *updates) {
+		n.runChanges, n.progress = append(n.runChanges, runChange{run: run, rep: rep}), progress{}
+	})
+	sh.leaseChanged = append(sh.leaseChanged, shard)
 	sh.svc.groups.Direct(shard, sh.node(sh.self), l.role.Term, l.home) // what waits goes on with the lease
 }
 
@@ -105,14 +107,16 @@ func (sh *shell) closeRun(now time.Time, shard int) {
 	sh.svc.groups.Direct(shard, member.Node{}, l.role.Term, nil)
 	sh.unhealthy[shard] = struct{}{}
 	sh.recheck = now.Add(recheckAfter)
-	if l.rests() {
+	if l.drained() {
 		sh.endRun(shard)
 	}
 }
 
-// rests tells whether all that a run has in the log is acknowledged and applied. At
-// Async the one comes before the other, and the next run begins from what is applied.
-func (l *local) rests() bool { return l.open == 0 && l.told.applied >= l.told.accepted }
+// drained reports whether all of a run's commands are acknowledged and applied. At Async the
+// acknowledgement comes first, and the next run begins from what is applied.
+func (l *localShard) drained() bool {
+	return l.unacked == 0 && l.progress.applied >= l.progress.accepted
+}
 
 // recheckAfter is how long a shard rests whose primary refused a command.
 const recheckAfter = 20 * time.Millisecond
@@ -130,14 +134,14 @@ func (sh *shell) retryRuns(now time.Time) {
 	}
 }
 
-// rested is called when nothing of a shard's runs is under way any more: a run that
+// handleDrained is called when nothing of a shard's runs is under way any more: a run that
 // was closed ends, and one that waited for that begins. The latter is a primary that
 // was elected again before it knew the end of its last term's proposals.
-func (sh *shell) rested(shard int) {
+func (sh *shell) handleDrained(shard int) {
 	l := &sh.locals[shard]
 	switch _, unhealthy := sh.unhealthy[shard]; {
 	case l.closing:
-		if l.rests() {
+		if l.drained() {
 			sh.endRun(shard)
 		}
 	case !unhealthy:
@@ -152,7 +156,7 @@ func (sh *shell) endRun(shard int) {
 		return
 	}
 	l.run, l.closing, l.own = 0, false, nil
-	last := l.told
+	last := l.progress
 	sh.svc.groups.Direct(shard, member.Node{}, l.role.Term, nil)
-	l.home.tell(func(n *news) { n.turns, n.progress = append(n.turns, turn{last: last}), progress{} })
+	l.home.notify(func(n *updates) { n.runChanges, n.progress = append(n.runChanges, runChange{last: last}), progress{} })
 }

@@ -51,7 +51,7 @@ func (c *Context) Send(to actor.Addressable, msg proto.Message) error {
 		return fmt.Errorf("durable: send: %w", err)
 	}
 	c.sends = append(c.sends, &durablepb.Send{
-		Number: c.home.number(), Kind: k.kind, Id: k.id, Since: time.Now().UnixNano(),
+		Number: c.home.nextSendNumber(), Kind: k.kind, Id: k.id, Since: time.Now().UnixNano(),
 		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data,
 	})
 	return nil
@@ -75,7 +75,7 @@ func (c *Context) receiver(to actor.Addressable) (key, error) {
 	if c.home.svc.kinds[kind] != nil {
 		return key{kind, id}, nil
 	}
-	if _, known := sys.Proto().ProcessRegistry.Get(pid); !known || !goodKind(kind) {
+	if _, known := sys.Proto().ProcessRegistry.Get(pid); !known || !validKind(kind) {
 		return key{}, errNoKind(kind)
 	}
 	return volatile, nil
@@ -85,9 +85,9 @@ func errNoKind(kind string) error {
 	return fmt.Errorf("durable: no kind %q on this node: give it to Host or Proxy, in a test to Run or Kit.Host", kind)
 }
 
-// number draws the number of a send: above all that the shard has used, and, if its state
+// nextSendNumber draws the number of a send: above all that the shard has used, and, if its state
 // is from a backup, above what it may have used since. Hence the clock.
-func (h *home) number() uint64 {
+func (h *home) nextSendNumber() uint64 {
 	without, last := h.svc.cfg.without, h.rep.lastSent()
 	if without.counter {
 		last = 0
@@ -95,72 +95,72 @@ func (h *home) number() uint64 {
 	if !without.clock && !without.counter {
 		last = max(last, uint64(time.Now().UnixMicro()))
 	}
-	h.sent = max(h.sent, last) + 1
-	return h.sent
+	h.lastSendNumber = max(h.lastSendNumber, last) + 1
+	return h.lastSendNumber
 }
 
 // outbox has what the entities of a shard have sent and nobody has confirmed.
 type outbox struct {
-	sent   uint64                    // the highest number
-	lines  map[key][]*durablepb.Send // by receiver, in order
-	many   int                       // in lines
-	order  []uint64                  // the numbers for durable entities, confirmed ones too; the first is not confirmed
-	gone   map[uint64]struct{}       // those of order that are confirmed
-	fresh  []key                     // receivers of which the home has not heard; on the primary
-	listen bool                      // a home hears
+	sent         uint64                    // the highest number
+	queues       map[key][]*durablepb.Send // by receiver, in order
+	count        int                       // in all queues
+	order        []uint64                  // the numbers for durable entities, confirmed ones too; the first is not confirmed
+	confirmed    map[uint64]struct{}       // those of order that are confirmed
+	newReceivers []key                     // receivers with sends that the home has not seen yet
+	tracking     bool                      // a home runs, and takes newReceivers
 }
 
 func newOutbox() outbox {
-	return outbox{lines: map[key][]*durablepb.Send{}, gone: map[uint64]struct{}{}}
+	return outbox{queues: map[key][]*durablepb.Send{}, confirmed: map[uint64]struct{}{}}
 }
 
 func (o *outbox) add(s *durablepb.Send) {
 	k := key{s.GetKind(), s.GetId()}
 	o.sent = max(o.sent, s.GetNumber())
-	o.lines[k] = append(o.lines[k], s)
-	o.many++
+	o.queues[k] = append(o.queues[k], s)
+	o.count++
 	if k.durable() {
 		o.order = append(o.order, s.GetNumber())
 	}
-	if o.listen {
-		o.fresh = append(o.fresh, k)
+	if o.tracking {
+		o.newReceivers = append(o.newReceivers, k)
 	}
 }
 
 // confirm forgets what a receiver has taken, up to a number.
 func (o *outbox) confirm(k key, number uint64) (freed int) {
-	line := o.lines[k]
+	line := o.queues[k]
 	for len(line) > 0 && line[0].GetNumber() <= number {
 		if k.durable() {
-			o.gone[line[0].GetNumber()] = struct{}{}
+			o.confirmed[line[0].GetNumber()] = struct{}{}
 		}
-		o.many--
+		o.count--
 		freed += sendSize(line[0])
 		line[0] = nil
 		line = line[1:]
 	}
-	if o.lines[k] = line; len(line) == 0 {
-		delete(o.lines, k)
+	if o.queues[k] = line; len(line) == 0 {
+		delete(o.queues, k)
 	}
 	for len(o.order) > 0 && o.forget(o.order[0]) {
 		o.order = o.order[1:]
 	}
-	if 2*len(o.gone) > len(o.order) { // the first may wait for days
+	if 2*len(o.confirmed) > len(o.order) { // the first may wait for days
 		o.order = slices.DeleteFunc(o.order, o.forget)
 	}
 	return freed
 }
 
-// forget takes a number out of gone, and tells whether it was there.
+// forget removes a number from confirmed, and reports whether it was there.
 func (o *outbox) forget(number uint64) bool {
-	_, ok := o.gone[number]
-	delete(o.gone, number)
+	_, ok := o.confirmed[number]
+	delete(o.confirmed, number)
 	return ok
 }
 
-// low is the lowest number that no durable entity has confirmed: all below it are. Others
-// remember no numbers, and one of them that stays away must not have shards remember more.
-func (o *outbox) low() uint64 {
+// lowWatermark is the lowest unconfirmed number among the sends to durable entities. Other receivers do not
+// count: one that stays away must not make shards remember more numbers.
+func (o *outbox) lowWatermark() uint64 {
 	if len(o.order) == 0 {
 		return o.sent + 1
 	}
@@ -173,15 +173,15 @@ func sendSize(s *durablepb.Send) int {
 
 // inbound is what a shard remembers of what another one has sent it.
 type inbound struct {
-	low  uint64         // everything below it was taken, or was for others
-	last map[key]uint64 // by receiver: the last number that was taken, if not below low
-	many int            // in last when it was cleaned
+	low         uint64         // everything below it was taken, or was for others
+	last        map[key]uint64 // by receiver: the last number that was taken, if not below low
+	sizeAtPrune int            // len(last) after the last pruning
 }
 
 // take notes a number. It cleans early, since there is an inbound for each pair of shards.
 func (in *inbound) take(k key, t *durablepb.Taken) {
 	in.last[k] = max(in.last[k], t.GetNumber())
-	if in.low = max(in.low, t.GetLow()); len(in.last) < 2*in.many+4 {
+	if in.low = max(in.low, t.GetLow()); len(in.last) < 2*in.sizeAtPrune+4 {
 		return
 	}
 	kept := map[key]uint64{}    // a map that was large once stays slow to walk
@@ -190,11 +190,11 @@ func (in *inbound) take(k key, t *durablepb.Taken) {
 			kept[k] = n
 		}
 	}
-	in.last, in.many = kept, len(kept)
+	in.last, in.sizeAtPrune = kept, len(kept)
 }
 
-// post takes over what an entity has sent and taken. Callers hold the lock.
-func (r *replica) post(k key, ch *durablepb.Change) {
+// applySends applies what an entity has sent and taken. Callers hold the lock.
+func (r *replica) applySends(k key, ch *durablepb.Change) {
 	for _, s := range ch.GetSends() {
 		r.out.add(s)
 		r.bytes += sendSize(s)
@@ -207,10 +207,10 @@ func (r *replica) post(k key, ch *durablepb.Change) {
 	}
 }
 
-// mail is the part of a snapshot that tells what was sent and taken. Callers hold the lock.
-func (r *replica) mail() *durablepb.Shard {
+// snapshotSends is the part of a snapshot that tells what was sent and taken. Callers hold the lock.
+func (r *replica) snapshotSends() *durablepb.Shard {
 	out := &durablepb.Shard{Sent: r.out.sent}
-	for _, line := range r.out.lines { // order: each receiver has its own
+	for _, line := range r.out.queues { // order: each receiver has its own
 		out.Sends = append(out.Sends, line...)
 	}
 	for shard, in := range r.in { // order: the same
@@ -223,8 +223,8 @@ func (r *replica) mail() *durablepb.Shard {
 	return out
 }
 
-// sort is the inverse of mail, for a replica that nobody else has yet.
-func (r *replica) sort(in *durablepb.Shard) {
+// restoreSends is the inverse of snapshotSends, for a replica that nobody else has yet.
+func (r *replica) restoreSends(in *durablepb.Shard) {
 	slices.SortFunc(in.Sends, func(a, b *durablepb.Send) int { return cmp.Compare(a.GetNumber(), b.GetNumber()) })
 	for _, s := range in.Sends {
 		r.out.add(s)
@@ -240,35 +240,35 @@ func (r *replica) sort(in *durablepb.Shard) {
 	}
 }
 
-// listen has news tell of receivers, first of all that there are.
-func (r *replica) listen() {
+// trackReceivers begins to collect receivers for takeNewReceivers, starting with all that have sends.
+func (r *replica) trackReceivers() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.out.listen, r.out.fresh = true, slices.Collect(maps.Keys(r.out.lines))
+	r.out.tracking, r.out.newReceivers = true, slices.Collect(maps.Keys(r.out.queues))
 }
 
-// ignore ends that.
-func (r *replica) ignore() {
+// untrackReceivers stops collecting them.
+func (r *replica) untrackReceivers() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.out.listen, r.out.fresh = false, nil
+	r.out.tracking, r.out.newReceivers = false, nil
 }
 
-// news returns the receivers for which there is something that is new.
-func (r *replica) news() []key {
+// takeNewReceivers returns the receivers that have got sends since the last call.
+func (r *replica) takeNewReceivers() []key {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	list := r.out.fresh
-	r.out.fresh = nil
+	list := r.out.newReceivers
+	r.out.newReceivers = nil
 	return list
 }
 
-// line returns the first messages for a receiver above a number, and the lowest number that
+// nextSends returns the first messages for a receiver above a number, and the lowest number that
 // is not confirmed; left tells whether there are any for it at all.
-func (r *replica) line(k key, after uint64) (list []*durablepb.Send, low uint64, left bool) {
+func (r *replica) nextSends(k key, after uint64) (list []*durablepb.Send, low uint64, left bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	line, size := r.out.lines[k], 0
+	line, size := r.out.queues[k], 0
 	for _, s := range line {
 		if s.GetNumber() <= after {
 			continue
@@ -278,7 +278,7 @@ func (r *replica) line(k key, after uint64) (list []*durablepb.Send, low uint64,
 		}
 		list = append(list, s)
 	}
-	return list, r.out.low(), len(line) > 0
+	return list, r.out.lowWatermark(), len(line) > 0
 }
 
 // lastSent is the highest number of a send.
@@ -292,11 +292,11 @@ func (r *replica) lastSent() uint64 {
 func (r *replica) unconfirmed() int {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return r.out.many
+	return r.out.count
 }
 
-// taken returns the last number of a shard that an entity has taken.
-func (r *replica) taken(shard uint32, k key) uint64 {
+// lastTaken returns the last number of a shard that an entity has taken.
+func (r *replica) lastTaken(shard uint32, k key) uint64 {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	in := r.in[shard]

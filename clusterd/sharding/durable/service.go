@@ -56,7 +56,7 @@ type service struct {
 	kinds   map[string]*kind // fixed before traffic
 	groups  *router.Groups
 	shell   *shell
-	desk    actor.Ref[any] // says no to askers
+	refuser actor.Ref[any] // sends failures to askers
 
 	started bool // the shell runs; owned by the node's goroutine
 }
@@ -102,7 +102,7 @@ func (in *installer) install(n node) error {
 	if err := n.Attach(serviceName, s); err != nil {
 		return err
 	}
-	return s.compare(in.host)
+	return s.declareSettings(in.host)
 }
 
 // kindsOf returns kinds by their names, or all their faults.
@@ -123,9 +123,9 @@ func kindsOf(list []AnyKind) (map[string]*kind, error) {
 	return kinds, errors.Join(faults...)
 }
 
-// compare tells what nodes must agree on: with other shards messages go astray, with
+// declareSettings tells what nodes must agree on: with other shards messages go astray, with
 // fewer replicas or another level a change is acknowledged that may be lost.
-func (s *service) compare(host bool) error {
+func (s *service) declareSettings(host bool) error {
 	terms := map[string]string{"durable.shards": strconv.Itoa(s.cfg.Shards)}
 	if host {
 		terms["durable.replicas"] = strconv.Itoa(s.cfg.Replicas)
@@ -149,7 +149,7 @@ func newService(n node, cfg Config, kinds map[string]*kind, host bool) (*service
 	if s.groups, err = s.newGroups(); err != nil {
 		return nil, err
 	}
-	if s.desk, err = actor.Spawn(sys, "", actor.Func(deskReceive)); err != nil {
+	if s.refuser, err = actor.Spawn(sys, "", actor.Func(refuserReceive)); err != nil {
 		return nil, err
 	}
 	if s.shell, err = newShell(s, host); err != nil {
@@ -158,14 +158,14 @@ func newService(n node, cfg Config, kinds map[string]*kind, host bool) (*service
 	if err := newLister(s); err != nil {
 		return nil, err
 	}
-	sys.HandlePrefix(groupPrefix, inlet{s.shell.takePacket})
+	sys.HandlePrefix(groupPrefix, inlet{s.shell.receiveGroupPacket})
 	if host {
 		if ch := s.shell.bootstrap.identity; ch.GetOpen() {
-			if err := n.KeepsData(serviceName, shownID(ch.GetId())); err != nil {
+			if err := n.KeepsData(serviceName, formatID(ch.GetId())); err != nil {
 				return nil, err
 			}
 		}
-		if err := n.Publish(serviceName, shownID(s.shell.self)); err != nil {
+		if err := n.Publish(serviceName, formatID(s.shell.self)); err != nil {
 			return nil, err
 		}
 		if cfg.Standby {
@@ -196,18 +196,18 @@ func (s *service) mayServe(shard int) bool { return s.node.MayAct() && s.shell.m
 
 // answer sends an answer to an asker.
 func (s *service) answer(to *pa.PID, answer any) {
-	if s.shell.alone != nil && !travels(answer) {
+	if s.shell.alone != nil && !isPortable(answer) {
 		s.refuse(to, fmt.Errorf("%w: this answer, a %T, could not be sent to another node", ErrUnknownOutcome, answer))
 		return
 	}
 	s.sys.Proto().Root.Send(to, answer)
 }
 
-// refusal is a message of the desk: its sender gets err.
+// refusal is a message for the refuser: its sender gets err.
 type refusal struct{ err error }
 
-// deskReceive answers askers with a failure, which only an actor can.
-func deskReceive(c *actor.Context[any], m any) error {
+// refuserReceive answers askers with a failure, which only an actor can.
+func refuserReceive(c *actor.Context[any], m any) error {
 	if r, ok := m.(refusal); ok {
 		c.Fail(r.err)
 	}
@@ -223,7 +223,7 @@ func (s *service) refuse(to *pa.PID, err error) {
 	if !errors.As(err, &f) {
 		err = failure(err)
 	}
-	s.sys.Proto().Root.Send(s.desk.PID(), &pa.MessageEnvelope{Message: refusal{err}, Sender: to})
+	s.sys.Proto().Root.Send(s.refuser.PID(), &pa.MessageEnvelope{Message: refusal{err}, Sender: to})
 }
 
 // newGroups lets the node's router have the kinds.
@@ -232,13 +232,13 @@ func (s *service) newGroups() (*router.Groups, error) {
 		System: s.sys, Shards: s.cfg.Shards, Wait: s.cfg.MaxWait,
 		Has:    func(kind string) bool { return s.kinds[kind] != nil },
 		Poke:   func() { s.node.Poke(serviceName) },
-		Refuse: s.lost,
+		Refuse: s.undeliverable,
 	})
 }
 
-// lost is the end of a message that was not handled: its asker is told, else it
-// is a dead letter.
-func (s *service) lost(kind, id string, msg any, reason error) {
+// undeliverable fails a message that found no primary. Its asker gets the error; without one it is a dead
+// letter.
+func (s *service) undeliverable(kind, id string, msg any, reason error) {
 	for _, c := range codes {
 		if errors.Is(c.err, reason) {
 			reason = c.err
@@ -262,7 +262,7 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 		s.started = true
 		s.shell.start()
 	}
-	s.shell.put(viewed{v, epochOf(s.node.View().ClusterID, v.Number)})
+	s.shell.put(viewChanged{v, epochOf(s.node.View().ClusterID, v.Number)})
 }
 
 // epochOf numbers views over all clusters that a store lives in: after a restart of
@@ -285,14 +285,16 @@ func epochOf(cluster string, view uint64) uint64 {
 func (s *service) Waiting() string {
 	s.shell.mu.Lock()
 	defer s.shell.mu.Unlock()
-	if s.shell.status.Waiting == "" && !s.shell.warm.Load() {
+	if s.shell.status.Waiting == "" && !s.shell.startupDone.Load() {
 		return "this node has just started, and knows no primary of some shards yet"
 	}
 	return s.shell.status.Waiting
 }
 
 // Receive takes a packet of another node's service.
-func (s *service) Receive(from member.Node, payload []byte) { s.shell.put(packet{from, payload}) }
+func (s *service) Receive(from member.Node, payload []byte) {
+	s.shell.put(controlPacket{from, payload})
+}
 
 // SendFailed needs no answer: what matters is sent again.
 func (s *service) SendFailed(member.Node, []byte, error) {}
@@ -300,8 +302,7 @@ func (s *service) SendFailed(member.Node, []byte, error) {}
 // Leaving hands the shards over.
 func (s *service) Leaving() { s.shell.put(leaving{}) }
 
-// Fenced lets go on what waits when the lease is back. Each message is checked
-// against the clock, so there is nothing to pause.
+// Fenced does nothing: the lease is checked for each message, so there is nothing to pause.
 func (s *service) Fenced(bool) {}
 
 // Tick looks after the messages that wait.

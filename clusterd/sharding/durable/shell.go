@@ -31,40 +31,40 @@ type shell struct {
 	disk   *disk // nil unless host
 	quit   chan struct{}
 	ended  chan struct{}
-	locals []local
+	locals []localShard
 
 	protocol atomic.Uint32 // the version of the cluster's protocol whose records may be stored here; the goroutine writes
 
 	leases
-	shown
+	published
 
 	// Owned by the goroutine.
 	runs
-	layout         layout
-	stored         []groups.Stored // until there is a machine
-	unread         []groups.Broken // of these, whose snapshots cannot be read
-	machine        *groups.Machine // nil until the store is founded
-	wake           time.Time       // when its Tick is due
-	retired        bool            // it was ended, and what it knows of the store is old
-	duplicate      bool            // another member uses a store of the same id
-	muted          time.Time       // when to look whether the disk is well again
-	snapshotWrites sync.WaitGroup  // snapshots that are being written
-	membership     membership
-	bootstrap      bootstrap
-	recovery       recovery
-	planner        planner
-	health         health
-	leaving        leave
-	beat           time.Time // when the shell's own timer is due
-	startEnds      time.Time // when to stop waiting for the first primaries
+	layout          layout
+	stored          []groups.Stored // until there is a machine
+	unreadable      []groups.Broken // of these, whose snapshots cannot be read
+	machine         *groups.Machine // nil until the store has its identity
+	wake            time.Time       // when its Tick is due
+	shardsStopped   bool            // the machine was stopped, and cannot start again in this process
+	duplicate       bool            // another member uses a store of the same id
+	stallRecheck    time.Time       // when to look whether the disk is well again
+	snapshotWrites  sync.WaitGroup  // snapshots that are being written
+	membership      membership
+	bootstrap       bootstrap
+	recovery        recovery
+	planner         planner
+	health          health
+	leaving         leave
+	nextPeriodic    time.Time // when the shell's own timer is due
+	startupDeadline time.Time // when to stop waiting for the first primaries
 }
 
 // leases are what homes ask before they handle or answer anything. Any goroutine.
 type leases struct {
-	base  time.Time
-	ends  []atomic.Int64 // by shard: of its lease, after base; 0 = none
-	tight []atomic.Bool  // by shard that this node leads: its disks are full
-	shut  []atomic.Bool  // the same: most of them take nothing at all
+	base     time.Time
+	ends     []atomic.Int64 // by shard: of its lease, after base; 0 = none
+	diskFull []atomic.Bool  // by shard that this node leads: its disks are full
+	readOnly []atomic.Bool  // the same: most of them refuse every write
 }
 
 // mayServe reports whether the lease of a shard that this node leads holds now.
@@ -73,26 +73,26 @@ func (l *leases) mayServe(shard int) bool {
 }
 
 // isFull tells whether the disks of a shard that this node leads have no room.
-func (l *leases) isFull(shard int) bool { return l.tight[shard].Load() }
+func (l *leases) isFull(shard int) bool { return l.diskFull[shard].Load() }
 
-// isShut tells whether they do not even take what deletes.
-func (l *leases) isShut(shard int) bool { return l.shut[shard].Load() }
+// isReadOnly reports whether they refuse even deletions.
+func (l *leases) isReadOnly(shard int) bool { return l.readOnly[shard].Load() }
 
-// shown is what users ask for. Any goroutine.
-type shown struct {
-	gauge atomic.Pointer[gauge] // what the disk is like, nil if nobody has looked
-	warm  atomic.Bool           // the wait for the first primaries is over
+// published is the state that other goroutines read.
+type published struct {
+	diskStats   atomic.Pointer[diskStats] // nil before the first measurement
+	startupDone atomic.Bool               // the wait for the first primaries is over
 
-	mu     sync.Mutex
-	rows   []groups.Row      // by shard; under mu
-	lost   []time.Time       // by shard: since when this node is its last known primary, and leads it no more; under mu
-	wishes []uint64          // by shard: the planned primary, 0 = none; under mu
-	names  map[uint64]string // addresses by id; under mu
-	status Status            // under mu
+	mu               sync.Mutex
+	rows             []groups.Row      // by shard; under mu
+	lost             []time.Time       // by shard: since when this node is its last known primary, and leads it no more; under mu
+	plannedPrimaries []uint64          // by shard: the planned primary, 0 = none; under mu
+	addresses        map[uint64]string // addresses by id; under mu
+	status           Status            // under mu
 }
 
-// local is a shard on this node.
-type local struct {
+// localShard is a shard on this node.
+type localShard struct {
 	replica atomic.Pointer[replica] // nil: none here
 	home    *home                   // made when this node is first its primary
 
@@ -100,27 +100,27 @@ type local struct {
 	role     groups.RoleChange
 	run      uint64               // what the home runs; 0 = nothing
 	lastRun  uint64               // that began here
-	open     int                  // proposals without an Ack
+	unacked  int                  // proposals without an Ack
 	own      []*durablepb.Command // of the run, in the log and not yet applied
-	closing  bool                 // a proposal was refused: the run ends when open is 0
-	told     progress
-	planned  []uint64   // who is to have a replica, by the newest plan
-	row      groups.Row // that was made known last as this node's own
-	applied  uint64     // index of the newest command
-	incoming *incoming  // nil: no snapshot is on its way here
-	handling *Context   // what a behavior had at the last beat
-	since    time.Time  // it has had that
+	closing  bool                 // a proposal was refused: the run ends when unacked is 0
+	progress progress
+	planned  []uint64          // who is to have a replica, by the newest plan
+	row      groups.Row        // that was made known last as this node's own
+	applied  uint64            // index of the newest command
+	incoming *incomingSnapshot // nil: no snapshot is on its way here
+	handling *Context          // the call that was in progress at the last check
+	since    time.Time         // when that call was first seen
 }
 
 func newShell(svc *service, host bool) (*shell, error) {
 	n := svc.cfg.Shards
 	sh := &shell{
 		svc: svc, host: host, inbox: inbox.New(), quit: make(chan struct{}), ended: make(chan struct{}),
-		locals:  make([]local, n),
-		leases:  leases{base: time.Now(), ends: make([]atomic.Int64, n), tight: make([]atomic.Bool, n), shut: make([]atomic.Bool, n)},
-		shown:   shown{rows: make([]groups.Row, n), lost: make([]time.Time, n), wishes: make([]uint64, n)},
-		runs:    runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
-		planner: planner{sets: svc.numberedShards(), departed: map[uint64]bool{}}, layout: layout{map[uint32]snapshotID{}},
+		locals:    make([]localShard, n),
+		leases:    leases{base: time.Now(), ends: make([]atomic.Int64, n), diskFull: make([]atomic.Bool, n), readOnly: make([]atomic.Bool, n)},
+		published: published{rows: make([]groups.Row, n), lost: make([]time.Time, n), plannedPrimaries: make([]uint64, n)},
+		runs:      runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
+		planner:   planner{sets: svc.numberedShards(), departed: map[uint64]bool{}}, layout: layout{map[uint32]snapshotID{}},
 
 		membership: newMembership(),
 	}
@@ -129,7 +129,7 @@ func newShell(svc *service, host bool) (*shell, error) {
 			return nil, err
 		}
 		sh.bootstrap.keepsData = svc.node.KeepsData
-		sh.status.Waiting, sh.bootstrap.short = "it has not counted the other nodes yet", true
+		sh.status.Waiting, sh.bootstrap.tooFewHosts = "it has not counted the other nodes yet", true
 	}
 	return sh, nil
 }
@@ -149,7 +149,7 @@ func (sh *shell) open() error {
 		return err
 	}
 	if l.node == 0 {
-		l.node = drawID()
+		l.node = randomID()
 		if err := writeNow(s, store.Put(keyNode, nodeID(l.node))); err != nil {
 			return err
 		}
@@ -163,24 +163,24 @@ func (sh *shell) open() error {
 	}
 	sh.self, sh.layout, sh.stored, sh.bootstrap.identity = l.node, l.layout, l.stored, l.identity
 	for _, st := range l.stored {
-		if err := sh.revive(st); err != nil { // the other shards have no part in it
-			sh.unread = append(sh.unread, groups.Broken{Shard: st.Shard, Err: err})
+		if err := sh.loadSnapshot(st); err != nil { // the other shards have no part in it
+			sh.unreadable = append(sh.unreadable, groups.Broken{Shard: st.Shard, Err: err})
 		}
 	}
 	return nil
 }
 
-// revive gives a shard the state of its stored snapshot.
-func (sh *shell) revive(st groups.Stored) error {
+// loadSnapshot gives a shard the state of its stored snapshot.
+func (sh *shell) loadSnapshot(st groups.Stored) error {
 	if int(st.Shard) >= len(sh.locals) || st.Snapshot.Index == 0 {
 		return nil // it was destroyed
 	}
 	return sh.install(groups.Install{Shard: st.Shard, SnapshotMeta: st.Snapshot})
 }
 
-// drawID draws the id of a store: neither 0 nor one of the numbers that Raft keeps
+// randomID draws the id of a store: neither 0 nor one of the numbers that Raft keeps
 // for itself.
-func drawID() uint64 {
+func randomID() uint64 {
 	var b [8]byte
 	crand.Read(b[:]) // never fails
 	return binary.BigEndian.Uint64(b[:])&(1<<62-1) | 1
@@ -189,7 +189,7 @@ func drawID() uint64 {
 // start begins to run, once the node has all its services.
 func (sh *shell) start() {
 	if sh.host {
-		sh.disk = newDisk(sh.svc.cfg.Store, sh.diskFault, sh.look)
+		sh.disk = newDisk(sh.svc.cfg.Store, sh.diskFault, sh.publishDiskStats)
 	}
 	go sh.loop()
 }
@@ -215,67 +215,66 @@ func (sh *shell) loop() {
 		case <-sh.inbox.Ready():
 		case <-timer.C:
 		}
-		runtime.Gosched() // who is about to propose shares the packets and the write
+		runtime.Gosched() // homes that are about to propose then share the packets and the write
 		for _, item := range sh.inbox.Take() {
 			sh.step(time.Now(), item)
 		}
 		now := time.Now()
 		sh.tick(now)
-		sh.pump(now)
+		sh.drainReady(now)
 		sh.publishLeases()
-		timer.Reset(max(0, sh.next().Sub(now)))
+		timer.Reset(max(0, sh.nextWake().Sub(now)))
 	}
 }
 
 // step dispatches one item of the inbox.
 func (sh *shell) step(now time.Time, item any) {
 	switch in := item.(type) {
-	case viewed:
-		sh.follow(now, in)
-	case packet:
-		sh.receive(now, in)
-	case data:
+	case viewChanged:
+		sh.handleView(now, in)
+	case controlPacket:
+		sh.handleControl(now, in)
+	case groupPacket:
 		sh.input(now, groups.Receive{From: in.from, Data: in.payload})
 	case proposal:
-		sh.offer(now, in)
-	case written:
+		sh.handleProposal(now, in)
+	case batchWritten:
 		sh.input(now, groups.Persisted{Batch: in.batch})
-	case gauge:
-		sh.gauged(now, in)
+	case diskStats:
+		sh.handleDiskStats(now, in)
 	case snapshotWritten:
 		sh.input(now, groups.SnapshotReady{Shard: in.shard, Index: in.index, Size: in.size})
 	case identityWritten:
 		in.answer()
-	case yielded:
+	case dataGivenUp:
 		sh.bootstrap.giveUp(in)
-	case told:
+	case protocolWritten:
 		sh.protocol.Store(max(sh.protocol.Load(), in.protocol))
-	case moving:
-		in.done <- sh.move(now, in)
+	case transferRequest:
+		in.done <- sh.handleTransfer(now, in)
 	case leaving:
-		sh.leaving = leave{asked: true, view: sh.membership.view}
-		sh.beat = now
+		sh.leaving = leave{requested: true, view: sh.membership.view}
+		sh.nextPeriodic = now
 	case removed:
-		sh.leaving, sh.planner.seen = leave{}, 0
-		sh.forget(0) // the next cluster may be another one, with other data
+		sh.leaving, sh.planner.seenView = leave{}, 0
+		sh.forgetRows(0) // the next cluster may be another one, with other data
 		sh.membership.forgetLeaves()
 	}
 }
 
-// mute reports whether this node is as good as dead for its groups: its disk has
-// refused a write for the time of a lease, or hangs. It keeps silent then, so that the shards it
-// leads get other primaries, and goes on when the disk is well. If only room is missing,
-// the groups know, and the node goes on to support those that lead.
-func (sh *shell) mute() bool {
-	return sh.disk != nil && !sh.health.mine.refuses && sh.disk.stuck(sh.svc.timing.LeaseFor)
+// diskStalled reports whether the disk hangs, or has failed for the time of a lease. The node then drops
+// out of its groups until the disk recovers, so that its shards get other primaries. A disk that is
+// only full does not count: the groups know of it, and the node still supports their leaders.
+func (sh *shell) diskStalled() bool {
+	return sh.disk != nil && !sh.health.local.refuses && sh.disk.stuck(sh.svc.timing.LeaseFor)
 }
 
-// input gives the machine an input. What it refuses of packets is noise.
+// input steps the machine. A refused input is only logged.
 func (sh *shell) input(now time.Time, in groups.Input) {
 	if sh.machine == nil {
 		return
 	}
-	if _, packet := in.(groups.Receive); packet && sh.mute() {
+	if _, packet := in.(groups.Receive); packet && sh.diskStalled() {
 		return
 	}
 	if err := sh.machine.Step(now, in); err != nil {
@@ -286,33 +285,33 @@ func (sh *shell) input(now time.Time, in groups.Input) {
 // tick does what is due.
 func (sh *shell) tick(now time.Time) {
 	if sh.machine != nil && !sh.wake.IsZero() && !now.Before(sh.wake) {
-		if sh.mute() {
-			sh.muted = now.Add(sh.svc.timing.Heartbeat)
+		if sh.diskStalled() {
+			sh.stallRecheck = now.Add(sh.svc.timing.Heartbeat)
 		} else {
 			sh.machine.Tick(now)
 		}
 	}
 	sh.retryRuns(now)
 	sh.awaitPrimaries(now)
-	if !now.Before(sh.beat) {
-		sh.beat = now.Add(sh.svc.timing.Retry)
+	if !now.Before(sh.nextPeriodic) {
+		sh.nextPeriodic = now.Add(sh.svc.timing.Retry)
 		sh.bootstrapStep(now)
-		sh.recover(now)
-		sh.tellLag()
-		sh.spread(now)
-		sh.tellHealth(now)
-		sh.tellWaiting(now)
+		sh.checkRecovery(now)
+		sh.publishLag()
+		sh.rebroadcastIfDue(now)
+		sh.reportHealth(now)
+		sh.warnBlocked(now)
 		sh.replan(now)
 		sh.reportDrained()
 	}
 }
 
-func (sh *shell) next() time.Time {
-	next := sh.beat
+func (sh *shell) nextWake() time.Time {
+	next := sh.nextPeriodic
 	if sh.machine != nil && !sh.wake.IsZero() && sh.wake.Before(next) {
 		next = sh.wake
-		if next.Before(sh.muted) {
-			next = sh.muted
+		if next.Before(sh.stallRecheck) {
+			next = sh.stallRecheck
 		}
 	}
 	if len(sh.unhealthy) > 0 && sh.recheck.Before(next) {
@@ -321,19 +320,19 @@ func (sh *shell) next() time.Time {
 	return next
 }
 
-// publishLeases lets the homes know how long they may act, and lets go on what has
-// waited for a lease.
+// publishLeases tells the homes how long they may act, and resumes the messages that have waited
+// for a lease.
 func (sh *shell) publishLeases() {
-	if len(sh.moved) == 0 {
+	if len(sh.leaseChanged) == 0 {
 		return
 	}
 	now := int64(time.Since(sh.base))
-	for _, shard := range sh.moved {
+	for _, shard := range sh.leaseChanged {
 		if l := &sh.locals[shard]; l.run == 0 || l.closing {
 			continue
 		}
-		sh.tight[shard].Store(!sh.machine.Roomy(uint32(shard)))
-		sh.shut[shard].Store(!sh.machine.Writable(uint32(shard)))
+		sh.diskFull[shard].Store(!sh.machine.Roomy(uint32(shard)))
+		sh.readOnly[shard].Store(!sh.machine.Writable(uint32(shard)))
 		_, end := sh.machine.Lease(uint32(shard))
 		until := int64(0)
 		if !end.IsZero() {
@@ -343,7 +342,7 @@ func (sh *shell) publishLeases() {
 			sh.svc.groups.Resume(shard)
 		}
 	}
-	sh.moved = sh.moved[:0]
+	sh.leaseChanged = sh.leaseChanged[:0]
 }
 
 // stop ends the goroutines, if they were started, and closes the store.
@@ -380,32 +379,32 @@ func (sh *shell) diskFault(err error) {
 // span is the slots of a shard.
 func (sh *shell) span() int { return slots.Count / sh.svc.cfg.Shards }
 
-func (sh *shell) first(shard int) uint16 { return uint16(shard * sh.span()) }
+func (sh *shell) firstSlot(shard int) uint16 { return uint16(shard * sh.span()) }
 
 // openMachine starts the groups of what is stored.
 func (sh *shell) openMachine(now time.Time, ch *durablepb.Charter) error {
 	t := sh.svc.timing
 	_, volatile := sh.svc.cfg.Store.(store.Volatile)
 	m, err := groups.New(groups.Config{
-		Self: sh.self, Boot: sh.svc.sys.UID(), Shards: sh.svc.cfg.Shards, Seed: drawID(),
+		Self: sh.self, Boot: sh.svc.sys.UID(), Shards: sh.svc.cfg.Shards, Seed: randomID(),
 		Standby: sh.svc.cfg.Standby, Copied: sh.recovery.copied, Volatile: volatile,
 		Timing: groups.Timing{
 			Beat: t.Heartbeat, Lease: t.LeaseFor, LeaseOfOthers: t.LeaseOfOthers, Drift: t.Drift, Patience: t.Accuse,
 		},
-		Limits: groups.Limits{CommandBytes: maxCommand, OpenBytes: 4 * maxFlightBytes, Open: 2 * maxFlight},
+		Limits: groups.Limits{CommandBytes: maxCommand, OpenBytes: 4 * maxInflightBytes, Open: 2 * maxInflight},
 	}, sh.stored)
 	if err != nil {
 		return err
 	}
 	sh.machine = m
 	m.Tick(now) // its clock begins
-	sh.input(now, sh.health.mine.tell())
-	for _, b := range sh.unread {
+	sh.input(now, sh.health.local.forGroups())
+	for _, b := range sh.unreadable {
 		sh.input(now, b)
 	}
 	have := map[uint32]bool{}
 	for _, st := range sh.stored {
-		sh.resized(now, st.Shard)
+		sh.reportSize(now, st.Shard)
 		have[st.Shard] = true
 	}
 	sh.stored = nil

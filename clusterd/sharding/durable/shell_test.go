@@ -33,7 +33,7 @@ func newStillShell(t *testing.T, s store.Store) *shell {
 // writeAll carries out what is queued for the disk.
 func (sh *shell) writeAll(t *testing.T) {
 	t.Helper()
-	for jobs := sh.disk.take(); len(jobs) > 0; jobs = sh.disk.take() {
+	for jobs := sh.disk.nextBatch(); len(jobs) > 0; jobs = sh.disk.nextBatch() {
 		for _, j := range jobs {
 			if err := sh.disk.store.Apply(j.ops, j.sync); err != nil {
 				t.Fatal(err)
@@ -54,7 +54,7 @@ func TestSnapshotUnderWayStaysReadable(t *testing.T) {
 	take(10, "old")
 	take(20, "new")
 	for index, want := range map[uint64]string{10: "old", 20: "new"} { // order: each is for itself
-		if got, err := sh.piece(groups.SnapshotRead{Index: index, Max: 100}); err != nil || string(got) != want {
+		if got, err := sh.readSnapshotPart(groups.SnapshotRead{Index: index, Max: 100}); err != nil || string(got) != want {
 			t.Errorf("snapshot %d: got %q, %v, want %q", index, got, err, want)
 		}
 	}
@@ -72,7 +72,7 @@ func TestInstallBeforeTheNext(t *testing.T) {
 		if index == 20 {
 			rd.Installs = []groups.Install{{SnapshotMeta: groups.SnapshotMeta{Index: 10, Size: size}}}
 		}
-		sh.carryOut(sh.base, rd)
+		sh.handleReady(sh.base, rd)
 		sh.writeAll(t)
 	}
 	if r := sh.replica(0); r == nil || r.run != 7 || len(sh.status.Failed) > 0 {
@@ -89,13 +89,13 @@ func TestOneSnapshotOfAnIndex(t *testing.T) {
 	meta := groups.SnapshotMeta{Index: 10, Size: uint64(len(data))}
 	sh.write(groups.Ready{Batch: 1, Writes: []groups.Write{{Part: &groups.StagedPart{Index: 10, Data: data}}, {Install: &meta}}})
 	sh.writeAll(t)
-	sh.carryOut(sh.base, groups.Ready{
+	sh.handleReady(sh.base, groups.Ready{
 		Installs:  []groups.Install{{SnapshotMeta: meta}},
 		Snapshots: []groups.SnapshotRequest{{Index: 5}}, // asked for before it came
 	})
 	sh.snapshotWrites.Wait()
 	sh.writeAll(t)
-	if got, err := sh.piece(groups.SnapshotRead{Index: 10, Max: 100}); err != nil || !bytes.Equal(got, data) {
+	if got, err := sh.readSnapshotPart(groups.SnapshotRead{Index: 10, Max: 100}); err != nil || !bytes.Equal(got, data) {
 		t.Errorf("the snapshot that others are sent is now %x, %v, want %x", got, err, data)
 	}
 }
@@ -118,12 +118,12 @@ func TestUnreadableReplicaStops(t *testing.T) {
 			if err := m.Step(sh.base, groups.Create{Group: 1, Members: []uint64{sh.self, sh.self + 1}}); err != nil {
 				t.Fatal(err)
 			}
-			sh.pump(sh.base)
+			sh.drainReady(sh.base)
 			if sh.locals[0].role.Role != groups.Replica {
 				t.Fatalf("role %d, want a replica", sh.locals[0].role.Role)
 			}
-			sh.carryOut(sh.base, rd)
-			sh.pump(sh.base)
+			sh.handleReady(sh.base, rd)
+			sh.drainReady(sh.base)
 			if l := &sh.locals[0]; l.role.Role != groups.None || l.replica.Load() != nil || len(sh.status.Failed) != 1 {
 				t.Errorf("role %d, failed %v, want a replica that was stopped", l.role.Role, sh.status.Failed)
 			}
@@ -170,8 +170,8 @@ func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 	sh.membership.byID, sh.membership.present = map[uint64]host{other: {node: member.Node{Address: "a:1"}}}, map[string]bool{"a:1": true}
 	var serves []bool
 	link := inlet{func(string, any) { serves = append(serves, sh.mayServe(0)) }}
-	sh.svc.sys.Proto().ProcessRegistry.Add(link, groupPrefix+shownID(other)+"/"+shownID(sh.self))
-	sh.pump(now)
+	sh.svc.sys.Proto().ProcessRegistry.Add(link, groupPrefix+formatID(other)+"/"+formatID(sh.self))
+	sh.drainReady(now)
 	if len(serves) != 1 || serves[0] {
 		t.Errorf("the home may serve as each packet leaves: got %v, want one packet and no lease", serves)
 	}
@@ -181,7 +181,7 @@ func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 // replicas would skip the commands of a run with a lower number, though they are acknowledged.
 func TestManyRunsInOneTerm(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
-	h := &home{svc: sh.svc, news: news{told: true}} // nobody reads them but this test
+	h := &home{svc: sh.svc, updates: updates{notified: true}} // nobody reads them but this test
 	l, rep := &sh.locals[0], newReplica(0, sh.span())
 	l.replica.Store(rep)
 	l.home, l.role = h, groups.RoleChange{Role: groups.Primary, Term: 2}
@@ -190,9 +190,9 @@ func TestManyRunsInOneTerm(t *testing.T) {
 		if !rep.commit(&durablepb.Command{Run: l.run, Seq: 1}) {
 			t.Fatalf("the first command of run %d is skipped", n)
 		}
-		l.run, h.news.turns, sh.moved = 0, h.news.turns[:0], sh.moved[:0]
+		l.run, h.updates.runChanges, sh.leaseChanged = 0, h.updates.runChanges[:0], sh.leaseChanged[:0]
 	}
-	sh.locals[0] = local{home: h, role: groups.RoleChange{Role: groups.Primary, Term: 3}} // as on the next primary
+	sh.locals[0] = localShard{home: h, role: groups.RoleChange{Role: groups.Primary, Term: 3}} // as on the next primary
 	l.replica.Store(rep)
 	if sh.beginRun(0); !rep.commit(&durablepb.Command{Run: l.run, Seq: 1}) {
 		t.Error("the first command of the next term is skipped")
@@ -204,8 +204,8 @@ func TestManyRunsInOneTerm(t *testing.T) {
 func TestFaultAfterASnapshotWasGivenUp(t *testing.T) {
 	var told error
 	d := &disk{
-		store: &store.Memory{Fault: func([]store.Op, bool) error { return store.ErrFull }},
-		fault: func(err error) { told = err }, look: func(gauge) {}, quit: make(chan struct{}),
+		store:   &store.Memory{Fault: func([]store.Op, bool) error { return store.ErrFull }},
+		onFault: func(err error) { told = err }, onStats: func(diskStats) {}, quit: make(chan struct{}),
 	}
 	close(d.quit)
 	if d.write([]job{{fail: func() {}}, {sync: true}}); !errors.Is(told, store.ErrFull) {
@@ -218,22 +218,22 @@ func TestFaultAfterASnapshotWasGivenUp(t *testing.T) {
 // not begin before they are in there.
 func TestNextRunKnowsWhatWasAccepted(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
-	h := &home{svc: sh.svc, news: news{told: true}} // nobody reads them but this test
+	h := &home{svc: sh.svc, updates: updates{notified: true}} // nobody reads them but this test
 	l := &sh.locals[0]
 	l.replica.Store(newReplica(0, sh.span()))
 	l.home, l.role, l.run = h, groups.RoleChange{Role: groups.Primary, Term: 2}, 9
-	l.told = progress{accepted: 2}
+	l.progress = progress{accepted: 2}
 	sh.closeRun(sh.base, 0)
 	sh.retryRuns(sh.base.Add(recheckAfter))
 	for seq := range uint64(2) {
-		if len(h.news.turns) > 0 {
-			t.Fatalf("with %d of 2 commands applied: %+v", seq, h.news.turns)
+		if len(h.updates.runChanges) > 0 {
+			t.Fatalf("with %d of 2 commands applied: %+v", seq, h.updates.runChanges)
 		}
-		sh.carryOut(sh.base, groups.Ready{Applies: []groups.Apply{{Index: 5 + seq, Data: command(9, seq+1, "a", "b")}}})
+		sh.handleReady(sh.base, groups.Ready{Applies: []groups.Apply{{Index: 5 + seq, Data: command(9, seq+1, "a", "b")}}})
 	}
 	sh.retryRuns(sh.base.Add(2 * recheckAfter))
-	if n := len(h.news.turns); n != 2 || h.news.turns[1].run == 0 {
-		t.Errorf("turns of the home: got %+v, want an end and a begin", h.news.turns)
+	if n := len(h.updates.runChanges); n != 2 || h.updates.runChanges[1].run == 0 {
+		t.Errorf("turns of the home: got %+v, want an end and a begin", h.updates.runChanges)
 	}
 }
 
@@ -259,11 +259,11 @@ func TestTransferToWhoHasNoReplica(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
 	sh.membership.hosts = []host{{id: sh.self, node: member.Node{Address: "a:1"}}, {id: 7, node: member.Node{Address: "b:1"}}}
 	sh.rows[0] = groups.Row{Index: 1, Primary: sh.self, Replicas: []uint64{sh.self}}
-	if err := sh.move(sh.base, moving{to: "b:1"}); !errors.Is(err, ErrNoReplica) {
+	if err := sh.handleTransfer(sh.base, transferRequest{to: "b:1"}); !errors.Is(err, ErrNoReplica) {
 		t.Errorf("got %v, want ErrNoReplica", err)
 	}
 	sh.rows[0].Learners = []uint64{7}
-	if err := sh.move(sh.base, moving{to: "b:1"}); err != nil {
+	if err := sh.handleTransfer(sh.base, transferRequest{to: "b:1"}); err != nil {
 		t.Errorf("to one that is being filled: %v", err)
 	}
 }
@@ -281,7 +281,7 @@ func TestStopEndsWithItsContext(t *testing.T) {
 	}}
 	sh := newStillShell(t, s)
 	hangs.Store(true)
-	sh.disk = newDisk(s, sh.diskFault, sh.look)
+	sh.disk = newDisk(s, sh.diskFault, sh.publishDiskStats)
 	sh.disk.put(job{sync: true})
 	<-begun
 	ctx, cancel := context.WithCancel(t.Context())
@@ -316,7 +316,7 @@ func TestUnreadableSnapshotStopsOneShard(t *testing.T) {
 		t.Fatal(err)
 	}
 	sh.machine.Tick(sh.base.Add(time.Minute)) // its only voter would lead
-	sh.pump(sh.base.Add(time.Minute))
+	sh.drainReady(sh.base.Add(time.Minute))
 	if l := &sh.locals[0]; l.role.Role != groups.None || len(sh.status.Failed) != 1 {
 		t.Errorf("role %d, failed %v, want a replica that was stopped", l.role.Role, sh.status.Failed)
 	}

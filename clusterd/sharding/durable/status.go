@@ -54,8 +54,8 @@ func StatusOf(n *clusterd.Node) (Status, error) {
 	s.shell.mu.Lock()
 	defer s.shell.mu.Unlock()
 	st := s.shell.status
-	if g := s.shell.gauge.Load(); g != nil {
-		st.Space, st.Full, st.WriteTime, st.SlowWrites = g.space, g.room == full, g.write, g.slow
+	if g := s.shell.diskStats.Load(); g != nil {
+		st.Space, st.Full, st.WriteTime, st.SlowWrites = g.space, g.fullness == full, g.writeLatency, g.slow
 	}
 	return st, nil
 }

@@ -16,16 +16,16 @@ import (
 // holds, and in one epoch the one of the later configuration. It is only a hint:
 // a message that went by an old row is sent on, and a primary is one by its lease alone.
 
-// spreadEvery is after how long a primary tells its rows again.
-const spreadEvery = 2 * time.Second
+// rowBroadcastInterval is after how long a primary tells its rows again.
+const rowBroadcastInterval = 2 * time.Second
 
 // newer reports whether a row replaces another one.
 func newer(a, b groups.Row) bool {
 	return a.Epoch > b.Epoch || a.Epoch == b.Epoch && (a.Index > b.Index || a.Index == b.Index && b.Primary == 0 && a.Primary != 0)
 }
 
-// learn takes over rows, and makes known those that are this node's own.
-func (sh *shell) learn(rows []groups.Row, own bool) {
+// mergeRows merges rows into the table, and broadcasts the changed ones if they are this node's own.
+func (sh *shell) mergeRows(rows []groups.Row, own bool) {
 	var changed []groups.Row
 	sh.mu.Lock()
 	for _, r := range rows {
@@ -39,14 +39,14 @@ func (sh *shell) learn(rows []groups.Row, own bool) {
 	}
 	sh.mu.Unlock()
 	for _, r := range changed {
-		sh.direct(int(r.Shard))
+		sh.updateRoute(int(r.Shard))
 	}
 	if own && len(changed) > 0 {
-		sh.tellRows(changed)
+		sh.broadcastRows(changed)
 	}
 }
 
-func (sh *shell) learnRows(in *durablepb.Rows) {
+func (sh *shell) handleRows(in *durablepb.Rows) {
 	rows := make([]groups.Row, 0, len(in.GetRows()))
 	for _, r := range in.GetRows() {
 		if len(r.GetReplicas())+len(r.GetLearners()) > 64 {
@@ -58,12 +58,12 @@ func (sh *shell) learnRows(in *durablepb.Rows) {
 		}
 		rows = append(rows, row)
 	}
-	sh.learn(rows, false)
+	sh.mergeRows(rows, false)
 }
 
-// forget drops the rows whose primary is a store that is foreign; 0 is all. Their epochs
+// forgetRows drops the rows whose primary is a store that is foreign; 0 is all. Their epochs
 // are those of other groups, and may be higher than what this cluster's have for long.
-func (sh *shell) forget(id uint64) {
+func (sh *shell) forgetRows(id uint64) {
 	for shard := range sh.locals {
 		l, row := &sh.locals[shard], groups.Row{}
 		if _, leads := sh.lead[shard]; leads {
@@ -80,13 +80,13 @@ func (sh *shell) forget(id uint64) {
 		case l.run != 0 && !l.closing:
 			sh.svc.groups.Direct(shard, sh.node(sh.self), l.role.Term, l.home)
 		default:
-			sh.direct(shard)
+			sh.updateRoute(shard)
 		}
 	}
 }
 
-// tellRows makes rows known to all members.
-func (sh *shell) tellRows(rows []groups.Row) {
+// broadcastRows makes rows known to all members.
+func (sh *shell) broadcastRows(rows []groups.Row) {
 	out := &durablepb.Rows{}
 	for _, r := range rows {
 		out.Rows = append(out.Rows, &durablepb.Row{
@@ -95,24 +95,24 @@ func (sh *shell) tellRows(rows []groups.Row) {
 		})
 	}
 	for _, m := range sh.membership.members {
-		sh.post(m, &durablepb.Packet{Body: &durablepb.Packet_Rows{Rows: out}})
+		sh.sendControl(m, &durablepb.Packet{Body: &durablepb.Packet_Rows{Rows: out}})
 	}
 }
 
-// spread tells this node's own rows again from time to time, since those who missed
+// rebroadcastIfDue tells this node's own rows again from time to time, since those who missed
 // them have nobody else to ask.
-func (sh *shell) spread(now time.Time) {
-	if now.Before(sh.planner.spread) {
+func (sh *shell) rebroadcastIfDue(now time.Time) {
+	if now.Before(sh.planner.nextRowBroadcast) {
 		return
 	}
-	sh.planner.spread = now.Add(spreadEvery)
-	sh.spreadAll()
+	sh.planner.nextRowBroadcast = now.Add(rowBroadcastInterval)
+	sh.broadcastOwnRows()
 	if sh.status.Fault == ErrForeignStore {
-		sh.tellForeign()
+		sh.broadcastForeign()
 	}
 }
 
-func (sh *shell) spreadAll() {
+func (sh *shell) broadcastOwnRows() {
 	var own []groups.Row
 	sh.mu.Lock()
 	for shard, r := range sh.rows {
@@ -122,13 +122,13 @@ func (sh *shell) spreadAll() {
 	}
 	sh.mu.Unlock()
 	if len(own) > 0 {
-		sh.tellRows(own)
+		sh.broadcastRows(own)
 	}
 }
 
-// direct sends a shard's messages to its primary: by what its group says, if there
+// updateRoute sends a shard's messages to its primary: by what its group says, if there
 // is a replica here, and by the table, whichever is newer.
-func (sh *shell) direct(shard int) {
+func (sh *shell) updateRoute(shard int) {
 	l := &sh.locals[shard]
 	sh.mu.Lock()
 	epoch, id := sh.rows[shard].Epoch, sh.rows[shard].Primary
@@ -136,7 +136,7 @@ func (sh *shell) direct(shard int) {
 	if l.run != 0 && epoch <= l.role.Term {
 		return // it is here; with a disk that is stuck this node hears last that it is not
 	}
-	if l.run != 0 && sh.mute() { // its group tells it nothing, and what its entities have begun must end
+	if l.run != 0 && sh.diskStalled() { // its group tells it nothing, and what its entities have begun must end
 		delete(sh.unhealthy, shard)
 		sh.endRun(shard)
 	}
@@ -150,9 +150,9 @@ func (sh *shell) direct(shard int) {
 	sh.svc.groups.Direct(shard, to, epoch, nil)
 }
 
-func (sh *shell) directAll() {
+func (sh *shell) updateRoutes() {
 	for shard := range sh.locals {
-		sh.direct(shard)
+		sh.updateRoute(shard)
 	}
 }
 
@@ -161,27 +161,27 @@ func (sh *shell) row(shard int) Row {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	r := sh.rows[shard]
-	out := Row{Shard: shard, First: sh.first(shard), Last: sh.first(shard) + uint16(sh.span()-1), Epoch: r.Epoch, Voters: len(r.Replicas), Filling: len(r.Learners)}
-	if !sh.orphaned(shard) {
-		out.Primary = sh.names[r.Primary]
+	out := Row{Shard: shard, First: sh.firstSlot(shard), Last: sh.firstSlot(shard) + uint16(sh.span()-1), Epoch: r.Epoch, Voters: len(r.Replicas), Filling: len(r.Learners)}
+	if !sh.lostPrimary(shard) {
+		out.Primary = sh.addresses[r.Primary]
 	}
 	for _, id := range r.Replicas {
-		if a := sh.names[id]; a != "" && (id != r.Primary || out.Primary == "") {
+		if a := sh.addresses[id]; a != "" && (id != r.Primary || out.Primary == "") {
 			out.Replicas = append(out.Replicas, a)
 		}
 	}
 	slices.Sort(out.Replicas)
-	if w := sh.wishes[shard]; w != 0 && w != r.Primary {
-		out.To = sh.names[w]
+	if w := sh.plannedPrimaries[shard]; w != 0 && w != r.Primary {
+		out.To = sh.addresses[w]
 	}
 	return out
 }
 
-// orphaned tells that this node was the primary, and that for long nobody took its place.
+// lostPrimary tells that this node was the primary, and that for long nobody took its place.
 // Callers hold the lock.
-func (sh *shell) orphaned(shard int) bool {
+func (sh *shell) lostPrimary(shard int) bool {
 	since := sh.lost[shard]
-	return !since.IsZero() && time.Since(since) >= orphanWait
+	return !since.IsZero() && time.Since(since) >= noPrimaryGrace
 }
 
 func (sh *shell) table() []Row {
@@ -199,7 +199,7 @@ func (sh *shell) transfer(ctx context.Context, shard int, to string) error {
 			return nil
 		}
 		done := make(chan error, 1)
-		sh.put(moving{shard, to, done})
+		sh.put(transferRequest{shard, to, done})
 		select {
 		case err := <-done:
 			if err != nil {
@@ -210,7 +210,7 @@ func (sh *shell) transfer(ctx context.Context, shard int, to string) error {
 		case <-sh.quit:
 			return ErrStopped
 		}
-		if err := sh.await(ctx, shard, to); err != nil {
+		if err := sh.awaitPrimary(ctx, shard, to); err != nil {
 			return err
 		}
 	}
@@ -219,8 +219,8 @@ func (sh *shell) transfer(ctx context.Context, shard int, to string) error {
 // transferPoll is how often transfer looks at the table.
 const transferPoll = 5 * time.Millisecond
 
-// await waits for a new primary for a while.
-func (sh *shell) await(ctx context.Context, shard int, to string) error {
+// awaitPrimary waits for a new primary for a while.
+func (sh *shell) awaitPrimary(ctx context.Context, shard int, to string) error {
 	timer := time.NewTicker(transferPoll)
 	defer timer.Stop()
 	for end := time.Now().Add(sh.svc.timing.Retry); time.Now().Before(end); {
@@ -238,8 +238,8 @@ func (sh *shell) await(ctx context.Context, shard int, to string) error {
 	return nil
 }
 
-// move passes a wish on to whoever plans.
-func (sh *shell) move(now time.Time, in moving) error {
+// handleTransfer checks a request and passes it to the coordinator.
+func (sh *shell) handleTransfer(now time.Time, in transferRequest) error {
 	coordinator, ok := sh.membership.coordinator()
 	sh.mu.Lock()
 	row := sh.rows[in.shard]
@@ -250,13 +250,13 @@ func (sh *shell) move(now time.Time, in moving) error {
 		case h.standby:
 			return ErrStandby
 		case row.Index > 0 && !slices.Contains(row.Replicas, h.id) && !slices.Contains(row.Learners, h.id):
-			return ErrNoReplica // nobody would follow that wish
+			return ErrNoReplica // the planner would ignore it
 		case coordinator.id == sh.self:
 			sh.planner.pin(in.shard, h.id)
 			sh.replan(now)
 			return nil
 		default:
-			sh.post(coordinator.node, &durablepb.Packet{Body: &durablepb.Packet_Move{Move: &durablepb.Move{Shard: uint32(in.shard), To: h.id}}})
+			sh.sendControl(coordinator.node, &durablepb.Packet{Body: &durablepb.Packet_Move{Move: &durablepb.Move{Shard: uint32(in.shard), To: h.id}}})
 			return nil
 		}
 	}

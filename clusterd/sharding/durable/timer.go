@@ -54,16 +54,16 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	if err != nil {
 		return fmt.Errorf("durable: timer: %w", err)
 	}
-	if err := c.roomFor(name); err != nil && !c.home.svc.cfg.without.bounds {
+	if err := c.checkTimerLimits(name); err != nil && !c.home.svc.cfg.without.bounds {
 		c.fault = err
 		return err
 	}
-	if e := c.entity; !e.up && e.backoff != nil { // in Started
+	if e := c.entity; !e.started && e.backoff != nil { // in Started
 		t = e.backoff.due(name, t)
 	}
-	c.home.armed++
-	c.arm(&durablepb.Timer{
-		Name: name, Due: nanos(t), Run: c.home.run, Seq: c.home.armed,
+	c.home.lastTimerSeq++
+	c.setTimer(&durablepb.Timer{
+		Name: name, Due: nanos(t), Run: c.home.run, Seq: c.home.lastTimerSeq,
 		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data,
 	})
 	return nil
@@ -72,14 +72,14 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 // errTimers is the ErrFull of an entity that has all its timers. That may last for ever.
 var errTimers = fmt.Errorf("%w: an entity has at most %d timers", ErrFull, maxTimers)
 
-// roomFor tells why the entity may not have a timer of a name, beside those that this message
-// leaves it; nil if it may.
-func (c *Context) roomFor(name string) error {
+// checkTimerLimits returns an error if setting this timer would exceed the limit of the entity or of its
+// shard.
+func (c *Context) checkTimerLimits(name string) error {
 	rec := c.entity.rec
-	if _, old := rec.timer(name); !old && c.home.rep.pending() >= maxPending {
+	if _, old := rec.timer(name); !old && c.home.rep.timerCount() >= maxPending {
 		return ErrFull
 	}
-	if rec.pending()+c.moreTimers >= maxTimers && !c.hasTimer(name) {
+	if rec.timerCount()+c.timerDelta >= maxTimers && !c.hasTimer(name) {
 		return errTimers
 	}
 	return nil
@@ -108,15 +108,15 @@ func nanos(t time.Time) int64 {
 }
 
 // Cancel removes the timer of a name, if there is one. Its message does not come any more.
-func (c *Context) Cancel(name string) { c.arm(&durablepb.Timer{Name: name}) }
+func (c *Context) Cancel(name string) { c.setTimer(&durablepb.Timer{Name: name}) }
 
-// arm notes the last word of this message on a name.
-func (c *Context) arm(t *durablepb.Timer) {
+// setTimer records that this message sets or cancels a timer. The last call for a name counts.
+func (c *Context) setTimer(t *durablepb.Timer) {
 	if c.hasTimer(t.GetName()) {
-		c.moreTimers--
+		c.timerDelta--
 	}
 	if t.GetSeq() != 0 {
-		c.moreTimers++
+		c.timerDelta++
 	}
 	c.timers = slices.DeleteFunc(c.timers, func(o *durablepb.Timer) bool { return o.GetName() == t.GetName() })
 	if _, known := c.entity.rec.timer(t.GetName()); known || t.GetSeq() != 0 {
@@ -131,8 +131,8 @@ var ErrNotFinalized = fmt.Errorf("%w: timers and messages to others need cluster
 // storesTimers is the version of the protocol that stores timers.
 const storesTimers = 2
 
-// timer is a stored one. But for its place it never changes. It is in the clock of its
-// replica, but while its message is being handled.
+// timer is a stored timer. Only its Place changes. It is in its replica's heap, except while it is
+// firing.
 type timer struct {
 	pqueue.Place
 	key      key
@@ -158,8 +158,8 @@ func (t *timer) size() int { return len(t.name) + len(t.msg.kind) + len(t.msg.da
 
 const timerCost = 128 // of a timer beside its texts
 
-// pending returns how many timers an entity has.
-func (r *record) pending() int {
+// timerCount returns how many timers an entity has.
+func (r *record) timerCount() int {
 	if r == nil {
 		return 0
 	}
@@ -178,8 +178,8 @@ func (r *record) timer(name string) (*timer, bool) {
 	return r.timers[i], true
 }
 
-// arm takes over what a change says of timers.
-func (r *record) arm(k key, list []*durablepb.Timer) {
+// applyTimers applies the timers that a change sets and cancels.
+func (r *record) applyTimers(k key, list []*durablepb.Timer) {
 	r.timers = slices.Clone(r.timers)
 	for _, t := range list {
 		i, known := slices.BinarySearchFunc(r.timers, t.GetName(), func(t *timer, name string) int { return cmp.Compare(t.name, name) })
@@ -200,118 +200,117 @@ func (t *timer) Before(o *timer) bool {
 	return cmp.Or(cmp.Compare(t.due, o.due), cmp.Compare(t.run, o.run), cmp.Compare(t.seq, o.seq)) < 0
 }
 
-// wind follows the change of an entity's timers. Callers hold the lock.
-func (r *replica) wind(before, after *record, names []*durablepb.Timer) {
+// updateTimers updates the heap after a change of an entity. Callers hold the lock.
+func (r *replica) updateTimers(before, after *record, names []*durablepb.Timer) {
 	if after == nil {
 		if before != nil {
 			for _, t := range before.timers {
-				r.unwind(t)
+				r.removeTimer(t)
 			}
 		}
 		return
 	}
 	for _, n := range names {
 		if old, ok := before.timer(n.GetName()); ok {
-			r.unwind(old)
+			r.removeTimer(old)
 		}
 		if t, ok := after.timer(n.GetName()); ok {
-			r.clock.Set(t)
+			r.timers.Set(t)
 		}
 	}
 }
 
-func (r *replica) unwind(t *timer) {
-	r.clock.Remove(t)
-	delete(r.rung, t)
+func (r *replica) removeTimer(t *timer) {
+	r.timers.Remove(t)
+	delete(r.firing, t)
 }
 
-// pending returns how many timers the shard has.
-func (r *replica) pending() int {
+// timerCount returns how many timers the shard has.
+func (r *replica) timerCount() int {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return r.clock.Len() + len(r.rung)
+	return r.timers.Len() + len(r.firing)
 }
 
-// ring takes the next timer out of the clock if it is due; else it returns when one will
-// be, zero for never.
-func (r *replica) ring(now time.Time) (*timer, time.Time) {
+// popDueTimer takes the first timer out of the heap if it is due. Else it returns when one will be due,
+// zero for never.
+func (r *replica) popDueTimer(now time.Time) (*timer, time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.clock.Len() == 0 {
+	if r.timers.Len() == 0 {
 		return nil, time.Time{}
 	}
-	t := r.clock.First()
+	t := r.timers.First()
 	if next := time.Unix(0, t.due); next.After(now) {
 		return nil, next
 	}
-	r.clock.Remove(t)
-	r.rung[t] = struct{}{}
+	r.timers.Remove(t)
+	r.firing[t] = struct{}{}
 	return t, time.Time{}
 }
 
-// rewind puts back the timers that rang and whose end is not in the shard's state.
-func (r *replica) rewind() {
+// requeueFiring puts back the timers that have fired and whose removal is not yet applied.
+func (r *replica) requeueFiring() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for t := range r.rung { // order: the clock has its own
-		r.clock.Set(t)
+	for t := range r.firing { // order: the heap has its own
+		r.timers.Set(t)
 	}
-	clear(r.rung)
+	clear(r.firing)
 }
 
-// fire is the message of a timer that is due.
-type fire struct{ *timer }
+// timerFired is the message of a timer that is due.
+type timerFired struct{ *timer }
 
 const (
-	ringAgain = time.Second            // after a timer's message could not be handled
-	ringSoon  = 100 * time.Millisecond // while there is no lease
-	lookAgain = time.Minute            // at what is due later: somebody may set the clock, or the machine sleep
+	retryDelay        = time.Second            // after a timer's message could not be handled
+	leasePollInterval = 100 * time.Millisecond // while there is no lease
+	maxAlarmDelay     = time.Minute            // somebody may set the clock, or the machine sleep
 )
 
-// watchClock handles what is due, as far as there is room, and sees to it that this home
-// is woken for the next.
-func (h *home) watchClock(c *actor.Context[any]) {
+// fireDueTimers fires due timers while there is room, and sets the alarm for the next one.
+func (h *home) fireDueTimers(c *actor.Context[any]) {
 	if h.run == 0 {
 		return
 	}
 	now := time.Now()
-	for !h.busy(ordinary) { // else there is news when there is room
+	for !h.busy(defaultLane) { // else the shell wakes the home when there is room
 		if !h.MayAct() {
-			h.wakeAt(c, now.Add(ringSoon))
+			h.wakeAt(c, now.Add(leasePollInterval))
 			return
 		}
-		if !h.again.IsZero() && !now.Before(h.again) {
-			owed := h.owed
-			h.again, h.parked, h.owed = time.Time{}, nil, nil
-			h.rep.rewind()
+		if !h.timerRetryAt.IsZero() && !now.Before(h.timerRetryAt) {
+			owed := h.unstoredRetries
+			h.timerRetryAt, h.parked, h.unstoredRetries = time.Time{}, nil, nil
+			h.rep.requeueFiring()
 			for _, t := range owed {
 				h.fire(t, now)
 			}
 			continue
 		}
-		if len(h.parked) > 0 && !h.busy(strict) {
+		if len(h.parked) > 0 && !h.busy(allLane) {
 			t := h.parked[0]
 			h.parked = h.parked[1:]
 			h.fire(t, now)
 			continue
 		}
-		t, next := h.rep.ring(now)
+		t, next := h.rep.popDueTimer(now)
 		if t == nil {
 			h.wakeAt(c, next)
-			h.wakeAt(c, h.again)
+			h.wakeAt(c, h.timerRetryAt)
 			return
 		}
 		h.fire(t, now)
 	}
 }
 
-// wakeAt has an alarm come at a time or before, unless an earlier one does.
+// wakeAt sets the alarm, unless it is set for an earlier time.
 func (h *home) wakeAt(c *actor.Context[any], at time.Time) {
-	if at.IsZero() || !h.alarm.IsZero() && !at.Before(h.alarm) {
+	if at.IsZero() || !h.alarmAt.IsZero() && !at.Before(h.alarmAt) {
 		return
 	}
-	h.bell.Stop()
-	h.alarm, h.bell = at, c.After(min(max(0, time.Until(at)), lookAgain), alarm{})
+	h.alarmTimer.Stop()
+	h.alarmAt, h.alarmTimer = at, c.After(min(max(0, time.Until(at)), maxAlarmDelay), alarm{})
 }
 
 // fire handles a timer's message, unless that timer was cancelled or set anew since.
@@ -321,10 +320,10 @@ func (h *home) fire(t *timer, now time.Time) {
 		h.svc.log.Warn("message of a timer failed", "kind", t.key.kind, "id", t.key.id, "timer", t.name, "error", errNoKind(t.key.kind))
 		return // a program that hosts it comes with another primary
 	}
-	m := &call{k, t.key.id, fire{t}, nil, now, nil}
+	m := &call{k, t.key.id, timerFired{t}, nil, now, nil}
 	if h.busy(k.lane()) {
 		if t.renewed {
-			h.ringLater(m.msg) // what is parked is forgotten when the clock is rewound
+			h.retryTimerLater(m.msg) // it is not in the heap, and a retry drops what is parked
 		} else {
 			h.parked = append(h.parked, t)
 		}
@@ -333,10 +332,10 @@ func (h *home) fire(t *timer, now time.Time) {
 	e := h.entity(m)
 	set, ok := e.rec.timer(t.name)
 	if ok = ok && set.run == t.run && set.seq == t.seq; ok && e.fault == nil {
-		h.prepare(e, m)
+		h.ensureStarted(e, m)
 		set, ok = e.rec.timer(t.name) // Started may have cancelled it
 		if ok && (t.renewed || set.due > max(t.due, time.Now().UnixNano())) {
-			m.msg = fire{&timer{key: t.key, name: t.name, due: t.due, run: set.run, seq: set.seq, msg: t.msg, renewed: true}}
+			m.msg = timerFired{&timer{key: t.key, name: t.name, due: t.due, run: set.run, seq: set.seq, msg: t.msg, renewed: true}}
 		}
 	}
 	if ok || h.svc.cfg.without.arming {
@@ -344,17 +343,17 @@ func (h *home) fire(t *timer, now time.Time) {
 	}
 }
 
-// open returns the behavior's message in one that a shard's state has brought, and has the
-// context end what brought it.
-func (c *Context) open(msg any) (any, error) {
+// unwrap decodes the message of a timer or a send. It also removes that timer, or marks that send as
+// taken, as part of this message's change.
+func (c *Context) unwrap(msg any) (any, error) {
 	var stored event
 	switch m := msg.(type) {
-	case fire:
+	case timerFired:
 		if !m.renewed {
 			c.Cancel(m.name)
 		}
 		stored = m.msg
-	case parcel:
+	case incomingSend:
 		c.taken = m.taken
 		stored = event{m.GetType(), m.GetData()}
 	default:
@@ -362,32 +361,32 @@ func (c *Context) open(msg any) (any, error) {
 	}
 	opened, err := decode(stored)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errUnread, err)
+		return nil, fmt.Errorf("%w: %w", errUnreadable, err)
 	}
 	return opened, nil
 }
 
-// ringLater has the timers tried again whose messages could not be handled, as msg could not. A
-// time that is set stays, or failures in a row would put it off for ever.
-func (h *home) ringLater(msg any) {
-	if t, ok := msg.(fire); ok && t.renewed {
-		h.owed = append(h.owed, t.timer)
+// retryTimerLater schedules a retry of the timers that could not be handled. It keeps an earlier
+// schedule, or a series of failures would put the retry off for ever.
+func (h *home) retryTimerLater(msg any) {
+	if t, ok := msg.(timerFired); ok && t.renewed {
+		h.unstoredRetries = append(h.unstoredRetries, t.timer)
 	}
-	if h.again.IsZero() {
-		h.again = time.Now().Add(ringAgain)
+	if h.timerRetryAt.IsZero() {
+		h.timerRetryAt = time.Now().Add(retryDelay)
 	}
 }
 
-// missed is called when a timer's message has failed. What the behavior refused is over;
-// what could not be stored, or not be read yet, comes again.
-func (h *home) missed(c *Context, t fire, err error) {
-	c.entity.failures().timerFailed(t.name, time.Now())
+// timerFailed ends a timer whose message the behavior has refused. One whose change could not be stored,
+// or whose type is unknown, is retried.
+func (h *home) timerFailed(c *Context, t timerFired, err error) {
+	c.entity.ensureBackoff().timerFailed(t.name, time.Now())
 	end := &durablepb.Change{Kind: t.key.kind, Id: t.key.id, Timers: []*durablepb.Timer{{Name: t.name}}}
-	if transient(err) || errors.Is(err, errUnread) || !t.renewed && h.propose(c.entity, c.level, end) != nil {
-		h.ringLater(t)
+	if transient(err) || errors.Is(err, errUnreadable) || !t.renewed && h.propose(c.entity, c.level, end) != nil {
+		h.retryTimerLater(t)
 	}
 	h.svc.log.Warn("message of a timer failed", "kind", t.key.kind, "id", t.key.id, "timer", t.name, "error", err)
 }
 
-// errUnread: this program does not know the type of a stored message.
-var errUnread = errors.New("durable: a stored message cannot be read")
+// errUnreadable: this program does not know the type of a stored message.
+var errUnreadable = errors.New("durable: a stored message cannot be read")

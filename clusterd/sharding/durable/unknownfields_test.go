@@ -34,7 +34,7 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 		{"rows", &durablepb.Packet{Body: &durablepb.Packet_Rows{Rows: &durablepb.Rows{Rows: []*durablepb.Row{{Epoch: 1, Index: 1, Primary: 7}}}}},
 			func(sh *shell) bool { return sh.rows[0].Primary == 7 }},
 		{"plan", &durablepb.Packet{Body: &durablepb.Packet_Plan{Plan: &durablepb.Plan{Rows: []*durablepb.PlanRow{{Primary: 7}}}}},
-			func(sh *shell) bool { return sh.wishes[0] == 7 }},
+			func(sh *shell) bool { return sh.plannedPrimaries[0] == 7 }},
 		{"move", &durablepb.Packet{Body: &durablepb.Packet_Move{Move: &durablepb.Move{To: 7}}},
 			func(sh *shell) bool { return sh.planner.pins[0] == 7 }},
 		{"health", &durablepb.Packet{Body: &durablepb.Packet_Health{Health: &durablepb.Health{Full: true}}},
@@ -44,12 +44,12 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			sh := still()
-			sh.receive(sh.base, packet{b.node, protowire.AppendBytes(protowire.AppendTag(nil, 1000, protowire.BytesType), []byte("new"))})
+			sh.handleControl(sh.base, controlPacket{b.node, protowire.AppendBytes(protowire.AppendTag(nil, 1000, protowire.BytesType), []byte("new"))})
 			if c.done(sh) {
 				t.Fatal("a body that is not known here did what this one does")
 			}
 			unknownfields.Add(c.packet.ProtoReflect())
-			sh.receive(sh.base, packet{b.node, marshal(c.packet)})
+			sh.handleControl(sh.base, controlPacket{b.node, marshal(c.packet)})
 			if !c.done(sh) {
 				t.Error("the packet did nothing")
 			}

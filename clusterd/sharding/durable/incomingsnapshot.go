@@ -11,12 +11,12 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 )
 
-// incoming is a snapshot on its way here, whose state is built part by part. All at once that takes
+// incomingSnapshot is a snapshot on its way here, whose state is built part by part. All at once that takes
 // seconds for a million entities, in which no shard of the node would renew its lease. On another
 // goroutine the replica would count as up to date, and get the lead, before it has a state.
 //
 // It only saves time: whatever it cannot make out is left to [replica.load].
-type incoming struct {
+type incomingSnapshot struct {
 	index   uint64
 	data    []byte // all parts so far
 	at      int    // how far they are decoded
@@ -33,7 +33,7 @@ const kindsField = 3
 func (sh *shell) preload(shard int, p *groups.StagedPart) {
 	l := &sh.locals[shard]
 	if p.Offset == 0 {
-		l.incoming = &incoming{index: p.Index, state: newReplica(sh.first(shard), sh.span())}
+		l.incoming = &incomingSnapshot{index: p.Index, state: newReplica(sh.firstSlot(shard), sh.span())}
 	}
 	if in := l.incoming; in != nil && in.index == p.Index && uint64(len(in.data)) == p.Offset {
 		for in.data = append(in.data, p.Data...); in.state != nil && in.next(); {
@@ -43,7 +43,7 @@ func (sh *shell) preload(shard int, p *groups.StagedPart) {
 
 // next decodes a field; false if its end is still to come. It steps into a kind, whose fields are
 // its name and then the entities.
-func (in *incoming) next() bool {
+func (in *incomingSnapshot) next() bool {
 	b, inKind := in.data[in.at:], uint64(in.at) < in.kindEnd
 	if field, typ, tag := protowire.ConsumeTag(b); !inKind && field == kindsField && typ == protowire.BytesType {
 		size, n := protowire.ConsumeVarint(b[tag:])
@@ -71,7 +71,7 @@ func (in *incoming) next() bool {
 }
 
 // finish returns the state of a snapshot; nil unless all of that one has come and is intact. in may be nil.
-func (in *incoming) finish(meta groups.SnapshotMeta) *replica {
+func (in *incomingSnapshot) finish(meta groups.SnapshotMeta) *replica {
 	if in == nil || in.state == nil || in.index != meta.Index || uint64(in.at) != meta.Size || in.kindEnd > meta.Size {
 		return nil
 	}
@@ -79,6 +79,6 @@ func (in *incoming) finish(meta groups.SnapshotMeta) *replica {
 		return nil
 	}
 	in.state.run, in.state.seq = in.rest.GetRun(), in.rest.GetSeq()
-	in.state.sort(&in.rest)
+	in.state.restoreSends(&in.rest)
 	return in.state
 }

@@ -32,8 +32,8 @@ func (c *Context) Trace() context.Context {
 // observe is receive whose time is noted now and then, in a span if the message is of a trace.
 func (h *home) observe(c *Context, m *call) (ch *durablepb.Change, err error) {
 	switch m.msg.(type) {
-	case begin, fire, parcel: // nobody outside waits for it
-		return h.receiveApart(c, m)
+	case startEntity, timerFired, incomingSend: // nobody outside waits for it
+		return h.receiveOnGoroutine(c, m)
 	}
 	if router.Sampled(m.kind.handled.Add(1)) {
 		began := time.Now()
@@ -54,23 +54,23 @@ func (h *home) observe(c *Context, m *call) (ch *durablepb.Change, err error) {
 	return ch, err
 }
 
-// write begins the span of a durable write, which ends when what the message has changed
+// startWriteSpan begins the span of a durable write, which ends when what the message has changed
 // has reached its level, just before its answer leaves.
-func (h *home) write(c *Context, m *call) {
+func (h *home) startWriteSpan(c *Context, m *call) {
 	if c.trace == nil {
 		return
 	}
 	_, span := h.svc.sys.Trace(c.trace, "durable write", trace.SpanKindInternal, m.kind.name+"/"+m.id, m.msg)
-	c.out = append([]output{{write: span}}, c.out...)
+	c.out = append([]output{{writeSpan: span}}, c.out...)
 }
 
 // endTrace ends the span of a durable write, if o is one.
 func (o *output) endTrace(err error) {
-	if o.write == nil {
+	if o.writeSpan == nil {
 		return
 	}
 	if err != nil {
-		o.write.SetStatus(otel.Error, err.Error())
+		o.writeSpan.SetStatus(otel.Error, err.Error())
 	}
-	o.write.End()
+	o.writeSpan.End()
 }

@@ -37,7 +37,7 @@ func shardOfSize(n int) *durablepb.Shard {
 func (sh *shell) stage(data []byte, size int) {
 	at := uint64(0)
 	for part := range slices.Chunk(data, size) {
-		sh.carryOut(sh.base, groups.Ready{Batch: 1, Writes: []groups.Write{{Part: &groups.StagedPart{Index: 10, Offset: at, Data: part}}}})
+		sh.handleReady(sh.base, groups.Ready{Batch: 1, Writes: []groups.Write{{Part: &groups.StagedPart{Index: 10, Offset: at, Data: part}}}})
 		at += uint64(len(part))
 	}
 }
@@ -47,7 +47,7 @@ func (sh *shell) arrive(t *testing.T, data []byte, size int) groups.Install {
 	t.Helper()
 	sh.stage(data, size)
 	meta := groups.SnapshotMeta{Index: 10, Size: uint64(len(data))}
-	sh.carryOut(sh.base, groups.Ready{Batch: 1, Writes: []groups.Write{{Install: &meta}}})
+	sh.handleReady(sh.base, groups.Ready{Batch: 1, Writes: []groups.Write{{Install: &meta}}})
 	sh.writeAll(t)
 	return groups.Install{SnapshotMeta: meta}
 }
@@ -78,8 +78,8 @@ func TestInstallDoesNotGrowWithTheShard(t *testing.T) {
 			if err := want.restore(c.data); err != nil {
 				t.Fatal(err)
 			}
-			if !reflect.DeepEqual(got.kinds, want.kinds) || got.size() != want.size() || got.pending() != want.pending() ||
-				got.run != 7 || got.seq != 3 || !bytes.Equal(marshal(got.mail()), marshal(want.mail())) {
+			if !reflect.DeepEqual(got.kinds, want.kinds) || got.size() != want.size() || got.timerCount() != want.timerCount() ||
+				got.run != 7 || got.seq != 3 || !bytes.Equal(marshal(got.snapshotSends()), marshal(want.snapshotSends())) {
 				t.Error("the state is not that of the snapshot")
 			}
 		})

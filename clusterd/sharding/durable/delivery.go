@@ -1,0 +1,248 @@
+package durable
+
+import (
+	"errors"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+)
+
+// This file delivers what the entities of a shard send to others. The sender's shard stores each
+// send until it is confirmed. The receiver's shard stores the last number that it took from each
+// shard. A packet begins with the receiver's first unconfirmed message, so none overtakes another,
+// and a duplicate is known by its number.
+
+const (
+	packetSends      = 100       // messages in one packet
+	packetSize       = 256 << 10 // their bytes, but for the last one
+	minResendBackoff = 500 * time.Millisecond
+	maxResendBackoff = 10 * time.Second
+	warnAfter        = time.Minute // without a confirmation
+
+	// A send expires after a day, but only if this primary has tried for an hour. All nodes may have
+	// been down for a weekend.
+	giveUpAfter  = 24 * time.Hour
+	minRetryTime = time.Hour
+)
+
+var errUnconfirmed = errors.New("not confirmed for a minute: see that all nodes host the kind, and the log of the receiver's primary")
+
+// destination is a receiver that has unconfirmed sends.
+type destination struct {
+	pqueue.Place
+	to         key
+	began      time.Time // of the tries of this run
+	confirmed  uint64    // it has confirmed everything up to this number
+	sent       uint64    // the last number that was sent
+	backoff    time.Duration
+	since      time.Time     // of the first try that it has not answered, if it is a durable entity
+	ackTimeout time.Duration // for an answer, if it is no durable entity
+	next       time.Time     // when to send, again or for the first time
+}
+
+// Before orders destinations by their next try.
+func (p *destination) Before(o *destination) bool { return p.next.Before(o.next) }
+
+// deliveries is a home's schedule of tries.
+type deliveries struct {
+	byReceiver map[key]*destination
+	queue      pqueue.Queue[*destination]
+}
+
+// deliverDue sends what is due.
+func (h *home) deliverDue(c *actor.Context[any]) {
+	if h.run == 0 {
+		return
+	}
+	now := time.Now()
+	for _, k := range h.rep.takeNewReceivers() {
+		h.deliveries.schedule(k, now)
+	}
+	for h.deliveries.queue.Len() > 0 {
+		p := h.deliveries.queue.First()
+		if p.next.After(now) {
+			h.wakeAt(c, p.next)
+			return
+		}
+		if !h.MayAct() {
+			h.wakeAt(c, now.Add(leasePollInterval))
+			return
+		}
+		h.deliver(c, p, now)
+	}
+}
+
+// schedule makes a receiver due now, unless a confirmation of it is awaited.
+func (m *deliveries) schedule(k key, now time.Time) {
+	switch p := m.byReceiver[k]; {
+	case p == nil:
+		p = &destination{to: k, began: now, next: now}
+		m.byReceiver[k] = p
+		m.queue.Set(p)
+	case p.sent <= p.confirmed:
+		p.next = now
+		m.queue.Set(p)
+	}
+}
+
+// deliver sends a receiver the first messages that it has not confirmed.
+func (h *home) deliver(c *actor.Context[any], p *destination, now time.Time) {
+	list, low, left := h.rep.nextSends(p.to, p.confirmed)
+	if len(list) == 0 {
+		p.next = now.Add(maxResendBackoff) // until its confirmation is in the shard's state
+		if h.deliveries.queue.Set(p); !left {
+			h.deliveries.queue.Remove(p)
+			delete(h.deliveries.byReceiver, p.to)
+		}
+		return
+	}
+	if !p.to.durable() {
+		h.askVolatile(c, p, list[0], now)
+		return
+	}
+	p.sent = list[len(list)-1].GetNumber()
+	if p.backoff == 0 {
+		p.since = now
+	} else if now.Sub(p.since) >= warnAfter {
+		h.svc.log.Warn("message of another entity waits", "kind", p.to.kind, "id", p.to.id, "error", errUnconfirmed)
+	}
+	h.scheduleResend(p, now)
+	if h.svc.kinds[p.to.kind] != nil {
+		h.svc.sys.Proto().Root.Send(p.to.pid(h.svc.sys), &pa.MessageEnvelope{
+			Message: &durablepb.Delivery{Shard: uint32(h.shard), Low: low, Sends: list}, Sender: h.self.PID(),
+		})
+	} else if expired(list[0], p.began, now) {
+		h.abandon(p, list[0], ErrBadID)
+	}
+}
+
+// scheduleResend schedules the next try, with exponential backoff.
+func (h *home) scheduleResend(p *destination, now time.Time) {
+	limit := maxResendBackoff
+	if !p.to.durable() {
+		limit = maxRefusedBackoff
+	}
+	p.backoff = min(max(2*p.backoff, minResendBackoff), limit)
+	p.next = now.Add(p.backoff)
+	h.deliveries.queue.Set(p)
+}
+
+// expired reports whether to give up a send that this primary has tried since began.
+func expired(s *durablepb.Send, began, now time.Time) bool {
+	return now.Sub(time.Unix(0, s.GetSince())) >= giveUpAfter && now.Sub(began) >= minRetryTime
+}
+
+// abandon makes a send a dead letter.
+func (h *home) abandon(p *destination, s *durablepb.Send, reason error) {
+	h.svc.undelivered(p.to, s, reason)
+	h.handleConfirmed(&durablepb.Confirmed{Kind: p.to.kind, Id: p.to.id, Number: s.GetNumber()})
+}
+
+// handleConfirmed records that a receiver has taken all sends up to a number.
+func (h *home) handleConfirmed(m *durablepb.Confirmed) {
+	p := h.deliveries.byReceiver[key{m.GetKind(), m.GetId()}]
+	if h.run == 0 || p == nil || m.GetNumber() <= p.confirmed || m.GetNumber() > p.sent {
+		return
+	}
+	p.confirmed, p.backoff, p.next = m.GetNumber(), 0, time.Now()
+	h.deliveries.queue.Set(p)
+	cmd := h.reserve(Async, proto.Size(m))
+	cmd.Confirmed = append(cmd.Confirmed, m)
+}
+
+// incomingSend is one message of a delivery.
+type incomingSend struct {
+	*durablepb.Send
+	taken *durablepb.Taken
+}
+
+// handleDelivery handles the sends in a packet, skips duplicates, and confirms them once they are
+// committed. It stops at the first that cannot be taken now: the sender repeats from there.
+func (h *home) handleDelivery(m *call, d *durablepb.Delivery) {
+	e := h.entity(m)
+	last, number := max(h.rep.lastTaken(d.GetShard(), e.key), e.taken[d.GetShard()]), uint64(0)
+	if e.rec == nil && h.svc.cfg.without.memory {
+		last = 0
+	}
+	for _, s := range d.GetSends() {
+		if s.GetNumber() > last {
+			t := &durablepb.Taken{Shard: d.GetShard(), Number: s.GetNumber(), Low: d.GetLow()}
+			if h.isOwnSend(e, t) && time.Now().Before(e.backoff.pausedUntil) {
+				break
+			}
+			h.handle(&call{m.kind, m.id, incomingSend{s, t}, nil, m.when, nil})
+			if e.taken[d.GetShard()] != s.GetNumber() {
+				break
+			}
+		}
+		number = s.GetNumber()
+	}
+	if number > 0 {
+		answer := &durablepb.Confirmed{Kind: e.key.kind, Id: e.key.id, Number: number}
+		if h.svc.cfg.without.committed {
+			h.svc.answer(m.from, answer)
+			return
+		}
+		h.hold(e, Quorum, m, 0, []output{{to: m.from, answer: answer}})
+	}
+}
+
+// sendFailed decides on a send whose handling has failed. After a transient error it is repeated. If
+// its type is unknown or its entity has too many timers, it is repeated until it expires. Any other
+// is taken as a dead letter, so that it does not block the next ones.
+func (h *home) sendFailed(c *Context, p incomingSend, err error) {
+	again := transient(err)
+	if errors.Is(err, errUnreadable) || errors.Is(err, errTimers) {
+		if again = !expired(p.Send, h.began, time.Now()); again {
+			h.svc.log.Warn("message of another entity waits", "kind", c.Kind(), "id", c.ID(), "error", err)
+		}
+	}
+	if again || h.svc.cfg.without.refusal {
+		return
+	}
+	k := c.entity.key
+	if h.propose(c.entity, Quorum, &durablepb.Change{Kind: k.kind, Id: k.id, Taken: p.taken}) == nil {
+		c.entity.markTaken(p.taken)
+		h.svc.undelivered(k, p.Send, err)
+	}
+}
+
+// markTaken remembers the number of a send ahead of the shard's state, which has it once the command is
+// applied.
+func (e *entity) markTaken(t *durablepb.Taken) {
+	if t == nil {
+		return
+	}
+	if e.taken == nil {
+		e.taken = map[uint32]uint64{}
+	}
+	e.taken[t.GetShard()] = t.GetNumber()
+}
+
+// undelivered tells of a message that nobody will handle.
+func (s *service) undelivered(to key, m *durablepb.Send, reason error) {
+	s.shell.setStatus(func(s *Status) { s.Undelivered++ })
+	msg, err := decode(event{m.GetType(), m.GetData()})
+	if err != nil {
+		s.sys.DeadLetter(to.pid(s.sys), nil, m, reason)
+		return
+	}
+	s.sys.DeadLetter(to.pid(s.sys), nil, msg, reason)
+}
+
+// durable tells whether a receiver is a durable entity.
+func (k key) durable() bool { return k.kind != "" }
+
+// pid is the address of a receiver, nil if it has none in this system.
+func (k key) pid(sys *actor.System) *pa.PID {
+	if k.durable() {
+		return &pa.PID{Address: actor.EntityAddress, Id: k.kind + "/" + k.id}
+	}
+	ref, _ := actor.ParseRef[any](sys, k.id)
+	return ref.PID()
+}

@@ -1,0 +1,78 @@
+package durable
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+)
+
+// This file delivers sends to actors that are not durable. They keep no sequence numbers, so each
+// message is an ask, and the next one waits until the actor has handled it.
+
+const (
+	minAckTimeout = 10 * time.Second // doubles with each time-out
+	maxAckTimeout = 2 * time.Minute
+
+	maxRefusedBackoff = time.Minute // between two tries
+)
+
+// askResult is the outcome of one such ask. err is nil if the message was handled.
+type askResult struct {
+	dest *destination
+	send *durablepb.Send
+	err  error
+}
+
+// askVolatile gives an actor the first message that it has not handled.
+func (h *home) askVolatile(c *actor.Context[any], p *destination, s *durablepb.Send, now time.Time) {
+	p.sent = s.GetNumber()
+	ref, err := actor.ParseRef[any](h.svc.sys, p.to.id)
+	msg, unread := decode(event{s.GetType(), s.GetData()})
+	if err = errors.Join(err, unread); err != nil { // a newer program may know the type
+		h.handleAskResult(askResult{p, s, err}, now)
+		return
+	}
+	p.ackTimeout = min(max(2*p.ackTimeout, minAckTimeout), maxAckTimeout)
+	p.next = now.Add(2 * p.ackTimeout) // the end of the ask comes before
+	h.deliveries.queue.Set(p)
+	actor.AskThen(c, ref.With(msg).Ack(), p.ackTimeout, func(_ any, err error) any { return askResult{p, s, err} })
+}
+
+// handleAskResult confirms the message, makes it a dead letter, or schedules it again.
+func (h *home) handleAskResult(m askResult, now time.Time) {
+	p := m.dest
+	if h.run == 0 || h.deliveries.byReceiver[p.to] != p || m.send.GetNumber() <= p.confirmed {
+		return // of a run that has ended
+	}
+	if !errors.Is(m.err, actor.ErrTimeout) {
+		p.ackTimeout = 0
+	}
+	switch {
+	case m.err == nil, errors.Is(m.err, actor.ErrAnswerLost):
+		h.handleConfirmed(&durablepb.Confirmed{Id: p.to.id, Number: m.send.GetNumber()})
+	case h.MayAct() && (h.isPermanent(p.to, m.err) || expired(m.send, p.began, now)): // to a node that was removed, all others look removed
+		h.abandon(p, m.send, m.err)
+	default:
+		if now.Sub(time.Unix(0, m.send.GetSince())) >= warnAfter && now.Sub(p.began) >= warnAfter {
+			h.svc.log.Warn("message of another entity waits", "to", p.to.id, "error", m.err)
+		}
+		h.scheduleResend(p, now)
+	}
+}
+
+// isPermanent tells whether an error means that the receiver will never handle a message.
+func (h *home) isPermanent(to key, err error) bool {
+	var failed *actor.Failure
+	if errors.As(outcome(err), &failed) { // its behavior's own
+		return true
+	}
+	reasons := []error{actor.ErrMessageType, actor.ErrNotPortable, actor.ErrNotExposed}
+	if pid := to.pid(h.svc.sys); pid != nil && pid.Address != actor.EntityAddress && strings.Contains("/"+pid.Id, "/$") {
+		reasons = append(reasons, actor.ErrNoActor, actor.ErrStopped, actor.ErrNodeRemoved) // it had no name that another one could take
+	}
+	return slices.ContainsFunc(reasons, func(r error) bool { return errors.Is(err, r) })
+}

@@ -1,0 +1,113 @@
+package durable
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/sharding/store"
+)
+
+// diskStats is a measurement of a disk.
+type diskStats struct {
+	space        store.Space // zero if the store cannot tell
+	fullness     fullness
+	refuses      bool          // it refuses every write
+	writeLatency time.Duration // the median
+	slow         time.Duration // the same if that is long, else 0
+}
+
+// sameCondition reports whether two measurements agree in what the shell acts on.
+func (g diskStats) sameCondition(o diskStats) bool {
+	return g.fullness == o.fullness && g.refuses == o.refuses && (g.slow > 0) == (o.slow > 0)
+}
+
+// fullness is how full a disk is.
+type fullness uint8
+
+const (
+	hasSpace fullness = iota
+	nearlyFull
+	full // only the reserve for Raft's records and deletions is left
+)
+
+const (
+	measureEvery = time.Second
+	// slowWrite is when a disk counts as slow: a good one takes a few milliseconds, a
+	// turning one or a distant one some tens.
+	slowWrite = 200 * time.Millisecond
+	// latencySamples is how many writes the latency of a disk is the median of, so that a
+	// single one that had to wait does not count.
+	latencySamples = 5
+)
+
+// A disk is nearly full, or full, when its free space is below both this fraction (one in n) and
+// these bytes.
+const (
+	nearlyFullPart, nearlyFullBytes = 5, 4 << 30
+	fullPart, fullBytes             = 10, 256 << 20
+)
+
+// meter measures one disk.
+type meter struct {
+	times   [latencySamples]time.Duration // of the newest writes
+	at      int
+	refused bool // a write failed for lack of room, and none succeeded since
+	last    diskStats
+}
+
+func (m *meter) recordWrite(d time.Duration) {
+	m.times[m.at%latencySamples] = d
+	m.at++
+	m.refused = false
+}
+
+// medianLatency is the median of the newest writes.
+func (m *meter) medianLatency() time.Duration {
+	times := m.times
+	slices.Sort(times[:])
+	return times[latencySamples/2]
+}
+
+// read classifies the disk, with hysteresis, so that a value at a limit does not flap. A nearly
+// full disk stays so until it has half as much room again, and a slow one until it is twice as
+// fast.
+func (m *meter) read(space store.Space, known bool) diskStats {
+	g := diskStats{space: space, writeLatency: m.medianLatency()}
+	if known {
+		total := space.Used + min(space.Free, 1<<60)
+		below := func(part, most int64, was bool) bool {
+			limit := min(total/part, most)
+			if was {
+				limit += limit / 2
+			}
+			return space.Free < limit
+		}
+		switch {
+		case below(fullPart, fullBytes, m.last.fullness == full):
+			g.fullness = full
+		case below(nearlyFullPart, nearlyFullBytes, m.last.fullness == nearlyFull):
+			g.fullness = nearlyFull
+		}
+	}
+	if g.refuses = m.refused; m.refused {
+		g.fullness = full
+	}
+	if g.writeLatency >= slowWrite || m.last.slow > 0 && g.writeLatency >= slowWrite/2 {
+		g.slow = g.writeLatency
+	}
+	m.last = g
+	return g
+}
+
+// measure reports a new measurement.
+func (d *disk) measure() {
+	var space store.Space
+	sized, known := d.store.(store.Sized)
+	if known {
+		var err error
+		if space, err = sized.Space(); err != nil {
+			known = false // the next write says what is wrong
+		}
+	}
+	d.onStats(d.meter.read(space, known))
+}
