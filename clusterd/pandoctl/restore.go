@@ -22,8 +22,9 @@ import (
 
 // restorePlan is what can be made of some copies.
 type restorePlan struct {
-	gaps string // the end of a sentence; "" = nothing may be missing
-	fill func(into []store.Store) error
+	gaps   string // the end of a sentence; "" = nothing may be missing
+	advice string // the end of the sentence that tells of success
+	fill   func(into []store.Store) error
 }
 
 // restore asks no node: it makes the folders with which the first nodes of a new cluster
@@ -65,7 +66,7 @@ func restore(ctx context.Context, c *call) (err error) {
 	if len(folders) > 1 {
 		text = " are complete: start a node of the new cluster with each"
 	}
-	return c.tell(admin.Effect{Text: strings.Join(folders, ", ") + text + plan.gaps})
+	return c.tell(admin.Effect{Text: strings.Join(folders, ", ") + text + plan.advice + plan.gaps})
 }
 
 // newFolders reads a list of folders that are not there yet.
@@ -125,6 +126,7 @@ func planRing(ctx context.Context, c *call, copies []store.Store) (p restorePlan
 	if b.Uncertain > 0 {
 		p.gaps += fmt.Sprintf("; changes may be missing: of %d ranges there are undamaged copies of too few nodes", b.Uncertain)
 	}
+	p.advice = "; a copy of a restored folder is refused"
 	p.fill = func(into []store.Store) error { return b.Restore(ctx, into, c.progress("written")) }
 	return p, nil
 }
