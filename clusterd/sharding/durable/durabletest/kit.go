@@ -60,7 +60,8 @@ func Run(t *testing.T, f func(k *Kit), kinds ...durable.AnyKind) {
 // kinds, starts now.
 //
 // Unlike on a node, these entities have no sharding.Term, and their answers need not be able to
-// travel. The asker of one that cannot start does not get sharding.ErrNotStarted.
+// travel. The asker of one that cannot start does not get sharding.ErrNotStarted. Messages that
+// wait when one stops itself do not start it again.
 func (k *Kit) Host(kinds ...actor.AnyKind) {
 	k.Helper()
 	k.Settle()
