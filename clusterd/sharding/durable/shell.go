@@ -331,7 +331,7 @@ func (sh *shell) publishLeases() {
 		if l := &sh.locals[shard]; l.run == 0 || l.closing {
 			continue
 		}
-		sh.diskFull[shard].Store(!sh.machine.Roomy(uint32(shard)))
+		sh.diskFull[shard].Store(!sh.machine.HasRoom(uint32(shard)))
 		sh.readOnly[shard].Store(!sh.machine.Writable(uint32(shard)))
 		_, end := sh.machine.Lease(uint32(shard))
 		until := int64(0)
@@ -389,7 +389,7 @@ func (sh *shell) openMachine(now time.Time, ch *durablepb.Charter) error {
 		Self: sh.self, Boot: sh.svc.sys.UID(), Shards: sh.svc.cfg.Shards, Seed: randomID(),
 		Standby: sh.svc.cfg.Standby, Copied: sh.recovery.copied, Volatile: volatile,
 		Timing: groups.Timing{
-			Beat: t.Heartbeat, Lease: t.LeaseFor, LeaseOfOthers: t.LeaseOfOthers, Drift: t.Drift, Patience: t.Accuse,
+			Heartbeat: t.Heartbeat, Lease: t.LeaseFor, LeaseOfOthers: t.LeaseOfOthers, Drift: t.Drift, ElectionTimeout: t.Accuse,
 		},
 		Limits: groups.Limits{CommandBytes: maxCommand, OpenBytes: 4 * maxInflightBytes, Open: 2 * maxInflight},
 	}, sh.stored)

@@ -76,13 +76,13 @@ func BenchmarkIdle(b *testing.B) {
 		b.ReportAllocs()
 		bytes, begun := 0, cpu()
 		for b.Loop() {
-			tr.now = tr.now.Add(tr.nodes[0].m.cfg.Timing.Beat)
+			tr.now = tr.now.Add(tr.nodes[0].m.cfg.Timing.Heartbeat)
 			for _, n := range tr.nodes {
 				n.m.Tick(tr.now)
 			}
 			tr.settle()
 		}
-		tr.now = tr.now.Add(tr.nodes[0].m.cfg.Timing.Beat)
+		tr.now = tr.now.Add(tr.nodes[0].m.cfg.Timing.Heartbeat)
 		tr.nodes[0].m.Tick(tr.now)
 		for _, p := range tr.nodes[0].m.Ready().Packets {
 			bytes += len(p.Data)

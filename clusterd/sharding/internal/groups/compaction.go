@@ -97,7 +97,7 @@ func (m *Machine) handleSnapshotReady(in SnapshotReady) error {
 	g.snapshotRequested = false
 	if in.Index == 0 {
 		g.snapStateBytes = g.prevSnapStateBytes
-		g.snapshotRetryAt = m.now.Add(m.cfg.Timing.Patience)
+		g.snapshotRetryAt = m.now.Add(m.cfg.Timing.ElectionTimeout)
 		m.snapshotRetries = append(m.snapshotRetries, g)
 		return nil
 	}

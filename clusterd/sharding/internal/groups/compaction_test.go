@@ -45,7 +45,7 @@ func TestSnapshotThatFailed(t *testing.T) {
 		n.taken = nil
 		tr.step(n.id, SnapshotReady{Shard: 0}) // there was no room
 	}
-	tr.run(tr.node(1).m.cfg.Timing.Patience + time.Second)
+	tr.run(tr.node(1).m.cfg.Timing.ElectionTimeout + time.Second)
 	for _, n := range tr.nodes {
 		if len(n.taken) != 1 {
 			t.Errorf("node %d: then %d snapshots are under way, want 1", n.id, len(n.taken))
@@ -75,7 +75,7 @@ func TestSnapshotAfterDeleting(t *testing.T) {
 		}
 		n.taken = nil
 		tr.step(1, SnapshotReady{Shard: 0}) // there was no room
-		tr.run(n.m.cfg.Timing.Patience + time.Second)
+		tr.run(n.m.cfg.Timing.ElectionTimeout + time.Second)
 	}
 }
 

@@ -38,25 +38,25 @@ type Config struct {
 // Timing holds the clocks of all groups of one node. All nodes of a cluster use
 // the same. The defaults are those of the lan column of the protocol's table.
 type Timing struct {
-	// Beat is the interval of heartbeats; Tick wants to be called that often.
+	// Heartbeat is the interval of heartbeats; Tick wants to be called that often.
 	// Default 250 ms.
-	Beat time.Duration
+	Heartbeat time.Duration
 	// Lease is T_f: a primary stops that long after the moment at which it sent
-	// the newest heartbeat that a quorum answered. Default 2 s, at least 3 Beat.
+	// the newest heartbeat that a quorum answered. Default 2 s, at least 3 Heartbeat.
 	Lease time.Duration
 	// LeaseOfOthers is how long the primaries of other nodes may go on, if longer.
 	LeaseOfOthers time.Duration
 	// Drift is ρ, the largest error of a node's clock rate. Default 0.05.
 	Drift float64
-	// Patience is the election timeout: how long a replica waits for a heartbeat before it
+	// ElectionTimeout is how long a replica waits for a heartbeat before it
 	// campaigns; at least [Timing.Guard]. Default 2.6 s.
-	Patience time.Duration
-	// Spread is the largest jitter that is added to Patience. Default 2 Beat.
-	Spread time.Duration
-	// Release, plus a round trip to the transferee, bounds each phase of a leadership transfer:
+	ElectionTimeout time.Duration
+	// Jitter is the most that is added to ElectionTimeout. Default 2 Heartbeat.
+	Jitter time.Duration
+	// TransferTimeout, plus a round trip to the transferee, bounds each phase of a leadership transfer:
 	// draining and taking over. If the second times out, the old primary campaigns in a new term.
-	// Default 2 Beat.
-	Release time.Duration
+	// Default 2 Heartbeat.
+	TransferTimeout time.Duration
 }
 
 // Guard is T_w = T_f·(1+ρ)/(1−ρ): how long a replica that answered a primary's
@@ -117,12 +117,12 @@ func orDefault[T int | time.Duration | float64](field *T, def T) {
 func (cfg Config) withDefaults() (Config, error) {
 	t, l := &cfg.Timing, &cfg.Limits
 	orDefault(&cfg.Shards, 256)
-	orDefault(&t.Beat, 250*time.Millisecond)
+	orDefault(&t.Heartbeat, 250*time.Millisecond)
 	orDefault(&t.Lease, 2*time.Second)
 	orDefault(&t.Drift, 0.05)
-	orDefault(&t.Patience, 2600*time.Millisecond)
-	orDefault(&t.Spread, 2*t.Beat)
-	orDefault(&t.Release, 2*t.Beat)
+	orDefault(&t.ElectionTimeout, 2600*time.Millisecond)
+	orDefault(&t.Jitter, 2*t.Heartbeat)
+	orDefault(&t.TransferTimeout, 2*t.Heartbeat)
 	orDefault(&l.OpenBytes, 4<<20)
 	orDefault(&l.Open, 4096)
 	orDefault(&l.CommandBytes, 1<<20)
@@ -152,10 +152,10 @@ func (cfg Config) validate() error {
 	check(cfg.Boot != 0, "Boot is 0")
 	check(cfg.Shards > 0 && cfg.Shards <= 16384 && cfg.Shards&(cfg.Shards-1) == 0,
 		"Shards %d is no power of two up to 16384", cfg.Shards)
-	check(t.Beat > 0 && t.Spread > 0 && t.Release > 0, "Beat, Spread and Release must not be negative")
+	check(t.Heartbeat > 0 && t.Jitter > 0 && t.TransferTimeout > 0, "Heartbeat, Jitter and TransferTimeout must not be negative")
 	check(t.Drift > 0 && t.Drift < 0.5, "Drift %g is not between 0 and 0.5", t.Drift)
-	check(t.Lease >= 3*t.Beat, "Lease %v is shorter than three times Beat %v", t.Lease, t.Beat)
-	check(t.Patience >= t.Guard(), "Patience %v is shorter than the guard %v", t.Patience, t.Guard())
+	check(t.Lease >= 3*t.Heartbeat, "Lease %v is shorter than three times Heartbeat %v", t.Lease, t.Heartbeat)
+	check(t.ElectionTimeout >= t.Guard(), "ElectionTimeout %v is shorter than the guard %v", t.ElectionTimeout, t.Guard())
 	for _, n := range []int{l.OpenBytes, l.Open, l.CommandBytes, l.MessageBytes, l.Inflight, l.ApplyBytes,
 		l.LogBytes, l.KeepEntries, l.LagBytes, l.PartBytes, l.Window, l.Transfers, l.PacketBytes, l.Peers} {
 		check(n > 0, "a limit is negative")

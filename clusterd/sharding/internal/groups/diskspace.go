@@ -3,7 +3,7 @@ package groups
 import "time"
 
 // A command that needs disk space is proposed only if a majority has room. The shell checks that
-// with Roomy, and still proposes deletions. While a majority has room, members with full disks get
+// with HasRoom, and still proposes deletions. While a majority has room, members with full disks get
 // no entries: they keep their remaining space for the groups that cannot do without them.
 //
 // A primary applies only what it has stored. With an unwritable disk it would apply nothing more,
@@ -29,12 +29,12 @@ func (r Room) state() diskState {
 	return diskOK
 }
 
-// Roomy reports whether a majority of a shard's voters is active and has room on its disks, or no
+// HasRoom reports whether a majority of a shard's voters is active and has room on its disks, or no
 // disk is known to be full. It is valid only at the primary. A new primary counts voters that have
 // not answered yet as active.
-func (m *Machine) Roomy(shard uint32) bool { return m.diskQuorum(shard, diskFull) }
+func (m *Machine) HasRoom(shard uint32) bool { return m.diskQuorum(shard, diskFull) }
 
-// Writable is like Roomy, for disks that accept at least deletions. If it is false, a command and
+// Writable is like HasRoom, for disks that accept at least deletions. If it is false, a command and
 // all reads after it would wait until there is room.
 func (m *Machine) Writable(shard uint32) bool { return m.diskQuorum(shard, diskUnwritable) }
 

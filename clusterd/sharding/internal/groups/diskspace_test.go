@@ -23,7 +23,7 @@ func TestFullDisks(t *testing.T) {
 	}
 	check := func(what string, roomy, level bool) {
 		t.Helper()
-		if got := tr.node(1).m.Roomy(0); got != roomy {
+		if got := tr.node(1).m.HasRoom(0); got != roomy {
 			t.Errorf("%s: room for more: %v, want %v", what, got, roomy)
 		}
 		if got := tr.node(3).state[0].lists["a"] == tr.node(1).state[0].lists["a"]; got != level {
@@ -75,7 +75,7 @@ func TestNewPrimaryCountsOnRoom(t *testing.T) {
 		tr.run(10 * time.Millisecond)
 	}
 	for _, id := range []uint64{2, 3} {
-		if m := tr.node(id).m; m.groups[0].isPrimary() && !m.Roomy(0) {
+		if m := tr.node(id).m; m.groups[0].isPrimary() && !m.HasRoom(0) {
 			t.Errorf("node %d refuses what needs room before node 1 could answer", id)
 		}
 	}

@@ -12,11 +12,11 @@ import (
 const campaignTransfer = "CampaignTransfer"
 
 // randomJitter returns an election jitter. Each voter except the last leader has its own interval
-// of Timing.Spread, so split votes are rare. The order differs from shard to shard, which spreads
+// of Timing.Jitter, so split votes are rare. The order differs from shard to shard, which spreads
 // the shards of a lost node over the others. Within its interval the jitter is random, since nodes
 // may disagree on who the voters are.
 func (g *group) randomJitter() time.Duration {
-	spread, n, rank := int64(g.m.cfg.Timing.Spread), int64(0), int64(0)
+	spread, n, rank := int64(g.m.cfg.Timing.Jitter), int64(0), int64(0)
 	for _, id := range g.conf.voters {
 		switch {
 		case id == g.guardLeader:
@@ -32,7 +32,7 @@ func (g *group) randomJitter() time.Duration {
 }
 
 func (g *group) electionTimeout() time.Duration {
-	return g.m.cfg.Timing.Patience + g.m.standbyDelay() + g.jitter
+	return g.m.cfg.Timing.ElectionTimeout + g.m.standbyDelay() + g.jitter
 }
 
 // handleTimeout is called when the group's timer fires.
@@ -59,7 +59,7 @@ func (g *group) campaign() {
 		g.deadline = g.guardUntil
 		return
 	}
-	g.deadline = g.m.now.Add((g.m.cfg.Timing.Spread + g.m.standbyDelay() + 2*g.jitter) * g.electionBackoff())
+	g.deadline = g.m.now.Add((g.m.cfg.Timing.Jitter + g.m.standbyDelay() + 2*g.jitter) * g.electionBackoff())
 	if !g.conf.isVoter(g.m.cfg.Self) || g.m.disk == diskUnwritable || !g.fullyRecovered() {
 		return
 	}
@@ -128,7 +128,7 @@ func (g *group) checkQuorum() {
 	if tr := g.transfer; tr.transferee != 0 {
 		g.m.markDirty(g)
 		if tr.deadline.After(g.m.now) || tr.timeoutNowSent {
-			g.deadline = maxTime(tr.deadline, g.m.now.Add(t.Beat))
+			g.deadline = maxTime(tr.deadline, g.m.now.Add(t.Heartbeat))
 			return
 		}
 	}
@@ -136,7 +136,7 @@ func (g *group) checkQuorum() {
 	if firstLeaseEnd := g.m.start.Add(time.Duration(g.electedStamp - 1)).Add(t.Lease); firstLeaseEnd.After(due) {
 		due = firstLeaseEnd
 	}
-	if due = due.Add(t.Spread); due.After(g.m.now) && !g.isIsolatedStandby() {
+	if due = due.Add(t.Jitter); due.After(g.m.now) && !g.isIsolatedStandby() {
 		g.deadline = due
 		return
 	}

@@ -110,7 +110,7 @@ func (g *group) stopLeading() {
 	}
 	g.endSnapshotSends()
 	g.markLeaseDirty()
-	wait := g.m.cfg.Timing.Spread // if no other leader appears by then, this log is the newest
+	wait := g.m.cfg.Timing.Jitter // if no other leader appears by then, this log is the newest
 	if g.leaseReleased {
 		wait = g.electionTimeout()
 	}

@@ -116,7 +116,7 @@ func (m *Machine) Step(now time.Time, in Input) error {
 // advanceClock sets m.now, which never goes back. The first call starts the groups' timers.
 func (m *Machine) advanceClock(now time.Time) {
 	if m.start.IsZero() {
-		m.start, m.now, m.nextHeartbeatAt = now, now, now.Add(m.cfg.Timing.Beat)
+		m.start, m.now, m.nextHeartbeatAt = now, now, now.Add(m.cfg.Timing.Heartbeat)
 		for shard, g := range m.groups {
 			switch {
 			case g != nil:
@@ -150,9 +150,9 @@ func (m *Machine) Tick(now time.Time) {
 	m.retrySnapshots()
 	m.flushCommits()
 	if !m.nextHeartbeatAt.After(m.now) {
-		m.markLeasesDirty() // a member that has gone silent no longer counts for Roomy
+		m.markLeasesDirty() // a member that has gone silent no longer counts for HasRoom
 		m.bcastHeartbeats()
-		m.nextHeartbeatAt = m.now.Add(m.cfg.Timing.Beat)
+		m.nextHeartbeatAt = m.now.Add(m.cfg.Timing.Heartbeat)
 	}
 }
 

@@ -79,7 +79,7 @@ func TestLeaverTakesAnother(t *testing.T) {
 	for _, n := range tr.nodes[:3] {
 		tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{2, 3, 4}, Primary: 4}}})
 	}
-	tr.run(2*tr.node(1).m.cfg.Timing.Patience + time.Second)
+	tr.run(2*tr.node(1).m.cfg.Timing.ElectionTimeout + time.Second)
 	if roles := tr.node(1).all.Roles; roles[len(roles)-1].Role == Primary {
 		t.Error("who leaves is still primary")
 	}
@@ -161,7 +161,7 @@ func TestSnapshotOfTheNextPrimary(t *testing.T) {
 	for i := range 30 {
 		tr.step(1, Propose{Shard: 0, ID: uint64(i), Level: Quorum, Data: fmt.Appendf(nil, "%s=%d", simKeys[i%2], i)})
 		tr.settle()
-		tr.run(tr.node(1).m.cfg.Timing.Beat)
+		tr.run(tr.node(1).m.cfg.Timing.Heartbeat)
 	}
 	if a, b := tr.node(1).disk.shard(0).snap, tr.node(2).disk.shard(0).snap; a.Index != b.Index || a.Index == 1 {
 		t.Fatalf("snapshots %d and %d: the test is for two of one index", a.Index, b.Index)
@@ -411,7 +411,7 @@ func TestHandoverOverASlowLink(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			tr := newTestCluster(t, 3, Config{Shards: 1})
 			tr.create(0, 1, 2, 3)
-			late := 6 * tr.node(1).m.cfg.Timing.Release / 10
+			late := 6 * tr.node(1).m.cfg.Timing.TransferTimeout / 10
 			tr.delay = func(from, to uint64) time.Duration {
 				if slow(from, to) {
 					return late
@@ -452,7 +452,7 @@ func TestFarMemberInABusyGroup(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			tr := newTestCluster(t, 4, Config{Shards: 1})
 			tr.create(0, 1, 2, 3)
-			beat := tr.node(1).m.cfg.Timing.Beat
+			beat := tr.node(1).m.cfg.Timing.Heartbeat
 			tr.delay = func(from, _ uint64) time.Duration { return time.Duration(from/3) * beat / 2 }
 			if name == "lost" {
 				tr.drop = cutOff(3)
@@ -479,7 +479,7 @@ func TestPauseEndsByItself(t *testing.T) {
 	tr := newTestCluster(t, 2, Config{Shards: 1})
 	tr.create(0, 1)
 	tr.run(time.Second)
-	g, beat := tr.node(1).m.groups[0], tr.node(1).m.cfg.Timing.Beat
+	g, beat := tr.node(1).m.groups[0], tr.node(1).m.cfg.Timing.Heartbeat
 	tr.delay = func(uint64, uint64) time.Duration { return beat / 2 }
 	tr.plan(1, 1, 2)
 	sent := 0
@@ -518,9 +518,9 @@ func TestMoveUnderAHeavyLoad(t *testing.T) {
 			tr := newTestCluster(t, 4, Config{Shards: 1})
 			tr.create(0, 1, 2, 3)
 			timing := tr.node(1).m.cfg.Timing
-			behind, steps := timing.Beat/2, 40
+			behind, steps := timing.Heartbeat/2, 40
 			if c.lags {
-				behind, steps = timing.Patience+timing.Beat, 300
+				behind, steps = timing.ElectionTimeout+timing.Heartbeat, 300
 			}
 			tr.drop = cutOff(c.lost...)
 			tr.delay = func(from, _ uint64) time.Duration { return time.Duration(from/4) * behind }
@@ -532,7 +532,7 @@ func TestMoveUnderAHeavyLoad(t *testing.T) {
 					_ = tr.node(1).m.Step(tr.now, Propose{ID: i + 1, Level: Quorum, Data: []byte("a=")}) // refused in a transfer
 				}
 				tr.settle()
-				tr.run(timing.Beat / 5)
+				tr.run(timing.Heartbeat / 5)
 			}
 			tr.wantPrimary(0, c.primary)
 			if got := tr.node(c.primary).m.groups[0].conf.voters; !slices.Equal(got, c.voters) {

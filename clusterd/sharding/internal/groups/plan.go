@@ -111,7 +111,7 @@ func (g *group) nextConfChange() (raftpb.ConfChangeType, uint64) {
 		if !slices.Contains(row.Members, id) {
 			return raftpb.ConfChangeRemoveNode, id
 		}
-		if !g.caughtUp(id, g.m.cfg.Timing.Patience) {
+		if !g.caughtUp(id, g.m.cfg.Timing.ElectionTimeout) {
 			continue
 		}
 		if lost := g.lostVoter(); lost != 0 && g.prepareConfChange(minus(g.conf.voters, []uint64{lost})) {
@@ -195,10 +195,10 @@ func (g *group) prepareConfChange(voters []uint64) (ready bool) {
 		return false
 	}
 	stored, t := g.quorumIndex(voters), g.m.cfg.Timing
-	behind := slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool { return g.caughtUp(id, t.Release) })
+	behind := slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool { return g.caughtUp(id, t.TransferTimeout) })
 	near := stored+maxCaughtUpLag >= g.commit || 2*len(behind) < len(voters)
-	if stored < g.commit && near && g.m.now.Sub(g.pendingConf.pauseUntil) >= t.Patience {
-		g.pendingConf.pauseUntil = g.m.now.Add(t.Release)
+	if stored < g.commit && near && g.m.now.Sub(g.pendingConf.pauseUntil) >= t.ElectionTimeout {
+		g.pendingConf.pauseUntil = g.m.now.Add(t.TransferTimeout)
 	}
 	return stored >= g.commit
 }
@@ -224,7 +224,7 @@ func (g *group) recentlyActive(id uint64, trusted bool) bool {
 	if mem == nil || g.m.now.Sub(mem.lastAckAt) >= t.Lease {
 		return false
 	}
-	return trusted || mem.lastAckAt.Sub(g.m.plan.receivedAt) >= t.Beat
+	return trusted || mem.lastAckAt.Sub(g.m.plan.receivedAt) >= t.Heartbeat
 }
 
 func (g *group) proposeConfChange(typ raftpb.ConfChangeType, id uint64) {

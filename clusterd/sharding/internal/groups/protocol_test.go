@@ -515,8 +515,8 @@ func TestStoredNonsense(t *testing.T) {
 }
 
 func TestConfigFaults(t *testing.T) {
-	_, err := New(Config{Shards: 3, Timing: Timing{Patience: time.Second}}, nil)
-	for _, want := range []string{"Self 0", "Boot is 0", "Shards 3", "Patience 1s"} {
+	_, err := New(Config{Shards: 3, Timing: Timing{ElectionTimeout: time.Second}}, nil)
+	for _, want := range []string{"Self 0", "Boot is 0", "Shards 3", "ElectionTimeout 1s"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want one that says %q", err, want)
 		}

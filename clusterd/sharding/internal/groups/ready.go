@@ -32,7 +32,7 @@ type Ready struct {
 	// the Applies.
 	Roles []RoleChange
 	// Leases are the shards that this node leads, or led until now, whose lease or room may
-	// have changed: see [Machine.Lease] and [Machine.Roomy]. A lease that has ended must
+	// have changed: see [Machine.Lease] and [Machine.HasRoom]. A lease that has ended must
 	// not be used once the Packets have left: they may let another primary be elected.
 	Leases []uint32
 	// Snapshots ask the shell to take snapshots.

@@ -107,11 +107,11 @@ func (m *Machine) supportsRecovery(id uint64) bool {
 	return err == nil && p.supportsRecovery
 }
 
-// requestRecovery sends a Recovery to all possible members. It runs once per Timing.Beat.
+// requestRecovery sends a Recovery to all possible members. It runs once per Timing.Heartbeat.
 func (g *group) requestRecovery() {
 	t, self := g.m.cfg.Timing, g.m.cfg.Self
-	g.deadline = g.m.now.Add(t.Beat)
-	if g.recoveryTerm == 0 && g.m.now.Sub(g.leaderlessSince) >= t.Patience &&
+	g.deadline = g.m.now.Add(t.Heartbeat)
+	if g.recoveryTerm == 0 && g.m.now.Sub(g.leaderlessSince) >= t.ElectionTimeout &&
 		(g.conf.isVoter(self) || g.lastSender != 0) {
 		g.recoveryTerm = g.term + recoveryTermMargin
 	}
@@ -320,7 +320,7 @@ func (g *group) confirmedSoleMember() bool {
 			return false
 		}
 	}
-	return g.m.now.Sub(g.leaderlessSince) >= 4*g.m.cfg.Timing.Patience
+	return g.m.now.Sub(g.leaderlessSince) >= 4*g.m.cfg.Timing.ElectionTimeout
 }
 
 // maybeFinishRecovery ends the recovery if the replies cover all acknowledged entries. It takes the

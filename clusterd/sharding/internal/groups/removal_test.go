@@ -188,7 +188,7 @@ func TestRemovedMemberReturnsToABusyGroup(t *testing.T) {
 			tr.create(0, 1, 2, 3, 4)
 			tr.plan(1, 1, 2, 3)
 			tr.run(time.Second)
-			beat := tr.node(1).m.cfg.Timing.Beat
+			beat := tr.node(1).m.cfg.Timing.Heartbeat
 			tr.delay = func(from, _ uint64) time.Duration { return map[uint64]time.Duration{3: beat / 2}[from] }
 			if lost {
 				tr.drop = cutOff(3)

@@ -11,7 +11,7 @@ import (
 func (tr *testCluster) serving(shard uint32, d time.Duration) (most int) {
 	tr.t.Helper()
 	for end := tr.now.Add(d); tr.now.Before(end); {
-		tr.run(tr.nodes[0].m.cfg.Timing.Beat / 5)
+		tr.run(tr.nodes[0].m.cfg.Timing.Heartbeat / 5)
 		n := 0
 		for _, node := range tr.nodes {
 			if node.m.CanServe(shard, tr.now) {
@@ -115,7 +115,7 @@ func TestOwnStamp(t *testing.T) {
 	withAndWithout(t, rules{ownStamp: true}, func(tr *testCluster, off rules) {
 		var late []Receive
 		tr.drop = cutOff(1)
-		tr.node(1).m.Tick(tr.now.Add(tr.node(1).m.cfg.Timing.Beat))
+		tr.node(1).m.Tick(tr.now.Add(tr.node(1).m.cfg.Timing.Heartbeat))
 		for _, p := range tr.node(1).m.Ready().Packets {
 			to := tr.node(p.To)
 			_ = to.m.Step(tr.now, Receive{From: 1, Data: p.Data})

@@ -140,7 +140,7 @@ func (g *group) handlePartAck(from uint64, in *groupspb.Got) error {
 	}
 	switch {
 	case in.Again:
-		if in.Offset != s.acked || g.m.now.Sub(s.lastProgressAt) >= g.m.cfg.Timing.Beat {
+		if in.Offset != s.acked || g.m.now.Sub(s.lastProgressAt) >= g.m.cfg.Timing.Heartbeat {
 			s.acked, s.next, s.firstRequested, s.lastProgressAt = in.Offset, in.Offset, false, g.m.now
 		}
 	case in.Offset > s.acked:
@@ -181,7 +181,7 @@ func (g *group) advanceSnapshotSends() {
 			g.endSnapshotSend(s.to)
 			g.rn.ReportSnapshot(s.to, raft.SnapshotFailure)
 			g.m.markDirty(g)
-		case s.active && !whole && idle >= 2*g.m.cfg.Timing.Beat && mem.ackedStamp > s.lastPartStamp:
+		case s.active && !whole && idle >= 2*g.m.cfg.Timing.Heartbeat && mem.ackedStamp > s.lastPartStamp:
 			// A later heartbeat was answered, so the parts are no longer on the link.
 			s.next, s.firstRequested, s.lastProgressAt = s.acked, false, g.m.now
 		}

@@ -14,7 +14,7 @@ func (m *Machine) standbyDelay() time.Duration {
 	if !m.cfg.Standby {
 		return 0
 	}
-	return 2 * m.cfg.Timing.Spread
+	return 2 * m.cfg.Timing.Jitter
 }
 
 // isIsolatedStandby reports whether this leader is a standby that hears only from standbys. It then

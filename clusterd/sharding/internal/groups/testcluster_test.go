@@ -189,7 +189,7 @@ func (tr *testCluster) synced(n *testNode) {
 func (tr *testCluster) run(d time.Duration) {
 	tr.t.Helper()
 	for end := tr.now.Add(d); tr.now.Before(end); {
-		tr.now = tr.now.Add(tr.nodes[0].m.cfg.Timing.Beat / 5)
+		tr.now = tr.now.Add(tr.nodes[0].m.cfg.Timing.Heartbeat / 5)
 		for _, n := range tr.nodes {
 			n.m.Tick(tr.now)
 		}

@@ -49,7 +49,7 @@ func (g *group) transferTimeout(to uint64) time.Duration {
 	if mem := g.member(to); mem != nil {
 		rtt = min(mem.rtt, g.m.cfg.Timing.Lease)
 	}
-	return g.m.cfg.Timing.Release + rtt
+	return g.m.cfg.Timing.TransferTimeout + rtt
 }
 
 // drained tells whether no proposal is open and all is applied.
@@ -128,7 +128,7 @@ func (g *group) pickTransferee() uint64 {
 		if g.canLead(row.Primary) {
 			return row.Primary
 		}
-		recentPlan := g.m.now.Sub(g.m.plan.receivedAt) < 2*g.m.cfg.Timing.Patience
+		recentPlan := g.m.now.Sub(g.m.plan.receivedAt) < 2*g.m.cfg.Timing.ElectionTimeout
 		if recentPlan || slices.Contains(row.Members, self) {
 			return 0
 		}
@@ -148,5 +148,5 @@ func (g *group) canLead(id uint64) bool {
 	if mem == nil || mem.peer == nil || mem.peer.standby || mem.learner || mem.disk(g.m) == diskUnwritable {
 		return false
 	}
-	return g.caughtUp(id, g.transferTimeout(id)) && g.m.now.Sub(mem.lastAckAt) < 3*g.m.cfg.Timing.Beat
+	return g.caughtUp(id, g.transferTimeout(id)) && g.m.now.Sub(mem.lastAckAt) < 3*g.m.cfg.Timing.Heartbeat
 }
