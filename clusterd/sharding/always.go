@@ -29,7 +29,7 @@ import (
 // Two clusters, as after [clusterd.Node.Recover] while the others live, have one each.
 // What must be single beyond that is of a durable kind; [Term] fences what is outside.
 func Always(ids ...string) Option {
-	return option(func(h *manner) { h.Always = append(h.Always, ids...) })
+	return option(func(h *kindOptions) { h.Always = append(h.Always, ids...) })
 }
 
 // Numbered returns the ids "0" to "n-1", for [Always]: n daemons, of which each node
@@ -61,8 +61,8 @@ func Term(c interface{ Context() context.Context }) string { return router.Term(
 // of a kind always run.
 const numberedKey = "numbered."
 
-// numbered returns how many of the ids are numbered ones, from the first on.
-func numbered(ids []string) int {
+// countNumbered returns how many of the ids are numbered ones, from the first on.
+func countNumbered(ids []string) int {
 	n := 0
 	for slices.Contains(ids, strconv.Itoa(n)) {
 		n++
@@ -70,8 +70,8 @@ func numbered(ids []string) int {
 	return n
 }
 
-// numberedBy reads that of a member, by kind.
-func numberedBy(info member.Info) map[string]int {
+// numberedCounts reads these counts from a member's metadata, by kind.
+func numberedCounts(info member.Info) map[string]int {
 	var by map[string]int
 	for _, p := range info.Meta {
 		kind, ok := strings.CutPrefix(p.Key, numberedKey)

@@ -101,7 +101,7 @@ func TestDaemons(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		book := new(shifts)
 		start := func(i int) *fakeNode {
-			return w.start(fmt.Sprintf("n%d:1", i), hosted[*wrapperspb.StringValue]{daemons(book), []Option{Always(Numbered(16)...)}})
+			return w.start(fmt.Sprintf("n%d:1", i), hostService[*wrapperspb.StringValue]{daemons(book), []Option{Always(Numbered(16)...)}})
 		}
 		for i := range 4 {
 			start(i)
@@ -132,7 +132,7 @@ func TestSingletonRunsAgain(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		book := new(shifts)
 		kind := daemons(book)
-		n := w.start("n1:1", hosted[*wrapperspb.StringValue]{kind, []Option{Always("quitter"), PassivateAfter(time.Second)}})
+		n := w.start("n1:1", hostService[*wrapperspb.StringValue]{kind, []Option{Always("quitter"), PassivateAfter(time.Second)}})
 		w.decide(0)
 		time.Sleep(time.Minute)
 		if n := book.started(); n != 1 {
@@ -152,7 +152,7 @@ func TestSingletonRunsAgain(t *testing.T) {
 
 func TestAlwaysRefusesBadIDs(t *testing.T) {
 	for _, ids := range [][]string{{""}, {strings.Repeat("x", 600)}, {"\xff"}, Numbered(1001)} {
-		if _, err := mannerOf("daemon", []Option{Always(ids...)}); err == nil {
+		if _, err := applyOptions("daemon", []Option{Always(ids...)}); err == nil {
 			t.Errorf("%d ids, the first %.10q: no error", len(ids), ids[0])
 		}
 	}

@@ -25,14 +25,14 @@
 // with as little to move as can be. Kinds with the same hosts share homes, unless they
 // differ in how many [Numbered] entities always run. The right
 // to run a slot is a token, handed from node to node, so that two nodes with different
-// ideas of the membership never run the same entity;
+// views of the membership never run the same entity;
 // clusterd/sharding/internal/homes/protocol.md has the protocol.
 //
 // When a node joins or leaves, or some nodes are much busier than others, slots
 // move, by themselves and a few at a time. An entity finishes the message in
 // hand and stops; if its behavior is a [Mover], its state goes along, else it
 // starts afresh; what waited for it is forwarded in order. When a node is
-// removed without a word, its entities start afresh elsewhere.
+// removed without leaving, its entities start afresh elsewhere.
 //
 // [Always] and [Singleton] keep entities running without a message, and [Term] fences
 // what they write outside the cluster. [PassivateAfter] and [AtMost] end entities that
@@ -54,7 +54,7 @@
 // # Promises
 //
 // At any time at most one node can begin a message of an entity, also when the
-// network is cut or a process is held still: without its lease a node sets
+// network is cut or a process is suspended: without its lease a node sets
 // messages aside, in their order, and ends the contexts of handlers that run.
 // Messages of one sender to one entity arrive in order, also while it moves. A
 // planned move adds no loss and no repetition to the at-most-once of actors.

@@ -19,7 +19,7 @@ type Progress struct {
 	Plan  uint32        // number of the plan within its view
 	Total int           // slots that come to this node or go from it by the plan, as far as was seen
 	Left  int           // slots of these that have yet to come or to go; 0 = done
-	Bytes uint64        // of state that this node has handed over since Began
+	Bytes uint64        // of state that this node has handed off since Began
 	Began time.Time     // when the first of them was seen
 	Took  time.Duration // since then
 	ETA   time.Duration // until the end, if it goes on as it did; 0 = unknown, or done
@@ -58,24 +58,26 @@ func eventsOf(ctx context.Context, n node) iter.Seq[Progress] {
 	}
 }
 
-// progress keeps the latest state of each kind, and the number of the step that led to it.
-type progress struct {
-	mu    sync.Mutex
-	now   map[string]Progress
-	step  map[string]int
-	last  int           // step
-	next  chan struct{} // closed with the next step, or the end; nil = nobody waits
-	ended bool
+// progressTracker keeps the latest Progress of each kind, with the version at which it last
+// changed.
+type progressTracker struct {
+	mu       sync.Mutex
+	latest   map[string]Progress
+	versions map[string]int
+	version  int           // counts the updates
+	changed  chan struct{} // closed at the next update or by close; nil = nobody waits
+	closed   bool
 }
 
-// update notes a step. The plan of a kind begins with the first one of it.
-func (p *progress) update(a homes.Progress, now time.Time) {
+// update records the progress of a kind. A rebalance begins with the first update that has slots
+// left.
+func (p *progressTracker) update(a homes.Progress, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.now == nil {
-		p.now, p.step = map[string]Progress{}, map[string]int{}
+	if p.latest == nil {
+		p.latest, p.versions = map[string]Progress{}, map[string]int{}
 	}
-	at := p.now[a.Kind]
+	at := p.latest[a.Kind]
 	if at.Left == 0 && a.Left > 0 { // the plans of one rebalancing go together
 		at = Progress{Kind: a.Kind, Began: now}
 	}
@@ -84,13 +86,13 @@ func (p *progress) update(a homes.Progress, now time.Time) {
 	if done := at.Total - at.Left; done > 0 {
 		at.ETA = time.Duration(float64(at.Took) / float64(done) * float64(at.Left))
 	}
-	p.last++
-	p.now[a.Kind], p.step[a.Kind] = at, p.last
-	p.wake()
+	p.version++
+	p.latest[a.Kind], p.versions[a.Kind] = at, p.version
+	p.notify()
 }
 
-// abandon ends the moves that are under way: a node that was removed has none.
-func (p *progress) abandon(now time.Time) {
+// abortMoves ends the moves that are under way: a node that was removed has none.
+func (p *progressTracker) abortMoves(now time.Time) {
 	list, _, _ := p.since(0)
 	for _, at := range list {
 		if at.Left > 0 {
@@ -99,46 +101,46 @@ func (p *progress) abandon(now time.Time) {
 	}
 }
 
-// carried adds to the bytes of state that went.
-func (p *progress) carried(in homes.Stopped) {
+// addBytes counts the state that is handed off.
+func (p *progressTracker) addBytes(in homes.Stopped) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if at, ok := p.now[in.Kind]; ok {
+	if at, ok := p.latest[in.Kind]; ok {
 		for _, c := range in.Cargo {
 			at.Bytes += uint64(len(c.Data))
 		}
-		p.now[in.Kind] = at
+		p.latest[in.Kind] = at
 	}
 }
 
-// since returns the states that are newer than a step, the last step, and what is closed
-// with the next one; nil if none will follow.
-func (p *progress) since(seen int) (list []Progress, last int, next <-chan struct{}) {
+// since returns the states newer than version seen, the current version, and a channel that the
+// next update closes. The channel is nil if no update will follow.
+func (p *progressTracker) since(seen int) (list []Progress, last int, next <-chan struct{}) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, kind := range slices.Sorted(maps.Keys(p.now)) {
-		if p.step[kind] > seen {
-			list = append(list, p.now[kind])
+	for _, kind := range slices.Sorted(maps.Keys(p.latest)) {
+		if p.versions[kind] > seen {
+			list = append(list, p.latest[kind])
 		}
 	}
-	if p.next == nil && !p.ended {
-		p.next = make(chan struct{})
+	if p.changed == nil && !p.closed {
+		p.changed = make(chan struct{})
 	}
-	return list, p.last, p.next
+	return list, p.version, p.changed
 }
 
-// end lets every reader finish after what waits for it.
-func (p *progress) end() {
+// close lets every reader finish after what waits for it.
+func (p *progressTracker) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.ended = true
-	p.wake()
+	p.closed = true
+	p.notify()
 }
 
-// wake tells all readers that there is news. Callers hold the lock.
-func (p *progress) wake() {
-	if p.next != nil {
-		close(p.next)
-		p.next = nil
+// notify tells all readers that there is news. Callers hold the lock.
+func (p *progressTracker) notify() {
+	if p.changed != nil {
+		close(p.changed)
+		p.changed = nil
 	}
 }

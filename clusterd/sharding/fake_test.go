@@ -148,7 +148,7 @@ func (n *fakeNode) loop() {
 
 type installer interface{ install(n node) error }
 
-func (p proxy) install(n node) error {
+func (p proxyService) install(n node) error {
 	_, err := serviceOf(n)
 	return err
 }

@@ -39,7 +39,7 @@ func TestOrderOfThirdSenders(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		a := w.start("a:1", hosting(room)...)
 		b := w.start("b:1", hosting(room)...)
-		p := w.start("p:1", proxy{})
+		p := w.start("p:1", proxyService{})
 		slow := func(x, y string) {
 			w.net.Slow(x, y, 20*time.Millisecond)
 			w.net.Slow(y, x, 20*time.Millisecond)
@@ -129,7 +129,7 @@ func TestOldIdeaIsCorrected(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		a := w.start("a:1", hosting(room)...)
 		b := w.start("b:1", hosting(room)...)
-		p := w.start("p:1", proxy{})
+		p := w.start("p:1", proxyService{})
 		w.decide(0)
 		w.settle()
 		id := w.idAt(b, "room", 0)
@@ -146,7 +146,7 @@ func TestOldIdeaIsCorrected(t *testing.T) {
 			{"the right node under an older epoch", b.self, epoch - 1, b},
 			{"the wrong node", a.self, epoch - 1, a},
 		} {
-			sent.Do(homes.Route{Kind: "room", Slots: slots.SetOf(slot), To: c.to, Epoch: homes.Epoch(c.epoch)})
+			sent.Apply(homes.Route{Kind: "room", Slots: slots.SetOf(slot), To: c.to, Epoch: homes.Epoch(c.epoch)})
 			time.Sleep(10 * time.Second) // nothing is under way by the way before
 			before := map[*fakeNode]uint64{a: stats(a).Corrected, b: stats(b).Corrected}
 			w.ask(ref(p, room, id), c.name)
@@ -172,7 +172,7 @@ func TestOrderInTwoMoves(t *testing.T) {
 		for _, address := range []string{"a:1", "b:1", "c:1"} {
 			homes = append(homes, w.start(address, append(hosting(room), Settings{Moves: slots.Count})...))
 		}
-		p := w.start("p:1", proxy{})
+		p := w.start("p:1", proxyService{})
 		for _, x := range homes {
 			for _, y := range homes {
 				if x != y {

@@ -33,30 +33,30 @@ type node interface {
 // Host is a service for clusterd.Config.Services: this node runs entities of k.
 // Start fails if the kind is hosted twice, its name is not allowed, or options
 // contradict each other.
-func Host[M any](k actor.Kind[M], opts ...Option) clusterd.Service { return hosted[M]{k, opts} }
+func Host[M any](k actor.Kind[M], opts ...Option) clusterd.Service { return hostService[M]{k, opts} }
 
 // Proxy is a service for nodes that host nothing: refs of entities work there.
 // Beside [Host] it has no effect.
-func Proxy() clusterd.Service { return proxy{} }
+func Proxy() clusterd.Service { return proxyService{} }
 
-type hosted[M any] struct {
+type hostService[M any] struct {
 	kind actor.Kind[M]
 	opts []Option
 }
 
 // Install is called by clusterd.Start.
-func (h hosted[M]) Install(n *clusterd.Node) error { return h.install(n) }
+func (h hostService[M]) Install(n *clusterd.Node) error { return h.install(n) }
 
-func (h hosted[M]) install(n node) error {
+func (h hostService[M]) install(n node) error {
 	if h.kind.New == nil {
 		return fmt.Errorf("sharding: kind %q has no constructor", h.kind.Name)
 	}
-	how, err := mannerOf(h.kind.Name, h.opts)
+	opts, err := applyOptions(h.kind.Name, h.opts)
 	if err != nil {
 		return err
 	}
 	s, err := serviceOf(n)
-	if err != nil || !how.plays(n.Self().Info.Roles) {
+	if err != nil || !opts.matchesRole(n.Self().Info.Roles) {
 		return err
 	}
 	if err := n.Host(h.kind.Name); err != nil {
@@ -65,19 +65,19 @@ func (h hosted[M]) install(n node) error {
 	if err := n.Compare("kind."+h.kind.Name, "memory"); err != nil { // a durable kind has its level there
 		return fmt.Errorf("sharding: %w", err)
 	}
-	if many := numbered(how.Always); many > 1 {
-		if err := n.Publish(numberedKey+h.kind.Name, strconv.Itoa(many)); err != nil {
+	if count := countNumbered(opts.Always); count > 1 {
+		if err := n.Publish(numberedKey+h.kind.Name, strconv.Itoa(count)); err != nil {
 			return fmt.Errorf("sharding: %w", err)
 		}
 	}
-	router.Host(s.tokens, h.kind, how.Options)
+	router.Host(s.tokens, h.kind, opts.Options)
 	return nil
 }
 
-type proxy struct{}
+type proxyService struct{}
 
 // Install is called by clusterd.Start.
-func (proxy) Install(n *clusterd.Node) error {
+func (proxyService) Install(n *clusterd.Node) error {
 	_, err := serviceOf(n)
 	return err
 }

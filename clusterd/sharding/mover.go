@@ -3,7 +3,7 @@ package sharding
 import "google.golang.org/protobuf/proto"
 
 // Mover is an optional interface of an entity's behavior: its state moves with
-// it in a planned hand-over. Entities without it start afresh at the new home.
+// it in a planned hand-off. Entities without it start afresh at the new home.
 //
 // Snapshot is called on the entity's goroutine when it will handle no further
 // message; nil means that there is nothing to move. Restore is called at the new

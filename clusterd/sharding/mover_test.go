@@ -69,7 +69,7 @@ func TestSnapshotThatPanics(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		var starts, stops atomic.Int64
 		kind := actor.NewKind("panicky", func(string) actor.Behavior[*text] { starts.Add(1); return &panicky{stops: &stops} })
-		host := hosted[*text]{kind, []Option{Remember()}}
+		host := hostService[*text]{kind, []Option{Remember()}}
 		a := w.start("a:1", host)
 		w.decide(0)
 		w.settle()

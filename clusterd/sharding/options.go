@@ -13,14 +13,14 @@ import (
 
 // Option changes how a kind is hosted. The options of a kind should be the same
 // on all nodes that host it.
-type Option interface{ apply(*manner) }
+type Option interface{ apply(*kindOptions) }
 
-type option func(*manner)
+type option func(*kindOptions)
 
-func (o option) apply(h *manner) { o(h) }
+func (o option) apply(h *kindOptions) { o(h) }
 
-// manner is what the options of a kind say.
-type manner struct {
+// kindOptions is the result of a kind's options.
+type kindOptions struct {
 	router.Options
 	role string
 }
@@ -31,31 +31,31 @@ type manner struct {
 // while it works, with actor.Go and actor.AskThen too, nor, for ten minutes, while it
 // has a message in its stash or owes an answer. The default is never.
 func PassivateAfter(idle time.Duration) Option {
-	return option(func(h *manner) { h.Idle = idle })
+	return option(func(h *kindOptions) { h.Idle = idle })
 }
 
 // AtMost bounds the entities of the kind on each node: when there are more, those
 // that have been without messages for longest are stopped as by
 // [PassivateAfter]. Since it looks about once a second, there may be more for a
 // moment. The default is no bound.
-func AtMost(entities int) Option { return option(func(h *manner) { h.Limit = entities }) }
+func AtMost(entities int) Option { return option(func(h *kindOptions) { h.Limit = entities }) }
 
 // Remember starts the entities that run at a slot's old home at its new one as
 // well, without a message. Without it only those with a [Mover]'s state are
 // started, and others on demand. An entity that stops itself is forgotten, and
 // after a crash nothing is remembered: that takes durable entities. It cannot go
 // with passivation.
-func Remember() Option { return option(func(h *manner) { h.Remember = true }) }
+func Remember() Option { return option(func(h *kindOptions) { h.Remember = true }) }
 
 // OnRole hosts the kind only on nodes with the given role in
 // clusterd.Config.Roles. On others, [Host] with it is the same as [Proxy].
-func OnRole(role string) Option { return option(func(h *manner) { h.role = role }) }
+func OnRole(role string) Option { return option(func(h *kindOptions) { h.role = role }) }
 
 // errOptions is what Start returns for options that contradict each other.
 var errOptions = errors.New("sharding: an entity cannot be remembered and passivated")
 
-func mannerOf(kind string, opts []Option) (manner, error) {
-	var h manner
+func applyOptions(kind string, opts []Option) (kindOptions, error) {
+	var h kindOptions
 	for _, o := range opts {
 		o.apply(&h)
 	}
@@ -75,7 +75,7 @@ func mannerOf(kind string, opts []Option) (manner, error) {
 // Settings is a service for clusterd.Config.Services that changes how this node
 // takes part in moves. The zero value is the default.
 type Settings struct {
-	// Moves is how many slots of one kind this node hands over at a time; where
+	// Moves is how many slots of one kind this node hands off at a time; where
 	// they are full it is fewer, so that about 512 entities are on their way.
 	// More make a rebalancing shorter and the pause of each longer. 0 = 64,
 	// and up to 16 times as many while round trips of 10 ms or more hold the moves up;
@@ -87,7 +87,7 @@ type Settings struct {
 	// often; less than 0: never by load.
 	Rebalance time.Duration
 
-	// bareTerm takes out, for a test, that terms begin with the cluster.
+	// bareTerm is a rule switch for tests: terms lack the cluster prefix.
 	bareTerm bool
 }
 
@@ -106,5 +106,7 @@ func (s Settings) install(n node) error {
 	return nil
 }
 
-// plays tells whether a node has the role that a kind is hosted on.
-func (h manner) plays(roles []string) bool { return h.role == "" || slices.Contains(roles, h.role) }
+// matchesRole tells whether a node has the role that a kind is hosted on.
+func (h kindOptions) matchesRole(roles []string) bool {
+	return h.role == "" || slices.Contains(roles, h.role)
+}

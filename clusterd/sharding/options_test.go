@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-func with(k actor.Kind[*text], opts ...Option) installer { return hosted[*text]{k, opts} }
+func with(k actor.Kind[*text], opts ...Option) installer { return hostService[*text]{k, opts} }
 
 func TestPassivateAfter(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
@@ -163,7 +163,7 @@ func TestOptionsThatContradict(t *testing.T) {
 			"too short":              {PassivateAfter(time.Millisecond)},
 			"negative":               {AtMost(-1)},
 		} {
-			if _, err := mannerOf("room", opts); err == nil {
+			if _, err := applyOptions("room", opts); err == nil {
 				t.Errorf("%s: no error", name)
 			}
 		}
@@ -192,7 +192,7 @@ func TestQueries(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		a := w.start("a:1", hosting(room)...)
 		b := w.start("b:1", hosting(room)...)
-		p := w.start("p:1", proxy{})
+		p := w.start("p:1", proxyService{})
 		w.decide(0)
 		w.settle()
 		slot := slots.Of("{tag}")
@@ -207,10 +207,10 @@ func TestQueries(t *testing.T) {
 		if got := locate(home, "room", slot); !got.Local || got.Moving || got.Address != at.Address || got.Epoch != at.Epoch {
 			t.Errorf("locate at the home = %+v, want %+v, local", got, at)
 		}
-		if got, want := inSlot(home, "room", slot, 3), []string{"{tag}0", "{tag}1", "{tag}2"}; !slices.Equal(got, want) {
+		if got, want := idsInSlot(home, "room", slot, 3), []string{"{tag}0", "{tag}1", "{tag}2"}; !slices.Equal(got, want) {
 			t.Errorf("the first 3 in the slot are %v, want %v", got, want)
 		}
-		if got := len(inSlot(home, "room", slot, -1)); got != 5 {
+		if got := len(idsInSlot(home, "room", slot, -1)); got != 5 {
 			t.Errorf("%d entities in the slot, want 5", got)
 		}
 		for _, n := range []*fakeNode{a, b} {
@@ -427,7 +427,7 @@ func TestPassivateNoWork(t *testing.T) {
 						return nil
 					})()
 				})
-				a := w.start("a:1", with(kind, PassivateAfter(idle)), hosted[*text]{kind: slow})
+				a := w.start("a:1", with(kind, PassivateAfter(idle)), hostService[*text]{kind: slow})
 				w.decide(0)
 				w.settle()
 				if got := w.ask(ref(a, kind, "x"), "hello"); got != "hello" {

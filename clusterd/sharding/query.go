@@ -31,7 +31,7 @@ func locate(n node, kind string, slot uint16) Location {
 	out := Location{Slot: slot % slots.Count}
 	if r := router.Of(n.System()); r != nil {
 		at, epoch := r.Home(kind, out.Slot)
-		gone := removedAt(n)
+		gone := addressIfRemoved(n)
 		if at.Address != "" && at.Address != gone {
 			out.Address, out.Epoch = at.Address, epoch
 		}
@@ -42,9 +42,9 @@ func locate(n node, kind string, slot uint16) Location {
 	return out
 }
 
-// removedAt returns the address of a node that is out of its cluster, else "". Self looks at all
+// addressIfRemoved returns the address of a node that is out of its cluster, else "". Self looks at all
 // members, so a node that has its lease is not asked.
-func removedAt(n node) string {
+func addressIfRemoved(n node) string {
 	if n.MayAct() || n.Self().Status != member.Removed {
 		return ""
 	}
@@ -70,7 +70,7 @@ func table(n node, kind string) []Range {
 		return nil
 	}
 	var list []Range
-	gone := removedAt(n)
+	gone := addressIfRemoved(n)
 	for slot := range uint16(slots.Count) {
 		at, epoch := r.Home(kind, slot)
 		if at.Address == "" || at.Address == gone {
@@ -88,16 +88,16 @@ func table(n node, kind string) []Range {
 
 // CountInSlot returns how many entities of a kind run in a slot on this node.
 func CountInSlot(n *clusterd.Node, kind string, slot uint16) int {
-	return len(inSlot(n, kind, slot, -1))
+	return len(idsInSlot(n, kind, slot, -1))
 }
 
 // IDsInSlot returns the ids of entities of a kind that run in a slot on this
 // node, sorted, at most limit of them; a negative limit is none.
 func IDsInSlot(n *clusterd.Node, kind string, slot uint16, limit int) []string {
-	return inSlot(n, kind, slot, limit)
+	return idsInSlot(n, kind, slot, limit)
 }
 
-func inSlot(n node, kind string, slot uint16, limit int) []string {
+func idsInSlot(n node, kind string, slot uint16, limit int) []string {
 	s, ok := n.Attachment(serviceName).(*service)
 	if !ok {
 		return nil

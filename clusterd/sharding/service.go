@@ -22,28 +22,28 @@ import (
 // has the entities do what the machine wants. Its methods are called on the
 // node's goroutine unless they say otherwise.
 type service struct {
-	node    node
-	tokens  *router.Tokens
-	machine *homes.Machine // made by the first call, when all kinds are known
-	next    time.Time      // what Tick returned last
-	leaving bool
-	idle    time.Time // since when everything is handed over; zero = it is not
-	late    lateMessages
-	drained bool
+	node      node
+	tokens    *router.Tokens
+	machine   *homes.Machine // made by the first call, when all kinds are known
+	nextTick  time.Time      // what Tick returned last
+	leaving   bool
+	idleSince time.Time // since when everything is handed off; zero = it is not
+	late      lateMessages
+	drained   bool
 
 	settings Settings
 	log      *slog.Logger
-	progress progress
+	progress progressTracker
 	loadDue  time.Time // when the next report of the load is due
 	shutdown bool      // the whole cluster stops
 
-	mu     sync.Mutex
-	closed []homes.Stopped // slots that closed since the last Tick
+	mu          sync.Mutex
+	closedSlots []homes.Stopped // slots that closed since the last Tick
 }
 
 var _ clusterd.Attached = (*service)(nil)
 
-// newService takes its place in the actor system. It runs before traffic.
+// newService creates the service and registers its router. It runs before traffic.
 func newService(n node) (*service, error) {
 	s := &service{node: n, log: throttle.Logger(n.System().Log()), settings: Settings{Rebalance: loadPeriod}}
 	var err error
@@ -56,12 +56,12 @@ func newService(n node) (*service, error) {
 // slotClosed takes note that nothing runs in a slot any more. Any goroutine.
 func (s *service) slotClosed(in homes.Stopped) {
 	s.mu.Lock()
-	if i := slices.IndexFunc(s.closed, func(o homes.Stopped) bool { return o.Kind == in.Kind }); i >= 0 {
+	if i := slices.IndexFunc(s.closedSlots, func(o homes.Stopped) bool { return o.Kind == in.Kind }); i >= 0 {
 		// Those that close together move together.
-		s.closed[i].Slots.Union(in.Slots)
-		s.closed[i].Cargo = append(s.closed[i].Cargo, in.Cargo...)
+		s.closedSlots[i].Slots.Union(in.Slots)
+		s.closedSlots[i].Cargo = append(s.closedSlots[i].Cargo, in.Cargo...)
 	} else {
-		s.closed = append(s.closed, in)
+		s.closedSlots = append(s.closedSlots, in)
 	}
 	s.mu.Unlock()
 	s.node.Poke(serviceName)
@@ -70,12 +70,12 @@ func (s *service) slotClosed(in homes.Stopped) {
 func (s *service) takeClosed() []homes.Stopped {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	list := s.closed
-	s.closed = nil
+	list := s.closedSlots
+	s.closedSlots = nil
 	return list
 }
 
-func (s *service) get() *homes.Machine {
+func (s *service) ensureMachine() *homes.Machine {
 	if s.machine == nil {
 		cfg := homes.Config{Self: s.self(), Kinds: s.tokens.Kinds(), Moves: s.settings.Moves, Rebalance: s.settings.Rebalance}
 		s.machine = homes.New(cfg)
@@ -88,12 +88,12 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	in := homes.View{Number: v.Number, Leader: v.Leader, Shutdown: v.Shutdown}
 	s.shutdown = v.Shutdown
 	for _, kind := range s.tokens.Kinds() {
-		s.setPace(kind)
+		s.updateMoveLimit(kind)
 	}
 	for _, m := range v.Members {
 		in.Members = append(in.Members, homes.Member{
 			Node: m.Node, Status: m.Status, Kinds: m.Info.Kinds, Weight: weightOf(m.Info), Version: m.Info.Version, UpNumber: m.UpNumber,
-			Numbered: numberedBy(m.Info),
+			Numbered: numberedCounts(m.Info),
 		})
 	}
 	at := s.node.View()
@@ -101,9 +101,9 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	if s.settings.bareTerm {
 		cluster = ""
 	}
-	s.tokens.Follow(&router.View{View: in, Cluster: cluster})
+	s.tokens.SetView(&router.View{View: in, Cluster: cluster})
 	s.step(in)
-	s.tokens.KeepRoutes(s.get().Kinds())
+	s.tokens.KeepRoutes(s.ensureMachine().Kinds())
 }
 
 // WeightKey is the key in clusterd.Config.Meta under which a node may say, as a
@@ -134,20 +134,20 @@ func (s *service) Receive(from member.Node, payload []byte) {
 // SendFailed needs no answer: what matters is sent again.
 func (s *service) SendFailed(member.Node, []byte, error) {}
 
-// moveAtOnce is how many entities a node moves at a time, about: a larger batch makes
+// entitiesPerBatch is how many entities a node moves at a time, about: a larger batch makes
 // each of them wait longer, a smaller one is mostly waiting for answers.
-const moveAtOnce = 512
+const entitiesPerBatch = 512
 
-// setPace fits the slots that move at a time to how many entities are in one.
-func (s *service) setPace(kind string) {
+// updateMoveLimit fits the slots that move at a time to how many entities are in one.
+func (s *service) updateMoveLimit(kind string) {
 	slots, entities := s.tokens.Count(kind)
-	s.get().Pace(kind, moveAtOnce*max(slots, 1)/max(entities, 1))
+	s.ensureMachine().SetMoveLimit(kind, entitiesPerBatch*max(slots, 1)/max(entities, 1))
 }
 
 // Leaving notes that the node leaves. The view that says so moves the slots.
 func (s *service) Leaving() {
 	s.leaving = true
-	s.finish(time.Now())
+	s.maybeReportDrained(time.Now())
 }
 
 // Fenced pauses what runs here, or lets it go on.
@@ -156,24 +156,24 @@ func (s *service) Fenced(fenced bool) { s.tokens.Fence(fenced) }
 // Tick passes time on to the machine and the router.
 func (s *service) Tick(now time.Time) time.Time {
 	for _, in := range s.takeClosed() {
-		s.setPace(in.Kind)
+		s.updateMoveLimit(in.Kind)
 		s.step(in)
 	}
-	s.tellCorrections()
-	s.get().Tick(now)
-	wake := s.carryOut()
-	s.next = homes.Earliest(wake, s.tokens.Sweep(now), s.tokens.Passivate(now))
+	s.sendCorrections()
+	s.ensureMachine().Tick(now)
+	wake := s.processReady()
+	s.nextTick = homes.Earliest(wake, s.tokens.Sweep(now), s.tokens.Passivate(now))
 	if len(s.tokens.Kinds()) > 0 {
 		if !now.Before(s.loadDue) {
 			s.reportLoad()
 			s.loadDue = now.Add(loadPeriod)
 		}
-		s.next = homes.Earliest(s.next, s.loadDue)
+		s.nextTick = homes.Earliest(s.nextTick, s.loadDue)
 	}
-	if !s.idle.IsZero() && !s.drained {
-		s.next = homes.Earliest(s.next, s.idle.Add(s.grace()))
+	if !s.idleSince.IsZero() && !s.drained {
+		s.nextTick = homes.Earliest(s.nextTick, s.idleSince.Add(s.gracePeriod()))
 	}
-	return s.next
+	return s.nextTick
 }
 
 // Removed ends the entities, since others run them now, and forgets the tokens:
@@ -181,9 +181,9 @@ func (s *service) Tick(now time.Time) time.Time {
 func (s *service) Removed(ctx context.Context) error {
 	err := s.tokens.Reset(ctx)
 	s.takeClosed()
-	s.progress.abandon(time.Now())
-	s.machine, s.next = nil, time.Time{}
-	s.leaving, s.idle, s.late, s.drained = false, time.Time{}, lateMessages{}, false
+	s.progress.abortMoves(time.Now())
+	s.machine, s.nextTick = nil, time.Time{}
+	s.leaving, s.idleSince, s.late, s.drained = false, time.Time{}, lateMessages{}, false
 	return err
 }
 
@@ -192,53 +192,53 @@ func (s *service) Stop(ctx context.Context) {
 	if err := s.tokens.Stop(ctx); err != nil {
 		s.log.Warn("entities did not stop in time", "entities", s.tokens.Running.Load(), "error", err)
 	}
-	s.progress.end()
+	s.progress.close()
 }
 
 // step gives the machine an input.
 func (s *service) step(in homes.Input) {
 	if in, ok := in.(homes.Stopped); ok {
-		s.progress.carried(in)
+		s.progress.addBytes(in)
 	}
-	if err := s.get().Step(time.Now(), in); err != nil {
+	if err := s.ensureMachine().Step(time.Now(), in); err != nil {
 		s.log.Debug("sharding input refused", "error", err)
 	}
-	if next := homes.Earliest(s.next, s.carryOut()); next != s.next {
-		s.next = next
+	if next := homes.Earliest(s.nextTick, s.processReady()); next != s.nextTick {
+		s.nextTick = next
 		s.node.Poke(serviceName)
 	}
 }
 
-// carryOut does what the machine wants until it wants nothing more, and returns
-// when its Tick is due.
-func (s *service) carryOut() time.Time {
+// processReady applies the machine's actions and sends its packets until none are left. It returns
+// when Tick is due.
+func (s *service) processReady() time.Time {
 	for {
-		rd := s.get().Ready()
-		for _, a := range rd.Acts {
-			s.do(a)
+		rd := s.ensureMachine().Ready()
+		for _, a := range rd.Actions {
+			s.apply(a)
 		}
 		for _, p := range rd.Packets {
-			s.post(p)
+			s.send(p)
 		}
-		if len(rd.Acts) == 0 {
-			s.finish(time.Now())
+		if len(rd.Actions) == 0 {
+			s.maybeReportDrained(time.Now())
 			return rd.Wake
 		}
 	}
 }
 
-func (s *service) do(a homes.Act) {
+func (s *service) apply(a homes.Action) {
 	if p, ok := a.(homes.Progress); ok {
 		s.progress.update(p, time.Now())
 		return
 	}
-	if in := s.tokens.Do(a); in != nil && !in.Slots.Empty() {
-		// What was asked to stop is always taken.
+	if in := s.tokens.Apply(a); in != nil && !in.Slots.Empty() {
+		// The machine never refuses slots that it has just released.
 		_ = s.machine.Step(time.Now(), *in)
 	}
 }
 
-func (s *service) post(p homes.Packet) {
+func (s *service) send(p homes.Packet) {
 	payload, err := wire.Append(nil, p.Message)
 	if err != nil {
 		s.log.Error("control packet cannot be encoded", "to", p.Peer, "error", err)
@@ -247,37 +247,39 @@ func (s *service) post(p homes.Packet) {
 	s.node.Post(p.Peer, serviceName, payload)
 }
 
-// grace is how long a node that has handed over everything still forwards: its
+// gracePeriod is how long a node that has handed off everything still forwards: its
 // last answers, and messages that were under way when their senders learned
 // that it leaves, travel on other connections than what it waited for.
-func (s *service) grace() time.Duration { return 250*time.Millisecond + s.get().RoundTrip() }
-
-// lateMessages is what a node that has handed over everything saw when its grace began.
-type lateMessages struct {
-	came   uint64 // messages that were sent here for slots that had moved
-	queued int    // bytes that waited for other nodes
+func (s *service) gracePeriod() time.Duration {
+	return 250*time.Millisecond + s.ensureMachine().RoundTrip()
 }
 
-// forwarding tells whether late messages have come, or queues have shrunk, since the last call.
+// lateMessages is what a node that has handed off everything saw when its grace began.
+type lateMessages struct {
+	misrouted   uint64 // messages that were sent here for slots that had moved
+	queuedBytes int    // bytes that waited for other nodes
+}
+
+// stillForwarding tells whether late messages have come, or queues have shrunk, since the last call.
 // On a slow link either lasts for seconds. A queue that does not shrink is one of other traffic,
 // or of a broken link.
-func (s *service) forwarding() bool {
+func (s *service) stillForwarding() bool {
 	before := s.late
-	s.late = lateMessages{came: s.tokens.Corrected.Load()}
+	s.late = lateMessages{misrouted: s.tokens.Corrected.Load()}
 	if n, ok := s.node.(*clusterd.Node); ok {
 		for _, p := range n.PeerStats() {
-			s.late.queued += p.Queued
+			s.late.queuedBytes += p.Queued
 		}
 	}
-	return s.late.came > before.came || before.queued > shortQueue && s.late.queued < before.queued
+	return s.late.misrouted > before.misrouted || before.queuedBytes > shortQueue && s.late.queuedBytes < before.queuedBytes
 }
 
 // shortQueue is how many bytes get out while the cluster removes a node that has drained.
 const shortQueue = 32 << 10
 
-// finish tells the node once that everything has been handed over, or, when the whole
-// cluster stops and nothing is, that nothing runs any more.
-func (s *service) finish(now time.Time) {
+// maybeReportDrained tells the node, once, that all slots are handed off. In a cluster shutdown
+// nothing moves, so it waits for the entities to stop instead.
+func (s *service) maybeReportDrained(now time.Time) {
 	if !s.leaving || s.drained {
 		return
 	}
@@ -285,29 +287,29 @@ func (s *service) finish(now time.Time) {
 	case s.shutdown:
 		s.tokens.Halt()
 		s.drained = s.tokens.Running.Load() == 0
-	case !s.get().Idle():
-		s.idle = time.Time{}
-	case s.idle.IsZero():
-		s.forwarding()
-		s.idle = now
+	case !s.ensureMachine().Idle():
+		s.idleSince = time.Time{}
+	case s.idleSince.IsZero():
+		s.stillForwarding()
+		s.idleSince = now
 		s.node.Poke(serviceName)
-	case now.Sub(s.idle) < s.grace():
-	case s.forwarding():
-		s.idle = now
+	case now.Sub(s.idleSince) < s.gracePeriod():
+	case s.stillForwarding():
+		s.idleSince = now
 	default:
 		s.drained = true
 	}
 	if s.drained {
-		s.get().Drained()
+		s.ensureMachine().Drained()
 		s.node.Drained(serviceName)
 	}
 }
 
-// tellCorrections tells nodes that have asked here under an old idea of where slots are.
-func (s *service) tellCorrections() {
+// sendCorrections updates the nodes that sent messages here by a stale route.
+func (s *service) sendCorrections() {
 	s.tokens.Corrections(func(to member.Node, kind string, set *slots.Set) {
-		if p, ok := s.get().Correction(to, kind, set); ok {
-			s.post(p)
+		if p, ok := s.ensureMachine().Correction(to, kind, set); ok {
+			s.send(p)
 		}
 	})
 }

@@ -66,7 +66,7 @@ var (
 
 func hosting(kinds ...actor.Kind[*text]) (list []installer) {
 	for _, k := range kinds {
-		list = append(list, hosted[*text]{kind: k})
+		list = append(list, hostService[*text]{kind: k})
 	}
 	return list
 }
@@ -110,7 +110,7 @@ func TestRefFromEveryNode(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		a := w.start("a:1", hosting(room, plain)...)
 		b := w.start("b:1", hosting(room)...)
-		c := w.start("c:1", proxy{})
+		c := w.start("c:1", proxyService{})
 		w.decide(10 * time.Millisecond)
 		w.settle()
 		homes := map[string]int{}
@@ -179,7 +179,7 @@ func TestDeadLetters(t *testing.T) {
 func TestStopItselfLosesNothing(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		a := w.start("a:1", hosting(room)...)
-		b := w.start("b:1", proxy{})
+		b := w.start("b:1", proxyService{})
 		w.decide(0)
 		w.settle()
 		for _, n := range []*fakeNode{a, b} {
@@ -231,7 +231,7 @@ func TestUnloggedMessagesWait(t *testing.T) {
 				return nil
 			})()
 		})
-		n := w.start("a:1", hosted[proto.Message]{kind: kind})
+		n := w.start("a:1", hostService[proto.Message]{kind: kind})
 		w.decide(0)
 		w.settle()
 		r := actor.EntityRef[proto.Message](n.sys, kind.Name, "x")

@@ -170,7 +170,7 @@ func (b lingerer) Stopped(c *actor.Context[*wrapperspb.StringValue], _ error) {
 	}
 }
 
-// TestHandOverToAFormerIncarnation: a hand-over hangs in a cut link, and its sender takes it back.
+// TestHandOverToAFormerIncarnation: a hand-off hangs in a cut link, and its sender takes it back.
 // It arrives while the receiver, which was removed, stops its entities. The next incarnation must
 // not run it.
 func TestHandOverToAFormerIncarnation(t *testing.T) {

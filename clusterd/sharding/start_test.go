@@ -40,7 +40,7 @@ func TestEntityThatNeverStarts(t *testing.T) {
 					starts.Add(1)
 					return &starter{startFunc: c.start}
 				})
-				a, b := w.start("a:1", hosting(kind)...), w.start("b:1", proxy{})
+				a, b := w.start("a:1", hosting(kind)...), w.start("b:1", proxyService{})
 				w.decide(0)
 				w.settle()
 				for _, n := range []*fakeNode{a, b} {
@@ -204,7 +204,7 @@ func TestDaemonThatStopsAtATimer(t *testing.T) {
 		kind := actor.NewKind("daemon", func(string) actor.Behavior[*text] {
 			return &slowToStop{starter{startFunc: stopInAMinute}}
 		})
-		a := w.start("a:1", hosted[*text]{kind, []Option{Always("x")}})
+		a := w.start("a:1", hostService[*text]{kind, []Option{Always("x")}})
 		w.decide(0)
 		time.Sleep(2*time.Minute + 1500*time.Millisecond) // it stops for the second time
 		w.ask(ref(a, kind, "x"), "hello")

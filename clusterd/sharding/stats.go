@@ -10,10 +10,10 @@ type Counts struct {
 	Kinds      []KindCounts // that this node hosts, sorted by name
 	Waiting    int          // messages that wait for a home
 	Forwarded  uint64       // messages sent on to another node
-	Moved      uint64       // slots handed over to other nodes
+	Moved      uint64       // slots handed off to other nodes
 	Expired    uint64       // messages that waited too long
 	Passivated uint64       // entities that were stopped since nobody used them
-	Corrected  uint64       // messages whose sender had an old idea of where the slot is
+	Corrected  uint64       // messages whose sender had a stale route to the slot
 }
 
 // KindCounts is the part of one kind.

@@ -30,7 +30,7 @@ func TestTermOfARemovedNode(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		all := new(startTerms)
 		kind := actor.NewKind("terms", func(string) actor.Behavior[string] { return all })
-		n := w.start("n1:1", hosted[string]{kind, nil})
+		n := w.start("n1:1", hostService[string]{kind, nil})
 		w.decide(0)
 		w.settle()
 		n.do(func() {

@@ -8,36 +8,36 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Act is something for the shell to do, in order: one of [Run], [Release],
-// [Pass], [Drop], [Route], [Progress].
-type Act interface{ act() }
+// Action is something for the shell to do, in order: one of [Run], [Release],
+// [Forward], [Drop], [Route], [Progress].
+type Action interface{ action() }
 
-// The acts.
+// The actions.
 type (
-	// Run: the tokens are here, so start what is asked for. What the cargo
-	// holds was running at the former home.
+	// Run tells the shell that the tokens are here, so entities may start. Cargo holds those that
+	// ran at the former home.
 	Run struct {
 		Kind  string
 		Slots *slots.Set
 		Cargo []Cargo
 	}
 
-	// Release: stop what runs in the slots, keep what comes for it, and Step
-	// [Stopped], for all at once or one by one.
+	// Release tells the shell to stop the entities of the slots and buffer their messages. The
+	// shell answers with [Stopped], for all slots at once or one by one.
 	Release struct {
 		Kind  string
 		Slots *slots.Set
 	}
 
-	// Pass: the slots are at To now; forward what was kept.
-	Pass struct {
+	// Forward tells the shell that To holds the slots now and gets their buffered messages.
+	Forward struct {
 		Kind  string
 		Slots *slots.Set
 		To    member.Node
 	}
 
-	// Route: the slots are at To, or on their way there; the zero node: nobody
-	// knows where they are.
+	// Route tells the shell that the slots are at To, or on their way there. To is zero if their
+	// home is unknown.
 	Route struct {
 		Kind  string
 		Slots *slots.Set
@@ -53,22 +53,22 @@ type (
 		Left int // slots that are yet to come to this node or to go from it
 	}
 
-	// Drop: the tokens are lost or nobody can take them. Stop what runs; what
-	// was kept has no receiver.
+	// Drop tells the shell that the tokens are lost or nobody can take them. It stops the entities
+	// and refuses their buffered messages.
 	Drop struct {
 		Kind  string
 		Slots *slots.Set
 	}
 )
 
-func (Run) act()      {}
-func (Release) act()  {}
-func (Pass) act()     {}
-func (Drop) act()     {}
-func (Route) act()    {}
-func (Progress) act() {}
+func (Run) action()      {}
+func (Release) action()  {}
+func (Forward) action()  {}
+func (Drop) action()     {}
+func (Route) action()    {}
+func (Progress) action() {}
 
-// Cargo is what moves with the token of one slot: the shell's business.
+// Cargo is the entity state that moves with the token of one slot. Only the shell reads it.
 type Cargo struct {
 	Slot uint16
 	Data []byte
@@ -76,8 +76,8 @@ type Cargo struct {
 
 var errCargo = errors.New("homes: malformed cargo")
 
-// pack joins cargo for the wire: slot, length and data of each.
-func pack(list []Cargo) []byte {
+// encodeCargo joins cargo for the wire: slot, length and data of each.
+func encodeCargo(list []Cargo) []byte {
 	var b []byte
 	for _, c := range list {
 		b = binary.AppendUvarint(b, uint64(c.Slot))
@@ -87,8 +87,8 @@ func pack(list []Cargo) []byte {
 	return b
 }
 
-// unpack is the inverse of pack. The data still lies in b.
-func unpack(b []byte) ([]Cargo, error) {
+// decodeCargo is the inverse of encodeCargo. The result aliases b.
+func decodeCargo(b []byte) ([]Cargo, error) {
 	var list []Cargo
 	for len(b) > 0 {
 		slot, n := binary.Uvarint(b)

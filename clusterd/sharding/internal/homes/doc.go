@@ -2,14 +2,13 @@
 // machine, one a node: [Machine.Step] takes an input, [Machine.Tick] tells that
 // time has passed, [Machine.Ready] hands over what there is to send and to do.
 //
-// The right to run a slot is a token (kind, slot, epoch). It is nobody's own
-// conclusion: a node has a token because the coordinator issued it or because its
-// former holder handed it over.
+// The right to run a slot is a token (kind, slot, epoch). No node derives it from its member list:
+// a node has a token because the coordinator issued it or because its former holder handed it off.
 //
 //   - Plan: the coordinator of a view tells each member which slots it ought to have.
-//     A holder that its plan does not name stops what runs and hands over, a few
+//     A holder that its plan does not name stops what runs and hands off, a few
 //     slots at a time. Without a plan of the active view it keeps what it has.
-//   - Hand-over: [Part] carries the token and its cargo until [Got]; until then
+//   - Hand-off: [Part] carries the token and its cargo until [Got]; until then
 //     the sender keeps the token in transit, runs nothing and takes it back
 //     only when a view without the receiver is active. [Done] tells the
 //     receiver that the sender has let go; before it, the receiver runs the
@@ -30,7 +29,7 @@
 // has. Then one custodian let it go before it entered v, and the next took it
 // after it answered for v; so the acknowledgement that made the first let go
 // came from a node in v or later, and the first processed it before it was in
-// v: it cannot have. A custodian removed in v cannot hand over any more, since
+// v: it cannot have. A custodian removed in v cannot hand off any more, since
 // each member of v refuses what comes from it.
 //
 // The machine holds no lock, clock or channel. One goroutine calls it.

@@ -8,83 +8,81 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// departure is how a node that leaves makes sure that nobody sends it messages
-// for entities any more. [Leave] tells each member where all slots went that
-// were ever here: each word of others that they are here is older.
+// departure makes sure that no member sends entity messages to a leaving node any more. [Leave]
+// tells each member where this node's slots went, which supersedes every route to this node.
 type departure struct {
-	waiting []member.Node // that have not answered
-	until   time.Time     // how long to wait for those that host nothing: they may not know this protocol
-	timer   timer
+	unacked       []member.Node // that have not answered
+	proxyDeadline time.Time     // for members that host nothing: they may not know this protocol
+	timer         retryTimer
 }
 
-// beginDeparture begins when this node leaves and nothing is here or on its way
-// here.
-func (m *Machine) beginDeparture(now time.Time) {
+// maybeStartDeparture broadcasts [Leave] once a leaving node holds and expects no tokens.
+func (m *Machine) maybeStartDeparture(now time.Time) {
 	self := m.view.Find(m.cfg.Self)
-	if self == nil || self.Status == member.Up || m.departure != nil || !m.empty() || m.expects() {
+	if self == nil || self.Status == member.Up || m.departure != nil || !m.holdsNothing() || m.expectsTokens() {
 		return
 	}
-	f := &departure{until: now.Add(4 * m.cfg.Retry)}
+	d := &departure{proxyDeadline: now.Add(4 * m.cfg.Retry)}
 	for _, o := range m.view.Members {
 		if o.Node != m.cfg.Self {
-			f.waiting = append(f.waiting, o.Node)
+			d.unacked = append(d.unacked, o.Node)
 		}
 	}
-	m.departure = f
-	f.send(now, m)
+	m.departure = d
+	d.broadcastLeave(now, m)
 }
 
-// expects tells whether something may be coming here: a plan is not known yet,
+// expectsTokens tells whether something may be coming here: a plan is not known yet,
 // or a table says that a slot is here under an epoch that it never had here. Where
 // nobody may own a kind its table is not corrected, since nothing is issued again.
-func (m *Machine) expects() bool {
+func (m *Machine) expectsTokens() bool {
 	for _, k := range m.kinds {
-		if !m.planned(k.table) || m.view.Hosted(k.name) && k.expects(m.cfg.Self) {
+		if !m.hasPlan(k.table) || m.view.Hosted(k.name) && k.expectsTokens(m.cfg.Self) {
 			return true
 		}
 	}
 	return false
 }
 
-// trimDeparture forgets those who are no longer members, in a new view.
-func (m *Machine) trimDeparture() {
-	if f := m.departure; f != nil {
-		f.waiting = slices.DeleteFunc(f.waiting, func(n member.Node) bool { return m.view.Find(n) == nil })
+// pruneDeparture stops waiting for members that the new view lacks.
+func (m *Machine) pruneDeparture() {
+	if d := m.departure; d != nil {
+		d.unacked = slices.DeleteFunc(d.unacked, func(n member.Node) bool { return m.view.Find(n) == nil })
 	}
 }
 
-func (f *departure) busy() bool { return len(f.waiting) > 0 }
+func (d *departure) awaitsAnswers() bool { return len(d.unacked) > 0 }
 
-func (f *departure) send(now time.Time, m *Machine) {
-	if !now.Before(f.until) {
-		f.waiting = slices.DeleteFunc(f.waiting, func(n member.Node) bool { return len(m.view.Find(n).Kinds) == 0 })
+func (d *departure) broadcastLeave(now time.Time, m *Machine) {
+	if !now.Before(d.proxyDeadline) {
+		d.unacked = slices.DeleteFunc(d.unacked, func(n member.Node) bool { return len(m.view.Find(n).Kinds) == 0 })
 	}
 	var leave Leave
 	for _, k := range m.kinds {
-		leave.Kinds = append(leave.Kinds, Learn{k.name, k.table.runs(slots.All())})
+		leave.Kinds = append(leave.Kinds, Learn{k.name, k.table.spans(slots.All())})
 	}
-	for _, to := range f.waiting {
+	for _, to := range d.unacked {
 		m.send(to, leave)
 	}
-	f.timer.sent(now, m.cfg.Retry)
-	if now.Before(f.until) {
-		f.timer.at = Earliest(f.timer.at, f.until)
+	d.timer.backOff(now, m.cfg.Retry)
+	if now.Before(d.proxyDeadline) {
+		d.timer.at = Earliest(d.timer.at, d.proxyDeadline)
 	}
 }
 
-// leave learns where the slots of a node that leaves have gone.
-func (m *Machine) leave(from member.Node, b Leave) {
+// handleLeave learns where the slots of a node that leaves have gone.
+func (m *Machine) handleLeave(from member.Node, b Leave) {
 	for _, k := range b.Kinds {
 		// A kind that nobody else hosts any more has no table: nobody asks.
-		_ = m.correct(k)
+		_ = m.handleLearn(k)
 	}
 	m.send(from, Left{})
 }
 
-func (m *Machine) leftBy(from member.Node) error {
+func (m *Machine) handleLeft(from member.Node) error {
 	if m.departure == nil {
 		return ErrStale
 	}
-	m.departure.waiting = slices.DeleteFunc(m.departure.waiting, func(n member.Node) bool { return n == from })
+	m.departure.unacked = slices.DeleteFunc(m.departure.unacked, func(n member.Node) bool { return n == from })
 	return nil
 }

@@ -24,36 +24,36 @@ type Config struct {
 	Self  member.Node
 	Kinds []string      // that this node hosts
 	Retry time.Duration // between the first two sendings of a message; it doubles up to 8 times this. 0 = 250 ms
-	Limit int           // bytes of cargo that may arrive at a time, and of early messages. 0 = 64 MiB
+	Limit int           // bytes of cargo that may arrive at a time, and of deferred messages. 0 = 64 MiB
 	Moves int           // slots of one kind that are on their way from here at a time. 0 = 64, more over long round trips
 
 	// Rebalance is how long the coordinator leaves between two decisions by load.
 	// 0 = it never decides by load.
 	Rebalance time.Duration
 
-	// sameEpoch takes out, for a test, that what runs here again does so under a new epoch.
+	// sameEpoch is a rule switch for tests: a slot that resumes here keeps its epoch.
 	sameEpoch bool
 }
 
 // Machine has the tokens of one node. See the package for the rules.
 type Machine struct {
-	cfg         Config
-	view        View
-	tables      []*table  // sorted by name: of the kinds of the view and of those hosted here
-	touched     []*table  // of which the coordinator or the shell may have to hear
-	kinds       []*tokens // sorted by name
-	drained     bool      // leaves and has let go of everything
-	nextID      uint64
-	out         []*transfer  // by ID
-	in          []*arrival   // in order of their first part
-	arriving    int          // bytes in the arrivals that are not complete
-	coordinator *coordinator // nil unless this node is the coordinator
-	toSelf      []Planned    // what the coordinator hears from this node
-	fetching    timer        // of Fetch; zero unless plans are lacking
-	departure   *departure   // nil while this node may own slots
-	early       []Packet     // from views not active here yet
-	earlier     int          // bytes in early
-	ready       Ready
+	cfg           Config
+	view          View
+	tables        []*table  // sorted by name: of the kinds of the view and of those hosted here
+	dirtyTables   []*table  // whose progress may have to be reported
+	kinds         []*tokens // sorted by name
+	drained       bool      // leaves and has let go of everything
+	nextID        uint64
+	outgoing      []*outgoingHandOff // by ID
+	incoming      []*incomingHandOff // in order of their first part
+	incomingBytes int                // of the incomplete hand-offs
+	coordinator   *coordinator       // nil unless this node is the coordinator
+	toSelf        []Planned          // this node's answers to its own coordinator
+	fetchTimer    retryTimer         // zero unless plans are missing
+	departure     *departure         // nil while this node may own slots
+	deferred      []Packet           // from views not active here yet
+	deferredBytes int
+	ready         Ready
 
 	windows  map[member.Node]*window
 	adaptive bool // Config.Moves was not set
@@ -62,7 +62,7 @@ type Machine struct {
 // Ready is what there is to do.
 type Ready struct {
 	Packets []Packet // to send
-	Acts    []Act    // in order
+	Actions []Action // in order
 	Wake    time.Time
 }
 
@@ -105,80 +105,80 @@ func (Stopped) input() {}
 // Step takes one input. An error means that it was refused without effect.
 func (m *Machine) Step(now time.Time, in Input) error {
 	err := m.step(now, in)
-	m.finish(now)
+	m.afterInput(now)
 	return err
 }
 
 func (m *Machine) step(now time.Time, in Input) error {
 	switch in := in.(type) {
 	case View:
-		return m.enter(now, in)
+		return m.enterView(now, in)
 	case Packet:
 		return m.receive(now, in)
 	case Stopped:
-		return m.stopped(now, in)
+		return m.handleStopped(now, in)
 	case Usage:
-		return m.used(now, Report(in))
+		return m.handleUsage(now, Report(in))
 	}
 	panic("homes: unknown input")
 }
 
-// finish tells what the last input has changed.
-func (m *Machine) finish(now time.Time) {
-	for m.report(); len(m.toSelf) > 0; m.report() {
+// afterInput reports progress and starts the departure if it is due.
+func (m *Machine) afterInput(now time.Time) {
+	for m.reportProgress(); len(m.toSelf) > 0; m.reportProgress() {
 		p := m.toSelf[0]
 		m.toSelf = m.toSelf[1:]
 		if m.coordinator != nil { // else it is void
 			_ = m.coordinator.receive(now, m, m.cfg.Self, p)
 		}
 	}
-	m.beginDeparture(now)
+	m.maybeStartDeparture(now)
 }
 
 // Tick does what is due, which is mostly to send something again.
 func (m *Machine) Tick(now time.Time) {
-	for _, t := range m.out {
+	for _, t := range m.outgoing {
 		if t.timer.due(now) {
 			t.resend(now, m)
 		}
 	}
-	for _, a := range m.in {
+	for _, a := range m.incoming {
 		if a.timer.due(now) {
-			a.acknowledge(now, m)
+			a.sendAck(now, m)
 		}
 	}
 	if m.coordinator != nil {
 		m.coordinator.tick(now, m)
 	}
-	if m.fetching.due(now) {
-		m.fetch(now)
+	if m.fetchTimer.due(now) {
+		m.fetchPlans(now)
 	}
 	if m.departure != nil && m.departure.timer.due(now) {
-		m.departure.send(now, m)
+		m.departure.broadcastLeave(now, m)
 	}
-	m.finish(now)
+	m.afterInput(now)
 }
 
 // Ready hands over what there is to do and forgets it.
 func (m *Machine) Ready() Ready {
 	r := m.ready
 	m.ready = Ready{}
-	r.Wake = m.wake()
+	r.Wake = m.nextTick()
 	return r
 }
 
-func (m *Machine) wake() time.Time {
-	first := m.fetching.at
-	for _, t := range m.out {
+func (m *Machine) nextTick() time.Time {
+	first := m.fetchTimer.at
+	for _, t := range m.outgoing {
 		first = Earliest(first, t.timer.at)
 	}
-	for _, a := range m.in {
+	for _, a := range m.incoming {
 		first = Earliest(first, a.timer.at)
 	}
 	if m.coordinator != nil {
-		first = Earliest(first, m.coordinator.wake())
+		first = Earliest(first, m.coordinator.nextTick())
 	}
-	if m.departure != nil && m.departure.busy() {
+	if m.departure != nil && m.departure.awaitsAnswers() {
 		first = Earliest(first, m.departure.timer.at)
 	}
 	return first
@@ -215,61 +215,60 @@ func (m *Machine) Epoch(kind string, slot uint16) Epoch {
 // it, that it has let go of everything, and that the others know.
 func (m *Machine) Idle() bool {
 	if m.view.Find(m.cfg.Self) == nil {
-		return m.empty()
+		return m.holdsNothing()
 	}
-	return m.departure != nil && !m.departure.busy() && m.empty()
+	return m.departure != nil && !m.departure.awaitsAnswers() && m.holdsNothing()
 }
 
-func (m *Machine) empty() bool {
+func (m *Machine) holdsNothing() bool {
 	for _, k := range m.kinds {
 		if !k.held.Empty() || !k.stopping.Empty() {
 			return false
 		}
 	}
-	return len(m.out) == 0
+	return len(m.outgoing) == 0
 }
 
 // Drained tells the machine that the shell reported this node as drained: from
 // now on it takes nothing in.
 func (m *Machine) Drained() { m.drained = true }
 
-// enter makes v the active view.
-func (m *Machine) enter(now time.Time, v View) error {
+// enterView makes v the active view.
+func (m *Machine) enterView(now time.Time, v View) error {
 	if v.Number <= m.view.Number {
 		return ErrOldView
 	}
 	m.view, m.coordinator, m.toSelf = v, nil, nil
-	m.keepTables()
-	m.trimWindows()
+	m.syncTables()
+	m.pruneWindows()
 	if v.Find(m.cfg.Self) == nil {
 		m.dropAll()
 		return nil
 	}
-	m.closeArrivals()
-	back := m.takeBack()
-	m.restartClaims()
-	m.hurry(now)
+	m.pruneIncoming()
+	back := m.abortHandOffs()
+	m.resetClaims()
+	m.resendHandOffs(now)
 	for _, t := range back {
 		t.kind.stopping.Subtract(t.slots)
-		m.settle(now, t.kind, t.slots, t.cargo)
+		m.handOffOrResume(now, t.kind, t.slots, t.cargo)
 	}
-	m.touch(m.tables...)
-	m.trimDeparture()
-	m.fetching.reset()
-	m.fetch(now)
+	m.markDirty(m.tables...)
+	m.pruneDeparture()
+	m.fetchTimer.reset()
+	m.fetchPlans(now)
 	if coordinator, _ := v.Coordinator(); coordinator == m.cfg.Self && !v.Shutdown {
-		m.takeInventory(now)
+		m.startInventory(now)
 	}
-	m.replay(now) // last: some of it may be for the coordinator
+	m.replayDeferred(now) // last: some of it may be for the coordinator
 	return nil
 }
 
-// keepTables has a table for each kind of the view, and in them none but its
-// members.
-func (m *Machine) keepTables() {
+// syncTables keeps one table for each kind of the view, and prunes removed members from them.
+func (m *Machine) syncTables() {
 	for _, t := range m.tables { // also those that end now: the router must forget their holders
 		if gone := t.prune(&m.view); !gone.Empty() {
-			m.act(Route{Kind: t.name, Slots: gone})
+			m.emit(Route{Kind: t.name, Slots: gone})
 		}
 	}
 	hosted := m.view.kinds()
@@ -284,44 +283,45 @@ func (m *Machine) keepTables() {
 		}
 	}
 	for _, k := range m.kinds {
-		k.ahead.Clear()
-		k.aheadOf, k.extra = 0, 0
+		k.early.Clear()
+		k.earlyPlan, k.extraMoves = 0, 0
 	}
 }
 
 // dropAll forgets everything: this incarnation is not a member.
 func (m *Machine) dropAll() {
 	for _, k := range m.kinds {
-		all := k.custody(m.out)
+		all := k.custody(m.outgoing)
 		k.held.Clear()
 		k.stopping.Clear()
 		k.unconfirmed.Clear()
 		k.claimed.Clear()
-		k.transit = 0
+		k.inTransit = 0
 		if !all.Empty() {
-			m.act(Drop{Kind: k.name, Slots: all})
+			m.emit(Drop{Kind: k.name, Slots: all})
 		}
 	}
-	m.out, m.in, m.arriving, m.departure, m.fetching = nil, nil, 0, nil, timer{}
+	m.outgoing, m.incoming, m.incomingBytes, m.departure, m.fetchTimer = nil, nil, 0, nil, retryTimer{}
 	clear(m.windows)
 }
 
-// hurry sends again what waits for an answer: others may be in this view too.
-func (m *Machine) hurry(now time.Time) {
-	for _, t := range m.out {
+// resendHandOffs resends unanswered parts and acknowledgements at once: the peers may have entered
+// the new view too.
+func (m *Machine) resendHandOffs(now time.Time) {
+	for _, t := range m.outgoing {
 		t.timer.reset()
 		t.resend(now, m)
 	}
-	for _, a := range m.in {
+	for _, a := range m.incoming {
 		if a.complete {
 			a.timer.reset()
-			a.acknowledge(now, m)
+			a.sendAck(now, m)
 		}
 	}
 }
 
-// stopped moves what the shell has stopped to where it belongs now.
-func (m *Machine) stopped(now time.Time, in Stopped) error {
+// handleStopped moves what the shell has stopped to where it belongs now.
+func (m *Machine) handleStopped(now time.Time, in Stopped) error {
 	k := m.kind(in.Kind)
 	if k == nil {
 		return ErrKind
@@ -332,76 +332,75 @@ func (m *Machine) stopped(now time.Time, in Stopped) error {
 		return ErrStale
 	}
 	k.stopping.Subtract(s)
-	m.settle(now, k, s, in.Cargo)
-	m.advance(k) // what was dropped or runs again makes room for others
+	m.handOffOrResume(now, k, s, in.Cargo)
+	m.releaseNext(k) // what was dropped or runs again makes room for others
 	return nil
 }
 
-// settle finds the place of tokens that are here and do not run. By the plan of
-// the view they go to their owners, and what this node owns runs again. Without
-// a plan, or where there is no owner, everything runs here as it did; if nobody
-// may own the kind, this node cannot be Up, and the tokens end.
-func (m *Machine) settle(now time.Time, k *tokens, s *slots.Set, cargo []Cargo) {
+// handOffOrResume decides on stopped slots. It hands off those that the view's plan assigns
+// elsewhere and resumes the rest. Without a plan, or during shutdown, all resume. If no member may
+// own the kind, this node cannot be Up, and the tokens are dropped.
+func (m *Machine) handOffOrResume(now time.Time, k *tokens, s *slots.Set, cargo []Cargo) {
 	away := new(slots.Set)
-	if m.planned(k.table) && !m.view.Shutdown {
+	if m.hasPlan(k.table) && !m.view.Shutdown {
 		if !m.view.Hosted(k.name) {
-			k.table.lose(s)
-			m.act(Route{Kind: k.name, Slots: s})
-			m.act(Drop{Kind: k.name, Slots: s})
+			k.table.clearHolders(s)
+			m.emit(Route{Kind: k.name, Slots: s})
+			m.emit(Drop{Kind: k.name, Slots: s})
 			return
 		}
 		away = s.Clone()
-		away.Subtract(&k.table.mine)
+		away.Subtract(&k.table.owned)
 	}
 	stay := s.Clone()
 	stay.Subtract(away)
 	if !stay.Empty() {
-		// Whoever had them meanwhile ran under the last epoch: this begins anew.
+		// A removed receiver may have run them under the last epoch, so they get a new one.
 		for slot := range stay.Slots() {
 			if !m.cfg.sameEpoch {
 				k.epoch[slot] = k.epoch[slot].next(m.view.Number)
 			}
 		}
 		k.held.Union(stay)
-		m.place(k, stay)
-		m.act(Run{Kind: k.name, Slots: stay.Clone(), Cargo: only(cargo, stay)})
+		m.routeToSelf(k, stay)
+		m.emit(Run{Kind: k.name, Slots: stay.Clone(), Cargo: filterCargo(cargo, stay)})
 	}
 	if !away.Empty() {
-		m.handOver(now, k, away, cargo)
+		m.startHandOffs(now, k, away, cargo)
 	}
 }
 
-// receive takes a message of another machine.
+// receive handles a message from another machine.
 func (m *Machine) receive(now time.Time, p Packet) error {
 	if p.Message.View > m.view.Number {
-		return m.keep(p)
+		return m.deferPacket(p)
 	}
 	if m.view.Find(p.Peer) == nil {
 		return ErrForeign
 	}
 	switch b := p.Message.Body.(type) {
 	case Report:
-		return m.reported(now, p.Peer, b)
+		return m.handleReport(now, p.Peer, b)
 	case Learn:
-		return m.correct(b)
+		return m.handleLearn(b)
 	case Part:
-		return m.part(now, p.Peer, b)
+		return m.handlePart(now, p.Peer, b)
 	case Got:
-		return m.got(now, p.Peer, b)
+		return m.handleGot(now, p.Peer, b)
 	case Done:
-		return m.done(p.Peer, b)
+		return m.handleDone(p.Peer, b)
 	case Leave:
-		m.leave(p.Peer, b)
+		m.handleLeave(p.Peer, b)
 		return nil
 	case Left:
-		return m.leftBy(p.Peer)
+		return m.handleLeft(p.Peer)
 	}
-	return m.coordinate(now, p)
+	return m.handleCoordination(now, p)
 }
 
-// coordinate takes what the coordinator of a view and its members tell each other. It says
-// nothing in another view.
-func (m *Machine) coordinate(now time.Time, p Packet) error {
+// handleCoordination handles messages between a view's coordinator and its members. They are valid
+// in that view only.
+func (m *Machine) handleCoordination(now time.Time, p Packet) error {
 	coordinator, _ := m.view.Coordinator()
 	if p.Message.View != m.view.Number {
 		return ErrStale
@@ -412,11 +411,11 @@ func (m *Machine) coordinate(now time.Time, p Packet) error {
 		return nil
 	case Issue:
 		if p.Peer == coordinator {
-			return m.issue(p.Peer, b)
+			return m.handleIssue(p.Peer, b)
 		}
 	case Plan:
 		if p.Peer == coordinator {
-			return m.follow(p.Peer, b)
+			return m.handlePlan(p.Peer, b)
 		}
 	default:
 		if m.coordinator != nil {
@@ -426,24 +425,24 @@ func (m *Machine) coordinate(now time.Time, p Packet) error {
 	return ErrStale
 }
 
-// keep holds a message of a view that is not active here yet: to act on it now
-// could hide a token from an inventory, see the package.
-func (m *Machine) keep(p Packet) error {
+// deferPacket buffers a message of a view that is not active here yet. Handling it now could hide a
+// token from an inventory; see the package comment.
+func (m *Machine) deferPacket(p Packet) error {
 	size := p.Message.size()
-	if m.earlier+size > m.cfg.Limit || len(m.early) >= maxEarly {
+	if m.deferredBytes+size > m.cfg.Limit || len(m.deferred) >= maxDeferred {
 		return ErrLimit // it is sent again
 	}
-	m.early = append(m.early, p)
-	m.earlier += size
+	m.deferred = append(m.deferred, p)
+	m.deferredBytes += size
 	return nil
 }
 
-// maxEarly is the number of messages from newer views that are kept.
-const maxEarly = 4096
+// maxDeferred is the number of messages from newer views that are kept.
+const maxDeferred = 4096
 
-func (m *Machine) replay(now time.Time) {
-	list := m.early
-	m.early, m.earlier = nil, 0
+func (m *Machine) replayDeferred(now time.Time) {
+	list := m.deferred
+	m.deferred, m.deferredBytes = nil, 0
 	for _, p := range list {
 		// Refused ones are sent again by members that still want them.
 		_ = m.receive(now, p)
@@ -454,7 +453,7 @@ func (m *Machine) send(to member.Node, b Body) {
 	m.ready.Packets = append(m.ready.Packets, Packet{Peer: to, Message: Message{View: m.view.Number, Body: b}})
 }
 
-func (m *Machine) act(a Act) { m.ready.Acts = append(m.ready.Acts, a) }
+func (m *Machine) emit(a Action) { m.ready.Actions = append(m.ready.Actions, a) }
 
 // table returns the table of a kind, nil if nobody hosts it.
 func (m *Machine) table(name string) *table {

@@ -98,7 +98,7 @@ func TestFind(t *testing.T) {
 }
 
 // TestHandOversDoNotSplit: slots in which entities run stop later than empty ones, and so leave in
-// a hand-over of their own. Those that follow must not get smaller each time: every input looks at
+// a hand-off of their own. Those that follow must not get smaller each time: every input looks at
 // all that are under way, of all kinds.
 func TestHandOversDoNotSplit(t *testing.T) {
 	l := newLab(t)
@@ -119,7 +119,7 @@ func TestHandOversDoNotSplit(t *testing.T) {
 			_ = a.Step(l.now, Stopped{Kind: "room", Slots: stop}) // refused if nothing stops
 		}
 		l.drain("a")
-		most = max(most, len(a.out))
+		most = max(most, len(a.outgoing))
 	}
 	if moved := l.machines["b"].Held("room").Len(); moved != slots.Count/2 || a.nextID > uint64(moved/6) || most > 10 {
 		t.Errorf("%d slots have moved in %d hand-overs, %d at a time; want %d in few", moved, a.nextID, most, slots.Count/2)

@@ -8,20 +8,20 @@ import (
 )
 
 // Epoch orders the holders of one slot: the number of the view in which its
-// token was issued or last handed over, then the hand-overs in that view. It
+// token was issued or last handed off, then the hand-offs in that view. It
 // only grows.
 type Epoch uint64
 
 const movesBits = 20
 
-// issued returns the epoch of a token that is issued in a view. It is above
+// issueEpoch returns the epoch of a token that is issued in a view. It is above
 // each epoch of earlier views: a token would have to move a million times in
 // one view for its moves to run over into the view's bits.
-func issued(view uint64) Epoch { return Epoch(view << movesBits) }
+func issueEpoch(view uint64) Epoch { return Epoch(view << movesBits) }
 
-// next returns the epoch after e of a token that is handed over in a view. The
-// first hand-overs of a view have the same one, so that tables stay short.
-func (e Epoch) next(view uint64) Epoch { return max(e, issued(view)) + 1 }
+// next returns the epoch after e of a token that is handed off in a view. The
+// first hand-offs of a view have the same one, so that tables stay short.
+func (e Epoch) next(view uint64) Epoch { return max(e, issueEpoch(view)) + 1 }
 
 // String returns view.moves.
 func (e Epoch) String() string {
@@ -82,10 +82,10 @@ type (
 		Hot   []Load // the hottest of them, in rising order of slots
 	}
 
-	// Part is one part of a hand-over. The tokens go with the last that
+	// Part is one part of a hand-off. The tokens go with the last that
 	// arrives. Kind, Plan, Epoch and Slots are the same in all parts.
 	Part struct {
-		ID    uint64 // of the hand-over; grows with each of this sender
+		ID    uint64 // of the hand-off; grows with each of this sender
 		Kind  string
 		Plan  uint32 // the number of the plan that moves the slots
 		Epoch Epoch  // under which the receiver will hold the slots
@@ -95,27 +95,27 @@ type (
 		Data  []byte // this part of the packed cargo
 	}
 
-	// Got acknowledges a part, or with All the whole hand-over.
+	// Got acknowledges a part, or with All the whole hand-off.
 	Got struct {
 		ID    uint64
 		Index uint32
 		All   bool
 	}
 
-	// Done tells the receiver of a hand-over that its sender has let go.
+	// Done tells the receiver of a hand-off that its sender has let go.
 	Done struct{ ID uint64 }
 
-	// Learn corrects a table whose idea of some slots was seen to be old.
+	// Learn corrects a table that is stale for some slots.
 	Learn struct {
 		Kind string
 		Now  []Span
 	}
 
-	// Leave tells where the slots are that the sender ever had, and asks whether
-	// the receiver knows, so that it sends it no more messages for entities.
+	// Leave tells where the slots of a leaving sender went, so that the receiver stops sending it
+	// entity messages.
 	Leave struct{ Kinds []Learn }
 
-	// Left says so.
+	// Left acknowledges [Leave].
 	Left struct{}
 )
 

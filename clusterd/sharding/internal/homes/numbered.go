@@ -9,7 +9,7 @@ import (
 // Numbered entities of a kind, "0" to "n-1", are spread over its hosts as a set of
 // their own: the slots are even without that, but these few of them need not be.
 
-// MaxNumbered bounds them: the slots of so many differ.
+// MaxNumbered bounds the numbered entities of a kind. Up to this number their slots are distinct.
 const MaxNumbered = 1000
 
 // Numbered returns the ids of n numbered entities.
@@ -21,19 +21,19 @@ func Numbered(n int) []string {
 	return ids
 }
 
-// numbered returns how many numbered entities a kind has: what most hosts say, since
-// they differ while an upgrade changes it.
-func (v *View) numbered(kind string) int {
-	most := 0
+// numberedCount returns how many numbered entities a kind has. Hosts differ while an upgrade
+// changes the number; the highest counts.
+func (v *View) numberedCount(kind string) int {
+	highest := 0
 	for _, m := range v.Members {
-		most = max(most, min(m.Numbered[kind], MaxNumbered))
+		highest = max(highest, min(m.Numbered[kind], MaxNumbered))
 	}
-	return most
+	return highest
 }
 
-// spread plans the slots of n numbered entities by themselves. What a node gets by that
-// it pays for with another slot, so that all of them stay even too.
-func spread(plan, now [][]slots.Node, n int, hosts []slots.Member) {
+// spreadNumbered balances the slots of n numbered entities separately. A node that gains one gives
+// up another slot, so that the totals stay balanced.
+func spreadNumbered(plan, now [][]slots.Node, n int, hosts []slots.Member) {
 	var set []uint16
 	var own [][]slots.Node
 	numbered := new(slots.Set)
@@ -45,14 +45,14 @@ func spread(plan, now [][]slots.Node, n int, hosts []slots.Member) {
 	for i, to := range (slots.Planner{}).Plan(own, hosts) {
 		if from := plan[set[i]]; to[0] != from[0] {
 			plan[set[i]] = to
-			pay(plan, now, numbered, to[0], from[0])
+			reassignUnnumbered(plan, now, numbered, to[0], from[0])
 		}
 	}
 }
 
-// pay gives one slot that is not numbered to another node: one that is there now, if
-// there is any.
-func pay(plan, now [][]slots.Node, numbered *slots.Set, from, to slots.Node) {
+// reassignUnnumbered reassigns one slot without a numbered entity. It prefers one that the receiver
+// holds already.
+func reassignUnnumbered(plan, now [][]slots.Node, numbered *slots.Set, from, to slots.Node) {
 	best := -1
 	for slot, where := range plan {
 		if where[0] != from || numbered.Has(uint16(slot)) {

@@ -15,29 +15,29 @@ import (
 // node meanwhile is sent on and corrected. A member that has entered a view and
 // does not have its plan yet keeps what it has and routes as before.
 
-// follow takes a plan from the coordinator of the active view, who asks with it how
-// far this node is.
-func (m *Machine) follow(coordinator member.Node, b Plan) error {
-	if !m.view.sound(b) {
+// handlePlan adopts a plan from the active view's coordinator and answers with this node's
+// progress.
+func (m *Machine) handlePlan(coordinator member.Node, b Plan) error {
+	if !m.view.validPlan(b) {
 		return ErrStale
 	}
 	t := m.table(b.Kind)
 	if t == nil {
 		return ErrKind
 	}
-	m.adopt(t, b)
-	if left := m.left(t); left > 0 {
-		m.send(coordinator, Planned{Kind: t.name, Number: t.number, Left: uint32(left)})
+	m.adoptPlan(t, b)
+	if left := m.remainingMoves(t); left > 0 {
+		m.send(coordinator, Planned{Kind: t.name, Number: t.planNumber, Left: uint32(left)})
 	} else {
-		t.told = false
-		m.touch(t) // report tells it
+		t.completionSent = false
+		m.markDirty(t) // reportProgress answers
 	}
 	return nil
 }
 
-// sound tells whether a plan names an owner that may be one for each slot, or,
-// if there can be none, for no slot.
-func (v *View) sound(b Plan) bool {
+// validPlan reports whether a plan assigns each slot to a host of the kind. A plan may be empty
+// only if no member may own the kind.
+func (v *View) validPlan(b Plan) bool {
 	if len(b.Target) == 0 {
 		return !v.Hosted(b.Kind)
 	}
@@ -52,58 +52,58 @@ func (v *View) sound(b Plan) bool {
 	return next == slots.Count
 }
 
-// adopt makes a plan the one to follow, unless it is an old one.
-func (m *Machine) adopt(t *table, b Plan) {
-	if m.planned(t) && b.Number <= t.number {
+// adoptPlan makes a plan the one to follow, unless it is an old one.
+func (m *Machine) adoptPlan(t *table, b Plan) {
+	if m.hasPlan(t) && b.Number <= t.planNumber {
 		return
 	}
-	m.learn(t, b.Now)
-	t.aim(m.view.Number, b.Number, b.Target, m.cfg.Self)
-	m.touch(t)
+	m.mergeRoutes(t, b.Now)
+	t.setTarget(m.view.Number, b.Number, b.Target, m.cfg.Self)
+	m.markDirty(t)
 	if k := m.kind(t.name); k != nil {
-		if k.aheadOf <= b.Number {
-			k.ahead.Clear()
+		if k.earlyPlan <= b.Number {
+			k.early.Clear()
 		}
-		m.advance(k)
+		m.releaseNext(k)
 	}
 }
 
-// learn merges rows and lets the router know what is new.
-func (m *Machine) learn(t *table, runs []Span) {
-	for _, r := range runs {
-		if news := t.merge(r, &m.view); !news.Empty() {
+// mergeRoutes merges spans into a table and emits a [Route] for each change.
+func (m *Machine) mergeRoutes(t *table, spans []Span) {
+	for _, r := range spans {
+		if changed := t.merge(r, &m.view); !changed.Empty() {
 			node := r.Node
 			if m.view.Find(node) == nil {
 				node.UID, node.Address = 0, ""
 			}
-			m.act(Route{Kind: t.name, Slots: news, To: node, Epoch: r.Epoch})
+			m.emit(Route{Kind: t.name, Slots: changed, To: node, Epoch: r.Epoch})
 		}
 	}
 }
 
-// planned tells whether the plan of the active view is here.
-func (m *Machine) planned(t *table) bool { return t.view != 0 && t.view == m.view.Number }
+// hasPlan tells whether the plan of the active view is here.
+func (m *Machine) hasPlan(t *table) bool { return t.planView != 0 && t.planView == m.view.Number }
 
-// advance releases what this node holds of a kind and is to give away: as much at a time
-// as the limit allows, so that an entity that moves waits for few others.
-func (m *Machine) advance(k *tokens) {
-	m.touch(k.table)
-	if !m.planned(k.table) || m.view.Shutdown {
+// releaseNext releases the next batch of slots that the plan assigns elsewhere. The batch is
+// limited, so that an entity that moves waits for few others.
+func (m *Machine) releaseNext(k *tokens) {
+	m.markDirty(k.table)
+	if !m.hasPlan(k.table) || m.view.Shutdown {
 		return
 	}
-	stalled, silent := m.stalled(k)
-	// If each acknowledgement released what it frees, hand-overs would split until each had one slot.
-	room := k.pace + k.extra + stalled - k.moving()
-	if k.transit > 0 && room < k.pace/4 {
+	stalled, unresponsive := m.stalledSlots(k)
+	// If each acknowledgement released what it frees, hand-offs would split until each had one slot.
+	room := k.moveLimit + k.extraMoves + stalled - k.moving()
+	if k.inTransit > 0 && room < k.moveLimit/4 {
 		return
 	}
 	s := k.held.Clone()
 	s.Subtract(&k.unconfirmed)
-	s.Subtract(&k.ahead)
-	s.Subtract(&k.table.mine)
+	s.Subtract(&k.early)
+	s.Subtract(&k.table.owned)
 	if stalled > 0 {
 		for slot := range s.Clone().Slots() {
-			if slices.Contains(silent, k.table.target[slot]) {
+			if slices.Contains(unresponsive, k.table.target[slot]) {
 				s.Remove(slot)
 			}
 		}
@@ -113,74 +113,74 @@ func (m *Machine) advance(k *tokens) {
 	}
 	k.held.Subtract(s)
 	k.stopping.Union(s)
-	m.act(Release{Kind: k.name, Slots: s.Clone()})
+	m.emit(Release{Kind: k.name, Slots: s.Clone()})
 }
 
-// stalled returns how many slots of a kind are on their way to silent members, and the table's
-// numbers of those members. Such slots hold up no others, and no more follow them.
-func (m *Machine) stalled(k *tokens) (n int, silent []uint16) {
-	for _, t := range m.out {
-		if t.kind == k && t.window.silent {
-			n, silent = n+t.slots.Len(), append(silent, k.table.index[t.to])
+// stalledSlots returns how many slots of a kind are in transit to unresponsive members, and those
+// members' indexes in the table. Such slots hold up no others, and no more follow them.
+func (m *Machine) stalledSlots(k *tokens) (n int, unresponsive []uint16) {
+	for _, t := range m.outgoing {
+		if t.kind == k && t.window.unresponsive {
+			n, unresponsive = n+t.slots.Len(), append(unresponsive, k.table.index[t.to])
 		}
 	}
-	return n, silent
+	return n, unresponsive
 }
 
-// Pace bounds how many slots of a kind are on their way from here at a time, to
+// SetMoveLimit bounds how many slots of a kind are on their way from here at a time, to
 // between 1 and Config.Moves: fewer where much runs in each.
-func (m *Machine) Pace(kind string, moves int) {
+func (m *Machine) SetMoveLimit(kind string, moves int) {
 	if k := m.kind(kind); k != nil {
-		k.pace = min(max(moves, 1), m.cfg.Moves)
+		k.moveLimit = min(max(moves, 1), m.cfg.Moves)
 	}
 }
 
-// left returns how many slots of a kind are yet to come here or to go.
-func (m *Machine) left(t *table) int {
+// remainingMoves returns how many slots of a kind are yet to come here or to go.
+func (m *Machine) remainingMoves(t *table) int {
 	k := m.kind(t.name)
 	if k == nil {
 		return 0
 	}
-	missing, extra := t.mine.Clone(), k.held.Clone()
+	missing, extra := t.owned.Clone(), k.held.Clone()
 	missing.Subtract(&k.held)
-	extra.Subtract(&t.mine)
+	extra.Subtract(&t.owned)
 	return missing.Len() + extra.Len() + k.moving()
 }
 
-// touch has report look at tables. An input looks at the few that it concerns: there may be
-// a thousand kinds.
-func (m *Machine) touch(tables ...*table) {
+// markDirty queues tables for reportProgress, which must not scan them all: there may be a thousand
+// kinds.
+func (m *Machine) markDirty(tables ...*table) {
 	for _, t := range tables {
-		if !t.touched {
-			t.touched = true
-			m.touched = append(m.touched, t)
+		if !t.dirty {
+			t.dirty = true
+			m.dirtyTables = append(m.dirtyTables, t)
 		}
 	}
 }
 
-// report tells the shell about each step towards a plan, and the coordinator, once,
+// reportProgress tells the shell about each step towards a plan, and the coordinator, once,
 // that this node has what it ought to have.
-func (m *Machine) report() {
+func (m *Machine) reportProgress() {
 	coordinator, ok := m.view.Coordinator()
-	tables := m.touched
-	m.touched = nil
+	tables := m.dirtyTables
+	m.dirtyTables = nil
 	for _, t := range tables {
-		t.touched = false
-		if !m.planned(t) || !ok {
+		t.dirty = false
+		if !m.hasPlan(t) || !ok {
 			continue
 		}
-		left := m.left(t)
-		if k := m.kind(t.name); k != nil && left != k.left {
-			k.left = left
-			m.act(Progress{Kind: t.name, Plan: t.number, Left: left})
+		left := m.remainingMoves(t)
+		if k := m.kind(t.name); k != nil && left != k.remainingMoves {
+			k.remainingMoves = left
+			m.emit(Progress{Kind: t.name, Plan: t.planNumber, Left: left})
 		}
-		if left > 0 || t.told {
+		if left > 0 || t.completionSent {
 			continue
 		}
-		t.told = true
-		p := Planned{Kind: t.name, Number: t.number}
+		t.completionSent = true
+		p := Planned{Kind: t.name, Number: t.planNumber}
 		if k := m.kind(t.name); k != nil {
-			p.Now = t.runs(&k.held)
+			p.Now = t.spans(&k.held)
 		}
 		if coordinator == m.cfg.Self {
 			m.toSelf = append(m.toSelf, p)
@@ -190,36 +190,36 @@ func (m *Machine) report() {
 	}
 }
 
-// fetch asks for the plans of the view, if this node is one that routes and
-// hosts nothing: those are not sent them unasked.
-func (m *Machine) fetch(now time.Time) {
+// fetchPlans requests the view's plans if this node hosts nothing. The coordinator sends them
+// unasked to hosts only.
+func (m *Machine) fetchPlans(now time.Time) {
 	coordinator, ok := m.view.Coordinator()
-	lacks := slices.ContainsFunc(m.tables, func(t *table) bool { return !m.planned(t) })
+	lacks := slices.ContainsFunc(m.tables, func(t *table) bool { return !m.hasPlan(t) })
 	if len(m.kinds) > 0 || !ok || !lacks {
-		m.fetching = timer{}
+		m.fetchTimer = retryTimer{}
 		return
 	}
 	m.send(coordinator, Fetch{})
-	m.fetching.sent(now, m.cfg.Retry)
+	m.fetchTimer.backOff(now, m.cfg.Retry)
 }
 
-// correct takes the word of another node on where slots are.
-func (m *Machine) correct(b Learn) error {
+// handleLearn merges another node's routes.
+func (m *Machine) handleLearn(b Learn) error {
 	t := m.table(b.Kind)
 	if t == nil {
 		return ErrKind
 	}
-	m.learn(t, b.Now)
+	m.mergeRoutes(t, b.Now)
 	return nil
 }
 
-// Correction returns what to tell a node that asked here for slots of a kind
-// under an old idea of where they are; false if nothing is known of them.
+// Correction returns the [Learn] for a node that used a stale route to slots of a kind; false if
+// their homes are unknown.
 func (m *Machine) Correction(to member.Node, kind string, s *slots.Set) (Packet, bool) {
 	t := m.table(kind)
 	if t == nil {
 		return Packet{}, false
 	}
-	now := t.runs(s)
+	now := t.spans(s)
 	return Packet{to, Message{m.view.Number, Learn{kind, now}}}, len(now) > 0
 }

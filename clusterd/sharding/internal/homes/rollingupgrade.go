@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// A roll replaces nodes one by one by those of another version. Balance after each step
+// A rolling upgrade replaces nodes one by one by those of another version. Balance after each step
 // would move most slots several times, often to a node that is the next to end. So while
 // hosts differ in version
 //
@@ -16,23 +16,23 @@ import (
 //   - what loses its home goes to a node of that version,
 //   - a node of that version gets its share from those of others, which give away nothing else.
 //
-// The newest version is that of the host that became Up last, so going back is a roll too.
+// The newest version is that of the host that became Up last, so a rollback follows the same rules.
 
-// rollWait is how long a view may last before its coordinator takes the versions for ones
-// that are to stay together, and balances.
-const rollWait = 10 * time.Minute
+// upgradeTimeout is how long a view with mixed versions may last. Then its coordinator takes the
+// mix as permanent and rebalances.
+const upgradeTimeout = 10 * time.Minute
 
-// roll changes a balanced plan accordingly. now is where the slots are.
-func (v *View) roll(kind string, now, plan [][]slots.Node) {
-	hosts, newest := v.Hosts(kind), v.newest(kind)
+// adjustForUpgrade applies these rules to a balanced plan. now is where the slots are.
+func (v *View) adjustForUpgrade(kind string, now, plan [][]slots.Node) {
+	hosts, newest := v.Hosts(kind), v.upgradedHosts(kind)
 	if len(newest) < len(hosts) {
-		room := roomAt(newest, hosts)
-		rehome(plan, stay(now, plan, hosts, room), newest, room)
+		room := upgradeCapacity(newest, hosts)
+		assignOrphans(plan, pinSlots(now, plan, hosts, room), newest, room)
 	}
 }
 
-// roomAt is how many slots each of the newest may get: about twice its share.
-func roomAt(newest, hosts []slots.Member) map[slots.Node]int {
+// upgradeCapacity returns how many slots each upgraded host may get: about twice its share.
+func upgradeCapacity(newest, hosts []slots.Member) map[slots.Node]int {
 	total := 0
 	for _, h := range hosts {
 		total += max(h.Weight, 1)
@@ -44,16 +44,16 @@ func roomAt(newest, hosts []slots.Member) map[slots.Node]int {
 	return room
 }
 
-// stay leaves all slots where they are, but for those that go from an older version to the
+// pinSlots leaves all slots where they are, but for those that go from an older version to the
 // newest. It tells which have no home.
-func stay(now, plan [][]slots.Node, hosts []slots.Member, newest map[slots.Node]int) (homeless []bool) {
-	is := map[slots.Node]bool{}
+func pinSlots(now, plan [][]slots.Node, hosts []slots.Member, newest map[slots.Node]int) (orphaned []bool) {
+	isHost := map[slots.Node]bool{}
 	for _, h := range hosts {
-		is[h.Node] = true
+		isHost[h.Node] = true
 	}
-	homeless = make([]bool, len(now))
+	orphaned = make([]bool, len(now))
 	for slot, from := range now {
-		if homeless[slot] = len(from) == 0 || !is[from[0]]; homeless[slot] {
+		if orphaned[slot] = len(from) == 0 || !isHost[from[0]]; orphaned[slot] {
 			continue
 		}
 		_, there := newest[from[0]]
@@ -61,18 +61,18 @@ func stay(now, plan [][]slots.Node, hosts []slots.Member, newest map[slots.Node]
 			plan[slot] = from
 		}
 	}
-	return homeless
+	return orphaned
 }
 
-// rehome shares the homeless slots out to the newest, as long as these have room.
-func rehome(plan [][]slots.Node, homeless []bool, newest []slots.Member, room map[slots.Node]int) {
+// assignOrphans distributes the slots without a home over the upgraded hosts, up to their capacity.
+func assignOrphans(plan [][]slots.Node, orphaned []bool, newest []slots.Member, room map[slots.Node]int) {
 	var units [][]slots.Node // of the slots that concern the newest
 	var index []int
 	for slot, at := range plan {
-		if _, there := room[at[0]]; there && !homeless[slot] {
+		if _, there := room[at[0]]; there && !orphaned[slot] {
 			units, index = append(units, at), append(index, slot)
 			room[at[0]]--
-		} else if homeless[slot] {
+		} else if orphaned[slot] {
 			units, index = append(units, nil), append(index, slot)
 		}
 	}
@@ -84,13 +84,13 @@ func rehome(plan [][]slots.Node, homeless []bool, newest []slots.Member, room ma
 	}
 }
 
-// mixed tells whether hosts of some kind differ in version.
-func (v *View) mixed() bool {
-	return slices.ContainsFunc(v.kinds(), func(kind string) bool { return len(v.newest(kind)) < len(v.Hosts(kind)) })
+// hasMixedVersions tells whether hosts of some kind differ in version.
+func (v *View) hasMixedVersions() bool {
+	return slices.ContainsFunc(v.kinds(), func(kind string) bool { return len(v.upgradedHosts(kind)) < len(v.Hosts(kind)) })
 }
 
-// youngest returns the host that became Up last.
-func (v *View) youngest(kind string) (youngest Member) {
+// youngestHost returns the host that became Up last.
+func (v *View) youngestHost(kind string) (youngest Member) {
 	for _, m := range v.Members {
 		if m.Status == member.Up && m.Hosts(kind) && m.UpNumber >= youngest.UpNumber {
 			youngest = m
@@ -99,9 +99,9 @@ func (v *View) youngest(kind string) (youngest Member) {
 	return youngest
 }
 
-// newest returns those of the hosts that have the version of the youngest.
-func (v *View) newest(kind string) (list []slots.Member) {
-	youngest := v.youngest(kind)
+// upgradedHosts returns those of the hosts that have the version of the youngest.
+func (v *View) upgradedHosts(kind string) (list []slots.Member) {
+	youngest := v.youngestHost(kind)
 	for _, m := range v.Members {
 		if m.Status == member.Up && m.Hosts(kind) && m.Version == youngest.Version {
 			list = append(list, slots.Member{Node: slots.Node(m.Address), Weight: m.Weight})

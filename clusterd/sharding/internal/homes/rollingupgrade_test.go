@@ -22,14 +22,14 @@ type rolling struct {
 func (r *rolling) plan() {
 	r.t.Helper()
 	next := slots.Planner{}.Plan(r.now, r.view.Hosts("room"))
-	r.view.roll("room", r.now, next)
+	r.view.adjustForUpgrade("room", r.now, next)
 	for slot := range next {
 		if len(r.now[slot]) > 0 && next[slot][0] != r.now[slot][0] {
 			r.moved[slot]++
 		}
 	}
 	r.now = next
-	if !r.view.mixed() {
+	if !r.view.hasMixedVersions() {
 		r.moved = make([]int, slots.Count)
 	}
 	if most := slices.Max(r.moved); most > 1 {

@@ -92,12 +92,12 @@ func (l *lab) drain(at string) {
 		for _, p := range r.Packets {
 			l.flight = append(l.flight, flying{m.cfg.Self, p.Peer, p.Message})
 		}
-		for _, a := range r.Acts {
+		for _, a := range r.Actions {
 			if a, ok := a.(Release); ok && at != l.slow {
 				_ = m.Step(l.now, Stopped{Kind: a.Kind, Slots: a.Slots})
 			}
 		}
-		if len(r.Acts) == 0 {
+		if len(r.Actions) == 0 {
 			return
 		}
 	}
@@ -158,7 +158,7 @@ func (l *lab) want(when string, slot uint16, holders string) {
 	}
 }
 
-// pass delivers what is not part of a hand-over until nothing of it is under way:
+// pass delivers what is not part of a hand-off until nothing of it is under way:
 // inventories, issues and plans.
 func (l *lab) pass() {
 	for {
@@ -294,7 +294,7 @@ func TestIssueOfOlderViewIsVoid(t *testing.T) {
 	l.want("the late issue arrived", slot, "z")
 }
 
-// A hand-over that arrives a second time, after the token has moved on, starts
+// A hand-off that arrives a second time, after the token has moved on, starts
 // nothing.
 func TestRepeatedHandOverIsVoid(t *testing.T) {
 	race.SkipPure(t)
@@ -339,7 +339,7 @@ func TestHandOverOfRemovedNodeIsVoid(t *testing.T) {
 	l.settle()
 	slot := slotOf(t, part, anySlot)
 	l.want("issued again", slot, "z")
-	if got, want := l.machines["z"].Epoch("room", slot), issued(3); got != want {
+	if got, want := l.machines["z"].Epoch("room", slot), issueEpoch(3); got != want {
 		t.Errorf("epoch %v, want %v", got, want)
 	}
 	l.deliver(part)
@@ -370,7 +370,7 @@ func TestNothingMovesWithoutThePlan(t *testing.T) {
 	}
 }
 
-// A hand-over may overtake the plan by which it was sent: the receiver keeps it,
+// A hand-off may overtake the plan by which it was sent: the receiver keeps it,
 // though the plan that it follows names another owner.
 func TestHandOverAheadOfItsPlanStays(t *testing.T) {
 	l := newLab(t, "x", "y")
@@ -414,7 +414,7 @@ func TestIssuerDiesInMidPlan(t *testing.T) {
 	l.settle()
 	slot := slotOf(t, part, anySlot)
 	l.want("y goes on", slot, "z")
-	if got, want := l.machines["z"].Epoch("room", slot), issued(2)+1; got != want {
+	if got, want := l.machines["z"].Epoch("room", slot), issueEpoch(2)+1; got != want {
 		t.Errorf("epoch %v, want %v: it moved once", got, want)
 	}
 	if y, z := l.machines["y"].Held("room").Len(), l.machines["z"].Held("room").Len(); y != z || y+z != slots.Count {
@@ -462,7 +462,7 @@ func TestLostPlansAreSentAgain(t *testing.T) {
 		}
 	}
 	for slot := range uint16(slots.Count) {
-		where, _ := l.machines["p"].table("room").where(slot)
+		where, _ := l.machines["p"].table("room").lookup(slot)
 		if where.Address != l.holders(slot) {
 			t.Fatalf("p thinks that slot %d is at %s, want %s", slot, where, l.holders(slot))
 		}
@@ -512,21 +512,21 @@ func TestLastHostLetsGo(t *testing.T) {
 
 func TestPackedCargo(t *testing.T) {
 	list := []Cargo{{3, []byte("abc")}, {16383, nil}, {9, make([]byte, 300)}}
-	got, err := unpack(pack(list))
+	got, err := decodeCargo(encodeCargo(list))
 	if err != nil || len(got) != 3 || got[0].Slot != 3 || string(got[0].Data) != "abc" || len(got[2].Data) != 300 {
 		t.Errorf("unpack gives %v, %v, want %v", got, err, list)
 	}
 }
 
 func FuzzUnpack(f *testing.F) {
-	f.Add(pack([]Cargo{{3, []byte("abc")}, {9, nil}}))
+	f.Add(encodeCargo([]Cargo{{3, []byte("abc")}, {9, nil}}))
 	f.Add([]byte{1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f})
 	f.Fuzz(func(t *testing.T, b []byte) {
-		list, err := unpack(b)
+		list, err := decodeCargo(b)
 		if err != nil {
 			return
 		}
-		again, err := unpack(pack(list))
+		again, err := decodeCargo(encodeCargo(list))
 		if err != nil || len(again) != len(list) {
 			t.Fatalf("second unpack gives %d, %v, want %d", len(again), err, len(list))
 		}
@@ -545,7 +545,7 @@ func FuzzStep(f *testing.F) {
 			_ = m.Step(now, fuzzInput(op, a, b, c))
 			now = now.Add(time.Duration(c) * time.Millisecond)
 			m.Tick(now)
-			for _, act := range m.Ready().Acts {
+			for _, act := range m.Ready().Actions {
 				if r, ok := act.(Release); ok && b%2 == 0 {
 					_ = m.Step(now, Stopped{Kind: r.Kind, Slots: r.Slots})
 				}
@@ -607,7 +607,7 @@ func TestLeaverWaitsForLaggards(t *testing.T) {
 	}
 }
 
-// Plans are numbered anew in each view: a hand-over by a late plan of one view that arrives in the
+// Plans are numbered anew in each view: a hand-off by a late plan of one view that arrives in the
 // next is not ahead of any plan there. Else its receiver would keep it, even while it leaves.
 func TestHandOverOfOlderViewMovesOn(t *testing.T) {
 	l := newLab(t, "x", "y")
@@ -657,7 +657,7 @@ func TestProxyAheadOfTheCoordinator(t *testing.T) {
 		for _, p := range host.Ready().Packets {
 			_ = proxy.Step(now, Packet{b, p.Message})
 		}
-		if proxy.Ready(); !proxy.planned(proxy.table("room")) {
+		if proxy.Ready(); !proxy.hasPlan(proxy.table("room")) {
 			t.Errorf("view %d: it has no plan", v.Number)
 		}
 	}
@@ -686,7 +686,7 @@ func TestSlotThatStaysIsMadeKnown(t *testing.T) {
 		}
 		l.drain(slow)
 		l.settle()
-		if x, y := l.machines["x"].table("room").runs(slots.All()), l.machines["y"].table("room").runs(slots.All()); !slices.Equal(x, y) {
+		if x, y := l.machines["x"].table("room").spans(slots.All()), l.machines["y"].table("room").spans(slots.All()); !slices.Equal(x, y) {
 			t.Errorf("after %s has stopped its slots, the tables are\n%v and\n%v", slow, x, y)
 		}
 	}

@@ -227,13 +227,13 @@ func (s *sim) leave(n *simNode) {
 // drain does what a machine wants done.
 func (s *sim) drain(n *simNode) {
 	r := n.m.Ready()
-	for _, a := range r.Acts {
+	for _, a := range r.Actions {
 		s.do(n, a)
 	}
 	for _, p := range r.Packets {
 		s.send(n, p)
 	}
-	if slices.ContainsFunc(r.Acts, func(a Act) bool { _, grows := a.(Run); return grows }) {
+	if slices.ContainsFunc(r.Actions, func(a Action) bool { _, grows := a.(Run); return grows }) {
 		s.check(n)
 	}
 	// One timer a node: a later wake waits for the earlier one.
@@ -282,7 +282,7 @@ func (s *sim) arrive(from member.Node, p Packet) {
 // watched are the slots whose state the model follows.
 func watched(slot uint16) bool { return slot%512 == 3 }
 
-func (s *sim) do(n *simNode, a Act) {
+func (s *sim) do(n *simNode, a Action) {
 	switch a := a.(type) {
 	case Run:
 		s.logf("%s runs %s: %d slots, %d with cargo", n, a.Kind, a.Slots.Len(), len(a.Cargo))
@@ -301,7 +301,7 @@ func (s *sim) do(n *simNode, a Act) {
 		for _, part := range []*slots.Set{half, rest} {
 			s.after(s.within(50*time.Millisecond), func() { s.stop(n, a.Kind, part) })
 		}
-	case Pass:
+	case Forward:
 	case Drop:
 		for slot := range a.Slots.Slots() {
 			delete(n.values[a.Kind], slot)
@@ -385,8 +385,8 @@ func (s *sim) settled() {
 				continue
 			}
 			got := n.m.Held(kind)
-			if k := n.m.kind(kind); k != nil && !got.Equal(&k.table.mine) {
-				s.fail("%s in view %d holds %d slots of %s, want the %d that are planned", n, n.m.view.Number, got.Len(), kind, k.table.mine.Len())
+			if k := n.m.kind(kind); k != nil && !got.Equal(&k.table.owned) {
+				s.fail("%s in view %d holds %d slots of %s, want the %d that are planned", n, n.m.view.Number, got.Len(), kind, k.table.owned.Len())
 			}
 			if m := s.view.Find(n.Node); m.Status == member.Up && m.Hosts(kind) {
 				held = append(held, got.Len())
@@ -409,15 +409,15 @@ func (s *sim) settled() {
 		}
 	}
 	for _, n := range s.live() {
-		if r := n.m.Ready(); !r.Wake.IsZero() || len(n.m.in) > 0 || len(n.m.out) > 0 || len(n.m.early) > 0 || n.m.arriving != 0 {
-			s.fail("%s is not at rest: wake %v, %d in, %d out, %d early, %d bytes", n, r.Wake, len(n.m.in), len(n.m.out), len(n.m.early), n.m.arriving)
+		if r := n.m.Ready(); !r.Wake.IsZero() || len(n.m.incoming) > 0 || len(n.m.outgoing) > 0 || len(n.m.deferred) > 0 || n.m.incomingBytes != 0 {
+			s.fail("%s is not at rest: wake %v, %d in, %d out, %d early, %d bytes", n, r.Wake, len(n.m.incoming), len(n.m.outgoing), len(n.m.deferred), n.m.incomingBytes)
 		}
 	}
 }
 
 // numbered returns how many numbered entities of a kind a node runs.
 func (s *sim) numbered(n *simNode, kind string) (sum int) {
-	for _, id := range Numbered(s.view.numbered(kind)) {
+	for _, id := range Numbered(s.view.numberedCount(kind)) {
 		if n.m.Held(kind).Has(slots.Of(id)) {
 			sum++
 		}
@@ -432,7 +432,7 @@ func (s *sim) known(n *simNode, kind string, held *slots.Set) {
 			continue
 		}
 		for slot := range held.Slots() {
-			where, epoch := o.m.table(kind).where(slot)
+			where, epoch := o.m.table(kind).lookup(slot)
 			if where != n.Node || epoch != n.m.Epoch(kind, slot) {
 				s.fail("%s thinks that %s has %s %d, under %v, want %s, %v", o, where, kind, slot, epoch, n, n.m.Epoch(kind, slot))
 			}
@@ -499,7 +499,7 @@ func (s *sim) burden() {
 // rebalance keeps nodes busy until slots begin to move by load, or for some periods. The coordinator
 // decides so only at rest, and after two periods of reports.
 func (s *sim) rebalance() {
-	moving := func(n *simNode) bool { return len(n.m.out) > 0 }
+	moving := func(n *simNode) bool { return len(n.m.outgoing) > 0 }
 	for i := 0; i < 1000 && !slices.ContainsFunc(s.live(), moving); i++ {
 		if i%200 == 0 {
 			s.burden()

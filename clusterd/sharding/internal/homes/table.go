@@ -13,7 +13,7 @@ type Span struct {
 }
 
 // table is what this node knows of one kind: where its tokens are, or are
-// heading, and where they ought to be. Of two words on the same slot the one
+// heading, and where they ought to be. Of two entries for the same slot the one
 // with the higher epoch is newer, so it does not matter in which order, or how
 // often, they come. All nodes have tables of all kinds, hosts or not.
 type table struct {
@@ -24,20 +24,20 @@ type table struct {
 	epoch  [slots.Count]Epoch
 	target [slots.Count]uint16
 
-	// The plan that target is of. view is 0 before the first.
-	view   uint64
-	number uint32
-	mine   slots.Set // whose target is this node
-	told   bool      // the coordinator knows that this node has settled
+	// The plan that target is of. planView is 0 before the first.
+	planView       uint64
+	planNumber     uint32
+	owned          slots.Set // whose target is this node
+	completionSent bool      // the coordinator was told that this node has completed the plan
 
-	touched bool // it is in Machine.touched
+	dirty bool // it is in Machine.dirtyTables
 }
 
 func newTable(name string) *table {
 	return &table{name: name, nodes: make([]member.Node, 1), index: map[member.Node]uint16{{}: 0}}
 }
 
-func (t *table) number16(n member.Node) uint16 {
+func (t *table) nodeIndex(n member.Node) uint16 {
 	i, ok := t.index[n]
 	if !ok {
 		i = uint16(len(t.nodes))
@@ -47,8 +47,8 @@ func (t *table) number16(n member.Node) uint16 {
 	return i
 }
 
-// where returns the holder of a slot, as far as is known, and the epoch.
-func (t *table) where(slot uint16) (member.Node, Epoch) {
+// lookup returns the holder of a slot, as far as is known, and the epoch.
+func (t *table) lookup(slot uint16) (member.Node, Epoch) {
 	return t.nodes[t.holder[slot%slots.Count]], t.epoch[slot%slots.Count]
 }
 
@@ -58,15 +58,15 @@ func (t *table) merge(r Span, v *View) *slots.Set {
 	if v.Find(node) == nil {
 		node = member.Node{}
 	}
-	news := new(slots.Set)
-	i := t.number16(node)
+	changed := new(slots.Set)
+	i := t.nodeIndex(node)
 	for slot := int(r.First); slot <= int(r.Last); slot++ {
 		if e := t.epoch[slot]; e < r.Epoch || e == r.Epoch && t.holder[slot] == 0 && i != 0 {
 			t.epoch[slot], t.holder[slot] = r.Epoch, i
-			news.Add(uint16(slot))
+			changed.Add(uint16(slot))
 		}
 	}
-	return news
+	return changed
 }
 
 // prune forgets the holders that are not members any more and returns what they
@@ -77,7 +77,7 @@ func (t *table) prune(v *View) *slots.Set {
 	renamed := make([]uint16, len(old))
 	for i, n := range old {
 		if v.Find(n) != nil {
-			renamed[i] = t.number16(n)
+			renamed[i] = t.nodeIndex(n)
 		}
 	}
 	gone := new(slots.Set)
@@ -91,28 +91,28 @@ func (t *table) prune(v *View) *slots.Set {
 	return gone
 }
 
-// lose notes that slots are nowhere.
-func (t *table) lose(s *slots.Set) {
+// clearHolders records that the slots have no holder.
+func (t *table) clearHolders(s *slots.Set) {
 	for slot := range s.Slots() {
 		t.holder[slot] = 0
 	}
 }
 
-// runs returns the known holders of the slots in s.
-func (t *table) runs(s *slots.Set) []Span {
+// spans returns the known holders of the slots in s.
+func (t *table) spans(s *slots.Set) []Span {
 	var list []Span
 	for slot := range s.Slots() {
 		if t.holder[slot] == 0 {
 			continue
 		}
-		node, epoch := t.where(slot)
-		list = extend(list, Span{slot, slot, node, epoch})
+		node, epoch := t.lookup(slot)
+		list = appendSpan(list, Span{slot, slot, node, epoch})
 	}
 	return list
 }
 
-// extend appends a run, or makes the last one longer by it.
-func extend(list []Span, r Span) []Span {
+// appendSpan appends r, or extends the last span if r continues it.
+func appendSpan(list []Span, r Span) []Span {
 	if n := len(list); n > 0 && list[n-1].Last+1 == r.First && list[n-1].Node == r.Node && list[n-1].Epoch == r.Epoch {
 		list[n-1].Last = r.Last
 		return list
@@ -120,17 +120,17 @@ func extend(list []Span, r Span) []Span {
 	return append(list, r)
 }
 
-// aim makes runs the target and remembers whose plan they are.
-func (t *table) aim(view uint64, number uint32, runs []Span, self member.Node) {
-	t.view, t.number, t.told = view, number, false
+// setTarget stores the target of a plan, with its view and number.
+func (t *table) setTarget(view uint64, number uint32, spans []Span, self member.Node) {
+	t.planView, t.planNumber, t.completionSent = view, number, false
 	t.target = [slots.Count]uint16{}
-	t.mine.Clear()
-	for _, r := range runs {
-		i := t.number16(r.Node)
+	t.owned.Clear()
+	for _, r := range spans {
+		i := t.nodeIndex(r.Node)
 		for slot := int(r.First); slot <= int(r.Last); slot++ {
 			t.target[slot] = i
 			if r.Node == self {
-				t.mine.Add(uint16(slot))
+				t.owned.Add(uint16(slot))
 			}
 		}
 	}

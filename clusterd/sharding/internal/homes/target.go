@@ -9,10 +9,10 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// groups returns the kinds of the view, those with the same hosts together:
+// kindGroups returns the kinds of the view, those with the same hosts together:
 // they share homes, so that keys with the same tag live together. Kinds with numbered
 // entities share theirs only with those that have as many.
-func (m *Machine) groups() (list [][]string) {
+func (m *Machine) kindGroups() (list [][]string) {
 	index := map[string]int{} // into list
 	for _, kind := range m.view.kinds() {
 		var b strings.Builder
@@ -20,7 +20,7 @@ func (m *Machine) groups() (list [][]string) {
 			b.WriteString(string(h.Node))
 			b.WriteByte(' ')
 		}
-		b.WriteString(strconv.Itoa(m.view.numbered(kind)))
+		b.WriteString(strconv.Itoa(m.view.numberedCount(kind)))
 		if i, ok := index[b.String()]; ok {
 			list[i] = append(list[i], kind)
 		} else {
@@ -30,9 +30,9 @@ func (m *Machine) groups() (list [][]string) {
 	return list
 }
 
-// targetOf plans where the slots of a group of kinds ought to be: balanced but for a
-// [View.roll], and as near as can be to where they are. Where kinds differ, the first that
-// has the slot anywhere counts. It is empty if no member may own them.
+// targetOf plans the placement of a group of kinds: balanced, except during a rolling upgrade, and
+// with few moves. Where the kinds differ, the first that has a holder for the slot counts. The
+// result is empty if no member may own them.
 func (m *Machine) targetOf(group []string) []Span {
 	if !m.view.Hosted(group[0]) {
 		return nil
@@ -50,16 +50,16 @@ func (m *Machine) targetOf(group []string) []Span {
 			}
 		}
 	}
-	return m.view.spans(m.view.plan(group[0], now, !m.coordinator.rollEnd.IsZero()))
+	return m.view.spans(m.view.plan(group[0], now, !m.coordinator.upgradeDeadline.IsZero()))
 }
 
 // plan returns where the slots of a kind that is hosted ought to be. now is where they are.
 func (v *View) plan(kind string, now [][]slots.Node, rolling bool) [][]slots.Node {
 	hosts := v.Hosts(kind)
 	plan := slots.Planner{}.Plan(now, hosts)
-	spread(plan, now, v.numbered(kind), hosts)
+	spreadNumbered(plan, now, v.numberedCount(kind), hosts)
 	if rolling {
-		v.roll(kind, now, plan)
+		v.adjustForUpgrade(kind, now, plan)
 	}
 	return plan
 }
@@ -68,7 +68,7 @@ func (v *View) plan(kind string, now [][]slots.Node, rolling bool) [][]slots.Nod
 // addresses and has further hosts of the newest version.
 func (v *View) Preview(kind string, now [][]slots.Node, join []slots.Member, leave []string) []slots.Movement {
 	next := View{Members: slices.DeleteFunc(slices.Clone(v.Members), func(m Member) bool { return slices.Contains(leave, m.Address) })}
-	youngest := v.youngest(kind)
+	youngest := v.youngestHost(kind)
 	for _, j := range join {
 		m := youngest
 		m.Address, m.Status, m.Kinds, m.Weight = string(j.Node), member.Up, []string{kind}, j.Weight
@@ -80,14 +80,14 @@ func (v *View) Preview(kind string, now [][]slots.Node, join []slots.Member, lea
 	return slots.Movements(now, next.plan(kind, now, true))
 }
 
-// spans returns a plan as one that can be sent.
+// spans converts a plan to the form in which it is sent.
 func (v *View) spans(plan [][]slots.Node) (list []Span) {
 	var to member.Node
 	for slot, where := range plan {
 		if to.Address != string(where[0]) {
-			to = v.at(string(where[0])).Node
+			to = v.memberAt(string(where[0])).Node
 		}
-		list = extend(list, Span{uint16(slot), uint16(slot), to, 0})
+		list = appendSpan(list, Span{uint16(slot), uint16(slot), to, 0})
 	}
 	return list
 }

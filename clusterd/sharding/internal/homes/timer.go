@@ -2,26 +2,26 @@ package homes
 
 import "time"
 
-// timer paces the sendings of one message: retry, twice that, and so on up to
-// eight times.
-type timer struct {
-	at   time.Time
-	wait time.Duration
+// retryTimer schedules the retries of one message. The interval doubles up to eight times the
+// first.
+type retryTimer struct {
+	at       time.Time
+	interval time.Duration
 }
 
-func (t *timer) due(now time.Time) bool { return !t.at.IsZero() && !now.Before(t.at) }
+func (t *retryTimer) due(now time.Time) bool { return !t.at.IsZero() && !now.Before(t.at) }
 
-func (t *timer) reset() { t.wait = 0 }
+func (t *retryTimer) reset() { t.interval = 0 }
 
-// sent sets the time of the next sending.
-func (t *timer) sent(now time.Time, retry time.Duration) {
-	t.wait = min(max(2*t.wait, retry), 8*retry)
-	t.at = now.Add(t.wait)
+// backOff schedules the next retry after a send.
+func (t *retryTimer) backOff(now time.Time, retry time.Duration) {
+	t.interval = min(max(2*t.interval, retry), 8*retry)
+	t.at = now.Add(t.interval)
 }
 
-// soon sets the time of the next sending to that of a first repetition, unless it comes before.
-func (t *timer) soon(now time.Time, retry time.Duration) {
-	if t.wait = retry; !t.at.After(now) || t.at.After(now.Add(retry)) {
+// retrySoon resets the interval and schedules a retry, unless an earlier one is pending.
+func (t *retryTimer) retrySoon(now time.Time, retry time.Duration) {
+	if t.interval = retry; !t.at.After(now) || t.at.After(now.Add(retry)) {
 		t.at = now.Add(retry)
 	}
 }

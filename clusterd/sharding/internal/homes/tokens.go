@@ -10,32 +10,32 @@ type tokens struct {
 	name  string
 	table *table
 	// A slot in custody is in exactly one of held, stopping and the slots of
-	// the transfers of this kind.
+	// the outgoing hand-offs of this kind.
 	held     slots.Set // runs here
 	stopping slots.Set // the shell was asked to stop it
 	// unconfirmed is a part of held: the former holder may not know yet that
 	// it arrived, so it must not move on.
 	unconfirmed slots.Set
-	// ahead is a part of held: what came by plan aheadOf of this view, while
-	// this node follows an older one and would send it back.
-	ahead   slots.Set
-	aheadOf uint32
-	claimed slots.Set // in custody at any time since this view began
-	pace    int       // slots that may be on their way at a time
-	extra   int       // slots beyond the pace, where round trips are long
-	transit int       // slots of its transfers
-	left    int       // slots to come or to go, as the shell was told last
+	// early is the part of held that came by a plan of this view, at most earlyPlan, that is not
+	// here yet. The older plan would send it back.
+	early          slots.Set
+	earlyPlan      uint32
+	claimed        slots.Set // in custody at any time since this view began
+	moveLimit      int       // slots that may be on their way at a time
+	extraMoves     int       // allowed beyond moveLimit, where round trips are long
+	inTransit      int       // slots in outgoing hand-offs
+	remainingMoves int       // slots to come or to go, as the shell was told last
 	// epoch is the highest under which this node had or gave a slot. It is not
 	// the table's: that may have heard of a token that is still under way.
 	epoch *[slots.Count]Epoch
 }
 
-func newTokens(t *table, pace int) *tokens {
-	return &tokens{name: t.name, table: t, pace: pace, epoch: new([slots.Count]Epoch)}
+func newTokens(t *table, moveLimit int) *tokens {
+	return &tokens{name: t.name, table: t, moveLimit: moveLimit, epoch: new([slots.Count]Epoch)}
 }
 
-// custody returns all that this node answers for.
-func (k *tokens) custody(out []*transfer) *slots.Set {
+// custody returns the slots that are held, stopping or in transit from here.
+func (k *tokens) custody(out []*outgoingHandOff) *slots.Set {
 	s := k.held.Clone()
 	s.Union(&k.stopping)
 	for _, t := range out {
@@ -47,10 +47,10 @@ func (k *tokens) custody(out []*transfer) *slots.Set {
 }
 
 // moving returns how many slots are on their way from here.
-func (k *tokens) moving() int { return k.stopping.Len() + k.transit }
+func (k *tokens) moving() int { return k.stopping.Len() + k.inTransit }
 
-// knows tells whether epoch e, or a higher one, was seen for each of the slots.
-func (k *tokens) knows(s *slots.Set, e Epoch) bool {
+// hasSeenEpoch tells whether epoch e, or a higher one, was seen for each of the slots.
+func (k *tokens) hasSeenEpoch(s *slots.Set, e Epoch) bool {
 	for slot := range s.Slots() {
 		if k.epoch[slot] < e {
 			return false
@@ -59,9 +59,9 @@ func (k *tokens) knows(s *slots.Set, e Epoch) bool {
 	return true
 }
 
-// expects tells whether the table has a slot on its way to this node. What it says of an
-// epoch that was seen here is of the past: others may not know yet that a token has ended.
-func (k *tokens) expects(self member.Node) bool {
+// expectsTokens reports whether the table has a slot on its way to this node. An entry with an
+// epoch already seen here is stale: others may not know yet that a token was dropped.
+func (k *tokens) expectsTokens(self member.Node) bool {
 	me := k.table.index[self]
 	for slot, at := range k.table.holder {
 		if me != 0 && at == me && k.table.epoch[slot] > k.epoch[slot] {
@@ -83,29 +83,29 @@ func (m *Machine) acquire(k *tokens, s *slots.Set, e Epoch) *slots.Set {
 	}
 	k.held.Union(got)
 	k.claimed.Union(got)
-	m.touch(k.table)
-	m.place(k, got)
+	m.markDirty(k.table)
+	m.routeToSelf(k, got)
 	return got
 }
 
-// place writes into the table that slots are here.
-func (m *Machine) place(k *tokens, s *slots.Set) {
-	var runs []Span
+// routeToSelf writes into the table that slots are here.
+func (m *Machine) routeToSelf(k *tokens, s *slots.Set) {
+	var spans []Span
 	for slot := range s.Slots() {
-		runs = extend(runs, Span{slot, slot, m.cfg.Self, k.epoch[slot]})
+		spans = appendSpan(spans, Span{slot, slot, m.cfg.Self, k.epoch[slot]})
 	}
-	m.learn(k.table, runs)
+	m.mergeRoutes(k.table, spans)
 }
 
-// restartClaims begins the claims of a new view with what is in custody.
-func (m *Machine) restartClaims() {
+// resetClaims begins the claims of a new view with what is in custody.
+func (m *Machine) resetClaims() {
 	for _, k := range m.kinds {
-		k.claimed = *k.custody(m.out)
+		k.claimed = *k.custody(m.outgoing)
 	}
 }
 
-// only returns the cargo of the slots in s.
-func only(cargo []Cargo, s *slots.Set) []Cargo {
+// filterCargo returns the cargo of the slots in s.
+func filterCargo(cargo []Cargo, s *slots.Set) []Cargo {
 	var list []Cargo
 	for _, c := range cargo {
 		if s.Has(c.Slot) {

@@ -11,7 +11,7 @@ import (
 // View is an active view as far as placement needs it. It is immutable.
 type View struct {
 	Number   uint64
-	Leader   string   // address of who led it
+	Leader   string   // address of its leader
 	Shutdown bool     // the whole cluster stops: nothing moves any more
 	Members  []Member // one for an address, sorted by [member.CompareAddress]
 }
@@ -37,7 +37,7 @@ func (m Member) Hosts(kind string) bool {
 
 // Find returns the member with this very incarnation, or nil.
 func (v *View) Find(n member.Node) *Member {
-	if m := v.at(n.Address); m != nil && m.Node == n {
+	if m := v.memberAt(n.Address); m != nil && m.Node == n {
 		return m
 	}
 	return nil
@@ -95,8 +95,8 @@ func (v *View) Hosts(kind string) []slots.Member {
 	return list
 }
 
-// at returns the member at an address, or nil. A plan asks that for each member and kind.
-func (v *View) at(address string) *Member {
+// memberAt returns the member at an address, or nil. A plan asks that for each member and kind.
+func (v *View) memberAt(address string) *Member {
 	i, found := sort.Find(len(v.Members), func(i int) int { return member.CompareAddress(address, v.Members[i].Address) })
 	if !found {
 		return nil

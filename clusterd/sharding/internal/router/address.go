@@ -32,12 +32,12 @@ const tokenPrefix = "$entity/"
 const groupPrefix = "$durable/"
 
 const (
-	maxHops = 3   // between nodes; after the last one a message waits
-	maxKind = 128 // bytes in a kind's name
-	maxID   = 512 // bytes in an entity's id
+	maxHops    = 3   // between nodes; after the last one a message waits
+	maxKindLen = 128 // bytes in a kind's name
+	maxIDLen   = 512 // bytes in an entity's id
 )
 
-// target is for whom a message is, and how it came.
+// target names the entity that a message is for, and how the message got here.
 type target struct {
 	kind, id string
 	hops     int
@@ -45,35 +45,35 @@ type target struct {
 	origin   uint32 // see originOf; 0 from this node
 }
 
-// named returns the target with a name, KIND/ID; false if it is not allowed.
-func (t target) named(name string) (target, bool) {
+// withName returns the target with a name, KIND/ID; false if it is not allowed.
+func (t target) withName(name string) (target, bool) {
 	var ok bool
 	t.kind, t.id, ok = strings.Cut(name, "/")
-	ok = ok && t.kind != "" && len(t.kind) <= maxKind && utf8.ValidString(t.kind) && GoodID(t.id)
+	ok = ok && t.kind != "" && len(t.kind) <= maxKindLen && utf8.ValidString(t.kind) && GoodID(t.id)
 	return t, ok
 }
 
 // GoodID tells whether an entity may have this id.
-func GoodID(id string) bool { return id != "" && len(id) <= maxID && utf8.ValidString(id) }
+func GoodID(id string) bool { return id != "" && len(id) <= maxIDLen && utf8.ValidString(id) }
 
-// parseToken reads an id under tokenPrefix.
-func parseToken(id string) (target, bool) {
+// parseTokenID reads an id under tokenPrefix.
+func parseTokenID(id string) (target, bool) {
 	var hops, epoch, origin uint64
 	rest := strings.TrimPrefix(id, tokenPrefix)
 	ok := cutHex(&rest, &hops, 8) && cutHex(&rest, &epoch, 64) && cutHex(&rest, &origin, 32)
 	rest, first := strings.CutPrefix(rest, "/")
 	rest, last := strings.CutSuffix(rest, "/")
-	t, named := target{hops: int(hops), epoch: epoch, origin: uint32(origin)}.named(rest)
+	t, named := target{hops: int(hops), epoch: epoch, origin: uint32(origin)}.withName(rest)
 	return t, ok && first && last && named
 }
 
-// parseGroup reads an id under groupPrefix.
-func parseGroup(id string) (target, bool) {
+// parseGroupID reads an id under groupPrefix.
+func parseGroupID(id string) (target, bool) {
 	var hops uint64
 	rest := strings.TrimPrefix(id, groupPrefix)
 	ok := cutHex(&rest, &hops, 8)
 	rest, last := strings.CutSuffix(rest, "/")
-	t, named := target{hops: int(hops)}.named(rest)
+	t, named := target{hops: int(hops)}.withName(rest)
 	return t, ok && last && named
 }
 

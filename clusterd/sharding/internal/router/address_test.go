@@ -17,9 +17,9 @@ func TestAddresses(t *testing.T) {
 		if got := c.owner.address(c.want, "a:1"); got.Id != c.id || got.Address != "a:1" {
 			t.Errorf("address: got %v, want %s", got, c.id)
 		}
-		parse := parseToken
+		parse := parseTokenID
 		if _, group := c.owner.(*Groups); group {
-			parse = parseGroup
+			parse = parseGroupID
 		}
 		if got, ok := parse(c.id); !ok || got != c.want {
 			t.Errorf("%s: got %+v, %v, want %+v", c.id, got, ok, c.want)

@@ -18,7 +18,7 @@ import (
 // Host makes this node run entities of a kind. It is called before traffic.
 func Host[M any](t *Tokens, k actor.Kind[M], o Options) {
 	t.kinds[k.Name] = &kind{Options: o, always: bySlot(o.Always), spawn: func(e *entity) error {
-		_, err := actor.Spawn(t.sys, "", func() actor.Behavior[M] { return &behavior[M]{kind: &k, run: e} },
+		_, err := actor.Spawn(t.sys, "", func() actor.Behavior[M] { return &behavior[M]{kind: &k, entity: e} },
 			actor.WithMailbox(func() pa.Mailbox { return e }),
 			actor.WithSupervisor(entitySupervisor(e)),
 			actor.WithContext(func() context.Context { return WithTerm(t.lease.Load(), t.View().Cluster, e.queue.epoch) }))
@@ -26,32 +26,32 @@ func Host[M any](t *Tokens, k actor.Kind[M], o Options) {
 	}}
 }
 
-// behavior is that around the user's: it makes that one on the entity's own goroutine,
-// and moves its state.
+// behavior wraps the user's behavior. It creates that on the entity's goroutine, and snapshots and
+// restores its state.
 type behavior[M any] struct {
-	kind *actor.Kind[M]
-	run  *entity
-	user actor.Behavior[M] // nil until started
-	came bool              // it began with a state from elsewhere
+	kind     *actor.Kind[M]
+	entity   *entity
+	user     actor.Behavior[M] // nil until started
+	restored bool              // it began with a state from elsewhere
 }
 
 // Started makes the user's behavior. After a restart that is a fresh one.
 func (b *behavior[M]) Started(c *actor.Context[M]) error {
-	b.run.up, b.run.failed = false, false
+	b.entity.started, b.entity.failed = false, false
 	if err := b.start(c); err != nil {
 		return err // the state that came is there for the next try
 	}
-	b.run.up, b.came, b.run.state = true, b.run.state != nil, nil
+	b.entity.started, b.restored, b.entity.state = true, b.entity.state != nil, nil
 	return nil
 }
 
 func (b *behavior[M]) start(c *actor.Context[M]) error {
-	b.user = b.kind.New(b.run.queue.id)
+	b.user = b.kind.New(b.entity.queue.id)
 	if b.user == nil {
 		return fmt.Errorf("sharding: kind %q made no behavior", b.kind.Name)
 	}
-	if b.run.state.GetType() != "" { // else it ran before, and that is all
-		if err := restore(b.user, b.run.state); err != nil {
+	if b.entity.state.GetType() != "" { // a remembered entity may have no state
+		if err := restore(b.user, b.entity.state); err != nil {
 			return fmt.Errorf("sharding: restore: %w", err)
 		}
 	}
@@ -63,8 +63,8 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 
 // Receive passes a message on.
 func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
-	b.run.took = true // the entity cannot tell a timer that brings a message from one that does not
-	lease := b.run.tokens.lease.Load()
+	b.entity.gotMessage = true // the entity cannot tell a timer that brings a message from one that does not
+	lease := b.entity.tokens.lease.Load()
 	err := b.user.Receive(c, m)
 	if err != nil && lease.Err() != nil && !errors.As(err, new(*actor.Failure)) {
 		return fmt.Errorf("%w: %w", err, errLeaseLost)
@@ -76,25 +76,26 @@ func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
 // refusal of the message: the code is that of durable.ErrUnknownOutcome, so a send is repeated.
 var errLeaseLost = &actor.Failure{Code: "durable.unknown-outcome", Text: "its node lost the lease meanwhile"}
 
-// Stopped takes the snapshot if the entity moves, then passes the word on. One that has
-// not started moves on with the state that it came with; one that stops itself before its
-// first message has not started either.
+// Stopped takes the snapshot if the entity moves, then calls the user's Stopped. An entity that
+// never started keeps the state that it arrived with. One that stops itself before its first
+// message counts as never started.
 func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	if b.user == nil {
 		return
 	}
-	if unused := b.came && !b.run.took && !b.run.told && cause == nil; b.run.state == nil && (unused || b.run.moves()) {
-		b.pack(c)
+	unused := b.restored && !b.entity.gotMessage && !b.entity.gotTerminated && cause == nil
+	if b.entity.state == nil && (unused || b.entity.isMoving()) {
+		b.saveState(c)
 	}
 	if s, ok := b.user.(actor.Stopper[M]); ok {
 		s.Stopped(c, cause)
 	}
 }
 
-func (b *behavior[M]) pack(c *actor.Context[M]) {
-	q := b.run.queue
+func (b *behavior[M]) saveState(c *actor.Context[M]) {
+	q := b.entity.queue
 	var state *shardpb.Entity
-	if !b.run.failed {
+	if !b.entity.failed {
 		var err error
 		if state, err = snapshot(b.user, q.id); err != nil {
 			c.Log().Error("entity moves without its state", "kind", b.kind.Name, "id", q.id, "error", err)
@@ -103,12 +104,12 @@ func (b *behavior[M]) pack(c *actor.Context[M]) {
 	if state == nil && q.slot.host.Remember {
 		state = &shardpb.Entity{Id: q.id}
 	}
-	b.run.state = state
+	b.entity.state = state
 }
 
-// Terminated passes the word on.
+// Terminated calls the user's Terminated, if there is one.
 func (b *behavior[M]) Terminated(c *actor.Context[M], who actor.Gone) error {
-	b.run.told = true
+	b.entity.gotTerminated = true
 	if w, ok := b.user.(actor.Watcher[M]); ok {
 		return w.Terminated(c, who)
 	}

@@ -7,12 +7,11 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// corrections gather which nodes have asked here for slots under an idea that is
-// old. Many messages may be under way before the first correction arrives, so
-// each node is told once a Tick.
+// corrections collects the nodes that sent messages here by a stale route. Many messages may be in
+// flight before the first correction arrives, so each node is told once a Tick.
 type corrections struct {
-	mu   sync.Mutex
-	list map[correction]*slots.Set
+	mu      sync.Mutex
+	pending map[correction]*slots.Set
 }
 
 type correction struct {
@@ -24,32 +23,32 @@ type correction struct {
 // the next message of the same sender brings it up again.
 const maxCorrections = 1024
 
-// add notes that a node has an old idea of a slot. It reports whether that is the first
-// correction since the last take.
+// add records that a node has a stale route to a slot. It returns true while that node and kind are
+// the only ones pending.
 func (c *corrections) add(origin uint32, k key) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	at := correction{origin, k.kind}
-	if c.list == nil {
-		c.list = map[correction]*slots.Set{}
+	if c.pending == nil {
+		c.pending = map[correction]*slots.Set{}
 	}
-	if c.list[at] == nil {
-		if len(c.list) >= maxCorrections {
+	if c.pending[at] == nil {
+		if len(c.pending) >= maxCorrections {
 			return false
 		}
-		c.list[at] = new(slots.Set)
+		c.pending[at] = new(slots.Set)
 	}
-	c.list[at].Add(k.slot)
-	return len(c.list) == 1
+	c.pending[at].Add(k.slot)
+	return len(c.pending) == 1
 }
 
-// Corrections calls f for each node that has asked here for slots of a kind under an
-// old idea of where they are, since the last call.
+// Corrections calls f for each node and kind whose messages came by a stale route since the last
+// call.
 func (t *Tokens) Corrections(f func(to member.Node, kind string, s *slots.Set)) {
-	t.wrong.mu.Lock()
-	list := t.wrong.list
-	t.wrong.list = nil
-	t.wrong.mu.Unlock()
+	t.corrections.mu.Lock()
+	list := t.corrections.pending
+	t.corrections.pending = nil
+	t.corrections.mu.Unlock()
 	for c, set := range list { // order: each is sent for itself
 		for _, m := range t.View().Members {
 			if originOf(m.Node) == c.origin && m.Address != t.self {

@@ -4,9 +4,9 @@
 // A node has one [Router]. It is behind all refs of entities and behind the ids under
 // which nodes pass messages on. Its table says on which node each slot of a kind is,
 // and under which epoch. A message goes there at once; while the slot has no home, or
-// its entity is about to start or to stop, it waits in a queue.
+// its entity is about to start or to stop, it is buffered in a queue.
 //
-// Who decides where slots are is an owner. There are two: [Tokens], of which each
+// An owner decides where slots are. There are two: [Tokens], of which each
 // slot has one that is handed from node to node, and [Groups], the replica groups of
 // durable entities.
 //

@@ -15,8 +15,8 @@ const (
 	idle     entityState = iota // does not run
 	starting                    // is being spawned
 	running
-	paused // has no lease: what its mailbox brings is set aside
-	ending // was told to stop: messages wait for the next run
+	paused   // has no lease: what its mailbox brings is set aside
+	stopping // was told to stop: messages wait for the next run
 )
 
 // entity is one run of an entity on this node, from its start to its end. It is the
@@ -25,23 +25,23 @@ const (
 type entity struct {
 	mailbox.Box
 	cell
-	tokens *Tokens
-	queue  *queue
-	moving bool // it stops since its slot moves; under the lock
-	quits  bool // it stops of its own accord; under the lock
+	tokens      *Tokens
+	queue       *queue
+	moving      bool // it stops since its slot moves; under the lock
+	stopsItself bool // under the lock
 
 	// Owned by the actor's goroutine.
-	still    bool            // it pauses
-	stopping bool            // it was told to stop
-	up       bool            // its behavior has started
-	took     bool            // it was given a message, a timer's too
-	owing    uint32          // since when it has done nothing but owe answers; 0 = it does not
-	told     bool            // it was given news of an end
-	measured bool            // the next message is
-	failed   bool            // its behavior waits for a restart, and its state is of no use
-	left     []any           // what the actor has not been given, in order
-	state    *shardpb.Entity // to begin with, until it has; later what moves with the slot; nil = none
-	fault    *actor.Fault    // for which it cannot start
+	paused        bool            // it waits for the lease
+	stopping      bool            // it was told to stop
+	started       bool            // its behavior has started
+	gotMessage    bool            // it was given a message, a timer's too
+	owingSince    uint32          // since when it has done nothing but owe answers; 0 = it does not
+	gotTerminated bool            // of an actor that it watches
+	measureNext   bool            // the next message is timed
+	failed        bool            // its behavior waits for a restart, and its state is of no use
+	unhandled     []any           // what the actor has not been given, in order
+	state         *shardpb.Entity // to begin with, until it has; later what moves with the slot; nil = none
+	fault         *actor.Fault    // for which it cannot start
 }
 
 // cell is an actor as its mailbox sees it.
@@ -62,36 +62,36 @@ func (e *entity) LogAttrs() []any { return []any{"kind", e.queue.slot.kind, "id"
 
 // Close is called when the actor has ended. What is in the mailbox goes back to the
 // queue in place of becoming dead letters.
-func (e *entity) Close(func(any)) { e.tokens.ended(e) }
+func (e *entity) Close(func(any)) { e.tokens.handleEntityStopped(e) }
 
 // PostSystemMessage notes that the entity stops itself: the order to stop for a move may be
 // ahead in the mailbox, and must not take along a state that was given up.
 func (e *entity) PostSystemMessage(msg any) {
 	if _, stop := msg.(*pa.Stop); stop {
 		e.queue.lock()
-		e.quits = true
+		e.stopsItself = true
 		e.queue.unlock()
 	}
 	e.Box.PostSystemMessage(msg)
 }
 
-// moves tells whether the entity is to go on at another home.
-func (e *entity) moves() bool {
+// isMoving tells whether the entity is to go on at another home.
+func (e *entity) isMoving() bool {
 	e.queue.lock()
 	defer e.queue.unlock()
-	return e.moving && !e.quits
+	return e.moving && !e.stopsItself
 }
 
 // InvokeSystemMessage notes the order to stop. What would start the behavior or tell it
 // something waits for the lease as user messages do.
 func (e *entity) InvokeSystemMessage(msg any) {
 	switch msg.(type) {
-	case goOnMark:
-		e.goOn()
+	case resumeSignal:
+		e.resume()
 		return
 	case *pa.Stop:
 		e.stopping = true
-		e.goOn() // the actor waits for its children, whose end may have been set aside
+		e.resume() // the actor waits for its children, whose end may have been set aside
 	case *pa.Started, *pa.Restart, *pa.Terminated:
 		if !e.stopping && e.mustPause() {
 			e.pause(msg)
@@ -104,22 +104,22 @@ func (e *entity) InvokeSystemMessage(msg any) {
 // InvokeUserMessage keeps what comes after the order to stop, and what comes
 // while there is no lease.
 func (e *entity) InvokeUserMessage(msg any) {
-	if sent, ok := msg.(sentMark); ok {
-		e.measure(sent)
+	if sent, ok := msg.(arrivalStamp); ok {
+		e.recordWait(sent)
 		return
 	}
-	switch mark, looks := msg.(idleMark); {
-	case looks:
-		e.retire(uint32(mark))
+	switch mark, isIdleCheck := msg.(idleCheck); {
+	case isIdleCheck:
+		e.passivateIfIdle(uint32(mark))
 	case e.stopping:
-		e.left = append(e.left, msg)
+		e.unhandled = append(e.unhandled, msg)
 	case e.mustPause():
 		e.pause(msg)
-	case msg == turnMark{}:
-		e.takeTurn()
-	case len(e.left) > 0:
-		e.left = append(e.left, msg)
-		e.PostUserMessage(turnMark{})
+	case msg == replaySignal{}:
+		e.replayOne()
+	case len(e.unhandled) > 0:
+		e.unhandled = append(e.unhandled, msg)
+		e.PostUserMessage(replaySignal{})
 	default:
 		e.handle(msg)
 	}
@@ -127,16 +127,16 @@ func (e *entity) InvokeUserMessage(msg any) {
 
 // handle gives the actor a message.
 func (e *entity) handle(msg any) {
-	if (!e.took || e.owing != 0) && isUsers(msg) {
-		e.took, e.owing = true, 0
+	if (!e.gotMessage || e.owingSince != 0) && isUserMessage(msg) {
+		e.gotMessage, e.owingSince = true, 0
 	}
-	if e.measured {
-		e.timed(msg)
+	if e.measureNext {
+		e.invokeTimed(msg)
 	} else {
 		e.cell.InvokeUserMessage(msg)
 	}
-	e.handled(msg)
+	e.touchAfter(msg)
 }
 
 // mustPause tells, by the real clock, that the behavior may not begin anything.
-func (e *entity) mustPause() bool { return e.still || !e.tokens.mayAct() }
+func (e *entity) mustPause() bool { return e.paused || !e.tokens.mayAct() }

@@ -11,7 +11,7 @@ import (
 
 // A sender that learns of a slot's new home could overtake itself: what it sent
 // to the old home is forwarded from there, and arrives after what it sends to
-// the new one. So before the first message for an entity takes the new way, a
+// the new one. So before the first message for an entity takes the new route, a
 // marker takes the old one, behind all that went before it. The home that the
 // marker comes to answers, and until then the entity's messages wait here.
 // Connections between two nodes keep the order of one entity's messages, and so do
@@ -22,37 +22,37 @@ import (
 // messages wait, while those that come from elsewhere go ahead, and the marker with
 // them.
 //
-// Only a node that has used the old way lately needs this. A marker takes as long as
+// Only a node that has used the old route lately needs this. A marker takes as long as
 // the queue before it, so it is waited for while the old home is a member, but not
 // until the messages behind it expire.
 
 const (
-	flushWithin = 5 * time.Second          // how long after a change something may still be under way
-	flushWait   = homeWait - 2*time.Second // how long a marker may take
+	flushWindow  = 5 * time.Second               // how long after a change something may still be under way
+	flushTimeout = noHomeTimeout - 2*time.Second // how long a marker may take
 )
 
 // flush is what an entity's queue knows of its marker.
 type flush struct {
-	way    *route // that is to be taken
+	route  *route // that is to be taken
 	ticket uint64
-	sent   time.Time
+	sentAt time.Time
 	done   bool
 }
 
 // flushes are the markers under way, by ticket, with the queues that wait for them.
 type flushes struct {
-	mu   sync.Mutex
-	open map[uint64]*queue
+	mu       sync.Mutex
+	inflight map[uint64]*queue
 }
 
-// swap puts a marker in the place of another one, and returns whose that was. 0: none.
+// swap replaces ticket old by ticket, and returns the queue that waited for old. 0 is no ticket.
 func (f *flushes) swap(old, ticket uint64, q *queue) *queue {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	was := f.open[old]
-	delete(f.open, old)
+	was := f.inflight[old]
+	delete(f.inflight, old)
 	if ticket != 0 {
-		f.open[ticket] = q
+		f.inflight[ticket] = q
 	}
 	return was
 }
@@ -71,59 +71,59 @@ func isFlush(msg any) bool {
 
 // mustFlush tells whether messages of this node may still be under way by the
 // route before this one.
-func (r *Router) mustFlush(way *route) bool {
-	if way.prev == nil || way.prev.to.Address == r.self || !way.prev.used.Load() {
+func (r *Router) mustFlush(rt *route) bool {
+	if rt.prev == nil || rt.prev.to.Address == r.self || !rt.prev.used.Load() {
 		return false
 	}
-	return time.Since(way.since) < flushWithin && r.tokens.View().Find(way.prev.to) != nil
+	return time.Since(rt.since) < flushWindow && r.tokens.View().Find(rt.prev.to) != nil
 }
 
-// mark sends a marker before the messages of this node take a way, if that is needed and
-// was not done. It reports whether it has, and has given up the lock meanwhile.
-func (r *Router) mark(q *queue, way *route) bool {
-	old := uint64(0) // the ticket of a marker through a way before that
+// sendFlush sends a marker along the previous route, if one is needed and was not sent yet. It
+// reports whether it did, in which case it released the lock meanwhile.
+func (r *Router) sendFlush(q *queue, rt *route) bool {
+	old := uint64(0) // the ticket of a marker for an earlier route
 	if q.flush != nil {
-		if q.flush.way == way {
+		if q.flush.route == rt {
 			return false
 		}
 		old = q.flush.ticket
 	}
-	if !r.mustFlush(way) {
+	if !r.mustFlush(rt) {
 		if q.flush != nil {
 			q.flush.done = true
 		}
 		return false
 	}
-	q.flush = &flush{way: way, ticket: r.Markers.Add(1), sent: time.Now()}
-	t := target{kind: q.slot.kind, id: q.id, hops: 1, epoch: way.prev.epoch, origin: r.origin}
+	q.flush = &flush{route: rt, ticket: r.Markers.Add(1), sentAt: time.Now()}
+	t := target{kind: q.slot.kind, id: q.id, hops: 1, epoch: rt.prev.epoch, origin: r.origin}
 	r.flushes.swap(old, q.flush.ticket, q)
 	m := &shardpb.Flush{Address: r.self, Ticket: q.flush.ticket}
 	q.unlock()
-	r.sys.Proto().Root.Send(r.tokens.address(t, way.prev.to.Address), m)
+	r.sys.Proto().Root.Send(r.tokens.address(t, rt.prev.to.Address), m)
 	q.lock()
 	return true
 }
 
-// blocked tells whether the messages of this node wait for a marker. Callers hold the
+// awaitsFlush tells whether the messages of this node wait for a marker. Callers hold the
 // lock.
-func (r *Router) blocked(q *queue) bool {
+func (r *Router) awaitsFlush(q *queue) bool {
 	f := q.flush
-	return f != nil && !f.done && time.Since(f.sent) < flushWait && r.tokens.View().Find(f.way.prev.to) != nil
+	return f != nil && !f.done && time.Since(f.sentAt) < flushTimeout && r.tokens.View().Find(f.route.prev.to) != nil
 }
 
-// forgetFlush ends what a queue knows of its marker when nothing can be under way
-// any more. Callers hold the lock.
-func (r *Router) forgetFlush(q *queue, now time.Time) {
-	if q.flush == nil || now.Sub(q.flush.way.since) < flushWithin || r.blocked(q) {
+// expireFlush clears a queue's flush state once nothing can be in flight on the old route. Callers
+// hold the lock.
+func (r *Router) expireFlush(q *queue, now time.Time) {
+	if q.flush == nil || now.Sub(q.flush.route.since) < flushWindow || r.awaitsFlush(q) {
 		return
 	}
 	r.flushes.swap(q.flush.ticket, 0, nil)
 	q.flush = nil
 }
 
-// answer tells who sent markers that everything before them has been handed to the
-// entity. Callers hold the lock, which it gives up meanwhile.
-func (r *Router) answer(q *queue, marks ...any) {
+// ackFlushes tells the senders of markers that all earlier messages have reached the entity.
+// Callers hold the lock, which it releases meanwhile.
+func (r *Router) ackFlushes(q *queue, marks ...any) {
 	if len(marks) == 0 {
 		return
 	}
@@ -133,7 +133,7 @@ func (r *Router) answer(q *queue, marks ...any) {
 		_, m, _ := pa.UnwrapEnvelope(msg)
 		f := m.(*shardpb.Flush)
 		if f.GetAddress() == r.self {
-			r.flushDone(f.GetTicket())
+			r.completeFlush(f.GetTicket())
 			continue
 		}
 		r.sys.Proto().Root.Send(pa.NewPID(f.GetAddress(), flushedID), &shardpb.Flushed{Ticket: f.GetTicket()})
@@ -143,17 +143,17 @@ func (r *Router) answer(q *queue, marks ...any) {
 // flushedID is the id under which a node takes the answers to its markers.
 const flushedID = "$flushed"
 
-// takeFlushed takes such an answer.
-func (r *Router) takeFlushed(_ string, msg any) {
+// handleFlushed handles the answer to a marker.
+func (r *Router) handleFlushed(_ string, msg any) {
 	if _, m, _ := pa.UnwrapEnvelope(msg); m != nil {
 		if done, ok := m.(*shardpb.Flushed); ok {
-			r.flushDone(done.GetTicket())
+			r.completeFlush(done.GetTicket())
 		}
 	}
 }
 
-// flushDone lets the messages go on that have waited for a marker.
-func (r *Router) flushDone(ticket uint64) {
+// completeFlush lets the messages go on that have waited for a marker.
+func (r *Router) completeFlush(ticket uint64) {
 	q := r.flushes.swap(ticket, 0, nil)
 	if q == nil {
 		return
@@ -164,5 +164,5 @@ func (r *Router) flushDone(ticket uint64) {
 		return
 	}
 	q.flush.done = true
-	r.pump(q)
+	r.drain(q)
 }

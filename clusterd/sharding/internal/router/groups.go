@@ -34,27 +34,27 @@ type GroupsConfig struct {
 type Home interface {
 	// MayAct tells whether it may begin anything now.
 	MayAct() bool
-	// Take gets a message, raw or in an envelope with who asks, and when this node
+	// Take gets a message, raw or in an envelope with the asker, and when this node
 	// got it. It does not wait.
 	Take(kind, id string, msg any, since time.Time)
 }
 
-// NewGroups takes its place in the actor system. It runs before traffic.
+// NewGroups registers the owner of durable kinds with the actor system. It runs before traffic.
 func NewGroups(cfg GroupsConfig) (*Groups, error) {
-	r := of(cfg.System, cfg.Poke)
+	r := getOrCreate(cfg.System, cfg.Poke)
 	if r.groups != nil {
 		return nil, errors.New("a node has one Host or Proxy: give it all kinds")
 	}
 	g := &Groups{Router: r, cfg: cfg}
 	r.groups = g
-	r.table.of(groupPrefix)
+	r.table.forKind(groupPrefix)
 	r.sys.HandlePrefix(groupPrefix, Inlet(g.receive))
 	return g, nil
 }
 
 // receive takes a message that another node has passed on.
 func (g *Groups) receive(id string, msg any) {
-	t, ok := parseGroup(id)
+	t, ok := parseGroupID(id)
 	if !ok || !g.cfg.Has(t.kind) {
 		g.refuse(t, msg, ErrBadID)
 		return
@@ -62,34 +62,34 @@ func (g *Groups) receive(id string, msg any) {
 	g.route(t, msg)
 }
 
-// first names a shard by its first slot.
-func (g *Groups) first(shard int) key {
+// shardKey returns the key of a shard, which is that of its first slot.
+func (g *Groups) shardKey(shard int) key {
 	return key{groupPrefix, uint16(shard * (slots.Count / g.cfg.Shards))}
 }
 
 // Direct notes where the primary of a shard is and under which epoch of its group; the
 // zero node if nobody knows. home is not nil if it is this node. What waits goes there.
 func (g *Groups) Direct(shard int, to member.Node, epoch uint64, home Home) {
-	k := g.first(shard)
-	g.table.of(k.kind)[k.slot].Store(newRoute(to, epoch, time.Time{}, &g.used))
-	s := g.locked(k)
+	k := g.shardKey(shard)
+	g.table.forKind(k.kind)[k.slot].Store(newRoute(to, epoch, time.Time{}, &g.used))
+	s := g.lockSlot(k)
 	s.state, s.home = away, home
 	if home != nil {
 		s.state = here
 	}
-	g.pumpAll(s)
+	g.drainSlot(s)
 }
 
-// Resume lets go on what waits for a shard whose lease is back.
+// Resume delivers the buffered messages of a shard whose lease is back.
 func (g *Groups) Resume(shard int) {
-	s := g.locked(g.first(shard))
-	g.pumpAll(s)
+	s := g.lockSlot(g.shardKey(shard))
+	g.drainSlot(s)
 }
 
 // Primary returns where the primary of a shard is, as far as this node knows.
 func (g *Groups) Primary(shard int) string {
-	if way := g.table.at(g.first(shard)); way != nil {
-		return way.to.Address
+	if rt := g.table.lookup(g.shardKey(shard)); rt != nil {
+		return rt.to.Address
 	}
 	return ""
 }
@@ -98,18 +98,18 @@ func (g *Groups) Primary(shard int) string {
 // that came after it, which no sender that awaits its answers notices.
 func (g *Groups) Return(kind, id string, msg any, since time.Time) {
 	t := target{kind: kind, id: id}
-	k, queue := g.place(t)
-	g.enqueue(k, queue, held{msg: msg, to: t, since: since})
+	k, queue := g.queueKey(t)
+	g.enqueue(k, queue, bufferedMessage{msg: msg, to: t, arrivedAt: since})
 }
 
 // Stop refuses all that waits, and what still comes.
 func (g *Groups) Stop() {
 	g.stopped.Store(true)
-	g.each(func(s *slot) bool { return s.kind == groupPrefix }, g.abandon)
-	g.walks.Wait()
+	g.forEachSlot(func(s *slot) bool { return s.kind == groupPrefix }, g.abortSlot)
+	g.background.Wait()
 }
 
-func (g *Groups) deliver(s *slot, q *queue, t target, msg any) bool {
+func (g *Groups) tryDeliver(s *slot, q *queue, t target, msg any) bool {
 	home := s.home
 	if q != nil || !home.MayAct() {
 		return false
@@ -119,21 +119,21 @@ func (g *Groups) deliver(s *slot, q *queue, t target, msg any) bool {
 	return true
 }
 
-func (g *Groups) work(q *queue) bool {
+func (g *Groups) stepLocal(q *queue) bool {
 	home := q.slot.home
-	if !g.ready(q) || !home.MayAct() {
+	if !g.hasDeliverable(q) || !home.MayAct() {
 		return false
 	}
-	list := g.take(q)
+	list := g.takeDeliverable(q)
 	q.unlock()
 	for _, h := range list {
-		home.Take(h.to.kind, h.to.id, h.msg, h.since)
+		home.Take(h.to.kind, h.to.id, h.msg, h.arrivedAt)
 	}
 	q.lock()
 	return true
 }
 
-func (g *Groups) patience(string) (time.Duration, error) {
+func (g *Groups) bufferTimeout(string) (time.Duration, error) {
 	if g.stopped.Load() {
 		return 0, ErrStopped
 	}

@@ -23,11 +23,11 @@ func BenchmarkManyKinds(b *testing.B) {
 		{"Passivate", func(t *Tokens) {
 			now = now.Add(time.Hour)
 			t.Passivate(now)
-			t.walks.Wait()
+			t.background.Wait()
 		}},
 		{"Drop", func(t *Tokens) { // a slot that is not here, so that each round finds the same
 			for name := range t.kinds {
-				t.Do(homes.Drop{Kind: name, Slots: slots.SetOf(used)})
+				t.Apply(homes.Drop{Kind: name, Slots: slots.SetOf(used)})
 			}
 		}},
 	} {
@@ -46,7 +46,7 @@ func BenchmarkManyKinds(b *testing.B) {
 					name := fmt.Sprint("k", i)
 					Host(t, actor.NewKind(name, func(string) actor.Behavior[int] { return new(counter) }), Options{Idle: time.Hour})
 					for slot := range uint16(used) {
-						s := t.locked(key{name, slot})
+						s := t.lockSlot(key{name, slot})
 						s.state = here
 						s.queue("x")
 						s.shard.Unlock()

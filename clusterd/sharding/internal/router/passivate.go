@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Entities that are not used end, by age or because there are too many. The time
+// Entities are passivated when they are idle or when there are too many. The time
 // of the last message is kept in seconds of a clock that Passivate moves, so that it
 // costs a message no more than a comparison.
 
@@ -16,13 +16,13 @@ func (k *kind) passivates() bool { return k.Idle > 0 || k.Limit > 0 }
 // touch notes that a message came for a queue. Callers hold the lock, at least
 // for reading.
 func (t *Tokens) touch(q *queue) {
-	if now, k := t.clock.Load(), q.slot.host; k != nil && k.passivates() && q.used.Load() != now {
-		q.used.Store(now)
+	if now, k := t.clock.Load(), q.slot.host; k != nil && k.passivates() && q.lastUsed.Load() != now {
+		q.lastUsed.Store(now)
 	}
 }
 
-// second counts time, from 1 on, whatever somebody does to the wall clock.
-func (t *Tokens) second(now time.Time) uint32 { return 1 + uint32(now.Sub(t.begun)/time.Second) }
+// clockAt returns the monotonic time in seconds, counted from 1.
+func (t *Tokens) clockAt(now time.Time) uint32 { return 1 + uint32(now.Sub(t.startedAt)/time.Second) }
 
 // Passivate moves the clock and ends what has been idle, and returns when to call it
 // again; zero if no kind passivates.
@@ -32,37 +32,37 @@ func (t *Tokens) Passivate(now time.Time) (next time.Time) {
 		if !k.passivates() {
 			continue
 		}
-		t.clock.Store(t.second(now))
-		if !now.Before(k.look) {
-			k.look = now.Add(k.lookEvery())
-			if k.excess() > 0 || k.Idle > 0 && !now.Before(k.aged) {
-				k.aged = now.Add(k.Idle / 8)
-				if !k.looking.Swap(true) {
+		t.clock.Store(t.clockAt(now))
+		if !now.Before(k.nextScanAt) {
+			k.nextScanAt = now.Add(k.scanInterval())
+			if k.excess() > 0 || k.Idle > 0 && !now.Before(k.nextIdleScanAt) {
+				k.nextIdleScanAt = now.Add(k.Idle / 8)
+				if !k.scanning.Swap(true) {
 					due = append(due, name)
 				}
 			}
 		}
-		if next.IsZero() || k.look.Before(next) {
-			next = k.look
+		if next.IsZero() || k.nextScanAt.Before(next) {
+			next = k.nextScanAt
 		}
 	}
 	if len(due) > 0 {
-		t.walks.Go(func() { t.passivateAll(due, t.second(now)) }) // see [Router.walk]
+		t.background.Go(func() { t.passivateAll(due, t.clockAt(now)) }) // see [Router.runInBackground]
 	}
 	return next
 }
 
-// passivateAll is one walk for all kinds that are due.
+// passivateAll scans the slots once for all kinds that are due.
 func (t *Tokens) passivateAll(due []string, now uint32) {
-	used := t.byKind(func(s *slot) bool { return len(s.queues) > 0 && s.host != nil && s.host.looking.Load() })
+	used := t.filterSlotsByKind(func(s *slot) bool { return len(s.queues) > 0 && s.host != nil && s.host.scanning.Load() })
 	for _, name := range due {
 		t.passivate(t.kinds[name], used[name], now)
-		t.kinds[name].looking.Store(false)
+		t.kinds[name].scanning.Store(false)
 	}
 }
 
-// lookEvery is how often idle entities are looked for.
-func (k *kind) lookEvery() time.Duration {
+// scanInterval is how often idle entities are looked for.
+func (k *kind) scanInterval() time.Duration {
 	if k.Limit > 0 {
 		return time.Second
 	}
@@ -80,84 +80,86 @@ func (k *kind) excess() int {
 // candidate is an entity that may be stopped.
 type candidate struct {
 	*queue
-	last uint32 // when it was used
+	usedAt uint32 // when it was used
 }
 
 // passivate stops the entities of a kind that have been idle too long, and those
 // beyond the limit that were idle for longest.
 func (t *Tokens) passivate(k *kind, used []*slot, now uint32) {
-	// The clock stands still between two looks, and tells whole seconds: a message
+	// The clock stands still between two scans, and tells whole seconds: a message
 	// may have come as much later than it says.
-	enough := k.Idle + k.lookEvery() + time.Second
+	enough := k.Idle + k.scanInterval() + time.Second
 	old := func(last uint32) bool { return k.Idle > 0 && time.Duration(now-min(now, last))*time.Second >= enough }
 	excess := k.excess()
 	var list []candidate
 	for _, s := range used {
 		s.shard.RLock()
 		for _, q := range s.queues { // order: sorted below
-			if last := q.used.Load(); (excess > 0 || old(last)) && s.state == here && q.state == running && q.standing == nil && len(q.waiting)+len(q.own) == 0 {
+			last := q.lastUsed.Load()
+			if (excess > 0 || old(last)) && s.state == here && q.state == running &&
+				q.alwaysRuns == nil && len(q.inbound)+len(q.local) == 0 {
 				list = append(list, candidate{q, last})
 			}
 		}
 		s.shard.RUnlock()
 	}
-	slices.SortFunc(list, func(a, b candidate) int { return cmp.Compare(a.last, b.last) })
+	slices.SortFunc(list, func(a, b candidate) int { return cmp.Compare(a.usedAt, b.usedAt) })
 	for i, c := range list {
-		if !old(c.last) && i >= excess {
+		if !old(c.usedAt) && i >= excess {
 			return // the others are younger still
 		}
-		t.retire(c)
+		t.sendIdleCheck(c)
 	}
 }
 
-// retire asks an entity to stop if it is idle. What it is at work on comes first.
-func (t *Tokens) retire(c candidate) {
+// sendIdleCheck asks an entity to passivate if it is idle after its current message.
+func (t *Tokens) sendIdleCheck(c candidate) {
 	c.lock()
 	defer c.unlock()
-	if c.rests(c.last) {
-		c.entity.PostUserMessage(idleMark(c.last))
+	if c.idleSince(c.usedAt) {
+		c.entity.PostUserMessage(idleCheck(c.usedAt))
 	}
 }
 
-// rests tells whether no message has come for an entity since it was last used. Callers
+// idleSince tells whether no message has come for an entity since it was last used. Callers
 // hold the lock.
-func (q *queue) rests(last uint32) bool {
-	return q.state == running && len(q.waiting)+len(q.own) == 0 && q.used.Load() == last && q.entity.UserMessageCount() == 0
+func (q *queue) idleSince(last uint32) bool {
+	return q.state == running && len(q.inbound)+len(q.local) == 0 && q.lastUsed.Load() == last && q.entity.UserMessageCount() == 0
 }
 
-// idleMark is a message to an entity that seems to be idle: when it was last used.
-type idleMark uint32
+// idleCheck asks an entity to passivate if it is still idle. Its value is the time of the last use.
+type idleCheck uint32
 
-// maxOwing is for how many seconds an entity may do nothing but owe an answer. Who asked
-// has given up by then, though the entity may not know.
-const maxOwing = 600
+// maxOwingSeconds bounds how long an owed answer alone prevents passivation. The asker has given up
+// by then, though the entity may not know.
+const maxOwingSeconds = 600
 
-// retire stops an entity that has nothing to do. One that works beside its mailbox, or
+// passivateIfIdle stops an entity that has nothing to do. One that works beside its mailbox, or
 // owes an answer, counts as used. It runs on the entity's goroutine.
-func (e *entity) retire(last uint32) {
+func (e *entity) passivateIfIdle(last uint32) {
 	works, owes := e.cell.Engaged()
 	q, now := e.queue, e.tokens.clock.Load()
 	q.lock()
 	defer q.unlock()
 	switch {
-	case !q.rests(last):
+	case !q.idleSince(last):
 	case works:
-		e.owing = 0
-		q.used.Store(now)
-	case owes && (e.owing == 0 || now-e.owing < maxOwing):
-		if e.owing == 0 {
-			e.owing = last
+		e.owingSince = 0
+		q.lastUsed.Store(now)
+	case owes && (e.owingSince == 0 || now-e.owingSince < maxOwingSeconds):
+		if e.owingSince == 0 {
+			e.owingSince = last
 		}
-		q.used.Store(now)
+		q.lastUsed.Store(now)
 	default:
 		e.tokens.Passivated.Add(1)
 		q.stop()
 	}
 }
 
-// handled notes the end of a message that took the entity some time: it is idle from then on.
-func (e *entity) handled(msg any) {
-	if now := e.tokens.clock.Load(); now != 0 && e.queue.used.Load() != now && isUsers(msg) {
-		e.queue.used.Store(now)
+// touchAfter restarts the idle time after a message, whose handling may have taken long.
+func (e *entity) touchAfter(msg any) {
+	if now := e.tokens.clock.Load(); now != 0 && e.queue.lastUsed.Load() != now && isUserMessage(msg) {
+		e.queue.lastUsed.Store(now)
 	}
 }

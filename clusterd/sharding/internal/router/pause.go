@@ -15,26 +15,26 @@ import (
 // goes first. An entity for which nothing comes does not notice.
 //
 // User messages are not put back into the mailbox, where they would come behind what was
-// sent to the actor itself meanwhile. A mark stands in for each, so that the mailbox
+// sent to the actor itself meanwhile. A replaySignal stands in for each, so that the mailbox
 // still decides when the actor takes one: it takes none while it waits for a restart.
 
 type (
-	goOnMark struct{} // the system message that ends a pause
-	turnMark struct{} // the turn of the oldest message that was set aside
+	resumeSignal struct{} // the system message that ends a pause
+	replaySignal struct{} // replays the oldest message that was set aside
 )
 
 // pause keeps a message that came without a lease.
 func (e *entity) pause(msg any) {
-	if msg != (turnMark{}) {
-		e.left = append(e.left, msg)
+	if msg != (replaySignal{}) {
+		e.unhandled = append(e.unhandled, msg)
 	}
-	if q := e.queue; !e.still {
-		e.still = true
+	if q := e.queue; !e.paused {
+		e.paused = true
 		q.lock()
-		if q.state != ending {
+		if q.state != stopping {
 			q.state = paused
 		}
-		e.tokens.pump(q) // the lease may be back by now
+		e.tokens.drain(q) // the lease may be back by now
 	}
 }
 
@@ -44,35 +44,35 @@ func (e *entity) Postpone(msg any) bool {
 	if !e.mustPause() {
 		return false
 	}
-	e.left = slices.Insert(e.left, 0, msg)
-	e.pause(turnMark{})
+	e.unhandled = slices.Insert(e.unhandled, 0, msg)
+	e.pause(replaySignal{})
 	return true
 }
 
-// goOn ends a pause.
-func (e *entity) goOn() {
-	e.still = false
-	e.left = slices.DeleteFunc(e.left, func(msg any) bool {
+// resume ends a pause.
+func (e *entity) resume() {
+	e.paused = false
+	e.unhandled = slices.DeleteFunc(e.unhandled, func(msg any) bool {
 		switch msg.(type) {
 		case *pa.Started, *pa.Restart, *pa.Terminated:
 			e.PostSystemMessage(msg)
 			return true
 		}
-		e.PostUserMessage(turnMark{})
+		e.PostUserMessage(replaySignal{})
 		return false
 	})
 }
 
-// takeTurn handles the oldest message that was set aside. Marks may be left over from an
+// replayOne handles the oldest message that was set aside. Signals may be left over from an
 // earlier pause.
-func (e *entity) takeTurn() {
-	if len(e.left) == 0 {
+func (e *entity) replayOne() {
+	if len(e.unhandled) == 0 {
 		return
 	}
-	msg := e.left[0]
-	e.left[0] = nil
-	if e.left = e.left[1:]; len(e.left) == 0 {
-		e.left = nil
+	msg := e.unhandled[0]
+	e.unhandled[0] = nil
+	if e.unhandled = e.unhandled[1:]; len(e.unhandled) == 0 {
+		e.unhandled = nil
 	}
 	e.handle(msg)
 }
@@ -81,7 +81,7 @@ func (e *entity) takeTurn() {
 // on. Handlers that run should return: their contexts end.
 func (t *Tokens) Fence(fenced bool) {
 	if fenced {
-		t.lease.Load().end()
+		t.lease.Load().cancel()
 		return
 	}
 	if t.lease.Load().Err() != nil {
@@ -97,7 +97,7 @@ func (t *Tokens) mayAct() bool { return t.cfg.MayAct() && t.lease.Load().Err() =
 // lease is the parent of the contexts that entities get.
 type lease struct {
 	context.Context
-	end context.CancelFunc
+	cancel context.CancelFunc
 }
 
 func newLease() *lease {

@@ -12,8 +12,8 @@ import (
 // Home returns the node that has a slot of a kind, as far as this one knows, and under
 // which epoch; the zero node if nobody knows.
 func (r *Router) Home(kind string, slot uint16) (member.Node, uint64) {
-	if way := r.table.at(r.key(kind, slot)); way != nil {
-		return way.to, way.epoch
+	if rt := r.table.lookup(r.key(kind, slot)); rt != nil {
+		return rt.to, rt.epoch
 	}
 	return member.Node{}, 0
 }
@@ -50,7 +50,7 @@ func (t *Tokens) IDs(kind string, number uint16) (ids []string) {
 
 // Usages takes the counts of messages of the kinds that had any, by name, and begins them anew.
 func (t *Tokens) Usages() (all []homes.Usage) {
-	busy := t.byKind(func(s *slot) bool { return s.host != nil && s.count.Load() > 0 })
+	busy := t.filterSlotsByKind(func(s *slot) bool { return s.host != nil && s.delivered.Load() > 0 })
 	for _, kind := range slices.Sorted(maps.Keys(busy)) {
 		all = append(all, takeUsage(kind, busy[kind]))
 	}
@@ -60,7 +60,7 @@ func (t *Tokens) Usages() (all []homes.Usage) {
 func takeUsage(kind string, busy []*slot) homes.Usage {
 	u := homes.Usage{Kind: kind}
 	for _, s := range busy {
-		n := s.count.Swap(0)
+		n := s.delivered.Swap(0)
 		u.Total += uint64(n)
 		u.Hot = append(u.Hot, homes.Load{Slot: s.slot, Messages: n})
 	}
@@ -77,7 +77,7 @@ func (t *Tokens) Kinds() []string { return slices.Sorted(maps.Keys(t.kinds)) }
 // Count returns how many slots of a kind are here, and how many entities run in them.
 func (t *Tokens) Count(kind string) (slots, entities int) {
 	if k := t.kinds[kind]; k != nil {
-		return int(k.held.Load()), int(k.entities.Load())
+		return int(k.heldSlots.Load()), int(k.entities.Load())
 	}
 	return 0, 0
 }

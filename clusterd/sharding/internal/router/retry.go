@@ -9,21 +9,21 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// An entity may end before it has taken a message: it stops itself in Started, or
-// cannot start at all. What waits for it starts it again, after a pause that doubles.
-// Whoever asks is told after a few tries. Other messages wait as long as for a home.
+// An entity may end before it has taken a message: it stops itself in Started, or cannot start at
+// all. What waits for it starts it again, with exponential backoff. Asks fail after a few tries.
+// Other messages wait as long as for a home.
 
 const (
 	startTries = 5 // before askers are told
-	firstPause = 10 * time.Millisecond
+	minBackoff = 10 * time.Millisecond
 )
 
-// retry is what a queue knows of starts that led to nothing.
-type retry struct {
-	tries  int
-	since  time.Time // when the first of these entities ended
-	next   time.Time // when to start another one
-	reason error
+// startRetry tracks the failed starts of an entity.
+type startRetry struct {
+	tries         int
+	firstFailedAt time.Time // when the first of these entities ended
+	retryAt       time.Time // when to start another one
+	reason        error
 }
 
 // entitySupervisor restarts an entity as any actor. One that cannot start ends after a few
@@ -31,7 +31,7 @@ type retry struct {
 func entitySupervisor(e *entity) actor.Supervisor {
 	return actor.SupervisorFunc(func(f actor.Fault) actor.Decision {
 		e.failed = true
-		if e.up || f.Failures < startTries {
+		if e.started || f.Failures < startTries {
 			return actor.Backoff{}.Decide(f)
 		}
 		e.fault = &f
@@ -39,12 +39,12 @@ func entitySupervisor(e *entity) actor.Supervisor {
 	})
 }
 
-// again notes that an entity has ended before it took a message, and plans the next start.
+// retryStart notes that an entity has ended before it took a message, and plans the next start.
 // It returns what has waited too long for that. Callers hold the lock.
-func (t *Tokens) again(q *queue, fault *actor.Fault) (lost []held, reason error) {
+func (t *Tokens) retryStart(q *queue, fault *actor.Fault) (lost []bufferedMessage, reason error) {
 	now := time.Now()
 	if q.retry == nil {
-		q.retry = &retry{since: now}
+		q.retry = &startRetry{firstFailedAt: now}
 	}
 	r := q.retry
 	r.tries++
@@ -53,53 +53,53 @@ func (t *Tokens) again(q *queue, fault *actor.Fault) (lost []held, reason error)
 		r.tries = max(r.tries, startTries)
 		r.reason = fmt.Errorf("%w: %v", ErrNotStarted, fault.Err)
 	}
-	pause := firstPause << (r.tries - 1)
-	r.next = now.Add(pause)
-	if r.next.Sub(r.since) >= homeWait {
-		reason, q.retry, q.tired = r.reason, nil, true
+	backoff := minBackoff << (r.tries - 1)
+	r.retryAt = now.Add(backoff)
+	if r.retryAt.Sub(r.firstFailedAt) >= noHomeTimeout {
+		reason, q.retry, q.gaveUp = r.reason, nil, true
 		return t.takeAll(q), reason
 	}
-	t.pumpAfter(q, pause)
+	t.drainAfter(q, backoff)
 	return nil, nil
 }
 
-// pumpAfter looks at a queue again after a pause.
-func (t *Tokens) pumpAfter(q *queue, pause time.Duration) {
-	time.AfterFunc(pause, func() {
+// drainAfter drains a queue after a delay.
+func (t *Tokens) drainAfter(q *queue, backoff time.Duration) {
+	time.AfterFunc(backoff, func() {
 		q.lock()
 		if q.slot.queues[q.id] == q {
-			t.pump(q)
+			t.drain(q)
 		} else {
 			q.unlock()
 		}
 	})
 }
 
-// resting tells whether an entity is not to be started yet. Callers hold the lock.
-func (q *queue) resting() bool { return q.retry != nil && time.Now().Before(q.retry.next) }
+// inBackoff tells whether an entity is not to be started yet. Callers hold the lock.
+func (q *queue) inBackoff() bool { return q.retry != nil && time.Now().Before(q.retry.retryAt) }
 
-// refuseAsks answers who asks an entity that does not start; false if there is nobody. It
-// is called with the lock, which it gives up meanwhile.
+// refuseAsks fails the asks for an entity that does not start; false if there are none. It is
+// called with the lock, which it releases meanwhile.
 func (t *Tokens) refuseAsks(q *queue) bool {
 	if q.retry.tries < startTries {
 		return false
 	}
-	asks, reason := append(takeAsks(&q.waiting), takeAsks(&q.own)...), q.retry.reason
+	asks, reason := append(takeAsks(&q.inbound), takeAsks(&q.local)...), q.retry.reason
 	if len(asks) == 0 {
 		return false
 	}
-	t.count(q.slot, -len(asks))
+	t.addBuffered(q.slot, -len(asks))
 	q.unlock()
 	t.refuseAll(q.slot, asks, reason)
 	q.lock()
 	return true
 }
 
-// takeAsks takes those out of a list that somebody waits for. It is called for each message
-// that comes, so it begins behind those that it has seen.
-func takeAsks(list *[]held) (asks []held) {
+// takeAsks removes the asks from a list and returns them. It runs for each new message, so it skips
+// those that it has seen.
+func takeAsks(list *[]bufferedMessage) (asks []bufferedMessage) {
 	seen := len(*list)
-	for seen > 0 && !(*list)[seen-1].told {
+	for seen > 0 && !(*list)[seen-1].isTell {
 		seen--
 	}
 	rest := (*list)[:seen]
@@ -107,7 +107,7 @@ func takeAsks(list *[]held) (asks []held) {
 		if _, _, from := pa.UnwrapEnvelope(h.msg); from != nil {
 			asks = append(asks, h)
 		} else {
-			h.told = true
+			h.isTell = true
 			rest = append(rest, h)
 		}
 	}

@@ -24,8 +24,8 @@ func TestTellsToAnEntityThatCannotStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newAlone(t, Options{}, 0)
 		Host(a.Tokens, actor.NewKind("broken", func(string) actor.Behavior[int] { return new(broken) }), Options{})
-		a.Do(homes.Route{Kind: "broken", Slots: slots.All(), To: member.Node{Address: a.self, UID: 1}, Epoch: 1})
-		a.Do(homes.Run{Kind: "broken", Slots: slots.All()})
+		a.Apply(homes.Route{Kind: "broken", Slots: slots.All(), To: member.Node{Address: a.self, UID: 1}, Epoch: 1})
+		a.Apply(homes.Run{Kind: "broken", Slots: slots.All()})
 		ref := actor.EntityRef[int](a.sys, "broken", "x")
 		if _, err := actor.Ask[int](t.Context(), ref.With(1)); !errors.Is(err, ErrNotStarted) {
 			t.Fatalf("got %v, want %v", err, ErrNotStarted)

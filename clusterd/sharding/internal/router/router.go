@@ -15,22 +15,22 @@ import (
 
 // Router takes the messages of a node to entities, and those that others send it.
 type Router struct {
-	Inlet   // nil: its other methods are those of a process that has nothing to stop
-	sys     *actor.System
-	self    string // this node's address
-	origin  uint32 // this node's; see originOf
-	table   table
-	tokens  *Tokens // nil if not installed; fixed before traffic
-	groups  *Groups // the same
-	poke    func()  // something began to wait
-	wrong   corrections
-	flushes flushes
-	shards  [lockShards]lockShard
+	Inlet       // nil: its other methods are those of a process that has nothing to stop
+	sys         *actor.System
+	self        string // this node's address
+	origin      uint32 // this node's; see originOf
+	table       table
+	tokens      *Tokens // nil if not installed; fixed before traffic
+	groups      *Groups // the same
+	poke        func()  // something began to wait
+	corrections corrections
+	flushes     flushes
+	shards      [lockShards]lockShard
 
-	pending  atomic.Int64 // queues, of all slots
-	sweepAt  time.Time    // when the next sweep is due; owned by the node's goroutine
-	sweeping atomic.Bool
-	walks    sync.WaitGroup // see [Router.walk]
+	pending    atomic.Int64 // queues, of all slots
+	sweepAt    time.Time    // when the next sweep is due; owned by the node's goroutine
+	sweeping   atomic.Bool
+	background sync.WaitGroup // see [Router.runInBackground]
 
 	Counters
 }
@@ -41,30 +41,30 @@ type Counters struct {
 	Forwarded, Corrected, Expired, Moved, Passivated, Markers atomic.Uint64
 }
 
-// registered is the id of a system's router.
-const registered = "$entities"
+// processID is the id of a system's router.
+const processID = "$entities"
 
 // Of returns the router of a system; nil if no service has made one.
 func Of(sys *actor.System) *Router {
-	p, _ := sys.Proto().ProcessRegistry.GetLocal(registered)
+	p, _ := sys.Proto().ProcessRegistry.GetLocal(processID)
 	r, _ := p.(*Router)
 	return r
 }
 
-// of is Of, which makes one if needed, before traffic. Its poke asks for a Sweep soon, on
-// the node's goroutine.
-func of(sys *actor.System, poke func()) *Router {
+// getOrCreate returns the system's router, and creates it if needed. It runs before traffic. poke
+// asks for a Sweep soon, on the node's goroutine.
+func getOrCreate(sys *actor.System, poke func()) *Router {
 	if r := Of(sys); r != nil {
 		return r
 	}
 	r := &Router{sys: sys, self: sys.Address(), origin: originOf(member.Node{Address: sys.Address()}), poke: poke}
-	r.flushes.open = map[uint64]*queue{}
+	r.flushes.inflight = map[uint64]*queue{}
 	r.table.kinds.Store(&map[string]*kindTable{})
 	for i := range r.shards {
 		r.shards[i].slots = map[key]*slot{}
 	}
 	reg := sys.Proto().ProcessRegistry
-	reg.Add(r, registered)
+	reg.Add(r, processID)
 	reg.RegisterAddressResolver(r.resolve)
 	return r
 }
@@ -80,7 +80,7 @@ func (r *Router) resolve(pid *pa.PID) (pa.Process, bool) {
 
 // SendUserMessage takes a message of this node for the entity of a ref.
 func (r *Router) SendUserMessage(pid *pa.PID, msg any) {
-	t, ok := target{}.named(pid.Id)
+	t, ok := target{}.withName(pid.Id)
 	if !ok {
 		r.owner(r.key(t.kind, 0)).refuse(t, msg, ErrBadID)
 		return
@@ -99,9 +99,9 @@ func (Inlet) SendSystemMessage(*pa.PID, any) {}
 
 // Addressee is the entity that a message was for which did not get to its node.
 func (Inlet) Addressee(id string) *pa.PID {
-	t, ok := parseToken(id)
+	t, ok := parseTokenID(id)
 	if !ok {
-		t, ok = parseGroup(id)
+		t, ok = parseGroupID(id)
 	}
 	if !ok {
 		return nil
@@ -115,14 +115,14 @@ func (Inlet) Stop(*pa.PID) {}
 // key names a slot of a kind.
 func (r *Router) key(kind string, slot uint16) key {
 	if g := r.groups; g != nil && g.cfg.Has(kind) {
-		return g.first(int(slot) / (slots.Count / g.cfg.Shards))
+		return g.shardKey(int(slot) / (slots.Count / g.cfg.Shards))
 	}
 	return key{kind, slot}
 }
 
-// place tells where messages for an entity wait: in which slot and queue. Those for a
+// queueKey tells where messages for an entity wait: in which slot and queue. Those for a
 // shard have one queue, as they have one home.
-func (r *Router) place(t target) (k key, queue string) {
+func (r *Router) queueKey(t target) (k key, queue string) {
 	if k = r.key(t.kind, slots.Of(t.id)); k.kind != groupPrefix {
 		queue = t.id
 	}
@@ -149,7 +149,7 @@ func (r *Router) slot(k key) *slot {
 		s = &slot{key: k, shard: sh, host: r.host(k.kind)}
 		if s.host != nil && s.host.unused[k.slot] {
 			s.host.unused[k.slot] = false
-			s.state, s.late = here, true
+			s.state, s.mayNeedFlush = here, true
 		}
 		sh.slots[k] = s
 	}
@@ -164,8 +164,8 @@ func (r *Router) host(name string) *kind {
 	return r.tokens.kinds[name]
 }
 
-// locked returns a slot with its lock.
-func (r *Router) locked(k key) *slot {
+// lockSlot returns a slot with its lock.
+func (r *Router) lockSlot(k key) *slot {
 	r.shard(k).Lock()
 	return r.slot(k)
 }
@@ -173,55 +173,55 @@ func (r *Router) locked(k key) *slot {
 // route delivers a message at once if the entity runs here, or forwards it at
 // once if its home is elsewhere; else it waits in the entity's queue.
 func (r *Router) route(t target, msg any) {
-	k, id := r.place(t)
+	k, id := r.queueKey(t)
 	o, sh := r.owner(k), r.shard(k)
 	sh.RLock()
 	s, q := sh.slots[k], (*queue)(nil)
 	if s != nil {
 		q = s.queues[id]
 	}
-	if s != nil && s.state == here && o.deliver(s, q, t, msg) {
-		r.check(t, k, msg)
+	if s != nil && s.state == here && o.tryDeliver(s, q, t, msg) {
+		r.checkEpoch(t, k, msg)
 		return
 	}
 	direct := q == nil && (s == nil || s.state == away)
 	sh.RUnlock()
-	r.check(t, k, msg)
-	way, known := r.table.home(k)
-	if direct && known && t.hops < maxHops && way.to.Address != r.self && (t.hops > 0 || !r.mustFlush(way)) {
-		r.forward(o, way, t, msg)
+	r.checkEpoch(t, k, msg)
+	rt, known := r.table.home(k)
+	if direct && known && t.hops < maxHops && rt.to.Address != r.self && (t.hops > 0 || !r.mustFlush(rt)) {
+		r.forward(o, rt, t, msg)
 		return
 	}
-	r.enqueue(k, id, held{msg: keep(msg), to: t, way: r.table.at(k), since: time.Now()})
+	r.enqueue(k, id, bufferedMessage{msg: copyEnvelope(msg), to: t, route: r.table.lookup(k), arrivedAt: time.Now()})
 }
 
-// check corrects who sent a message here under an older epoch than this node
-// knows of, whether the slot is here or elsewhere by now. A marker takes the old way on purpose.
-func (r *Router) check(t target, k key, msg any) {
+// checkEpoch schedules a correction if the sender used an older epoch than this node knows,
+// wherever the slot is now. A marker takes the old route on purpose.
+func (r *Router) checkEpoch(t target, k key, msg any) {
 	if t.hops == 0 || t.origin == 0 {
 		return
 	}
-	if way := r.table.at(k); way != nil && t.epoch < way.epoch && !isFlush(msg) {
+	if rt := r.table.lookup(k); rt != nil && t.epoch < rt.epoch && !isFlush(msg) {
 		r.Corrected.Add(1)
-		if r.wrong.add(t.origin, k) {
+		if r.corrections.add(t.origin, k) {
 			r.tokens.cfg.Poke()
 		}
 	}
 }
 
 // forward sends a message one hop on.
-func (r *Router) forward(o owner, way *route, t target, msg any) {
+func (r *Router) forward(o owner, rt *route, t target, msg any) {
 	r.Forwarded.Add(1)
-	if !way.used.Load() {
-		way.used.Store(true)
+	if !rt.used.Load() {
+		rt.used.Store(true)
 	}
 	if t.hops == 0 {
 		t.origin = r.origin
 		if env, ok := msg.(*pa.MessageEnvelope); ok {
-			r.sys.Passed(env.Sender, way.node)
+			r.sys.Passed(env.Sender, rt.node)
 		}
 	}
 	t.hops++
-	t.epoch = way.epoch
-	r.sys.Proto().Root.Send(o.address(t, way.to.Address), r.traced(t, msg))
+	t.epoch = rt.epoch
+	r.sys.Proto().Root.Send(o.address(t, rt.to.Address), r.traceForward(t, msg))
 }

@@ -31,19 +31,19 @@ const (
 // or something waits in one of its queues, but for those in [kind.unused].
 type slot struct {
 	key
-	state   slotState
-	count   atomic.Uint32 // messages handed to entities since the last report
-	shard   *lockShard
-	queues  map[string]*queue // by the entity's id
-	pending map[*queue]bool   // those of them that wait for something; see [queue.settled]
-	waits   int32             // messages in the queues
-	open    int32             // entities that must end before the slot can move
-	host    *kind             // nil if this node does not run entities of the kind by tokens
-	leaves  []*shardpb.Entity // states that move with the slot
-	cargo   *homes.Cargo      // states that came with it, until they are unpacked: nothing starts before
-	home    Home              // that runs a shard here; nil for tokens
-	closing uint32            // when it began to close last, by [Tokens.second]
-	late    bool              // messages of this node may still come by the old home
+	state        slotState
+	delivered    atomic.Uint32 // messages handed to entities since the last report
+	shard        *lockShard
+	queues       map[string]*queue // by the entity's id
+	pending      map[*queue]bool   // those of them that wait for something; see [queue.isSteady]
+	buffered     int32             // messages in the queues
+	liveEntities int32             // entities that must end before the slot can move
+	host         *kind             // nil if this node does not run entities of the kind by tokens
+	savedStates  []*shardpb.Entity // states that move with the slot
+	cargo        *homes.Cargo      // states that came with it, until they are unpacked: nothing starts before
+	home         Home              // that runs a shard here; nil for tokens
+	closingSince uint32            // when it began to close last, by [Tokens.clockAt]
+	mayNeedFlush bool              // messages of this node may still come by the old home
 }
 
 // lockShard guards some of the slots, of all kinds. Nothing of the user's runs
@@ -58,30 +58,30 @@ const (
 	lockShards = 1 << lockBits
 )
 
-// each calls f for the slots that want is true for. Both are called with the lock, want
-// for reading, and f gives it up.
-func (r *Router) each(want func(*slot) bool, f func(*slot)) {
-	for _, s := range r.scan(want) {
+// forEachSlot calls f for the slots that want is true for. Both are called with the lock, want
+// for reading, and f releases it.
+func (r *Router) forEachSlot(want func(*slot) bool, f func(*slot)) {
+	for _, s := range r.filterSlots(want) {
 		s.shard.Lock()
 		f(s)
 	}
 }
 
-// walk runs f, which may look at every entity, beside the node's goroutine: that one sends
-// the heartbeats, and must not be late. Nothing is begun while the last walk with this
-// flag goes on. It is called on the node's goroutine.
-func (r *Router) walk(busy *atomic.Bool, f func()) {
+// runInBackground runs f, which may visit every entity, on a new goroutine, unless the last run
+// with this flag is still busy. It is called on the node's goroutine, which sends the heartbeats
+// and must not be late.
+func (r *Router) runInBackground(busy *atomic.Bool, f func()) {
 	if !busy.Swap(true) {
-		r.walks.Go(func() {
+		r.background.Go(func() {
 			defer busy.Store(false)
 			f()
 		})
 	}
 }
 
-// scan calls want for each slot, with the lock for reading, and returns those that it is
+// filterSlots calls want for each slot, with the lock for reading, and returns those that it is
 // true for.
-func (r *Router) scan(want func(*slot) bool) (list []*slot) {
+func (r *Router) filterSlots(want func(*slot) bool) (list []*slot) {
 	for i := range r.shards {
 		r.shards[i].RLock()
 		for _, s := range r.shards[i].slots { // order: up to the caller
@@ -94,10 +94,10 @@ func (r *Router) scan(want func(*slot) bool) (list []*slot) {
 	return list
 }
 
-// byKind is scan for work on many kinds: one for each would look at the slots of all.
-func (r *Router) byKind(want func(*slot) bool) map[string][]*slot {
+// filterSlotsByKind groups the result of filterSlots, so that one pass serves many kinds.
+func (r *Router) filterSlotsByKind(want func(*slot) bool) map[string][]*slot {
 	by := map[string][]*slot{}
-	for _, s := range r.scan(want) {
+	for _, s := range r.filterSlots(want) {
 		by[s.kind] = append(by[s.kind], s)
 	}
 	return by
@@ -116,8 +116,8 @@ func (s *slot) queue(id string) *queue {
 	return q
 }
 
-// oneRunning returns the id of an entity that runs; "" if none does. Callers hold the lock.
-func (s *slot) oneRunning() string {
+// anyRunningID returns the id of an entity that runs; "" if none does. Callers hold the lock.
+func (s *slot) anyRunningID() string {
 	for id, q := range s.queues { // order: any will do
 		if q.entity != nil {
 			return id
@@ -126,24 +126,24 @@ func (s *slot) oneRunning() string {
 	return ""
 }
 
-// visit calls f for each pending queue, with the lock, which f gives up. It is itself
-// called with the lock and gives it up.
-func (s *slot) visit(f func(*queue)) {
+// forEachPending calls f for each pending queue, with the lock, which f releases. It is itself
+// called with the lock and releases it.
+func (s *slot) forEachPending(f func(*queue)) {
 	list := slices.Collect(maps.Keys(s.pending))
-	s.tidy()
+	s.deleteIfUnused()
 	s.shard.Unlock()
 	for _, q := range list {
 		q.lock()
 		if !s.pending[q] {
-			q.unlock() // settled meanwhile
+			q.unlock() // no longer pending
 			continue
 		}
 		f(q)
 	}
 }
 
-// tidy forgets a slot that says nothing. Callers hold the lock.
-func (s *slot) tidy() {
+// deleteIfUnused deletes a slot that is away and has no queues. Callers hold the lock.
+func (s *slot) deleteIfUnused() {
 	if s.state == away && len(s.queues) == 0 && s.shard.slots[s.key] == s {
 		delete(s.shard.slots, s.key)
 	}

@@ -63,8 +63,8 @@ func newAlone(t *testing.T, o Options, entities int) *alone {
 		}
 	})
 	Host(a.Tokens, actor.NewKind("counter", func(string) actor.Behavior[int] { return new(counter) }), o)
-	a.Do(homes.Route{Kind: "counter", Slots: slots.All(), To: member.Node{Address: sys.Address(), UID: 1}, Epoch: 1})
-	a.Do(homes.Run{Kind: "counter", Slots: slots.All()})
+	a.Apply(homes.Route{Kind: "counter", Slots: slots.All(), To: member.Node{Address: sys.Address(), UID: 1}, Epoch: 1})
+	a.Apply(homes.Run{Kind: "counter", Slots: slots.All()})
 	for i := range entities {
 		a.tell(i)
 	}
@@ -133,7 +133,7 @@ func TestNodeWaitsForNoWalk(t *testing.T) {
 // one slot start, and each has its state, also if the slot moves on before that.
 func TestMoveOfACrowdedSlot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const n = manyEntities + 100
+		const n = largeMoveEntities + 100
 		a := newAlone(t, Options{}, 0)
 		id := func(i int) string { return fmt.Sprint("{tenant}", i) }
 		slot := slots.SetOf(slots.Of(id(0)))
@@ -142,24 +142,24 @@ func TestMoveOfACrowdedSlot(t *testing.T) {
 		}
 		synctest.Wait()
 		move := func() {
-			left := *a.Do(homes.Release{Kind: "counter", Slots: slot})
+			left := *a.Apply(homes.Release{Kind: "counter", Slots: slot})
 			if left.Slots.Empty() {
 				left = <-a.closed
 			}
-			a.Do(homes.Pass{Kind: "counter", Slots: slot})
-			a.Do(homes.Run{Kind: "counter", Slots: slot, Cargo: left.Cargo})
+			a.Apply(homes.Forward{Kind: "counter", Slots: slot})
+			a.Apply(homes.Run{Kind: "counter", Slots: slot, Cargo: left.Cargo})
 		}
 		move()
 		move() // at once
 		synctest.Wait()
 
-		a.Do(homes.Release{Kind: "counter", Slots: slot})
+		a.Apply(homes.Release{Kind: "counter", Slots: slot})
 		left := <-a.closed
-		a.Do(homes.Pass{Kind: "counter", Slots: slot})
+		a.Apply(homes.Forward{Kind: "counter", Slots: slot})
 		synctest.Wait()
 		gate := make(chan struct{})
 		a.gate.Store(&gate)
-		a.Do(homes.Run{Kind: "counter", Slots: slot, Cargo: left.Cargo}) // returns though nothing can start
+		a.Apply(homes.Run{Kind: "counter", Slots: slot, Cargo: left.Cargo}) // returns though nothing can start
 		close(gate)
 		for i := range n {
 			ref := actor.EntityRef[int](a.sys, "counter", id(i))
@@ -185,7 +185,7 @@ func TestLeaseEndsBeforeTheFirstTurn(t *testing.T) {
 		}
 		state, _ := snapshot(new(counter(7)), "x")
 		data, _ := proto.Marshal(&shardpb.Cargo{Entities: []*shardpb.Entity{state}})
-		a.Do(homes.Run{Kind: "late", Slots: slots.All(), Cargo: []homes.Cargo{{Slot: slots.Of("x"), Data: data}}})
+		a.Apply(homes.Run{Kind: "late", Slots: slots.All(), Cargo: []homes.Cargo{{Slot: slots.Of("x"), Data: data}}})
 		ref := actor.EntityRef[int](a.sys, "late", "x")
 		ref.Tell(1)
 		time.Sleep(time.Second)
@@ -206,7 +206,7 @@ func TestOrderWhenASlotPassesThrough(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newAlone(t, Options{}, 0)
 		first, last := member.Node{Address: "first:1", UID: 2}, member.Node{Address: "last:1", UID: 3}
-		a.Follow(&View{View: homes.View{Members: []homes.Member{{Node: first}, {Node: last}}}})
+		a.SetView(&View{View: homes.View{Members: []homes.Member{{Node: first}, {Node: last}}}})
 		var sent []string
 		a.sys.Proto().ProcessRegistry.RegisterAddressResolver(func(to *pa.PID) (pa.Process, bool) {
 			return Inlet(func(_ string, msg any) {
@@ -217,20 +217,20 @@ func TestOrderWhenASlotPassesThrough(t *testing.T) {
 		})
 		slot := slots.SetOf(slots.Of("7"))
 		moveTo := func(to member.Node, epoch homes.Epoch) {
-			a.Do(homes.Release{Kind: "counter", Slots: slot})
-			a.Do(homes.Route{Kind: "counter", Slots: slot, To: to, Epoch: epoch})
-			a.Do(homes.Pass{Kind: "counter", Slots: slot})
+			a.Apply(homes.Release{Kind: "counter", Slots: slot})
+			a.Apply(homes.Route{Kind: "counter", Slots: slot, To: to, Epoch: epoch})
+			a.Apply(homes.Forward{Kind: "counter", Slots: slot})
 		}
 		moveTo(first, 2)
 		a.tell(7)
-		a.Do(homes.Route{Kind: "counter", Slots: slot, To: member.Node{Address: a.self, UID: 1}, Epoch: 3})
-		a.Do(homes.Run{Kind: "counter", Slots: slot})
+		a.Apply(homes.Route{Kind: "counter", Slots: slot, To: member.Node{Address: a.self, UID: 1}, Epoch: 3})
+		a.Apply(homes.Run{Kind: "counter", Slots: slot})
 		a.tell(7)
 		moveTo(last, 4)
 		if got, want := fmt.Sprint(sent), "[first:1]"; got != want {
 			t.Fatalf("before a marker is back messages went to %s, want %s", got, want)
 		}
-		a.flushDone(a.Markers.Load())
+		a.completeFlush(a.Markers.Load())
 		if got, want := fmt.Sprint(sent), "[first:1 last:1]"; got != want {
 			t.Errorf("messages went to %s, want %s", got, want)
 		}

@@ -20,7 +20,7 @@ type route struct {
 	to    member.Node // zero: nobody knows
 	epoch uint64
 	since time.Time
-	prev  *route       // the way that messages took last before this one, without its own prev; nil = none
+	prev  *route       // the route that messages took last before this one, without its own prev; nil = none
 	used  *atomic.Bool // something was sent this way
 	node  *pa.PID      // to, for [actor.System.Passed]
 }
@@ -38,62 +38,62 @@ type table struct {
 
 type kindTable [slots.Count]atomic.Pointer[route]
 
-// at returns the route of a slot; nil if nothing was ever known of it.
-func (t *table) at(k key) *route {
-	if of := (*t.kinds.Load())[k.kind]; of != nil {
-		return of[k.slot].Load()
+// lookup returns the route of a slot; nil if nothing was ever known of it.
+func (t *table) lookup(k key) *route {
+	if routes := (*t.kinds.Load())[k.kind]; routes != nil {
+		return routes[k.slot].Load()
 	}
 	return nil
 }
 
 // home returns where a slot is; false if nobody knows.
 func (t *table) home(k key) (*route, bool) {
-	way := t.at(k)
-	return way, way != nil && way.to.Address != ""
+	rt := t.lookup(k)
+	return rt, rt != nil && rt.to.Address != ""
 }
 
-// set notes a new way to slots. Those that had the same way share the new one.
+// set notes a new route to slots. Those that had the same route share the new one.
 func (t *table) set(kind string, s *slots.Set, to member.Node, epoch uint64, now time.Time) {
-	of := t.of(kind)
+	routes := t.forKind(kind)
 	fresh := map[*route]*route{}
 	for slot := range s.Slots() {
-		old := of[slot].Load()
-		way := fresh[old]
-		if way == nil {
-			way = newRoute(to, epoch, now, new(atomic.Bool))
-			if last := lastUsed(old, now); last != nil {
-				way.prev = &route{to: last.to, epoch: last.epoch, since: last.since, used: last.used}
+		old := routes[slot].Load()
+		rt := fresh[old]
+		if rt == nil {
+			rt = newRoute(to, epoch, now, new(atomic.Bool))
+			if last := lastUsedRoute(old, now); last != nil {
+				rt.prev = &route{to: last.to, epoch: last.epoch, since: last.since, used: last.used}
 			}
-			fresh[old] = way
+			fresh[old] = rt
 		}
-		of[slot].Store(way)
+		routes[slot].Store(rt)
 	}
 }
 
-// lastUsed returns the way before a new one that messages may still be under way
-// by: where a slot moves on at once, that is not always the last.
-func lastUsed(old *route, now time.Time) *route {
-	if old != nil && old.prev != nil && !old.used.Load() && now.Sub(old.since) < flushWithin {
+// lastUsedRoute returns the earlier route on which messages may still be in flight. If a slot moves
+// twice in quick succession, that may be the one before old.
+func lastUsedRoute(old *route, now time.Time) *route {
+	if old != nil && old.prev != nil && !old.used.Load() && now.Sub(old.since) < flushWindow {
 		return old.prev
 	}
 	return old
 }
 
-// of returns the routes of a kind, made if needed.
-func (t *table) of(kind string) *kindTable {
+// forKind returns the routes of a kind, made if needed.
+func (t *table) forKind(kind string) *kindTable {
 	kinds := *t.kinds.Load()
-	if of := kinds[kind]; of != nil {
-		return of
+	if routes := kinds[kind]; routes != nil {
+		return routes
 	}
 	kinds = maps.Clone(kinds)
-	of := new(kindTable)
-	kinds[kind] = of
+	routes := new(kindTable)
+	kinds[kind] = routes
 	t.kinds.Store(&kinds)
-	return of
+	return routes
 }
 
-// keep forgets where tokens are, but for those of some kinds, which are sorted.
-func (t *table) keep(kinds []string) {
+// retainKinds deletes the routes of all kinds with tokens except the given ones, which are sorted.
+func (t *table) retainKinds(kinds []string) {
 	left := maps.Clone(*t.kinds.Load())
 	maps.DeleteFunc(left, func(kind string, _ *kindTable) bool {
 		_, found := slices.BinarySearch(kinds, kind)

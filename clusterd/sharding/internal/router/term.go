@@ -10,19 +10,19 @@ type termKey struct{}
 
 // term is an epoch in a cluster, or in a log that outlives clusters.
 type term struct {
-	of    string
+	scope string
 	epoch uint64
 }
 
 // WithTerm returns a context that tells under which term an entity runs.
-func WithTerm(ctx context.Context, of string, epoch uint64) context.Context {
-	return context.WithValue(ctx, termKey{}, term{of, epoch})
+func WithTerm(ctx context.Context, scope string, epoch uint64) context.Context {
+	return context.WithValue(ctx, termKey{}, term{scope, epoch})
 }
 
 // Term returns what WithTerm has told as an ordered text; "" without that.
 func Term(ctx context.Context) string {
 	if t, ok := ctx.Value(termKey{}).(term); ok {
-		return fmt.Sprintf("%s%016x", t.of, t.epoch)
+		return fmt.Sprintf("%s%016x", t.scope, t.epoch)
 	}
 	return ""
 }

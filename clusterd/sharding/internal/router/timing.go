@@ -10,7 +10,7 @@ import (
 // on to 17 s, and one for the rest.
 const durationBuckets = 14
 
-// Durations tell how long something took, again and again.
+// Durations is a histogram of durations.
 type Durations struct {
 	buckets [durationBuckets]uint64
 	sum     time.Duration
@@ -70,29 +70,29 @@ var sampleMask uint32 = 63
 // in 64: to look at the clock for each would cost more than a message may.
 func Sampled(nth uint32) bool { return nth&sampleMask == 1 }
 
-// sentMark is a message to an entity ahead of one that is measured: when that came, in
-// the time since the process began.
-type sentMark time.Duration
+// arrivalStamp precedes a sampled message in the mailbox. It is the arrival time, counted from
+// processStart.
+type arrivalStamp time.Duration
 
-var processBegan = time.Now()
+var processStart = time.Now()
 
-func markOf(came time.Time) sentMark { return sentMark(came.Sub(processBegan)) }
+func stampOf(came time.Time) arrivalStamp { return arrivalStamp(came.Sub(processStart)) }
 
-// measure notes how long a message has waited, and has the next one measured, which it is.
-func (e *entity) measure(m sentMark) {
-	e.queue.slot.host.waiting.Add(time.Since(processBegan) - time.Duration(m))
-	e.measured = true
+// recordWait records how long the next message has waited, and has its handling timed.
+func (e *entity) recordWait(m arrivalStamp) {
+	e.queue.slot.host.waiting.Add(time.Since(processStart) - time.Duration(m))
+	e.measureNext = true
 }
 
-// timed handles a message and notes how long that took.
-func (e *entity) timed(msg any) {
-	e.measured = false
+// invokeTimed handles a message and notes how long that took.
+func (e *entity) invokeTimed(msg any) {
+	e.measureNext = false
 	began := time.Now()
 	e.cell.InvokeUserMessage(msg)
 	e.queue.slot.host.handling.Add(time.Since(began))
 }
 
-// Timings tells it for all kinds that run here, by name.
+// Timings returns the timings of the kinds that run here, sorted by name.
 func (t *Tokens) Timings() (all []Timing) {
 	for _, name := range t.Kinds() {
 		k := t.kinds[name]

@@ -9,9 +9,9 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// traced notes in the trace of a message, if it has one, that it is sent on to another
+// traceForward notes in the trace of a message, if it has one, that it is sent on to another
 // node.
-func (r *Router) traced(t target, msg any) any {
+func (r *Router) traceForward(t target, msg any) any {
 	env, ok := msg.(*pa.MessageEnvelope)
 	if !ok || len(env.Header) == 0 {
 		return msg
@@ -21,6 +21,6 @@ func (r *Router) traced(t target, msg any) any {
 		return msg
 	}
 	ctx, span := r.sys.Trace(ctx, "forward", trace.SpanKindProducer, t.kind+"/"+t.id, env.Message)
-	span.End() // the way to the other node is the receiver's to tell
+	span.End() // the receiver records the time in transit
 	return &pa.MessageEnvelope{Message: env.Message, Sender: env.Sender, Header: actor.TraceHeader(ctx, env.Header)}
 }

@@ -86,13 +86,13 @@ func TestSilentCargoSlowsNobody(t *testing.T) {
 	first := k.stopping.First(1)
 	var cargo []Cargo
 	for slot := range first.Slots() {
-		cargo = append(cargo, Cargo{Slot: slot, Data: make([]byte, 4*firstWindow)})
+		cargo = append(cargo, Cargo{Slot: slot, Data: make([]byte, 4*initialWindow)})
 	}
 	if err := a.Step(l.now, Stopped{Kind: "room", Slots: k.stopping.Clone(), Cargo: cargo}); err != nil {
 		t.Fatal(err)
 	}
 	l.drain("a")
-	silent, most := a.out[0].to, 0
+	silent, most := a.outgoing[0].to, 0
 	for range 400 { // a step is one way of a round trip of 100 ms
 		l.now = l.now.Add(50 * time.Millisecond)
 		flight := l.flight
@@ -100,14 +100,14 @@ func TestSilentCargoSlowsNobody(t *testing.T) {
 		l.deliver(slices.DeleteFunc(flight, func(f flying) bool { return f.to == silent }))
 		a.Tick(l.now)
 		l.drain("a")
-		most = max(most, k.extra)
+		most = max(most, k.extraMoves)
 	}
-	if want := 15 * k.pace; most != want {
+	if want := 15 * k.moveLimit; most != want {
 		t.Errorf("got %d more moves at a time, want %d", most, want)
 	}
 }
 
-// TestSilenceIsNoRoundTrip: a node that leaves stays for a round trip after its last hand-over. A
+// TestSilenceIsNoRoundTrip: a node that leaves stays for a round trip after its last hand-off. A
 // link that was cut for a while adds 2 s to that at most.
 func TestSilenceIsNoRoundTrip(t *testing.T) {
 	l := newLab(t, "a", "b")

@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Usage is an input: how busy the slots of a kind were here in the last period,
-// from a shell that has been busy at all.
+// Usage is an input: the load of a kind's slots on this node in the last period. A shell with
+// little load sends none.
 type Usage Report
 
 func (Usage) input() {}
@@ -17,14 +17,14 @@ func (Usage) input() {}
 // be spread evenly over the other slots of the node.
 const MaxHot = 256
 
-// usage is a report and when it came.
-type usage struct {
+// loadReport is a report and when it came.
+type loadReport struct {
 	Report
 	at time.Time
 }
 
-// used passes on how busy this node was.
-func (m *Machine) used(now time.Time, r Report) error {
+// handleUsage passes this node's load on to the coordinator.
+func (m *Machine) handleUsage(now time.Time, r Report) error {
 	coordinator, ok := m.view.Coordinator()
 	if !ok {
 		return ErrStale
@@ -33,31 +33,31 @@ func (m *Machine) used(now time.Time, r Report) error {
 		m.send(coordinator, r)
 		return nil
 	}
-	return m.reported(now, m.cfg.Self, r)
+	return m.handleReport(now, m.cfg.Self, r)
 }
 
-// reported notes how busy a node was. Once in a period, at rest and outside a roll, the
-// coordinator compares them.
-func (m *Machine) reported(now time.Time, from member.Node, r Report) error {
+// handleReport records a member's load. The coordinator rebalances by load at most once a period,
+// and not during moves or a rolling upgrade.
+func (m *Machine) handleReport(now time.Time, from member.Node, r Report) error {
 	c := m.coordinator
 	if c == nil || len(r.Hot) > MaxHot || c.peer(from) == nil || m.table(r.Kind) == nil {
 		return ErrStale
 	}
-	c.peer(from).loads[r.Kind] = usage{r, now}
-	if now.Sub(c.heard) > 2*m.cfg.Rebalance {
-		c.checked = now.Add(m.cfg.Rebalance) // the first reports are of less than a whole period
+	c.peer(from).loads[r.Kind] = loadReport{r, now}
+	if now.Sub(c.lastReportAt) > 2*m.cfg.Rebalance {
+		c.loadCheckedAt = now.Add(m.cfg.Rebalance) // the first reports are of less than a whole period
 	}
-	c.heard = now
-	if m.cfg.Rebalance <= 0 || now.Sub(c.checked) < m.cfg.Rebalance || c.busy() || !c.rollEnd.IsZero() {
+	c.lastReportAt = now
+	if m.cfg.Rebalance <= 0 || now.Sub(c.loadCheckedAt) < m.cfg.Rebalance || c.awaitsAnswers() || !c.upgradeDeadline.IsZero() {
 		return nil
 	}
-	c.checked = now
-	c.replan(now, m, func(group []string) []Span { return m.relieve(now, group) })
+	c.loadCheckedAt = now
+	c.replan(now, m, func(group []string) []Span { return m.rebalanceByLoad(now, group) })
 	return nil
 }
 
-// relieve changes where the slots of a group of kinds ought to be if their load is uneven.
-func (m *Machine) relieve(now time.Time, group []string) []Span {
+// rebalanceByLoad changes where the slots of a group of kinds ought to be if their load is uneven.
+func (m *Machine) rebalanceByLoad(now time.Time, group []string) []Span {
 	old := m.coordinator.plans[group[0]].Target
 	if len(old) == 0 {
 		return nil // nobody may own them
@@ -69,13 +69,13 @@ func (m *Machine) relieve(now time.Time, group []string) []Span {
 		}
 	}
 	hosts := m.view.Hosts(group[0])
-	next := slots.Relieve(units, m.loadOf(now, group, old), hosts)
-	spread(next, units, m.view.numbered(group[0]), hosts)
+	next := slots.Relieve(units, m.estimateLoad(now, group, old), hosts)
+	spreadNumbered(next, units, m.view.numberedCount(group[0]), hosts)
 	return m.view.spans(next)
 }
 
-// loadOf estimates the messages of each slot from the reports of two periods.
-func (m *Machine) loadOf(now time.Time, group []string, target []Span) []uint64 {
+// estimateLoad estimates the messages of each slot from the reports of two periods.
+func (m *Machine) estimateLoad(now time.Time, group []string, target []Span) []uint64 {
 	load := make([]uint64, slots.Count)
 	for _, kind := range group {
 		for _, p := range m.coordinator.peers {

@@ -14,26 +14,26 @@ import (
 
 // This file moves slots, as the machine that has the tokens wants.
 
-// Do carries out what the machine wants. For a [homes.Release] it returns the slots
-// that nothing runs in; the others follow by TokensConfig.Closed.
-func (t *Tokens) Do(a homes.Act) *homes.Stopped {
+// Apply carries out an action of the machine. For a [homes.Release] it returns the slots without
+// running entities; the others follow by TokensConfig.Closed.
+func (t *Tokens) Apply(a homes.Action) *homes.Stopped {
 	switch a := a.(type) {
 	case homes.Route:
-		t.redirect(a)
+		t.handleRoute(a)
 	case homes.Run:
-		t.run(a)
+		t.handleRun(a)
 	case homes.Release:
-		return t.release(a)
-	case homes.Pass:
-		t.pass(a)
+		return t.handleRelease(a)
+	case homes.Forward:
+		t.handleForward(a)
 	case homes.Drop:
-		t.lose(a.Kind, a.Slots)
+		t.dropSlots(a.Kind, a.Slots)
 	}
 	return nil
 }
 
-// redirect notes where slots are, and looks again at what waits in them.
-func (t *Tokens) redirect(a homes.Route) {
+// handleRoute notes where slots are, and looks again at what waits in them.
+func (t *Tokens) handleRoute(a homes.Route) {
 	t.table.set(a.Kind, a.Slots, a.To, uint64(a.Epoch), time.Now())
 	if t.Waiting.Load() == 0 {
 		return
@@ -43,7 +43,7 @@ func (t *Tokens) redirect(a homes.Route) {
 		sh := t.shard(k)
 		sh.Lock()
 		if s := sh.slots[k]; s != nil {
-			t.pumpAll(s)
+			t.drainSlot(s)
 		} else {
 			sh.Unlock()
 		}
@@ -54,8 +54,8 @@ func (t *Tokens) redirect(a homes.Route) {
 // node's goroutine. Smaller ones are not, so that they do not pile up. With hash tags any
 // number of entities may be in one slot.
 const (
-	manyEntities = 2 << 10
-	manyBytes    = 64 << 10
+	largeMoveEntities = 2 << 10
+	largeMoveBytes    = 64 << 10
 )
 
 // moveEach does f for each slot, beside the node's goroutine if the move is large.
@@ -66,21 +66,21 @@ func (t *Tokens) moveEach(large bool, list []*slot, f func(*slot)) {
 		}
 	}
 	if large {
-		t.walks.Go(all)
+		t.background.Go(all)
 	} else {
 		all()
 	}
 }
 
-// run starts what is asked for in slots whose tokens are here.
-func (t *Tokens) run(a homes.Run) {
+// handleRun makes slots local and starts their entities that have messages or state, or always run.
+func (t *Tokens) handleRun(a homes.Run) {
 	cargo, size := map[uint16]*homes.Cargo{}, 0
 	for _, c := range a.Cargo {
 		cargo[c.Slot] = &c
 		size += len(c.Data)
 	}
 	host := t.kinds[a.Kind]
-	host.held.Add(int64(a.Slots.Len()))
+	host.heldSlots.Add(int64(a.Slots.Len()))
 	var withCargo []*slot
 	for number := range a.Slots.Slots() {
 		k := key{a.Kind, number}
@@ -92,19 +92,19 @@ func (t *Tokens) run(a homes.Run) {
 			continue
 		}
 		s := t.slot(k)
-		s.state, s.late, s.cargo = here, true, cargo[number]
+		s.state, s.mayNeedFlush, s.cargo = here, true, cargo[number]
 		if s.cargo != nil {
 			withCargo = append(withCargo, s)
 		}
-		t.stand(s)
-		t.pumpAll(s)
+		t.markAlwaysRunning(s)
+		t.drainSlot(s)
 	}
-	t.moveEach(size > manyBytes, withCargo, func(s *slot) { t.unpack(s, cargo[s.slot]) })
+	t.moveEach(size > largeMoveBytes, withCargo, func(s *slot) { t.restoreEntities(s, cargo[s.slot]) })
 }
 
-// unpack gives the entities that ran at the former home their state, and starts them. The
+// restoreEntities gives the entities that ran at the former home their state, and starts them. The
 // slot may be lost meanwhile, or be released again.
-func (t *Tokens) unpack(s *slot, cargo *homes.Cargo) {
+func (t *Tokens) restoreEntities(s *slot, cargo *homes.Cargo) {
 	var c shardpb.Cargo
 	if err := proto.Unmarshal(cargo.Data, &c); err != nil {
 		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
@@ -115,7 +115,7 @@ func (t *Tokens) unpack(s *slot, cargo *homes.Cargo) {
 		if id := e.GetId(); s.cargo == cargo && id != "" && slots.Of(id) == s.slot {
 			q := s.queue(id)
 			q.restored = e
-			t.tidy(q)
+			t.updateQueue(q)
 		}
 		s.shard.Unlock()
 	}
@@ -123,24 +123,25 @@ func (t *Tokens) unpack(s *slot, cargo *homes.Cargo) {
 	if s.cargo == cargo {
 		s.cargo = nil
 	}
-	closed, onward := t.closed(s)
-	t.pumpAll(s)
+	closed, onward := t.tryFinishClosing(s)
+	t.drainSlot(s)
 	if closed {
 		t.cfg.Closed(homes.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), Cargo: onward})
 	}
 }
 
-// release stops what runs in slots, and keeps what comes for it.
-func (t *Tokens) release(a homes.Release) *homes.Stopped {
+// handleRelease stops the entities of slots for a hand-off. Their messages are buffered from now
+// on.
+func (t *Tokens) handleRelease(a homes.Release) *homes.Stopped {
 	out := &homes.Stopped{Kind: a.Kind, Slots: new(slots.Set)}
-	t.kinds[a.Kind].held.Add(-int64(a.Slots.Len()))
+	t.kinds[a.Kind].heldSlots.Add(-int64(a.Slots.Len()))
 	var busy []*slot
-	entities, now := 0, t.second(time.Now())
+	entities, now := 0, t.clockAt(time.Now())
 	for number := range a.Slots.Slots() {
-		s := t.locked(key{a.Kind, number})
-		s.state, s.closing = closing, now
-		s.dismiss()
-		if ok, cargo := t.closed(s); ok {
+		s := t.lockSlot(key{a.Kind, number})
+		s.state, s.closingSince = closing, now
+		s.unmarkAlwaysRunning()
+		if ok, cargo := t.tryFinishClosing(s); ok {
 			out.Slots.Add(number)
 			out.Cargo = append(out.Cargo, cargo...)
 		} else {
@@ -148,22 +149,22 @@ func (t *Tokens) release(a homes.Release) *homes.Stopped {
 		}
 		s.shard.Unlock()
 	}
-	t.moveEach(entities > manyEntities, busy, (*slot).close)
+	t.moveEach(entities > largeMoveEntities, busy, (*slot).stopForHandOff)
 	if len(busy) > 0 {
-		time.AfterFunc(slowStop, func() { t.warnSlow(busy, now) })
+		time.AfterFunc(slowStop, func() { t.warnSlowStop(busy, now) })
 	}
 	return out
 }
 
 // slowStop is how long an entity may hold up a move before the log names it. Messages for its
 // slot have not expired by then.
-const slowStop = homeWait / 2
+const slowStop = noHomeTimeout / 2
 
-// warnSlow names one entity of each slot that has been closing since then.
-func (t *Tokens) warnSlow(list []*slot, since uint32) {
+// warnSlowStop names one entity of each slot that has been closing since then.
+func (t *Tokens) warnSlowStop(list []*slot, since uint32) {
 	for _, s := range list {
 		s.shard.RLock()
-		id, slow := s.oneRunning(), s.state == closing && s.closing == since
+		id, slow := s.anyRunningID(), s.state == closing && s.closingSince == since
 		s.shard.RUnlock()
 		if slow && id != "" && !t.stopped.Load() {
 			t.log.Warn("entities did not stop in time", "kind", s.kind, "id", id,
@@ -172,9 +173,9 @@ func (t *Tokens) warnSlow(list []*slot, since uint32) {
 	}
 }
 
-// close tells what runs in a closing slot to stop, and to take its state along. Those that are
-// being spawned are told by who spawns them.
-func (s *slot) close() {
+// stopForHandOff tells the entities of a closing slot to stop and save their state. startEntity
+// stops those that are being spawned.
+func (s *slot) stopForHandOff() {
 	s.shard.Lock()
 	list := slices.Collect(maps.Values(s.queues))
 	s.shard.Unlock()
@@ -188,25 +189,25 @@ func (s *slot) close() {
 	}
 }
 
-// closed tells whether a closing slot has nothing left that runs, and what of
-// it moves on. It is then in transit. Callers hold the lock.
-func (t *Tokens) closed(s *slot) (bool, []homes.Cargo) {
-	if s.state != closing || s.open > 0 || s.cargo != nil {
+// tryFinishClosing puts a closing slot in transit if its last entity has stopped, and returns its
+// cargo. Callers hold the lock.
+func (t *Tokens) tryFinishClosing(s *slot) (bool, []homes.Cargo) {
+	if s.state != closing || s.liveEntities > 0 || s.cargo != nil {
 		return false, nil
 	}
 	s.state = inTransit
 	// States that came and were not started yet move on as they are.
 	for _, q := range s.queues { // order: entities do not matter to each other
 		if q.restored != nil {
-			s.leaves = append(s.leaves, q.restored)
+			s.savedStates = append(s.savedStates, q.restored)
 			q.restored = nil
 		}
 	}
-	if len(s.leaves) == 0 {
+	if len(s.savedStates) == 0 {
 		return true, nil
 	}
-	data, err := proto.Marshal(&shardpb.Cargo{Entities: s.leaves})
-	s.leaves = nil
+	data, err := proto.Marshal(&shardpb.Cargo{Entities: s.savedStates})
+	s.savedStates = nil
 	if err != nil {
 		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
 		return true, nil
@@ -214,18 +215,18 @@ func (t *Tokens) closed(s *slot) (bool, []homes.Cargo) {
 	return true, []homes.Cargo{{Slot: s.slot, Data: data}}
 }
 
-// pass sends what has waited after the tokens.
-func (t *Tokens) pass(a homes.Pass) {
+// handleForward forwards the buffered messages of slots that were handed off.
+func (t *Tokens) handleForward(a homes.Forward) {
 	t.Moved.Add(uint64(a.Slots.Len()))
 	for number := range a.Slots.Slots() {
-		s := t.locked(key{a.Kind, number})
+		s := t.lockSlot(key{a.Kind, number})
 		s.state = away
-		t.pumpAll(s)
+		t.drainSlot(s)
 	}
 }
 
-// lose gives up those of some slots that are here: their tokens are lost.
-func (t *Tokens) lose(name string, list *slots.Set) {
+// dropSlots stops those of the listed slots that are here, since their tokens are lost.
+func (t *Tokens) dropSlots(name string, list *slots.Set) {
 	host := t.kinds[name]
 	var lost []*slot
 	for number := range list.Slots() {
@@ -233,9 +234,9 @@ func (t *Tokens) lose(name string, list *slots.Set) {
 		sh.Lock()
 		if host.unused[number] {
 			host.unused[number] = false
-			host.held.Add(-1)
+			host.heldSlots.Add(-1)
 		}
-		if s := sh.slots[key{name, number}]; s != nil && (s.state != away || s.open > 0) {
+		if s := sh.slots[key{name, number}]; s != nil && (s.state != away || s.liveEntities > 0) {
 			lost = append(lost, s)
 		}
 		sh.Unlock()
@@ -243,9 +244,9 @@ func (t *Tokens) lose(name string, list *slots.Set) {
 	for _, s := range lost {
 		s.shard.Lock()
 		if s.state == here {
-			host.held.Add(-1)
+			host.heldSlots.Add(-1)
 		}
-		s.state, s.leaves = away, nil
-		t.abandon(s)
+		s.state, s.savedStates = away, nil
+		t.abortSlot(s)
 	}
 }
