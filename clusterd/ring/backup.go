@@ -35,7 +35,7 @@ type Backup struct {
 func ReadBackup(ctx context.Context, copies []store.Store, progress func(done, all int)) (*Backup, error) {
 	var machines []*replica.Machine
 	for i, s := range copies {
-		m, err := loadCopy(ctx, s, meter(progress, i, len(copies)))
+		m, err := loadCopy(ctx, s, progressMeter(progress, i, len(copies)))
 		if err != nil {
 			return nil, storeformat.CopyError(copies, i, err)
 		}
@@ -78,8 +78,9 @@ func loadCopy(ctx context.Context, s store.Store, reached func(place string)) (*
 	})
 }
 
-// meter tells progress in one of some walks over all places, which hashing spreads evenly.
-func meter(progress func(done, all int), walk, walks int) (reached func(place string)) {
+// progressMeter reports the progress of one of several walks over all places, which hashing spreads
+// evenly.
+func progressMeter(progress func(done, all int), walk, walks int) (reached func(place string)) {
 	last := byte(0)
 	return func(place string) {
 		if progress != nil && place[0] > last {
@@ -108,7 +109,7 @@ func (b *Backup) Restore(ctx context.Context, into []store.Store, progress func(
 	}
 	b.merger.Form(machines)
 	var page []replica.Record
-	size, reached := 0, meter(progress, 0, 1)
+	size, reached := 0, progressMeter(progress, 0, 1)
 	for rec, err := range b.merged() {
 		if err := errors.Join(err, context.Cause(ctx)); err != nil {
 			return err
@@ -190,7 +191,7 @@ func (b *Backup) merged() iter.Seq2[replica.Record, error] {
 		heads, entries := make([]replica.Record, n), make([]*ringpb.Entry, n)
 		var nexts []func() (replica.Record, error, bool)
 		for _, s := range b.copies {
-			next, stop := iter.Pull2(intact(s))
+			next, stop := iter.Pull2(intactEntries(s))
 			defer stop()
 			nexts = append(nexts, next)
 		}
@@ -223,16 +224,16 @@ func (b *Backup) merged() iter.Seq2[replica.Record, error] {
 	}
 }
 
-// intact yields the undamaged entries of a store in the order of their places, and then LastPlace.
-func intact(s store.Store) iter.Seq2[replica.Record, error] {
+// intactEntries yields the undamaged entries of a store in the order of their places, and then LastPlace.
+func intactEntries(s store.Store) iter.Seq2[replica.Record, error] {
 	return func(yield func(replica.Record, error) bool) {
 		err := loadStore(s, func(rec replica.Record) error {
 			if rec.Entry != nil && !yield(rec, nil) {
-				return errEnough
+				return errStopScan
 			}
 			return nil
 		})
-		if !errors.Is(err, errEnough) {
+		if !errors.Is(err, errStopScan) {
 			yield(replica.Record{Place: replica.LastPlace}, err)
 		}
 	}

@@ -45,7 +45,7 @@ func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok b
 	for pause := time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
 		done, err := c.try(ctx)
 		if !done && err == nil {
-			select { // others are at it too
+			select { // back off from competing writers
 			case <-ctx.Done():
 				err = fmt.Errorf("%w: %w", ErrTooFew, context.Cause(ctx))
 			case <-time.After(rand.N(pause)):
@@ -70,7 +70,7 @@ type change[M proto.Message] struct {
 // try reports whether the change is done. If an earlier try turns out to have come through,
 // f does not run again.
 func (c *change[M]) try(ctx context.Context) (done bool, err error) {
-	read, err := c.service.ask(ctx, replica.Request{Level: replica.Quorum, Prepare: true, List: listOf(c.key)})
+	read, err := c.service.call(ctx, replica.Request{Level: replica.Quorum, Prepare: true, List: listOf(c.key)})
 	if errors.Is(err, replica.ErrAgain) {
 		return false, nil
 	}
@@ -99,8 +99,9 @@ func (c *change[M]) try(ctx context.Context) (done bool, err error) {
 	} else if read.Alike {
 		return true, nil
 	}
-	// What stays as it is is written too, so that no earlier change which was not found comes through.
-	_, err = c.service.ask(ctx, replica.Request{Level: replica.Quorum, Ballot: read.Ballot, Write: next})
+	// An unchanged value is written too, so that no earlier change that the read missed can take
+	// effect.
+	_, err = c.service.call(ctx, replica.Request{Level: replica.Quorum, Ballot: read.Ballot, Write: next})
 	if errors.Is(err, replica.ErrAgain) {
 		if next != held {
 			c.tried = append(c.tried, read.Ballot)

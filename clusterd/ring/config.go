@@ -59,7 +59,7 @@ func (in installer) Install(n *clusterd.Node) error {
 		return storeformat.NodeError(err)
 	}
 	return errors.Join(
-		s.tellIdentity(),
+		s.reportIdentity(),
 		s.Node.Compare("ring.copies", strconv.Itoa(cfg.Copies)),
 		s.Attach(s, s.store, func() proto.Message { return &ringpb.Packet{} }),
 	)

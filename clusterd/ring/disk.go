@@ -111,7 +111,7 @@ func readStore(s store.Store, from, to []byte, f func(key, value []byte) error) 
 	return recoverDamage(func() error { return s.Range(from, to, f) })
 }
 
-// recoverDamage reads a disk that may have changed the order of what it keeps: bbolt panics then.
+// recoverDamage turns a panic into an error: bbolt panics if corruption has broken its key order.
 func recoverDamage(read func() error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -141,8 +141,8 @@ func recordOf(key, value []byte) (rec replica.Record, err error) {
 	return rec, err
 }
 
-// entriesOf returns an entry. If it is damaged, it is the place where it was found without
-// one, and that where it belongs, since the key may be what has changed.
+// entriesOf decodes an entry. For a corrupt one it returns empty records for the place where it was
+// found and the place where it belongs, since the key may be the corrupt part.
 func entriesOf(key, value []byte) []replica.Record {
 	value, intact := unseal(key, value)
 	e, place := &ringpb.Entry{}, string(key[1:])
@@ -195,32 +195,32 @@ func opsOf(records []replica.Record) (ops []store.Op, err error) {
 
 func entryKey(place string) []byte { return append([]byte{tagEntry}, place...) }
 
-// disk is a store as the machine uses it. What its goroutine waits for is read or written at last;
-// meanwhile the ring does without it.
+// disk adapts a store for the machine. It retries reads and writes until they succeed; meanwhile the
+// ring works without this store.
 type disk struct {
 	store         store.Store
 	quit          chan struct{} // closed when the node ends
-	goOn          func()        // what the service does while a read takes long
-	reads, writes access
-	made          time.Time
-	reading       atomic.Int64 // when the read under way began, in ns; 0 = there is none, -1 = it was left
-	watched       atomic.Bool  // somebody will look how long that takes
+	restartLoop   func()        // runs the service after a read was abandoned
+	reads, writes ioMonitor
+	epoch         time.Time
+	readStartedAt atomic.Int64 // in ns since epoch; 0 = no read in flight, -1 = abandoned
+	watchdogArmed atomic.Bool
 
 	// Owned by the goroutine of the service.
-	writing *writing // nil = nothing is being stored
+	writing *inflightWrite // nil = nothing is being stored
 }
 
-func newDisk(s store.Store, log *slog.Logger, quit chan struct{}, goOn func()) *disk {
+func newDisk(s store.Store, log *slog.Logger, quit chan struct{}, restartLoop func()) *disk {
 	return &disk{
-		store: s, quit: quit, goOn: goOn, made: time.Now().Add(-time.Second), // before all reads
-		reads:  access{what: "a read", report: func(why string) { log.Error("the ring cannot read its store, and waits", "error", why) }},
-		writes: access{what: "a write", report: func(why string) { log.Error("the ring cannot write to its store, and waits", "error", why) }},
+		store: s, quit: quit, restartLoop: restartLoop, epoch: time.Now().Add(-time.Second), // before all reads
+		reads:  ioMonitor{kind: "a read", report: func(why string) { log.Error("the ring cannot read its store, and waits", "error", why) }},
+		writes: ioMonitor{kind: "a write", report: func(why string) { log.Error("the ring cannot write to its store, and waits", "error", why) }},
 	}
 }
 
 // fault returns why the store cannot be used, "" if it can. Any goroutine.
 func (d *disk) fault() string {
-	for _, a := range []*access{&d.writes, &d.reads} {
+	for _, a := range []*ioMonitor{&d.writes, &d.reads} {
 		if why := a.failing.Load(); why != nil {
 			return *why
 		}
@@ -275,7 +275,7 @@ type page struct {
 	more    bool   // there is something behind it, or before it
 }
 
-var errEnough = errors.New("enough")
+var errStopScan = errors.New("enough")
 
 func (d *disk) page(from, to string, back bool, rows int) (p page, err error) {
 	read := d.store.Range
@@ -289,14 +289,14 @@ func (d *disk) page(from, to string, back bool, rows int) (p page, err error) {
 		return read(entryKey(from), entryKey(to), func(key, value []byte) error {
 			if rows == 0 || size >= pageBytes {
 				p.more = true
-				return errEnough
+				return errStopScan
 			}
 			rows, size = rows-1, size+len(value)
 			p.last, p.entries = string(key[1:]), append(p.entries, entriesOf(key, value)...)
 			return nil
 		})
 	})
-	if errors.Is(err, errEnough) {
+	if errors.Is(err, errStopScan) {
 		err = nil
 	}
 	return p, storeformat.NodeError(err)

@@ -9,22 +9,22 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// goOn takes the place of a goroutine that waits for a read of the store.
-func (s *service) goOn() {
+// restartLoop replaces a goroutine that is blocked in a read of the store.
+func (s *service) restartLoop() {
 	s.machine.Unread()
 	s.Loop(s.turn)
 }
 
 // turn drives the machine. Whatever has come while the disk was busy is stored at once.
-func (s *service) turn() (wait time.Duration, goOn bool) {
+func (s *service) turn() (wait time.Duration, keepRunning bool) {
 	s.machine.SetWall(s.Now(), time.Now())
-	if s.disk.writing != nil && s.disk.written() {
+	if s.disk.writing != nil && s.disk.pollWrite() {
 		s.machine.Stored()
 	}
 	if s.disk.readable() {
 		s.machine.Readable()
 	}
-	s.followReachability()
+	s.updateReachability()
 	for s.items = append(s.items, s.Inbox.Take()...); len(s.items) > 0; {
 		item := s.items[0]
 		s.items = s.items[1:]
@@ -36,7 +36,7 @@ func (s *service) turn() (wait time.Duration, goOn bool) {
 		}
 	}
 	if s.givenUp {
-		s.standAside()
+		s.sendIdentityToOtherRing()
 	} else {
 		s.advance()
 	}
@@ -44,14 +44,14 @@ func (s *service) turn() (wait time.Duration, goOn bool) {
 		s.leaving = false
 		s.Node.Drained(serviceName)
 	}
-	s.publish()
-	return s.due.Sub(s.Now()), true
+	s.publishStatus()
+	return s.nextTickAt.Sub(s.Now()), true
 }
 
 // advance ticks the machine if that is due, stores its records, and then sends its messages.
 func (s *service) advance() {
-	if now := s.Now(); !now.Before(s.due) {
-		s.due = time.Time{}
+	if now := s.Now(); !now.Before(s.nextTickAt) {
+		s.nextTickAt = time.Time{}
 		s.machine.Tick(now)
 	}
 	rd := s.machine.Ready()
@@ -59,14 +59,14 @@ func (s *service) advance() {
 		s.machine.Stall(s.Now())
 		rd = s.machine.Ready()
 	}
-	if s.due.IsZero() || rd.Wake.Before(s.due) {
-		s.due = rd.Wake
+	if s.nextTickAt.IsZero() || rd.Wake.Before(s.nextTickAt) {
+		s.nextTickAt = rd.Wake
 	}
 	s.send(rd)
 }
 
-// awaitEvery is how often a node that stops logs for whom it still waits.
-const awaitEvery = 3 * time.Second
+// waitLogEvery is how often a node that stops logs for whom it still waits.
+const waitLogEvery = 3 * time.Second
 
 // mayStop reports whether others can do without this node.
 func (s *service) mayStop() bool {
@@ -74,12 +74,12 @@ func (s *service) mayStop() bool {
 	if s.disk.fault() != "" || s.machine.Spare(handsOver) {
 		return true
 	}
-	if now := s.Now(); now.Sub(s.awaited) >= awaitEvery {
+	if now := s.Now(); now.Sub(s.waitLoggedAt) >= waitLogEvery {
 		members := map[string]bool{}
 		for store := range s.machine.Awaited(handsOver) {
 			members[s.addresses[store]] = true
 		}
-		s.awaited = now
+		s.waitLoggedAt = now
 		s.Log.Info("the ring waits for other members before this node stops", "members", slices.Sorted(maps.Keys(members)))
 	}
 	return false
@@ -95,15 +95,15 @@ func (s *service) receive(p *ringpb.Packet) {
 	}
 }
 
-// followReachability tells the machine who can be reached.
-func (s *service) followReachability() {
+// updateReachability tells the machine who can be reached.
+func (s *service) updateReachability() {
 	const every = 100 * time.Millisecond
 	now := s.Now()
-	if now.Sub(s.looked) < every {
+	if now.Sub(s.reachCheckedAt) < every {
 		return
 	}
-	first := s.looked.IsZero()
-	s.looked = now
+	first := s.reachCheckedAt.IsZero()
+	s.reachCheckedAt = now
 	reached := map[string]bool{}
 	for _, m := range s.Node.View().Members {
 		reached[m.Address] = m.Reachable
@@ -120,8 +120,8 @@ func (s *service) followReachability() {
 	}
 }
 
-// persist stores records, durably. It returns false if that takes long: then nothing that came with
-// them may be told.
+// persist stores records durably. It returns false on a fault or timeout; the packets and results of
+// the same Ready must then not be sent.
 func (s *service) persist(rd replica.Ready) bool {
 	if rd.Damaged > 0 {
 		s.Log.Error("the disk has damaged data of the ring, which other nodes replace", "places", rd.Damaged)
@@ -145,7 +145,7 @@ func (s *service) persist(rd replica.Ready) bool {
 // send sends what the machine has to say, to other nodes and to the program.
 func (s *service) send(rd replica.Ready) {
 	if s.disk.writing == nil { // else it may not be stored yet
-		if err := s.tellIdentity(); err != nil {
+		if err := s.reportIdentity(); err != nil {
 			s.Log.Debug("the node has stopped", "error", err)
 		}
 	}
@@ -155,7 +155,7 @@ func (s *service) send(rd replica.Ready) {
 		}
 	}
 	for _, res := range rd.Results {
-		s.waiting[res.ID] <- res
-		delete(s.waiting, res.ID)
+		s.pending[res.ID] <- res
+		delete(s.pending, res.ID)
 	}
 }

@@ -32,7 +32,7 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 		}
 	}()
 	for {
-		res, err := t.service.ask(ctx, replica.Request{Level: level, List: listOf(key), Expired: true})
+		res, err := t.service.call(ctx, replica.Request{Level: level, List: listOf(key), Expired: true})
 		after = max(after, res.Deleted)
 		if err != nil && !(req.Level == replica.Any && errors.Is(err, ErrTooFew) && ctx.Err() == nil) {
 			return err
@@ -45,7 +45,7 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 		if err != nil {
 			return err
 		}
-		res, err = t.service.ask(ctx, req)
+		res, err = t.service.call(ctx, req)
 		if !errors.Is(err, replica.ErrAgain) {
 			return err
 		}
@@ -65,7 +65,7 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, after int64) (*ringpb.Entry, error) {
 	version, merged := &ringpb.Version{Expires: key.Expires}, &ringpb.Merged{After: after}
 	if held.GetMerged() != nil && held.Merged.After >= after {
-		versions := alive(held)
+		versions := liveVersions(held)
 		if len(versions) > 0 {
 			old, err := t.decodeMerged(held, versions)
 			if err != nil {
@@ -88,8 +88,8 @@ func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, after int64) (*ri
 	}, err
 }
 
-// alive returns the values of an entry that have not expired.
-func alive(e *ringpb.Entry) (some []*ringpb.Version) {
+// liveVersions returns the values of an entry that have not expired.
+func liveVersions(e *ringpb.Entry) (some []*ringpb.Version) {
 	now := time.Now().UnixNano()
 	for _, v := range e.Merged.Versions {
 		if v.Expires == 0 || v.Expires > now {

@@ -391,10 +391,10 @@ func TestWriteThatNeverBegins(t *testing.T) {
 			}
 		}
 		k.put(1, "a", "1", ring.All)
-		goOn := make(chan struct{})
-		ring.Hold(k.Node(1), goOn)
+		resume := make(chan struct{})
+		ring.Hold(k.Node(1), resume)
 		notDone("behind others", k.Node(1))
-		close(goOn)
+		close(resume)
 
 		joiner := k.Begin()
 		k.Split([]int{1, 2, 3}, []int{joiner})

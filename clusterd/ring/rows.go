@@ -41,14 +41,14 @@ func (t TableAt[M]) Rows(ctx context.Context, r Range, level ...Level) iter.Seq2
 	for _, end := range []string{r.From, r.To} {
 		key := strings.TrimSuffix(end, "\x00") // behind the longest key there may be a range, too
 		if err := t.check(key, &options{inPart: true, partition: r.Partition}); err != nil {
-			return refused[M](err)
+			return errorSeq[M](err)
 		}
 	}
 	from, to := replica.PartitionPlaces(t.table.name, r.Partition, r.From, r.To)
 	return t.rows(ctx, &ringpb.List{From: []byte(from), To: []byte(to), Reverse: r.Reverse}, r.Limit, level)
 }
 
-func refused[M proto.Message](err error) iter.Seq2[Row[M], error] {
+func errorSeq[M proto.Message](err error) iter.Seq2[Row[M], error] {
 	return func(yield func(Row[M], error) bool) { yield(Row[M]{}, err) }
 }
 
@@ -91,7 +91,7 @@ func (t TableAt[M]) Page(ctx context.Context, q Tokens, level ...Level) (rows []
 
 func (t TableAt[M]) tokens(ctx context.Context, q Tokens, level []Level) iter.Seq2[Row[M], error] {
 	if err := t.check("all", &options{}); err != nil {
-		return refused[M](err)
+		return errorSeq[M](err)
 	}
 	from, to := replica.TokenPlace(t.table.name, math.MinInt64), replica.LastPlace
 	switch {
@@ -105,15 +105,15 @@ func (t TableAt[M]) tokens(ctx context.Context, q Tokens, level []Level) iter.Se
 	}
 	if q.From != "" {
 		if !replica.InTable(q.From, t.table.name) {
-			return refused[M](errors.New("ring: Tokens.From is not what Page has returned for this table"))
+			return errorSeq[M](errors.New("ring: Tokens.From is not what Page has returned for this table"))
 		}
 		from = max(from, q.From)
 	}
-	most := 0
+	maxTotal := 0
 	if q.Limit > 0 {
-		most = q.Limit + 1 // the last one tells where to go on
+		maxTotal = q.Limit + 1 // the last one tells where to go on
 	}
-	return t.rows(ctx, &ringpb.List{From: []byte(from), To: []byte(to)}, most, level)
+	return t.rows(ctx, &ringpb.List{From: []byte(from), To: []byte(to)}, maxTotal, level)
 }
 
 const (
@@ -121,31 +121,31 @@ const (
 	pageBytes = 1 << 20 // after which a page ends
 )
 
-// rows yields what is in some places; most < 1 means all of it.
-func (t TableAt[M]) rows(ctx context.Context, list *ringpb.List, most int, levels []Level) iter.Seq2[Row[M], error] {
+// rows yields what is in some places; maxTotal < 1 means all of it.
+func (t TableAt[M]) rows(ctx context.Context, list *ringpb.List, maxTotal int, levels []Level) iter.Seq2[Row[M], error] {
 	level := Quorum
 	if len(levels) > 0 {
 		level = levels[len(levels)-1]
 	}
 	if err := level.check(false); err != nil {
-		return refused[M](err)
+		return errorSeq[M](err)
 	}
 	limit := maxRows
-	if most > 0 {
-		limit = min(most, maxRows)
+	if maxTotal > 0 {
+		limit = min(maxTotal, maxRows)
 	}
 	return func(yield func(Row[M], error) bool) {
 		from, to, n := list.From, list.To, 0
 		for string(from) < string(to) {
 			q := &ringpb.List{Table: t.table.name, From: from, To: to, Limit: uint32(limit), Reverse: list.Reverse}
-			res, err := t.service.ask(ctx, replica.Request{Level: replica.Level(level), List: q})
+			res, err := t.service.call(ctx, replica.Request{Level: replica.Level(level), List: q})
 			if err != nil {
 				yield(Row[M]{}, err)
 				return
 			}
 			for _, e := range res.Entries {
 				row, err := t.table.row(e)
-				if n++; !yield(row, err) || err != nil || n == most {
+				if n++; !yield(row, err) || err != nil || n == maxTotal {
 					return
 				}
 			}

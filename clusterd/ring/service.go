@@ -31,23 +31,23 @@ type service struct {
 	disk   *disk
 
 	// What follows is owned by the goroutine.
-	machine   *replica.Machine
-	view      replica.View
-	addresses map[string]string // of the members' stores
-	waiting   map[uint64]chan replica.Result
-	items     []any     // of the inbox, to be handled in this turn
-	due       time.Time // when the machine wants a Tick; zero = not
-	looked    time.Time // when it was last seen who can be reached
-	published time.Time // when status was made
-	warn      time.Time // when to log that the ring waits
-	awaited   time.Time // when it began to leave, or last logged for whom it waits
-	leaving   bool
-	shutdown  bool   // the whole cluster ends
-	told      uint64 // the identity that the node knows of
+	machine        *replica.Machine
+	view           replica.View
+	addresses      map[string]string // of the members' stores
+	pending        map[uint64]chan replica.Result
+	items          []any     // of the inbox, to be handled in this turn
+	nextTickAt     time.Time // when the machine wants a Tick; zero = not
+	reachCheckedAt time.Time // when reachability was last checked
+	publishedAt    time.Time // when status was made
+	nextWarnAt     time.Time // when to log that the ring waits
+	waitLoggedAt   time.Time // when it began to leave, or last logged for whom it waits
+	leaving        bool
+	shutdown       bool   // the whole cluster ends
+	reportedID     uint64 // the identity that the node knows of
 
 	yielded   bool     // Node.Yield has taken effect, and the ring has not gone on since
-	givenUp   bool     // this ring was, and the cluster has another one
-	otherRing []string // the stores that have that one
+	givenUp   bool     // this ring was given up, and the cluster has another one
+	otherRing []string // the stores of that other ring
 
 	keepsData func(service, id string) error // tells the node of a ring
 }
@@ -64,9 +64,9 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 	}
 	s := &service{
 		Service: background.New(n, serviceName), cfg: cfg, queue: make(chan struct{}, maxQueue),
-		addresses: map[string]string{}, waiting: map[uint64]chan replica.Result{}, keepsData: n.KeepsData,
+		addresses: map[string]string{}, pending: map[uint64]chan replica.Result{}, keepsData: n.KeepsData,
 	}
-	s.disk = newDisk(cfg.Store, s.Log, s.Quit, s.goOn)
+	s.disk = newDisk(cfg.Store, s.Log, s.Quit, s.restartLoop)
 	s.status.Store(&Status{})
 	conf := replica.Config{
 		Self: replica.Volatile(n.System().Address(), newStoreName()), Copies: cfg.Copies, Expect: cfg.Expect, Away: cfg.Rebuild,
@@ -90,14 +90,13 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 
 func newRand() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
 
-// tellIdentity tells the node whose data it has, so that it joins no cluster with other
-// data.
-func (s *service) tellIdentity() error {
+// reportIdentity gives the node the ring's ID, so that it joins no cluster with another ring.
+func (s *service) reportIdentity() error {
 	id := s.machine.ID()
-	if id == s.told || s.yielded {
+	if id == s.reportedID || s.yielded {
 		return nil
 	}
-	s.told = id
+	s.reportedID = id
 	return s.keepsData(serviceName, strconv.FormatUint(id, 16))
 }
 
@@ -112,16 +111,16 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 		})
 	}
 	s.do(func(time.Time) {
-		s.view, s.addresses, s.shutdown, s.looked, s.published = view, addresses, v.Shutdown, time.Time{}, time.Time{}
+		s.view, s.addresses, s.shutdown, s.reachCheckedAt, s.publishedAt = view, addresses, v.Shutdown, time.Time{}, time.Time{}
 		s.noteOtherRing(v)
-		s.followReachability()
+		s.updateReachability()
 	})
 	s.Run(s.turn)
 }
 
 // Leaving has the node hand over what it has in memory. What is on a disk stays there, and is replaced
 // if the node does not come back: it waits until others have replaced who went before it.
-func (s *service) Leaving() { s.do(func(now time.Time) { s.leaving, s.awaited = true, now }) }
+func (s *service) Leaving() { s.do(func(now time.Time) { s.leaving, s.waitLoggedAt = true, now }) }
 
 // Stop ends the goroutine and closes the store.
 func (s *service) Stop(ctx context.Context) {
@@ -142,16 +141,16 @@ func (s *service) Stop(ctx context.Context) {
 const (
 	// callTimeout is how long a call takes at most if its context has no end.
 	callTimeout = 10 * time.Second
-	// maxQueue bounds the calls that the goroutine has yet to begin with: while it waits for the disk,
-	// those that nobody waits for any more stay among them.
+	// maxQueue bounds the calls that the goroutine has not started. While it waits for the disk,
+	// cancelled calls stay in the queue.
 	maxQueue = 1024
 )
 
-// do has the goroutine do something.
+// do runs f on the service's goroutine.
 func (s *service) do(f func(now time.Time)) { s.Inbox.Put(f, 0) }
 
-// ask has the machine carry out a request, and waits for its result.
-func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result, error) {
+// call has the machine carry out a request, and waits for its result.
+func (s *service) call(ctx context.Context, req replica.Request) (replica.Result, error) {
 	if s == nil {
 		return replica.Result{}, ErrNotInstalled
 	}
@@ -168,7 +167,7 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 	case <-s.Quit:
 		return replica.Result{}, clusterd.ErrStopped
 	case <-ctx.Done():
-		return replica.Result{}, s.late(ctx, ErrTooFew)
+		return replica.Result{}, s.contextError(ctx, ErrTooFew)
 	}
 	s.do(func(now time.Time) {
 		<-s.queue
@@ -177,7 +176,7 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 			answer <- replica.Result{Err: ErrTooFew}
 			return
 		}
-		s.waiting[req.ID] = answer
+		s.pending[req.ID] = answer
 		s.machine.Do(now, req)
 	})
 	select {
@@ -188,13 +187,13 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 	case <-ctx.Done():
 	}
 	if !taken.Load() { // the node has yet to join, or the goroutine is busy
-		return replica.Result{}, s.late(ctx, ErrTooFew)
+		return replica.Result{}, s.contextError(ctx, ErrTooFew)
 	}
 	s.do(func(now time.Time) { s.machine.Expire(now, req.ID) })
 	select {
 	case res := <-answer: // it knows whether anything was written
 		if res.Err != nil {
-			return res, s.late(ctx, errorOf(res))
+			return res, s.contextError(ctx, errorOf(res))
 		}
 		return res, nil
 	case <-s.Quit:
@@ -202,12 +201,12 @@ func (s *service) ask(ctx context.Context, req replica.Request) (replica.Result,
 	case <-time.After(expireGrace):
 	}
 	if req.Write != nil {
-		return replica.Result{}, s.late(ctx, ErrUnknownOutcome)
+		return replica.Result{}, s.contextError(ctx, ErrUnknownOutcome)
 	}
-	return replica.Result{}, s.late(ctx, ErrTooFew)
+	return replica.Result{}, s.contextError(ctx, ErrTooFew)
 }
 
-// withReason tells for what a ring that is not formed waits, and that this node's own copies are out.
+// withReason adds to an error that the ring is not formed yet, or that this node's store has failed.
 func (s *service) withReason(err error) error {
 	if !errors.Is(err, ErrTooFew) && !errors.Is(err, ErrUnknownOutcome) {
 		return err
@@ -221,8 +220,8 @@ func (s *service) withReason(err error) error {
 	return err
 }
 
-// late is the error of a call that has ended with its context.
-func (s *service) late(ctx context.Context, err error) error {
+// contextError is the error of a call that has ended with its context.
+func (s *service) contextError(ctx context.Context, err error) error {
 	return fmt.Errorf("%w: %w", s.withReason(err), context.Cause(ctx))
 }
 

@@ -50,12 +50,12 @@ type role struct {
 	disk  *store.Memory // nil = in memory
 }
 
-// shape is the cluster of one story.
+// shape is the cluster of one scenario.
 type shape struct {
 	kit
 	rnd                   *rand.Rand
 	copies, zones, stored int
-	keep                  time.Duration // how long tombstones stay; 0 = longer than the story
+	keep                  time.Duration // how long tombstones stay; 0 = longer than the scenario
 	roles                 map[int]role  // of the nodes that run
 	apart                 *ledger       // what nodes write while they are cut off
 }

@@ -62,13 +62,13 @@ const (
 	warnFirst = 2 * time.Second
 )
 
-// publish lets others know the status, and logs for what the ring waits.
-func (s *service) publish() {
+// publishStatus lets others know the status, and logs for what the ring waits.
+func (s *service) publishStatus() {
 	now := s.Now()
-	if now.Sub(s.published) < publishEvery {
+	if now.Sub(s.publishedAt) < publishEvery {
 		return
 	}
-	s.published = now
+	s.publishedAt = now
 	m, st := s.machine.Status(), &Status{}
 	if s.givenUp {
 		m, st.Waiting = replica.Status{}, "the ring of this node was given up for that of the cluster: start the node again, with an empty store if it has one"
@@ -82,9 +82,9 @@ func (s *service) publish() {
 	switch before := s.status.Swap(st); {
 	case st.Waiting == "":
 	case before.Waiting == "":
-		s.warn = now.Add(warnFirst)
-	case !now.Before(s.warn):
+		s.nextWarnAt = now.Add(warnFirst)
+	case !now.Before(s.nextWarnAt):
 		s.Log.Warn("the ring waits", "why", st.Waiting)
-		s.warn = now.Add(time.Minute)
+		s.nextWarnAt = now.Add(time.Minute)
 	}
 }

@@ -79,7 +79,7 @@ func (t TableAt[M]) Put(ctx context.Context, key string, value M, opts ...WriteO
 	if req.Write.Value, err = encodeValue(key, value); err != nil {
 		return err
 	}
-	_, err = t.service.ask(ctx, req)
+	_, err = t.service.call(ctx, req)
 	return err
 }
 
@@ -114,7 +114,7 @@ func (t TableAt[M]) Delete(ctx context.Context, key string, opts ...WriteOption)
 		return err
 	}
 	req.Write.Deleted, req.Write.Expires = true, 0
-	_, err = t.service.ask(ctx, req)
+	_, err = t.service.call(ctx, req)
 	return err
 }
 
@@ -183,7 +183,7 @@ func (t TableAt[M]) Get(ctx context.Context, key string, opts ...ReadOption) (va
 	if err := errors.Join(o.level.check(false), t.check(key, &o)); err != nil {
 		return value, false, err
 	}
-	res, err := t.service.ask(ctx, replica.Request{
+	res, err := t.service.call(ctx, replica.Request{
 		Level: replica.Level(o.level), List: listOf(&ringpb.Entry{Table: t.table.name, Partition: []byte(o.partition), Key: []byte(key)}),
 	})
 	if err != nil || len(res.Entries) == 0 {
@@ -201,8 +201,8 @@ func listOf(key *ringpb.Entry) *ringpb.List {
 
 func (t Table[M]) decode(e *ringpb.Entry) (value M, err error) {
 	if e.Merged != nil {
-		versions := alive(e)
-		if len(versions) == 0 { // that was a moment ago
+		versions := liveVersions(e)
+		if len(versions) == 0 { // the last one expired after the read
 			versions = e.Merged.Versions
 		}
 		return t.decodeMerged(e, versions)

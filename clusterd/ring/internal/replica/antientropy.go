@@ -15,54 +15,54 @@ import (
 // maxPulls bounds how many ranges a store fetches at a time.
 const maxPulls = 32
 
-// maxRoundTrip is how long an answer to a pull counts as having taken, at most.
+// maxRoundTrip caps the round-trip samples that pulls contribute.
 const maxRoundTrip = 20 * time.Second
 
 // pull is one range being fetched from one store.
 type pull struct {
-	from    string
-	left    bool // from a store that has lost the range
-	sums    *ringpb.Sums
-	next    int    // leaf
-	place   string // where to go on in it; empty or before the leaf = at its start
-	until   string // where the next question ends at the latest; empty or before the leaf = at its end
-	asked   []*ringpb.Leaf
-	id      uint64 // of the question: a late answer to another one says nothing
-	expires time.Time
+	from     string
+	handOff  bool // from a store that has lost the range
+	sums     *ringpb.Sums
+	nextLeaf int
+	place    string // where to resume in that leaf; empty or before the leaf = at its start
+	until    string // upper bound of the next Fetch; empty or before the leaf = its end
+	inflight []*ringpb.Leaf
+	id       uint64 // of the Fetch in flight; replies to earlier ones are ignored
+	expires  time.Time
 }
 
-// compare sends one other copy of each range the sum of what is held here.
-func (m *Machine) compare() {
+// sendCompares sends one other copy of each range the sum of what is held here.
+func (m *Machine) sendCompares() {
 	to := map[string]*ringpb.Compare{}
 	for _, r := range m.ranges {
 		for _, c := range r.copies() {
-			if m.handsOff(r) && !r.taken[c] {
+			if m.needsHandOff(r) && !r.handOffAcks[c] {
 				m.send(c, r, &ringpb.Packet_Leftover{Leftover: &ringpb.Leftover{}})
 			}
 		}
 		if !m.serves(r) || len(r.copies()) < 2 || m.cfg.off.repair {
 			continue
 		}
-		r.turn++
-		peer := r.copies()[r.turn%len(r.copies())]
+		r.peerCursor++
+		peer := r.copies()[r.peerCursor%len(r.copies())]
 		if peer == m.cfg.Self {
-			r.turn++
-			peer = r.copies()[r.turn%len(r.copies())]
+			r.peerCursor++
+			peer = r.copies()[r.peerCursor%len(r.copies())]
 		}
 		if to[peer] == nil {
 			to[peer] = &ringpb.Compare{}
 		}
-		addTo(to[peer], r)
+		addToCompare(to[peer], r)
 	}
 	for _, n := range m.view.Members {
 		if c := to[n.Store]; c != nil {
-			m.post(&ringpb.Packet{To: n.Store}, &ringpb.Packet_Compare{Compare: c})
+			m.sendPacket(&ringpb.Packet{To: n.Store}, &ringpb.Packet_Compare{Compare: c})
 		}
 	}
 }
 
-// hearCompare answers with the sums of those ranges that differ.
-func (m *Machine) hearCompare(p *ringpb.Packet, c *ringpb.Compare) error {
+// handleCompare answers with the sums of those ranges that differ.
+func (m *Machine) handleCompare(p *ringpb.Packet, c *ringpb.Compare) error {
 	if len(c.Ranges) != len(c.Phases) || len(c.Ranges) != len(c.Sums) {
 		return ErrMalformed
 	}
@@ -81,8 +81,8 @@ func (m *Machine) hearCompare(p *ringpb.Packet, c *ringpb.Compare) error {
 	return nil
 }
 
-// sharesSums reports whether a store with another sum is told what is here. A new copy must
-// not be filled from a damaged one, but two damaged copies may need each other.
+// sharesSums reports whether a Compare is answered with the leaf sums. A new copy must not be filled
+// from a damaged one, but two damaged copies may need each other.
 func (m *Machine) sharesSums(r *keyRange, purpose ringpb.Purpose, sum uint64) bool {
 	switch purpose {
 	case ringpb.Purpose_REPAIR:
@@ -103,15 +103,15 @@ func (m *Machine) sums(r *keyRange) *ringpb.Sums {
 	return s
 }
 
-// fill asks the copies of the phase before for all that they have, until enough of them
-// have answered: then this one has whatever any of their majorities had.
+// fill pulls each unfilled range from the copies of the previous phase. It uses enough sources to
+// intersect every majority of that phase.
 func (m *Machine) fill() {
 	asked := 0
 	for _, r := range m.ranges {
 		if r.pull != nil && !m.now.Before(r.pull.expires) {
 			m.endPull(r)
 		}
-		if r.pull != nil || !m.needsFill(r) || r.reads(toRecount) || m.pulls+asked >= maxPulls || m.now.Before(r.askAgain) {
+		if r.pull != nil || !m.needsFill(r) || r.isScanning(scanRecount) || m.pulls+asked >= maxPulls || m.now.Before(r.nextFillAt) {
 			continue
 		}
 		if m.finishFill(r) {
@@ -123,22 +123,22 @@ func (m *Machine) fill() {
 			purpose = ringpb.Purpose_REFILL
 		}
 		for range stores {
-			r.turn++
-			peer := stores[r.turn%len(stores)]
-			if _, member := m.members[peer]; member && !r.sources[peer] {
-				m.askSums(r, peer, purpose)
+			r.peerCursor++
+			peer := stores[r.peerCursor%len(stores)]
+			if _, member := m.members[peer]; member && !r.filledFrom[peer] {
+				m.requestSums(r, peer, purpose)
 				asked++
-				r.askAgain = m.now.Add(resendAfter)
+				r.nextFillAt = m.now.Add(resendAfter)
 				break
 			}
 		}
 	}
 }
 
-// askSums has a store answer with its sums of a range, even if they are the same.
-func (m *Machine) askSums(r *keyRange, peer string, purpose ringpb.Purpose) {
+// requestSums has a store answer with its sums of a range, even if they are the same.
+func (m *Machine) requestSums(r *keyRange, peer string, purpose ringpb.Purpose) {
 	c := &ringpb.Compare{Purpose: purpose}
-	addTo(c, r)
+	addToCompare(c, r)
 	m.send(peer, r, &ringpb.Packet_Compare{Compare: c})
 }
 
@@ -147,14 +147,14 @@ func (m *Machine) needsFill(r *keyRange) bool {
 	return (r.state.Filled < r.phase() || r.state.Damaged) && m.isCopy(r)
 }
 
-// finishFill ends the filling of a range once enough copies of the phase before have been
-// copied from. This one counts if it was among them: it takes no more writes of theirs. What
-// these copies had promised lies before their clocks, and holds here, too.
+// finishFill marks a range as filled once enough sources were pulled. This store counts if it was a
+// copy in the previous phase, since it accepts no more writes of that phase. The sources' Paxos
+// promises are below their clocks, so this copy promises everything up to its own clock.
 func (m *Machine) finishFill(r *keyRange) bool {
 	stores, need := m.sourcesOf(r)
 	have := 0
 	for _, s := range stores {
-		if r.sources[s] {
+		if r.filledFrom[s] {
 			have++
 		}
 	}
@@ -162,26 +162,26 @@ func (m *Machine) finishFill(r *keyRange) bool {
 		return false
 	}
 	r.promisedUpTo = max(r.promisedUpTo, m.clock)
-	m.change(r, func(s *ringpb.State) {
+	m.updateState(r, func(s *ringpb.State) {
 		s.Filled, s.Damaged, s.Pledged = r.phase(), false, max(s.Pledged, r.promisedUpTo)
 	})
 	m.tableDue = true
 	return true
 }
 
-func (m *Machine) beginPull(r *keyRange, p *ringpb.Packet, s *ringpb.Sums) error {
+func (m *Machine) handleSums(r *keyRange, p *ringpb.Packet, s *ringpb.Sums) error {
 	if len(s.Leaves) != leaves {
 		return ErrMalformed
 	}
 	m.observe(s.Clock)
-	if r.pull != nil || r.reads(toRecount) || m.pulls >= maxPulls || !m.isCopy(r) {
+	if r.pull != nil || r.isScanning(scanRecount) || m.pulls >= maxPulls || !m.isCopy(r) {
 		return nil
 	}
 	known := slices.Contains(r.copies(), p.From) || r.state.Filled < r.phase() && slices.Contains(r.state.Copies.Before, p.From)
 	if !known && r.state.Damaged {
 		return nil // it would take in what was deleted while that store was away
 	}
-	r.pull = &pull{from: p.From, left: !known, sums: s}
+	r.pull = &pull{from: p.From, handOff: !known, sums: s}
 	m.pulls++
 	m.fetchNext(r)
 	return nil
@@ -197,8 +197,8 @@ func (m *Machine) endPull(r *keyRange) {
 // fetchLeaves is how many leaves are asked for at a time.
 const fetchLeaves = 16
 
-// fetchBytes is about how much of its own entries a store reads for one question. A partition is
-// in one leaf, whatever its size, so a question may end within a leaf, and the next one goes on there.
+// fetchBytes is about how much of its own entries a store reads for one Fetch. A partition of any
+// size is in one leaf, so a Fetch may end within a leaf, and the next one resumes there.
 const fetchBytes = 1 << 20
 
 // fetchNext asks for the next leaves that differ. A damaged copy asks for all: the sums may be older
@@ -206,48 +206,48 @@ const fetchBytes = 1 << 20
 func (m *Machine) fetchNext(r *keyRange) {
 	pl, q, size := r.pull, &ringpb.Fetch{}, 0
 	pl.id = m.rtt.Ask(m.now)
-	for ; pl.next < leaves && len(q.Leaves) < fetchLeaves; pl.next++ {
-		if r.leafSum(pl.next) == pl.sums.Leaves[pl.next] && !r.state.Damaged && !m.cfg.off.exact {
+	for ; pl.nextLeaf < leaves && len(q.Leaves) < fetchLeaves; pl.nextLeaf++ {
+		if r.leafSum(pl.nextLeaf) == pl.sums.Leaves[pl.nextLeaf] && !r.state.Damaged && !m.cfg.off.exact {
 			continue
 		}
-		have := &ringpb.Leaf{Leaf: uint32(pl.next)}
-		if pl.place > r.leafPlace(pl.next) {
+		have := &ringpb.Leaf{Leaf: uint32(pl.nextLeaf)}
+		if pl.place > r.leafPlace(pl.nextLeaf) {
 			have.From = []byte(pl.place)
 		}
-		if pl.until > r.leafPlace(pl.next) {
+		if pl.until > r.leafPlace(pl.nextLeaf) {
 			have.To = []byte(pl.until)
 		}
-		for place, e := range r.piece(pl.next, have.From, have.To) {
+		for place, e := range r.leafEntries(pl.nextLeaf, have.From, have.To) {
 			if size >= fetchBytes {
 				have.To = []byte(place)
 				break
 			}
 			size += proto.Size(e) + rowBytes
 			have.Keys, have.Sums = append(have.Keys, hashOf(place)), append(have.Sums, sumOf(e))
-			have.Stamps, have.Times = append(have.Stamps, e.Time), append(have.Times, when(e))
+			have.Stamps, have.Times = append(have.Stamps, e.Time), append(have.Times, writeTime(e))
 		}
 		q.Leaves = append(q.Leaves, have)
 		if pl.place = string(have.To); pl.place != "" {
 			break
 		}
 	}
-	if pl.asked = q.Leaves; len(q.Leaves) == 0 {
-		m.pulled(r)
+	if pl.inflight = q.Leaves; len(q.Leaves) == 0 {
+		m.finishPull(r)
 		return
 	}
 	pl.expires = m.now.Add(m.rtt.Timeout(m.now, 2*resendAfter))
-	m.post(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.phase(), Id: pl.id, Round: uint32(m.node)}, &ringpb.Packet_Fetch{Fetch: q})
+	m.sendPacket(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.phase(), Id: pl.id, Round: uint32(m.node)}, &ringpb.Packet_Fetch{Fetch: q})
 }
 
-// fetch answers with what the other store lacks, and with what it has although it was
-// deleted everywhere.
-func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
+// handleFetch replies with the entries that the peer lacks, and with the keys that the peer still has
+// although their tombstones were purged.
+func (m *Machine) handleFetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 	out, size := &ringpb.Found{}, 0
 	for _, l := range q.Leaves {
 		if l.Leaf >= leaves || len(l.Keys) != len(l.Times) || len(l.Keys) != len(l.Sums) || len(l.Keys) != len(l.Stamps) {
 			return ErrMalformed
 		}
-		if size >= maxAnswer {
+		if size >= maxReplyBytes {
 			break
 		}
 		theirs := map[uint64]int{}
@@ -255,7 +255,7 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 			theirs[k] = i
 		}
 		whole, sum := true, uint64(0)
-		for place, e := range r.piece(int(l.Leaf), l.From, l.To) {
+		for place, e := range r.leafEntries(int(l.Leaf), l.From, l.To) {
 			sum += mix(hashOf(place), sumOf(e))
 			i, has := theirs[hashOf(place)]
 			delete(theirs, hashOf(place))
@@ -263,7 +263,7 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 			if older || has && l.Sums[i] == sumOf(e) {
 				continue
 			}
-			if size >= maxAnswer {
+			if size >= maxReplyBytes {
 				whole = false
 				break
 			}
@@ -289,22 +289,22 @@ func (m *Machine) fetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
 	}
 	slices.Sort(out.Gone)
 	out.Damaged = r.state.Damaged
-	m.answer(p, r, &ringpb.Packet_Found{Found: out})
+	m.sendReply(p, r, &ringpb.Packet_Found{Found: out})
 	return nil
 }
 
-// found takes in what another store had.
-func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
+// handleFound merges the reply to a Fetch and continues the pull.
+func (m *Machine) handleFound(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 	m.rtt.Answered(m.now, p.Id, maxRoundTrip)
 	pl := r.pull
-	if pl == nil || pl.from != p.From || pl.id != p.Id || p.Round != uint32(m.node) || int(f.Leaves) > len(pl.asked) {
+	if pl == nil || pl.from != p.From || pl.id != p.Id || p.Round != uint32(m.node) || int(f.Leaves) > len(pl.inflight) {
 		return nil
 	}
 	if f.Damaged && r.state.Filled < r.phase() && !m.onlySource(r) {
 		m.endPull(r) // with its low watermark, what it lacks would count as deleted
 		return nil
 	}
-	whole := !pl.left && !f.Damaged // it has all that was not deleted up to its low watermark
+	whole := !pl.handOff && !f.Damaged // it has all that was not deleted up to its low watermark
 	before := r.sum
 	for _, e := range f.Entries {
 		if !m.valid(r, e) {
@@ -312,17 +312,17 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 			return ErrMalformed
 		}
 		place := placeOf(e)
-		if old := r.rows.get(place); whole && old != nil && when(old) <= pl.sums.Floor {
+		if old := r.rows.get(place); whole && old != nil && writeTime(old) <= pl.sums.Floor {
 			m.set(r, place, old, e) // the key may have been deleted in between
 		}
 		m.merge(r, e)
 	}
 	if whole {
-		m.dropGone(r, pl, f.Gone)
+		m.dropPurged(r, pl, f.Gone)
 	}
-	if int(f.Leaves) < len(pl.asked) {
-		rest := pl.asked[f.Leaves] // it did not fit
-		pl.next, pl.place = int(rest.Leaf), string(rest.From)
+	if int(f.Leaves) < len(pl.inflight) {
+		rest := pl.inflight[f.Leaves] // it did not fit
+		pl.nextLeaf, pl.place = int(rest.Leaf), string(rest.From)
 	}
 	if pl.until = ""; f.Leaves == 0 && len(f.Entries) > 0 && r.sum == before {
 		// All was refused, so the same question would get the same answer. One that ends behind these entries fits.
@@ -332,15 +332,15 @@ func (m *Machine) found(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
 	return nil
 }
 
-// dropGone forgets what was deleted on all copies while this one was away.
-func (m *Machine) dropGone(r *keyRange, pl *pull, gone []uint64) {
+// dropPurged forgets what was deleted on all copies while this one was away.
+func (m *Machine) dropPurged(r *keyRange, pl *pull, gone []uint64) {
 	if len(gone) == 0 {
 		return
 	}
 	var rows []row
-	for _, l := range pl.asked {
-		for place, e := range r.piece(int(l.Leaf), l.From, l.To) {
-			if _, found := slices.BinarySearch(gone, hashOf(place)); found && when(e) <= pl.sums.Floor {
+	for _, l := range pl.inflight {
+		for place, e := range r.leafEntries(int(l.Leaf), l.From, l.To) {
+			if _, found := slices.BinarySearch(gone, hashOf(place)); found && writeTime(e) <= pl.sums.Floor {
 				rows = append(rows, row{place, e})
 			}
 		}
@@ -350,29 +350,28 @@ func (m *Machine) dropGone(r *keyRange, pl *pull, gone []uint64) {
 	}
 }
 
-// pulled ends a pull that has brought everything.
-func (m *Machine) pulled(r *keyRange) {
+// finishPull ends a pull that has fetched all differing leaves.
+func (m *Machine) finishPull(r *keyRange) {
 	pl := r.pull
 	m.endPull(r)
-	if pl.left {
+	if pl.handOff {
 		m.send(pl.from, r, &ringpb.Packet_Taken{Taken: &ringpb.Taken{Sum: pl.sums.Sum}})
 		return
 	}
 	if pl.sums.Floor > r.state.Floor || pl.sums.Closed > r.state.Closed {
-		m.change(r, func(s *ringpb.State) {
+		m.updateState(r, func(s *ringpb.State) {
 			s.Floor, s.Closed = max(s.Floor, pl.sums.Floor), max(s.Closed, pl.sums.Closed)
 		})
 	}
 	if m.needsFill(r) {
-		if r.sources == nil {
-			r.sources = map[string]bool{}
+		if r.filledFrom == nil {
+			r.filledFrom = map[string]bool{}
 		}
-		r.sources[pl.from], r.askAgain = true, m.now // the next one is asked at once: a node may wait to leave
+		r.filledFrom[pl.from], r.nextFillAt = true, m.now // the next one is asked at once: a node may wait to leave
 		m.finishFill(r)
 	}
 }
 
-// addTo names a range in a comparison.
-func addTo(c *ringpb.Compare, r *keyRange) {
+func addToCompare(c *ringpb.Compare, r *keyRange) {
 	c.Ranges, c.Phases, c.Sums = append(c.Ranges, uint32(r.id)), append(c.Phases, r.phase()), append(c.Sums, r.sum)
 }

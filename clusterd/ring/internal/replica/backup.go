@@ -39,7 +39,7 @@ func (b *Backup) Merge(place string, entries []*ringpb.Entry) (merged *ringpb.En
 	var ahead *ringpb.Entry
 	for i, e := range entries {
 		switch s := b.stores[i].rangeOf(place).state; {
-		case e == nil || when(e) <= proven && (s.Floor < proven || s.Damaged):
+		case e == nil || writeTime(e) <= proven && (s.Floor < proven || s.Damaged):
 		case s.Floor > proven:
 			ahead = join(ahead, e, floor)
 		default:
@@ -54,30 +54,30 @@ func (b *Backup) Merge(place string, entries []*ringpb.Entry) (merged *ringpb.En
 func (b *Backup) Gaps() (lost, uncertain int) {
 	for id := range b.stores[0].ranges {
 		switch {
-		case !slices.ContainsFunc(b.stores, func(m *Machine) bool { return m.hadAll(m.ranges[id]) }):
+		case !slices.ContainsFunc(b.stores, func(m *Machine) bool { return m.wasFilled(m.ranges[id]) }):
 			lost++
-		case !b.certain(id):
+		case !b.hasQuorumWrites(id):
 			uncertain++
 		}
 	}
 	return lost, uncertain
 }
 
-// hadAll reports whether this store is a copy that was filled, in this phase or in the one before.
-func (m *Machine) hadAll(r *keyRange) bool {
+// wasFilled reports whether this store is a copy that was filled, in this phase or in the one before.
+func (m *Machine) wasFilled(r *keyRange) bool {
 	return m.isCopy(r) && r.state.Filled > 0 && r.state.Filled+1 >= r.phase()
 }
 
-// certain reports whether the stores have every write of a majority. A filled copy has those of
-// earlier phases, and half the copies of a phase have those of that one.
-func (b *Backup) certain(id int) bool {
+// hasQuorumWrites reports whether the stores have every write that a majority acknowledged. A filled
+// copy has the writes of earlier phases. Half the copies of a phase have the writes of that phase.
+func (b *Backup) hasQuorumWrites(id int) bool {
 	newest, filled, sound := &ringpb.Copies{}, uint64(0), map[string]bool{}
 	for _, m := range b.stores {
 		r := m.ranges[id]
 		if r.phase() > newest.Phase {
 			newest = r.state.Copies
 		}
-		if !r.state.Damaged && m.hadAll(r) {
+		if !r.state.Damaged && m.wasFilled(r) {
 			sound[m.cfg.Self], filled = true, max(filled, r.state.Filled)
 		}
 	}
@@ -103,7 +103,7 @@ func (b *Backup) Form(stores []*Machine) {
 		id.Stores = append(id.Stores, m.cfg.Self)
 	}
 	for _, m := range stores {
-		m.holdIdentity(id)
+		m.setIdentity(id)
 	}
 }
 

@@ -32,11 +32,11 @@ func (b *Backup) restored(key string) (e *ringpb.Entry, certain bool) {
 	for _, m := range b.stores {
 		entries = append(entries, m.rangeOf(at).rows.get(at))
 	}
-	return b.Merge(at, entries), b.certain(b.stores[0].rangeOf(at).id)
+	return b.Merge(at, entries), b.hasQuorumWrites(b.stores[0].rangeOf(at).id)
 }
 
 // backups copies some of the disks each second, each at another moment. A range that is called
-// certain must be as good as a read at Quorum from before the first copy. rng leaves the story as it is.
+// certain must be as good as a read at Quorum from before the first copy. rng leaves the scenario as it is.
 func (w *world) backups(rng *rand.Rand) {
 	w.after(time.Second, func() { w.backups(rng) })
 	begun, log, takes := w.now, w.log, 30*time.Second>>rng.IntN(10)
@@ -116,7 +116,7 @@ func TestBackupWithALateDamagedCopy(t *testing.T) {
 	}
 }
 
-// TestGapsWhileARangeMoves: random stories seldom copy a store at these moments.
+// TestGapsWhileARangeMoves: random scenarios seldom copy a store at these moments.
 func TestGapsWhileARangeMoves(t *testing.T) {
 	copies := func(phase uint64, before, stores string) *ringpb.Copies {
 		return &ringpb.Copies{Phase: phase, Before: strings.Fields(before), Stores: strings.Fields(stores)}

@@ -7,10 +7,10 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// A conditional write is a Paxos round about one key, as in Rystsov's CASPaxos: most copies
-// promise to take nothing with a lower ballot, and tell what they have; what follows from the
-// newest of it is written with that ballot. Both happen in one phase of the range. The ballot
-// is the stamp of what is written, so copies repair each other as always.
+// A conditional write is a Paxos round for one key, as in Rystsov's CASPaxos. A majority promises to
+// refuse lower ballots and returns its values. The new value is derived from the newest of them and
+// written with that ballot. Both steps happen in one phase of the range. The ballot is the stamp of
+// the entry, so ordinary repair applies.
 
 // Ballot is what a conditional write got from the read before it.
 type Ballot struct {
@@ -18,7 +18,7 @@ type Ballot struct {
 	Phase uint64
 }
 
-// promise is to take no conditional write with a lower ballot.
+// promise is a copy's promise to refuse conditional writes with a lower ballot.
 type promise struct {
 	ballot *ringpb.Stamp
 	// before is the time of the highest earlier ballot. If that is above the entry, its write may be under
@@ -29,13 +29,13 @@ type promise struct {
 // maxBallots is how many keys of a range have a ballot of their own.
 const maxBallots = 512
 
-// promiseAhead is how far ahead a copy stores that it has made promises: so it seldom has to.
+// promiseAhead is how far the stored bound on promises runs ahead, so that few promises need a write.
 const promiseAhead = time.Second
 
 // promiseBallot promises to take no lower ballot for a key, unless it has promised more already.
 func (m *Machine) promiseBallot(r *keyRange, place string, b *ringpb.Stamp) bool {
 	m.observe(b.Time)
-	if !m.accepts(r, place, r.rows.get(place), b) {
+	if !m.acceptsBallot(r, place, r.rows.get(place), b) {
 		return false
 	}
 	if len(r.ballots) >= maxBallots {
@@ -54,69 +54,68 @@ func (m *Machine) promiseBallot(r *keyRange, place string, b *ringpb.Stamp) bool
 		r.ballots[place] = promise{b, max(last, r.promisedUpTo)}
 	}
 	if b.Time > r.state.Pledged {
-		m.change(r, func(s *ringpb.State) { s.Pledged = b.Time + int64(promiseAhead) })
+		m.updateState(r, func(s *ringpb.State) { s.Pledged = b.Time + int64(promiseAhead) })
 	}
 	return true
 }
 
-// accepts reports whether a ballot is high enough for a key. Of two ballots with the same time the
+// acceptsBallot reports whether a ballot is high enough for a key. Of two ballots with the same time the
 // second one is not: entries of one time are ordered by their values, not by who wrote them.
-func (m *Machine) accepts(r *keyRange, place string, held *ringpb.Entry, b *ringpb.Stamp) bool {
+func (m *Machine) acceptsBallot(r *keyRange, place string, held *ringpb.Entry, b *ringpb.Stamp) bool {
 	reaches := func(time int64, node uint64) bool { return b.Time > time || b.Time == time && b.Node == node }
 	last := r.ballots[place].ballot
 	promised := b.Time > r.promisedUpTo && reaches(last.GetTime(), last.GetNode())
 	return reaches(held.GetTime(), held.GetNode()) && (promised || m.cfg.off.pledge)
 }
 
-// prepared hears the promises of copies.
-func (m *Machine) prepared(op *operation) {
-	need, have := m.tally(op.Level, op.r, func(c string) bool { a := op.answers[c]; return a != nil && !a.listed.Refused })
-	_, refused := m.tally(op.Level, op.r, func(c string) bool { a := op.answers[c]; return a != nil && a.listed.Refused })
+// tallyPromises finishes the prepare step once a quorum has promised, or refusals prevent that.
+func (m *Machine) tallyPromises(op *operation) {
+	need, have := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && !a.listed.Refused })
+	_, refused := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && a.listed.Refused })
 	switch {
 	case have >= need:
 		res := Result{Ballot: Ballot{op.List.Ballot, op.phase}}
-		for c, a := range op.answers { // order: the newest is the same in any
+		for c, a := range op.replies { // order: the newest is the same in any
 			if a.listed.Refused {
-				delete(op.answers, c)
+				delete(op.replies, c)
 			}
 		}
 		var newest *ringpb.Entry
-		if best, _ := op.union(); len(best) > 0 {
+		if best, _ := op.mergeReplies(); len(best) > 0 {
 			newest = best[0].entry
 			res.Entries = []*ringpb.Entry{newest}
 		}
 		_, alike := m.tally(op.Level, op.r, func(c string) bool {
-			a := op.answers[c]
+			a := op.replies[c]
 			return a != nil && (!a.listed.Late || m.cfg.off.late) && sumOf(a.rows[string(op.List.From)]) == sumOf(newest)
 		})
 		res.Alike = alike >= need
-		m.end(op, res)
-	case refused > len(op.r.copies())-need, refused > 0 && m.heardAll(op):
-		m.end(op, Result{Err: ErrAgain})
+		m.finishOp(op, res)
+	case refused > len(op.r.copies())-need, refused > 0 && m.allReachableReplied(op):
+		m.finishOp(op, Result{Err: ErrAgain})
 	}
 }
 
-// decided hears whether copies have taken a conditional write. If too many had promised more,
-// it is over once all reachable ones have answered: the few that took it may still be found by others.
-func (m *Machine) decided(op *operation) {
-	need, taken := m.tally(op.Level, op.r, func(c string) bool { a := op.answers[c]; return a != nil && !a.written.Refused })
+// tallyAccepts finishes a conditional write once a quorum has accepted it. A preempted write ends
+// when all reachable copies have replied. Later reads may still find it on the copies that accepted.
+func (m *Machine) tallyAccepts(op *operation) {
+	need, taken := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && !a.written.Refused })
 	switch {
 	case taken >= need:
-		m.end(op, Result{})
-	case op.preempted() && m.heardAll(op):
-		m.end(op, Result{Err: ErrAgain})
+		m.finishOp(op, Result{})
+	case op.preempted() && m.allReachableReplied(op):
+		m.finishOp(op, Result{Err: ErrAgain})
 	}
 }
 
-// heardAll reports whether all copies that can be reached have answered.
-func (m *Machine) heardAll(op *operation) bool {
-	return !slices.ContainsFunc(op.r.copies(), func(c string) bool { return op.answers[c] == nil && m.reaches(c) })
+func (m *Machine) allReachableReplied(op *operation) bool {
+	return !slices.ContainsFunc(op.r.copies(), func(c string) bool { return op.replies[c] == nil && m.isReachable(c) })
 }
 
 // preempted reports whether a copy has refused the ballot of a request. To begin again with a
 // higher one is always safe, so such a request does not wait long for copies that are silent.
 func (op *operation) preempted() bool {
-	for _, a := range op.answers { // order: one is enough
+	for _, a := range op.replies { // order: one is enough
 		if a.listed.GetRefused() || op.Ballot.Stamp != nil && a.written.Refused {
 			return true
 		}

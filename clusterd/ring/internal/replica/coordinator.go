@@ -60,13 +60,13 @@ type operation struct {
 	r         *keyRange
 	phase     uint64
 	round     uint32
-	sent      bool // something was
-	repeats   int
-	again     time.Time
-	answers   map[string]*reply
+	sent      bool // the request was sent at least once
+	resends   int
+	resendAt  time.Time
+	replies   map[string]*reply
 	digests   map[string]*ringpb.Listed // answers without their entries, which are large
-	fetching  bool                      // a copy is asked for these
-	repairing bool                      // copies are given what they lack
+	fetching  bool                      // a copy was asked for the entries behind a digest
+	repairing bool                      // read repair is in progress
 	restamped bool
 }
 
@@ -81,11 +81,11 @@ func (op *operation) size() int {
 
 // reply is what a copy has answered.
 type reply struct {
-	written *ringpb.Written
-	listed  *ringpb.Listed           // with all entries
-	rows    map[string]*ringpb.Entry // these by place, and what the copy was given since
-	lacks   []row
-	given   []row // on their way
+	written         *ringpb.Written
+	listed          *ringpb.Listed           // with all entries
+	rows            map[string]*ringpb.Entry // the listed entries and acknowledged repairs, by place
+	missing         []row
+	repairsInflight []row
 }
 
 // Do begins a request. The answer is among the results, perhaps at once.
@@ -101,8 +101,8 @@ func (m *Machine) Do(now time.Time, req Request) {
 		l := req.List
 		op.List = &ringpb.List{Table: l.Table, From: l.From, To: l.To, Limit: l.Limit, Ballot: &ringpb.Stamp{Time: m.stamp(), Node: m.node}}
 	}
-	m.await(op)
-	m.begin(op)
+	m.trackOp(op)
+	m.startOp(op)
 	m.deliverLocal()
 }
 
@@ -110,7 +110,7 @@ func (m *Machine) Do(now time.Time, req Request) {
 func (m *Machine) Expire(now time.Time, id uint64) {
 	m.now = now
 	if op := m.ops[id]; op != nil {
-		m.expire(op)
+		m.expireOp(op)
 	}
 }
 
@@ -141,57 +141,56 @@ func (m *Machine) stamped(op *operation, above int64) *ringpb.Entry {
 	return e
 }
 
-// begin asks the copies of the range as they are now.
-func (m *Machine) begin(op *operation) {
-	op.phase, op.answers, op.repairing, op.restamped = op.r.phase(), map[string]*reply{}, false, false
+// startOp starts or restarts a request with the current copies of its range.
+func (m *Machine) startOp(op *operation) {
+	op.phase, op.replies, op.repairing, op.restamped = op.r.phase(), map[string]*reply{}, false, false
 	op.digests = map[string]*ringpb.Listed{}
 	op.round++
 	if op.phase == 0 {
-		op.again = m.now
+		op.resendAt = m.now
 		return // there is no ring yet
 	}
 	if b := op.Ballot; b.Stamp != nil && b.Phase != op.phase {
-		m.end(op, Result{Err: ErrAgain})
+		m.finishOp(op, Result{Err: ErrAgain})
 		return
 	}
-	need, have := m.tally(op.Level, op.r, m.reaches)
+	need, have := m.tally(op.Level, op.r, m.isReachable)
 	if have < need && (op.Write == nil || !op.sent) && !m.cfg.off.count {
 		switch {
-		case m.now.Before(m.learnedBy):
-			op.again = m.now // there may be others by now
-		case op.Write != nil && op.Level == Any && !m.diskOut():
+		case m.now.Before(m.copiesKnownAt):
+			op.resendAt = m.now // the known set of copies may be stale
+		case op.Write != nil && op.Level == Any && !m.diskDown():
 			m.storeHint(op)
 		default:
-			m.end(op, Result{Err: ErrTooFew, Short: Short{need, have, false}})
+			m.finishOp(op, Result{Err: ErrTooFew, Short: Short{need, have, false}})
 		}
 		return
 	}
-	m.ask(op)
+	m.sendOp(op)
 }
 
-func (m *Machine) reaches(store string) bool {
+func (m *Machine) isReachable(store string) bool {
 	return m.members[store].Reachable || store == m.cfg.Self
 }
 
-// ask sends the request to those copies that have not answered yet, and gives others what
-// they lack.
-func (m *Machine) ask(op *operation) {
+// sendOp sends the request to the copies that have not replied, and read repairs to those that have.
+func (m *Machine) sendOp(op *operation) {
 	op.sent, op.fetching = true, false
-	op.again = m.now.Add(resendAfter<<min(op.repeats, maxDoublings) + min(time.Duration(m.writing)*slowLink, maxQueued))
+	op.resendAt = m.now.Add(resendAfter<<min(op.resends, maxDoublings) + min(time.Duration(m.inflightBytes)*slowLink, maxQueued))
 	for _, c := range op.r.copies() {
 		p := &ringpb.Packet{To: c, Range: uint32(op.r.id), Phase: op.phase, Id: op.ID, Round: op.round}
-		switch a := op.answers[c]; {
+		switch a := op.replies[c]; {
 		case a != nil:
-			if len(a.given) == 0 {
-				a.given = a.lacks
+			if len(a.repairsInflight) == 0 {
+				a.repairsInflight = a.missing
 			}
-			if len(a.given) > 0 {
-				m.post(p, &ringpb.Packet_Mend{Mend: repairOf(a.given)})
+			if len(a.repairsInflight) > 0 {
+				m.sendPacket(p, &ringpb.Packet_Mend{Mend: repairOf(a.repairsInflight)})
 			}
 		case op.Write != nil:
-			m.post(p, &ringpb.Packet_Write{Write: &ringpb.Write{Entry: op.Write, Conditional: op.Ballot.Stamp != nil}})
+			m.sendPacket(p, &ringpb.Packet_Write{Write: &ringpb.Write{Entry: op.Write, Conditional: op.Ballot.Stamp != nil}})
 		default:
-			m.post(p, &ringpb.Packet_List{List: op.List})
+			m.sendPacket(p, &ringpb.Packet_List{List: op.List})
 		}
 	}
 }
@@ -205,11 +204,11 @@ func repairOf(rows []row) *ringpb.Mend {
 	return out
 }
 
-// resend looks after the requests that wait.
-func (m *Machine) resend() {
+// tickOps expires, restarts or resends the requests that are due.
+func (m *Machine) tickOps() {
 	var due []*operation
 	for _, op := range m.ops { // order: sorted below
-		if !m.now.Before(op.again) || op.phase != op.r.phase() || !m.now.Before(op.Deadline) {
+		if !m.now.Before(op.resendAt) || op.phase != op.r.phase() || !m.now.Before(op.Deadline) {
 			due = append(due, op)
 		}
 	}
@@ -217,58 +216,58 @@ func (m *Machine) resend() {
 	for _, op := range due {
 		switch {
 		case !m.now.Before(op.Deadline):
-			m.expire(op)
+			m.expireOp(op)
 		case op.phase != op.r.phase() || !op.sent:
-			m.begin(op)
+			m.startOp(op)
 		case op.preempted():
-			m.end(op, Result{Err: ErrAgain})
+			m.finishOp(op, Result{Err: ErrAgain})
 		default:
-			op.repeats++
-			m.ask(op)
+			op.resends++
+			m.sendOp(op)
 		}
 	}
 }
 
-func (m *Machine) expire(op *operation) {
-	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.answers[c] != nil })
+func (m *Machine) expireOp(op *operation) {
+	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.replies[c] != nil })
 	switch {
-	case op.Write != nil && op.Level == Any && op.phase > 0 && !m.diskOut():
+	case op.Write != nil && op.Level == Any && op.phase > 0 && !m.diskDown():
 		m.storeHint(op)
 	case op.Write != nil && op.sent:
-		m.end(op, Result{Err: ErrUnknownOutcome, Short: Short{need, have, true}})
+		m.finishOp(op, Result{Err: ErrUnknownOutcome, Short: Short{need, have, true}})
 	default:
-		m.end(op, Result{Err: ErrTooFew, Short: Short{need, have, op.sent}})
+		m.finishOp(op, Result{Err: ErrTooFew, Short: Short{need, have, op.sent}})
 	}
 }
 
-// storeHint ends a write at Any that reaches no copy. The coordinator has it like what a store keeps of
-// a range that it has lost: until all copies have taken it over.
+// storeHint finishes a write at Any that reaches no copy (hinted hand-off). The coordinator keeps the
+// entry, like those of a range that it has lost, until all copies have taken it over.
 func (m *Machine) storeHint(op *operation) {
 	op.sent = true
 	if !m.cfg.off.hint {
 		m.merge(op.r, op.Write)
 	}
-	if op.r.handed, op.r.taken = 0, nil; op.r.reads(toClear) {
-		op.r.pass = nil
+	if op.r.handedOffPhase, op.r.handOffAcks = 0, nil; op.r.isScanning(scanClear) {
+		op.r.scan = nil
 	}
-	m.end(op, Result{})
+	m.finishOp(op, Result{})
 }
 
-func (m *Machine) await(op *operation) {
+func (m *Machine) trackOp(op *operation) {
 	m.ops[op.ID] = op
-	m.writing += op.size()
+	m.inflightBytes += op.size()
 }
 
-func (m *Machine) end(op *operation, res Result) {
+func (m *Machine) finishOp(op *operation, res Result) {
 	res.ID = op.ID
 	delete(m.ops, op.ID)
-	m.writing -= op.size()
-	m.ending = append(m.ending, op)
+	m.inflightBytes -= op.size()
+	m.finished = append(m.finished, op)
 	m.out.Results = append(m.out.Results, res)
 }
 
-// waiting returns the request that a message answers, nil if it is over.
-func (m *Machine) waiting(p *ringpb.Packet) *operation {
+// pendingOp returns the request that a message answers, nil if it is over.
+func (m *Machine) pendingOp(p *ringpb.Packet) *operation {
 	op := m.ops[p.Id]
 	if op == nil || op.round != p.Round || op.phase != p.Phase && !m.cfg.off.phase || !slices.Contains(op.r.copies(), p.From) {
 		return nil
@@ -276,48 +275,48 @@ func (m *Machine) waiting(p *ringpb.Packet) *operation {
 	return op
 }
 
-// written hears what a copy has after a write. If copies had something newer, the write
-// would lose to what was there before: it is stamped again, above all that they had. Once
-// is enough, since whatever is newer after that came meanwhile.
-func (m *Machine) written(p *ringpb.Packet, w *ringpb.Written) {
+// handleWritten handles a copy's reply to a write. If a copy had a newer stamp, the write would lose
+// to an earlier one, so it is stamped again above all replies. Once is enough: anything newer after
+// that is a concurrent write.
+func (m *Machine) handleWritten(p *ringpb.Packet, w *ringpb.Written) {
 	m.observe(w.Clock)
-	op := m.waiting(p)
+	op := m.pendingOp(p)
 	if op == nil || op.Write == nil {
 		return
 	}
-	op.answers[p.From] = &reply{written: w}
+	op.replies[p.From] = &reply{written: w}
 	if op.Ballot.Stamp != nil {
-		m.decided(op)
+		m.tallyAccepts(op)
 		return
 	}
-	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.answers[c] != nil })
+	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.replies[c] != nil })
 	if have < need {
 		return
 	}
-	_, taken := m.tally(op.Level, op.r, func(c string) bool { a := op.answers[c]; return a != nil && !a.written.Refused })
-	late, above := op.late()
+	_, taken := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && !a.written.Refused })
+	late, above := op.superseded()
 	switch {
 	case late && op.Write.Merged != nil:
 		res := Result{Err: ErrAgain}
-		for _, a := range op.answers { // order: the newest is the same in any
+		for _, a := range op.replies { // order: the newest is the same in any
 			res.Deleted = max(res.Deleted, a.written.After)
 		}
-		m.end(op, res)
+		m.finishOp(op, res)
 	case late && (!op.restamped || taken < need) && !m.cfg.off.restamp:
 		op.Write = m.stamped(op, above)
-		op.answers, op.restamped = map[string]*reply{}, true
+		op.replies, op.restamped = map[string]*reply{}, true
 		op.round++
-		m.ask(op)
+		m.sendOp(op)
 	case taken >= need:
-		m.end(op, Result{})
+		m.finishOp(op, Result{})
 	}
 }
 
-// late reports whether copies have refused a write or had something newer, and the newest
+// superseded reports whether copies have refused a write or had something newer, and the newest
 // stamp that they had.
-func (op *operation) late() (late bool, above int64) {
+func (op *operation) superseded() (late bool, above int64) {
 	above = math.MinInt64
-	for _, a := range op.answers { // order: the newest is the same in any
+	for _, a := range op.replies { // order: the newest is the same in any
 		w, e := a.written, op.Write
 		newer := w.Time > e.Time || w.Time == e.Time && w.Node != e.Node
 		late = late || w.Refused || newer && !op.Stamped && e.Merged == nil
@@ -326,11 +325,11 @@ func (op *operation) late() (late bool, above int64) {
 	return late, above
 }
 
-// listed hears what a copy has.
-func (m *Machine) listed(p *ringpb.Packet, l *ringpb.Listed) error {
+// handleListed handles a copy's reply to a read.
+func (m *Machine) handleListed(p *ringpb.Packet, l *ringpb.Listed) error {
 	m.observe(l.Clock)
-	op := m.waiting(p)
-	if op == nil || op.List == nil || op.answers[p.From] != nil {
+	op := m.pendingOp(p)
+	if op == nil || op.List == nil || op.replies[p.From] != nil {
 		return nil
 	}
 	for _, e := range l.Entries {
@@ -339,50 +338,50 @@ func (m *Machine) listed(p *ringpb.Packet, l *ringpb.Listed) error {
 		}
 	}
 	if l.Sum == 0 {
-		op.take(p.From, l)
+		op.addReply(p.From, l)
 	} else {
 		op.digests[p.From] = l
 	}
 	m.matchDigests(op)
 	if op.Prepare {
-		m.prepared(op)
+		m.tallyPromises(op)
 	} else {
 		m.resolveRead(op)
 	}
 	return nil
 }
 
-func (op *operation) take(from string, l *ringpb.Listed) {
+func (op *operation) addReply(from string, l *ringpb.Listed) {
 	a := &reply{listed: l, rows: map[string]*ringpb.Entry{}}
 	for _, e := range l.Entries {
 		a.rows[placeOf(e)] = e
 	}
-	op.answers[from] = a
+	op.replies[from] = a
 }
 
-// matchDigests gives answers that are only a sum the entries of a copy that has the same. One of
-// them is asked for its entries first, then those that have others.
+// matchDigests completes each digest reply with the entries of a full reply that matches it. It first
+// asks one copy for a full reply, then the copies whose digests differ.
 func (m *Machine) matchDigests(op *operation) {
 	for _, c := range op.r.copies() {
 		l := op.digests[c]
-		if l == nil || op.fetching && len(op.answers) == 0 {
+		if l == nil || op.fetching && len(op.replies) == 0 {
 			continue
 		}
 		delete(op.digests, c)
-		if same := op.listed(l.Sum); same != nil {
-			op.take(c, &ringpb.Listed{Entries: same.Entries, Next: same.Next, Floor: l.Floor, Late: l.Late})
+		if same := op.replyWithDigest(l.Sum); same != nil {
+			op.addReply(c, &ringpb.Listed{Entries: same.Entries, Next: same.Next, Floor: l.Floor, Late: l.Late})
 			continue
 		}
 		op.fetching = true
 		q := proto.CloneOf(op.List)
 		q.Whole = true
-		m.post(&ringpb.Packet{To: c, Range: uint32(op.r.id), Phase: op.phase, Id: op.ID, Round: op.round}, &ringpb.Packet_List{List: q})
+		m.sendPacket(&ringpb.Packet{To: c, Range: uint32(op.r.id), Phase: op.phase, Id: op.ID, Round: op.round}, &ringpb.Packet_List{List: q})
 	}
 }
 
-// listed returns the answer of a copy whose entries have a sum.
-func (op *operation) listed(sum uint64) *ringpb.Listed {
-	for _, a := range op.answers { // order: those with the sum are the same
+// replyWithDigest returns a full reply that has the digest, or nil.
+func (op *operation) replyWithDigest(sum uint64) *ringpb.Listed {
+	for _, a := range op.replies { // order: those with the sum are the same
 		if digestOf(a.listed) == sum {
 			return a.listed
 		}
@@ -390,56 +389,56 @@ func (op *operation) listed(sum uint64) *ringpb.Listed {
 	return nil
 }
 
-// readRepaired hears that a copy has taken what it lacked.
-func (m *Machine) readRepaired(p *ringpb.Packet, d *ringpb.Mended) {
-	op := m.waiting(p)
-	if op == nil || op.answers[p.From] == nil {
+// handleReadRepairAck records that a copy has applied a read repair.
+func (m *Machine) handleReadRepairAck(p *ringpb.Packet, d *ringpb.Mended) {
+	op := m.pendingOp(p)
+	if op == nil || op.replies[p.From] == nil {
 		return
 	}
-	a := op.answers[p.From]
-	if len(a.given) == 0 || repairOf(a.given).Sum != d.Sum {
+	a := op.replies[p.From]
+	if len(a.repairsInflight) == 0 || repairOf(a.repairsInflight).Sum != d.Sum {
 		return
 	}
-	for _, at := range a.given {
+	for _, at := range a.repairsInflight {
 		a.rows[at.place] = at.entry
 	}
-	a.given = nil
+	a.repairsInflight = nil
 	m.resolveRead(op)
 }
 
-// resolveRead answers a read once as many copies have what it returns as have to answer: else the
-// next one could see less.
+// resolveRead finishes a read once the level's number of copies hold the result, and starts read
+// repair until then. Otherwise a later read could return older data.
 func (m *Machine) resolveRead(op *operation) {
-	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.answers[c] != nil })
+	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.replies[c] != nil })
 	if have < need {
 		return
 	}
-	best, next := op.union()
-	for _, a := range op.answers { // order: each by itself
-		a.lacks = nil
+	best, next := op.mergeReplies()
+	for _, a := range op.replies { // order: each by itself
+		a.missing = nil
 		for _, at := range best {
 			if sumOf(a.rows[at.place]) != sumOf(at.entry) {
-				a.lacks = append(a.lacks, at)
+				a.missing = append(a.missing, at)
 			}
 		}
 	}
-	_, alike := m.tally(op.Level, op.r, func(c string) bool { a := op.answers[c]; return a != nil && len(a.lacks) == 0 })
+	_, alike := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && len(a.missing) == 0 })
 	if alike >= need || m.cfg.off.readRepair {
-		m.end(op, m.result(op, best, next))
+		m.finishOp(op, m.result(op, best, next))
 	} else if !op.repairing {
 		op.repairing = true
-		m.ask(op)
+		m.sendOp(op)
 	}
 }
 
-// union returns the newest of what the copies have, as far as all of them have listed it,
-// in the order that was asked for.
-func (op *operation) union() (best []row, next string) {
+// mergeReplies returns the newest entry of each key in the requested order. It stops where the
+// shortest reply stops.
+func (op *operation) mergeReplies() (best []row, next string) {
 	newest, floor := map[string]*ringpb.Entry{}, int64(0)
-	for _, a := range op.answers { // order: the highest is the same in any
+	for _, a := range op.replies { // order: the highest is the same in any
 		floor = max(floor, a.listed.Floor)
 	}
-	for _, a := range op.answers { // order: the newest is the same in any
+	for _, a := range op.replies { // order: the newest is the same in any
 		if n := string(a.listed.Next); n != "" && (next == "" || (n < next) != op.List.Reverse) {
 			next = n
 		}
@@ -449,7 +448,7 @@ func (op *operation) union() (best []row, next string) {
 	}
 	for place, e := range newest { // order: sorted below
 		listed := next == "" || (place < next) != op.List.Reverse
-		if listed && !op.deleted(place, e) {
+		if listed && !op.isPurged(place, e) {
 			best = append(best, row{place, e})
 		}
 	}
@@ -462,19 +461,18 @@ func (op *operation) union() (best []row, next string) {
 	return best, next
 }
 
-// deleted reports whether a copy knows that an entry was deleted everywhere: another one
-// has not heard yet that the tombstone went.
-func (op *operation) deleted(place string, e *ringpb.Entry) bool {
-	for _, a := range op.answers { // order: one is enough
-		if a.rows[place] == nil && when(e) <= a.listed.Floor {
+// isPurged reports whether a copy lacks the entry although its low watermark covers it. The entry was
+// then deleted, and the copy that returned it has not purged it yet.
+func (op *operation) isPurged(place string, e *ringpb.Entry) bool {
+	for _, a := range op.replies { // order: one is enough
+		if a.rows[place] == nil && writeTime(e) <= a.listed.Floor {
 			return true
 		}
 	}
 	return false
 }
 
-// result leaves out what was deleted or has expired. Behind the end of the range comes the
-// next one.
+// result omits deleted and expired entries. At the end of a range, Next points to the following one.
 func (m *Machine) result(op *operation, best []row, next string) Result {
 	res := Result{Next: next}
 	for _, at := range best {

@@ -10,15 +10,15 @@ import (
 
 // This file is what a copy does for coordinators.
 
-// How many values of a key wait at most to be merged on a copy, and how many bytes of them if
-// there are several: what three copies have without knowing of each other fits into a message.
+// Limits on the unmerged values (siblings) of a key on one copy. The byte limit applies if there are
+// several. The siblings of three diverged copies must fit into one message.
 const (
-	maxVersions = 64
-	maxWaiting  = 1 << 20
+	maxVersions     = 64
+	maxSiblingBytes = 1 << 20
 )
 
-// write takes an entry and answers with the newest stamp that is known of its key.
-func (m *Machine) write(r *keyRange, p *ringpb.Packet, w *ringpb.Write) error {
+// handleWrite takes an entry and answers with the newest stamp that is known of its key.
+func (m *Machine) handleWrite(r *keyRange, p *ringpb.Packet, w *ringpb.Write) error {
 	e := w.Entry
 	if !m.valid(r, e) {
 		return ErrMalformed
@@ -28,11 +28,11 @@ func (m *Machine) write(r *keyRange, p *ringpb.Packet, w *ringpb.Write) error {
 	}
 	place := placeOf(e)
 	held := r.rows.get(place)
-	if w.Conditional && !m.accepts(r, place, held, &ringpb.Stamp{Time: e.Time, Node: e.Node}) {
-		m.answer(p, r, &ringpb.Packet_Written{Written: &ringpb.Written{Refused: true, Clock: m.clock}})
+	if w.Conditional && !m.acceptsBallot(r, place, held, &ringpb.Stamp{Time: e.Time, Node: e.Node}) {
+		m.sendReply(p, r, &ringpb.Packet_Written{Written: &ringpb.Written{Refused: true, Clock: m.clock}})
 		return nil
 	}
-	takes := when(e) > r.state.Closed || m.cfg.off.closed
+	takes := writeTime(e) > r.state.Closed || m.cfg.off.closed
 	covers := e.Deleted && held.GetMerged() != nil && held.Time > e.Time
 	before := held
 	if takes = takes && !r.tooManySiblings(held, e); takes {
@@ -51,27 +51,27 @@ func (m *Machine) write(r *keyRange, p *ringpb.Packet, w *ringpb.Write) error {
 	if covers { // a deletion has to be newer than all that it takes
 		out.Time, out.Node = before.Time, before.Node
 	}
-	m.answer(p, r, &ringpb.Packet_Written{Written: out})
+	m.sendReply(p, r, &ringpb.Packet_Written{Written: out})
 	return nil
 }
 
-// tooManySiblings reports whether too many values of a key would wait to be merged. A writer that has read them
-// puts one in their place, and is let in.
+// tooManySiblings reports whether a write would exceed the sibling limits. A writer that has read the
+// siblings replaces them, and is accepted.
 func (r *keyRange) tooManySiblings(held, e *ringpb.Entry) bool {
 	if e.Merged == nil {
 		return false
 	}
 	size := proto.Size(held)
-	if len(held.GetMerged().GetVersions()) < maxVersions && size+proto.Size(e) <= maxWaiting {
+	if len(held.GetMerged().GetVersions()) < maxVersions && size+proto.Size(e) <= maxSiblingBytes {
 		return false
 	}
 	both := join(held, e, r.state.Floor)
 	n := len(both.GetMerged().GetVersions())
-	return n > maxVersions || n > 1 && proto.Size(both) > max(maxWaiting, size)
+	return n > maxVersions || n > 1 && proto.Size(both) > max(maxSiblingBytes, size)
 }
 
-// readRepair takes what was read from other copies and is newer.
-func (m *Machine) readRepair(r *keyRange, p *ringpb.Packet, d *ringpb.Mend) error {
+// handleReadRepair merges the newer entries that a coordinator has read from other copies.
+func (m *Machine) handleReadRepair(r *keyRange, p *ringpb.Packet, d *ringpb.Mend) error {
 	if !m.serves(r) {
 		return nil
 	}
@@ -81,19 +81,19 @@ func (m *Machine) readRepair(r *keyRange, p *ringpb.Packet, d *ringpb.Mend) erro
 		}
 		m.merge(r, e)
 	}
-	m.answer(p, r, &ringpb.Packet_Mended{Mended: &ringpb.Mended{Sum: d.Sum}})
+	m.sendReply(p, r, &ringpb.Packet_Mended{Mended: &ringpb.Mended{Sum: d.Sum}})
 	return nil
 }
 
 const (
-	// maxAnswer is about how many bytes of entries a message has, and one entry more.
-	maxAnswer = 256 << 10
-	// maxUnasked is how many bytes of them a copy sends where others may have sent the same.
-	maxUnasked = 16 << 10
+	// maxReplyBytes is about how many bytes of entries a message has, and one entry more.
+	maxReplyBytes = 256 << 10
+	// digestThreshold is the size in bytes above which a copy answers a read with a digest.
+	digestThreshold = 16 << 10
 )
 
-// list answers with what a table has in a part of the range.
-func (m *Machine) list(r *keyRange, p *ringpb.Packet, q *ringpb.List) error {
+// handleList answers with what a table has in a part of the range.
+func (m *Machine) handleList(r *keyRange, p *ringpb.Packet, q *ringpb.List) error {
 	from, to := string(q.From), string(q.To)
 	if len(from) < 2 || len(to) < 2 || m.rangeOf(from) != r || q.Limit == 0 {
 		return ErrMalformed
@@ -102,7 +102,7 @@ func (m *Machine) list(r *keyRange, p *ringpb.Packet, q *ringpb.List) error {
 		return nil
 	}
 	if q.Ballot != nil && !m.promiseBallot(r, from, q.Ballot) {
-		m.answer(p, r, &ringpb.Packet_Listed{Listed: &ringpb.Listed{Refused: true, Clock: m.clock}})
+		m.sendReply(p, r, &ringpb.Packet_Listed{Listed: &ringpb.Listed{Refused: true, Clock: m.clock}})
 		return nil
 	}
 	out := &listing{q: q, Listed: &ringpb.Listed{Floor: r.state.Floor, Clock: m.clock}}
@@ -112,10 +112,10 @@ func (m *Machine) list(r *keyRange, p *ringpb.Packet, q *ringpb.List) error {
 	} else {
 		r.list(out, from, to)
 	}
-	if out.size > m.cfg.unasked && !q.Whole && p.From != m.cfg.Self {
+	if out.size > m.cfg.digestThreshold && !q.Whole && p.From != m.cfg.Self {
 		out.Sum, out.Entries, out.Next = digestOf(out.Listed), nil, nil
 	}
-	m.answer(p, r, &ringpb.Packet_Listed{Listed: out.Listed})
+	m.sendReply(p, r, &ringpb.Packet_Listed{Listed: out.Listed})
 	return nil
 }
 
@@ -135,7 +135,7 @@ type listing struct {
 	size int
 }
 
-func (l *listing) full() bool { return len(l.Entries) >= int(l.q.Limit) || l.size >= maxAnswer }
+func (l *listing) full() bool { return len(l.Entries) >= int(l.q.Limit) || l.size >= maxReplyBytes }
 
 func (l *listing) add(e *ringpb.Entry) {
 	l.Entries = append(l.Entries, e)

@@ -8,17 +8,16 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// A copy whose disk has changed an entry lacks something that it had acknowledged. It drops
-// the entry, and answers nobody in that range until it has copied from so many others that
-// they have every write that most copies had taken.
+// A copy with a corrupt entry has lost data that it acknowledged. It drops the entry and stops
+// serving the range until it has pulled from enough copies to intersect every majority.
 
-// newlyDamaged reports whether the disk has just been found to have changed something of a range.
+// newlyDamaged reports whether corruption was found in a range and its repair has not begun.
 func (m *Machine) newlyDamaged(r *keyRange) bool {
 	return m.disk != nil && slices.ContainsFunc(m.disk.damaged, func(place string) bool { return m.rangeOf(place) == r })
 }
 
-// noteDamage marks the ranges whose entries were found to be damaged. That they are is stored
-// together with whatever has just been put in the places of these entries.
+// noteDamage marks the ranges that have corrupt entries. The mark is stored in the same batch as any
+// write that has just replaced such an entry.
 func (m *Machine) noteDamage() {
 	if m.disk == nil {
 		return
@@ -30,19 +29,19 @@ func (m *Machine) noteDamage() {
 
 func (m *Machine) setDamaged(r *keyRange) {
 	if !r.state.Damaged && !m.cfg.off.damage {
-		m.change(r, func(s *ringpb.State) { s.Damaged = true })
+		m.updateState(r, func(s *ringpb.State) { s.Damaged = true })
 	}
 }
 
 // repairDamage begins to repair what was found to be damaged.
 func (m *Machine) repairDamage() {
-	if m.noteDamage(); m.disk == nil || m.diskOut() {
+	if m.noteDamage(); m.disk == nil || m.diskDown() {
 		return
 	}
 	slices.Sort(m.disk.damaged)
 	for _, place := range slices.Compact(m.disk.damaged) {
 		r := m.rangeOf(place)
-		if !r.reads(toRecount) || place < r.pass.next {
+		if !r.isScanning(scanRecount) || place < r.scan.next {
 			m.refill(r)
 		}
 		m.set(r, place, nil, nil)
@@ -51,12 +50,12 @@ func (m *Machine) repairDamage() {
 	m.disk.damaged = nil
 }
 
-// refill has a range copied from others, whatever this store still has of it. That is counted first:
-// a loss which the count passes over must come before the copying.
+// refill schedules a range to be pulled again from other copies. It recounts the range first, so that
+// the pull repairs any loss that the new sums hide.
 func (m *Machine) refill(r *keyRange) {
-	m.beginPass(r, &pass{goal: toRecount, upTo: math.MaxInt64})
+	m.beginScan(r, &scan{purpose: scanRecount, upTo: math.MaxInt64})
 	m.endPull(r)
-	r.sources, r.taken, r.closing, r.askAgain = nil, nil, nil, m.now
+	r.filledFrom, r.handOffAcks, r.purgeRound, r.nextFillAt = nil, nil, nil, m.now
 	m.setDamaged(r)
 }
 
@@ -75,7 +74,7 @@ func (m *Machine) scrub() {
 		return
 	}
 	for range scrubLeaves {
-		if r, leaf := m.toScrub(); r.leaves == nil {
+		if r, leaf := m.nextScrubLeaf(); r.leaves == nil {
 			m.scrubs++
 		} else if !m.checkLeaf(r, leaf) {
 			return
@@ -83,8 +82,7 @@ func (m *Machine) scrub() {
 	}
 }
 
-// toScrub returns the leaf whose turn it is.
-func (m *Machine) toScrub() (r *keyRange, leaf int) {
+func (m *Machine) nextScrubLeaf() (r *keyRange, leaf int) {
 	return m.ranges[m.scrubs/leaves%len(m.ranges)], m.scrubs % leaves
 }
 
@@ -92,16 +90,16 @@ func (m *Machine) toScrub() (r *keyRange, leaf int) {
 type check struct {
 	next    []byte    // the place where to go on
 	sum     uint64    // of what is before it, changes since included
-	expires time.Time // unless it goes on before: what was read long ago says nothing
+	expires time.Time // after this the partial sum is stale, and the check restarts
 }
 
-// checkLeaf reads on in a leaf, and reports whether all of it is verified now.
+// checkLeaf continues to verify a leaf, and reports whether it has reached the end.
 func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 	c, rows := check{}, 0
 	if old := r.checks[leaf]; old != nil && m.now.Before(old.expires) {
 		c = *old
 	}
-	for place, e := range r.piece(leaf, c.next, nil) {
+	for place, e := range r.leafEntries(leaf, c.next, nil) {
 		if rows >= checkRows {
 			if r.checks == nil {
 				r.checks = map[int]*check{}
@@ -114,15 +112,16 @@ func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 	}
 	delete(r.checks, leaf)
 	m.verify(r, leaf, c.sum)
-	if at, due := m.toScrub(); at == r && due == leaf {
+	if at, due := m.nextScrubLeaf(); at == r && due == leaf {
 		m.scrubs++ // also if a question of another copy has read the rest, as it may each time
 	}
 	return true
 }
 
-// verify takes the sum of what was read of a leaf. If it is wrong, something is not where it was put.
+// verify compares the sum read from a leaf with the expected one, and refills the range if they
+// differ.
 func (m *Machine) verify(r *keyRange, leaf int, sum uint64) {
-	if sum != r.leafSum(leaf) && !m.newlyDamaged(r) && !r.reads(toRecount) {
+	if sum != r.leafSum(leaf) && !m.newlyDamaged(r) && !r.isScanning(scanRecount) {
 		m.out.Damaged++
 		m.refill(r)
 	}

@@ -10,10 +10,9 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// join returns what a copy has that was given two entries of a key, in whatever order: the
-// newer one, or the values of both where readers merge them. Either may be nil. It is one
-// of the two if that has all of the other. Deletions up to floor are over: all copies had
-// them.
+// join merges two entries of a key, commutatively. It returns the newer one, or the siblings of both
+// in a merging table. Either may be nil. If one includes the other, that one is returned. Deletions
+// up to floor are ignored, since all copies have applied them.
 func join(a, b *ringpb.Entry, floor int64) *ringpb.Entry {
 	switch {
 	case b == nil:
@@ -56,16 +55,16 @@ func compareEntries(a, b *ringpb.Entry, floor int64) int {
 		}
 		return -1
 	}
-	return cmp.Or(bytes.Compare(a.Value, b.Value), compareStamps(when(a), a.Node, when(b), b.Node))
+	return cmp.Or(bytes.Compare(a.Value, b.Value), compareStamps(writeTime(a), a.Node, writeTime(b), b.Node))
 }
 
 func compareStamps(aTime int64, aNode uint64, bTime int64, bNode uint64) int {
 	return cmp.Or(cmp.Compare(aTime, bTime), cmp.Compare(aNode, bNode))
 }
 
-// when returns when an entry was written by the clocks of the ring, whatever stamp the
+// writeTime returns when an entry was written by the clocks of the ring, whatever stamp the
 // program gave it.
-func when(e *ringpb.Entry) int64 {
+func writeTime(e *ringpb.Entry) int64 {
 	if e.Written != 0 {
 		return e.Written
 	}
@@ -114,13 +113,13 @@ func LastExpiry(all []*ringpb.Version) (last int64) {
 // hashOf names a key in comparisons.
 func hashOf(place string) uint64 { return xxhash.Sum64String(place) }
 
-// sumOf is a hash of what an entry says beside its key. The time when it was written, and
-// by whom, are given to one value, which is left out.
+// sumOf hashes an entry without its key. Write time and writer identify the value, so the value
+// itself is not hashed.
 func sumOf(e *ringpb.Entry) uint64 {
 	if e == nil {
 		return 0
 	}
-	h := mix(mix(0x9e3779b97f4a7c15, uint64(when(e))), e.Node)
+	h := mix(mix(0x9e3779b97f4a7c15, uint64(writeTime(e))), e.Node)
 	for _, v := range e.Merged.GetVersions() {
 		h = mix(h, v.Id)
 	}

@@ -12,28 +12,28 @@ import (
 // A store that is no copy of a range any more hands over what it has: it may be the only
 // one with a write at One, and the next copies may need it to be filled.
 
-// handsOff reports whether this store has lost a range and still has to hand it over.
-func (m *Machine) handsOff(r *keyRange) bool {
+// needsHandOff reports whether this store has lost a range and still has to hand it over.
+func (m *Machine) needsHandOff(r *keyRange) bool {
 	was := r.leaves != nil || slices.Contains(r.state.Copies.Before, m.cfg.Self)
-	return was && !m.cfg.off.leftover && r.handed != r.phase() && !m.isCopy(r)
+	return was && !m.cfg.off.leftover && r.handedOffPhase != r.phase() && !m.isCopy(r)
 }
 
-// handedOff begins to delete what is left once all copies have it. They are filled then, so
-// nobody needs it for that either. The low watermark goes first: it would keep these entries out
-// if the store is given the range again.
-func (m *Machine) handedOff(r *keyRange, p *ringpb.Packet, t *ringpb.Taken) {
-	if t.Sum != r.sum || !m.handsOff(r) || r.reads(toRecount) {
+// handleHandOffAck starts to delete a lost range once all copies have pulled it. They are filled by
+// then, so none needs this store as a source. The low watermark is reset first: it would refuse these
+// entries if the store gets the range again.
+func (m *Machine) handleHandOffAck(r *keyRange, p *ringpb.Packet, t *ringpb.Taken) {
+	if t.Sum != r.sum || !m.needsHandOff(r) || r.isScanning(scanRecount) {
 		return // it began before the last write was kept here, or before damage was counted
 	}
-	if r.taken == nil {
-		r.taken = map[string]bool{}
+	if r.handOffAcks == nil {
+		r.handOffAcks = map[string]bool{}
 	}
-	r.taken[p.From] = true
-	if slices.ContainsFunc(r.copies(), func(c string) bool { return !r.taken[c] }) {
+	r.handOffAcks[p.From] = true
+	if slices.ContainsFunc(r.copies(), func(c string) bool { return !r.handOffAcks[c] }) {
 		return
 	}
-	m.change(r, func(s *ringpb.State) { s.Closed, s.Floor = 0, 0 })
-	m.beginPass(r, &pass{goal: toClear, upTo: math.MaxInt64})
+	m.updateState(r, func(s *ringpb.State) { s.Closed, s.Floor = 0, 0 })
+	m.beginScan(r, &scan{purpose: scanClear, upTo: math.MaxInt64})
 }
 
 // Awaited yields the stores for which this one waits before its node may stop, once for each range. The leader
@@ -50,7 +50,7 @@ func (m *Machine) Awaited(handsOver bool) iter.Seq[string] {
 		}
 		for _, r := range m.ranges {
 			for _, c := range r.copies() {
-				waits := handsOver && m.untaken(r, c) || (m.untold(r, c) || !handsOver && m.needed(r, c)) && m.decides(r)
+				waits := handsOver && m.handOffPending(r, c) || (m.stopUnconfirmed(r, c) || !handsOver && m.neededForRebuild(r, c)) && m.hasQuorumPresent(r)
 				if waits && (c == m.cfg.Self || m.isAway(c)) {
 					c = m.view.leader()
 				}
@@ -70,52 +70,53 @@ func (m *Machine) Spare(handsOver bool) bool {
 	return true
 }
 
-// untaken reports whether a copy of a range is this store, or a member that has yet to take over what this one had.
-func (m *Machine) untaken(r *keyRange, c string) bool {
-	return c == m.cfg.Self || m.handsOff(r) && !r.taken[c] && !m.isAway(c)
+// handOffPending reports whether copy c is still this store, or a member that has not acknowledged
+// the hand-off.
+func (m *Machine) handOffPending(r *keyRange, c string) bool {
+	return c == m.cfg.Self || m.needsHandOff(r) && !r.handOffAcks[c] && !m.isAway(c)
 }
 
-// needed reports whether a copy of a range is being made or could be, so that the range cannot do without this
-// store, which keeps what it has. Else it may take along what most copies have acknowledged. A former copy is
-// needed to fill the next ones. Of stores that stop together, each counts those before it as gone.
-func (m *Machine) needed(r *keyRange, c string) bool {
+// neededForRebuild reports whether this store must stay because copy c is being rebuilt, or could be.
+// If it stopped now, writes acknowledged by a majority could be lost. A former copy is needed as a
+// source for its successors. Stores that stop together each count the earlier ones as gone.
+func (m *Machine) neededForRebuild(r *keyRange, c string) bool {
 	holds := m.isCopy(r)
-	switch t := m.heard[c]; {
-	case !holds && !m.handsOff(r):
+	switch t := m.peerTables[c]; {
+	case !holds && !m.needsHandOff(r):
 		return false
 	case c == m.cfg.Self:
-		return len(r.copies()) < m.cfg.Copies && m.freeFor(r) != ""
-	case m.isAway(c) || holds && m.goesFirst(c):
-		return holds && m.freeFor(r) != ""
+		return len(r.copies()) < m.cfg.Copies && m.replacementFor(r) != ""
+	case m.isAway(c) || holds && m.stopsEarlier(c):
+		return holds && m.replacementFor(r) != ""
 	default:
 		return t == nil || t.Phases[r.id] != r.phase() || t.States[r.id] != isFilled
 	}
 }
 
-// decides reports whether enough copies of a range are there to decide who the next ones are.
-func (m *Machine) decides(r *keyRange) bool {
+// hasQuorumPresent reports whether enough copies of a range are members to decide the next phase.
+func (m *Machine) hasQuorumPresent(r *keyRange) bool {
 	_, need := m.quorum(r.copies())
-	return len(m.present(r)) >= need
+	return len(m.presentCopies(r)) >= need
 }
 
-// untold reports whether a copy may know that its range counts on this store, or may come to. Each member has
-// to say, after it has learned that this node stops, that it knows no later phase and no proposal with
-// this store. From then on it accepts only from leaders who know that, too.
-func (m *Machine) untold(r *keyRange, c string) bool {
-	switch t := m.heard[c]; {
+// stopUnconfirmed reports whether copy c may know of a phase or proposal that includes this stopping
+// store. After it has learned of the stop, each member must report that it knows no later phase and
+// no such proposal. From then on it accepts proposals only from leaders that know of the stop.
+func (m *Machine) stopUnconfirmed(r *keyRange, c string) bool {
+	switch t := m.peerTables[c]; {
 	case m.isAway(c):
 		return false
 	case c == m.cfg.Self:
 		return slices.Contains(r.state.Proposal.GetStores(), c)
 	default:
-		return t == nil || t.View < m.stopping || t.Phases[r.id] > r.phase() || t.Phases[r.id] == r.phase() && t.Proposals[r.id] == namesReceiver
+		return t == nil || t.View < m.stopView || t.Phases[r.id] > r.phase() || t.Phases[r.id] == r.phase() && t.Proposals[r.id] == namesReceiver
 	}
 }
 
-// goesFirst reports whether the node of another store that keeps what it has stops before this one. Each
-// tells in which view it learned that it stops, so all find one order, whichever views they have skipped.
-// One that has yet to tell may be the first.
-func (m *Machine) goesFirst(store string) bool {
+// stopsEarlier reports whether another store that keeps its data stops before this one. Each reports
+// the view in which it learned of its stop, so all agree on the order even if they skip views. A
+// store that has not reported yet counts as earlier.
+func (m *Machine) stopsEarlier(store string) bool {
 	n := m.members[store]
-	return n.Ending && !n.Leaving && cmp.Or(cmp.Compare(m.heard[store].GetEnding(), m.stopping), cmp.Compare(store, m.cfg.Self)) < 0
+	return n.Ending && !n.Leaving && cmp.Or(cmp.Compare(m.peerTables[store].GetEnding(), m.stopView), cmp.Compare(store, m.cfg.Self)) < 0
 }

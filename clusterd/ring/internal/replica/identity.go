@@ -13,8 +13,8 @@ import (
 // they hold the same, it is open, and the ring begins its work. So no second one is drawn
 // wherever a store of the first turns up.
 
-// askIdentities asks the stores that have not answered, or tells them of an open identity.
-func (m *Machine) askIdentities() {
+// broadcastIdentity asks the stores that have not answered, or tells them of an open identity.
+func (m *Machine) broadcastIdentity() {
 	if m.view.leader() != m.cfg.Self {
 		return
 	}
@@ -22,15 +22,15 @@ func (m *Machine) askIdentities() {
 	all := m.agreeIdentity()
 	for _, n := range m.view.Members {
 		if a := m.identities[n.Store]; n.Store != m.cfg.Self && (a == nil || !proto.Equal(a.Identity, m.identity)) {
-			m.post(&ringpb.Packet{To: n.Store}, &ringpb.Packet_Census{Census: m.identityMessage(false)})
+			m.sendPacket(&ringpb.Packet{To: n.Store}, &ringpb.Packet_Census{Census: m.identityMessage(false)})
 			all = false
 		}
 	}
 	if (all || m.cfg.off.identity) && m.identity != nil && !m.identity.Open {
 		open := proto.CloneOf(m.identity)
 		open.Open = true
-		m.holdIdentity(open)
-		m.askIdentities()
+		m.setIdentity(open)
+		m.broadcastIdentity()
 	}
 }
 
@@ -62,34 +62,34 @@ func (m *Machine) agreeIdentity() bool {
 	for _, s := range id.Stores {
 		id.Zones = append(id.Zones, m.members[s].Zone)
 	}
-	m.holdIdentity(id)
+	m.setIdentity(id)
 	return true
 }
 
-// hearIdentity takes over a better identity, and answers.
-func (m *Machine) hearIdentity(p *ringpb.Packet, c *ringpb.Census) error {
+// handleCensus adopts an identity that supersedes this store's, and replies.
+func (m *Machine) handleCensus(p *ringpb.Packet, c *ringpb.Census) error {
 	if id := c.Identity; id != nil {
 		if id.Id == 0 || len(id.Stores) == 0 || len(id.Zones) != len(id.Stores) || id.Copies == 0 {
 			return ErrMalformed
 		}
-		if better(id, m.identity) {
-			m.holdIdentity(id)
+		if supersedes(id, m.identity) {
+			m.setIdentity(id)
 		}
 	}
 	if id := c.Identity; id.GetOpen() && m.ID() != 0 && id.Id != m.ID() {
 		m.foreign[p.From] = true
-		m.followMembers()
+		m.updateMembers()
 	}
 	if !c.Answer {
-		m.post(&ringpb.Packet{To: p.From}, &ringpb.Packet_Census{Census: m.identityMessage(true)})
+		m.sendPacket(&ringpb.Packet{To: p.From}, &ringpb.Packet_Census{Census: m.identityMessage(true)})
 	} else if c.View == m.view.Number {
 		m.identities[p.From] = c
 	}
 	return nil
 }
 
-// better reports whether a store takes over another identity: one that is open for good.
-func better(id, held *ringpb.Identity) bool {
+// supersedes reports whether id replaces the held identity. An open identity is never replaced.
+func supersedes(id, held *ringpb.Identity) bool {
 	switch {
 	case held == nil:
 		return true
@@ -101,16 +101,15 @@ func better(id, held *ringpb.Identity) bool {
 	return id.Id > held.Id
 }
 
-// holdIdentity keeps an identity. From an open one the first copies of each range follow:
-// a run of its stores that begins one further with each range. This never changes, since
-// nodes that come later compute it too.
-func (m *Machine) holdIdentity(id *ringpb.Identity) {
+// setIdentity stores an identity. An open one determines the first copies: range i gets consecutive
+// stores from index i on. This rule must never change, since nodes that join later compute it too.
+func (m *Machine) setIdentity(id *ringpb.Identity) {
 	m.identity = id
 	m.out.Records = append(m.out.Records, Record{Identity: id})
 	if !id.Open {
 		return
 	}
-	m.learnCopies()
+	m.refreshCopies()
 	for i, r := range m.ranges {
 		if r.phase() > 0 {
 			continue
@@ -120,6 +119,6 @@ func (m *Machine) holdIdentity(id *ringpb.Identity) {
 			at := (i + k) % len(id.Stores)
 			first.Stores, first.Zones = append(first.Stores, id.Stores[at]), append(first.Zones, id.Zones[at])
 		}
-		m.adopt(r, first)
+		m.enterPhase(r, first)
 	}
 }

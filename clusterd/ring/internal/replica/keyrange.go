@@ -18,23 +18,23 @@ const (
 
 // keyRange is one part of the ring, with what this store has of it.
 type keyRange struct {
-	id    int
-	of    int           // how many ranges there are
-	state *ringpb.State // immutable: see Machine.change
-	rows  rows
+	id         int
+	rangeCount int
+	state      *ringpb.State // immutable: see Machine.updateState
+	rows       rows
 	summary
 	checks map[int]*check // by leaf
-	pass   *pass          // nil = it is not being read
+	scan   *scan          // nil = it is not being read
 
-	sources      map[string]bool // who was copied from in this phase
-	askAgain     time.Time       // for the sums of another one
-	turn         int             // which other copy is compared with next
-	pull         *pull
-	taken        map[string]bool // the copies that have taken over what is left here
-	handed       uint64          // the phase whose copies all have what was left here
-	closing      *closing
-	ballots      map[string]promise // by place
-	promisedUpTo int64              // no conditional write up to this time is taken
+	filledFrom     map[string]bool // the sources pulled in this phase
+	nextFillAt     time.Time       // when to ask the next source for its sums
+	peerCursor     int             // which other copy is compared with next
+	pull           *pull
+	handOffAcks    map[string]bool // the copies that have taken over what is left here
+	handedOffPhase uint64          // the phase whose copies all have what was left here
+	purgeRound     *purgeRound
+	ballots        map[string]promise // by place
+	promisedUpTo   int64              // no conditional write up to this time is taken
 }
 
 // summary is the hash tree of a range, with two levels, and its counts.
@@ -53,7 +53,7 @@ func (m *Machine) rangeOf(place string) *keyRange {
 // leafPlace returns the first place of a leaf. That of the last one and one more is the
 // range's end.
 func (r *keyRange) leafPlace(leaf int) string {
-	return positionPlace(r.id*(positions/r.of) + leaf*(positions/r.of/leaves))
+	return positionPlace(r.id*(positions/r.rangeCount) + leaf*(positions/r.rangeCount/leaves))
 }
 
 func (r *keyRange) phase() uint64 { return r.state.Copies.Phase }
@@ -77,12 +77,12 @@ func (r *keyRange) count(place string, e *ringpb.Entry, sign int) {
 		r.leaves = new([leaves]uint64)
 	}
 	sum := mix(hashOf(place), sumOf(e)) * uint64(sign)
-	leaf := positionOf(place) % (positions / r.of) / (positions / r.of / leaves)
+	leaf := positionOf(place) % (positions / r.rangeCount) / (positions / r.rangeCount / leaves)
 	if c := r.checks[leaf]; c != nil && place < string(c.next) {
 		c.sum += sum
 	}
-	if p := r.pass; p != nil && p.counts() && place < p.next && when(e) <= p.upTo {
-		p.seen.count(place, e, sign)
+	if p := r.scan; p != nil && p.counts() && place < p.next && writeTime(e) <= p.upTo {
+		p.scanned.count(place, e, sign)
 	}
 	r.leaves[leaf] += sum
 	r.sum += sum
@@ -100,8 +100,8 @@ func (r *keyRange) leafSum(id int) uint64 {
 	return r.leaves[id]
 }
 
-// piece yields what a leaf has from one place up to another. An empty one is no bound.
-func (r *keyRange) piece(leaf int, from, to []byte) iter.Seq2[string, *ringpb.Entry] {
+// leafEntries yields what a leaf has from one place up to another. An empty one is no bound.
+func (r *keyRange) leafEntries(leaf int, from, to []byte) iter.Seq2[string, *ringpb.Entry] {
 	end := r.leafPlace(leaf + 1)
 	if len(to) > 0 {
 		end = min(end, string(to))
@@ -111,10 +111,10 @@ func (r *keyRange) piece(leaf int, from, to []byte) iter.Seq2[string, *ringpb.En
 
 // merge takes an entry in unless what is held has all of it, and returns what is held then.
 func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
-	m.observe(when(e))
+	m.observe(writeTime(e))
 	place := placeOf(e)
 	old := r.rows.get(place)
-	if when(e) <= r.state.Floor && !r.state.Damaged && !m.cfg.off.floor {
+	if writeTime(e) <= r.state.Floor && !r.state.Damaged && !m.cfg.off.floor {
 		return old // all copies had it, or something in its place, which may be a tombstone that went
 	}
 	both := join(old, e, r.state.Floor)
@@ -126,7 +126,7 @@ func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
 
 // valid reports whether an entry of another store is one of this range.
 func (m *Machine) valid(r *keyRange, e *ringpb.Entry) bool {
-	return e != nil && when(e) > 0 && len(e.Key)+len(e.Partition) > 0 && m.rangeOf(placeOf(e)) == r
+	return e != nil && writeTime(e) > 0 && len(e.Key)+len(e.Partition) > 0 && m.rangeOf(placeOf(e)) == r
 }
 
 // isCopy reports whether this store is one of the range's copies, filled or not.

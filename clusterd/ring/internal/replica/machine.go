@@ -25,11 +25,11 @@ type Config struct {
 	// Away is how long a store may be no member before others take its place. 0 = 1 min.
 	Away time.Duration
 
-	ranges  int   // instead of Ranges: few make simulations quick
-	unasked int   // instead of maxUnasked: nothing is large in simulations
-	moves   int   // instead of maxMoves: few ranges have to wait for each other, too
-	page    int   // instead of pageRows: small ranges have several pages, too
-	off     rules // parts of the protocol that a test takes out
+	ranges          int   // instead of Ranges: few make simulations quick
+	digestThreshold int   // instead of digestThreshold: nothing is large in simulations
+	moves           int   // instead of maxMoves: few ranges have to wait for each other, too
+	page            int   // instead of pageRows: small ranges have several pages, too
+	off             rules // parts of the protocol that a test takes out
 
 	// Disk has what Ready has handed out, once Stored is called. Nil: all is in memory.
 	Disk Disk
@@ -88,62 +88,62 @@ var ErrMalformed = errors.New("malformed")
 
 // Machine is the part of one store in the ring. See the package for what it does.
 type Machine struct {
-	cfg        Config
-	now        time.Time
-	ahead      time.Duration // of the wall clock, which somebody may set: values expire by it
-	clock      int64         // the newest time that was given or heard of
-	node       uint64        // drawn with each start: tells the stamps, ballots and questions of this process from others
-	identity   *ringpb.Identity
-	identities map[string]*ringpb.Census // the answers in this view
-	ranges     []*keyRange
-	view       View
-	members    map[string]Member
-	zone       string               // of this store
-	foreign    map[string]bool      // stores of another ring
-	gone       map[string]time.Time // stores of ranges that are no members, and since when
-	stopping   uint64               // the view in which this store learned that its node stops; 0 = it does not
-	ops        map[uint64]*operation
-	writing    int                      // bytes of values in them
-	ending     []*operation             // their results come with the next Ready,
-	ended      []*operation             // or came with the last one
-	stalled    bool                     // the disk takes nothing: see Stall
-	unread     bool                     // it cannot be read
-	heard      map[string]*ringpb.Table // how far others were last time: see stillFilled
-	lead       leader
-	purges     purgeCycle
-	round      time.Time // when the next comparisons are due
-	rounds     int
-	tableDue   bool      // the leader should know how far this store is
-	told       time.Time // when it was told
-	learnedBy  time.Time // when this store knows who the copies are
-	pulls      int
-	rtt        rtt.Estimator
-	local      []*ringpb.Packet // to this store itself
-	dirty      []int            // ranges whose state has to be stored
-	passes     []*keyRange      // those that wait to be read
-	disk       *onDisk          // nil = all is in memory
-	scrubs     int              // leaves whose entries were read again
-	out        Ready
+	cfg           Config
+	now           time.Time
+	wallOffset    time.Duration // wall clock minus now; values expire by the wall clock
+	clock         int64         // hybrid logical clock
+	node          uint64        // random per process; distinguishes its stamps, ballots and requests
+	identity      *ringpb.Identity
+	identities    map[string]*ringpb.Census // the answers in this view
+	ranges        []*keyRange
+	view          View
+	members       map[string]Member
+	zone          string               // of this store
+	foreign       map[string]bool      // stores of another ring
+	awaySince     map[string]time.Time // stores of ranges that are no members, and since when
+	stopView      uint64               // the view in which this store learned that its node stops; 0 = it does not
+	ops           map[uint64]*operation
+	inflightBytes int                      // bytes of the values in ops
+	finished      []*operation             // their results go into the next Ready
+	lastFinished  []*operation             // their results were in the last Ready
+	stalled       bool                     // the disk accepts no writes: see Stall
+	unreadable    bool                     // the disk cannot be read: see Unread
+	peerTables    map[string]*ringpb.Table // the last table of each peer: see stillFilled
+	lead          leader
+	purges        purgeCycle
+	nextRoundAt   time.Time // when the next comparisons are due
+	rounds        int
+	tableDue      bool // the leader needs this store's table
+	tableSentAt   time.Time
+	copiesKnownAt time.Time // until then the known copies may be stale
+	pulls         int
+	rtt           rtt.Estimator
+	local         []*ringpb.Packet // to this store itself
+	dirty         []int            // ranges whose state has to be stored
+	scans         []*keyRange      // ranges queued for a scan
+	disk          *onDisk          // nil = all is in memory
+	scrubs        int              // leaves whose entries were read again
+	out           Ready
 }
 
 // New returns a machine that has what Load is given, and no view.
 func New(cfg Config) *Machine {
 	cfg.Keep = cmp.Or(cfg.Keep, 10*time.Minute)
 	cfg.Away = cmp.Or(cfg.Away, time.Minute)
-	cfg.unasked, cfg.moves = cmp.Or(cfg.unasked, maxUnasked), cmp.Or(cfg.moves, maxMoves)
+	cfg.digestThreshold, cfg.moves = cmp.Or(cfg.digestThreshold, digestThreshold), cmp.Or(cfg.moves, maxMoves)
 	cfg.page = cmp.Or(cfg.page, pageRows)
 	if cfg.off.keep {
 		cfg.Keep = time.Second
 	}
 	m := &Machine{
-		cfg: cfg, node: cfg.Rand.Uint64(), members: map[string]Member{}, foreign: map[string]bool{}, heard: map[string]*ringpb.Table{}, gone: map[string]time.Time{},
+		cfg: cfg, node: cfg.Rand.Uint64(), members: map[string]Member{}, foreign: map[string]bool{}, peerTables: map[string]*ringpb.Table{}, awaySince: map[string]time.Time{},
 		ops: map[uint64]*operation{}, identities: map[string]*ringpb.Census{}, ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
 	}
 	if cfg.Disk != nil {
 		m.disk = &onDisk{disk: cfg.Disk, recent: cache{limit: cfg.Cache}}
 	}
 	for i := range m.ranges {
-		r := &keyRange{id: i, of: len(m.ranges), state: &ringpb.State{Copies: &ringpb.Copies{}}, rows: &memoryRows{}}
+		r := &keyRange{id: i, rangeCount: len(m.ranges), state: &ringpb.State{Copies: &ringpb.Copies{}}, rows: &memoryRows{}}
 		m.ranges[i] = r
 		if m.disk != nil {
 			r.rows = m.disk
@@ -166,7 +166,7 @@ func (m *Machine) Load(rec Record) error {
 		if m.disk == nil {
 			r.rows.set(rec.Place, rec.Entry)
 		}
-		m.observe(when(rec.Entry))
+		m.observe(writeTime(rec.Entry))
 	case rec.State != nil && rec.Range < len(m.ranges) && rec.State.Copies != nil:
 		m.ranges[rec.Range].state, m.ranges[rec.Range].promisedUpTo = rec.State, rec.State.Pledged
 		m.observe(max(rec.State.Closed, rec.State.Pledged))
@@ -189,26 +189,27 @@ func (m *Machine) ID() uint64 {
 func (m *Machine) Follow(now time.Time, v View) {
 	m.now = now
 	if m.view.Number == 0 {
-		m.learnCopies()
+		m.refreshCopies()
 	}
 	if v.Number < m.view.Number {
-		clear(m.heard) // their views would pass for later ones
+		clear(m.peerTables) // their views would pass for later ones
 	}
 	if v.Number != m.view.Number {
 		clear(m.identities)
-		m.lead = leader{since: now, tables: map[string]*ringpb.Table{}, rounds: map[int]*proposal{}}
+		m.lead = leader{since: now, tables: map[string]*ringpb.Table{}, proposals: map[int]*proposal{}}
 		m.tableDue = true
 	}
 	m.view = v
-	m.followMembers()
+	m.updateMembers()
 	m.deliverLocal()
 }
 
-// learnCopies has the leader tell who the copies are now: this store may know those of long ago.
-func (m *Machine) learnCopies() { m.tableDue, m.learnedBy = true, m.now.Add(2*time.Second) }
+// refreshCopies asks the leader for the current copies, since this store's may be stale.
+func (m *Machine) refreshCopies() { m.tableDue, m.copiesKnownAt = true, m.now.Add(2*time.Second) }
 
-// followMembers leaves out stores with the data of another ring: an operator has given it up.
-func (m *Machine) followMembers() {
+// updateMembers rebuilds members from the view. It omits stores of another ring, which an operator
+// has given up.
+func (m *Machine) updateMembers() {
 	m.view.Members = slices.DeleteFunc(slices.Clone(m.view.Members), func(n Member) bool { return m.foreign[n.Store] })
 	clear(m.members)
 	for _, n := range m.view.Members {
@@ -218,9 +219,9 @@ func (m *Machine) followMembers() {
 		}
 	}
 	if !m.members[m.cfg.Self].Ending {
-		m.stopping = 0
-	} else if m.stopping == 0 {
-		m.stopping = m.view.Number
+		m.stopView = 0
+	} else if m.stopView == 0 {
+		m.stopView = m.view.Number
 	}
 }
 
@@ -248,7 +249,7 @@ func (m *Machine) deliverLocal() {
 func (m *Machine) Stored() {
 	m.stalled = false
 	if m.disk != nil {
-		m.disk.written()
+		m.disk.clearPending()
 	}
 }
 
@@ -259,72 +260,73 @@ func (m *Machine) receive(p *ringpb.Packet) error {
 	switch b := p.Body.(type) {
 	case *ringpb.Packet_Census:
 		if !m.stalled {
-			return m.hearIdentity(p, b.Census)
+			return m.handleCensus(p, b.Census)
 		}
 		return nil
 	case nil:
 		return ErrMalformed
 	}
 	if id := m.ID(); id == 0 || p.Ring != id {
-		return nil // whoever is behind is told by askIdentities
+		return nil // whoever is behind is told by broadcastIdentity
 	}
-	if m.diskOut() && needsDisk(m.ranges[p.Range], p) {
+	if m.diskDown() && needsDisk(m.ranges[p.Range], p) {
 		return nil
 	}
 	switch b := p.Body.(type) {
 	case *ringpb.Packet_Table:
-		return m.hearTable(p, b.Table)
+		return m.handleTable(p, b.Table)
 	case *ringpb.Packet_Copies:
-		return m.hearCopies(p, b.Copies)
+		return m.handleCopies(p, b.Copies)
 	case *ringpb.Packet_Compare:
-		return m.hearCompare(p, b.Compare)
+		return m.handleCompare(p, b.Compare)
 	}
-	return m.hearRange(m.ranges[p.Range], p)
+	return m.handleRangeMessage(m.ranges[p.Range], p)
 }
 
-// hearRange takes a message about a range whose copies both sides know alike.
-func (m *Machine) hearRange(r *keyRange, p *ringpb.Packet) error {
+// handleRangeMessage dispatches a message about one range. A sender in another phase gets this
+// store's copies instead.
+func (m *Machine) handleRangeMessage(r *keyRange, p *ringpb.Packet) error {
 	if p.Phase != r.phase() && !(m.cfg.off.phase && p.Id != 0) {
 		m.send(p.From, r, &ringpb.Packet_Copies{Copies: r.state.Copies})
 		return nil
 	}
 	switch b := p.Body.(type) {
 	case *ringpb.Packet_Prepare:
-		return m.prepare(r, p, b.Prepare)
+		return m.handlePrepare(r, p, b.Prepare)
 	case *ringpb.Packet_Promise:
-		m.promised(r, p, b.Promise)
+		m.handlePromise(r, p, b.Promise)
 	case *ringpb.Packet_Accept:
-		return m.accept(r, p, b.Accept)
+		return m.handleAccept(r, p, b.Accept)
 	case *ringpb.Packet_Accepted:
-		m.accepted(r, p, b.Accepted)
+		m.handleAccepted(r, p, b.Accepted)
 	case *ringpb.Packet_Write:
-		return m.write(r, p, b.Write)
+		return m.handleWrite(r, p, b.Write)
 	case *ringpb.Packet_Written:
-		m.written(p, b.Written)
+		m.handleWritten(p, b.Written)
 	case *ringpb.Packet_List:
-		return m.list(r, p, b.List)
+		return m.handleList(r, p, b.List)
 	case *ringpb.Packet_Listed:
-		return m.listed(p, b.Listed)
+		return m.handleListed(p, b.Listed)
 	case *ringpb.Packet_Mend:
-		return m.readRepair(r, p, b.Mend)
+		return m.handleReadRepair(r, p, b.Mend)
 	case *ringpb.Packet_Mended:
-		m.readRepaired(p, b.Mended)
+		m.handleReadRepairAck(p, b.Mended)
 	case *ringpb.Packet_Sums:
-		return m.beginPull(r, p, b.Sums)
+		return m.handleSums(r, p, b.Sums)
 	case *ringpb.Packet_Fetch:
-		return m.fetch(r, p, b.Fetch)
+		return m.handleFetch(r, p, b.Fetch)
 	case *ringpb.Packet_Found:
-		return m.found(r, p, b.Found)
+		return m.handleFound(r, p, b.Found)
 	case *ringpb.Packet_Leftover:
 		if m.serves(r) && r.pull == nil {
-			m.askSums(r, p.From, ringpb.Purpose_TAKE_OVER)
+			m.requestSums(r, p.From, ringpb.Purpose_TAKE_OVER)
 		}
 	case *ringpb.Packet_Taken:
-		m.handedOff(r, p, b.Taken)
+		m.handleHandOffAck(r, p, b.Taken)
 	case *ringpb.Packet_Close:
-		m.close(r, p, b.Close)
+		m.handleClose(r, p, b.Close)
 	case *ringpb.Packet_Closed:
-		m.closed(r, p, b.Closed)
+		m.handleClosed(r, p, b.Closed)
 	case *ringpb.Packet_Floor:
 		m.raiseWatermark(r, b.Floor)
 	default:
@@ -339,16 +341,16 @@ const tickEvery = 50 * time.Millisecond
 // Tick tells that time has passed.
 func (m *Machine) Tick(now time.Time) {
 	m.now = now
-	m.resend()
-	if !now.Before(m.round) {
+	m.tickOps()
+	if !now.Before(m.nextRoundAt) {
 		m.beginRound()
 	}
-	if m.ID() != 0 && (m.tableDue || m.lead.moving) && now.Sub(m.told) >= 4*tickEvery {
-		m.tellLeader()
+	if m.ID() != 0 && (m.tableDue || m.lead.moving) && now.Sub(m.tableSentAt) >= 4*tickEvery {
+		m.sendTableToLeader()
 		m.plan()
 	}
-	if !m.diskOut() {
-		m.readOn()
+	if !m.diskDown() {
+		m.scanNextPage()
 		m.fill()
 	}
 	m.deliverLocal()
@@ -356,22 +358,22 @@ func (m *Machine) Tick(now time.Time) {
 
 // beginRound does what is due each second.
 func (m *Machine) beginRound() {
-	m.round = m.now.Add(time.Second)
+	m.nextRoundAt = m.now.Add(time.Second)
 	if m.ID() == 0 && len(m.view.Members) >= m.cfg.Expect {
-		m.round = m.now.Add(tickEvery) // the program waits for the ring
+		m.nextRoundAt = m.now.Add(tickEvery) // the program waits for the ring
 	}
 	m.rounds++
 	if !m.stalled {
-		m.askIdentities()
+		m.broadcastIdentity()
 	}
 	if m.ID() == 0 {
 		return
 	}
-	m.watchStores()
-	m.tellTable()
+	m.trackAwayStores()
+	m.gossipTable()
 	m.plan()
-	if !m.diskOut() {
-		m.compare()
+	if !m.diskDown() {
+		m.sendCompares()
 		m.beginPurges()
 		m.scrub()
 	}
@@ -381,7 +383,7 @@ func (m *Machine) beginRound() {
 func (m *Machine) Ready() Ready {
 	if m.stalled {
 		out := Ready{Packets: m.out.Packets, Results: m.out.Results, Wake: m.now.Add(tickEvery)}
-		m.out.Packets, m.out.Results, m.ending = nil, nil, nil
+		m.out.Packets, m.out.Results, m.finished = nil, nil, nil
 		return out
 	}
 	slices.Sort(m.dirty)
@@ -390,12 +392,12 @@ func (m *Machine) Ready() Ready {
 	}
 	out := m.out
 	m.dirty, m.out = nil, Ready{}
-	m.ending, m.ended = nil, m.ending
-	out.Wake = m.round
+	m.finished, m.lastFinished = nil, m.finished
+	out.Wake = m.nextRoundAt
 	if len(m.ops) > 0 || m.pulls > 0 || m.tableDue || m.lead.moving || slices.ContainsFunc(m.ranges, m.needsFill) {
 		out.Wake = m.now.Add(tickEvery)
 	}
-	if len(m.passes) > 0 && !m.unread {
+	if len(m.scans) > 0 && !m.unreadable {
 		out.Wake = m.now.Add(time.Millisecond)
 	}
 	return out
@@ -403,18 +405,17 @@ func (m *Machine) Ready() Ready {
 
 // send sends a message about a range to a store, which may be this one.
 func (m *Machine) send(to string, r *keyRange, body ringpb.Body) {
-	m.post(&ringpb.Packet{To: to, Range: uint32(r.id), Phase: r.phase()}, body)
+	m.sendPacket(&ringpb.Packet{To: to, Range: uint32(r.id), Phase: r.phase()}, body)
 }
 
-// answer sends the answer to a request.
-func (m *Machine) answer(p *ringpb.Packet, r *keyRange, body ringpb.Body) {
+func (m *Machine) sendReply(p *ringpb.Packet, r *keyRange, body ringpb.Body) {
 	if m.newlyDamaged(r) {
-		return // it may lack something
+		return // the reply may be incomplete
 	}
-	m.post(&ringpb.Packet{To: p.From, Range: p.Range, Phase: r.phase(), Id: p.Id, Round: p.Round}, body)
+	m.sendPacket(&ringpb.Packet{To: p.From, Range: p.Range, Phase: r.phase(), Id: p.Id, Round: p.Round}, body)
 }
 
-func (m *Machine) post(p *ringpb.Packet, body ringpb.Body) {
+func (m *Machine) sendPacket(p *ringpb.Packet, body ringpb.Body) {
 	p.From, p.Ring = m.cfg.Self, m.ID()
 	p.Body = body
 	_, member := m.members[p.To]
@@ -426,7 +427,7 @@ func (m *Machine) post(p *ringpb.Packet, body ringpb.Body) {
 	}
 }
 
-// stamp returns a time that is never given twice, and later than all that was heard of.
+// stamp advances the hybrid logical clock and returns a unique time.
 func (m *Machine) stamp() int64 {
 	m.clock = max(m.clock+1, m.now.UnixNano())
 	return m.clock
@@ -434,16 +435,16 @@ func (m *Machine) stamp() int64 {
 
 // SetWall tells what the wall clock shows.
 func (m *Machine) SetWall(now, wall time.Time) {
-	m.ahead = time.Duration(wall.UnixNano() - now.UnixNano())
+	m.wallOffset = time.Duration(wall.UnixNano() - now.UnixNano())
 }
 
 // wall returns the time by which values expire.
-func (m *Machine) wall() int64 { return m.now.Add(m.ahead).UnixNano() }
+func (m *Machine) wall() int64 { return m.now.Add(m.wallOffset).UnixNano() }
 
 func (m *Machine) observe(t int64) { m.clock = max(m.clock, t) }
 
-// change replaces the state of a range.
-func (m *Machine) change(r *keyRange, f func(s *ringpb.State)) {
+// updateState applies f to a clone of a range's state and marks it to be stored.
+func (m *Machine) updateState(r *keyRange, f func(s *ringpb.State)) {
 	r.state = proto.CloneOf(r.state)
 	f(r.state)
 	m.dirty = append(m.dirty, r.id)

@@ -21,7 +21,7 @@ type onDisk struct {
 	disk    Disk
 	pending memoryRows // changes since the last Stored; absent means deleted
 	recent  cache
-	damaged []string // places of entries that the disk has changed
+	damaged []string // places of corrupt entries
 }
 
 // absent stands for an entry that was deleted.
@@ -54,7 +54,7 @@ func (d *onDisk) set(place string, e *ringpb.Entry) {
 	d.recent.put(place, e)
 }
 
-// stored yields what the disk has, and notes what it has changed.
+// stored yields the entries on the disk and records the corrupt ones.
 func (d *onDisk) stored(from, to string, back bool) iter.Seq2[string, *ringpb.Entry] {
 	return func(yield func(string, *ringpb.Entry) bool) {
 		d.disk.Range(from, to, back, func(place string, e *ringpb.Entry) bool {
@@ -69,18 +69,18 @@ func (d *onDisk) stored(from, to string, back bool) iter.Seq2[string, *ringpb.En
 	}
 }
 
-// changed returns what is not on the disk yet.
-func (d *onDisk) changed(from, to string) (rows []row) {
+// pendingRows returns what is not on the disk yet.
+func (d *onDisk) pendingRows(from, to string) (rows []row) {
 	for place, e := range d.pending.between(from, to, false) {
 		rows = append(rows, row{place, e})
 	}
 	return rows
 }
 
-// between yields what has changed over what the disk has.
+// between yields the stored entries, overlaid with the pending changes.
 func (d *onDisk) between(from, to string, back bool) iter.Seq2[string, *ringpb.Entry] {
 	return func(yield func(string, *ringpb.Entry) bool) {
-		changed := d.changed(from, to)
+		changed := d.pendingRows(from, to)
 		if back {
 			slices.Reverse(changed)
 		}
@@ -106,8 +106,8 @@ func (d *onDisk) between(from, to string, back bool) iter.Seq2[string, *ringpb.E
 	}
 }
 
-// written forgets the changes, which are on the disk now.
-func (d *onDisk) written() { d.pending = memoryRows{} }
+// clearPending forgets the changes, which are on the disk now.
+func (d *onDisk) clearPending() { d.pending = memoryRows{} }
 
 // cache has what was used recently, in two halves: when the younger one is full, the older one
 // goes.

@@ -26,7 +26,7 @@ func TestBackwardOnDisk(t *testing.T) {
 	d := &reader{disk: &own}
 	from, to := PartitionPlaces("t", "p", "", "")
 	rows := &onDisk{disk: d}
-	r := &keyRange{of: Ranges, state: &ringpb.State{}, rows: rows}
+	r := &keyRange{rangeCount: Ranges, state: &ringpb.State{}, rows: rows}
 	want := 0
 	for i := range n {
 		e := &ringpb.Entry{Table: "t", Partition: []byte("p"), Key: fmt.Appendf(nil, "%04d", i), Value: []byte("old"), Time: 1}
@@ -67,7 +67,7 @@ func TestReadAgain(t *testing.T) {
 	e := &ringpb.Entry{Table: "t", Key: []byte("k"), Time: 1}
 	own.store(Record{Place: placeOf(e), Entry: e})
 	disk := &onDisk{disk: d, recent: cache{limit: 1 << 20}}
-	r := &keyRange{id: positionOf(placeOf(e)) / (positions / Ranges), of: Ranges, state: &ringpb.State{}, rows: disk}
+	r := &keyRange{id: positionOf(placeOf(e)) / (positions / Ranges), rangeCount: Ranges, state: &ringpb.State{}, rows: disk}
 	for range 3 {
 		l := &listing{q: &ringpb.List{Table: "t", Limit: 1}, Listed: &ringpb.Listed{}}
 		if r.list(l, placeOf(e), placeOf(e)+"\x00"); len(l.Entries) != 1 || l.Next != nil {

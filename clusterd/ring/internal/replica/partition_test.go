@@ -62,8 +62,8 @@ func TestLargePartitionIsFilledInPieces(t *testing.T) {
 	if s.fill(); s.err != nil {
 		t.Fatal(s.err)
 	}
-	if largest > maxAnswer || named > 3*rows {
-		t.Errorf("the largest question has %d bytes, and all name %d rows; want at most %d and %d", largest, named, maxAnswer, 3*rows)
+	if largest > maxReplyBytes || named > 3*rows {
+		t.Errorf("the largest question has %d bytes, and all name %d rows; want at most %d and %d", largest, named, maxReplyBytes, 3*rows)
 	}
 }
 
@@ -88,7 +88,7 @@ func TestLargePartitionIsRepaired(t *testing.T) {
 	for _, p := range []*proc{s.a, s.b} {
 		drop(p, 1)
 		p.step(func(time.Time) {
-			p.m.change(s.rangeAt(p), func(st *ringpb.State) { st.Closed, st.Floor = began.UnixNano(), began.UnixNano() })
+			p.m.updateState(s.rangeAt(p), func(st *ringpb.State) { st.Closed, st.Floor = began.UnixNano(), began.UnixNano() })
 		})
 	}
 	s.await("c has forgotten what was deleted", equal)
@@ -171,7 +171,7 @@ func TestLargePartitionIsVerifiedInSteps(t *testing.T) {
 		var found *ringpb.Found
 		for try := 0; try < 10 && found.GetLeaves() == 0 && !found.GetDamaged(); try++ {
 			n := step(func() {
-				if err := m.fetch(r, &ringpb.Packet{From: "a"}, q); err != nil {
+				if err := m.handleFetch(r, &ringpb.Packet{From: "a"}, q); err != nil {
 					t.Fatal(err)
 				}
 				found, m.local = m.local[0].GetFound(), nil
@@ -192,12 +192,12 @@ func TestTombstoneOfALargePartition(t *testing.T) {
 	m, _, step := lonely(t, rows)
 	step(func() { m.Tick(began) })
 	r := m.ranges[0]
-	r.closing = &closing{time: began.UnixNano(), sums: map[string]uint64{}}
+	r.purgeRound = &purgeRound{time: began.UnixNano(), sums: map[string]uint64{}}
 	n := step(func() {
 		m.send("a", r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: began.UnixNano()}})
 		m.deliverLocal()
 	})
-	for len(m.passes) > 0 {
+	for len(m.scans) > 0 {
 		n += step(func() { m.Tick(began) }) - 1 // a page looks at the first row of the next one
 	}
 	if n > 2*rows || r.n != rows-1 {
@@ -226,7 +226,7 @@ func TestScrubPassesAPartitionThatIsCompared(t *testing.T) {
 		step(func() { m.Tick(began.Add(time.Duration(i) * time.Second)); damaged += m.out.Damaged })
 		for done := false; !done; m.local = nil {
 			step(func() {
-				if err := m.fetch(r, &ringpb.Packet{From: "a"}, q); err != nil {
+				if err := m.handleFetch(r, &ringpb.Packet{From: "a"}, q); err != nil {
 					t.Fatal(err)
 				}
 			})
@@ -252,7 +252,7 @@ func TestRefusedRowsFillAnAnswer(t *testing.T) {
 					p.m.merge(r, e)
 				}
 			}
-			p.m.change(r, func(st *ringpb.State) { st.Closed, st.Floor = began.UnixNano(), began.UnixNano() })
+			p.m.updateState(r, func(st *ringpb.State) { st.Closed, st.Floor = began.UnixNano(), began.UnixNano() })
 		})
 	}
 	asked := 0

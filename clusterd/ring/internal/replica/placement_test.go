@@ -21,7 +21,7 @@ func TestPlacement(t *testing.T) {
 		m := New(Config{Self: "n0", Copies: 3, Rand: rand.New(rand.NewPCG(1, 1))})
 		for n := 1; n <= 100; n++ {
 			m.view.Members = append(m.view.Members, Member{Store: fmt.Sprint("n", n-1), Zone: fmt.Sprint((n - 1) % zones)})
-			m.followMembers()
+			m.updateMembers()
 			most, moved := place(t, m, min(n, zones))
 			if n <= 3 {
 				continue

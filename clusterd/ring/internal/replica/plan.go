@@ -11,12 +11,12 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// How far a store is with a range, in Table.States.
+// The state of a store's copy of a range, in Table.States.
 const (
 	noCopy = iota
 	notFilled
 	isFilled
-	isOut // its disk is
+	isDiskDown
 )
 
 // What a copy has accepted for the next phase of a range, in Table.Proposals.
@@ -26,8 +26,8 @@ const (
 	namesReceiver
 )
 
-// tellTable tells the leader, and one other member, how far this store is.
-func (m *Machine) tellTable() {
+// gossipTable sends this store's phases and states to the leader and to one other member in turn.
+func (m *Machine) gossipTable() {
 	if len(m.view.Members) == 0 {
 		return
 	}
@@ -35,12 +35,12 @@ func (m *Machine) tellTable() {
 	if next != m.view.leader() {
 		m.sendTable(next, false)
 	}
-	m.tellLeader()
+	m.sendTableToLeader()
 }
 
-// tellLeader also tells the stores whose nodes wait to stop: their turn would come too seldom.
-func (m *Machine) tellLeader() {
-	m.tableDue, m.told = false, m.now
+// sendTableToLeader also sends to stopping stores, which gossipTable would reach too seldom.
+func (m *Machine) sendTableToLeader() {
+	m.tableDue, m.tableSentAt = false, m.now
 	for _, n := range m.view.Members {
 		if n.Store == m.view.leader() || n.Ending {
 			m.sendTable(n.Store, false)
@@ -52,7 +52,7 @@ func (m *Machine) sendTable(to string, answer bool) {
 	n := len(m.ranges)
 	t := &ringpb.Table{
 		Phases: make([]uint64, n), States: make([]byte, n), Proposals: make([]byte, n),
-		Answer: answer, View: m.view.Number, Ending: m.stopping,
+		Answer: answer, View: m.view.Number, Ending: m.stopView,
 	}
 	for i, r := range m.ranges {
 		t.Phases[i] = r.phase()
@@ -63,23 +63,23 @@ func (m *Machine) sendTable(to string, answer bool) {
 		}
 		switch {
 		case !m.isCopy(r):
-		case m.diskOut():
-			t.States[i] = isOut
+		case m.diskDown():
+			t.States[i] = isDiskDown
 		case m.needsFill(r):
 			t.States[i] = notFilled
 		default:
 			t.States[i] = isFilled
 		}
 	}
-	m.post(&ringpb.Packet{To: to}, &ringpb.Packet_Table{Table: t})
+	m.sendPacket(&ringpb.Packet{To: to}, &ringpb.Packet_Table{Table: t})
 }
 
-// hearTable tells another store what it does not know yet, and asks for what it knows.
-func (m *Machine) hearTable(p *ringpb.Packet, t *ringpb.Table) error {
+// handleTable sends a peer the phases that it lacks, and asks for those that this store lacks.
+func (m *Machine) handleTable(p *ringpb.Packet, t *ringpb.Table) error {
 	if len(t.Phases) != len(m.ranges) || len(t.States) != len(m.ranges) || len(t.Proposals) != len(m.ranges) {
 		return ErrMalformed
 	}
-	m.heard[p.From] = stillFilled(m.heard[p.From], t)
+	m.peerTables[p.From] = stillFilled(m.peerTables[p.From], t)
 	if m.lead.tables != nil {
 		m.lead.tables[p.From] = t
 	}
@@ -101,20 +101,20 @@ func (m *Machine) hearTable(p *ringpb.Packet, t *ringpb.Table) error {
 func stillFilled(before, t *ringpb.Table) *ringpb.Table {
 	t = &ringpb.Table{Phases: t.Phases, States: slices.Clone(t.States), Proposals: t.Proposals, View: t.View, Ending: t.Ending}
 	for i, was := range before.GetStates() {
-		if was == isFilled && t.States[i] == isOut && t.Phases[i] == before.Phases[i] {
+		if was == isFilled && t.States[i] == isDiskDown && t.Phases[i] == before.Phases[i] {
 			t.States[i] = isFilled
 		}
 	}
 	return t
 }
 
-// watchStores notes since when stores of ranges are no members.
-func (m *Machine) watchStores() {
+// trackAwayStores records since when each current or previous copy has not been a member.
+func (m *Machine) trackAwayStores() {
 	gone := map[string]time.Time{}
 	note := func(stores []string) {
 		for _, s := range stores {
 			if m.isAway(s) {
-				gone[s] = cmp.Or(m.gone[s], m.now)
+				gone[s] = cmp.Or(m.awaySince[s], m.now)
 			}
 		}
 	}
@@ -122,8 +122,8 @@ func (m *Machine) watchStores() {
 		note(r.copies())
 		note(r.state.Copies.Before)
 	}
-	m.gone = gone
-	maps.DeleteFunc(m.heard, func(s string, _ *ringpb.Table) bool {
+	m.awaySince = gone
+	maps.DeleteFunc(m.peerTables, func(s string, _ *ringpb.Table) bool {
 		_, member := m.members[s]
 		return !member && gone[s].IsZero()
 	})
@@ -142,8 +142,9 @@ func addressOf(store string) string {
 	return address
 }
 
-// lost reports whether nobody will ever see a store again.
-func (m *Machine) lost(store string) bool {
+// isLost reports whether a store is gone for good: it was in memory, and another process has its
+// address.
+func (m *Machine) isLost(store string) bool {
 	_, member := m.members[store]
 	return !member && InMemory(store) && slices.ContainsFunc(m.view.Members, func(n Member) bool { return n.Address == addressOf(store) })
 }
@@ -151,7 +152,7 @@ func (m *Machine) lost(store string) bool {
 // quorum returns the stores that are not lost, and how many of them stand for all: a majority of all,
 // or as many as there are. A majority of those that are left could miss the last one of another majority.
 func (m *Machine) quorum(stores []string) (alive []string, need int) {
-	alive = slices.DeleteFunc(slices.Clone(stores), m.lost)
+	alive = slices.DeleteFunc(slices.Clone(stores), m.isLost)
 	return alive, min(majority(len(stores)), len(alive))
 }
 
@@ -171,20 +172,20 @@ func (m *Machine) plan() {
 	target, moving := m.target(), 0
 	for _, r := range m.byUrgency() {
 		i := r.id
-		if pr := m.lead.rounds[i]; pr != nil {
-			if m.now.Sub(pr.begun) < leaderTimeout {
+		if pr := m.lead.proposals[i]; pr != nil {
+			if m.now.Sub(pr.startedAt) < leaderTimeout {
 				moving++
-				m.askCopies(r, pr)
+				m.sendProposal(r, pr)
 				continue
 			}
-			delete(m.lead.rounds, i)
+			delete(m.lead.proposals, i)
 		}
 		next := m.nextCopies(r, target[i])
-		if next == nil && m.undecided(r) {
+		if next == nil && m.hasPendingProposal(r) {
 			next = r.copies() // the round ends what was begun: a node that stops waits for that
 		}
-		switch able, ready := m.deciders(r); {
-		case !m.enough(r, able): // others do not wait for it
+		switch able, ready := m.acceptors(r); {
+		case !m.isQuorum(r, able): // others do not wait for it
 		case !ready:
 			moving++
 		case next != nil && moving < m.cfg.moves:
@@ -195,16 +196,16 @@ func (m *Machine) plan() {
 	m.lead.moving = moving > 0
 }
 
-// undecided reports whether a copy has told the leader that it has accepted the next copies of a range.
-func (m *Machine) undecided(r *keyRange) bool {
+// hasPendingProposal reports whether a copy has told the leader that it has accepted the next copies of a range.
+func (m *Machine) hasPendingProposal(r *keyRange) bool {
 	return slices.ContainsFunc(r.copies(), func(c string) bool {
 		t := m.lead.tables[c]
 		return t != nil && t.Phases[r.id] == r.phase() && t.Proposals[r.id] != noProposal
 	})
 }
 
-// byUrgency returns the ranges, first those that a store waits to be rid of, and those whose majority
-// needs a store that stops: either has little time.
+// byUrgency returns the ranges, urgent ones first: those with a leaving copy, and those whose
+// majority needs a stopping store. Such stores have little time.
 func (m *Machine) byUrgency() []*keyRange {
 	var first, later []*keyRange
 	for _, r := range m.ranges {
@@ -214,7 +215,7 @@ func (m *Machine) byUrgency() []*keyRange {
 				ending++
 			}
 		}
-		if m.shrinks(r.copies()) || 2*ending >= len(r.copies()) {
+		if m.anyLeaving(r.copies()) || 2*ending >= len(r.copies()) {
 			first = append(first, r)
 		} else {
 			later = append(later, r)
@@ -223,18 +224,17 @@ func (m *Machine) byUrgency() []*keyRange {
 	return append(first, later...)
 }
 
-// shrinks reports whether one of the stores leaves.
-func (m *Machine) shrinks(stores []string) bool {
+func (m *Machine) anyLeaving(stores []string) bool {
 	return slices.ContainsFunc(stores, func(s string) bool { return m.members[s].Leaving })
 }
 
-// deciders returns the copies of a range that can decide who the next ones are, or will soon, and
-// whether these are all filled.
-func (m *Machine) deciders(r *keyRange) (able map[string]bool, ready bool) {
+// acceptors returns the copies that can vote on a range's next phase, now or soon, and whether all of
+// them are filled.
+func (m *Machine) acceptors(r *keyRange) (able map[string]bool, ready bool) {
 	able, ready = map[string]bool{}, true
 	for _, c := range r.copies() {
 		t := m.lead.tables[c]
-		if t == nil || !m.members[c].Reachable || t.States[r.id] == isOut {
+		if t == nil || !m.members[c].Reachable || t.States[r.id] == isDiskDown {
 			continue
 		}
 		able[c] = true
@@ -265,7 +265,7 @@ func (m *Machine) target() [][]slots.Node {
 	for i, r := range m.ranges {
 		for _, s := range r.copies() {
 			current[i] = append(current[i], slots.Node(s))
-			if m.expected(s) {
+			if m.mayReturn(s) {
 				add(s, m.zoneOf(r, s))
 			}
 		}
@@ -273,38 +273,38 @@ func (m *Machine) target() [][]slots.Node {
 	if len(members) == 0 {
 		return current
 	}
-	if m.lead.target == nil || !slices.Equal(members, m.lead.among) {
-		m.lead.among, m.lead.target = members, slots.Planner{Copies: m.cfg.Copies}.Plan(current, members)
+	if m.lead.target == nil || !slices.Equal(members, m.lead.plannedFor) {
+		m.lead.plannedFor, m.lead.target = members, slots.Planner{Copies: m.cfg.Copies}.Plan(current, members)
 	}
 	return m.lead.target
 }
 
-// expected reports whether a store that is no member may come back soon, and nobody else who has
-// copies waits for that to go, too.
-func (m *Machine) expected(store string) bool {
-	if _, member := m.members[store]; member || m.lost(store) {
+// mayReturn reports whether an absent store keeps its ranges for now. It does so for Config.Away,
+// unless a stopping member waits for its replacement.
+func (m *Machine) mayReturn(store string) bool {
+	if _, member := m.members[store]; member || m.isLost(store) {
 		return false
 	}
 	waits := slices.ContainsFunc(m.view.Members, func(n Member) bool { return n.Ending })
-	return m.now.Sub(m.gone[store]) < m.cfg.Away && !waits || m.cfg.off.replace
+	return m.now.Sub(m.awaySince[store]) < m.cfg.Away && !waits || m.cfg.off.replace
 }
 
 // nextCopies returns the next copies of a range, nil if it stays as it is. The leader has to hear a quorum
 // of them: the others may have crashed, and nobody could replace them any more.
 func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
-	next := m.towards(r, target)
-	if alive, need := m.quorum(next); len(slices.DeleteFunc(alive, m.silent)) < need {
+	next := m.stepTowards(r, target)
+	if alive, need := m.quorum(next); len(slices.DeleteFunc(alive, m.isUnresponsive)) < need {
 		return nil
 	}
 	return next
 }
 
-// towards returns the next copies of a range on its way to a target, nil if it is there. It
+// stepTowards returns the next copies of a range on its way to a target, nil if it is there. It
 // replaces copies before it adds further ones: those that go may have little time. A copy that is
 // away goes only when another one takes its place, but then before any sound one. A store that is
 // away or about to stop gets only the place of another such one: two of them in a range may leave
 // it without a quorum. One about to stop gets none while another store is free: it may have gone already.
-func (m *Machine) towards(r *keyRange, target []slots.Node) []string {
+func (m *Machine) stepTowards(r *keyRange, target []slots.Node) []string {
 	isTarget := func(s string) bool { return slices.Contains(target, slots.Node(s)) }
 	if len(target) == len(r.copies()) && !slices.ContainsFunc(r.copies(), func(s string) bool { return !isTarget(s) }) {
 		return nil
@@ -312,35 +312,35 @@ func (m *Machine) towards(r *keyRange, target []slots.Node) []string {
 	next := slices.Clone(r.copies())
 	added := ""
 	for _, s := range target {
-		if s := string(s); !slices.Contains(next, s) && (added == "" || m.stays(s) && !m.stays(added)) {
+		if s := string(s); !slices.Contains(next, s) && (added == "" || m.isStable(s) && !m.isStable(added)) {
 			added = s
 		}
 	}
 	if added != "" {
 		next = append(next, added)
 	}
-	out := m.dispensable(next, isTarget, added != "")
-	if away := slices.IndexFunc(next, m.isAway); away >= 0 && out >= 0 && m.stays(added) && m.stays(next[out]) {
+	out := m.copyToRemove(next, isTarget, added != "")
+	if away := slices.IndexFunc(next, m.isAway); away >= 0 && out >= 0 && m.isStable(added) && m.isStable(next[out]) {
 		out = away // else the range would depend on the new store for its quorum
 	}
-	if free := m.freeFor(r); free != "" && m.members[added].Ending {
-		if out >= 0 && !m.stays(next[out]) {
+	if free := m.replacementFor(r); free != "" && m.members[added].Ending {
+		if out >= 0 && !m.isStable(next[out]) {
 			added, next[len(next)-1] = free, free
-		} else if len(r.copies()) < m.cfg.Copies && m.stays(free) {
+		} else if len(r.copies()) < m.cfg.Copies && m.isStable(free) {
 			return append(slices.Clone(r.copies()), free) // copies that stop wait for that, and the added one may wait for them
 		}
 	}
 	switch {
-	case out >= 0 && (added == "" || m.stays(added) || !m.stays(next[out])):
+	case out >= 0 && (added == "" || m.isStable(added) || !m.isStable(next[out])):
 		return slices.Delete(next, out, out+1)
-	case m.stays(added):
+	case m.isStable(added):
 		return next
 	}
 	return nil
 }
 
-// freeFor returns a member that could be another copy of a range, since its node does not stop, or "".
-func (m *Machine) freeFor(r *keyRange) string {
+// replacementFor returns a member that could be another copy of a range, since its node does not stop, or "".
+func (m *Machine) replacementFor(r *keyRange) string {
 	for k := range m.view.Members { // each range begins with another one
 		if n := m.view.Members[(r.id+k)%len(m.view.Members)]; !n.Ending && !slices.Contains(r.copies(), n.Store) {
 			return n.Store
@@ -355,24 +355,28 @@ func (m *Machine) isAway(store string) bool {
 	return !member
 }
 
-// silent reports whether the leader does not reach a store, or lacks its table.
-func (m *Machine) silent(store string) bool { return !m.reaches(store) || m.lead.tables[store] == nil }
+// isUnresponsive reports whether the leader does not reach a store, or lacks its table.
+func (m *Machine) isUnresponsive(store string) bool {
+	return !m.isReachable(store) || m.lead.tables[store] == nil
+}
 
-// stays reports whether the leader hears a store, and its node does not stop.
-func (m *Machine) stays(store string) bool { return !m.silent(store) && !m.members[store].Ending }
+// isStable reports whether a store responds to the leader and its node is not stopping.
+func (m *Machine) isStable(store string) bool {
+	return !m.isUnresponsive(store) && !m.members[store].Ending
+}
 
-// dispensable returns which copy goes first: one that is lost, away, leaving. If
-// nobody takes its place, one that is away stays until another one leaves: after that
-// one has gone, too few might be left to replace it.
-func (m *Machine) dispensable(stores []string, isTarget func(string) bool, replaced bool) int {
-	best, rank, shrinks := -1, 0, m.shrinks(stores)
+// copyToRemove returns the index of the copy to remove, or -1. It prefers lost, then away, then
+// leaving stores. Without a replacement, an away store stays until another one leaves: afterwards too
+// few might be left to replace it.
+func (m *Machine) copyToRemove(stores []string, isTarget func(string) bool, replaced bool) int {
+	best, rank, shrinks := -1, 0, m.anyLeaving(stores)
 	for i, s := range stores {
 		n, member := m.members[s]
 		k := 1
 		switch {
 		case isTarget(s):
 			continue
-		case m.lost(s):
+		case m.isLost(s):
 			k = 4
 		case !member:
 			k = 3

@@ -11,7 +11,7 @@ import (
 
 // These are interleavings that random runs hardly meet: single packets are held back for long.
 
-// play returns a ring of n stores, whose story must not go wrong.
+// play returns a ring of n stores, whose scenario must not go wrong.
 func play(t *testing.T, n int, keep time.Duration) *stage {
 	return checked(t, set(n, keep, rules{}))
 }
@@ -194,7 +194,7 @@ func TestSumsFromBeforeDamage(t *testing.T) {
 	s := checked(t, onDisks(t, time.Hour))
 	s.mute = comparing
 	_, release := s.hold(func(p *ringpb.Packet) bool { return p.GetSums() != nil })
-	s.a.step(func(time.Time) { s.a.m.askSums(s.at(s.a), s.b.name, ringpb.Purpose_REFILL) })
+	s.a.step(func(time.Time) { s.a.m.requestSums(s.at(s.a), s.b.name, ringpb.Purpose_REFILL) })
 	s.wait(100 * time.Millisecond)
 	late := release()
 	s.among(s.a, s.b)
@@ -278,7 +278,7 @@ func TestTwoOfFiveLost(t *testing.T) {
 	if stores, need := m.sourcesOf(r); need != 3 {
 		t.Errorf("a new copy is filled from %d of %v", need, stores)
 	}
-	if m.enough(r, map[string]bool{"d": true, "e": true}) {
+	if m.isQuorum(r, map[string]bool{"d": true, "e": true}) {
 		t.Error("two decide, though the three others may have decided")
 	}
 }

@@ -10,17 +10,16 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Who the copies of a range are is decided by its copies, each time for the phase that
-// follows, by the majority of a Paxos round. A copy serves one phase at a time, and the next one
-// once it has copied from at least half the copies of the one before, which serve that no more. So each
-// phase sees all that was acknowledged in those before it.
+// The copies of a range choose those of the next phase in a Paxos round. A copy serves one phase at a
+// time. It serves a new phase once it has pulled from at least half the previous copies, which have
+// stopped serving the old one. So each phase sees all writes acknowledged in earlier phases.
 
 func compareBallots(a, b *ringpb.Ballot) int {
 	return cmp.Or(cmp.Compare(a.GetCounter(), b.GetCounter()), cmp.Compare(a.GetStore(), b.GetStore()))
 }
 
-// prepare promises to accept nothing from a lower ballot.
-func (m *Machine) prepare(r *keyRange, p *ringpb.Packet, q *ringpb.Prepare) error {
+// handlePrepare promises to accept nothing from a lower ballot.
+func (m *Machine) handlePrepare(r *keyRange, p *ringpb.Packet, q *ringpb.Prepare) error {
 	if q.Ballot == nil {
 		return ErrMalformed
 	}
@@ -28,18 +27,18 @@ func (m *Machine) prepare(r *keyRange, p *ringpb.Packet, q *ringpb.Prepare) erro
 		return nil
 	}
 	if compareBallots(q.Ballot, r.state.Promised) > 0 {
-		m.change(r, func(s *ringpb.State) { s.Promised = q.Ballot })
+		m.updateState(r, func(s *ringpb.State) { s.Promised = q.Ballot })
 	}
-	m.answer(p, r, &ringpb.Packet_Promise{Promise: &ringpb.Promise{
+	m.sendReply(p, r, &ringpb.Packet_Promise{Promise: &ringpb.Promise{
 		Ballot: r.state.Promised, Accepted: r.state.Accepted, Proposal: r.state.Proposal,
 	}})
 	return nil
 }
 
-// accept takes over a proposal. Only a copy that is filled does so first, so that most of
-// the copies before the next ones have everything. A leader in an earlier view is refused: it
-// may not know of a node that stops, to which this copy has told its proposals already.
-func (m *Machine) accept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) error {
+// handleAccept accepts a proposal. Only a filled copy does, so a majority of this phase has all data
+// before the next one begins. A leader in an earlier view is refused: it may not know of a stopping
+// node to which this copy has already reported its proposals.
+func (m *Machine) handleAccept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) error {
 	if a.Ballot == nil || a.Proposal == nil || a.Proposal.Phase != r.phase()+1 || len(a.Proposal.Stores) == 0 {
 		return ErrMalformed
 	}
@@ -49,36 +48,36 @@ func (m *Machine) accept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) error 
 	if !m.isCopy(r) || compareBallots(a.Ballot, r.state.Promised) < 0 || m.needsFill(r) && !m.cfg.off.accept {
 		return nil
 	}
-	m.change(r, func(s *ringpb.State) { s.Promised, s.Accepted, s.Proposal = a.Ballot, a.Ballot, a.Proposal })
-	m.answer(p, r, &ringpb.Packet_Accepted{Accepted: &ringpb.Accepted{Ballot: a.Ballot}})
+	m.updateState(r, func(s *ringpb.State) { s.Promised, s.Accepted, s.Proposal = a.Ballot, a.Ballot, a.Proposal })
+	m.sendReply(p, r, &ringpb.Packet_Accepted{Accepted: &ringpb.Accepted{Ballot: a.Ballot}})
 	return nil
 }
 
-// hearCopies learns the copies of a range, or tells them to a store that is behind.
-func (m *Machine) hearCopies(p *ringpb.Packet, c *ringpb.Copies) error {
+// handleCopies learns the copies of a range, or tells them to a store that is behind.
+func (m *Machine) handleCopies(p *ringpb.Packet, c *ringpb.Copies) error {
 	r := m.ranges[p.Range]
 	switch {
 	case c.Phase > r.phase():
 		if len(c.Stores) == 0 {
 			return ErrMalformed
 		}
-		m.adopt(r, c)
+		m.enterPhase(r, c)
 	case c.Phase < r.phase():
 		m.send(p.From, r, &ringpb.Packet_Copies{Copies: r.state.Copies})
 	}
 	return nil
 }
 
-// adopt begins a phase that was decided.
-func (m *Machine) adopt(r *keyRange, c *ringpb.Copies) {
+// enterPhase begins a phase that was decided.
+func (m *Machine) enterPhase(r *keyRange, c *ringpb.Copies) {
 	m.endPull(r)
 	m.lead.target = nil
-	delete(m.lead.rounds, r.id)
-	r.sources, r.taken, r.closing, r.ballots, r.askAgain = nil, nil, nil, nil, m.now
-	if !r.reads(toRecount) {
-		r.pass = nil
+	delete(m.lead.proposals, r.id)
+	r.filledFrom, r.handOffAcks, r.purgeRound, r.ballots, r.nextFillAt = nil, nil, nil, nil, m.now
+	if !r.isScanning(scanRecount) {
+		r.scan = nil
 	}
-	m.change(r, func(s *ringpb.State) {
+	m.updateState(r, func(s *ringpb.State) {
 		s.Copies, s.Promised, s.Accepted, s.Proposal = c, nil, nil, nil
 	})
 	if m.needsFill(r) {
@@ -88,71 +87,71 @@ func (m *Machine) adopt(r *keyRange, c *ringpb.Copies) {
 
 // leader is what the store on the leader's node knows, and proposes.
 type leader struct {
-	since  time.Time                // when it learned of the view
-	tables map[string]*ringpb.Table // by store
-	rounds map[int]*proposal        // by range
-	among  []slots.Member           // for whom
-	target [][]slots.Node           // was planned
-	moving bool                     // some ranges are not where they should be
+	since      time.Time                // when it learned of the view
+	tables     map[string]*ringpb.Table // by store
+	proposals  map[int]*proposal        // by range
+	plannedFor []slots.Member           // the members for which target was planned
+	target     [][]slots.Node
+	moving     bool // some ranges are not where they should be
 }
 
 // proposal is a Paxos round for the next phase of a range.
 type proposal struct {
-	ballot   *ringpb.Ballot
-	want     *ringpb.Copies
-	accepted *ringpb.Ballot // of what want was found with
-	promises map[string]bool
-	accepts  map[string]bool // nil until a quorum has promised
-	begun    time.Time
+	ballot    *ringpb.Ballot
+	value     *ringpb.Copies
+	accepted  *ringpb.Ballot // the highest accepted ballot among the promises; value is its proposal
+	promises  map[string]bool
+	accepts   map[string]bool // nil until a quorum has promised
+	startedAt time.Time
 }
 
 // propose begins a round that gives a range other copies, or ends what another leader began.
 func (m *Machine) propose(r *keyRange, stores []string) {
 	pr := &proposal{ // a ballot from before a restart may still be around, even with the same time
-		begun: m.now, ballot: &ringpb.Ballot{Counter: uint64(m.stamp()), Store: fmt.Sprintf("%s/%x", m.cfg.Self, m.node)},
-		want:     &ringpb.Copies{Phase: r.phase() + 1, Stores: stores, Before: r.copies()},
+		startedAt: m.now, ballot: &ringpb.Ballot{Counter: uint64(m.stamp()), Store: fmt.Sprintf("%s/%x", m.cfg.Self, m.node)},
+		value:    &ringpb.Copies{Phase: r.phase() + 1, Stores: stores, Before: r.copies()},
 		promises: map[string]bool{},
 	}
 	for _, s := range stores {
-		pr.want.Zones = append(pr.want.Zones, m.zoneOf(r, s))
+		pr.value.Zones = append(pr.value.Zones, m.zoneOf(r, s))
 	}
-	m.lead.rounds[r.id] = pr
-	m.askCopies(r, pr)
-	m.offer(r, pr)
+	m.lead.proposals[r.id] = pr
+	m.sendProposal(r, pr)
+	m.maybeSendAccept(r, pr)
 }
 
-// askCopies sends the present question of a round to the copies that have not answered it.
-func (m *Machine) askCopies(r *keyRange, pr *proposal) {
+// sendProposal sends Prepare or Accept to the copies that have not answered it.
+func (m *Machine) sendProposal(r *keyRange, pr *proposal) {
 	for _, c := range r.copies() {
 		if pr.accepts == nil && !pr.promises[c] {
 			m.send(c, r, &ringpb.Packet_Prepare{Prepare: &ringpb.Prepare{Ballot: pr.ballot}})
 		} else if pr.accepts != nil && !pr.accepts[c] {
-			m.send(c, r, &ringpb.Packet_Accept{Accept: &ringpb.Accept{Ballot: pr.ballot, Proposal: pr.want, View: m.view.Number}})
+			m.send(c, r, &ringpb.Packet_Accept{Accept: &ringpb.Accept{Ballot: pr.ballot, Proposal: pr.value, View: m.view.Number}})
 		}
 	}
 }
 
-func (m *Machine) promised(r *keyRange, p *ringpb.Packet, a *ringpb.Promise) {
-	pr := m.lead.rounds[r.id]
+func (m *Machine) handlePromise(r *keyRange, p *ringpb.Packet, a *ringpb.Promise) {
+	pr := m.lead.proposals[r.id]
 	if pr == nil || pr.accepts != nil {
 		return
 	}
 	if c := compareBallots(a.Ballot, pr.ballot); c != 0 {
-		if c > 0 { // another leader is at it: later, with a higher ballot
+		if c > 0 { // preempted by another leader: retry later with a higher ballot
 			m.observe(int64(a.Ballot.GetCounter()))
-			delete(m.lead.rounds, r.id)
+			delete(m.lead.proposals, r.id)
 		}
 		return
 	}
 	if a.Proposal != nil && compareBallots(a.Accepted, pr.accepted) > 0 {
-		pr.accepted, pr.want = a.Accepted, a.Proposal
+		pr.accepted, pr.value = a.Accepted, a.Proposal
 	}
 	pr.promises[p.From] = true
-	m.offer(r, pr)
+	m.maybeSendAccept(r, pr)
 }
 
-// enough reports whether a quorum of a range's copies is among some.
-func (m *Machine) enough(r *keyRange, some map[string]bool) bool {
+// isQuorum reports whether a quorum of a range's copies is among some.
+func (m *Machine) isQuorum(r *keyRange, some map[string]bool) bool {
 	alive, need := m.quorum(r.copies())
 	for _, c := range alive {
 		if some[c] {
@@ -162,32 +161,32 @@ func (m *Machine) enough(r *keyRange, some map[string]bool) bool {
 	return need <= 0
 }
 
-// offer asks the copies to accept once most have promised.
-func (m *Machine) offer(r *keyRange, pr *proposal) {
-	if pr.accepts != nil || !m.enough(r, pr.promises) {
+// maybeSendAccept starts the accept step once a quorum has promised.
+func (m *Machine) maybeSendAccept(r *keyRange, pr *proposal) {
+	if pr.accepts != nil || !m.isQuorum(r, pr.promises) {
 		return
 	}
 	pr.accepts = map[string]bool{}
-	m.askCopies(r, pr)
-	m.decide(r, pr)
+	m.sendProposal(r, pr)
+	m.maybeCommit(r, pr)
 }
 
-func (m *Machine) accepted(r *keyRange, p *ringpb.Packet, a *ringpb.Accepted) {
-	pr := m.lead.rounds[r.id]
+func (m *Machine) handleAccepted(r *keyRange, p *ringpb.Packet, a *ringpb.Accepted) {
+	pr := m.lead.proposals[r.id]
 	if pr == nil || pr.accepts == nil || compareBallots(a.Ballot, pr.ballot) != 0 {
 		return
 	}
 	pr.accepts[p.From] = true
-	m.decide(r, pr)
+	m.maybeCommit(r, pr)
 }
 
-// decide tells everybody concerned once most have accepted.
-func (m *Machine) decide(r *keyRange, pr *proposal) {
-	if !m.enough(r, pr.accepts) {
+// maybeCommit enters the next phase once a quorum has accepted, and informs the old and new copies.
+func (m *Machine) maybeCommit(r *keyRange, pr *proposal) {
+	if !m.isQuorum(r, pr.accepts) {
 		return
 	}
 	before, target := r.copies(), m.lead.target
-	m.adopt(r, pr.want)
+	m.enterPhase(r, pr.value)
 	if pr.accepted == nil {
 		m.lead.target = target // it is a step on the way there
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// stage is a quiet ring on which a script plays a story about one key.
+// stage is a quiet ring on which a script plays a scenario about one key.
 type stage struct {
 	*world
 	key     string
@@ -106,7 +106,7 @@ func (s *stage) replaceC() {
 	s.c.away = true
 }
 
-// rule is a part of the protocol with a story that goes wrong without it.
+// rule is a part of the protocol with a scenario that goes wrong without it.
 type rule struct {
 	name  string
 	off   rules
@@ -115,7 +115,7 @@ type rule struct {
 	play  func(s *stage)
 }
 
-// withoutOne lists the rules of the protocol, each with a story that goes wrong when only
+// withoutOne lists the rules of the protocol, each with a scenario that goes wrong when only
 // that rule is taken out. A number is that of the scenario in protocol.md.
 var withoutOne = []rule{
 	{"21: a write that is older than what copies know is stamped again", rules{restamp: true}, 3, time.Hour, func(s *stage) {

@@ -31,7 +31,7 @@ type world struct {
 	badDisk bool // one changes entries; then no store is taken away or hands over, which could leave that one alone
 	moves   int  // how many ranges move at a time; 0 = all
 	page    int  // how many entries of a range are read in a step; 0 = as in the service
-	encoded bool // stores share nothing that they send: most stories do without, which is quicker
+	encoded bool // stores share nothing that they send: most scenarios do without, which is quicker
 	drop    func(from *proc, p *ringpb.Packet) bool
 	view    uint64
 	members []*proc
@@ -230,7 +230,7 @@ func (p *proc) start() {
 		Keep: w.keep, Away: 8 * time.Second, off: w.off, ranges: simRanges, moves: w.moves, page: w.page,
 	}
 	if !p.inMemory {
-		cfg.Disk, cfg.Cache, cfg.unasked = &p.disk, 2000, 1
+		cfg.Disk, cfg.Cache, cfg.digestThreshold = &p.disk, 2000, 1
 	}
 	p.m = New(cfg)
 	p.view, p.asked = 0, 0
@@ -276,14 +276,14 @@ func (p *proc) step(do func(now time.Time)) {
 // urgent reports whether a copy of a range hands over, or no majority of them stays.
 func (m *Machine) urgent(r *keyRange) bool {
 	staying := slices.DeleteFunc(slices.Clone(r.copies()), func(c string) bool { return m.members[c].Ending })
-	return m.shrinks(r.copies()) || len(staying) < majority(len(r.copies()))
+	return m.anyLeaving(r.copies()) || len(staying) < majority(len(r.copies()))
 }
 
 // urgentWaiting returns the urgent ranges that a leader could begin to move.
 func (m *Machine) urgentWaiting() (some []*keyRange) {
 	for i, target := range m.lead.target {
-		if r := m.ranges[i]; m.lead.rounds[i] == nil && m.urgent(r) && m.nextCopies(r, target) != nil {
-			if able, ready := m.deciders(r); ready && m.enough(r, able) {
+		if r := m.ranges[i]; m.lead.proposals[i] == nil && m.urgent(r) && m.nextCopies(r, target) != nil {
+			if able, ready := m.acceptors(r); ready && m.isQuorum(r, able) {
 				some = append(some, r)
 			}
 		}
@@ -299,8 +299,8 @@ func (p *proc) urgentFirst(waiting []*keyRange, sent []*ringpb.Packet) {
 		}
 	}
 	for _, packet := range sent {
-		pr := p.m.lead.rounds[int(packet.Range)]
-		if packet.GetPrepare() == nil || pr != nil && pr.begun.Before(p.m.now) || p.m.urgent(p.m.ranges[packet.Range]) {
+		pr := p.m.lead.proposals[int(packet.Range)]
+		if packet.GetPrepare() == nil || pr != nil && pr.startedAt.Before(p.m.now) || p.m.urgent(p.m.ranges[packet.Range]) {
 			continue
 		}
 		for _, r := range p.m.urgentWaiting() {
@@ -659,7 +659,7 @@ func (p *proc) stop(handsOver bool) {
 			return
 		}
 		done := p.mayGo()
-		if !done && w.now < limit && (handsOver || !p.m.diskOut()) {
+		if !done && w.now < limit && (handsOver || !p.m.diskDown()) {
 			w.after(tickEvery, look)
 			return
 		}

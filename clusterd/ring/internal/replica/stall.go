@@ -11,32 +11,31 @@ import (
 // A store whose disk cannot be written or read is a copy that does not answer. It goes on as a
 // coordinator and as a leader, which need no disk.
 
-// diskOut reports whether that is so.
-func (m *Machine) diskOut() bool { return m.stalled || m.unread }
+// diskDown reports whether the disk cannot be written or read.
+func (m *Machine) diskDown() bool { return m.stalled || m.unreadable }
 
-// Stall tells that the disk takes long with the records of the last Ready. Whatever else that had
-// was not passed on, and counts as lost by the network. Until Stored the machine changes nothing
-// that it has.
+// Stall reports that storing the records of the last Ready is slow. The rest of that Ready was not
+// sent, and counts as lost by the network. The machine changes no data until Stored.
 func (m *Machine) Stall(now time.Time) {
 	m.now, m.stalled = now, true
-	for _, op := range m.ended {
-		m.await(op)
+	for _, op := range m.lastFinished {
+		m.trackOp(op)
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.ops)) {
-		m.begin(m.ops[id]) // this copy may have answered
+		m.startOp(m.ops[id]) // this copy may have answered
 	}
 }
 
-// Unread tells that the call of the machine before this one will never return, since the disk cannot
-// be read. What it was about counts as lost by the network. So whatever has to change together does
-// it after all that is read for it.
+// Unread reports that the previous call will never return, because the disk cannot be read. Its input
+// counts as lost by the network. Handlers must therefore finish their reads before they make changes
+// that belong together.
 func (m *Machine) Unread() {
-	m.unread, m.local = true, nil
+	m.unreadable, m.local = true, nil
 	m.noteDamage()
 }
 
 // Readable tells that the disk can be read.
-func (m *Machine) Readable() { m.unread = false }
+func (m *Machine) Readable() { m.unreadable = false }
 
 // needsDisk reports whether a message is for this store as a copy, not as a coordinator or leader.
 func needsDisk(r *keyRange, p *ringpb.Packet) bool {

@@ -24,13 +24,13 @@ func (m *Machine) Status() Status {
 	}
 	for _, r := range m.ranges {
 		s.Entries += r.n
-		there := m.present(r)
-		s.Missing += m.missing(r, there, want)
+		there := m.presentCopies(r)
+		s.Missing += m.missingCopies(r, there, want)
 		if 2*len(there) <= len(r.copies()) {
 			s.NoQuorum++
 		}
 		switch {
-		case m.handsOff(r):
+		case m.needsHandOff(r):
 			s.Leaving++
 		case !m.isCopy(r):
 		case m.needsFill(r):
@@ -43,17 +43,17 @@ func (m *Machine) Status() Status {
 	return s
 }
 
-// present returns the copies of a range whose stores are members. The caller does not change them.
-func (m *Machine) present(r *keyRange) []string {
+// presentCopies returns the copies of a range whose stores are members. The caller does not change them.
+func (m *Machine) presentCopies(r *keyRange) []string {
 	if !slices.ContainsFunc(r.copies(), m.isAway) {
 		return r.copies()
 	}
 	return slices.DeleteFunc(slices.Clone(r.copies()), m.isAway)
 }
 
-// missing counts the copies of a range that nobody can rely on. Of those that are yet to be given to a
-// store, the first copy that is there tells; of one that is not whole, the leader.
-func (m *Machine) missing(r *keyRange, there []string, want int) (n int) {
+// missingCopies counts the missing or unfilled copies of a range, so that only one store reports
+// each. The first present copy reports unassigned ones, and the leader reports unfilled ones.
+func (m *Machine) missingCopies(r *keyRange, there []string, want int) (n int) {
 	if len(there) > 0 && there[0] == m.cfg.Self {
 		n = max(want-len(there), 0)
 	}

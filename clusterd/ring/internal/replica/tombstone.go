@@ -12,28 +12,29 @@ import (
 // answers with the sum of what it has up to it. If all copies had the same, tombstones up
 // to then go: whatever is as old and not held was deleted, and is refused.
 
-// purgeCycle is a time of the cluster's clock, and when it was that.
+// purgeCycle is one sweep of purge rounds over all ranges. It purges up to the start of the previous
+// one.
 type purgeCycle struct {
 	time   int64
 	at     time.Time
-	before int64       // the time of the mark before this one; 0 = there was none
-	todo   []*keyRange // for which no agreement on that was begun yet
+	before int64       // the time of the previous cycle; 0 = there was none
+	todo   []*keyRange // ranges whose round has not begun
 }
 
-// closing is an agreement under way.
-type closing struct {
+// purgeRound collects the copies' replies to a Close.
+type purgeRound struct {
 	time int64
-	now  int64 // by the wall clock that is most behind: what has expired by one alone stays
+	now  int64 // the slowest wall clock: an entry must have expired on all copies
 	sums map[string]uint64
 }
 
-// closeRows is how many entries the ranges have whose agreements begin in one round, and one
-// range more. Each copy reads all of them.
+// closeRows limits the entries of the ranges whose purge begins in one second; the last range may
+// exceed it. Each copy reads all of them.
 const closeRows = 4096
 
-// beginPurges begins agreements once in Keep, a few in each round, for ranges that this store is
-// the first copy of. One that lacks an answer keeps its time: a copy may need longer than Keep to read,
-// and would begin anew for another time.
+// beginPurges starts purge rounds once per Keep, a few each second, for the ranges whose first copy
+// is this store. An unfinished round keeps its time: a copy may need longer than Keep to scan, and
+// another time would restart its scan.
 func (m *Machine) beginPurges() {
 	if len(m.purges.todo) == 0 && (m.now.Sub(m.purges.at) >= m.cfg.Keep || m.purges.at.IsZero()) {
 		m.purges = purgeCycle{m.stamp(), m.now, m.purges.time, m.ranges}
@@ -45,33 +46,33 @@ func (m *Machine) beginPurges() {
 		}
 		rows += r.n
 		upTo := m.purges.before
-		if r.closing != nil {
-			upTo = r.closing.time
+		if r.purgeRound != nil {
+			upTo = r.purgeRound.time
 		}
-		r.closing = &closing{time: upTo, now: m.wall(), sums: map[string]uint64{}}
+		r.purgeRound = &purgeRound{time: upTo, now: m.wall(), sums: map[string]uint64{}}
 		for _, c := range r.copies() {
 			m.send(c, r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: upTo}})
 		}
 	}
 }
 
-func (m *Machine) close(r *keyRange, p *ringpb.Packet, c *ringpb.Close) {
+func (m *Machine) handleClose(r *keyRange, p *ringpb.Packet, c *ringpb.Close) {
 	if !m.serves(r) || c.Time <= 0 {
 		return
 	}
 	m.observe(c.Time)
 	if c.Time > r.state.Closed {
-		m.change(r, func(s *ringpb.State) { s.Closed = c.Time })
+		m.updateState(r, func(s *ringpb.State) { s.Closed = c.Time })
 	}
-	if at := r.pass; at == nil || at.goal == toAnswer && at.upTo != c.Time {
-		m.beginPass(r, &pass{goal: toAnswer, upTo: c.Time, asked: p})
-	} else if at.goal == toAnswer && at.next == LastPlace {
-		m.endPass(r, at) // it answers again
+	if at := r.scan; at == nil || at.purpose == scanChecksum && at.upTo != c.Time {
+		m.beginScan(r, &scan{purpose: scanChecksum, upTo: c.Time, request: p})
+	} else if at.purpose == scanChecksum && at.next == LastPlace {
+		m.finishScan(r, at) // it answers again
 	}
 }
 
-func (m *Machine) closed(r *keyRange, p *ringpb.Packet, c *ringpb.Closed) {
-	a := r.closing
+func (m *Machine) handleClosed(r *keyRange, p *ringpb.Packet, c *ringpb.Closed) {
+	a := r.purgeRound
 	if a == nil || a.time != c.Time || !slices.Contains(r.copies(), p.From) {
 		return
 	}
@@ -79,7 +80,7 @@ func (m *Machine) closed(r *keyRange, p *ringpb.Packet, c *ringpb.Closed) {
 	if len(a.sums) < len(r.copies()) && !m.cfg.off.allAlike {
 		return
 	}
-	r.closing = nil
+	r.purgeRound = nil
 	for _, sum := range a.sums { // order: all have to be the same
 		if sum != c.Sum {
 			return
@@ -97,9 +98,9 @@ func (m *Machine) raiseWatermark(r *keyRange, f *ringpb.Floor) {
 	if !m.serves(r) || f.Time <= r.state.Floor {
 		return
 	}
-	if p := r.pass; !r.reads(toAnswer) || p.next != LastPlace || p.upTo != f.Time || p.seen.sum != f.Sum {
+	if p := r.scan; !r.isScanning(scanChecksum) || p.next != LastPlace || p.upTo != f.Time || p.scanned.sum != f.Sum {
 		return
 	}
-	m.change(r, func(s *ringpb.State) { s.Floor = f.Time })
-	m.beginPass(r, &pass{goal: toDrop, upTo: f.Time, now: f.Now})
+	m.updateState(r, func(s *ringpb.State) { s.Floor = f.Time })
+	m.beginScan(r, &scan{purpose: scanPurge, upTo: f.Time, now: f.Now})
 }

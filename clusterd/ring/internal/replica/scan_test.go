@@ -91,7 +91,7 @@ func betweenPages(seed uint64) error {
 	bad, between := s.procs[0], 0
 	for end := s.now + 45*time.Second; s.now < end && s.err == nil; s.run(s.now + 5*time.Millisecond) {
 		for _, p := range s.running() {
-			if len(p.m.passes) == 0 {
+			if len(p.m.scans) == 0 {
 				continue
 			}
 			between++
@@ -122,25 +122,25 @@ func betweenPages(seed uint64) error {
 	return s.err
 }
 
-// miscounted reports a pass whose sum is not that of the entries which it has left behind, and a range that
+// miscounted reports a scan whose sum is not that of the entries which it has left behind, and a range that
 // is served while it is counted again.
 func (p *proc) miscounted() error {
-	for _, r := range p.m.passes {
-		at := r.pass
-		if at == nil || !at.counts() || p.m.diskOut() || len(p.disk.flipped) > 0 {
+	for _, r := range p.m.scans {
+		at := r.scan
+		if at == nil || !at.counts() || p.m.diskDown() || len(p.disk.flipped) > 0 {
 			continue
 		}
-		if at.goal == toRecount && (r.pull != nil || p.m.serves(r)) && !p.w.off.damage && !p.w.off.fill {
+		if at.purpose == scanRecount && (r.pull != nil || p.m.serves(r)) && !p.w.off.damage && !p.w.off.fill {
 			return fmt.Errorf("%s fills or serves range %d before it has counted it", p.name, r.id)
 		}
-		want := &keyRange{id: r.id, of: r.of}
+		want := &keyRange{id: r.id, rangeCount: r.rangeCount}
 		for place, e := range p.disk.entries.between(r.leafPlace(0), at.next, false) {
-			if when(e) <= at.upTo {
+			if writeTime(e) <= at.upTo {
 				want.count(place, e, 1)
 			}
 		}
-		if at.seen.sum != want.sum || at.seen.n != want.n {
-			return fmt.Errorf("%s has counted %d entries of range %d, want %d with the same sum", p.name, at.seen.n, r.id, want.n)
+		if at.scanned.sum != want.sum || at.scanned.n != want.n {
+			return fmt.Errorf("%s has counted %d entries of range %d, want %d with the same sum", p.name, at.scanned.n, r.id, want.n)
 		}
 	}
 	return nil
@@ -182,7 +182,7 @@ func TestTakenInAfterTheAnswer(t *testing.T) {
 	m, _, step := lonely(t, 10)
 	step(func() { m.Tick(began) })
 	r, at := m.ranges[0], began.UnixNano()
-	step(func() { m.close(r, &ringpb.Packet{From: "a"}, &ringpb.Close{Time: at}); m.readOn() })
+	step(func() { m.handleClose(r, &ringpb.Packet{From: "a"}, &ringpb.Close{Time: at}); m.scanNextPage() })
 	sum := m.local[0].GetClosed().Sum
 	step(func() { m.merge(r, lonelyRow(10)) })
 	step(func() { m.raiseWatermark(r, &ringpb.Floor{Time: at, Sum: sum}); m.Tick(began) })
@@ -203,7 +203,7 @@ func TestDamageDuringARecount(t *testing.T) {
 		step(func() { r.rows.get(place); m.deliverLocal() })
 		step(func() { m.Tick(began) })
 	}
-	for len(m.passes) > 0 {
+	for len(m.scans) > 0 {
 		step(func() { m.Tick(began) })
 	}
 	if r.n != rows-3 || !m.serves(r) {

@@ -15,7 +15,7 @@ import (
 
 // GivenUp has the views of the other cluster decide whether the ring goes on.
 func (s *service) GivenUp(keepsData func(service, id string) error) {
-	s.do(func(time.Time) { s.yielded, s.keepsData, s.told = true, keepsData, 0 })
+	s.do(func(time.Time) { s.yielded, s.keepsData, s.reportedID = true, keepsData, 0 })
 }
 
 // noteOtherRing notes which stores of a view have another ring than the one that was given up here.
@@ -39,11 +39,11 @@ func (s *service) noteOtherRing(v clusterd.ViewActive) {
 	s.yielded = s.givenUp || !member
 }
 
-// standAside has the stores of the other ring leave this one out. A store without a ring is not told:
-// it would take over the identity.
-func (s *service) standAside() {
-	if now := s.Now(); !now.Before(s.due) {
-		s.due = now.Add(time.Second)
+// sendIdentityToOtherRing makes the stores of the other ring exclude this one. It skips stores
+// without a ring, which would adopt the identity.
+func (s *service) sendIdentityToOtherRing() {
+	if now := s.Now(); !now.Before(s.nextTickAt) {
+		s.nextTickAt = now.Add(time.Second)
 		for _, store := range s.otherRing {
 			s.Send(s.addresses[store], s.machine.Introduce(store))
 		}
