@@ -26,38 +26,38 @@ func encode[V any](v V) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if t := lost(reflect.ValueOf(v)); t != nil {
+	if t := unencodedType(reflect.ValueOf(v)); t != nil {
 		return "", fmt.Errorf("nothing of a %v would be kept: it has no exported fields, nor a method MarshalJSON of the value", t)
 	}
 	_, err = decode[V](string(b)) // what nobody could read is refused here, not missing there
 	return string(b), err
 }
 
-// lost returns the type of a struct somewhere in v of which JSON keeps nothing, although
-// there is something in it; nil if there is none. JSON can write v, so it has an end.
-func lost(v reflect.Value) reflect.Type {
-	if !v.IsValid() || !holds(v.Type()) || writes(v.Type()) || v.CanAddr() && writes(reflect.PointerTo(v.Type())) {
+// unencodedType returns the type of a non-zero struct in v of which JSON encodes no field, or nil.
+// The recursion ends because v was marshalled, and so has no cycle.
+func unencodedType(v reflect.Value) reflect.Type {
+	if !v.IsValid() || !mayHoldStruct(v.Type()) || hasMarshaler(v.Type()) || v.CanAddr() && hasMarshaler(reflect.PointerTo(v.Type())) {
 		return nil
 	}
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
 		if !v.IsNil() {
-			return lost(v.Elem())
+			return unencodedType(v.Elem())
 		}
 	case reflect.Slice, reflect.Array:
-		for i := 0; holds(v.Type().Elem()) && i < v.Len(); i++ {
-			if t := lost(v.Index(i)); t != nil {
+		for i := 0; mayHoldStruct(v.Type().Elem()) && i < v.Len(); i++ {
+			if t := unencodedType(v.Index(i)); t != nil {
 				return t
 			}
 		}
 	case reflect.Map:
 		for _, e := range v.Seq2() { // order: any of them will do
-			if t := lost(e); t != nil {
+			if t := unencodedType(e); t != nil {
 				return t
 			}
 		}
 	case reflect.Struct:
-		if t, kept := lostOf(v); t != nil || kept || v.IsZero() {
+		if t, kept := unencodedField(v); t != nil || kept || v.IsZero() {
 			return t
 		}
 		return v.Type()
@@ -65,26 +65,26 @@ func lost(v reflect.Value) reflect.Type {
 	return nil
 }
 
-// lostOf looks into a struct's fields, and tells whether JSON writes any.
-func lostOf(v reflect.Value) (t reflect.Type, kept bool) {
+// unencodedField applies unencodedType to a struct's fields, and reports whether JSON encodes any
+// field.
+func unencodedField(v reflect.Value) (t reflect.Type, kept bool) {
 	for i := 0; t == nil && i < v.NumField(); i++ {
 		switch f := v.Type().Field(i); {
 		case f.Anonymous && f.Type.Kind() == reflect.Struct:
 			of := false
-			t, of = lostOf(v.Field(i))
+			t, of = unencodedField(v.Field(i))
 			kept = kept || of
 		case f.IsExported():
 			kept = true
 			if f.Tag.Get("json") != "-" {
-				t = lost(v.Field(i))
+				t = unencodedType(v.Field(i))
 			}
 		}
 	}
 	return t, kept
 }
 
-// holds tells whether there may be a struct in a value of a type.
-func holds(t reflect.Type) bool {
+func mayHoldStruct(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Interface, reflect.Slice, reflect.Array, reflect.Map, reflect.Struct:
 		return true
@@ -92,8 +92,7 @@ func holds(t reflect.Type) bool {
 	return false
 }
 
-// writes tells whether a type says itself how it is written.
-func writes(t reflect.Type) bool {
+func hasMarshaler(t reflect.Type) bool {
 	return t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
 }
 

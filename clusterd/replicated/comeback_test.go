@@ -71,7 +71,7 @@ func TestCounterPartListedAsItComesBack(t *testing.T) {
 		}
 		c.tidy(2*time.Minute, func() {
 			for _, p := range cut.sum.parts {
-				if got, listed := p.over[partKey(2)]; listed && got.n != 1 {
+				if got, listed := p.takenOver[partKey(2)]; listed && got.n != 1 {
 					t.Fatalf("a list has %d for the part, want 1 as in the first", got.n)
 				}
 			}
@@ -147,7 +147,7 @@ func TestCounterWhileItCatchesUp(t *testing.T) {
 func (c *counters) startFrom(memory *spreadpb.Memory, rows []*spread.Entry) {
 	n := c.newNode(len(c.nodes))
 	n.machine.Restore(c.now, memory, rows)
-	n.machine.All(counterTable, func(e *spread.Entry) { n.sum.changed(nil, e) })
+	n.machine.All(counterTable, func(e *spread.Entry) { n.sum.handleChange(nil, e) })
 	c.nodes = append(c.nodes, n)
 	c.decide()
 }

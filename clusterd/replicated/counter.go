@@ -21,7 +21,7 @@ func NewCounter(name string) Counter { return Counter{"counter/" + name} }
 
 // At returns the counter as a node has it.
 func (c Counter) At(n *clusterd.Node) CounterAt {
-	return CounterAt{table: c.table, tables: tables.Of(n)}.follow(false)
+	return CounterAt{table: c.table, tables: tables.Of(n)}.withSum(false)
 }
 
 // CounterAt is a [Counter] as one node has it.
@@ -31,8 +31,9 @@ type CounterAt struct {
 	sum    *sum // nil if nobody had counted
 }
 
-// follow returns a with its sum. That stays for good, so a name that is only read gets none.
-func (a CounterAt) follow(adds bool) CounterAt {
+// withSum returns a with its sum attached. A sum is never freed, so an empty counter that is only
+// read gets none.
+func (a CounterAt) withSum(adds bool) CounterAt {
 	if a.sum != nil || a.tables == nil {
 		return a
 	}
@@ -50,20 +51,20 @@ func (a CounterAt) follow(adds bool) CounterAt {
 // Add adds a number, which may be negative: here at once, and soon everywhere. Errors as
 // those of [MapAt.Set].
 func (a CounterAt) Add(n int64) error {
-	a.follow(true) // the sum must hear if the part is lost in a long cut
+	a.withSum(true) // the sum must hear if the part is lost in a long cut
 	// Each run of a node has a part of its own, which nobody else writes.
 	return a.tables.Update(func(m *spread.Machine) []spread.Write {
 		key := partKey(m.Self())
 		if old, ok := m.Get(a.table, key); ok {
-			n += readPart(old).n
+			n += decodePart(old).n
 		}
-		return []spread.Write{{Table: a.table, Key: key, Value: part{n: n}.text()}}
+		return []spread.Write{{Table: a.table, Key: key, Value: part{n: n}.encode()}}
 	})
 }
 
 // Value returns the sum that this node knows.
 func (a CounterAt) Value() (total int64) {
-	if s := a.follow(false).sum; s != nil {
+	if s := a.withSum(false).sum; s != nil {
 		a.tables.Read(func(*spread.Machine) { total = s.total })
 	}
 	return total
@@ -72,12 +73,12 @@ func (a CounterAt) Value() (total int64) {
 // part is one row of a counter: what a run of a node has counted, or what it has taken
 // over from those that are gone.
 type part struct {
-	n    int64
-	over map[string]taken // by key: rows that do not count, since this one has their numbers
+	n         int64
+	takenOver map[string]takenPart // by key: rows that do not count, since this one has their numbers
 }
 
-// taken is the number of a row that was taken over, with the time of that row.
-type taken struct{ n, time int64 }
+// takenPart is the number of a row that was taken over, with the time of that row.
+type takenPart struct{ n, time int64 }
 
 func partKey(uid uint64) string { return string(binary.BigEndian.AppendUint64(nil, uid)) }
 
@@ -92,16 +93,16 @@ func uidOf(key string) uint64 {
 	return binary.BigEndian.Uint64([]byte(key[:8]))
 }
 
-func (p part) text() string {
+func (p part) encode() string {
 	b := binary.AppendVarint(nil, p.n)
-	for _, key := range sortedKeys(p.over) {
+	for _, key := range sortedKeys(p.takenOver) {
 		b = append(binary.AppendUvarint(b, uint64(len(key))), key...)
-		b = binary.AppendVarint(binary.AppendVarint(b, p.over[key].n), p.over[key].time)
+		b = binary.AppendVarint(binary.AppendVarint(b, p.takenOver[key].n), p.takenOver[key].time)
 	}
 	return string(b)
 }
 
-func readPart(e *spread.Entry) (p part) {
+func decodePart(e *spread.Entry) (p part) {
 	b := []byte(e.Value)
 	n, size := binary.Varint(b)
 	p.n = n
@@ -120,31 +121,31 @@ func readPart(e *spread.Entry) (p part) {
 		if time, size = binary.Varint(b); size <= 0 {
 			break
 		}
-		if p.over == nil {
-			p.over = map[string]taken{}
+		if p.takenOver == nil {
+			p.takenOver = map[string]takenPart{}
 		}
-		p.over[key] = taken{n, time}
+		p.takenOver[key] = takenPart{n, time}
 	}
 	return p
 }
 
 // sum is kept by a watcher of the table.
 type sum struct {
-	table string
-	parts map[string]part
-	over  map[string]taken // by key: the rows that some part has taken over
-	total int64
+	table     string
+	parts     map[string]part
+	takenOver map[string]takenPart // by key: the rows that some part has taken over
+	total     int64
 }
 
 func newSum(table string) (*sum, *tables.Watcher) {
 	s := &sum{table: table, parts: map[string]part{}}
-	return s, &tables.Watcher{Changed: s.changed, Lost: s.lost, Tidy: s.takeOver}
+	return s, &tables.Watcher{Changed: s.handleChange, Lost: s.handleLost, Tidy: s.takeOver}
 }
 
-// lost brings back a part that this node gave up after a long cut. It writes the whole number under
-// the same key, since any member may have any earlier one. What this node had taken over counts at
-// the others as it did before.
-func (s *sum) lost(m *spread.Machine, l spread.Lost) []spread.Write {
+// handleLost restores a part that this node discarded after a long partition. It writes the whole
+// number under the same key, since members may hold any earlier value. Parts that this node had taken
+// over still count on the other members.
+func (s *sum) handleLost(m *spread.Machine, l spread.Lost) []spread.Write {
 	e, keeps := l.Entry, takeOverKeeps
 	if e.Key == listKey(uidOf(e.Key)) {
 		return nil
@@ -153,54 +154,54 @@ func (s *sum) lost(m *spread.Machine, l spread.Lost) []spread.Write {
 		keeps--
 	}
 	row, held := m.Get(s.table, e.Key)
-	switch _, listed := s.over[e.Key]; {
+	switch _, listed := s.takenOver[e.Key]; {
 	case held && row.Stamp.Compare(e.Stamp) > 0: // a store had missed the last changes
 		return nil
 	case listed:
-		return s.rest(m, e)
+		return s.writeRemainder(m, e)
 	case !held && l.Keeps >= keeps: // they may have added it to another part
 		return nil
 	}
 	return []spread.Write{{Table: s.table, Key: e.Key, Value: e.Value}}
 }
 
-// rest writes what a part has beyond the number that it was taken over with. That is a part with a
-// key of its own, so it counts once, whoever writes it and however often. An older row is from a
-// store that had missed the last changes.
-func (s *sum) rest(m *spread.Machine, e *spread.Entry) []spread.Write {
-	listed := s.over[e.Key]
-	n, key := readPart(e).n-listed.n, e.Key+"-"
+// writeRemainder returns a write for what a part has gained since it was taken over. The remainder
+// has its own key, so it counts once, whoever writes it and however often. An older row comes from a
+// stale store and is ignored.
+func (s *sum) writeRemainder(m *spread.Machine, e *spread.Entry) []spread.Write {
+	listed := s.takenOver[e.Key]
+	n, key := decodePart(e).n-listed.n, e.Key+"-"
 	if row, _ := m.Get(s.table, key); n == 0 || row != nil || e.Stamp.Time <= listed.time {
 		return nil
 	}
-	return []spread.Write{{Table: s.table, Key: key, Value: part{n: n}.text()}}
+	return []spread.Write{{Table: s.table, Key: key, Value: part{n: n}.encode()}}
 }
 
-func (s *sum) changed(old, new *spread.Entry) {
+func (s *sum) handleChange(old, new *spread.Entry) {
 	key := cmp.Or(new, old).Key
 	before, next := s.parts[key], part{}
 	if new != nil {
-		next = readPart(new)
+		next = decodePart(new)
 		s.parts[key] = next
 	} else {
 		delete(s.parts, key)
 	}
-	if before.over != nil || next.over != nil {
-		s.count()
-	} else if _, gone := s.over[key]; !gone {
+	if before.takenOver != nil || next.takenOver != nil {
+		s.recount()
+	} else if _, gone := s.takenOver[key]; !gone {
 		s.total += next.n - before.n
 	}
 }
 
-// count adds up all parts, each number once.
-func (s *sum) count() {
-	s.total, s.over = 0, s.listedBesides("")
+// recount adds up all parts, each number once.
+func (s *sum) recount() {
+	s.total, s.takenOver = 0, s.listedBesides("")
 	for key, p := range s.parts {
-		if _, gone := s.over[key]; !gone {
+		if _, gone := s.takenOver[key]; !gone {
 			s.total += p.n
 		}
 	}
-	for _, t := range s.over {
+	for _, t := range s.takenOver {
 		s.total += t.n
 	}
 }

@@ -20,7 +20,7 @@ type item struct {
 	lost  bool
 }
 
-func (f *feed) changed(old, new *spread.Entry) {
+func (f *feed) handleChange(old, new *spread.Entry) {
 	key := cmp.Or(new, old).Key
 	if i := f.byKey[key]; i != nil {
 		i.entry = new
@@ -31,7 +31,7 @@ func (f *feed) changed(old, new *spread.Entry) {
 	f.add(i)
 }
 
-func (f *feed) lost(_ *spread.Machine, l spread.Lost) []spread.Write {
+func (f *feed) handleLost(_ *spread.Machine, l spread.Lost) []spread.Write {
 	f.add(&item{key: l.Entry.Key, entry: l.Entry, lost: true})
 	return nil
 }
@@ -44,7 +44,7 @@ func (f *feed) add(i *item) {
 	}
 }
 
-func (f *feed) take() []*item {
+func (f *feed) drain() []*item {
 	items := f.items
 	f.items, f.byKey = nil, map[string]*item{}
 	return items

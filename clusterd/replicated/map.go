@@ -60,14 +60,14 @@ func (m Map[V]) At(n *clusterd.Node) MapAt[V] {
 		return MapAt[V]{err: fmt.Errorf("%w: a map made by NewMerged has to be among the arguments of Host", ErrNotInstalled)}
 	}
 	sort, _, _ := strings.Cut(m.table, "/")
-	return MapAt[V]{m: m, tables: t, read: tables.Shared(t, sort, newDecoded)}
+	return MapAt[V]{m: m, tables: t, cache: tables.Shared(t, sort, newDecodeCache)}
 }
 
 // MapAt is a [Map] as one node has it.
 type MapAt[V any] struct {
 	m      Map[V]
 	tables *tables.Tables
-	read   *decoded
+	cache  *decodeCache
 	err    error
 }
 
@@ -122,7 +122,7 @@ func (a MapAt[V]) Get(key string) (v V, ok bool) {
 	if !ok {
 		return v, false
 	}
-	return read[V](a.read, a.tables, e)
+	return read[V](a.cache, a.tables, e)
 }
 
 // GetAt asks as many members first, so that the value is the newest that any of them has.
@@ -169,7 +169,7 @@ func (a MapAt[V]) Changes(ctx context.Context) iter.Seq[Change[V]] {
 			return
 		}
 		f := &feed{byKey: map[string]*item{}, ready: make(chan struct{}, 1)}
-		defer a.tables.Watch(a.m.table, &tables.Watcher{Changed: f.changed, Lost: f.lost})()
+		defer a.tables.Watch(a.m.table, &tables.Watcher{Changed: f.handleChange, Lost: f.handleLost})()
 		for {
 			select {
 			case <-f.ready:
@@ -179,7 +179,7 @@ func (a MapAt[V]) Changes(ctx context.Context) iter.Seq[Change[V]] {
 				return
 			}
 			var items []*item
-			a.tables.Read(func(*spread.Machine) { items = f.take() })
+			a.tables.Read(func(*spread.Machine) { items = f.drain() })
 			for _, e := range items {
 				ch := Change[V]{Key: e.key, Lost: e.lost, Deleted: e.entry == nil}
 				if e.entry != nil {

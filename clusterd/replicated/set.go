@@ -83,10 +83,10 @@ type index struct {
 
 func newIndex() (*index, *tables.Watcher) {
 	x := &index{rows: map[string]map[string][]string{}}
-	return x, &tables.Watcher{Changed: x.changed}
+	return x, &tables.Watcher{Changed: x.handleChange}
 }
 
-func (x *index) changed(old, new *spread.Entry) {
+func (x *index) handleChange(old, new *spread.Entry) {
 	e := cmp.Or(new, old)
 	element, ok := elementOf(e.Key)
 	if !ok {

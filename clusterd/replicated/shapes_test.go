@@ -51,7 +51,7 @@ type role struct {
 	disk  *store.Memory // nil = none
 }
 
-// shape is the cluster of one story, and what it should have.
+// shape is the cluster of one scenario, and what it should have.
 type shape struct {
 	*clustertest.Kit
 	rnd        *rand.Rand

@@ -22,7 +22,7 @@ func TestCounterOfShortRuns(t *testing.T) {
 			c.start(2)
 			c.run(time.Second, func() {})
 			n := c.nodes[2]
-			c.write(n, spread.Write{Table: counterTable, Key: partKey(n.self.UID), Value: part{n: 1}.text()})
+			c.write(n, spread.Write{Table: counterTable, Key: partKey(n.self.UID), Value: part{n: 1}.encode()})
 			c.run(500*time.Millisecond, func() {})
 			for range life {
 				c.run(time.Second, func() {
@@ -39,7 +39,7 @@ func TestCounterOfShortRuns(t *testing.T) {
 		}
 		got := 0
 		for _, p := range c.nodes[0].sum.parts {
-			got += 1 + len(p.over)
+			got += 1 + len(p.takenOver)
 		}
 		if got > jobs/4 {
 			t.Errorf("%d jobs of %d s have left %d numbers, want those of the last few", jobs, life, got)
@@ -58,7 +58,7 @@ func TestCounterOfManyFormerRuns(t *testing.T) {
 	c.run(time.Second, func() {})
 	n := c.nodes[0]
 	for uid := range uint64(jobs) {
-		c.write(n, spread.Write{Table: counterTable, Key: partKey(uid), Value: part{n: each}.text()})
+		c.write(n, spread.Write{Table: counterTable, Key: partKey(uid), Value: part{n: each}.encode()})
 	}
 	for range 4 { // it steps in, lists some, deletes them, and lists more
 		c.run(2*c.keep, c.all(jobs*each))
@@ -73,13 +73,13 @@ func TestCounterOfManyFormerRuns(t *testing.T) {
 // others. Deleting them would take quadratic time, under the lock of the tables.
 func TestPartChangesWithoutRecount(t *testing.T) {
 	s, _ := newSum(counterTable)
-	list := part{over: map[string]taken{}}
+	list := part{takenOver: map[string]takenPart{}}
 	for uid := range uint64(100) {
-		list.over[partKey(uid)] = taken{n: 1}
+		list.takenOver[partKey(uid)] = takenPart{n: 1}
 	}
-	s.changed(nil, &spread.Entry{Key: partKey(100) + "+", Value: list.text()})
-	row := &spread.Entry{Key: partKey(7), Value: part{n: 1}.text()}
-	if got := testing.AllocsPerRun(10, func() { s.changed(nil, row); s.changed(row, nil) }); got > 0 || s.total != 100 {
+	s.handleChange(nil, &spread.Entry{Key: partKey(100) + "+", Value: list.encode()})
+	row := &spread.Entry{Key: partKey(7), Value: part{n: 1}.encode()}
+	if got := testing.AllocsPerRun(10, func() { s.handleChange(nil, row); s.handleChange(row, nil) }); got > 0 || s.total != 100 {
 		t.Errorf("got %v allocations and the sum %d, want none and 100", got, s.total)
 	}
 }
@@ -101,13 +101,13 @@ func TestCounterOfNodesThatAllEndSoon(t *testing.T) {
 	}
 	got := 0
 	for _, p := range c.nodes[0].sum.parts {
-		got += 1 + len(p.over)
+		got += 1 + len(p.takenOver)
 	}
 	if got > 15*runs { // of 10 bytes
 		t.Errorf("%d runs have left %d numbers, want a few for each", runs, got)
 	}
 	c.tidy(2*time.Minute, c.all(runs))
-	if s := c.nodes[0].sum; len(s.parts) != 4 || len(s.over) > 0 {
-		t.Errorf("nodes that stay have %d rows and %d listed parts, want 4 and none", len(s.parts), len(s.over))
+	if s := c.nodes[0].sum; len(s.parts) != 4 || len(s.takenOver) > 0 {
+		t.Errorf("nodes that stay have %d rows and %d listed parts, want 4 and none", len(s.parts), len(s.takenOver))
 	}
 }

@@ -24,26 +24,26 @@ const maxListed = 10_000
 func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 	self := m.Self()
 	if _, counts := s.parts[partKey(self)]; !counts {
-		return s.stepIn(m)
+		return s.joinForTakeOver(m)
 	}
 	key := listKey(self)
 	row, _ := m.Get(s.table, key)
-	if !s.oldest(m, self) || row != nil && !m.Everywhere(row) {
+	if !s.isOldest(m, self) || row != nil && !m.Everywhere(row) {
 		return nil
 	}
 	mine := s.parts[key]
-	next := part{mine.n, maps.Clone(mine.over)}
-	if next.over == nil {
-		next.over = map[string]taken{}
+	next := part{mine.n, maps.Clone(mine.takenOver)}
+	if next.takenOver == nil {
+		next.takenOver = map[string]takenPart{}
 	}
 	held := func(key string) bool { row, _ := m.Get(s.table, key); return row != nil } // a tombstone too
 	// A member that lacks the tombstone of another list still counts what that names.
-	lists := slices.ContainsFunc(sortedKeys(mine.over), func(key string) bool { return len(key) > 8 && held(key) })
+	lists := slices.ContainsFunc(sortedKeys(mine.takenOver), func(key string) bool { return len(key) > 8 && held(key) })
 	others := s.listedBesides(key)
-	for _, gone := range sortedKeys(mine.over) {
+	for _, gone := range sortedKeys(mine.takenOver) {
 		if _, listed := others[gone]; !lists && !held(gone) && !listed {
-			next.n += next.over[gone].n
-			delete(next.over, gone)
+			next.n += next.takenOver[gone].n
+			delete(next.takenOver, gone)
 		}
 	}
 	known := s.listedEverywhere(m)
@@ -52,43 +52,44 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 		switch _, listed := known[gone]; {
 		case !m.Final(uidOf(gone), row):
 		case listed:
-			changes = append(changes, s.rest(m, row)...) // it may have come back as it was listed
+			changes = append(changes, s.writeRemainder(m, row)...) // it may have come back as it was listed
 			changes = append(changes, spread.Write{Table: s.table, Key: gone, Deleted: true})
-		case len(next.over) < maxListed:
-			t, listed := s.over[gone] // all lists have the same number
+		case len(next.takenOver) < maxListed:
+			t, listed := s.takenOver[gone] // all lists have the same number
 			if !listed {
-				t = taken{s.parts[gone].n, row.Stamp.Time}
+				t = takenPart{s.parts[gone].n, row.Stamp.Time}
 			}
-			next.over[gone] = t
-			maps.Copy(next.over, s.parts[gone].over)
+			next.takenOver[gone] = t
+			maps.Copy(next.takenOver, s.parts[gone].takenOver)
 		}
 	}
-	if !maps.Equal(next.over, mine.over) {
-		changes = append(changes, spread.Write{Table: s.table, Key: key, Value: next.text()})
+	if !maps.Equal(next.takenOver, mine.takenOver) {
+		changes = append(changes, spread.Write{Table: s.table, Key: key, Value: next.encode()})
 	}
 	return changes
 }
 
-// manyFormer is how many numbers of former members a counter has before a reader steps in.
-const manyFormer = 32
+// takeOverThreshold is how many parts of former members a counter has before a reader takes them
+// over.
+const takeOverThreshold = 32
 
-// stepIn has a node that only reads count zero, so that it takes over. Those who count may
-// all end before they have done that.
-func (s *sum) stepIn(m *spread.Machine) []spread.Write {
+// joinForTakeOver gives a node that only reads a zero part, so that it can take over. The writers may
+// all stop before they have done so.
+func (s *sum) joinForTakeOver(m *spread.Machine) []spread.Write {
 	former := 0
 	for key, p := range s.parts { // order: a sum
 		if !m.IsMember(uidOf(key)) {
-			former += 1 + len(p.over)
+			former += 1 + len(p.takenOver)
 		}
 	}
-	if former < manyFormer || !s.oldest(m, m.Self()) {
+	if former < takeOverThreshold || !s.isOldest(m, m.Self()) {
 		return nil
 	}
-	return []spread.Write{{Table: s.table, Key: partKey(m.Self()), Value: part{}.text()}}
+	return []spread.Write{{Table: s.table, Key: partKey(m.Self()), Value: part{}.encode()}}
 }
 
-// oldest reports whether no member that is older than this node counts.
-func (s *sum) oldest(m *spread.Machine, self uint64) bool {
+// isOldest reports whether no member that is older than this node counts.
+func (s *sum) isOldest(m *spread.Machine, self uint64) bool {
 	for key := range s.parts { // order: all have to agree
 		if uid := uidOf(key); uid < self && m.IsMember(uid) {
 			return false
@@ -99,22 +100,22 @@ func (s *sum) oldest(m *spread.Machine, self uint64) bool {
 
 // listedEverywhere returns the parts that all members know to be taken over. A list of a former
 // member counts too, or nodes that end before step 2 would each leave a copy of all lists before.
-func (s *sum) listedEverywhere(m *spread.Machine) map[string]taken {
-	over := map[string]taken{}
+func (s *sum) listedEverywhere(m *spread.Machine) map[string]takenPart {
+	over := map[string]takenPart{}
 	for key, p := range s.parts { // order: all lists have the same number for a part
-		if row, _ := m.Get(s.table, key); p.over != nil && (uidOf(key) == m.Self() || m.Final(uidOf(key), row)) {
-			maps.Copy(over, p.over)
+		if row, _ := m.Get(s.table, key); p.takenOver != nil && (uidOf(key) == m.Self() || m.Final(uidOf(key), row)) {
+			maps.Copy(over, p.takenOver)
 		}
 	}
 	return over
 }
 
 // listedBesides returns what the rows other than own have taken over.
-func (s *sum) listedBesides(own string) map[string]taken {
-	over := map[string]taken{}
+func (s *sum) listedBesides(own string) map[string]takenPart {
+	over := map[string]takenPart{}
 	for key, p := range s.parts { // order: all lists have the same number for a part
 		if key != own {
-			maps.Copy(over, p.over)
+			maps.Copy(over, p.takenOver)
 		}
 	}
 	return over

@@ -89,10 +89,10 @@ func (c *counters) ready(n *counterNode) {
 		switch e := e.(type) {
 		case spread.Changed:
 			if cmp.Or(e.New, e.Old).Table == counterTable {
-				n.sum.changed(e.Old, e.New)
+				n.sum.handleChange(e.Old, e.New)
 			}
 		case spread.Lost:
-			again = append(again, n.sum.lost(n.machine, e)...)
+			again = append(again, n.sum.handleLost(n.machine, e)...)
 		}
 	}
 	if !n.machine.Filled() && n.machine.Total().Keys == 0 { // it has given up its memory, and may copy from one that knows less
@@ -158,7 +158,7 @@ func TestCounterForgetsItsNodes(t *testing.T) {
 	for round := range 60 {
 		for _, n := range c.nodes {
 			own := part{n: n.sum.parts[partKey(n.self.UID)].n + 10}
-			c.write(n, spread.Write{Table: counterTable, Key: partKey(n.self.UID), Value: own.text()})
+			c.write(n, spread.Write{Table: counterTable, Key: partKey(n.self.UID), Value: own.encode()})
 			want += 10
 		}
 		c.run(500*time.Millisecond, func() {})
@@ -187,7 +187,7 @@ func (c *counters) add(n *counterNode) {
 	if n.away {
 		n.alone++
 	}
-	c.write(n, spread.Write{Table: counterTable, Key: key, Value: own.text()})
+	c.write(n, spread.Write{Table: counterTable, Key: key, Value: own.encode()})
 }
 
 // known reports whether all others have what a process has counted.
@@ -238,7 +238,7 @@ func countUnderFaults(t *testing.T, seed uint64) {
 			if !n.machine.Filled() {
 				continue
 			}
-			for key, listed := range n.sum.over {
+			for key, listed := range n.sum.takenOver {
 				if p, ok := n.sum.parts[key]; ok && p.n != listed.n { // see TestCounterPartListedAsItComesBack
 					n.high = 0
 				}
@@ -360,7 +360,7 @@ func TestCounterCutOffWhileTakingOver(t *testing.T) {
 				c.run(time.Second, func() {})
 				changes := oldest.sum.takeOver(oldest.machine)
 				if i := slices.IndexFunc(changes, func(w spread.Write) bool { return len(w.Key) > 8 }); i >= 0 {
-					adds := readPart(&spread.Entry{Value: changes[i].Value}).n > 0
+					adds := decodePart(&spread.Entry{Value: changes[i].Value}).n > 0
 					oldest.away = adds == (step == "add up")
 				}
 				c.write(oldest, changes...)
@@ -439,7 +439,7 @@ func TestNewMemberIsNotTakenOver(t *testing.T) {
 func TestTakingOverAList(t *testing.T) {
 	c := threeCounters(t)
 	first, late := c.nodes[0], c.nodes[2]
-	for len(first.sum.parts) != 3 || len(first.sum.over) == 0 {
+	for len(first.sum.parts) != 3 || len(first.sum.takenOver) == 0 {
 		c.tidy(time.Second, func() {})
 	}
 	c.run(time.Second, func() {})
@@ -454,7 +454,7 @@ func TestTakingOverAList(t *testing.T) {
 		return false
 	}
 	c.tidy(4*time.Minute, c.all(3))
-	if n := len(late.sum.parts); lost < 200 || n != 2 || len(late.sum.over) > 0 {
-		t.Errorf("%d messages were lost, %d rows are left, with a list: %v; want 200, 2 and none", lost, n, late.sum.over)
+	if n := len(late.sum.parts); lost < 200 || n != 2 || len(late.sum.takenOver) > 0 {
+		t.Errorf("%d messages were lost, %d rows are left, with a list: %v; want 200, 2 and none", lost, n, late.sum.takenOver)
 	}
 }

@@ -32,12 +32,12 @@ type Entry struct {
 	Owned   bool // it lives as long as the member that wrote it
 	Merged  bool // values that no deletion separates are merged; Value begins with the generation
 
-	pqueue.Place // among the tombstones
-	place        uint64
-	after        int64 // of a merged value: the time of the newest deletion that it is known to follow
-	// own is a merged write of a node without tables as it is made again once it has them: without
-	// its memory, which may have been deleted. nil = there is no difference.
-	own *Entry
+	pqueue.Place  // among the tombstones
+	keyHash       uint64
+	afterDeletion int64 // of a merged value: the time of the newest deletion that it is known to follow
+	// replay is the merged write that a joining node repeats once it has the tables. It excludes the
+	// node's former state, which may have been deleted. nil = the same as this entry.
+	replay *Entry
 }
 
 // Before reports whether a tombstone goes before another one.
@@ -49,24 +49,24 @@ const overhead = 112
 // Size is about how many bytes the entry takes.
 func (e *Entry) Size() int { return len(e.Key) + len(e.Value) + overhead }
 
-// placeOf is where a key stands in the hash tree: those of one table are together.
-func placeOf(table, key string) uint64 {
-	return tablePrefix(table).Path | xxhash.Sum64String(key)>>(tableDigits*digit)
+// keyHashOf is where a key stands in the hash tree: those of one table are together.
+func keyHashOf(table, key string) uint64 {
+	return tablePrefix(table).Path | xxhash.Sum64String(key)>>(tableDigits*digitBits)
 }
 
-// tableDigits are the first digits of a place, which the table decides: enough for a table for
-// each of very many users.
+// tableDigits is how many leading digits of a key hash come from the table's name: enough for one
+// table for each of very many users.
 const tableDigits = 4
 
 func tablePrefix(table string) Prefix {
-	const rest = 64 - tableDigits*digit
+	const rest = 64 - tableDigits*digitBits
 	return Prefix{xxhash.Sum64String(table) >> rest << rest, tableDigits}
 }
 
 // sum is a hash of the entry's content.
 func (e *Entry) sum() uint64 {
 	var b [35]byte
-	binary.LittleEndian.PutUint64(b[:], e.place)
+	binary.LittleEndian.PutUint64(b[:], e.keyHash)
 	binary.LittleEndian.PutUint64(b[8:], uint64(e.Stamp.Time))
 	binary.LittleEndian.PutUint64(b[16:], e.Stamp.Node)
 	if e.Deleted {
@@ -77,7 +77,7 @@ func (e *Entry) sum() uint64 {
 	}
 	if e.Merged { // one stamp may have several values on the way to the merged one
 		b[26] = 1
-		binary.LittleEndian.PutUint64(b[27:], xxhash.Sum64String(e.Value)+uint64(e.after))
+		binary.LittleEndian.PutUint64(b[27:], xxhash.Sum64String(e.Value)+uint64(e.afterDeletion))
 	}
 	return xxhash.Sum64(b[:])
 }

@@ -21,18 +21,18 @@ type hashTree struct {
 
 // part is what the tree has below one prefix of hashes.
 type part struct {
-	sum   uint64 // of the sums of its entries
-	n     int
-	parts *[fan]part // nil: the entries are here
-	held  []*Entry
+	sum      uint64 // of the sums of its entries
+	n        int
+	children *[fanout]part // nil: the entries are here
+	entries  []*Entry
 }
 
 const (
-	fan      = 16
-	digit    = 4  // bits
-	maxDepth = 16 // digits of a hash
-	split    = 32 // entries beyond which a part is divided
-	unite    = 16 // entries from which on it is one again
+	fanout     = 16
+	digitBits  = 4  // bits
+	maxDepth   = 16 // digits of a hash
+	splitAbove = 32 // entries beyond which a part is divided
+	collapseAt = 16 // entries at which its children are merged again
 )
 
 // Prefix names a part of the tree: the first Depth digits of Path, which has zeros
@@ -44,63 +44,65 @@ type Prefix struct {
 
 // child is the prefix with one more digit.
 func (p Prefix) child(i int) Prefix {
-	return Prefix{p.Path | uint64(i)<<(64-digit*(p.Depth+1)), p.Depth + 1}
+	return Prefix{p.Path | uint64(i)<<(64-digitBits*(p.Depth+1)), p.Depth + 1}
 }
 
-func (p Prefix) has(place uint64) bool {
-	return p.Depth == 0 || (place^p.Path)>>(64-digit*p.Depth) == 0
+func (p Prefix) has(keyHash uint64) bool {
+	return p.Depth == 0 || (keyHash^p.Path)>>(64-digitBits*p.Depth) == 0
 }
 
 // valid reports whether a prefix from another node is one.
 func (p Prefix) valid() bool {
-	return p.Depth >= 0 && p.Depth <= maxDepth && (p.Depth == maxDepth || p.Path<<(digit*p.Depth) == 0)
+	return p.Depth >= 0 && p.Depth <= maxDepth && (p.Depth == maxDepth || p.Path<<(digitBits*p.Depth) == 0)
 }
 
-func digitOf(place uint64, depth int) int { return int(place >> (64 - digit*(depth+1)) & (fan - 1)) }
+func digitOf(keyHash uint64, depth int) int {
+	return int(keyHash >> (64 - digitBits*(depth+1)) & (fanout - 1))
+}
 
 // get returns what is held of a key, nil if nothing is.
-func (t *hashTree) get(place uint64, table, key string) *Entry {
+func (t *hashTree) get(keyHash uint64, table, key string) *Entry {
 	p := &t.root
-	for depth := 0; p.parts != nil; depth++ {
-		p = &p.parts[digitOf(place, depth)]
+	for depth := 0; p.children != nil; depth++ {
+		p = &p.children[digitOf(keyHash, depth)]
 	}
-	for _, e := range p.held {
-		if e.place == place && e.Key == key && e.Table == table {
+	for _, e := range p.entries {
+		if e.keyHash == keyHash && e.Key == key && e.Table == table {
 			return e
 		}
 	}
 	return nil
 }
 
-// replace puts an entry in the place of another of the same key; either may be nil.
+// replace replaces an entry with another of the same key; either may be nil.
 func (t *hashTree) replace(old, e *Entry) {
 	t.unstored.note(old, e)
-	place, sum, n := uint64(0), uint64(0), 0
+	keyHash, sum, n := uint64(0), uint64(0), 0
 	if old != nil {
-		place, sum, n = old.place, -old.sum(), -1
+		keyHash, sum, n = old.keyHash, -old.sum(), -1
 		t.count(old, -1)
 	}
 	if e != nil {
-		place, sum, n = e.place, sum+e.sum(), n+1
+		keyHash, sum, n = e.keyHash, sum+e.sum(), n+1
 		t.count(e, 1)
 	}
 	p := &t.root
 	for depth := 0; ; depth++ {
 		p.sum += sum
 		p.n += n
-		if p.parts != nil && p.n <= unite {
-			p.held, p.parts = p.appendTo(make([]*Entry, 0, p.n+1)), nil
+		if p.children != nil && p.n <= collapseAt {
+			p.entries, p.children = p.appendTo(make([]*Entry, 0, p.n+1)), nil
 		}
-		if p.parts == nil {
-			p.exchange(old, e)
-			p.divide(depth)
+		if p.children == nil {
+			p.replace(old, e)
+			p.maybeSplit(depth)
 			return
 		}
-		p = &p.parts[digitOf(place, depth)]
+		p = &p.children[digitOf(keyHash, depth)]
 	}
 }
 
-// count notes that there are n more of a sort of entries.
+// count updates the size and the indexes for an added (n = 1) or removed (n = -1) entry.
 func (t *hashTree) count(e *Entry, n int) {
 	t.bytes += n * e.Size()
 	if e.Deleted && n > 0 {
@@ -119,33 +121,33 @@ func (t *hashTree) count(e *Entry, n int) {
 	}
 }
 
-func (p *part) exchange(old, e *Entry) {
-	switch i := slices.Index(p.held, old); {
+func (p *part) replace(old, e *Entry) {
+	switch i := slices.Index(p.entries, old); {
 	case old == nil:
-		p.held = append(p.held, e)
+		p.entries = append(p.entries, e)
 	case i < 0:
 	case e != nil:
-		p.held[i] = e
+		p.entries[i] = e
 	default:
-		p.held = slices.Delete(p.held, i, i+1)
+		p.entries = slices.Delete(p.entries, i, i+1)
 	}
 }
 
-// divide makes sixteen parts of one that has grown too large.
-func (p *part) divide(depth int) {
-	if len(p.held) <= split || depth == maxDepth {
+// maybeSplit makes sixteen parts of one that has grown too large.
+func (p *part) maybeSplit(depth int) {
+	if len(p.entries) <= splitAbove || depth == maxDepth {
 		return
 	}
-	p.parts = new([fan]part)
-	for _, e := range p.held {
-		q := &p.parts[digitOf(e.place, depth)]
+	p.children = new([fanout]part)
+	for _, e := range p.entries {
+		q := &p.children[digitOf(e.keyHash, depth)]
 		q.sum += e.sum()
 		q.n++
-		q.held = append(q.held, e)
+		q.entries = append(q.entries, e)
 	}
-	p.held = nil
-	for i := range p.parts {
-		p.parts[i].divide(depth + 1)
+	p.entries = nil
+	for i := range p.children {
+		p.children[i].maybeSplit(depth + 1)
 	}
 }
 
@@ -159,20 +161,20 @@ func (p *part) appendTo(list []*Entry) []*Entry {
 func (t *hashTree) at(prefix Prefix) part {
 	p := &t.root
 	for depth := range prefix.Depth {
-		if p.parts == nil {
+		if p.children == nil {
 			break
 		}
-		p = &p.parts[digitOf(prefix.Path, depth)]
+		p = &p.children[digitOf(prefix.Path, depth)]
 	}
-	if p.parts != nil {
+	if p.children != nil {
 		return *p
 	}
 	var found part
-	for _, e := range p.held {
-		if prefix.has(e.place) {
+	for _, e := range p.entries {
+		if prefix.has(e.keyHash) {
 			found.sum += e.sum()
 			found.n++
-			found.held = append(found.held, e)
+			found.entries = append(found.entries, e)
 		}
 	}
 	return found
@@ -194,10 +196,10 @@ func (t *hashTree) eachOwned(f func(*Entry)) {
 }
 
 func (p *part) each(f func(*Entry)) {
-	for _, e := range p.held {
+	for _, e := range p.entries {
 		f(e)
 	}
-	for i := 0; p.parts != nil && i < fan; i++ {
-		p.parts[i].each(f)
+	for i := 0; p.children != nil && i < fanout; i++ {
+		p.children[i].each(f)
 	}
 }

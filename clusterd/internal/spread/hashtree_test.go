@@ -14,7 +14,7 @@ func TestHashTree(t *testing.T) {
 	var a, b hashTree
 	held := map[string]*Entry{}
 	put := func(tree *hashTree, key string, e *Entry) {
-		tree.replace(tree.get(placeOf("t", key), "t", key), e)
+		tree.replace(tree.get(keyHashOf("t", key), "t", key), e)
 	}
 	for i := range 50_000 {
 		key := strconv.Itoa(r.IntN(5000))
@@ -23,14 +23,14 @@ func TestHashTree(t *testing.T) {
 			delete(held, key)
 			continue
 		}
-		held[key] = &Entry{Table: "t", Key: key, Stamp: Stamp{int64(i), 1}, place: placeOf("t", key)}
+		held[key] = &Entry{Table: "t", Key: key, Stamp: Stamp{int64(i), 1}, keyHash: keyHashOf("t", key)}
 		put(&a, key, held[key])
 	}
 	bytes := 0
 	for key, e := range held {
 		put(&b, key, e)
 		bytes += e.Size()
-		if a.get(e.place, "t", key) != e {
+		if a.get(e.keyHash, "t", key) != e {
 			t.Fatalf("%s is not found", key)
 		}
 	}
@@ -40,7 +40,7 @@ func TestHashTree(t *testing.T) {
 	if a.root.sum != b.root.sum {
 		t.Error("two trees with one content have different sums")
 	}
-	for i := range fan {
+	for i := range fanout {
 		p := tablePrefix("t").child(i)
 		if got, want := a.at(p), b.at(p); got.sum != want.sum || got.n != want.n {
 			t.Errorf("part %d: got %d entries, want %d", i, got.n, want.n)
@@ -54,7 +54,7 @@ func TestTablesStandApart(t *testing.T) {
 	var tree hashTree
 	for i := range many {
 		for _, n := range []Name{{fmt.Sprint("small ", i), "x"}, {"large", fmt.Sprint(i)}} {
-			tree.replace(nil, &Entry{Table: n.Table, Key: n.Key, place: placeOf(n.Table, n.Key)})
+			tree.replace(nil, &Entry{Table: n.Table, Key: n.Key, keyHash: keyHashOf(n.Table, n.Key)})
 		}
 	}
 	looks := 0

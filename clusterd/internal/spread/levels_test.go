@@ -77,7 +77,7 @@ func (w *world) dropGone() {
 }
 
 func (m *Machine) stampOf(key string) (s Stamp) {
-	if e := m.tree.get(placeOf("most", key), "most", key); e != nil {
+	if e := m.tree.get(keyHashOf("most", key), "most", key); e != nil {
 		s = e.Stamp
 	}
 	return s
@@ -199,7 +199,7 @@ func TestNewsWithoutRoom(t *testing.T) {
 	hear := func(ticket uint64, share ...member.Node) (reports, handsOn bool) {
 		e := &Entry{Table: "t", Key: "k", Stamp: Stamp{1, from.UID}}
 		msg := &spreadpb.Packet{From: from.UID, To: p.node.UID, View: 1, Body: &spreadpb.Packet_News{News: &spreadpb.News{
-			Load: loadOut(Load{from, ticket}), Ticket: ticket, Rows: rowsOf([]*Entry{e}), Share: nodesOut(share),
+			Load: loadToProto(Load{from, ticket}), Ticket: ticket, Rows: rowsOf([]*Entry{e}), Share: nodesToProto(share),
 		}}}
 		if err := p.m.Receive(p.time(), msg); err != nil {
 			t.Fatal(err)
@@ -212,7 +212,7 @@ func TestNewsWithoutRoom(t *testing.T) {
 	}
 	for i, room := range []bool{true, false} {
 		if !room {
-			p.m.join.news = make([]*Entry, maxEarlyNews)
+			p.m.join.received = make([]*Entry, maxBuffered)
 		}
 		if reports, _ := hear(uint64(2*i + 1)); reports != room {
 			t.Errorf("room %v: reported %v", room, reports)

@@ -47,27 +47,27 @@ var (
 // Machine keeps the tables of one node equal to those of the others. See the package
 // for what it does.
 type Machine struct {
-	cfg       Config
-	now       time.Time
-	clock     clock
-	tree      hashTree
-	purged    int64 // tombstones up to then are gone: all members had all there was
-	begun     int64 // when the first member began the tables
-	inherited int64 // the store that this node began with had all that any member had then
-	joined    int64 // when this node began to take part
-	view      View
-	restored  *spreadpb.Memory // what a store had, until this node takes part
-	gone      map[uint64]int64 // members that were removed recently, and when
-	earlier   []uint64         // the UIDs that this node has written under before
-	active    map[uint64]bool  // the members known to take part: they have copied the tables
-	marks     watermarks
-	voters    []*spreadpb.Voters // the members of earlier views that still count for Most, see enough
-	join      join
-	push      push
-	pull      *pull
-	round     int64 // of the last comparison
-	rtt       rtt.Estimator
-	out       Ready
+	cfg            Config
+	now            time.Time
+	clock          clock
+	tree           hashTree
+	purgedUpTo     int64 // tombstones up to this time were purged, after all members had them
+	bootstrappedAt int64 // when the first member began the tables
+	inherited      int64 // the restored store was complete up to this time
+	joinedAt       int64 // when this node began to take part
+	view           View
+	restored       *spreadpb.Memory // what a store had, until this node takes part
+	removedAt      map[uint64]int64 // members that were removed recently, and when
+	formerUIDs     []uint64         // the UIDs that this node has written under before
+	active         map[uint64]bool  // the members known to take part: they have copied the tables
+	marks          watermarks
+	voters         []*spreadpb.Voters // the members of earlier views that still count for Most, see levelReached
+	join           join
+	push           push
+	pull           *pull
+	round          int64 // of the last comparison
+	rtt            rtt.Estimator
+	out            Ready
 }
 
 // View is the active view of the cluster.
@@ -101,7 +101,7 @@ func New(cfg Config) *Machine {
 	cfg.Keep = cmp.Or(cfg.Keep, 10*time.Minute)
 	cfg.Round = cmp.Or(cfg.Round, time.Second)
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, 1<<30)
-	m := &Machine{cfg: cfg, gone: map[uint64]int64{}, active: map[uint64]bool{}}
+	m := &Machine{cfg: cfg, removedAt: map[uint64]int64{}, active: map[uint64]bool{}}
 	m.push = newPush(cfg.Self)
 	m.join = newJoin(&spreadpb.Former{})
 	return m
@@ -116,59 +116,59 @@ func (m *Machine) Follow(now time.Time, v View) {
 	if len(m.view.Members) > 0 && !slices.Equal(v.Members, m.view.Members) && !m.cfg.off.moves {
 		m.voters = append(m.voters, m.view.voters())
 	}
-	m.leaveBehind(v)
+	m.recordRemovals(v)
 	m.marks = m.marks.next(len(v.Members))
 	m.view = v
-	m.join.others = map[member.Node]int64{}
+	m.join.unreadyPeers = map[member.Node]int64{}
 	m.dropOwned()
 	m.bootstrap()
 	m.raiseWatermark()
 }
 
-// leaveBehind notes which members the view no longer has.
-func (m *Machine) leaveBehind(v View) {
+// recordRemovals notes which members the view no longer has.
+func (m *Machine) recordRemovals(v View) {
 	t := m.clock.read(m.now)
 	for _, n := range m.view.Members {
 		if v.index(n) < 0 {
-			m.gone[n.UID] = t
+			m.removedAt[n.UID] = t
 			delete(m.active, n.UID)
 			m.push.tree.Lost(m.now, n)
 		}
 	}
-	for uid, at := range m.gone { // order: each by itself
-		if at < t-int64(m.cfg.Keep) && at < m.purged {
-			delete(m.gone, uid)
+	for uid, at := range m.removedAt { // order: each by itself
+		if at < t-int64(m.cfg.Keep) && at < m.purgedUpTo {
+			delete(m.removedAt, uid)
 		}
 	}
 }
 
-// Removed tells that this incarnation is no longer a member. Its memory goes on under
-// a new identity, which asks the others whether it may bring it along.
+// Removed reports that this incarnation is no longer a member. The machine rejoins under a new
+// identity, and asks the others whether it may keep its state.
 func (m *Machine) Removed(now time.Time, next member.Node) {
 	m.now = now
-	m.leaveBehind(View{})
+	m.recordRemovals(View{})
 	before := m.join
 	m.join = newJoin(before.former)
 	if before.ready {
-		m.join.former = &spreadpb.Former{Uid: m.cfg.Self.UID, Low: m.marks.best, Purged: m.purged, Kept: true}
+		m.join.former = &spreadpb.Former{Uid: m.cfg.Self.UID, Low: m.marks.stable, Purged: m.purgedUpTo, Kept: true}
 	} else {
-		m.join.early, m.join.bytes = before.early, before.bytes
-		m.join.old, m.join.lost = before.old, before.lost
+		m.join.earlyWrites, m.join.earlyBytes = before.earlyWrites, before.earlyBytes
+		m.join.old, m.join.rejected = before.old, before.rejected
 	}
 	m.tree.eachOwned(func(e *Entry) { // the rows of this node are written anew under its next UID
-		if !e.Deleted && e.Stamp.Node == m.cfg.Self.UID && m.join.early[Name{e.Table, e.Key}] == nil {
-			m.join.write(e)
+		if !e.Deleted && e.Stamp.Node == m.cfg.Self.UID && m.join.earlyWrites[Name{e.Table, e.Key}] == nil {
+			m.join.bufferWrite(e)
 		}
 	})
-	m.cfg.Self, m.earlier = next, append(m.earlier, m.cfg.Self.UID)
-	m.view, m.voters, m.pull, m.marks = View{}, nil, nil, watermarks{best: m.marks.best}
+	m.cfg.Self, m.formerUIDs = next, append(m.formerUIDs, m.cfg.Self.UID)
+	m.view, m.voters, m.pull, m.marks = View{}, nil, nil, watermarks{stable: m.marks.stable}
 	waiting, number := m.push.waiting, m.push.number
 	m.push = newPush(next)
 	m.push.waiting, m.push.number = waiting, number
 }
 
-// Receive takes a message of another member. Those of others are refused: a removed
-// node is not heard, and one that is not in the view yet says it again.
+// Receive handles a message from another member. It refuses other senders: a removed node must be
+// ignored, and one that is not in the view yet will resend.
 func (m *Machine) Receive(now time.Time, msg *spreadpb.Packet) error {
 	m.now = now
 	from, self := msg.From, m.cfg.Self.UID
@@ -183,7 +183,7 @@ func (m *Machine) Receive(now time.Time, msg *spreadpb.Packet) error {
 	if m.join.ready {
 		m.observe(msg.Time)
 	}
-	if m.join.ready && m.behind(msg.Purged) {
+	if m.join.ready && m.missedPurge(msg.Purged) {
 		m.catchUp(peer, msg.Purged)
 	}
 	if m.join.ready {
@@ -191,17 +191,17 @@ func (m *Machine) Receive(now time.Time, msg *spreadpb.Packet) error {
 	}
 	if msg.Time > 0 && !m.active[from] {
 		m.active[from] = true
-		m.settle()
+		m.completeWaits()
 	}
 	switch body := msg.Body.(type) {
 	case *spreadpb.Packet_News:
-		m.hearNews(peer, body.News)
+		m.handleNews(peer, body.News)
 	case *spreadpb.Packet_Report:
-		m.hearReport(peer, body.Report)
+		m.handleReport(peer, body.Report)
 	case *spreadpb.Packet_Ask:
-		m.answer(peer, body.Ask)
+		m.handleAsk(peer, body.Ask)
 	case *spreadpb.Packet_Answer:
-		m.hearAnswer(peer, msg, body.Answer)
+		m.handleAnswer(peer, msg, body.Answer)
 	}
 	m.dispatch(m.push.tree.Flush())
 	return nil
@@ -229,8 +229,8 @@ func (m *Machine) Self() uint64 { return m.cfg.Self.UID }
 // Tick tells that time has passed.
 func (m *Machine) Tick(now time.Time) {
 	m.now = now
-	m.compare()
-	m.spread()
+	m.tickPull()
+	m.tickPush()
 }
 
 // Ready hands over what there is to do.
@@ -253,7 +253,7 @@ func earliest(a, b time.Time) time.Time {
 func (m *Machine) send(to member.Node, b spreadpb.Body) {
 	msg := &spreadpb.Packet{From: m.cfg.Self.UID, To: to.UID, View: m.view.Number, Body: b}
 	if m.join.ready { // else they may be those of another cluster
-		msg.Time, msg.Purged = m.clock.read(m.now), m.purged
+		msg.Time, msg.Purged = m.clock.read(m.now), m.purgedUpTo
 	}
 	m.out.Packets = append(m.out.Packets, Packet{to, msg})
 }

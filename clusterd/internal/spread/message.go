@@ -5,28 +5,28 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
-// Load names what a member has sent down its tree.
+// Load identifies a batch that a member has sent down its broadcast tree.
 type Load struct {
 	Origin member.Node
 	Number uint64
 }
 
-func loadOut(l Load) *spreadpb.Load {
+func loadToProto(l Load) *spreadpb.Load {
 	return &spreadpb.Load{Origin: &spreadpb.Node{Address: l.Origin.Address, Uid: l.Origin.UID}, Number: l.Number}
 }
 
-func loadIn(l *spreadpb.Load) Load {
+func loadFromProto(l *spreadpb.Load) Load {
 	return Load{Origin: member.Node{Address: l.GetOrigin().GetAddress(), UID: l.GetOrigin().GetUid()}, Number: l.GetNumber()}
 }
 
-func nodesOut(list []member.Node) (out []*spreadpb.Node) {
+func nodesToProto(list []member.Node) (out []*spreadpb.Node) {
 	for _, n := range list {
 		out = append(out, &spreadpb.Node{Address: n.Address, Uid: n.UID})
 	}
 	return out
 }
 
-func nodesIn(list []*spreadpb.Node) (out []member.Node) {
+func nodesFromProto(list []*spreadpb.Node) (out []member.Node) {
 	for _, n := range list {
 		out = append(out, member.Node{Address: n.Address, UID: n.Uid})
 	}
@@ -37,7 +37,7 @@ func nodesIn(list []*spreadpb.Node) (out []member.Node) {
 func (e *Entry) Row() *spreadpb.Row {
 	return &spreadpb.Row{
 		Table: []byte(e.Table), Key: []byte(e.Key), Value: []byte(e.Value), Time: e.Stamp.Time, Node: e.Stamp.Node,
-		Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged, After: e.after,
+		Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged, After: e.afterDeletion,
 	}
 }
 
@@ -48,9 +48,9 @@ func EntryOf(r *spreadpb.Row) *Entry {
 	}
 	e := &Entry{
 		Table: string(r.Table), Key: string(r.Key), Value: string(r.Value), Stamp: Stamp{r.Time, r.Node},
-		Deleted: r.Deleted, Owned: r.Owned, Merged: r.Merged, after: r.After,
+		Deleted: r.Deleted, Owned: r.Owned, Merged: r.Merged, afterDeletion: r.After,
 	}
-	e.place = placeOf(e.Table, e.Key)
+	e.keyHash = keyHashOf(e.Table, e.Key)
 	return e
 }
 

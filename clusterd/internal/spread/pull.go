@@ -9,37 +9,36 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
-// pull is anti-entropy: it compares this node's tree with that of another, part by part from the root, and
-// fetches what it lacks. The other one keeps no state for it. It is what repairs all that
-// got lost on its way down the tree of package gossip, and how a new member comes to its
-// tables.
+// pull is one anti-entropy exchange. It compares this node's hash tree with a peer's from the root
+// down, and fetches the missing entries. The peer keeps no state for it. Pulls repair lost pushes,
+// and give a new member its tables.
 type pull struct {
-	peer   member.Node
-	view   uint64   // 0 = not all of it was in one view
-	number uint64   // of the last question
-	todo   []Prefix // last first, so that it stays short
-	asked  []Prefix
-	due    time.Time
-	tries  int
-	first  *spreadpb.Answer // nil = none yet; with its time and mark
-	time   int64
-	purged int64
-	joins  bool // it began before this node took part
+	peer     member.Node
+	view     uint64   // 0 = not all of it was in one view
+	number   uint64   // of the last question
+	todo     []Prefix // last first, so that it stays short
+	inflight []Prefix
+	due      time.Time
+	tries    int
+	first    *spreadpb.Answer // nil = none yet; with its time and mark
+	time     int64
+	purged   int64
+	forJoin  bool // it began before this node took part
 }
 
 const (
-	maxParts    = 64        // in one question
-	maxNamed    = 64        // entries of a part that are named one by one
-	answerBytes = 256 << 10 // about, of one message with entries
-	askTimeout  = 500 * time.Millisecond
-	askTries    = 2                     // the next round asks somebody else
-	copyTries   = 20                    // a node with a part of the tables would begin again
-	firstAsk    = 20 * time.Millisecond // the peer may not have the view yet in which the asker is
-	firstTries  = 5                     // each twice as long as the one before
+	maxParts        = 64        // in one question
+	maxNamed        = 64        // entries of a part that are named one by one
+	answerBytes     = 256 << 10 // about, of one message with entries
+	askTimeout      = 500 * time.Millisecond
+	askTries        = 2                     // the next round asks somebody else
+	copyTries       = 20                    // a node with a part of the tables would begin again
+	firstAskTimeout = 20 * time.Millisecond // the peer may not have the view yet in which the asker is
+	firstTries      = 5                     // each twice as long as the one before
 )
 
-// compare begins a comparison when it is time, and looks after the one that is on.
-func (m *Machine) compare() {
+// tickPull starts a pull when one is due, and retries or abandons one that has timed out.
+func (m *Machine) tickPull() {
 	if len(m.view.Members) < 2 {
 		m.raiseWatermark() // no comparison will, and its tombstones would fill the tables
 		return
@@ -49,15 +48,15 @@ func (m *Machine) compare() {
 			return
 		}
 		if p.tries++; p.tries < m.maxTries(p) && m.view.index(p.peer) >= 0 {
-			p.todo, p.asked = append(p.todo, p.asked...), nil
-			m.ask()
+			p.todo, p.inflight = append(p.todo, p.inflight...), nil
+			m.sendAsk()
 			return
 		}
 		m.pull = nil
 	}
 	if !m.join.ready {
-		if !m.now.Before(m.join.next) {
-			m.beginPull(m.nextToAsk())
+		if !m.now.Before(m.join.nextAttemptAt) {
+			m.beginPull(m.nextJoinPeer())
 		}
 		return
 	}
@@ -103,8 +102,8 @@ func (m *Machine) partner(round int64) member.Node {
 }
 
 func (m *Machine) beginPull(with member.Node) {
-	m.pull = &pull{peer: with, view: m.view.Number, todo: []Prefix{{}}, joins: !m.join.ready}
-	m.ask()
+	m.pull = &pull{peer: with, view: m.view.Number, todo: []Prefix{{}}, forJoin: !m.join.ready}
+	m.sendAsk()
 }
 
 func (m *Machine) pullWake() time.Time {
@@ -112,20 +111,20 @@ func (m *Machine) pullWake() time.Time {
 	case m.pull != nil:
 		return m.pull.due
 	case !m.join.ready:
-		return m.join.next
+		return m.join.nextAttemptAt
 	case m.round != m.roundNow():
 		return atOnce
 	}
 	next := (m.roundNow() + 1) * m.roundTime()
-	return m.now.Add(time.Duration(next - m.clock.ahead - m.now.UnixNano())) // clock.read may stand still meanwhile
+	return m.now.Add(time.Duration(next - m.clock.offset - m.now.UnixNano())) // clock.read may stand still meanwhile
 }
 
-// ask sends the next question.
-func (m *Machine) ask() {
+// sendAsk asks the peer about the next prefixes in todo.
+func (m *Machine) sendAsk() {
 	p := m.pull
 	least := askTimeout
 	if !m.join.ready && p.first == nil {
-		least = firstAsk << p.tries
+		least = firstAskTimeout << p.tries
 	}
 	p.number, p.due = m.rtt.Ask(m.now), m.now.Add(m.rtt.Timeout(m.now, least))
 	q := &spreadpb.Ask{Number: p.number}
@@ -133,16 +132,16 @@ func (m *Machine) ask() {
 		q.Former = m.join.former
 	}
 	from := max(0, len(p.todo)-maxParts)
-	p.asked = slices.Clone(p.todo[from:])
+	p.inflight = slices.Clone(p.todo[from:])
 	p.todo = p.todo[:from]
-	for _, prefix := range p.asked {
-		q.Parts = append(q.Parts, m.part(prefix))
+	for _, prefix := range p.inflight {
+		q.Parts = append(q.Parts, m.summarize(prefix))
 	}
 	m.send(p.peer, &spreadpb.Packet_Ask{Ask: q})
 }
 
-// part says what this node has below a prefix.
-func (m *Machine) part(prefix Prefix) *spreadpb.Part {
+// summarize describes this node's entries below a prefix.
+func (m *Machine) summarize(prefix Prefix) *spreadpb.Part {
 	mine := m.tree.at(prefix)
 	part := &spreadpb.Part{Path: prefix.Path, Depth: uint32(prefix.Depth), Sum: mine.sum, Large: mine.n > maxNamed}
 	if !part.Large {
@@ -153,15 +152,15 @@ func (m *Machine) part(prefix Prefix) *spreadpb.Part {
 	return part
 }
 
-// answer says what is different here.
-func (m *Machine) answer(to member.Node, q *spreadpb.Ask) {
+// handleAsk replies with the differences in the requested parts.
+func (m *Machine) handleAsk(to member.Node, q *spreadpb.Ask) {
 	a := &spreadpb.Answer{Number: q.Number, Ready: m.join.ready, Kept: !m.join.ready && m.join.former.Kept}
 	if a.Kept {
 		a.Best = m.join.former.Low
 	}
 	if a.Ready {
 		a.Welcome = q.Former != nil && m.mayKeepState(q.Former)
-		a.Begun, a.Best = m.begun, m.marks.best
+		a.Begun, a.Best = m.bootstrappedAt, m.marks.stable
 		if q.Former != nil && !m.cfg.off.moves {
 			a.Views = append(slices.Clone(m.voters), m.view.voters())
 		}
@@ -172,23 +171,23 @@ func (m *Machine) answer(to member.Node, q *spreadpb.Ask) {
 			if room <= 0 || !prefix.valid() {
 				break
 			}
-			a.Parts = append(a.Parts, m.find(prefix, part, &room))
+			a.Parts = append(a.Parts, m.diff(prefix, part, &room))
 		}
 	}
 	m.send(to, &spreadpb.Packet_Answer{Answer: a})
 }
 
-// find returns what the asker lacks in one part, or where to look for it.
-func (m *Machine) find(prefix Prefix, part *spreadpb.Part, room *int) *spreadpb.Found {
+// diff returns what the asker lacks in one part, or where to look for it.
+func (m *Machine) diff(prefix Prefix, part *spreadpb.Part, room *int) *spreadpb.Found {
 	f, mine := &spreadpb.Found{}, m.tree.at(prefix)
 	if mine.sum == part.Sum {
 		return f
 	}
 	if (part.Large || mine.n > maxNamed) && prefix.Depth < maxDepth {
-		for i := range fan {
+		for i := range fanout {
 			f.Sums = append(f.Sums, m.tree.at(prefix.child(i)).sum)
 		}
-		*room -= 8 * fan
+		*room -= 8 * fanout
 		return f
 	}
 	for _, e := range mine.appendTo(nil) {
@@ -205,41 +204,41 @@ func (m *Machine) find(prefix Prefix, part *spreadpb.Part, room *int) *spreadpb.
 	return f
 }
 
-// hearAnswer takes in what a member has, and asks on.
-func (m *Machine) hearAnswer(from member.Node, msg *spreadpb.Packet, a *spreadpb.Answer) {
+// handleAnswer applies a peer's answer and continues the pull.
+func (m *Machine) handleAnswer(from member.Node, msg *spreadpb.Packet, a *spreadpb.Answer) {
 	m.rtt.Answered(m.now, a.Number, maxRoundTrip(a))
 	p := m.pull
 	if p == nil || p.peer != from || p.number != a.Number {
-		m.fetched(from, a)
+		m.handleFetchAnswer(from, a)
 		return
 	}
 	if !a.Ready {
 		m.pull = nil
 		if !m.join.ready {
-			m.join.others[from] = age(&spreadpb.Former{Low: a.Best, Kept: a.Kept})
-			m.join.next = m.now.Add(joinRetry)
+			m.join.unreadyPeers[from] = freshness(&spreadpb.Former{Low: a.Best, Kept: a.Kept})
+			m.join.nextAttemptAt = m.now.Add(joinRetry)
 			m.bootstrap()
 		}
 		return
 	}
 	if p.first == nil {
 		p.first, p.time, p.purged = a, msg.Time, msg.Purged
-		if m.joinFrom(msg, a) { // the answer was to what is gone now
+		if m.joinFrom(msg, a) { // the answer refers to the discarded state
 			p.todo = []Prefix{{}}
-			m.ask()
+			m.sendAsk()
 			return
 		}
 	}
 	if msg.View != m.view.Number || p.view != m.view.Number {
 		p.view = 0
 	}
-	m.take(a)
+	m.applyAnswer(a)
 	if p.tries = 0; len(p.todo) > 0 {
-		m.ask()
+		m.sendAsk()
 		return
 	}
 	m.pull = nil
-	m.pulled(p)
+	m.finishPull(p)
 }
 
 // maxRoundTrip is how long an answer may take on a link of 1 Mbit/s to the other side of the world.
@@ -253,68 +252,68 @@ func maxRoundTrip(a *spreadpb.Answer) time.Duration {
 	return askTimeout + time.Duration(size)*8*time.Microsecond
 }
 
-// joinFrom decides what a joining node does with its memory, and reports whether it gave
-// one up.
+// joinFrom keeps or discards a joining node's former state, and reports whether entries were
+// discarded.
 func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.Answer) (gave bool) {
 	if !m.join.ready {
 		m.voters = append(m.voters, a.Views...)
 	}
 	switch {
-	case m.join.ready, m.join.catchesUp:
+	case m.join.ready, m.join.catchingUp:
 		return false
 	case m.join.former.Kept && a.Welcome:
-		m.begun = a.Begun // for Keep after that others may bring theirs, and tombstones stay
+		m.bootstrappedAt = a.Begun // for Keep after that others may bring theirs, and tombstones stay
 		if m.clock.observe(m.now, msg.Time); m.restored != nil {
 			m.clock.adopt(m.now, msg.Time)
 			m.observe(m.restored.Time)
 		}
-		m.begin()
+		m.finishJoin()
 		return false
 	}
 	if !m.cfg.off.clock {
 		m.clock.adopt(m.now, msg.Time)
 	}
-	return m.forget()
+	return m.discardState()
 }
 
-// take takes in an answer and notes where to go on.
-func (m *Machine) take(a *spreadpb.Answer) {
+// applyAnswer merges the entries of an answer and queues the prefixes that still differ.
+func (m *Machine) applyAnswer(a *spreadpb.Answer) {
 	p := m.pull
 	for i, f := range a.Parts {
-		if i == len(p.asked) {
+		if i == len(p.inflight) {
 			break
 		}
 		for _, e := range entriesOf(f.Rows) {
 			if e.Owned { // a store has none, so a node that comes back lacks even the oldest
-				m.mergeHeld(e)
+				m.mergeLive(e)
 			} else {
 				m.merge(e)
 			}
 		}
-		if len(f.Sums) != fan && !f.More || p.asked[i].Depth == maxDepth {
+		if len(f.Sums) != fanout && !f.More || p.inflight[i].Depth == maxDepth {
 			continue
 		}
-		for digit := range fan { // the same question would bring the rows again that were not taken
-			if child := p.asked[i].child(digit); f.More || m.tree.at(child).sum != f.Sums[digit] {
+		for digit := range fanout { // the same question would bring the rows again that were not taken
+			if child := p.inflight[i].child(digit); f.More || m.tree.at(child).sum != f.Sums[digit] {
 				p.todo = append(p.todo, child)
 			}
 		}
 	}
 	if len(a.Parts) > 0 {
-		p.todo = append(p.todo, p.asked[min(len(a.Parts), len(p.asked)):]...)
+		p.todo = append(p.todo, p.inflight[min(len(a.Parts), len(p.inflight)):]...)
 	}
-	p.asked = nil
+	p.inflight = nil
 }
 
-// pulled ends a comparison: this node has all that the other one had at its beginning.
-func (m *Machine) pulled(p *pull) {
+// finishPull ends a comparison: this node has all that the other one had at its beginning.
+func (m *Machine) finishPull(p *pull) {
 	if !m.join.ready {
-		m.begun, m.marks.best = p.first.Begun, p.first.Best
+		m.bootstrappedAt, m.marks.stable = p.first.Begun, p.first.Best
 		m.purge(p.purged)
-		m.begin()
+		m.finishJoin()
 		m.round = 0 // what has changed meanwhile is next
 	}
 	if i := m.view.index(p.peer); i >= 0 && p.view != 0 {
-		m.compared(i, p.time, p.first)
+		m.updateWatermarks(i, p.time, p.first)
 	}
 }

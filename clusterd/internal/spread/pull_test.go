@@ -15,7 +15,7 @@ func TestWakeWhileTheClockStands(t *testing.T) {
 	now := time.Unix(1000, 0)
 	m := New(Config{Self: a, Rand: rand.New(rand.NewPCG(1, 2))})
 	m.Follow(now, View{Number: 1, Members: []member.Node{a, b}})
-	m.begin()
+	m.finishJoin()
 	m.round = m.roundNow()
 	m.clock.observe(now, now.Add(time.Second-1).UnixNano())
 	if got := m.Ready().Wake.Sub(now); got != time.Second {

@@ -15,11 +15,11 @@ import (
 // push brings this node's changes to all others, down a tree: each change leaves at
 // once, or a moment later with its neighbours in time.
 type push struct {
-	tree   *gossip.Tree[Load, []*Entry]
-	keys   []*Entry // whose newest entries are to be sent
-	queued map[uint64]bool
-	next   time.Time // when the next load may leave
-	number uint64
+	tree        *gossip.Tree[Load, []*Entry]
+	keys        []*Entry // whose newest entries are to be sent
+	queued      map[uint64]bool
+	nextBatchAt time.Time
+	number      uint64
 	waiting
 }
 
@@ -30,17 +30,17 @@ type waiting struct {
 	due   time.Time // none of the waits is due before; zero = there is none
 }
 
-// wait is a write whose maker wants to know who has it.
+// wait is a read or write that waits for its level.
 type wait struct {
-	id     uint64
-	entry  *Entry
-	level  Level
-	load   uint64          // the first that has it; 0 = none yet
-	asks   uint64          // the number of the question, for a read
-	first  uint64          // that of its first one, which counts too: under load every answer comes after a repetition
-	due    time.Time       // when to send it again
-	spared int             // how often that was left to the tree
-	has    map[uint64]bool // by UID
+	id             uint64
+	entry          *Entry
+	level          Level
+	batch          uint64 // the first batch with the entry; 0 = none yet
+	lastAsk        uint64 // the number of a read's latest Ask; 0 for a write
+	initialAsk     uint64 // stays valid too: under load every answer arrives after a resend
+	resendAt       time.Time
+	skippedResends int             // resends left to the broadcast tree
+	acks           map[uint64]bool // by UID
 }
 
 // Level says how many members have to have a write.
@@ -53,13 +53,13 @@ const (
 )
 
 const (
-	batchEvery  = 10 * time.Millisecond // between two loads
-	batchBytes  = 256 << 10             // about
-	maxLoads    = 128                   // on their way; beyond it changes wait and leave together
-	hop         = 200 * time.Millisecond
-	maxShare    = 64 << 10
-	resendAfter = time.Second
-	maxSpared   = 7 // the tree may be waiting a minute, after answers that were late
+	batchEvery        = 10 * time.Millisecond // between two batches
+	batchBytes        = 256 << 10             // about
+	maxInflight       = 128                   // batches; further changes wait and are sent together
+	hop               = 200 * time.Millisecond
+	maxShare          = 64 << 10
+	resendAfter       = time.Second
+	maxSkippedResends = 7 // the tree may be waiting a minute, after answers that were late
 )
 
 // atOnce is a time that is always past, where the zero one means never.
@@ -67,7 +67,7 @@ var atOnce = time.Unix(0, 0)
 
 func newPush(self member.Node) push {
 	return push{
-		queued: map[uint64]bool{}, next: atOnce,
+		queued: map[uint64]bool{}, nextBatchAt: atOnce,
 		waiting: waiting{byAsk: map[uint64]*wait{}},
 		tree:    gossip.NewTree[Load, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare}),
 	}
@@ -75,17 +75,17 @@ func newPush(self member.Node) push {
 
 // add queues the newest value of a key.
 func (p *push) add(e *Entry) {
-	if !p.queued[e.place] {
-		p.queued[e.place] = true
+	if !p.queued[e.keyHash] {
+		p.queued[e.keyHash] = true
 		p.keys = append(p.keys, e)
 	}
 }
 
-// wake is when there is something to do. Loads leave only from a node that has the tables.
+// wake returns when tickPush is due. Only a node that has the tables sends batches.
 func (p *push) wake(ready bool) (at time.Time) {
 	at = p.tree.Due()
-	if len(p.keys) > 0 && p.tree.Len() < maxLoads && ready {
-		at = earliest(at, p.next)
+	if len(p.keys) > 0 && p.tree.Len() < maxInflight && ready {
+		at = earliest(at, p.nextBatchAt)
 	}
 	if p.waits.Len() > 0 {
 		at = earliest(at, p.due)
@@ -93,34 +93,32 @@ func (p *push) wake(ready bool) (at time.Time) {
 	return at
 }
 
-// wait adds a wait.
-func (p *push) wait(w *wait) {
+func (p *push) addWait(w *wait) {
 	if p.waits.Len() == 0 {
-		p.due = w.due
+		p.due = w.resendAt
 	}
-	p.due = earliest(p.due, w.due)
+	p.due = earliest(p.due, w.resendAt)
 	p.waits.Set(w.id, w)
 }
 
-// end takes a wait out.
-func (p *push) end(w *wait) {
+func (p *push) removeWait(w *wait) {
 	p.waits.Delete(w.id)
-	p.unask(w)
+	p.cancelAsks(w)
 }
 
 // Idle reports whether all others have what this node wrote, or were given up. What it wrote
 // before it had the tables is still to be sent.
 func (m *Machine) Idle() bool {
-	return len(m.view.Members) < 2 || len(m.join.early) == 0 && len(m.push.keys) == 0 && m.push.tree.Len() == 0
+	return len(m.view.Members) < 2 || len(m.join.earlyWrites) == 0 && len(m.push.keys) == 0 && m.push.tree.Len() == 0
 }
 
-// spread sends what waits.
-func (m *Machine) spread() {
+// tickPush sends the batches and retries that are due.
+func (m *Machine) tickPush() {
 	p := &m.push
 	if p.waits.Len() > 0 && !m.now.Before(p.due) {
 		m.resendWaits()
 	}
-	if len(p.keys) > 0 && !m.now.Before(p.next) && p.tree.Len() < maxLoads && m.join.ready {
+	if len(p.keys) > 0 && !m.now.Before(p.nextBatchAt) && p.tree.Len() < maxInflight && m.join.ready {
 		m.sendBatch()
 	}
 	m.dispatch(p.tree.Next(m.now))
@@ -131,23 +129,23 @@ func (m *Machine) resendWaits() {
 	p := &m.push
 	p.due = time.Time{}
 	for _, w := range p.waits.Scan {
-		if !m.now.Before(w.due) {
-			w.due = m.now.Add(m.rtt.Timeout(m.now, resendAfter))
+		if !m.now.Before(w.resendAt) {
+			w.resendAt = m.now.Add(m.rtt.Timeout(m.now, resendAfter))
 			switch {
-			case w.asks != 0:
-				m.askAll(w)
-			case p.tree.Serving(Load{m.cfg.Self, w.load}) && w.spared < maxSpared: // the tree repeats it
-				w.spared++
+			case w.lastAsk != 0:
+				m.broadcastAsk(w)
+			case p.tree.Serving(Load{m.cfg.Self, w.batch}) && w.skippedResends < maxSkippedResends: // the tree repeats it
+				w.skippedResends++
 			case m.join.ready:
-				w.load, w.spared = 0, 0
+				w.batch, w.skippedResends = 0, 0
 				p.add(w.entry)
 			}
 		}
-		p.due = earliest(p.due, w.due)
+		p.due = earliest(p.due, w.resendAt)
 	}
 }
 
-// sendBatch sends the next load down the tree.
+// sendBatch sends the queued changes down the broadcast tree.
 func (m *Machine) sendBatch() {
 	p := &m.push
 	others := m.others()
@@ -164,22 +162,22 @@ func (m *Machine) sendBatch() {
 			break
 		}
 		n++
-		delete(p.queued, k.place)
-		if e := m.tree.get(k.place, k.Table, k.Key); e != nil {
+		delete(p.queued, k.keyHash)
+		if e := m.tree.get(k.keyHash, k.Table, k.Key); e != nil {
 			list = append(list, e)
 			size += e.Size()
 		}
-		sent[k.place] = true
+		sent[k.keyHash] = true
 	}
 	for _, w := range p.waits.Scan { // not reads: a node that takes the entry may have a newer one
-		if w.asks == 0 && w.load == 0 && sent[w.entry.place] {
-			w.load = p.number
+		if w.lastAsk == 0 && w.batch == 0 && sent[w.entry.keyHash] {
+			w.batch = p.number
 		}
 	}
 	if p.keys = p.keys[n:]; len(p.keys) == 0 {
 		p.keys = nil
 	}
-	p.next = m.now.Add(batchEvery)
+	p.nextBatchAt = m.now.Add(batchEvery)
 	p.tree.Begin(m.now, Load{m.cfg.Self, p.number}, list, others, m.cfg.Rand)
 }
 
@@ -188,54 +186,54 @@ func (m *Machine) dispatch(parcels []gossip.Parcel[Load, []*Entry]) {
 	for _, c := range parcels {
 		if c.Report != 0 {
 			m.send(c.To, &spreadpb.Packet_Report{Report: &spreadpb.Report{
-				Load: loadOut(c.Key), Ticket: c.Ticket, Report: uint32(c.Report), Missing: nodesOut(c.Missing),
+				Load: loadToProto(c.Key), Ticket: c.Ticket, Report: uint32(c.Report), Missing: nodesToProto(c.Missing),
 			}})
 		} else {
 			m.send(c.To, &spreadpb.Packet_News{News: &spreadpb.News{
-				Load: loadOut(c.Key), Ticket: c.Ticket, Share: nodesOut(c.Share), Rows: rowsOf(c.Load),
+				Load: loadToProto(c.Key), Ticket: c.Ticket, Share: nodesToProto(c.Share), Rows: rowsOf(c.Load),
 			}})
 		}
 	}
 }
 
-// hearNews takes in a load and hands it on.
-func (m *Machine) hearNews(from member.Node, n *spreadpb.News) {
+// handleNews merges a pushed batch and forwards it.
+func (m *Machine) handleNews(from member.Node, n *spreadpb.News) {
 	entries := entriesOf(n.Rows)
 	if m.join.ready {
 		for _, e := range entries {
 			m.merge(e)
 		}
-	} else if !m.join.hear(entries) { // a report would say that it has them
+	} else if !m.join.bufferReceived(entries) { // a report would say that it has them
 		m.push.number++
-		m.push.tree.Begin(m.now, Load{m.cfg.Self, m.push.number}, entries, nodesIn(n.Share), m.cfg.Rand)
+		m.push.tree.Begin(m.now, Load{m.cfg.Self, m.push.number}, entries, nodesFromProto(n.Share), m.cfg.Rand)
 		return
 	}
-	m.push.tree.Take(m.now, from, loadIn(n.Load), n.Ticket, entries, nodesIn(n.Share))
+	m.push.tree.Take(m.now, from, loadFromProto(n.Load), n.Ticket, entries, nodesFromProto(n.Share))
 }
 
-func (m *Machine) hearReport(from member.Node, r *spreadpb.Report) {
-	load := loadIn(r.Load)
-	reached := m.push.tree.Hear(m.now, from, load, r.Ticket, nodesIn(r.Missing), gossip.Report(r.Report))
+func (m *Machine) handleReport(from member.Node, r *spreadpb.Report) {
+	load := loadFromProto(r.Load)
+	reached := m.push.tree.Hear(m.now, from, load, r.Ticket, nodesFromProto(r.Missing), gossip.Report(r.Report))
 	if load.Origin != m.cfg.Self {
 		return
 	}
 	for _, w := range m.push.waits.Scan {
-		if w.load != load.Number {
+		if w.batch != load.Number {
 			continue
 		}
 		for _, n := range reached {
-			w.has[n.UID] = true
+			w.acks[n.UID] = true
 		}
 	}
-	m.settle()
+	m.completeWaits()
 }
 
 // Await has a [Reached] with this id follow once enough members have the newest value of
 // a key, or a newer one. Ids rise from call to call.
 func (m *Machine) Await(now time.Time, id uint64, table, key string, level Level) {
 	m.now = now
-	place := placeOf(table, key)
-	e := m.held(place, table, key)
+	keyHash := keyHashOf(table, key)
+	e := m.lookup(keyHash, table, key)
 	if e == nil { // nothing was ever written, so nothing has to arrive
 		m.emit(Reached{id})
 		return
@@ -243,46 +241,46 @@ func (m *Machine) Await(now time.Time, id uint64, table, key string, level Level
 	if m.join.ready {
 		m.push.add(e) // it may have left already
 	}
-	w := &wait{id: id, entry: e, level: level, due: now.Add(resendAfter), has: map[uint64]bool{}}
-	m.push.wait(w)
-	m.settleOne(w)
+	w := &wait{id: id, entry: e, level: level, resendAt: now.Add(resendAfter), acks: map[uint64]bool{}}
+	m.push.addWait(w)
+	m.maybeComplete(w)
 }
 
 // Fetch has a [Reached] with this id follow once this node has the newest value of a key
 // that as many members know of, itself included.
 func (m *Machine) Fetch(now time.Time, id uint64, table, key string, level Level) {
 	m.now = now
-	e := &Entry{Table: table, Key: key, place: placeOf(table, key)}
-	w := &wait{id: id, entry: e, level: level, due: now.Add(resendAfter), has: map[uint64]bool{}}
-	m.push.wait(w)
-	m.askAll(w)
-	m.settleOne(w)
+	e := &Entry{Table: table, Key: key, keyHash: keyHashOf(table, key)}
+	w := &wait{id: id, entry: e, level: level, resendAt: now.Add(resendAfter), acks: map[uint64]bool{}}
+	m.push.addWait(w)
+	m.broadcastAsk(w)
+	m.maybeComplete(w)
 }
 
-// askAll asks all others for the part of the tree that has just one key.
-func (m *Machine) askAll(w *wait) {
-	if w.asks != w.first {
-		delete(m.push.byAsk, w.asks)
+// broadcastAsk asks all others for the part of the tree that has just one key.
+func (m *Machine) broadcastAsk(w *wait) {
+	if w.lastAsk != w.initialAsk {
+		delete(m.push.byAsk, w.lastAsk)
 	}
-	w.asks = m.rtt.Ask(m.now)
-	w.first, m.push.byAsk[w.asks] = cmp.Or(w.first, w.asks), w
-	q := &spreadpb.Ask{Number: w.asks, Parts: []*spreadpb.Part{m.part(Prefix{w.entry.place, maxDepth})}}
+	w.lastAsk = m.rtt.Ask(m.now)
+	w.initialAsk, m.push.byAsk[w.lastAsk] = cmp.Or(w.initialAsk, w.lastAsk), w
+	q := &spreadpb.Ask{Number: w.lastAsk, Parts: []*spreadpb.Part{m.summarize(Prefix{w.entry.keyHash, maxDepth})}}
 	for _, n := range m.view.Members {
-		if n != m.cfg.Self && !w.has[n.UID] {
+		if n != m.cfg.Self && !w.acks[n.UID] {
 			m.send(n, &spreadpb.Packet_Ask{Ask: q})
 		}
 	}
 }
 
-// unask has answers to the questions of a read so far not count.
-func (p *push) unask(w *wait) {
-	delete(p.byAsk, w.first)
-	delete(p.byAsk, w.asks)
-	w.first = 0
+// cancelAsks makes a read ignore the answers to its Asks so far.
+func (p *push) cancelAsks(w *wait) {
+	delete(p.byAsk, w.initialAsk)
+	delete(p.byAsk, w.lastAsk)
+	w.initialAsk = 0
 }
 
-// fetched takes in an answer to a [Machine.Fetch].
-func (m *Machine) fetched(from member.Node, a *spreadpb.Answer) {
+// handleFetchAnswer takes in an answer to a [Machine.Fetch].
+func (m *Machine) handleFetchAnswer(from member.Node, a *spreadpb.Answer) {
 	w := m.push.byAsk[a.Number]
 	if w == nil || !a.Ready || !m.join.ready {
 		return
@@ -292,36 +290,36 @@ func (m *Machine) fetched(from member.Node, a *spreadpb.Answer) {
 			m.merge(e)
 		}
 	}
-	w.has[from.UID] = true
-	m.settleOne(w)
+	w.acks[from.UID] = true
+	m.maybeComplete(w)
 }
 
 // Forget ends an [Machine.Await] or a [Machine.Fetch].
 func (m *Machine) Forget(id uint64) {
 	if w, ok := m.push.waits.Get(id); ok {
-		m.push.end(w)
+		m.push.removeWait(w)
 	}
 }
 
-// settle tells of the writes that enough members have.
-func (m *Machine) settle() {
+// completeWaits completes all waits that have reached their level.
+func (m *Machine) completeWaits() {
 	for _, w := range m.push.waits.Values() {
-		m.settleOne(w)
+		m.maybeComplete(w)
 	}
 }
 
-// settleOne tells of a write if enough members have it.
-func (m *Machine) settleOne(w *wait) {
-	if m.join.ready && len(m.view.Members) > 0 && m.enough(w) {
+// maybeComplete emits [Reached] and removes a wait if it has reached its level.
+func (m *Machine) maybeComplete(w *wait) {
+	if m.join.ready && len(m.view.Members) > 0 && m.levelReached(w) {
 		m.emit(Reached{w.id})
-		m.push.end(w)
+		m.push.removeWait(w)
 	}
 }
 
-// enough reports whether as many members have a write, or have answered a question, as
-// its level asks for. Most is most of the members of each view that still counts.
-func (m *Machine) enough(w *wait) bool {
-	has := func(uid uint64) bool { return uid == m.cfg.Self.UID || w.has[uid] && m.active[uid] }
+// levelReached reports whether enough members have acknowledged a write or answered a read. Most
+// needs a majority of each view that still counts.
+func (m *Machine) levelReached(w *wait) bool {
+	has := func(uid uint64) bool { return uid == m.cfg.Self.UID || w.acks[uid] && m.active[uid] }
 	now := m.view.voters()
 	if w.level == All {
 		return !slices.ContainsFunc(now.Uids, func(uid uint64) bool { return !has(uid) })

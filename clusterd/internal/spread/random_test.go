@@ -25,7 +25,7 @@ func TestRandom(t *testing.T) {
 	}
 }
 
-// TestSeeds plays stories that have failed once.
+// TestSeeds plays scenarios that have failed once.
 func TestSeeds(t *testing.T) {
 	for seed, about := range map[uint64]string{
 		118:     "only a comparison shows that a write and a read have reached most",

@@ -11,7 +11,7 @@ import (
 
 var findFlag = flag.Uint64("find", 0, "TestRules tries this many seeds for a rule in place of the stored one")
 
-// withoutOne lists rules of the protocol, each with a story that fails when only that rule
+// withoutOne lists rules of the protocol, each with a scenario that fails when only that rule
 // is taken out, and what is then reported.
 var withoutOne = []struct {
 	name  string
@@ -30,7 +30,7 @@ var withoutOne = []struct {
 	{"owner", rules{owner: true}, random(35), "no member"},
 }
 
-// random is a story of TestRandom. Stored seeds tell their stories with rounds of one length.
+// random is a scenario of TestRandom. Stored seeds tell their scenarios with rounds of one length.
 func random(seed uint64) func(rules) error {
 	return func(off rules) error {
 		off.hurry = true

@@ -138,7 +138,7 @@ func TestReadDuringTheCopy(t *testing.T) {
 	}
 	w.play(time.Second, 1)
 	p.side = 0
-	for end := w.now + time.Minute; !p.m.join.lost || p.m.Total().Keys == 0; w.run(w.now + time.Millisecond) {
+	for end := w.now + time.Minute; !p.m.join.rejected || p.m.Total().Keys == 0; w.run(w.now + time.Millisecond) {
 		if w.now > end || w.err != nil {
 			t.Fatalf("the node was not seen with a part of the copy; error: %v", w.err)
 		}

@@ -192,7 +192,7 @@ func (p *proc) step(do func(now time.Time)) {
 		}
 	}
 	for _, e := range before {
-		if held := m.tree.get(e.place, e.Table, e.Key); held == nil && e.Stamp.Time <= m.purged && slices.Contains(w.view.Members, p.node) {
+		if held := m.tree.get(e.keyHash, e.Table, e.Key); held == nil && e.Stamp.Time <= m.purgedUpTo && slices.Contains(w.view.Members, p.node) {
 			w.killed[e.Table+e.Key] = newest(w.killed[e.Table+e.Key], e.Stamp)
 		}
 	}
@@ -253,8 +253,8 @@ func (p *proc) hear(e Event) {
 			return
 		}
 		key := e.New.Table + e.New.Key
-		if t := p.dead[key]; e.New.born().Compare(t) <= 0 && p.m.join.ready {
-			p.w.fail("%v has %q again, written at %v and deleted at %v", p.node, key, e.New.born(), t)
+		if t := p.dead[key]; e.New.createdAt().Compare(t) <= 0 && p.m.join.ready {
+			p.w.fail("%v has %q again, written at %v and deleted at %v", p.node, key, e.New.createdAt(), t)
 		}
 		if e.New.Table == "count" {
 			n, _ := strconv.Atoi(e.New.Value)
@@ -375,8 +375,8 @@ func (w *world) check() {
 			switch {
 			case e.Deleted:
 				p.dead[key] = newest(p.dead[key], e.Stamp)
-			case e.born().Compare(w.killed[key]) <= 0:
-				w.fail("%v has %q of %v, deleted at %v", p.node, key, e.born(), w.killed[key])
+			case e.createdAt().Compare(w.killed[key]) <= 0:
+				w.fail("%v has %q of %v, deleted at %v", p.node, key, e.createdAt(), w.killed[key])
 			}
 		})
 	}

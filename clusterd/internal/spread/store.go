@@ -39,8 +39,8 @@ func (m *Machine) Restore(now time.Time, memory *spreadpb.Memory, entries []*Ent
 		m.tree.replace(nil, e)
 		newest = max(newest, e.Stamp.Time)
 	}
-	m.clock.adopt(now, max(newest, now.UnixNano())) // somebody may have set the machine's back
-	m.purged, m.marks.best, m.earlier = memory.Purged, memory.Low, []uint64{memory.Uid}
+	m.clock.adopt(now, max(newest, now.UnixNano())) // the wall clock may have been set back
+	m.purgedUpTo, m.marks.stable, m.formerUIDs = memory.Purged, memory.Low, []uint64{memory.Uid}
 	m.join.former = &spreadpb.Former{Uid: memory.Uid, Low: memory.Low, Purged: memory.Purged, Kept: true, Stored: true}
 	m.inherited = min(memory.Low, memory.Purged+int64(m.cfg.Keep)) // Low alone may stem from a restart on an old store
 	m.restored = &spreadpb.Memory{Members: slices.Clone(memory.Members), Time: newest}
@@ -61,54 +61,58 @@ func (m *Machine) Memory() *spreadpb.Memory {
 		return nil
 	}
 	members := m.view.uids()
-	for uid := range m.gone { // order: sorted below
+	for uid := range m.removedAt { // order: sorted below
 		members = append(members, uid)
 	}
 	slices.Sort(members)
-	return &spreadpb.Memory{Uid: m.cfg.Self.UID, Members: members, Low: m.marks.best, Purged: m.purged, Time: m.clock.read(m.now)}
+	return &spreadpb.Memory{Uid: m.cfg.Self.UID, Members: members, Low: m.marks.stable, Purged: m.purgedUpTo, Time: m.clock.read(m.now)}
 }
 
-// young reports whether the tables were begun so recently that other stores may still come.
-func (m *Machine) young() bool { return m.begun >= m.clock.read(m.now)-int64(m.cfg.Keep/2) }
+// inBootstrapGrace reports whether the bootstrap is so recent that other nodes may still bring their
+// stores.
+func (m *Machine) inBootstrapGrace() bool {
+	return m.bootstrappedAt >= m.clock.read(m.now)-int64(m.cfg.Keep/2)
+}
 
-// observe takes note of another member's time. Young tables may have been begun by a clock that was
-// behind that of the stores. They stay young when the time leaps, and were begun after all that is stored.
+// observe advances the clock to another member's time. The bootstrapping node's clock may have been
+// behind the stores. So during the grace period bootstrappedAt moves with each clock jump: the period
+// goes on, and the bootstrap stays later than all stored entries.
 func (m *Machine) observe(t int64) {
-	young, ahead := m.young(), m.clock.ahead
+	young, ahead := m.inBootstrapGrace(), m.clock.offset
 	m.clock.observe(m.now, t)
 	if young {
-		m.begun += m.clock.ahead - ahead
+		m.bootstrappedAt += m.clock.offset - ahead
 	}
 }
 
-// behind reports whether a member has dropped tombstones from before the tables were begun that
-// this node never had. Then they were begun from an older store than that member's, or from none.
-func (m *Machine) behind(purged int64) bool {
-	return purged > max(m.purged, m.inherited) && purged < m.begun
+// missedPurge reports whether a peer has purged tombstones from before the bootstrap that this node
+// never had. The tables were then bootstrapped from an older store than the peer's, or from none.
+func (m *Machine) missedPurge(purged int64) bool {
+	return purged > max(m.purgedUpTo, m.inherited) && purged < m.bootstrappedAt
 }
 
 // catchUp gives up all that is as old as a member's dropped tombstones, and copies its tables.
 // What is newer stays.
 func (m *Machine) catchUp(with member.Node, purged int64) {
 	m.join = newJoin(&spreadpb.Former{Uid: m.cfg.Self.UID})
-	m.join.catchesUp, m.join.old = true, &hashTree{}
+	m.join.catchingUp, m.join.old = true, &hashTree{}
 	for _, e := range m.tree.root.appendTo(nil) {
 		shown := e
 		if e.Deleted { // a tombstone can stand in one tree only
-			shown = &Entry{Table: e.Table, Key: e.Key, Stamp: e.Stamp, Deleted: true, Owned: e.Owned, Merged: e.Merged, place: e.place}
+			shown = &Entry{Table: e.Table, Key: e.Key, Stamp: e.Stamp, Deleted: true, Owned: e.Owned, Merged: e.Merged, keyHash: e.keyHash}
 		}
 		m.join.old.replace(nil, shown)
-		if e.born().Time > purged {
+		if e.createdAt().Time > purged {
 			continue
 		}
 		m.tree.replace(e, nil)
-		if !e.Deleted && (e.Stamp.Time >= m.begun || e.Stamp.Node == m.cfg.Self.UID) { // merged with a newer write, or written by a clock that was behind
+		if !e.Deleted && (e.Stamp.Time >= m.bootstrappedAt || e.Stamp.Node == m.cfg.Self.UID) { // merged with a newer write, or written by a clock that was behind
 			again := *e
-			again.after = 0
-			m.join.write(&again)
-			m.changed(e, &again)
+			again.afterDeletion = 0
+			m.join.bufferWrite(&again)
+			m.emitChanged(e, &again)
 		}
 	}
-	m.purged, m.inherited = 0, 0
+	m.purgedUpTo, m.inherited = 0, 0
 	m.beginPull(with)
 }

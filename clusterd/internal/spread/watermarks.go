@@ -6,24 +6,24 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
-// watermarks is what this node knows of who has what, since the view became active. A member
-// that had removed ones among its senders before says nothing of that time: what it
-// heard from them it has told by the time it speaks of the new view.
+// watermarks tracks how far each member has replicated in the active view. They restart with each
+// view: by the time a member reports in the new view, it has passed on all it received from removed
+// members.
 type watermarks struct {
-	seen []int64 // this node has all that the member had at that time
-	low  []int64 // the member has all that any had at that time
-	best int64   // all members had all that any had at that time, in whatever view
+	seen   []int64 // this node has all that the member had at that time
+	low    []int64 // the member has all that any had at that time
+	stable int64   // all members had all that any had at that time, in whatever view
 
 	rounds int64 // short rounds of comparison that this node has begun
 }
 
 // next returns the marks of the next view: none yet.
 func (k *watermarks) next(members int) watermarks {
-	return watermarks{seen: make([]int64, members), low: make([]int64, members), best: k.best}
+	return watermarks{seen: make([]int64, members), low: make([]int64, members), stable: k.stable}
 }
 
-// compared notes that this node has all that a member had when it began to answer.
-func (m *Machine) compared(peer int, t int64, a *spreadpb.Answer) {
+// updateWatermarks notes that this node has all that a member had when it began to answer.
+func (m *Machine) updateWatermarks(peer int, t int64, a *spreadpb.Answer) {
 	self, k := m.view.index(m.cfg.Self), &m.marks
 	if len(a.Seen) != len(k.seen) || len(a.Low) != len(k.low) {
 		return
@@ -42,9 +42,8 @@ func (m *Machine) compared(peer int, t int64, a *spreadpb.Answer) {
 	m.raiseWatermark()
 }
 
-// raiseWatermark drops tombstones that are no longer needed: all members have all
-// that any had at that time, so none holds what they deleted. They stay for Keep all the
-// same, for those who come back.
+// raiseWatermark advances the watermarks and purges the tombstones that all members have seen.
+// Tombstones stay for Keep in any case, for members that rejoin.
 func (m *Machine) raiseWatermark() {
 	self, k := m.view.index(m.cfg.Self), &m.marks
 	if self < 0 || !m.join.ready {
@@ -53,11 +52,11 @@ func (m *Machine) raiseWatermark() {
 	now := m.clock.read(m.now)
 	k.seen[self] = now
 	k.low[self] = max(k.low[self], slices.Min(k.seen))
-	k.best = max(k.best, slices.Min(k.low))
+	k.stable = max(k.stable, slices.Min(k.low))
 	if slices.Min(k.low) > 0 { // since this view is active, all members have heard of all that any had
 		m.voters = nil
 	}
-	m.settle() // nothing else may come that would tell of it
+	m.completeWaits() // no later input may trigger this
 	mark := now - int64(m.cfg.Keep)
 	if m.cfg.off.keep {
 		mark = now
@@ -65,7 +64,7 @@ func (m *Machine) raiseWatermark() {
 	if !m.cfg.off.confirmed {
 		mark = min(mark, slices.Min(k.low))
 	}
-	if now-m.begun >= int64(m.cfg.Keep) || m.cfg.off.keep { // until then others may bring a memory
+	if now-m.bootstrappedAt >= int64(m.cfg.Keep) || m.cfg.off.keep { // until then others may bring a memory
 		m.purge(mark)
 	}
 }
@@ -76,7 +75,7 @@ func (m *Machine) Settled() bool { return len(m.voters) == 0 }
 
 // Everywhere reports whether all members have an entry, or a newer one, and have had it
 // for Keep.
-func (m *Machine) Everywhere(e *Entry) bool { return e.Stamp.Time <= m.purged }
+func (m *Machine) Everywhere(e *Entry) bool { return e.Stamp.Time <= m.purgedUpTo }
 
 // IsMember reports whether the view has a UID.
 func (m *Machine) IsMember(uid uint64) bool { return m.view.hasUID(uid) }
@@ -84,19 +83,19 @@ func (m *Machine) IsMember(uid uint64) bool { return m.view.hasUID(uid) }
 // Final reports whether all members have the row of a former one, and it can bring nothing
 // more. A newer row may be that of a member which this node has yet to hear of.
 func (m *Machine) Final(uid uint64, row *Entry) bool {
-	left, known := m.gone[uid]
+	left, known := m.removedAt[uid]
 	if !known {
-		left = m.joined // it was removed before, or this node would have heard of it
+		left = m.joinedAt // it was removed before, or this node would have heard of it
 	}
-	return m.join.ready && !m.view.hasUID(uid) && left < m.purged && m.Everywhere(row)
+	return m.join.ready && !m.view.hasUID(uid) && left < m.purgedUpTo && m.Everywhere(row)
 }
 
 // purge forgets all tombstones up to a time.
 func (m *Machine) purge(upTo int64) {
-	if upTo <= m.purged {
+	if upTo <= m.purgedUpTo {
 		return
 	}
-	m.purged = upTo
+	m.purgedUpTo = upTo
 	for g := &m.tree.tombstones; g.Len() > 0 && g.First().Stamp.Time <= upTo; {
 		m.tree.replace(g.First(), nil)
 	}

@@ -23,7 +23,7 @@ type Write struct {
 // Write makes changes: they hold here at once. It refuses all of them or none.
 func (m *Machine) Write(now time.Time, changes ...Write) error {
 	m.now = now
-	size := m.tree.bytes + m.join.bytes
+	size := m.tree.bytes + m.join.earlyBytes
 	for _, w := range changes {
 		switch {
 		case len(w.Table) > MaxKey:
@@ -32,10 +32,10 @@ func (m *Machine) Write(now time.Time, changes ...Write) error {
 			return fmt.Errorf("%w: the key %.20q… of table %q has %d bytes, the limit is %d", ErrTooLarge, w.Key, w.Table, len(w.Key)-w.Suffix, MaxKey)
 		case len(w.Value) > MaxValue:
 			return fmt.Errorf("%w: the value of %q in table %q has %d bytes, the limit is %d", ErrTooLarge, w.Key, w.Table, len(w.Value), MaxValue)
-		case w.Merged && m.outgrows(w):
+		case w.Merged && m.mergeTooLarge(w):
 			return fmt.Errorf("%w: the value of %q in table %q would be merged to more than %d bytes", ErrTooLarge, w.Key, w.Table, MaxValue)
 		}
-		if size += len(w.Key) + len(w.Value) + overhead; size > m.cfg.MaxBytes && !m.frees(w) {
+		if size += len(w.Key) + len(w.Value) + overhead; size > m.cfg.MaxBytes && !m.deletesExisting(w) {
 			return fmt.Errorf("%w: %d bytes, the limit is %d", ErrFull, m.tree.bytes, m.cfg.MaxBytes)
 		}
 	}
@@ -45,15 +45,15 @@ func (m *Machine) Write(now time.Time, changes ...Write) error {
 	return nil
 }
 
-// frees reports whether a write takes no more room. To delete a key that is not held does: its
-// value may be on the way here, so there has to be a tombstone.
-func (m *Machine) frees(w Write) bool {
-	return w.Deleted && m.held(placeOf(w.Table, w.Key), w.Table, w.Key) != nil
+// deletesExisting reports whether a write deletes a held key, and so needs no room. Deleting another
+// key does need room for a tombstone, since its value may be in flight.
+func (m *Machine) deletesExisting(w Write) bool {
+	return w.Deleted && m.lookup(keyHashOf(w.Table, w.Key), w.Table, w.Key) != nil
 }
 
-// outgrows reports whether a merged value would grow beyond MaxValue. Writes that did not know of
+// mergeTooLarge reports whether a merged value would grow beyond MaxValue. Writes that did not know of
 // each other may have made it larger already.
-func (m *Machine) outgrows(w Write) bool {
+func (m *Machine) mergeTooLarge(w Write) bool {
 	old, ok := m.Get(w.Table, w.Key)
 	if !ok || w.Deleted || m.cfg.Join == nil || len(old.Payload())+len(w.Value) <= MaxValue {
 		return false
@@ -63,10 +63,10 @@ func (m *Machine) outgrows(w Write) bool {
 }
 
 func (m *Machine) write(w Write) {
-	place := placeOf(w.Table, w.Key)
-	old := m.held(place, w.Table, w.Key)
+	keyHash := keyHashOf(w.Table, w.Key)
+	old := m.lookup(keyHash, w.Table, w.Key)
 	e := &Entry{
-		Table: w.Table, Key: w.Key, Value: w.Value, Deleted: w.Deleted, Owned: w.Owned, Merged: w.Merged, place: place,
+		Table: w.Table, Key: w.Key, Value: w.Value, Deleted: w.Deleted, Owned: w.Owned, Merged: w.Merged, keyHash: keyHash,
 		Stamp: Stamp{m.clock.next(m.now), m.cfg.Self.UID},
 	}
 	switch {
@@ -77,8 +77,8 @@ func (m *Machine) write(w Write) {
 	}
 	if !m.join.ready {
 		m.mergeEarly(old, e)
-		m.join.write(e)
-		m.changed(old, e)
+		m.join.bufferWrite(e)
+		m.emitChanged(old, e)
 		return
 	}
 	if m.merge(e) {
@@ -86,24 +86,24 @@ func (m *Machine) write(w Write) {
 	}
 }
 
-// mergeEarly has a merged value of a node without tables include the one whose place it takes.
-// Their stamps decide nothing: the node may have taken over another clock in between.
+// mergeEarly merges a joining node's write with the value that it replaces. It ignores their stamps,
+// since the node may have adopted another clock in between.
 func (m *Machine) mergeEarly(old, e *Entry) {
 	if old == nil || !e.Merged || e.Deleted {
 		return
 	}
-	early := m.join.early[Name{e.Table, e.Key}] != nil
+	early := m.join.earlyWrites[Name{e.Table, e.Key}] != nil
 	if old.Deleted {
 		if early {
-			e.after = old.Stamp.Time
+			e.afterDeletion = old.Stamp.Time
 		}
 		return
 	}
 	own, generation := *e, e.Value[:generationSize]
 	if early {
-		own.Value, e.after = generation+m.joinValues(cmp.Or(old.own, old), e), old.after
+		own.Value, e.afterDeletion = generation+m.joinValues(cmp.Or(old.replay, old), e), old.afterDeletion
 	}
-	e.Value, e.own = generation+m.joinValues(old, e), &own
+	e.Value, e.replay = generation+m.joinValues(old, e), &own
 }
 
 // generationSize is how many bytes of a merged value name its generation.
@@ -130,18 +130,18 @@ func (e *Entry) Payload() string {
 
 // Get returns what this node has for a key.
 func (m *Machine) Get(table, key string) (e *Entry, ok bool) {
-	e = m.held(placeOf(table, key), table, key)
+	e = m.lookup(keyHashOf(table, key), table, key)
 	return e, e != nil && !e.Deleted
 }
 
-// held is what counts here: writes of a node that has no tables yet come first.
-func (m *Machine) held(place uint64, table, key string) *Entry {
-	if len(m.join.early) > 0 {
-		if e := m.join.early[Name{table, key}]; e != nil {
+// lookup returns the visible entry or tombstone of a key. Early writes take precedence.
+func (m *Machine) lookup(keyHash uint64, table, key string) *Entry {
+	if len(m.join.earlyWrites) > 0 {
+		if e := m.join.earlyWrites[Name{table, key}]; e != nil {
 			return e
 		}
 	}
-	return m.visible().get(place, table, key)
+	return m.visible().get(keyHash, table, key)
 }
 
 // All calls f with every live entry of a table, in no order that means anything.
@@ -155,14 +155,14 @@ func (m *Machine) All(table string, f func(*Entry)) {
 
 // eachBelow calls f with every live entry that is held below a prefix.
 func (m *Machine) eachBelow(prefix Prefix, f func(*Entry)) {
-	for _, e := range m.join.early { // order: none is promised
-		if !e.Deleted && prefix.has(e.place) {
+	for _, e := range m.join.earlyWrites { // order: none is promised
+		if !e.Deleted && prefix.has(e.keyHash) {
 			f(e)
 		}
 	}
 	below := m.visible().at(prefix)
 	below.each(func(e *Entry) {
-		if !e.Deleted && m.join.early[Name{e.Table, e.Key}] == nil {
+		if !e.Deleted && m.join.earlyWrites[Name{e.Table, e.Key}] == nil {
 			f(e)
 		}
 	})
@@ -170,21 +170,21 @@ func (m *Machine) eachBelow(prefix Prefix, f func(*Entry)) {
 
 // merge takes an entry in if it is newer than what is held, and reports whether it was.
 func (m *Machine) merge(e *Entry) bool {
-	if e.born().Time <= m.purged && m.tree.get(e.place, e.Table, e.Key) == nil && !m.cfg.off.refuse {
+	if e.createdAt().Time <= m.purgedUpTo && m.tree.get(e.keyHash, e.Table, e.Key) == nil && !m.cfg.off.refuse {
 		return false // all had it, and then all had its tombstone
 	}
-	return m.mergeHeld(e)
+	return m.mergeLive(e)
 }
 
-// mergeHeld takes in what a member holds at this moment, however old it is: that was not
-// deleted.
-func (m *Machine) mergeHeld(e *Entry) bool {
+// mergeLive is merge without the check against purged tombstones. An entry that a member holds now
+// was not deleted, however old it is.
+func (m *Machine) mergeLive(e *Entry) bool {
 	m.observe(e.Stamp.Time)
-	old := m.tree.get(e.place, e.Table, e.Key)
+	old := m.tree.get(e.keyHash, e.Table, e.Key)
 	if e.Owned && !m.view.hasUID(e.Stamp.Node) && !m.cfg.off.owner {
 		return false
 	}
-	if e = m.newer(old, e); e == old {
+	if e = m.resolve(old, e); e == old {
 		return false
 	}
 	m.replace(old, e)
@@ -195,49 +195,49 @@ func (m *Machine) mergeHeld(e *Entry) bool {
 func (m *Machine) replace(old, e *Entry) {
 	m.tree.replace(old, e)
 	some, j := cmp.Or(e, old), &m.join
-	if name := (Name{some.Table, some.Key}); j.old == nil && j.early[name] == nil && j.untold[name] == nil {
-		m.changed(old, e)
+	if name := (Name{some.Table, some.Key}); j.old == nil && j.earlyWrites[name] == nil && j.replaying[name] == nil {
+		m.emitChanged(old, e)
 	}
 }
 
-// newer returns old unless the other entry has something that it lacks.
-func (m *Machine) newer(old, e *Entry) *Entry {
+// resolve returns old unless the other entry has something that it lacks.
+func (m *Machine) resolve(old, e *Entry) *Entry {
 	if old == nil {
 		return e
 	}
 	first, last := old, e
-	if e.born().Compare(old.born()) <= 0 {
+	if e.createdAt().Compare(old.createdAt()) <= 0 {
 		first, last = e, old
 	}
 	if !last.Merged || last.Deleted {
 		return last
 	}
 	both := *last
-	both.Place, both.after = pqueue.Place{}, max(first.after, last.after)
+	both.Place, both.afterDeletion = pqueue.Place{}, max(first.afterDeletion, last.afterDeletion)
 	switch {
 	case first.Deleted || !first.Merged:
-		both.after = max(both.after, first.Stamp.Time)
-	case !m.separated(first, last, old) || m.cfg.off.generation:
+		both.afterDeletion = max(both.afterDeletion, first.Stamp.Time)
+	case !m.deletedBetween(first, last, old) || m.cfg.off.generation:
 		both.Value = first.Value[:generationSize] + m.joinValues(old, e)
 		if first.Stamp.Compare(last.Stamp) > 0 {
 			both.Stamp = first.Stamp
 		}
 	}
-	if !old.Deleted && both.Value == old.Value && both.Stamp == old.Stamp && both.after == old.after {
+	if !old.Deleted && both.Value == old.Value && both.Stamp == old.Stamp && both.afterDeletion == old.afterDeletion {
 		return old
 	}
 	return &both
 }
 
-// separated reports whether a deletion lies between the generations of two merged values, one of
+// deletedBetween reports whether a deletion lies between the generations of two merged values, one of
 // which is held. It may be one whose tombstone is gone.
-func (m *Machine) separated(first, last, held *Entry) bool {
-	born := first.born()
-	return born != last.born() && (born.Time <= last.after || born.Time <= m.purged && first != held)
+func (m *Machine) deletedBetween(first, last, held *Entry) bool {
+	born := first.createdAt()
+	return born != last.createdAt() && (born.Time <= last.afterDeletion || born.Time <= m.purgedUpTo && first != held)
 }
 
-// born is the stamp that decides: that of the generation where values are merged.
-func (e *Entry) born() Stamp {
+// createdAt returns the stamp that resolves conflicts: for a merged value, that of its generation.
+func (e *Entry) createdAt() Stamp {
 	if !e.Merged || e.Deleted {
 		return e.Stamp
 	}
@@ -257,7 +257,7 @@ func (m *Machine) joinValues(old, e *Entry) string {
 	return old.Payload()
 }
 
-func (m *Machine) changed(old, e *Entry) {
+func (m *Machine) emitChanged(old, e *Entry) {
 	if old != nil && old.Deleted {
 		old = nil
 	}

@@ -154,7 +154,7 @@ func TestCancel(t *testing.T) {
 	}
 	for changes, i := range rand.New(rand.NewPCG(1, 2)).Perm(len(cancel)) {
 		cancel[i]()
-		all.tell(spread.Changed{New: &spread.Entry{Table: "map/m"}})
+		all.handleEvent(spread.Changed{New: &spread.Entry{Table: "map/m"}})
 		if heard[i] != changes {
 			t.Errorf("watcher %d has heard of %d changes, want %d", i, heard[i], changes)
 		}

@@ -18,11 +18,11 @@ import (
 // disk keeps the tables in a store, for the next process of this node. It writes some
 // moments after the change, from a goroutine of its own, so that nobody waits for it.
 type disk struct {
-	store  store.Store
-	tables *Tables
-	flush  chan struct{} // unbuffered: each token begins a write
-	ended  chan struct{}
-	saved  time.Time // when it last wrote; owned by the goroutine
+	store   store.Store
+	tables  *Tables
+	flush   chan struct{} // unbuffered: each token begins a write
+	ended   chan struct{}
+	savedAt time.Time // when it last wrote; owned by the goroutine
 }
 
 const (
@@ -131,7 +131,7 @@ func (d *disk) run() {
 			last = true
 		}
 		if !d.write(last) {
-			break // a later memory would promise what is missing
+			break // a later Memory record would claim rows that are missing
 		}
 	}
 	if err := d.store.Close(); err != nil {
@@ -158,16 +158,17 @@ func (d *disk) write(last bool) bool {
 	return true
 }
 
-// changes returns what to write, the memory last: what it promises is there then.
+// changes returns the operations to store. The Memory record comes last, after the rows that it
+// covers.
 func (d *disk) changes(last bool) (ops []store.Op) {
 	var changes spread.Unstored
 	var memory *spreadpb.Memory
 	d.tables.do(func(_ time.Time, m *spread.Machine) { changes, memory = m.TakeUnstored(), m.Memory() })
 	now := d.tables.Now()
-	if !changes.Forget && len(changes.Rows) == 0 && !last && now.Before(d.saved.Add(memoryEvery)) {
+	if !changes.Forget && len(changes.Rows) == 0 && !last && now.Before(d.savedAt.Add(memoryEvery)) {
 		return nil
 	}
-	d.saved = now
+	d.savedAt = now
 	if changes.Forget {
 		ops = append(ops, store.DeleteRange(memoryKey, rowsEnd))
 	}

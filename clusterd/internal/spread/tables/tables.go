@@ -27,25 +27,25 @@ const serviceName = "spread"
 // Tables are those of one node.
 type Tables struct {
 	background.Service
-	disk     *disk           // nil = none; fixed once the node has started
-	filled   atomic.Bool     // what the machine last said; probes do not wait for mu
-	leaving  time.Time       // since when; owned by the goroutine
-	stay     time.Time       // until when, for the members to settle; owned by the goroutine
-	shutdown bool            // the whole cluster ends; owned by the goroutine
-	tidied   time.Time       // owned by the goroutine
-	joins    map[string]Join // fixed once the node has started
-	views    sync.Map        // by table: see Shared. Written under mu; publishers do not wait for it
-	mu       sync.RWMutex    // guards what follows; nothing is logged under it, as a handler may need it
-	machine  *spread.Machine
-	wake     time.Time
-	packets  []spread.Packet
-	watchers map[string][]*Watcher
-	waits    map[uint64]chan struct{}
-	number   uint64
-	lost     int
-	dropped  int // entries of a discarded store, to be logged
-	closed   bool
-	unmerged []unmerged // to be logged
+	disk         *disk           // nil = none; fixed once the node has started
+	filled       atomic.Bool     // what the machine last said; probes do not wait for mu
+	leavingSince time.Time       // owned by the goroutine
+	stayUntil    time.Time       // lets the members settle; owned by the goroutine
+	shutdown     bool            // the whole cluster ends; owned by the goroutine
+	tidiedAt     time.Time       // owned by the goroutine
+	joins        map[string]Join // fixed once the node has started
+	views        sync.Map        // by table: see Shared. Written under mu; publishers do not wait for it
+	mu           sync.RWMutex    // guards what follows; nothing is logged under it, as a handler may need it
+	machine      *spread.Machine
+	wake         time.Time
+	packets      []spread.Packet
+	watchers     map[string][]*Watcher
+	waits        map[uint64]chan struct{}
+	lastWaitID   uint64
+	lost         int
+	discarded    int // entries of a discarded store, to be logged
+	closed       bool
+	unmerged     []unmerged // to be logged
 }
 
 // unmerged tells why two values of a table were not merged.
@@ -124,7 +124,7 @@ func (t *Tables) join(table, a, b string) (both string, ok bool) {
 // message would keep all tables from every new member.
 const maxMerged = 3 * spread.MaxValue
 
-// do has the machine do something, and hands on what comes of it.
+// do runs f on the machine under the lock, queues its packets and handles its events.
 func (t *Tables) do(f func(now time.Time, m *spread.Machine)) {
 	t.mu.Lock()
 	defer t.unlock()
@@ -134,7 +134,7 @@ func (t *Tables) do(f func(now time.Time, m *spread.Machine)) {
 		rd, lost := t.machine.Ready(), t.lost
 		t.packets, t.wake = append(t.packets, rd.Packets...), rd.Wake
 		for _, e := range rd.Events {
-			t.tell(e)
+			t.handleEvent(e)
 		}
 		more = t.lost > lost // watchers may have written
 	}
@@ -150,7 +150,7 @@ func (t *Tables) unlock() {
 	}
 }
 
-func (t *Tables) tell(e spread.Event) {
+func (t *Tables) handleEvent(e spread.Event) {
 	switch e := e.(type) {
 	case spread.Changed:
 		table := cmp.Or(e.New, e.Old).Table
@@ -170,7 +170,7 @@ func (t *Tables) tell(e spread.Event) {
 			}
 		}
 	case spread.Discarded:
-		t.dropped += e.Entries
+		t.discarded += e.Entries
 	case spread.Reached:
 		if done := t.waits[e.ID]; done != nil {
 			close(done)
@@ -212,8 +212,8 @@ func (t *Tables) Fetch(ctx context.Context, table, key string, level spread.Leve
 func (t *Tables) wait(ctx context.Context, begin func(now time.Time, m *spread.Machine, id uint64)) error {
 	done, id := make(chan struct{}), uint64(0)
 	t.do(func(now time.Time, m *spread.Machine) {
-		t.number++
-		id = t.number
+		t.lastWaitID++
+		id = t.lastWaitID
 		t.waits[id] = done
 		begin(now, m, id)
 	})
@@ -278,7 +278,7 @@ func (t *Tables) Waiting() string {
 
 // Leaving has the node wait until others can do without it.
 func (t *Tables) Leaving() {
-	t.Inbox.Put(func(now time.Time, _ *spread.Machine) { t.leaving = now }, 0)
+	t.Inbox.Put(func(now time.Time, _ *spread.Machine) { t.leavingSince = now }, 0)
 }
 
 // Stop ends the goroutine, and waits until everything is stored.
@@ -299,15 +299,15 @@ func (t *Tables) Stop(ctx context.Context) {
 	}
 }
 
-// lastChanges is how long a node that leaves waits at most for its last changes to
+// drainTimeout is how long a node that leaves waits at most for its last changes to
 // arrive.
-const lastChanges = 3 * time.Second
+const drainTimeout = 3 * time.Second
 
-// othersSettle is how much later than this node others may learn that the members have settled.
-const othersSettle = time.Second
+// settleGrace is how much later than this node others may learn that the members have settled.
+const settleGrace = time.Second
 
-// turn looks after the traffic of the machine.
-func (t *Tables) turn() (wait time.Duration, goOn bool) {
+// turn handles the inbox, ticks the machine and sends its packets.
+func (t *Tables) turn() (wait time.Duration, keepRunning bool) {
 	for _, item := range t.Inbox.Take() {
 		var err error
 		switch in := item.(type) {
@@ -323,8 +323,8 @@ func (t *Tables) turn() (wait time.Duration, goOn bool) {
 	t.tidy()
 	t.do(func(now time.Time, m *spread.Machine) { m.Tick(now) })
 	wait = t.send()
-	if t.leave(); !t.leaving.IsZero() { // a node that compares with nobody has no other reason to look again
-		wait = min(wait, othersSettle/10)
+	if t.maybeFinishLeave(); !t.leavingSince.IsZero() { // a node that compares with nobody has no other reason to look again
+		wait = min(wait, settleGrace/10)
 	}
 	return wait, true
 }
@@ -332,8 +332,8 @@ func (t *Tables) turn() (wait time.Duration, goOn bool) {
 // send sends what waits and returns how long there is nothing to do.
 func (t *Tables) send() time.Duration {
 	t.mu.Lock()
-	packets, wake, lost, dropped := t.packets, t.wake, t.lost, t.dropped
-	t.packets, t.lost, t.dropped = nil, 0, 0
+	packets, wake, lost, dropped := t.packets, t.wake, t.lost, t.discarded
+	t.packets, t.lost, t.discarded = nil, 0, 0
 	t.mu.Unlock()
 	if dropped > 0 {
 		t.Log.Warn("stored replicated data was discarded", "entries", max(dropped, lost))
@@ -349,19 +349,20 @@ func (t *Tables) send() time.Duration {
 	return wake.Sub(t.Now())
 }
 
-// leave tells the node once that others have its changes, and that the members have settled. Until
-// then one that has just come may lack the data, and Most may need this node for an earlier view.
-func (t *Tables) leave() {
-	if t.leaving.IsZero() {
+// maybeFinishLeave reports the service as drained once peers have its changes and the members have
+// settled. Until then a new member may lack the data, and Most may need this node for an earlier
+// view.
+func (t *Tables) maybeFinishLeave() {
+	if t.leavingSince.IsZero() {
 		return
 	}
-	idle, settled, waited := false, false, t.Now().Sub(t.leaving)
+	idle, settled, waited := false, false, t.Now().Sub(t.leavingSince)
 	t.Read(func(m *spread.Machine) { idle, settled = m.Idle(), m.Settled() || t.shutdown })
 	if !settled {
-		t.stay = t.Now().Add(othersSettle)
+		t.stayUntil = t.Now().Add(settleGrace)
 	}
-	if (idle || waited >= lastChanges) && (!t.Now().Before(t.stay) || waited >= t.Node.Timing().Leave/3) {
-		t.leaving = time.Time{}
+	if (idle || waited >= drainTimeout) && (!t.Now().Before(t.stayUntil) || waited >= t.Node.Timing().Leave/3) {
+		t.leavingSince = time.Time{}
 		t.Node.Drained(serviceName)
 	}
 }

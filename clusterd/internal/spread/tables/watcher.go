@@ -18,15 +18,15 @@ type Watcher struct {
 	// Tidy is asked once a minute for changes that make the table smaller; may be nil.
 	Tidy func(m *spread.Machine) []spread.Write
 
-	at int // its index among those of its table
+	index int // its index among those of its table
 }
 
-// tidy has the watchers tidy up.
+// tidy applies the watchers' Tidy functions once a minute.
 func (t *Tables) tidy() {
-	if t.Now().Sub(t.tidied) < time.Minute {
+	if t.Now().Sub(t.tidiedAt) < time.Minute {
 		return
 	}
-	t.tidied = t.Now()
+	t.tidiedAt = t.Now()
 	t.do(func(now time.Time, m *spread.Machine) {
 		for _, table := range slices.Sorted(maps.Keys(t.watchers)) {
 			for _, w := range t.watchers[table] {
@@ -51,7 +51,7 @@ func (t *Tables) Watch(table string, w *Watcher) (cancel func()) {
 		defer t.mu.Unlock()
 		list := t.watchers[table]
 		last := len(list) - 1 // gets its place, since thousands may end at once
-		list[w.at], list[last].at = list[last], w.at
+		list[w.index], list[last].index = list[last], w.index
 		if t.watchers[table] = slices.Delete(list, last, last+1); last == 0 {
 			delete(t.watchers, table)
 		}
@@ -69,7 +69,7 @@ func (t *Tables) watch(table string, w *Watcher) {
 			}
 		}
 	}
-	w.at = len(t.watchers[table])
+	w.index = len(t.watchers[table])
 	t.watchers[table] = append(t.watchers[table], w)
 }
 

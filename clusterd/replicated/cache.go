@@ -7,12 +7,11 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 )
 
-// decoded has the values of all maps that were read, so that only the first reader of each
-// decodes it.
-type decoded struct{ byEntry sync.Map }
+// decodeCache holds the decoded values of all maps, so that only the first reader decodes an entry.
+type decodeCache struct{ byEntry sync.Map }
 
-func newDecoded() (*decoded, *tables.Watcher) {
-	d := &decoded{}
+func newDecodeCache() (*decodeCache, *tables.Watcher) {
+	d := &decodeCache{}
 	return d, &tables.Watcher{Changed: func(old, _ *spread.Entry) {
 		if old != nil {
 			d.byEntry.Delete(old)
@@ -21,14 +20,14 @@ func newDecoded() (*decoded, *tables.Watcher) {
 }
 
 // read returns the value of an entry that t has.
-func read[V any](d *decoded, t *tables.Tables, e *spread.Entry) (v V, ok bool) {
+func read[V any](d *decodeCache, t *tables.Tables, e *spread.Entry) (v V, ok bool) {
 	switch any(v).(type) {
 	case string, []byte: // as quick as looking it up
 		v, err := decode[V](e.Payload())
 		return v, err == nil
 	}
-	if had, _ := d.byEntry.Load(e); had != nil {
-		if v, ok = had.(V); ok {
+	if cached, _ := d.byEntry.Load(e); cached != nil {
+		if v, ok = cached.(V); ok {
 			return v, true
 		}
 	}
