@@ -54,20 +54,20 @@ type Client struct {
 	refused      atomic.Pointer[remote.RefusedError] // why a member does not let this client connect, until one answers
 	lastGateway  atomic.Value                        // the address of the member that has last answered
 	superseded   atomic.Bool                         // another program has taken this one's place there; never cleared, or the two would take it in turns
-	awaited      atomic.Pointer[awaited]             // nil unless a greeting is under way
+	inflight     atomic.Pointer[inflight]            // nil unless a ping is under way
 	subs         *subscriptions
-	gatewayEpoch atomic.Uint64 // stands for the present gateway in the ids to which topics come
-	guard        actor.Ref[any]
+	gatewayEpoch atomic.Uint64 // identifies the current gateway in delivery ids
+	watcher      actor.Ref[any]
 	quit         context.CancelFunc
 	ended        chan struct{}
 	once         sync.Once
 
-	// Owned by the goroutine that greets: Connect, then keepAlive.
-	others     []string // the members that can take the gateway's place
-	candidates []string // while the gateway reaches no quorum: those that may
-	left       []string // the gateways that did not stay, as long as the present one names them
-	probed     int      // how many of these were asked
-	failures   int      // how many did not answer since; it is logged when it has doubled
+	// Owned by the goroutine that pings: Connect, then keepAlive.
+	fallbacks       []string // the members that can take the gateway's place
+	candidates      []string // while the gateway reaches no quorum: those that may
+	leavingGateways []string // kept as long as the current gateway lists them
+	probed          int      // how many candidates were probed
+	failures        int      // consecutive failovers; logged at each power of two
 }
 
 // Connect returns once a member has answered. ctx bounds this call only; when it ends
@@ -85,10 +85,10 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
 	}
-	var why error // of the last try that had its time
+	var why error // of the last attempt that ctx did not cut short
 	for at := rand.IntN(len(c.seeds)); ; at++ {
 		c.gateway.Store(&pa.PID{Address: c.seeds[at%len(c.seeds)]})
-		err := c.greet(ctx)
+		err := c.sendPing(ctx)
 		if err == nil {
 			break
 		}
@@ -99,7 +99,7 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 		case <-time.After(retryEvery):
 		case <-ctx.Done():
 			_ = c.remote.Load().Close(ctx) // what is to be sent is worth no wait any more
-			return nil, errors.Join(fmt.Errorf("%w: %s: %w", ErrNoGateway, strings.Join(c.seeds, ", "), why), c.end())
+			return nil, errors.Join(fmt.Errorf("%w: %s: %w", ErrNoGateway, strings.Join(c.seeds, ", "), why), c.shutdown())
 		}
 	}
 	following, quit := context.WithCancel(context.Background())
@@ -122,16 +122,16 @@ func start(cfg Config) (*Client, error) {
 	}
 	c := &Client{sys: sys, log: log, seeds: slices.Clone(cfg.Nodes), ended: make(chan struct{}), subs: newSubscriptions()}
 	cfg.Transport.UserLanes = cmp.Or(cfg.Transport.UserLanes, 1)
-	cfg.Transport.Dial = c.listening(cfg.Transport.Dial)
+	cfg.Transport.Dial = c.watchedDialer(cfg.Transport.Dial)
 	r, err := remote.Connect(sys, cfg.Transport)
 	if err == nil {
 		c.remote.Store(r)
-		c.guard, err = actor.Spawn(sys, "", func() actor.Behavior[any] { return &guard{c} })
+		c.watcher, err = actor.Spawn(sys, "", func() actor.Behavior[any] { return &watcher{c} })
 	}
 	if err != nil {
 		return nil, errors.Join(err, sys.Close(context.Background()))
 	}
-	sys.Subscribe(c.hearRefusal)
+	sys.Subscribe(c.handleRefusal)
 	c.gatewayEpoch.Store(rand.Uint64())
 	sys.HandlePrefix(deliveryPrefix, inbox.Func(c.deliver))
 	sys.HandlePrefix(leavePrefix, inbox.Func(func(*pa.PID, any) { c.subs.wake() }))
@@ -146,8 +146,8 @@ func start(cfg Config) (*Client, error) {
 // System is what refs of entities are made with, and what subscribers run in.
 func (c *Client) System() *actor.System { return c.sys }
 
-// closeTime is how long Close waits for what is still to be sent.
-const closeTime = 3 * time.Second
+// closeTimeout is how long Close waits for what is still to be sent.
+const closeTimeout = 3 * time.Second
 
 // Close sends what waits and ends the client, with all actors of its system.
 func (c *Client) Close() error {
@@ -155,13 +155,13 @@ func (c *Client) Close() error {
 	c.once.Do(func() {
 		c.quit()
 		<-c.ended
-		err = c.end()
+		err = c.shutdown()
 	})
 	return err
 }
 
-func (c *Client) end() error {
-	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
+func (c *Client) shutdown() error {
+	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
 	return errors.Join(c.remote.Load().Close(ctx), c.sys.Close(ctx))
 }

@@ -677,7 +677,7 @@ func TestGatewayIsCutOff(t *testing.T) {
 	})
 }
 
-// TestNameThatCannotTravel: a name that no greeting can carry is refused at once, and holds up
+// TestNameThatCannotTravel: a name that no ping can carry is refused at once, and holds up
 // no other subscription.
 func TestNameThatCannotTravel(t *testing.T) {
 	clustertest.Run(t, 1, nodes, func(k *clustertest.Kit) {

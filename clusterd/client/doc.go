@@ -28,6 +28,6 @@
 // one entity stay in order as long as the gateway is the same. Members answer and tell a
 // client's actors, but cannot watch them.
 //
-// That subscriptions outlast a send queue of more than 5 s. Greetings wait in it too, so the
-// gateway ends the subscriptions, and the next greeting makes them again.
+// That subscriptions outlast a send queue of more than 5 s. Pings wait in it too, so the
+// gateway ends the subscriptions, and the next ping makes them again.
 package client

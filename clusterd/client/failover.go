@@ -17,39 +17,39 @@ import (
 )
 
 const (
-	greetEvery     = time.Second // the gateway keeps subscriptions for some of these
+	pingEvery      = time.Second // the gateway keeps subscriptions for some of these
 	silenceTimeout = time.Second // with a gateway from which nothing comes
 	retryEvery     = 100 * time.Millisecond
 )
 
-// keepAlive greets the gateway now and then, and when there is something to tell.
+// keepAlive pings the gateway periodically, and at once when subscriptions change.
 func (c *Client) keepAlive(ctx context.Context) {
 	defer close(c.ended)
-	ticker := time.NewTicker(greetEvery)
+	ticker := time.NewTicker(pingEvery)
 	defer ticker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
-			if c.subs.known() {
-				c.signOff(context.Background(), c.gateway.Load().Address)
+			if c.subs.maybeRegistered() {
+				c.closeSession(context.Background(), c.gateway.Load().Address)
 			}
 			return
 		case <-ticker.C:
 			c.subs.retry()
 			c.findQuorum(ctx)
-		case <-c.subs.news:
+		case <-c.subs.wakeup:
 		}
-		if err := c.greet(ctx); err != nil && ctx.Err() == nil {
+		if err := c.sendPing(ctx); err != nil && ctx.Err() == nil {
 			c.failOver(err)
 		}
 	}
 }
 
-// signOff tells a gateway that nothing more comes from this client, and has it forget the subscriptions.
-func (c *Client) signOff(ctx context.Context, at string) {
+// closeSession tells a gateway that nothing more comes from this client, and has it forget the subscriptions.
+func (c *Client) closeSession(ctx context.Context, at string) {
 	ctx, cancel := context.WithTimeout(ctx, silenceTimeout)
 	defer cancel()
-	_, _ = c.ask(ctx, at, greeting{Whole: true, Last: true}) // or it does so by itself, later
+	_, _ = c.roundTrip(ctx, at, ping{Whole: true, Last: true}) // or it does so by itself, later
 }
 
 // findQuorum looks for a member that is in touch with a quorum, while the gateway is not. Until one
@@ -62,17 +62,17 @@ func (c *Client) findQuorum(ctx context.Context) {
 	}
 	c.probed++
 	next := others[c.probed%len(others)]
-	if answer, err := c.ask(ctx, next, greeting{}); err == nil && !answer.Apart && answer.stays() {
+	if answer, err := c.roundTrip(ctx, next, ping{}); err == nil && !answer.Apart && answer.stays() {
 		c.log.Info("gateway reaches no quorum; taking another", "gateway", at, "next", next)
-		c.move(ctx, next)
+		c.switchGateway(ctx, next)
 	}
 }
 
-// move leaves a gateway that answers.
-func (c *Client) move(ctx context.Context, next string) {
+// switchGateway moves to another gateway and closes the session at the current one.
+func (c *Client) switchGateway(ctx context.Context, next string) {
 	before := c.gateway.Load().Address
-	c.gateway.Store(&pa.PID{Address: next}) // first, so that the last greeting follows all messages
-	c.signOff(ctx, before)
+	c.gateway.Store(&pa.PID{Address: next}) // first, so that the last ping follows all messages
+	c.closeSession(ctx, before)
 	c.useGateway(next)
 	c.candidates = nil
 	c.subs.reset()
@@ -82,7 +82,7 @@ func (c *Client) move(ctx context.Context, next string) {
 // failOver takes another member for gateway.
 func (c *Client) failOver(why error) {
 	before := c.gateway.Load().Address
-	others := slices.DeleteFunc(slices.Concat(c.others, c.candidates, c.seeds), func(a string) bool { return a == before })
+	others := slices.DeleteFunc(slices.Concat(c.fallbacks, c.candidates, c.seeds), func(a string) bool { return a == before })
 	if len(others) == 0 {
 		return
 	}
@@ -100,10 +100,10 @@ func (c *Client) useGateway(next string) {
 	c.gateway.Store(&pa.PID{Address: next})
 }
 
-// greet tells the gateway what has changed here, and hears who else is there.
-func (c *Client) greet(ctx context.Context) error {
-	at, hello := c.gateway.Load().Address, c.subs.greeting()
-	answer, err := c.ask(ctx, at, hello)
+// sendPing sends the gateway the subscription changes, and learns the other gateways from its reply.
+func (c *Client) sendPing(ctx context.Context) error {
+	at, hello := c.gateway.Load().Address, c.subs.nextPing()
+	answer, err := c.roundTrip(ctx, at, hello)
 	if err != nil || answer.Lost {
 		c.subs.reset()
 	}
@@ -117,45 +117,45 @@ func (c *Client) greet(ctx context.Context) error {
 	c.refused.Store(nil)
 	c.failures = 0
 	c.noteIncarnation(at)
-	c.hearQuorum(answer)
+	c.updateCandidates(answer)
 	c.lastGateway.Store(at)
-	if c.others = answer.Nodes; !answer.Lost {
-		c.subs.answered(hello, answer.Refused)
+	if c.fallbacks = answer.Nodes; !answer.Lost {
+		c.subs.handleReply(hello, answer.Refused)
 	}
 	if answer.stays() {
-		c.left = nil
+		c.leavingGateways = nil
 	} else {
-		c.moveOn(ctx, answer)
+		c.avoidLeavingGateway(ctx, answer)
 	}
-	c.subs.remind()
+	c.subs.wakeIfPending()
 	return nil
 }
 
-// moveOn leaves a gateway that does not stay, but not for one that has just said the same: those
-// that leave at one time name each other. One that is named again after a while has started anew.
-func (c *Client) moveOn(ctx context.Context, answer welcome) {
-	c.left = slices.DeleteFunc(c.left, func(a string) bool { return !slices.Contains(answer.Nodes, a) })
-	others := slices.DeleteFunc(slices.Clone(answer.Nodes), func(a string) bool { return slices.Contains(c.left, a) })
+// avoidLeavingGateway switches away from a leaving gateway. It skips gateways known to be leaving,
+// since those that leave together list each other. One that reappears in the list has restarted.
+func (c *Client) avoidLeavingGateway(ctx context.Context, answer pingReply) {
+	c.leavingGateways = slices.DeleteFunc(c.leavingGateways, func(a string) bool { return !slices.Contains(answer.Nodes, a) })
+	others := slices.DeleteFunc(slices.Clone(answer.Nodes), func(a string) bool { return slices.Contains(c.leavingGateways, a) })
 	if len(others) > 0 {
-		c.left = append(c.left, answer.Self)
-		c.move(ctx, others[rand.IntN(len(others))])
+		c.leavingGateways = append(c.leavingGateways, answer.Self)
+		c.switchGateway(ctx, others[rand.IntN(len(others))])
 	}
 }
 
-// hearQuorum notes whom to ask if the gateway reaches no quorum. One that has started again
-// knows nobody, so those that were known before count too.
-func (c *Client) hearQuorum(answer welcome) {
+// updateCandidates records which members to probe while the gateway has no quorum. A restarted
+// gateway knows no members, so those known before are included.
+func (c *Client) updateCandidates(answer pingReply) {
 	if !answer.Apart {
 		c.candidates = nil
 		return
 	}
-	all := slices.Concat(c.candidates, answer.Beyond, c.others, c.seeds)
+	all := slices.Concat(c.candidates, answer.Beyond, c.fallbacks, c.seeds)
 	slices.Sort(all)
 	c.candidates = slices.Compact(all)
 }
 
-// noteIncarnation notes which incarnation of the gateway has answered. What a former one was asked is
-// answered no more.
+// noteIncarnation records which incarnation of the gateway has replied, and fails the requests to an
+// earlier one.
 func (c *Client) noteIncarnation(at string) {
 	r, before := c.remote.Load(), c.gateway.Load()
 	for _, p := range r.PeerStats() {
@@ -168,9 +168,9 @@ func (c *Client) noteIncarnation(at string) {
 	}
 }
 
-// ask sends a greeting.
-func (c *Client) ask(ctx context.Context, at string, hello greeting) (answer welcome, err error) {
-	hello.Add, hello.Drop = c.addressed(hello.Add), c.addressed(hello.Drop)
+// roundTrip sends a ping and decodes the reply.
+func (c *Client) roundTrip(ctx context.Context, at string, hello ping) (answer pingReply, err error) {
+	hello.Add, hello.Drop = c.withDeliveryIDs(hello.Add), c.withDeliveryIDs(hello.Drop)
 	question, err := json.Marshal(hello)
 	if err != nil {
 		return answer, err
@@ -191,8 +191,8 @@ func (c *Client) ask(ctx context.Context, at string, hello greeting) (answer wel
 	return answer, nil
 }
 
-// hearRefusal notes why a member does not let this client connect.
-func (c *Client) hearRefusal(event any) {
+// handleRefusal notes why a member does not let this client connect.
+func (c *Client) handleRefusal(event any) {
 	refused := (*remote.RefusedError)(nil)
 	if l, ok := event.(*actor.DeadLetter); ok && errors.As(l.Reason, &refused) {
 		if refused.Code == remote.CodeUID && c.lastGateway.Load() == l.To.GetAddress() {
@@ -209,7 +209,7 @@ func (c *Client) reincarnate(ctx context.Context, refused *remote.RefusedError) 
 	if refused.Code != remote.CodeUID || refused.Exceed < c.sys.UID() || c.superseded.Load() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, closeTime)
+	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
 	defer cancel()
 	old := c.remote.Load()
 	if err := old.Close(ctx); err != nil {

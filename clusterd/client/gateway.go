@@ -26,9 +26,9 @@ const prefix = "$client/"
 // gatewayKey is the key under which members show that they are gateways.
 const gatewayKey = "client"
 
-// A greeting and its answer. Fields are only ever added.
+// A ping and its answer. Fields are only ever added.
 type (
-	greeting struct {
+	ping struct {
 		Add   []subscription `json:"add,omitempty"`
 		Drop  []subscription `json:"drop,omitempty"`
 		Has   int            `json:"has,omitempty"`   // how many the gateway has, if it has not lost them
@@ -40,7 +40,7 @@ type (
 		Group string `json:"group,omitempty"`
 		Actor string `json:"actor"` // its id at the client
 	}
-	welcome struct {
+	pingReply struct {
 		Self    string         `json:"self"`  // as the cluster knows it; the client may have dialled another address
 		Nodes   []string       `json:"nodes"` // gateways that can be reached and stay
 		Error   string         `json:"error,omitempty"`
@@ -52,12 +52,12 @@ type (
 )
 
 // stays reports whether the gateway that answers is one to turn to.
-func (w *welcome) stays() bool { return slices.Contains(w.Nodes, w.Self) }
+func (w *pingReply) stays() bool { return slices.Contains(w.Nodes, w.Self) }
 
 // sessionTimeout is how long a gateway keeps the subscriptions of a client that is silent.
-const sessionTimeout = 5 * greetEvery
+const sessionTimeout = 5 * pingEvery
 
-// leavePrefix is the id by which a gateway that is about to leave has its clients greet it at once.
+// leavePrefix is the id by which a leaving gateway asks its clients to ping it at once.
 const leavePrefix = "$gateway-leaves/"
 
 // Gateway is a service for clusterd.Config.Services: clients may connect to this node.
@@ -87,10 +87,10 @@ type gateway struct {
 
 // session is what a gateway keeps of a client.
 type session struct {
-	greeted time.Time
-	silent  *time.Timer                     // ends it
-	turned  chan struct{}                   // nil until this node leaves; closed when the client has turned away, or cannot
-	proxies map[subscription]actor.Ref[any] // actors that pass on what is published
+	lastPingAt time.Time
+	expiry     *time.Timer                     // ends it
+	released   chan struct{}                   // nil until this node leaves; closed when the client has switched, or cannot
+	proxies    map[subscription]actor.Ref[any] // actors that pass on what is published
 }
 
 // receive takes a message of a client.
@@ -108,7 +108,7 @@ func (g *gateway) receive(to *pa.PID, msg any) {
 		}
 	case "hello":
 		if text, ok := m.([]byte); ok && sender != nil {
-			root.Send(sender, g.greeted(sender.Address, text))
+			root.Send(sender, g.handlePing(sender.Address, text))
 		}
 	}
 }
@@ -116,15 +116,15 @@ func (g *gateway) receive(to *pa.PID, msg any) {
 // leave has all clients take other gateways, while what they have asked here can still be
 // answered.
 func (g *gateway) leave(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*greetEvery) // some may have ended
+	ctx, cancel := context.WithTimeout(ctx, 2*pingEvery) // some may have ended
 	defer cancel()
 	var turned []<-chan struct{}
 	g.mu.Lock()
 	g.leaving = true
 	for client, who := range g.clients { // order: all at once
-		if time.Since(who.greeted) < 2*greetEvery {
-			who.turned = make(chan struct{})
-			turned = append(turned, who.turned)
+		if time.Since(who.lastPingAt) < 2*pingEvery {
+			who.released = make(chan struct{})
+			turned = append(turned, who.released)
 			g.node.System().Proto().Root.Send(&pa.PID{Address: client, Id: leavePrefix}, []byte{})
 		}
 	}
@@ -139,12 +139,12 @@ func (g *gateway) leave(ctx context.Context) error {
 	return nil
 }
 
-// greeted answers a greeting.
-func (g *gateway) greeted(client string, text []byte) []byte {
-	var hello greeting
-	answer := welcome{Self: g.node.System().Address(), Nodes: g.others(true), Apart: !g.node.MayAct()}
+// handlePing applies a client's ping and returns the encoded reply.
+func (g *gateway) handlePing(client string, text []byte) []byte {
+	var hello ping
+	answer := pingReply{Self: g.node.System().Address(), Nodes: g.gateways(true), Apart: !g.node.MayAct()}
 	if answer.Apart {
-		answer.Beyond = g.others(false)
+		answer.Beyond = g.gateways(false)
 	}
 	if err := json.Unmarshal(text, &hello); err != nil {
 		answer.Error = err.Error()
@@ -161,8 +161,8 @@ func (g *gateway) greeted(client string, text []byte) []byte {
 	return b
 }
 
-// others are the members that clients may turn to, of those that this node reaches or does not.
-func (g *gateway) others(reachable bool) (list []string) {
+// gateways returns the gateways that are Up and have the given reachability.
+func (g *gateway) gateways(reachable bool) (list []string) {
 	g.mu.Lock()
 	leaving := g.leaving
 	g.mu.Unlock()
@@ -178,45 +178,45 @@ func (g *gateway) others(reachable bool) (list []string) {
 	return list
 }
 
-// subscribe makes the subscriptions of a client those that it wants. It returns why some
-// are refused, or that this node has not what the client takes for granted.
-func (g *gateway) subscribe(client string, hello greeting) (refused map[int]string, lost bool) {
+// subscribe renews a client's session and applies its subscription changes. It returns the refusals,
+// or lost if the client assumes subscriptions that this node does not have.
+func (g *gateway) subscribe(client string, hello ping) (refused map[int]string, lost bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	who := g.clients[client]
 	if who == nil {
-		who = &session{proxies: map[subscription]actor.Ref[any]{}, silent: time.AfterFunc(sessionTimeout, func() { g.forget(client) })}
+		who = &session{proxies: map[subscription]actor.Ref[any]{}, expiry: time.AfterFunc(sessionTimeout, func() { g.expireSession(client) })}
 		g.clients[client] = who
 	}
-	who.greeted = time.Now()
-	who.silent.Reset(sessionTimeout)
+	who.lastPingAt = time.Now()
+	who.expiry.Reset(sessionTimeout)
 	if !hello.Whole && hello.Has != len(who.proxies) {
 		return nil, true
 	}
-	return g.change(client, who, hello), false
+	return g.applyChanges(client, who, hello), false
 }
 
 // release lets this node leave without waiting for a client.
 func (g *gateway) release(client string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if who := g.clients[client]; who != nil && who.turned != nil {
-		close(who.turned)
-		who.turned = nil
+	if who := g.clients[client]; who != nil && who.released != nil {
+		close(who.released)
+		who.released = nil
 	}
 }
 
-// forget ends a client that is silent.
-func (g *gateway) forget(client string) {
+// expireSession ends the session of a silent client.
+func (g *gateway) expireSession(client string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if who := g.clients[client]; who != nil {
-		g.change(client, who, greeting{Whole: true})
+		g.applyChanges(client, who, ping{Whole: true})
 		delete(g.clients, client)
 	}
 }
 
-func (g *gateway) change(client string, who *session, hello greeting) map[int]string {
+func (g *gateway) applyChanges(client string, who *session, hello ping) map[int]string {
 	drop := hello.Drop
 	if hello.Whole {
 		wanted := map[subscription]bool{}
@@ -240,15 +240,15 @@ func (g *gateway) change(client string, who *session, hello greeting) map[int]st
 		if _, ok := who.proxies[s]; ok {
 			continue
 		}
-		if err := g.proxy(client, who, s); err != nil {
+		if err := g.startProxy(client, who, s); err != nil {
 			refused[i] = err.Error()
 		}
 	}
 	return refused
 }
 
-// proxy starts an actor that subscribes for one of a client.
-func (g *gateway) proxy(client string, who *session, s subscription) error {
+// startProxy starts an actor that subscribes for one of a client.
+func (g *gateway) startProxy(client string, who *session, s subscription) error {
 	sys, to := g.node.System(), &pa.PID{Address: client, Id: s.Actor}
 	proxy, err := actor.Spawn(sys, "", actor.Func(func(_ *actor.Context[any], m any) error {
 		sys.Proto().Root.Send(to, m)

@@ -112,7 +112,7 @@ func TestBurstOnSlowLink(t *testing.T) {
 	}
 }
 
-// TestManySubscriptionsOnSlowLink: a greeting may take longer than a second.
+// TestManySubscriptionsOnSlowLink: a ping may take longer than a second.
 func TestManySubscriptionsOnSlowLink(t *testing.T) {
 	clustertest.Run(t, 1, nodes, func(k *clustertest.Kit) {
 		c := connectOver(k, slow(k, 300*time.Millisecond), "", 1)

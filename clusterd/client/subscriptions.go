@@ -9,23 +9,23 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// subscriptions are those that a client wants, and what its gateway knows of them. A
-// greeting tells only what has changed: ten times as many cost ten times as much.
+// subscriptions tracks what a client wants and what its gateway has registered. A ping carries only
+// the changes, so the cost is linear in the number of subscriptions.
 type subscriptions struct {
-	news chan struct{} // holds a token when there is something to tell
+	wakeup chan struct{} // holds a token when there is something to tell
 
-	mu      sync.Mutex                                 // guards what follows
-	all     map[string]map[string][]*subscriptionState // by actor and topic
-	process map[string]pa.Process                      // tells an actor from a later one of the same name
-	pending map[*subscriptionState]bool                // of which the gateway has to hear
-	refused map[*subscriptionState]bool                // by a gateway that took another one's place
-	held    int                                        // how many the gateway has
-	whole   bool                                       // which ones it has is not known
+	mu         sync.Mutex                                 // guards what follows
+	all        map[string]map[string][]*subscriptionState // by actor and topic
+	process    map[string]pa.Process                      // tells an actor from a later one of the same name
+	pending    map[*subscriptionState]bool                // changes not sent yet
+	refused    map[*subscriptionState]bool                // by a gateway that took another one's place
+	registered int                                        // how many the gateway has
+	fullSync   bool                                       // the gateway's set is unknown, so the next ping replaces it
 }
 
 func newSubscriptions() *subscriptions {
 	return &subscriptions{
-		news: make(chan struct{}, 1), whole: true,
+		wakeup: make(chan struct{}, 1), fullSync: true,
 		all: map[string]map[string][]*subscriptionState{}, process: map[string]pa.Process{}, pending: map[*subscriptionState]bool{}, refused: map[*subscriptionState]bool{},
 	}
 }
@@ -33,14 +33,14 @@ func newSubscriptions() *subscriptions {
 // subscriptionState is what the client wants of one subscription, and what the gateway has.
 type subscriptionState struct {
 	subscription
-	wanted  bool
-	held    bool         // by the gateway
-	asked   bool         // a greeting with it is under way
-	refused error        // why the gateway does not take it
-	waiting []chan error // of the calls that wait for the gateway
+	wanted     bool
+	registered bool         // by the gateway
+	inflight   bool         // a ping with it is under way
+	refused    error        // why the gateway does not take it
+	waiters    []chan error // of the calls that wait for the gateway
 }
 
-// maxChanges is how many subscriptions are in one greeting, so that it fits into a message.
+// maxChanges is how many subscriptions are in one ping, so that it fits into a message.
 const maxChanges = 1000
 
 // add returns a channel that gets what the gateway says. Those of an earlier actor with the
@@ -49,9 +49,9 @@ func (l *subscriptions) add(s subscription, by pa.Process) <-chan error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.process[s.Actor] != by {
-		for _, w := range l.of(s.Actor) {
+		for _, w := range l.ofActor(s.Actor) {
 			if w.subscription != s {
-				l.change(w, false)
+				l.setWanted(w, false)
 			}
 		}
 		l.process[s.Actor] = by
@@ -64,7 +64,7 @@ func (l *subscriptions) add(s subscription, by pa.Process) <-chan error {
 		}
 		l.all[s.Actor][s.Topic] = append(l.all[s.Actor][s.Topic], w)
 	}
-	return l.change(w, true)
+	return l.setWanted(w, true)
 }
 
 // find returns the state of a subscription, nil if there is none.
@@ -77,55 +77,55 @@ func (l *subscriptions) find(s subscription) *subscriptionState {
 	return nil
 }
 
-// of returns all that an actor has.
-func (l *subscriptions) of(actor string) []*subscriptionState {
+// ofActor returns all that an actor has.
+func (l *subscriptions) ofActor(actor string) []*subscriptionState {
 	return slices.Concat(slices.Collect(maps.Values(l.all[actor]))...)
 }
 
-// ended ends all subscriptions of an actor that has stopped, unless the one that has its name
-// now has made them. That one is returned.
-func (l *subscriptions) ended(actor string, now func() pa.Process) (stays pa.Process) {
+// removeStopped ends the subscriptions of a stopped actor. If a successor with the same name has made
+// them, they stay and the successor is returned.
+func (l *subscriptions) removeStopped(actor string, now func() pa.Process) (successor pa.Process) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if p := now(); p != nil && p == l.process[actor] {
 		return p
 	}
-	for _, w := range l.of(actor) {
-		l.change(w, false)
+	for _, w := range l.ofActor(actor) {
+		l.setWanted(w, false)
 	}
 	return nil
 }
 
 // drop ends the subscriptions of an actor to a topic. Each channel gets nil once the gateway
 // knows.
-func (l *subscriptions) drop(actor, topic string) (told []<-chan error) {
+func (l *subscriptions) drop(actor, topic string) (result []<-chan error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, w := range slices.Clone(l.all[actor][topic]) {
-		told = append(told, l.change(w, false))
+		result = append(result, l.setWanted(w, false))
 	}
-	return told
+	return result
 }
 
-func (l *subscriptions) change(w *subscriptionState, wanted bool) <-chan error {
-	told := make(chan error, 1)
-	w.wanted, w.refused, w.waiting = wanted, nil, append(w.waiting, told)
-	if l.settle(w); len(l.pending) > 0 {
+func (l *subscriptions) setWanted(w *subscriptionState, wanted bool) <-chan error {
+	result := make(chan error, 1)
+	w.wanted, w.refused, w.waiters = wanted, nil, append(w.waiters, result)
+	if l.reconcile(w); len(l.pending) > 0 {
 		l.wake()
 	}
-	return told
+	return result
 }
 
-// wake has the gateway greeted at once.
+// wake triggers a ping at once.
 func (l *subscriptions) wake() {
 	select {
-	case l.news <- struct{}{}:
+	case l.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// remind has the gateway greeted again if changes are left to send.
-func (l *subscriptions) remind() {
+// wakeIfPending triggers a ping if changes are left to send.
+func (l *subscriptions) wakeIfPending() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.pending) > 0 {
@@ -133,26 +133,27 @@ func (l *subscriptions) remind() {
 	}
 }
 
-// settle decides what is to be done about a subscription. Callers hold the lock.
-func (l *subscriptions) settle(w *subscriptionState) {
+// reconcile queues a subscription for the next ping or for a retry, or notifies its waiters. Callers
+// hold the lock.
+func (l *subscriptions) reconcile(w *subscriptionState) {
 	delete(l.pending, w)
 	delete(l.refused, w)
 	switch {
-	case w.asked:
+	case w.inflight:
 		return // the answer decides
-	case w.refused != nil && len(w.waiting) == 0: // it had been taken before
+	case w.refused != nil && len(w.waiters) == 0: // it had been taken before
 		l.refused[w] = true
 		return
 	case w.refused != nil:
 		w.wanted = false
-	case w.wanted != w.held:
+	case w.wanted != w.registered:
 		l.pending[w] = true
 		return
 	}
-	for _, told := range w.waiting {
-		told <- w.refused
+	for _, result := range w.waiters {
+		result <- w.refused
 	}
-	w.waiting = nil
+	w.waiters = nil
 	if !w.wanted {
 		l.remove(w)
 	}
@@ -170,17 +171,17 @@ func (l *subscriptions) remove(w *subscriptionState) {
 	}
 }
 
-// greeting returns what to tell the gateway. [subscriptions.answered] or
+// nextPing returns what to tell the gateway. [subscriptions.handleReply] or
 // [subscriptions.reset] follows.
-func (l *subscriptions) greeting() greeting {
+func (l *subscriptions) nextPing() ping {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	g := greeting{Whole: l.whole, Has: l.held}
+	g := ping{Whole: l.fullSync, Has: l.registered}
 	for w := range l.pending { // order: each by itself
 		if len(g.Add)+len(g.Drop) == maxChanges {
 			break
 		}
-		if w.asked = true; w.wanted {
+		if w.inflight = true; w.wanted {
 			g.Add = append(g.Add, w.subscription)
 		} else {
 			g.Drop = append(g.Drop, w.subscription)
@@ -190,40 +191,39 @@ func (l *subscriptions) greeting() greeting {
 	return g
 }
 
-// answered takes note of what the gateway says to a greeting.
-func (l *subscriptions) answered(g greeting, refused map[int]string) {
+// handleReply takes note of what the gateway says to a ping.
+func (l *subscriptions) handleReply(g ping, refused map[int]string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.whole = false
+	l.fullSync = false
 	for i, s := range g.Add {
 		w := l.find(s)
 		if why, ok := refused[i]; ok {
 			w.refused = errors.New("client: " + why)
 		} else {
-			w.held = true
-			l.held++
+			w.registered = true
+			l.registered++
 		}
-		w.asked = false
-		l.settle(w)
+		w.inflight = false
+		l.reconcile(w)
 	}
 	for _, s := range g.Drop {
 		w := l.find(s)
-		w.asked, w.held = false, false
-		l.held--
-		l.settle(w)
+		w.inflight, w.registered = false, false
+		l.registered--
+		l.reconcile(w)
 	}
 }
 
-// reset has the next greeting tell everything: there is another gateway, or nobody
-// knows what the last one has heard.
+// reset makes the next ping a full sync, because the gateway has changed or its state is unknown.
 func (l *subscriptions) reset() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.whole, l.held = true, 0
+	l.fullSync, l.registered = true, 0
 	for actor := range l.all { // order: each by itself
-		for _, w := range l.of(actor) {
-			w.asked, w.held, w.refused = false, false, nil
-			l.settle(w)
+		for _, w := range l.ofActor(actor) {
+			w.inflight, w.registered, w.refused = false, false, nil
+			l.reconcile(w)
 		}
 	}
 }
@@ -234,13 +234,13 @@ func (l *subscriptions) retry() {
 	defer l.mu.Unlock()
 	for w := range l.refused { // order: each by itself
 		w.refused = nil
-		l.settle(w)
+		l.reconcile(w)
 	}
 }
 
-// known reports whether the gateway may have any.
-func (l *subscriptions) known() bool {
+// maybeRegistered reports whether the gateway may have any.
+func (l *subscriptions) maybeRegistered() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.held > 0 || l.whole && len(l.all) > 0
+	return l.registered > 0 || l.fullSync && len(l.all) > 0
 }

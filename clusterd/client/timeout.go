@@ -14,17 +14,17 @@ import (
 	"github.com/pando-go/pando/remote/rawsocket"
 )
 
-// A greeting and its answer queue behind all other messages, for seconds on a slow link. To
+// A ping and its answer queue behind all other messages, for seconds on a slow link. To
 // leave the gateway then would lose what is published and change the order of what is sent.
 // So a gateway is silent only when no byte comes from it.
 
-// longestWait bounds the wait for an answer of a gateway that is not silent.
-const longestWait = time.Minute
+// maxReplyWait bounds the wait for an answer of a gateway that is not silent.
+const maxReplyWait = time.Minute
 
 var errSilent = errors.New("silent for " + silenceTimeout.String())
 
-// awaited is a member whose answer a client waits for.
-type awaited struct {
+// inflight is a ping that awaits its reply.
+type inflight struct {
 	address   string
 	silence   *time.Timer // ends the wait
 	connected atomic.Bool // a dial has succeeded meanwhile
@@ -32,8 +32,8 @@ type awaited struct {
 
 type dialer = func(ctx context.Context, address string) (net.Conn, error)
 
-// listening returns a dialer whose connections tell the client when bytes arrive.
-func (c *Client) listening(dial dialer) dialer {
+// watchedDialer returns a dialer whose connections tell the client when bytes arrive.
+func (c *Client) watchedDialer(dial dialer) dialer {
 	if dial == nil {
 		dial = func(ctx context.Context, address string) (net.Conn, error) {
 			return new(net.Dialer).DialContext(ctx, "tcp", address)
@@ -45,48 +45,48 @@ func (c *Client) listening(dial dialer) dialer {
 			return nil, err
 		}
 		// Only the first counts: a proxy may accept and close one after the other.
-		if w := c.awaited.Load(); w != nil && w.address == address && !w.connected.Swap(true) {
+		if w := c.inflight.Load(); w != nil && w.address == address && !w.connected.Swap(true) {
 			w.silence.Reset(silenceTimeout)
 		}
-		return &connection{rawsocket.New(conn), c, address}, nil
+		return &watchedConn{rawsocket.New(conn), c, address}, nil
 	}
 }
 
-// connection is one to a member.
-type connection struct {
+// watchedConn is a connection to a member whose reads restart the silence timeout.
+type watchedConn struct {
 	net.Conn
 	client  *Client
 	address string
 }
 
 // Read restarts the silence timeout.
-func (c *connection) Read(b []byte) (int, error) {
+func (c *watchedConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
-	if w := c.client.awaited.Load(); n > 0 && w != nil && w.address == c.address {
+	if w := c.client.inflight.Load(); n > 0 && w != nil && w.address == c.address {
 		w.silence.Reset(silenceTimeout)
 	}
 	return n, err
 }
 
-// noChange is a greeting that a gateway takes as a sign of life and nothing else.
+// noChange is a ping that a gateway takes as a sign of life and nothing else.
 var noChange = []byte(`{"has":-1}`)
 
-// exchange sends a greeting and returns the answer. Meanwhile it goes on greeting, or the gateway
-// would end the subscriptions: with the same greeting if that may be repeated.
+// exchange sends a ping and returns the reply. It keeps pinging meanwhile, or the session would
+// expire. It repeats the same ping if that is repeatable, and sends noChange otherwise.
 func (c *Client) exchange(ctx context.Context, at string, question []byte, repeatable bool) ([]byte, error) {
 	var asking sync.WaitGroup
 	defer asking.Wait()
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
-	w := &awaited{address: at, silence: time.AfterFunc(silenceTimeout, func() { end(errSilent) })}
+	w := &inflight{address: at, silence: time.AfterFunc(silenceTimeout, func() { end(errSilent) })}
 	defer w.silence.Stop()
-	c.awaited.Store(w)
-	defer c.awaited.Store(nil)
+	c.inflight.Store(w)
+	defer c.inflight.Store(nil)
 
 	var answer atomic.Pointer[[]byte]
 	to := actor.RefOf[any](c.sys, &pa.PID{Address: at, Id: prefix + "hello//"})
 	for text, counts := question, true; ctx.Err() == nil; {
-		request, decides := to.With(text).Within(longestWait), counts
+		request, decides := to.With(text).Within(maxReplyWait), counts
 		asking.Go(func() {
 			got, err := actor.Ask[[]byte](ctx, request)
 			if decides && err == nil {
@@ -96,7 +96,7 @@ func (c *Client) exchange(ctx context.Context, at string, question []byte, repea
 				end(err)
 			}
 		})
-		pause, cancel := context.WithTimeout(ctx, greetEvery)
+		pause, cancel := context.WithTimeout(ctx, pingEvery)
 		<-pause.Done()
 		cancel()
 		if !repeatable {

@@ -23,7 +23,7 @@ func Publish[M any](c *Client, t pubsub.Topic[M], m M) { c.send("publish", t.Nam
 // before, the subscription stands all the same, and begins with the next gateway.
 func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who actor.Ref[M], opts ...pubsub.Option) error {
 	s := subscription{Topic: t.Name(), Group: pubsub.GroupOf(opts...), Actor: who.PID().GetId()}
-	if err := topicname.Check(s.Topic, s.Group); err != nil { // a greeting may not be able to carry it
+	if err := topicname.Check(s.Topic, s.Group); err != nil { // a ping may not be able to carry it
 		return fmt.Errorf("client: %w", err)
 	}
 	if who.PID().GetAddress() != c.sys.Address() {
@@ -35,9 +35,9 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 	default:
 	}
 	process := inbox.Of(c.sys.Proto(), who.PID())
-	told := c.subs.add(s, process)
-	c.guard.Tell(subscriber{who.PID(), process})
-	return c.wait(ctx, told)
+	result := c.subs.add(s, process)
+	c.watcher.Tell(subscriber{who.PID(), process})
+	return c.wait(ctx, result)
 }
 
 // deliveryPrefix begins the ids to which a gateway sends what is published:
@@ -45,8 +45,8 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 //	$heard/THROUGH/ACTOR
 const deliveryPrefix = "$heard/"
 
-// addressed returns subscriptions with the ids to which the present gateway is to send.
-func (c *Client) addressed(all []subscription) []subscription {
+// withDeliveryIDs returns subscriptions with the ids to which the present gateway is to send.
+func (c *Client) withDeliveryIDs(all []subscription) []subscription {
 	all = slices.Clone(all)
 	for i := range all {
 		all[i].Actor = deliveryPrefix + strconv.FormatUint(c.gatewayEpoch.Load(), 36) + "/" + all[i].Actor
@@ -65,8 +65,8 @@ func (c *Client) deliver(to *pa.PID, msg any) {
 
 // Unsubscribe ends all subscriptions that an actor has to the topic.
 func Unsubscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who actor.Ref[M]) error {
-	for _, told := range c.subs.drop(who.PID().GetId(), t.Name()) {
-		if err := c.wait(ctx, told); err != nil {
+	for _, result := range c.subs.drop(who.PID().GetId(), t.Name()) {
+		if err := c.wait(ctx, result); err != nil {
 			return err
 		}
 	}
@@ -74,9 +74,9 @@ func Unsubscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who a
 }
 
 // wait returns what the gateway says to a change.
-func (c *Client) wait(ctx context.Context, told <-chan error) error {
+func (c *Client) wait(ctx context.Context, result <-chan error) error {
 	select {
-	case err := <-told:
+	case err := <-result:
 		return err
 	case <-ctx.Done():
 		return context.Cause(ctx)
@@ -85,36 +85,37 @@ func (c *Client) wait(ctx context.Context, told <-chan error) error {
 	}
 }
 
-// guard ends the subscriptions of actors that have stopped.
-type guard struct{ client *Client }
+// watcher ends the subscriptions of actors that have stopped.
+type watcher struct{ client *Client }
 
-// subscriber is what a guard is told.
+// subscriber is what a watcher is told.
 type subscriber struct {
 	pid     *pa.PID
 	process pa.Process
 }
 
-// Receive watches whom it hears of.
-func (g *guard) Receive(c *actor.Context[any], m any) error {
+// Receive watches each new subscriber.
+func (g *watcher) Receive(c *actor.Context[any], m any) error {
 	if who, ok := m.(subscriber); ok {
 		c.Watch(actor.RefOf[any](c.System(), who.pid))
-		if inbox.Of(c.System().Proto(), who.pid) != who.process { // the watch may have met the next of that name
-			g.ended(c, who.pid)
+		if inbox.Of(c.System().Proto(), who.pid) != who.process { // the watch may be on a successor with the same name
+			g.handleStopped(c, who.pid)
 		}
 	}
 	return nil
 }
 
-// Terminated hears of an actor that has stopped.
-func (g *guard) Terminated(c *actor.Context[any], who actor.Gone) error {
-	g.ended(c, who.PID)
+// Terminated ends the subscriptions of a stopped actor.
+func (g *watcher) Terminated(c *actor.Context[any], who actor.Gone) error {
+	g.handleStopped(c, who.PID)
 	return nil
 }
 
-// ended watches again if a subscriber has the name: the watch may have ended with the one before it.
-func (g *guard) ended(c *actor.Context[any], who *pa.PID) {
-	stays := g.client.subs.ended(who.GetId(), func() pa.Process { return inbox.Of(c.System().Proto(), who) })
-	if stays != nil {
-		c.After(inbox.WatchAgain, subscriber{who, stays})
+// handleStopped removes an actor's subscriptions, or watches its successor of the same name: the
+// watch may have ended with the predecessor.
+func (g *watcher) handleStopped(c *actor.Context[any], who *pa.PID) {
+	successor := g.client.subs.removeStopped(who.GetId(), func() pa.Process { return inbox.Of(c.System().Proto(), who) })
+	if successor != nil {
+		c.After(inbox.WatchAgain, subscriber{who, successor})
 	}
 }

@@ -33,20 +33,20 @@ const prefix = "$topic/"
 
 // mediator is a node's side of all topics.
 type mediator struct {
-	node   *clusterd.Node
-	sys    *actor.System
-	tables *tables.Tables
-	guard  actor.Ref[any] // watches subscribers
+	node    *clusterd.Node
+	sys     *actor.System
+	tables  *tables.Tables
+	watcher actor.Ref[any] // watches subscribers
 
 	firstRouter sync.Once
 	routed      sync.Map // the set of topics that have a router here
-	queued      sync.Map // the set of notifications that the guard has yet to take
+	queued      sync.Map // the set of notifications that the watcher has yet to take
 
-	change   sync.Mutex             // held while watching and the table follow each other
-	watching map[string]*subscriber // by ref, those of this node; under change
-	mu       sync.RWMutex           // guards what follows
-	topics   map[string]*topic
-	total    int // subscriptions of all topics
+	subscribeMu sync.Mutex             // keeps subscribers and the table consistent
+	subscribers map[string]*subscriber // by ref, those of this node; under subscribeMu
+	mu          sync.RWMutex           // guards what follows
+	topics      map[string]*topic
+	total       int // subscriptions of all topics
 }
 
 // subscriber is an actor of this node.
@@ -62,42 +62,41 @@ type topic struct {
 }
 
 type group struct {
-	here   btree.Map[string, *pa.PID] // by id; unlike a map it can be indexed, for a random pick
-	others map[string]int             // by the address of another node: how many it has
-	all    atomic.Pointer[recipients] // nil = not known since the last change
+	local  btree.Map[string, *pa.PID] // by id; unlike a map it can be indexed, for a random pick
+	remote map[string]int             // by the address of another node: how many it has
+	cached atomic.Pointer[recipients] // nil = not known since the last change
 }
 
-// recipients is whom a message goes to that everybody gets: the subscribers here, and the
-// topic's place on each other node.
-type recipients struct{ here, nodes []*pa.PID }
+// recipients are the targets of a broadcast: the local subscribers and the mediators of other nodes.
+type recipients struct{ local, nodes []*pa.PID }
 
-// recipients returns that of a topic. Callers hold the mediator's lock, for reading at least.
+// recipients returns the cached targets. Callers hold the mediator's lock, for reading at least.
 func (g *group) recipients(topic string) *recipients {
-	if a := g.all.Load(); a != nil {
+	if a := g.cached.Load(); a != nil {
 		return a
 	}
-	a := &recipients{here: g.here.Values()}
-	for address := range g.others { // order: each gets the message by itself
+	a := &recipients{local: g.local.Values()}
+	for address := range g.remote { // order: each gets the message by itself
 		a.nodes = append(a.nodes, mediatorPID(address, "0", "", topic))
 	}
-	g.all.Store(a)
+	g.cached.Store(a)
 	return a
 }
 
-// mediatorPID is where another node takes what it passes on.
+// mediatorPID returns the PID at which another node's mediator receives a topic's messages.
 func mediatorPID(address, hops, group, topic string) *pa.PID {
 	return &pa.PID{Address: address, Id: prefix + hops + "/" + url.PathEscape(group) + "/" + topic + "/"}
 }
 
 func (h *mediator) subscribe(s subscription, who *pa.PID) error {
-	h.change.Lock()
-	defer h.change.Unlock()
+	h.subscribeMu.Lock()
+	defer h.subscribeMu.Unlock()
 	rows := []spread.Write{{Table: table, Key: s.key(), Owned: true}}
-	known, now := h.watching[s.ref], inbox.Of(h.sys.Proto(), who)
+	known, now := h.subscribers[s.ref], inbox.Of(h.sys.Proto(), who)
 	switch {
 	case known == nil:
-	case known.process != now: // the guard has yet to hear of the end of the one before
-		rows = append(known.ends(s.ref), rows...)
+	case known.process != now: // the watcher has not seen the predecessor stop yet
+		rows = append(known.allDeletes(s.ref), rows...)
 		known = nil
 	case slices.Contains(known.groups[s.topic], s.group):
 		return nil
@@ -107,8 +106,8 @@ func (h *mediator) subscribe(s subscription, who *pa.PID) error {
 	}
 	if known == nil {
 		known = &subscriber{now, map[string][]string{}}
-		h.watching[s.ref] = known
-		h.guard.Tell(watch{who, now})
+		h.subscribers[s.ref] = known
+		h.watcher.Tell(watch{who, now})
 	}
 	known.groups[s.topic] = append(known.groups[s.topic], s.group)
 	if h.sys.Reach(who.Id) == actor.ReachNamed {
@@ -118,24 +117,24 @@ func (h *mediator) subscribe(s subscription, who *pa.PID) error {
 }
 
 func (h *mediator) unsubscribe(ref, topic string) error {
-	h.change.Lock()
-	defer h.change.Unlock()
-	known := h.watching[ref]
+	h.subscribeMu.Lock()
+	defer h.subscribeMu.Unlock()
+	known := h.subscribers[ref]
 	if known == nil {
 		return nil
 	}
-	rows := known.leaves(ref, topic)
+	rows := known.topicDeletes(ref, topic)
 	if delete(known.groups, topic); len(known.groups) == 0 {
-		delete(h.watching, ref)
+		delete(h.subscribers, ref)
 	}
 	return h.write(rows...)
 }
 
-// ended ends the subscriptions of an actor that has stopped, or returns the subscriber that has its name.
-func (h *mediator) ended(ref string, who *pa.PID) (stays pa.Process, err error) {
-	h.change.Lock()
-	defer h.change.Unlock()
-	known := h.watching[ref]
+// removeStopped ends the subscriptions of an actor that has stopped, or returns the subscriber that has its name.
+func (h *mediator) removeStopped(ref string, who *pa.PID) (successor pa.Process, err error) {
+	h.subscribeMu.Lock()
+	defer h.subscribeMu.Unlock()
+	known := h.subscribers[ref]
 	if now := inbox.Of(h.sys.Proto(), who); known != nil && now != nil && now == known.process {
 		return now, nil
 	}
@@ -143,22 +142,22 @@ func (h *mediator) ended(ref string, who *pa.PID) (stays pa.Process, err error) 
 	if known == nil {
 		return nil, nil
 	}
-	delete(h.watching, ref)
-	return nil, h.write(known.ends(ref)...)
+	delete(h.subscribers, ref)
+	return nil, h.write(known.allDeletes(ref)...)
 }
 
-// leaves returns what ends the subscriptions to a topic.
-func (s *subscriber) leaves(ref, topic string) (rows []spread.Write) {
+// topicDeletes returns the writes that delete the subscriptions to a topic.
+func (s *subscriber) topicDeletes(ref, topic string) (rows []spread.Write) {
 	for _, group := range s.groups[topic] {
 		rows = append(rows, spread.Write{Table: table, Key: subscription{topic, group, ref}.key(), Owned: true, Deleted: true})
 	}
 	return rows
 }
 
-// ends returns what ends all subscriptions.
-func (s *subscriber) ends(ref string) (rows []spread.Write) {
+// allDeletes returns the writes that delete all subscriptions.
+func (s *subscriber) allDeletes(ref string) (rows []spread.Write) {
 	for topic := range s.groups { // order: each by itself
-		rows = append(rows, s.leaves(ref, topic)...)
+		rows = append(rows, s.topicDeletes(ref, topic)...)
 	}
 	return rows
 }
@@ -171,9 +170,9 @@ func (h *mediator) write(rows ...spread.Write) error {
 	return err
 }
 
-// changed follows the table.
-func (h *mediator) changed(old, new *spread.Entry) {
-	s, ok := read(cmp.Or(new, old))
+// handleChange applies a change of the subscription table to topics.
+func (h *mediator) handleChange(old, new *spread.Entry) {
+	s, ok := parseSubscription(cmp.Or(new, old))
 	if !ok {
 		return
 	}
@@ -200,28 +199,28 @@ func (h *mediator) changed(old, new *spread.Entry) {
 func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 	g := t.groups[s.group]
 	if g == nil {
-		g = &group{others: map[string]int{}}
+		g = &group{remote: map[string]int{}}
 		t.groups[s.group] = g
 	}
-	g.all.Store(nil)
+	g.cached.Store(nil)
 	switch {
 	case joins:
 		t.all[s] = true
 		if who.Address == self {
-			g.here.Set(who.Id, who)
+			g.local.Set(who.Id, who)
 		} else {
-			g.others[who.Address]++
+			g.remote[who.Address]++
 		}
 		return
 	case who.Address == self:
-		g.here.Delete(who.Id)
+		g.local.Delete(who.Id)
 	default:
-		if g.others[who.Address]--; g.others[who.Address] == 0 {
-			delete(g.others, who.Address)
+		if g.remote[who.Address]--; g.remote[who.Address] == 0 {
+			delete(g.remote, who.Address)
 		}
 	}
 	delete(t.all, s)
-	if g.here.Len()+len(g.others) == 0 {
+	if g.local.Len()+len(g.remote) == 0 {
 		delete(t.groups, s.group)
 	}
 }
@@ -262,7 +261,7 @@ func (h *mediator) publish(name string, m any) {
 		}
 	}
 	h.mu.RUnlock()
-	h.deliver(all.here, m)
+	h.deliver(all.local, m)
 	h.deliver(all.nodes, m)
 	if len(groups) == 0 {
 		return
@@ -298,8 +297,8 @@ func (h *mediator) pick(hops, group, name string, reachable map[string]bool) *pa
 		return nil
 	}
 	g := t.groups[group]
-	node, total := "", g.here.Len()
-	for address, n := range g.others { // order: weighted reservoir sampling is fair in any
+	node, total := "", g.local.Len()
+	for address, n := range g.remote { // order: weighted reservoir sampling is fair in any
 		if reachable == nil {
 			break
 		}
@@ -312,7 +311,7 @@ func (h *mediator) pick(hops, group, name string, reachable map[string]bool) *pa
 	if node != "" {
 		return mediatorPID(node, hops, group, name)
 	}
-	_, who, _ := g.here.GetAt(rand.IntN(max(g.here.Len(), 1)))
+	_, who, _ := g.local.GetAt(rand.IntN(max(g.local.Len(), 1)))
 	return who
 }
 
@@ -338,7 +337,7 @@ func (h *mediator) receive(to *pa.PID, msg any) {
 	h.mu.RLock()
 	var here []*pa.PID
 	if t := h.topics[name]; t != nil && t.groups[""] != nil {
-		here = t.groups[""].recipients(name).here
+		here = t.groups[""].recipients(name).local
 	}
 	h.mu.RUnlock()
 	h.deliver(here, m)

@@ -30,11 +30,11 @@ func TestSubscribersHere(t *testing.T) {
 		}
 		got := map[string]bool{}
 		if g := top.groups[""]; g != nil {
-			for _, who := range g.here.Values() {
+			for _, who := range g.local.Values() {
 				got[who.Id] = true
 			}
-			if g.here.Len() != len(want) {
-				t.Fatalf("step %d: %d subscribers, want %d", step, g.here.Len(), len(want))
+			if g.local.Len() != len(want) {
+				t.Fatalf("step %d: %d subscribers, want %d", step, g.local.Len(), len(want))
 			}
 		}
 		if !maps.Equal(got, want) {

@@ -578,7 +578,7 @@ func TestSubscriberThatWaitsForItsChild(t *testing.T) {
 		must(k, news.Subscribe(n, actor.RefOf[text](n.System(), parent)))
 		members(k, 1, 1)
 		root.Stop(parent)
-		time.Sleep(2 * time.Second) // no virtual time passes while the guard spins
+		time.Sleep(2 * time.Second) // no virtual time passes while the watcher spins
 		members(k, 0, 1)
 	})
 }

@@ -27,7 +27,7 @@ func Router[M any](n *clusterd.Node, name string, t Topic[M], r actor.Routing[M]
 	if err != nil {
 		return group, err
 	}
-	f := &follower{topic: t.name, process: inbox.Of(h.sys.Proto(), group.PID()), change: func(text string, joins bool) {
+	f := &routeeSet{topic: t.name, process: inbox.Of(h.sys.Proto(), group.PID()), change: func(text string, joins bool) {
 		switch ref, err := actor.ParseRef[M](n.System(), text); {
 		case err != nil:
 		case joins:
@@ -36,49 +36,49 @@ func Router[M any](n *clusterd.Node, name string, t Topic[M], r actor.Routing[M]
 			actor.RemoveRoutee(group, ref)
 		}
 	}}
-	f.update(h.wanted(t.name, h.reachable()))
-	h.firstRouter.Do(func() { go h.followMembers() })
-	h.guard.Tell(follow{f, actor.RefOf[any](n.System(), group.PID())})
+	f.update(h.reachableSubscribers(t.name, h.reachable()))
+	h.firstRouter.Do(func() { go h.watchMembership() })
+	h.watcher.Tell(addRouter{f, actor.RefOf[any](n.System(), group.PID())})
 	return group, nil
 }
 
-// follower keeps the routees of one router. It is owned by the guard.
-type follower struct {
+// routeeSet keeps the routees of one router. It is owned by the watcher.
+type routeeSet struct {
 	topic   string
 	process pa.Process      // tells the router from a later one of the same name
-	has     map[string]bool // the routees, by ref
+	refs    map[string]bool // the routees, by ref
 	change  func(ref string, joins bool)
 }
 
 // update makes the routees those that are wanted.
-func (f *follower) update(wanted map[string]bool) {
+func (f *routeeSet) update(wanted map[string]bool) {
 	for text := range wanted {
-		if !f.has[text] {
+		if !f.refs[text] {
 			f.change(text, true)
 		}
 	}
-	for text := range f.has {
+	for text := range f.refs {
 		if !wanted[text] {
 			f.change(text, false)
 		}
 	}
-	f.has = wanted
+	f.refs = wanted
 }
 
-// renew is update for one subscriber that has come or gone, or both. A routee is added again,
+// updateOne is update for one subscriber that has come or gone, or both. A routee is added again,
 // since another actor may have its name now.
-func (f *follower) renew(text string, wanted bool) {
+func (f *routeeSet) updateOne(text string, wanted bool) {
 	if wanted {
 		f.change(text, true)
-		f.has[text] = true
-	} else if f.has[text] {
+		f.refs[text] = true
+	} else if f.refs[text] {
 		f.change(text, false)
-		delete(f.has, text)
+		delete(f.refs, text)
 	}
 }
 
-// followMembers tells the guard when reachability may have changed, until the node ends.
-func (h *mediator) followMembers() {
+// watchMembership tells the watcher when reachability may have changed, until the node ends.
+func (h *mediator) watchMembership() {
 	for e := range h.node.Events(context.Background()) {
 		switch e.(type) {
 		case engine.Snapshot, engine.MemberChanged, engine.ReachabilityChanged:
@@ -87,25 +87,25 @@ func (h *mediator) followMembers() {
 	}
 }
 
-// notify tells the guard what to look at, unless the same message is still in its mailbox.
+// notify tells the watcher what to look at, unless the same message is still in its mailbox.
 func (h *mediator) notify(m any) {
 	if _, queued := h.queued.LoadOrStore(m, nil); !queued {
-		h.guard.Tell(m)
+		h.watcher.Tell(m)
 	}
 }
 
-// wanted are the subscribers of a topic that can be reached, by their refs.
-func (h *mediator) wanted(name string, reachable map[string]bool) map[string]bool {
+// reachableSubscribers are the subscribers of a topic that can be reached, by their refs.
+func (h *mediator) reachableSubscribers(name string, reachable map[string]bool) map[string]bool {
 	list := map[string]bool{}
 	for _, s := range h.members(name) {
-		if h.reaches(s.ref, reachable) {
+		if h.isReachable(s.ref, reachable) {
 			list[s.ref] = true
 		}
 	}
 	return list
 }
 
-func (h *mediator) reaches(text string, reachable map[string]bool) bool {
+func (h *mediator) isReachable(text string, reachable map[string]bool) bool {
 	ref, err := actor.ParseRef[any](h.sys, text)
 	return err == nil && reachable[ref.PID().GetAddress()]
 }

@@ -42,7 +42,7 @@ func TestShapes(t *testing.T) {
 	}
 }
 
-// shape is the cluster of one story. Its routers are those of the first topic.
+// shape is the cluster of one scenario. Its routers are those of the first topic.
 type shape struct {
 	*clustertest.Kit
 	rnd     *rand.Rand

@@ -143,7 +143,7 @@ const table = "topics"
 
 func (s subscription) key() string { return s.topic + "\x00" + s.group + "\x00" + s.ref }
 
-func read(e *spread.Entry) (s subscription, ok bool) {
+func parseSubscription(e *spread.Entry) (s subscription, ok bool) {
 	topic, rest, _ := strings.Cut(e.Key, "\x00")
 	group, ref, ok := strings.Cut(rest, "\x00")
 	return subscription{topic, group, ref}, ok
@@ -163,11 +163,11 @@ func (host) Install(n *clusterd.Node) error {
 	if _, ok := tables.Existing[*mediator](all, table); ok {
 		return nil // several parts of a program may each have a Host
 	}
-	h := &mediator{node: n, sys: n.System(), tables: all, topics: map[string]*topic{}, watching: map[string]*subscriber{}}
-	if h.guard, err = actor.Spawn(h.sys, "", func() actor.Behavior[any] { return newGuard(h) }); err != nil {
+	h := &mediator{node: n, sys: n.System(), tables: all, topics: map[string]*topic{}, subscribers: map[string]*subscriber{}}
+	if h.watcher, err = actor.Spawn(h.sys, "", func() actor.Behavior[any] { return newWatcher(h) }); err != nil {
 		return fmt.Errorf("pubsub: %w", err)
 	}
-	tables.Shared(all, table, func() (*mediator, *tables.Watcher) { return h, &tables.Watcher{Changed: h.changed} })
+	tables.Shared(all, table, func() (*mediator, *tables.Watcher) { return h, &tables.Watcher{Changed: h.handleChange} })
 	n.System().HandlePrefix(prefix, inbox.Func(h.receive))
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 )
 
-// TestGoneBeforeItIsWatched: a subscriber stops and another actor takes its name while the guard
+// TestGoneBeforeItIsWatched: a subscriber stops and another actor takes its name while the watcher
 // is busy. That one has not subscribed.
 func TestGoneBeforeItIsWatched(t *testing.T) {
 	hosts := func(int) clusterd.Config { return clusterd.Config{Services: []clusterd.Service{Host()}} }
@@ -22,8 +22,8 @@ func TestGoneBeforeItIsWatched(t *testing.T) {
 		n, topic := k.Node(1), NewTopic[string]("news")
 		idle := actor.Func(func(*actor.Context[string], string) error { return nil })
 		h, _ := mediatorOf(n)
-		slow := &follower{has: map[string]bool{"": true}, change: func(string, bool) { time.Sleep(time.Second) }}
-		h.guard.Tell(follow{slow, h.guard})
+		slow := &routeeSet{refs: map[string]bool{"": true}, change: func(string, bool) { time.Sleep(time.Second) }}
+		h.watcher.Tell(addRouter{slow, h.watcher})
 		first, err := actor.Spawn(n.System(), "reader", idle)
 		err = errors.Join(err, topic.Subscribe(n, first), actor.Stop(k.T.Context(), first))
 		if _, again := actor.Spawn(n.System(), "reader", idle); err != nil || again != nil {
@@ -40,23 +40,23 @@ func TestGoneBeforeItIsWatched(t *testing.T) {
 // for a moment. Its messages would go to another one meanwhile, or become dead letters.
 func TestRouteeStaysWhileSubscribed(t *testing.T) {
 	withSubscriber(t, func(t *testing.T, h *mediator, topic Topic[string], who actor.Ref[string]) {
-		h.guard.Tell(follow{&follower{topic: topic.name, change: func(ref string, joins bool) {
+		h.watcher.Tell(addRouter{&routeeSet{topic: topic.name, change: func(ref string, joins bool) {
 			if !joins {
 				t.Errorf("%s was taken out", ref)
 			}
-		}}, h.guard})
+		}}, h.watcher})
 		synctest.Wait()
 		if err := topic.Subscribe(h.node, who, InGroup("workers")); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
-		if err := actor.Stop(t.Context(), h.guard); err != nil { // before the subscriber stops
+		if err := actor.Stop(t.Context(), h.watcher); err != nil { // before the subscriber stops
 			t.Fatal(err)
 		}
 	})
 }
 
-// TestRouterOutlivesItsPredecessor: a router follows its topic although the guard hears only after
+// TestRouterOutlivesItsPredecessor: a router follows its topic although the watcher hears only after
 // its start that the one before it, of the same name, has stopped.
 func TestRouterOutlivesItsPredecessor(t *testing.T) {
 	withSubscriber(t, func(t *testing.T, h *mediator, topic Topic[string], who actor.Ref[string]) {
@@ -65,7 +65,7 @@ func TestRouterOutlivesItsPredecessor(t *testing.T) {
 			t.Fatal(err)
 		}
 		synctest.Wait()
-		inbox.Of(h.sys.Proto(), h.guard.PID()).SendSystemMessage(h.guard.PID(), &pa.Terminated{Who: router.PID()})
+		inbox.Of(h.sys.Proto(), h.watcher.PID()).SendSystemMessage(h.watcher.PID(), &pa.Terminated{Who: router.PID()})
 		time.Sleep(time.Second)
 		if err := topic.Unsubscribe(h.node, who); err != nil {
 			t.Fatal(err)

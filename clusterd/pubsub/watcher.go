@@ -1,0 +1,119 @@
+package pubsub
+
+import (
+	"errors"
+	"maps"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
+)
+
+// watcher ends the subscriptions of actors that have stopped, and keeps the routers in step
+// with the subscribers.
+type watcher struct {
+	mediator  *mediator
+	routers   map[string]*routeeSet          // by the router's ref
+	topics    map[string]map[*routeeSet]bool // the same by topic
+	reachable map[string]bool                // as the routers know it
+}
+
+func newWatcher(h *mediator) *watcher {
+	return &watcher{mediator: h, routers: map[string]*routeeSet{}, topics: map[string]map[*routeeSet]bool{}}
+}
+
+// What a watcher is told, beside each subscription that changes in a topic with a router.
+type (
+	watch struct {
+		who     *pa.PID
+		process pa.Process
+	}
+	addRouter struct {
+		routees *routeeSet
+		router  actor.Ref[any]
+	}
+	refresh struct{}
+)
+
+// Receive watches subscribers and routers, and updates the routees.
+func (g *watcher) Receive(c *actor.Context[any], m any) error {
+	switch m := m.(type) {
+	case watch:
+		ref := actor.RefOf[any](c.System(), m.who)
+		if c.Watch(ref); inbox.Of(c.System().Proto(), m.who) != m.process { // the watch may be on a successor with the same name
+			return g.handleStopped(c, ref.String(), m.who)
+		}
+	case addRouter:
+		c.Watch(m.router)
+		g.addRouter(m.router.String(), m.routees)
+	case refresh:
+		g.mediator.queued.Delete(m)
+		g.refresh()
+	case subscription:
+		g.mediator.queued.Delete(m)
+		wanted := g.mediator.isReachable(m.ref, g.reachable) && g.mediator.subscribed(m.topic, m.ref)
+		for f := range g.topics[m.topic] { // order: each by itself
+			f.updateOne(m.ref, wanted)
+		}
+	}
+	return nil
+}
+
+// addRouter registers a router. It replaces a stopped one of the same name whose Terminated is
+// pending.
+func (g *watcher) addRouter(router string, f *routeeSet) {
+	g.removeRouter(router)
+	g.refresh()
+	if g.topics[f.topic] == nil {
+		g.topics[f.topic] = map[*routeeSet]bool{}
+		g.mediator.routed.Store(f.topic, nil)
+	}
+	g.routers[router], g.topics[f.topic][f] = f, true
+	f.update(g.mediator.reachableSubscribers(f.topic, g.reachable))
+}
+
+func (g *watcher) removeRouter(router string) {
+	f := g.routers[router]
+	if f == nil {
+		return
+	}
+	delete(g.routers, router)
+	if delete(g.topics[f.topic], f); len(g.topics[f.topic]) == 0 {
+		delete(g.topics, f.topic)
+		g.mediator.routed.Delete(f.topic)
+	}
+}
+
+// refresh has the routers follow a change of reachability.
+func (g *watcher) refresh() {
+	if now := g.mediator.reachable(); !maps.Equal(now, g.reachable) {
+		g.reachable = now
+		for _, f := range g.routers { // order: each by itself
+			f.update(g.mediator.reachableSubscribers(f.topic, now))
+		}
+	}
+}
+
+// Terminated cleans up after a stopped subscriber or router.
+func (g *watcher) Terminated(c *actor.Context[any], who actor.Gone) error {
+	return g.handleStopped(c, who.Ref, who.PID)
+}
+
+// handleStopped forgets a subscriber or a router, unless it is the successor of the actor that has stopped.
+func (g *watcher) handleStopped(c *actor.Context[any], ref string, who *pa.PID) error {
+	successor, err := g.mediator.removeStopped(ref, who)
+	if f := g.routers[ref]; f != nil && f.process != nil && f.process == inbox.Of(c.System().Proto(), who) {
+		successor = f.process
+	} else {
+		g.removeRouter(ref)
+	}
+	if successor != nil { // the watch may have ended with the one before it
+		c.After(inbox.WatchAgain, watch{who, successor})
+	}
+	if errors.Is(err, clusterd.ErrStopped) {
+		return nil
+	}
+	return err
+}
