@@ -257,7 +257,7 @@ func TestProbes(t *testing.T) {
 		r.Thaw(3)
 
 		for range maxRequests { // as if so many questions were in hand
-			r.at[0].busy <- struct{}{}
+			r.at[0].inflight <- struct{}{}
 		}
 		if status, _ := r.ask(1, "GET", "/cluster", nil); status != 503 {
 			t.Errorf("one question too many: got %d", status)

@@ -13,9 +13,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 )
 
-// flushTime is how long a backup waits for replicated data to be stored. Then it goes on: a disk
+// flushTimeout is how long a backup waits for replicated data to be stored. Then it goes on: a disk
 // that takes no writes is still worth copying.
-const flushTime = 5 * time.Second
+const flushTimeout = 5 * time.Second
 
 // backup streams a copy of the node's store, in place of the JSON of other commands.
 func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
@@ -28,7 +28,7 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 		respond(w, nil, err)
 		return
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), flushTime)
+	ctx, cancel := context.WithTimeout(r.Context(), flushTimeout)
 	defer cancel()
 	tables.Of(h.node).Flush(ctx)
 	c, err := begin()
@@ -50,7 +50,8 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// store returns what begins a copy. Of several stores none is the default: it would pass for all.
+// store returns the function that starts a backup. With several stores there is no default, since one
+// could be mistaken for all.
 func (c *Config) store(name string) (func() (Copy, error), error) {
 	switch {
 	case c.Stores[name] != nil:
@@ -79,7 +80,7 @@ func newStreamWriter(w http.ResponseWriter) *streamWriter {
 
 // Write implements io.Writer.
 func (p *streamWriter) Write(b []byte) (int, error) {
-	_ = p.rc.SetWriteDeadline(time.Now().Add(requestTime))
+	_ = p.rc.SetWriteDeadline(time.Now().Add(requestTimeout))
 	n, err := p.w.Write(b)
 	return n, errors.Join(err, p.rc.Flush())
 }

@@ -86,18 +86,18 @@ func memberOf(m clusterd.Member) Member {
 	return row
 }
 
-// find returns the member at an address.
-func (h *Handler) find(ctx context.Context, address string) (clusterd.Member, error) {
+// findMember returns the member at an address.
+func (h *Handler) findMember(ctx context.Context, address string) (clusterd.Member, error) {
 	members := snapshotOf(ctx, h.node).Members
 	i := slices.IndexFunc(members, func(m clusterd.Member) bool { return m.Address == address })
 	if i < 0 {
-		return clusterd.Member{}, refuse(http.StatusNotFound, "no member has the address %q; %s", address, among(members))
+		return clusterd.Member{}, refuse(http.StatusNotFound, "no member has the address %q; %s", address, describeMembers(members))
 	}
 	return members[i], nil
 }
 
-// among names members, as far as there is room for in a sentence.
-func among(members []clusterd.Member) string {
+// describeMembers counts and lists members for a message.
+func describeMembers(members []clusterd.Member) string {
 	var all []string
 	for _, m := range members {
 		all = append(all, m.Address)
@@ -110,9 +110,9 @@ func among(members []clusterd.Member) string {
 
 // abbreviate names as many addresses as there is room for in a sentence.
 func abbreviate(addresses []string) string {
-	const most = 8
-	if len(addresses) > most {
-		return fmt.Sprintf("%s and %d others", strings.Join(addresses[:most], ", "), len(addresses)-most)
+	const maxShown = 8
+	if len(addresses) > maxShown {
+		return fmt.Sprintf("%s and %d others", strings.Join(addresses[:maxShown], ", "), len(addresses)-maxShown)
 	}
 	return strings.Join(addresses, ", ")
 }

@@ -23,11 +23,11 @@ import (
 // before its connections end.
 const leaveDelay = 200 * time.Millisecond
 
-// effect does what a command has told that it would do.
+// effect executes a command. A dry run skips it.
 type effect func(ctx context.Context) error
 
-// nothing is the effect of a command that asks for what is so already.
-func nothing(context.Context) error { return nil }
+// noEffect is the effect of a command that has nothing to change.
+func noEffect(context.Context) error { return nil }
 
 // leave answers before the node leaves.
 func (h *Handler) leave(r *http.Request) (string, effect, error) {
@@ -39,11 +39,11 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	case 1:
 		text = self + " is the last member: the cluster ends with it, and what is on no disk is lost"
 	default:
-		text = fmt.Sprintf("%s hands over %s, leaves the cluster and ends", self, holds(h.node))
+		text = fmt.Sprintf("%s hands over %s, leaves the cluster and ends", self, describeHandOver(h.node))
 		if part := ringOf(h.node); part != nil && part.Ranges > 0 {
 			text += fmt.Sprintf("; its %d ranges of the ring are handed over only if they are in memory: keep its directory until status misses no copies", part.Ranges)
 		}
-		text += h.warning(r.Context(), self)
+		text += h.replicationWarning(r.Context(), self)
 	}
 	return text, func(context.Context) error {
 		time.AfterFunc(leaveDelay, func() {
@@ -55,8 +55,8 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	}, h.needQuorum() // without one it would hand over nothing, and stay a member that is missed
 }
 
-// holds tells what a node would hand over.
-func holds(n *clusterd.Node) string {
+// describeHandOver tells what a node would hand over.
+func describeHandOver(n *clusterd.Node) string {
 	self, slots, shards := n.Self().Address, 0, 0
 	for _, k := range sharding.Stats(n).Kinds {
 		slots += k.Slots
@@ -76,10 +76,10 @@ func holds(n *clusterd.Node) string {
 	return cmp.Or(strings.Join(all, " and "), "nothing")
 }
 
-// warning tells what data lacks copies already, if the member that is to go may keep some of it.
-// It is the end of a command's text, or "".
-func (h *Handler) warning(ctx context.Context, address string) string {
-	ctx, cancel := context.WithTimeout(ctx, reportTime) // the command itself needs the rest of relayTime
+// replicationWarning returns a suffix for a command's text if data already lacks copies and the
+// departing member may hold some of it. Otherwise it returns "".
+func (h *Handler) replicationWarning(ctx context.Context, address string) string {
+	ctx, cancel := context.WithTimeout(ctx, reportTimeout) // the command itself needs the rest of relayTimeout
 	defer cancel()
 	nodes := h.reports(ctx)
 	if slices.ContainsFunc(nodes, func(n Report) bool { return n.Address == address && n.keepsNothing() }) {
@@ -89,7 +89,7 @@ func (h *Handler) warning(ctx context.Context, address string) string {
 	if gone := unreachable(h.node.View().Members); len(gone) > 0 { // their copies count as missing only once they are removed
 		lacks = append(lacks, "there is no answer from "+abbreviate(gone))
 	}
-	for _, p := range shortages(nodes, h.clusterShards(ctx, nodes)) {
+	for _, p := range replicationProblems(nodes, h.clusterShards(ctx, nodes)) {
 		lacks = append(lacks, p.Text)
 	}
 	for _, n := range nodes {
@@ -108,26 +108,26 @@ func (h *Handler) down(r *http.Request) (string, effect, error) {
 	if address == "" {
 		return "", nil, refuse(http.StatusBadRequest, "member is missing: give it the address of a member, such as %s", h.node.Self().Address)
 	}
-	m, err := h.find(r.Context(), address)
+	m, err := h.findMember(r.Context(), address)
 	if err != nil {
 		return "", nil, err
 	}
 	text := fmt.Sprintf("%s is removed from the cluster, with what it runs", m.Address)
 	if m.Reachable {
 		text += "; it is reachable, so it joins again as a new member unless its program sets StopWhenRemoved: leave would let it hand over and end"
-		text += h.warning(r.Context(), m.Address)
+		text += h.replicationWarning(r.Context(), m.Address)
 	}
 	return text, func(ctx context.Context) error { return h.remove(ctx, m, r.RemoteAddr) }, h.needQuorum()
 }
 
-// remove waits for the removal of a member, unless the answer needs it: this node, or the one
-// that has passed the command on from its address.
+// remove downs a member and waits for its removal. It does not wait if the response needs that
+// member: this node, or the one that relayed the command.
 func (h *Handler) remove(ctx context.Context, m clusterd.Member, from string) error {
 	self := h.node.Self()
 	if err := h.node.Down(ctx, m.Address); err != nil || m.Address == self.Address || m.Address == from {
 		return err
 	}
-	return h.await(ctx, self, func(s clusterd.Snapshot) bool { return isIn(s, self) && !isIn(s, m) })
+	return h.await(ctx, self, func(s clusterd.Snapshot) bool { return isMember(s, self) && !isMember(s, m) })
 }
 
 // await waits until the cluster has done what this node, as the member self, has asked for. The node
@@ -137,14 +137,14 @@ func (h *Handler) await(ctx context.Context, self clusterd.Member, done func(clu
 		switch s := snapshotOf(ctx, h.node); {
 		case done(s):
 			return nil
-		case ctx.Err() == nil && !isIn(s, self):
+		case ctx.Err() == nil && !isMember(s, self):
 			return refuse(http.StatusServiceUnavailable, "%s was removed from the cluster before it saw this done: look at the cluster through another node, and ask there", self.Address)
 		}
 	}
 	return cmp.Or(ctx.Err(), clusterd.ErrStopped)
 }
 
-func isIn(s clusterd.Snapshot, m clusterd.Member) bool {
+func isMember(s clusterd.Snapshot, m clusterd.Member) bool {
 	return slices.ContainsFunc(s.Members, func(o clusterd.Member) bool { return o.Node == m.Node })
 }
 
@@ -160,7 +160,7 @@ func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 	case len(old) > 0:
 		return "", nil, refuse(http.StatusConflict, "these members run the release before: %s", abbreviate(old))
 	case s.Finalized >= member.Protocol:
-		return "the upgrade is finalized already", nothing, nil
+		return "the upgrade is finalized already", noEffect, nil
 	}
 	return "the upgrade is finalized: no node may go back to the release before", h.node.FinalizeUpgrade, h.needQuorum()
 }
@@ -207,17 +207,17 @@ func (h *Handler) recover(*http.Request) (string, effect, error) {
 	}
 	text := "the others go on for good without " + strings.Join(gone, ", ")
 	rows := durableRows(h.node)
-	if len(rows) == 0 && h.missesData("durable") || slices.ContainsFunc(rows, func(row durable.Row) bool { return !hasMajority(row, gone) }) {
+	if len(rows) == 0 && h.hasUnreachableStore("durable") || slices.ContainsFunc(rows, func(row durable.Row) bool { return !hasMajority(row, gone) }) {
 		text += "; durable shards that have lost most of their copies stay without a primary until nodes with those copies are back: if they are gone for good, restore what is left into a new cluster"
 	}
-	if h.missesData("ring") { // the ring counts such ranges only once the members are removed
+	if h.hasUnreachableStore("ring") { // the ring counts such ranges only once the members are removed
 		text += "; ranges of the ring may have lost most of their copies, so that calls at Quorum fail: if status then says so, " + ringRemedy
 	}
 	return text, h.node.Recover, nil
 }
 
-// missesData reports whether a member that is unreachable keeps data of a service.
-func (h *Handler) missesData(service string) bool {
+// hasUnreachableStore reports whether a member that is unreachable keeps data of a service.
+func (h *Handler) hasUnreachableStore(service string) bool {
 	return slices.ContainsFunc(h.node.View().Members, func(m clusterd.Member) bool { return !m.Reachable && keepsData(m, service) })
 }
 
@@ -267,7 +267,7 @@ func (h *Handler) move(r *http.Request) (string, effect, error) {
 	}
 	row, to := rows[shard], r.FormValue("to")
 	if to != "" && to == row.Primary {
-		return fmt.Sprintf("%s is the primary of shard %d already", to, shard), nothing, nil
+		return fmt.Sprintf("%s is the primary of shard %d already", to, shard), noEffect, nil
 	}
 	if !slices.Contains(row.Replicas, to) {
 		return "", nil, refuse(http.StatusBadRequest, "to=%q keeps no copy of shard %d: these do: %s", to, shard, strings.Join(row.Replicas, ", "))

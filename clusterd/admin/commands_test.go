@@ -122,7 +122,7 @@ func TestSlotsOfADurableKind(t *testing.T) {
 
 func TestCommandThatTakesTooLong(t *testing.T) {
 	run(t, 1, nil, func(r *rig) {
-		r.at[0].command("/slow", "", func(*http.Request) (string, effect, error) {
+		r.at[0].routeCommand("/slow", "", func(*http.Request) (string, effect, error) {
 			return "", func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }, nil
 		})
 		if status, text := r.ask(1, "POST", "/slow", nil); status != http.StatusGatewayTimeout || !strings.Contains(text, "may still take effect") {
@@ -239,10 +239,10 @@ func TestCommandForWhoIsCutOff(t *testing.T) {
 // Whoever misses the answer to a command that was passed on hears that it may be done.
 func TestAnswerToACommandIsLost(t *testing.T) {
 	run(t, 2, nil, func(r *rig) {
-		r.at[1].command("/cut", "", func(*http.Request) (string, effect, error) {
+		r.at[1].routeCommand("/cut", "", func(*http.Request) (string, effect, error) {
 			return "", func(context.Context) error { r.Cut(1, 2); return nil }, nil
 		})
-		r.at[0].command("/cut", "", nil)
+		r.at[0].routeCommand("/cut", "", nil)
 		if status, text := r.ask(1, "POST", "/cut?at=n2:1", nil); status != http.StatusBadGateway || !strings.Contains(text, "may still take effect") {
 			r.T.Errorf("got %d %s", status, text)
 		}

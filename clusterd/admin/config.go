@@ -88,8 +88,8 @@ func (c *Config) drain(node *clusterd.Node) {
 	})
 }
 
-// check reports whether commands may be taken at this address.
-func (c *Config) check(listener net.Addr) error {
+// checkListener reports whether commands may be taken at this address.
+func (c *Config) checkListener(listener net.Addr) error {
 	at, ok := listener.(*net.TCPAddr)
 	if c.Token == "" || c.TLS != nil || c.Plaintext || ok && at.IP.IsLoopback() {
 		return nil

@@ -8,16 +8,15 @@ import (
 	"sync"
 )
 
-// connections are those that are open, the oldest first. One too many ends the oldest: whoever
-// only holds connections open would else keep out probes, and a node whose probes fail is
-// restarted.
+// connections tracks the open connections, oldest first. At the limit it closes the oldest. Otherwise
+// idle clients could lock out probes, and a node whose probes fail is restarted.
 type connections struct {
 	mu   sync.Mutex
 	open []net.Conn
 }
 
-// changed is called by the server when a connection is opened or closed, among others.
-func (l *connections) changed(c net.Conn, state http.ConnState) {
+// trackState is the server's ConnState hook.
+func (l *connections) trackState(c net.Conn, state http.ConnState) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch state {

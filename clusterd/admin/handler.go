@@ -31,15 +31,15 @@ const (
 // Handler is the service of one node as an http.Handler, for a program that has an HTTP
 // server. [Serve] brings one along.
 type Handler struct {
-	node    *clusterd.Node
-	cfg     Config
-	log     *slog.Logger
-	all     *http.ServeMux
-	relayed *http.ServeMux // what other nodes may ask for
-	busy    chan struct{}  // holds a token for each question and command in hand
-	streams chan struct{}  // the same for each reader of events
-	index   []string
-	wasUp   atomic.Bool
+	node     *clusterd.Node
+	cfg      Config
+	log      *slog.Logger
+	mux      *http.ServeMux
+	relayMux *http.ServeMux // what other nodes may ask for
+	inflight chan struct{}  // semaphore for queries and commands
+	streams  chan struct{}  // semaphore for event streams
+	index    []string
+	wasUp    atomic.Bool
 }
 
 // New makes the service of a node, which can have one.
@@ -49,11 +49,11 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 	}
 	h := &Handler{
 		node: node, cfg: cfg, log: throttle.Logger(node.System().Log()),
-		all: http.NewServeMux(), relayed: http.NewServeMux(),
-		busy: make(chan struct{}, maxRequests), streams: make(chan struct{}, maxStreams),
+		mux: http.NewServeMux(), relayMux: http.NewServeMux(),
+		inflight: make(chan struct{}, maxRequests), streams: make(chan struct{}, maxStreams),
 	}
 	h.routes()
-	if err := h.receive(); err != nil {
+	if err := h.startRelayActor(); err != nil {
 		return nil, fmt.Errorf("admin: does this node have an admin service already? %w", err)
 	}
 	h.cfg.drain(node)
@@ -61,32 +61,32 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 }
 
 func (h *Handler) routes() {
-	h.probe("/startup", "200 once this node was Up", h.started)
-	h.probe("/ready", "200 while this node wants work", h.ready)
-	h.probe("/alive", "200 unless only a restart of the process helps", h.node.Alive)
-	h.question("/cluster", "the members: status, reachability, age, roles, version, who leads", func(r *http.Request) (any, error) {
+	h.routeProbe("/startup", "200 once this node was Up", h.started)
+	h.routeProbe("/ready", "200 while this node wants work", h.ready)
+	h.routeProbe("/alive", "200 unless only a restart of the process helps", h.node.Alive)
+	h.routeQuery("/cluster", "the members: status, reachability, age, roles, version, who leads", func(r *http.Request) (any, error) {
 		return clusterOf(h.node.Self().Address, snapshotOf(r.Context(), h.node)), nil
 	})
-	h.question("/why", "member=ADDRESS: why a member, or a node that is none, is in its state", h.why, "member")
-	h.question("/node", "this node: health, entities by kind, dead letters by reason, its store", func(*http.Request) (any, error) { return h.ownReport(), nil })
-	h.question("/nodes", "the same of all members", func(r *http.Request) (any, error) { return h.reports(r.Context()), nil })
-	h.question("/peers", "the connections of this node: messages, queues, latency", func(*http.Request) (any, error) { return peersOf(h.node), nil })
-	h.question("/shards", "kind=NAME: where slots are; without it how many each node has, and durable shards with their copies", h.shards, "kind")
-	h.question("/topics", "the topics with the most subscribers", h.topics)
-	h.question("/tables", "replicated maps, sets and counters, with their size", h.tables)
-	h.question("/overview", "members, reports and shards at once, with what is wrong and what helps", h.overview)
-	h.direct("GET /events", "what changes, as server-sent events", limit(h.streams, h.events))
-	h.command("/leave", "drains this node: it hands over what it runs, leaves and ends", h.leave)
-	h.command("/down", "member=ADDRESS: removes a member without its doing", h.down, "member")
-	h.command("/finalize", "ends the upgrade of the whole cluster", h.finalize)
-	h.command("/shutdown", "stops the whole cluster", h.shutdown)
-	h.command("/recover", "goes on without the unreachable members when there is no quorum", h.recover)
-	h.command("/yield", "this cluster ends, and joins the other one of the same name that it has met", h.yield)
-	h.command("/move", "shard=NUMBER, to=ADDRESS: another node that keeps a durable shard leads it; all else rebalances by itself", h.move, "shard", "to")
-	h.command("/loglevel", "level=debug, info, warn or error", h.logLevel, "level")
-	h.direct("POST /backup", "a copy of this node's store; store=NAME: of one of several", limit(h.busy, h.backup))
-	h.metrics()
-	h.page()
+	h.routeQuery("/why", "member=ADDRESS: why a member, or a node that is none, is in its state", h.why, "member")
+	h.routeQuery("/node", "this node: health, entities by kind, dead letters by reason, its store", func(*http.Request) (any, error) { return h.ownReport(), nil })
+	h.routeQuery("/nodes", "the same of all members", func(r *http.Request) (any, error) { return h.reports(r.Context()), nil })
+	h.routeQuery("/peers", "the connections of this node: messages, queues, latency", func(*http.Request) (any, error) { return peersOf(h.node), nil })
+	h.routeQuery("/shards", "kind=NAME: where slots are; without it how many each node has, and durable shards with their copies", h.shards, "kind")
+	h.routeQuery("/topics", "the topics with the most subscribers", h.topics)
+	h.routeQuery("/tables", "replicated maps, sets and counters, with their size", h.tables)
+	h.routeQuery("/overview", "members, reports and shards at once, with what is wrong and what helps", h.overview)
+	h.routeLocal("GET /events", "what changes, as server-sent events", limit(h.streams, h.events))
+	h.routeCommand("/leave", "drains this node: it hands over what it runs, leaves and ends", h.leave)
+	h.routeCommand("/down", "member=ADDRESS: removes a member without its doing", h.down, "member")
+	h.routeCommand("/finalize", "ends the upgrade of the whole cluster", h.finalize)
+	h.routeCommand("/shutdown", "stops the whole cluster", h.shutdown)
+	h.routeCommand("/recover", "goes on without the unreachable members when there is no quorum", h.recover)
+	h.routeCommand("/yield", "this cluster ends, and joins the other one of the same name that it has met", h.yield)
+	h.routeCommand("/move", "shard=NUMBER, to=ADDRESS: another node that keeps a durable shard leads it; all else rebalances by itself", h.move, "shard", "to")
+	h.routeCommand("/loglevel", "level=debug, info, warn or error", h.logLevel, "level")
+	h.routeLocal("POST /backup", "a copy of this node's store; store=NAME: of one of several", limit(h.inflight, h.backup))
+	h.routeMetrics()
+	h.routePage()
 }
 
 // ServeHTTP implements http.Handler.
@@ -104,35 +104,35 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	h.all.ServeHTTP(w, r)
+	h.mux.ServeHTTP(w, r)
 }
 
-// list is what GET / answers to clients other than browsers.
-func (h *Handler) list(w http.ResponseWriter, _ *http.Request) {
+// serveIndex is what GET / answers to clients other than browsers.
+func (h *Handler) serveIndex(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	fmt.Fprintf(w, "%s\n\nPOST needs the header Authorization: Bearer TOKEN; dry-run=true only tells what it would do.\n"+
 		"at=ADDRESS asks the member at that address.\n", strings.Join(h.index, "\n"))
 }
 
-func (h *Handler) describe(pattern, about string) {
+func (h *Handler) addToIndex(pattern, about string) {
 	h.index = append(h.index, fmt.Sprintf("%-15s %s", pattern, about))
 }
 
-// refusal is an error that the asker caused, or can do something about.
-type refusal struct {
+// statusError is an error with an HTTP status.
+type statusError struct {
 	status int
 	text   string
 }
 
-func (e *refusal) Error() string { return e.text }
+func (e *statusError) Error() string { return e.text }
 
 func refuse(status int, format string, args ...any) error {
-	return &refusal{status, fmt.Sprintf(format, args...)}
+	return &statusError{status, fmt.Sprintf(format, args...)}
 }
 
-// question answers GET with what f returns; args are the arguments that it reads.
-func (h *Handler) question(path, about string, f func(r *http.Request) (any, error), args ...string) {
-	h.answer("GET "+path, about, func(r *http.Request) (any, error) {
+// routeQuery registers a GET route that responds with what f returns; args are its arguments.
+func (h *Handler) routeQuery(path, about string, f func(r *http.Request) (any, error), args ...string) {
+	h.routeJSON("GET "+path, about, func(r *http.Request) (any, error) {
 		if err := checkArguments(r.Form, slices.Concat(args, []string{"at"})); err != nil {
 			return nil, err
 		}
@@ -146,9 +146,10 @@ type Effect struct {
 	Text   string `json:"text"` // what is done, or would be
 }
 
-// command carries out POST. f tells what is done then; args are the arguments that it reads.
-func (h *Handler) command(path, about string, f func(r *http.Request) (string, effect, error), args ...string) {
-	h.answer("POST "+path, about, func(r *http.Request) (any, error) {
+// routeCommand registers a POST route. f returns the description and the effect; args are its
+// arguments.
+func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (string, effect, error), args ...string) {
+	h.routeJSON("POST "+path, about, func(r *http.Request) (any, error) {
 		dry, err := h.authorize(r, args...)
 		if err != nil {
 			return nil, err
@@ -157,10 +158,10 @@ func (h *Handler) command(path, about string, f func(r *http.Request) (string, e
 		if err != nil || dry {
 			return Effect{dry, text}, err
 		}
-		ctx, cancel := context.WithTimeout(r.Context(), commandTime)
+		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 		defer cancel()
 		if err := do(ctx); errors.Is(err, context.DeadlineExceeded) {
-			return nil, fmt.Errorf("not done within %v, and it may still take effect: %w", commandTime, err)
+			return nil, fmt.Errorf("not done within %v, and it may still take effect: %w", commandTimeout, err)
 		} else if err != nil {
 			return nil, err
 		}
@@ -192,8 +193,8 @@ func (h *Handler) authorize(r *http.Request, args ...string) (dry bool, err erro
 	}
 }
 
-// checkArguments refuses one that is misspelt, empty or given twice. Without it a command would
-// be no dry run or would strike another node, and an answer would pass for that to another question.
+// checkArguments refuses unknown, empty and repeated arguments. A typo could otherwise turn a dry run
+// into a real one, hit another node, or answer a different query.
 func checkArguments(form url.Values, known []string) error {
 	for _, name := range slices.Sorted(maps.Keys(form)) {
 		switch values := form[name]; {
@@ -208,10 +209,10 @@ func checkArguments(form url.Values, known []string) error {
 	return nil
 }
 
-// answer serves what f returns as JSON, here or at the member that the request names. What needs the
-// table of durable shards goes to a member that has one.
-func (h *Handler) answer(pattern, about string, f func(r *http.Request) (any, error)) {
-	h.describe(pattern, about)
+// routeJSON registers a JSON route, served here or relayed to the member that the request names.
+// Requests that need the table of durable shards go to a member that has it.
+func (h *Handler) routeJSON(pattern, about string, f func(r *http.Request) (any, error)) {
+	h.addToIndex(pattern, about)
 	local := func(w http.ResponseWriter, r *http.Request) {
 		select {
 		case <-h.node.Done(): // in a program that serves on, it knows nothing new
@@ -221,8 +222,8 @@ func (h *Handler) answer(pattern, about string, f func(r *http.Request) (any, er
 			respond(w, v, err)
 		}
 	}
-	h.relayed.HandleFunc(pattern, limit(h.busy, local))
-	h.all.HandleFunc(pattern, limit(h.busy, func(w http.ResponseWriter, r *http.Request) {
+	h.relayMux.HandleFunc(pattern, limit(h.inflight, local))
+	h.mux.HandleFunc(pattern, limit(h.inflight, func(w http.ResponseWriter, r *http.Request) {
 		if !r.Form.Has("at") && (pattern == "GET /shards" || pattern == "POST /move") && h.lacksShards() {
 			r.Form.Set("at", cmp.Or(shardsHost(h.reports(r.Context())), h.node.Self().Address))
 		}
@@ -234,10 +235,10 @@ func (h *Handler) answer(pattern, about string, f func(r *http.Request) (any, er
 	}))
 }
 
-// direct serves what no other node passes on: streams, probes and metrics.
-func (h *Handler) direct(pattern, about string, f http.HandlerFunc) {
-	h.describe(pattern, about)
-	h.all.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+// routeLocal registers a route that cannot be relayed: streams, probes and metrics.
+func (h *Handler) routeLocal(pattern, about string, f http.HandlerFunc) {
+	h.addToIndex(pattern, about)
+	h.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 		if at := r.FormValue("at"); at != "" && at != h.node.Self().Address {
 			respond(w, nil, refuse(http.StatusBadRequest, "this cannot be passed on: ask %s itself, at its admin address", at))
 			return
@@ -246,7 +247,7 @@ func (h *Handler) direct(pattern, about string, f http.HandlerFunc) {
 	})
 }
 
-// limit turns requests away when as many are in hand as places has room for.
+// limit responds with 503 while the semaphore is full.
 func limit(places chan struct{}, f http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		select {
@@ -279,7 +280,7 @@ func respond(w http.ResponseWriter, v any, err error) {
 }
 
 func statusOf(err error) int {
-	var r *refusal
+	var r *statusError
 	switch {
 	case errors.As(err, &r):
 		return r.status
@@ -291,5 +292,5 @@ func statusOf(err error) int {
 	return http.StatusConflict // the cluster does not do it now, and says why
 }
 
-// commandTime bounds how long a command may take that waits for the cluster.
-const commandTime = 20 * time.Second
+// commandTimeout bounds how long a command may take that waits for the cluster.
+const commandTimeout = 20 * time.Second

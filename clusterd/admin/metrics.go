@@ -13,12 +13,12 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// metrics serves GET /metrics: those of the node, the Go runtime and the process.
-func (h *Handler) metrics() {
+// routeMetrics serves GET /metrics: those of the node, the Go runtime and the process.
+func (h *Handler) routeMetrics() {
 	all := prometheus.NewRegistry()
 	all.MustRegister(Collector(h.node), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	serve := promhttp.HandlerFor(all, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: requestTime})
-	h.direct("GET /metrics", "the figures of this node, for Prometheus", serve.ServeHTTP)
+	serve := promhttp.HandlerFor(all, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: requestTimeout})
+	h.routeLocal("GET /metrics", "the figures of this node, for Prometheus", serve.ServeHTTP)
 }
 
 // Collector returns the metrics of a node for the registry of a program that has one. They
@@ -34,7 +34,7 @@ func (c collector) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
 func (c collector) Collect(out chan<- prometheus.Metric) {
-	to := receiver(out)
+	to := metricSink(out)
 	c.membership(to)
 	c.entities(to)
 	c.store(to)
@@ -46,9 +46,9 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	c.peers(to)
 }
 
-// peers tells of clients as of one: each comes under a name of its own, and a series for each
-// would stay where it is stored.
-func (c collector) peers(to receiver) {
+// peers reports all clients as one peer. Each has a unique name, and a series for each would pile up
+// in the metrics store.
+func (c collector) peers(to metricSink) {
 	clients := Peer{Address: "clients"}
 	for _, p := range peersOf(c.node) {
 		if isClient(p.Address) {
@@ -66,31 +66,31 @@ func (c collector) peers(to receiver) {
 	queues(to, clients)
 }
 
-func queues(to receiver, p Peer) {
+func queues(to metricSink, p Peer) {
 	gauge(to, "peer_queued_bytes", "Bytes of messages that wait for a peer or for its acknowledgement.", p.Queued, "peer", p.Address)
 	gauge(to, "peer_ack_latency_seconds", "How long acknowledgements of a peer took of late: the slowest lane.", p.AckLatency, "peer", p.Address)
 }
 
-// receiver is where the metrics of one moment go.
-type receiver chan<- prometheus.Metric
+// metricSink receives the metrics of one scrape.
+type metricSink chan<- prometheus.Metric
 
 type number interface {
 	~int | ~int64 | ~uint64 | ~float64
 }
 
-// gauge sends what goes up and down. The labels are names, each with its value.
-func gauge[N number](to receiver, name, about string, v N, labels ...string) {
+// gauge sends a gauge. The labels alternate between names and values.
+func gauge[N number](to metricSink, name, about string, v N, labels ...string) {
 	desc, values := describe(name, about, labels)
 	to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(v), values...)
 }
 
-// counter sends what only grows.
-func counter[N number](to receiver, name, about string, v N, labels ...string) {
+// counter sends a counter, with the suffix _total.
+func counter[N number](to metricSink, name, about string, v N, labels ...string) {
 	desc, values := describe(name+"_total", about, labels)
 	to <- prometheus.MustNewConstMetric(desc, prometheus.CounterValue, float64(v), values...)
 }
 
-func histogram(to receiver, name, about string, d interface {
+func histogram(to metricSink, name, about string, d interface {
 	Histogram() (uint64, float64, map[float64]uint64)
 }, labels ...string) {
 	desc, values := describe(name, about, labels)
@@ -113,7 +113,7 @@ func boolInt(b bool) int {
 	return 0
 }
 
-func (c collector) membership(to receiver) {
+func (c collector) membership(to metricSink) {
 	view := c.node.View()
 	byStatus := map[string]int{}
 	for _, m := range view.Members {
@@ -125,12 +125,12 @@ func (c collector) membership(to receiver) {
 	gauge(to, "node_unhealthy", "1 while this node should get no work: it is not Up, may not act, or leaves.", boolInt(c.node.Healthy() != nil))
 	gauge(to, "members_unreachable", "Members that do not answer, as this node sees it.", len(unreachable(view.Members)))
 	gauge(to, "view_pending", "1 while a new view of the members is on its way.", boolInt(!view.Converged))
-	for reason, n := range reasons(c.node.System().DeadLetters()) {
+	for reason, n := range deadLettersByReason(c.node.System().DeadLetters()) {
 		counter(to, "dead_letters", "Messages that could not be delivered.", n, "reason", reason)
 	}
 }
 
-func (c collector) entities(to receiver) {
+func (c collector) entities(to metricSink) {
 	for _, k := range kindsOf(c.node) {
 		gauge(to, "entities", "Entities that this node runs.", k.Entities, "kind", k.Kind)
 		if !k.Durable {
@@ -149,7 +149,7 @@ func (c collector) entities(to receiver) {
 	counter(to, "entities_passivated", "Entities that were stopped since nobody used them.", s.Passivated)
 }
 
-func (c collector) store(to receiver) {
+func (c collector) store(to metricSink) {
 	s, err := durable.StatusOf(c.node)
 	if err != nil {
 		return // this program has no durable entities
@@ -163,13 +163,13 @@ func (c collector) store(to receiver) {
 	gauge(to, "store_lag_changes", "Changes that other nodes' copies lack of a shard whose primary is here, at most.", s.Lag)
 	shards := durableShards(c.node)
 	gauge(to, "store_shards_without_primary", "Shards of the whole cluster whose entities do not answer.", withoutPrimary(shards))
-	gauge(to, "store_copies_missing", "Copies of the whole cluster's shards that are gone or are being filled.", missing(shards))
+	gauge(to, "store_copies_missing", "Copies of the whole cluster's shards that are gone or are being filled.", missingCopies(shards))
 	gauge(to, "store_replicas_recovering", "Replicas here that are being filled.", s.Recovering)
 	gauge(to, "store_replicas_failed", "Replicas here that have stopped.", len(s.Failed))
 }
 
 // tables tells of what the services beside entities keep.
-func (c collector) tables(to receiver) {
+func (c collector) tables(to metricSink) {
 	if s, err := pubsub.StatsOf(c.node); err == nil {
 		gauge(to, "topics", "Topics that have subscribers, on whatever node.", s.Topics)
 		gauge(to, "topic_subscriptions", "Subscriptions to all topics, on whatever node.", s.Subscriptions)

@@ -37,7 +37,7 @@ func (h *Handler) overview(r *http.Request) (any, error) {
 // what is about the whole cluster.
 func problems(o Overview) []Problem {
 	all := []Problem{}
-	say := func(urgent bool, about, text, cure string) { all = append(all, Problem{about, text, cure, urgent}) }
+	say := func(urgent bool, about, text, remedy string) { all = append(all, Problem{about, text, remedy, urgent}) }
 	if o.Cluster.Stopping {
 		say(false, "", "the whole cluster is shutting down", "wait until all nodes have ended, then start them again")
 	}
@@ -48,7 +48,7 @@ func problems(o Overview) []Problem {
 	if len(o.Cluster.Members) == 0 { // a node that has not joined knows of no primary
 		shards = nil
 	}
-	all = append(all, shortages(o.Nodes, shards)...)
+	all = append(all, replicationProblems(o.Nodes, shards)...)
 	if unfinalized(o) {
 		say(false, "", "timers and messages of durable entities are refused until the upgrade is finalized",
 			"finalize it, in a new cluster too, once nobody wants to go back to the release before")
@@ -75,14 +75,14 @@ func problems(o Overview) []Problem {
 	return all
 }
 
-// shortages are the problems of durable shards and of the ring that lack copies.
-func shortages(nodes []Report, shards []Shard) (all []Problem) {
+// replicationProblems are the problems of durable shards and of the ring that lack copies.
+func replicationProblems(nodes []Report, shards []Shard) (all []Problem) {
 	const wait = "stop no other node until they are there; if a node is gone, start it again, or another one"
-	say := func(urgent bool, text, cure string) { all = append(all, Problem{"", text, cure, urgent}) }
+	say := func(urgent bool, text, remedy string) { all = append(all, Problem{"", text, remedy, urgent}) }
 	if n := withoutPrimary(shards); n > 0 {
 		say(true, fmt.Sprintf("%d durable shards have no primary: their entities do not answer", n), primaryRemedy(nodes))
 	}
-	if n := missing(shards); n > 0 {
+	if n := missingCopies(shards); n > 0 {
 		say(false, fmt.Sprintf("%d copies of durable shards are gone or being made", n), wait)
 	}
 	if n := missingOfRing(nodes); n > 0 {
@@ -122,8 +122,7 @@ func missingOfRing(nodes []Report) int {
 	return max(missing, filling)
 }
 
-// unfinalized reports whether only an operator's word is missing for what durable entities
-// store in the newest protocol.
+// unfinalized reports whether durable entities wait only for an operator to finalize the upgrade.
 func unfinalized(o Overview) bool {
 	old := func(m Member) bool { return m.Protocol < member.Protocol }
 	durable := func(r Report) bool { return r.Store != nil }
@@ -137,8 +136,8 @@ func (r *Report) problems() (all []Problem) {
 	ring, store := cmp.Or(r.Ring, &Ring{}), cmp.Or(r.Store, &Store{})
 	passing := slices.Contains([]string{member.Leaving.String(), member.Exiting.String(), member.Joining.String()}, r.Status)
 	for _, p := range []struct {
-		is, urgent bool
-		text, cure string
+		is, urgent   bool
+		text, remedy string
 	}{
 		{!r.Healthy, !passing, r.Reason, "it takes no work until this is over; pandoctl why " + r.Address + " tells more"},
 		{ring.StoreFault != "", true, "the ring cannot write to its disk: " + ring.StoreFault, "make room, or replace the disk"},
@@ -152,7 +151,7 @@ func (r *Report) problems() (all []Problem) {
 		{store.Recovering > 0, false, fmt.Sprintf("%d of its copies are being filled", store.Recovering), "stop no other node until it is done"},
 	} {
 		if p.is {
-			all = append(all, Problem{r.Address, p.text, p.cure, p.urgent})
+			all = append(all, Problem{r.Address, p.text, p.remedy, p.urgent})
 		}
 	}
 	return all

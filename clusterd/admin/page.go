@@ -14,8 +14,8 @@ var static embed.FS
 const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-// page serves a browser the cluster as a picture, and everybody else the list of questions.
-func (h *Handler) page() {
+// routePage serves the dashboard to browsers, and the list of routes to other clients.
+func (h *Handler) routePage() {
 	root, err := fs.Sub(static, "static")
 	if err != nil {
 		panic("admin: embedded files: " + err.Error())
@@ -26,11 +26,11 @@ func (h *Handler) page() {
 		w.Header().Set("Referrer-Policy", "no-referrer")
 		files.ServeHTTP(w, r)
 	}
-	h.all.Handle("GET /page/", http.StripPrefix("/page", http.HandlerFunc(serve)))
-	h.all.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) {
+	h.mux.Handle("GET /page/", http.StripPrefix("/page", http.HandlerFunc(serve)))
+	h.mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Vary", "Accept")
 		if !strings.Contains(r.Header.Get("Accept"), "text/html") {
-			h.list(w, r)
+			h.serveIndex(w, r)
 			return
 		}
 		serve(w, r)

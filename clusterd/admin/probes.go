@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// probeTime bounds an answer: Kubernetes waits for one second.
-const probeTime = 800 * time.Millisecond
+// probeTimeout bounds an answer: Kubernetes waits for one second.
+const probeTimeout = 800 * time.Millisecond
 
-// probe answers 200, or 503 with the reason. It has no limit of its own: questions must
-// not make a node look dead.
-func (h *Handler) probe(path, about string, f func(ctx context.Context) error) {
-	h.direct("GET "+path, about, func(w http.ResponseWriter, r *http.Request) {
-		ctx, cancel := context.WithTimeout(r.Context(), probeTime)
+// routeProbe registers a route that answers 200, or 503 with the reason. It bypasses the request
+// limit, so that queries cannot make a node look dead.
+func (h *Handler) routeProbe(path, about string, f func(ctx context.Context) error) {
+	h.routeLocal("GET "+path, about, func(w http.ResponseWriter, r *http.Request) {
+		ctx, cancel := context.WithTimeout(r.Context(), probeTimeout)
 		defer cancel()
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		if err := f(ctx); err != nil {
@@ -37,9 +37,9 @@ func (h *Handler) started(ctx context.Context) error {
 	return h.node.Healthy()
 }
 
-// ready is about this node alone. Where shards have no primary all nodes would fail at once:
-// nobody would get the rest either, and Kubernetes would wait for one pod before it starts the
-// next, which may have the copies.
+// ready considers this node alone. If shards without a primary counted, all nodes would fail at once
+// and serve nothing. Kubernetes would also wait for one pod before it starts the next, which may have
+// the copies.
 func (h *Handler) ready(ctx context.Context) error {
 	if err := h.node.Healthy(); err != nil || h.cfg.Ready == nil {
 		return err

@@ -18,15 +18,16 @@ import (
 // actorName is the actor of each node that answers other nodes.
 const actorName = "pando.admin"
 
-// relayTime is how long another node may take for an answer: a little more than for a
+// relayTimeout is how long another node may take for an answer: a little more than for a
 // command that waits.
-const relayTime = commandTime + 2*time.Second
+const relayTimeout = commandTimeout + 2*time.Second
 
-// pingTime is how long it may take for the question before a command. Both fit into requestTime.
-const pingTime = 5 * time.Second
+// pingTimeout bounds the query that precedes a relayed command. With relayTimeout it fits into
+// requestTimeout.
+const pingTimeout = 5 * time.Second
 
-// maxAnswer is below what a message between nodes may have by default, 4 MiB.
-const maxAnswer = 4<<20 - 4<<10
+// maxRelayedBytes is below what a message between nodes may have by default, 4 MiB.
+const maxRelayedBytes = 4<<20 - 4<<10
 
 // A question and an answer between nodes, as JSON: fields are only ever added.
 type (
@@ -36,7 +37,7 @@ type (
 		Form   url.Values
 		Token  string // the header Authorization
 	}
-	relayedAnswer struct {
+	relayedResponse struct {
 		Status int
 		Body   json.RawMessage
 	}
@@ -50,7 +51,7 @@ func (h *Handler) relay(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	r.Form.Del("at")
-	pass := h.ask
+	pass := h.roundTrip
 	if r.Method == http.MethodPost {
 		pass = h.relayCommand
 	}
@@ -64,15 +65,15 @@ func (h *Handler) relay(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(a.Body) // whoever asked is gone
 }
 
-// relayCommand passes a command on once the member has answered a question. What is sent cannot be taken
-// back: it would wait for the member, and be carried out whenever that is reached again.
-func (h *Handler) relayCommand(ctx context.Context, at string, command relayedRequest) (relayedAnswer, error) {
-	first, cancel := context.WithTimeout(ctx, pingTime)
+// relayCommand relays a command only after the member has answered a query. A sent command cannot be
+// cancelled: it would stay queued, and run whenever the member is reachable again.
+func (h *Handler) relayCommand(ctx context.Context, at string, command relayedRequest) (relayedResponse, error) {
+	first, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
-	if a, err := h.ask(first, at, relayedRequest{Method: http.MethodGet, Path: "/peers"}); err != nil {
+	if a, err := h.roundTrip(first, at, relayedRequest{Method: http.MethodGet, Path: "/peers"}); err != nil {
 		return a, err
 	}
-	a, err := h.ask(ctx, at, command)
+	a, err := h.roundTrip(ctx, at, command)
 	if err != nil {
 		err = fmt.Errorf("%w; the command was sent, and may still take effect", err)
 	}
@@ -84,19 +85,19 @@ type noAdminError struct{ error }
 
 func (e noAdminError) Unwrap() error { return e.error }
 
-func (h *Handler) ask(ctx context.Context, at string, request relayedRequest) (a relayedAnswer, err error) {
+func (h *Handler) roundTrip(ctx context.Context, at string, request relayedRequest) (a relayedResponse, err error) {
 	question, invalid := json.Marshal(request)
-	m, err := h.find(ctx, at)
+	m, err := h.findMember(ctx, at)
 	if err = errors.Join(invalid, err); err != nil {
 		return a, err
 	}
-	patience := relayTime
+	timeout := relayTimeout
 	if !m.Reachable { // it may still answer this node
-		patience = reportTime
+		timeout = reportTimeout
 	}
 	sys := h.node.System()
 	to := actor.RefOf[[]byte](sys, pa.NewPID(at, actorName))
-	raw, err := actor.Ask[[]byte](ctx, to.With(question).Within(patience))
+	raw, err := actor.Ask[[]byte](ctx, to.With(question).Within(timeout))
 	switch {
 	case errors.Is(err, actor.ErrNoActor), errors.Is(err, actor.ErrNotExposed):
 		return a, noAdminError{refuse(http.StatusBadGateway, "%s has no admin service: its program does not start one, or is of an earlier release", at)}
@@ -113,12 +114,12 @@ func (h *Handler) ask(ctx context.Context, at string, request relayedRequest) (a
 	return a, nil
 }
 
-// receive starts the actor that answers other nodes.
-func (h *Handler) receive() error {
+// startRelayActor starts the actor that answers other nodes.
+func (h *Handler) startRelayActor() error {
 	_, err := actor.Spawn(h.node.System(), actorName, actor.Func(func(c *actor.Context[[]byte], raw []byte) error {
 		answer, from := c.Replier(), c.Proto().Sender().GetAddress()
 		actor.Go(c, func(ctx context.Context) ([]byte, error) {
-			return h.answerNode(ctx, from, raw)
+			return h.handleRelayed(ctx, from, raw)
 		}, func(text []byte, err error) []byte {
 			if err != nil {
 				answer.Fail(err)
@@ -135,7 +136,7 @@ func (h *Handler) receive() error {
 	return err
 }
 
-func (h *Handler) answerNode(ctx context.Context, from string, raw []byte) ([]byte, error) {
+func (h *Handler) handleRelayed(ctx context.Context, from string, raw []byte) ([]byte, error) {
 	var q relayedRequest
 	if err := json.Unmarshal(raw, &q); err != nil {
 		return nil, fmt.Errorf("admin: not a question: %w", err)
@@ -147,17 +148,17 @@ func (h *Handler) answerNode(ctx context.Context, from string, raw []byte) ([]by
 	r.Form, r.PostForm, r.RemoteAddr = q.Form, url.Values{}, from
 	r.Header.Set("Authorization", q.Token)
 	w := &recorder{header: http.Header{}, status: http.StatusOK}
-	h.relayed.ServeHTTP(w, r)
+	h.relayMux.ServeHTTP(w, r)
 	switch {
-	case w.body.Len() > maxAnswer:
-		w = refusing("the answer is too long to be passed on: ask that node itself, at its admin address")
+	case w.body.Len() > maxRelayedBytes:
+		w = badGateway("the answer is too long to be passed on: ask that node itself, at its admin address")
 	case !json.Valid(w.body.Bytes()): // said by the multiplexer
-		w = refusing("that node does not know this question: does it run another release?")
+		w = badGateway("that node does not know this question: does it run another release?")
 	}
-	return json.Marshal(relayedAnswer{w.status, w.body.Bytes()})
+	return json.Marshal(relayedResponse{w.status, w.body.Bytes()})
 }
 
-func refusing(why string) *recorder {
+func badGateway(why string) *recorder {
 	w := &recorder{header: http.Header{}}
 	respond(w, nil, refuse(http.StatusBadGateway, "%s", why))
 	return w

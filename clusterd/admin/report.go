@@ -71,7 +71,7 @@ func (h *Handler) ownReport() Report {
 	self := h.node.Self()
 	r := Report{
 		Address: self.Address, Kinds: kindsOf(h.node), Waiting: sharding.Stats(h.node).Waiting,
-		Moves: movesOf(h.node), DeadLetters: reasons(h.node.System().DeadLetters()), Traffic: trafficOf(h.node), Store: storeOf(h.node),
+		Moves: movesOf(h.node), DeadLetters: deadLettersByReason(h.node.System().DeadLetters()), Traffic: trafficOf(h.node), Store: storeOf(h.node),
 		Ring: ringOf(h.node),
 	}
 	if e, ok := h.node.OtherCluster(); ok {
@@ -125,8 +125,8 @@ func movesOf(n *clusterd.Node) (all []Move) {
 	return all
 }
 
-// reasons names the counts of dead letters as the errors of package actor do.
-func reasons(c actor.DeadLetterCounts) map[string]uint64 {
+// deadLettersByReason names the counts of dead letters as the errors of package actor do.
+func deadLettersByReason(c actor.DeadLetterCounts) map[string]uint64 {
 	return map[string]uint64{
 		"no_actor": c.NoActor, "stopped": c.Stopped, "mailbox_full": c.MailboxFull, "node_removed": c.NodeRemoved,
 		"message_type": c.MessageType, "not_portable": c.NotPortable, "no_asker": c.NoAsker, "not_exposed": c.NotExposed,

@@ -15,22 +15,22 @@ import (
 
 // How many members are asked at a time, and how long each may take.
 const (
-	askedAtOnce = 16
-	reportTime  = time.Second
+	maxParallelReports = 16
+	reportTimeout      = time.Second
 )
 
 // reports is the answer to GET /nodes: what each member says of itself, in the order of
 // addresses. A member that does not answer has that as the reason why it is not healthy. A node that is
 // no member tells of itself alone, and why it is none.
 func (h *Handler) reports(ctx context.Context) []Report {
-	ctx, cancel := context.WithTimeout(ctx, commandTime)
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	members := h.node.View().Members
 	if !slices.ContainsFunc(members, func(m clusterd.Member) bool { return m.Address == h.node.Self().Address }) {
 		return []Report{h.ownReport()}
 	}
 	all := make([]Report, len(members))
-	free := make(chan struct{}, askedAtOnce)
+	free := make(chan struct{}, maxParallelReports)
 	var asking sync.WaitGroup
 	for i, m := range members {
 		free <- struct{}{}
@@ -63,9 +63,9 @@ func (h *Handler) reportOf(ctx context.Context, m clusterd.Member) Report {
 
 // get asks another member a question, and decodes the answer.
 func (h *Handler) get(ctx context.Context, address, path string, answer any) error {
-	ctx, cancel := context.WithTimeout(ctx, reportTime)
+	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
-	a, err := h.ask(ctx, address, relayedRequest{Method: http.MethodGet, Path: path})
+	a, err := h.roundTrip(ctx, address, relayedRequest{Method: http.MethodGet, Path: path})
 	if err == nil && a.Status != http.StatusOK {
 		err = refuse(a.Status, "%s is busy", address)
 	}

@@ -16,11 +16,11 @@ import (
 
 // The limits of connections. Those of requests are with [Handler].
 const (
-	maxConns    = 256
-	headerTime  = 5 * time.Second
-	requestTime = 30 * time.Second
-	idleTime    = time.Minute
-	closeTime   = time.Second // that answers under way get when the node has ended
+	maxConns        = 256
+	headerTimeout   = 5 * time.Second
+	requestTimeout  = 30 * time.Second
+	idleTimeout     = time.Minute
+	shutdownTimeout = time.Second // that answers under way get when the node has ended
 )
 
 // Server serves HTTP until its node has ended.
@@ -44,7 +44,7 @@ func Serve(node *clusterd.Node, address string, cfg Config) (*Server, error) {
 }
 
 func serve(node *clusterd.Node, ln net.Listener, cfg Config) (*Server, error) {
-	if err := cfg.check(ln.Addr()); err != nil {
+	if err := cfg.checkListener(ln.Addr()); err != nil {
 		return nil, err
 	}
 	h, err := New(node, cfg)
@@ -52,8 +52,8 @@ func serve(node *clusterd.Node, ln net.Listener, cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{listener: ln, http: &http.Server{
-		Handler: h, ConnState: new(connections).changed,
-		ReadHeaderTimeout: headerTime, ReadTimeout: requestTime, WriteTimeout: requestTime, IdleTimeout: idleTime,
+		Handler: h, ConnState: new(connections).trackState,
+		ReadHeaderTimeout: headerTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout, IdleTimeout: idleTimeout,
 		MaxHeaderBytes: 16 << 10,
 		ErrorLog:       slog.NewLogLogger(h.log.Handler(), slog.LevelDebug), // of what strangers do to the listener
 	}}
@@ -67,7 +67,7 @@ func serve(node *clusterd.Node, ln net.Listener, cfg Config) (*Server, error) {
 	})
 	s.running.Go(func() {
 		<-node.Done()
-		s.shut()
+		s.shutdown()
 	})
 	return s, nil
 }
@@ -78,8 +78,8 @@ func (s *Server) Address() string { return s.listener.Addr().String() }
 // Wait waits until the server has ended, which it does soon after its node.
 func (s *Server) Wait() { s.running.Wait() }
 
-func (s *Server) shut() {
-	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
+func (s *Server) shutdown() {
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
 	if s.http.Shutdown(ctx) != nil {
 		_ = s.http.Close() // nobody is left who could use its error

@@ -174,7 +174,7 @@ func TestTokenBeyondLoopback(t *testing.T) {
 		{Config{Token: token, Plaintext: true}, "10.0.0.1", true},
 		{Config{Token: token, TLS: &tls.Config{}}, "10.0.0.1", true},
 	} {
-		if err := c.cfg.check(&net.TCPAddr{IP: net.ParseIP(c.ip)}); (err == nil) != c.want {
+		if err := c.cfg.checkListener(&net.TCPAddr{IP: net.ParseIP(c.ip)}); (err == nil) != c.want {
 			t.Errorf("%s with %+v: got %v", c.ip, c.cfg, err)
 		}
 	}

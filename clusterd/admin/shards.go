@@ -86,9 +86,9 @@ func shardsHost(nodes []Report) string {
 
 // clusterShards are the durable shards as this node knows them, or else as another one does.
 func (h *Handler) clusterShards(ctx context.Context, nodes []Report) []Shard {
-	var told Shards
-	if host := shardsHost(nodes); host != "" && storeOf(h.node) == nil && h.get(ctx, host, "/shards", &told) == nil {
-		return told.Shards
+	var reply Shards
+	if host := shardsHost(nodes); host != "" && storeOf(h.node) == nil && h.get(ctx, host, "/shards", &reply) == nil {
+		return reply.Shards
 	}
 	return durableShards(h.node)
 }
@@ -99,7 +99,7 @@ func durableShards(n *clusterd.Node) (all []Shard) {
 		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Primary: row.Primary, Replicas: append([]string{}, row.Replicas...), Epoch: row.Epoch}
 		if s.Primary != "" {
 			s.To = row.To                                              // without a primary it is only planned, and may never be
-			s.Missing = max(row.Voters-1-len(s.Replicas), row.Filling) // who is being filled replaces who is gone
+			s.Missing = max(row.Voters-1-len(s.Replicas), row.Filling) // a copy that is being filled replaces one that is gone
 		}
 		all = append(all, s)
 	}
@@ -146,8 +146,8 @@ func withoutPrimary(shards []Shard) (n int) {
 	return n
 }
 
-// missing counts the copies that are gone or are being filled.
-func missing(shards []Shard) (n int) {
+// missingCopies counts the copies that are gone or are being filled.
+func missingCopies(shards []Shard) (n int) {
 	for _, s := range shards {
 		n += s.Missing
 	}

@@ -28,31 +28,30 @@ func NotifySystemd(ctx context.Context, node *clusterd.Node) error {
 	}
 	go func() { // ends with the node
 		defer conn.Close()
-		every, watchdog := watchdogTime(os.Getenv("WATCHDOG_USEC"))
+		every, watchdog := watchdogInterval(os.Getenv("WATCHDOG_USEC"))
 		notify(ctx, node, every, watchdog, func(state string) { _, _ = conn.Write([]byte(state)) }) // systemd may be gone
 	}()
 	return nil
 }
 
-// noticeTime is how often a node is looked at.
-const noticeTime = time.Second
+// notifyEvery is how often the node's health is checked for systemd.
+const notifyEvery = time.Second
 
-// watchdogTime is half of the time after which systemd takes the process for dead; at most
-// noticeTime.
-func watchdogTime(usec string) (every time.Duration, on bool) {
+// watchdogInterval is half of the time after which systemd takes the process for dead; at most
+// notifyEvery.
+func watchdogInterval(usec string) (every time.Duration, on bool) {
 	n, err := strconv.ParseInt(usec, 10, 64)
 	if err != nil || n <= 0 {
-		return noticeTime, false
+		return notifyEvery, false
 	}
-	return max(min(time.Duration(n)*time.Microsecond/2, noticeTime), time.Millisecond), true
+	return max(min(time.Duration(n)*time.Microsecond/2, notifyEvery), time.Millisecond), true
 }
 
-// notify tells what becomes of a node until it has ended. While it hands over it needs no restart
-// either.
+// notify reports a node's state until it has stopped. The watchdog is also fed while the node leaves.
 func notify(ctx context.Context, node *clusterd.Node, every time.Duration, watchdog bool, say func(state string)) {
 	tick := time.NewTicker(every)
 	defer tick.Stop()
-	ready, told := false, ""
+	ready, lastStatus := false, ""
 	for stop := ctx.Done(); ; {
 		if watchdog && alive(node) {
 			say("WATCHDOG=1")
@@ -62,8 +61,8 @@ func notify(ctx context.Context, node *clusterd.Node, every time.Duration, watch
 			ready = true
 			say("READY=1")
 		}
-		if status := cmp.Or(strings.ReplaceAll(reason(why), "\n", "; "), "up"); stop != nil && status != told {
-			told = status
+		if status := cmp.Or(strings.ReplaceAll(reason(why), "\n", "; "), "up"); stop != nil && status != lastStatus {
+			lastStatus = status
 			say("STATUS=" + status)
 		}
 		select {
@@ -81,7 +80,7 @@ func notify(ctx context.Context, node *clusterd.Node, every time.Duration, watch
 }
 
 func alive(node *clusterd.Node) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), probeTime)
+	ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
 	defer cancel()
 	return node.Alive(ctx) == nil
 }

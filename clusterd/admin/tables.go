@@ -21,16 +21,16 @@ func (h *Handler) tables(*http.Request) (any, error) {
 	return append([]Table{}, largest(list)...), nil
 }
 
-// largest has one table stand for those that there is no room for. The list is sorted by size.
+// largest folds the tables beyond maxListed into one row. The list is sorted by size.
 func largest(list []Table) []Table {
-	if len(list) <= maxNamed {
+	if len(list) <= maxListed {
 		return list
 	}
-	rest := Table{Sort: "others", Name: fmt.Sprintf("%d smaller ones", len(list)-maxNamed)}
-	for _, t := range list[maxNamed:] {
+	rest := Table{Sort: "others", Name: fmt.Sprintf("%d smaller ones", len(list)-maxListed)}
+	for _, t := range list[maxListed:] {
 		rest.Keys, rest.Bytes = rest.Keys+t.Keys, rest.Bytes+t.Bytes
 	}
-	return append(list[:maxNamed], rest)
+	return append(list[:maxListed], rest)
 }
 
 // Ring is a node's part of the ring.

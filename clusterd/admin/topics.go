@@ -6,8 +6,8 @@ import (
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
-// maxNamed is how many topics or tables are named: they may be as many as a program has users.
-const maxNamed = 1000
+// maxListed is how many topics or tables are named: they may be as many as a program has users.
+const maxListed = 1000
 
 // Topics is the answer to GET /topics: what one node, and soon each, knows of all.
 type Topics struct {
@@ -24,6 +24,6 @@ func (h *Handler) topics(*http.Request) (any, error) {
 	if err != nil {
 		return nil, refuse(http.StatusNotFound, "this program has no topics: it has no pubsub.Host")
 	}
-	list, err := pubsub.Largest(h.node, maxNamed)
+	list, err := pubsub.Largest(h.node, maxListed)
 	return Topics{s.Topics, s.Subscriptions, list}, err
 }

@@ -48,14 +48,14 @@ const yieldRemedy = "to make them one, say yield to the one that is to end; to k
 
 // remedies are what helps a node that is not let in, where the reason does not say it itself.
 func remedies(reason string) (all []string) {
-	for _, c := range []struct{ sign, cure string }{
+	for _, c := range []struct{ sign, remedy string }{
 		{"settings differ", "make them equal, and start this node again"},
 		{"only the first seed forms one", "start the first seed, the one at the head of the list; if it is gone for good, start all nodes with a list that begins with another one"},
 		{"is still a member at this address", "wait: the process that ran there before is being removed"},
 		{"has not answered", "start that node, or take it off the list of seeds if it is gone for good. If it runs, see whether another process has the address that this one advertises: that one gets the answers"},
 	} {
 		if strings.Contains(reason, c.sign) {
-			all = append(all, c.cure)
+			all = append(all, c.remedy)
 		}
 	}
 	return all
@@ -79,7 +79,7 @@ func explain(s clusterd.Snapshot, address string) (w Why, m clusterd.Member) {
 		}
 	}
 	if m.Address == "" {
-		say("no member has this address; %s", among(s.Members))
+		say("no member has this address; %s", describeMembers(s.Members))
 		say("if a process runs there, ask it by its own admin address: it knows who refuses it, or for whom it waits")
 		return w, m
 	}
