@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
-// formLargeCluster forms a cluster of n nodes, three of them seeds, and tells when it was calm.
+// largeCluster forms a cluster of n nodes, three of them seeds, and tells when it was calm.
 func largeCluster(tb testing.TB, cfg Config, n int) *Sim {
 	tb.Helper()
 	cfg.Seeds = []int{1, 2, 3}

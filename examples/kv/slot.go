@@ -20,7 +20,7 @@ import (
 // kindName is under which kind the slots of this server are entities.
 const kindName = "slot"
 
-// slotID are the ids of the entities: that of slot s hashes to slot s, so that
+// slotIDs are the ids of the entities: that of slot s hashes to slot s, so that
 // CLUSTER SLOTS and the homes of entities are one and the same thing. It is a
 // tag in braces that was found by trying, and the number for people.
 func slotIDs() []string {
