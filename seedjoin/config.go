@@ -97,7 +97,7 @@ func (c Config) validate() error {
 	fault(c.Self.UID == 0, "Self has no UID")
 	fault(c.Name == "", "Name is empty")
 	fault(c.Rand == nil, "Rand is missing")
-	fault(len(c.Seeds) == 0 && !c.FoundAlone && c.Expect == 0, "Seeds is empty, and neither FoundAlone nor Expect is set: this node could neither join nor found")
+	fault(len(c.Seeds) == 0 && !c.FoundAlone && c.Expect == 0, "Seeds is empty, and neither FoundAlone nor Expect is set: this node could neither join nor form a cluster")
 	fault(c.Expect < 0 || c.Expect > MaxSeeds, "Expect is %d, want at most %d", c.Expect, MaxSeeds)
 	fault(c.Expect > 0 && !c.Symmetric, "Expect is set without Symmetric: a list that changes has no head")
 	fault(len(c.Contacts) > maxLearnedContacts, "%d Contacts, at most %d are allowed", len(c.Contacts), maxLearnedContacts)

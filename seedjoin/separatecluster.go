@@ -29,7 +29,7 @@ import (
 // alone, whatever the IDs, once it has been without for T_found: not at once,
 // since a blip that costs everybody the lease passes.
 //
-// Two branches of one cluster exist because an operator's recovery made the
+// Two branches of one cluster exist because a recovery made the
 // second; which of them is right, only an operator knows, unless one of them
 // has no lease.
 

@@ -116,7 +116,7 @@ type rule struct {
 }
 
 // withoutOne lists the rules of the protocol, each with a scenario that goes wrong when only
-// that rule is taken out. A number is that of the scenario in protocol.md.
+// that rule is taken out.
 var withoutOne = []rule{
 	{"21: a write that is older than what copies know is stamped again", rules{restamp: true}, 3, time.Hour, func(s *stage) {
 		s.a.skew = time.Hour
