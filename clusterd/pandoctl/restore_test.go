@@ -76,7 +76,7 @@ func TestRestoreRingAndReplicatedData(t *testing.T) {
 		c.ends("restore x r1", 1, "256 ranges are in none of the copies")
 		c.ends("restore x r1 r2 -dry-run", 0, "would do: restore the ring into x\n")
 		c.ends("restore x r1 -accept-loss", 0, "the keys of 256 ranges are in none")
-		c.ends("restore new/rows1,new/rows2 r1 r2", 0, "with each\n")
+		c.ends("restore new/rows1,new/rows2 r1 r2", 0, "with each; a copy of a restored folder is refused\n")
 		c.ends("restore new/schema1 s", 0, "with it\n")
 	})
 	database(t, "new", func(c *terminal) {
