@@ -28,6 +28,10 @@ func TestWorkThatAlwaysFails(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			most := int64(30)
+			if name == "timer and send" {
+				most = 40 // a timer each second, and a send each half
+			}
 			var tries atomic.Int64
 			job := script{
 				started: func(c *durable.Context, _ *int64) error { return begin(c) },
@@ -41,8 +45,8 @@ func TestWorkThatAlwaysFails(t *testing.T) {
 			job.Always = []string{"j"}
 			durabletest.Run(t, func(k *durabletest.Kit) {
 				k.Advance(10 * time.Second)
-				if got := tries.Load(); got < 10 || got > 40 {
-					k.Errorf("got %d tries in 10 s, want 10 to 40", got)
+				if got := tries.Load(); got < 10 || got > most {
+					k.Errorf("got %d tries in 10 s, want 10 to %d", got, most)
 				}
 			}, job)
 		})
