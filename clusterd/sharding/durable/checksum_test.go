@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -29,7 +28,7 @@ func TestChangedOnDisk(t *testing.T) {
 	}
 	l := layout{map[uint32]snapshotID{3: {5, received}}}
 	ops := l.ops(nil, groups.Write{Shard: 3, Group: 77, Entries: []groups.Entry{{Index: 6, Term: 1, Data: command(1, 2, "a", "2")}}})
-	if err := m.Apply(append(ops, store.Put(keyIdentity, storeformat.Marshal(keyIdentity, &durablepb.Charter{Id: 9, Nodes: []uint64{7, 8}}))), true); err != nil {
+	if err := m.Apply(append(ops, store.Put(keyIdentity, storeformat.Marshal(keyIdentity, &storeIdentity{Id: 9, Nodes: []uint64{7, 8}}))), true); err != nil {
 		t.Fatal(err)
 	}
 	all := func() (string, error) {
@@ -70,7 +69,7 @@ func TestChangedOnDisk(t *testing.T) {
 // A node that cannot start for a changed record says what helps.
 func TestDamageSaysWhatHelps(t *testing.T) {
 	var m store.Memory
-	record := storeformat.Marshal(keyIdentity, &durablepb.Charter{Id: 9})
+	record := storeformat.Marshal(keyIdentity, &storeIdentity{Id: 9})
 	record[len(record)-1] ^= 1
 	if err := m.Apply([]store.Op{store.Put(keyIdentity, record)}, true); err != nil {
 		t.Fatal(err)

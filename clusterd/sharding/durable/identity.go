@@ -16,8 +16,8 @@ import (
 
 // A store is all data of a cluster. It gets its identity once: an id drawn at
 // random, and the first nodes, from which the first replicas of each shard follow.
-// The wire and the disk call that record a Charter. A second store must never be
-// formed over data that the first has acknowledged, so the nodes agree in two steps:
+// A second store must never be formed over data that the first has acknowledged,
+// so the nodes agree in two steps:
 //
 //	held   The coordinator of a view asks all hosts. If none has an identity it
 //	       draws one. Each host writes it to its disk and says so.
@@ -33,21 +33,24 @@ import (
 // configuration is there, and not before. A node whose store has another identity
 // than the rest takes no part, and says so.
 
+// storeIdentity is that record. The released schema fixes the name of its message.
+type storeIdentity = durablepb.Charter
+
 // bootstrap is this node's part in agreeing on the store's identity.
 type bootstrap struct {
-	identity    *durablepb.Charter // on the disk; nil = none
+	identity    *storeIdentity // on the disk; nil = none
 	writing     bool
-	givenUp     bool                               // there was one when the node yielded
-	answers     map[member.Node]*durablepb.Charter // of this view's hosts; a nil one = none
-	settled     bool                               // all hosts have the open identity
-	tooFewHosts bool                               // there are too few hosts for a new store
-	warnAt      time.Time                          // when to log that next
+	givenUp     bool                           // there was one when the node yielded
+	answers     map[member.Node]*storeIdentity // of this view's hosts; a nil one = none
+	settled     bool                           // all hosts have the open identity
+	tooFewHosts bool                           // there are too few hosts for a new store
+	warnAt      time.Time                      // when to log that next
 
 	keepsData func(service, id string) error // tells the node of the store
 }
 
 // reset starts again in a new view.
-func (f *bootstrap) reset() { f.answers, f.settled = map[member.Node]*durablepb.Charter{}, false }
+func (f *bootstrap) reset() { f.answers, f.settled = map[member.Node]*storeIdentity{}, false }
 
 // bootstrapStep takes the next step towards a common identity. It runs periodically.
 func (sh *shell) bootstrapStep(now time.Time) {
@@ -113,9 +116,9 @@ func (sh *shell) awaitHosts(now time.Time) {
 
 // openIdentity is the open identity that most hosts have, the one with the lowest id of
 // several; nil if none is known.
-func (f *bootstrap) openIdentity() *durablepb.Charter {
+func (f *bootstrap) openIdentity() *storeIdentity {
 	count := map[uint64]int{}
-	var best *durablepb.Charter
+	var best *storeIdentity
 	for _, ch := range f.answers { // order: only counted
 		if ch.GetOpen() {
 			count[ch.GetId()]++
@@ -133,7 +136,7 @@ func (f *bootstrap) openIdentity() *durablepb.Charter {
 }
 
 // spreadOpenIdentity sends the open identity to the hosts that lack it.
-func (sh *shell) spreadOpenIdentity(now time.Time, open *durablepb.Charter) {
+func (sh *shell) spreadOpenIdentity(now time.Time, open *storeIdentity) {
 	f := &sh.bootstrap
 	f.settled = true
 	for _, h := range sh.membership.hosts {
@@ -152,7 +155,7 @@ func (sh *shell) spreadOpenIdentity(now time.Time, open *durablepb.Charter) {
 // agreeIdentity draws an identity, or goes on with one that is held.
 func (sh *shell) agreeIdentity(now time.Time) {
 	f := &sh.bootstrap
-	var best *durablepb.Charter
+	var best *storeIdentity
 	for _, ch := range f.answers { // order: the newest is the same in any
 		if ch != nil && (best == nil || ch.GetView() > best.GetView() || ch.GetView() == best.GetView() && ch.GetId() > best.GetId()) {
 			best = ch
@@ -184,12 +187,12 @@ func (sh *shell) agreeIdentity(now time.Time) {
 }
 
 // newIdentity makes an identity, if there are hosts enough.
-func (sh *shell) newIdentity() *durablepb.Charter {
+func (sh *shell) newIdentity() *storeIdentity {
 	cfg := sh.svc.cfg
 	if len(sh.membership.hosts) < cfg.Expect {
 		return nil
 	}
-	ch := &durablepb.Charter{Id: randomID(), View: sh.membership.view, Shards: uint32(cfg.Shards), Replicas: uint32(cfg.Replicas)}
+	ch := &storeIdentity{Id: randomID(), View: sh.membership.view, Shards: uint32(cfg.Shards), Replicas: uint32(cfg.Replicas)}
 	for _, h := range sh.membership.hosts {
 		ch.Nodes = append(ch.Nodes, h.id)
 	}
@@ -211,7 +214,7 @@ func (sh *shell) handleIdentityReply(from member.Node, view uint64, answer *dura
 }
 
 // acceptIdentity takes an identity to hold, or the one that is in force.
-func (sh *shell) acceptIdentity(now time.Time, from member.Node, ch *durablepb.Charter) {
+func (sh *shell) acceptIdentity(now time.Time, from member.Node, ch *storeIdentity) {
 	f := &sh.bootstrap
 	have := f.identity
 	same := have.GetId() == ch.GetId()
@@ -329,7 +332,7 @@ func (sh *shell) startShards(now time.Time) {
 // firstMembers are the first replicas of a shard, the first primary first: a run of
 // the identity's nodes that begins one further with each shard, so that both are
 // spread evenly. It must never change, since nodes that start later compute it too.
-func firstMembers(ch *durablepb.Charter, shard int) []uint64 {
+func firstMembers(ch *storeIdentity, shard int) []uint64 {
 	n := len(ch.GetNodes())
 	list := make([]uint64, 0, ch.GetReplicas())
 	for k := range min(n, int(ch.GetReplicas())) {
@@ -339,7 +342,7 @@ func firstMembers(ch *durablepb.Charter, shard int) []uint64 {
 }
 
 // groupID identifies a shard's group. It is a short form of the store's id.
-func groupID(ch *durablepb.Charter) uint64 {
+func groupID(ch *storeIdentity) uint64 {
 	const bits = 1<<40 - 1
 	return ch.GetId()&bits | 1
 }

@@ -53,11 +53,11 @@ func TestForeignBeforeTheFirstView(t *testing.T) {
 // late. This host has told the present one that it holds another, which may be in force.
 func TestLateIdentityIsNotHeld(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
-	sh.membership.view, sh.bootstrap.identity = 5, &durablepb.Charter{Id: 1, Shards: 1, View: 5}
+	sh.membership.view, sh.bootstrap.identity = 5, &storeIdentity{Id: 1, Shards: 1, View: 5}
 	for view, want := range map[uint64]bool{4: false, 5: true} { // order: each is for itself
 		sh.bootstrap.writing = false
 		sh.handleControl(sh.base, controlPacket{member.Node{Address: "b:1"}, marshal(&durablepb.Packet{
-			View: view, Body: &durablepb.Packet_Charter{Charter: &durablepb.Charter{Id: 2, Shards: 1, View: view}},
+			View: view, Body: &durablepb.Packet_Charter{Charter: &storeIdentity{Id: 2, Shards: 1, View: view}},
 		})})
 		if got := sh.bootstrap.writing; got != want {
 			t.Errorf("an identity of view %d in view 5 is written: %v, want %v", view, got, want)
@@ -76,7 +76,7 @@ func (p *posting) Post(member.Node, string, []byte) { p.packets++ }
 // TestHeldIdentityIsGivenUp: an identity that this host holds, or is writing, when it yields may be
 // in force on other nodes. The coordinator of the other cluster does not hear of it, or it would go on with it.
 func TestHeldIdentityIsGivenUp(t *testing.T) {
-	held := &durablepb.Charter{Id: 1, Shards: 1}
+	held := &storeIdentity{Id: 1, Shards: 1}
 	for _, tt := range []struct {
 		name   string
 		before bootstrap

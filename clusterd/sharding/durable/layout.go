@@ -195,7 +195,7 @@ func marshal(m proto.Message) []byte {
 // loaded is what a store holds at the start.
 type loaded struct {
 	node     uint64 // 0 = none yet
-	identity *durablepb.Charter
+	identity *storeIdentity
 	stored   []groups.Stored
 	layout   layout
 }
@@ -237,7 +237,7 @@ func (l *loaded) read(k, v []byte, of func([]byte) (*groups.Stored, error)) erro
 	case string(k) == string(keyProtocol):
 		return nil
 	case string(k) == string(keyIdentity):
-		l.identity = new(durablepb.Charter)
+		l.identity = new(storeIdentity)
 		return storeformat.Unmarshal(k, v, l.identity)
 	}
 	s, err := of(k)

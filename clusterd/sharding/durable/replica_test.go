@@ -149,7 +149,7 @@ func FuzzStored(f *testing.F) {
 	r := newReplica(0, slots.Count)
 	_, _, _, _ = r.apply(command(1, 1, "a", "b"))
 	f.Add(marshal(r.freeze().message()), []byte("h\x00\x00\x00\x01"), []byte{8, 1})
-	f.Add(marshal(&durablepb.Charter{Id: 1}), []byte("mcharter"), marshal(&durablepb.Charter{Id: 1}))
+	f.Add(marshal(&storeIdentity{Id: 1}), []byte("mcharter"), marshal(&storeIdentity{Id: 1}))
 	f.Fuzz(func(t *testing.T, data, key, value []byte) {
 		a, b := newReplica(0, slots.Count), newReplica(64, 64)
 		_, _, _, _ = a.apply(data)

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -55,7 +54,7 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 			return fmt.Errorf("store %d: %w", i+1, err)
 		}
 	}
-	ch := &durablepb.Charter{Id: randomID(), View: 1, Shards: old.GetShards(), Replicas: uint32(min(len(into), 3)), Open: true}
+	ch := &storeIdentity{Id: randomID(), View: 1, Shards: old.GetShards(), Replicas: uint32(min(len(into), 3)), Open: true}
 	for range into {
 		ch.Nodes = append(ch.Nodes, randomID())
 	}
@@ -110,11 +109,11 @@ func Uncertain(copies []store.Store) (shards int, err error) {
 
 // identityOf returns what all copies are founded on. That of a node which has got no shards
 // yet has nothing to add, and does not spoil the others.
-func identityOf(copies []store.Store) (*durablepb.Charter, error) {
-	var first *durablepb.Charter
+func identityOf(copies []store.Store) (*storeIdentity, error) {
+	var first *storeIdentity
 	var firstName string
 	for i, s := range copies {
-		ch, name := new(durablepb.Charter), storeformat.CopyName(copies, i)
+		ch, name := new(storeIdentity), storeformat.CopyName(copies, i)
 		err := s.Range(keyIdentity, append(bytes.Clone(keyIdentity), 0), func(k, v []byte) error { return storeformat.Unmarshal(k, v, ch) })
 		switch err := errors.Join(err, storeformat.Durable.Check(s)); {
 		case err != nil:
@@ -140,7 +139,7 @@ func wantEmpty(s store.Store, from, to []byte) error {
 }
 
 // restoreShard writes the newest copy of a shard into the stores of its first replicas.
-func restoreShard(ch *durablepb.Charter, shard int, into, copies []store.Store) error {
+func restoreShard(ch *storeIdentity, shard int, into, copies []store.Store) error {
 	best, err := newestOf(copies, uint32(shard))
 	if err != nil {
 		return err

@@ -8,7 +8,6 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -26,7 +25,7 @@ func TestCheckFindsWhatRestoreRefuses(t *testing.T) {
 	for name, stored := range map[string][]byte{"whole": state, "flipped": flipped, "cut": state[:len(state)-1], "missing": nil} {
 		t.Run(name, func(t *testing.T) {
 			s := new(store.Memory)
-			identity := storeformat.Marshal(keyIdentity, &durablepb.Charter{Id: 1, Shards: 1, Open: true})
+			identity := storeformat.Marshal(keyIdentity, &storeIdentity{Id: 1, Shards: 1, Open: true})
 			if err := errors.Join(
 				writeShard(s, 0, 1, groups.SnapshotMeta{Index: 5, Term: 1, Voters: []uint64{1}, Size: uint64(len(state))}, stored),
 				writeNow(s, store.Put(keyNode, nodeID(1)), store.Put(keyIdentity, identity)),
@@ -58,7 +57,7 @@ func TestUncertainBesideAnOpenChange(t *testing.T) {
 					Group: 1, Install: &groups.SnapshotMeta{Index: 1, Term: 1, Voters: []uint64{1, 2, 3}},
 					Hard: true, Term: 2, Commit: c.commit, Entries: []groups.Entry{{Index: 2, Term: 2, Kind: groups.Change, Data: remove}},
 				})
-				identity := storeformat.Marshal(keyIdentity, &durablepb.Charter{Id: 1, Shards: 1, Open: true})
+				identity := storeformat.Marshal(keyIdentity, &storeIdentity{Id: 1, Shards: 1, Open: true})
 				if err := s.Apply(append(ops, store.Put(keyNode, nodeID(id+1)), store.Put(keyIdentity, identity)), true); err != nil {
 					t.Fatal(err)
 				}

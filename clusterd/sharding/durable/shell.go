@@ -382,7 +382,7 @@ func (sh *shell) span() int { return slots.Count / sh.svc.cfg.Shards }
 func (sh *shell) firstSlot(shard int) uint16 { return uint16(shard * sh.span()) }
 
 // openMachine starts the groups of what is stored.
-func (sh *shell) openMachine(now time.Time, ch *durablepb.Charter) error {
+func (sh *shell) openMachine(now time.Time, ch *storeIdentity) error {
 	t := sh.svc.timing
 	_, volatile := sh.svc.cfg.Store.(store.Volatile)
 	m, err := groups.New(groups.Config{

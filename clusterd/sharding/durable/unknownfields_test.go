@@ -18,10 +18,10 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 	still := func() *shell {
 		sh := newStillShell(t, new(store.Memory))
 		sh.membership = membership{hosts: []host{b}, byID: map[uint64]host{7: b}, foreign: map[member.Node]bool{}}
-		sh.bootstrap.answers = map[member.Node]*durablepb.Charter{}
+		sh.bootstrap.answers = map[member.Node]*storeIdentity{}
 		return sh
 	}
-	identity := &durablepb.Charter{Id: 2, Shards: 1}
+	identity := &storeIdentity{Id: 2, Shards: 1}
 	for _, c := range []struct {
 		name   string
 		packet *durablepb.Packet
