@@ -22,8 +22,8 @@ func (s Snapshot) ByAge() []Member {
 	return list
 }
 
-// Oldest returns the oldest Up or Leaving member with a role, reachable or not;
-// "" = with any. It reports false if there is none.
+// Oldest returns the oldest Up or Leaving member that has a role, reachable or not. The role ""
+// matches all members. It reports false if there is none.
 func (s Snapshot) Oldest(role string) (oldest Member, ok bool) {
 	for _, m := range s.Members {
 		if m.Status.Hosts() && m.Info.Has(role) && (!ok || m.Older(oldest)) {

@@ -24,19 +24,17 @@ type Config struct {
 	Timing Timing      // zero = Lan
 	Rand   *rand.Rand  // all random choices; owned by the engine from then on
 
-	// MinMembers is how many members must have arrived before joiners become
-	// Up and placement starts; 0 = 1. The first member is Up at once all the same,
-	// for somebody must decide. Should be the same on all nodes: that of the
-	// leader counts.
+	// MinMembers is how many members must have arrived before joiners become Up and placement
+	// starts; 0 = 1. The first member is Up at once, because a view needs a voter. The leader's
+	// value counts, so it should be the same on all nodes.
 	MinMembers int
-	// MinByRole is as MinMembers for the members that have a role; roles that
-	// are not listed have no minimum.
+	// MinByRole is MinMembers for each role. A role that is not listed has no minimum.
 	MinByRole map[string]int
 	// Downing tells which voters of a view decide the next one and so which side of a partition
 	// survives; nil = downing.KeepMajority. Must be the same on all nodes.
 	Downing downing.Strategy
-	// FinalizeUpgrades has a leader finalize each version of the protocol that all members
-	// speak, as [Finalize] does, and a new cluster begin with that of this node.
+	// FinalizeUpgrades makes a leader [Finalize] each protocol version that all members speak. A
+	// new cluster then starts with this node's version finalized.
 	FinalizeUpgrades bool
 	// Gossip is how news is spread; zero = gossip.ByDelegate. Should be the same
 	// on all nodes.
@@ -47,13 +45,12 @@ type Config struct {
 	// Detector creates the failure detector for one observed node, whose answers are expected from
 	// now on; nil = phi.New with the values of Timing.
 	Detector func(now time.Duration) Detector
-	// Fanout is k: to how many peers a node passes news on in one step, and how
-	// many branches the tree has that broadcasts travel; 0 = gossip.DefaultFanout.
+	// Fanout is k, the number of peers that a node forwards news to in one step. It is also the
+	// branching factor of the broadcast tree; 0 = gossip.DefaultFanout.
 	Fanout int
-	// MaxMessage is about how many bytes a message may have: facts and views are
-	// divided by it. The difference between two views that a broadcast carries may have
-	// four times as many where it lets members in, and is not divided where it
-	// removes more than that: some 70 bytes for each. 0 = 64 KiB, at least 1 KiB.
+	// MaxMessage is the approximate size in bytes at which facts and views are split; 0 = 64 KiB,
+	// at least 1 KiB. A broadcast that admits members may be four times as large. One that removes
+	// members is never split, and takes some 70 bytes for each.
 	MaxMessage int
 
 	minimums proposal.Minimums // MinMembers and MinByRole, the latter sorted by role

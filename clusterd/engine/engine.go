@@ -154,10 +154,10 @@ func (e *Engine) reconcile() {
 	e.updateHosting()
 }
 
-// Ready is what there is to do for the caller of an engine.
+// Ready is the output of an engine, which its caller must act on.
 type Ready struct {
-	// Lease is that of what is hosted here. Whoever hosts must see it before the
-	// first of Messages is sent: these may tell others that it is given up.
+	// Lease guards the work that is hosted here. Publish it before sending Messages, which may tell
+	// other nodes that it was released.
 	Lease    Lease
 	Messages []*Message // to send, in order
 	Claims   []Claim    // to carry out, in order, after Lease was seen
@@ -165,8 +165,7 @@ type Ready struct {
 	Wake     time.Time  // when Tick is due; zero = not before the next input
 }
 
-// Ready hands over what there is to do, and forgets it. Call it after each
-// input or batch of inputs.
+// Ready returns the pending output and clears it. Call it after each input or batch of inputs.
 func (e *Engine) Ready() Ready {
 	e.publish()
 	e.wakeAt = e.nextWake()

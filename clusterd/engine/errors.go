@@ -29,8 +29,7 @@ var (
 	// ErrStranger: facts from a node that is neither in a view nor joining
 	// here; they are not merged.
 	ErrStranger = errors.New("engine: facts from a stranger")
-	// ErrNotAccepting: this node may accept nobody now: it is no voter, is
-	// leaving, or reaches no quorum.
+	// ErrNotAccepting: this node cannot accept joiners, because it holds no lease or is leaving.
 	ErrNotAccepting = errors.New("engine: not accepting joiners")
 	// ErrAddressInUse: another incarnation at the address has not been removed.
 	ErrAddressInUse = errors.New("engine: address in use by a member")

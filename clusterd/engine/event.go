@@ -6,11 +6,10 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Event is one change, in the order in which it happened here: a [Snapshot]
-// (the first that a subscriber gets; engines themselves never emit one),
-// [MemberChanged], [InfoChanged], [ReachabilityChanged], [LeaderChanged],
-// [RoleLeaderChanged], [ClusterShutdown], [LeaseLost], [LeaseBack],
-// [ViewActive] or [SelfRemoved].
+// Event is one change, in local order. It is a [MemberChanged], [InfoChanged],
+// [ReachabilityChanged], [LeaderChanged], [RoleLeaderChanged], [ClusterShutdown], [LeaseLost],
+// [LeaseBack], [ViewActive], [IslandDetected] or [SelfRemoved]. A subscriber first gets a
+// [Snapshot], which the engine itself never emits.
 type Event interface {
 	String() string
 	event()
@@ -38,22 +37,21 @@ type RoleLeaderChanged struct {
 	Leader string // address; "" = no reachable member has the role
 }
 
-// ClusterShutdown tells that the whole cluster is shutting down. Whoever gets
-// it stops what runs here without handing it over, and leaves: [Leave], then
-// [Drained]. Nothing is taken over from those that are gone before.
+// ClusterShutdown reports that the whole cluster is shutting down. The receiver stops its work
+// without a hand-off and leaves: [Leave], then [Drained]. No node takes over the work of members
+// that stop earlier.
 type ClusterShutdown struct{}
 
-// LeaseLost tells that this node may begin nothing that must run once, until
-// LeaseBack: it hears no quorum. What it hosts pauses.
+// LeaseLost reports that this node hears no quorum. Until LeaseBack its hosted work pauses, and it
+// must not start work that may run only once.
 type LeaseLost struct{}
 
 // LeaseBack tells that this node holds a lease, for the first time or again.
 // It is renewed without further events: ask [Engine.Lease].
 type LeaseBack struct{ Lease Lease }
 
-// ViewActive tells that a new view is active: placement follows it. Each
-// active view known here is told once, in order; intermediate ones may be
-// skipped. Until [Config.MinMembers] has been met none is told.
+// ViewActive reports that a new view is active, so placement follows it. Views are reported once
+// and in order, but a node may skip some. None is reported until [Config.MinMembers] is met.
 type ViewActive struct {
 	Number    uint64
 	Leader    string   // who led it
@@ -65,18 +63,17 @@ type ViewActive struct {
 
 // SelfRemoved tells that this incarnation is no longer a member. It is the
 // last event of an engine.
-type SelfRemoved struct{ Cause string } // left, overdue, unreachable, down, replaced, cluster lost
+type SelfRemoved struct{ Cause string } // such as left, overdue, unreachable, down, replaced, cluster lost
 
-// IslandDetected tells that another cluster of the same name lives, or another
-// branch of this one. It repeats every few seconds while there are signs of it.
-// Engines never emit it: it comes from whoever joins the engine with a join
-// machine.
+// IslandDetected reports a separate cluster of the same name, or another branch of this one. It
+// repeats every few seconds while that cluster is seen. The join machine detects it; the engine
+// itself never emits it.
 type IslandDetected struct {
 	By    string          // address of a member of it
 	Other member.Identity // the other cluster
 	Size  int             // how many members it has
 	Own   int             // how many members this one has
-	Plan  string          // what will come of it, for the operator
+	Plan  string          // what happens next, for the operator
 }
 
 // String returns the event as one line.

@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// Claim is what an engine wants done with the lease outside the cluster: see
-// [downing.Leased]. The answer is [Granted] or [Denied].
+// Claim is a request to acquire, renew or release the external lease: see [downing.Leased]. The
+// answer is [Granted] or [Denied].
 type Claim = externallease.Claim
 
 // maintainExternalLease acquires, renews or releases the external lease. It belongs with the leader

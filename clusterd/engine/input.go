@@ -12,8 +12,8 @@ type Input interface{ input() }
 // decided and active.
 type Found struct{ ID member.ClusterID }
 
-// Expect tells from whom a Welcome is expected. Any other Welcome is refused.
-// UID 0 accepts whoever is at the address; a later Expect replaces an earlier.
+// Expect names the only node whose Welcome is accepted. UID 0 matches any incarnation at the
+// address. A later Expect replaces an earlier one.
 type Expect struct{ From member.Node }
 
 // Admit accepts a node as Joining and welcomes it. The same node again is
@@ -31,37 +31,36 @@ type Replace struct{ Old member.Node }
 // way, even if all the members that it knew are gone.
 type Hail struct{ Node member.Node }
 
-// Abandon tells that the cluster is lost: too many of its members are gone for
-// anything to be decided ever again. This incarnation ends.
+// Abandon ends this incarnation because its cluster is lost: too many members are gone to decide
+// another view.
 type Abandon struct{}
 
-// Describe changes this node's Info: an application version that is known late, another kind that
-// it hosts. Before the join it replaces [Config.Info].
+// Describe changes this node's Info, such as its application version or the kinds that it hosts.
+// Before the join it replaces [Config.Info].
 type Describe struct{ Info member.Info }
 
-// Leave tells that this node wants to leave.
+// Leave starts this node's graceful leave.
 type Leave struct{}
 
-// Drained tells that this node, which is leaving, has handed over everything.
+// Drained reports that this leaving node has finished its hand-off.
 type Drained struct{}
 
-// Down tells that an operator wants the member at an address down.
+// Down is an operator's request to remove the member at an address.
 type Down struct{ Address string }
 
-// Shutdown tells that an operator wants the whole cluster to stop. A view says
-// so to all; from then on nobody is let in and nothing is taken over. Each node
-// stops what it hosts without handing over, then leaves: see [ClusterShutdown].
+// Shutdown is an operator's request to stop the whole cluster. Once a view announces it, no joiner
+// is admitted and no work is taken over. Each node stops its work without a hand-off, then leaves:
+// see [ClusterShutdown].
 type Shutdown struct{}
 
-// Finalize tells that an operator ends an upgrade: the newest version of the
-// protocol that this node speaks is to be finalized, which a view does. From then
-// on nobody is let in who speaks only older versions. Until then members may go back
-// to the release before.
+// Finalize is an operator's request to end an upgrade. A view then finalizes the newest protocol
+// version that this node speaks, and older nodes can no longer join. Until then members may roll
+// back to the previous release.
 type Finalize struct{}
 
-// Recover tells that an operator asserts that the members that this node cannot reach are gone for
-// good, though they were a majority. This node and the voters that it hears go on under a new
-// branch of the cluster's identity; if one of the others comes back, it belongs to another cluster.
+// Recover is an operator's assertion that the unreachable members are gone for good, though they
+// were a majority. This node and the members that it hears continue under a new branch of the
+// cluster's identity. Any other member that comes back belongs to a separate cluster.
 type Recover struct{}
 
 // Succeed tells that the new processes at the addresses of [Standing.Replaced] agree that this node
@@ -75,7 +74,7 @@ type Granted struct {
 	Note   string // what the last holder stored; of an acquisition only
 }
 
-// Denied answers a [Claim] that was not carried out, or of which nobody knows.
+// Denied answers a [Claim] that failed, or whose outcome is unknown.
 type Denied struct {
 	Stamp int64 // of the claim
 	Lost  bool  // of a renewal: somebody else holds the lease now

@@ -7,11 +7,10 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// Lease is the right to begin what must run at most once in the cluster: the
-// handling of a message or timer of a hosted actor, an acknowledgement of
-// something stored. Check it against the real clock before each (rule L5), for
-// nobody tells a node in time that it has been stopped. The zero Lease is never
-// valid. Package quorumlease says how it comes about.
+// Lease permits work that must run at most once in the cluster. Examples are a hosted actor's
+// message or timer, and the acknowledgement of a write. Check it against the real clock before each
+// (rule L5), because the process may have been paused. The zero Lease is never valid. Package
+// quorumlease computes it.
 type Lease struct {
 	View  uint64    // number of the newest decided view known to its holder; 0 = no lease
 	Until time.Time // when it ends, on the clock that the engine's inputs are stamped with
@@ -26,8 +25,8 @@ type hosting struct {
 	disallowed bool  // the node may not host, even with a lease: it is not Up or Leaving, or has drained
 }
 
-// Lease returns the lease of what is hosted here, as of the last input that was not refused; it may
-// have ended since. A node that has drained has none.
+// Lease returns the lease for hosted work as of the last accepted input; it may have expired since.
+// A node that has drained has none.
 func (e *Engine) Lease() Lease {
 	if e.removed {
 		return Lease{}

@@ -14,7 +14,7 @@ func (e *Engine) leave() {
 	}
 }
 
-// markDrained tells everybody that this node has nothing left to hand over.
+// markDrained tells everybody that this node has nothing left to hand off.
 func (e *Engine) markDrained() error {
 	own := e.ownRecord()
 	if !own.Own.Leaving {

@@ -14,7 +14,7 @@ type Message struct {
 	Body     Body            // never nil
 }
 
-// What a [Message] may say: see package message.
+// The bodies of a [Message] and their parts: see package message.
 type (
 	Body        = message.Body
 	Heartbeat   = message.Heartbeat

@@ -43,8 +43,7 @@ func (e *Engine) Snapshot() Snapshot {
 	return s
 }
 
-// Outline returns a [Snapshot] without its members, which takes no time and
-// memory for each of them.
+// Outline returns a [Snapshot] without Members, which saves building that list.
 func (e *Engine) Outline() Snapshot {
 	e.refreshSnapshot()
 	s := e.published.snapshot
@@ -52,9 +51,8 @@ func (e *Engine) Outline() Snapshot {
 	return s
 }
 
-// Changes counts how often what [Engine.Snapshot], [Engine.Outline] or
-// [Engine.InspectViews] return may have changed, but for the lease and what is
-// promised.
+// Changes returns a counter that grows whenever [Engine.Snapshot], [Engine.Outline] or
+// [Engine.InspectViews] may have changed. It ignores the lease and the promised term.
 func (e *Engine) Changes() uint64 {
 	e.refreshSnapshot()
 	return e.published.changes

@@ -21,8 +21,8 @@ type Snapshot struct {
 	Finalized uint32   // the version of the protocol that is finalized: see [Finalize]; 0 until joined
 	Members   []Member // sorted by address; removed members are not listed
 
-	// BrokenLinks lists, sorted, pairs of members of which one does not hear the other though
-	// the rest reaches both. One that stays broken for Timing.Mend costs one of them its place.
+	// BrokenLinks lists, sorted, the pairs of reachable members of which one does not hear the
+	// other. If a link stays broken for Timing.Mend, one of the two is removed.
 	BrokenLinks []downing.Link
 
 	// RoleLeaders lists, sorted by role, the leader of each role that a

@@ -10,24 +10,24 @@ import (
 type Timing struct {
 	Gossip      time.Duration // between two gossip rounds
 	Heartbeat   time.Duration // between two heartbeats to one peer
-	Accuse      time.Duration // T_acc: the shortest silence after which a monitor suspects
+	Accuse      time.Duration // suspicion timeout T_acc: the shortest silence after which a node is suspected
 	Probe       time.Duration // silence after which indirect probes start, before the suspicion; 0 = half of Accuse, as in all presets
 	Phi         float64       // φ from which silence is suspect: 8 is one chance in a hundred million; 0 = 8
 	Deviation   time.Duration // the minimum standard deviation of the intervals between answers; 0 = 50 ms
-	Pause       time.Duration // a stall that is added to what is expected of an answer; 0 = 1.9 s
+	Pause       time.Duration // acceptable heartbeat pause, added to the mean interval; 0 = 1.9 s
 	StableAfter time.Duration // base of the stable time before downing; grows with the logarithm of the size
-	Mend        time.Duration // a link between two members that stays broken for so long costs one of them its membership; 0 = never
+	Mend        time.Duration // broken-link timeout: after it one end of the link is removed; 0 = never
 	LeaseFor    time.Duration // T_f: how long a quorum's answers let this node act; at least four heartbeats
 	Drift       float64       // ρ: by how much the rate of a clock may be wrong, as a part of 1; 0 = 0.05
-	Found       time.Duration // T_found: how long a first seed collects answers
+	Found       time.Duration // bootstrap timeout T_found: how long a first seed collects answers
 	GiveUp      time.Duration // T_giveup: how long a node waits for a cluster that has lost its quorum
-	Retry       time.Duration // between two tries of a join, a broadcast or a hand-over
+	Retry       time.Duration // between two tries of a join, a broadcast or a hand-off
 	WeaklyUp    time.Duration // after so long without a new view healthy joiners become WeaklyUp; 0 = never
 	Leave       time.Duration // a leaving member that has not drained after this is removed as if it were down
 	Tombstones  time.Duration // how long a removed UID is remembered; less than a day is for tests
 
-	// LeaseOfOthers is how long others may hold a lease, if longer than LeaseFor: while a
-	// cluster goes from one Timing to another.
+	// LeaseOfOthers is the lease length of other nodes, if it exceeds LeaseFor. Set it while a
+	// cluster changes its Timing.
 	LeaseOfOthers time.Duration
 }
 

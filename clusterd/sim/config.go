@@ -25,7 +25,7 @@ type Config struct {
 	Downing downing.Strategy
 
 	Timeout    time.Duration // after which a packet into a cut is reported as failed; 0 = 1 s
-	Drain      time.Duration // how long a leaving node takes to hand over; 0 = 200 ms
+	Drain      time.Duration // how long a leaving node takes to hand off; 0 = 200 ms
 	Fanout     int           // to how many peers news goes in one gossip round; 0 = the engine's default
 	MinMembers int           // before joiners become Up; 0 = 1
 	MaxMessage int           // about how many bytes a message may have; 0 = the engine's default
@@ -34,10 +34,10 @@ type Config struct {
 	Skew   time.Duration // clocks of nodes differ by up to this at the start; 0 = not at all
 	Drift  float64       // and run faster or slower by up to this part, 0.05 at most as the rules assume; 0 = not at all
 
-	// Symmetric has every seed form the cluster, not the first one alone.
+	// Symmetric lets any seed form the cluster, not only the first.
 	Symmetric bool
 
-	// ReportIslands has nodes only tell of other clusters of their name.
+	// ReportIslands makes nodes report a separate cluster of their name without joining it.
 	ReportIslands bool
 
 	// Sealed checks that nobody writes to a packet once it was sent: real packets are copied by the
@@ -47,18 +47,17 @@ type Config struct {
 	// Without takes rules of the protocol out: an invariant should break.
 	Without rules.Set
 
-	// Watch is which nodes' snapshots the invariants look at, member by member:
-	// those whose id it divides; 0 = all, and then events are kept for scripts to
-	// print. It is for clusters of thousands, where the checks would cost more than
-	// what they check. What is decided is looked at on every node all the same.
+	// Watch limits the per-member checks of snapshots to nodes whose id it divides. 0 checks all
+	// nodes, and keeps events for scripts to print. It is for clusters of thousands, where the
+	// checks would cost more than the run. Decided views are still checked on every node.
 	Watch int
 
 	// New makes the machine of a node; nil = a core.Core. Tests of the
 	// simulator itself put simpler ones here.
 	New func(core.Config) (Machine, error)
 
-	// Seen is told whenever what a node shows has changed, and of everything that
-	// the world does; nil = nobody is.
+	// Seen is called for each change of a node's snapshot and each action of the simulator. It may
+	// be nil.
 	Seen func(Sight)
 
 	// Transcript receives every event as a line of text, packets in full; nil

@@ -6,11 +6,10 @@ import (
 	"time"
 )
 
-// ConsensusStress draws a script that works on the consensus on views. Round after round,
-// messages of the consensus are late or lost by their kind while heartbeats flow, and operators
-// at different nodes want members down, the leader first. So several nodes lead at once, each
-// with its own idea of the next view, and some are a view or two behind. In the end the
-// cluster must become calm.
+// ConsensusStress generates a script that stresses the consensus on views. It delays or drops
+// consensus messages by kind while heartbeats flow. Operators at different nodes down members, the
+// leader first. So several leaders propose different views at once, and some are a view or two
+// behind. In the end the cluster must converge.
 func ConsensusStress(seed uint64) Script {
 	g := &generator{rng: rand.New(rand.NewPCG(seed, 4)), seeds: 2}
 	nodes := 4 + g.rng.IntN(4)

@@ -9,10 +9,10 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Calm checks what must be true once the network has been quiet for a while: the nodes ids, or all
-// that run if none are named, are up and converged in one cluster of just them, with one leader. It
-// returns the failure, if any. Earlier faults then justify a removal only for a short time more,
-// since one that was under way may still be decided.
+// Calm checks convergence after a time without faults, and returns the failure, if any. The nodes
+// ids, by default all running ones, must be Up and converged in a cluster of their own with one
+// leader. Earlier faults then justify a removal only briefly, since one that was under way may
+// still be decided.
 func (s *Sim) Calm(ids ...int) error {
 	if what := s.whyNotCalm(ids...); what != "" {
 		s.fail("calm", "%s", what)

@@ -9,10 +9,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 )
 
-// Day is a stretch of ordinary life: a cluster whose links lose some packets and
-// delay all, while now and then one node stands still for a moment, as it does when
-// it collects garbage or its host is busy. Nothing in it is a failure, so nobody
-// should be taken for failed. Zero fields have the values given with them.
+// Day simulates normal operation. Links delay all packets and lose some. Now and then a node
+// stalls, as in a garbage collection or on a busy host. No node fails, so none should be detected
+// as failed. Zero fields have the defaults given below.
 type Day struct {
 	Seed   uint64        // everything random is drawn from it
 	Nodes  int           // in the cluster; 0 = 100
@@ -24,7 +23,7 @@ type Day struct {
 	Timing engine.Timing // of all nodes; zero = engine.Lan
 }
 
-// DayReport is what a day has come to so far.
+// DayReport holds the counters of a [Day] so far.
 type DayReport struct {
 	Passed      time.Duration // of the day
 	Stalls      int

@@ -111,7 +111,7 @@ func (s *Sim) checkRemovedHasNoLease(n *node) {
 	}
 }
 
-// placeNames lets n hand over and take names as its active view says.
+// placeNames lets n hand off and take names as its active view says.
 func (s *Sim) placeNames(n *node, id member.Identity) {
 	active := n.seen.views.Active
 	if active == nil || !n.running() {

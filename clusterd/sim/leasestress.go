@@ -8,15 +8,14 @@ import (
 	"time"
 )
 
-// LeaseStress draws a script that works on the leases: a few nodes whose clocks drift
-// as far as the rules allow, and one removal after another while processes are
-// stopped, links are cut one way and packets come late and out of order. Most
-// removals are an operator's, of nodes that are well: those hold a lease at the
-// very moment when the others decide to go on without them.
+// LeaseStress generates a script that stresses the leases of a few nodes whose clocks drift as far
+// as allowed. Members are removed while processes are frozen, links are cut one way and packets are
+// delayed and reordered. Mostly an operator downs a healthy node, which still holds a lease when
+// its removal is decided.
 func LeaseStress(seed uint64) Script { return leaseStress(seed, "") }
 
-// ExternalLeaseStress is the same for clusters in which a lease outside decides, and that
-// are cut off it as well.
+// ExternalLeaseStress is [LeaseStress] for clusters with an external lease. It also cuts nodes off
+// from that lease's store.
 func ExternalLeaseStress(seed uint64) Script { return leaseStress(seed, "lease-majority:1s") }
 
 // Deprecated: Use [LeaseStress].

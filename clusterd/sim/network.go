@@ -144,7 +144,7 @@ func (s *Sim) CutOneWay(a, b []int) {
 	s.markDisturbed()
 }
 
-// Heal ends all cuts, and what a script delays or loses by its kind.
+// Heal ends all cuts, and a script's delay and lose commands.
 func (s *Sim) Heal() {
 	s.recordAction("heal")
 	if s.filtersHeartbeats() {

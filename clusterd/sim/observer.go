@@ -25,15 +25,14 @@ func (s *Sim) observe(what Sight) {
 // ID returns the node at an address, of either spelling; 0 = none.
 func ID(address string) int { return idOf(address) }
 
-// Describe changes what node id tells of itself: news for the others. The error
-// is the machine's.
+// Describe changes the metadata of node id, which gossip then spreads. It returns the machine's
+// error.
 func (s *Sim) Describe(id int, info member.Info) error {
 	s.recordAction("describe n%d", id)
 	return s.step(s.node(id), engine.Describe{Info: info})
 }
 
-// Know counts the running nodes that know which application version node id
-// tells of itself now.
+// Know counts the running nodes that see node id with this application version.
 func (s *Sim) Know(id int, version string) (count int) {
 	for _, n := range s.live(nil) {
 		for _, m := range n.machine.Snapshot().Members {

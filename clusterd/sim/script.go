@@ -83,7 +83,7 @@ func ParseScript(text string) Script {
 	return s
 }
 
-// Outcome is what came of a script.
+// Outcome is the result of a script.
 type Outcome struct {
 	Text    string        // the script with its output
 	Hash    uint64        // see [Sim.Hash]

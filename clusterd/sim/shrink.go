@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Shrink returns a shorter script that breaks the same invariant, as short as
-// leaving lines out makes it. A script that breaks none comes back as it was.
+// Shrink removes as many lines from a script as it can while the same invariant breaks. A script
+// that breaks none is returned unchanged.
 func Shrink(sc Script, cfg Config) Script {
 	want := brokenInvariant(sc, cfg)
 	if want == "" {

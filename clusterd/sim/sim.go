@@ -76,7 +76,7 @@ func (s *Sim) Spell(seeds ...string) { s.seeds = seeds }
 // Rename gives node id another cluster name for its next start.
 func (s *Sim) Rename(id int, cluster string) { s.node(id).name = cluster }
 
-// FoundAlone sets the operator's override of rule S1 for the next start of node id.
+// FoundAlone lets node id bootstrap a cluster alone at its next start, overriding rule S1.
 func (s *Sim) FoundAlone(id int) { s.formAlone[id] = true }
 
 // Start starts node id, again under a new UID if it ran before. It does
@@ -118,8 +118,8 @@ func (s *Sim) operatorCommand(id int, format string, args ...any) (*node, error)
 	return n, nil
 }
 
-// Leave tells node id to leave. Its services report that they have handed
-// over after Config.Drain. The error is the machine's.
+// Leave tells node id to leave. Its services finish their hand-off after Config.Drain. It returns
+// the machine's error.
 func (s *Sim) Leave(id int) error {
 	n, err := s.operatorCommand(id, "leave n%d", id)
 	if err != nil {
@@ -158,8 +158,8 @@ func (s *Sim) Shutdown(at int) error {
 	return err
 }
 
-// Recover tells node at that an operator lets those whom it hears go on without
-// a quorum, under a new branch. The error is the machine's.
+// Recover forces node at and the members that it hears onto a new branch without a quorum, as an
+// operator does. It returns the machine's error.
 func (s *Sim) Recover(at int) error {
 	n, err := s.operatorCommand(at, "recover at n%d", at)
 	if err != nil {
@@ -179,7 +179,7 @@ func (s *Sim) Recover(at int) error {
 	return err
 }
 
-// Freeze stops node id as SIGSTOP does: what reaches it waits.
+// Freeze stops node id as SIGSTOP does. Its inputs are queued.
 func (s *Sim) Freeze(id int) {
 	s.recordAction("freeze n%d", id)
 	n := s.node(id)
@@ -187,8 +187,8 @@ func (s *Sim) Freeze(id int) {
 	s.markDisturbed()
 }
 
-// Thaw lets node id go on. What waited happens now, in its order; an overdue
-// timer comes before or after it.
+// Thaw resumes node id. It handles its queued inputs in order, and an overdue timer before or after
+// them.
 func (s *Sim) Thaw(id int) {
 	n := s.node(id)
 	if !n.frozen {
@@ -230,8 +230,8 @@ func (s *Sim) Run(d time.Duration) {
 	}
 }
 
-// Settle lets time pass until [Sim.Calm] finds nothing amiss, at most d. It
-// looks every tenth of a second and reports whether that came about.
+// Settle runs for at most d until [Sim.Calm] would pass, and reports whether it would. It checks
+// every tenth of a second.
 func (s *Sim) Settle(d time.Duration) bool {
 	const step = 100 * time.Millisecond
 	for end := s.now + d; s.err == nil && s.now < end; {

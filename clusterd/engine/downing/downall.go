@@ -2,9 +2,8 @@ package downing
 
 import "github.com/pando-go/pando/clusterd/engine/member"
 
-// DownAll keeps nobody: only all voters together decide, so the loss of a
-// single one stops the cluster. It suits programs that would rather stop and
-// be started anew than guess, where something else starts them.
+// DownAll needs all voters for a decision, so the loss of one stops the cluster. It suits programs
+// that prefer a restart by an external supervisor to guessing which side should survive.
 type DownAll struct{}
 
 // Quorum implements [Strategy]: all voters.

@@ -7,20 +7,18 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Leased is a [Strategy] for which a lease outside the cluster decides: the side
-// whose leader holds it goes on, be it the smaller one.
+// Leased is a [Strategy] in which an external lease decides. The side whose leader holds it
+// survives, even if it is the smaller one.
 type Leased interface {
 	Strategy
 	// Lease returns for how long the lease is held without being renewed.
 	Lease() time.Duration
 }
 
-// LeaseMajority keeps the side that holds a lease which is kept outside the
-// cluster. The side that has a majority, as in [KeepMajority], tries for it at
-// once; the smaller one some time later, so that it goes on only where the
-// majority is gone. It suits clusters of two, or of two sites, that have a store
-// which both reach, and clusters that should survive the loss of a majority. All
-// of a cluster needs that store: without it nothing hosted runs.
+// LeaseMajority keeps the side that holds an external lease. The majority, as in [KeepMajority],
+// tries to acquire it at once. The minority tries later, so it survives only if the majority is
+// gone. It suits two nodes or two sites with a shared store, and clusters that should survive the
+// loss of a majority. Without that store no hosted work runs anywhere in the cluster.
 type LeaseMajority struct {
 	// TTL is for how long the lease is held without being renewed; 0 = 5 s. A
 	// longer one bridges longer failures of the store and delays the takeover

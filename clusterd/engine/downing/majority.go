@@ -2,10 +2,9 @@ package downing
 
 import "github.com/pando-go/pando/clusterd/engine/member"
 
-// KeepMajority is the default strategy: more than half of the voters, or
-// exactly half of them with the oldest. Of two members the older one lives, so
-// the loss of the older stops both: where that is not wanted, see
-// [KeepReferee].
+// KeepMajority is the default strategy. It keeps more than half of the voters, or exactly half
+// including the oldest. Of two members the older survives, so losing it stops both; [KeepReferee]
+// avoids that.
 type KeepMajority struct{}
 
 // Quorum implements [Strategy].

@@ -2,10 +2,9 @@ package downing
 
 import "github.com/pando-go/pando/clusterd/engine/member"
 
-// KeepOldest keeps the side of the oldest voter, on which singletons run:
-// however few are with it, what runs there need not move. When the oldest is
-// cut off from all the others at once, the others go on. Of two voters the
-// oldest lives.
+// KeepOldest keeps the side of the oldest voter, however small, so the singletons on that voter
+// need not move. If the oldest is cut off alone, the others survive instead. Of two voters the
+// oldest survives.
 type KeepOldest struct{}
 
 // Quorum implements [Strategy]: the oldest and one more, or all but the

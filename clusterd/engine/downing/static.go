@@ -15,10 +15,9 @@ type StaticQuorum struct {
 	Size int
 }
 
-// Quorum implements [Strategy]: Size voters. A view with fewer is one of a cluster that still
-// grows, or that shrank in order: all its voters together decide, since otherwise a first member
-// could never admit anybody. In a view too large for Size a majority is needed as well, so that at
-// most one side goes on.
+// Quorum implements [Strategy]: it needs Size voters. A growing or gracefully shrunk cluster with
+// fewer needs all its voters; otherwise a first member could never admit a joiner. A view too large
+// for Size also needs a majority, so that at most one side survives.
 func (s StaticQuorum) Quorum(v *member.View, have func(member.Node) bool) bool {
 	t := countVoters(v, have)
 	return t.majority() && t.onSide >= min(s.Size, t.voters)

@@ -22,16 +22,16 @@ type Limiter interface {
 	Limit() int
 }
 
-// Sized is a [Strategy] whose quorums have a least size.
+// Sized is a [Strategy] whose quorums have a minimum size.
 type Sized interface {
 	Strategy
-	// Least returns how many of so many voters a quorum has at least: with fewer
-	// there is no need to ask who they are.
+	// Least returns the size of the smallest quorum for a number of voters. A caller with fewer
+	// need not call Quorum.
 	Least(voters int) int
 }
 
-// MayAct reports whether other members, those for whom have returns true, may take themselves
-// for a quorum of v. While a cluster changes its strategy they may ask for less than s does.
+// MayAct reports whether the members for which have returns true may consider themselves a quorum
+// of v. While a cluster changes its strategy, they may need fewer voters than s does.
 func MayAct(s Strategy, v *member.View, have func(member.Node) bool) bool {
 	if both, ok := s.(interface {
 		Either(*member.View, func(member.Node) bool) bool

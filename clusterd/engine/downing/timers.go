@@ -39,8 +39,8 @@ type subject struct {
 // Accused tells that a new suspicion was heard.
 func (t *Timers) Accused(now time.Time) { t.lastSuspicionAt = now }
 
-// Update tells who is unreachable now; nodes are sorted. Members that are not
-// known any more must be left out: what is known of them is forgotten in time.
+// Update sets the sorted list of unreachable nodes. It must omit nodes that are no longer members;
+// their state expires later.
 func (t *Timers) Update(now time.Time, unreachable []member.Node) {
 	for i := range t.subjects {
 		s := &t.subjects[i]
@@ -71,10 +71,9 @@ func (t *Timers) startTimer(now time.Time, n member.Node) {
 	}
 }
 
-// Due returns, sorted, who is to be removed now: everybody unreachable once
-// one of them has been so for stable and no new suspicion came for quiet. At
-// the latest after 2·stable a subject goes whatever else happens. A subject
-// that flaps goes alone.
+// Due returns, sorted, the members to remove now. All unreachable members are due once one has been
+// unreachable for stable and no new suspicion came for quiet. After 2·stable a member is due in any
+// case. A flapping member is returned alone.
 func (t *Timers) Due(now time.Time, stable, quiet time.Duration) []member.Node {
 	noNewSuspicion := now.Sub(t.lastSuspicionAt) >= quiet
 	var all, overdue []member.Node

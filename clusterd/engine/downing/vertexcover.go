@@ -20,14 +20,11 @@ const maxCover = 12
 // each heartbeat tick while links are broken.
 const maxVoterChecks = 1 << 17
 
-// Cover returns, sorted, the smallest set of members without whom no link is
-// broken and who leave a quorum behind: a minimum vertex cover of the graph of
-// broken links, among those whose complement the strategy lets go on. Among
-// equally small sets it takes the younger members first. All nodes with the same
-// links, view and strategy name the same set. It is nil where no set leaves a
-// quorum, and where nothing is broken. Links that touch nobody in the view do not
-// count. Above twelve members to remove the set may be larger than the
-// smallest: it is then found greedily, the most broken links first.
+// Cover returns, sorted, the fewest members whose removal leaves a quorum and no broken link: a
+// minimum vertex cover. Among equally small sets it prefers younger members. Equal links, view and
+// strategy give the same set on all nodes. The set is empty if no link is broken or no set leaves a
+// quorum. Links with an end outside the view are ignored. Above twelve members the set may not be
+// minimal: it is then chosen greedily, most broken links first.
 func Cover(v *member.View, links []Link, s Strategy) []member.Node {
 	g := newGraph(v, links)
 	if len(g.edges) == 0 {

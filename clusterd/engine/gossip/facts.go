@@ -8,9 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )
 
-// MaxFacts is about how many bytes of facts go into a message where nothing else
-// is configured; of hashes, of 8 bytes, half as many do. A single fact is never
-// split.
+// MaxFacts is the default for the approximate bytes of facts in one message. The 8-byte hashes in a
+// message may take half as much. A single fact is never split.
 const MaxFacts = 64 << 10
 
 // Facts is a part of a table, or news.
@@ -55,8 +54,8 @@ type Inquiry struct {
 	Have    []uint64 // hashes of all facts in them
 }
 
-// Since returns what changed after the change numbered seq, oldest first,
-// divided by size, as far as it is remembered.
+// Since returns the facts that changed after change number seq, oldest first and split by size. It
+// covers recent changes only.
 func (t *Table) Since(seq uint64) []Facts {
 	c := collector{limit: t.limit()}
 	for _, change := range t.log.since(seq) {
@@ -74,8 +73,8 @@ func (t *Table) limit() int { return cmp.Or(t.Limit, MaxFacts) }
 // All returns all facts, divided by size.
 func (t *Table) All() []Facts { return t.collect(func(uint64) bool { return true }) }
 
-// Compare answers an inquiry: it returns the facts in the given buckets whose
-// hashes are not in have, and those of have that no fact in the table has.
+// Compare answers an inquiry. It returns the facts in the buckets whose hashes are not in have, and
+// the hashes in have that the table lacks.
 func (t *Table) Compare(buckets []uint32, have []uint64) (lacking []Facts, unknown []uint64) {
 	var parts [Buckets]bool
 	for _, b := range buckets {

@@ -8,17 +8,16 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Random tells, round by round, k random peers whether they know already or
-// not: push gossip as in Demers et al. 1987. A node stops after 2k·(log2(n)+1)
-// messages about one digest.
+// Random is push gossip as in Demers et al. 1987: each round a node sends to k random peers,
+// informed or not. It stops after 2k·(log2(n)+1) messages about one digest.
 type Random struct{ peerSampler }
 
-// Memory tells, round by round, k random peers among those not told the current digest: a peer
-// counts as told if it was sent the digest or showed the same one.
+// Memory sends each round to k random uninformed peers. A peer is informed if it was sent the
+// current digest or showed the same one.
 //
-// Literally run, each node would go on to tell all others, n(n-1) messages in
-// all. So a node stops after 2k·(log2(n)+1) peers; the few that nobody has told
-// by then are found by anti-entropy. Up to some 30 nodes that is everybody.
+// Without a limit that would take n(n-1) messages in all. So a node stops after 2k·(log2(n)+1)
+// peers, which covers all in a cluster of up to some 30. Anti-entropy reaches the few that were
+// missed.
 type Memory struct{ peerSampler }
 
 // peerSampler is what the strategies that draw their peers at random have in common: the nodes,

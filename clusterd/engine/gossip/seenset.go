@@ -9,10 +9,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// SeenSet is Akka's way: a set of who has seen the current digest travels with
-// it, and only those outside are told. A told node answers with its own set,
-// and both merge. When the set is full, the node knows that all know: that is
-// what its n/8 bytes a message buy; they do not buy fewer messages.
+// SeenSet is Akka's strategy. Each message carries the set of nodes that have seen the current
+// digest, and goes only to nodes outside it. The receiver answers with its own set, and both merge.
+// A full set proves convergence. It costs n/8 bytes a message and saves no messages.
 //
 // Received sets are merged in the next round, so all messages of a round carry the same set.
 type SeenSet struct {

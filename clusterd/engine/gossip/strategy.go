@@ -9,20 +9,19 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Strategy decides whom a node tells its news. All strategies do that by the
-// same calls, in the engine as in the simulated rounds of the reference table.
-// One is owned by one engine. What a strategy does not reach, anti-entropy
-// does.
+// Strategy chooses the peers that a node gossips to. The engine and the simulated rounds of the
+// reference table drive it by the same calls. It is owned by one engine. Anti-entropy reaches the
+// nodes that it misses.
 type Strategy interface {
-	// Aim tells that the membership has changed. all returns them, this node among them, sorted; it
-	// may be called until the next Aim, and what it returns is kept and must not be written to.
+	// Aim sets the members after a membership change. all returns them sorted, including this node,
+	// and may be called until the next Aim. The strategy keeps the result, so it must not be
+	// modified.
 	Aim(all func() []member.Node)
-	// Changed tells that the facts known here have a new digest. news is that
-	// part of the change of which this node is the first to know; it is empty
-	// where a peer brought the change.
+	// Changed reports a new digest of the local facts. news holds the changes that originate at
+	// this node; it is empty if a peer brought the change.
 	Changed(now time.Time, digest uint64, news Facts)
-	// Heard reads the note on a message of a peer, after the facts beside it
-	// were merged and Changed was called. It returns what is to be sent at once.
+	// Heard handles the note on a peer's message, and returns the messages to send at once. Call it
+	// after merging the message's facts and calling Changed.
 	Heard(now time.Time, from member.Node, note *Note, news Facts) []Letter
 	// Next returns what is to be sent in a round.
 	Next(now time.Time, r *rand.Rand) []Letter
@@ -39,14 +38,13 @@ type Letter struct {
 	To   member.Node
 	Note Note
 	News Facts // what to tell
-	// Latest asks for all that has changed recently and that To has not been
-	// told, instead of News.
+	// Latest replaces News by all recent changes that To has not been sent.
 	Latest bool
 }
 
-// Note is what a strategy writes on a message, for that of the receiver. Notes
-// of another strategy are ignored, so that a cluster works, if less well, while
-// its nodes differ in that. The zero Note says nothing.
+// Note is the header that a strategy adds to a message for the receiver's strategy. Notes of
+// another strategy are ignored, so a cluster with mixed strategies works, though less well. The
+// zero Note has no effect.
 type Note struct {
 	Digest uint64   // of the sender's facts; 0 = not told
 	Answer bool     // it answers a note, and wants no answer itself
@@ -60,7 +58,7 @@ type Note struct {
 	Missing []member.Node // Delegate: who of the share was not reached
 }
 
-// Rumour names the news that a node has sent off at once.
+// Rumour identifies one batch of news that a node has sent.
 type Rumour struct {
 	Origin member.Node // who was the first to know
 	Number uint64      // counted by the origin, from 1
@@ -124,13 +122,13 @@ type Config struct {
 	Extra    time.Duration // between extra rounds while few have seen a change; 0 = no extra rounds
 	Hop      time.Duration // Delegate: what a message and its answer may take; 0 = 1 s
 	MaxBytes int           // Delegate: about how many bytes a message may have; 0 = any number
-	// Paced makes Delegate send k messages a round. The engine does not: a
-	// node hands on what it has to at once.
+	// Paced limits Delegate to k messages a round. The engine leaves it off, so a node forwards at
+	// once.
 	Paced bool
-	// Endless takes the stop rules out of Random and Memory. The reference table
-	// measures them so: somebody else must stop them.
+	// Endless disables the stop rule of Random, Memory and SeenSet, so the caller must stop them.
+	// The reference table is measured with it.
 	Endless bool
-	// Doubt reports whether a peer is better not relied on; nil = nobody is.
+	// Doubt reports whether a peer is unreliable as a relay; nil = none is.
 	Doubt func(member.Node) bool
 }
 

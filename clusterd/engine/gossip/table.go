@@ -7,16 +7,15 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )
 
-// Buckets is into how many parts the facts are divided, by their hashes, when
-// two digests differ. One difference costs 8·Buckets bytes and then 16·n/Buckets
-// on average, which is least at √(2n): 64 is within a factor of 1.3 of that from
-// 1,000 to 5,000 members, and far below the limit of a message up to 100,000.
+// Buckets is the number of hash buckets that are compared when two digests differ. One difference
+// costs 8·Buckets bytes and then 16·n/Buckets on average, which is least at √(2n). From 1,000 to
+// 5,000 members 64 is within a factor of 1.3 of that. Up to 100,000 it stays far below the limit of
+// a message.
 const Buckets = 64
 
-// Table holds what a node knows: a record of each address and a row of each
-// observer. Its digests change with each fact at no further cost. The zero
-// Table is empty and ready to use. Facts in it are never written to, but for
-// the hash that they keep of themselves.
+// Table holds a node's facts: a record for each address and a row for each observer. It updates its
+// digests incrementally. The zero Table is empty and ready to use. Its facts are immutable, except
+// for their cached hashes.
 type Table struct {
 	Limit int // about how many bytes of facts go into one message; 0 = MaxFacts
 
@@ -73,8 +72,8 @@ func (t *Table) BucketDigests() []uint64 {
 // Seq returns the number of the last change of the table.
 func (t *Table) Seq() uint64 { return t.log.seq }
 
-// MergeRecord merges a record into the table. It returns the records of that
-// address before, nil if there was none, and now: they differ if the table does.
+// MergeRecord merges a record into the table. It returns the previous record of that address, or
+// nil, and the current one. They differ if the table changed.
 func (t *Table) MergeRecord(r *member.Record) (old, now *member.Record) {
 	former := uint64(0)
 	if old = t.Record(r.Address); old != nil {
@@ -89,8 +88,8 @@ func (t *Table) MergeRecord(r *member.Record) (old, now *member.Record) {
 	return old, r
 }
 
-// MergeRow merges a row into the table. It returns the rows of that observer
-// before, nil if there was none, and now: they differ if the table does.
+// MergeRow merges a row into the table. It returns the previous row of that observer, or nil, and
+// the current one. They differ if the table changed.
 func (t *Table) MergeRow(r *reach.Row) (old, now *reach.Row) {
 	former := uint64(0)
 	if old = t.Row(r.Observer.Address); old != nil {

@@ -11,25 +11,21 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
-// Tree hands loads down to an audience, without anybody telling anybody twice: a node that has to
-// serve m others divides them into k+1 shares, hands each of k of them the load and one share,
-// keeps the last and goes on with that. n nodes know it after ⌈log_(k+1) n⌉ steps, by n-1 messages.
+// Tree broadcasts a payload (load) to an audience without duplicates. A node splits the nodes that
+// it must reach into k+1 shares. It delegates k shares to k children and repeats that with the
+// last. This reaches n nodes in ⌈log_(k+1) n⌉ steps and n-1 messages.
 //
-// A node answers with one report once its whole share is served, so a report
-// is a proof and nobody can fake it by answering early: it names
-// everybody who was not reached, and everybody else was. That is another n-1
-// messages. Until the report has come, the share stays the sender's to serve:
-// after a time-out it asks again, and then divides the share anew among those
-// that are left. A node that took a share and died costs time, not its subtree.
+// A child sends one report when its whole share is done, which takes another n-1 messages. The
+// report lists the nodes that were not reached, and so proves that all others were. Until then the
+// parent is responsible for the share. After a timeout it retransmits, and later splits the share
+// among the remaining nodes. So a child that dies delays its subtree but does not lose it.
 //
-// Two more sorts of reports keep faults from costing time. Begun confirms a
-// large share on receipt, so that a share that got lost is noticed after one
-// hop rather than after the time that its subtree may take. Partial goes up as
-// soon as a node waits only for nodes that are late, so that one dead node does
-// not keep the knowledge of all the others from the origin.
+// Two more reports limit that delay. Begun confirms a large share on receipt, so its loss is
+// noticed after one hop instead of the subtree's timeout. Partial is sent once a node waits only
+// for late children, so one dead node does not hold back the results of the others.
 //
-// K names a load, P is what is handed on. The caller must detect a load that arrives twice. The
-// zero Tree is not usable.
+// K identifies a load and P is its type. The caller must detect a load that arrives twice. The zero
+// Tree is not usable.
 type Tree[K comparable, P any] struct {
 	cfg        TreeConfig
 	tasks      map[origin[K]]*task[K, P]
@@ -44,12 +40,10 @@ type Tree[K comparable, P any] struct {
 
 // TreeConfig describes a [Tree].
 type TreeConfig struct {
-	// Self has an audience served along the ring (package reach) from that node
-	// on, unless it is so small that everybody deals with everybody anyway. Shares
-	// are then arcs, and whoever begins, a node hands its arc on at the distances
-	// n/(k+1), n/(k+1)², … and their multiples up to k: it comes to use
-	// k·log₍k+1₎ n connections, the same for all loads. In a random order each load
-	// would open n new ones. Zero: in a random order.
+	// Self orders the audience along the ring (package reach) from this node, unless the cluster is
+	// small enough for a full mesh. Shares are then arcs. For any origin, a node forwards to the
+	// distances n/(k+1), n/(k+1)², … and their multiples up to k. So it uses the same k·log₍k+1₎ n
+	// connections for all loads. Zero means a random order, in which each load opens n new ones.
 	Self   member.Node
 	Fanout int           // k; 0 = DefaultFanout
 	Hop    time.Duration // what one message there and its answer may take, if nobody is busy; required
@@ -62,11 +56,11 @@ type TreeConfig struct {
 	// Confirm is how many nodes a share may have without being confirmed on
 	// receipt; 0 = DefaultConfirm, negative = each share is.
 	Confirm int
-	// MaxShare is how many bytes of node names a share may have, about; 0 = any
-	// number. Where that makes shares smaller, a node hands out more of them.
+	// MaxShare is the approximate limit on the bytes of node names in a share; 0 = none. A node
+	// that reaches it sends more and smaller shares.
 	MaxShare int
-	// Doubt reports whether a node is better not relied on: it is served, but
-	// given no share. nil = nobody is doubted.
+	// Doubt reports whether a node is unreliable as a relay; nil = none is. Such a node gets the
+	// load but no share.
 	Doubt func(member.Node) bool
 }
 
@@ -136,8 +130,8 @@ func NewTree[K comparable, P any](cfg TreeConfig) *Tree[K, P] {
 	return &Tree[K, P]{cfg: cfg, rtt: rttEstimator{minimum: cfg.Hop, fixed: cfg.Steady}, tasks: map[origin[K]]*task[K, P]{}, children: map[uint64]*child[K, P]{}}
 }
 
-// Begin hands a load to an audience, in the order that the configuration asks
-// for. No load of that key may be on its way from here. audience is not kept.
+// Begin broadcasts a load to an audience, in the configured order. This node must have no broadcast
+// with that key in flight. audience is not kept.
 func (t *Tree[K, P]) Begin(now time.Time, key K, load P, audience []member.Node, r *rand.Rand) {
 	k := &task[K, P]{origin: origin[K]{key: key}, load: load, size: len(audience)}
 	t.tasks[k.origin] = k
@@ -232,8 +226,8 @@ func splitMissing(nodes []member.Node, missing map[member.Node]bool, reached []m
 	return left, reached
 }
 
-// Lost tells that a message to a node was lost, or that it is suspected: what it
-// was handed need not wait for the time-out.
+// Lost reports that a message to a node was lost, or that the node is suspected. Its shares time
+// out at once.
 func (t *Tree[K, P]) Lost(now time.Time, n member.Node) {
 	for _, c := range t.timers.All() {
 		if c.node != n {

@@ -13,5 +13,5 @@
 // All values are immutable once they are published: share the pointers, never
 // write through them. Everything is safe for concurrent reading.
 //
-// The package is pure and imports the standard library only.
+// The package is pure and imports only the standard library and xxhash.
 package member

@@ -2,16 +2,15 @@ package member
 
 import "github.com/cespare/xxhash/v2"
 
-// Sum returns a hash of a fact, never 0, and how many bytes its canonical form
-// has. sort tells facts of different sorts apart.
+// Sum returns the hash of a fact, never 0, and the length of its canonical form. sort distinguishes
+// the types of facts.
 func Sum(sort byte, f interface{ AppendBinary([]byte) []byte }) (hash uint64, size int) {
 	b := f.AppendBinary(append(make([]byte, 0, 256), sort))
 	return max(xxhash.Sum64(b), 1), len(b) - 1
 }
 
-// Hash returns a hash of the record, never 0, for digests: it is asked for again
-// and again, so the record keeps it, and must not be written to from then on. A
-// copy of it may be. Not for two goroutines at once.
+// Hash returns the record's hash for digests, never 0. The record caches it and must not be
+// modified afterwards; a copy may be. It is not safe for concurrent use.
 func (r *Record) Hash() uint64 {
 	if r.hashed != r {
 		r.hashed = r
@@ -20,8 +19,8 @@ func (r *Record) Hash() uint64 {
 	return r.hash
 }
 
-// Size returns how many bytes [Record.AppendBinary] appends, about what the record
-// has in a message. It is kept as the hash is.
+// Size returns the length of [Record.AppendBinary], which is about the record's size in a message.
+// It is cached with the hash.
 func (r *Record) Size() int {
 	r.Hash()
 	return r.size

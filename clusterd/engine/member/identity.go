@@ -22,11 +22,11 @@ func (c ClusterID) String() string {
 // Compare orders clusters by the time of their forming.
 func (c ClusterID) Compare(o ClusterID) int { return bytes.Compare(c[:], o[:]) }
 
-// Identity tells clusters apart: the formation and, after an operator's forced
-// recovery without a quorum, the branch. Foreign identities never merge.
+// Identity identifies a cluster by its formation and, after a recovery without a quorum, its
+// branch. Different identities never merge.
 type Identity struct {
 	Cluster ClusterID
-	Branch  uint64 // 0 until a forced recovery
+	Branch  uint64 // 0 until a recovery
 }
 
 // IsZero reports whether the identity names no cluster.

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Info is what a member tells of itself. It is immutable once published; the
-// slices are sorted and free of duplicates. The zero Info is good.
+// Info is the metadata that a member publishes. It is immutable once published; the slices are
+// sorted and free of duplicates. The zero Info is valid.
 type Info struct {
 	Roles   []string // names under which placement may choose the member
 	Zone    string   // where copies should not be together; "" = one zone
@@ -16,8 +16,8 @@ type Info struct {
 	Kinds   []string // names of the entity kinds that the member hosts
 	Meta    []Pair   // sorted by key; at most 1 KiB in all
 
-	// NonVoting tells that the member asks for no vote: it hosts as others do, but no quorum
-	// depends on it. A view grants that: see [Entry.Votes].
+	// NonVoting asks that no quorum depend on the member, which still hosts work. A view grants the
+	// request: see [Entry.Votes].
 	NonVoting bool
 
 	// Leaving is how long the member may take to hand over, where that is longer than
@@ -27,14 +27,13 @@ type Info struct {
 	// Protocol is the newest version of the cluster's protocol that the member
 	// speaks; 0 = 1. See [Info.Tell].
 	Protocol uint32
-	// Finalized is the version of the protocol that the member wants finalized: at an operator's
-	// request, or since what it has stored needs it. In a view it is the finalized version, the
-	// same for all members. 0 = 1.
+	// Finalized is the protocol version that the member wants finalized, because an operator or its
+	// stored data requires it. In a view it is the finalized version, the same for all members. 0 =
+	// 1.
 	Finalized uint32
 
-	// Voteless is set in views alone: the member has no vote. It is separate from the member's
-	// request, NonVoting, since a leader of version 1 writes into a view what members tell, and
-	// counts all of them.
+	// Voteless is set only in views, and means that the member has no vote. It is separate from the
+	// request NonVoting, which a version 1 leader copies into views while counting all members.
 	Voteless bool
 }
 
@@ -86,13 +85,13 @@ type Pair struct {
 	Value string // may be empty
 }
 
-// The limits of what a member may tell of itself.
+// The size limits of an [Info].
 const (
 	MaxMeta = 1 << 10 // bytes of all keys and values in Info.Meta
 	MaxInfo = 8 << 10 // bytes of everything in an Info
 )
 
-// Validate reports whether the info is within its limits.
+// Validate returns an error if the info exceeds its limits.
 func (i *Info) Validate() error {
 	meta := 0
 	for _, p := range i.Meta {

@@ -93,8 +93,8 @@ func (v *View) BuriesBeside(e *Entry, n Node) bool {
 // maxNumber keeps the numbers of views and members far from overflow.
 const maxNumber = 1 << 62
 
-// Validate reports the first fault of a view from outside: what the methods
-// and package engine rely on. A nil view is a fault too.
+// Validate returns the first fault of a received view, which must not be nil. It checks the
+// invariants that the methods and package engine rely on.
 func (v *View) Validate() error {
 	switch {
 	case v == nil:

@@ -31,10 +31,10 @@ func (n Node) Compare(o Node) int {
 
 const randomBits = 20
 
-// NextUID returns the UID for a start at an address: the milliseconds of now
-// since 1970, or one more than those of highest, the greatest UID known for
-// the address, whichever is later, then 20 random bits. So UIDs grow even when
-// the clock was set back, as long as the last one is remembered.
+// NextUID returns the UID for a new incarnation: the Unix milliseconds of now, then 20 random bits.
+// If necessary it raises the milliseconds to one above those of highest, the greatest UID known for
+// the address. So UIDs grow even if the clock was set back, provided that the last one is
+// remembered.
 func NextUID(now time.Time, highest, random uint64) uint64 {
 	ms := uint64(max(now.UnixMilli(), 1))
 	if highest != 0 {
@@ -105,7 +105,7 @@ func splitHostPort(address string) (host string, port int) {
 // MaxAddress is the greatest length of an address in bytes.
 const MaxAddress = 512
 
-// Validate reports whether the node names one incarnation.
+// Validate returns an error unless the node names one incarnation.
 func (n Node) Validate() error {
 	if n.Address == "" || len(n.Address) > MaxAddress {
 		return fmt.Errorf("member: address of %d bytes, want 1 to %d", len(n.Address), MaxAddress)

@@ -2,8 +2,8 @@ package member
 
 import "iter"
 
-// Pairs yields, in their order, what two sorted lists have side by side: an element of
-// each where order finds them equal, else the lower one and nil.
+// Pairs is a merge join of two sorted lists. It yields elements that order finds equal together,
+// and every other element with nil.
 func Pairs[A, B any](as []A, bs iter.Seq[*B], order func(*A, *B) int) iter.Seq2[*A, *B] {
 	return func(yield func(*A, *B) bool) {
 		i := 0

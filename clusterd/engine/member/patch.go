@@ -6,9 +6,8 @@ import (
 	"slices"
 )
 
-// Patch is a view as the difference to the one before it: what a broadcast carries,
-// whose cost so grows with what changes and not with the cluster. It is
-// immutable.
+// Patch is the difference between a view and the one before it. Broadcasts carry patches, so their
+// cost grows with the change and not with the cluster. It is immutable.
 type Patch struct {
 	Base     uint64 // number of the view that it changes
 	BaseTerm Term   // of that view: number and term name its content
@@ -38,8 +37,8 @@ func Diff(base, next *View) *Patch {
 	return p
 }
 
-// Apply returns the view that the patch makes of base. It fails where base is
-// not the one that the patch is for, or where no view comes of it.
+// Apply returns the view that results from patching base. It fails if the patch is for another
+// base, or if the result is invalid.
 func (p *Patch) Apply(base *View) (*View, error) {
 	switch {
 	case p == nil || base == nil:

@@ -102,10 +102,10 @@ func (i *Info) versionPair() Pair {
 	return p
 }
 
-// Reserved reports whether a key of Meta is kept for the versions.
+// Reserved reports whether a key of Meta is reserved for the protocol versions.
 func Reserved(key string) bool { return len(key) == 1 && key[0] > 1 && key[0] <= maxVersion }
 
-// Pairs returns Meta as it travels: with the versions.
+// Pairs returns Meta in its wire form, which includes the protocol versions.
 func (i *Info) Pairs() []Pair {
 	pair := i.versionPair()
 	if pair.Key == "" {

@@ -2,13 +2,13 @@ package member
 
 import "errors"
 
-// Record holds the facts known of an address: who was last accepted there and what is said of it.
-// It is keyed by address and holds the highest UID only. A record with Removed set is a tombstone:
-// it carries nothing but the node, the number of the view that removed it and the cause.
+// Record holds the gossiped state of the incarnation with the highest UID at an address. A record
+// with Removed set is a tombstone. It carries only the node, the number of the view that removed it
+// and the cause.
 type Record struct {
 	Node
-	// Accepted is the number of the view under which the member was accepted.
-	// Where two members accepted it, the higher number stands.
+	// Accepted is one more than the number of the decided view when the joiner was accepted. If two
+	// members accepted it, the higher number wins.
 	Accepted uint64
 
 	// Own is the part that the member itself writes.
@@ -18,8 +18,8 @@ type Record struct {
 	// is WeaklyUp. It is never taken back.
 	Weakly bool
 
-	// Wanted tells that somebody wants the member out, and why; 0 = nobody.
-	// In a tombstone it is the cause of the removal.
+	// Wanted is why the member is marked for removal; 0 = it is not. In a tombstone it is the cause
+	// of the removal.
 	Wanted Cause
 	// Removed is the number of the decided view that removed the member;
 	// 0 = it lives.
@@ -36,9 +36,9 @@ type Own struct {
 	Version uint64 // grows with each change; 0 = written by whoever accepted the member
 	Present bool   // the member has been welcomed and knows the cluster
 	Leaving bool   // it wants to leave
-	Drained bool   // it has handed over everything
+	Drained bool   // it has finished its hand-off
 	Halt    bool   // it asks the whole cluster to shut down
-	Info    Info   // what it tells of itself
+	Info    Info   // its metadata
 }
 
 // Validate reports the first fault of a record from outside.

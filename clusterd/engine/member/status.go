@@ -2,16 +2,15 @@ package member
 
 import "fmt"
 
-// Status is the place of a member in its life. Values grow with life; a status
-// never moves back.
+// Status is a member's stage in its lifecycle. It only ever increases.
 type Status uint8
 
 // The statuses, in the order of a member's life.
 const (
 	Joining  Status = 1 + iota // known by gossip, not in a view yet
 	WeaklyUp                   // as Joining, while no view can be decided for a while
-	Up                         // a full member and voter
-	Leaving                    // asked to leave; still a voter, handing over
+	Up                         // a full member; a voter unless Info.Voteless
+	Leaving                    // asked to leave; keeps its vote during the hand-off
 	Exiting                    // drained; about to be removed
 	Down                       // marked for removal; about to be removed
 	Removed                    // no longer a member; its UID never returns

@@ -20,17 +20,15 @@ type View struct {
 	Term    Term    // of the leader who wrote it; a later leader may propose it again unchanged
 	Members []Entry // sorted by address: Up, Leaving, Exiting and Down
 
-	// Removed lists, sorted by address, who was removed by this view or an
-	// earlier one above Floor and whose address no member uses now. So whoever
-	// knows the view knows every UID that must not return, also one that
-	// skipped the views in between.
+	// Removed lists, sorted by address, the tombstones of views above Floor, except at addresses
+	// that a member uses now. So even a node that skipped views knows every UID that must not
+	// return.
 	Removed []Tombstone
 
 	// NextUp is the upNumber that the next member to become Up will get.
 	NextUp uint64
-	// Floor is the number of a view so old that tombstones of it and of
-	// earlier ones are pruned: an unknown record accepted at or before it is
-	// refused.
+	// Floor is the low watermark: the tombstones of this view number and earlier ones are pruned.
+	// An unknown record that was accepted at or before it is refused.
 	Floor uint64
 	// Open tells that the configured least number of members has been met
 	// once, so placement may start. It never becomes false again.
@@ -48,8 +46,7 @@ type Entry struct {
 	Info     Info   // as it was when the view was written
 }
 
-// Votes reports whether the member is one of the view's voters: it is Up or Leaving, and
-// the view has not granted it to go without a vote.
+// Votes reports whether the member is a voter: it is Up or Leaving, and not [Info.Voteless].
 func (e *Entry) Votes() bool { return e.Status.Hosts() && !e.Info.Voteless }
 
 // Tombstone tells who was removed, when and why.

@@ -17,8 +17,7 @@ const (
 	MaxRecords = 250_000 // addresses in a cluster: the members and the tombstones of a day
 )
 
-// Check reports the first fault of what came from outside, as far as it shows without
-// knowing the receiver's state.
+// Check returns the first fault of a received body that shows without the receiver's state.
 func Check(b Body) error {
 	if b == nil || reflect.ValueOf(b).IsNil() {
 		return errors.New("empty message")

@@ -15,8 +15,8 @@ type Body interface {
 	check() error // the first fault of what came from outside
 }
 
-// Heartbeat says that the sender lives. It is one message both ways: it echoes
-// the newest stamp that the sender had of the receiver.
+// Heartbeat shows that the sender is alive. It is both ping and ack, because it echoes the
+// receiver's newest stamp.
 type Heartbeat struct {
 	Stamp   int64  // the sender's own monotonic clock, opaque to the receiver
 	Echo    int64  // the newest stamp received from the receiver; 0 = none
@@ -33,8 +33,8 @@ type Heartbeat struct {
 	Ballot member.Term
 }
 
-// Digest sums up the sender's facts and views, for whoever seems to know others. Buckets
-// are filled in the answer to a digest that differs.
+// Digest summarizes the sender's facts and views for a peer that seems to differ. Buckets is set in
+// the answer to a digest that differs.
 type Digest struct {
 	Facts   uint64   // digest of all records and rows
 	View    uint64   // number of the newest decided view
@@ -59,7 +59,7 @@ type Delta struct {
 	Note    gossip.Note      // of the sender's strategy; zero = none
 }
 
-// Aside is what gossip says without facts: an answer or a report.
+// Aside is a gossip acknowledgement: an answer or a report that carries no facts.
 type Aside struct {
 	Note gossip.Note
 }
@@ -74,8 +74,8 @@ type Welcome struct {
 	Ages   *Ages          // nil = the sender does not tell them
 }
 
-// Ages tells a joiner how old the views before its time are, and so their tombstones.
-// Without that none would be pruned where no member lives as long as a tombstone.
+// Ages gives a joiner the ages of earlier views, and so of their tombstones. Otherwise a cluster
+// whose members live shorter than a tombstone would never prune any.
 type Ages struct {
 	Views []Age // some of them, oldest first
 }
@@ -87,13 +87,13 @@ type Age struct {
 	Age    time.Duration
 }
 
-// Leg is the part of a broadcast's way that its receiver takes on.
+// Leg is the subtree of a broadcast that the receiver must forward it to.
 type Leg struct {
-	Ticket uint64        // of the share; what comes back returns it
-	Share  []member.Node // whom the receiver is to hand the broadcast on to
+	Ticket uint64        // identifies the share; the Tally echoes it
+	Share  []member.Node // the nodes that the receiver must reach
 }
 
-// Tally is what comes back of a share: who of it was not reached.
+// Tally is the delivery report of a subtree. It lists the nodes that were not reached.
 type Tally struct {
 	Ticket  uint64
 	Report  gossip.Report
@@ -108,8 +108,7 @@ type Prepare struct {
 	Leg
 }
 
-// Promise answers a Prepare, for the sender and everybody of its share that it
-// does not name as missing.
+// Promise answers a Prepare for the sender and its subtree, except the nodes in Missing.
 type Promise struct {
 	Term   member.Term   // the one that is promised
 	Base   uint64        // as asked
@@ -126,28 +125,26 @@ type Accept struct {
 	Leg
 }
 
-// Ack answers an Accept, for the sender and everybody of its share that it
-// does not name as missing: they have merged the view and answer those whom it
-// removes no more.
+// Ack answers an Accept for the sender and its subtree, except the nodes in Missing. They have
+// accepted the view and no longer answer the members that it removes.
 type Ack struct {
 	Term   member.Term // of the broadcast
 	Number uint64      // of the view
-	// Quiet tells that none of them has answered those whom the view removes
-	// for at least T_w: no lease of theirs can rest on it (rule V4).
+	// Quiet means that none of them has answered a removed member for at least T_w. So no lease of
+	// such a member depends on them (rule V4).
 	Quiet bool
 	Tally
 }
 
-// Known answers a Commit that came down a tree.
+// Known acknowledges a Commit that came down a tree.
 type Known struct {
 	Term   member.Term // of the view
 	Number uint64      // of the view
 	Tally
 }
 
-// Lack asks for a decided view in full: the sender cannot make it of the
-// difference that it was sent. Or it asks for the rest of one that comes in
-// pages.
+// Lack requests a whole decided view, because the sender lacks the base of a patch. It also
+// requests the remaining pages of a view.
 type Lack struct {
 	Number uint64      // of the view that is lacking, or of one before it
 	Term   member.Term // of the view of which a part is there; zero = none is
@@ -166,19 +163,19 @@ type Commit struct {
 	View   *member.View  // nil where there is a Change
 	Change *member.Patch // nil where there is a View
 	Active uint64        // number of the newest active view
-	Leg                  // without a ticket it came straight
+	Leg                  // has no ticket if the commit was sent directly
 }
 
-// Pending tells a voter without a lease of a view that the sender acknowledged
-// and that is not known to be decided. Its leader may be gone, and whoever does
-// not know the view gets no support from those who do, so it could never lead.
+// Pending sends a voter without a lease an acknowledged view that is not known to be decided. Its
+// proposer may be gone. Nodes that know the view support no node that does not, so that voter could
+// never lead.
 type Pending struct {
 	Ballot member.Term   // under which the sender acknowledged the view
 	Change *member.Patch // from the decided view before it, which the receiver knows
 }
 
-// Poll asks the receiver what it knows of others whom the sender cannot hear,
-// so that one bad link does not keep a view from becoming active.
+// Poll asks the receiver which of some nodes know a view. The sender cannot hear them, and one bad
+// link must not keep the view from becoming active.
 type Poll struct {
 	View  uint64        // number of the decided view that they should know
 	Nodes []member.Node // sorted
@@ -190,9 +187,8 @@ type Vouch struct {
 	Nodes []member.Node // those that showed the sender that they know it; sorted
 }
 
-// PingRequest asks the receiver to find out whether another member lives, whom the
-// asker does not hear. The receiver hands it on to that member, which answers
-// with a PingAck.
+// PingRequest is SWIM's ping-req: it asks the receiver to probe a member that the asker does not
+// hear. The receiver forwards it to that member, which answers with a PingAck.
 type PingRequest struct {
 	Subject member.Node // who is probed
 	Asker   member.Node // who wants to know
@@ -216,15 +212,14 @@ type Gone struct {
 	Cause member.Cause // why
 }
 
-// Ended answers the news of one's own removal: the sender holds no lease any
-// more and begins nothing, so nobody needs to wait for that (rule V4).
+// Ended confirms the sender's removal. It holds no lease and starts no more work, so the leader
+// need not wait for its lease to expire (rule V4).
 type Ended struct {
-	View uint64 // number of the view that removed the sender; 0 = not known
+	View uint64 // number of the newest view that the sender knows decided
 }
 
-// Recovered makes the receiver, whose cluster has lost its quorum, a member of
-// the branch that an operator's Recover drew. The message's Identity is that
-// of the new branch.
+// Recovered moves the receiver, whose cluster has lost its quorum, to the branch that a recovery
+// created. The message's Identity is that of the new branch.
 type Recovered struct {
 	From member.Identity // the identity before
 	View *member.View    // a decided view of the branch, normally its first

@@ -6,12 +6,11 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Page is a part of a view: its members, and then its tombstones, counted
-// through.
+// Page is a part of a view. Entries are numbered consecutively, members before tombstones.
 type Page struct {
 	Head    member.View        // the view without members and tombstones
 	Members uint32             // how many the view has
-	Buried  uint32             // how many tombstones it has
+	Buried  uint32             // tombstones: how many the view has
 	First   uint32             // place of the first entry here, members before tombstones
 	Entries []member.Entry     // from First on, as far as there are members
 	Removed []member.Tombstone // after these

@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// PartialView is what has come of a view that travels in pages.
+// PartialView assembles a view from its pages.
 type PartialView struct {
 	View   member.View // what is there of it, from the beginning
 	Newest Page        // for what it says beside its entries

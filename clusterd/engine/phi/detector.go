@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Config is when a Detector suspects. Zero fields have the values of the
-// default preset, for answers every 250 ms.
+// Config holds the thresholds of a Detector. Zero fields have the values of the default preset, for
+// answers every 250 ms.
 type Config struct {
 	// Threshold is the φ at which silence is suspect; 0 = 8, a chance of one
 	// in a hundred million that the answer is only late.

@@ -16,10 +16,9 @@ const (
 	Successors = 5 // m: how many ring successors a node monitors beyond that
 )
 
-// Ring returns whom self monitors among others, in no particular order: all
-// of them in a small cluster, else its successors on a ring ordered by hash.
-// The walk moves on past nodes that skip accepts, those that self suspects;
-// they are monitored too until they answer or are removed.
+// Ring returns the nodes that self monitors, in no particular order. These are all others in a
+// small cluster, else its successors on a hash ring. Suspected nodes, for which skip returns true,
+// do not count as successors. They are monitored too until they answer or are removed.
 func Ring(self member.Node, others []member.Node, skip func(member.Node) bool) []member.Node {
 	if len(others)+1 <= All {
 		return slices.Clone(others)

@@ -10,15 +10,14 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Row tells whom one observer suspects of silence, and to whom its link is broken.
-// Only the observer writes its row; the higher version replaces the lower. Rows are
-// immutable.
+// Row lists one observer's suspicions and broken links. Only the observer writes its row; the
+// higher version replaces the lower. Rows are immutable.
 type Row struct {
 	Observer member.Node   // who says so
 	Version  uint64        // grows with each change
-	Accused  []member.Node // sorted; empty = it suspects nobody
-	// Around are those that the observer reaches only by way of others: they
-	// live, and the link between the two is broken. Sorted; none is in Accused.
+	Accused  []member.Node // suspected nodes, sorted; may be empty
+	// Around lists, sorted, the nodes that answer only indirect probes: they are alive behind a
+	// broken link. None is in Accused.
 	Around []member.Node
 
 	hashed *Row // the row that hash and size were computed for, so that a copy recomputes them; nil = none

@@ -36,10 +36,9 @@ type Observers struct {
 	Needed func() int             // how many suspecting members it takes: see [Needed]
 }
 
-// Unreachable returns, sorted, those of the subjects whom enough members suspect. A second count
-// leaves out what is said by those who would be unreachable themselves and are not heard. A member
-// that died while it suspected somebody cannot take that back, and would hold up the very quorum
-// that could remove it.
+// Unreachable returns, sorted, the subjects that enough members suspect. It ignores observers that
+// would be unreachable themselves and that this node does not hear. A dead member cannot withdraw
+// its suspicions, which could block the quorum that would remove it.
 func (o Observers) Unreachable(rows []*Row, subject func(member.Node) bool) []member.Node {
 	all := o.suspectedBy(rows, o.Counts, subject)
 	if len(all) == 0 {

@@ -9,8 +9,7 @@ import (
 // Rule is one ingredient of the protocol. The constants are listed by [All].
 type Rule uint8
 
-// The rules, by the sections of the protocol page that they belong to. What is
-// written behind each is what happens without it.
+// The rules, in the order of the protocol page. Each comment says what happens without the rule.
 const (
 	_ Rule = iota
 	// V1: a view lists only those that it removes itself.
@@ -44,7 +43,7 @@ const (
 	V5Active
 	// L1: any heartbeat is an answer, whether it echoes a stamp or not.
 	L1Echo
-	// L2: a voter that has gone on to a newer view supports.
+	// L2: a voter with a newer view still supports the lease of a node that lacks it.
 	L2Newer
 	// L2: a member that an acknowledged view removes is still answered.
 	L2Removed
@@ -58,8 +57,8 @@ const (
 	// A node that gets the lease outside the cluster goes on although a former holder may have
 	// decided what it does not know.
 	LeaseNote
-	// A node that gets the lease outside the cluster takes the silence of the removed for the end
-	// of the leases that were passed on to them.
+	// A new holder of the external lease does not wait for relayed leases to expire if the removed
+	// members are silent.
 	LeaseWait
 	// L4: a node that has said that it drained still has a lease.
 	L4Drained

@@ -10,13 +10,13 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// Config of one core: of its engine, and of its join machine. Self and Rand are required, and
-// in Join Name, and Seeds unless FoundAlone is set.
+// Config configures the engine and the join machine of a core. Self, Rand and Join.Name are
+// required, and Join.Seeds unless FoundAlone is set.
 type Config struct {
 	engine.Config // Rand is read by New only: each part gets a generator of its own
 
-	// Join says what the engine does not need to know. Self, Info, Rand, Without, Leased, Views and
-	// the durations follow from the above; Contacts, Shun and Former from what is below.
+	// Join configures the join machine. Its Self, Info, Rand, Without, Leased, Views and durations
+	// are derived from Config, and its Contacts, Shun and Former from Former.
 	Join   seedjoin.Config
 	Former Heir // from the previous incarnation; zero = there was none
 }

@@ -37,7 +37,7 @@ type Core struct {
 	out Ready
 }
 
-// Ready hands over what there is to do, and forgets it.
+// Ready is the output of a core, which its caller must act on.
 type Ready struct {
 	Packets []*Packet      // in order
 	Claims  []engine.Claim // on the lease outside the cluster, in order
@@ -105,7 +105,7 @@ func (c *Core) stepJoin(now time.Time, in seedjoin.Input) error {
 	return c.join.Step(now, in)
 }
 
-// Ready hands over what there is to do, and forgets it.
+// Ready returns the pending output and clears it.
 func (c *Core) Ready() Ready {
 	rd := c.out
 	c.out = Ready{}

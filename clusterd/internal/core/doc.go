@@ -9,7 +9,7 @@
 //
 // Between the two parts goes little: what the engine knows ([engine.Standing])
 // goes to the machine whenever it changed, and what the machine decided
-// (form, admit, replace, expect a welcome, hail, abandon) to the engine.
+// (form, admit, replace, expect a welcome, sync, abandon) to the engine.
 //
 // # Concurrency
 //

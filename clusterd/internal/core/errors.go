@@ -10,6 +10,6 @@ var (
 	// ErrMalformed: the packet has not exactly one body, or one whose sender or
 	// receiver is not the packet's.
 	ErrMalformed = errors.New("core: malformed packet")
-	// ErrUnknownInput: the input is of no type of this package.
+	// ErrUnknownInput: the input has none of the types that [Input] lists.
 	ErrUnknownInput = errors.New("core: unknown input")
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// Note is a line for the operator, and why Ready has not returned.
+// Note is a log line for the operator. It also explains why the node is not ready yet.
 type Note struct {
 	Refused  bool   // the cluster refused this node: surfaces as clusterd.RefusedError
 	Alarm    bool   // an operator must act

@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// StoresKey is the key in a member's metadata under which it tells what data it keeps.
+// StoresKey is the metadata key under which a member publishes its store identities.
 const StoresKey = "$stores"
 
 // CauseOtherData is the cause of SelfRemoved when this node has left a cluster that

@@ -5,8 +5,8 @@ import (
 	"math"
 )
 
-// Reference is a line of the published comparison: what an independent
-// simulation of the same rules came to.
+// Reference is a line of the published comparison: the result of an independent simulation of the
+// same rules.
 type Reference struct {
 	Way      Way
 	Nodes    int

@@ -7,7 +7,7 @@ type Figure struct {
 	Mean, SD, Max float64
 }
 
-// Summary is what many runs came to.
+// Summary holds the statistics of many runs.
 type Summary struct {
 	Setup
 	Runs     int
@@ -19,7 +19,7 @@ type Summary struct {
 	Short    int    // runs in which somebody never got to know
 }
 
-// Repeat makes as many runs as it is told, numbered from 0.
+// Repeat summarizes the given number of runs, numbered from 0.
 func Repeat(s Setup, seed uint64, runs int) Summary {
 	sum := Summary{Setup: s, Runs: runs}
 	var rounds, messages, silence, total accumulator

@@ -6,7 +6,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 )
 
-// Way is how news is spread.
+// Way is a dissemination strategy.
 type Way uint8
 
 // The ways. The letters are those of the reference table in clusterd/engine/gossip/protocol.md.
@@ -40,7 +40,7 @@ type Setup struct {
 	Fatal float64 // part of the nodes that crash once they have the news and have sent their first answers
 }
 
-// Result is what one run came to.
+// Result holds the counts of one run.
 type Result struct {
 	Rounds   int // until all that live know
 	Messages int // of all sorts, until then; for a way that stops by itself, until it stops

@@ -36,7 +36,7 @@ type Config struct {
 	External *externallease.Holder // takes the place of the quorum; nil = there is no external lease
 }
 
-// Node is the rest of the node: what the consensus asks, and whom it tells.
+// Node is the interface through which the consensus queries and notifies the engine.
 type Node interface {
 	// Identity returns the cluster and its branch.
 	Identity() member.Identity

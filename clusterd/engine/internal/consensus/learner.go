@@ -128,10 +128,9 @@ func (c *Consensus) SendView(to member.Node) {
 	}
 }
 
-// SendPages sends a node a burst of pages of the newest decided view, as they
-// follow on what it has. It sends nothing, and reports false, if all of a view
-// fits into one message. The pages carry the record of a joiner, or the identity from
-// which a recovery leads, if these are not zero.
+// SendPages sends a burst of pages of the newest decided view, starting at entry first. If the
+// whole view fits into one message, it sends nothing and reports false. The pages carry a joiner's
+// record r and the identity before a recovery, unless these are zero.
 func (c *Consensus) SendPages(to member.Node, first int, r *member.Record, from member.Identity) bool {
 	list := message.Pages(c.views.Decided, first, c.cfg.MaxMessage, PagesPerRequest)
 	if first == 0 && len(list) <= 1 {
@@ -158,8 +157,8 @@ func (c *Consensus) onLack(from member.Node, l *message.Lack) {
 	}
 }
 
-// CompareViews takes what a peer says of the newest views that it knows decided and active.
-// It sends the peer what that lacks, and reports whether this node is the one that is behind.
+// CompareViews handles the numbers of a peer's newest decided and active views. It sends what the
+// peer lacks, and reports whether this node is behind.
 func (c *Consensus) CompareViews(from member.Node, view, active uint64) (behind, again bool) {
 	decided, mine := c.views.Decided.Number, c.views.ActiveNumber()
 	if p := c.cfg.Peers.Link(from); p != nil && view > p.Decided {

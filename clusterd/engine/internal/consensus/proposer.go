@@ -37,9 +37,8 @@ type proposer struct {
 // prepare round finds whatever was in flight.
 func (l *proposer) stepDown(until time.Time) { l.ballot, l.backoffUntil = proposal.Ballot{}, until }
 
-// Drive does what there is to do for a leader: follow the proposal in flight,
-// see the decided view become active, propose the next. It reports whether it is due
-// again at once.
+// Drive advances the leader's work: it completes the proposal in flight, activates the decided view
+// and proposes the next. It reports whether it is due again at once.
 func (c *Consensus) Drive() (again bool) {
 	l := &c.proposer
 	l.driveAt = time.Time{}

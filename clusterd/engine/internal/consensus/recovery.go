@@ -8,20 +8,20 @@ import (
 // A cluster that has lost its quorum goes on with a view that no quorum has decided, under
 // a new identity. Whether it may is for the caller to say.
 
-// RecoveryTerm returns the term of such a view: above all that this node has heard of.
+// RecoveryTerm returns the term for a recovery view, higher than all that this node has seen.
 func (c *Consensus) RecoveryTerm() member.Term {
 	return member.Term{Counter: max(c.views.Promised.Counter, c.proposer.highestCounter) + 1, Leader: c.cfg.Self}
 }
 
-// Adopt takes such a view as decided. What was in flight is void.
+// Adopt takes a recovery view as decided, and drops any proposal in flight.
 func (c *Consensus) Adopt(v *member.View) {
 	c.proposer = proposer{}
 	c.views.Promised, c.views.Ballot, c.views.Acked = v.Term, member.Term{}, nil
 	c.Learn(v)
 }
 
-// LeadRecovery has this node see to it that the adopted view becomes active. from is the former
-// identity. Nobody has to wait for the leases of the nodes in ended.
+// LeadRecovery makes this node activate the adopted view. from is the former identity. It does not
+// wait for the leases of the nodes in ended.
 func (c *Consensus) LeadRecovery(from member.Identity, ended []member.Node) {
 	c.ended = map[member.Node]bool{}
 	for _, n := range ended {
@@ -31,5 +31,5 @@ func (c *Consensus) LeadRecovery(from member.Identity, ended []member.Node) {
 	c.proposer.recovery = &message.Recovered{From: from, View: c.views.Decided}
 }
 
-// Recovery returns what tells others of the recovery that this node led; nil = it led none.
+// Recovery returns the message that announces the recovery this node led; nil = it led none.
 func (c *Consensus) Recovery() *message.Recovered { return c.proposer.recovery }

@@ -23,7 +23,7 @@ type Config struct {
 
 	// NewLinkDetector returns a detector for answers that come at an interval from now on. A
 	// silence shorter than minSilence is never suspect.
-	NewLinkDetector func(interval, patience, now time.Duration) LinkDetector
+	NewLinkDetector func(interval, minSilence, now time.Duration) LinkDetector
 }
 
 // Peers are the other nodes. The detector's owner keeps them.

@@ -2,9 +2,9 @@ package externallease
 
 import "time"
 
-// Claim is what an engine wants done with the lease outside the cluster: see
-// [downing.Leased]. The answer is Granted or Denied, at most one claim waits for one at a
-// time, and one that was not answered within TTL needs none any more.
+// Claim is a request to acquire, renew or release the external lease: see [downing.Leased]. The
+// answer is Granted or Denied. At most one claim is pending at a time, and after TTL it needs no
+// answer.
 type Claim struct {
 	Stamp   int64         // to be returned with the answer
 	Owner   string        // this incarnation
@@ -14,7 +14,7 @@ type Claim struct {
 	Note    string        // with Renew: at most 256 bytes of text
 }
 
-// Holder is what a node knows of the lease, be it the holder or not.
+// Holder is a node's state of the external lease, whether it holds it or not.
 type Holder struct {
 	owner string
 	ttl   time.Duration
@@ -42,7 +42,7 @@ func New(owner string, ttl, retry time.Duration) *Holder {
 // Holds reports whether the node holds the lease.
 func (h *Holder) Holds(now time.Time) bool { return now.Before(h.expiresAt) }
 
-// Until returns when what the node holds ends; zero = it holds nothing.
+// Until returns when the node's lease expires; zero = it holds none.
 func (h *Holder) Until() time.Time { return h.expiresAt }
 
 // HeldSince returns since when the node has held the lease without a break.
@@ -142,8 +142,8 @@ func (h *Holder) Granted(now time.Time, stamp int64, number uint64, note string,
 	return Renewed
 }
 
-// Denied notes that somebody else holds the lease, or that nobody knows. It reports
-// whether the node has lost it.
+// Denied handles a claim that failed or whose outcome is unknown. It reports whether the node has
+// lost the lease.
 func (h *Holder) Denied(stamp int64, lost bool) bool {
 	if h.pending.Stamp == 0 || stamp != h.pending.Stamp {
 		return false
@@ -155,8 +155,8 @@ func (h *Holder) Denied(stamp int64, lost bool) bool {
 	return lost
 }
 
-// Confirm reports whether a decision is noted beside the lease, and has that done if not.
-// due is when to ask again; zero = when a claim was answered.
+// Confirm reports whether a decision is stored with the lease, and requests that if not. due is
+// when to ask again; zero = after the next answer to a claim.
 func (h *Holder) Confirm(now time.Time, stamp int64, decision Note) (done bool, due time.Time) {
 	switch {
 	case h.note == decision:
@@ -174,11 +174,11 @@ func (h *Holder) Confirm(now time.Time, stamp int64, decision Note) (done bool, 
 // number of its grant.
 const grantBits = 32
 
-// MinCounter returns what the counters of this node's terms must exceed: all that holders before it
-// drew.
+// MinCounter returns the bound that this node's term counters must exceed. No earlier holder used a
+// higher one.
 func (h *Holder) MinCounter() uint64 { return h.grantNumber << grantBits }
 
-// Claims hands over what is to be carried out, in order, and forgets it.
+// Claims returns the queued claims in order and clears the queue.
 func (h *Holder) Claims() []Claim {
 	claims := h.claims
 	h.claims = nil

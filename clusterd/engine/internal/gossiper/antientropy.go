@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/message"
 )
 
-// CompareWith has the next round send a digest to a peer that was seen to know other facts or
-// a newer view, in place of any other; the zero node is nobody.
+// CompareWith makes the next round send a digest to n, which has other facts or a newer view. It
+// replaces any earlier choice; the zero node cancels it.
 func (g *Gossiper) CompareWith(n member.Node) { g.compareWith = n }
 
 // SendDigest begins an exchange of digests at once.
@@ -29,8 +29,8 @@ func (g *Gossiper) digest() *message.Digest {
 	return &message.Digest{Facts: g.table.Digest(), View: v.Decided.Number, Active: v.ActiveNumber()}
 }
 
-// OnDigest compares. behind says that the sender knows a newer view, which an answer
-// makes it send.
+// OnDigest compares a peer's digest with the local one. behind means that the peer has a newer
+// view, which it sends when it gets an answer.
 func (g *Gossiper) OnDigest(from member.Node, d *message.Digest, behind bool) {
 	differ := !g.Agrees(from, d.Facts)
 	if differ {

@@ -56,8 +56,8 @@ type Gossiper struct {
 	compareWith        member.Node // a peer that was seen to know other facts or a newer view; zero = nobody
 }
 
-// New returns a gossiper that takes nothing but [Gossiper.Announce] and
-// [Gossiper.PeersChanged] until it is started, and does nothing for these.
+// New returns a gossiper. Before Start only [Gossiper.Announce] and [Gossiper.PeersChanged] may be
+// called, and they do nothing.
 func New(cfg Config) *Gossiper { return &Gossiper{cfg: cfg, table: cfg.Table} }
 
 // Start begins the rounds: the node is a member.
@@ -74,7 +74,7 @@ func (g *Gossiper) PeersChanged() {
 	}
 }
 
-// Announce brings facts of which this node is the first to know to everybody.
+// Announce gossips facts that originate at this node.
 func (g *Gossiper) Announce(f gossip.Facts) {
 	if g.strategy != nil {
 		g.strategy.Changed(g.now(), g.table.Digest(), f)

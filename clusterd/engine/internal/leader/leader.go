@@ -21,10 +21,10 @@ type Candidates struct {
 	Removed        func(member.Node) bool // the latter; called only if RemovalPending is true
 }
 
-// Leader returns the lowest address among the reachable voters, zero if nobody is reachable. One
-// whose removal is pending leads only where nobody else can: it may not hear that it should. Of
-// those, one that a view removes comes last, since it has no lease once it has acknowledged that.
-// Without a voter the next best status counts, so that all name the same node.
+// Leader returns the reachable voter with the lowest address; zero if no member is reachable. A
+// voter whose removal is pending leads only if no other can, since it may not learn that it should.
+// One that a view removes comes last, since it has no lease after acknowledging that view. Without
+// a voter the lowest reachable member leads, so all nodes still agree.
 func (c *Candidates) Leader() member.Node {
 	best, bestRank := member.Node{}, 4
 	for i := range c.View.Members {
@@ -82,8 +82,8 @@ func (c *Candidates) OfRoles() []OfRole {
 	return list
 }
 
-// Monitors returns the lowest reachable Up voters: those that stay, and whose lease may be
-// passed on. Where there is none the lowest others do what they can.
+// Monitors returns the lowest reachable Up voters, since they are not leaving and may relay their
+// lease. If there is none, it returns the lowest reachable Up non-voters.
 func (c *Candidates) Monitors() []member.Node {
 	var voters, others []member.Node
 	for i := range c.View.Members {

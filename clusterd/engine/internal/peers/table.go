@@ -56,7 +56,7 @@ func (t *Table) Contains(n member.Node) bool {
 // Len returns how many others there are, welcomed or not.
 func (t *Table) Len() int { return t.count }
 
-// Changes counts how often that, or who they are, has changed.
+// Changes counts the changes to the set of peers.
 func (t *Table) Changes() uint64 { return t.changes }
 
 // Find returns the Peer of a node, creating it on first use; nil for an unknown node.

@@ -6,10 +6,10 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Ballot is a leader's attempt to have views decided under one term, as a proposer in Paxos does:
-// first it hears from a quorum what was acknowledged before (prepare), and finishes that; then it
-// counts who acknowledges its own proposal (accept). Terms are ordered, and a node that has
-// promised one acknowledges no lower one. The zero value has no term.
+// Ballot is the state of a Paxos proposer under one term. The leader first learns what a quorum has
+// acknowledged (prepare), and finishes that. It then counts the acknowledgements of its own
+// proposal (accept). A node that has promised a term acknowledges no lower one. The zero value has
+// no term.
 type Ballot struct {
 	Term     member.Term  // drawn by this node; zero = none
 	Proposal *member.View // in flight, or decided and not active yet; nil = none
@@ -87,5 +87,5 @@ func (b *Ballot) RecordAck(quiet bool, nodes ...member.Node) {
 // Acked reports whether n acknowledged the proposal.
 func (b *Ballot) Acked(n member.Node) bool { return b.acked[n] }
 
-// Quiet reports whether n acknowledged it, and has long answered nobody whom it removes.
+// Quiet reports whether n acknowledged the proposal and had answered no removed node for T_w.
 func (b *Ballot) Quiet(n member.Node) bool { return b.quiet[n] }

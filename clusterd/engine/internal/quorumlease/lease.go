@@ -30,8 +30,8 @@ type Config struct {
 	Views    *viewchain.Chain
 	External *externallease.Holder // takes the place of the quorum; nil = there is no external lease
 
-	// Supporters yields, sorted by address, all for whom [Lease.OnHeartbeat] has returned a time,
-	// with the newest, and SupportOf returns that of one.
+	// Supporters yields, sorted by address, each node with the newest time that [Lease.OnHeartbeat]
+	// returned for it. SupportOf returns that time for one node.
 	Supporters iter.Seq2[member.Node, time.Time]
 	SupportOf  func(member.Node) time.Time
 }
@@ -190,7 +190,7 @@ func (l *Lease) adoptRelayed(from member.Node, h *message.Heartbeat, at time.Tim
 	}
 }
 
-// Remaining returns what the node's heartbeats tell of its lease.
+// Remaining returns the lease time that the node's heartbeats advertise.
 func (l *Lease) Remaining() time.Duration {
 	if l.cfg.Without.Has(rules.L3Relay) && l.cfg.Views.Decided.Votes(l.cfg.Self) {
 		return l.length()

@@ -22,10 +22,10 @@ type Support struct {
 // SupporterAdded tells that somebody supports the node who never did before.
 func (b *Support) SupporterAdded() { b.noQuorumIn = nil }
 
-// Since returns the newest time since which those who answered self are a quorum of v
-// with it; zero if they are none, now if it is one by itself. answered yields them sorted
-// by address, each with the time of its newest answer, and newest returns that of one; zero =
-// it never did.
+// Since returns the latest time since which self and the nodes that answered it form a quorum of v.
+// That is zero without a quorum, and now if self alone is one. answered yields those nodes, sorted
+// by address, with the time of their newest answer. newest returns that time for one node; zero =
+// it never answered.
 func (b *Support) Since(now time.Time, self member.Node, v *member.View, s downing.Strategy, answered iter.Seq2[member.Node, time.Time], newest func(member.Node) time.Time) time.Time {
 	if b.noQuorumIn == v {
 		return time.Time{}

@@ -1046,7 +1046,7 @@ type Row struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Observer      *Node                  `protobuf:"bytes,1,opt,name=observer,proto3" json:"observer,omitempty"`
 	Version       uint64                 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
-	Accused       []*Node                `protobuf:"bytes,3,rep,name=accused,proto3" json:"accused,omitempty"`
+	Accused       []*Node                `protobuf:"bytes,3,rep,name=accused,proto3" json:"accused,omitempty"` // suspected nodes
 	Around        []*Node                `protobuf:"bytes,4,rep,name=around,proto3" json:"around,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1117,7 +1117,7 @@ type View struct {
 	Members       []*Entry               `protobuf:"bytes,3,rep,name=members,proto3" json:"members,omitempty"`
 	Removed       []*Tombstone           `protobuf:"bytes,4,rep,name=removed,proto3" json:"removed,omitempty"`
 	NextUp        uint64                 `protobuf:"varint,5,opt,name=next_up,json=nextUp,proto3" json:"next_up,omitempty"`
-	Floor         uint64                 `protobuf:"varint,6,opt,name=floor,proto3" json:"floor,omitempty"`
+	Floor         uint64                 `protobuf:"varint,6,opt,name=floor,proto3" json:"floor,omitempty"` // low watermark of the tombstones
 	Open          bool                   `protobuf:"varint,7,opt,name=open,proto3" json:"open,omitempty"`
 	Shutdown      bool                   `protobuf:"varint,8,opt,name=shutdown,proto3" json:"shutdown,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1674,7 +1674,7 @@ func (x *Delta) GetNote() *Note {
 	return nil
 }
 
-// Aside is a note without facts.
+// Aside is a gossip acknowledgement: a note without facts.
 type Aside struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Note          *Note                  `protobuf:"bytes,1,opt,name=note,proto3" json:"note,omitempty"`
@@ -1719,7 +1719,7 @@ func (x *Aside) GetNote() *Note {
 	return nil
 }
 
-// Note is what a gossip strategy tells that of the receiver.
+// Note is the header that a gossip strategy adds for the receiver's strategy.
 type Note struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Digest        uint64                 `protobuf:"fixed64,1,opt,name=digest,proto3" json:"digest,omitempty"`
@@ -1828,7 +1828,7 @@ func (x *Note) GetTicket() uint64 {
 	return 0
 }
 
-// Rumour names news that are handed down a tree.
+// Rumour identifies a batch of news that is broadcast down a tree.
 type Rumour struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Origin        *Node                  `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
@@ -2139,7 +2139,7 @@ func (x *Patch) GetRemoved() []*Tombstone {
 	return nil
 }
 
-// Leg is the part of a wave's way that its receiver takes on.
+// Leg is the subtree of a broadcast that the receiver must forward it to.
 type Leg struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Ticket        uint64                 `protobuf:"varint,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
@@ -2192,7 +2192,7 @@ func (x *Leg) GetShare() []*Node {
 	return nil
 }
 
-// Tally is what comes back of a share.
+// Tally is the delivery report of a subtree.
 type Tally struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Ticket        uint64                 `protobuf:"varint,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
@@ -2380,7 +2380,7 @@ type Page struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Head          *View                  `protobuf:"bytes,1,opt,name=head,proto3" json:"head,omitempty"` // without members and tombstones
 	Members       uint32                 `protobuf:"varint,2,opt,name=members,proto3" json:"members,omitempty"`
-	Buried        uint32                 `protobuf:"varint,3,opt,name=buried,proto3" json:"buried,omitempty"`
+	Buried        uint32                 `protobuf:"varint,3,opt,name=buried,proto3" json:"buried,omitempty"` // number of tombstones
 	First         uint32                 `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`
 	Entries       []*Entry               `protobuf:"bytes,5,rep,name=entries,proto3" json:"entries,omitempty"`
 	Removed       []*Tombstone           `protobuf:"bytes,6,rep,name=removed,proto3" json:"removed,omitempty"`
@@ -2500,6 +2500,7 @@ func (x *Page) GetAges() *Ages {
 	return nil
 }
 
+// ReadWave is the prepare of Paxos: engine.Prepare.
 type ReadWave struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          *Term                  `protobuf:"bytes,1,opt,name=term,proto3" json:"term,omitempty"`
@@ -2644,6 +2645,7 @@ func (x *Promise) GetTally() *Tally {
 	return nil
 }
 
+// WriteWave is the accept of Paxos: engine.Accept.
 type WriteWave struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          *Term                  `protobuf:"bytes,1,opt,name=term,proto3" json:"term,omitempty"`
@@ -2996,7 +2998,7 @@ func (x *Vouch) GetNodes() []*Node {
 	return nil
 }
 
-// Seek asks for a sign of life of somebody whom the asker does not hear.
+// Seek is SWIM's ping-req for a node that the asker does not hear: engine.PingRequest.
 type Seek struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Subject       *Node                  `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
@@ -3057,7 +3059,7 @@ func (x *Seek) GetStamp() int64 {
 	return 0
 }
 
-// Sign is the sign of life, on its way to the asker.
+// Sign is the ack of a ping-req: engine.PingAck.
 type Sign struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Subject       *Node                  `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
