@@ -333,7 +333,7 @@ func (c *Config) info(kinds []string) member.Info {
 		Roles: c.Roles, Zone: c.Zone, Version: c.Version, Kinds: kinds, NonVoting: c.NonVoting,
 	}
 	if c.LeaveTimeout > c.Timing.Leave {
-		info.Leaving = member.LeavingIn(c.LeaveTimeout)
+		info.Leaving = member.RoundLeaving(c.LeaveTimeout)
 	}
 	for k, v := range c.Meta {
 		info.Meta = append(info.Meta, member.Pair{Key: k, Value: v})

@@ -240,7 +240,7 @@ const reportTTL = time.Minute
 // recordNote logs a note and keeps it for Ready. A recent refusal takes precedence over the notes
 // of waiting that follow it.
 func (n *Node) recordNote(now time.Time, note core.Note) {
-	if note.Orderly {
+	if note.Routine {
 		n.log.Info("member replaced", "by", note.By, "why", note.Text)
 		return
 	}

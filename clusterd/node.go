@@ -255,7 +255,7 @@ func (n *Node) assemble(ln net.Listener) error {
 			return fmt.Errorf("clusterd: install %T: %w", s, err)
 		}
 	}
-	c, err := n.newCore(n.self(), core.Heir{})
+	c, err := n.newCore(n.self(), core.RejoinState{})
 	if err != nil {
 		return fmt.Errorf("clusterd: %w", err)
 	}
@@ -272,7 +272,7 @@ func (n *Node) assemble(ln net.Listener) error {
 }
 
 // newCore makes the membership of one incarnation.
-func (n *Node) newCore(self member.Node, former core.Heir) (*core.Core, error) {
+func (n *Node) newCore(self member.Node, former core.RejoinState) (*core.Core, error) {
 	if former.GivenUp {
 		n.giveUpData()
 	}

@@ -118,7 +118,7 @@ func (n *Node) reincarnate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	former := n.core.Heir()
+	former := n.core.RejoinState()
 	self := member.Node{Address: n.address, UID: member.NextUID(time.Now(), former.Exceed, n.rng.Uint64())}
 	c, err := n.newCore(self, former)
 	if err != nil {

@@ -50,7 +50,7 @@ func (n *Node) handleDataReport(k dataReport) {
 		return
 	}
 	n.stores = stores
-	if err := n.stepCore(core.Keep{Stores: stores, Info: n.info()}); err != nil {
+	if err := n.stepCore(core.SetStores{Stores: stores, Info: n.info()}); err != nil {
 		n.log.Warn("the other members are not told which data is kept here", "error", err)
 	}
 }

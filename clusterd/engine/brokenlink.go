@@ -28,7 +28,7 @@ func (e *Engine) trustsObserver(observer member.Node) bool {
 	if observer == e.self {
 		return e.countsAsObserver(observer)
 	}
-	return !e.views.Decided.Buries(observer)
+	return !e.views.Decided.WasRemoved(observer)
 }
 
 // removeBrokenLinks makes the leader request the removal of members whose links stay broken for too

@@ -40,7 +40,7 @@ func TestFirstMember(t *testing.T) {
 	if got := told[ViewActive](b); len(got) != 1 || got[0].Number != 1 || got[0].Leader != "a:1" {
 		t.Errorf("got %v, want view 1 active once", got)
 	}
-	if err := p.try("a", Found{ID: member.ClusterID{2}}); err != ErrMember {
+	if err := p.try("a", Bootstrap{ID: member.ClusterID{2}}); err != ErrMember {
 		t.Errorf("forming again: got %v, want %v", err, ErrMember)
 	}
 }

@@ -66,7 +66,7 @@ func (c Config) validated() (Config, error) {
 		faults = append(faults, errors.New("engine: Rand is required"))
 	}
 	if c.Info = c.Info.Canonical(); c.Info.Protocol == 0 {
-		c.Info.Tell(member.Protocol)
+		c.Info.SetProtocol(member.Protocol)
 	}
 	if c.Info.Finalized > c.Info.Speaks() {
 		faults = append(faults, fmt.Errorf("engine: Info: protocol version %d is finalized, this node speaks versions up to %d", c.Info.Finalized, c.Info.Speaks()))

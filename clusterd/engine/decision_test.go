@@ -258,7 +258,7 @@ func TestSkippedViews(t *testing.T) {
 	p.until(2*time.Second, "f is up", func() bool { return p.get("a").Inspect().Decided.Find(f) != nil })
 	p.crash("f")
 	p.must("c", Down{Address: "f:1"})
-	p.until(2*time.Second, "f is removed", func() bool { return p.get("a").Inspect().Decided.Buries(f) })
+	p.until(2*time.Second, "f is removed", func() bool { return p.get("a").Inspect().Decided.WasRemoved(f) })
 	removed := p.get("a").Inspect().Decided
 	if removed.Number < known+2 || p.get("b").Inspect().Decided.Number != known {
 		t.Fatalf("got view %d there and %d here, want b to have skipped one", removed.Number, p.get("b").Inspect().Decided.Number)
@@ -341,7 +341,7 @@ func TestGhost(t *testing.T) {
 	p.drop = kind[*Welcome](to("d"))
 	p.join("d", "b")
 	d := p.get("d").self
-	p.must("d", Found{ID: member.ClusterID{9}})
+	p.must("d", Bootstrap{ID: member.ClusterID{9}})
 	p.run(5 * time.Second)
 	if v := p.get("a").Snapshot().View; v != view {
 		t.Errorf("got view %d, want no view with a ghost", v)

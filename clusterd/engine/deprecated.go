@@ -11,3 +11,9 @@ type Seek = PingRequest
 
 // Deprecated: Use [PingAck].
 type Sign = PingAck
+
+// Deprecated: Use [Bootstrap].
+type Found = Bootstrap
+
+// Deprecated: Use [SyncWith].
+type Hail = SyncWith

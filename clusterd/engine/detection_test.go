@@ -145,7 +145,7 @@ func TestRowsDieWithEitherEnd(t *testing.T) {
 	p.run(2 * time.Second)
 	for _, n := range []string{"a", "b", "c"} {
 		for _, row := range p.get(n).Inspect().Rows {
-			if row.Observer == d || row.Observer == e || row.Accuses(d) || row.Accuses(e) {
+			if row.Observer == d || row.Observer == e || row.Suspects(d) || row.Suspects(e) {
 				t.Errorf("%s keeps %+v", n, *row)
 			}
 		}

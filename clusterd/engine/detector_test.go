@@ -61,7 +61,7 @@ func TestChurnDoesNotPostponeDowning(t *testing.T) {
 	took := time.Duration(0)
 	for took = 0; p.get("a").views.Decided.Find(gone) != nil && took < 10*time.Second; took += 100 * time.Millisecond {
 		for _, b := range p.nodes {
-			b.downingTimers.Accused(p.now) // somebody suspected somebody else just now
+			b.downingTimers.RecordSuspicion(p.now) // somebody suspected somebody else just now
 		}
 		p.run(100 * time.Millisecond)
 	}

@@ -5,7 +5,7 @@
 // the clock, the network and the goroutine:
 //
 //	e, err := engine.New(engine.Config{Self: self, Rand: rng})
-//	err = e.Step(now, engine.Found{ID: id}) // or Expect, then a peer's Welcome
+//	err = e.Step(now, engine.Bootstrap{ID: id}) // or Expect, then a peer's Welcome
 //	for {
 //		rd := e.Ready()
 //		// send rd.Messages, publish rd.Events, arm a timer for rd.Wake

@@ -58,7 +58,7 @@ type Engine struct {
 }
 
 // New returns an engine that has not joined a cluster: it forms one with
-// [Found] or is welcomed to one after [Expect].
+// [Bootstrap] or is welcomed to one after [Expect].
 func New(cfg Config) (*Engine, error) {
 	cfg, err := cfg.validated()
 	if err != nil {

@@ -29,7 +29,7 @@ func Example() {
 			fmt.Println(err)
 		}
 	}
-	check(nodes["a:1"].Step(now, engine.Found{ID: member.ClusterID{1}}))
+	check(nodes["a:1"].Step(now, engine.Bootstrap{ID: member.ClusterID{1}}))
 	check(nodes["b:1"].Step(now, engine.Expect{From: member.Node{Address: "a:1"}}))
 	check(nodes["a:1"].Step(now, engine.Admit{Node: nodes["b:1"].Snapshot().Self}))
 

@@ -30,7 +30,7 @@ func newHolder(t *testing.T) *holder {
 		t.Fatal(err)
 	}
 	h := &holder{Engine: e, t: t, now: epoch}
-	h.step(Found{ID: member.ClusterID{7}})
+	h.step(Bootstrap{ID: member.ClusterID{7}})
 	h.run(Lan().Heartbeat)
 	return h
 }

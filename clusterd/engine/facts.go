@@ -95,8 +95,8 @@ func (e *Engine) mergeRow(row *reach.Row) bool {
 		e.stale.mark(staleRows)
 	}
 	for _, n := range row.Accused {
-		if old == nil || !old.Accuses(n) {
-			e.downingTimers.Accused(e.now)
+		if old == nil || !old.Suspects(n) {
+			e.downingTimers.RecordSuspicion(e.now)
 			break
 		}
 	}

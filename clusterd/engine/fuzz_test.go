@@ -225,7 +225,7 @@ func (f *forge) granted() Granted {
 func (f *forge) input() Input {
 	switch f.n(16) {
 	case 0:
-		return Found{ID: member.ClusterID{f.byte() % 3}}
+		return Bootstrap{ID: member.ClusterID{f.byte() % 3}}
 	case 1:
 		return Expect{From: f.node()}
 	case 2:
@@ -237,7 +237,7 @@ func (f *forge) input() Input {
 	case 5:
 		return SendFailed{To: f.node()}
 	case 6:
-		return []Input{Leave{}, Drained{}, nil, (*Message)(nil), Hail{Node: f.node()}, Hail{Node: f.node()}, Hail{}, Abandon{}, Shutdown{}, Recover{}, Describe{Info: member.Info{Version: "2"}}, f.granted(), f.granted(), Denied{Stamp: int64(f.number()), Lost: f.flag()}}[f.n(14)]
+		return []Input{Leave{}, Drained{}, nil, (*Message)(nil), SyncWith{Node: f.node()}, SyncWith{Node: f.node()}, SyncWith{}, Abandon{}, Shutdown{}, Recover{}, Describe{Info: member.Info{Version: "2"}}, f.granted(), f.granted(), Denied{Stamp: int64(f.number()), Lost: f.flag()}}[f.n(14)]
 	}
 	to := f.self
 	if f.n(16) == 0 {
@@ -281,7 +281,7 @@ func FuzzStep(f *testing.F) {
 		}
 		now := epoch
 		if forge.flag() {
-			_ = e.Step(now, Found{ID: member.ClusterID{1}})
+			_ = e.Step(now, Bootstrap{ID: member.ClusterID{1}})
 		}
 		for len(forge.data) > 0 {
 			now = now.Add(time.Duration(forge.byte()) * 10 * time.Millisecond)

@@ -2,15 +2,14 @@ package engine
 
 import "github.com/pando-go/pando/clusterd/engine/member"
 
-// Input is one thing that an engine is told: a *[Message] from a peer, or one
-// of the commands [Found], [Expect], [Admit], [Replace], [Hail], [Abandon],
-// [Describe], [Leave], [Drained], [Down], [Shutdown], [Finalize], [Recover], [Succeed],
+// Input is a *[Message] from a peer, or one of the commands
+// [Bootstrap], [Expect], [Admit], [Replace], [SyncWith], [Abandon],
+// [Describe], [Leave], [Drained], [Down], [Shutdown], [Finalize], [Recover], [RecoverWithout],
 // [Granted], [Denied] and [SendFailed].
 type Input interface{ input() }
 
-// Found forms a cluster: this node is its only member, Up, and view 1 is
-// decided and active.
-type Found struct{ ID member.ClusterID }
+// Bootstrap forms a cluster: this node is its only member, Up, and view 1 is decided and active.
+type Bootstrap struct{ ID member.ClusterID }
 
 // Expect names the only node whose Welcome is accepted. UID 0 matches any incarnation at the
 // address. A later Expect replaces an earlier one.
@@ -26,10 +25,10 @@ type Admit struct {
 // Replace requests the removal of an old incarnation, because a newer one asks for its address.
 type Replace struct{ Old member.Node }
 
-// Hail tells of a member of this cluster that this node may not know, or that knows more: the two
-// compare what they know. A node that was removed while it was cut off learns of its removal this
-// way, even if all the members that it knew are gone.
-type Hail struct{ Node member.Node }
+// SyncWith starts anti-entropy with a member that this node may not know, or that has newer state.
+// A node that was removed during a partition learns of it this way, even if all members that it
+// knew are gone.
+type SyncWith struct{ Node member.Node }
 
 // Abandon ends this incarnation because its cluster is lost: too many members are gone to decide
 // another view.
@@ -63,9 +62,9 @@ type Finalize struct{}
 // cluster's identity. Any other member that comes back belongs to a separate cluster.
 type Recover struct{}
 
-// Succeed tells that the new processes at the addresses of [Standing.Replaced] agree that this node
-// and those that it hears go on without the former incarnations.
-type Succeed struct{ Replaced []member.Node }
+// RecoverWithout makes this node and the members that it hears continue without the voters in
+// [Standing.Replaced]. The new processes at their addresses must have agreed.
+type RecoverWithout struct{ Replaced []member.Node }
 
 // Granted answers a [Claim] that was carried out.
 type Granted struct {
@@ -84,21 +83,21 @@ type Denied struct {
 // arrive. It is a hint: nobody is suspected for it.
 type SendFailed struct{ To member.Node }
 
-func (*Message) input()   {}
-func (Found) input()      {}
-func (Expect) input()     {}
-func (Admit) input()      {}
-func (Replace) input()    {}
-func (Hail) input()       {}
-func (Abandon) input()    {}
-func (Describe) input()   {}
-func (Leave) input()      {}
-func (Drained) input()    {}
-func (Down) input()       {}
-func (Shutdown) input()   {}
-func (Finalize) input()   {}
-func (Recover) input()    {}
-func (Succeed) input()    {}
-func (Granted) input()    {}
-func (Denied) input()     {}
-func (SendFailed) input() {}
+func (*Message) input()       {}
+func (Bootstrap) input()      {}
+func (Expect) input()         {}
+func (Admit) input()          {}
+func (Replace) input()        {}
+func (SyncWith) input()       {}
+func (Abandon) input()        {}
+func (Describe) input()       {}
+func (Leave) input()          {}
+func (Drained) input()        {}
+func (Down) input()           {}
+func (Shutdown) input()       {}
+func (Finalize) input()       {}
+func (Recover) input()        {}
+func (RecoverWithout) input() {}
+func (Granted) input()        {}
+func (Denied) input()         {}
+func (SendFailed) input()     {}

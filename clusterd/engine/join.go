@@ -8,7 +8,7 @@ import (
 
 // formCluster makes this node the first member: the only member, Up, and view 1 is decided and
 // active.
-func (e *Engine) formCluster(f Found) error {
+func (e *Engine) formCluster(f Bootstrap) error {
 	if !e.id.IsZero() {
 		return ErrMember
 	}
@@ -84,7 +84,7 @@ func (e *Engine) onWelcome(from member.Node, id member.Identity, w *Welcome) err
 	if !e.expectsWelcomeFrom(from) {
 		return ErrUnexpected
 	}
-	if w.Record.Node != e.self || w.View.Buries(e.self) {
+	if w.Record.Node != e.self || w.View.WasRemoved(e.self) {
 		return malformed("welcome of %s to view %d", w.Record.Node, w.View.Number)
 	}
 	e.id = id

@@ -97,7 +97,7 @@ func (p *pump) get(name string) *box {
 func (p *pump) form(name string) *box {
 	p.t.Helper()
 	b := p.start(name)
-	p.must(name, Found{ID: member.ClusterID{1}})
+	p.must(name, Bootstrap{ID: member.ClusterID{1}})
 	return b
 }
 

@@ -78,7 +78,7 @@ func (e *Engine) removeFailedJoiners() {
 		if e.views.Decided.Find(p.Node) != nil {
 			continue
 		}
-		if member.Among(due, p.Node) || !p.Present && e.now.Sub(p.Since) > joinTimeout {
+		if member.Contains(due, p.Node) || !p.Present && e.now.Sub(p.Since) > joinTimeout {
 			e.requestRemoval(p.Node, member.CauseUnreachable)
 		}
 	}

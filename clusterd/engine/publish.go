@@ -117,8 +117,8 @@ func (a *eventState) member(m *member.Entry, r *member.Record) (Member, bool) {
 			row.Info = r.Own.Info
 		}
 		return row, true
-	case a.view.Number != 0 && r != nil && r.Live() && !a.view.BuriesBeside(nil, r.Node):
-		row := Member{Node: r.Node, Status: member.Joining, Reachable: !member.Among(a.unreachable, r.Node), Info: r.Own.Info}
+	case a.view.Number != 0 && r != nil && r.Live() && !a.view.WasRemovedGiven(nil, r.Node):
+		row := Member{Node: r.Node, Status: member.Joining, Reachable: !member.Contains(a.unreachable, r.Node), Info: r.Own.Info}
 		if r.Weakly {
 			row.Status = member.WeaklyUp
 		}
@@ -131,7 +131,7 @@ func memberOf(m *member.Entry, unreachable []member.Node) Member {
 	return Member{
 		Node:      m.Node,
 		Status:    m.Status,
-		Reachable: !member.Among(unreachable, m.Node),
+		Reachable: !member.Contains(unreachable, m.Node),
 		UpNumber:  m.UpNumber,
 		Info:      m.Info,
 	}
@@ -245,12 +245,12 @@ func (e *Engine) changedAddresses(was, is *eventState, former []recordChange) []
 		list = e.appendChangedEntries(list, was.view, is.view)
 	}
 	for _, n := range was.unreachable {
-		if !member.Among(is.unreachable, n) {
+		if !member.Contains(is.unreachable, n) {
 			list = append(list, n.Address)
 		}
 	}
 	for _, n := range is.unreachable {
-		if !member.Among(was.unreachable, n) {
+		if !member.Contains(was.unreachable, n) {
 			list = append(list, n.Address)
 		}
 	}

@@ -79,7 +79,7 @@ func (e *Engine) updateSuccession() {
 }
 
 // completeSuccession goes on without the voters that were replaced: their processes have agreed.
-func (e *Engine) completeSuccession(s Succeed) error {
+func (e *Engine) completeSuccession(s RecoverWithout) error {
 	gone := e.replacedVoters()
 	if len(gone) == 0 || !slices.Equal(gone, s.Replaced) || slices.ContainsFunc(gone, e.justHeard) {
 		return ErrHasQuorum

@@ -21,7 +21,7 @@ type reachability struct {
 }
 
 // reachable reports whether n is reachable; this node always is.
-func (v *reachability) reachable(n member.Node) bool { return !member.Among(v.unreachable, n) }
+func (v *reachability) reachable(n member.Node) bool { return !member.Contains(v.unreachable, n) }
 
 // updateReachability works out anew who is unreachable, and so who leads. Time
 // alone changes whom this node hears and so who is unreachable; the leader and

@@ -13,7 +13,7 @@ func (e *Engine) dispatch(in Input) error {
 	switch in := in.(type) {
 	case *Message:
 		return e.receive(in)
-	case Found:
+	case Bootstrap:
 		return e.formCluster(in)
 	case Expect:
 		return e.expectWelcome(in)
@@ -43,8 +43,8 @@ func (e *Engine) dispatchCommand(in Input) error {
 		return e.admit(in)
 	case Replace:
 		return e.replace(in)
-	case Hail:
-		return e.onHail(in)
+	case SyncWith:
+		return e.syncWith(in)
 	case Abandon:
 		e.markRemoved("cluster lost")
 	case Leave:
@@ -59,7 +59,7 @@ func (e *Engine) dispatchCommand(in Input) error {
 		return e.finalize()
 	case Recover:
 		return e.recover()
-	case Succeed:
+	case RecoverWithout:
 		return e.completeSuccession(in)
 	default:
 		return malformed("input of type %T", in)

@@ -6,10 +6,10 @@ import (
 
 // This file handles incoming gossip. Package gossiper sends it.
 
-// onHail sends a digest to a member that this node may not know. Every digest is answered: a
+// syncWith sends a digest to a member that this node may not know. Every digest is answered: a
 // removed sender learns of its removal, one that is behind gets the view, and both sides find the
 // facts that differ.
-func (e *Engine) onHail(h Hail) error {
+func (e *Engine) syncWith(h SyncWith) error {
 	if err := h.Node.Validate(); err != nil {
 		return wrapMalformed(err)
 	}

@@ -97,7 +97,7 @@ func (e *Engine) onRecovered(from member.Node, id member.Identity, r *Recovered)
 		e.sendHeartbeatReply(from)
 		return nil
 	}
-	left := r.View.Find(e.self) == nil && e.wasMember || r.View.Buries(e.self)
+	left := r.View.Find(e.self) == nil && e.wasMember || r.View.WasRemoved(e.self)
 	if r.From != e.id || !e.mayFollowRecovery(from, id) || left || r.View.Number <= e.views.Decided.Number {
 		return ErrForeign
 	}

@@ -27,7 +27,7 @@ func TestHailTellsWhoWasRemoved(t *testing.T) {
 			if c.removed {
 				t.Fatal("c knows that it was removed, and nobody told it")
 			}
-			p.must("c", Hail{Node: d.self})
+			p.must("c", SyncWith{Node: d.self})
 			p.run(100 * time.Millisecond)
 			if got := told[SelfRemoved](c); len(got) != 1 || got[0].Cause != "unreachable" {
 				t.Errorf("got %v, want c to know that it was removed", got)
@@ -66,14 +66,14 @@ func TestHailAndAbandonRefused(t *testing.T) {
 	p := newPump(t, 34)
 	p.start("a")
 	someone := member.Node{Address: "b:1", UID: 5}
-	for _, in := range []Input{Hail{Node: someone}, Abandon{}} {
+	for _, in := range []Input{SyncWith{Node: someone}, Abandon{}} {
 		if err := p.try("a", in); !errors.Is(err, ErrNotMember) {
 			t.Errorf("%T before the join: got %v, want %v", in, err, ErrNotMember)
 		}
 	}
 	p = newPump(t, 35)
 	p.form("a")
-	if err := p.try("a", Hail{Node: member.Node{Address: "b:1"}}); !errors.Is(err, ErrMalformed) {
+	if err := p.try("a", SyncWith{Node: member.Node{Address: "b:1"}}); !errors.Is(err, ErrMalformed) {
 		t.Errorf("hail of nobody: got %v, want %v", err, ErrMalformed)
 	}
 }

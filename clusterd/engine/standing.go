@@ -44,14 +44,14 @@ func (e *Engine) otherMonitor() member.Node {
 	return member.Node{}
 }
 
-// addressesInUse is a [member.Roll] of all nodes from Joining to Down. It reads the engine's
+// addressesInUse is a [member.NodeList] of all nodes from Joining to Down. It reads the engine's
 // current state.
 type addressesInUse struct{ e *Engine }
 
-// Len implements [member.Roll].
+// Len implements [member.NodeList].
 func (u addressesInUse) Len() int { return u.e.peers.Len() + 1 }
 
-// Find implements [member.Roll].
+// Find implements [member.NodeList].
 func (u addressesInUse) Find(address string) (member.Node, bool) {
 	if m := u.e.views.Decided.At(address); m != nil {
 		return m.Node, true
@@ -62,7 +62,7 @@ func (u addressesInUse) Find(address string) (member.Node, bool) {
 	return member.Node{}, false
 }
 
-// All implements [member.Roll].
+// All implements [member.NodeList].
 func (u addressesInUse) All() iter.Seq[member.Node] {
 	return func(yield func(member.Node) bool) {
 		for m, r := range u.e.roster().ByAddress() {
@@ -73,13 +73,13 @@ func (u addressesInUse) All() iter.Seq[member.Node] {
 	}
 }
 
-// voters is a [member.Roll] of the voters of the newest decided view.
+// voters is a [member.NodeList] of the voters of the newest decided view.
 type voters struct{ e *Engine }
 
-// Len implements [member.Roll].
+// Len implements [member.NodeList].
 func (v voters) Len() int { return v.e.views.Decided.Voters() }
 
-// Find implements [member.Roll].
+// Find implements [member.NodeList].
 func (v voters) Find(address string) (member.Node, bool) {
 	if m := v.e.views.Decided.At(address); m != nil && m.Votes() {
 		return m.Node, true
@@ -87,7 +87,7 @@ func (v voters) Find(address string) (member.Node, bool) {
 	return member.Node{}, false
 }
 
-// All implements [member.Roll].
+// All implements [member.NodeList].
 func (v voters) All() iter.Seq[member.Node] {
 	return func(yield func(member.Node) bool) {
 		members := v.e.views.Decided.Members

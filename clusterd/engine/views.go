@@ -92,7 +92,7 @@ func (e *Engine) terminateIfRemoved(v *member.View) {
 		e.wasMember = true
 		return
 	}
-	if e.wasMember || v.Buries(e.self) {
+	if e.wasMember || v.WasRemoved(e.self) {
 		e.terminate(e.removalCause(v))
 	}
 }

@@ -133,6 +133,6 @@ func TestChurnLeavesNothing(t *testing.T) {
 func churn(t *testing.T, s *Sim) {
 	t.Helper()
 	if !s.Settle(time.Minute) {
-		t.Fatalf("not calm: %s, %v", s.Amiss(), s.Err())
+		t.Fatalf("not calm: %s, %v", s.WhyNotCalm(), s.Err())
 	}
 }

@@ -17,7 +17,7 @@ func BenchmarkAtRest(b *testing.B) {
 		s.Start(id + 1)
 	}
 	if !s.Settle(time.Minute) {
-		b.Fatal(s.Amiss())
+		b.Fatal(s.WhyNotCalm())
 	}
 	s.Run(30 * time.Second)
 	b.ReportAllocs()

@@ -193,8 +193,8 @@ func (s *Sim) isResponsive(who member.Node) bool {
 	return n.running() && !n.frozen && n.self == who
 }
 
-// Amiss returns what is not calm, as [Sim.Calm] checks it, "" if all is.
-func (s *Sim) Amiss() string { return withNodeNames(s.whyNotCalm()) }
+// WhyNotCalm returns why [Sim.Calm] would fail; "" if it would pass.
+func (s *Sim) WhyNotCalm() string { return withNodeNames(s.whyNotCalm()) }
 
 // whyNotCalm returns why the nodes are not calm, or "". It skips a node's member list if an equal
 // one was checked: nodes with the same facts and view, and no unreachable member, list the same.

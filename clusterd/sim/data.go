@@ -11,14 +11,14 @@ import (
 // A node may have data on its disk, which outlives its process. A node that has none
 // gets that of its cluster, as durable services have it.
 
-// Keep puts data onto the disk of node id, for its next start; "" wipes it.
-func (s *Sim) Keep(id int, data string) {
+// SetData puts data on the disk of node id for its next start; "" wipes it.
+func (s *Sim) SetData(id int, data string) {
 	s.recordAction("data n%d %s", id, data)
 	s.node(id).data = data
 }
 
-// List gives node id seeds of its own, for its next start.
-func (s *Sim) List(id int, seeds ...int) {
+// SetNodeSeeds gives node id its own seed list for its next start.
+func (s *Sim) SetNodeSeeds(id int, seeds ...int) {
 	s.node(id).ownSeeds = nil
 	for _, seed := range seeds {
 		s.node(id).ownSeeds = append(s.node(id).ownSeeds, Address(seed))
@@ -58,15 +58,15 @@ func (s *Sim) copyClusterData(n *node) {
 		return
 	}
 	n.data = data
-	_ = s.step(n, core.Keep{Stores: storesFor(data), Info: infoWith(data)}) // recorded there
+	_ = s.step(n, core.SetStores{Stores: storesFor(data), Info: infoWith(data)}) // recorded there
 }
 
 // checkYield checks that no cluster with data ends in favour of one with other data.
 func (s *Sim) checkYield(n *node, cause string) {
-	if cause != causeYielded {
+	if cause != causeDissolved {
 		return
 	}
-	for _, address := range n.machine.Heir().Contacts { // of whom its members are to join
+	for _, address := range n.machine.RejoinState().Contacts { // of whom its members are to join
 		if to := s.node(idOf(address)); dataDiffers(n, to) {
 			s.fail("data", "%s gives up a cluster that keeps %s for that of %s, which keeps %s", name(n.id), n.data, name(to.id), to.data)
 		}

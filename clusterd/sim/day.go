@@ -59,7 +59,7 @@ func (d Day) Run(progress func(DayReport)) (DayReport, error) {
 		s.Start(id)
 	}
 	if !s.Settle(formTimeout) {
-		return DayReport{}, cmp.Or(s.Err(), fmt.Errorf("sim: %d nodes have not formed a cluster after %v: %s", d.Nodes, formTimeout, s.Amiss()))
+		return DayReport{}, cmp.Or(s.Err(), fmt.Errorf("sim: %d nodes have not formed a cluster after %v: %s", d.Nodes, formTimeout, s.WhyNotCalm()))
 	}
 	begun, removed := s.now, len(s.oracle.removed)
 	s.counts = eventCounts{}

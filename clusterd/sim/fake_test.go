@@ -65,7 +65,7 @@ func (f *fake) Snapshot() engine.Snapshot       { return f.snap }
 func (f *fake) Changes() uint64                 { return 0 }
 func (f *fake) Outline() engine.Snapshot        { return f.snap }
 func (f *fake) Lease() engine.Lease             { return f.snap.Lease }
-func (f *fake) Heir() core.Heir                 { return core.Heir{} }
+func (f *fake) RejoinState() core.RejoinState   { return core.RejoinState{} }
 func (f *fake) InspectViews() engine.Inspection { return f.holds }
 
 // count returns how many inputs of type T came.

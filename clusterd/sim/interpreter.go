@@ -126,12 +126,12 @@ var queries = map[string]func(*Sim, []int) []string{
 
 var commands = map[string]func(*Sim, []string) ([]string, error){
 	"seeds":    cmdSeeds,
-	"data":     withLastArg("a word", func(s *Sim, id int, word string) error { s.Keep(id, strings.TrimPrefix(word, "-")); return nil }),
+	"data":     withLastArg("a word", func(s *Sim, id int, word string) error { s.SetData(id, strings.TrimPrefix(word, "-")); return nil }),
 	"list":     cmdList,
 	"protocol": withLastArg("a version", cmdProtocol),
 
-	"nonvoting": forEachNode(infallible(func(s *Sim, id int) { s.NonVoting(id, true) })),
-	"voting":    forEachNode(infallible(func(s *Sim, id int) { s.NonVoting(id, false) })),
+	"nonvoting": forEachNode(infallible(func(s *Sim, id int) { s.SetNonVoting(id, true) })),
+	"voting":    forEachNode(infallible(func(s *Sim, id int) { s.SetNonVoting(id, false) })),
 
 	"name":     cmdName,
 	"alone":    forEachNode(infallible((*Sim).FoundAlone)),
@@ -206,7 +206,7 @@ func cmdSeeds(s *Sim, args []string) ([]string, error) {
 		}
 		list = append(list, a)
 	}
-	s.Spell(list...)
+	s.SetSeeds(list...)
 	return nil, nil
 }
 
@@ -230,7 +230,7 @@ func withLastArg(what string, f func(s *Sim, id int, last string) error) func(*S
 func cmdProtocol(s *Sim, id int, version string) error {
 	v, err := strconv.ParseUint(version, 10, 32)
 	if err == nil {
-		s.Speak(id, uint32(v))
+		s.SetProtocol(id, uint32(v))
 	}
 	return err
 }
@@ -242,7 +242,7 @@ func cmdList(s *Sim, args []string) ([]string, error) {
 		return nil, err
 	}
 	for _, id := range ids {
-		s.List(id, seeds...)
+		s.SetNodeSeeds(id, seeds...)
 	}
 	return nil, nil
 }

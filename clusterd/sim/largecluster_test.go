@@ -101,7 +101,7 @@ func tenThousand(t *testing.T, cfg Config) *Sim {
 func TestTenThousandRest(t *testing.T) {
 	s := tenThousand(t, Config{Link: Link{Loss: 0.03}})
 	sent := map[string]int{}
-	s.Weigh(func(p *core.Packet) int {
+	s.MeasurePackets(func(p *core.Packet) int {
 		sent[fmt.Sprintf("%T", p.Engine.Body)]++
 		return 0
 	})
@@ -161,7 +161,7 @@ func TestMissedCommitIsMadeUpFor(t *testing.T) {
 		}
 	}
 	pages := 0
-	s.Weigh(func(p *core.Packet) int {
+	s.MeasurePackets(func(p *core.Packet) int {
 		if p.Engine != nil {
 			if _, ok := p.Engine.Body.(*engine.Page); ok {
 				pages++

@@ -18,12 +18,6 @@ func LeaseStress(seed uint64) Script { return leaseStress(seed, "") }
 // from that lease's store.
 func ExternalLeaseStress(seed uint64) Script { return leaseStress(seed, "lease-majority:1s") }
 
-// Deprecated: Use [LeaseStress].
-func Siege(seed uint64) Script { return LeaseStress(seed) }
-
-// Deprecated: Use [ExternalLeaseStress].
-func SiegeOfLease(seed uint64) Script { return ExternalLeaseStress(seed) }
-
 func leaseStress(seed uint64, downing string) Script {
 	g := &generator{rng: rand.New(rand.NewPCG(seed, 2)), leased: downing != ""}
 	nodes := 3 + g.rng.IntN(3)

@@ -18,7 +18,7 @@ type Machine interface {
 	InspectViews() engine.Inspection
 	Changes() uint64 // how often what these three show may have changed; 0 = it is not counted
 	Lease() engine.Lease
-	Heir() core.Heir // after SelfRemoved: what the process remembers in its next incarnation
+	RejoinState() core.RejoinState // after SelfRemoved: what the process remembers in its next incarnation
 }
 
 // newCore runs the real thing.

@@ -39,8 +39,8 @@ type process struct {
 	seeds     []string // that it was given
 	machine   Machine  // nil while nothing runs
 	startedAt time.Duration
-	former    core.Heir // from the previous incarnation; after a removal, for the next one
-	seen      history   // of the invariants
+	former    core.RejoinState // from the previous incarnation; after a removal, for the next one
+	seen      history          // of the invariants
 
 	frozen   bool
 	deferred []event // events that arrived while it was frozen
@@ -104,7 +104,7 @@ const maxTicksAtOnce = 50
 func (n *node) running() bool { return n.machine != nil }
 
 // boot starts a new incarnation.
-func (s *Sim) boot(n *node, former core.Heir) error {
+func (s *Sim) boot(n *node, former core.RejoinState) error {
 	n.self = member.Node{Address: Address(n.id), UID: member.NextUID(s.clock(n), n.self.UID, s.rng.Uint64())}
 	if s.cfg.Without.Has(rules.Growing) {
 		n.self.UID = s.rng.Uint64() | 1
@@ -192,8 +192,8 @@ func (s *Sim) processReady(n *node) (done int) {
 // causeClusterLost ends a node that has given up its cluster (rule S5). The node itself is healthy.
 const causeClusterLost = "removed: cluster lost"
 
-// causeYielded ends a node whose cluster dissolves into another.
-const causeYielded = "removed: " + core.CauseYielded
+// causeDissolved ends a node whose cluster dissolves into another.
+const causeDissolved = "removed: " + core.CauseDissolved
 
 // causeOtherData ends a node that joined a cluster with other data than its own.
 const causeOtherData = "removed: " + core.CauseOtherData
@@ -231,10 +231,10 @@ func (s *Sim) mayHaveMissedWelcome(n *node) bool {
 // handleSelfRemoved stops a node that learned of its own removal.
 func (s *Sim) handleSelfRemoved(n *node, cause string) {
 	s.checkYield(n, cause)
-	if !s.removable(n) && !s.clusterShutsDown(n) && cause != causeClusterLost && cause != causeYielded && cause != causeOtherData {
+	if !s.removable(n) && !s.clusterShutsDown(n) && cause != causeClusterLost && cause != causeDissolved && cause != causeOtherData {
 		s.fail("healthy", "%s is told that it was %s, and was well", name(n.id), cause)
 	}
-	n.former = n.machine.Heir()
+	n.former = n.machine.RejoinState()
 	n.carryKnowledge(cause)
 	s.halt(n, cause)
 	s.markDisturbed() // it helps nobody around a broken link any more

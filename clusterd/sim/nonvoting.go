@@ -8,15 +8,15 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// NonVoting has node id ask for no vote from its next start on, or for one again.
-func (s *Sim) NonVoting(id int, nonVoting bool) {
+// SetNonVoting sets whether node id asks to be non-voting, from its next start on.
+func (s *Sim) SetNonVoting(id int, nonVoting bool) {
 	s.recordAction("nonvoting n%d %t", id, nonVoting)
 	s.node(id).nonVoting = nonVoting
 }
 
-// Speak has node id speak no newer version of the protocol than that from its next start
-// on, as an older release does; 0 = the newest.
-func (s *Sim) Speak(id int, protocol uint32) {
+// SetProtocol limits the protocol version of node id from its next start on, as in an older
+// release; 0 = the newest.
+func (s *Sim) SetProtocol(id int, protocol uint32) {
 	s.recordAction("protocol n%d %d", id, protocol)
 	s.node(id).maxProtocol = protocol
 }

@@ -44,7 +44,7 @@ func (o *observed) pass(now time.Time) {
 func (o *observed) Ready() core.Ready {
 	rd := o.Core.Ready()
 	for _, n := range rd.Notes {
-		if !n.Orderly {
+		if !n.Routine {
 			o.alarm("%s", noteText(n))
 		}
 	}

@@ -36,7 +36,7 @@ func (s *Sim) updateKnowledge(n *node, now *engine.Inspection) {
 func (n *node) carryKnowledge(cause string) {
 	switch cause {
 	case causeClusterLost:
-	case causeYielded, causeOtherData:
+	case causeDissolved, causeOtherData:
 		n.knowledge = clusterKnowledge{}
 	default:
 		n.knowledge.acked = n.knowledge.decided

@@ -69,9 +69,9 @@ func New(cfg Config) *Sim {
 	return s
 }
 
-// Spell sets the seed list to these addresses, for nodes that start later.
+// SetSeeds sets the seed list to these addresses, for nodes that start later.
 // [Alias] gives another spelling of a node's address.
-func (s *Sim) Spell(seeds ...string) { s.seeds = seeds }
+func (s *Sim) SetSeeds(seeds ...string) { s.seeds = seeds }
 
 // Rename gives node id another cluster name for its next start.
 func (s *Sim) Rename(id int, cluster string) { s.node(id).name = cluster }
@@ -81,11 +81,11 @@ func (s *Sim) FoundAlone(id int) { s.formAlone[id] = true }
 
 // Start starts node id, again under a new UID if it ran before. It does
 // nothing when the node is running.
-func (s *Sim) Start(id int) { s.startIncarnation(s.node(id), core.Heir{}) }
+func (s *Sim) Start(id int) { s.startIncarnation(s.node(id), core.RejoinState{}) }
 
 // startIncarnation starts n unless it runs. former comes from the previous incarnation in the same
 // process, if any.
-func (s *Sim) startIncarnation(n *node, former core.Heir) {
+func (s *Sim) startIncarnation(n *node, former core.RejoinState) {
 	if n.running() {
 		return
 	}
@@ -359,10 +359,9 @@ func (s *Sim) Events() uint64 { return s.eventCount }
 // Packets returns how many packets have been sent.
 func (s *Sim) Packets() uint64 { return s.packets }
 
-// Weigh has every packet that is sent from now on measured by size, for
-// [Sim.Bytes]; nil ends that. How many bytes a packet has in a frame is for the
-// wire to say, which the simulator knows nothing of.
-func (s *Sim) Weigh(size func(*core.Packet) int) { s.size = size }
+// MeasurePackets adds the size of every packet sent from now on to [Sim.Bytes]; nil stops that. The
+// caller provides size, because the simulator does not know the wire format.
+func (s *Sim) MeasurePackets(size func(*core.Packet) int) { s.size = size }
 
-// Bytes returns how many bytes the packets had that were measured: see [Sim.Weigh].
+// Bytes returns the total size of the measured packets: see [Sim.MeasurePackets].
 func (s *Sim) Bytes() uint64 { return s.bytes }

@@ -169,11 +169,11 @@ func wantDue(t *testing.T, timers *Timers, ms int, want ...member.Node) {
 
 func TestTimersWaitForAStablePicture(t *testing.T) {
 	var timers Timers
-	timers.Accused(at(0))
+	timers.RecordSuspicion(at(0))
 	timers.Update(at(0), []member.Node{node(1)})
 	wantDue(t, &timers, 1499)
 	timers.Update(at(1400), []member.Node{node(1), node(2)})
-	timers.Accused(at(1400))
+	timers.RecordSuspicion(at(1400))
 	wantDue(t, &timers, 1500) // not quiet
 	wantDue(t, &timers, 2400, node(1), node(2))
 }
@@ -183,10 +183,10 @@ func TestTimersDoNotWaitForEver(t *testing.T) {
 	timers.Update(at(0), []member.Node{node(1)})
 	for ms := 500; ms < 3000; ms += 500 { // new trouble again and again
 		timers.Update(at(ms), []member.Node{node(1), node(2)})
-		timers.Accused(at(ms))
+		timers.RecordSuspicion(at(ms))
 		wantDue(t, &timers, ms)
 	}
-	timers.Accused(at(3000))
+	timers.RecordSuspicion(at(3000))
 	wantDue(t, &timers, 3000, node(1))
 }
 

@@ -36,15 +36,15 @@ type subject struct {
 	onsets           []time.Time // when it became unreachable within flapWindow, oldest first
 }
 
-// Accused tells that a new suspicion was heard.
-func (t *Timers) Accused(now time.Time) { t.lastSuspicionAt = now }
+// RecordSuspicion records the time of a new suspicion.
+func (t *Timers) RecordSuspicion(now time.Time) { t.lastSuspicionAt = now }
 
 // Update sets the sorted list of unreachable nodes. It must omit nodes that are no longer members;
 // their state expires later.
 func (t *Timers) Update(now time.Time, unreachable []member.Node) {
 	for i := range t.subjects {
 		s := &t.subjects[i]
-		if !member.Among(unreachable, s.node) {
+		if !member.Contains(unreachable, s.node) {
 			s.unreachableSince = time.Time{}
 		}
 		s.onsets = slices.DeleteFunc(s.onsets, func(o time.Time) bool { return now.Sub(o) > flapWindow })

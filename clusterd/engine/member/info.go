@@ -20,12 +20,12 @@ type Info struct {
 	// request: see [Entry.Votes].
 	NonVoting bool
 
-	// Leaving is how long the member may take to hand over, where that is longer than
-	// others wait by themselves; 0 = no longer. See [LeavingIn].
+	// Leaving is how long the member's hand-off may take, if that exceeds the leave timeout of the
+	// others; 0 = it does not. See [RoundLeaving].
 	Leaving time.Duration
 
 	// Protocol is the newest version of the cluster's protocol that the member
-	// speaks; 0 = 1. See [Info.Tell].
+	// speaks; 0 = 1. See [Info.SetProtocol].
 	Protocol uint32
 	// Finalized is the protocol version that the member wants finalized, because an operator or its
 	// stored data requires it. In a view it is the finalized version, the same for all members. 0 =

@@ -75,14 +75,13 @@ func (v *View) Tombstone(address string) *Tombstone {
 	return &v.Removed[i]
 }
 
-// Buries reports whether the view knows that n was removed: there is a
-// tombstone of it, or of a later incarnation, or a later incarnation is a
-// member.
-func (v *View) Buries(n Node) bool { return v.BuriesBeside(v.At(n.Address), n) }
+// WasRemoved reports whether the view shows that n was removed. It then has a tombstone of n, or a
+// later incarnation as a tombstone or a member.
+func (v *View) WasRemoved(n Node) bool { return v.WasRemovedGiven(v.At(n.Address), n) }
 
-// BuriesBeside is [View.Buries] for a caller that knows the entry e at the address of n already;
-// nil = there is none.
-func (v *View) BuriesBeside(e *Entry, n Node) bool {
+// WasRemovedGiven is [View.WasRemoved] for a caller that already has the entry e at the address of
+// n; nil = there is none.
+func (v *View) WasRemovedGiven(e *Entry, n Node) bool {
 	if e != nil {
 		return e.UID > n.UID // no address has both a member and a tombstone
 	}

@@ -33,8 +33,8 @@ func TestViewLookup(t *testing.T) {
 	for n, want := range map[Node]bool{ // order: each entry is checked by itself
 		{"h:9", 7}: true, {"h:9", 6}: true, {"h:9", 8}: false, {"h:1", 1}: false, {"h:2", 1}: true, {"h:8", 1}: false,
 	} {
-		if got := v.Buries(n); got != want {
-			t.Errorf("Buries(%s): got %t, want %t", n, got, want)
+		if got := v.WasRemoved(n); got != want {
+			t.Errorf("WasRemoved(%s): got %t, want %t", n, got, want)
 		}
 	}
 }

@@ -5,14 +5,14 @@ import (
 	"slices"
 )
 
-// Among reports whether a node is in a list that is sorted.
-func Among(list []Node, n Node) bool {
+// Contains reports whether a sorted list contains n.
+func Contains(list []Node, n Node) bool {
 	_, found := slices.BinarySearchFunc(list, n, Node.Compare)
 	return found
 }
 
-// Roll lists nodes, sorted by address, each address once.
-type Roll interface {
+// NodeList lists nodes, sorted by address, each address once.
+type NodeList interface {
 	Len() int
 	// Find returns the node at an address, and whether there is one.
 	Find(address string) (Node, bool)
@@ -20,13 +20,13 @@ type Roll interface {
 	All() iter.Seq[Node]
 }
 
-// Nodes is a [Roll] in a slice, sorted by address.
+// Nodes is a [NodeList] in a slice, sorted by address.
 type Nodes []Node
 
-// Len implements [Roll].
+// Len implements [NodeList].
 func (l Nodes) Len() int { return len(l) }
 
-// Find implements [Roll].
+// Find implements [NodeList].
 func (l Nodes) Find(address string) (Node, bool) {
 	i, ok := slices.BinarySearchFunc(l, address, func(n Node, a string) int { return CompareAddress(n.Address, a) })
 	if !ok {
@@ -35,5 +35,5 @@ func (l Nodes) Find(address string) (Node, bool) {
 	return l[i], true
 }
 
-// All implements [Roll].
+// All implements [NodeList].
 func (l Nodes) All() iter.Seq[Node] { return slices.Values(l) }

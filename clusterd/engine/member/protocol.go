@@ -55,17 +55,17 @@ const (
 	maxLeavingSteps = 120
 )
 
-// LeavingIn returns [Info.Leaving] for d: what can travel, and no less than d up to an hour.
-func LeavingIn(d time.Duration) time.Duration {
+// RoundLeaving rounds d up to a value of [Info.Leaving] that can be encoded, at most an hour.
+func RoundLeaving(d time.Duration) time.Duration {
 	return min(maxLeavingSteps, (d+leavingStep-1)/leavingStep) * leavingStep
 }
 
 // byteString returns a string of one byte, without allocating.
 func byteString(b uint32) string { return string([]byte{byte(b)}) }
 
-// Tell sets the version of the protocol that the member speaks. It reports false, and
-// the member stays one of version 1, where Meta has no room for the byte.
-func (i *Info) Tell(protocol uint32) bool {
+// SetProtocol sets the protocol version that the member speaks. If Meta has no room for that byte,
+// it reports false and the member stays at version 1.
+func (i *Info) SetProtocol(protocol uint32) bool {
 	size := 0
 	for _, p := range i.Meta {
 		size += len(p.Key) + len(p.Value)
@@ -97,7 +97,7 @@ func (i *Info) versionPair() Pair {
 		p.Value = byteString(value)
 	}
 	if i.Leaving > 0 {
-		p.Value += byteString(uint32(LeavingIn(i.Leaving) / leavingStep))
+		p.Value += byteString(uint32(RoundLeaving(i.Leaving) / leavingStep))
 	}
 	return p
 }

@@ -47,11 +47,11 @@ func TestVersionsTravelAsAPair(t *testing.T) {
 // Older nodes count the pair as a byte of Meta, and refuse more than a KiB.
 func TestTellNeedsAByte(t *testing.T) {
 	full := Info{Meta: []Pair{{"k", strings.Repeat("v", MaxMeta-1)}}}
-	if full.Tell(2) || full.Speaks() != 1 {
+	if full.SetProtocol(2) || full.Speaks() != 1 {
 		t.Errorf("got version %d told without room for it", full.Speaks())
 	}
 	room := Info{Meta: []Pair{{"k", strings.Repeat("v", MaxMeta-2)}}}
-	if !room.Tell(2) || room.Speaks() != 2 {
+	if !room.SetProtocol(2) || room.Speaks() != 2 {
 		t.Errorf("got version %d, want 2", room.Speaks())
 	}
 	older := Info{Meta: room.Pairs()}

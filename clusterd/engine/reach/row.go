@@ -40,8 +40,8 @@ func (r *Row) Size() int {
 	return r.size
 }
 
-// MaxAccused is the greatest number of members in each list of one row.
-const MaxAccused = 1 << 16
+// MaxSuspected is the greatest number of members in each list of one row.
+const MaxSuspected = 1 << 16
 
 // Merge returns the newer of two rows of one observer's address. It commutes,
 // associates and is idempotent; rows are never mixed.
@@ -89,8 +89,8 @@ func (r *Row) Validate() error {
 		return errors.New("reach: no row")
 	}
 	for _, list := range [][]member.Node{r.Accused, r.Around} {
-		if len(list) > MaxAccused {
-			return fmt.Errorf("reach: row of %s lists %d, want at most %d", r.Observer, len(list), MaxAccused)
+		if len(list) > MaxSuspected {
+			return fmt.Errorf("reach: row of %s lists %d, want at most %d", r.Observer, len(list), MaxSuspected)
 		}
 		for i, n := range list {
 			if err := n.Validate(); err != nil {
@@ -107,5 +107,5 @@ func (r *Row) Validate() error {
 // Empty reports whether the row lists no suspicion and no broken link.
 func (r *Row) Empty() bool { return len(r.Accused) == 0 && len(r.Around) == 0 }
 
-// Accuses reports whether the row suspects n.
-func (r *Row) Accuses(n member.Node) bool { return member.Among(r.Accused, n) }
+// Suspects reports whether the row suspects n.
+func (r *Row) Suspects(n member.Node) bool { return member.Contains(r.Accused, n) }

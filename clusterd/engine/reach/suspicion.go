@@ -45,7 +45,7 @@ func (o Observers) Unreachable(rows []*Row, subject func(member.Node) bool) []me
 		return nil
 	}
 	return o.suspectedBy(rows, func(n member.Node) bool {
-		return o.Counts(n) && (!member.Among(all, n) || o.Hears(n))
+		return o.Counts(n) && (!member.Contains(all, n) || o.Hears(n))
 	}, subject)
 }
 

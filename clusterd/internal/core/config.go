@@ -18,7 +18,7 @@ type Config struct {
 	// Join configures the join machine. Its Self, Info, Rand, Without, Leased, Views and durations
 	// are derived from Config, and its Contacts, Shun and Former from Former.
 	Join   seedjoin.Config
-	Former Heir // from the previous incarnation; zero = there was none
+	Former RejoinState // from the previous incarnation; zero = there was none
 }
 
 // parts returns the configurations of the engine and the join machine. Both get the node's protocol
@@ -26,7 +26,7 @@ type Config struct {
 func (c Config) parts() (engine.Config, seedjoin.Config) {
 	e, j := c.Config, c.Join
 	v := cmp.Or(j.Versions, seedjoin.Versions{Min: 1, Max: member.Protocol})
-	e.Info.Tell(v.Max)
+	e.Info.SetProtocol(v.Max)
 	e.Info.Finalized = v.Min
 	t := cmp.Or(e.Timing, engine.Lan())
 	j.Self, j.Info, j.Without, j.Versions = e.Self, e.Info, e.Without, seedjoin.Versions{Min: v.Min, Max: e.Info.Speaks()}

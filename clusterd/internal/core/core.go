@@ -29,9 +29,9 @@ type Core struct {
 
 	notes  recentNotes
 	ended  bool // the core itself has ended this incarnation
-	heir   Heir
-	former Heir   // from the previous incarnation
-	cause  string // of the end, where the machine decided it; "" = the engine did
+	rejoin RejoinState
+	former RejoinState // from the previous incarnation
+	cause  string      // of the end, where the machine decided it; "" = the engine did
 	stores stores
 
 	out Ready
@@ -74,8 +74,8 @@ func (c *Core) step(now time.Time, in Input) error {
 		return c.handlePacket(now, in)
 	case SendFailed:
 		return c.handleSendFailed(now, in)
-	case Keep:
-		return c.handleKeep(now, in)
+	case SetStores:
+		return c.handleSetStores(now, in)
 	case engine.Input:
 		return c.engine.Step(now, in)
 	case seedjoin.Seeds, seedjoin.Yield:
@@ -120,9 +120,8 @@ func (c *Core) Ready() Ready {
 // cheap when nothing changed.
 func (c *Core) Snapshot() engine.Snapshot { return c.engine.Snapshot() }
 
-// CauseYielded is the cause of SelfRemoved when this cluster has given way to
-// another one.
-const CauseYielded = "yielded to another cluster"
+// CauseDissolved is the cause of SelfRemoved when this cluster dissolves to join another.
+const CauseDissolved = "yielded to another cluster"
 
 // Changes counts changes of what is shown: see [engine.Engine.Changes].
 func (c *Core) Changes() uint64 { return c.engine.Changes() }
@@ -130,8 +129,8 @@ func (c *Core) Changes() uint64 { return c.engine.Changes() }
 // Outline returns the snapshot without its members: see [engine.Engine.Outline].
 func (c *Core) Outline() engine.Snapshot { return c.engine.Outline() }
 
-// Heir is the state that an ended incarnation passes to the next one.
-type Heir struct {
+// RejoinState is the state that an ended incarnation passes to the next one.
+type RejoinState struct {
 	Exceed   uint64          // the number that the next UID must exceed
 	Contacts []string        // addresses of the cluster to join, beside the seeds
 	Cluster  seedjoin.Former // the cluster that removed it, and lives; zero = there is none
@@ -139,9 +138,9 @@ type Heir struct {
 	GivenUp  bool            // an operator has just given up the data of this process: it joins as if it had none
 }
 
-// Heir is to be called after SelfRemoved.
-func (c *Core) Heir() Heir {
-	h := c.heir
+// RejoinState returns the state for the next incarnation. Call it after SelfRemoved.
+func (c *Core) RejoinState() RejoinState {
+	h := c.rejoin
 	h.Exceed = max(h.Exceed, c.self.UID)
 	if h.Contacts == nil {
 		h.Contacts = c.rejoinContacts()
@@ -160,7 +159,7 @@ func (c *Core) recordFormerCluster(gone engine.SelfRemoved) {
 		}
 		last, strategy := c.engine.InspectViews().Decided, c.downing
 		quorum := func(have func(member.Node) bool) bool { return downing.MayAct(strategy, last, have) }
-		c.heir.Cluster = seedjoin.Former{Identity: c.standing.Identity, Voters: voters, Stores: c.stores.cluster, Quorum: quorum}
+		c.rejoin.Cluster = seedjoin.Former{Identity: c.standing.Identity, Voters: voters, Stores: c.stores.cluster, Quorum: quorum}
 	}
 }
 
@@ -289,17 +288,17 @@ func (c *Core) drainJoin(now time.Time) bool {
 func (c *Core) handleJoinEvent(now time.Time, e seedjoin.Event) {
 	switch e := e.(type) {
 	case seedjoin.Founded:
-		c.command(now, engine.Found{ID: e.ID})
+		c.command(now, engine.Bootstrap{ID: e.ID})
 	case seedjoin.Asked:
 		c.command(now, engine.Expect{From: e.To})
 	case seedjoin.Replaced:
 		c.command(now, engine.Replace{Old: e.Old})
 	case seedjoin.Hail:
-		c.command(now, engine.Hail{Node: e.Node})
+		c.command(now, engine.SyncWith{Node: e.Node})
 	case seedjoin.Lost:
 		c.command(now, engine.Abandon{})
 	case seedjoin.Agreed:
-		c.command(now, engine.Succeed(e))
+		c.command(now, engine.RecoverWithout(e))
 	case seedjoin.Yielded:
 		c.handleYielded(now, e)
 	case seedjoin.Island:
@@ -330,8 +329,8 @@ func (c *Core) handleRefused(r seedjoin.Refused) {
 	if c.ended || r.Code != seedjoin.StaleUID || !c.standing.Identity.IsZero() {
 		return
 	}
-	c.ended, c.heir = true, c.former // it was in no cluster, and goes on remembering the last one
-	c.heir.Exceed = r.Exceed
+	c.ended, c.rejoin = true, c.former // it was in no cluster, and goes on remembering the last one
+	c.rejoin.Exceed = r.Exceed
 	cause := member.CauseReplaced
 	if r.Exceed == c.self.UID {
 		cause = member.CauseUnreachable
@@ -348,15 +347,15 @@ func (c *Core) handleSuperseded(now time.Time, by uint64) {
 	if i < 0 || members[i].Status != member.Joining && members[i].Status != member.WeaklyUp {
 		return
 	}
-	c.heir, c.cause = c.former, member.CauseReplaced.String()
-	c.heir.Exceed = by
+	c.rejoin, c.cause = c.former, member.CauseReplaced.String()
+	c.rejoin.Exceed = by
 	c.command(now, engine.Abandon{})
 }
 
 // handleYielded ends this incarnation, since its cluster dissolves into another.
 func (c *Core) handleYielded(now time.Time, y seedjoin.Yielded) {
-	c.heir.Contacts, c.heir.Shun, c.heir.GivenUp = []string{y.By.Address}, y.From, y.Asked
-	c.cause = CauseYielded
+	c.rejoin.Contacts, c.rejoin.Shun, c.rejoin.GivenUp = []string{y.By.Address}, y.From, y.Asked
+	c.cause = CauseDissolved
 	c.command(now, engine.Abandon{})
 }
 

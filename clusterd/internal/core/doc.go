@@ -16,5 +16,5 @@
 // A Core belongs to one goroutine. What Ready and Snapshot return is immutable
 // and may be shared.
 // A Core is one incarnation: whoever was removed goes on with a new one, under a
-// new UID, which is given the [Heir] of the old.
+// new UID, which is given the [RejoinState] of the old.
 package core

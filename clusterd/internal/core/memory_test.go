@@ -93,7 +93,7 @@ func TestFollowedWhileJoining(t *testing.T) {
 	if got := n.end(); got != "replaced" {
 		t.Errorf("joining: got end %q, want replaced", got)
 	}
-	if got, want := n.Heir().Exceed, n.self.UID+5; got != want {
+	if got, want := n.RejoinState().Exceed, n.self.UID+5; got != want {
 		t.Errorf("got %d to exceed, want %d", got, want)
 	}
 	up := p.nodes[c]

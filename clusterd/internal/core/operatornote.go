@@ -13,7 +13,7 @@ import (
 type Note struct {
 	Refused  bool   // the cluster refused this node: surfaces as clusterd.RefusedError
 	Alarm    bool   // an operator must act
-	Orderly  bool   // nothing is wrong and nobody waits
+	Routine  bool   // nothing is wrong and nobody waits
 	By       string // address; of several, joined by ", "
 	Text     string
 	dedupKey string // identifies repeats whose text may vary; "" = the whole note does
@@ -38,7 +38,7 @@ func noteFor(e seedjoin.Event) (Note, bool) {
 	case seedjoin.Apart:
 		return Note{Refused: e.Barred, Alarm: true, By: e.By, Text: e.Why, dedupKey: e.Why}, true
 	case seedjoin.Replaced:
-		return Note{Orderly: true, By: e.By.Address, Text: fmt.Sprintf("%s took the place of %s, which is wanted down", e.By, e.Old)}, true
+		return Note{Routine: true, By: e.By.Address, Text: fmt.Sprintf("%s took the place of %s, which is wanted down", e.By, e.Old)}, true
 	case seedjoin.Lost:
 		return Note{Text: e.Why}, true
 	case seedjoin.Agreed:

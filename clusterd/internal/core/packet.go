@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// Input is one of *[Packet], [SendFailed] and [Keep], or a command for one of the two
+// Input is one of *[Packet], [SendFailed] and [SetStores], or a command for one of the two
 // parts: an [engine.Input] such as engine.Leave, or [seedjoin.Seeds] or [seedjoin.Yield].
 type Input any
 
@@ -29,9 +29,8 @@ type SendFailed struct {
 	Exceed  uint64 // with Refused: the number that this node's UID must exceed; 0 = that is not the reason
 }
 
-// Keep tells which data this node keeps now. Info tells it to the others, under
-// StoresKey.
-type Keep struct {
+// SetStores sets this node's store identities. Info publishes them under StoresKey.
+type SetStores struct {
 	Stores seedjoin.Stores
 	Info   member.Info
 }

@@ -42,8 +42,8 @@ func storesOf(info *member.Info) seedjoin.Stores {
 	return seedjoin.Stores(info.Meta[i].Value)
 }
 
-// handleKeep publishes the data identities of this node's services.
-func (c *Core) handleKeep(now time.Time, in Keep) error {
+// handleSetStores publishes the data identities of this node's services.
+func (c *Core) handleSetStores(now time.Time, in SetStores) error {
 	if err := c.engine.Step(now, engine.Describe{Info: in.Info}); err != nil {
 		return err
 	}
@@ -108,8 +108,8 @@ func (c *Core) resolveStoreConflict(now time.Time) {
 	c.setClusterStores(now, known)
 	if why := c.stores.own.Differ(known); why != "" && !c.ended {
 		c.ended, c.cause = true, CauseOtherData
-		c.heir = c.former
-		c.heir.Contacts = []string{} // not nil, or Heir would list this cluster's members
+		c.rejoin = c.former
+		c.rejoin.Contacts = []string{} // not nil, or RejoinState would list this cluster's members
 		c.emitNote(now, Note{Alarm: true, Text: "this node leaves a cluster of the same name that keeps other data than its store, and goes on seeking its own: " + why})
 		c.command(now, engine.Abandon{})
 	}

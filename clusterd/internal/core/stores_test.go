@@ -46,10 +46,10 @@ func TestOfTwoDataOneStays(t *testing.T) {
 	if got := gone.causes()[0]; got != core.CauseOtherData {
 		t.Errorf("cause %q, want %q", got, core.CauseOtherData)
 	}
-	heir := gone.Heir()
+	rejoin := gone.RejoinState()
 	delete(p.nodes, gone.self.Address)
 	p.until(20*time.Second, "the others go on", p.together)
-	again := p.up(gone.self.Address, []string{a, b}, keeping(stores), func(c *core.Config) { c.Former = heir })
+	again := p.up(gone.self.Address, []string{a, b}, keeping(stores), func(c *core.Config) { c.Former = rejoin })
 	p.run(20 * time.Second)
 	if !again.Snapshot().Identity.IsZero() || len(stays.causes()) > 0 {
 		t.Errorf("it is let in again, or the other one has left: %v\n%s", stays.causes(), p.state())
@@ -67,12 +67,12 @@ func TestMemberWithoutDataRemembers(t *testing.T) {
 	p.until(5*time.Second, "together", p.together)
 	p.step(p.nodes[a], engine.Down{Address: b})
 	p.until(20*time.Second, "b is removed", func() bool { return len(n.causes()) > 0 })
-	heir := n.Heir()
+	rejoin := n.RejoinState()
 	delete(p.nodes, a)
 	delete(p.nodes, b)
 	p.up(c, []string{c}, keeping("kv=2"))
 	p.until(5*time.Second, "the other cluster", p.together)
-	n = p.up(b, []string{c, a}, func(c *core.Config) { c.Former = heir })
+	n = p.up(b, []string{c, a}, func(c *core.Config) { c.Former = rejoin })
 	p.run(20 * time.Second)
 	if !n.Snapshot().Identity.IsZero() {
 		t.Fatalf("b is in a cluster with other data\n%s", p.state())
@@ -90,11 +90,11 @@ func TestReplacedDataIsForgotten(t *testing.T) {
 	p.until(5*time.Second, "together", p.together)
 	p.step(p.nodes[a], engine.Down{Address: b})
 	p.until(20*time.Second, "b is removed", func() bool { return len(n.causes()) > 0 })
-	heir := n.Heir()
+	rejoin := n.RejoinState()
 	delete(p.nodes, b)
 	p.up(a, []string{a}, keeping("kv=2"))
 	p.run(5 * time.Second)
-	p.up(b, []string{a}, func(c *core.Config) { c.Former = heir })
+	p.up(b, []string{a}, func(c *core.Config) { c.Former = rejoin })
 	p.until(20*time.Second, "together again", p.together)
 }
 
@@ -108,7 +108,7 @@ func TestDataIsGivenUpOnce(t *testing.T) {
 	yielded := func(c *core.Config) { c.Former.GivenUp = true }
 	x, y := p.up(c, []string{a}, keeping("kv=1"), yielded), p.up(d, []string{b}, keeping("kv=2"), yielded)
 	p.until(20*time.Second, "one has left", func() bool { return len(x.causes())+len(y.causes()) == 1 })
-	if x.Heir().GivenUp || y.Heir().GivenUp {
+	if x.RejoinState().GivenUp || y.RejoinState().GivenUp {
 		t.Error("the next incarnation gives its data up")
 	}
 }

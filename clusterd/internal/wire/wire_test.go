@@ -113,7 +113,7 @@ func (f filler) fill(v reflect.Value) {
 				info.NonVoting, info.Voteless = false, false
 			}
 			if info.Leaving = 0; info.Protocol != 0 {
-				info.Leaving = member.LeavingIn(time.Duration(f.IntN(3600_000)) * time.Millisecond)
+				info.Leaving = member.RoundLeaving(time.Duration(f.IntN(3600_000)) * time.Millisecond)
 			}
 		}
 	case reflect.Pointer:

@@ -86,7 +86,7 @@ func (c *Consensus) poll(missing []member.Node) {
 	first := c.cfg.Rand.IntN(len(nodes))
 	for i := range nodes {
 		n := nodes[(first+i)%len(nodes)]
-		if member.Among(missing, n) || !c.node.Reachable(n) {
+		if member.Contains(missing, n) || !c.node.Reachable(n) {
 			continue
 		}
 		c.node.Send(n, &message.Poll{View: c.views.Decided.Number, Nodes: missing})

@@ -75,7 +75,7 @@ func (d *Detector) RebuildRing() (all, present int) {
 			continue
 		}
 		present++
-		if !member.Among(d.skipped, n) {
+		if !member.Contains(d.skipped, n) {
 			d.successors.Offer(n)
 		}
 	}

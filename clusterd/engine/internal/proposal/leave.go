@@ -30,7 +30,7 @@ func (d *draft) removalCause(m *member.Entry) member.Cause {
 	if t := d.Tombstone(m.Node); t.UID != 0 {
 		return t.Cause
 	}
-	if member.Among(d.DueForDowning, m.Node) {
+	if member.Contains(d.DueForDowning, m.Node) {
 		return member.CauseUnreachable
 	}
 	if m.Status == member.Exiting && d.converged {

@@ -28,7 +28,7 @@ func (r Roster) At(address string) (n member.Node, present bool) {
 func (r Roster) Resolve(m *member.Entry, f *member.Record) (n member.Node, present bool) {
 	switch {
 	case f != nil && f.Live() && (m == nil || f.UID > m.UID):
-		if r.View.BuriesBeside(m, f.Node) {
+		if r.View.WasRemovedGiven(m, f.Node) {
 			return member.Node{}, false
 		}
 		return f.Node, f.Own.Present
@@ -60,7 +60,7 @@ func (r Roster) ByAddress() iter.Seq2[*member.Entry, *member.Record] {
 // IsJoiner reports whether the record, if there is one, is of somebody who is in no decided view; m
 // is what the view has at that address, or nil.
 func (r Roster) IsJoiner(m *member.Entry, f *member.Record) bool {
-	return f != nil && f.Live() && (m == nil || m.UID != f.UID) && !r.View.BuriesBeside(m, f.Node)
+	return f != nil && f.Live() && (m == nil || m.UID != f.UID) && !r.View.WasRemovedGiven(m, f.Node)
 }
 
 // Joining is [Roster.IsJoiner] for a caller that has only the record.
@@ -84,7 +84,7 @@ func (r Roster) changePending(m *member.Entry, f *member.Record) bool {
 	case f == nil:
 		return false
 	case m == nil:
-		return f.Live() && (requestsExit(f) || !r.View.BuriesBeside(nil, f.Node))
+		return f.Live() && (requestsExit(f) || !r.View.WasRemovedGiven(nil, f.Node))
 	case f.UID > m.UID || f.UID == m.UID && !f.Live():
 		return true
 	}

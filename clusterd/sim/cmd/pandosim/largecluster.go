@@ -59,7 +59,7 @@ func (o options) runLargeCluster(out io.Writer, cfg sim.Config) error {
 	})
 	l := meter{sim: s, nodes: o.largeCluster, out: out}
 	if o.message > 0 {
-		s.Weigh(l.size)
+		s.MeasurePackets(l.size)
 		defer func() { fmt.Fprintf(out, "the largest message had %d bytes: %s\n", l.largestSize, l.largestType) }()
 	}
 	for id := 1; id <= o.largeCluster; id++ {
@@ -76,10 +76,10 @@ func (o options) runLargeCluster(out io.Writer, cfg sim.Config) error {
 	s.Run(idleTime)
 	l.print("at rest for")
 	l.begin()
-	s.Weigh(l.size) // encodes every packet
+	s.MeasurePackets(l.size) // encodes every packet
 	s.Run(idleTime / 5)
 	if o.message == 0 {
-		s.Weigh(nil)
+		s.MeasurePackets(nil)
 	}
 	l.print("weighed at rest for")
 	s.Start(o.largeCluster + 1)
@@ -138,10 +138,10 @@ func (l *meter) settle(what string) error {
 		if time.Since(printedAt) > largeProgressInterval {
 			printedAt = time.Now()
 			fmt.Fprintf(os.Stderr, "after %v: %.1f s simulated, %d events; %s\n",
-				printedAt.Sub(l.began).Round(time.Second), (l.sim.Now() - l.at).Seconds(), l.sim.Events()-l.events, l.sim.Amiss())
+				printedAt.Sub(l.began).Round(time.Second), (l.sim.Now() - l.at).Seconds(), l.sim.Events()-l.events, l.sim.WhyNotCalm())
 		}
 	}
-	return cmp.Or(l.sim.Err(), fmt.Errorf("%d nodes were not calm after %v: %s", l.nodes, settleTimeout, l.sim.Amiss()))
+	return cmp.Or(l.sim.Err(), fmt.Errorf("%d nodes were not calm after %v: %s", l.nodes, settleTimeout, l.sim.WhyNotCalm()))
 }
 
 // print tells what the stretch took, simulated and real, and what it cost.

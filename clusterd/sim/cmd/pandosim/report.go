@@ -23,11 +23,11 @@ var pageText string
 
 // page is what a report shows.
 type page struct {
-	Title  string
-	Story  string   // the script of the replay, with its output
-	Spread []spread // how news spreads, by size and fan-out
-	Rest   []idleCost
-	Frames []frame // the replay
+	Title    string
+	Scenario string   // the script of the replay, with its output
+	Spread   []spread // how news spreads, by size and fan-out
+	Rest     []idleCost
+	Frames   []frame // the replay
 }
 
 // spread tells how one change of one member reached all others.
@@ -116,9 +116,9 @@ func (o options) replay(p *page, cfg sim.Config) error {
 	}
 	cfg.Seen = func(s sim.Sight) { p.Frames = append(p.Frames, frameOf(s)) }
 	got, err := scenario.Run(cfg)
-	p.Story = got.Text
+	p.Scenario = got.Text
 	if err != nil {
-		p.Story += "\n" + firstLine(err)
+		p.Scenario += "\n" + firstLine(err)
 	}
 	return nil
 }
@@ -211,7 +211,7 @@ func measureSpread(n, fanout int) (spread, error) {
 // measureIdle measures the traffic of an idle cluster.
 func measureIdle(n int) idleCost {
 	s := idleCluster(2, n, 0)
-	s.Weigh(new(meter).size)
+	s.MeasurePackets(new(meter).size)
 	at, packets := s.Now(), s.Packets()
 	s.Run(5 * time.Second)
 	each := 1 / (s.Now() - at).Seconds() / float64(n)
@@ -219,4 +219,4 @@ func measureIdle(n int) idleCost {
 }
 
 // Lines returns the scenario for the page.
-func (p page) Lines() []string { return strings.Split(strings.TrimRight(p.Story, "\n"), "\n") }
+func (p page) Lines() []string { return strings.Split(strings.TrimRight(p.Scenario, "\n"), "\n") }
