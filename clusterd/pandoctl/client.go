@@ -21,20 +21,19 @@ import (
 	"github.com/pando-go/pando/remote/textfile"
 )
 
-// How long it may take until anything answers, and until an answer is whole or a stream goes
-// on; how long an answer may be.
+// Limits of requests. In a stream, responseTimeout bounds each wait for more data.
 const (
-	knockTime = 3 * time.Second
-	patience  = 30 * time.Second
-	maxAnswer = 64 << 20
+	pingTimeout      = 3 * time.Second
+	responseTimeout  = 30 * time.Second
+	maxResponseBytes = 64 << 20
 )
 
-// client asks the admin service of one node.
+// client calls the admin service of one node.
 type client struct {
-	http  *http.Client
-	base  string
-	token string
-	heard bool // something answers there
+	http      *http.Client
+	base      string
+	token     string
+	reachable bool // a ping has succeeded
 }
 
 func (p *program) client(o options) (*client, error) {
@@ -75,18 +74,18 @@ func (p *program) client(o options) (*client, error) {
 
 var errInterrupted = errors.New("interrupted")
 
-// silentError tells that nothing answers as an admin service does.
-type silentError struct{ error }
+// unavailableError means that no admin service responds. The exit code is 3.
+type unavailableError struct{ error }
 
-func (e *silentError) Unwrap() error { return e.error }
+func (e *unavailableError) Unwrap() error { return e.error }
 
-// knock finds out whether anything answers at all. A probe takes less than a second, while
-// an answer may have to wait for the cluster.
-func (c *client) knock(ctx context.Context) error {
-	if c.heard {
+// ping checks that the address responds at all. A probe takes less than a second, while other
+// requests may have to wait for the cluster.
+func (c *client) ping(ctx context.Context) error {
+	if c.reachable {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, knockTime)
+	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.base+"/alive", nil)
 	if err != nil {
@@ -94,13 +93,13 @@ func (c *client) knock(ctx context.Context) error {
 	}
 	resp, err := c.send(req)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return &silentError{fmt.Errorf("%s does not answer within %v: is this the address of its admin service, or one for clients or other nodes?", c.base, knockTime)}
+		return &unavailableError{fmt.Errorf("%s does not answer within %v: is this the address of its admin service, or one for clients or other nodes?", c.base, pingTimeout)}
 	}
 	if err != nil {
 		return err
 	}
 	resp.Body.Close()
-	c.heard = true
+	c.reachable = true
 	return nil
 }
 
@@ -111,19 +110,19 @@ func (c *client) send(req *http.Request) (*http.Response, error) {
 		return resp, nil
 	case errors.Is(err, context.Canceled):
 		return nil, errInterrupted
-	case !c.heard:
+	case !c.reachable:
 		err = fmt.Errorf("%w: does the program there serve package admin at this address?", err)
 	case req.Method == http.MethodPost:
 		err = fmt.Errorf("%w: the node no longer answers, and the command may have been carried out", err)
 	default:
 		err = fmt.Errorf("%w: the node no longer answers", err)
 	}
-	return nil, &silentError{err}
+	return nil, &unavailableError{err}
 }
 
-// open sends a request and returns the answer's body, which is the caller's to close.
+// open sends a request and returns the response body, which the caller must close.
 func (c *client) open(ctx context.Context, method, path string, values url.Values) (io.ReadCloser, error) {
-	if err := c.knock(ctx); err != nil {
+	if err := c.ping(ctx); err != nil {
 		return nil, err
 	}
 	var body io.Reader
@@ -151,16 +150,16 @@ func (c *client) open(ctx context.Context, method, path string, values url.Value
 		return resp.Body, nil
 	}
 	defer resp.Body.Close()
-	return nil, c.refusal(resp, path)
+	return nil, c.responseError(resp, path)
 }
 
-// refusal is the error that an answer tells of.
-func (c *client) refusal(resp *http.Response, path string) error {
-	text, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
+// responseError converts a response other than 200 to an error.
+func (c *client) responseError(resp *http.Response, path string) error {
+	text, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
 	var refused struct{ Error string }
 	switch {
 	case err != nil || json.Unmarshal(text, &refused) != nil || refused.Error == "":
-		return &silentError{fmt.Errorf("%s answers %s to %s, %.80q: is it an admin service of this release?", c.base, resp.Status, path, text)}
+		return &unavailableError{fmt.Errorf("%s answers %s to %s, %.80q: is it an admin service of this release?", c.base, resp.Status, path, text)}
 	case resp.StatusCode != http.StatusUnauthorized:
 		return errors.New(refused.Error)
 	case c.token == "":
@@ -169,16 +168,16 @@ func (c *client) refusal(resp *http.Response, path string) error {
 	return errors.New("what $PANDO_TOKEN or -token-file has is not the token of the node that is to do this")
 }
 
-// ask reads a whole answer into v, and returns its text too.
-func (c *client) ask(ctx context.Context, method, path string, values url.Values, v any) (text []byte, err error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// fetchJSON decodes a whole response into v, and also returns its text.
+func (c *client) fetchJSON(ctx context.Context, method, path string, values url.Values, v any) (text []byte, err error) {
+	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()
 	body, err := c.open(ctx, method, path, values)
 	if err != nil {
 		return nil, err
 	}
 	defer body.Close()
-	if text, err = io.ReadAll(io.LimitReader(body, maxAnswer)); err == nil {
+	if text, err = io.ReadAll(io.LimitReader(body, maxResponseBytes)); err == nil {
 		err = json.Unmarshal(text, v)
 	}
 	if errors.Is(err, context.Canceled) {
@@ -188,7 +187,7 @@ func (c *client) ask(ctx context.Context, method, path string, values url.Values
 		err = fmt.Errorf("%w: the command may have been carried out", err)
 	}
 	if err != nil {
-		return nil, &silentError{fmt.Errorf("the answer of %s breaks off or is none: %w", c.base, err)}
+		return nil, &unavailableError{fmt.Errorf("the answer of %s breaks off or is none: %w", c.base, err)}
 	}
 	return text, nil
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// keeping runs n nodes, of which the first three have a service with a store that outlasts them.
-func keeping(t *testing.T, n int, service func(store.Store) clusterd.Service, f func(c *terminal)) {
+// runWithStores runs n nodes, of which the first three have a service with a store that outlasts them.
+func runWithStores(t *testing.T, n int, service func(store.Store) clusterd.Service, f func(c *terminal)) {
 	t.Helper()
 	disks := [3]*store.Memory{{}, {}, {}}
 	runWith(t, n, func(i int) clusterd.Config {
@@ -61,7 +61,7 @@ func (c *terminal) shards() []admin.Shard {
 
 // The node that is left has a copy of each shard, also of those whose primary it was.
 func TestShardsShowTheCopyOfTheSurvivor(t *testing.T) {
-	keeping(t, 3, durableOn, func(c *terminal) {
+	runWithStores(t, 3, durableOn, func(c *terminal) {
 		c.Kill(2)
 		c.Kill(3)
 		time.Sleep(10 * time.Second)
@@ -78,7 +78,7 @@ func TestShardsShowTheCopyOfTheSurvivor(t *testing.T) {
 
 // A node that starts alone with its copies has heard of no primary, and shows them all the same.
 func TestShardsShowTheCopiesOfARestartedNode(t *testing.T) {
-	keeping(t, 7, durableOn, func(c *terminal) {
+	runWithStores(t, 7, durableOn, func(c *terminal) {
 		for i := 1; i <= 3; i++ {
 			c.Kill(i)
 		}
@@ -99,7 +99,7 @@ func TestShardsShowTheCopiesOfARestartedNode(t *testing.T) {
 
 // recover speaks of durable shards only if some have lost most of their copies.
 func TestRecoverWithMostCopiesLeft(t *testing.T) {
-	keeping(t, 5, durableOn, func(c *terminal) {
+	runWithStores(t, 5, durableOn, func(c *terminal) {
 		for i := 3; i <= 5; i++ {
 			c.Kill(i)
 		}
@@ -113,7 +113,7 @@ func TestRecoverWithMostCopiesLeft(t *testing.T) {
 
 // What recover names as the cure works: the shards go on when a node is back with its copies.
 func TestShardsGoOnWhenACopyIsBackAfterRecover(t *testing.T) {
-	keeping(t, 3, durableOn, func(c *terminal) {
+	runWithStores(t, 3, durableOn, func(c *terminal) {
 		c.Kill(2)
 		c.Kill(3)
 		time.Sleep(10 * time.Second)
@@ -131,7 +131,7 @@ func TestRingGoesOnWhenCopiesAreBackAfterRecover(t *testing.T) {
 	inMemory := func(store.Store) clusterd.Service { return ringOn(nil) }
 	for name, service := range map[string]func(store.Store) clusterd.Service{"on disks": ringOn, "in memory": inMemory} {
 		t.Run(name, func(t *testing.T) {
-			keeping(t, 3, service, func(c *terminal) {
+			runWithStores(t, 3, service, func(c *terminal) {
 				const lost = "512 ranges of the ring have lost most of their copies"
 				words := ring.NewTable[*wrapperspb.StringValue]("words").At(c.Node(1))
 				if err := words.Put(c.T.Context(), "a", wrapperspb.String("b"), ring.All); err != nil {
@@ -164,7 +164,7 @@ func TestRingGoesOnWhenCopiesAreBackAfterRecover(t *testing.T) {
 func TestRecoverAtANodeWithoutData(t *testing.T) {
 	for text, service := range map[string]func(store.Store) clusterd.Service{"durable shards": durableOn, "the ring": ringOn} {
 		t.Run(text, func(t *testing.T) {
-			keeping(t, 4, service, func(c *terminal) {
+			runWithStores(t, 4, service, func(c *terminal) {
 				for i := 1; i <= 3; i++ {
 					c.Kill(i)
 				}
@@ -177,7 +177,7 @@ func TestRecoverAtANodeWithoutData(t *testing.T) {
 
 // A move that cannot be done is refused at once, or ends with the name of who is in its way.
 func TestMoveThatCannotBeDone(t *testing.T) {
-	keeping(t, 3, durableOn, func(c *terminal) {
+	runWithStores(t, 3, durableOn, func(c *terminal) {
 		shard := fmt.Sprint(slices.IndexFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "n1:1" }))
 		c.Kill(3)
 		c.want(1, "n3:1 leaves or is gone, or has lost its copy", "move", shard, "n3:1")
@@ -217,7 +217,7 @@ func TestDryRunTellsOfMissingCopies(t *testing.T) {
 		"nodes missing in the ring: 1":        ringOn,
 	} {
 		t.Run(lack, func(t *testing.T) {
-			keeping(t, 5, service, func(c *terminal) {
+			runWithStores(t, 5, service, func(c *terminal) {
 				both := func(want bool, text, address string) {
 					c.T.Helper()
 					c.says(want, text, "leave -dry-run "+address)
@@ -243,7 +243,7 @@ func TestDryRunTellsOfMissingCopies(t *testing.T) {
 
 // What a ring has on a disk is not handed over, so the operator must not delete it at once.
 func TestLeaveTellsOfTheRing(t *testing.T) {
-	keeping(t, 3, ringOn, func(c *terminal) {
+	runWithStores(t, 3, ringOn, func(c *terminal) {
 		c.says(true, "its 512 ranges of the ring are handed over only if they are in memory", "leave -dry-run n2:1")
 	})
 }

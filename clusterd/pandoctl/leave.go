@@ -11,18 +11,18 @@ import (
 	"github.com/pando-go/pando/clusterd/admin"
 )
 
-// pollTime is how often a node that has left is asked whether it has ended.
-const pollTime = 200 * time.Millisecond
+// pollInterval is how often a node that has left is asked whether it has ended.
+const pollInterval = 200 * time.Millisecond
 
-// removalTime is how long a member that leaves may be unreachable before the wait for its removal
-// is given up. A cluster with a quorum takes about 19 s with the slowest preset.
-const removalTime = time.Minute
+// removalTimeout is how long leave waits for the removal of an unreachable member. A cluster with a
+// quorum takes about 19 s with the slowest preset.
+const removalTimeout = time.Minute
 
 var errNotRemoved = errors.New("it does not answer, and nobody removes it: is there a quorum? pandoctl status tells")
 
-// leave returns once the member is gone, and fails if it has not left in order.
+// leave returns once the member is gone, and fails if it did not leave gracefully.
 func leave(ctx context.Context, c *call) error {
-	command, address := do("/leave", "at"), c.args[0]
+	command, address := post("/leave", "at"), c.args[0]
 	if c.dry {
 		return command(ctx, c)
 	}
@@ -31,8 +31,8 @@ func leave(ctx context.Context, c *call) error {
 		return err
 	}
 	defer body.Close()
-	news := eventsOf(body)
-	first, _, err := news.next()
+	events := newEventReader(body)
+	first, _, err := events.next()
 	if ctx.Err() != nil {
 		return errInterrupted
 	}
@@ -43,7 +43,7 @@ func leave(ctx context.Context, c *call) error {
 	if err := command(ctx, c); err != nil {
 		return err
 	}
-	if err = awaitRemoval(news, before, address, body.cancel); err == nil && before.Node == address {
+	if err = awaitRemoval(events, before, address, body.cancel); err == nil && before.Node == address {
 		c.awaitEnd(ctx, before)
 	}
 	if ctx.Err() != nil {
@@ -53,16 +53,16 @@ func leave(ctx context.Context, c *call) error {
 }
 
 // awaitRemoval follows the events until the member at an address is removed. stop ends the events.
-func awaitRemoval(news events, before admin.Cluster, address string, stop context.CancelCauseFunc) error {
+func awaitRemoval(events eventReader, before admin.Cluster, address string, stop context.CancelCauseFunc) error {
 	self, id := before.Node == address, memberAt(before, address).UID
 	drained := self && (id == "" || len(before.Members) == 1) // there is nobody to hand over to
-	missed := time.AfterFunc(removalTime, func() { stop(errNotRemoved) })
+	missed := time.AfterFunc(removalTimeout, func() { stop(errNotRemoved) })
 	defer missed.Stop()
 	for reachable := memberAt(before, address).Reachable; ; {
 		if reachable {
 			missed.Stop()
 		}
-		e, _, err := news.next()
+		e, _, err := events.next()
 		about := e.Member != nil && e.Member.Address == address && (id == "" || e.Member.UID == id)
 		was := reachable
 		if about {
@@ -71,7 +71,7 @@ func awaitRemoval(news events, before admin.Cluster, address string, stop contex
 			reachable = memberAt(*e.Cluster, address).Reachable
 		}
 		if was && !reachable {
-			missed.Reset(removalTime)
+			missed.Reset(removalTimeout)
 		}
 		switch {
 		case err != nil:
@@ -83,7 +83,7 @@ func awaitRemoval(news events, before admin.Cluster, address string, stop contex
 			}
 			return fmt.Errorf("%s was removed before it had left, cause %s: what it had not handed over ends as in a crash", address, e.Cause)
 		case e.Type == "SelfRemoved", e.Cluster != nil && memberAt(*e.Cluster, address).UID != id:
-			err = &silentError{errors.New("the node that was asked has not seen the end of it")}
+			err = &unavailableError{errors.New("the node that was asked has not seen the end of it")}
 		}
 		switch {
 		case err != nil && drained:
@@ -94,14 +94,14 @@ func awaitRemoval(news events, before admin.Cluster, address string, stop contex
 	}
 }
 
-// awaitEnd waits until the node that is asked has ended. Another UID is that of its next process.
+// awaitEnd waits until the contacted node has ended. A new UID means that it has restarted.
 func (c *client) awaitEnd(ctx context.Context, before admin.Cluster) {
 	for {
 		var now admin.Cluster
-		if _, err := c.ask(ctx, http.MethodGet, "/cluster", nil, &now); err != nil || memberAt(now, now.Node).UID != memberAt(before, before.Node).UID {
+		if _, err := c.fetchJSON(ctx, http.MethodGet, "/cluster", nil, &now); err != nil || memberAt(now, now.Node).UID != memberAt(before, before.Node).UID {
 			return
 		}
-		time.Sleep(pollTime)
+		time.Sleep(pollInterval)
 	}
 }
 

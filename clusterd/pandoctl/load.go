@@ -14,9 +14,9 @@ import (
 	"github.com/pando-go/pando/clusterd/admin"
 )
 
-// This file tells what the nodes have to do.
+// This file prints the load of the nodes.
 
-func entities(w io.Writer, v []admin.Report) {
+func printEntities(w io.Writer, v []admin.Report) {
 	row(w, "KIND", "NODE", "ENTITIES", "")
 	for _, n := range v {
 		for _, k := range n.Kinds {
@@ -32,10 +32,10 @@ func slots(ctx context.Context, c *call) error {
 	if c.kind != "" || len(c.args) > 0 {
 		return shards(ctx, c)
 	}
-	return ask("/shards", shares)(ctx, c)
+	return query("/shards", printSlotCounts)(ctx, c)
 }
 
-func shares(w io.Writer, v admin.Shards) {
+func printSlotCounts(w io.Writer, v admin.Shards) {
 	row(w, "NODE", "SLOTS", "KIND")
 	for _, k := range v.Kinds {
 		for _, address := range slices.Sorted(maps.Keys(k.Slots)) {
@@ -51,23 +51,23 @@ func shares(w io.Writer, v admin.Shards) {
 	}
 }
 
-func peers(w io.Writer, v []admin.Peer) {
+func printPeers(w io.Writer, v []admin.Peer) {
 	row(w, "PEER", "SENT", "RECEIVED", "QUEUED BYTES", "LOST", "LATENCY", "CONNECTS")
 	for _, p := range v {
-		row(w, p.Address, p.Sent, p.Received, p.Queued, lost(p.Dropped), seconds(p.AckLatency), p.Connects)
+		row(w, p.Address, p.Sent, p.Received, p.Queued, totalDeadLetters(p.Dropped), seconds(p.AckLatency), p.Connects)
 	}
 }
 
-// running counts the entities of a node, of all kinds.
-func running(n admin.Report) (sum int) {
+// totalEntities counts the entities of a node, of all kinds.
+func totalEntities(n admin.Report) (sum int) {
 	for _, k := range n.Kinds {
 		sum += k.Entities
 	}
 	return sum
 }
 
-// lost counts dead letters, whatever their reason.
-func lost(byReason map[string]uint64) (sum uint64) {
+// totalDeadLetters counts dead letters, whatever their reason.
+func totalDeadLetters(byReason map[string]uint64) (sum uint64) {
 	for _, n := range byReason {
 		sum += n
 	}
@@ -78,15 +78,15 @@ func seconds(s float64) time.Duration {
 	return time.Duration(s * float64(time.Second)).Round(10 * time.Microsecond)
 }
 
-// topTime is between two looks of top.
-const topTime = 2 * time.Second
+// topInterval is the time between two polls of top.
+const topInterval = 2 * time.Second
 
-// top tells rates, for which it has to look twice.
+// top prints rates, which it computes from consecutive polls.
 func top(ctx context.Context, c *call) error {
 	var before map[string]admin.Report
-	for looked := time.Now(); ; {
+	for polled := time.Now(); ; {
 		var v admin.Overview
-		text, err := c.ask(ctx, http.MethodGet, "/overview", nil, &v)
+		text, err := c.fetchJSON(ctx, http.MethodGet, "/overview", nil, &v)
 		if err != nil {
 			return err
 		}
@@ -94,25 +94,25 @@ func top(ctx context.Context, c *call) error {
 		if c.output == "json" {
 			_, err = c.out.Write(text)
 		} else {
-			err = load(c.out, v, before, now.Sub(looked).Seconds())
+			err = printLoad(c.out, v, before, now.Sub(polled).Seconds())
 		}
 		if err != nil {
 			return err
 		}
-		before, looked = map[string]admin.Report{}, now
+		before, polled = map[string]admin.Report{}, now
 		for _, n := range v.Nodes {
 			before[n.Address] = n
 		}
 		select {
-		case <-time.After(topTime):
+		case <-time.After(topInterval):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
 }
 
-// load prints one look, and what is wrong.
-func load(out io.Writer, v admin.Overview, before map[string]admin.Report, passed float64) error {
+// printLoad prints the result of one poll, and the problems.
+func printLoad(out io.Writer, v admin.Overview, before map[string]admin.Report, passed float64) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	row(w, "NODE", "OUT/S", "IN/S", "ENTITIES", "WAITING", "QUEUED BYTES", "LATENCY")
 	for _, n := range v.Nodes {
@@ -121,17 +121,17 @@ func load(out io.Writer, v admin.Overview, before map[string]admin.Report, passe
 			continue
 		}
 		rate := func(now, old uint64) string {
-			if b := before[n.Address]; b.Kinds == nil || now < old { // it did not answer, or began anew
+			if b := before[n.Address]; b.Kinds == nil || now < old { // it did not answer, or has restarted
 				return "-"
 			}
 			return fmt.Sprintf("%.0f", float64(now-old)/passed)
 		}
 		old := before[n.Address].Traffic
-		row(w, n.Address, rate(n.Traffic.Sent, old.Sent), rate(n.Traffic.Received, old.Received), running(n), n.Waiting,
+		row(w, n.Address, rate(n.Traffic.Sent, old.Sent), rate(n.Traffic.Received, old.Received), totalEntities(n), n.Waiting,
 			n.Traffic.Queued, seconds(n.Traffic.AckLatency))
 	}
 	for _, p := range v.Problems {
-		row(w, sentence(p))
+		row(w, formatProblem(p))
 	}
 	row(w, "")
 	return w.Flush()

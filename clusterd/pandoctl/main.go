@@ -1,5 +1,5 @@
-// Pandoctl looks after a running cluster from a terminal: it asks the admin service
-// of any node, which every program can start by package clusterd/admin.
+// Pandoctl administers a running cluster from a terminal. It calls the admin service of any node,
+// which a program starts with package clusterd/admin.
 //
 //	pandoctl status
 //	pandoctl why 10.0.0.3:7001
@@ -30,7 +30,7 @@ func main() {
 	os.Exit(p.run(ctx, os.Args[1:]))
 }
 
-// program is what a run of the command has of the world.
+// program holds the outputs, environment and transport of a run. Tests replace them.
 type program struct {
 	out, errs io.Writer
 	env       func(string) string
@@ -43,7 +43,7 @@ type options struct {
 	dry, acceptLoss                    bool
 }
 
-// call is one command with what it was given.
+// call is one invocation of a command.
 type call struct {
 	*client
 	options
@@ -51,46 +51,46 @@ type call struct {
 	out, errs io.Writer
 }
 
-// command is one thing that pandoctl does.
+// command is a subcommand of pandoctl.
 type command struct {
 	name, args, about string
-	most              int // arguments
-	least             int
+	maxArgs           int
+	minArgs           int
 	run               func(ctx context.Context, c *call) error
 }
 
 func commands() []command {
 	return []command{
-		{"status", "", "the members: status, age, version, who leads; and what is wrong", 0, 0, judged(ask("/cluster", status))},
-		{"why", "[ADDRESS]", "why a member, or the node that is asked, is in its state", 1, 0, ask("/why", why, "member")},
-		{"node", "[ADDRESS]", "health, entities, dead letters and store of one node", 1, 0, ask("/node", node, "at")},
-		{"nodes", "", "the health and load of all nodes, and what is wrong", 0, 0, judged(ask("/nodes", nodes))},
-		{"entities", "", "how many run of each kind, by node", 0, 0, ask("/nodes", entities)},
+		{"status", "", "the members: status, age, version, who leads; and what is wrong", 0, 0, withProblems(query("/cluster", printStatus))},
+		{"why", "[ADDRESS]", "why a member, or the node that is asked, is in its state", 1, 0, query("/why", printWhy, "member")},
+		{"node", "[ADDRESS]", "health, entities, dead letters and store of one node", 1, 0, query("/node", printNode, "at")},
+		{"nodes", "", "the health and load of all nodes, and what is wrong", 0, 0, withProblems(query("/nodes", printNodes))},
+		{"entities", "", "how many run of each kind, by node", 0, 0, query("/nodes", printEntities)},
 		{"slots", "[KIND]", "how many slots each node has; of one kind which", 1, 0, slots},
 		{"shards", "", "the same, and the primaries and copies of durable shards", 0, 0, shards},
-		{"peers", "[ADDRESS]", "the connections of a node: messages, queues, latency", 1, 0, ask("/peers", peers, "at")},
-		{"topics", "", "the topics with the most subscribers", 0, 0, ask("/topics", topics)},
-		{"tables", "", "replicated maps, sets and counters, with their size", 0, 0, ask("/tables", tables)},
-		{"ring", "", "which part of the ring each node has", 0, 0, ask("/nodes", rings)},
-		{"top", "", "what the nodes do, every two seconds, until Ctrl-C", 0, 0, endless(top)},
-		{"watch", "", "tells what changes, until Ctrl-C", 0, 0, endless(watch)},
+		{"peers", "[ADDRESS]", "the connections of a node: messages, queues, latency", 1, 0, query("/peers", printPeers, "at")},
+		{"topics", "", "the topics with the most subscribers", 0, 0, query("/topics", printTopics)},
+		{"tables", "", "replicated maps, sets and counters, with their size", 0, 0, query("/tables", printTables)},
+		{"ring", "", "which part of the ring each node has", 0, 0, query("/nodes", printRing)},
+		{"top", "", "what the nodes do, every two seconds, until Ctrl-C", 0, 0, untilInterrupt(top)},
+		{"watch", "", "tells what changes, until Ctrl-C", 0, 0, untilInterrupt(watch)},
 		{"leave", "ADDRESS", "has a member hand over what it runs and leave, and waits for it", 1, 1, leave},
 		{"drain", "ADDRESS", "the same as leave: there is no draining without an end", 1, 1, leave},
-		{"down", "ADDRESS", "removes a member that is gone", 1, 1, do("/down", "member")},
-		{"move", "SHARD ADDRESS", "has another node that keeps a durable shard lead it", 2, 2, do("/move", "shard", "to")},
+		{"down", "ADDRESS", "removes a member that is gone", 1, 1, post("/down", "member")},
+		{"move", "SHARD ADDRESS", "has another node that keeps a durable shard lead it", 2, 2, post("/move", "shard", "to")},
 		{"rebalance", "", "not needed: slots and copies rebalance by themselves", 0, 0, rebalance},
-		{"finalize", "", "ends the upgrade of the whole cluster", 0, 0, do("/finalize")},
-		{"recover", "", "goes on without the unreachable members when there is no quorum", 0, 0, do("/recover")},
-		{"yield", "", "ends this cluster, and joins the other one of the same name that was met", 0, 0, do("/yield")},
-		{"shutdown", "", "stops the whole cluster", 0, 0, do("/shutdown")},
-		{"loglevel", "LEVEL [ADDRESS]", "debug, info, warn or error", 2, 1, do("/loglevel", "level", "at")},
+		{"finalize", "", "ends the upgrade of the whole cluster", 0, 0, post("/finalize")},
+		{"recover", "", "goes on without the unreachable members when there is no quorum", 0, 0, post("/recover")},
+		{"yield", "", "ends this cluster, and joins the other one of the same name that was met", 0, 0, post("/yield")},
+		{"shutdown", "", "stops the whole cluster", 0, 0, post("/shutdown")},
+		{"loglevel", "LEVEL [ADDRESS]", "debug, info, warn or error", 2, 1, post("/loglevel", "level", "at")},
 		{"backup", "FILE [STORE]", "copies the store of the node that is asked, or one of several", 2, 1, backup},
 		{"restore", "FOLDER FILE...", "makes a new cluster's first store of the backups of all nodes; several folders: with commas", 1000, 2, restore},
 	}
 }
 
-// endless is a command whose good end is Ctrl-C.
-func endless(run func(context.Context, *call) error) func(context.Context, *call) error {
+// untilInterrupt wraps a command that runs until Ctrl-C, which then is no error.
+func untilInterrupt(run func(context.Context, *call) error) func(context.Context, *call) error {
 	return func(ctx context.Context, c *call) error {
 		if err := run(ctx, c); !errors.Is(ctx.Err(), context.Canceled) {
 			return err
@@ -110,12 +110,12 @@ func (p *program) run(ctx context.Context, args []string) (code int) {
 		return 0
 	}
 	for line := range strings.SplitSeq(err.Error(), "\n") {
-		fmt.Fprintf(p.errs, "pandoctl: %s\n", clean(line))
+		fmt.Fprintf(p.errs, "pandoctl: %s\n", sanitize(line))
 	}
 	switch {
 	case errors.As(err, new(*usageError)):
 		return 2
-	case errors.As(err, new(*silentError)):
+	case errors.As(err, new(*unavailableError)):
 		return 3
 	}
 	return 1
@@ -124,7 +124,7 @@ func (p *program) run(ctx context.Context, args []string) (code int) {
 func (p *program) dispatch(ctx context.Context, args []string) error {
 	var o options
 	f := flag.NewFlagSet("pandoctl", flag.ContinueOnError)
-	f.SetOutput(io.Discard) // a mistake is told in one line
+	f.SetOutput(io.Discard) // run prints the error, in one line
 	f.StringVar(&o.admin, "admin", p.env("PANDO_ADMIN"), "`address` of any node's admin service, its port on this machine, or its URL; default $PANDO_ADMIN, else 127.0.0.1:7080")
 	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token for commands; default: the text of $PANDO_TOKEN")
 	f.StringVar(&o.ca, "ca", "", "`file` with the authorities of an https address, if the system does not know them")
@@ -148,10 +148,10 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 		if c.name != words[0] {
 			continue
 		}
-		if n := len(words) - 1; n < c.least || n > c.most {
+		if n := len(words) - 1; n < c.minArgs || n > c.maxArgs {
 			return usagef("it is called so: pandoctl %s %s", c.name, c.args)
 		}
-		if err := noneEmpty(f, words); err != nil {
+		if err := checkNoEmptyArgs(f, words); err != nil {
 			return err
 		}
 		if o.kind != "" && c.name != "shards" && c.name != "slots" {
@@ -184,9 +184,9 @@ func parse(f *flag.FlagSet, args []string) (words []string, err error) {
 	return words, nil
 }
 
-// noneEmpty refuses the empty word that a script passes for a variable that is not set. It
-// would stand for a default: another node, or another cluster.
-func noneEmpty(f *flag.FlagSet, words []string) (err error) {
+// checkNoEmptyArgs rejects the empty argument that a script passes for an unset variable. It would
+// select a default: another node, or another cluster.
+func checkNoEmptyArgs(f *flag.FlagSet, words []string) (err error) {
 	if i := slices.Index(words, ""); i >= 0 {
 		return usagef("argument %d of %s is empty", i, words[0])
 	}

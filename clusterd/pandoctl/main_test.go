@@ -227,7 +227,7 @@ func TestWatch(t *testing.T) {
 
 func TestTop(t *testing.T) {
 	run(t, func(c *terminal) {
-		ctx, cancel := context.WithTimeout(c.T.Context(), 3*topTime/2)
+		ctx, cancel := context.WithTimeout(c.T.Context(), 3*topInterval/2)
 		defer cancel()
 		var out strings.Builder
 		_, errs := c.do(ctx, &out, "top")
@@ -242,8 +242,8 @@ func TestTop(t *testing.T) {
 func TestNoFiguresOfANodeThatDoesNotAnswer(t *testing.T) {
 	silent := admin.Overview{Nodes: []admin.Report{{Address: "n2:1", Reason: "it does not answer"}}}
 	var out strings.Builder
-	nodes(&out, silent.Nodes)
-	if err := load(&out, silent, nil, 1); err != nil || strings.Contains(out.String(), "0") {
+	printNodes(&out, silent.Nodes)
+	if err := printLoad(&out, silent, nil, 1); err != nil || strings.Contains(out.String(), "0") {
 		t.Errorf("got %v and %s", err, &out)
 	}
 }
@@ -254,7 +254,7 @@ func TestEachCommandAsJSON(t *testing.T) {
 	refused := []string{"move", "restore", "topics", "tables", "recover", "yield"} // in this cluster
 	run(t, func(c *terminal) {
 		for _, one := range commands() {
-			ctx, cancel := context.WithTimeout(c.T.Context(), topTime/2) // for those without an end
+			ctx, cancel := context.WithTimeout(c.T.Context(), topInterval/2) // for those without an end
 			var out strings.Builder
 			code, errs := c.do(ctx, &out, strings.Fields(one.name+" "+args[one.name]+" -o json -dry-run")...)
 			cancel()

@@ -20,15 +20,15 @@ import (
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
-// restorePlan is what can be made of some copies.
+// restorePlan describes how a set of backups is restored.
 type restorePlan struct {
-	gaps   string // the end of a sentence; "" = nothing may be missing
-	advice string // the end of the sentence that tells of success
-	fill   func(into []store.Store) error
+	lossWarning string // suffix of any message; "" = the backups are complete
+	advice      string // suffix of the success message
+	fill        func(into []store.Store) error
 }
 
-// restore asks no node: it makes the folders with which the first nodes of a new cluster
-// start. The others get their part from there.
+// restore works offline: it creates the data folders for the first nodes of a new cluster. The
+// other nodes replicate from those.
 func restore(ctx context.Context, c *call) (err error) {
 	folders, err := newFolders(c.args[0])
 	if err != nil {
@@ -53,11 +53,11 @@ func restore(ctx context.Context, c *call) (err error) {
 	if err != nil {
 		return err
 	}
-	if plan.gaps != "" && !c.acceptLoss {
-		return fmt.Errorf("nothing is restored%s: add the copies of more nodes, or go on with -accept-loss", plan.gaps)
+	if plan.lossWarning != "" && !c.acceptLoss {
+		return fmt.Errorf("nothing is restored%s: add the copies of more nodes, or go on with -accept-loss", plan.lossWarning)
 	}
 	if c.dry {
-		return c.tell(admin.Effect{DryRun: true, Text: "restore " + what + " into " + strings.Join(folders, ", ") + plan.gaps})
+		return c.printEffect(admin.Effect{DryRun: true, Text: "restore " + what + " into " + strings.Join(folders, ", ") + plan.lossWarning})
 	}
 	if err := fillFolders(folders, plan.fill); err != nil {
 		return err
@@ -66,21 +66,21 @@ func restore(ctx context.Context, c *call) (err error) {
 	if len(folders) > 1 {
 		text = " are complete: start a node of the new cluster with each"
 	}
-	return c.tell(admin.Effect{Text: strings.Join(folders, ", ") + text + plan.advice + plan.gaps})
+	return c.printEffect(admin.Effect{Text: strings.Join(folders, ", ") + text + plan.advice + plan.lossWarning})
 }
 
-// newFolders reads a list of folders that are not there yet.
+// newFolders parses a comma-separated list of folders, which must not exist yet.
 func newFolders(list string) (folders []string, err error) {
 	for name := range strings.SplitSeq(list, ",") {
 		folder := filepath.Clean(name)
 		if name == "" || slices.ContainsFunc(folders, func(other string) bool { return inside(other, folder) || inside(folder, other) }) {
 			return nil, usagef("%s: want different folders with commas between them, none inside another", list)
 		}
-		if err := vacant(folder); err != nil {
+		if err := checkNewPath(folder); err != nil {
 			return nil, err
 		}
 		if _, err := os.Lstat(folder + ".part"); err == nil {
-			return nil, undone("restore", fmt.Errorf("%s.part: %w", folder, os.ErrExist))
+			return nil, tempFileError("restore", fmt.Errorf("%s.part: %w", folder, os.ErrExist))
 		}
 		folders = append(folders, folder)
 	}
@@ -89,13 +89,13 @@ func newFolders(list string) (folders []string, err error) {
 
 // inside reports whether a path is a folder itself, or below it.
 func inside(folder, path string) bool {
-	folder, _ = filepath.Abs(folder) // without a working directory no draft can be made either
+	folder, _ = filepath.Abs(folder) // without a working directory creating the folder fails anyway
 	path, _ = filepath.Abs(path)
 	rel, err := filepath.Rel(folder, path)
 	return err == nil && filepath.IsLocal(rel)
 }
 
-// serviceOf tells what a store has, and how that is restored.
+// serviceOf returns the name of the service that owns a store, and its restore planner.
 func serviceOf(s store.Store) (string, func(context.Context, *call, []store.Store) (restorePlan, error)) {
 	switch {
 	case ring.IsStore(s):
@@ -109,7 +109,7 @@ func serviceOf(s store.Store) (string, func(context.Context, *call, []store.Stor
 func planDurable(ctx context.Context, c *call, copies []store.Store) (p restorePlan, err error) {
 	uncertain, err := durable.Uncertain(copies)
 	if uncertain > 0 {
-		p.gaps = fmt.Sprintf("; the last changes may be missing: of %d shards there are copies of too few nodes", uncertain)
+		p.lossWarning = fmt.Sprintf("; the last changes may be missing: of %d shards there are copies of too few nodes", uncertain)
 	}
 	p.fill = func(into []store.Store) error { return durable.Restore(ctx, into, copies, c.progress("written")) }
 	return p, err
@@ -121,10 +121,10 @@ func planRing(ctx context.Context, c *call, copies []store.Store) (p restorePlan
 		return p, err
 	}
 	if b.AcceptLoss = c.acceptLoss; b.Lost > 0 {
-		p.gaps = fmt.Sprintf("; the keys of %d ranges are in none of the copies", b.Lost)
+		p.lossWarning = fmt.Sprintf("; the keys of %d ranges are in none of the copies", b.Lost)
 	}
 	if b.Uncertain > 0 {
-		p.gaps += fmt.Sprintf("; changes may be missing: of %d ranges there are undamaged copies of too few nodes", b.Uncertain)
+		p.lossWarning += fmt.Sprintf("; changes may be missing: of %d ranges there are undamaged copies of too few nodes", b.Uncertain)
 	}
 	p.advice = "; a copy of a restored folder is refused"
 	p.fill = func(into []store.Store) error { return b.Restore(ctx, into, c.progress("written")) }
@@ -141,41 +141,41 @@ func planReplicated(ctx context.Context, c *call, copies []store.Store) (restore
 	return restorePlan{fill: func(into []store.Store) error { return replicated.Restore(ctx, into[0], copies[0]) }}, nil
 }
 
-// progress tells every few seconds how far long work is.
+// progress returns a callback that prints a percentage every few seconds.
 func (c *call) progress(what string) func(done, all int) {
-	told := time.Now()
+	printed := time.Now()
 	return func(done, all int) {
-		if time.Since(told) >= 3*time.Second {
-			told = time.Now()
+		if time.Since(printed) >= 3*time.Second {
+			printed = time.Now()
 			fmt.Fprintf(c.errs, "%d %% %s\n", 100*done/all, what)
 		}
 	}
 }
 
-// fillFolders has new stores filled, which get their names once all are complete.
+// fillFolders fills new stores in temporary folders, and renames these once all are complete.
 func fillFolders(folders []string, fill func(into []store.Store) error) (err error) {
-	var drafts []string
+	var temps []string
 	var into []store.Store
 	defer func() {
 		err = errors.Join(err, closeAll(into))
-		for i, draft := range drafts {
+		for i, temp := range temps {
 			if err == nil {
-				err = wholefile.Rename(draft, folders[i])
+				err = wholefile.Rename(temp, folders[i])
 			} else {
-				err = errors.Join(err, os.RemoveAll(draft))
+				err = errors.Join(err, os.RemoveAll(temp))
 			}
 		}
 	}()
 	for _, folder := range folders {
-		draft := folder + ".part"
-		if err := os.MkdirAll(filepath.Dir(draft), 0o700); err != nil {
+		temp := folder + ".part"
+		if err := os.MkdirAll(filepath.Dir(temp), 0o700); err != nil {
 			return usagef("%s", err)
 		}
-		if err := os.Mkdir(draft, 0o700); err != nil {
-			return undone("restore", err)
+		if err := os.Mkdir(temp, 0o700); err != nil {
+			return tempFileError("restore", err)
 		}
-		drafts = append(drafts, draft)
-		s, err := boltstore.Open(draft)
+		temps = append(temps, temp)
+		s, err := boltstore.Open(temp)
 		if err != nil {
 			return err
 		}

@@ -24,7 +24,7 @@ var storing = map[string]func(store.Store) clusterd.Service{"durable entities": 
 
 // usedBy returns the stores of three nodes that have run a service.
 func usedBy(t *testing.T, service func(store.Store) clusterd.Service) (stores []store.Store) {
-	keeping(t, 3, func(s store.Store) clusterd.Service { stores = append(stores, s); return service(s) }, func(c *terminal) {
+	runWithStores(t, 3, func(s store.Store) clusterd.Service { stores = append(stores, s); return service(s) }, func(c *terminal) {
 		// Each write fails without its service.
 		_ = ring.NewTable[*wrapperspb.StringValue]("words").At(c.Node(1)).Put(c.T.Context(), "a", wrapperspb.String("b"), ring.All)
 		_ = replicated.NewMap[string]("words").At(c.Node(1)).Set("a", "b")

@@ -8,9 +8,9 @@ import (
 	"github.com/pando-go/pando/clusterd/admin"
 )
 
-// This file tells of what is kept beside entities.
+// This file prints topics, replicated data and the ring.
 
-func topics(w io.Writer, v admin.Topics) {
+func printTopics(w io.Writer, v admin.Topics) {
 	row(w, "SUBSCRIBERS", "GROUPS", "TOPIC")
 	for _, t := range v.Largest {
 		row(w, t.Subscribers, t.Groups, t.Topic)
@@ -20,14 +20,14 @@ func topics(w io.Writer, v admin.Topics) {
 	}
 }
 
-func tables(w io.Writer, v []admin.Table) {
+func printTables(w io.Writer, v []admin.Table) {
 	row(w, "KEYS", "BYTES", "SORT", "NAME")
 	for _, t := range v {
 		row(w, t.Keys, t.Bytes, t.Sort, t.Name)
 	}
 }
 
-func rings(w io.Writer, v []admin.Report) {
+func printRing(w io.Writer, v []admin.Report) {
 	row(w, "NODE", "RANGES", "FILLING", "LEAVING", "KEYS", "")
 	lost := 0
 	for _, n := range v {

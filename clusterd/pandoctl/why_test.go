@@ -50,7 +50,7 @@ func TestWhyANodeDoesNotComeUp(t *testing.T) {
 			}, func(k *clustertest.Kit) {
 				k.Settle()
 				ask := serve(k, k.Begin())
-				t.Logf("pandoctl why prints:\n%s", told(t, ask, c.cause, c.cure))
+				t.Logf("pandoctl why prints:\n%s", awaitOutput(t, ask, c.cause, c.cure))
 				for _, line := range []string{"status", "nodes"} {
 					if got := ask(line); !strings.Contains(got, "\npandoctl: n") || !strings.Contains(got, c.cause) { // so the exit code says it, too
 						t.Errorf("%s: got %q, want %q as an error", line, got, c.cause)
@@ -61,8 +61,8 @@ func TestWhyANodeDoesNotComeUp(t *testing.T) {
 	}
 }
 
-// told asks until the answer has all of some texts.
-func told(t *testing.T, ask func(line ...string) string, want ...string) string {
+// awaitOutput asks until the answer has all of some texts.
+func awaitOutput(t *testing.T, ask func(line ...string) string, want ...string) string {
 	t.Helper()
 	text := ""
 	for range 1000 {
@@ -89,7 +89,7 @@ func TestWhyARestartedNodeWaits(t *testing.T) {
 		k.Slow(1, 3, 2*time.Second) // so a new view takes its time
 		time.Sleep(10 * time.Second)
 		k.Kill(2)
-		t.Logf("pandoctl why prints:\n%s", told(t, serve(k, k.Begin()), "n2:1#", "is still a member at this address", "wait: the process that ran there before is being removed"))
+		t.Logf("pandoctl why prints:\n%s", awaitOutput(t, serve(k, k.Begin()), "n2:1#", "is still a member at this address", "wait: the process that ran there before is being removed"))
 	})
 }
 
@@ -109,7 +109,7 @@ func TestWhyAndYieldWhenTwoClustersMeet(t *testing.T) {
 			t.Errorf("before they meet: got %q", text)
 		}
 		ask := serve(k, k.Begin())
-		t.Logf("pandoctl why prints:\n%s", told(t, ask, "n3:1 is up", "another cluster of the same name lives: 2 members", "say yield to the one that is to end"))
+		t.Logf("pandoctl why prints:\n%s", awaitOutput(t, ask, "n3:1 is up", "another cluster of the same name lives: 2 members", "say yield to the one that is to end"))
 		if text := ask("top"); !strings.Contains(text, "another cluster of the same name lives") {
 			t.Errorf("top: got %q", text)
 		}
@@ -141,7 +141,7 @@ func serve(k *clustertest.Kit, i int) func(line ...string) string {
 			return network.Dial(ctx, "terminal:1", address)
 		}}
 		p := &program{out: &out, errs: &out, env: func(name string) string { return map[string]string{"PANDO_TOKEN": token}[name] }, transport: transport}
-		ctx, cancel := context.WithTimeout(k.T.Context(), topTime/2) // top has no end of its own
+		ctx, cancel := context.WithTimeout(k.T.Context(), topInterval/2) // top has no end of its own
 		defer cancel()
 		p.run(ctx, append(line, "-admin", "admin:1"))
 		return out.String()

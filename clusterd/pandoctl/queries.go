@@ -17,11 +17,11 @@ import (
 	"github.com/pando-go/pando/clusterd/admin"
 )
 
-// ask is a question with its arguments. It prints the answer as it came or as show tells it.
-func ask[T any](path string, show func(w io.Writer, v T), args ...string) func(context.Context, *call) error {
+// query returns a command that GETs path. It prints the raw JSON, or the text that show writes.
+func query[T any](path string, show func(w io.Writer, v T), args ...string) func(context.Context, *call) error {
 	return func(ctx context.Context, c *call) error {
 		var v T
-		text, err := c.ask(ctx, http.MethodGet, path, c.values(args...), &v)
+		text, err := c.fetchJSON(ctx, http.MethodGet, path, c.values(args...), &v)
 		if err != nil {
 			return err
 		}
@@ -35,8 +35,8 @@ func ask[T any](path string, show func(w io.Writer, v T), args ...string) func(c
 	}
 }
 
-// values gives the arguments the names by which a node knows them. The one called at is the node
-// that is to answer, if it is not the one that is asked.
+// values maps the positional arguments to the named parameters. The parameter "at" makes the
+// contacted node relay the request to that member.
 func (c *call) values(names ...string) url.Values {
 	all := url.Values{}
 	for i, name := range names[:min(len(names), len(c.args))] {
@@ -45,44 +45,44 @@ func (c *call) values(names ...string) url.Values {
 	return all
 }
 
-// judged is a question about the cluster that also tells what is wrong there, and fails if
-// somebody has to act. So a script can wait until all is well.
-func judged(run func(context.Context, *call) error) func(context.Context, *call) error {
+// withProblems also prints the cluster's problems after a query, and fails if one is urgent. So a
+// script can wait until the cluster is healthy.
+func withProblems(run func(context.Context, *call) error) func(context.Context, *call) error {
 	return func(ctx context.Context, c *call) error {
 		if err := run(ctx, c); err != nil {
 			return err
 		}
 		var v admin.Overview
-		if _, err := c.ask(ctx, http.MethodGet, "/overview", nil, &v); err != nil {
+		if _, err := c.fetchJSON(ctx, http.MethodGet, "/overview", nil, &v); err != nil {
 			return err
 		}
 		var urgent []error
 		for _, p := range v.Problems {
 			if p.Urgent {
-				urgent = append(urgent, errors.New(sentence(p)))
+				urgent = append(urgent, errors.New(formatProblem(p)))
 			} else if c.output != "json" {
-				row(c.out, sentence(p))
+				row(c.out, formatProblem(p))
 			}
 		}
 		return errors.Join(urgent...)
 	}
 }
 
-func sentence(p admin.Problem) string {
+func formatProblem(p admin.Problem) string {
 	return strings.TrimPrefix(p.Member+": "+p.Text, ": ") + " -> " + p.Cure
 }
 
-// row prints cells, whose text may be users'.
+// row prints a table row. The cells may contain users' text.
 func row(w io.Writer, cells ...any) {
 	var line []string
 	for _, c := range cells {
-		line = append(line, clean(fmt.Sprint(c)))
+		line = append(line, sanitize(fmt.Sprint(c)))
 	}
 	fmt.Fprintln(w, strings.TrimRight(strings.Join(line, "\t"), "\t"))
 }
 
-// clean keeps the text of others from moving the cursor of a terminal.
-func clean(s string) string {
+// sanitize replaces control characters, so that untrusted text cannot control the terminal.
+func sanitize(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r >= 0x7f && r < 0xa0 {
 			return '�'
@@ -91,7 +91,7 @@ func clean(s string) string {
 	}, s)
 }
 
-func status(w io.Writer, v admin.Cluster) {
+func printStatus(w io.Writer, v admin.Cluster) {
 	if v.ID == "" {
 		row(w, v.Node+" is in no cluster yet")
 		return
@@ -115,14 +115,14 @@ func status(w io.Writer, v admin.Cluster) {
 	}
 }
 
-func why(w io.Writer, v admin.Why) {
+func printWhy(w io.Writer, v admin.Why) {
 	row(w, fmt.Sprintf("%s is %s", v.Address, cmp.Or(v.State, "no member")))
 	for _, reason := range v.Reasons {
 		row(w, "  "+reason)
 	}
 }
 
-func node(w io.Writer, v admin.Report) {
+func printNode(w io.Writer, v admin.Report) {
 	row(w, "address", v.Address)
 	row(w, "health", map[bool]string{true: "healthy", false: v.Reason}[v.Healthy])
 	for _, k := range v.Kinds {
@@ -153,14 +153,14 @@ func node(w io.Writer, v admin.Report) {
 	}
 }
 
-func nodes(w io.Writer, v []admin.Report) {
+func printNodes(w io.Writer, v []admin.Report) {
 	row(w, "ADDRESS", "ENTITIES", "WAITING", "DEAD LETTERS", "HEALTH")
 	for _, n := range v {
 		if n.Kinds == nil { // it did not answer
 			row(w, n.Address, "-", "-", "-", n.Reason)
 			continue
 		}
-		row(w, n.Address, running(n), n.Waiting, lost(n.DeadLetters), map[bool]string{true: "healthy", false: n.Reason}[n.Healthy])
+		row(w, n.Address, totalEntities(n), n.Waiting, totalDeadLetters(n.DeadLetters), map[bool]string{true: "healthy", false: n.Reason}[n.Healthy])
 	}
 }
 
@@ -171,10 +171,10 @@ func shards(ctx context.Context, c *call) error {
 		}
 		c.args = []string{c.kind}
 	}
-	return ask("/shards", placements, "kind")(ctx, c)
+	return query("/shards", printPlacements, "kind")(ctx, c)
 }
 
-func placements(w io.Writer, v admin.Shards) {
+func printPlacements(w io.Writer, v admin.Shards) {
 	switch {
 	case len(v.Kinds) > 0:
 		row(w, "KIND", "NODE", "SLOTS")
@@ -209,8 +209,8 @@ func watch(ctx context.Context, c *call) error {
 		return err
 	}
 	defer body.Close()
-	for news := eventsOf(body); ; {
-		switch e, data, err := news.next(); {
+	for events := newEventReader(body); ; {
+		switch e, data, err := events.next(); {
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case err != nil:
@@ -218,7 +218,7 @@ func watch(ctx context.Context, c *call) error {
 		case c.output == "json":
 			fmt.Fprintln(c.out, data)
 		default:
-			fmt.Fprintln(c.out, time.Now().Format(time.TimeOnly), clean(e.Text))
+			fmt.Fprintln(c.out, time.Now().Format(time.TimeOnly), sanitize(e.Text))
 		}
 	}
 }

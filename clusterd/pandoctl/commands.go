@@ -13,23 +13,23 @@ import (
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
-// do has a node carry out a command with its arguments, and prints what it does.
-func do(path string, args ...string) func(context.Context, *call) error {
+// post returns a command that POSTs its arguments to path and prints the effect.
+func post(path string, args ...string) func(context.Context, *call) error {
 	return func(ctx context.Context, c *call) error {
 		values := c.values(args...)
 		if c.dry {
 			values.Set("dry-run", "true")
 		}
 		var e admin.Effect
-		if _, err := c.ask(ctx, http.MethodPost, path, values, &e); err != nil {
+		if _, err := c.fetchJSON(ctx, http.MethodPost, path, values, &e); err != nil {
 			return err
 		}
-		return c.tell(e)
+		return c.printEffect(e)
 	}
 }
 
-// tell prints what is done, or would be.
-func (c *call) tell(e admin.Effect) error {
+// printEffect prints what is done, or would be.
+func (c *call) printEffect(e admin.Effect) error {
 	if c.output == "json" {
 		to := json.NewEncoder(c.out)
 		to.SetEscapeHTML(false)
@@ -39,45 +39,46 @@ func (c *call) tell(e admin.Effect) error {
 	if e.DryRun {
 		fmt.Fprint(c.out, "would do: ")
 	}
-	_, err := fmt.Fprintln(c.out, clean(e.Text))
+	_, err := fmt.Fprintln(c.out, sanitize(e.Text))
 	return err
 }
 
-// rebalance is what other clusters have a command for.
+// rebalance exists because other clusters have such a command. It only explains that none is
+// needed.
 func rebalance(_ context.Context, c *call) error {
-	return c.tell(admin.Effect{Text: "slots and copies rebalance by themselves; pandoctl shards tells where they are"})
+	return c.printEffect(admin.Effect{Text: "slots and copies rebalance by themselves; pandoctl shards tells where they are"})
 }
 
-// backup writes a file that is there when it is whole.
+// backup downloads a store. The file gets its name only once it is complete.
 func backup(ctx context.Context, c *call) error {
 	path := c.args[0]
 	c.args = c.args[1:] // the rest is for the node
-	if err := vacant(path); err != nil {
+	if err := checkNewPath(path); err != nil {
 		return err
 	}
-	draft := path + ".part"
-	file, err := os.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	temp := path + ".part"
+	file, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
-		return undone("backup", err)
+		return tempFileError("backup", err)
 	}
-	if c.dry { // only making the draft shows that it can be made
-		if err := errors.Join(file.Close(), os.Remove(draft)); err != nil {
+	if c.dry { // the file was created only to check that this is possible
+		if err := errors.Join(file.Close(), os.Remove(temp)); err != nil {
 			return err
 		}
-		return do("/backup", "store")(ctx, c)
+		return post("/backup", "store")(ctx, c)
 	}
 	n, err := download(ctx, c, file)
 	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
-		return errors.Join(err, os.Remove(draft))
+		return errors.Join(err, os.Remove(temp))
 	}
-	if err := wholefile.Rename(draft, path); err != nil {
+	if err := wholefile.Rename(temp, path); err != nil {
 		return err
 	}
-	return c.tell(admin.Effect{Text: fmt.Sprintf("%s has %d bytes", path, n)})
+	return c.printEffect(admin.Effect{Text: fmt.Sprintf("%s has %d bytes", path, n)})
 }
 
-// vacant returns nil if this is a path, and nothing has it.
-func vacant(path string) error {
+// checkNewPath returns an error if path exists or cannot be used.
+func checkNewPath(path string) error {
 	switch _, err := os.Lstat(path); {
 	case path == "-":
 		return usagef("nothing is written to standard output: give a path in place of -")
@@ -89,8 +90,8 @@ func vacant(path string) error {
 	return nil
 }
 
-// undone tells why a draft cannot be made.
-func undone(work string, err error) error {
+// tempFileError explains why the temporary .part file or folder cannot be created.
+func tempFileError(work string, err error) error {
 	if errors.Is(err, os.ErrExist) {
 		return usagef("%s: is another %s at work? If not, delete it", err, work)
 	}
