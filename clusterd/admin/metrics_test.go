@@ -92,7 +92,7 @@ func TestMetricsOfClients(t *testing.T) {
 			return strings.Count(text, "\npando_")
 		}
 		before := series()
-		ln, dial := k.Outside("10.9.9.9:0")
+		ln, dial := k.ClientNetwork("10.9.9.9:0")
 		_ = ln.Close() // nobody dials a client
 		for range 3 {
 			c, err := client.Connect(k.T.Context(), client.Config{

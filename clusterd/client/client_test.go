@@ -49,7 +49,7 @@ type dialer = func(ctx context.Context, address string) (net.Conn, error)
 // outside lets a program dial that nobody can dial.
 func outside(k *clustertest.Kit) dialer {
 	k.T.Helper()
-	ln, dial := k.Outside("10.9.9.9:0")
+	ln, dial := k.ClientNetwork("10.9.9.9:0")
 	must(k, ln.Close())
 	return dial
 }
@@ -433,7 +433,7 @@ func TestClosed(t *testing.T) {
 // TestNobodyAnswers: who cannot connect is told so when his time is up, and not later.
 func TestNobodyAnswers(t *testing.T) {
 	clustertest.Run(t, 1, nil, func(k *clustertest.Kit) {
-		ln, dial := k.Outside("10.9.9.9:0")
+		ln, dial := k.ClientNetwork("10.9.9.9:0")
 		must(k, ln.Close())
 		ctx, cancel := context.WithTimeout(k.T.Context(), 3*time.Second)
 		defer cancel()

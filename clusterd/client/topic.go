@@ -34,7 +34,7 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 		return errClosed
 	default:
 	}
-	process := inbox.Of(c.sys.Proto(), who.PID())
+	process := inbox.ProcessOf(c.sys.Proto(), who.PID())
 	result := c.subs.add(s, process)
 	c.watcher.Tell(subscriber{who.PID(), process})
 	return c.wait(ctx, result)
@@ -98,7 +98,7 @@ type subscriber struct {
 func (g *watcher) Receive(c *actor.Context[any], m any) error {
 	if who, ok := m.(subscriber); ok {
 		c.Watch(actor.RefOf[any](c.System(), who.pid))
-		if inbox.Of(c.System().Proto(), who.pid) != who.process { // the watch may be on a successor with the same name
+		if inbox.ProcessOf(c.System().Proto(), who.pid) != who.process { // the watch may be on a successor with the same name
 			g.handleStopped(c, who.pid)
 		}
 	}
@@ -114,8 +114,8 @@ func (g *watcher) Terminated(c *actor.Context[any], who actor.Gone) error {
 // handleStopped removes an actor's subscriptions, or watches its successor of the same name: the
 // watch may have ended with the predecessor.
 func (g *watcher) handleStopped(c *actor.Context[any], who *pa.PID) {
-	successor := g.client.subs.removeStopped(who.GetId(), func() pa.Process { return inbox.Of(c.System().Proto(), who) })
+	successor := g.client.subs.removeStopped(who.GetId(), func() pa.Process { return inbox.ProcessOf(c.System().Proto(), who) })
 	if successor != nil {
-		c.After(inbox.WatchAgain, subscriber{who, successor})
+		c.After(inbox.RewatchDelay, subscriber{who, successor})
 	}
 }

@@ -15,9 +15,8 @@
 //		})
 //	}
 //
-// Nodes are numbered from 1. What a test needs to know of time: it is that of
-// a [testing/synctest] bubble. It passes only while everything waits, so a
-// time.Sleep in the test, or in an actor, costs nothing.
+// Nodes are numbered from 1. Time is that of a [testing/synctest] bubble. It advances only while
+// all goroutines are blocked, so a time.Sleep in the test, or in an actor, costs nothing.
 //
 // # Concurrency
 //
@@ -26,10 +25,9 @@
 //
 // # Not promised
 //
-// Bytes are not lost one by one: a link is whole, slow, or silent, as a TCP
-// connection sees it. A killed node's actors are stopped, so their stop hooks
-// run, which kill -9 would not do. Until their turn to stop has come they may
-// handle more messages, and Kill waits five seconds for a busy one; nothing that
-// they send leaves the node. A frozen node is held between two messages; a handler
-// that is busy at that moment finishes. What protoactor itself logs is not to be seen.
+// Single bytes are never lost: a link works, is slow, or is silent, as a TCP connection sees it. A
+// killed node's actors are stopped, so their stop hooks run, unlike with kill -9. They may handle
+// more messages until then, and Kill waits five seconds for a busy one. Nothing that they send
+// leaves the node. A frozen node pauses between two messages; a running handler finishes. The log
+// output of protoactor itself is not shown.
 package clustertest

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// Outside lets a program that is no member listen at an address, host:port, and dial: see
-// package client.
-func (k *Kit) Outside(address string) (net.Listener, func(ctx context.Context, address string) (net.Conn, error)) {
+// ClientNetwork returns a listener at address, a host:port, and a dialer for a program that is not
+// a member: see package client.
+func (k *Kit) ClientNetwork(address string) (net.Listener, func(ctx context.Context, address string) (net.Conn, error)) {
 	k.T.Helper()
 	ln, err := k.net.Listen(address)
 	if err != nil {
@@ -28,7 +28,7 @@ func (k *Kit) Cut(a, b int) {
 func (k *Kit) CutOneWay(from, to int) {
 	k.T.Helper()
 	k.cuts[[2]int{from, to}] = true
-	k.relink(from, to)
+	k.updateLink(from, to)
 }
 
 // Heal lets bytes pass again between two nodes, both ways. What was under way
@@ -37,8 +37,8 @@ func (k *Kit) Heal(a, b int) {
 	k.T.Helper()
 	delete(k.cuts, [2]int{a, b})
 	delete(k.cuts, [2]int{b, a})
-	k.relink(a, b)
-	k.relink(b, a)
+	k.updateLink(a, b)
+	k.updateLink(b, a)
 }
 
 // Split cuts every link between nodes of different groups, both ways. A node
@@ -66,11 +66,10 @@ func (k *Kit) HealAll() {
 	}
 }
 
-// relink brings the one-way link from one node to another into the state that
-// follows from cuts and frozen nodes.
-func (k *Kit) relink(from, to int) {
+// updateLink cuts or heals a one-way link, according to the test's cuts and the frozen nodes.
+func (k *Kit) updateLink(from, to int) {
 	k.T.Helper()
-	f, t := k.at(from), k.at(to)
+	f, t := k.nodeAt(from), k.nodeAt(to)
 	if k.cuts[[2]int{from, to}] || f.frozen || t.frozen {
 		k.net.CutOneWay(f.address, t.address)
 	} else {
@@ -85,12 +84,11 @@ func (k *Kit) Slow(a, b int, d time.Duration) {
 	k.net.Slow(k.Address(b), k.Address(a), d)
 }
 
-// Kill ends node i without a word to the others: they see connections break
-// and dials refused, as after kill -9. For a machine that loses its power, Cut
-// its links first. Killing a node that has ended is harmless.
+// Kill crashes node i: the others see connections break and dials refused, as after kill -9. To
+// simulate a power loss, Cut its links first. Killing a node that has ended is harmless.
 func (k *Kit) Kill(i int) {
 	k.T.Helper()
-	n := k.at(i)
+	n := k.nodeAt(i)
 	if n.down.Load() || n.node == nil {
 		return
 	}
@@ -104,7 +102,7 @@ func (k *Kit) Kill(i int) {
 	}
 	n.gate.Open()
 	n.frozen = false
-	k.relinkAll(i)
+	k.updateLinks(i)
 	<-n.node.Done()
 }
 
@@ -114,37 +112,37 @@ func (k *Kit) Restart(i int) {
 	k.T.Helper()
 	k.Kill(i)
 	k.start(i)
-	k.up(i)
+	k.awaitUp(i)
 }
 
-// Freeze holds node i still, as SIGSTOP does: it handles no message, sends no
-// heartbeat and takes nothing off the network, but its clock goes on.
+// Freeze pauses node i, as SIGSTOP does. It handles no message, sends no heartbeat and reads
+// nothing from the network, but its clock keeps running.
 func (k *Kit) Freeze(i int) {
 	k.T.Helper()
-	n := k.at(i)
+	n := k.nodeAt(i)
 	if n.down.Load() {
 		return
 	}
 	n.gate.Close()
 	n.frozen = true
-	k.relinkAll(i)
+	k.updateLinks(i)
 }
 
-// Thaw lets a frozen node go on, as SIGCONT does.
+// Thaw resumes a frozen node, as SIGCONT does.
 func (k *Kit) Thaw(i int) {
 	k.T.Helper()
-	n := k.at(i)
+	n := k.nodeAt(i)
 	n.frozen = false
 	n.gate.Open()
-	k.relinkAll(i)
+	k.updateLinks(i)
 }
 
-func (k *Kit) relinkAll(i int) {
+func (k *Kit) updateLinks(i int) {
 	k.T.Helper()
 	for j := 1; j <= len(k.nodes); j++ {
 		if j != i {
-			k.relink(i, j)
-			k.relink(j, i)
+			k.updateLink(i, j)
+			k.updateLink(j, i)
 		}
 	}
 }

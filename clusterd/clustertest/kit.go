@@ -17,10 +17,9 @@ import (
 	"github.com/pando-go/pando/remote/memnet"
 )
 
-// patience is how long, in virtual time, the kit waits for what a test expects
-// before it fails the test. Nothing takes so long in a cluster that works: with
-// the slowest preset a crashed node is replaced after half a minute.
-const patience = 3 * time.Minute
+// waitTimeout is how long, in virtual time, the kit waits before it fails the test. A working
+// cluster needs far less: with the slowest preset it replaces a crashed node in half a minute.
+const waitTimeout = 3 * time.Minute
 
 // Kit is a running cluster.
 type Kit struct {
@@ -33,7 +32,7 @@ type Kit struct {
 	cuts  map[[2]int]bool // one-way links that the test has cut
 }
 
-// node is one place for a node: its process may be replaced by Restart.
+// node is the kit's state for one address. Restart replaces its process.
 type node struct {
 	address string
 	node    *clusterd.Node
@@ -43,28 +42,27 @@ type node struct {
 	frozen  bool
 }
 
-// Run starts n nodes and calls f when all of them are Up; f uses k.T in place
-// of t, and must not start parallel tests. Node i has the configuration cfg(i), where a nil cfg and
-// every zero field stand for what suits a test: cluster "test", address
-// "ni:1", the first two nodes as seeds, logs into the test's output from Warn
-// on. All nodes have ended when Run returns.
+// Run starts n nodes and calls f when all are Up. f uses k.T in place of t, and must not start
+// parallel tests. Node i has the configuration cfg(i); cfg may be nil. The defaults are cluster
+// "test", address "ni:1", the first two nodes as seeds, and logs from Warn up in the test's output.
+// All nodes have ended when Run returns.
 func Run(t *testing.T, n int, cfg func(i int) clusterd.Config, f func(k *Kit)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		k := &Kit{T: t, cfg: cfg, net: memnet.New(), cuts: make(map[[2]int]bool)}
 		defer k.close()
 		for range n {
-			k.start(k.place())
+			k.start(k.addNode())
 		}
 		for i := range k.nodes {
-			k.up(i + 1)
+			k.awaitUp(i + 1)
 		}
 		f(k)
 	})
 }
 
-// place adds an address.
-func (k *Kit) place() int {
+// addNode adds a node without starting it, and returns its number.
+func (k *Kit) addNode() int {
 	k.nodes = append(k.nodes, &node{address: fmt.Sprintf("n%d:1", len(k.nodes)+1)})
 	return len(k.nodes)
 }
@@ -76,7 +74,7 @@ func (k *Kit) config(i int) clusterd.Config {
 		cfg = k.cfg(i)
 	}
 	cfg.Name = cmp.Or(cfg.Name, "test")
-	cfg.Listen = cmp.Or(cfg.Listen, k.at(i).address)
+	cfg.Listen = cmp.Or(cfg.Listen, k.nodeAt(i).address)
 	if cfg.Seeds == nil {
 		cfg.Seeds = []string{"n1:1", "n2:1"}
 	}
@@ -87,10 +85,10 @@ func (k *Kit) config(i int) clusterd.Config {
 	return cfg
 }
 
-// start starts a process at place i.
+// start starts a process for node i.
 func (k *Kit) start(i int) {
 	k.T.Helper()
-	n := k.at(i)
+	n := k.nodeAt(i)
 	cfg := k.config(i)
 	n.address = cfg.Listen
 	n.killed, n.gate = make(chan struct{}), &harness.Gate{}
@@ -102,7 +100,7 @@ func (k *Kit) start(i int) {
 		Dial:       k.dialer(n),
 		Killed:     n.killed,
 		Gate:       n.gate,
-		Dispatcher: &harness.Dispatcher{Gate: n.gate, Over: pool},
+		Dispatcher: &harness.Dispatcher{Gate: n.gate, Next: pool},
 		Small:      true,
 		Protocol:   cfg.Harness.Protocol,
 	}
@@ -113,8 +111,8 @@ func (k *Kit) start(i int) {
 	n.node = started
 }
 
-// dialer is how a node dials until it is killed. Its code runs on while it ends, and would
-// connect again.
+// dialer returns a dial function that fails once n is killed. The node's code keeps running while
+// it stops, and would otherwise reconnect.
 func (k *Kit) dialer(n *node) func(context.Context, string) (net.Conn, error) {
 	return func(ctx context.Context, address string) (net.Conn, error) {
 		if n.down.Load() {
@@ -136,8 +134,8 @@ func (k *Kit) close() {
 	}
 }
 
-// at returns node i; a number that no node has is a mistake in the test.
-func (k *Kit) at(i int) *node {
+// nodeAt returns node i, and fails the test if there is none.
+func (k *Kit) nodeAt(i int) *node {
 	k.T.Helper()
 	if i < 1 || i > len(k.nodes) {
 		k.T.Fatalf("there is no node %d: nodes are numbered 1 to %d", i, len(k.nodes))
@@ -148,38 +146,37 @@ func (k *Kit) at(i int) *node {
 // Len returns how many nodes were started, killed ones included.
 func (k *Kit) Len() int { return len(k.nodes) }
 
-// Node returns node i as it runs now; after Kill, as it was.
-func (k *Kit) Node(i int) *clusterd.Node { return k.at(i).node }
+// Node returns the current process of node i; after Kill, the one that ended.
+func (k *Kit) Node(i int) *clusterd.Node { return k.nodeAt(i).node }
 
 // Address returns the address of node i.
-func (k *Kit) Address(i int) string { return k.at(i).address }
+func (k *Kit) Address(i int) string { return k.nodeAt(i).address }
 
 // Add starts one more node, waits until it is Up, and returns its number.
 func (k *Kit) Add() int {
 	k.T.Helper()
 	i := k.Begin()
-	k.up(i)
+	k.awaitUp(i)
 	return i
 }
 
-// Begin starts one more node and returns its number at once: it may be that it
-// is never let in.
+// Begin starts one more node and returns its number without waiting. It may never be admitted.
 func (k *Kit) Begin() int {
 	k.T.Helper()
-	i := k.place()
+	i := k.addNode()
 	k.start(i)
 	for j := range k.nodes {
-		k.relink(i, j+1)
+		k.updateLink(i, j+1)
 	}
 	return i
 }
 
-// up waits until node i is Up.
-func (k *Kit) up(i int) {
+// awaitUp waits until node i is Up.
+func (k *Kit) awaitUp(i int) {
 	k.T.Helper()
-	ctx, cancel := context.WithTimeout(k.T.Context(), patience)
+	ctx, cancel := context.WithTimeout(k.T.Context(), waitTimeout)
 	defer cancel()
-	if err := k.at(i).node.Ready(ctx); err != nil {
+	if err := k.nodeAt(i).node.Ready(ctx); err != nil {
 		k.T.Fatalf("node %d is not up: %v", i, err)
 	}
 }

@@ -9,23 +9,22 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// step is how often a condition is looked at, in virtual time.
-const step = 20 * time.Millisecond
+// pollInterval is how often a condition is checked, in virtual time.
+const pollInterval = 20 * time.Millisecond
 
-// Eventually waits until ok returns true; what completes "not in time: …" in
-// the failure after three minutes of virtual time.
+// Eventually waits until ok returns true. After three minutes of virtual time it fails the test
+// with "not in time: " followed by what.
 func (k *Kit) Eventually(what string, ok func() bool) {
 	k.T.Helper()
-	for deadline := time.Now().Add(patience); !ok(); time.Sleep(step) {
+	for deadline := time.Now().Add(waitTimeout); !ok(); time.Sleep(pollInterval) {
 		if time.Now().After(deadline) {
 			k.T.Fatalf("not in time: %s\n%s", what, k.describe())
 		}
 	}
 }
 
-// Settle waits until the nodes that run agree: each sees all of them and nobody
-// else Up and reachable, names the same leader, knows the newest view to be active, and
-// may act.
+// Settle waits until the running nodes agree. Each sees exactly these nodes, Up and reachable,
+// names the same leader, has converged, and may act.
 func (k *Kit) Settle() {
 	k.T.Helper()
 	var running []int
@@ -76,7 +75,7 @@ func (k *Kit) Up(i int) []string {
 	return up
 }
 
-// describe tells what each node sees, for a failure.
+// describe returns each node's view, for a failure message.
 func (k *Kit) describe() string {
 	var b strings.Builder
 	for i, n := range k.nodes {

@@ -92,7 +92,7 @@ func (h *mediator) subscribe(s subscription, who *pa.PID) error {
 	h.subscribeMu.Lock()
 	defer h.subscribeMu.Unlock()
 	rows := []spread.Write{{Table: table, Key: s.key(), Owned: true}}
-	known, now := h.subscribers[s.ref], inbox.Of(h.sys.Proto(), who)
+	known, now := h.subscribers[s.ref], inbox.ProcessOf(h.sys.Proto(), who)
 	switch {
 	case known == nil:
 	case known.process != now: // the watcher has not seen the predecessor stop yet
@@ -135,7 +135,7 @@ func (h *mediator) removeStopped(ref string, who *pa.PID) (successor pa.Process,
 	h.subscribeMu.Lock()
 	defer h.subscribeMu.Unlock()
 	known := h.subscribers[ref]
-	if now := inbox.Of(h.sys.Proto(), who); known != nil && now != nil && now == known.process {
+	if now := inbox.ProcessOf(h.sys.Proto(), who); known != nil && now != nil && now == known.process {
 		return now, nil
 	}
 	h.sys.SetExposed(who.Id, false)

@@ -27,7 +27,7 @@ func Router[M any](n *clusterd.Node, name string, t Topic[M], r actor.Routing[M]
 	if err != nil {
 		return group, err
 	}
-	f := &routeeSet{topic: t.name, process: inbox.Of(h.sys.Proto(), group.PID()), change: func(text string, joins bool) {
+	f := &routeeSet{topic: t.name, process: inbox.ProcessOf(h.sys.Proto(), group.PID()), change: func(text string, joins bool) {
 		switch ref, err := actor.ParseRef[M](n.System(), text); {
 		case err != nil:
 		case joins:

@@ -42,7 +42,7 @@ func (g *watcher) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
 	case watch:
 		ref := actor.RefOf[any](c.System(), m.who)
-		if c.Watch(ref); inbox.Of(c.System().Proto(), m.who) != m.process { // the watch may be on a successor with the same name
+		if c.Watch(ref); inbox.ProcessOf(c.System().Proto(), m.who) != m.process { // the watch may be on a successor with the same name
 			return g.handleStopped(c, ref.String(), m.who)
 		}
 	case addRouter:
@@ -104,13 +104,13 @@ func (g *watcher) Terminated(c *actor.Context[any], who actor.Gone) error {
 // handleStopped forgets a subscriber or a router, unless it is the successor of the actor that has stopped.
 func (g *watcher) handleStopped(c *actor.Context[any], ref string, who *pa.PID) error {
 	successor, err := g.mediator.removeStopped(ref, who)
-	if f := g.routers[ref]; f != nil && f.process != nil && f.process == inbox.Of(c.System().Proto(), who) {
+	if f := g.routers[ref]; f != nil && f.process != nil && f.process == inbox.ProcessOf(c.System().Proto(), who) {
 		successor = f.process
 	} else {
 		g.removeRouter(ref)
 	}
 	if successor != nil { // the watch may have ended with the one before it
-		c.After(inbox.WatchAgain, watch{who, successor})
+		c.After(inbox.RewatchDelay, watch{who, successor})
 	}
 	if errors.Is(err, clusterd.ErrStopped) {
 		return nil

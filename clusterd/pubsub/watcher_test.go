@@ -65,7 +65,7 @@ func TestRouterOutlivesItsPredecessor(t *testing.T) {
 			t.Fatal(err)
 		}
 		synctest.Wait()
-		inbox.Of(h.sys.Proto(), h.watcher.PID()).SendSystemMessage(h.watcher.PID(), &pa.Terminated{Who: router.PID()})
+		inbox.ProcessOf(h.sys.Proto(), h.watcher.PID()).SendSystemMessage(h.watcher.PID(), &pa.Terminated{Who: router.PID()})
 		time.Sleep(time.Second)
 		if err := topic.Unsubscribe(h.node, who); err != nil {
 			t.Fatal(err)

@@ -192,7 +192,7 @@ func (s *shape) config(i int) clusterd.Config {
 }
 
 func (s *shape) connect() *client.Client {
-	ln, dial := s.Outside("10.9.9.9:0")
+	ln, dial := s.ClientNetwork("10.9.9.9:0")
 	ln.Close()
 	c, err := client.Connect(s.T.Context(), client.Config{
 		Name: s.Node(stays).System().Name(), Nodes: []string{s.Address(1), s.Address(stays), s.Address(3)},

@@ -1,9 +1,9 @@
-// Package background has what services have in common that work on a goroutine of their own,
-// such as the ring and the tables of replicated data. Their messages travel like those of
-// actors, so that however many there are, no heartbeat waits for them.
+// Package background is the common part of services that run on their own goroutine, such as the
+// ring and replicated data. Their messages travel like those of actors, so they never delay a
+// heartbeat.
 //
-// What belongs to the goroutine is the embedding service's own. The methods that
-// [clusterd.Attached] has are called by the node.
+// The embedding service owns the goroutine's state. The node calls the methods of
+// [clusterd.Attached].
 package background
 
 import (
@@ -28,28 +28,28 @@ type Service struct {
 	Log   *slog.Logger
 	Inbox *inbox.Inbox
 	Quit  chan struct{} // closed when the node ends
-	Ended chan struct{} // closed when the goroutine has
+	Ended chan struct{} // closed when the goroutine has ended
 
 	name    string
-	begun   time.Time
+	created time.Time
 	started bool // owned by the node's goroutine
 }
 
-// New returns a service that is found by its name on other nodes.
+// New returns a service that other nodes address by name.
 func New(n *clusterd.Node, name string) Service {
 	return Service{
 		Node: n, Log: throttle.Logger(n.System().Log()), Inbox: inbox.New(), Quit: make(chan struct{}), Ended: make(chan struct{}),
-		name: name, begun: time.Now(),
+		name: name, created: time.Now(),
 	}
 }
 
-// Attach makes the embedding service a part of its node. Members show value. The messages of
-// others, which are like the one that blank makes, go into the inbox.
-func (s *Service) Attach(of clusterd.Attached, value string, blank func() proto.Message) error {
+// Attach attaches the embedding service to its node, and publishes value in the member's Meta.
+// Incoming messages are decoded into the result of newMessage and put into the inbox.
+func (s *Service) Attach(of clusterd.Attached, value string, newMessage func() proto.Message) error {
 	s.Node.System().HandlePrefix(s.path(), inbox.Repeated{Func: func(_ *pa.PID, msg any) {
 		_, m, _ := pa.UnwrapEnvelope(msg)
 		if b, ok := m.([]byte); ok {
-			if in := blank(); proto.Unmarshal(b, in) == nil {
+			if in := newMessage(); proto.Unmarshal(b, in) == nil {
 				s.Inbox.Put(in, len(b))
 			}
 		}
@@ -59,7 +59,7 @@ func (s *Service) Attach(of clusterd.Attached, value string, blank func() proto.
 
 func (s *Service) path() string { return "$" + s.name + "/service" }
 
-// Members yields those of a view that have the service, each with what it shows.
+// Members yields the members of a view that have the service, each with its published value.
 func (s *Service) Members(v clusterd.ViewActive) iter.Seq2[clusterd.Member, string] {
 	return func(yield func(clusterd.Member, string) bool) {
 		for _, m := range v.Members {
@@ -72,12 +72,12 @@ func (s *Service) Members(v clusterd.ViewActive) iter.Seq2[clusterd.Member, stri
 	}
 }
 
-// Now goes on by the monotonic clock, whatever somebody does to the wall clock.
-func (s *Service) Now() time.Time { return s.begun.Add(time.Since(s.begun)) }
+// Now returns a time that follows the monotonic clock, even if the wall clock is set.
+func (s *Service) Now() time.Time { return s.created.Add(time.Since(s.created)) }
 
-// Run starts the goroutine, or returns false if it was started before. It calls turn when
-// something is in the inbox, and after the time that turn last returned; it ends with the node, or
-// after false.
+// Run starts the goroutine, or returns false if it was started before. The goroutine calls turn
+// when the inbox has items or the last wait is over. It ends with the node, or when turn returns
+// false.
 func (s *Service) Run(turn func() (wait time.Duration, goOn bool)) bool {
 	if s.started {
 		return false
@@ -87,8 +87,8 @@ func (s *Service) Run(turn func() (wait time.Duration, goOn bool)) bool {
 	return true
 }
 
-// Loop is what the goroutine does. If one hangs in a turn, another may take its place: then the
-// first one must not return from there, but end by runtime.Goexit.
+// Loop is the goroutine's body. If one hangs in turn, another may replace it. The first must then
+// call runtime.Goexit instead of returning.
 func (s *Service) Loop(turn func() (wait time.Duration, goOn bool)) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -123,23 +123,23 @@ func (s *Service) Send(address string, m proto.Message) {
 	s.Node.System().Proto().Root.Send(&pa.PID{Address: address, Id: s.path()}, b)
 }
 
-// End has the goroutine end, and reports whether it never ran.
+// End tells the goroutine to end, and reports whether it was never started.
 func (s *Service) End() bool {
 	close(s.Quit)
 	return s.Run(func() (time.Duration, bool) { return 0, false })
 }
 
-// Receive is for control messages, and there are none.
+// Receive does nothing: the service uses no control messages.
 func (s *Service) Receive(member.Node, []byte) {}
 
-// SendFailed is for control messages.
+// SendFailed does nothing, like Receive.
 func (s *Service) SendFailed(member.Node, []byte, error) {}
 
-// Fenced changes nothing: what needs the lease asks for it.
+// Fenced does nothing: code that needs the lease checks it itself.
 func (s *Service) Fenced(bool) {}
 
-// Tick is not asked for.
+// Tick does nothing and requests no further call.
 func (s *Service) Tick(time.Time) time.Time { return time.Time{} }
 
-// Removed changes nothing: the next view tells who this node is then.
+// Removed does nothing: the next view has the node's new incarnation.
 func (s *Service) Removed(context.Context) error { return nil }

@@ -5,12 +5,11 @@ import pa "github.com/asynkron/protoactor-go/actor"
 // Dispatcher runs actors on another dispatcher, while the gate is open.
 type Dispatcher struct {
 	Gate *Gate
-	Over pa.Dispatcher
+	Next pa.Dispatcher
 }
 
-// Schedule runs a mailbox once the gate lets it.
-func (d *Dispatcher) Schedule(fn func()) { d.Gate.Pass(func() { d.Over.Schedule(fn) }) }
+// Schedule runs a mailbox once the gate is open.
+func (d *Dispatcher) Schedule(fn func()) { d.Gate.Pass(func() { d.Next.Schedule(fn) }) }
 
-// Throughput is 1: a gate that closes holds a busy actor after the message
-// that it handles, not after hundreds.
+// Throughput is 1, so that closing the gate pauses a busy actor after its current message.
 func (d *Dispatcher) Throughput() int { return 1 }

@@ -1,6 +1,6 @@
-// Package inbox is the queue of a goroutine that never waits for whoever fills it. What other
-// nodes send is dropped beyond a limit, since their protocols repeat themselves; all else is
-// always taken.
+// Package inbox is a goroutine's input queue, which never blocks a producer. Beyond a limit it
+// drops the messages of other nodes, since their protocols retransmit. It always accepts other
+// items.
 package inbox
 
 import "sync"
@@ -13,23 +13,23 @@ type Inbox struct {
 	mu      sync.Mutex
 	items   []any
 	limit   int
-	size    int // of what waits, as far as it counts towards the limit
+	size    int // the sum of the sizes of the queued items
 	dropped uint64
 	closed  bool
 	ready   chan struct{} // holds a token while there is something to do
 }
 
-// New returns an empty one for a service, whose messages count by their bytes.
+// New returns an inbox for a service, whose messages count by their bytes.
 func New() *Inbox { return Limited(maxBytes) }
 
-// Limited returns an empty one with another limit.
+// Limited returns an inbox with the given limit.
 func Limited(limit int) *Inbox { return &Inbox{limit: limit, ready: make(chan struct{}, 1)} }
 
-// Ready tells the goroutine that there is something to do.
+// Ready returns a channel that is signalled after Put or Poke.
 func (b *Inbox) Ready() <-chan struct{} { return b.ready }
 
-// Put queues an item, and reports whether it did. size counts towards the limit; with 0 the
-// item is taken until the inbox is closed.
+// Put queues an item, and reports whether it did. size counts towards the limit. An item of size 0
+// is accepted unless the inbox is closed.
 func (b *Inbox) Put(item any, size int) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -46,7 +46,7 @@ func (b *Inbox) Put(item any, size int) bool {
 	return true
 }
 
-// Poke has the goroutine look what there is to do.
+// Poke wakes the consumer without queuing an item.
 func (b *Inbox) Poke() {
 	select {
 	case b.ready <- struct{}{}:
@@ -54,7 +54,7 @@ func (b *Inbox) Poke() {
 	}
 }
 
-// Take removes and returns all that waits.
+// Take removes and returns all queued items.
 func (b *Inbox) Take() []any {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -63,7 +63,7 @@ func (b *Inbox) Take() []any {
 	return items
 }
 
-// Close refuses all further items and returns what waits.
+// Close refuses further items and returns the queued ones.
 func (b *Inbox) Close() []any {
 	b.mu.Lock()
 	b.closed = true
@@ -71,7 +71,7 @@ func (b *Inbox) Close() []any {
 	return b.Take()
 }
 
-// Dropped returns how many items found no room so far.
+// Dropped returns how many items were dropped at the limit.
 func (b *Inbox) Dropped() uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()

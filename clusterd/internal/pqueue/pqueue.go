@@ -1,4 +1,4 @@
-// Package pqueue has priority queues whose elements can be moved and taken out.
+// Package pqueue provides priority queues whose elements can be updated and removed.
 package pqueue
 
 import (
@@ -6,33 +6,33 @@ import (
 	"slices"
 )
 
-// Place is where an element stands in its queue. Elements embed it.
-type Place struct{ at int32 } // from 1; 0 = nowhere. Elements may be small and many
+// Place is an element's position in its queue. Elements embed it.
+type Place struct{ at int32 } // from 1; 0 = not queued. int32 keeps elements small
 
-// Queued tells whether the element stands in a queue.
+// Queued reports whether the element is in a queue.
 func (p *Place) Queued() bool { return p.at > 0 }
 
 func (p *Place) place() *Place { return p }
 
-// Element is a pointer to what embeds a [Place]. It is in one queue at a time.
+// Element is a pointer to a struct that embeds [Place]. It is in at most one queue.
 type Element[T any] interface {
 	Before(other T) bool
 	place() *Place
 }
 
-// Queue has the element before all others first. The zero Queue is empty.
+// Queue is a min-heap, ordered by the elements' Before. The zero Queue is empty.
 type Queue[T Element[T]] struct{ items items[T] }
 
 // Len is the number of elements.
 func (q *Queue[T]) Len() int { return len(q.items) }
 
-// First returns the first element of a queue that has one.
+// First returns the least element. The queue must not be empty.
 func (q *Queue[T]) First() T { return q.items[0] }
 
 // All returns the elements in any order.
 func (q *Queue[T]) All() []T { return slices.Clone(q.items) }
 
-// Set puts an element in its place: a new one, or one that has changed.
+// Set inserts an element, or repositions it after its priority has changed.
 func (q *Queue[T]) Set(x T) {
 	if at := x.place().at; at > 0 {
 		heap.Fix(&q.items, int(at-1))

@@ -1,11 +1,10 @@
-// Package race tells tests whether the race detector is on. It makes them many
-// times slower, so those that play protocols without any goroutine, or the same
-// code again and again from other seeds, do less of it then:
+// Package race tells tests whether the race detector is on. It slows them down many times, so
+// simulations and randomized tests run fewer rounds then:
 //
 //	rounds := race.Less(20, 5)
 package race
 
-// Less is all, or few with the race detector.
+// Less returns few if the race detector is on, and all otherwise.
 func Less[N ~int | ~int64 | ~uint64](all, few N) N {
 	if Enabled {
 		return few
@@ -13,8 +12,8 @@ func Less[N ~int | ~int64 | ~uint64](all, few N) N {
 	return all
 }
 
-// SkipPure skips a long test that has one goroutine with the race detector on:
-// it has nothing to find there that the plain run does not show.
+// SkipPure skips a long single-goroutine test if the race detector is on, since it can have no
+// race.
 func SkipPure(t interface {
 	Helper()
 	Skip(...any)

@@ -9,22 +9,21 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// What a disk has changed by itself must not spread to other nodes. So each record, and
-// each snapshot of a shard, begins with a checksum of its key and of itself. It is a
-// protobuf field that no stored message has: the first release, which knows of none, reads
-// past it, and what that release has written begins with another field.
+// Corrupted data must not spread to other nodes. So each record and shard snapshot begins with a
+// checksum of its key and content. The checksum is a protobuf field that no stored message uses.
+// The first release skips it as unknown, and its records begin with another field.
 
-// SumSize is the bytes of a checksum with its tag.
+// SumSize is the size of a checksum with its tag, in bytes.
 const SumSize = 5
 
 const (
-	sumTag  = 15<<3 | 5 // a fixed32
-	sumless = 7 << 3    // the tags that a record without a checksum may begin with are below
+	sumTag        = 15<<3 | 5 // a fixed32
+	plainTagLimit = 7 << 3    // a record without a checksum begins with a lower tag
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// ErrDamaged is matched by the error for a record that the disk has changed.
+// ErrDamaged matches the error for a record that was corrupted on disk.
 var ErrDamaged = errors.New("damaged")
 
 // ErrChecksum is [ErrDamaged] where a checksum shows it.
@@ -40,16 +39,16 @@ func Marshal(key []byte, m proto.Message) []byte {
 	return b
 }
 
-// Seal fills in the checksum, for which b begins with room.
+// Seal writes the checksum of before and the rest of b into the first SumSize bytes of b.
 func Seal(b []byte, before ...[]byte) {
 	b[0] = sumTag
 	binary.LittleEndian.PutUint32(b[1:], sumOf(b[SumSize:], before))
 }
 
-// Unseal returns what follows the checksum, if that is right, or all of a record without one.
+// Unseal verifies and strips the checksum. It returns a record without one unchanged.
 func Unseal(b []byte, before ...[]byte) ([]byte, error) {
 	switch {
-	case len(b) == 0 || b[0] < sumless:
+	case len(b) == 0 || b[0] < plainTagLimit:
 		return b, nil
 	case len(b) < SumSize || b[0] != sumTag || binary.LittleEndian.Uint32(b[1:]) != sumOf(b[SumSize:], before):
 		return nil, ErrChecksum

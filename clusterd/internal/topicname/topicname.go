@@ -1,5 +1,4 @@
-// Package topicname says which names topics and their groups may have. Nodes and clients
-// check them alike.
+// Package topicname validates the names of topics and groups, for nodes and clients alike.
 package topicname
 
 import (
@@ -18,17 +17,17 @@ const (
 	maxGroup = 128
 )
 
-// Check returns [ErrBad] unless both names are good. The group "" is none.
+// Check returns [ErrBad] unless both names are valid. An empty group means no group.
 func Check(topic, group string) error {
 	switch {
-	case topic == "" || !fits(topic, maxTopic):
+	case topic == "" || !valid(topic, maxTopic):
 		return fmt.Errorf("%w: topic %.520q", ErrBad, topic)
-	case !fits(group, maxGroup):
+	case !valid(group, maxGroup):
 		return fmt.Errorf("%w: group %.140q", ErrBad, group)
 	}
 	return nil
 }
 
-func fits(name string, limit int) bool {
+func valid(name string, limit int) bool {
 	return len(name) <= limit && utf8.ValidString(name) && !strings.Contains(name, "\x00")
 }

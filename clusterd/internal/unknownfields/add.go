@@ -1,5 +1,5 @@
-// Package unknownfields lets tests have what a later release may send: messages with fields
-// that this version does not know.
+// Package unknownfields lets tests simulate the messages of a later release, which have fields that
+// this version does not know.
 package unknownfields
 
 import (
