@@ -26,8 +26,8 @@ func TestLeaderForgetsThePromisesOfTheRemoved(t *testing.T) {
 	}
 }
 
-// bury has all nodes learn that so many pods were removed, a hundred in each view.
-func (p *pump) bury(count int) {
+// addTombstones has all nodes learn that so many pods were removed, a hundred in each view.
+func (p *pump) addTombstones(count int) {
 	v := *p.nodes[0].views.Decided
 	for i := range count {
 		if i%100 == 0 {
@@ -46,7 +46,7 @@ func (p *pump) bury(count int) {
 func TestOldTombstonesAreNotMergedAgain(t *testing.T) {
 	p := newPump(t, 61)
 	a := p.form("a")
-	p.bury(10_000)
+	p.addTombstones(10_000)
 	allocs := testing.AllocsPerRun(3, func() {
 		v := *a.views.Decided
 		v.Number++
@@ -64,7 +64,7 @@ func TestPruningFitsIntoMessages(t *testing.T) {
 	const limit = 4 << 10
 	p.config = func(c *Config) { c.Timing = Lan(); c.Timing.Tombstones, c.MaxMessage = 5*time.Second, limit }
 	p.cluster("a", "b")
-	p.bury(1000)
+	p.addTombstones(1000)
 	var sizes []int
 	p.drop = func(m *Message) bool {
 		if w, ok := m.Body.(*Accept); ok {
@@ -87,11 +87,11 @@ func TestYoungLeadersPrune(t *testing.T) {
 			p.config = func(c *Config) { c.Timing = Lan(); c.Timing.Tombstones, c.MaxMessage = keep, limit }
 			last := "a"
 			p.form(last)
-			p.bury(100)
-			buried, number := p.now, p.get(last).views.Decided.Number
+			p.addTombstones(100)
+			removedAt, number := p.now, p.get(last).views.Decided.Number
 			for p.get(last).views.Decided.Floor < number {
-				if p.now.Sub(buried) > keep+10*time.Second {
-					t.Fatalf("got nothing pruned after %v, want it after %v", p.now.Sub(buried), keep)
+				if p.now.Sub(removedAt) > keep+10*time.Second {
+					t.Fatalf("got nothing pruned after %v, want it after %v", p.now.Sub(removedAt), keep)
 				}
 				p.run(3 * time.Second)
 				next := string(last[0] + 1)
@@ -101,7 +101,7 @@ func TestYoungLeadersPrune(t *testing.T) {
 				p.wantUp(5*time.Second, next)
 				last = next
 			}
-			if got := p.now.Sub(buried); got < keep {
+			if got := p.now.Sub(removedAt); got < keep {
 				t.Errorf("got tombstones pruned after %v, want at least %v", got, keep)
 			}
 		})

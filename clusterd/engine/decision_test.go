@@ -332,9 +332,9 @@ func TestFlappingLink(t *testing.T) {
 	}
 }
 
-// A ghost. The joiner was accepted, its Welcome is lost, and
+// The joiner was accepted, its Welcome is lost, and
 // it joins another cluster. It never becomes Up and is forgotten.
-func TestGhost(t *testing.T) {
+func TestJoinerThatJoinsElsewhere(t *testing.T) {
 	p := newPump(t, 29)
 	p.cluster("a", "b", "c")
 	view := p.get("a").Snapshot().View
@@ -348,7 +348,7 @@ func TestGhost(t *testing.T) {
 	}
 	p.heal()
 	p.wantUp(15*time.Second, "a", "b", "c")
-	if p.buried[d] == 0 {
+	if p.removedIn[d] == 0 {
 		t.Error("the ghost has no tombstone")
 	}
 }

@@ -60,9 +60,9 @@ func (h *holder) last() Claim {
 	return h.claims[len(h.claims)-1]
 }
 
-// TestLeaseOutsideCountsFromTheRequest: a first member has no lease of its own before it
+// TestExternalLeaseCountsFromTheRequest: a first member has no lease of its own before it
 // holds the one outside, and that counts from when it asked.
-func TestLeaseOutsideCountsFromTheRequest(t *testing.T) {
+func TestExternalLeaseCountsFromTheRequest(t *testing.T) {
 	h := newHolder(t)
 	if h.Lease().Valid(h.now) {
 		t.Error("a lease before the one outside was granted")
@@ -83,7 +83,7 @@ func TestLeaseOutsideCountsFromTheRequest(t *testing.T) {
 	}
 }
 
-func TestLeaseOutsideIsRenewed(t *testing.T) {
+func TestExternalLeaseIsRenewed(t *testing.T) {
 	h := newHolder(t)
 	h.step(Granted{Stamp: h.last().Stamp, Number: 1})
 	for range 20 {
@@ -106,9 +106,9 @@ func TestLeaseOutsideIsRenewed(t *testing.T) {
 	}
 }
 
-// TestLeaseOutsideIsLost: a renewal that is refused since somebody else holds the
+// TestExternalLeaseIsLost: a renewal that is refused since somebody else holds the
 // lease ends it at once, one of which nobody knows does not.
-func TestLeaseOutsideIsLost(t *testing.T) {
+func TestExternalLeaseIsLost(t *testing.T) {
 	for _, lost := range []bool{true, false} {
 		h := newHolder(t)
 		h.step(Granted{Stamp: h.last().Stamp, Number: 1})
@@ -163,7 +163,7 @@ func TestLateAnswersAreIgnored(t *testing.T) {
 	}
 }
 
-func TestLeaseOutsideIsGivenUpAtTheEnd(t *testing.T) {
+func TestExternalLeaseIsGivenUpAtTheEnd(t *testing.T) {
 	h := newHolder(t)
 	h.step(Granted{Stamp: h.last().Stamp, Number: 1})
 	h.step(Leave{})

@@ -13,16 +13,16 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )
 
-// forge draws inputs from a string of bytes: whatever a peer, a careless caller
+// fuzzSource draws inputs from a string of bytes: whatever a peer, a careless caller
 // or a broken disk may come up with. Values are drawn from few, so that they
 // often hit.
-type forge struct {
+type fuzzSource struct {
 	asked int64 // stamp of the newest claim
 	data  []byte
 	self  member.Node
 }
 
-func (f *forge) byte() byte {
+func (f *fuzzSource) byte() byte {
 	if len(f.data) == 0 {
 		return 0
 	}
@@ -31,10 +31,10 @@ func (f *forge) byte() byte {
 	return b
 }
 
-func (f *forge) n(limit int) int { return int(f.byte()) % limit }
-func (f *forge) flag() bool      { return f.byte()&1 == 1 }
+func (f *fuzzSource) n(limit int) int { return int(f.byte()) % limit }
+func (f *fuzzSource) flag() bool      { return f.byte()&1 == 1 }
 
-func (f *forge) number() uint64 {
+func (f *fuzzSource) number() uint64 {
 	switch b := f.byte(); {
 	case b == 255:
 		return ^uint64(0)
@@ -45,7 +45,7 @@ func (f *forge) number() uint64 {
 	}
 }
 
-func (f *forge) node() member.Node {
+func (f *fuzzSource) node() member.Node {
 	i := f.n(6)
 	switch i {
 	case 0:
@@ -56,7 +56,7 @@ func (f *forge) node() member.Node {
 	return member.Node{Address: fmt.Sprintf("%c:1", 'a'+i), UID: f.number()}
 }
 
-func (f *forge) nodes() []member.Node {
+func (f *fuzzSource) nodes() []member.Node {
 	var list []member.Node
 	for range f.n(4) {
 		list = append(list, f.node())
@@ -64,9 +64,9 @@ func (f *forge) nodes() []member.Node {
 	return list
 }
 
-func (f *forge) term() member.Term { return member.Term{Counter: f.number(), Leader: f.node()} }
+func (f *fuzzSource) term() member.Term { return member.Term{Counter: f.number(), Leader: f.node()} }
 
-func (f *forge) view() *member.View {
+func (f *fuzzSource) view() *member.View {
 	if f.n(8) == 0 {
 		return nil
 	}
@@ -85,7 +85,7 @@ func (f *forge) view() *member.View {
 }
 
 // page is of a view, or one that nobody made.
-func (f *forge) page() *Page {
+func (f *fuzzSource) page() *Page {
 	v := f.view()
 	if v == nil {
 		return nil
@@ -108,7 +108,7 @@ func (f *forge) page() *Page {
 }
 
 // patch is between two views, or one that nobody made.
-func (f *forge) patch() *member.Patch {
+func (f *fuzzSource) patch() *member.Patch {
 	base, next := f.view(), f.view()
 	if base == nil || next == nil {
 		return nil
@@ -122,20 +122,20 @@ func (f *forge) patch() *member.Patch {
 	return &member.Patch{Base: f.number(), BaseTerm: f.term(), Head: head, Gone: []string{"d:1"}, Members: next.Members, Removed: next.Removed}
 }
 
-func (f *forge) leg() Leg { return Leg{Ticket: f.number(), Share: f.nodes()} }
+func (f *fuzzSource) leg() Leg { return Leg{Ticket: f.number(), Share: f.nodes()} }
 
-func (f *forge) tally() Tally {
+func (f *fuzzSource) tally() Tally {
 	return Tally{Ticket: f.number(), Report: gossip.Report(f.n(5)), Missing: f.nodes()}
 }
 
-func (f *forge) note() gossip.Note {
+func (f *fuzzSource) note() gossip.Note {
 	return gossip.Note{
 		Digest: f.number(), Answer: f.flag(), Rumour: gossip.Rumour{Origin: f.node(), Number: f.number()},
 		Ticket: f.number(), Share: f.nodes(), Report: gossip.Report(f.n(5)), Missing: f.nodes(),
 	}
 }
 
-func (f *forge) record() *member.Record {
+func (f *fuzzSource) record() *member.Record {
 	if f.n(16) == 0 {
 		return nil
 	}
@@ -148,7 +148,7 @@ func (f *forge) record() *member.Record {
 	}
 }
 
-func (f *forge) body() Body {
+func (f *fuzzSource) body() Body {
 	switch f.n(24) {
 	case 0:
 		return &Heartbeat{Stamp: int64(f.number()), Echo: int64(f.number()), Reply: f.flag(), View: f.number(), Decided: f.number(), Active: f.number(), Counter: f.number()}
@@ -214,7 +214,7 @@ func (f *forge) body() Body {
 }
 
 // granted mostly answers what the engine last asked.
-func (f *forge) granted() Granted {
+func (f *fuzzSource) granted() Granted {
 	g := Granted{Stamp: f.asked, Number: f.number(), Note: []string{"", "x", externallease.Note{Number: f.number(), Counter: f.number()}.String()}[f.n(3)]}
 	if f.n(4) == 0 {
 		g.Stamp = int64(f.number())
@@ -222,7 +222,7 @@ func (f *forge) granted() Granted {
 	return g
 }
 
-func (f *forge) input() Input {
+func (f *fuzzSource) input() Input {
 	switch f.n(16) {
 	case 0:
 		return Bootstrap{ID: member.ClusterID{f.byte() % 3}}
@@ -270,9 +270,9 @@ func FuzzStep(f *testing.F) {
 			data = data[:4<<10]
 		}
 		self := member.Node{Address: "c:1", UID: 5}
-		forge := &forge{data: data, self: self}
+		fuzzSource := &fuzzSource{data: data, self: self}
 		cfg := Config{Self: self, Rand: rand.New(rand.NewPCG(1, 1))}
-		if forge.n(3) == 0 {
+		if fuzzSource.n(3) == 0 {
 			cfg.Downing = downing.LeaseMajority{TTL: time.Second}
 		}
 		e, err := New(cfg)
@@ -280,28 +280,28 @@ func FuzzStep(f *testing.F) {
 			t.Fatal(err)
 		}
 		now := epoch
-		if forge.flag() {
+		if fuzzSource.flag() {
 			_ = e.Step(now, Bootstrap{ID: member.ClusterID{1}})
 		}
-		for len(forge.data) > 0 {
-			now = now.Add(time.Duration(forge.byte()) * 10 * time.Millisecond)
-			in := forge.input()
+		for len(fuzzSource.data) > 0 {
+			now = now.Add(time.Duration(fuzzSource.byte()) * 10 * time.Millisecond)
+			in := fuzzSource.input()
 			before := fmt.Sprintf("%+v %+v", e.Inspect(), e.Snapshot())
 			if err := e.Step(now, in); err != nil {
 				if after := fmt.Sprintf("%+v %+v", e.Inspect(), e.Snapshot()); after != before {
 					t.Fatalf("refused (%v), yet changed by %+v:\n%s\n%s", err, in, before, after)
 				}
 			}
-			forge.check(t, e)
-			if forge.flag() {
+			fuzzSource.check(t, e)
+			if fuzzSource.flag() {
 				e.Tick(now)
-				forge.check(t, e)
+				fuzzSource.check(t, e)
 			}
 		}
 	})
 }
 
-func (f *forge) check(t *testing.T, e *Engine) {
+func (f *fuzzSource) check(t *testing.T, e *Engine) {
 	t.Helper()
 	rd := e.Ready()
 	for _, c := range rd.Claims {

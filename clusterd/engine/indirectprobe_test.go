@@ -75,9 +75,9 @@ func TestAGapIsNobodyElsesConcern(t *testing.T) {
 	}
 }
 
-// TestSeeking counts what indirect probes cost: nothing at rest, three questions in
+// TestIndirectProbeCost counts what indirect probes cost: nothing at rest, three questions in
 // each of two tries before a suspicion.
-func TestSeeking(t *testing.T) {
+func TestIndirectProbeCost(t *testing.T) {
 	p := newPump(t, 4)
 	p.cluster("a", "b", "c", "d", "e")
 	asked := 0
@@ -140,9 +140,9 @@ func TestWedgedBehindABrokenLink(t *testing.T) {
 	})
 }
 
-// TestSignsAreForThoseWhoAsk: what nobody asked for, or asked for long ago,
+// TestUnsolicitedPingAcksAreIgnored: what nobody asked for, or asked for long ago,
 // changes nothing, and a helper hands on nothing for strangers.
-func TestSignsAreForThoseWhoAsk(t *testing.T) {
+func TestUnsolicitedPingAcksAreIgnored(t *testing.T) {
 	p := newPump(t, 7)
 	p.cluster("a", "b", "c")
 	a, b, c := p.get("a"), p.get("b"), p.get("c")

@@ -28,9 +28,9 @@ type pump struct {
 
 	count map[string]int // messages by type
 
-	decided map[uint64]*member.View // by number, for I2
-	upNo    map[member.Node]uint64  // for I6
-	buried  map[member.Node]uint64  // by whom and in which view, for I5
+	decided   map[uint64]*member.View // by number, for I2
+	upNo      map[member.Node]uint64  // for I6
+	removedIn map[member.Node]uint64  // by whom and in which view, for I5
 }
 
 // box is one engine with what it has told.
@@ -54,7 +54,7 @@ var epoch = time.UnixMilli(1_700_000_000_000)
 func newPump(t *testing.T, seed uint64) *pump {
 	return &pump{
 		t: t, now: epoch, count: map[string]int{}, rng: rand.New(rand.NewPCG(seed, 99)),
-		decided: map[uint64]*member.View{}, upNo: map[member.Node]uint64{}, buried: map[member.Node]uint64{},
+		decided: map[uint64]*member.View{}, upNo: map[member.Node]uint64{}, removedIn: map[member.Node]uint64{},
 	}
 }
 
@@ -283,7 +283,7 @@ func (p *pump) checkNew(v *member.View) {
 		p.t.Fatalf("an invalid view was decided: %v", err)
 	}
 	for _, m := range v.Members {
-		if gone := p.buried[m.Node]; gone != 0 && gone <= v.Number {
+		if gone := p.removedIn[m.Node]; gone != 0 && gone <= v.Number {
 			p.t.Fatalf("I5: %s was removed in view %d and returns in %d", m.Node, gone, v.Number)
 		}
 		if was, ok := p.upNo[m.Node]; ok && was != m.UpNumber {
@@ -292,7 +292,7 @@ func (p *pump) checkNew(v *member.View) {
 		p.upNo[m.Node] = m.UpNumber
 	}
 	for _, t := range v.Removed {
-		p.buried[t.Node] = t.View
+		p.removedIn[t.Node] = t.View
 	}
 	if v.Finalized() > v.Protocol() {
 		p.t.Fatalf("view %d has protocol version %d finalized and a member that speaks only %d", v.Number, v.Finalized(), v.Protocol())

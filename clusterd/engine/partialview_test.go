@@ -33,8 +33,8 @@ func largeView(rng *rand.Rand, n int) *member.View {
 	return v
 }
 
-// strange makes a page what one from another process is.
-func strange(p *Page) *Page {
+// asReceived copies a page as if it came from another process.
+func asReceived(p *Page) *Page {
 	return &Page{
 		Head: p.Head, Members: p.Members, Buried: p.Buried, First: p.First, Entries: p.Entries, Removed: p.Removed,
 		Last: p.Last, Active: p.Active, Record: p.Record, From: p.From,
@@ -83,7 +83,7 @@ func TestPagesComeTogether(t *testing.T) {
 					way = slices.Delete(way, i, i+1)
 				}
 				if rng.IntN(5) > 0 { // else it is lost
-					if err := e.Step(now, &Message{From: acceptor, To: self, Identity: id, Body: strange(p)}); err != nil {
+					if err := e.Step(now, &Message{From: acceptor, To: self, Identity: id, Body: asReceived(p)}); err != nil {
 						t.Fatalf("seed %d: %v", seed, err)
 					}
 				}
@@ -120,7 +120,7 @@ func TestNewerViewBeginsAnew(t *testing.T) {
 	must(Expect{From: from})
 	before, after := message.Pages(old, 0, 1000, 100), message.Pages(&next, 0, 1000, 100)
 	before[0].Record = &member.Record{Node: self, Accepted: 3}
-	page := func(p *Page) *Message { return &Message{From: from, To: self, Identity: id, Body: strange(p)} }
+	page := func(p *Page) *Message { return &Message{From: from, To: self, Identity: id, Body: asReceived(p)} }
 	must(page(before[0]))
 	must(page(before[1]))
 	for _, p := range after {
@@ -154,7 +154,7 @@ func TestNoMessageIsLarge(t *testing.T) {
 		case *Page:
 			entries = len(b.Entries) + len(b.Removed)
 			if m.To.Address == "zz:1" {
-				m.Body = strange(b)
+				m.Body = asReceived(b)
 			}
 		case *Delta:
 			entries = len(b.Records) + len(b.Rows)

@@ -54,7 +54,7 @@ func TestEventsAreTheDiffOfSnapshots(t *testing.T) {
 	race.SkipPure(t)
 	followed := 0
 	for seed := range uint64(12) {
-		p := rampage(t, 500+seed)
+		p := randomFaults(t, 500+seed)
 		for _, b := range p.nodes {
 			if b.removed || b.id.IsZero() {
 				continue

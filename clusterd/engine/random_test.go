@@ -9,11 +9,11 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
-// rampage drives a small cluster through random joins, crashes, restarts,
+// randomFaults drives a small cluster through random joins, crashes, restarts,
 // leaves, cuts and stalls over a network that loses, repeats and reorders. The
 // pump checks the invariants after each event. In the end, when a quorum is
 // left in peace, all that live agree.
-func rampage(t *testing.T, seed uint64) *pump {
+func randomFaults(t *testing.T, seed uint64) *pump {
 	t.Helper()
 	p := newPump(t, seed)
 	p.config = func(c *Config) { c.Timing = Fast() }
@@ -89,7 +89,7 @@ func (p *pump) enter(name string) {
 	}
 }
 
-func TestRampage(t *testing.T) {
+func TestRandomFaults(t *testing.T) {
 	seeds := race.Less[uint64](24, 6)
 	if testing.Short() {
 		seeds = 10
@@ -101,7 +101,7 @@ func TestRampage(t *testing.T) {
 	}
 	ended, agreed := 0, 0
 	for _, seed := range list {
-		p := rampage(t, seed)
+		p := randomFaults(t, seed)
 		var members []string
 		quorum := false
 		for _, b := range p.nodes {
@@ -171,7 +171,7 @@ func (p *pump) agree(names []string) bool {
 func TestDeterminism(t *testing.T) {
 	race.SkipPure(t)
 	digest := func() string {
-		p := rampage(t, 4)
+		p := randomFaults(t, 4)
 		s := fmt.Sprint(p.seq, p.count)
 		for _, b := range p.nodes {
 			s += fmt.Sprint(b.name, b.events, b.Snapshot())

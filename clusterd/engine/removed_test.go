@@ -10,7 +10,7 @@ import (
 
 // c is removed while it is cut off. The one that it can reach afterwards came
 // later: c does not know it, nor it c.
-func TestHailTellsWhoWasRemoved(t *testing.T) {
+func TestSyncTellsWhoWasRemoved(t *testing.T) {
 	for name, pruned := range map[string]bool{"by its tombstone": false, "by a view, the tombstone pruned": true} {
 		t.Run(name, func(t *testing.T) {
 			p := newPump(t, 31)
@@ -62,7 +62,7 @@ func TestAbandon(t *testing.T) {
 	}
 }
 
-func TestHailAndAbandonRefused(t *testing.T) {
+func TestSyncAndAbandonRefused(t *testing.T) {
 	p := newPump(t, 34)
 	p.start("a")
 	someone := member.Node{Address: "b:1", UID: 5}
@@ -74,7 +74,7 @@ func TestHailAndAbandonRefused(t *testing.T) {
 	p = newPump(t, 35)
 	p.form("a")
 	if err := p.try("a", SyncWith{Node: member.Node{Address: "b:1"}}); !errors.Is(err, ErrMalformed) {
-		t.Errorf("hail of nobody: got %v, want %v", err, ErrMalformed)
+		t.Errorf("sync with nobody: got %v, want %v", err, ErrMalformed)
 	}
 }
 

@@ -57,7 +57,7 @@ func tryTrap(t *testing.T, seed uint64, write func(*generator), sum *trapSum) {
 	t.Helper()
 	g := &generator{rng: rand.New(rand.NewPCG(seed, 2))}
 	g.write("seed %d", seed)
-	g.sky()
+	g.chooseNetwork()
 	write(g)
 	p := interpreter{cfg: Config{ReportIslands: seed%2 == 0}}
 	fail := func(format string, args ...any) {
@@ -70,7 +70,7 @@ func tryTrap(t *testing.T, seed uint64, write func(*generator), sum *trapSum) {
 		}
 	}
 	began := p.sim.Now()
-	for !p.sim.trapped() {
+	for !p.sim.endedWell() {
 		p.sim.Run(50 * time.Millisecond)
 		if err := p.sim.Err(); err != nil || p.sim.Now()-began > trapEnd {
 			fail("after %v: %s %v\n%s", p.sim.Now()-began, p.sim.whyNotCalm(), err, strings.Join(p.sim.stateText(nil), "\n"))
@@ -109,8 +109,8 @@ func (t *trapSum) String() string {
 		len(t.took)+t.separateClusters, len(t.took), median, worst, t.separateClusters, t.formed, t.events)
 }
 
-// trapped reports whether the scenario has ended well.
-func (s *Sim) trapped() bool { return s.whyNotCalm() == "" || s.cfg.ReportIslands && s.apart() }
+// endedWell reports whether the scenario has ended well.
+func (s *Sim) endedWell() bool { return s.whyNotCalm() == "" || s.cfg.ReportIslands && s.apart() }
 
 // apart reports whether those that run are two clusters, each calm in itself,
 // and somebody on each side was told both sizes.
@@ -145,8 +145,8 @@ func (s *Sim) apart() bool {
 	return true
 }
 
-// sky chooses the timing and the links of a trap.
-func (g *generator) sky() {
+// chooseNetwork chooses the timing and the links of a trap.
+func (g *generator) chooseNetwork() {
 	if g.chance(60) {
 		g.write("timing fast")
 	}
@@ -159,8 +159,8 @@ func (g *generator) sky() {
 	}
 }
 
-// people draws how many nodes and seeds there are, and writes the list.
-func (g *generator) people(nodes, seeds int) {
+// chooseNodes draws how many nodes and seeds there are, and writes the list.
+func (g *generator) chooseNodes(nodes, seeds int) {
 	for id := range nodes {
 		g.all = append(g.all, id+1)
 	}
@@ -168,8 +168,8 @@ func (g *generator) people(nodes, seeds int) {
 	g.write("seeds %s", nodeList(g.all[:seeds]))
 }
 
-// trickle starts nodes in any order, some at once, some up to d later.
-func (g *generator) trickle(ids []int, d time.Duration) {
+// startStaggered starts nodes in any order, some at once, some up to d later.
+func (g *generator) startStaggered(ids []int, d time.Duration) {
 	order := shuffled(g.rng, ids)
 	for len(order) > 0 {
 		k := 1 + g.rng.IntN(len(order))
@@ -181,15 +181,15 @@ func (g *generator) trickle(ids []int, d time.Duration) {
 }
 
 func (g *generator) firstSeedLast() {
-	g.people(3+g.rng.IntN(5), 2+g.rng.IntN(2))
-	g.trickle(g.all[1:], 2*time.Second)
+	g.chooseNodes(3+g.rng.IntN(5), 2+g.rng.IntN(2))
+	g.startStaggered(g.all[1:], 2*time.Second)
 	g.runUpTo(10 * time.Second)
 	g.write("start n1")
 }
 
 func (g *generator) firstSeedRestarts() {
-	g.people(3+g.rng.IntN(5), 2+g.rng.IntN(2))
-	g.trickle(g.all, time.Second)
+	g.chooseNodes(3+g.rng.IntN(5), 2+g.rng.IntN(2))
+	g.startStaggered(g.all, time.Second)
 	g.write("settle 90s")
 	g.write("crash n1")
 	g.gap()
@@ -211,7 +211,7 @@ func (g *generator) gap() {
 // twoHeads gives n1 and whoever starts with it a list that n1 heads, n2 and the
 // others the reverse.
 func (g *generator) twoHeads() {
-	g.people(4+g.rng.IntN(4), 2+g.rng.IntN(2))
+	g.chooseNodes(4+g.rng.IntN(4), 2+g.rng.IntN(2))
 	batches := [][]int{{1}, {2}}
 	for _, id := range g.all[2:] {
 		k := g.rng.IntN(2)
@@ -222,7 +222,7 @@ func (g *generator) twoHeads() {
 	first := g.rng.IntN(2)
 	for _, k := range []int{first, 1 - first} {
 		g.write("seeds %s", nodeList(lists[k]))
-		g.trickle(batches[k], time.Second)
+		g.startStaggered(batches[k], time.Second)
 		if k == first {
 			g.runUpTo(2 * time.Second)
 		}
@@ -234,13 +234,13 @@ func (g *generator) twoHeads() {
 // on forming wants. They hear of each other from a node that has both lists.
 func (g *generator) twoLists() {
 	a, b := 1+g.rng.IntN(3), 2+g.rng.IntN(3)
-	g.people(a+b, 1)
+	g.chooseNodes(a+b, 1)
 	left, right := g.all[:a], g.all[a:]
 	g.write("cut %s | %s", nodeList(left), nodeList(right))
-	g.trickle(left, time.Second)
+	g.startStaggered(left, time.Second)
 	g.runUpTo(2 * time.Second)
 	g.write("seeds %s", nodeList(right[:1]))
-	g.trickle(right, time.Second)
+	g.startStaggered(right, time.Second)
 	g.write("run 20s")
 	g.write("heal")
 	g.runUpTo(2 * time.Second)
@@ -250,16 +250,16 @@ func (g *generator) twoLists() {
 
 func (g *generator) allSeedsRestart() {
 	seeds := 1 + g.rng.IntN(3)
-	g.people(2*seeds+1+g.rng.IntN(3), seeds)
-	g.trickle(g.all, time.Second)
+	g.chooseNodes(2*seeds+1+g.rng.IntN(3), seeds)
+	g.startStaggered(g.all, time.Second)
 	g.write("settle 90s")
 	g.write("crash %s", nodeList(g.all[:seeds]))
 	g.gap()
-	g.trickle(g.all[:seeds], 500*time.Millisecond)
+	g.startStaggered(g.all[:seeds], 500*time.Millisecond)
 }
 
 func (g *generator) twentyAtOnce() {
-	g.people(20, 3)
+	g.chooseNodes(20, 3)
 	g.all = shuffled(g.rng, g.all)
 	g.write("start %s", nodeList(g.all))
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
-// TestShelf checks against a map, which is sorted each time: facts come one by
+// TestFactSet checks against a map, which is sorted each time: facts come one by
 // one, in runs as a peer sends them, and again as newer ones.
-func TestShelf(t *testing.T) {
+func TestFactSet(t *testing.T) {
 	race.SkipPure(t)
 	for seed := range uint64(30) {
 		r := rand.New(rand.NewPCG(seed, 3))

@@ -71,8 +71,8 @@ func TestSlowAnswersMakeNoStorm(t *testing.T) {
 	}
 }
 
-// TestPaceForgetsSlowness: after a slow time a tree becomes as quick as before.
-func TestPaceForgetsSlowness(t *testing.T) {
+// TestRTTRecoversAfterSlowAnswers: after a slow time a tree becomes as quick as before.
+func TestRTTRecoversAfterSlowAnswers(t *testing.T) {
 	p := rttEstimator{minimum: 50 * time.Millisecond}
 	at := time.Unix(0, 0)
 	hear := func(took time.Duration) { p.observe(at.Add(took), sentShare{sentAt: at, leaf: true}, Final, false) }
@@ -93,9 +93,9 @@ func TestPaceForgetsSlowness(t *testing.T) {
 	}
 }
 
-// TestPaceOfWhatWasSentTwice: one answer to two messages may mean that the first was
+// TestRTTAfterRetransmission: one answer to two messages may mean that the first was
 // lost; many in a row mean that answers are slow.
-func TestPaceOfWhatWasSentTwice(t *testing.T) {
+func TestRTTAfterRetransmission(t *testing.T) {
 	p := rttEstimator{minimum: 50 * time.Millisecond}
 	at := time.Unix(0, 0)
 	hear := func(twice bool) { p.observe(at.Add(time.Second), sentShare{sentAt: at, leaf: true}, Final, twice) }
@@ -110,9 +110,9 @@ func TestPaceOfWhatWasSentTwice(t *testing.T) {
 	}
 }
 
-// TestPaceOfAnswersInTime: where answers take all the time that they may, each estimate
+// TestRTTOfTimelyAnswers: where answers take all the time that they may, each estimate
 // is the configuration's, and not some multiple of the first answer.
-func TestPaceOfAnswersInTime(t *testing.T) {
+func TestRTTOfTimelyAnswers(t *testing.T) {
 	p := rttEstimator{minimum: 50 * time.Millisecond}
 	at := time.Unix(0, 0)
 	for _, took := range []time.Duration{50, 1, 50, 30} {

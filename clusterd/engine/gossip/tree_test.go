@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// wood is a cluster of trees with a network that loses, delays and kills.
-type wood struct {
+// world is a cluster of trees with a network that loses, delays and kills.
+type world struct {
 	t       *testing.T
 	r       *rand.Rand
 	all     []member.Node
@@ -30,8 +30,8 @@ type flying struct {
 	Parcel[int, string]
 }
 
-func newWood(t *testing.T, seed uint64, n int, cfg TreeConfig) *wood {
-	w := &wood{
+func newWorld(t *testing.T, seed uint64, n int, cfg TreeConfig) *world {
+	w := &world{
 		t: t, r: rand.New(rand.NewPCG(seed, 9)), all: nodes(n), dead: make([]bool, n), told: make([]int, n),
 		now: time.Unix(0, 0), reached: map[member.Node]bool{},
 	}
@@ -42,7 +42,7 @@ func newWood(t *testing.T, seed uint64, n int, cfg TreeConfig) *wood {
 	return w
 }
 
-func (w *wood) post(from int, parcels []Parcel[int, string]) {
+func (w *world) post(from int, parcels []Parcel[int, string]) {
 	for _, p := range parcels {
 		w.sent++
 		w.depth = max(w.depth, len(p.Share))
@@ -53,7 +53,7 @@ func (w *wood) post(from int, parcels []Parcel[int, string]) {
 }
 
 // run goes on until nothing is on its way and nobody waits.
-func (w *wood) run() {
+func (w *world) run() {
 	for range 10_000 {
 		if len(w.flight) > 0 {
 			i := w.r.IntN(len(w.flight)) // in any order
@@ -81,7 +81,7 @@ func (w *wood) run() {
 	w.t.Fatal("the tree does not come to rest")
 }
 
-func (w *wood) arrive(f flying) {
+func (w *world) arrive(f flying) {
 	if w.dead[f.to] {
 		return
 	}
@@ -99,7 +99,7 @@ func (w *wood) arrive(f flying) {
 	w.post(f.to, w.trees[f.to].Flush())
 }
 
-func (w *wood) begin() {
+func (w *world) begin() {
 	w.trees[0].Begin(w.now, 1, "load", w.all[1:], w.r)
 	w.post(0, w.trees[0].Flush())
 	w.run()
@@ -110,7 +110,7 @@ func (w *wood) begin() {
 func TestTreeTellsEachOnce(t *testing.T) {
 	for _, n := range []int{1, 2, 3, 10, 100, 1000} {
 		for fanout := 1; fanout <= 3; fanout++ {
-			w := newWood(t, uint64(n), n, TreeConfig{Fanout: fanout})
+			w := newWorld(t, uint64(n), n, TreeConfig{Fanout: fanout})
 			w.begin()
 			for i, told := range w.told {
 				if i > 0 && told != 1 {
@@ -132,7 +132,7 @@ func TestTreeTellsEachOnce(t *testing.T) {
 func TestTreeUnderFaults(t *testing.T) {
 	for seed := range uint64(200) {
 		n := 2 + int(seed)%60
-		w := newWood(t, seed, n, TreeConfig{Fanout: 1 + int(seed)%3})
+		w := newWorld(t, seed, n, TreeConfig{Fanout: 1 + int(seed)%3})
 		w.loss = float64(seed%4) * 0.1
 		for i := 1; i < n; i++ {
 			w.dead[i] = w.r.IntN(5) == 0
@@ -157,7 +157,7 @@ func TestTreeUnderFaults(t *testing.T) {
 func TestTreeSurvivesItsRelays(t *testing.T) {
 	for seed := range uint64(100) {
 		const n = 60
-		w := newWood(t, seed, n, TreeConfig{Fanout: 2})
+		w := newWorld(t, seed, n, TreeConfig{Fanout: 2})
 		w.trees[0].Begin(w.now, 1, "load", w.all[1:], w.r)
 		parcels := w.trees[0].Flush()
 		for _, p := range parcels[:2] { // the two largest shares
@@ -181,7 +181,7 @@ func TestTreeSurvivesItsRelays(t *testing.T) {
 }
 
 func TestTreeLimits(t *testing.T) {
-	w := newWood(t, 1, 1000, TreeConfig{Fanout: 1, MaxShare: 1000})
+	w := newWorld(t, 1, 1000, TreeConfig{Fanout: 1, MaxShare: 1000})
 	w.begin()
 	if most := 1000 / (1 + nodeSize); w.depth > most {
 		t.Errorf("got a share of %d nodes, want at most %d", w.depth, most)
@@ -214,7 +214,7 @@ func TestTreeLimits(t *testing.T) {
 // TestDoubtfulAreLeaves: who is suspected is told, and relied on for nothing.
 func TestDoubtfulAreLeaves(t *testing.T) {
 	doubtful := nodes(60)[10:20]
-	w := newWood(t, 1, 60, TreeConfig{Doubt: func(n member.Node) bool { return slices.Contains(doubtful, n) }})
+	w := newWorld(t, 1, 60, TreeConfig{Doubt: func(n member.Node) bool { return slices.Contains(doubtful, n) }})
 	w.trees[0].Begin(w.now, 1, "load", w.all[1:], w.r)
 	for _, p := range w.trees[0].Flush() {
 		if slices.Contains(doubtful, p.To) && len(p.Share) > 0 {

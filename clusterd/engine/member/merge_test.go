@@ -129,8 +129,8 @@ func TestCompareAddress(t *testing.T) {
 	}
 }
 
-// TestCompareAddressAgainstItsTwin compares the quick way with the plain one.
-func TestCompareAddressAgainstItsTwin(t *testing.T) {
+// TestCompareAddressAgainstTheSlowPath compares the quick way with the plain one.
+func TestCompareAddressAgainstTheSlowPath(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 3))
 	draw := func() string {
 		var b []byte

@@ -45,7 +45,7 @@ func TestVersionsTravelAsAPair(t *testing.T) {
 }
 
 // Older nodes count the pair as a byte of Meta, and refuse more than a KiB.
-func TestTellNeedsAByte(t *testing.T) {
+func TestSetProtocolNeedsAByte(t *testing.T) {
 	full := Info{Meta: []Pair{{"k", strings.Repeat("v", MaxMeta-1)}}}
 	if full.SetProtocol(2) || full.Speaks() != 1 {
 		t.Errorf("got version %d told without room for it", full.Speaks())

@@ -388,7 +388,7 @@ func TestLargeClusterFits(t *testing.T) {
 	}
 }
 
-// frame is what waves and gossip stay below at any size of the cluster.
+// frame is what broadcasts and gossip stay below at any size of the cluster.
 const frame = gossip.MaxFacts
 
 // change is the difference that one member who leaves makes.

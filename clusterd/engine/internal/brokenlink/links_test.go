@@ -21,7 +21,7 @@ func row(observer string, around ...string) *reach.Row {
 }
 
 // A link keeps its age whichever end tells of it, and loses it once it worked again.
-func TestCost(t *testing.T) {
+func TestLinkAge(t *testing.T) {
 	v := &member.View{Number: 1, NextUp: 9}
 	for i, n := range []string{"a", "b", "c", "d"} {
 		v.Members = append(v.Members, member.Entry{Node: node(n), Status: member.Up, UpNumber: uint64(i + 1)})

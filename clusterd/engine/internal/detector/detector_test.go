@@ -150,32 +150,32 @@ func TestIndirectProbe(t *testing.T) {
 	}
 }
 
-// A sign of life that nobody asked for, or that is as old as a silence, tells nothing.
-func TestUselessSigns(t *testing.T) {
+// A ping ack that nobody asked for, or that is as old as a silence, tells nothing.
+func TestUnsolicitedAndStalePingAcks(t *testing.T) {
 	d := watching(4)
 	d.pass()
 	l := d.links[1]
 	old := d.Stamp()
 	if d.OnPingAck(l, &message.PingAck{Stamp: old, View: 9}); d.IndirectOnly(l) {
-		t.Error("a sign that nobody asked for was taken")
+		t.Error("an ack that nobody asked for was taken")
 	}
 	for range int(accuse/beat) + 2 {
 		d.pass(2)
 	}
 	if d.OnPingAck(l, &message.PingAck{Stamp: old, View: 9}); d.IndirectOnly(l) {
-		t.Error("a sign from before the silence was taken")
+		t.Error("an ack from before the silence was taken")
 	}
 	if d.OnHeartbeat(l, &message.Heartbeat{Echo: old + 1}); d.Responsive(l) {
 		t.Error("an answer to a heartbeat from before the silence was taken for a new one")
 	}
 	if d.OnPingAck(l, &message.PingAck{Stamp: d.Stamp()}); !d.IndirectOnly(l) {
-		t.Error("a new sign was not taken")
+		t.Error("a new ack was not taken")
 	}
 }
 
 // Whoever does not take in a view is suspected by what it said after it had time for
 // that, not by what it said before: in a large cluster it is heard of every few seconds.
-func TestDeafOnlyByItsWord(t *testing.T) {
+func TestLagIsJudgedByLaterHeartbeats(t *testing.T) {
 	d := watching(2)
 	l := d.links[0]
 	l.Acked, l.Since, l.lastHeardAt = 0, d.now.Add(-time.Hour), d.now
@@ -206,7 +206,7 @@ func TestSleepIsNoSilence(t *testing.T) {
 
 // In a large cluster a node watches a few successors on the ring, and others in the
 // place of those that it suspects. A monitor node watches all.
-func TestChoose(t *testing.T) {
+func TestChooseTargets(t *testing.T) {
 	for _, c := range []struct {
 		others, targets, watched int
 		monitors                 []member.Node
@@ -230,7 +230,7 @@ func TestChoose(t *testing.T) {
 
 // While twenty members have let in thousands who are in no view yet, they hear from the
 // monitor nodes as often as a lease of twenty asks for.
-func TestPaceOfMembersAmongManyJoiners(t *testing.T) {
+func TestMemberIntervalAmongManyJoiners(t *testing.T) {
 	d := watching(40, node(0))
 	joiner := node(1000)
 	l := d.Detector.NewLink(joiner, true)

@@ -60,9 +60,9 @@ func (r *rig) rounds(n int) (digests int) {
 	return digests
 }
 
-// TestDifferenceIsMixed: who has seen a difference compares with anybody in each round, until
+// TestDifferenceStartsRandomDigests: who has seen a difference compares with anybody in each round, until
 // it has met nobody who differs for some rounds; at rest it hardly ever does.
-func TestDifferenceIsMixed(t *testing.T) {
+func TestDifferenceStartsRandomDigests(t *testing.T) {
 	r := newRig()
 	r.OnDigest(r.all[3], &message.Digest{Facts: r.table.Digest() + 1}, false)
 	if got := r.rounds(5); got != 5 {

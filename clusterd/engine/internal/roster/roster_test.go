@@ -11,27 +11,27 @@ import (
 
 // place is what the view and the facts have of one address.
 type place struct {
-	entry  uint64 // UID of the member in the view; 0 = none
-	buried uint64 // UID of the tombstone in the view; 0 = none
-	record uint64 // UID of the record; 0 = none
-	dead   bool   // the record says that it was removed
+	entry     uint64 // UID of the member in the view; 0 = none
+	tombstone uint64 // UID of the tombstone in the view; 0 = none
+	record    uint64 // UID of the record; 0 = none
+	dead      bool   // the record says that it was removed
 }
 
-// dealtWith is Resolve in plain words: the newest incarnation that lives and that the view does not
+// wantUID is Resolve in plain words: the newest incarnation that lives and that the view does not
 // know to be gone.
-func (p place) dealtWith() uint64 {
+func (p place) wantUID() uint64 {
 	newest, dead := p.entry, false
 	if p.record >= newest {
 		newest, dead = p.record, p.dead
 	}
-	if dead || newest <= p.buried {
+	if dead || newest <= p.tombstone {
 		return 0
 	}
 	return newest
 }
 
-// TestPlaces checks every kind of place, alone and in one roster, against the plain rule.
-func TestPlaces(t *testing.T) {
+// TestResolve checks every kind of place, alone and in one roster, against the plain rule.
+func TestResolve(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for round := range 500 {
 		v, facts, want := &member.View{Number: 1}, &gossip.Table{}, map[string]uint64{}
@@ -40,13 +40,13 @@ func TestPlaces(t *testing.T) {
 			if r.IntN(2) == 0 {
 				p.entry = r.Uint64N(4)
 			} else {
-				p.buried = r.Uint64N(4)
+				p.tombstone = r.Uint64N(4)
 			}
 			n := member.Node{Address: fmt.Sprintf("h%02d:1", i)}
 			if n.UID = p.entry; n.UID != 0 {
 				v.Members = append(v.Members, member.Entry{Node: n, Status: member.Up})
 			}
-			if n.UID = p.buried; n.UID != 0 {
+			if n.UID = p.tombstone; n.UID != 0 {
 				v.Removed = append(v.Removed, member.Tombstone{Node: n, View: 1})
 			}
 			if n.UID = p.record; n.UID != 0 {
@@ -56,7 +56,7 @@ func TestPlaces(t *testing.T) {
 				}
 				facts.MergeRecord(f)
 			}
-			if uid := p.dealtWith(); uid != 0 {
+			if uid := p.wantUID(); uid != 0 {
 				want[n.Address] = uid
 			}
 			n.UID = want[n.Address]
@@ -77,9 +77,9 @@ func TestPlaces(t *testing.T) {
 	}
 }
 
-// TestBusy: a roster at rest has nobody on the way in or out, and each thing that somebody
+// TestChangesPending: a roster at rest has nobody on the way in or out, and each thing that somebody
 // wants makes it busy.
-func TestBusy(t *testing.T) {
+func TestChangesPending(t *testing.T) {
 	n := member.Node{Address: "a:1", UID: 1}
 	v := &member.View{Number: 1, Members: []member.Entry{{Node: n, Status: member.Up}}}
 	for _, c := range []struct {
