@@ -25,8 +25,10 @@ import (
 // and keeps them until the consumer restarts. They are lost if the producer restarts first, and
 // one is lost unnoticed if the queue was empty and just one message behind.
 //
-// There is no lock on the file. After a second Open of it, the calls of the former opener fail;
-// what that one stores during the Open may be lost.
+// A producer locks Path + ".lock" until it stops or its process dies; [NewProducer] and [NewPool]
+// fail meanwhile. Nothing is locked without flock (Windows), or if you wrap the queue or call Open
+// yourself. A second Open then makes the first opener's calls fail, and may lose its concurrent
+// writes.
 type FileQueue struct {
 	Path string // the folder must be there; no file is an empty queue; nothing else may use it
 
@@ -163,7 +165,7 @@ func (q *FileQueue) writeRecord(record []byte) error {
 	return nil
 }
 
-// checkUnchanged fences by the epoch, since a [Queue] has no Close that could release a lock.
+// checkUnchanged fences by the epoch, for the cases that lockQueue does not cover.
 func (q *FileQueue) checkUnchanged(f *os.File) error {
 	info, err := f.Stat()
 	if err != nil {

@@ -55,8 +55,12 @@ func newProducer[M proto.Message](sys *actor.System, cfg Config, template *produ
 	if err != nil {
 		return nil, err
 	}
+	if template.unlock, err = lockQueue(cfg.Queue); err != nil {
+		return nil, fmt.Errorf("reliable: producer %q: open the queue: %w", id, err)
+	}
 	state, err := cfg.Queue.Open()
 	if err != nil {
+		template.unlock()
 		return nil, fmt.Errorf("reliable: producer %q: open the queue: %w", id, err)
 	}
 	n := len(state.Unconfirmed)
@@ -72,6 +76,7 @@ func newProducer[M proto.Message](sys *actor.System, cfg Config, template *produ
 		return &b
 	}, opts...)
 	if err != nil {
+		template.unlock()
 		return nil, fmt.Errorf("reliable: producer %q: %w", id, err)
 	}
 	return &Producer[M]{id: id, ref: ref, permits: r, maxMessage: cfg.MaxMessage}, nil

@@ -61,6 +61,7 @@ type producer struct {
 	id      string
 	cfg     Config
 	permits *semaphore
+	unlock  func()                    // releases the lock of a FileQueue
 	state   *State                    // of the first incarnation; nil: open the queue
 	refs    map[string]actor.Ref[any] // whom letters go to, by the keys of the workers; over restarts
 	isPool  bool                      // else the one consumer is there for good
@@ -173,6 +174,7 @@ func (b *producer) Stopped(_ *actor.Context[any], cause error) {
 	if cause == nil {
 		err = ErrClosed
 		b.permits.close()
+		b.unlock()
 	}
 	for _, f := range b.flushes {
 		f.done.Reply(outcome{err})
