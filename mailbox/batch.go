@@ -30,8 +30,8 @@ func (b *Box) postBatch(batch pa.MessageBatch) {
 	}
 }
 
-// PostAll queues messages in one piece, of which none is a batch. It keeps nothing of
-// the slice. A mailbox that is bounded or closed takes none of them: false.
+// PostAll queues msgs atomically; none may be a batch. It does not retain the slice. A bounded or
+// closed mailbox takes none and returns false.
 func (b *Box) PostAll(msgs []any) bool {
 	b.mu.Lock()
 	if b.state&(limited|closed) != 0 {
@@ -58,8 +58,8 @@ func flatten(to []any, b pa.MessageBatch) []any {
 	return to
 }
 
-// Carrier is a message that brings another one, such as a timer's. It has that one's
-// place in a mailbox with an order.
+// Carrier is a message that wraps another, such as a timer's. A priority mailbox ranks it by the
+// wrapped message.
 type Carrier interface {
 	// Carried is the message that the actor will get; nil if it is not known yet.
 	Carried() any

@@ -6,24 +6,23 @@ import (
 	"sync/atomic"
 )
 
-// Policy says what becomes of a message for which a bounded mailbox has no room.
-// Whatever is not delivered goes to the [Refuser] with ErrFull, unless its sender
-// is told so.
+// Policy says what a full bounded mailbox does with a new message. An undelivered message goes to
+// the [Refuser] with ErrFull, unless its sender gets the error.
 type Policy uint8
 
 const (
-	// DropNewest refuses the message. PostWait does not tell.
+	// DropNewest refuses the message. PostWait returns nil.
 	DropNewest Policy = iota
-	// DropOldest gives up the message that has waited longest, to make room.
+	// DropOldest evicts the oldest message to make room.
 	DropOldest
 	// Fail refuses the message, and PostWait returns ErrFull.
 	Fail
-	// BackPressure has PostWait wait for room, first come first served. What is
-	// posted without waiting is refused.
+	// BackPressure makes PostWait wait for room, first come first served. A non-blocking post is
+	// refused.
 	BackPressure
 )
 
-// String is the policy in words.
+// String returns the policy's name.
 func (p Policy) String() string {
 	switch p {
 	case DropNewest:
@@ -38,19 +37,17 @@ func (p Policy) String() string {
 	return "unknown policy"
 }
 
-// Waiter is a mailbox whose senders can learn that there is no room, and wait.
-// Every mailbox of this package is one.
+// Waiter is a mailbox whose senders can detect that it is full, and wait. Every mailbox of this
+// package implements it.
 type Waiter interface {
-	// PostWait is PostUserMessage that waits for room in a BackPressure mailbox.
-	// Errors: ErrFull in a Fail mailbox, ErrClosed, ErrSelfSend, ctx's; then the
-	// message was not taken, and nobody else hears of it. Of a batch, the members
-	// before the one that failed were taken.
+	// PostWait is like PostUserMessage, but waits for room in a BackPressure mailbox. It returns
+	// ErrFull (policy Fail), ErrClosed, ErrSelfSend or ctx's error. The message is then neither
+	// queued nor reported elsewhere. In a batch, the members before the failed one are queued.
 	PostWait(ctx context.Context, msg any) error
 }
 
-// Exempt is a message, or a message in an envelope, to which no limit applies: it enters a full
-// mailbox and is not evicted. protoactor's PoisonPill is treated likewise, or a full mailbox
-// could not be stopped.
+// Exempt marks a message, bare or in an envelope, that enters a full mailbox and is never evicted.
+// protoactor's PoisonPill is exempt too, so that an actor with a full mailbox can be stopped.
 type Exempt interface {
 	// ExemptFromLimit does nothing but mark the type.
 	ExemptFromLimit()
@@ -118,7 +115,7 @@ func (b *Box) BackPressures() bool {
 	return l != nil && l.policy == BackPressure
 }
 
-// PostWait: see [Waiter].
+// PostWait implements [Waiter].
 func (b *Box) PostWait(ctx context.Context, msg any) error {
 	if err := ctx.Err(); err != nil {
 		return err

@@ -7,14 +7,12 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Box is a mailbox of any kind, to be had from a [Producer] or embedded in an
-// actor by value. The zero Box is an unbounded one; call Init before anything else.
-// It must not be copied once in use. Every method but Init, Start, Close and Discard
-// may be called from any goroutine.
+// Box is a mailbox of any kind, made by a [Producer] or embedded in an actor by value. The zero Box
+// is unbounded; call Init before anything else. It must not be copied once in use. Every method but
+// Init, Start, Close and Discard may be called from any goroutine.
 //
-// Its lock covers "is it scheduled?" as well as the queues. Whoever adds the first
-// message sees that nobody runs it, and whoever runs it sees that nothing is left,
-// under the same lock: a wake-up cannot be lost.
+// One lock guards both the queues and the scheduled flag. The sender checks the flag and the runner
+// checks the queues under that lock, so no wake-up is lost.
 type Box struct {
 	// Senders write the first cache line and the runner the second. The runner touches the first
 	// only when it has handled all that it took from there. If both wrote one line, each message
@@ -55,30 +53,30 @@ const (
 // is reports whether, of the flags in mask, those in want are set and no others.
 func (s state) is(want, mask state) bool { return s&mask == want }
 
-// Init says whom the messages are for and who runs the mailbox. Call it once,
-// before any other method. A mailbox on a [Pool] is the cheapest.
+// Init sets the receiver of the messages and the dispatcher. Call it once, before any other method.
+// A [Pool] is the cheapest dispatcher.
 func (b *Box) Init(inv pa.MessageInvoker, d pa.Dispatcher) {
 	b.invoker = inv
 	b.wire(d)
 }
 
-// RegisterHandlers is Init under the name that protoactor calls. It calls it after
-// the actor can be found by its name, so somebody may be posting already.
+// RegisterHandlers is protoactor's name for Init. protoactor calls it after registering the actor's
+// name, so posts may arrive concurrently.
 func (b *Box) RegisterHandlers(inv pa.MessageInvoker, d pa.Dispatcher) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.Init(inv, d)
 }
 
-// Start lets the mailbox run. What was posted earlier has waited.
+// Start lets the mailbox run. Earlier messages wait until then.
 func (b *Box) Start() {
 	b.mu.Lock()
 	b.state |= started
 	b.unlockAndDispatchIf(b.system.tail != nil || b.user.n > 0 && b.state.is(0, suspended))
 }
 
-// PostUserMessage queues a message, or the members of a batch. It never blocks.
-// What a full or closed mailbox does not take goes to the [Refuser].
+// PostUserMessage queues a message, or the members of a batch. It never blocks. A full or closed
+// mailbox passes refused messages to the [Refuser].
 func (b *Box) PostUserMessage(msg any) {
 	if batch, ok := batchOf(msg); ok {
 		b.postBatch(batch)
@@ -99,12 +97,10 @@ func (b *Box) PostUserMessage(msg any) {
 	b.unlockAndDispatch()
 }
 
-// PostHeld is PostUserMessage for a caller that lends the actor its goroutine: if
-// the mailbox is idle, it is not handed to the dispatcher but held, and the caller
-// must soon call RunHeld, once. A message that comes to an idle actor is so
-// handled without a change of goroutines, which takes longer than a short turn. A
-// mailbox whose dispatcher is no [Pool] is never held: somebody has decided where
-// its actor runs.
+// PostHeld is like PostUserMessage, but lets the caller run an idle mailbox in place of the
+// dispatcher. If it returns true, the caller must soon call RunHeld, once. This avoids a goroutine
+// switch, which takes longer than a short turn. Only mailboxes on a [Pool] are held, since another
+// dispatcher is a deliberate choice of where the actor runs.
 //
 // Deprecated: use [Box.PostUserMessage].
 func (b *Box) PostHeld(msg any) (held bool) {
@@ -127,14 +123,14 @@ func (b *Box) PostHeld(msg any) (held bool) {
 	return true
 }
 
-// RunHeld is the turn of a mailbox that PostHeld has held. What the turn leaves
-// goes to the dispatcher. The actor may block in it, or end the goroutine.
+// RunHeld runs one turn of a mailbox that PostHeld has held. The dispatcher handles the remaining
+// messages. The actor may block or end the goroutine.
 //
 // Deprecated: [Box.PostUserMessage] needs no such call.
 func (b *Box) RunHeld() { b.run(nil) }
 
-// PostSystemMessage queues a message ahead of all user messages. No limit holds it
-// up, and it is delivered even when the mailbox is closed.
+// PostSystemMessage queues a message ahead of all user messages. No limit applies, and it is
+// delivered even when the mailbox is closed.
 func (b *Box) PostSystemMessage(msg any) {
 	b.mu.Lock()
 	b.system.push(b.wiring.chunks, msg, 0)
@@ -142,18 +138,17 @@ func (b *Box) PostSystemMessage(msg any) {
 	b.unlockAndDispatchIf(true)
 }
 
-// UserMessageCount is the number of user messages that wait. Of a mailbox that is
-// running just now it may tell up to 28 too many, or 252 where more than 100 waited.
+// UserMessageCount returns the number of queued user messages. While the mailbox runs, it may be up
+// to 28 too high, or 252 if more than 100 were queued.
 func (b *Box) UserMessageCount() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return int(b.user.n + b.localLen.Load())
 }
 
-// Close ends the mailbox: from now on user messages are refused with ErrClosed,
-// and whoever waits for room is told so. What is left goes to each, oldest first
-// (by priority, if the mailbox has one). System messages are still delivered. Only
-// the actor itself may call it, while it handles a message.
+// Close makes the mailbox refuse user messages with ErrClosed, including those of waiting senders.
+// It calls each for every queued message, oldest first or by priority. System messages are still
+// delivered. Only the actor itself may call it, while it handles a message.
 func (b *Box) Close(each func(msg any)) {
 	b.mu.Lock()
 	b.state |= closed
@@ -171,10 +166,10 @@ func (b *Box) Close(each func(msg any)) {
 	b.drain(&rest, each)
 }
 
-// Discard takes out the waiting user messages for which void is true, and tells nobody. Their
-// room goes to whoever waits for it. It passes over those that an order has ranked already.
-// Only the actor itself may call it, while it handles a message. void is called under the
-// mailbox's lock: it must only look at the message.
+// Discard silently removes the queued user messages for which void returns true. Waiting senders
+// get the freed room. It skips messages that a priority mailbox has already ranked. Only the actor
+// itself may call it, while it handles a message. void runs under the mailbox's lock and must only
+// inspect the message.
 func (b *Box) Discard(void func(msg any) bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -199,11 +194,9 @@ func (b *Box) Discard(void func(msg any) bool) {
 	}
 }
 
-// Acquire makes the caller the mailbox's runner in place of the dispatcher, if
-// nobody is and nothing waits, and tells whether it has. Until it calls Release,
-// what is posted waits, and the actor is the caller's alone, so it must do nothing
-// that blocks. So an idle actor can be seen to without a change of goroutines. A
-// mailbox that is bounded or has an order is never acquired.
+// Acquire gives the caller exclusive access to an idle actor with an empty mailbox, without a
+// goroutine switch. It reports whether it succeeded. New messages wait until Release, so the caller
+// must not block. A bounded or priority mailbox is never acquired.
 func (b *Box) Acquire() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -214,7 +207,7 @@ func (b *Box) Acquire() bool {
 	return true
 }
 
-// Release is for the goroutine that has acquired the mailbox: it is the dispatcher's again.
+// Release returns the mailbox to its dispatcher. The goroutine that acquired it calls it.
 func (b *Box) Release() {
 	b.mu.Lock()
 	b.state &^= scheduled

@@ -5,21 +5,21 @@ import (
 	"fmt"
 )
 
-// Why a mailbox did not take a message. They are found with errors.Is in what
-// PostWait returns and in what a [Refuser] is told.
+// These errors say why a mailbox refused a message. Use errors.Is on PostWait's result or on the
+// reason that a [Refuser] gets.
 var (
-	// ErrFull: the mailbox holds as many messages as it may.
+	// ErrFull means that the mailbox is at its limit.
 	ErrFull = errors.New("mailbox: full")
-	// ErrClosed: the mailbox was closed, so nobody will take the message.
+	// ErrClosed means that the mailbox was closed.
 	ErrClosed = errors.New("mailbox: closed")
-	// ErrSelfSend: an actor's PostWait to its own full mailbox, which would wait
-	// for itself. It matches ErrFull.
+	// ErrSelfSend means that an actor's PostWait to its own full mailbox would deadlock. It matches
+	// ErrFull.
 	ErrSelfSend = fmt.Errorf("%w, and only the sender itself could make room", ErrFull)
 )
 
 // errEvicted is the reason for what DropOldest gives up.
 var errEvicted = fmt.Errorf("%w, a newer message took the place", ErrFull)
 
-// ErrGoexit is the failure, in EscalateFailure, of an actor that called
-// runtime.Goexit, as a test's FailNow does. It is no panic and has no stack.
+// ErrGoexit is passed to EscalateFailure when an actor calls runtime.Goexit, as a test's FailNow
+// does. It is not a panic and has no stack.
 var ErrGoexit = errors.New("mailbox: the actor called runtime.Goexit")

@@ -2,10 +2,9 @@ package mailbox
 
 import "sync"
 
-// Inline is a dispatcher without goroutines, for tests: whoever posts to an idle
-// mailbox runs it, and all that follows from it, before the post returns. If
-// somebody is running already, it only joins that one's queue; so the stack does
-// not grow and an actor is never entered twice. The zero value is ready for use.
+// Inline is a dispatcher without goroutines, for tests. A post to an idle mailbox runs it, and all
+// resulting work, before returning. If the dispatcher is already running, the mailbox is only
+// queued. So the stack does not grow and no actor is re-entered. The zero value is ready for use.
 type Inline struct {
 	mu      sync.Mutex
 	wiring  *wiring
@@ -13,7 +12,7 @@ type Inline struct {
 	queue   runQueue
 }
 
-// Schedule runs fn, unless a Schedule further up or on another goroutine will.
+// Schedule runs fn, or queues it for a Schedule call that is already running.
 func (d *Inline) Schedule(fn func()) { d.schedule(runFunc(fn), 0, false) }
 
 func (d *Inline) schedule(r runner, _ uint16, _ bool) {

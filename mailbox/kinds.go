@@ -6,8 +6,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Producer makes one mailbox for one actor. There is no way to give an actor a
-// mailbox that exists already, so two can never share one.
+// Producer makes a new mailbox for each actor, so two actors never share one.
 type Producer = pa.MailboxProducer
 
 // newProducer returns a Producer. own adds the state of each single mailbox; it is nil if there
@@ -30,24 +29,23 @@ func newPaddedBox(w *wiring) *Box { return &(&paddedBox{Box: Box{wiring: w}}).Bo
 // Unbounded makes FIFO mailboxes without a limit. An idle one owns no buffer.
 func Unbounded() Producer { return newProducer(nil) }
 
-// Bounded makes FIFO mailboxes in which at most n messages wait, not counting the one being
-// handled; less than 1 means 1. p decides what becomes of more. The limit does not apply to
-// system messages and those that are [Exempt].
+// Bounded makes FIFO mailboxes that hold at most n messages, not counting the one being handled. An
+// n below 1 means 1. p handles overflow. The limit does not apply to system messages and [Exempt]
+// messages.
 func Bounded(n int, p Policy) Producer {
 	capacity := int32(min(max(1, n), 1<<30))
 	return newProducer(func(w *wiring) { w.limit = &limit{capacity: capacity, policy: p} })
 }
 
-// StablePriority makes mailboxes that hand out, of what waits, the message of the
-// lowest level, and within a level the one that came first. level gives a message,
-// without its envelope, a level from 0, the most urgent, to levels-1; what is
-// beyond counts as the nearest. It is called on the actor's goroutine, once a
-// message or not at all, and fails the actor if it panics. A panic at a message that
-// is [Exempt], such as an order to stop, a timer's or an answer, puts that last.
+// StablePriority makes mailboxes that deliver the lowest level first, in FIFO order within a level.
+// level maps a message, without its envelope, to a level from 0 (most urgent) to levelCount-1;
+// other results are clamped. It runs on the actor's goroutine, at most once per message, and its
+// panic fails the actor. If it panics on an [Exempt] message, such as a stop request, timer message
+// or answer, that message gets the last level.
 //
-// protoactor's PoisonPill, the order to stop, overtakes what has a later level. So level
-// should give the last one to messages that it does not know. With more than 1024 levels
-// it is called as the less of [StablePriorityFunc] is.
+// protoactor's PoisonPill, the stop request, overtakes messages of later levels. So level should
+// give unknown messages the last level. With more than 1024 levels it is called at each comparison,
+// as in [StablePriorityFunc].
 func StablePriority(levelCount int, level func(msg any) int) Producer {
 	if levelCount > maxLevels {
 		of := func(msg any) int { return min(max(0, level(msg)), levelCount-1) }
@@ -58,9 +56,9 @@ func StablePriority(levelCount int, level func(msg any) int) Producer {
 	})
 }
 
-// StablePriorityFunc is StablePriority with more levels than can be counted: less
-// tells whether a must be handled before b, and must be a strict weak order. Taking
-// a message costs about 2·log₂ n calls when n wait.
+// StablePriorityFunc is like StablePriority, but orders by comparison. less reports whether a must
+// be handled before b, and must be a strict weak order. Taking one of n queued messages costs about
+// 2·log₂ n calls.
 func StablePriorityFunc(less func(a, b any) bool) Producer {
 	cache := new(sync.Pool)
 	return newProducer(func(w *wiring) { w.priority = &heap{less: less, cache: cache} })
@@ -72,9 +70,9 @@ type Control interface {
 	ControlMessage()
 }
 
-// ControlAware makes mailboxes in which control messages overtake the others and
-// keep their order among themselves. isControl tells them; nil means those that
-// are [Control]. It is called as a level of [StablePriority] is.
+// ControlAware makes mailboxes in which control messages overtake the others and keep their order
+// among themselves. isControl identifies them; nil selects those that implement [Control]. It is
+// called like the level function of [StablePriority].
 func ControlAware(isControl func(msg any) bool) Producer {
 	if isControl == nil {
 		isControl = func(msg any) bool { _, ok := msg.(Control); return ok }

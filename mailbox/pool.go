@@ -54,10 +54,9 @@ type Pool struct {
 	done    chan struct{} // closed with the end of the last worker
 }
 
-// NewPool makes a pool of a number of workers, each of which handles up to
-// throughput messages of a mailbox before the next mailbox gets its turn. Zero or
-// less means the default: GOMAXPROCS workers, 300 messages. Workers start when
-// there is work for them.
+// NewPool makes a pool of workers. Each handles up to throughput messages of a mailbox before the
+// next mailbox gets its turn. Zero or less means the default: GOMAXPROCS workers, 300 messages.
+// Workers start when there is work for them.
 func NewPool(workers, throughput int) *Pool {
 	if workers <= 0 {
 		workers = runtime.GOMAXPROCS(0)
@@ -77,8 +76,8 @@ func NewPool(workers, throughput int) *Pool {
 // Throughput is the number of messages a mailbox handles before others get a turn.
 func (p *Pool) Throughput() int { return p.throughput }
 
-// Schedule queues fn to be run once by a worker. It never blocks. After Close it
-// drops fn: what is posted then stays in its mailbox for good.
+// Schedule queues fn to be run once by a worker. It never blocks. After Close it drops fn, so later
+// messages stay in their mailboxes.
 func (p *Pool) Schedule(fn func()) { p.schedule(runFunc(fn), 0, false) }
 
 // schedule queues r at the worker that ran it last, and wakes a worker if needed.
@@ -177,13 +176,12 @@ func (p *Pool) unstartedWorker() *worker {
 	return nil
 }
 
-// Close lets the workers finish what is scheduled, and what that schedules in
-// turn, and waits until all of them have ended. It may be called more than once,
-// but not from an actor.
+// Close lets the workers finish all scheduled work, including work that it schedules, and waits for
+// them to exit. It may be called more than once, but not from an actor.
 func (p *Pool) Close() { _ = p.Shutdown(context.Background()) }
 
-// Shutdown is Close with a bound. When ctx ends first it drops all that waits and
-// returns ctx's error; workers blocked in an actor end when that returns.
+// Shutdown is like Close, but drops all queued work and returns ctx's error if ctx ends first.
+// Workers blocked in an actor exit when it returns.
 func (p *Pool) Shutdown(ctx context.Context) error {
 	p.beginClose()
 	select {

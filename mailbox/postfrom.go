@@ -6,20 +6,20 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Answerer was told of messages that somebody asked without an envelope.
+// Answerer used to receive asks that had no envelope.
 //
-// Deprecated: nobody calls InvokeFrom. Such messages come by InvokeUserMessage, as all do.
+// Deprecated: InvokeFrom is never called. All messages arrive through InvokeUserMessage.
 type Answerer interface {
 	// InvokeFrom is InvokeUserMessage of an envelope with msg and from.
 	InvokeFrom(msg any, from *pa.PID)
 }
 
-// PostFrom is PostUserMessage of an envelope with msg and from, who waits for an answer.
+// PostFrom calls PostUserMessage with an envelope of msg and its asker, from.
 //
 // Deprecated: post the envelope.
 func (b *Box) PostFrom(msg any, from *pa.PID) { b.PostUserMessage(withSender(msg, from)) }
 
-// PostWaitFrom is PostFrom as PostWait.
+// PostWaitFrom is like PostFrom, but calls PostWait.
 //
 // Deprecated: post the envelope.
 func (b *Box) PostWaitFrom(ctx context.Context, msg any, from *pa.PID) error {
