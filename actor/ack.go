@@ -35,8 +35,8 @@ func correlationOf(id string) uint64 {
 	return corr
 }
 
-// Acknowledgement returns what to answer an asker whose message was handled without an
-// answer; false if that is to get none. For services that handle messages themselves.
+// Acknowledgement returns the answer for an asker whose message was handled without a reply, and
+// whether the asker wants one. It is for services that handle messages themselves.
 func Acknowledgement(asker *pa.PID) (answer any, wanted bool) {
 	if isAsker(asker) && strings.HasSuffix(asker.Id, ackSuffix) {
 		return &emptypb.Empty{}, true

@@ -10,22 +10,21 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Adapt returns a ref that passes on what f makes of a message, with its asker and
-// headers. It is how an actor hears from others in its own words:
+// Adapt returns a ref that converts each message with f and forwards it with its asker and headers.
+// An actor uses it to receive other message types:
 //
 //	prices := actor.Adapt(c.Self(), func(p Price) Command { return priceCame{p} })
 //	shop.Tell(Subscribe{To: prices})
 //
-// f runs where the message is sent, on the sender's goroutine, for senders on other
-// nodes on one of this node. It may run many times at once, so it must be pure. A
-// panic of f makes a dead letter with ErrMessageType.
+// f runs on the sender's goroutine, or on a goroutine of this node if the sender is remote. It may
+// run concurrently, so it must be pure. If f panics, the message becomes a dead letter with
+// ErrMessageType.
 //
-// The ref has an address of its own on this node: it can be watched, sent as its
-// text, and parsed on any node. It lives until to stops, or until [Stop] ends it
-// alone; one to an entity lives until its system closes. So make one when an actor
-// starts, not for each message; an actor that does so in Started, which a restart
-// repeats, ends it in Stopped. What is sent to it later is a dead letter with
-// ErrStopped. To the zero Ref, and in a closed system, Adapt returns the zero Ref.
+// The ref has its own address on this node: it can be watched, sent as text, and parsed on any
+// node. It lives until to stops, or until [Stop] stops just the adapter. An adapter to an entity
+// lives until its system closes. So make one when an actor starts, not for each message. If you
+// make it in Started, which a restart repeats, stop it in Stopped. Later messages to it become dead
+// letters with ErrStopped. Adapt returns the zero Ref if to is zero or the system is closed.
 func Adapt[A, B any](to Ref[B], f func(A) B) Ref[A] {
 	if to.IsZero() || to.sys.closed.Load() {
 		return Ref[A]{}

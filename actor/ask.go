@@ -16,14 +16,13 @@ import (
 //
 //   - the answer, if it is an R;
 //   - *[AnswerTypeError], if it is something else;
-//   - *[Failure], if the behavior returned an error, panicked or said Fail;
+//   - *[Failure], if the behavior returned an error, panicked or called Fail;
 //   - *[AskError], if there will be no answer: see there for what it matches.
 //
-// It waits until ctx ends or, if that comes first, for the time that
-// [Envelope.Within] sets. Without either that may be for ever: an actor need not
-// answer. Where asks serve a request, give them its context; where each wants a
-// time-out of its own, Within is much cheaper than a context for each. In an actor,
-// use [AskThen], which does not block it.
+// It waits until ctx ends or the timeout of [Envelope.Within] expires. Without either it may wait
+// forever, since an actor need not answer. Asks that serve a request should use its context. For a
+// timeout per ask, Within is much cheaper than a context. In an actor, use [AskThen], which does
+// not block it.
 func Ask[R any](ctx context.Context, e Envelope) (R, error) {
 	s := e.startSpan(ctx)
 	corr, replyCh, err := e.startAsk(ctx, s.header)
@@ -163,12 +162,11 @@ func (s *System) notFoundReason(pid *pa.PID) error {
 // errNoKind is the reason when no service resolves an entity's ref.
 var errNoKind = withText(ErrNoActor, "actor: no such actor: this node does not know its kind: add Host or Proxy of the kind to Services, in a test Kit.Host")
 
-// AskThen asks from inside an actor without blocking it. The answer, or the error
-// that Ask would have returned, is passed to then, and what then returns is handled
-// like a message to this actor. then runs in the actor, so it may use its state.
-// After d, or what [Envelope.Within] set if that is less, the ask ends with
-// ErrTimeout. If the actor stops or restarts first, then
-// is never called. [Context.None] is for when there is nothing to handle.
+// AskThen asks from inside an actor without blocking it. The callback then gets what Ask would
+// return, and the actor handles its result as a message. The callback runs in the actor, so it may
+// use its state. The ask ends with ErrTimeout after d, or after a shorter [Envelope.Within]. If the
+// actor stops or restarts first, the callback never runs. Return [Context.None] if there is nothing
+// to handle.
 func AskThen[R, M any](c *Context[M], e Envelope, d time.Duration, then func(R, error) M) {
 	if x := c.cell.x; x != nil && x.trace != nil {
 		s := e.startSpan(x.trace)

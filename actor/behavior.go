@@ -12,29 +12,29 @@ type Behavior[M any] interface {
 	Receive(c *Context[M], m M) error
 }
 
-// Starter is optional: a behavior's Started is called before its first message,
-// also of the new behavior after a restart.
+// Starter is an optional interface of behaviors. Started is called before the first message, and
+// again after each restart.
 type Starter[M any] interface {
-	// Started may prepare; its error is a failure of the actor.
+	// Started prepares the behavior. An error fails the actor.
 	Started(c *Context[M]) error
 }
 
-// Stopper is optional: a behavior's Stopped is called after its last message and
-// when its children have stopped; before a restart too, then while they still run.
-// cause is nil if somebody wanted the actor to stop, else its failure.
+// Stopper is an optional interface of behaviors. Stopped is called after the last message, once the
+// children have stopped. It is also called before a restart, while they still run. cause is the
+// failure, or nil for a requested stop.
 type Stopper[M any] interface {
 	// Stopped may clean up; its panic is logged.
 	Stopped(c *Context[M], cause error)
 }
 
-// Watcher is optional: Terminated is called exactly once for each watched ref,
-// when its actor has stopped or will never be heard of again.
+// Watcher is an optional interface of behaviors. Terminated is called exactly once for each watched
+// ref, when its actor has stopped or is permanently unreachable.
 type Watcher[M any] interface {
 	// Terminated reports which actor has ended. Its error is a failure of the watcher.
 	Terminated(c *Context[M], who Gone) error
 }
 
-// Gone is a watched actor that has terminated.
+// Gone identifies a watched actor that has terminated.
 type Gone struct {
 	PID *pa.PID // as it was watched
 	Ref string  // the text of the ref
@@ -43,7 +43,7 @@ type Gone struct {
 	Why error
 }
 
-// Func is a behavior without state.
+// Func makes a stateless behavior from f.
 func Func[M any](f func(*Context[M], M) error) func() Behavior[M] {
 	return func() Behavior[M] { return funcBehavior[M](f) }
 }

@@ -13,33 +13,31 @@ import (
 	"go.opentelemetry.io/otel/trace"
 )
 
-// Config of a System. The zero value is good for a program of one process.
+// Config configures a System. The zero value suits a single-process program.
 type Config struct {
-	// Name is the cluster's name, as it stands in the texts of refs: 1 to 64
-	// letters, digits, dots, dashes and underscores. Empty means "local".
+	// Name is the cluster's name, as it appears in refs: 1 to 64 letters, digits, dots, dashes and
+	// underscores. Empty means "local".
 	Name string
 	// Address is the host:port at which other nodes reach this system. Empty
 	// means that it serves this process only.
 	Address string
-	// UID is the incarnation of this node; it must grow from one incarnation at
-	// an address to the next. Zero means drawn from clock and chance.
+	// UID is the incarnation of this node; it must grow from one incarnation at an address to the
+	// next. Zero derives it from the clock and random bits.
 	UID uint64
-	// Logger gets failures of actors, what protoactor's actors log by their context, and
-	// what protoactor warns of. Nil means
-	// slog.Default().
+	// Logger receives actor failures, the context logs of protoactor actors, and protoactor's
+	// warnings. Nil means slog.Default().
 	Logger *slog.Logger
-	// Small is for tests, and for programs with many systems: the system starts
-	// in microseconds and takes 13 KB, where protoactor's takes 9 ms and ten times that.
-	// All spawning by name goes through 32 locks in place of 1,024, what protoactor itself
-	// would log is dropped, and its Shutdown must not be called. False is right for
-	// a node.
+	// Small is for tests and for programs with many systems. The system starts in microseconds and
+	// takes 13 KB; protoactor's takes 9 ms and ten times the memory. Spawning by name uses 32 locks
+	// instead of 1,024. protoactor's own log is dropped, and its Shutdown must not be called. Leave
+	// it false for a node.
 	Small bool
 	// Dispatcher runs the actors: a *mailbox.Pool that several systems share, or a
 	// *mailbox.Inline, which makes a system synchronous. It must outlive the
 	// system, which does not close it. Nil means a pool of the system's own.
 	Dispatcher pa.Dispatcher
-	// Tracer of OpenTelemetry gets a span for each ask, tell and handling that belongs to a
-	// trace: see [Context.Trace]. Nil means that nothing is traced, which costs nothing.
+	// Tracer records an OpenTelemetry span for each ask, tell and handling that belongs to a trace:
+	// see [Context.Trace]. Nil means that nothing is traced, which costs nothing.
 	Tracer trace.Tracer
 }
 

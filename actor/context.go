@@ -9,9 +9,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Context is what a behavior knows and can do. It is valid during the call that it
-// is passed to, on that goroutine only; Self, System and Log give things that can
-// be kept.
+// Context gives a behavior access to its actor. It is valid only during the call that receives it,
+// on that goroutine. The results of Self, System and Log may be kept.
 type Context[M any] struct{ cell *cell[M] }
 
 // Self is the actor's own ref.
@@ -34,7 +33,7 @@ func (c *Context[M]) Log() *slog.Logger {
 // Context is done when the actor stops, and when it restarts.
 func (c *Context[M]) Context() context.Context { return c.cell.lifetime() }
 
-// Proto is protoactor's context of the same actor, for what has no typed form.
+// Proto returns the actor's protoactor context, for features without a typed API.
 func (c *Context[M]) Proto() pa.Context { return c.cell.decoratedContext() }
 
 // Reply answers the current message. The first answer wins; another one, or one
@@ -42,11 +41,11 @@ func (c *Context[M]) Proto() pa.Context { return c.cell.decoratedContext() }
 // answer must be a proto.Message.
 func (c *Context[M]) Reply(answer any) { c.cell.replyTo.reply(&c.cell.core, answer) }
 
-// Fail answers with a *Failure that says err, if nobody has answered. It does not
-// make the actor fail. An err that wraps a *Failure lends it its Code.
+// Fail answers with a *Failure made from err, unless the message is already answered. The actor
+// does not fail. If err wraps a *Failure, its Code is kept.
 func (c *Context[M]) Fail(err error) { c.cell.replyTo.fail(&c.cell.core, err) }
 
-// Replier takes over answering the current message, later and from any goroutine.
+// Replier returns a handle that answers the current message later, from any goroutine.
 func (c *Context[M]) Replier() Replier {
 	q := &c.cell.replyTo
 	if q.replier == nil {
@@ -72,12 +71,11 @@ func (c *Context[M]) Forward(to Ref[M]) {
 	c.cell.forwardCurrent(to.cell, to.pid, from)
 }
 
-// Watch asks for Terminated, once, when the actor has stopped or its node is
-// removed; at once if there is no such actor. Watching twice is watching once. An
-// entity has no end that could be watched.
+// Watch requests one call of [Watcher.Terminated] when the actor stops or its node is removed. If
+// there is no such actor, the call comes at once. Watch is idempotent. Entities cannot be watched.
 //
-// A watch of an actor on another node stays with that actor. To watch the next of its name, also
-// in a later incarnation of the node, before Terminated has come, call Unwatch first.
+// A remote watch is bound to one actor. To watch a successor of the same name before Terminated
+// arrives, call Unwatch first. That also applies across incarnations of the node.
 func (c *Context[M]) Watch(who Addressable) {
 	switch pid := who.PID(); {
 	case pid == nil:
@@ -93,20 +91,19 @@ func (c *Context[M]) Watch(who Addressable) {
 	}
 }
 
-// Unwatch takes a Watch back. Terminated will not be called, even if the actor has
-// stopped already.
+// Unwatch cancels a Watch. Terminated will not be called, even if the actor has stopped already.
 func (c *Context[M]) Unwatch(who Addressable) {
 	if pid := who.PID(); pid != nil {
 		c.cell.unwatch(pid)
 	}
 }
 
-// Stash keeps the current message, with its asker, until Unstash. ErrStashFull
-// beyond 1000 messages; another error where there is none, as in Started.
+// Stash keeps the current message, with its asker, until Unstash. It returns ErrStashFull beyond
+// 1000 messages, and another error without a current message, as in Started.
 func (c *Context[M]) Stash() error { return c.cell.stashCurrent() }
 
-// Unstash hands out what was stashed, oldest first, after the current message and
-// before the mailbox. A restart does so too.
+// Unstash redelivers the stashed messages, oldest first, after the current message and before the
+// mailbox. A restart does so too.
 func (c *Context[M]) Unstash() { c.cell.stash.unstash() }
 
 // Become makes b the behavior from the next message on. A restart returns to the
@@ -118,11 +115,11 @@ func (c *Context[M]) Become(b Behavior[M]) {
 	c.cell.behavior = b
 }
 
-// After handles m after d, like a message from nobody.
+// After delivers m to the actor after d, without a sender.
 func (c *Context[M]) After(d time.Duration, m M) Timer { return c.cell.schedule(d, 0, m) }
 
-// Every handles m again and again, first after d. A tick for which the last one
-// still waits is left out.
+// Every delivers m every d, first after d. It skips a tick while the previous one is queued. d must
+// be positive.
 func (c *Context[M]) Every(d time.Duration, m M) Timer {
 	if d <= 0 {
 		panic(fmt.Sprintf("actor: Every(%v): the interval must be positive", d))
@@ -138,7 +135,7 @@ func (c *Context[M]) None() M {
 	return none
 }
 
-// Stop ends the actor after the current call. What is queued becomes dead letters.
+// Stop ends the actor after the current call. Queued messages become dead letters.
 func (c *Context[M]) Stop() {
 	c.cell.stopRequested = true
 	c.cell.postSystem(stopMessage)

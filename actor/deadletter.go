@@ -16,8 +16,8 @@ import (
 // DeadLetter is published on Proto().EventStream for each message that could not
 // be delivered. Subscribers are called on the sender's goroutine and must not block.
 type DeadLetter struct {
-	To      *pa.PID // whom it was for; nil for an answer to nobody
-	From    *pa.PID // who waits for an answer, nil if nobody does
+	To      *pa.PID // the receiver; nil for an answer without an asker
+	From    *pa.PID // the asker, or nil
 	Message any     // without an envelope
 	Reason  error   // matches one of the package's sentinels
 }
@@ -52,17 +52,17 @@ func (c *DeadLetterCounts) counterFor(reason error) *uint64 {
 	return &c.Other
 }
 
-// DeadLetters counts what could not be delivered.
+// DeadLetters returns the counts of undelivered messages.
 func (s *System) DeadLetters() DeadLetterCounts {
 	s.deadLetters.mu.Lock()
 	defer s.deadLetters.mu.Unlock()
 	return s.deadLetters.counts
 }
 
-// DeadLetter reports a message that could not be delivered: it is counted and published. If from
-// is an asker, it gets the *AskError that matches reason. So does an asker whose answer cannot be
-// sent. Programs that count protoactor's *pa.DeadLetterEvent get one as well. For remote and
-// services; any goroutine may call it.
+// DeadLetter counts and publishes an undeliverable message. If from is an asker, it gets the
+// *AskError that matches reason. So does an asker whose answer cannot be sent. A
+// *pa.DeadLetterEvent is published too. It is for package remote and services; any goroutine may
+// call it.
 func (s *System) DeadLetter(to, from *pa.PID, msg any, reason error) {
 	if l := s.recordDeadLetter(to, from, msg, reason); l != nil {
 		e := &pa.DeadLetterEvent{PID: l.To, Message: l.Message, Sender: l.From}
@@ -168,14 +168,13 @@ func (l *deadLetterLog) allow(now time.Time) (ok bool, suppressed uint64) {
 	return true, suppressed
 }
 
-// Subscribe calls f for each event on Proto().EventStream, such as *[DeadLetter]
-// and *[Fault], on the goroutine that publishes it, until cancel. f must not block;
-// if it panics, that is logged, and harms neither the publisher nor the others. A
-// handler that is subscribed to the EventStream itself has no such protection from
-// the others, nor they from it.
+// Subscribe calls f for each event on Proto().EventStream, such as *[DeadLetter] and *[Fault],
+// until cancel is called. f runs on the publisher's goroutine and must not block. Its panic is
+// logged, and affects neither the publisher nor other subscribers. Handlers subscribed directly to
+// the EventStream have no such isolation.
 //
-// f may pass events on to an actor. If that makes a dead letter, f hears of it, but not
-// of one that it makes in turn: else the calls would never end.
+// f may forward events to an actor. If that causes a dead letter, f gets that event too. It does
+// not get further nested ones, which prevents endless recursion.
 func (s *System) Subscribe(f func(event any)) (cancel func()) {
 	var calls atomic.Int32 // on all goroutines; it spares most calls a look at their stack
 	sub := s.proto.EventStream.Subscribe(func(event any) {

@@ -15,17 +15,17 @@ import (
 
 // This file is for remote and for services such as sharding, not for applications.
 
-// Sender is a process with bounded room. Ref.Send uses SendWait, which waits for
-// room until ctx ends, in place of SendUserMessage.
+// Sender is a process with a bounded queue. Ref.Send calls its SendWait instead of SendUserMessage,
+// and waits for room until ctx ends.
 type Sender interface {
-	// SendWait returns nil once the message is on its way, else why it is not.
+	// SendWait returns nil once the message is accepted, or the reason for refusing it.
 	SendWait(ctx context.Context, to *pa.PID, msg any) error
 }
 
 // Awaiter is a process whose answers arrive on a connection that the asker may read itself,
 // instead of being woken by the reader.
 //
-// Deprecated: answers come as soon without it, and nobody calls Await any more.
+// Deprecated: Await is never called. Answers arrive as quickly without it.
 type Awaiter interface {
 	// Await returns soon after answer holds something, after a few milliseconds,
 	// or at once.
@@ -54,11 +54,11 @@ func (t *prefixTable) find(id string) pa.Process {
 	return nil
 }
 
-// HandlePrefix routes what is delivered for ids that begin with prefix, such as
-// "$entity/", to p. Its SendUserMessage gets a PID with the whole id, and the raw
-// message, or a *pa.MessageEnvelope if somebody waits for an answer. Call it
-// before traffic. It applies to [System.Deliver] only: protoactor looks up local
-// PIDs in its registry by itself, so local senders must call Deliver as well.
+// HandlePrefix routes messages for ids that begin with prefix, such as "$entity/", to p. Its
+// SendUserMessage gets a PID with the whole id, and the raw message, or a *pa.MessageEnvelope if
+// somebody waits for an answer. Call it before messages arrive. It applies to [System.Deliver]
+// only: protoactor looks up local PIDs in its registry by itself, so local senders must call
+// Deliver as well.
 func (s *System) HandlePrefix(prefix string, p pa.Process) {
 	t := &s.prefixes
 	t.mu.Lock()
@@ -70,10 +70,9 @@ func (s *System) HandlePrefix(prefix string, p pa.Process) {
 	t.list.Store(&list)
 }
 
-// Repeater marks a process behind [System.HandlePrefix] whose counterparts on other
-// nodes repeat by themselves what gets lost between them, as protocols do. A message
-// for it that cannot be delivered is no dead letter: nobody misses it. Where a process
-// takes users' messages too, the protocol's own messages are Repeaters in its place.
+// Repeater marks a process behind [System.HandlePrefix] whose peers retransmit lost messages. An
+// undeliverable message for it is not a dead letter. If a process also takes user messages, its
+// protocol messages implement Repeater instead.
 type Repeater interface{ Repeats() }
 
 // Relay marks a process behind [System.HandlePrefix] that passes messages on. Addressee returns
@@ -88,22 +87,21 @@ func (s *System) addressee(to *pa.PID) *pa.PID {
 	return to
 }
 
-// Repeated reports whether nobody misses a message to a PID if it is lost: see [Repeater].
-// Any goroutine may call it.
+// Repeated reports whether the sender retransmits msg if it is lost: see [Repeater]. Any goroutine
+// may call it.
 func (s *System) Repeated(to *pa.PID, msg any) bool {
 	_, process := s.prefixes.find(to.GetId()).(Repeater)
 	_, message := msg.(Repeater)
 	return process || message
 }
 
-// Deliver hands in a user message for a local id; from is who waits for an answer,
-// or nil. Ids "$ask/…" are answers. An id that ends in "#" and a UID in hex reaches
-// that incarnation only. What cannot arrive is a dead letter with its reason. It
-// does not wait for any actor.
+// Deliver delivers a user message to a local id; from is the asker, or nil. Ids "$ask/…" are
+// answers. An id that ends in "#" and a UID in hex reaches that incarnation only. An undeliverable
+// message becomes a dead letter with its reason. It does not wait for any actor.
 func (s *System) Deliver(id string, from *pa.PID, msg any) { s.DeliverWith(id, from, nil, msg) }
 
-// DeliverWith is Deliver with the headers of the message's envelope, nil if it has
-// none. They are the receiver's, who finds them in [pa.Context].MessageHeader.
+// DeliverWith is like Deliver with envelope headers, which may be nil. The receiver owns the map
+// and reads it through [pa.Context].MessageHeader.
 func (s *System) DeliverWith(id string, from *pa.PID, header map[string]string, msg any) {
 	bare, uid, pinned := CutUID(id)
 	to := &pa.PID{Address: s.proto.ProcessRegistry.Address, Id: bare}
@@ -123,8 +121,8 @@ func (s *System) DeliverWith(id string, from *pa.PID, header map[string]string, 
 	}
 }
 
-// DeliverAnswer is DeliverWith for an id "$ask/…" without a UID, of which it keeps
-// nothing: an answer that somebody waits for costs no memory but its own.
+// DeliverAnswer is like DeliverWith for an id "$ask/…" without a UID. It does not retain id, and
+// allocates nothing if the asker still waits.
 func (s *System) DeliverAnswer(id []byte, from *pa.PID, header map[string]string, msg any) {
 	if n := len(askPrefix); len(id) > n && string(id[:n]) == askPrefix {
 		if corr, err := strconv.ParseUint(string(id[n:]), 36, 64); err == nil && s.asks.complete(corr, msg) {
@@ -174,8 +172,8 @@ func wrapEnvelope(msg any, from *pa.PID, header map[string]string) any {
 	return &pa.MessageEnvelope{Message: msg, Sender: from, Header: header}
 }
 
-// Portable returns the address and the id under which other nodes can answer pid:
-// what is local gets this node's address, an asker the id "$ask/…".
+// Portable returns the address and the id under which other nodes can answer pid. A local PID gets
+// this node's address, and an asker the id "$ask/…".
 func (s *System) Portable(pid *pa.PID) (address, id string) {
 	switch {
 	case pid == nil:
@@ -188,9 +186,9 @@ func (s *System) Portable(pid *pa.PID) (address, id string) {
 	return pid.Address, pid.Id
 }
 
-// Passed notes where the ask of an asker is now: it ends when that node is removed. Where
-// actors move it is a [NodePID]: see [System.HandedOver]. For askers of other systems it must
-// be one, or nil once they have their answer.
+// Passed records where an ask was forwarded, so that it fails when that node is removed. For
+// movable actors, to is a [NodePID]: see [System.HandedOver]. For askers of other systems it must
+// be a NodePID, or nil once they are answered.
 func (s *System) Passed(asker, to *pa.PID) {
 	switch {
 	case asker == nil:
@@ -201,8 +199,8 @@ func (s *System) Passed(asker, to *pa.PID) {
 	}
 }
 
-// HandedOver records that a node has handed off its movable actors before its removal. The asks
-// that were passed to it are answered from elsewhere.
+// HandedOver records that a node has handed off its movable actors before its removal. Asks
+// forwarded to it are answered from elsewhere.
 func (s *System) HandedOver(address string, uid uint64) {
 	node := NodePID(address, uid)
 	s.forwarded.removeNode(address, uid)
@@ -214,8 +212,8 @@ func (s *System) HandedOver(address string, uid uint64) {
 	})
 }
 
-// NodeRemoved ends the asks that wait for an answer of the node at address with
-// ErrNodeRemoved. Those to a ref that names another incarnation wait on.
+// NodeRemoved fails the pending asks to the node at address with ErrNodeRemoved. Asks to a ref that
+// names another incarnation keep waiting.
 func (s *System) NodeRemoved(address string, uid uint64) {
 	gone := refusal(withText(ErrNodeRemoved, fmt.Sprintf("%v: %s#%s", ErrNodeRemoved, address, strconv.FormatUint(uid, 16))))
 	node := NodePID(address, uid)

@@ -1,5 +1,5 @@
-// Package actor has typed actors on protoactor-go, which is imported as pa here:
-// refs, asks, supervision, timers and dead letters.
+// Package actor provides typed actors on protoactor-go, which is imported as pa here: refs, asks,
+// supervision, timers and dead letters.
 //
 //	type Hello struct{ Name string }
 //
@@ -19,10 +19,9 @@
 //
 // # Order and delivery
 //
-// A message is delivered at most once. What one sender sends to one receiver
-// arrives in the order in which it was sent, on this node and on others. What
-// cannot be delivered is a [DeadLetter] with its reason; if somebody asked, the
-// [Ask] ends with that reason. Between different senders there is no order.
+// A message is delivered at most once. Messages from one sender to one receiver arrive in order,
+// locally and across nodes. An undeliverable message becomes a [DeadLetter] with a reason, and its
+// [Ask] fails with that reason. Messages from different senders are not ordered.
 //
 // # Concurrency
 //
@@ -33,25 +32,22 @@
 //
 // # The untyped side
 //
-// [System.Proto] is the protoactor system, and both sides talk to each other: a
-// Ref has a PID, [RefOf] makes a Ref of one, [Props] makes a typed actor for
-// protoactor's Spawn, [CellProps] runs an untyped actor on the cell of this package
-// in place of protoactor's context. A protoactor actor answers an Ask with Respond. Typed actors
-// get the raw message, or a *pa.MessageEnvelope when somebody waits for an answer;
-// a message of another type than theirs is a dead letter.
+// [System.Proto] returns the protoactor system; typed and untyped actors can exchange messages. A
+// Ref has a PID, and [RefOf] makes a Ref from a PID. [Props] makes a typed actor for protoactor's
+// Spawn. [CellProps] runs an untyped actor on this package's runtime instead of protoactor's
+// context. A protoactor actor answers an Ask with Respond. Typed actors accept a raw message, or a
+// *pa.MessageEnvelope for an ask. A message of the wrong type becomes a dead letter.
 //
 // # Not promised
 //
-// Ask does not tell whether a message that was not answered has been handled. A
-// message lost in the instant in which the system closes leaves no dead letter.
-// Names are not reserved: an actor may find another's former name free.
+// Ask does not tell whether an unanswered message was handled. A message lost just as the system
+// closes leaves no dead letter. Names are not reserved: a stopped actor's name can be reused.
 // Forward and AskThen get no answer through a ref that belongs to another System.
 //
-// # Around actors
+// # See also
 //
-// [Pool] and [Group] share messages out to many actors behind one ref, [Adapt]
-// translates messages on their way, and package actortest tests actors without
-// sleeping. docs/actors.md begins at the beginning.
+// [Pool] and [Group] route messages to many actors behind one ref. [Adapt] converts messages.
+// Package actortest tests actors without sleeping. docs/actors.md is the introduction.
 //
 // # Not yet
 //

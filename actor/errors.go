@@ -6,11 +6,10 @@ import (
 	"fmt"
 )
 
-// Why a message could not be delivered, an ask not be answered, or an actor not
-// be spawned. They are found with errors.Is in what Ask, Send and Spawn return
-// and in DeadLetter.Reason.
+// These errors say why a delivery, an ask or a spawn failed. Use errors.Is on the errors of Ask,
+// Send and Spawn, and on DeadLetter.Reason.
 var (
-	// ErrNoActor: nobody has this id at this address.
+	// ErrNoActor: no actor has this id at this address.
 	ErrNoActor = errors.New("actor: no such actor")
 	// ErrStopped: the actor stopped before it took the message, or the system is closed.
 	ErrStopped = errors.New("actor: stopped")
@@ -24,24 +23,24 @@ var (
 	ErrTimeout = errors.New("actor: no answer in time")
 	// ErrMessageType: the actor does not accept messages of this type.
 	ErrMessageType = errors.New("actor: message of a type that the actor does not accept")
-	// ErrNoAsker: an answer for which nobody waits, or does not any more.
+	// ErrNoAsker: no ask is waiting for this answer.
 	ErrNoAsker = errors.New("actor: nobody waits for this answer")
 	// ErrNotPortable: the message cannot be sent to another node.
 	ErrNotPortable = errors.New("actor: message cannot be sent to another node")
-	// ErrAnswerLost: the actor has handled the message, and its answer cannot be
-	// delivered; what else the error matches says why.
+	// ErrAnswerLost: the actor handled the message, but its answer cannot be delivered. The error
+	// also matches the reason.
 	ErrAnswerLost = errors.New("actor: handled, but the answer cannot be delivered")
 	// ErrNameTaken: an actor or a kind of this name exists.
 	ErrNameTaken = errors.New("actor: name is taken")
-	// ErrBadName: the name of an actor or a kind has a form that is not allowed.
+	// ErrBadName: the name of an actor or a kind is invalid.
 	ErrBadName = errors.New("actor: bad name")
-	// ErrBadRef: a text is not that of a Ref, or not one of this cluster.
+	// ErrBadRef: the text is not a valid Ref of this cluster.
 	ErrBadRef = errors.New("actor: bad ref")
 	// ErrUnknownKind: the kind was not registered on the node that should start it.
 	ErrUnknownKind = errors.New("actor: kind is not registered")
-	// ErrNotExposed: the actor's node lets other nodes not reach this name.
+	// ErrNotExposed: the actor's node does not expose this name to other nodes.
 	ErrNotExposed = errors.New("actor: not exposed to other nodes")
-	// ErrStashFull: the actor has stashed as many messages as it may.
+	// ErrStashFull: the actor's stash is at its limit.
 	ErrStashFull = errors.New("actor: stash is full")
 )
 
@@ -52,50 +51,50 @@ var (
 	errCancelled  = fmt.Errorf("actor: ask given up: %w", context.Canceled)
 )
 
-// AskError tells why an ask got no answer. It matches exactly one of ErrNoActor,
-// ErrStopped, ErrMailboxFull, ErrNodeRemoved, ErrTimeout (which also matches
-// context.DeadlineExceeded), context.Canceled, ErrMessageType, ErrNotPortable,
-// ErrUnknownKind and ErrNotExposed; and ErrAnswerLost, if that holds for the answer.
+// AskError reports why an ask got no answer. It matches exactly one of ErrNoActor, ErrStopped,
+// ErrMailboxFull, ErrNodeRemoved, ErrTimeout (which also matches context.DeadlineExceeded),
+// context.Canceled, ErrMessageType, ErrNotPortable, ErrUnknownKind and ErrNotExposed. It also
+// matches ErrAnswerLost if only the answer was undeliverable.
 type AskError struct {
 	Ref string // the actor that was asked
 	Err error  // why
 }
 
-// Error says it in one line.
+// Error implements error.
 func (e *AskError) Error() string { return fmt.Sprintf("ask %s: %v", e.Ref, e.Err) }
 
 // Unwrap returns Err.
 func (e *AskError) Unwrap() error { return e.Err }
 
-// AnswerTypeError tells that an answer came and is of another type than was asked for.
+// AnswerTypeError reports an answer of an unexpected type.
 type AnswerTypeError struct {
 	Ref  string // the actor that was asked
 	Got  string // the answer's Go type
 	Want string // the Go type that Ask was called with
 }
 
-// Error says it in one line.
+// Error implements error.
 func (e *AnswerTypeError) Error() string {
 	return fmt.Sprintf("ask %s: the answer is a %s, want %s", e.Ref, e.Got, e.Want)
 }
 
-// Failure is how a behavior says no: Ask returns it when the behavior returned
-// an error, panicked, or called Context.Fail. It crosses the wire.
+// Failure is Ask's error when the behavior returned an error, panicked, or called Context.Fail. It
+// also reaches askers on other nodes.
 type Failure struct {
 	Code string // for programs; empty unless the behavior chose one, "panic" after a panic
 	Text string // for humans
 }
 
-// Error says it in one line.
+// Error returns Text.
 func (e *Failure) Error() string { return e.Text }
 
-// SpawnError tells that an actor could not be made because its constructor failed.
+// SpawnError reports that an actor's constructor failed.
 type SpawnError struct {
 	Name string // of the actor
-	Err  error  // what the constructor did
+	Err  error  // the constructor's failure
 }
 
-// Error says it in one line.
+// Error implements error.
 func (e *SpawnError) Error() string { return fmt.Sprintf("spawn %q: %v", e.Name, e.Err) }
 
 // Unwrap returns Err.

@@ -21,9 +21,9 @@ func (s *idleTracker) touch(msg any) {
 	}
 }
 
-// Idle handles m when for d nobody has sent anything to the actor, and again after
-// each further d of silence. Messages of others break the silence when they have
-// been handled; the actor's own timers, answers to AskThen and results of Go do not.
+// Idle delivers m after d without a message, and again after each further d. Handling another
+// sender's message resets the interval. The actor's own timers, answers to AskThen and results of
+// Go do not. d must be positive.
 func (c *Context[M]) Idle(d time.Duration, m M) Timer {
 	if d <= 0 {
 		panic(fmt.Sprintf("actor: Idle(%v): the interval must be positive", d))

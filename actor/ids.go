@@ -105,8 +105,8 @@ func validID(id string) error {
 	return nil
 }
 
-// CutUID splits the UID off an id that is meant for one incarnation of its node only:
-// "a/b#1f". For transports; a Ref shows such an id as [Ref.String] does.
+// CutUID splits the UID off an id that addresses one incarnation of its node: "a/b#1f". It is for
+// transports; a Ref shows such an id as [Ref.String] does.
 func CutUID(id string) (bare string, uid uint64, pinned bool) {
 	i := strings.LastIndexByte(id, '#')
 	if i < 0 {

@@ -6,9 +6,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Inlet is a local id that messages from other nodes keep arriving for. It
-// spares each of them the way through the registry: an actor that was found is
-// used until it has stopped. An Inlet belongs to one goroutine.
+// Inlet delivers messages from other nodes to one local id. It caches the registry lookup until the
+// actor stops. An Inlet belongs to one goroutine.
 type Inlet struct {
 	sys      *System
 	id       string
@@ -36,9 +35,9 @@ func (in *Inlet) Deliver(from *pa.PID, header map[string]string, msg any) {
 	}
 }
 
-// DeliverAll hands in several messages of one type at once, without a sender or
-// headers. It keeps nothing of the slice. If that is false it has handed in none:
-// only [Inlet.Deliver] knows what becomes of them.
+// DeliverAll delivers several messages of one type at once, without a sender or headers. It does
+// not retain the slice. If it returns false, it has delivered none, and the caller must use
+// [Inlet.Deliver].
 //
 // Deprecated: use [Inlet.Deliver] for each.
 func (in *Inlet) DeliverAll(msgs []any) bool {
@@ -46,8 +45,8 @@ func (in *Inlet) DeliverAll(msgs []any) bool {
 	return c != nil && c.hasDefaultMailbox() && !isSystem(msgs[0]) && !isBatch(msgs[0]) && c.box.PostAll(msgs)
 }
 
-// Turn is the turn of an idle actor that a message has woken: see [Inlet.Lend].
-// The zero Turn is none.
+// Turn is a pending run of an idle actor that got a message: see [Inlet.Lend]. The zero Turn has
+// nothing to run.
 //
 // Deprecated: [Inlet.Deliver] needs none.
 type Turn struct{ c *core }
@@ -55,15 +54,14 @@ type Turn struct{ c *core }
 // IsZero reports whether there is nothing to run.
 func (t Turn) IsZero() bool { return t.c == nil }
 
-// Run handles the message, and those that have come since, up to the number after
-// which other actors get their turn. The actor may block.
+// Run handles the message and later ones, up to the dispatcher's throughput. The actor may block.
 //
 // Deprecated: [Inlet.Deliver] needs no such call.
 func (t Turn) Run() { t.c.box.RunHeld() }
 
-// Lend is Deliver for a caller that lends an idle actor its goroutine, so that
-// nobody need be woken: it must soon run the turn that comes back, unless that is
-// none because the actor is busy, has a mailbox of its own, or is not one of ours.
+// Lend is like Deliver, but lets the caller run an idle actor, which saves a wake-up. The caller
+// must soon run a non-zero Turn. The Turn is zero if the actor is busy, has a custom mailbox, or is
+// not of this package.
 //
 // Deprecated: use [Inlet.Deliver].
 func (in *Inlet) Lend(from *pa.PID, header map[string]string, msg any) Turn {

@@ -8,8 +8,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Kind is what other nodes may start by name: remote spawn, sharding.
-// M must be a proto.Message, an interface that embeds it, or a type with a codec.
+// Kind is a named actor type for remote spawn and sharding. M must be a proto.Message, an interface
+// that embeds it, or a type with a codec.
 type Kind[M any] struct {
 	// Name is the same on all nodes: 1 to 128 bytes without '/', '#' and '$'.
 	Name string
@@ -33,10 +33,10 @@ type AnyKind interface {
 // KindName is the kind's Name.
 func (k Kind[M]) KindName() string { return k.Name }
 
-// Ref follows the entity of this kind with an id of 1 to 512 bytes of UTF-8, wherever
-// its home is. The system is that of a node, or of a behavior's context. It never fails:
-// messages to an id that is not allowed, or from a node where nobody knows the kind, are
-// dead letters. The ref is valid on any node of the cluster, and may be kept for ever.
+// Ref returns the ref of this kind's entity with id, wherever it runs. An id has 1 to 512 bytes of
+// UTF-8. s comes from a node or a behavior's context. Ref never fails: messages to an invalid id,
+// or from a node that does not know the kind, become dead letters. The ref is valid on any node of
+// the cluster and never expires.
 func (k Kind[M]) Ref(s *System, id string) Ref[M] { return EntityRef[M](s, k.Name, id) }
 
 func (k Kind[M]) validate() error {
@@ -54,9 +54,8 @@ func (k Kind[M]) spawn(s *System, id, name string) (*pa.PID, error) {
 	return ref.PID(), err
 }
 
-// Register makes kinds known, so that [System.SpawnKind] can start them. All
-// faults are reported at once: ErrNameTaken for a name that is registered already,
-// ErrBadName; the faultless ones are registered nevertheless.
+// Register adds kinds for [System.SpawnKind] to start. It reports all errors at once: ErrNameTaken
+// for a duplicate name, and ErrBadName. Valid kinds are registered regardless.
 func (s *System) Register(kinds ...AnyKind) error {
 	var errs []error
 	for _, k := range kinds {
@@ -75,10 +74,10 @@ func (s *System) addKind(k AnyKind) error {
 	return nil
 }
 
-// SpawnKind starts an actor of a registered kind, whose constructor gets id, under
-// a name, which may begin with '$' here; "" draws one. For remote and services.
-// Errors: ErrUnknownKind, ErrNameTaken, ErrBadName, ErrStopped when the system is
-// closed, *SpawnError for a constructor that panicked.
+// SpawnKind starts an actor of a registered kind and passes id to its constructor. name may begin
+// with '$'; "" generates one. It is for package remote and services. Errors: ErrUnknownKind,
+// ErrNameTaken, ErrBadName, ErrStopped when the system is closed, *SpawnError for a constructor
+// that panicked.
 func (s *System) SpawnKind(kind, id, name string) (*pa.PID, error) {
 	k, known := s.kinds.Load(kind)
 	if !known {

@@ -8,9 +8,8 @@ type pendingWork struct {
 	replies    atomic.Int32 // answers that somebody waits for and a Replier is to give
 }
 
-// Engaged reports whether work of the actor goes on though its mailbox is empty, and
-// whether it still owes somebody an answer or has messages in its stash. For mailboxes
-// that end an idle actor: it is called on the actor's goroutine.
+// Engaged reports whether the actor has asks or goroutines running, and whether it has unanswered
+// or stashed messages. Mailboxes that passivate an idle actor call it, on the actor's goroutine.
 func (c *core) Engaged() (works, owes bool) {
 	owes = c.stash.hasMessages()
 	if c.x == nil {

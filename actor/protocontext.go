@@ -48,7 +48,7 @@ func (c *core) Parent() *pa.PID {
 // Self is the actor's own address.
 func (c *core) Self() *pa.PID { return c.self() }
 
-// Actor is the user's.
+// Actor returns the user's actor.
 func (c *core) Actor() pa.Actor { return c.h.actor() }
 
 // Children are in no order. The slice is the caller's.
@@ -101,7 +101,7 @@ func (c *core) Stash() {
 	}
 }
 
-// Watch asks for one Terminated. A child's end is told anyhow, and only once.
+// Watch requests one Terminated. A child's termination is always reported, and only once.
 func (c *core) Watch(who *pa.PID) {
 	if !c.isChild(who) {
 		if c.h.actor() != nil { // a typed actor has noted it already, if it is to hear of the end
@@ -115,7 +115,7 @@ func (c *core) Watch(who *pa.PID) {
 	}
 }
 
-// Unwatch takes a Watch back.
+// Unwatch cancels a Watch.
 func (c *core) Unwatch(who *pa.PID) {
 	if !c.isChild(who) {
 		if c.x != nil {
@@ -168,7 +168,7 @@ func futureResult(answer any) (any, error) {
 	return answer, nil
 }
 
-// Send sends a message from nobody.
+// Send sends a message without a sender.
 func (c *core) Send(to *pa.PID, msg any) {
 	if c.config.send != nil {
 		c.config.send(c.decoratedContext(), to, pa.WrapEnvelope(msg))
@@ -272,13 +272,13 @@ func (c *core) Set(ext ctxext.ContextExtension) {
 
 type contextExtensions map[ctxext.ContextExtensionID]ctxext.ContextExtension
 
-// RestartChildren is the part of pa.Supervisor that restarts.
+// RestartChildren implements pa.Supervisor.
 func (c *core) RestartChildren(pids ...*pa.PID) { c.sys.sendAll(pids, restartMessage) }
 
-// StopChildren is the part of pa.Supervisor that stops.
+// StopChildren implements pa.Supervisor.
 func (c *core) StopChildren(pids ...*pa.PID) { c.sys.sendAll(pids, supervisorStopMessage) }
 
-// ResumeChildren is the part of pa.Supervisor that goes on.
+// ResumeChildren implements pa.Supervisor.
 func (c *core) ResumeChildren(pids ...*pa.PID) { c.sys.sendAll(pids, resumeMessage) }
 
 func (s *System) sendAll(pids []*pa.PID, msg any) {

@@ -2,25 +2,23 @@ package actor
 
 import "strings"
 
-// Reach says what another node needs to know of a local id to address it. Whoever
-// connects nodes asks this for each message that comes in; see [System.Reach].
+// Reach says under which condition other nodes may address a local id. The transport checks it for
+// each incoming message; see [System.Reach].
 type Reach uint8
 
 const (
-	// ReachNone: the id is reserved, or that of an anonymous actor of another
-	// incarnation. Nobody is to be reached at it from outside.
+	// ReachNone: the id is reserved, or belongs to an anonymous actor of another incarnation. Other
+	// nodes cannot reach it.
 	ReachNone Reach = iota
-	// ReachNamed: somebody chose the name, so anybody can guess it. It must be
-	// exposed to be reached.
+	// ReachNamed: the program chose the name, so it can be guessed. It must be exposed to be
+	// reached.
 	ReachNamed
-	// ReachKnown: whoever knows the id was given it. That is an asker, an actor
-	// whose anonymous id holds bits drawn at random, what it spawned below itself,
-	// or an id that a service answers for ([System.HandlePrefix]).
+	// ReachKnown: knowing the id is enough. This covers askers, anonymous actors (whose ids have
+	// random bits), their descendants, and ids that a service handles ([System.HandlePrefix]).
 	ReachKnown
 )
 
-// Reach classifies an id that another node names. It does not tell whether
-// somebody is there.
+// Reach classifies an id that another node names. It does not check that the actor exists.
 func (s *System) Reach(id string) Reach {
 	bare, _, _ := CutUID(id)
 	switch {
@@ -32,8 +30,8 @@ func (s *System) Reach(id string) Reach {
 	return ReachNamed
 }
 
-// SetExposed lets other nodes reach a chosen name beside those that the transport exposes, or
-// takes that back. It is for services whose actors come and go. Any goroutine may call it.
+// SetExposed exposes a name to other nodes in addition to the transport's list, or revokes that. It
+// is for services whose actors come and go. Any goroutine may call it.
 func (s *System) SetExposed(name string, exposed bool) {
 	if exposed {
 		s.exposed.Store(name, nil)
@@ -42,7 +40,7 @@ func (s *System) SetExposed(name string, exposed bool) {
 	}
 }
 
-// Exposed tells what [System.SetExposed] has set for a name.
+// Exposed reports what [System.SetExposed] has set for a name.
 func (s *System) Exposed(name string) bool {
 	_, ok := s.exposed.Load(name)
 	return ok

@@ -130,8 +130,8 @@ func withText(err error, text string) error {
 	return &reasonError{text, err}
 }
 
-// IsRefusal reports whether an answer stands for "not delivered" or "failed". It is small, and
-// remote lets it into a full queue, so that the asker does not wait in vain.
+// IsRefusal reports whether an answer stands for "not delivered" or "failed". Package remote admits
+// such small answers to a full queue, so that the asker stops waiting.
 func IsRefusal(answer any) bool {
 	switch answer.(type) {
 	case *actorpb.Failure, *pa.DeadLetterResponse:

@@ -11,9 +11,9 @@ import (
 // a ref is valid on every node and resolved at each send.
 const EntityAddress = "pando"
 
-// Ref is the address of an actor that accepts messages of type M. It is a small
-// value to be copied freely and used from any goroutine. The zero Ref leads
-// nowhere: what is sent to it vanishes. Refs are compared by their String.
+// Ref is the address of an actor that accepts messages of type M. It is a small value to be copied
+// freely and used from any goroutine. Messages told to the zero Ref are dropped. Compare refs by
+// their String.
 type Ref[M any] struct {
 	_   [0]func() // not comparable: two refs to one actor need not be equal
 	pid *pa.PID
@@ -28,11 +28,11 @@ type Ref[M any] struct {
 type Addressable interface {
 	// PID is the protoactor address, nil for the zero Ref.
 	PID() *pa.PID
-	// System is what the ref belongs to, nil for the zero Ref.
+	// System returns the ref's system, nil for the zero Ref.
 	System() *System
 }
 
-// RefOf claims, unchecked, that the actor at pid accepts M.
+// RefOf returns a ref for pid, without checking that the actor accepts M.
 func RefOf[M any](s *System, pid *pa.PID) Ref[M] {
 	if pid == nil {
 		return Ref[M]{}
@@ -40,14 +40,14 @@ func RefOf[M any](s *System, pid *pa.PID) Ref[M] {
 	return Ref[M]{pid: pid, sys: s}
 }
 
-// EntityRef is the ref of the entity of a kind with an id, wherever its home is.
-// The service that installed the kind resolves it.
+// EntityRef returns the ref of the entity with this kind and id, wherever it runs. The service that
+// installed the kind resolves it.
 func EntityRef[M any](s *System, kind, id string) Ref[M] {
 	return Ref[M]{pid: &pa.PID{Address: EntityAddress, Id: kind + "/" + id}, sys: s}
 }
 
-// ParseRef is the inverse of String. It claims, unchecked, that the actor accepts
-// M. The error matches ErrBadRef; a ref of another cluster is one.
+// ParseRef is the inverse of String. It does not check that the actor accepts M. It returns
+// ErrBadRef for malformed text or another cluster's ref.
 func ParseRef[M any](s *System, text string) (Ref[M], error) {
 	pid, err := s.parse(text)
 	if err != nil {
@@ -56,8 +56,8 @@ func ParseRef[M any](s *System, text string) (Ref[M], error) {
 	return Ref[M]{pid: pid, sys: s}, nil
 }
 
-// Tell sends m. It never blocks and never fails: what cannot arrive is a dead
-// letter with its reason.
+// Tell sends m. It never blocks and never fails: an undeliverable message becomes a dead letter
+// with its reason.
 func (r Ref[M]) Tell(m M) {
 	switch {
 	case r.cell != nil:
@@ -67,10 +67,9 @@ func (r Ref[M]) Tell(m M) {
 	}
 }
 
-// Send is Tell that waits for room where the way to the actor is bounded. Errors:
-// ErrNoActor, ErrMailboxFull, ErrStopped, ErrNotPortable, ctx's. No error does
-// not mean that the actor has handled m; for that, Ask. A parent that waits here
-// decides nothing, as in [Stop].
+// Send is like Tell, but waits for room in a bounded queue. It returns ErrNoActor, ErrMailboxFull,
+// ErrStopped, ErrNotPortable or ctx's error. Nil does not mean that the actor has handled m; use
+// Ask for that. A parent that waits here cannot supervise: see [Stop].
 func (r Ref[M]) Send(ctx context.Context, m M) error {
 	pid := r.PID()
 	if pid == nil {
@@ -105,7 +104,7 @@ func (s *System) sendWait(ctx context.Context, pid *pa.PID, msg any) error {
 // With addresses m to the actor, for Ask and AskThen.
 func (r Ref[M]) With(m M) Envelope { return Envelope{to: r.pid, sys: r.sys, cell: r.cell, msg: m} }
 
-// Envelope is a message with its receiver, whose types fit.
+// Envelope pairs a message with a receiver that accepts its type.
 type Envelope struct {
 	to   *pa.PID // may be nil if cell is set
 	sys  *System
@@ -116,10 +115,9 @@ type Envelope struct {
 	ack     bool // see Ack
 }
 
-// Within bounds the wait for the answer: after d the ask ends with ErrTimeout, if
-// its context has not ended it before. It may take a millisecond longer. Such a
-// bound costs next to nothing, where a context of its own for each ask costs more
-// than the ask. d of zero or less is over already.
+// Within sets a timeout: after d the ask ends with ErrTimeout, unless its context ends first. It
+// may take a millisecond longer. It is almost free, whereas a context per ask costs more than the
+// ask. A d of zero or less has already expired.
 func (e Envelope) Within(d time.Duration) Envelope {
 	if e.timeout = d; d <= 0 {
 		e.timeout = -1
@@ -127,14 +125,14 @@ func (e Envelope) Within(d time.Duration) Envelope {
 	return e
 }
 
-// String is the ref's one text form, for messages, logs and map keys:
+// String returns the ref's canonical text, for messages, logs and map keys:
 //
 //	pando://NAME@HOST:PORT/ID        an actor on a node
 //	pando://NAME@HOST:PORT/ID#UID    in that incarnation of the node only
 //	pando://NAME/KIND/ID             an entity, wherever it is
 //
-// What is not a letter, a digit or one of -._~$/:@+,;=!&()*'[] is written %XX.
-// The text of the zero Ref is empty.
+// Any byte other than a letter, a digit or one of -._~$/:@+,;=!&()*'[] is written %XX. The text of
+// the zero Ref is empty.
 func (r Ref[M]) String() string {
 	if r.sys == nil {
 		return ""

@@ -128,7 +128,7 @@ func (r *replier) fail(err error) {
 // does nothing.
 type Replier struct{ r *replier }
 
-// Reply answers.
+// Reply answers the ask.
 func (r Replier) Reply(answer any) {
 	if r.r != nil {
 		r.r.reply(answer)

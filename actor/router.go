@@ -12,16 +12,15 @@ import (
 // maxPool bounds the size of a pool, so that a wrong number is an error and no crash.
 const maxPool = 1 << 24
 
-// Pool starts a router and, as its children, size routees that it shares messages
-// out to. opts are those of the routees. A routee that stops is replaced: at once,
-// or after a growing pause if that happens to it again and again. One that fails
-// is left to its supervisor; if that escalates, the whole pool is restarted.
+// Pool starts a router with size routees as its children. opts apply to the routees. A routee that
+// stops is replaced at once, or with backoff if it stops repeatedly. A routee that fails is left to
+// its supervisor; if that escalates, the whole pool restarts.
 //
-// The ref is used like that of one routee: an ask is passed on with its asker.
-// What one sender sends through a router to the same routee keeps its order.
-// Stopping the router stops the routees, and what is queued for them becomes dead
-// letters. A router never waits for room, not for [Ref.Send] either: what a routee's full
-// mailbox refuses is a dead letter. Errors: those of Spawn, and what is wrong with size and r.
+// Use the ref like a routee's: an ask is forwarded with its asker. Messages from one sender to the
+// same routee keep their order. Stopping the router stops the routees, and their queued messages
+// become dead letters. A router never waits for room, even for [Ref.Send]: a message that a full
+// routee refuses becomes a dead letter. Pool returns Spawn's errors, or an error for an invalid
+// size or r.
 func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Routing[M], opts ...SpawnOption) (Ref[M], error) {
 	var faults []error
 	if size < 1 || size > maxPool {
@@ -35,11 +34,10 @@ func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Ro
 	return spawnRouter(in, name, r, faults, nil, func(b *router[M]) { b.pool = p })
 }
 
-// Group starts a router that shares messages out to actors which exist already,
-// on this node or on others, and which nobody supervises through it. One that
-// stops, or whose node is removed, leaves the group; entities stay for good. A
-// group of none makes dead letters with ErrNoActor. opts are those of the router.
-// [AddRoutee] and [RemoveRoutee] change it; else all is as with [Pool].
+// Group starts a router for existing actors, local or remote, which it does not supervise. A routee
+// leaves the group when it stops or its node is removed; entities stay. Messages to an empty group
+// become dead letters with ErrNoActor. opts apply to the router. [AddRoutee] and [RemoveRoutee]
+// change the group. Otherwise it behaves like [Pool].
 func Group[M any](in Spawner, name string, routees []Ref[M], r Routing[M], opts ...SpawnOption) (Ref[M], error) {
 	var faults []error
 	for i, ref := range routees {
@@ -51,19 +49,19 @@ func Group[M any](in Spawner, name string, routees []Ref[M], r Routing[M], opts 
 	return spawnRouter(in, name, r, faults, opts, func(b *router[M]) { b.members = &members })
 }
 
-// KeepRoutees has a [Group] keep routees that have ended until [RemoveRoutee]: for
-// whoever knows from elsewhere which ones there are.
+// KeepRoutees makes a [Group] keep terminated routees until [RemoveRoutee]. It is for callers that
+// track the routees themselves.
 func KeepRoutees() SpawnOption { return optionFunc(func(p *spawnConfig) { p.keepRoutees = true }) }
 
-// AddRoutee adds an actor to a group, behind the messages that the group has got
-// already; one that is in it stays as it is.
+// AddRoutee adds an actor to a group, after the messages already queued there. Adding it again has
+// no effect.
 func AddRoutee[M any](group, who Ref[M]) { tellRouter(group, &joinGroup{refAs[any](who)}) }
 
-// RemoveRoutee takes an actor out of a group, which does not stop it.
+// RemoveRoutee removes an actor from a group without stopping it.
 func RemoveRoutee[M any](group, who Ref[M]) { tellRouter(group, &leaveGroup{refAs[any](who)}) }
 
-// Routees asks a router of this system whom it shares messages out to at the
-// moment. Errors are those of Ask; ErrMessageType for an actor that is no router.
+// Routees returns the current routees of a router in this system. It returns Ask's errors, or
+// ErrMessageType if the actor is not a router.
 func Routees[M any](ctx context.Context, of Ref[M]) ([]Ref[M], error) {
 	e := refAs[any](of).With(&listRoutees{})
 	if !mayBeRouter(of) {

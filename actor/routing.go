@@ -30,7 +30,7 @@ type noValidation struct{}
 
 func (noValidation) validate() error { return nil }
 
-// RoundRobin gives each routee its turn.
+// RoundRobin picks the routees in turn.
 func RoundRobin[M any]() Strategy[M] { return &roundRobin[M]{} }
 
 type roundRobin[M any] struct {
@@ -44,25 +44,24 @@ func (s *roundRobin[M]) pick(_ M, among []*routee) int {
 	return i
 }
 
-// Random draws a routee for each message.
+// Random picks a random routee for each message.
 func Random[M any]() Strategy[M] { return random[M]{} }
 
 type random[M any] struct{ noValidation }
 
 func (random[M]) pick(_ M, among []*routee) int { return rand.IntN(len(among)) }
 
-// Broadcast gives each message to all routees. Of their answers the first one
-// reaches the asker and the others are dead letters: for asks there is
-// [ScatterGather].
+// Broadcast sends each message to all routees. The first answer reaches the asker and the others
+// become dead letters; use [ScatterGather] for asks.
 func Broadcast[M any]() Strategy[M] { return broadcast[M]{} }
 
 type broadcast[M any] struct{ noValidation }
 
 func (broadcast[M]) pick(M, []*routee) int { return toAll }
 
-// SmallestMailbox picks the routee for which the fewest messages wait, not counting the current
-// one; equal ones take turns. A mailbox that cannot be seen, such as that of an actor on another
-// node, counts as fuller than any other.
+// SmallestMailbox picks the routee with the fewest queued messages, not counting the current one.
+// Tied routees take turns. A mailbox of unknown length, such as a remote actor's, counts as the
+// fullest.
 func SmallestMailbox[M any]() Strategy[M] { return &smallestMailbox[M]{} }
 
 type smallestMailbox[M any] struct {
@@ -86,10 +85,10 @@ func (s *smallestMailbox[M]) pick(_ M, among []*routee) int {
 	return best
 }
 
-// ConsistentHash gives messages with equal keys to the same routee. When one of n
-// routees goes, or one more comes, only its n-th share of the keys moves. The
-// choice depends on key and refs alone, in a pool on key and size, so it is the
-// same after a restart and on other nodes. key must not be nil nor keep m.
+// ConsistentHash sends messages with equal keys to the same routee. When one of n routees is added
+// or removed, only its 1/n of the keys moves. The choice depends only on the key and the refs, or a
+// pool's size. So it is the same after a restart and on other nodes. key must not be nil or retain
+// m.
 func ConsistentHash[M any](key func(m M) string) Routing[M] {
 	return func() Strategy[M] { return consistentHash[M]{key} }
 }
@@ -116,10 +115,9 @@ func (s consistentHash[M]) pick(m M, among []*routee) int {
 	return best
 }
 
-// ScatterGather gives an ask to all routees and its asker the first answer
-// that is no failure. If all fail the asker gets what the first one to fail said;
-// if some fail and the others say nothing within d, ErrTimeout. A message that
-// nobody waits for is broadcast.
+// ScatterGather sends an ask to all routees and returns the first successful answer. If all fail,
+// the asker gets the first failure. If some fail and the others do not answer within d, it gets
+// ErrTimeout. A message without an asker is broadcast.
 func ScatterGather[M any](d time.Duration) Routing[M] {
 	return func() Strategy[M] { return scatterGather[M]{within: d} }
 }

@@ -21,11 +21,10 @@ type spawnTarget struct {
 	parent *core  // nil for the system
 }
 
-// Spawn starts an actor. The name "" stands for an id that no other actor ever
-// has; names must not begin with '$' nor contain '#'. A child's id is its parent's,
-// "/" and its name; it stops with its parent. Errors: ErrNameTaken, ErrBadName,
-// ErrStopped when the system is closed, *SpawnError when new panicked or what
-// [WithOnInit] or [WithMailbox] was given.
+// Spawn starts an actor. The name "" generates a unique id. Names must not begin with '$' nor
+// contain '#'. A child's id is its parent's, "/" and its name; it stops with its parent. Errors:
+// ErrNameTaken, ErrBadName, ErrStopped when the system is closed, *SpawnError when new or an
+// argument of [WithOnInit] or [WithMailbox] panicked.
 func Spawn[M any](in Spawner, name string, new func() Behavior[M], opts ...SpawnOption) (Ref[M], error) {
 	if err := validName(name); err != nil {
 		return Ref[M]{}, err
@@ -71,9 +70,9 @@ func spawnIn[M any](in Spawner, name string, new func() Behavior[M], opts []Spaw
 // errNoSystem: protoactor's Spawn was called in a system that is not ours.
 var errNoSystem = errors.New("actor: no System was made for this protoactor system: see Adopt")
 
-// Props is the same actor for protoactor's Spawn, in a system that was made by
-// NewSystem or brought in by Adopt. As there, spawning panics if new does when
-// Spawn has no error to return. Protoactor's own options work as those of this package.
+// Props describes a typed actor for protoactor's Spawn, in a system from NewSystem or Adopt. If new
+// panics, so do the spawn methods that return no error, as in protoactor. Protoactor's own options
+// work like those of this package.
 func Props[M any](new func() Behavior[M], opts ...SpawnOption) *pa.Props {
 	return propsFor(opts, func(s *System, id string, parent *pa.PID, p *spawnConfig) (*pa.PID, error) {
 		c, err := spawnCell(s, id, parent, new, p)

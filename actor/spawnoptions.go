@@ -43,40 +43,37 @@ func WithMailbox(p mailbox.Producer) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.mailbox = p })
 }
 
-// WithDispatcher has d run the actor, in place of the system's dispatcher. It must
-// outlive the actor.
+// WithDispatcher runs the actor on d instead of the system's dispatcher. d must outlive the actor.
 func WithDispatcher(d pa.Dispatcher) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.dispatcher = d })
 }
 
-// WithSupervisor says what becomes of this actor when it fails. The default, and nil,
-// is Backoff{}: restart for ever.
+// WithSupervisor sets the supervisor for this actor's own failures. The default, also for nil, is
+// Backoff{}, which always restarts.
 func WithSupervisor(s Supervisor) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.supervisor = s })
 }
 
-// WithStrategy has a protoactor strategy supervise the actor's children, in place
-// of the supervisors that they were spawned with.
+// WithStrategy makes a protoactor strategy supervise the actor's children, in place of the
+// supervisors that they were spawned with.
 func WithStrategy(s pa.SupervisorStrategy) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.childStrategy = s })
 }
 
-// WithReceiverMiddleware leads each message to the actor, also those of its
-// lifecycle, through protoactor middleware; the first is the outermost. It costs
-// an envelope a message. What a typed actor brings itself does not pass there: messages
-// of timers, of [Go] and [AskThen], and those that come out of the stash.
+// WithReceiverMiddleware passes incoming messages, including lifecycle messages, through protoactor
+// middleware; the first is the outermost. It costs one envelope per message. A typed actor's timer
+// messages, results of [Go] and [AskThen], and unstashed messages bypass it.
 func WithReceiverMiddleware(m ...pa.ReceiverMiddleware) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.receivers = append(o.receivers, m...) })
 }
 
-// WithSenderMiddleware leads what the actor sends by its pa.Context through
-// protoactor middleware. What it sends by a Ref does not pass there.
+// WithSenderMiddleware applies protoactor middleware to messages that the actor sends through its
+// pa.Context. Messages sent through a Ref bypass it.
 func WithSenderMiddleware(m ...pa.SenderMiddleware) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.senders = append(o.senders, m...) })
 }
 
-// WithSpawnMiddleware leads the spawning of the actor's children through
-// protoactor middleware.
+// WithSpawnMiddleware applies protoactor middleware when the actor spawns children.
 func WithSpawnMiddleware(m ...pa.SpawnMiddleware) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.spawners = append(o.spawners, m...) })
 }
@@ -92,10 +89,9 @@ func WithOnInit(f ...func(pa.Context)) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.inits = append(o.inits, f...) })
 }
 
-// WithContext lets the contexts that the behavior gets depend on one more thing
-// than its own life: each is a child of what parent returns when it is asked for.
-// If that one is done while the behavior lives on, the next is made anew. parent
-// may be called from any goroutine.
+// WithContext derives the behavior's context from the one that parent returns. If that context ends
+// while the behavior lives, the next use derives a new one. parent may be called from any
+// goroutine.
 func WithContext(parent func() context.Context) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.parentContext = parent })
 }

@@ -8,20 +8,19 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Stop lets an actor finish what is queued, then stops it, and waits until it has
-// stopped. An actor that does not exist has stopped. When ctx ends first, Stop
-// returns its error; the actor will stop nevertheless. An actor stops itself by
-// [Context.Stop]: waiting for itself it would wait for ever. An entity cannot be
+// Stop lets an actor handle its queued messages, then stops it and waits for that. A nonexistent
+// actor counts as stopped. If ctx ends first, Stop returns its error, and the actor still stops. An
+// actor must stop itself with [Context.Stop], since this call would deadlock. An entity cannot be
 // stopped this way.
 //
-// An actor gives up its address before its Stopped runs. From then on only the ref of its
-// spawn waits for it; one of [RefOf] or [ParseRef] finds no actor.
+// An actor releases its address before its Stopped runs. From then on Stop waits only if given the
+// ref from Spawn. A ref from [RefOf] or [ParseRef] finds no actor.
 //
-// An actor that fails to start is stopped at its next failed start if nothing is queued,
-// or else once ctx has ended. In a mailbox with an order, the order to stop is a
-// *pa.PoisonPill that is ranked like any message: what it overtakes becomes dead letters.
+// An actor that fails to start is stopped at its next failed start if nothing is queued, or else
+// once ctx has ended. A priority mailbox ranks the stop request, a *pa.PoisonPill, like any
+// message. Messages that it overtakes become dead letters.
 //
-// A parent that waits here decides nothing. If its child fails and the decision is the parent's
+// A parent that waits here cannot supervise. If its child fails and the decision is the parent's
 // (Escalate, ForAll, [WithStrategy], an untyped parent), Stop waits until ctx ends.
 func Stop(ctx context.Context, who Addressable) error {
 	if l, ok := who.(interface{ local() *core }); ok {

@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// Supervisor says what becomes of an actor that failed. It serves any number of
-// actors and goroutines at a time, so it keeps no state of its own.
+// Supervisor decides what happens to a failed actor. Many actors and goroutines use it
+// concurrently, so it should be stateless.
 type Supervisor interface {
 	// Decide is called on a goroutine of the system and must not block.
 	Decide(f Fault) Decision
 }
 
-// SupervisorFunc is a function as a Supervisor.
+// SupervisorFunc adapts a function to a Supervisor.
 type SupervisorFunc func(Fault) Decision
 
 // Decide calls f.
@@ -22,8 +22,8 @@ func (f SupervisorFunc) Decide(fault Fault) Decision { return f(fault) }
 // Proto().EventStream for each one.
 type Fault struct {
 	Ref     string // the actor
-	Message any    // what it failed at; nil if that was no message
-	Err     error  // what Receive returned, or what tells of the panic
+	Message any    // the message being handled, or nil
+	Err     error  // Receive's error, or one that describes the panic
 	Stack   string // of a panic, else empty
 	// Failures counts this one and those before it, back to the last time the
 	// actor ran for ten seconds without failing.
@@ -67,8 +67,8 @@ type Decision struct {
 	all    bool
 }
 
-// ForAll extends Restart and StopIt to all children of the failed actor's parent.
-// At the top, where actors have nothing to do with each other, it changes nothing.
+// ForAll extends Restart and StopIt to all children of the failed actor's parent. It has no effect
+// on top-level actors, which are independent.
 func (d Decision) ForAll() Decision {
 	d.all = true
 	return d
@@ -83,11 +83,11 @@ const (
 	actionEscalate
 )
 
-// Restart replaces the behavior by a new one after a while. What arrives
-// meanwhile waits; stashed messages come first; children are stopped.
+// Restart replaces the behavior after the given delay and stops the children. New messages wait
+// meanwhile; stashed messages are delivered first.
 func Restart(after time.Duration) Decision { return Decision{action: actionRestart, after: after} }
 
-// Resume goes on with the next message and the behavior as it is.
+// Resume keeps the behavior and continues with the next message.
 func Resume() Decision { return Decision{action: actionResume} }
 
 // StopIt stops the actor.
@@ -104,8 +104,8 @@ type Backoff struct {
 	// Reset is how long the actor must run without failing for its failures to be
 	// forgotten; 0 = 10 s.
 	Reset time.Duration
-	// Limit is how many failures are forgiven; with one more the actor is stopped,
-	// or Escalate says otherwise. 0 = no limit. At most 255 if Within or Reset is set.
+	// Limit is how many failures lead to a restart. One more stops the actor, unless Escalate is
+	// set. 0 = no limit. At most 255 if Within or Reset is set.
 	Limit int
 	// Within is the window in which the Limit holds; 0 = since the last Reset.
 	Within time.Duration
@@ -113,7 +113,7 @@ type Backoff struct {
 	Escalate bool
 }
 
-// Decide is Restart, or the end beyond the limit.
+// Decide restarts the actor; beyond the limit it stops or escalates.
 func (b Backoff) Decide(f Fault) Decision {
 	streak := f.Failures
 	if b.Reset > 0 {
@@ -132,8 +132,8 @@ func (b Backoff) Decide(f Fault) Decision {
 	return StopIt()
 }
 
-// AllForOne extends what s decides on one child to all children of the same
-// parent: for children that cannot do without each other. Each of them needs it.
+// AllForOne applies the decision of s for one child to all its siblings. It is for children that
+// depend on each other. Spawn each of them with it.
 func AllForOne(s Supervisor) Supervisor {
 	return SupervisorFunc(func(f Fault) Decision { return s.Decide(f).ForAll() })
 }

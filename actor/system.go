@@ -61,7 +61,7 @@ type System struct {
 	terminateOnce sync.Once
 }
 
-// NewSystem makes a system of its own. The error lists every fault of cfg.
+// NewSystem creates a system. The error lists every invalid setting of cfg.
 func NewSystem(cfg Config) (*System, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.validate(); err != nil {
@@ -70,9 +70,9 @@ func NewSystem(cfg Config) (*System, error) {
 	return newSystem(newProto(cfg), cfg, true)
 }
 
-// Adopt brings refs, asks and remote to a protoactor system that runs already.
-// cfg.Address may be empty, which means ps's own. Closing the result stops what
-// was spawned through it, not ps. A system can be adopted once.
+// Adopt adds refs, asks and remoting to a running protoactor system. An empty cfg.Address means the
+// address of ps. Closing the result stops the actors spawned through it, but not ps. A system can
+// be adopted once.
 func Adopt(ps *pa.ActorSystem, cfg Config) (*System, error) {
 	cfg = cfg.withDefaults()
 	own := ps.ProcessRegistry.Address
@@ -131,7 +131,7 @@ func systemOf(ps *pa.ActorSystem) *System {
 	return nil
 }
 
-// Proto is the untyped side of the same system.
+// Proto returns the underlying protoactor system.
 func (s *System) Proto() *pa.ActorSystem { return s.proto }
 
 // Name is the cluster's name.
@@ -143,21 +143,20 @@ func (s *System) Address() string { return s.address }
 // UID is this incarnation of the node.
 func (s *System) UID() uint64 { return s.uid.Load() }
 
-// Reincarnate gives the node a new UID, which must exceed the one that it has:
-// its cluster removed the old incarnation, and it comes back in the same
-// process. Actors run on. Refs that name the old incarnation reach nobody any
-// more; anonymous ids stay unique, since their counter goes on. For the owner
-// of the node, while nothing is connected to other nodes.
+// Reincarnate sets a new UID, which must be higher, so that a removed node can rejoin in the same
+// process. Actors keep running. Refs that name the old incarnation stop working. Anonymous ids stay
+// unique, since their counter continues. Only the node's owner calls it, while no other node is
+// connected.
 func (s *System) Reincarnate(uid uint64) { s.uid.Store(uid) }
 
 // Log is the logger that the system was made with.
 func (s *System) Log() *slog.Logger { return s.log }
 
-// Close stops all actors at once, without what is queued for them, and waits for
-// them and for every goroutine of the system. When ctx ends first, Close returns
-// its error and the rest goes on without it. An actor that blocks in Receive is waited
-// for, also if it blocks in an Ask. Asks that still wait when Close returns end with
-// ErrStopped. It may be called more than once, but not from an actor.
+// Close stops all actors at once, without handling queued messages, and waits for them and for
+// every goroutine of the system. When ctx ends first, Close returns its error and the shutdown
+// continues in the background. Close waits for an actor that blocks in Receive, even in an Ask.
+// Asks that still wait when Close returns end with ErrStopped. It may be called more than once, but
+// not from an actor.
 func (s *System) Close(ctx context.Context) error {
 	first := s.closed.CompareAndSwap(false, true)
 	err := s.close(ctx)

@@ -5,12 +5,11 @@ import (
 	"time"
 )
 
-// Timer is a message to come. The zero Timer does nothing.
+// Timer is a scheduled message. The zero Timer does nothing.
 type Timer struct{ t *timer }
 
-// Stop makes sure that the message does not come any more, not even if it is queued already. Any
-// goroutine may call it; if that is not the actor's, the actor may be handling the message at
-// that moment.
+// Stop cancels the message, even if it is already queued. Any goroutine may call it. If called from
+// outside the actor, the message's handling may already have begun.
 func (t Timer) Stop() {
 	if t.t != nil {
 		t.t.stop()

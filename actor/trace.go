@@ -52,8 +52,8 @@ func (s *System) Trace(ctx context.Context, name string, kind trace.SpanKind, ac
 		attribute.String("pando.actor", actor), attribute.String("pando.node", s.address), attribute.String("pando.message", fmt.Sprintf("%T", msg))))
 }
 
-// TraceOf returns parent with the trace that a message brings in its headers; false if
-// there is none, or if this system has no tracer.
+// TraceOf returns parent with the trace from a message's headers. It returns false if there is no
+// trace or this system has no tracer.
 func (s *System) TraceOf(parent context.Context, header map[string]string) (context.Context, bool) {
 	if s.tracer == nil || len(header) == 0 {
 		return parent, false
@@ -62,7 +62,7 @@ func (s *System) TraceOf(parent context.Context, header map[string]string) (cont
 	return ctx, isTraced(ctx)
 }
 
-// TraceHeader is a copy of a message's headers that tells the trace of ctx.
+// TraceHeader returns a copy of header with the trace of ctx added.
 func TraceHeader(ctx context.Context, header map[string]string) map[string]string {
 	with := make(map[string]string, len(header)+1)
 	maps.Copy(with, header)
@@ -70,10 +70,9 @@ func TraceHeader(ctx context.Context, header map[string]string) map[string]strin
 	return with
 }
 
-// Trace is the context of the current message: that of the actor with the span in which
-// the message is handled. What is given it, such as [Ask], [TellIn], an HTTP client or a
-// database, goes on with the trace. Without a trace it is Context, as it is for a message
-// that was stashed.
+// Trace returns the actor's context with the span of the current message. Pass it to [Ask],
+// [TellIn], an HTTP client or a database to continue the trace. For an untraced or unstashed
+// message it returns [Context.Context].
 func (c *Context[M]) Trace() context.Context {
 	if x := c.cell.x; x != nil && x.trace != nil {
 		return x.trace
@@ -81,7 +80,7 @@ func (c *Context[M]) Trace() context.Context {
 	return c.Context()
 }
 
-// TellIn is to.Tell(m) for a message that belongs to the trace of ctx, if it has one.
+// TellIn is like to.Tell(m), but propagates the trace of ctx, if any.
 func TellIn[M any](ctx context.Context, to Ref[M], m M) {
 	if to.sys == nil || to.sys.tracer == nil || !isTraced(ctx) {
 		to.Tell(m)

@@ -13,17 +13,15 @@ type untypedCell struct {
 	inner    pa.Actor
 }
 
-// CellProps makes the Props of an untyped actor that runs on this package's cell
-// in place of protoactor's own context; the actor sees a pa.Context all the same.
-// It is spawned as any other, in a system that was made by NewSystem or brought in
-// by Adopt. What it gains: no garbage for sending and answering; what is left in
-// its mailbox at the end becomes dead letters; a watching parent hears of a child's
-// end once; receive time-outs repeat; stashed messages come back in order and with
-// their senders; continuations take their turn; restarts back off; nothing of it
-// ends the process.
+// CellProps makes Props that run an untyped actor on this package's runtime instead of protoactor's
+// context. The actor still sees a pa.Context. Spawn it as usual, in a system from NewSystem or
+// Adopt. Sending and answering then allocate nothing, and messages left at a stop become dead
+// letters. A watching parent gets one Terminated per child. Receive timeouts repeat, and stashed
+// messages return in order with their senders. Continuations queue like messages, restarts back
+// off, and no failure ends the process.
 //
-// Middleware, decorators, a mailbox and the like are given as options here, or to the
-// result by protoactor's own: Configure(pa.WithReceiverMiddleware(m)).
+// Pass middleware, decorators or a mailbox as opts, or apply protoactor's options to the result:
+// Configure(pa.WithReceiverMiddleware(m)).
 func CellProps(producer pa.Producer, opts ...SpawnOption) *pa.Props {
 	spawn := func(s *System, id string, parent *pa.PID, p *spawnConfig) (*pa.PID, error) {
 		return s.spawnUntyped(id, parent, func(*pa.ActorSystem) pa.Actor { return producer() }, p)

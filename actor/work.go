@@ -6,11 +6,11 @@ import (
 	"github.com/pando-go/pando/mailbox"
 )
 
-// Go runs work on a goroutine of its own and brings its result back as a message:
-// what then makes of it is handled like any other. then runs in the actor, so it
-// may use its state. work's context is done when the actor stops or restarts; then
-// is not called in that case. A panic of work is an error of *Failure's kind,
-// runtime.Goexit is mailbox.ErrGoexit. [Context.None] is for when there is nothing to handle.
+// Go runs work on a new goroutine and passes the result to the callback then. The actor handles the
+// callback's result as a message; return [Context.None] to skip that. The callback runs in the
+// actor, so it may use its state. If the actor stops or restarts, work's context is cancelled and
+// the callback never runs. A panic in work becomes an error that wraps a *Failure, and
+// runtime.Goexit becomes mailbox.ErrGoexit.
 func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then func(T, error) M) {
 	cell, ctx, gen := c.cell, c.cell.lifetime(), c.cell.gen
 	d := &cell.extra().pending

@@ -11,10 +11,9 @@
 //		})
 //	}
 //
-// Run starts a testing/synctest bubble. In it a clock of its own stands still as
-// long as any goroutine can go on, and jumps when all of them wait: an hour takes
-// no time, a time-out fires at its exact moment, and a test that passes once
-// passes always.
+// Run starts a testing/synctest bubble. Its virtual clock stands still while any goroutine can run,
+// and jumps when all are blocked. So an hour takes no time, a timeout fires exactly on time, and
+// the machine's speed does not affect timers.
 //
 // # Concurrency
 //
@@ -23,9 +22,9 @@
 //
 // # Not promised
 //
-// The order in which actors run is left to chance: what two of them send to a
-// third may come either way around. What waits for something outside the bubble,
-// such as a socket, a process or a mutex, stops the virtual clock.
+// Actors run in no fixed order: messages from two senders may arrive in either order. A goroutine
+// that waits for something outside the bubble, such as a socket, a process or a mutex, stops the
+// virtual clock.
 //
 // The package is for tests: it links testing and go-cmp.
 package actortest

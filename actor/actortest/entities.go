@@ -14,12 +14,12 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// Host has refs of entities of some kinds work in the test: as in a cluster, an entity
-// starts with its first message. Actors may run already. A kind of the same
-// name with another behavior may stand in for the real one.
+// Host makes entity refs of these kinds work in the test. As in a cluster, an entity starts with
+// its first message. Actors may run already. A kind of the same name with another behavior may
+// stand in for the real one.
 //
-// Unlike in a cluster, what waits for an entity that stops itself is a dead letter: settle
-// before the next message.
+// Unlike in a cluster, messages queued for an entity that stops itself become dead letters. Call
+// Settle before the next message.
 func (k *Kit) Host(kinds ...actor.AnyKind) {
 	k.Helper()
 	if err := k.sys.Register(kinds...); err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/mailbox"
 )
 
-// Patience is how long expectations wait, in virtual time.
+// Patience is the timeout of expectations, in virtual time.
 const Patience = 3 * time.Second
 
 // expectTimeout is when an expectation fails. It is just after Patience, since of two timers that
@@ -26,9 +26,8 @@ const closeTimeout = time.Minute
 // throughput is how many messages an actor handles before others get a turn.
 const throughput = 300
 
-// Kit is a system for one test and what was seen of it. It is also the test inside
-// the bubble: its Errorf and Fatalf are the right ones, those of the t that was
-// passed to Run are not.
+// Kit holds one test's system and its recorded events. It also represents the test inside the
+// bubble: use its Errorf and Fatalf, not those of the t passed to Run.
 type Kit struct {
 	testing.TB
 	sys      *actor.System
@@ -46,9 +45,9 @@ func Run(t *testing.T, f func(k *Kit)) {
 	run(t, pa.NewDefaultDispatcher(throughput), f)
 }
 
-// RunInline is Run with a synchronous system: when a Tell returns, the message has
-// been handled on the sender's goroutine, and all that follows from it as well, in
-// an order that is always the same. An actor that blocks then blocks its sender.
+// RunInline is like Run with a synchronous system. Tell handles the message and all resulting
+// messages on the sender's goroutine, in a deterministic order. An actor that blocks also blocks
+// its sender.
 func RunInline(t *testing.T, f func(k *Kit)) {
 	t.Helper()
 	run(t, new(mailbox.Inline), f)
@@ -98,9 +97,8 @@ func (k *Kit) close() {
 // System is the system under test. It is closed when the test ends.
 func (k *Kit) System() *actor.System { return k.sys }
 
-// Settle waits until nothing moves: every message is handled, except those for an
-// actor that blocks, and every goroutine waits for a timer or for the test. Time
-// does not pass meanwhile.
+// Settle waits until the system is idle. Every message is handled, except those for an actor that
+// blocks, and every goroutine waits for a timer or for the test. Time does not pass meanwhile.
 func (k *Kit) Settle() { synctest.Wait() }
 
 // Advance lets d of virtual time pass, and then settles. Timers that are due
@@ -133,8 +131,8 @@ func Spawn[M any](k *Kit, new func() actor.Behavior[M], opts ...actor.SpawnOptio
 	return ref
 }
 
-// Ask asks and returns the answer. The test fails if there is none within
-// Patience, or another one than an R; actor.Ask is for answers that are errors.
+// Ask returns the answer to e. The test fails unless an R arrives within Patience. Use actor.Ask to
+// test errors.
 func Ask[R any](k *Kit, e actor.Envelope) R {
 	k.Helper()
 	ctx, cancel := context.WithTimeout(k.Context(), expectTimeout)

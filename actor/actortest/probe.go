@@ -11,8 +11,8 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// Probe is an actor that keeps what it receives until the test asks for it. It
-// stands for whoever the actor under test talks to.
+// Probe is an actor that keeps what it receives until the test asks for it. It stands in for a peer
+// of the actor under test.
 type Probe[M any] struct {
 	k         *Kit
 	ref       actor.Ref[M]
@@ -22,9 +22,8 @@ type Probe[M any] struct {
 	in inbox[M]
 }
 
-// NewProbe starts a probe. The options are added to those by which Want compares:
-// unexported fields count, refs are equal when their texts are, and proto messages
-// when proto.Equal says so.
+// NewProbe starts a probe. opts extend Want's comparison, which includes unexported fields,
+// compares refs by text, and compares proto messages with proto.Equal.
 func NewProbe[M any](k *Kit, opts ...cmp.Option) *Probe[M] {
 	k.Helper()
 	p := &Probe[M]{k: k, cmp: append(defaultCmpOptions(), opts...)}
@@ -38,8 +37,8 @@ func NewProbe[M any](k *Kit, opts ...cmp.Option) *Probe[M] {
 // Ref is the probe's address.
 func (p *Probe[M]) Ref() actor.Ref[M] { return p.ref }
 
-// Want takes the next message and compares it with m. The test fails if none
-// comes within Patience, or another one.
+// Want takes the next message and compares it with m. The test fails if it differs or none arrives
+// within Patience.
 func (p *Probe[M]) Want(m M) {
 	p.k.Helper()
 	got, ok := p.receive()
@@ -107,9 +106,9 @@ func (p *Probe[M]) Watch(who actor.Addressable) {
 	p.k.Settle()
 }
 
-// WantTerminated waits until an actor has terminated, and returns what the probe was
-// told. It watches the actor if Watch has not been called; one that has stopped
-// before then counts as well. The test fails if the actor lives on for Patience.
+// WantTerminated waits until an actor has terminated, and returns the notification. It watches the
+// actor if Watch has not been called; one that has stopped before then counts as well. The test
+// fails if the actor still runs after Patience.
 func (p *Probe[M]) WantTerminated(who actor.Addressable) actor.Gone {
 	p.k.Helper()
 	if who.PID() == nil || !p.in.isWatched(refText(who)) {

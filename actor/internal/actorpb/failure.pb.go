@@ -21,7 +21,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Reason says why a question got no answer.
+// Reason says why an ask got no answer.
 type Reason int32
 
 const (
@@ -110,9 +110,9 @@ type Failure struct {
 	Reason Reason                 `protobuf:"varint,1,opt,name=reason,proto3,enum=pando.actor.v1.Reason" json:"reason,omitempty"`
 	// Code is set by applications that want to tell their failures apart.
 	Code string `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`
-	// Text is for humans. Empty means that the reason says it all.
+	// Text is for humans. Empty means that the reason is sufficient.
 	Text string `protobuf:"bytes,3,opt,name=text,proto3" json:"text,omitempty"`
-	// Answered: the message has been handled, and the reason is that of its answer.
+	// Answered means that the message was handled; the reason applies to its answer.
 	Answered      bool `protobuf:"varint,4,opt,name=answered,proto3" json:"answered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -1,4 +1,4 @@
-// Package actorpb has the messages that actors exchange behind the scenes.
+// Package actorpb defines the internal messages of package actor.
 package actorpb
 
 //go:generate ../../../.ci/protoc pando/actor
