@@ -18,20 +18,17 @@ import (
 	"github.com/pando-go/pando/remote/internal/flat"
 )
 
-// Codec makes bytes of messages and messages of bytes. It is used from many
-// goroutines at once. Built in are those of protobuf messages, of []byte and of
-// string; [JSON] makes one.
+// Codec encodes and decodes messages. It must be safe for concurrent use. Codecs for protobuf
+// messages, []byte and string are built in; [JSON] makes another.
 type Codec interface {
-	// Name is what both sides know the codec by: 1 to 32 bytes of UTF-8 without
-	// a colon.
+	// Name identifies the codec on both sides: 1 to 32 bytes of UTF-8 without a colon.
 	Name() string
-	// TypeOf returns the name of msg's type, which Decode is given on the other
-	// side; not ok if the codec does not encode msg.
+	// TypeOf returns the name of msg's type, which the receiver passes to Decode. ok is false if
+	// the codec does not encode msg.
 	TypeOf(msg any) (typ string, ok bool)
 	// Append appends msg, whose type TypeOf has named, to b.
 	Append(b []byte, typ string, msg any) ([]byte, error)
-	// Decode makes a message of what Append appended. It must not keep payload,
-	// nor panic whatever that is.
+	// Decode reverses Append. It must not retain payload, or panic on any input.
 	Decode(typ string, payload []byte) (any, error)
 }
 
@@ -42,8 +39,8 @@ const (
 	typeString = "string"
 )
 
-// Undecoded is a message that arrived and was not decoded, since it cannot be, or is for
-// nobody: what the dead letter of it contains.
+// Undecoded is the content of a dead letter for an incoming message that was undecodable or had no
+// reachable receiver.
 type Undecoded struct {
 	Type    string // name of the type on the wire
 	Payload []byte // the first 1024 bytes
@@ -191,9 +188,9 @@ func undecoded(typ string, payload []byte) *Undecoded {
 	return &Undecoded{Type: typ, Payload: bytes.Clone(payload[:min(len(payload), 1024)])}
 }
 
-// JSON returns the codec "json" for Go types that both sides know by the same
-// names. The values show the types: Line{} sends and receives a Line, &Line{} a
-// *Line. Of a struct only exported fields arrive.
+// JSON returns the codec "json" for Go types that both sides know by the same names. The values
+// show the types: Line{} sends and receives a Line, &Line{} a *Line. Only exported struct fields
+// are sent.
 func JSON(types map[string]any) Codec {
 	j := jsonCodec{names: map[reflect.Type]string{}, types: map[string]reflect.Type{}}
 	for name, v := range types {

@@ -8,16 +8,15 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// Compression makes frames of user messages shorter. It is used from many
-// goroutines at once. Package remote/zstd has one.
+// Compression compresses frames of user messages. It must be safe for concurrent use. Package
+// remote/zstd implements it.
 type Compression interface {
-	// Name is what both sides know it by, 1 to 32 bytes.
+	// Name identifies it on both sides, in 1 to 32 bytes.
 	Name() string
 	// Compress appends the compressed form of src to dst.
 	Compress(dst, src []byte) []byte
-	// Decompress appends what was compressed to dst. It must fail, and allocate
-	// no more, when that is longer than limit bytes. It must not panic whatever
-	// src is.
+	// Decompress appends the decompressed src to dst. If that exceeds limit bytes, it must fail
+	// without allocating more. It must not panic on any input.
 	Decompress(dst, src []byte, limit int) ([]byte, error)
 }
 

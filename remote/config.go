@@ -15,60 +15,54 @@ import (
 	"github.com/pando-go/pando/remote/throttle"
 )
 
-// Config of a [Remote]. Zero values are good defaults; name, address and UID
-// are the system's.
+// Config configures a [Remote]. Zero values select defaults. Name, address and UID come from the
+// system.
 type Config struct {
 	// Dial opens a connection, or gives up when ctx ends; nil is TCP. While it waits it may be
 	// called again for the same address.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
-	// TLS encrypts the connections and proves addresses in both directions: TLS
-	// 1.3, a certificate of each side, signed by RootCAs (or ClientCAs, each
-	// stands for the other), whose SANs name the host of its address. Of the rest,
-	// only Certificates or the hooks that stand in for it are of use. nil is
-	// plain text, unless TLSFiles is set.
+	// TLS enables mutual TLS 1.3. Each side needs a certificate whose SANs name the host of its
+	// address, signed by RootCAs or ClientCAs. Each of these defaults to the other. Beyond these,
+	// only Certificates or its callbacks are needed. nil means plain text, unless TLSFiles is set.
 	TLS *tls.Config
 	// TLSFiles is TLS from files that may be replaced while the node runs. Only
 	// one of the two may be set.
 	TLSFiles TLSFiles
-	// Secrets are join secrets: both sides must prove one in the handshake. The first is what this
-	// node proves, all are accepted, so that one can replace another node by node. At most 8, each
-	// at least 16 bytes, drawn at random. Without TLS they protect the handshake only: see
-	// docs/security.md. Default none.
+	// Secrets are join secrets: both sides must prove one in the handshake. This node proves the
+	// first and accepts any, which allows rotation node by node. Use at most 8, each of at least 16
+	// random bytes. Without TLS they protect the handshake only: see docs/security.md. Default none.
 	Secrets []string
-	// SecretFile holds the same, one a line, and may be replaced while the node
-	// runs. Only one of the two may be set.
+	// SecretFile holds the Secrets, one per line, and may be replaced while the node runs. Only one
+	// of the two may be set.
 	SecretFile string
 	// Plaintext must be true to listen beyond loopback without TLS.
 	Plaintext bool
-	// Expose lists the actors that other nodes may reach by a name that was
-	// chosen for them: tell, ask, watch and stop them, and start actors of
-	// registered kinds under that name. An entry that ends in "*" stands for all
-	// names that begin so; "*" exposes all. Names that begin with '$' are never
-	// exposed. Reachable without being listed are actors without a chosen name,
-	// for those who were given their ref, entities, askers, and named actors that
-	// have sent to another node. Default none. See [Remote.Expose].
+	// Expose lists the actor names that other nodes may tell, ask, watch, stop, and spawn
+	// registered kinds under. An entry that ends in "*" matches a prefix; "*" exposes all. Names
+	// that begin with '$' are never exposed. Entities, askers, and named actors that have sent to
+	// another node need no entry. Anonymous actors are reachable by any holder of their ref.
+	// Default none. See [Remote.Expose].
 	Expose []string
-	// Logger is told of connections (Debug) and of what peers do wrong (Warn).
-	// nil is the slog default.
+	// Logger receives connection events (Debug) and peers' errors (Warn). nil means slog.Default().
 	Logger *slog.Logger
 
-	// UserLanes is how many connections user messages to one peer are spread
-	// over, by their receivers, 1 to 64. Each is opened when it is first needed.
-	// More let a peer with many processors decode in parallel. Default 2.
+	// UserLanes is the number of connections per peer for user messages, 1 to 64. The receiving
+	// actor determines the lane. Each opens on first use. More lanes let a peer decode in parallel.
+	// Default 2.
 	UserLanes int
 	// IdleTimeout closes a connection that has carried nothing for so long; the
 	// next message opens it again. Default 1 min.
 	IdleTimeout time.Duration
-	// ControlIdleTimeout is the same for control connections. It is shorter, since a node now and
-	// then sends one message to each of many peers, and must be longer than the longest pause
-	// between two heartbeats: 4 s in clusters of thousands. Default 15 s, at most IdleTimeout.
+	// ControlIdleTimeout is the same for control connections. It is shorter, since a node
+	// occasionally sends one message to each of many peers. It must exceed the longest heartbeat
+	// interval: 4 s in clusters of thousands. The default is the lesser of 15 s and IdleTimeout.
 	ControlIdleTimeout time.Duration
-	// ForgetAfter is how long an address without connection, message or watch
-	// is remembered. How far its messages have come is kept beyond that, so
-	// that none comes twice, for about the MaxPeers addresses forgotten last. Default 24 h.
+	// ForgetAfter is how long an address without connection, message or watch is remembered. To
+	// prevent duplicates, sequence numbers are kept longer, for about the last MaxPeers forgotten
+	// addresses. Default 24 h.
 	ForgetAfter time.Duration
-	// Codecs are asked in order, before those that are built in, to encode a message that is sent
-	// or to decode one that arrived. Their names must differ.
+	// Codecs are tried in order, before the built-in ones, to encode and decode messages. Their
+	// names must differ.
 	Codecs []Codec
 	// Compressions are offered to other nodes, best first; a connection uses the
 	// first one that both sides have. Default none.
@@ -76,16 +70,14 @@ type Config struct {
 	// CompressBytes is how long a frame of user messages must be to be
 	// compressed. Default 1024.
 	CompressBytes int
-	// Dump is called with each frame that is written or read, from the goroutine
-	// that does it, so it must be quick. For finding faults: it makes all slower.
-	// nil is off.
+	// Dump is called with each frame that is written or read, from the goroutine that does it, so
+	// it must be quick. It is for debugging and slows all traffic. nil is off.
 	Dump func(Frame)
 
 	// MaxMessage is the limit of one encoded message, in bytes. Default 4 MiB.
 	MaxMessage int
-	// QueueBytes is the limit of user messages that wait for one peer or for
-	// its acknowledgement, encoded, in bytes. What tells askers that their answer found no
-	// room may take an eighth more. Default 16 MiB.
+	// QueueBytes limits the encoded bytes of queued and unacknowledged user messages for one peer.
+	// Failure notices for askers whose answer did not fit may use an eighth more. Default 16 MiB.
 	QueueBytes int
 	// ControlMessages and ControlBytes are the limits of control messages that
 	// wait for one peer; a single one may be longer. Default 512 and 1 MiB.
@@ -94,8 +86,7 @@ type Config struct {
 
 	// DialTimeout bounds the opening of a connection. Default 2 s.
 	DialTimeout time.Duration
-	// HandshakeTimeout bounds the handshake that a caller makes, TLS included.
-	// Default 5 s.
+	// HandshakeTimeout bounds the handshake of an incoming connection, TLS included. Default 5 s.
 	HandshakeTimeout time.Duration
 	// SilenceTimeout ends a connection from another node on which nothing has
 	// arrived for so long. Default 5 min.
@@ -106,17 +97,15 @@ type Config struct {
 	// AckTimeout ends a connection whose other side has acknowledged nothing
 	// for so long although something was sent. Default 5 s.
 	AckTimeout time.Duration
-	// BackoffMin and BackoffMax bound the wait between two tries to connect.
-	// It doubles with each failure and is shortened at random by up to half; while
-	// a control message waits it is at most 0.1 s.
-	// Defaults 50 ms and 2 s.
+	// BackoffMin and BackoffMax bound the wait between connection attempts. It doubles with each
+	// failure and is shortened at random by up to half; while a control message waits it is at most
+	// 0.1 s. Defaults 50 ms and 2 s.
 	BackoffMin time.Duration
 	BackoffMax time.Duration
 
-	// MaxConns is the limit of connections from other nodes, MaxHandshakes of
-	// those among them that have not shaken hands yet, MaxPeers of addresses
-	// known. Defaults 4096, 256 and 65536. A system that came by [Connect] counts as one
-	// connection.
+	// MaxConns limits inbound connections, MaxHandshakes those still in their handshake, and
+	// MaxPeers the known addresses. Defaults 4096, 256 and 65536. A system that uses [Connect]
+	// counts as one connection.
 	MaxConns      int
 	MaxHandshakes int
 	MaxPeers      int
@@ -124,8 +113,8 @@ type Config struct {
 	// or IPv6 /64, so that no single machine takes all. Defaults 2048 and 64.
 	MaxConnsPerHost      int
 	MaxHandshakesPerHost int
-	// MaxWatches is the limit of watches that one peer holds on local actors.
-	// One more ends at once, as if there were no such actor. Default 1048576.
+	// MaxWatches is the limit of watches that one peer holds on local actors. A further watch gets
+	// Terminated at once, as if there were no such actor. Default 1048576.
 	MaxWatches int
 
 	versions wire.Versions // offered; tests narrow it
@@ -207,9 +196,8 @@ func beyondLoopback(ln net.Listener) bool {
 	return ok && !tcp.IP.IsLoopback()
 }
 
-// Check reports at once every fault that [Listen] would find for a node with this
-// address, but for what the listener is bound to; "" if the address is not known
-// yet. It reads the files that are named.
+// Check reports all errors that [Listen] would find for a node at address self, except those about
+// the listener. self may be "" if not yet known. Check reads the configured files.
 func (c Config) Check(self string) error {
 	full, err := c.withDefaults()
 	_, err2 := full.loadCredentials(self, nil)

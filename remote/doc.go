@@ -3,7 +3,7 @@
 //
 // # Use
 //
-//	ln, err := net.Listen("tcp", "10.0.0.1:7001")
+//	ln, err := net.Listen("tcp", "127.0.0.1:7001") // beyond loopback, set TLS or Plaintext
 //	...
 //	r, err := remote.Listen(sys, ln, remote.Config{})
 //	...
@@ -17,53 +17,45 @@
 //
 // # Delivery
 //
-// A node dials a peer when it has something to send: a few connections for user
-// messages, by receiver, one for control and system messages, and the peer's
-// answers to that are acknowledgements. Both directions are independent, so two
-// nodes that dial each other at once have nothing to settle. A connection that
-// nobody uses is closed.
+// A node dials a peer when it has something to send. It opens a few connections for user messages,
+// chosen by receiver, and one for control and system messages. The peer sends acknowledgements back
+// on them. Both directions are independent, so simultaneous dials do not conflict. Idle connections
+// are closed.
 //
 //   - User messages: at most once, in order for each pair of sender and
-//     receiver. They wait, up to Config.QueueBytes, while the peer cannot be
-//     reached, and go on where they stopped when it can: nothing is lost or
-//     doubled by a broken connection while both processes live. What cannot
-//     leave is a dead letter with its reason: the queue is full
-//     (actor.ErrMailboxFull), the node was removed or restarted
-//     (actor.ErrNodeRemoved), the message has no codec or is too large
+//     receiver. They wait, up to Config.QueueBytes, while the peer is unreachable. A broken
+//     connection loses and duplicates nothing while both processes live. An unsendable message
+//     becomes a dead letter with its reason: the queue is full (actor.ErrMailboxFull), the node
+//     was removed or restarted (actor.ErrNodeRemoved), the message has no codec or is too large
 //     (actor.ErrNotPortable).
 //   - System messages (watch, unwatch, terminated, stop): in order, exactly
 //     once for each incarnation, however often the connection breaks.
 //   - Terminated: exactly once for each watch, when the actor stopped, when
-//     there is no such actor, or when its node is told to be removed. A broken
-//     connection or a restart of the node never tells it by itself. Those whom
-//     no cluster removes count as removed: a system of [Connect] after a minute
-//     away or a restart, and an address that has never answered after a day.
-//   - Control messages: in order, at most once; failure is told.
+//     there is no such actor, or when its node is reported as removed. A broken connection or a
+//     node's restart alone never causes it. A system that uses [Connect] counts as removed after
+//     a minute's absence or a restart. An address that never answered does after a day.
+//   - Control messages: in order, at most once; failure is reported.
 //
-// User and control messages overtake each other, and so do the messages of a
-// restarted node and a Terminated of its former self.
+// User and control messages may overtake each other. So may a restarted node's messages and a
+// Terminated for its previous incarnation.
 //
 // # Security
 //
-// Config.TLSFiles (or TLS) and Config.Secrets say who may connect, Config.Expose
-// whom other nodes may reach by a name that was chosen for it. Nothing is exposed
-// by default: refs of actors without a chosen name are capabilities, and work for
-// whoever was given one.
+// Config.TLSFiles (or TLS) and Config.Secrets control who may connect. Config.Expose controls which
+// named actors other nodes may reach; by default none. Refs of anonymous actors are capabilities:
+// they work for any holder.
 //
 // # Concurrency
 //
-// All methods of [Remote] may be called from any goroutine. Sending, posting
-// and watching never block. Messages are handed to actors, and
-// [Service].Receive is called, on the goroutine that reads the connection. It may
-// run the actor's turn too; if that blocks, another goroutine goes on reading.
-// Close stops and waits for every goroutine that this package started, but for one
-// that is blocked in an actor: that ends with the actor's turn.
+// All methods of [Remote] may be called from any goroutine. Telling, posting and watching never
+// block. The goroutine that reads a connection puts messages into mailboxes and calls
+// [Service].Receive. Actors run on their dispatchers. Close stops and waits for every goroutine
+// that this package started, except one in the constructor of a remotely spawned actor.
 //
 // # Not promised
 //
-// Delivery: a dead letter may nevertheless have arrived when the connection
-// broke for good before the acknowledgement. A message may come twice if its
-// sender stays cut off while the receiver forgets about Config.MaxPeers other
-// addresses. Who a peer is: without TLS its word is taken for its address.
-// docs/security.md tells what holds against whom.
+// A dead letter may still have arrived, if the connection broke permanently before the
+// acknowledgement. A message may arrive twice if its sender stays cut off while the receiver
+// forgets about Config.MaxPeers other addresses. Without TLS, a peer's claimed address is not
+// verified. docs/security.md has the threat model.
 package remote

@@ -8,15 +8,15 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// Frame is one frame as Config.Dump is shown it.
+// Frame describes one frame to Config.Dump.
 type Frame struct {
 	Peer    string // address of the other node
 	Written bool   // by this node; else read
 	Lane    string // "control", or "user" and the lane's index
 	Kind    string // as remote/wire.md names it
 	Bytes   int    // of its body
-	// Text returns what the body says, in protobuf's text format; payloads are
-	// cut to 64 bytes. It must be called before Dump returns.
+	// Text returns the body in protobuf's text format; payloads are cut to 64 bytes. It must be
+	// called before Dump returns.
 	Text func() string
 }
 

@@ -8,8 +8,7 @@ import (
 var (
 	// ErrNobody: nothing listens at the address; the connection was refused.
 	ErrNobody = errors.New("remote: nobody listens there")
-	// ErrLost: the connection broke before the other side told that it had
-	// handled the message. It may have arrived.
+	// ErrLost: the connection broke before the peer acknowledged the message. It may have arrived.
 	ErrLost = errors.New("remote: connection lost")
 	// ErrQueueFull: more control messages wait for the peer than the limits
 	// of Config allow.
@@ -38,15 +37,15 @@ const (
 	CodeSecret      = "secret"      // no join secret, or another one
 	CodeTLS         = "tls"         // one side speaks TLS and the other does not
 	CodeCertificate = "certificate" // a certificate is not accepted, or not for the address
-	CodeProtocol    = "protocol"    // what answers at the address does not speak as a node does
+	CodeProtocol    = "protocol"    // the listener at the address speaks another protocol
 )
 
-// RefusedError tells that the connection was refused, and why: by the other side,
-// or by this one, which did not accept what the other showed of itself.
+// RefusedError reports why a connection was refused, either by the peer or by this node when it
+// checked the peer.
 type RefusedError struct {
 	Code   string // one of the Code constants, or one of a later version
 	Text   string // for an operator: what was wrong and what would be right
-	Exceed uint64 // CodeUID: what the UID of a node at this address must be above
+	Exceed uint64 // CodeUID: a node at this address needs a higher UID than this
 }
 
 // Error returns the text.
@@ -73,8 +72,8 @@ func denyUID(exceed uint64, format string, args ...any) denial {
 	return denial{RefusedError: e}
 }
 
-// IncarnationError tells that another incarnation answers at an address than
-// the message was for.
+// IncarnationError reports that the node at an address is not the incarnation that the message was
+// for.
 type IncarnationError struct {
 	Address string
 	Want    uint64 // UID that was named

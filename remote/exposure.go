@@ -46,7 +46,7 @@ func checkExpose(names []string) error {
 	return errors.Join(faults...)
 }
 
-// Expose adds to Config.Expose. What is exposed stays so. Any goroutine.
+// Expose permanently adds names to Config.Expose. Any goroutine may call it.
 func (r *Remote) Expose(names ...string) {
 	x := r.exposure
 	x.mu.Lock()

@@ -21,7 +21,7 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// Node is one incarnation at an address. UID 0 means whoever is there.
+// Node is one incarnation at an address. UID 0 matches any incarnation.
 type Node struct {
 	Address string // host:port
 	UID     uint64 // grows with each start at that address
@@ -104,10 +104,9 @@ const (
 	maxPeerSpawns = 16
 )
 
-// Listen takes over ln and connects sys to other nodes: it registers the
-// resolver of addresses and accepts connections. Call it before sys has sent
-// anything. The address and UID of sys are what other nodes are told; ln may
-// listen elsewhere. Listen reports all faults of cfg at once.
+// Listen takes over ln and connects sys to other nodes: it registers the resolver of addresses and
+// accepts connections. Call it before sys has sent anything. It advertises the address and UID of
+// sys; ln may listen elsewhere. Listen reports all errors in cfg at once.
 func Listen(sys *actor.System, ln net.Listener, cfg Config) (*Remote, error) {
 	return listen(systemAdapter{sys}, ln, cfg)
 }
@@ -276,9 +275,8 @@ func (r *Remote) removedUID(address string) uint64 {
 
 // Service is the receiving end of one kind of control message.
 type Service struct {
-	// Receive is called with each message, in the order of posting for each
-	// peer, on the connection's goroutine: it must not block. The payload is
-	// the callee's.
+	// Receive is called with each message, in the order of posting for each peer, on the
+	// connection's goroutine: it must not block. It may retain the payload.
 	Receive func(from Node, payload []byte)
 	// Failed is called with a posted message that certainly or probably did
 	// not arrive: ErrNobody, *RefusedError, *IncarnationError, ErrLost,
@@ -302,9 +300,9 @@ func (r *Remote) service(name string) (Service, bool) {
 	return s, ok
 }
 
-// Post sends a control message. It never blocks. to.UID 0 is whoever answers at
-// that address, also under another spelling of this node's own. A message for
-// a peer that cannot be reached fails after one try to connect. The payload is copied.
+// Post sends a control message. It never blocks. to.UID 0 matches any node at that address, even
+// this node under an alias. A message for an unreachable peer fails after one connection attempt.
+// The payload is copied.
 func (r *Remote) Post(to Node, service string, payload []byte) {
 	m := &post{uid: to.UID, service: service}
 	p := r.ensureValidPeer(to.Address)
@@ -330,8 +328,8 @@ func (r *Remote) Post(to Node, service string, payload []byte) {
 	}
 }
 
-// Known tells which incarnation is the member at an address. A higher UID than
-// the one known so far ends all that was agreed with the older incarnation.
+// Known records which incarnation is the member at an address. A higher UID than before ends the
+// session with the older incarnation.
 func (r *Remote) Known(n Node) {
 	if n.UID == 0 || n == r.self || !wire.CheckAddress(n.Address) {
 		return
@@ -342,11 +340,10 @@ func (r *Remote) Known(n Node) {
 	}
 }
 
-// Removed tells that a member was removed for good: whoever watches its actors gets
-// Terminated, asks that wait for it end, what waits to be sent to it becomes
-// dead letters, the watches that it held are forgotten and its user messages
-// are refused from now on. Control messages still pass, in both directions.
-// All older incarnations at the address count as removed too.
+// Removed records that a member was removed permanently. Watchers of its actors get Terminated,
+// pending asks to it fail, and messages queued for it become dead letters. Its watches are dropped
+// and its user messages are refused. Control messages still pass in both directions. All older
+// incarnations at the address count as removed too.
 func (r *Remote) Removed(n Node) {
 	if n.UID == 0 || n == r.self || !wire.CheckAddress(n.Address) {
 		return
@@ -361,10 +358,9 @@ func (r *Remote) Removed(n Node) {
 	r.postRemovalToClients(n)
 }
 
-// Close stops everything and waits for it; a second call waits for the first.
-// User and control messages for peers that can be reached are sent first, for as
-// long as ctx allows; the error is ctx's if it ended that. What is left becomes
-// dead letters.
+// Close stops r and waits for its goroutines; a second call waits for the first. It first flushes
+// user and control messages to reachable peers, and returns ctx's error if ctx ends during that.
+// Remaining user messages become dead letters.
 func (r *Remote) Close(ctx context.Context) error {
 	r.mu.Lock()
 	if r.closing {

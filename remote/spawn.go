@@ -31,7 +31,7 @@ var spawnErrors = map[string]error{
 	spawnBadName:     actor.ErrBadName,
 }
 
-// The codes of an [actor.Failure] that this package makes of a failed spawn.
+// These are the codes of the [actor.Failure] for a failed spawn.
 const (
 	FailureBusy    = "busy"    // the node starts too many actors already
 	FailurePanic   = "panic"   // starting the actor panicked
@@ -39,14 +39,11 @@ const (
 	FailureTimeout = "timeout" // starting the actor took too long; it is stopped should it come up
 )
 
-// Spawn starts an actor of kind k on the node at address, which must have
-// registered the kind; id is what the kind's constructor is given there, name
-// the actor's name, "" = anonymous. A name must be exposed there, as it must be to
-// be reached. Errors match actor.ErrUnknownKind, actor.ErrNameTaken,
-// actor.ErrNotExposed, actor.ErrBadName, *actor.Failure with one of the codes above
-// or the constructor's, ctx's error, or tell as [Service].Failed does why the
-// request did not arrive.
-// After ErrLost and ctx's errors the actor may have been started.
+// Spawn starts an actor of kind k on the node at address, which must have registered the kind. The
+// kind's constructor gets id. name must be exposed there, or be "" for an anonymous actor. Errors
+// match actor.ErrUnknownKind, actor.ErrNameTaken, actor.ErrNotExposed, actor.ErrBadName, ctx's
+// error, or a delivery error as in [Service].Failed. An *actor.Failure has the constructor's code
+// or one such as [FailureSpawn]. After ErrLost or ctx's error the actor may have started.
 func Spawn[M any](ctx context.Context, r *Remote, address string, k actor.Kind[M], id, name string) (actor.Ref[M], error) {
 	pid, err := r.spawn(ctx, address, k.Name, id, name)
 	if err != nil {

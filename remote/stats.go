@@ -14,15 +14,15 @@ import (
 	"github.com/pando-go/pando/remote/internal/remotepb"
 )
 
-// Stats counts since Listen, but for the gauges Peers, Inbound and Outbound.
+// Stats holds counters since Listen, and the gauges Peers, Inbound and Outbound.
 type Stats struct {
 	Peers    int // addresses known
-	Inbound  int // connections that other nodes opened, shaken hands or not, also within tunnels
+	Inbound  int // connections that other nodes opened, including those in a handshake or tunnel
 	Outbound int // connections to other nodes
 
 	Accepted  uint64 // connections from other nodes whose handshake succeeded
 	Dialled   uint64 // connections to other nodes whose handshake succeeded
-	Failed    uint64 // tries to connect that failed
+	Failed    uint64 // failed connection attempts
 	Refused   uint64 // connections from other nodes that were refused with a code
 	Malformed uint64 // connections closed because the other side broke the protocol
 
@@ -40,12 +40,12 @@ type Stats struct {
 	NotExposed uint64 // messages of other nodes for actors that they may not reach
 
 	Control         uint64 // control messages that arrived
-	ControlFailed   uint64 // control messages whose failure was told
-	ControlDropped  uint64 // control messages whose failure could not even be told
+	ControlFailed   uint64 // control messages whose failure was reported
+	ControlDropped  uint64 // control messages whose failure could not be reported
 	UnknownServices uint64 // control messages for a service that is not installed
 }
 
-// PeerStats tells of one address that this node has to do with.
+// PeerStats holds the statistics of one peer address.
 type PeerStats struct {
 	Address string
 	UID     uint64 // of the newest incarnation known; 0 = none
@@ -64,10 +64,10 @@ type Drops struct {
 	Other       uint64 // refused by the peer, or this node was closed
 }
 
-// LaneStats tells of one lane to a peer and of the peer's lane back.
+// LaneStats holds the statistics of one lane to a peer, in both directions.
 type LaneStats struct {
 	Name     string // "control", "user0", "user1", …
-	Up       bool   // a connection to the peer stands or is tried
+	Up       bool   // a connection to the peer is open or being dialled
 	Connects uint64 // connections to the peer, reconnects included
 
 	Sent      uint64 // user messages, or control and system messages, that were queued
@@ -78,8 +78,8 @@ type LaneStats struct {
 	// before and after.
 	PackedFrom uint64
 	PackedTo   uint64
-	// AckLatency is how long an acknowledgement took of late: a mean in which
-	// the newest counts an eighth. The other side takes up to 5 ms to send one.
+	// AckLatency is the moving average of the time to an acknowledgement; the newest sample weighs
+	// an eighth. The peer delays an acknowledgement by up to 5 ms.
 	AckLatency time.Duration
 }
 
@@ -150,7 +150,7 @@ func (p *ackProbe) end(ack uint64, stats *laneCounters) {
 	p.seq = 0
 }
 
-// Stats returns the counters. Any goroutine.
+// Stats returns the counters. Any goroutine may call it.
 func (r *Remote) Stats() Stats {
 	r.mu.Lock()
 	peers, inbound, sent := len(r.peers), len(r.conns), r.sentToForgotten
@@ -182,8 +182,8 @@ func (p *peer) sentCount() (n uint64) {
 	return n
 }
 
-// PeerStats returns the counters by peer and lane, in the order of addresses.
-// They end with the peer: one that was forgotten begins anew. Any goroutine.
+// PeerStats returns the counters by peer and lane, sorted by address. They reset when a peer is
+// forgotten. Any goroutine may call it.
 func (r *Remote) PeerStats() []PeerStats {
 	var all []PeerStats
 	for _, p := range r.allPeers() {

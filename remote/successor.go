@@ -27,12 +27,10 @@ func (s *succession) resolve(pid *pa.PID) (pa.Process, bool) { return s.current.
 // errOpen is returned by Succeed before Close.
 var errOpen = errors.New("remote: not closed yet")
 
-// Succeed connects the actor system of r, which must be closed, again: under
-// the UID that the system has by now, over ln, nil after [Connect], with the same
-// Config. For other nodes that is a new incarnation. All that r still had with the
-// old world ends first: local actors get Terminated for each remote actor that they
-// watch, and asks that wait for other nodes end with actor.ErrNodeRemoved. Services
-// are to be handled anew. On an error ln is not closed.
+// Succeed returns a new Remote with the system and Config of r, which must be closed. The system
+// must have a higher UID by now; peers see a new incarnation. ln is nil after [Connect]. First,
+// watchers of remote actors get Terminated, and pending remote asks fail with actor.ErrNodeRemoved.
+// Call [Remote.Handle] again for each service. On an error ln is not closed.
 func (r *Remote) Succeed(ln net.Listener) (*Remote, error) {
 	select {
 	case <-r.done:

@@ -19,11 +19,10 @@ import (
 	"github.com/pando-go/pando/remote/textfile"
 )
 
-// TLSFiles names what a node needs for mutual TLS, as PEM files. They are read
-// again, at most once a second, when a connection is made, so that certificates
-// and authorities are replaced without a restart: write the new ones over them.
-// Files that cannot be used, such as a certificate whose key is not there yet,
-// are logged and leave the former ones in force.
+// TLSFiles names the PEM files for mutual TLS. They are reloaded when a connection is made, at most
+// once a second. Overwrite them to rotate certificates and authorities without a restart. Unusable
+// files, such as a certificate whose key is still missing, are logged, and the previous ones stay
+// in use.
 type TLSFiles struct {
 	Cert string // the node's certificate, followed by its intermediates
 	Key  string // its private key

@@ -27,10 +27,10 @@ import (
 // The address of such a program is no place in a network. It reads NAME~HOST:PORT, and tells
 // that there is nothing to dial. HOST:PORT is what its certificate is for.
 
-// Connect is [Listen] for a system that other nodes cannot dial. Its address is one that
-// [TunnelAddress] has made. Messages between the two wait no longer than Config.AckTimeout
-// for a connection that is broken; then they are dead letters. So is what a node sends after
-// it has heard nothing for Config.SilenceTimeout, until this system speaks again.
+// Connect is like [Listen] for a system that other nodes cannot dial. Its address must come from
+// [TunnelAddress]. Messages in either direction wait at most Config.AckTimeout for a broken
+// connection, then become dead letters. So do a node's messages to a system that was silent for
+// Config.SilenceTimeout, until that system sends again.
 func Connect(sys *actor.System, cfg Config) (*Remote, error) {
 	if !isTunnelled(sys.Address()) {
 		return nil, fmt.Errorf("remote: %q is not of the form that TunnelAddress returns", sys.Address())
@@ -93,9 +93,8 @@ func (r *Remote) postRemovalToClients(n Node) {
 	}
 }
 
-// TunnelAddress returns an address for a system that is to [Connect]. Of two with the same
-// name, and certificates for the same host, the one with the higher UID stays. "" is a name
-// that nobody else has.
+// TunnelAddress returns an address for a system that will call [Connect]. If two systems share a
+// name and their certificates' host, the higher UID wins. The name "" generates a unique one.
 func TunnelAddress(name string, cfg Config) (string, error) {
 	host, err := cfg.certificateAddress()
 	if err != nil {

@@ -1,7 +1,6 @@
-// Package memnet is a network in memory for tests: named addresses, refused
-// connections, links that can be cut, slowed and healed, connections that can
-// be reset. It works inside a testing/synctest bubble: what waits, waits on
-// channels and timers only.
+// Package memnet is a network in memory for tests: named addresses, refused connections, links that
+// can be cut, slowed and healed, connections that can be reset. It works inside a testing/synctest
+// bubble, since it blocks on channels and timers only.
 //
 //	n := memnet.New()
 //	ln, err := n.Listen("a:1")

@@ -52,7 +52,7 @@ func (n *Network) Listen(address string) (net.Listener, error) {
 	return l, nil
 }
 
-// Alias makes other one more spelling of address.
+// Alias makes other an alternative name for address.
 func (n *Network) Alias(other, address string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

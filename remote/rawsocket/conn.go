@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// Conn is a socket. One goroutine at a time reads it, any write it. Deadlines and Close end
-// both as with any connection.
+// Conn is a socket. It allows one reader at a time and concurrent writers. Deadlines and Close
+// interrupt both, as with any net.Conn.
 type Conn struct {
 	net.Conn
 	raw syscall.RawConn
@@ -31,7 +31,8 @@ type transfer struct {
 // scheduler had better know.
 const plainBytes = 16 << 10
 
-// New returns conn as a [Conn], or as it is if it is no socket or the system has no such way.
+// New wraps conn in a [Conn]. It returns conn itself if that is not a socket or the platform is
+// unsupported.
 func New(conn net.Conn) net.Conn {
 	s, ok := conn.(syscall.Conn)
 	if !ok || write == nil {
@@ -61,10 +62,10 @@ func (t *transfer) write(fd uintptr) (done bool) {
 	return t.errno != syscall.EAGAIN
 }
 
-// Read reads.
+// Read implements [net.Conn].
 func (c *Conn) Read(b []byte) (int, error) { return c.receive(b, c.in.try) }
 
-// TryRead is Read that does not wait: it returns 0 and no error if nothing has come.
+// TryRead is a non-blocking Read: it returns 0 and no error if no data is available.
 func (c *Conn) TryRead(b []byte) (int, error) { return c.receive(b, c.in.once) }
 
 func (c *Conn) receive(b []byte, how func(fd uintptr) bool) (int, error) {
@@ -87,7 +88,7 @@ func (c *Conn) receive(b []byte, how func(fd uintptr) bool) (int, error) {
 	return c.in.n, nil
 }
 
-// Write writes all of b, or tells why it could not.
+// Write writes all of b or returns an error.
 func (c *Conn) Write(b []byte) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

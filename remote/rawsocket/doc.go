@@ -2,10 +2,10 @@
 //
 //	conn = rawsocket.New(conn) // conn itself where there is no such way
 //
-// It is for servers with many short messages, and those between nodes go this way. Sockets do
-// not block, so such a call keeps nobody waiting. Each call that the scheduler is told of may wake
-// the thread that watches over system calls, and that wakes up every 20 µs from then on. On a busy
-// machine this is every third switch between threads.
+// It is for servers with many short messages; connections between nodes use it. The sockets are
+// non-blocking, so raw system calls are safe. An ordinary system call may wake the runtime's sysmon
+// thread, which then polls every 20 µs. On a busy machine that causes a third of all thread
+// switches.
 //
 // Without it a single ask between two nodes takes 1.2 times as long, and a replicated write of
 // examples/kv 1.2 times the processor time.

@@ -9,20 +9,20 @@ import (
 // maxText bounds the ids of producers, in bytes.
 const maxText = 256
 
-// Config of a [Producer]. The zero value is good.
+// Config configures a [Producer]. Zero values select defaults.
 type Config struct {
-	// Buffer is how many messages may be unconfirmed. One more waits in Send and
-	// is refused by TrySend. Default 1000.
+	// Buffer is how many messages may be unconfirmed. Beyond that, Send waits and TrySend fails.
+	// Default 1000.
 	Buffer int
-	// MaxMessage is the limit of one encoded message, in bytes. It must be below
-	// that of the transport, which would never let the message pass. Default 1 MiB.
+	// MaxMessage is the limit of one encoded message, in bytes. It must be below the transport's
+	// limit, or a message might never be delivered. Default 1 MiB.
 	MaxMessage int
-	// Queue keeps what is unconfirmed. With nil that ends with the producer, and
-	// the next one numbers its messages from 1 again.
+	// Queue stores unconfirmed messages. If nil, they are lost when the producer stops, and the
+	// next producer numbers from 1 again.
 	Queue Queue
-	// Resend is after what time without progress the oldest unconfirmed message
-	// is sent again. The interval doubles up to ResendMax while a known consumer
-	// confirms nothing. Defaults 1 s and 30 s.
+	// Resend is the time without progress before the oldest unconfirmed message is resent. The
+	// interval doubles up to ResendMax while a known consumer confirms nothing. Defaults 1 s and
+	// 30 s.
 	Resend    time.Duration
 	ResendMax time.Duration
 }
@@ -42,16 +42,15 @@ func (c Config) withDefaults() (Config, error) {
 	return c, configError(faults)
 }
 
-// ConsumerConfig is the configuration of a [Consumer]. The zero value is good.
+// ConsumerConfig configures a [Consumer]. Zero values select defaults.
 type ConsumerConfig struct {
-	// Window is how many messages of one producer are received and not confirmed
-	// at most: the demand. Default 128.
+	// Window limits the received but unconfirmed messages of one producer: the demand. Default 128.
 	Window int
-	// Producers is how many are known at a time. One more is not heard until
-	// another has been silent for Forget. Default 1024.
+	// Producers limits the known producers. A further one is ignored until another has been silent
+	// for Forget. Default 1024.
 	Producers int
-	// Forget is how long a silent producer is remembered, at least, with the
-	// number of its last message. Default 10 minutes.
+	// Forget is the minimum time that a silent producer and its last sequence number are
+	// remembered. Default 10 minutes.
 	Forget time.Duration
 }
 

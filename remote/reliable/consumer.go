@@ -16,16 +16,16 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
-// Handler is what a consumer does with messages. It may implement
-// actor.Starter[any], actor.Stopper[any] and actor.Watcher[any] as well.
+// Handler processes a consumer's messages. It may implement actor.Starter[any], actor.Stopper[any]
+// and actor.Watcher[any] as well.
 type Handler[M proto.Message] interface {
-	// Handle handles one message. Returning nil confirms it, unless [Context.Hold]
-	// took that over. An error or a panic goes to the actor's supervisor, and the
-	// message is delivered again. After a restart so is all else that was not confirmed.
+	// Handle handles one message. Returning nil confirms it, unless [Context.Hold] was called. An
+	// error or a panic goes to the actor's supervisor, and the message is delivered again. A
+	// restart redelivers all unconfirmed messages.
 	Handle(c *Context, m M) error
 }
 
-// Func is a handler without state.
+// Func makes a stateless handler from f.
 func Func[M proto.Message](f func(*Context, M) error) func() Handler[M] {
 	return func() Handler[M] { return handlerFunc[M](f) }
 }
@@ -35,13 +35,13 @@ type handlerFunc[M proto.Message] func(*Context, M) error
 // Handle calls the function.
 func (f handlerFunc[M]) Handle(c *Context, m M) error { return f(c, m) }
 
-// Consumer returns the behavior of an actor that takes what producers send it, each
-// message once as long as the actor lives, and those of one producer in order:
+// Consumer returns the behavior of an actor that receives from producers. While it lives, it
+// handles each message once, in order for each producer:
 //
 //	ledger, err := actor.Spawn(sys, "ledger", reliable.Consumer(newLedger, reliable.ConsumerConfig{}))
 //
-// The actor takes nothing but that: another message is a dead letter. A faulty cfg
-// makes the first message of the actor fail; Validate tells before.
+// Any other message becomes a dead letter. An invalid cfg fails the actor at its first message;
+// [ConsumerConfig.Validate] checks it earlier.
 func Consumer[M proto.Message](new func() Handler[M], cfg ConsumerConfig) func() actor.Behavior[any] {
 	cfg, err := cfg.withDefaults()
 	limits := flow.Limits{Window: uint64(cfg.Window), Producers: cfg.Producers, Forget: cfg.Forget}
@@ -60,8 +60,8 @@ func (c ConsumerConfig) Validate() error {
 	return err
 }
 
-// Context is what a handler knows of the message in hand. It is valid during the
-// call that it is passed to, on that goroutine only.
+// Context describes the current message to a handler. It is valid during the call that it is passed
+// to, on that goroutine only.
 type Context struct {
 	actor  *actor.Context[any]
 	letter *reliablepb.Letter
@@ -86,13 +86,13 @@ func (c *Context) Producer() string { return c.letter.Producer }
 // Seq numbers the messages of the producer, from 1. With work-pulling it numbers
 // those that this consumer was given.
 //
-// Numbers begin at 1 again with each new queue, and so with each producer that has no
-// Config.Queue; in a pool also whenever the worker is added anew. To recognise a duplicate by
-// Producer and Seq takes a [NewProducer] whose queue outlives it. Else put an id into the message.
+// Numbers begin at 1 again with each new queue, and so with each producer that has no Config.Queue;
+// in a pool also whenever the worker is added anew. Producer and Seq identify a duplicate only with
+// a [NewProducer] whose queue outlives it. Otherwise put an id into the message.
 func (c *Context) Seq() uint64 { return c.letter.Seq }
 
-// Hold takes over confirming the message, later and from any goroutine. What is
-// held counts to the window, so a consumer that never confirms is sent no more.
+// Hold returns a handle that confirms the message later, from any goroutine. Held messages count
+// towards the window, so a consumer that never confirms stops receiving.
 func (c *Context) Hold() Confirmation {
 	if c.held == nil {
 		c.held = &confirmation{to: c.actor.Self(), producer: c.letter.Producer, stream: c.letter.Stream, seq: c.letter.Seq}
@@ -100,7 +100,7 @@ func (c *Context) Hold() Confirmation {
 	return Confirmation{c.held}
 }
 
-// Confirmation is a message that was held. The zero Confirmation is none.
+// Confirmation confirms a held message. The zero Confirmation does nothing.
 type Confirmation struct{ c *confirmation }
 
 type confirmation struct {
@@ -113,9 +113,9 @@ type confirmation struct {
 // ExemptFromLimit makes it a mailbox.Exempt: the window bounds how many there are.
 func (*confirmation) ExemptFromLimit() {}
 
-// Confirm tells that the message is done with, and may be forgotten everywhere. Any
-// goroutine may call it; once is enough. After the actor has restarted it does
-// nothing: the message will be delivered again.
+// Confirm marks the message as processed, so the producer may drop it. Any goroutine may call it;
+// once is enough. After the actor has restarted it does nothing: the message will be delivered
+// again.
 func (c Confirmation) Confirm() {
 	if c.c != nil && !c.c.done.Swap(true) {
 		c.c.to.Tell(c.c)

@@ -1,9 +1,8 @@
 // Package reliable delivers messages at least once between two actors on any nodes,
 // with flow control, and survives broken connections and the restart of either side.
 //
-// A message that an actor tells another is delivered at most once: what is under way
-// when a node dies is lost. A [Producer] keeps each message until its consumer has
-// confirmed it, and repeats it until then:
+// Tell delivers at most once: messages in flight are lost when a node dies. A [Producer] keeps each
+// message until its consumer has confirmed it, and resends it until then:
 //
 //	ledger, err := actor.Spawn(sys, "ledger", reliable.Consumer(reliable.Func(
 //		func(c *reliable.Context, m *shoppb.Payment) error {
@@ -14,19 +13,19 @@
 //	...
 //	err = payments.Send(ctx, &shoppb.Payment{Cents: 1250}) // waits while the ledger is behind
 //
-// The two sides may live on different nodes; the ledger's ref is then the one of its
-// name, by actor.ParseRef. [NewPool] sends each message to one of many workers, which
-// pull. remote/reliable/protocol.md draws the protocol.
+// The two sides may live on different nodes; actor.ParseRef then makes the ledger's ref from its
+// name. [NewPool] sends each message to one of many workers, which pull.
+// remote/reliable/protocol.md describes the protocol.
 //
 // # What is promised
 //
 //   - A message for which Send returned nil is handled at least once, if its queue
-//     lives and a consumer bears the name again and again.
+//     survives and a consumer of that name keeps coming back.
 //   - As long as the consumer's actor lives, it is given each message of a producer
 //     once, in the order of sending. After it has restarted, what it had not
 //     confirmed is delivered again, in that order.
 //   - At most Config.Buffer messages wait at the producer, at most
-//     ConsumerConfig.Window of them are under way or in the consumer's hands.
+//     ConsumerConfig.Window of them are in flight or at the consumer.
 //
 // # Concurrency
 //
@@ -36,9 +35,8 @@
 //
 // # Not promised
 //
-// Exactly once: a consumer that dies between doing and confirming does it again, and
-// so does another worker. Order between workers. Survival of the producer's process,
-// unless its [Queue] is one that does. Two producers with one id at one consumer
-// confuse it. Who sends letters is not proven beyond what the transport proves: a
-// node that is let in may confirm or send in the name of another.
+// Delivery is not exactly once: if a consumer dies between handling and confirming, the message is
+// handled again. There is no order between workers. Messages survive the producer's process only in
+// a durable [Queue]. Two producers must not share an id at one consumer. Only the transport
+// authenticates senders: an admitted node may confirm or send in another's name.
 package reliable

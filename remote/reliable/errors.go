@@ -9,6 +9,6 @@ var (
 	ErrClosed = errors.New("reliable: the producer is closed")
 	// ErrTooLarge is the error of a message beyond Config.MaxMessage.
 	ErrTooLarge = errors.New("reliable: message too large")
-	// ErrNotPool is AddWorker's error for a producer that has its one consumer.
+	// ErrNotPool is AddWorker's error for a producer made by NewProducer.
 	ErrNotPool = errors.New("reliable: the producer has one consumer and takes no workers")
 )

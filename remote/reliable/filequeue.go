@@ -13,24 +13,24 @@ import (
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
-// FileQueue is a [Queue] in a file, of one producer. What is in it outlives the process and
-// a power cut: each message and each confirmation is on the disk before the call returns.
+// FileQueue is a file-backed [Queue] for one producer. It survives a crash or power cut: each
+// message and confirmation is on disk before the call returns.
 //
 //	payments, err := reliable.NewProducer[*shoppb.Payment](sys, "shop", ledger, reliable.Config{
 //		Queue: &reliable.FileQueue{Path: "payments"},
 //	})
 //
-// Before you put an older copy of the file back, or cut it off, restart the consumer. One that
-// lives on takes new messages for those that had their numbers. The producer then logs an error
-// and keeps them until the consumer restarts. They are lost if the producer restarts first, and
-// one is lost unnoticed if the queue was empty and just one message behind.
+// Before you restore an older copy of the file, or truncate it, restart the consumer. A running
+// consumer mistakes new messages with reused numbers for duplicates. The producer then logs an
+// error and keeps them until the consumer restarts. They are lost if the producer restarts first,
+// and one is lost unnoticed if the queue was empty and just one message behind.
 //
 // A producer locks Path + ".lock" until it stops or its process dies; [NewProducer] and [NewPool]
 // fail meanwhile. Nothing is locked without flock (Windows), or if you wrap the queue or call Open
 // yourself. A second Open then makes the first opener's calls fail, and may lose its concurrent
 // writes.
 type FileQueue struct {
-	Path string // the folder must be there; no file is an empty queue; nothing else may use it
+	Path string // the folder must exist; a missing file is an empty queue; nothing else may use it
 
 	mu           sync.Mutex // two producers may have been given one Config by mistake
 	id           []byte     // stream and epoch, as Open has written them
@@ -75,11 +75,11 @@ func cutRecord(b []byte) (kind byte, number uint64, body []byte, size int) {
 	return b[4], binary.BigEndian.Uint64(b[5:]), b[queueHead:size:size], size
 }
 
-// Open begins an incarnation, and needs room for a copy of what is unconfirmed. Its error is the
-// disk's, or tells at which byte the file is damaged. Cutting it off there gives up the rest.
+// Open begins an incarnation, and needs space for a copy of the unconfirmed messages. It returns
+// I/O errors, or the offset of damage. Truncating the file there discards the rest.
 //
 // A last record that is cut short or has a sector of zeros is dropped, as a crash leaves such
-// records. Damage of that shape cannot be told from it: see [State.Dropped].
+// records. Other damage can look the same: see [State.Dropped].
 func (q *FileQueue) Open() (State, error) {
 	if q.Path == "" {
 		return State{}, errors.New("reliable: FileQueue.Path is empty")
@@ -96,7 +96,7 @@ func (q *FileQueue) Open() (State, error) {
 	return s, q.rewrite(s)
 }
 
-// Append keeps a message. Its error is the disk's, or tells that another uses the file.
+// Append stores a message. It fails on I/O errors, or if another producer uses the file.
 func (q *FileQueue) Append(seq uint64, message []byte) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()

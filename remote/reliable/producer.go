@@ -20,13 +20,11 @@ type Producer[M proto.Message] struct {
 	maxMessage int // bytes of a message
 }
 
-// NewProducer starts a producer for one consumer, an actor with the behavior of
-// [Consumer]: on any node, and not necessarily there yet. To should be the ref of a
-// name, which reaches whichever incarnation bears it.
+// NewProducer starts a producer for one [Consumer] actor, which may be on any node and need not
+// exist yet. to should be a ref by name, so that it reaches every incarnation.
 //
-// The id is what the consumer knows the producer by, 1 to 256 bytes: the same after
-// a restart, and no other producer's at the same consumer. Faults of cfg and the
-// error of its queue's Open are reported.
+// id identifies the producer to the consumer, in 1 to 256 bytes. It must be stable across restarts
+// and unique at that consumer. NewProducer fails if cfg is invalid or the queue cannot be opened.
 func NewProducer[M proto.Message](sys *actor.System, id string, to actor.Addressable, cfg Config) (*Producer[M], error) {
 	if to.PID() == nil {
 		return nil, fmt.Errorf("reliable: producer %q: %w", id, actor.ErrNoActor)
@@ -34,13 +32,12 @@ func NewProducer[M proto.Message](sys *actor.System, id string, to actor.Address
 	return newProducer[M](sys, cfg, &producer{id: id, refs: map[string]actor.Ref[any]{"": actor.RefOf[any](sys, to.PID())}})
 }
 
-// NewPool starts a producer whose messages go to workers: actors with the behavior of [Consumer]
-// that AddWorker names, each message to one of them. Workers pull: a slow one gets less. What a
-// worker had not confirmed when it stopped, or when its node was removed, goes to another, and may
-// so be done twice.
+// NewPool starts a producer that sends each message to one worker, a [Consumer] actor added by
+// AddWorker. Workers pull, so a slow one gets less. When a worker stops or its node is removed, its
+// unconfirmed messages go to another and may be handled twice.
 //
-// A Config.Queue keeps all messages from the oldest unconfirmed one on. So it grows while
-// one message is stuck at a worker, and after a restart all of them are done again.
+// A Config.Queue keeps all messages from the oldest unconfirmed one on. So it grows while one
+// message is stuck at a worker, and after a restart all of them are handled again.
 func NewPool[M proto.Message](sys *actor.System, id string, cfg Config) (*Producer[M], error) {
 	return newProducer[M](sys, cfg, &producer{id: id, refs: make(map[string]actor.Ref[any]), isPool: true})
 }
@@ -93,11 +90,10 @@ func (p *Producer[M]) pack(m M) ([]byte, error) {
 	return payload, p.wrapErr("send", err)
 }
 
-// Send has m delivered. It returns when m is in the queue, and waits for that while
-// Config.Buffer messages are unconfirmed: so it must not be called by an actor,
-// which would wait as well; see [Producer.TrySend] and [WhenRoom]. Errors: ctx's,
-// after which m may be delivered nevertheless; ErrTooLarge; actor.ErrNotPortable;
-// ErrClosed; the queue's.
+// Send queues m for delivery and returns once it is stored. It blocks while Config.Buffer messages
+// are unconfirmed, so actors must use [Producer.TrySend] and [WhenRoom] instead. It returns
+// ErrTooLarge, actor.ErrNotPortable, ErrClosed, the queue's error or ctx's. After ctx's error, m
+// may still be delivered.
 func (p *Producer[M]) Send(ctx context.Context, m M) error {
 	payload, err := p.pack(m)
 	if err != nil {
@@ -114,9 +110,8 @@ func (p *Producer[M]) Send(ctx context.Context, m M) error {
 	return p.wrapErr("send", err)
 }
 
-// TrySend is Send that never waits: ErrFull while Config.Buffer messages are
-// unconfirmed. No error does not mean that the queue could store m; should it fail,
-// which it logs, m is lost.
+// TrySend is like Send, but never waits: it returns ErrFull while Config.Buffer messages are
+// unconfirmed. If the queue later fails to store m, the error is logged and m is lost.
 func (p *Producer[M]) TrySend(m M) error {
 	payload, err := p.pack(m)
 	if err != nil {
@@ -138,13 +133,13 @@ func (p *Producer[M]) TrySend(m M) error {
 //		}
 //		return reliable.WhenRoom(s.out, c.Self(), next{})
 //
-// ErrFull if Config.Buffer others wait already; ErrClosed.
+// It returns ErrClosed, or ErrFull if Config.Buffer calls already wait.
 func WhenRoom[M proto.Message, A any](p *Producer[M], to actor.Ref[A], m A) error {
 	return p.wrapErr("wait for room", p.permits.whenAvailable(func() { to.Tell(m) }))
 }
 
-// Flush waits until everything that was sent before is confirmed. Errors: ctx's,
-// ErrClosed, and ErrFull while very many wait already.
+// Flush waits until all earlier messages are confirmed. It returns ctx's error, ErrClosed, or
+// ErrFull if too many flushes already wait.
 func (p *Producer[M]) Flush(ctx context.Context) error {
 	for {
 		if err := p.ask(ctx, flush{ctx.Done()}); err != errRestarts {
@@ -160,10 +155,10 @@ func (p *Producer[M]) Unconfirmed() int {
 	return p.permits.used
 }
 
-// AddWorker has a pool send to worker too, until RemoveWorker, or until it stops or
-// its node is removed, or the producer's own, which joins again. Then add it again, for
-// instance every second: adding one that is in changes nothing. ErrNotPool for a producer
-// that is none, ErrFull beyond 4096 workers.
+// AddWorker adds worker to a pool until RemoveWorker. The worker also leaves when it stops, its
+// node is removed, or the producer's node is removed and rejoins. Then add it again, for instance
+// every second: the call is idempotent. It returns ErrNotPool unless p is a pool, and ErrFull
+// beyond 4096 workers.
 //
 // Refs that differ only in the UID of the node are one worker, and the last one counts.
 // Do not add a worker under two spellings of its address: it serves only one of them.
@@ -174,8 +169,7 @@ func (p *Producer[M]) AddWorker(ctx context.Context, worker actor.Addressable) e
 	return p.wrapErr("add a worker", p.ask(ctx, addWorker{worker}))
 }
 
-// RemoveWorker has a pool send to worker no more. What it has not confirmed goes to
-// the others.
+// RemoveWorker removes worker from a pool. Its unconfirmed messages go to the others.
 func (p *Producer[M]) RemoveWorker(ctx context.Context, worker actor.Addressable) error {
 	if worker.PID() == nil {
 		return p.wrapErr("remove a worker", actor.ErrNoActor)
@@ -183,8 +177,8 @@ func (p *Producer[M]) RemoveWorker(ctx context.Context, worker actor.Addressable
 	return p.wrapErr("remove a worker", p.ask(ctx, removeWorker{worker}))
 }
 
-// Close stops the producer. What is unconfirmed stays in its queue. To have all of
-// it delivered, call Flush before.
+// Close stops the producer. Unconfirmed messages stay in its queue. Call Flush first to have them
+// delivered.
 func (p *Producer[M]) Close(ctx context.Context) error {
 	p.permits.close()
 	return p.wrapErr("close", actor.Stop(ctx, p.ref))

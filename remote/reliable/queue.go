@@ -10,29 +10,28 @@ import (
 // Queue keeps the unconfirmed messages of one producer, so that the next incarnation
 // of the producer goes on where the last one stopped. Package queuetest tests one.
 //
-// One producer calls it, one call at a time, on its actor's goroutine: calls may
-// take as long as a disk does. The queue may keep the bytes that are passed in. Neither side
-// changes them, nor those that Open returns: the producer sends them as they are.
+// One producer calls it, one call at a time, and calls may block on I/O. All but the first Open run
+// in its actor. The queue may keep the bytes that are passed in. Neither side changes them, nor
+// those that Open returns: the producer sends them as they are.
 type Queue interface {
 	// Open begins an incarnation. Each call must return the Stream of the first,
 	// an Epoch higher than the one before, and what was appended and not
 	// confirmed.
 	Open() (State, error)
-	// Append stores a message before it is sent for the first time. Numbers come
-	// in order and without gaps. An error is that of Send: the message is not sent.
+	// Append stores a message before it is sent for the first time. Numbers come in order and
+	// without gaps. On an error the message is not sent, and Send fails.
 	Append(seq uint64, message []byte) error
-	// Confirm tells that all messages up to seq are confirmed and need not be
-	// kept; it may come again, and with a lower number, which changes nothing. After
-	// an error the producer tries again with the next confirmation; until then the
-	// messages may be delivered once more after a restart.
+	// Confirm lets the queue drop all messages up to seq. A call with the same or a lower number
+	// changes nothing. After an error the producer tries again with the next confirmation; until
+	// then the messages may be delivered once more after a restart.
 	Confirm(seq uint64) error
 }
 
 // State is what a [Queue] holds.
 type State struct {
-	// Stream names the sequence of numbers. It is drawn when the queue is made and
-	// must be higher than that of any queue that the producer's id had before: the
-	// time is good for that, see [NewStream].
+	// Stream identifies the sequence of message numbers. It is chosen when the queue is created,
+	// and must exceed that of any earlier queue for the producer's id. See [NewStream], which uses
+	// the time.
 	Stream uint64
 	// Epoch is how often the queue was opened.
 	Epoch uint64
@@ -51,8 +50,8 @@ func (s State) last() uint64 { return s.Confirmed + uint64(len(s.Unconfirmed)) }
 // lastStream is what NewStream has returned last.
 var lastStream atomic.Uint64
 
-// NewStream draws the Stream of a new [Queue], from the clock. Within a process each is
-// higher than the one before, also where the clock is coarse or stands still, as in a test.
+// NewStream derives the Stream of a new [Queue], from the clock. Within a process each is higher
+// than the one before, even if the clock is coarse or stands still, as in a test.
 func NewStream() uint64 {
 	for {
 		last := lastStream.Load()
@@ -93,7 +92,7 @@ func (q *MemoryQueue) Open() (State, error) {
 	return s, nil
 }
 
-// Append keeps a message. Its error is a number out of order.
+// Append stores a message. It fails if seq is out of order.
 func (q *MemoryQueue) Append(seq uint64, message []byte) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -104,7 +103,7 @@ func (q *MemoryQueue) Append(seq uint64, message []byte) error {
 	return nil
 }
 
-// Confirm forgets all messages up to seq. Its error is a number not appended.
+// Confirm drops all messages up to seq. It fails if seq was not appended.
 func (q *MemoryQueue) Confirm(seq uint64) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()

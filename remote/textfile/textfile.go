@@ -1,6 +1,6 @@
-// Package textfile reads the files that people write by hand: lists of seeds, join
-// secrets, certificates. Editors mark them, store them in UTF-16 and end their lines
-// in three ways; none of that shows on the screen, so none of it may matter.
+// Package textfile reads the files that people write by hand: lists of seeds, join secrets,
+// certificates. Editors add byte-order marks, save as UTF-16 and use three kinds of line ending.
+// These differences are invisible, so they must not matter.
 //
 //	text, err := os.ReadFile(path)
 //	…
@@ -19,9 +19,8 @@ var (
 	normalizer = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "") // files that were joined have a mark each
 )
 
-// Decode returns the text of a file in UTF-8, without byte-order marks, and with
-// "\n" as the end of lines. What is in no Unicode encoding comes back as it is: there
-// is no telling which characters were meant.
+// Decode returns the text of a file in UTF-8, without byte-order marks, and with "\n" as the end of
+// lines. Input that is not Unicode is returned unchanged, since its encoding is unknown.
 func Decode(file []byte) string {
 	text := file
 	if order, rest := detectUTF16(file); order != nil {

@@ -3,12 +3,12 @@
 //	log := throttle.Logger(cfg.Logger)
 //	log.Warn("connection refused", "from", address, "code", code)
 //
-// Of what is logged at Warn and above, the same line comes at most once a minute,
-// and of one message at most [Burst] different lines. The next line with that
-// message tells how many were left out, as left_out. The port of a net.Addr makes no
-// difference. Lower levels pass: they tell of changes of state, of which none may be missing.
+// At Warn and above, each line is logged at most once a minute, with at most [Burst] different
+// lines per message. The next line with that message counts the suppressed ones in left_out.
+// Comparison ignores the port of a net.Addr. Lower levels always pass, since they record state
+// changes.
 //
-// Nobody waits for a log that is stuck: see [Patience].
+// A blocked log delays callers by at most [Patience].
 //
 // There is nothing to close. A Logger may be used from several
 // goroutines, and its memory is bounded whatever is logged.
@@ -34,7 +34,7 @@ const (
 	maxTopics = 256
 )
 
-// Logger returns a logger that passes on to l what is no repetition.
+// Logger returns a logger that writes to l and suppresses repetitions.
 func Logger(l *slog.Logger) *slog.Logger {
 	if _, ok := l.Handler().(*handler); ok {
 		return l

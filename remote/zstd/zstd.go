@@ -2,13 +2,11 @@
 //
 //	remote.Config{Compressions: []remote.Compression{zstd.New()}}
 //
-// Both nodes must have it; between others nothing is compressed. It is a package
-// of its own so that a program that does not want it does not link it: the
-// library is half a megabyte of code.
+// Traffic is compressed only if both nodes configure it. The package is separate so that other
+// programs do not link the library's half megabyte of code.
 //
-// A [Codec] may be used from many goroutines at once. It holds no goroutine.
-// What is not promised: that text gets shorter which is short or random already;
-// remote leaves such frames as they are.
+// A [Codec] is safe for concurrent use and holds no goroutine. Short or random data may not shrink;
+// remote sends such frames uncompressed.
 package zstd
 
 import (
@@ -59,8 +57,8 @@ func (c *Codec) Name() string { return "zstd" }
 // Compress appends the compressed form of src to dst.
 func (c *Codec) Compress(dst, src []byte) []byte { return c.enc.EncodeAll(src, dst) }
 
-// Decompress appends what was compressed to dst. Content of more than limit
-// bytes is ErrTooLong, and no more memory than that is taken for it.
+// Decompress appends the decompressed src to dst. It returns ErrTooLong for more than limit bytes,
+// without allocating more than that.
 func (c *Codec) Decompress(dst, src []byte, limit int) ([]byte, error) {
 	limit = min(limit, maxFrame)
 	if cap(dst)-len(dst) < limit {

@@ -8,8 +8,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// Size returns how many bytes Append appends for the message at m, and whether it
-// does.
+// Size returns the encoded size of the message at m, and whether Append can encode it.
 func (t *Type) Size(m unsafe.Pointer) (n int, ok bool) {
 	if len(*at[[]byte](m, t.unknown)) > 0 {
 		return 0, false
@@ -63,8 +62,8 @@ func sizeVarint(v uint64) int {
 	return 1 + protowire.SizeVarint(v)
 }
 
-// Append appends the encoded message at m to b. If that is false, what it returns is
-// b as it was, and package proto has to do it.
+// Append appends the encoded message at m to b. On failure it returns b unchanged and false; the
+// caller then uses package proto.
 func (t *Type) Append(b []byte, m unsafe.Pointer) ([]byte, bool) {
 	if len(*at[[]byte](m, t.unknown)) > 0 {
 		return b, false

@@ -34,8 +34,8 @@ var arenas struct {
 	exhausted atomic.Bool // all are taken; until the next one comes back
 }
 
-// Copy returns a copy of v with no room behind it, nil if v is empty. It may be called
-// from any goroutine.
+// Copy returns a copy of v without spare capacity, nil if v is empty. It may be called from any
+// goroutine.
 func Copy(v []byte) []byte {
 	if len(v) == 0 {
 		return nil

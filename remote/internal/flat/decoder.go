@@ -26,7 +26,7 @@ func NewDecoder(typ protoreflect.MessageType) *Decoder {
 	return d
 }
 
-// Decode makes a message of payload, of which it keeps nothing.
+// Decode decodes payload without retaining it.
 func (d *Decoder) Decode(payload []byte) (proto.Message, error) {
 	if d.flat != nil {
 		m := d.slab.new(len(payload))

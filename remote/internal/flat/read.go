@@ -8,9 +8,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// Read reads payload into the message at m, which must be empty. If that is false,
-// the message is spoilt, and package proto has to read the payload into another. The
-// message keeps nothing of the payload.
+// Read decodes payload into the empty message at m, without retaining payload. If it returns false,
+// the caller must discard the message and use package proto.
 func (t *Type) Read(payload []byte, m unsafe.Pointer) bool {
 	for b := payload; len(b) > 0; {
 		tag := b[0]

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// Type is a type of flat messages.
+// Type is the layout of a message with only singular scalar fields.
 type Type struct {
 	fields  []field    // by number; the first is a placeholder of kindNone
 	byTag   [128]uint8 // index in fields by tag

@@ -10,10 +10,9 @@ import (
 	"google.golang.org/protobuf/runtime/protoimpl"
 )
 
-// Types writes messages and remembers their types, for package proto asks each message
-// anew for what is the same for all of its type. It may be used from any goroutine; the
-// zero Types is ready for use. There are at most as many types as are linked into the
-// program.
+// Types encodes messages and caches the type information that package proto looks up for each
+// message. It may be used from any goroutine; the zero Types is ready for use. There are at most as
+// many types as are linked into the program.
 type Types struct {
 	last atomic.Pointer[cachedType]
 	all  sync.Map // *cachedType by typeWord
@@ -44,7 +43,7 @@ func (ts *Types) Append(b []byte, m proto.Message) (name string, _ []byte, err e
 	return t.name, out, err
 }
 
-// Message is a flat message that is to be written where it is needed.
+// Message is a flat message, ready to be encoded directly into its destination.
 type Message struct {
 	Type string // its full name
 	Size int    // bytes that Append will append, unless somebody changes it meanwhile

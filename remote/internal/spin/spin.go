@@ -1,5 +1,4 @@
-// Package spin has the reader of a conversation look for the next message again and again for a
-// moment, before it sleeps.
+// Package spin makes a connection's reader poll briefly for the next message before it sleeps.
 //
 //	conn := spin.New(rawsocket.New(plain))
 //	spin.Expect(conn) // the next Read may spin
@@ -8,7 +7,7 @@
 // trip. Without spinning a single ask between two processes of one machine takes 2.5 to 4 times
 // as long, depending on the machine. Where both must share a processor, spinning gains nothing.
 //
-// Between two looks other goroutines run, first the one that the last message has woken. One
+// Between two polls other goroutines run, first the one that the last message has woken. One
 // goroutine of a process spins at a time, and only while messages come soon enough: a rare message
 // costs nothing, and a link whose round trip stays over 100 µs about 2 % of a processor at most.
 package spin
@@ -54,7 +53,7 @@ type spinner struct {
 	slow     int   // slow messages less quick ones in that period, not below 0
 }
 
-// New returns conn with the means to spin, or as it is if it is no socket.
+// New wraps conn so that reads can spin. It returns conn itself if that is not a socket.
 func New(conn net.Conn) net.Conn {
 	if s, ok := conn.(socket); ok {
 		return &spinner{socket: s}
@@ -62,7 +61,7 @@ func New(conn net.Conn) net.Conn {
 	return conn
 }
 
-// Expect is called by the reader of what New has returned: the next message may come at once.
+// Expect lets the next Read spin, since a message is likely soon. Only the reader of conn calls it.
 func Expect(conn net.Conn) {
 	if c, ok := conn.(*spinner); ok {
 		c.expected = true

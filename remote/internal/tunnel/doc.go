@@ -1,12 +1,12 @@
-// Package tunnel carries connections within one, so that a program which nobody can dial
-// is reached through the connection that it has opened itself.
+// Package tunnel multiplexes connections over one. A program that cannot be dialled is reached
+// through the connection that it opened.
 //
 //	t := tunnel.New(conn, conn, dialled, timeout)
 //	near, err := t.Dial()  // either side opens connections,
 //	far, err := t.Accept() // which the other accepts
 //
-// Each behaves as one of TCP does: it has deadlines, a receive window, and closes independently.
-// Whoever writes does so on the connection itself, no goroutine is in between.
+// Each behaves like a TCP connection: it has deadlines and a receive window, and closes
+// independently. Writers write directly to the outer connection, with no goroutine in between.
 //
 // A frame is the number of a connection (4 bytes), its kind (1), and a length (4), in big
 // endian. The side that dialled opens odd numbers and the other one even ones, each higher

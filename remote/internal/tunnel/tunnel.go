@@ -66,8 +66,8 @@ func New(outer net.Conn, in io.Reader, dialled bool, timeout time.Duration) *Tun
 	return t
 }
 
-// Dial opens a connection. The other side is told at once, since it takes each number below
-// one that it has seen for closed.
+// Dial opens a connection. The other side is told at once, since it treats unknown numbers below
+// the highest seen as closed.
 func (t *Tunnel) Dial() (net.Conn, error) {
 	t.writing <- struct{}{}
 	defer func() { <-t.writing }()

@@ -6,11 +6,11 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// Control is the body of a control frame. Those are heartbeats for the most part, and all
-// that connections at rest carry, so they are written and read by hand.
+// Control is the body of a control frame. Most are heartbeats, the only traffic of an idle node, so
+// they have a specialised encoder and parser.
 type Control struct{ Service, Payload []byte }
 
-// ControlHead is at most how much longer a control frame is than what it carries.
+// ControlHead is the maximum overhead of a control frame, in bytes.
 const ControlHead = HeadLen + 12
 
 // AppendControl appends a control frame. The service name is UTF-8.

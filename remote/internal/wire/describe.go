@@ -11,7 +11,7 @@ import (
 // maxDescribedBytes is how many bytes of a payload a description has.
 const maxDescribedBytes = 64
 
-// Describe returns what a frame says, for a person to read.
+// Describe returns a frame as readable text.
 func Describe(k Kind, body []byte) string {
 	known, ok := kinds[k]
 	if !ok {

@@ -177,8 +177,7 @@ type ParsedText struct {
 // IsZero reports whether the text is absent.
 func (s ParsedText) IsZero() bool { return s.Ref == 0 && len(s.B) == 0 }
 
-// Head is all of an envelope that was read but its payload. It refers to the
-// frame's body, except for Headers.
+// Head is a parsed envelope without its payload. It refers to the frame's body, except for Headers.
 type Head struct {
 	To, FromAddress, From, Type ParsedText
 	Headers                     map[string]string
@@ -193,9 +192,9 @@ type Envelope struct {
 // Batch is a batch that was read. It refers to the frame's body, and may be read into
 // again and again.
 //
-// Envelopes in a row that differ in their payloads only share a Head: the bytes of
-// the first are parsed, those of the others compared. Of the payloads it knows only
-// where they are: a pointer to each would be work for the garbage collector.
+// Consecutive envelopes that differ only in payload share a Head: the first is parsed, the others
+// are only compared. Payloads are kept as offsets, since pointers would cost garbage collection
+// time.
 type Batch struct {
 	Seq   uint64
 	body  []byte
@@ -225,8 +224,8 @@ func (b *Batch) reset(body []byte) {
 	b.Seq, b.body, b.heads, b.spans = 0, body, b.heads[:0], b.spans[:0]
 }
 
-// Read reads the body of a batch whose numbers must be at most names. Either all
-// of the body obeys the rules or none of it counts.
+// Read parses the body of a batch, whose name references must be at most names. Any error
+// invalidates the whole batch.
 func (b *Batch) Read(body []byte, names int) error {
 	b.reset(body)
 	var prefix headPrefix

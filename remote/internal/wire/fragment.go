@@ -79,8 +79,7 @@ func ParseFragment(body []byte) (f Fragment, err error) {
 	return f, nil
 }
 
-// Partial gathers the envelopes of one stream whose fragments arrive. Its zero
-// value is ready.
+// Partial rebuilds the envelopes of one stream from fragments. Its zero value is ready.
 type Partial struct {
 	transfers map[uint64]*transfer
 	bytes     uint64 // the sizes of all transfers
@@ -91,9 +90,9 @@ type transfer struct {
 	data []byte
 }
 
-// Add takes a fragment in. Once an envelope is complete, it is returned; it is
-// the caller's. limit bounds one envelope and total all that have begun, in
-// bytes. What is gathered grows as it arrives, so a size alone costs nothing.
+// Add adds a fragment and returns the envelope once it is complete; the caller owns it. limit
+// bounds one envelope and total all incomplete ones, in bytes. Buffers grow as data arrives, so a
+// claimed size allocates nothing.
 func (p *Partial) Add(f Fragment, limit, total int) (envelope []byte, err error) {
 	t := p.transfers[f.Transfer]
 	switch {

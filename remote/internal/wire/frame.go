@@ -9,8 +9,7 @@ import (
 	"github.com/pando-go/pando/remote/internal/remotepb"
 )
 
-// Magic is what each side sends first. Its line end shows a connection that
-// changes bytes.
+// Magic is what each side sends first. Its CRLF detects a connection that rewrites line endings.
 const Magic = "PANDO\x00\r\n"
 
 // The limits of protocol version 1.

@@ -106,8 +106,7 @@ func ParseChallenge(kind Kind, body []byte) (*remotepb.Challenge, error) {
 	return c, err
 }
 
-// ParseProof reads and checks the form of a Proof; whether it proves anything is
-// for its reader to find out.
+// ParseProof parses a Proof and checks its form. The caller verifies the MAC.
 func ParseProof(kind Kind, body []byte) (*remotepb.Proof, error) {
 	p, err := expect[remotepb.Proof](KindProof, kind, body)
 	if err == nil && len(p.Mac) != MacLen {

@@ -2,9 +2,8 @@ package wire
 
 import "google.golang.org/protobuf/encoding/protowire"
 
-// HeadCache is the head of an envelope, kept for those that follow: most messages go where the one
-// before went, from the same sender, with the same type, and then all but their payload is the same
-// bytes. The zero HeadCache matches nothing.
+// HeadCache caches the encoded head of an envelope. Most messages have the same receiver, sender
+// and type as the previous one, so only the payload differs. The zero HeadCache matches nothing.
 type HeadCache struct {
 	to, fromAddress, from, typ string
 	names                      *Names
@@ -18,7 +17,7 @@ func (s *HeadCache) Matches(n *Names, e *Outgoing) bool {
 		s.fromAddress == e.FromAddress.S && len(e.Headers) == 0
 }
 
-// MatchesBare is Matches for an envelope that has but a receiver and a type.
+// MatchesBare is Matches for an envelope that has only a receiver and a type.
 func (s *HeadCache) MatchesBare(n *Names, to, typ string) bool {
 	return s.names == n && s.to == to && s.typ == typ && s.from == ""
 }

@@ -75,7 +75,7 @@ func (n *Names) add(s string) Text {
 	return Text{Ref: uint32(len(n.list))}
 }
 
-// Clone returns a copy that is good for reading, while n goes on to grow.
+// Clone returns a read-only snapshot that stays valid while n grows.
 func (n *Names) Clone() *Names { return &Names{list: n.list[:len(n.list):len(n.list)]} }
 
 // Stale reports whether so many texts found the table full that it is better
@@ -106,8 +106,7 @@ type Table struct {
 	resets int
 }
 
-// Resets returns how often the table was emptied: what was kept by number is
-// void after each.
+// Resets returns how often the table was emptied. Each reset invalidates anything cached by number.
 func (t *Table) Resets() int { return t.resets }
 
 // Len returns how many names there are.

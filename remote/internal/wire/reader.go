@@ -28,7 +28,7 @@ type Reader struct {
 	sparseReads int  // reads in a row that left most of it empty
 }
 
-// NewReader returns a Reader that takes bodies of a handshake's length.
+// NewReader returns a Reader whose body limit is MaxHandshake.
 func NewReader(r io.Reader) *Reader {
 	return &Reader{r: r, buf: make([]byte, bufferMin), max: MaxHandshake}
 }
@@ -62,9 +62,8 @@ func (r *Reader) Magic() error {
 	return nil
 }
 
-// Next returns the next frame. The body is valid until the next call. After an
-// error of the connection's that passes, such as a time-out, it goes on where it
-// was.
+// Next returns the next frame. The body is valid until the next call. After a temporary error, such
+// as a timeout, the next call resumes the frame.
 func (r *Reader) Next() (Kind, []byte, error) {
 	head, err := r.peek(HeadLen)
 	if err != nil {

@@ -17,9 +17,8 @@ import (
 	"github.com/pando-go/pando/remote/reliable"
 )
 
-// Run tests a kind of queue. For each part of the test, fresh makes a place for one
-// queue and returns how to open it; each further opening is that of a process which
-// was started after the last one was killed.
+// Run tests a Queue implementation. For each subtest, fresh creates empty storage and returns a
+// function that opens it. Each further open simulates a restart after a crash.
 func Run(t *testing.T, fresh func(t *testing.T) (open func() reliable.Queue)) {
 	t.Helper()
 	for name, part := range map[string]func(*testing.T, func() reliable.Queue){

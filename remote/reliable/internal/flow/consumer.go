@@ -12,10 +12,10 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
-// ErrTooMany is Letter's error for one more producer than the limit.
+// ErrTooMany means that a new producer would exceed the limit.
 var ErrTooMany = errors.New("flow: too many producers")
 
-// ErrStale is Letter's error for a letter of a former incarnation of its producer.
+// ErrStale means that a letter comes from a former incarnation of its producer.
 var ErrStale = errors.New("flow: a former incarnation of the producer")
 
 // Limits of a consumer.
@@ -25,8 +25,8 @@ type Limits struct {
 	Forget    time.Duration // silence after which a producer makes room for another
 }
 
-// Consumer takes the letters of many producers, and each message once as long as it
-// lives. What it has in hand is at most the window of each producer.
+// Consumer receives letters (sequenced messages) from many producers, and accepts each message once
+// while it lives. It holds at most one window per producer.
 type Consumer struct {
 	session       uint64
 	limits        Limits
@@ -61,16 +61,14 @@ func (f *producerState) upTo(window uint64) uint64 {
 	return f.received + window - uint64(len(f.unconfirmed))
 }
 
-// NewConsumer returns a consumer. Session must not be 0, and should be another than
-// that of the consumer that was there before: else producers notice later that it
-// has lost its memory.
+// NewConsumer returns a consumer. session must not be 0. It should differ from the previous
+// consumer's, or producers take longer to notice the restart.
 func NewConsumer(session uint64, l Limits) *Consumer {
 	return &Consumer{session: session, limits: l, producers: make(map[string]*producerState)}
 }
 
-// Letter takes a letter and reports whether its message is new and next: then the
-// application is to have it, and Confirm is to be called for it. Everything else
-// is answered by an ack at most.
+// Letter reports whether l carries the next new message. If so, the caller passes it to the
+// application and later calls Confirm. Other letters cause at most an ack.
 func (c *Consumer) Letter(now time.Time, l *reliablepb.Letter) (take bool, _ error) {
 	if l.Base == 0 || l.Seq < l.Base {
 		return false, fmt.Errorf("flow: letter %d with base %d", l.Seq, l.Base)
@@ -155,8 +153,8 @@ func (c *Consumer) makeRoom(now time.Time) bool {
 	return len(c.producers) < c.limits.Producers
 }
 
-// Confirm tells that the application is done with a message that Letter took. They may be confirmed
-// in any order; acks report only the confirmed prefix.
+// Confirm records that the application is done with a message that was accepted. They may be
+// confirmed in any order; acks report only the confirmed prefix.
 func (c *Consumer) Confirm(producer string, stream, seq uint64) {
 	f := c.producers[producer]
 	if f == nil || f.stream != stream {
@@ -170,8 +168,8 @@ func (c *Consumer) Confirm(producer string, stream, seq uint64) {
 	c.scheduleAck(producer, f, false)
 }
 
-// Reject undoes the last call of Letter, which took a message that the application then
-// failed at. It counts as lost, so the producer sends it again.
+// Reject takes back the last accepted message, after the application failed on it. It counts as
+// lost, so the producer resends it.
 func (c *Consumer) Reject(producer string) {
 	f := c.producers[producer]
 	f.received, f.unconfirmed = f.received-1, f.unconfirmed[:len(f.unconfirmed)-1]
@@ -193,7 +191,7 @@ func (c *Consumer) AcksDue() (due, urgent bool) {
 	return len(c.acksDue)+len(c.acksToUnknown) > 0, c.urgent || len(c.acksToUnknown) > 0
 }
 
-// Acks hands over the acks that are owed.
+// Acks returns and clears the pending acks.
 func (c *Consumer) Acks() []*reliablepb.Ack {
 	acks := c.acksToUnknown
 	c.acksToUnknown = nil

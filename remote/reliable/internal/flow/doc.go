@@ -1,6 +1,6 @@
-// Package flow is reliable delivery as state machines without clock, network or
-// goroutine: a [Producer] that keeps what is not confirmed, a [Consumer] that takes
-// each message once, and a [Pool] that hands one backlog to many consumers.
+// Package flow implements reliable delivery as state machines without clock, network or goroutine.
+// A [Producer] keeps unconfirmed messages, a [Consumer] accepts each message once, and a [Pool]
+// distributes one backlog to many consumers.
 //
 //	seq := p.Offer(now, payload)
 //	letters, wake := p.Ready() // send these; call Tick at wake
@@ -14,11 +14,10 @@
 // remote/reliable/protocol.md draws the protocol. Each machine belongs to one goroutine. The
 // same inputs in the same order give the same outputs.
 //
-// # Who drives
+// # Flow control and retransmission
 //
-// The consumer grants: a producer never has more on the way than the window that the
-// consumer opened. The producer repairs: its timer is the only one. While anything
-// is unconfirmed it repeats the oldest such message, ever more slowly, and the answer
-// to that says what else is missing. So a consumer costs nothing while it is idle,
-// and one that has lost its memory is found by the producers that need it.
+// The consumer grants a window, which limits the producer's messages in flight. Only the producer
+// has a timer. It resends the oldest unconfirmed message with backoff, and the ack says what else
+// is missing. So an idle consumer costs nothing, and producers with pending messages detect its
+// restart.
 package flow

@@ -10,10 +10,9 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
-// Pool hands one backlog to many consumers, its workers. A message goes to one that
-// has asked for more than it has, the next in turn; what a removed worker had not
-// confirmed goes to the others, before everything younger. Each worker has a stream
-// of its own, so the numbers that it sees have no gaps.
+// Pool distributes one backlog to many consumers, its workers. Messages go round-robin to workers
+// with demand. A removed worker's unconfirmed messages go to the others, before newer messages.
+// Each worker has its own stream, so its numbers have no gaps.
 type Pool struct {
 	id             string
 	epoch          uint64
@@ -85,9 +84,9 @@ func NewPool(id string, epoch, base uint64, t Timing) *Pool {
 	}
 }
 
-// NewSingle returns a pool that has one worker for good. Its stream is that of the former
-// incarnation of the producer, and the worker may know messages of that one: so the backlog
-// is the worker's at once, whatever it has asked for.
+// NewSingle returns a pool with one permanent worker. It continues the stream of the producer's
+// former incarnation, whose messages the worker may know. So the backlog is assigned at once,
+// regardless of demand.
 func NewSingle(id, worker string, stream, epoch, base uint64, t Timing) *Pool {
 	p := NewPool(id, epoch, base, t)
 	p.single = true
@@ -118,7 +117,7 @@ func (p *Pool) Offer(now time.Time, payload []byte) uint64 {
 	return p.next - 1
 }
 
-// Add takes a worker in, and reports false for one that is in already.
+// Add adds a worker. It returns false if the worker is already present.
 func (p *Pool) Add(now time.Time, worker string) bool {
 	if p.byKey[worker] != nil {
 		return false
@@ -136,8 +135,7 @@ func (p *Pool) addWorker(worker string, stream, base uint64) {
 	p.updateWorker(w)
 }
 
-// Remove takes a worker out. What it had not confirmed it may have done
-// nevertheless, and another will do it again.
+// Remove removes a worker. Others get its unconfirmed messages, which it may already have handled.
 func (p *Pool) Remove(now time.Time, worker string) {
 	w := p.byKey[worker]
 	if w == nil {
@@ -190,7 +188,7 @@ func (p *Pool) updateWorker(w *workerState) {
 	}
 }
 
-// Ack takes what a worker says; see [Producer.Ack].
+// Ack handles a worker's ack; see [Producer.Ack].
 func (p *Pool) Ack(now time.Time, a *reliablepb.Ack) error {
 	w := p.byStream[a.Stream]
 	if w == nil {
@@ -221,7 +219,7 @@ func (p *Pool) confirm(seq uint64) {
 	}
 }
 
-// Tick tells that time has passed.
+// Tick resends the messages that are due.
 func (p *Pool) Tick(now time.Time) {
 	for at := p.wake(); !at.IsZero() && !now.Before(at); at = p.wake() {
 		p.workers[0].p.Tick(now)
@@ -236,8 +234,8 @@ func (p *Pool) wake() time.Time {
 	return p.workers[0].p.wake
 }
 
-// Ready hands over the letters to send, how many messages were confirmed since the
-// last call, and when Tick is due; zero is never.
+// Ready returns and clears the letters to send, how many messages were confirmed since the last
+// call, and when Tick is due; zero is never.
 func (p *Pool) Ready() (out []Delivery, confirmed int, wake time.Time) {
 	for _, w := range p.sending {
 		letters, _ := w.p.Ready()

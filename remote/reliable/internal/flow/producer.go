@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
-// ErrBehind is Ack's error if the consumer has a number that was never sent. The queue has lost
-// its end or is an older copy, so that consumer takes new messages for those that it has.
+// ErrBehind is Ack's error if the consumer has a number that was never sent. The queue has lost its
+// end or is an older copy, so that consumer mistakes new messages for duplicates.
 var ErrBehind = errors.New("flow: the consumer has more than was sent")
 
 // Timing of a producer.
@@ -20,10 +20,8 @@ type Timing struct {
 
 // Producer keeps messages until one consumer has confirmed them.
 //
-// It is in one of two states. Without a session it does not know the consumer:
-// only the oldest message is on its way, again and again, whatever the demand was.
-// The first ack makes a session, and from then on messages go as far as the demand
-// does.
+// Until the first ack establishes a session, it sends only the oldest message, repeatedly and
+// regardless of demand. After that it sends as far as the demand allows.
 type Producer struct {
 	id            string
 	stream, epoch uint64
@@ -51,7 +49,7 @@ func NewProducer(id string, stream, epoch, base uint64, t Timing) *Producer {
 	return &Producer{id: id, stream: stream, epoch: epoch, timing: t, base: base, highestSent: base - 1, sent: base - 1, resendInterval: t.Resend}
 }
 
-// Restored tells that a former incarnation may have sent all that was offered so far.
+// Restored records that a former incarnation may have sent all that was offered so far.
 func (p *Producer) Restored() { p.highestSent = p.Next() - 1 }
 
 // Next is the number of the next message.
@@ -106,8 +104,7 @@ func (p *Producer) emit(seq uint64, probe bool) {
 	})
 }
 
-// Tick tells that time has passed: when it is due, the oldest message goes again.
-// Whatever was lost, its letter or the ack of it, the answer repairs.
+// Tick resends the oldest message when that is due. This recovers from a lost letter or a lost ack.
 func (p *Producer) Tick(now time.Time) {
 	if p.wake.IsZero() || now.Before(p.wake) {
 		return
@@ -121,8 +118,8 @@ func (p *Producer) Tick(now time.Time) {
 	p.wake = now.Add(p.resendInterval)
 }
 
-// Ack takes what the consumer says. Acks of another stream, of a former incarnation
-// of the producer, or such that cannot be true, are an error and change nothing.
+// Ack handles the consumer's ack. It returns an error and changes nothing if the ack is impossible,
+// or for another stream or incarnation.
 func (p *Producer) Ack(now time.Time, a *reliablepb.Ack) error {
 	switch {
 	case a.Stream != p.stream || a.Epoch != p.epoch:
@@ -180,7 +177,7 @@ func (p *Producer) confirm(seq uint64) bool {
 	return true
 }
 
-// Ready hands over the letters to send, and when Tick is due; zero is never.
+// Ready returns and clears the letters to send, and when Tick is due; zero is never.
 func (p *Producer) Ready() ([]*reliablepb.Letter, time.Time) {
 	out := p.out
 	p.out = nil

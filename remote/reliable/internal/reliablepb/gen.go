@@ -1,5 +1,5 @@
-// Package reliablepb is what producers and consumers say to each other.
-// remote/reliable/protocol.md tells when.
+// Package reliablepb defines the messages between producers and consumers. See
+// remote/reliable/protocol.md.
 package reliablepb
 
 //go:generate ../../../../.ci/protoc pando/remote/reliable
