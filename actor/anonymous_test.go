@@ -89,9 +89,9 @@ func TestStopOfAnIdleActorLosesNothing(t *testing.T) {
 		if _, err := actor.Ask[int](soon(t), ref.With(0)); err == nil {
 			t.Fatal("the actor answers after its stop")
 		}
-		buried := int64(sys.DeadLetters().Stopped-before) - 1 // but the ask
-		if got.Load()+buried != tellers*each {
-			t.Fatalf("%d received and %d buried, want %d in all", got.Load(), buried, tellers*each)
+		deadLetters := int64(sys.DeadLetters().Stopped-before) - 1 // but the ask
+		if got.Load()+deadLetters != tellers*each {
+			t.Fatalf("%d received and %d dead letters, want %d in all", got.Load(), deadLetters, tellers*each)
 		}
 	}
 }
@@ -118,7 +118,7 @@ type lingerer struct{ release chan struct{} }
 func (*lingerer) Receive(*actor.Context[int], int) error { return nil }
 func (l *lingerer) Stopped(*actor.Context[int], error)   { <-l.release }
 
-// TestFaultOfAnAskedMessage: the envelope in which a question travels is used
+// TestFaultOfAnAskedMessage: the envelope in which an ask travels is used
 // again at once, and a panic must not be blamed on what is in it then.
 func TestFaultOfAnAskedMessage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -147,7 +147,7 @@ func TestNilAnswer(t *testing.T) {
 }
 
 // TestLateAnswerReachesNobodyElse: an answer after the asker gave up is a dead
-// letter, and never the answer to a later question.
+// letter, and never the answer to a later ask.
 func TestLateAnswerReachesNobodyElse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
@@ -500,7 +500,7 @@ func TestNone(t *testing.T) {
 	})
 }
 
-// Whoever works for an asker can watch it: it ends with its question.
+// Whoever works for an asker can watch it: it ends with its ask.
 func TestWatchAsker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}

@@ -82,7 +82,7 @@ func BenchmarkSpawnStop(b *testing.B) {
 	}
 }
 
-// BenchmarkAskThen is a question between two actors, and its answer.
+// BenchmarkAskThen is an ask between two actors, and its answer.
 func BenchmarkAskThen(b *testing.B) {
 	sys := newSystem(b, actor.Config{})
 	answer := &ball{}

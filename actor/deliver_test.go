@@ -134,7 +134,7 @@ type protocol struct{ pa.Process }
 
 func (protocol) Repeats() {}
 
-func TestWhatIsRepeatedIsNoDeadLetter(t *testing.T) {
+func TestRetransmittedMessageIsNoDeadLetter(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
 	sys.HandlePrefix("$protocol/", protocol{})
 	for _, id := range []string{"$protocol/1", "somebody"} {
@@ -265,9 +265,9 @@ func TestKinds(t *testing.T) {
 	}
 }
 
-// TestQuestionThatComesHome: a question that another node sends back is answered
+// TestAskForwardedBackToItsNode: an ask that another node sends back is answered
 // in the system that it came from.
-func TestQuestionThatComesHome(t *testing.T) {
+func TestAskForwardedBackToItsNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := joined(t)
 		spawn(t, a, "home", doer)
@@ -292,9 +292,9 @@ func (f *forwarder) SendUserMessage(_ *pa.PID, msg any) {
 func (f *forwarder) SendSystemMessage(*pa.PID, any) {}
 func (f *forwarder) Stop(*pa.PID)                   {}
 
-// TestDeadLetterOfAQuestionThatWasSent: a transport that gives up on a question
+// TestDeadLetterOfASentAsk: a transport that gives up on an ask
 // knows its asker by the id that other nodes answer to.
-func TestDeadLetterOfAQuestionThatWasSent(t *testing.T) {
+func TestDeadLetterOfASentAsk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, _ := joined(t)
 		a.Proto().ProcessRegistry.RegisterAddressResolver(func(pid *pa.PID) (pa.Process, bool) {

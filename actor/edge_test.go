@@ -18,7 +18,7 @@ import (
 
 func ignore[M any](*actor.Context[M], M) error { return nil }
 
-// TestShortTimeoutsDoNotPutOffTheClock: each question is due before the clock may ring.
+// TestShortTimeoutsDoNotPutOffTheClock: each ask is due before the clock may ring.
 func TestShortTimeoutsDoNotPutOffTheClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{Small: true})
@@ -114,8 +114,8 @@ func TestGoexitOfSupervisorAfterPanic(t *testing.T) {
 	})
 }
 
-// TestPassedQuestionEndsWithItsNode passes a question on to an actor that never answers.
-func TestPassedQuestionEndsWithItsNode(t *testing.T) {
+// TestForwardedAskEndsWithItsNode passes an ask on to an actor that never answers.
+func TestForwardedAskEndsWithItsNode(t *testing.T) {
 	for name, via := range map[string]func(*testing.T, actor.Ref[*word]) actor.Ref[*word]{
 		"Forward": func(t *testing.T, to actor.Ref[*word]) actor.Ref[*word] {
 			return spawn(t, to.System(), "", func(c *actor.Context[*word], _ *word) error { c.Forward(to); return nil })

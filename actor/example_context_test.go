@@ -110,7 +110,7 @@ func ExampleContext_Watch() {
 	// Output: pando://ward@10.0.0.1:7001/patient is no more; why: <nil>
 }
 
-// A clerk passes questions on; the answer goes straight to who asked.
+// A clerk passes asks on; the answer goes straight to who asked.
 func ExampleContext_Forward() {
 	ctx := context.Background()
 	sys, _ := actor.NewSystem(actor.Config{})

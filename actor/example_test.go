@@ -12,7 +12,7 @@ import (
 
 type Hello struct{ Name string }
 
-// One actor, one question.
+// One actor, one ask.
 func Example() {
 	ctx := context.Background()
 	sys, err := actor.NewSystem(actor.Config{})

@@ -9,7 +9,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// TestForwardedAsks: of questions that were passed on for others, those are known that a node has
+// TestForwardedAsks: of asks that were passed on for others, those are known that a node has
 // not answered, and never more than there is room for.
 func TestForwardedAsks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -124,9 +124,9 @@ func TestStopRightAfterStart(t *testing.T) {
 	ask[int](t, spawn(t, sys, "", doer), 1)
 }
 
-// TestStopWaitsForLastWords: an actor that somebody else has stopped is still at work
+// TestStopWaitsForStopped: an actor that somebody else has stopped is still at work
 // while its Stopped runs, though nobody finds it by its name any more.
-func TestStopWaitsForLastWords(t *testing.T) {
+func TestStopWaitsForStopped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		release := make(chan struct{})
@@ -172,8 +172,8 @@ func TestActorsStopEachOtherByName(t *testing.T) {
 	})
 }
 
-// TestStopWaitsForLastWordsBehindSpawnMiddleware, which gives the parent a PID only.
-func TestStopWaitsForLastWordsBehindSpawnMiddleware(t *testing.T) {
+// TestStopWaitsForStoppedBehindSpawnMiddleware, which gives the parent a PID only.
+func TestStopWaitsForStoppedBehindSpawnMiddleware(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, release := newSystem(t, actor.Config{Small: true}), make(chan struct{})
 		defer close(release)

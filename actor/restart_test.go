@@ -41,9 +41,9 @@ func TestGoexitAtStashedMessage(t *testing.T) {
 	})
 }
 
-// TestFailureAfterGoexitInLastWords is that of the new behavior, which starts while the
+// TestFailureAfterGoexitInStopHooks is that of the new behavior, which starts while the
 // goroutine ends.
-func TestFailureAfterGoexitInLastWords(t *testing.T) {
+func TestFailureAfterGoexitInStopHooks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, starts := newSystem(t, actor.Config{Small: true}), 0
 		ref := actor.RefOf[string](sys, sys.Proto().Root.Spawn(actor.CellFunc(func(c pa.Context) {

@@ -495,8 +495,8 @@ func TestGoexitInStopped(t *testing.T) {
 	})
 }
 
-// TestGoexitInLastWords of an untyped actor, which has three of them.
-func TestGoexitInLastWords(t *testing.T) {
+// TestGoexitInStopHooks of an untyped actor, which has three of them.
+func TestGoexitInStopHooks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
 		pid := sys.Proto().Root.Spawn(actor.CellFunc(func(c pa.Context) {

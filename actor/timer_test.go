@@ -46,7 +46,7 @@ func TestStoppedTimerNeverDelivers(t *testing.T) {
 	})
 }
 
-func TestSlowActorIsNotBuriedInTicks(t *testing.T) {
+func TestSlowActorSkipsTicks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
 		ref := spawnChronicler(t, sys, d)

@@ -231,7 +231,7 @@ func (tr *tree) compare() {
 }
 
 // TestChurn spawns, watches, asks, crashes and stops at random from many
-// goroutines; then nothing is left in the registry, no question and no timer.
+// goroutines; then nothing is left in the registry, no ask and no timer.
 func TestChurn(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
 	soonDone := soon(t)

@@ -108,9 +108,8 @@ func TestTerminatedWhileWaitingForRestart(t *testing.T) {
 	})
 }
 
-// Who comes back and finds that thousands have ended, and watches as many again, looks
-// through none of them for each.
-func TestWatchBesideMuchNews(t *testing.T) {
+// A watcher with thousands of deferred terminations does not scan them for each new watch.
+func TestWatchWithManyDeferredTerminations(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
 		const many = 1000

@@ -94,8 +94,8 @@ func TestDropOldestBehindWhatIsExempt(t *testing.T) {
 	wantRefused(t, s, "1: "+errEvicted.Error(), "2: "+errEvicted.Error())
 }
 
-// TestCloseAfterDisplacing: what was passed over is left like the rest, and first.
-func TestCloseAfterDisplacing(t *testing.T) {
+// TestCloseAfterEviction: what was passed over is left like the rest, and first.
+func TestCloseAfterEviction(t *testing.T) {
 	b, _, _ := start(t, Bounded(3, DropOldest))
 	pill := &pa.PoisonPill{}
 	for _, msg := range []any{pill, 1, 2, 3} {
@@ -401,7 +401,7 @@ func TestDiscardMakesRoom(t *testing.T) {
 	})
 }
 
-func TestDiscardKeepsWhatWasSpared(t *testing.T) {
+func TestDiscardKeepsExemptMessages(t *testing.T) {
 	b, s, d := start(t, Bounded(3, DropOldest))
 	s.onSystem = func(any) { b.Discard(odd) }
 	pill := &pa.PoisonPill{}

@@ -68,9 +68,9 @@ func TestAskInsideAnActor(t *testing.T) {
 	}
 }
 
-// TestBusyFrontIsNotForgotten wears the wake-ups of a worker down to where they are
-// left out, and then has its owner block with a run in front.
-func TestBusyFrontIsNotForgotten(t *testing.T) {
+// TestRunNextOfABusyWorkerIsNotForgotten wears the wake-ups of a worker down to where they are
+// left out, and then has its owner block with a run in runNext.
+func TestRunNextOfABusyWorkerIsNotForgotten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := NewPool(2, 0)
 		defer p.Close()
@@ -198,7 +198,7 @@ func TestWorkIsStolen(t *testing.T) {
 	})
 }
 
-func TestGoexitDoesNotLoseTheLane(t *testing.T) {
+func TestGoexitDoesNotLoseTheRunQueue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := NewPool(1, 0)
 		var ran atomic.Int32
@@ -278,7 +278,7 @@ func TestShutdownIsBounded(t *testing.T) {
 	})
 }
 
-func TestLaneGivesUpABurst(t *testing.T) {
+func TestRunQueueShrinksAfterABurst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := NewPool(1, 0)
 		defer p.Close()
@@ -292,9 +292,9 @@ func TestLaneGivesUpABurst(t *testing.T) {
 	})
 }
 
-// TestFrontIsNotMissed has a run in front of a blocked worker, while the worker that is
+// TestRunNextIsNotMissed has a run in runNext of a blocked worker, while the worker that is
 // woken finds another run first and blocks too. Each case is the steps of two goroutines.
-func TestFrontIsNotMissed(t *testing.T) {
+func TestRunNextIsNotMissed(t *testing.T) {
 	cases := map[string]func(p *Pool, busy, free *worker){
 		"two have seen nobody searching": func(p *Pool, busy, free *worker) {
 			p.mu.Lock()

@@ -154,7 +154,7 @@ func tryNext(h *heap) (msg any, ok bool) {
 	return h.pop(), true
 }
 
-func TestHeapGivesUpABurst(t *testing.T) {
+func TestHeapShrinksAfterABurst(t *testing.T) {
 	b, _, d := start(t, StablePriorityFunc(func(a, b any) bool { return a.(int) < b.(int) }))
 	for i := range 10 * maxPooledHeap {
 		b.PostUserMessage(-i)

@@ -136,7 +136,7 @@ func write(t testing.TB, path string, content []byte) {
 	}
 }
 
-func TestCovers(t *testing.T) {
+func TestCheckCertificateAddress(t *testing.T) {
 	a := newAuthority(t)
 	for _, tt := range []struct {
 		name    string

@@ -100,8 +100,8 @@ func TestWhoAsksIsReached(t *testing.T) {
 	})
 }
 
-// The table of actors that have shown themselves forgets those that are gone.
-func TestShownActorsAreForgotten(t *testing.T) {
+// The table of exposed senders forgets those that are gone.
+func TestExposedSendersAreForgotten(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1, expose())
 		a.r.exposure.senders = make(map[string]struct{})
@@ -273,8 +273,8 @@ func BenchmarkReach(b *testing.B) {
 	}
 }
 
-// More actors may show themselves within a minute than the table holds, if they are gone as fast.
-func TestShownActorsThatComeAndGoFast(t *testing.T) {
+// More senders may be exposed within a minute than the table holds, if they are gone as fast.
+func TestShortLivedExposedSenders(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1, expose())
 		for i := range 2*maxExposedSenders + 1 {

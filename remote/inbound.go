@@ -36,7 +36,7 @@ type inbound struct {
 	compression Compression // nil: nothing compressed may come
 	ownsStream  bool        // it holds c.stream.reading
 
-	table     wire.Table
+	table     wire.NameTable
 	resets    int                // of the table, that the caches below know of
 	resolved  []resolvedName     // of its names, by number
 	senders   map[uint64]*pa.PID // by the numbers of address and id
@@ -201,7 +201,7 @@ func (c *inbound) isDuplicate(seq uint64) (bool, error) {
 	case seq <= last:
 		return true, nil
 	case seq > last+1:
-		c.stream.partial = wire.Partial{}
+		c.stream.partial = wire.Reassembler{}
 	}
 	if !c.p.hasUID(c.uid) {
 		return false, &IncarnationError{Address: c.p.address, Want: c.uid}

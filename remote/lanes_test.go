@@ -568,8 +568,8 @@ type unreadable struct{ runs }
 
 func (unreadable) Decompress([]byte, []byte, int) ([]byte, error) { return nil, errors.New("broken") }
 
-// TestEndBehindALargeMessageThatIsGivenUp is told all the same.
-func TestEndBehindALargeMessageThatIsGivenUp(t *testing.T) {
+// TestTerminatedBehindAnAbortedTransfer is told all the same.
+func TestTerminatedBehindAnAbortedTransfer(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		with := func(cfg *Config) { cfg.Compressions = []Compression{unreadable{}} }
 		a, b := c.start("a:1", 1, with), c.start("b:1", 2, with)

@@ -91,7 +91,7 @@ func closeConns(conns []net.Conn) {
 	}
 }
 
-func TestSourceOf(t *testing.T) {
+func TestHostKey(t *testing.T) {
 	for _, tt := range []struct{ address, want string }{
 		{"10.0.0.1:7000", "10.0.0.1"},
 		{"[::1]:7000", "::/64"},

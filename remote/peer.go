@@ -67,7 +67,7 @@ type streamKey struct {
 // the goroutine that reads conn; the next reader waits for it to end.
 type stream struct {
 	batchSeq, systemSeq atomic.Uint64
-	partial             wire.Partial
+	partial             wire.Reassembler
 	reading             chan struct{} // a lock, held by the reader
 	hasHeld             atomic.Bool   // held is not empty
 

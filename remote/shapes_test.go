@@ -162,8 +162,8 @@ func (w *shapeWorld) rotate() {
 	}
 }
 
-// crowd has a node post to addresses where nobody is, which take the places of MaxPeers.
-func (w *shapeWorld) crowd(i int) {
+// fillPeerTable has a node post to addresses where nobody is, which take the places of MaxPeers.
+func (w *shapeWorld) fillPeerTable(i int) {
 	for k := range 8 {
 		w.pause(20_000)
 		r := w.node(i).r
@@ -460,7 +460,7 @@ func (w *shapeWorld) play() {
 	for i := range w.nodes {
 		w.wg.Go(func() { w.talk(i, (i+1)%3) })
 		w.wg.Go(func() { w.talk(i, (i+2)%3) })
-		w.wg.Go(func() { w.crowd(i) })
+		w.wg.Go(func() { w.fillPeerTable(i) })
 	}
 	w.wg.Go(w.disturb)
 	w.wg.Go(w.rotate)

@@ -27,7 +27,7 @@ func (c *cluster) succeed(n *node, uid uint64) {
 
 // PIDs that were used before keep working, in both directions, and the other
 // side sees a new incarnation.
-func TestSucceed(t *testing.T) {
+func TestReopen(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		there, back := b.pid("box/x"), a.pid("box/y")
@@ -51,7 +51,7 @@ func TestSucceed(t *testing.T) {
 }
 
 // Whatever tied local actors to other nodes ends with the old incarnation.
-func TestSucceedEndsWatchesAndAsks(t *testing.T) {
+func TestReopenEndsWatchesAndAsks(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		_, target := b.watcher("target")
@@ -71,7 +71,7 @@ func TestSucceedEndsWatchesAndAsks(t *testing.T) {
 	})
 }
 
-func TestSucceedRefuses(t *testing.T) {
+func TestReopenRefuses(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 5)
 		if _, err := a.r.Succeed(a.r.ln); !errors.Is(err, errOpen) {
@@ -88,7 +88,7 @@ func TestSucceedRefuses(t *testing.T) {
 }
 
 // A watch that is set on hearing of those ends is the successor's, and ends in its turn.
-func TestWatchDuringSucceed(t *testing.T) {
+func TestWatchDuringReopen(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b, d := c.start("a:1", 1), c.start("b:1", 2), c.start("d:1", 3)
 		first, spare := b.idler("x"), d.idler("x")

@@ -27,7 +27,7 @@ type tombstone struct {
 type streamProgress struct {
 	key                 streamKey
 	batchSeq, systemSeq uint64
-	partial             wire.Partial // without its bytes
+	partial             wire.Reassembler // without its bytes
 	held                map[watchKey]heldTerminated
 }
 

@@ -118,9 +118,9 @@ func TestPeerWhoseReaderIsStuck(t *testing.T) {
 	})
 }
 
-// TestHeldEndOutlivesItsPeer: the watch is of another spelling, so it does not keep the peer
+// TestHeldTerminatedOutlivesItsPeer: the watch is of another spelling, so it does not keep the peer
 // at which Terminated waits for the last message.
-func TestHeldEndOutlivesItsPeer(t *testing.T) {
+func TestHeldTerminatedOutlivesItsPeer(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		c.Alias("bee:1", "b:1")
 		var first atomic.Pointer[lossy]

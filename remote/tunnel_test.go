@@ -164,9 +164,9 @@ func TestTunnelOfAnotherIncarnation(t *testing.T) {
 	})
 }
 
-// TestTunnelTellsOfEnds: a client hears of the ends of actors that it watches, after a long
+// TestTunnelDeliversTerminated: a client hears of the ends of actors that it watches, after a long
 // silence and after its connection was away for so long that the node has forgotten it.
-func TestTunnelTellsOfEnds(t *testing.T) {
+func TestTunnelDeliversTerminated(t *testing.T) {
 	for name, away := range map[string]func(c *cluster, a *node){
 		"silence": func(*cluster, *node) { time.Sleep(time.Hour) },
 		"break": func(c *cluster, a *node) {
@@ -444,9 +444,9 @@ func TestWatchOfAClientThatIsAway(t *testing.T) {
 	})
 }
 
-// TestEndBehindAMessageThatIsDropped since the tunnel was broken for long: the end is told all
+// TestTerminatedBehindADroppedMessage since the tunnel was broken for long: the end is told all
 // the same.
-func TestEndBehindAMessageThatIsDropped(t *testing.T) {
+func TestTerminatedBehindADroppedMessage(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
 		web, _ := c.connect("web", 3)
@@ -564,9 +564,9 @@ func TestClientWatchesAnAddressThatNeverAnswers(t *testing.T) {
 	})
 }
 
-// TestEndBehindAMessageThatIsDroppedInATunnelThatLasts: the watcher's connection outlives the cut,
+// TestTerminatedBehindADroppedMessageInAnOpenTunnel: the watcher's connection outlives the cut,
 // so nothing of its own makes it ask again.
-func TestEndBehindAMessageThatIsDroppedInATunnelThatLasts(t *testing.T) {
+func TestTerminatedBehindADroppedMessageInAnOpenTunnel(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
 		web, _ := c.connect("web", 3)

@@ -266,9 +266,9 @@ func TestFullQueue(t *testing.T) {
 	})
 }
 
-// TestSendEases: who may wait does so long before the queue is full, while the lane is at
-// work, and goes on with it.
-func TestSendEases(t *testing.T) {
+// TestSendWaitsBeforeTheQueueIsFull: Send waits early while the lane is writing, and continues at
+// its pace.
+func TestSendWaitsBeforeTheQueueIsFull(t *testing.T) {
 	const n = 200
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)

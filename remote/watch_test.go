@@ -671,8 +671,8 @@ func TestAddressThatNeverAnswers(t *testing.T) {
 	})
 }
 
-// TestUnwatchOfAHeldEnd: a Terminated that waits behind messages is not for a later watch.
-func TestUnwatchOfAHeldEnd(t *testing.T) {
+// TestUnwatchOfAHeldTerminated: a Terminated that waits behind messages is not for a later watch.
+func TestUnwatchOfAHeldTerminated(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
 		b := c.start("b:1", 2)

@@ -191,7 +191,7 @@ func (b *consumer[M]) handleLetter(c *actor.Context[any], l *reliablepb.Letter) 
 		b.core.Drop(l)
 		return nil
 	}
-	take, err := b.core.Letter(time.Now(), l)
+	take, err := b.core.Receive(time.Now(), l)
 	if err != nil {
 		b.logRefused(c, l.Producer, err)
 	}

@@ -69,7 +69,7 @@ type producer struct {
 	core            *flow.Pool
 	self            string         // the text of the actor's ref, for acks
 	storedConfirmed uint64         // confirmed, as the queue knows
-	loggedBehind    bool           // flow.ErrBehind was logged
+	loggedBehind    bool           // flow.ErrQueueBehind was logged
 	flushes         []pendingFlush // by seq
 	timer           actor.Timer
 	firesAt         time.Time // when the timer fires; zero: it does not run
@@ -97,7 +97,7 @@ func (b *producer) Started(c *actor.Context[any]) error {
 	for _, m := range b.state.Unconfirmed {
 		b.core.Offer(time.Now(), m)
 	}
-	b.core.Restored()
+	b.core.MarkAllSent()
 	b.state = nil
 	b.handleReady(c)
 	return nil
@@ -127,7 +127,7 @@ func (b *producer) Receive(c *actor.Context[any], m any) error {
 			c.Reply(outcome{err})
 		}
 	case *reliablepb.Ack:
-		if err := b.core.Ack(time.Now(), m); errors.Is(err, flow.ErrBehind) && !b.loggedBehind {
+		if err := b.core.Ack(time.Now(), m); errors.Is(err, flow.ErrQueueBehind) && !b.loggedBehind {
 			b.loggedBehind = true
 			c.Log().Error("queue behind its consumer", "producer", b.id, "err", err)
 		} else if err != nil {
@@ -187,7 +187,7 @@ func (b *producer) handleFlush(c *actor.Context[any], m flush) {
 		b.flushes = slices.DeleteFunc(b.flushes, pendingFlush.abandoned)
 	}
 	switch seq := b.core.Next() - 1; {
-	case b.core.Done() >= seq:
+	case b.core.ConfirmedUpTo() >= seq:
 		c.Reply(outcome{})
 	case len(b.flushes) >= maxFlushes:
 		c.Reply(outcome{ErrFull})
@@ -264,7 +264,7 @@ func (b *producer) handleReady(c *actor.Context[any]) {
 // releaseConfirmed releases the permits of n confirmed messages. It answers Flush only afterwards,
 // since the caller may check Unconfirmed at once.
 func (b *producer) releaseConfirmed(c *actor.Context[any], n int) {
-	if done := b.core.Done(); done > b.storedConfirmed {
+	if done := b.core.ConfirmedUpTo(); done > b.storedConfirmed {
 		if err := b.cfg.Queue.Confirm(done); err != nil {
 			c.Log().Error("the queue cannot store a confirmation", "seq", done, "err", err)
 		} else {
@@ -273,7 +273,7 @@ func (b *producer) releaseConfirmed(c *actor.Context[any], n int) {
 	}
 	b.permits.stored -= n
 	b.permits.release(n)
-	for len(b.flushes) > 0 && b.flushes[0].seq <= b.core.Done() {
+	for len(b.flushes) > 0 && b.flushes[0].seq <= b.core.ConfirmedUpTo() {
 		b.flushes[0].done.Reply(outcome{})
 		b.flushes = b.flushes[1:]
 	}

@@ -47,8 +47,8 @@ func TestTheSameLineComesOnceAMinute(t *testing.T) {
 	}
 }
 
-// TestWhoTriesAgain: a caller comes from another port each time, and is the same caller.
-func TestWhoTriesAgain(t *testing.T) {
+// TestPortIsIgnored: a caller comes from another port each time, and is the same caller.
+func TestPortIsIgnored(t *testing.T) {
 	got := logged(t, func(log *slog.Logger) {
 		for port := range 10 {
 			for _, ip := range []string{"10.0.0.1", "10.0.0.2"} {

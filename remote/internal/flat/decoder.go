@@ -19,7 +19,7 @@ type Decoder struct {
 func NewDecoder(typ protoreflect.MessageType) *Decoder {
 	d := &Decoder{typ: typ}
 	if info, ok := generated(typ.New().Interface()); ok {
-		if d.flat = Of(info.GoReflectType.Elem(), info.Desc); d.flat != nil {
+		if d.flat = TypeOf(info.GoReflectType.Elem(), info.Desc); d.flat != nil {
 			d.slab = newSlab(info.GoReflectType)
 		}
 	}

@@ -15,12 +15,12 @@ import (
 )
 
 func typeOf(m proto.Message) *flat.Type {
-	return flat.Of(reflect.TypeOf(m).Elem(), m.ProtoReflect().Descriptor())
+	return flat.TypeOf(reflect.TypeOf(m).Elem(), m.ProtoReflect().Descriptor())
 }
 
 func pointer(m proto.Message) unsafe.Pointer { return reflect.ValueOf(m).UnsafePointer() }
 
-func TestOf(t *testing.T) {
+func TestTypeOf(t *testing.T) {
 	for m, want := range map[proto.Message]bool{
 		&kindspb.Kinds{}:       true,
 		&kindspb.Hue{}:         true,

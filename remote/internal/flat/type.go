@@ -66,10 +66,10 @@ var kinds = map[protoreflect.Kind]struct {
 // maxNumber is the highest field number whose tag takes one byte.
 const maxNumber = 15
 
-// Of returns the type of a message whose struct is t, nil if it is not flat. The
+// TypeOf returns the type of a message whose struct is t, nil if it is not flat. The
 // struct must be one that protoc-gen-go has generated, and have nothing in it that
 // is not expected.
-func Of(t reflect.Type, d protoreflect.MessageDescriptor) *Type {
+func TypeOf(t reflect.Type, d protoreflect.MessageDescriptor) *Type {
 	if t.Kind() != reflect.Struct || d.ExtensionRanges().Len() > 0 || d.Fields().Len() > maxNumber {
 		return nil
 	}

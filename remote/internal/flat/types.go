@@ -80,7 +80,7 @@ func (ts *Types) lookup(m proto.Message) *cachedType {
 		if !ok { // one Go type may be many types of messages
 			return &cachedType{name: name}
 		}
-		v, _ = ts.all.LoadOrStore(word, &cachedType{typeWord: word, name: name, flat: Of(info.GoReflectType.Elem(), info.Desc)})
+		v, _ = ts.all.LoadOrStore(word, &cachedType{typeWord: word, name: name, flat: TypeOf(info.GoReflectType.Elem(), info.Desc)})
 	}
 	t := v.(*cachedType)
 	ts.last.Store(t)

@@ -79,8 +79,8 @@ func ParseFragment(body []byte) (f Fragment, err error) {
 	return f, nil
 }
 
-// Partial rebuilds the envelopes of one stream from fragments. Its zero value is ready.
-type Partial struct {
+// Reassembler rebuilds the envelopes of one stream from fragments. Its zero value is ready.
+type Reassembler struct {
 	transfers map[uint64]*transfer
 	bytes     uint64 // the sizes of all transfers
 }
@@ -93,7 +93,7 @@ type transfer struct {
 // Add adds a fragment and returns the envelope once it is complete; the caller owns it. limit
 // bounds one envelope and total all incomplete ones, in bytes. Buffers grow as data arrives, so a
 // claimed size allocates nothing.
-func (p *Partial) Add(f Fragment, limit, total int) (envelope []byte, err error) {
+func (p *Reassembler) Add(f Fragment, limit, total int) (envelope []byte, err error) {
 	t := p.transfers[f.Transfer]
 	switch {
 	case len(f.Data) == 0:
@@ -123,14 +123,14 @@ func (p *Partial) Add(f Fragment, limit, total int) (envelope []byte, err error)
 
 // Discard frees what has been gathered. Add refuses a further part of those envelopes, so
 // their sender hears that they are lost.
-func (p *Partial) Discard() {
+func (p *Reassembler) Discard() {
 	for _, t := range p.transfers {
 		*t = transfer{}
 	}
 	p.bytes = 0
 }
 
-func (p *Partial) begin(f Fragment) *transfer {
+func (p *Reassembler) begin(f Fragment) *transfer {
 	if p.transfers == nil {
 		p.transfers = make(map[uint64]*transfer)
 	}
@@ -140,7 +140,7 @@ func (p *Partial) begin(f Fragment) *transfer {
 	return t
 }
 
-func (p *Partial) drop(id uint64) {
+func (p *Reassembler) drop(id uint64) {
 	if t := p.transfers[id]; t != nil {
 		p.bytes -= t.size
 		delete(p.transfers, id)

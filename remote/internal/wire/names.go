@@ -99,24 +99,24 @@ func (n *Names) AppendDefine(b []byte, from, to int) []byte {
 	return b
 }
 
-// Table is the receiver's side of [Names].
-type Table struct {
+// NameTable is the receiver's side of [Names].
+type NameTable struct {
 	list   []string
 	bytes  int
 	resets int
 }
 
 // Resets returns how often the table was emptied. Each reset invalidates anything cached by number.
-func (t *Table) Resets() int { return t.resets }
+func (t *NameTable) Resets() int { return t.resets }
 
 // Len returns how many names there are.
-func (t *Table) Len() int { return len(t.list) }
+func (t *NameTable) Len() int { return len(t.list) }
 
 // At returns the name with the number ref, 1 ≤ ref ≤ Len.
-func (t *Table) At(ref uint32) string { return t.list[ref-1] }
+func (t *NameTable) At(ref uint32) string { return t.list[ref-1] }
 
 // Define reads the body of a frame that defines names.
-func (t *Table) Define(body []byte) error {
+func (t *NameTable) Define(body []byte) error {
 	for len(body) > 0 {
 		f, n := nextField(body)
 		if n < 0 {
@@ -136,7 +136,7 @@ func (t *Table) Define(body []byte) error {
 	return nil
 }
 
-func (t *Table) add(s []byte) error {
+func (t *NameTable) add(s []byte) error {
 	switch {
 	case len(s) == 0 || len(s) > MaxText:
 		return Malformed("define: name of %d bytes, limit %d", len(s), MaxText)

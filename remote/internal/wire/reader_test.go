@@ -94,10 +94,10 @@ func TestReaderGoesOn(t *testing.T) {
 	}
 }
 
-// gulps is a connection on which up to n bytes come at a time.
-type gulps struct{ n, most int }
+// chunkedReader is a connection on which up to n bytes come at a time.
+type chunkedReader struct{ n, most int }
 
-func (g *gulps) Read(b []byte) (int, error) {
+func (g *chunkedReader) Read(b []byte) (int, error) {
 	g.most = max(g.most, len(b))
 	frame := []byte{0, 0, 0, 4, byte(wire.KindAck), 8, 0xac, 2} // a part of any buffer
 	n := min(len(b), g.n)
@@ -110,7 +110,7 @@ func (g *gulps) Read(b []byte) (int, error) {
 // TestReaderBuffer: a reader asks for more while it cannot keep up, and gives the room
 // back when little comes.
 func TestReaderBuffer(t *testing.T) {
-	g := &gulps{n: 4 << 20}
+	g := &chunkedReader{n: 4 << 20}
 	r := wire.NewReader(g)
 	next := func(n int) {
 		t.Helper()

@@ -195,7 +195,7 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 
 func TestNames(t *testing.T) {
 	var n wire.Names
-	var table wire.Table
+	var table wire.NameTable
 	for _, s := range []string{"a", "b", "a", "", "b"} {
 		n.Text(s)
 	}
@@ -211,7 +211,7 @@ func TestNames(t *testing.T) {
 	for range 2 * wire.MaxNames {
 		n.Text(strings.Repeat("x", n.Len()%1000+1) + string(rune('a'+n.Len()/1000)))
 	}
-	table = wire.Table{}
+	table = wire.NameTable{}
 	if err := table.Define(n.AppendDefine(nil, 0, n.Len())[wire.HeadLen:]); err != nil {
 		t.Errorf("a full table: %v", err)
 	}
@@ -236,7 +236,7 @@ func TestDefineRefuses(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			b := frame(t, wire.KindDefine, &remotepb.Define{Names: tt.names})
-			if err := new(wire.Table).Define(b[wire.HeadLen:]); err == nil {
+			if err := new(wire.NameTable).Define(b[wire.HeadLen:]); err == nil {
 				t.Error("got nil, want malformed")
 			}
 		})
@@ -291,8 +291,8 @@ func FuzzFrame(f *testing.F) {
 	f.Fuzz(func(t *testing.T, in []byte) {
 		r := wire.NewReader(bytes.NewReader(in))
 		r.Limit(1 << 20)
-		var table wire.Table
-		var partial wire.Partial
+		var table wire.NameTable
+		var partial wire.Reassembler
 		for {
 			k, body, err := r.Next()
 			if err != nil {
@@ -330,7 +330,7 @@ func fuzzControl(t *testing.T, body []byte) {
 }
 
 // fuzzFragment checks that what is gathered is what was announced.
-func fuzzFragment(t *testing.T, body []byte, partial *wire.Partial) {
+func fuzzFragment(t *testing.T, body []byte, partial *wire.Reassembler) {
 	f, err := wire.ParseFragment(body)
 	if err != nil {
 		return

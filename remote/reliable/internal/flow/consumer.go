@@ -12,8 +12,8 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
-// ErrTooMany means that a new producer would exceed the limit.
-var ErrTooMany = errors.New("flow: too many producers")
+// ErrTooManyProducers means that a new producer would exceed the limit.
+var ErrTooManyProducers = errors.New("flow: too many producers")
 
 // ErrStale means that a letter comes from a former incarnation of its producer.
 var ErrStale = errors.New("flow: a former incarnation of the producer")
@@ -67,9 +67,9 @@ func NewConsumer(session uint64, l Limits) *Consumer {
 	return &Consumer{session: session, limits: l, producers: make(map[string]*producerState)}
 }
 
-// Letter reports whether l carries the next new message. If so, the caller passes it to the
+// Receive reports whether l carries the next new message. If so, the caller passes it to the
 // application and later calls Confirm. Other letters cause at most an ack.
-func (c *Consumer) Letter(now time.Time, l *reliablepb.Letter) (take bool, _ error) {
+func (c *Consumer) Receive(now time.Time, l *reliablepb.Letter) (take bool, _ error) {
 	if l.Base == 0 || l.Seq < l.Base {
 		return false, fmt.Errorf("flow: letter %d with base %d", l.Seq, l.Base)
 	}
@@ -123,7 +123,7 @@ func (c *Consumer) producerFor(now time.Time, l *reliablepb.Letter) (*producerSt
 		c.Drop(l) // a stream starts only at its base
 		return nil, nil
 	case f == nil && !c.makeRoom(now):
-		return nil, ErrTooMany
+		return nil, ErrTooManyProducers
 	}
 	f = &producerState{stream: l.Stream, epoch: l.Epoch, received: l.Base - 1, ackDue: ackDue}
 	c.producers[l.Producer] = f

@@ -5,7 +5,7 @@
 //	seq := p.Offer(now, payload)
 //	letters, wake := p.Ready() // send these; call Tick at wake
 //	...
-//	take := c.Letter(now, letter) // true: hand it to the application, then
+//	take := c.Receive(now, letter) // true: hand it to the application, then
 //	c.Confirm(producer, stream, seq)
 //	acks := c.Acks()              // send these
 //	...

@@ -78,7 +78,7 @@ func FuzzConsumer(f *testing.F) {
 			switch in.next(3) {
 			case 0, 1:
 				l := &reliablepb.Letter{Producer: name, Stream: in.next(3), Epoch: in.next(3), Seq: in.next(30), Base: in.next(30), Probe: in.next(2) == 1}
-				take, _ := c.Letter(now, l)
+				take, _ := c.Receive(now, l)
 				if f := c.producers[name]; take && (f.received != l.Seq || f.unconfirmed[len(f.unconfirmed)-1] != l.Seq) {
 					t.Fatalf("took %d, received is %d", l.Seq, f.received)
 				}

@@ -94,15 +94,15 @@ func NewSingle(id, worker string, stream, epoch, base uint64, t Timing) *Pool {
 	return p
 }
 
-// Restored is [Producer.Restored] for all workers.
-func (p *Pool) Restored() {
+// MarkAllSent is [Producer.MarkAllSent] for all workers.
+func (p *Pool) MarkAllSent() {
 	for _, w := range p.workers {
-		w.p.Restored()
+		w.p.MarkAllSent()
 	}
 }
 
-// Done is the highest number up to which all are confirmed.
-func (p *Pool) Done() uint64 { return p.done }
+// ConfirmedUpTo is the highest number up to which all are confirmed.
+func (p *Pool) ConfirmedUpTo() uint64 { return p.done }
 
 // Next is the number of the next message.
 func (p *Pool) Next() uint64 { return p.next }

@@ -8,9 +8,9 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
-// ErrBehind is Ack's error if the consumer has a number that was never sent. The queue has lost its
+// ErrQueueBehind is Ack's error if the consumer has a number that was never sent. The queue has lost its
 // end or is an older copy, so that consumer mistakes new messages for duplicates.
-var ErrBehind = errors.New("flow: the consumer has more than was sent")
+var ErrQueueBehind = errors.New("flow: the consumer has more than was sent")
 
 // Timing of a producer.
 type Timing struct {
@@ -44,13 +44,13 @@ type Producer struct {
 }
 
 // NewProducer returns a producer whose first message gets the number base. What a
-// former incarnation left unconfirmed is offered again by the caller, in order: see [Producer.Restored].
+// former incarnation left unconfirmed is offered again by the caller, in order: see [Producer.MarkAllSent].
 func NewProducer(id string, stream, epoch, base uint64, t Timing) *Producer {
 	return &Producer{id: id, stream: stream, epoch: epoch, timing: t, base: base, highestSent: base - 1, sent: base - 1, resendInterval: t.Resend}
 }
 
-// Restored records that a former incarnation may have sent all that was offered so far.
-func (p *Producer) Restored() { p.highestSent = p.Next() - 1 }
+// MarkAllSent records that a former incarnation may have sent all that was offered so far.
+func (p *Producer) MarkAllSent() { p.highestSent = p.Next() - 1 }
 
 // Next is the number of the next message.
 func (p *Producer) Next() uint64 { return p.base + uint64(len(p.unconfirmed)) }
@@ -127,7 +127,7 @@ func (p *Producer) Ack(now time.Time, a *reliablepb.Ack) error {
 	case a.Session == 0:
 		return errors.New("flow: ack without a session")
 	case a.Received > p.highestSent:
-		return fmt.Errorf("%w: %d, not %d", ErrBehind, a.Received, p.highestSent)
+		return fmt.Errorf("%w: %d, not %d", ErrQueueBehind, a.Received, p.highestSent)
 	case a.Confirmed > a.Received:
 		return fmt.Errorf("flow: ack of %d received and %d confirmed", a.Received, a.Confirmed)
 	}

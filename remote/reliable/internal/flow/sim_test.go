@@ -160,7 +160,7 @@ func (s *station) restart() {
 }
 
 func (s *station) take(l *reliablepb.Letter) {
-	take, err := s.c.Letter(s.w.now, l)
+	take, err := s.c.Receive(s.w.now, l)
 	s.w.note("%s gets %d base %d: %v %v", s.name, l.Seq, l.Base, take, err)
 	if take {
 		s.hold(l)
@@ -247,7 +247,7 @@ func (d *depot) restart() {
 	for _, m := range d.stored {
 		d.p.Offer(d.w.now, m)
 	}
-	d.p.Restored()
+	d.p.MarkAllSent()
 	d.ready()
 }
 
@@ -350,7 +350,7 @@ func TestPool(t *testing.T) {
 		if open := s.offered - s.confirmed; open != 0 {
 			w.fail("%d messages are unconfirmed after ten calm minutes", open)
 		}
-		if got, want := s.pool.Done(), uint64(s.offered); got != want {
+		if got, want := s.pool.ConfirmedUpTo(), uint64(s.offered); got != want {
 			w.fail("done up to %d, want %d", got, want)
 		}
 		for i := range s.offered {

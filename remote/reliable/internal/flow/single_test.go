@@ -15,11 +15,11 @@ func TestSingleGoesOn(t *testing.T) {
 	for range 3 {
 		p.Offer(now, nil)
 	}
-	p.Restored()
+	p.MarkAllSent()
 	if err := p.Ack(now, &reliablepb.Ack{Stream: 1, Epoch: 2, Session: 1, Received: 7, Confirmed: 7, UpTo: 9}); err != nil {
 		t.Fatal(err)
 	}
-	if _, confirmed, _ := p.Ready(); p.Done() != 7 || confirmed != 3 {
-		t.Errorf("got %d confirmed, up to %d, want 3 and 7", confirmed, p.Done())
+	if _, confirmed, _ := p.Ready(); p.ConfirmedUpTo() != 7 || confirmed != 3 {
+		t.Errorf("got %d confirmed, up to %d, want 3 and 7", confirmed, p.ConfirmedUpTo())
 	}
 }
