@@ -14,8 +14,8 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// Backup is copies of the stores of one ring, of which [Backup.Restore] makes a new ring. If
-// Lost and Uncertain are 0, it has all that was acknowledged at Quorum before the first copy began.
+// Backup holds copies of one ring's stores, from which [Backup.Restore] makes a new ring. If Lost and
+// Uncertain are 0, it has every write acknowledged at Quorum before the first copy began.
 type Backup struct {
 	// Lost is how many of the 512 ranges none of the copies keeps.
 	Lost int
@@ -29,9 +29,8 @@ type Backup struct {
 	merger *replica.Backup
 }
 
-// ReadBackup reads and checks all that is in copies of stores; boltstore.OpenCopy opens one. They may
-// have been made at different moments, and must stay open and unchanged while the Backup is used.
-// progress, if not nil, is told how much of all is done.
+// ReadBackup reads and verifies copies of stores; boltstore.OpenCopy opens one. They may have been made
+// at different times, and must stay open and unchanged while the Backup is used. progress may be nil.
 func ReadBackup(ctx context.Context, copies []store.Store, progress func(done, all int)) (*Backup, error) {
 	var machines []*replica.Machine
 	for i, s := range copies {
@@ -55,13 +54,13 @@ func ReadBackup(ctx context.Context, copies []store.Store, progress func(done, a
 	return b, nil
 }
 
-// IsStore reports whether a store, or a copy of one, is that of a ring and not of another service.
+// IsStore reports whether a store, or a copy of one, belongs to a ring.
 func IsStore(s store.Store) bool {
 	name, _ := nameOf(s) // a later read gets the error
 	return name != ""
 }
 
-func loadCopy(ctx context.Context, s store.Store, reached func(place string)) (*replica.Machine, error) {
+func loadCopy(ctx context.Context, s store.Store, reached func(pos string)) (*replica.Machine, error) {
 	name, err := nameOf(s)
 	if err != nil {
 		return nil, err
@@ -72,33 +71,33 @@ func loadCopy(ctx context.Context, s store.Store, reached func(place string)) (*
 	m := replica.New(replica.Config{Self: name, Rand: newRand(), Disk: &disk{}}) // with a disk it keeps no entries
 	return m, loadStore(s, func(rec replica.Record) error {
 		if rec.Entry != nil {
-			reached(rec.Place)
+			reached(rec.Position)
 		}
 		return errors.Join(context.Cause(ctx), m.Load(rec))
 	})
 }
 
-// progressMeter reports the progress of one of several walks over all places, which hashing spreads
+// progressMeter reports the progress of one of several walks over all positions, which hashing spreads
 // evenly.
-func progressMeter(progress func(done, all int), walk, walks int) (reached func(place string)) {
+func progressMeter(progress func(done, all int), walk, walks int) (reached func(pos string)) {
 	last := byte(0)
-	return func(place string) {
-		if progress != nil && place[0] > last {
-			last = place[0]
+	return func(pos string) {
+		if progress != nil && pos[0] > last {
+			last = pos[0]
 			progress(walk*255+int(last), walks*255)
 		}
 	}
 }
 
-// Restore fills empty stores with the newest that the copies have of each key, or returns
-// [ErrRangesLost]. Each store is for one node, at any address; further nodes join with empty ones.
-// Up to Config.Copies stores get everything, more get a part each. The new ring has an id of its own,
-// so it never mixes with the old one.
+// Restore fills empty stores with the newest value of each key, or returns [ErrRangesLost]. Each store
+// is for one node, at any address; further nodes join with empty ones. With more stores than
+// Config.Copies, each gets a part of the data; otherwise each gets all. The new ring has its own id, so
+// it never mixes with the old one.
 //
 // The stores must be on their final disks: a copy gets [ErrCopiedStore]. It cannot tell whether another
 // copy has run under its name, whose acknowledged writes and Paxos promises it would lack.
 //
-// progress is as for [ReadBackup]. After an error the stores are to be deleted.
+// progress is as for [ReadBackup]. Delete the stores after an error.
 func (b *Backup) Restore(ctx context.Context, into []store.Store, progress func(done, all int)) error {
 	if b.Lost > 0 && !b.AcceptLoss {
 		return fmt.Errorf("%w: %d of %d", ErrRangesLost, b.Lost, replica.Ranges)
@@ -107,15 +106,15 @@ func (b *Backup) Restore(ctx context.Context, into []store.Store, progress func(
 	if err != nil {
 		return err
 	}
-	b.merger.Form(machines)
+	b.merger.Bootstrap(machines)
 	var page []replica.Record
 	size, reached := 0, progressMeter(progress, 0, 1)
 	for rec, err := range b.merged() {
 		if err := errors.Join(err, context.Cause(ctx)); err != nil {
 			return err
 		}
-		reached(rec.Place)
-		if page, size = append(page, rec), size+len(rec.Place)+proto.Size(rec.Entry); size >= restoreBytes {
+		reached(rec.Position)
+		if page, size = append(page, rec), size+len(rec.Position)+proto.Size(rec.Entry); size >= restoreBytes {
 			if err := writePage(into, machines, page); err != nil {
 				return err
 			}
@@ -159,7 +158,7 @@ func writePage(into []store.Store, machines []*replica.Machine, page []replica.R
 	for i, s := range into {
 		var own []store.Op
 		for k, rec := range page {
-			if machines[i].Keeps(rec.Place) {
+			if machines[i].IsCopyOf(rec.Position) {
 				own = append(own, ops[k])
 			}
 		}
@@ -184,7 +183,7 @@ func endRestore(into []store.Store, machines []*replica.Machine) error {
 	return nil
 }
 
-// merged walks all copies side by side, and yields what stays in each place.
+// merged walks all copies side by side, and yields what stays in each position.
 func (b *Backup) merged() iter.Seq2[replica.Record, error] {
 	return func(yield func(replica.Record, error) bool) {
 		n := len(b.copies)
@@ -195,36 +194,36 @@ func (b *Backup) merged() iter.Seq2[replica.Record, error] {
 			defer stop()
 			nexts = append(nexts, next)
 		}
-		for place := ""; ; {
-			first := replica.LastPlace
+		for pos := ""; ; {
+			first := replica.LastPosition
 			for i, next := range nexts {
 				var err error
-				if heads[i].Place == place {
+				if heads[i].Position == pos {
 					heads[i], err, _ = next()
 				}
 				if err != nil {
 					yield(replica.Record{}, storeformat.CopyError(b.copies, i, err))
 					return
 				}
-				first = min(first, heads[i].Place)
+				first = min(first, heads[i].Position)
 			}
-			if place = first; place == replica.LastPlace {
+			if pos = first; pos == replica.LastPosition {
 				return
 			}
 			clear(entries)
 			for i, head := range heads {
-				if head.Place == place {
+				if head.Position == pos {
 					entries[i] = head.Entry
 				}
 			}
-			if e := b.merger.Merge(place, entries); e != nil && !yield(replica.Record{Place: place, Entry: e}, nil) {
+			if e := b.merger.Merge(pos, entries); e != nil && !yield(replica.Record{Position: pos, Entry: e}, nil) {
 				return
 			}
 		}
 	}
 }
 
-// intactEntries yields the undamaged entries of a store in the order of their places, and then LastPlace.
+// intactEntries yields the undamaged entries of a store in order, and then LastPosition.
 func intactEntries(s store.Store) iter.Seq2[replica.Record, error] {
 	return func(yield func(replica.Record, error) bool) {
 		err := loadStore(s, func(rec replica.Record) error {
@@ -234,7 +233,7 @@ func intactEntries(s store.Store) iter.Seq2[replica.Record, error] {
 			return nil
 		})
 		if !errors.Is(err, errStopScan) {
-			yield(replica.Record{Place: replica.LastPlace}, err)
+			yield(replica.Record{Position: replica.LastPosition}, err)
 		}
 	}
 }

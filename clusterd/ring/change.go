@@ -13,24 +13,24 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// Action is what becomes of a key after the function given to [TableAt.Change].
+// Action tells [TableAt.Change] what to do with the key.
 type Action int
 
 // The actions.
 const (
-	Keep   Action = iota // as it is
-	Set                  // to the value that the function returns
-	Remove               // the key
+	Keep   Action = iota // leave the key unchanged
+	Set                  // write the value that the function returns
+	Remove               // delete the key
 )
 
-// Change decides what a key becomes from what it is, and nobody else changes it in between: f
-// gets the value, and ok is false if there is none. It may run several times, the last time
-// counts. This takes two round trips to most copies, and works where they can be reached.
+// Change is an atomic read-modify-write of a key. f gets the current value; ok is false if there is
+// none. f may run several times, and only its last result counts. Change needs two round trips to a
+// majority of the copies.
 //
-// The options are [Part] and [Expire]. A key that is changed this way is written in no other
-// one, and whoever has to read the newest value uses Change with [Keep]. The errors are those
-// of Put, but after [ErrUnknownOutcome] a second call may apply f a second time. If that
-// call succeeds, even with Keep, a change that it has not seen never takes effect.
+// The options are [Part] and [Expire]. Do not also write the key with Put or Delete. To read its newest
+// value, use Change with [Keep]. The errors are those of Put, but a retry after [ErrUnknownOutcome] may
+// apply f twice. If the retry succeeds, even with Keep, a change that it has not seen never takes
+// effect.
 func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok bool) (M, Action), opts ...WriteOption) error {
 	req, err := t.request(key, opts)
 	if err != nil {
@@ -70,8 +70,8 @@ type change[M proto.Message] struct {
 // try reports whether the change is done. If an earlier try turns out to have come through,
 // f does not run again.
 func (c *change[M]) try(ctx context.Context) (done bool, err error) {
-	read, err := c.service.call(ctx, replica.Request{Level: replica.Quorum, Prepare: true, List: listOf(c.key)})
-	if errors.Is(err, replica.ErrAgain) {
+	read, err := c.service.call(ctx, replica.Request{Level: replica.Quorum, Prepare: true, Read: readOf(c.key)})
+	if errors.Is(err, replica.ErrConflict) {
 		return false, nil
 	}
 	if err != nil {
@@ -83,7 +83,7 @@ func (c *change[M]) try(ctx context.Context) (done bool, err error) {
 	}
 	next := held
 	for _, b := range c.tried {
-		yes, known := replica.Follows(held, b)
+		yes, known := replica.HistoryContains(held, b)
 		if !known {
 			return false, fmt.Errorf("ring: too many others have changed %.20q meanwhile", c.key.Key)
 		}
@@ -95,14 +95,14 @@ func (c *change[M]) try(ctx context.Context) (done bool, err error) {
 		}
 	}
 	if next != held {
-		next.Line = replica.After(held, read.Ballot)
-	} else if read.Alike {
+		next.History = replica.NextHistory(held, read.Ballot)
+	} else if read.Committed {
 		return true, nil
 	}
 	// An unchanged value is written too, so that no earlier change that the read missed can take
 	// effect.
 	_, err = c.service.call(ctx, replica.Request{Level: replica.Quorum, Ballot: read.Ballot, Write: next})
-	if errors.Is(err, replica.ErrAgain) {
+	if errors.Is(err, replica.ErrConflict) {
 		if next != held {
 			c.tried = append(c.tried, read.Ballot)
 		}

@@ -18,22 +18,21 @@ import (
 // Config describes a node's part in the ring. The zero value is good for three nodes or
 // more that keep their data in memory.
 type Config struct {
-	// Store keeps what this node has of the tables; boltstore.Open makes one in a
-	// directory of its own. Values are read from it. It is closed when the node has ended;
-	// if Start fails, it is the caller's. Nil: everything is in memory.
+	// Store holds this node's data and serves its reads; boltstore.Open makes one in a directory of its
+	// own. The node closes it when it stops; if Start fails, the caller must. Nil: all data is in
+	// memory.
 	Store store.Store
-	// Cache is how many bytes of what was used recently stay in memory beside a Store. Zero:
-	// 64 MiB.
+	// Cache is how many bytes of recently used entries stay in memory with a Store. Zero: 64 MiB.
 	Cache int
-	// Copies is how many nodes have each key, if there are so many: the same on all
-	// nodes, and never changed. No zone has more than Copies/zones, rounded up; with 4 in 3 zones
-	// one may have none. A store is replaced only while most copies of a key are left: with 1 or 2,
-	// one that has gone must come back. Zero: 3.
+	// Copies is the replication factor, 1 to 7; a smaller ring has each key on all nodes. It must be
+	// the same on all nodes and never change. No zone has more than Copies/zones, rounded up; with 4 in
+	// 3 zones one may have none. Replacing a store needs a majority of the copies, so with 1 or 2 a
+	// missing store must come back. Zero: 3.
 	Copies int
 	// Expect is how many nodes there must be before a new ring is formed. Zero: Copies.
 	Expect int
-	// Rebuild is how long a node that is gone keeps its place before others get copies of
-	// what it had, unless a second one leaves meanwhile. Zero: 15 s.
+	// Rebuild is how long a node may be gone before its copies are rebuilt on other nodes. The wait
+	// ends early if a second node leaves. Zero: 15 s.
 	Rebuild time.Duration
 
 	keep time.Duration // how long tombstones stay, in tests; 0 = as the machine has it

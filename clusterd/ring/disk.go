@@ -25,7 +25,7 @@ import (
 //	m name               the store's, drawn when it was empty
 //	m identity           the ring's
 //	s RANGE              state of a range
-//	e PLACE              an entry; those of a range are together
+//	e POSITION              an entry; those of a range are together
 //
 // The last two and the identity end with a checksum of key and value.
 var (
@@ -141,18 +141,18 @@ func recordOf(key, value []byte) (rec replica.Record, err error) {
 	return rec, err
 }
 
-// entriesOf decodes an entry. For a corrupt one it returns empty records for the place where it was
-// found and the place where it belongs, since the key may be the corrupt part.
+// entriesOf decodes an entry. For a corrupt one it returns empty records for the position where it was
+// found and the position where it belongs, since the key may be the corrupt part.
 func entriesOf(key, value []byte) []replica.Record {
 	value, intact := unseal(key, value)
-	e, place := &ringpb.Entry{}, string(key[1:])
+	e, pos := &ringpb.Entry{}, string(key[1:])
 	err := proto.Unmarshal(value, e)
 	if intact && err == nil {
-		return []replica.Record{{Place: place, Entry: e}}
+		return []replica.Record{{Position: pos, Entry: e}}
 	}
-	found := []replica.Record{{Place: place}}
-	if home := replica.Place(e.Table, e.Partition, e.Key); err == nil && home != place {
-		found = append(found, replica.Record{Place: home})
+	found := []replica.Record{{Position: pos}}
+	if home := replica.Position(e.Table, e.Partition, e.Key); err == nil && home != pos {
+		found = append(found, replica.Record{Position: home})
 	}
 	return found
 }
@@ -182,10 +182,10 @@ func opsOf(records []replica.Record) (ops []store.Op, err error) {
 		switch {
 		case rec.Identity != nil:
 			put(keyIdentity, rec.Identity)
-		case rec.Place != "" && rec.Entry == nil:
-			ops = append(ops, store.Delete(entryKey(rec.Place)))
-		case rec.Place != "":
-			put(entryKey(rec.Place), rec.Entry)
+		case rec.Position != "" && rec.Entry == nil:
+			ops = append(ops, store.Delete(entryKey(rec.Position)))
+		case rec.Position != "":
+			put(entryKey(rec.Position), rec.Entry)
 		default:
 			put(binary.BigEndian.AppendUint16([]byte{tagState}, uint16(rec.Range)), rec.State)
 		}
@@ -193,7 +193,7 @@ func opsOf(records []replica.Record) (ops []store.Op, err error) {
 	return ops, err
 }
 
-func entryKey(place string) []byte { return append([]byte{tagEntry}, place...) }
+func entryKey(pos string) []byte { return append([]byte{tagEntry}, pos...) }
 
 // disk adapts a store for the machine. It retries reads and writes until they succeed; meanwhile the
 // ring works without this store.
@@ -248,12 +248,12 @@ func (d *disk) close(ctx context.Context) error {
 }
 
 // Range implements replica.Disk. It reads a little at first, since most want no more.
-func (d *disk) Range(from, to string, back bool, f func(place string, e *ringpb.Entry) bool) {
+func (d *disk) Range(from, to string, back bool, f func(pos string, e *ringpb.Entry) bool) {
 	for rows := 2; ; rows = min(4*rows, 512) {
 		var p page
 		d.read(func() (err error) { p, err = d.page(from, to, back, rows); return err })
 		for _, rec := range p.entries {
-			if !f(rec.Place, rec.Entry) {
+			if !f(rec.Position, rec.Entry) {
 				return
 			}
 		}
@@ -271,7 +271,7 @@ func (d *disk) Range(from, to string, back bool, f func(place string, e *ringpb.
 // page is a part of what was asked for.
 type page struct {
 	entries []replica.Record
-	last    string // the last place
+	last    string // the last position
 	more    bool   // there is something behind it, or before it
 }
 

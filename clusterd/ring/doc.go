@@ -1,6 +1,6 @@
-// Package ring keeps tables on a ring of equal nodes, as Cassandra does: each key has
-// copies on several nodes, any node takes any request, and each call says how many copies
-// have to answer.
+// Package ring stores tables on a ring of equal nodes, as Cassandra does. Each key has copies
+// (replicas) on several nodes. Any node coordinates any request, and each call chooses its consistency
+// level.
 //
 //	var Carts = ring.NewTable[*shoppb.Cart]("carts")
 //
@@ -11,11 +11,10 @@
 //	err = Carts.At(node).Put(ctx, "ada", cart)
 //	cart, ok, err := Carts.At(node).Get(ctx, "ada", ring.One)
 //
-// Of two writes the newer one wins, or a function of the table merges both: [Merge]. Keys of
-// one [Part] are read in their order. When nodes come, go or are lost, copies move by
-// themselves, one at a time for each range of keys, and only while most copies of the range
-// can be reached. docs/ring.md says what each level promises and loses. Where most are lost for good,
-// a [Backup] makes a new ring of the stores that are left.
+// The last write wins, unless the table has a [Merge] function. Keys of one [Part] are read in order.
+// When nodes join, leave or fail, each range of keys moves one copy at a time, while a majority of its
+// copies is reachable. docs/ring.md says what each level guarantees. If a majority is lost for good, a
+// [Backup] makes a new ring from the remaining stores.
 //
 // # Concurrency
 //
@@ -23,6 +22,6 @@
 //
 // # Not promised
 //
-// Who wins of two writes that did not know of each other. What depends on what is there is
-// written with [TableAt.Change], or by a durable entity.
+// Either of two concurrent writes may win. A read-modify-write needs [TableAt.Change] or a durable
+// entity.
 package ring

@@ -9,11 +9,11 @@ import (
 
 // The errors of this package, beside clusterd.ErrStopped.
 var (
-	// ErrTooFew: fewer copies can be reached than the level asks for, or too few have
-	// answered a read in time. Nothing was written. Where copies were counted it comes as a [CopiesError].
+	// ErrTooFew: fewer copies are reachable than the level needs, or too few answered a read in time.
+	// Nothing was written. A [CopiesError] has the counts, if they are known.
 	ErrTooFew = replica.ErrTooFew
-	// ErrUnknownOutcome: too few copies have answered in time. The write may hold or not;
-	// doing it again does no harm. Where copies were counted it comes as a [CopiesError].
+	// ErrUnknownOutcome: too few copies answered in time, so the write may or may not take effect. Put
+	// and Delete are safe to retry. A [CopiesError] has the counts, if they are known.
 	ErrUnknownOutcome = replica.ErrUnknownOutcome
 	// ErrTooLarge: a key has 1 to 1,024 bytes, a value up to 1 MiB.
 	ErrTooLarge = errors.New("ring: key or value of a wrong size")
@@ -27,8 +27,7 @@ var (
 	ErrRangesLost = errors.New("ring: some ranges are in none of the copies")
 )
 
-// CopiesError tells how many copies a call has lacked. It matches [ErrTooFew] or
-// [ErrUnknownOutcome].
+// CopiesError reports that too few copies answered. It matches [ErrTooFew] or [ErrUnknownOutcome].
 type CopiesError struct {
 	Need int  // copies that had to answer
 	Have int  // copies that can be reached, or that have answered if Late
@@ -60,8 +59,8 @@ func (e unknownOutcome) As(target any) bool { return errors.As(e.err, target) }
 
 // errorOf is the error of a result in the form that users know.
 func errorOf(res replica.Result) error {
-	if s := res.Short; s.Need > 0 {
-		return &CopiesError{s.Need, s.Have, s.Late, res.Err}
+	if s := res.Shortfall; s.Need > 0 {
+		return &CopiesError{s.Need, s.Have, s.TimedOut, res.Err}
 	}
 	return res.Err
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// Keeping returns cfg with another time for which tombstones stay.
-func Keeping(cfg Config, d time.Duration) Config {
+// WithGCGrace returns cfg with another time for which tombstones stay.
+func WithGCGrace(cfg Config, d time.Duration) Config {
 	cfg.keep = d
 	return cfg
 }

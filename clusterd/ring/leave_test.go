@@ -48,7 +48,7 @@ func (k kit) closeAll(nodes ...int) {
 	wg.Wait()
 }
 
-// TestMostLeaveAtOnce: five of eight nodes hand over what they have in memory before their time is up.
+// TestMostLeaveAtOnce: five of eight nodes hand off what they have in memory before their time is up.
 func TestMostLeaveAtOnce(t *testing.T) {
 	run(t, 8, inMemory, func(k kit) {
 		time.Sleep(15 * time.Second)
@@ -69,7 +69,7 @@ func TestRemoveSomeOfMany(t *testing.T) {
 	})
 }
 
-// TestLeaveAfterACrash: a node that hands over does not leave a ring behind of which half is gone.
+// TestLeaveAfterACrash: a node that hands off does not leave a ring behind of which half is gone.
 func TestLeaveAfterACrash(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		k.keepsKeys(func() {
@@ -160,7 +160,7 @@ func TestLeaveWhileCopiesAreTooFew(t *testing.T) {
 	})
 }
 
-// TestLeaveGoesBeforeJoins: a node that has its copies in memory has little time to hand them over,
+// TestLeaveGoesBeforeJoins: a node that has its copies in memory has little time to hand them off,
 // and does not wait behind the moves for nodes that have just joined.
 func TestLeaveGoesBeforeJoins(t *testing.T) {
 	config := func(int) clusterd.Config {
@@ -209,7 +209,7 @@ func neverMended(cfg clusterd.Config) clusterd.Config {
 }
 
 // TestLeaveWhileTheLeaderMissesOne: the link between the first member and another one is broken. A third
-// one hands over all the same.
+// one hands off all the same.
 func TestLeaveWhileTheLeaderMissesOne(t *testing.T) {
 	run(t, 5, func(i int) clusterd.Config { return neverMended(inMemory(i)) }, func(k kit) {
 		time.Sleep(10 * time.Second)

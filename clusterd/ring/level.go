@@ -6,21 +6,21 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 )
 
-// Level says how many copies of a key have to answer before a call returns. It is an
+// Level is a consistency level: how many copies of a key must answer before a call returns. It is an
 // option of each call; the default is [Quorum].
 type Level int
 
-// The levels. A read sees every acknowledged write if their levels together ask for more
-// copies than there are: Quorum and Quorum, or a write at All and a read at One. While copies
-// move, that holds only for writes that most copies have: the others follow a little later.
+// The levels. A read sees every acknowledged write if both levels add up to more than the number of
+// copies, such as Quorum and Quorum, or All and One. While copies move, this holds only for writes that
+// a majority has; the others appear a little later.
 const (
 	One    = Level(replica.One)
 	Two    = Level(replica.Two)
 	Three  = Level(replica.Three)
 	Quorum = Level(replica.Quorum) // more than half
 	All    = Level(replica.All)
-	// Any is for writes. If no copy can be reached, this node keeps the write, and hands it
-	// over later; nobody reads it before.
+	// Any is for writes. If no copy is reachable, this node keeps the write as a hint. Reads do not see
+	// it until it is handed off.
 	Any = Level(replica.Any)
 	// LocalOne and LocalQuorum count the copies in the zone of this node alone.
 	LocalOne    = Level(replica.LocalOne)
@@ -51,19 +51,18 @@ type Partition string
 func (p Partition) write(o *options) { o.partition, o.inPart = string(p), true }
 func (p Partition) read(o *options)  { o.partition, o.inPart = string(p), true }
 
-// Part says in which partition a key is. All keys of a partition have the same copies, and
-// [TableAt.Rows] reads them in their order. Without it a key is by itself; the same key in
-// a partition is another one.
+// Part puts a key into a partition. All keys of a partition have the same copies, and [TableAt.Rows]
+// reads them in order. The same key in another partition, or in none, is a different row.
 func Part(partition string) Partition { return Partition(partition) }
 
 type writeOption func(*options)
 
 func (set writeOption) write(o *options) { set(o) }
 
-// Expire has a value deleted after d, as exactly as the clocks of the nodes agree. Less
-// than a nanosecond means never. Merged values stay until all of them have expired.
+// Expire sets a value's time to live; d <= 0 means forever. It is as exact as the nodes' clocks. Merged
+// values stay until all of them have expired.
 func Expire(d time.Duration) WriteOption { return writeOption(func(o *options) { o.expire = d }) }
 
-// Stamp gives a write its own time, between the years 1700 and 2200, instead of that of the
-// nodes' clocks. It stays, so the write may lose to one that is there.
+// Stamp sets a write's timestamp, between the years 1700 and 2200. The ring never raises it, so the
+// write may lose to an existing value. A table with [Merge] refuses it.
 func Stamp(t time.Time) WriteOption { return writeOption(func(o *options) { o.stamp = &t }) }

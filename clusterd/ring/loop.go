@@ -11,18 +11,18 @@ import (
 
 // restartLoop replaces a goroutine that is blocked in a read of the store.
 func (s *service) restartLoop() {
-	s.machine.Unread()
+	s.machine.ReportUnreadable()
 	s.Loop(s.turn)
 }
 
 // turn drives the machine. Whatever has come while the disk was busy is stored at once.
 func (s *service) turn() (wait time.Duration, keepRunning bool) {
-	s.machine.SetWall(s.Now(), time.Now())
+	s.machine.SetWallClock(s.Now(), time.Now())
 	if s.disk.writing != nil && s.disk.pollWrite() {
-		s.machine.Stored()
+		s.machine.ReportStored()
 	}
 	if s.disk.readable() {
-		s.machine.Readable()
+		s.machine.ReportReadable()
 	}
 	s.updateReachability()
 	for s.items = append(s.items, s.Inbox.Take()...); len(s.items) > 0; {
@@ -56,7 +56,7 @@ func (s *service) advance() {
 	}
 	rd := s.machine.Ready()
 	if !s.persist(rd) {
-		s.machine.Stall(s.Now())
+		s.machine.ReportStall(s.Now())
 		rd = s.machine.Ready()
 	}
 	if s.nextTickAt.IsZero() || rd.Wake.Before(s.nextTickAt) {
@@ -70,13 +70,13 @@ const waitLogEvery = 3 * time.Second
 
 // mayStop reports whether others can do without this node.
 func (s *service) mayStop() bool {
-	handsOver := s.cfg.Store == nil
-	if s.disk.fault() != "" || s.machine.Spare(handsOver) {
+	handsOff := s.cfg.Store == nil
+	if s.disk.fault() != "" || s.machine.MayStop(handsOff) {
 		return true
 	}
 	if now := s.Now(); now.Sub(s.waitLoggedAt) >= waitLogEvery {
 		members := map[string]bool{}
-		for store := range s.machine.Awaited(handsOver) {
+		for store := range s.machine.StopBlockers(handsOff) {
 			members[s.addresses[store]] = true
 		}
 		s.waitLoggedAt = now
@@ -116,7 +116,7 @@ func (s *service) updateReachability() {
 	}
 	if changed {
 		s.view.Members = members
-		s.machine.Follow(now, s.view)
+		s.machine.SetView(now, s.view)
 	}
 }
 
@@ -137,7 +137,7 @@ func (s *service) persist(rd replica.Ready) bool {
 		return s.cfg.Store.Apply(ops, true)
 	})
 	if stored {
-		s.machine.Stored()
+		s.machine.ReportStored()
 	}
 	return stored
 }

@@ -11,9 +11,8 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// Copies know nothing of the functions of [Merge]. They keep all values that were written
-// without knowing of each other; whoever reads merges them, and whoever writes puts one
-// value in the place of those that were read.
+// Copies do not run [Merge] functions. They keep concurrent values as siblings. A reader merges them,
+// and a writer replaces those that it has read with one value.
 
 // putMerged writes a value merged with what is there.
 func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M) (err error) {
@@ -32,8 +31,8 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 		}
 	}()
 	for {
-		res, err := t.service.call(ctx, replica.Request{Level: level, List: listOf(key), Expired: true})
-		after = max(after, res.Deleted)
+		res, err := t.service.call(ctx, replica.Request{Level: level, Read: readOf(key), WithExpired: true})
+		after = max(after, res.DeletedAt)
 		if err != nil && !(req.Level == replica.Any && errors.Is(err, ErrTooFew) && ctx.Err() == nil) {
 			return err
 		}
@@ -46,10 +45,10 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 			return err
 		}
 		res, err = t.service.call(ctx, req)
-		if !errors.Is(err, replica.ErrAgain) {
+		if !errors.Is(err, replica.ErrConflict) {
 			return err
 		}
-		after, tried = max(after, res.Deleted), true
+		after, tried = max(after, res.DeletedAt), true
 		select { // others write it too
 		case <-ctx.Done():
 			return fmt.Errorf("%w: %w", ErrUnknownOutcome, context.Cause(ctx))
@@ -63,8 +62,8 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 // it count as written after a deletion would take away what others write at this moment, by
 // whose clocks nothing has expired yet.
 func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, after int64) (*ringpb.Entry, error) {
-	version, merged := &ringpb.Version{Expires: key.Expires}, &ringpb.Merged{After: after}
-	if held.GetMerged() != nil && held.Merged.After >= after {
+	version, merged := &ringpb.Version{Expires: key.Expires}, &ringpb.Siblings{DeletedAt: after}
+	if held.GetSiblings() != nil && held.Siblings.DeletedAt >= after {
 		versions := liveVersions(held)
 		if len(versions) > 0 {
 			old, err := t.decodeMerged(held, versions)
@@ -74,8 +73,8 @@ func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, after int64) (*ri
 			value = t.merge(old, value)
 			version.Expires = replica.LastExpiry(append(versions, version))
 		}
-		merged.After = held.Merged.After
-		for _, v := range held.Merged.Versions {
+		merged.DeletedAt = held.Siblings.DeletedAt
+		for _, v := range held.Siblings.Versions {
 			version.Includes = append(version.Includes, v.Id)
 		}
 	}
@@ -84,14 +83,14 @@ func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, after int64) (*ri
 	version.Value = b
 	merged.Versions = []*ringpb.Version{version}
 	return &ringpb.Entry{
-		Table: key.Table, Partition: key.Partition, Key: key.Key, Expires: version.Expires, Merged: merged,
+		Table: key.Table, Partition: key.Partition, Key: key.Key, Expires: version.Expires, Siblings: merged,
 	}, err
 }
 
 // liveVersions returns the values of an entry that have not expired.
 func liveVersions(e *ringpb.Entry) (some []*ringpb.Version) {
 	now := time.Now().UnixNano()
-	for _, v := range e.Merged.Versions {
+	for _, v := range e.Siblings.Versions {
 		if v.Expires == 0 || v.Expires > now {
 			some = append(some, v)
 		}

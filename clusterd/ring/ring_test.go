@@ -182,7 +182,7 @@ func TestMostAreLost(t *testing.T) {
 	})
 }
 
-// TestShutdown: the whole cluster ends at once; nothing is handed over.
+// TestShutdown: the whole cluster ends at once; nothing is handed off.
 func TestShutdown(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		k.put(1, "a", "1")
@@ -250,7 +250,7 @@ func TestTooFewForCopies(t *testing.T) {
 	})
 }
 
-// TestLeave: nodes that leave hand over what they have in memory, down to the last one.
+// TestLeave: nodes that leave hand off what they have in memory, down to the last one.
 func TestLeave(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		k.put(1, "a", "1", ring.One)

@@ -23,20 +23,20 @@ type Row[M proto.Message] struct {
 	Partition string    // "" = the key is in none
 	Written   time.Time // by the clock of the node that wrote it, or by [Stamp]
 	Expires   time.Time // zero = never
-	place     string
+	pos       string
 }
 
 // Range names rows of one partition. Its zero values mean the whole partition.
 type Range struct {
 	Partition string
 	From      string // the first key
-	To        string // the first key that is not in it; "" = the end
+	To        string // exclusive; "" = the end
 	Limit     int    // of rows
 	Reverse   bool   // the last key first
 }
 
 // Rows yields rows of a partition in the order of their keys, and ends with the first error.
-// It is no snapshot: what is written meanwhile may be in it or not.
+// It is not a snapshot: concurrent writes may or may not appear.
 func (t TableAt[M]) Rows(ctx context.Context, r Range, level ...Level) iter.Seq2[Row[M], error] {
 	for _, end := range []string{r.From, r.To} {
 		key := strings.TrimSuffix(end, "\x00") // behind the longest key there may be a range, too
@@ -44,8 +44,8 @@ func (t TableAt[M]) Rows(ctx context.Context, r Range, level ...Level) iter.Seq2
 			return errorSeq[M](err)
 		}
 	}
-	from, to := replica.PartitionPlaces(t.table.name, r.Partition, r.From, r.To)
-	return t.rows(ctx, &ringpb.List{From: []byte(from), To: []byte(to), Reverse: r.Reverse}, r.Limit, level)
+	from, to := replica.PartitionBounds(t.table.name, r.Partition, r.From, r.To)
+	return t.rows(ctx, &ringpb.Read{From: []byte(from), To: []byte(to), Reverse: r.Reverse}, r.Limit, level)
 }
 
 func errorSeq[M proto.Message](err error) iter.Seq2[Row[M], error] {
@@ -53,25 +53,24 @@ func errorSeq[M proto.Message](err error) iter.Seq2[Row[M], error] {
 }
 
 // Scan yields the whole table in the order of Cassandra's tokens, and ends with the first
-// error. It is no snapshot: what is written meanwhile may be in it or not.
+// error. It is not a snapshot: concurrent writes may or may not appear.
 func (t TableAt[M]) Scan(ctx context.Context, level ...Level) iter.Seq2[Row[M], error] {
 	return t.tokens(ctx, Tokens{}, level)
 }
 
-// Tokens names a part of a table by the tokens of partitions, or of keys without one. The
-// zero value is the whole table.
+// Tokens selects a token range of a table; see [TokenOf]. The zero value is the whole table.
 type Tokens struct {
-	After, UpTo int64  // After is not in it, UpTo is; if they are the same, all is
+	After, UpTo int64  // the range (After, UpTo]; equal = all tokens
 	Limit       int    // of rows; less than 1 = 1,000
-	From        string // where to go on: what [TableAt.Page] returned with the page before
+	From        string // the cursor that the previous [TableAt.Page] returned
 }
 
 // TokenOf returns the token of a partition, or of a key without one: that of Cassandra's
 // Murmur3Partitioner.
 func TokenOf(partition string) int64 { return token.Of([]byte(partition)) }
 
-// Page returns rows in the order of their tokens, then their keys, and where to go on: ""
-// if that was all. After 1 MiB a page ends, whatever its limit. It is no snapshot.
+// Page returns rows ordered by token and key, and the cursor of the next page, or "" at the end. A page
+// ends after 1 MiB, whatever its limit. It is not a snapshot.
 func (t TableAt[M]) Page(ctx context.Context, q Tokens, level ...Level) (rows []Row[M], next string, err error) {
 	if q.Limit < 1 {
 		q.Limit = maxRows
@@ -82,7 +81,7 @@ func (t TableAt[M]) Page(ctx context.Context, q Tokens, level ...Level) (rows []
 		case err != nil:
 			return nil, "", err
 		case len(rows) == q.Limit || size >= pageBytes:
-			return rows, row.place, nil
+			return rows, row.pos, nil
 		}
 		rows, size = append(rows, row), size+proto.Size(row.Value)
 	}
@@ -93,14 +92,14 @@ func (t TableAt[M]) tokens(ctx context.Context, q Tokens, level []Level) iter.Se
 	if err := t.check("all", &options{}); err != nil {
 		return errorSeq[M](err)
 	}
-	from, to := replica.TokenPlace(t.table.name, math.MinInt64), replica.LastPlace
+	from, to := replica.TokenStart(t.table.name, math.MinInt64), replica.LastPosition
 	switch {
 	case q.After > q.UpTo:
 		to = from
 	case q.After < q.UpTo:
-		from = replica.TokenPlace(t.table.name, q.After+1)
+		from = replica.TokenStart(t.table.name, q.After+1)
 		if q.UpTo < math.MaxInt64 {
-			to = replica.TokenPlace(t.table.name, q.UpTo+1)
+			to = replica.TokenStart(t.table.name, q.UpTo+1)
 		}
 	}
 	if q.From != "" {
@@ -113,7 +112,7 @@ func (t TableAt[M]) tokens(ctx context.Context, q Tokens, level []Level) iter.Se
 	if q.Limit > 0 {
 		maxTotal = q.Limit + 1 // the last one tells where to go on
 	}
-	return t.rows(ctx, &ringpb.List{From: []byte(from), To: []byte(to)}, maxTotal, level)
+	return t.rows(ctx, &ringpb.Read{From: []byte(from), To: []byte(to)}, maxTotal, level)
 }
 
 const (
@@ -121,8 +120,8 @@ const (
 	pageBytes = 1 << 20 // after which a page ends
 )
 
-// rows yields what is in some places; maxTotal < 1 means all of it.
-func (t TableAt[M]) rows(ctx context.Context, list *ringpb.List, maxTotal int, levels []Level) iter.Seq2[Row[M], error] {
+// rows yields what is in some positions; maxTotal < 1 means all of it.
+func (t TableAt[M]) rows(ctx context.Context, list *ringpb.Read, maxTotal int, levels []Level) iter.Seq2[Row[M], error] {
 	level := Quorum
 	if len(levels) > 0 {
 		level = levels[len(levels)-1]
@@ -137,8 +136,8 @@ func (t TableAt[M]) rows(ctx context.Context, list *ringpb.List, maxTotal int, l
 	return func(yield func(Row[M], error) bool) {
 		from, to, n := list.From, list.To, 0
 		for string(from) < string(to) {
-			q := &ringpb.List{Table: t.table.name, From: from, To: to, Limit: uint32(limit), Reverse: list.Reverse}
-			res, err := t.service.call(ctx, replica.Request{Level: replica.Level(level), List: q})
+			q := &ringpb.Read{Table: t.table.name, From: from, To: to, Limit: uint32(limit), Reverse: list.Reverse}
+			res, err := t.service.call(ctx, replica.Request{Level: replica.Level(level), Read: q})
 			if err != nil {
 				yield(Row[M]{}, err)
 				return
@@ -165,7 +164,7 @@ func (t Table[M]) row(e *ringpb.Entry) (Row[M], error) {
 	value, err := t.decode(e)
 	row := Row[M]{
 		Key: string(e.Key), Value: value, Partition: string(e.Partition), Written: time.Unix(0, e.Time),
-		place: replica.Place(e.Table, e.Partition, e.Key),
+		pos: replica.Position(e.Table, e.Partition, e.Key),
 	}
 	if e.Expires != 0 {
 		row.Expires = time.Unix(0, e.Expires)

@@ -117,7 +117,7 @@ func TestPages(t *testing.T) {
 	})
 }
 
-// TestLargeRows: a page of large rows ends early, and goes on; the longest keys are places to go
+// TestLargeRows: a page of large rows ends early, and goes on; the longest keys are positions to go
 // on from, too.
 func TestLargeRows(t *testing.T) {
 	run(t, 1, func(int) clusterd.Config {
@@ -257,7 +257,7 @@ func TestZones(t *testing.T) {
 	})
 }
 
-// TestAny: a write at Any is kept by a node that reaches no copy, and handed over later,
+// TestAny: a write at Any is kept by a node that reaches no copy, and handed off later,
 // also if the node leaves.
 func TestAny(t *testing.T) {
 	config := func(int) clusterd.Config {

@@ -69,8 +69,8 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 	s.disk = newDisk(cfg.Store, s.Log, s.Quit, s.restartLoop)
 	s.status.Store(&Status{})
 	conf := replica.Config{
-		Self: replica.Volatile(n.System().Address(), newStoreName()), Copies: cfg.Copies, Expect: cfg.Expect, Away: cfg.Rebuild,
-		Keep: cfg.keep, Cache: cfg.Cache, Rand: newRand(),
+		Self: replica.MemoryStoreName(n.System().Address(), newStoreName()), Copies: cfg.Copies, Expect: cfg.Expect, ReplaceAfter: cfg.Rebuild,
+		GCGrace: cfg.keep, Cache: cfg.Cache, Rand: newRand(),
 	}
 	if cfg.Store != nil {
 		name, err := openStore(cfg.Store)
@@ -107,7 +107,7 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 		addresses[store] = m.Address
 		view.Members = append(view.Members, replica.Member{
 			Store: store, Address: m.Address, Zone: m.Info.Zone, Reachable: true,
-			Leaving: m.Status != member.Up && replica.InMemory(store), Ending: m.Status != member.Up,
+			HandsOff: m.Status != member.Up && replica.InMemory(store), Stopping: m.Status != member.Up,
 		})
 	}
 	s.do(func(time.Time) {
@@ -118,8 +118,8 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	s.Run(s.turn)
 }
 
-// Leaving has the node hand over what it has in memory. What is on a disk stays there, and is replaced
-// if the node does not come back: it waits until others have replaced who went before it.
+// Leaving starts the hand-off of data in memory. Data on disk stays, and is rebuilt elsewhere if the
+// node does not return. Such a node waits only until others no longer need it for a rebuild.
 func (s *service) Leaving() { s.do(func(now time.Time) { s.leaving, s.waitLoggedAt = true, now }) }
 
 // Stop ends the goroutine and closes the store.
@@ -139,7 +139,7 @@ func (s *service) Stop(ctx context.Context) {
 }
 
 const (
-	// callTimeout is how long a call takes at most if its context has no end.
+	// callTimeout limits every call, even if its context has a later deadline.
 	callTimeout = 10 * time.Second
 	// maxQueue bounds the calls that the goroutine has not started. While it waits for the disk,
 	// cancelled calls stay in the queue.
@@ -177,7 +177,7 @@ func (s *service) call(ctx context.Context, req replica.Request) (replica.Result
 			return
 		}
 		s.pending[req.ID] = answer
-		s.machine.Do(now, req)
+		s.machine.Submit(now, req)
 	})
 	select {
 	case res := <-answer:

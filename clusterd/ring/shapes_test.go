@@ -75,7 +75,7 @@ func (s *shape) config(i int) clusterd.Config {
 	if _, ok := s.roles[i]; !ok {
 		s.roles[i] = s.draw(i)
 	}
-	r, cfg := s.roles[i], ring.Keeping(ring.Config{Copies: s.copies, Expect: 3, Rebuild: rebuildAfter}, s.keep)
+	r, cfg := s.roles[i], ring.WithGCGrace(ring.Config{Copies: s.copies, Expect: 3, Rebuild: rebuildAfter}, s.keep)
 	timing := engine.Fast()
 	if r.guest {
 		return clusterd.Config{Timing: timing, Zone: r.zone}
@@ -124,7 +124,7 @@ func (s *shape) play(k kit) {
 	s.rest()
 	hosts := s.nodes(false)
 	u.check(hosts[len(hosts)-1])
-	s.handedOver()
+	s.handedOff()
 	s.collected(u)
 	zones := map[string]bool{}
 	for _, i := range hosts {
@@ -150,7 +150,7 @@ func (s *shape) change() {
 		s.add()
 	case what < 4 && (r.disk == nil || spare):
 		if s.stored > 0 {
-			s.handedOver() // a store is expected back
+			s.handedOff() // a store is expected back
 		}
 		if j := s.other(); r.disk == nil && s.roles[j].disk == nil || spare && s.copies >= 3 && len(s.nodes(false)) > s.copies+1 {
 			s.leave(i, j)
@@ -166,14 +166,14 @@ func (s *shape) change() {
 		s.Restart(i)
 	case what == 5 && spare:
 		s.rest()
-		s.handedOver()
+		s.handedOff()
 		s.T.Logf("node %d is lost", i)
 		s.Kill(i)
 		delete(s.roles, i)
 		s.rest()
 	case what == 6 && s.copies >= 3 && len(s.nodes(false)) >= 3 && (spare || r.disk == nil):
 		s.rest()
-		s.handedOver()
+		s.handedOff()
 		s.Kill(i)
 		s.roles[i] = s.draw(0)
 		s.T.Logf("node %d restarts empty, with a store: %t", i, s.roles[i].disk != nil)
@@ -221,8 +221,8 @@ func (s *shape) cut(i int) {
 	s.Settle()
 }
 
-// handedOver waits until all copies have what nodes wrote while they were cut off.
-func (s *shape) handedOver() {
+// handedOff waits until all copies have what nodes wrote while they were cut off.
+func (s *shape) handedOff() {
 	s.T.Helper()
 	for began := time.Now(); s.apart.writes > 0; time.Sleep(time.Second) {
 		wrong := s.apart.scan(s.Node(1), ring.Quorum)

@@ -9,27 +9,27 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 )
 
-// Status is what a node tells of its part in the ring, up to a second old.
+// Status describes a node's part in the ring. It is up to a second old.
 type Status struct {
-	// ID is that of the ring, drawn when it was formed; "" before.
+	// ID identifies the ring; "" until the ring is formed.
 	ID string `json:"id"`
-	// Waiting says for what a ring that is not formed waits, or that this node's was given up by Node.Yield.
-	Waiting string `json:"waiting,omitempty"`
+	// Waiting says why the ring is not formed yet, or that Node.Yield gave up this node's ring.
+	Waiting string `json:"waiting_for,omitempty"`
 	// Ranges is how many of the 512 ranges of the ring this node has a copy of.
 	Ranges int `json:"ranges"`
 	// Filling is how many of these are still being copied from others.
 	Filling int `json:"filling"`
-	// Leaving is how many ranges it still hands over to others.
+	// Leaving is how many ranges it still hands off to others.
 	Leaving int `json:"leaving"`
-	// Missing is how many copies are being made or should be, on whatever node. Each is told by one
-	// node: the sum is that of the whole ring.
+	// Missing counts copies, on any node, that are being filled or have yet to be assigned. Exactly one
+	// node reports each, so the sum covers the whole ring.
 	Missing int `json:"missing,omitempty"`
-	// NodesMissing is how many more nodes it takes for all copies of each key: there are fewer than
-	// Config.Copies, so that Quorum may need all of them. Every node tells the same.
-	NodesMissing int `json:"nodesMissing,omitempty"`
+	// NodesMissing is how many nodes the ring is short of Config.Copies. Quorum may then need all
+	// nodes. Every node reports the same number.
+	NodesMissing int `json:"nodes_missing,omitempty"`
 	// NoQuorum is how many ranges have lost most of their copies, so that Quorum fails for their
-	// keys. Every node tells the same.
-	NoQuorum int `json:"noQuorum,omitempty"`
+	// keys. Every node reports the same number.
+	NoQuorum int `json:"no_quorum,omitempty"`
 	// Entries is how many keys it has, those that were deleted recently included.
 	Entries int `json:"entries"`
 	// StoreFault is why the disk cannot be written or read at the moment, "" if it can.

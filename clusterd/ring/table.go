@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// Table is a table of the ring, made anywhere: those of one name are the same.
+// Table names a table of the ring. It needs no node, and all with the same name share their data.
 type Table[M proto.Message] struct {
 	name   string
 	merge  func(a, b M) M          // nil = the newer value wins
@@ -26,24 +26,22 @@ type Table[M proto.Message] struct {
 // TableOption changes a table: [Merge] or [Expiry].
 type TableOption[M proto.Message] func(*Table[M])
 
-// Merge has values that were written without knowing of each other merged, instead of the
-// newer one winning. f may change a and return it. In whatever order it gets values, and
-// however often, the result says the same. A deletion takes all that was written before it,
-// and what is written later begins anew. A write that has not read the deletion may be taken too, for
-// as long as its tombstone stays: one at [One] on a copy that missed it, or at [Any] without a copy.
-// The table has the same f on all nodes that use it.
+// Merge makes a table merge concurrent values with f, instead of keeping the newer one. f must be
+// commutative, associative, idempotent and the same on all nodes. It may modify and return a. A
+// deletion removes all earlier values, and later writes start afresh. While its tombstone stays, it may
+// also remove a later write that has not read it. That can happen at [One] on a copy that missed the
+// deletion, or at [Any] without a copy.
 func Merge[M proto.Message](f func(a, b M) M) TableOption[M] {
 	return func(t *Table[M]) { t.merge = f }
 }
 
-// Expiry has values say themselves when they are deleted, in place of [Expire]: f returns that
-// time, or zero for never. Where values are merged, it is asked about the result. The table has
-// the same f on all nodes that use it.
+// Expiry derives the expiry time from each value, and overrides [Expire]. f returns zero for never. In
+// a merging table it gets the merged value. f must be the same on all nodes.
 func Expiry[M proto.Message](f func(value M) time.Time) TableOption[M] {
 	return func(t *Table[M]) { t.expiry = f }
 }
 
-// NewTable returns the table of a name.
+// NewTable returns the table with the given name.
 func NewTable[M proto.Message](name string, opts ...TableOption[M]) Table[M] {
 	t := Table[M]{name: name}
 	for _, o := range opts {
@@ -52,14 +50,14 @@ func NewTable[M proto.Message](name string, opts ...TableOption[M]) Table[M] {
 	return t
 }
 
-// At returns the table as a node reaches it. It costs next to nothing.
+// At binds the table to a node. It is cheap.
 func (t Table[M]) At(n *clusterd.Node) TableAt[M] {
 	s, _ := n.Attachment(serviceName).(*service)
 	return TableAt[M]{t, s}
 }
 
-// TableAt is a [Table] as one node reaches it, which asks the copies of each key. Calls
-// end with their context, or after 10 s. Any goroutine.
+// TableAt is a [Table] bound to the node that coordinates its requests. Calls end with their context,
+// or after 10 s. It is safe for concurrent use.
 type TableAt[M proto.Message] struct {
 	table   Table[M]
 	service *service
@@ -173,8 +171,8 @@ func encodeValue[M proto.Message](key string, value M) ([]byte, error) {
 	return b, nil
 }
 
-// Get reads a value; ok is false if there is none. It is the caller's own. Errors: those
-// of Put but for ErrUnknownOutcome, and that of a value which is no M.
+// Get reads a value, which the caller may modify; ok is false if there is none. It returns the errors
+// of Put except ErrUnknownOutcome, or an error if the value does not decode as M.
 func (t TableAt[M]) Get(ctx context.Context, key string, opts ...ReadOption) (value M, ok bool, err error) {
 	o := options{level: Quorum}
 	for _, opt := range opts {
@@ -184,7 +182,7 @@ func (t TableAt[M]) Get(ctx context.Context, key string, opts ...ReadOption) (va
 		return value, false, err
 	}
 	res, err := t.service.call(ctx, replica.Request{
-		Level: replica.Level(o.level), List: listOf(&ringpb.Entry{Table: t.table.name, Partition: []byte(o.partition), Key: []byte(key)}),
+		Level: replica.Level(o.level), Read: readOf(&ringpb.Entry{Table: t.table.name, Partition: []byte(o.partition), Key: []byte(key)}),
 	})
 	if err != nil || len(res.Entries) == 0 {
 		return value, false, err
@@ -193,17 +191,17 @@ func (t TableAt[M]) Get(ctx context.Context, key string, opts ...ReadOption) (va
 	return value, err == nil, err
 }
 
-// listOf asks for one key.
-func listOf(key *ringpb.Entry) *ringpb.List {
-	place := replica.Place(key.Table, key.Partition, key.Key)
-	return &ringpb.List{Table: key.Table, From: []byte(place), To: []byte(place + "\x00"), Limit: 1}
+// readOf asks for one key.
+func readOf(key *ringpb.Entry) *ringpb.Read {
+	pos := replica.Position(key.Table, key.Partition, key.Key)
+	return &ringpb.Read{Table: key.Table, From: []byte(pos), To: []byte(pos + "\x00"), Limit: 1}
 }
 
 func (t Table[M]) decode(e *ringpb.Entry) (value M, err error) {
-	if e.Merged != nil {
+	if e.Siblings != nil {
 		versions := liveVersions(e)
 		if len(versions) == 0 { // the last one expired after the read
-			versions = e.Merged.Versions
+			versions = e.Siblings.Versions
 		}
 		return t.decodeMerged(e, versions)
 	}

@@ -45,7 +45,7 @@ func (s *service) sendIdentityToOtherRing() {
 	if now := s.Now(); !now.Before(s.nextTickAt) {
 		s.nextTickAt = now.Add(time.Second)
 		for _, store := range s.otherRing {
-			s.Send(s.addresses[store], s.machine.Introduce(store))
+			s.Send(s.addresses[store], s.machine.HandshakeFor(store))
 		}
 	}
 }

@@ -24,7 +24,7 @@ type pull struct {
 	handOff  bool // from a store that has lost the range
 	sums     *ringpb.Sums
 	nextLeaf int
-	place    string // where to resume in that leaf; empty or before the leaf = at its start
+	pos      string // where to resume in that leaf; empty or before the leaf = at its start
 	until    string // upper bound of the next Fetch; empty or before the leaf = its end
 	inflight []*ringpb.Leaf
 	id       uint64 // of the Fetch in flight; replies to earlier ones are ignored
@@ -37,7 +37,7 @@ func (m *Machine) sendCompares() {
 	for _, r := range m.ranges {
 		for _, c := range r.copies() {
 			if m.needsHandOff(r) && !r.handOffAcks[c] {
-				m.send(c, r, &ringpb.Packet_Leftover{Leftover: &ringpb.Leftover{}})
+				m.send(c, r, &ringpb.Packet_HandOff{HandOff: &ringpb.HandOff{}})
 			}
 		}
 		if !m.serves(r) || len(r.copies()) < 2 || m.cfg.off.repair {
@@ -90,13 +90,13 @@ func (m *Machine) sharesSums(r *keyRange, purpose ringpb.Purpose, sum uint64) bo
 	case ringpb.Purpose_FILL:
 		return !r.state.Damaged || m.onlySource(r)
 	case ringpb.Purpose_REFILL:
-		return r.state.Filled == r.phase()
+		return r.state.FilledPhase == r.phase()
 	}
 	return true
 }
 
 func (m *Machine) sums(r *keyRange) *ringpb.Sums {
-	s := &ringpb.Sums{Leaves: make([]uint64, leaves), Closed: r.state.Closed, Floor: r.state.Floor, Clock: m.clock, Sum: r.sum}
+	s := &ringpb.Sums{Leaves: make([]uint64, leaves), ClosedUpTo: r.state.ClosedUpTo, LowWatermark: r.state.LowWatermark, Clock: m.clock, Sum: r.sum}
 	if r.leaves != nil {
 		copy(s.Leaves, r.leaves[:])
 	}
@@ -119,7 +119,7 @@ func (m *Machine) fill() {
 		}
 		stores, _ := m.sourcesOf(r)
 		purpose := ringpb.Purpose_FILL
-		if r.state.Filled == r.phase() {
+		if r.state.FilledPhase == r.phase() {
 			purpose = ringpb.Purpose_REFILL
 		}
 		for range stores {
@@ -144,7 +144,7 @@ func (m *Machine) requestSums(r *keyRange, peer string, purpose ringpb.Purpose) 
 
 // needsFill reports whether this store is a copy that has to be filled.
 func (m *Machine) needsFill(r *keyRange) bool {
-	return (r.state.Filled < r.phase() || r.state.Damaged) && m.isCopy(r)
+	return (r.state.FilledPhase < r.phase() || r.state.Damaged) && m.isCopy(r)
 }
 
 // finishFill marks a range as filled once enough sources were pulled. This store counts if it was a
@@ -163,9 +163,9 @@ func (m *Machine) finishFill(r *keyRange) bool {
 	}
 	r.promisedUpTo = max(r.promisedUpTo, m.clock)
 	m.updateState(r, func(s *ringpb.State) {
-		s.Filled, s.Damaged, s.Pledged = r.phase(), false, max(s.Pledged, r.promisedUpTo)
+		s.FilledPhase, s.Damaged, s.PromisedUpTo = r.phase(), false, max(s.PromisedUpTo, r.promisedUpTo)
 	})
-	m.tableDue = true
+	m.progressDue = true
 	return true
 }
 
@@ -177,7 +177,7 @@ func (m *Machine) handleSums(r *keyRange, p *ringpb.Packet, s *ringpb.Sums) erro
 	if r.pull != nil || r.isScanning(scanRecount) || m.pulls >= maxPulls || !m.isCopy(r) {
 		return nil
 	}
-	known := slices.Contains(r.copies(), p.From) || r.state.Filled < r.phase() && slices.Contains(r.state.Copies.Before, p.From)
+	known := slices.Contains(r.copies(), p.From) || r.state.FilledPhase < r.phase() && slices.Contains(r.state.Copies.Previous, p.From)
 	if !known && r.state.Damaged {
 		return nil // it would take in what was deleted while that store was away
 	}
@@ -205,29 +205,29 @@ const fetchBytes = 1 << 20
 // than what it has lost.
 func (m *Machine) fetchNext(r *keyRange) {
 	pl, q, size := r.pull, &ringpb.Fetch{}, 0
-	pl.id = m.rtt.Ask(m.now)
+	pl.id = m.rtt.NextID(m.now)
 	for ; pl.nextLeaf < leaves && len(q.Leaves) < fetchLeaves; pl.nextLeaf++ {
 		if r.leafSum(pl.nextLeaf) == pl.sums.Leaves[pl.nextLeaf] && !r.state.Damaged && !m.cfg.off.exact {
 			continue
 		}
 		have := &ringpb.Leaf{Leaf: uint32(pl.nextLeaf)}
-		if pl.place > r.leafPlace(pl.nextLeaf) {
-			have.From = []byte(pl.place)
+		if pl.pos > r.leafStart(pl.nextLeaf) {
+			have.From = []byte(pl.pos)
 		}
-		if pl.until > r.leafPlace(pl.nextLeaf) {
+		if pl.until > r.leafStart(pl.nextLeaf) {
 			have.To = []byte(pl.until)
 		}
-		for place, e := range r.leafEntries(pl.nextLeaf, have.From, have.To) {
+		for pos, e := range r.leafEntries(pl.nextLeaf, have.From, have.To) {
 			if size >= fetchBytes {
-				have.To = []byte(place)
+				have.To = []byte(pos)
 				break
 			}
 			size += proto.Size(e) + rowBytes
-			have.Keys, have.Sums = append(have.Keys, hashOf(place)), append(have.Sums, sumOf(e))
+			have.Keys, have.Sums = append(have.Keys, hashOf(pos)), append(have.Sums, sumOf(e))
 			have.Stamps, have.Times = append(have.Stamps, e.Time), append(have.Times, writeTime(e))
 		}
 		q.Leaves = append(q.Leaves, have)
-		if pl.place = string(have.To); pl.place != "" {
+		if pl.pos = string(have.To); pl.pos != "" {
 			break
 		}
 	}
@@ -242,7 +242,7 @@ func (m *Machine) fetchNext(r *keyRange) {
 // handleFetch replies with the entries that the peer lacks, and with the keys that the peer still has
 // although their tombstones were purged.
 func (m *Machine) handleFetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
-	out, size := &ringpb.Found{}, 0
+	out, size := &ringpb.FetchReply{}, 0
 	for _, l := range q.Leaves {
 		if l.Leaf >= leaves || len(l.Keys) != len(l.Times) || len(l.Keys) != len(l.Sums) || len(l.Keys) != len(l.Stamps) {
 			return ErrMalformed
@@ -255,11 +255,11 @@ func (m *Machine) handleFetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) er
 			theirs[k] = i
 		}
 		whole, sum := true, uint64(0)
-		for place, e := range r.leafEntries(int(l.Leaf), l.From, l.To) {
-			sum += mix(hashOf(place), sumOf(e))
-			i, has := theirs[hashOf(place)]
-			delete(theirs, hashOf(place))
-			older := has && e.Time < l.Stamps[i] && l.Times[i] > r.state.Floor && !e.Deleted && e.Merged == nil // for sure
+		for pos, e := range r.leafEntries(int(l.Leaf), l.From, l.To) {
+			sum += mix(hashOf(pos), sumOf(e))
+			i, has := theirs[hashOf(pos)]
+			delete(theirs, hashOf(pos))
+			older := has && e.Time < l.Stamps[i] && l.Times[i] > r.state.LowWatermark && !e.Deleted && e.Siblings == nil // for sure
 			if older || has && l.Sums[i] == sumOf(e) {
 				continue
 			}
@@ -281,26 +281,26 @@ func (m *Machine) handleFetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) er
 			break // it is asked again
 		}
 		for k, i := range theirs { // order: sorted below
-			if l.Times[i] <= r.state.Floor {
-				out.Gone = append(out.Gone, k)
+			if l.Times[i] <= r.state.LowWatermark {
+				out.Purged = append(out.Purged, k)
 			}
 		}
 		out.Leaves++
 	}
-	slices.Sort(out.Gone)
+	slices.Sort(out.Purged)
 	out.Damaged = r.state.Damaged
-	m.sendReply(p, r, &ringpb.Packet_Found{Found: out})
+	m.sendReply(p, r, &ringpb.Packet_FetchReply{FetchReply: out})
 	return nil
 }
 
-// handleFound merges the reply to a Fetch and continues the pull.
-func (m *Machine) handleFound(r *keyRange, p *ringpb.Packet, f *ringpb.Found) error {
-	m.rtt.Answered(m.now, p.Id, maxRoundTrip)
+// handleFetchReply merges the reply to a Fetch and continues the pull.
+func (m *Machine) handleFetchReply(r *keyRange, p *ringpb.Packet, f *ringpb.FetchReply) error {
+	m.rtt.Observe(m.now, p.Id, maxRoundTrip)
 	pl := r.pull
 	if pl == nil || pl.from != p.From || pl.id != p.Id || p.Round != uint32(m.node) || int(f.Leaves) > len(pl.inflight) {
 		return nil
 	}
-	if f.Damaged && r.state.Filled < r.phase() && !m.onlySource(r) {
+	if f.Damaged && r.state.FilledPhase < r.phase() && !m.onlySource(r) {
 		m.endPull(r) // with its low watermark, what it lacks would count as deleted
 		return nil
 	}
@@ -311,22 +311,22 @@ func (m *Machine) handleFound(r *keyRange, p *ringpb.Packet, f *ringpb.Found) er
 			m.endPull(r)
 			return ErrMalformed
 		}
-		place := placeOf(e)
-		if old := r.rows.get(place); whole && old != nil && writeTime(old) <= pl.sums.Floor {
-			m.set(r, place, old, e) // the key may have been deleted in between
+		pos := positionOf(e)
+		if old := r.rows.get(pos); whole && old != nil && writeTime(old) <= pl.sums.LowWatermark {
+			m.set(r, pos, old, e) // the key may have been deleted in between
 		}
 		m.merge(r, e)
 	}
 	if whole {
-		m.dropPurged(r, pl, f.Gone)
+		m.dropPurged(r, pl, f.Purged)
 	}
 	if int(f.Leaves) < len(pl.inflight) {
 		rest := pl.inflight[f.Leaves] // it did not fit
-		pl.nextLeaf, pl.place = int(rest.Leaf), string(rest.From)
+		pl.nextLeaf, pl.pos = int(rest.Leaf), string(rest.From)
 	}
 	if pl.until = ""; f.Leaves == 0 && len(f.Entries) > 0 && r.sum == before {
 		// All was refused, so the same question would get the same answer. One that ends behind these entries fits.
-		pl.until = placeOf(f.Entries[len(f.Entries)-1]) + "\x00"
+		pl.until = positionOf(f.Entries[len(f.Entries)-1]) + "\x00"
 	}
 	m.fetchNext(r)
 	return nil
@@ -339,14 +339,14 @@ func (m *Machine) dropPurged(r *keyRange, pl *pull, gone []uint64) {
 	}
 	var rows []row
 	for _, l := range pl.inflight {
-		for place, e := range r.leafEntries(int(l.Leaf), l.From, l.To) {
-			if _, found := slices.BinarySearch(gone, hashOf(place)); found && writeTime(e) <= pl.sums.Floor {
-				rows = append(rows, row{place, e})
+		for pos, e := range r.leafEntries(int(l.Leaf), l.From, l.To) {
+			if _, found := slices.BinarySearch(gone, hashOf(pos)); found && writeTime(e) <= pl.sums.LowWatermark {
+				rows = append(rows, row{pos, e})
 			}
 		}
 	}
 	for _, at := range rows {
-		m.set(r, at.place, at.entry, nil)
+		m.set(r, at.pos, at.entry, nil)
 	}
 }
 
@@ -355,12 +355,12 @@ func (m *Machine) finishPull(r *keyRange) {
 	pl := r.pull
 	m.endPull(r)
 	if pl.handOff {
-		m.send(pl.from, r, &ringpb.Packet_Taken{Taken: &ringpb.Taken{Sum: pl.sums.Sum}})
+		m.send(pl.from, r, &ringpb.Packet_HandOffAck{HandOffAck: &ringpb.HandOffAck{Sum: pl.sums.Sum}})
 		return
 	}
-	if pl.sums.Floor > r.state.Floor || pl.sums.Closed > r.state.Closed {
+	if pl.sums.LowWatermark > r.state.LowWatermark || pl.sums.ClosedUpTo > r.state.ClosedUpTo {
 		m.updateState(r, func(s *ringpb.State) {
-			s.Floor, s.Closed = max(s.Floor, pl.sums.Floor), max(s.Closed, pl.sums.Closed)
+			s.LowWatermark, s.ClosedUpTo = max(s.LowWatermark, pl.sums.LowWatermark), max(s.ClosedUpTo, pl.sums.ClosedUpTo)
 		})
 	}
 	if m.needsFill(r) {

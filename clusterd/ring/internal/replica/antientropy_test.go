@@ -11,13 +11,13 @@ import (
 // TestLateAnswer: a new copy is filled whole although an answer comes so late that the same was
 // asked again.
 func TestLateAnswer(t *testing.T) {
-	s := set(4, time.Hour, rules{})
+	s := newStage(4, time.Hour, rules{})
 	s.mute = comparing
 	s.among(s.b, s.c)
-	r := s.b.m.rangeOf(keyPlace(s.key))
+	r := s.b.m.rangeOf(keyPosition(s.key))
 	var keys []string
 	for i := 0; len(keys) < 100; i++ {
-		if s.key = fmt.Sprint("k", i); s.b.m.rangeOf(keyPlace(s.key)) == r {
+		if s.key = fmt.Sprint("k", i); s.b.m.rangeOf(keyPosition(s.key)) == r {
 			s.put(s.b, Quorum, "1")
 			keys = append(keys, s.key)
 		}
@@ -33,7 +33,7 @@ func TestLateAnswer(t *testing.T) {
 			if asked++; asked == 2 {
 				s.after(0, func() { s.d.step(func(now time.Time) { _ = s.d.m.Receive(now, late) }) })
 			}
-		case *ringpb.Packet_Found:
+		case *ringpb.Packet_FetchReply:
 			if from == s.b && late == nil {
 				late = p
 				return true
@@ -41,13 +41,13 @@ func TestLateAnswer(t *testing.T) {
 		}
 		return drop(from, p)
 	}
-	s.await("d is filled", func() bool { return s.replaced() && s.d.m.serves(s.d.m.rangeOf(keyPlace(s.key))) })
+	s.await("d is filled", func() bool { return s.replaced() && s.d.m.serves(s.d.m.rangeOf(keyPosition(s.key))) })
 	if s.err != nil || asked < 2 {
 		t.Fatalf("%v, asked %d times", s.err, asked)
 	}
 	lacking := 0
 	for _, s.key = range keys {
-		if s.d.m.rangeOf(keyPlace(s.key)).rows.get(keyPlace(s.key)) == nil {
+		if s.d.m.rangeOf(keyPosition(s.key)).rows.get(keyPosition(s.key)) == nil {
 			lacking++
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// Backup is what some stores of one ring had, each at a moment of its own. It decides what a new
-// ring that is made of them begins with.
+// Backup holds snapshots of some stores of one ring, each taken at its own time. It computes the
+// initial contents of a ring that is restored from them.
 type Backup struct{ stores []*Machine }
 
 // NewBackup takes machines of one ring that were loaded and never run.
@@ -22,31 +22,30 @@ func NewBackup(stores []*Machine) (*Backup, error) {
 	return &Backup{stores}, nil
 }
 
-// Merge returns what stays of the entries that the stores have in a place, by store; nil is none.
+// Merge merges the entries at a position, given in the order of the stores. Nil means no entry.
 //
-// A store that was away may have a value whose tombstone the others have dropped. So up to the
-// highest low watermark only the stores that have reached it count. That of a damaged store
-// proves nothing: what it lacks may not have been deleted. It ends deletions only for
-// that store's own entries.
-func (b *Backup) Merge(place string, entries []*ringpb.Entry) (merged *ringpb.Entry) {
-	var floor, proven int64
+// A store that was away may have a value whose tombstone the others have purged. So up to the highest
+// low watermark, only the stores that have reached it count. A damaged store may lack entries that were
+// never deleted, so its watermark applies only to its own entries.
+func (b *Backup) Merge(pos string, entries []*ringpb.Entry) (merged *ringpb.Entry) {
+	var watermark, proven int64
 	for _, m := range b.stores {
-		s := m.rangeOf(place).state
-		if floor = max(floor, s.Floor); !s.Damaged {
-			proven = max(proven, s.Floor)
+		s := m.rangeOf(pos).state
+		if watermark = max(watermark, s.LowWatermark); !s.Damaged {
+			proven = max(proven, s.LowWatermark)
 		}
 	}
 	var ahead *ringpb.Entry
 	for i, e := range entries {
-		switch s := b.stores[i].rangeOf(place).state; {
-		case e == nil || writeTime(e) <= proven && (s.Floor < proven || s.Damaged):
-		case s.Floor > proven:
-			ahead = join(ahead, e, floor)
+		switch s := b.stores[i].rangeOf(pos).state; {
+		case e == nil || writeTime(e) <= proven && (s.LowWatermark < proven || s.Damaged):
+		case s.LowWatermark > proven:
+			ahead = join(ahead, e, watermark)
 		default:
 			merged = join(merged, e, proven)
 		}
 	}
-	return join(merged, ahead, floor)
+	return join(merged, ahead, watermark)
 }
 
 // Gaps counts the ranges that none of the stores keeps, and the others that may lack a write which
@@ -65,7 +64,7 @@ func (b *Backup) Gaps() (lost, uncertain int) {
 
 // wasFilled reports whether this store is a copy that was filled, in this phase or in the one before.
 func (m *Machine) wasFilled(r *keyRange) bool {
-	return m.isCopy(r) && r.state.Filled > 0 && r.state.Filled+1 >= r.phase()
+	return m.isCopy(r) && r.state.FilledPhase > 0 && r.state.FilledPhase+1 >= r.phase()
 }
 
 // hasQuorumWrites reports whether the stores have every write that a majority acknowledged. A filled
@@ -78,7 +77,7 @@ func (b *Backup) hasQuorumWrites(id int) bool {
 			newest = r.state.Copies
 		}
 		if !r.state.Damaged && m.wasFilled(r) {
-			sound[m.cfg.Self], filled = true, max(filled, r.state.Filled)
+			sound[m.cfg.Self], filled = true, max(filled, r.state.FilledPhase)
 		}
 	}
 	covers := func(stores []string) bool {
@@ -89,13 +88,13 @@ func (b *Backup) hasQuorumWrites(id int) bool {
 			return false // it may have been decided
 		}
 	}
-	return covers(newest.Stores) && (filled == newest.Phase || filled+1 == newest.Phase && covers(newest.Before))
+	return covers(newest.Stores) && (filled == newest.Phase || filled+1 == newest.Phase && covers(newest.Previous))
 }
 
-// Form makes empty machines the first stores of a new ring, with as many copies as the old one had.
-// Their next Ready has the records of that.
-func (b *Backup) Form(stores []*Machine) {
-	id := &ringpb.Identity{Id: stores[0].cfg.Rand.Uint64() | 1, Open: true, Zones: make([]string, len(stores))}
+// Bootstrap makes empty machines the first stores of a new ring, with as many copies as the old one had.
+// Their next Ready has the records to store.
+func (b *Backup) Bootstrap(stores []*Machine) {
+	id := &ringpb.Identity{Id: stores[0].cfg.Rand.Uint64() | 1, Committed: true, Zones: make([]string, len(stores))}
 	for _, m := range b.stores {
 		id.Copies = max(id.Copies, m.identity.GetCopies())
 	}
@@ -107,5 +106,5 @@ func (b *Backup) Form(stores []*Machine) {
 	}
 }
 
-// Keeps reports whether this store is a copy of the range that a place is in.
-func (m *Machine) Keeps(place string) bool { return m.isCopy(m.rangeOf(place)) }
+// IsCopyOf reports whether this store is a copy of the range that a position is in.
+func (m *Machine) IsCopyOf(pos string) bool { return m.isCopy(m.rangeOf(pos)) }

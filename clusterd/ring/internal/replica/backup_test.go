@@ -15,8 +15,8 @@ import (
 // backup returns a machine that has loaded a copy of the disk.
 func (p *proc) backup() *Machine {
 	d := &disk{identity: p.disk.identity, states: maps.Clone(p.disk.states), entries: &memoryRows{}, flipped: maps.Clone(p.disk.flipped)}
-	for place, e := range p.disk.entries.between("", LastPlace, false) {
-		d.entries.set(place, e)
+	for pos, e := range p.disk.entries.between("", LastPosition, false) {
+		d.entries.set(pos, e)
 	}
 	m := New(Config{Self: p.name, Rand: rand.New(rand.NewPCG(0, 0)), Disk: d, ranges: simRanges})
 	if err := d.load(m); err != nil {
@@ -27,7 +27,7 @@ func (p *proc) backup() *Machine {
 
 // restored returns what a new ring would have for a key, and whether the backup vouches for that.
 func (b *Backup) restored(key string) (e *ringpb.Entry, certain bool) {
-	at := keyPlace(key)
+	at := keyPosition(key)
 	var entries []*ringpb.Entry
 	for _, m := range b.stores {
 		entries = append(entries, m.rangeOf(at).rows.get(at))
@@ -61,7 +61,7 @@ func (w *world) backups(rng *rand.Rand) {
 				w.check(&call{key: key, begun: begun}, string(e.GetValue()))
 			default:
 				for _, c := range w.history[key] {
-					if c.strong() && c.ended < begun && !slices.ContainsFunc(e.GetMerged().GetVersions(), func(v *ringpb.Version) bool { return string(v.Value) == c.value }) {
+					if c.strong() && c.ended < begun && !slices.ContainsFunc(e.GetSiblings().GetVersions(), func(v *ringpb.Version) bool { return string(v.Value) == c.value }) {
 						w.fail("a backup begun at %v lacks %q to be merged", begun, c.value)
 					}
 				}
@@ -73,7 +73,7 @@ func (w *world) backups(rng *rand.Rand) {
 // TestBackupOfDifferentAges: an old copy brings no value back whose tombstone is gone, and a new one
 // that has lost a value to its disk does not have that taken for deleted.
 func TestBackupOfDifferentAges(t *testing.T) {
-	s := set(3, 5*time.Second, rules{})
+	s := newStage(3, 5*time.Second, rules{})
 	check := func(want string, wantCertain bool, stores ...*Machine) {
 		t.Helper()
 		b, err := NewBackup(stores)
@@ -88,11 +88,11 @@ func TestBackupOfDifferentAges(t *testing.T) {
 	old := s.c.backup()
 	check("1", false, old, s.c.backup()) // two copies of one store are one
 	s.put(s.a, All, "")
-	s.await("the tombstone is gone", func() bool { return s.graves() == nil })
+	s.await("the tombstone is gone", func() bool { return s.leftTombstones() == nil })
 	check("", true, old, s.a.backup())
 
 	damaged := s.a.backup()
-	damaged.setDamaged(damaged.rangeOf(keyPlace(s.key)))
+	damaged.setDamaged(damaged.rangeOf(keyPosition(s.key)))
 	check("1", false, old, damaged)
 }
 
@@ -100,17 +100,17 @@ func TestBackupOfDifferentAges(t *testing.T) {
 // damaged one has dropped the tombstone since does not undo the deletion, nor does that take a later value.
 func TestBackupWithALateDamagedCopy(t *testing.T) {
 	b := &Backup{}
-	for _, state := range []*ringpb.State{{Floor: 3, Damaged: true}, {}, {}} {
+	for _, state := range []*ringpb.State{{LowWatermark: 3, Damaged: true}, {}, {}} {
 		m := New(Config{Rand: rand.New(rand.NewPCG(0, 0)), ranges: 1})
 		m.ranges[0].state = state
 		b.stores = append(b.stores, m)
 	}
 	value := func(at int64) *ringpb.Entry {
-		return &ringpb.Entry{Time: at, Merged: &ringpb.Merged{Versions: []*ringpb.Version{{Id: uint64(at)}}}}
+		return &ringpb.Entry{Time: at, Siblings: &ringpb.Siblings{Versions: []*ringpb.Version{{Id: uint64(at)}}}}
 	}
 	tombstone := &ringpb.Entry{Time: 2, Deleted: true}
 	for _, later := range []*ringpb.Entry{nil, value(4)} {
-		if got, want := b.Merge(keyPlace(mergedKey), []*ringpb.Entry{later, value(1), tombstone}), cmp.Or(later, tombstone); got != want {
+		if got, want := b.Merge(keyPosition(mergedKey), []*ringpb.Entry{later, value(1), tombstone}), cmp.Or(later, tombstone); got != want {
 			t.Errorf("got %v, want %v", got, want)
 		}
 	}
@@ -119,7 +119,7 @@ func TestBackupWithALateDamagedCopy(t *testing.T) {
 // TestGapsWhileARangeMoves: random scenarios seldom copy a store at these moments.
 func TestGapsWhileARangeMoves(t *testing.T) {
 	copies := func(phase uint64, before, stores string) *ringpb.Copies {
-		return &ringpb.Copies{Phase: phase, Before: strings.Fields(before), Stores: strings.Fields(stores)}
+		return &ringpb.Copies{Phase: phase, Previous: strings.Fields(before), Stores: strings.Fields(stores)}
 	}
 	shrunk, pair := copies(2, "a b c", "a b"), copies(1, "", "a b")
 	for _, tt := range []struct {
@@ -127,11 +127,11 @@ func TestGapsWhileARangeMoves(t *testing.T) {
 		state           *ringpb.State // of a, the only store that was copied
 		lost, uncertain int
 	}{
-		{"one of two has each write", &ringpb.State{Copies: shrunk, Filled: 2}, 0, 0},
-		{"but not yet those of b and c", &ringpb.State{Copies: shrunk, Filled: 1}, 0, 1},
-		{"b and c may have gone on", &ringpb.State{Copies: pair, Filled: 1, Proposal: copies(2, "a b", "a b c")}, 0, 1},
+		{"one of two has each write", &ringpb.State{Copies: shrunk, FilledPhase: 2}, 0, 0},
+		{"but not yet those of b and c", &ringpb.State{Copies: shrunk, FilledPhase: 1}, 0, 1},
+		{"b and c may have gone on", &ringpb.State{Copies: pair, FilledPhase: 1, Proposal: copies(2, "a b", "a b c")}, 0, 1},
 		{"a new copy has nothing", &ringpb.State{Copies: copies(2, "b", "a b")}, 1, 0},
-		{"a former one may have deleted it", &ringpb.State{Copies: copies(2, "a", "b"), Filled: 1}, 1, 0},
+		{"a former one may have deleted it", &ringpb.State{Copies: copies(2, "a", "b"), FilledPhase: 1}, 1, 0},
 	} {
 		m := New(Config{Self: "a", Rand: rand.New(rand.NewPCG(0, 0)), ranges: 1})
 		m.ranges[0].state = tt.state

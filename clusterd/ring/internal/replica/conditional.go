@@ -12,7 +12,7 @@ import (
 // written with that ballot. Both steps happen in one phase of the range. The ballot is the stamp of
 // the entry, so ordinary repair applies.
 
-// Ballot is what a conditional write got from the read before it.
+// Ballot is the result of a Paxos prepare, which the conditional write passes back.
 type Ballot struct {
 	Stamp *ringpb.Stamp
 	Phase uint64
@@ -33,9 +33,9 @@ const maxBallots = 512
 const promiseAhead = time.Second
 
 // promiseBallot promises to take no lower ballot for a key, unless it has promised more already.
-func (m *Machine) promiseBallot(r *keyRange, place string, b *ringpb.Stamp) bool {
+func (m *Machine) promiseBallot(r *keyRange, pos string, b *ringpb.Stamp) bool {
 	m.observe(b.Time)
-	if !m.acceptsBallot(r, place, r.rows.get(place), b) {
+	if !m.acceptsBallot(r, pos, r.rows.get(pos), b) {
 		return false
 	}
 	if len(r.ballots) >= maxBallots {
@@ -50,33 +50,33 @@ func (m *Machine) promiseBallot(r *keyRange, place string, b *ringpb.Stamp) bool
 	if r.ballots == nil {
 		r.ballots = map[string]promise{}
 	}
-	if last := r.ballots[place].ballot.GetTime(); last != b.Time {
-		r.ballots[place] = promise{b, max(last, r.promisedUpTo)}
+	if last := r.ballots[pos].ballot.GetTime(); last != b.Time {
+		r.ballots[pos] = promise{b, max(last, r.promisedUpTo)}
 	}
-	if b.Time > r.state.Pledged {
-		m.updateState(r, func(s *ringpb.State) { s.Pledged = b.Time + int64(promiseAhead) })
+	if b.Time > r.state.PromisedUpTo {
+		m.updateState(r, func(s *ringpb.State) { s.PromisedUpTo = b.Time + int64(promiseAhead) })
 	}
 	return true
 }
 
 // acceptsBallot reports whether a ballot is high enough for a key. Of two ballots with the same time the
 // second one is not: entries of one time are ordered by their values, not by who wrote them.
-func (m *Machine) acceptsBallot(r *keyRange, place string, held *ringpb.Entry, b *ringpb.Stamp) bool {
+func (m *Machine) acceptsBallot(r *keyRange, pos string, held *ringpb.Entry, b *ringpb.Stamp) bool {
 	reaches := func(time int64, node uint64) bool { return b.Time > time || b.Time == time && b.Node == node }
-	last := r.ballots[place].ballot
+	last := r.ballots[pos].ballot
 	promised := b.Time > r.promisedUpTo && reaches(last.GetTime(), last.GetNode())
 	return reaches(held.GetTime(), held.GetNode()) && (promised || m.cfg.off.pledge)
 }
 
 // tallyPromises finishes the prepare step once a quorum has promised, or refusals prevent that.
 func (m *Machine) tallyPromises(op *operation) {
-	need, have := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && !a.listed.Refused })
-	_, refused := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && a.listed.Refused })
+	need, have := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && !a.read.Refused })
+	_, refused := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && a.read.Refused })
 	switch {
 	case have >= need:
-		res := Result{Ballot: Ballot{op.List.Ballot, op.phase}}
+		res := Result{Ballot: Ballot{op.Read.Ballot, op.phase}}
 		for c, a := range op.replies { // order: the newest is the same in any
-			if a.listed.Refused {
+			if a.read.Refused {
 				delete(op.replies, c)
 			}
 		}
@@ -87,24 +87,24 @@ func (m *Machine) tallyPromises(op *operation) {
 		}
 		_, alike := m.tally(op.Level, op.r, func(c string) bool {
 			a := op.replies[c]
-			return a != nil && (!a.listed.Late || m.cfg.off.late) && sumOf(a.rows[string(op.List.From)]) == sumOf(newest)
+			return a != nil && (!a.read.InProgress || m.cfg.off.late) && sumOf(a.rows[string(op.Read.From)]) == sumOf(newest)
 		})
-		res.Alike = alike >= need
+		res.Committed = alike >= need
 		m.finishOp(op, res)
 	case refused > len(op.r.copies())-need, refused > 0 && m.allReachableReplied(op):
-		m.finishOp(op, Result{Err: ErrAgain})
+		m.finishOp(op, Result{Err: ErrConflict})
 	}
 }
 
 // tallyAccepts finishes a conditional write once a quorum has accepted it. A preempted write ends
 // when all reachable copies have replied. Later reads may still find it on the copies that accepted.
 func (m *Machine) tallyAccepts(op *operation) {
-	need, taken := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && !a.written.Refused })
+	need, taken := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && !a.write.Refused })
 	switch {
 	case taken >= need:
 		m.finishOp(op, Result{})
 	case op.preempted() && m.allReachableReplied(op):
-		m.finishOp(op, Result{Err: ErrAgain})
+		m.finishOp(op, Result{Err: ErrConflict})
 	}
 }
 
@@ -116,7 +116,7 @@ func (m *Machine) allReachableReplied(op *operation) bool {
 // higher one is always safe, so such a request does not wait long for copies that are silent.
 func (op *operation) preempted() bool {
 	for _, a := range op.replies { // order: one is enough
-		if a.listed.GetRefused() || op.Ballot.Stamp != nil && a.written.Refused {
+		if a.read.GetRefused() || op.Ballot.Stamp != nil && a.write.Refused {
 			return true
 		}
 	}
@@ -126,16 +126,16 @@ func (op *operation) preempted() bool {
 // maxHistory is how many of the last conditional writes an entry names.
 const maxHistory = 16
 
-// After returns the line of a conditional write that follows an entry.
-func After(held *ringpb.Entry, b Ballot) []*ringpb.Stamp {
-	line := slices.Concat([]*ringpb.Stamp{b.Stamp}, held.Line)
-	return line[:min(len(line), maxHistory)]
+// NextHistory returns the history for a conditional write that replaces held.
+func NextHistory(held *ringpb.Entry, b Ballot) []*ringpb.Stamp {
+	history := slices.Concat([]*ringpb.Stamp{b.Stamp}, held.History)
+	return history[:min(len(history), maxHistory)]
 }
 
-// Follows reports whether an entry follows from a conditional write; known is false if that
-// is too long ago to tell.
-func Follows(e *ringpb.Entry, b Ballot) (yes, known bool) {
-	line := e.GetLine()
-	yes = slices.ContainsFunc(line, func(s *ringpb.Stamp) bool { return s.Time == b.Stamp.Time && s.Node == b.Stamp.Node })
-	return yes, yes || len(line) < maxHistory || line[maxHistory-1].Time < b.Stamp.Time
+// HistoryContains reports whether e derives from the conditional write with ballot b. known is false if
+// the history does not reach back that far.
+func HistoryContains(e *ringpb.Entry, b Ballot) (yes, known bool) {
+	history := e.GetHistory()
+	yes = slices.ContainsFunc(history, func(s *ringpb.Stamp) bool { return s.Time == b.Stamp.Time && s.Node == b.Stamp.Node })
+	return yes, yes || len(history) < maxHistory || history[maxHistory-1].Time < b.Stamp.Time
 }

@@ -12,36 +12,36 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// Request is what a program asks of the ring: to write, or to read what is in some places.
+// Request is a write of one entry, or a read between two positions.
 type Request struct {
-	ID       uint64 // of one that runs
-	Level    Level
-	Deadline time.Time
-	Write    *ringpb.Entry // without a time,
-	Stamped  bool          // unless the program has given one
-	List     *ringpb.List
-	Expired  bool   // also return merged values that have expired
-	Prepare  bool   // a conditional write follows the read
-	Ballot   Ballot // of a conditional write
+	ID          uint64 // unique among the requests in flight
+	Level       Level
+	Deadline    time.Time
+	Write       *ringpb.Entry // the machine stamps it, unless Stamped is set
+	Stamped     bool          // Write.Time is the program's own timestamp
+	Read        *ringpb.Read
+	WithExpired bool   // also return merged values that have expired
+	Prepare     bool   // a conditional write follows the read
+	Ballot      Ballot // of a conditional write
 }
 
 // Result is the answer to a [Request].
 type Result struct {
-	ID      uint64
-	Err     error
-	Short   Short           // of which copies, with ErrTooFew and ErrUnknownOutcome
-	Entries []*ringpb.Entry // what was read
-	Next    string          // the place from which on, or before which, there may be more; "" = that was all
-	Deleted int64           // the stamp of the newest deletion that a value for merging has to follow
-	Ballot  Ballot          // after Prepare: what a write needs,
-	Alike   bool            // and whether what was read is sure to stay without one
+	ID        uint64
+	Err       error
+	Shortfall Shortfall       // set with ErrTooFew and ErrUnknownOutcome
+	Entries   []*ringpb.Entry // what was read
+	Next      string          // the bound for the next page; "" = no more
+	DeletedAt int64           // the stamp of the newest deletion, which new siblings must follow
+	Ballot    Ballot          // after Prepare: the ballot for the write
+	Committed bool            // after Prepare: the entry is decided, and needs no rewrite
 }
 
-// Short says how many copies a request has lacked.
-type Short struct {
-	Need int  // copies that had to answer
-	Have int  // those that could be reached or, if Late, have answered
-	Late bool // enough could be reached
+// Shortfall says how many copies a request has lacked.
+type Shortfall struct {
+	Need     int  // copies that had to answer
+	Have     int  // those that could be reached or, if TimedOut, have answered
+	TimedOut bool // enough could be reached
 }
 
 // A copy that does not answer is asked again after resendAfter, then after twice as long each time.
@@ -64,16 +64,16 @@ type operation struct {
 	resends   int
 	resendAt  time.Time
 	replies   map[string]*reply
-	digests   map[string]*ringpb.Listed // answers without their entries, which are large
-	fetching  bool                      // a copy was asked for the entries behind a digest
-	repairing bool                      // read repair is in progress
+	digests   map[string]*ringpb.ReadReply // answers without their entries, which are large
+	fetching  bool                         // a copy was asked for the entries behind a digest
+	repairing bool                         // read repair is in progress
 	restamped bool
 }
 
 // size is how many bytes of values it writes.
 func (op *operation) size() int {
 	n := len(op.Write.GetValue())
-	for _, v := range op.Write.GetMerged().GetVersions() {
+	for _, v := range op.Write.GetSiblings().GetVersions() {
 		n += len(v.Value)
 	}
 	return n
@@ -81,25 +81,25 @@ func (op *operation) size() int {
 
 // reply is what a copy has answered.
 type reply struct {
-	written         *ringpb.Written
-	listed          *ringpb.Listed           // with all entries
-	rows            map[string]*ringpb.Entry // the listed entries and acknowledged repairs, by place
+	write           *ringpb.WriteReply
+	read            *ringpb.ReadReply        // with all entries
+	rows            map[string]*ringpb.Entry // the listed entries and acknowledged repairs, by position
 	missing         []row
 	repairsInflight []row
 }
 
-// Do begins a request. The answer is among the results, perhaps at once.
-func (m *Machine) Do(now time.Time, req Request) {
+// Submit starts a request. Its result appears in a later [Ready], perhaps the next one.
+func (m *Machine) Submit(now time.Time, req Request) {
 	m.now = now
 	op := &operation{Request: req, round: uint32(m.node)} // a process before this one has given the same IDs
 	if req.Write != nil {
-		op.r, op.Write = m.rangeOf(placeOf(req.Write)), m.stamped(op, math.MinInt64)
+		op.r, op.Write = m.rangeOf(positionOf(req.Write)), m.stamped(op, math.MinInt64)
 	} else {
-		op.r = m.rangeOf(string(req.List.From))
+		op.r = m.rangeOf(string(req.Read.From))
 	}
 	if req.Prepare {
-		l := req.List
-		op.List = &ringpb.List{Table: l.Table, From: l.From, To: l.To, Limit: l.Limit, Ballot: &ringpb.Stamp{Time: m.stamp(), Node: m.node}}
+		l := req.Read
+		op.Read = &ringpb.Read{Table: l.Table, From: l.From, To: l.To, Limit: l.Limit, Ballot: &ringpb.Stamp{Time: m.stamp(), Node: m.node}}
 	}
 	m.trackOp(op)
 	m.startOp(op)
@@ -118,24 +118,24 @@ func (m *Machine) Expire(now time.Time, id uint64) {
 // stamp that the program gave stays.
 func (m *Machine) stamped(op *operation, above int64) *ringpb.Entry {
 	old := op.Write
-	m.observe(old.Merged.GetAfter())
+	m.observe(old.Siblings.GetDeletedAt())
 	now := m.stamp()
 	e := &ringpb.Entry{
 		Table: old.Table, Partition: old.Partition, Key: old.Key, Value: old.Value, Deleted: old.Deleted, Expires: old.Expires,
 		Time: now, Node: m.node,
 	}
 	if op.Stamped {
-		e.Time, e.Written = old.Time, now
+		e.Time, e.WrittenAt = old.Time, now
 	} else if above >= now {
-		e.Time, e.Written = above+1, now // the program gave that one
+		e.Time, e.WrittenAt = above+1, now // the program gave that one
 	}
 	if b := op.Ballot.Stamp; b != nil {
-		e.Time, e.Node, e.Line = b.Time, b.Node, old.Line
+		e.Time, e.Node, e.History = b.Time, b.Node, old.History
 	}
-	if old.Merged != nil {
-		e.Merged = &ringpb.Merged{After: old.Merged.After}
-		for _, v := range old.Merged.Versions {
-			e.Merged.Versions = append(e.Merged.Versions, &ringpb.Version{Id: m.cfg.Rand.Uint64(), Value: v.Value, Includes: v.Includes, Expires: v.Expires})
+	if old.Siblings != nil {
+		e.Siblings = &ringpb.Siblings{DeletedAt: old.Siblings.DeletedAt}
+		for _, v := range old.Siblings.Versions {
+			e.Siblings.Versions = append(e.Siblings.Versions, &ringpb.Version{Id: m.cfg.Rand.Uint64(), Value: v.Value, Includes: v.Includes, Expires: v.Expires})
 		}
 	}
 	return e
@@ -144,14 +144,14 @@ func (m *Machine) stamped(op *operation, above int64) *ringpb.Entry {
 // startOp starts or restarts a request with the current copies of its range.
 func (m *Machine) startOp(op *operation) {
 	op.phase, op.replies, op.repairing, op.restamped = op.r.phase(), map[string]*reply{}, false, false
-	op.digests = map[string]*ringpb.Listed{}
+	op.digests = map[string]*ringpb.ReadReply{}
 	op.round++
 	if op.phase == 0 {
 		op.resendAt = m.now
 		return // there is no ring yet
 	}
 	if b := op.Ballot; b.Stamp != nil && b.Phase != op.phase {
-		m.finishOp(op, Result{Err: ErrAgain})
+		m.finishOp(op, Result{Err: ErrConflict})
 		return
 	}
 	need, have := m.tally(op.Level, op.r, m.isReachable)
@@ -162,7 +162,7 @@ func (m *Machine) startOp(op *operation) {
 		case op.Write != nil && op.Level == Any && !m.diskDown():
 			m.storeHint(op)
 		default:
-			m.finishOp(op, Result{Err: ErrTooFew, Short: Short{need, have, false}})
+			m.finishOp(op, Result{Err: ErrTooFew, Shortfall: Shortfall{need, have, false}})
 		}
 		return
 	}
@@ -185,21 +185,21 @@ func (m *Machine) sendOp(op *operation) {
 				a.repairsInflight = a.missing
 			}
 			if len(a.repairsInflight) > 0 {
-				m.sendPacket(p, &ringpb.Packet_Mend{Mend: repairOf(a.repairsInflight)})
+				m.sendPacket(p, &ringpb.Packet_ReadRepair{ReadRepair: repairOf(a.repairsInflight)})
 			}
 		case op.Write != nil:
 			m.sendPacket(p, &ringpb.Packet_Write{Write: &ringpb.Write{Entry: op.Write, Conditional: op.Ballot.Stamp != nil}})
 		default:
-			m.sendPacket(p, &ringpb.Packet_List{List: op.List})
+			m.sendPacket(p, &ringpb.Packet_Read{Read: op.Read})
 		}
 	}
 }
 
-func repairOf(rows []row) *ringpb.Mend {
-	out := &ringpb.Mend{}
+func repairOf(rows []row) *ringpb.ReadRepair {
+	out := &ringpb.ReadRepair{}
 	for _, at := range rows {
 		out.Entries = append(out.Entries, at.entry)
-		out.Sum += mix(hashOf(at.place), sumOf(at.entry))
+		out.Sum += mix(hashOf(at.pos), sumOf(at.entry))
 	}
 	return out
 }
@@ -220,7 +220,7 @@ func (m *Machine) tickOps() {
 		case op.phase != op.r.phase() || !op.sent:
 			m.startOp(op)
 		case op.preempted():
-			m.finishOp(op, Result{Err: ErrAgain})
+			m.finishOp(op, Result{Err: ErrConflict})
 		default:
 			op.resends++
 			m.sendOp(op)
@@ -234,9 +234,9 @@ func (m *Machine) expireOp(op *operation) {
 	case op.Write != nil && op.Level == Any && op.phase > 0 && !m.diskDown():
 		m.storeHint(op)
 	case op.Write != nil && op.sent:
-		m.finishOp(op, Result{Err: ErrUnknownOutcome, Short: Short{need, have, true}})
+		m.finishOp(op, Result{Err: ErrUnknownOutcome, Shortfall: Shortfall{need, have, true}})
 	default:
-		m.finishOp(op, Result{Err: ErrTooFew, Short: Short{need, have, op.sent}})
+		m.finishOp(op, Result{Err: ErrTooFew, Shortfall: Shortfall{need, have, op.sent}})
 	}
 }
 
@@ -275,16 +275,16 @@ func (m *Machine) pendingOp(p *ringpb.Packet) *operation {
 	return op
 }
 
-// handleWritten handles a copy's reply to a write. If a copy had a newer stamp, the write would lose
+// handleWriteReply handles a copy's reply to a write. If a copy had a newer stamp, the write would lose
 // to an earlier one, so it is stamped again above all replies. Once is enough: anything newer after
 // that is a concurrent write.
-func (m *Machine) handleWritten(p *ringpb.Packet, w *ringpb.Written) {
+func (m *Machine) handleWriteReply(p *ringpb.Packet, w *ringpb.WriteReply) {
 	m.observe(w.Clock)
 	op := m.pendingOp(p)
 	if op == nil || op.Write == nil {
 		return
 	}
-	op.replies[p.From] = &reply{written: w}
+	op.replies[p.From] = &reply{write: w}
 	if op.Ballot.Stamp != nil {
 		m.tallyAccepts(op)
 		return
@@ -293,13 +293,13 @@ func (m *Machine) handleWritten(p *ringpb.Packet, w *ringpb.Written) {
 	if have < need {
 		return
 	}
-	_, taken := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && !a.written.Refused })
+	_, taken := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && !a.write.Refused })
 	late, above := op.superseded()
 	switch {
-	case late && op.Write.Merged != nil:
-		res := Result{Err: ErrAgain}
+	case late && op.Write.Siblings != nil:
+		res := Result{Err: ErrConflict}
 		for _, a := range op.replies { // order: the newest is the same in any
-			res.Deleted = max(res.Deleted, a.written.After)
+			res.DeletedAt = max(res.DeletedAt, a.write.DeletedAt)
 		}
 		m.finishOp(op, res)
 	case late && (!op.restamped || taken < need) && !m.cfg.off.restamp:
@@ -317,19 +317,19 @@ func (m *Machine) handleWritten(p *ringpb.Packet, w *ringpb.Written) {
 func (op *operation) superseded() (late bool, above int64) {
 	above = math.MinInt64
 	for _, a := range op.replies { // order: the newest is the same in any
-		w, e := a.written, op.Write
+		w, e := a.write, op.Write
 		newer := w.Time > e.Time || w.Time == e.Time && w.Node != e.Node
-		late = late || w.Refused || newer && !op.Stamped && e.Merged == nil
+		late = late || w.Refused || newer && !op.Stamped && e.Siblings == nil
 		above = max(above, w.Time)
 	}
 	return late, above
 }
 
-// handleListed handles a copy's reply to a read.
-func (m *Machine) handleListed(p *ringpb.Packet, l *ringpb.Listed) error {
+// handleReadReply handles a copy's reply to a read.
+func (m *Machine) handleReadReply(p *ringpb.Packet, l *ringpb.ReadReply) error {
 	m.observe(l.Clock)
 	op := m.pendingOp(p)
-	if op == nil || op.List == nil || op.replies[p.From] != nil {
+	if op == nil || op.Read == nil || op.replies[p.From] != nil {
 		return nil
 	}
 	for _, e := range l.Entries {
@@ -337,7 +337,7 @@ func (m *Machine) handleListed(p *ringpb.Packet, l *ringpb.Listed) error {
 			return ErrMalformed
 		}
 	}
-	if l.Sum == 0 {
+	if l.Digest == 0 {
 		op.addReply(p.From, l)
 	} else {
 		op.digests[p.From] = l
@@ -351,10 +351,10 @@ func (m *Machine) handleListed(p *ringpb.Packet, l *ringpb.Listed) error {
 	return nil
 }
 
-func (op *operation) addReply(from string, l *ringpb.Listed) {
-	a := &reply{listed: l, rows: map[string]*ringpb.Entry{}}
+func (op *operation) addReply(from string, l *ringpb.ReadReply) {
+	a := &reply{read: l, rows: map[string]*ringpb.Entry{}}
 	for _, e := range l.Entries {
-		a.rows[placeOf(e)] = e
+		a.rows[positionOf(e)] = e
 	}
 	op.replies[from] = a
 }
@@ -368,29 +368,29 @@ func (m *Machine) matchDigests(op *operation) {
 			continue
 		}
 		delete(op.digests, c)
-		if same := op.replyWithDigest(l.Sum); same != nil {
-			op.addReply(c, &ringpb.Listed{Entries: same.Entries, Next: same.Next, Floor: l.Floor, Late: l.Late})
+		if same := op.replyWithDigest(l.Digest); same != nil {
+			op.addReply(c, &ringpb.ReadReply{Entries: same.Entries, Next: same.Next, LowWatermark: l.LowWatermark, InProgress: l.InProgress})
 			continue
 		}
 		op.fetching = true
-		q := proto.CloneOf(op.List)
-		q.Whole = true
-		m.sendPacket(&ringpb.Packet{To: c, Range: uint32(op.r.id), Phase: op.phase, Id: op.ID, Round: op.round}, &ringpb.Packet_List{List: q})
+		q := proto.CloneOf(op.Read)
+		q.NoDigest = true
+		m.sendPacket(&ringpb.Packet{To: c, Range: uint32(op.r.id), Phase: op.phase, Id: op.ID, Round: op.round}, &ringpb.Packet_Read{Read: q})
 	}
 }
 
 // replyWithDigest returns a full reply that has the digest, or nil.
-func (op *operation) replyWithDigest(sum uint64) *ringpb.Listed {
+func (op *operation) replyWithDigest(sum uint64) *ringpb.ReadReply {
 	for _, a := range op.replies { // order: those with the sum are the same
-		if digestOf(a.listed) == sum {
-			return a.listed
+		if digestOf(a.read) == sum {
+			return a.read
 		}
 	}
 	return nil
 }
 
 // handleReadRepairAck records that a copy has applied a read repair.
-func (m *Machine) handleReadRepairAck(p *ringpb.Packet, d *ringpb.Mended) {
+func (m *Machine) handleReadRepairAck(p *ringpb.Packet, d *ringpb.ReadRepairAck) {
 	op := m.pendingOp(p)
 	if op == nil || op.replies[p.From] == nil {
 		return
@@ -400,7 +400,7 @@ func (m *Machine) handleReadRepairAck(p *ringpb.Packet, d *ringpb.Mended) {
 		return
 	}
 	for _, at := range a.repairsInflight {
-		a.rows[at.place] = at.entry
+		a.rows[at.pos] = at.entry
 	}
 	a.repairsInflight = nil
 	m.resolveRead(op)
@@ -417,7 +417,7 @@ func (m *Machine) resolveRead(op *operation) {
 	for _, a := range op.replies { // order: each by itself
 		a.missing = nil
 		for _, at := range best {
-			if sumOf(a.rows[at.place]) != sumOf(at.entry) {
+			if sumOf(a.rows[at.pos]) != sumOf(at.entry) {
 				a.missing = append(a.missing, at)
 			}
 		}
@@ -434,38 +434,38 @@ func (m *Machine) resolveRead(op *operation) {
 // mergeReplies returns the newest entry of each key in the requested order. It stops where the
 // shortest reply stops.
 func (op *operation) mergeReplies() (best []row, next string) {
-	newest, floor := map[string]*ringpb.Entry{}, int64(0)
+	newest, watermark := map[string]*ringpb.Entry{}, int64(0)
 	for _, a := range op.replies { // order: the highest is the same in any
-		floor = max(floor, a.listed.Floor)
+		watermark = max(watermark, a.read.LowWatermark)
 	}
 	for _, a := range op.replies { // order: the newest is the same in any
-		if n := string(a.listed.Next); n != "" && (next == "" || (n < next) != op.List.Reverse) {
+		if n := string(a.read.Next); n != "" && (next == "" || (n < next) != op.Read.Reverse) {
 			next = n
 		}
-		for place, e := range a.rows { // order: each by itself
-			newest[place] = join(newest[place], e, floor)
+		for pos, e := range a.rows { // order: each by itself
+			newest[pos] = join(newest[pos], e, watermark)
 		}
 	}
-	for place, e := range newest { // order: sorted below
-		listed := next == "" || (place < next) != op.List.Reverse
-		if listed && !op.isPurged(place, e) {
-			best = append(best, row{place, e})
+	for pos, e := range newest { // order: sorted below
+		listed := next == "" || (pos < next) != op.Read.Reverse
+		if listed && !op.isPurged(pos, e) {
+			best = append(best, row{pos, e})
 		}
 	}
 	slices.SortFunc(best, func(a, b row) int {
-		if op.List.Reverse {
+		if op.Read.Reverse {
 			a, b = b, a
 		}
-		return strings.Compare(a.place, b.place)
+		return strings.Compare(a.pos, b.pos)
 	})
 	return best, next
 }
 
 // isPurged reports whether a copy lacks the entry although its low watermark covers it. The entry was
 // then deleted, and the copy that returned it has not purged it yet.
-func (op *operation) isPurged(place string, e *ringpb.Entry) bool {
+func (op *operation) isPurged(pos string, e *ringpb.Entry) bool {
 	for _, a := range op.replies { // order: one is enough
-		if a.rows[place] == nil && writeTime(e) <= a.listed.Floor {
+		if a.rows[pos] == nil && writeTime(e) <= a.read.LowWatermark {
 			return true
 		}
 	}
@@ -478,14 +478,14 @@ func (m *Machine) result(op *operation, best []row, next string) Result {
 	for _, at := range best {
 		switch e := at.entry; {
 		case e.Deleted:
-			res.Deleted = max(res.Deleted, e.Time)
-		case e.Expires != 0 && e.Expires <= m.wall() && !(op.Expired && e.Merged != nil):
-			res.Deleted = max(res.Deleted, e.Expires)
+			res.DeletedAt = max(res.DeletedAt, e.Time)
+		case e.Expires != 0 && e.Expires <= m.wall() && !(op.WithExpired && e.Siblings != nil):
+			res.DeletedAt = max(res.DeletedAt, e.Expires)
 		default:
 			res.Entries = append(res.Entries, e)
 		}
 	}
-	if end := op.r.leafPlace(leaves); next == "" && !op.List.Reverse && end < string(op.List.To) && end != LastPlace {
+	if end := op.r.leafStart(leaves); next == "" && !op.Read.Reverse && end < string(op.Read.To) && end != LastPosition {
 		res.Next = end
 	}
 	return res

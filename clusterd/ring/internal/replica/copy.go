@@ -26,52 +26,52 @@ func (m *Machine) handleWrite(r *keyRange, p *ringpb.Packet, w *ringpb.Write) er
 	if !m.serves(r) {
 		return nil // the coordinator asks again
 	}
-	place := placeOf(e)
-	held := r.rows.get(place)
-	if w.Conditional && !m.acceptsBallot(r, place, held, &ringpb.Stamp{Time: e.Time, Node: e.Node}) {
-		m.sendReply(p, r, &ringpb.Packet_Written{Written: &ringpb.Written{Refused: true, Clock: m.clock}})
+	pos := positionOf(e)
+	held := r.rows.get(pos)
+	if w.Conditional && !m.acceptsBallot(r, pos, held, &ringpb.Stamp{Time: e.Time, Node: e.Node}) {
+		m.sendReply(p, r, &ringpb.Packet_WriteReply{WriteReply: &ringpb.WriteReply{Refused: true, Clock: m.clock}})
 		return nil
 	}
-	takes := writeTime(e) > r.state.Closed || m.cfg.off.closed
-	covers := e.Deleted && held.GetMerged() != nil && held.Time > e.Time
+	takes := writeTime(e) > r.state.ClosedUpTo || m.cfg.off.closed
+	covers := e.Deleted && held.GetSiblings() != nil && held.Time > e.Time
 	before := held
 	if takes = takes && !r.tooManySiblings(held, e); takes {
 		held = m.merge(r, e)
 	}
-	out := &ringpb.Written{Refused: !takes, Clock: m.clock}
+	out := &ringpb.WriteReply{Refused: !takes, Clock: m.clock}
 	if held == nil {
-		out.Refused, out.Time, out.Node = true, r.state.Closed, math.MaxUint64
+		out.Refused, out.Time, out.Node = true, r.state.ClosedUpTo, math.MaxUint64
 	} else {
-		out.Time, out.Node, out.After = held.Time, held.Node, held.GetMerged().GetAfter()
+		out.Time, out.Node, out.DeletedAt = held.Time, held.Node, held.GetSiblings().GetDeletedAt()
 		if held.Deleted {
-			out.After = held.Time
+			out.DeletedAt = held.Time
 		}
-		out.Refused = out.Refused || e.Merged != nil && compareEntries(held, e, r.state.Floor) != 0
+		out.Refused = out.Refused || e.Siblings != nil && compareEntries(held, e, r.state.LowWatermark) != 0
 	}
 	if covers { // a deletion has to be newer than all that it takes
 		out.Time, out.Node = before.Time, before.Node
 	}
-	m.sendReply(p, r, &ringpb.Packet_Written{Written: out})
+	m.sendReply(p, r, &ringpb.Packet_WriteReply{WriteReply: out})
 	return nil
 }
 
 // tooManySiblings reports whether a write would exceed the sibling limits. A writer that has read the
 // siblings replaces them, and is accepted.
 func (r *keyRange) tooManySiblings(held, e *ringpb.Entry) bool {
-	if e.Merged == nil {
+	if e.Siblings == nil {
 		return false
 	}
 	size := proto.Size(held)
-	if len(held.GetMerged().GetVersions()) < maxVersions && size+proto.Size(e) <= maxSiblingBytes {
+	if len(held.GetSiblings().GetVersions()) < maxVersions && size+proto.Size(e) <= maxSiblingBytes {
 		return false
 	}
-	both := join(held, e, r.state.Floor)
-	n := len(both.GetMerged().GetVersions())
+	both := join(held, e, r.state.LowWatermark)
+	n := len(both.GetSiblings().GetVersions())
 	return n > maxVersions || n > 1 && proto.Size(both) > max(maxSiblingBytes, size)
 }
 
 // handleReadRepair merges the newer entries that a coordinator has read from other copies.
-func (m *Machine) handleReadRepair(r *keyRange, p *ringpb.Packet, d *ringpb.Mend) error {
+func (m *Machine) handleReadRepair(r *keyRange, p *ringpb.Packet, d *ringpb.ReadRepair) error {
 	if !m.serves(r) {
 		return nil
 	}
@@ -81,7 +81,7 @@ func (m *Machine) handleReadRepair(r *keyRange, p *ringpb.Packet, d *ringpb.Mend
 		}
 		m.merge(r, e)
 	}
-	m.sendReply(p, r, &ringpb.Packet_Mended{Mended: &ringpb.Mended{Sum: d.Sum}})
+	m.sendReply(p, r, &ringpb.Packet_ReadRepairAck{ReadRepairAck: &ringpb.ReadRepairAck{Sum: d.Sum}})
 	return nil
 }
 
@@ -92,8 +92,8 @@ const (
 	digestThreshold = 16 << 10
 )
 
-// handleList answers with what a table has in a part of the range.
-func (m *Machine) handleList(r *keyRange, p *ringpb.Packet, q *ringpb.List) error {
+// handleRead answers with what a table has in a part of the range.
+func (m *Machine) handleRead(r *keyRange, p *ringpb.Packet, q *ringpb.Read) error {
 	from, to := string(q.From), string(q.To)
 	if len(from) < 2 || len(to) < 2 || m.rangeOf(from) != r || q.Limit == 0 {
 		return ErrMalformed
@@ -102,25 +102,25 @@ func (m *Machine) handleList(r *keyRange, p *ringpb.Packet, q *ringpb.List) erro
 		return nil
 	}
 	if q.Ballot != nil && !m.promiseBallot(r, from, q.Ballot) {
-		m.sendReply(p, r, &ringpb.Packet_Listed{Listed: &ringpb.Listed{Refused: true, Clock: m.clock}})
+		m.sendReply(p, r, &ringpb.Packet_ReadReply{ReadReply: &ringpb.ReadReply{Refused: true, Clock: m.clock}})
 		return nil
 	}
-	out := &listing{q: q, Listed: &ringpb.Listed{Floor: r.state.Floor, Clock: m.clock}}
-	out.Late = q.Ballot != nil && r.ballots[from].before > r.rows.get(from).GetTime()
-	if to = min(to, r.leafPlace(leaves)); q.Reverse {
+	out := &listing{q: q, ReadReply: &ringpb.ReadReply{LowWatermark: r.state.LowWatermark, Clock: m.clock}}
+	out.InProgress = q.Ballot != nil && r.ballots[from].before > r.rows.get(from).GetTime()
+	if to = min(to, r.leafStart(leaves)); q.Reverse {
 		r.listBack(out, from, to)
 	} else {
 		r.list(out, from, to)
 	}
-	if out.size > m.cfg.digestThreshold && !q.Whole && p.From != m.cfg.Self {
-		out.Sum, out.Entries, out.Next = digestOf(out.Listed), nil, nil
+	if out.size > m.cfg.digestThreshold && !q.NoDigest && p.From != m.cfg.Self {
+		out.Digest, out.Entries, out.Next = digestOf(out.ReadReply), nil, nil
 	}
-	m.sendReply(p, r, &ringpb.Packet_Listed{Listed: out.Listed})
+	m.sendReply(p, r, &ringpb.Packet_ReadReply{ReadReply: out.ReadReply})
 	return nil
 }
 
 // digestOf is a hash of what a copy has listed.
-func digestOf(l *ringpb.Listed) uint64 {
+func digestOf(l *ringpb.ReadReply) uint64 {
 	sum := hashOf(string(l.Next))
 	for _, e := range l.Entries {
 		sum = mix(sum, sumOf(e))
@@ -130,8 +130,8 @@ func digestOf(l *ringpb.Listed) uint64 {
 
 // listing is the answer to a List in the making.
 type listing struct {
-	*ringpb.Listed
-	q    *ringpb.List
+	*ringpb.ReadReply
+	q    *ringpb.Read
 	size int
 }
 
@@ -152,13 +152,13 @@ func (r *keyRange) list(l *listing, from, to string) {
 	}
 	for at := tableFrom(from, l.q.Table); at < to; {
 		next := to
-		for place, e := range r.rows.between(at, to, false) {
+		for pos, e := range r.rows.between(at, to, false) {
 			if e.Table != l.q.Table {
-				next = tableFrom(place, l.q.Table)
+				next = tableFrom(pos, l.q.Table)
 				break
 			}
 			if l.full() {
-				l.Next = []byte(place)
+				l.Next = []byte(pos)
 				return
 			}
 			l.add(e)
@@ -170,7 +170,7 @@ func (r *keyRange) list(l *listing, from, to string) {
 // listBack goes backward through a partition.
 func (r *keyRange) listBack(l *listing, from, to string) {
 	last := to
-	for place, e := range r.rows.between(from, to, true) {
+	for pos, e := range r.rows.between(from, to, true) {
 		if e.Table != l.q.Table {
 			return
 		}
@@ -179,6 +179,6 @@ func (r *keyRange) listBack(l *listing, from, to string) {
 			return
 		}
 		l.add(e)
-		last = place
+		last = pos
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 // newlyDamaged reports whether corruption was found in a range and its repair has not begun.
 func (m *Machine) newlyDamaged(r *keyRange) bool {
-	return m.disk != nil && slices.ContainsFunc(m.disk.damaged, func(place string) bool { return m.rangeOf(place) == r })
+	return m.disk != nil && slices.ContainsFunc(m.disk.damaged, func(pos string) bool { return m.rangeOf(pos) == r })
 }
 
 // noteDamage marks the ranges that have corrupt entries. The mark is stored in the same batch as any
@@ -22,8 +22,8 @@ func (m *Machine) noteDamage() {
 	if m.disk == nil {
 		return
 	}
-	for _, place := range m.disk.damaged {
-		m.setDamaged(m.rangeOf(place))
+	for _, pos := range m.disk.damaged {
+		m.setDamaged(m.rangeOf(pos))
 	}
 }
 
@@ -39,12 +39,12 @@ func (m *Machine) repairDamage() {
 		return
 	}
 	slices.Sort(m.disk.damaged)
-	for _, place := range slices.Compact(m.disk.damaged) {
-		r := m.rangeOf(place)
-		if !r.isScanning(scanRecount) || place < r.scan.next {
+	for _, pos := range slices.Compact(m.disk.damaged) {
+		r := m.rangeOf(pos)
+		if !r.isScanning(scanRecount) || pos < r.scan.next {
 			m.refill(r)
 		}
-		m.set(r, place, nil, nil)
+		m.set(r, pos, nil, nil)
 		m.out.Damaged++
 	}
 	m.disk.damaged = nil
@@ -88,7 +88,7 @@ func (m *Machine) nextScrubLeaf() (r *keyRange, leaf int) {
 
 // check is how far a large leaf was read to verify it.
 type check struct {
-	next    []byte    // the place where to go on
+	next    []byte    // the position where to go on
 	sum     uint64    // of what is before it, changes since included
 	expires time.Time // after this the partial sum is stale, and the check restarts
 }
@@ -99,16 +99,16 @@ func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 	if old := r.checks[leaf]; old != nil && m.now.Before(old.expires) {
 		c = *old
 	}
-	for place, e := range r.leafEntries(leaf, c.next, nil) {
+	for pos, e := range r.leafEntries(leaf, c.next, nil) {
 		if rows >= checkRows {
 			if r.checks == nil {
 				r.checks = map[int]*check{}
 			}
-			r.checks[leaf] = &check{[]byte(place), c.sum, m.now.Add(time.Minute)}
+			r.checks[leaf] = &check{[]byte(pos), c.sum, m.now.Add(time.Minute)}
 			return false
 		}
 		rows += weight(e)
-		c.sum += mix(hashOf(place), sumOf(e))
+		c.sum += mix(hashOf(pos), sumOf(e))
 	}
 	delete(r.checks, leaf)
 	m.verify(r, leaf, c.sum)
@@ -130,7 +130,7 @@ func (m *Machine) verify(r *keyRange, leaf int, sum uint64) {
 // onlySource reports whether one copy is all that is left of the phase before. New copies take what it
 // has even if it is damaged: nobody has more.
 func (m *Machine) onlySource(r *keyRange) bool {
-	stores, _ := m.quorum(r.state.Copies.Before)
+	stores, _ := m.quorum(r.state.Copies.Previous)
 	return len(stores) == 1
 }
 
@@ -138,8 +138,8 @@ func (m *Machine) onlySource(r *keyRange) bool {
 // each majority has one of these. With more, such as both of two, it could wait for a damaged copy
 // that waits for this one.
 func (m *Machine) sourcesOf(r *keyRange) (stores []string, need int) {
-	all := r.state.Copies.Before
-	if r.state.Filled == r.phase() {
+	all := r.state.Copies.Previous
+	if r.state.FilledPhase == r.phase() {
 		all = r.copies()
 	}
 	stores, _ = m.quorum(all)

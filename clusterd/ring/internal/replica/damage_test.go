@@ -12,7 +12,7 @@ import (
 // onDisks returns three stores that read their entries from their disks.
 func onDisks(t *testing.T, keep time.Duration) *stage {
 	t.Helper()
-	s := set(3, keep, rules{})
+	s := newStage(3, keep, rules{})
 	for _, p := range s.procs {
 		p.crash()
 		p.inMemory = false
@@ -29,7 +29,7 @@ func (s *stage) tombstones(n int) {
 		s.put(s.a, All, "")
 	}
 	s.await("the tombstones are gone", func() bool {
-		return !slices.ContainsFunc(s.procs, func(p *proc) bool { return len(p.disk.places("", LastPlace)) != n })
+		return !slices.ContainsFunc(s.procs, func(p *proc) bool { return len(p.disk.positions("", LastPosition)) != n })
 	})
 }
 
@@ -47,7 +47,9 @@ func TestDamage(t *testing.T) {
 				s.tombstones(len(keys))
 			}
 			s.a.flip()
-			s.await("the damage is found and mended", func() bool { return len(s.a.disk.flipped) == 0 && len(s.a.disk.places("", LastPlace)) == len(keys) })
+			s.await("the damage is found and repaired", func() bool {
+				return len(s.a.disk.flipped) == 0 && len(s.a.disk.positions("", LastPosition)) == len(keys)
+			})
 			for _, s.key = range keys {
 				s.get(s.a, All, "1")
 			}
@@ -64,7 +66,7 @@ func TestTwoDamagedCopies(t *testing.T) {
 	s := onDisks(t, 2*time.Second)
 	var keys []string // of one range
 	for i := 0; len(keys) < 20; i++ {
-		if s.key = fmt.Sprint("k", i); s.a.m.rangeOf(keyPlace(s.key)).id == 0 {
+		if s.key = fmt.Sprint("k", i); s.a.m.rangeOf(keyPosition(s.key)).id == 0 {
 			keys = append(keys, s.key)
 			s.put(s.a, All, "1")
 		}
@@ -76,7 +78,7 @@ func TestTwoDamagedCopies(t *testing.T) {
 		return ok && from == s.b && c.Compare.Purpose == ringpb.Purpose_REFILL || heard(from, p)
 	}
 	for i, p := range []*proc{s.a, s.b} {
-		p.disk.flipped[keyPlace(keys[i])] = true
+		p.disk.flipped[keyPosition(keys[i])] = true
 		p.crash()
 		p.start() // and finds it
 	}
@@ -107,7 +109,7 @@ func TestDamageDuringAMove(t *testing.T) {
 		s.add()
 		s.wait(5 * time.Second)
 		for i := 0; i < keys; i += 2 {
-			bad.disk.flipped[keyPlace(fmt.Sprint("k", i))] = true
+			bad.disk.flipped[keyPosition(fmt.Sprint("k", i))] = true
 		}
 		bad.crash()
 		bad.start() // and finds it

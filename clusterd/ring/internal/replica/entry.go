@@ -12,20 +12,20 @@ import (
 
 // join merges two entries of a key, commutatively. It returns the newer one, or the siblings of both
 // in a merging table. Either may be nil. If one includes the other, that one is returned. Deletions
-// up to floor are ignored, since all copies have applied them.
-func join(a, b *ringpb.Entry, floor int64) *ringpb.Entry {
+// up to watermark are ignored, since all copies have applied them.
+func join(a, b *ringpb.Entry, watermark int64) *ringpb.Entry {
 	switch {
 	case b == nil:
 		return a
 	case a == nil:
 		return b
 	}
-	switch c := compareEntries(a, b, floor); {
+	switch c := compareEntries(a, b, watermark); {
 	case c > 0:
 		return a
 	case c < 0:
 		return b
-	case a.Merged == nil:
+	case a.Siblings == nil:
 		return a
 	}
 	return joinVersions(a, b)
@@ -34,14 +34,14 @@ func join(a, b *ringpb.Entry, floor int64) *ringpb.Entry {
 // compareEntries says which entry wins: the one with the newer stamp, of equal ones the
 // deletion, then the larger value. Merged values win if they were written by somebody who
 // knew of the newest deletion; else values before and after it would be merged.
-func compareEntries(a, b *ringpb.Entry, floor int64) int {
+func compareEntries(a, b *ringpb.Entry, watermark int64) int {
 	switch {
-	case a.Merged != nil && b.Merged != nil:
-		return cmp.Compare(max(a.Merged.After, floor), max(b.Merged.After, floor))
-	case a.Merged != nil:
-		return -compareEntries(b, a, floor)
-	case b.Merged != nil:
-		if a.Time > max(b.Merged.After, floor) {
+	case a.Siblings != nil && b.Siblings != nil:
+		return cmp.Compare(max(a.Siblings.DeletedAt, watermark), max(b.Siblings.DeletedAt, watermark))
+	case a.Siblings != nil:
+		return -compareEntries(b, a, watermark)
+	case b.Siblings != nil:
+		if a.Time > max(b.Siblings.DeletedAt, watermark) {
 			return 1
 		}
 		return -1
@@ -65,8 +65,8 @@ func compareStamps(aTime int64, aNode uint64, bTime int64, bNode uint64) int {
 // writeTime returns when an entry was written by the clocks of the ring, whatever stamp the
 // program gave it.
 func writeTime(e *ringpb.Entry) int64 {
-	if e.Written != 0 {
-		return e.Written
+	if e.WrittenAt != 0 {
+		return e.WrittenAt
 	}
 	return e.Time
 }
@@ -77,7 +77,7 @@ func joinVersions(a, b *ringpb.Entry) *ringpb.Entry {
 	if compareStamps(a.Time, a.Node, b.Time, b.Node) < 0 {
 		a, b = b, a
 	}
-	all := slices.Concat(a.Merged.Versions, b.Merged.Versions)
+	all := slices.Concat(a.Siblings.Versions, b.Siblings.Versions)
 	included := map[uint64]bool{}
 	for _, v := range all {
 		for _, id := range v.Includes {
@@ -89,7 +89,7 @@ func joinVersions(a, b *ringpb.Entry) *ringpb.Entry {
 	all = slices.CompactFunc(all, func(x, y *ringpb.Version) bool { return x.Id == y.Id })
 	out := &ringpb.Entry{
 		Table: a.Table, Partition: a.Partition, Key: a.Key, Time: a.Time, Node: a.Node, Expires: LastExpiry(all),
-		Merged: &ringpb.Merged{After: max(a.Merged.After, b.Merged.After), Versions: all},
+		Siblings: &ringpb.Siblings{DeletedAt: max(a.Siblings.DeletedAt, b.Siblings.DeletedAt), Versions: all},
 	}
 	for _, e := range []*ringpb.Entry{a, b} {
 		if sumOf(e) == sumOf(out) {
@@ -111,7 +111,7 @@ func LastExpiry(all []*ringpb.Version) (last int64) {
 }
 
 // hashOf names a key in comparisons.
-func hashOf(place string) uint64 { return xxhash.Sum64String(place) }
+func hashOf(pos string) uint64 { return xxhash.Sum64String(pos) }
 
 // sumOf hashes an entry without its key. Write time and writer identify the value, so the value
 // itself is not hashed.
@@ -120,7 +120,7 @@ func sumOf(e *ringpb.Entry) uint64 {
 		return 0
 	}
 	h := mix(mix(0x9e3779b97f4a7c15, uint64(writeTime(e))), e.Node)
-	for _, v := range e.Merged.GetVersions() {
+	for _, v := range e.Siblings.GetVersions() {
 		h = mix(h, v.Id)
 	}
 	return h

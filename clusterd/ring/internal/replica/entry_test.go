@@ -30,7 +30,7 @@ func TestJoin(t *testing.T) {
 						v.Includes = append(v.Includes, uint64(id))
 					}
 				}
-				e.Merged = &ringpb.Merged{After: rng.Int64N(e.Time), Versions: []*ringpb.Version{v}}
+				e.Siblings = &ringpb.Siblings{DeletedAt: rng.Int64N(e.Time), Versions: []*ringpb.Version{v}}
 			}
 			all = append(all, e)
 		}

@@ -9,19 +9,19 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// A store that is no copy of a range any more hands over what it has: it may be the only
+// A store that is no copy of a range any more hands off what it has: it may be the only
 // one with a write at One, and the next copies may need it to be filled.
 
-// needsHandOff reports whether this store has lost a range and still has to hand it over.
+// needsHandOff reports whether this store has lost a range and still has to hand it off.
 func (m *Machine) needsHandOff(r *keyRange) bool {
-	was := r.leaves != nil || slices.Contains(r.state.Copies.Before, m.cfg.Self)
+	was := r.leaves != nil || slices.Contains(r.state.Copies.Previous, m.cfg.Self)
 	return was && !m.cfg.off.leftover && r.handedOffPhase != r.phase() && !m.isCopy(r)
 }
 
 // handleHandOffAck starts to delete a lost range once all copies have pulled it. They are filled by
 // then, so none needs this store as a source. The low watermark is reset first: it would refuse these
 // entries if the store gets the range again.
-func (m *Machine) handleHandOffAck(r *keyRange, p *ringpb.Packet, t *ringpb.Taken) {
+func (m *Machine) handleHandOffAck(r *keyRange, p *ringpb.Packet, t *ringpb.HandOffAck) {
 	if t.Sum != r.sum || !m.needsHandOff(r) || r.isScanning(scanRecount) {
 		return // it began before the last write was kept here, or before damage was counted
 	}
@@ -32,25 +32,26 @@ func (m *Machine) handleHandOffAck(r *keyRange, p *ringpb.Packet, t *ringpb.Take
 	if slices.ContainsFunc(r.copies(), func(c string) bool { return !r.handOffAcks[c] }) {
 		return
 	}
-	m.updateState(r, func(s *ringpb.State) { s.Closed, s.Floor = 0, 0 })
+	m.updateState(r, func(s *ringpb.State) { s.ClosedUpTo, s.LowWatermark = 0, 0 })
 	m.beginScan(r, &scan{purpose: scanClear, upTo: math.MaxInt64})
 }
 
-// Awaited yields the stores for which this one waits before its node may stop, once for each range. The leader
-// stands for copies that have yet to be replaced. With handsOver this store is about to lose what it has.
-func (m *Machine) Awaited(handsOver bool) iter.Seq[string] {
+// StopBlockers yields, per range, the stores that this one waits for before its node may stop. The
+// leader stands for copies that are not replaced yet. handsOff means that this store will lose its
+// data.
+func (m *Machine) StopBlockers(handsOff bool) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		switch {
-		case !handsOver:
+		case !handsOff:
 		case m.identity == nil || m.view.leader() == "":
 			return // nobody is left who could take over
-		case !m.identity.Open:
+		case !m.identity.Committed:
 			yield(m.view.leader()) // it may be among the first copies
 			return
 		}
 		for _, r := range m.ranges {
 			for _, c := range r.copies() {
-				waits := handsOver && m.handOffPending(r, c) || (m.stopUnconfirmed(r, c) || !handsOver && m.neededForRebuild(r, c)) && m.hasQuorumPresent(r)
+				waits := handsOff && m.handOffPending(r, c) || (m.stopUnconfirmed(r, c) || !handsOff && m.neededForRebuild(r, c)) && m.hasQuorumPresent(r)
 				if waits && (c == m.cfg.Self || m.isAway(c)) {
 					c = m.view.leader()
 				}
@@ -62,9 +63,9 @@ func (m *Machine) Awaited(handsOver bool) iter.Seq[string] {
 	}
 }
 
-// Spare reports whether this store waits for nobody before its node stops.
-func (m *Machine) Spare(handsOver bool) bool {
-	for range m.Awaited(handsOver) {
+// MayStop reports whether this store waits for nobody before its node stops.
+func (m *Machine) MayStop(handsOff bool) bool {
+	for range m.StopBlockers(handsOff) {
 		return false
 	}
 	return true
@@ -81,7 +82,7 @@ func (m *Machine) handOffPending(r *keyRange, c string) bool {
 // source for its successors. Stores that stop together each count the earlier ones as gone.
 func (m *Machine) neededForRebuild(r *keyRange, c string) bool {
 	holds := m.isCopy(r)
-	switch t := m.peerTables[c]; {
+	switch t := m.peerProgress[c]; {
 	case !holds && !m.needsHandOff(r):
 		return false
 	case c == m.cfg.Self:
@@ -103,7 +104,7 @@ func (m *Machine) hasQuorumPresent(r *keyRange) bool {
 // store. After it has learned of the stop, each member must report that it knows no later phase and
 // no such proposal. From then on it accepts proposals only from leaders that know of the stop.
 func (m *Machine) stopUnconfirmed(r *keyRange, c string) bool {
-	switch t := m.peerTables[c]; {
+	switch t := m.peerProgress[c]; {
 	case m.isAway(c):
 		return false
 	case c == m.cfg.Self:
@@ -118,5 +119,5 @@ func (m *Machine) stopUnconfirmed(r *keyRange, c string) bool {
 // store that has not reported yet counts as earlier.
 func (m *Machine) stopsEarlier(store string) bool {
 	n := m.members[store]
-	return n.Ending && !n.Leaving && cmp.Or(cmp.Compare(m.peerTables[store].GetEnding(), m.stopView), cmp.Compare(store, m.cfg.Self)) < 0
+	return n.Stopping && !n.HandsOff && cmp.Or(cmp.Compare(m.peerProgress[store].GetStopView(), m.stopView), cmp.Compare(store, m.cfg.Self)) < 0
 }

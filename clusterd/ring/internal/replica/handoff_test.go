@@ -12,14 +12,14 @@ func halfCleared(t *testing.T) (s *stage, keys []string) {
 	s.page, s.c.inMemory = 1, false
 	s.reboot(s.c)
 	for i := 0; len(keys) < 20; i++ {
-		if key := fmt.Sprint("k", i); s.a.m.rangeOf(keyPlace(key)) == s.at(s.a) {
+		if key := fmt.Sprint("k", i); s.a.m.rangeOf(keyPosition(key)) == s.at(s.a) {
 			keys, s.key = append(keys, key), key
 			s.put(s.a, Quorum, "1")
 		}
 	}
 	s.key = s.neighbour()
 	s.put(s.a, Quorum, "")
-	s.await("c has dropped a tombstone", func() bool { return s.at(s.c).state.Floor > 0 && s.at(s.c).n == len(keys) })
+	s.await("c has dropped a tombstone", func() bool { return s.at(s.c).state.LowWatermark > 0 && s.at(s.c).n == len(keys) })
 	s.c.leaving = true
 	for end := s.now + time.Minute; s.at(s.c).n == len(keys) && s.now < end; {
 		s.wait(time.Millisecond)
@@ -30,15 +30,15 @@ func halfCleared(t *testing.T) (s *stage, keys []string) {
 	return s, keys
 }
 
-// TestLeftoverIsDeletedInPages: requests wait while a store deletes, so a range that was handed over goes page by
-// page. The rest goes too, whatever comes between two pages, and a write that is kept meanwhile is handed over.
-func TestLeftoverIsDeletedInPages(t *testing.T) {
+// TestHandedOffRangeIsDeletedInPages: requests wait while a store deletes, so it deletes page by page.
+// It finishes whatever comes between two pages, and hands off a hint stored meanwhile.
+func TestHandedOffRangeIsDeletedInPages(t *testing.T) {
 	for name, between := range map[string]func(s *stage){
 		"nothing":   func(*stage) {},
 		"a restart": func(s *stage) { s.reboot(s.c) },
 		"damage": func(s *stage) {
-			places := s.c.disk.places(s.at(s.c).leafPlace(0), s.at(s.c).leafPlace(leaves))
-			s.c.disk.flipped[places[len(places)-1]] = true
+			positions := s.c.disk.positions(s.at(s.c).leafStart(0), s.at(s.c).leafStart(leaves))
+			s.c.disk.flipped[positions[len(positions)-1]] = true
 		},
 		"a write at Any": func(s *stage) {
 			s.deaf[s.c] = true
@@ -53,7 +53,7 @@ func TestLeftoverIsDeletedInPages(t *testing.T) {
 			s, _ := halfCleared(t)
 			between(s)
 			s.wait(5 * time.Second)
-			if left := s.c.disk.places("", LastPlace); len(left) > 0 || s.c.m.Status().Leaving > 0 || s.at(s.c).state.Damaged {
+			if left := s.c.disk.positions("", LastPosition); len(left) > 0 || s.c.m.Status().Leaving > 0 || s.at(s.c).state.Damaged {
 				t.Errorf("%d rows are left, status %+v, state %v", len(left), s.c.m.Status(), s.at(s.c).state)
 			}
 		})

@@ -8,15 +8,15 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// rows are the entries of a range in the order of their places. Callers keep within the range.
+// rows are the entries of a range in the order of their positions. Callers keep within the range.
 type rows interface {
-	get(place string) *ringpb.Entry
-	set(place string, e *ringpb.Entry) // nil: there is none any more
+	get(pos string) *ringpb.Entry
+	set(pos string, e *ringpb.Entry) // nil: there is none any more
 	between(from, to string, back bool) iter.Seq2[string, *ringpb.Entry]
 }
 
 type row struct {
-	place string
+	pos   string
 	entry *ringpb.Entry
 }
 
@@ -25,30 +25,30 @@ type memoryRows struct {
 	tree btree.Map[string, *ringpb.Entry]
 }
 
-func (s *memoryRows) get(place string) *ringpb.Entry {
-	e, _ := s.tree.Get(place)
+func (s *memoryRows) get(pos string) *ringpb.Entry {
+	e, _ := s.tree.Get(pos)
 	return e
 }
 
 // set puts an entry in its place; nil means that there is none.
-func (s *memoryRows) set(place string, e *ringpb.Entry) {
+func (s *memoryRows) set(pos string, e *ringpb.Entry) {
 	if e == nil {
-		s.tree.Delete(place)
+		s.tree.Delete(pos)
 	} else {
-		s.tree.Set(place, e)
+		s.tree.Set(pos, e)
 	}
 }
 
-// between yields what is in the places from one up to another, or the last one first. Nothing may
+// between yields what is in the positions from one up to another, or the last one first. Nothing may
 // be set meanwhile.
 func (s *memoryRows) between(from, to string, back bool) iter.Seq2[string, *ringpb.Entry] {
 	return func(yield func(string, *ringpb.Entry) bool) {
 		if back {
-			s.tree.Descend(to, func(place string, e *ringpb.Entry) bool {
-				return place == to || place >= from && yield(place, e)
+			s.tree.Descend(to, func(pos string, e *ringpb.Entry) bool {
+				return pos == to || pos >= from && yield(pos, e)
 			})
 			return
 		}
-		s.tree.Ascend(from, func(place string, e *ringpb.Entry) bool { return place < to && yield(place, e) })
+		s.tree.Ascend(from, func(pos string, e *ringpb.Entry) bool { return pos < to && yield(pos, e) })
 	}
 }

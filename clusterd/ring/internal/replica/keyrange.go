@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// Ranges is into how many equal parts the ring is cut. Nodes that agree on it place
-	// keys alike, so it never changes. With fewer, a hundred nodes would have unequal shares.
+	// Ranges is the number of equal token ranges. All nodes must agree on it, so it never changes. With
+	// fewer, a hundred nodes would have unequal shares.
 	Ranges = 512
 	// leaves is how many parts of a range have a sum of their own.
 	leaves = 128
@@ -33,7 +33,7 @@ type keyRange struct {
 	handOffAcks    map[string]bool // the copies that have taken over what is left here
 	handedOffPhase uint64          // the phase whose copies all have what was left here
 	purgeRound     *purgeRound
-	ballots        map[string]promise // by place
+	ballots        map[string]promise // by position
 	promisedUpTo   int64              // no conditional write up to this time is taken
 }
 
@@ -45,15 +45,15 @@ type summary struct {
 	tombstones int             // those that are tombstones, or will expire
 }
 
-// rangeOf returns the range of a place.
-func (m *Machine) rangeOf(place string) *keyRange {
-	return m.ranges[positionOf(place)/(positions/len(m.ranges))]
+// rangeOf returns the range of a position.
+func (m *Machine) rangeOf(pos string) *keyRange {
+	return m.ranges[prefixOf(pos)/(prefixes/len(m.ranges))]
 }
 
-// leafPlace returns the first place of a leaf. That of the last one and one more is the
+// leafStart returns the first position of a leaf. That of the last one and one more is the
 // range's end.
-func (r *keyRange) leafPlace(leaf int) string {
-	return positionPlace(r.id*(positions/r.rangeCount) + leaf*(positions/r.rangeCount/leaves))
+func (r *keyRange) leafStart(leaf int) string {
+	return prefixStart(r.id*(prefixes/r.rangeCount) + leaf*(prefixes/r.rangeCount/leaves))
 }
 
 func (r *keyRange) phase() uint64 { return r.state.Copies.Phase }
@@ -61,28 +61,28 @@ func (r *keyRange) phase() uint64 { return r.state.Copies.Phase }
 func (r *keyRange) copies() []string { return r.state.Copies.Stores }
 
 // set puts an entry in the place of an old one, and has that stored. Either may be nil.
-func (m *Machine) set(r *keyRange, place string, old, e *ringpb.Entry) {
-	r.count(place, old, -1)
-	r.count(place, e, 1)
-	r.rows.set(place, e)
-	m.out.Records = append(m.out.Records, Record{Place: place, Entry: e})
+func (m *Machine) set(r *keyRange, pos string, old, e *ringpb.Entry) {
+	r.count(pos, old, -1)
+	r.count(pos, e, 1)
+	r.rows.set(pos, e)
+	m.out.Records = append(m.out.Records, Record{Position: pos, Entry: e})
 }
 
 // count adds an entry to the sums, or takes it out.
-func (r *keyRange) count(place string, e *ringpb.Entry, sign int) {
+func (r *keyRange) count(pos string, e *ringpb.Entry, sign int) {
 	if e == nil {
 		return
 	}
 	if r.leaves == nil {
 		r.leaves = new([leaves]uint64)
 	}
-	sum := mix(hashOf(place), sumOf(e)) * uint64(sign)
-	leaf := positionOf(place) % (positions / r.rangeCount) / (positions / r.rangeCount / leaves)
-	if c := r.checks[leaf]; c != nil && place < string(c.next) {
+	sum := mix(hashOf(pos), sumOf(e)) * uint64(sign)
+	leaf := prefixOf(pos) % (prefixes / r.rangeCount) / (prefixes / r.rangeCount / leaves)
+	if c := r.checks[leaf]; c != nil && pos < string(c.next) {
 		c.sum += sum
 	}
-	if p := r.scan; p != nil && p.counts() && place < p.next && writeTime(e) <= p.upTo {
-		p.scanned.count(place, e, sign)
+	if p := r.scan; p != nil && p.counts() && pos < p.next && writeTime(e) <= p.upTo {
+		p.scanned.count(pos, e, sign)
 	}
 	r.leaves[leaf] += sum
 	r.sum += sum
@@ -100,33 +100,33 @@ func (r *keyRange) leafSum(id int) uint64 {
 	return r.leaves[id]
 }
 
-// leafEntries yields what a leaf has from one place up to another. An empty one is no bound.
+// leafEntries yields what a leaf has from one position up to another. An empty one is no bound.
 func (r *keyRange) leafEntries(leaf int, from, to []byte) iter.Seq2[string, *ringpb.Entry] {
-	end := r.leafPlace(leaf + 1)
+	end := r.leafStart(leaf + 1)
 	if len(to) > 0 {
 		end = min(end, string(to))
 	}
-	return r.rows.between(max(r.leafPlace(leaf), string(from)), end, false)
+	return r.rows.between(max(r.leafStart(leaf), string(from)), end, false)
 }
 
 // merge takes an entry in unless what is held has all of it, and returns what is held then.
 func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
 	m.observe(writeTime(e))
-	place := placeOf(e)
-	old := r.rows.get(place)
-	if writeTime(e) <= r.state.Floor && !r.state.Damaged && !m.cfg.off.floor {
+	pos := positionOf(e)
+	old := r.rows.get(pos)
+	if writeTime(e) <= r.state.LowWatermark && !r.state.Damaged && !m.cfg.off.floor {
 		return old // all copies had it, or something in its place, which may be a tombstone that went
 	}
-	both := join(old, e, r.state.Floor)
+	both := join(old, e, r.state.LowWatermark)
 	if both != old {
-		m.set(r, place, old, both)
+		m.set(r, pos, old, both)
 	}
 	return both
 }
 
 // valid reports whether an entry of another store is one of this range.
 func (m *Machine) valid(r *keyRange, e *ringpb.Entry) bool {
-	return e != nil && writeTime(e) > 0 && len(e.Key)+len(e.Partition) > 0 && m.rangeOf(placeOf(e)) == r
+	return e != nil && writeTime(e) > 0 && len(e.Key)+len(e.Partition) > 0 && m.rangeOf(positionOf(e)) == r
 }
 
 // isCopy reports whether this store is one of the range's copies, filled or not.

@@ -13,11 +13,11 @@ import (
 // TestLarge: copies that have the same large value do not all send it to whoever reads.
 func TestLarge(t *testing.T) {
 	const size = 1 << 20
-	s := set(4, time.Hour, rules{})
+	s := newStage(4, time.Hour, rules{})
 	sent, lose := 0, 0
 	s.mute = func(body any) bool {
-		l, ok := body.(*ringpb.Packet_Listed)
-		if !ok || proto.Size(l.Listed) < size {
+		l, ok := body.(*ringpb.Packet_ReadReply)
+		if !ok || proto.Size(l.ReadReply) < size {
 			return comparing(body)
 		}
 		sent++

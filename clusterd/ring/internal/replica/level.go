@@ -14,7 +14,7 @@ const (
 	Two
 	Quorum // more than half
 	All
-	Any // one copy, or for want of one the coordinator itself, which hands the write on
+	Any // one copy, or else a hint on the coordinator
 	Three
 	LocalOne
 	LocalQuorum
@@ -23,15 +23,15 @@ const (
 
 func majority(copies int) int { return copies/2 + 1 }
 
-// The reasons for which a request fails, as package ring tells them.
+// The errors of a request.
 var (
 	// ErrTooFew: nothing was written.
 	ErrTooFew = errors.New("ring: too few copies can be reached")
 	// ErrUnknownOutcome: some copies may have the write.
 	ErrUnknownOutcome = errors.New("ring: it is not known whether the write holds")
-	// ErrAgain: others have changed the key meanwhile, or its copies. Read again. What was
-	// written may still be found by others.
-	ErrAgain = errors.New("the key has changed")
+	// ErrConflict: the key or its replica set changed meanwhile, so the caller must read again. The
+	// write may still take effect.
+	ErrConflict = errors.New("the key has changed")
 )
 
 // tally counts the copies for which something holds, as far as a level counts them.

@@ -45,7 +45,7 @@ func TestPage(t *testing.T) {
 // reachable returns with how many copies a write and a read succeed.
 func reachable(l Level) string {
 	for alive := 1; alive <= 3; alive++ {
-		s := set(3, time.Hour, rules{})
+		s := newStage(3, time.Hour, rules{})
 		for _, p := range []*proc{s.c, s.b}[:3-alive] {
 			p.crash()
 		}
@@ -61,12 +61,12 @@ func reachable(l Level) string {
 // outlives returns how many stores can be lost with a write still being there.
 func outlives(l Level) string {
 	for lost := 1; lost <= 3; lost++ {
-		s := set(3, time.Hour, rules{})
+		s := newStage(3, time.Hour, rules{})
 		s.among([]*proc{s.a, s.b, s.c}[:need(l)]...)
 		s.put(s.a, l, "1")
 		left := 0
 		for _, p := range []*proc{s.a, s.b, s.c}[lost:] {
-			left += p.m.rangeOf(keyPlace(s.key)).n
+			left += p.m.rangeOf(keyPosition(s.key)).n
 		}
 		if left == 0 {
 			return fmt.Sprint(lost - 1)
@@ -80,7 +80,7 @@ func outlives(l Level) string {
 func sees(read Level) string {
 	var list []string
 	for _, write := range levels {
-		s := set(3, time.Hour, rules{})
+		s := newStage(3, time.Hour, rules{})
 		s.mute = comparing
 		s.a.skew = time.Hour
 		s.among(s.a, s.b)
@@ -113,7 +113,7 @@ func TestLevels(t *testing.T) {
 	for _, zones := range []int{1, 3} {
 		for alive := 1; alive <= 3; alive++ {
 			t.Run(fmt.Sprintf("%d zones, %d alive", zones, alive), func(t *testing.T) {
-				s := set(3, time.Hour, rules{})
+				s := newStage(3, time.Hour, rules{})
 				for i, p := range s.procs {
 					p.zone = fmt.Sprint(i % zones)
 				}
@@ -177,12 +177,12 @@ func need(l Level) int {
 	return n
 }
 
-// TestKeptMeanwhile: what a coordinator keeps at Any while copies take over what it has kept
+// TestHintDuringHandOff: what a coordinator keeps at Any while copies take over what it has kept
 // before reaches them, too.
-func TestKeptMeanwhile(t *testing.T) {
-	s := set(4, time.Hour, rules{})
-	r, other := s.a.m.rangeOf(keyPlace(s.key)), "other"
-	for i := 0; s.a.m.rangeOf(keyPlace(other)) != r; i++ {
+func TestHintDuringHandOff(t *testing.T) {
+	s := newStage(4, time.Hour, rules{})
+	r, other := s.a.m.rangeOf(keyPosition(s.key)), "other"
+	for i := 0; s.a.m.rangeOf(keyPosition(other)) != r; i++ {
 		other = fmt.Sprint("other", i)
 	}
 	sums := 0

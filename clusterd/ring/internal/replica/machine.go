@@ -20,10 +20,10 @@ type Config struct {
 	Copies int    // of each range, the same on all nodes
 	Expect int    // how many stores there must be before a new ring is formed
 	Rand   *rand.Rand
-	// Keep is how long a tombstone stays at least. 0 = 10 min.
-	Keep time.Duration
-	// Away is how long a store may be no member before others take its place. 0 = 1 min.
-	Away time.Duration
+	// GCGrace is the minimum lifetime of a tombstone. 0 = 10 min.
+	GCGrace time.Duration
+	// ReplaceAfter is how long a store may be out of the view before it is replaced. 0 = 1 min.
+	ReplaceAfter time.Duration
 
 	ranges          int   // instead of Ranges: few make simulations quick
 	digestThreshold int   // instead of digestThreshold: nothing is large in simulations
@@ -31,7 +31,7 @@ type Config struct {
 	page            int   // instead of pageRows: small ranges have several pages, too
 	off             rules // parts of the protocol that a test takes out
 
-	// Disk has what Ready has handed out, once Stored is called. Nil: all is in memory.
+	// Disk must hold the records of each Ready once ReportStored is called. Nil: all is in memory.
 	Disk Disk
 	// Cache is how many bytes of entries stay in memory with a Disk.
 	Cache int
@@ -42,8 +42,8 @@ type Member struct {
 	Store     string
 	Address   string
 	Zone      string
-	Leaving   bool // it hands over what it has
-	Ending    bool // its node stops, whether it hands over or not
+	HandsOff  bool // it leaves, and its data must move to other stores
+	Stopping  bool // its node stops, whether it hands off or not
 	Reachable bool
 }
 
@@ -56,88 +56,87 @@ type View struct {
 // leader is the store that proposes who the copies are: the same for all who know a view.
 func (v *View) leader() string {
 	for _, n := range v.Members {
-		if !n.Leaving {
+		if !n.HandsOff {
 			return n.Store
 		}
 	}
 	return ""
 }
 
-// Record is a change to be stored: the identity, what is in a place, or else the state of a
-// range.
+// Record is a change to be stored: the identity, the entry at a position, or the state of a range.
 type Record struct {
 	Identity *ringpb.Identity
-	Place    string
-	Entry    *ringpb.Entry // nil: there is none any more
+	Position string
+	Entry    *ringpb.Entry // nil = remove the entry
 	Range    int
 	State    *ringpb.State
 }
 
-// Ready is what the shell of a [Machine] has to do: first to store Records, durably, then
-// the rest.
+// Ready is the output of a [Machine]. The caller must store Records durably before it sends Packets or
+// returns Results.
 type Ready struct {
 	Records []Record
 	Packets []*ringpb.Packet
 	Results []Result
 	Wake    time.Time // when Tick is due
-	Damaged int       // places where the disk was found to have changed something: others are asked
+	Damaged int       // corrupt entries or leaves found; other copies repair them
 }
 
-// ErrMalformed is returned for what no machine sends.
+// ErrMalformed is returned for an invalid packet or record.
 var ErrMalformed = errors.New("malformed")
 
-// Machine is the part of one store in the ring. See the package for what it does.
+// Machine is the state machine of one store in the ring.
 type Machine struct {
-	cfg           Config
-	now           time.Time
-	wallOffset    time.Duration // wall clock minus now; values expire by the wall clock
-	clock         int64         // hybrid logical clock
-	node          uint64        // random per process; distinguishes its stamps, ballots and requests
-	identity      *ringpb.Identity
-	identities    map[string]*ringpb.Census // the answers in this view
-	ranges        []*keyRange
-	view          View
-	members       map[string]Member
-	zone          string               // of this store
-	foreign       map[string]bool      // stores of another ring
-	awaySince     map[string]time.Time // stores of ranges that are no members, and since when
-	stopView      uint64               // the view in which this store learned that its node stops; 0 = it does not
-	ops           map[uint64]*operation
-	inflightBytes int                      // bytes of the values in ops
-	finished      []*operation             // their results go into the next Ready
-	lastFinished  []*operation             // their results were in the last Ready
-	stalled       bool                     // the disk accepts no writes: see Stall
-	unreadable    bool                     // the disk cannot be read: see Unread
-	peerTables    map[string]*ringpb.Table // the last table of each peer: see stillFilled
-	lead          leader
-	purges        purgeCycle
-	nextRoundAt   time.Time // when the next comparisons are due
-	rounds        int
-	tableDue      bool // the leader needs this store's table
-	tableSentAt   time.Time
-	copiesKnownAt time.Time // until then the known copies may be stale
-	pulls         int
-	rtt           rtt.Estimator
-	local         []*ringpb.Packet // to this store itself
-	dirty         []int            // ranges whose state has to be stored
-	scans         []*keyRange      // ranges queued for a scan
-	disk          *onDisk          // nil = all is in memory
-	scrubs        int              // leaves whose entries were read again
-	out           Ready
+	cfg            Config
+	now            time.Time
+	wallOffset     time.Duration // wall clock minus now; values expire by the wall clock
+	clock          int64         // hybrid logical clock
+	node           uint64        // random per process; distinguishes its stamps, ballots and requests
+	identity       *ringpb.Identity
+	identities     map[string]*ringpb.Handshake // the answers in this view
+	ranges         []*keyRange
+	view           View
+	members        map[string]Member
+	zone           string               // of this store
+	foreign        map[string]bool      // stores of another ring
+	awaySince      map[string]time.Time // stores of ranges that are no members, and since when
+	stopView       uint64               // the view in which this store learned that its node stops; 0 = it does not
+	ops            map[uint64]*operation
+	inflightBytes  int                         // bytes of the values in ops
+	finished       []*operation                // their results go into the next Ready
+	lastFinished   []*operation                // their results were in the last Ready
+	stalled        bool                        // the disk accepts no writes: see ReportStall
+	unreadable     bool                        // the disk cannot be read: see ReportUnreadable
+	peerProgress   map[string]*ringpb.Progress // the last progress of each peer: see stillFilled
+	lead           leader
+	purges         purgeCycle
+	nextRoundAt    time.Time // when the next comparisons are due
+	rounds         int
+	progressDue    bool // the leader needs this store's progress
+	progressSentAt time.Time
+	copiesKnownAt  time.Time // until then the known copies may be stale
+	pulls          int
+	rtt            rtt.Estimator
+	local          []*ringpb.Packet // to this store itself
+	dirty          []int            // ranges whose state has to be stored
+	scans          []*keyRange      // ranges queued for a scan
+	disk           *onDisk          // nil = all is in memory
+	scrubs         int              // leaves whose entries were read again
+	out            Ready
 }
 
-// New returns a machine that has what Load is given, and no view.
+// New returns a machine without data or a view. [Machine.Load] restores stored data.
 func New(cfg Config) *Machine {
-	cfg.Keep = cmp.Or(cfg.Keep, 10*time.Minute)
-	cfg.Away = cmp.Or(cfg.Away, time.Minute)
+	cfg.GCGrace = cmp.Or(cfg.GCGrace, 10*time.Minute)
+	cfg.ReplaceAfter = cmp.Or(cfg.ReplaceAfter, time.Minute)
 	cfg.digestThreshold, cfg.moves = cmp.Or(cfg.digestThreshold, digestThreshold), cmp.Or(cfg.moves, maxMoves)
 	cfg.page = cmp.Or(cfg.page, pageRows)
 	if cfg.off.keep {
-		cfg.Keep = time.Second
+		cfg.GCGrace = time.Second
 	}
 	m := &Machine{
-		cfg: cfg, node: cfg.Rand.Uint64(), members: map[string]Member{}, foreign: map[string]bool{}, peerTables: map[string]*ringpb.Table{}, awaySince: map[string]time.Time{},
-		ops: map[uint64]*operation{}, identities: map[string]*ringpb.Census{}, ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
+		cfg: cfg, node: cfg.Rand.Uint64(), members: map[string]Member{}, foreign: map[string]bool{}, peerProgress: map[string]*ringpb.Progress{}, awaySince: map[string]time.Time{},
+		ops: map[uint64]*operation{}, identities: map[string]*ringpb.Handshake{}, ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
 	}
 	if cfg.Disk != nil {
 		m.disk = &onDisk{disk: cfg.Disk, recent: cache{limit: cfg.Cache}}
@@ -152,24 +151,24 @@ func New(cfg Config) *Machine {
 	return m
 }
 
-// Load takes back what was stored, before the first other call. A place without an entry is
-// one whose entry the disk has changed.
+// Load restores a stored record, and must precede all other calls. A position without an entry marks a
+// corrupt one.
 func (m *Machine) Load(rec Record) error {
 	switch {
 	case rec.Identity != nil:
 		m.identity = rec.Identity
-	case rec.Place != "" && rec.Entry == nil && m.disk != nil:
-		m.disk.damaged = append(m.disk.damaged, rec.Place)
-	case rec.Place != "" && rec.Entry != nil:
-		r := m.rangeOf(rec.Place)
-		r.count(rec.Place, rec.Entry, 1)
+	case rec.Position != "" && rec.Entry == nil && m.disk != nil:
+		m.disk.damaged = append(m.disk.damaged, rec.Position)
+	case rec.Position != "" && rec.Entry != nil:
+		r := m.rangeOf(rec.Position)
+		r.count(rec.Position, rec.Entry, 1)
 		if m.disk == nil {
-			r.rows.set(rec.Place, rec.Entry)
+			r.rows.set(rec.Position, rec.Entry)
 		}
 		m.observe(writeTime(rec.Entry))
 	case rec.State != nil && rec.Range < len(m.ranges) && rec.State.Copies != nil:
-		m.ranges[rec.Range].state, m.ranges[rec.Range].promisedUpTo = rec.State, rec.State.Pledged
-		m.observe(max(rec.State.Closed, rec.State.Pledged))
+		m.ranges[rec.Range].state, m.ranges[rec.Range].promisedUpTo = rec.State, rec.State.PromisedUpTo
+		m.observe(max(rec.State.ClosedUpTo, rec.State.PromisedUpTo))
 	default:
 		return ErrMalformed
 	}
@@ -178,26 +177,26 @@ func (m *Machine) Load(rec Record) error {
 
 // ID is the identity of the ring, 0 before there is one.
 func (m *Machine) ID() uint64 {
-	if !m.identity.GetOpen() {
+	if !m.identity.GetCommitted() {
 		return 0
 	}
 	return m.identity.Id
 }
 
-// Follow takes over the view that is active now, or who of it can be reached. Its number may be
-// lower than the last: a store outlives its cluster, and the next one counts from 1.
-func (m *Machine) Follow(now time.Time, v View) {
+// SetView sets the active view, or updates its reachability. The number may decrease: a store outlives
+// its cluster, and the next one counts from 1.
+func (m *Machine) SetView(now time.Time, v View) {
 	m.now = now
 	if m.view.Number == 0 {
 		m.refreshCopies()
 	}
 	if v.Number < m.view.Number {
-		clear(m.peerTables) // their views would pass for later ones
+		clear(m.peerProgress) // their views would pass for later ones
 	}
 	if v.Number != m.view.Number {
 		clear(m.identities)
-		m.lead = leader{since: now, tables: map[string]*ringpb.Table{}, proposals: map[int]*proposal{}}
-		m.tableDue = true
+		m.lead = leader{since: now, progress: map[string]*ringpb.Progress{}, proposals: map[int]*proposal{}}
+		m.progressDue = true
 	}
 	m.view = v
 	m.updateMembers()
@@ -205,7 +204,7 @@ func (m *Machine) Follow(now time.Time, v View) {
 }
 
 // refreshCopies asks the leader for the current copies, since this store's may be stale.
-func (m *Machine) refreshCopies() { m.tableDue, m.copiesKnownAt = true, m.now.Add(2*time.Second) }
+func (m *Machine) refreshCopies() { m.progressDue, m.copiesKnownAt = true, m.now.Add(2*time.Second) }
 
 // updateMembers rebuilds members from the view. It omits stores of another ring, which an operator
 // has given up.
@@ -218,14 +217,14 @@ func (m *Machine) updateMembers() {
 			m.zone = n.Zone
 		}
 	}
-	if !m.members[m.cfg.Self].Ending {
+	if !m.members[m.cfg.Self].Stopping {
 		m.stopView = 0
 	} else if m.stopView == 0 {
 		m.stopView = m.view.Number
 	}
 }
 
-// Receive takes a message of another store.
+// Receive handles a packet from another store.
 func (m *Machine) Receive(now time.Time, p *ringpb.Packet) error {
 	m.now = now
 	err := m.receive(p)
@@ -245,8 +244,8 @@ func (m *Machine) deliverLocal() {
 	m.repairDamage()
 }
 
-// Stored tells that the records of the last Ready are on the disk.
-func (m *Machine) Stored() {
+// ReportStored reports that the records of the last Ready are on the disk.
+func (m *Machine) ReportStored() {
 	m.stalled = false
 	if m.disk != nil {
 		m.disk.clearPending()
@@ -258,9 +257,9 @@ func (m *Machine) receive(p *ringpb.Packet) error {
 		return ErrMalformed
 	}
 	switch b := p.Body.(type) {
-	case *ringpb.Packet_Census:
+	case *ringpb.Packet_Handshake:
 		if !m.stalled {
-			return m.handleCensus(p, b.Census)
+			return m.handleHandshake(p, b.Handshake)
 		}
 		return nil
 	case nil:
@@ -273,8 +272,8 @@ func (m *Machine) receive(p *ringpb.Packet) error {
 		return nil
 	}
 	switch b := p.Body.(type) {
-	case *ringpb.Packet_Table:
-		return m.handleTable(p, b.Table)
+	case *ringpb.Packet_Progress:
+		return m.handleProgress(p, b.Progress)
 	case *ringpb.Packet_Copies:
 		return m.handleCopies(p, b.Copies)
 	case *ringpb.Packet_Compare:
@@ -301,34 +300,34 @@ func (m *Machine) handleRangeMessage(r *keyRange, p *ringpb.Packet) error {
 		m.handleAccepted(r, p, b.Accepted)
 	case *ringpb.Packet_Write:
 		return m.handleWrite(r, p, b.Write)
-	case *ringpb.Packet_Written:
-		m.handleWritten(p, b.Written)
-	case *ringpb.Packet_List:
-		return m.handleList(r, p, b.List)
-	case *ringpb.Packet_Listed:
-		return m.handleListed(p, b.Listed)
-	case *ringpb.Packet_Mend:
-		return m.handleReadRepair(r, p, b.Mend)
-	case *ringpb.Packet_Mended:
-		m.handleReadRepairAck(p, b.Mended)
+	case *ringpb.Packet_WriteReply:
+		m.handleWriteReply(p, b.WriteReply)
+	case *ringpb.Packet_Read:
+		return m.handleRead(r, p, b.Read)
+	case *ringpb.Packet_ReadReply:
+		return m.handleReadReply(p, b.ReadReply)
+	case *ringpb.Packet_ReadRepair:
+		return m.handleReadRepair(r, p, b.ReadRepair)
+	case *ringpb.Packet_ReadRepairAck:
+		m.handleReadRepairAck(p, b.ReadRepairAck)
 	case *ringpb.Packet_Sums:
 		return m.handleSums(r, p, b.Sums)
 	case *ringpb.Packet_Fetch:
 		return m.handleFetch(r, p, b.Fetch)
-	case *ringpb.Packet_Found:
-		return m.handleFound(r, p, b.Found)
-	case *ringpb.Packet_Leftover:
+	case *ringpb.Packet_FetchReply:
+		return m.handleFetchReply(r, p, b.FetchReply)
+	case *ringpb.Packet_HandOff:
 		if m.serves(r) && r.pull == nil {
-			m.requestSums(r, p.From, ringpb.Purpose_TAKE_OVER)
+			m.requestSums(r, p.From, ringpb.Purpose_HAND_OFF)
 		}
-	case *ringpb.Packet_Taken:
-		m.handleHandOffAck(r, p, b.Taken)
-	case *ringpb.Packet_Close:
-		m.handleClose(r, p, b.Close)
-	case *ringpb.Packet_Closed:
-		m.handleClosed(r, p, b.Closed)
-	case *ringpb.Packet_Floor:
-		m.raiseWatermark(r, b.Floor)
+	case *ringpb.Packet_HandOffAck:
+		m.handleHandOffAck(r, p, b.HandOffAck)
+	case *ringpb.Packet_PreparePurge:
+		m.handlePreparePurge(r, p, b.PreparePurge)
+	case *ringpb.Packet_PurgeVote:
+		m.handlePurgeVote(r, p, b.PurgeVote)
+	case *ringpb.Packet_Purge:
+		m.handlePurge(r, b.Purge)
 	default:
 		return ErrMalformed
 	}
@@ -338,15 +337,15 @@ func (m *Machine) handleRangeMessage(r *keyRange, p *ringpb.Packet) error {
 // tickEvery is how often requests and repairs are looked at.
 const tickEvery = 50 * time.Millisecond
 
-// Tick tells that time has passed.
+// Tick runs the timeouts and periodic work that are due.
 func (m *Machine) Tick(now time.Time) {
 	m.now = now
 	m.tickOps()
 	if !now.Before(m.nextRoundAt) {
 		m.beginRound()
 	}
-	if m.ID() != 0 && (m.tableDue || m.lead.moving) && now.Sub(m.tableSentAt) >= 4*tickEvery {
-		m.sendTableToLeader()
+	if m.ID() != 0 && (m.progressDue || m.lead.moving) && now.Sub(m.progressSentAt) >= 4*tickEvery {
+		m.sendProgressToLeader()
 		m.plan()
 	}
 	if !m.diskDown() {
@@ -370,7 +369,7 @@ func (m *Machine) beginRound() {
 		return
 	}
 	m.trackAwayStores()
-	m.gossipTable()
+	m.gossipProgress()
 	m.plan()
 	if !m.diskDown() {
 		m.sendCompares()
@@ -379,7 +378,7 @@ func (m *Machine) beginRound() {
 	}
 }
 
-// Ready hands over what there is to do.
+// Ready returns and clears the pending output.
 func (m *Machine) Ready() Ready {
 	if m.stalled {
 		out := Ready{Packets: m.out.Packets, Results: m.out.Results, Wake: m.now.Add(tickEvery)}
@@ -394,7 +393,7 @@ func (m *Machine) Ready() Ready {
 	m.dirty, m.out = nil, Ready{}
 	m.finished, m.lastFinished = nil, m.finished
 	out.Wake = m.nextRoundAt
-	if len(m.ops) > 0 || m.pulls > 0 || m.tableDue || m.lead.moving || slices.ContainsFunc(m.ranges, m.needsFill) {
+	if len(m.ops) > 0 || m.pulls > 0 || m.progressDue || m.lead.moving || slices.ContainsFunc(m.ranges, m.needsFill) {
 		out.Wake = m.now.Add(tickEvery)
 	}
 	if len(m.scans) > 0 && !m.unreadable {
@@ -433,8 +432,8 @@ func (m *Machine) stamp() int64 {
 	return m.clock
 }
 
-// SetWall tells what the wall clock shows.
-func (m *Machine) SetWall(now, wall time.Time) {
+// SetWallClock sets the wall-clock time, by which values expire.
+func (m *Machine) SetWallClock(now, wall time.Time) {
 	m.wallOffset = time.Duration(wall.UnixNano() - now.UnixNano())
 }
 

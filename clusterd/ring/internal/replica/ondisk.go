@@ -8,61 +8,61 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// Disk is where the entries are that a machine has had stored.
+// Disk reads a machine's stored entries.
 type Disk interface {
-	// Range calls f with what is in the places from one up to another, in their order or the last
-	// one first, until f returns false. An entry is nil if the disk has changed it. If the disk
-	// cannot be read it does not return: see Machine.Unread.
-	Range(from, to string, back bool, f func(place string, e *ringpb.Entry) bool)
+	// Range calls f for the positions in [from, to), descending if back, until f returns false. A
+	// corrupt entry is nil. If the disk cannot be read, Range never returns: see
+	// [Machine.ReportUnreadable].
+	Range(from, to string, back bool, f func(pos string, e *ringpb.Entry) bool)
 }
 
 // onDisk is the rows of all ranges: what a disk has, the changes that are not there yet, and a cache.
 type onDisk struct {
 	disk    Disk
-	pending memoryRows // changes since the last Stored; absent means deleted
+	pending memoryRows // changes since the last ReportStored; absent means deleted
 	recent  cache
-	damaged []string // places of corrupt entries
+	damaged []string // positions of corrupt entries
 }
 
 // absent stands for an entry that was deleted.
 var absent = &ringpb.Entry{}
 
-func (d *onDisk) get(place string) *ringpb.Entry {
-	switch e := d.pending.get(place); {
+func (d *onDisk) get(pos string) *ringpb.Entry {
+	switch e := d.pending.get(pos); {
 	case e == absent:
 		return nil
 	case e != nil:
 		return e
 	}
-	if e := d.recent.get(place); e != nil {
+	if e := d.recent.get(pos); e != nil {
 		return e
 	}
-	for at, e := range d.stored(place, place+"\x00", false) {
+	for at, e := range d.stored(pos, pos+"\x00", false) {
 		d.recent.put(at, e)
 		return e
 	}
 	return nil
 }
 
-func (d *onDisk) set(place string, e *ringpb.Entry) {
+func (d *onDisk) set(pos string, e *ringpb.Entry) {
 	if e == nil {
-		d.pending.set(place, absent)
-		d.recent.drop(place)
+		d.pending.set(pos, absent)
+		d.recent.drop(pos)
 		return
 	}
-	d.pending.set(place, e)
-	d.recent.put(place, e)
+	d.pending.set(pos, e)
+	d.recent.put(pos, e)
 }
 
 // stored yields the entries on the disk and records the corrupt ones.
 func (d *onDisk) stored(from, to string, back bool) iter.Seq2[string, *ringpb.Entry] {
 	return func(yield func(string, *ringpb.Entry) bool) {
-		d.disk.Range(from, to, back, func(place string, e *ringpb.Entry) bool {
+		d.disk.Range(from, to, back, func(pos string, e *ringpb.Entry) bool {
 			if e != nil {
-				return yield(place, e)
+				return yield(pos, e)
 			}
-			if d.pending.get(place) == nil {
-				d.damaged = append(d.damaged, place)
+			if d.pending.get(pos) == nil {
+				d.damaged = append(d.damaged, pos)
 			}
 			return true
 		})
@@ -71,8 +71,8 @@ func (d *onDisk) stored(from, to string, back bool) iter.Seq2[string, *ringpb.En
 
 // pendingRows returns what is not on the disk yet.
 func (d *onDisk) pendingRows(from, to string) (rows []row) {
-	for place, e := range d.pending.between(from, to, false) {
-		rows = append(rows, row{place, e})
+	for pos, e := range d.pending.between(from, to, false) {
+		rows = append(rows, row{pos, e})
 	}
 	return rows
 }
@@ -84,17 +84,17 @@ func (d *onDisk) between(from, to string, back bool) iter.Seq2[string, *ringpb.E
 		if back {
 			slices.Reverse(changed)
 		}
-		before := func(place string) bool { // yields the changes up to a place, that included
-			for ; len(changed) > 0 && (changed[0].place == place || (changed[0].place < place) != back); changed = changed[1:] {
-				if at := changed[0]; at.entry != absent && !yield(at.place, at.entry) {
+		before := func(pos string) bool { // yields the changes up to a position, that included
+			for ; len(changed) > 0 && (changed[0].pos == pos || (changed[0].pos < pos) != back); changed = changed[1:] {
+				if at := changed[0]; at.entry != absent && !yield(at.pos, at.entry) {
 					return false
 				}
 			}
 			return true
 		}
-		for place, e := range d.stored(from, to, back) {
-			covered := d.pending.get(place) != nil
-			if !before(place) || !covered && !yield(place, e) {
+		for pos, e := range d.stored(from, to, back) {
+			covered := d.pending.get(pos) != nil
+			if !before(pos) || !covered && !yield(pos, e) {
 				return
 			}
 		}
@@ -117,13 +117,13 @@ type cache struct {
 	size       int // of the young ones
 }
 
-func (c *cache) get(place string) *ringpb.Entry {
-	if e := c.young[place]; e != nil {
+func (c *cache) get(pos string) *ringpb.Entry {
+	if e := c.young[pos]; e != nil {
 		return e
 	}
-	e := c.old[place]
+	e := c.old[pos]
 	if e != nil {
-		c.put(place, e)
+		c.put(pos, e)
 	}
 	return e
 }
@@ -135,22 +135,22 @@ const (
 	stampBytes   = 80
 )
 
-func (c *cache) put(place string, e *ringpb.Entry) {
-	size := 2*len(place) + len(e.Value) + rowBytes + stampBytes*len(e.Line)
-	for _, v := range e.Merged.GetVersions() {
+func (c *cache) put(pos string, e *ringpb.Entry) {
+	size := 2*len(pos) + len(e.Value) + rowBytes + stampBytes*len(e.History)
+	for _, v := range e.Siblings.GetVersions() {
 		size += len(v.Value) + 8*len(v.Includes) + versionBytes
 	}
 	if size > c.limit/8 {
-		c.drop(place)
+		c.drop(pos)
 		return
 	}
 	if c.size += size; c.size > c.limit/2 || c.young == nil {
 		c.young, c.old, c.size = map[string]*ringpb.Entry{}, c.young, size
 	}
-	c.young[strings.Clone(place)] = e
+	c.young[strings.Clone(pos)] = e
 }
 
-func (c *cache) drop(place string) {
-	delete(c.young, place)
-	delete(c.old, place)
+func (c *cache) drop(pos string) {
+	delete(c.young, pos)
+	delete(c.old, pos)
 }

@@ -14,8 +14,8 @@ type reader struct {
 	n int
 }
 
-func (d *reader) Range(from, to string, back bool, f func(place string, e *ringpb.Entry) bool) {
-	d.disk.Range(from, to, back, func(place string, e *ringpb.Entry) bool { d.n++; return f(place, e) })
+func (d *reader) Range(from, to string, back bool, f func(pos string, e *ringpb.Entry) bool) {
+	d.disk.Range(from, to, back, func(pos string, e *ringpb.Entry) bool { d.n++; return f(pos, e) })
 }
 
 // TestBackwardOnDisk: a partition is read from its end, page by page, with changes that are not on
@@ -24,27 +24,27 @@ func TestBackwardOnDisk(t *testing.T) {
 	const n = 300
 	own := newDisk()
 	d := &reader{disk: &own}
-	from, to := PartitionPlaces("t", "p", "", "")
+	from, to := PartitionBounds("t", "p", "", "")
 	rows := &onDisk{disk: d}
 	r := &keyRange{rangeCount: Ranges, state: &ringpb.State{}, rows: rows}
 	want := 0
 	for i := range n {
 		e := &ringpb.Entry{Table: "t", Partition: []byte("p"), Key: fmt.Appendf(nil, "%04d", i), Value: []byte("old"), Time: 1}
 		if i%10 != 1 {
-			own.store(Record{Place: placeOf(e), Entry: e})
+			own.store(Record{Position: positionOf(e), Entry: e})
 		}
 		switch i % 10 {
 		case 1, 2:
-			rows.set(placeOf(e), &ringpb.Entry{Table: e.Table, Partition: e.Partition, Key: e.Key, Value: []byte("new"), Time: 2})
+			rows.set(positionOf(e), &ringpb.Entry{Table: e.Table, Partition: e.Partition, Key: e.Key, Value: []byte("new"), Time: 2})
 		case 3:
-			rows.set(placeOf(e), nil)
+			rows.set(positionOf(e), nil)
 			continue
 		}
 		want++
 	}
 	got := 0
 	for last := "9"; to != ""; {
-		l := &listing{q: &ringpb.List{Table: "t", Limit: 7, Reverse: true}, Listed: &ringpb.Listed{}}
+		l := &listing{q: &ringpb.Read{Table: "t", Limit: 7, Reverse: true}, ReadReply: &ringpb.ReadReply{}}
 		r.listBack(l, from, to)
 		for _, e := range l.Entries {
 			if key := string(e.Key); key >= last || (string(e.Value) == "new") != (key[3] == '1' || key[3] == '2') {
@@ -65,13 +65,13 @@ func TestReadAgain(t *testing.T) {
 	own := newDisk()
 	d := &reader{disk: &own}
 	e := &ringpb.Entry{Table: "t", Key: []byte("k"), Time: 1}
-	own.store(Record{Place: placeOf(e), Entry: e})
+	own.store(Record{Position: positionOf(e), Entry: e})
 	disk := &onDisk{disk: d, recent: cache{limit: 1 << 20}}
-	r := &keyRange{id: positionOf(placeOf(e)) / (positions / Ranges), rangeCount: Ranges, state: &ringpb.State{}, rows: disk}
+	r := &keyRange{id: prefixOf(positionOf(e)) / (prefixes / Ranges), rangeCount: Ranges, state: &ringpb.State{}, rows: disk}
 	for range 3 {
-		l := &listing{q: &ringpb.List{Table: "t", Limit: 1}, Listed: &ringpb.Listed{}}
-		if r.list(l, placeOf(e), placeOf(e)+"\x00"); len(l.Entries) != 1 || l.Next != nil {
-			t.Errorf("got %v, want one entry", l.Listed)
+		l := &listing{q: &ringpb.Read{Table: "t", Limit: 1}, ReadReply: &ringpb.ReadReply{}}
+		if r.list(l, positionOf(e), positionOf(e)+"\x00"); len(l.Entries) != 1 || l.Next != nil {
+			t.Errorf("got %v, want one entry", l.ReadReply)
 		}
 	}
 	if d.n != 1 {
@@ -90,14 +90,14 @@ func TestCacheBound(t *testing.T) {
 		"changes": func(i int) *ringpb.Entry {
 			e := &ringpb.Entry{}
 			for range maxHistory {
-				e.Line = append(e.Line, &ringpb.Stamp{Time: int64(i)})
+				e.History = append(e.History, &ringpb.Stamp{Time: int64(i)})
 			}
 			return e
 		},
 		"to be merged": func(int) *ringpb.Entry {
-			e := &ringpb.Entry{Merged: &ringpb.Merged{}}
+			e := &ringpb.Entry{Siblings: &ringpb.Siblings{}}
 			for range maxVersions {
-				e.Merged.Versions = append(e.Merged.Versions, &ringpb.Version{Value: make([]byte, 10), Includes: make([]uint64, 2)})
+				e.Siblings.Versions = append(e.Siblings.Versions, &ringpb.Version{Value: make([]byte, 10), Includes: make([]uint64, 2)})
 			}
 			return e
 		},
@@ -108,7 +108,7 @@ func TestCacheBound(t *testing.T) {
 		for i := range 3000 {
 			e := fresh(i)
 			e.Table, e.Key = "t", append(e.Key, fmt.Sprint(i)...)
-			c.put(placeOf(e), e)
+			c.put(positionOf(e), e)
 		}
 		if took := memoryUsed() - before; took > limit*5/4 {
 			t.Errorf("%s: %d KiB are in use, want %d at most", name, took>>10, limit>>10)

@@ -14,12 +14,12 @@ import (
 
 // partition is a stage whose three copies have a partition of some rows, all in one leaf.
 func partition(rows int) *stage {
-	s := set(4, time.Hour, rules{})
+	s := newStage(4, time.Hour, rules{})
 	for _, p := range []*proc{s.a, s.b, s.c} {
 		p.step(func(time.Time) {
 			for i := range rows {
 				e := s.row(i)
-				p.m.merge(p.m.rangeOf(placeOf(e)), e)
+				p.m.merge(p.m.rangeOf(positionOf(e)), e)
 			}
 		})
 	}
@@ -31,7 +31,7 @@ func (s *stage) row(i int) *ringpb.Entry {
 	return &ringpb.Entry{Table: "t", Partition: []byte(s.key), Key: fmt.Appendf(nil, "%06d", i), Value: make([]byte, 100), Time: began.UnixNano(), Node: 1}
 }
 
-func (s *stage) rangeAt(p *proc) *keyRange { return p.m.rangeOf(keyPlace(s.key)) }
+func (s *stage) rangeAt(p *proc) *keyRange { return p.m.rangeOf(keyPosition(s.key)) }
 
 // fill has d take the place of c.
 func (s *stage) fill() {
@@ -76,7 +76,7 @@ func TestLargePartitionIsRepaired(t *testing.T) {
 		p.step(func(time.Time) {
 			for i := first; i < rows; i += 1111 {
 				e := s.row(i)
-				p.m.set(s.rangeAt(p), placeOf(e), e, nil)
+				p.m.set(s.rangeAt(p), positionOf(e), e, nil)
 			}
 		})
 	}
@@ -88,7 +88,7 @@ func TestLargePartitionIsRepaired(t *testing.T) {
 	for _, p := range []*proc{s.a, s.b} {
 		drop(p, 1)
 		p.step(func(time.Time) {
-			p.m.updateState(s.rangeAt(p), func(st *ringpb.State) { st.Closed, st.Floor = began.UnixNano(), began.UnixNano() })
+			p.m.updateState(s.rangeAt(p), func(st *ringpb.State) { st.ClosedUpTo, st.LowWatermark = began.UnixNano(), began.UnixNano() })
 		})
 	}
 	s.await("c has forgotten what was deleted", equal)
@@ -97,34 +97,34 @@ func TestLargePartitionIsRepaired(t *testing.T) {
 	}
 }
 
-// lonely is the only store of a ring, with a partition on its disk. step lets it do something, and
+// singleStore is the only store of a ring, with a partition on its disk. step lets it do something, and
 // returns how many entries it has read for that.
-func lonely(t *testing.T, rows int) (m *Machine, d *reader, step func(do func()) int) {
+func singleStore(t *testing.T, rows int) (m *Machine, d *reader, step func(do func()) int) {
 	t.Helper()
 	own := newDisk()
 	d = &reader{disk: &own}
 	m = New(Config{Self: "a", Copies: 1, Expect: 1, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: 1})
 	for i := range rows {
-		e := lonelyRow(i)
-		rec := Record{Place: placeOf(e), Entry: e}
+		e := singleStoreRow(i)
+		rec := Record{Position: positionOf(e), Entry: e}
 		own.store(rec)
 		if err := m.Load(rec); err != nil {
 			t.Fatal(err)
 		}
 	}
-	m.Follow(began, View{Number: 1, Members: []Member{{Store: "a", Reachable: true}}})
+	m.SetView(began, View{Number: 1, Members: []Member{{Store: "a", Reachable: true}}})
 	return m, d, func(do func()) int {
 		d.n = 0
 		do()
 		for _, rec := range m.Ready().Records {
 			own.store(rec)
 		}
-		m.Stored()
+		m.ReportStored()
 		return d.n
 	}
 }
 
-func lonelyRow(i int) *ringpb.Entry {
+func singleStoreRow(i int) *ringpb.Entry {
 	return &ringpb.Entry{Table: "t", Partition: []byte("p"), Key: fmt.Appendf(nil, "%06d", i), Time: began.UnixNano(), Deleted: i == 1}
 }
 
@@ -133,14 +133,14 @@ func lonelyRow(i int) *ringpb.Entry {
 func TestLargePartitionIsScrubbedInSteps(t *testing.T) {
 	race.SkipPure(t)
 	const rows = 50_000
-	m, d, step := lonely(t, rows)
+	m, d, step := singleStore(t, rows)
 	r, now, most := m.ranges[0], began, 0
 	scrub := func() (damaged int) {
 		for i := range 30 {
 			now = now.Add(time.Second)
 			most = max(most, step(func() { m.Tick(now); damaged += m.out.Damaged }))
 			for _, row := range []int{i + 2, rows - 1 - i} {
-				e := lonelyRow(row)
+				e := singleStoreRow(row)
 				e.Time = now.UnixNano()
 				step(func() { m.merge(r, e) })
 			}
@@ -150,7 +150,7 @@ func TestLargePartitionIsScrubbedInSteps(t *testing.T) {
 	if damaged := scrub(); damaged > 0 || most > rows/2 {
 		t.Errorf("found damage %d times, and one step read %d entries; want none, and at most %d", damaged, most, rows/2)
 	}
-	d.entries.set(placeOf(lonelyRow(rows-100)), nil)
+	d.entries.set(positionOf(singleStoreRow(rows-100)), nil)
 	if damaged := scrub(); damaged != 1 {
 		t.Errorf("found damage %d times after the disk has lost a row, want once", damaged)
 	}
@@ -161,20 +161,20 @@ func TestLargePartitionIsScrubbedInSteps(t *testing.T) {
 func TestLargePartitionIsVerifiedInSteps(t *testing.T) {
 	const rows = 50_000
 	for _, lost := range []bool{false, true} {
-		m, d, step := lonely(t, rows)
+		m, d, step := singleStore(t, rows)
 		step(func() { m.Tick(began) })
-		r, first := m.ranges[0], placeOf(lonelyRow(0))
+		r, first := m.ranges[0], positionOf(singleStoreRow(0))
 		if lost {
-			d.entries.set(placeOf(lonelyRow(rows-100)), nil)
+			d.entries.set(positionOf(singleStoreRow(rows-100)), nil)
 		}
-		q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(positionOf(first) / (positions / leaves)), To: []byte(placeOf(lonelyRow(10)))}}}
-		var found *ringpb.Found
+		q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(prefixOf(first) / (prefixes / leaves)), To: []byte(positionOf(singleStoreRow(10)))}}}
+		var found *ringpb.FetchReply
 		for try := 0; try < 10 && found.GetLeaves() == 0 && !found.GetDamaged(); try++ {
 			n := step(func() {
 				if err := m.handleFetch(r, &ringpb.Packet{From: "a"}, q); err != nil {
 					t.Fatal(err)
 				}
-				found, m.local = m.local[0].GetFound(), nil
+				found, m.local = m.local[0].GetFetchReply(), nil
 			})
 			if n > rows/2 && !lost {
 				t.Errorf("one question read %d entries, want at most %d", n, rows/2)
@@ -189,12 +189,12 @@ func TestLargePartitionIsVerifiedInSteps(t *testing.T) {
 // TestTombstoneOfALargePartition: to drop it a copy reads the range once for its answer, and once more.
 func TestTombstoneOfALargePartition(t *testing.T) {
 	const rows = 50_000
-	m, _, step := lonely(t, rows)
+	m, _, step := singleStore(t, rows)
 	step(func() { m.Tick(began) })
 	r := m.ranges[0]
 	r.purgeRound = &purgeRound{time: began.UnixNano(), sums: map[string]uint64{}}
 	n := step(func() {
-		m.send("a", r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: began.UnixNano()}})
+		m.send("a", r, &ringpb.Packet_PreparePurge{PreparePurge: &ringpb.PreparePurge{Time: began.UnixNano()}})
 		m.deliverLocal()
 	})
 	for len(m.scans) > 0 {
@@ -209,19 +209,19 @@ func TestTombstoneOfALargePartition(t *testing.T) {
 // that one's question which ends each verification. The scrub goes on to the rest of the disk all the same.
 func TestScrubPassesAPartitionThatIsCompared(t *testing.T) {
 	race.SkipPure(t)
-	m, d, step := lonely(t, checkRows+100)
+	m, d, step := singleStore(t, checkRows+100)
 	step(func() { m.Tick(began) })
-	r, leaf := m.ranges[0], positionOf(placeOf(lonelyRow(0)))/(positions/leaves)
+	r, leaf := m.ranges[0], prefixOf(positionOf(singleStoreRow(0)))/(prefixes/leaves)
 	other := &ringpb.Entry{Table: "t", Time: began.UnixNano()}
-	for i := 0; other.Key == nil || positionOf(placeOf(other))/(positions/leaves) == leaf; i++ {
+	for i := 0; other.Key == nil || prefixOf(positionOf(other))/(prefixes/leaves) == leaf; i++ {
 		other.Key = fmt.Append(nil, i)
 	}
 	step(func() { m.merge(r, other) })
-	q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(leaf), To: []byte(placeOf(lonelyRow(10)))}}}
+	q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(leaf), To: []byte(positionOf(singleStoreRow(10)))}}}
 	damaged := 0
 	for i := 1; i <= 30; i++ {
 		if i == 10 {
-			d.entries.set(placeOf(other), nil)
+			d.entries.set(positionOf(other), nil)
 		}
 		step(func() { m.Tick(began.Add(time.Duration(i) * time.Second)); damaged += m.out.Damaged })
 		for done := false; !done; m.local = nil {
@@ -230,7 +230,7 @@ func TestScrubPassesAPartitionThatIsCompared(t *testing.T) {
 					t.Fatal(err)
 				}
 			})
-			done = m.local[0].GetFound().Leaves == 1
+			done = m.local[0].GetFetchReply().Leaves == 1
 		}
 	}
 	if damaged != 1 {
@@ -252,7 +252,7 @@ func TestRefusedRowsFillAnAnswer(t *testing.T) {
 					p.m.merge(r, e)
 				}
 			}
-			p.m.updateState(r, func(st *ringpb.State) { st.Closed, st.Floor = began.UnixNano(), began.UnixNano() })
+			p.m.updateState(r, func(st *ringpb.State) { st.ClosedUpTo, st.LowWatermark = began.UnixNano(), began.UnixNano() })
 		})
 	}
 	asked := 0

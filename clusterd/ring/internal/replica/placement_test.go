@@ -69,11 +69,11 @@ func place(t *testing.T, m *Machine, zones int) (most, moved int) {
 // it has no copy are given others in the place of who has gone.
 func TestMovesWithoutDisk(t *testing.T) {
 	for _, out := range []int{0, 1} {
-		s := set(5, time.Hour, rules{})
+		s := newStage(5, time.Hour, rules{})
 		p := s.procs[out]
 		for i := 0; ; i++ {
 			s.key = fmt.Sprint("k", i)
-			copies := s.a.m.rangeOf(keyPlace(s.key)).copies()
+			copies := s.a.m.rangeOf(keyPosition(s.key)).copies()
 			s.a, s.b, s.c = s.proc(copies[0]), s.proc(copies[1]), s.proc(copies[2])
 			if p.stalls == 0 && slices.Contains(copies, p.name) {
 				p.stalls = time.Hour
@@ -97,10 +97,10 @@ func TestMovesWithoutDisk(t *testing.T) {
 // of a node that stops it never would be. That holds also if its disk is out, or if its node stops, too.
 func TestStopWaitsForTheNewCopy(t *testing.T) {
 	for name, happens := range map[string]func(d *proc){
-		"its disk is out": func(d *proc) { d.m.Unread() },
+		"its disk is out": func(d *proc) { d.m.ReportUnreadable() },
 		"its node stops":  func(d *proc) { d.ending = true },
 	} {
-		s := set(4, time.Hour, rules{})
+		s := newStage(4, time.Hour, rules{})
 		s.drop = func(_ *proc, p *ringpb.Packet) bool { return p.To == s.d.name && p.GetSums() != nil }
 		s.c.crash()
 		s.c.away = true
@@ -108,7 +108,7 @@ func TestStopWaitsForTheNewCopy(t *testing.T) {
 		s.a.ending = true
 		s.wait(2 * time.Second)
 		happens(s.d)
-		if s.wait(5 * time.Second); s.err != nil || s.a.m.Spare(false) {
+		if s.wait(5 * time.Second); s.err != nil || s.a.m.MayStop(false) {
 			t.Errorf("%s: a may go while d is not filled (%v)", name, s.err)
 		}
 	}
@@ -117,11 +117,11 @@ func TestStopWaitsForTheNewCopy(t *testing.T) {
 // TestStopDoesNotWaitForAFilledCopyWithoutDisk: nobody replaces a copy whose disk is out, and one that
 // was filled before needs no source. A node that waited for it would wait at each stop, until its time is up.
 func TestStopDoesNotWaitForAFilledCopyWithoutDisk(t *testing.T) {
-	s := set(4, time.Hour, rules{})
-	s.c.m.Unread()
+	s := newStage(4, time.Hour, rules{})
+	s.c.m.ReportUnreadable()
 	s.wait(time.Minute)
 	s.a.ending = true
-	if s.wait(2 * time.Second); s.err != nil || !s.a.m.Spare(false) {
+	if s.wait(2 * time.Second); s.err != nil || !s.a.m.MayStop(false) {
 		t.Errorf("a may not go (%v)", s.err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// The state of a store's copy of a range, in Table.States.
+// The state of a store's copy of a range, in Progress.States.
 const (
 	noCopy = iota
 	notFilled
@@ -19,40 +19,40 @@ const (
 	isDiskDown
 )
 
-// What a copy has accepted for the next phase of a range, in Table.Proposals.
+// What a copy has accepted for the next phase of a range, in Progress.Proposals.
 const (
 	noProposal = iota
 	namesOthers
 	namesReceiver
 )
 
-// gossipTable sends this store's phases and states to the leader and to one other member in turn.
-func (m *Machine) gossipTable() {
+// gossipProgress sends this store's phases and states to the leader and to one other member in turn.
+func (m *Machine) gossipProgress() {
 	if len(m.view.Members) == 0 {
 		return
 	}
 	next := m.view.Members[m.rounds%len(m.view.Members)].Store
 	if next != m.view.leader() {
-		m.sendTable(next, false)
+		m.sendProgress(next, false)
 	}
-	m.sendTableToLeader()
+	m.sendProgressToLeader()
 }
 
-// sendTableToLeader also sends to stopping stores, which gossipTable would reach too seldom.
-func (m *Machine) sendTableToLeader() {
-	m.tableDue, m.tableSentAt = false, m.now
+// sendProgressToLeader also sends to stopping stores, which gossipTable would reach too seldom.
+func (m *Machine) sendProgressToLeader() {
+	m.progressDue, m.progressSentAt = false, m.now
 	for _, n := range m.view.Members {
-		if n.Store == m.view.leader() || n.Ending {
-			m.sendTable(n.Store, false)
+		if n.Store == m.view.leader() || n.Stopping {
+			m.sendProgress(n.Store, false)
 		}
 	}
 }
 
-func (m *Machine) sendTable(to string, answer bool) {
+func (m *Machine) sendProgress(to string, answer bool) {
 	n := len(m.ranges)
-	t := &ringpb.Table{
+	t := &ringpb.Progress{
 		Phases: make([]uint64, n), States: make([]byte, n), Proposals: make([]byte, n),
-		Answer: answer, View: m.view.Number, Ending: m.stopView,
+		Answer: answer, View: m.view.Number, StopView: m.stopView,
 	}
 	for i, r := range m.ranges {
 		t.Phases[i] = r.phase()
@@ -71,17 +71,17 @@ func (m *Machine) sendTable(to string, answer bool) {
 			t.States[i] = isFilled
 		}
 	}
-	m.sendPacket(&ringpb.Packet{To: to}, &ringpb.Packet_Table{Table: t})
+	m.sendPacket(&ringpb.Packet{To: to}, &ringpb.Packet_Progress{Progress: t})
 }
 
-// handleTable sends a peer the phases that it lacks, and asks for those that this store lacks.
-func (m *Machine) handleTable(p *ringpb.Packet, t *ringpb.Table) error {
+// handleProgress sends a peer the phases that it lacks, and asks for those that this store lacks.
+func (m *Machine) handleProgress(p *ringpb.Packet, t *ringpb.Progress) error {
 	if len(t.Phases) != len(m.ranges) || len(t.States) != len(m.ranges) || len(t.Proposals) != len(m.ranges) {
 		return ErrMalformed
 	}
-	m.peerTables[p.From] = stillFilled(m.peerTables[p.From], t)
-	if m.lead.tables != nil {
-		m.lead.tables[p.From] = t
+	m.peerProgress[p.From] = stillFilled(m.peerProgress[p.From], t)
+	if m.lead.progress != nil {
+		m.lead.progress[p.From] = t
 	}
 	behind := false
 	for i, r := range m.ranges {
@@ -91,15 +91,15 @@ func (m *Machine) handleTable(p *ringpb.Packet, t *ringpb.Table) error {
 		}
 	}
 	if behind && !t.Answer {
-		m.sendTable(p.From, true)
+		m.sendProgress(p.From, true)
 	}
 	return nil
 }
 
-// stillFilled returns a table in which a copy whose disk is out counts as filled if it was so before,
+// stillFilled returns a report in which a copy whose disk is out counts as filled if it was so before,
 // in the same phase. It needs no source, and nobody replaces it: there is nothing to wait for.
-func stillFilled(before, t *ringpb.Table) *ringpb.Table {
-	t = &ringpb.Table{Phases: t.Phases, States: slices.Clone(t.States), Proposals: t.Proposals, View: t.View, Ending: t.Ending}
+func stillFilled(before, t *ringpb.Progress) *ringpb.Progress {
+	t = &ringpb.Progress{Phases: t.Phases, States: slices.Clone(t.States), Proposals: t.Proposals, View: t.View, StopView: t.StopView}
 	for i, was := range before.GetStates() {
 		if was == isFilled && t.States[i] == isDiskDown && t.Phases[i] == before.Phases[i] {
 			t.States[i] = isFilled
@@ -120,18 +120,18 @@ func (m *Machine) trackAwayStores() {
 	}
 	for _, r := range m.ranges {
 		note(r.copies())
-		note(r.state.Copies.Before)
+		note(r.state.Copies.Previous)
 	}
 	m.awaySince = gone
-	maps.DeleteFunc(m.peerTables, func(s string, _ *ringpb.Table) bool {
+	maps.DeleteFunc(m.peerProgress, func(s string, _ *ringpb.Progress) bool {
 		_, member := m.members[s]
 		return !member && gone[s].IsZero()
 	})
 }
 
-// Volatile names the store of a process that keeps its data in memory. When another
+// MemoryStoreName names the store of a process that keeps its data in memory. When another
 // process runs at the address, the store is lost for good.
-func Volatile(address, id string) string { return id + "@" + address }
+func MemoryStoreName(address, id string) string { return id + "@" + address }
 
 // InMemory reports whether a name is that of a store in memory.
 func InMemory(store string) bool { return addressOf(store) != "" }
@@ -159,14 +159,14 @@ func (m *Machine) quorum(stores []string) (alive []string, need int) {
 // maxMoves bounds how many ranges get other copies at a time.
 const maxMoves = 64
 
-// leaderTimeout is how long a leader waits for the tables of a view, and for the end of a round.
+// leaderTimeout is how long a leader waits for the members' progress, and for the end of a round.
 const leaderTimeout = 2 * time.Second
 
 // plan has the leader give ranges other copies: where a store has come, goes, or is away
 // for long. A range changes one copy at a time, so that the others go on serving. A member that does
-// not send its table in time counts as unreachable: a broken link need not cost it its membership.
+// not send its progress in time counts as unreachable: a broken link need not cost it its membership.
 func (m *Machine) plan() {
-	if m.view.leader() != m.cfg.Self || len(m.lead.tables) < len(m.view.Members) && m.now.Sub(m.lead.since) < leaderTimeout {
+	if m.view.leader() != m.cfg.Self || len(m.lead.progress) < len(m.view.Members) && m.now.Sub(m.lead.since) < leaderTimeout {
 		return
 	}
 	target, moving := m.target(), 0
@@ -199,7 +199,7 @@ func (m *Machine) plan() {
 // hasPendingProposal reports whether a copy has told the leader that it has accepted the next copies of a range.
 func (m *Machine) hasPendingProposal(r *keyRange) bool {
 	return slices.ContainsFunc(r.copies(), func(c string) bool {
-		t := m.lead.tables[c]
+		t := m.lead.progress[c]
 		return t != nil && t.Phases[r.id] == r.phase() && t.Proposals[r.id] != noProposal
 	})
 }
@@ -211,7 +211,7 @@ func (m *Machine) byUrgency() []*keyRange {
 	for _, r := range m.ranges {
 		ending := 0
 		for _, c := range r.copies() {
-			if m.members[c].Ending {
+			if m.members[c].Stopping {
 				ending++
 			}
 		}
@@ -225,7 +225,7 @@ func (m *Machine) byUrgency() []*keyRange {
 }
 
 func (m *Machine) anyLeaving(stores []string) bool {
-	return slices.ContainsFunc(stores, func(s string) bool { return m.members[s].Leaving })
+	return slices.ContainsFunc(stores, func(s string) bool { return m.members[s].HandsOff })
 }
 
 // acceptors returns the copies that can vote on a range's next phase, now or soon, and whether all of
@@ -233,7 +233,7 @@ func (m *Machine) anyLeaving(stores []string) bool {
 func (m *Machine) acceptors(r *keyRange) (able map[string]bool, ready bool) {
 	able, ready = map[string]bool{}, true
 	for _, c := range r.copies() {
-		t := m.lead.tables[c]
+		t := m.lead.progress[c]
 		if t == nil || !m.members[c].Reachable || t.States[r.id] == isDiskDown {
 			continue
 		}
@@ -258,7 +258,7 @@ func (m *Machine) target() [][]slots.Node {
 		}
 	}
 	for _, n := range m.view.Members {
-		if !n.Leaving {
+		if !n.HandsOff {
 			add(n.Store, n.Zone)
 		}
 	}
@@ -279,14 +279,14 @@ func (m *Machine) target() [][]slots.Node {
 	return m.lead.target
 }
 
-// mayReturn reports whether an absent store keeps its ranges for now. It does so for Config.Away,
+// mayReturn reports whether an absent store keeps its ranges for now. It does so for Config.ReplaceAfter,
 // unless a stopping member waits for its replacement.
 func (m *Machine) mayReturn(store string) bool {
 	if _, member := m.members[store]; member || m.isLost(store) {
 		return false
 	}
-	waits := slices.ContainsFunc(m.view.Members, func(n Member) bool { return n.Ending })
-	return m.now.Sub(m.awaySince[store]) < m.cfg.Away && !waits || m.cfg.off.replace
+	waits := slices.ContainsFunc(m.view.Members, func(n Member) bool { return n.Stopping })
+	return m.now.Sub(m.awaySince[store]) < m.cfg.ReplaceAfter && !waits || m.cfg.off.replace
 }
 
 // nextCopies returns the next copies of a range, nil if it stays as it is. The leader has to hear a quorum
@@ -323,7 +323,7 @@ func (m *Machine) stepTowards(r *keyRange, target []slots.Node) []string {
 	if away := slices.IndexFunc(next, m.isAway); away >= 0 && out >= 0 && m.isStable(added) && m.isStable(next[out]) {
 		out = away // else the range would depend on the new store for its quorum
 	}
-	if free := m.replacementFor(r); free != "" && m.members[added].Ending {
+	if free := m.replacementFor(r); free != "" && m.members[added].Stopping {
 		if out >= 0 && !m.isStable(next[out]) {
 			added, next[len(next)-1] = free, free
 		} else if len(r.copies()) < m.cfg.Copies && m.isStable(free) {
@@ -342,7 +342,7 @@ func (m *Machine) stepTowards(r *keyRange, target []slots.Node) []string {
 // replacementFor returns a member that could be another copy of a range, since its node does not stop, or "".
 func (m *Machine) replacementFor(r *keyRange) string {
 	for k := range m.view.Members { // each range begins with another one
-		if n := m.view.Members[(r.id+k)%len(m.view.Members)]; !n.Ending && !slices.Contains(r.copies(), n.Store) {
+		if n := m.view.Members[(r.id+k)%len(m.view.Members)]; !n.Stopping && !slices.Contains(r.copies(), n.Store) {
 			return n.Store
 		}
 	}
@@ -355,14 +355,14 @@ func (m *Machine) isAway(store string) bool {
 	return !member
 }
 
-// isUnresponsive reports whether the leader does not reach a store, or lacks its table.
+// isUnresponsive reports whether the leader does not reach a store, or lacks its progress.
 func (m *Machine) isUnresponsive(store string) bool {
-	return !m.isReachable(store) || m.lead.tables[store] == nil
+	return !m.isReachable(store) || m.lead.progress[store] == nil
 }
 
 // isStable reports whether a store responds to the leader and its node is not stopping.
 func (m *Machine) isStable(store string) bool {
-	return !m.isUnresponsive(store) && !m.members[store].Ending
+	return !m.isUnresponsive(store) && !m.members[store].Stopping
 }
 
 // copyToRemove returns the index of the copy to remove, or -1. It prefers lost, then away, then
@@ -380,7 +380,7 @@ func (m *Machine) copyToRemove(stores []string, isTarget func(string) bool, repl
 			k = 4
 		case !member:
 			k = 3
-		case n.Leaving:
+		case n.HandsOff:
 			k = 2
 		}
 		if k < 4 && !replaced && !shrinks && len(stores) <= m.cfg.Copies {

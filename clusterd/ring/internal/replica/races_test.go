@@ -13,7 +13,7 @@ import (
 
 // play returns a ring of n stores, whose scenario must not go wrong.
 func play(t *testing.T, n int, keep time.Duration) *stage {
-	return checked(t, set(n, keep, rules{}))
+	return checked(t, newStage(n, keep, rules{}))
 }
 
 func checked(t *testing.T, s *stage) *stage {
@@ -42,12 +42,12 @@ func (s *stage) hold(which func(p *ringpb.Packet) bool) (held *[]*ringpb.Packet,
 }
 
 // at returns what a store has of the range of the key.
-func (s *stage) at(p *proc) *keyRange { return p.m.rangeOf(keyPlace(s.key)) }
+func (s *stage) at(p *proc) *keyRange { return p.m.rangeOf(keyPosition(s.key)) }
 
 // neighbour returns another key of the same range.
 func (s *stage) neighbour() string {
 	for i := 0; ; i++ {
-		if key := fmt.Sprint(s.key, i); s.a.m.rangeOf(keyPlace(key)) == s.at(s.a) {
+		if key := fmt.Sprint(s.key, i); s.a.m.rangeOf(keyPosition(key)) == s.at(s.a) {
 			return key
 		}
 	}
@@ -65,7 +65,7 @@ func (s *stage) reboot(p *proc) {
 // for the next one, whose requests have the same numbers.
 func TestAnswerFromBeforeRestart(t *testing.T) {
 	s := play(t, 4, time.Hour)
-	_, release := s.hold(func(p *ringpb.Packet) bool { return p.GetWritten() != nil })
+	_, release := s.hold(func(p *ringpb.Packet) bool { return p.GetWriteReply() != nil })
 	s.ask(s.d, &call{key: s.key, value: "1", level: Quorum})
 	s.wait(100 * time.Millisecond)
 	late := release()
@@ -78,9 +78,9 @@ func TestAnswerFromBeforeRestart(t *testing.T) {
 	}
 }
 
-// TestFoundFromBeforeRestart: a copy does not take the answer to a question of its former process,
+// TestFetchReplyFromBeforeRestart: a copy does not take the answer to a question of its former process,
 // which asked for other keys, for that to its own.
-func TestFoundFromBeforeRestart(t *testing.T) {
+func TestFetchReplyFromBeforeRestart(t *testing.T) {
 	s := play(t, 3, time.Hour)
 	s.mute = func(body any) bool { _, compare := body.(*ringpb.Packet_Compare); return compare }
 	firstPull := func() {
@@ -91,7 +91,7 @@ func TestFoundFromBeforeRestart(t *testing.T) {
 		})
 		s.wait(100 * time.Millisecond)
 	}
-	held, _ := s.hold(func(p *ringpb.Packet) bool { return p.GetFound() != nil })
+	held, _ := s.hold(func(p *ringpb.Packet) bool { return p.GetFetchReply() != nil })
 	for _, s.key = range []string{s.key, s.neighbour()} {
 		s.among(s.a, s.b)
 		s.put(s.a, Quorum, "1")
@@ -116,7 +116,7 @@ func TestBallotsOfOneTime(t *testing.T) {
 	for _, p := range others {
 		p.m.observe(p.time().Add(time.Hour).UnixNano())
 	}
-	_, release := s.hold(func(p *ringpb.Packet) bool { return p.From == second.name && p.GetList() != nil })
+	_, release := s.hold(func(p *ringpb.Packet) bool { return p.From == second.name && p.GetRead() != nil })
 	two := &call{key: s.key, read: true, prepare: true, level: Quorum}
 	s.ask(second, two)
 	s.change(first, "z", s.prepare(first).ballot)
@@ -136,8 +136,8 @@ func TestWriteOverDroppedTombstone(t *testing.T) {
 	s.d.skew = -time.Hour
 	s.put(s.a, All, "")
 	s.get(s.d, Quorum, "") // the last time that d hears of
-	floor := func(body any) bool { _, ok := body.(*ringpb.Packet_Floor); return ok }
-	s.mute = func(body any) bool { return floor(body) || comparing(body) }
+	isPurge := func(body any) bool { _, ok := body.(*ringpb.Packet_Purge); return ok }
+	s.mute = func(body any) bool { return isPurge(body) || comparing(body) }
 	s.await("the tombstone goes at a", func() bool { return s.at(s.a).n == 0 })
 	s.deaf[s.a] = true
 	s.put(s.d, Quorum, "1")
@@ -152,12 +152,12 @@ func TestWriteOverDroppedTombstone(t *testing.T) {
 func TestDamageWhileCopied(t *testing.T) {
 	t.Run("changed", func(t *testing.T) {
 		damageWhileCopied(t, func(s *stage) {
-			s.b.disk.flipped[keyPlace(s.key)] = true
+			s.b.disk.flipped[keyPosition(s.key)] = true
 			s.b.step(func(time.Time) { s.at(s.b).dump(); s.b.m.deliverLocal() })
 		})
 	})
 	t.Run("missing", func(t *testing.T) {
-		damageWhileCopied(t, func(s *stage) { s.b.disk.entries.set(keyPlace(s.key), nil) })
+		damageWhileCopied(t, func(s *stage) { s.b.disk.entries.set(keyPosition(s.key), nil) })
 	})
 }
 
@@ -207,9 +207,9 @@ func TestSumsFromBeforeDamage(t *testing.T) {
 	s.get(s.c, Quorum, "1")
 }
 
-// TestKeptBehindSlowLink: what a coordinator keeps at Any is not forgotten since copies have taken
+// TestHintBehindSlowLink: what a coordinator keeps at Any is not forgotten since copies have taken
 // over what it had before.
-func TestKeptBehindSlowLink(t *testing.T) {
+func TestHintBehindSlowLink(t *testing.T) {
 	s := play(t, 4, time.Hour)
 	s.mute = func(body any) bool { _, write := body.(*ringpb.Packet_Write); return write }
 	held, release := s.hold(func(p *ringpb.Packet) bool { return p.GetSums() != nil })
@@ -227,7 +227,7 @@ func TestKeptBehindSlowLink(t *testing.T) {
 // deleted, and written again after its tombstone went: neither by merging, nor by a later stamp.
 func TestDeletedAndWrittenAgain(t *testing.T) {
 	for _, key := range []string{mergedKey, "stamped"} {
-		t.Run(key+", it hands over", func(t *testing.T) { writtenAgain(t, key, true) })
+		t.Run(key+", it hands off", func(t *testing.T) { writtenAgain(t, key, true) })
 		t.Run(key+", it is a copy again", func(t *testing.T) { writtenAgain(t, key, false) })
 	}
 }
@@ -251,14 +251,14 @@ func writtenAgain(t *testing.T, key string, leaving bool) {
 	s.put(s.a, All, "new")
 	s.c.side, s.c.leaving = 0, leaving
 	if !leaving {
-		s.mute = func(body any) bool { _, left := body.(*ringpb.Packet_Leftover); return left }
+		s.mute = func(body any) bool { _, left := body.(*ringpb.Packet_HandOff); return left }
 		s.proc(s.at(s.a).copies()[1]).leaving = true
 	}
 	s.wait(20 * time.Second)
 	for _, c := range s.at(s.a).copies() {
-		e := s.at(s.proc(c)).rows.get(keyPlace(key))
+		e := s.at(s.proc(c)).rows.get(keyPosition(key))
 		got := string(e.GetValue())
-		for _, v := range e.GetMerged().GetVersions() {
+		for _, v := range e.GetSiblings().GetVersions() {
 			got += string(v.Value)
 		}
 		if got != "new" {
@@ -270,11 +270,11 @@ func writtenAgain(t *testing.T, key string, leaving bool) {
 // TestTwoOfFiveLost: three stores in memory are left of five copies. They all have to decide and to
 // be copied from, since one alone may have what most copies had taken.
 func TestTwoOfFiveLost(t *testing.T) {
-	before := []string{Volatile("a", "1"), Volatile("b", "1"), "c", "d", "e"}
+	before := []string{MemoryStoreName("a", "1"), MemoryStoreName("b", "1"), "c", "d", "e"}
 	m := newWorld(1, 1, 5, rules{}).procs[0].m
-	m.Follow(began, View{Number: 2, Members: []Member{{Store: Volatile("a", "2"), Address: "a"}, {Store: Volatile("b", "2"), Address: "b"}}})
+	m.SetView(began, View{Number: 2, Members: []Member{{Store: MemoryStoreName("a", "2"), Address: "a"}, {Store: MemoryStoreName("b", "2"), Address: "b"}}})
 	r := m.ranges[0]
-	r.state = &ringpb.State{Copies: &ringpb.Copies{Phase: 2, Stores: before, Before: before}}
+	r.state = &ringpb.State{Copies: &ringpb.Copies{Phase: 2, Stores: before, Previous: before}}
 	if stores, need := m.sourcesOf(r); need != 3 {
 		t.Errorf("a new copy is filled from %d of %v", need, stores)
 	}
@@ -301,9 +301,9 @@ func TestChangeInFlight(t *testing.T) {
 	s.confirm(s.b)
 }
 
-// TestSourceThatHasHandedOver: what a former copy said while it handed a range over changes nothing
+// TestSourceThatHasHandedOff: what a former copy said while it handed a range off changes nothing
 // when it comes again after that store is emptied, also at a copy that is damaged by then.
-func TestSourceThatHasHandedOver(t *testing.T) {
+func TestSourceThatHasHandedOff(t *testing.T) {
 	for _, damaged := range []bool{false, true} {
 		s := play(t, 4, 2*time.Second)
 		s.d.inMemory = false
@@ -316,13 +316,13 @@ func TestSourceThatHasHandedOver(t *testing.T) {
 		s.await("the tombstone goes", func() bool { return s.at(s.a).n+s.at(s.c).n == 2 })
 		var said []*ringpb.Packet
 		s.drop = func(from *proc, p *ringpb.Packet) bool {
-			if from == s.c && int(p.Range) == s.at(s.a).id && (p.GetSums() != nil || p.GetFound() != nil) {
+			if from == s.c && int(p.Range) == s.at(s.a).id && (p.GetSums() != nil || p.GetFetchReply() != nil) {
 				said = append(said, p)
 			}
 			return false
 		}
 		s.c.leaving = true
-		s.await("c has handed over", func() bool { return s.replaced() && s.at(s.c).n == 0 })
+		s.await("c has handed off", func() bool { return s.replaced() && s.at(s.c).n == 0 })
 		if damaged {
 			s.damage(s.d, key)
 		}
@@ -336,7 +336,7 @@ func TestSourceThatHasHandedOver(t *testing.T) {
 
 // damage has the disk of a store change the entry of a key, and the store find that.
 func (s *stage) damage(p *proc, key string) {
-	p.disk.flipped[keyPlace(key)] = true
+	p.disk.flipped[keyPosition(key)] = true
 	p.step(func(time.Time) { s.at(p).dump(); p.m.deliverLocal() })
 }
 

@@ -87,10 +87,10 @@ func (m *Machine) enterPhase(r *keyRange, c *ringpb.Copies) {
 
 // leader is what the store on the leader's node knows, and proposes.
 type leader struct {
-	since      time.Time                // when it learned of the view
-	tables     map[string]*ringpb.Table // by store
-	proposals  map[int]*proposal        // by range
-	plannedFor []slots.Member           // the members for which target was planned
+	since      time.Time                   // when it learned of the view
+	progress   map[string]*ringpb.Progress // by store
+	proposals  map[int]*proposal           // by range
+	plannedFor []slots.Member              // the members for which target was planned
 	target     [][]slots.Node
 	moving     bool // some ranges are not where they should be
 }
@@ -109,7 +109,7 @@ type proposal struct {
 func (m *Machine) propose(r *keyRange, stores []string) {
 	pr := &proposal{ // a ballot from before a restart may still be around, even with the same time
 		startedAt: m.now, ballot: &ringpb.Ballot{Counter: uint64(m.stamp()), Store: fmt.Sprintf("%s/%x", m.cfg.Self, m.node)},
-		value:    &ringpb.Copies{Phase: r.phase() + 1, Stores: stores, Before: r.copies()},
+		value:    &ringpb.Copies{Phase: r.phase() + 1, Stores: stores, Previous: r.copies()},
 		promises: map[string]bool{},
 	}
 	for _, s := range stores {

@@ -13,12 +13,12 @@ type rules struct {
 	floor      bool // what is older than dropped tombstones and not held was deleted
 	closed     bool // a copy takes no new write up to a time that it has answered for
 	allAlike   bool // tombstones wait until all copies have them
-	keep       bool // and for Keep, for those who come back
+	keep       bool // and for GCGrace, for those who come back
 	damage     bool // a copy whose disk has changed something is filled anew
 	count      bool // a request that too few copies can answer is refused before it begins
 	hint       bool // a write at Any that reaches no copy stays with its coordinator
 	exact      bool // copies ask only about parts that differ
-	leftover   bool // a store that loses a range hands over what only it has
+	leftover   bool // a store that loses a range hands off what only it has
 	replace    bool // others take the place of a store that stays away
 	name       bool // an emptied store is another one; here the simulator sees to it
 	identity   bool // a ring is formed once all stores of a view have said that they know of none

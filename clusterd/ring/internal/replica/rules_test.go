@@ -19,8 +19,8 @@ type stage struct {
 	mute    func(body any) bool // messages that get lost
 }
 
-// set returns a ring whose clocks are right.
-func set(n int, keep time.Duration, off rules) *stage {
+// newStage returns a ring whose clocks are right.
+func newStage(n int, keep time.Duration, off rules) *stage {
 	s := &stage{world: newWorld(1, n, 3, off), key: "k", deaf: map[*proc]bool{}}
 	s.world.keep = keep
 	for _, p := range s.procs {
@@ -31,7 +31,7 @@ func set(n int, keep time.Duration, off rules) *stage {
 		return s.deaf[from] || s.deaf[s.proc(p.To)] || s.mute != nil && s.mute(p.Body)
 	}
 	s.run(15 * time.Second) // until the ranges are where they should be
-	copies := s.procs[0].m.rangeOf(keyPlace(s.key)).copies()
+	copies := s.procs[0].m.rangeOf(keyPosition(s.key)).copies()
 	s.a, s.b, s.c = s.proc(copies[0]), s.proc(copies[1]), s.proc(copies[2])
 	for _, p := range s.procs {
 		if !slices.Contains(copies, p.name) {
@@ -86,7 +86,7 @@ func (s *stage) all() { s.among(s.procs...) }
 
 // replaced reports whether a has learned that another has the place of c.
 func (s *stage) replaced() bool {
-	return !slices.Contains(s.a.m.rangeOf(keyPlace(s.key)).copies(), s.c.name)
+	return !slices.Contains(s.a.m.rangeOf(keyPosition(s.key)).copies(), s.c.name)
 }
 
 func comparing(body any) bool {
@@ -118,7 +118,7 @@ type rule struct {
 // withoutOne lists the rules of the protocol, each with a scenario that goes wrong when only
 // that rule is taken out.
 var withoutOne = []rule{
-	{"21: a write that is older than what copies know is stamped again", rules{restamp: true}, 3, time.Hour, func(s *stage) {
+	{"clock skew: a write that is older than what copies know is stamped again", rules{restamp: true}, 3, time.Hour, func(s *stage) {
 		s.a.skew = time.Hour
 		s.among(s.a, s.b)
 		s.put(s.a, Quorum, "1")
@@ -126,7 +126,7 @@ var withoutOne = []rule{
 		s.put(s.c, Quorum, "2")
 		s.get(s.b, Quorum, "2")
 	}},
-	{"22: what was read is seen by the next read", rules{readRepair: true}, 3, time.Hour, func(s *stage) {
+	{"read repair: what was read is seen by the next read", rules{readRepair: true}, 3, time.Hour, func(s *stage) {
 		s.mute = comparing
 		s.among(s.a)
 		s.call(s.a, &call{key: s.key, value: "1", level: Quorum})
@@ -135,20 +135,20 @@ var withoutOne = []rule{
 		s.among(s.b, s.c)
 		s.get(s.c, Quorum, "1")
 	}},
-	{"24: copies compare what they have", rules{repair: true}, 3, time.Hour, func(s *stage) {
+	{"anti-entropy: copies compare what they have", rules{repair: true}, 3, time.Hour, func(s *stage) {
 		s.among(s.a, s.b)
 		s.put(s.a, Quorum, "1")
 		s.all()
 		s.wait(5 * time.Second)
 		s.get(s.c, One, "1")
 	}},
-	{"27: a copy is filled from most of those before", rules{majority: true}, 4, time.Hour, func(s *stage) {
+	{"range movement: a copy is filled from most of those before", rules{majority: true}, 4, time.Hour, func(s *stage) {
 		s.replaceC()
 		s.await("d takes the place of c", func() bool { s.deaf[s.b] = s.replaced(); return s.deaf[s.b] })
 		s.wait(3 * time.Second)
 		s.get(s.a, Quorum, "1")
 	}},
-	{"25: a copy answers once it is filled", rules{fill: true}, 4, time.Hour, func(s *stage) {
+	{"bootstrap: a copy answers once it is filled", rules{fill: true}, 4, time.Hour, func(s *stage) {
 		s.replaceC()
 		s.mute = func(body any) bool { return comparing(body) || summing(body) }
 		s.await("d takes the place of c", s.replaced)
@@ -161,7 +161,7 @@ var withoutOne = []rule{
 		s.mute = func(body any) bool { return comparing(body) || summing(body) }
 		s.await("d takes the place of c", s.replaced)
 		s.wait(time.Second)
-		r := s.a.m.rangeOf(keyPlace(s.key))
+		r := s.a.m.rangeOf(keyPosition(s.key))
 		s.a.step(func(now time.Time) { s.a.m.propose(r, []string{s.a.name, s.d.name}); s.a.m.deliverLocal() })
 		s.wait(time.Second)
 		s.mute = comparing
@@ -181,7 +181,7 @@ var withoutOne = []rule{
 		s.wait(3 * time.Second)
 		s.get(s.c, Quorum, "1")
 	}},
-	{"27: copies answer requests of their own phase", rules{phase: true}, 4, time.Hour, func(s *stage) {
+	{"range movement: copies answer requests of their own phase", rules{phase: true}, 4, time.Hour, func(s *stage) {
 		s.put(s.a, All, "1")
 		s.c.side = 1
 		s.await("d takes the place of c", s.replaced)
@@ -192,7 +192,7 @@ var withoutOne = []rule{
 		s.c.side = 0
 		s.mute = func(body any) bool {
 			switch body.(type) {
-			case *ringpb.Packet_Copies, *ringpb.Packet_Table, *ringpb.Packet_Compare:
+			case *ringpb.Packet_Copies, *ringpb.Packet_Progress, *ringpb.Packet_Compare:
 				return true
 			}
 			return false
@@ -201,13 +201,13 @@ var withoutOne = []rule{
 		s.wait(time.Second)
 		s.get(s.c, Quorum, "2")
 	}},
-	{"30: what is as old as dropped tombstones and not held was deleted", rules{floor: true}, 4, 10 * time.Second, func(s *stage) {
+	{"tombstones: what is as old as dropped tombstones and not held was deleted", rules{floor: true}, 4, 10 * time.Second, func(s *stage) {
 		s.put(s.a, All, "1")
 		s.c.side = 1
 		s.await("d takes the place of c", s.replaced)
 		s.wait(2 * time.Second)
 		s.put(s.a, All, "")
-		s.await("the tombstone goes", func() bool { return s.a.m.rangeOf(keyPlace(s.key)).n == 0 })
+		s.await("the tombstone goes", func() bool { return s.a.m.rangeOf(keyPosition(s.key)).n == 0 })
 		s.wait(2 * time.Second)
 		s.c.side, s.c.leaving = 0, true // so that it is given nothing
 		s.wait(5 * time.Second)
@@ -217,26 +217,26 @@ var withoutOne = []rule{
 		s.d.skew = -time.Hour
 		s.put(s.a, All, "1")
 		s.put(s.a, All, "")
-		floor := func(body any) bool { _, ok := body.(*ringpb.Packet_Floor); return ok }
-		s.mute = func(body any) bool { return floor(body) || comparing(body) }
-		r := s.a.m.rangeOf(keyPlace(s.key))
+		isPurge := func(body any) bool { _, ok := body.(*ringpb.Packet_Purge); return ok }
+		s.mute = func(body any) bool { return isPurge(body) || comparing(body) }
+		r := s.a.m.rangeOf(keyPosition(s.key))
 		s.await("the tombstone goes at a", func() bool { return r.n == 0 })
-		for i := 0; s.key == "k" || s.a.m.rangeOf(keyPlace(s.key)) != r; i++ {
+		for i := 0; s.key == "k" || s.a.m.rangeOf(keyPosition(s.key)) != r; i++ {
 			s.key = "other" + strconv.Itoa(i)
 		}
 		s.deaf[s.a] = true
 		s.put(s.d, Quorum, "2")
-		s.mute = floor
+		s.mute = isPurge
 		s.all()
 		s.wait(5 * time.Second)
 		s.get(s.b, Quorum, "2")
 	}},
-	{"30: tombstones wait until all copies have them", rules{allAlike: true}, 3, 10 * time.Second, func(s *stage) {
+	{"tombstones: tombstones wait until all copies have them", rules{allAlike: true}, 3, 10 * time.Second, func(s *stage) {
 		s.deaf[s.c] = true
 		s.put(s.c, One, "only c has it")
 		key := s.key
-		r := s.a.m.rangeOf(keyPlace(s.key))
-		for i := 0; s.key == key || s.a.m.rangeOf(keyPlace(s.key)) != r; i++ {
+		r := s.a.m.rangeOf(keyPosition(s.key))
+		for i := 0; s.key == key || s.a.m.rangeOf(keyPosition(s.key)) != r; i++ {
 			s.key = "other" + strconv.Itoa(i)
 		}
 		s.put(s.a, Quorum, "")
@@ -253,8 +253,8 @@ var withoutOne = []rule{
 		s.await("d takes the place of c", s.replaced)
 		s.wait(2 * time.Second)
 		key := s.key
-		r := s.a.m.rangeOf(keyPlace(s.key))
-		for i := 0; s.key == key || s.a.m.rangeOf(keyPlace(s.key)) != r; i++ {
+		r := s.a.m.rangeOf(keyPosition(s.key))
+		for i := 0; s.key == key || s.a.m.rangeOf(keyPosition(s.key)) != r; i++ {
 			s.key = "other" + strconv.Itoa(i)
 		}
 		s.put(s.a, All, "")
@@ -270,11 +270,11 @@ var withoutOne = []rule{
 func TestRules(t *testing.T) {
 	for _, c := range slices.Concat(withoutOne, scenarios) {
 		t.Run(c.name, func(t *testing.T) {
-			s := set(c.nodes, c.keep, rules{})
+			s := newStage(c.nodes, c.keep, rules{})
 			if c.play(s); s.err != nil {
 				t.Fatalf("with all rules: %v", s.err)
 			}
-			s = set(c.nodes, c.keep, c.off)
+			s = newStage(c.nodes, c.keep, c.off)
 			if c.play(s); s.err == nil {
 				t.Error("without the rule nothing goes wrong")
 			} else {

@@ -22,19 +22,19 @@ func weight(e *ringpb.Entry) int { return 1 + proto.Size(e)>>10 }
 type purpose int
 
 const (
-	scanChecksum purpose = iota // sum the entries to answer a Close
+	scanChecksum purpose = iota // sum the entries to answer a PreparePurge
 	scanPurge                   // drop tombstones up to the low watermark
 	scanRecount                 // rebuild the sums after damage
 	scanClear                   // delete a range that was handed off
 )
 
-// scan is the reading of a range, from its first place to its last.
+// scan is the reading of a range, from its first position to its last.
 type scan struct {
 	purpose purpose
 	upTo    int64          // newer entries are left out
 	now     int64          // scanPurge: what has expired by then goes too
 	request *ringpb.Packet // scanChecksum
-	next    string         // where to resume; LastPlace = finished
+	next    string         // where to resume; LastPosition = finished
 	scanned keyRange       // the sums of what is before it, changes since included
 }
 
@@ -44,7 +44,7 @@ func (p *scan) counts() bool { return p.purpose == scanChecksum || p.purpose == 
 // beginScan queues a scan, replacing the range's current one. A queued range keeps its position.
 // Otherwise a recount goes first, since its range is not served meanwhile.
 func (m *Machine) beginScan(r *keyRange, p *scan) {
-	p.next, p.scanned = r.leafPlace(0), keyRange{id: r.id, rangeCount: r.rangeCount}
+	p.next, p.scanned = r.leafStart(0), keyRange{id: r.id, rangeCount: r.rangeCount}
 	r.scan = p
 	switch {
 	case slices.Contains(m.scans, r):
@@ -61,18 +61,18 @@ func (r *keyRange) isScanning(g purpose) bool { return r.scan != nil && r.scan.p
 func (m *Machine) scanNextPage() {
 	for room := m.cfg.page; room > 0 && len(m.scans) > 0; m.scans = m.scans[1:] {
 		r := m.scans[0]
-		p, next := r.scan, LastPlace
+		p, next := r.scan, LastPosition
 		if p == nil {
 			continue
 		}
 		var page []row
-		for place, e := range r.rows.between(p.next, r.leafPlace(leaves), false) {
+		for pos, e := range r.rows.between(p.next, r.leafStart(leaves), false) {
 			if room <= 0 {
-				next = place
+				next = pos
 				break
 			}
 			if room -= weight(e); writeTime(e) <= p.upTo {
-				page = append(page, row{place, e})
+				page = append(page, row{pos, e})
 			}
 		}
 		if m.newlyDamaged(r) {
@@ -80,12 +80,12 @@ func (m *Machine) scanNextPage() {
 		}
 		for _, at := range page {
 			if p.counts() {
-				p.scanned.count(at.place, at.entry, 1)
+				p.scanned.count(at.pos, at.entry, 1)
 			} else if e := at.entry; p.purpose == scanClear || e.Deleted || e.Expires != 0 && e.Expires <= p.now {
-				m.set(r, at.place, e, nil)
+				m.set(r, at.pos, e, nil)
 			}
 		}
-		if p.next = next; next != LastPlace {
+		if p.next = next; next != LastPosition {
 			return
 		}
 		m.finishScan(r, p)
@@ -96,7 +96,7 @@ func (m *Machine) scanNextPage() {
 func (m *Machine) finishScan(r *keyRange, p *scan) {
 	switch p.purpose {
 	case scanChecksum: // the scan stays: raiseWatermark needs its sum
-		m.sendReply(p.request, r, &ringpb.Packet_Closed{Closed: &ringpb.Closed{Time: p.upTo, Sum: p.scanned.sum, Now: m.wall()}})
+		m.sendReply(p.request, r, &ringpb.Packet_PurgeVote{PurgeVote: &ringpb.PurgeVote{Time: p.upTo, Sum: p.scanned.sum, Now: m.wall()}})
 	case scanPurge:
 		r.scan = nil
 	case scanRecount:

@@ -17,22 +17,22 @@ func TestLargeRangeIsReadInPages(t *testing.T) {
 	for _, c := range []struct{ rows, size, most int }{{100_000, 0, 25_000}, {200, 1 << 20, 50}} {
 		own, value := newDisk(), make([]byte, c.size)
 		d := &reader{disk: &own}
-		m := New(Config{Self: "a", Copies: 1, Expect: 1, Keep: 5 * time.Second, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: 1})
+		m := New(Config{Self: "a", Copies: 1, Expect: 1, GCGrace: 5 * time.Second, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: 1})
 		for i := range c.rows {
-			e := lonelyRow(i)
+			e := singleStoreRow(i)
 			if e.Deleted = i%2 == 1; !e.Deleted {
 				e.Value = value
 			}
-			own.store(Record{Place: placeOf(e), Entry: e})
-			if err := m.Load(Record{Place: placeOf(e), Entry: e}); err != nil {
+			own.store(Record{Position: positionOf(e), Entry: e})
+			if err := m.Load(Record{Position: positionOf(e), Entry: e}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		now := began
-		m.Follow(now, View{Number: 1, Members: []Member{{Store: "a", Reachable: true}}})
+		m.SetView(now, View{Number: 1, Members: []Member{{Store: "a", Reachable: true}}})
 		run := func(what string, left, damage int) {
 			most, damaged := 0, 0
-			for end := now.Add(40 * time.Second); now.Before(end); m.Stored() {
+			for end := now.Add(40 * time.Second); now.Before(end); m.ReportStored() {
 				d.n = 0
 				m.Tick(now)
 				rd := m.Ready()
@@ -49,7 +49,7 @@ func TestLargeRangeIsReadInPages(t *testing.T) {
 			}
 		}
 		run("tombstones", c.rows/2, 0)
-		own.flipped[placeOf(lonelyRow(0))] = true
+		own.flipped[positionOf(singleStoreRow(0))] = true
 		run("damage", c.rows/2-1, 1)
 	}
 }
@@ -75,7 +75,7 @@ func betweenPages(seed uint64) error {
 	s.wait(5 * time.Second)
 	var keys []string // of range 0
 	for i := 0; len(keys) < rows; i++ {
-		if key := fmt.Sprint("k", i); s.procs[0].m.rangeOf(keyPlace(key)).id == 0 {
+		if key := fmt.Sprint("k", i); s.procs[0].m.rangeOf(keyPosition(key)).id == 0 {
 			keys = append(keys, key)
 		}
 	}
@@ -134,9 +134,9 @@ func (p *proc) miscounted() error {
 			return fmt.Errorf("%s fills or serves range %d before it has counted it", p.name, r.id)
 		}
 		want := &keyRange{id: r.id, rangeCount: r.rangeCount}
-		for place, e := range p.disk.entries.between(r.leafPlace(0), at.next, false) {
+		for pos, e := range p.disk.entries.between(r.leafStart(0), at.next, false) {
 			if writeTime(e) <= at.upTo {
-				want.count(place, e, 1)
+				want.count(pos, e, 1)
 			}
 		}
 		if at.scanned.sum != want.sum || at.scanned.n != want.n {
@@ -157,7 +157,7 @@ func TestTombstonesHalfGone(t *testing.T) {
 	for i := 0; len(old) < 20; i++ {
 		if s.key = fmt.Sprint("k", i); s.rangeAt(p).id == 0 {
 			s.put(p, All, "1")
-			old = append(old, s.rangeAt(p).rows.get(keyPlace(s.key)))
+			old = append(old, s.rangeAt(p).rows.get(keyPosition(s.key)))
 			s.put(p, All, "")
 		}
 	}
@@ -179,28 +179,31 @@ func TestTombstonesHalfGone(t *testing.T) {
 
 // TestTakenInAfterTheAnswer: a copy that has taken in something old since it answered keeps its tombstones.
 func TestTakenInAfterTheAnswer(t *testing.T) {
-	m, _, step := lonely(t, 10)
+	m, _, step := singleStore(t, 10)
 	step(func() { m.Tick(began) })
 	r, at := m.ranges[0], began.UnixNano()
-	step(func() { m.handleClose(r, &ringpb.Packet{From: "a"}, &ringpb.Close{Time: at}); m.scanNextPage() })
-	sum := m.local[0].GetClosed().Sum
-	step(func() { m.merge(r, lonelyRow(10)) })
-	step(func() { m.raiseWatermark(r, &ringpb.Floor{Time: at, Sum: sum}); m.Tick(began) })
-	if r.state.Floor != 0 || r.tombstones != 1 {
-		t.Errorf("got floor %d and %d tombstones, want 0 and 1", r.state.Floor, r.tombstones)
+	step(func() {
+		m.handlePreparePurge(r, &ringpb.Packet{From: "a"}, &ringpb.PreparePurge{Time: at})
+		m.scanNextPage()
+	})
+	sum := m.local[0].GetPurgeVote().Sum
+	step(func() { m.merge(r, singleStoreRow(10)) })
+	step(func() { m.handlePurge(r, &ringpb.Purge{Time: at, Sum: sum}); m.Tick(began) })
+	if r.state.LowWatermark != 0 || r.tombstones != 1 {
+		t.Errorf("got low watermark %d and %d tombstones, want 0 and 1", r.state.LowWatermark, r.tombstones)
 	}
 }
 
 // TestDamageDuringARecount: what the disk changes is left out, whether the count has passed it or not.
 func TestDamageDuringARecount(t *testing.T) {
 	const rows = 3 * pageRows
-	m, d, step := lonely(t, rows)
+	m, d, step := singleStore(t, rows)
 	step(func() { m.Tick(began) })
 	r := m.ranges[0]
 	for _, i := range []int{0, 5, rows - 1} {
-		place := placeOf(lonelyRow(i))
-		d.flipped[place] = true
-		step(func() { r.rows.get(place); m.deliverLocal() })
+		pos := positionOf(singleStoreRow(i))
+		d.flipped[pos] = true
+		step(func() { r.rows.get(pos); m.deliverLocal() })
 		step(func() { m.Tick(began) })
 	}
 	for len(m.scans) > 0 {

@@ -11,10 +11,10 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// scenarios are what a store in the way of Cassandra has to pass, each as a story that goes
-// wrong without the mechanism for it. Others are among the rules.
+// scenarios cover the features of a store like Cassandra. Each fails without the rule that provides its
+// feature. withoutOne has more.
 var scenarios = []rule{
-	{"20: a request that too few copies can answer is refused at once", rules{count: true}, 3, time.Hour, func(s *stage) {
+	{"consistency levels: a request that too few copies can answer is refused at once", rules{count: true}, 3, time.Hour, func(s *stage) {
 		s.b.crash()
 		s.c.crash()
 		s.wait(time.Second)
@@ -27,18 +27,18 @@ var scenarios = []rule{
 		s.wait(10 * time.Second)
 		s.get(s.b, All, "")
 	}},
-	{"23: a write that reaches no copy is delivered later, also by who leaves", rules{hint: true}, 4, time.Hour, func(s *stage) {
+	{"hinted hand-off: a write that reaches no copy is delivered later, also by who leaves", rules{hint: true}, 4, time.Hour, func(s *stage) {
 		s.d.side = 1
 		s.wait(time.Second)
 		s.put(s.d, Any, "1")
 		s.d.side = 0
 		s.d.leaving = true
-		s.await("d has handed it over", func() bool { return s.d.m.Spare(true) })
+		s.await("d has handed it over", func() bool { return s.d.m.MayStop(true) })
 		s.d.crash()
 		s.d.away = true
 		s.get(s.a, Quorum, "1")
 	}},
-	{"24: copies exchange only what differs", rules{exact: true}, 3, time.Hour, func(s *stage) {
+	{"anti-entropy: copies exchange only what differs", rules{exact: true}, 3, time.Hour, func(s *stage) {
 		for i := range 50 {
 			s.key = fmt.Sprint("other", i)
 			s.put(s.a, All, "1")
@@ -59,7 +59,7 @@ var scenarios = []rule{
 			s.fail("one key differs, and %d parts were asked for", asked)
 		}
 	}},
-	{"26: a copy that was interrupted while it was filled goes on, and answers only then", rules{fill: true}, 4, time.Hour, func(s *stage) {
+	{"restart: a copy that was interrupted while it was filled goes on, and answers only then", rules{fill: true}, 4, time.Hour, func(s *stage) {
 		s.replaceC()
 		s.mute = func(body any) bool { return comparing(body) || summing(body) }
 		s.await("d takes the place of c", s.replaced)
@@ -71,10 +71,10 @@ var scenarios = []rule{
 		s.get(s.a, Quorum, "1")
 		s.deaf[s.b] = false
 		s.mute = comparing
-		s.await("d is filled", func() bool { return s.d.m.serves(s.d.m.rangeOf(keyPlace(s.key))) })
+		s.await("d is filled", func() bool { return s.d.m.serves(s.d.m.rangeOf(keyPosition(s.key))) })
 		s.get(s.d, One, "1")
 	}},
-	{"26: an emptied store does not count as the one that it was", rules{name: true}, 3, time.Hour, func(s *stage) {
+	{"restart: an emptied store does not count as the one that it was", rules{name: true}, 3, time.Hour, func(s *stage) {
 		s.mute = comparing
 		s.among(s.b, s.c)
 		s.put(s.b, Quorum, "1")
@@ -92,25 +92,25 @@ var scenarios = []rule{
 		s.deaf[s.b] = true
 		s.get(s.a, Quorum, "1")
 	}},
-	{"28: who leaves hands over what only it has", rules{leftover: true}, 4, time.Hour, func(s *stage) {
+	{"decommission: who leaves hands off what only it has", rules{leftover: true}, 4, time.Hour, func(s *stage) {
 		s.mute = comparing
 		s.among(s.c)
 		s.put(s.c, One, "1")
 		s.all()
 		s.c.leaving = true
-		s.await("c is free to go", func() bool { return s.replaced() && s.c.m.Spare(true) })
+		s.await("c is free to go", func() bool { return s.replaced() && s.c.m.MayStop(true) })
 		s.c.crash()
 		s.c.away = true
 		s.get(s.a, All, "1")
 	}},
-	{"29: others take the place of a store that stays away", rules{replace: true}, 4, time.Hour, func(s *stage) {
+	{"replacement: others take the place of a store that stays away", rules{replace: true}, 4, time.Hour, func(s *stage) {
 		s.replaceC()
 		s.await("d takes the place of c", s.replaced)
 		s.await("all copies are there again", func() bool {
 			return s.call(s.a, &call{key: s.key, read: true, level: All}).got == "1"
 		})
 	}},
-	{"31: no second ring is formed while stores of the first are silent", rules{identity: true}, 3, time.Hour, func(s *stage) {
+	{"ring identity: no second ring is formed while stores of the first are silent", rules{identity: true}, 3, time.Hour, func(s *stage) {
 		s.put(s.a, All, "1")
 		old := s.procs
 		for _, p := range old {
@@ -132,7 +132,7 @@ var scenarios = []rule{
 			return s.call(s.procs[0], &call{key: s.key, read: true, level: Quorum}).got == "1"
 		})
 	}},
-	{"32: each key has copies in as many zones as there are", rules{zones: true}, 6, time.Hour, func(s *stage) {
+	{"zones: each key has copies in as many zones as there are", rules{zones: true}, 6, time.Hour, func(s *stage) {
 		for i, p := range s.procs {
 			p.zone = fmt.Sprint(i / 2)
 		}
@@ -148,7 +148,7 @@ var scenarios = []rule{
 			}
 		}
 	}},
-	{"33: of two conditional writes that read the same only one is done", rules{pledge: true}, 3, time.Hour, func(s *stage) {
+	{"conditional writes: of two conditional writes that read the same only one is done", rules{pledge: true}, 3, time.Hour, func(s *stage) {
 		one := s.call(s.a, &call{key: s.key, read: true, prepare: true, level: Quorum})
 		two := s.call(s.b, &call{key: s.key, read: true, prepare: true, level: Quorum})
 		first := s.call(s.a, &call{key: s.key, value: "1", level: Quorum, ballot: one.ballot})
@@ -160,7 +160,7 @@ var scenarios = []rule{
 			s.fail("the later one: %v", second.err)
 		}
 	}},
-	{"33: what a copy got from another one after it had promised more is written again", rules{late: true}, 3, time.Hour, func(s *stage) {
+	{"conditional writes: what a copy got from another one after it had promised more is written again", rules{late: true}, 3, time.Hour, func(s *stage) {
 		two := s.overtaken()
 		s.among(s.a, s.b)
 		s.get(s.a, Quorum, "1")
@@ -170,12 +170,14 @@ var scenarios = []rule{
 		s.among(s.b, s.c)
 		s.confirm(s.b)
 	}},
-	{"33: a promise counts when the range has other copies, too", rules{late: true}, 4, time.Hour, func(s *stage) {
+	{"conditional writes: a promise counts when the range has other copies, too", rules{late: true}, 4, time.Hour, func(s *stage) {
 		two := s.overtaken()
 		s.all()
 		s.deaf[s.c], s.c.leaving = true, true
-		lost := s.drop // but for its table, which the leader of the next view waits for
-		s.drop = func(from *proc, p *ringpb.Packet) bool { return (from != s.c || p.GetTable() == nil) && lost(from, p) }
+		lost := s.drop // but for its progress, which the leader of the next view waits for
+		s.drop = func(from *proc, p *ringpb.Packet) bool {
+			return (from != s.c || p.GetProgress() == nil) && lost(from, p)
+		}
 		s.await("d takes the place of c", s.replaced)
 		s.wait(2 * time.Second)
 		s.confirm(s.a)
@@ -217,10 +219,10 @@ func (s *stage) confirm(p *proc) {
 	}
 }
 
-// TestCrowded: a copy keeps so many values for merging and no more, until somebody who has read
+// TestSiblingLimit: a copy keeps so many values for merging and no more, until somebody who has read
 // them writes one in their place, or deletes the key.
-func TestCrowded(t *testing.T) {
-	s := set(3, time.Hour, rules{})
+func TestSiblingLimit(t *testing.T) {
+	s := newStage(3, time.Hour, rules{})
 	s.key = mergedKey
 	write := func(includes []uint64) error {
 		c := &call{key: s.key, value: fmt.Sprint(s.order), level: All, includes: includes}
@@ -231,28 +233,32 @@ func TestCrowded(t *testing.T) {
 			t.Fatalf("value %d: %v", i, err)
 		}
 	}
-	if err := write(nil); !errors.Is(err, ErrAgain) {
+	if err := write(nil); !errors.Is(err, ErrConflict) {
 		t.Errorf("one too many: got %v", err)
 	}
 	var all []uint64
-	for _, v := range s.a.m.rangeOf(keyPlace(s.key)).rows.get(keyPlace(s.key)).Merged.Versions {
+	for _, v := range s.a.m.rangeOf(keyPosition(s.key)).rows.get(keyPosition(s.key)).Siblings.Versions {
 		all = append(all, v.Id)
 	}
 	if err := write(all); err != nil {
 		t.Errorf("one for all: %v", err)
 	}
-	if n := len(s.b.m.rangeOf(keyPlace(s.key)).rows.get(keyPlace(s.key)).Merged.Versions); n != 1 {
+	if n := len(s.b.m.rangeOf(keyPosition(s.key)).rows.get(keyPosition(s.key)).Siblings.Versions); n != 1 {
 		t.Errorf("%d values are left, want 1", n)
 	}
 }
 
-// TestScenarios: each scenario from 20 to 33 has a story.
+// TestScenarios: each feature has a scenario.
 func TestScenarios(t *testing.T) {
-	for row := 20; row <= 33; row++ {
+	for _, feature := range []string{
+		"consistency levels", "clock skew", "read repair", "hinted hand-off", "anti-entropy",
+		"bootstrap", "restart", "range movement", "decommission", "replacement",
+		"tombstones", "ring identity", "zones", "conditional writes",
+	} {
 		if !slices.ContainsFunc(slices.Concat(withoutOne, scenarios), func(r rule) bool {
-			return strings.HasPrefix(r.name, fmt.Sprint(row, ": "))
+			return strings.HasPrefix(r.name, feature+": ")
 		}) {
-			t.Errorf("scenario %d has no story", row)
+			t.Errorf("%s has no scenario", feature)
 		}
 	}
 }
@@ -260,8 +266,8 @@ func TestScenarios(t *testing.T) {
 // TestBallotsAfterRestart: who proposes copies for a range, ends, and proposes others when it is back
 // makes no two decisions about one phase, also if its clock gives the same times again.
 func TestBallotsAfterRestart(t *testing.T) {
-	s := set(5, time.Hour, rules{})
-	r := s.a.m.rangeOf(keyPlace(s.key)).id
+	s := newStage(5, time.Hour, rules{})
+	r := s.a.m.rangeOf(keyPosition(s.key)).id
 	propose := func(p *proc, stores ...*proc) *ringpb.Copies {
 		var names []string
 		for _, p := range stores {

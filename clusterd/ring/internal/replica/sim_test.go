@@ -28,7 +28,7 @@ type world struct {
 	copies  int
 	loss    float64
 	late    bool // some packets arrive late, or a second time
-	badDisk bool // one changes entries; then no store is taken away or hands over, which could leave that one alone
+	badDisk bool // one changes entries; then no store is taken away or hands off, which could leave that one alone
 	moves   int  // how many ranges move at a time; 0 = all
 	page    int  // how many entries of a range are read in a step; 0 = as in the service
 	encoded bool // stores share nothing that they send: most scenarios do without, which is quicker
@@ -60,7 +60,7 @@ type proc struct {
 	away     bool          // it left for good
 	stalls   time.Duration // the disk takes so long with what comes next
 	inMemory bool          // it reads nothing from its disk but at the start
-	leaving  bool          // it hands over what it has
+	leaving  bool          // it hands off what it has
 	ending   bool          // its node stops
 }
 
@@ -69,7 +69,7 @@ type disk struct {
 	identity *ringpb.Identity
 	states   map[int]*ringpb.State
 	entries  *memoryRows
-	flipped  map[string]bool // places whose entries have changed by themselves
+	flipped  map[string]bool // positions whose entries have changed by themselves
 	reads    int             // after so many entries it cannot be read for a while; less than 1 = it can
 }
 
@@ -78,30 +78,30 @@ func newDisk() disk {
 }
 
 // Range implements Disk.
-func (d *disk) Range(from, to string, back bool, f func(place string, e *ringpb.Entry) bool) {
-	for place, e := range d.entries.between(from, to, back) {
+func (d *disk) Range(from, to string, back bool, f func(pos string, e *ringpb.Entry) bool) {
+	for pos, e := range d.entries.between(from, to, back) {
 		if d.reads--; d.reads == 0 {
-			panic(errUnread)
+			panic(errUnreadable)
 		}
-		if d.flipped[place] {
+		if d.flipped[pos] {
 			e = nil
 		}
-		if !f(place, e) {
+		if !f(pos, e) {
 			return
 		}
 	}
 }
 
-// errUnread is the panic that ends a call of the machine which reads from a disk that hangs.
-var errUnread = errors.New("the disk cannot be read")
+// errUnreadable is the panic that ends a call of the machine which reads from a disk that hangs.
+var errUnreadable = errors.New("the disk cannot be read")
 
 // try gives the machine an input.
 func (p *proc) try(do func(now time.Time)) {
 	defer func() {
 		switch err := recover(); err {
 		case nil:
-		case errUnread:
-			p.m.Unread()
+		case errUnreadable:
+			p.m.ReportUnreadable()
 		default:
 			panic(err)
 		}
@@ -109,9 +109,9 @@ func (p *proc) try(do func(now time.Time)) {
 	do(p.time())
 }
 
-func (d *disk) places(from, to string) (all []string) {
-	for place := range d.entries.between(from, to, false) {
-		all = append(all, place)
+func (d *disk) positions(from, to string) (all []string) {
+	for pos := range d.entries.between(from, to, false) {
+		all = append(all, pos)
 	}
 	return all
 }
@@ -120,9 +120,9 @@ func (d *disk) store(rec Record) {
 	switch {
 	case rec.Identity != nil:
 		d.identity = rec.Identity
-	case rec.Place != "":
-		d.entries.set(rec.Place, rec.Entry)
-		delete(d.flipped, rec.Place)
+	case rec.Position != "":
+		d.entries.set(rec.Position, rec.Entry)
+		delete(d.flipped, rec.Position)
 	default:
 		d.states[rec.Range] = rec.State
 	}
@@ -142,8 +142,8 @@ func (d *disk) load(m *Machine) error {
 		}
 	}
 	var err error
-	d.Range("", LastPlace, false, func(place string, e *ringpb.Entry) bool {
-		err = m.Load(Record{Place: place, Entry: e})
+	d.Range("", LastPosition, false, func(pos string, e *ringpb.Entry) bool {
+		err = m.Load(Record{Position: pos, Entry: e})
 		return err == nil
 	})
 	return err
@@ -227,7 +227,7 @@ func (p *proc) start() {
 	p.skew = w.between(-time.Hour, time.Hour)
 	cfg := Config{
 		Self: p.name, Copies: w.copies, Expect: w.copies, Rand: rand.New(rand.NewPCG(w.rng.Uint64(), 2)),
-		Keep: w.keep, Away: 8 * time.Second, off: w.off, ranges: simRanges, moves: w.moves, page: w.page,
+		GCGrace: w.keep, ReplaceAfter: 8 * time.Second, off: w.off, ranges: simRanges, moves: w.moves, page: w.page,
 	}
 	if !p.inMemory {
 		cfg.Disk, cfg.Cache, cfg.digestThreshold = &p.disk, 2000, 1
@@ -254,7 +254,7 @@ func (p *proc) step(do func(now time.Time)) {
 		for _, rec := range rd.Records {
 			p.disk.store(rec)
 		}
-		p.m.Stored()
+		p.m.ReportStored()
 	}
 	p.urgentFirst(waiting, rd.Packets)
 	for _, packet := range rd.Packets {
@@ -273,9 +273,9 @@ func (p *proc) step(do func(now time.Time)) {
 	})
 }
 
-// urgent reports whether a copy of a range hands over, or no majority of them stays.
+// urgent reports whether a copy of a range hands off, or no majority of them stays.
 func (m *Machine) urgent(r *keyRange) bool {
-	staying := slices.DeleteFunc(slices.Clone(r.copies()), func(c string) bool { return m.members[c].Ending })
+	staying := slices.DeleteFunc(slices.Clone(r.copies()), func(c string) bool { return m.members[c].Stopping })
 	return m.anyLeaving(r.copies()) || len(staying) < majority(len(r.copies()))
 }
 
@@ -331,10 +331,10 @@ func (p *proc) stall(records []Record) {
 		if !soon {
 			store()
 		}
-		p.m.Stored()
+		p.m.ReportStored()
 		p.step(p.m.Tick)
 	})
-	p.step(p.m.Stall)
+	p.step(p.m.ReportStall)
 }
 
 // send brings a packet to its receiver, if that runs and can be reached.
@@ -417,7 +417,7 @@ func (w *world) decide(side int, reached func(*proc, int) bool) {
 	}
 	var shown []Member
 	for _, p := range next {
-		shown = append(shown, Member{Store: p.name, Zone: p.zone, Leaving: p.leaving, Ending: p.ending})
+		shown = append(shown, Member{Store: p.name, Zone: p.zone, HandsOff: p.leaving, Stopping: p.ending})
 	}
 	if !slices.Equal(shown, w.shown) {
 		w.members, w.shown = next, shown
@@ -445,7 +445,7 @@ func (p *proc) follow() {
 		v.Members[i].Reachable = n.m != nil && n.side == p.side
 	}
 	if v.Number != p.m.view.Number || !slices.Equal(v.Members, p.m.view.Members) {
-		p.step(func(now time.Time) { p.m.Follow(now, v) })
+		p.step(func(now time.Time) { p.m.SetView(now, v) })
 	}
 }
 
@@ -464,7 +464,7 @@ type call struct {
 	ended time.Duration // 0 = not known to have an effect
 	done  bool
 	err   error
-	short Short
+	short Shortfall
 	got   string
 
 	expires  time.Duration // after began; 0 = never
@@ -485,7 +485,7 @@ const mergedKey = "merged"
 // logKey is the key of conditional writes, each of which puts a word before its value.
 const logKey = "log"
 
-func keyPlace(key string) string { return Place("t", nil, []byte(key)) }
+func keyPosition(key string) string { return Position("t", nil, []byte(key)) }
 
 // ask has a user do something on a node.
 func (w *world) ask(p *proc, c *call) {
@@ -496,8 +496,8 @@ func (w *world) ask(p *proc, c *call) {
 	w.calls[id] = c
 	req := Request{ID: id, Level: c.level, Deadline: p.time().Add(2 * time.Second)}
 	if c.read {
-		at := keyPlace(c.key)
-		req.List = &ringpb.List{Table: "t", From: []byte(at), To: []byte(at + "\x00"), Limit: 1}
+		at := keyPosition(c.key)
+		req.Read = &ringpb.Read{Table: "t", From: []byte(at), To: []byte(at + "\x00"), Limit: 1}
 		req.Prepare = c.prepare
 	} else {
 		req.Write = &ringpb.Entry{Table: "t", Key: []byte(c.key), Value: []byte(c.value), Deleted: c.value == ""}
@@ -509,19 +509,19 @@ func (w *world) ask(p *proc, c *call) {
 			req.Write.Expires = began.Add(c.expires).UnixNano()
 		}
 		if c.key == mergedKey && c.value != "" {
-			req.Write.Value, req.Write.Merged = nil, &ringpb.Merged{Versions: []*ringpb.Version{{Value: []byte(c.value), Includes: c.includes}}}
+			req.Write.Value, req.Write.Siblings = nil, &ringpb.Siblings{Versions: []*ringpb.Version{{Value: []byte(c.value), Includes: c.includes}}}
 		}
 		if c.key != logKey {
 			w.history[c.key] = append(w.history[c.key], c)
 		}
 	}
-	p.step(func(now time.Time) { p.m.Do(now, req) })
+	p.step(func(now time.Time) { p.m.Submit(now, req) })
 }
 
 func (w *world) answered(res Result) {
 	c := w.calls[res.ID]
 	delete(w.calls, res.ID)
-	c.done, c.err, c.short, c.ballot, c.alike = true, res.Err, res.Short, res.Ballot, res.Alike
+	c.done, c.err, c.short, c.ballot, c.alike = true, res.Err, res.Shortfall, res.Ballot, res.Committed
 	if len(res.Entries) > 0 {
 		c.got = string(res.Entries[0].Value)
 	}
@@ -623,14 +623,14 @@ func (p *proc) unread(reads int, during time.Duration) {
 
 func (p *proc) readable() {
 	if p.disk.reads = 0; p.m != nil {
-		p.m.Readable()
+		p.m.ReportReadable()
 	}
 }
 
 // flip has the disk change an entry.
 func (p *proc) flip() {
-	if places := p.disk.places("", LastPlace); len(places) > 0 {
-		p.disk.flipped[places[p.w.rng.IntN(len(places))]] = true
+	if positions := p.disk.positions("", LastPosition); len(positions) > 0 {
+		p.disk.flipped[positions[p.w.rng.IntN(len(positions))]] = true
 	}
 }
 
@@ -647,19 +647,19 @@ func (p *proc) crash() {
 
 // stop has a node end as the service does it: once others can do without its store, or after 10 s.
 // In the first case the store may never come back. A store whose disk is out is of no use to others, and does not wait.
-func (p *proc) stop(handsOver bool) {
+func (p *proc) stop(handsOff bool) {
 	if p.m == nil || p.ending || p.m.ID() == 0 { // where none is left who knows of the ring, another one is formed
 		return
 	}
 	w, run, limit := p.w, p.run, p.w.now+10*time.Second
-	p.ending, p.leaving = true, handsOver
+	p.ending, p.leaving = true, handsOff
 	var look func()
 	look = func() {
 		if p.run != run {
 			return
 		}
 		done := p.mayGo()
-		if !done && w.now < limit && (handsOver || !p.m.diskDown()) {
+		if !done && w.now < limit && (handsOff || !p.m.diskDown()) {
 			w.after(tickEvery, look)
 			return
 		}
@@ -675,7 +675,7 @@ func (p *proc) stop(handsOver bool) {
 func (p *proc) replaceable() bool {
 	staying := 0
 	for _, n := range p.m.view.Members {
-		if !n.Ending {
+		if !n.Stopping {
 			staying++
 		}
 	}
@@ -746,7 +746,7 @@ func (w *world) settle() {
 	if len(w.calls) > 0 {
 		w.fail("%d calls were never answered", len(w.calls))
 	}
-	w.within(3*w.keep, func() error { return cmp.Or(w.graves(), w.unequal()) })
+	w.within(3*w.keep, func() error { return cmp.Or(w.leftTombstones(), w.unequal()) })
 	w.merged()
 }
 
@@ -777,8 +777,8 @@ func (w *world) running() []*proc {
 	return slices.DeleteFunc(slices.Clone(w.procs), func(p *proc) bool { return p.m == nil })
 }
 
-// graves reports tombstones that are still there.
-func (w *world) graves() error {
+// leftTombstones reports tombstones that are still there.
+func (w *world) leftTombstones() error {
 	for _, p := range w.running() {
 		for i := range p.m.ranges {
 			if n := p.m.ranges[i].tombstones; n > 0 {
@@ -792,9 +792,9 @@ func (w *world) graves() error {
 // merged holds that all values of a key that were acknowledged at Quorum are there to be merged.
 func (w *world) merged() {
 	there := map[string]bool{}
-	at := keyPlace(mergedKey)
+	at := keyPosition(mergedKey)
 	for _, p := range w.running() {
-		for _, v := range p.m.rangeOf(at).rows.get(at).GetMerged().GetVersions() {
+		for _, v := range p.m.rangeOf(at).rows.get(at).GetSiblings().GetVersions() {
 			there[string(v.Value)] = true
 		}
 	}
@@ -835,14 +835,14 @@ func (w *world) unequal() error {
 
 func (r *keyRange) dump() string {
 	var lines []string
-	for _, e := range r.rows.between(r.leafPlace(0), r.leafPlace(leaves), false) {
+	for _, e := range r.rows.between(r.leafStart(0), r.leafStart(leaves), false) {
 		lines = append(lines, fmt.Sprintf("%s=%q@%d.%x %t", e.Key, e.Value, e.Time, e.Node, e.Deleted))
 	}
-	return fmt.Sprintf("[%s] floor %d closed %d", strings.Join(lines, "; "), r.state.Floor, r.state.Closed)
+	return fmt.Sprintf("[%s] low watermark %d closed %d", strings.Join(lines, "; "), r.state.LowWatermark, r.state.ClosedUpTo)
 }
 
-// story plays one random run from beginning to end.
-func story(seed uint64, off rules) error {
+// randomScenario plays one random run from beginning to end.
+func randomScenario(seed uint64, off rules) error {
 	copies := []int{3, 3, 2, 3, 4}[seed%5]
 	w := newWorld(seed, max(3+int(seed%3), copies), copies, off)
 	w.loss, w.late, w.encoded = 0.1, seed%2 == 0, seed%8 == 0

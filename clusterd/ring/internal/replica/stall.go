@@ -14,9 +14,9 @@ import (
 // diskDown reports whether the disk cannot be written or read.
 func (m *Machine) diskDown() bool { return m.stalled || m.unreadable }
 
-// Stall reports that storing the records of the last Ready is slow. The rest of that Ready was not
-// sent, and counts as lost by the network. The machine changes no data until Stored.
-func (m *Machine) Stall(now time.Time) {
+// ReportStall reports that storing the records of the last Ready is slow. The rest of that Ready was not
+// sent, and counts as lost by the network. The machine changes no data until ReportStored.
+func (m *Machine) ReportStall(now time.Time) {
 	m.now, m.stalled = now, true
 	for _, op := range m.lastFinished {
 		m.trackOp(op)
@@ -26,23 +26,23 @@ func (m *Machine) Stall(now time.Time) {
 	}
 }
 
-// Unread reports that the previous call will never return, because the disk cannot be read. Its input
-// counts as lost by the network. Handlers must therefore finish their reads before they make changes
-// that belong together.
-func (m *Machine) Unread() {
+// ReportUnreadable reports that the previous call will never return, because the disk cannot be read.
+// Its input counts as lost by the network. Handlers must therefore finish their reads before they make
+// changes that belong together.
+func (m *Machine) ReportUnreadable() {
 	m.unreadable, m.local = true, nil
 	m.noteDamage()
 }
 
-// Readable tells that the disk can be read.
-func (m *Machine) Readable() { m.unreadable = false }
+// ReportReadable reports that the disk can be read again.
+func (m *Machine) ReportReadable() { m.unreadable = false }
 
 // needsDisk reports whether a message is for this store as a copy, not as a coordinator or leader.
 func needsDisk(r *keyRange, p *ringpb.Packet) bool {
 	switch p.Body.(type) {
-	case *ringpb.Packet_Table, *ringpb.Packet_Copies:
+	case *ringpb.Packet_Progress, *ringpb.Packet_Copies:
 		return false
-	case *ringpb.Packet_Written, *ringpb.Packet_Listed, *ringpb.Packet_Mended, *ringpb.Packet_Promise, *ringpb.Packet_Accepted:
+	case *ringpb.Packet_WriteReply, *ringpb.Packet_ReadReply, *ringpb.Packet_ReadRepairAck, *ringpb.Packet_Promise, *ringpb.Packet_Accepted:
 		return p.Phase != r.phase()
 	}
 	return true

@@ -2,23 +2,23 @@ package replica
 
 import "slices"
 
-// Status is how far one store is.
+// Status counts the ranges and entries of one store.
 type Status struct {
-	Stores   int // members of the ring that are there
-	Copies   int // ranges that this store is to have a copy of
-	Filling  int // of these, those that it does not have whole yet
-	Leaving  int // ranges that it still hands over
-	NoQuorum int // ranges, of the whole ring, of which no majority of the copies is there
+	Stores   int // stores of this ring in the view
+	Copies   int // ranges assigned to this store
+	Filling  int // of these, the ones not filled yet
+	Leaving  int // ranges that it still hands off
+	NoQuorum int // ranges of the whole ring without a majority of copies in the view
 	Entries  int // tombstones included
-	Missing  int // copies that are yet to be made or not whole: all stores together tell of each once
+	Missing  int // unassigned or unfilled copies; exactly one store reports each
 }
 
-// Status looks at all ranges.
+// Status computes the counts by visiting all ranges.
 func (m *Machine) Status() Status {
 	s := Status{Stores: len(m.view.Members)}
 	want := 0 // copies, as far as there are stores for them
 	for _, store := range m.view.Members {
-		if !store.Leaving {
+		if !store.HandsOff {
 			want = min(want+1, m.cfg.Copies)
 		}
 	}
@@ -58,7 +58,7 @@ func (m *Machine) missingCopies(r *keyRange, there []string, want int) (n int) {
 		n = max(want-len(there), 0)
 	}
 	if m.view.leader() == m.cfg.Self && slices.ContainsFunc(there, func(c string) bool {
-		t := m.lead.tables[c]
+		t := m.lead.progress[c]
 		return t != nil && (t.Phases[r.id] != r.phase() || t.States[r.id] < isFilled)
 	}) {
 		n++ // a range changes one copy at a time

@@ -10,7 +10,7 @@ import (
 
 // mayGo reports whether a node knows that it stops, and need not wait any longer.
 func (p *proc) mayGo() bool {
-	return p.m.members[p.name].Ending && p.m.Spare(p.leaving)
+	return p.m.members[p.name].Stopping && p.m.MayStop(p.leaving)
 }
 
 // waits holds that a node may not go at any moment of some time.
@@ -47,15 +47,15 @@ func (s *stage) suggest(copies ...*proc) {
 // TestStopWaitsForAProposal: copies have accepted that d takes the place of c, and nobody knows that it is
 // decided. Any later round may find it, so d waits. The leader ends that round though it wants no change.
 func TestStopWaitsForAProposal(t *testing.T) {
-	for _, handsOver := range []bool{false, true} {
+	for _, handsOff := range []bool{false, true} {
 		s := play(t, 5, time.Hour)
 		s.mute = func(body any) bool { _, ok := body.(*ringpb.Packet_Accepted); return ok }
-		if handsOver { // it has nothing when the proposal comes
+		if handsOff { // it has nothing when the proposal comes
 			s.d = s.add()
 			s.await("d is a member", func() bool { return s.d.m.ID() != 0 })
 		}
 		s.suggest(s.a, s.b, s.d)
-		s.d.ending, s.d.leaving = true, handsOver
+		s.d.ending, s.d.leaving = true, handsOff
 		s.waits(s.d, 5*time.Second, "a proposal names it")
 		s.mute = nil
 		s.goes(s.d, 5*time.Second)
@@ -132,7 +132,7 @@ func TestNoCopyForANodeThatStops(t *testing.T) {
 		gone.crash()
 		gone.away, stops.ending = true, true
 		s.drop = func(_ *proc, p *ringpb.Packet) bool {
-			if next := p.GetAccept().GetProposal(); slices.Contains(next.GetStores(), stops.name) && !slices.Contains(next.Before, stops.name) {
+			if next := p.GetAccept().GetProposal(); slices.Contains(next.GetStores(), stops.name) && !slices.Contains(next.Previous, stops.name) {
 				s.fail("%v is proposed", next)
 			}
 			return false
@@ -143,7 +143,7 @@ func TestNoCopyForANodeThatStops(t *testing.T) {
 }
 
 // TestStopsEndSoon: on a sound ring one, two or three nodes stop at once and for good, with or without
-// handing over. None waits long, and the ring gets all its copies again.
+// handing off. None waits long, and the ring gets all its copies again.
 func TestStopsEndSoon(t *testing.T) {
 	for seed := range uint64(12) {
 		w := newWorld(seed, 6, 3, rules{})
@@ -196,7 +196,7 @@ func TestStopsWhileCopiesAreTooFew(t *testing.T) {
 	}
 }
 
-// TestStopAfterALostPacket: a node that hands over has little time, so what gets lost is soon asked again.
+// TestStopAfterALostPacket: a node that hands off has little time, so what gets lost is soon asked again.
 func TestStopAfterALostPacket(t *testing.T) {
 	for name, lost := range map[string]func(*ringpb.Packet) bool{
 		"prepare": func(p *ringpb.Packet) bool { return p.GetPrepare() != nil },
@@ -215,7 +215,7 @@ func TestStopAfterALostPacket(t *testing.T) {
 	}
 }
 
-// TestLeaveBesideACrash: nodes hand over while others have crashed for good and are still members. No range
+// TestLeaveBesideACrash: nodes hand off while others have crashed for good and are still members. No range
 // comes to need one of these for its majority.
 func TestLeaveBesideACrash(t *testing.T) {
 	for _, c := range []struct{ nodes, crash, leave int }{{3, 1, 1}, {7, 2, 2}} {

@@ -8,7 +8,7 @@ import (
 )
 
 // Tombstones go when nobody can bring the old value back. The first copy of a range names
-// a time that lies Keep behind. Each copy takes no new write up to it from then on, and
+// a time that lies GCGrace behind. Each copy takes no new write up to it from then on, and
 // answers with the sum of what it has up to it. If all copies had the same, tombstones up
 // to then go: whatever is as old and not held was deleted, and is refused.
 
@@ -21,25 +21,25 @@ type purgeCycle struct {
 	todo   []*keyRange // ranges whose round has not begun
 }
 
-// purgeRound collects the copies' replies to a Close.
+// purgeRound collects the copies' replies to a PreparePurge.
 type purgeRound struct {
 	time int64
 	now  int64 // the slowest wall clock: an entry must have expired on all copies
 	sums map[string]uint64
 }
 
-// closeRows limits the entries of the ranges whose purge begins in one second; the last range may
+// purgeRows limits the entries of the ranges whose purge begins in one second; the last range may
 // exceed it. Each copy reads all of them.
-const closeRows = 4096
+const purgeRows = 4096
 
-// beginPurges starts purge rounds once per Keep, a few each second, for the ranges whose first copy
-// is this store. An unfinished round keeps its time: a copy may need longer than Keep to scan, and
+// beginPurges starts purge rounds once per GCGrace, a few each second, for the ranges whose first copy
+// is this store. An unfinished round keeps its time: a copy may need longer than GCGrace to scan, and
 // another time would restart its scan.
 func (m *Machine) beginPurges() {
-	if len(m.purges.todo) == 0 && (m.now.Sub(m.purges.at) >= m.cfg.Keep || m.purges.at.IsZero()) {
+	if len(m.purges.todo) == 0 && (m.now.Sub(m.purges.at) >= m.cfg.GCGrace || m.purges.at.IsZero()) {
 		m.purges = purgeCycle{m.stamp(), m.now, m.purges.time, m.ranges}
 	}
-	for rows := 0; rows < closeRows && len(m.purges.todo) > 0; m.purges.todo = m.purges.todo[1:] {
+	for rows := 0; rows < purgeRows && len(m.purges.todo) > 0; m.purges.todo = m.purges.todo[1:] {
 		r := m.purges.todo[0]
 		if m.purges.before == 0 || r.tombstones == 0 || !m.serves(r) || r.copies()[0] != m.cfg.Self {
 			continue
@@ -51,27 +51,27 @@ func (m *Machine) beginPurges() {
 		}
 		r.purgeRound = &purgeRound{time: upTo, now: m.wall(), sums: map[string]uint64{}}
 		for _, c := range r.copies() {
-			m.send(c, r, &ringpb.Packet_Close{Close: &ringpb.Close{Time: upTo}})
+			m.send(c, r, &ringpb.Packet_PreparePurge{PreparePurge: &ringpb.PreparePurge{Time: upTo}})
 		}
 	}
 }
 
-func (m *Machine) handleClose(r *keyRange, p *ringpb.Packet, c *ringpb.Close) {
+func (m *Machine) handlePreparePurge(r *keyRange, p *ringpb.Packet, c *ringpb.PreparePurge) {
 	if !m.serves(r) || c.Time <= 0 {
 		return
 	}
 	m.observe(c.Time)
-	if c.Time > r.state.Closed {
-		m.updateState(r, func(s *ringpb.State) { s.Closed = c.Time })
+	if c.Time > r.state.ClosedUpTo {
+		m.updateState(r, func(s *ringpb.State) { s.ClosedUpTo = c.Time })
 	}
 	if at := r.scan; at == nil || at.purpose == scanChecksum && at.upTo != c.Time {
 		m.beginScan(r, &scan{purpose: scanChecksum, upTo: c.Time, request: p})
-	} else if at.purpose == scanChecksum && at.next == LastPlace {
+	} else if at.purpose == scanChecksum && at.next == LastPosition {
 		m.finishScan(r, at) // it answers again
 	}
 }
 
-func (m *Machine) handleClosed(r *keyRange, p *ringpb.Packet, c *ringpb.Closed) {
+func (m *Machine) handlePurgeVote(r *keyRange, p *ringpb.Packet, c *ringpb.PurgeVote) {
 	a := r.purgeRound
 	if a == nil || a.time != c.Time || !slices.Contains(r.copies(), p.From) {
 		return
@@ -87,20 +87,20 @@ func (m *Machine) handleClosed(r *keyRange, p *ringpb.Packet, c *ringpb.Closed) 
 		}
 	}
 	for _, to := range r.copies() {
-		m.send(to, r, &ringpb.Packet_Floor{Floor: &ringpb.Floor{Time: c.Time, Sum: c.Sum, Now: a.now}})
+		m.send(to, r, &ringpb.Packet_Purge{Purge: &ringpb.Purge{Time: c.Time, Sum: c.Sum, Now: a.now}})
 	}
 }
 
-// raiseWatermark drops the tombstones that all copies have, unless this one has taken
+// handlePurge drops the tombstones that all copies have, unless this one has taken
 // something in since it was asked. The low watermark rises before the first one goes: from then on it
 // is what keeps their values out.
-func (m *Machine) raiseWatermark(r *keyRange, f *ringpb.Floor) {
-	if !m.serves(r) || f.Time <= r.state.Floor {
+func (m *Machine) handlePurge(r *keyRange, f *ringpb.Purge) {
+	if !m.serves(r) || f.Time <= r.state.LowWatermark {
 		return
 	}
-	if p := r.scan; !r.isScanning(scanChecksum) || p.next != LastPlace || p.upTo != f.Time || p.scanned.sum != f.Sum {
+	if p := r.scan; !r.isScanning(scanChecksum) || p.next != LastPosition || p.upTo != f.Time || p.scanned.sum != f.Sum {
 		return
 	}
-	m.updateState(r, func(s *ringpb.State) { s.Floor = f.Time })
+	m.updateState(r, func(s *ringpb.State) { s.LowWatermark = f.Time })
 	m.beginScan(r, &scan{purpose: scanPurge, upTo: f.Time, now: f.Now})
 }

@@ -11,21 +11,21 @@ import (
 )
 
 // TestTombstonesGoInSteps: requests wait while a store reads, so no step reads all that it has.
-// All tombstones still go, also if that takes longer than Keep.
+// All tombstones still go, also if that takes longer than GCGrace.
 func TestTombstonesGoInSteps(t *testing.T) {
 	const rows, ranges = 60_000, 64
 	own := newDisk()
 	d := &reader{disk: &own}
-	m := New(Config{Self: "a", Copies: 1, Expect: 1, Keep: 5 * time.Second, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: ranges})
+	m := New(Config{Self: "a", Copies: 1, Expect: 1, GCGrace: 5 * time.Second, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: ranges})
 	for i := range rows {
 		e := &ringpb.Entry{Table: "t", Key: fmt.Append(nil, i), Time: began.UnixNano(), Deleted: i%10 == 0}
-		rec := Record{Place: placeOf(e), Entry: e}
+		rec := Record{Position: positionOf(e), Entry: e}
 		own.store(rec)
 		if err := m.Load(rec); err != nil {
 			t.Fatal(err)
 		}
 	}
-	m.Follow(began, View{Number: 1, Members: []Member{{Store: "a", Address: "a:1", Reachable: true}}})
+	m.SetView(began, View{Number: 1, Members: []Member{{Store: "a", Address: "a:1", Reachable: true}}})
 	most := 0
 	for second := range 60 {
 		d.n = 0
@@ -33,7 +33,7 @@ func TestTombstonesGoInSteps(t *testing.T) {
 		for _, rec := range m.Ready().Records {
 			own.store(rec)
 		}
-		m.Stored()
+		m.ReportStored()
 		most = max(most, d.n)
 	}
 	if most > rows/3 {
@@ -44,9 +44,9 @@ func TestTombstonesGoInSteps(t *testing.T) {
 	}
 }
 
-// TestTombstonesOfALongPass: tombstones also go where reading takes longer than Keep, that of one range or
-// of all together, and though the copies are not equally quick.
-func TestTombstonesOfALongPass(t *testing.T) {
+// TestTombstonesOfALongScan: tombstones are purged even if scanning one range, or all, takes longer
+// than GCGrace, and the copies differ in speed.
+func TestTombstonesOfALongScan(t *testing.T) {
 	race.SkipPure(t)
 	for _, ranges := range []int{1, simRanges} {
 		s := play(t, 3, 2*time.Second)
@@ -55,8 +55,8 @@ func TestTombstonesOfALongPass(t *testing.T) {
 			p.crash()
 			for i, n := 0, 0; n < 6000; i++ {
 				e := &ringpb.Entry{Table: "t", Key: fmt.Append(nil, i), Time: began.UnixNano(), Deleted: n%100 == 0}
-				if positionOf(placeOf(e)) < ranges*positions/simRanges {
-					p.disk.store(Record{Place: placeOf(e), Entry: e})
+				if prefixOf(positionOf(e)) < ranges*prefixes/simRanges {
+					p.disk.store(Record{Position: positionOf(e), Entry: e})
 					n++
 				}
 			}
@@ -64,6 +64,6 @@ func TestTombstonesOfALongPass(t *testing.T) {
 			p.skew = 0
 		}
 		s.c.m.cfg.page = 2
-		s.within(30*time.Second, s.graves)
+		s.within(30*time.Second, s.leftTombstones)
 	}
 }

@@ -3,5 +3,5 @@ package ringpb
 
 //go:generate ../../../../.ci/protoc pando/ring
 
-// Body is what a [Packet] says.
+// Body is the payload of a [Packet].
 type Body = isPacket_Body

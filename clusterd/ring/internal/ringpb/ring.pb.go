@@ -21,30 +21,29 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Purpose says what the sender does with the answer. Only a repair wants none if the sums are
-// equal.
+// Purpose says why the sender compares. Only REPAIR needs no reply if the sums are equal.
 type Purpose int32
 
 const (
-	Purpose_REPAIR    Purpose = 0
-	Purpose_TAKE_OVER Purpose = 1 // what the receiver has left of a range that it lost
-	Purpose_FILL      Purpose = 2 // it has just become a copy
-	Purpose_REFILL    Purpose = 3 // its disk is damaged
+	Purpose_REPAIR   Purpose = 0
+	Purpose_HAND_OFF Purpose = 1 // the receiver is no copy of the range, but has data of it
+	Purpose_FILL     Purpose = 2 // the sender has entered a new phase as a copy
+	Purpose_REFILL   Purpose = 3 // the sender's copy is damaged
 )
 
 // Enum value maps for Purpose.
 var (
 	Purpose_name = map[int32]string{
 		0: "REPAIR",
-		1: "TAKE_OVER",
+		1: "HAND_OFF",
 		2: "FILL",
 		3: "REFILL",
 	}
 	Purpose_value = map[string]int32{
-		"REPAIR":    0,
-		"TAKE_OVER": 1,
-		"FILL":      2,
-		"REFILL":    3,
+		"REPAIR":   0,
+		"HAND_OFF": 1,
+		"FILL":     2,
+		"REFILL":   3,
 	}
 )
 
@@ -81,14 +80,14 @@ type Entry struct {
 	Table         string                 `protobuf:"bytes,1,opt,name=table,proto3" json:"table,omitempty"`
 	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
 	Value         []byte                 `protobuf:"bytes,3,opt,name=value,proto3" json:"value,omitempty"`
-	Time          int64                  `protobuf:"fixed64,4,opt,name=time,proto3" json:"time,omitempty"` // the stamp, which says who wins: a hybrid logical clock,
-	Node          uint64                 `protobuf:"fixed64,5,opt,name=node,proto3" json:"node,omitempty"` // then who wrote it
+	Time          int64                  `protobuf:"fixed64,4,opt,name=time,proto3" json:"time,omitempty"` // time and node are the stamp; the later hybrid logical clock time wins
+	Node          uint64                 `protobuf:"fixed64,5,opt,name=node,proto3" json:"node,omitempty"` // the writing process
 	Deleted       bool                   `protobuf:"varint,6,opt,name=deleted,proto3" json:"deleted,omitempty"`
-	Expires       int64                  `protobuf:"fixed64,7,opt,name=expires,proto3" json:"expires,omitempty"`   // nanoseconds since 1970; 0 = never
-	Partition     []byte                 `protobuf:"bytes,8,opt,name=partition,proto3" json:"partition,omitempty"` // says which copies have the key; empty = the key does
-	Written       int64                  `protobuf:"fixed64,9,opt,name=written,proto3" json:"written,omitempty"`   // the clock's time where the program gave the stamp, else 0
-	Merged        *Merged                `protobuf:"bytes,10,opt,name=merged,proto3" json:"merged,omitempty"`      // instead of a value: those that readers merge
-	Line          []*Stamp               `protobuf:"bytes,11,rep,name=line,proto3" json:"line,omitempty"`          // of conditional writes: this one and the last ones before it
+	Expires       int64                  `protobuf:"fixed64,7,opt,name=expires,proto3" json:"expires,omitempty"`                      // nanoseconds since 1970; 0 = never
+	Partition     []byte                 `protobuf:"bytes,8,opt,name=partition,proto3" json:"partition,omitempty"`                    // its token selects the copies; empty = the key's token does
+	WrittenAt     int64                  `protobuf:"fixed64,9,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"` // the clock's time at the write, if time is not from that clock; else 0
+	Siblings      *Siblings              `protobuf:"bytes,10,opt,name=siblings,proto3" json:"siblings,omitempty"`                     // replaces value in a merging table
+	History       []*Stamp               `protobuf:"bytes,11,rep,name=history,proto3" json:"history,omitempty"`                       // the ballots of this conditional write and of the last ones before it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -179,23 +178,23 @@ func (x *Entry) GetPartition() []byte {
 	return nil
 }
 
-func (x *Entry) GetWritten() int64 {
+func (x *Entry) GetWrittenAt() int64 {
 	if x != nil {
-		return x.Written
+		return x.WrittenAt
 	}
 	return 0
 }
 
-func (x *Entry) GetMerged() *Merged {
+func (x *Entry) GetSiblings() *Siblings {
 	if x != nil {
-		return x.Merged
+		return x.Siblings
 	}
 	return nil
 }
 
-func (x *Entry) GetLine() []*Stamp {
+func (x *Entry) GetHistory() []*Stamp {
 	if x != nil {
-		return x.Line
+		return x.History
 	}
 	return nil
 }
@@ -252,30 +251,30 @@ func (x *Stamp) GetNode() uint64 {
 	return 0
 }
 
-// Merged has the values that were written without knowing of each other since the key was
-// last deleted.
-type Merged struct {
+// Siblings holds the values written concurrently since the key was last deleted. Readers merge
+// them.
+type Siblings struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	After         int64                  `protobuf:"fixed64,1,opt,name=after,proto3" json:"after,omitempty"`     // the stamp of that deletion; 0 = none is known
-	Versions      []*Version             `protobuf:"bytes,2,rep,name=versions,proto3" json:"versions,omitempty"` // in the order of their ids
+	DeletedAt     int64                  `protobuf:"fixed64,1,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"` // the stamp of that deletion; 0 = none is known
+	Versions      []*Version             `protobuf:"bytes,2,rep,name=versions,proto3" json:"versions,omitempty"`                      // in the order of their ids
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Merged) Reset() {
-	*x = Merged{}
+func (x *Siblings) Reset() {
+	*x = Siblings{}
 	mi := &file_pando_ring_ring_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Merged) String() string {
+func (x *Siblings) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Merged) ProtoMessage() {}
+func (*Siblings) ProtoMessage() {}
 
-func (x *Merged) ProtoReflect() protoreflect.Message {
+func (x *Siblings) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -287,19 +286,19 @@ func (x *Merged) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Merged.ProtoReflect.Descriptor instead.
-func (*Merged) Descriptor() ([]byte, []int) {
+// Deprecated: Use Siblings.ProtoReflect.Descriptor instead.
+func (*Siblings) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{2}
 }
 
-func (x *Merged) GetAfter() int64 {
+func (x *Siblings) GetDeletedAt() int64 {
 	if x != nil {
-		return x.After
+		return x.DeletedAt
 	}
 	return 0
 }
 
-func (x *Merged) GetVersions() []*Version {
+func (x *Siblings) GetVersions() []*Version {
 	if x != nil {
 		return x.Versions
 	}
@@ -310,8 +309,8 @@ type Version struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"`
 	Value         []byte                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
-	Includes      []uint64               `protobuf:"fixed64,3,rep,packed,name=includes,proto3" json:"includes,omitempty"` // ids of versions that it was made from
-	Expires       int64                  `protobuf:"fixed64,4,opt,name=expires,proto3" json:"expires,omitempty"`          // as in Entry, which goes with the last of its versions
+	Includes      []uint64               `protobuf:"fixed64,3,rep,packed,name=includes,proto3" json:"includes,omitempty"` // the ids of the versions that were merged into it
+	Expires       int64                  `protobuf:"fixed64,4,opt,name=expires,proto3" json:"expires,omitempty"`          // as in Entry; the entry expires with its last version
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -374,13 +373,13 @@ func (x *Version) GetExpires() int64 {
 	return 0
 }
 
-// Identity is that of a ring: drawn once, before anything is acknowledged.
+// Identity identifies a ring. It is chosen once, before any write is acknowledged.
 type Identity struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"`
-	View          uint64                 `protobuf:"varint,2,opt,name=view,proto3" json:"view,omitempty"`    // in which it was drawn
-	Stores        []string               `protobuf:"bytes,3,rep,name=stores,proto3" json:"stores,omitempty"` // the first ones
-	Open          bool                   `protobuf:"varint,4,opt,name=open,proto3" json:"open,omitempty"`    // all of them hold it: it is in force
+	View          uint64                 `protobuf:"varint,2,opt,name=view,proto3" json:"view,omitempty"`           // the view in which it was chosen
+	Stores        []string               `protobuf:"bytes,3,rep,name=stores,proto3" json:"stores,omitempty"`        // the ring's first stores
+	Committed     bool                   `protobuf:"varint,4,opt,name=committed,proto3" json:"committed,omitempty"` // all stores of a view hold it, so the ring may serve
 	Copies        uint32                 `protobuf:"varint,5,opt,name=copies,proto3" json:"copies,omitempty"`
 	Zones         []string               `protobuf:"bytes,6,rep,name=zones,proto3" json:"zones,omitempty"` // of stores
 	unknownFields protoimpl.UnknownFields
@@ -438,9 +437,9 @@ func (x *Identity) GetStores() []string {
 	return nil
 }
 
-func (x *Identity) GetOpen() bool {
+func (x *Identity) GetCommitted() bool {
 	if x != nil {
-		return x.Open
+		return x.Committed
 	}
 	return false
 }
@@ -459,13 +458,13 @@ func (x *Identity) GetZones() []string {
 	return nil
 }
 
-// Copies says which stores have a range.
+// Copies is the replica set of a range.
 type Copies struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Phase         uint64                 `protobuf:"varint,1,opt,name=phase,proto3" json:"phase,omitempty"` // grows with each change
+	Phase         uint64                 `protobuf:"varint,1,opt,name=phase,proto3" json:"phase,omitempty"` // the epoch of the set; it grows with each change
 	Stores        []string               `protobuf:"bytes,2,rep,name=stores,proto3" json:"stores,omitempty"`
-	Before        []string               `protobuf:"bytes,3,rep,name=before,proto3" json:"before,omitempty"` // those of the phase before
-	Zones         []string               `protobuf:"bytes,4,rep,name=zones,proto3" json:"zones,omitempty"`   // of stores
+	Previous      []string               `protobuf:"bytes,3,rep,name=previous,proto3" json:"previous,omitempty"` // the stores of the previous phase
+	Zones         []string               `protobuf:"bytes,4,rep,name=zones,proto3" json:"zones,omitempty"`       // of stores
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -514,9 +513,9 @@ func (x *Copies) GetStores() []string {
 	return nil
 }
 
-func (x *Copies) GetBefore() []string {
+func (x *Copies) GetPrevious() []string {
 	if x != nil {
-		return x.Before
+		return x.Previous
 	}
 	return nil
 }
@@ -587,11 +586,11 @@ type State struct {
 	Promised      *Ballot                `protobuf:"bytes,2,opt,name=promised,proto3" json:"promised,omitempty"`
 	Accepted      *Ballot                `protobuf:"bytes,3,opt,name=accepted,proto3" json:"accepted,omitempty"`
 	Proposal      *Copies                `protobuf:"bytes,4,opt,name=proposal,proto3" json:"proposal,omitempty"`
-	Filled        uint64                 `protobuf:"varint,5,opt,name=filled,proto3" json:"filled,omitempty"`
-	Closed        int64                  `protobuf:"fixed64,6,opt,name=closed,proto3" json:"closed,omitempty"`
-	Floor         int64                  `protobuf:"fixed64,7,opt,name=floor,proto3" json:"floor,omitempty"`
-	Damaged       bool                   `protobuf:"varint,8,opt,name=damaged,proto3" json:"damaged,omitempty"`  // the disk has changed something: others have to fill it
-	Pledged       int64                  `protobuf:"fixed64,9,opt,name=pledged,proto3" json:"pledged,omitempty"` // after a start no conditional write up to this time is taken
+	FilledPhase   uint64                 `protobuf:"varint,5,opt,name=filled_phase,json=filledPhase,proto3" json:"filled_phase,omitempty"`       // the last phase in which this copy was filled
+	ClosedUpTo    int64                  `protobuf:"fixed64,6,opt,name=closed_up_to,json=closedUpTo,proto3" json:"closed_up_to,omitempty"`       // new writes up to this time are refused
+	LowWatermark  int64                  `protobuf:"fixed64,7,opt,name=low_watermark,json=lowWatermark,proto3" json:"low_watermark,omitempty"`   // tombstones up to this time are purged
+	Damaged       bool                   `protobuf:"varint,8,opt,name=damaged,proto3" json:"damaged,omitempty"`                                  // entries were corrupt, so other copies must refill this one
+	PromisedUpTo  int64                  `protobuf:"fixed64,9,opt,name=promised_up_to,json=promisedUpTo,proto3" json:"promised_up_to,omitempty"` // after a restart, ballots up to this time are refused
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -654,23 +653,23 @@ func (x *State) GetProposal() *Copies {
 	return nil
 }
 
-func (x *State) GetFilled() uint64 {
+func (x *State) GetFilledPhase() uint64 {
 	if x != nil {
-		return x.Filled
+		return x.FilledPhase
 	}
 	return 0
 }
 
-func (x *State) GetClosed() int64 {
+func (x *State) GetClosedUpTo() int64 {
 	if x != nil {
-		return x.Closed
+		return x.ClosedUpTo
 	}
 	return 0
 }
 
-func (x *State) GetFloor() int64 {
+func (x *State) GetLowWatermark() int64 {
 	if x != nil {
-		return x.Floor
+		return x.LowWatermark
 	}
 	return 0
 }
@@ -682,9 +681,9 @@ func (x *State) GetDamaged() bool {
 	return false
 }
 
-func (x *State) GetPledged() int64 {
+func (x *State) GetPromisedUpTo() int64 {
 	if x != nil {
-		return x.Pledged
+		return x.PromisedUpTo
 	}
 	return 0
 }
@@ -694,35 +693,35 @@ type Packet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	From  string                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
 	To    string                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
-	Ring  uint64                 `protobuf:"fixed64,3,opt,name=ring,proto3" json:"ring,omitempty"` // 0 = the sender knows of none
+	Ring  uint64                 `protobuf:"fixed64,3,opt,name=ring,proto3" json:"ring,omitempty"` // the ring's id; 0 = the sender knows of none
 	Range uint32                 `protobuf:"varint,4,opt,name=range,proto3" json:"range,omitempty"`
 	Phase uint64                 `protobuf:"varint,5,opt,name=phase,proto3" json:"phase,omitempty"` // of the range, as the sender knows it
 	Id    uint64                 `protobuf:"fixed64,6,opt,name=id,proto3" json:"id,omitempty"`      // of the request
 	Round uint32                 `protobuf:"varint,7,opt,name=round,proto3" json:"round,omitempty"` // of the request
 	// Types that are valid to be assigned to Body:
 	//
-	//	*Packet_Census
-	//	*Packet_Table
+	//	*Packet_Handshake
+	//	*Packet_Progress
 	//	*Packet_Copies
 	//	*Packet_Prepare
 	//	*Packet_Promise
 	//	*Packet_Accept
 	//	*Packet_Accepted
 	//	*Packet_Write
-	//	*Packet_Written
-	//	*Packet_List
-	//	*Packet_Listed
-	//	*Packet_Mend
-	//	*Packet_Mended
+	//	*Packet_WriteReply
+	//	*Packet_Read
+	//	*Packet_ReadReply
+	//	*Packet_ReadRepair
+	//	*Packet_ReadRepairAck
 	//	*Packet_Compare
 	//	*Packet_Sums
 	//	*Packet_Fetch
-	//	*Packet_Found
-	//	*Packet_Leftover
-	//	*Packet_Taken
-	//	*Packet_Close
-	//	*Packet_Closed
-	//	*Packet_Floor
+	//	*Packet_FetchReply
+	//	*Packet_HandOff
+	//	*Packet_HandOffAck
+	//	*Packet_PreparePurge
+	//	*Packet_PurgeVote
+	//	*Packet_Purge
 	Body          isPacket_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -814,19 +813,19 @@ func (x *Packet) GetBody() isPacket_Body {
 	return nil
 }
 
-func (x *Packet) GetCensus() *Census {
+func (x *Packet) GetHandshake() *Handshake {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Census); ok {
-			return x.Census
+		if x, ok := x.Body.(*Packet_Handshake); ok {
+			return x.Handshake
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetTable() *Table {
+func (x *Packet) GetProgress() *Progress {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Table); ok {
-			return x.Table
+		if x, ok := x.Body.(*Packet_Progress); ok {
+			return x.Progress
 		}
 	}
 	return nil
@@ -886,46 +885,46 @@ func (x *Packet) GetWrite() *Write {
 	return nil
 }
 
-func (x *Packet) GetWritten() *Written {
+func (x *Packet) GetWriteReply() *WriteReply {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Written); ok {
-			return x.Written
+		if x, ok := x.Body.(*Packet_WriteReply); ok {
+			return x.WriteReply
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetList() *List {
+func (x *Packet) GetRead() *Read {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_List); ok {
-			return x.List
+		if x, ok := x.Body.(*Packet_Read); ok {
+			return x.Read
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetListed() *Listed {
+func (x *Packet) GetReadReply() *ReadReply {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Listed); ok {
-			return x.Listed
+		if x, ok := x.Body.(*Packet_ReadReply); ok {
+			return x.ReadReply
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetMend() *Mend {
+func (x *Packet) GetReadRepair() *ReadRepair {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Mend); ok {
-			return x.Mend
+		if x, ok := x.Body.(*Packet_ReadRepair); ok {
+			return x.ReadRepair
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetMended() *Mended {
+func (x *Packet) GetReadRepairAck() *ReadRepairAck {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Mended); ok {
-			return x.Mended
+		if x, ok := x.Body.(*Packet_ReadRepairAck); ok {
+			return x.ReadRepairAck
 		}
 	}
 	return nil
@@ -958,55 +957,55 @@ func (x *Packet) GetFetch() *Fetch {
 	return nil
 }
 
-func (x *Packet) GetFound() *Found {
+func (x *Packet) GetFetchReply() *FetchReply {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Found); ok {
-			return x.Found
+		if x, ok := x.Body.(*Packet_FetchReply); ok {
+			return x.FetchReply
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetLeftover() *Leftover {
+func (x *Packet) GetHandOff() *HandOff {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Leftover); ok {
-			return x.Leftover
+		if x, ok := x.Body.(*Packet_HandOff); ok {
+			return x.HandOff
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetTaken() *Taken {
+func (x *Packet) GetHandOffAck() *HandOffAck {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Taken); ok {
-			return x.Taken
+		if x, ok := x.Body.(*Packet_HandOffAck); ok {
+			return x.HandOffAck
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetClose() *Close {
+func (x *Packet) GetPreparePurge() *PreparePurge {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Close); ok {
-			return x.Close
+		if x, ok := x.Body.(*Packet_PreparePurge); ok {
+			return x.PreparePurge
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetClosed() *Closed {
+func (x *Packet) GetPurgeVote() *PurgeVote {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Closed); ok {
-			return x.Closed
+		if x, ok := x.Body.(*Packet_PurgeVote); ok {
+			return x.PurgeVote
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetFloor() *Floor {
+func (x *Packet) GetPurge() *Purge {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Floor); ok {
-			return x.Floor
+		if x, ok := x.Body.(*Packet_Purge); ok {
+			return x.Purge
 		}
 	}
 	return nil
@@ -1016,12 +1015,12 @@ type isPacket_Body interface {
 	isPacket_Body()
 }
 
-type Packet_Census struct {
-	Census *Census `protobuf:"bytes,10,opt,name=census,proto3,oneof"`
+type Packet_Handshake struct {
+	Handshake *Handshake `protobuf:"bytes,10,opt,name=handshake,proto3,oneof"`
 }
 
-type Packet_Table struct {
-	Table *Table `protobuf:"bytes,11,opt,name=table,proto3,oneof"`
+type Packet_Progress struct {
+	Progress *Progress `protobuf:"bytes,11,opt,name=progress,proto3,oneof"`
 }
 
 type Packet_Copies struct {
@@ -1048,24 +1047,24 @@ type Packet_Write struct {
 	Write *Write `protobuf:"bytes,17,opt,name=write,proto3,oneof"`
 }
 
-type Packet_Written struct {
-	Written *Written `protobuf:"bytes,18,opt,name=written,proto3,oneof"`
+type Packet_WriteReply struct {
+	WriteReply *WriteReply `protobuf:"bytes,18,opt,name=write_reply,json=writeReply,proto3,oneof"`
 }
 
-type Packet_List struct {
-	List *List `protobuf:"bytes,19,opt,name=list,proto3,oneof"`
+type Packet_Read struct {
+	Read *Read `protobuf:"bytes,19,opt,name=read,proto3,oneof"`
 }
 
-type Packet_Listed struct {
-	Listed *Listed `protobuf:"bytes,20,opt,name=listed,proto3,oneof"`
+type Packet_ReadReply struct {
+	ReadReply *ReadReply `protobuf:"bytes,20,opt,name=read_reply,json=readReply,proto3,oneof"`
 }
 
-type Packet_Mend struct {
-	Mend *Mend `protobuf:"bytes,21,opt,name=mend,proto3,oneof"`
+type Packet_ReadRepair struct {
+	ReadRepair *ReadRepair `protobuf:"bytes,21,opt,name=read_repair,json=readRepair,proto3,oneof"`
 }
 
-type Packet_Mended struct {
-	Mended *Mended `protobuf:"bytes,22,opt,name=mended,proto3,oneof"`
+type Packet_ReadRepairAck struct {
+	ReadRepairAck *ReadRepairAck `protobuf:"bytes,22,opt,name=read_repair_ack,json=readRepairAck,proto3,oneof"`
 }
 
 type Packet_Compare struct {
@@ -1080,33 +1079,33 @@ type Packet_Fetch struct {
 	Fetch *Fetch `protobuf:"bytes,25,opt,name=fetch,proto3,oneof"`
 }
 
-type Packet_Found struct {
-	Found *Found `protobuf:"bytes,26,opt,name=found,proto3,oneof"`
+type Packet_FetchReply struct {
+	FetchReply *FetchReply `protobuf:"bytes,26,opt,name=fetch_reply,json=fetchReply,proto3,oneof"`
 }
 
-type Packet_Leftover struct {
-	Leftover *Leftover `protobuf:"bytes,27,opt,name=leftover,proto3,oneof"`
+type Packet_HandOff struct {
+	HandOff *HandOff `protobuf:"bytes,27,opt,name=hand_off,json=handOff,proto3,oneof"`
 }
 
-type Packet_Taken struct {
-	Taken *Taken `protobuf:"bytes,28,opt,name=taken,proto3,oneof"`
+type Packet_HandOffAck struct {
+	HandOffAck *HandOffAck `protobuf:"bytes,28,opt,name=hand_off_ack,json=handOffAck,proto3,oneof"`
 }
 
-type Packet_Close struct {
-	Close *Close `protobuf:"bytes,29,opt,name=close,proto3,oneof"`
+type Packet_PreparePurge struct {
+	PreparePurge *PreparePurge `protobuf:"bytes,29,opt,name=prepare_purge,json=preparePurge,proto3,oneof"`
 }
 
-type Packet_Closed struct {
-	Closed *Closed `protobuf:"bytes,30,opt,name=closed,proto3,oneof"`
+type Packet_PurgeVote struct {
+	PurgeVote *PurgeVote `protobuf:"bytes,30,opt,name=purge_vote,json=purgeVote,proto3,oneof"`
 }
 
-type Packet_Floor struct {
-	Floor *Floor `protobuf:"bytes,31,opt,name=floor,proto3,oneof"`
+type Packet_Purge struct {
+	Purge *Purge `protobuf:"bytes,31,opt,name=purge,proto3,oneof"`
 }
 
-func (*Packet_Census) isPacket_Body() {}
+func (*Packet_Handshake) isPacket_Body() {}
 
-func (*Packet_Table) isPacket_Body() {}
+func (*Packet_Progress) isPacket_Body() {}
 
 func (*Packet_Copies) isPacket_Body() {}
 
@@ -1120,15 +1119,15 @@ func (*Packet_Accepted) isPacket_Body() {}
 
 func (*Packet_Write) isPacket_Body() {}
 
-func (*Packet_Written) isPacket_Body() {}
+func (*Packet_WriteReply) isPacket_Body() {}
 
-func (*Packet_List) isPacket_Body() {}
+func (*Packet_Read) isPacket_Body() {}
 
-func (*Packet_Listed) isPacket_Body() {}
+func (*Packet_ReadReply) isPacket_Body() {}
 
-func (*Packet_Mend) isPacket_Body() {}
+func (*Packet_ReadRepair) isPacket_Body() {}
 
-func (*Packet_Mended) isPacket_Body() {}
+func (*Packet_ReadRepairAck) isPacket_Body() {}
 
 func (*Packet_Compare) isPacket_Body() {}
 
@@ -1136,20 +1135,20 @@ func (*Packet_Sums) isPacket_Body() {}
 
 func (*Packet_Fetch) isPacket_Body() {}
 
-func (*Packet_Found) isPacket_Body() {}
+func (*Packet_FetchReply) isPacket_Body() {}
 
-func (*Packet_Leftover) isPacket_Body() {}
+func (*Packet_HandOff) isPacket_Body() {}
 
-func (*Packet_Taken) isPacket_Body() {}
+func (*Packet_HandOffAck) isPacket_Body() {}
 
-func (*Packet_Close) isPacket_Body() {}
+func (*Packet_PreparePurge) isPacket_Body() {}
 
-func (*Packet_Closed) isPacket_Body() {}
+func (*Packet_PurgeVote) isPacket_Body() {}
 
-func (*Packet_Floor) isPacket_Body() {}
+func (*Packet_Purge) isPacket_Body() {}
 
-// Census tells which identity the sender holds, and asks for the receiver's.
-type Census struct {
+// Handshake carries the sender's identity and, unless it is an answer, asks for the receiver's.
+type Handshake struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	View          uint64                 `protobuf:"varint,1,opt,name=view,proto3" json:"view,omitempty"`
 	Identity      *Identity              `protobuf:"bytes,2,opt,name=identity,proto3" json:"identity,omitempty"`
@@ -1158,20 +1157,20 @@ type Census struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Census) Reset() {
-	*x = Census{}
+func (x *Handshake) Reset() {
+	*x = Handshake{}
 	mi := &file_pando_ring_ring_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Census) String() string {
+func (x *Handshake) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Census) ProtoMessage() {}
+func (*Handshake) ProtoMessage() {}
 
-func (x *Census) ProtoReflect() protoreflect.Message {
+func (x *Handshake) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -1183,59 +1182,59 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Census.ProtoReflect.Descriptor instead.
-func (*Census) Descriptor() ([]byte, []int) {
+// Deprecated: Use Handshake.ProtoReflect.Descriptor instead.
+func (*Handshake) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{9}
 }
 
-func (x *Census) GetView() uint64 {
+func (x *Handshake) GetView() uint64 {
 	if x != nil {
 		return x.View
 	}
 	return 0
 }
 
-func (x *Census) GetIdentity() *Identity {
+func (x *Handshake) GetIdentity() *Identity {
 	if x != nil {
 		return x.Identity
 	}
 	return nil
 }
 
-func (x *Census) GetAnswer() bool {
+func (x *Handshake) GetAnswer() bool {
 	if x != nil {
 		return x.Answer
 	}
 	return false
 }
 
-// Table tells how far the sender is with each range.
-type Table struct {
+// Progress reports the sender's phase and state for each range.
+type Progress struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Phases        []uint64               `protobuf:"varint,1,rep,packed,name=phases,proto3" json:"phases,omitempty"`
-	States        []byte                 `protobuf:"bytes,2,opt,name=states,proto3" json:"states,omitempty"` // by range: 0 no copy, 1 not filled, 2 filled
+	States        []byte                 `protobuf:"bytes,2,opt,name=states,proto3" json:"states,omitempty"` // by range: 0 no copy, 1 not filled, 2 filled, 3 disk down
 	Answer        bool                   `protobuf:"varint,3,opt,name=answer,proto3" json:"answer,omitempty"`
-	Proposals     []byte                 `protobuf:"bytes,4,opt,name=proposals,proto3" json:"proposals,omitempty"` // by range, what is accepted and not decided: 0 nothing, 1 other stores, 2 the receiver among them
-	View          uint64                 `protobuf:"varint,5,opt,name=view,proto3" json:"view,omitempty"`          // the sender accepts no proposal of an earlier one
-	Ending        uint64                 `protobuf:"varint,6,opt,name=ending,proto3" json:"ending,omitempty"`      // the view in which the sender learned that its node stops; 0 = it does not
+	Proposals     []byte                 `protobuf:"bytes,4,opt,name=proposals,proto3" json:"proposals,omitempty"`                // by range, the undecided proposal: 0 none, 1 omits the receiver, 2 names it
+	View          uint64                 `protobuf:"varint,5,opt,name=view,proto3" json:"view,omitempty"`                         // the sender refuses proposals from earlier views
+	StopView      uint64                 `protobuf:"varint,6,opt,name=stop_view,json=stopView,proto3" json:"stop_view,omitempty"` // the view in which the sender learned that its node stops; 0 = it does not
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Table) Reset() {
-	*x = Table{}
+func (x *Progress) Reset() {
+	*x = Progress{}
 	mi := &file_pando_ring_ring_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Table) String() string {
+func (x *Progress) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Table) ProtoMessage() {}
+func (*Progress) ProtoMessage() {}
 
-func (x *Table) ProtoReflect() protoreflect.Message {
+func (x *Progress) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -1247,49 +1246,49 @@ func (x *Table) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Table.ProtoReflect.Descriptor instead.
-func (*Table) Descriptor() ([]byte, []int) {
+// Deprecated: Use Progress.ProtoReflect.Descriptor instead.
+func (*Progress) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{10}
 }
 
-func (x *Table) GetPhases() []uint64 {
+func (x *Progress) GetPhases() []uint64 {
 	if x != nil {
 		return x.Phases
 	}
 	return nil
 }
 
-func (x *Table) GetStates() []byte {
+func (x *Progress) GetStates() []byte {
 	if x != nil {
 		return x.States
 	}
 	return nil
 }
 
-func (x *Table) GetAnswer() bool {
+func (x *Progress) GetAnswer() bool {
 	if x != nil {
 		return x.Answer
 	}
 	return false
 }
 
-func (x *Table) GetProposals() []byte {
+func (x *Progress) GetProposals() []byte {
 	if x != nil {
 		return x.Proposals
 	}
 	return nil
 }
 
-func (x *Table) GetView() uint64 {
+func (x *Progress) GetView() uint64 {
 	if x != nil {
 		return x.View
 	}
 	return 0
 }
 
-func (x *Table) GetEnding() uint64 {
+func (x *Progress) GetStopView() uint64 {
 	if x != nil {
-		return x.Ending
+		return x.StopView
 	}
 	return 0
 }
@@ -1340,7 +1339,7 @@ func (x *Prepare) GetBallot() *Ballot {
 
 type Promise struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Ballot        *Ballot                `protobuf:"bytes,1,opt,name=ballot,proto3" json:"ballot,omitempty"` // a higher one than that of Prepare: refused
+	Ballot        *Ballot                `protobuf:"bytes,1,opt,name=ballot,proto3" json:"ballot,omitempty"` // higher than that of Prepare = refused
 	Accepted      *Ballot                `protobuf:"bytes,2,opt,name=accepted,proto3" json:"accepted,omitempty"`
 	Proposal      *Copies                `protobuf:"bytes,3,opt,name=proposal,proto3" json:"proposal,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1554,31 +1553,31 @@ func (x *Write) GetConditional() bool {
 	return false
 }
 
-type Written struct {
+type WriteReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Time          int64                  `protobuf:"fixed64,1,opt,name=time,proto3" json:"time,omitempty"` // the newest stamp that the copy has for the key
 	Node          uint64                 `protobuf:"fixed64,2,opt,name=node,proto3" json:"node,omitempty"`
-	Refused       bool                   `protobuf:"varint,3,opt,name=refused,proto3" json:"refused,omitempty"` // the entry was not taken
-	Clock         int64                  `protobuf:"fixed64,4,opt,name=clock,proto3" json:"clock,omitempty"`    // the newest time that the copy has heard of
-	After         int64                  `protobuf:"fixed64,5,opt,name=after,proto3" json:"after,omitempty"`    // the stamp of the newest deletion that merged values have to follow
+	Refused       bool                   `protobuf:"varint,3,opt,name=refused,proto3" json:"refused,omitempty"`                       // the copy did not accept the entry
+	Clock         int64                  `protobuf:"fixed64,4,opt,name=clock,proto3" json:"clock,omitempty"`                          // the copy's hybrid logical clock
+	DeletedAt     int64                  `protobuf:"fixed64,5,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"` // the stamp of the newest deletion, which new siblings must follow
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Written) Reset() {
-	*x = Written{}
+func (x *WriteReply) Reset() {
+	*x = WriteReply{}
 	mi := &file_pando_ring_ring_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Written) String() string {
+func (x *WriteReply) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Written) ProtoMessage() {}
+func (*WriteReply) ProtoMessage() {}
 
-func (x *Written) ProtoReflect() protoreflect.Message {
+func (x *WriteReply) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -1590,74 +1589,74 @@ func (x *Written) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Written.ProtoReflect.Descriptor instead.
-func (*Written) Descriptor() ([]byte, []int) {
+// Deprecated: Use WriteReply.ProtoReflect.Descriptor instead.
+func (*WriteReply) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{16}
 }
 
-func (x *Written) GetTime() int64 {
+func (x *WriteReply) GetTime() int64 {
 	if x != nil {
 		return x.Time
 	}
 	return 0
 }
 
-func (x *Written) GetNode() uint64 {
+func (x *WriteReply) GetNode() uint64 {
 	if x != nil {
 		return x.Node
 	}
 	return 0
 }
 
-func (x *Written) GetRefused() bool {
+func (x *WriteReply) GetRefused() bool {
 	if x != nil {
 		return x.Refused
 	}
 	return false
 }
 
-func (x *Written) GetClock() int64 {
+func (x *WriteReply) GetClock() int64 {
 	if x != nil {
 		return x.Clock
 	}
 	return 0
 }
 
-func (x *Written) GetAfter() int64 {
+func (x *WriteReply) GetDeletedAt() int64 {
 	if x != nil {
-		return x.After
+		return x.DeletedAt
 	}
 	return 0
 }
 
-// List asks for what a table has in a part of a range.
-type List struct {
+// Read asks for a table's entries between two positions of a range.
+type Read struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Table         string                 `protobuf:"bytes,1,opt,name=table,proto3" json:"table,omitempty"`
-	From          []byte                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`        // the first place
-	To            []byte                 `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`            // the first place behind it
-	Limit         uint32                 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`     // of entries
-	Reverse       bool                   `protobuf:"varint,5,opt,name=reverse,proto3" json:"reverse,omitempty"` // from the end on
-	Ballot        *Stamp                 `protobuf:"bytes,6,opt,name=ballot,proto3" json:"ballot,omitempty"`    // take no conditional write with a lower one any more
-	Whole         bool                   `protobuf:"varint,7,opt,name=whole,proto3" json:"whole,omitempty"`     // the answer has the entries, however large
+	From          []byte                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`                          // inclusive
+	To            []byte                 `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`                              // exclusive
+	Limit         uint32                 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`                       // of entries
+	Reverse       bool                   `protobuf:"varint,5,opt,name=reverse,proto3" json:"reverse,omitempty"`                   // descending order
+	Ballot        *Stamp                 `protobuf:"bytes,6,opt,name=ballot,proto3" json:"ballot,omitempty"`                      // Paxos prepare: the copy promises to refuse lower ballots
+	NoDigest      bool                   `protobuf:"varint,7,opt,name=no_digest,json=noDigest,proto3" json:"no_digest,omitempty"` // the reply must carry the entries, however large
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *List) Reset() {
-	*x = List{}
+func (x *Read) Reset() {
+	*x = Read{}
 	mi := &file_pando_ring_ring_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *List) String() string {
+func (x *Read) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*List) ProtoMessage() {}
+func (*Read) ProtoMessage() {}
 
-func (x *List) ProtoReflect() protoreflect.Message {
+func (x *Read) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -1669,87 +1668,87 @@ func (x *List) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use List.ProtoReflect.Descriptor instead.
-func (*List) Descriptor() ([]byte, []int) {
+// Deprecated: Use Read.ProtoReflect.Descriptor instead.
+func (*Read) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{17}
 }
 
-func (x *List) GetTable() string {
+func (x *Read) GetTable() string {
 	if x != nil {
 		return x.Table
 	}
 	return ""
 }
 
-func (x *List) GetFrom() []byte {
+func (x *Read) GetFrom() []byte {
 	if x != nil {
 		return x.From
 	}
 	return nil
 }
 
-func (x *List) GetTo() []byte {
+func (x *Read) GetTo() []byte {
 	if x != nil {
 		return x.To
 	}
 	return nil
 }
 
-func (x *List) GetLimit() uint32 {
+func (x *Read) GetLimit() uint32 {
 	if x != nil {
 		return x.Limit
 	}
 	return 0
 }
 
-func (x *List) GetReverse() bool {
+func (x *Read) GetReverse() bool {
 	if x != nil {
 		return x.Reverse
 	}
 	return false
 }
 
-func (x *List) GetBallot() *Stamp {
+func (x *Read) GetBallot() *Stamp {
 	if x != nil {
 		return x.Ballot
 	}
 	return nil
 }
 
-func (x *List) GetWhole() bool {
+func (x *Read) GetNoDigest() bool {
 	if x != nil {
-		return x.Whole
+		return x.NoDigest
 	}
 	return false
 }
 
-type Listed struct {
+type ReadReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Entries       []*Entry               `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"` // tombstones too
-	Next          []byte                 `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`       // the place from which on, or before which, there may be more; empty = that was all
-	Floor         int64                  `protobuf:"fixed64,3,opt,name=floor,proto3" json:"floor,omitempty"`
+	Next          []byte                 `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`       // the bound for the next page: its from, or its to if reverse; empty = no more
+	LowWatermark  int64                  `protobuf:"fixed64,3,opt,name=low_watermark,json=lowWatermark,proto3" json:"low_watermark,omitempty"`
 	Clock         int64                  `protobuf:"fixed64,4,opt,name=clock,proto3" json:"clock,omitempty"`
-	Refused       bool                   `protobuf:"varint,5,opt,name=refused,proto3" json:"refused,omitempty"` // the ballot is too low
-	Late          bool                   `protobuf:"varint,6,opt,name=late,proto3" json:"late,omitempty"`       // an earlier ballot is above the entry: its write may still take effect
-	Sum           uint64                 `protobuf:"fixed64,7,opt,name=sum,proto3" json:"sum,omitempty"`        // instead of entries and next that are large
+	Refused       bool                   `protobuf:"varint,5,opt,name=refused,proto3" json:"refused,omitempty"`                         // the ballot is too low
+	InProgress    bool                   `protobuf:"varint,6,opt,name=in_progress,json=inProgress,proto3" json:"in_progress,omitempty"` // an earlier ballot is above the entry, so its write may still take effect
+	Digest        uint64                 `protobuf:"fixed64,7,opt,name=digest,proto3" json:"digest,omitempty"`                          // replaces entries and next if the entries are large
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Listed) Reset() {
-	*x = Listed{}
+func (x *ReadReply) Reset() {
+	*x = ReadReply{}
 	mi := &file_pando_ring_ring_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Listed) String() string {
+func (x *ReadReply) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Listed) ProtoMessage() {}
+func (*ReadReply) ProtoMessage() {}
 
-func (x *Listed) ProtoReflect() protoreflect.Message {
+func (x *ReadReply) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -1761,83 +1760,83 @@ func (x *Listed) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Listed.ProtoReflect.Descriptor instead.
-func (*Listed) Descriptor() ([]byte, []int) {
+// Deprecated: Use ReadReply.ProtoReflect.Descriptor instead.
+func (*ReadReply) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{18}
 }
 
-func (x *Listed) GetEntries() []*Entry {
+func (x *ReadReply) GetEntries() []*Entry {
 	if x != nil {
 		return x.Entries
 	}
 	return nil
 }
 
-func (x *Listed) GetNext() []byte {
+func (x *ReadReply) GetNext() []byte {
 	if x != nil {
 		return x.Next
 	}
 	return nil
 }
 
-func (x *Listed) GetFloor() int64 {
+func (x *ReadReply) GetLowWatermark() int64 {
 	if x != nil {
-		return x.Floor
+		return x.LowWatermark
 	}
 	return 0
 }
 
-func (x *Listed) GetClock() int64 {
+func (x *ReadReply) GetClock() int64 {
 	if x != nil {
 		return x.Clock
 	}
 	return 0
 }
 
-func (x *Listed) GetRefused() bool {
+func (x *ReadReply) GetRefused() bool {
 	if x != nil {
 		return x.Refused
 	}
 	return false
 }
 
-func (x *Listed) GetLate() bool {
+func (x *ReadReply) GetInProgress() bool {
 	if x != nil {
-		return x.Late
+		return x.InProgress
 	}
 	return false
 }
 
-func (x *Listed) GetSum() uint64 {
+func (x *ReadReply) GetDigest() uint64 {
 	if x != nil {
-		return x.Sum
+		return x.Digest
 	}
 	return 0
 }
 
-// Mend gives a copy what it lacks of what was read from others.
-type Mend struct {
+// ReadRepair gives a stale copy the newer entries that a coordinator has read from others.
+type ReadRepair struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Entries       []*Entry               `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
-	Sum           uint64                 `protobuf:"fixed64,2,opt,name=sum,proto3" json:"sum,omitempty"` // of them, which the answer repeats
+	Sum           uint64                 `protobuf:"fixed64,2,opt,name=sum,proto3" json:"sum,omitempty"` // the hash of the entries, which the ack repeats
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Mend) Reset() {
-	*x = Mend{}
+func (x *ReadRepair) Reset() {
+	*x = ReadRepair{}
 	mi := &file_pando_ring_ring_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Mend) String() string {
+func (x *ReadRepair) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Mend) ProtoMessage() {}
+func (*ReadRepair) ProtoMessage() {}
 
-func (x *Mend) ProtoReflect() protoreflect.Message {
+func (x *ReadRepair) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -1849,46 +1848,46 @@ func (x *Mend) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Mend.ProtoReflect.Descriptor instead.
-func (*Mend) Descriptor() ([]byte, []int) {
+// Deprecated: Use ReadRepair.ProtoReflect.Descriptor instead.
+func (*ReadRepair) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{19}
 }
 
-func (x *Mend) GetEntries() []*Entry {
+func (x *ReadRepair) GetEntries() []*Entry {
 	if x != nil {
 		return x.Entries
 	}
 	return nil
 }
 
-func (x *Mend) GetSum() uint64 {
+func (x *ReadRepair) GetSum() uint64 {
 	if x != nil {
 		return x.Sum
 	}
 	return 0
 }
 
-type Mended struct {
+type ReadRepairAck struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Sum           uint64                 `protobuf:"fixed64,1,opt,name=sum,proto3" json:"sum,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Mended) Reset() {
-	*x = Mended{}
+func (x *ReadRepairAck) Reset() {
+	*x = ReadRepairAck{}
 	mi := &file_pando_ring_ring_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Mended) String() string {
+func (x *ReadRepairAck) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Mended) ProtoMessage() {}
+func (*ReadRepairAck) ProtoMessage() {}
 
-func (x *Mended) ProtoReflect() protoreflect.Message {
+func (x *ReadRepairAck) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -1900,19 +1899,19 @@ func (x *Mended) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Mended.ProtoReflect.Descriptor instead.
-func (*Mended) Descriptor() ([]byte, []int) {
+// Deprecated: Use ReadRepairAck.ProtoReflect.Descriptor instead.
+func (*ReadRepairAck) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{20}
 }
 
-func (x *Mended) GetSum() uint64 {
+func (x *ReadRepairAck) GetSum() uint64 {
 	if x != nil {
 		return x.Sum
 	}
 	return 0
 }
 
-// Compare names the sums of ranges that both have.
+// Compare starts anti-entropy with the sender's root hashes of some ranges.
 type Compare struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Ranges        []uint32               `protobuf:"varint,1,rep,packed,name=ranges,proto3" json:"ranges,omitempty"`
@@ -1981,12 +1980,13 @@ func (x *Compare) GetPurpose() Purpose {
 	return Purpose_REPAIR
 }
 
+// Sums answers Compare with the leaves of a range's hash tree.
 type Sums struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Leaves        []uint64               `protobuf:"fixed64,1,rep,packed,name=leaves,proto3" json:"leaves,omitempty"`
-	Closed        int64                  `protobuf:"fixed64,2,opt,name=closed,proto3" json:"closed,omitempty"`
-	Floor         int64                  `protobuf:"fixed64,3,opt,name=floor,proto3" json:"floor,omitempty"`
-	Clock         int64                  `protobuf:"fixed64,4,opt,name=clock,proto3" json:"clock,omitempty"` // the newest time that the copy has heard of
+	ClosedUpTo    int64                  `protobuf:"fixed64,2,opt,name=closed_up_to,json=closedUpTo,proto3" json:"closed_up_to,omitempty"`
+	LowWatermark  int64                  `protobuf:"fixed64,3,opt,name=low_watermark,json=lowWatermark,proto3" json:"low_watermark,omitempty"`
+	Clock         int64                  `protobuf:"fixed64,4,opt,name=clock,proto3" json:"clock,omitempty"` // the copy's hybrid logical clock
 	Sum           uint64                 `protobuf:"fixed64,5,opt,name=sum,proto3" json:"sum,omitempty"`     // of all leaves
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2029,16 +2029,16 @@ func (x *Sums) GetLeaves() []uint64 {
 	return nil
 }
 
-func (x *Sums) GetClosed() int64 {
+func (x *Sums) GetClosedUpTo() int64 {
 	if x != nil {
-		return x.Closed
+		return x.ClosedUpTo
 	}
 	return 0
 }
 
-func (x *Sums) GetFloor() int64 {
+func (x *Sums) GetLowWatermark() int64 {
 	if x != nil {
-		return x.Floor
+		return x.LowWatermark
 	}
 	return 0
 }
@@ -2109,8 +2109,8 @@ type Leaf struct {
 	Sums          []uint64               `protobuf:"fixed64,3,rep,packed,name=sums,proto3" json:"sums,omitempty"`
 	Stamps        []int64                `protobuf:"fixed64,4,rep,packed,name=stamps,proto3" json:"stamps,omitempty"`
 	Times         []int64                `protobuf:"fixed64,5,rep,packed,name=times,proto3" json:"times,omitempty"` // when they were written
-	From          []byte                 `protobuf:"bytes,6,opt,name=from,proto3" json:"from,omitempty"`            // the first place of a piece of the leaf; empty = its start
-	To            []byte                 `protobuf:"bytes,7,opt,name=to,proto3" json:"to,omitempty"`                // the first place behind the piece; empty = the end of the leaf
+	From          []byte                 `protobuf:"bytes,6,opt,name=from,proto3" json:"from,omitempty"`            // the first position of a piece of the leaf; empty = its start
+	To            []byte                 `protobuf:"bytes,7,opt,name=to,proto3" json:"to,omitempty"`                // the end of the piece, exclusive; empty = the end of the leaf
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2194,30 +2194,30 @@ func (x *Leaf) GetTo() []byte {
 	return nil
 }
 
-type Found struct {
+type FetchReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Entries       []*Entry               `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
-	Gone          []uint64               `protobuf:"fixed64,2,rep,packed,name=gone,proto3" json:"gone,omitempty"` // keys that the sender knew to be deleted
-	Leaves        uint32                 `protobuf:"varint,3,opt,name=leaves,proto3" json:"leaves,omitempty"`     // how many of those asked for are complete
-	Damaged       bool                   `protobuf:"varint,4,opt,name=damaged,proto3" json:"damaged,omitempty"`   // the sender may lack something that it has acknowledged
+	Purged        []uint64               `protobuf:"fixed64,2,rep,packed,name=purged,proto3" json:"purged,omitempty"` // hashes of keys that were deleted, and whose tombstones are purged
+	Leaves        uint32                 `protobuf:"varint,3,opt,name=leaves,proto3" json:"leaves,omitempty"`         // how many of the requested leaves are complete
+	Damaged       bool                   `protobuf:"varint,4,opt,name=damaged,proto3" json:"damaged,omitempty"`       // the sender may lack something that it has acknowledged
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Found) Reset() {
-	*x = Found{}
+func (x *FetchReply) Reset() {
+	*x = FetchReply{}
 	mi := &file_pando_ring_ring_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Found) String() string {
+func (x *FetchReply) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Found) ProtoMessage() {}
+func (*FetchReply) ProtoMessage() {}
 
-func (x *Found) ProtoReflect() protoreflect.Message {
+func (x *FetchReply) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -2229,60 +2229,60 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Found.ProtoReflect.Descriptor instead.
-func (*Found) Descriptor() ([]byte, []int) {
+// Deprecated: Use FetchReply.ProtoReflect.Descriptor instead.
+func (*FetchReply) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{25}
 }
 
-func (x *Found) GetEntries() []*Entry {
+func (x *FetchReply) GetEntries() []*Entry {
 	if x != nil {
 		return x.Entries
 	}
 	return nil
 }
 
-func (x *Found) GetGone() []uint64 {
+func (x *FetchReply) GetPurged() []uint64 {
 	if x != nil {
-		return x.Gone
+		return x.Purged
 	}
 	return nil
 }
 
-func (x *Found) GetLeaves() uint32 {
+func (x *FetchReply) GetLeaves() uint32 {
 	if x != nil {
 		return x.Leaves
 	}
 	return 0
 }
 
-func (x *Found) GetDamaged() bool {
+func (x *FetchReply) GetDamaged() bool {
 	if x != nil {
 		return x.Damaged
 	}
 	return false
 }
 
-// Leftover tells a copy that the sender still has data of a range that it has lost.
-type Leftover struct {
+// HandOff asks a copy to pull from the sender, which has hints or data of a range that it has lost.
+type HandOff struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Leftover) Reset() {
-	*x = Leftover{}
+func (x *HandOff) Reset() {
+	*x = HandOff{}
 	mi := &file_pando_ring_ring_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Leftover) String() string {
+func (x *HandOff) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Leftover) ProtoMessage() {}
+func (*HandOff) ProtoMessage() {}
 
-func (x *Leftover) ProtoReflect() protoreflect.Message {
+func (x *HandOff) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -2294,33 +2294,33 @@ func (x *Leftover) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Leftover.ProtoReflect.Descriptor instead.
-func (*Leftover) Descriptor() ([]byte, []int) {
+// Deprecated: Use HandOff.ProtoReflect.Descriptor instead.
+func (*HandOff) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{26}
 }
 
-// Taken tells that a copy has all of what had a sum.
-type Taken struct {
+// HandOffAck confirms that a copy has pulled all data with this root hash.
+type HandOffAck struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Sum           uint64                 `protobuf:"fixed64,1,opt,name=sum,proto3" json:"sum,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Taken) Reset() {
-	*x = Taken{}
+func (x *HandOffAck) Reset() {
+	*x = HandOffAck{}
 	mi := &file_pando_ring_ring_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Taken) String() string {
+func (x *HandOffAck) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Taken) ProtoMessage() {}
+func (*HandOffAck) ProtoMessage() {}
 
-func (x *Taken) ProtoReflect() protoreflect.Message {
+func (x *HandOffAck) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -2332,40 +2332,40 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Taken.ProtoReflect.Descriptor instead.
-func (*Taken) Descriptor() ([]byte, []int) {
+// Deprecated: Use HandOffAck.ProtoReflect.Descriptor instead.
+func (*HandOffAck) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{27}
 }
 
-func (x *Taken) GetSum() uint64 {
+func (x *HandOffAck) GetSum() uint64 {
 	if x != nil {
 		return x.Sum
 	}
 	return 0
 }
 
-// Close asks a copy to take no new write up to a time.
-type Close struct {
+// PreparePurge asks a copy to refuse new writes up to a time, and to reply with a PurgeVote.
+type PreparePurge struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Time          int64                  `protobuf:"fixed64,1,opt,name=time,proto3" json:"time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Close) Reset() {
-	*x = Close{}
+func (x *PreparePurge) Reset() {
+	*x = PreparePurge{}
 	mi := &file_pando_ring_ring_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Close) String() string {
+func (x *PreparePurge) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Close) ProtoMessage() {}
+func (*PreparePurge) ProtoMessage() {}
 
-func (x *Close) ProtoReflect() protoreflect.Message {
+func (x *PreparePurge) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -2377,19 +2377,19 @@ func (x *Close) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Close.ProtoReflect.Descriptor instead.
-func (*Close) Descriptor() ([]byte, []int) {
+// Deprecated: Use PreparePurge.ProtoReflect.Descriptor instead.
+func (*PreparePurge) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{28}
 }
 
-func (x *Close) GetTime() int64 {
+func (x *PreparePurge) GetTime() int64 {
 	if x != nil {
 		return x.Time
 	}
 	return 0
 }
 
-type Closed struct {
+type PurgeVote struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Time          int64                  `protobuf:"fixed64,1,opt,name=time,proto3" json:"time,omitempty"`
 	Sum           uint64                 `protobuf:"fixed64,2,opt,name=sum,proto3" json:"sum,omitempty"` // of all entries up to then
@@ -2398,20 +2398,20 @@ type Closed struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Closed) Reset() {
-	*x = Closed{}
+func (x *PurgeVote) Reset() {
+	*x = PurgeVote{}
 	mi := &file_pando_ring_ring_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Closed) String() string {
+func (x *PurgeVote) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Closed) ProtoMessage() {}
+func (*PurgeVote) ProtoMessage() {}
 
-func (x *Closed) ProtoReflect() protoreflect.Message {
+func (x *PurgeVote) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -2423,56 +2423,56 @@ func (x *Closed) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Closed.ProtoReflect.Descriptor instead.
-func (*Closed) Descriptor() ([]byte, []int) {
+// Deprecated: Use PurgeVote.ProtoReflect.Descriptor instead.
+func (*PurgeVote) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{29}
 }
 
-func (x *Closed) GetTime() int64 {
+func (x *PurgeVote) GetTime() int64 {
 	if x != nil {
 		return x.Time
 	}
 	return 0
 }
 
-func (x *Closed) GetSum() uint64 {
+func (x *PurgeVote) GetSum() uint64 {
 	if x != nil {
 		return x.Sum
 	}
 	return 0
 }
 
-func (x *Closed) GetNow() int64 {
+func (x *PurgeVote) GetNow() int64 {
 	if x != nil {
 		return x.Now
 	}
 	return 0
 }
 
-// Floor tells that all copies had the same up to a time: tombstones may go.
-type Floor struct {
+// Purge raises the low watermark to a time up to which all copies had the same entries.
+type Purge struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Time          int64                  `protobuf:"fixed64,1,opt,name=time,proto3" json:"time,omitempty"`
 	Sum           uint64                 `protobuf:"fixed64,2,opt,name=sum,proto3" json:"sum,omitempty"`
-	Now           int64                  `protobuf:"fixed64,3,opt,name=now,proto3" json:"now,omitempty"` // values that had expired then go too
+	Now           int64                  `protobuf:"fixed64,3,opt,name=now,proto3" json:"now,omitempty"` // values that had expired by then are purged with the tombstones
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Floor) Reset() {
-	*x = Floor{}
+func (x *Purge) Reset() {
+	*x = Purge{}
 	mi := &file_pando_ring_ring_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Floor) String() string {
+func (x *Purge) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Floor) ProtoMessage() {}
+func (*Purge) ProtoMessage() {}
 
-func (x *Floor) ProtoReflect() protoreflect.Message {
+func (x *Purge) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_ring_ring_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -2484,26 +2484,26 @@ func (x *Floor) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Floor.ProtoReflect.Descriptor instead.
-func (*Floor) Descriptor() ([]byte, []int) {
+// Deprecated: Use Purge.ProtoReflect.Descriptor instead.
+func (*Purge) Descriptor() ([]byte, []int) {
 	return file_pando_ring_ring_proto_rawDescGZIP(), []int{30}
 }
 
-func (x *Floor) GetTime() int64 {
+func (x *Purge) GetTime() int64 {
 	if x != nil {
 		return x.Time
 	}
 	return 0
 }
 
-func (x *Floor) GetSum() uint64 {
+func (x *Purge) GetSum() uint64 {
 	if x != nil {
 		return x.Sum
 	}
 	return 0
 }
 
-func (x *Floor) GetNow() int64 {
+func (x *Purge) GetNow() int64 {
 	if x != nil {
 		return x.Now
 	}
@@ -2514,7 +2514,7 @@ var File_pando_ring_ring_proto protoreflect.FileDescriptor
 
 const file_pando_ring_ring_proto_rawDesc = "" +
 	"\n" +
-	"\x15pando/ring/ring.proto\x12\rpando.ring.v1\"\xb2\x02\n" +
+	"\x15pando/ring/ring.proto\x12\rpando.ring.v1\"\xc3\x02\n" +
 	"\x05Entry\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x14\n" +
@@ -2523,47 +2523,51 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x04node\x18\x05 \x01(\x06R\x04node\x12\x18\n" +
 	"\adeleted\x18\x06 \x01(\bR\adeleted\x12\x18\n" +
 	"\aexpires\x18\a \x01(\x10R\aexpires\x12\x1c\n" +
-	"\tpartition\x18\b \x01(\fR\tpartition\x12\x18\n" +
-	"\awritten\x18\t \x01(\x10R\awritten\x12-\n" +
-	"\x06merged\x18\n" +
-	" \x01(\v2\x15.pando.ring.v1.MergedR\x06merged\x12(\n" +
-	"\x04line\x18\v \x03(\v2\x14.pando.ring.v1.StampR\x04line\"/\n" +
+	"\tpartition\x18\b \x01(\fR\tpartition\x12\x1d\n" +
+	"\n" +
+	"written_at\x18\t \x01(\x10R\twrittenAt\x123\n" +
+	"\bsiblings\x18\n" +
+	" \x01(\v2\x17.pando.ring.v1.SiblingsR\bsiblings\x12.\n" +
+	"\ahistory\x18\v \x03(\v2\x14.pando.ring.v1.StampR\ahistory\"/\n" +
 	"\x05Stamp\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x10R\x04time\x12\x12\n" +
-	"\x04node\x18\x02 \x01(\x06R\x04node\"R\n" +
-	"\x06Merged\x12\x14\n" +
-	"\x05after\x18\x01 \x01(\x10R\x05after\x122\n" +
+	"\x04node\x18\x02 \x01(\x06R\x04node\"]\n" +
+	"\bSiblings\x12\x1d\n" +
+	"\n" +
+	"deleted_at\x18\x01 \x01(\x10R\tdeletedAt\x122\n" +
 	"\bversions\x18\x02 \x03(\v2\x16.pando.ring.v1.VersionR\bversions\"e\n" +
 	"\aVersion\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\x12\x1a\n" +
 	"\bincludes\x18\x03 \x03(\x06R\bincludes\x12\x18\n" +
-	"\aexpires\x18\x04 \x01(\x10R\aexpires\"\x88\x01\n" +
+	"\aexpires\x18\x04 \x01(\x10R\aexpires\"\x92\x01\n" +
 	"\bIdentity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04view\x18\x02 \x01(\x04R\x04view\x12\x16\n" +
-	"\x06stores\x18\x03 \x03(\tR\x06stores\x12\x12\n" +
-	"\x04open\x18\x04 \x01(\bR\x04open\x12\x16\n" +
+	"\x06stores\x18\x03 \x03(\tR\x06stores\x12\x1c\n" +
+	"\tcommitted\x18\x04 \x01(\bR\tcommitted\x12\x16\n" +
 	"\x06copies\x18\x05 \x01(\rR\x06copies\x12\x14\n" +
-	"\x05zones\x18\x06 \x03(\tR\x05zones\"d\n" +
+	"\x05zones\x18\x06 \x03(\tR\x05zones\"h\n" +
 	"\x06Copies\x12\x14\n" +
 	"\x05phase\x18\x01 \x01(\x04R\x05phase\x12\x16\n" +
-	"\x06stores\x18\x02 \x03(\tR\x06stores\x12\x16\n" +
-	"\x06before\x18\x03 \x03(\tR\x06before\x12\x14\n" +
+	"\x06stores\x18\x02 \x03(\tR\x06stores\x12\x1a\n" +
+	"\bprevious\x18\x03 \x03(\tR\bprevious\x12\x14\n" +
 	"\x05zones\x18\x04 \x03(\tR\x05zones\"8\n" +
 	"\x06Ballot\x12\x18\n" +
 	"\acounter\x18\x01 \x01(\x04R\acounter\x12\x14\n" +
-	"\x05store\x18\x02 \x01(\tR\x05store\"\xc9\x02\n" +
+	"\x05store\x18\x02 \x01(\tR\x05store\"\xf9\x02\n" +
 	"\x05State\x12-\n" +
 	"\x06copies\x18\x01 \x01(\v2\x15.pando.ring.v1.CopiesR\x06copies\x121\n" +
 	"\bpromised\x18\x02 \x01(\v2\x15.pando.ring.v1.BallotR\bpromised\x121\n" +
 	"\baccepted\x18\x03 \x01(\v2\x15.pando.ring.v1.BallotR\baccepted\x121\n" +
-	"\bproposal\x18\x04 \x01(\v2\x15.pando.ring.v1.CopiesR\bproposal\x12\x16\n" +
-	"\x06filled\x18\x05 \x01(\x04R\x06filled\x12\x16\n" +
-	"\x06closed\x18\x06 \x01(\x10R\x06closed\x12\x14\n" +
-	"\x05floor\x18\a \x01(\x10R\x05floor\x12\x18\n" +
-	"\adamaged\x18\b \x01(\bR\adamaged\x12\x18\n" +
-	"\apledged\x18\t \x01(\x10R\apledged\"\xc1\t\n" +
+	"\bproposal\x18\x04 \x01(\v2\x15.pando.ring.v1.CopiesR\bproposal\x12!\n" +
+	"\ffilled_phase\x18\x05 \x01(\x04R\vfilledPhase\x12 \n" +
+	"\fclosed_up_to\x18\x06 \x01(\x10R\n" +
+	"closedUpTo\x12#\n" +
+	"\rlow_watermark\x18\a \x01(\x10R\flowWatermark\x12\x18\n" +
+	"\adamaged\x18\b \x01(\bR\adamaged\x12$\n" +
+	"\x0epromised_up_to\x18\t \x01(\x10R\fpromisedUpTo\"\xd0\n" +
+	"\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\tR\x02to\x12\x12\n" +
@@ -2571,42 +2575,48 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x05range\x18\x04 \x01(\rR\x05range\x12\x14\n" +
 	"\x05phase\x18\x05 \x01(\x04R\x05phase\x12\x0e\n" +
 	"\x02id\x18\x06 \x01(\x06R\x02id\x12\x14\n" +
-	"\x05round\x18\a \x01(\rR\x05round\x12/\n" +
-	"\x06census\x18\n" +
-	" \x01(\v2\x15.pando.ring.v1.CensusH\x00R\x06census\x12,\n" +
-	"\x05table\x18\v \x01(\v2\x14.pando.ring.v1.TableH\x00R\x05table\x12/\n" +
+	"\x05round\x18\a \x01(\rR\x05round\x128\n" +
+	"\thandshake\x18\n" +
+	" \x01(\v2\x18.pando.ring.v1.HandshakeH\x00R\thandshake\x125\n" +
+	"\bprogress\x18\v \x01(\v2\x17.pando.ring.v1.ProgressH\x00R\bprogress\x12/\n" +
 	"\x06copies\x18\f \x01(\v2\x15.pando.ring.v1.CopiesH\x00R\x06copies\x122\n" +
 	"\aprepare\x18\r \x01(\v2\x16.pando.ring.v1.PrepareH\x00R\aprepare\x122\n" +
 	"\apromise\x18\x0e \x01(\v2\x16.pando.ring.v1.PromiseH\x00R\apromise\x12/\n" +
 	"\x06accept\x18\x0f \x01(\v2\x15.pando.ring.v1.AcceptH\x00R\x06accept\x125\n" +
 	"\baccepted\x18\x10 \x01(\v2\x17.pando.ring.v1.AcceptedH\x00R\baccepted\x12,\n" +
-	"\x05write\x18\x11 \x01(\v2\x14.pando.ring.v1.WriteH\x00R\x05write\x122\n" +
-	"\awritten\x18\x12 \x01(\v2\x16.pando.ring.v1.WrittenH\x00R\awritten\x12)\n" +
-	"\x04list\x18\x13 \x01(\v2\x13.pando.ring.v1.ListH\x00R\x04list\x12/\n" +
-	"\x06listed\x18\x14 \x01(\v2\x15.pando.ring.v1.ListedH\x00R\x06listed\x12)\n" +
-	"\x04mend\x18\x15 \x01(\v2\x13.pando.ring.v1.MendH\x00R\x04mend\x12/\n" +
-	"\x06mended\x18\x16 \x01(\v2\x15.pando.ring.v1.MendedH\x00R\x06mended\x122\n" +
+	"\x05write\x18\x11 \x01(\v2\x14.pando.ring.v1.WriteH\x00R\x05write\x12<\n" +
+	"\vwrite_reply\x18\x12 \x01(\v2\x19.pando.ring.v1.WriteReplyH\x00R\n" +
+	"writeReply\x12)\n" +
+	"\x04read\x18\x13 \x01(\v2\x13.pando.ring.v1.ReadH\x00R\x04read\x129\n" +
+	"\n" +
+	"read_reply\x18\x14 \x01(\v2\x18.pando.ring.v1.ReadReplyH\x00R\treadReply\x12<\n" +
+	"\vread_repair\x18\x15 \x01(\v2\x19.pando.ring.v1.ReadRepairH\x00R\n" +
+	"readRepair\x12F\n" +
+	"\x0fread_repair_ack\x18\x16 \x01(\v2\x1c.pando.ring.v1.ReadRepairAckH\x00R\rreadRepairAck\x122\n" +
 	"\acompare\x18\x17 \x01(\v2\x16.pando.ring.v1.CompareH\x00R\acompare\x12)\n" +
 	"\x04sums\x18\x18 \x01(\v2\x13.pando.ring.v1.SumsH\x00R\x04sums\x12,\n" +
-	"\x05fetch\x18\x19 \x01(\v2\x14.pando.ring.v1.FetchH\x00R\x05fetch\x12,\n" +
-	"\x05found\x18\x1a \x01(\v2\x14.pando.ring.v1.FoundH\x00R\x05found\x125\n" +
-	"\bleftover\x18\x1b \x01(\v2\x17.pando.ring.v1.LeftoverH\x00R\bleftover\x12,\n" +
-	"\x05taken\x18\x1c \x01(\v2\x14.pando.ring.v1.TakenH\x00R\x05taken\x12,\n" +
-	"\x05close\x18\x1d \x01(\v2\x14.pando.ring.v1.CloseH\x00R\x05close\x12/\n" +
-	"\x06closed\x18\x1e \x01(\v2\x15.pando.ring.v1.ClosedH\x00R\x06closed\x12,\n" +
-	"\x05floor\x18\x1f \x01(\v2\x14.pando.ring.v1.FloorH\x00R\x05floorB\x06\n" +
-	"\x04body\"i\n" +
-	"\x06Census\x12\x12\n" +
+	"\x05fetch\x18\x19 \x01(\v2\x14.pando.ring.v1.FetchH\x00R\x05fetch\x12<\n" +
+	"\vfetch_reply\x18\x1a \x01(\v2\x19.pando.ring.v1.FetchReplyH\x00R\n" +
+	"fetchReply\x123\n" +
+	"\bhand_off\x18\x1b \x01(\v2\x16.pando.ring.v1.HandOffH\x00R\ahandOff\x12=\n" +
+	"\fhand_off_ack\x18\x1c \x01(\v2\x19.pando.ring.v1.HandOffAckH\x00R\n" +
+	"handOffAck\x12B\n" +
+	"\rprepare_purge\x18\x1d \x01(\v2\x1b.pando.ring.v1.PreparePurgeH\x00R\fpreparePurge\x129\n" +
+	"\n" +
+	"purge_vote\x18\x1e \x01(\v2\x18.pando.ring.v1.PurgeVoteH\x00R\tpurgeVote\x12,\n" +
+	"\x05purge\x18\x1f \x01(\v2\x14.pando.ring.v1.PurgeH\x00R\x05purgeB\x06\n" +
+	"\x04body\"l\n" +
+	"\tHandshake\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x123\n" +
 	"\bidentity\x18\x02 \x01(\v2\x17.pando.ring.v1.IdentityR\bidentity\x12\x16\n" +
-	"\x06answer\x18\x03 \x01(\bR\x06answer\"\x99\x01\n" +
-	"\x05Table\x12\x16\n" +
+	"\x06answer\x18\x03 \x01(\bR\x06answer\"\xa1\x01\n" +
+	"\bProgress\x12\x16\n" +
 	"\x06phases\x18\x01 \x03(\x04R\x06phases\x12\x16\n" +
 	"\x06states\x18\x02 \x01(\fR\x06states\x12\x16\n" +
 	"\x06answer\x18\x03 \x01(\bR\x06answer\x12\x1c\n" +
 	"\tproposals\x18\x04 \x01(\fR\tproposals\x12\x12\n" +
-	"\x04view\x18\x05 \x01(\x04R\x04view\x12\x16\n" +
-	"\x06ending\x18\x06 \x01(\x04R\x06ending\"8\n" +
+	"\x04view\x18\x05 \x01(\x04R\x04view\x12\x1b\n" +
+	"\tstop_view\x18\x06 \x01(\x04R\bstopView\"8\n" +
 	"\aPrepare\x12-\n" +
 	"\x06ballot\x18\x01 \x01(\v2\x15.pando.ring.v1.BallotR\x06ballot\"\x9e\x01\n" +
 	"\aPromise\x12-\n" +
@@ -2621,43 +2631,48 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x06ballot\x18\x01 \x01(\v2\x15.pando.ring.v1.BallotR\x06ballot\"U\n" +
 	"\x05Write\x12*\n" +
 	"\x05entry\x18\x01 \x01(\v2\x14.pando.ring.v1.EntryR\x05entry\x12 \n" +
-	"\vconditional\x18\x02 \x01(\bR\vconditional\"w\n" +
-	"\aWritten\x12\x12\n" +
+	"\vconditional\x18\x02 \x01(\bR\vconditional\"\x83\x01\n" +
+	"\n" +
+	"WriteReply\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x10R\x04time\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\x06R\x04node\x12\x18\n" +
 	"\arefused\x18\x03 \x01(\bR\arefused\x12\x14\n" +
-	"\x05clock\x18\x04 \x01(\x10R\x05clock\x12\x14\n" +
-	"\x05after\x18\x05 \x01(\x10R\x05after\"\xb4\x01\n" +
-	"\x04List\x12\x14\n" +
+	"\x05clock\x18\x04 \x01(\x10R\x05clock\x12\x1d\n" +
+	"\n" +
+	"deleted_at\x18\x05 \x01(\x10R\tdeletedAt\"\xbb\x01\n" +
+	"\x04Read\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12\x0e\n" +
 	"\x02to\x18\x03 \x01(\fR\x02to\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x18\n" +
 	"\areverse\x18\x05 \x01(\bR\areverse\x12,\n" +
-	"\x06ballot\x18\x06 \x01(\v2\x14.pando.ring.v1.StampR\x06ballot\x12\x14\n" +
-	"\x05whole\x18\a \x01(\bR\x05whole\"\xb8\x01\n" +
-	"\x06Listed\x12.\n" +
+	"\x06ballot\x18\x06 \x01(\v2\x14.pando.ring.v1.StampR\x06ballot\x12\x1b\n" +
+	"\tno_digest\x18\a \x01(\bR\bnoDigest\"\xdd\x01\n" +
+	"\tReadReply\x12.\n" +
 	"\aentries\x18\x01 \x03(\v2\x14.pando.ring.v1.EntryR\aentries\x12\x12\n" +
-	"\x04next\x18\x02 \x01(\fR\x04next\x12\x14\n" +
-	"\x05floor\x18\x03 \x01(\x10R\x05floor\x12\x14\n" +
+	"\x04next\x18\x02 \x01(\fR\x04next\x12#\n" +
+	"\rlow_watermark\x18\x03 \x01(\x10R\flowWatermark\x12\x14\n" +
 	"\x05clock\x18\x04 \x01(\x10R\x05clock\x12\x18\n" +
-	"\arefused\x18\x05 \x01(\bR\arefused\x12\x12\n" +
-	"\x04late\x18\x06 \x01(\bR\x04late\x12\x10\n" +
-	"\x03sum\x18\a \x01(\x06R\x03sum\"H\n" +
-	"\x04Mend\x12.\n" +
+	"\arefused\x18\x05 \x01(\bR\arefused\x12\x1f\n" +
+	"\vin_progress\x18\x06 \x01(\bR\n" +
+	"inProgress\x12\x16\n" +
+	"\x06digest\x18\a \x01(\x06R\x06digest\"N\n" +
+	"\n" +
+	"ReadRepair\x12.\n" +
 	"\aentries\x18\x01 \x03(\v2\x14.pando.ring.v1.EntryR\aentries\x12\x10\n" +
-	"\x03sum\x18\x02 \x01(\x06R\x03sum\"\x1a\n" +
-	"\x06Mended\x12\x10\n" +
+	"\x03sum\x18\x02 \x01(\x06R\x03sum\"!\n" +
+	"\rReadRepairAck\x12\x10\n" +
 	"\x03sum\x18\x01 \x01(\x06R\x03sum\"\x7f\n" +
 	"\aCompare\x12\x16\n" +
 	"\x06ranges\x18\x01 \x03(\rR\x06ranges\x12\x16\n" +
 	"\x06phases\x18\x02 \x03(\x04R\x06phases\x12\x12\n" +
 	"\x04sums\x18\x03 \x03(\x06R\x04sums\x120\n" +
-	"\apurpose\x18\x04 \x01(\x0e2\x16.pando.ring.v1.PurposeR\apurpose\"t\n" +
+	"\apurpose\x18\x04 \x01(\x0e2\x16.pando.ring.v1.PurposeR\apurpose\"\x8d\x01\n" +
 	"\x04Sums\x12\x16\n" +
-	"\x06leaves\x18\x01 \x03(\x06R\x06leaves\x12\x16\n" +
-	"\x06closed\x18\x02 \x01(\x10R\x06closed\x12\x14\n" +
-	"\x05floor\x18\x03 \x01(\x10R\x05floor\x12\x14\n" +
+	"\x06leaves\x18\x01 \x03(\x06R\x06leaves\x12 \n" +
+	"\fclosed_up_to\x18\x02 \x01(\x10R\n" +
+	"closedUpTo\x12#\n" +
+	"\rlow_watermark\x18\x03 \x01(\x10R\flowWatermark\x12\x14\n" +
 	"\x05clock\x18\x04 \x01(\x10R\x05clock\x12\x10\n" +
 	"\x03sum\x18\x05 \x01(\x06R\x03sum\"4\n" +
 	"\x05Fetch\x12+\n" +
@@ -2669,30 +2684,31 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x06stamps\x18\x04 \x03(\x10R\x06stamps\x12\x14\n" +
 	"\x05times\x18\x05 \x03(\x10R\x05times\x12\x12\n" +
 	"\x04from\x18\x06 \x01(\fR\x04from\x12\x0e\n" +
-	"\x02to\x18\a \x01(\fR\x02to\"}\n" +
-	"\x05Found\x12.\n" +
-	"\aentries\x18\x01 \x03(\v2\x14.pando.ring.v1.EntryR\aentries\x12\x12\n" +
-	"\x04gone\x18\x02 \x03(\x06R\x04gone\x12\x16\n" +
-	"\x06leaves\x18\x03 \x01(\rR\x06leaves\x12\x18\n" +
-	"\adamaged\x18\x04 \x01(\bR\adamaged\"\n" +
+	"\x02to\x18\a \x01(\fR\x02to\"\x86\x01\n" +
 	"\n" +
-	"\bLeftover\"\x19\n" +
-	"\x05Taken\x12\x10\n" +
-	"\x03sum\x18\x01 \x01(\x06R\x03sum\"\x1b\n" +
-	"\x05Close\x12\x12\n" +
-	"\x04time\x18\x01 \x01(\x10R\x04time\"@\n" +
-	"\x06Closed\x12\x12\n" +
+	"FetchReply\x12.\n" +
+	"\aentries\x18\x01 \x03(\v2\x14.pando.ring.v1.EntryR\aentries\x12\x16\n" +
+	"\x06purged\x18\x02 \x03(\x06R\x06purged\x12\x16\n" +
+	"\x06leaves\x18\x03 \x01(\rR\x06leaves\x12\x18\n" +
+	"\adamaged\x18\x04 \x01(\bR\adamaged\"\t\n" +
+	"\aHandOff\"\x1e\n" +
+	"\n" +
+	"HandOffAck\x12\x10\n" +
+	"\x03sum\x18\x01 \x01(\x06R\x03sum\"\"\n" +
+	"\fPreparePurge\x12\x12\n" +
+	"\x04time\x18\x01 \x01(\x10R\x04time\"C\n" +
+	"\tPurgeVote\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x10R\x04time\x12\x10\n" +
 	"\x03sum\x18\x02 \x01(\x06R\x03sum\x12\x10\n" +
 	"\x03now\x18\x03 \x01(\x10R\x03now\"?\n" +
-	"\x05Floor\x12\x12\n" +
+	"\x05Purge\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x10R\x04time\x12\x10\n" +
 	"\x03sum\x18\x02 \x01(\x06R\x03sum\x12\x10\n" +
-	"\x03now\x18\x03 \x01(\x10R\x03now*:\n" +
+	"\x03now\x18\x03 \x01(\x10R\x03now*9\n" +
 	"\aPurpose\x12\n" +
 	"\n" +
-	"\x06REPAIR\x10\x00\x12\r\n" +
-	"\tTAKE_OVER\x10\x01\x12\b\n" +
+	"\x06REPAIR\x10\x00\x12\f\n" +
+	"\bHAND_OFF\x10\x01\x12\b\n" +
 	"\x04FILL\x10\x02\x12\n" +
 	"\n" +
 	"\x06REFILL\x10\x03B9Z7github.com/pando-go/pando/clusterd/ring/internal/ringpbb\x06proto3"
@@ -2712,70 +2728,70 @@ func file_pando_ring_ring_proto_rawDescGZIP() []byte {
 var file_pando_ring_ring_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
 var file_pando_ring_ring_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
 var file_pando_ring_ring_proto_goTypes = []any{
-	(Purpose)(0),     // 0: pando.ring.v1.Purpose
-	(*Entry)(nil),    // 1: pando.ring.v1.Entry
-	(*Stamp)(nil),    // 2: pando.ring.v1.Stamp
-	(*Merged)(nil),   // 3: pando.ring.v1.Merged
-	(*Version)(nil),  // 4: pando.ring.v1.Version
-	(*Identity)(nil), // 5: pando.ring.v1.Identity
-	(*Copies)(nil),   // 6: pando.ring.v1.Copies
-	(*Ballot)(nil),   // 7: pando.ring.v1.Ballot
-	(*State)(nil),    // 8: pando.ring.v1.State
-	(*Packet)(nil),   // 9: pando.ring.v1.Packet
-	(*Census)(nil),   // 10: pando.ring.v1.Census
-	(*Table)(nil),    // 11: pando.ring.v1.Table
-	(*Prepare)(nil),  // 12: pando.ring.v1.Prepare
-	(*Promise)(nil),  // 13: pando.ring.v1.Promise
-	(*Accept)(nil),   // 14: pando.ring.v1.Accept
-	(*Accepted)(nil), // 15: pando.ring.v1.Accepted
-	(*Write)(nil),    // 16: pando.ring.v1.Write
-	(*Written)(nil),  // 17: pando.ring.v1.Written
-	(*List)(nil),     // 18: pando.ring.v1.List
-	(*Listed)(nil),   // 19: pando.ring.v1.Listed
-	(*Mend)(nil),     // 20: pando.ring.v1.Mend
-	(*Mended)(nil),   // 21: pando.ring.v1.Mended
-	(*Compare)(nil),  // 22: pando.ring.v1.Compare
-	(*Sums)(nil),     // 23: pando.ring.v1.Sums
-	(*Fetch)(nil),    // 24: pando.ring.v1.Fetch
-	(*Leaf)(nil),     // 25: pando.ring.v1.Leaf
-	(*Found)(nil),    // 26: pando.ring.v1.Found
-	(*Leftover)(nil), // 27: pando.ring.v1.Leftover
-	(*Taken)(nil),    // 28: pando.ring.v1.Taken
-	(*Close)(nil),    // 29: pando.ring.v1.Close
-	(*Closed)(nil),   // 30: pando.ring.v1.Closed
-	(*Floor)(nil),    // 31: pando.ring.v1.Floor
+	(Purpose)(0),          // 0: pando.ring.v1.Purpose
+	(*Entry)(nil),         // 1: pando.ring.v1.Entry
+	(*Stamp)(nil),         // 2: pando.ring.v1.Stamp
+	(*Siblings)(nil),      // 3: pando.ring.v1.Siblings
+	(*Version)(nil),       // 4: pando.ring.v1.Version
+	(*Identity)(nil),      // 5: pando.ring.v1.Identity
+	(*Copies)(nil),        // 6: pando.ring.v1.Copies
+	(*Ballot)(nil),        // 7: pando.ring.v1.Ballot
+	(*State)(nil),         // 8: pando.ring.v1.State
+	(*Packet)(nil),        // 9: pando.ring.v1.Packet
+	(*Handshake)(nil),     // 10: pando.ring.v1.Handshake
+	(*Progress)(nil),      // 11: pando.ring.v1.Progress
+	(*Prepare)(nil),       // 12: pando.ring.v1.Prepare
+	(*Promise)(nil),       // 13: pando.ring.v1.Promise
+	(*Accept)(nil),        // 14: pando.ring.v1.Accept
+	(*Accepted)(nil),      // 15: pando.ring.v1.Accepted
+	(*Write)(nil),         // 16: pando.ring.v1.Write
+	(*WriteReply)(nil),    // 17: pando.ring.v1.WriteReply
+	(*Read)(nil),          // 18: pando.ring.v1.Read
+	(*ReadReply)(nil),     // 19: pando.ring.v1.ReadReply
+	(*ReadRepair)(nil),    // 20: pando.ring.v1.ReadRepair
+	(*ReadRepairAck)(nil), // 21: pando.ring.v1.ReadRepairAck
+	(*Compare)(nil),       // 22: pando.ring.v1.Compare
+	(*Sums)(nil),          // 23: pando.ring.v1.Sums
+	(*Fetch)(nil),         // 24: pando.ring.v1.Fetch
+	(*Leaf)(nil),          // 25: pando.ring.v1.Leaf
+	(*FetchReply)(nil),    // 26: pando.ring.v1.FetchReply
+	(*HandOff)(nil),       // 27: pando.ring.v1.HandOff
+	(*HandOffAck)(nil),    // 28: pando.ring.v1.HandOffAck
+	(*PreparePurge)(nil),  // 29: pando.ring.v1.PreparePurge
+	(*PurgeVote)(nil),     // 30: pando.ring.v1.PurgeVote
+	(*Purge)(nil),         // 31: pando.ring.v1.Purge
 }
 var file_pando_ring_ring_proto_depIdxs = []int32{
-	3,  // 0: pando.ring.v1.Entry.merged:type_name -> pando.ring.v1.Merged
-	2,  // 1: pando.ring.v1.Entry.line:type_name -> pando.ring.v1.Stamp
-	4,  // 2: pando.ring.v1.Merged.versions:type_name -> pando.ring.v1.Version
+	3,  // 0: pando.ring.v1.Entry.siblings:type_name -> pando.ring.v1.Siblings
+	2,  // 1: pando.ring.v1.Entry.history:type_name -> pando.ring.v1.Stamp
+	4,  // 2: pando.ring.v1.Siblings.versions:type_name -> pando.ring.v1.Version
 	6,  // 3: pando.ring.v1.State.copies:type_name -> pando.ring.v1.Copies
 	7,  // 4: pando.ring.v1.State.promised:type_name -> pando.ring.v1.Ballot
 	7,  // 5: pando.ring.v1.State.accepted:type_name -> pando.ring.v1.Ballot
 	6,  // 6: pando.ring.v1.State.proposal:type_name -> pando.ring.v1.Copies
-	10, // 7: pando.ring.v1.Packet.census:type_name -> pando.ring.v1.Census
-	11, // 8: pando.ring.v1.Packet.table:type_name -> pando.ring.v1.Table
+	10, // 7: pando.ring.v1.Packet.handshake:type_name -> pando.ring.v1.Handshake
+	11, // 8: pando.ring.v1.Packet.progress:type_name -> pando.ring.v1.Progress
 	6,  // 9: pando.ring.v1.Packet.copies:type_name -> pando.ring.v1.Copies
 	12, // 10: pando.ring.v1.Packet.prepare:type_name -> pando.ring.v1.Prepare
 	13, // 11: pando.ring.v1.Packet.promise:type_name -> pando.ring.v1.Promise
 	14, // 12: pando.ring.v1.Packet.accept:type_name -> pando.ring.v1.Accept
 	15, // 13: pando.ring.v1.Packet.accepted:type_name -> pando.ring.v1.Accepted
 	16, // 14: pando.ring.v1.Packet.write:type_name -> pando.ring.v1.Write
-	17, // 15: pando.ring.v1.Packet.written:type_name -> pando.ring.v1.Written
-	18, // 16: pando.ring.v1.Packet.list:type_name -> pando.ring.v1.List
-	19, // 17: pando.ring.v1.Packet.listed:type_name -> pando.ring.v1.Listed
-	20, // 18: pando.ring.v1.Packet.mend:type_name -> pando.ring.v1.Mend
-	21, // 19: pando.ring.v1.Packet.mended:type_name -> pando.ring.v1.Mended
+	17, // 15: pando.ring.v1.Packet.write_reply:type_name -> pando.ring.v1.WriteReply
+	18, // 16: pando.ring.v1.Packet.read:type_name -> pando.ring.v1.Read
+	19, // 17: pando.ring.v1.Packet.read_reply:type_name -> pando.ring.v1.ReadReply
+	20, // 18: pando.ring.v1.Packet.read_repair:type_name -> pando.ring.v1.ReadRepair
+	21, // 19: pando.ring.v1.Packet.read_repair_ack:type_name -> pando.ring.v1.ReadRepairAck
 	22, // 20: pando.ring.v1.Packet.compare:type_name -> pando.ring.v1.Compare
 	23, // 21: pando.ring.v1.Packet.sums:type_name -> pando.ring.v1.Sums
 	24, // 22: pando.ring.v1.Packet.fetch:type_name -> pando.ring.v1.Fetch
-	26, // 23: pando.ring.v1.Packet.found:type_name -> pando.ring.v1.Found
-	27, // 24: pando.ring.v1.Packet.leftover:type_name -> pando.ring.v1.Leftover
-	28, // 25: pando.ring.v1.Packet.taken:type_name -> pando.ring.v1.Taken
-	29, // 26: pando.ring.v1.Packet.close:type_name -> pando.ring.v1.Close
-	30, // 27: pando.ring.v1.Packet.closed:type_name -> pando.ring.v1.Closed
-	31, // 28: pando.ring.v1.Packet.floor:type_name -> pando.ring.v1.Floor
-	5,  // 29: pando.ring.v1.Census.identity:type_name -> pando.ring.v1.Identity
+	26, // 23: pando.ring.v1.Packet.fetch_reply:type_name -> pando.ring.v1.FetchReply
+	27, // 24: pando.ring.v1.Packet.hand_off:type_name -> pando.ring.v1.HandOff
+	28, // 25: pando.ring.v1.Packet.hand_off_ack:type_name -> pando.ring.v1.HandOffAck
+	29, // 26: pando.ring.v1.Packet.prepare_purge:type_name -> pando.ring.v1.PreparePurge
+	30, // 27: pando.ring.v1.Packet.purge_vote:type_name -> pando.ring.v1.PurgeVote
+	31, // 28: pando.ring.v1.Packet.purge:type_name -> pando.ring.v1.Purge
+	5,  // 29: pando.ring.v1.Handshake.identity:type_name -> pando.ring.v1.Identity
 	7,  // 30: pando.ring.v1.Prepare.ballot:type_name -> pando.ring.v1.Ballot
 	7,  // 31: pando.ring.v1.Promise.ballot:type_name -> pando.ring.v1.Ballot
 	7,  // 32: pando.ring.v1.Promise.accepted:type_name -> pando.ring.v1.Ballot
@@ -2784,12 +2800,12 @@ var file_pando_ring_ring_proto_depIdxs = []int32{
 	6,  // 35: pando.ring.v1.Accept.proposal:type_name -> pando.ring.v1.Copies
 	7,  // 36: pando.ring.v1.Accepted.ballot:type_name -> pando.ring.v1.Ballot
 	1,  // 37: pando.ring.v1.Write.entry:type_name -> pando.ring.v1.Entry
-	2,  // 38: pando.ring.v1.List.ballot:type_name -> pando.ring.v1.Stamp
-	1,  // 39: pando.ring.v1.Listed.entries:type_name -> pando.ring.v1.Entry
-	1,  // 40: pando.ring.v1.Mend.entries:type_name -> pando.ring.v1.Entry
+	2,  // 38: pando.ring.v1.Read.ballot:type_name -> pando.ring.v1.Stamp
+	1,  // 39: pando.ring.v1.ReadReply.entries:type_name -> pando.ring.v1.Entry
+	1,  // 40: pando.ring.v1.ReadRepair.entries:type_name -> pando.ring.v1.Entry
 	0,  // 41: pando.ring.v1.Compare.purpose:type_name -> pando.ring.v1.Purpose
 	25, // 42: pando.ring.v1.Fetch.leaves:type_name -> pando.ring.v1.Leaf
-	1,  // 43: pando.ring.v1.Found.entries:type_name -> pando.ring.v1.Entry
+	1,  // 43: pando.ring.v1.FetchReply.entries:type_name -> pando.ring.v1.Entry
 	44, // [44:44] is the sub-list for method output_type
 	44, // [44:44] is the sub-list for method input_type
 	44, // [44:44] is the sub-list for extension type_name
@@ -2803,28 +2819,28 @@ func file_pando_ring_ring_proto_init() {
 		return
 	}
 	file_pando_ring_ring_proto_msgTypes[8].OneofWrappers = []any{
-		(*Packet_Census)(nil),
-		(*Packet_Table)(nil),
+		(*Packet_Handshake)(nil),
+		(*Packet_Progress)(nil),
 		(*Packet_Copies)(nil),
 		(*Packet_Prepare)(nil),
 		(*Packet_Promise)(nil),
 		(*Packet_Accept)(nil),
 		(*Packet_Accepted)(nil),
 		(*Packet_Write)(nil),
-		(*Packet_Written)(nil),
-		(*Packet_List)(nil),
-		(*Packet_Listed)(nil),
-		(*Packet_Mend)(nil),
-		(*Packet_Mended)(nil),
+		(*Packet_WriteReply)(nil),
+		(*Packet_Read)(nil),
+		(*Packet_ReadReply)(nil),
+		(*Packet_ReadRepair)(nil),
+		(*Packet_ReadRepairAck)(nil),
 		(*Packet_Compare)(nil),
 		(*Packet_Sums)(nil),
 		(*Packet_Fetch)(nil),
-		(*Packet_Found)(nil),
-		(*Packet_Leftover)(nil),
-		(*Packet_Taken)(nil),
-		(*Packet_Close)(nil),
-		(*Packet_Closed)(nil),
-		(*Packet_Floor)(nil),
+		(*Packet_FetchReply)(nil),
+		(*Packet_HandOff)(nil),
+		(*Packet_HandOffAck)(nil),
+		(*Packet_PreparePurge)(nil),
+		(*Packet_PurgeVote)(nil),
+		(*Packet_Purge)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

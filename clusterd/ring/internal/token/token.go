@@ -1,5 +1,4 @@
-// Package token says where a key stands on the ring: at the 64 bits that Cassandra's
-// Murmur3Partitioner gives it.
+// Package token computes a key's 64-bit token as Cassandra's Murmur3Partitioner does.
 package token
 
 import (
@@ -8,7 +7,7 @@ import (
 	"math/bits"
 )
 
-// Of returns the token of a key. It is never math.MinInt64, but for the empty key.
+// Of returns the token of a key. Only the empty key has math.MinInt64.
 func Of(key []byte) int64 {
 	if len(key) == 0 {
 		return math.MinInt64
@@ -19,8 +18,8 @@ func Of(key []byte) int64 {
 	return math.MaxInt64
 }
 
-// Position is the token as a place from 0 on, in the same order.
-func Position(token int64) uint64 { return uint64(token) ^ 1<<63 }
+// Unsigned maps a token to a uint64, preserving order.
+func Unsigned(token int64) uint64 { return uint64(token) ^ 1<<63 }
 
 const (
 	c1 = 0x87c37b91114253d5

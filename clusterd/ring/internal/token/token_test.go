@@ -29,9 +29,9 @@ func TestCassandrasTokens(t *testing.T) {
 	}
 }
 
-func TestPositionKeepsTheOrder(t *testing.T) {
-	if Position(math.MinInt64) != 0 || Position(-1) >= Position(0) || Position(math.MaxInt64) != math.MaxUint64 {
-		t.Errorf("got %x, %x, %x, %x", Position(math.MinInt64), Position(-1), Position(0), Position(math.MaxInt64))
+func TestUnsignedKeepsTheOrder(t *testing.T) {
+	if Unsigned(math.MinInt64) != 0 || Unsigned(-1) >= Unsigned(0) || Unsigned(math.MaxInt64) != math.MaxUint64 {
+		t.Errorf("got %x, %x, %x, %x", Unsigned(math.MinInt64), Unsigned(-1), Unsigned(0), Unsigned(math.MaxInt64))
 	}
 }
 
