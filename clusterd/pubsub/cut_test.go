@@ -24,11 +24,11 @@ func TestCut(t *testing.T) {
 	data := replicated.NewMap[string]("data")
 	clustertest.Run(t, 5, both, func(k *clustertest.Kit) {
 		k.Settle()
-		var ears []*listener
+		var actors []*listener
 		for i := 1; i <= 5; i++ {
 			l := listen(k, i)
 			must(k, news.Subscribe(k.Node(i), l.ref))
-			ears = append(ears, l)
+			actors = append(actors, l)
 		}
 		members(k, 5, 1, 2, 3, 4, 5)
 		sees := func(i int) string {
@@ -37,7 +37,7 @@ func TestCut(t *testing.T) {
 				v, _ := data.At(k.Node(i)).Get(key)
 				list = append(list, key+"="+v)
 			}
-			return fmt.Sprintf("%s; heard %s", strings.Join(list, " "), ears[i-1].text())
+			return fmt.Sprintf("%s; heard %s", strings.Join(list, " "), actors[i-1].text())
 		}
 		check := func(when string, majority, minority string) {
 			k.T.Helper()

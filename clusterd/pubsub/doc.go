@@ -1,4 +1,4 @@
-// Package pubsub tells everybody: a message that is published on one node reaches the
+// Package pubsub is distributed publish-subscribe: a message published on one node reaches the
 // subscribers of its topic on all nodes of the cluster.
 //
 //	var Prices = pubsub.NewTopic[*shoppb.Price]("prices")
@@ -10,11 +10,10 @@
 //	err = Prices.Subscribe(node, ref)   // until the actor stops
 //	err = Prices.Publish(node, price)   // on any node
 //
-// A topic is a value, made anywhere; its name may be drawn at run time. Each node knows
-// all subscriptions, so a message costs one more for each other node that has subscribers,
-// however many they are. Of those that subscribe [InGroup] one gets each message.
-// [Topic.Members] lists the subscribers, which makes a topic a registry as well, and a
-// [Router] shares messages out to them.
+// Declaring a topic needs no node, and its name may be computed at run time. Each node knows all
+// subscriptions, and sends one message to each node with subscribers, however many it has. A group
+// ([InGroup]) gets each message once. [Topic.Members] lists the subscribers, so a topic is also a
+// registry. A [Router] distributes messages among them.
 //
 // # Concurrency
 //
@@ -28,7 +27,6 @@
 //
 // # Not promised
 //
-// Delivery. A subscription is known everywhere some milliseconds after the call, and
-// nobody hears what was published on the other side of a cut. In a group the order may
-// change while members come and go.
+// Delivery is not guaranteed. A subscription takes some milliseconds to reach all nodes, and no message
+// crosses a network partition. In a group the order may change while members come and go.
 package pubsub

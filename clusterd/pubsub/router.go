@@ -11,11 +11,10 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 )
 
-// Router starts an actor that shares out what it gets among the subscribers of a topic on
-// all nodes, in whatever way r says. It follows them as they come and go, and leaves out
-// those on members that cannot be reached until they are back. With [actor.ConsistentHash]
-// the routers of all nodes give equal keys to the same subscriber. name is that of the
-// actor; "" = any. It runs until it is stopped, or the node is.
+// Router starts a group router whose routees are a topic's subscribers on all nodes. It tracks them as
+// they come and go, and skips those on unreachable members. With [actor.ConsistentHash] the routers of
+// all nodes send equal keys to the same subscriber. An empty name gives the actor a generated one. It
+// runs until it or the node is stopped.
 func Router[M any](n *clusterd.Node, name string, t Topic[M], r actor.Routing[M]) (actor.Ref[M], error) {
 	h, err := t.mediator(n)
 	if err != nil {

@@ -48,15 +48,15 @@ type shape struct {
 	rnd     *rand.Rand
 	routers map[int]actor.Ref[text] // of the nodes that run
 	held    int                     // the node whose tables wait; 0 = none
-	ears    []*ear                  // those that run
+	actors  []*testSubscriber       // those that run
 	mu      sync.Mutex              // guards sent, and what is in it
 	sent    []*message
 }
 
 var topics = []pubsub.Topic[text]{news, pubsub.NewTopic[text]("a/b #1")}
 
-// ear is a subscriber. Its name keeps to one group: each of two subscriptions may bring it a message.
-type ear struct {
+// A testSubscriber keeps to one group: each of two subscriptions may bring it a message.
+type testSubscriber struct {
 	node   int
 	name   string
 	slow   bool
@@ -69,12 +69,12 @@ type ear struct {
 type message struct {
 	from, topic int
 	routed      bool
-	to, got     []*ear // the subscribers when it was sent, and those that have got it
+	to, got     []*testSubscriber // the subscribers when it was sent, and those that have got it
 }
 
 // reached reports whether a subscriber has got it, or another one of its group.
-func (m *message) reached(e *ear) bool {
-	return slices.ContainsFunc(m.got, func(o *ear) bool { return o == e || e.group != "" && o.group == e.group })
+func (m *message) reached(e *testSubscriber) bool {
+	return slices.ContainsFunc(m.got, func(o *testSubscriber) bool { return o == e || e.group != "" && o.group == e.group })
 }
 
 func (s *shape) nodes() []int { return slices.Sorted(maps.Keys(s.routers)) }
@@ -104,7 +104,7 @@ func (s *shape) started(i int) {
 // ends forgets a node and its subscribers.
 func (s *shape) ends(i int) {
 	delete(s.routers, i)
-	s.ears = slices.DeleteFunc(s.ears, func(e *ear) bool { return e.node == i })
+	s.actors = slices.DeleteFunc(s.actors, func(e *testSubscriber) bool { return e.node == i })
 }
 
 func (s *shape) change() {
@@ -204,15 +204,15 @@ func (s *shape) until(what string, ok func() bool) {
 
 func (s *shape) act(i int) {
 	name, topic := fmt.Sprint("ear", s.rnd.IntN(4)), s.rnd.IntN(len(topics))
-	at := slices.IndexFunc(s.ears, func(e *ear) bool { return e.node == i && e.name == name })
+	at := slices.IndexFunc(s.actors, func(e *testSubscriber) bool { return e.node == i && e.name == name })
 	if at < 0 {
-		at, s.ears = len(s.ears), append(s.ears, s.spawn(i, name))
+		at, s.actors = len(s.actors), append(s.actors, s.spawn(i, name))
 	}
-	e := s.ears[at]
+	e := s.actors[at]
 	switch what := s.rnd.IntN(4); {
 	case what == 0 && !e.slow:
 		must(s.Kit, actor.Stop(s.T.Context(), e.ref))
-		s.ears = slices.Delete(s.ears, at, at+1)
+		s.actors = slices.Delete(s.actors, at, at+1)
 	case what == 1:
 		must(s.Kit, topics[topic].Unsubscribe(s.Node(i), e.ref))
 		delete(e.topics, topic)
@@ -223,8 +223,8 @@ func (s *shape) act(i int) {
 }
 
 // spawn starts an actor, with a name that it chooses or without.
-func (s *shape) spawn(i int, name string) *ear {
-	e, last := &ear{node: i, name: name, group: []string{"", "", "g", "h/1"}[(i+int(name[3]))%4], topics: map[int]bool{}}, map[[2]int]int{}
+func (s *shape) spawn(i int, name string) *testSubscriber {
+	e, last := &testSubscriber{node: i, name: name, group: []string{"", "", "g", "h/1"}[(i+int(name[3]))%4], topics: map[int]bool{}}, map[[2]int]int{}
 	var opts []actor.SpawnOption
 	if name == "ear0" {
 		name = ""
@@ -260,12 +260,12 @@ func (s *shape) spawn(i int, name string) *ear {
 	return e
 }
 
-func (e *ear) String() string {
+func (e *testSubscriber) String() string {
 	return fmt.Sprintf("%s of node %d, in group %q,", e.name, e.node, e.group)
 }
 
-func (s *shape) subscribers(topic int) []*ear {
-	return slices.DeleteFunc(slices.Clone(s.ears), func(e *ear) bool { return !e.topics[topic] })
+func (s *shape) subscribers(topic int) []*testSubscriber {
+	return slices.DeleteFunc(slices.Clone(s.actors), func(e *testSubscriber) bool { return !e.topics[topic] })
 }
 
 func (s *shape) message(from, topic int, routed bool) text {

@@ -8,14 +8,14 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 )
 
-// Stats counts what a node knows of all topics, wherever their subscribers are.
+// Stats counts the topics and subscriptions of the whole cluster, as one node knows them.
 type Stats struct{ Topics, Subscriptions int }
 
 // TopicStats counts the subscribers of one topic.
 type TopicStats struct {
 	Topic       string `json:"topic"`
 	Subscribers int    `json:"subscribers"`
-	Groups      int    `json:"groups"` // of which one member gets each message: see InGroup
+	Groups      int    `json:"groups"` // see InGroup
 }
 
 // StatsOf returns a node's counts, or [ErrNotInstalled]. Any goroutine.
@@ -29,8 +29,8 @@ func StatsOf(n *clusterd.Node) (Stats, error) {
 	return Stats{Topics: len(h.topics), Subscriptions: h.total}, nil
 }
 
-// Largest returns the topics with the most subscribers, at most that many, the largest
-// first. It looks at all topics. Errors: [ErrNotInstalled].
+// Largest returns up to most topics, by descending number of subscribers. It visits all topics. Errors:
+// [ErrNotInstalled].
 func Largest(n *clusterd.Node, most int) ([]TopicStats, error) {
 	h, err := mediatorOf(n)
 	if err != nil {
@@ -54,7 +54,7 @@ func Largest(n *clusterd.Node, most int) ([]TopicStats, error) {
 
 func mediatorOf(n *clusterd.Node) (*mediator, error) {
 	if all := tables.Of(n); all != nil {
-		if h, ok := tables.Existing[*mediator](all, table); ok {
+		if h, ok := tables.LookupView[*mediator](all, table); ok {
 			return h, nil
 		}
 	}

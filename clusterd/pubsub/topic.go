@@ -18,20 +18,20 @@ import (
 var (
 	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
 	ErrNotInstalled = errors.New("pubsub: not installed on this node: add pubsub.Host to Services")
-	// ErrBadName: a topic has 1 to 512 bytes of UTF-8, a group up to 128.
+	// ErrBadName: a topic has 1 to 512 bytes of UTF-8, a group up to 128, without zero bytes.
 	ErrBadName = topicname.ErrBad
 	// ErrFull: this node's subscriptions and replicated data have reached 1 GiB.
 	ErrFull = spread.ErrFull
-	// ErrNotLocal: an actor subscribes on the node that it runs on; an entity, as long as it
-	// runs, by the ref of its Context.
+	// ErrNotLocal: an actor must subscribe on its own node. An entity subscribes with the ref of its
+	// Context, for as long as it runs.
 	ErrNotLocal = errors.New("pubsub: the subscriber does not run on this node")
 )
 
-// Topic is what messages of one sort are published to. M travels as messages to actors do.
+// Topic is a named channel for messages of type M, which are encoded like messages to actors.
 type Topic[M any] struct{ name string }
 
-// NewTopic returns the topic of a name, which may be any text of 1 to 512 bytes. Topics of
-// one name are the same, whatever their M: see to it that there is one.
+// NewTopic returns the topic with the given name; see [ErrBadName] for the limits. The name alone
+// identifies a topic, so use it with one M only.
 func NewTopic[M any](name string) Topic[M] { return Topic[M]{name} }
 
 // Name returns the topic's name.
@@ -42,8 +42,8 @@ type Option func(*subscription)
 
 type subscription struct{ topic, group, ref string }
 
-// InGroup has one member of a group get each message, instead of every one of them. A name
-// has 1 to 128 bytes.
+// InGroup subscribes as a member of a group, of which only one member gets each message. A name has up
+// to 128 bytes; "" = no group.
 func InGroup(name string) Option { return func(s *subscription) { s.group = name } }
 
 // GroupOf returns the group that options name; "" = none.
@@ -55,9 +55,9 @@ func GroupOf(opts ...Option) string {
 	return s.group
 }
 
-// Subscribe has an actor of this node get what is published, until it stops or
-// [Topic.Unsubscribe]. Subscribing twice is subscribing once. An actor with a chosen name is
-// exposed to other nodes until it stops. Errors: those of the package.
+// Subscribe subscribes an actor of this node until it stops or [Topic.Unsubscribe] is called. It is
+// idempotent. An actor with a chosen name is exposed to other nodes until it stops. It may return any
+// error of this package.
 func (t Topic[M]) Subscribe(n *clusterd.Node, who actor.Ref[M], opts ...Option) error {
 	h, err := t.mediator(n)
 	if err != nil {
@@ -86,8 +86,8 @@ func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 	return h.unsubscribe(who.String(), t.name)
 }
 
-// Publish sends a message to all subscribers, on this node and on others. One that cannot
-// travel, being too large or of no type that a codec knows, is a dead letter here.
+// Publish sends a message to the subscribers on all nodes. A message that is too large to send, or has
+// no codec, becomes a dead letter on this node.
 func (t Topic[M]) Publish(n *clusterd.Node, m M) error {
 	h, err := t.mediator(n)
 	if err != nil {
@@ -160,14 +160,14 @@ func (host) Install(n *clusterd.Node) error {
 	if err = errors.Join(err, n.RequireMessageSize(1<<20)); err != nil { // for a part of the subscriptions
 		return fmt.Errorf("pubsub: %w", err)
 	}
-	if _, ok := tables.Existing[*mediator](all, table); ok {
+	if _, ok := tables.LookupView[*mediator](all, table); ok {
 		return nil // several parts of a program may each have a Host
 	}
 	h := &mediator{node: n, sys: n.System(), tables: all, topics: map[string]*topic{}, subscribers: map[string]*subscriber{}}
 	if h.watcher, err = actor.Spawn(h.sys, "", func() actor.Behavior[any] { return newWatcher(h) }); err != nil {
 		return fmt.Errorf("pubsub: %w", err)
 	}
-	tables.Shared(all, table, func() (*mediator, *tables.Watcher) { return h, &tables.Watcher{Changed: h.handleChange} })
+	tables.SharedView(all, table, func() (*mediator, *tables.Watcher) { return h, &tables.Watcher{Changed: h.handleChange} })
 	n.System().HandlePrefix(prefix, inbox.Func(h.receive))
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
-// TestCounterPartThatAnotherHas: a node comes back without its memory, and copies from a member
+// TestCounterPartThatAnotherHas: a node comes back without its former state, and copies from a member
 // that lacks its last addition. Another member has that, and it counts once.
 func TestCounterPartThatAnotherHas(t *testing.T) {
 	c := threeCountersKeeping(t, 10*time.Minute)
@@ -28,25 +28,25 @@ func TestCounterPartThatAnotherHas(t *testing.T) {
 	c.decide()
 	c.run(6*time.Minute, func() {})
 	c.comeBack(cut)
-	c.tidy(time.Second, func() {})
+	c.compact(time.Second, func() {})
 	c.lost = nil
-	c.tidy(5*time.Second, func() {})
+	c.compact(5*time.Second, func() {})
 	c.all(4)()
 }
 
 // TestCounterBringsItsPartBackAtOnce: what a node has added during a cut is with the others as soon
-// as it is back, at each step of taking over. It may end before it tidies up.
+// as it is back, at each step of taking over. It may end before it compacts.
 func TestCounterBringsItsPartBackAtOnce(t *testing.T) {
 	for _, away := range []time.Duration{6 * time.Second, 16 * time.Second, 26 * time.Second} {
 		t.Run(away.String(), func(t *testing.T) {
 			c := threeCounters(t)
 			cut := c.cutAndAdd(1)
-			c.tidy(away, func() {})
+			c.compact(away, func() {})
 			c.comeBack(cut)
 			c.run(time.Second, func() {})
 			c.start(1)
 			c.run(time.Second, func() {})
-			c.tidy(time.Minute, c.all(4))
+			c.compact(time.Minute, c.all(4))
 		})
 	}
 }
@@ -56,7 +56,7 @@ func TestCounterBringsItsPartBackAtOnce(t *testing.T) {
 func TestCounterPartListedAsItComesBack(t *testing.T) {
 	for _, ends := range []bool{false, true} {
 		c := threeCounters(t)
-		c.tidy(time.Minute, func() {})
+		c.compact(time.Minute, func() {})
 		oldest, cut := c.nodes[0], c.cutAndAdd(1)
 		c.add(c.nodes[2])
 		c.run(15*time.Second, func() {})
@@ -69,7 +69,7 @@ func TestCounterPartListedAsItComesBack(t *testing.T) {
 			c.run(5*time.Second, func() {})
 			c.start(0)
 		}
-		c.tidy(2*time.Minute, func() {
+		c.compact(2*time.Minute, func() {
 			for _, p := range cut.sum.parts {
 				if got, listed := p.takenOver[partKey(2)]; listed && got.n != 1 {
 					t.Fatalf("a list has %d for the part, want 1 as in the first", got.n)
@@ -89,16 +89,16 @@ func TestCounterFromAStoreThatLags(t *testing.T) {
 			c.run(time.Second, func() {})
 			n := c.nodes[1]
 			c.add(n)
-			memory, stored := n.machine.Memory(), n.rows()
+			memory, stored := n.machine.Checkpoint(), n.rows()
 			c.add(n)
 			c.run(time.Second, func() {})
 			n.away = true
 			c.decide()
-			c.tidy(away, func() {})
+			c.compact(away, func() {})
 			c.nodes = slices.Delete(c.nodes, 1, 2)
 			c.startFrom(memory, stored)
 			c.run(time.Second, func() {})
-			c.tidy(time.Minute, c.all(5))
+			c.compact(time.Minute, c.all(5))
 		})
 	}
 }
@@ -114,10 +114,10 @@ func TestCounterWhileItCopies(t *testing.T) {
 	cut := c.nodes[1]
 	cut.away = true
 	c.decide()
-	c.tidy(time.Minute, c.all(3))
+	c.compact(time.Minute, c.all(3))
 	c.lost = func(*counterNode, *spreadpb.Packet) bool { c.all(3)(); return false } // looks between any two messages
 	c.comeBack(cut)
-	c.tidy(5*time.Second, c.all(3))
+	c.compact(5*time.Second, c.all(3))
 }
 
 // TestCounterWhileItCatchesUp: after the end of all, the first node has an old store with single parts.
@@ -125,10 +125,10 @@ func TestCounterWhileItCopies(t *testing.T) {
 func TestCounterWhileItCatchesUp(t *testing.T) {
 	c := threeCounters(t)
 	c.run(time.Second, func() {})
-	worse, worseRows := c.nodes[1].machine.Memory(), c.nodes[1].rows()
+	worse, worseRows := c.nodes[1].machine.Checkpoint(), c.nodes[1].rows()
 	c.start(1)
-	c.tidy(time.Minute, func() {})
-	better, betterRows := c.nodes[0].machine.Memory(), c.nodes[0].rows()
+	c.compact(time.Minute, func() {})
+	better, betterRows := c.nodes[0].machine.Checkpoint(), c.nodes[0].rows()
 	for i := range 2000 {
 		betterRows = append(betterRows, spread.EntryOf((&spread.Entry{Table: "t" + strconv.Itoa(i%100), Key: strconv.Itoa(i), Stamp: spread.Stamp{Time: better.Time, Node: 1}}).Row()))
 	}
@@ -138,13 +138,13 @@ func TestCounterWhileItCatchesUp(t *testing.T) {
 	c.startFrom(better, betterRows)
 	c.lost = func(*counterNode, *spreadpb.Packet) bool { c.all(3)(); return false } // looks between any two messages
 	c.run(3*time.Second, c.all(3))
-	if got := c.nodes[0].machine.Total().Keys; got < 2000 {
+	if got := c.nodes[0].machine.TotalSize().Keys; got < 2000 {
 		t.Errorf("the first node has %d keys, want all of the better store", got)
 	}
 }
 
 // startFrom adds a process with a store.
-func (c *counters) startFrom(memory *spreadpb.Memory, rows []*spread.Entry) {
+func (c *counters) startFrom(memory *spreadpb.Checkpoint, rows []*spread.Entry) {
 	n := c.newNode(len(c.nodes))
 	n.machine.Restore(c.now, memory, rows)
 	n.machine.All(counterTable, func(e *spread.Entry) { n.sum.handleChange(nil, e) })

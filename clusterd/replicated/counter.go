@@ -9,22 +9,21 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 )
 
-// Counter is a number that every node adds to, without losing what others add meanwhile.
-// A node that was cut off for more than half an hour, or for 20 minutes right after another long cut,
-// may lose what it added in that time, and logs that: by then the others have added its part to
-// another one. That takes a node which reads or counts, and is the oldest of those for half an
-// hour. Until there is one, each run that counts leaves its part.
+// Counter is a number to which all nodes can add concurrently. Each run of a node adds to its own part.
+// The oldest node that reads or adds folds in the parts of former runs, which takes it half an hour;
+// until then they accumulate. So a node cut off for over half an hour may lose what it added meanwhile,
+// and logs that. Right after another long partition, 20 minutes suffice.
 type Counter struct{ table string }
 
-// NewCounter returns the counter of a name.
+// NewCounter returns the counter with the given name.
 func NewCounter(name string) Counter { return Counter{"counter/" + name} }
 
-// At returns the counter as a node has it.
+// At binds the counter to a node.
 func (c Counter) At(n *clusterd.Node) CounterAt {
 	return CounterAt{table: c.table, tables: tables.Of(n)}.withSum(false)
 }
 
-// CounterAt is a [Counter] as one node has it.
+// CounterAt is one node's replica of a [Counter].
 type CounterAt struct {
 	table  string
 	tables *tables.Tables
@@ -37,19 +36,18 @@ func (a CounterAt) withSum(adds bool) CounterAt {
 	if a.sum != nil || a.tables == nil {
 		return a
 	}
-	if a.sum, _ = tables.Existing[*sum](a.tables, a.table); a.sum != nil {
+	if a.sum, _ = tables.LookupView[*sum](a.tables, a.table); a.sum != nil {
 		return a
 	}
 	counted := false
 	a.tables.Read(func(m *spread.Machine) { m.All(a.table, func(*spread.Entry) { counted = true }) })
 	if counted || adds {
-		a.sum = tables.Shared(a.tables, a.table, func() (*sum, *tables.Watcher) { return newSum(a.table) })
+		a.sum = tables.SharedView(a.tables, a.table, func() (*sum, *tables.Watcher) { return newSum(a.table) })
 	}
 	return a
 }
 
-// Add adds a number, which may be negative: here at once, and soon everywhere. Errors as
-// those of [MapAt.Set].
+// Add adds n, which may be negative. It replicates and fails as [MapAt.Set] does.
 func (a CounterAt) Add(n int64) error {
 	a.withSum(true) // the sum must hear if the part is lost in a long cut
 	// Each run of a node has a part of its own, which nobody else writes.
@@ -139,19 +137,19 @@ type sum struct {
 
 func newSum(table string) (*sum, *tables.Watcher) {
 	s := &sum{table: table, parts: map[string]part{}}
-	return s, &tables.Watcher{Changed: s.handleChange, Lost: s.handleLost, Tidy: s.takeOver}
+	return s, &tables.Watcher{Changed: s.handleChange, Lost: s.handleLost, Compact: s.takeOver}
 }
 
 // handleLost restores a part that this node discarded after a long partition. It writes the whole
 // number under the same key, since members may hold any earlier value. Parts that this node had taken
 // over still count on the other members.
-func (s *sum) handleLost(m *spread.Machine, l spread.Lost) []spread.Write {
-	e, keeps := l.Entry, takeOverKeeps
+func (s *sum) handleLost(m *spread.Machine, l spread.WriteLost) []spread.Write {
+	e, periods := l.Entry, takeOverPeriods
 	if e.Key == listKey(uidOf(e.Key)) {
 		return nil
 	}
 	if e.Stamp.Node != uidOf(e.Key) { // it was brought back before, perhaps when the first step was made
-		keeps--
+		periods--
 	}
 	row, held := m.Get(s.table, e.Key)
 	switch _, listed := s.takenOver[e.Key]; {
@@ -159,7 +157,7 @@ func (s *sum) handleLost(m *spread.Machine, l spread.Lost) []spread.Write {
 		return nil
 	case listed:
 		return s.writeRemainder(m, e)
-	case !held && l.Keeps >= keeps: // they may have added it to another part
+	case !held && l.GracePeriods >= periods: // they may have added it to another part
 		return nil
 	}
 	return []spread.Write{{Table: s.table, Key: e.Key, Value: e.Value}}

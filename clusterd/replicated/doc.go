@@ -1,6 +1,5 @@
-// Package replicated has data that every node of a cluster has: one node changes a value,
-// and soon it is the new one on all. Reading costs no message, and both sides of a cut
-// network can write.
+// Package replicated provides eventually consistent data types (CRDTs) that every node of a cluster
+// holds. Reads are local, and both sides of a network partition can write.
 //
 //	var Limits = replicated.NewMap[int]("limits")
 //
@@ -11,13 +10,12 @@
 //	err = Limits.At(node).Set("tenant7", 12)
 //	limit, ok := Limits.At(node).Get("tenant7")
 //
-// There are a [Map], where the newest value of a key wins, a [Set], a [Counter], and maps
-// with a merge function of one's own: [NewMerged]. They are values, made anywhere; those
-// of one sort and name are the same on all nodes.
+// The types are a last-write-wins [Map], a [Set], a [Counter], and a map with a custom merge function:
+// [NewMerged]. Declaring one needs no node. Its type and name identify it on all nodes.
 //
-// It is for what fits into the memory of each node and changes some thousand times a
-// second at most: settings, who is online, limits, small caches. What one node at a time
-// decides belongs into an entity; what has to survive every crash, into a durable one.
+// The data must fit into each node's memory and change at most a few thousand times a second: settings,
+// presence, limits, small caches. State that needs a single writer belongs in an entity, and in a
+// durable one if it must survive every crash.
 //
 // # Concurrency
 //
@@ -25,7 +23,7 @@
 //
 // # Not promised
 //
-// Who wins of two writes that did not know of each other. What a node has written and no
-// other has yet is lost with it: [Most] and [All] wait for the others. Only what nodes keep
-// in a store survives the end of all: [StoredIn].
+// Either of two concurrent writes may win. A write that has reached no other node is lost with its
+// node; [Most] and [All] wait for the others. Data survives a full cluster restart only with
+// [StoredIn].
 package replicated

@@ -31,7 +31,7 @@ func (f *feed) handleChange(old, new *spread.Entry) {
 	f.add(i)
 }
 
-func (f *feed) handleLost(_ *spread.Machine, l spread.Lost) []spread.Write {
+func (f *feed) handleLost(_ *spread.Machine, l spread.WriteLost) []spread.Write {
 	f.add(&item{key: l.Entry.Key, entry: l.Entry, lost: true})
 	return nil
 }

@@ -18,17 +18,15 @@ type Map[V any] struct {
 	merge func(a, b V) V
 }
 
-// NewMap returns the map of a name: of two values of a key the newer one wins.
+// NewMap returns the map with the given name. The last write of a key wins.
 func NewMap[V any](name string) Map[V] { return Map[V]{table: "map/" + name} }
 
-// NewMerged returns the map of a name whose values are merged when two nodes have written
-// a key without knowing of each other, and when one writes what it has read before. merge
-// gives the same result in whatever order, and however often, values come: a union, a
-// maximum. It is quick and uses nothing of this package or of pubsub, whose lock it holds.
-// [Host] has to know the map.
+// NewMerged returns a map that merges each write with the key's current value and with concurrent
+// writes. merge must be commutative, associative and idempotent, like a union or a maximum. It runs
+// under a lock, so it must be quick and must not call this package or pubsub. Pass the map to [Host].
 //
-// Writes that do not know of each other may make a value larger than one write can. Beyond 3 MiB,
-// and where merge panics or returns what cannot be encoded, the newer value is kept, and that is logged.
+// Concurrent writes may merge into a value above the limit of one write. If the result exceeds 3 MiB or
+// cannot be encoded, or merge panics, the node keeps the newer value and logs that.
 func NewMerged[V any](name string, merge func(a, b V) V) Map[V] {
 	return Map[V]{"merged/" + name, merge}
 }
@@ -37,7 +35,7 @@ func (m Map[V]) install(t *tables.Tables) error {
 	if m.merge == nil {
 		return nil
 	}
-	return t.Merge(m.table, func(a, b string) (string, error) {
+	return t.RegisterMerge(m.table, func(a, b string) (string, error) {
 		x, errA := decode[V](a)
 		y, errB := decode[V](b)
 		if errA != nil {
@@ -50,20 +48,20 @@ func (m Map[V]) install(t *tables.Tables) error {
 	})
 }
 
-// At returns the map as a node has it. It costs next to nothing.
+// At binds the map to a node. It is cheap.
 func (m Map[V]) At(n *clusterd.Node) MapAt[V] {
 	t := tables.Of(n)
 	if t == nil {
 		return MapAt[V]{err: ErrNotInstalled}
 	}
-	if m.merge != nil && !t.Merges(m.table) {
+	if m.merge != nil && !t.HasMerge(m.table) {
 		return MapAt[V]{err: fmt.Errorf("%w: a map made by NewMerged has to be among the arguments of Host", ErrNotInstalled)}
 	}
 	sort, _, _ := strings.Cut(m.table, "/")
-	return MapAt[V]{m: m, tables: t, cache: tables.Shared(t, sort, newDecodeCache)}
+	return MapAt[V]{m: m, tables: t, cache: tables.SharedView(t, sort, newDecodeCache)}
 }
 
-// MapAt is a [Map] as one node has it.
+// MapAt is one node's replica of a [Map].
 type MapAt[V any] struct {
 	m      Map[V]
 	tables *tables.Tables
@@ -71,9 +69,8 @@ type MapAt[V any] struct {
 	err    error
 }
 
-// Set changes a value: here at once, and soon everywhere. Errors: [ErrFull],
-// [ErrTooLarge], [ErrNotInstalled], clusterd.ErrStopped, and that of a value which cannot be
-// encoded.
+// Set writes a value on this node at once, and replicates it in the background. Errors: [ErrFull],
+// [ErrTooLarge], [ErrNotInstalled], clusterd.ErrStopped, or an encoding error.
 func (a MapAt[V]) Set(key string, v V) error {
 	text, err := encode(v)
 	if err != nil {
@@ -82,8 +79,8 @@ func (a MapAt[V]) Set(key string, v V) error {
 	return a.write(spread.Write{Table: a.m.table, Key: key, Value: text, Merged: a.m.merge != nil})
 }
 
-// Delete removes a key. What others have written to it meanwhile, later, stays, unless it was
-// merged with what is deleted.
+// Delete removes a key. A concurrent write with a later timestamp survives, unless it was merged with
+// the deleted value.
 func (a MapAt[V]) Delete(key string) error {
 	return a.write(spread.Write{Table: a.m.table, Key: key, Deleted: true, Merged: a.m.merge != nil})
 }
@@ -95,8 +92,8 @@ func (a MapAt[V]) write(w spread.Write) error {
 	return a.tables.Write(w)
 }
 
-// SetAt is [MapAt.Set], and returns once as many members have the value, or a newer one.
-// When ctx ends before, the value is not taken back: it still is on its way.
+// SetAt is [MapAt.Set], but waits until enough members for the level have the value or a newer one. If
+// ctx ends first, the write is not undone and still replicates.
 func (a MapAt[V]) SetAt(ctx context.Context, level Level, key string, v V) error {
 	return a.await(ctx, level, key, a.Set(key, v))
 }
@@ -110,7 +107,7 @@ func (a MapAt[V]) await(ctx context.Context, level Level, key string, err error)
 	if err != nil || level == Here {
 		return err
 	}
-	return a.tables.Await(ctx, a.m.table, key, spread.Level(level))
+	return a.tables.AwaitWrite(ctx, a.m.table, key, spread.Level(level))
 }
 
 // Get returns the value that this node has. All readers share it: copy what you change.
@@ -125,7 +122,7 @@ func (a MapAt[V]) Get(key string) (v V, ok bool) {
 	return read[V](a.cache, a.tables, e)
 }
 
-// GetAt asks as many members first, so that the value is the newest that any of them has.
+// GetAt reads from enough members for the level, and returns the newest value among them.
 func (a MapAt[V]) GetAt(ctx context.Context, level Level, key string) (v V, ok bool, err error) {
 	if err = a.err; err == nil && level != Here {
 		err = a.tables.Fetch(ctx, a.m.table, key, spread.Level(level))
@@ -155,13 +152,13 @@ type Change[V any] struct {
 	Key     string
 	Value   V    // zero if Deleted
 	Deleted bool // the key is gone
-	// Lost tells that Value was written here and is not in the map: this node was cut off
-	// for more than some minutes, and what others deleted meanwhile could not be told from
-	// what it had. Write it again if it still matters.
+	// Lost means that Value was written on this node and then discarded. The node was cut off for over
+	// some minutes, so its writes could not be told from entries deleted meanwhile. Write it again if
+	// it still matters.
 	Lost bool
 }
 
-// Changes yields what the map has, then each change, until ctx or the node ends. A slow
+// Changes yields the current entries, then each change, until ctx or the node ends. A slow
 // reader gets the newest value of a key and not those before it.
 func (a MapAt[V]) Changes(ctx context.Context) iter.Seq[Change[V]] {
 	return func(yield func(Change[V]) bool) {

@@ -10,11 +10,11 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// The errors of this package. There are also clusterd.ErrStopped, and what ended ctx.
+// The errors of this package. There are also clusterd.ErrStopped, and the context's error.
 var (
 	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
 	ErrNotInstalled = tables.ErrNotInstalled
-	// ErrFull: this node's data has reached 1 GiB. Deleting what it has works.
+	// ErrFull: this node's data has reached 1 GiB. Existing keys can still be deleted.
 	ErrFull = spread.ErrFull
 	// ErrTooLarge: a key has more than 1 KiB, or a value more than 1 MiB, also once it is merged.
 	ErrTooLarge = spread.ErrTooLarge
@@ -23,22 +23,21 @@ var (
 // Option is a [Map] made by [NewMerged], or what [StoredIn] returns.
 type Option interface{ install(*tables.Tables) error }
 
-// Host is a service for clusterd.Config.Services: this node has all replicated data. Maps
-// made by [NewMerged] are named here, the same on all nodes. Several parts of a program
-// may each have a Host of their own.
+// Host is a service for clusterd.Config.Services that gives this node all replicated data. Pass it the
+// maps made by [NewMerged], the same on all nodes. Several parts of a program may each have their own
+// Host.
 func Host(opts ...Option) clusterd.Service { return host(opts) }
 
 type host []Option
 
-// StoredIn has the data survive the end of all nodes: this one keeps it in a store of its
-// own, such as boltstore.Open makes in a directory. A change is there a moment after it
-// was made. The store is closed when the node has ended; if Start fails, it is the
-// caller's.
+// StoredIn saves the data in a dedicated store, such as one from boltstore.Open, so that it survives a
+// full cluster restart. Changes are saved a moment after they are made. The node closes the store when
+// it stops; if Start fails, the caller must.
 func StoredIn(s store.Store) Option { return storedIn{s} }
 
 type storedIn struct{ store.Store }
 
-func (s storedIn) install(t *tables.Tables) error { return t.Keep(s.Store) }
+func (s storedIn) install(t *tables.Tables) error { return t.UseStore(s.Store) }
 
 // Install is called by clusterd.Start.
 func (h host) Install(n *clusterd.Node) error {

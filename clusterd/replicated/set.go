@@ -12,27 +12,26 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 )
 
-// Set is a set of texts that every node has. An addition beats a removal that did not
-// know of it.
+// Set is an observed-remove set of strings on every node. An addition beats a concurrent removal.
 type Set struct{ table string }
 
-// NewSet returns the set of a name.
+// NewSet returns the set with the given name.
 func NewSet(name string) Set { return Set{"set/" + name} }
 
-// At returns the set as a node has it.
+// At binds the set to a node.
 func (s Set) At(n *clusterd.Node) SetAt {
 	t := tables.Of(n)
-	return SetAt{s.table, t, tables.Shared(t, "set", newIndex)}
+	return SetAt{s.table, t, tables.SharedView(t, "set", newIndex)}
 }
 
-// SetAt is a [Set] as one node has it.
+// SetAt is one node's replica of a [Set].
 type SetAt struct {
 	table  string
 	tables *tables.Tables
 	index  *index
 }
 
-// Add adds an element: here at once, and soon everywhere. Errors as those of [MapAt.Set].
+// Add adds an element. It replicates and fails as [MapAt.Set] does.
 func (a SetAt) Add(element string) error { return a.replace(element, true) }
 
 // Remove removes an element.

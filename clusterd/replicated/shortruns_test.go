@@ -97,7 +97,7 @@ func TestCounterOfNodesThatAllEndSoon(t *testing.T) {
 		c.run(500*time.Millisecond, func() {})
 		c.add(c.nodes[run%3])
 		c.run(500*time.Millisecond, func() {})
-		c.tidy(7*time.Second, c.all(run+1))
+		c.compact(7*time.Second, c.all(run+1))
 	}
 	got := 0
 	for _, p := range c.nodes[0].sum.parts {
@@ -106,7 +106,7 @@ func TestCounterOfNodesThatAllEndSoon(t *testing.T) {
 	if got > 15*runs { // of 10 bytes
 		t.Errorf("%d runs have left %d numbers, want a few for each", runs, got)
 	}
-	c.tidy(2*time.Minute, c.all(runs))
+	c.compact(2*time.Minute, c.all(runs))
 	if s := c.nodes[0].sum; len(s.parts) != 4 || len(s.takenOver) > 0 {
 		t.Errorf("nodes that stay have %d rows and %d listed parts, want 4 and none", len(s.parts), len(s.takenOver))
 	}

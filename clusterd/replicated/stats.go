@@ -10,13 +10,12 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 )
 
-// Stats is how much a node keeps for this package and for pubsub, what was deleted recently
-// included.
+// Stats is the size of a node's data for this package and pubsub, tombstones included.
 type Stats struct{ Keys, Bytes int }
 
-// TableStats is how much there is of one map, set or counter.
+// TableStats is the size of one map, set or counter.
 type TableStats struct {
-	Sort  string `json:"sort"` // map, merged, set or counter
+	Type  string `json:"type"` // map, merged, set or counter
 	Name  string `json:"name"`
 	Keys  int    `json:"keys"`
 	Bytes int    `json:"bytes"`
@@ -29,12 +28,11 @@ func StatsOf(n *clusterd.Node) (Stats, error) {
 		return Stats{}, ErrNotInstalled
 	}
 	var total spread.Size
-	t.Read(func(m *spread.Machine) { total = m.Total() })
+	t.Read(func(m *spread.Machine) { total = m.TotalSize() })
 	return Stats(total), nil
 }
 
-// TablesOf returns what there is, the largest first. It looks at every key. Errors:
-// [ErrNotInstalled].
+// TablesOf lists all tables, the largest first. It visits every key. Errors: [ErrNotInstalled].
 func TablesOf(n *clusterd.Node) ([]TableStats, error) {
 	t := tables.Of(n)
 	if t == nil {
@@ -49,7 +47,7 @@ func TablesOf(n *clusterd.Node) ([]TableStats, error) {
 		}
 	}
 	slices.SortFunc(all, func(a, b TableStats) int {
-		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Sort, b.Sort), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Type, b.Type), cmp.Compare(a.Name, b.Name))
 	})
 	return all, nil
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread"
 )
 
-// takeOverKeeps is how many times spread.Config.Keep pass at least until no row names the part of a
+// takeOverPeriods is how many times spread.Config.GCGrace pass at least until no row names the part of a
 // former member: once before each step of [sum.takeOver].
-const takeOverKeeps = 3
+const takeOverPeriods = 3
 
 // maxListed is how many parts are taken over at a time, so that their list fits into a value.
 const maxListed = 10_000
@@ -28,7 +28,7 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 	}
 	key := listKey(self)
 	row, _ := m.Get(s.table, key)
-	if !s.isOldest(m, self) || row != nil && !m.Everywhere(row) {
+	if !s.isOldest(m, self) || row != nil && !m.IsStable(row) {
 		return nil
 	}
 	mine := s.parts[key]
@@ -50,7 +50,7 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 	for _, gone := range sortedKeys(s.parts) {
 		row, _ := m.Get(s.table, gone)
 		switch _, listed := known[gone]; {
-		case !m.Final(uidOf(gone), row):
+		case !m.IsFinal(uidOf(gone), row):
 		case listed:
 			changes = append(changes, s.writeRemainder(m, row)...) // it may have come back as it was listed
 			changes = append(changes, spread.Write{Table: s.table, Key: gone, Deleted: true})
@@ -103,7 +103,7 @@ func (s *sum) isOldest(m *spread.Machine, self uint64) bool {
 func (s *sum) listedEverywhere(m *spread.Machine) map[string]takenPart {
 	over := map[string]takenPart{}
 	for key, p := range s.parts { // order: all lists have the same number for a part
-		if row, _ := m.Get(s.table, key); p.takenOver != nil && (uidOf(key) == m.Self() || m.Final(uidOf(key), row)) {
+		if row, _ := m.Get(s.table, key); p.takenOver != nil && (uidOf(key) == m.Self() || m.IsFinal(uidOf(key), row)) {
 			maps.Copy(over, p.takenOver)
 		}
 	}

@@ -53,7 +53,7 @@ func (c *counters) start(i int) {
 func (c *counters) newNode(i int) *counterNode {
 	c.uid++
 	n := &counterNode{keys: map[string]bool{}, self: member.Node{Address: "n" + strconv.Itoa(i), UID: c.uid}}
-	n.machine = spread.New(spread.Config{Self: n.self, Rand: c.rng, Keep: c.keep, Round: 100 * time.Millisecond})
+	n.machine = spread.New(spread.Config{Self: n.self, Rand: c.rng, GCGrace: c.keep, PullInterval: 100 * time.Millisecond})
 	n.sum, _ = newSum(counterTable)
 	return n
 }
@@ -68,7 +68,7 @@ func (c *counters) decide() {
 	}
 	for _, n := range c.nodes {
 		if n != nil && !n.away {
-			n.machine.Follow(c.now, c.view)
+			n.machine.SetView(c.now, c.view)
 		}
 	}
 }
@@ -91,11 +91,11 @@ func (c *counters) ready(n *counterNode) {
 			if cmp.Or(e.New, e.Old).Table == counterTable {
 				n.sum.handleChange(e.Old, e.New)
 			}
-		case spread.Lost:
+		case spread.WriteLost:
 			again = append(again, n.sum.handleLost(n.machine, e)...)
 		}
 	}
-	if !n.machine.Filled() && n.machine.Total().Keys == 0 { // it has given up its memory, and may copy from one that knows less
+	if !n.machine.HasTables() && n.machine.TotalSize().Keys == 0 { // it has given up its former state, and may copy from one that knows less
 		n.high = c.least() + n.alone
 	}
 	if len(again) > 0 {
@@ -115,7 +115,7 @@ func (c *counters) ready(n *counterNode) {
 func (c *counters) least() int64 {
 	var sums []int64
 	for _, n := range c.nodes {
-		if n.machine.Filled() || n.machine.Total().Keys > 0 {
+		if n.machine.HasTables() || n.machine.TotalSize().Keys > 0 {
 			sums = append(sums, n.sum.total)
 		}
 	}
@@ -201,14 +201,14 @@ func (c *counters) known(n *counterNode) bool {
 			return false
 		}
 	}
-	return n.machine.Filled() // else it may have a part to bring back
+	return n.machine.HasTables() // else it may have a part to bring back
 }
 
 // comeBack has a node that was removed join again, with what it has.
 func (c *counters) comeBack(n *counterNode) {
 	c.uid++
 	n.self.UID, n.away = c.uid, false
-	n.machine.Removed(c.now, n.self)
+	n.machine.Rejoin(c.now, n.self)
 	c.decide()
 }
 
@@ -235,7 +235,7 @@ func countUnderFaults(t *testing.T, seed uint64) {
 			if n.sum.total > want {
 				t.Fatalf("%v counts %d, and only %d were counted", n.self, n.sum.total, want)
 			}
-			if !n.machine.Filled() {
+			if !n.machine.HasTables() {
 				continue
 			}
 			for key, listed := range n.sum.takenOver {
@@ -262,7 +262,7 @@ func countUnderFaults(t *testing.T, seed uint64) {
 		case one >= 0 && c.now.After(back):
 			c.comeBack(c.nodes[one])
 		case one < 0 && c.rng.IntN(10) == 0:
-			longest := []time.Duration{4 * time.Second, 4 * time.Second, 2 * c.keep}[c.rng.IntN(3)] // some lose their memory
+			longest := []time.Duration{4 * time.Second, 4 * time.Second, 2 * c.keep}[c.rng.IntN(3)] // some lose their former state
 			c.nodes[i].alone = 0
 			c.nodes[i].away, back = true, c.now.Add(time.Duration(c.rng.Int64N(int64(longest))))
 			c.decide()
@@ -342,8 +342,8 @@ func TestTakingOverWaitsForAll(t *testing.T) {
 }
 
 func rowsOf(m *spreadpb.Packet) []*spreadpb.Row {
-	rows := m.GetNews().GetRows()
-	for _, f := range m.GetAnswer().GetParts() {
+	rows := m.GetPush().GetRows()
+	for _, f := range m.GetPullReply().GetParts() {
 		rows = append(rows, f.Rows...)
 	}
 	return rows
@@ -389,8 +389,8 @@ func TestCounterCutOffWhileTakingOver(t *testing.T) {
 	}
 }
 
-// tidy has all nodes tidy up each second, for some time.
-func (c *counters) tidy(d time.Duration, check func()) {
+// compact has all nodes compact each second, for some time.
+func (c *counters) compact(d time.Duration, check func()) {
 	for range d / time.Second {
 		c.run(time.Second, check)
 		for _, n := range c.nodes {
@@ -415,20 +415,20 @@ func (c *counters) all(want int64) func() {
 // hears of the member. It does not take that one for a former member.
 func TestNewMemberIsNotTakenOver(t *testing.T) {
 	c := threeCounters(t)
-	c.tidy(time.Minute, func() {})
+	c.compact(time.Minute, func() {})
 	oldest := c.nodes[0]
 	fresh := &counterNode{keys: map[string]bool{}, self: member.Node{Address: "n3", UID: 100}}
-	fresh.machine = spread.New(spread.Config{Self: fresh.self, Rand: c.rng, Keep: c.keep, Round: 100 * time.Millisecond})
+	fresh.machine = spread.New(spread.Config{Self: fresh.self, Rand: c.rng, GCGrace: c.keep, PullInterval: 100 * time.Millisecond})
 	fresh.sum, _ = newSum(counterTable)
 	c.nodes = append(c.nodes, fresh)
 	c.view = spread.View{Number: c.view.Number + 1, Members: append(slices.Clone(c.view.Members), fresh.self)}
 	for _, n := range c.nodes[1:] {
-		n.machine.Follow(c.now, c.view)
+		n.machine.SetView(c.now, c.view)
 	}
 	c.add(fresh)
-	c.tidy(2*time.Second, func() {})
+	c.compact(2*time.Second, func() {})
 	c.all(4)()
-	oldest.machine.Follow(c.now, c.view)
+	oldest.machine.SetView(c.now, c.view)
 	c.add(fresh)
 	c.run(time.Second, func() {})
 	c.all(5)()
@@ -440,7 +440,7 @@ func TestTakingOverAList(t *testing.T) {
 	c := threeCounters(t)
 	first, late := c.nodes[0], c.nodes[2]
 	for len(first.sum.parts) != 3 || len(first.sum.takenOver) == 0 {
-		c.tidy(time.Second, func() {})
+		c.compact(time.Second, func() {})
 	}
 	c.run(time.Second, func() {})
 	c.start(0)
@@ -453,7 +453,7 @@ func TestTakingOverAList(t *testing.T) {
 		}
 		return false
 	}
-	c.tidy(4*time.Minute, c.all(3))
+	c.compact(4*time.Minute, c.all(3))
 	if n := len(late.sum.parts); lost < 200 || n != 2 || len(late.sum.takenOver) > 0 {
 		t.Errorf("%d messages were lost, %d rows are left, with a list: %v; want 200, 2 and none", lost, n, late.sum.takenOver)
 	}

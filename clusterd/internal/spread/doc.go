@@ -1,15 +1,14 @@
-// Package spread keeps small tables equal on all members of a cluster: the newest value
-// of each key soon is everywhere. Packages replicated and pubsub are made of it.
+// Package spread replicates small, eventually consistent tables to all members of a cluster. The last
+// write of a key wins. Packages replicated and pubsub are built on it.
 //
 //	m := spread.New(spread.Config{Self: self, Rand: rng})
-//	m.Follow(now, view)
+//	m.SetView(now, view)
 //	err := m.Write(now, spread.Write{Table: "limits", Key: "tenant7", Value: "12"})
 //	rd := m.Ready() // packets to send, events, and when Tick is due
 //
-// A change leaves at once, down a [gossip.Tree]. What gets lost on the way is found by
-// comparison: each second a node fetches from one other what it lacks, by a tree of
-// hashes that is as deep as the tables are large. protocol.md has the rules and what
-// happens without each of them.
+// A change is pushed at once down a [gossip.Tree]. Anti-entropy repairs lost pushes: each second a node
+// compares its Merkle tree with one peer's and pulls what it lacks. The tree grows with the tables.
+// protocol.md has the rules and what happens without each of them.
 //
 // # Concurrency
 //
@@ -18,6 +17,5 @@
 //
 // # Not promised
 //
-// Who wins of two writes that did not know of each other; anything of a write that only
-// lost processes had.
+// Either of two concurrent writes may win. A write is lost if all processes that had it are lost.
 package spread

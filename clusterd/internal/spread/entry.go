@@ -9,8 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
-// Stamp orders all changes of a cluster: by a hybrid logical clock, then by who made
-// them. Each is given once.
+// Stamp orders all changes of a cluster by hybrid logical clock, then by writer. Each is unique.
 type Stamp struct {
 	Time int64  // nanoseconds since 1970, by the cluster's clock
 	Node uint64 // the UID of the member that made the change
@@ -21,8 +20,8 @@ func (s Stamp) Compare(o Stamp) int {
 	return cmp.Or(cmp.Compare(s.Time, o.Time), cmp.Compare(s.Node, o.Node))
 }
 
-// Entry is one row of a table, or the tombstone of one. It is immutable once it was
-// handed over, and shared by tables, messages and events.
+// Entry is a row of a table, or its tombstone. It is immutable once published, since tables, messages
+// and events share it.
 type Entry struct {
 	Table   string
 	Key     string
@@ -40,7 +39,7 @@ type Entry struct {
 	replay *Entry
 }
 
-// Before reports whether a tombstone goes before another one.
+// Before orders tombstones for purging, oldest first.
 func (e *Entry) Before(o *Entry) bool { return e.Stamp.Time < o.Stamp.Time }
 
 // overhead is about what an entry has in memory and in a message beside its texts.

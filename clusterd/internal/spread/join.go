@@ -15,7 +15,7 @@ import (
 // bootstraps them from its own state.
 type join struct {
 	ready         bool
-	former        *spreadpb.Former      // describes the state kept from an earlier incarnation
+	former        *spreadpb.FormerState // describes the state kept from an earlier incarnation
 	unreadyPeers  map[member.Node]int64 // members that have no tables either, with their freshness
 	earlyWrites   map[Name]*Entry       // local writes
 	earlyBytes    int
@@ -34,7 +34,7 @@ const maxBuffered = 1 << 14
 
 const joinRetry = 100 * time.Millisecond
 
-func newJoin(former *spreadpb.Former) join {
+func newJoin(former *spreadpb.FormerState) join {
 	return join{former: former, unreadyPeers: map[member.Node]int64{}, earlyWrites: map[Name]*Entry{}, nextAttemptAt: atOnce}
 }
 
@@ -88,16 +88,16 @@ func (m *Machine) emitCopyDiff() {
 const noState = -1
 
 // freshness returns the low watermark of a node's former state, or noState.
-func freshness(f *spreadpb.Former) int64 {
+func freshness(f *spreadpb.FormerState) int64 {
 	if f.Kept {
-		return f.Low
+		return f.LowWatermark
 	}
 	return noState
 }
 
-// Filled reports whether this node has the tables: it has copied them, has brought its own
+// HasTables reports whether this node has the tables: it has copied them, has brought its own
 // up to date, or was the first.
-func (m *Machine) Filled() bool { return m.join.ready && (m.pull == nil || !m.pull.forJoin) }
+func (m *Machine) HasTables() bool { return m.join.ready && (m.pull == nil || !m.pull.forJoin) }
 
 // bootstrap creates the tables if no member has any and this node has the freshest former state. The
 // oldest member wins a tie.
@@ -162,7 +162,7 @@ func (m *Machine) finishJoin() {
 
 // emitDiscarded counts what a discarded store has and the copied tables lack, whoever wrote it.
 func (m *Machine) emitDiscarded() {
-	unseen, n := m.join.former.Low < m.bootstrappedAt, 0 // the store has never been part of these tables
+	unseen, n := m.join.former.LowWatermark < m.bootstrappedAt, 0 // the store has never been part of these tables
 	m.join.old.all(func(e *Entry) {
 		lacks := !e.Deleted && (unseen || e.Stamp.Time > m.purgedUpTo) // else it was deleted, and the tombstone dropped
 		if now := m.tree.get(e.keyHash, e.Table, e.Key); now != nil {
@@ -173,19 +173,19 @@ func (m *Machine) emitDiscarded() {
 		}
 	})
 	if n > 0 {
-		m.emit(Discarded{n})
+		m.emit(StoreDiscarded{n})
 	}
 }
 
 // emitLost emits this node's own writes in the discarded state that perhaps no other member had.
-func (m *Machine) emitLost(memory *hashTree, again map[Name]*Entry) {
-	low := m.join.former.Low
-	memory.all(func(e *Entry) {
+func (m *Machine) emitLost(discarded *hashTree, again map[Name]*Entry) {
+	low := m.join.former.LowWatermark
+	discarded.all(func(e *Entry) {
 		if e.Deleted || e.Owned || e.Stamp.Time <= low || !slices.Contains(m.formerUIDs, e.Stamp.Node) || again[Name{e.Table, e.Key}] != nil {
 			return
 		}
 		if now := m.tree.get(e.keyHash, e.Table, e.Key); now == nil || now.Stamp != e.Stamp {
-			m.emit(Lost{e, int((m.joinedAt - low) / int64(m.cfg.Keep))})
+			m.emit(WriteLost{e, int((m.joinedAt - low) / int64(m.cfg.GCGrace))})
 		}
 	})
 }
@@ -197,7 +197,7 @@ func (m *Machine) writesToReplay(early map[Name]*Entry) map[Name]*Entry {
 	for _, w := range m.push.waits.Scan { // oldest first
 		e := w.entry
 		name, now := Name{e.Table, e.Key}, m.tree.get(e.keyHash, e.Table, e.Key)
-		if w.lastAsk == 0 && early[name] == nil && (now == nil || now.Stamp.Compare(e.Stamp) < 0) {
+		if w.lastPull == 0 && early[name] == nil && (now == nil || now.Stamp.Compare(e.Stamp) < 0) {
 			again[name] = e
 		}
 	}
@@ -214,27 +214,27 @@ func (m *Machine) discardState() bool {
 	}
 	m.tree, m.purgedUpTo, m.inherited, m.marks.stable = hashTree{unstored: m.tree.unstored}, 0, 0, 0
 	if u := m.tree.unstored; u != nil {
-		*u = Unstored{Forget: true, Rows: map[Name]*Entry{}}
+		*u = Unstored{Reset: true, Rows: map[Name]*Entry{}}
 	}
 	for _, w := range m.push.waits.Scan { // what this node had from others is gone too
-		if w.batch, w.acks = 0, map[uint64]bool{}; w.lastAsk != 0 {
-			m.push.cancelAsks(w) // answers on their way leave out what it had
+		if w.batch, w.acks = 0, map[uint64]bool{}; w.lastPull != 0 {
+			m.push.cancelPulls(w) // answers on their way leave out what it had
 		}
 	}
-	m.join.former = &spreadpb.Former{Uid: m.join.former.Uid, Low: m.join.former.Low}
+	m.join.former = &spreadpb.FormerState{Uid: m.join.former.Uid, LowWatermark: m.join.former.LowWatermark}
 	return had
 }
 
 // mayKeepState reports whether a former member may rejoin with its state. Each side must have seen
 // all tombstones that the other has purged.
-func (m *Machine) mayKeepState(f *spreadpb.Former) bool {
-	since := m.clock.read(m.now) - int64(m.cfg.Keep/2)
+func (m *Machine) mayKeepState(f *spreadpb.FormerState) bool {
+	since := m.clock.read(m.now) - int64(m.cfg.GCGrace/2)
 	left, known := m.removedAt[f.Uid]
-	if f.Stored && m.inBootstrapGrace() && f.Low >= m.purgedUpTo { // whoever began the tables may not have known it
+	if f.Stored && m.inBootstrapGrace() && f.LowWatermark >= m.purgedUpTo { // whoever began the tables may not have known it
 		return true
 	}
-	recent := known && left >= since && (f.Low >= since || m.inBootstrapGrace())
-	complete := f.Low >= m.purgedUpTo && m.marks.stable >= f.Purged || m.cfg.off.keep // each has had what the other has dropped
+	recent := known && left >= since && (f.LowWatermark >= since || m.inBootstrapGrace())
+	complete := f.LowWatermark >= m.purgedUpTo && m.marks.stable >= f.Purged || m.cfg.off.keep // each has had what the other has dropped
 	return recent && complete || m.cfg.off.welcome
 }
 

@@ -35,7 +35,7 @@ func (p *proc) writeMost(key string) {
 		}
 		w.most = append(w.most, &confirmed{key: key, stamp: stamp})
 	}
-	p.step(func(now time.Time) { p.m.Await(now, id, "most", key, Most) })
+	p.step(func(now time.Time) { p.m.AwaitWrite(now, id, "most", key, Most) })
 }
 
 // readMost reads a key: then it has every write that was confirmed before, unless all
@@ -163,7 +163,7 @@ func (w *world) answered() {
 }
 
 // TestReadBeginsAgain: a node that reads has the newest value, and the answer of another
-// that has it, when it is removed and gives up its memory. It asks everybody once more.
+// that has it, when it is removed and gives up its former state. It asks everybody once more.
 func TestReadBeginsAgain(t *testing.T) {
 	for seed := range uint64(10) {
 		w := newWorld(seed, 5, rules{})
@@ -188,25 +188,25 @@ func TestReadBeginsAgain(t *testing.T) {
 	}
 }
 
-// TestNewsWithoutRoom: a new member that cannot keep what it hears does not report it as
+// TestPushWithoutRoom: a new member that cannot keep what it hears does not report it as
 // taken, or it would count for Most. It hands it on all the same, or others would hear of it
 // when its sender has waited in vain.
-func TestNewsWithoutRoom(t *testing.T) {
+func TestPushWithoutRoom(t *testing.T) {
 	w := newWorld(1, 3, rules{})
 	w.loss = 1
 	w.run(5 * time.Second)
 	p, from, next := w.procs[0], w.procs[1].node, w.procs[2].node
 	hear := func(ticket uint64, share ...member.Node) (reports, handsOn bool) {
 		e := &Entry{Table: "t", Key: "k", Stamp: Stamp{1, from.UID}}
-		msg := &spreadpb.Packet{From: from.UID, To: p.node.UID, View: 1, Body: &spreadpb.Packet_News{News: &spreadpb.News{
-			Load: loadToProto(Load{from, ticket}), Ticket: ticket, Rows: rowsOf([]*Entry{e}), Share: nodesToProto(share),
+		msg := &spreadpb.Packet{From: from.UID, To: p.node.UID, View: 1, Body: &spreadpb.Packet_Push{Push: &spreadpb.Push{
+			Batch: batchToProto(batchID{from, ticket}), Ticket: ticket, Rows: rowsOf([]*Entry{e}), Share: nodesToProto(share),
 		}}}
 		if err := p.m.Receive(p.time(), msg); err != nil {
 			t.Fatal(err)
 		}
 		for _, packet := range p.m.Ready().Packets {
 			reports = reports || packet.Message.GetReport() != nil
-			handsOn = handsOn || packet.Message.GetNews() != nil && packet.Peer == next
+			handsOn = handsOn || packet.Message.GetPush() != nil && packet.Peer == next
 		}
 		return reports, handsOn
 	}

@@ -17,16 +17,16 @@ import (
 type Config struct {
 	Self member.Node
 	Rand *rand.Rand // required
-	// Keep is how long a tombstone stays at least: for half of it a member that was
-	// removed may come back with its memory. 0 = 10 min.
-	Keep time.Duration
-	// Round is how often a node compares its tables with another one; 0 = 1 s.
-	Round time.Duration
-	// Join merges two values of a table whose writes say Merged. It
-	// commutes, associates and repeats without effect. nil or false = the newest wins.
-	Join func(table, a, b string) (string, bool)
-	// MaxBytes is how much a node writes into its tables, tombstones included. What others
-	// have written is always taken. 0 = 1 GiB.
+	// GCGrace is the minimum lifetime of a tombstone. A removed member may rejoin with its former state
+	// for half that time. 0 = 10 min.
+	GCGrace time.Duration
+	// PullInterval is how often a node compares its tables with another one; 0 = 1 s.
+	PullInterval time.Duration
+	// Merge combines two values that were written as Merged. It must be commutative, associative and
+	// idempotent. If it is nil or returns false, the newer value wins.
+	Merge func(table, a, b string) (string, bool)
+	// MaxBytes is the size of the tables, tombstones included, beyond which local writes fail. Writes
+	// of other members are always accepted. 0 = 1 GiB.
 	MaxBytes int
 
 	off rules // parts of the protocol that a test takes out
@@ -44,8 +44,7 @@ var (
 	ErrTooLarge = errors.New("too large")
 )
 
-// Machine keeps the tables of one node equal to those of the others. See the package
-// for what it does.
+// Machine is the state machine that replicates the tables of one node.
 type Machine struct {
 	cfg            Config
 	now            time.Time
@@ -56,10 +55,10 @@ type Machine struct {
 	inherited      int64 // the restored store was complete up to this time
 	joinedAt       int64 // when this node began to take part
 	view           View
-	restored       *spreadpb.Memory // what a store had, until this node takes part
-	removedAt      map[uint64]int64 // members that were removed recently, and when
-	formerUIDs     []uint64         // the UIDs that this node has written under before
-	active         map[uint64]bool  // the members known to take part: they have copied the tables
+	restored       *spreadpb.Checkpoint // what a store had, until this node takes part
+	removedAt      map[uint64]int64     // members that were removed recently, and when
+	formerUIDs     []uint64             // the UIDs that this node has written under before
+	active         map[uint64]bool      // the members known to take part: they have copied the tables
 	marks          watermarks
 	voters         []*spreadpb.Voters // the members of earlier views that still count for Most, see levelReached
 	join           join
@@ -98,17 +97,17 @@ func (m *Machine) others() []member.Node {
 
 // New returns a machine without a view: it keeps what is written until it has one.
 func New(cfg Config) *Machine {
-	cfg.Keep = cmp.Or(cfg.Keep, 10*time.Minute)
-	cfg.Round = cmp.Or(cfg.Round, time.Second)
+	cfg.GCGrace = cmp.Or(cfg.GCGrace, 10*time.Minute)
+	cfg.PullInterval = cmp.Or(cfg.PullInterval, time.Second)
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, 1<<30)
 	m := &Machine{cfg: cfg, removedAt: map[uint64]int64{}, active: map[uint64]bool{}}
 	m.push = newPush(cfg.Self)
-	m.join = newJoin(&spreadpb.Former{})
+	m.join = newJoin(&spreadpb.FormerState{})
 	return m
 }
 
-// Follow takes over the view that is active now.
-func (m *Machine) Follow(now time.Time, v View) {
+// SetView sets the active view. It ignores an older view, and one without this node.
+func (m *Machine) SetView(now time.Time, v View) {
 	m.now = now
 	if v.index(m.cfg.Self) < 0 || v.Number < m.view.Number {
 		return
@@ -136,21 +135,21 @@ func (m *Machine) recordRemovals(v View) {
 		}
 	}
 	for uid, at := range m.removedAt { // order: each by itself
-		if at < t-int64(m.cfg.Keep) && at < m.purgedUpTo {
+		if at < t-int64(m.cfg.GCGrace) && at < m.purgedUpTo {
 			delete(m.removedAt, uid)
 		}
 	}
 }
 
-// Removed reports that this incarnation is no longer a member. The machine rejoins under a new
-// identity, and asks the others whether it may keep its state.
-func (m *Machine) Removed(now time.Time, next member.Node) {
+// Rejoin gives the machine a new identity after its incarnation was removed. The machine then asks the
+// members whether it may keep its state.
+func (m *Machine) Rejoin(now time.Time, next member.Node) {
 	m.now = now
 	m.recordRemovals(View{})
 	before := m.join
 	m.join = newJoin(before.former)
 	if before.ready {
-		m.join.former = &spreadpb.Former{Uid: m.cfg.Self.UID, Low: m.marks.stable, Purged: m.purgedUpTo, Kept: true}
+		m.join.former = &spreadpb.FormerState{Uid: m.cfg.Self.UID, LowWatermark: m.marks.stable, Purged: m.purgedUpTo, Kept: true}
 	} else {
 		m.join.earlyWrites, m.join.earlyBytes = before.earlyWrites, before.earlyBytes
 		m.join.old, m.join.rejected = before.old, before.rejected
@@ -194,26 +193,26 @@ func (m *Machine) Receive(now time.Time, msg *spreadpb.Packet) error {
 		m.completeWaits()
 	}
 	switch body := msg.Body.(type) {
-	case *spreadpb.Packet_News:
-		m.handleNews(peer, body.News)
+	case *spreadpb.Packet_Push:
+		m.handlePush(peer, body.Push)
 	case *spreadpb.Packet_Report:
 		m.handleReport(peer, body.Report)
-	case *spreadpb.Packet_Ask:
-		m.handleAsk(peer, body.Ask)
-	case *spreadpb.Packet_Answer:
-		m.handleAnswer(peer, msg, body.Answer)
+	case *spreadpb.Packet_Pull:
+		m.handlePull(peer, body.Pull)
+	case *spreadpb.Packet_PullReply:
+		m.handlePullReply(peer, msg, body.PullReply)
 	}
 	m.dispatch(m.push.tree.Flush())
 	return nil
 }
 
-// Size is how much is held of something: keys, without those that were deleted, and bytes.
+// Size counts keys and their bytes.
 type Size struct{ Keys, Bytes int }
 
-// Total is what is held of all tables, tombstones included. It costs nothing.
-func (m *Machine) Total() Size { return Size{m.tree.root.n, m.tree.bytes} }
+// TotalSize returns the size of all tables, tombstones included, in constant time.
+func (m *Machine) TotalSize() Size { return Size{m.tree.root.n, m.tree.bytes} }
 
-// Sizes looks at every entry.
+// Sizes returns the size of each table without tombstones. It visits every entry.
 func (m *Machine) Sizes() map[string]Size {
 	all := map[string]Size{}
 	m.eachBelow(Prefix{}, func(e *Entry) {
@@ -226,14 +225,14 @@ func (m *Machine) Sizes() map[string]Size {
 // Self is the UID that this node writes under.
 func (m *Machine) Self() uint64 { return m.cfg.Self.UID }
 
-// Tick tells that time has passed.
+// Tick runs the pushes, pulls and retries that are due.
 func (m *Machine) Tick(now time.Time) {
 	m.now = now
 	m.tickPull()
 	m.tickPush()
 }
 
-// Ready hands over what there is to do.
+// Ready returns and clears the pending output.
 func (m *Machine) Ready() Ready {
 	out := m.out
 	m.out = Ready{}

@@ -5,18 +5,18 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
-// Load identifies a batch that a member has sent down its broadcast tree.
-type Load struct {
+// batchID identifies a batch that a member has sent down its broadcast tree.
+type batchID struct {
 	Origin member.Node
 	Number uint64
 }
 
-func loadToProto(l Load) *spreadpb.Load {
-	return &spreadpb.Load{Origin: &spreadpb.Node{Address: l.Origin.Address, Uid: l.Origin.UID}, Number: l.Number}
+func batchToProto(l batchID) *spreadpb.BatchID {
+	return &spreadpb.BatchID{Origin: &spreadpb.Node{Address: l.Origin.Address, Uid: l.Origin.UID}, Number: l.Number}
 }
 
-func loadFromProto(l *spreadpb.Load) Load {
-	return Load{Origin: member.Node{Address: l.GetOrigin().GetAddress(), UID: l.GetOrigin().GetUid()}, Number: l.GetNumber()}
+func batchFromProto(l *spreadpb.BatchID) batchID {
+	return batchID{Origin: member.Node{Address: l.GetOrigin().GetAddress(), UID: l.GetOrigin().GetUid()}, Number: l.GetNumber()}
 }
 
 func nodesToProto(list []member.Node) (out []*spreadpb.Node) {
@@ -33,22 +33,22 @@ func nodesFromProto(list []*spreadpb.Node) (out []member.Node) {
 	return out
 }
 
-// Row is the entry as it travels and is stored.
+// Row converts the entry to its wire and storage form.
 func (e *Entry) Row() *spreadpb.Row {
 	return &spreadpb.Row{
 		Table: []byte(e.Table), Key: []byte(e.Key), Value: []byte(e.Value), Time: e.Stamp.Time, Node: e.Stamp.Node,
-		Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged, After: e.afterDeletion,
+		Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged, DeletedAt: e.afterDeletion,
 	}
 }
 
-// EntryOf is the inverse of [Entry.Row]. It returns nil for what no machine has made.
+// EntryOf is the inverse of [Entry.Row]. It returns nil for an invalid row.
 func EntryOf(r *spreadpb.Row) *Entry {
 	if len(r.Table) == 0 || r.Merged && !r.Deleted && len(r.Value) < generationSize || r.Time < 0 {
 		return nil
 	}
 	e := &Entry{
 		Table: string(r.Table), Key: string(r.Key), Value: string(r.Value), Stamp: Stamp{r.Time, r.Node},
-		Deleted: r.Deleted, Owned: r.Owned, Merged: r.Merged, afterDeletion: r.After,
+		Deleted: r.Deleted, Owned: r.Owned, Merged: r.Merged, afterDeletion: r.DeletedAt,
 	}
 	e.keyHash = keyHashOf(e.Table, e.Key)
 	return e

@@ -20,21 +20,21 @@ type pull struct {
 	inflight []Prefix
 	due      time.Time
 	tries    int
-	first    *spreadpb.Answer // nil = none yet; with its time and mark
+	first    *spreadpb.PullReply // nil = none yet; with its time and mark
 	time     int64
 	purged   int64
 	forJoin  bool // it began before this node took part
 }
 
 const (
-	maxParts        = 64        // in one question
-	maxNamed        = 64        // entries of a part that are named one by one
-	answerBytes     = 256 << 10 // about, of one message with entries
-	askTimeout      = 500 * time.Millisecond
-	askTries        = 2                     // the next round asks somebody else
-	copyTries       = 20                    // a node with a part of the tables would begin again
-	firstAskTimeout = 20 * time.Millisecond // the peer may not have the view yet in which the asker is
-	firstTries      = 5                     // each twice as long as the one before
+	maxParts         = 64        // in one question
+	maxNamed         = 64        // entries of a part that are named one by one
+	answerBytes      = 256 << 10 // about, of one message with entries
+	pullTimeout      = 500 * time.Millisecond
+	pullTries        = 2                     // the next round asks somebody else
+	copyTries        = 20                    // a node with a part of the tables would begin again
+	firstPullTimeout = 20 * time.Millisecond // the peer may not have the view yet in which the asker is
+	firstTries       = 5                     // each twice as long as the one before
 )
 
 // tickPull starts a pull when one is due, and retries or abandons one that has timed out.
@@ -49,7 +49,7 @@ func (m *Machine) tickPull() {
 		}
 		if p.tries++; p.tries < m.maxTries(p) && m.view.index(p.peer) >= 0 {
 			p.todo, p.inflight = append(p.todo, p.inflight...), nil
-			m.sendAsk()
+			m.sendPull()
 			return
 		}
 		m.pull = nil
@@ -72,7 +72,7 @@ func (m *Machine) tickPull() {
 func (m *Machine) maxTries(p *pull) int {
 	switch {
 	case m.join.ready:
-		return askTries
+		return pullTries
 	case p.first == nil:
 		return firstTries
 	}
@@ -84,9 +84,9 @@ func (m *Machine) shortRounds() bool { return !m.Settled() && !m.cfg.off.hurry }
 
 func (m *Machine) roundTime() int64 {
 	if m.shortRounds() {
-		return int64(m.cfg.Round / 10)
+		return int64(m.cfg.PullInterval / 10)
 	}
-	return int64(m.cfg.Round)
+	return int64(m.cfg.PullInterval)
 }
 
 func (m *Machine) roundNow() int64 { return m.clock.read(m.now) / m.roundTime() }
@@ -103,7 +103,7 @@ func (m *Machine) partner(round int64) member.Node {
 
 func (m *Machine) beginPull(with member.Node) {
 	m.pull = &pull{peer: with, view: m.view.Number, todo: []Prefix{{}}, forJoin: !m.join.ready}
-	m.sendAsk()
+	m.sendPull()
 }
 
 func (m *Machine) pullWake() time.Time {
@@ -119,15 +119,15 @@ func (m *Machine) pullWake() time.Time {
 	return m.now.Add(time.Duration(next - m.clock.offset - m.now.UnixNano())) // clock.read may stand still meanwhile
 }
 
-// sendAsk asks the peer about the next prefixes in todo.
-func (m *Machine) sendAsk() {
+// sendPull asks the peer about the next prefixes in todo.
+func (m *Machine) sendPull() {
 	p := m.pull
-	least := askTimeout
+	least := pullTimeout
 	if !m.join.ready && p.first == nil {
-		least = firstAskTimeout << p.tries
+		least = firstPullTimeout << p.tries
 	}
-	p.number, p.due = m.rtt.Ask(m.now), m.now.Add(m.rtt.Timeout(m.now, least))
-	q := &spreadpb.Ask{Number: p.number}
+	p.number, p.due = m.rtt.NextID(m.now), m.now.Add(m.rtt.Timeout(m.now, least))
+	q := &spreadpb.Pull{Number: p.number}
 	if !m.join.ready {
 		q.Former = m.join.former
 	}
@@ -137,7 +137,7 @@ func (m *Machine) sendAsk() {
 	for _, prefix := range p.inflight {
 		q.Parts = append(q.Parts, m.summarize(prefix))
 	}
-	m.send(p.peer, &spreadpb.Packet_Ask{Ask: q})
+	m.send(p.peer, &spreadpb.Packet_Pull{Pull: q})
 }
 
 // summarize describes this node's entries below a prefix.
@@ -146,21 +146,21 @@ func (m *Machine) summarize(prefix Prefix) *spreadpb.Part {
 	part := &spreadpb.Part{Path: prefix.Path, Depth: uint32(prefix.Depth), Sum: mine.sum, Large: mine.n > maxNamed}
 	if !part.Large {
 		for _, e := range mine.appendTo(nil) {
-			part.Has = append(part.Has, e.sum())
+			part.EntrySums = append(part.EntrySums, e.sum())
 		}
 	}
 	return part
 }
 
-// handleAsk replies with the differences in the requested parts.
-func (m *Machine) handleAsk(to member.Node, q *spreadpb.Ask) {
-	a := &spreadpb.Answer{Number: q.Number, Ready: m.join.ready, Kept: !m.join.ready && m.join.former.Kept}
+// handlePull replies with the differences in the requested parts.
+func (m *Machine) handlePull(to member.Node, q *spreadpb.Pull) {
+	a := &spreadpb.PullReply{Number: q.Number, Ready: m.join.ready, Kept: !m.join.ready && m.join.former.Kept}
 	if a.Kept {
-		a.Best = m.join.former.Low
+		a.LowWatermark = m.join.former.LowWatermark
 	}
 	if a.Ready {
-		a.Welcome = q.Former != nil && m.mayKeepState(q.Former)
-		a.Begun, a.Best = m.bootstrappedAt, m.marks.stable
+		a.KeepState = q.Former != nil && m.mayKeepState(q.Former)
+		a.BootstrappedAt, a.LowWatermark = m.bootstrappedAt, m.marks.stable
 		if q.Former != nil && !m.cfg.off.moves {
 			a.Views = append(slices.Clone(m.voters), m.view.voters())
 		}
@@ -174,12 +174,12 @@ func (m *Machine) handleAsk(to member.Node, q *spreadpb.Ask) {
 			a.Parts = append(a.Parts, m.diff(prefix, part, &room))
 		}
 	}
-	m.send(to, &spreadpb.Packet_Answer{Answer: a})
+	m.send(to, &spreadpb.Packet_PullReply{PullReply: a})
 }
 
 // diff returns what the asker lacks in one part, or where to look for it.
-func (m *Machine) diff(prefix Prefix, part *spreadpb.Part, room *int) *spreadpb.Found {
-	f, mine := &spreadpb.Found{}, m.tree.at(prefix)
+func (m *Machine) diff(prefix Prefix, part *spreadpb.Part, room *int) *spreadpb.Diff {
+	f, mine := &spreadpb.Diff{}, m.tree.at(prefix)
 	if mine.sum == part.Sum {
 		return f
 	}
@@ -191,7 +191,7 @@ func (m *Machine) diff(prefix Prefix, part *spreadpb.Part, room *int) *spreadpb.
 		return f
 	}
 	for _, e := range mine.appendTo(nil) {
-		if slices.Contains(part.Has, e.sum()) {
+		if slices.Contains(part.EntrySums, e.sum()) {
 			continue
 		}
 		if *room <= 0 {
@@ -204,18 +204,18 @@ func (m *Machine) diff(prefix Prefix, part *spreadpb.Part, room *int) *spreadpb.
 	return f
 }
 
-// handleAnswer applies a peer's answer and continues the pull.
-func (m *Machine) handleAnswer(from member.Node, msg *spreadpb.Packet, a *spreadpb.Answer) {
-	m.rtt.Answered(m.now, a.Number, maxRoundTrip(a))
+// handlePullReply applies a peer's answer and continues the pull.
+func (m *Machine) handlePullReply(from member.Node, msg *spreadpb.Packet, a *spreadpb.PullReply) {
+	m.rtt.Observe(m.now, a.Number, maxRoundTrip(a))
 	p := m.pull
 	if p == nil || p.peer != from || p.number != a.Number {
-		m.handleFetchAnswer(from, a)
+		m.handleFetchReply(from, a)
 		return
 	}
 	if !a.Ready {
 		m.pull = nil
 		if !m.join.ready {
-			m.join.unreadyPeers[from] = freshness(&spreadpb.Former{Low: a.Best, Kept: a.Kept})
+			m.join.unreadyPeers[from] = freshness(&spreadpb.FormerState{LowWatermark: a.LowWatermark, Kept: a.Kept})
 			m.join.nextAttemptAt = m.now.Add(joinRetry)
 			m.bootstrap()
 		}
@@ -225,16 +225,16 @@ func (m *Machine) handleAnswer(from member.Node, msg *spreadpb.Packet, a *spread
 		p.first, p.time, p.purged = a, msg.Time, msg.Purged
 		if m.joinFrom(msg, a) { // the answer refers to the discarded state
 			p.todo = []Prefix{{}}
-			m.sendAsk()
+			m.sendPull()
 			return
 		}
 	}
 	if msg.View != m.view.Number || p.view != m.view.Number {
 		p.view = 0
 	}
-	m.applyAnswer(a)
+	m.applyPullReply(a)
 	if p.tries = 0; len(p.todo) > 0 {
-		m.sendAsk()
+		m.sendPull()
 		return
 	}
 	m.pull = nil
@@ -242,27 +242,27 @@ func (m *Machine) handleAnswer(from member.Node, msg *spreadpb.Packet, a *spread
 }
 
 // maxRoundTrip is how long an answer may take on a link of 1 Mbit/s to the other side of the world.
-func maxRoundTrip(a *spreadpb.Answer) time.Duration {
+func maxRoundTrip(a *spreadpb.PullReply) time.Duration {
 	size := 0
 	for _, f := range a.Parts {
 		for _, row := range f.Rows {
 			size += len(row.Key) + len(row.Value) + overhead
 		}
 	}
-	return askTimeout + time.Duration(size)*8*time.Microsecond
+	return pullTimeout + time.Duration(size)*8*time.Microsecond
 }
 
 // joinFrom keeps or discards a joining node's former state, and reports whether entries were
 // discarded.
-func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.Answer) (gave bool) {
+func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.PullReply) (gave bool) {
 	if !m.join.ready {
 		m.voters = append(m.voters, a.Views...)
 	}
 	switch {
 	case m.join.ready, m.join.catchingUp:
 		return false
-	case m.join.former.Kept && a.Welcome:
-		m.bootstrappedAt = a.Begun // for Keep after that others may bring theirs, and tombstones stay
+	case m.join.former.Kept && a.KeepState:
+		m.bootstrappedAt = a.BootstrappedAt // for GCGrace after that others may bring theirs, and tombstones stay
 		if m.clock.observe(m.now, msg.Time); m.restored != nil {
 			m.clock.adopt(m.now, msg.Time)
 			m.observe(m.restored.Time)
@@ -276,8 +276,8 @@ func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.Answer) (gave bool)
 	return m.discardState()
 }
 
-// applyAnswer merges the entries of an answer and queues the prefixes that still differ.
-func (m *Machine) applyAnswer(a *spreadpb.Answer) {
+// applyPullReply merges the entries of an answer and queues the prefixes that still differ.
+func (m *Machine) applyPullReply(a *spreadpb.PullReply) {
 	p := m.pull
 	for i, f := range a.Parts {
 		if i == len(p.inflight) {
@@ -308,7 +308,7 @@ func (m *Machine) applyAnswer(a *spreadpb.Answer) {
 // finishPull ends a comparison: this node has all that the other one had at its beginning.
 func (m *Machine) finishPull(p *pull) {
 	if !m.join.ready {
-		m.bootstrappedAt, m.marks.stable = p.first.Begun, p.first.Best
+		m.bootstrappedAt, m.marks.stable = p.first.BootstrappedAt, p.first.LowWatermark
 		m.purge(p.purged)
 		m.finishJoin()
 		m.round = 0 // what has changed meanwhile is next

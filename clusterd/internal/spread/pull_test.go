@@ -14,7 +14,7 @@ func TestWakeWhileTheClockStands(t *testing.T) {
 	a, b := member.Node{Address: "a:1", UID: 1}, member.Node{Address: "b:1", UID: 2}
 	now := time.Unix(1000, 0)
 	m := New(Config{Self: a, Rand: rand.New(rand.NewPCG(1, 2))})
-	m.Follow(now, View{Number: 1, Members: []member.Node{a, b}})
+	m.SetView(now, View{Number: 1, Members: []member.Node{a, b}})
 	m.finishJoin()
 	m.round = m.roundNow()
 	m.clock.observe(now, now.Add(time.Second-1).UnixNano())

@@ -15,7 +15,7 @@ import (
 // push brings this node's changes to all others, down a tree: each change leaves at
 // once, or a moment later with its neighbours in time.
 type push struct {
-	tree        *gossip.Tree[Load, []*Entry]
+	tree        *gossip.Tree[batchID, []*Entry]
 	keys        []*Entry // whose newest entries are to be sent
 	queued      map[uint64]bool
 	nextBatchAt time.Time
@@ -25,9 +25,9 @@ type push struct {
 
 // waiting has the reads and writes that wait for a level.
 type waiting struct {
-	waits btree.Map[uint64, *wait] // by id, so the oldest is first
-	byAsk map[uint64]*wait
-	due   time.Time // none of the waits is due before; zero = there is none
+	waits  btree.Map[uint64, *wait] // by id, so the oldest is first
+	byPull map[uint64]*wait
+	due    time.Time // none of the waits is due before; zero = there is none
 }
 
 // wait is a read or write that waits for its level.
@@ -36,14 +36,14 @@ type wait struct {
 	entry          *Entry
 	level          Level
 	batch          uint64 // the first batch with the entry; 0 = none yet
-	lastAsk        uint64 // the number of a read's latest Ask; 0 for a write
-	initialAsk     uint64 // stays valid too: under load every answer arrives after a resend
+	lastPull       uint64 // the number of a read's latest Pull; 0 for a write
+	initialPull    uint64 // stays valid too: under load every answer arrives after a resend
 	resendAt       time.Time
 	skippedResends int             // resends left to the broadcast tree
 	acks           map[uint64]bool // by UID
 }
 
-// Level says how many members have to have a write.
+// Level says how many members must have a write, or answer a read.
 type Level int
 
 // The levels.
@@ -68,8 +68,8 @@ var atOnce = time.Unix(0, 0)
 func newPush(self member.Node) push {
 	return push{
 		queued: map[uint64]bool{}, nextBatchAt: atOnce,
-		waiting: waiting{byAsk: map[uint64]*wait{}},
-		tree:    gossip.NewTree[Load, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare}),
+		waiting: waiting{byPull: map[uint64]*wait{}},
+		tree:    gossip.NewTree[batchID, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare}),
 	}
 }
 
@@ -103,11 +103,11 @@ func (p *push) addWait(w *wait) {
 
 func (p *push) removeWait(w *wait) {
 	p.waits.Delete(w.id)
-	p.cancelAsks(w)
+	p.cancelPulls(w)
 }
 
-// Idle reports whether all others have what this node wrote, or were given up. What it wrote
-// before it had the tables is still to be sent.
+// Idle reports whether all local writes were pushed to every member that has not timed out. Writes
+// buffered while joining count as unsent.
 func (m *Machine) Idle() bool {
 	return len(m.view.Members) < 2 || len(m.join.earlyWrites) == 0 && len(m.push.keys) == 0 && m.push.tree.Len() == 0
 }
@@ -132,9 +132,9 @@ func (m *Machine) resendWaits() {
 		if !m.now.Before(w.resendAt) {
 			w.resendAt = m.now.Add(m.rtt.Timeout(m.now, resendAfter))
 			switch {
-			case w.lastAsk != 0:
-				m.broadcastAsk(w)
-			case p.tree.Serving(Load{m.cfg.Self, w.batch}) && w.skippedResends < maxSkippedResends: // the tree repeats it
+			case w.lastPull != 0:
+				m.broadcastPull(w)
+			case p.tree.Serving(batchID{m.cfg.Self, w.batch}) && w.skippedResends < maxSkippedResends: // the tree repeats it
 				w.skippedResends++
 			case m.join.ready:
 				w.batch, w.skippedResends = 0, 0
@@ -170,7 +170,7 @@ func (m *Machine) sendBatch() {
 		sent[k.keyHash] = true
 	}
 	for _, w := range p.waits.Scan { // not reads: a node that takes the entry may have a newer one
-		if w.lastAsk == 0 && w.batch == 0 && sent[w.entry.keyHash] {
+		if w.lastPull == 0 && w.batch == 0 && sent[w.entry.keyHash] {
 			w.batch = p.number
 		}
 	}
@@ -178,26 +178,26 @@ func (m *Machine) sendBatch() {
 		p.keys = nil
 	}
 	p.nextBatchAt = m.now.Add(batchEvery)
-	p.tree.Begin(m.now, Load{m.cfg.Self, p.number}, list, others, m.cfg.Rand)
+	p.tree.Begin(m.now, batchID{m.cfg.Self, p.number}, list, others, m.cfg.Rand)
 }
 
 // dispatch sends what the tree wants sent.
-func (m *Machine) dispatch(parcels []gossip.Parcel[Load, []*Entry]) {
+func (m *Machine) dispatch(parcels []gossip.Parcel[batchID, []*Entry]) {
 	for _, c := range parcels {
 		if c.Report != 0 {
 			m.send(c.To, &spreadpb.Packet_Report{Report: &spreadpb.Report{
-				Load: loadToProto(c.Key), Ticket: c.Ticket, Report: uint32(c.Report), Missing: nodesToProto(c.Missing),
+				Batch: batchToProto(c.Key), Ticket: c.Ticket, Report: uint32(c.Report), Missing: nodesToProto(c.Missing),
 			}})
 		} else {
-			m.send(c.To, &spreadpb.Packet_News{News: &spreadpb.News{
-				Load: loadToProto(c.Key), Ticket: c.Ticket, Share: nodesToProto(c.Share), Rows: rowsOf(c.Load),
+			m.send(c.To, &spreadpb.Packet_Push{Push: &spreadpb.Push{
+				Batch: batchToProto(c.Key), Ticket: c.Ticket, Share: nodesToProto(c.Share), Rows: rowsOf(c.Load),
 			}})
 		}
 	}
 }
 
-// handleNews merges a pushed batch and forwards it.
-func (m *Machine) handleNews(from member.Node, n *spreadpb.News) {
+// handlePush merges a pushed batch and forwards it.
+func (m *Machine) handlePush(from member.Node, n *spreadpb.Push) {
 	entries := entriesOf(n.Rows)
 	if m.join.ready {
 		for _, e := range entries {
@@ -205,20 +205,20 @@ func (m *Machine) handleNews(from member.Node, n *spreadpb.News) {
 		}
 	} else if !m.join.bufferReceived(entries) { // a report would say that it has them
 		m.push.number++
-		m.push.tree.Begin(m.now, Load{m.cfg.Self, m.push.number}, entries, nodesFromProto(n.Share), m.cfg.Rand)
+		m.push.tree.Begin(m.now, batchID{m.cfg.Self, m.push.number}, entries, nodesFromProto(n.Share), m.cfg.Rand)
 		return
 	}
-	m.push.tree.Take(m.now, from, loadFromProto(n.Load), n.Ticket, entries, nodesFromProto(n.Share))
+	m.push.tree.Take(m.now, from, batchFromProto(n.Batch), n.Ticket, entries, nodesFromProto(n.Share))
 }
 
 func (m *Machine) handleReport(from member.Node, r *spreadpb.Report) {
-	load := loadFromProto(r.Load)
-	reached := m.push.tree.Hear(m.now, from, load, r.Ticket, nodesFromProto(r.Missing), gossip.Report(r.Report))
-	if load.Origin != m.cfg.Self {
+	batch := batchFromProto(r.Batch)
+	reached := m.push.tree.Hear(m.now, from, batch, r.Ticket, nodesFromProto(r.Missing), gossip.Report(r.Report))
+	if batch.Origin != m.cfg.Self {
 		return
 	}
 	for _, w := range m.push.waits.Scan {
-		if w.batch != load.Number {
+		if w.batch != batch.Number {
 			continue
 		}
 		for _, n := range reached {
@@ -228,14 +228,14 @@ func (m *Machine) handleReport(from member.Node, r *spreadpb.Report) {
 	m.completeWaits()
 }
 
-// Await has a [Reached] with this id follow once enough members have the newest value of
-// a key, or a newer one. Ids rise from call to call.
-func (m *Machine) Await(now time.Time, id uint64, table, key string, level Level) {
+// AwaitWrite emits [LevelReached] with this id once enough members have the key's current value, or a
+// newer one. Ids must increase from call to call.
+func (m *Machine) AwaitWrite(now time.Time, id uint64, table, key string, level Level) {
 	m.now = now
 	keyHash := keyHashOf(table, key)
 	e := m.lookup(keyHash, table, key)
 	if e == nil { // nothing was ever written, so nothing has to arrive
-		m.emit(Reached{id})
+		m.emit(LevelReached{id})
 		return
 	}
 	if m.join.ready {
@@ -246,42 +246,42 @@ func (m *Machine) Await(now time.Time, id uint64, table, key string, level Level
 	m.maybeComplete(w)
 }
 
-// Fetch has a [Reached] with this id follow once this node has the newest value of a key
-// that as many members know of, itself included.
+// Fetch reads a key from enough members, this one included, and merges their values. It then emits
+// [LevelReached] with this id.
 func (m *Machine) Fetch(now time.Time, id uint64, table, key string, level Level) {
 	m.now = now
 	e := &Entry{Table: table, Key: key, keyHash: keyHashOf(table, key)}
 	w := &wait{id: id, entry: e, level: level, resendAt: now.Add(resendAfter), acks: map[uint64]bool{}}
 	m.push.addWait(w)
-	m.broadcastAsk(w)
+	m.broadcastPull(w)
 	m.maybeComplete(w)
 }
 
-// broadcastAsk asks all others for the part of the tree that has just one key.
-func (m *Machine) broadcastAsk(w *wait) {
-	if w.lastAsk != w.initialAsk {
-		delete(m.push.byAsk, w.lastAsk)
+// broadcastPull asks all others for the part of the tree that has just one key.
+func (m *Machine) broadcastPull(w *wait) {
+	if w.lastPull != w.initialPull {
+		delete(m.push.byPull, w.lastPull)
 	}
-	w.lastAsk = m.rtt.Ask(m.now)
-	w.initialAsk, m.push.byAsk[w.lastAsk] = cmp.Or(w.initialAsk, w.lastAsk), w
-	q := &spreadpb.Ask{Number: w.lastAsk, Parts: []*spreadpb.Part{m.summarize(Prefix{w.entry.keyHash, maxDepth})}}
+	w.lastPull = m.rtt.NextID(m.now)
+	w.initialPull, m.push.byPull[w.lastPull] = cmp.Or(w.initialPull, w.lastPull), w
+	q := &spreadpb.Pull{Number: w.lastPull, Parts: []*spreadpb.Part{m.summarize(Prefix{w.entry.keyHash, maxDepth})}}
 	for _, n := range m.view.Members {
 		if n != m.cfg.Self && !w.acks[n.UID] {
-			m.send(n, &spreadpb.Packet_Ask{Ask: q})
+			m.send(n, &spreadpb.Packet_Pull{Pull: q})
 		}
 	}
 }
 
-// cancelAsks makes a read ignore the answers to its Asks so far.
-func (p *push) cancelAsks(w *wait) {
-	delete(p.byAsk, w.initialAsk)
-	delete(p.byAsk, w.lastAsk)
-	w.initialAsk = 0
+// cancelPulls makes a read ignore the answers to its Pulls so far.
+func (p *push) cancelPulls(w *wait) {
+	delete(p.byPull, w.initialPull)
+	delete(p.byPull, w.lastPull)
+	w.initialPull = 0
 }
 
-// handleFetchAnswer takes in an answer to a [Machine.Fetch].
-func (m *Machine) handleFetchAnswer(from member.Node, a *spreadpb.Answer) {
-	w := m.push.byAsk[a.Number]
+// handleFetchReply takes in an answer to a [Machine.Fetch].
+func (m *Machine) handleFetchReply(from member.Node, a *spreadpb.PullReply) {
+	w := m.push.byPull[a.Number]
 	if w == nil || !a.Ready || !m.join.ready {
 		return
 	}
@@ -294,8 +294,8 @@ func (m *Machine) handleFetchAnswer(from member.Node, a *spreadpb.Answer) {
 	m.maybeComplete(w)
 }
 
-// Forget ends an [Machine.Await] or a [Machine.Fetch].
-func (m *Machine) Forget(id uint64) {
+// CancelWait ends an [Machine.AwaitWrite] or a [Machine.Fetch].
+func (m *Machine) CancelWait(id uint64) {
 	if w, ok := m.push.waits.Get(id); ok {
 		m.push.removeWait(w)
 	}
@@ -308,10 +308,10 @@ func (m *Machine) completeWaits() {
 	}
 }
 
-// maybeComplete emits [Reached] and removes a wait if it has reached its level.
+// maybeComplete emits [LevelReached] and removes a wait if it has reached its level.
 func (m *Machine) maybeComplete(w *wait) {
 	if m.join.ready && len(m.view.Members) > 0 && m.levelReached(w) {
-		m.emit(Reached{w.id})
+		m.emit(LevelReached{w.id})
 		m.push.removeWait(w)
 	}
 }

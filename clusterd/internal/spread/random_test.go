@@ -19,7 +19,7 @@ var (
 func TestRandom(t *testing.T) {
 	race.SkipPure(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
-		if err := story(seed, rules{}); err != nil {
+		if err := randomScenario(seed, rules{}); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
 		}
 	}

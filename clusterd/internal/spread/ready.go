@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
-// Ready is what the shell of a [Machine] has to do.
+// Ready is the output of a [Machine], which the caller must handle.
 type Ready struct {
 	Packets []Packet
 	Events  []Event
@@ -20,28 +20,27 @@ type Packet struct {
 	Message *spreadpb.Packet
 }
 
-// Event is a [Changed], [Reached], [Lost] or [Discarded].
+// Event is a [Changed], [LevelReached], [WriteLost] or [StoreDiscarded].
 type Event interface{ event() }
 
-// Changed tells that this node has another value of a key, by its own write or that of
-// another member.
+// Changed reports that a local or remote write has changed a key on this node.
 type Changed struct{ Old, New *Entry } // nil = there is none, or a tombstone
 
-// Reached tells that as many members have a write as were asked for by [Machine.Await].
-type Reached struct{ ID uint64 }
+// LevelReached reports that a [Machine.AwaitWrite] or [Machine.Fetch] has completed.
+type LevelReached struct{ ID uint64 }
 
-// Lost hands over what only this node had, and no longer has: its process was away for
-// so long that what others deleted meanwhile could not be told from it.
-type Lost struct {
-	Entry *Entry
-	Keeps int // how often Config.Keep has passed since all members last had all that this node had
+// WriteLost reports a discarded local write that perhaps no other member had. The node was away for so
+// long that its writes cannot be told from entries deleted meanwhile.
+type WriteLost struct {
+	Entry        *Entry
+	GracePeriods int // how often Config.GCGrace has passed since all members last had all that this node had
 }
 
-// Discarded tells that a store came too late to be merged, and how many of its entries the
+// StoreDiscarded reports that a store came too late to be merged, and how many of its entries the
 // cluster may never have had.
-type Discarded struct{ Entries int }
+type StoreDiscarded struct{ Entries int }
 
-func (Discarded) event() {}
-func (Changed) event()   {}
-func (Reached) event()   {}
-func (Lost) event()      {}
+func (StoreDiscarded) event() {}
+func (Changed) event()        {}
+func (LevelReached) event()   {}
+func (WriteLost) event()      {}

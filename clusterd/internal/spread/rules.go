@@ -5,8 +5,8 @@ package spread
 type rules struct {
 	refuse     bool // what is older than the mark and not held was deleted
 	confirmed  bool // tombstones stay until all members have had them
-	keep       bool // and for Keep, for those who come back
-	welcome    bool // a former member brings its memory only if it was away for less than half of that
+	keep       bool // and for GCGrace, for those who come back
+	welcome    bool // a former member brings its former state only if it was away for less than half of that
 	copyFirst  bool // a new member copies a whole tree before it takes part
 	clock      bool // who joins takes over the cluster's time
 	generation bool // merged values from before and after a deletion never meet

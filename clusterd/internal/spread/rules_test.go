@@ -14,10 +14,10 @@ var findFlag = flag.Uint64("find", 0, "TestRules tries this many seeds for a rul
 // withoutOne lists rules of the protocol, each with a scenario that fails when only that rule
 // is taken out, and what is then reported.
 var withoutOne = []struct {
-	name  string
-	off   rules
-	story func(rules) error
-	want  string // part of what is reported
+	name     string
+	off      rules
+	scenario func(rules) error
+	want     string // part of what is reported
 }{
 	{"refuse", rules{refuse: true}, random(14), "again"},
 	{"confirmed", rules{confirmed: true}, random(771), "deleted at"},
@@ -34,7 +34,7 @@ var withoutOne = []struct {
 func random(seed uint64) func(rules) error {
 	return func(off rules) error {
 		off.hurry = true
-		return story(seed, off)
+		return randomScenario(seed, off)
 	}
 }
 
@@ -68,10 +68,10 @@ func TestRules(t *testing.T) {
 				find(t, c.off)
 				return
 			}
-			if err := c.story(rules{}); err != nil {
+			if err := c.scenario(rules{}); err != nil {
 				t.Fatalf("fails with all rules: %v", err)
 			}
-			if err := c.story(c.off); err == nil || !strings.Contains(err.Error(), c.want) {
+			if err := c.scenario(c.off); err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("without the rule: got %v, want %q", err, c.want)
 			}
 		})

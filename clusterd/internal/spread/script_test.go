@@ -26,7 +26,7 @@ func TestCopyBehindARefusedRow(t *testing.T) {
 	}
 	owner.side = 1
 	fresh.step(func(now time.Time) { // the others have yet to hear that the owner is removed
-		fresh.m.Follow(now, View{w.view.Number + 1, []member.Node{w.procs[0].node, fresh.node}})
+		fresh.m.SetView(now, View{w.view.Number + 1, []member.Node{w.procs[0].node, fresh.node}})
 	})
 	w.play(10 * time.Second)
 	if _, ok := fresh.m.Get("t", "k"); !ok || w.err != nil {
@@ -36,7 +36,7 @@ func TestCopyBehindARefusedRow(t *testing.T) {
 
 // asksOnly has a process get answers, while nobody gets anything that it has.
 func (w *world) asksOnly(p *proc) {
-	w.drops = func(from *proc, m *spreadpb.Packet) bool { return from == p && m.GetAsk() == nil }
+	w.drops = func(from *proc, m *spreadpb.Packet) bool { return from == p && m.GetPull() == nil }
 }
 
 // TestWriteJustBeforeALongCut: a node compares its tables after a write, and is cut off before
@@ -82,9 +82,9 @@ func TestShortVisits(t *testing.T) {
 	}
 }
 
-// TestAnswerToAMemoryThatIsGone: an answer leaves out what the reader had when it asked. It does
-// not count once the reader has given up that memory.
-func TestAnswerToAMemoryThatIsGone(t *testing.T) {
+// TestReplyAfterStateIsDiscarded: an answer leaves out what the reader had when it asked. It does
+// not count once the reader has given up that former state.
+func TestReplyAfterStateIsDiscarded(t *testing.T) {
 	w := newWorld(1, 3, rules{})
 	w.play(5 * time.Second)
 	p, has, lacks := w.procs[0], w.procs[1], w.procs[2]
@@ -93,10 +93,10 @@ func TestAnswerToAMemoryThatIsGone(t *testing.T) {
 	w.play(time.Second)
 	p.node.UID = 100
 	next := View{w.view.Number + 1, []member.Node{p.node, has.node, lacks.node}}
-	p.m.Removed(p.time(), p.node)
+	p.m.Rejoin(p.time(), p.node)
 	p.m.join.former.Uid = 99 // nobody knows it, so it is not welcome
 	for _, o := range w.procs {
-		o.m.Follow(o.time(), next)
+		o.m.SetView(o.time(), next)
 	}
 	answers := func() (list []Packet) {
 		for _, q := range p.m.Ready().Packets {
@@ -115,7 +115,7 @@ func TestAnswerToAMemoryThatIsGone(t *testing.T) {
 	p.m.Fetch(p.time(), 1, "most", "k", Most)
 	late := answers()
 	p.m.beginPull(lacks.node)
-	hear(answers()) // it gives up its memory
+	hear(answers()) // it gives up its former state
 	hear(answers()) // and copies
 	hear(late)
 	if _, ok := p.m.Get("most", "k"); !ok && p.m.push.waits.Len() == 0 {
@@ -123,8 +123,8 @@ func TestAnswerToAMemoryThatIsGone(t *testing.T) {
 	}
 }
 
-// TestReadDuringTheCopy: a node has given up its memory. Until the copy is complete it reads that
-// memory, and nothing of the keys that were copied so far, some of which are deleted meanwhile.
+// TestReadDuringTheCopy: a node has given up its former state. Until the copy is complete it reads that
+// state, and nothing of the keys that were copied so far, some of which are deleted meanwhile.
 func TestReadDuringTheCopy(t *testing.T) {
 	const keys = 40
 	w := newWorld(1, 3, rules{})
@@ -138,7 +138,7 @@ func TestReadDuringTheCopy(t *testing.T) {
 	}
 	w.play(time.Second, 1)
 	p.side = 0
-	for end := w.now + time.Minute; !p.m.join.rejected || p.m.Total().Keys == 0; w.run(w.now + time.Millisecond) {
+	for end := w.now + time.Minute; !p.m.join.rejected || p.m.TotalSize().Keys == 0; w.run(w.now + time.Millisecond) {
 		if w.now > end || w.err != nil {
 			t.Fatalf("the node was not seen with a part of the copy; error: %v", w.err)
 		}

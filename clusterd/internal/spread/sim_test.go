@@ -130,7 +130,7 @@ func (w *world) startByItsClock(p *proc) {
 	p.node = member.Node{Address: "n" + strconv.Itoa(p.i), UID: w.uid}
 	p.dead, p.count, p.lost, p.waits = map[string]Stamp{}, map[string]int{}, 0, map[uint64]func(){}
 	p.wrote = map[string]string{}
-	p.m = New(Config{Self: p.node, Rand: rand.New(rand.NewPCG(w.rng.Uint64(), 2)), Keep: w.keep, Join: union, off: w.off})
+	p.m = New(Config{Self: p.node, Rand: rand.New(rand.NewPCG(w.rng.Uint64(), 2)), GCGrace: w.keep, Merge: union, off: w.off})
 	if w.disks {
 		p.restore()
 	}
@@ -234,10 +234,10 @@ func newest(a, b Stamp) Stamp {
 // hear checks what a program would be told.
 func (p *proc) hear(e Event) {
 	switch e := e.(type) {
-	case Lost:
+	case WriteLost:
 		p.lost++
 		delete(p.wrote, e.Entry.Key)
-	case Reached:
+	case LevelReached:
 		p.waits[e.ID]()
 		delete(p.waits, e.ID)
 	case Changed:
@@ -339,7 +339,7 @@ func (w *world) membership() {
 			if p.m.view.Number > 0 { // it learns that it was removed
 				w.uid++
 				p.node.UID = w.uid
-				p.step(func(now time.Time) { p.m.Removed(now, p.node) })
+				p.step(func(now time.Time) { p.m.Rejoin(now, p.node) })
 			}
 			next.Members = append(next.Members, p.node)
 		}
@@ -356,7 +356,7 @@ func (w *world) membership() {
 			w.after(w.between(0, 300*time.Millisecond), func() {
 				if p.node == node && p.side == side && !p.off && p.m.view.Number < next.Number {
 					w.changed = w.now
-					p.step(func(now time.Time) { p.m.Follow(now, next) })
+					p.step(func(now time.Time) { p.m.SetView(now, next) })
 				}
 			})
 		}
@@ -507,8 +507,8 @@ func (m *Machine) lines() (lines []string) {
 	return lines
 }
 
-// story plays one random run from beginning to end.
-func story(seed uint64, off rules) error {
+// randomScenario plays one random run from beginning to end.
+func randomScenario(seed uint64, off rules) error {
 	if seed%16 == 13 {
 		return replacing(seed, off)
 	}

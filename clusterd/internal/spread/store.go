@@ -9,14 +9,14 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
-// Name is that of an entry.
+// Name identifies an entry.
 type Name struct{ Table, Key string }
 
-// Unstored is what has changed since a store was last told. Rows that belong to a member
-// are not stored, since they end with it.
+// Unstored holds the changes that are not in the store yet. Owned rows are never stored, since they end
+// with their member.
 type Unstored struct {
-	Forget bool            // first, all that there was
-	Rows   map[Name]*Entry // nil = there is none any more
+	Reset bool            // clear the store first
+	Rows  map[Name]*Entry // nil = remove the row
 }
 
 // note keeps a change for the store.
@@ -26,27 +26,27 @@ func (u *Unstored) note(old, e *Entry) {
 	}
 }
 
-// Restore gives the machine what a store has of an earlier process, before it does
-// anything else. From then on [Machine.TakeUnstored] tells what to store.
-func (m *Machine) Restore(now time.Time, memory *spreadpb.Memory, entries []*Entry) {
+// Restore loads the stored state of an earlier process, and must precede all other calls. From then on
+// [Machine.TakeUnstored] returns the changes to store.
+func (m *Machine) Restore(now time.Time, checkpoint *spreadpb.Checkpoint, entries []*Entry) {
 	m.now = now
-	defer func() { m.tree.unstored = &Unstored{Forget: memory == nil, Rows: map[Name]*Entry{}} }()
-	if memory == nil {
+	defer func() { m.tree.unstored = &Unstored{Reset: checkpoint == nil, Rows: map[Name]*Entry{}} }()
+	if checkpoint == nil {
 		return
 	}
-	newest := memory.Time
+	newest := checkpoint.Time
 	for _, e := range entries {
 		m.tree.replace(nil, e)
 		newest = max(newest, e.Stamp.Time)
 	}
 	m.clock.adopt(now, max(newest, now.UnixNano())) // the wall clock may have been set back
-	m.purgedUpTo, m.marks.stable, m.formerUIDs = memory.Purged, memory.Low, []uint64{memory.Uid}
-	m.join.former = &spreadpb.Former{Uid: memory.Uid, Low: memory.Low, Purged: memory.Purged, Kept: true, Stored: true}
-	m.inherited = min(memory.Low, memory.Purged+int64(m.cfg.Keep)) // Low alone may stem from a restart on an old store
-	m.restored = &spreadpb.Memory{Members: slices.Clone(memory.Members), Time: newest}
+	m.purgedUpTo, m.marks.stable, m.formerUIDs = checkpoint.Purged, checkpoint.LowWatermark, []uint64{checkpoint.Uid}
+	m.join.former = &spreadpb.FormerState{Uid: checkpoint.Uid, LowWatermark: checkpoint.LowWatermark, Purged: checkpoint.Purged, Kept: true, Stored: true}
+	m.inherited = min(checkpoint.LowWatermark, checkpoint.Purged+int64(m.cfg.GCGrace)) // Low alone may stem from a restart on an old store
+	m.restored = &spreadpb.Checkpoint{Members: slices.Clone(checkpoint.Members), Time: newest}
 }
 
-// TakeUnstored hands over what has changed.
+// TakeUnstored returns and clears the changes to store.
 func (m *Machine) TakeUnstored() (changes Unstored) {
 	if m.tree.unstored != nil {
 		changes = *m.tree.unstored
@@ -55,8 +55,8 @@ func (m *Machine) TakeUnstored() (changes Unstored) {
 	return changes
 }
 
-// Memory returns what to store beside the entries; nil while this node has no tables.
-func (m *Machine) Memory() *spreadpb.Memory {
+// Checkpoint returns what to store beside the entries; nil while this node has no tables.
+func (m *Machine) Checkpoint() *spreadpb.Checkpoint {
 	if !m.join.ready {
 		return nil
 	}
@@ -65,13 +65,13 @@ func (m *Machine) Memory() *spreadpb.Memory {
 		members = append(members, uid)
 	}
 	slices.Sort(members)
-	return &spreadpb.Memory{Uid: m.cfg.Self.UID, Members: members, Low: m.marks.stable, Purged: m.purgedUpTo, Time: m.clock.read(m.now)}
+	return &spreadpb.Checkpoint{Uid: m.cfg.Self.UID, Members: members, LowWatermark: m.marks.stable, Purged: m.purgedUpTo, Time: m.clock.read(m.now)}
 }
 
 // inBootstrapGrace reports whether the bootstrap is so recent that other nodes may still bring their
 // stores.
 func (m *Machine) inBootstrapGrace() bool {
-	return m.bootstrappedAt >= m.clock.read(m.now)-int64(m.cfg.Keep/2)
+	return m.bootstrappedAt >= m.clock.read(m.now)-int64(m.cfg.GCGrace/2)
 }
 
 // observe advances the clock to another member's time. The bootstrapping node's clock may have been
@@ -94,7 +94,7 @@ func (m *Machine) missedPurge(purged int64) bool {
 // catchUp gives up all that is as old as a member's dropped tombstones, and copies its tables.
 // What is newer stays.
 func (m *Machine) catchUp(with member.Node, purged int64) {
-	m.join = newJoin(&spreadpb.Former{Uid: m.cfg.Self.UID})
+	m.join = newJoin(&spreadpb.FormerState{Uid: m.cfg.Self.UID})
 	m.join.catchingUp, m.join.old = true, &hashTree{}
 	for _, e := range m.tree.root.appendTo(nil) {
 		shown := e

@@ -9,8 +9,8 @@ import (
 
 // disk is what the store of a process has.
 type disk struct {
-	memory *spreadpb.Memory
-	rows   map[Name]*Entry
+	checkpoint *spreadpb.Checkpoint
+	rows       map[Name]*Entry
 }
 
 // keepDisks gives all processes a store from now on.
@@ -56,7 +56,7 @@ func (p *proc) restore() {
 	for _, e := range p.disk.rows { // order: one of each name
 		rows = append(rows, EntryOf(e.Row()))
 	}
-	p.m.Restore(p.time(), p.disk.memory, rows)
+	p.m.Restore(p.time(), p.disk.checkpoint, rows)
 	m := p.m
 	var save func()
 	save = func() {
@@ -69,8 +69,8 @@ func (p *proc) restore() {
 }
 
 func (d *disk) save(m *Machine) {
-	changes, memory := m.TakeUnstored(), m.Memory()
-	if changes.Forget || d.rows == nil {
+	changes, checkpoint := m.TakeUnstored(), m.Checkpoint()
+	if changes.Reset || d.rows == nil {
 		*d = disk{rows: map[Name]*Entry{}}
 	}
 	for name, e := range changes.Rows { // order: one of each name
@@ -80,8 +80,8 @@ func (d *disk) save(m *Machine) {
 			d.rows[name] = e
 		}
 	}
-	if memory != nil {
-		d.memory = memory
+	if checkpoint != nil {
+		d.checkpoint = checkpoint
 	}
 }
 

@@ -23,7 +23,7 @@ func (k *watermarks) next(members int) watermarks {
 }
 
 // updateWatermarks notes that this node has all that a member had when it began to answer.
-func (m *Machine) updateWatermarks(peer int, t int64, a *spreadpb.Answer) {
+func (m *Machine) updateWatermarks(peer int, t int64, a *spreadpb.PullReply) {
 	self, k := m.view.index(m.cfg.Self), &m.marks
 	if len(a.Seen) != len(k.seen) || len(a.Low) != len(k.low) {
 		return
@@ -43,7 +43,7 @@ func (m *Machine) updateWatermarks(peer int, t int64, a *spreadpb.Answer) {
 }
 
 // raiseWatermark advances the watermarks and purges the tombstones that all members have seen.
-// Tombstones stay for Keep in any case, for members that rejoin.
+// Tombstones stay for GCGrace in any case, for members that rejoin.
 func (m *Machine) raiseWatermark() {
 	self, k := m.view.index(m.cfg.Self), &m.marks
 	if self < 0 || !m.join.ready {
@@ -57,37 +57,37 @@ func (m *Machine) raiseWatermark() {
 		m.voters = nil
 	}
 	m.completeWaits() // no later input may trigger this
-	mark := now - int64(m.cfg.Keep)
+	mark := now - int64(m.cfg.GCGrace)
 	if m.cfg.off.keep {
 		mark = now
 	}
 	if !m.cfg.off.confirmed {
 		mark = min(mark, slices.Min(k.low))
 	}
-	if now-m.bootstrappedAt >= int64(m.cfg.Keep) || m.cfg.off.keep { // until then others may bring a memory
+	if now-m.bootstrappedAt >= int64(m.cfg.GCGrace) || m.cfg.off.keep { // until then others may bring former state
 		m.purge(mark)
 	}
 }
 
-// Settled reports whether no earlier view counts: since the members changed, all of them have
-// heard of all that any had.
+// Settled reports whether all members have caught up since the last membership change, so that no
+// earlier view counts for [Most].
 func (m *Machine) Settled() bool { return len(m.voters) == 0 }
 
-// Everywhere reports whether all members have an entry, or a newer one, and have had it
-// for Keep.
-func (m *Machine) Everywhere(e *Entry) bool { return e.Stamp.Time <= m.purgedUpTo }
+// IsStable reports whether all members have an entry, or a newer one, and have had it
+// for GCGrace.
+func (m *Machine) IsStable(e *Entry) bool { return e.Stamp.Time <= m.purgedUpTo }
 
 // IsMember reports whether the view has a UID.
 func (m *Machine) IsMember(uid uint64) bool { return m.view.hasUID(uid) }
 
-// Final reports whether all members have the row of a former one, and it can bring nothing
-// more. A newer row may be that of a member which this node has yet to hear of.
-func (m *Machine) Final(uid uint64, row *Entry) bool {
+// IsFinal reports whether a former member's row is stable, and that member cannot rejoin with its
+// state. A newer row may belong to a member that this node has not heard of yet.
+func (m *Machine) IsFinal(uid uint64, row *Entry) bool {
 	left, known := m.removedAt[uid]
 	if !known {
 		left = m.joinedAt // it was removed before, or this node would have heard of it
 	}
-	return m.join.ready && !m.view.hasUID(uid) && left < m.purgedUpTo && m.Everywhere(row)
+	return m.join.ready && !m.view.hasUID(uid) && left < m.purgedUpTo && m.IsStable(row)
 }
 
 // purge forgets all tombstones up to a time.

@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
-// ErrMalformed is returned for what no machine sends.
+// ErrMalformed is returned for an invalid packet.
 var ErrMalformed = errors.New("spread: malformed")
 
 // Write is a change that this node makes.
@@ -20,7 +20,7 @@ type Write struct {
 	Suffix                 int  // bytes at the end of Key that are not the program's, and do not count for MaxKey
 }
 
-// Write makes changes: they hold here at once. It refuses all of them or none.
+// Write applies all changes or none. They are visible on this node at once.
 func (m *Machine) Write(now time.Time, changes ...Write) error {
 	m.now = now
 	size := m.tree.bytes + m.join.earlyBytes
@@ -55,10 +55,10 @@ func (m *Machine) deletesExisting(w Write) bool {
 // each other may have made it larger already.
 func (m *Machine) mergeTooLarge(w Write) bool {
 	old, ok := m.Get(w.Table, w.Key)
-	if !ok || w.Deleted || m.cfg.Join == nil || len(old.Payload())+len(w.Value) <= MaxValue {
+	if !ok || w.Deleted || m.cfg.Merge == nil || len(old.Payload())+len(w.Value) <= MaxValue {
 		return false
 	}
-	both, _ := m.cfg.Join(w.Table, old.Payload(), w.Value)
+	both, _ := m.cfg.Merge(w.Table, old.Payload(), w.Value)
 	return len(both) > max(MaxValue, len(old.Payload()))
 }
 
@@ -144,7 +144,7 @@ func (m *Machine) lookup(keyHash uint64, table, key string) *Entry {
 	return m.visible().get(keyHash, table, key)
 }
 
-// All calls f with every live entry of a table, in no order that means anything.
+// All calls f with every live entry of a table, in no particular order.
 func (m *Machine) All(table string, f func(*Entry)) {
 	m.eachBelow(tablePrefix(table), func(e *Entry) {
 		if e.Table == table {
@@ -246,8 +246,8 @@ func (e *Entry) createdAt() Stamp {
 }
 
 func (m *Machine) joinValues(old, e *Entry) string {
-	if m.cfg.Join != nil {
-		if both, ok := m.cfg.Join(old.Table, old.Payload(), e.Payload()); ok {
+	if m.cfg.Merge != nil {
+		if both, ok := m.cfg.Merge(old.Table, old.Payload(), e.Payload()); ok {
 			return both
 		}
 	}

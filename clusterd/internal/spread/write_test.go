@@ -105,7 +105,7 @@ func TestAwaitWhatHasLeft(t *testing.T) {
 	p.write(Write{Table: "t", Key: "k", Value: "v"})
 	w.run(w.now + 15*time.Millisecond)
 	p.waits[1] = func() { reached = true }
-	p.step(func(now time.Time) { p.m.Await(now, 1, "t", "k", Most) })
+	p.step(func(now time.Time) { p.m.AwaitWrite(now, 1, "t", "k", Most) })
 	w.run(w.now + 200*time.Millisecond)
 	if !reached {
 		t.Error("not told within 200ms")
@@ -142,7 +142,7 @@ func TestAwaitADeletionWhileItCatchesUp(t *testing.T) {
 	p.write(Write{Table: "t", Key: "k", Deleted: true})
 	p.step(func(now time.Time) {
 		p.m.catchUp(w.procs[1].node, 1)
-		p.m.Await(now, 1, "t", "k", All)
+		p.m.AwaitWrite(now, 1, "t", "k", All)
 	})
 	if wake := p.m.Ready().Wake; !wake.After(p.time()) {
 		t.Fatal("the process asks for a Tick at once, though it cannot send the deletion yet")

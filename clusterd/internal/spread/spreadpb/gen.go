@@ -4,5 +4,5 @@ package spreadpb
 
 //go:generate ../../../../.ci/protoc pando/spread
 
-// Body is what a [Packet] says.
+// Body is the payload of a [Packet].
 type Body = isPacket_Body

@@ -28,14 +28,14 @@ type Packet struct {
 	From   uint64                 `protobuf:"fixed64,1,opt,name=from,proto3" json:"from,omitempty"`     // the sender's UID
 	To     uint64                 `protobuf:"fixed64,2,opt,name=to,proto3" json:"to,omitempty"`         // the receiver's: a packet for another incarnation is refused
 	View   uint64                 `protobuf:"varint,3,opt,name=view,proto3" json:"view,omitempty"`      // the number of the sender's active view
-	Time   int64                  `protobuf:"fixed64,4,opt,name=time,proto3" json:"time,omitempty"`     // the sender's clock: whatever it writes from now on is newer; 0 = it has no tables yet
-	Purged int64                  `protobuf:"fixed64,5,opt,name=purged,proto3" json:"purged,omitempty"` // tombstones up to then are gone
+	Time   int64                  `protobuf:"fixed64,4,opt,name=time,proto3" json:"time,omitempty"`     // the sender's clock, below all its later writes; 0 = it has no tables yet
+	Purged int64                  `protobuf:"fixed64,5,opt,name=purged,proto3" json:"purged,omitempty"` // the sender has purged tombstones up to this time
 	// Types that are valid to be assigned to Body:
 	//
-	//	*Packet_News
+	//	*Packet_Push
 	//	*Packet_Report
-	//	*Packet_Ask
-	//	*Packet_Answer
+	//	*Packet_Pull
+	//	*Packet_PullReply
 	Body          isPacket_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -113,10 +113,10 @@ func (x *Packet) GetBody() isPacket_Body {
 	return nil
 }
 
-func (x *Packet) GetNews() *News {
+func (x *Packet) GetPush() *Push {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_News); ok {
-			return x.News
+		if x, ok := x.Body.(*Packet_Push); ok {
+			return x.Push
 		}
 	}
 	return nil
@@ -131,19 +131,19 @@ func (x *Packet) GetReport() *Report {
 	return nil
 }
 
-func (x *Packet) GetAsk() *Ask {
+func (x *Packet) GetPull() *Pull {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Ask); ok {
-			return x.Ask
+		if x, ok := x.Body.(*Packet_Pull); ok {
+			return x.Pull
 		}
 	}
 	return nil
 }
 
-func (x *Packet) GetAnswer() *Answer {
+func (x *Packet) GetPullReply() *PullReply {
 	if x != nil {
-		if x, ok := x.Body.(*Packet_Answer); ok {
-			return x.Answer
+		if x, ok := x.Body.(*Packet_PullReply); ok {
+			return x.PullReply
 		}
 	}
 	return nil
@@ -153,29 +153,29 @@ type isPacket_Body interface {
 	isPacket_Body()
 }
 
-type Packet_News struct {
-	News *News `protobuf:"bytes,7,opt,name=news,proto3,oneof"`
+type Packet_Push struct {
+	Push *Push `protobuf:"bytes,7,opt,name=push,proto3,oneof"`
 }
 
 type Packet_Report struct {
 	Report *Report `protobuf:"bytes,8,opt,name=report,proto3,oneof"`
 }
 
-type Packet_Ask struct {
-	Ask *Ask `protobuf:"bytes,9,opt,name=ask,proto3,oneof"`
+type Packet_Pull struct {
+	Pull *Pull `protobuf:"bytes,9,opt,name=pull,proto3,oneof"`
 }
 
-type Packet_Answer struct {
-	Answer *Answer `protobuf:"bytes,10,opt,name=answer,proto3,oneof"`
+type Packet_PullReply struct {
+	PullReply *PullReply `protobuf:"bytes,10,opt,name=pull_reply,json=pullReply,proto3,oneof"`
 }
 
-func (*Packet_News) isPacket_Body() {}
+func (*Packet_Push) isPacket_Body() {}
 
 func (*Packet_Report) isPacket_Body() {}
 
-func (*Packet_Ask) isPacket_Body() {}
+func (*Packet_Pull) isPacket_Body() {}
 
-func (*Packet_Answer) isPacket_Body() {}
+func (*Packet_PullReply) isPacket_Body() {}
 
 // Row is an entry of a table.
 type Row struct {
@@ -184,11 +184,11 @@ type Row struct {
 	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
 	Value         []byte                 `protobuf:"bytes,3,opt,name=value,proto3" json:"value,omitempty"`
 	Time          int64                  `protobuf:"fixed64,4,opt,name=time,proto3" json:"time,omitempty"`
-	Node          uint64                 `protobuf:"fixed64,5,opt,name=node,proto3" json:"node,omitempty"` // the UID of who wrote it
+	Node          uint64                 `protobuf:"fixed64,5,opt,name=node,proto3" json:"node,omitempty"` // the writer's UID
 	Deleted       bool                   `protobuf:"varint,6,opt,name=deleted,proto3" json:"deleted,omitempty"`
 	Owned         bool                   `protobuf:"varint,7,opt,name=owned,proto3" json:"owned,omitempty"`
 	Merged        bool                   `protobuf:"varint,8,opt,name=merged,proto3" json:"merged,omitempty"`
-	After         int64                  `protobuf:"fixed64,9,opt,name=after,proto3" json:"after,omitempty"` // of a merged value: the time of the newest deletion that it is known to follow
+	DeletedAt     int64                  `protobuf:"fixed64,9,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"` // of a merged value: the time of the newest deletion that it is known to follow
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -279,9 +279,9 @@ func (x *Row) GetMerged() bool {
 	return false
 }
 
-func (x *Row) GetAfter() int64 {
+func (x *Row) GetDeletedAt() int64 {
 	if x != nil {
-		return x.After
+		return x.DeletedAt
 	}
 	return 0
 }
@@ -338,8 +338,8 @@ func (x *Node) GetUid() uint64 {
 	return 0
 }
 
-// Load names what a member has sent down its tree.
-type Load struct {
+// BatchID identifies a batch that a member has sent down its broadcast tree.
+type BatchID struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Origin        *Node                  `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
 	Number        uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
@@ -347,20 +347,20 @@ type Load struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Load) Reset() {
-	*x = Load{}
+func (x *BatchID) Reset() {
+	*x = BatchID{}
 	mi := &file_pando_spread_spread_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Load) String() string {
+func (x *BatchID) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Load) ProtoMessage() {}
+func (*BatchID) ProtoMessage() {}
 
-func (x *Load) ProtoReflect() protoreflect.Message {
+func (x *BatchID) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_spread_spread_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -372,29 +372,29 @@ func (x *Load) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Load.ProtoReflect.Descriptor instead.
-func (*Load) Descriptor() ([]byte, []int) {
+// Deprecated: Use BatchID.ProtoReflect.Descriptor instead.
+func (*BatchID) Descriptor() ([]byte, []int) {
 	return file_pando_spread_spread_proto_rawDescGZIP(), []int{3}
 }
 
-func (x *Load) GetOrigin() *Node {
+func (x *BatchID) GetOrigin() *Node {
 	if x != nil {
 		return x.Origin
 	}
 	return nil
 }
 
-func (x *Load) GetNumber() uint64 {
+func (x *BatchID) GetNumber() uint64 {
 	if x != nil {
 		return x.Number
 	}
 	return 0
 }
 
-// News brings entries, and names those who are to hear of them from the receiver.
-type News struct {
+// Push carries a batch of entries. The receiver forwards it to the nodes in share.
+type Push struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Load          *Load                  `protobuf:"bytes,1,opt,name=load,proto3" json:"load,omitempty"`
+	Batch         *BatchID               `protobuf:"bytes,1,opt,name=batch,proto3" json:"batch,omitempty"`
 	Ticket        uint64                 `protobuf:"varint,2,opt,name=ticket,proto3" json:"ticket,omitempty"`
 	Share         []*Node                `protobuf:"bytes,3,rep,name=share,proto3" json:"share,omitempty"`
 	Rows          []*Row                 `protobuf:"bytes,4,rep,name=rows,proto3" json:"rows,omitempty"`
@@ -402,20 +402,20 @@ type News struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *News) Reset() {
-	*x = News{}
+func (x *Push) Reset() {
+	*x = Push{}
 	mi := &file_pando_spread_spread_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *News) String() string {
+func (x *Push) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*News) ProtoMessage() {}
+func (*Push) ProtoMessage() {}
 
-func (x *News) ProtoReflect() protoreflect.Message {
+func (x *Push) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_spread_spread_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -427,43 +427,43 @@ func (x *News) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use News.ProtoReflect.Descriptor instead.
-func (*News) Descriptor() ([]byte, []int) {
+// Deprecated: Use Push.ProtoReflect.Descriptor instead.
+func (*Push) Descriptor() ([]byte, []int) {
 	return file_pando_spread_spread_proto_rawDescGZIP(), []int{4}
 }
 
-func (x *News) GetLoad() *Load {
+func (x *Push) GetBatch() *BatchID {
 	if x != nil {
-		return x.Load
+		return x.Batch
 	}
 	return nil
 }
 
-func (x *News) GetTicket() uint64 {
+func (x *Push) GetTicket() uint64 {
 	if x != nil {
 		return x.Ticket
 	}
 	return 0
 }
 
-func (x *News) GetShare() []*Node {
+func (x *Push) GetShare() []*Node {
 	if x != nil {
 		return x.Share
 	}
 	return nil
 }
 
-func (x *News) GetRows() []*Row {
+func (x *Push) GetRows() []*Row {
 	if x != nil {
 		return x.Rows
 	}
 	return nil
 }
 
-// Report tells how far the sender is with its share of a load.
+// Report acknowledges a Push, and says how far the sender has forwarded it.
 type Report struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Load          *Load                  `protobuf:"bytes,1,opt,name=load,proto3" json:"load,omitempty"`
+	Batch         *BatchID               `protobuf:"bytes,1,opt,name=batch,proto3" json:"batch,omitempty"`
 	Ticket        uint64                 `protobuf:"varint,2,opt,name=ticket,proto3" json:"ticket,omitempty"`
 	Report        uint32                 `protobuf:"varint,3,opt,name=report,proto3" json:"report,omitempty"` // 1 begun, 2 partial, 3 final
 	Missing       []*Node                `protobuf:"bytes,4,rep,name=missing,proto3" json:"missing,omitempty"`
@@ -501,9 +501,9 @@ func (*Report) Descriptor() ([]byte, []int) {
 	return file_pando_spread_spread_proto_rawDescGZIP(), []int{5}
 }
 
-func (x *Report) GetLoad() *Load {
+func (x *Report) GetBatch() *BatchID {
 	if x != nil {
-		return x.Load
+		return x.Batch
 	}
 	return nil
 }
@@ -529,30 +529,30 @@ func (x *Report) GetMissing() []*Node {
 	return nil
 }
 
-// Ask asks for what the receiver has in some parts of its tree and the sender lacks.
-type Ask struct {
+// Pull requests the entries that the sender lacks in some parts of the hash tree.
+type Pull struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"` // of the comparison
-	Former        *Former                `protobuf:"bytes,2,opt,name=former,proto3" json:"former,omitempty"`  // of a process that was a member before, while it joins
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"` // identifies the request; the reply repeats it
+	Former        *FormerState           `protobuf:"bytes,2,opt,name=former,proto3" json:"former,omitempty"`  // set while the sender joins
 	Parts         []*Part                `protobuf:"bytes,3,rep,name=parts,proto3" json:"parts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Ask) Reset() {
-	*x = Ask{}
+func (x *Pull) Reset() {
+	*x = Pull{}
 	mi := &file_pando_spread_spread_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Ask) String() string {
+func (x *Pull) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Ask) ProtoMessage() {}
+func (*Pull) ProtoMessage() {}
 
-func (x *Ask) ProtoReflect() protoreflect.Message {
+func (x *Pull) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_spread_spread_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -564,58 +564,58 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Ask.ProtoReflect.Descriptor instead.
-func (*Ask) Descriptor() ([]byte, []int) {
+// Deprecated: Use Pull.ProtoReflect.Descriptor instead.
+func (*Pull) Descriptor() ([]byte, []int) {
 	return file_pando_spread_spread_proto_rawDescGZIP(), []int{6}
 }
 
-func (x *Ask) GetNumber() uint64 {
+func (x *Pull) GetNumber() uint64 {
 	if x != nil {
 		return x.Number
 	}
 	return 0
 }
 
-func (x *Ask) GetFormer() *Former {
+func (x *Pull) GetFormer() *FormerState {
 	if x != nil {
 		return x.Former
 	}
 	return nil
 }
 
-func (x *Ask) GetParts() []*Part {
+func (x *Pull) GetParts() []*Part {
 	if x != nil {
 		return x.Parts
 	}
 	return nil
 }
 
-// Former tells what the memory of a former member is worth.
-type Former struct {
+// FormerState describes the tables that a joining node has from an earlier incarnation.
+type FormerState struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Uid           uint64                 `protobuf:"fixed64,1,opt,name=uid,proto3" json:"uid,omitempty"`
-	Low           int64                  `protobuf:"fixed64,2,opt,name=low,proto3" json:"low,omitempty"`       // it has all that any member had at that time
-	Kept          bool                   `protobuf:"varint,3,opt,name=kept,proto3" json:"kept,omitempty"`      // it has a memory at all
-	Purged        int64                  `protobuf:"fixed64,4,opt,name=purged,proto3" json:"purged,omitempty"` // it has no tombstones up to then
-	Stored        bool                   `protobuf:"varint,5,opt,name=stored,proto3" json:"stored,omitempty"`  // the memory is from a store
+	LowWatermark  int64                  `protobuf:"fixed64,2,opt,name=low_watermark,json=lowWatermark,proto3" json:"low_watermark,omitempty"` // they include all that any member had at this time
+	Kept          bool                   `protobuf:"varint,3,opt,name=kept,proto3" json:"kept,omitempty"`                                      // false = the node has no such tables
+	Purged        int64                  `protobuf:"fixed64,4,opt,name=purged,proto3" json:"purged,omitempty"`                                 // their tombstones are purged up to this time
+	Stored        bool                   `protobuf:"varint,5,opt,name=stored,proto3" json:"stored,omitempty"`                                  // they were loaded from a store
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Former) Reset() {
-	*x = Former{}
+func (x *FormerState) Reset() {
+	*x = FormerState{}
 	mi := &file_pando_spread_spread_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Former) String() string {
+func (x *FormerState) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Former) ProtoMessage() {}
+func (*FormerState) ProtoMessage() {}
 
-func (x *Former) ProtoReflect() protoreflect.Message {
+func (x *FormerState) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_spread_spread_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -627,72 +627,72 @@ func (x *Former) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Former.ProtoReflect.Descriptor instead.
-func (*Former) Descriptor() ([]byte, []int) {
+// Deprecated: Use FormerState.ProtoReflect.Descriptor instead.
+func (*FormerState) Descriptor() ([]byte, []int) {
 	return file_pando_spread_spread_proto_rawDescGZIP(), []int{7}
 }
 
-func (x *Former) GetUid() uint64 {
+func (x *FormerState) GetUid() uint64 {
 	if x != nil {
 		return x.Uid
 	}
 	return 0
 }
 
-func (x *Former) GetLow() int64 {
+func (x *FormerState) GetLowWatermark() int64 {
 	if x != nil {
-		return x.Low
+		return x.LowWatermark
 	}
 	return 0
 }
 
-func (x *Former) GetKept() bool {
+func (x *FormerState) GetKept() bool {
 	if x != nil {
 		return x.Kept
 	}
 	return false
 }
 
-func (x *Former) GetPurged() int64 {
+func (x *FormerState) GetPurged() int64 {
 	if x != nil {
 		return x.Purged
 	}
 	return 0
 }
 
-func (x *Former) GetStored() bool {
+func (x *FormerState) GetStored() bool {
 	if x != nil {
 		return x.Stored
 	}
 	return false
 }
 
-// Memory is what a store keeps of a machine beside its entries.
-type Memory struct {
+// Checkpoint is the metadata that a store keeps beside the entries.
+type Checkpoint struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Uid           uint64                 `protobuf:"fixed64,1,opt,name=uid,proto3" json:"uid,omitempty"`                // under which it took part
-	Members       []uint64               `protobuf:"fixed64,2,rep,packed,name=members,proto3" json:"members,omitempty"` // who did at the same time, or shortly before
-	Low           int64                  `protobuf:"fixed64,3,opt,name=low,proto3" json:"low,omitempty"`                // it had all that any member had at that time
-	Purged        int64                  `protobuf:"fixed64,4,opt,name=purged,proto3" json:"purged,omitempty"`          // tombstones up to then were gone
+	Uid           uint64                 `protobuf:"fixed64,1,opt,name=uid,proto3" json:"uid,omitempty"`                                       // the UID of the node that wrote it
+	Members       []uint64               `protobuf:"fixed64,2,rep,packed,name=members,proto3" json:"members,omitempty"`                        // the members at that time, and those removed shortly before
+	LowWatermark  int64                  `protobuf:"fixed64,3,opt,name=low_watermark,json=lowWatermark,proto3" json:"low_watermark,omitempty"` // the node had all that any member had at this time
+	Purged        int64                  `protobuf:"fixed64,4,opt,name=purged,proto3" json:"purged,omitempty"`                                 // tombstones were purged up to this time
 	Time          int64                  `protobuf:"fixed64,5,opt,name=time,proto3" json:"time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Memory) Reset() {
-	*x = Memory{}
+func (x *Checkpoint) Reset() {
+	*x = Checkpoint{}
 	mi := &file_pando_spread_spread_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Memory) String() string {
+func (x *Checkpoint) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Memory) ProtoMessage() {}
+func (*Checkpoint) ProtoMessage() {}
 
-func (x *Memory) ProtoReflect() protoreflect.Message {
+func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_spread_spread_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -704,40 +704,40 @@ func (x *Memory) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Memory.ProtoReflect.Descriptor instead.
-func (*Memory) Descriptor() ([]byte, []int) {
+// Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
+func (*Checkpoint) Descriptor() ([]byte, []int) {
 	return file_pando_spread_spread_proto_rawDescGZIP(), []int{8}
 }
 
-func (x *Memory) GetUid() uint64 {
+func (x *Checkpoint) GetUid() uint64 {
 	if x != nil {
 		return x.Uid
 	}
 	return 0
 }
 
-func (x *Memory) GetMembers() []uint64 {
+func (x *Checkpoint) GetMembers() []uint64 {
 	if x != nil {
 		return x.Members
 	}
 	return nil
 }
 
-func (x *Memory) GetLow() int64 {
+func (x *Checkpoint) GetLowWatermark() int64 {
 	if x != nil {
-		return x.Low
+		return x.LowWatermark
 	}
 	return 0
 }
 
-func (x *Memory) GetPurged() int64 {
+func (x *Checkpoint) GetPurged() int64 {
 	if x != nil {
 		return x.Purged
 	}
 	return 0
 }
 
-func (x *Memory) GetTime() int64 {
+func (x *Checkpoint) GetTime() int64 {
 	if x != nil {
 		return x.Time
 	}
@@ -750,8 +750,8 @@ type Part struct {
 	Path          uint64                 `protobuf:"fixed64,1,opt,name=path,proto3" json:"path,omitempty"`
 	Depth         uint32                 `protobuf:"varint,2,opt,name=depth,proto3" json:"depth,omitempty"`
 	Sum           uint64                 `protobuf:"fixed64,3,opt,name=sum,proto3" json:"sum,omitempty"`
-	Large         bool                   `protobuf:"varint,4,opt,name=large,proto3" json:"large,omitempty"`     // it has too many entries to name them
-	Has           []uint64               `protobuf:"fixed64,5,rep,packed,name=has,proto3" json:"has,omitempty"` // else the sums of its entries
+	Large         bool                   `protobuf:"varint,4,opt,name=large,proto3" json:"large,omitempty"`                                  // it has too many entries to list them
+	EntrySums     []uint64               `protobuf:"fixed64,5,rep,packed,name=entry_sums,json=entrySums,proto3" json:"entry_sums,omitempty"` // empty if large
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -814,44 +814,44 @@ func (x *Part) GetLarge() bool {
 	return false
 }
 
-func (x *Part) GetHas() []uint64 {
+func (x *Part) GetEntrySums() []uint64 {
 	if x != nil {
-		return x.Has
+		return x.EntrySums
 	}
 	return nil
 }
 
-// Answer says what the sender has.
-type Answer struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
-	Ready         bool                   `protobuf:"varint,2,opt,name=ready,proto3" json:"ready,omitempty"`       // it has the tables; else nothing but kept and best count
-	Kept          bool                   `protobuf:"varint,3,opt,name=kept,proto3" json:"kept,omitempty"`         // it has a memory from before it was a member
-	Welcome       bool                   `protobuf:"varint,4,opt,name=welcome,proto3" json:"welcome,omitempty"`   // the asker may keep its memory
-	Seen          []int64                `protobuf:"fixed64,5,rep,packed,name=seen,proto3" json:"seen,omitempty"` // by the order of the view: it has all that this member had then
-	Low           []int64                `protobuf:"fixed64,6,rep,packed,name=low,proto3" json:"low,omitempty"`   // by the order of the view: this member has all that any had then
-	Parts         []*Found               `protobuf:"bytes,7,rep,name=parts,proto3" json:"parts,omitempty"`        // for the first parts of the question, in their order
-	Begun         int64                  `protobuf:"fixed64,8,opt,name=begun,proto3" json:"begun,omitempty"`      // when the tables were begun
-	Best          int64                  `protobuf:"fixed64,9,opt,name=best,proto3" json:"best,omitempty"`        // it has all that any member had at that time, in whatever view
-	Views         []*Voters              `protobuf:"bytes,10,rep,name=views,proto3" json:"views,omitempty"`       // to who joins: those that count for Most
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+// PullReply answers a Pull.
+type PullReply struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Number         uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Ready          bool                   `protobuf:"varint,2,opt,name=ready,proto3" json:"ready,omitempty"`                                          // the sender has the tables; else only kept and low_watermark count
+	Kept           bool                   `protobuf:"varint,3,opt,name=kept,proto3" json:"kept,omitempty"`                                            // the sender is joining with former state
+	KeepState      bool                   `protobuf:"varint,4,opt,name=keep_state,json=keepState,proto3" json:"keep_state,omitempty"`                 // the receiver may keep its former state
+	Seen           []int64                `protobuf:"fixed64,5,rep,packed,name=seen,proto3" json:"seen,omitempty"`                                    // in view order: the sender has all that this member had then
+	Low            []int64                `protobuf:"fixed64,6,rep,packed,name=low,proto3" json:"low,omitempty"`                                      // in view order: this member has all that any had then
+	Parts          []*Diff                `protobuf:"bytes,7,rep,name=parts,proto3" json:"parts,omitempty"`                                           // for the first parts of the Pull, in their order
+	BootstrappedAt int64                  `protobuf:"fixed64,8,opt,name=bootstrapped_at,json=bootstrappedAt,proto3" json:"bootstrapped_at,omitempty"` // when the first member created the tables
+	LowWatermark   int64                  `protobuf:"fixed64,9,opt,name=low_watermark,json=lowWatermark,proto3" json:"low_watermark,omitempty"`       // the sender has all that any member had then, in whatever view
+	Views          []*Voters              `protobuf:"bytes,10,rep,name=views,proto3" json:"views,omitempty"`                                          // for a joining node: the views that count for Most
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
-func (x *Answer) Reset() {
-	*x = Answer{}
+func (x *PullReply) Reset() {
+	*x = PullReply{}
 	mi := &file_pando_spread_spread_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Answer) String() string {
+func (x *PullReply) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Answer) ProtoMessage() {}
+func (*PullReply) ProtoMessage() {}
 
-func (x *Answer) ProtoReflect() protoreflect.Message {
+func (x *PullReply) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_spread_spread_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -863,75 +863,75 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Answer.ProtoReflect.Descriptor instead.
-func (*Answer) Descriptor() ([]byte, []int) {
+// Deprecated: Use PullReply.ProtoReflect.Descriptor instead.
+func (*PullReply) Descriptor() ([]byte, []int) {
 	return file_pando_spread_spread_proto_rawDescGZIP(), []int{10}
 }
 
-func (x *Answer) GetNumber() uint64 {
+func (x *PullReply) GetNumber() uint64 {
 	if x != nil {
 		return x.Number
 	}
 	return 0
 }
 
-func (x *Answer) GetReady() bool {
+func (x *PullReply) GetReady() bool {
 	if x != nil {
 		return x.Ready
 	}
 	return false
 }
 
-func (x *Answer) GetKept() bool {
+func (x *PullReply) GetKept() bool {
 	if x != nil {
 		return x.Kept
 	}
 	return false
 }
 
-func (x *Answer) GetWelcome() bool {
+func (x *PullReply) GetKeepState() bool {
 	if x != nil {
-		return x.Welcome
+		return x.KeepState
 	}
 	return false
 }
 
-func (x *Answer) GetSeen() []int64 {
+func (x *PullReply) GetSeen() []int64 {
 	if x != nil {
 		return x.Seen
 	}
 	return nil
 }
 
-func (x *Answer) GetLow() []int64 {
+func (x *PullReply) GetLow() []int64 {
 	if x != nil {
 		return x.Low
 	}
 	return nil
 }
 
-func (x *Answer) GetParts() []*Found {
+func (x *PullReply) GetParts() []*Diff {
 	if x != nil {
 		return x.Parts
 	}
 	return nil
 }
 
-func (x *Answer) GetBegun() int64 {
+func (x *PullReply) GetBootstrappedAt() int64 {
 	if x != nil {
-		return x.Begun
+		return x.BootstrappedAt
 	}
 	return 0
 }
 
-func (x *Answer) GetBest() int64 {
+func (x *PullReply) GetLowWatermark() int64 {
 	if x != nil {
-		return x.Best
+		return x.LowWatermark
 	}
 	return 0
 }
 
-func (x *Answer) GetViews() []*Voters {
+func (x *PullReply) GetViews() []*Voters {
 	if x != nil {
 		return x.Views
 	}
@@ -983,30 +983,30 @@ func (x *Voters) GetUids() []uint64 {
 	return nil
 }
 
-// Found is what the sender has in one part.
-type Found struct {
+// Diff describes how one part differs. It is empty if the sums are equal.
+type Diff struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Sums          []uint64               `protobuf:"fixed64,1,rep,packed,name=sums,proto3" json:"sums,omitempty"` // of the sixteen parts of it, if there is too much of it; else
-	Rows          []*Row                 `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`          // what the asker lacks
-	More          bool                   `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`         // and there is more of that: ask again
+	Sums          []uint64               `protobuf:"fixed64,1,rep,packed,name=sums,proto3" json:"sums,omitempty"` // the sums of its sixteen children, if it is large
+	Rows          []*Row                 `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`          // otherwise, the entries that the receiver lacks
+	More          bool                   `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`         // not all rows fitted, so the receiver must pull again
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Found) Reset() {
-	*x = Found{}
+func (x *Diff) Reset() {
+	*x = Diff{}
 	mi := &file_pando_spread_spread_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Found) String() string {
+func (x *Diff) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Found) ProtoMessage() {}
+func (*Diff) ProtoMessage() {}
 
-func (x *Found) ProtoReflect() protoreflect.Message {
+func (x *Diff) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_spread_spread_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -1018,26 +1018,26 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Found.ProtoReflect.Descriptor instead.
-func (*Found) Descriptor() ([]byte, []int) {
+// Deprecated: Use Diff.ProtoReflect.Descriptor instead.
+func (*Diff) Descriptor() ([]byte, []int) {
 	return file_pando_spread_spread_proto_rawDescGZIP(), []int{12}
 }
 
-func (x *Found) GetSums() []uint64 {
+func (x *Diff) GetSums() []uint64 {
 	if x != nil {
 		return x.Sums
 	}
 	return nil
 }
 
-func (x *Found) GetRows() []*Row {
+func (x *Diff) GetRows() []*Row {
 	if x != nil {
 		return x.Rows
 	}
 	return nil
 }
 
-func (x *Found) GetMore() bool {
+func (x *Diff) GetMore() bool {
 	if x != nil {
 		return x.More
 	}
@@ -1048,19 +1048,20 @@ var File_pando_spread_spread_proto protoreflect.FileDescriptor
 
 const file_pando_spread_spread_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/spread/spread.proto\x12\x0fpando.spread.v1\"\xb1\x02\n" +
+	"\x19pando/spread/spread.proto\x12\x0fpando.spread.v1\"\xbe\x02\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x06R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x06R\x02to\x12\x12\n" +
 	"\x04view\x18\x03 \x01(\x04R\x04view\x12\x12\n" +
 	"\x04time\x18\x04 \x01(\x10R\x04time\x12\x16\n" +
 	"\x06purged\x18\x05 \x01(\x10R\x06purged\x12+\n" +
-	"\x04news\x18\a \x01(\v2\x15.pando.spread.v1.NewsH\x00R\x04news\x121\n" +
-	"\x06report\x18\b \x01(\v2\x17.pando.spread.v1.ReportH\x00R\x06report\x12(\n" +
-	"\x03ask\x18\t \x01(\v2\x14.pando.spread.v1.AskH\x00R\x03ask\x121\n" +
-	"\x06answer\x18\n" +
-	" \x01(\v2\x17.pando.spread.v1.AnswerH\x00R\x06answerB\x06\n" +
-	"\x04body\"\xc9\x01\n" +
+	"\x04push\x18\a \x01(\v2\x15.pando.spread.v1.PushH\x00R\x04push\x121\n" +
+	"\x06report\x18\b \x01(\v2\x17.pando.spread.v1.ReportH\x00R\x06report\x12+\n" +
+	"\x04pull\x18\t \x01(\v2\x15.pando.spread.v1.PullH\x00R\x04pull\x12;\n" +
+	"\n" +
+	"pull_reply\x18\n" +
+	" \x01(\v2\x1a.pando.spread.v1.PullReplyH\x00R\tpullReplyB\x06\n" +
+	"\x04body\"\xd2\x01\n" +
 	"\x03Row\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\fR\x05table\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x14\n" +
@@ -1069,61 +1070,65 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x04node\x18\x05 \x01(\x06R\x04node\x12\x18\n" +
 	"\adeleted\x18\x06 \x01(\bR\adeleted\x12\x14\n" +
 	"\x05owned\x18\a \x01(\bR\x05owned\x12\x16\n" +
-	"\x06merged\x18\b \x01(\bR\x06merged\x12\x14\n" +
-	"\x05after\x18\t \x01(\x10R\x05after\"2\n" +
+	"\x06merged\x18\b \x01(\bR\x06merged\x12\x1d\n" +
+	"\n" +
+	"deleted_at\x18\t \x01(\x10R\tdeletedAt\"2\n" +
 	"\x04Node\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x10\n" +
-	"\x03uid\x18\x02 \x01(\x06R\x03uid\"M\n" +
-	"\x04Load\x12-\n" +
+	"\x03uid\x18\x02 \x01(\x06R\x03uid\"P\n" +
+	"\aBatchID\x12-\n" +
 	"\x06origin\x18\x01 \x01(\v2\x15.pando.spread.v1.NodeR\x06origin\x12\x16\n" +
-	"\x06number\x18\x02 \x01(\x04R\x06number\"\xa0\x01\n" +
-	"\x04News\x12)\n" +
-	"\x04load\x18\x01 \x01(\v2\x15.pando.spread.v1.LoadR\x04load\x12\x16\n" +
+	"\x06number\x18\x02 \x01(\x04R\x06number\"\xa5\x01\n" +
+	"\x04Push\x12.\n" +
+	"\x05batch\x18\x01 \x01(\v2\x18.pando.spread.v1.BatchIDR\x05batch\x12\x16\n" +
 	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\x12+\n" +
 	"\x05share\x18\x03 \x03(\v2\x15.pando.spread.v1.NodeR\x05share\x12(\n" +
-	"\x04rows\x18\x04 \x03(\v2\x14.pando.spread.v1.RowR\x04rows\"\x94\x01\n" +
-	"\x06Report\x12)\n" +
-	"\x04load\x18\x01 \x01(\v2\x15.pando.spread.v1.LoadR\x04load\x12\x16\n" +
+	"\x04rows\x18\x04 \x03(\v2\x14.pando.spread.v1.RowR\x04rows\"\x99\x01\n" +
+	"\x06Report\x12.\n" +
+	"\x05batch\x18\x01 \x01(\v2\x18.pando.spread.v1.BatchIDR\x05batch\x12\x16\n" +
 	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\x12\x16\n" +
 	"\x06report\x18\x03 \x01(\rR\x06report\x12/\n" +
-	"\amissing\x18\x04 \x03(\v2\x15.pando.spread.v1.NodeR\amissing\"{\n" +
-	"\x03Ask\x12\x16\n" +
-	"\x06number\x18\x01 \x01(\x04R\x06number\x12/\n" +
-	"\x06former\x18\x02 \x01(\v2\x17.pando.spread.v1.FormerR\x06former\x12+\n" +
-	"\x05parts\x18\x03 \x03(\v2\x15.pando.spread.v1.PartR\x05parts\"p\n" +
-	"\x06Former\x12\x10\n" +
-	"\x03uid\x18\x01 \x01(\x06R\x03uid\x12\x10\n" +
-	"\x03low\x18\x02 \x01(\x10R\x03low\x12\x12\n" +
+	"\amissing\x18\x04 \x03(\v2\x15.pando.spread.v1.NodeR\amissing\"\x81\x01\n" +
+	"\x04Pull\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x124\n" +
+	"\x06former\x18\x02 \x01(\v2\x1c.pando.spread.v1.FormerStateR\x06former\x12+\n" +
+	"\x05parts\x18\x03 \x03(\v2\x15.pando.spread.v1.PartR\x05parts\"\x88\x01\n" +
+	"\vFormerState\x12\x10\n" +
+	"\x03uid\x18\x01 \x01(\x06R\x03uid\x12#\n" +
+	"\rlow_watermark\x18\x02 \x01(\x10R\flowWatermark\x12\x12\n" +
 	"\x04kept\x18\x03 \x01(\bR\x04kept\x12\x16\n" +
 	"\x06purged\x18\x04 \x01(\x10R\x06purged\x12\x16\n" +
-	"\x06stored\x18\x05 \x01(\bR\x06stored\"r\n" +
-	"\x06Memory\x12\x10\n" +
+	"\x06stored\x18\x05 \x01(\bR\x06stored\"\x89\x01\n" +
+	"\n" +
+	"Checkpoint\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\x06R\x03uid\x12\x18\n" +
-	"\amembers\x18\x02 \x03(\x06R\amembers\x12\x10\n" +
-	"\x03low\x18\x03 \x01(\x10R\x03low\x12\x16\n" +
+	"\amembers\x18\x02 \x03(\x06R\amembers\x12#\n" +
+	"\rlow_watermark\x18\x03 \x01(\x10R\flowWatermark\x12\x16\n" +
 	"\x06purged\x18\x04 \x01(\x10R\x06purged\x12\x12\n" +
-	"\x04time\x18\x05 \x01(\x10R\x04time\"j\n" +
+	"\x04time\x18\x05 \x01(\x10R\x04time\"w\n" +
 	"\x04Part\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\x06R\x04path\x12\x14\n" +
 	"\x05depth\x18\x02 \x01(\rR\x05depth\x12\x10\n" +
 	"\x03sum\x18\x03 \x01(\x06R\x03sum\x12\x14\n" +
-	"\x05large\x18\x04 \x01(\bR\x05large\x12\x10\n" +
-	"\x03has\x18\x05 \x03(\x06R\x03has\"\x91\x02\n" +
-	"\x06Answer\x12\x16\n" +
+	"\x05large\x18\x04 \x01(\bR\x05large\x12\x1d\n" +
+	"\n" +
+	"entry_sums\x18\x05 \x03(\x06R\tentrySums\"\xbc\x02\n" +
+	"\tPullReply\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05ready\x18\x02 \x01(\bR\x05ready\x12\x12\n" +
-	"\x04kept\x18\x03 \x01(\bR\x04kept\x12\x18\n" +
-	"\awelcome\x18\x04 \x01(\bR\awelcome\x12\x12\n" +
+	"\x04kept\x18\x03 \x01(\bR\x04kept\x12\x1d\n" +
+	"\n" +
+	"keep_state\x18\x04 \x01(\bR\tkeepState\x12\x12\n" +
 	"\x04seen\x18\x05 \x03(\x10R\x04seen\x12\x10\n" +
-	"\x03low\x18\x06 \x03(\x10R\x03low\x12,\n" +
-	"\x05parts\x18\a \x03(\v2\x16.pando.spread.v1.FoundR\x05parts\x12\x14\n" +
-	"\x05begun\x18\b \x01(\x10R\x05begun\x12\x12\n" +
-	"\x04best\x18\t \x01(\x10R\x04best\x12-\n" +
+	"\x03low\x18\x06 \x03(\x10R\x03low\x12+\n" +
+	"\x05parts\x18\a \x03(\v2\x15.pando.spread.v1.DiffR\x05parts\x12'\n" +
+	"\x0fbootstrapped_at\x18\b \x01(\x10R\x0ebootstrappedAt\x12#\n" +
+	"\rlow_watermark\x18\t \x01(\x10R\flowWatermark\x12-\n" +
 	"\x05views\x18\n" +
 	" \x03(\v2\x17.pando.spread.v1.VotersR\x05views\"\x1c\n" +
 	"\x06Voters\x12\x12\n" +
-	"\x04uids\x18\x01 \x03(\x06R\x04uids\"Y\n" +
-	"\x05Found\x12\x12\n" +
+	"\x04uids\x18\x01 \x03(\x06R\x04uids\"X\n" +
+	"\x04Diff\x12\x12\n" +
 	"\x04sums\x18\x01 \x03(\x06R\x04sums\x12(\n" +
 	"\x04rows\x18\x02 \x03(\v2\x14.pando.spread.v1.RowR\x04rows\x12\x12\n" +
 	"\x04more\x18\x03 \x01(\bR\x04moreB=Z;github.com/pando-go/pando/clusterd/internal/spread/spreadpbb\x06proto3"
@@ -1142,36 +1147,36 @@ func file_pando_spread_spread_proto_rawDescGZIP() []byte {
 
 var file_pando_spread_spread_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_pando_spread_spread_proto_goTypes = []any{
-	(*Packet)(nil), // 0: pando.spread.v1.Packet
-	(*Row)(nil),    // 1: pando.spread.v1.Row
-	(*Node)(nil),   // 2: pando.spread.v1.Node
-	(*Load)(nil),   // 3: pando.spread.v1.Load
-	(*News)(nil),   // 4: pando.spread.v1.News
-	(*Report)(nil), // 5: pando.spread.v1.Report
-	(*Ask)(nil),    // 6: pando.spread.v1.Ask
-	(*Former)(nil), // 7: pando.spread.v1.Former
-	(*Memory)(nil), // 8: pando.spread.v1.Memory
-	(*Part)(nil),   // 9: pando.spread.v1.Part
-	(*Answer)(nil), // 10: pando.spread.v1.Answer
-	(*Voters)(nil), // 11: pando.spread.v1.Voters
-	(*Found)(nil),  // 12: pando.spread.v1.Found
+	(*Packet)(nil),      // 0: pando.spread.v1.Packet
+	(*Row)(nil),         // 1: pando.spread.v1.Row
+	(*Node)(nil),        // 2: pando.spread.v1.Node
+	(*BatchID)(nil),     // 3: pando.spread.v1.BatchID
+	(*Push)(nil),        // 4: pando.spread.v1.Push
+	(*Report)(nil),      // 5: pando.spread.v1.Report
+	(*Pull)(nil),        // 6: pando.spread.v1.Pull
+	(*FormerState)(nil), // 7: pando.spread.v1.FormerState
+	(*Checkpoint)(nil),  // 8: pando.spread.v1.Checkpoint
+	(*Part)(nil),        // 9: pando.spread.v1.Part
+	(*PullReply)(nil),   // 10: pando.spread.v1.PullReply
+	(*Voters)(nil),      // 11: pando.spread.v1.Voters
+	(*Diff)(nil),        // 12: pando.spread.v1.Diff
 }
 var file_pando_spread_spread_proto_depIdxs = []int32{
-	4,  // 0: pando.spread.v1.Packet.news:type_name -> pando.spread.v1.News
+	4,  // 0: pando.spread.v1.Packet.push:type_name -> pando.spread.v1.Push
 	5,  // 1: pando.spread.v1.Packet.report:type_name -> pando.spread.v1.Report
-	6,  // 2: pando.spread.v1.Packet.ask:type_name -> pando.spread.v1.Ask
-	10, // 3: pando.spread.v1.Packet.answer:type_name -> pando.spread.v1.Answer
-	2,  // 4: pando.spread.v1.Load.origin:type_name -> pando.spread.v1.Node
-	3,  // 5: pando.spread.v1.News.load:type_name -> pando.spread.v1.Load
-	2,  // 6: pando.spread.v1.News.share:type_name -> pando.spread.v1.Node
-	1,  // 7: pando.spread.v1.News.rows:type_name -> pando.spread.v1.Row
-	3,  // 8: pando.spread.v1.Report.load:type_name -> pando.spread.v1.Load
+	6,  // 2: pando.spread.v1.Packet.pull:type_name -> pando.spread.v1.Pull
+	10, // 3: pando.spread.v1.Packet.pull_reply:type_name -> pando.spread.v1.PullReply
+	2,  // 4: pando.spread.v1.BatchID.origin:type_name -> pando.spread.v1.Node
+	3,  // 5: pando.spread.v1.Push.batch:type_name -> pando.spread.v1.BatchID
+	2,  // 6: pando.spread.v1.Push.share:type_name -> pando.spread.v1.Node
+	1,  // 7: pando.spread.v1.Push.rows:type_name -> pando.spread.v1.Row
+	3,  // 8: pando.spread.v1.Report.batch:type_name -> pando.spread.v1.BatchID
 	2,  // 9: pando.spread.v1.Report.missing:type_name -> pando.spread.v1.Node
-	7,  // 10: pando.spread.v1.Ask.former:type_name -> pando.spread.v1.Former
-	9,  // 11: pando.spread.v1.Ask.parts:type_name -> pando.spread.v1.Part
-	12, // 12: pando.spread.v1.Answer.parts:type_name -> pando.spread.v1.Found
-	11, // 13: pando.spread.v1.Answer.views:type_name -> pando.spread.v1.Voters
-	1,  // 14: pando.spread.v1.Found.rows:type_name -> pando.spread.v1.Row
+	7,  // 10: pando.spread.v1.Pull.former:type_name -> pando.spread.v1.FormerState
+	9,  // 11: pando.spread.v1.Pull.parts:type_name -> pando.spread.v1.Part
+	12, // 12: pando.spread.v1.PullReply.parts:type_name -> pando.spread.v1.Diff
+	11, // 13: pando.spread.v1.PullReply.views:type_name -> pando.spread.v1.Voters
+	1,  // 14: pando.spread.v1.Diff.rows:type_name -> pando.spread.v1.Row
 	15, // [15:15] is the sub-list for method output_type
 	15, // [15:15] is the sub-list for method input_type
 	15, // [15:15] is the sub-list for extension type_name
@@ -1185,10 +1190,10 @@ func file_pando_spread_spread_proto_init() {
 		return
 	}
 	file_pando_spread_spread_proto_msgTypes[0].OneofWrappers = []any{
-		(*Packet_News)(nil),
+		(*Packet_Push)(nil),
 		(*Packet_Report)(nil),
-		(*Packet_Ask)(nil),
-		(*Packet_Answer)(nil),
+		(*Packet_Pull)(nil),
+		(*Packet_PullReply)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

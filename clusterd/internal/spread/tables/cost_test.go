@@ -31,7 +31,7 @@ func newPair(tb testing.TB, entries int) *pair {
 		p.view.Members = append(p.view.Members, self)
 		p.machines[i] = spread.New(spread.Config{Self: self, Rand: rand.New(rand.NewPCG(1, 2))})
 	}
-	p.machines[0].Follow(p.now, spread.View{Number: 1, Members: p.view.Members[:1]})
+	p.machines[0].SetView(p.now, spread.View{Number: 1, Members: p.view.Members[:1]})
 	for i := range entries {
 		if err := p.machines[0].Write(p.now, spread.Write{Table: "t", Key: strconv.Itoa(i), Value: "12345678"}); err != nil {
 			tb.Fatal(err)
@@ -40,7 +40,7 @@ func newPair(tb testing.TB, entries int) *pair {
 	p.machines[0].Tick(p.now)
 	p.view.Number = 2
 	for _, m := range p.machines {
-		m.Follow(p.now, p.view)
+		m.SetView(p.now, p.view)
 	}
 	return p
 }
@@ -90,7 +90,7 @@ func TestOneDifference(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.packets, p.bytes = 0, 0
-	p.run(t, 1500*time.Millisecond, func(m *spreadpb.Packet) bool { return m.GetNews() != nil })
+	p.run(t, 1500*time.Millisecond, func(m *spreadpb.Packet) bool { return m.GetPush() != nil })
 	if _, ok := p.machines[1].Get("t", "x"); !ok {
 		t.Error("the difference was not found")
 	}
@@ -119,7 +119,7 @@ func BenchmarkMillion(b *testing.B) {
 		b.ReportMetric(float64(p.bytes)/10, "rest-B/s")
 		_ = p.machines[0].Write(p.now, spread.Write{Table: "t", Key: "x", Value: "y"})
 		p.bytes = 0
-		p.run(b, 1500*time.Millisecond, func(m *spreadpb.Packet) bool { return m.GetNews() != nil })
+		p.run(b, 1500*time.Millisecond, func(m *spreadpb.Packet) bool { return m.GetPush() != nil })
 		if _, ok := p.machines[1].Get("t", "x"); !ok {
 			b.Fatal("the difference was not found")
 		}
@@ -179,7 +179,7 @@ func BenchmarkWaits(b *testing.B) {
 					}
 					for id, question := range slices.Backward(m.Ready().Packets) {
 						if end == "forgotten" {
-							m.Forget(uint64(id))
+							m.CancelWait(uint64(id))
 						} else if err := other.Receive(p.now, question.Message); err != nil {
 							b.Fatal(err)
 						}
@@ -200,14 +200,14 @@ func TestLateAnswerEndsARead(t *testing.T) {
 	m, other := p.machines[0], p.machines[1]
 	m.Fetch(p.now, 7, "t", "0", spread.All)
 	first := m.Ready().Packets[0]
-	p.run(t, 5*time.Second, func(m *spreadpb.Packet) bool { return m.GetAsk() != nil })
+	p.run(t, 5*time.Second, func(m *spreadpb.Packet) bool { return m.GetPull() != nil })
 	if err := other.Receive(p.now, first.Message); err != nil {
 		t.Fatal(err)
 	}
 	if err := m.Receive(p.now, other.Ready().Packets[0].Message); err != nil {
 		t.Fatal(err)
 	}
-	if events := m.Ready().Events; !slices.Contains(events, spread.Event(spread.Reached{ID: 7})) {
+	if events := m.Ready().Events; !slices.Contains(events, spread.Event(spread.LevelReached{ID: 7})) {
 		t.Errorf("got %v, want the end of the read", events)
 	}
 }

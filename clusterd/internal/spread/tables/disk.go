@@ -26,17 +26,17 @@ type disk struct {
 }
 
 const (
-	writeEvery  = 100 * time.Millisecond
-	memoryEvery = 30 * time.Second // while nothing changes
-	retryEvery  = time.Second
-	batchOps    = 4096
+	writeEvery      = 100 * time.Millisecond
+	checkpointEvery = 30 * time.Second // while nothing changes
+	retryEvery      = time.Second
+	batchOps        = 4096
 )
 
-// The keys of a store: the format, the memory, and a row for each entry. The last two have checksums.
+// The keys of a store: the format, the checkpoint, and a row for each entry. The last two have checksums.
 var (
-	formatKey = []byte(storeformat.Replicated)
-	memoryKey = []byte("m")
-	rowsEnd   = []byte("s")
+	formatKey     = []byte(storeformat.Replicated)
+	checkpointKey = []byte("m")
+	rowsEnd       = []byte("s")
 )
 
 const (
@@ -44,16 +44,16 @@ const (
 	format  = "pando tables 1"
 )
 
-// ErrStore is returned for a store that has something else, or of a later version.
+// ErrStore is returned for a store with foreign data or a later format.
 var ErrStore = errors.New("the store has other data, or that of a later release: give it a directory of its own")
 
-// Keep has the tables go on with what a store has, and keeps them there. The store is
-// closed when the node has ended. For services, during Install.
-func (t *Tables) Keep(s store.Store) error {
+// UseStore loads the tables from a store and saves later changes there. The node closes the store when
+// it stops. Services call it during Install.
+func (t *Tables) UseStore(s store.Store) error {
 	if t.disk != nil {
 		return errors.New("there is a store already")
 	}
-	memory, entries, err := load(s)
+	checkpoint, entries, err := load(s)
 	if err != nil {
 		return storeformat.NodeError(err)
 	}
@@ -62,7 +62,7 @@ func (t *Tables) Keep(s store.Store) error {
 			return err
 		}
 	}
-	t.do(func(now time.Time, m *spread.Machine) { m.Restore(now, memory, entries) })
+	t.do(func(now time.Time, m *spread.Machine) { m.Restore(now, checkpoint, entries) })
 	t.disk = &disk{store: s, tables: t, flush: make(chan struct{}), ended: make(chan struct{})}
 	return nil
 }
@@ -82,7 +82,7 @@ func (t *Tables) Flush(ctx context.Context) {
 	}
 }
 
-func load(s store.Store) (memory *spreadpb.Memory, entries []*spread.Entry, err error) {
+func load(s store.Store) (checkpoint *spreadpb.Checkpoint, entries []*spread.Entry, err error) {
 	if err := storeformat.Replicated.Check(s); err != nil {
 		return nil, nil, err
 	}
@@ -99,10 +99,10 @@ func load(s store.Store) (memory *spreadpb.Memory, entries []*spread.Entry, err 
 		switch {
 		case err != nil:
 			return fmt.Errorf("record %.60q: %w", key, err)
-		case string(key) == string(memoryKey):
-			memory = &spreadpb.Memory{}
-			return proto.Unmarshal(value, memory)
-		case memory != nil: // else the process ended while it copied them
+		case string(key) == string(checkpointKey):
+			checkpoint = &spreadpb.Checkpoint{}
+			return proto.Unmarshal(value, checkpoint)
+		case checkpoint != nil: // else the process ended while it copied them
 			row := &spreadpb.Row{}
 			if err := proto.Unmarshal(value, row); err != nil {
 				return fmt.Errorf("%w: %w", ErrStore, err)
@@ -115,7 +115,7 @@ func load(s store.Store) (memory *spreadpb.Memory, entries []*spread.Entry, err 
 		}
 		return nil
 	})
-	return memory, entries, err
+	return checkpoint, entries, err
 }
 
 // run writes until the tables have ended.
@@ -131,7 +131,7 @@ func (d *disk) run() {
 			last = true
 		}
 		if !d.write(last) {
-			break // a later Memory record would claim rows that are missing
+			break // a later checkpoint would claim rows that are missing
 		}
 	}
 	if err := d.store.Close(); err != nil {
@@ -158,19 +158,19 @@ func (d *disk) write(last bool) bool {
 	return true
 }
 
-// changes returns the operations to store. The Memory record comes last, after the rows that it
+// changes returns the operations to store. The checkpoint comes last, after the rows that it
 // covers.
 func (d *disk) changes(last bool) (ops []store.Op) {
 	var changes spread.Unstored
-	var memory *spreadpb.Memory
-	d.tables.do(func(_ time.Time, m *spread.Machine) { changes, memory = m.TakeUnstored(), m.Memory() })
+	var checkpoint *spreadpb.Checkpoint
+	d.tables.do(func(_ time.Time, m *spread.Machine) { changes, checkpoint = m.TakeUnstored(), m.Checkpoint() })
 	now := d.tables.Now()
-	if !changes.Forget && len(changes.Rows) == 0 && !last && now.Before(d.savedAt.Add(memoryEvery)) {
+	if !changes.Reset && len(changes.Rows) == 0 && !last && now.Before(d.savedAt.Add(checkpointEvery)) {
 		return nil
 	}
 	d.savedAt = now
-	if changes.Forget {
-		ops = append(ops, store.DeleteRange(memoryKey, rowsEnd))
+	if changes.Reset {
+		ops = append(ops, store.DeleteRange(checkpointKey, rowsEnd))
 	}
 	for name, e := range changes.Rows {
 		key := append(binary.AppendUvarint([]byte{rowByte}, uint64(len(name.Table))), name.Table+name.Key...)
@@ -180,8 +180,8 @@ func (d *disk) changes(last bool) (ops []store.Op) {
 		}
 		ops = append(ops, store.Put(key, storeformat.Marshal(key, e.Row())))
 	}
-	if memory != nil {
-		ops = append(ops, store.Put(memoryKey, storeformat.Marshal(memoryKey, memory)))
+	if checkpoint != nil {
+		ops = append(ops, store.Put(checkpointKey, storeformat.Marshal(checkpointKey, checkpoint)))
 	}
 	return ops
 }

@@ -17,7 +17,7 @@ func TestForeignStore(t *testing.T) {
 	for name, ops := range map[string][]store.Op{
 		"something else":  {store.Put([]byte("shard 1"), []byte("x"))},
 		"a later version": {store.Put(formatKey, []byte("pando tables 2"))},
-		"a broken row":    {store.Put(formatKey, []byte(format)), store.Put(memoryKey, nil), store.Put([]byte("r\xff"), nil)},
+		"a broken row":    {store.Put(formatKey, []byte(format)), store.Put(checkpointKey, nil), store.Put([]byte("r\xff"), nil)},
 	} {
 		s := new(store.Memory)
 		if err := s.Apply(ops, true); err != nil {
@@ -27,8 +27,8 @@ func TestForeignStore(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", name, err, ErrStore)
 		}
 	}
-	if memory, entries, err := load(new(store.Memory)); memory != nil || entries != nil || err != nil {
-		t.Errorf("an empty store: got %v, %v, %v", memory, entries, err)
+	if checkpoint, entries, err := load(new(store.Memory)); checkpoint != nil || entries != nil || err != nil {
+		t.Errorf("an empty store: got %v, %v, %v", checkpoint, entries, err)
 	}
 }
 
@@ -36,7 +36,7 @@ type keeper struct{ store.Store }
 
 func (k keeper) Install(n *clusterd.Node) error {
 	t, err := Install(n)
-	return errors.Join(err, t.Keep(k.Store))
+	return errors.Join(err, t.UseStore(k.Store))
 }
 
 // TestChangedOnDisk flips each bit of each key and value that a node has stored.
@@ -77,7 +77,7 @@ func TestStoreWithoutChecksums(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if memory, entries, err := load(s); err != nil || memory.GetUid() != 7 || len(entries) != 1 || entries[0].Value != "v" {
-		t.Errorf("got %v, %v, %v", memory, entries, err)
+	if checkpoint, entries, err := load(s); err != nil || checkpoint.GetUid() != 7 || len(entries) != 1 || entries[0].Value != "v" {
+		t.Errorf("got %v, %v, %v", checkpoint, entries, err)
 	}
 }

@@ -10,8 +10,8 @@ import (
 
 // CheckCopy returns an error unless a node could start with all tables from a copy.
 func CheckCopy(s store.Store) error {
-	memory, _, err := load(s)
-	if err == nil && memory == nil {
+	checkpoint, _, err := load(s)
+	if err == nil && checkpoint == nil {
 		return errors.New("its node had not got all replicated data yet: take that of another one")
 	}
 	return err

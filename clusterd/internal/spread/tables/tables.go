@@ -24,18 +24,18 @@ import (
 // show it, so that those without tables are left alone.
 const serviceName = "spread"
 
-// Tables are those of one node.
+// Tables holds the spread tables of one node.
 type Tables struct {
 	background.Service
-	disk         *disk           // nil = none; fixed once the node has started
-	filled       atomic.Bool     // what the machine last said; probes do not wait for mu
-	leavingSince time.Time       // owned by the goroutine
-	stayUntil    time.Time       // lets the members settle; owned by the goroutine
-	shutdown     bool            // the whole cluster ends; owned by the goroutine
-	tidiedAt     time.Time       // owned by the goroutine
-	joins        map[string]Join // fixed once the node has started
-	views        sync.Map        // by table: see Shared. Written under mu; publishers do not wait for it
-	mu           sync.RWMutex    // guards what follows; nothing is logged under it, as a handler may need it
+	disk         *disk                // nil = none; fixed once the node has started
+	filled       atomic.Bool          // what the machine last said; probes do not wait for mu
+	leavingSince time.Time            // owned by the goroutine
+	stayUntil    time.Time            // lets the members settle; owned by the goroutine
+	shutdown     bool                 // the whole cluster ends; owned by the goroutine
+	compactedAt  time.Time            // owned by the goroutine
+	merges       map[string]MergeFunc // fixed once the node has started
+	views        sync.Map             // by table: see SharedView. Written under mu; publishers do not wait for it
+	mu           sync.RWMutex         // guards what follows; nothing is logged under it, as a handler may need it
 	machine      *spread.Machine
 	wake         time.Time
 	packets      []spread.Packet
@@ -51,30 +51,29 @@ type Tables struct {
 // unmerged tells why two values of a table were not merged.
 type unmerged struct{ table, why string }
 
-// ErrNotInstalled is that of package replicated, for a node without tables.
+// ErrNotInstalled is replicated.ErrNotInstalled: the node has no tables.
 var ErrNotInstalled = errors.New("replicated: not installed on this node: add replicated.Host to Services")
 
-// Join merges two values of a table.
-type Join func(a, b string) (string, error)
+// MergeFunc merges two values of a table.
+type MergeFunc func(a, b string) (string, error)
 
 var (
 	_ clusterd.Attached = (*Tables)(nil)
 	_ clusterd.Starting = (*Tables)(nil)
 )
 
-// Install returns the node's tables, which the first call attaches. For services, during
-// Install.
+// Install returns the node's tables, and attaches them at first. Services call it during Install.
 func Install(n *clusterd.Node) (*Tables, error) {
 	if t := Of(n); t != nil {
 		return t, nil
 	}
 	sys := n.System()
 	t := &Tables{
-		Service: background.New(n, serviceName), joins: map[string]Join{},
+		Service: background.New(n, serviceName), merges: map[string]MergeFunc{},
 		watchers: map[string][]*Watcher{}, waits: map[uint64]chan struct{}{},
 	}
 	t.machine = spread.New(spread.Config{
-		Self: member.Node{Address: sys.Address(), UID: sys.UID()}, Rand: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())), Join: t.join,
+		Self: member.Node{Address: sys.Address(), UID: sys.UID()}, Rand: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())), Merge: t.merge,
 	})
 	return t, t.Attach(t, "1", func() proto.Message { return &spreadpb.Packet{} })
 }
@@ -85,20 +84,20 @@ func Of(n *clusterd.Node) *Tables {
 	return t
 }
 
-// Merge has values of a table merged. For services, during Install.
-func (t *Tables) Merge(table string, j Join) error {
-	if t.joins[table] != nil {
+// RegisterMerge sets a table's merge function. Services call it during Install.
+func (t *Tables) RegisterMerge(table string, j MergeFunc) error {
+	if t.merges[table] != nil {
 		return fmt.Errorf("table %q is there twice", table)
 	}
-	t.joins[table] = j
+	t.merges[table] = j
 	return nil
 }
 
-// Merges tells whether values of a table are merged.
-func (t *Tables) Merges(table string) bool { return t.joins[table] != nil }
+// HasMerge reports whether a table has a merge function.
+func (t *Tables) HasMerge(table string) bool { return t.merges[table] != nil }
 
-func (t *Tables) join(table, a, b string) (both string, ok bool) {
-	j := t.joins[table]
+func (t *Tables) merge(table, a, b string) (both string, ok bool) {
+	j := t.merges[table]
 	if j == nil {
 		return "", false
 	}
@@ -129,7 +128,7 @@ func (t *Tables) do(f func(now time.Time, m *spread.Machine)) {
 	t.mu.Lock()
 	defer t.unlock()
 	f(t.Now(), t.machine)
-	t.filled.Store(t.machine.Filled())
+	t.filled.Store(t.machine.HasTables())
 	for more := true; more; {
 		rd, lost := t.machine.Ready(), t.lost
 		t.packets, t.wake = append(t.packets, rd.Packets...), rd.Wake
@@ -162,16 +161,16 @@ func (t *Tables) handleEvent(e spread.Event) {
 				w.Changed(e.Old, e.New)
 			}
 		}
-	case spread.Lost:
+	case spread.WriteLost:
 		t.lost++
 		for _, w := range t.watchers[e.Entry.Table] {
 			if w.Lost != nil {
 				_ = t.machine.Write(t.Now(), w.Lost(t.machine, e)...) // without room it stays lost, which is logged
 			}
 		}
-	case spread.Discarded:
+	case spread.StoreDiscarded:
 		t.discarded += e.Entries
-	case spread.Reached:
+	case spread.LevelReached:
 		if done := t.waits[e.ID]; done != nil {
 			close(done)
 			delete(t.waits, e.ID)
@@ -179,13 +178,13 @@ func (t *Tables) handleEvent(e spread.Event) {
 	}
 }
 
-// Write makes changes: they hold here at once, and soon everywhere.
+// Write applies changes on this node at once, and replicates them in the background.
 func (t *Tables) Write(changes ...spread.Write) error {
 	return t.Update(func(*spread.Machine) []spread.Write { return changes })
 }
 
-// Update makes the changes that f derives from what is held, with nothing in between. Without
-// tables the error is [ErrNotInstalled].
+// Update atomically applies the changes that f derives from the current state. If t is nil, it returns
+// [ErrNotInstalled].
 func (t *Tables) Update(f func(m *spread.Machine) []spread.Write) (err error) {
 	if t == nil {
 		return ErrNotInstalled
@@ -199,12 +198,12 @@ func (t *Tables) Update(f func(m *spread.Machine) []spread.Write) (err error) {
 	return err
 }
 
-// Await waits until as many members have the newest value of a key.
-func (t *Tables) Await(ctx context.Context, table, key string, level spread.Level) error {
-	return t.wait(ctx, func(now time.Time, m *spread.Machine, id uint64) { m.Await(now, id, table, key, level) })
+// AwaitWrite waits until enough members for the level have the key's current value.
+func (t *Tables) AwaitWrite(ctx context.Context, table, key string, level spread.Level) error {
+	return t.wait(ctx, func(now time.Time, m *spread.Machine, id uint64) { m.AwaitWrite(now, id, table, key, level) })
 }
 
-// Fetch waits until this node has the newest value that as many members know of.
+// Fetch waits until this node has read the key from enough members for the level.
 func (t *Tables) Fetch(ctx context.Context, table, key string, level spread.Level) error {
 	return t.wait(ctx, func(now time.Time, m *spread.Machine, id uint64) { m.Fetch(now, id, table, key, level) })
 }
@@ -223,7 +222,7 @@ func (t *Tables) wait(ctx context.Context, begin func(now time.Time, m *spread.M
 		return nil
 	case <-ctx.Done():
 		t.do(func(_ time.Time, m *spread.Machine) {
-			m.Forget(id)
+			m.CancelWait(id)
 			delete(t.waits, id)
 		})
 		return context.Cause(ctx)
@@ -239,8 +238,7 @@ func (t *Tables) Get(table, key string) (e *spread.Entry, ok bool) {
 	return t.machine.Get(table, key)
 }
 
-// Read has f look at what is held, and at what watchers keep of it. Without tables it does
-// nothing.
+// Read calls f under the read lock, which also guards the watchers' state. A nil t does nothing.
 func (t *Tables) Read(f func(m *spread.Machine)) {
 	if t != nil {
 		t.mu.RLock()
@@ -258,9 +256,9 @@ func (t *Tables) ViewActive(v clusterd.ViewActive) {
 	}
 	t.Inbox.Put(func(now time.Time, m *spread.Machine) {
 		if self.UID != m.Self() {
-			m.Removed(now, self)
+			m.Rejoin(now, self)
 		}
-		m.Follow(now, view)
+		m.SetView(now, view)
 		t.shutdown = v.Shutdown
 	}, 0)
 	if t.Run(t.turn) && t.disk != nil {
@@ -276,7 +274,7 @@ func (t *Tables) Waiting() string {
 	return "this node has yet to copy replicated data and subscriptions from another one"
 }
 
-// Leaving has the node wait until others can do without it.
+// Leaving starts the drain: the node stays until the others no longer need it.
 func (t *Tables) Leaving() {
 	t.Inbox.Put(func(now time.Time, _ *spread.Machine) { t.leavingSince = now }, 0)
 }
@@ -320,7 +318,7 @@ func (t *Tables) turn() (wait time.Duration, keepRunning bool) {
 			t.Log.Debug("message of the tables refused", "error", err)
 		}
 	}
-	t.tidy()
+	t.compact()
 	t.do(func(now time.Time, m *spread.Machine) { m.Tick(now) })
 	wait = t.send()
 	if t.maybeFinishLeave(); !t.leavingSince.IsZero() { // a node that compares with nobody has no other reason to look again

@@ -9,31 +9,31 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread"
 )
 
-// Watcher hears of all changes of one table, in order. Its functions are called under the
-// lock of the tables: they are quick and call nothing of them.
+// Watcher receives all changes of one table, in order. Its functions run under the tables' lock, so
+// they must be quick and must not call [Tables].
 type Watcher struct {
 	Changed func(old, new *spread.Entry) // nil = there is none
 	// Lost returns what to write at once in the place of a lost entry; may be nil.
-	Lost func(m *spread.Machine, l spread.Lost) []spread.Write
-	// Tidy is asked once a minute for changes that make the table smaller; may be nil.
-	Tidy func(m *spread.Machine) []spread.Write
+	Lost func(m *spread.Machine, l spread.WriteLost) []spread.Write
+	// Compact is asked once a minute for changes that make the table smaller; may be nil.
+	Compact func(m *spread.Machine) []spread.Write
 
 	index int // its index among those of its table
 }
 
-// tidy applies the watchers' Tidy functions once a minute.
-func (t *Tables) tidy() {
-	if t.Now().Sub(t.tidiedAt) < time.Minute {
+// compact applies the watchers' Compact functions once a minute.
+func (t *Tables) compact() {
+	if t.Now().Sub(t.compactedAt) < time.Minute {
 		return
 	}
-	t.tidiedAt = t.Now()
+	t.compactedAt = t.Now()
 	t.do(func(now time.Time, m *spread.Machine) {
 		for _, table := range slices.Sorted(maps.Keys(t.watchers)) {
 			for _, w := range t.watchers[table] {
-				if w.Tidy == nil {
+				if w.Compact == nil {
 					continue
 				}
-				if changes := w.Tidy(m); len(changes) > 0 {
+				if changes := w.Compact(m); len(changes) > 0 {
 					_ = m.Write(now, changes...) // without room for them they come again
 				}
 			}
@@ -41,7 +41,7 @@ func (t *Tables) tidy() {
 	})
 }
 
-// Watch has w hear of all that a table has, and of each change from then on. Call cancel once.
+// Watch passes w the current entries of a table, and then each change. Call cancel once.
 func (t *Tables) Watch(table string, w *Watcher) (cancel func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -73,21 +73,20 @@ func (t *Tables) watch(table string, w *Watcher) {
 	t.watchers[table] = append(t.watchers[table], w)
 }
 
-// Shared returns what the first call for a table has made: one view of it for the whole
-// node, with the watcher that keeps it. It is read and changed in [Tables.Read] and
-// [Tables.Update]. It stays for good, so where names come and go their tables share one:
-// that of "set" hears of the changes of every "set/NAME".
-func Shared[V any](t *Tables, table string, make func() (V, *Watcher)) V {
+// SharedView returns the node's materialized view of a table. The first call makes the view and the
+// watcher that maintains it. Use it inside [Tables.Read] and [Tables.Update]. A view is never freed, so
+// short-lived tables share one: the view of "set" watches every "set/NAME".
+func SharedView[V any](t *Tables, table string, make func() (V, *Watcher)) V {
 	if t == nil {
 		v, _ := make()
 		return v
 	}
-	if v, ok := Existing[V](t, table); ok {
+	if v, ok := LookupView[V](t, table); ok {
 		return v
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if v, ok := Existing[V](t, table); ok {
+	if v, ok := LookupView[V](t, table); ok {
 		return v
 	}
 	v, w := make()
@@ -96,8 +95,8 @@ func Shared[V any](t *Tables, table string, make func() (V, *Watcher)) V {
 	return v
 }
 
-// Existing returns what [Shared] has for a table, if there is any.
-func Existing[V any](t *Tables, table string) (V, bool) {
+// LookupView returns a table's [SharedView], if it has been made.
+func LookupView[V any](t *Tables, table string) (V, bool) {
 	view, _ := t.views.Load(table)
 	v, ok := view.(V)
 	return v, ok

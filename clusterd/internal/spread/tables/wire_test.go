@@ -27,16 +27,16 @@ func packets(t testing.TB) (all [][]byte) {
 	} {
 		rows = append(rows, e.Row())
 	}
-	load := &spreadpb.Load{Origin: a, Number: 7}
+	load := &spreadpb.BatchID{Origin: a, Number: 7}
 	for _, body := range []spreadpb.Body{
-		&spreadpb.Packet_News{News: &spreadpb.News{Load: load, Ticket: 8, Share: []*spreadpb.Node{b}, Rows: rows}},
-		&spreadpb.Packet_Report{Report: &spreadpb.Report{Load: load, Ticket: 8, Report: 3, Missing: []*spreadpb.Node{b}}},
-		&spreadpb.Packet_Ask{Ask: &spreadpb.Ask{Number: 9, Former: &spreadpb.Former{Uid: 3, Low: 4, Purged: 3, Kept: true}, Parts: []*spreadpb.Part{
-			{Path: 0xab << 56, Depth: 2, Sum: 5, Has: []uint64{6}}, {Sum: 7, Large: true},
+		&spreadpb.Packet_Push{Push: &spreadpb.Push{Batch: load, Ticket: 8, Share: []*spreadpb.Node{b}, Rows: rows}},
+		&spreadpb.Packet_Report{Report: &spreadpb.Report{Batch: load, Ticket: 8, Report: 3, Missing: []*spreadpb.Node{b}}},
+		&spreadpb.Packet_Pull{Pull: &spreadpb.Pull{Number: 9, Former: &spreadpb.FormerState{Uid: 3, LowWatermark: 4, Purged: 3, Kept: true}, Parts: []*spreadpb.Part{
+			{Path: 0xab << 56, Depth: 2, Sum: 5, EntrySums: []uint64{6}}, {Sum: 7, Large: true},
 		}}},
-		&spreadpb.Packet_Answer{Answer: &spreadpb.Answer{
-			Number: 9, Ready: true, Kept: true, Welcome: true, Begun: 10, Best: 11, Views: []*spreadpb.Voters{{Uids: []uint64{1, 2}}, {Uids: []uint64{3}}},
-			Seen: []int64{1, 2}, Low: []int64{3, 4}, Parts: []*spreadpb.Found{{Sums: []uint64{1, 2}}, {Rows: rows, More: true}},
+		&spreadpb.Packet_PullReply{PullReply: &spreadpb.PullReply{
+			Number: 9, Ready: true, Kept: true, KeepState: true, BootstrappedAt: 10, LowWatermark: 11, Views: []*spreadpb.Voters{{Uids: []uint64{1, 2}}, {Uids: []uint64{3}}},
+			Seen: []int64{1, 2}, Low: []int64{3, 4}, Parts: []*spreadpb.Diff{{Sums: []uint64{1, 2}}, {Rows: rows, More: true}},
 		}},
 	} {
 		p, err := proto.Marshal(&spreadpb.Packet{From: 1, To: 2, View: 3, Time: 4, Purged: 5, Body: body})
