@@ -9,13 +9,13 @@ import (
 	"github.com/pando-go/pando/examples/internal/endpoint"
 )
 
-// serveAdmin serves what -admin asks for.
+// serveAdmin starts the admin server if -admin is set.
 func serveAdmin(ctx context.Context, node *clusterd.Node, cfg nodeConfig, s *server) error {
-	look := admin.Config{LogLevel: cfg.level}
+	adminCfg := admin.Config{LogLevel: cfg.level}
 	if s.data != nil {
-		look.Backup = func() (admin.Copy, error) { return s.data.Snapshot() }
+		adminCfg.Backup = func() (admin.Copy, error) { return s.data.Snapshot() }
 	}
-	if err := adminflag.Serve(ctx, node, cfg.admin, look); err != nil {
+	if err := adminflag.Serve(ctx, node, cfg.admin, adminCfg); err != nil {
 		return endpoint.Taken("admin", cfg.admin, err)
 	}
 	return nil

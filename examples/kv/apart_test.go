@@ -32,7 +32,7 @@ func TestSystemClustersStayApart(t *testing.T) {
 			}
 			ports := proctest.Ports(t, 2)
 			both := start(t, "node", "-fast", "-replicas", "1", "-listen", ports[0], "-clients", ports[1], "-seeds", older.listen[0]+","+later.listen[0])
-			time.Sleep(10 * time.Second) // in which a cluster that is to yield does so
+			time.Sleep(10 * time.Second) // a cluster that would dissolve does so within this time
 			for name, g := range sides { // order: each is for itself
 				if out, err := tool(t, "redis-cli", "--cluster", "check", g.clients[0]); err != nil || !strings.Contains(out, "[OK] 1 keys in ") || !strings.Contains(out, g.clients[1]) {
 					t.Errorf("%s: got %s, %v, want 1 key and both nodes", name, out, err)

@@ -34,10 +34,10 @@ Example:
   kv backup -from 127.0.0.1:7001 -to backups/monday
 `
 
-// copyIdle is how long either side of a copy waits for the other one.
-const copyIdle = 30 * time.Second
+// backupIdleTimeout is how long either side of a backup waits for the other.
+const backupIdleTimeout = 30 * time.Second
 
-// copySuffix is that of the files in a backup.
+// copySuffix is the extension of the files in a backup.
 const copySuffix = ".db"
 
 func backupMain(args []string, out, errs io.Writer) error {
@@ -45,38 +45,38 @@ func backupMain(args []string, out, errs io.Writer) error {
 	f := cli.Flags("kv backup", backupAbout, errs)
 	f.StringVar(&from, "from", "", "`address` for clients of any node of the cluster (required)")
 	f.StringVar(&to, "to", "", "`folder` for the copies, which must be new or empty (required)")
-	var as guest
-	f.StringVar(&as.password, "requirepass", "", "`password` that the nodes want")
-	f.StringVar(&as.passwordFile, "requirepass-file", "", "`file` with that password")
-	f.StringVar(&as.ca, "client-tls-ca", "", "`file` with the authorities of the nodes' -client-tls-cert, if they have one")
+	var creds credentials
+	f.StringVar(&creds.password, "requirepass", "", "`password` that the nodes want")
+	f.StringVar(&creds.passwordFile, "requirepass-file", "", "`file` with that password")
+	f.StringVar(&creds.ca, "client-tls-ca", "", "`file` with the authorities of the nodes' -client-tls-cert, if they have one")
 	if err := cli.Parse(f, args); err != nil {
 		return err
 	}
-	if err := errors.Join(endpoint.Check("from", from), as.resolve()); err != nil {
+	if err := errors.Join(endpoint.Check("from", from), creds.resolve()); err != nil {
 		return err
 	}
-	draft, err := draftOf("to", to)
+	staging, err := makeStagingDir("to", to)
 	if err != nil {
 		return err
 	}
 	ctx, _, release := clusterd.UntilSignal(context.Background())
 	defer release()
-	uncertain, err := backup(ctx, &as, from, draft, errs)
+	uncertain, err := backup(ctx, &creds, from, staging, errs)
 	if err != nil {
-		return errors.Join(err, os.RemoveAll(draft))
+		return errors.Join(err, os.RemoveAll(staging))
 	}
-	if err := publish(draft, to); err != nil {
+	if err := commitStagingDir(staging, to); err != nil {
 		return err
 	}
 	if uncertain > 0 {
 		return fmt.Errorf("%s has every slot, but the last changes may be missing: "+tooFewCopies, to, uncertain)
 	}
-	say(out, "%s is complete. To make a new cluster of it:\n  kv restore -from %s -to NEW-FOLDER", to, shellWord(to))
+	say(out, "%s is complete. To make a new cluster of it:\n  kv restore -from %s -to NEW-FOLDER", to, shellQuote(to))
 	return nil
 }
 
-// shellWord quotes a name, if need be, for a command that is pasted into a shell.
-func shellWord(name string) string {
+// shellQuote quotes a name, if need be, for a command that is pasted into a shell.
+func shellQuote(name string) string {
 	if !strings.ContainsAny(name, " \t\n'\"`$&|;<>()*?[]{}#!") {
 		return name
 	}
@@ -87,67 +87,68 @@ var errNoBackup = errors.New("interrupted: there is no backup")
 
 const tooFewCopies = "of %d shards too few nodes were copied"
 
-// innerDraft is the name of the draft within a folder that is there already.
-const innerDraft = "incomplete.part"
+// innerStagingDir names the staging directory inside a target that already exists.
+const innerStagingDir = "incomplete.part"
 
-// draftOf makes the folder in which a new one is prepared: it gets its name when it is
-// complete. What has something is refused. An empty folder gets the draft inside and stays:
-// it may be a mount point or a link to another disk, and has its owner and mode.
-func draftOf(flagName, folder string) (string, error) {
+// makeStagingDir creates the directory in which folder's content is prepared. It rejects a
+// non-empty folder. An empty one is kept and holds the staging directory: it may be a mount point
+// or a link, and has its own owner and mode.
+func makeStagingDir(flagName, folder string) (string, error) {
 	if folder == "" {
 		return "", cli.Usagef("-%s is missing: give it a new folder", flagName)
 	}
 	folder = filepath.Clean(folder)
-	draft := folder + ".part"
+	staging := folder + ".part"
 	if _, err := os.Lstat(folder); !errors.Is(err, os.ErrNotExist) {
-		if err := wantEmpty(folder); err != nil {
+		if err := checkEmpty(folder); err != nil {
 			return "", cli.Usagef("-%s %s: %s", flagName, folder, err)
 		}
-		draft = filepath.Join(folder, innerDraft)
+		staging = filepath.Join(folder, innerStagingDir)
 	}
-	if err := os.MkdirAll(filepath.Dir(draft), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Dir(staging), 0o700); err != nil {
 		return "", cli.Usagef("-%s: %s", flagName, err)
 	}
-	err := os.Mkdir(draft, 0o700)
+	err := os.Mkdir(staging, 0o700)
 	if errors.Is(err, os.ErrExist) {
 		return "", cli.Usagef("-%s: %s: is another command at work? If not, delete it", flagName, err)
 	}
 	if err != nil {
 		return "", cli.Usagef("-%s: %s", flagName, err)
 	}
-	return draft, nil
+	return staging, nil
 }
 
-// wantEmpty refuses a folder that has more than a draft, or than a new file system has.
-func wantEmpty(folder string) error {
+// checkEmpty rejects a folder that holds anything but a staging directory or lost+found.
+func checkEmpty(folder string) error {
 	list, err := os.ReadDir(folder)
-	if slices.ContainsFunc(list, func(e os.DirEntry) bool { return e.Name() != innerDraft && e.Name() != "lost+found" }) {
+	if slices.ContainsFunc(list, func(e os.DirEntry) bool { return e.Name() != innerStagingDir && e.Name() != "lost+found" }) {
 		return errors.New("it is not empty, and nothing is written over")
 	}
 	return err
 }
 
-// publish gives a draft its name, or moves its files into the folder that it is in.
-func publish(draft, folder string) error {
-	if folder = filepath.Clean(folder); filepath.Dir(draft) != folder {
-		return errors.Join(wholefile.SyncDir(draft), wholefile.Rename(draft, folder))
+// commitStagingDir renames a staging directory to folder. If it is inside folder, its files move up
+// instead.
+func commitStagingDir(staging, folder string) error {
+	if folder = filepath.Clean(folder); filepath.Dir(staging) != folder {
+		return errors.Join(wholefile.SyncDir(staging), wholefile.Rename(staging, folder))
 	}
-	files, err := os.ReadDir(draft)
-	if err = errors.Join(err, wantEmpty(folder)); err != nil {
+	files, err := os.ReadDir(staging)
+	if err = errors.Join(err, checkEmpty(folder)); err != nil {
 		return fmt.Errorf("%s: %w", folder, err)
 	}
 	for _, f := range files {
-		if err := os.Rename(filepath.Join(draft, f.Name()), filepath.Join(folder, f.Name())); err != nil {
+		if err := os.Rename(filepath.Join(staging, f.Name()), filepath.Join(folder, f.Name())); err != nil {
 			return err
 		}
 	}
-	return errors.Join(os.Remove(draft), wholefile.SyncDir(folder))
+	return errors.Join(os.Remove(staging), wholefile.SyncDir(folder))
 }
 
 // backup copies the stores of all nodes into a folder. It returns how many shards may lack
 // something, since nodes could not be copied.
-func backup(ctx context.Context, as *guest, from, folder string, log io.Writer) (uncertain int, err error) {
-	nodes, err := nodesAt(ctx, as, from)
+func backup(ctx context.Context, creds *credentials, from, folder string, log io.Writer) (uncertain int, err error) {
+	nodes, err := nodesAt(ctx, creds, from)
 	if ctx.Err() != nil {
 		return 0, errNoBackup
 	}
@@ -156,7 +157,7 @@ func backup(ctx context.Context, as *guest, from, folder string, log io.Writer) 
 	}
 	copied := 0
 	for id, address := range nodes { // order: each has its own file
-		err := copyNode(ctx, as, address, filepath.Join(folder, id+copySuffix), log)
+		err := copyNode(ctx, creds, address, filepath.Join(folder, id+copySuffix), log)
 		switch {
 		case ctx.Err() != nil:
 			return 0, errNoBackup
@@ -178,7 +179,7 @@ func backup(ctx context.Context, as *guest, from, folder string, log io.Writer) 
 }
 
 // request sends a command and returns the length of the bulk string that answers it.
-func request(ctx context.Context, as *guest, address, command string) (conn net.Conn, in *bufio.Reader, size int64, err error) {
+func request(ctx context.Context, creds *credentials, address, command string) (conn net.Conn, in *bufio.Reader, size int64, err error) {
 	conn, err = (&net.Dialer{Timeout: 5 * time.Second}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, nil, 0, err
@@ -186,21 +187,21 @@ func request(ctx context.Context, as *guest, address, command string) (conn net.
 	plain := conn
 	release := context.AfterFunc(ctx, func() { plain.Close() })
 	defer release()
-	if conn, err = as.dialed(plain, address); err != nil {
+	if conn, err = creds.wrapTLS(plain, address); err != nil {
 		plain.Close()
 		return nil, nil, 0, err
 	}
-	conn = &patient{Conn: conn}
+	conn = &idleTimeoutConn{Conn: conn}
 	in = bufio.NewReader(conn)
 	line := "+OK"
-	if as.password != "" {
-		line, err = exchange(conn, in, "AUTH", as.password)
+	if creds.password != "" {
+		line, err = exchange(conn, in, "AUTH", creds.password)
 	}
 	if err == nil && line == "+OK" {
 		line, err = exchange(conn, in, strings.Fields(command)...)
 	}
 	switch {
-	case errors.Is(err, io.EOF) && as.ca == "" && as.cert == "":
+	case errors.Is(err, io.EOF) && creds.ca == "" && creds.cert == "":
 		err = errors.New("it closes the connection: if it talks in TLS, name its authority with -client-tls-ca")
 	case err != nil:
 	case line == "-"+errNoAuth:
@@ -232,24 +233,24 @@ func exchange(conn io.Writer, in *bufio.Reader, words ...string) (string, error)
 	return strings.TrimSpace(line), err
 }
 
-// patient is a connection that ends when nothing moves for copyIdle.
-type patient struct{ net.Conn }
+// idleTimeoutConn fails a read or write that takes longer than backupIdleTimeout.
+type idleTimeoutConn struct{ net.Conn }
 
-// Read reads.
-func (p *patient) Read(b []byte) (int, error) {
-	_ = p.SetReadDeadline(time.Now().Add(copyIdle)) // a connection that is gone says so below
+// Read renews the deadline and reads.
+func (p *idleTimeoutConn) Read(b []byte) (int, error) {
+	_ = p.SetReadDeadline(time.Now().Add(backupIdleTimeout)) // Read reports a closed connection
 	return p.Conn.Read(b)
 }
 
-// Write writes.
-func (p *patient) Write(b []byte) (int, error) {
-	_ = p.SetWriteDeadline(time.Now().Add(copyIdle))
+// Write renews the deadline and writes.
+func (p *idleTimeoutConn) Write(b []byte) (int, error) {
+	_ = p.SetWriteDeadline(time.Now().Add(backupIdleTimeout))
 	return p.Conn.Write(b)
 }
 
-// nodesAt asks a node for the addresses of all, by id.
-func nodesAt(ctx context.Context, as *guest, address string) (map[string]string, error) {
-	conn, in, size, err := request(ctx, as, address, "CLUSTER NODES")
+// nodesAt asks a node for the client addresses of all nodes, by node ID.
+func nodesAt(ctx context.Context, creds *credentials, address string) (map[string]string, error) {
+	conn, in, size, err := request(ctx, creds, address, "CLUSTER NODES")
 	if err != nil {
 		return nil, err
 	}
@@ -272,8 +273,8 @@ func nodesAt(ctx context.Context, as *guest, address string) (map[string]string,
 }
 
 // copyNode writes a copy of one node's store into a file.
-func copyNode(ctx context.Context, as *guest, address, path string, log io.Writer) error {
-	conn, in, size, err := request(ctx, as, address, "CLUSTER BACKUP")
+func copyNode(ctx context.Context, creds *credentials, address, path string, log io.Writer) error {
+	conn, in, size, err := request(ctx, creds, address, "CLUSTER BACKUP")
 	if err != nil {
 		return err
 	}
@@ -295,7 +296,7 @@ func copyNode(ctx context.Context, as *guest, address, path string, log io.Write
 	return nil
 }
 
-// progress prints how far something is, once a second.
+// progress prints a progress line at most once a second.
 type progress struct {
 	w      io.Writer
 	format string
@@ -316,7 +317,7 @@ func (p *progress) at(n int) {
 
 func (p *progress) done() { say(p.w, p.format, p.all, p.all) }
 
-// countTo counts bytes for a progress in MB.
+// countTo returns a writer that reports the megabytes written to p.
 func countTo(p *progress) io.Writer { return &counter{p: p} }
 
 type counter struct {
@@ -331,8 +332,8 @@ func (c *counter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// openCopies opens files, folders that kv backup made, and the folders of nodes that do
-// not run. The caller closes what is returned, also with an error.
+// openCopies opens store files, backup folders and the folders of stopped nodes. The caller closes
+// the returned stores, even after an error.
 func openCopies(paths []string) (list []store.Store, err error) {
 	for _, path := range paths {
 		files := copiesIn(path)
@@ -350,9 +351,9 @@ func openCopies(paths []string) (list []store.Store, err error) {
 	return list, nil
 }
 
-// copiesIn are the files in a folder that are named as stores are.
+// copiesIn lists the store files in a folder.
 func copiesIn(folder string) (files []string) {
-	list, _ := os.ReadDir(folder) // what is no folder has none
+	list, _ := os.ReadDir(folder) // empty if it is not a folder
 	for _, e := range list {
 		if strings.HasSuffix(e.Name(), copySuffix) {
 			files = append(files, filepath.Join(folder, e.Name()))
@@ -363,12 +364,11 @@ func copiesIn(folder string) (files []string) {
 
 func closeAll(list []store.Store) {
 	for _, s := range list {
-		_ = s.Close() // nothing was written, or its error was told
+		_ = s.Close() // nothing was written, or an error was already reported
 	}
 }
 
-// backup is CLUSTER BACKUP: the file of this node's store, as one bulk string that goes
-// to the connection while it is read.
+// backup implements CLUSTER BACKUP. It streams this node's store file as one bulk string.
 func (c *client) backup() {
 	if c.srv.data == nil {
 		c.w.Error("ERR this node keeps nothing on a disk: start it with -dir")
@@ -382,12 +382,12 @@ func (c *client) backup() {
 	defer snap.Close()
 	c.w.Raw(fmt.Appendf(nil, "$%d\r\n", snap.Size()))
 	c.send()
-	conn := &patient{c.conn}
+	conn := &idleTimeoutConn{c.conn}
 	_, err = snap.WriteTo(conn)
 	_ = conn.SetWriteDeadline(time.Time{})
 	if err != nil {
 		c.srv.log.Warn("a backup was not completed", "to", c.from, "error", err)
-		c.closing = true // the reply has no end
+		c.closing = true // the reply is truncated
 		_ = conn.Close()
 		return
 	}

@@ -19,7 +19,7 @@ import (
 
 // An empty folder that the operator has made stays that folder. It may be a link to another
 // disk, a mount point or the working directory, and has its owner and mode.
-func TestPublishKeepsAnEmptyFolder(t *testing.T) {
+func TestCommitKeepsAnEmptyFolder(t *testing.T) {
 	for _, name := range []string{"disk", "link", "."} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -33,13 +33,13 @@ func TestPublishKeepsAnEmptyFolder(t *testing.T) {
 			if t.Chdir(dir); name == "." {
 				t.Chdir(disk)
 			}
-			draft, err := draftOf("to", name)
+			draft, err := makeStagingDir("to", name)
 			must(t, err)
-			if _, err := draftOf("to", name); err == nil || !strings.Contains(err.Error(), "is another command at work?") {
+			if _, err := makeStagingDir("to", name); err == nil || !strings.Contains(err.Error(), "is another command at work?") {
 				t.Errorf("a second command: got %v", err)
 			}
 			must(t, os.WriteFile(filepath.Join(draft, "a.db"), nil, 0o600))
-			must(t, publish(draft, name))
+			must(t, commitStagingDir(draft, name))
 			after, err := os.Stat(disk)
 			must(t, err)
 			if list, _ := os.ReadDir(disk); len(list) != 1 || list[0].Name() != "a.db" || !os.SameFile(before, after) {
@@ -49,13 +49,13 @@ func TestPublishKeepsAnEmptyFolder(t *testing.T) {
 	}
 }
 
-func TestPublishWritesOverNothing(t *testing.T) {
+func TestCommitWritesOverNothing(t *testing.T) {
 	dir := t.TempDir()
-	draft, err := draftOf("to", dir)
+	draft, err := makeStagingDir("to", dir)
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(draft, "a.db"), []byte("restored"), 0o600))
 	must(t, os.WriteFile(filepath.Join(dir, "a.db"), []byte("a node's"), 0o600)) // it was started meanwhile
-	err = publish(draft, dir)
+	err = commitStagingDir(draft, dir)
 	if text, _ := os.ReadFile(filepath.Join(dir, "a.db")); err == nil || string(text) != "a node's" {
 		t.Errorf("got %v and %q, want an error and the node's file", err, text)
 	}
@@ -66,7 +66,7 @@ func TestLinkToAMissingDisk(t *testing.T) {
 	if err := os.Symlink(link+"-not-mounted", link); err != nil {
 		t.Skip(err)
 	}
-	if _, err := draftOf("to", link); err == nil {
+	if _, err := makeStagingDir("to", link); err == nil {
 		t.Error("it is taken for a new folder")
 	}
 }
@@ -126,9 +126,9 @@ func TestFoldersWithBlanks(t *testing.T) {
 func TestNewDiskIsEmpty(t *testing.T) {
 	disk := t.TempDir()
 	must(t, os.Mkdir(filepath.Join(disk, "lost+found"), 0o700))
-	draft, err := draftOf("to", disk)
+	draft, err := makeStagingDir("to", disk)
 	must(t, err)
-	must(t, publish(draft, disk))
+	must(t, commitStagingDir(draft, disk))
 }
 
 // Ctrl-C ends a backup at once, also while a node that is held still does not answer.
@@ -147,8 +147,8 @@ func TestBackupIsInterrupted(t *testing.T) {
 		}
 	}()
 	began := time.Now()
-	_, err = backup(ctx, &guest{}, ln.Addr().String(), t.TempDir(), io.Discard)
-	if took := time.Since(began); err == nil || !strings.Contains(err.Error(), "interrupted") || took >= copyIdle {
+	_, err = backup(ctx, &credentials{}, ln.Addr().String(), t.TempDir(), io.Discard)
+	if took := time.Since(began); err == nil || !strings.Contains(err.Error(), "interrupted") || took >= backupIdleTimeout {
 		t.Errorf("got %v after %v", err, took)
 	}
 }
@@ -179,7 +179,7 @@ func (folder intruder) Write(b []byte) (int, error) {
 	return len(b), os.WriteFile(filepath.Join(string(folder), "other"), nil, 0o600)
 }
 
-// TestRestoreKeepsWhatIsComplete: the error names a draft that the operator can move by hand.
+// TestRestoreKeepsWhatIsComplete: the error names a folder that the operator can move by hand.
 func TestRestoreKeepsWhatIsComplete(t *testing.T) {
 	from, to := t.TempDir(), t.TempDir()
 	unpack(t, filepath.Join("testdata", "released", "stopped.tgz"), from)
@@ -240,12 +240,12 @@ func fileOf(t *testing.T, folder string) []byte {
 // A node that has got no shards yet makes no backup, and does not spoil that of the others.
 func TestBackupOfANewNode(t *testing.T) {
 	fresh, old := nodeWith(t, fileOf(t, t.TempDir())), t.TempDir()
-	if _, err := backup(t.Context(), &guest{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "in no cluster yet") {
+	if _, err := backup(t.Context(), &credentials{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "in no cluster yet") {
 		t.Errorf("alone: got %v, want that it has no data", err)
 	}
 	unpack(t, filepath.Join("testdata", "released", "stopped.tgz"), old)
 	saved := t.TempDir()
-	if _, err := backup(t.Context(), &guest{}, nodeWith(t, fileOf(t, old), fresh), saved, io.Discard); err != nil {
+	if _, err := backup(t.Context(), &credentials{}, nodeWith(t, fileOf(t, old), fresh), saved, io.Discard); err != nil {
 		t.Fatalf("beside a node with data: %v", err)
 	}
 	must(t, restoreMain([]string{"-from", saved, "-to", t.TempDir()}, io.Discard, io.Discard))

@@ -14,87 +14,87 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/store"
 )
 
-// published brings each message of PUBLISH to all nodes, as the bus of Redis Cluster does:
-// so a client that has subscribed misses none. It has the node's mark, the length of the
-// channel's name, the name, and the text.
-var published = pubsub.NewTopic[[]byte]("channels")
+// publishTopic broadcasts every PUBLISH to all nodes, like the Redis Cluster bus, so that no
+// subscriber misses one. A message holds the sender ID, the length of the channel's name, the name
+// and the payload.
+var publishTopic = pubsub.NewTopic[[]byte]("channels")
 
-const markLen = 8
+const senderIDLen = 8
 
-// The two sorts of subscriptions.
+// The kinds of subscription.
 const (
 	byName = iota
 	byPattern
-	sorts
+	subscriptionKinds
 )
 
-// channels are what the clients of one node subscribe to.
+// channels holds the subscriptions of one node's clients.
 type channels struct {
-	node *clusterd.Node // nil: messages stay here
-	mark [markLen]byte  // begins what this node publishes
-	mu   sync.Mutex
-	of   [sorts]map[string]map[*listener]bool
+	node        *clusterd.Node    // nil: messages stay here
+	senderID    [senderIDLen]byte // prefixes the messages that this node publishes
+	mu          sync.Mutex
+	subscribers [subscriptionKinds]map[string]map[*subscriber]bool
 }
 
 func newChannels() *channels {
 	c := &channels{}
-	binary.LittleEndian.PutUint64(c.mark[:], rand.Uint64())
-	for sort := range c.of {
-		c.of[sort] = map[string]map[*listener]bool{}
+	binary.LittleEndian.PutUint64(c.senderID[:], rand.Uint64())
+	for kind := range c.subscribers {
+		c.subscribers[kind] = map[string]map[*subscriber]bool{}
 	}
 	return c
 }
 
-// start has the node hear what is published on others.
+// start subscribes the node to messages published on other nodes.
 func (c *channels) start(node *clusterd.Node) error {
 	c.node = node
-	ear, err := actor.Spawn(node.System(), "", actor.Func(func(_ *actor.Context[[]byte], m []byte) error {
-		if len(m) > markLen && !bytes.HasPrefix(m, c.mark[:]) { // its own are out already
-			c.hear(m[markLen:])
+	receiver, err := actor.Spawn(node.System(), "", actor.Func(func(_ *actor.Context[[]byte], m []byte) error {
+		if len(m) > senderIDLen && !bytes.HasPrefix(m, c.senderID[:]) { // publish has delivered our own
+			c.deliver(m[senderIDLen:])
 		}
 		return nil
 	}))
 	if err != nil {
 		return err
 	}
-	return published.Subscribe(node, ear)
+	return publishTopic.Subscribe(node, receiver)
 }
 
-// publish tells how many subscriptions of this node a message is for, as Redis does. They
-// have it before the reply: who subscribes after that does not get it.
+// publish sends a message and returns the number of matching local subscriptions, as Redis does. It
+// is queued for them before the reply, so a later subscriber does not get it.
 func (c *channels) publish(channel, text []byte) (receivers int, err error) {
-	m := append(make([]byte, 0, markLen+binary.MaxVarintLen32+len(channel)+len(text)), c.mark[:]...)
+	m := append(make([]byte, 0, senderIDLen+binary.MaxVarintLen32+len(channel)+len(text)), c.senderID[:]...)
 	m = append(binary.AppendUvarint(m, uint64(len(channel))), channel...)
 	m = append(m, text...)
-	receivers = c.hear(m[markLen:])
+	receivers = c.deliver(m[senderIDLen:])
 	if c.node == nil {
 		return receivers, nil
 	}
-	return receivers, published.Publish(c.node, m)
+	return receivers, publishTopic.Publish(c.node, m)
 }
 
-// hear passes a message on to those who have subscribed, and tells how many these are.
-func (c *channels) hear(m []byte) (receivers int) {
+// deliver queues a message for the matching subscriptions and returns their number.
+func (c *channels) deliver(m []byte) (receivers int) {
 	n, size := binary.Uvarint(m)
 	if size <= 0 || n > uint64(len(m)-size) {
 		return 0
 	}
 	channel, text := m[size:size+int(n)], m[size+int(n):]
-	c.each(channel, func(l *listener, sort int, name string) {
+	c.each(channel, func(l *subscriber, kind int, name string) {
 		receivers++
-		l.put(notice{sort, name, channel, text})
+		l.put(message{kind, name, channel, text})
 	})
 	return receivers
 }
 
 // each calls f with each subscription that a channel matches.
-func (c *channels) each(channel []byte, f func(l *listener, sort int, name string)) {
+func (c *channels) each(channel []byte, f func(l *subscriber, kind int, name string)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for l := range c.of[byName][string(channel)] {
+	for l := range c.subscribers[byName][string(channel)] {
 		f(l, byName, string(channel))
 	}
-	for pattern, all := range c.of[byPattern] {
+	for pattern, all := range c.subscribers[byPattern] {
 		if !store.Match([]byte(pattern), channel) {
 			continue
 		}
@@ -104,20 +104,20 @@ func (c *channels) each(channel []byte, f func(l *listener, sort int, name strin
 	}
 }
 
-func (c *channels) add(sort int, name string, l *listener) {
+func (c *channels) add(kind int, name string, l *subscriber) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.of[sort][name] == nil {
-		c.of[sort][name] = map[*listener]bool{}
+	if c.subscribers[kind][name] == nil {
+		c.subscribers[kind][name] = map[*subscriber]bool{}
 	}
-	c.of[sort][name][l] = true
+	c.subscribers[kind][name][l] = true
 }
 
-func (c *channels) remove(sort int, name string, l *listener) {
+func (c *channels) remove(kind int, name string, l *subscriber) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if delete(c.of[sort][name], l); len(c.of[sort][name]) == 0 {
-		delete(c.of[sort], name)
+	if delete(c.subscribers[kind][name], l); len(c.subscribers[kind][name]) == 0 {
+		delete(c.subscribers[kind], name)
 	}
 }
 
@@ -125,11 +125,11 @@ func (c *channels) remove(sort int, name string, l *listener) {
 func (c *channels) count(name string) int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.of[byName][name])
+	return len(c.subscribers[byName][name])
 }
 
-func (c *channels) names(sort int) []string {
+func (c *channels) names(kind int) []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.Sorted(maps.Keys(c.of[sort]))
+	return slices.Sorted(maps.Keys(c.subscribers[kind]))
 }

@@ -31,7 +31,7 @@ func TestPublishedBeforeSubscribed(t *testing.T) {
 	}
 	near, far := net.Pipe()
 	defer near.Close()
-	l := newListener(far, func() { t.Error("too much waits for the client") })
+	l := newSubscriber(far, func() { t.Error("too much waits for the client") })
 	defer func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -40,7 +40,7 @@ func TestPublishedBeforeSubscribed(t *testing.T) {
 	last := "the last"
 	subscribe := func(name string) {
 		l.mu.Lock()
-		l.wants[byName][name] = true
+		l.subscribed[byName][name] = true
 		l.mu.Unlock()
 		c.add(byName, name, l)
 	}
@@ -65,9 +65,9 @@ func TestPublishedBeforeSubscribed(t *testing.T) {
 
 // TestHelloWhileSubscribed: messages come in the version of the protocol that was asked for last.
 func TestHelloWhileSubscribed(t *testing.T) {
-	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
 		x := nodes[0]
-		defer x.deafen()
+		defer x.unsubscribeAll()
 		x.ask("hello 3", "subscribe news", "hello 2")
 		x.out = nil
 		if _, err := x.srv.channels.publish([]byte("news"), []byte("x")); err != nil {

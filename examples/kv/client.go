@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/examples/kv/kvpb"
 )
 
-// Errors as clients know them.
+// Error replies.
 const (
 	errCrossSlot  = "CROSSSLOT Keys in request don't hash to the same slot"
 	errNotCovered = "CLUSTERDOWN Hash slot not served"
@@ -28,29 +28,29 @@ const (
 
 // client is one connection. It belongs to the goroutine that serves it.
 type client struct {
-	srv  *server
-	conn net.Conn
-	from string // its address
-	id   int64
-	name string                 // these two and w.V3 are changed by introduce
-	lib  string                 // what the client library says of itself
-	said atomic.Pointer[string] // the same as text; any goroutine
-	w    resp.Writer
-	ear  *listener // nil = it has never subscribed
-	line pipeline
-	tx   *transaction // nil outside MULTI
+	srv        *server
+	conn       net.Conn
+	from       string // its address
+	id         int64
+	name       string                 // setInfo changes name, lib and w.V3
+	lib        string                 // name of the client library
+	infoText   atomic.Pointer[string] // those three, formatted; any goroutine may read it
+	w          resp.Writer
+	subscriber *subscriber // nil before the first subscription and after RESET
+	pipeline   pipeline
+	tx         *transaction // nil outside MULTI
 	// Watched keys and the slot that they are in.
-	watches   []*kvpb.Watch
-	watchSlot uint16
-	wrote     map[uint16]struct{} // slots, for WAIT
-	closing   bool
-	known     bool // has said the password
-	since     time.Time
-	holdings
+	watches       []*kvpb.Watch
+	watchSlot     uint16
+	wrote         map[uint16]struct{} // slots, for WAIT
+	closing       bool
+	authenticated bool // has sent the password
+	since         time.Time
+	memoryUsage
 }
 
-// converse answers commands until the connection ends.
-func (c *client) converse(in *resp.Reader) error {
+// readLoop answers commands until the connection ends.
+func (c *client) readLoop(in *resp.Reader) error {
 	for !c.closing {
 		commands, err := in.Read()
 		if parse := (resp.SyntaxError{}); errors.As(err, &parse) {
@@ -64,31 +64,31 @@ func (c *client) converse(in *resp.Reader) error {
 	return net.ErrClosed
 }
 
-// serve answers what has come at once, in order.
+// serve answers, in order, the commands that arrived together.
 func (c *client) serve(commands [][][]byte) {
 	c.w.Buf = c.w.Buf[:0]
 	for _, args := range commands {
 		if c.do(args); c.closing {
 			break
 		}
-		if len(c.w.Buf) > lineBytes {
+		if len(c.w.Buf) > chunkBytes {
 			c.send()
 		}
 	}
-	c.settle()
+	c.runPipeline()
 	c.send()
-	c.hold(inQueue, c.queued())
+	c.trackMemory(inQueue, c.queuedBytes())
 	if c.closing {
 		_ = c.conn.Close() // the client may be gone
 	}
 }
 
-// send writes the replies so far, and waits until the client takes them.
+// send writes the buffered replies. It blocks while the client does not read.
 func (c *client) send() {
-	if most := int64(c.srv.limits.output); most > 0 && int64(len(c.w.Buf)) > most {
+	if limit := int64(c.srv.limits.output); limit > 0 && int64(len(c.w.Buf)) > limit {
 		c.overflow()
 	}
-	c.hold(inReplies, cap(c.w.Buf))
+	c.trackMemory(inReplies, cap(c.w.Buf))
 	if _, err := c.conn.Write(c.w.Buf); err != nil {
 		c.closing = true
 	}
@@ -96,10 +96,10 @@ func (c *client) send() {
 	if cap(c.w.Buf) > keepBuffer {
 		c.w.Buf = nil
 	}
-	c.hold(inReplies, cap(c.w.Buf))
+	c.trackMemory(inReplies, cap(c.w.Buf))
 }
 
-// overflow ends the connection in place of a reply that is too large.
+// overflow closes the connection instead of sending a reply that is too large.
 func (c *client) overflow() {
 	c.srv.log.Warn("connection of a client closed: its replies are larger than -client-output-buffer-limit",
 		"from", c.from, "limit", c.srv.limits.output.String())
@@ -109,24 +109,24 @@ func (c *client) overflow() {
 // keepBuffer is how much memory a connection keeps for its next replies, in bytes.
 const keepBuffer = 64 << 10
 
-// do begins one command. Commands on keys gather in the pipeline; any other
-// command is done at once, after what has gathered.
+// do dispatches one command. Commands on keys are added to the pipeline. Any other command runs at
+// once, after the pipeline.
 func (c *client) do(args [][]byte) {
 	c.srv.commands.Add(1)
-	if c.stranger() && !isHTTP(args[0]) {
-		if fault := c.refuse(args); fault != "" {
-			c.line.fail(fault)
+	if c.needsAuth() && !isHTTP(args[0]) {
+		if fault := c.checkUnauthenticated(args); fault != "" {
+			c.pipeline.fail(fault)
 			return
 		}
 	}
-	if c.listens() {
-		if fault := c.deafTo(args); fault != "" {
-			c.line.fail(fault)
+	if c.inSubscribedMode() {
+		if fault := c.checkSubscribedMode(args); fault != "" {
+			c.pipeline.fail(fault)
 			return
 		}
 	}
-	if v := c.srv.verbs.find(args[0]); v != nil && (c.tx == nil || v.flags&duringMulti != 0) {
-		c.settle()
+	if v := c.srv.serverCommands.find(args[0]); v != nil && (c.tx == nil || v.flags&immediate != 0) {
+		c.runPipeline()
 		v.call(c, args)
 		return
 	}
@@ -140,33 +140,33 @@ func (c *client) do(args [][]byte) {
 		return
 	}
 	if fault := check(cmd, args); fault != "" {
-		c.line.fail(fault)
+		c.pipeline.fail(fault)
 		return
 	}
 	slot, fault := c.route(cmd, args)
 	switch {
 	case fault == errCrossSlot && c.srv.proxy && cmd.Flags&store.Movable == 0 && scatters(cmd.Name):
-		c.settle()
+		c.runPipeline()
 		c.scatter(cmd, args)
 	case fault != "":
-		c.line.fail(fault)
+		c.pipeline.fail(fault)
 	default:
-		if c.line.full(args) {
-			c.settle()
+		if c.pipeline.full(args) {
+			c.runPipeline()
 		}
-		c.line.add(slot, args, c.w.V3)
-		c.note(slot, cmd)
+		c.pipeline.add(slot, args, c.w.V3)
+		c.recordWrite(slot, cmd)
 	}
 }
 
-// isHTTP tells a browser by the first words of its lines. A web page can have it send
-// any text to this machine, and what follows might be commands.
+// isHTTP detects an HTTP request by a line's first word. A web page can make a browser send any
+// text to this machine, including commands.
 func isHTTP(word []byte) bool {
 	return strings.EqualFold(string(word), "post") || strings.EqualFold(string(word), "host:")
 }
 
-// note remembers for WAIT which slot a command may change.
-func (c *client) note(slot uint16, cmd *store.Command) {
+// recordWrite remembers for WAIT which slot a command may change.
+func (c *client) recordWrite(slot uint16, cmd *store.Command) {
 	if cmd.Flags&store.Write == 0 {
 		return
 	}
@@ -176,22 +176,22 @@ func (c *client) note(slot uint16, cmd *store.Command) {
 	c.wrote[slot] = struct{}{}
 }
 
-// check finds what is wrong with a command on keys whatever the keys are.
+// check returns the error for an unknown command or a wrong arity, or "".
 func check(cmd *store.Command, args [][]byte) (fault string) {
 	switch {
 	case cmd == nil || cmd.Flags&store.Internal != 0:
-		return store.Unknown(args)
-	case !cmd.Takes(len(args)):
+		return store.UnknownCommand(args)
+	case !cmd.ArityOK(len(args)):
 		return cmd.WrongArity()
 	}
 	return ""
 }
 
-// route finds the slot of a command's keys, and why this node does not answer it.
+// route returns the slot of a command's keys, and an error reply if this node does not serve it.
 func (c *client) route(cmd *store.Command, args [][]byte) (slot uint16, fault string) {
 	var space [8][]byte
 	keys := cmd.Keys(space[:0], args)
-	if len(keys) == 0 { // the number of keys is wrong, which any slot can tell
+	if len(keys) == 0 { // numkeys is invalid, which any slot can report
 		return c.srv.ownSlot(), ""
 	}
 	return c.routeKeys(keys)
@@ -205,26 +205,26 @@ func (c *client) routeKeys(keys [][]byte) (slot uint16, fault string) {
 		}
 		slot = s
 	}
-	if c.line.ends(slot) {
-		return slot, "" // it goes where the command before it does
+	if c.pipeline.lastSlotIs(slot) {
+		return slot, "" // routed like the previous command
 	}
 	return slot, c.srv.redirect(slot)
 }
 
 func slotOfKey(key []byte) uint16 { return slots.Of(string(key)) }
 
-// settle carries out what has gathered and writes the replies.
-func (c *client) settle() {
-	if len(c.line.parts) > 0 {
+// runPipeline executes the pipeline and buffers its replies.
+func (c *client) runPipeline() {
+	if len(c.pipeline.parts) > 0 {
 		before := len(c.w.Buf)
-		c.line.run(c.srv.backend, int64(c.srv.limits.output))
-		if c.line.overflows() {
+		c.pipeline.run(c.srv.backend, int64(c.srv.limits.output))
+		if c.pipeline.overflows() {
 			c.overflow()
-			c.line.reset()
+			c.pipeline.reset()
 			return
 		}
-		c.line.write(&c.w)
-		c.line.learn(len(c.w.Buf) - before)
-		c.line.reset()
+		c.pipeline.write(&c.w)
+		c.pipeline.adaptChunkLen(len(c.w.Buf) - before)
+		c.pipeline.reset()
 	}
 }

@@ -14,11 +14,11 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/store"
 )
 
-// This file is CLUSTER: what it prints comes from the table, which comes from
-// where slots really are.
+// This file implements CLUSTER. Its output comes from the table, which reflects the actual
+// placement of slots.
 
-func clusterSubs() []*verb {
-	list := []*verb{
+func clusterSubs() []*serverCommand {
+	list := []*serverCommand{
 		{name: "backup", arity: 2, run: func(c *client, _ [][]byte) { c.backup() }},
 		{name: "count-failure-reports", arity: 3, run: (*client).clusterReports},
 		{name: "countkeysinslot", arity: 3, run: (*client).countKeysInSlot},
@@ -37,32 +37,32 @@ func clusterSubs() []*verb {
 		{name: "slaves", arity: 3, run: (*client).clusterReplicas},
 		{name: "slots", arity: 2, run: (*client).clusterSlots},
 	}
-	for _, s := range byItself {
-		list = append(list, &verb{name: s.name, arity: s.arity, run: func(c *client, _ [][]byte) {
+	for _, s := range unsupportedClusterSubs {
+		list = append(list, &serverCommand{name: s.name, arity: s.arity, run: func(c *client, _ [][]byte) {
 			c.w.Error("ERR CLUSTER " + strings.ToUpper(s.name) + " is not served: " + s.why)
 		}})
 	}
 	return subs("cluster", list...)
 }
 
-// What this cluster does by itself in place of what operators do elsewhere. redis-cli
-// --cluster shows it.
+// Hints for the subcommands that this cluster does not need, because it manages slots itself.
+// redis-cli --cluster prints them.
 const (
-	slotsByItself    = "slots are spread evenly by themselves, to a node that joins and away from one that is stopped"
-	replicasByItself = "replicas are placed by themselves; -replicas says how many"
-	leavesByItself   = "stop the node with SIGTERM: it hands over its slots and leaves"
-	epochsByItself   = "epochs and the table are kept by themselves"
+	hintSlots    = "slots are spread evenly by themselves, to a node that joins and away from one that is stopped"
+	hintReplicas = "replicas are placed by themselves; -replicas says how many"
+	hintLeave    = "stop the node with SIGTERM: it hands over its slots and leaves"
+	hintEpochs   = "epochs and the table are kept by themselves"
 )
 
-var byItself = []struct {
+var unsupportedClusterSubs = []struct {
 	name  string
 	arity int
 	why   string
 }{
-	{"addslots", -3, slotsByItself}, {"addslotsrange", -4, slotsByItself}, {"delslots", -3, slotsByItself},
-	{"delslotsrange", -4, slotsByItself}, {"flushslots", 2, slotsByItself}, {"setslot", -4, slotsByItself},
-	{"replicate", 3, replicasByItself}, {"reset", -2, leavesByItself},
-	{"bumpepoch", 2, epochsByItself}, {"saveconfig", 2, epochsByItself}, {"set-config-epoch", 3, epochsByItself},
+	{"addslots", -3, hintSlots}, {"addslotsrange", -4, hintSlots}, {"delslots", -3, hintSlots},
+	{"delslotsrange", -4, hintSlots}, {"flushslots", 2, hintSlots}, {"setslot", -4, hintSlots},
+	{"replicate", 3, hintReplicas}, {"reset", -2, hintLeave},
+	{"bumpepoch", 2, hintEpochs}, {"saveconfig", 2, hintEpochs}, {"set-config-epoch", 3, hintEpochs},
 }
 
 func (c *client) clusterSlots([][]byte) {
@@ -79,7 +79,7 @@ func (c *client) clusterSlots([][]byte) {
 	}
 }
 
-func (c *client) endpoint(p *place) {
+func (c *client) endpoint(p *clusterNode) {
 	c.w.Array(4)
 	c.w.Text(p.host)
 	c.w.Int(int64(p.port))
@@ -87,7 +87,7 @@ func (c *client) endpoint(p *place) {
 	c.w.Map(0)
 }
 
-// clusterShards groups the ranges that the same nodes keep.
+// clusterShards groups the ranges that have the same primary and replicas.
 func (c *client) clusterShards([][]byte) {
 	var shards [][]slotRange
 	for _, r := range c.srv.backend.table().ranges {
@@ -118,9 +118,9 @@ func (c *client) clusterShards([][]byte) {
 	}
 }
 
-func (c *client) shardNode(p *place, role string) {
+func (c *client) shardNode(p *clusterNode, role string) {
 	health := "online"
-	if p.lost || p.status == member.Down {
+	if p.unreachable || p.status == member.Down {
 		health = "fail"
 	}
 	c.w.Map(7)
@@ -137,16 +137,16 @@ func (c *client) shardNode(p *place, role string) {
 	}
 }
 
-// clusterNodes is one line for each node. The times of pings are 0: the
-// membership watches the links, and what it found is in the flags.
+// clusterNodes returns one line for each node. Ping times are 0: the membership protocol monitors
+// the links, and the flags show its findings.
 func clusterNodes(t *table) string {
 	var b strings.Builder
-	for _, p := range t.places {
+	for _, p := range t.nodes {
 		link := "connected"
-		if p.lost {
+		if p.unreachable {
 			link = "disconnected"
 		}
-		fmt.Fprintf(&b, "%s %s@%d %s - 0 0 %d %s", p.id, p.client(), p.bus, p.flags(), p.epoch, link)
+		fmt.Fprintf(&b, "%s %s@%d %s - 0 0 %d %s", p.id, p.clientAddress(), p.busPort, p.flags(), p.epoch, link)
 		for _, s := range p.spans {
 			if s.first == s.last {
 				fmt.Fprintf(&b, " %d", s.first)
@@ -169,9 +169,9 @@ func (c *client) clusterInfo() string {
 	pfail, fail := 0, 0
 	for _, r := range t.ranges {
 		switch n := int(r.last-r.first) + 1; {
-		case r.primary.status == member.Down || r.stuck && !r.primary.lost:
+		case r.primary.status == member.Down || r.noQuorum && !r.primary.unreachable:
 			fail += n
-		case r.primary.lost:
+		case r.primary.unreachable:
 			pfail += n
 		}
 	}
@@ -184,9 +184,9 @@ func (c *client) clusterInfo() string {
 		"cluster_slots_ok", t.covered-pfail-fail,
 		"cluster_slots_pfail", pfail,
 		"cluster_slots_fail", fail,
-		"cluster_known_nodes", max(len(t.places), 1),
+		"cluster_known_nodes", max(len(t.nodes), 1),
 		"cluster_size", len(t.primaries()),
-		"cluster_current_epoch", t.view,
+		"cluster_current_epoch", t.currentEpoch,
 		"cluster_my_epoch", mine,
 		"cluster_stats_messages_sent", 0,
 		"cluster_stats_messages_received", 0,
@@ -204,7 +204,7 @@ func lines(pairs ...any) string {
 }
 
 func (c *client) countKeysInSlot(args [][]byte) {
-	switch slot, ok := store.Int(args[2]); {
+	switch slot, ok := store.ParseInt(args[2]); {
 	case !ok:
 		c.w.Error(errInteger)
 	case slot < 0 || slot >= slots.Count:
@@ -216,16 +216,16 @@ func (c *client) countKeysInSlot(args [][]byte) {
 
 // keysIn is the number of keys of a slot on this node.
 func (c *client) keysIn(slot uint16) int64 {
-	list := c.srv.backend.filled()
-	if i, ok := slices.BinarySearchFunc(list, slot, func(f filled, s uint16) int { return cmp.Compare(f.slot, s) }); ok {
+	list := c.srv.backend.keyCounts()
+	if i, ok := slices.BinarySearchFunc(list, slot, func(f keyCount, s uint16) int { return cmp.Compare(f.slot, s) }); ok {
 		return list[i].keys
 	}
 	return 0
 }
 
 func (c *client) getKeysInSlot(args [][]byte) {
-	number, ok := store.Int(args[2])
-	n, ok2 := store.Int(args[3])
+	number, ok := store.ParseInt(args[2])
+	n, ok2 := store.ParseInt(args[3])
 	switch {
 	case !ok || !ok2:
 		c.w.Error(errInteger)
@@ -252,7 +252,7 @@ func (c *client) getKeysInSlot(args [][]byte) {
 }
 
 // node finds a node by its id, or writes an error.
-func (c *client) node(id []byte) *place {
+func (c *client) node(id []byte) *clusterNode {
 	p := c.srv.backend.table().byID(string(id))
 	if p == nil {
 		c.w.Error("ERR Unknown node " + string(id))
@@ -260,7 +260,7 @@ func (c *client) node(id []byte) *place {
 	return p
 }
 
-// clusterReports knows none: the members agree on who has failed.
+// clusterReports always replies 0, because the members agree on failures.
 func (c *client) clusterReports(args [][]byte) {
 	if c.node(args[2]) != nil {
 		c.w.Int(0)
@@ -274,7 +274,7 @@ func (c *client) clusterReplicas(args [][]byte) {
 	if p == nil {
 		return
 	}
-	var list []*place
+	var list []*clusterNode
 	for _, r := range t.ranges {
 		for _, replica := range r.replicas {
 			if r.primary == p && !slices.Contains(list, replica) {
@@ -284,17 +284,17 @@ func (c *client) clusterReplicas(args [][]byte) {
 	}
 	c.w.Array(len(list))
 	for _, r := range list {
-		c.w.Text(strings.TrimSuffix(clusterNodes(&table{places: []*place{r}}), "\n"))
+		c.w.Text(strings.TrimSuffix(clusterNodes(&table{nodes: []*clusterNode{r}}), "\n"))
 	}
 }
 
-// clusterFailover is a planned one: nothing is lost or done twice.
+// clusterFailover performs a manual failover, in which no write is lost or repeated.
 func (c *client) clusterFailover(args [][]byte) {
 	if len(args) > 3 || len(args) == 3 && !strings.EqualFold(string(args[2]), "force") && !strings.EqualFold(string(args[2]), "takeover") {
 		c.w.Error(errSyntax)
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), askTime)
+	ctx, cancel := context.WithTimeout(context.Background(), askTimeout)
 	defer cancel()
 	switch n, err := c.srv.backend.failover(ctx); {
 	case err != nil:
@@ -306,11 +306,10 @@ func (c *client) clusterFailover(args [][]byte) {
 	}
 }
 
-// clusterMeet says whether a node is there: nodes join by themselves, through
-// the seeds that they were started with.
+// clusterMeet only checks that a node is a member. Nodes join through their seeds.
 func (c *client) clusterMeet(args [][]byte) {
 	host, port := string(args[2]), string(args[3])
-	for _, p := range c.srv.backend.table().places {
+	for _, p := range c.srv.backend.table().nodes {
 		if p.host == host && strconv.Itoa(p.port) == port {
 			c.w.OK()
 			return
@@ -319,8 +318,8 @@ func (c *client) clusterMeet(args [][]byte) {
 	c.w.Error("ERR nodes join by themselves: start that one with this cluster's -seeds")
 }
 
-// downTime bounds how long CLUSTER FORGET waits for this node to take it up.
-const downTime = 2 * time.Second
+// forgetTimeout bounds how long CLUSTER FORGET waits for this node to accept the request.
+const forgetTimeout = 2 * time.Second
 
 // clusterForget takes a node out of the cluster.
 func (c *client) clusterForget(args [][]byte) {
@@ -330,7 +329,7 @@ func (c *client) clusterForget(args [][]byte) {
 	case p.self:
 		c.w.Error("ERR I tried hard but I can't forget myself...")
 	default:
-		ctx, cancel := context.WithTimeout(context.Background(), downTime)
+		ctx, cancel := context.WithTimeout(context.Background(), forgetTimeout)
 		defer cancel()
 		if err := c.srv.down(ctx, p.address); err != nil {
 			c.w.Error("ERR " + err.Error())
@@ -340,13 +339,13 @@ func (c *client) clusterForget(args [][]byte) {
 	}
 }
 
-// finalizeTime bounds how long CLUSTER FINALIZE-UPGRADE waits for the members to agree.
-const finalizeTime = 10 * time.Second
+// finalizeTimeout bounds how long CLUSTER FINALIZE-UPGRADE waits for the members to agree.
+const finalizeTimeout = 10 * time.Second
 
 // clusterFinalize ends a rolling upgrade: from then on no node can go back to the
 // release before.
 func (c *client) clusterFinalize([][]byte) {
-	ctx, cancel := context.WithTimeout(context.Background(), finalizeTime)
+	ctx, cancel := context.WithTimeout(context.Background(), finalizeTimeout)
 	defer cancel()
 	if err := c.srv.finalize(ctx); err != nil {
 		c.w.Error("ERR " + err.Error())

@@ -68,7 +68,7 @@ func TestSystemCompare(t *testing.T) {
 		t.Run("RESP"+version, func(t *testing.T) {
 			t.Parallel()
 			redis := realCluster(t)
-			faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+			withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
 				c := &comparison{t: t, r: rand.New(rand.NewPCG(*compareSeed, 9)), redis: redis, kv: nodes[0], version: version, told: map[string]bool{}}
 				nodes[0].client.id, _ = strconv.ParseInt(strings.Trim(redis.Ask(t, kvtest.Words("client id")...), ":\r\n"), 10, 64)
 				c.known()
@@ -99,7 +99,7 @@ type comparison struct {
 	t       *testing.T
 	r       *rand.Rand
 	redis   *kvtest.Redis
-	kv      *face
+	kv      *testNode
 	version string
 	sent    int
 	queue   bool // between MULTI and EXEC

@@ -61,7 +61,7 @@ func TestLauncherInARestoredFolder(t *testing.T) {
 	must(t, s.Close())
 	_, err = idIn(filepath.Join(dir, "7001"))
 	must(t, err)
-	if got := unserved(dir, []string{"127.0.0.1:7001"}); len(got) != 1 || !strings.Contains(got[0], "kv node -dir "+dir) {
+	if got := unservedWarnings(dir, []string{"127.0.0.1:7001"}); len(got) != 1 || !strings.Contains(got[0], "kv node -dir "+dir) {
 		t.Errorf("the launcher: got %q, want a word on kv node", got)
 	}
 	if _, err := idIn(dir); err != nil {
@@ -71,11 +71,11 @@ func TestLauncherInARestoredFolder(t *testing.T) {
 
 func TestLauncherInABackup(t *testing.T) {
 	dir := t.TempDir()
-	if got := unserved(dir, []string{"127.0.0.1:7001"}); got != nil {
+	if got := unservedWarnings(dir, []string{"127.0.0.1:7001"}); got != nil {
 		t.Errorf("an empty folder: got %q", got)
 	}
 	backupIn(t, dir)
-	if got := unserved(dir, []string{"127.0.0.1:7001"}); len(got) != 1 || !strings.Contains(got[0], "kv restore -from "+dir) {
+	if got := unservedWarnings(dir, []string{"127.0.0.1:7001"}); len(got) != 1 || !strings.Contains(got[0], "kv restore -from "+dir) {
 		t.Errorf("got %q, want a word on kv restore", got)
 	}
 }

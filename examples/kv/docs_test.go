@@ -50,7 +50,7 @@ func TestDocsNameCommands(t *testing.T) {
 			t.Errorf("the page does not have %s", c.Name)
 		}
 	}
-	for _, v := range verbs() {
+	for _, v := range serverCommands() {
 		if !words[strings.ToUpper(v.name)] {
 			t.Errorf("the page does not have %s", v.name)
 		}

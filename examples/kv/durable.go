@@ -20,20 +20,20 @@ import (
 	"github.com/pando-go/pando/examples/kv/kvpb"
 )
 
-// replicated keeps each slot on several nodes: what a command changes is an event
-// that they agree on before the reply leaves, as far as the level says. The
-// primary of a slot's shard runs its entity.
+// replicated is the backend that keeps each slot on several nodes. Each change is an event,
+// replicated as far as the level requires before the reply is sent. The primary of a slot's shard
+// runs its entity.
 type replicated struct {
-	node *clusterd.Node
-	cfg  durable.Config
-	kind durable.Kind[kvpb.Command]
-	refs []actor.Ref[kvpb.Command]
-	ids  []string
-	here *shelf
-	data *boltstore.Store // nil: in memory
-	farewells
-	full   atomic.Bool // a slot has found the disks of its shard full
-	looked time.Time   // when the sweep, which owns it, last looked at full
+	node  *clusterd.Node
+	cfg   durable.Config
+	kind  durable.Kind[kvpb.Command]
+	refs  []actor.Ref[kvpb.Command]
+	ids   []string
+	local *localSlots
+	data  *boltstore.Store // nil: in memory
+	frozenTable
+	full        atomic.Bool // a slot has found the disks of its shard full
+	fullChecked time.Time   // when full was last read; owned by the sweep
 
 	mu     sync.Mutex
 	cached *table
@@ -44,18 +44,18 @@ type replicated struct {
 type durableSlot struct {
 	*slot
 	started bool
-	stored  bool         // the replicas have a state of it
-	fresh   *kvpb.Change // what this message did, so it is not done again
-	broken  error        // the id is not that of a slot
-	full    *atomic.Bool // the node's
+	stored  bool         // the replicas hold state for it
+	applied *kvpb.Change // already executed by Receive, so Apply skips it
+	idErr   error        // the id is not that of a slot
+	full    *atomic.Bool // shared by all slots of the node
 	trims   int          // empty changes since its keys last changed
-	keys    int          // how many it had then
+	keys    int          // number of keys at that time
 }
 
-// Receive handles one message. A slot that has become empty leaves nothing behind.
+// Receive handles one message. The stored state of a slot that becomes empty is deleted.
 func (s *durableSlot) Receive(c *durable.Context, m kvpb.Command) error {
-	if s.broken != nil {
-		return s.broken
+	if s.idErr != nil {
+		return s.idErr
 	}
 	if !s.started {
 		s.started = true
@@ -67,11 +67,11 @@ func (s *durableSlot) Receive(c *durable.Context, m kvpb.Command) error {
 	if err := c.Room(); err != nil {
 		s.full.Store(true)
 		if b, ok := m.(*kvpb.Batch); ok {
-			if b.GetWhole() && needsRoom(b) {
+			if b.GetTransaction() && mayGrow(b) {
 				return err
 			}
-			s.store.Refuse(errDiskFull)
-			defer s.store.Refuse("")
+			s.store.RefuseGrowth(errDiskFull)
+			defer s.store.RefuseGrowth("")
 		}
 	}
 	answer, change := s.handle(m)
@@ -84,21 +84,21 @@ func (s *durableSlot) Receive(c *durable.Context, m kvpb.Command) error {
 	return nil
 }
 
-func needsRoom(b *kvpb.Batch) (needs bool) {
-	eachCommand(b.GetWords(), b.GetLengths(), func(words [][]byte) { needs = needs || store.NeedsRoom(words[0]) })
+func mayGrow(b *kvpb.Batch) (needs bool) {
+	eachCommand(b.GetWords(), b.GetLengths(), func(words [][]byte) { needs = needs || store.MayGrow(words[0]) })
 	return needs
 }
 
-// On full disks all slots get a tick every trimEvery. One that has not changed answers maxTrims of
-// them with an empty change: not each change is weighed against a snapshot, and each takes room.
+// While disks are full, every slot gets a tick each trimEvery. An unchanged slot persists up to
+// maxTrims empty changes: not every change triggers a snapshot check, and each one takes space.
 const (
 	trimEvery = 10 * time.Second
 	maxTrims  = 4
 )
 
-// persist stores a change. A slot whose keys have all expired is deleted at the next tick,
-// so that it frees the disks and no read depends on a write. On full disks a tick also stores an
-// empty change: with it a snapshot takes the place of what has expired or was deleted.
+// persist stores a change. A slot whose keys have all expired is deleted at the next tick, so that
+// no read depends on a write. On full disks a tick also stores an empty change. That triggers a
+// snapshot, which frees the space of expired and deleted values.
 func (s *durableSlot) persist(c *durable.Context, m kvpb.Command, change *kvpb.Change) error {
 	_, tick := m.(*kvpb.Tick)
 	if keys := s.store.Len(); change != nil || keys != s.keys {
@@ -108,34 +108,34 @@ func (s *durableSlot) persist(c *durable.Context, m kvpb.Command, change *kvpb.C
 	case empty && (change != nil || tick && s.stored):
 		c.Delete()
 	case change != nil:
-		s.fresh = change
+		s.applied = change
 		return c.Persist(change)
 	case tick && s.stored && s.trims < maxTrims && c.Room() != nil:
 		s.trims++
 		return c.Persist(&kvpb.Change{})
 	case empty && s.stored:
-		s.size.due.Store(1)
+		s.stats.nextExpiry.Store(1)
 	}
 	return nil
 }
 
-// Apply repeats a change, unless it was just made.
+// Apply replays a change, unless Receive has just executed it.
 func (s *durableSlot) Apply(event proto.Message) error {
 	change, ok := event.(*kvpb.Change)
 	if !ok {
 		return fmt.Errorf("kv: event of a slot is a %T", event)
 	}
-	if change != s.fresh {
-		s.repeat(change)
+	if change != s.applied {
+		s.replay(change)
 	}
-	s.fresh, s.stored = nil, true
+	s.applied, s.stored = nil, true
 	return nil
 }
 
-// Snapshot is the whole slot.
+// Snapshot returns the slot's whole state.
 func (s *durableSlot) Snapshot() (proto.Message, error) { return s.store.Snapshot(), nil }
 
-// Restore takes one up.
+// Restore loads a snapshot.
 func (s *durableSlot) Restore(m proto.Message) error {
 	state, ok := m.(*kvpb.Slot)
 	if !ok {
@@ -145,26 +145,25 @@ func (s *durableSlot) Restore(m proto.Message) error {
 	return s.store.Restore(state)
 }
 
-// clientWait is how long a command waits for a slot's primary before the client
-// is told that there is none. It is shorter than what clients wait for a reply:
-// who gives up by himself does not know whether the command was carried out.
+// clientWait is how long a command waits for its slot to have a primary. It is shorter than
+// clients' timeouts, because a client that times out cannot know whether its command ran.
 const clientWait = time.Second
 
-// snapshotEvery is small, since most slots hold few keys: events beyond that, and
-// beyond the size of the slot, give way to a snapshot.
+// snapshotEvery is small because most slots hold few keys. A snapshot replaces the events once they
+// exceed both this number and the slot's size.
 const snapshotEvery = 16
 
-// newReplicated returns the backend and what the node must host for it. dir "" is
-// memory. Before start nothing may be asked.
+// newReplicated returns the backend and the services that the node must host. An empty dir keeps
+// the data in memory. Call start before any other method.
 func newReplicated(level durable.Level, replicas int, dir string) (*replicated, []clusterd.Service, error) {
-	r := &replicated{ids: slotIDs(), here: new(shelf)}
+	r := &replicated{ids: slotIDs(), local: new(localSlots)}
 	r.cfg = durable.Config{Replicas: replicas, Idle: 1000 * time.Hour, MaxLive: slots.Count, MaxWait: clientWait}
 	r.kind = durable.Kind[kvpb.Command]{Name: kindName, Level: level, SnapshotEvery: snapshotEvery, New: func(id string) durable.Behavior[kvpb.Command] {
-		s, err := newSlot(id, r.here)
-		if size := r.here[s.number].Load(); size != nil {
-			size.epoch.Store(0) // it may count the keys of a change that is being undone
+		s, err := newSlot(id, r.local)
+		if stats := r.local[s.number].Load(); stats != nil {
+			stats.epoch.Store(0) // it may count the keys of a change that is being undone
 		}
-		return &durableSlot{slot: s, broken: err, full: &r.full}
+		return &durableSlot{slot: s, idErr: err, full: &r.full}
 	}}
 	if dir != "" {
 		data, err := boltstore.Open(dir)
@@ -185,14 +184,14 @@ func (r *replicated) start(n *clusterd.Node) {
 }
 
 func (r *replicated) ask(slot uint16, m kvpb.Command) (wait func() (proto.Message, error)) {
-	asked := durable.AskFuture[proto.Message](context.Background(), r.refs[slot].With(m).Within(askTime))
+	asked := durable.AskFuture[proto.Message](context.Background(), r.refs[slot].With(m).Within(askTimeout))
 	return func() (proto.Message, error) {
 		answer, err := asked.Result()
 		switch {
 		case errors.Is(err, durable.ErrTooLarge):
 			return nil, errTooBig
 		case errors.Is(err, durable.ErrDiskFull):
-			return nil, errNoRoom
+			return nil, errNoSpace
 		case errors.Is(err, durable.ErrNotDone):
 			return nil, errNotServed
 		case err != nil:
@@ -204,9 +203,9 @@ func (r *replicated) ask(slot uint16, m kvpb.Command) (wait func() (proto.Messag
 
 func (r *replicated) tell(slot uint16, m kvpb.Command) { r.refs[slot].Tell(m) }
 
-// home is the primary. While there is none this node takes the command, which
-// waits here until there is one.
-func (r *replicated) home(slot uint16) (string, bool) {
+// owner returns the slot's primary. While there is none, this node accepts the command and waits
+// for one.
+func (r *replicated) owner(slot uint16) (string, bool) {
 	if t := r.last.Load(); t != nil {
 		return t.owner(slot), false
 	}
@@ -219,9 +218,9 @@ func (r *replicated) home(slot uint16) (string, bool) {
 
 func (r *replicated) serving() bool { return r.last.Load() != nil || r.node.MayAct() }
 
-// filled asks the slots that are not in memory, since this node has just become
-// their primary, how many keys they have.
-func (r *replicated) filled() (list []filled) {
+// keyCounts also asks the slots that are not in memory yet, because this node has just become their
+// primary.
+func (r *replicated) keyCounts() (list []keyCount) {
 	rows, err := durable.Table(r.node)
 	if err != nil {
 		return nil
@@ -229,7 +228,7 @@ func (r *replicated) filled() (list []filled) {
 	for _, row := range rows {
 		for slot := int(row.First); row.Primary == r.node.System().Address() && slot <= int(row.Last); slot++ {
 			if n := r.keys(uint16(slot), row.Epoch); n > 0 {
-				list = append(list, filled{uint16(slot), n})
+				list = append(list, keyCount{uint16(slot), n})
 			}
 		}
 	}
@@ -240,51 +239,51 @@ func (r *replicated) keys(slot uint16, epoch uint64) int64 {
 	if !r.mayHave(slot) {
 		return 0
 	}
-	if size := r.here[slot].Load(); size != nil && size.epoch.Load() == epoch {
-		return size.keys.Load()
+	if stats := r.local[slot].Load(); stats != nil && stats.epoch.Load() == epoch {
+		return stats.keys.Load()
 	}
 	b := &batch{slot: slot, msg: &kvpb.Batch{Words: [][]byte{[]byte("@count")}, Lengths: []uint32{1}}}
 	if b.run(r); b.fault != "" {
 		return 0
 	}
-	size := r.here[slot].Load()
-	if size == nil {
+	stats := r.local[slot].Load()
+	if stats == nil {
 		return 0
 	}
-	size.epoch.Store(epoch)
-	return size.keys.Load()
+	stats.epoch.Store(epoch)
+	return stats.keys.Load()
 }
 
-// mayHave asks the replica, so that a slot whose primary changes is known to others
-// that keep it. The shelf knows of writes that the replica has yet to apply.
+// mayHave asks the local replica, so that a slot is still found while its primary changes. r.local
+// covers writes that the replica has not applied yet.
 func (r *replicated) mayHave(slot uint16) bool {
 	n, err := durable.Count(r.node, kindName, slot)
-	return err == nil && n > 0 || r.here.keys(slot) > 0
+	return err == nil && n > 0 || r.local.keys(slot) > 0
 }
 
-// expired lists slots of which this node is the primary. On full disks it now and then lists all
-// that have keys: their events may hold values that went while there was room.
+// expired lists only slots whose primary is this node. On full disks it periodically lists all that
+// have keys, because their events may hold values that were removed earlier.
 func (r *replicated) expired(now time.Time) (list []uint16) {
-	if now.Sub(r.looked) >= trimEvery {
-		r.looked = now
-		if all := r.led(); r.full.Swap(false) {
+	if now.Sub(r.fullChecked) >= trimEvery {
+		r.fullChecked = now
+		if all := r.primarySlots(); r.full.Swap(false) {
 			return all
-		} else if len(all) > 0 { // only a slot can tell: the full disks may be those of other nodes
+		} else if len(all) > 0 { // probe one slot: the full disks may be on other nodes
 			list = append(list, all[rand.N(len(all))])
 		}
 	}
-	for _, slot := range r.here.expired(now) {
-		if _, here := r.home(slot); here {
+	for _, slot := range r.local.expired(now) {
+		if _, here := r.owner(slot); here {
 			list = append(list, slot)
 		} else {
-			r.here[slot].Store(nil)
+			r.local[slot].Store(nil)
 		}
 	}
 	return list
 }
 
-// led lists the slots that may have keys and whose primary this node is.
-func (r *replicated) led() (list []uint16) {
+// primarySlots lists the slots that may have keys and whose primary this node is.
+func (r *replicated) primarySlots() (list []uint16) {
 	rows, _ := durable.Table(r.node) // none before the node has started
 	for _, row := range rows {
 		for slot := int(row.First); row.Primary == r.node.System().Address() && slot <= int(row.Last); slot++ {
@@ -321,7 +320,7 @@ func (r *replicated) newTable() *table {
 	return t
 }
 
-// waitLevel is what WAIT for so many replicas waits for.
+// waitLevel returns the level at which WAIT waits for n replicas.
 func waitLevel(n int) durable.Level {
 	if n > 1 {
 		return durable.All
@@ -329,7 +328,7 @@ func waitLevel(n int) durable.Level {
 	return durable.Quorum
 }
 
-// wait is WAIT for one slot: how many replicas have all of it.
+// wait implements WAIT for one slot. It returns how many replicas have all its writes.
 func (r *replicated) wait(slot uint16, want int, limit time.Duration) int {
 	row, err := durable.RowOf(r.node, slot)
 	if err != nil || row.Voters == 0 {

@@ -50,28 +50,28 @@ func (w *wire) say(c *client, commands ...string) string {
 	return string(w.out)
 }
 
-// face is one node's server, and a connection to it.
-type face struct {
+// testNode is one node's server, and a connection to it.
+type testNode struct {
 	wire
 	*client
 	backend backend
 }
 
-// faces runs a cluster of n nodes in virtual time. level is as the flag.
-func faces(t *testing.T, n int, level string, proxy bool, f func(k *clustertest.Kit, nodes []*face)) {
-	facesOn(t, n, level, proxy, 0, f)
+// withNodes runs a cluster of n nodes in virtual time. level is as the flag.
+func withNodes(t *testing.T, n int, level string, proxy bool, f func(k *clustertest.Kit, nodes []*testNode)) {
+	withDisks(t, n, level, proxy, 0, f)
 }
 
-// facesOn is faces whose disks have so many bytes; 0: no limit.
-func facesOn(t *testing.T, n int, level string, proxy bool, room int, f func(k *clustertest.Kit, nodes []*face)) {
-	facesOnEach(t, n, level, proxy, func(int) int { return room }, f)
+// withDisks is withNodes with disks of room bytes; 0 means no limit.
+func withDisks(t *testing.T, n int, level string, proxy bool, room int, f func(k *clustertest.Kit, nodes []*testNode)) {
+	withDiskSizes(t, n, level, proxy, func(int) int { return room }, f)
 }
 
-// facesOnEach is facesOn where node i has a disk of room(i) bytes.
-func facesOnEach(t *testing.T, n int, level string, proxy bool, room func(i int) int, f func(k *clustertest.Kit, nodes []*face)) {
-	nodes := make([]*face, n)
+// withDiskSizes is withDisks where node i has a disk of room(i) bytes.
+func withDiskSizes(t *testing.T, n int, level string, proxy bool, room func(i int) int, f func(k *clustertest.Kit, nodes []*testNode)) {
+	nodes := make([]*testNode, n)
 	clustertest.Run(t, n, func(i int) clusterd.Config {
-		x := &face{}
+		x := &testNode{}
 		var services []clusterd.Service
 		if level == levelMemory {
 			x.backend, services = newMemory()
@@ -93,7 +93,7 @@ func facesOnEach(t *testing.T, n int, level string, proxy bool, room func(i int)
 	}, func(k *clustertest.Kit) {
 		for i, x := range nodes {
 			x.backend.start(k.Node(i + 1))
-			if err := survey(k.Node(i+1), x.backend); err != nil {
+			if err := startSurveyActor(k.Node(i+1), x.backend); err != nil {
 				t.Fatal(err)
 			}
 			s := newServer(x.backend, slog.New(slog.DiscardHandler))
@@ -115,18 +115,18 @@ func facesOnEach(t *testing.T, n int, level string, proxy bool, room func(i int)
 	})
 }
 
-func (x *face) ask(commands ...string) string { return x.say(x.client, commands...) }
+func (x *testNode) ask(commands ...string) string { return x.say(x.client, commands...) }
 
 // TestConversation holds what one connection sees, reply by reply.
 func TestConversation(t *testing.T) {
 	for _, level := range []string{levelMemory, "quorum"} {
 		t.Run(level, func(t *testing.T) {
-			faces(t, 1, level, false, func(_ *clustertest.Kit, nodes []*face) { conversation(t, nodes[0]) })
+			withNodes(t, 1, level, false, func(_ *clustertest.Kit, nodes []*testNode) { conversation(t, nodes[0]) })
 		})
 	}
 }
 
-func conversation(t *testing.T, x *face) {
+func conversation(t *testing.T, x *testNode) {
 	for _, c := range []struct{ say, want string }{
 		{"ping", "+PONG\r\n"},
 		{"ping hi", "$2\r\nhi\r\n"},
@@ -256,7 +256,7 @@ func TestBrowser(t *testing.T) {
 func TestExpiredKeysLeave(t *testing.T) {
 	for _, level := range []string{levelMemory, "quorum"} {
 		t.Run(level, func(t *testing.T) {
-			faces(t, 1, level, false, func(_ *clustertest.Kit, nodes []*face) {
+			withNodes(t, 1, level, false, func(_ *clustertest.Kit, nodes []*testNode) {
 				x, end, done := nodes[0], make(chan struct{}), make(chan struct{})
 				go func() { defer close(done); x.srv.sweep(end) }()
 				x.ask("set a 1 px 5000", "set b 1")
@@ -282,7 +282,7 @@ func TestExpiredKeysLeave(t *testing.T) {
 
 // anywhere says a command to the nodes in turn until one does not send it on, as
 // a cluster client does.
-func anywhere(t *testing.T, nodes []*face, command string) string {
+func anywhere(t *testing.T, nodes []*testNode, command string) string {
 	t.Helper()
 	x := nodes[0]
 	for range 5 {
@@ -302,19 +302,19 @@ func anywhere(t *testing.T, nodes []*face, command string) string {
 func TestMoveKeepsKeys(t *testing.T) {
 	for _, level := range []string{levelMemory, "quorum"} {
 		t.Run(level, func(t *testing.T) {
-			faces(t, 3, level, false, func(k *clustertest.Kit, nodes []*face) { moves(t, k, level, nodes) })
+			withNodes(t, 3, level, false, func(k *clustertest.Kit, nodes []*testNode) { moves(t, k, level, nodes) })
 		})
 	}
 }
 
-func moves(t *testing.T, k *clustertest.Kit, level string, nodes []*face) {
+func moves(t *testing.T, k *clustertest.Kit, level string, nodes []*testNode) {
 	const many = 200
 	for i := range many {
 		if got := anywhere(t, nodes, fmt.Sprintf("set key%d %d ex 1000000", i, i)); got != "+OK\r\n" {
 			t.Fatalf("set key%d: got %q", i, got)
 		}
 	}
-	all := func(nodes []*face) {
+	all := func(nodes []*testNode) {
 		t.Helper()
 		for i := range many {
 			want := fmt.Sprint(i)
@@ -342,7 +342,7 @@ func moves(t *testing.T, k *clustertest.Kit, level string, nodes []*face) {
 	if err := k.Node(2).Leave(k.T.Context()); err != nil {
 		t.Fatal(err)
 	}
-	left := []*face{nodes[0], nil, nodes[2]}
+	left := []*testNode{nodes[0], nil, nodes[2]}
 	k.Eventually("two nodes have all slots", func() bool {
 		return strings.Contains(left[0].ask("cluster info"), "cluster_size:2") && strings.Contains(left[2].ask("cluster info"), "cluster_size:2")
 	})
@@ -356,12 +356,12 @@ func moves(t *testing.T, k *clustertest.Kit, level string, nodes []*face) {
 }
 
 // tableOf is CLUSTER NODES without the word myself.
-func tableOf(x *face) string { return strings.ReplaceAll(x.ask("cluster nodes"), "myself,", "") }
+func tableOf(x *testNode) string { return strings.ReplaceAll(x.ask("cluster nodes"), "myself,", "") }
 
 // TestProxy sees that any node answers for any key, and that commands with keys
 // of many slots do their sum.
 func TestProxy(t *testing.T) {
-	faces(t, 3, levelMemory, true, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 3, levelMemory, true, func(_ *clustertest.Kit, nodes []*testNode) {
 		for i, c := range []struct{ say, want string }{
 			{"mset a 1 b 2 c 3 d 4 e 5", "+OK\r\n"},
 			{"mget e d c b a none", "*6\r\n$1\r\n5\r\n$1\r\n4\r\n$1\r\n3\r\n$1\r\n2\r\n$1\r\n1\r\n$-1\r\n"},
@@ -384,7 +384,7 @@ func TestProxy(t *testing.T) {
 
 // TestProxyWait: WAIT knows of what a command with keys of many slots has written.
 func TestProxyWait(t *testing.T) {
-	faces(t, 3, "quorum", true, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 3, "quorum", true, func(_ *clustertest.Kit, nodes []*testNode) {
 		if got, want := nodes[0].ask("mset a 1 b 2", "wait 1 100"), "+OK\r\n:1\r\n"; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -396,12 +396,12 @@ func TestProxyWait(t *testing.T) {
 func TestProxyKeyspace(t *testing.T) {
 	for _, level := range []string{levelMemory, "quorum"} {
 		t.Run(level, func(t *testing.T) {
-			faces(t, 4, level, true, func(k *clustertest.Kit, nodes []*face) { wholeKeyspace(t, k, nodes) })
+			withNodes(t, 4, level, true, func(k *clustertest.Kit, nodes []*testNode) { wholeKeyspace(t, k, nodes) })
 		})
 	}
 }
 
-func wholeKeyspace(t *testing.T, k *clustertest.Kit, nodes []*face) {
+func wholeKeyspace(t *testing.T, k *clustertest.Kit, nodes []*testNode) {
 	const many = 60
 	for i := range many {
 		if got := nodes[i%4].ask(fmt.Sprintf("set key%d %d", i, i)); got != "+OK\r\n" {
@@ -453,7 +453,7 @@ func wholeKeyspace(t *testing.T, k *clustertest.Kit, nodes []*face) {
 // TestKeyspaceWaits: commands about all keys wait for a node that has slots and does not
 // answer, for as long as those on keys do.
 func TestKeyspaceWaits(t *testing.T) {
-	faces(t, 3, levelMemory, true, func(k *clustertest.Kit, nodes []*face) {
+	withNodes(t, 3, levelMemory, true, func(k *clustertest.Kit, nodes []*testNode) {
 		k.Eventually("all nodes have slots", func() bool { return strings.Contains(nodes[0].ask("cluster info"), "cluster_size:3") })
 		sys := k.Node(2).System().Proto()
 		if err := sys.Root.StopFuture(sys.NewLocalPID(surveyName)).Wait(); err != nil {
@@ -464,7 +464,7 @@ func TestKeyspaceWaits(t *testing.T) {
 			t.Errorf("a node does not answer: got %q after %v", got, time.Since(began))
 		}
 		time.AfterFunc(clientWait/2, func() {
-			if err := survey(k.Node(2), nodes[1].backend); err != nil {
+			if err := startSurveyActor(k.Node(2), nodes[1].backend); err != nil {
 				t.Error(err)
 			}
 		})
@@ -476,10 +476,10 @@ func TestKeyspaceWaits(t *testing.T) {
 
 // TestWaitAndFailover uses what only replicated slots have.
 func TestWaitAndFailover(t *testing.T) {
-	faces(t, 3, "async", false, func(k *clustertest.Kit, nodes []*face) {
-		at := func() (owner *face) {
+	withNodes(t, 3, "async", false, func(k *clustertest.Kit, nodes []*testNode) {
+		at := func() (owner *testNode) {
 			for _, x := range nodes {
-				if _, here := x.backend.home(12182); here {
+				if _, here := x.backend.owner(12182); here {
 					owner = x
 				}
 			}
@@ -519,7 +519,7 @@ func TestWaitAndFailover(t *testing.T) {
 // and has another node take it over. One value that is too large is refused, and what
 // comes after it is not.
 func TestLargeSlot(t *testing.T) {
-	faces(t, 3, "quorum", false, func(k *clustertest.Kit, nodes []*face) {
+	withNodes(t, 3, "quorum", false, func(k *clustertest.Kit, nodes []*testNode) {
 		const many = 32
 		value := strings.Repeat("x", 150<<10)
 		var line []string
@@ -527,7 +527,7 @@ func TestLargeSlot(t *testing.T) {
 			line = append(line, fmt.Sprintf("set {foo}%d %s", i, value))
 		}
 		for _, x := range nodes {
-			if _, here := x.backend.home(12182); here {
+			if _, here := x.backend.owner(12182); here {
 				if got := x.ask(line...); got != strings.Repeat("+OK\r\n", many) {
 					t.Fatalf("one large pipeline: got %q", got)
 				}
@@ -537,7 +537,7 @@ func TestLargeSlot(t *testing.T) {
 			t.Errorf("a large value: got %q", got)
 		}
 		for _, x := range nodes {
-			if _, here := x.backend.home(12182); !here {
+			if _, here := x.backend.owner(12182); !here {
 				if got := x.ask("cluster failover"); got != "+OK\r\n" {
 					t.Errorf("CLUSTER FAILOVER: got %q", got)
 				}
@@ -555,7 +555,7 @@ func TestLargeSlot(t *testing.T) {
 // TestStateOfLostSlots: as long as the keys of a node that is gone have no other, the
 // cluster's state is not ok.
 func TestStateOfLostSlots(t *testing.T) {
-	faces(t, 3, levelMemory, false, func(k *clustertest.Kit, nodes []*face) {
+	withNodes(t, 3, levelMemory, false, func(k *clustertest.Kit, nodes []*testNode) {
 		k.Eventually("all nodes have slots", func() bool { return strings.Contains(nodes[0].ask("cluster info"), "cluster_size:3") })
 		k.Kill(3)
 		k.Eventually("the node is missed", func() bool { return strings.Contains(nodes[0].ask("cluster nodes"), "fail") })
@@ -569,7 +569,7 @@ func TestStateOfLostSlots(t *testing.T) {
 // TestStateWithoutMajority: CLUSTER INFO counts as served what can be written to, also
 // when the primary of some slots is there and most of their replicas are not.
 func TestStateWithoutMajority(t *testing.T) {
-	faces(t, 5, "quorum", false, func(k *clustertest.Kit, nodes []*face) {
+	withNodes(t, 5, "quorum", false, func(k *clustertest.Kit, nodes []*testNode) {
 		k.Eventually("all nodes have slots", func() bool { return strings.Contains(nodes[0].ask("cluster info"), "cluster_size:5") })
 		table := func() []durable.Row {
 			rows, err := durable.Table(k.Node(1))
@@ -609,13 +609,13 @@ func TestStateWithoutMajority(t *testing.T) {
 // TestAnyWords: each command gets a reply whatever its number of words, also on a connection
 // that has subscribed and within a transaction.
 func TestAnyWords(t *testing.T) {
-	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
 		x := nodes[0]
 		var names []string
-		for _, e := range x.srv.entries {
+		for _, e := range x.srv.commandInfos {
 			names = append(names, e.name)
 		}
-		for _, v := range verbs() {
+		for _, v := range serverCommands() {
 			for _, s := range v.subs {
 				names = append(names, strings.ReplaceAll(s.name, "|", " "))
 			}
@@ -637,7 +637,7 @@ func TestAnyWords(t *testing.T) {
 
 // TestWatchExpiredKey: of two clients that take a lock whose time is over, only one gets it.
 func TestWatchExpiredKey(t *testing.T) {
-	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
 		x, w := nodes[0], &wire{}
 		other := &client{srv: x.srv, conn: w}
 		x.ask("set lock old px 100")
@@ -653,9 +653,9 @@ func TestWatchExpiredKey(t *testing.T) {
 // TestKeyspaceAtOnce: commands about all keys see a write as soon as it is acknowledged, which at
 // the level async is before any replica has applied it.
 func TestKeyspaceAtOnce(t *testing.T) {
-	faces(t, 3, "async", false, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 3, "async", false, func(_ *clustertest.Kit, nodes []*testNode) {
 		time.Sleep(time.Minute) // until no slot moves
-		x := nodes[slices.IndexFunc(nodes, func(x *face) bool { return x.ask("get foo") == "$-1\r\n" })]
+		x := nodes[slices.IndexFunc(nodes, func(x *testNode) bool { return x.ask("get foo") == "$-1\r\n" })]
 		for range 20 {
 			if got, want := x.ask("set foo 1", "dbsize", "flushall", "get foo"), "+OK\r\n:1\r\n+OK\r\n$-1\r\n"; got != want {
 				t.Fatalf("got %q, want %q", got, want)
@@ -668,9 +668,9 @@ func TestKeyspaceAtOnce(t *testing.T) {
 // TestProxyLostAnswer: a command whose reply is too large for a message between nodes was
 // carried out, so its client is not told CLUSTERDOWN, after which it would repeat it.
 func TestProxyLostAnswer(t *testing.T) {
-	faces(t, 2, levelMemory, true, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 2, levelMemory, true, func(_ *clustertest.Kit, nodes []*testNode) {
 		time.Sleep(time.Minute) // until no slot moves
-		x := nodes[slices.IndexFunc(nodes, func(x *face) bool { _, here := x.backend.home(12182); return !here })]
+		x := nodes[slices.IndexFunc(nodes, func(x *testNode) bool { _, here := x.backend.owner(12182); return !here })]
 		x.ask("setrange foo 5000000 x")
 		if got, want := x.ask("incr {foo}n", "get foo"), strings.Repeat("-"+errOutcome+"\r\n", 2); got != want {
 			t.Errorf("got %.200q, want %q", got, want)
@@ -683,7 +683,7 @@ func TestProxyLostAnswer(t *testing.T) {
 
 // TestRefusedChangeIsNotCounted: DBSIZE does not count the key of a change that was undone.
 func TestRefusedChangeIsNotCounted(t *testing.T) {
-	faces(t, 1, "quorum", false, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 1, "quorum", false, func(_ *clustertest.Kit, nodes []*testNode) {
 		got := nodes[0].ask("set foo 1", "dbsize", "set {foo}large "+strings.Repeat("x", 4<<20), "dbsize")
 		if want := "+OK\r\n:1\r\n-" + errTooLarge + "\r\n:1\r\n"; got != want {
 			t.Errorf("got %q, want %q", got, want)
@@ -694,7 +694,7 @@ func TestRefusedChangeIsNotCounted(t *testing.T) {
 // TestWaitCountsReplicasThatExist: once a cluster has fewer nodes than -replicas, WAIT does not
 // tell of copies that nobody has.
 func TestWaitCountsReplicasThatExist(t *testing.T) {
-	faces(t, 3, "quorum", true, func(k *clustertest.Kit, nodes []*face) {
+	withNodes(t, 3, "quorum", true, func(k *clustertest.Kit, nodes []*testNode) {
 		if err := k.Node(3).Leave(k.T.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -710,7 +710,7 @@ func TestWaitCountsReplicasThatExist(t *testing.T) {
 func TestProxyThatHasLeft(t *testing.T) {
 	for _, level := range []string{levelMemory, "quorum"} {
 		t.Run(level, func(t *testing.T) {
-			faces(t, 3, level, true, func(k *clustertest.Kit, nodes []*face) {
+			withNodes(t, 3, level, true, func(k *clustertest.Kit, nodes []*testNode) {
 				if err := leave(nil, k.Node(3), nodes[2].backend, slog.New(slog.DiscardHandler)); err != nil {
 					k.T.Fatal(err)
 				}

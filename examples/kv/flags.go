@@ -6,8 +6,8 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 )
 
-// clientFlags are those of a node that say how clients are served. The launcher has them
-// too, and passes them on.
+// clientFlags defines the flags for client connections. The launcher accepts them too and forwards
+// them to its nodes.
 func clientFlags(f *flag.FlagSet, a *access, l *limits) {
 	f.StringVar(&a.password, "requirepass", "", "`password` that clients must say; whoever can list this machine's processes reads it here")
 	f.StringVar(&a.passwordFile, "requirepass-file", "", "`file` with that password")
@@ -19,8 +19,8 @@ func clientFlags(f *flag.FlagSet, a *access, l *limits) {
 	f.Var(&l.all, "maxmemory-clients", "`size` of what all clients together may make the node hold; beyond it those are closed that hold most, 0 never")
 }
 
-// passedOn are the client flags that f was given.
-func passedOn(f *flag.FlagSet) (args []string) {
+// forwardedFlags returns the client flags that were set in f.
+func forwardedFlags(f *flag.FlagSet) (args []string) {
 	of := cli.Flags("", "", nil)
 	clientFlags(of, new(access), new(limits))
 	f.Visit(func(given *flag.Flag) {

@@ -15,7 +15,7 @@ import (
 // Redis, alone in a pipeline and with all of its transaction; what reads or deletes is
 // done, and makes room.
 func TestFullDisk(t *testing.T) {
-	facesOn(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*face) {
+	withDisks(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*testNode) {
 		x, value := nodes[0], strings.Repeat("x", 50_000)
 		const full = "-" + errDiskFull + "\r\n"
 		keys, got := 0, ""
@@ -48,7 +48,7 @@ func TestFullDisk(t *testing.T) {
 // TestFullSlots: where the slots are large, deleting their keys one after the other makes room,
 // too. The snapshots that free it must not take what is left of the disk.
 func TestFullSlots(t *testing.T) {
-	facesOn(t, 3, "quorum", true, 12<<20, func(k *clustertest.Kit, nodes []*face) {
+	withDisks(t, 3, "quorum", true, 12<<20, func(k *clustertest.Kit, nodes []*testNode) {
 		x, value := nodes[0], strings.Repeat("x", 50_000)
 		set := func(i int) string { return x.ask(fmt.Sprintf("set {%d}%d %s", i%5, i, value)) }
 		keys := 0
@@ -68,7 +68,7 @@ func TestFullSlots(t *testing.T) {
 // TestExpiryMakesRoom: disks that are full of keys whose time has come get their room back,
 // although there is no key left that a client could delete.
 func TestExpiryMakesRoom(t *testing.T) {
-	facesOn(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*face) {
+	withDisks(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*testNode) {
 		defer sweepAll(nodes)()
 		time.Sleep(time.Minute) // until no slot moves
 		x, value := nodes[0], strings.Repeat("x", 50_000)
@@ -101,7 +101,7 @@ func TestWhatWentBeforeTheDisksWereFullMakesRoom(t *testing.T) {
 		"deleted, and one primary has room": {"del {%d}goes", []int{4, 4, 40}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			facesOnEach(t, 3, "quorum", true, func(i int) int { return tt.disks[i-1] << 20 }, func(k *clustertest.Kit, nodes []*face) {
+			withDiskSizes(t, 3, "quorum", true, func(i int) int { return tt.disks[i-1] << 20 }, func(k *clustertest.Kit, nodes []*testNode) {
 				defer sweepAll(nodes)()
 				time.Sleep(time.Minute) // until no slot moves
 				x, value := nodes[0], strings.Repeat("x", 50_000)
@@ -126,7 +126,7 @@ func TestWhatWentBeforeTheDisksWereFullMakesRoom(t *testing.T) {
 // TestFullDisksStayAsTheyAre: where there is nothing to free, the search for it does not use up the
 // room that is kept for deleting.
 func TestFullDisksStayAsTheyAre(t *testing.T) {
-	facesOn(t, 1, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*face) {
+	withDisks(t, 1, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*testNode) {
 		defer sweepAll(nodes)()
 		x, value := nodes[0], strings.Repeat("x", 50_000)
 		for n := 0; x.ask(fmt.Sprintf("set k%d %s", n, value)) == "+OK\r\n"; n++ {
@@ -147,7 +147,7 @@ func TestFullDisksStayAsTheyAre(t *testing.T) {
 }
 
 // sweepAll runs the sweeps of the nodes until end is called.
-func sweepAll(nodes []*face) (end func()) {
+func sweepAll(nodes []*testNode) (end func()) {
 	ended := make(chan struct{})
 	var sweeps sync.WaitGroup
 	for _, x := range nodes {
@@ -157,7 +157,7 @@ func sweepAll(nodes []*face) (end func()) {
 }
 
 func testRoomBesideAKey(t *testing.T, expiry string) {
-	facesOn(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*face) {
+	withDisks(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*testNode) {
 		defer sweepAll(nodes)()
 		time.Sleep(time.Minute) // until no slot moves
 		x, value, n := nodes[0], strings.Repeat("x", 50_000), 0

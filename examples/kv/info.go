@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// redisVersion is the version whose replies this server gives. Tools of the field
-// move slots in a way of their own from 8.4 on; so it must stay below.
+// redisVersion is the version whose replies this server gives. It must stay below 8.4, from which
+// Redis tools migrate slots differently.
 const redisVersion = "7.0.15"
 
 // info is INFO [section...].
@@ -64,7 +64,7 @@ func (c *client) sections() []section {
 		{"Cluster", func() string { return lines("cluster_enabled", 1) }},
 		{"Keyspace", func() string {
 			n := int64(0)
-			for _, f := range s.backend.filled() {
+			for _, f := range s.backend.keyCounts() {
 				n += f.keys
 			}
 			if n > 0 {
@@ -75,12 +75,12 @@ func (c *client) sections() []section {
 	}
 }
 
-// configSubs are CONFIG GET of what tools ask for; nothing can be set.
-func configSubs() []*verb {
+// configSubs lists the CONFIG subcommands. GET has the settings that tools ask for; SET is refused.
+func configSubs() []*serverCommand {
 	return subs("config",
-		&verb{name: "get", arity: -3, run: (*client).configGet},
-		&verb{name: "resetstat", arity: 2, run: func(c *client, _ [][]byte) { c.w.OK() }},
-		&verb{name: "set", arity: -4, run: func(c *client, _ [][]byte) {
+		&serverCommand{name: "get", arity: -3, run: (*client).configGet},
+		&serverCommand{name: "resetstat", arity: 2, run: func(c *client, _ [][]byte) { c.w.OK() }},
+		&serverCommand{name: "set", arity: -4, run: func(c *client, _ [][]byte) {
 			c.w.Error("ERR CONFIG SET is not served: the node's flags are its configuration")
 		}},
 	)
@@ -89,12 +89,12 @@ func configSubs() []*verb {
 func (c *client) configGet(args [][]byte) {
 	patterns := args[2:]
 	var found [][2]string
-	most := c.srv.limits
+	limits := c.srv.limits
 	for _, pair := range [][2]string{
 		{"appendonly", "no"}, {"bind", c.srv.host}, {"cluster-enabled", "yes"}, {"databases", "1"},
-		{"client-output-buffer-limit", fmt.Sprintf("normal %d 0 0", int64(most.output))},
-		{"client-query-buffer-limit", fmt.Sprint(int64(most.query))}, {"maxclients", fmt.Sprint(most.clients)},
-		{"maxmemory", "0"}, {"maxmemory-clients", fmt.Sprint(int64(most.all))}, {"maxmemory-policy", "noeviction"},
+		{"client-output-buffer-limit", fmt.Sprintf("normal %d 0 0", int64(limits.output))},
+		{"client-query-buffer-limit", fmt.Sprint(int64(limits.query))}, {"maxclients", fmt.Sprint(limits.clients)},
+		{"maxmemory", "0"}, {"maxmemory-clients", fmt.Sprint(int64(limits.all))}, {"maxmemory-policy", "noeviction"},
 		{"port", fmt.Sprint(c.srv.port)}, {"save", ""}, {"timeout", "0"},
 	} {
 		for _, p := range patterns {
@@ -111,25 +111,25 @@ func (c *client) configGet(args [][]byte) {
 	}
 }
 
-// about is the line of CLIENT INFO and LIST. Any goroutine.
-func (c *client) about() string {
+// infoLine returns the client's line in CLIENT INFO and LIST. It is safe for concurrent use.
+func (c *client) infoLine() string {
 	said := "name= lib-name= resp=2"
-	if p := c.said.Load(); p != nil {
+	if p := c.infoText.Load(); p != nil {
 		said = *p
 	}
 	return fmt.Sprintf("id=%d addr=%s laddr=%s age=%d db=0 %s",
 		c.id, c.from, c.conn.LocalAddr(), int(time.Since(c.since).Seconds()), said)
 }
 
-// introduce notes what a client says of itself, for others to read, too.
-func (c *client) introduce(name, lib string, v3 bool) {
+// setInfo sets the client's name, library and protocol version, and publishes them for infoLine.
+func (c *client) setInfo(name, lib string, v3 bool) {
 	c.name, c.lib, c.w.V3 = name, lib, v3
 	version := 2
 	if v3 {
 		version = 3
 	}
 	said := fmt.Sprintf("name=%s lib-name=%s resp=%d", name, lib, version)
-	c.said.Store(&said)
+	c.infoText.Store(&said)
 }
 
 func (c *client) time([][]byte) {

@@ -11,8 +11,7 @@ import (
 	"github.com/pando-go/pando/examples/kv/kvpb"
 )
 
-// These commands are about all keys of a node: of the slots that run on it. With
-// -proxy they are about those of all nodes.
+// These commands cover the keys of all slots on this node, or of all nodes with -proxy.
 
 func (c *client) dbsize([][]byte) {
 	n, fault := c.srv.count()
@@ -23,7 +22,7 @@ func (c *client) dbsize([][]byte) {
 	c.w.Int(n)
 }
 
-// askSlot sends one command to a slot and returns its reply, in version 2.
+// askSlot sends one command to a slot and returns its reply in RESP2.
 func (c *client) askSlot(slot uint16, words ...string) (reply []byte, fault string) {
 	b := &batch{slot: slot, msg: &kvpb.Batch{Lengths: []uint32{uint32(len(words))}}}
 	for _, w := range words {
@@ -41,7 +40,7 @@ func (c *client) flush(args [][]byte) {
 		c.w.Error(errSyntax)
 		return
 	}
-	list, fault := c.srv.filled(0, slots.Count)
+	list, fault := c.srv.keyCounts(0, slots.Count)
 	if fault != "" {
 		c.w.Error(fault)
 		return
@@ -56,7 +55,7 @@ func (c *client) flush(args [][]byte) {
 }
 
 func (c *client) randomKey([][]byte) {
-	list, fault := c.srv.filled(0, slots.Count)
+	list, fault := c.srv.keyCounts(0, slots.Count)
 	if fault != "" {
 		c.w.Error(fault)
 		return
@@ -70,15 +69,15 @@ func (c *client) randomKey([][]byte) {
 	c.w.Null()
 }
 
-// A cursor of SCAN is the slot in its low 14 bits and, above, the slot's own cursor: 0
-// for its beginning.
+// A SCAN cursor has the slot in its low 14 bits. The other bits are the cursor within the slot, 0
+// at its start.
 const slotBits = 14
 
 // maxScan bounds how many keys one SCAN looks at.
 const maxScan = 1 << 20
 
 func (c *client) scan(args [][]byte) {
-	cursor, ok := store.Cursor(args[1])
+	cursor, ok := store.ParseCursor(args[1])
 	if !ok {
 		c.w.Error("ERR invalid cursor")
 		return
@@ -104,7 +103,7 @@ func scanOptions(args [][]byte) (count int, options []string, fault string) {
 	for ; len(args) > 1; args = args[2:] {
 		switch name := string(bytes.ToLower(args[0])); name {
 		case "count":
-			n, ok := store.Int(args[1])
+			n, ok := store.ParseInt(args[1])
 			if !ok {
 				return 0, nil, errInteger
 			}
@@ -125,7 +124,7 @@ func scanOptions(args [][]byte) (count int, options []string, fault string) {
 
 func (c *client) scanFrom(cursor uint64, count int, options []string) (next uint64, found [][]byte, fault string) {
 	first, left := uint16(cursor&(1<<slotBits-1)), cursor>>slotBits
-	list, fault := c.srv.filled(first, min(count, slots.Count-1)+1)
+	list, fault := c.srv.keyCounts(first, min(count, slots.Count-1)+1)
 	if fault != "" {
 		return 0, nil, fault
 	}
@@ -154,8 +153,7 @@ func (c *client) scanFrom(cursor uint64, count int, options []string) (next uint
 	return 0, found, ""
 }
 
-// bulks lists the strings in a reply of the server's own, whatever arrays are
-// around them.
+// bulks returns the bulk strings in one of this server's replies, flattening any arrays.
 func bulks(reply []byte) (list [][]byte) {
 	for len(reply) > 0 {
 		end := bytes.Index(reply, []byte("\r\n"))

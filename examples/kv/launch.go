@@ -38,12 +38,12 @@ Commands: node, backup, restore; none starts the cluster.
 // nodesAtStart is how many nodes the launcher starts.
 const nodesAtStart = 3
 
-// launchConfig is the launcher as its flags say. Both addresses count up.
+// launchConfig holds the launcher's flags. The addresses are those of the first node.
 type launchConfig struct {
 	listen, clients, name string
 	level, dir, admin     string
 	proxy, fast, verbose  bool
-	guest                 // as whom it asks its nodes
+	credentials           // for connecting to its nodes
 	limits                limits
 	pass                  []string // flags for the nodes
 }
@@ -83,8 +83,8 @@ func launchMain(args []string, out, errs io.Writer) error {
 	return launch(ctx, again, cfg, listen, clients, &lineWriter{w: out})
 }
 
-// unserved tells of the keys in a directory that the launcher's nodes do not serve.
-func unserved(dir string, clients []string) (lines []string) {
+// unservedWarnings describes the data in dir that the launcher's nodes will not serve.
+func unservedWarnings(dir string, clients []string) (lines []string) {
 	if others := otherNodes(dir, clients); len(others) > 0 {
 		lines = append(lines, fmt.Sprintf("%s has the keys of other nodes, too, which are not served: those with the ports %s for clients", dir, strings.Join(others, ", ")))
 	}
@@ -97,8 +97,8 @@ func unserved(dir string, clients []string) (lines []string) {
 	return lines
 }
 
-// otherNodes are those of a directory if none of them is one of these: their keys are not
-// served.
+// otherNodes lists the node folders in dir, unless one of them belongs to one of these client
+// addresses.
 func otherNodes(dir string, clients []string) []string {
 	there := nodesIn(dir)
 	for _, address := range clients {
@@ -109,9 +109,9 @@ func otherNodes(dir string, clients []string) []string {
 	return there
 }
 
-// nodesIn are the folders of nodes in a directory, which a launcher has made.
+// nodesIn lists the node folders that a launcher has made in dir.
 func nodesIn(dir string) (names []string) {
-	list, _ := os.ReadDir(dir) // what is no directory has none
+	list, _ := os.ReadDir(dir) // empty if it is not a directory
 	for _, e := range list {
 		if _, err := os.Stat(filepath.Join(dir, e.Name(), idFile)); err == nil {
 			names = append(names, e.Name())
@@ -139,7 +139,7 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 	if err := checkLevel(cfg.level, cfg.dir); err != nil {
 		return cfg, err
 	}
-	cfg.pass = passedOn(f)
+	cfg.pass = forwardedFlags(f)
 	return cfg, errors.Join(endpoint.Check("listen", cfg.listen), endpoint.Check("clients", cfg.clients), cfg.limits.check(), cfg.resolve())
 }
 
@@ -150,11 +150,11 @@ func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen
 		return fmt.Errorf("find this program: %w", err)
 	}
 	tell := func(format string, args ...any) { say(out, format, args...) }
-	for _, line := range unserved(cfg.dir, clients) {
+	for _, line := range unservedWarnings(cfg.dir, clients) {
 		tell("%s", line)
 	}
 	var children []*launcher.Child
-	defer func() { launcher.Stop(again, children, stopTime, tell) }()
+	defer func() { launcher.Stop(again, children, stopTimeout, tell) }()
 	for i := range listen {
 		name := clients[i]
 		c, err := launcher.Start(program, nodeArgs(cfg, listen, listen[i], name), "node "+name, func(line string) { tell("%s | %s", name, line) })
@@ -168,7 +168,7 @@ func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer stop()
-	wg.Go(func() { welcome(watch, &cfg.guest, clients, out) })
+	wg.Go(func() { welcome(watch, &cfg.credentials, clients, out) })
 	if err := launcher.Watch(ctx, children, tell); err != nil {
 		return err
 	}
@@ -185,7 +185,7 @@ func nodeArgs(cfg launchConfig, all []string, listen, clients string) []string {
 		args = append(args, "-dir", filepath.Join(cfg.dir, port))
 	}
 	if cfg.admin != "" {
-		address, _ := endpoint.Next("admin", cfg.admin, slices.Index(all, listen)) // the last one was tried
+		address, _ := endpoint.Next("admin", cfg.admin, slices.Index(all, listen)) // launchMain has checked it
 		args = append(args, "-admin", address)
 	}
 	if cfg.proxy {
@@ -201,9 +201,9 @@ func nodeArgs(cfg launchConfig, all []string, listen, clients string) []string {
 }
 
 // welcome waits until all nodes serve all slots, and says how to use them.
-func welcome(ctx context.Context, as *guest, clients []string, out io.Writer) {
+func welcome(ctx context.Context, creds *credentials, clients []string, out io.Writer) {
 	for _, address := range clients {
-		for !settled(ctx, as, address, len(clients)) {
+		for !clusterReady(ctx, creds, address, len(clients)) {
 			select {
 			case <-ctx.Done():
 				return
@@ -212,14 +212,14 @@ func welcome(ctx context.Context, as *guest, clients []string, out io.Writer) {
 		}
 	}
 	host, port, _ := net.SplitHostPort(clients[0])
-	flags := as.flags()
+	flags := creds.redisCLIFlags()
 	say(out, "all %d nodes are up and serve all 16384 slots. Try:\n\n  redis-cli -c -h %s -p %s%s\n  redis-cli --cluster check %s%s\n\nCtrl-C stops all.",
 		len(clients), host, port, flags, clients[0], flags)
 }
 
-// settled asks a node whether a cluster of n nodes serves all slots.
-func settled(ctx context.Context, as *guest, address string, n int) bool {
-	conn, in, size, err := request(ctx, as, address, "CLUSTER INFO")
+// clusterReady asks a node whether a cluster of n nodes serves all slots.
+func clusterReady(ctx context.Context, creds *credentials, address string, n int) bool {
+	conn, in, size, err := request(ctx, creds, address, "CLUSTER INFO")
 	if err != nil {
 		return false
 	}
@@ -228,8 +228,8 @@ func settled(ctx context.Context, as *guest, address string, n int) bool {
 	return err == nil && strings.Contains(string(text), "cluster_state:ok\r\n") && strings.Contains(string(text), fmt.Sprintf("cluster_known_nodes:%d\r\n", n))
 }
 
-// stopTime bounds the stop of one child, which leaves within leaveTime.
-const stopTime = leaveTime + 5*time.Second
+// stopTimeout bounds the stop of one child, which leaves within leaveTimeout.
+const stopTimeout = leaveTimeout + 5*time.Second
 
 // lineWriter writes lines one at a time, from any goroutine.
 type lineWriter struct {

@@ -50,7 +50,7 @@ func TestSystemLauncher(t *testing.T) {
 	if err := p.Cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if code := p.Ends(2*leaveTime + upTime); code != 0 {
+	if code := p.Ends(2*leaveTimeout + upTime); code != 0 {
 		t.Errorf("got exit code %d after SIGTERM, want 0", code)
 	}
 	p.Says(upTime, "stopping all", "node "+g.clients[2]+" has stopped\n", "node "+g.clients[0]+" has stopped\n")

@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 )
 
-// limits are what clients may make a node hold, by the names that Redis has for them.
+// limits bound the resources that clients may use. The flags have Redis's names.
 type limits struct {
 	clients int      // maxclients
 	output  cli.Size // client-output-buffer-limit: of replies that one client has not read
@@ -33,31 +33,31 @@ func (l limits) check() error {
 	return nil
 }
 
-// What a connection makes the server hold.
+// The buffers that count towards a connection's memory.
 const (
-	inCommand = iota // words of a command that has not come whole
+	inCommand = iota // a partly received command
 	inQueue          // commands after MULTI
-	inReplies        // what the client has not read
-	holdingKinds
+	inReplies        // replies that the client has not read
+	bufferKinds
 )
 
-// holdings is how many bytes these are. Its connection's goroutine changes it.
-type holdings struct {
-	of      [holdingKinds]int
+// memoryUsage is the size of those buffers in bytes. Only the connection's goroutine changes it.
+type memoryUsage struct {
+	byKind  [bufferKinds]int
 	sum     atomic.Int64 // any goroutine reads it
 	evicted bool         // under clients.mu
 }
 
-// hold notes how much the connection holds of one kind. Little is not counted.
-func (c *client) hold(kind, n int) {
+// trackMemory records the size of one buffer. Sizes up to keepBuffer count as 0.
+func (c *client) trackMemory(kind, n int) {
 	if n <= keepBuffer {
 		n = 0
 	}
-	more := int64(n - c.of[kind])
+	more := int64(n - c.byKind[kind])
 	if more == 0 {
 		return
 	}
-	c.of[kind] = n
+	c.byKind[kind] = n
 	c.sum.Add(more)
 	if s := c.srv; s.clients.held.Add(more) > int64(s.limits.all) && more > 0 && s.limits.all > 0 {
 		s.evict()
@@ -66,7 +66,7 @@ func (c *client) hold(kind, n int) {
 
 // clients are the connections of a node.
 type clients struct {
-	held atomic.Int64 // by all of them
+	held atomic.Int64 // bytes, of all connections
 	mu   sync.Mutex
 	open map[*client]struct{}
 }
@@ -87,36 +87,36 @@ func (l *clients) remove(c *client) {
 	l.held.Add(-c.sum.Load())
 }
 
-// list is the connections, the oldest first.
+// list returns the connections, oldest first.
 func (l *clients) list() []*client {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.SortedFunc(maps.Keys(l.open), func(a, b *client) int { return cmp.Compare(a.id, b.id) })
 }
 
-// evict closes the connections that hold most until the others are within the limit.
+// evict closes the connections that use the most memory until the rest fit maxmemory-clients.
 func (s *server) evict() {
 	s.clients.mu.Lock()
 	defer s.clients.mu.Unlock()
 	for {
 		var sum int64
-		var most *client
+		var largest *client
 		for c := range s.clients.open {
 			if c.evicted {
 				continue
 			}
 			n := c.sum.Load()
 			sum += n
-			if most == nil || n > most.sum.Load() {
-				most = c
+			if largest == nil || n > largest.sum.Load() {
+				largest = c
 			}
 		}
-		if most == nil || sum <= int64(s.limits.all) {
+		if largest == nil || sum <= int64(s.limits.all) {
 			return
 		}
-		most.evicted = true
+		largest.evicted = true
 		s.log.Warn("connection of a client closed: all together hold more than -maxmemory-clients, this one most",
-			"from", most.from, "bytes", most.sum.Load(), "limit", s.limits.all.String())
-		_ = most.conn.Close() // its own goroutine sees that and ends
+			"from", largest.from, "bytes", largest.sum.Load(), "limit", s.limits.all.String())
+		_ = largest.conn.Close() // its own goroutine sees that and ends
 	}
 }

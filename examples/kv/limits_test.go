@@ -48,7 +48,7 @@ func (p *pipes) dial() net.Conn {
 
 // served runs one node that answers connections.
 func served(t *testing.T, change func(*server), f func(dial func() net.Conn)) {
-	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
 		change(nodes[0].srv)
 		l := &pipes{make(chan net.Conn), make(chan struct{})}
 		defer nodes[0].srv.serve(l)()
@@ -197,7 +197,7 @@ func TestEndedClientsCountNoMore(t *testing.T) {
 // TestOneHugeReply: a short command that names a large value many times is not answered in full
 // before the limit of replies is looked at.
 func TestOneHugeReply(t *testing.T) {
-	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
 		x, value := nodes[0], strings.Repeat("x", 100<<10)
 		x.srv.limits.output = 1 << 20
 		x.ask("set a "+value, "sadd set "+value)
@@ -216,7 +216,7 @@ func TestOneHugeReply(t *testing.T) {
 
 // TestQueuedEmptyWords: words without bytes take memory, so they count in a transaction.
 func TestQueuedEmptyWords(t *testing.T) {
-	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
 		x, words := nodes[0], make([][]byte, resp.MaxWords)
 		words[0] = []byte("del")
 		x.ask("multi")
@@ -236,15 +236,15 @@ func TestUnreadShortMessages(t *testing.T) {
 		near, far := net.Pipe()
 		defer near.Close()
 		closed := false
-		l := newListener(far, func() { closed = true })
-		l.out.Lock() // as while a write waits for the client
+		l := newSubscriber(far, func() { closed = true })
+		l.writeMu.Lock() // as while a write waits for the client
 		for range 1 << 19 {
-			l.put(notice{name: "c", channel: []byte("c"), text: []byte("x")})
+			l.put(message{name: "c", channel: []byte("c"), text: []byte("x")})
 		}
 		if !closed {
-			t.Errorf("%d messages wait, which take %d MiB", len(l.queue), len(l.queue)*int(unsafe.Sizeof(notice{}))>>20)
+			t.Errorf("%d messages wait, which take %d MiB", len(l.queue), len(l.queue)*int(unsafe.Sizeof(message{}))>>20)
 			l.stop()
 		}
-		l.out.Unlock()
+		l.writeMu.Unlock()
 	})
 }

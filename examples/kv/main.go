@@ -11,10 +11,10 @@
 // Each has -h. examples/kv/README.md has the table of commands, and what a client sees
 // while slots move and nodes fail.
 //
-// The parts: slot.go is the entity, internal/store what it holds; memory.go is
-// where entities live; client.go and pipeline.go serve a connection, verb.go and
-// subcommand.go have the commands that are not about one slot, cluster.go and table.go what CLUSTER
-// prints; node.go and launch.go are the two commands.
+// The parts: slot.go is the entity and internal/store its data. memory.go and durable.go are the
+// two backends that host the entities. client.go and pipeline.go serve a connection. command.go and
+// subcommand.go have the commands that are not about one slot; cluster.go and table.go implement
+// CLUSTER. launch.go, node.go, backup.go and restore.go are the four commands above.
 package main
 
 import (

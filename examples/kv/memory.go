@@ -17,74 +17,71 @@ import (
 	"github.com/pando-go/pando/examples/kv/kvpb"
 )
 
-// backend is where the entities of the slots live. Any goroutine.
+// backend hosts the entities of the slots. It is safe for concurrent use.
 type backend interface {
-	// ask brings a message to the entity of a slot, wherever that is. What it returns
-	// waits for the answer, or one of the errors below.
+	// ask sends a message to a slot's entity on any node. The returned function waits for the
+	// answer or one of the errors below.
 	ask(slot uint16, m kvpb.Command) (wait func() (proto.Message, error))
-	// home tells who answers for a slot: this node, or the member at an address;
-	// "" if nobody does.
-	home(slot uint16) (address string, here bool)
-	// serving tells that this node may answer at all: it is in the cluster, and
-	// not cut off from it.
+	// owner returns the address of the member that serves a slot, or "" if none does. here reports
+	// whether this node accepts the slot's commands.
+	owner(slot uint16) (address string, here bool)
+	// serving reports whether this node may answer at all: it has joined and is not cut off.
 	serving() bool
-	// table is who has which slots at present. It is not to be changed.
+	// table returns the current slot map. Callers must not modify it.
 	table() *table
 	// tell is ask without an answer, for a slot that runs on this node.
 	tell(slot uint16, m kvpb.Command)
-	// filled lists the slots of this node that have keys, sorted, and their keys.
-	filled() []filled
-	// mayHave tells that this node has a copy of keys of a slot, or had them a moment
-	// ago.
+	// keyCounts lists this node's non-empty slots in order, with their numbers of keys.
+	keyCounts() []keyCount
+	// mayHave reports whether this node has a copy of a slot's keys, or had one recently.
 	mayHave(slot uint16) bool
-	// wait waits until so many replicas have all that was done to a slot, and
-	// returns how many do.
+	// wait waits until this many replicas have all writes to a slot, and returns how many do.
 	wait(slot uint16, replicas int, limit time.Duration) int
 	// failover makes this node the primary of all slots that it is a replica of.
 	failover(ctx context.Context) (moved int, err error)
 	// start is called once, before any of the others, when the node runs.
 	start(n *clusterd.Node)
-	// freeze makes t the table for good: the node has left.
+	// freeze makes t the final table, once the node has handed off its slots.
 	freeze(t *table)
-	// expired lists the slots that have keys whose time has come.
+	// expired lists the slots that have expired keys.
 	expired(now time.Time) []uint16
 }
 
-// filled is a slot that has keys.
-type filled struct {
+// keyCount is the number of keys in a slot.
+type keyCount struct {
 	slot uint16
 	keys int64
 }
 
-// farewells is the part of a backend that is left when its node has left.
-type farewells struct{ last atomic.Pointer[table] }
+// frozenTable is the slot map that a backend keeps after its node has left.
+type frozenTable struct{ last atomic.Pointer[table] }
 
-// freeze makes t the table for good: this node only tells clients where to go.
-func (f *farewells) freeze(t *table) { f.last.Store(t) }
+// freeze makes t the final table. From then on this node only redirects clients.
+func (f *frozenTable) freeze(t *table) { f.last.Store(t) }
 
 var (
 	// errNotServed: the message was not handled.
 	errNotServed = errors.New("kv: nobody serves the slot at present")
-	// errTooBig: it was not either, since what it changes is too much for one message.
+	// errTooBig: the message was not handled, because its change is too large to replicate.
 	errTooBig = errors.New("kv: the change is too large")
-	// errNoRoom: it was not, since the disks are full.
-	errNoRoom = errors.New("kv: the disks are full")
-	// errUnknown: nobody knows whether it was.
+	// errNoSpace: the message was not handled, because the disks are full.
+	errNoSpace = errors.New("kv: the disks are full")
+	// errUnknown: the message may or may not have been handled.
 	errUnknown = errors.New("kv: no answer in time")
 )
 
-// askTime bounds the wait for an entity's answer.
-const askTime = 5 * time.Second
+// askTimeout bounds the wait for an entity's answer.
+const askTimeout = 5 * time.Second
 
-// memory keeps each slot in the memory of one node: the token of its slot says
-// which. A planned move takes the keys along, a crash loses them.
+// memory is the backend that keeps each slot in the memory of the node that holds its token. A
+// planned move takes the keys along; a crash loses them.
 type memory struct {
-	node *clusterd.Node
-	refs []actor.Ref[kvpb.Command]
-	ids  []string
-	here *shelf
+	node  *clusterd.Node
+	refs  []actor.Ref[kvpb.Command]
+	ids   []string
+	local *localSlots
 
-	farewells
+	frozenTable
 
 	mu     sync.Mutex
 	cached *table
@@ -94,26 +91,26 @@ type memory struct {
 // memorySlot is the entity of a slot in memory.
 type memorySlot struct {
 	*slot
-	broken error // the id is not that of a slot
+	idErr error // the id is not that of a slot
 }
 
 // newKind makes the entities of one node.
-func newKind(sh *shelf) actor.Kind[kvpb.Command] {
+func newKind(local *localSlots) actor.Kind[kvpb.Command] {
 	return actor.NewKind(kindName, func(id string) actor.Behavior[kvpb.Command] {
-		s, err := newSlot(id, sh)
+		s, err := newSlot(id, local)
 		return &memorySlot{s, err}
 	})
 }
 
-// Started puts the slot on the shelf.
+// Started registers the slot in localSlots.
 func (s *memorySlot) Started(*actor.Context[kvpb.Command]) error {
-	if s.broken == nil {
+	if s.idErr == nil {
 		s.start()
 	}
-	return s.broken
+	return s.idErr
 }
 
-// Stopped takes it off.
+// Stopped unregisters the slot.
 func (s *memorySlot) Stopped(*actor.Context[kvpb.Command], error) { s.stop() }
 
 // Receive handles one message.
@@ -125,10 +122,10 @@ func (s *memorySlot) Receive(c *actor.Context[kvpb.Command], m kvpb.Command) err
 	return nil
 }
 
-// Snapshot is what moves along when the slot does.
+// Snapshot returns the state that migrates with the slot.
 func (s *memorySlot) Snapshot() (proto.Message, error) { return s.store.Snapshot(), nil }
 
-// Restore takes it up.
+// Restore loads a snapshot.
 func (s *memorySlot) Restore(m proto.Message) error {
 	state, ok := m.(*kvpb.Slot)
 	if !ok {
@@ -137,16 +134,16 @@ func (s *memorySlot) Restore(m proto.Message) error {
 	return s.store.Restore(state)
 }
 
-// newMemory returns the backend and what the node must host for it. Before start
-// nothing may be asked.
+// newMemory returns the backend and the services that the node must host. Call start before any
+// other method.
 func newMemory() (*memory, []clusterd.Service) {
-	m := &memory{ids: slotIDs(), here: new(shelf)}
-	return m, []clusterd.Service{sharding.Host(newKind(m.here))}
+	m := &memory{ids: slotIDs(), local: new(localSlots)}
+	return m, []clusterd.Service{sharding.Host(newKind(m.local))}
 }
 
 func (m *memory) start(n *clusterd.Node) {
 	m.node = n
-	kind := newKind(m.here)
+	kind := newKind(m.local)
 	m.refs = make([]actor.Ref[kvpb.Command], slots.Count)
 	for s, id := range m.ids {
 		m.refs[s] = sharding.Ref(n, kind, id)
@@ -154,14 +151,14 @@ func (m *memory) start(n *clusterd.Node) {
 }
 
 func (m *memory) ask(slot uint16, msg kvpb.Command) (wait func() (proto.Message, error)) {
-	asked := actor.AskFuture[proto.Message](context.Background(), m.refs[slot].With(msg).Within(askTime))
+	asked := actor.AskFuture[proto.Message](context.Background(), m.refs[slot].With(msg).Within(askTimeout))
 	return func() (proto.Message, error) {
 		answer, err := asked.Result()
 		return answer, askError(err)
 	}
 }
 
-// askError tells what was not handled from what may have been.
+// askError distinguishes messages that were not handled from those that may have been.
 func askError(err error) error {
 	var ask *actor.AskError
 	switch {
@@ -175,9 +172,9 @@ func askError(err error) error {
 	return errUnknown
 }
 
-// home is where the token of a slot is. While it leaves this node, commands wait
-// here and follow it.
-func (m *memory) home(slot uint16) (string, bool) {
+// owner returns the holder of the slot's token. While the slot migrates from this node, commands
+// wait here and are then forwarded.
+func (m *memory) owner(slot uint16) (string, bool) {
 	if t := m.last.Load(); t != nil {
 		return t.owner(slot), false
 	}
@@ -189,19 +186,19 @@ func (m *memory) serving() bool { return m.last.Load() != nil || m.node.MayAct()
 
 func (m *memory) tell(slot uint16, msg kvpb.Command) { m.refs[slot].Tell(msg) }
 
-func (m *memory) filled() []filled { return m.here.filled() }
+func (m *memory) keyCounts() []keyCount { return m.local.keyCounts() }
 
-func (m *memory) mayHave(slot uint16) bool { return m.here.mayHave(slot) }
+func (m *memory) mayHave(slot uint16) bool { return m.local.mayHave(slot) }
 
-func (m *memory) expired(now time.Time) []uint16 { return m.here.expired(now) }
+func (m *memory) expired(now time.Time) []uint16 { return m.local.expired(now) }
 
-// wait knows that slots in memory have no replicas.
+// wait returns 0, because slots in memory have no replicas.
 func (m *memory) wait(uint16, int, time.Duration) int { return 0 }
 
 func (m *memory) failover(context.Context) (int, error) { return 0, nil }
 
-// tableAge is how old the table may be that CLUSTER prints. Redirections do not
-// come from it.
+// tableAge is how long the table that CLUSTER prints is cached. Redirections do not take the slot's
+// owner from it.
 const tableAge = 50 * time.Millisecond
 
 func (m *memory) table() *table {

@@ -49,12 +49,11 @@ Ctrl-C or SIGTERM makes it hand over its slots and leave, within a minute; a
 second one ends it at once.
 `
 
-// leaveTime is how long a node may take to leave: others must have copied what it
-// keeps, which takes its time with much data or on a busy machine. A second
-// signal cuts it short.
-const leaveTime = time.Minute
+// leaveTimeout is how long a node may take to leave. Other nodes must first copy its data, which is
+// slow with much data or a busy machine. A second signal cuts it short.
+const leaveTimeout = time.Minute
 
-// nodeConfig is one node as its flags say.
+// nodeConfig holds the flags of kv node.
 type nodeConfig struct {
 	listen, advertise, clients string
 	seeds                      seedflag.Seeds
@@ -67,9 +66,9 @@ type nodeConfig struct {
 	limits                     limits
 	access                     access
 	level                      *slog.LevelVar
-	json                       bool   // how it logs
+	json                       bool   // log in JSON
 	admin                      string // "" = none
-	stdin                      bool   // the end of standard input is a signal too: the launcher is gone
+	stdin                      bool   // also leave when standard input ends: the launcher is gone
 }
 
 func nodeMain(args []string, w io.Writer) error {
@@ -141,7 +140,7 @@ func (cfg nodeConfig) check() error {
 	return errors.Join(append(faults, apart, checkLevel(cfg.acks, cfg.dir), cfg.limits.check())...)
 }
 
-// checkLevel refuses a -level that there is not, or that does not go with -dir.
+// checkLevel rejects a -level that is unknown or conflicts with -dir.
 func checkLevel(name, dir string) error {
 	if name == levelMemory && dir != "" {
 		return cli.Usagef("-dir keeps what is replicated: it needs -level async, quorum or all")
@@ -153,7 +152,7 @@ func checkLevel(name, dir string) error {
 // levelMemory is the value of -level for slots that are not replicated.
 const levelMemory = "memory"
 
-// parseLevel reads the other values.
+// parseLevel parses -level. It returns 0 for levelMemory.
 func parseLevel(name string) (durable.Level, error) {
 	for _, l := range []durable.Level{durable.Async, durable.Quorum, durable.All} {
 		if l.String() == name {
@@ -166,7 +165,7 @@ func parseLevel(name string) (durable.Level, error) {
 	return 0, cli.Usagef("-level %q: it is memory, async, quorum or all", name)
 }
 
-// newBackend makes what the flags say, and this node's name for clients.
+// newBackend returns the backend that the flags select, and this node's ID.
 func newBackend(cfg nodeConfig) (b backend, services []clusterd.Service, id string, err error) {
 	if cfg.acks == levelMemory {
 		b, services = newMemory()
@@ -189,10 +188,10 @@ func newBackend(cfg nodeConfig) (b backend, services []clusterd.Service, id stri
 	return b, services, id, nil
 }
 
-// idFile is where a node's directory has its name.
+// idFile holds the node ID in a node's directory.
 const idFile = "id"
 
-// idIn returns the name that is kept in a directory, a new one if there is none.
+// idIn returns the node ID stored in dir, and creates one if there is none.
 func idIn(dir string) (string, error) {
 	if dir == "" {
 		return newID(), nil
@@ -203,7 +202,7 @@ func idIn(dir string) (string, error) {
 	if err == nil && isID(id) {
 		return id, nil
 	}
-	if err == nil && id != "" { // an empty one is all that a power cut may leave of it
+	if err == nil && id != "" { // a power cut may leave the file empty
 		return "", cli.Usagef("%s does not hold 40 hexadecimal digits", file)
 	}
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -213,7 +212,7 @@ func idIn(dir string) (string, error) {
 		return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
 	if isBackup(dir) {
-		return "", cli.Usagef("-dir %s is a backup: make a node's folder of it with kv restore -from %s -to NEW-FOLDER", dir, shellWord(dir))
+		return "", cli.Usagef("-dir %s is a backup: make a node's folder of it with kv restore -from %s -to NEW-FOLDER", dir, shellQuote(dir))
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", cli.Usagef("-dir: %s", err)
@@ -243,13 +242,13 @@ func isID(text string) bool {
 	return err == nil && len(raw) == 20
 }
 
-// headroom is memory that is never touched, so it takes none. The garbage collector, which
-// runs when the heap has doubled, counts it: a node with few keys would collect all the time.
-const headroom = 64 << 20
+// gcBallast is allocated but never touched, so it uses no physical memory. The collector runs when
+// the heap doubles, so without it a node with few keys would collect constantly.
+const gcBallast = 64 << 20
 
 // runNode runs the node until ctx ends, then makes it leave; again cuts that short.
 func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *slog.Logger) error {
-	defer runtime.KeepAlive(make([]byte, headroom))
+	defer runtime.KeepAlive(make([]byte, gcBallast))
 	listener, err := net.Listen("tcp", cfg.clients)
 	if err != nil {
 		return endpoint.Taken("clients", cfg.clients, err)
@@ -280,11 +279,11 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	}
 	slots.start(node)
 	s.down, s.finalize, s.sys = node.Down, node.FinalizeUpgrade, node.System()
-	if err := survey(node, slots); err != nil {
+	if err := startSurveyActor(node, slots); err != nil {
 		return err
 	}
-	// Clients that know this address come before the node has joined. They wait in the listener's
-	// queue, and for so short a time that a node without a cluster can still be asked why.
+	// Clients that know this address connect before the node has joined, and wait in the listen
+	// backlog. The wait is short, so that a node which cannot join can still be queried.
 	joins, cancel := context.WithTimeout(ctx, clientWait)
 	adminflag.Settle(joins, node)
 	cancel()
@@ -306,7 +305,7 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	return leave(again, node, slots, log)
 }
 
-// fitClients returns how many of the wanted clients this process has files for.
+// fitClients lowers wanted to what the open-file limit allows.
 func fitClients(wanted int, log *slog.Logger) int {
 	most, all := endpoint.Fit(wanted)
 	if all {
@@ -322,7 +321,7 @@ var sharedFlags = []adminflag.Origin{
 	{Flag: "-fast", Setting: "timing."}, {Flag: "-level", Setting: "kind."}, {Flag: "-replicas", Setting: "durable.replicas"},
 }
 
-// newID is a name for clients that no other node has.
+// newID returns a random node ID.
 func newID() string {
 	var b [20]byte
 	_, _ = rand.Read(b[:]) // never fails
@@ -341,11 +340,11 @@ func startNode(ctx context.Context, cfg nodeConfig, s *server, services []cluste
 		Meta:           map[string]string{metaID: s.id, metaClients: net.JoinHostPort(s.host, strconv.Itoa(s.port))},
 		TLSFiles:       cfg.tls,
 		JoinSecretFile: cfg.secrets,
-		Plaintext:      true, // a sample: without TLS whoever can reach the port can read, and without a secret join
-		LeaveTimeout:   leaveTime,
+		Plaintext:      true, // a sample: without TLS anyone can read, and without a secret anyone can join
+		LeaveTimeout:   leaveTimeout,
 		Services:       append(services, pubsub.Host()),
 		Timing:         timing,
-		ReportIslands:  cfg.acks == levelMemory, // else the keys of one of two clusters that meet would be lost
+		ReportIslands:  cfg.acks == levelMemory, // merging two clusters would lose the keys of one
 		Logger:         log,
 	})
 	var bind *net.OpError
@@ -358,19 +357,18 @@ func startNode(ctx context.Context, cfg nodeConfig, s *server, services []cluste
 	return node, nil
 }
 
-// How a node takes leave of its clients: for a while after it has left it still
-// sends them to where the slots are now, so that none of them runs into a closed
-// connection in the middle of a command.
+// After it has left, a node keeps redirecting clients for lingerTime, so that no connection closes
+// in the middle of a command.
 const (
-	lingerTime = time.Second
-	farewell   = 20 * time.Millisecond // how often it looks whether it has slots left
+	lingerTime  = time.Second
+	handOffPoll = 20 * time.Millisecond // how often it checks whether it still has slots
 )
 
-// leave hands over the slots, while clients are still answered, leaves the
-// cluster, and lingers; again cuts it short.
+// leave hands off the slots while still serving clients, leaves the cluster and lingers. A second
+// signal, on again, cuts it short.
 func leave(again <-chan struct{}, node *clusterd.Node, slots backend, log *slog.Logger) error {
-	log.Info("leaving; a second signal ends this process at once", "within", leaveTime)
-	ctx, cancel := launcher.Leaving(again, leaveTime, clusterd.ErrInterrupted)
+	log.Info("leaving; a second signal ends this process at once", "within", leaveTimeout)
+	ctx, cancel := launcher.Leaving(again, leaveTimeout, clusterd.ErrInterrupted)
 	defer cancel()
 	handed := make(chan struct{})
 	node.OnLeave(clusterd.HandedOver, "clients", func(ctx context.Context) error {
@@ -392,21 +390,21 @@ func leave(again <-chan struct{}, node *clusterd.Node, slots backend, log *slog.
 	return nil
 }
 
-// lastTable returns who has the slots once this node has none, nil if nobody takes them.
+// lastTable returns the table once other nodes own all slots, or nil if none takes them.
 func lastTable(ctx context.Context, slots backend) *table {
 	ctx, cancel := context.WithTimeout(ctx, lingerTime)
 	defer cancel()
 	for {
 		switch t := slots.table(); {
-		case t.withoutSelf():
+		case t.handedOff():
 			return t
-		case len(t.places) < 2:
+		case len(t.nodes) < 2:
 			return nil
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(farewell):
+		case <-time.After(handOffPoll):
 		}
 	}
 }

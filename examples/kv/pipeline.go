@@ -11,42 +11,40 @@ import (
 	"github.com/pando-go/pando/examples/kv/kvpb"
 )
 
-// pipeline is commands on keys that came together. Those for one slot are one
-// message; the slots work at the same time, the replies keep the order of the
-// commands.
+// pipeline holds commands on keys that arrived together. The commands for one slot form one
+// message. Slots run concurrently, and replies keep the order of the commands.
 type pipeline struct {
-	batches []*batch
-	parts   []part // in the order of the commands
-	bytes   int    // of all words
-	pace    int    // how many commands are carried out together, 0 before the first
+	batches  []*batch
+	parts    []part // in the order of the commands
+	bytes    int    // size of all arguments
+	chunkLen int    // commands that run together; 0 = firstChunkLen
 }
 
-// lineBytes is when a pipeline is carried out before more is added to it: what it
-// changes in a slot is one entry of a log, which has its limit.
-const lineBytes = 1 << 20
+// chunkBytes is the size at which a pipeline runs before more is added. Its changes to a slot form
+// one log entry, whose size is limited.
+const chunkBytes = 1 << 20
 
-// firstPace is how many commands are carried out together before anybody knows how
-// large their replies are.
-const firstPace = 16
+// firstChunkLen is how many commands run together before the size of their replies is known.
+const firstChunkLen = 16
 
-// full tells that a command is to wait for those before it: a client that asks for
-// much and reads little makes the server hold one piece of its pipeline at a time.
+// full reports whether the pipeline must run before args is added. A slow reader thus makes the
+// server hold only one chunk of replies at a time.
 func (p *pipeline) full(args [][]byte) bool {
-	return len(p.parts) > 0 && (p.bytes+size(args) > lineBytes || len(p.parts) >= cmp.Or(p.pace, firstPace))
+	return len(p.parts) > 0 && (p.bytes+size(args) > chunkBytes || len(p.parts) >= cmp.Or(p.chunkLen, firstChunkLen))
 }
 
-// learn sets the pace by how large the replies to a piece were.
-func (p *pipeline) learn(replies int) {
+// adaptChunkLen adjusts chunkLen to the size of the last chunk's replies.
+func (p *pipeline) adaptChunkLen(replies int) {
 	switch many := len(p.parts); {
-	case replies > lineBytes:
-		p.pace = max(many*lineBytes/replies, 1)
-	case many >= cmp.Or(p.pace, firstPace):
-		p.pace = min(2*many, maxPace)
+	case replies > chunkBytes:
+		p.chunkLen = max(many*chunkBytes/replies, 1)
+	case many >= cmp.Or(p.chunkLen, firstChunkLen):
+		p.chunkLen = min(2*many, maxChunkLen)
 	}
 }
 
-// maxPace bounds it.
-const maxPace = 1 << 12
+// maxChunkLen bounds chunkLen.
+const maxChunkLen = 1 << 12
 
 func size(args [][]byte) (n int) {
 	for _, a := range args {
@@ -61,12 +59,11 @@ type batch struct {
 	msg     *kvpb.Batch
 	asked   func() (proto.Message, error) // waits for answers
 	answers *kvpb.Answers
-	fault   string // in place of answers
+	fault   string // error reply, instead of answers
 	taken   int    // replies written so far
 }
 
-// part is where the reply of one command comes from: the next one of a batch, or
-// an error.
+// part is the source of one command's reply: a batch or an error.
 type part struct {
 	batch *batch
 	fault string
@@ -82,8 +79,8 @@ func (p *pipeline) add(slot uint16, args [][]byte, resp3 bool) {
 	p.parts = append(p.parts, part{batch: b})
 }
 
-// ends tells that the newest batch is for a slot.
-func (p *pipeline) ends(slot uint16) bool {
+// lastSlotIs reports whether the newest batch is for slot.
+func (p *pipeline) lastSlotIs(slot uint16) bool {
 	n := len(p.batches)
 	return n > 0 && p.batches[n-1].slot == slot
 }
@@ -99,13 +96,13 @@ func (p *pipeline) batch(slot uint16, resp3 bool) *batch {
 	return b
 }
 
-// run carries out all batches and waits for them. Each may answer with most bytes.
-func (p *pipeline) run(to backend, most int64) {
+// run sends all batches and waits for them. limit bounds the replies of each, in bytes.
+func (p *pipeline) run(to backend, limit int64) {
 	for _, b := range p.batches {
-		b.msg.Most = uint64(most)
+		b.msg.ReplyLimit = uint64(limit)
 		b.ask(to)
 	}
-	for _, b := range slices.Backward(p.batches) { // when the last one has come, most have
+	for _, b := range slices.Backward(p.batches) { // once the last has answered, most others have too
 		b.wait()
 	}
 }
@@ -117,13 +114,13 @@ func (b *batch) run(to backend) {
 
 func (b *batch) ask(to backend) { b.asked = to.ask(b.slot, b.msg) }
 
-// wait takes what ask has asked for.
+// wait waits for the answer to ask.
 func (b *batch) wait() {
 	answer, err := b.asked()
 	answers, ok := answer.(*kvpb.Answers)
 	switch {
 	case err != nil:
-		b.fault = faultOf(err)
+		b.fault = errorReply(err)
 	case answers.GetOverflow():
 		b.fault = errOutput
 	case !ok || len(answers.GetEnds()) != len(b.msg.GetLengths()) && !answers.GetAborted():
@@ -133,20 +130,20 @@ func (b *batch) wait() {
 	}
 }
 
-// faultOf is what a client is told of an error of the backend.
-func faultOf(err error) string {
+// errorReply maps a backend error to the reply for the client.
+func errorReply(err error) string {
 	switch {
 	case errors.Is(err, errNotServed):
 		return errNotCovered
 	case errors.Is(err, errTooBig):
 		return errTooLarge
-	case errors.Is(err, errNoRoom):
+	case errors.Is(err, errNoSpace):
 		return errDiskFull
 	}
 	return errOutcome
 }
 
-// overflows tells that a slot had more to say than a client may make the server hold.
+// overflows reports whether a slot's replies exceeded the output buffer limit.
 func (p *pipeline) overflows() bool {
 	return slices.ContainsFunc(p.batches, func(b *batch) bool { return b.fault == errOutput })
 }

@@ -13,9 +13,8 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// upTime bounds what takes the protocols about 3 seconds: founding, joining,
-// leaving, moving slots. lossTime bounds what takes them about 10: the removal of
-// a node that was killed.
+// upTime bounds what takes the protocols about 3 seconds: bootstrap, joining, leaving, moving
+// slots. lossTime bounds what takes them about 10: the removal of a node that was killed.
 const (
 	upTime   = time.Minute
 	lossTime = 2 * time.Minute
@@ -69,7 +68,7 @@ func (g *testCluster) stop(i int) {
 	if err := g.nodes[i].Cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		g.t.Fatal(err)
 	}
-	if code := g.nodes[i].Ends(leaveTime + upTime); code != 0 {
+	if code := g.nodes[i].Ends(leaveTimeout + upTime); code != 0 {
 		g.t.Fatalf("node %d: got exit code %d after SIGTERM, want 0", i, code)
 	}
 	g.nodes[i] = nil
@@ -80,7 +79,7 @@ func (g *testCluster) port(i int) string {
 	return port
 }
 
-// tool runs one of the field's own programs and returns what it printed.
+// tool runs one of the Redis tools and returns what it printed.
 func tool(t *testing.T, name string, args ...string) (string, error) {
 	t.Helper()
 	program, err := exec.LookPath(name)

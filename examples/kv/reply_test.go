@@ -14,7 +14,7 @@ import (
 // transaction, whatever its commands are given.
 func TestEachCommandHasOneReply(t *testing.T) {
 	var names []string
-	for _, v := range verbs() {
+	for _, v := range serverCommands() {
 		if v.name != "quit" && !strings.HasSuffix(v.name, "subscribe") { // those have one reply a channel
 			names = append(names, v.name, v.name)
 		}
@@ -25,7 +25,7 @@ func TestEachCommandHasOneReply(t *testing.T) {
 	words := strings.Fields(`a {a}b {a}c b 0 1 -1 x * 2 3 setname auth default get match count type string
 		slots shards nodes info myid keyslot countkeysinslot getkeysinslot replicas meet forget failover links backup
 		id getname setinfo list docs getkeys filterby pattern 127.0.0.1 save resetstat set sync no-evict`)
-	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
 		r := rand.New(rand.NewPCG(1, 4))
 		for range 8_000 {
 			command := names[r.IntN(len(names))]

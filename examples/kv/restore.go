@@ -61,7 +61,7 @@ func restoreMain(args []string, out, errs io.Writer) error {
 		return err
 	}
 	for _, folder := range folders {
-		say(out, "%s is complete: start a node with -dir %s", folder, shellWord(folder))
+		say(out, "%s is complete: start a node with -dir %s", folder, shellQuote(folder))
 	}
 	return nil
 }
@@ -76,25 +76,25 @@ func foldersOf(list string) (folders []string) {
 	return folders
 }
 
-// restore makes all folders or none. A draft that is complete but cannot get its name stays.
+// restore creates all folders or none. A complete staging directory that cannot be renamed is kept.
 func restore(ctx context.Context, folders []string, copies []store.Store, log io.Writer) (err error) {
-	var drafts []string
+	var stagingDirs []string
 	var into []store.Store
 	defer func() {
 		if err != nil {
-			for _, d := range drafts {
+			for _, d := range stagingDirs {
 				err = errors.Join(err, os.RemoveAll(d))
 			}
 		}
 	}()
 	defer func() { closeAll(into) }()
 	for _, folder := range folders {
-		draft, err := draftOf("to", folder)
+		staging, err := makeStagingDir("to", folder)
 		if err != nil {
 			return err
 		}
-		drafts = append(drafts, draft)
-		s, err := boltstore.Open(draft)
+		stagingDirs = append(stagingDirs, staging)
+		s, err := boltstore.Open(staging)
 		if err != nil {
 			return err
 		}
@@ -112,11 +112,11 @@ func restore(ctx context.Context, folders []string, copies []store.Store, log io
 	}
 	into = nil
 	p.done()
-	complete := drafts
-	drafts = nil
-	for i, draft := range complete {
-		if err := publish(draft, folders[i]); err != nil {
-			return fmt.Errorf("%s is complete, but cannot get its name: %w", draft, err)
+	complete := stagingDirs
+	stagingDirs = nil
+	for i, staging := range complete {
+		if err := commitStagingDir(staging, folders[i]); err != nil {
+			return fmt.Errorf("%s is complete, but cannot get its name: %w", staging, err)
 		}
 	}
 	return nil

@@ -7,11 +7,10 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/store"
 )
 
-// With -proxy, commands that are the sum of their keys may have keys of many
-// slots: each slot does its part, none of them waits for another, and there is
-// no moment at which all have happened.
+// With -proxy, multi-key commands that treat each key independently may span slots. The slots run
+// their parts concurrently, and the command is not atomic.
 
-// scatters tells which commands are the sum of their keys.
+// scatters reports whether a command can be split by key.
 func scatters(name string) bool {
 	switch name {
 	case "mget", "mset", "del", "unlink", "exists", "touch":
@@ -34,12 +33,12 @@ func (c *client) scatter(cmd *store.Command, args [][]byte) {
 	total := gathered{limit: int64(c.srv.limits.output)}
 	for i := 1; i < len(args); i += cmd.Step {
 		words := append([][]byte{single}, args[i:i+cmd.Step]...)
-		if c.line.full(words) && !c.collect(&total) {
+		if c.pipeline.full(words) && !c.collect(&total) {
 			return
 		}
 		slot := slotOfKey(args[i])
-		c.line.add(slot, words, c.w.V3)
-		c.note(slot, cmd)
+		c.pipeline.add(slot, words, c.w.V3)
+		c.recordWrite(slot, cmd)
 	}
 	if !c.collect(&total) {
 		return
@@ -55,20 +54,19 @@ func (c *client) scatter(cmd *store.Command, args [][]byte) {
 	}
 }
 
-// gathered is what the slots have said so far.
+// gathered accumulates the slots' replies.
 type gathered struct {
 	values []byte
 	sum    int64
 	limit  int64
 }
 
-// collect carries out a piece of a command. After an error, which it writes, the
-// rest is not done.
+// collect runs one chunk of a scattered command. On an error it writes the reply and returns false.
 func (c *client) collect(total *gathered) (ok bool) {
-	defer c.line.reset()
-	c.line.run(c.srv.backend, total.limit)
+	defer c.pipeline.reset()
+	c.pipeline.run(c.srv.backend, total.limit)
 	before := len(total.values)
-	for _, p := range c.line.parts {
+	for _, p := range c.pipeline.parts {
 		if p.batch.fault == errOutput || total.limit > 0 && int64(len(total.values)) > total.limit {
 			c.overflow()
 			return false
@@ -87,6 +85,6 @@ func (c *client) collect(total *gathered) (ok bool) {
 			total.sum += n
 		}
 	}
-	c.line.learn(len(total.values) - before)
+	c.pipeline.adaptChunkLen(len(total.values) - before)
 	return true
 }

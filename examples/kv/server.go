@@ -21,13 +21,13 @@ import (
 	"github.com/pando-go/pando/remote/throttle"
 )
 
-// server is the face of one node for clients.
+// server serves one node's Redis clients.
 type server struct {
 	backend  backend
 	sys      *actor.System
 	down     func(ctx context.Context, address string) error // takes a member out
 	finalize func(ctx context.Context) error                 // ends a rolling upgrade
-	id       string                                          // this node's name for clients
+	id       string                                          // node ID, as in CLUSTER MYID
 	host     string                                          // for clients
 	port     int                                             // for clients
 	proxy    bool
@@ -37,27 +37,27 @@ type server struct {
 	password string // for clients; "" = none
 	tls      bool   // with clients
 
-	started  time.Time
-	verbs    verbIndex
-	entries  []entry
-	ids      atomic.Int64
-	open     atomic.Int64
-	accepted atomic.Int64
-	commands atomic.Int64
-	clients  clients
-	channels *channels
+	started        time.Time
+	serverCommands commandIndex
+	commandInfos   []commandInfo
+	ids            atomic.Int64
+	open           atomic.Int64
+	accepted       atomic.Int64
+	commands       atomic.Int64
+	clients        clients
+	channels       *channels
 
 	running sync.WaitGroup // connections
 }
 
 func newServer(b backend, log *slog.Logger) *server {
-	return &server{backend: b, log: throttle.Logger(log), started: time.Now(), verbs: newVerbIndex(), entries: entries(), limits: defaultLimits(), channels: newChannels()}
+	return &server{backend: b, log: throttle.Logger(log), started: time.Now(), serverCommands: newCommandIndex(), commandInfos: commandInfos(), limits: defaultLimits(), channels: newChannels()}
 }
 
-// redirect tells a client who answers for a slot; "" if this node does. A node
-// without a lease still knows who else may.
+// redirect returns MOVED or CLUSTERDOWN for a slot, or "" if this node serves it. A node without a
+// lease still redirects for other nodes' slots.
 func (s *server) redirect(slot uint16) (fault string) {
-	address, here := s.backend.home(slot)
+	address, here := s.backend.owner(slot)
 	switch {
 	case here || s.proxy:
 		if !s.backend.serving() {
@@ -67,14 +67,14 @@ func (s *server) redirect(slot uint16) (fault string) {
 	case address == "":
 		return errNotCovered
 	}
-	p := s.backend.table().at(address)
+	p := s.backend.table().byAddress(address)
 	if p == nil {
 		return errNotCovered
 	}
-	return fmt.Sprintf("MOVED %d %s", slot, p.client())
+	return fmt.Sprintf("MOVED %d %s", slot, p.clientAddress())
 }
 
-// ownSlot is one that this node answers for, if there is one.
+// ownSlot returns a slot that this node serves, or 0 if it has none.
 func (s *server) ownSlot() uint16 {
 	if t := s.backend.table(); t.self != nil && len(t.self.spans) > 0 {
 		return t.self.spans[0].first
@@ -82,8 +82,7 @@ func (s *server) ownSlot() uint16 {
 	return 0
 }
 
-// serve answers clients until stop is called, which waits for what is being
-// answered.
+// serve answers clients until stop is called. stop waits for running commands.
 func (s *server) serve(l net.Listener) (stop func()) {
 	done, end := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -102,10 +101,10 @@ func (s *server) serve(l net.Listener) (stop func()) {
 	})
 }
 
-// sweepEvery is how long the memory of an expired key is kept at most.
+// sweepEvery is the interval of active expiry, which frees the memory of expired keys.
 const sweepEvery = 100 * time.Millisecond
 
-// sweep makes slots remove keys whose time has come, until end is closed.
+// sweep makes slots remove their expired keys, until end is closed.
 func (s *server) sweep(end <-chan struct{}) {
 	tick := time.NewTicker(sweepEvery)
 	defer tick.Stop()
@@ -135,40 +134,41 @@ func (s *server) accept(l net.Listener) {
 		}
 		s.accepted.Add(1)
 		if s.open.Add(1) <= int64(s.limits.clients) {
-			s.attend(conn)
+			s.serveConn(conn)
 			continue
 		}
 		s.open.Add(-1)
-		if !s.tls { // else the next ones would wait for this one's handshake
-			_ = conn.SetWriteDeadline(time.Now().Add(time.Second))              // nor for one that takes nothing
+		if !s.tls { // a TLS handshake would block the accept loop
+			_ = conn.SetWriteDeadline(time.Now().Add(time.Second))              // so would a client that does not read
 			_, _ = conn.Write([]byte("-ERR max number of clients reached\r\n")) // it may be gone
 		}
 		conn.Close()
 	}
 }
 
-// counted is a connection that counts no more before its client sees the end, and comes again.
-type counted struct {
+// countedConn stops counting towards maxclients before it closes, so its client can reconnect at
+// once.
+type countedConn struct {
 	net.Conn
-	leave func()
+	release func()
 }
 
-func (c counted) Close() error {
-	c.leave()
+func (c countedConn) Close() error {
+	c.release()
 	return c.Conn.Close()
 }
 
-// attend serves one connection on a goroutine of its own.
-func (s *server) attend(conn net.Conn) {
-	conn = counted{rawsocket.New(conn), sync.OnceFunc(func() { s.open.Add(-1) })}
+// serveConn serves one connection on a goroutine of its own.
+func (s *server) serveConn(conn net.Conn) {
+	conn = countedConn{rawsocket.New(conn), sync.OnceFunc(func() { s.open.Add(-1) })}
 	guard := resp.NewGuard(conn, int(s.limits.query))
 	c := &client{srv: s, conn: guard, from: conn.RemoteAddr().String(), id: s.ids.Add(1), since: time.Now()}
-	guard.Partly = func(bytes int) { c.hold(inCommand, bytes) }
+	guard.OnPartial = func(bytes int) { c.trackMemory(inCommand, bytes) }
 	s.clients.add(c)
 	s.running.Go(func() {
-		err := c.converse(resp.NewReader(guard))
+		err := c.readLoop(resp.NewReader(guard))
 		conn.Close()
-		c.deafen()
+		c.unsubscribeAll()
 		s.clients.remove(c)
 		if !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) {
 			s.log.Debug("connection of a client has ended", "from", c.from, "error", err)

@@ -17,12 +17,11 @@ import (
 	"github.com/pando-go/pando/examples/kv/kvpb"
 )
 
-// kindName is under which kind the slots of this server are entities.
+// kindName is the entity kind of the slots.
 const kindName = "slot"
 
-// slotIDs are the ids of the entities: that of slot s hashes to slot s, so that
-// CLUSTER SLOTS and the homes of entities are one and the same thing. It is a
-// tag in braces that was found by trying, and the number for people.
+// slotIDs returns the entity ids. The id of slot s hashes to s, so CLUSTER SLOTS matches the
+// placement of entities. An id is a hash tag, found by search, followed by the slot's number.
 func slotIDs() []string {
 	ids := make([]string, slots.Count)
 	for n, left := 0, slots.Count; left > 0; n++ {
@@ -35,7 +34,7 @@ func slotIDs() []string {
 	return ids
 }
 
-// slotOf is the inverse.
+// slotOf returns the slot of an entity id.
 func slotOf(id string) (uint16, error) {
 	_, number, _ := strings.Cut(id, "}")
 	n, err := strconv.ParseUint(number, 10, 16)
@@ -45,148 +44,147 @@ func slotOf(id string) (uint16, error) {
 	return uint16(n), nil
 }
 
-// shelf has the slots that run on this node, for DBSIZE and SCAN. Any goroutine.
-type shelf [slots.Count]atomic.Pointer[slotSize]
+// localSlots tracks the slots that run on this node, for DBSIZE and SCAN. It is safe for concurrent
+// use.
+type localSlots [slots.Count]atomic.Pointer[slotStats]
 
-// slotSize is what others may know of a slot that runs here.
-type slotSize struct {
-	keys atomic.Int64
-	due  atomic.Int64 // when a key expires next, ms since 1970; 0 = never
-	// epoch is that of the shard for which keys is right, 0 while nobody has asked.
+// slotStats is the part of a local slot's state that other goroutines may read.
+type slotStats struct {
+	keys       atomic.Int64
+	nextExpiry atomic.Int64 // Unix ms; 0 = never
+	// epoch is the shard's epoch for which keys is valid, or 0 before the first count.
 	epoch atomic.Uint64
-	// left is when the slot went to another node with its keys, ms since 1970; 0 if
-	// it did not.
-	left atomic.Int64
+	// migratedAt is when the slot moved to another node with its keys, in Unix ms; 0 if it has not.
+	migratedAt atomic.Int64
 }
 
-// leftFor is how long a node remembers that a slot with keys has left it.
-const leftFor = 10 * time.Second
+// migratedTTL is how long a node remembers that a slot with keys has left it.
+const migratedTTL = 10 * time.Second
 
 // keys is the number of keys of a slot that runs here, else 0.
-func (s *shelf) keys(slot uint16) int64 {
-	if size := s[slot].Load(); size != nil {
-		return size.keys.Load()
+func (s *localSlots) keys(slot uint16) int64 {
+	if stats := s[slot].Load(); stats != nil {
+		return stats.keys.Load()
 	}
 	return 0
 }
 
-// mayHave tells that a slot has keys here, or has left with them a moment ago.
-func (s *shelf) mayHave(slot uint16) bool {
-	size := s[slot].Load()
-	return size != nil && (size.keys.Load() > 0 || size.left.Load() > 0)
+// mayHave reports whether a slot has keys here, or recently migrated with some.
+func (s *localSlots) mayHave(slot uint16) bool {
+	stats := s[slot].Load()
+	return stats != nil && (stats.keys.Load() > 0 || stats.migratedAt.Load() > 0)
 }
 
-// filled lists the slots that have keys, in order.
-func (s *shelf) filled() (list []filled) {
+// keyCounts lists the slots that have keys, in order.
+func (s *localSlots) keyCounts() (list []keyCount) {
 	for slot := range uint16(slots.Count) {
 		if n := s.keys(slot); n > 0 {
-			list = append(list, filled{slot, n})
+			list = append(list, keyCount{slot, n})
 		}
 	}
 	return list
 }
 
-// expired lists the slots that have keys whose time has come, and forgets those that
-// have left long ago.
-func (s *shelf) expired(now time.Time) (list []uint16) {
+// expired lists the slots that have expired keys. It also drops slots that migrated more than
+// migratedTTL ago.
+func (s *localSlots) expired(now time.Time) (list []uint16) {
 	for slot := range s {
-		size := s[slot].Load()
-		if size == nil {
+		stats := s[slot].Load()
+		if stats == nil {
 			continue
 		}
-		if left := size.left.Load(); left != 0 && now.UnixMilli()-left > leftFor.Milliseconds() {
-			s[slot].CompareAndSwap(size, nil)
+		if left := stats.migratedAt.Load(); left != 0 && now.UnixMilli()-left > migratedTTL.Milliseconds() {
+			s[slot].CompareAndSwap(stats, nil)
 			continue
 		}
-		if due := size.due.Load(); due != 0 && due <= now.UnixMilli() {
+		if due := stats.nextExpiry.Load(); due != 0 && due <= now.UnixMilli() {
 			list = append(list, uint16(slot))
 		}
 	}
 	return list
 }
 
-// slot holds the keys of one slot and runs the commands on them, in the order in
-// which they come. The entity is this and what its place asks of it: memorySlot.
+// slot holds the keys of one hash slot and runs commands on them in arrival order. memorySlot and
+// durableSlot wrap it as an entity.
 //
-// Why the entity is the slot and not the key: a transaction, a scan, a count and
-// the moving of a slot are one message each, an entity at rest costs as much for
-// a hundred keys as for one, and nothing outside needs an index of keys. What it
-// costs is that two keys of a slot are not worked on at once, which among 16384
-// slots nobody notices.
+// The entity is the slot, not the key, so a transaction, a scan, a count and a migration are one
+// message each. An idle entity costs the same for a hundred keys as for one, and no external key
+// index is needed. In return, commands within a slot never run in parallel, which matters little
+// with 16384 slots.
 type slot struct {
 	number uint16
-	shelf  *shelf
-	size   *slotSize
+	local  *localSlots
+	stats  *slotStats
 	store  *store.Store
-	run    uint64 // of this run: what was watched in another one counts as changed
+	runID  uint64 // keys watched under another run ID count as changed
 	clock  slotClock
 }
 
-// slotClock tells a slot the time, which never goes back. Where the machine's clock is behind the
-// slot's time, as it is after one that was ahead, that goes on a little slower, so that keys
-// expire and the two meet again.
+// slotClock gives a slot a time that never goes back. After a node with a fast clock, the slot's
+// time may be ahead of the wall clock. It then advances at 15/16 speed, so keys still expire and
+// the wall clock catches up.
 type slotClock struct {
-	wall, time int64 // a moment by both since then, ms since 1970; 0 = they agree
-	ahead      int64 // of the slot's time, ms
+	wall, time int64 // both clocks when the skew was noticed, Unix ms; 0 = no skew
+	ahead      int64 // slot time minus wall time, ms
 }
 
-func (c *slotClock) pass(s *store.Store) int64 {
+func (c *slotClock) advance(s *store.Store) int64 {
 	wall := time.Now().UnixMilli()
-	now := s.Pass(wall)
+	now := s.Advance(wall)
 	switch {
 	case now == wall:
 		*c = slotClock{}
 		return now
-	case c.wall == 0 || wall < c.wall: // it was set back, perhaps again
+	case c.wall == 0 || wall < c.wall: // the wall clock was set back, perhaps again
 		c.wall, c.time = wall, now
 	}
-	now = s.Pass(c.time + (wall-c.wall)/16*15)
+	now = s.Advance(c.time + (wall-c.wall)/16*15)
 	c.ahead = now - wall
 	return now
 }
 
-func newSlot(id string, sh *shelf) (*slot, error) {
+func newSlot(id string, local *localSlots) (*slot, error) {
 	number, err := slotOf(id)
-	return &slot{number: number, shelf: sh, size: new(slotSize), store: store.New(rand.Uint64()), run: rand.Uint64()}, err
+	return &slot{number: number, local: local, stats: new(slotStats), store: store.New(rand.Uint64()), runID: rand.Uint64()}, err
 }
 
-// start puts the slot on the shelf, stop takes it off.
+// start registers the slot in localSlots; stop unregisters it.
 func (s *slot) start() {
-	s.shelf[s.number].Store(s.size)
-	s.clock.pass(s.store)
+	s.local[s.number].Store(s.stats)
+	s.clock.advance(s.store)
 	s.expire()
 }
 
 func (s *slot) stop() {
-	if s.size.keys.Swap(0) == 0 {
-		s.shelf[s.number].CompareAndSwap(s.size, nil)
+	if s.stats.keys.Swap(0) == 0 {
+		s.local[s.number].CompareAndSwap(s.stats, nil)
 		return
 	}
-	s.size.due.Store(0)
-	s.size.left.Store(time.Now().UnixMilli())
+	s.stats.nextExpiry.Store(0)
+	s.stats.migratedAt.Store(time.Now().UnixMilli())
 }
 
 // handle carries out one message. The change is nil if there was none.
 func (s *slot) handle(m kvpb.Command) (answer proto.Message, change *kvpb.Change) {
-	now := s.clock.pass(s.store)
+	now := s.clock.advance(s.store)
 	switch m := m.(type) {
 	case *kvpb.Batch:
 		answer, change = s.batch(m, now)
 	case *kvpb.Look:
-		answer = s.look(m)
+		answer = s.keyVersions(m)
 	}
 	s.expire()
 	return answer, change
 }
 
-// batch runs commands, all of them or none.
+// batch runs all commands, or none if a watched key has changed.
 func (s *slot) batch(m *kvpb.Batch, now int64) (*kvpb.Answers, *kvpb.Change) {
 	for _, w := range m.GetWatches() {
-		if w.GetRun() != s.run || w.GetVersion() != s.store.Version(w.GetKey()) {
+		if w.GetRun() != s.runID || w.GetVersion() != s.store.Version(w.GetKey()) {
 			return &kvpb.Answers{Aborted: true}, nil
 		}
 	}
-	w := resp.Writer{V3: m.GetResp3(), Most: int(min(m.GetMost(), math.MaxInt))}
+	w := resp.Writer{V3: m.GetResp3(), Limit: int(min(m.GetReplyLimit(), math.MaxInt))}
 	ends := make([]uint32, 0, len(m.GetLengths()))
 	var change *kvpb.Change
 	eachCommand(m.GetWords(), m.GetLengths(), func(words [][]byte) {
@@ -205,8 +203,8 @@ func (s *slot) batch(m *kvpb.Batch, now int64) (*kvpb.Answers, *kvpb.Change) {
 	return &kvpb.Answers{Replies: w.Buf, Ends: ends}, change
 }
 
-// eachCommand splits words by lengths. It stops at what no node sends; who waits
-// for answers sees that some are missing.
+// eachCommand splits words into commands by lengths. It stops at a malformed length, and the asker
+// then sees that replies are missing.
 func eachCommand(words [][]byte, lengths []uint32, f func(words [][]byte)) {
 	for _, n := range lengths {
 		if n == 0 || int(n) > len(words) {
@@ -217,29 +215,29 @@ func eachCommand(words [][]byte, lengths []uint32, f func(words [][]byte)) {
 	}
 }
 
-// repeat does what a change did.
-func (s *slot) repeat(ch *kvpb.Change) {
-	eachCommand(ch.GetWords(), ch.GetLengths(), func(words [][]byte) { s.store.Repeat(ch.GetAt(), words) })
+// replay applies a replicated change.
+func (s *slot) replay(ch *kvpb.Change) {
+	eachCommand(ch.GetWords(), ch.GetLengths(), func(words [][]byte) { s.store.Replay(ch.GetAt(), words) })
 }
 
-func (s *slot) look(m *kvpb.Look) *kvpb.Seen {
+func (s *slot) keyVersions(m *kvpb.Look) *kvpb.Seen {
 	seen := &kvpb.Seen{}
 	for _, key := range m.GetKeys() {
-		seen.Watches = append(seen.Watches, &kvpb.Watch{Key: key, Run: s.run, Version: s.store.Version(key)})
+		seen.Watches = append(seen.Watches, &kvpb.Watch{Key: key, Run: s.runID, Version: s.store.Version(key)})
 	}
 	return seen
 }
 
-// expireMany is how many keys a slot removes at once when their time has come. A
-// key is not seen any more from its very millisecond on; this is about memory.
-const expireMany = 1000
+// expireBatch is how many expired keys a slot removes at once. It only affects memory: a key is
+// invisible from its deadline on.
+const expireBatch = 1000
 
-// expire removes keys whose time has come, and tells the shelf what is left.
+// expire removes expired keys and updates the slot's stats.
 func (s *slot) expire() {
-	due := s.store.Expire(expireMany)
+	due := s.store.Expire(expireBatch)
 	if due != 0 {
 		due -= s.clock.ahead
 	}
-	s.size.due.Store(due)
-	s.size.keys.Store(int64(s.store.Len()))
+	s.stats.nextExpiry.Store(due)
+	s.stats.keys.Store(int64(s.store.Len()))
 }

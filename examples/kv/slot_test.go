@@ -30,18 +30,18 @@ func TestSlotIDs(t *testing.T) {
 // a replica has the same deadlines after the clock was set back.
 func TestClockGoesBack(t *testing.T) {
 	id := slotIDs()[0]
-	primary, err := newSlot(id, new(shelf))
+	primary, err := newSlot(id, new(localSlots))
 	if err != nil {
 		t.Fatal(err)
 	}
-	replica, err := newSlot(id, new(shelf))
+	replica, err := newSlot(id, new(localSlots))
 	if err != nil {
 		t.Fatal(err)
 	}
-	primary.store.Pass(time.Now().Add(time.Hour).UnixMilli())
+	primary.store.Advance(time.Now().Add(time.Hour).UnixMilli())
 	words := [][]byte{[]byte("set"), []byte("a"), []byte("x"), []byte("EX"), []byte("60")}
 	_, change := primary.handle(&kvpb.Batch{Words: words, Lengths: []uint32{5}})
-	replica.repeat(change)
+	replica.replay(change)
 	got, want := replica.store.Snapshot().Items[0].Deadline, primary.store.Snapshot().Items[0].Deadline
 	if got != want {
 		t.Errorf("the key expires at %d at the replica, at %d at the primary", got, want)
@@ -51,12 +51,12 @@ func TestClockGoesBack(t *testing.T) {
 // TestTimeGoesOn: keys expire although the slot was at a node whose clock is a year ahead.
 func TestTimeGoesOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		shelf := new(shelf)
+		shelf := new(localSlots)
 		s, err := newSlot(slotIDs()[0], shelf)
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.store.Pass(time.Now().Add(365 * 24 * time.Hour).UnixMilli())
+		s.store.Advance(time.Now().Add(365 * 24 * time.Hour).UnixMilli())
 		s.start()
 		do := func(words ...string) string {
 			batch := &kvpb.Batch{Lengths: []uint32{uint32(len(words))}}

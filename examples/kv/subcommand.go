@@ -7,23 +7,23 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/store"
 )
 
-// This file is CLIENT and COMMAND.
+// This file implements CLIENT and COMMAND.
 
 const (
 	errName   = "ERR Client names cannot contain spaces, newlines or special characters."
 	errLookup = "ERR Invalid command specified"
 )
 
-func clientSubs() []*verb {
+func clientSubs() []*serverCommand {
 	return subs("client",
-		&verb{name: "getname", arity: 2, run: (*client).clientGetName},
-		&verb{name: "id", arity: 2, run: func(c *client, _ [][]byte) { c.w.Int(c.id) }},
-		&verb{name: "info", arity: 2, run: func(c *client, _ [][]byte) { c.w.Verbatim(c.about() + "\n") }},
-		&verb{name: "list", arity: -2, run: (*client).clientList},
-		&verb{name: "no-evict", arity: 3, run: (*client).clientSwitch},
-		&verb{name: "no-touch", arity: 3, run: (*client).clientSwitch},
-		&verb{name: "setinfo", arity: 4, run: (*client).clientSetInfo},
-		&verb{name: "setname", arity: 3, run: (*client).clientSetName},
+		&serverCommand{name: "getname", arity: 2, run: (*client).clientGetName},
+		&serverCommand{name: "id", arity: 2, run: func(c *client, _ [][]byte) { c.w.Int(c.id) }},
+		&serverCommand{name: "info", arity: 2, run: func(c *client, _ [][]byte) { c.w.Verbatim(c.infoLine() + "\n") }},
+		&serverCommand{name: "list", arity: -2, run: (*client).clientList},
+		&serverCommand{name: "no-evict", arity: 3, run: (*client).clientSwitch},
+		&serverCommand{name: "no-touch", arity: 3, run: (*client).clientSwitch},
+		&serverCommand{name: "setinfo", arity: 4, run: (*client).clientSetInfo},
+		&serverCommand{name: "setname", arity: 3, run: (*client).clientSetName},
 	)
 }
 
@@ -41,23 +41,23 @@ func (c *client) clientSetName(args [][]byte) {
 		c.w.Error(errName)
 		return
 	}
-	c.introduce(name, c.lib, c.w.V3)
+	c.setInfo(name, c.lib, c.w.V3)
 	c.w.OK()
 }
 
-// isName tells that a text may stand in the lines of CLIENT LIST.
+// isName reports whether s may appear in a line of CLIENT LIST.
 func isName(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r < '!' || r > '~' })
 }
 
 func (c *client) clientSetInfo(args [][]byte) {
 	if lib := string(args[3]); isName(lib) {
-		c.introduce(c.name, lib, c.w.V3)
+		c.setInfo(c.name, lib, c.w.V3)
 	}
 	c.w.OK()
 }
 
-// clientSwitch takes ON and OFF of what makes no difference here.
+// clientSwitch accepts ON or OFF for settings that have no effect here.
 func (c *client) clientSwitch(args [][]byte) {
 	if word := strings.ToLower(string(args[2])); word != "on" && word != "off" {
 		c.w.Error(errSyntax)
@@ -83,7 +83,7 @@ func (c *client) clientList(args [][]byte) {
 		}
 	case option == "id" && len(args) > 3:
 		for _, word := range args[3:] {
-			id, ok := store.Int(word)
+			id, ok := store.ParseInt(word)
 			if !ok {
 				c.w.Error("ERR Invalid client ID")
 				return
@@ -97,26 +97,26 @@ func (c *client) clientList(args [][]byte) {
 	var b strings.Builder
 	for _, other := range c.srv.clients.list() {
 		if normal && (ids == nil || slices.Contains(ids, other.id)) {
-			b.WriteString(other.about() + "\n")
+			b.WriteString(other.infoLine() + "\n")
 		}
 	}
 	c.w.Verbatim(b.String())
 }
 
-func commandSubs() []*verb {
+func commandSubs() []*serverCommand {
 	return subs("command",
-		&verb{name: "count", arity: 2, run: func(c *client, _ [][]byte) { c.w.Int(int64(len(c.srv.entries))) }},
-		&verb{name: "docs", arity: -2, run: func(c *client, _ [][]byte) { c.w.Map(0) }},
-		&verb{name: "getkeys", arity: -4, run: (*client).commandKeys},
-		&verb{name: "info", arity: -2, run: (*client).commandInfo},
-		&verb{name: "list", arity: -2, run: (*client).commandList},
+		&serverCommand{name: "count", arity: 2, run: func(c *client, _ [][]byte) { c.w.Int(int64(len(c.srv.commandInfos))) }},
+		&serverCommand{name: "docs", arity: -2, run: func(c *client, _ [][]byte) { c.w.Map(0) }},
+		&serverCommand{name: "getkeys", arity: -4, run: (*client).commandKeys},
+		&serverCommand{name: "info", arity: -2, run: (*client).commandInfo},
+		&serverCommand{name: "list", arity: -2, run: (*client).commandList},
 	)
 }
 
-// command is COMMAND without more.
+// command is COMMAND without a subcommand.
 func (c *client) command([][]byte) {
-	c.w.Array(len(c.srv.entries))
-	for _, e := range c.srv.entries {
+	c.w.Array(len(c.srv.commandInfos))
+	for _, e := range c.srv.commandInfos {
 		e.write(&c.w)
 	}
 }
@@ -128,12 +128,12 @@ func (c *client) commandInfo(args [][]byte) {
 	}
 	c.w.Array(len(args) - 2)
 	for _, name := range args[2:] {
-		i := slices.IndexFunc(c.srv.entries, func(e entry) bool { return e.name == strings.ToLower(string(name)) })
+		i := slices.IndexFunc(c.srv.commandInfos, func(e commandInfo) bool { return e.name == strings.ToLower(string(name)) })
 		if i < 0 {
 			c.w.Null()
 			continue
 		}
-		c.srv.entries[i].write(&c.w)
+		c.srv.commandInfos[i].write(&c.w)
 	}
 }
 
@@ -157,7 +157,7 @@ func (c *client) commandList(args [][]byte) {
 		}
 	}
 	var names []string
-	for _, e := range c.srv.entries {
+	for _, e := range c.srv.commandInfos {
 		if match(e.name) {
 			names = append(names, e.name)
 		}
@@ -176,13 +176,13 @@ func (c *client) commandKeys(args [][]byte) {
 	case strings.EqualFold(string(words[0]), "watch"):
 		c.writeKeys(words[1:])
 		return
-	case cmd == nil && c.srv.verbs.find(words[0]) != nil:
+	case cmd == nil && c.srv.serverCommands.find(words[0]) != nil:
 		c.w.Error("ERR The command has no key arguments")
 		return
 	case cmd == nil || cmd.Flags&store.Internal != 0:
 		c.w.Error(errLookup)
 		return
-	case !cmd.Takes(len(words)):
+	case !cmd.ArityOK(len(words)):
 		c.w.Error("ERR Invalid number of arguments specified for command")
 		return
 	}

@@ -8,22 +8,22 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/store"
 )
 
-// This file is SUBSCRIBE, PUBLISH and their kin.
+// This file implements the Pub/Sub commands.
 
-// pubsubVerbs lists them for verbs.
-func pubsubVerbs() []*verb {
+// pubsubCommands is the Pub/Sub part of serverCommands.
+func pubsubCommands() []*serverCommand {
 	words := []string{"pubsub", "noscript", "loading", "stale"}
-	return []*verb{
-		{"psubscribe", -2, neverQueued, words, func(c *client, args [][]byte) { c.subscribe(byPattern, args) }, nil},
+	return []*serverCommand{
+		{"psubscribe", -2, noMulti, words, func(c *client, args [][]byte) { c.subscribe(byPattern, args) }, nil},
 		{"publish", 3, 0, []string{"pubsub", "loading", "stale", "fast"}, (*client).publish, nil},
 		{"pubsub", -2, 0, nil, nil, subs("pubsub",
-			&verb{name: "channels", arity: -2, run: (*client).pubsubChannels},
-			&verb{name: "numpat", arity: 2, run: func(c *client, _ [][]byte) { c.w.Int(int64(len(c.srv.channels.names(byPattern)))) }},
-			&verb{name: "numsub", arity: -2, run: (*client).pubsubNumsub},
+			&serverCommand{name: "channels", arity: -2, run: (*client).pubsubChannels},
+			&serverCommand{name: "numpat", arity: 2, run: func(c *client, _ [][]byte) { c.w.Int(int64(len(c.srv.channels.names(byPattern)))) }},
+			&serverCommand{name: "numsub", arity: -2, run: (*client).pubsubNumsub},
 		)},
-		{"punsubscribe", -1, neverQueued, words, func(c *client, args [][]byte) { c.unsubscribe(byPattern, args) }, nil},
-		{"subscribe", -2, neverQueued, words, func(c *client, args [][]byte) { c.subscribe(byName, args) }, nil},
-		{"unsubscribe", -1, neverQueued, words, func(c *client, args [][]byte) { c.unsubscribe(byName, args) }, nil},
+		{"punsubscribe", -1, noMulti, words, func(c *client, args [][]byte) { c.unsubscribe(byPattern, args) }, nil},
+		{"subscribe", -2, noMulti, words, func(c *client, args [][]byte) { c.subscribe(byName, args) }, nil},
+		{"unsubscribe", -1, noMulti, words, func(c *client, args [][]byte) { c.unsubscribe(byName, args) }, nil},
 	}
 }
 
@@ -36,32 +36,32 @@ func (c *client) publish(args [][]byte) {
 	c.w.Int(int64(n))
 }
 
-func (c *client) subscribe(sort int, args [][]byte) {
-	if c.ear == nil {
-		c.ear = newListener(c.conn, func() {
-			c.srv.log.Warn("connection of a client closed: it does not read what it has subscribed to", "from", c.from, "bytes", listenerBytes)
+func (c *client) subscribe(kind int, args [][]byte) {
+	if c.subscriber == nil {
+		c.subscriber = newSubscriber(c.conn, func() {
+			c.srv.log.Warn("connection of a client closed: it does not read what it has subscribed to", "from", c.from, "bytes", subscriberBufferLimit)
 		})
 	}
-	c.ear.out.Lock() // no message overtakes the reply
-	defer c.ear.out.Unlock()
-	c.ear.v3 = c.w.V3
+	c.subscriber.writeMu.Lock() // no message overtakes the reply
+	defer c.subscriber.writeMu.Unlock()
+	c.subscriber.v3 = c.w.V3
 	for _, name := range args[1:] {
-		c.ear.mu.Lock()
-		c.ear.wants[sort][string(name)] = true
-		c.ear.mu.Unlock()
-		c.srv.channels.add(sort, string(name), c.ear)
+		c.subscriber.mu.Lock()
+		c.subscriber.subscribed[kind][string(name)] = true
+		c.subscriber.mu.Unlock()
+		c.srv.channels.add(kind, string(name), c.subscriber)
 		c.confirm(args, name)
 	}
 	c.send()
 }
 
-// unsubscribe without names gives up all of the sort.
-func (c *client) unsubscribe(sort int, args [][]byte) {
+// unsubscribe without names removes all subscriptions of the kind.
+func (c *client) unsubscribe(kind int, args [][]byte) {
 	names := args[1:]
-	if c.ear != nil {
-		c.ear.out.Lock()
-		defer c.ear.out.Unlock()
-		for _, name := range slices.Sorted(maps.Keys(c.ear.wants[sort])) {
+	if c.subscriber != nil {
+		c.subscriber.writeMu.Lock()
+		defer c.subscriber.writeMu.Unlock()
+		for _, name := range slices.Sorted(maps.Keys(c.subscriber.subscribed[kind])) {
 			if len(args) == 1 {
 				names = append(names, []byte(name))
 			}
@@ -71,23 +71,23 @@ func (c *client) unsubscribe(sort int, args [][]byte) {
 		c.confirm(args, nil)
 	}
 	for _, name := range names {
-		c.giveUp(sort, string(name))
+		c.removeSubscription(kind, string(name))
 		c.confirm(args, name)
 	}
 	c.send()
 }
 
-func (c *client) giveUp(sort int, name string) {
-	if c.ear == nil {
+func (c *client) removeSubscription(kind int, name string) {
+	if c.subscriber == nil {
 		return
 	}
-	c.srv.channels.remove(sort, name, c.ear)
-	c.ear.mu.Lock()
-	defer c.ear.mu.Unlock()
-	delete(c.ear.wants[sort], name)
+	c.srv.channels.remove(kind, name, c.subscriber)
+	c.subscriber.mu.Lock()
+	defer c.subscriber.mu.Unlock()
+	delete(c.subscriber.subscribed[kind], name)
 }
 
-// confirm tells what was done, and how many subscriptions there are now.
+// confirm acknowledges one change of subscription, with the new count.
 func (c *client) confirm(args [][]byte, name []byte) {
 	push(&c.w, 3)
 	c.w.Text(strings.ToLower(string(args[0])))
@@ -99,40 +99,40 @@ func (c *client) confirm(args [][]byte, name []byte) {
 	c.w.Int(int64(c.subscriptions()))
 }
 
-// subscriptions is how many the connection has. Only its goroutine changes them.
+// subscriptions returns the connection's number of subscriptions. Only its goroutine changes them.
 func (c *client) subscriptions() (n int) {
-	if c.ear != nil {
-		for _, names := range c.ear.wants {
+	if c.subscriber != nil {
+		for _, names := range c.subscriber.subscribed {
 			n += len(names)
 		}
 	}
 	return n
 }
 
-// deafen ends all subscriptions, and what delivers them.
-func (c *client) deafen() {
-	if c.ear == nil {
+// unsubscribeAll removes all subscriptions and stops the writer goroutine.
+func (c *client) unsubscribeAll() {
+	if c.subscriber == nil {
 		return
 	}
-	for sort, names := range c.ear.wants {
+	for kind, names := range c.subscriber.subscribed {
 		for _, name := range slices.Collect(maps.Keys(names)) {
-			c.giveUp(sort, name)
+			c.removeSubscription(kind, name)
 		}
 	}
-	c.ear.mu.Lock()
-	defer c.ear.mu.Unlock()
-	c.ear.stop()
-	c.ear = nil
+	c.subscriber.mu.Lock()
+	defer c.subscriber.mu.Unlock()
+	c.subscriber.stop()
+	c.subscriber = nil
 }
 
-// listens tells that the connection takes messages in place of replies: version 2 of the
-// protocol cannot tell them apart, so most commands are refused then.
-func (c *client) listens() bool { return !c.w.V3 && c.subscriptions() > 0 }
+// inSubscribedMode reports whether a RESP2 connection has subscriptions. RESP2 cannot tell messages
+// from replies, so most commands are then refused.
+func (c *client) inSubscribedMode() bool { return !c.w.V3 && c.subscriptions() > 0 }
 
-// deafTo is what a client that listens is told of a command, "" if it may be done.
-func (c *client) deafTo(args [][]byte) (fault string) {
+// checkSubscribedMode returns the error for a command that subscribed mode forbids, or "".
+func (c *client) checkSubscribedMode(args [][]byte) (fault string) {
 	name := strings.ToLower(string(args[0]))
-	if v := c.srv.verbs.find(args[0]); v != nil {
+	if v := c.srv.serverCommands.find(args[0]); v != nil {
 		if v.check(args) != "" || strings.HasSuffix(name, "subscribe") || name == "ping" || name == "quit" || name == "reset" {
 			return ""
 		}

@@ -15,20 +15,18 @@ import (
 	"github.com/pando-go/pando/examples/kv/kvpb"
 )
 
-// With -proxy, commands about all keys are about those of all nodes. Each node has an
-// actor that tells which slots may have keys. It tells too many rather than too few,
-// copies and slots that have just left among them: whoever asks then turns to each
-// slot itself, which knows, wherever it is by then. So a slot that moves meanwhile is
-// not missed.
+// With -proxy, keyspace commands cover all nodes. Each node has an actor that lists the slots that
+// may have keys, including replicas and slots that have just migrated. The asker then queries each
+// slot wherever it is by then, so a migrating slot is not missed.
 
 // surveyName is the actor's name on each node.
 const surveyName = "kv.survey"
 
-// surveyTime bounds the wait for one node.
-const surveyTime = 2 * time.Second
+// surveyTimeout bounds the wait for one node.
+const surveyTimeout = 2 * time.Second
 
-// survey starts the actor of this node. It ends with the node.
-func survey(n *clusterd.Node, b backend) error {
+// startSurveyActor starts the actor of this node. It ends with the node.
+func startSurveyActor(n *clusterd.Node, b backend) error {
 	_, err := actor.Spawn(n.System(), surveyName, actor.Func(func(c *actor.Context[*kvpb.Survey], m *kvpb.Survey) error {
 		seen := &kvpb.Surveyed{}
 		for slot := m.GetFirst(); slot < slots.Count && len(seen.Slots) < int(m.GetMost()); slot++ {
@@ -37,7 +35,7 @@ func survey(n *clusterd.Node, b backend) error {
 			}
 		}
 		if m.GetMost() == 0 {
-			for _, f := range b.filled() {
+			for _, f := range b.keyCounts() {
 				seen.Keys += f.keys
 			}
 		}
@@ -48,28 +46,28 @@ func survey(n *clusterd.Node, b backend) error {
 	return err
 }
 
-// surveyAgain is the pause between two tries to ask all nodes.
-const surveyAgain = 10 * time.Millisecond
+// surveyRetryPause is the pause between two tries to ask all nodes.
+const surveyRetryPause = 10 * time.Millisecond
 
-// surveyAll asks all nodes. While one that has slots does not answer, it waits as commands
-// on keys do: the slots may be on their way to another node.
+// surveyAll asks all nodes. While a node with slots does not answer, it retries for up to
+// clientWait, since the slots may be moving.
 func (s *server) surveyAll(m *kvpb.Survey) (all []*kvpb.Surveyed, fault string) {
-	for end := time.Now().Add(clientWait); ; time.Sleep(surveyAgain) {
+	for end := time.Now().Add(clientWait); ; time.Sleep(surveyRetryPause) {
 		if all, fault = s.surveyOnce(m); fault == "" || !time.Now().Before(end) {
 			return all, fault
 		}
 	}
 }
 
-// surveyOnce asks all nodes once. One that has slots and does not answer is a fault: what
-// the others know would not be all.
+// surveyOnce asks all nodes once. It fails if a node with slots does not answer, because the result
+// would be incomplete.
 func (s *server) surveyOnce(m *kvpb.Survey) (all []*kvpb.Surveyed, fault string) {
 	var mu sync.Mutex
 	var wait sync.WaitGroup
-	for _, p := range s.backend.table().places {
+	for _, p := range s.backend.table().nodes {
 		wait.Go(func() {
 			to := actor.RefOf[*kvpb.Survey](s.sys, &pa.PID{Address: p.address, Id: surveyName})
-			seen, err := actor.Ask[*kvpb.Surveyed](context.Background(), to.With(m).Within(surveyTime))
+			seen, err := actor.Ask[*kvpb.Surveyed](context.Background(), to.With(m).Within(surveyTimeout))
 			mu.Lock()
 			defer mu.Unlock()
 			switch {
@@ -84,17 +82,16 @@ func (s *server) surveyOnce(m *kvpb.Survey) (all []*kvpb.Surveyed, fault string)
 	return all, fault
 }
 
-// filled lists the slots from first on that have keys: those of this node, or, with
-// -proxy, up to most of the whole cluster's, some of which may be empty; those have no
-// number of keys.
-func (s *server) filled(first uint16, most int) (list []filled, fault string) {
+// keyCounts lists this node's non-empty slots from first on. With -proxy it lists up to limit slots
+// of the whole cluster, without counts, and some may be empty.
+func (s *server) keyCounts(first uint16, limit int) (list []keyCount, fault string) {
 	if !s.proxy {
-		list = s.backend.filled()
-		at, _ := slices.BinarySearchFunc(list, first, func(f filled, slot uint16) int { return int(f.slot) - int(slot) })
+		list = s.backend.keyCounts()
+		at, _ := slices.BinarySearchFunc(list, first, func(f keyCount, slot uint16) int { return int(f.slot) - int(slot) })
 		return list[at:], ""
 	}
-	most = min(most, slots.Count)
-	all, fault := s.surveyAll(&kvpb.Survey{First: uint32(first), Most: uint32(most)})
+	limit = min(limit, slots.Count)
+	all, fault := s.surveyAll(&kvpb.Survey{First: uint32(first), Most: uint32(limit)})
 	found := map[uint32]bool{}
 	for _, seen := range all {
 		for _, slot := range seen.GetSlots() {
@@ -102,8 +99,8 @@ func (s *server) filled(first uint16, most int) (list []filled, fault string) {
 		}
 	}
 	for _, slot := range slices.Sorted(maps.Keys(found)) {
-		if len(list) < most && slot < slots.Count {
-			list = append(list, filled{slot: uint16(slot)})
+		if len(list) < limit && slot < slots.Count {
+			list = append(list, keyCount{slot: uint16(slot)})
 		}
 	}
 	return list, fault
@@ -112,7 +109,7 @@ func (s *server) filled(first uint16, most int) (list []filled, fault string) {
 // count is how many keys this node has, or, with -proxy, all nodes.
 func (s *server) count() (n int64, fault string) {
 	if !s.proxy {
-		for _, f := range s.backend.filled() {
+		for _, f := range s.backend.keyCounts() {
 			n += f.keys
 		}
 		return n, ""

@@ -16,11 +16,11 @@ import (
 func TestSystemClients(t *testing.T) {
 	proctest.Skip(t)
 	for _, level := range []string{"memory", "quorum"} {
-		t.Run(level, func(t *testing.T) { clientsStory(t, level) })
+		t.Run(level, func(t *testing.T) { clientsScenario(t, level) })
 	}
 }
 
-func clientsStory(t *testing.T, level string) {
+func clientsScenario(t *testing.T, level string) {
 	g := newTestCluster(t, 5, level)
 	g.start(0, 1, 2)
 	if keys := g.checked(upTime, 0, 1, 2); keys != 0 {

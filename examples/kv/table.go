@@ -12,84 +12,84 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Keys of a member's record: where its clients connect, and its name for them.
+// Metadata keys of a member: its client address and its node ID.
 const (
 	metaClients = "kv.clients" // HOST:PORT
-	metaID      = "kv.id"      // 40 hexadecimal digits, the same for life
+	metaID      = "kv.id"      // 40 hexadecimal digits; never changes
 )
 
 // span is the slots from first to last.
 type span struct{ first, last uint16 }
 
-// place is one node as clients see it.
-type place struct {
-	address string // for the other nodes
-	id      string
-	host    string // for clients
-	port    int    // for clients
-	bus     int    // the port of address
-	self    bool
-	status  member.Status
-	lost    bool   // unreachable for this node
-	epoch   uint64 // when it came: all differ, and it never changes
-	spans   []span // that it is the primary of
+// clusterNode is one node as clients see it.
+type clusterNode struct {
+	address     string // for the other nodes
+	id          string
+	host        string // for clients
+	port        int    // for clients
+	busPort     int    // the port of address
+	self        bool
+	status      member.Status
+	unreachable bool   // unreachable for this node
+	epoch       uint64 // config epoch: the member's up number, unique and constant
+	spans       []span // that it is the primary of
 }
 
-// client is HOST:PORT as Redis writes it: without brackets around an IPv6 address.
-func (p *place) client() string { return p.host + ":" + strconv.Itoa(p.port) }
+// clientAddress is HOST:PORT as Redis writes it: without brackets around an IPv6 address.
+func (p *clusterNode) clientAddress() string { return p.host + ":" + strconv.Itoa(p.port) }
 
-// slotRange is slots that the same nodes keep.
+// slotRange is a range of slots with the same primary and replicas.
 type slotRange struct {
 	span
-	primary  *place
-	replicas []*place
-	stuck    bool // most of those that keep them are gone
+	primary  *clusterNode
+	replicas []*clusterNode
+	noQuorum bool // no majority of its voters is available
 }
 
-// table is the cluster as clients see it: places by id, ranges by slot.
+// table is the slot map as clients see it. Nodes are sorted by ID and ranges by slot.
 type table struct {
-	places  []*place
-	ranges  []slotRange
-	self    *place // nil before this node is a member
-	view    uint64 // grows with each change of the members
-	covered int    // slots that somebody has
+	nodes        []*clusterNode
+	ranges       []slotRange
+	self         *clusterNode // nil before this node is a member
+	currentEpoch uint64       // the highest epoch of any node
+	covered      int          // number of assigned slots
 }
 
-// newTable has the members. Their slots are added from the first to the last.
+// newTable returns a table of the members, without slots.
 func newTable(n *clusterd.Node) *table {
 	t := &table{}
 	for _, m := range n.View().Members {
-		if p := placeOf(m); p != nil && m.Status != member.Removed {
+		if p := clusterNodeOf(m); p != nil && m.Status != member.Removed {
 			p.self = m.Address == n.Self().Address
-			t.places = append(t.places, p)
-			t.view = max(t.view, m.UpNumber)
+			t.nodes = append(t.nodes, p)
+			t.currentEpoch = max(t.currentEpoch, m.UpNumber)
 			if p.self {
 				t.self = p
 			}
 		}
 	}
-	slices.SortFunc(t.places, func(a, b *place) int { return cmp.Compare(a.id, b.id) })
+	slices.SortFunc(t.nodes, func(a, b *clusterNode) int { return cmp.Compare(a.id, b.id) })
 	return t
 }
 
-// add adds slots that are greater than all before. So many nodes must agree on their
-// changes, with those that are gone; 0 for slots in memory.
+// add appends a range, which must follow all earlier ones. voters is the size of its replica group,
+// including lost nodes, or 0 for slots in memory.
 func (t *table) add(first, last uint16, primary string, replicas []string, voters int) {
-	p := t.at(primary)
+	p := t.byAddress(primary)
 	if p == nil {
 		return
 	}
 	r := slotRange{span: span{first, last}, primary: p}
 	there := 1
 	for _, address := range replicas {
-		if replica := t.at(address); replica != nil {
+		if replica := t.byAddress(address); replica != nil {
 			r.replicas = append(r.replicas, replica)
-			if !replica.lost && replica.status != member.Down {
+			if !replica.unreachable && replica.status != member.Down {
 				there++
 			}
 		}
 	}
-	r.stuck = 2*there <= voters
+	r.noQuorum = 2*there <= voters
 	t.covered += int(last-first) + 1
 	if n := len(p.spans); n > 0 && p.spans[n-1].last+1 == first {
 		p.spans[n-1].last = last
@@ -97,7 +97,7 @@ func (t *table) add(first, last uint16, primary string, replicas []string, voter
 		p.spans = append(p.spans, r.span)
 	}
 	if n := len(t.ranges); n > 0 {
-		if before := &t.ranges[n-1]; before.last+1 == first && before.primary == p && before.stuck == r.stuck && slices.Equal(before.replicas, r.replicas) {
+		if before := &t.ranges[n-1]; before.last+1 == first && before.primary == p && before.noQuorum == r.noQuorum && slices.Equal(before.replicas, r.replicas) {
 			before.last = last
 			return
 		}
@@ -105,9 +105,9 @@ func (t *table) add(first, last uint16, primary string, replicas []string, voter
 	t.ranges = append(t.ranges, r)
 }
 
-// placeOf is a member that serves clients, nil for others.
-func placeOf(m clusterd.Member) *place {
-	p := &place{address: m.Address, status: m.Status, lost: !m.Reachable, epoch: m.UpNumber}
+// clusterNodeOf converts a member. It returns nil if the member serves no clients.
+func clusterNodeOf(m clusterd.Member) *clusterNode {
+	p := &clusterNode{address: m.Address, status: m.Status, unreachable: !m.Reachable, epoch: m.UpNumber}
 	clients := ""
 	for _, pair := range m.Info.Meta {
 		switch pair.Key {
@@ -123,28 +123,28 @@ func placeOf(m clusterd.Member) *place {
 	}
 	p.host, p.port = host, number(port)
 	if i := strings.LastIndexByte(m.Address, ':'); i >= 0 {
-		p.bus = number(m.Address[i+1:])
+		p.busPort = number(m.Address[i+1:])
 	}
 	return p
 }
 
 func number(s string) int {
-	n, _ := strconv.Atoi(s) // 0 for what is none
+	n, _ := strconv.Atoi(s) // 0 if s is not a number
 	return n
 }
 
-// at returns the place of a member, nil if it serves no clients.
-func (t *table) at(address string) *place {
-	i := slices.IndexFunc(t.places, func(p *place) bool { return p.address == address })
+// byAddress returns a member's node, or nil if it serves no clients.
+func (t *table) byAddress(address string) *clusterNode {
+	i := slices.IndexFunc(t.nodes, func(p *clusterNode) bool { return p.address == address })
 	if i < 0 {
 		return nil
 	}
-	return t.places[i]
+	return t.nodes[i]
 }
 
-// owner returns the address of who has a slot, "" for nobody.
+// owner returns the address of a slot's primary, or "" if it has none.
 func (t *table) owner(slot uint16) string {
-	for _, p := range t.places {
+	for _, p := range t.nodes {
 		i, _ := slices.BinarySearchFunc(p.spans, slot, func(s span, slot uint16) int { return cmp.Compare(s.last, slot) })
 		if i < len(p.spans) && p.spans[i].first <= slot {
 			return p.address
@@ -153,23 +153,23 @@ func (t *table) owner(slot uint16) string {
 	return ""
 }
 
-// withoutSelf tells that other nodes have all slots.
-func (t *table) withoutSelf() bool {
+// handedOff reports whether other nodes own all slots.
+func (t *table) handedOff() bool {
 	return t.covered == slots.Count && (t.self == nil || len(t.self.spans) == 0)
 }
 
-// byID returns the place with an id, nil if there is none.
-func (t *table) byID(id string) *place {
-	i := slices.IndexFunc(t.places, func(p *place) bool { return p.id == id })
+// byID returns the node with an ID, or nil.
+func (t *table) byID(id string) *clusterNode {
+	i := slices.IndexFunc(t.nodes, func(p *clusterNode) bool { return p.id == id })
 	if i < 0 {
 		return nil
 	}
-	return t.places[i]
+	return t.nodes[i]
 }
 
-// primaries are the places that have slots.
-func (t *table) primaries() (list []*place) {
-	for _, p := range t.places {
+// primaries returns the nodes that own slots.
+func (t *table) primaries() (list []*clusterNode) {
+	for _, p := range t.nodes {
 		if len(p.spans) > 0 {
 			list = append(list, p)
 		}
@@ -177,8 +177,8 @@ func (t *table) primaries() (list []*place) {
 	return list
 }
 
-// flags are the words of CLUSTER NODES.
-func (p *place) flags() string {
+// flags returns the flags field of CLUSTER NODES.
+func (p *clusterNode) flags() string {
 	var list []string
 	if p.self {
 		list = append(list, "myself")
@@ -187,7 +187,7 @@ func (p *place) flags() string {
 	switch {
 	case p.status == member.Down:
 		list = append(list, "fail")
-	case p.lost:
+	case p.unreachable:
 		list = append(list, "fail?")
 	}
 	return strings.Join(list, ",")

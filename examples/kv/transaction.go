@@ -9,13 +9,13 @@ import (
 
 // transaction is what a client has queued since MULTI.
 type transaction struct {
-	list   []queued
-	bytes  int
-	spoilt bool // one of the commands was refused
+	list  []queued
+	bytes int
+	dirty bool // a command was refused, so EXEC aborts
 }
 
-// queued is how many bytes wait for EXEC: commands, and keys that are watched.
-func (c *client) queued() (n int) {
+// queuedBytes returns the size of the queued commands and watched keys.
+func (c *client) queuedBytes() (n int) {
 	for _, w := range c.watches {
 		n += len(w.GetKey())
 	}
@@ -26,24 +26,24 @@ func (c *client) queued() (n int) {
 }
 
 type queued struct {
-	args [][]byte
-	verb *verb // nil for a command on keys
+	args    [][]byte
+	command *serverCommand // nil for a command on keys
 }
 
 // Limits of a transaction.
 const (
 	maxQueued      = 1 << 16  // commands
-	maxQueuedBytes = 64 << 20 // of their words
-	wordBytes      = 24       // that a word takes beside its own
+	maxQueuedBytes = 64 << 20 // bytes of their arguments
+	argOverhead    = 24       // bytes of an argument's slice header
 )
 
-// queue notes a command of a transaction, or refuses it, which spoils the whole.
+// queue adds a command to the transaction, or refuses it and marks the transaction dirty.
 func (c *client) queue(args [][]byte) {
 	fault := ""
-	v := c.srv.verbs.find(args[0])
+	v := c.srv.serverCommands.find(args[0])
 	if v != nil {
 		fault = v.check(args)
-		if fault == "" && v.flags&neverQueued != 0 {
+		if fault == "" && v.flags&noMulti != 0 {
 			fault = "ERR Command not allowed inside a transaction"
 		}
 	} else {
@@ -52,12 +52,12 @@ func (c *client) queue(args [][]byte) {
 			_, fault = c.route(cmd, args)
 		}
 	}
-	c.tx.bytes += size(args) + wordBytes*len(args)
+	c.tx.bytes += size(args) + argOverhead*len(args)
 	if fault == "" && (len(c.tx.list) >= maxQueued || c.tx.bytes > maxQueuedBytes) {
 		fault = "ERR the transaction is too large"
 	}
 	if fault != "" {
-		c.tx.spoilt = true
+		c.tx.dirty = true
 		c.w.Error(fault)
 		return
 	}
@@ -91,8 +91,8 @@ func (c *client) exec([][]byte) {
 		return
 	}
 	c.tx, c.watches = nil, nil
-	b, fault := c.gather(tx, watches)
-	if fault == "" && tx.spoilt {
+	b, fault := c.transactionBatch(tx, watches)
+	if fault == "" && tx.dirty {
 		fault = "EXECABORT Transaction discarded because of previous errors."
 	}
 	if fault == "" && b != nil {
@@ -111,12 +111,12 @@ func (c *client) exec([][]byte) {
 	}
 }
 
-// gather makes one batch of a transaction, nil if it touches no slot.
-func (c *client) gather(tx *transaction, watches []*kvpb.Watch) (b *batch, fault string) {
-	slot, any := c.watchSlot, len(watches) > 0
-	msg := &kvpb.Batch{Resp3: c.w.V3, Watches: watches, Whole: true, Most: uint64(c.srv.limits.output)}
+// transactionBatch makes one batch of a transaction, nil if it touches no slot.
+func (c *client) transactionBatch(tx *transaction, watches []*kvpb.Watch) (b *batch, fault string) {
+	slot, hasSlot := c.watchSlot, len(watches) > 0
+	msg := &kvpb.Batch{Resp3: c.w.V3, Watches: watches, Transaction: true, ReplyLimit: uint64(c.srv.limits.output)}
 	for _, q := range tx.list {
-		if q.verb != nil {
+		if q.command != nil {
 			continue
 		}
 		cmd := store.Lookup(q.args[0])
@@ -125,19 +125,19 @@ func (c *client) gather(tx *transaction, watches []*kvpb.Watch) (b *batch, fault
 			switch {
 			case fault != "":
 				return nil, fault
-			case any && s != slot:
+			case hasSlot && s != slot:
 				return nil, errCrossSlot
 			}
-			slot, any = s, true
-			c.note(s, cmd)
+			slot, hasSlot = s, true
+			c.recordWrite(s, cmd)
 		}
 		msg.Words = append(msg.Words, q.args...)
 		msg.Lengths = append(msg.Lengths, uint32(len(q.args)))
 	}
 	switch {
-	case len(msg.Words) == 0 && !any:
+	case len(msg.Words) == 0 && !hasSlot:
 		return nil, ""
-	case !any:
+	case !hasSlot:
 		slot = c.srv.ownSlot()
 	}
 	return &batch{slot: slot, msg: msg}, ""
@@ -146,19 +146,19 @@ func (c *client) gather(tx *transaction, watches []*kvpb.Watch) (b *batch, fault
 func (c *client) writeExec(tx *transaction, b *batch) {
 	c.w.Array(len(tx.list))
 	for _, q := range tx.list {
-		if q.verb != nil {
-			q.verb.do(c, q.args)
+		if q.command != nil {
+			q.command.do(c, q.args)
 			continue
 		}
 		c.w.Raw(b.next())
 	}
 }
 
-// watch asks the slot how its keys are now.
+// watch records the current versions of keys.
 func (c *client) watch(args [][]byte) {
 	slot, fault := c.routeKeys(args[1:])
 	if c.tx != nil {
-		c.tx.spoilt = c.tx.spoilt || fault != ""
+		c.tx.dirty = c.tx.dirty || fault != ""
 		c.w.Error(cmp.Or(fault, "ERR WATCH inside MULTI is not allowed"))
 		return
 	}
@@ -175,7 +175,7 @@ func (c *client) watch(args [][]byte) {
 	answer, err := c.srv.backend.ask(slot, &kvpb.Look{Keys: args[1:]})()
 	seen, ok := answer.(*kvpb.Seen)
 	if err != nil || !ok {
-		c.w.Error(faultOf(err))
+		c.w.Error(errorReply(err))
 		return
 	}
 	c.watches, c.watchSlot = append(c.watches, seen.GetWatches()...), slot

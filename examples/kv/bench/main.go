@@ -47,10 +47,10 @@ func main() {
 	}
 }
 
-// contestant is a cluster that can be started.
-type contestant struct {
+// target is a cluster to benchmark.
+type target struct {
 	name  string
-	start func(ctx context.Context, dir string) (*running, error)
+	start func(ctx context.Context, dir string) (*cluster, error)
 }
 
 // result is what redis-benchmark says of one command.
@@ -60,7 +60,7 @@ type result struct {
 	cpu      float64 // microseconds of all servers' CPU for a request; 0 = not known
 }
 
-// row is one command at one pipeline.
+// row is one command at one pipeline depth.
 type row struct {
 	command  string
 	pipeline int
@@ -77,9 +77,9 @@ func run(ctx context.Context, cfg config, out io.Writer) error {
 	if text, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("build: %w\n%s", err, text)
 	}
-	all := []contestant{{"Redis Cluster", startRedis}}
+	all := []target{{"Redis Cluster", startRedis}}
 	for _, level := range strings.Split(cfg.levels, ",") {
-		all = append(all, contestant{"kv " + level, startKV(program, level)})
+		all = append(all, target{"kv " + level, startKV(program, level)})
 	}
 	results := map[string]map[row]result{}
 	for range cfg.rounds {
@@ -107,7 +107,7 @@ func rows() []row {
 	return []row{{"SET", 1}, {"GET", 1}, {"SET", 16}, {"GET", 16}}
 }
 
-func measure(ctx context.Context, cfg config, c contestant, dir string) (map[row]result, error) {
+func measure(ctx context.Context, cfg config, c target, dir string) (map[row]result, error) {
 	own, err := os.MkdirTemp(dir, "run")
 	if err != nil {
 		return nil, err
@@ -162,7 +162,7 @@ func parse(text string) map[string]result {
 	return found
 }
 
-func report(w io.Writer, all []contestant, results map[string]map[row]result) {
+func report(w io.Writer, all []target, results map[string]map[row]result) {
 	fmt.Fprintln(w, "| | command | pipeline | requests/s | p50 ms | p99 ms | of Redis | servers' CPU µs a request | of Redis |")
 	fmt.Fprintln(w, "|---|---|---|---|---|---|---|---|---|")
 	base := results[all[0].name]
@@ -175,5 +175,5 @@ func report(w io.Writer, all []contestant, results map[string]map[row]result) {
 	}
 }
 
-// patience is how long a cluster may take to start.
-const patience = 30 * time.Second
+// startTimeout is how long a cluster may take to start.
+const startTimeout = 30 * time.Second

@@ -13,7 +13,7 @@ func TestParse(t *testing.T) {
 		t.Errorf("got %v, want SET %v", got, want)
 	}
 	var b strings.Builder
-	report(&b, []contestant{{name: "a"}, {name: "b"}}, map[string]map[row]result{
+	report(&b, []target{{name: "a"}, {name: "b"}}, map[string]map[row]result{
 		"a": {{"SET", 1}: {100, 1, 2, 10}}, "b": {{"SET", 1}: {50, 1, 2, 30}},
 	})
 	if !strings.Contains(b.String(), "| b | SET | 1 | 50 | 1.00 | 2.00 | 0.50 | 30.0 | 3.00 |") {

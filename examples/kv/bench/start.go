@@ -13,9 +13,9 @@ import (
 	"time"
 )
 
-// free returns n ports in a row that were free a moment ago, and whose neighbours
-// above that servers use among themselves fit, too.
-func free(n int) (first int, err error) {
+// freePorts returns the first of n consecutive free ports whose cluster bus ports, 10,000 higher,
+// are free too.
+func freePorts(n int) (first int, err error) {
 	for try := range 100 {
 		first = 20_000 + try*50
 		ok := true
@@ -36,21 +36,21 @@ func free(n int) (first int, err error) {
 	return 0, errors.New("no free ports")
 }
 
-// running is a cluster of processes.
-type running struct {
+// cluster is a set of running server processes.
+type cluster struct {
 	port    string // of the first one
 	servers []*exec.Cmd
 }
 
-func (r *running) stop() {
+func (r *cluster) stop() {
 	for _, s := range r.servers {
 		_ = s.Process.Kill() // it may have ended
 		_ = s.Wait()
 	}
 }
 
-// begin starts one more process.
-func (r *running) begin(ctx context.Context, program string, args ...string) error {
+// startProcess starts one more process.
+func (r *cluster) startProcess(ctx context.Context, program string, args ...string) error {
 	s := exec.CommandContext(ctx, program, args...)
 	if err := s.Start(); err != nil {
 		return err
@@ -59,8 +59,8 @@ func (r *running) begin(ctx context.Context, program string, args ...string) err
 	return nil
 }
 
-// cpu is what all processes have used so far; 0 where there is no /proc.
-func (r *running) cpu() (sum time.Duration) {
+// cpu returns the CPU time of all processes so far, or 0 without /proc.
+func (r *cluster) cpu() (sum time.Duration) {
 	for _, s := range r.servers {
 		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.Process.Pid))
 		_, rest, ok := strings.Cut(string(text), ") ") // behind the name of the program
@@ -77,12 +77,12 @@ func (r *running) cpu() (sum time.Duration) {
 }
 
 // startRedis makes a Redis Cluster of three primaries with a replica each.
-func startRedis(ctx context.Context, dir string) (r *running, err error) {
-	first, err := free(6)
+func startRedis(ctx context.Context, dir string) (r *cluster, err error) {
+	first, err := freePorts(6)
 	if err != nil {
 		return nil, err
 	}
-	r = &running{port: fmt.Sprint(first)}
+	r = &cluster{port: fmt.Sprint(first)}
 	defer func() {
 		if err != nil {
 			r.stop()
@@ -94,13 +94,13 @@ func startRedis(ctx context.Context, dir string) (r *running, err error) {
 		if err := os.MkdirAll(own, 0o700); err != nil {
 			return r, err
 		}
-		if err := r.begin(ctx, "redis-server", "--port", fmt.Sprint(first+i), "--cluster-enabled", "yes", "--save", "", "--appendonly", "no", "--dir", own); err != nil {
+		if err := r.startProcess(ctx, "redis-server", "--port", fmt.Sprint(first+i), "--cluster-enabled", "yes", "--save", "", "--appendonly", "no", "--dir", own); err != nil {
 			return r, err
 		}
 		args = append(args, fmt.Sprintf("127.0.0.1:%d", first+i))
 	}
 	args = append(args, "--cluster-replicas", "1", "--cluster-yes")
-	err = within(ctx, func() error {
+	err = retry(ctx, func() error {
 		out, err := exec.CommandContext(ctx, "redis-cli", args...).CombinedOutput()
 		if err != nil && !strings.Contains(string(out), "is not empty") {
 			return fmt.Errorf("redis-cli --cluster create: %w\n%s", err, out)
@@ -108,20 +108,20 @@ func startRedis(ctx context.Context, dir string) (r *running, err error) {
 		return nil
 	})
 	if err == nil {
-		err = within(ctx, func() error { return ready(ctx, first, 6) })
+		err = retry(ctx, func() error { return ready(ctx, first, 6) })
 	}
 	return r, err
 }
 
 // startKV starts the three nodes of the key-value server. Each slot is on two of
 // them, as in the Redis Cluster above.
-func startKV(program, level string) func(context.Context, string) (*running, error) {
-	return func(ctx context.Context, _ string) (r *running, err error) {
-		first, err := free(6)
+func startKV(program, level string) func(context.Context, string) (*cluster, error) {
+	return func(ctx context.Context, _ string) (r *cluster, err error) {
+		first, err := freePorts(6)
 		if err != nil {
 			return nil, err
 		}
-		r = &running{port: fmt.Sprint(first)}
+		r = &cluster{port: fmt.Sprint(first)}
 		defer func() {
 			if err != nil {
 				r.stop()
@@ -129,11 +129,11 @@ func startKV(program, level string) func(context.Context, string) (*running, err
 		}()
 		address := func(i int) string { return fmt.Sprintf("127.0.0.1:%d", first+i) }
 		for i := range 3 {
-			if err := r.begin(ctx, program, "node", "-q", "-level", level, "-replicas", "2", "-listen", address(3+i), "-clients", address(i), "-seeds", address(3)+","+address(4)); err != nil {
+			if err := r.startProcess(ctx, program, "node", "-q", "-level", level, "-replicas", "2", "-listen", address(3+i), "-clients", address(i), "-seeds", address(3)+","+address(4)); err != nil {
 				return r, err
 			}
 		}
-		return r, within(ctx, func() error { return ready(ctx, first, 3) })
+		return r, retry(ctx, func() error { return ready(ctx, first, 3) })
 	}
 }
 
@@ -151,9 +151,9 @@ func ready(ctx context.Context, port, nodes int) error {
 	return nil
 }
 
-// within repeats f until it succeeds.
-func within(ctx context.Context, f func() error) error {
-	for end := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+// retry calls f until it succeeds, startTimeout passes or ctx ends.
+func retry(ctx context.Context, f func() error) error {
+	for end := time.Now().Add(startTimeout); ; time.Sleep(100 * time.Millisecond) {
 		err := f()
 		if err == nil || time.Now().After(end) || ctx.Err() != nil {
 			return err

@@ -148,10 +148,9 @@ func (l *load) check() {
 	l.t.Logf("%d acknowledged writes, %d errors (first: %s), longest gap of a key %v", total, l.errors.Load(), first, gap)
 }
 
-// story is the life of a cluster under load: 3 nodes, then 5, then 4, and then, if
-// there are copies, one is killed. No acknowledged write is lost, and as long as
-// nobody dies no request fails.
-func story(t *testing.T, level string, connect func(t *testing.T, addresses []string) store) {
+// scenario runs a cluster under load: 3 nodes, then 5, then 4, and then, if there are replicas, one
+// is killed. No acknowledged write is lost, and no request fails until a node dies.
+func scenario(t *testing.T, level string, connect func(t *testing.T, addresses []string) store) {
 	c := newCluster(t, 5, level)
 	c.start(0, 1, 2)
 	c.settled(0, 1, 2)
@@ -173,9 +172,9 @@ func story(t *testing.T, level string, connect func(t *testing.T, addresses []st
 	l.check()
 }
 
-// levels runs the story for slots with one copy, and for replicated ones.
+// levels runs the scenario for slots with one copy, and for replicated ones.
 func levels(t *testing.T, connect func(t *testing.T, addresses []string) store) {
 	for _, level := range []string{"memory", "quorum"} {
-		t.Run(level, func(t *testing.T) { story(t, level, connect) })
+		t.Run(level, func(t *testing.T) { scenario(t, level, connect) })
 	}
 }

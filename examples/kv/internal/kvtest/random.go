@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// What random commands are made of: keys of one slot that commands fill with whatever
-// they make, and words that mean something to some of them.
+// Random commands are built from a few keys of one slot, and from arguments that some commands
+// understand.
 var (
 	keys  = strings.Fields("{t}a {t}b {t}c {t}d {t}e")
 	words = append(strings.Fields(`0 1 2 -1 3 10 1.5 x y f 9223372036854775807 -9223372036854775808 abc
@@ -15,14 +15,14 @@ var (
 		WITHVALUES LEFT RIGHT BEFORE AFTER REPLACE DB`), "")
 )
 
-// Key is one of few keys, all of one slot.
+// Key returns one of a few keys, all in one slot.
 func Key(r *rand.Rand) []byte { return []byte(keys[r.IntN(len(keys))]) }
 
-// Word means something to some command.
+// Word returns an argument that some command understands.
 func Word(r *rand.Rand) []byte { return []byte(words[r.IntN(len(words))]) }
 
-// Args are words for a command: as many as it takes, mostly a key where one belongs. The
-// numbers are those of a store.Command.
+// Args returns a random command of valid arity, with keys at the key positions. The numbers are
+// those of a store.Command.
 func Args(r *rand.Rand, name string, arity, first, last, step int) [][]byte {
 	n := arity
 	if n < 0 {

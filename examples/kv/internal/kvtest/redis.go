@@ -17,14 +17,14 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/resp/resptest"
 )
 
-// Redis is a connection to a server of its own. It belongs to one goroutine.
+// Redis is a connection to a private redis-server. It belongs to one goroutine.
 type Redis struct {
 	conn net.Conn
 	in   *bufio.Reader
 }
 
-// StartRedis starts a server with more arguments, until the end of the test. Clients
-// reach it through a file. Without the program the test is skipped, but not in CI.
+// StartRedis runs redis-server with extra arguments on a Unix socket until the test ends. If it is
+// not installed, the test is skipped, or fails in CI.
 func StartRedis(t *testing.T, args ...string) *Redis {
 	t.Helper()
 	if testing.Short() {

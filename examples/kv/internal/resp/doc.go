@@ -1,15 +1,14 @@
-// Package resp writes replies of the Redis protocol, version 2 or 3, and keeps
-// what clients send within limits.
+// Package resp writes RESP2 and RESP3 replies, and reads commands within size limits.
 //
 //	w := resp.Writer{V3: true}
 //	w.Map(1)
 //	w.Text("role")
 //	w.Text("master")
-//	conn.WriteRaw(w.Buf)
+//	conn.Write(w.Buf)
 //
-// A [Reader] returns whole pipelines. They are parsed by redcon, which trusts the lengths
-// that a client claims; [Guard] stands before it and does not.
+// A [Reader] returns whole pipelines. It parses with redcon, which trusts the lengths that a client
+// claims, so [Guard] checks them first.
 //
-// A Writer and a Reader belong to one goroutine each. Nothing here checks that what is announced
-// by Array, Map or Set really follows.
+// A Writer and a Reader belong to one goroutine each. Nothing checks that Array, Map or Set is
+// followed by the announced number of elements.
 package resp

@@ -9,13 +9,13 @@ import (
 
 // Limits of what a client may send.
 const (
-	MaxWords   = 1 << 16  // words of one command
-	MaxBulk    = 64 << 20 // bytes of one word
+	MaxWords   = 1 << 16  // arguments of one command, including its name
+	MaxBulk    = 64 << 20 // bytes of one argument
 	MaxCommand = 80 << 20 // bytes of one command, which the parser holds in memory
-	MaxInline  = 64 << 10 // bytes of a command that was typed as a line
+	MaxInline  = 64 << 10 // bytes of an inline command
 )
 
-// Why a connection was closed. The client is told.
+// Protocol errors. Guard sends them to the client before Read fails.
 var (
 	ErrWords   = errors.New("invalid multibulk length")
 	ErrBulk    = errors.New("invalid bulk length")
@@ -23,25 +23,23 @@ var (
 	ErrInline  = errors.New("too big inline request")
 )
 
-// Guard is a connection whose Read fails once the client goes beyond the limits.
-// It follows the frames of the protocol byte by byte but for the words
-// themselves, which it skips, so that the parser behind it never waits for
-// gigabytes nor counts to billions. A command of no words, which clients may send and
-// the parser refuses, it turns into an empty line.
+// Guard is a connection whose Read fails once the client exceeds a limit. It scans the RESP framing
+// and skips the payloads, so the parser never sees an excessive length. It turns an empty command,
+// which is legal but which the parser rejects, into a blank line.
 type Guard struct {
 	net.Conn
-	// Partly, unless it is nil, is told after each read how many bytes have come of a
-	// command that is not whole yet.
-	Partly func(bytes int)
-	scan   scanner
-	head   []byte // the first line of a command that was read in parts
+	// OnPartial,, if not nil, is called after each read with the bytes received of an incomplete
+	// command.
+	OnPartial func(bytes int)
+	scan      scanner
+	head      []byte // the first line of a command that was read in parts
 }
 
-// NewGuard stands before a connection that has not been read from. A command may have
-// so many bytes, [MaxCommand] at most.
-func NewGuard(c net.Conn, command int) *Guard { return &Guard{Conn: c, scan: scanner{most: command}} }
+// NewGuard wraps a connection that has not been read from. command is the size limit of a command
+// in bytes, at most [MaxCommand].
+func NewGuard(c net.Conn, command int) *Guard { return &Guard{Conn: c, scan: scanner{limit: command}} }
 
-// Write writes. Nothing is no reason to ask the system, nor to wait for a handshake.
+// Write skips empty writes, which would cost a system call or wait for a TLS handshake.
 func (g *Guard) Write(b []byte) (int, error) {
 	if len(b) == 0 {
 		return 0, nil
@@ -49,13 +47,13 @@ func (g *Guard) Write(b []byte) (int, error) {
 	return g.Conn.Write(b)
 }
 
-// Read reads, and tells the client why before it fails.
+// Read reads from the connection. It sends a protocol error to the client before returning it.
 func (g *Guard) Read(b []byte) (int, error) {
 	if len(g.head) > 0 {
 		return g.readHead(b)
 	}
 	n, err := g.Conn.Read(b)
-	if bad := g.follow(b[:n], 0); bad != nil {
+	if bad := g.validate(b[:n], 0); bad != nil {
 		return 0, bad
 	}
 	if g.scan.at == inCount && err == nil {
@@ -65,15 +63,14 @@ func (g *Guard) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// readHead reads the rest of a line with a number of words, and hands it over once it is
-// known whether the parser may see it.
+// readHead reads the rest of a multibulk header, and returns it only once it is validated.
 func (g *Guard) readHead(b []byte) (int, error) {
 	for g.scan.at == inCount {
 		last := len(g.head)
 		g.head = append(g.head, 0)
 		n, err := g.Conn.Read(g.head[last:])
 		g.head = g.head[:last+n]
-		if bad := g.follow(g.head, last); bad != nil {
+		if bad := g.validate(g.head, last); bad != nil {
 			return 0, bad
 		}
 		if err != nil {
@@ -85,42 +82,42 @@ func (g *Guard) readHead(b []byte) (int, error) {
 	return n, nil
 }
 
-// follow judges b from byte i on.
-func (g *Guard) follow(b []byte, i int) error {
+// validate scans b from byte i on, and sends any error to the client.
+func (g *Guard) validate(b []byte, i int) error {
 	if bad := g.scan.feed(b, i); bad != nil {
 		_, _ = g.Conn.Write([]byte("-ERR Protocol error: " + bad.Error() + "\r\n")) // it may be gone
 		return bad
 	}
-	if g.Partly != nil {
-		g.Partly(g.scan.size)
+	if g.OnPartial != nil {
+		g.OnPartial(g.scan.size)
 	}
 	return nil
 }
 
-// place is where in a command the scanner is.
-type place uint8
+// scanState is the scanner's position within a command.
+type scanState uint8
 
 const (
-	atStart place = iota // before a command
-	inLine               // in one that was typed as a line
-	inCount              // in the number of words
-	atWord               // before the '$' of a word
-	inSize               // in its length
-	inWord               // in the word or the end of line behind it
+	atStart scanState = iota // before a command
+	inLine                   // in an inline command
+	inCount                  // in the multibulk length
+	atWord                   // before the '$' of an argument
+	inSize                   // in its length
+	inWord                   // in the argument or its CRLF
 )
 
-// scanner follows one stream of commands.
+// scanner tracks the framing of one stream of commands.
 type scanner struct {
-	at    place
+	at    scanState
 	num   int // the number that is being read, or the bytes left of a word
-	words int // left of the command
+	words int // arguments left in the command
 	size  int // bytes of the command so far
-	most  int // bytes that it may have
+	limit int // maximum size
 
-	negative bool // the number of words
+	negative bool // the multibulk length is negative
 }
 
-// feed follows b from byte i on.
+// feed scans b from byte i on.
 func (s *scanner) feed(b []byte, i int) error {
 	for i < len(b) {
 		if s.at == inWord {
@@ -145,7 +142,7 @@ func (s *scanner) feed(b []byte, i int) error {
 	return nil
 }
 
-// blank turns the last line of b, whose end follows it, into an empty one.
+// blank overwrites the multibulk header at the end of b with spaces.
 func blank(b []byte) {
 	for i := bytes.LastIndexByte(b, '*'); i < len(b); i++ {
 		b[i] = ' '
@@ -161,7 +158,7 @@ func (s *scanner) wordDone() {
 }
 
 func (s *scanner) step(c byte) error {
-	if s.size++; s.size > s.most {
+	if s.size++; s.size > s.limit {
 		return ErrCommand
 	}
 	switch s.at {
@@ -224,7 +221,7 @@ func (s *scanner) length(c byte) error {
 		return ErrBulk
 	}
 	if done {
-		if s.size+s.num > s.most {
+		if s.size+s.num > s.limit {
 			return ErrCommand
 		}
 		s.num, s.at = s.num+2, inWord

@@ -7,27 +7,27 @@ import (
 	"github.com/tidwall/redcon"
 )
 
-// Reader reads commands. All that have come together are returned together: a pipeline
-// that was cut in two would cost two messages for each of its slots.
+// Reader reads commands. Commands that arrive together are returned together, because a split
+// pipeline would cost two messages for each slot.
 type Reader struct {
 	from       io.Reader
-	buf        []byte // commands keep parts of it, so nothing in it is written twice
-	start, end int    // what has come and was not returned
-	words      int    // that the last commands had
+	buf        []byte // returned commands alias it, so it is never overwritten
+	start, end int    // bytes received and not yet returned
+	words      int    // arguments in the last result, to size the next
 }
 
 const (
-	bufferSize = 16 << 10
-	leastRoom  = 4 << 10 // for what comes next
+	bufferSize  = 16 << 10
+	minReadSize = 4 << 10 // free space that a read needs
 )
 
-// SyntaxError is what no parser understands. The client has not been told.
+// SyntaxError reports input that cannot be parsed. The caller must send the error reply.
 type SyntaxError struct{ error }
 
 // NewReader reads from r, which is a [Guard] where clients are not trusted.
 func NewReader(r io.Reader) *Reader { return &Reader{from: r} }
 
-// Read returns the words of the next commands, one at least. They belong to the caller.
+// Read returns the arguments of one or more commands. The caller owns them.
 func (r *Reader) Read() (commands [][][]byte, err error) {
 	for {
 		if commands, err = r.parse(); len(commands) > 0 || err != nil {
@@ -41,18 +41,18 @@ func (r *Reader) Read() (commands [][][]byte, err error) {
 	}
 }
 
-// makeRoom moves what is left of a command to a new buffer if the old one is used up, or
-// was made for a large command.
+// makeRoom moves a partial command to a new buffer if the old one is full. It also drops a buffer
+// that had grown for a large command.
 func (r *Reader) makeRoom() {
 	left := r.buf[r.start:r.end]
-	if len(r.buf)-r.end >= leastRoom && (len(left) > 0 || len(r.buf) <= bufferSize) {
+	if len(r.buf)-r.end >= minReadSize && (len(left) > 0 || len(r.buf) <= bufferSize) {
 		return
 	}
 	r.buf = make([]byte, max(bufferSize, 2*len(left)))
 	r.start, r.end = 0, copy(r.buf, left)
 }
 
-// parse takes the commands that are whole. An error comes after those before it.
+// parse returns the complete commands. It reports an error only once those before it are returned.
 func (r *Reader) parse() (commands [][][]byte, err error) {
 	if r.start == r.end {
 		return nil, nil
@@ -81,7 +81,7 @@ func (r *Reader) parse() (commands [][][]byte, err error) {
 	return commands, nil
 }
 
-// next parses one command, or a line that was typed.
+// next parses one multibulk or inline command.
 func next(b []byte, space [][]byte) (whole bool, words [][]byte, rest []byte, err error) {
 	if b[0] == '*' {
 		whole, words, _, rest, err = redcon.ReadNextCommand(b, space)

@@ -5,17 +5,17 @@ import (
 	"strings"
 )
 
-// Writer appends replies. Types that version 2 lacks are written as what servers
-// of the field send in their place. The zero Writer writes version 2.
+// Writer appends replies to a buffer. In RESP2 it writes RESP3 types as Redis does. The zero Writer
+// writes RESP2.
 type Writer struct {
 	Buf []byte // what was written
-	V3  bool   // the client said HELLO 3
-	// Most is how many bytes are of use, 0 for any number. Beyond it strings are left out.
-	Most int
+	V3  bool   // RESP3, after HELLO 3
+	// Limit is the size in bytes beyond which bulk strings are dropped. 0 means no limit.
+	Limit int
 }
 
-// Full tells that more than Most was written, so that Buf may lack something.
-func (w *Writer) Full() bool { return w.Most > 0 && len(w.Buf) > w.Most }
+// Full reports whether Buf exceeds Limit and so may be incomplete.
+func (w *Writer) Full() bool { return w.Limit > 0 && len(w.Buf) > w.Limit }
 
 func (w *Writer) head(kind byte, n int64) {
 	w.Buf = append(w.Buf, kind)
@@ -54,7 +54,7 @@ func (w *Writer) Bool(b bool) {
 	w.Int(0)
 }
 
-// Bulk writes a string of bytes; nil is an empty one.
+// Bulk writes a bulk string; nil is an empty one.
 func (w *Writer) Bulk(b []byte) {
 	if w.Full() {
 		return
@@ -74,7 +74,7 @@ func (w *Writer) Text(s string) {
 	w.Buf = append(w.Buf, '\r', '\n')
 }
 
-// Verbatim writes text for people: in version 3 a verbatim string.
+// Verbatim writes a verbatim string, or a bulk string in RESP2.
 func (w *Writer) Verbatim(s string) {
 	if !w.V3 {
 		w.Text(s)
@@ -86,7 +86,7 @@ func (w *Writer) Verbatim(s string) {
 	w.Buf = append(w.Buf, '\r', '\n')
 }
 
-// Null says that there is nothing.
+// Null writes a null, or a null bulk string in RESP2.
 func (w *Writer) Null() {
 	if w.V3 {
 		w.Buf = append(w.Buf, "_\r\n"...)
@@ -95,7 +95,7 @@ func (w *Writer) Null() {
 	w.Buf = append(w.Buf, "$-1\r\n"...)
 }
 
-// NullArray says that there is no array.
+// NullArray writes a null, or a null array in RESP2.
 func (w *Writer) NullArray() {
 	if w.V3 {
 		w.Buf = append(w.Buf, "_\r\n"...)
@@ -104,10 +104,10 @@ func (w *Writer) NullArray() {
 	w.Buf = append(w.Buf, "*-1\r\n"...)
 }
 
-// Array announces n elements.
+// Array writes the header of an array of n elements.
 func (w *Writer) Array(n int) { w.head('*', int64(n)) }
 
-// Map announces n pairs: in version 2 an array of 2n elements.
+// Map writes the header of a map of n pairs, or of an array of 2n elements in RESP2.
 func (w *Writer) Map(n int) {
 	if w.V3 {
 		w.head('%', int64(n))
@@ -116,7 +116,7 @@ func (w *Writer) Map(n int) {
 	w.head('*', 2*int64(n))
 }
 
-// Set announces n different elements: in version 2 an array.
+// Set writes the header of a set of n elements, or of an array in RESP2.
 func (w *Writer) Set(n int) {
 	if w.V3 {
 		w.head('~', int64(n))
@@ -125,5 +125,5 @@ func (w *Writer) Set(n int) {
 	w.head('*', int64(n))
 }
 
-// Raw appends a reply that is complete.
+// Raw appends an encoded reply.
 func (w *Writer) Raw(b []byte) { w.Buf = append(w.Buf, b...) }

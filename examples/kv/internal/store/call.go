@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 )
 
-// Errors as clients know them.
+// Error replies, in Redis's words.
 const (
 	errWrongType = "WRONGTYPE Operation against a key holding the wrong kind of value"
 	errSyntax    = "ERR syntax error"
@@ -24,8 +24,8 @@ const (
 	errRange     = "ERR value is out of range"
 )
 
-// Unknown is the error for a command that does not exist.
-func Unknown(args [][]byte) string {
+// UnknownCommand is the error for a command that does not exist.
+func UnknownCommand(args [][]byte) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "ERR unknown command '%.128s', with args beginning with: ", args[0])
 	for _, a := range args[1:] {
@@ -37,13 +37,13 @@ func Unknown(args [][]byte) string {
 	return b.String()
 }
 
-// call is one command on its way.
+// call is the state of one running command.
 type call struct {
 	s      *Store
 	w      *resp.Writer
 	args   [][]byte
 	cmd    *Command
-	change [][]byte // what to repeat elsewhere in place of args
+	change [][]byte // replicated instead of args, if set
 	begin  int      // where its reply begins in w
 	failed int      // where the error ends, 0 without one
 }
@@ -55,10 +55,10 @@ func (c *call) fail(text string) {
 	c.failed = len(c.w.Buf)
 }
 
-// typed returns the item at key if it is of a kind. ok is false when an error
-// was written; a missing key is nil and ok.
-func (c *call) typed(key []byte, k Kind) (it *item, ok bool) {
-	it = c.s.live(key)
+// lookupKind returns the item at key, or nil if it is missing. If the item is not of kind k, it
+// writes WRONGTYPE and ok is false.
+func (c *call) lookupKind(key []byte, k Kind) (it *item, ok bool) {
+	it = c.s.lookup(key)
 	if it != nil && it.kind != k {
 		c.fail(errWrongType)
 		return nil, false
@@ -66,9 +66,9 @@ func (c *call) typed(key []byte, k Kind) (it *item, ok bool) {
 	return it, true
 }
 
-// make is typed, and makes what is missing. The caller puts something into it.
-func (c *call) make(key []byte, k Kind) (it *item, ok bool) {
-	it, ok = c.typed(key, k)
+// lookupOrCreate is like lookupKind but creates a missing item. The caller must not leave it empty.
+func (c *call) lookupOrCreate(key []byte, k Kind) (it *item, ok bool) {
+	it, ok = c.lookupKind(key, k)
 	if it != nil || !ok {
 		return it, ok
 	}
@@ -85,16 +85,16 @@ func (c *call) make(key []byte, k Kind) (it *item, ok bool) {
 	return it, true
 }
 
-// int reads a word as a number, or writes an error.
+// int parses an integer argument, or writes an error.
 func (c *call) int(word []byte) (int64, bool) {
-	n, ok := Int(word)
+	n, ok := ParseInt(word)
 	if !ok {
 		c.fail(errInteger)
 	}
 	return n, ok
 }
 
-// is compares a word with an option's name in capitals.
+// is compares an argument with an upper-case option name, ignoring case.
 func is(word []byte, option string) bool {
 	if len(word) != len(option) {
 		return false
@@ -110,7 +110,7 @@ func is(word []byte, option string) bool {
 	return true
 }
 
-// bulkOrNull writes b, or a null for nil.
+// bulkOrNull writes b, or a null if there is false.
 func (c *call) bulkOrNull(b []byte, there bool) {
 	if !there {
 		c.w.Null()
@@ -119,9 +119,9 @@ func (c *call) bulkOrNull(b []byte, there bool) {
 	c.w.Bulk(b)
 }
 
-// window turns the first and the last index of a range, which count from the end
-// if they are negative, into i <= x < j of n elements; i == j if none is in it.
-func window(first, last int64, n int) (i, j int) {
+// clampRange converts an inclusive range of n elements to the half-open [i, j). Negative indexes
+// count from the end. An empty range has i == j.
+func clampRange(first, last int64, n int) (i, j int) {
 	size := int64(n)
 	if first < 0 {
 		first = max(first+size, 0)

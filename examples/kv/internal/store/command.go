@@ -4,7 +4,7 @@ import (
 	"strings"
 )
 
-// Flags say what a command is like, in the words of COMMAND.
+// Flags are a command's flags, as COMMAND reports them.
 type Flags uint8
 
 // The flags.
@@ -13,8 +13,8 @@ const (
 	ReadOnly                   // never does
 	DenyOOM                    // may need memory
 	Fast                       // takes about the same time whatever the keys hold
-	Movable                    // its keys stand where its other words say
-	Internal                   // of this server's own nodes: a client cannot say it
+	Movable                    // its key positions depend on its arguments
+	Internal                   // only nodes may send it, not clients
 )
 
 // Names are the flags' names, in the order in which COMMAND lists them.
@@ -30,30 +30,29 @@ func (f Flags) Names() []string {
 
 // Command is one command on keys.
 type Command struct {
-	Name  string // in small letters
-	Arity int    // number of words, the name included; negative = at least
+	Name  string // in lower case
+	Arity int    // number of arguments, including the name; negative = at least
 	Flags Flags
-	// The keys are the words from First to Last, every Step-th; a negative Last
-	// counts from the end. 0 without keys.
+	// The keys are the arguments from First to Last, in steps of Step. A negative Last counts from
+	// the end. All are 0 without fixed key positions.
 	First, Last, Step int
 	run               func(*call)
 }
 
-// Takes tells whether the command can have so many words.
-func (c *Command) Takes(words int) bool {
+// ArityOK reports whether the command accepts this many arguments, including its name.
+func (c *Command) ArityOK(words int) bool {
 	return words == c.Arity || c.Arity < 0 && words >= -c.Arity
 }
 
-// WrongArity is the error for another number of words.
+// WrongArity returns the error for a wrong number of arguments.
 func (c *Command) WrongArity() string {
 	return "ERR wrong number of arguments for '" + c.Name + "' command"
 }
 
-// Keys appends the command's keys to list. args must have a number of words that
-// the command takes.
+// Keys appends the command's keys to list. args must satisfy [Command.ArityOK].
 func (c *Command) Keys(list [][]byte, args [][]byte) [][]byte {
 	if c.Flags&Movable != 0 {
-		return append(list, numbered(args)...)
+		return append(list, numKeysArgs(args)...)
 	}
 	last := c.Last
 	if last < 0 {
@@ -65,22 +64,22 @@ func (c *Command) Keys(list [][]byte, args [][]byte) [][]byte {
 	return list
 }
 
-// numbered are the keys behind a word that says how many there are.
-func numbered(args [][]byte) [][]byte {
-	n, ok := Int(args[1])
+// numKeysArgs returns the keys that follow a numkeys argument, or nil if that is invalid.
+func numKeysArgs(args [][]byte) [][]byte {
+	n, ok := ParseInt(args[1])
 	if !ok || n < 1 || n > int64(len(args)-2) {
 		return nil
 	}
 	return args[2 : 2+n]
 }
 
-// longest is the length of the longest name.
-const longest = 16
+// maxNameLen bounds the length of a command's name.
+const maxNameLen = 16
 
 // Lookup finds a command by its name in any case, nil if there is none.
 func Lookup(name []byte) *Command {
-	var small [longest]byte
-	if len(name) > longest {
+	var small [maxNameLen]byte
+	if len(name) > maxNameLen {
 		return nil
 	}
 	for i, b := range name {
@@ -92,7 +91,7 @@ func Lookup(name []byte) *Command {
 	return commands[string(small[:len(name)])]
 }
 
-// Commands lists all commands that clients may say, in no order.
+// Commands lists all commands that clients may send, in no order.
 func Commands() []*Command {
 	var list []*Command
 	for _, c := range commands {
@@ -106,121 +105,121 @@ func Commands() []*Command {
 // commands never changes.
 var commands = table(
 	// strings
-	one("append", 3, Write|DenyOOM|Fast, (*call).append),
-	one("decr", 2, Write|DenyOOM|Fast, (*call).decr),
-	one("decrby", 3, Write|DenyOOM|Fast, (*call).decrby),
-	one("get", 2, ReadOnly|Fast, (*call).get),
-	one("getdel", 2, Write|Fast, (*call).getdel),
-	one("getex", -2, Write|Fast, (*call).getex),
-	one("getrange", 4, ReadOnly, (*call).getrange),
-	one("getset", 3, Write|DenyOOM|Fast, (*call).getset),
-	one("incr", 2, Write|DenyOOM|Fast, (*call).incr),
-	one("incrby", 3, Write|DenyOOM|Fast, (*call).incrby),
-	one("incrbyfloat", 3, Write|DenyOOM|Fast, (*call).incrbyfloat),
-	all("mget", -2, ReadOnly|Fast, 1, (*call).mget),
-	all("mset", -3, Write|DenyOOM, 2, (*call).mset),
-	all("msetnx", -3, Write|DenyOOM, 2, (*call).msetnx),
-	one("psetex", 4, Write|DenyOOM, (*call).psetex),
-	one("set", -3, Write|DenyOOM, (*call).set),
-	one("setex", 4, Write|DenyOOM, (*call).setex),
-	one("setnx", 3, Write|DenyOOM|Fast, (*call).setnx),
-	one("setrange", 4, Write|DenyOOM, (*call).setrange),
-	one("strlen", 2, ReadOnly|Fast, (*call).strlen),
-	one("substr", 4, ReadOnly, (*call).getrange),
+	oneKey("append", 3, Write|DenyOOM|Fast, (*call).append),
+	oneKey("decr", 2, Write|DenyOOM|Fast, (*call).decr),
+	oneKey("decrby", 3, Write|DenyOOM|Fast, (*call).decrby),
+	oneKey("get", 2, ReadOnly|Fast, (*call).get),
+	oneKey("getdel", 2, Write|Fast, (*call).getdel),
+	oneKey("getex", -2, Write|Fast, (*call).getex),
+	oneKey("getrange", 4, ReadOnly, (*call).getrange),
+	oneKey("getset", 3, Write|DenyOOM|Fast, (*call).getset),
+	oneKey("incr", 2, Write|DenyOOM|Fast, (*call).incr),
+	oneKey("incrby", 3, Write|DenyOOM|Fast, (*call).incrby),
+	oneKey("incrbyfloat", 3, Write|DenyOOM|Fast, (*call).incrbyfloat),
+	allKeys("mget", -2, ReadOnly|Fast, 1, (*call).mget),
+	allKeys("mset", -3, Write|DenyOOM, 2, (*call).mset),
+	allKeys("msetnx", -3, Write|DenyOOM, 2, (*call).msetnx),
+	oneKey("psetex", 4, Write|DenyOOM, (*call).psetex),
+	oneKey("set", -3, Write|DenyOOM, (*call).set),
+	oneKey("setex", 4, Write|DenyOOM, (*call).setex),
+	oneKey("setnx", 3, Write|DenyOOM|Fast, (*call).setnx),
+	oneKey("setrange", 4, Write|DenyOOM, (*call).setrange),
+	oneKey("strlen", 2, ReadOnly|Fast, (*call).strlen),
+	oneKey("substr", 4, ReadOnly, (*call).getrange),
 	// keys
-	two("copy", -3, Write|DenyOOM, (*call).copy),
-	all("del", -2, Write, 1, (*call).del),
-	all("exists", -2, ReadOnly|Fast, 1, (*call).exists),
-	one("expire", -3, Write|Fast, (*call).expire),
-	one("expireat", -3, Write|Fast, (*call).expireat),
-	one("expiretime", 2, ReadOnly|Fast, (*call).expiretime),
-	one("persist", 2, Write|Fast, (*call).persist),
-	one("pexpire", -3, Write|Fast, (*call).pexpire),
-	one("pexpireat", -3, Write|Fast, (*call).pexpireat),
-	one("pexpiretime", 2, ReadOnly|Fast, (*call).pexpiretime),
-	one("pttl", 2, ReadOnly|Fast, (*call).pttl),
-	two("rename", 3, Write, (*call).rename),
-	two("renamenx", 3, Write|Fast, (*call).renamenx),
-	all("touch", -2, ReadOnly|Fast, 1, (*call).exists),
-	one("ttl", 2, ReadOnly|Fast, (*call).ttl),
-	one("type", 2, ReadOnly|Fast, (*call).kind),
-	all("unlink", -2, Write|Fast, 1, (*call).del),
+	twoKeys("copy", -3, Write|DenyOOM, (*call).copy),
+	allKeys("del", -2, Write, 1, (*call).del),
+	allKeys("exists", -2, ReadOnly|Fast, 1, (*call).exists),
+	oneKey("expire", -3, Write|Fast, (*call).expire),
+	oneKey("expireat", -3, Write|Fast, (*call).expireat),
+	oneKey("expiretime", 2, ReadOnly|Fast, (*call).expiretime),
+	oneKey("persist", 2, Write|Fast, (*call).persist),
+	oneKey("pexpire", -3, Write|Fast, (*call).pexpire),
+	oneKey("pexpireat", -3, Write|Fast, (*call).pexpireat),
+	oneKey("pexpiretime", 2, ReadOnly|Fast, (*call).pexpiretime),
+	oneKey("pttl", 2, ReadOnly|Fast, (*call).pttl),
+	twoKeys("rename", 3, Write, (*call).rename),
+	twoKeys("renamenx", 3, Write|Fast, (*call).renamenx),
+	allKeys("touch", -2, ReadOnly|Fast, 1, (*call).exists),
+	oneKey("ttl", 2, ReadOnly|Fast, (*call).ttl),
+	oneKey("type", 2, ReadOnly|Fast, (*call).kind),
+	allKeys("unlink", -2, Write|Fast, 1, (*call).del),
 	// hashes
-	one("hdel", -3, Write|Fast, (*call).hdel),
-	one("hexists", 3, ReadOnly|Fast, (*call).hexists),
-	one("hget", 3, ReadOnly|Fast, (*call).hget),
-	one("hgetall", 2, ReadOnly, (*call).hgetall),
-	one("hincrby", 4, Write|DenyOOM|Fast, (*call).hincrby),
-	one("hincrbyfloat", 4, Write|DenyOOM|Fast, (*call).hincrbyfloat),
-	one("hkeys", 2, ReadOnly, (*call).hkeys),
-	one("hlen", 2, ReadOnly|Fast, (*call).hlen),
-	one("hmget", -3, ReadOnly|Fast, (*call).hmget),
-	one("hmset", -4, Write|DenyOOM|Fast, (*call).hset),
-	one("hrandfield", -2, ReadOnly, (*call).hrandfield),
-	one("hscan", -3, ReadOnly, (*call).hscan),
-	one("hset", -4, Write|DenyOOM|Fast, (*call).hset),
-	one("hsetnx", 4, Write|DenyOOM|Fast, (*call).hsetnx),
-	one("hstrlen", 3, ReadOnly|Fast, (*call).hstrlen),
-	one("hvals", 2, ReadOnly, (*call).hvals),
+	oneKey("hdel", -3, Write|Fast, (*call).hdel),
+	oneKey("hexists", 3, ReadOnly|Fast, (*call).hexists),
+	oneKey("hget", 3, ReadOnly|Fast, (*call).hget),
+	oneKey("hgetall", 2, ReadOnly, (*call).hgetall),
+	oneKey("hincrby", 4, Write|DenyOOM|Fast, (*call).hincrby),
+	oneKey("hincrbyfloat", 4, Write|DenyOOM|Fast, (*call).hincrbyfloat),
+	oneKey("hkeys", 2, ReadOnly, (*call).hkeys),
+	oneKey("hlen", 2, ReadOnly|Fast, (*call).hlen),
+	oneKey("hmget", -3, ReadOnly|Fast, (*call).hmget),
+	oneKey("hmset", -4, Write|DenyOOM|Fast, (*call).hset),
+	oneKey("hrandfield", -2, ReadOnly, (*call).hrandfield),
+	oneKey("hscan", -3, ReadOnly, (*call).hscan),
+	oneKey("hset", -4, Write|DenyOOM|Fast, (*call).hset),
+	oneKey("hsetnx", 4, Write|DenyOOM|Fast, (*call).hsetnx),
+	oneKey("hstrlen", 3, ReadOnly|Fast, (*call).hstrlen),
+	oneKey("hvals", 2, ReadOnly, (*call).hvals),
 	// lists
-	one("lindex", 3, ReadOnly, (*call).lindex),
-	one("linsert", 5, Write|DenyOOM, (*call).linsert),
-	one("llen", 2, ReadOnly|Fast, (*call).llen),
-	two("lmove", 5, Write|DenyOOM, (*call).lmove),
-	one("lpop", -2, Write|Fast, (*call).lpop),
-	one("lpos", -3, ReadOnly, (*call).lpos),
-	one("lpush", -3, Write|DenyOOM|Fast, (*call).lpush),
-	one("lpushx", -3, Write|DenyOOM|Fast, (*call).lpushx),
-	one("lrange", 4, ReadOnly, (*call).lrange),
-	one("lrem", 4, Write, (*call).lrem),
-	one("lset", 4, Write|DenyOOM, (*call).lset),
-	one("ltrim", 4, Write, (*call).ltrim),
-	one("rpop", -2, Write|Fast, (*call).rpop),
-	two("rpoplpush", 3, Write|DenyOOM, (*call).rpoplpush),
-	one("rpush", -3, Write|DenyOOM|Fast, (*call).rpush),
-	one("rpushx", -3, Write|DenyOOM|Fast, (*call).rpushx),
+	oneKey("lindex", 3, ReadOnly, (*call).lindex),
+	oneKey("linsert", 5, Write|DenyOOM, (*call).linsert),
+	oneKey("llen", 2, ReadOnly|Fast, (*call).llen),
+	twoKeys("lmove", 5, Write|DenyOOM, (*call).lmove),
+	oneKey("lpop", -2, Write|Fast, (*call).lpop),
+	oneKey("lpos", -3, ReadOnly, (*call).lpos),
+	oneKey("lpush", -3, Write|DenyOOM|Fast, (*call).lpush),
+	oneKey("lpushx", -3, Write|DenyOOM|Fast, (*call).lpushx),
+	oneKey("lrange", 4, ReadOnly, (*call).lrange),
+	oneKey("lrem", 4, Write, (*call).lrem),
+	oneKey("lset", 4, Write|DenyOOM, (*call).lset),
+	oneKey("ltrim", 4, Write, (*call).ltrim),
+	oneKey("rpop", -2, Write|Fast, (*call).rpop),
+	twoKeys("rpoplpush", 3, Write|DenyOOM, (*call).rpoplpush),
+	oneKey("rpush", -3, Write|DenyOOM|Fast, (*call).rpush),
+	oneKey("rpushx", -3, Write|DenyOOM|Fast, (*call).rpushx),
 	// sets
-	one("sadd", -3, Write|DenyOOM|Fast, (*call).sadd),
-	one("scard", 2, ReadOnly|Fast, (*call).scard),
-	all("sdiff", -2, ReadOnly, 1, (*call).sdiff),
-	all("sdiffstore", -3, Write|DenyOOM, 1, (*call).sdiffstore),
-	all("sinter", -2, ReadOnly, 1, (*call).sinter),
+	oneKey("sadd", -3, Write|DenyOOM|Fast, (*call).sadd),
+	oneKey("scard", 2, ReadOnly|Fast, (*call).scard),
+	allKeys("sdiff", -2, ReadOnly, 1, (*call).sdiff),
+	allKeys("sdiffstore", -3, Write|DenyOOM, 1, (*call).sdiffstore),
+	allKeys("sinter", -2, ReadOnly, 1, (*call).sinter),
 	&Command{Name: "sintercard", Arity: -3, Flags: ReadOnly | Movable, run: (*call).sintercard},
-	all("sinterstore", -3, Write|DenyOOM, 1, (*call).sinterstore),
-	one("sismember", 3, ReadOnly|Fast, (*call).sismember),
-	one("smembers", 2, ReadOnly, (*call).smembers),
-	one("smismember", -3, ReadOnly|Fast, (*call).smismember),
-	two("smove", 4, Write|Fast, (*call).smove),
-	one("spop", -2, Write|Fast, (*call).spop),
-	one("srandmember", -2, ReadOnly, (*call).srandmember),
-	one("srem", -3, Write|Fast, (*call).srem),
-	one("sscan", -3, ReadOnly, (*call).sscan),
-	all("sunion", -2, ReadOnly, 1, (*call).sunion),
-	all("sunionstore", -3, Write|DenyOOM, 1, (*call).sunionstore),
-	// what nodes ask of a slot
+	allKeys("sinterstore", -3, Write|DenyOOM, 1, (*call).sinterstore),
+	oneKey("sismember", 3, ReadOnly|Fast, (*call).sismember),
+	oneKey("smembers", 2, ReadOnly, (*call).smembers),
+	oneKey("smismember", -3, ReadOnly|Fast, (*call).smismember),
+	twoKeys("smove", 4, Write|Fast, (*call).smove),
+	oneKey("spop", -2, Write|Fast, (*call).spop),
+	oneKey("srandmember", -2, ReadOnly, (*call).srandmember),
+	oneKey("srem", -3, Write|Fast, (*call).srem),
+	oneKey("sscan", -3, ReadOnly, (*call).sscan),
+	allKeys("sunion", -2, ReadOnly, 1, (*call).sunion),
+	allKeys("sunionstore", -3, Write|DenyOOM, 1, (*call).sunionstore),
+	// internal
 	&Command{Name: "@count", Arity: 1, Flags: ReadOnly | Internal, run: (*call).slotCount},
-	one("@get", 2, ReadOnly|Fast|Internal, (*call).valueOf),
+	oneKey("@get", 2, ReadOnly|Fast|Internal, (*call).slotGet),
 	&Command{Name: "@flush", Arity: 1, Flags: Write | Internal, run: (*call).slotFlush},
 	&Command{Name: "@random", Arity: 1, Flags: ReadOnly | Internal, run: (*call).slotRandom},
 	&Command{Name: "@scan", Arity: -2, Flags: ReadOnly | Internal, run: (*call).slotScan},
 )
 
-func one(name string, arity int, f Flags, run func(*call)) *Command {
+func oneKey(name string, arity int, f Flags, run func(*call)) *Command {
 	return &Command{name, arity, f, 1, 1, 1, run}
 }
 
-func two(name string, arity int, f Flags, run func(*call)) *Command {
+func twoKeys(name string, arity int, f Flags, run func(*call)) *Command {
 	return &Command{name, arity, f, 1, 2, 1, run}
 }
 
-func all(name string, arity int, f Flags, step int, run func(*call)) *Command {
+func allKeys(name string, arity int, f Flags, step int, run func(*call)) *Command {
 	return &Command{name, arity, f, 1, -1, step, run}
 }
 
 func table(list ...*Command) map[string]*Command {
 	m := make(map[string]*Command, len(list))
 	for _, c := range list {
-		if len(c.Name) > longest || c.Name != strings.ToLower(c.Name) {
+		if len(c.Name) > maxNameLen || c.Name != strings.ToLower(c.Name) {
 			panic("store: name of command " + c.Name)
 		}
 		m[c.Name] = c

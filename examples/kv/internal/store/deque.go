@@ -2,7 +2,7 @@ package store
 
 import "slices"
 
-// deque is a list that grows and shrinks at both ends in constant time: a ring.
+// deque is a ring buffer that grows and shrinks at both ends in amortized constant time.
 type deque struct {
 	ring [][]byte // its length is a power of two, or 0
 	head int
@@ -78,7 +78,7 @@ func (d *deque) slice(i, j int) [][]byte {
 	return list
 }
 
-// replace makes list the elements. It keeps nothing of it but the elements.
+// replace sets the elements to those of list, without retaining the slice.
 func (d *deque) replace(list [][]byte) {
 	*d = deque{}
 	for _, b := range list {

@@ -7,31 +7,29 @@ import (
 	"sort"
 )
 
-// dict maps strings to values and keeps the order in which they came, so that a scan
-// can name a place in it. Entries are numbered as they come. A scan goes from the
-// newest to the oldest, and its cursor is the number of the next one: so it meets each
-// entry that is there all the while, whatever comes and goes.
+// dict is a map that keeps insertion order, so that a scan can resume in it. Entries are numbered
+// as they are added. A scan goes from newest to oldest, and its cursor is the next entry's number.
+// It therefore visits every entry that exists throughout the scan.
 //
-// That also holds when another replica goes on with the scan. It has repeated the
-// same changes, perhaps on top of a snapshot, whose entries are numbered anew from 1.
-// So an entry's number there is the same or smaller, and what the scan has not met yet
-// is still before it.
+// That also holds when another replica continues the scan. It has replayed the same changes,
+// perhaps on top of a snapshot, whose entries are renumbered from 1. An entry's number there is the
+// same or smaller, so unvisited entries are still ahead of the cursor.
 //
-// Few entries are found by looking at each, many by an index.
+// A small dict is searched linearly, and a large one through an index.
 type dict[V any] struct {
-	list  []entry[V]
-	index map[string]int // places in list; nil while there are few
-	last  int64          // the newest number
-	gone  int            // entries of list that were taken out
+	list       []entry[V]
+	index      map[string]int // positions in list; nil while the dict is small
+	last       int64          // the newest number
+	tombstones int            // deleted entries still in list
 }
 
 type entry[V any] struct {
 	key    string
 	val    V
-	number int64 // negative once the entry was taken out
+	number int64 // negative in a tombstone
 }
 
-// fewEntries is up to where no index is worth its memory.
+// fewEntries is the size up to which an index is not worth its memory.
 const fewEntries = 8
 
 // len is the number of entries; a nil dict has none.
@@ -39,10 +37,10 @@ func (d *dict[V]) len() int {
 	if d == nil {
 		return 0
 	}
-	return len(d.list) - d.gone
+	return len(d.list) - d.tombstones
 }
 
-// all goes through the entries, the oldest first. None may be taken out meanwhile.
+// all iterates over the entries, oldest first. None may be deleted meanwhile.
 func (d *dict[V]) all() iter.Seq2[string, V] {
 	return func(yield func(string, V) bool) {
 		if d == nil {
@@ -56,7 +54,7 @@ func (d *dict[V]) all() iter.Seq2[string, V] {
 	}
 }
 
-// find returns the entry's place in list, -1 if it is not there.
+// find returns the entry's position in list, or -1.
 func (d *dict[V]) find(key []byte) int {
 	if d.index != nil {
 		if i, ok := d.index[string(key)]; ok {
@@ -132,23 +130,23 @@ func (d *dict[V]) drop(key []byte) bool {
 	}
 	delete(d.index, string(key))
 	d.list[i] = entry[V]{number: -d.list[i].number}
-	if d.gone++; d.gone > len(d.list)/2 {
+	if d.tombstones++; d.tombstones > len(d.list)/2 {
 		d.compact()
 	}
 	return true
 }
 
-// compact closes the gaps, and gives memory back if most of it is not needed.
+// compact removes the tombstones, and shrinks list if most of it is unused.
 func (d *dict[V]) compact() {
-	d.list, d.gone = slices.DeleteFunc(d.list, func(e entry[V]) bool { return e.number < 0 }), 0
+	d.list, d.tombstones = slices.DeleteFunc(d.list, func(e entry[V]) bool { return e.number < 0 }), 0
 	if len(d.list) < cap(d.list)/4 {
 		d.list, d.index = slices.Clone(d.list), nil
 	}
 	d.reindex()
 }
 
-// walk calls visit for the entries in up to count places, from the one with a number
-// on towards the oldest, and returns the number of the next one, 0 for none.
+// walk visits up to count positions, tombstones included, from entry number from towards the
+// oldest. It returns the next entry's number, or 0 at the end.
 func (d *dict[V]) walk(from, count int64, visit func(key string, val V)) (next int64) {
 	i := sort.Search(len(d.list), func(i int) bool { return max(d.list[i].number, -d.list[i].number) > from })
 	for ; i > 0 && count > 0; count-- {
@@ -163,8 +161,7 @@ func (d *dict[V]) walk(from, count int64, visit func(key string, val V)) (next i
 	return max(d.list[i-1].number, -d.list[i-1].number)
 }
 
-// draw returns places of entries by chance: up to count different ones, or -count that
-// may repeat.
+// draw returns random positions of entries: up to count distinct ones, or -count with repeats.
 func (d *dict[V]) draw(r *rand.Rand, count int) (places []int) {
 	switch {
 	case d.len() == 0:
@@ -178,18 +175,18 @@ func (d *dict[V]) draw(r *rand.Rand, count int) (places []int) {
 	return places
 }
 
-// any returns the place of one entry. There must be one.
+// any returns the position of a random entry. The dict must not be empty.
 func (d *dict[V]) any(r *rand.Rand) int {
-	for { // at least about half of the places have an entry
+	for { // at most about half of the positions are tombstones
 		if i := r.IntN(len(d.list)); d.list[i].number > 0 {
 			return i
 		}
 	}
 }
 
-// sample draws different places, as the first steps of a shuffle.
+// sample draws distinct positions with a partial Fisher-Yates shuffle.
 func (d *dict[V]) sample(r *rand.Rand, count int) []int {
-	moved := map[int]int{} // what a place holds, where that is not its own number
+	moved := map[int]int{} // positions that the shuffle has swapped
 	at := func(i int) int {
 		if v, ok := moved[i]; ok {
 			return v

@@ -1,5 +1,5 @@
-// Package store is what the keys of one slot hold and the commands on them: a
-// state machine without clock, goroutines or network.
+// Package store holds the keys of one slot and implements the commands on them. It is a state
+// machine without clock, goroutines or network.
 //
 //	s := store.New(seed)
 //	var w resp.Writer
@@ -7,15 +7,13 @@
 //	conn.Write(w.Buf)   // :1
 //	replicate(change)   // a command that does the same elsewhere, nil if nothing changed
 //
-// Replicas repeat changes at the times at which they were made. A command whose
-// outcome depends on chance is repeated as what came out of it, so SPOP becomes
-// SREM. So is one that the first release would not take, whose nodes may have to
-// repeat it: INCRBYFLOAT becomes SET. Keys that expire are not repeated at all: the time that comes with each
-// change says it.
+// Replicas replay each change with its original timestamp. A random command is replicated by its
+// effect, so SPOP becomes SREM. The same goes for commands that nodes of the first release would
+// reject: INCRBYFLOAT becomes SET. Expiry is not replicated, since it follows from the timestamps.
 //
-// A Store belongs to one goroutine. It keeps no byte of what it is given: words
-// may be changed once Do has returned, and a change only until then.
+// A Store belongs to one goroutine. It copies what it keeps, so arguments may be reused once Do
+// returns. The returned change aliases them and is valid only until they are reused.
 //
-// Replies, errors included, are those of the servers of the field, version 7.0;
-// a test compares them with a real one, command by command.
+// Replies, including errors, are those of Redis 7.0. A test compares them with a real server,
+// command by command.
 package store

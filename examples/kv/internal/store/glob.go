@@ -1,10 +1,9 @@
 package store
 
-// Match matches text with a pattern of *, ?, [a-z], [^a-z] and \ before a
-// character that stands for itself. It tries at most a number of steps that
-// grows with the product of both lengths.
+// Match reports whether text matches a glob pattern with *, ?, [a-z], [^a-z] and \ as the escape.
+// It takes O(len(pattern)*len(text)) steps.
 func Match(pattern, text []byte) bool {
-	star, mark := -1, 0 // of the last * and what it has swallowed
+	star, mark := -1, 0 // position of the last *, and the end of its match
 	p, t := 0, 0
 	for t < len(text) {
 		if p < len(pattern) && pattern[p] == '*' {
@@ -29,8 +28,7 @@ func Match(pattern, text []byte) bool {
 	return p == len(pattern)
 }
 
-// globOne matches one character with the head of a pattern, and returns how long
-// that is.
+// globOne matches c against the pattern's first element, and returns that element's length.
 func globOne(pattern []byte, c byte) (int, bool) {
 	if len(pattern) == 0 {
 		return 0, false
@@ -48,7 +46,7 @@ func globOne(pattern []byte, c byte) (int, bool) {
 	return 1, pattern[0] == c
 }
 
-// globClass matches with [...]; one that does not end counts to the end.
+// globClass matches c against [...]. An unclosed class extends to the end of the pattern.
 func globClass(pattern []byte, c byte) (int, bool) {
 	i, not, hit := 1, false, false
 	if i < len(pattern) && pattern[i] == '^' {
@@ -58,7 +56,7 @@ func globClass(pattern []byte, c byte) (int, bool) {
 	for i < len(pattern) && pattern[i] != ']' {
 		low, high := pattern[i], pattern[i]
 		switch {
-		case low == '\\' && i+1 < len(pattern): // what follows begins no range
+		case low == '\\' && i+1 < len(pattern): // an escaped character starts no range
 			i++
 			low, high = pattern[i], pattern[i]
 		case i+2 < len(pattern) && pattern[i+1] == '-':

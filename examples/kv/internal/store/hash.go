@@ -12,7 +12,7 @@ func (c *call) hset() {
 		c.fail(c.cmd.WrongArity())
 		return
 	}
-	it, ok := c.make(c.args[1], Hash)
+	it, ok := c.lookupOrCreate(c.args[1], Hash)
 	if !ok {
 		return
 	}
@@ -31,7 +31,7 @@ func (c *call) hset() {
 }
 
 func (c *call) hsetnx() {
-	it, ok := c.make(c.args[1], Hash)
+	it, ok := c.lookupOrCreate(c.args[1], Hash)
 	if !ok {
 		return
 	}
@@ -45,7 +45,7 @@ func (c *call) hsetnx() {
 
 // field returns a field of the hash at a key; ok is false when an error was written.
 func (c *call) field(key, name []byte) (val []byte, there, ok bool) {
-	it, ok := c.typed(key, Hash)
+	it, ok := c.lookupKind(key, Hash)
 	if it == nil {
 		return nil, false, ok
 	}
@@ -73,7 +73,7 @@ func (c *call) hstrlen() {
 
 // fields returns what the hash at a key holds, nil for no key.
 func (c *call) fields(key []byte) (hash *dict[[]byte], ok bool) {
-	it, ok := c.typed(key, Hash)
+	it, ok := c.lookupKind(key, Hash)
 	if it == nil {
 		return nil, ok
 	}
@@ -81,7 +81,7 @@ func (c *call) fields(key []byte) (hash *dict[[]byte], ok bool) {
 }
 
 func (c *call) hmget() {
-	it, ok := c.typed(c.args[1], Hash)
+	it, ok := c.lookupKind(c.args[1], Hash)
 	if !ok {
 		return
 	}
@@ -137,7 +137,7 @@ func (c *call) hlen() {
 }
 
 func (c *call) hdel() {
-	it, ok := c.typed(c.args[1], Hash)
+	it, ok := c.lookupKind(c.args[1], Hash)
 	if !ok {
 		return
 	}
@@ -149,7 +149,7 @@ func (c *call) hdel() {
 	}
 	if n > 0 {
 		c.s.touch(it)
-		c.s.tidy(it)
+		c.s.dropIfEmpty(it)
 	}
 	c.w.Int(n)
 }
@@ -165,7 +165,7 @@ func (c *call) hincrby() {
 	}
 	var old int64
 	if there {
-		if old, ok = Int(val); !ok {
+		if old, ok = ParseInt(val); !ok {
 			c.fail("ERR hash value is not an integer")
 			return
 		}
@@ -207,7 +207,7 @@ func (c *call) hincrbyfloat() {
 
 // setField sets the field that the command names.
 func (c *call) setField(val []byte) {
-	it, ok := c.make(c.args[1], Hash)
+	it, ok := c.lookupOrCreate(c.args[1], Hash)
 	if !ok {
 		return
 	}
@@ -253,7 +253,7 @@ func (c *call) anyField() {
 	}
 }
 
-// randomFields writes fields, in version 3 as pairs if with values.
+// randomFields writes the chosen fields. With values, RESP3 gets them as pairs.
 func (c *call) randomFields(hash *dict[[]byte], chosen []int, values bool) {
 	switch {
 	case values && !c.w.V3:
@@ -272,7 +272,7 @@ func (c *call) randomFields(hash *dict[[]byte], chosen []int, values bool) {
 	}
 }
 
-// count reads how many elements a command wants by chance.
+// count parses the count of HRANDFIELD and SRANDMEMBER.
 func (c *call) count(word []byte) (int64, bool) {
 	n, ok := c.int(word)
 	if ok && n == math.MinInt64 {
@@ -285,7 +285,7 @@ func (c *call) count(word []byte) (int64, bool) {
 // maxChoice bounds what a command with a negative count may draw.
 const maxChoice = 1 << 20
 
-// draw draws from what a key holds, nil for no key.
+// draw picks random positions in d, which is nil for a missing key.
 func draw[V any](c *call, d *dict[V], count int64) (places []int, ok bool) {
 	if d != nil && count < -maxChoice {
 		c.fail(errRange)

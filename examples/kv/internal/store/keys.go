@@ -8,7 +8,7 @@ import (
 func (c *call) del() {
 	n := int64(0)
 	for _, key := range c.args[1:] {
-		if it := c.s.live(key); it != nil {
+		if it := c.s.lookup(key); it != nil {
 			c.s.drop(it)
 			n++
 		}
@@ -19,7 +19,7 @@ func (c *call) del() {
 func (c *call) exists() {
 	n := int64(0)
 	for _, key := range c.args[1:] {
-		if c.s.live(key) != nil {
+		if c.s.lookup(key) != nil {
 			n++
 		}
 	}
@@ -27,7 +27,7 @@ func (c *call) exists() {
 }
 
 func (c *call) kind() {
-	if it := c.s.live(c.args[1]); it != nil {
+	if it := c.s.lookup(c.args[1]); it != nil {
 		c.w.Status(it.kind.String())
 		return
 	}
@@ -35,7 +35,7 @@ func (c *call) kind() {
 }
 
 func (c *call) rename() {
-	if it := c.s.live(c.args[1]); it != nil {
+	if it := c.s.lookup(c.args[1]); it != nil {
 		c.moveTo(it, c.args[2])
 		c.w.OK()
 		return
@@ -44,11 +44,11 @@ func (c *call) rename() {
 }
 
 func (c *call) renamenx() {
-	it := c.s.live(c.args[1])
+	it := c.s.lookup(c.args[1])
 	switch {
 	case it == nil:
 		c.fail(errNoKey)
-	case c.s.live(c.args[2]) != nil:
+	case c.s.lookup(c.args[2]) != nil:
 		c.w.Int(0)
 	default:
 		c.moveTo(it, c.args[2])
@@ -64,14 +64,14 @@ func (c *call) moveTo(it *item, key []byte) {
 	c.s.drop(it)
 	moved := *it
 	moved.key = string(key)
-	c.place(&moved)
+	c.putWithDeadline(&moved)
 }
 
-// place puts an item at its key, in place of what is there, with its deadline.
-func (c *call) place(it *item) {
+// putWithDeadline stores an item, replacing any at its key, and schedules its expiry.
+func (c *call) putWithDeadline(it *item) {
 	c.s.put(it)
 	if it.deadline != 0 {
-		c.s.due.add(c.s, it)
+		c.s.expires.add(c.s, it)
 	}
 }
 
@@ -83,7 +83,7 @@ func (c *call) copy() {
 			replace = true
 		case is(c.args[i], "DB") && i+1 < len(c.args):
 			i++
-			switch n, fault := Int32(c.args[i]); {
+			switch n, fault := ParseInt32(c.args[i]); {
 			case fault != "":
 				c.fail(fault)
 				return
@@ -99,14 +99,14 @@ func (c *call) copy() {
 			return
 		}
 	}
-	from := c.s.live(c.args[1])
+	from := c.s.lookup(c.args[1])
 	switch {
 	case bytes.Equal(c.args[1], c.args[2]):
 		c.fail("ERR source and destination objects are the same")
-	case from == nil || !replace && c.s.live(c.args[2]) != nil:
+	case from == nil || !replace && c.s.lookup(c.args[2]) != nil:
 		c.w.Int(0)
 	default:
-		c.place(from.clone(string(c.args[2])))
+		c.putWithDeadline(from.clone(string(c.args[2])))
 		c.w.Int(1)
 	}
 }
@@ -139,7 +139,7 @@ func (c *call) pexpire()   { c.expireAt(1, c.s.now) }
 func (c *call) expireat()  { c.expireAt(1000, 0) }
 func (c *call) pexpireat() { c.expireAt(1, 0) }
 
-// expireAt sets a deadline of scale milliseconds a unit from base on.
+// expireAt sets the deadline to base plus the argument times scale, in milliseconds.
 func (c *call) expireAt(scale, base int64) {
 	o, ok := c.expireOptions()
 	if !ok {
@@ -154,7 +154,7 @@ func (c *call) expireAt(scale, base int64) {
 		c.badExpire()
 		return
 	}
-	it := c.s.live(c.args[1])
+	it := c.s.lookup(c.args[1])
 	if it == nil || !o.allow(it.deadline, at) {
 		c.w.Int(0)
 		return
@@ -197,7 +197,7 @@ func (c *call) expireOptions() (o expireOptions, ok bool) {
 	return o, true
 }
 
-// allow tells whether a deadline may follow another, 0 for never.
+// allow reports whether deadline at may replace old, which is 0 for no expiry.
 func (o expireOptions) allow(old, at int64) bool {
 	switch {
 	case o.nx && old != 0, o.xx && old == 0:
@@ -211,7 +211,7 @@ func (o expireOptions) allow(old, at int64) bool {
 }
 
 func (c *call) persist() {
-	it := c.s.live(c.args[1])
+	it := c.s.lookup(c.args[1])
 	timed := it != nil && it.deadline != 0
 	if timed {
 		c.s.setDeadline(it, 0)
@@ -219,14 +219,14 @@ func (c *call) persist() {
 	c.w.Bool(timed)
 }
 
-func (c *call) ttl()         { c.when(func(at int64) int64 { return (at - c.s.now + 500) / 1000 }) }
-func (c *call) pttl()        { c.when(func(at int64) int64 { return at - c.s.now }) }
-func (c *call) expiretime()  { c.when(func(at int64) int64 { return (at + 500) / 1000 }) }
-func (c *call) pexpiretime() { c.when(func(at int64) int64 { return at }) }
+func (c *call) ttl()         { c.writeDeadline(func(at int64) int64 { return (at - c.s.now + 500) / 1000 }) }
+func (c *call) pttl()        { c.writeDeadline(func(at int64) int64 { return at - c.s.now }) }
+func (c *call) expiretime()  { c.writeDeadline(func(at int64) int64 { return (at + 500) / 1000 }) }
+func (c *call) pexpiretime() { c.writeDeadline(func(at int64) int64 { return at }) }
 
-// when writes what f makes of a deadline, -1 for none, -2 for no key.
-func (c *call) when(f func(at int64) int64) {
-	switch it := c.s.live(c.args[1]); {
+// writeDeadline writes f of the key's deadline, -1 if it has none, or -2 if the key is missing.
+func (c *call) writeDeadline(f func(at int64) int64) {
+	switch it := c.s.lookup(c.args[1]); {
 	case it == nil:
 		c.w.Int(-2)
 	case it.deadline == 0:
@@ -236,11 +236,11 @@ func (c *call) when(f func(at int64) int64) {
 	}
 }
 
-// What nodes ask of a slot.
+// Internal commands, which nodes send to a slot.
 
-// valueOf is MGET for one key: what is no string is a null.
-func (c *call) valueOf() {
-	if it := c.s.live(c.args[1]); it != nil && it.kind == String {
+// slotGet is MGET for one key: a value that is not a string gives a null.
+func (c *call) slotGet() {
+	if it := c.s.lookup(c.args[1]); it != nil && it.kind == String {
 		c.value(it)
 		return
 	}
@@ -260,7 +260,7 @@ func (c *call) slotFlush() {
 func (c *call) slotRandom() {
 	for c.s.keys.len() > 0 {
 		key := c.s.keys.list[c.s.keys.any(c.s.random)].key
-		if c.s.live([]byte(key)) != nil {
+		if c.s.lookup([]byte(key)) != nil {
 			c.w.Text(key)
 			return
 		}

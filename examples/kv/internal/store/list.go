@@ -12,7 +12,7 @@ func (c *call) lpushx() { c.push(true, true) }
 func (c *call) rpushx() { c.push(false, true) }
 
 func (c *call) push(front, onlyOld bool) {
-	it, ok := c.typed(c.args[1], List)
+	it, ok := c.lookupKind(c.args[1], List)
 	if !ok {
 		return
 	}
@@ -20,7 +20,7 @@ func (c *call) push(front, onlyOld bool) {
 		c.w.Int(0)
 		return
 	}
-	it, _ = c.make(c.args[1], List)
+	it, _ = c.lookupOrCreate(c.args[1], List)
 	for _, b := range c.args[2:] {
 		it.list.push(front, bytes.Clone(b))
 	}
@@ -38,14 +38,14 @@ func (c *call) pop(front bool) {
 	}
 	count := int64(-1)
 	if len(c.args) == 3 {
-		n, ok := Int(c.args[2])
+		n, ok := ParseInt(c.args[2])
 		if !ok || n < 0 {
 			c.fail(errPositive)
 			return
 		}
 		count = n
 	}
-	it, ok := c.typed(c.args[1], List)
+	it, ok := c.lookupKind(c.args[1], List)
 	switch {
 	case !ok:
 	case it == nil && count >= 0:
@@ -55,7 +55,7 @@ func (c *call) pop(front bool) {
 	case count < 0:
 		c.w.Bulk(it.list.pop(front))
 		c.s.touch(it)
-		c.s.tidy(it)
+		c.s.dropIfEmpty(it)
 	default:
 		c.popMany(it, front, int(min(count, int64(it.list.len()))))
 	}
@@ -68,12 +68,12 @@ func (c *call) popMany(it *item, front bool, n int) {
 	}
 	if n > 0 {
 		c.s.touch(it)
-		c.s.tidy(it)
+		c.s.dropIfEmpty(it)
 	}
 }
 
 func (c *call) llen() {
-	if it, ok := c.typed(c.args[1], List); !ok {
+	if it, ok := c.lookupKind(c.args[1], List); !ok {
 		return
 	} else if it == nil {
 		c.w.Int(0)
@@ -91,7 +91,7 @@ func (c *call) lrange() {
 	if !ok {
 		return
 	}
-	it, ok := c.typed(c.args[1], List)
+	it, ok := c.lookupKind(c.args[1], List)
 	if !ok {
 		return
 	}
@@ -99,16 +99,15 @@ func (c *call) lrange() {
 		c.w.Array(0)
 		return
 	}
-	i, j := window(first, last, it.list.len())
+	i, j := clampRange(first, last, it.list.len())
 	c.w.Array(j - i)
 	for ; i < j; i++ {
 		c.w.Bulk(it.list.at(i))
 	}
 }
 
-// place turns an index, negative from the end, into one of n; false if it is
-// none.
-func place(index int64, n int) (int, bool) {
+// listIndex resolves an index, negative from the end, and reports whether it is within n elements.
+func listIndex(index int64, n int) (int, bool) {
 	if index < 0 {
 		index += int64(n)
 	}
@@ -116,7 +115,7 @@ func place(index int64, n int) (int, bool) {
 }
 
 func (c *call) lindex() {
-	it, ok := c.typed(c.args[1], List)
+	it, ok := c.lookupKind(c.args[1], List)
 	if !ok {
 		return
 	}
@@ -128,7 +127,7 @@ func (c *call) lindex() {
 	if !ok {
 		return
 	}
-	if i, ok := place(n, it.list.len()); ok {
+	if i, ok := listIndex(n, it.list.len()); ok {
 		c.w.Bulk(it.list.at(i))
 		return
 	}
@@ -136,7 +135,7 @@ func (c *call) lindex() {
 }
 
 func (c *call) lset() {
-	it, ok := c.typed(c.args[1], List)
+	it, ok := c.lookupKind(c.args[1], List)
 	if !ok {
 		return
 	}
@@ -148,7 +147,7 @@ func (c *call) lset() {
 	if !ok {
 		return
 	}
-	i, ok := place(n, it.list.len())
+	i, ok := listIndex(n, it.list.len())
 	if !ok {
 		c.fail(errIndex)
 		return
@@ -164,7 +163,7 @@ func (c *call) linsert() {
 		c.fail(errSyntax)
 		return
 	}
-	it, ok := c.typed(c.args[1], List)
+	it, ok := c.lookupKind(c.args[1], List)
 	if !ok {
 		return
 	}
@@ -190,7 +189,7 @@ func (c *call) lrem() {
 	if !ok {
 		return
 	}
-	it, ok := c.typed(c.args[1], List)
+	it, ok := c.lookupKind(c.args[1], List)
 	if !ok {
 		return
 	}
@@ -221,7 +220,7 @@ func (c *call) lrem() {
 	if removed > 0 {
 		it.list.replace(list)
 		c.s.touch(it)
-		c.s.tidy(it)
+		c.s.dropIfEmpty(it)
 	}
 	c.w.Int(removed)
 }
@@ -235,15 +234,15 @@ func (c *call) ltrim() {
 	if !ok {
 		return
 	}
-	it, ok := c.typed(c.args[1], List)
+	it, ok := c.lookupKind(c.args[1], List)
 	if !ok {
 		return
 	}
 	if it != nil {
-		i, j := window(first, last, it.list.len())
+		i, j := clampRange(first, last, it.list.len())
 		it.list.replace(it.list.slice(i, j))
 		c.s.touch(it)
-		c.s.tidy(it)
+		c.s.dropIfEmpty(it)
 	}
 	c.w.OK()
 }
@@ -251,7 +250,7 @@ func (c *call) ltrim() {
 // posOptions are what may follow LPOS key element.
 type posOptions struct {
 	rank, limit int64
-	count       int64 // -1 = not said
+	count       int64 // -1 = not given
 }
 
 func (c *call) posOptions() (o posOptions, ok bool) {
@@ -261,7 +260,7 @@ func (c *call) posOptions() (o posOptions, ok bool) {
 			c.fail(errSyntax)
 			return o, false
 		}
-		n, isInt := Int(c.args[i+1])
+		n, isInt := ParseInt(c.args[i+1])
 		switch word := c.args[i]; {
 		case is(word, "RANK"):
 			if !isInt {
@@ -300,7 +299,7 @@ func (c *call) lpos() {
 	if !ok {
 		return
 	}
-	it, ok := c.typed(c.args[1], List)
+	it, ok := c.lookupKind(c.args[1], List)
 	if !ok {
 		return
 	}
@@ -352,7 +351,7 @@ func positions(d *deque, element []byte, o posOptions) (found []int) {
 	return found
 }
 
-func (c *call) rpoplpush() { c.shift(false, true) }
+func (c *call) rpoplpush() { c.moveElement(false, true) }
 
 func (c *call) lmove() {
 	from, ok := c.side(c.args[3])
@@ -363,7 +362,7 @@ func (c *call) lmove() {
 	if !ok {
 		return
 	}
-	c.shift(from, to)
+	c.moveElement(from, to)
 }
 
 // side reads LEFT as true and RIGHT as false.
@@ -376,9 +375,9 @@ func (c *call) side(word []byte) (front, ok bool) {
 	return front, true
 }
 
-// shift takes an element from an end of one list to an end of another.
-func (c *call) shift(from, to bool) {
-	source, ok := c.typed(c.args[1], List)
+// moveElement takes an element from an end of one list to an end of another.
+func (c *call) moveElement(from, to bool) {
+	source, ok := c.lookupKind(c.args[1], List)
 	if !ok {
 		return
 	}
@@ -386,7 +385,7 @@ func (c *call) shift(from, to bool) {
 		c.w.Null()
 		return
 	}
-	target, ok := c.make(c.args[2], List)
+	target, ok := c.lookupOrCreate(c.args[2], List)
 	if !ok {
 		return
 	}
@@ -394,6 +393,6 @@ func (c *call) shift(from, to bool) {
 	target.list.push(to, b)
 	c.s.touch(source)
 	c.s.touch(target)
-	c.s.tidy(source)
+	c.s.dropIfEmpty(source)
 	c.w.Bulk(b)
 }

@@ -6,9 +6,8 @@ import (
 	"strings"
 )
 
-// Int reads a number as the servers of the field do: no sign but a minus,
-// no leading zeros, no space.
-func Int(b []byte) (int64, bool) {
+// ParseInt parses an integer as Redis does: no plus sign, no leading zeros, no spaces.
+func ParseInt(b []byte) (int64, bool) {
 	if len(b) == 0 || len(b) > 20 {
 		return 0, false
 	}
@@ -23,9 +22,9 @@ func Int(b []byte) (int64, bool) {
 	return n, err == nil
 }
 
-// Int32 is Int for a small one; fault is the error for a client if it is none.
-func Int32(b []byte) (n int64, fault string) {
-	n, ok := Int(b)
+// ParseInt32 is ParseInt for 32 bits. fault is the error reply, or "".
+func ParseInt32(b []byte) (n int64, fault string) {
+	n, ok := ParseInt(b)
 	switch {
 	case !ok:
 		return 0, errInteger
@@ -35,7 +34,7 @@ func Int32(b []byte) (n int64, fault string) {
 	return n, ""
 }
 
-// addOverflows tells whether a+b is no int64.
+// addOverflows reports whether a+b overflows an int64.
 func addOverflows(a, b int64) bool {
 	sum := a + b
 	return b > 0 && sum < a || b < 0 && sum > a
@@ -44,8 +43,8 @@ func addOverflows(a, b int64) bool {
 // Floating-point numbers are the 80-bit ones that INCRBYFLOAT is defined by.
 const (
 	mantissa    = 64
-	maxExponent = 16384  // of a number from 0.5 to 1 that it is multiplied with
-	minExponent = -16445 // what is smaller would be 0
+	maxExponent = 16384  // for a mantissa from 0.5 to 1
+	minExponent = -16445 // smaller numbers underflow to 0
 	maxDigits   = 5 << 10
 )
 
@@ -71,7 +70,7 @@ func parseFloat(b []byte) (*big.Float, bool) {
 	return f, !outOfRange(f)
 }
 
-// outOfRange tells that a number is too large, or so small that nothing is left of it.
+// outOfRange reports whether f overflows, or underflows to 0.
 func outOfRange(f *big.Float) bool {
 	if f.Sign() == 0 {
 		return f.Acc() != big.Exact
@@ -80,8 +79,8 @@ func outOfRange(f *big.Float) bool {
 	return f.IsInf() || exponent > maxExponent || exponent < minExponent
 }
 
-// formatFloat writes 17 digits behind the point, without zeros at the end. What has
-// none there is not handed to package big, which would work out every digit of it.
+// formatFloat prints 17 decimal places and trims trailing zeros. Tiny numbers skip package big,
+// which would compute all their digits.
 func formatFloat(f *big.Float) []byte {
 	if f.MantExp(nil) < -60 {
 		return []byte("0")

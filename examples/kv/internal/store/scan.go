@@ -6,13 +6,12 @@ import (
 	"strings"
 )
 
-// scanAll is up to where a hash or a set is scanned at once.
+// scanAll is the size up to which a hash or a set is scanned in one page.
 const scanAll = 128
 
-// firstCursor is added to the numbers that cursors are made of. Nodes of the first
-// release have smaller cursors, which count something else: who gets one of the other
-// kind begins with the slot anew, and nothing is missed. With the 14 bits of a slot a
-// cursor stays below 1<<53, up to where all clients can count.
+// firstCursor is added to entry numbers to make cursors. Nodes of the first release use smaller
+// cursors with another meaning. A node that gets the other kind restarts the slot, so no key is
+// missed. With the slot's 14 bits a cursor stays below 1<<53, which all clients can represent.
 const firstCursor = 1 << 38
 
 // scanOptions are what may follow a cursor.
@@ -54,8 +53,8 @@ func (o scanOptions) match(key string) bool {
 	return o.pattern == nil || Match(o.pattern, []byte(key))
 }
 
-// Cursor reads a cursor as strtoul does, so a sign is taken and an empty one is 0.
-func Cursor(word []byte) (n uint64, ok bool) {
+// ParseCursor parses a cursor as strtoul does: it accepts a sign, and an empty cursor is 0.
+func ParseCursor(word []byte) (n uint64, ok bool) {
 	digits := strings.TrimPrefix(string(word), "-")
 	if len(digits) == len(word) {
 		digits = strings.TrimPrefix(digits, "+")
@@ -70,9 +69,9 @@ func Cursor(word []byte) (n uint64, ok bool) {
 	return n, err == nil
 }
 
-// cursor is the number of the entry that a scan goes on with.
+// cursor returns the number of the entry at which a scan resumes.
 func (c *call) cursor(word []byte) (from int64, ok bool) {
-	n, ok := Cursor(word)
+	n, ok := ParseCursor(word)
 	switch {
 	case !ok:
 		c.fail(errCursor)
@@ -115,8 +114,8 @@ func (c *call) sscan() {
 	}
 }
 
-// scanElements is a page of what a key holds; more is what follows each element. If
-// the key is missing nobody looks at the options.
+// scanElements writes one page of a hash or set; more returns what follows each element. For a
+// missing key the options are not checked.
 func scanElements[V any](c *call, d *dict[V], from int64, more func(V) [][]byte) {
 	if d == nil {
 		c.page(0, nil)

@@ -1,7 +1,7 @@
 package store
 
 func (c *call) sadd() {
-	it, ok := c.make(c.args[1], Set)
+	it, ok := c.lookupOrCreate(c.args[1], Set)
 	if !ok {
 		return
 	}
@@ -18,7 +18,7 @@ func (c *call) sadd() {
 }
 
 func (c *call) srem() {
-	it, ok := c.typed(c.args[1], Set)
+	it, ok := c.lookupKind(c.args[1], Set)
 	if !ok {
 		return
 	}
@@ -30,14 +30,14 @@ func (c *call) srem() {
 	}
 	if n > 0 {
 		c.s.touch(it)
-		c.s.tidy(it)
+		c.s.dropIfEmpty(it)
 	}
 	c.w.Int(n)
 }
 
 // members returns what the set at a key holds, nil for no key.
 func (c *call) members(key []byte) (*dict[struct{}], bool) {
-	it, ok := c.typed(key, Set)
+	it, ok := c.lookupKind(key, Set)
 	if it == nil {
 		return nil, ok
 	}
@@ -81,7 +81,7 @@ func (c *call) writeSet(set *dict[struct{}]) {
 }
 
 func (c *call) smove() {
-	from, ok := c.typed(c.args[1], Set)
+	from, ok := c.lookupKind(c.args[1], Set)
 	switch {
 	case !ok:
 		return
@@ -96,14 +96,14 @@ func (c *call) smove() {
 		c.w.Int(0)
 		return
 	}
-	to, _ := c.make(c.args[2], Set)
+	to, _ := c.lookupOrCreate(c.args[2], Set)
 	if from != to {
 		from.set.drop(c.args[3])
 		c.s.touch(from)
 		if to.set.put(c.args[3], struct{}{}) {
 			c.s.touch(to)
 		}
-		c.s.tidy(from)
+		c.s.dropIfEmpty(from)
 	}
 	c.w.Int(1)
 }
@@ -113,7 +113,7 @@ func (c *call) spop() {
 	if !ok {
 		return
 	}
-	it, ok := c.typed(c.args[1], Set)
+	it, ok := c.lookupKind(c.args[1], Set)
 	switch {
 	case !ok:
 	case it == nil && many:
@@ -135,7 +135,7 @@ func (c *call) setCount() (n int64, many, ok bool) {
 			n, ok = c.count(c.args[2])
 			return n, true, ok
 		}
-		if n, ok = Int(c.args[2]); !ok || n < 0 {
+		if n, ok = ParseInt(c.args[2]); !ok || n < 0 {
 			c.fail(errPositive)
 			return 0, true, false
 		}
@@ -145,8 +145,8 @@ func (c *call) setCount() (n int64, many, ok bool) {
 	return 0, false, false
 }
 
-// popMembers takes members out by chance, and says which, so that others need
-// not have the same luck.
+// popMembers removes random members and replicates that as SREM, so that replicas remove the same
+// ones.
 func (c *call) popMembers(it *item, count int64, many bool) {
 	chosen := it.set.draw(c.s.random, int(min(count, int64(it.set.len()))))
 	c.change = [][]byte{[]byte("srem"), c.args[1]}
@@ -162,7 +162,7 @@ func (c *call) popMembers(it *item, count int64, many bool) {
 	}
 	if len(chosen) > 0 {
 		c.s.touch(it)
-		c.s.tidy(it)
+		c.s.dropIfEmpty(it)
 	}
 }
 
@@ -190,7 +190,7 @@ func (c *call) srandmember() {
 	}
 }
 
-// combine is what becomes of several sets.
+// combine is a set operation: intersection, union or difference.
 type combine func(sets []*dict[struct{}]) *dict[struct{}]
 
 func (c *call) sinter()      { c.combined(c.args[1:], intersection) }
@@ -223,7 +223,7 @@ func (c *call) combineInto(f combine) {
 		return
 	}
 	result := f(sets)
-	if old := c.s.live(c.args[1]); old != nil {
+	if old := c.s.lookup(c.args[1]); old != nil {
 		c.s.drop(old)
 	}
 	if result.len() > 0 {
@@ -233,12 +233,12 @@ func (c *call) combineInto(f combine) {
 }
 
 func (c *call) sintercard() {
-	n, ok := Int(c.args[1])
+	n, ok := ParseInt(c.args[1])
 	if !ok || n < 1 {
 		c.fail("ERR numkeys should be greater than 0")
 		return
 	}
-	keys := numbered(c.args)
+	keys := numKeysArgs(c.args)
 	if keys == nil {
 		c.fail("ERR Number of keys can't be greater than number of args")
 		return
@@ -249,7 +249,7 @@ func (c *call) sintercard() {
 			c.fail(errSyntax)
 			return
 		}
-		if limit, ok = Int(rest[1]); !ok || limit < 0 {
+		if limit, ok = ParseInt(rest[1]); !ok || limit < 0 {
 			c.fail("ERR LIMIT can't be negative")
 			return
 		}

@@ -7,11 +7,11 @@ import (
 	"github.com/pando-go/pando/examples/kv/kvpb"
 )
 
-// Snapshot is everything that the store holds, in the order of a scan. It shares
-// bytes with the store, so it is to be encoded before the next command.
+// Snapshot returns all unexpired keys in insertion order. It shares bytes with the store, so encode
+// it before the next command.
 func (s *Store) Snapshot() *kvpb.Slot {
 	slot := &kvpb.Slot{Now: s.now, Items: make([]*kvpb.Item, 0, s.keys.len())}
-	items := make([]kvpb.Item, s.keys.len()) // in one piece: a slot may have millions
+	items := make([]kvpb.Item, s.keys.len()) // one allocation: a slot may have millions
 	for _, it := range s.keys.all() {
 		if it.deadline != 0 && it.deadline <= s.now {
 			continue
@@ -51,7 +51,7 @@ func (s *Store) Restore(slot *kvpb.Slot) error {
 		}
 		s.put(it)
 		if it.deadline != 0 {
-			s.due.add(s, it)
+			s.expires.add(s, it)
 		}
 	}
 	return nil

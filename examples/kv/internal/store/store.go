@@ -6,7 +6,7 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 )
 
-// Kind is what a key holds.
+// Kind is the type of a key's value.
 type Kind uint8
 
 // The kinds.
@@ -20,7 +20,7 @@ const (
 // String is the name that TYPE answers.
 func (k Kind) String() string { return [...]string{"string", "hash", "list", "set"}[k] }
 
-// item is what a key holds. Of the four forms one is used.
+// item is a key with its value. kind selects one of str, hash, list and set.
 type item struct {
 	key      string
 	kind     Kind
@@ -28,7 +28,7 @@ type item struct {
 	hash     *dict[[]byte]
 	list     *deque
 	set      *dict[struct{}]
-	deadline int64  // ms since 1970; 0 = stays
+	deadline int64  // Unix ms; 0 = no expiry
 	version  uint64 // the store's clock at the last change
 }
 
@@ -38,12 +38,12 @@ type Store struct {
 	now     int64  // ms since 1970; never goes back
 	clock   uint64 // changes so far
 	removed uint64 // clock at the last removal of a key
-	due     deadlines
+	expires deadlines
 	random  *rand.Rand
-	call    call // of the command in hand: one piece of memory for all
+	call    call // reused for every command
 	refusal string
 
-	repeating bool // what Do is given is a change
+	replaying bool // Do was called by Replay
 }
 
 // New makes an empty store. seed decides what SPOP and the like pick.
@@ -51,32 +51,30 @@ func New(seed uint64) *Store {
 	return &Store{random: rand.New(rand.NewPCG(seed, seed>>32))}
 }
 
-// Len is the number of keys, with those that have expired and were not met since.
+// Len returns the number of keys, including expired ones that are not removed yet.
 func (s *Store) Len() int { return s.keys.len() }
 
-// Refuse has commands that may need room answer with an error from now on; with none
-// for "".
-func (s *Store) Refuse(reason string) { s.refusal = reason }
+// RefuseGrowth makes [DenyOOM] commands fail with reason. An empty reason allows them again.
+func (s *Store) RefuseGrowth(reason string) { s.refusal = reason }
 
-// NeedsRoom tells whether a command, by its name, may make a store larger.
-func NeedsRoom(name []byte) bool {
+// MayGrow reports whether the named command may make a store larger.
+func MayGrow(name []byte) bool {
 	c := Lookup(name)
 	return c != nil && c.Flags&DenyOOM != 0
 }
 
-// Do runs one command at a time in milliseconds since 1970 and writes its reply.
-// What it changed it returns as a command that does the same on a store in the
-// same state at the same time; nil if nothing has changed. A time before an
-// earlier one counts as that one. args[0] is the command's name in any case.
+// Do runs one command at a time in Unix milliseconds and writes its reply. It returns a command
+// with the same effect on an equal store at that time, or nil if nothing changed. The store's time
+// never goes back. args[0] is the command's name in any case.
 func (s *Store) Do(at int64, args [][]byte, w *resp.Writer) (change [][]byte) {
 	c := &s.call
 	*c = call{s: s, w: w, args: args, cmd: Lookup(args[0]), begin: len(w.Buf)}
-	s.Pass(at)
+	s.Advance(at)
 	switch {
 	case c.cmd == nil:
-		w.Error(Unknown(args))
+		w.Error(UnknownCommand(args))
 		return nil
-	case !c.cmd.Takes(len(args)):
+	case !c.cmd.ArityOK(len(args)):
 		w.Error(c.cmd.WrongArity())
 		return nil
 	}
@@ -86,7 +84,7 @@ func (s *Store) Do(at int64, args [][]byte, w *resp.Writer) (change [][]byte) {
 	}
 	before := s.clock
 	c.cmd.run(c)
-	if c.failed > 0 { // one more reply would answer the command behind this one
+	if c.failed > 0 { // a second reply would be taken for the next command's
 		w.Buf = w.Buf[:c.failed]
 	}
 	if s.clock == before {
@@ -98,39 +96,39 @@ func (s *Store) Do(at int64, args [][]byte, w *resp.Writer) (change [][]byte) {
 	return args
 }
 
-// Repeat does what a change did, also one that a node of another release has made.
-func (s *Store) Repeat(at int64, change [][]byte) {
-	s.repeating = true
+// Replay applies a change, which may come from a node of another release.
+func (s *Store) Replay(at int64, change [][]byte) {
+	s.replaying = true
 	s.Do(at, change, &resp.Writer{})
-	s.repeating = false
+	s.replaying = false
 }
 
-// Version is different after each change of the key. That of a missing key
-// changes whenever any key of the store is removed, so that one that came and
-// went meanwhile is noticed. It is never that of a key that is there.
+// Version returns a value that changes whenever the key does. For a missing key it changes whenever
+// any key is removed, so WATCH notices a key that was created and deleted. Missing and existing
+// keys never share a version.
 func (s *Store) Version(key []byte) uint64 {
-	if it := s.live(key); it != nil {
+	if it := s.lookup(key); it != nil {
 		return it.version
 	}
 	return ^s.removed // after an expiry, removed is the version that the next change gets
 }
 
-// live returns the item at key, nil if there is none or it has expired.
-func (s *Store) live(key []byte) *item {
+// lookup returns the item at key, nil if there is none or it has expired.
+func (s *Store) lookup(key []byte) *item {
 	it, ok := s.keys.get(key)
 	if !ok {
 		return nil
 	}
 	if it.deadline != 0 && it.deadline <= s.now {
-		s.forget(key)
+		s.dropExpired(key)
 		return nil
 	}
 	return it
 }
 
-// forget takes a key out without counting a change: one that has expired is gone
-// on every replica by the clock alone.
-func (s *Store) forget(key []byte) {
+// dropExpired removes a key without counting a change, since every replica expires it by the
+// timestamps.
+func (s *Store) dropExpired(key []byte) {
 	s.keys.drop(key)
 	s.removed = s.clock + 1
 }
@@ -148,10 +146,10 @@ func (s *Store) touch(it *item) {
 	it.version = s.clock
 }
 
-// put makes it the item at its key, in place of another. One that has expired goes
-// first, so that the new one has a place of its own wherever the change is repeated.
+// put stores an item, replacing any at its key. An expired item is removed first, so the new one
+// gets the same scan position on every replica.
 func (s *Store) put(it *item) {
-	if key := []byte(it.key); s.live(key) != nil {
+	if key := []byte(it.key); s.lookup(key) != nil {
 		s.keys.put(key, it)
 	} else {
 		s.keys.add(it.key, it)
@@ -163,13 +161,13 @@ func (s *Store) put(it *item) {
 func (s *Store) setDeadline(it *item, at int64) {
 	it.deadline = at
 	if at != 0 {
-		s.due.add(s, it)
+		s.expires.add(s, it)
 	}
 	s.touch(it)
 }
 
-// tidy removes an item that has become empty.
-func (s *Store) tidy(it *item) {
+// dropIfEmpty removes an item that has become empty.
+func (s *Store) dropIfEmpty(it *item) {
 	if it.kind == Hash && it.hash.len() == 0 || it.kind == List && it.list.len() == 0 || it.kind == Set && it.set.len() == 0 {
 		s.drop(it)
 	}

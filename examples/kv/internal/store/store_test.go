@@ -36,7 +36,7 @@ func TestExpiry(t *testing.T) {
 	do(s, 1000, "set a x px 100")
 	do(s, 1000, "set b x px 50")
 	do(s, 1000, "set c x")
-	s.Pass(1050)
+	s.Advance(1050)
 	if next := s.Expire(10); next != 1100 || s.Len() != 2 {
 		t.Errorf("at 1050: got next %d and %d keys, want 1100 and 2", next, s.Len())
 	}
@@ -61,12 +61,12 @@ func TestExpiryChanged(t *testing.T) {
 	for i := range 10_000 {
 		do(s, int64(i), "set a x px 1000")
 	}
-	s.Pass(9999)
+	s.Advance(9999)
 	if next := s.Expire(1 << 20); next != 10_999 {
 		t.Errorf("got next %d, want 10999", next)
 	}
 	do(s, 9999, "persist a")
-	s.Pass(1 << 40)
+	s.Advance(1 << 40)
 	if next := s.Expire(10); next != 0 || s.Len() != 1 {
 		t.Errorf("got next %d and %d keys, want 0 and 1", next, s.Len())
 	}
@@ -192,7 +192,7 @@ func TestScan(t *testing.T) {
 							repeat(primary)
 						}
 					}
-					primary.Pass(now)
+					primary.Advance(now)
 					primary.Expire(r.IntN(10))
 				}
 				for i := range 200 {
@@ -324,7 +324,7 @@ func TestChanges(t *testing.T) {
 			}
 		}
 		for _, s := range []*store.Store{primary, replica, late} {
-			s.Pass(now)
+			s.Advance(now)
 		}
 		want := state(t, primary)
 		for name, s := range map[string]*store.Store{"replica": replica, "late replica": late} {
@@ -353,7 +353,7 @@ func TestChangesForTheRelease(t *testing.T) {
 		}
 	}
 	s := store.New(1)
-	s.Repeat(1, words("incrbyfloat k 1e-9999"))
+	s.Replay(1, words("incrbyfloat k 1e-9999"))
 	if got := do(s, 1, "get k"); got != "$1\r\n0\r\n" {
 		t.Errorf("got %q, want what the first release made of it", got)
 	}

@@ -11,7 +11,7 @@ import (
 const maxString = 512 << 20
 
 func (c *call) get() {
-	it, ok := c.typed(c.args[1], String)
+	it, ok := c.lookupKind(c.args[1], String)
 	if ok {
 		c.value(it)
 	}
@@ -29,12 +29,12 @@ func (c *call) value(it *item) {
 // setOptions are what may follow SET key value, and GETEX key.
 type setOptions struct {
 	nx, xx, keep, get, persist bool
-	again                      bool   // the time was said more than once; the last one counts
-	unit, time                 []byte // nil = none was said
+	again                      bool   // the expiry was given more than once; the last one counts
+	unit, time                 []byte // nil = no expiry given
 }
 
-// setOptions reads the words from the i-th on; forSet tells SET from GETEX. Nobody looks
-// at the time itself before the other words are right.
+// setOptions parses the arguments from i on, for SET or else for GETEX. The expiry value is checked
+// later, so that syntax errors come first.
 func (c *call) setOptions(i int, forSet bool) (o setOptions, ok bool) {
 	for ; i < len(c.args); i++ {
 		word, more := c.args[i], i+1 < len(c.args)
@@ -92,7 +92,7 @@ func (c *call) deadline(unit, word []byte) (int64, bool) {
 
 func (c *call) badExpire() { c.fail("ERR invalid expire time in '" + c.cmd.Name + "' command") }
 
-// scaled is n*scale+base; false if that is no int64.
+// scaled returns n*scale+base, or false on overflow.
 func scaled(n, scale, base int64) (int64, bool) {
 	at := n * scale
 	if at/scale != n || addOverflows(at, base) {
@@ -110,7 +110,7 @@ func (c *call) set() {
 	if !ok {
 		return
 	}
-	it := c.s.live(c.args[1])
+	it := c.s.lookup(c.args[1])
 	if o.get && it != nil && it.kind != String {
 		c.fail(errWrongType)
 		return
@@ -137,7 +137,7 @@ func (c *call) set() {
 
 // store makes the value of key a string, whatever it was.
 func (c *call) store(key, value []byte, deadline int64, keep bool) {
-	it := c.s.live(key)
+	it := c.s.lookup(key)
 	if it == nil {
 		it = &item{key: string(key)}
 		c.s.keys.add(it.key, it)
@@ -166,7 +166,7 @@ func (c *call) setFor(unit string) {
 }
 
 func (c *call) setnx() {
-	free := c.s.live(c.args[1]) == nil
+	free := c.s.lookup(c.args[1]) == nil
 	if free {
 		c.store(c.args[1], c.args[2], 0, false)
 	}
@@ -174,7 +174,7 @@ func (c *call) setnx() {
 }
 
 func (c *call) getset() {
-	it, ok := c.typed(c.args[1], String)
+	it, ok := c.lookupKind(c.args[1], String)
 	if !ok {
 		return
 	}
@@ -183,7 +183,7 @@ func (c *call) getset() {
 }
 
 func (c *call) getdel() {
-	it, ok := c.typed(c.args[1], String)
+	it, ok := c.lookupKind(c.args[1], String)
 	if !ok {
 		return
 	}
@@ -198,7 +198,7 @@ func (c *call) getex() {
 	if !ok {
 		return
 	}
-	it, ok := c.typed(c.args[1], String)
+	it, ok := c.lookupKind(c.args[1], String)
 	if !ok {
 		return
 	}
@@ -220,7 +220,7 @@ func (c *call) getex() {
 }
 
 func (c *call) append() {
-	it, ok := c.typed(c.args[1], String)
+	it, ok := c.lookupKind(c.args[1], String)
 	if !ok {
 		return
 	}
@@ -239,7 +239,7 @@ func (c *call) append() {
 }
 
 func (c *call) strlen() {
-	if it, ok := c.typed(c.args[1], String); !ok {
+	if it, ok := c.lookupKind(c.args[1], String); !ok {
 		return
 	} else if it == nil {
 		c.w.Int(0)
@@ -257,7 +257,7 @@ func (c *call) getrange() {
 	if !ok {
 		return
 	}
-	it, ok := c.typed(c.args[1], String)
+	it, ok := c.lookupKind(c.args[1], String)
 	if !ok {
 		return
 	}
@@ -268,7 +268,7 @@ func (c *call) getrange() {
 	if last < 0 { // before the beginning means the first byte here
 		last = max(last+int64(len(it.str)), 0)
 	}
-	i, j := window(first, last, len(it.str))
+	i, j := clampRange(first, last, len(it.str))
 	c.w.Bulk(it.str[i:j])
 }
 
@@ -281,7 +281,7 @@ func (c *call) setrange() {
 		c.fail(errOffset)
 		return
 	}
-	it, ok := c.typed(c.args[1], String)
+	it, ok := c.lookupKind(c.args[1], String)
 	if !ok {
 		return
 	}
@@ -325,7 +325,7 @@ func (c *call) decrby() {
 }
 
 func (c *call) add(n int64) {
-	it, ok := c.typed(c.args[1], String)
+	it, ok := c.lookupKind(c.args[1], String)
 	if !ok {
 		return
 	}
@@ -344,7 +344,7 @@ func (c *call) add(n int64) {
 }
 
 func (c *call) incrbyfloat() {
-	it, ok := c.typed(c.args[1], String)
+	it, ok := c.lookupKind(c.args[1], String)
 	if !ok {
 		return
 	}
@@ -365,11 +365,11 @@ func (c *call) incrbyfloat() {
 	}
 }
 
-// float reads a word as a fraction, or writes an error.
+// float parses a floating-point argument, or writes an error.
 func (c *call) float(word []byte) (*big.Float, bool) {
 	f, ok := parseFloat(word)
-	if !ok && c.s.repeating && f != nil {
-		return new(big.Float), true // the first release took what is too small for 0
+	if !ok && c.s.replaying && f != nil {
+		return new(big.Float), true // the first release read an underflow as 0
 	}
 	if !ok {
 		c.fail(errFloat)
@@ -393,7 +393,7 @@ func (c *call) floatSum(a, b *big.Float) (sum []byte, ok bool) {
 func (c *call) mget() {
 	c.w.Array(len(c.args) - 1)
 	for _, key := range c.args[1:] {
-		if it := c.s.live(key); it != nil && it.kind == String {
+		if it := c.s.lookup(key); it != nil && it.kind == String {
 			c.w.Bulk(it.str)
 		} else {
 			c.w.Null()
@@ -413,7 +413,7 @@ func (c *call) msetnx() {
 		return
 	}
 	for i := 1; i < len(c.args); i += 2 {
-		if c.s.live(c.args[i]) != nil {
+		if c.s.lookup(c.args[i]) != nil {
 			c.w.Int(0)
 			return
 		}

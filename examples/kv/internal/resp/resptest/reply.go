@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Read copies one reply, whatever is in it.
+// Read copies one reply, including nested elements.
 func Read(in *bufio.Reader, to *bytes.Buffer) error {
 	line, err := in.ReadString('\n')
 	if err != nil {
@@ -39,7 +39,7 @@ func Read(in *bufio.Reader, to *bytes.Buffer) error {
 	return nil
 }
 
-// IsOne tells that b is one whole reply and nothing else.
+// IsOne reports whether b is exactly one complete reply.
 func IsOne(b []byte) bool {
 	var first bytes.Buffer
 	err := Read(bufio.NewReader(bytes.NewReader(b)), &first)

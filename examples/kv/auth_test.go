@@ -20,7 +20,7 @@ import (
 
 // TestPassword: the replies are those of Redis 7.0.15 with requirepass pw.
 func TestPassword(t *testing.T) {
-	faces(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*face) {
+	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
 		x := nodes[0]
 		for _, c := range []struct{ say, want string }{
 			{"auth a", "-" + errNoPass + "\r\n"},
@@ -86,8 +86,8 @@ func certificate(t *testing.T) (cert, key string) {
 // redis-cli takes a certificate for its own authority only if it has signed itself.
 func TestCommandForACertificateOfAnAuthority(t *testing.T) {
 	cert, key := certificate(t)
-	as := guest{access: access{cert: cert, key: key}}
-	if got, want := as.flags(), " --tls --cacert "+cert; got != want {
+	as := credentials{access: access{cert: cert, key: key}}
+	if got, want := as.redisCLIFlags(), " --tls --cacert "+cert; got != want {
 		t.Errorf("signed by itself: got %q, want %q", got, want)
 	}
 	ca, err := endpoint.LoadPair(cert, key)
@@ -95,7 +95,7 @@ func TestCommandForACertificateOfAnAuthority(t *testing.T) {
 	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{Subject: pkix.Name{CommonName: "n1"}}, ca.Leaf, ca.Leaf.PublicKey, ca.PrivateKey)
 	must(t, err)
 	must(t, os.WriteFile(cert, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o600))
-	if got, want := as.flags(), " --tls --cacert AUTHORITY-FILE"; got != want {
+	if got, want := as.redisCLIFlags(), " --tls --cacert AUTHORITY-FILE"; got != want {
 		t.Errorf("signed by an authority: got %q, want %q", got, want)
 	}
 }
@@ -112,7 +112,7 @@ func TestBackupNamesTheMissingFlag(t *testing.T) {
 				_, _ = io.WriteString(conn, reply) // TLS closes without a reply
 			}
 		}()
-		if _, err := backup(t.Context(), &guest{}, ln.Addr().String(), t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := backup(t.Context(), &credentials{}, ln.Addr().String(), t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("after %q: got %v, want a word on %s", reply, err, want)
 		}
 	}

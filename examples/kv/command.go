@@ -9,25 +9,25 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/store"
 )
 
-// verb is a command that is not about the keys of one slot.
-type verb struct {
-	name  string
-	arity int // as that of a store.Command
-	flags verbFlags
-	words []string // flags as COMMAND lists them
-	run   func(*client, [][]byte)
-	subs  []*verb // what the second word may be; their arity counts both
+// serverCommand is a command that is not about the keys of one slot.
+type serverCommand struct {
+	name      string
+	arity     int // as in store.Command
+	flags     multiFlags
+	infoFlags []string // flags as COMMAND lists them
+	run       func(*client, [][]byte)
+	subs      []*serverCommand // subcommands; their arity counts both names
 }
 
-type verbFlags uint8
+type multiFlags uint8
 
 const (
-	duringMulti verbFlags = 1 << iota // done at once, also after MULTI
-	neverQueued                       // refused after MULTI
+	immediate multiFlags = 1 << iota // runs at once, even after MULTI
+	noMulti                          // refused after MULTI
 )
 
-// check finds what is wrong with the words whatever they mean.
-func (v *verb) check(args [][]byte) (fault string) {
+// check returns the error for a wrong arity or an unknown subcommand, or "".
+func (v *serverCommand) check(args [][]byte) (fault string) {
 	switch n := len(args); {
 	case n != v.arity && (v.arity > 0 || n < -v.arity):
 		return "ERR wrong number of arguments for '" + v.name + "' command"
@@ -40,23 +40,23 @@ func (v *verb) check(args [][]byte) (fault string) {
 	return fmt.Sprintf("ERR unknown subcommand '%.128s'. Try %s HELP.", args[1], strings.ToUpper(v.name))
 }
 
-// sub is the subcommand that the second word names, nil if there is none.
-func (v *verb) sub(args [][]byte) *verb {
+// sub returns the subcommand that args[1] names, or nil.
+func (v *serverCommand) sub(args [][]byte) *serverCommand {
 	name := v.name + "|" + sub(args)
-	if i := slices.IndexFunc(v.subs, func(s *verb) bool { return s.name == name }); i >= 0 {
+	if i := slices.IndexFunc(v.subs, func(s *serverCommand) bool { return s.name == name }); i >= 0 {
 		return v.subs[i]
 	}
 	return nil
 }
 
-// open tells that who has not said the password may say it.
-func (v *verb) open() bool { return slices.Contains(v.words, "no_auth") }
+// noAuth reports whether the command is allowed before authentication.
+func (v *serverCommand) noAuth() bool { return slices.Contains(v.infoFlags, "no_auth") }
 
-// call runs the verb if the number of words is right.
-func (v *verb) call(c *client, args [][]byte) {
+// call checks the command and runs it.
+func (v *serverCommand) call(c *client, args [][]byte) {
 	if fault := v.check(args); fault != "" {
 		if c.tx != nil {
-			c.tx.spoilt = true
+			c.tx.dirty = true
 		}
 		c.w.Error(fault)
 		return
@@ -64,8 +64,8 @@ func (v *verb) call(c *client, args [][]byte) {
 	v.do(c, args)
 }
 
-// do runs what check has found well.
-func (v *verb) do(c *client, args [][]byte) {
+// do runs a command that has passed check.
+func (v *serverCommand) do(c *client, args [][]byte) {
 	switch {
 	case len(v.subs) == 0 || len(args) < 2:
 		v.run(c, args)
@@ -77,7 +77,7 @@ func (v *verb) do(c *client, args [][]byte) {
 }
 
 // help lists subcommands.
-func (c *client) help(v *verb) {
+func (c *client) help(v *serverCommand) {
 	c.w.Array(len(v.subs) + 1)
 	c.w.Status(strings.ToUpper(v.name) + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:")
 	for _, s := range v.subs {
@@ -86,21 +86,21 @@ func (c *client) help(v *verb) {
 	}
 }
 
-// subs makes the subcommands of a verb, and HELP.
-func subs(of string, list ...*verb) []*verb {
-	list = append(list, &verb{name: "help", arity: 2})
+// subs prefixes subcommands with their command's name, and adds HELP.
+func subs(of string, list ...*serverCommand) []*serverCommand {
+	list = append(list, &serverCommand{name: "help", arity: 2})
 	for _, s := range list {
 		s.name = of + "|" + s.name
 	}
 	return list
 }
 
-// verbs lists them by name.
-func verbs() []*verb {
+// serverCommands returns the command table.
+func serverCommands() []*serverCommand {
 	stale := []string{"loading", "stale", "fast"}
 	connection := []string{"noscript", "loading", "stale", "fast", "no_auth", "allow_busy"}
 	multi := []string{"noscript", "loading", "stale", "fast", "allow_busy"}
-	return append(pubsubVerbs(), []*verb{
+	return append(pubsubCommands(), []*serverCommand{
 		{"asking", 1, 0, []string{"fast"}, (*client).ok, nil},
 		{"auth", -2, 0, connection, (*client).auth, nil},
 		{"client", -2, 0, nil, nil, clientSubs()},
@@ -108,45 +108,45 @@ func verbs() []*verb {
 		{"command", -1, 0, []string{"loading", "stale"}, (*client).command, commandSubs()},
 		{"config", -2, 0, nil, nil, configSubs()},
 		{"dbsize", 1, 0, []string{"readonly", "fast"}, (*client).dbsize, nil},
-		{"discard", 1, duringMulti, multi, (*client).discard, nil},
+		{"discard", 1, immediate, multi, (*client).discard, nil},
 		{"echo", 2, 0, stale, (*client).echo, nil},
-		{"exec", 1, duringMulti, []string{"noscript", "loading", "stale", "skip_slowlog"}, (*client).exec, nil},
-		{"flushall", -1, neverQueued, []string{"write"}, (*client).flush, nil},
-		{"flushdb", -1, neverQueued, []string{"write"}, (*client).flush, nil},
-		{"hello", -1, neverQueued, connection, (*client).hello, nil},
+		{"exec", 1, immediate, []string{"noscript", "loading", "stale", "skip_slowlog"}, (*client).exec, nil},
+		{"flushall", -1, noMulti, []string{"write"}, (*client).flush, nil},
+		{"flushdb", -1, noMulti, []string{"write"}, (*client).flush, nil},
+		{"hello", -1, noMulti, connection, (*client).hello, nil},
 		{"info", -1, 0, []string{"loading", "stale"}, (*client).info, nil},
 		{"keys", 2, 0, []string{"readonly"}, (*client).keys, nil},
-		{"multi", 1, duringMulti, multi, (*client).multi, nil},
+		{"multi", 1, immediate, multi, (*client).multi, nil},
 		{"ping", -1, 0, []string{"fast"}, (*client).ping, nil},
-		{"quit", -1, duringMulti, connection, (*client).quit, nil},
+		{"quit", -1, immediate, connection, (*client).quit, nil},
 		{"randomkey", 1, 0, []string{"readonly"}, (*client).randomKey, nil},
 		{"readonly", 1, 0, stale, (*client).ok, nil},
 		{"readwrite", 1, 0, stale, (*client).ok, nil},
-		{"reset", 1, duringMulti, connection, (*client).reset, nil},
+		{"reset", 1, immediate, connection, (*client).reset, nil},
 		{"role", 1, 0, []string{"noscript", "loading", "stale", "fast"}, (*client).role, nil},
 		{"scan", -2, 0, []string{"readonly"}, (*client).scan, nil},
 		{"select", 2, 0, stale, (*client).selectDB, nil},
 		{"time", 1, 0, stale, (*client).time, nil},
 		{"unwatch", 1, 0, multi, (*client).unwatch, nil},
 		{"wait", 3, 0, []string{"noscript"}, (*client).wait, nil},
-		{"watch", -2, duringMulti, multi, (*client).watch, nil},
+		{"watch", -2, immediate, multi, (*client).watch, nil},
 	}...)
 }
 
-// verbIndex finds verbs by name. It never changes; it is filled here and not in
-// verbs, which refers to methods that look into it.
-type verbIndex map[string]*verb
+// commandIndex maps names to commands and never changes. It is built at run time, because the
+// commands refer to methods that use it.
+type commandIndex map[string]*serverCommand
 
-func newVerbIndex() verbIndex {
-	index := verbIndex{}
-	for _, v := range verbs() {
+func newCommandIndex() commandIndex {
+	index := commandIndex{}
+	for _, v := range serverCommands() {
 		index[v.name] = v
 	}
 	return index
 }
 
-// find finds a verb by its name in any case, nil if there is none.
-func (x verbIndex) find(name []byte) *verb {
+// find looks a command up by its name in any case. It returns nil if there is none.
+func (x commandIndex) find(name []byte) *serverCommand {
 	var small [16]byte
 	if len(name) > len(small) {
 		return nil
@@ -160,12 +160,12 @@ func (x verbIndex) find(name []byte) *verb {
 	return x[string(small[:len(name)])]
 }
 
-// sub is the second word in small letters.
+// sub returns args[1] in lower case.
 func sub(args [][]byte) string { return strings.ToLower(string(args[1])) }
 
 func (c *client) ping(args [][]byte) {
 	switch {
-	case len(args) < 3 && c.listens():
+	case len(args) < 3 && c.inSubscribedMode():
 		c.w.Array(2)
 		c.w.Text("pong")
 		c.w.Bulk(slices.Concat(args[1:]...))
@@ -186,14 +186,14 @@ func (c *client) quit([][]byte) {
 }
 
 func (c *client) reset([][]byte) {
-	c.deafen()
-	c.tx, c.watches, c.known = nil, nil, false
-	c.introduce("", c.lib, false)
+	c.unsubscribeAll()
+	c.tx, c.watches, c.authenticated = nil, nil, false
+	c.setInfo("", c.lib, false)
 	c.w.Status("RESET")
 }
 
 func (c *client) selectDB(args [][]byte) {
-	switch n, fault := store.Int32(args[1]); {
+	switch n, fault := store.ParseInt32(args[1]); {
 	case fault != "":
 		c.w.Error(fault)
 	case n != 0:
@@ -203,15 +203,15 @@ func (c *client) selectDB(args [][]byte) {
 	}
 }
 
-// ok answers what is taken and means nothing. ASKING: a slot moves in one instant, so nobody is
-// ever told to ask. READONLY and READWRITE: replicas serve no reads.
+// ok accepts a command that has no effect. ASKING has none because slots migrate atomically,
+// without ASK. READONLY and READWRITE have none because replicas serve no reads.
 func (c *client) ok([][]byte) { c.w.OK() }
 
 // hello is HELLO [version [AUTH user password] [SETNAME name]].
 func (c *client) hello(args [][]byte) {
 	v3, name := c.w.V3, c.name
 	if len(args) > 1 {
-		switch version, ok := store.Int(args[1]); {
+		switch version, ok := store.ParseInt(args[1]); {
 		case !ok:
 			c.w.Error("ERR Protocol version is not an integer or out of range")
 			return
@@ -241,21 +241,21 @@ func (c *client) hello(args [][]byte) {
 			return
 		}
 	}
-	if c.stranger() {
+	if c.needsAuth() {
 		c.w.Error(errNoHello)
 		return
 	}
-	c.introduce(name, c.lib, v3)
-	c.greet()
-	if c.ear != nil {
-		c.ear.out.Lock() // messages change their form where the reply is
-		defer c.ear.out.Unlock()
-		c.ear.v3 = v3
+	c.setInfo(name, c.lib, v3)
+	c.writeHello()
+	if c.subscriber != nil {
+		c.subscriber.writeMu.Lock() // messages switch protocol exactly at the reply
+		defer c.subscriber.writeMu.Unlock()
+		c.subscriber.v3 = v3
 		c.send()
 	}
 }
 
-func (c *client) greet() {
+func (c *client) writeHello() {
 	c.w.Map(7)
 	c.w.Text("server")
 	c.w.Text("redis")
@@ -288,8 +288,8 @@ func (c *client) role([][]byte) {
 // wait is WAIT replicas milliseconds: for all slots that this connection has
 // written to since it last asked.
 func (c *client) wait(args [][]byte) {
-	want, ok := store.Int(args[1])
-	millis, ok2 := store.Int(args[2])
+	want, ok := store.ParseInt(args[1])
+	millis, ok2 := store.ParseInt(args[2])
 	switch {
 	case !ok:
 		c.w.Error(errInteger)
@@ -301,8 +301,8 @@ func (c *client) wait(args [][]byte) {
 		c.w.Error("ERR timeout is negative")
 		return
 	}
-	limit := askTime
-	if millis > 0 && millis < askTime.Milliseconds() {
+	limit := askTimeout
+	if millis > 0 && millis < askTimeout.Milliseconds() {
 		limit = time.Duration(millis) * time.Millisecond
 	}
 	end, have := time.Now().Add(limit), -1

@@ -65,15 +65,15 @@ const (
 	errNoPass    = "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?"
 )
 
-// stranger tells that the client has yet to say the password.
-func (c *client) stranger() bool { return c.srv.password != "" && !c.known }
+// needsAuth tells that the client has yet to say the password.
+func (c *client) needsAuth() bool { return c.srv.password != "" && !c.authenticated }
 
-// refuse is why a stranger's command is not carried out, "" if it is.
-func (c *client) refuse(args [][]byte) (fault string) {
-	v := c.srv.verbs.find(args[0])
+// refuse is why a needsAuth's command is not carried out, "" if it is.
+func (c *client) checkUnauthenticated(args [][]byte) (fault string) {
+	v := c.srv.serverCommands.find(args[0])
 	if v == nil {
 		fault = check(store.Lookup(args[0]), args)
-	} else if fault = v.check(args); v.open() {
+	} else if fault = v.check(args); v.noAuth() {
 		return fault
 	}
 	if fault == "" {
@@ -88,7 +88,7 @@ func (c *client) login(user, password []byte) bool {
 	if string(user) != "default" || want != "" && subtle.ConstantTimeCompare([]byte(want), password) == 0 {
 		return false
 	}
-	c.known = true
+	c.authenticated = true
 	return true
 }
 
@@ -111,38 +111,38 @@ func (c *client) auth(args [][]byte) {
 	c.w.OK()
 }
 
-// guest is how a command of this program comes into a cluster as a client.
-type guest struct {
+// credentials is how a command of this program comes into a cluster as a client.
+type credentials struct {
 	access
 	ca string // a file with the authorities that sign the nodes' certificates
 }
 
-// dialed turns a connection into one that the node takes.
-func (g *guest) dialed(conn net.Conn, address string) (net.Conn, error) {
+// wrapTLS turns a connection into one that the node takes.
+func (c *credentials) wrapTLS(conn net.Conn, address string) (net.Conn, error) {
 	switch {
-	case g.ca == "" && g.cert == "":
+	case c.ca == "" && c.cert == "":
 		return conn, nil
-	case g.ca == "":
-		return endpoint.ToOwn(conn, g.cert, g.key)
+	case c.ca == "":
+		return endpoint.ToOwn(conn, c.cert, c.key)
 	}
-	text, err := os.ReadFile(g.ca)
+	text, err := os.ReadFile(c.ca)
 	if err != nil {
 		return nil, err
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM([]byte(textfile.Decode(text))) {
-		return nil, fmt.Errorf("%s has no certificate", g.ca)
+		return nil, fmt.Errorf("%s has no certificate", c.ca)
 	}
 	host, _, _ := net.SplitHostPort(address)
 	return tls.Client(conn, &tls.Config{RootCAs: roots, ServerName: host}), nil
 }
 
 // flags are what redis-cli needs to be let in.
-func (g *guest) flags() (text string) {
-	if g.cert != "" {
-		text = " --tls --cacert " + g.authority()
+func (c *credentials) redisCLIFlags() (text string) {
+	if c.cert != "" {
+		text = " --tls --cacert " + c.caFile()
 	}
-	if g.password != "" {
+	if c.password != "" {
 		text += " --askpass"
 	}
 	return text
@@ -150,11 +150,11 @@ func (g *guest) flags() (text string) {
 
 // authority is the file by which a client trusts the nodes. That of their own certificate will do
 // only if it ends with one that has signed itself.
-func (g *guest) authority() string {
-	if pair, err := endpoint.LoadPair(g.cert, g.key); err == nil {
+func (c *credentials) caFile() string {
+	if pair, err := endpoint.LoadPair(c.cert, c.key); err == nil {
 		last, err := x509.ParseCertificate(pair.Certificate[len(pair.Certificate)-1])
 		if err == nil && bytes.Equal(last.RawIssuer, last.RawSubject) {
-			return g.cert
+			return c.cert
 		}
 	}
 	return "AUTHORITY-FILE"

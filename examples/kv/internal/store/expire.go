@@ -2,9 +2,8 @@ package store
 
 import "container/heap"
 
-// deadlines is a heap of when keys expire. Entries whose key has another
-// deadline by now are skipped when their turn comes, and swept out when they
-// are the most.
+// deadlines is a min-heap of expiry times. Entries whose key has a new deadline are skipped when
+// popped, and removed when they outnumber the keys.
 type deadlines []deadline
 
 type deadline struct {
@@ -45,31 +44,30 @@ func (d *deadlines) rebuild(s *Store) {
 	heap.Init(d)
 }
 
-// Pass tells the store the time, in milliseconds since 1970, and returns the one that
-// counts: it never goes back.
-func (s *Store) Pass(at int64) int64 {
+// Advance sets the store's time, in Unix milliseconds, and returns it. An earlier time is ignored.
+func (s *Store) Advance(at int64) int64 {
 	s.now = max(s.now, at)
 	return s.now
 }
 
-// Expire removes keys whose time has come, at most limit. It tells when the next
-// one is due: in milliseconds since 1970, 0 if none will be.
+// Expire removes up to limit expired keys. It returns the next deadline in Unix milliseconds, or 0
+// if there is none.
 func (s *Store) Expire(limit int) (next int64) {
-	for len(s.due) > 0 && (limit > 0 || s.due[0].at > s.now) {
-		first := s.due[0]
+	for len(s.expires) > 0 && (limit > 0 || s.expires[0].at > s.now) {
+		first := s.expires[0]
 		it, ok := s.keys.get([]byte(first.key))
 		stale := !ok || it.deadline != first.at
 		if !stale && first.at > s.now {
 			return first.at
 		}
-		heap.Pop(&s.due)
+		heap.Pop(&s.expires)
 		if !stale {
-			s.forget([]byte(first.key))
+			s.dropExpired([]byte(first.key))
 			limit--
 		}
 	}
-	if len(s.due) == 0 {
+	if len(s.expires) == 0 {
 		return 0
 	}
-	return s.due[0].at
+	return s.expires[0].at
 }

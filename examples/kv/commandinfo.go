@@ -8,32 +8,32 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/store"
 )
 
-// entry is what COMMAND tells of one command. Client libraries route by it.
-type entry struct {
+// commandInfo is one entry of the COMMAND reply. Client libraries use it for routing.
+type commandInfo struct {
 	name              string
 	arity             int
 	flags             []string
 	first, last, step int
 }
 
-// entries lists every command that is served, by name.
-func entries() (list []entry) {
+// commandInfos lists every command that is served, by name.
+func commandInfos() (list []commandInfo) {
 	for _, c := range store.Commands() {
-		list = append(list, entry{c.Name, c.Arity, c.Flags.Names(), c.First, c.Last, c.Step})
+		list = append(list, commandInfo{c.Name, c.Arity, c.Flags.Names(), c.First, c.Last, c.Step})
 	}
-	for _, v := range verbs() {
-		e := entry{name: v.name, arity: v.arity, flags: v.words}
+	for _, v := range serverCommands() {
+		e := commandInfo{name: v.name, arity: v.arity, flags: v.infoFlags}
 		if v.name == "watch" {
 			e.first, e.last, e.step = 1, -1, 1
 		}
 		list = append(list, e)
 	}
-	slices.SortFunc(list, func(a, b entry) int { return cmp.Compare(a.name, b.name) })
+	slices.SortFunc(list, func(a, b commandInfo) int { return cmp.Compare(a.name, b.name) })
 	return list
 }
 
-// write writes the ten elements of version 7.0; the last four say nothing.
-func (e entry) write(w *resp.Writer) {
+// write writes the ten elements of Redis 7.0. The last four are empty.
+func (e commandInfo) write(w *resp.Writer) {
 	w.Array(10)
 	w.Text(e.name)
 	w.Int(int64(e.arity))
