@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// A node with -admin is ready for work once it is up, and who has the token makes it leave.
+// A node with -admin is ready once it is up, and a caller with the token can make it leave.
 func TestSystemAdmin(t *testing.T) {
 	proctest.Skip(t)
 	const token = "0123456789abcdef"
@@ -36,7 +36,7 @@ func TestSystemAdmin(t *testing.T) {
 	if err := ask("POST", "/leave"); err != nil {
 		t.Error(err)
 	}
-	if code := p.Ends(leaveTime + upTime); code != 0 {
+	if code := p.Ends(leaveTimeout + upTime); code != 0 {
 		t.Errorf("got exit code %d", code)
 	}
 }

@@ -21,15 +21,14 @@ import (
 )
 
 const (
-	clientPause   = 300 * time.Millisecond // between two tries to connect
-	clientTime    = 3 * time.Second        // for one try
-	clientSilence = 13 * time.Second       // without any frame a connection is dead; a node sends some every framesEvery
-	clientPending = 64                     // lines on their way; say waits when there are more
-	eventMax      = 4 << 20                // bytes of what a node says of the cluster
+	reconnectPause  = 300 * time.Millisecond // between connection attempts
+	connectTimeout  = 3 * time.Second        // for one attempt
+	readTimeout     = 13 * time.Second       // without a frame; a live node sends one every heartbeatEvery
+	maxPendingLines = 64                     // unacknowledged lines; say blocks at this limit
+	maxStateBytes   = 4 << 20                // largest cluster state that is read
 )
 
-// errRefused wraps the answer of a node that will not take this user, however
-// often it is asked.
+// errRefused wraps a node's permanent refusal of this user; retrying does not help.
 var errRefused = errors.New("refused")
 
 // frame is any frame from a server: the union of all that have a type, and of a
@@ -46,23 +45,22 @@ type frame struct {
 	Left   []string `json:"left"`
 }
 
-// client is one user in one room, over as many connections as it takes: when a
-// node dies, it goes on through another one. What was said arrives once, and
-// what others said meanwhile is there again, both as long as the room has it.
+// client is one user in one room. When its node dies, it reconnects through another one. Its lines
+// arrive once and missed lines are replayed, as long as the room has them.
 type client struct {
 	room, user string
 	author     string            // of this client's lines, on every connection
 	show       func(frame)       // each frame in order; called by run
-	note       func(text string) // what a person should know of the connection; called by run
+	note       func(text string) // reports the connection's status to the user; called by run
 
-	addresses []string // of pages: the one to try first at the head; owned by run
+	addresses []string // HTTP addresses, in the order to try; owned by run
 	epoch     string   // owned by run
 	last      uint64   // newest line; owned by run
 
 	mu      sync.Mutex
 	pending []lineFrame // said, and not acknowledged yet, in order
 	number  uint64
-	said    uint64        // newest acknowledged line
+	acked   uint64        // newest acknowledged line
 	shown   uint64        // newest line given to show
 	users   []string      // who is in the room
 	changed chan struct{} // closed and replaced when one of these changes
@@ -76,10 +74,10 @@ func newClient(address, room, user string) *client {
 	}
 }
 
-// say queues one line. It waits while too many are on their way.
+// say queues one line. It blocks while too many are unacknowledged.
 func (c *client) say(ctx context.Context, text string) error {
 	return c.wait(ctx, func() bool {
-		if len(c.pending) >= clientPending {
+		if len(c.pending) >= maxPendingLines {
 			return false
 		}
 		c.number++
@@ -89,13 +87,13 @@ func (c *client) say(ctx context.Context, text string) error {
 	})
 }
 
-// settled waits until the room has all that was said, and it was shown.
-func (c *client) settled(ctx context.Context) error {
-	return c.wait(ctx, func() bool { return len(c.pending) == 0 && c.shown >= c.said })
+// waitAcked waits until all queued lines have been acknowledged and shown.
+func (c *client) waitAcked(ctx context.Context) error {
+	return c.wait(ctx, func() bool { return len(c.pending) == 0 && c.shown >= c.acked })
 }
 
-// present lists who is in the room.
-func (c *client) present() []string {
+// roomUsers lists who is in the room.
+func (c *client) roomUsers() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.users
@@ -118,7 +116,7 @@ func (c *client) wait(ctx context.Context, ok func() bool) error {
 	}
 }
 
-// signal wakes who waits. The caller holds the lock.
+// signal wakes all waiters. The caller holds the lock.
 func (c *client) signal() {
 	close(c.changed)
 	c.changed = make(chan struct{})
@@ -126,12 +124,12 @@ func (c *client) signal() {
 
 // run keeps the user in the room until ctx ends or it is refused.
 func (c *client) run(ctx context.Context) error {
-	web := &http.Client{Timeout: clientTime}
+	web := &http.Client{Timeout: connectTimeout}
 	defer web.CloseIdleConnections()
 	for down := false; ; down = true {
 		if down {
 			select {
-			case <-time.After(clientPause):
+			case <-time.After(reconnectPause):
 			case <-ctx.Done():
 			}
 		}
@@ -150,11 +148,11 @@ func (c *client) run(ctx context.Context) error {
 		case !down:
 			c.note(fmt.Sprintf("%s does not answer; trying on", address))
 		}
-		c.addresses = append(c.addresses[1:], address) // the next one, then round again
+		c.addresses = append(c.addresses[1:], address) // round robin
 	}
 }
 
-// connect talks through one node until that ends.
+// connect serves one connection until it ends.
 func (c *client) connect(ctx context.Context, web *http.Client, address string) (connected bool, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -183,22 +181,22 @@ func (c *client) connect(ctx context.Context, web *http.Client, address string) 
 		}
 		var f frame
 		if json.Unmarshal(b, &f) == nil {
-			c.take(f)
+			c.handleFrame(f)
 		}
 	}
 }
 
-// readFrame bounds the silence. It does not ping: a ping waits behind the lines
-// that the node has not read yet, because the room is slow.
+// readFrame reads with a timeout. It does not ping, because in a slow room a ping would queue
+// behind the lines that the node has not read yet.
 func readFrame(ctx context.Context, conn *websocket.Conn) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, clientSilence)
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	_, b, err := conn.Read(ctx)
 	return b, err
 }
 
 func (c *client) dial(ctx context.Context, web *http.Client, address string) (*websocket.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, clientTime)
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	q := url.Values{"room": {c.room}, "user": {c.user}}
 	if c.epoch != "" {
@@ -213,8 +211,7 @@ func (c *client) dial(ctx context.Context, web *http.Client, address string) (*w
 	return conn, err
 }
 
-// write sends what is pending, from the first line on: the room knows those
-// that it has.
+// write sends all pending lines, starting with the oldest. The room ignores duplicates.
 func (c *client) write(ctx context.Context, conn *websocket.Conn) {
 	sent := ""
 	for {
@@ -233,8 +230,8 @@ func (c *client) write(ctx context.Context, conn *websocket.Conn) {
 	}
 }
 
-// take notes what the frame changes, and shows it.
-func (c *client) take(f frame) {
+// handleFrame updates the client's state from a frame and shows the frame.
+func (c *client) handleFrame(f frame) {
 	switch {
 	case f.Type == "" && c.epoch != "" && f.Seq <= c.last:
 		return // replayed
@@ -252,31 +249,31 @@ func (c *client) take(f frame) {
 	case f.Type == "":
 		c.shown = f.Seq
 	case f.Type == "said":
-		c.said = max(c.said, f.Seq)
-		c.settle(f.ID)
+		c.acked = max(c.acked, f.Seq)
+		c.dropPending(f.ID)
 	case f.Type == "error" && f.ID != "":
-		c.settle(f.ID)
+		c.dropPending(f.ID)
 	case f.Type == "presence":
 		c.users = f.Users
 	case f.Type == "reset":
-		c.shown, c.said = f.Seq, min(c.said, f.Seq)
+		c.shown, c.acked = f.Seq, min(c.acked, f.Seq)
 	}
 	c.signal()
 }
 
-// settle drops what is pending up to id: lines are answered in order.
-func (c *client) settle(id string) {
+// dropPending drops the pending lines up to id, since lines are answered in order.
+func (c *client) dropPending(id string) {
 	i := slices.IndexFunc(c.pending, func(f lineFrame) bool { return f.ID == id })
 	c.pending = slices.Clone(c.pending[i+1:])
 }
 
-// followMembers hands over the pages' addresses every few seconds until ctx
-// ends. A newer list replaces one that was not taken.
+// followMembers sends the members' HTTP addresses every few seconds until ctx ends. A newer list
+// replaces one that was not received.
 func followMembers(ctx context.Context, web *http.Client, address string, to chan []string) {
-	tick := time.NewTicker(clientTime)
+	tick := time.NewTicker(connectTimeout)
 	defer tick.Stop()
 	for {
-		if found, err := pages(ctx, web, address); err == nil && len(found) > 0 {
+		if found, err := httpAddresses(ctx, web, address); err == nil && len(found) > 0 {
 			select {
 			case <-to:
 			default:
@@ -291,8 +288,8 @@ func followMembers(ctx context.Context, web *http.Client, address string, to cha
 	}
 }
 
-// pages asks one node where the members' pages are.
-func pages(ctx context.Context, web *http.Client, address string) ([]string, error) {
+// httpAddresses asks one node for the HTTP addresses of the members that are up.
+func httpAddresses(ctx context.Context, web *http.Client, address string) ([]string, error) {
 	s, err := getMembers(ctx, web, address)
 	if err != nil {
 		return nil, err
@@ -321,10 +318,10 @@ func getMembers(ctx context.Context, web *http.Client, address string) (clusterS
 	if answer.StatusCode != http.StatusOK {
 		return s, fmt.Errorf("members of %s: %s", address, answer.Status)
 	}
-	return s, json.NewDecoder(io.LimitReader(answer.Body, eventMax)).Decode(&s)
+	return s, json.NewDecoder(io.LimitReader(answer.Body, maxStateBytes)).Decode(&s)
 }
 
-// closeText is what a person is told of the end of a connection.
+// closeText describes to the user why a connection ended.
 func closeText(err error) string {
 	var closed websocket.CloseError
 	switch {

@@ -53,8 +53,8 @@ func changeOf(ev clusterd.Event, v clusterd.View) change {
 }
 
 const (
-	streamBeat  = 10 * time.Second // a comment, so that both ends notice a dead connection
-	streamWrite = 10 * time.Second // how long one write may take
+	streamHeartbeat    = 10 * time.Second // a comment, so that both ends notice a dead connection
+	streamWriteTimeout = 10 * time.Second // how long one write may take
 )
 
 // serveEvents streams the cluster's state and its changes, and the rooms.
@@ -82,7 +82,7 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 
 	rooms := s.rooms.subscribe()
 	defer s.rooms.unsubscribe(rooms)
-	beat := time.NewTicker(streamBeat)
+	beat := time.NewTicker(streamHeartbeat)
 	defer beat.Stop()
 	for out.err == nil {
 		select {
@@ -119,7 +119,7 @@ func (o *stream) write(s string) {
 	if o.err != nil {
 		return
 	}
-	_ = o.control.SetWriteDeadline(time.Now().Add(streamWrite)) // a recorder in tests has none
+	_ = o.control.SetWriteDeadline(time.Now().Add(streamWriteTimeout)) // a recorder in tests has none
 	if _, o.err = o.w.Write([]byte(s)); o.err == nil {
 		o.err = o.control.Flush()
 	}

@@ -75,7 +75,7 @@ func readEvents(ctx context.Context, client *http.Client, address string, see fu
 // eachEvent splits a stream of server-sent events, until its end or f's error.
 func eachEvent(r io.Reader, f func(name string, data []byte) error) error {
 	in := bufio.NewScanner(r)
-	in.Buffer(nil, eventMax)
+	in.Buffer(nil, maxStateBytes)
 	name, data := "", []byte(nil)
 	for in.Scan() {
 		field, value, _ := strings.Cut(in.Text(), ":")

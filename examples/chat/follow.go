@@ -9,54 +9,54 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-const followPause = 100 * time.Millisecond // between two looks
+const pollEvery = 100 * time.Millisecond // between requests for /members
 
 // followCluster prints what happens in the cluster until ctx ends, as one of the nodes that answer
 // sees it.
-func followCluster(ctx context.Context, places []place, out *printer) {
-	f := follower{out: out, want: len(places)}
-	web := &http.Client{Timeout: clientTime}
+func followCluster(ctx context.Context, specs []nodeSpec, out *printer) {
+	f := clusterReporter{out: out, want: len(specs)}
+	web := &http.Client{Timeout: connectTimeout}
 	defer web.CloseIdleConnections()
 	for at := 0; ctx.Err() == nil; {
-		if s, err := getMembers(ctx, web, places[at].http); err == nil {
-			f.see(s)
+		if s, err := getMembers(ctx, web, specs[at].http); err == nil {
+			f.update(s)
 		} else { // the node is not there yet, or gone
-			at = (at + 1) % len(places)
+			at = (at + 1) % len(specs)
 		}
 		select {
-		case <-time.After(followPause):
+		case <-time.After(pollEvery):
 		case <-ctx.Done():
 		}
 	}
 }
 
-// follower turns states of the cluster into lines about what has changed.
-type follower struct {
+// clusterReporter prints the differences between successive cluster states.
+type clusterReporter struct {
 	out   *printer
 	want  int
 	shown clusterState
-	all   bool // all nodes were up once
+	allUp bool // all nodes were up once
 }
 
-// see prints how s differs from what was shown.
-func (f *follower) see(s clusterState) {
+// update prints how s differs from what was shown.
+func (f *clusterReporter) update(s clusterState) {
 	if s.ClusterID == "" {
 		return // this node has not joined: it knows less than was shown
 	}
 	if s.ClusterID != f.shown.ClusterID {
-		f.out.say("cluster %s", f.out.paint(bold, s.ClusterID))
+		f.out.printf("cluster %s", f.out.paint(bold, s.ClusterID))
 	}
 	for _, line := range f.changes(s) {
-		f.out.say("%s", line)
+		f.out.printf("%s", line)
 	}
 	f.shown = s
-	if up := countUp(s); up == f.want && !f.all {
-		f.all = true
-		f.out.say("%s", f.out.paint(bold, fmt.Sprintf("all %d nodes are up", up)))
+	if up := countUp(s); up == f.want && !f.allUp {
+		f.allUp = true
+		f.out.printf("%s", f.out.paint(bold, fmt.Sprintf("all %d nodes are up", up)))
 	}
 }
 
-func (f *follower) changes(s clusterState) []string {
+func (f *clusterReporter) changes(s clusterState) []string {
 	before, now := byAddress(f.shown), byAddress(s)
 	var lines []string
 	for _, m := range f.shown.Members {
@@ -82,7 +82,7 @@ func (f *follower) changes(s clusterState) []string {
 	return lines
 }
 
-func (f *follower) line(address, colour, what string) string {
+func (f *clusterReporter) line(address, colour, what string) string {
 	return address + "  " + f.out.paint(colour, what)
 }
 

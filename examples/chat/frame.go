@@ -51,7 +51,7 @@ type gapFrame struct {
 	Seq  uint64 `json:"seq"`
 }
 
-// errorFrame tells a person what is wrong, and code a program.
+// errorFrame reports an error, with Text for people and Code for programs.
 type errorFrame struct {
 	Type string `json:"type"` // "error"
 	Code string `json:"code"` // "quiet", "text", "id", "frame"
@@ -59,7 +59,7 @@ type errorFrame struct {
 	ID   string `json:"id,omitempty"`
 }
 
-// beatFrame tells nothing but that the node lives.
+// beatFrame is a heartbeat from the node.
 type beatFrame struct {
 	Type string `json:"type"` // "beat"
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/examples/chat/chatpb"
 )
 
-// What a room keeps: always replayLines, and as many more as fit, for sessions
-// that missed some.
+// A room always keeps replayLines. It keeps more, up to the other two limits, for sessions that
+// missed some.
 const (
 	replayLines  = 100
 	historyLines = 1000
@@ -34,7 +34,7 @@ func (h *history) add(l *chatpb.Line) {
 	drop := 0
 	for n := len(h.lines); n-drop > limit || h.bytes > historyBytes && n-drop > replayLines; drop++ {
 		h.bytes -= size(h.lines[drop])
-		h.lines[drop] = nil // the array lives on
+		h.lines[drop] = nil // the backing array would keep the line alive
 	}
 	h.lines = h.lines[drop:]
 }
@@ -54,7 +54,7 @@ func (h *history) merge(lines []*chatpb.Line) {
 	h.reset(slices.CompactFunc(all, func(a, b *chatpb.Line) bool { return a.GetSeq() == b.GetSeq() }))
 }
 
-// after returns the lines whose seq is greater, never nil entries, shared with h.
+// after returns the lines whose seq is greater. The lines are shared with h and never nil.
 func (h *history) after(seq uint64) []*chatpb.Line {
 	i, _ := slices.BinarySearchFunc(h.lines, seq+1, compareSeq)
 	return slices.Clone(h.lines[i:])
@@ -75,5 +75,5 @@ func (h *history) newest(n int) []*chatpb.Line {
 
 func compareSeq(l *chatpb.Line, seq uint64) int { return cmp.Compare(l.GetSeq(), seq) }
 
-// size is about what a line takes on the wire.
+// size estimates a line's encoded size in bytes.
 func size(l *chatpb.Line) int { return len(l.GetText()) + len(l.GetUser()) + len(l.GetAuthor()) + 32 }

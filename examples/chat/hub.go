@@ -16,16 +16,16 @@ type hub struct {
 	node *clusterd.Node
 
 	mu       sync.Mutex
-	sessions map[string]actor.Ref[chatpb.Notice] // by text
+	sessions map[string]actor.Ref[chatpb.Notice] // by the ref's string
 }
 
 // open starts a session of a user in a room.
 func (h *hub) open(q wsQuery, send func(frame any)) (actor.Ref[chatpb.Notice], error) {
 	s := &session{
 		room: q.room, user: q.user, node: h.node.Self().Address, resume: q.resume,
-		at:   sharding.Ref(h.node, Room, q.room),
-		home: func() string { return h.home(q.room) },
-		send: send,
+		roomRef: sharding.Ref(h.node, Room, q.room),
+		home:    func() string { return h.home(q.room) },
+		send:    send,
 	}
 	who, err := actor.Spawn(h.node.System(), "", func() actor.Behavior[chatpb.Notice] { return s })
 	if err != nil {
@@ -42,7 +42,7 @@ func (h *hub) close(who actor.Ref[chatpb.Notice]) {
 	h.mu.Lock()
 	delete(h.sessions, who.String())
 	h.mu.Unlock()
-	ctx, cancel := context.WithTimeout(context.Background(), askTime)
+	ctx, cancel := context.WithTimeout(context.Background(), askTimeout)
 	defer cancel()
 	_ = actor.Stop(ctx, who) // ErrNoActor: the node ended before
 }
@@ -63,7 +63,7 @@ func (h *hub) listRooms(ctx context.Context) (*chatpb.Rooms, error) {
 	return actor.Ask[*chatpb.Rooms](ctx, sharding.Ref(h.node, Lobby, lobbyID).With(&chatpb.ListRooms{}))
 }
 
-// run pokes the sessions at each new view until ctx or the node ends.
+// run makes the sessions rejoin at each new view, until ctx or the node ends.
 func (h *hub) run(ctx context.Context) {
 	for ev := range h.node.Events(ctx) {
 		switch ev.(type) {

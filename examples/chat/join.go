@@ -31,8 +31,8 @@ room as "user: text"; at the end of its input it ends, once the room has all
 of it. Exit code 0 means that nothing was lost.
 `
 
-// settleBound is how long a pipe waits for its last line after the end of its input.
-const settleBound = time.Minute
+// ackTimeout is how long joinPipe waits for acknowledgements after its input ends.
+const ackTimeout = time.Minute
 
 type joinConfig struct{ http, room, user string }
 
@@ -95,7 +95,7 @@ func loginOr(other string) string {
 // joinPipe says each line of in and prints the room's lines to out.
 func joinPipe(ctx context.Context, c *client, in io.Reader, out, notes io.Writer) error {
 	c.show = func(f frame) {
-		if text, ok := plain(f); ok && f.Type == "" {
+		if text, ok := frameText(f); ok && f.Type == "" {
 			fmt.Fprintln(out, text)
 		} else if ok {
 			fmt.Fprintln(notes, text)
@@ -107,8 +107,8 @@ func joinPipe(ctx context.Context, c *client, in io.Reader, out, notes io.Writer
 	go func() { err := c.run(ctx); cancel(err); ended <- err }() // waited for below
 	err := sayAll(ctx, c, in)
 	if err == nil {
-		bound, done := context.WithTimeout(ctx, settleBound)
-		err = c.settled(bound)
+		bound, done := context.WithTimeout(ctx, ackTimeout)
+		err = c.waitAcked(bound)
 		done()
 	}
 	cancel(errDone)
@@ -142,8 +142,8 @@ func sayAll(ctx context.Context, c *client, in io.Reader) error {
 	return lines.Err()
 }
 
-// plain is a frame as one line of text; ok is false for those without one.
-func plain(f frame) (text string, ok bool) {
+// frameText renders a frame as one line of text. ok is false for frames that are not shown.
+func frameText(f frame) (text string, ok bool) {
 	switch f.Type {
 	case "":
 		return printable(f.User) + ": " + printable(f.Text), true
@@ -169,7 +169,7 @@ func presenceText(f frame) string {
 	return "* " + printable(strings.Join(f.Joined, ", ")) + " joined"
 }
 
-// printable takes the power over the terminal from what others typed.
+// printable replaces control characters, so that other users' text cannot control the terminal.
 func printable(s string) string {
 	return strings.Map(func(r rune) rune {
 		switch {

@@ -27,30 +27,30 @@ Examples:
 Commands: node, join; none starts the cluster.
 `
 
-// launchConfig is the launcher as its flags say. The addresses count up.
+// launchConfig holds the launcher's flags. The addresses are those of the first node.
 type launchConfig struct {
 	listen, http, admin, name string
 	verbose                   bool
 }
 
-// place is one node that the launcher starts; admin may be empty.
-type place struct{ title, listen, http, admin string }
+// nodeSpec is one node that the launcher starts; admin may be empty.
+type nodeSpec struct{ title, listen, http, admin string }
 
 func launchMain(args []string, out, errs io.Writer) error {
 	cfg, err := parseLaunch(args, errs)
 	if err != nil {
 		return err
 	}
-	places, err := cfg.places()
+	specs, err := cfg.nodeSpecs()
 	if err != nil {
 		return err
 	}
-	if err := checkPorts(places); err != nil {
+	if err := checkPorts(specs); err != nil {
 		return err
 	}
 	ctx, again, release := clusterd.UntilSignal(context.Background())
 	defer release()
-	return launch(ctx, again, cfg, places, newPrinter(out))
+	return launch(ctx, again, cfg, specs, newPrinter(out))
 }
 
 func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
@@ -71,11 +71,11 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 	return cfg, err
 }
 
-// places counts the addresses up.
-func (cfg launchConfig) places() ([]place, error) {
-	var all []place
+// nodeSpecs returns the three nodes, on consecutive ports.
+func (cfg launchConfig) nodeSpecs() ([]nodeSpec, error) {
+	var all []nodeSpec
 	for i, title := range []string{"first seed", "seed", "ordinary"} {
-		p := place{title: title}
+		p := nodeSpec{title: title}
 		for _, a := range []struct {
 			name, first string
 			to          *string
@@ -94,10 +94,9 @@ func (cfg launchConfig) places() ([]place, error) {
 	return all, nil
 }
 
-// checkPorts tries all addresses before anything starts, so that no half of a
-// cluster is left behind.
-func checkPorts(places []place) error {
-	for _, p := range places {
+// checkPorts tries all addresses before any node starts, so that no partial cluster is left.
+func checkPorts(specs []nodeSpec) error {
+	for _, p := range specs {
 		for flagName, address := range map[string]string{"listen": p.listen, "http": p.http, "admin": p.admin} {
 			if address == "" {
 				continue
@@ -113,22 +112,22 @@ func checkPorts(places []place) error {
 }
 
 // launch runs the nodes until ctx ends or all of them have; again kills what is left.
-func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, places []place, out *printer) error {
+func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, specs []nodeSpec, out *printer) error {
 	var nodes []launcher.Node
-	for _, p := range places {
-		nodes = append(nodes, launcher.Node{Name: fmt.Sprintf("the %s (%s)", p.title, p.listen), Args: nodeArgs(cfg, places, p), Line: out.of(p)})
+	for _, p := range specs {
+		nodes = append(nodes, launcher.Node{Name: fmt.Sprintf("the %s (%s)", p.title, p.listen), Args: nodeArgs(cfg, specs, p), Line: out.forNode(p)})
 	}
-	return launcher.Run(ctx, again, nodes, stopTime, out.say, func(ctx context.Context, children []*launcher.Child) {
-		out.welcome(places, children)
-		followCluster(ctx, places, out)
+	return launcher.Run(ctx, again, nodes, stopTimeout, out.printf, func(ctx context.Context, children []*launcher.Child) {
+		out.welcome(specs, children)
+		followCluster(ctx, specs, out)
 	})
 }
 
 // nodeArgs is the command line of one node, after the program's name.
-func nodeArgs(cfg launchConfig, places []place, p place) []string {
+func nodeArgs(cfg launchConfig, specs []nodeSpec, p nodeSpec) []string {
 	args := []string{
 		"node", "-until-eof", "-name", cfg.name, "-listen", p.listen, "-http", p.http,
-		"-seeds", places[0].listen + "," + places[1].listen,
+		"-seeds", specs[0].listen + "," + specs[1].listen,
 	}
 	if p.admin != "" {
 		args = append(args, "-admin", p.admin)
@@ -139,5 +138,5 @@ func nodeArgs(cfg launchConfig, places []place, p place) []string {
 	return append(args, "-q")
 }
 
-// stopTime bounds the stop of one child, which leaves within leaveTime.
-const stopTime = leaveTime + 5*time.Second
+// stopTimeout bounds the stop of one child, which leaves within leaveTimeout.
+const stopTimeout = leaveTimeout + 5*time.Second

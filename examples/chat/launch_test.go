@@ -71,12 +71,12 @@ func TestHelpHasExamples(t *testing.T) {
 	}
 }
 
-func TestPlacesCountUp(t *testing.T) {
-	places, err := launchConfig{listen: "127.0.0.1:7001", http: "[::1]:8081", admin: "127.0.0.1:7080"}.places()
+func TestPortsCountUp(t *testing.T) {
+	places, err := launchConfig{listen: "127.0.0.1:7001", http: "[::1]:8081", admin: "127.0.0.1:7080"}.nodeSpecs()
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []place{
+	want := []nodeSpec{
 		{"first seed", "127.0.0.1:7001", "[::1]:8081", "127.0.0.1:7080"},
 		{"seed", "127.0.0.1:7002", "[::1]:8082", "127.0.0.1:7081"},
 		{"ordinary", "127.0.0.1:7003", "[::1]:8083", "127.0.0.1:7082"},
@@ -84,7 +84,7 @@ func TestPlacesCountUp(t *testing.T) {
 	if !slices.Equal(places, want) {
 		t.Errorf("got %v, want %v", places, want)
 	}
-	if _, err := (launchConfig{listen: "127.0.0.1:65534", http: "127.0.0.1:8081"}).places(); err == nil || !strings.Contains(err.Error(), "-listen") {
+	if _, err := (launchConfig{listen: "127.0.0.1:65534", http: "127.0.0.1:8081"}).nodeSpecs(); err == nil || !strings.Contains(err.Error(), "-listen") {
 		t.Errorf("past the last port: got %v, want an error that names -listen", err)
 	}
 }
@@ -98,23 +98,23 @@ func TestPortTaken(t *testing.T) {
 	address := l.Addr().String()
 	for _, c := range []struct {
 		name string
-		p    place
+		p    nodeSpec
 		want string
 	}{
-		{"for nodes", place{"seed", address, "127.0.0.1:0", ""}, "-listen"},
-		{"for pages", place{"seed", "127.0.0.1:0", address, ""}, "-http"},
-		{"for pandoctl", place{"seed", "127.0.0.1:0", "127.0.0.1:0", address}, "-admin"},
+		{"for nodes", nodeSpec{"seed", address, "127.0.0.1:0", ""}, "-listen"},
+		{"for pages", nodeSpec{"seed", "127.0.0.1:0", address, ""}, "-http"},
+		{"for pandoctl", nodeSpec{"seed", "127.0.0.1:0", "127.0.0.1:0", address}, "-admin"},
 	} {
-		err := checkPorts([]place{c.p})
+		err := checkPorts([]nodeSpec{c.p})
 		if err == nil || !strings.Contains(err.Error(), address+" is taken") || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want that %s is taken and %s", c.name, err, address, c.want)
 		}
 	}
 }
 
-func TestFollowerTellsChanges(t *testing.T) {
+func TestReporterPrintsChanges(t *testing.T) {
 	var out bytes.Buffer
-	f := follower{out: &printer{w: &out, now: func() time.Time { return noon }}, want: 2}
+	f := clusterReporter{out: &printer{w: &out, now: func() time.Time { return noon }}, want: 2}
 	state := func(leader string, members ...memberState) clusterState {
 		return clusterState{ClusterID: "0190", Leader: leader, Members: members}
 	}
@@ -141,7 +141,7 @@ func TestFollowerTellsChanges(t *testing.T) {
 			[]string{"127.0.0.1:7001  removed", "127.0.0.1:7002  leads"}},
 	} {
 		out.Reset()
-		f.see(step.state)
+		f.update(step.state)
 		var got []string
 		for line := range strings.Lines(out.String()) {
 			got = append(got, strings.TrimPrefix(strings.TrimSpace(line), "12:00:00  "))
@@ -153,7 +153,7 @@ func TestFollowerTellsChanges(t *testing.T) {
 func TestPrinterNamesTheNode(t *testing.T) {
 	var out bytes.Buffer
 	p := &printer{w: &out, now: func() time.Time { return noon }}
-	launcher.EachLine(strings.NewReader("one\r\ntwo"), p.of(place{title: "seed"}))
+	launcher.EachLine(strings.NewReader("one\r\ntwo"), p.forNode(nodeSpec{title: "seed"}))
 	same(t, "output", out.String(), "12:00:00  seed       │ one\n12:00:00  seed       │ two\n")
 }
 

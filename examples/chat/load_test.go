@@ -83,7 +83,7 @@ func (k *talker) talk(ctx context.Context, lines int, enough <-chan struct{}) (s
 		if said >= lines {
 			select {
 			case <-enough:
-				return said, k.client.settled(ctx)
+				return said, k.client.waitAcked(ctx)
 			case <-time.After(10 * loadPause): // what is waited for may need the processor
 			}
 		}
@@ -177,7 +177,7 @@ func load(t *testing.T, g *testCluster, room string, moves bool) {
 	}
 	proctest.Eventually(t, upTime, func() error { // everybody is there from the first line on
 		for i, k := range talkers {
-			if got := len(k.client.present()); got != loadUsers {
+			if got := len(k.client.roomUsers()); got != loadUsers {
 				return fmt.Errorf("user%d sees %d users, want %d", i, got, loadUsers)
 			}
 		}

@@ -9,25 +9,24 @@ import (
 	"github.com/pando-go/pando/examples/chat/chatpb"
 )
 
-// Lobby is the kind of the one actor that lists the rooms. What it knows is
-// soft: rooms announce themselves every few seconds, so after a crash or a move
-// the list is whole again in that time.
+// Lobby is the kind of the single actor that lists the rooms. Its state is soft: rooms announce
+// themselves every few seconds, which rebuilds the list after a crash or a move.
 var Lobby = actor.NewKind("lobby", func(string) actor.Behavior[chatpb.LobbyCommand] { return newLobby() })
 
 const (
-	lobbyID    = "lobby"
-	listedTime = 15 * time.Second // a room that is not announced for so long is empty
-	listedMax  = 1000             // rooms; more are not listed
+	lobbyID     = "lobby"
+	listingTTL  = 15 * time.Second // a room that is not announced for so long is empty
+	maxListings = 1000             // rooms; more are not listed
 )
 
-type lobby struct{ rooms map[string]listed }
+type lobby struct{ rooms map[string]listing }
 
-type listed struct {
+type listing struct {
 	room *chatpb.Room
 	at   time.Time
 }
 
-func newLobby() *lobby { return &lobby{rooms: map[string]listed{}} }
+func newLobby() *lobby { return &lobby{rooms: map[string]listing{}} }
 
 // Receive dispatches.
 func (l *lobby) Receive(c *actor.Context[chatpb.LobbyCommand], m chatpb.LobbyCommand) error {
@@ -42,8 +41,8 @@ func (l *lobby) Receive(c *actor.Context[chatpb.LobbyCommand], m chatpb.LobbyCom
 
 func (l *lobby) announce(r *chatpb.Room, now time.Time) {
 	l.expire(now)
-	if _, known := l.rooms[r.GetName()]; known || len(l.rooms) < listedMax {
-		l.rooms[r.GetName()] = listed{room: r, at: now}
+	if _, known := l.rooms[r.GetName()]; known || len(l.rooms) < maxListings {
+		l.rooms[r.GetName()] = listing{room: r, at: now}
 	}
 }
 
@@ -57,5 +56,5 @@ func (l *lobby) list(now time.Time) *chatpb.Rooms {
 }
 
 func (l *lobby) expire(now time.Time) {
-	maps.DeleteFunc(l.rooms, func(_ string, r listed) bool { return now.Sub(r.at) > listedTime })
+	maps.DeleteFunc(l.rooms, func(_ string, r listing) bool { return now.Sub(r.at) > listingTTL })
 }

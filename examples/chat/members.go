@@ -10,10 +10,10 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// metaHTTP is the key under which a member's record tells where its page is.
+// metaHTTP is the key of a member's HTTP address in its metadata.
 const metaHTTP = "http"
 
-// cluster is what the page needs of the node: a [clusterd.Node] does.
+// cluster is the part of [clusterd.Node] that the HTTP server uses.
 type cluster interface {
 	Self() clusterd.Member
 	View() clusterd.View
@@ -39,7 +39,7 @@ type memberState struct {
 	UpNumber  uint64            `json:"upNumber"` // 0 until up; lower is older
 	Roles     []string          `json:"roles"`
 	Zone      string            `json:"zone"`
-	Version   string            `json:"version,omitempty"` // that the process tells; "" from one that tells none
+	Version   string            `json:"version,omitempty"` // "" if the process reports none
 	Meta      map[string]string `json:"meta"`
 }
 
@@ -49,7 +49,7 @@ func stateOf(c cluster) clusterState {
 		Self: c.Self().Address, ClusterID: v.ClusterID, Leader: v.Leader, Converged: v.Converged,
 		Members: []memberState{},
 	}
-	if v.ClusterID == "" { // not joined: what it has heard of others is no membership
+	if v.ClusterID == "" { // not joined: the nodes that it knows of are not its cluster yet
 		s.Leader, s.Converged = "", false
 		return s
 	}

@@ -9,13 +9,13 @@ import (
 	"unicode/utf8"
 )
 
-// Limits of what people may call themselves and say.
+// Limits on names and lines.
 const (
 	nameMax = 64      // runes of a room's or a user's name
 	textMax = 4 << 10 // bytes of a line
 )
 
-// checkName refuses names that cannot be shown: what is "room" or "user".
+// checkName rejects names that cannot be shown. The error calls the name what, such as "room".
 func checkName(what, name string) error {
 	switch n := utf8.RuneCountInString(name); {
 	case name == "":
@@ -64,7 +64,7 @@ func notInAuthor(r rune) bool {
 	return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '-' || r == '_')
 }
 
-// anonymous begins the author of lines that came without an id; no id does.
+// anonymous prefixes the author of lines without an id. No valid id starts with it.
 const anonymous = "@"
 
 // lineID is the inverse of parseLineID.

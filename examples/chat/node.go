@@ -38,13 +38,13 @@ Ctrl-C or SIGTERM makes it hand over its rooms and leave, within 10 seconds; a
 second one ends it at once.
 `
 
-// How long a node may take to leave, all in all, and its last HTTP requests.
+// leaveTimeout bounds the whole leave, and drainTimeout the last HTTP requests.
 const (
-	leaveTime = 10 * time.Second
-	drainTime = 2 * time.Second
+	leaveTimeout = 10 * time.Second
+	drainTimeout = 2 * time.Second
 )
 
-// nodeConfig is one node as its flags say.
+// nodeConfig holds the flags of chat node.
 type nodeConfig struct {
 	nodeflag.Node
 	http string
@@ -81,7 +81,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	host, port := endpoint.Reachable(listener.Addr(), cmp.Or(cfg.Advertise, cfg.Listen))
 	cfg.Meta = map[string]string{metaHTTP: net.JoinHostPort(host, strconv.Itoa(port))}
 	cfg.Services = []clusterd.Service{sharding.Host(Room), sharding.Host(Lobby)}
-	cfg.LeaveTimeout = leaveTime
+	cfg.LeaveTimeout = leaveTimeout
 	node, err := cfg.Start(ctx)
 	if err != nil {
 		return err
@@ -102,8 +102,8 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	case <-node.Done():
 		return node.Err()
 	}
-	return cfg.Leave(node, again, func(ctx context.Context) { // users go on at other nodes
-		ctx, done := context.WithTimeout(ctx, drainTime)
+	return cfg.Leave(node, again, func(ctx context.Context) { // users reconnect to other nodes
+		ctx, done := context.WithTimeout(ctx, drainTimeout)
 		defer done()
 		s.leave(ctx)
 	})
@@ -122,7 +122,7 @@ func serve(s *server, h *hub, l net.Listener, log *slog.Logger) (stop func()) {
 	wg.Go(func() { s.rooms.run(ctx) })
 	wg.Go(func() { h.run(ctx) })
 	return func() {
-		bound, done := context.WithTimeout(ctx, drainTime)
+		bound, done := context.WithTimeout(ctx, drainTimeout)
 		defer done()
 		s.leave(bound)
 		if web.Shutdown(bound) != nil {

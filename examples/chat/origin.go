@@ -7,10 +7,9 @@ import (
 	"strings"
 )
 
-// foreign reports whether a browser sent r for a page that is not ours: neither
-// from the host that r asks nor from another member's page. Requests of other
-// programs have no Origin and are not foreign.
-func (s *server) foreign(r *http.Request) bool {
+// foreignOrigin reports whether r's Origin is neither the requested host nor a member's page.
+// Requests without an Origin, which come from other programs than browsers, are not foreign.
+func (s *server) foreignOrigin(r *http.Request) bool {
 	origin := r.Header.Get("Origin")
 	if origin == "" {
 		return false
@@ -19,22 +18,21 @@ func (s *server) foreign(r *http.Request) bool {
 	if err != nil || u.Host == "" {
 		return true
 	}
-	host := sameHost(u.Host)
-	if host == sameHost(r.Host) {
+	host := normalizeHost(u.Host)
+	if host == normalizeHost(r.Host) {
 		return false
 	}
 	for _, m := range s.cluster.View().Members {
-		if sameHost(memberOf(m).Meta[metaHTTP]) == host {
+		if normalizeHost(memberOf(m).Meta[metaHTTP]) == host {
 			return false
 		}
 	}
 	return true
 }
 
-// sameHost makes the spellings of this machine equal: a page may be opened as
-// localhost on one node and must still reach the others, which call themselves
-// 127.0.0.1.
-func sameHost(hostport string) string {
+// normalizeHost maps loopback addresses to localhost. A page opened as localhost on one node must
+// still reach the others, which advertise 127.0.0.1.
+func normalizeHost(hostport string) string {
 	host, port, err := net.SplitHostPort(strings.ToLower(hostport))
 	if err != nil {
 		return strings.ToLower(hostport)
@@ -45,11 +43,11 @@ func sameHost(hostport string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// guard refuses foreign pages, and lets members' pages read the answer.
-func (s *server) guard(h http.HandlerFunc) http.HandlerFunc {
+// checkOrigin rejects foreign origins and sets the CORS header for members' pages.
+func (s *server) checkOrigin(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Add("Vary", "Origin")
-		if s.foreign(r) {
+		if s.foreignOrigin(r) {
 			http.Error(w, "this page belongs to no member of the cluster", http.StatusForbidden)
 			return
 		}

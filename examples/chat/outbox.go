@@ -9,7 +9,7 @@ import (
 // errSlow closes the connection of a client that reads slower than its room talks.
 var errSlow = errors.New("too slow: more is waiting than this node keeps for one client; connect again")
 
-// What waits for one slow client, at most.
+// Limits on the queue of one slow client.
 const (
 	outboxFrames = 8192
 	outboxBytes  = 3 << 20 // more than replayLines of textMax bytes, each escaped as six

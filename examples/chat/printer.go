@@ -51,29 +51,29 @@ func (p *printer) line(s string) {
 	fmt.Fprintln(p.w, s)
 }
 
-// say prints one line of the launcher itself.
-func (p *printer) say(format string, args ...any) {
+// printf prints one line of the launcher itself.
+func (p *printer) printf(format string, args ...any) {
 	p.line(p.clock() + fmt.Sprintf(format, args...))
 }
 
 func (p *printer) clock() string { return p.paint(dim, p.now().Format("15:04:05")) + "  " }
 
-// welcome says where to look, and which processes there are to kill.
-func (p *printer) welcome(places []place, children []*launcher.Child) {
+// welcome prints each node's URL and process ID.
+func (p *printer) welcome(specs []nodeSpec, children []*launcher.Child) {
 	var b strings.Builder
 	b.WriteString(p.paint(bold, "A chat on three nodes.") + " Open it on any of them:\n\n")
-	for i, n := range places {
+	for i, n := range specs {
 		detail := fmt.Sprintf("node %s, process %d", n.listen, children[i].PID())
 		fmt.Fprintf(&b, "  %-12s%s   %s\n", n.title, p.paint(cyan, "http://"+n.http), p.paint(dim, detail))
 	}
-	last := places[len(places)-1].http
+	last := specs[len(specs)-1].http
 	fmt.Fprintf(&b, "\nOr in a terminal: %s\n", p.paint(cyan, "go run ./examples/chat join -http "+last+" -room grove -user "+loginOr("ada")))
 	b.WriteString("Ctrl-C stops all three.\n")
 	p.line(b.String())
 }
 
-// of prints a line that a node printed, under the node's name.
-func (p *printer) of(n place) func(line string) {
+// forNode returns a function that prints a node's output under the node's name.
+func (p *printer) forNode(n nodeSpec) func(line string) {
 	name := p.paint(dim, fmt.Sprintf("%-10s │ ", n.title))
 	return func(line string) { p.line(p.clock() + name + line) }
 }

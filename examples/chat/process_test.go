@@ -11,9 +11,8 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// upTime bounds what takes the protocols about 3 seconds: founding, joining,
-// leaving, a room's move. lossTime bounds what takes them about 10: the removal
-// of a node that was killed.
+// upTime bounds what takes the protocols about 3 seconds: bootstrap, joining, leaving, a room's
+// move. lossTime bounds what takes them about 10: the removal of a node that was killed.
 const (
 	upTime   = time.Minute
 	lossTime = 2 * time.Minute
@@ -66,7 +65,7 @@ func (g *testCluster) stop(i int) {
 	if err := g.nodes[i].Cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		g.t.Fatal(err)
 	}
-	if code := g.nodes[i].Ends(leaveTime + upTime); code != 0 {
+	if code := g.nodes[i].Ends(leaveTimeout + upTime); code != 0 {
 		g.t.Fatalf("node %d: got exit code %d after SIGTERM, want 0", i, code)
 	}
 	g.nodes[i] = nil

@@ -14,12 +14,12 @@ import (
 
 var noon = time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 
-// ear is a session that only listens.
-type ear struct{ heard []chatpb.Notice }
+// fakeSession is a session that only listens.
+type fakeSession struct{ heard []chatpb.Notice }
 
-func (e *ear) Tell(n chatpb.Notice) { e.heard = append(e.heard, n) }
+func (e *fakeSession) Tell(n chatpb.Notice) { e.heard = append(e.heard, n) }
 
-func (e *ear) texts() []string {
+func (e *fakeSession) texts() []string {
 	var all []string
 	for _, n := range e.heard {
 		if l, ok := n.(*chatpb.Line); ok {
@@ -29,7 +29,7 @@ func (e *ear) texts() []string {
 	return all
 }
 
-// startRoom returns a room without memory; it opens settleTime after at.
+// startRoom returns an empty room that opens recoveryWindow after at.
 func startRoom(at time.Time) *room {
 	r := newRoom("go")
 	r.begin(at)
@@ -38,13 +38,13 @@ func startRoom(at time.Time) *room {
 
 func openRoom() *room {
 	r := startRoom(noon.Add(-time.Minute))
-	r.opened(noon)
+	r.openIfDue(noon)
 	return r
 }
 
-func joinAs(r *room, user string) *ear {
-	e := &ear{}
-	r.seat(&chatpb.Join{Session: "s-" + user, User: user}, e, noon)
+func joinAs(r *room, user string) *fakeSession {
+	e := &fakeSession{}
+	r.admit(&chatpb.Join{Session: "s-" + user, User: user}, e, noon)
 	return e
 }
 
@@ -104,11 +104,11 @@ func TestRoomTakesEachLineOnce(t *testing.T) {
 
 func TestRoomForgetsTheAuthorWhoWasSilentLongest(t *testing.T) {
 	r := openRoom()
-	for i := range authorsKept + 1 {
+	for i := range maxAuthors + 1 {
 		r.say(sayAs(fmt.Sprint("author", i), 1, "x"), noon)
 	}
-	if _, ok := r.authors["author0"]; ok || len(r.authors) != authorsKept {
-		t.Errorf("got %d authors, oldest kept %v; want %d, false", len(r.authors), ok, authorsKept)
+	if _, ok := r.authors["author0"]; ok || len(r.authors) != maxAuthors {
+		t.Errorf("got %d authors, oldest kept %v; want %d, false", len(r.authors), ok, maxAuthors)
 	}
 }
 
@@ -126,7 +126,7 @@ func TestRoomReplays(t *testing.T) {
 		{"nothing to who has all", &chatpb.Join{Incarnation: r.incarnation, Last: 150}, 0, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got := r.joined(c.join)
+			got := r.joinReply(c.join)
 			if len(got.GetLines()) != c.want || got.GetSeq() != 150 {
 				t.Fatalf("got %d lines at seq %d, want %d at 150", len(got.GetLines()), got.GetSeq(), c.want)
 			}
@@ -141,7 +141,7 @@ func TestRoomPresence(t *testing.T) {
 	r := openRoom()
 	ada := joinAs(r, "ada")
 	joinAs(r, "bob")
-	r.seat(&chatpb.Join{Session: "s-bob2", User: "bob"}, &ear{}, noon) // a second tab
+	r.admit(&chatpb.Join{Session: "s-bob2", User: "bob"}, &fakeSession{}, noon) // a second tab
 	r.leave("s-bob")
 	same(t, "with one of two tabs closed", r.users(), []string{"ada", "bob"})
 	r.leave("s-bob2")
@@ -153,9 +153,9 @@ func TestRoomPresence(t *testing.T) {
 func TestRoomDropsSilentSessions(t *testing.T) {
 	r := openRoom()
 	joinAs(r, "ada")
-	r.tick(noon.Add(seatTime))
+	r.tick(noon.Add(sessionTimeout))
 	same(t, "in time", r.users(), []string{"ada"})
-	r.tick(noon.Add(seatTime + 1))
+	r.tick(noon.Add(sessionTimeout + 1))
 	if got := r.users(); len(got) != 0 {
 		t.Errorf("got %v after seatTime, want nobody", got)
 	}
@@ -186,7 +186,7 @@ func TestRoomMovesWithItsState(t *testing.T) {
 	same(t, "users", after.users(), []string{"ada"})
 	same(t, "a repeated line", after.say(sayAs("ada", 120, "line 120"), noon), &chatpb.Said{Seq: 120})
 	same(t, "the next line", after.say(sayAs("ada", 121, "line 121"), noon), &chatpb.Said{Seq: 121})
-	same(t, "a session that missed nothing but that", seqs(after.joined(&chatpb.Join{Incarnation: before.incarnation, Last: 120}).GetLines()), []uint64{121})
+	same(t, "a session that missed nothing but that", seqs(after.joinReply(&chatpb.Join{Incarnation: before.incarnation, Last: 120}).GetLines()), []uint64{121})
 }
 
 func TestRoomRefusesAForeignSnapshot(t *testing.T) {
@@ -198,44 +198,44 @@ func TestRoomRefusesAForeignSnapshot(t *testing.T) {
 func TestFreshRoomWaitsForItsPast(t *testing.T) {
 	r := startRoom(noon)
 	same(t, "at once", r.say(sayAs("ada", 1, "x"), noon), &chatpb.Said{Again: true})
-	same(t, "later", r.say(sayAs("ada", 1, "x"), noon.Add(settleTime)), &chatpb.Said{Seq: 1})
+	same(t, "later", r.say(sayAs("ada", 1, "x"), noon.Add(recoveryWindow)), &chatpb.Said{Seq: 1})
 }
 
-// bring lets a session hand a room what it has, if the room wants it.
-func bring(r *room, incarnation, first, last uint64, at time.Time) *chatpb.Joined {
+// offerHistory lets a session hand a room what it has, if the room wants it.
+func offerHistory(r *room, incarnation, first, last uint64, at time.Time) *chatpb.Joined {
 	join := &chatpb.Join{Incarnation: incarnation, Last: last}
-	a := r.joined(join)
+	a := r.joinReply(join)
 	if !a.GetWantHistory() {
 		return a
 	}
 	r.recover(&chatpb.History{Join: join, Lines: lines(first, last, incarnation)}, at)
-	return r.joined(join)
+	return r.joinReply(join)
 }
 
 func TestRoomRecovers(t *testing.T) {
 	const old = 7
 	t.Run("its numbers go on and nothing is said twice", func(t *testing.T) {
 		r := startRoom(noon)
-		bring(r, old, 1, 50, noon)
-		now := noon.Add(settleTime)
+		offerHistory(r, old, 1, 50, noon)
+		now := noon.Add(recoveryWindow)
 		same(t, "a line that arrived before the crash", r.say(sayAs("ada", 50, "line 50"), now), &chatpb.Said{Seq: 50})
 		same(t, "the next one", r.say(sayAs("ada", 51, "line 51"), now), &chatpb.Said{Seq: 51})
-		same(t, "to a newcomer", len(r.joined(&chatpb.Join{}).GetLines()), 51)
+		same(t, "to a newcomer", len(r.joinReply(&chatpb.Join{}).GetLines()), 51)
 	})
 	t.Run("the session with more wins, the others get the rest", func(t *testing.T) {
 		r := startRoom(noon)
-		bring(r, old, 1, 50, noon)
-		bring(r, old, 20, 52, noon)
-		same(t, "who had 50", seqs(r.joined(&chatpb.Join{Incarnation: r.incarnation, Last: 50}).GetLines()), []uint64{51, 52})
+		offerHistory(r, old, 1, 50, noon)
+		offerHistory(r, old, 20, 52, noon)
+		same(t, "who had 50", seqs(r.joinReply(&chatpb.Join{Incarnation: r.incarnation, Last: 50}).GetLines()), []uint64{51, 52})
 		same(t, "lines", len(r.history.lines), 52)
 	})
 	t.Run("a later incarnation wins", func(t *testing.T) {
 		r := startRoom(noon)
-		bring(r, old, 1, 50, noon)
+		offerHistory(r, old, 1, 50, noon)
 		misled := r.incarnation
-		bring(r, old+1, 1, 10, noon)
+		offerHistory(r, old+1, 1, 10, noon)
 		same(t, "seq", r.seq, uint64(10))
-		got := r.joined(&chatpb.Join{Incarnation: misled, Last: 50})
+		got := r.joinReply(&chatpb.Join{Incarnation: misled, Last: 50})
 		if !got.GetReset_() || len(got.GetLines()) != 10 || got.GetWantHistory() {
 			t.Errorf("who followed the older one got %v, want a reset with 10 lines", got)
 		}
@@ -244,13 +244,13 @@ func TestRoomRecovers(t *testing.T) {
 		r := startRoom(noon)
 		join := &chatpb.Join{Incarnation: old, Last: 500}
 		r.recover(&chatpb.History{Join: join, Lines: lines(401, 500, old), Acknowledged: &chatpb.Line{Seq: 3, Author: "bob", Number: 9}}, noon)
-		same(t, "said again", r.say(sayAs("bob", 9, "x"), noon.Add(settleTime)), &chatpb.Said{Seq: 3})
+		same(t, "said again", r.say(sayAs("bob", 9, "x"), noon.Add(recoveryWindow)), &chatpb.Said{Seq: 3})
 	})
 	t.Run("who comes too late is set back", func(t *testing.T) {
 		r := startRoom(noon)
-		bring(r, old, 1, 50, noon)
-		r.say(sayAs("bob", 1, "new"), noon.Add(settleTime))
-		got := bring(r, old, 1, 52, noon)
+		offerHistory(r, old, 1, 50, noon)
+		r.say(sayAs("bob", 1, "new"), noon.Add(recoveryWindow))
+		got := offerHistory(r, old, 1, 52, noon)
 		if !got.GetReset_() || got.GetBase() != 50 {
 			t.Fatalf("got %v, want a reset to 50", got)
 		}
@@ -258,9 +258,9 @@ func TestRoomRecovers(t *testing.T) {
 	})
 	t.Run("who comes late with nothing more just goes on", func(t *testing.T) {
 		r := startRoom(noon)
-		bring(r, old, 1, 50, noon)
-		r.say(sayAs("bob", 1, "new"), noon.Add(settleTime))
-		got := bring(r, old, 1, 50, noon)
+		offerHistory(r, old, 1, 50, noon)
+		r.say(sayAs("bob", 1, "new"), noon.Add(recoveryWindow))
+		got := offerHistory(r, old, 1, 50, noon)
 		if got.GetReset_() {
 			t.Error("got a reset, want none")
 		}
@@ -269,19 +269,19 @@ func TestRoomRecovers(t *testing.T) {
 	t.Run("sessions follow it from a node whose clock is ahead", func(t *testing.T) {
 		ahead := uint64(noon.Add(time.Hour).UnixNano())
 		r := startRoom(noon)
-		if got := bring(r, ahead, 1, 50, noon); got.GetIncarnation() <= ahead || got.GetReset_() || got.GetSeq() != 50 {
+		if got := offerHistory(r, ahead, 1, 50, noon); got.GetIncarnation() <= ahead || got.GetReset_() || got.GetSeq() != 50 {
 			t.Errorf("got %v, want the same lines under a later name than %d", got, ahead)
 		}
 		r = openRoom()
 		fill(r, 3)
-		if got := bring(r, ahead, 1, 50, noon); got.GetIncarnation() <= ahead || !got.GetReset_() {
+		if got := offerHistory(r, ahead, 1, 50, noon); got.GetIncarnation() <= ahead || !got.GetReset_() {
 			t.Errorf("after new lines: got %v, want a reset under a later name than %d", got, ahead)
 		}
 	})
 	t.Run("an unknown past is set back to nothing", func(t *testing.T) {
 		r := openRoom()
 		fill(r, 3)
-		got := bring(r, old, 1, 50, noon)
+		got := offerHistory(r, old, 1, 50, noon)
 		if !got.GetReset_() || got.GetBase() != 0 || len(got.GetLines()) != 3 {
 			t.Errorf("got %v, want a reset to 0 with 3 lines", got)
 		}
@@ -291,8 +291,8 @@ func TestRoomRecovers(t *testing.T) {
 func TestRoomTellsWhereItStandsWhenItOpens(t *testing.T) {
 	r := startRoom(noon)
 	ada := joinAs(r, "ada")
-	bring(r, 7, 1, 50, noon)
-	r.tick(noon.Add(settleTime))
+	offerHistory(r, 7, 1, 50, noon)
+	r.tick(noon.Add(recoveryWindow))
 	same(t, "told last", ada.heard[len(ada.heard)-1],
 		chatpb.Notice(&chatpb.Presence{Users: []string{"ada"}, Incarnation: r.incarnation, Seq: 50}))
 }
@@ -327,13 +327,13 @@ func TestHistoryMerge(t *testing.T) {
 func TestLobbyListsRooms(t *testing.T) {
 	l := newLobby()
 	l.announce(&chatpb.Room{Name: "go", Users: 2, Seq: 9}, noon)
-	l.announce(&chatpb.Room{Name: "ada", Users: 1}, noon.Add(listedTime))
+	l.announce(&chatpb.Room{Name: "ada", Users: 1}, noon.Add(listingTTL))
 	names := func(at time.Time) (all []string) {
 		for _, r := range l.list(at).GetRooms() {
 			all = append(all, r.GetName())
 		}
 		return all
 	}
-	same(t, "while both are announced", names(noon.Add(listedTime)), []string{"ada", "go"})
-	same(t, "after one fell silent", names(noon.Add(listedTime+1)), []string{"ada"})
+	same(t, "while both are announced", names(noon.Add(listingTTL)), []string{"ada", "go"})
+	same(t, "after one fell silent", names(noon.Add(listingTTL+1)), []string{"ada"})
 }

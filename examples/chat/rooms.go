@@ -24,18 +24,17 @@ type roomState struct {
 
 const roomsEvery = 2 * time.Second
 
-// rooms keeps this node's copy of the lobby's list for the readers of /events:
-// one question to the lobby serves all of them, and none are asked while nobody
-// reads.
+// rooms caches the lobby's list for this node's readers of /events. One request to the lobby serves
+// all readers, and none is sent while there are no readers.
 type rooms struct {
 	ask  func(ctx context.Context) (*chatpb.Rooms, error)
 	home func(room string) string
 
 	mu      sync.Mutex
 	latest  roomsState               // newest answer
-	known   bool                     // there was one
+	known   bool                     // latest is set
 	readers map[chan roomsState]bool // each holds the newest list at most
-	wake    chan struct{}            // a first reader came
+	wake    chan struct{}            // signals a new reader
 }
 
 func newRooms(ask func(context.Context) (*chatpb.Rooms, error), home func(string) string) *rooms {
@@ -63,7 +62,7 @@ func (r *rooms) run(ctx context.Context) {
 
 // list asks the lobby.
 func (r *rooms) list(ctx context.Context) (roomsState, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	answer, err := r.ask(ctx)
 	if err != nil {
@@ -119,7 +118,7 @@ func (r *rooms) unsubscribe(c chan roomsState) {
 	delete(r.readers, c)
 }
 
-// offer replaces what waits in c. Its only caller holds the lock.
+// offer replaces the value buffered in c. The caller holds the lock.
 func offer(c chan roomsState, list roomsState) {
 	select {
 	case <-c:

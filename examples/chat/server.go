@@ -35,26 +35,26 @@ type server struct {
 	open         func(q wsQuery, send func(frame any)) (actor.Ref[chatpb.Notice], error)
 	closeSession func(actor.Ref[chatpb.Notice])
 
-	mu       sync.Mutex
-	staying  context.Context // ends when the node leaves
-	sendAway context.CancelFunc
-	users    sync.WaitGroup
+	mu          sync.Mutex
+	serving     context.Context // ends when the node leaves
+	stopServing context.CancelFunc
+	users       sync.WaitGroup
 }
 
 func newServer(c cluster, r *rooms, slots func() []slotRange, log *slog.Logger) *server {
 	s := &server{cluster: c, rooms: r, slots: slots, log: log}
-	s.staying, s.sendAway = context.WithCancel(context.Background())
+	s.serving, s.stopServing = context.WithCancel(context.Background())
 	return s
 }
 
 // handler routes all requests.
 func (s *server) handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /members", s.guard(func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, stateOf(s.cluster)) }))
-	mux.HandleFunc("GET /rooms", s.guard(s.serveRooms))
-	mux.HandleFunc("GET /slots", s.guard(func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, s.slots()) }))
-	mux.HandleFunc("GET /events", s.guard(s.serveEvents))
-	mux.HandleFunc("GET /ws", s.guard(s.serveWS))
+	mux.HandleFunc("GET /members", s.checkOrigin(func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, stateOf(s.cluster)) }))
+	mux.HandleFunc("GET /rooms", s.checkOrigin(s.serveRooms))
+	mux.HandleFunc("GET /slots", s.checkOrigin(func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, s.slots()) }))
+	mux.HandleFunc("GET /events", s.checkOrigin(s.serveEvents))
+	mux.HandleFunc("GET /ws", s.checkOrigin(s.serveWS))
 	mux.HandleFunc("GET /ready", s.serveReady)
 	mux.Handle("GET /", page())
 	return mux
@@ -88,8 +88,7 @@ func (s *server) serveRooms(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, list)
 }
 
-// slotRange is a part of what GET /slots answers: the slots from first to last
-// are at home, an address.
+// slotRange is one entry of GET /slots: the node at address Home hosts slots First to Last.
 type slotRange struct {
 	First uint16 `json:"first"`
 	Last  uint16 `json:"last"`
@@ -99,31 +98,31 @@ type slotRange struct {
 func writeJSON(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
-	_, _ = w.Write(append(encode(v), '\n')) // an error is the client's
+	_, _ = w.Write(append(encode(v), '\n')) // fails only if the client is gone
 }
 
-// serveReady answers 200 while this node is up and stays.
+// serveReady answers 200 while this node is up and not leaving.
 func (s *server) serveReady(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	if why := s.notReady(r.Context()); why != "" {
 		http.Error(w, why, http.StatusServiceUnavailable)
 		return
 	}
-	_, _ = w.Write([]byte("ready\n")) // an error is the client's
+	_, _ = w.Write([]byte("ready\n")) // fails only if the client is gone
 }
 
 func (s *server) notReady(ctx context.Context) string {
-	if s.staying.Err() != nil {
+	if s.serving.Err() != nil {
 		return errLeaving.Error()
 	}
 	switch s.cluster.Self().Status {
 	case member.Up:
 		return ""
-	case member.Leaving, member.Exiting: // by pandoctl, of which this server is not told
+	case member.Leaving, member.Exiting: // a leave through pandoctl bypasses this server
 		return errLeaving.Error()
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	cancel() // the reason of this moment, without waiting
+	cancel() // makes Ready return the current reason without waiting
 	err := s.cluster.Ready(ctx)
 	var waiting *clusterd.WaitingError
 	switch {
@@ -137,27 +136,27 @@ func (s *server) notReady(ctx context.Context) string {
 	return err.Error()
 }
 
-// enter counts a user in, unless the node is leaving.
-func (s *server) enter() bool {
+// addUser counts a new connection. It returns false if the node is leaving.
+func (s *server) addUser() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.staying.Err() != nil {
+	if s.serving.Err() != nil {
 		return false
 	}
 	s.users.Add(1)
 	return true
 }
 
-func (s *server) exit() { s.users.Done() }
+func (s *server) removeUser() { s.users.Done() }
 
 // leave makes the node unready and sends its users to others. It waits until
 // they are gone or ctx ends.
 func (s *server) leave(ctx context.Context) {
 	s.mu.Lock()
-	s.sendAway()
+	s.stopServing()
 	s.mu.Unlock()
 	gone := make(chan struct{})
-	go func() { s.users.Wait(); close(gone) }() // ends at the latest when the connections' own bounds run out
+	go func() { s.users.Wait(); close(gone) }() // the connections' timeouts bound this wait
 	select {
 	case <-gone:
 	case <-ctx.Done():
@@ -168,12 +167,12 @@ func (s *server) leave(ctx context.Context) {
 // the node leaves.
 func (s *server) untilClosed(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	stop := context.AfterFunc(s.staying, func() { cancel(errLeaving) })
+	stop := context.AfterFunc(s.serving, func() { cancel(errLeaving) })
 	return ctx, func() { stop(); cancel(nil) }
 }
 
-// newHTTPServer bounds what a client may hold: headers in time, idle
-// connections. Streams bound each write themselves.
+// newHTTPServer sets timeouts for headers and idle connections. Streams set their own deadline for
+// each write.
 func newHTTPServer(h http.Handler, log *slog.Logger) *http.Server {
 	return &http.Server{
 		Handler:           h,

@@ -9,50 +9,49 @@ import (
 )
 
 const (
-	beatEvery  = 2 * time.Second        // how often a session joins again
-	askTime    = 2 * time.Second        // how long it waits for one answer of the room
-	retryPause = 150 * time.Millisecond // before it asks again
-	quietTime  = 5 * time.Second        // a room that is silent for so long is reported to the user
-	heldLines  = 4096                   // lines that wait for an earlier one
+	rejoinEvery  = 2 * time.Second        // how often a session joins again
+	askTimeout   = 2 * time.Second        // how long it waits for one answer of the room
+	retryPause   = 150 * time.Millisecond // before it asks again
+	quietAfter   = 5 * time.Second        // a room that is silent for so long is reported to the user
+	maxHeldLines = 4096                   // out-of-order lines that are buffered
 )
 
-// session is the actor of one connection, on the node that the user is
-// connected to. It gives the client the room's lines in order and each once,
-// asks the room for those that it missed, and says the user's lines until the
-// room has them.
+// session is the actor of one connection, on the node that the user is connected to. It delivers
+// the room's lines in order and once each, and fetches missed ones. It resends the user's lines
+// until the room acknowledges them.
 type session struct {
 	room, user, node string
-	at               actor.Ref[chatpb.Command] // the room
+	roomRef          actor.Ref[chatpb.Command] // the room
 	home             func() string             // the node that hosts the room; "" = none
 	send             func(frame any)           // to the client; never blocks
 
-	resume      resume // what the client has from an earlier connection
-	incarnation uint64 // of the room; 0 = not joined yet
-	from, base  uint64
-	last        uint64 // newest line given to the client
-	recent      history
-	held        map[uint64]*chatpb.Line // newer than last+1
-	early       []*chatpb.Line          // of an incarnation that this session has not joined yet
-	users       []string
-	where       roomFrame // the last one sent
-	acked       *chatpb.Line
-	number      uint64 // of the last line without an id
-	joins       int    // asks under way
-	heard       time.Time
-	quiet       bool
+	resume        resume // what the client has from an earlier connection
+	incarnation   uint64 // of the room; 0 = not joined yet
+	from, base    uint64
+	last          uint64 // newest line given to the client
+	recent        history
+	held          map[uint64]*chatpb.Line // newer than last+1
+	early         []*chatpb.Line          // of an incarnation that this session has not joined yet
+	users         []string
+	lastRoomFrame roomFrame // the last one sent
+	acked         *chatpb.Line
+	number        uint64 // of the last line without an id
+	joins         int    // unanswered joins
+	heard         time.Time
+	quiet         bool
 
 	post    *post
-	attempt uint64 // of all lines
+	attempt uint64 // counts the Say asks of all lines
 }
 
-// resume is what a client says that it has seen.
+// resume is the position from which a reconnecting client continues.
 type resume struct{ incarnation, last uint64 }
 
 // post is the line that the room has not acknowledged yet. There is one at a
 // time: the connection reads the next one after its answer.
 type post struct {
 	say   *chatpb.Say
-	first uint64 // attempt
+	first uint64 // the line's first attempt
 	at    time.Time
 	done  actor.Replier
 }
@@ -62,14 +61,14 @@ func (s *session) Started(c *actor.Context[chatpb.Notice]) error {
 	s.heard = time.Now()
 	s.held = map[uint64]*chatpb.Line{}
 	s.recent.limit = replayLines
-	c.Every(beatEvery, &chatpb.Beat{})
+	c.Every(rejoinEvery, &chatpb.Beat{})
 	s.join(c)
 	return nil
 }
 
-// Stopped frees the seat in the room, if that is still reached.
+// Stopped leaves the room, if the room is reachable.
 func (s *session) Stopped(c *actor.Context[chatpb.Notice], _ error) {
-	s.at.Tell(&chatpb.Leave{Session: c.Self().String()})
+	s.roomRef.Tell(&chatpb.Leave{Session: c.Self().String()})
 }
 
 // Receive dispatches.
@@ -100,17 +99,17 @@ func (s *session) Receive(c *actor.Context[chatpb.Notice], m chatpb.Notice) erro
 // ---- joining ----
 
 func (s *session) join(c *actor.Context[chatpb.Notice]) {
-	s.ask(c, s.request(c))
+	s.ask(c, s.joinRequest(c))
 }
 
-func (s *session) request(c *actor.Context[chatpb.Notice]) *chatpb.Join {
+func (s *session) joinRequest(c *actor.Context[chatpb.Notice]) *chatpb.Join {
 	return &chatpb.Join{Session: c.Self().String(), User: s.user, Incarnation: s.incarnation, Last: s.last}
 }
 
 // ask sends a Join or a History; the answer comes back as a message.
 func (s *session) ask(c *actor.Context[chatpb.Notice], m chatpb.Command) {
 	s.joins++
-	actor.AskThen(c, s.at.With(m), askTime, func(a *chatpb.Joined, err error) chatpb.Notice {
+	actor.AskThen(c, s.roomRef.With(m), askTimeout, func(a *chatpb.Joined, err error) chatpb.Notice {
 		if err != nil {
 			return &chatpb.Unanswered{Why: err.Error()}
 		}
@@ -121,11 +120,11 @@ func (s *session) ask(c *actor.Context[chatpb.Notice], m chatpb.Command) {
 func (s *session) onBeat(c *actor.Context[chatpb.Notice]) {
 	now := time.Now()
 	s.join(c)
-	s.tellWhere()
-	if s.post != nil && now.Sub(s.post.at) >= beatEvery/2 {
+	s.sendRoomFrame()
+	if s.post != nil && now.Sub(s.post.at) >= rejoinEvery/2 {
 		s.say(c)
 	}
-	if !s.quiet && now.Sub(s.heard) > quietTime {
+	if !s.quiet && now.Sub(s.heard) > quietAfter {
 		s.quiet = true
 		s.send(errorFrame{Type: "error", Code: "quiet", Text: "the room does not answer; trying on, nothing you said is lost"})
 	}
@@ -135,31 +134,31 @@ func (s *session) onJoined(c *actor.Context[chatpb.Notice], m *chatpb.Joined) {
 	s.joins = max(0, s.joins-1)
 	s.heard = time.Now()
 	if s.quiet {
-		s.quiet, s.where = false, roomFrame{} // the next one tells the client that it is over
+		s.quiet, s.lastRoomFrame = false, roomFrame{} // a new room frame tells the client that the room is back
 	}
 	if m.GetWantHistory() {
-		s.ask(c, &chatpb.History{Join: s.request(c), Lines: s.recent.newest(replayLines), Acknowledged: s.acked})
+		s.ask(c, &chatpb.History{Join: s.joinRequest(c), Lines: s.recent.newest(replayLines), Acknowledged: s.acked})
 		return
 	}
 	first := s.incarnation == 0
 	if first && m.GetSettling() && s.resume.incarnation != 0 {
-		c.After(retryPause, &chatpb.Beat{}) // whether the client's lines are its past is not known yet
+		c.After(retryPause, &chatpb.Beat{}) // the room may yet recover the client's lines
 		return
 	}
-	if m.GetIncarnation() != s.incarnation && !s.change(m) {
+	if m.GetIncarnation() != s.incarnation && !s.switchIncarnation(m) {
 		return
 	}
 	if first {
-		s.begin(m)
+		s.setStart(m)
 	}
-	s.tellWhere()
-	s.tellUsers(m.GetUsers())
-	s.take(c, m)
+	s.sendRoomFrame()
+	s.sendPresence(m.GetUsers())
+	s.deliverMissed(c, m)
 }
 
-// change follows the room into another incarnation. It refuses the answer of an
-// earlier one, which came late.
-func (s *session) change(m *chatpb.Joined) bool {
+// switchIncarnation adopts the room's new incarnation. It returns false for a late answer from an
+// earlier one.
+func (s *session) switchIncarnation(m *chatpb.Joined) bool {
 	if m.GetIncarnation() < s.incarnation {
 		return false
 	}
@@ -179,9 +178,9 @@ func (s *session) change(m *chatpb.Joined) bool {
 	return true
 }
 
-// begin goes on where the client's earlier connection ended, if the room still
-// has that past; else with what the room replays.
-func (s *session) begin(m *chatpb.Joined) {
+// setStart continues where the client's earlier connection ended, if the room still has that
+// history. Otherwise it starts with the lines that the room replays.
+func (s *session) setStart(m *chatpb.Joined) {
 	r := s.resume
 	switch {
 	case r.incarnation == m.GetIncarnation() && r.last <= m.GetSeq(), r.incarnation == m.GetFrom() && r.last <= m.GetBase():
@@ -201,51 +200,50 @@ func (s *session) onLine(c *actor.Context[chatpb.Notice], l *chatpb.Line) {
 	s.heard = time.Now()
 	switch {
 	case l.GetIncarnation() != s.incarnation:
-		if l.GetIncarnation() > s.incarnation && len(s.early) < heldLines {
+		if l.GetIncarnation() > s.incarnation && len(s.early) < maxHeldLines {
 			s.early = append(s.early, l)
 		}
 		s.catchUp(c)
 	case l.GetSeq() == s.last+1:
-		s.give(l)
-		s.giveHeld()
+		s.deliver(l)
+		s.deliverHeld()
 	case l.GetSeq() > s.last:
-		if len(s.held) < heldLines {
+		if len(s.held) < maxHeldLines {
 			s.held[l.GetSeq()] = l
 		}
 		s.catchUp(c)
 	}
 }
 
-// catchUp asks the room for what is missing, unless it is being asked.
+// catchUp asks the room for missing lines, unless a join is in flight.
 func (s *session) catchUp(c *actor.Context[chatpb.Notice]) {
 	if s.joins == 0 {
 		s.join(c)
 	}
 }
 
-// take gives the client the lines of an answer that it does not have yet. The
-// answer may be to an earlier question, so that lines before it are missing
-// here: then it is asked again, and only what the room does not keep is a gap.
-func (s *session) take(c *actor.Context[chatpb.Notice], m *chatpb.Joined) {
+// deliverMissed delivers the lines of an answer that the client lacks. A late answer may skip
+// lines, and then the session asks again. Only lines that the room no longer keeps count as a gap.
+func (s *session) deliverMissed(c *actor.Context[chatpb.Notice], m *chatpb.Joined) {
 	for _, l := range m.GetLines() {
 		switch {
 		case l.GetSeq() <= s.last:
 			continue
-		case s.last == 0 && s.resume.incarnation == 0: // a newcomer was not there for what came before
+		case s.last == 0 && s.resume.incarnation == 0: // a new user has not missed earlier lines
 		case l.GetSeq() > s.last+1 && l.GetSeq() > m.GetOldest():
 			s.join(c)
 			return
 		case l.GetSeq() > s.last+1:
 			s.send(gapFrame{Type: "gap", Seq: l.GetSeq()})
 		}
-		s.give(l)
+		s.deliver(l)
 	}
-	s.giveHeld()
+	s.deliverHeld()
 }
 
-func (s *session) giveHeld() {
+func (s *session) deliverHeld() {
 	for l := s.held[s.last+1]; l != nil; l = s.held[s.last+1] {
-		s.give(l)
+		s.deliver(l)
 	}
 	for seq := range s.held {
 		if seq <= s.last {
@@ -254,7 +252,7 @@ func (s *session) giveHeld() {
 	}
 }
 
-func (s *session) give(l *chatpb.Line) {
+func (s *session) deliver(l *chatpb.Line) {
 	s.last = l.GetSeq()
 	delete(s.held, s.last)
 	s.recent.add(l)
@@ -266,13 +264,13 @@ func (s *session) onPresence(c *actor.Context[chatpb.Notice], m *chatpb.Presence
 	if s.incarnation == 0 {
 		return
 	}
-	s.tellUsers(m.GetUsers())
+	s.sendPresence(m.GetUsers())
 	if m.GetIncarnation() != s.incarnation || m.GetSeq() > s.last {
 		s.catchUp(c)
 	}
 }
 
-func (s *session) tellUsers(users []string) {
+func (s *session) sendPresence(users []string) {
 	if users == nil {
 		users = []string{}
 	}
@@ -294,11 +292,11 @@ func without(a, b []string) []string {
 	return rest
 }
 
-// tellWhere tells the client which node hosts the room, when that has changed.
-func (s *session) tellWhere() {
+// sendRoomFrame tells the client which node hosts the room, when that has changed.
+func (s *session) sendRoomFrame() {
 	f := roomFrame{Type: "room", Room: s.room, User: s.user, Node: s.node, Home: s.home(), Epoch: epoch(s.incarnation)}
-	if f != s.where {
-		s.where = f
+	if f != s.lastRoomFrame {
+		s.lastRoomFrame = f
 		s.send(f)
 	}
 }
@@ -309,7 +307,7 @@ func (s *session) onPost(c *actor.Context[chatpb.Notice], m *chatpb.Post) {
 	author, number := m.GetAuthor(), m.GetNumber()
 	if author == "" {
 		s.number++
-		author, number = s.name(c), s.number
+		author, number = s.defaultAuthor(c), s.number
 	}
 	s.post = &post{
 		say:   &chatpb.Say{User: s.user, Text: m.GetText(), Author: author, Number: number},
@@ -325,7 +323,7 @@ func (s *session) say(c *actor.Context[chatpb.Notice]) {
 	s.attempt++
 	s.post.at = time.Now()
 	attempt := s.attempt
-	actor.AskThen(c, s.at.With(s.post.say), askTime, func(a *chatpb.Said, err error) chatpb.Notice {
+	actor.AskThen(c, s.roomRef.With(s.post.say), askTimeout, func(a *chatpb.Said, err error) chatpb.Notice {
 		if err != nil {
 			return &chatpb.Unanswered{Attempt: attempt, Why: err.Error()}
 		}
@@ -336,7 +334,7 @@ func (s *session) say(c *actor.Context[chatpb.Notice]) {
 func (s *session) onAnswered(c *actor.Context[chatpb.Notice], m *chatpb.Answered) {
 	s.heard = time.Now()
 	if s.post == nil || m.GetAttempt() < s.post.first {
-		return // of a line that is done
+		return // a late answer for an earlier line
 	}
 	if m.GetSaid().GetAgain() {
 		s.retry(c, m.GetAttempt())
@@ -367,7 +365,7 @@ func (s *session) retry(c *actor.Context[chatpb.Notice], attempt uint64) {
 	}
 }
 
-// name is the author of lines without an id: this session, never another one.
-func (s *session) name(c *actor.Context[chatpb.Notice]) string {
+// defaultAuthor returns the author of lines without an id. It is unique to this session.
+func (s *session) defaultAuthor(c *actor.Context[chatpb.Notice]) string {
 	return anonymous + c.Self().String()
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/pando-go/pando/examples/chat/chatpb"
 )
 
-// bench is an actor system with one room behind a wire that can be cut. It
+// fixture is an actor system with one room behind a wire that can be cut. It
 // lives in a bubble of testing/synctest, so its time is virtual.
-type bench struct {
+type fixture struct {
 	t    *testing.T
 	sys  *actor.System
 	wire actor.Ref[chatpb.Command]
@@ -26,7 +26,7 @@ type bench struct {
 	mode string // "" passes all, "cut" nothing, "mute" all but the answers, "hold" keeps it until ""
 }
 
-func onBench(t *testing.T, f func(b *bench)) {
+func withFixture(t *testing.T, f func(b *fixture)) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, err := actor.NewSystem(actor.Config{Name: "chat", Logger: slog.New(slog.NewTextHandler(io.Discard, nil))})
 		if err != nil {
@@ -38,7 +38,7 @@ func onBench(t *testing.T, f func(b *bench)) {
 			}
 			time.Sleep(time.Second) // protoactor's count of dead letters ends by a timer
 		}()
-		b := &bench{t: t, sys: sys}
+		b := &fixture{t: t, sys: sys}
 		b.newRoom()
 		b.wire, err = actor.Spawn(sys, "", actor.Func(b.pass))
 		if err != nil {
@@ -48,7 +48,7 @@ func onBench(t *testing.T, f func(b *bench)) {
 	})
 }
 
-func (b *bench) pass(c *actor.Context[chatpb.Command], m chatpb.Command) error {
+func (b *fixture) pass(c *actor.Context[chatpb.Command], m chatpb.Command) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	switch b.mode {
@@ -63,14 +63,14 @@ func (b *bench) pass(c *actor.Context[chatpb.Command], m chatpb.Command) error {
 	return nil
 }
 
-func (b *bench) set(mode string) {
+func (b *fixture) set(mode string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.mode = mode
 }
 
 // newRoom starts a room without memory, in place of the one that was there.
-func (b *bench) newRoom() {
+func (b *fixture) newRoom() {
 	b.t.Helper()
 	room, err := actor.Spawn(b.sys, "", func() actor.Behavior[chatpb.Command] { return newRoom("go") })
 	if err != nil {
@@ -97,12 +97,12 @@ type screen struct {
 	frames []any
 }
 
-func (b *bench) connect(user string, from resume) *screen {
+func (b *fixture) connect(user string, from resume) *screen {
 	b.t.Helper()
 	s := &screen{t: b.t, user: user}
 	ref, err := actor.Spawn(b.sys, "", func() actor.Behavior[chatpb.Notice] {
 		return &session{
-			room: "go", user: user, node: "here", resume: from, at: b.wire,
+			room: "go", user: user, node: "here", resume: from, roomRef: b.wire,
 			home: func() string { return "here" },
 			send: func(f any) {
 				s.mu.Lock()
@@ -165,7 +165,7 @@ func last[F any](s *screen) (f F) {
 }
 
 func TestSessionsHearTheSame(t *testing.T) {
-	onBench(t, func(b *bench) {
+	withFixture(t, func(b *fixture) {
 		ada, bob := b.connect("ada", resume{}), b.connect("bob", resume{})
 		ada.say("hello")
 		bob.say("hi")
@@ -185,8 +185,8 @@ func TestSessionsHearTheSame(t *testing.T) {
 	})
 }
 
-func TestSessionLeavesItsSeat(t *testing.T) {
-	onBench(t, func(b *bench) {
+func TestSessionLeavesItsRoom(t *testing.T) {
+	withFixture(t, func(b *fixture) {
 		ada, bob := b.connect("ada", resume{}), b.connect("bob", resume{})
 		if err := actor.Stop(b.t.Context(), bob.ref); err != nil {
 			t.Fatal(err)
@@ -199,11 +199,11 @@ func TestSessionLeavesItsSeat(t *testing.T) {
 func TestSessionSaysALineOnce(t *testing.T) {
 	for _, mode := range []string{"cut", "mute"} {
 		t.Run(mode, func(t *testing.T) {
-			onBench(t, func(b *bench) {
+			withFixture(t, func(b *fixture) {
 				ada, bob := b.connect("ada", resume{}), b.connect("bob", resume{})
 				ada.say("one")
 				b.set(mode) // the line, or its answer, is lost again and again
-				time.AfterFunc(2*askTime, func() { b.set("") })
+				time.AfterFunc(2*askTimeout, func() { b.set("") })
 				same(t, "seq", ada.say("two"), uint64(2))
 				bob.say("three")
 				same(t, "bob heard", bob.lines(), []string{"1 ada: one", "2 ada: two", "3 bob: three"})
@@ -213,7 +213,7 @@ func TestSessionSaysALineOnce(t *testing.T) {
 }
 
 func TestSessionKnowsALineByItsID(t *testing.T) {
-	onBench(t, func(b *bench) {
+	withFixture(t, func(b *fixture) {
 		ada := b.connect("ada", resume{})
 		ada.post(&chatpb.Post{Text: "one", Author: "tab", Number: 7})
 		again := b.connect("ada", resume{}) // another connection of the same client
@@ -223,21 +223,21 @@ func TestSessionKnowsALineByItsID(t *testing.T) {
 }
 
 func TestSessionFindsWhatItMissed(t *testing.T) {
-	onBench(t, func(b *bench) {
+	withFixture(t, func(b *fixture) {
 		ada, bob := b.connect("ada", resume{}), b.connect("bob", resume{})
 		ada.say("one")
 		b.room.Tell(&chatpb.Leave{Session: bob.ref.String()}) // so it is not told
 		ada.say("two")
 		ada.say("three")
 		same(t, "before", bob.lines(), []string{"1 ada: one"})
-		time.Sleep(beatEvery)
+		time.Sleep(rejoinEvery)
 		synctest.Wait()
 		same(t, "after", bob.lines(), []string{"1 ada: one", "2 ada: two", "3 ada: three"})
 	})
 }
 
 func TestSessionPutsLinesInOrder(t *testing.T) {
-	onBench(t, func(b *bench) {
+	withFixture(t, func(b *fixture) {
 		ada, bob := b.connect("ada", resume{}), b.connect("bob", resume{})
 		ada.say("one")
 		b.room.Tell(&chatpb.Leave{Session: bob.ref.String()})
@@ -256,7 +256,7 @@ func TestSessionPutsLinesInOrder(t *testing.T) {
 }
 
 func TestSessionsBringARoomBack(t *testing.T) {
-	onBench(t, func(b *bench) {
+	withFixture(t, func(b *fixture) {
 		ada, bob := b.connect("ada", resume{}), b.connect("bob", resume{})
 		ada.say("one")
 		bob.say("two")
@@ -264,7 +264,7 @@ func TestSessionsBringARoomBack(t *testing.T) {
 		same(t, "seq after the crash", ada.say("three"), uint64(3))
 		want := []string{"1 ada: one", "2 bob: two", "3 ada: three"}
 		same(t, "ada heard", ada.lines(), want)
-		time.Sleep(beatEvery)
+		time.Sleep(rejoinEvery)
 		synctest.Wait()
 		same(t, "bob heard", bob.lines(), want)
 		same(t, "a newcomer hears", b.connect("eve", resume{}).lines(), want)
@@ -272,7 +272,7 @@ func TestSessionsBringARoomBack(t *testing.T) {
 }
 
 func TestSessionGoesOnWhereItsClientWas(t *testing.T) {
-	onBench(t, func(b *bench) {
+	withFixture(t, func(b *fixture) {
 		ada := b.connect("ada", resume{})
 		for i := range 150 {
 			ada.say(fmt.Sprint(i))
@@ -289,7 +289,7 @@ func TestSessionGoesOnWhereItsClientWas(t *testing.T) {
 		}
 		b.newRoom()
 		eve := b.connect("eve", resume{incarnation, 149}) // before the room knows its past
-		time.Sleep(2 * beatEvery)
+		time.Sleep(2 * rejoinEvery)
 		synctest.Wait()
 		same(t, "after a crash", eve.lines(), []string{"150 ada: 149"})
 	})
@@ -298,7 +298,7 @@ func TestSessionGoesOnWhereItsClientWas(t *testing.T) {
 // A slow room: the answer to a newcomer's first question comes together with
 // the one to its second, and both are older than what it has by then.
 func TestSessionAsksAgainAfterALateAnswer(t *testing.T) {
-	onBench(t, func(b *bench) {
+	withFixture(t, func(b *fixture) {
 		ada := b.connect("ada", resume{})
 		for i := range 150 {
 			ada.say(fmt.Sprint(i))
@@ -309,7 +309,7 @@ func TestSessionAsksAgainAfterALateAnswer(t *testing.T) {
 		}
 		b.set("hold")
 		bob := b.connect("bob", resume{incarnation, 30})
-		time.Sleep(beatEvery * 3 / 2)
+		time.Sleep(rejoinEvery * 3 / 2)
 		b.set("")
 		b.wire.Tell(&chatpb.Tick{})
 		synctest.Wait()
@@ -321,7 +321,7 @@ func TestSessionAsksAgainAfterALateAnswer(t *testing.T) {
 }
 
 func TestSessionTellsOfALineThatNobodyKeeps(t *testing.T) {
-	onBench(t, func(b *bench) {
+	withFixture(t, func(b *fixture) {
 		ada := b.connect("ada", resume{})
 		for range historyLines + 50 {
 			ada.say("x")
@@ -340,7 +340,7 @@ func TestSessionTellsOfALineThatNobodyKeeps(t *testing.T) {
 // A newcomer is told what the room still has. He was not there for the lines before that,
 // so none are missing for him, even if he came before the room knew its past.
 func TestNewcomerMissesNothing(t *testing.T) {
-	onBench(t, func(b *bench) {
+	withFixture(t, func(b *fixture) {
 		ada := b.connect("ada", resume{})
 		for range historyLines + 50 {
 			ada.say("x")
@@ -349,7 +349,7 @@ func TestNewcomerMissesNothing(t *testing.T) {
 		b.newRoom()
 		b.set("")
 		bob := b.connect("bob", resume{})
-		time.Sleep(2 * beatEvery)
+		time.Sleep(2 * rejoinEvery)
 		synctest.Wait()
 		if got := bob.lines(); len(got) != replayLines || got[0] != "951 ada: x" {
 			t.Errorf("got %d lines, first %q; want %d from line 951 on", len(got), got[0], replayLines)
@@ -358,18 +358,18 @@ func TestNewcomerMissesNothing(t *testing.T) {
 }
 
 func TestSessionTellsOfASilentRoom(t *testing.T) {
-	onBench(t, func(b *bench) {
+	withFixture(t, func(b *fixture) {
 		ada := b.connect("ada", resume{})
 		before := last[roomFrame](ada)
 		b.set("cut")
-		time.Sleep(quietTime + 2*beatEvery)
+		time.Sleep(quietAfter + 2*rejoinEvery)
 		synctest.Wait()
 		same(t, "told", ada.lines(), []string{"error quiet"})
 		b.set("")
 		ada.mu.Lock()
 		ada.frames = nil
 		ada.mu.Unlock()
-		time.Sleep(2 * beatEvery)
+		time.Sleep(2 * rejoinEvery)
 		synctest.Wait()
 		same(t, "told when it is back", last[roomFrame](ada), before)
 	})

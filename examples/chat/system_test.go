@@ -63,7 +63,7 @@ func TestSystemLauncherStops(t *testing.T) {
 	if err := p.Cmd.Process.Signal(syscall.SIGINT); err != nil {
 		t.Fatal(err)
 	}
-	if code := p.Ends(3*leaveTime + upTime); code != 0 {
+	if code := p.Ends(3*leaveTimeout + upTime); code != 0 {
 		t.Errorf("got exit code %d, want 0", code)
 	}
 	g.gone(upTime)
@@ -79,7 +79,7 @@ func TestSystemLauncherKilled(t *testing.T) {
 	t.Parallel()
 	g, p := launchedCluster(t)
 	p.Kill()
-	g.gone(leaveTime + upTime)
+	g.gone(leaveTimeout + upTime)
 }
 
 func TestSystemLauncherLosesAChild(t *testing.T) {
@@ -179,7 +179,7 @@ func TestSystemClientGoesOn(t *testing.T) {
 	say(100, 150)
 	bound, done := context.WithTimeout(ctx, lossTime)
 	defer done()
-	if err := ada.client.settled(bound); err != nil {
+	if err := ada.client.waitAcked(bound); err != nil {
 		t.Fatalf("ada's lines: %v", err)
 	}
 	for _, k := range []*talker{ada, bob} {

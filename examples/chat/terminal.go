@@ -35,7 +35,7 @@ func joinTerminal(ctx context.Context, c *client, in, out *os.File) error {
 	ended := make(chan error, 1)
 	go func() { err := c.run(ctx); cancel(err); ended <- err }()
 	typed := make(chan error, 1)
-	go func() { typed <- ui.read(ctx, c) }() // may outlive this call: a read of a terminal cannot be called off
+	go func() { typed <- ui.read(ctx, c) }() // may outlive this call: a terminal read cannot be cancelled
 	select {
 	case err = <-typed:
 	case err = <-ended:
@@ -63,7 +63,7 @@ type terminal struct {
 func (u *terminal) fit() {
 	if w, h, err := term.GetSize(int(u.out.Fd())); err == nil && w > 0 {
 		u.width = w
-		_ = u.t.SetSize(w, h) // an error is one of writing to the screen
+		_ = u.t.SetSize(w, h) // fails only if the screen cannot be written
 	}
 }
 
@@ -81,7 +81,7 @@ func (u *terminal) read(ctx context.Context, c *client) error {
 		case text == "/quit":
 			return io.EOF
 		case text == "/who":
-			u.print(u.dim("* here: " + printable(strings.Join(c.present(), ", "))))
+			u.print(u.dim("* here: " + printable(strings.Join(c.roomUsers(), ", "))))
 		default:
 			if err := checkText(text); err != nil {
 				u.print(u.dim("* " + err.Error()))
@@ -104,7 +104,7 @@ func (u *terminal) erase(line string) {
 }
 
 func (u *terminal) show(f frame) {
-	text, ok := plain(f)
+	text, ok := frameText(f)
 	switch {
 	case !ok:
 	case f.Type == "":

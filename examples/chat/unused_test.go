@@ -22,7 +22,7 @@ func TestUnusedRoomStops(t *testing.T) {
 		node := k.Node(1)
 		visit := func(room string, lines ...string) (leave func()) {
 			ref, err := actor.Spawn(node.System(), "", func() actor.Behavior[chatpb.Notice] {
-				return &session{room: room, user: "ada", at: sharding.Ref(node, Room, room), home: func() string { return "" }, send: func(any) {}}
+				return &session{room: room, user: "ada", roomRef: sharding.Ref(node, Room, room), home: func() string { return "" }, send: func(any) {}}
 			})
 			if err != nil {
 				t.Fatal(err)

@@ -18,22 +18,22 @@ import (
 )
 
 const (
-	frameMax    = 32 << 10         // bytes of a frame from a client: textMax, escaped
-	writeTime   = 10 * time.Second // how long the client may take for one frame
-	pingEvery   = 20 * time.Second // how often a client is asked whether it is there
-	pingTime    = time.Minute      // for its answer, which waits behind the lines that it sent
-	framesEvery = 5 * time.Second  // a client gets some frame at least so often
-	pipeline    = 16               // lines that a client may send ahead of their answers
+	frameMax       = 32 << 10         // bytes of a frame from a client: textMax, escaped
+	writeTimeout   = 10 * time.Second // how long the client may take for one frame
+	pingEvery      = 20 * time.Second // interval of WebSocket pings
+	pingTimeout    = time.Minute      // the pong queues behind the client's lines
+	heartbeatEvery = 5 * time.Second  // a client gets some frame at least so often
+	pipeline       = 16               // lines that a client may send ahead of their answers
 )
 
-// wsQuery is what the query of GET /ws says.
+// wsQuery is the parsed query of GET /ws.
 type wsQuery struct {
 	room, user string
 	resume     resume
 }
 
-// parseWS reads room and user, and of a client that connects again: after, the
-// seq of the newest line that it has, and epoch, from the room frame.
+// parseWS reads room and user. A reconnecting client also sends after, the seq of its newest line,
+// and epoch, from the room frame.
 func parseWS(r *http.Request) (wsQuery, error) {
 	q := r.URL.Query()
 	w := wsQuery{room: q.Get("room"), user: q.Get("user")}
@@ -56,13 +56,13 @@ func (s *server) serveWS(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if !s.enter() {
+	if !s.addUser() {
 		http.Error(w, errLeaving.Error(), http.StatusServiceUnavailable)
 		return
 	}
-	defer s.exit()
+	defer s.removeUser()
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
-		InsecureSkipVerify: true, // guard has checked the origin, against the members of this moment
+		InsecureSkipVerify: true, // checkOrigin has checked it against the current members
 	})
 	if err != nil {
 		s.log.Debug("websocket refused", "err", err)
@@ -71,12 +71,12 @@ func (s *server) serveWS(w http.ResponseWriter, r *http.Request) {
 	conn.SetReadLimit(frameMax)
 	ctx, cancel := s.untilClosed(context.WithoutCancel(r.Context()))
 	defer cancel()
-	closeWith(conn, s.converse(ctx, conn, q))
+	closeWith(conn, s.serveConn(ctx, conn, q))
 }
 
-// converse runs one connection: a session, and three goroutines that read, say
-// and write. It returns why it ended, after all of them have.
-func (s *server) converse(ctx context.Context, conn *websocket.Conn, q wsQuery) error {
+// serveConn runs one connection: a session, and goroutines that read, post, write, ping and send
+// heartbeats. It waits for all of them and returns why the connection ended.
+func (s *server) serveConn(ctx context.Context, conn *websocket.Conn, q wsQuery) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	out := newOutbox()
@@ -92,7 +92,7 @@ func (s *server) converse(ctx context.Context, conn *websocket.Conn, q wsQuery) 
 	wg.Go(func() { cancel(sayLines(ctx, who, said, out)) })
 	wg.Go(func() { cancel(writeFrames(ctx, conn, out)) })
 	wg.Go(func() { cancel(keepAlive(ctx, conn)) })
-	wg.Go(func() { beats(ctx, out) })
+	wg.Go(func() { sendHeartbeats(ctx, out) })
 	<-ctx.Done()
 	why := context.Cause(ctx)
 	closeWith(conn, why) // wakes the reader, which may be waiting for a frame
@@ -100,11 +100,11 @@ func (s *server) converse(ctx context.Context, conn *websocket.Conn, q wsQuery) 
 	return why
 }
 
-// readLines reads frames. It waits while the lines before are on their way:
-// then TCP makes the client wait, and nothing is dropped.
+// readLines reads frames. It blocks while the channel is full, so TCP slows the client and nothing
+// is dropped.
 func readLines(ctx context.Context, conn *websocket.Conn, to chan<- lineFrame) error {
 	for {
-		// Not with ctx: its end would cut the connection before the close frame.
+		// Cancelling the read would cut the connection before the close frame is sent.
 		kind, b, err := conn.Read(context.WithoutCancel(ctx))
 		if err != nil {
 			return fmt.Errorf("read: %w", err)
@@ -121,8 +121,8 @@ func readLines(ctx context.Context, conn *websocket.Conn, to chan<- lineFrame) e
 	}
 }
 
-// badFrame in Seq, which clients do not fill, marks what could not be read, so
-// that its error is reported in its turn.
+// badFrame in Seq, which clients do not set, marks an unreadable frame. Its error is then reported
+// in order with the other replies.
 const badFrame = ^uint64(0)
 
 // sayLines asks the session to say one line after the other.
@@ -172,12 +172,12 @@ func writeFrames(ctx context.Context, conn *websocket.Conn, out *outbox) error {
 }
 
 func writeFrame(ctx context.Context, conn *websocket.Conn, frame []byte) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeTimeout)
 	defer cancel()
 	return conn.Write(ctx, websocket.MessageText, frame)
 }
 
-// keepAlive finds out that the other end is gone although the connection is not.
+// keepAlive pings the client to detect a half-open connection.
 func keepAlive(ctx context.Context, conn *websocket.Conn) error {
 	tick := time.NewTicker(pingEvery)
 	defer tick.Stop()
@@ -194,14 +194,14 @@ func keepAlive(ctx context.Context, conn *websocket.Conn) error {
 }
 
 func ping(ctx context.Context, conn *websocket.Conn) error {
-	ctx, cancel := context.WithTimeout(ctx, pingTime)
+	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	return conn.Ping(ctx)
 }
 
-// beats tells a client that the node lives: a page cannot send pings itself.
-func beats(ctx context.Context, out *outbox) {
-	tick := time.NewTicker(framesEvery)
+// sendHeartbeats shows the client that the node is alive, since browsers cannot send pings.
+func sendHeartbeats(ctx context.Context, out *outbox) {
+	tick := time.NewTicker(heartbeatEvery)
 	defer tick.Stop()
 	for {
 		select {
@@ -213,7 +213,7 @@ func beats(ctx context.Context, out *outbox) {
 	}
 }
 
-// closeWith tells the client why, in the close frame. Only the first call does.
+// closeWith closes the connection and gives the reason in the close frame. Later calls do nothing.
 func closeWith(conn *websocket.Conn, why error) {
 	switch {
 	case errors.Is(why, errLeaving):

@@ -32,11 +32,10 @@ type Line struct {
 	Incarnation uint64                 `protobuf:"varint,2,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
 	User        string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
 	Text        string                 `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
-	// Who said it and as which of its lines: the key by which a repeated Say is
-	// recognised.
+	// The author and its own number for the line. A repeated Say is recognised by this pair.
 	Author string `protobuf:"bytes,5,opt,name=author,proto3" json:"author,omitempty"`
 	Number uint64 `protobuf:"varint,6,opt,name=number,proto3" json:"number,omitempty"`
-	// When the room took it, milliseconds since 1970 by the clock of its node.
+	// When the room accepted the line, in Unix milliseconds by the clock of the room's node.
 	At            int64 `protobuf:"varint,7,opt,name=at,proto3" json:"at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -121,15 +120,13 @@ func (x *Line) GetAt() int64 {
 	return 0
 }
 
-// Join enters a room, and is said again every few seconds to stay in it. The
-// answer is Joined.
+// Join enters a room. A session repeats it every few seconds to stay in. The answer is Joined.
 type Join struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The text of the session's ref.
 	Session string `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"`
 	User    string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
-	// What the session has: the incarnation that it last heard of and the newest
-	// line of it, both 0 at first.
+	// The incarnation that the session last saw, and its newest line in it. Both are 0 at first.
 	Incarnation   uint64 `protobuf:"varint,3,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
 	Last          uint64 `protobuf:"varint,4,opt,name=last,proto3" json:"last,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -194,14 +191,12 @@ func (x *Join) GetLast() uint64 {
 	return 0
 }
 
-// History hands a room that lost its memory what a session still has. The
-// answer is Joined, as to a Join.
+// History gives a session's lines to a room that lost its state. The answer is Joined.
 type History struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Join  *Join                  `protobuf:"bytes,1,opt,name=join,proto3" json:"join,omitempty"`
 	Lines []*Line                `protobuf:"bytes,2,rep,name=lines,proto3" json:"lines,omitempty"`
-	// The last line that this session's user had acknowledged; it may be older
-	// than lines.
+	// The last line of this session's user that the room acknowledged. It may be older than lines.
 	Acknowledged  *Line `protobuf:"bytes,3,opt,name=acknowledged,proto3" json:"acknowledged,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -328,7 +323,7 @@ func (x *Say) GetNumber() uint64 {
 	return 0
 }
 
-// Leave ends a session's stay. No answer.
+// Leave removes a session from the room. It has no answer.
 type Leave struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Session       string                 `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"`
@@ -373,7 +368,7 @@ func (x *Leave) GetSession() string {
 	return ""
 }
 
-// Tick is what a room sends itself as time goes by.
+// Tick is the room's periodic message to itself.
 type Tick struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -410,26 +405,24 @@ func (*Tick) Descriptor() ([]byte, []int) {
 	return file_pando_examples_chat_chat_proto_rawDescGZIP(), []int{5}
 }
 
-// Joined answers Join and History: the lines after Join.last, or the newest
-// 100 for who has none. It may come late, when the session has more than it had
-// as it asked.
+// Joined answers Join and History. It has the lines after Join.last, or the newest 100 for a new
+// session. It may arrive late, when the session already has some of them.
 type Joined struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Incarnation uint64                 `protobuf:"varint,1,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
 	// The newest line of the room.
 	Seq   uint64  `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`
 	Lines []*Line `protobuf:"bytes,3,rep,name=lines,proto3" json:"lines,omitempty"`
-	// The room lost its memory and the session has lines that it lacks: send
-	// History. Nothing else of the answer holds.
+	// The room lost its state and lacks lines that the session has. The session must send History and
+	// ignore the other fields.
 	WantHistory bool `protobuf:"varint,4,opt,name=want_history,json=wantHistory,proto3" json:"want_history,omitempty"`
-	// The session has lines beyond base that the room went on without.
+	// The room has lost the session's lines after base for good.
 	Reset_ bool `protobuf:"varint,5,opt,name=reset,proto3" json:"reset,omitempty"`
-	// This incarnation goes on from line base of the one called from, both 0 if
-	// from nothing.
+	// This incarnation continues from line base of incarnation from. Both are 0 if it began empty.
 	Base  uint64   `protobuf:"varint,6,opt,name=base,proto3" json:"base,omitempty"`
 	From  uint64   `protobuf:"varint,7,opt,name=from,proto3" json:"from,omitempty"`
 	Users []string `protobuf:"bytes,8,rep,name=users,proto3" json:"users,omitempty"`
-	// The room waits for sessions to bring back what it knew: its past may grow.
+	// The room is still recovering lines from its sessions, so its history may grow.
 	Settling bool `protobuf:"varint,9,opt,name=settling,proto3" json:"settling,omitempty"`
 	// The oldest line that the room keeps; what is older cannot be asked for.
 	Oldest        uint64 `protobuf:"varint,10,opt,name=oldest,proto3" json:"oldest,omitempty"`
@@ -541,7 +534,7 @@ func (x *Joined) GetOldest() uint64 {
 type Said struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Seq   uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`
-	// The room does not take lines yet: say it again in a moment.
+	// The room does not accept lines yet. The session should retry shortly.
 	Again         bool `protobuf:"varint,2,opt,name=again,proto3" json:"again,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -595,7 +588,7 @@ func (x *Said) GetAgain() bool {
 type Presence struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Users []string               `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
-	// Where the room stands; a session that has less asks for the rest.
+	// The room's position. A session that is behind asks for the missing lines.
 	Incarnation   uint64 `protobuf:"varint,2,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
 	Seq           uint64 `protobuf:"varint,3,opt,name=seq,proto3" json:"seq,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -716,8 +709,8 @@ func (x *Post) GetNumber() uint64 {
 	return 0
 }
 
-// Beat makes a session join again: it keeps its place, and finds out what it
-// missed. It is due every few seconds and when the cluster has changed.
+// Beat is a heartbeat that makes a session join again, to stay in the room and fetch missed lines.
+// It is sent every few seconds and when the cluster changes.
 type Beat struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -802,7 +795,7 @@ func (x *Retry) GetAttempt() uint64 {
 // Unanswered tells a session that an ask of its own got no answer.
 type Unanswered struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// What was asked: 0 a join, else the attempt of a Say.
+	// The attempt number of the Say, or 0 for a Join or History.
 	Attempt       uint64 `protobuf:"varint,1,opt,name=attempt,proto3" json:"attempt,omitempty"`
 	Why           string `protobuf:"bytes,2,opt,name=why,proto3" json:"why,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1102,12 +1095,12 @@ type RoomState struct {
 	Lines       []*Line                `protobuf:"bytes,3,rep,name=lines,proto3" json:"lines,omitempty"`
 	Seats       []*Seat                `protobuf:"bytes,4,rep,name=seats,proto3" json:"seats,omitempty"`
 	Authors     []*Authored            `protobuf:"bytes,5,rep,name=authors,proto3" json:"authors,omitempty"`
-	// Where it comes from: the incarnation before, and its last line here.
+	// The previous incarnation, and the last line recovered from it.
 	From uint64 `protobuf:"varint,6,opt,name=from,proto3" json:"from,omitempty"`
 	Base uint64 `protobuf:"varint,7,opt,name=base,proto3" json:"base,omitempty"`
-	// It takes lines already.
+	// The room accepts lines.
 	Open bool `protobuf:"varint,8,opt,name=open,proto3" json:"open,omitempty"`
-	// It has taken a line itself.
+	// The room has accepted a new line, which ends recovery.
 	Written       bool `protobuf:"varint,9,opt,name=written,proto3" json:"written,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1206,7 +1199,7 @@ func (x *RoomState) GetWritten() bool {
 	return false
 }
 
-// Seat is one session in a room.
+// Seat is a participant: one session in a room.
 type Seat struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Session       string                 `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"`

@@ -1,8 +1,8 @@
-// The page: it joins the parts. connection.js talks with a room, cluster.js
-// follows the members, talk.js and grove.js draw both.
+// The page's entry point. connection.js talks to a room and cluster.js follows the members. talk.js
+// and diagram.js draw them.
 import { Cluster } from "./cluster.js";
 import { Connection } from "./connection.js";
-import { Grove } from "./grove.js";
+import { Diagram } from "./diagram.js";
 import { Talk } from "./talk.js";
 import { $, avatar, element, port } from "./dom.js";
 
@@ -23,11 +23,11 @@ let home = ""; // the node that hosts this room
 let here = []; // who is in this room
 
 const talk = new Talk(() => user);
-const grove = new Grove();
+const diagram = new Diagram();
 const cluster = new Cluster(location.host, {
   state: (state) => { showCluster(state); connection?.learn(cluster.pages()); },
   rooms: (rooms) => { listed = rooms; showRooms(); },
-  happened: (change) => grove.log(change),
+  happened: (change) => diagram.log(change),
 });
 let connection = null;
 
@@ -58,7 +58,7 @@ function enter() {
   connection?.close();
   connection = new Connection(room, user, pages, {
     status: showStatus,
-    line: (line) => { talk.line(line); if (home && line.live) grove.pulse(); },
+    line: (line) => { talk.line(line); if (home && line.live) diagram.pulse(); },
     said: (id) => talk.said(id),
     refused: (id, why) => { talk.refused(id, why); },
     presence: (frame) => { here = frame.users; showPeople(); },
@@ -143,7 +143,7 @@ function showPeople() {
 }
 
 function moved(to) {
-  if (home && to && home !== to) grove.log({ kind: "room", room, home: to });
+  if (home && to && home !== to) diagram.log({ kind: "room", room, home: to });
   home = to;
   showHome();
 }
@@ -155,7 +155,7 @@ function showHome() {
   p.replaceChildren(...(!home ? ["looking for the node that hosts it"]
     : host?.reachable === false ? [element("code", {}, home), " does not answer; the room will move"]
       : ["hosted by ", element("code", {}, home)]));
-  grove.draw(cluster.state, room, home);
+  diagram.draw(cluster.state, room, home);
 }
 
 function showCluster(state) {

@@ -1,8 +1,7 @@
-// One user in one room, over as many connections as it takes. When the node
-// dies, the next connection goes to another member. Lines that the room has not
-// acknowledged are sent again: it knows them by their id.
+// One user in one room. When the node dies, the page reconnects to another member and resends
+// unacknowledged lines. The room recognises duplicates by their id.
 
-const firstPause = 250; // ms between two tries, growing to
+const firstPause = 250; // ms between attempts; grows to longestPause
 const longestPause = 2500;
 const openTime = 3000; // ms for one try
 const silence = 13000; // ms without any frame after which a connection is dead
@@ -71,7 +70,7 @@ export class Connection {
     socket.onclose = () => { if (mine()) this.lost(); };
   }
 
-  // watch gives up on a connection that stays silent; a stopped process does.
+  // watch gives up on a connection that stays silent, as that of a stopped process does.
   watch(ms) {
     clearTimeout(this.watchdog);
     this.watchdog = setTimeout(() => this.lost(), ms);
@@ -82,7 +81,7 @@ export class Connection {
     const socket = this.socket;
     this.socket = null;
     socket?.close();
-    this.pages.push(this.pages.shift()); // the next member, round and round
+    this.pages.push(this.pages.shift()); // round robin
     this.on.status("lost", this.page);
     const pause = this.tries === 0 ? 50 : Math.min(longestPause, firstPause * 1.5 ** this.tries);
     this.tries++;

@@ -5,7 +5,7 @@ import { $, element, icon, port, shape, time } from "./dom.js";
 const middle = { x: 160, y: 142 }; // of the drawing
 const logged = 40;
 
-export class Grove {
+export class Diagram {
   constructor() {
     const svg = $("diagram");
     this.edges = svg.appendChild(shape("g"));
