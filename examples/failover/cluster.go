@@ -14,17 +14,17 @@ import (
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
 
-// patience bounds each wait; the wan preset needs half a minute for a failure.
-const patience = 3 * time.Minute
+// waitTimeout bounds each wait; the wan preset needs half a minute for a failure.
+const waitTimeout = 3 * time.Minute
 
-// cluster is the processes and what they say.
+// cluster holds the node processes and their output.
 type cluster struct {
 	setups []setup
 	procs  []*launcher.Part // nil = not running
 	lines  chan line
 }
 
-// line is one that a process printed.
+// line is one event that a process printed.
 type line struct {
 	from    int // node
 	what    string
@@ -58,8 +58,7 @@ func newCluster(n int, timing string) (*cluster, error) {
 	return c, nil
 }
 
-// freePorts returns ports that nobody uses at the moment, and that no connection gets while a
-// node is down.
+// freePorts returns unused ports that no outgoing connection can take while a node is down.
 func freePorts(n int) (ports []int, err error) {
 	addresses, err := launcher.FreeAddresses(n)
 	for _, a := range addresses {
@@ -92,7 +91,7 @@ func (c *cluster) read(i int, lines *bufio.Scanner) {
 	}
 }
 
-// kill ends node i at once and returns when.
+// kill kills node i and returns the time of the kill.
 func (c *cluster) kill(i int) (time.Time, error) {
 	at, p := time.Now(), c.procs[i]
 	c.procs[i] = nil
@@ -107,9 +106,9 @@ func (c *cluster) close() {
 	}
 }
 
-// collect takes lines until done says that it has seen enough.
+// collect passes lines to done until it returns true.
 func (c *cluster) collect(ctx context.Context, what string, done func(line) bool) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, patience, fmt.Errorf("not within %v: %s", patience, what))
+	ctx, cancel := context.WithTimeoutCause(ctx, waitTimeout, fmt.Errorf("not within %v: %s", waitTimeout, what))
 	defer cancel()
 	for {
 		select {
@@ -123,9 +122,9 @@ func (c *cluster) collect(ctx context.Context, what string, done func(line) bool
 	}
 }
 
-// together waits until every process that lacks has seen all that it lacks: the
-// given word for each of its addresses.
-func (c *cluster) together(ctx context.Context, up, alive map[[2]string]bool) error {
+// waitForMembers waits until each (observer, member) pair in up has been reported by Pando, and
+// each pair in alive by memberlist.
+func (c *cluster) waitForMembers(ctx context.Context, up, alive map[[2]string]bool) error {
 	return c.collect(ctx, "all nodes are members", func(l line) bool {
 		key := [2]string{c.setups[l.from].Listen, l.address}
 		switch l.what {
@@ -141,7 +140,7 @@ func (c *cluster) together(ctx context.Context, up, alive map[[2]string]bool) er
 // measure kills nodes in turn.
 func (c *cluster) measure(ctx context.Context, kills int) (*report, error) {
 	r := &report{}
-	if err := c.together(ctx, c.pairs(-1), c.pairs(-1)); err != nil {
+	if err := c.waitForMembers(ctx, c.pairs(-1), c.pairs(-1)); err != nil {
 		return r, err
 	}
 	for k := range kills {
@@ -153,15 +152,15 @@ func (c *cluster) measure(ctx context.Context, kills int) (*report, error) {
 		if err := c.start(i); err != nil {
 			return r, err
 		}
-		if err := c.together(ctx, c.pairs(i), c.pairs(i)); err != nil {
+		if err := c.waitForMembers(ctx, c.pairs(i), c.pairs(i)); err != nil {
 			return r, fmt.Errorf("after kill %d: %w", k+1, err)
 		}
 	}
 	return r, nil
 }
 
-// pairs returns who has to see whom: everybody everybody, or, if only is a
-// node, all pairs with it.
+// pairs returns the (observer, member) pairs that include node only, or all pairs if only is
+// negative.
 func (c *cluster) pairs(only int) map[[2]string]bool {
 	all := map[[2]string]bool{}
 	for i, a := range c.setups {
@@ -174,7 +173,7 @@ func (c *cluster) pairs(only int) map[[2]string]bool {
 	return all
 }
 
-// round kills node i and waits until the others are over it.
+// round kills node i and waits until the others have removed it and its entity answers elsewhere.
 func (c *cluster) round(ctx context.Context, i int, r *report) error {
 	victim := c.setups[i].Listen
 	asker := (i + 1) % len(c.procs)

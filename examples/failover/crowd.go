@@ -15,19 +15,19 @@ import (
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
 
-// asCrowd is set, to a crowdSetup, in the processes that `crowd` starts.
+// asCrowd is the environment variable that passes a crowdSetup to a child process.
 const asCrowd = "PANDO_CROWD"
 
-// crowdSetup is what one process of a crowd is told.
+// crowdSetup configures one process of a crowd: a large cluster with many nodes in each process.
 type crowdSetup struct {
 	System string // pando or memberlist
-	Nodes  int    // of the whole crowd
-	Listen []int  // ports of the nodes in this process; memberlist's but for the first one choose their own
-	Seeds  []int  // ports of the first nodes of all
+	Nodes  int    // size of the whole cluster
+	Listen []int  // ports of this process's nodes; with memberlist only the first seed uses its port
+	Seeds  []int  // ports of the seed nodes
 	Timing string // Pando's preset
 }
 
-// sample is what a process of a crowd has used since it started, as it prints it.
+// sample is the resource usage of one process since it started.
 type sample struct {
 	CPU        float64 // seconds, user and system
 	Bytes      uint64  // written to connections and in datagrams, by its nodes
@@ -91,21 +91,21 @@ func measureCrowd(ctx context.Context, s crowdSetup, processes int, settle, leng
 		return row, err
 	}
 	var err error
-	if row.form, err = c.hear(); err != nil { // each prints a sample once its nodes know all
+	if row.form, err = c.readSamples(); err != nil { // each prints a sample once its nodes know all
 		return row, err
 	}
 	row.formed = time.Since(began)
 	if err := wait(ctx, settle); err != nil {
 		return row, err
 	}
-	before, err := c.ask()
+	before, err := c.requestSamples()
 	if err != nil {
 		return row, err
 	}
 	if err := wait(ctx, length); err != nil {
 		return row, err
 	}
-	row.rest, err = c.ask()
+	row.rest, err = c.requestSamples()
 	row.rest.CPU -= before.CPU
 	row.rest.Bytes -= before.Bytes
 	return row, err
@@ -120,7 +120,7 @@ func wait(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// start deals the nodes out to the processes in turn.
+// start starts the processes and assigns the nodes to them round robin.
 func (c *crowd) start(ctx context.Context, s crowdSetup, processes int) error {
 	ports, err := freePorts(s.Nodes)
 	if err != nil {
@@ -141,8 +141,8 @@ func (c *crowd) start(ctx context.Context, s crowdSetup, processes int) error {
 	return nil
 }
 
-// hear sums the next sample of each process.
-func (c *crowd) hear() (sum sample, err error) {
+// readSamples sums the next sample of each process.
+func (c *crowd) readSamples() (sum sample, err error) {
 	for _, p := range c.procs {
 		if !p.Lines.Scan() {
 			return sum, errors.New("a process has ended")
@@ -156,14 +156,14 @@ func (c *crowd) hear() (sum sample, err error) {
 	return sum, nil
 }
 
-// ask has each process take a sample now.
-func (c *crowd) ask() (sample, error) {
+// requestSamples has each process take a sample now.
+func (c *crowd) requestSamples() (sample, error) {
 	for _, p := range c.procs {
 		if _, err := io.WriteString(p.In, "sample\n"); err != nil {
 			return sample{}, err
 		}
 	}
-	return c.hear()
+	return c.readSamples()
 }
 
 func (c *crowd) close() {

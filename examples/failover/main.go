@@ -1,21 +1,18 @@
-// Command failover measures how long a cluster of five processes needs to get
-// over the death of one.
+// Command failover measures how long a cluster of five processes takes to recover from the crash of
+// one.
 //
 //	go run . -n 50                 # kills, at the default timings
 //	go run . -n 50 -timing fast
 //	go run . crowd -nodes 200 -processes 4 -for 30s
 //
-// In each round it kills a node with SIGKILL and takes the time until the
-// others call it unreachable, until they have removed it, and until an entity
-// that it hosted answers from another node. The same processes run
-// hashicorp/memberlist beside it, with its defaults for a local network, so
-// that both see the same kills. The dead node is started again, and the next
-// round begins once all five are members of both clusters. Nodes are killed in
-// turn, the leader too.
+// Each round kills a node with SIGKILL. It measures the time until the others mark it unreachable,
+// until they remove it, and until one of its entities answers from another node. The same processes
+// run hashicorp/memberlist with its LAN defaults, so both systems see the same kills. The node is
+// then restarted, and the next round begins once all five are members of both clusters. Nodes are
+// killed in turn, including the leader.
 //
-// The command crowd forms a cluster of many nodes in a few processes and tells
-// what it costs at rest, in processor time and bytes, then does the same with
-// memberlist.
+// The subcommand crowd forms a large cluster in a few processes and reports its idle cost in CPU
+// time and bytes. It then does the same with memberlist.
 package main
 
 import (
@@ -30,19 +27,18 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 )
 
-// asNode is set, to what a node needs to know, in the processes that the
-// command starts.
+// asNode is the environment variable that passes a setup to a child process.
 const asNode = "PANDO_FAILOVER_NODE"
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	err := error(nil)
-	switch node, guests := os.Getenv(asNode), os.Getenv(asCrowd); {
+	switch node, crowd := os.Getenv(asNode), os.Getenv(asCrowd); {
 	case node != "":
 		err = runNode(ctx, node)
-	case guests != "":
-		err = runGuests(ctx, guests)
+	case crowd != "":
+		err = runCrowdProcess(ctx, crowd)
 	case len(os.Args) > 1 && os.Args[1] == "crowd":
 		err = runCrowd(ctx, os.Args[2:])
 	default:

@@ -21,17 +21,17 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 
-// setup is what a node process is told.
+// setup configures a node process.
 type setup struct {
 	Listen string   // of Pando
 	Seeds  []string // of Pando
 	Timing string
 	Gossip int   // memberlist's port
-	Join   []int // memberlist's ports of the others
+	Join   []int // memberlist's ports of all nodes
 }
 
-// A node process prints one line for each thing that it learns:
-// what it is, the address that it is about, and when, in nanoseconds.
+// A node process prints one line for each event: its kind, the address that it concerns, and the
+// time in Unix nanoseconds.
 const (
 	lineUp          = "up"          // Pando: a member is Up
 	lineUnreachable = "unreachable" // Pando: a member is unreachable
@@ -87,14 +87,14 @@ func runNode(ctx context.Context, text string) error {
 		return err
 	}
 	defer node.Close()
-	go tellEvents(ctx, node, out)
-	go answerCommands(ctx, node, kind, out)
+	go printEvents(ctx, node, out)
+	go probeEntities(ctx, node, kind, out)
 	<-ctx.Done()
 	return nil
 }
 
-// tellEvents prints what Pando learns of its members.
-func tellEvents(ctx context.Context, node *clusterd.Node, out *printer) {
+// printEvents prints what Pando learns of its members.
+func printEvents(ctx context.Context, node *clusterd.Node, out *printer) {
 	tell := func(m clusterd.Member) {
 		switch {
 		case m.Status == member.Removed:
@@ -119,8 +119,8 @@ func tellEvents(ctx context.Context, node *clusterd.Node, out *printer) {
 	}
 }
 
-// answerCommands asks, for each entity named on stdin, until it answers.
-func answerCommands(ctx context.Context, node *clusterd.Node, kind actor.Kind[*wrapperspb.StringValue], out *printer) {
+// probeEntities asks each entity named on stdin until it answers.
+func probeEntities(ctx context.Context, node *clusterd.Node, kind actor.Kind[*wrapperspb.StringValue], out *printer) {
 	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
 		ref := sharding.Ref(node, kind, in.Text())
 		for ctx.Err() == nil {
@@ -155,7 +155,7 @@ func joinMemberlist(s setup, out *printer) (*memberlist.Memberlist, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, port := range s.Join { // whoever is there; the first node finds nobody
+	for _, port := range s.Join { // some nodes are not running yet
 		_, _ = list.Join([]string{fmt.Sprintf("127.0.0.1:%d", port)})
 	}
 	return list, nil

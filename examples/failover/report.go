@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// report is what all rounds came to.
+// report holds the results of all rounds.
 type report struct{ rounds []*round }
 
-// round is one kill: how long after it each of the others learnt what.
+// round holds the delays from one kill until each surviving node saw each event.
 type round struct {
 	unreachable, removed, answers, dead []time.Duration
 }
@@ -29,7 +29,7 @@ func (r *report) last() string {
 		latest(one.unreachable), latest(one.removed), latest(one.answers), latest(one.dead))
 }
 
-// latest is when the last of the others knew.
+// latest returns the longest delay, or 0 if there is none.
 func latest(times []time.Duration) time.Duration {
 	if len(times) == 0 {
 		return 0
@@ -37,8 +37,7 @@ func latest(times []time.Duration) time.Duration {
 	return slices.Max(times).Round(time.Millisecond)
 }
 
-// print writes the table: for each thing, how long it took until the last of
-// the others knew.
+// print writes a table of how long the last surviving node took to see each event.
 func (r *report) print(w io.Writer, nodes int, timing string) {
 	if len(r.rounds) == 0 {
 		return

@@ -1,4 +1,4 @@
-// Hello: one actor, one question.
+// Hello spawns one actor and asks it for a greeting.
 package main
 
 import (
@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// Hello is what the greeter is told.
+// Hello is the message that the greeter accepts.
 type Hello struct{ Name string }
 
 func main() {

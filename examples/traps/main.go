@@ -1,15 +1,13 @@
-// Command traps springs the five traps of starting a cluster with real
-// processes, and tells how each ends: in one cluster, or in two that have told
-// their operators of each other.
+// Command traps runs five common pitfalls of cluster bootstrap with real processes. Each must end
+// in one cluster, or in two that have reported each other to their operators.
 //
 //	go run ./examples/traps                     # three repeats of each
 //	go run ./examples/traps -n 100 -parallel 4
 //	go run ./examples/traps -only restart -seed 7
 //
-// Every other repeat has healing switched off (Config.ReportIslands). Then two
-// clusters may stay apart, but only if both sides raise IslandDetected with
-// both sizes. With healing, nothing but one cluster will do. The table tells
-// how long that took from the moment at which the trap was sprung.
+// Every other repeat sets Config.ReportIslands, so that separate clusters do not merge. Two
+// clusters then pass only if both raise IslandDetected with both sizes. Without it, only one
+// cluster passes. The table shows the time from triggering the trap until there was one cluster.
 package main
 
 import (
@@ -21,8 +19,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 )
 
-// asNode is set, to what a node needs to know, in the processes that the
-// command starts.
+// asNode is the environment variable that passes a setup to a child process.
 const asNode = "PANDO_TRAPS_NODE"
 
 func main() {
@@ -51,7 +48,7 @@ func runCommand(ctx context.Context, args []string) error {
 		return err
 	}
 	t := &table{}
-	err = springAll(ctx, chosen, *repeats, *parallel, *seed, t)
+	err = runAll(ctx, chosen, *repeats, *parallel, *seed, t)
 	t.print(os.Stdout)
 	return err
 }

@@ -19,7 +19,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestSystemFirstSeedTraps springs each trap three times.
+// TestSystemFirstSeedTraps runs each trap three times.
 func TestSystemFirstSeedTraps(t *testing.T) {
 	if testing.Short() {
 		t.Skip("real processes, for some seconds")
@@ -33,38 +33,38 @@ func TestSystemFirstSeedTraps(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				t.Logf("repeat %d: %s after %v", repeat+1, r.end, r.took)
+				t.Logf("repeat %d: %s after %v", repeat+1, r.outcome, r.took)
 			}
 		})
 	}
 }
 
 // Nothing but what the nodes themselves agree on counts as one cluster.
-func TestTogether(t *testing.T) {
-	good := func() []word {
+func TestIsOneCluster(t *testing.T) {
+	good := func() []status {
 		up := []string{"a#1", "b#2"}
-		return []word{
+		return []status{
 			{Self: "a#1", Cluster: "x", Converged: true, Up: up},
 			{Self: "b#2", Cluster: "x", Converged: true, Up: up},
 		}
 	}
 	for _, c := range []struct {
 		name  string
-		spoil func(w *word)
+		spoil func(w *status)
 		want  bool
 	}{
-		{"all agree", func(*word) {}, true},
-		{"nothing said", func(w *word) { *w = word{} }, false},
-		{"another cluster", func(w *word) { w.Cluster = "y" }, false},
-		{"not converged", func(w *word) { w.Converged = false }, false},
-		{"another incarnation", func(w *word) { w.Self = "b#3" }, false},
-		{"a member that does not run", func(w *word) { w.Up = append(w.Up[:2:2], "c#3") }, false},
-		{"a member that is unreachable", func(w *word) { w.Others = 1 }, false},
+		{"all agree", func(*status) {}, true},
+		{"nothing said", func(w *status) { *w = status{} }, false},
+		{"another cluster", func(w *status) { w.Cluster = "y" }, false},
+		{"not converged", func(w *status) { w.Converged = false }, false},
+		{"another incarnation", func(w *status) { w.Self = "b#3" }, false},
+		{"a member that does not run", func(w *status) { w.Up = append(w.Up[:2:2], "c#3") }, false},
+		{"a member that is unreachable", func(w *status) { w.Others = 1 }, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			crew := &crew{last: good()}
+			crew := &nodeSet{last: good()}
 			c.spoil(&crew.last[1])
-			if got := crew.together(0, 1); got != c.want {
+			if got := crew.isOneCluster(0, 1); got != c.want {
 				t.Errorf("got %v, want %v", got, c.want)
 			}
 		})
@@ -72,21 +72,21 @@ func TestTogether(t *testing.T) {
 }
 
 // Two clusters are a good end only if both sides told both sizes.
-func TestApart(t *testing.T) {
-	crew := &crew{
-		last: []word{
+func TestIsReportedSplit(t *testing.T) {
+	crew := &nodeSet{
+		last: []status{
 			{Self: "a#1", Cluster: "x", Converged: true, Up: []string{"a#1", "c#3"}},
 			{Self: "b#2", Cluster: "y", Converged: true, Up: []string{"b#2"}},
 			{Self: "c#3", Cluster: "x", Converged: true, Up: []string{"a#1", "c#3"}},
 		},
-		told: []*sides{nil, {Own: 1, Other: 2}, {Own: 2, Other: 2}},
+		detected: []*clusterSizes{nil, {Own: 1, Other: 2}, {Own: 2, Other: 2}},
 	}
 	nodes := []int{0, 1, 2}
-	if crew.apart(nodes) {
+	if crew.isReportedSplit(nodes) {
 		t.Error("got true, want false: one side told a wrong size")
 	}
-	crew.told[2] = &sides{Own: 2, Other: 1}
-	if !crew.apart(nodes) {
+	crew.detected[2] = &clusterSizes{Own: 2, Other: 1}
+	if !crew.isReportedSplit(nodes) {
 		t.Error("got false, want true: both sides told both sizes")
 	}
 }
@@ -95,7 +95,7 @@ func TestTable(t *testing.T) {
 	row := &trap{name: "last"}
 	table := &table{results: []result{
 		{row, oneCluster, 3 * time.Second, 1}, {row, oneCluster, time.Second, 2},
-		{row, oneCluster, 2 * time.Second, 1}, {row, twoTold, 0, 2},
+		{row, oneCluster, 2 * time.Second, 1}, {row, twoReported, 0, 2},
 	}}
 	var out bytes.Buffer
 	table.print(&out)

@@ -17,30 +17,29 @@ import (
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
 
-// setup is what a node process is told.
+// setup configures a node process.
 type setup struct {
 	Listen        string
 	Seeds         []string
 	ReportIslands bool
 }
 
-// word is a line that a node process prints, as JSON, whenever something has
-// changed.
-type word struct {
+// status is the JSON line that a node process prints after each event.
+type status struct {
 	At        int64 // nanoseconds of Unix time
 	Self      string
 	Cluster   string
 	Converged bool
-	Up        []string `json:",omitempty"` // members that are Up and reachable, with their UID
-	Others    int      `json:",omitempty"` // all other members
-	Island    *sides   `json:",omitempty"` // set when the line tells of one
+	Up        []string      `json:",omitempty"` // members that are Up and reachable, with their UID
+	Others    int           `json:",omitempty"` // all other members
+	Island    *clusterSizes `json:",omitempty"` // set when a separate cluster was detected
 }
 
-// sides is what IslandDetected says of the two clusters.
-type sides struct{ Own, Other int }
+// clusterSizes holds the two sizes that IslandDetected reports.
+type clusterSizes struct{ Own, Other int }
 
-// timings are a few times shorter than engine.Fast: retries come every 200 ms,
-// and so do the calls of a living cluster at its seeds (T_found/3).
+// timings returns timings a few times shorter than engine.Fast. Joins are retried every 200 ms, and
+// a running cluster probes its seeds as often (Timing.Found/3).
 func timings() engine.Timing {
 	t := engine.Fast()
 	t.Gossip, t.Heartbeat = 50*time.Millisecond, 50*time.Millisecond
@@ -50,7 +49,7 @@ func timings() engine.Timing {
 	return t
 }
 
-// runNode is a node until ctx ends or the parent is gone.
+// runNode runs a node until ctx ends or the parent is gone.
 func runNode(ctx context.Context, text string) error {
 	var s setup
 	if err := json.Unmarshal([]byte(text), &s); err != nil {
@@ -67,16 +66,16 @@ func runNode(ctx context.Context, text string) error {
 		return err
 	}
 	defer node.Close()
-	return tell(ctx, node, os.Stdout)
+	return printStatuses(ctx, node, os.Stdout)
 }
 
-// tell prints what the node knows after each event.
-func tell(ctx context.Context, node *clusterd.Node, out io.Writer) error {
+// printStatuses prints the node's status after each event.
+func printStatuses(ctx context.Context, node *clusterd.Node, out io.Writer) error {
 	enc := json.NewEncoder(out)
 	for e := range node.Events(ctx) {
-		w := describe(node)
+		w := statusOf(node)
 		if island, ok := e.(clusterd.IslandDetected); ok {
-			w.Island = &sides{Own: island.Own, Other: island.Size}
+			w.Island = &clusterSizes{Own: island.Own, Other: island.Size}
 		}
 		if err := enc.Encode(w); err != nil {
 			return fmt.Errorf("the parent does not listen: %w", err)
@@ -85,10 +84,10 @@ func tell(ctx context.Context, node *clusterd.Node, out io.Writer) error {
 	return nil
 }
 
-// describe is what the node knows now.
-func describe(node *clusterd.Node) word {
+// statusOf returns the node's current view of the cluster.
+func statusOf(node *clusterd.Node) status {
 	v := node.View()
-	w := word{At: time.Now().UnixNano(), Self: node.Self().Node.String(), Cluster: v.ClusterID, Converged: v.Converged}
+	w := status{At: time.Now().UnixNano(), Self: node.Self().Node.String(), Cluster: v.ClusterID, Converged: v.Converged}
 	for _, m := range v.Members {
 		if m.Status == member.Up && m.Reachable {
 			w.Up = append(w.Up, m.Node.String())

@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// springAll runs every trap so many times and puts what came of it into the
-// table. It goes on after a failure and reports all of them.
-func springAll(ctx context.Context, chosen []trap, repeats, parallel int, seed uint64, t *table) error {
+// runAll runs each trap repeats times and adds the results to t. It continues after a failure and
+// reports all failures.
+func runAll(ctx context.Context, chosen []trap, repeats, parallel int, seed uint64, t *table) error {
 	type job struct{ trap, repeat int }
 	jobs := make(chan job)
 	var (
@@ -53,7 +53,7 @@ func springAll(ctx context.Context, chosen []trap, repeats, parallel int, seed u
 	return ctx.Err()
 }
 
-// table is what all tries came to.
+// table holds the results of all trials.
 type table struct{ results []result }
 
 // print writes a line for each trap.
@@ -64,17 +64,17 @@ func (t *table) print(w io.Writer) {
 	for k := range traps {
 		row := &traps[k]
 		var took []time.Duration
-		ends, healed, tries := map[end]int{}, 0, 0
+		ends, healed, tries := map[outcome]int{}, 0, 0
 		for _, r := range t.results {
 			if r.trap.name != row.name {
 				continue
 			}
 			tries++
-			ends[r.end]++
+			ends[r.outcome]++
 			if r.clusters > 1 {
 				healed++
 			}
-			if r.end == oneCluster {
+			if r.outcome == oneCluster {
 				took = append(took, r.took)
 			}
 		}
@@ -86,7 +86,7 @@ func (t *table) print(w io.Writer) {
 		if n := len(took); n > 0 {
 			median, worst = seconds(took[n/2]), seconds(took[n-1])
 		}
-		fmt.Fprintf(tw, "%s\t%d\t%d\t%d\t%d\t%s\t%s\t\n", row.about, tries, ends[oneCluster], ends[twoTold], healed, median, worst)
+		fmt.Fprintf(tw, "%s\t%d\t%d\t%d\t%d\t%s\t%s\t\n", row.about, tries, ends[oneCluster], ends[twoReported], healed, median, worst)
 	}
 }
 

@@ -8,20 +8,19 @@ import (
 	"time"
 )
 
-// trap is one way of starting that ends in two clusters where the first seed
-// forms one without asking. spring arranges it and returns when it has snapped:
-// what comes after that is up to the nodes.
+// trap is a way of starting that would give two clusters if the first seed formed one without
+// asking the others. trigger sets it up and returns; the nodes must then recover on their own.
 type trap struct {
-	name   string
-	about  string
-	nodes  int
-	spring func(*try) error
+	name    string
+	about   string
+	nodes   int
+	trigger func(*trial) error
 }
 
 var traps = []trap{
 	{"last", "the first seed is started last", 5, firstSeedLast},
 	{"restart", "the first seed is killed and started again", 5, firstSeedRestarts},
-	{"heads", "two lists with different heads", 5, twoHeads},
+	{"heads", "two lists with different heads", 5, twoFirstSeeds},
 	{"seeds", "all seeds are killed and started again, ordinary nodes live", 7, allSeedsRestart},
 	{"crowd", "twenty nodes start at the same moment", 20, atOnce},
 }
@@ -41,27 +40,27 @@ func trapsNamed(name string) ([]trap, error) {
 	return nil, fmt.Errorf("-only %q: want one of %s", name, strings.Join(names, ", "))
 }
 
-// try is one repeat of a trap.
-type try struct {
-	*crew
+// trial is one repeat of a trap.
+type trial struct {
+	*nodeSet
 	ctx    context.Context
 	rng    *rand.Rand
 	repeat int // from 0
 }
 
-// result is what came of a try.
+// result describes how a trial ended.
 type result struct {
 	trap     *trap
-	end      end
-	took     time.Duration // from the snap to the end
+	outcome  outcome
+	took     time.Duration // from the trigger to the outcome
 	clusters int           // how many were formed in all
 }
 
-// run springs the trap and waits for its end. In every other repeat two
-// clusters are told of and stay two.
+// run triggers the trap and waits for its outcome. In every other repeat, separate clusters are
+// only reported and do not merge.
 func (tr *trap) run(ctx context.Context, rng *rand.Rand, repeat int) (result, error) {
 	r := result{trap: tr}
-	c, err := newCrew(tr.nodes, repeat%2 == 1)
+	c, err := newNodeSet(tr.nodes, repeat%2 == 1)
 	if err != nil {
 		return r, err
 	}
@@ -69,19 +68,19 @@ func (tr *trap) run(ctx context.Context, rng *rand.Rand, repeat int) (result, er
 	fault := func(err error) (result, error) {
 		return r, fmt.Errorf("%s, repeat %d: %w", tr.about, repeat+1, err)
 	}
-	c.seed(all(tr.nodes), 0, 1, 2)
-	if err := tr.spring(&try{c, ctx, rng, repeat}); err != nil {
+	c.setSeeds(all(tr.nodes), 0, 1, 2)
+	if err := tr.trigger(&trial{c, ctx, rng, repeat}); err != nil {
 		return fault(err)
 	}
-	snap := time.Now()
-	at, err := c.until(ctx, "one cluster, or two that are told of", func() bool {
-		r.end = c.ended()
-		return r.end != ""
+	triggered := time.Now()
+	at, err := c.waitUntil(ctx, "one cluster, or two that are told of", func() bool {
+		r.outcome = c.outcome()
+		return r.outcome != ""
 	})
 	if err != nil {
 		return fault(err)
 	}
-	r.took, r.clusters = at.Sub(snap), len(c.ids)
+	r.took, r.clusters = at.Sub(triggered), len(c.ids)
 	return r, nil
 }
 
@@ -95,53 +94,53 @@ func between(from, to int) (nodes []int) {
 	return nodes
 }
 
-// shuffled returns the nodes in any order.
-func (t *try) shuffled(nodes []int) []int {
+// shuffled shuffles nodes in place and returns them.
+func (t *trial) shuffled(nodes []int) []int {
 	t.rng.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	return nodes
 }
 
-// dawdle lets up to d pass.
-func (t *try) dawdle(d time.Duration) { t.pause(t.ctx, time.Duration(t.rng.Int64N(int64(d)))) }
+// randomPause waits for a random time below d.
+func (t *trial) randomPause(d time.Duration) { t.pause(t.ctx, time.Duration(t.rng.Int64N(int64(d)))) }
 
-// form starts all nodes and waits until they are one cluster.
-func (t *try) form(nodes ...int) error {
+// form starts the given nodes and waits until they are one cluster.
+func (t *trial) form(nodes ...int) error {
 	if err := t.start(nodes...); err != nil {
 		return err
 	}
-	_, err := t.until(t.ctx, "a cluster to begin with", func() bool { return t.together(nodes...) })
+	_, err := t.waitUntil(t.ctx, "a cluster to begin with", func() bool { return t.isOneCluster(nodes...) })
 	return err
 }
 
-func firstSeedLast(t *try) error {
+func firstSeedLast(t *trial) error {
 	if err := t.start(t.shuffled(between(1, len(t.setups)))...); err != nil {
 		return err
 	}
-	t.dawdle(time.Second)
+	t.randomPause(time.Second)
 	return t.start(0)
 }
 
-func firstSeedRestarts(t *try) error {
+func firstSeedRestarts(t *trial) error {
 	if err := t.form(all(len(t.setups))...); err != nil {
 		return err
 	}
 	t.kill(0)
-	t.dawdle(2 * time.Second)
+	t.randomPause(2 * time.Second)
 	return t.start(0)
 }
 
-// twoHeads is, in turn, a list in two orders, and two lists that have no seed
-// in common: those make two clusters for certain, which hear of each other when
-// a node starts that was given both lists.
-func twoHeads(t *try) error {
+// twoFirstSeeds uses one seed list in two orders in every third repeat, and otherwise two disjoint
+// lists. Those always form two clusters, which discover each other when a node starts with both
+// lists.
+func twoFirstSeeds(t *trial) error {
 	if t.repeat%3 == 0 {
-		t.seed([]int{0, 3}, 0, 1, 2)
-		t.seed([]int{1, 2, 4}, 1, 0, 2)
+		t.setSeeds([]int{0, 3}, 0, 1, 2)
+		t.setSeeds([]int{1, 2, 4}, 1, 0, 2)
 		return t.start(t.shuffled(all(len(t.setups)))...)
 	}
-	t.seed([]int{0, 2}, 0)
-	t.seed([]int{1, 3}, 1)
-	t.seed([]int{4}, 0, 1)
+	t.setSeeds([]int{0, 2}, 0)
+	t.setSeeds([]int{1, 3}, 1)
+	t.setSeeds([]int{4}, 0, 1)
 	if err := t.form(t.shuffled([]int{0, 2})...); err != nil {
 		return err
 	}
@@ -151,13 +150,13 @@ func twoHeads(t *try) error {
 	return t.start(4)
 }
 
-func allSeedsRestart(t *try) error {
+func allSeedsRestart(t *trial) error {
 	if err := t.form(all(len(t.setups))...); err != nil {
 		return err
 	}
 	t.kill(0, 1, 2)
-	t.dawdle(2 * time.Second)
+	t.randomPause(2 * time.Second)
 	return t.start(t.shuffled([]int{0, 1, 2})...)
 }
 
-func atOnce(t *try) error { return t.start(t.shuffled(all(len(t.setups)))...) }
+func atOnce(t *trial) error { return t.start(t.shuffled(all(len(t.setups)))...) }

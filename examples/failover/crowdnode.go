@@ -22,29 +22,29 @@ import (
 	"github.com/pando-go/pando/examples/internal/cputime"
 )
 
-// guest is one node of a crowd.
-type guest interface {
-	knows(n int) bool // n members are there, and that is settled
-	sent() uint64     // bytes
+// crowdNode is one node of a crowd.
+type crowdNode interface {
+	converged(n int) bool // the node has a stable view of n members
+	sent() uint64         // bytes
 }
 
-// runGuests is a process of a crowd. It prints a sample once its nodes know all
-// members, and one more for each line that it reads.
-func runGuests(ctx context.Context, text string) error {
+// runCrowdProcess runs one process of a crowd. It prints a sample once its nodes know all members,
+// and another for each line of input.
+func runCrowdProcess(ctx context.Context, text string) error {
 	var s crowdSetup
 	if err := json.Unmarshal([]byte(text), &s); err != nil {
 		return err
 	}
-	var guests []guest
+	var nodes []crowdNode
 	for _, port := range s.Listen {
-		g, err := s.invite(ctx, port)
+		g, err := s.startNode(ctx, port)
 		if err != nil {
 			return err
 		}
-		guests = append(guests, g)
+		nodes = append(nodes, g)
 	}
-	for _, g := range guests {
-		for !g.knows(s.Nodes) {
+	for _, g := range nodes {
+		for !g.converged(s.Nodes) {
 			if err := wait(ctx, 50*time.Millisecond); err != nil {
 				return err
 			}
@@ -52,7 +52,7 @@ func runGuests(ctx context.Context, text string) error {
 	}
 	enc := json.NewEncoder(os.Stdout)
 	for in := bufio.NewScanner(os.Stdin); ; {
-		if err := enc.Encode(take(guests)); err != nil {
+		if err := enc.Encode(takeSample(nodes)); err != nil {
 			return err
 		}
 		if !in.Scan() { // the parent is gone
@@ -61,10 +61,10 @@ func runGuests(ctx context.Context, text string) error {
 	}
 }
 
-// take samples this process.
-func take(guests []guest) sample {
+// takeSample samples this process.
+func takeSample(nodes []crowdNode) sample {
 	used := cputime.Used()
-	runtime.GC() // what is left is in use; its time is a hundredth of what is measured
+	runtime.GC() // leaves only live memory; costs about 1% of the measured CPU time
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	s := sample{
@@ -72,15 +72,15 @@ func take(guests []guest) sample {
 		Goroutines: runtime.NumGoroutine(),
 		Memory:     m.HeapInuse + m.StackInuse,
 	}
-	for _, g := range guests {
+	for _, g := range nodes {
 		s.Bytes += g.sent()
 	}
 	return s
 }
 
-func (s *crowdSetup) invite(ctx context.Context, port int) (guest, error) {
+func (s *crowdSetup) startNode(ctx context.Context, port int) (crowdNode, error) {
 	if s.System == "memberlist" {
-		return s.inviteMemberlist(port)
+		return s.startMemberlist(port)
 	}
 	timing, err := timingOf(s.Timing)
 	if err != nil {
@@ -93,16 +93,16 @@ func (s *crowdSetup) invite(ctx context.Context, port int) (guest, error) {
 	node, err := clusterd.Start(ctx, clusterd.Config{
 		Name: "crowd", Listen: loopback(port), Seeds: seeds, Timing: timing, Logger: slog.New(slog.DiscardHandler),
 	})
-	return pandoGuest{node}, err
+	return pandoNode{node}, err
 }
 
 func loopback(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
 
-type pandoGuest struct{ node *clusterd.Node }
+type pandoNode struct{ node *clusterd.Node }
 
-func (g pandoGuest) sent() uint64 { return g.node.TransportStats().SentBytes }
+func (g pandoNode) sent() uint64 { return g.node.TransportStats().SentBytes }
 
-func (g pandoGuest) knows(n int) bool {
+func (g pandoNode) converged(n int) bool {
 	v := g.node.View()
 	if !v.Converged || len(v.Members) != n {
 		return false
@@ -115,17 +115,17 @@ func (g pandoGuest) knows(n int) bool {
 	return true
 }
 
-type memberlistGuest struct {
+type memberlistNode struct {
 	list  *memberlist.Memberlist
 	bytes *atomic.Uint64
 }
 
-func (g memberlistGuest) sent() uint64     { return g.bytes.Load() }
-func (g memberlistGuest) knows(n int) bool { return g.list.NumMembers() == n }
+func (g memberlistNode) sent() uint64         { return g.bytes.Load() }
+func (g memberlistNode) converged(n int) bool { return g.list.NumMembers() == n }
 
-// inviteMemberlist starts a node with the defaults for a local network. It
+// startMemberlist starts a node with the defaults for a local network. It
 // joins the first seed; that one's process may not listen yet.
-func (s *crowdSetup) inviteMemberlist(port int) (guest, error) {
+func (s *crowdSetup) startMemberlist(port int) (crowdNode, error) {
 	cfg := memberlist.DefaultLANConfig()
 	cfg.Name = loopback(port)
 	cfg.BindAddr, cfg.AdvertiseAddr = "127.0.0.1", "127.0.0.1"
@@ -147,7 +147,7 @@ func (s *crowdSetup) inviteMemberlist(port int) (guest, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := memberlistGuest{list, &t.bytes}
+	g := memberlistNode{list, &t.bytes}
 	for try := 0; port != s.Seeds[0]; try++ {
 		if _, err = list.Join([]string{loopback(s.Seeds[0])}); err == nil {
 			break
