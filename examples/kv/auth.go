@@ -17,13 +17,13 @@ import (
 	"github.com/pando-go/pando/remote/textfile"
 )
 
-// access is what clients must know, and how they are talked to.
+// access holds the password and TLS settings for client connections.
 type access struct {
 	password, passwordFile string
 	cert, key              string // files
 }
 
-// resolve reads what is in files, so that a mistake is told at the start.
+// resolve reads the files, so that mistakes are reported at startup.
 func (a *access) resolve() error {
 	switch {
 	case (a.cert == "") != (a.key == ""):
@@ -49,7 +49,7 @@ func (a *access) resolve() error {
 	return nil
 }
 
-// listener makes connections talk in TLS if there is a certificate.
+// listener wraps l in TLS if a certificate is set.
 func (a *access) listener(l net.Listener, log *slog.Logger) net.Listener {
 	if a.cert == "" {
 		return l
@@ -57,7 +57,7 @@ func (a *access) listener(l net.Listener, log *slog.Logger) net.Listener {
 	return endpoint.TLS(l, a.cert, a.key, log)
 }
 
-// Errors of who has not said the password.
+// Authentication errors, in Redis's words.
 const (
 	errNoAuth    = "NOAUTH Authentication required."
 	errNoHello   = "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time"
@@ -65,10 +65,10 @@ const (
 	errNoPass    = "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?"
 )
 
-// needsAuth tells that the client has yet to say the password.
+// needsAuth reports whether the client has yet to authenticate.
 func (c *client) needsAuth() bool { return c.srv.password != "" && !c.authenticated }
 
-// refuse is why a needsAuth's command is not carried out, "" if it is.
+// checkUnauthenticated returns the error for a command before AUTH, or "" if it is allowed.
 func (c *client) checkUnauthenticated(args [][]byte) (fault string) {
 	v := c.srv.serverCommands.find(args[0])
 	if v == nil {
@@ -82,7 +82,7 @@ func (c *client) checkUnauthenticated(args [][]byte) (fault string) {
 	return fault
 }
 
-// login lets the client in if user and password are right. There is one user.
+// login authenticates the client if user and password are right. The only user is "default".
 func (c *client) login(user, password []byte) bool {
 	want := c.srv.password
 	if string(user) != "default" || want != "" && subtle.ConstantTimeCompare([]byte(want), password) == 0 {
@@ -111,13 +111,13 @@ func (c *client) auth(args [][]byte) {
 	c.w.OK()
 }
 
-// credentials is how a command of this program comes into a cluster as a client.
+// credentials are what kv backup and the launcher need to connect to a node as clients.
 type credentials struct {
 	access
-	ca string // a file with the authorities that sign the nodes' certificates
+	ca string // file with the CAs of the nodes' certificates
 }
 
-// wrapTLS turns a connection into one that the node takes.
+// wrapTLS starts TLS on conn if a CA or a certificate is set.
 func (c *credentials) wrapTLS(conn net.Conn, address string) (net.Conn, error) {
 	switch {
 	case c.ca == "" && c.cert == "":
@@ -137,7 +137,7 @@ func (c *credentials) wrapTLS(conn net.Conn, address string) (net.Conn, error) {
 	return tls.Client(conn, &tls.Config{RootCAs: roots, ServerName: host}), nil
 }
 
-// flags are what redis-cli needs to be let in.
+// redisCLIFlags returns the flags that redis-cli needs to connect.
 func (c *credentials) redisCLIFlags() (text string) {
 	if c.cert != "" {
 		text = " --tls --cacert " + c.caFile()
@@ -148,8 +148,8 @@ func (c *credentials) redisCLIFlags() (text string) {
 	return text
 }
 
-// authority is the file by which a client trusts the nodes. That of their own certificate will do
-// only if it ends with one that has signed itself.
+// caFile returns the file for redis-cli --cacert. The nodes' certificate file works only if its
+// chain ends with a self-signed certificate; otherwise the result is a placeholder.
 func (c *credentials) caFile() string {
 	if pair, err := endpoint.LoadPair(c.cert, c.key); err == nil {
 		last, err := x509.ParseCertificate(pair.Certificate[len(pair.Certificate)-1])
