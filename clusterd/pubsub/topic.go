@@ -63,10 +63,7 @@ func (t Topic[M]) Subscribe(n *clusterd.Node, who actor.Ref[M], opts ...Option) 
 	if err != nil {
 		return err
 	}
-	s := subscription{topic: t.name, ref: who.String()}
-	for _, o := range opts {
-		o(&s)
-	}
+	s := subscription{topic: t.name, group: GroupOf(opts...), ref: who.String()}
 	if err := topicname.Check(s.topic, s.group); err != nil {
 		return err
 	}
