@@ -106,7 +106,7 @@ func (p *progressTracker) addBytes(in homes.Stopped) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if at, ok := p.latest[in.Kind]; ok {
-		for _, c := range in.Cargo {
+		for _, c := range in.States {
 			at.Bytes += uint64(len(c.Data))
 		}
 		p.latest[in.Kind] = at

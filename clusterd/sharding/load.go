@@ -10,7 +10,7 @@ const (
 // reportLoad tells the machine how many messages came for the slots of each kind
 // since the last time.
 func (s *service) reportLoad() {
-	for _, u := range s.tokens.Usages() {
+	for _, u := range s.tokens.TakeUsages() {
 		if u.Total >= minReportedLoad {
 			s.step(u)
 		}

@@ -62,7 +62,7 @@ func applyOptions(kind string, opts []Option) (kindOptions, error) {
 	switch {
 	case h.Remember && (h.Idle != 0 || h.Limit != 0):
 		return h, fmt.Errorf("kind %q: %w", kind, errOptions)
-	case slices.ContainsFunc(h.Always, func(id string) bool { return !router.GoodID(id) }):
+	case slices.ContainsFunc(h.Always, func(id string) bool { return !router.ValidID(id) }):
 		return h, fmt.Errorf("kind %q: Always: want ids of 1 to 512 bytes of UTF-8: %w", kind, ErrBadID)
 	case len(h.Always) > homes.MaxNumbered:
 		return h, fmt.Errorf("sharding: kind %q: %d entities always run, the limit is %d", kind, len(h.Always), homes.MaxNumbered)

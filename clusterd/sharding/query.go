@@ -36,7 +36,7 @@ func locate(n node, kind string, slot uint16) Location {
 			out.Address, out.Epoch = at.Address, epoch
 		}
 		if gone == "" {
-			out.Local, out.Moving = r.Here(kind, out.Slot)
+			out.Local, out.Moving = r.IsLocal(kind, out.Slot)
 		}
 	}
 	return out

@@ -48,7 +48,7 @@ func newService(n node) (*service, error) {
 	s := &service{node: n, log: throttle.Logger(n.System().Log()), settings: Settings{Rebalance: loadPeriod}}
 	var err error
 	s.tokens, err = router.NewTokens(router.TokensConfig{
-		System: n.System(), MayAct: n.MayAct, Poke: func() { n.Poke(serviceName) }, Closed: s.slotClosed,
+		System: n.System(), MayAct: n.MayAct, Poke: func() { n.Poke(serviceName) }, SlotsStopped: s.slotClosed,
 	})
 	return s, err
 }
@@ -59,7 +59,7 @@ func (s *service) slotClosed(in homes.Stopped) {
 	if i := slices.IndexFunc(s.closedSlots, func(o homes.Stopped) bool { return o.Kind == in.Kind }); i >= 0 {
 		// Those that close together move together.
 		s.closedSlots[i].Slots.Union(in.Slots)
-		s.closedSlots[i].Cargo = append(s.closedSlots[i].Cargo, in.Cargo...)
+		s.closedSlots[i].States = append(s.closedSlots[i].States, in.States...)
 	} else {
 		s.closedSlots = append(s.closedSlots, in)
 	}
@@ -300,14 +300,14 @@ func (s *service) maybeReportDrained(now time.Time) {
 		s.drained = true
 	}
 	if s.drained {
-		s.ensureMachine().Drained()
+		s.ensureMachine().MarkDrained()
 		s.node.Drained(serviceName)
 	}
 }
 
 // sendCorrections updates the nodes that sent messages here by a stale route.
 func (s *service) sendCorrections() {
-	s.tokens.Corrections(func(to member.Node, kind string, set *slots.Set) {
+	s.tokens.TakeCorrections(func(to member.Node, kind string, set *slots.Set) {
 		if p, ok := s.ensureMachine().Correction(to, kind, set); ok {
 			s.send(p)
 		}

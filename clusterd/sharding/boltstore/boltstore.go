@@ -24,7 +24,7 @@ const fileName = "shards.db"
 // dataBucket holds the store's keys and values.
 var dataBucket = []byte("shards")
 
-// Store is a directory with one file. It implements store.Store, store.Sized and store.Reversed.
+// Store is a directory with one file. It implements store.Store, store.SpaceReporter and store.ReverseRanger.
 type Store struct {
 	dir        string
 	maxSize    int
@@ -42,8 +42,8 @@ type Store struct {
 }
 
 var (
-	_ store.Sized    = (*Store)(nil)
-	_ store.Reversed = (*Store)(nil)
+	_ store.SpaceReporter = (*Store)(nil)
+	_ store.ReverseRanger = (*Store)(nil)
 )
 
 // Option changes how a directory is opened.
@@ -215,7 +215,7 @@ func (s *Store) Range(from, to []byte, f func(key, value []byte) error) error {
 	return s.read(func(db *bolt.DB) error { return rangeOf(db, from, to, f) })
 }
 
-// RangeBack implements store.Reversed.
+// RangeBack implements store.ReverseRanger.
 func (s *Store) RangeBack(from, to []byte, f func(key, value []byte) error) error {
 	return s.read(func(db *bolt.DB) error { return rangeBack(db, from, to, f) })
 }
@@ -302,7 +302,7 @@ func (s *Store) close() error {
 	return nil
 }
 
-// Space implements store.Sized. Free is the free space of the disk, or that below MaxSize, plus the
+// Space implements store.SpaceReporter. Free is the free space of the disk, or that below MaxSize, plus the
 // file's unused pages. Unused pages up to a quarter of the file do not count: they are too
 // fragmented for large values.
 func (s *Store) Space() (store.Space, error) {

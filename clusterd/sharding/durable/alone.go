@@ -78,7 +78,7 @@ func (a *Alone) begin(rep *replica) {
 	a.home.notify(func(n *updates) {
 		n.runChanges, n.progress = append(n.runChanges, runChange{run: run, rep: rep}), progress{}
 	})
-	a.svc.groups.Direct(0, member.Node{Address: a.svc.address, UID: a.svc.sys.UID()}, run, a.home)
+	a.svc.groups.SetPrimary(0, member.Node{Address: a.svc.address, UID: a.svc.sys.UID()}, run, a.home)
 }
 
 // apply is what a log, its replicas and their disks do on a node.
@@ -127,7 +127,7 @@ func (a *Alone) Sent() []Sent {
 
 // Stop ends all behaviors. Messages wait for [Alone.Restart].
 func (a *Alone) Stop() {
-	a.svc.groups.Direct(0, member.Node{}, a.run, nil)
+	a.svc.groups.SetPrimary(0, member.Node{}, a.run, nil)
 	a.home.notify(func(n *updates) { n.runChanges = append(n.runChanges, runChange{last: n.progress}) })
 }
 

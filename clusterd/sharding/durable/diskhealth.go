@@ -77,7 +77,7 @@ func (sh *shell) handleDiskStats(now time.Time, g diskStats) {
 
 // forGroups is what the groups need to know.
 func (g diskStats) forGroups() groups.Room {
-	return groups.Room{Full: g.fullness == full, Refuses: g.refuses}
+	return groups.Room{Full: g.fullness == full, Unwritable: g.refuses}
 }
 
 // reportHealth reports each change to the coordinator. It repeats a problem, since the message may be

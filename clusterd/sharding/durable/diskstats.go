@@ -102,7 +102,7 @@ func (m *meter) read(space store.Space, known bool) diskStats {
 // measure reports a new measurement.
 func (d *disk) measure() {
 	var space store.Space
-	sized, known := d.store.(store.Sized)
+	sized, known := d.store.(store.SpaceReporter)
 	if known {
 		var err error
 		if space, err = sized.Space(); err != nil {

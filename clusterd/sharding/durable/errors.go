@@ -24,20 +24,20 @@ var (
 
 	// ErrNoPrimary: the shard had no primary for too long, for instance since no
 	// quorum of its group is reachable. Matches ErrNotDone.
-	ErrNoPrimary = router.InWords(router.ErrNoHome, fmt.Errorf("%w: its shard has no primary", ErrNotDone))
+	ErrNoPrimary = router.WithReason(router.ErrNoHome, fmt.Errorf("%w: its shard has no primary", ErrNotDone))
 	// ErrFull: too many messages wait for the shard. Matches ErrNotDone.
-	ErrFull = router.InWords(router.ErrFull, fmt.Errorf("%w: too many wait for its shard", ErrNotDone))
+	ErrFull = router.WithReason(router.ErrFull, fmt.Errorf("%w: too many wait for its shard", ErrNotDone))
 	// ErrDiskFull: the disks of the shard's nodes have no room for more. What reads or
 	// deletes is done. Matches ErrNotDone.
 	ErrDiskFull = fmt.Errorf("%w: the disks of its shard are full", ErrNotDone)
 	// ErrStopped: this node has stopped. Matches ErrNotDone.
-	ErrStopped = router.InWords(router.ErrStopped, fmt.Errorf("%w: the node has stopped", ErrNotDone))
+	ErrStopped = router.WithReason(router.ErrStopped, fmt.Errorf("%w: the node has stopped", ErrNotDone))
 	// ErrTooLarge: what a message changed does not fit into one command of 3 MiB.
 	// Matches ErrNotDone.
 	ErrTooLarge = fmt.Errorf("%w: its change is too large", ErrNotDone)
 	// ErrBadID: the id is not 1 to 512 bytes of UTF-8, or the kind is not known
 	// where the message arrived. Matches ErrNotDone.
-	ErrBadID = router.InWords(router.ErrBadID, fmt.Errorf("%w: the id is not 1 to 512 bytes of UTF-8, or the node of its shard does not host the kind", ErrNotDone))
+	ErrBadID = router.WithReason(router.ErrBadID, fmt.Errorf("%w: the id is not 1 to 512 bytes of UTF-8, or the node of its shard does not host the kind", ErrNotDone))
 )
 
 // ErrForeignStore is logged, and told by [Status], when this node's store belongs

@@ -190,7 +190,7 @@ func (h *home) returnToRouter(m *call) {
 	if m.from != nil || m.header != nil {
 		msg = &pa.MessageEnvelope{Message: m.msg, Sender: m.from, Header: m.header}
 	}
-	h.svc.groups.Return(m.kind.name, m.id, msg, m.when)
+	h.svc.groups.Requeue(m.kind.name, m.id, msg, m.when)
 }
 
 // Receive handles one message. Behaviors are guarded one by one, so of their faults only

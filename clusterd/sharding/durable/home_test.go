@@ -95,7 +95,7 @@ func TestNothingAcceptedIsHandledAgain(t *testing.T) {
 	h.advance(progress{accepted: 2})
 	h.endRun()
 	next := new(nextHome)
-	h.svc.groups.Direct(0, member.Node{Address: "a:1"}, 1, next)
+	h.svc.groups.SetPrimary(0, member.Node{Address: "a:1"}, 1, next)
 	if again := next.taken; len(again) != 1 || again[0] != int64(3) {
 		t.Errorf("handled again: got %d messages, want the last one alone", len(next.taken))
 	}
@@ -337,7 +337,7 @@ func TestLeaseEndsWhileAnEntityStarts(t *testing.T) {
 		h.svc.kinds = map[string]*kind{k.name: k}
 		h.handle(&call{kind: k, id: "a", msg: int64(1)})
 		next := new(nextHome)
-		h.svc.groups.Direct(0, member.Node{Address: "a:1"}, 1, next)
+		h.svc.groups.SetPrimary(0, member.Node{Address: "a:1"}, 1, next)
 		if received != 0 || len(next.taken) != 1 {
 			t.Errorf("the lease ends in %s: %d messages are handled here and %d by the next home, want 0 and 1", in, received, len(next.taken))
 		}

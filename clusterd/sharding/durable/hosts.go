@@ -222,7 +222,7 @@ func (sh *shell) receiveGroupPacket(path string, msg any) {
 }
 
 // inlet is the process behind groupPrefix.
-type inlet struct{ router.Inlet }
+type inlet struct{ router.ProcessFunc }
 
 // Repeats implements actor.Repeater: Raft sends again what it misses.
 func (inlet) Repeats() {}

@@ -111,7 +111,7 @@ const (
 
 // validKind tells whether a kind may have a name. It allows more than [Kind] says, since stores may have such names.
 func validKind(name string) bool {
-	return router.GoodID(name) && len(name) <= maxKind && !strings.ContainsAny(name, "/#$")
+	return router.ValidID(name) && len(name) <= maxKind && !strings.ContainsAny(name, "/#$")
 }
 
 func (k Kind[M]) kind() (*kind, error) {
@@ -124,7 +124,7 @@ func (k Kind[M]) kind() (*kind, error) {
 		return nil, fmt.Errorf("kind %q: there is no %v", k.Name, k.Level)
 	case len(k.Always) > maxAlways:
 		return nil, fmt.Errorf("kind %q: %d entities always run, the limit is %d", k.Name, len(k.Always), maxAlways)
-	case slices.ContainsFunc(k.Always, func(id string) bool { return !router.GoodID(id) }):
+	case slices.ContainsFunc(k.Always, func(id string) bool { return !router.ValidID(id) }):
 		return nil, fmt.Errorf("kind %q: Always: %w", k.Name, ErrBadID)
 	case k.SnapshotEvery < 0:
 		return nil, fmt.Errorf("kind %q: SnapshotEvery %d must not be negative", k.Name, k.SnapshotEvery)
@@ -160,8 +160,8 @@ type kind struct {
 	remember bool
 	start    func(id string) (*instance, error)
 
-	handled           atomic.Uint32    // messages, but for those from within
-	waiting, handling router.Stopwatch // of those that are measured
+	handled           atomic.Uint32           // messages, but for those from within
+	waiting, handling router.DurationRecorder // of those that are measured
 }
 
 // wrongType is a message that no behavior has seen.

@@ -175,7 +175,7 @@ func newLister(s *service) error {
 	if err != nil {
 		return err
 	}
-	in := router.Inlet(func(_ string, msg any) {
+	in := router.ProcessFunc(func(_ string, msg any) {
 		_, m, from := pa.UnwrapEnvelope(msg)
 		if ask, ok := m.(*durablepb.List); ok {
 			l.Tell(listCall{ask, from})

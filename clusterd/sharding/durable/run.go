@@ -94,7 +94,7 @@ func (sh *shell) beginRun(shard int) {
 		n.runChanges, n.progress = append(n.runChanges, runChange{run: run, rep: rep}), progress{}
 	})
 	sh.leaseChanged = append(sh.leaseChanged, shard)
-	sh.svc.groups.Direct(shard, sh.node(sh.self), l.role.Term, l.home) // what waits goes on with the lease
+	sh.svc.groups.SetPrimary(shard, sh.node(sh.self), l.role.Term, l.home) // what waits goes on with the lease
 }
 
 // closeRun begins to end a run whose command was refused, since all that follows is
@@ -104,7 +104,7 @@ func (sh *shell) closeRun(now time.Time, shard int) {
 	l := &sh.locals[shard]
 	l.closing = true
 	sh.ends[shard].Store(0)
-	sh.svc.groups.Direct(shard, member.Node{}, l.role.Term, nil)
+	sh.svc.groups.SetPrimary(shard, member.Node{}, l.role.Term, nil)
 	sh.unhealthy[shard] = struct{}{}
 	sh.recheck = now.Add(recheckAfter)
 	if l.drained() {
@@ -157,6 +157,6 @@ func (sh *shell) endRun(shard int) {
 	}
 	l.run, l.closing, l.own = 0, false, nil
 	last := l.progress
-	sh.svc.groups.Direct(shard, member.Node{}, l.role.Term, nil)
+	sh.svc.groups.SetPrimary(shard, member.Node{}, l.role.Term, nil)
 	l.home.notify(func(n *updates) { n.runChanges, n.progress = append(n.runChanges, runChange{last: last}), progress{} })
 }

@@ -69,7 +69,7 @@ func (c *Context) receiver(to actor.Addressable) (key, error) {
 		return volatile, nil
 	}
 	kind, id, _ := strings.Cut(pid.Id, "/")
-	if !router.GoodID(id) {
+	if !router.ValidID(id) {
 		return key{}, ErrBadID
 	}
 	if c.home.svc.kinds[kind] != nil {

@@ -186,7 +186,7 @@ func serviceOf(n node) (*service, error) {
 
 // ErrNotInstalled is returned by calls on a node without a service of this
 // package: add [Host] or [Proxy] to clusterd.Config.Services.
-var ErrNotInstalled = router.InWords(router.ErrNotInstalled, errors.New("durable: not installed on this node: add durable.Host or Proxy to Services"))
+var ErrNotInstalled = router.WithReason(router.ErrNotInstalled, errors.New("durable: not installed on this node: add durable.Host or Proxy to Services"))
 
 func (s *service) shardOf(slot uint16) int { return int(slot) / (slots.Count / s.cfg.Shards) }
 
@@ -230,9 +230,9 @@ func (s *service) refuse(to *pa.PID, err error) {
 func (s *service) newGroups() (*router.Groups, error) {
 	return router.NewGroups(router.GroupsConfig{
 		System: s.sys, Shards: s.cfg.Shards, Wait: s.cfg.MaxWait,
-		Has:    func(kind string) bool { return s.kinds[kind] != nil },
-		Poke:   func() { s.node.Poke(serviceName) },
-		Refuse: s.undeliverable,
+		HasKind: func(kind string) bool { return s.kinds[kind] != nil },
+		Poke:    func() { s.node.Poke(serviceName) },
+		Refuse:  s.undeliverable,
 	})
 }
 

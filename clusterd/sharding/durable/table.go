@@ -78,7 +78,7 @@ func (sh *shell) forgetRows(id uint64) {
 		switch {
 		case !wrong:
 		case l.run != 0 && !l.closing:
-			sh.svc.groups.Direct(shard, sh.node(sh.self), l.role.Term, l.home)
+			sh.svc.groups.SetPrimary(shard, sh.node(sh.self), l.role.Term, l.home)
 		default:
 			sh.updateRoute(shard)
 		}
@@ -147,7 +147,7 @@ func (sh *shell) updateRoute(shard int) {
 	if !sh.isSelf(id) {
 		to = sh.node(id)
 	}
-	sh.svc.groups.Direct(shard, to, epoch, nil)
+	sh.svc.groups.SetPrimary(shard, to, epoch, nil)
 }
 
 func (sh *shell) updateRoutes() {

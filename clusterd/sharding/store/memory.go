@@ -48,8 +48,8 @@ type undoRecord struct {
 }
 
 var (
-	_ Copied = (*Memory)(nil)
-	_ Sized  = (*Memory)(nil)
+	_ Copied        = (*Memory)(nil)
+	_ SpaceReporter = (*Memory)(nil)
 )
 
 // Apply implements Store.
@@ -79,7 +79,7 @@ func (m *Memory) Apply(ops []Op, sync bool) error {
 	return nil
 }
 
-// Space implements Sized.
+// Space implements SpaceReporter.
 func (m *Memory) Space() (Space, error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

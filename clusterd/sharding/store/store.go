@@ -41,24 +41,24 @@ type Volatile interface {
 	Volatile()
 }
 
-// Sized is a Store that knows how much room it has.
-type Sized interface {
+// SpaceReporter is a Store that knows how much room it has.
+type SpaceReporter interface {
 	Store
 	// Space is called at any time, by any goroutine.
 	Space() (Space, error)
 }
 
-// Reversed is a Store that is read from its end as well as from its beginning.
-type Reversed interface {
+// ReverseRanger is a Store that is read from its end as well as from its beginning.
+type ReverseRanger interface {
 	Store
 	// RangeBack is Range with the last key first.
 	RangeBack(from, to []byte, f func(key, value []byte) error) error
 }
 
-// RangeBack is Range with the last key first. A store that is not [Reversed] is read whole, from
+// RangeBack is Range with the last key first. A store that is not [ReverseRanger] is read whole, from
 // one key to the other, and then again in parts.
 func RangeBack(s Store, from, to []byte, f func(key, value []byte) error) error {
-	if r, ok := s.(Reversed); ok {
+	if r, ok := s.(ReverseRanger); ok {
 		return r.RangeBack(from, to, f)
 	}
 	const part = 1 << 18 // bytes that are remembered at a time, and one pair more

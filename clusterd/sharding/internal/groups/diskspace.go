@@ -21,7 +21,7 @@ const (
 
 func (r Room) state() diskState {
 	switch {
-	case r.Refuses:
+	case r.Unwritable:
 		return diskUnwritable
 	case r.Full:
 		return diskFull

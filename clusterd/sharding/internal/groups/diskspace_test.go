@@ -91,7 +91,7 @@ func TestDiskThatRefuses(t *testing.T) {
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
 	tr.late = []uint64{1}
-	tr.step(1, Room{Full: true, Refuses: true})
+	tr.step(1, Room{Full: true, Unwritable: true})
 	tr.run(10 * time.Second)
 	tr.wantPrimary(0, 1)
 	tr.write(1, 0, Quorum, "v")
@@ -104,7 +104,7 @@ func TestDiskThatRefuses(t *testing.T) {
 		t.Fatalf("node %d leads, whose disk refuses everything", next)
 	}
 	tr.write(next, 0, Quorum, "vv")
-	tr.step(5-next, Room{Full: true, Refuses: true})
+	tr.step(5-next, Room{Full: true, Unwritable: true})
 	tr.run(time.Second)
 	if tr.node(next).m.Writable(0) {
 		t.Error("one disk of three takes something, and a command is let through")
@@ -129,7 +129,7 @@ func TestNoHandoverWithoutVotes(t *testing.T) {
 	tr.run(time.Second)
 	tr.late = []uint64{1, 3}
 	for _, id := range tr.late {
-		tr.step(id, Room{Full: true, Refuses: true})
+		tr.step(id, Room{Full: true, Unwritable: true})
 	}
 	tr.run(time.Second)
 	for _, n := range tr.nodes {

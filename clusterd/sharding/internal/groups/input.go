@@ -104,9 +104,9 @@ type Room struct {
 	// Full: there is room only for votes and deletions, and the node keeps serving. It is sent no
 	// entries while a majority of the group has room.
 	Full bool
-	// Refuses: no write succeeds, not even those. The node follows and leads nothing, as
+	// Unwritable: no write succeeds, not even those. The node follows and leads nothing, as
 	// long as others can.
-	Refuses bool
+	Unwritable bool
 }
 
 // SnapshotPart answers a SnapshotRead.

@@ -21,7 +21,7 @@ func (m *Machine) handlePacket(in Receive) error {
 	}
 	m.plan.newestSeen = m.plan.newestSeen.max(planVersion{pkt.PlanView, pkt.PlanNumber})
 	if p, err := m.ensurePeer(in.From); err == nil {
-		p.supportsRecovery, p.standby = pkt.Recovers, pkt.Standby
+		p.supportsRecovery, p.standby = pkt.SupportsRecovery, pkt.Standby
 		p.legacy = !p.supportsRecovery
 	}
 	var faults []error
@@ -31,7 +31,7 @@ func (m *Machine) handlePacket(in Receive) error {
 		}
 	}
 	if p := m.findPeer(in.From); p != nil {
-		disk := Room{pkt.Full, pkt.Refuses}.state()
+		disk := Room{pkt.Full, pkt.Unwritable}.state()
 		if p.disk != disk {
 			m.markLeasesDirty()
 		}
@@ -154,8 +154,8 @@ func (m *Machine) handleItem(from uint64, item *groupspb.Item, packetSize int) e
 		return g.handleAsk(from, item.Ask)
 	case item.Recovery != nil:
 		return g.handleRecovery(from, item.Recovery)
-	case item.Recovered != nil:
-		return g.handleRecovered(from, item.Recovered)
+	case item.RecoveryReply != nil:
+		return g.handleRecoveryReply(from, item.RecoveryReply)
 	}
 	return ErrPacket
 }

@@ -153,7 +153,7 @@ func (m *Machine) flushPeers() {
 func (m *Machine) flushPeer(p *peer) {
 	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.buildBeat(p), Echoes: p.echoes,
 		PlanView: m.plan.newestSeen.view, PlanNumber: m.plan.newestSeen.number,
-		Full: m.disk >= diskFull, Refuses: m.disk == diskUnwritable, Recovers: true, Standby: m.cfg.Standby}
+		Full: m.disk >= diskFull, Unwritable: m.disk == diskUnwritable, SupportsRecovery: true, Standby: m.cfg.Standby}
 	m.out.Packets = append(m.out.Packets, Packet{To: p.id, Data: encodePacket(pkt, p.items)})
 	p.echoes, p.items, p.bytes = nil, nil, 0
 }

@@ -302,7 +302,7 @@ func (w *world) evil() {
 func (n *simNode) refuse(refuses bool) {
 	n.w.tracef("the disk of n%d refuses: %v", n.at, refuses)
 	n.refuses = refuses
-	_ = n.step(Room{Full: refuses, Refuses: refuses})
+	_ = n.step(Room{Full: refuses, Unwritable: refuses})
 	n.poll()
 }
 

@@ -34,14 +34,14 @@ type recoveryState struct {
 	leaderlessSince time.Time // the start of the recovery, or the last heartbeat since
 	lastSender      uint64    // of a heartbeat or Raft message of this group
 	recoveryTerm    uint64    // the term for the others to promise; 0: only a leader answers
-	recoveryReplies map[uint64]*groupspb.Recovered
+	recoveryReplies map[uint64]*groupspb.RecoveryReply
 	recoveryTarget  logPosition
 	voteAboveTerm   uint64
 
 	// promisedTerm is the last term that this replica entered only by promising it.
 	// termBeforePromise is the last term that it entered otherwise.
 	promisedTerm, termBeforePromise uint64
-	pendingReplies                  []*groupspb.Recovered // they wait until the promise is durable
+	pendingReplies                  []*groupspb.RecoveryReply // they wait until the promise is durable
 	pendingRepliesTo                []uint64
 }
 
@@ -122,7 +122,7 @@ func (g *group) requestRecovery() {
 	ids = minus(slices.Compact(sorted(ids)), []uint64{self})
 	for _, id := range ids {
 		g.sendItem(id, &groupspb.Item{Recovery: &groupspb.Recovery{
-			Boot: g.m.cfg.Boot, Now: g.term, Term: g.recoveryTerm, Blank: g.blank(),
+			Boot: g.m.cfg.Boot, CurrentTerm: g.term, Term: g.recoveryTerm, Blank: g.blank(),
 		}}, 0)
 	}
 	if g.recoveryTerm != 0 {
@@ -133,7 +133,7 @@ func (g *group) requestRecovery() {
 // handleRecovery answers a replica that has to recover.
 func (g *group) handleRecovery(from uint64, in *groupspb.Recovery) error {
 	p, err := g.m.ensurePeer(from)
-	if err != nil || in.Term >= 1<<62 || in.Now >= 1<<62 {
+	if err != nil || in.Term >= 1<<62 || in.CurrentTerm >= 1<<62 {
 		return err
 	}
 	if p.recoveryBoot != in.Boot {
@@ -144,17 +144,17 @@ func (g *group) handleRecovery(from uint64, in *groupspb.Recovery) error {
 		g.promiseTerm(from, in)
 	case !g.conf.isMember(from) && in.Blank:
 		if g.established && g.m.now.Before(g.leaseEnd()) { // the group does not depend on the sender
-			g.sendItem(from, &groupspb.Item{Recovered: &groupspb.Recovered{Boot: in.Boot, Term: g.term, Leads: true}}, 0)
+			g.sendItem(from, &groupspb.Item{RecoveryReply: &groupspb.RecoveryReply{Boot: in.Boot, Term: g.term, Leads: true}}, 0)
 		}
 	case !g.conf.isMember(from):
-		return g.handleAsk(from, &groupspb.Ask{Term: in.Now})
-	case g.campaignStamp <= p.recoveryStamp || in.Now > g.term:
-		g.renewAboveTerm = max(g.renewAboveTerm, in.Now, g.term)
+		return g.handleAsk(from, &groupspb.Ask{Term: in.CurrentTerm})
+	case g.campaignStamp <= p.recoveryStamp || in.CurrentTerm > g.term:
+		g.renewAboveTerm = max(g.renewAboveTerm, in.CurrentTerm, g.term)
 		g.member(from).recovering = true
 		g.m.markDirty(g)
 	case g.termStartIndex != 0:
-		g.sendItem(from, &groupspb.Item{Recovered: &groupspb.Recovered{
-			Boot: in.Boot, Term: g.term, Leads: true, LastTerm: g.term, Last: g.termStartIndex,
+		g.sendItem(from, &groupspb.Item{RecoveryReply: &groupspb.RecoveryReply{
+			Boot: in.Boot, Term: g.term, Leads: true, LastTerm: g.term, LastIndex: g.termStartIndex,
 		}}, 0)
 	}
 	return nil
@@ -177,7 +177,7 @@ func (g *group) promiseTerm(to uint64, in *groupspb.Recovery) {
 		return
 	}
 	g.pendingReplies = append(g.pendingReplies,
-		&groupspb.Recovered{Boot: in.Boot, Asked: in.Term, Promised: g.termBeforePromise < in.Term})
+		&groupspb.RecoveryReply{Boot: in.Boot, RequestedTerm: in.Term, Promised: g.termBeforePromise < in.Term})
 	g.pendingRepliesTo = append(g.pendingRepliesTo, to)
 	g.m.markDirty(g)
 }
@@ -198,12 +198,12 @@ func (g *group) flushRecoveryReplies() {
 				return
 			}
 			end := g.lastPosition()
-			a.Voters, a.Former = g.votersInLog()
+			a.Voters, a.FormerVoters = g.votersInLog()
 			if end.less(g.recoveryTarget) { // it reports the log that it lost, whose voters it does not know
-				end, a.Voters, a.Former = g.recoveryTarget, nil, nil
+				end, a.Voters, a.FormerVoters = g.recoveryTarget, nil, nil
 			}
-			a.Term, a.LastTerm, a.Last, a.Lost = g.term, end.term, end.index, g.recovering
-			g.sendItem(to, &groupspb.Item{Recovered: a}, 0)
+			a.Term, a.LastTerm, a.LastIndex, a.Recovering = g.term, end.term, end.index, g.recovering
+			g.sendItem(to, &groupspb.Item{RecoveryReply: a}, 0)
 		}})
 	}
 	g.pendingReplies, g.pendingRepliesTo = nil, nil
@@ -252,14 +252,14 @@ func votersAfter(voters []uint64, e *raftpb.Entry) []uint64 {
 	return voters
 }
 
-// handleRecovered handles a reply to this replica's Recovery.
-func (g *group) handleRecovered(from uint64, in *groupspb.Recovered) error {
+// handleRecoveryReply handles a reply to this replica's Recovery.
+func (g *group) handleRecoveryReply(from uint64, in *groupspb.RecoveryReply) error {
 	if !g.recovering || in.Boot != g.m.cfg.Boot || in.Term >= 1<<62 {
 		return nil
 	}
-	end := logPosition{in.LastTerm, in.Last}
+	end := logPosition{in.LastTerm, in.LastIndex}
 	switch {
-	case in.Leads && in.Last == 0:
+	case in.Leads && in.LastIndex == 0:
 		g.finishRecovery(end, 0, false) // it was no member
 	case in.Leads && in.Term >= g.term:
 		g.step(&raftpb.Message{ // adopt the term, to reject earlier leaders
@@ -267,13 +267,13 @@ func (g *group) handleRecovered(from uint64, in *groupspb.Recovered) error {
 			Term: new(in.Term), Commit: new(uint64(0)),
 		})
 		g.finishRecovery(end, in.Term, false)
-	case in.Leads || g.recoveryTerm == 0 || in.Asked != g.recoveryTerm:
+	case in.Leads || g.recoveryTerm == 0 || in.RequestedTerm != g.recoveryTerm:
 	case !in.Promised:
 		g.recoveryTerm, g.recoveryReplies = max(g.recoveryTerm, in.Term)+recoveryTermMargin, nil
 		g.setDeadline(g.m.now)
 	default:
 		if g.recoveryReplies == nil {
-			g.recoveryReplies = map[uint64]*groupspb.Recovered{}
+			g.recoveryReplies = map[uint64]*groupspb.RecoveryReply{}
 		}
 		g.recoveryReplies[from] = in
 		g.maybeFinishRecovery()
@@ -284,14 +284,14 @@ func (g *group) handleRecovered(from uint64, in *groupspb.Recovered) error {
 // mostUpToDateReply returns the reply with the newest log, counting this replica's own. It skips
 // replies that report only a recovery target. Of equal logs it prefers one whose last configuration
 // is known to be committed.
-func (g *group) mostUpToDateReply() *groupspb.Recovered {
+func (g *group) mostUpToDateReply() *groupspb.RecoveryReply {
 	end := g.lastPosition()
-	best := &groupspb.Recovered{LastTerm: end.term, Last: end.index}
-	best.Voters, best.Former = g.votersInLog()
+	best := &groupspb.RecoveryReply{LastTerm: end.term, LastIndex: end.index}
+	best.Voters, best.FormerVoters = g.votersInLog()
 	for _, id := range slices.Sorted(maps.Keys(g.recoveryReplies)) {
 		a := g.recoveryReplies[id]
-		bestEnd, replyEnd := logPosition{best.LastTerm, best.Last}, logPosition{a.LastTerm, a.Last}
-		if len(a.Voters) > 0 && (bestEnd.less(replyEnd) || bestEnd == replyEnd && len(a.Former) < len(best.Former)) {
+		bestEnd, replyEnd := logPosition{best.LastTerm, best.LastIndex}, logPosition{a.LastTerm, a.LastIndex}
+		if len(a.Voters) > 0 && (bestEnd.less(replyEnd) || bestEnd == replyEnd && len(a.FormerVoters) < len(best.FormerVoters)) {
 			best = a
 		}
 	}
@@ -327,20 +327,20 @@ func (g *group) confirmedSoleMember() bool {
 // voters from the newest log: no later configuration was ever in force without one of them.
 func (g *group) maybeFinishRecovery() {
 	newest := g.mostUpToDateReply()
-	if !slices.Contains(slices.Concat(newest.Voters, newest.Former), g.m.cfg.Self) {
+	if !slices.Contains(slices.Concat(newest.Voters, newest.FormerVoters), g.m.cfg.Self) {
 		return // it is no longer a voter: a leader will catch it up or send Gone
 	}
 	enough, copies := g.recoveryQuorum(newest.Voters)
-	if len(newest.Former) > 0 && !g.removedVoterDestroyed(newest) {
-		formerEnough, formerCopies := g.recoveryQuorum(newest.Former)
+	if len(newest.FormerVoters) > 0 && !g.removedVoterDestroyed(newest) {
+		formerEnough, formerCopies := g.recoveryQuorum(newest.FormerVoters)
 		enough, copies = enough && formerEnough, copies || formerCopies
 	}
 	if !enough || slices.Equal(newest.Voters, []uint64{g.m.cfg.Self}) && !g.confirmedSoleMember() {
 		return
 	}
 	target := logPosition{}
-	for _, id := range slices.Concat(newest.Voters, newest.Former) {
-		if end := (logPosition{g.recoveryReplies[id].GetLastTerm(), g.recoveryReplies[id].GetLast()}); target.less(end) {
+	for _, id := range slices.Concat(newest.Voters, newest.FormerVoters) {
+		if end := (logPosition{g.recoveryReplies[id].GetLastTerm(), g.recoveryReplies[id].GetLastIndex()}); target.less(end) {
 			target = end
 		}
 	}
@@ -350,10 +350,10 @@ func (g *group) maybeFinishRecovery() {
 
 // removedVoterDestroyed reports whether a voter that the newest configuration removes has destroyed
 // its replica. That proves the configuration committed, so the former one no longer counts.
-func (g *group) removedVoterDestroyed(newest *groupspb.Recovered) bool {
-	return slices.ContainsFunc(minus(newest.Former, newest.Voters), func(id uint64) bool {
+func (g *group) removedVoterDestroyed(newest *groupspb.RecoveryReply) bool {
+	return slices.ContainsFunc(minus(newest.FormerVoters, newest.Voters), func(id uint64) bool {
 		a := g.recoveryReplies[id]
-		return a != nil && a.Last == 0 && !a.Lost
+		return a != nil && a.LastIndex == 0 && !a.Recovering
 	})
 }
 
@@ -362,9 +362,9 @@ func (g *group) removedVoterDestroyed(newest *groupspb.Recovered) bool {
 func (g *group) recoveryQuorum(voters []uint64) (enough, copies bool) {
 	others, replied, intact := minus(voters, []uint64{g.m.cfg.Self}), 0, 0
 	for _, id := range others {
-		if a := g.recoveryReplies[id]; a != nil && a.Last > 0 {
+		if a := g.recoveryReplies[id]; a != nil && a.LastIndex > 0 {
 			replied++
-			if !a.Lost {
+			if !a.Recovering {
 				intact++
 			}
 		}

@@ -24,20 +24,20 @@ const (
 // Packet is all that one node has for another at one moment: the heartbeat of
 // all its groups, the answer to the other's, and messages of single groups.
 type Packet struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	From          uint64                 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"` // node id of the sender
-	To            uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`     // node id of the receiver: a packet for another one is refused
-	Beat          *Beat                  `protobuf:"bytes,3,opt,name=beat,proto3" json:"beat,omitempty"`
-	Echoes        []*Echo                `protobuf:"bytes,4,rep,name=echoes,proto3" json:"echoes,omitempty"`
-	Items         []*Item                `protobuf:"bytes,5,rep,name=items,proto3" json:"items,omitempty"`
-	PlanView      uint64                 `protobuf:"varint,6,opt,name=plan_view,json=planView,proto3" json:"plan_view,omitempty"` // the newest plan that the sender has heard of
-	PlanNumber    uint64                 `protobuf:"varint,7,opt,name=plan_number,json=planNumber,proto3" json:"plan_number,omitempty"`
-	Full          bool                   `protobuf:"varint,8,opt,name=full,proto3" json:"full,omitempty"`         // the sender's disk has no room but for what must be written
-	Recovers      bool                   `protobuf:"varint,9,opt,name=recovers,proto3" json:"recovers,omitempty"` // the sender answers a Recovery; earlier releases do not
-	Refuses       bool                   `protobuf:"varint,10,opt,name=refuses,proto3" json:"refuses,omitempty"`  // the sender's disk takes nothing at all
-	Standby       bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`  // the sender is never a primary
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	From             uint64                 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"` // node id of the sender
+	To               uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`     // node id of the receiver: a packet for another one is refused
+	Beat             *Beat                  `protobuf:"bytes,3,opt,name=beat,proto3" json:"beat,omitempty"`
+	Echoes           []*Echo                `protobuf:"bytes,4,rep,name=echoes,proto3" json:"echoes,omitempty"`
+	Items            []*Item                `protobuf:"bytes,5,rep,name=items,proto3" json:"items,omitempty"`
+	PlanView         uint64                 `protobuf:"varint,6,opt,name=plan_view,json=planView,proto3" json:"plan_view,omitempty"` // the newest plan that the sender has heard of
+	PlanNumber       uint64                 `protobuf:"varint,7,opt,name=plan_number,json=planNumber,proto3" json:"plan_number,omitempty"`
+	Full             bool                   `protobuf:"varint,8,opt,name=full,proto3" json:"full,omitempty"`                                                 // the sender's disk has no room but for what must be written
+	SupportsRecovery bool                   `protobuf:"varint,9,opt,name=supports_recovery,json=supportsRecovery,proto3" json:"supports_recovery,omitempty"` // the sender answers a Recovery; earlier releases do not
+	Unwritable       bool                   `protobuf:"varint,10,opt,name=unwritable,proto3" json:"unwritable,omitempty"`                                    // the sender's disk takes nothing at all
+	Standby          bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`                                          // the sender is never a primary
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Packet) Reset() {
@@ -126,16 +126,16 @@ func (x *Packet) GetFull() bool {
 	return false
 }
 
-func (x *Packet) GetRecovers() bool {
+func (x *Packet) GetSupportsRecovery() bool {
 	if x != nil {
-		return x.Recovers
+		return x.SupportsRecovery
 	}
 	return false
 }
 
-func (x *Packet) GetRefuses() bool {
+func (x *Packet) GetUnwritable() bool {
 	if x != nil {
-		return x.Refuses
+		return x.Unwritable
 	}
 	return false
 }
@@ -305,7 +305,7 @@ type Item struct {
 	Gone          *Gone                  `protobuf:"bytes,6,opt,name=gone,proto3" json:"gone,omitempty"`
 	Ask           *Ask                   `protobuf:"bytes,7,opt,name=ask,proto3" json:"ask,omitempty"`
 	Recovery      *Recovery              `protobuf:"bytes,8,opt,name=recovery,proto3" json:"recovery,omitempty"`
-	Recovered     *Recovered             `protobuf:"bytes,9,opt,name=recovered,proto3" json:"recovered,omitempty"`
+	RecoveryReply *RecoveryReply         `protobuf:"bytes,9,opt,name=recovery_reply,json=recoveryReply,proto3" json:"recovery_reply,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -396,9 +396,9 @@ func (x *Item) GetRecovery() *Recovery {
 	return nil
 }
 
-func (x *Item) GetRecovered() *Recovered {
+func (x *Item) GetRecoveryReply() *RecoveryReply {
 	if x != nil {
-		return x.Recovered
+		return x.RecoveryReply
 	}
 	return nil
 }
@@ -676,10 +676,10 @@ func (x *Ask) GetTerm() uint64 {
 // acknowledged.
 type Recovery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Boot          uint64                 `protobuf:"varint,1,opt,name=boot,proto3" json:"boot,omitempty"`   // the asker's start
-	Now           uint64                 `protobuf:"varint,2,opt,name=now,proto3" json:"now,omitempty"`     // its term
-	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`   // to be promised by who has no leader; 0: only a leader answers
-	Blank         bool                   `protobuf:"varint,4,opt,name=blank,proto3" json:"blank,omitempty"` // it has nothing of the group
+	Boot          uint64                 `protobuf:"varint,1,opt,name=boot,proto3" json:"boot,omitempty"`                                  // the asker's start
+	CurrentTerm   uint64                 `protobuf:"varint,2,opt,name=current_term,json=currentTerm,proto3" json:"current_term,omitempty"` // its term
+	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`                                  // to be promised by who has no leader; 0: only a leader answers
+	Blank         bool                   `protobuf:"varint,4,opt,name=blank,proto3" json:"blank,omitempty"`                                // it has nothing of the group
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -721,9 +721,9 @@ func (x *Recovery) GetBoot() uint64 {
 	return 0
 }
 
-func (x *Recovery) GetNow() uint64 {
+func (x *Recovery) GetCurrentTerm() uint64 {
 	if x != nil {
-		return x.Now
+		return x.CurrentTerm
 	}
 	return 0
 }
@@ -742,37 +742,37 @@ func (x *Recovery) GetBlank() bool {
 	return false
 }
 
-// Recovered answers it.
-type Recovered struct {
+// RecoveryReply answers it.
+type RecoveryReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Boot          uint64                 `protobuf:"varint,1,opt,name=boot,proto3" json:"boot,omitempty"`                         // as asked
-	Asked         uint64                 `protobuf:"varint,2,opt,name=asked,proto3" json:"asked,omitempty"`                       // the term that was asked for
-	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`                         // the sender's
-	Leads         bool                   `protobuf:"varint,4,opt,name=leads,proto3" json:"leads,omitempty"`                       // in that term, for which it stood after it was first asked
-	Promised      bool                   `protobuf:"varint,5,opt,name=promised,proto3" json:"promised,omitempty"`                 // it heeds no term before the one that was asked for
-	Lost          bool                   `protobuf:"varint,6,opt,name=lost,proto3" json:"lost,omitempty"`                         // it has to recover too
-	LastTerm      uint64                 `protobuf:"varint,7,opt,name=last_term,json=lastTerm,proto3" json:"last_term,omitempty"` // where its log ends; of a leader, where its term begins, or 0 to who is no member
-	Last          uint64                 `protobuf:"varint,8,opt,name=last,proto3" json:"last,omitempty"`
-	Voters        []uint64               `protobuf:"fixed64,9,rep,packed,name=voters,proto3" json:"voters,omitempty"`  // of the newest configuration in its log
-	Former        []uint64               `protobuf:"fixed64,10,rep,packed,name=former,proto3" json:"former,omitempty"` // of the one before, if the newest is not known to be committed
+	Boot          uint64                 `protobuf:"varint,1,opt,name=boot,proto3" json:"boot,omitempty"`                                        // as asked
+	RequestedTerm uint64                 `protobuf:"varint,2,opt,name=requested_term,json=requestedTerm,proto3" json:"requested_term,omitempty"` // the term that was asked for
+	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`                                        // the sender's
+	Leads         bool                   `protobuf:"varint,4,opt,name=leads,proto3" json:"leads,omitempty"`                                      // in that term, for which it stood after it was first asked
+	Promised      bool                   `protobuf:"varint,5,opt,name=promised,proto3" json:"promised,omitempty"`                                // it heeds no term before the one that was asked for
+	Recovering    bool                   `protobuf:"varint,6,opt,name=recovering,proto3" json:"recovering,omitempty"`                            // it has to recover too
+	LastTerm      uint64                 `protobuf:"varint,7,opt,name=last_term,json=lastTerm,proto3" json:"last_term,omitempty"`                // where its log ends; of a leader, where its term begins, or 0 to who is no member
+	LastIndex     uint64                 `protobuf:"varint,8,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
+	Voters        []uint64               `protobuf:"fixed64,9,rep,packed,name=voters,proto3" json:"voters,omitempty"`                                  // of the newest configuration in its log
+	FormerVoters  []uint64               `protobuf:"fixed64,10,rep,packed,name=former_voters,json=formerVoters,proto3" json:"former_voters,omitempty"` // of the one before, if the newest is not known to be committed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Recovered) Reset() {
-	*x = Recovered{}
+func (x *RecoveryReply) Reset() {
+	*x = RecoveryReply{}
 	mi := &file_pando_groups_groups_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Recovered) String() string {
+func (x *RecoveryReply) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Recovered) ProtoMessage() {}
+func (*RecoveryReply) ProtoMessage() {}
 
-func (x *Recovered) ProtoReflect() protoreflect.Message {
+func (x *RecoveryReply) ProtoReflect() protoreflect.Message {
 	mi := &file_pando_groups_groups_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -784,77 +784,77 @@ func (x *Recovered) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Recovered.ProtoReflect.Descriptor instead.
-func (*Recovered) Descriptor() ([]byte, []int) {
+// Deprecated: Use RecoveryReply.ProtoReflect.Descriptor instead.
+func (*RecoveryReply) Descriptor() ([]byte, []int) {
 	return file_pando_groups_groups_proto_rawDescGZIP(), []int{9}
 }
 
-func (x *Recovered) GetBoot() uint64 {
+func (x *RecoveryReply) GetBoot() uint64 {
 	if x != nil {
 		return x.Boot
 	}
 	return 0
 }
 
-func (x *Recovered) GetAsked() uint64 {
+func (x *RecoveryReply) GetRequestedTerm() uint64 {
 	if x != nil {
-		return x.Asked
+		return x.RequestedTerm
 	}
 	return 0
 }
 
-func (x *Recovered) GetTerm() uint64 {
+func (x *RecoveryReply) GetTerm() uint64 {
 	if x != nil {
 		return x.Term
 	}
 	return 0
 }
 
-func (x *Recovered) GetLeads() bool {
+func (x *RecoveryReply) GetLeads() bool {
 	if x != nil {
 		return x.Leads
 	}
 	return false
 }
 
-func (x *Recovered) GetPromised() bool {
+func (x *RecoveryReply) GetPromised() bool {
 	if x != nil {
 		return x.Promised
 	}
 	return false
 }
 
-func (x *Recovered) GetLost() bool {
+func (x *RecoveryReply) GetRecovering() bool {
 	if x != nil {
-		return x.Lost
+		return x.Recovering
 	}
 	return false
 }
 
-func (x *Recovered) GetLastTerm() uint64 {
+func (x *RecoveryReply) GetLastTerm() uint64 {
 	if x != nil {
 		return x.LastTerm
 	}
 	return 0
 }
 
-func (x *Recovered) GetLast() uint64 {
+func (x *RecoveryReply) GetLastIndex() uint64 {
 	if x != nil {
-		return x.Last
+		return x.LastIndex
 	}
 	return 0
 }
 
-func (x *Recovered) GetVoters() []uint64 {
+func (x *RecoveryReply) GetVoters() []uint64 {
 	if x != nil {
 		return x.Voters
 	}
 	return nil
 }
 
-func (x *Recovered) GetFormer() []uint64 {
+func (x *RecoveryReply) GetFormerVoters() []uint64 {
 	if x != nil {
-		return x.Former
+		return x.FormerVoters
 	}
 	return nil
 }
@@ -863,7 +863,7 @@ var File_pando_groups_groups_proto protoreflect.FileDescriptor
 
 const file_pando_groups_groups_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xd5\x02\n" +
+	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xec\x02\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12)\n" +
@@ -873,10 +873,12 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\tplan_view\x18\x06 \x01(\x04R\bplanView\x12\x1f\n" +
 	"\vplan_number\x18\a \x01(\x04R\n" +
 	"planNumber\x12\x12\n" +
-	"\x04full\x18\b \x01(\bR\x04full\x12\x1a\n" +
-	"\brecovers\x18\t \x01(\bR\brecovers\x12\x18\n" +
-	"\arefuses\x18\n" +
-	" \x01(\bR\arefuses\x12\x18\n" +
+	"\x04full\x18\b \x01(\bR\x04full\x12+\n" +
+	"\x11supports_recovery\x18\t \x01(\bR\x10supportsRecovery\x12\x1e\n" +
+	"\n" +
+	"unwritable\x18\n" +
+	" \x01(\bR\n" +
+	"unwritable\x12\x18\n" +
 	"\astandby\x18\v \x01(\bR\astandby\"\x90\x01\n" +
 	"\x04Beat\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
@@ -888,7 +890,7 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\x04Echo\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +
-	"\x06shards\x18\x03 \x03(\rR\x06shards\"\xdd\x02\n" +
+	"\x06shards\x18\x03 \x03(\rR\x06shards\"\xea\x02\n" +
 	"\x04Item\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\x04R\x05group\x12\x12\n" +
@@ -897,8 +899,8 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\x03got\x18\x05 \x01(\v2\x14.pando.groups.v1.GotR\x03got\x12)\n" +
 	"\x04gone\x18\x06 \x01(\v2\x15.pando.groups.v1.GoneR\x04gone\x12&\n" +
 	"\x03ask\x18\a \x01(\v2\x14.pando.groups.v1.AskR\x03ask\x125\n" +
-	"\brecovery\x18\b \x01(\v2\x19.pando.groups.v1.RecoveryR\brecovery\x128\n" +
-	"\trecovered\x18\t \x01(\v2\x1a.pando.groups.v1.RecoveredR\trecovered\"\xdb\x01\n" +
+	"\brecovery\x18\b \x01(\v2\x19.pando.groups.v1.RecoveryR\brecovery\x12E\n" +
+	"\x0erecovery_reply\x18\t \x01(\v2\x1e.pando.groups.v1.RecoveryReplyR\rrecoveryReply\"\xdb\x01\n" +
 	"\x04Part\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x1d\n" +
@@ -918,24 +920,27 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\x04Gone\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\"\x19\n" +
 	"\x03Ask\x12\x12\n" +
-	"\x04term\x18\x01 \x01(\x04R\x04term\"Z\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\"k\n" +
 	"\bRecovery\x12\x12\n" +
-	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x10\n" +
-	"\x03now\x18\x02 \x01(\x04R\x03now\x12\x12\n" +
+	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12!\n" +
+	"\fcurrent_term\x18\x02 \x01(\x04R\vcurrentTerm\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x14\n" +
-	"\x05blank\x18\x04 \x01(\bR\x05blank\"\xf0\x01\n" +
-	"\tRecovered\x12\x12\n" +
-	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
-	"\x05asked\x18\x02 \x01(\x04R\x05asked\x12\x12\n" +
+	"\x05blank\x18\x04 \x01(\bR\x05blank\"\xa9\x02\n" +
+	"\rRecoveryReply\x12\x12\n" +
+	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12%\n" +
+	"\x0erequested_term\x18\x02 \x01(\x04R\rrequestedTerm\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05leads\x18\x04 \x01(\bR\x05leads\x12\x1a\n" +
-	"\bpromised\x18\x05 \x01(\bR\bpromised\x12\x12\n" +
-	"\x04lost\x18\x06 \x01(\bR\x04lost\x12\x1b\n" +
-	"\tlast_term\x18\a \x01(\x04R\blastTerm\x12\x12\n" +
-	"\x04last\x18\b \x01(\x04R\x04last\x12\x16\n" +
-	"\x06voters\x18\t \x03(\x06R\x06voters\x12\x16\n" +
-	"\x06former\x18\n" +
-	" \x03(\x06R\x06formerB?Z=github.com/pando-go/pando/clusterd/sharding/internal/groupspbb\x06proto3"
+	"\bpromised\x18\x05 \x01(\bR\bpromised\x12\x1e\n" +
+	"\n" +
+	"recovering\x18\x06 \x01(\bR\n" +
+	"recovering\x12\x1b\n" +
+	"\tlast_term\x18\a \x01(\x04R\blastTerm\x12\x1d\n" +
+	"\n" +
+	"last_index\x18\b \x01(\x04R\tlastIndex\x12\x16\n" +
+	"\x06voters\x18\t \x03(\x06R\x06voters\x12#\n" +
+	"\rformer_voters\x18\n" +
+	" \x03(\x06R\fformerVotersB?Z=github.com/pando-go/pando/clusterd/sharding/internal/groupspbb\x06proto3"
 
 var (
 	file_pando_groups_groups_proto_rawDescOnce sync.Once
@@ -951,16 +956,16 @@ func file_pando_groups_groups_proto_rawDescGZIP() []byte {
 
 var file_pando_groups_groups_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
 var file_pando_groups_groups_proto_goTypes = []any{
-	(*Packet)(nil),    // 0: pando.groups.v1.Packet
-	(*Beat)(nil),      // 1: pando.groups.v1.Beat
-	(*Echo)(nil),      // 2: pando.groups.v1.Echo
-	(*Item)(nil),      // 3: pando.groups.v1.Item
-	(*Part)(nil),      // 4: pando.groups.v1.Part
-	(*Got)(nil),       // 5: pando.groups.v1.Got
-	(*Gone)(nil),      // 6: pando.groups.v1.Gone
-	(*Ask)(nil),       // 7: pando.groups.v1.Ask
-	(*Recovery)(nil),  // 8: pando.groups.v1.Recovery
-	(*Recovered)(nil), // 9: pando.groups.v1.Recovered
+	(*Packet)(nil),        // 0: pando.groups.v1.Packet
+	(*Beat)(nil),          // 1: pando.groups.v1.Beat
+	(*Echo)(nil),          // 2: pando.groups.v1.Echo
+	(*Item)(nil),          // 3: pando.groups.v1.Item
+	(*Part)(nil),          // 4: pando.groups.v1.Part
+	(*Got)(nil),           // 5: pando.groups.v1.Got
+	(*Gone)(nil),          // 6: pando.groups.v1.Gone
+	(*Ask)(nil),           // 7: pando.groups.v1.Ask
+	(*Recovery)(nil),      // 8: pando.groups.v1.Recovery
+	(*RecoveryReply)(nil), // 9: pando.groups.v1.RecoveryReply
 }
 var file_pando_groups_groups_proto_depIdxs = []int32{
 	1, // 0: pando.groups.v1.Packet.beat:type_name -> pando.groups.v1.Beat
@@ -971,7 +976,7 @@ var file_pando_groups_groups_proto_depIdxs = []int32{
 	6, // 5: pando.groups.v1.Item.gone:type_name -> pando.groups.v1.Gone
 	7, // 6: pando.groups.v1.Item.ask:type_name -> pando.groups.v1.Ask
 	8, // 7: pando.groups.v1.Item.recovery:type_name -> pando.groups.v1.Recovery
-	9, // 8: pando.groups.v1.Item.recovered:type_name -> pando.groups.v1.Recovered
+	9, // 8: pando.groups.v1.Item.recovery_reply:type_name -> pando.groups.v1.RecoveryReply
 	9, // [9:9] is the sub-list for method output_type
 	9, // [9:9] is the sub-list for method input_type
 	9, // [9:9] is the sub-list for extension type_name

@@ -14,12 +14,12 @@ type Action interface{ action() }
 
 // The actions.
 type (
-	// Run tells the shell that the tokens are here, so entities may start. Cargo holds those that
+	// Run tells the shell that the tokens are here, so entities may start. States holds those that
 	// ran at the former home.
 	Run struct {
-		Kind  string
-		Slots *slots.Set
-		Cargo []Cargo
+		Kind   string
+		Slots  *slots.Set
+		States []SlotState
 	}
 
 	// Release tells the shell to stop the entities of the slots and buffer their messages. The
@@ -68,16 +68,16 @@ func (Drop) action()     {}
 func (Route) action()    {}
 func (Progress) action() {}
 
-// Cargo is the entity state that moves with the token of one slot. Only the shell reads it.
-type Cargo struct {
+// SlotState is the entity state that moves with the token of one slot. Only the shell reads it.
+type SlotState struct {
 	Slot uint16
 	Data []byte
 }
 
-var errCargo = errors.New("homes: malformed cargo")
+var errStates = errors.New("homes: malformed cargo")
 
-// encodeCargo joins cargo for the wire: slot, length and data of each.
-func encodeCargo(list []Cargo) []byte {
+// encodeStates joins state for the wire: slot, length and data of each.
+func encodeStates(list []SlotState) []byte {
 	var b []byte
 	for _, c := range list {
 		b = binary.AppendUvarint(b, uint64(c.Slot))
@@ -87,20 +87,20 @@ func encodeCargo(list []Cargo) []byte {
 	return b
 }
 
-// decodeCargo is the inverse of encodeCargo. The result aliases b.
-func decodeCargo(b []byte) ([]Cargo, error) {
-	var list []Cargo
+// decodeStates is the inverse of encodeCargo. The result aliases b.
+func decodeStates(b []byte) ([]SlotState, error) {
+	var list []SlotState
 	for len(b) > 0 {
 		slot, n := binary.Uvarint(b)
 		if n <= 0 || slot >= slots.Count {
-			return nil, errCargo
+			return nil, errStates
 		}
 		b = b[n:]
 		size, n := binary.Uvarint(b)
 		if n <= 0 || size > uint64(len(b)-n) {
-			return nil, errCargo
+			return nil, errStates
 		}
-		list = append(list, Cargo{Slot: uint16(slot), Data: b[n : n+int(size)]})
+		list = append(list, SlotState{Slot: uint16(slot), Data: b[n : n+int(size)]})
 		b = b[n+int(size):]
 	}
 	return list, nil

@@ -25,15 +25,15 @@ type coordinator struct {
 // peer is the coordinator's record of a member and of the answers that it owes.
 type peer struct {
 	member.Node
-	isHost        bool                  // false if it only fetches plans: the final plan does not wait for it
-	hasClaims     bool                  // it has answered the inventory
-	pendingIssues map[string]*slots.Set // by kind
-	pendingPlans  map[string]bool       // kinds whose newest plan it has not carried out
-	loads         map[string]loadReport // by kind
+	isHost        bool                    // false if it only fetches plans: the final plan does not wait for it
+	hasClaims     bool                    // it has answered the inventory
+	pendingIssues map[string]*slots.Set   // by kind
+	pendingPlans  map[string]bool         // kinds whose newest plan it has not carried out
+	loads         map[string]receivedLoad // by kind
 }
 
 func (c *coordinator) addPeer(n member.Node, hosts, answered bool) *peer {
-	p := &peer{n, hosts, answered, map[string]*slots.Set{}, map[string]bool{}, map[string]loadReport{}}
+	p := &peer{n, hosts, answered, map[string]*slots.Set{}, map[string]bool{}, map[string]receivedLoad{}}
 	for kind := range c.plans { // order: a set
 		p.pendingPlans[kind] = true
 	}
@@ -84,7 +84,7 @@ func (c *coordinator) replan(now time.Time, m *Machine, targetOf func(group []st
 // receive handles a message from a member of this view.
 func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Body) error {
 	p := c.peer(from)
-	if _, fetches := b.(Fetch); fetches && p == nil {
+	if _, fetches := b.(FetchPlans); fetches && p == nil {
 		p = c.addPeer(from, false, true)
 	}
 	if p == nil {
@@ -97,11 +97,11 @@ func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Bod
 			c.addClaims(m, b)
 			c.finishInventory(now, m)
 		}
-	case Issued:
+	case IssueAck:
 		delete(p.pendingIssues, b.Kind)
-	case Planned:
-		c.handlePlanned(now, m, p, b)
-	case Fetch: // newer plans of this view follow unasked
+	case PlanAck:
+		c.handlePlanAck(now, m, p, b)
+	case FetchPlans: // newer plans of this view follow unasked
 		c.sendPending(m, p)
 	}
 	return nil
@@ -159,7 +159,7 @@ func (c *coordinator) addClaims(m *Machine, list Claims) {
 		}
 		c.claimed[claim.Kind].Union(claim.Slots)
 		if t := m.table(claim.Kind); t != nil {
-			m.mergeRoutes(t, claim.Now)
+			m.mergeRoutes(t, claim.Current)
 		}
 	}
 }
@@ -218,7 +218,7 @@ func (c *coordinator) issueTokens(m *Machine, kind string, free *slots.Set, targ
 func (c *coordinator) startPlan(m *Machine, kind string, target []Span) {
 	t := m.table(kind)
 	c.planNumber++
-	c.plans[kind] = Plan{Kind: kind, Number: c.planNumber, Now: t.spans(slots.All()), Target: target}
+	c.plans[kind] = Plan{Kind: kind, Number: c.planNumber, Current: t.spans(slots.All()), Target: target}
 	for _, o := range c.peers {
 		o.pendingPlans[kind] = true
 	}
@@ -259,23 +259,23 @@ func (m *Machine) handleIssue(from member.Node, b Issue) error {
 		return ErrKind
 	}
 	m.acquireIssued(b.Kind, b.Slots)
-	m.send(from, Issued{Kind: b.Kind})
+	m.send(from, IssueAck{Kind: b.Kind})
 	return nil
 }
 
-// handlePlanned records that a member has completed a plan. When all hosts have, and the table
+// handlePlanAck records that a member has completed a plan. When all hosts have, and the table
 // differs from the one in that plan, a further plan without moves distributes it. A slot that
 // stopped and stays has a new epoch, though it did not move.
-func (c *coordinator) handlePlanned(now time.Time, m *Machine, p *peer, b Planned) {
+func (c *coordinator) handlePlanAck(now time.Time, m *Machine, p *peer, b PlanAck) {
 	last, ok := c.plans[b.Kind]
 	if !ok || b.Number != last.Number || b.Left > 0 {
 		return
 	}
 	delete(p.pendingPlans, b.Kind)
 	t := m.table(b.Kind)
-	m.mergeRoutes(t, b.Now)
+	m.mergeRoutes(t, b.Current)
 	waits := func(p *peer) bool { return p.isHost && p.pendingPlans[b.Kind] }
-	if p.isHost && !slices.ContainsFunc(c.peers, waits) && !slices.Equal(t.spans(slots.All()), last.Now) {
+	if p.isHost && !slices.ContainsFunc(c.peers, waits) && !slices.Equal(t.spans(slots.All()), last.Current) {
 		c.startPlan(m, b.Kind, last.Target)
 		for _, p := range c.peers {
 			if p.Node != m.cfg.Self {

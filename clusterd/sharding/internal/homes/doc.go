@@ -8,9 +8,9 @@
 //   - Plan: the coordinator of a view tells each member which slots it ought to have.
 //     A holder that its plan does not name stops what runs and hands off, a few
 //     slots at a time. Without a plan of the active view it keeps what it has.
-//   - Hand-off: [Part] carries the token and its cargo until [Got]; until then
+//   - Hand-off: [Part] carries the token and its state until [PartAck]; until then
 //     the sender keeps the token in transit, runs nothing and takes it back
-//     only when a view without the receiver is active. [Done] tells the
+//     only when a view without the receiver is active. [HandOffDone] tells the
 //     receiver that the sender has let go; before it, the receiver runs the
 //     slot but does not hand it on, so that a token is in the custody of two
 //     neighbours at most and both know it.
@@ -19,7 +19,7 @@
 //     for that very view, it makes the plan ([Plan]), and what nobody claims is
 //     issued to its owners ([Issue]) with an epoch above all earlier ones.
 //   - Table: every node, host or not, knows for each slot a place and an epoch.
-//     The higher epoch is newer ([Learn]). Tables only say where to send.
+//     The higher epoch is newer ([Correction]). Tables only say where to send.
 //
 // # Why there is one token
 //

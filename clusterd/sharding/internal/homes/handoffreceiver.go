@@ -9,7 +9,7 @@ import (
 )
 
 // incomingHandOff is a hand-off to this node. It collects the parts, and then lasts until the
-// sender confirms with [Done].
+// sender confirms with [HandOffDone].
 type incomingHandOff struct {
 	from     member.Node
 	id       uint64
@@ -41,7 +41,7 @@ func (m *Machine) handlePart(now time.Time, from member.Node, b Part) error {
 	}
 	a := m.findIncoming(from, b.ID)
 	if a == nil && k.hasSeenEpoch(b.Slots, b.Epoch) {
-		m.send(from, Got{ID: b.ID, All: true}) // a duplicate, or superseded by a later holder
+		m.send(from, PartAck{ID: b.ID, All: true}) // a duplicate, or superseded by a later holder
 		return nil
 	}
 	if a != nil && a.complete {
@@ -85,7 +85,7 @@ func (m *Machine) storePart(now time.Time, a *incomingHandOff, b Part) error {
 		m.incomingBytes += len(b.Data)
 	}
 	if a.missing > 0 {
-		m.send(a.from, Got{ID: a.id, Index: b.Index})
+		m.send(a.from, PartAck{ID: a.id, Index: b.Index})
 		return nil
 	}
 	m.install(now, a)
@@ -106,8 +106,8 @@ func (m *Machine) install(now time.Time, a *incomingHandOff) {
 	packed := slices.Concat(a.parts...)
 	m.incomingBytes -= len(packed)
 	a.parts, a.complete = nil, true
-	// A holder whose cargo we cannot read still hands off the right to run.
-	cargo, _ := decodeCargo(packed)
+	// A holder whose state we cannot read still hands off the right to run.
+	states, _ := decodeStates(packed)
 	a.slots = m.acquire(a.kind, a.slots, a.epoch)
 	a.kind.unconfirmed.Union(a.slots)
 	// The plan's view is read from the epoch, since a resent part carries its sender's current view.
@@ -116,19 +116,19 @@ func (m *Machine) install(now time.Time, a *incomingHandOff) {
 		k.earlyPlan = max(k.earlyPlan, a.plan)
 	}
 	if !a.slots.Empty() {
-		m.emit(Run{Kind: a.kind.name, Slots: a.slots.Clone(), Cargo: filterCargo(cargo, a.slots)})
+		m.emit(Run{Kind: a.kind.name, Slots: a.slots.Clone(), States: filterStates(states, a.slots)})
 	}
 	a.sendAck(now, m)
 }
 
 func (a *incomingHandOff) sendAck(now time.Time, m *Machine) {
-	m.send(a.from, Got{ID: a.id, All: true})
+	m.send(a.from, PartAck{ID: a.id, All: true})
 	a.timer.backOff(now, m.cfg.Retry)
 }
 
-// handleDone records that the former holder has let go. Slots that the plan assigns elsewhere may
+// handleHandOffDone records that the former holder has let go. Slots that the plan assigns elsewhere may
 // move on now.
-func (m *Machine) handleDone(from member.Node, b Done) error {
+func (m *Machine) handleHandOffDone(from member.Node, b HandOffDone) error {
 	a := m.findIncoming(from, b.ID)
 	if a == nil || !a.complete {
 		return ErrStale

@@ -17,7 +17,7 @@ type outgoingHandOff struct {
 	plan      uint32
 	epoch     Epoch
 	slots     *slots.Set
-	cargo     []Cargo
+	states    []SlotState
 	encoded   []byte
 	partSize  int // in bytes
 	partCount int
@@ -35,7 +35,7 @@ type inflightPart struct {
 
 // startHandOffs sends slots, which do not run, to their owners: one hand-off for
 // each owner and epoch.
-func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slots.Set, cargo []Cargo) {
+func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slots.Set, states []SlotState) {
 	type batch struct {
 		to    member.Node
 		epoch Epoch
@@ -59,9 +59,9 @@ func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slots.Set, cargo []
 		m.nextID++
 		t := &outgoingHandOff{
 			id: m.nextID, to: b.to, kind: k, plan: k.table.planNumber, epoch: b.epoch,
-			slots: batches[b], cargo: filterCargo(cargo, batches[b]),
+			slots: batches[b], states: filterStates(states, batches[b]),
 		}
-		t.encoded = encodeCargo(t.cargo)
+		t.encoded = encodeStates(t.states)
 		t.partSize = max(partSize, len(t.encoded)/maxParts+1)
 		t.partCount = max(1, (len(t.encoded)+t.partSize-1)/t.partSize)
 		t.window = m.windowTo(t.to)
@@ -88,7 +88,7 @@ func (m *Machine) sendParts(now time.Time) {
 	}
 }
 
-// maySend tells whether the next part may go. Tokens without cargo never wait. A hand-off that has
+// maySend tells whether the next part may go. Tokens without state never wait. A hand-off that has
 // begun may always have one part under way: a receiver at its limit accepts parts of its oldest
 // hand-off only.
 func (t *outgoingHandOff) maySend() bool {
@@ -125,7 +125,7 @@ func (t *outgoingHandOff) sendPart(m *Machine, i int) {
 	})
 }
 
-// partData returns the cargo of a part.
+// partData returns the state of a part.
 func (t *outgoingHandOff) partData(i int) []byte {
 	return t.encoded[i*t.partSize : min((i+1)*t.partSize, len(t.encoded))]
 }
@@ -137,13 +137,13 @@ func (t *outgoingHandOff) ackPart(now time.Time, at int) {
 	t.window.ack(len(t.partData(p.index)), now.Sub(p.firstSentAt))
 }
 
-// handleGot takes the receiver's acknowledgement. One of a hand-off that is not
-// known any more was sent because our Done was lost.
-func (m *Machine) handleGot(now time.Time, from member.Node, b Got) error {
+// handlePartAck takes the receiver's acknowledgement. One of a hand-off that is not
+// known any more was sent because our HandOffDone was lost.
+func (m *Machine) handlePartAck(now time.Time, from member.Node, b PartAck) error {
 	i := slices.IndexFunc(m.outgoing, func(t *outgoingHandOff) bool { return t.id == b.ID })
 	if i < 0 {
 		if b.All {
-			m.send(from, Done{ID: b.ID})
+			m.send(from, HandOffDone{ID: b.ID})
 		}
 		return nil
 	}
@@ -167,7 +167,7 @@ func (m *Machine) handleGot(now time.Time, from member.Node, b Got) error {
 	t.kind.inTransit -= t.slots.Len()
 	m.emit(Route{Kind: t.kind.name, Slots: t.slots, To: t.to, Epoch: t.epoch})
 	m.emit(Forward{Kind: t.kind.name, Slots: t.slots, To: t.to})
-	m.send(from, Done{ID: b.ID})
+	m.send(from, HandOffDone{ID: b.ID})
 	m.sendParts(now)
 	m.adaptMoveLimit(t)
 	m.releaseNext(t.kind)
@@ -178,7 +178,7 @@ func (m *Machine) handleGot(now time.Time, from member.Node, b Got) error {
 const longRTT = 10 * time.Millisecond
 
 // adaptMoveLimit lets more slots move at a time if latency bounded a hand-off, and fewer while
-// cargo fills the link. At 64 slots for each round trip of 100 ms, a node could not leave in time.
+// state fills the link. At 64 slots for each round trip of 100 ms, a node could not leave in time.
 func (m *Machine) adaptMoveLimit(t *outgoingHandOff) {
 	backlog := slices.ContainsFunc(m.outgoing, func(o *outgoingHandOff) bool { return o.nextPart < o.partCount && !o.window.unresponsive })
 	switch k := t.kind; {
@@ -190,7 +190,7 @@ func (m *Machine) adaptMoveLimit(t *outgoingHandOff) {
 }
 
 // abortHandOffs ends the hand-offs to removed members and returns them. Such a member may have run
-// the slots until its removal was active. It never handed them on, since it never got our Done.
+// the slots until its removal was active. It never handed them on, since it never got our HandOffDone.
 func (m *Machine) abortHandOffs() (back []*outgoingHandOff) {
 	m.outgoing = slices.DeleteFunc(m.outgoing, func(t *outgoingHandOff) bool {
 		if m.view.Find(t.to) != nil {

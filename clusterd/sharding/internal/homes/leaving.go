@@ -59,7 +59,7 @@ func (d *departure) broadcastLeave(now time.Time, m *Machine) {
 	}
 	var leave Leave
 	for _, k := range m.kinds {
-		leave.Kinds = append(leave.Kinds, Learn{k.name, k.table.spans(slots.All())})
+		leave.Kinds = append(leave.Kinds, Correction{k.name, k.table.spans(slots.All())})
 	}
 	for _, to := range d.unacked {
 		m.send(to, leave)
@@ -74,12 +74,12 @@ func (d *departure) broadcastLeave(now time.Time, m *Machine) {
 func (m *Machine) handleLeave(from member.Node, b Leave) {
 	for _, k := range b.Kinds {
 		// A kind that nobody else hosts any more has no table: nobody asks.
-		_ = m.handleLearn(k)
+		_ = m.handleCorrection(k)
 	}
-	m.send(from, Left{})
+	m.send(from, LeaveAck{})
 }
 
-func (m *Machine) handleLeft(from member.Node) error {
+func (m *Machine) handleLeaveAck(from member.Node) error {
 	if m.departure == nil {
 		return ErrStale
 	}

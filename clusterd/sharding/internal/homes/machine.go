@@ -12,11 +12,11 @@ import (
 
 // Errors of [Machine.Step]. The input was then without effect.
 var (
-	ErrOldView = errors.New("homes: view is not newer than the active one")
-	ErrForeign = errors.New("homes: sender is not a member of the active view")
-	ErrStale   = errors.New("homes: message belongs to another view or hand-over")
-	ErrKind    = errors.New("homes: kind is not hosted here")
-	ErrLimit   = errors.New("homes: too much is under way")
+	ErrOldView   = errors.New("homes: view is not newer than the active one")
+	ErrNotMember = errors.New("homes: sender is not a member of the active view")
+	ErrStale     = errors.New("homes: message belongs to another view or hand-over")
+	ErrKind      = errors.New("homes: kind is not hosted here")
+	ErrLimit     = errors.New("homes: too much is under way")
 )
 
 // Config of a [Machine].
@@ -24,7 +24,7 @@ type Config struct {
 	Self  member.Node
 	Kinds []string      // that this node hosts
 	Retry time.Duration // between the first two sendings of a message; it doubles up to 8 times this. 0 = 250 ms
-	Limit int           // bytes of cargo that may arrive at a time, and of deferred messages. 0 = 64 MiB
+	Limit int           // bytes of state that may arrive at a time, and of deferred messages. 0 = 64 MiB
 	Moves int           // slots of one kind that are on their way from here at a time. 0 = 64, more over long round trips
 
 	// Rebalance is how long the coordinator leaves between two decisions by load.
@@ -48,7 +48,7 @@ type Machine struct {
 	incoming      []*incomingHandOff // in order of their first part
 	incomingBytes int                // of the incomplete hand-offs
 	coordinator   *coordinator       // nil unless this node is the coordinator
-	toSelf        []Planned          // this node's answers to its own coordinator
+	toSelf        []PlanAck          // this node's answers to its own coordinator
 	fetchTimer    retryTimer         // zero unless plans are missing
 	departure     *departure         // nil while this node may own slots
 	deferred      []Packet           // from views not active here yet
@@ -93,9 +93,9 @@ type Input interface{ input() }
 // Stopped tells that nothing runs any more in slots of a [Release], and what
 // of it moves on.
 type Stopped struct {
-	Kind  string
-	Slots *slots.Set
-	Cargo []Cargo
+	Kind   string
+	Slots  *slots.Set
+	States []SlotState
 }
 
 func (View) input()    {}
@@ -118,7 +118,7 @@ func (m *Machine) step(now time.Time, in Input) error {
 	case Stopped:
 		return m.handleStopped(now, in)
 	case Usage:
-		return m.handleUsage(now, Report(in))
+		return m.handleUsage(now, LoadReport(in))
 	}
 	panic("homes: unknown input")
 }
@@ -229,9 +229,9 @@ func (m *Machine) holdsNothing() bool {
 	return len(m.outgoing) == 0
 }
 
-// Drained tells the machine that the shell reported this node as drained: from
+// MarkDrained tells the machine that the shell reported this node as drained: from
 // now on it takes nothing in.
-func (m *Machine) Drained() { m.drained = true }
+func (m *Machine) MarkDrained() { m.drained = true }
 
 // enterView makes v the active view.
 func (m *Machine) enterView(now time.Time, v View) error {
@@ -251,7 +251,7 @@ func (m *Machine) enterView(now time.Time, v View) error {
 	m.resendHandOffs(now)
 	for _, t := range back {
 		t.kind.stopping.Subtract(t.slots)
-		m.handOffOrResume(now, t.kind, t.slots, t.cargo)
+		m.handOffOrResume(now, t.kind, t.slots, t.states)
 	}
 	m.markDirty(m.tables...)
 	m.pruneDeparture()
@@ -332,7 +332,7 @@ func (m *Machine) handleStopped(now time.Time, in Stopped) error {
 		return ErrStale
 	}
 	k.stopping.Subtract(s)
-	m.handOffOrResume(now, k, s, in.Cargo)
+	m.handOffOrResume(now, k, s, in.States)
 	m.releaseNext(k) // what was dropped or runs again makes room for others
 	return nil
 }
@@ -340,7 +340,7 @@ func (m *Machine) handleStopped(now time.Time, in Stopped) error {
 // handOffOrResume decides on stopped slots. It hands off those that the view's plan assigns
 // elsewhere and resumes the rest. Without a plan, or during shutdown, all resume. If no member may
 // own the kind, this node cannot be Up, and the tokens are dropped.
-func (m *Machine) handOffOrResume(now time.Time, k *tokens, s *slots.Set, cargo []Cargo) {
+func (m *Machine) handOffOrResume(now time.Time, k *tokens, s *slots.Set, states []SlotState) {
 	away := new(slots.Set)
 	if m.hasPlan(k.table) && !m.view.Shutdown {
 		if !m.view.Hosted(k.name) {
@@ -363,10 +363,10 @@ func (m *Machine) handOffOrResume(now time.Time, k *tokens, s *slots.Set, cargo 
 		}
 		k.held.Union(stay)
 		m.routeToSelf(k, stay)
-		m.emit(Run{Kind: k.name, Slots: stay.Clone(), Cargo: filterCargo(cargo, stay)})
+		m.emit(Run{Kind: k.name, Slots: stay.Clone(), States: filterStates(states, stay)})
 	}
 	if !away.Empty() {
-		m.startHandOffs(now, k, away, cargo)
+		m.startHandOffs(now, k, away, states)
 	}
 }
 
@@ -376,24 +376,24 @@ func (m *Machine) receive(now time.Time, p Packet) error {
 		return m.deferPacket(p)
 	}
 	if m.view.Find(p.Peer) == nil {
-		return ErrForeign
+		return ErrNotMember
 	}
 	switch b := p.Message.Body.(type) {
-	case Report:
-		return m.handleReport(now, p.Peer, b)
-	case Learn:
-		return m.handleLearn(b)
+	case LoadReport:
+		return m.handleLoadReport(now, p.Peer, b)
+	case Correction:
+		return m.handleCorrection(b)
 	case Part:
 		return m.handlePart(now, p.Peer, b)
-	case Got:
-		return m.handleGot(now, p.Peer, b)
-	case Done:
-		return m.handleDone(p.Peer, b)
+	case PartAck:
+		return m.handlePartAck(now, p.Peer, b)
+	case HandOffDone:
+		return m.handleHandOffDone(p.Peer, b)
 	case Leave:
 		m.handleLeave(p.Peer, b)
 		return nil
-	case Left:
-		return m.handleLeft(p.Peer)
+	case LeaveAck:
+		return m.handleLeaveAck(p.Peer)
 	}
 	return m.handleCoordination(now, p)
 }

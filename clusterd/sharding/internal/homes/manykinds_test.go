@@ -33,7 +33,7 @@ func TestManyKinds(t *testing.T) {
 		for ; len(l.flight) > 0; messages++ {
 			f := l.flight[0]
 			l.flight = l.flight[1:]
-			l.deliver([]flying{f})
+			l.deliver([]inFlight{f})
 		}
 		for _, kind := range l.kinds {
 			if n := l.machines["b"].Held(kind).Len(); n < 5000 {
@@ -114,7 +114,7 @@ func TestHandOversDoNotSplit(t *testing.T) {
 	for len(l.flight) > 0 {
 		f := l.flight[0]
 		l.flight = l.flight[1:]
-		l.deliver([]flying{f})
+		l.deliver([]inFlight{f})
 		for _, stop := range []*slots.Set{a.kind("room").stopping.First(1), slots.All()} {
 			_ = a.Step(l.now, Stopped{Kind: "room", Slots: stop}) // refused if nothing stops
 		}

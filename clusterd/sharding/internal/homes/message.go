@@ -34,8 +34,8 @@ type Message struct {
 	Body Body
 }
 
-// Body is one of [Inventory], [Claims], [Issue], [Issued], [Plan], [Planned],
-// [Fetch], [Report], [Part], [Got], [Done], [Learn], [Leave], [Left].
+// Body is one of [Inventory], [Claims], [Issue], [IssueAck], [Plan], [PlanAck],
+// [FetchPlans], [LoadReport], [Part], [PartAck], [HandOffDone], [Correction], [Leave], [LeaveAck].
 type Body interface{ body() }
 
 // The bodies.
@@ -52,31 +52,31 @@ type (
 		Slots *slots.Set
 	}
 
-	// Issued acknowledges [Issue].
-	Issued struct{ Kind string }
+	// IssueAck acknowledges [Issue].
+	IssueAck struct{ Kind string }
 
 	// Plan says where the tokens of a kind are and where they are to go.
 	Plan struct {
-		Kind   string
-		Number uint32 // grows with each plan of the kind in one view, from 1
-		Now    []Span // where they are, or are heading
-		Target []Span // where they ought to be; epochs are 0
+		Kind    string
+		Number  uint32 // grows with each plan of the kind in one view, from 1
+		Current []Span // where they are, or are heading
+		Target  []Span // where they ought to be; epochs are 0
 	}
 
-	// Planned acknowledges [Plan] and tells how far its receiver is.
-	Planned struct {
-		Kind   string
-		Number uint32
-		Left   uint32 // slots that are yet to come here or to go
-		Now    []Span // with Left 0: what is here
+	// PlanAck acknowledges [Plan] and tells how far its receiver is.
+	PlanAck struct {
+		Kind    string
+		Number  uint32
+		Left    uint32 // slots that are yet to come here or to go
+		Current []Span // with Left 0: what is here
 	}
 
-	// Fetch asks the coordinator for the plans of its view: from a member that hosts
+	// FetchPlans asks the coordinator for the plans of its view: from a member that hosts
 	// nothing and routes all the same.
-	Fetch struct{}
+	FetchPlans struct{}
 
-	// Report tells the coordinator how busy the slots of a kind are at the sender.
-	Report struct {
+	// LoadReport tells the coordinator how busy the slots of a kind are at the sender.
+	LoadReport struct {
 		Kind  string
 		Total uint64 // messages in the last period, of all slots
 		Hot   []Load // the hottest of them, in rising order of slots
@@ -92,39 +92,39 @@ type (
 		Slots *slots.Set
 		Index uint32 // of this part, from 0
 		Count uint32 // of parts, at least 1
-		Data  []byte // this part of the packed cargo
+		Data  []byte // this part of the packed state
 	}
 
-	// Got acknowledges a part, or with All the whole hand-off.
-	Got struct {
+	// PartAck acknowledges a part, or with All the whole hand-off.
+	PartAck struct {
 		ID    uint64
 		Index uint32
 		All   bool
 	}
 
-	// Done tells the receiver of a hand-off that its sender has let go.
-	Done struct{ ID uint64 }
+	// HandOffDone tells the receiver of a hand-off that its sender has let go.
+	HandOffDone struct{ ID uint64 }
 
-	// Learn corrects a table that is stale for some slots.
-	Learn struct {
-		Kind string
-		Now  []Span
+	// Correction corrects a table that is stale for some slots.
+	Correction struct {
+		Kind    string
+		Current []Span
 	}
 
 	// Leave tells where the slots of a leaving sender went, so that the receiver stops sending it
 	// entity messages.
-	Leave struct{ Kinds []Learn }
+	Leave struct{ Kinds []Correction }
 
-	// Left acknowledges [Leave].
-	Left struct{}
+	// LeaveAck acknowledges [Leave].
+	LeaveAck struct{}
 )
 
 // Claim is what a member has in custody of one kind: what it holds, stops or
 // has in transit, and had at any time since it entered the view.
 type Claim struct {
-	Kind  string
-	Slots *slots.Set
-	Now   []Span // where those that it still answers for are, or are heading
+	Kind    string
+	Slots   *slots.Set
+	Current []Span // where those that it still answers for are, or are heading
 }
 
 // Load is how much one slot was used.
@@ -133,20 +133,20 @@ type Load struct {
 	Messages uint32 // in the last period
 }
 
-func (Inventory) body() {}
-func (Claims) body()    {}
-func (Issue) body()     {}
-func (Issued) body()    {}
-func (Plan) body()      {}
-func (Planned) body()   {}
-func (Fetch) body()     {}
-func (Report) body()    {}
-func (Part) body()      {}
-func (Got) body()       {}
-func (Done) body()      {}
-func (Learn) body()     {}
-func (Leave) body()     {}
-func (Left) body()      {}
+func (Inventory) body()   {}
+func (Claims) body()      {}
+func (Issue) body()       {}
+func (IssueAck) body()    {}
+func (Plan) body()        {}
+func (PlanAck) body()     {}
+func (FetchPlans) body()  {}
+func (LoadReport) body()  {}
+func (Part) body()        {}
+func (PartAck) body()     {}
+func (HandOffDone) body() {}
+func (Correction) body()  {}
+func (Leave) body()       {}
+func (LeaveAck) body()    {}
 
 // size is about how many bytes of memory a message takes.
 func (m Message) size() int {
@@ -157,21 +157,21 @@ func (m Message) size() int {
 	case Issue:
 		return fixed + slots.Count/8
 	case Plan:
-		return fixed + span*(len(b.Now)+len(b.Target))
-	case Planned:
-		return fixed + span*len(b.Now)
-	case Learn:
-		return fixed + span*len(b.Now)
+		return fixed + span*(len(b.Current)+len(b.Target))
+	case PlanAck:
+		return fixed + span*len(b.Current)
+	case Correction:
+		return fixed + span*len(b.Current)
 	case Claims:
 		n := fixed
 		for _, k := range b.Kinds {
-			n += slots.Count/8 + span*len(k.Now)
+			n += slots.Count/8 + span*len(k.Current)
 		}
 		return n
 	case Leave:
 		n := fixed
 		for _, k := range b.Kinds {
-			n += fixed + span*len(k.Now)
+			n += fixed + span*len(k.Current)
 		}
 		return n
 	}

@@ -27,7 +27,7 @@ func (m *Machine) handlePlan(coordinator member.Node, b Plan) error {
 	}
 	m.adoptPlan(t, b)
 	if left := m.remainingMoves(t); left > 0 {
-		m.send(coordinator, Planned{Kind: t.name, Number: t.planNumber, Left: uint32(left)})
+		m.send(coordinator, PlanAck{Kind: t.name, Number: t.planNumber, Left: uint32(left)})
 	} else {
 		t.completionSent = false
 		m.markDirty(t) // reportProgress answers
@@ -57,7 +57,7 @@ func (m *Machine) adoptPlan(t *table, b Plan) {
 	if m.hasPlan(t) && b.Number <= t.planNumber {
 		return
 	}
-	m.mergeRoutes(t, b.Now)
+	m.mergeRoutes(t, b.Current)
 	t.setTarget(m.view.Number, b.Number, b.Target, m.cfg.Self)
 	m.markDirty(t)
 	if k := m.kind(t.name); k != nil {
@@ -178,9 +178,9 @@ func (m *Machine) reportProgress() {
 			continue
 		}
 		t.completionSent = true
-		p := Planned{Kind: t.name, Number: t.planNumber}
+		p := PlanAck{Kind: t.name, Number: t.planNumber}
 		if k := m.kind(t.name); k != nil {
-			p.Now = t.spans(&k.held)
+			p.Current = t.spans(&k.held)
 		}
 		if coordinator == m.cfg.Self {
 			m.toSelf = append(m.toSelf, p)
@@ -199,21 +199,21 @@ func (m *Machine) fetchPlans(now time.Time) {
 		m.fetchTimer = retryTimer{}
 		return
 	}
-	m.send(coordinator, Fetch{})
+	m.send(coordinator, FetchPlans{})
 	m.fetchTimer.backOff(now, m.cfg.Retry)
 }
 
-// handleLearn merges another node's routes.
-func (m *Machine) handleLearn(b Learn) error {
+// handleCorrection merges another node's routes.
+func (m *Machine) handleCorrection(b Correction) error {
 	t := m.table(b.Kind)
 	if t == nil {
 		return ErrKind
 	}
-	m.mergeRoutes(t, b.Now)
+	m.mergeRoutes(t, b.Current)
 	return nil
 }
 
-// Correction returns the [Learn] for a node that used a stale route to slots of a kind; false if
+// Correction returns the [Correction] for a node that used a stale route to slots of a kind; false if
 // their homes are unknown.
 func (m *Machine) Correction(to member.Node, kind string, s *slots.Set) (Packet, bool) {
 	t := m.table(kind)
@@ -221,5 +221,5 @@ func (m *Machine) Correction(to member.Node, kind string, s *slots.Set) (Packet,
 		return Packet{}, false
 	}
 	now := t.spans(s)
-	return Packet{to, Message{m.view.Number, Learn{kind, now}}}, len(now) > 0
+	return Packet{to, Message{m.view.Number, Correction{kind, now}}}, len(now) > 0
 }

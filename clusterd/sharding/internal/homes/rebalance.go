@@ -9,7 +9,7 @@ import (
 
 // Usage is an input: the load of a kind's slots on this node in the last period. A shell with
 // little load sends none.
-type Usage Report
+type Usage LoadReport
 
 func (Usage) input() {}
 
@@ -17,14 +17,14 @@ func (Usage) input() {}
 // be spread evenly over the other slots of the node.
 const MaxHot = 256
 
-// loadReport is a report and when it came.
-type loadReport struct {
-	Report
+// receivedLoad is a report and when it came.
+type receivedLoad struct {
+	LoadReport
 	at time.Time
 }
 
 // handleUsage passes this node's load on to the coordinator.
-func (m *Machine) handleUsage(now time.Time, r Report) error {
+func (m *Machine) handleUsage(now time.Time, r LoadReport) error {
 	coordinator, ok := m.view.Coordinator()
 	if !ok {
 		return ErrStale
@@ -33,17 +33,17 @@ func (m *Machine) handleUsage(now time.Time, r Report) error {
 		m.send(coordinator, r)
 		return nil
 	}
-	return m.handleReport(now, m.cfg.Self, r)
+	return m.handleLoadReport(now, m.cfg.Self, r)
 }
 
-// handleReport records a member's load. The coordinator rebalances by load at most once a period,
+// handleLoadReport records a member's load. The coordinator rebalances by load at most once a period,
 // and not during moves or a rolling upgrade.
-func (m *Machine) handleReport(now time.Time, from member.Node, r Report) error {
+func (m *Machine) handleLoadReport(now time.Time, from member.Node, r LoadReport) error {
 	c := m.coordinator
 	if c == nil || len(r.Hot) > MaxHot || c.peer(from) == nil || m.table(r.Kind) == nil {
 		return ErrStale
 	}
-	c.peer(from).loads[r.Kind] = loadReport{r, now}
+	c.peer(from).loads[r.Kind] = receivedLoad{r, now}
 	if now.Sub(c.lastReportAt) > 2*m.cfg.Rebalance {
 		c.loadCheckedAt = now.Add(m.cfg.Rebalance) // the first reports are of less than a whole period
 	}

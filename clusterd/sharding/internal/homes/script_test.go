@@ -20,11 +20,11 @@ type lab struct {
 	now      time.Time
 	machines map[string]*Machine
 	kinds    []string
-	flight   []flying
+	flight   []inFlight
 	slow     string // the machine whose slots do not stop by themselves
 }
 
-type flying struct {
+type inFlight struct {
 	from, to member.Node
 	msg      Message
 }
@@ -67,8 +67,8 @@ func (l *lab) leave(number uint64, x, y member.Status) {
 	l.settle()
 }
 
-// burden makes two slots of the coordinator so busy that it plans by load.
-func (l *lab) burden(at string) {
+// addLoad makes two slots of the coordinator so busy that it plans by load.
+func (l *lab) addLoad(at string) {
 	l.t.Helper()
 	slot := uint16(0)
 	for !l.machines[at].Held("room").Has(slot) {
@@ -90,7 +90,7 @@ func (l *lab) drain(at string) {
 	for {
 		r := m.Ready()
 		for _, p := range r.Packets {
-			l.flight = append(l.flight, flying{m.cfg.Self, p.Peer, p.Message})
+			l.flight = append(l.flight, inFlight{m.cfg.Self, p.Peer, p.Message})
 		}
 		for _, a := range r.Actions {
 			if a, ok := a.(Release); ok && at != l.slow {
@@ -104,9 +104,9 @@ func (l *lab) drain(at string) {
 }
 
 // take removes and returns the messages of one type between two machines.
-func (l *lab) take(from, to string, body Body) (list []flying) {
+func (l *lab) take(from, to string, body Body) (list []inFlight) {
 	l.t.Helper()
-	l.flight = slices.DeleteFunc(l.flight, func(f flying) bool {
+	l.flight = slices.DeleteFunc(l.flight, func(f inFlight) bool {
 		hit := f.from.Address == from && f.to.Address == to && fmt.Sprintf("%T", f.msg.Body) == fmt.Sprintf("%T", body)
 		if hit {
 			list = append(list, f)
@@ -119,7 +119,7 @@ func (l *lab) take(from, to string, body Body) (list []flying) {
 	return list
 }
 
-func (l *lab) deliver(list []flying) {
+func (l *lab) deliver(list []inFlight) {
 	for _, f := range list {
 		if m := l.machines[f.to.Address]; m != nil {
 			_ = m.Step(l.now, Packet{Peer: f.from, Message: f.msg})
@@ -133,7 +133,7 @@ func (l *lab) settle() {
 	for len(l.flight) > 0 {
 		f := l.flight[0]
 		l.flight = l.flight[1:]
-		l.deliver([]flying{f})
+		l.deliver([]inFlight{f})
 	}
 }
 
@@ -162,9 +162,9 @@ func (l *lab) want(when string, slot uint16, holders string) {
 // inventories, issues and plans.
 func (l *lab) pass() {
 	for {
-		i := slices.IndexFunc(l.flight, func(f flying) bool {
+		i := slices.IndexFunc(l.flight, func(f inFlight) bool {
 			switch f.msg.Body.(type) {
-			case Part, Got, Done:
+			case Part, PartAck, HandOffDone:
 				return false
 			}
 			return true
@@ -174,12 +174,12 @@ func (l *lab) pass() {
 		}
 		f := l.flight[i]
 		l.flight = slices.Delete(l.flight, i, i+1)
-		l.deliver([]flying{f})
+		l.deliver([]inFlight{f})
 	}
 }
 
 // slotOf returns a slot of what is under way that fits.
-func slotOf(t *testing.T, list []flying, fits func(uint16) bool) uint16 {
+func slotOf(t *testing.T, list []inFlight, fits func(uint16) bool) uint16 {
 	t.Helper()
 	for _, f := range list {
 		set := new(slots.Set)
@@ -201,8 +201,8 @@ func slotOf(t *testing.T, list []flying, fits func(uint16) bool) uint16 {
 
 func anySlot(uint16) bool { return true }
 
-// aimed tells whether a machine's plan says that a slot ought to be at a node.
-func (l *lab) aimed(at, node string) func(uint16) bool {
+// plannedFor tells whether a machine's plan says that a slot ought to be at a node.
+func (l *lab) plannedFor(at, node string) func(uint16) bool {
 	return func(slot uint16) bool {
 		to, ok := l.machines[at].table("room").owner(slot)
 		return ok && to.Address == node
@@ -232,7 +232,7 @@ func TestAckFromNewerViewHidesNoToken(t *testing.T) {
 	l.deliver(l.take("y", "i", Claims{}))
 	l.deliver(part) // y takes the token after it has answered
 	l.want("the hand-over arrived", slot, "y")
-	l.deliver(l.take("y", "x", Got{})) // x is in view 2 still
+	l.deliver(l.take("y", "x", PartAck{})) // x is in view 2 still
 	l.enter("x", 3, "i", "x", "y", "w")
 	l.pass()
 	l.want("the inventory is over", slot, "y")
@@ -253,15 +253,15 @@ func TestUnconfirmedTokenStays(t *testing.T) {
 	l.pass()
 	part := l.take("x", "y", Part{})
 	l.deliver(part)
-	l.take("y", "x", Got{}) // lost
+	l.take("y", "x", PartAck{}) // lost
 	for _, n := range []string{"x", "y", "z"} {
 		l.enter(n, 3, "z", "x", "y")
 	}
 	l.pass()
-	slot := slotOf(t, part, l.aimed("y", "z"))
-	l.take("y", "x", Got{}) // lost again, and what x repeats is answered in vain
+	slot := slotOf(t, part, l.plannedFor("y", "z"))
+	l.take("y", "x", PartAck{}) // lost again, and what x repeats is answered in vain
 	l.deliver(l.take("x", "y", Part{}))
-	l.take("y", "x", Got{})
+	l.take("y", "x", PartAck{})
 	l.settle()
 	l.want("y has no word from x", slot, "y")
 	l.crash("y")
@@ -363,8 +363,8 @@ func TestNothingMovesWithoutThePlan(t *testing.T) {
 	plan := late[0].msg.Body.(Plan)
 	plan.Number = 9
 	plan.Target = []Span{{0, slots.Count - 1, labNode("x"), 0}}
-	l.deliver([]flying{{labNode("z"), labNode("y"), Message{2, plan}}})
-	l.deliver([]flying{{labNode("y"), labNode("y"), Message{2, plan}}})
+	l.deliver([]inFlight{{labNode("z"), labNode("y"), Message{2, plan}}})
+	l.deliver([]inFlight{{labNode("y"), labNode("y"), Message{2, plan}}})
 	if got := l.machines["y"].Held("room"); !got.Equal(before) || before.Empty() {
 		t.Errorf("y holds %d slots without a plan, want its %d", got.Len(), before.Len())
 	}
@@ -378,7 +378,7 @@ func TestHandOverAheadOfItsPlanStays(t *testing.T) {
 		l.enter(n, 1, "x", "y")
 	}
 	l.settle()
-	l.burden("x")
+	l.addLoad("x")
 	late := l.take("x", "y", Plan{})
 	part := l.take("x", "y", Part{})
 	l.deliver(part)
@@ -446,8 +446,8 @@ func TestLostPlansAreSentAgain(t *testing.T) {
 			if (i+round)%3 == 0 {
 				continue // lost
 			}
-			l.deliver([]flying{f})
-			l.deliver([]flying{f})
+			l.deliver([]inFlight{f})
+			l.deliver([]inFlight{f})
 		}
 		l.now = l.now.Add(3 * time.Second)
 		for _, n := range []string{"p", "x", "y"} {
@@ -473,7 +473,7 @@ func TestLostPlansAreSentAgain(t *testing.T) {
 // nothing about its namesake.
 func TestPlannedOfOlderViewIsVoid(t *testing.T) {
 	l := newLab(t, "x", "y")
-	plan := func(view uint64) []flying {
+	plan := func(view uint64) []inFlight {
 		for _, n := range []string{"x", "y"} {
 			l.enter(n, view, "x", "y")
 		}
@@ -484,7 +484,7 @@ func TestPlannedOfOlderViewIsVoid(t *testing.T) {
 	first := plan(1)
 	l.deliver(l.take("x", "y", Issue{}))
 	l.deliver(first)
-	late := l.take("y", "x", Planned{})
+	late := l.take("y", "x", PlanAck{})
 	plan(2) // is lost
 	l.deliver(late)
 	l.now = l.now.Add(3 * time.Second)
@@ -511,22 +511,22 @@ func TestLastHostLetsGo(t *testing.T) {
 }
 
 func TestPackedCargo(t *testing.T) {
-	list := []Cargo{{3, []byte("abc")}, {16383, nil}, {9, make([]byte, 300)}}
-	got, err := decodeCargo(encodeCargo(list))
+	list := []SlotState{{3, []byte("abc")}, {16383, nil}, {9, make([]byte, 300)}}
+	got, err := decodeStates(encodeStates(list))
 	if err != nil || len(got) != 3 || got[0].Slot != 3 || string(got[0].Data) != "abc" || len(got[2].Data) != 300 {
 		t.Errorf("unpack gives %v, %v, want %v", got, err, list)
 	}
 }
 
 func FuzzUnpack(f *testing.F) {
-	f.Add(encodeCargo([]Cargo{{3, []byte("abc")}, {9, nil}}))
+	f.Add(encodeStates([]SlotState{{3, []byte("abc")}, {9, nil}}))
 	f.Add([]byte{1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f})
 	f.Fuzz(func(t *testing.T, b []byte) {
-		list, err := decodeCargo(b)
+		list, err := decodeStates(b)
 		if err != nil {
 			return
 		}
-		again, err := decodeCargo(encodeCargo(list))
+		again, err := decodeStates(encodeStates(list))
 		if err != nil || len(again) != len(list) {
 			t.Fatalf("second unpack gives %d, %v, want %d", len(again), err, len(list))
 		}
@@ -559,11 +559,11 @@ func fuzzInput(op, a, b, c byte) Input {
 	spans := []Span{{uint16(a), uint16(a) + uint16(b), labNode("y"), Epoch(c) << 18}}
 	whole := []Span{{0, slots.Count - 1, labNode([]string{"x", "y"}[a%2]), 0}}
 	bodies := []Body{
-		Inventory{}, Claims{Kinds: []Claim{{"room", set, spans}}}, Issue{"room", set}, Issued{"room"},
+		Inventory{}, Claims{Kinds: []Claim{{"room", set, spans}}}, Issue{"room", set}, IssueAck{"room"},
 		Part{ID: uint64(b % 4), Kind: "room", Epoch: Epoch(c) << 18, Slots: set, Index: uint32(a % 3), Count: uint32(b % 4), Data: []byte{a, b, c}},
-		Got{ID: uint64(b % 4), Index: uint32(a % 3), All: c%2 == 0}, Done{ID: uint64(b % 4)},
-		Plan{"room", uint32(b), spans, whole}, Planned{"room", uint32(b), uint32(c), spans}, Fetch{},
-		Report{"room", uint64(b), []Load{{uint16(a), uint32(c)}}}, Learn{"room", spans}, Leave{[]Learn{{"room", spans}}}, Left{},
+		PartAck{ID: uint64(b % 4), Index: uint32(a % 3), All: c%2 == 0}, HandOffDone{ID: uint64(b % 4)},
+		Plan{"room", uint32(b), spans, whole}, PlanAck{"room", uint32(b), uint32(c), spans}, FetchPlans{},
+		LoadReport{"room", uint64(b), []Load{{uint16(a), uint32(c)}}}, Correction{"room", spans}, Leave{[]Correction{{"room", spans}}}, LeaveAck{},
 	}
 	if int(op)%(len(bodies)+1) == len(bodies) {
 		v := View{Number: uint64(c % 32), Leader: "x"}
@@ -615,7 +615,7 @@ func TestHandOverOfOlderViewMovesOn(t *testing.T) {
 		l.enter(n, 1, "x", "y")
 	}
 	l.settle()
-	l.burden("x")
+	l.addLoad("x")
 	l.take("x", "y", Part{}) // lost, and sent again in the next view
 	l.leave(2, member.Up, member.Leaving)
 	if y := l.machines["y"]; !y.Idle() {

@@ -213,7 +213,7 @@ func (s *sim) leave(n *simNode) {
 			return
 		}
 		if m := n.m.view.Find(n.Node); m != nil && m.Status == member.Leaving && n.m.Idle() {
-			n.m.Drained()
+			n.m.MarkDrained()
 			s.logf("drained %s", n)
 			n.dead = true
 			s.remove(n)
@@ -285,7 +285,7 @@ func watched(slot uint16) bool { return slot%512 == 3 }
 func (s *sim) do(n *simNode, a Action) {
 	switch a := a.(type) {
 	case Run:
-		s.logf("%s runs %s: %d slots, %d with cargo", n, a.Kind, a.Slots.Len(), len(a.Cargo))
+		s.logf("%s runs %s: %d slots, %d with states", n, a.Kind, a.Slots.Len(), len(a.States))
 		s.run(n, a)
 	case Release:
 		n.stopped[a.Kind].Union(a.Slots)
@@ -325,7 +325,7 @@ func (s *sim) run(n *simNode, a Run) {
 		}
 		r := s.running[a.Kind][slot]
 		value := s.seq
-		for _, c := range a.Cargo {
+		for _, c := range a.States {
 			if c.Slot == slot {
 				fmt.Sscan(string(c.Data[:8]), &value)
 			}
@@ -342,18 +342,18 @@ func (s *sim) stop(n *simNode, kind string, part *slots.Set) {
 	if n.dead || part.Empty() {
 		return
 	}
-	var cargo []Cargo
+	var states []SlotState
 	for slot := range part.Slots() {
 		if v, ok := n.values[kind][slot]; ok {
 			pad := 0
 			if s.rnd.IntN(100) == 0 {
-				pad = (1 + s.rnd.IntN(12)) * partSize // some cargo takes several parts, or more than a window
+				pad = (1 + s.rnd.IntN(12)) * partSize // some state takes several parts, or more than a window
 			}
-			cargo = append(cargo, Cargo{slot, fmt.Appendf(nil, "%8d%*s", v, pad, "")})
+			states = append(states, SlotState{slot, fmt.Appendf(nil, "%8d%*s", v, pad, "")})
 			delete(n.values[kind], slot)
 		}
 	}
-	_ = n.m.Step(s.now, Stopped{Kind: kind, Slots: part, Cargo: cargo})
+	_ = n.m.Step(s.now, Stopped{Kind: kind, Slots: part, States: states})
 	s.drain(n)
 }
 
@@ -449,8 +449,8 @@ func (s *sim) live() (list []*simNode) {
 	return list
 }
 
-// stir makes one random change of the cluster.
-func (s *sim) stir() {
+// randomChange makes one random change of the cluster.
+func (s *sim) randomChange() {
 	live := s.live()
 	if len(live) == 0 {
 		s.up(s.start(s.freeAddress(), simKinds...))
@@ -479,8 +479,8 @@ func (s *sim) stir() {
 	}
 }
 
-// burden makes some nodes busy, so that the coordinator may plan by load.
-func (s *sim) burden() {
+// addLoad makes some nodes busy, so that the coordinator may plan by load.
+func (s *sim) addLoad() {
 	s.logf("burden")
 	for _, n := range s.live() {
 		for _, kind := range n.kinds {
@@ -502,7 +502,7 @@ func (s *sim) rebalance() {
 	moving := func(n *simNode) bool { return len(n.m.outgoing) > 0 }
 	for i := 0; i < 1000 && !slices.ContainsFunc(s.live(), moving); i++ {
 		if i%200 == 0 {
-			s.burden()
+			s.addLoad()
 		}
 		s.runFor(5 * time.Millisecond)
 	}
@@ -566,11 +566,11 @@ func (s *sim) random(seed uint64) {
 	s.up(s.start("10.0.0.1:7001", simKinds...))
 	for range 12 {
 		s.runFor(s.within(1200 * time.Millisecond))
-		s.stir()
+		s.randomChange()
 	}
 	s.runFor(10 * time.Second)
 	s.rebalance()
-	s.stir()
+	s.randomChange()
 	s.runFor(5 * time.Second)
 	s.loss = 0
 	s.runFor(20 * time.Second)

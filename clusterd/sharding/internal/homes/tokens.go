@@ -104,10 +104,10 @@ func (m *Machine) resetClaims() {
 	}
 }
 
-// filterCargo returns the cargo of the slots in s.
-func filterCargo(cargo []Cargo, s *slots.Set) []Cargo {
-	var list []Cargo
-	for _, c := range cargo {
+// filterStates returns the state of the slots in s.
+func filterStates(states []SlotState, s *slots.Set) []SlotState {
+	var list []SlotState
+	for _, c := range states {
 		if s.Has(c.Slot) {
 			list = append(list, c)
 		}

@@ -28,7 +28,7 @@ func TestSilentReceiver(t *testing.T) {
 				for len(l.flight) > 0 {
 					f := l.flight[0]
 					if l.flight = l.flight[1:]; f.to.Address != cut {
-						l.deliver([]flying{f})
+						l.deliver([]inFlight{f})
 					}
 					if moving := a.kind("room").moving(); c.moves != 0 && moving > c.moves {
 						t.Fatalf("%+v: %d slots are on their way", c, moving)
@@ -66,8 +66,8 @@ func TestSilentReceiver(t *testing.T) {
 	}
 }
 
-// TestSilentCargoSlowsNobody: cargo that waits for a silent receiver fills no link, so the moves to
-// a distant one become as many as without cargo.
+// TestSilentCargoSlowsNobody: state that waits for a silent receiver fills no link, so the moves to
+// a distant one become as many as without state.
 func TestSilentCargoSlowsNobody(t *testing.T) {
 	l := newLab(t)
 	names := []string{"a", "b", "c"}
@@ -84,11 +84,11 @@ func TestSilentCargoSlowsNobody(t *testing.T) {
 	l.slow = ""
 	k := a.kind("room")
 	first := k.stopping.First(1)
-	var cargo []Cargo
+	var states []SlotState
 	for slot := range first.Slots() {
-		cargo = append(cargo, Cargo{Slot: slot, Data: make([]byte, 4*initialWindow)})
+		states = append(states, SlotState{Slot: slot, Data: make([]byte, 4*initialWindow)})
 	}
-	if err := a.Step(l.now, Stopped{Kind: "room", Slots: k.stopping.Clone(), Cargo: cargo}); err != nil {
+	if err := a.Step(l.now, Stopped{Kind: "room", Slots: k.stopping.Clone(), States: states}); err != nil {
 		t.Fatal(err)
 	}
 	l.drain("a")
@@ -97,7 +97,7 @@ func TestSilentCargoSlowsNobody(t *testing.T) {
 		l.now = l.now.Add(50 * time.Millisecond)
 		flight := l.flight
 		l.flight = nil
-		l.deliver(slices.DeleteFunc(flight, func(f flying) bool { return f.to == silent }))
+		l.deliver(slices.DeleteFunc(flight, func(f inFlight) bool { return f.to == silent }))
 		a.Tick(l.now)
 		l.drain("a")
 		most = max(most, k.extraMoves)

@@ -8,10 +8,10 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Parts share their connection with heartbeats, which wait behind them. So the cargo that is
+// Parts share their connection with heartbeats, which wait behind them. So the state that is
 // under way to a member is bounded by how long it queues, as in LEDBAT (RFC 6817, section 2).
 const (
-	partSize      = 32 << 10 // bytes of cargo in one [Part]
+	partSize      = 32 << 10 // bytes of state in one [Part]
 	initialWindow = 2 * partSize
 	maxWindow     = 1 << 20
 	maxQueueing   = 200 * time.Millisecond

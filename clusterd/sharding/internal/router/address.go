@@ -49,12 +49,12 @@ type target struct {
 func (t target) withName(name string) (target, bool) {
 	var ok bool
 	t.kind, t.id, ok = strings.Cut(name, "/")
-	ok = ok && t.kind != "" && len(t.kind) <= maxKindLen && utf8.ValidString(t.kind) && GoodID(t.id)
+	ok = ok && t.kind != "" && len(t.kind) <= maxKindLen && utf8.ValidString(t.kind) && ValidID(t.id)
 	return t, ok
 }
 
-// GoodID tells whether an entity may have this id.
-func GoodID(id string) bool { return id != "" && len(id) <= maxIDLen && utf8.ValidString(id) }
+// ValidID tells whether an entity may have this id.
+func ValidID(id string) bool { return id != "" && len(id) <= maxIDLen && utf8.ValidString(id) }
 
 // parseTokenID reads an id under tokenPrefix.
 func parseTokenID(id string) (target, bool) {

@@ -42,9 +42,9 @@ func (c *corrections) add(origin uint32, k key) bool {
 	return len(c.pending) == 1
 }
 
-// Corrections calls f for each node and kind whose messages came by a stale route since the last
+// TakeCorrections calls f for each node and kind whose messages came by a stale route since the last
 // call.
-func (t *Tokens) Corrections(f func(to member.Node, kind string, s *slots.Set)) {
+func (t *Tokens) TakeCorrections(f func(to member.Node, kind string, s *slots.Set)) {
 	t.corrections.mu.Lock()
 	list := t.corrections.pending
 	t.corrections.pending = nil

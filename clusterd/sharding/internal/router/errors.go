@@ -32,8 +32,8 @@ func newRefusal(reason string, match error) error {
 	return &refusal{fmt.Errorf("sharding: %s: %w", reason, match), reason}
 }
 
-// InWords returns err, which also matches one of the reasons above, and is matched by it.
-func InWords(reason, err error) error { return &refusal{err, reason.(*refusal).reason} }
+// WithReason returns err, which also matches one of the reasons above, and is matched by it.
+func WithReason(reason, err error) error { return &refusal{err, reason.(*refusal).reason} }
 
 // Unwrap returns the package's own error.
 func (r *refusal) Unwrap() error { return r.error }

@@ -21,11 +21,11 @@ type Groups struct {
 
 // GroupsConfig is what Groups need of their node.
 type GroupsConfig struct {
-	System *actor.System
-	Poke   func()                 // asks for a Sweep soon
-	Has    func(kind string) bool // the kind is one of theirs
-	Shards int
-	Wait   time.Duration // how long a message waits for its home
+	System  *actor.System
+	Poke    func()                 // asks for a Sweep soon
+	HasKind func(kind string) bool // the kind is one of theirs
+	Shards  int
+	Wait    time.Duration // how long a message waits for its home
 	// Refuse ends a message that nobody will handle.
 	Refuse func(kind, id string, msg any, reason error)
 }
@@ -48,14 +48,14 @@ func NewGroups(cfg GroupsConfig) (*Groups, error) {
 	g := &Groups{Router: r, cfg: cfg}
 	r.groups = g
 	r.table.forKind(groupPrefix)
-	r.sys.HandlePrefix(groupPrefix, Inlet(g.receive))
+	r.sys.HandlePrefix(groupPrefix, ProcessFunc(g.receive))
 	return g, nil
 }
 
 // receive takes a message that another node has passed on.
 func (g *Groups) receive(id string, msg any) {
 	t, ok := parseGroupID(id)
-	if !ok || !g.cfg.Has(t.kind) {
+	if !ok || !g.cfg.HasKind(t.kind) {
 		g.refuse(t, msg, ErrBadID)
 		return
 	}
@@ -67,9 +67,9 @@ func (g *Groups) shardKey(shard int) key {
 	return key{groupPrefix, uint16(shard * (slots.Count / g.cfg.Shards))}
 }
 
-// Direct notes where the primary of a shard is and under which epoch of its group; the
+// SetPrimary notes where the primary of a shard is and under which epoch of its group; the
 // zero node if nobody knows. home is not nil if it is this node. What waits goes there.
-func (g *Groups) Direct(shard int, to member.Node, epoch uint64, home Home) {
+func (g *Groups) SetPrimary(shard int, to member.Node, epoch uint64, home Home) {
 	k := g.shardKey(shard)
 	g.table.forKind(k.kind)[k.slot].Store(newRoute(to, epoch, time.Time{}, &g.used))
 	s := g.lockSlot(k)
@@ -94,9 +94,9 @@ func (g *Groups) Primary(shard int) string {
 	return ""
 }
 
-// Return takes back a message that a home may not handle. It may be overtaken by those
+// Requeue takes back a message that a home may not handle. It may be overtaken by those
 // that came after it, which no sender that awaits its answers notices.
-func (g *Groups) Return(kind, id string, msg any, since time.Time) {
+func (g *Groups) Requeue(kind, id string, msg any, since time.Time) {
 	t := target{kind: kind, id: id}
 	k, queue := g.queueKey(t)
 	g.enqueue(k, queue, bufferedMessage{msg: msg, to: t, arrivedAt: since})

@@ -15,7 +15,7 @@ import (
 // This file moves slots, as the machine that has the tokens wants.
 
 // Apply carries out an action of the machine. For a [homes.Release] it returns the slots without
-// running entities; the others follow by TokensConfig.Closed.
+// running entities; the others follow by TokensConfig.SlotsStopped.
 func (t *Tokens) Apply(a homes.Action) *homes.Stopped {
 	switch a := a.(type) {
 	case homes.Route:
@@ -74,45 +74,45 @@ func (t *Tokens) moveEach(large bool, list []*slot, f func(*slot)) {
 
 // handleRun makes slots local and starts their entities that have messages or state, or always run.
 func (t *Tokens) handleRun(a homes.Run) {
-	cargo, size := map[uint16]*homes.Cargo{}, 0
-	for _, c := range a.Cargo {
-		cargo[c.Slot] = &c
+	movedState, size := map[uint16]*homes.SlotState{}, 0
+	for _, c := range a.States {
+		movedState[c.Slot] = &c
 		size += len(c.Data)
 	}
 	host := t.kinds[a.Kind]
 	host.heldSlots.Add(int64(a.Slots.Len()))
-	var withCargo []*slot
+	var withState []*slot
 	for number := range a.Slots.Slots() {
 		k := key{a.Kind, number}
 		sh := t.shard(k)
 		sh.Lock()
-		if sh.slots[k] == nil && cargo[number] == nil && host.always[number] == nil {
+		if sh.slots[k] == nil && movedState[number] == nil && host.always[number] == nil {
 			host.unused[number] = true
 			sh.Unlock()
 			continue
 		}
 		s := t.slot(k)
-		s.state, s.mayNeedFlush, s.cargo = here, true, cargo[number]
-		if s.cargo != nil {
-			withCargo = append(withCargo, s)
+		s.state, s.mayNeedFlush, s.movedState = here, true, movedState[number]
+		if s.movedState != nil {
+			withState = append(withState, s)
 		}
 		t.markAlwaysRunning(s)
 		t.drainSlot(s)
 	}
-	t.moveEach(size > largeMoveBytes, withCargo, func(s *slot) { t.restoreEntities(s, cargo[s.slot]) })
+	t.moveEach(size > largeMoveBytes, withState, func(s *slot) { t.restoreEntities(s, movedState[s.slot]) })
 }
 
 // restoreEntities gives the entities that ran at the former home their state, and starts them. The
 // slot may be lost meanwhile, or be released again.
-func (t *Tokens) restoreEntities(s *slot, cargo *homes.Cargo) {
+func (t *Tokens) restoreEntities(s *slot, movedState *homes.SlotState) {
 	var c shardpb.Cargo
-	if err := proto.Unmarshal(cargo.Data, &c); err != nil {
+	if err := proto.Unmarshal(movedState.Data, &c); err != nil {
 		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
 		c.Reset()
 	}
 	for _, e := range c.GetEntities() {
 		s.shard.Lock()
-		if id := e.GetId(); s.cargo == cargo && id != "" && slots.Of(id) == s.slot {
+		if id := e.GetId(); s.movedState == movedState && id != "" && slots.Of(id) == s.slot {
 			q := s.queue(id)
 			q.restored = e
 			t.updateQueue(q)
@@ -120,13 +120,13 @@ func (t *Tokens) restoreEntities(s *slot, cargo *homes.Cargo) {
 		s.shard.Unlock()
 	}
 	s.shard.Lock()
-	if s.cargo == cargo {
-		s.cargo = nil
+	if s.movedState == movedState {
+		s.movedState = nil
 	}
 	closed, onward := t.tryFinishClosing(s)
 	t.drainSlot(s)
 	if closed {
-		t.cfg.Closed(homes.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), Cargo: onward})
+		t.cfg.SlotsStopped(homes.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), States: onward})
 	}
 }
 
@@ -141,9 +141,9 @@ func (t *Tokens) handleRelease(a homes.Release) *homes.Stopped {
 		s := t.lockSlot(key{a.Kind, number})
 		s.state, s.closingSince = closing, now
 		s.unmarkAlwaysRunning()
-		if ok, cargo := t.tryFinishClosing(s); ok {
+		if ok, movedState := t.tryFinishClosing(s); ok {
 			out.Slots.Add(number)
-			out.Cargo = append(out.Cargo, cargo...)
+			out.States = append(out.States, movedState...)
 		} else {
 			busy, entities = append(busy, s), entities+len(s.queues)
 		}
@@ -190,9 +190,9 @@ func (s *slot) stopForHandOff() {
 }
 
 // tryFinishClosing puts a closing slot in transit if its last entity has stopped, and returns its
-// cargo. Callers hold the lock.
-func (t *Tokens) tryFinishClosing(s *slot) (bool, []homes.Cargo) {
-	if s.state != closing || s.liveEntities > 0 || s.cargo != nil {
+// state. Callers hold the lock.
+func (t *Tokens) tryFinishClosing(s *slot) (bool, []homes.SlotState) {
+	if s.state != closing || s.liveEntities > 0 || s.movedState != nil {
 		return false, nil
 	}
 	s.state = inTransit
@@ -212,7 +212,7 @@ func (t *Tokens) tryFinishClosing(s *slot) (bool, []homes.Cargo) {
 		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
 		return true, nil
 	}
-	return true, []homes.Cargo{{Slot: s.slot, Data: data}}
+	return true, []homes.SlotState{{Slot: s.slot, Data: data}}
 }
 
 // handleForward forwards the buffered messages of slots that were handed off.

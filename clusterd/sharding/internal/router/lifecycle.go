@@ -81,11 +81,11 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 		q.retry = nil
 	}
 	t.scheduleRestart(q)
-	closed, cargo := t.tryFinishClosing(s)
+	closed, movedState := t.tryFinishClosing(s)
 	t.drain(q)
 	t.refuseAll(s, lost, reason)
 	if closed {
-		t.cfg.Closed(homes.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), Cargo: cargo})
+		t.cfg.SlotsStopped(homes.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), States: movedState})
 	}
 	s.host.entities.Add(-1)
 	if t.Running.Add(-1) == 0 {

@@ -19,7 +19,7 @@ func BenchmarkManyKinds(b *testing.B) {
 		name string
 		do   func(t *Tokens)
 	}{
-		{"Usages", func(t *Tokens) { t.Usages() }},
+		{"Usages", func(t *Tokens) { t.TakeUsages() }},
 		{"Passivate", func(t *Tokens) {
 			now = now.Add(time.Hour)
 			t.Passivate(now)
@@ -38,7 +38,7 @@ func BenchmarkManyKinds(b *testing.B) {
 					b.Fatal(err)
 				}
 				defer sys.Close(b.Context())
-				t, err := NewTokens(TokensConfig{System: sys, MayAct: func() bool { return true }, Poke: func() {}, Closed: func(homes.Stopped) {}})
+				t, err := NewTokens(TokensConfig{System: sys, MayAct: func() bool { return true }, Poke: func() {}, SlotsStopped: func(homes.Stopped) {}})
 				if err != nil {
 					b.Fatal(err)
 				}

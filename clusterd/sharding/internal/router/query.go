@@ -18,9 +18,9 @@ func (r *Router) Home(kind string, slot uint16) (member.Node, uint64) {
 	return member.Node{}, 0
 }
 
-// Here tells whether a slot is on this node, and whether it is on its way from here to
+// IsLocal tells whether a slot is on this node, and whether it is on its way from here to
 // another one.
-func (r *Router) Here(kind string, number uint16) (local, moving bool) {
+func (r *Router) IsLocal(kind string, number uint16) (local, moving bool) {
 	k := r.key(kind, number)
 	sh := r.shard(k)
 	sh.RLock()
@@ -48,8 +48,8 @@ func (t *Tokens) IDs(kind string, number uint16) (ids []string) {
 	return ids
 }
 
-// Usages takes the counts of messages of the kinds that had any, by name, and begins them anew.
-func (t *Tokens) Usages() (all []homes.Usage) {
+// TakeUsages takes the counts of messages of the kinds that had any, by name, and begins them anew.
+func (t *Tokens) TakeUsages() (all []homes.Usage) {
 	busy := t.filterSlotsByKind(func(s *slot) bool { return s.host != nil && s.delivered.Load() > 0 })
 	for _, kind := range slices.Sorted(maps.Keys(busy)) {
 		all = append(all, takeUsage(kind, busy[kind]))

@@ -227,7 +227,7 @@ func (r *Router) drainSlot(s *slot) { s.forEachPending(r.drain) }
 // lock and releases it.
 func (r *Router) abortSlot(s *slot) {
 	s.unmarkAlwaysRunning()
-	s.cargo = nil
+	s.movedState = nil
 	var lost []bufferedMessage
 	for _, q := range s.queues { // order: entities do not matter to each other
 		q.dropped = q.entity != nil

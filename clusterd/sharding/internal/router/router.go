@@ -15,7 +15,7 @@ import (
 
 // Router takes the messages of a node to entities, and those that others send it.
 type Router struct {
-	Inlet       // nil: its other methods are those of a process that has nothing to stop
+	ProcessFunc // nil: its other methods are those of a process that has nothing to stop
 	sys         *actor.System
 	self        string // this node's address
 	origin      uint32 // this node's; see originOf
@@ -75,7 +75,7 @@ func (r *Router) resolve(pid *pa.PID) (pa.Process, bool) {
 		return nil, false
 	}
 	kind, _, _ := strings.Cut(pid.Id, "/")
-	return r, r.tokens != nil || r.groups.cfg.Has(kind)
+	return r, r.tokens != nil || r.groups.cfg.HasKind(kind)
 }
 
 // SendUserMessage takes a message of this node for the entity of a ref.
@@ -88,17 +88,17 @@ func (r *Router) SendUserMessage(pid *pa.PID, msg any) {
 	r.route(t, msg)
 }
 
-// Inlet is a process that takes messages by the ids that they were sent to.
-type Inlet func(id string, msg any)
+// ProcessFunc is a process that takes messages by the ids that they were sent to.
+type ProcessFunc func(id string, msg any)
 
 // SendUserMessage takes a message.
-func (f Inlet) SendUserMessage(pid *pa.PID, msg any) { f(pid.Id, msg) }
+func (f ProcessFunc) SendUserMessage(pid *pa.PID, msg any) { f(pid.Id, msg) }
 
 // SendSystemMessage ignores what cannot be asked of it: to be watched or stopped.
-func (Inlet) SendSystemMessage(*pa.PID, any) {}
+func (ProcessFunc) SendSystemMessage(*pa.PID, any) {}
 
 // Addressee is the entity that a message was for which did not get to its node.
-func (Inlet) Addressee(id string) *pa.PID {
+func (ProcessFunc) Addressee(id string) *pa.PID {
 	t, ok := parseTokenID(id)
 	if !ok {
 		t, ok = parseGroupID(id)
@@ -110,11 +110,11 @@ func (Inlet) Addressee(id string) *pa.PID {
 }
 
 // Stop does nothing: entities stop with their node.
-func (Inlet) Stop(*pa.PID) {}
+func (ProcessFunc) Stop(*pa.PID) {}
 
 // key names a slot of a kind.
 func (r *Router) key(kind string, slot uint16) key {
-	if g := r.groups; g != nil && g.cfg.Has(kind) {
+	if g := r.groups; g != nil && g.cfg.HasKind(kind) {
 		return g.shardKey(int(slot) / (slots.Count / g.cfg.Shards))
 	}
 	return key{kind, slot}

@@ -40,7 +40,7 @@ type slot struct {
 	liveEntities int32             // entities that must end before the slot can move
 	host         *kind             // nil if this node does not run entities of the kind by tokens
 	savedStates  []*shardpb.Entity // states that move with the slot
-	cargo        *homes.Cargo      // states that came with it, until they are unpacked: nothing starts before
+	movedState   *homes.SlotState  // states that came with it, until they are unpacked: nothing starts before
 	home         Home              // that runs a shard here; nil for tokens
 	closingSince uint32            // when it began to close last, by [Tokens.clockAt]
 	mayNeedFlush bool              // messages of this node may still come by the old home

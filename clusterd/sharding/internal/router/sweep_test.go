@@ -51,7 +51,7 @@ func newAlone(t *testing.T, o Options, entities int) *alone {
 		t.Fatal(err)
 	}
 	a := &alone{closed: make(chan homes.Stopped, 1)}
-	if a.Tokens, err = NewTokens(TokensConfig{System: sys, MayAct: a.mayAct, Poke: func() {}, Closed: func(s homes.Stopped) { a.closed <- s }}); err != nil {
+	if a.Tokens, err = NewTokens(TokensConfig{System: sys, MayAct: a.mayAct, Poke: func() {}, SlotsStopped: func(s homes.Stopped) { a.closed <- s }}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
@@ -147,7 +147,7 @@ func TestMoveOfACrowdedSlot(t *testing.T) {
 				left = <-a.closed
 			}
 			a.Apply(homes.Forward{Kind: "counter", Slots: slot})
-			a.Apply(homes.Run{Kind: "counter", Slots: slot, Cargo: left.Cargo})
+			a.Apply(homes.Run{Kind: "counter", Slots: slot, States: left.States})
 		}
 		move()
 		move() // at once
@@ -159,7 +159,7 @@ func TestMoveOfACrowdedSlot(t *testing.T) {
 		synctest.Wait()
 		gate := make(chan struct{})
 		a.gate.Store(&gate)
-		a.Apply(homes.Run{Kind: "counter", Slots: slot, Cargo: left.Cargo}) // returns though nothing can start
+		a.Apply(homes.Run{Kind: "counter", Slots: slot, States: left.States}) // returns though nothing can start
 		close(gate)
 		for i := range n {
 			ref := actor.EntityRef[int](a.sys, "counter", id(i))
@@ -185,7 +185,7 @@ func TestLeaseEndsBeforeTheFirstTurn(t *testing.T) {
 		}
 		state, _ := snapshot(new(counter(7)), "x")
 		data, _ := proto.Marshal(&shardpb.Cargo{Entities: []*shardpb.Entity{state}})
-		a.Apply(homes.Run{Kind: "late", Slots: slots.All(), Cargo: []homes.Cargo{{Slot: slots.Of("x"), Data: data}}})
+		a.Apply(homes.Run{Kind: "late", Slots: slots.All(), States: []homes.SlotState{{Slot: slots.Of("x"), Data: data}}})
 		ref := actor.EntityRef[int](a.sys, "late", "x")
 		ref.Tell(1)
 		time.Sleep(time.Second)
@@ -209,7 +209,7 @@ func TestOrderWhenASlotPassesThrough(t *testing.T) {
 		a.SetView(&View{View: homes.View{Members: []homes.Member{{Node: first}, {Node: last}}}})
 		var sent []string
 		a.sys.Proto().ProcessRegistry.RegisterAddressResolver(func(to *pa.PID) (pa.Process, bool) {
-			return Inlet(func(_ string, msg any) {
+			return ProcessFunc(func(_ string, msg any) {
 				if !isFlush(msg) {
 					sent = append(sent, to.Address)
 				}

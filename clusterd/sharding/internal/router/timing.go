@@ -30,14 +30,14 @@ func (d Durations) Histogram() (count uint64, sum float64, upTo map[float64]uint
 	return count, d.sum.Seconds(), upTo
 }
 
-// Stopwatch collects Durations. Any goroutine.
-type Stopwatch struct {
+// DurationRecorder collects Durations. Any goroutine.
+type DurationRecorder struct {
 	buckets [durationBuckets]atomic.Uint64
 	sum     atomic.Int64
 }
 
 // Add notes one.
-func (w *Stopwatch) Add(d time.Duration) {
+func (w *DurationRecorder) Add(d time.Duration) {
 	d = max(d, 0)
 	i := 0
 	if d > time.Microsecond { // 4^(i-1) µs < d <= 4^i µs
@@ -48,7 +48,7 @@ func (w *Stopwatch) Add(d time.Duration) {
 }
 
 // Durations returns what was noted so far.
-func (w *Stopwatch) Durations() (d Durations) {
+func (w *DurationRecorder) Durations() (d Durations) {
 	for i := range w.buckets {
 		d.buckets[i] = w.buckets[i].Load()
 	}

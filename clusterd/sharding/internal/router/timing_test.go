@@ -6,7 +6,7 @@ import (
 )
 
 func TestDurations(t *testing.T) {
-	var w Stopwatch
+	var w DurationRecorder
 	for _, d := range []time.Duration{-1, 0, time.Microsecond, time.Microsecond + 1, 4 * time.Microsecond, 4*time.Microsecond + 1, time.Hour} {
 		w.Add(d)
 	}

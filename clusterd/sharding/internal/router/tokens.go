@@ -37,10 +37,10 @@ type Tokens struct {
 
 // TokensConfig is what Tokens need of their node.
 type TokensConfig struct {
-	System *actor.System
-	MayAct func() bool         // the node has its lease
-	Poke   func()              // asks for a Tick soon
-	Closed func(homes.Stopped) // nothing runs in some slots any more; any goroutine
+	System       *actor.System
+	MayAct       func() bool         // the node has its lease
+	Poke         func()              // asks for a Tick soon
+	SlotsStopped func(homes.Stopped) // nothing runs in some slots any more; any goroutine
 }
 
 // View is what Tokens want to know of the active view. It never changes.
@@ -62,8 +62,8 @@ func NewTokens(cfg TokensConfig) (*Tokens, error) {
 	t.lease.Store(newLease())
 	t.view.Store(&View{})
 	r.tokens = t
-	r.sys.HandlePrefix(tokenPrefix, Inlet(t.receive))
-	r.sys.HandlePrefix(flushedID, Inlet(r.handleFlushed))
+	r.sys.HandlePrefix(tokenPrefix, ProcessFunc(t.receive))
+	r.sys.HandlePrefix(flushedID, ProcessFunc(r.handleFlushed))
 	return t, nil
 }
 
@@ -94,8 +94,8 @@ type kind struct {
 	nextScanAt     time.Time           // for passivation; owned by the node's goroutine
 	nextIdleScanAt time.Time           // the same while the kind is within its limit
 	scanning       atomic.Bool         // a scan for idle entities runs
-	waiting        Stopwatch           // of messages, as far as they are measured
-	handling       Stopwatch
+	waiting        DurationRecorder    // of messages, as far as they are measured
+	handling       DurationRecorder
 	heldSlots      atomic.Int64
 	entities       atomic.Int64
 }
@@ -145,7 +145,7 @@ func (t *Tokens) stepLocal(q *queue) bool {
 		q.slot.mayNeedFlush = false
 	}
 	switch ready := t.hasDeliverable(q); {
-	case q.slot.cargo != nil:
+	case q.slot.movedState != nil:
 		return false
 	case q.state == running && ready:
 		t.deliverBuffered(q)

@@ -57,7 +57,7 @@ func (d *decoder) spans(p *shardpb.Spans) []homes.Span {
 	return list
 }
 
-func encodeReport(r homes.Report) *shardpb.Report {
+func encodeReport(r homes.LoadReport) *shardpb.Report {
 	out := &shardpb.Report{Kind: r.Kind, Total: r.Total}
 	for _, l := range r.Hot {
 		out.Slots = append(out.Slots, uint32(l.Slot))

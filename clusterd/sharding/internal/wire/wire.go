@@ -32,34 +32,34 @@ func encode(m homes.Message) *shardpb.Packet {
 		p.Body = &shardpb.Packet_Claims{Claims: &shardpb.Claims{Kinds: encodeList(b.Kinds, encodeClaim)}}
 	case homes.Issue:
 		p.Body = &shardpb.Packet_Issue{Issue: &shardpb.Issue{Kind: b.Kind, Slots: encodeSet(b.Slots)}}
-	case homes.Issued:
+	case homes.IssueAck:
 		p.Body = &shardpb.Packet_Issued{Issued: &shardpb.Issued{Kind: b.Kind}}
 	case homes.Plan:
 		p.Body = &shardpb.Packet_Plan{Plan: &shardpb.Plan{
-			Kind: b.Kind, Number: b.Number, Now: encodeSpans(b.Now), Target: encodeSpans(b.Target),
+			Kind: b.Kind, Number: b.Number, Now: encodeSpans(b.Current), Target: encodeSpans(b.Target),
 		}}
-	case homes.Planned:
+	case homes.PlanAck:
 		p.Body = &shardpb.Packet_Planned{Planned: &shardpb.Planned{
-			Kind: b.Kind, Number: b.Number, Left: b.Left, Now: encodeSpans(b.Now),
+			Kind: b.Kind, Number: b.Number, Left: b.Left, Now: encodeSpans(b.Current),
 		}}
-	case homes.Fetch:
+	case homes.FetchPlans:
 		p.Body = &shardpb.Packet_Fetch{Fetch: &shardpb.Fetch{}}
-	case homes.Report:
+	case homes.LoadReport:
 		p.Body = &shardpb.Packet_Report{Report: encodeReport(b)}
-	case homes.Learn:
-		p.Body = &shardpb.Packet_Learn{Learn: encodeLearn(b)}
+	case homes.Correction:
+		p.Body = &shardpb.Packet_Learn{Learn: encodeCorrection(b)}
 	case homes.Part:
 		p.Body = &shardpb.Packet_Part{Part: &shardpb.Part{
 			Id: b.ID, Kind: b.Kind, Epoch: uint64(b.Epoch), Slots: encodeSet(b.Slots),
 			Index: b.Index, Count: b.Count, Data: b.Data, Plan: b.Plan,
 		}}
-	case homes.Got:
+	case homes.PartAck:
 		p.Body = &shardpb.Packet_Got{Got: &shardpb.Got{Id: b.ID, Index: b.Index, All: b.All}}
-	case homes.Done:
+	case homes.HandOffDone:
 		p.Body = &shardpb.Packet_Done{Done: &shardpb.Done{Id: b.ID}}
 	case homes.Leave:
-		p.Body = &shardpb.Packet_Leave{Leave: &shardpb.Leave{Kinds: encodeList(b.Kinds, encodeLearn)}}
-	case homes.Left:
+		p.Body = &shardpb.Packet_Leave{Leave: &shardpb.Leave{Kinds: encodeList(b.Kinds, encodeCorrection)}}
+	case homes.LeaveAck:
 		p.Body = &shardpb.Packet_Left{Left: &shardpb.Left{}}
 	default:
 		panic(fmt.Sprintf("wire: no encoding of %T", b))
@@ -75,11 +75,11 @@ func encodeList[A, B any](list []A, encode func(A) *B) (out []*B) {
 }
 
 func encodeClaim(c homes.Claim) *shardpb.Claim {
-	return &shardpb.Claim{Kind: c.Kind, Slots: encodeSet(c.Slots), Now: encodeSpans(c.Now)}
+	return &shardpb.Claim{Kind: c.Kind, Slots: encodeSet(c.Slots), Now: encodeSpans(c.Current)}
 }
 
-func encodeLearn(l homes.Learn) *shardpb.Learn {
-	return &shardpb.Learn{Kind: l.Kind, Now: encodeSpans(l.Now)}
+func encodeCorrection(l homes.Correction) *shardpb.Learn {
+	return &shardpb.Learn{Kind: l.Kind, Now: encodeSpans(l.Current)}
 }
 
 func encodeSet(s *slots.Set) []byte {
@@ -115,30 +115,30 @@ func (d *decoder) body(p *shardpb.Packet) homes.Body {
 	case *shardpb.Packet_Issue:
 		return homes.Issue{Kind: b.Issue.GetKind(), Slots: d.set(b.Issue.GetSlots())}
 	case *shardpb.Packet_Issued:
-		return homes.Issued{Kind: b.Issued.GetKind()}
+		return homes.IssueAck{Kind: b.Issued.GetKind()}
 	case *shardpb.Packet_Plan:
-		return homes.Plan{Kind: b.Plan.GetKind(), Number: b.Plan.GetNumber(), Now: d.spans(b.Plan.GetNow()), Target: d.spans(b.Plan.GetTarget())}
+		return homes.Plan{Kind: b.Plan.GetKind(), Number: b.Plan.GetNumber(), Current: d.spans(b.Plan.GetNow()), Target: d.spans(b.Plan.GetTarget())}
 	case *shardpb.Packet_Planned:
-		return homes.Planned{Kind: b.Planned.GetKind(), Number: b.Planned.GetNumber(), Left: b.Planned.GetLeft(), Now: d.spans(b.Planned.GetNow())}
+		return homes.PlanAck{Kind: b.Planned.GetKind(), Number: b.Planned.GetNumber(), Left: b.Planned.GetLeft(), Current: d.spans(b.Planned.GetNow())}
 	case *shardpb.Packet_Fetch:
-		return homes.Fetch{}
+		return homes.FetchPlans{}
 	case *shardpb.Packet_Report:
-		return homes.Report{Kind: b.Report.GetKind(), Total: b.Report.GetTotal(), Hot: decodeLoads(b.Report)}
+		return homes.LoadReport{Kind: b.Report.GetKind(), Total: b.Report.GetTotal(), Hot: decodeLoads(b.Report)}
 	case *shardpb.Packet_Learn:
-		return d.learn(b.Learn)
+		return d.correction(b.Learn)
 	case *shardpb.Packet_Part:
 		return homes.Part{
 			ID: b.Part.GetId(), Kind: b.Part.GetKind(), Epoch: homes.Epoch(b.Part.GetEpoch()), Slots: d.set(b.Part.GetSlots()),
 			Index: b.Part.GetIndex(), Count: b.Part.GetCount(), Data: b.Part.GetData(), Plan: b.Part.GetPlan(),
 		}
 	case *shardpb.Packet_Got:
-		return homes.Got{ID: b.Got.GetId(), Index: b.Got.GetIndex(), All: b.Got.GetAll()}
+		return homes.PartAck{ID: b.Got.GetId(), Index: b.Got.GetIndex(), All: b.Got.GetAll()}
 	case *shardpb.Packet_Done:
-		return homes.Done{ID: b.Done.GetId()}
+		return homes.HandOffDone{ID: b.Done.GetId()}
 	case *shardpb.Packet_Leave:
-		return homes.Leave{Kinds: decodeList(d, b.Leave.GetKinds(), d.learn)}
+		return homes.Leave{Kinds: decodeList(d, b.Leave.GetKinds(), d.correction)}
 	case *shardpb.Packet_Left:
-		return homes.Left{}
+		return homes.LeaveAck{}
 	}
 	d.err = errors.New("no body that is known here")
 	return nil
@@ -153,11 +153,11 @@ func (d *decoder) set(b []byte) *slots.Set {
 }
 
 func (d *decoder) claim(p *shardpb.Claim) homes.Claim {
-	return homes.Claim{Kind: p.GetKind(), Slots: d.set(p.GetSlots()), Now: d.spans(p.GetNow())}
+	return homes.Claim{Kind: p.GetKind(), Slots: d.set(p.GetSlots()), Current: d.spans(p.GetNow())}
 }
 
-func (d *decoder) learn(p *shardpb.Learn) homes.Learn {
-	return homes.Learn{Kind: p.GetKind(), Now: d.spans(p.GetNow())}
+func (d *decoder) correction(p *shardpb.Learn) homes.Correction {
+	return homes.Correction{Kind: p.GetKind(), Current: d.spans(p.GetNow())}
 }
 
 func decodeList[A, B any](d *decoder, list []*B, decode func(*B) A) (out []A) {

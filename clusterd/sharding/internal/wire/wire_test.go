@@ -18,20 +18,20 @@ var spans = []homes.Span{
 var messages = []homes.Message{
 	{View: 1, Body: homes.Inventory{}},
 	{View: 2, Body: homes.Claims{}},
-	{View: 2, Body: homes.Claims{Kinds: []homes.Claim{{Kind: "cart", Slots: slots.SetOf(1, 2), Now: spans}, {Kind: "room", Slots: slots.All()}}}},
+	{View: 2, Body: homes.Claims{Kinds: []homes.Claim{{Kind: "cart", Slots: slots.SetOf(1, 2), Current: spans}, {Kind: "room", Slots: slots.All()}}}},
 	{View: 3, Body: homes.Issue{Kind: "room", Slots: slots.SetOf(7)}},
-	{View: 4, Body: homes.Issued{Kind: "room"}},
+	{View: 4, Body: homes.IssueAck{Kind: "room"}},
 	{View: 5, Body: homes.Part{ID: 9, Kind: "room", Epoch: 1 << 40, Slots: slots.SetOf(3), Index: 1, Count: 2, Data: []byte("x")}},
-	{View: 6, Body: homes.Got{ID: 9, Index: 1, All: true}},
-	{View: 7, Body: homes.Done{ID: 9}},
+	{View: 6, Body: homes.PartAck{ID: 9, Index: 1, All: true}},
+	{View: 7, Body: homes.HandOffDone{ID: 9}},
 	{View: 8, Body: homes.Leave{}},
-	{View: 8, Body: homes.Leave{Kinds: []homes.Learn{{Kind: "room", Now: spans}}}},
-	{View: 9, Body: homes.Left{}},
-	{View: 10, Body: homes.Plan{Kind: "room", Number: 3, Now: spans, Target: spans[1:]}},
-	{View: 11, Body: homes.Planned{Kind: "room", Number: 3, Left: 7, Now: spans}},
-	{View: 12, Body: homes.Fetch{}},
-	{View: 13, Body: homes.Report{Kind: "room", Total: 99, Hot: []homes.Load{{Slot: 5, Messages: 50}, {Slot: 6, Messages: 9}}}},
-	{View: 14, Body: homes.Learn{Kind: "room", Now: spans}},
+	{View: 8, Body: homes.Leave{Kinds: []homes.Correction{{Kind: "room", Current: spans}}}},
+	{View: 9, Body: homes.LeaveAck{}},
+	{View: 10, Body: homes.Plan{Kind: "room", Number: 3, Current: spans, Target: spans[1:]}},
+	{View: 11, Body: homes.PlanAck{Kind: "room", Number: 3, Left: 7, Current: spans}},
+	{View: 12, Body: homes.FetchPlans{}},
+	{View: 13, Body: homes.LoadReport{Kind: "room", Total: 99, Hot: []homes.Load{{Slot: 5, Messages: 50}, {Slot: 6, Messages: 9}}}},
+	{View: 14, Body: homes.Correction{Kind: "room", Current: spans}},
 }
 
 func TestRoundTrip(t *testing.T) {
@@ -61,12 +61,12 @@ func TestClaimSize(t *testing.T) {
 	worst := homes.Claim{Kind: "room", Slots: new(slots.Set)}
 	for slot := uint16(0); slot < slots.Count; slot += 2 {
 		worst.Slots.Add(slot)
-		worst.Now = append(worst.Now, homes.Span{First: slot, Last: slot, Node: node, Epoch: homes.Epoch(1<<40) + homes.Epoch(slot)})
+		worst.Current = append(worst.Current, homes.Span{First: slot, Last: slot, Node: node, Epoch: homes.Epoch(1<<40) + homes.Epoch(slot)})
 	}
 	if n := size(worst); n > 128<<10 {
 		t.Errorf("a claim in the worst of shapes has %d bytes, want at most 128 KiB", n)
 	}
-	usual := homes.Claim{Kind: "room", Slots: new(slots.Set), Now: []homes.Span{{First: 0, Last: 5460, Node: node, Epoch: 1 << 40}}}
+	usual := homes.Claim{Kind: "room", Slots: new(slots.Set), Current: []homes.Span{{First: 0, Last: 5460, Node: node, Epoch: 1 << 40}}}
 	usual.Slots.AddRange(0, 5460)
 	if n := size(usual); n > 80 {
 		t.Errorf("a claim of a third in one piece has %d bytes, want at most 80", n)
