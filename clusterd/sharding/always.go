@@ -14,9 +14,9 @@ import (
 )
 
 // Always keeps entities of the kind running: each is started without a message, once in
-// the cluster, and again after it has moved, crashed or stopped, at its first tries at
-// once and then with pauses of up to ten seconds. Passivation leaves it alone. Of ids
-// like those of [Numbered] each node gets its share. A kind has at most 1000 of them.
+// the cluster, and again after it has moved, crashed or stopped. The first retries are immediate;
+// later ones back off up to ten seconds. These entities are never passivated. Ids like those of
+// [Numbered] are spread evenly over the nodes. A kind has at most 1000 of them.
 //
 // Started must return, or the entity cannot move: give a loop to [actor.Go]. Its context also
 // ends when the node loses its lease for a moment, and Started is not called again then. So
@@ -26,15 +26,15 @@ import (
 // list still runs on after a move with [Remember] or a [Mover]'s state. With [OnRole] nothing runs
 // while no member has the role.
 //
-// Two clusters, as after [clusterd.Node.Recover] while the others live, have one each.
-// What must be single beyond that is of a durable kind; [Term] fences what is outside.
+// Two clusters, as after [clusterd.Node.Recover] while the others live, each run the entity. Use a
+// durable kind if it must be unique even then, and fence outside writes with [Term].
 func Always(ids ...string) Option {
 	return option(func(h *kindOptions) { h.Always = append(h.Always, ids...) })
 }
 
 // Numbered returns the ids "0" to "n-1", for [Always]: n daemons, of which each node
 // runs its share to within one. With n above 1 the kind is placed by itself: it shares
-// homes only with kinds that have the same hosts and as many.
+// homes only with kinds that have the same hosts and the same n.
 func Numbered(n int) []string { return homes.Numbered(n) }
 
 // SingletonID is the id of the one entity of [Singleton].
@@ -47,14 +47,14 @@ func Singleton[M any](k actor.Kind[M], opts ...Option) clusterd.Service {
 	return Host(k, append(slices.Clip(opts), Always(SingletonID))...)
 }
 
-// Term tells the term under which an entity runs: a text that is higher each time the
-// entity has a new home, also after a restart of the whole cluster. Send it along with
-// what the entity writes outside the cluster, and refuse there what comes with a lower one
-// than the highest that was seen: it is from a former home. c is the context that the
-// behavior gets, in this package or in package durable; "" if it is not that of an entity.
+// Term returns an entity's fencing token: a string that grows with each new home, also across a
+// restart of the whole cluster. Send it with the entity's writes to outside systems. These should
+// refuse a term below the highest that they have seen, since it comes from a former home. c is the
+// context that the behavior gets, in this package or in package durable; "" if it is not that of an
+// entity.
 //
-// The terms of a kind that is not durable follow the clocks of those who form clusters,
-// and of two clusters that become one the terms of the younger are higher.
+// For a kind that is not durable, terms depend on the clock of the node that formed the cluster.
+// When two clusters merge, the younger one has the higher terms.
 func Term(c interface{ Context() context.Context }) string { return router.Term(c.Context()) }
 
 // numberedKey begins the key of a node's metadata that tells how many numbered entities

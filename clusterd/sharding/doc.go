@@ -20,13 +20,12 @@
 //
 // An id has a slot ([slots.Of]). Ids with the same text between braces, {user7}.cart
 // and {user7}.orders, share a slot; they move together, and all wait until the last
-// has. In each view of the cluster one node plans which member, of those that are Up
-// and host the kind, ought to have which slots: evenly to within one, by [WeightKey],
-// with as little to move as can be. Kinds with the same hosts share homes, unless they
-// differ in how many [Numbered] entities always run. The right
-// to run a slot is a token, handed from node to node, so that two nodes with different
-// views of the membership never run the same entity;
-// clusterd/sharding/internal/homes/protocol.md has the protocol.
+// has. In each view one node plans the slots of the members that are Up and host the kind. It
+// spreads them evenly to within one, by [WeightKey], and moves as few as possible. Kinds with the
+// same hosts share homes, unless they differ in how many [Numbered] entities always run. The right
+// to run a slot is a token, handed from node to node, so that two nodes with different views of the
+// membership never run the same entity; clusterd/sharding/internal/homes/protocol.md has the
+// protocol.
 //
 // When a node joins or leaves, or some nodes are much busier than others, slots
 // move, by themselves and a few at a time. An entity finishes the message in
@@ -40,8 +39,8 @@
 // [Settings] sets the pace of moves. [Preview] says what would move, [Events]
 // what does; [Table], [Locate] and [IDs] where everything is.
 //
-// Inside an entity, Context.Self is this run of it on this node. Give others
-// [Ref] instead: it follows.
+// Inside an entity, Context.Self names only its current actor on this node. Give others [Ref],
+// which follows the entity when it moves.
 //
 // # Concurrency
 //

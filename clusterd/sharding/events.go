@@ -12,8 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
 )
 
-// Progress is how far a node is with the moves of one kind that the newest plan
-// asks of it, to it and from it.
+// Progress reports on a node's incoming and outgoing moves of one kind under the newest plan.
 type Progress struct {
 	Kind  string
 	Plan  uint32        // number of the plan within its view
@@ -25,11 +24,10 @@ type Progress struct {
 	ETA   time.Duration // until the end, if it goes on as it did; 0 = unknown, or done
 }
 
-// Events returns what moves to and from a node, for range. The loop begins with
-// the latest state of each kind and ends with ctx, or with the node. Whoever reads
-// slowly misses states in between and never the last one. Nothing is said of
-// kinds that the node does not host. On a node without a service of this
-// package it ends at once.
+// Events yields the progress of slot moves to and from a node. The loop begins with the latest
+// state of each kind and ends with ctx, or with the node. A slow reader may miss intermediate
+// states, but never the last one. Only kinds that the node hosts are reported. On a node without a
+// service of this package it ends at once.
 func Events(ctx context.Context, n *clusterd.Node) iter.Seq[Progress] { return eventsOf(ctx, n) }
 
 func eventsOf(ctx context.Context, n node) iter.Seq[Progress] {

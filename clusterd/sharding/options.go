@@ -25,11 +25,11 @@ type kindOptions struct {
 	role string
 }
 
-// PassivateAfter stops entities that no message has come for in the given time,
-// at least a second; it may take a quarter of it and four seconds longer. Their
-// memory ends with them: the next message starts a fresh one. An entity is not idle
-// while it works, with actor.Go and actor.AskThen too, nor, for ten minutes, while it
-// has a message in its stash or owes an answer. The default is never.
+// PassivateAfter stops entities that have had no message for the given time, at least a second. It
+// may be late by a quarter of that time plus four seconds. Their memory ends with them: the next
+// message starts a fresh one. An entity is not idle while it works, with actor.Go and actor.AskThen
+// too, nor, for ten minutes, while it has a message in its stash or owes an answer. The default is
+// never.
 func PassivateAfter(idle time.Duration) Option {
 	return option(func(h *kindOptions) { h.Idle = idle })
 }
@@ -82,9 +82,9 @@ type Settings struct {
 	// slots that wait for a node that has been silent for about 2 s come on top of that.
 	Moves int
 
-	// Rebalance is how often this node, if it is the one that plans, compares
-	// how busy nodes are. 0 = 10 s, and so is less, since nodes tell it no more
-	// often; less than 0: never by load.
+	// Rebalance is how often this node, as coordinator, compares the load of the nodes. The default
+	// and minimum is 10 s, the interval of load reports. A negative value turns rebalancing by load
+	// off.
 	Rebalance time.Duration
 
 	// bareTerm is a rule switch for tests: terms lack the cluster prefix.

@@ -5,7 +5,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Change is what a [Preview] supposes.
+// Change is the change of membership that [Preview] assumes.
 type Change struct {
 	Join  []slots.Member // that host the kind, taken to be of the newest version; Zone is ignored
 	Leave []string       // addresses

@@ -106,9 +106,8 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	s.tokens.KeepRoutes(s.ensureMachine().Kinds())
 }
 
-// WeightKey is the key in clusterd.Config.Meta under which a node may say, as a
-// whole number from 1 to 1000, how large its share of the slots is beside those
-// of others; without it, 1.
+// WeightKey is the key in clusterd.Config.Meta for a node's weight, a whole number from 1 to 1000.
+// The node's share of the slots is proportional to it. The default is 1.
 const WeightKey = "weight"
 
 func weightOf(info member.Info) int {

@@ -5,7 +5,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
-// Counts is what a node's sharding service has and has done.
+// Counts holds the gauges and totals of a node's sharding service.
 type Counts struct {
 	Kinds      []KindCounts // that this node hosts, sorted by name
 	Waiting    int          // messages that wait for a home
@@ -16,19 +16,19 @@ type Counts struct {
 	Corrected  uint64       // messages whose sender had a stale route to the slot
 }
 
-// KindCounts is the part of one kind.
+// KindCounts holds the counts of one kind.
 type KindCounts struct {
 	Kind     string
 	Slots    int // that this node holds
 	Entities int // that run here
 }
 
-// Timing is how long the messages for a kind took on a node since it started. One in 64 is
-// measured, and those that had to wait until their entity was there.
+// Timing is how long the messages for a kind took on a node since it started. It covers one message
+// in 64, and all that were buffered for their entity.
 type Timing = router.Timing
 
-// Timings returns those of the kinds that a node hosts, by name; none if nothing of this
-// package is installed there. Any goroutine.
+// Timings returns the timings of the kinds that a node hosts, sorted by name; none if nothing of
+// this package is installed there. Any goroutine.
 func Timings(n *clusterd.Node) []Timing {
 	s, ok := n.Attachment(serviceName).(*service)
 	if !ok {

@@ -11,17 +11,15 @@
 //
 //	next := slots.Planner{Copies: 3}.Plan(current, members)
 //
-// [Placement] is the interface behind which this and other ways to place keys,
-// such as a ring of tokens, look alike. [Set] is a set of slots that fits in a
-// message.
+// [Placement] is the interface that slots share with other schemes, such as a token ring. [Set] is
+// a set of slots that fits in a message.
 //
 // Values of this package are not safe for concurrent change; a [Placed] never
 // changes and may be shared.
 //
 // # Not promised
 //
-// [Planner] moves the least possible for single copies. For more than one copy
-// it moves what histories of random joins and departures show to be within 2 %
-// of a lower bound; with zones of different sizes the spread over zones comes
-// before balance.
+// [Planner] moves the least possible for single copies. For more copies it stays within 2 % of a
+// lower bound in random histories of joins and departures. With zones of different sizes the spread
+// over zones comes before balance.
 package slots

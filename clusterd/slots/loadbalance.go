@@ -14,13 +14,11 @@ const (
 	gainMargin     = 1.1 // the target's new load times this must be below the source's old load
 )
 
-// Relieve exchanges hot units of overloaded nodes for cold units of idle ones,
-// so that the number of units on each node stays as it is. load is by unit, in
-// whatever measure; nothing changes where no node has more than 1.2 times its
-// share by weight, where only one unit makes the load, or where loads differ by no
-// more than chance explains: else one hot unit would keep all the others moving
-// for ever. Only primaries count, and a unit's other holders are left alone. The result
-// is a function of the arguments; current is not changed.
+// Relieve rebalances by load. It swaps hot units of overloaded nodes for cold units of idle ones,
+// so each node keeps its number of units. load is per unit, in any measure. Nothing moves unless a
+// node has over 1.2 times its share by weight, and more than chance explains. Nor does a single hot
+// unit cause moves: it would keep the others moving for ever. Only primaries count, and a unit's
+// other holders are left alone. The result is a function of the arguments; current is not changed.
 func Relieve(current [][]Node, load []uint64, members []Member) [][]Node {
 	lb := newLoadBalancer(current, load, members)
 	for range maxSwaps {

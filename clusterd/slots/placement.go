@@ -2,8 +2,8 @@ package slots
 
 import "slices"
 
-// Placement says which nodes hold a key. [Placed] is the one of slots; a token
-// ring is another.
+// Placement says which nodes hold a key. [Placed] implements it with slots; a token ring is another
+// way.
 type Placement interface {
 	// Replicas returns the nodes that hold key, the primary first. The caller must not change the
 	// slice.

@@ -24,7 +24,8 @@ const fileName = "shards.db"
 // dataBucket holds the store's keys and values.
 var dataBucket = []byte("shards")
 
-// Store is a directory with one file. It implements store.Store, store.SpaceReporter and store.ReverseRanger.
+// Store is a directory with one file. It implements store.Store, store.SpaceReporter and
+// store.ReverseRanger.
 type Store struct {
 	dir        string
 	maxSize    int
@@ -302,8 +303,8 @@ func (s *Store) close() error {
 	return nil
 }
 
-// Space implements store.SpaceReporter. Free is the free space of the disk, or that below MaxSize, plus the
-// file's unused pages. Unused pages up to a quarter of the file do not count: they are too
+// Space implements store.SpaceReporter. Free is the free space of the disk, or that below MaxSize,
+// plus the file's unused pages. Unused pages up to a quarter of the file do not count: they are too
 // fragmented for large values.
 func (s *Store) Space() (store.Space, error) {
 	s.mu.RLock()

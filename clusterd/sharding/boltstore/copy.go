@@ -14,16 +14,16 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// Snapshot is a store as it was at one moment, while it goes on being used. What it has
-// takes room in the store's file until it is closed. A write waits for that only if the file
-// has grown by 16 GiB since it was opened; on Windows and 32-bit systems, whenever it doubles.
+// Snapshot is a point-in-time view of a store that stays in use. It takes space in the store's file
+// until it is closed. A write waits for it to close only if the file has grown by 16 GiB since it
+// was opened; on Windows and 32-bit systems, whenever it doubles.
 type Snapshot struct {
 	tx    *bolt.Tx
 	abort chan struct{} // of its file
 	quit  chan struct{} // of the store, which may have another file by then
 }
 
-// Snapshot begins a copy. Any goroutine; Close must follow, before that of the store.
+// Snapshot takes a snapshot. Any goroutine may call it. Close the snapshot before the store.
 func (s *Store) Snapshot() (*Snapshot, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

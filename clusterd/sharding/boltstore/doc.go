@@ -12,8 +12,8 @@
 //		Services: []clusterd.Service{durable.Host(durable.Config{Store: data}, Account)},
 //	})
 //
-// The directory belongs to one process at a time, which the operating system sees
-// to. Copy it only while no process has it open.
+// A file lock keeps the directory to one process at a time. Copy it only while no process has it
+// open.
 //
 // # Concurrency
 //

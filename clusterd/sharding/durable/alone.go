@@ -44,8 +44,8 @@ func (loneNode) Timing() engine.Timing   { return engine.Timing{} }
 func (loneNode) MayAct() bool            { return true }
 func (loneNode) Poke(string)             {}
 
-// RunAlone begins to run entities of some kinds, without a state. Refs of the system reach
-// them; they end with it.
+// RunAlone runs entities of the given kinds, starting with no stored state. Refs of the system
+// reach them; they end with it.
 func RunAlone(sys *actor.System, kinds ...AnyKind) (*Alone, error) {
 	return runAlone(sys, Config{Shards: 1}, kinds...)
 }

@@ -31,7 +31,7 @@ func AskFuture[R any](ctx context.Context, e actor.Envelope) Future[R] {
 	return Future[R]{actor.AskFuture[R](ctx, e), over}
 }
 
-// Future is the answer to come.
+// Future is the pending result of [AskFuture].
 type Future[R any] struct {
 	of   *actor.Future[R]
 	over bool // the context, before it was asked

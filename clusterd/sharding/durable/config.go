@@ -23,20 +23,20 @@ type Config struct {
 	// on another node; if that is lost, the shard has no primary until it is rebuilt (see
 	// Rebuild). All members see it, as key "durable.standby" of the node's metadata.
 	Standby bool
-	// Shards is into how many groups of neighbouring slots the 16384 slots are
-	// cut: a power of two. It cannot be changed later. Zero: 256.
+	// Shards is the number of ranges into which the 16384 slots are divided, a power of two. It cannot
+	// be changed later. Zero: 256.
 	Shards int
 	// Replicas is how many nodes keep each shard, if there are so many. Zero: 3.
 	Replicas int
-	// Expect is how many hosts must be Up before an empty store is founded. Zero:
-	// Replicas. More nodes with empty stores than Expect, without a single one of
-	// those that have the data, would found a second, empty store.
+	// Expect is how many hosts must be Up before an empty store is bootstrapped. Zero: Replicas.
+	// Expect or more nodes with empty stores bootstrap a second, empty store if no node with the data
+	// is among them.
 	Expect int
 	// Rebuild is how long a host that is gone keeps its replicas before others get
 	// them, if there are others. Zero: 15 s.
 	Rebuild time.Duration
-	// Idle is after how long without a message an entity's behavior leaves the
-	// memory; its state stays. Zero: 2 minutes.
+	// Idle is how long an entity may go without a message before it is passivated; its state stays.
+	// Zero: 2 minutes.
 	Idle time.Duration
 	// MaxLive is how many entities of one shard may keep their behaviors in
 	// memory; beyond it those that were used least recently leave. Zero: 4096.

@@ -68,10 +68,10 @@ func (c *Context) Log() *slog.Logger { return c.home.svc.sys.Log() }
 // Context ends when this node is no longer the primary of the entity's shard.
 func (c *Context) Context() context.Context { return c.home.ctx }
 
-// Reply answers the asker. The first answer wins; to nobody it is dropped. A protobuf
-// message of a [Stateful] is copied when Receive returns, so it may be the state or a part
-// of it. Any other answer is not copied, and must not change any more. Only a protobuf
-// message, a string or a []byte reaches an asker on another node.
+// Reply answers the asker. The first answer wins. Without an asker it is dropped. A protobuf
+// message of a [Stateful] is copied when Receive returns, so it may be the state or a part of it.
+// Any other answer is not copied, and must not change any more. Only a protobuf message, a string
+// or a []byte reaches an asker on another node.
 func (c *Context) Reply(answer any) {
 	if c.from != nil {
 		c.out = append(c.out, output{to: c.from, answer: answer})
@@ -133,9 +133,9 @@ func (c *Context) Then(f func()) {
 // Level sets the level of this message, in place of its kind's.
 func (c *Context) Level(l Level) { c.level = min(l, All) }
 
-// Unchanged tells that this message changes nothing, which spares the comparison
-// of the state of a [Stateful]. What it changed nevertheless is stored with the
-// next message that is not said to be so, or lost.
+// Unchanged declares that this message changes nothing, which skips comparing the state of a
+// [Stateful]. A change made anyway is stored with the next message that does not call Unchanged, or
+// is lost.
 func (c *Context) Unchanged() { c.unchanged = true }
 
 // Delete removes the entity's state. The next message finds a fresh behavior.
@@ -143,9 +143,9 @@ func (c *Context) Unchanged() { c.unchanged = true }
 func (c *Context) Delete() { c.deleted = true }
 
 // Room returns ErrDiskFull if the disks of the shard have no room for more, else nil.
-// A message that makes the state larger is then refused with that error. A behavior
-// that asks decides by itself: what it changes afterwards is stored, and should be what
-// deletes, or has an end.
+// A message that makes the state larger is then refused with that error. After this call the
+// behavior decides instead: the message's changes are stored, so they should be deletions or of
+// bounded size.
 func (c *Context) Room() error {
 	c.askedForRoom = true
 	if c.home.svc.shell.isFull(c.home.shard) {

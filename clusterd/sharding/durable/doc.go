@@ -29,9 +29,8 @@
 // when a message has changed it, or [Sourced], its state being what its events made
 // of it. After an error or a panic the entity is as it was before that message.
 //
-// With the state, in the same step, are stored the timers that a message sets
-// ([Context.After]) and what it sends to other entities ([Context.Send]): both outlive
-// their node. [Entities] lists all of a kind in the cluster.
+// A message's timers ([Context.After]) and sends to other entities ([Context.Send]) are stored
+// atomically with the state, and outlive their node. [Entities] lists all of a kind in the cluster.
 //
 // # Shards
 //

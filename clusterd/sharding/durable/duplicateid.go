@@ -9,9 +9,9 @@ import (
 // Two nodes whose stores have one id are the same member of a group: one store is a copy
 // of the other's. Whoever has been in the cluster for longer keeps its part.
 
-// ErrStoreInUse is logged, and told by [Status], while another member uses the store of
-// which this node's is a copy. This one takes no part. It is also told for a moment when
-// a node comes back at another address, until its former member is removed.
+// ErrStoreInUse is logged, and reported in [Status], while this node's store is a copy of one that
+// another member uses. This node then takes no part. The error also appears for a moment when a
+// node comes back at another address, until its former member is removed.
 var ErrStoreInUse = errors.New("durable: the store is a copy of one that another member uses")
 
 // isSelf reports whether an id names this node's store among the others.

@@ -9,12 +9,11 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
-// What [Ask] returns when there is no answer. Every error of it that is not the
-// behavior's own matches ErrNotDone or ErrUnknownOutcome, so an asker always
-// knows whether asking again can do a thing twice.
+// Errors of [Ask]. Each one that is not the behavior's own matches ErrNotDone or ErrUnknownOutcome,
+// so an asker knows whether a retry can repeat an effect.
 //
-// What package sharding refuses for the same reason has a name there, ErrNoHome for
-// ErrNoPrimary, else the same: either matches the other.
+// Each error and its namesake in package sharding match each other. So do ErrNoPrimary and
+// sharding.ErrNoHome.
 var (
 	// ErrNotDone: the message was not handled, and never will be. Ask again.
 	ErrNotDone = errors.New("durable: the message was not handled")
@@ -27,8 +26,8 @@ var (
 	ErrNoPrimary = router.WithReason(router.ErrNoHome, fmt.Errorf("%w: its shard has no primary", ErrNotDone))
 	// ErrFull: too many messages wait for the shard. Matches ErrNotDone.
 	ErrFull = router.WithReason(router.ErrFull, fmt.Errorf("%w: too many wait for its shard", ErrNotDone))
-	// ErrDiskFull: the disks of the shard's nodes have no room for more. What reads or
-	// deletes is done. Matches ErrNotDone.
+	// ErrDiskFull: the disks of the shard's nodes have no room for more. Reads and deletions still
+	// work. Matches ErrNotDone.
 	ErrDiskFull = fmt.Errorf("%w: the disks of its shard are full", ErrNotDone)
 	// ErrStopped: this node has stopped. Matches ErrNotDone.
 	ErrStopped = router.WithReason(router.ErrStopped, fmt.Errorf("%w: the node has stopped", ErrNotDone))
@@ -40,9 +39,8 @@ var (
 	ErrBadID = router.WithReason(router.ErrBadID, fmt.Errorf("%w: the id is not 1 to 512 bytes of UTF-8, or the node of its shard does not host the kind", ErrNotDone))
 )
 
-// ErrForeignStore is logged, and told by [Status], when this node's store belongs
-// to another cluster's data than that of the nodes around it. Nothing of it is
-// used, nor changed.
+// ErrForeignStore is logged, and reported in [Status], when this node's store belongs to another
+// cluster's data. The node neither uses nor changes the store.
 var ErrForeignStore = errors.New("durable: the store belongs to other data than the cluster's")
 
 // codes are how an error travels to an asker on another node.

@@ -22,9 +22,9 @@ import (
 // afresh whenever it is needed.
 type Behavior[M any] interface {
 	// Receive handles a message. An error, a panic or runtime.Goexit undoes what the message did
-	// to the state; the asker gets it as a *actor.Failure. What nobody asked is a dead
-	// letter then. It changes nothing in m, and copies what it keeps of m to change later:
-	// the next primary may be given the same m, if this one could not store its change.
+	// to the state; the asker gets it as a *actor.Failure. Without an asker the message becomes a dead
+	// letter. Receive must not change m, and must copy any part that it will change later: the next
+	// primary may be given the same m, if this one could not store its change.
 	Receive(c *Context, m M) error
 }
 
@@ -58,14 +58,13 @@ type Kind[M any] struct {
 	// Name is 1 to 64 letters, digits, '-', '_' or '.', and no name of a kind of
 	// package sharding.
 	Name string
-	// New makes the behavior of the entity with this id, without its state. It does not wait
-	// either: the shard stands still meanwhile.
+	// New makes the behavior of the entity with this id, without its state. It must not block, since
+	// the whole shard waits for it.
 	New func(id string) Behavior[M]
 	// Level is when replies leave. Zero: Quorum. See also [Context.Level].
 	Level Level
-	// SnapshotEvery is after how many events a Sourced is asked for a snapshot, or
-	// later, when the events take as much room as the last snapshot. Zero: when they
-	// take as much, and 1 KiB.
+	// SnapshotEvery is the least number of events between two snapshots of a Sourced. The events must
+	// also be as large as the last snapshot. Zero: any number, once they also reach 1 KiB.
 	SnapshotEvery int
 	// Always are the ids of entities that run without a message, wherever the primary of
 	// their shard is, from its first moment on: see [Starter]. They stay in memory. At
@@ -73,7 +72,7 @@ type Kind[M any] struct {
 	// of sharding.Numbered each node runs its share: to within one, or where they are so
 	// many that they share shards, to within what one of these has.
 	Always []string
-	// Remember has all entities of the kind that have a state run like that.
+	// Remember keeps every entity that has a state running, like those of Always.
 	Remember bool
 }
 

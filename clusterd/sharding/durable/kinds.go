@@ -21,9 +21,9 @@ func Kinds(n *clusterd.Node) ([]string, error) {
 // Timing is how long the messages for a kind took on a node.
 type Timing = router.Timing
 
-// Timings tells how long the messages for each kind took on this node since it started:
-// Waiting is until they were handled, without what their durable write takes. One in 64 is
-// measured. By name.
+// Timings returns the message timings of each kind since this node started, sorted by name. Waiting
+// is the time until a message is handled, and excludes its durable write. One message in 64 is
+// measured.
 func Timings(n *clusterd.Node) (all []Timing) {
 	s, err := serviceOf(n)
 	if err != nil {

@@ -26,7 +26,7 @@ type Entry struct {
 	sourced bool
 }
 
-// State reads the state of a [Stateful]. That of a [Sourced] only the entity itself can tell.
+// State reads the state of a [Stateful]. For a [Sourced], ask the entity.
 func (e Entry) State(into proto.Message) error {
 	if e.sourced {
 		return errSourced

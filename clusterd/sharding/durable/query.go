@@ -24,9 +24,9 @@ type Row struct {
 	// sorted. Those that catch up are not among them.
 	Replicas []string
 	// Voters is how many nodes keep the shard's data, those that are gone among them.
-	// Without most of them nothing can change. 0: nothing is known.
+	// Each write needs a majority of them. 0: nothing is known.
 	Voters int
-	// Filling is how many more nodes are being given the shard's data.
+	// Filling is the number of learners: further nodes that are catching up.
 	Filling int
 	// To is the address of the node that is to become the primary, "" unless the
 	// shard is on the move.
@@ -61,7 +61,7 @@ func Keys(n *clusterd.Node, kind string, slot uint16) ([]string, error) {
 	return r.ids(kind, slot), nil
 }
 
-// Count returns how many entities of a kind a slot has; else as Keys.
+// Count returns how many entities of a kind a slot has. It reads and fails as [Keys] does.
 func Count(n *clusterd.Node, kind string, slot uint16) (int, error) {
 	r, err := replicaOf(n, slot)
 	if err != nil {
@@ -118,10 +118,10 @@ func replicaOf(n *clusterd.Node, slot uint16) (*replica, error) {
 	return nil, ErrNoReplica
 }
 
-// Transfer makes the node at an address the primary of a slot's shard: a planned
-// hand-over, in which no message is lost or handled twice. It may be called on any
-// node that knows the primary and returns once the new primary is known here. The
-// planner may move the shard again later. ErrNoReplica: that node does not keep the shard.
+// Transfer makes the node at an address the primary of a slot's shard: a planned hand-off, in which
+// no message is lost or handled twice. It may be called on any node that knows the primary and
+// returns once the new primary is known here. The planner may move the shard again later.
+// ErrNoReplica: that node does not keep the shard.
 func Transfer(ctx context.Context, n *clusterd.Node, slot uint16, to string) error {
 	s, err := serviceOf(n)
 	if err != nil {

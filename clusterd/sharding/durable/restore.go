@@ -15,18 +15,17 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// ErrNotEmpty is matched by the error of [Restore] if a store that is to be filled has
-// something already.
+// ErrNotEmpty is matched by the error of [Restore] if a target store is not empty.
 var ErrNotEmpty = errors.New("durable: the store is not empty")
 
-// Restore fills the empty stores of into with the shards that are in copies of stores:
-// of each shard the copy with the newest log, and all of that log. Copies of one cluster
-// may have been made at different moments. Each shard must be in one of them.
+// Restore fills the empty stores of into from copies of stores. For each shard it takes the copy
+// with the newest log, and applies all of that log. Copies of one cluster may have been made at
+// different moments. Each shard must be in one of them.
 //
-// What it makes is data of its own, with a new id: its nodes never mix with those of the
-// cluster that the copies are from, even if that still runs. Each store is for one node,
-// at whatever address; further nodes join with empty ones. All stores of into have all
-// shards, up to 3 of them, else each has a part.
+// The restored data has a new store identity: its nodes never mix with those of the cluster that
+// the copies are from, even if that still runs. Each store is for one node, at whatever address;
+// further nodes join with empty ones. With up to three stores each gets all shards; with more, each
+// gets a part.
 //
 // progress, if not nil, is called with how many of all shards are done. After an error
 // the stores of into have nothing that a node would use, and are to be deleted.
@@ -84,9 +83,8 @@ func CheckCopies(copies []store.Store) error {
 	return err
 }
 
-// Uncertain returns of how many shards there are so few copies that the newest of them may
-// lack something that was acknowledged: each half of a shard's nodes has all of it, rounded
-// up. The error is that of [CheckCopies].
+// Uncertain returns how many shards have so few copies that acknowledged writes may be missing.
+// Copies from half of a shard's voters, rounded up, are enough. The error is that of [CheckCopies].
 func Uncertain(copies []store.Store) (shards int, err error) {
 	ch, err := identityOf(copies)
 	if err != nil {
@@ -107,8 +105,8 @@ func Uncertain(copies []store.Store) (shards int, err error) {
 	return shards, nil
 }
 
-// identityOf returns what all copies are founded on. That of a node which has got no shards
-// yet has nothing to add, and does not spoil the others.
+// identityOf returns the store identity that all copies share. That of a node which has got no
+// shards yet has nothing to add, and does not spoil the others.
 func identityOf(copies []store.Store) (*storeIdentity, error) {
 	var first *storeIdentity
 	var firstName string

@@ -72,7 +72,7 @@ var (
 func Host(cfg Config, kinds ...AnyKind) clusterd.Service { return &installer{cfg, kinds, true} }
 
 // Proxy is a service for nodes that keep no shards: refs of entities of these
-// kinds work there. Shards is all that it needs of cfg.
+// kinds work there. It needs only cfg.Shards.
 func Proxy(cfg Config, kinds ...AnyKind) clusterd.Service { return &installer{cfg, kinds, false} }
 
 type installer struct {

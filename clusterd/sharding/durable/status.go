@@ -7,37 +7,36 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// Status is what a node tells of its part in the store.
+// Status describes a node's part in the store.
 type Status struct {
 	// Node is this store's id among the others, 0 on a proxy.
 	Node uint64
-	// Store is the id of the data as a whole: drawn when it was founded, and the
-	// same on all its nodes for ever. 0: this node knows of none yet.
+	// Store is the id of the data as a whole: drawn at bootstrap, and the same on all its nodes for
+	// ever. 0: this node knows of none yet.
 	Store uint64
-	// Founded tells that the shards are at work.
+	// Founded means bootstrapped: the store exists and its shards have started.
 	Founded bool
-	// Waiting says what a store that is not founded waits for.
+	// Waiting says what the store's bootstrap waits for.
 	Waiting string
-	// Fault is ErrForeignStore, or nil.
+	// Fault is [ErrForeignStore], [ErrStoreInUse], the reason why the shards cannot start, or nil.
 	Fault error
 	// StoreFault is why the disk could not be written last time, nil if it could.
 	StoreFault error
-	// Space is the store's room, zero if it cannot tell.
+	// Space is the store's used and free space, zero if the store does not report it.
 	Space store.Space
-	// Full tells that the store has no room but for what deletes: see [ErrDiskFull].
+	// Full tells that the store has space only for deletions: see [ErrDiskFull].
 	Full bool
-	// WriteTime is what a write to the store takes of late, until it is on the disk.
+	// WriteTime is the recent latency of a durable write to the store.
 	WriteTime time.Duration
 	// SlowWrites is the same if it is unusually long, else 0.
 	SlowWrites time.Duration
-	// Lag is how many changes the copy furthest behind lacks, of the shards whose primary
-	// this node is: the most of any shard.
+	// Lag is how many log entries the slowest voter lacks, over all shards that this node leads.
 	Lag uint64
-	// Recovering is how many replicas here have to hear from the other nodes what they
-	// may lack, or to get it, since the store is a copy: see store.Copied.
+	// Recovering is how many local replicas must still recover from other nodes, since the store is a
+	// copy: see store.Copied.
 	Recovering int
-	// Undelivered is how many messages of [Context.Send] had an end here that nobody
-	// handled, since the node started: each is a dead letter too.
+	// Undelivered is how many messages of [Context.Send] this node has given up since it started. Each
+	// is a dead letter too.
 	Undelivered int
 	// Failed are shards whose replica here was stopped, since its data cannot be read
 	// or contradicts its group's. Empty the node's store while it is down to have

@@ -31,9 +31,9 @@ func (c *Context) After(d time.Duration, name string, msg proto.Message) error {
 // At has the entity handle msg, one of the messages of its kind, at a time by its
 // primary's clock. The timer is stored with what this message changes: it outlives its
 // node, and one that is due while nothing runs is handled as soon as the shard has a
-// primary again. It is handled at least once, and its end is stored with what its message
-// changed. What that returns as an error is logged, and undone as for other messages; the
-// timer ends all the same.
+// primary again. It is handled at least once, and its removal is stored with its message's changes.
+// If the handler returns an error, the error is logged and the changes are undone, but the timer is
+// still removed.
 //
 // An entity has one timer of each name: a new one takes the place of the old one. Delete
 // removes them all. If a timer starts its entity, and [Starter] sets that name for later, the

@@ -20,8 +20,8 @@ func headerOf(msg any) map[string]string {
 	return nil
 }
 
-// Trace is Context with the span in which the message is handled, for what goes on with
-// its trace; without a trace it is Context.
+// Trace returns [Context.Context] with the span of the current message, for calls that continue its
+// trace. Without a trace it adds nothing.
 func (c *Context) Trace() context.Context {
 	if c.trace != nil {
 		return c.trace

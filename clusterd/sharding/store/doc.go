@@ -1,5 +1,5 @@
-// Package store is what durable entities need of a disk: a small ordered map whose
-// changes are made in batches, all of a batch or none.
+// Package store defines the storage of durable entities: a small ordered map that is changed in
+// atomic batches.
 //
 //	err := s.Apply([]store.Op{
 //		store.Put(key, value),
@@ -9,9 +9,9 @@
 //
 // [Memory] keeps everything in memory. Package boltstore keeps it in a file, and is
 // what a program should use; it is a package of its own so that others do not link
-// it. Package storetest holds any implementation to what is promised here.
+// it. Package storetest tests an implementation against this contract.
 //
 // # Concurrency
 //
-// Apply is called by one goroutine at a time, Range by any, at the same time too.
+// One goroutine at a time calls Apply. Any goroutine may call Range, also during Apply.
 package store

@@ -209,7 +209,7 @@ func (m *Memory) revert(to int) {
 	m.undo = m.undo[:to]
 }
 
-// Copy returns a copy as m is now, which knows that it is one.
+// Copy returns a copy of m whose Copied method reports true.
 func (m *Memory) Copy() *Memory {
 	c := new(Memory)
 	_ = m.Range(nil, nil, func(k, v []byte) error { // nothing fails in memory

@@ -11,8 +11,8 @@ type Store interface {
 	// Apply carries out ops in their order, all or none. With sync they are
 	// durable when it returns nil, and so is everything applied before. After an
 	// error nothing of the batch is there, or all of it if only the sync has failed; the caller
-	// may try it again, for instance once the disk has room. The caller changes keys and
-	// values no more: a store may keep them.
+	// may try it again, for instance once the disk has room. The caller must not change keys and
+	// values afterwards: a store may keep them.
 	Apply(ops []Op, sync bool) error
 	// Range calls f for each pair with from ≤ key < to, in order, until f returns
 	// an error, which it returns. A nil to means no end. It sees whole batches
@@ -22,12 +22,12 @@ type Store interface {
 	Close() error
 }
 
-// Copied is a Store that knows whether it was copied from another one, or from what it
-// was itself some time ago: it may then lack what its node has acknowledged since. The
-// two calls are made by whoever calls Apply.
+// Copied is a Store that knows whether it is a copy of another store or of its own earlier state. A
+// copy may lack writes that its node has acknowledged. The goroutine that calls Apply also calls
+// these two methods.
 type Copied interface {
 	Store
-	// Copied reports it, after later starts too, until Adopt is called.
+	// Copied reports whether the store is a copy. It stays true across restarts until Adopt.
 	Copied() bool
 	// Adopt makes the copy an original, durably.
 	Adopt() error
@@ -41,22 +41,22 @@ type Volatile interface {
 	Volatile()
 }
 
-// SpaceReporter is a Store that knows how much room it has.
+// SpaceReporter is a Store that reports its used and free space.
 type SpaceReporter interface {
 	Store
 	// Space is called at any time, by any goroutine.
 	Space() (Space, error)
 }
 
-// ReverseRanger is a Store that is read from its end as well as from its beginning.
+// ReverseRanger is a Store that can also iterate in descending key order.
 type ReverseRanger interface {
 	Store
 	// RangeBack is Range with the last key first.
 	RangeBack(from, to []byte, f func(key, value []byte) error) error
 }
 
-// RangeBack is Range with the last key first. A store that is not [ReverseRanger] is read whole, from
-// one key to the other, and then again in parts.
+// RangeBack is Range with the last key first. Unless s is a [ReverseRanger], it reads the range
+// twice: once whole, and then in parts.
 func RangeBack(s Store, from, to []byte, f func(key, value []byte) error) error {
 	if r, ok := s.(ReverseRanger); ok {
 		return r.RangeBack(from, to, f)
@@ -88,8 +88,8 @@ func RangeBack(s Store, from, to []byte, f func(key, value []byte) error) error 
 	return err
 }
 
-// Space is how much room a store takes, and has, in bytes. Free may count what other
-// programs on the same disk can take first.
+// Space is a store's used and free space in bytes. Free may count what other programs on the same
+// disk can take first.
 type Space struct{ Used, Free int64 }
 
 // Op is one change; see [Put], [Delete] and [DeleteRange].

@@ -24,10 +24,10 @@ type Config struct {
 	// may have forgotten. It stays set, for later starts too, until
 	// [Machine.Recovering] is 0.
 	Copied bool
-	// Volatile: the storage ends with this node, so nobody would read a log or a vote from
-	// it, and none is written. A snapshot is, once another node needs it.
+	// Volatile means that the storage does not outlive this node, so no log or vote is written. A
+	// snapshot is written once another node needs it.
 	Volatile bool
-	// Seed is where the jitter of elections comes from.
+	// Seed seeds the jitter of elections.
 	Seed uint64
 	// Standby: this node votes and keeps data, and is never a primary.
 	Standby bool
@@ -44,7 +44,7 @@ type Timing struct {
 	// Lease is T_f: a primary stops that long after the moment at which it sent
 	// the newest heartbeat that a quorum answered. Default 2 s, at least 3 Heartbeat.
 	Lease time.Duration
-	// LeaseOfOthers is how long the primaries of other nodes may go on, if longer.
+	// LeaseOfOthers is the lease duration of other nodes' primaries, if it is longer than Lease.
 	LeaseOfOthers time.Duration
 	// Drift is ρ, the largest error of a node's clock rate. Default 0.05.
 	Drift float64
@@ -80,17 +80,16 @@ type Limits struct {
 	MessageBytes, Inflight int
 	// ApplyBytes bounds what one Ready hands over to be applied. Default 1 MiB.
 	ApplyBytes int
-	// LogBytes is what the log after the newest snapshot may take, with what each
-	// entry costs beside its data: beyond it, and beyond the size of that snapshot,
-	// a new one is asked for. Default 4 MiB over all Shards, for each at least 1 KiB
-	// and at most 64 KiB.
+	// LogBytes bounds the log after the newest snapshot, including each entry's overhead. The machine
+	// asks for a new snapshot when the log exceeds both this and the last snapshot's size. Default 4
+	// MiB over all Shards, for each at least 1 KiB and at most 64 KiB.
 	LogBytes int
 	// KeepEntries is how many entries before the newest snapshot stay in the
 	// log, so that a replica that was away for a moment resyncs by delta. They take
 	// no more than half of LogBytes or a quarter of the snapshot. Default 1024.
 	KeepEntries int
-	// LagBytes is how much of the log stays beyond that for a replica that answers
-	// and is on its way to have it. Default 4 MiB.
+	// LagBytes is how much more of the log is kept for a responsive replica that is catching up.
+	// Default 4 MiB.
 	LagBytes int
 	// PartBytes is the size of a snapshot's parts and Window how many of them
 	// are under way. Defaults 64 KiB, 4.

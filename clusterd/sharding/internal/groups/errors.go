@@ -2,7 +2,7 @@ package groups
 
 import "errors"
 
-// What Step refuses; the machine is then unchanged.
+// Errors of [Machine.Step]. The machine is then unchanged.
 var (
 	// ErrNotPrimary: this node does not lead the shard, or not yet or no longer
 	// with a lease. Nothing was appended; the newest row tells who may lead.
@@ -23,8 +23,8 @@ var (
 	ErrNoReplica = errors.New("groups: no replica of this shard")
 	// ErrPacket: the bytes are no packet, or not one for this node.
 	ErrPacket = errors.New("groups: bad packet")
-	// ErrGroup: a message of another group that calls itself by the same shard.
-	// Two authorities created the shard; an operator has to choose.
+	// ErrGroup: the message is from another group with the same shard number. Two authorities created
+	// the shard; an operator has to choose.
 	ErrGroup = errors.New("groups: message of another group of this shard")
 	// ErrBroken: the replica's log contradicts its group (a disk that lost what
 	// it had acknowledged). The replica is stopped until the next start.

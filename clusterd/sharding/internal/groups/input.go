@@ -92,14 +92,14 @@ type SnapshotReady struct {
 	Size uint64
 }
 
-// Resized tells how large the state of a shard is, after an Install or what was applied.
-// Optional: it lets a shard shrink from which much was deleted.
+// Resized reports the size of a shard's state after an Install or Apply. It is optional, and lets a
+// shard's storage shrink after many deletions.
 type Resized struct {
 	Shard uint32
 	Bytes int
 }
 
-// Room tells whether this node's disk has room for more. Tell it again with each change.
+// Room reports whether this node's disk has free space. The shell sends it on each change.
 type Room struct {
 	// Full: there is room only for votes and deletions, and the node keeps serving. It is sent no
 	// entries while a majority of the group has room.
@@ -115,8 +115,8 @@ type SnapshotPart struct {
 	Index  uint64
 	To     uint64
 	Offset uint64
-	// Data is what stands at Offset, as long as the read asked unless the
-	// snapshot ends before; nil: it cannot be read, and the transfer fails.
+	// Data holds the requested bytes from Offset, fewer at the snapshot's end; nil: it cannot be read,
+	// and the transfer fails.
 	Data []byte
 }
 
@@ -127,17 +127,17 @@ type Transfer struct {
 	To    uint64
 }
 
-// Abandon ends the proposals of a shard that wait for All alone, as Unknown, if a voter has
-// stored none of what it lacks for a Timing.Lease. It is for a shell that cannot go on before
-// all its proposals have ended.
+// Abandon ends a shard's proposals that wait only for level All, as Unknown, if a lagging voter has
+// stored nothing for a Timing.Lease. A shell sends it when it cannot continue until all its
+// proposals have ended.
 type Abandon struct{ Shard uint32 }
 
 // Unreachable tells that packets for a node were lost or could not be sent.
 // Optional: it spares the wait for the next heartbeat's answer.
 type Unreachable struct{ Node uint64 }
 
-// Broken tells that the shell cannot read what it has of a shard, a command or a
-// snapshot: the replica is stopped, and comes as a Failure.
+// Broken reports that the shell cannot read a shard's command or snapshot. The machine stops the
+// replica and reports a [Failure].
 type Broken struct {
 	Shard uint32
 	Err   error
@@ -198,7 +198,7 @@ type Entry struct {
 	Data        []byte
 }
 
-// Role is what this node is to a shard.
+// Role is this node's role in a shard's group.
 type Role uint8
 
 const (

@@ -73,7 +73,7 @@ func New(cfg Config, stored []Stored) (*Machine, error) {
 }
 
 // Step takes one input. An error means that it was refused and nothing has
-// changed, but for a packet of several messages, of which the others count.
+// changed. In a packet of several messages, the valid ones still take effect.
 func (m *Machine) Step(now time.Time, in Input) error {
 	m.advanceClock(now)
 	switch in := in.(type) {
@@ -135,7 +135,7 @@ func (m *Machine) advanceClock(now time.Time) {
 // that 0 can mean none.
 func (m *Machine) stamp() int64 { return int64(m.now.Sub(m.start)) + 1 }
 
-// Tick does what time makes due: heartbeats, elections, the end of leases.
+// Tick sends heartbeats, starts elections and expires leases that are due.
 func (m *Machine) Tick(now time.Time) {
 	m.advanceClock(now)
 	for m.timers.Len() > 0 && !m.timers.First().timer.at.After(m.now) {

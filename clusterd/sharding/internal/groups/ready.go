@@ -28,8 +28,7 @@ type Ready struct {
 	// Acks end proposals, each exactly once, after the Applies and before the
 	// Roles: those of a primary that ends its term may come with the news of that.
 	Acks []Ack
-	// Roles are changes of what this node is to a shard; they take effect after
-	// the Applies.
+	// Roles are changes of this node's roles; they take effect after the Applies.
 	Roles []RoleChange
 	// Leases are the shards that this node leads, or led until now, whose lease or room may
 	// have changed: see [Machine.Lease] and [Machine.HasRoom]. A lease that has ended must
@@ -107,7 +106,7 @@ type Apply struct {
 	ID uint64
 }
 
-// RoleChange says what this node now is to a shard.
+// RoleChange reports this node's new role in a shard's group.
 type RoleChange struct {
 	Shard uint32
 	Role  Role

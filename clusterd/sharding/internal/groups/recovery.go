@@ -209,8 +209,8 @@ func (g *group) flushRecoveryReplies() {
 	g.pendingReplies, g.pendingRepliesTo = nil, nil
 }
 
-// Voters are those of the newest configuration that is stored, and those of the newest that is
-// known to be committed. Until a change is committed, the voters before it may go on without it.
+// Voters returns the voters of the newest stored configuration, and of the newest one known to be
+// committed. Until a change is committed, the voters before it may go on without it.
 func (s Stored) Voters() (newest, committed []uint64) {
 	newest, committed = s.Snapshot.Voters, s.Snapshot.Voters
 	for _, e := range s.Entries {
@@ -392,9 +392,8 @@ func (g *group) fullyRecovered() bool {
 	return !g.recovering && g.recoveryTarget == logPosition{}
 }
 
-// Recovering is how many replicas of this node have to recover, or to be filled with
-// what they had forgotten. Once it is 0 the storage is no copy any more: see
-// [Config.Copied].
+// Recovering returns how many local replicas are recovering or still lack entries that they lost.
+// At 0 the storage no longer counts as a copy: see [Config.Copied].
 func (m *Machine) Recovering() int {
 	n := 0
 	for _, g := range m.groups {

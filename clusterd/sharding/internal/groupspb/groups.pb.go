@@ -32,9 +32,9 @@ type Packet struct {
 	Items            []*Item                `protobuf:"bytes,5,rep,name=items,proto3" json:"items,omitempty"`
 	PlanView         uint64                 `protobuf:"varint,6,opt,name=plan_view,json=planView,proto3" json:"plan_view,omitempty"` // the newest plan that the sender has heard of
 	PlanNumber       uint64                 `protobuf:"varint,7,opt,name=plan_number,json=planNumber,proto3" json:"plan_number,omitempty"`
-	Full             bool                   `protobuf:"varint,8,opt,name=full,proto3" json:"full,omitempty"`                                                 // the sender's disk has no room but for what must be written
+	Full             bool                   `protobuf:"varint,8,opt,name=full,proto3" json:"full,omitempty"`                                                 // the sender's disk has space only for votes and deletions
 	SupportsRecovery bool                   `protobuf:"varint,9,opt,name=supports_recovery,json=supportsRecovery,proto3" json:"supports_recovery,omitempty"` // the sender answers a Recovery; earlier releases do not
-	Unwritable       bool                   `protobuf:"varint,10,opt,name=unwritable,proto3" json:"unwritable,omitempty"`                                    // the sender's disk takes nothing at all
+	Unwritable       bool                   `protobuf:"varint,10,opt,name=unwritable,proto3" json:"unwritable,omitempty"`                                    // the sender's disk accepts no writes
 	Standby          bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`                                          // the sender is never a primary
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -233,7 +233,7 @@ func (x *Beat) GetCommits() []uint64 {
 	return nil
 }
 
-// Echo answers a Beat: these of its groups follow the sender of the beat.
+// Echo is the heartbeat response. It lists the groups that follow the sender of the Beat.
 type Echo struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Boot          uint64                 `protobuf:"varint,1,opt,name=boot,proto3" json:"boot,omitempty"`
@@ -512,13 +512,13 @@ func (x *Part) GetSource() uint64 {
 	return 0
 }
 
-// Got says how far a snapshot has arrived and is durable.
+// Got acknowledges the parts of a snapshot that are durable at the receiver.
 type Got struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
 	Index         uint64                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
 	Offset        uint64                 `protobuf:"varint,3,opt,name=offset,proto3" json:"offset,omitempty"` // all before it
-	Again         bool                   `protobuf:"varint,4,opt,name=again,proto3" json:"again,omitempty"`   // go on from offset: what was sent did not fit there
+	Again         bool                   `protobuf:"varint,4,opt,name=again,proto3" json:"again,omitempty"`   // resend from offset: the last part was out of sequence
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -627,7 +627,7 @@ func (x *Gone) GetTerm() uint64 {
 	return 0
 }
 
-// Ask is the question of a replica that hears of no leader: am I still a member?
+// Ask is a membership query. A replica that hears from no leader asks if it is still a member.
 type Ask struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"` // the asker's
@@ -672,13 +672,12 @@ func (x *Ask) GetTerm() uint64 {
 	return 0
 }
 
-// Recovery is the question of a replica that may have forgotten what it
-// acknowledged.
+// Recovery is the request of a replica that may have lost acknowledged entries.
 type Recovery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Boot          uint64                 `protobuf:"varint,1,opt,name=boot,proto3" json:"boot,omitempty"`                                  // the asker's start
 	CurrentTerm   uint64                 `protobuf:"varint,2,opt,name=current_term,json=currentTerm,proto3" json:"current_term,omitempty"` // its term
-	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`                                  // to be promised by who has no leader; 0: only a leader answers
+	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`                                  // the term that replicas without a leader should promise; 0: only a leader answers
 	Blank         bool                   `protobuf:"varint,4,opt,name=blank,proto3" json:"blank,omitempty"`                                // it has nothing of the group
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -742,16 +741,16 @@ func (x *Recovery) GetBlank() bool {
 	return false
 }
 
-// RecoveryReply answers it.
+// RecoveryReply answers a Recovery.
 type RecoveryReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Boot          uint64                 `protobuf:"varint,1,opt,name=boot,proto3" json:"boot,omitempty"`                                        // as asked
 	RequestedTerm uint64                 `protobuf:"varint,2,opt,name=requested_term,json=requestedTerm,proto3" json:"requested_term,omitempty"` // the term that was asked for
 	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`                                        // the sender's
-	Leads         bool                   `protobuf:"varint,4,opt,name=leads,proto3" json:"leads,omitempty"`                                      // in that term, for which it stood after it was first asked
-	Promised      bool                   `protobuf:"varint,5,opt,name=promised,proto3" json:"promised,omitempty"`                                // it heeds no term before the one that was asked for
+	Leads         bool                   `protobuf:"varint,4,opt,name=leads,proto3" json:"leads,omitempty"`                                      // the sender leads that term, and campaigned after the first request
+	Promised      bool                   `protobuf:"varint,5,opt,name=promised,proto3" json:"promised,omitempty"`                                // it rejects terms before the requested one
 	Recovering    bool                   `protobuf:"varint,6,opt,name=recovering,proto3" json:"recovering,omitempty"`                            // it has to recover too
-	LastTerm      uint64                 `protobuf:"varint,7,opt,name=last_term,json=lastTerm,proto3" json:"last_term,omitempty"`                // where its log ends; of a leader, where its term begins, or 0 to who is no member
+	LastTerm      uint64                 `protobuf:"varint,7,opt,name=last_term,json=lastTerm,proto3" json:"last_term,omitempty"`                // its log's end; a leader gives its term's start, or 0 to a non-member
 	LastIndex     uint64                 `protobuf:"varint,8,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
 	Voters        []uint64               `protobuf:"fixed64,9,rep,packed,name=voters,proto3" json:"voters,omitempty"`                                  // of the newest configuration in its log
 	FormerVoters  []uint64               `protobuf:"fixed64,10,rep,packed,name=former_voters,json=formerVoters,proto3" json:"former_voters,omitempty"` // of the one before, if the newest is not known to be committed

@@ -14,8 +14,8 @@ type Action interface{ action() }
 
 // The actions.
 type (
-	// Run tells the shell that the tokens are here, so entities may start. States holds those that
-	// ran at the former home.
+	// Run tells the shell that the tokens are here, so entities may start. States holds the entities
+	// that ran at the former home.
 	Run struct {
 		Kind   string
 		Slots  *slots.Set

@@ -59,7 +59,7 @@ type Machine struct {
 	adaptive bool // Config.Moves was not set
 }
 
-// Ready is what there is to do.
+// Ready is the work that the machine asks of the shell.
 type Ready struct {
 	Packets []Packet // to send
 	Actions []Action // in order
@@ -90,8 +90,8 @@ func New(cfg Config) *Machine {
 // Input is one of [View], [Packet], [Stopped], [Usage].
 type Input interface{ input() }
 
-// Stopped tells that nothing runs any more in slots of a [Release], and what
-// of it moves on.
+// Stopped reports that all entities in some slots of a [Release] have stopped, and carries their
+// state.
 type Stopped struct {
 	Kind   string
 	Slots  *slots.Set
@@ -159,7 +159,7 @@ func (m *Machine) Tick(now time.Time) {
 	m.afterInput(now)
 }
 
-// Ready hands over what there is to do and forgets it.
+// Ready returns the pending work and clears it.
 func (m *Machine) Ready() Ready {
 	r := m.ready
 	m.ready = Ready{}
@@ -184,7 +184,7 @@ func (m *Machine) nextTick() time.Time {
 	return first
 }
 
-// Kinds returns those that a member of the active view hosts, or this node, sorted.
+// Kinds returns the kinds that this node or a member of the active view hosts, sorted.
 func (m *Machine) Kinds() (names []string) {
 	for _, t := range m.tables {
 		names = append(names, t.name)
@@ -211,8 +211,8 @@ func (m *Machine) Epoch(kind string, slot uint16) Epoch {
 	return 0
 }
 
-// Idle tells that this node may own nothing in the active view, or is not in
-// it, that it has let go of everything, and that the others know.
+// Idle reports whether this node has handed off all slots and may own none in the active view. If
+// it is still a member, the others must also have been told.
 func (m *Machine) Idle() bool {
 	if m.view.Find(m.cfg.Self) == nil {
 		return m.holdsNothing()

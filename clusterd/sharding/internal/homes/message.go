@@ -34,8 +34,8 @@ type Message struct {
 	Body Body
 }
 
-// Body is one of [Inventory], [Claims], [Issue], [IssueAck], [Plan], [PlanAck],
-// [FetchPlans], [LoadReport], [Part], [PartAck], [HandOffDone], [Correction], [Leave], [LeaveAck].
+// Body is one of [Inventory], [Claims], [Issue], [IssueAck], [Plan], [PlanAck], [FetchPlans],
+// [LoadReport], [Part], [PartAck], [HandOffDone], [Correction], [Leave], [LeaveAck].
 type Body interface{ body() }
 
 // The bodies.
@@ -71,8 +71,8 @@ type (
 		Current []Span // with Left 0: what is here
 	}
 
-	// FetchPlans asks the coordinator for the plans of its view: from a member that hosts
-	// nothing and routes all the same.
+	// FetchPlans asks the coordinator for the plans of its view. Members that host nothing send it,
+	// since they need routes too.
 	FetchPlans struct{}
 
 	// LoadReport tells the coordinator how busy the slots of a kind are at the sender.
@@ -119,12 +119,12 @@ type (
 	LeaveAck struct{}
 )
 
-// Claim is what a member has in custody of one kind: what it holds, stops or
-// has in transit, and had at any time since it entered the view.
+// Claim lists a member's tokens of one kind: those that it holds, stops or has in transit, or has
+// had since it entered the view.
 type Claim struct {
 	Kind    string
 	Slots   *slots.Set
-	Current []Span // where those that it still answers for are, or are heading
+	Current []Span // the location or destination of the slots that it is still responsible for
 }
 
 // Load is how much one slot was used.

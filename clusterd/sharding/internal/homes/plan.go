@@ -127,8 +127,8 @@ func (m *Machine) stalledSlots(k *tokens) (n int, unresponsive []uint16) {
 	return n, unresponsive
 }
 
-// SetMoveLimit bounds how many slots of a kind are on their way from here at a time, to
-// between 1 and Config.Moves: fewer where much runs in each.
+// SetMoveLimit bounds the slots of a kind that this node hands off at a time, to between 1 and
+// Config.Moves. Slots with many entities call for a lower limit.
 func (m *Machine) SetMoveLimit(kind string, moves int) {
 	if k := m.kind(kind); k != nil {
 		k.moveLimit = min(max(moves, 1), m.cfg.Moves)

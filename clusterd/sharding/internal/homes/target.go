@@ -64,8 +64,8 @@ func (v *View) plan(kind string, now [][]slots.Node, rolling bool) [][]slots.Nod
 	return plan
 }
 
-// Preview returns what would move by the plan of a next view, which lacks the members at some
-// addresses and has further hosts of the newest version.
+// Preview returns the moves that the next view's plan would make if some members left and others
+// joined. Those that join count as hosts of the newest version.
 func (v *View) Preview(kind string, now [][]slots.Node, join []slots.Member, leave []string) []slots.Movement {
 	next := View{Members: slices.DeleteFunc(slices.Clone(v.Members), func(m Member) bool { return slices.Contains(leave, m.Address) })}
 	youngest := v.youngestHost(kind)

@@ -84,7 +84,7 @@ func (v *View) Hosted(kind string) bool {
 	return slices.ContainsFunc(v.Members, func(m Member) bool { return m.Status == member.Up && m.Hosts(kind) })
 }
 
-// Hosts returns those that may own slots of kind, as a planner wants them.
+// Hosts returns the members that may own slots of kind, as input for a planner.
 func (v *View) Hosts(kind string) []slots.Member {
 	var list []slots.Member
 	for _, m := range v.Members {

@@ -1,10 +1,10 @@
 // Package router takes each message for an entity to the node that runs it, and
 // runs the entities of this node.
 //
-// A node has one [Router]. It is behind all refs of entities and behind the ids under
-// which nodes pass messages on. Its table says on which node each slot of a kind is,
-// and under which epoch. A message goes there at once; while the slot has no home, or
-// its entity is about to start or to stop, it is buffered in a queue.
+// A node has one [Router]. It serves all entity refs and the process ids to which other nodes
+// forward messages. Its table says on which node each slot of a kind is, and under which epoch. A
+// message goes there at once; while the slot has no home, or its entity is about to start or to
+// stop, it is buffered in a queue.
 //
 // An owner decides where slots are. There are two: [Tokens], of which each
 // slot has one that is handed from node to node, and [Groups], the replica groups of
@@ -18,8 +18,8 @@
 //
 // # Concurrency
 //
-// Any goroutine may call what does not say otherwise. Nothing of the user's runs under
-// a lock, and nothing is sent to another node.
+// Methods are safe for concurrent use unless they say otherwise. The router neither calls user code
+// nor sends to another node while it holds a lock.
 //
 // The node's goroutine sends the heartbeats. So sweeps, passivation, large moves and a halt,
 // whose cost grows with the entities, run on other goroutines, for which Stop waits.

@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// Why a message for an entity has no receiver, in the words of package sharding.
+// Reasons for refusing an entity's message. Package sharding exports them.
 var (
 	ErrBadID   = newRefusal("not the name of an entity", actor.ErrNoActor)
 	ErrNobody  = newRefusal("no member hosts the kind", actor.ErrNoActor)
@@ -32,7 +32,7 @@ func newRefusal(reason string, match error) error {
 	return &refusal{fmt.Errorf("sharding: %s: %w", reason, match), reason}
 }
 
-// WithReason returns err, which also matches one of the reasons above, and is matched by it.
+// WithReason wraps err so that it and reason, one of the errors above, match each other.
 func WithReason(reason, err error) error { return &refusal{err, reason.(*refusal).reason} }
 
 // Unwrap returns the package's own error.

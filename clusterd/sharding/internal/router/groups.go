@@ -23,7 +23,7 @@ type Groups struct {
 type GroupsConfig struct {
 	System  *actor.System
 	Poke    func()                 // asks for a Sweep soon
-	HasKind func(kind string) bool // the kind is one of theirs
+	HasKind func(kind string) bool // reports whether the kind is durable
 	Shards  int
 	Wait    time.Duration // how long a message waits for its home
 	// Refuse ends a message that nobody will handle.
@@ -32,10 +32,10 @@ type GroupsConfig struct {
 
 // Home runs the entities of a shard while this node is the primary of its group.
 type Home interface {
-	// MayAct tells whether it may begin anything now.
+	// MayAct reports whether the home may begin to handle a message now.
 	MayAct() bool
-	// Take gets a message, raw or in an envelope with the asker, and when this node
-	// got it. It does not wait.
+	// Take accepts a message, raw or in an envelope with the asker, without blocking. since is when
+	// the message reached this node.
 	Take(kind, id string, msg any, since time.Time)
 }
 
@@ -67,8 +67,8 @@ func (g *Groups) shardKey(shard int) key {
 	return key{groupPrefix, uint16(shard * (slots.Count / g.cfg.Shards))}
 }
 
-// SetPrimary notes where the primary of a shard is and under which epoch of its group; the
-// zero node if nobody knows. home is not nil if it is this node. What waits goes there.
+// SetPrimary records a shard's primary and epoch, and sends it the buffered messages. The zero node
+// means unknown. home is non-nil if the primary is this node.
 func (g *Groups) SetPrimary(shard int, to member.Node, epoch uint64, home Home) {
 	k := g.shardKey(shard)
 	g.table.forKind(k.kind)[k.slot].Store(newRoute(to, epoch, time.Time{}, &g.used))
@@ -94,15 +94,15 @@ func (g *Groups) Primary(shard int) string {
 	return ""
 }
 
-// Requeue takes back a message that a home may not handle. It may be overtaken by those
-// that came after it, which no sender that awaits its answers notices.
+// Requeue buffers a message that a home may not handle. Later messages may overtake it, which a
+// sender that awaits each answer cannot notice.
 func (g *Groups) Requeue(kind, id string, msg any, since time.Time) {
 	t := target{kind: kind, id: id}
 	k, queue := g.queueKey(t)
 	g.enqueue(k, queue, bufferedMessage{msg: msg, to: t, arrivedAt: since})
 }
 
-// Stop refuses all that waits, and what still comes.
+// Stop refuses all buffered messages, and those that would be buffered later.
 func (g *Groups) Stop() {
 	g.stopped.Store(true)
 	g.forEachSlot(func(s *slot) bool { return s.kind == groupPrefix }, g.abortSlot)

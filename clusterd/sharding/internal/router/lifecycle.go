@@ -140,8 +140,8 @@ func (t *Tokens) Stop(ctx context.Context) error {
 	return t.awaitEntitiesStopped(ctx)
 }
 
-// Reset ends all entities and forgets where slots are. What waits for the home of a
-// slot that is not here waits on. ctx bounds the wait for what runs.
+// Reset stops all entities and forgets all routes. Messages for slots of other nodes stay buffered.
+// ctx bounds the wait for the entities.
 func (t *Tokens) Reset(ctx context.Context) error {
 	for name := range t.kinds { // order: kinds do not matter to each other
 		t.dropSlots(name, slots.All())

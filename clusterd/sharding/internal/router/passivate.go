@@ -24,8 +24,8 @@ func (t *Tokens) touch(q *queue) {
 // clockAt returns the monotonic time in seconds, counted from 1.
 func (t *Tokens) clockAt(now time.Time) uint32 { return 1 + uint32(now.Sub(t.startedAt)/time.Second) }
 
-// Passivate moves the clock and ends what has been idle, and returns when to call it
-// again; zero if no kind passivates.
+// Passivate advances the idle clock and stops idle entities. It returns when to call it again; zero
+// if no kind passivates.
 func (t *Tokens) Passivate(now time.Time) (next time.Time) {
 	var due []string
 	for name, k := range t.kinds { // order: kinds do not matter to each other

@@ -77,8 +77,8 @@ func (e *entity) replayOne() {
 	e.handle(msg)
 }
 
-// Fence pauses what runs here, since the lease is lost, or has the next Sweep let it go
-// on. Handlers that run should return: their contexts end.
+// Fence pauses the entities when the lease is lost, and cancels the contexts of running handlers.
+// With false, the next Sweep resumes them.
 func (t *Tokens) Fence(fenced bool) {
 	if fenced {
 		t.lease.Load().cancel()

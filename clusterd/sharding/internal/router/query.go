@@ -48,7 +48,7 @@ func (t *Tokens) IDs(kind string, number uint16) (ids []string) {
 	return ids
 }
 
-// TakeUsages takes the counts of messages of the kinds that had any, by name, and begins them anew.
+// TakeUsages returns and resets the message counts of all kinds that had messages, sorted by kind.
 func (t *Tokens) TakeUsages() (all []homes.Usage) {
 	busy := t.filterSlotsByKind(func(s *slot) bool { return s.host != nil && s.delivered.Load() > 0 })
 	for _, kind := range slices.Sorted(maps.Keys(busy)) {

@@ -241,8 +241,8 @@ func (r *Router) abortSlot(s *slot) {
 	r.refuseAll(s, lost, ErrStopped)
 }
 
-// Sweep refuses what has waited too long, looks again at what could not go on, and
-// tells when to call it again; zero if nothing waits. The services of a node share it.
+// Sweep expires buffered messages and retries blocked queues. It returns when to call it again, or
+// zero if no queue is pending. The services of a node share it.
 func (r *Router) Sweep(now time.Time) time.Time {
 	if r.pending.Load() == 0 {
 		return time.Time{}

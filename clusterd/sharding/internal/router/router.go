@@ -13,9 +13,9 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Router takes the messages of a node to entities, and those that others send it.
+// Router routes messages to entities, both from this node and forwarded by others.
 type Router struct {
-	ProcessFunc // nil: its other methods are those of a process that has nothing to stop
+	ProcessFunc // nil; supplies the process methods other than SendUserMessage
 	sys         *actor.System
 	self        string // this node's address
 	origin      uint32 // this node's; see originOf
@@ -35,7 +35,7 @@ type Router struct {
 	Counters
 }
 
-// Counters are what a router has and has done.
+// Counters are a router's gauges and totals.
 type Counters struct {
 	Waiting, Running                                          atomic.Int64 // messages, entities
 	Forwarded, Corrected, Expired, Moved, Passivated, Markers atomic.Uint64
@@ -78,7 +78,7 @@ func (r *Router) resolve(pid *pa.PID) (pa.Process, bool) {
 	return r, r.tokens != nil || r.groups.cfg.HasKind(kind)
 }
 
-// SendUserMessage takes a message of this node for the entity of a ref.
+// SendUserMessage routes a local sender's message to the entity that pid names.
 func (r *Router) SendUserMessage(pid *pa.PID, msg any) {
 	t, ok := target{}.withName(pid.Id)
 	if !ok {
@@ -88,16 +88,16 @@ func (r *Router) SendUserMessage(pid *pa.PID, msg any) {
 	r.route(t, msg)
 }
 
-// ProcessFunc is a process that takes messages by the ids that they were sent to.
+// ProcessFunc adapts a function to a process. It gets each message with its receiver's id.
 type ProcessFunc func(id string, msg any)
 
-// SendUserMessage takes a message.
+// SendUserMessage calls f.
 func (f ProcessFunc) SendUserMessage(pid *pa.PID, msg any) { f(pid.Id, msg) }
 
-// SendSystemMessage ignores what cannot be asked of it: to be watched or stopped.
+// SendSystemMessage does nothing: the process cannot be watched or stopped.
 func (ProcessFunc) SendSystemMessage(*pa.PID, any) {}
 
-// Addressee is the entity that a message was for which did not get to its node.
+// Addressee returns the entity that a forwarding id names, or nil. Dead letters report it.
 func (ProcessFunc) Addressee(id string) *pa.PID {
 	t, ok := parseTokenID(id)
 	if !ok {

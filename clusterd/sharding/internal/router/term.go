@@ -19,7 +19,7 @@ func WithTerm(ctx context.Context, scope string, epoch uint64) context.Context {
 	return context.WithValue(ctx, termKey{}, term{scope, epoch})
 }
 
-// Term returns what WithTerm has told as an ordered text; "" without that.
+// Term returns the term set by [WithTerm] as a string that sorts by age, oldest first, or "".
 func Term(ctx context.Context) string {
 	if t, ok := ctx.Value(termKey{}).(term); ok {
 		return fmt.Sprintf("%s%016x", t.scope, t.epoch)

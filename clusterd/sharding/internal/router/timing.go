@@ -16,8 +16,8 @@ type Durations struct {
 	sum     time.Duration
 }
 
-// Histogram returns how many there were, their sum in seconds, and how many took no longer
-// than each bound in seconds: what Prometheus wants to know.
+// Histogram returns the count, the sum and the cumulative buckets in Prometheus's form. The sum and
+// the bounds are in seconds.
 func (d Durations) Histogram() (count uint64, sum float64, upTo map[float64]uint64) {
 	upTo = make(map[float64]uint64, durationBuckets-1)
 	bound := time.Microsecond
@@ -36,7 +36,7 @@ type DurationRecorder struct {
 	sum     atomic.Int64
 }
 
-// Add notes one.
+// Add records a duration.
 func (w *DurationRecorder) Add(d time.Duration) {
 	d = max(d, 0)
 	i := 0
@@ -47,7 +47,7 @@ func (w *DurationRecorder) Add(d time.Duration) {
 	w.sum.Add(int64(d))
 }
 
-// Durations returns what was noted so far.
+// Durations returns the histogram so far.
 func (w *DurationRecorder) Durations() (d Durations) {
 	for i := range w.buckets {
 		d.buckets[i] = w.buckets[i].Load()

@@ -20,8 +20,7 @@ const (
 )
 
 // Tokens owns the kinds of which each slot has a token, and runs the entities whose
-// token is on this node: each is an actor. What moves slots is called on one
-// goroutine.
+// token is on this node: each is an actor. One goroutine calls all methods that move slots.
 type Tokens struct {
 	*Router
 	cfg        TokensConfig
@@ -43,7 +42,7 @@ type TokensConfig struct {
 	SlotsStopped func(homes.Stopped) // nothing runs in some slots any more; any goroutine
 }
 
-// View is what Tokens want to know of the active view. It never changes.
+// View is the part of the active view that Tokens need. It is immutable.
 type View struct {
 	homes.View
 	Cluster string // of fixed length; a later cluster, or branch of one, has a higher one

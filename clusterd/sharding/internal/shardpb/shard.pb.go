@@ -304,6 +304,7 @@ func (*Packet_Report) isPacket_Body() {}
 
 func (*Packet_Learn) isPacket_Body() {}
 
+// Census is the inventory request: it asks which tokens the receiver has.
 type Census struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -791,6 +792,7 @@ func (x *Report) GetMessages() []uint32 {
 	return nil
 }
 
+// Learn is a correction of stale routes.
 type Learn struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
@@ -1039,6 +1041,7 @@ func (x *Part) GetPlan() uint32 {
 	return 0
 }
 
+// Got acknowledges a Part, or the whole hand-off.
 type Got struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -1223,7 +1226,7 @@ func (*Left) Descriptor() ([]byte, []int) {
 	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{17}
 }
 
-// Cargo is what moves with one slot.
+// Cargo is the entity state that moves with one slot.
 type Cargo struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Entities      []*Entity              `protobuf:"bytes,1,rep,name=entities,proto3" json:"entities,omitempty"`
@@ -1329,8 +1332,8 @@ func (x *Entity) GetState() []byte {
 	return nil
 }
 
-// Flush is a marker behind the messages that went the same way before it. The
-// home that it comes to sends Flushed to the address.
+// Flush is a marker that follows earlier messages along their route. The home that receives it
+// sends Flushed to the address.
 type Flush struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Address       string                 `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"`

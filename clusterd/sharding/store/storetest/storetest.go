@@ -1,4 +1,4 @@
-// Package storetest holds a store to what store.Store promises.
+// Package storetest tests an implementation of [store.Store].
 //
 //	func TestConformance(t *testing.T) {
 //		storetest.Run(t, func(t *testing.T) (store.Store, func() store.Store) { … })
@@ -17,8 +17,8 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// Open makes an empty store, and returns it with what closes it and opens it again,
-// as a restarted process does. Both stores are closed by the caller.
+// Open makes an empty store, and a function that closes and reopens it, as a restarted process
+// does. Both stores are closed by the caller.
 type Open func(t *testing.T) (s store.Store, again func() store.Store)
 
 // Run runs all tests.

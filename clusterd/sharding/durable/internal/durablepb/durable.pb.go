@@ -21,13 +21,13 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Command is what messages of one moment changed: an entry of a shard's log.
+// Command is an entry of a shard's log: the changes of one batch of messages.
 type Command struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Run           uint64                 `protobuf:"varint,1,opt,name=run,proto3" json:"run,omitempty"` // the term of the primary that ran the entities
 	Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"` // counts the commands of a run from 1, without a gap
 	Changes       []*Change              `protobuf:"bytes,3,rep,name=changes,proto3" json:"changes,omitempty"`
-	Confirmed     []*Confirmed           `protobuf:"bytes,4,rep,name=confirmed,proto3" json:"confirmed,omitempty"` // what other shards have taken
+	Confirmed     []*Confirmed           `protobuf:"bytes,4,rep,name=confirmed,proto3" json:"confirmed,omitempty"` // sends that their receivers have handled
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -100,8 +100,7 @@ type Change struct {
 	State   []byte                 `protobuf:"bytes,5,opt,name=state,proto3" json:"state,omitempty"`
 	Events  []*Event               `protobuf:"bytes,6,rep,name=events,proto3" json:"events,omitempty"`
 	// A snapshot that is too large for one command comes in parts, the first one
-	// marked. With the last one it takes the place of the oldest events, so many of
-	// those that there are then.
+	// marked. With the last part it replaces the oldest events; folds says how many.
 	Part          []byte   `protobuf:"bytes,7,opt,name=part,proto3" json:"part,omitempty"`
 	First         bool     `protobuf:"varint,8,opt,name=first,proto3" json:"first,omitempty"`
 	Folds         uint32   `protobuf:"varint,9,opt,name=folds,proto3" json:"folds,omitempty"`   // 0: more parts follow
@@ -311,7 +310,7 @@ func (x *Send) GetData() []byte {
 	return nil
 }
 
-// Taken is the number of a message that an entity has taken.
+// Taken identifies a send that an entity has handled, so that duplicates are detected.
 type Taken struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"` // of the sender
@@ -372,7 +371,7 @@ func (x *Taken) GetLow() uint64 {
 	return 0
 }
 
-// Delivery brings an entity the first messages of a shard that it has not confirmed.
+// Delivery carries a shard's oldest unconfirmed sends to their receiver.
 type Delivery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
@@ -433,7 +432,7 @@ func (x *Delivery) GetSends() []*Send {
 	return nil
 }
 
-// Confirmed tells that an entity has taken everything up to a number.
+// Confirmed acknowledges all sends to an entity up to a number.
 type Confirmed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
@@ -563,11 +562,11 @@ func (x *List) GetListing() uint64 {
 	return 0
 }
 
-// Page is a part of them, by their ids.
+// Page answers a List with the next entities, sorted by id.
 type Page struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Entities      []*Entity              `protobuf:"bytes,1,rep,name=entities,proto3" json:"entities,omitempty"` // with their states alone
-	Listing       uint64                 `protobuf:"varint,2,opt,name=listing,proto3" json:"listing,omitempty"`  // to be named in the next question
+	Listing       uint64                 `protobuf:"varint,2,opt,name=listing,proto3" json:"listing,omitempty"`  // for the next List
 	More          bool                   `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -685,8 +684,7 @@ func (x *Received) GetLast() []*Confirmed {
 	return nil
 }
 
-// Timer is a message that an entity gets at a time. It is told from others of the same
-// name by the run that has set it, and its number there.
+// Timer is a message that an entity gets at a time. Timers of the same name differ in run and seq.
 type Timer struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -824,7 +822,7 @@ func (x *Event) GetData() []byte {
 	return nil
 }
 
-// Shard is all of a shard at one position of its log.
+// Shard is the whole state of a shard at one position of its log.
 type Shard struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Run           uint64                 `protobuf:"varint,1,opt,name=run,proto3" json:"run,omitempty"`
@@ -1037,7 +1035,7 @@ func (x *Entity) GetTimers() []*Timer {
 	return nil
 }
 
-// Hard is what a node must remember of a group it votes in.
+// Hard is Raft's hard state for one group.
 type Hard struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Group         uint64                 `protobuf:"varint,1,opt,name=group,proto3" json:"group,omitempty"`
@@ -1114,7 +1112,7 @@ type Snapshot struct {
 	Voters        []uint64               `protobuf:"fixed64,3,rep,packed,name=voters,proto3" json:"voters,omitempty"`
 	Learners      []uint64               `protobuf:"fixed64,4,rep,packed,name=learners,proto3" json:"learners,omitempty"`
 	Size          uint64                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"`
-	Taken         bool                   `protobuf:"varint,6,opt,name=taken,proto3" json:"taken,omitempty"` // here; else it came from another node
+	Taken         bool                   `protobuf:"varint,6,opt,name=taken,proto3" json:"taken,omitempty"` // this node took it; else it came from another node
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1191,14 +1189,14 @@ func (x *Snapshot) GetTaken() bool {
 	return false
 }
 
-// Charter founds a store: what all nodes of it agree on for ever.
+// Charter is the store identity. All nodes agree on it at bootstrap and keep it for ever.
 type Charter struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"`    // drawn at random
 	View          uint64                 `protobuf:"varint,2,opt,name=view,proto3" json:"view,omitempty"` // in which it was drawn
 	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
 	Replicas      uint32                 `protobuf:"varint,4,opt,name=replicas,proto3" json:"replicas,omitempty"`
-	Nodes         []uint64               `protobuf:"fixed64,5,rep,packed,name=nodes,proto3" json:"nodes,omitempty"` // the first ones, growing
+	Nodes         []uint64               `protobuf:"fixed64,5,rep,packed,name=nodes,proto3" json:"nodes,omitempty"` // the first members, in ascending order
 	Open          bool                   `protobuf:"varint,6,opt,name=open,proto3" json:"open,omitempty"`           // in force
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1425,7 +1423,7 @@ type Packet_Answer struct {
 }
 
 type Packet_Charter struct {
-	Charter *Charter `protobuf:"bytes,4,opt,name=charter,proto3,oneof"` // to be held, or, if it is open, to be followed
+	Charter *Charter `protobuf:"bytes,4,opt,name=charter,proto3,oneof"` // a proposed identity to store or, if open, the one in force
 }
 
 type Packet_Rows struct {
@@ -1464,7 +1462,7 @@ func (*Packet_Foreign) isPacket_Body() {}
 
 func (*Packet_Health) isPacket_Body() {}
 
-// Census asks, without a charter, and answers, with one if there is any.
+// Census is the inventory request (empty) and its reply, with the host's store identity if any.
 type Census struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Charter       *Charter               `protobuf:"bytes,1,opt,name=charter,proto3" json:"charter,omitempty"`
@@ -1834,12 +1832,12 @@ func (x *Move) GetTo() uint64 {
 	return 0
 }
 
-// Health tells the planner that the sender's disk is full or slow; without either, that
-// it is well again.
+// Health tells the planner that the sender's disk is full or slow; with neither set, it has
+// recovered.
 type Health struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Full          bool                   `protobuf:"varint,1,opt,name=full,proto3" json:"full,omitempty"`
-	WriteMicros   uint64                 `protobuf:"varint,2,opt,name=write_micros,json=writeMicros,proto3" json:"write_micros,omitempty"` // what a write takes, 0 if that is not long
+	WriteMicros   uint64                 `protobuf:"varint,2,opt,name=write_micros,json=writeMicros,proto3" json:"write_micros,omitempty"` // the write latency; 0 unless the disk is slow
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
