@@ -1,26 +1,26 @@
-// Package rtt tells how long to wait for an answer before a question is asked again.
+// Package rtt estimates the retransmission timeout of requests.
 //
-// With a fixed time-out, a large answer on a slow link is always late. It is asked for again and
-// again, and the repeats take all of the link.
+// With a fixed timeout, a large response on a slow link is always late. It is requested again and
+// again, and the retransmissions saturate the link.
 package rtt
 
 import "time"
 
-// halfLife is how soon a slow answer is forgotten.
+// halfLife is how fast the estimate decays after a slow response.
 const halfLife = 30 * time.Second
 
-// Estimator keeps the slowest round trip of late. It takes no mean, as TCP does, since small answers
-// say nothing of how long the next large one takes. The zero Estimator is ready for use.
+// Estimator tracks the slowest recent round trip. Unlike TCP it takes no mean, since small
+// responses do not predict a large one. The zero Estimator is ready for use.
 type Estimator struct {
-	start time.Time // of the first question
-	last  uint64    // the number of the last one
-	took  time.Duration
-	at    time.Time
+	start  time.Time // of the first request
+	last   uint64    // the ID of the last request
+	peak   time.Duration
+	peakAt time.Time
 }
 
-// Ask returns a new number for a question, never 0. It is the time, so that an answer which
-// nobody waits for any more tells how long it took (RFC 7323, section 4).
-func (e *Estimator) Ask(now time.Time) uint64 {
+// NextID returns a new request ID, never 0. The ID is a timestamp, so even a response to an
+// abandoned request gives a sample (RFC 7323, section 4).
+func (e *Estimator) NextID(now time.Time) uint64 {
 	if e.last == 0 {
 		e.start = now
 	}
@@ -28,20 +28,20 @@ func (e *Estimator) Ask(now time.Time) uint64 {
 	return e.last
 }
 
-// Answered takes note of the answer to a question. It counts as having taken longest at most:
-// what is later has waited for something else than the link.
-func (e *Estimator) Answered(now time.Time, number uint64, longest time.Duration) {
-	took := min(now.Sub(e.start)-time.Duration(number)*time.Microsecond, longest)
-	if number <= e.last && took >= e.slowest(now) {
-		e.took, e.at = took, now
+// Observe records the response to a request. The sample is capped at longest, since a later
+// response was delayed by something other than the link.
+func (e *Estimator) Observe(now time.Time, id uint64, longest time.Duration) {
+	took := min(now.Sub(e.start)-time.Duration(id)*time.Microsecond, longest)
+	if id <= e.last && took >= e.slowest(now) {
+		e.peak, e.peakAt = took, now
 	}
 }
 
-// Timeout is twice the slowest round trip, or least.
+// Timeout returns twice the slowest round trip, and no less than least.
 func (e *Estimator) Timeout(now time.Time, least time.Duration) time.Duration {
 	return max(least, 2*e.slowest(now))
 }
 
 func (e *Estimator) slowest(now time.Time) time.Duration {
-	return e.took >> max(0, now.Sub(e.at)/halfLife)
+	return e.peak >> max(0, now.Sub(e.peakAt)/halfLife)
 }

@@ -19,22 +19,22 @@ func TestTimeout(t *testing.T) {
 		{"much later", time.Hour, time.Millisecond, time.Second},
 		{"one from a process that stood still", 0, time.Hour, 20 * time.Second},
 	} {
-		number := e.Ask(now.Add(step.after))
+		number := e.NextID(now.Add(step.after))
 		now = now.Add(step.after + step.took)
-		e.Answered(now, number, 10*time.Second)
+		e.Observe(now, number, 10*time.Second)
 		if got := e.Timeout(now, time.Second); got != step.want {
 			t.Errorf("%s: got %v, want %v", step.what, got, step.want)
 		}
 	}
 }
 
-func TestNumbers(t *testing.T) {
+func TestRequestIDs(t *testing.T) {
 	var e Estimator
 	now := time.Unix(1_800_000_000, 0)
-	if a, b := e.Ask(now), e.Ask(now); a == 0 || a == b {
+	if a, b := e.NextID(now), e.NextID(now); a == 0 || a == b {
 		t.Errorf("got %d and %d at one time, want two numbers above 0", a, b)
 	}
-	e.Answered(now.Add(time.Minute), 99, time.Hour)
+	e.Observe(now.Add(time.Minute), 99, time.Hour)
 	if got := e.Timeout(now.Add(time.Minute), time.Second); got != time.Second {
 		t.Errorf("got %v after an answer to what was never asked, want 1s", got)
 	}
