@@ -156,7 +156,7 @@ func (c *client) run(ctx context.Context) error {
 func (c *client) connect(ctx context.Context, web *http.Client, address string) (connected bool, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	conn, err := c.dial(ctx, web, address)
+	conn, err := c.dial(ctx, address)
 	if err != nil {
 		return false, err
 	}
@@ -195,7 +195,7 @@ func readFrame(ctx context.Context, conn *websocket.Conn) ([]byte, error) {
 	return b, err
 }
 
-func (c *client) dial(ctx context.Context, web *http.Client, address string) (*websocket.Conn, error) {
+func (c *client) dial(ctx context.Context, address string) (*websocket.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	q := url.Values{"room": {c.room}, "user": {c.user}}
