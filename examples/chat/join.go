@@ -43,11 +43,13 @@ func joinMain(args []string, errs io.Writer) error {
 	}
 	ctx, again, release := clusterd.UntilSignal(context.Background())
 	defer release()
+	returned := make(chan struct{})
+	defer close(returned)
 	go func() { // a second Ctrl-C need not wait for anything
 		select {
 		case <-again:
 			os.Exit(1)
-		case <-ctx.Done():
+		case <-returned:
 		}
 	}()
 	c := newClient(cfg.http, cfg.room, cfg.user)
@@ -105,7 +107,14 @@ func joinPipe(ctx context.Context, c *client, in io.Reader, out, notes io.Writer
 	ctx, cancel := context.WithCancelCause(ctx)
 	ended := make(chan error, 1)
 	go func() { err := c.run(ctx); cancel(err); ended <- err }() // waited for below
-	err := sayAll(ctx, c, in)
+	said := make(chan error, 1)
+	go func() { said <- sayAll(ctx, c, in) }() // may outlive this call: a read cannot be cancelled
+	var err error
+	select {
+	case err = <-said:
+	case <-ctx.Done():
+		err = context.Cause(ctx)
+	}
 	if err == nil {
 		bound, done := context.WithTimeout(ctx, ackTimeout)
 		err = c.waitAcked(bound)
