@@ -239,17 +239,27 @@ func (c *client) getKeysInSlot(args [][]byte) {
 		c.w.Array(0)
 		return
 	}
-	reply, fault := c.askSlot(slot, "@scan", "0", "COUNT", strconv.FormatInt(n, 10))
-	if fault != "" {
-		c.w.Error(fault)
-		return
+	var keys [][]byte
+	for cursor := "0"; int64(len(keys)) < n; { // deleted and expired keys make a page short
+		reply, fault := c.askSlot(slot, "@scan", cursor, "COUNT", strconv.FormatInt(max(n, minPage), 10))
+		if fault != "" {
+			c.w.Error(fault)
+			return
+		}
+		page := bulks(reply)
+		if len(page) == 0 {
+			break
+		}
+		keys = append(keys, page[1:]...)
+		if cursor = string(page[0]); cursor == "0" {
+			break
+		}
 	}
-	if list := bulks(reply); len(list) > 0 {
-		c.writeKeys(list[1:])
-		return
-	}
-	c.w.Array(0)
+	c.writeKeys(keys[:min(n, int64(len(keys)))])
 }
+
+// minPage keeps a small count from costing one message for each deleted key.
+const minPage = 256
 
 // node finds a node by its id, or writes an error.
 func (c *client) node(id []byte) *clusterNode {
@@ -277,7 +287,7 @@ func (c *client) clusterReplicas(args [][]byte) {
 	var list []*clusterNode
 	for _, r := range t.ranges {
 		for _, replica := range r.replicas {
-			if r.primary == p && !slices.Contains(list, replica) {
+			if r.primary.id == p.id && !slices.Contains(list, replica) {
 				list = append(list, replica)
 			}
 		}
