@@ -51,7 +51,7 @@ func isName(s string) bool {
 }
 
 func (c *client) clientSetInfo(args [][]byte) {
-	if lib := string(args[3]); isName(lib) {
+	if lib := string(args[3]); strings.EqualFold(string(args[2]), "lib-name") && isName(lib) {
 		c.setInfo(c.name, lib, c.w.V3)
 	}
 	c.w.OK()
