@@ -138,8 +138,6 @@ func FuzzStep(f *testing.F) {
 				in = SnapshotPart{Shard: shard, Index: arg % 8, To: arg % 4, Offset: arg / 8, Data: make([]byte, arg%5)}
 			case 6:
 				in = Persisted{Batch: arg}
-			case 7:
-				in = Unreachable{Node: arg % 4}
 			case 8:
 				tr.drop = func(from, to uint64) bool { return arg>>(from+to)&1 == 1 }
 			case 9:

@@ -132,10 +132,6 @@ type Transfer struct {
 // proposals have ended.
 type Abandon struct{ Shard uint32 }
 
-// Unreachable tells that packets for a node were lost or could not be sent.
-// Optional: it spares the wait for the next heartbeat's answer.
-type Unreachable struct{ Node uint64 }
-
 // Broken reports that the shell cannot read a shard's command or snapshot. The machine stops the
 // replica and reports a [Failure].
 type Broken struct {
@@ -154,7 +150,6 @@ func (Resized) input()       {}
 func (Room) input()          {}
 func (Transfer) input()      {}
 func (Abandon) input()       {}
-func (Unreachable) input()   {}
 func (Broken) input()        {}
 
 // Stored is what the storage holds of one shard when the node starts.

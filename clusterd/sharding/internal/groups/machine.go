@@ -101,8 +101,6 @@ func (m *Machine) Step(now time.Time, in Input) error {
 		return m.handleTransfer(in)
 	case Abandon:
 		return m.handleAbandon(in)
-	case Unreachable:
-		return m.handleUnreachable(in)
 	case Broken:
 		g, err := m.group(in.Shard)
 		if err == nil {
@@ -295,15 +293,4 @@ func validMembers(sorted []uint64) bool {
 		}
 	}
 	return len(sorted) > 0
-}
-
-// handleUnreachable makes the library stop pipelining appends to a node, and probe it.
-func (m *Machine) handleUnreachable(in Unreachable) error {
-	for _, g := range m.leading {
-		if g.rn != nil && g.member(in.Node) != nil {
-			g.failOnPanic(func() { g.rn.ReportUnreachable(in.Node) })
-			m.markDirty(g)
-		}
-	}
-	return nil
 }

@@ -135,7 +135,7 @@ func TestSnapshotResumes(t *testing.T) {
 	last := uint64(0)
 	for range 400 {
 		tr.run(100 * time.Millisecond)
-		for _, mv := range tr.node(1).m.Moves() {
+		for _, mv := range tr.node(1).m.snapshotSends() {
 			if mv.To != 4 || mv.Sent < last || mv.Sent > mv.Size {
 				t.Fatalf("progress %+v after %d bytes", mv, last)
 			}
@@ -268,7 +268,7 @@ func TestLostReceiverHoldsNothingUp(t *testing.T) {
 		return lost && (from == 3 || to == 3)
 	}
 	tr.run(10 * time.Second)
-	if got := tr.node(1).m.Moves(); !lost || len(got) > 0 {
+	if got := tr.node(1).m.snapshotSends(); !lost || len(got) > 0 {
 		t.Errorf("the log is kept for %+v, which is gone", got)
 	}
 	for _, n := range tr.nodes {
@@ -313,7 +313,7 @@ func TestTransfersAreBounded(t *testing.T) {
 			tr.ready(p)
 		}
 		sending := 0
-		for _, mv := range n.m.Moves() {
+		for _, mv := range n.m.snapshotSends() {
 			if mv.Sent > 0 {
 				sending++
 			}
@@ -341,7 +341,6 @@ func TestOldPlanIsNotFollowed(t *testing.T) {
 	tr.create(0, 1, 2, 3)
 	tr.step(2, Plan{View: 2, Number: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 3}}})
 	tr.step(3, Plan{View: 2, Number: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 3}}})
-	tr.step(2, Unreachable{Node: 9})
 	tr.run(time.Second) // the packets of 2 and 3 say that there is a newer plan
 	tr.step(1, Plan{View: 1, Number: 7, Rows: []PlanRow{{Shard: 0, Members: []uint64{2, 3}, Primary: 2}}})
 	tr.run(3 * time.Second)

@@ -41,27 +41,6 @@ type outgoingSnapshot struct {
 	lastPartStamp  int64
 }
 
-// Move is the progress of a snapshot that is being sent, for monitoring.
-type Move struct {
-	Shard uint32
-	// To is the replica's node.
-	To uint64
-	// Index is that of the snapshot; Sent and Size are its bytes, durable there
-	// and in all. A waiting one has sent nothing.
-	Index, Sent, Size uint64
-}
-
-// Moves lists the snapshots that this node is sending, by shard.
-func (m *Machine) Moves() []Move {
-	var moves []Move
-	for _, g := range m.leading {
-		for _, s := range g.outgoingSnapshots {
-			moves = append(moves, Move{Shard: g.shard, To: s.to, Index: s.meta.Index, Sent: s.acked, Size: s.meta.Size})
-		}
-	}
-	return moves
-}
-
 // startSnapshotSend handles the library's MsgSnap.
 func (g *group) startSnapshotSend(msg *raftpb.Message) {
 	if !g.isLeader() {

@@ -226,3 +226,24 @@ func (tr *testCluster) write(id uint64, shard uint32, level Level, value string)
 func cutOff(ids ...uint64) func(from, to uint64) bool {
 	return func(from, to uint64) bool { return slices.Contains(ids, from) || slices.Contains(ids, to) }
 }
+
+// snapshotProgress is the progress of a snapshot that is being sent.
+type snapshotProgress struct {
+	Shard uint32
+	// To is the replica's node.
+	To uint64
+	// Index is that of the snapshot; Sent and Size are its bytes, durable there
+	// and in all. A waiting one has sent nothing.
+	Index, Sent, Size uint64
+}
+
+// snapshotSends lists the snapshots that this node is sending, by shard.
+func (m *Machine) snapshotSends() []snapshotProgress {
+	var sends []snapshotProgress
+	for _, g := range m.leading {
+		for _, s := range g.outgoingSnapshots {
+			sends = append(sends, snapshotProgress{Shard: g.shard, To: s.to, Index: s.meta.Index, Sent: s.acked, Size: s.meta.Size})
+		}
+	}
+	return sends
+}
