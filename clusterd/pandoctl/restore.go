@@ -107,7 +107,7 @@ func serviceOf(s store.Store) (string, func(context.Context, *call, []store.Stor
 }
 
 func planDurable(ctx context.Context, c *call, copies []store.Store) (p restorePlan, err error) {
-	uncertain, err := durable.Uncertain(copies)
+	uncertain, err := durable.UncertainShards(copies)
 	if uncertain > 0 {
 		p.lossWarning = fmt.Sprintf("; the last changes may be missing: of %d shards there are copies of too few nodes", uncertain)
 	}

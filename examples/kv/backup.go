@@ -175,7 +175,7 @@ func backup(ctx context.Context, creds *credentials, from, folder string, log io
 	if err != nil {
 		return 0, err
 	}
-	return durable.Uncertain(copies)
+	return durable.UncertainShards(copies)
 }
 
 // request sends a command and returns the length of the bulk string that answers it.

@@ -64,7 +64,7 @@ func (s *durableSlot) Receive(c *durable.Context, m kvpb.Command) error {
 	if b, ok := m.(*kvpb.Batch); ok && b.GetWait() > 0 {
 		c.Level(waitLevel(int(b.GetWait())))
 	}
-	if err := c.Room(); err != nil {
+	if err := c.CheckSpace(); err != nil {
 		s.full.Store(true)
 		if b, ok := m.(*kvpb.Batch); ok {
 			if b.GetTransaction() && mayGrow(b) {
@@ -110,7 +110,7 @@ func (s *durableSlot) persist(c *durable.Context, m kvpb.Command, change *kvpb.C
 	case change != nil:
 		s.applied = change
 		return c.Persist(change)
-	case tick && s.stored && s.trims < maxTrims && c.Room() != nil:
+	case tick && s.stored && s.trims < maxTrims && c.CheckSpace() != nil:
 		s.trims++
 		return c.Persist(&kvpb.Change{})
 	case empty && s.stored:

@@ -48,7 +48,7 @@ func restoreMain(args []string, out, errs io.Writer) error {
 	if len(folders) == 0 {
 		folders = []string{""}
 	}
-	uncertain, err := durable.Uncertain(copies)
+	uncertain, err := durable.UncertainShards(copies)
 	if err != nil {
 		return err
 	}

@@ -37,7 +37,7 @@ type Context struct {
 	sends        []*durablepb.Send
 	taken        *durablepb.Taken // set if the message is a send of another entity
 	fault        error            // which undoes the message, whatever the behavior returns
-	askedForRoom bool             // the behavior has called Room, and decides by itself
+	askedForRoom bool             // the behavior has called CheckSpace, and decides by itself
 	trace        context.Context  // of the message; nil if it is of no trace
 
 	timerDelta int // by how many this message changes the entity's timers
@@ -142,11 +142,11 @@ func (c *Context) Unchanged() { c.unchanged = true }
 // What else this message did to the state has no effect.
 func (c *Context) Delete() { c.deleted = true }
 
-// Room returns ErrDiskFull if the disks of the shard have no room for more, else nil.
-// A message that makes the state larger is then refused with that error. After this call the
-// behavior decides instead: the message's changes are stored, so they should be deletions or of
-// bounded size.
-func (c *Context) Room() error {
+// CheckSpace returns ErrDiskFull if the disks of the shard have no room for more, else nil. A
+// message that makes the state larger is then refused with that error. After this call the behavior
+// decides instead: the message's changes are stored, so they should be deletions or of bounded
+// size.
+func (c *Context) CheckSpace() error {
 	c.askedForRoom = true
 	if c.home.svc.shell.isFull(c.home.shard) {
 		return ErrDiskFull

@@ -124,11 +124,11 @@ func TestRestore(t *testing.T) {
 		}
 	})
 	for n, want := range []int{1: 8, 2: 0, 3: 0} {
-		if got, err := durable.Uncertain(copies[:n]); n > 0 && (err != nil || got != want) {
+		if got, err := durable.UncertainShards(copies[:n]); n > 0 && (err != nil || got != want) {
 			t.Errorf("with %d copies of 3 nodes %d shards may lack something, %v; want %d", n, got, err, want)
 		}
 	}
-	if got, err := durable.Uncertain([]store.Store{copies[0], copies[0]}); err != nil || got != 8 {
+	if got, err := durable.UncertainShards([]store.Store{copies[0], copies[0]}); err != nil || got != 8 {
 		t.Errorf("with two copies of one node %d shards may lack something, %v; want 8", got, err)
 	}
 	for _, n := range []int{1, 2, 4} {
@@ -208,7 +208,7 @@ func TestFormerReplicaIsNoCopy(t *testing.T) {
 		k.Kill(2)
 		bumps(k, 1, 20, 1)
 	})
-	if got, err := durable.Uncertain([]store.Store{d.of(2), d.of(3)}); err != nil || got != 4 {
+	if got, err := durable.UncertainShards([]store.Store{d.of(2), d.of(3)}); err != nil || got != 4 {
 		t.Errorf("%d shards may lack something, %v; want 4", got, err)
 	}
 }

@@ -79,13 +79,14 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 
 // CheckCopies reports whether [Restore] would find each shard in one of the copies, undamaged.
 func CheckCopies(copies []store.Store) error {
-	_, err := Uncertain(copies)
+	_, err := UncertainShards(copies)
 	return err
 }
 
-// Uncertain returns how many shards have so few copies that acknowledged writes may be missing.
-// Copies from half of a shard's voters, rounded up, are enough. The error is that of [CheckCopies].
-func Uncertain(copies []store.Store) (shards int, err error) {
+// UncertainShards returns how many shards have so few copies that acknowledged writes may be
+// missing. Copies from half of a shard's voters, rounded up, are enough. The error is that of
+// [CheckCopies].
+func UncertainShards(copies []store.Store) (shards int, err error) {
 	ch, err := identityOf(copies)
 	if err != nil {
 		return 0, err

@@ -63,7 +63,7 @@ func TestUncertainBesideAnOpenChange(t *testing.T) {
 				}
 				copies = append(copies, s)
 			}
-			if got, err := Uncertain(copies); err != nil || got != c.want {
+			if got, err := UncertainShards(copies); err != nil || got != c.want {
 				t.Errorf("got %d shards that may lack something, %v; want %d", got, err, c.want)
 			}
 		})

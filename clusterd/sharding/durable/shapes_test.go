@@ -419,7 +419,7 @@ func (s *shape) backup() (copies []store.Store, saved map[string]int) {
 		}
 		time.Sleep(pause)
 	}
-	if n, err := durable.Uncertain(copies); n > 0 || err != nil {
+	if n, err := durable.UncertainShards(copies); n > 0 || err != nil {
 		s.note("the backup is dropped: %d shards are uncertain, %v", n, err)
 		return nil, nil
 	}
