@@ -70,10 +70,10 @@ func (s *System) HandlePrefix(prefix string, p pa.Process) {
 	t.list.Store(&list)
 }
 
-// Repeater marks a process behind [System.HandlePrefix] whose peers retransmit lost messages. An
+// Retransmitter marks a process behind [System.HandlePrefix] whose peers retransmit lost messages. An
 // undeliverable message for it is not a dead letter. If a process also takes user messages, its
-// protocol messages implement Repeater instead.
-type Repeater interface{ Repeats() }
+// protocol messages implement Retransmitter instead.
+type Retransmitter interface{ Retransmits() }
 
 // Relay marks a process behind [System.HandlePrefix] that passes messages on. Addressee returns
 // the final receiver of a message to id, which a dead letter names; nil if that is the id itself.
@@ -87,11 +87,11 @@ func (s *System) addressee(to *pa.PID) *pa.PID {
 	return to
 }
 
-// Repeated reports whether the sender retransmits msg if it is lost: see [Repeater]. Any goroutine
+// IsRetransmitted reports whether the sender retransmits msg if it is lost: see [Retransmitter]. Any goroutine
 // may call it.
-func (s *System) Repeated(to *pa.PID, msg any) bool {
-	_, process := s.prefixes.find(to.GetId()).(Repeater)
-	_, message := msg.(Repeater)
+func (s *System) IsRetransmitted(to *pa.PID, msg any) bool {
+	_, process := s.prefixes.find(to.GetId()).(Retransmitter)
+	_, message := msg.(Retransmitter)
 	return process || message
 }
 
@@ -186,10 +186,10 @@ func (s *System) Portable(pid *pa.PID) (address, id string) {
 	return pid.Address, pid.Id
 }
 
-// Passed records where an ask was forwarded, so that it fails when that node is removed. For
+// SetAskTarget records where an ask was forwarded, so that it fails when that node is removed. For
 // movable actors, to is a [NodePID]: see [System.HandedOver]. For askers of other systems it must
 // be a NodePID, or nil once they are answered.
-func (s *System) Passed(asker, to *pa.PID) {
+func (s *System) SetAskTarget(asker, to *pa.PID) {
 	switch {
 	case asker == nil:
 	case asker.Address == askAddress:

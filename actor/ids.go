@@ -127,7 +127,7 @@ func parseUID(text string) (uint64, bool) {
 }
 
 // NodePID names a node and none of its actors: "#1f" at its address. It is for services
-// whose actors move, see [System.Passed].
+// whose actors move, see [System.SetAskTarget].
 func NodePID(address string, uid uint64) *pa.PID {
 	return &pa.PID{Address: address, Id: "#" + formatUID(uid)}
 }

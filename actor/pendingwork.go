@@ -8,9 +8,9 @@ type pendingWork struct {
 	replies    atomic.Int32 // answers that somebody waits for and a Replier is to give
 }
 
-// Engaged reports whether the actor has asks or goroutines running, and whether it has unanswered
+// PendingWork reports whether the actor has asks or goroutines running, and whether it has unanswered
 // or stashed messages. Mailboxes that passivate an idle actor call it, on the actor's goroutine.
-func (c *core) Engaged() (works, owes bool) {
+func (c *core) PendingWork() (works, owes bool) {
 	owes = c.stash.hasMessages()
 	if c.x == nil {
 		return false, owes

@@ -67,7 +67,7 @@ func (c *core) forwardCurrent(to *core, pid *pa.PID, from replyTarget) {
 // nil to stands for a local cell.
 func (s *System) trackForward(from *replyTarget, to *pa.PID) {
 	if to != nil && !s.isLocal(to) {
-		s.Passed(from.pid(), to)
+		s.SetAskTarget(from.pid(), to)
 	}
 }
 
@@ -91,7 +91,7 @@ func (s *System) trackBroadcast(from replyTarget, to []*routee) {
 		nodes = append(nodes, pid.Address+pid.Id[len(bare):])
 	}
 	slices.Sort(nodes)
-	s.Passed(from.pid(), pa.NewPID(multiNodeAddress, strings.Join(slices.Compact(nodes), " ")))
+	s.SetAskTarget(from.pid(), pa.NewPID(multiNodeAddress, strings.Join(slices.Compact(nodes), " ")))
 }
 
 // removeNode takes a node off the list of a broadcast ask, and reports whether none is left.

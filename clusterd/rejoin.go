@@ -126,7 +126,7 @@ func (n *Node) reincarnate(ctx context.Context) error {
 		return err
 	}
 	n.sys.Reincarnate(self.UID)
-	r, err := old.Succeed(ln)
+	r, err := old.Reopen(ln)
 	if err != nil {
 		ln.Close()
 		return err

@@ -121,9 +121,9 @@ func (s *fakeSystem) NodeRemoved(address string, uid uint64) {
 
 func (s *fakeSystem) Exposed(string) bool { return false }
 
-func (s *fakeSystem) Passed(_, _ *pa.PID) {}
+func (s *fakeSystem) SetAskTarget(_, _ *pa.PID) {}
 
-func (s *fakeSystem) Repeated(*pa.PID, any) bool { return false }
+func (s *fakeSystem) IsRetransmitted(*pa.PID, any) bool { return false }
 
 func (s *fakeSystem) DeadLetter(to, from *pa.PID, msg any, reason error) {
 	s.mu.Lock()

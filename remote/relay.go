@@ -52,7 +52,7 @@ type relay struct {
 
 // Deliver passes a message on.
 func (v relay) Deliver(from *pa.PID, header map[string]string, msg any) {
-	v.r.sys.Passed(v.to, nil) // if it is an asker, this is the answer
+	v.r.sys.SetAskTarget(v.to, nil) // if it is an asker, this is the answer
 	v.r.sys.Proto().Root.Send(v.to, &pa.MessageEnvelope{Header: header, Message: msg, Sender: from})
 }
 

@@ -38,8 +38,8 @@ type system interface {
 	inlet(id string) inlet
 	Portable(pid *pa.PID) (address, id string)
 	NodeRemoved(address string, uid uint64)
-	Passed(asker, to *pa.PID)
-	Repeated(to *pa.PID, msg any) bool
+	SetAskTarget(asker, to *pa.PID)
+	IsRetransmitted(to *pa.PID, msg any) bool
 	DeadLetter(to, from *pa.PID, msg any, reason error)
 	SpawnKind(kind, id, name string) (*pa.PID, error)
 	Reach(id string) actor.Reach

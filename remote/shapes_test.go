@@ -438,7 +438,7 @@ func (w *shapeWorld) replace(i int) {
 			ln, _ = w.net.Listen(address(i))
 		}
 		old.Reincarnate(uid + 10)
-		r, err := old.r.Succeed(ln)
+		r, err := old.r.Reopen(ln)
 		w.must(err)
 		w.enter(i, old.System, r)
 	}

@@ -24,14 +24,14 @@ type succession struct {
 // take one back.
 func (s *succession) resolve(pid *pa.PID) (pa.Process, bool) { return s.current.Load().resolve(pid) }
 
-// errOpen is returned by Succeed before Close.
+// errOpen is returned by Reopen before Close.
 var errOpen = errors.New("remote: not closed yet")
 
-// Succeed returns a new Remote with the system and Config of r, which must be closed. The system
+// Reopen returns a new Remote with the system and Config of r, which must be closed. The system
 // must have a higher UID by now; peers see a new incarnation. ln is nil after [Connect]. First,
 // watchers of remote actors get Terminated, and pending remote asks fail with actor.ErrNodeRemoved.
 // Call [Remote.Handle] again for each service. On an error ln is not closed.
-func (r *Remote) Succeed(ln net.Listener) (*Remote, error) {
+func (r *Remote) Reopen(ln net.Listener) (*Remote, error) {
 	select {
 	case <-r.done:
 	default:

@@ -20,7 +20,7 @@ func (c *cluster) succeed(n *node, uid uint64) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	if n.r, err = n.r.Succeed(ln); err != nil {
+	if n.r, err = n.r.Reopen(ln); err != nil {
 		c.t.Fatal(err)
 	}
 }
@@ -74,14 +74,14 @@ func TestReopenEndsWatchesAndAsks(t *testing.T) {
 func TestReopenRefuses(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 5)
-		if _, err := a.r.Succeed(a.r.ln); !errors.Is(err, errOpen) {
+		if _, err := a.r.Reopen(a.r.ln); !errors.Is(err, errOpen) {
 			t.Errorf("before Close: got %v, want %v", err, errOpen)
 		}
 		if err := a.r.Close(context.Background()); err != nil {
 			t.Fatal(err)
 		}
 		var stale *IncarnationError
-		if _, err := a.r.Succeed(a.r.ln); !errors.As(err, &stale) {
+		if _, err := a.r.Reopen(a.r.ln); !errors.As(err, &stale) {
 			t.Errorf("with the same UID: got %v, want an *IncarnationError", err)
 		}
 	})

@@ -22,23 +22,21 @@ import (
 	"github.com/pando-go/pando/remote"
 )
 
-// ErrNoGateway is returned when none of the nodes answers: none runs or can be reached, or
-// they have no [Gateway], another name, secret or authority. The log tells
-// what was refused.
+// ErrNoGateway is returned when no node answers. They are down or unreachable, lack a [Gateway], or
+// have another cluster name, secret or CA. Refusals are logged.
 var ErrNoGateway = errors.New("client: no node answers")
 
 var errClosed = fmt.Errorf("client: closed: %w", actor.ErrStopped)
 
 // Config describes a [Client].
 type Config struct {
-	// Name is that of the cluster. Required.
+	// Name is the cluster's name. Required.
 	Name string
-	// Nodes are the addresses of some members. One that runs is enough: it tells of the
-	// others. Required.
+	// Nodes are the addresses of some members. One running member is enough, since the client learns
+	// the others from it. Required.
 	Nodes []string
-	// ID is what the members know this client by. A program that starts again with the same
-	// takes the place of its former self, and what was on its way to that is dropped.
-	// Default: one that nobody else has.
+	// ID identifies this client to the members. A client that restarts with the same ID replaces its
+	// predecessor, and messages in transit to that are dropped. Default: a unique ID.
 	ID string
 	// Transport has the TLS, Secrets and Codecs of the members, among others.
 	Transport remote.Config
@@ -143,13 +141,13 @@ func start(cfg Config) (*Client, error) {
 	return c, nil
 }
 
-// System is what refs of entities are made with, and what subscribers run in.
+// System returns the client's actor system, which makes entity refs and runs subscribers.
 func (c *Client) System() *actor.System { return c.sys }
 
 // closeTimeout is how long Close waits for what is still to be sent.
 const closeTimeout = 3 * time.Second
 
-// Close sends what waits and ends the client, with all actors of its system.
+// Close flushes queued messages and stops the client, with all actors of its system.
 func (c *Client) Close() error {
 	var err error
 	c.once.Do(func() {
@@ -171,7 +169,7 @@ func (c *Client) shutdown() error {
 func (c *Client) send(what, to string, msg any) {
 	gateway := c.gateway.Load()
 	if question, ok := msg.(*pa.MessageEnvelope); ok {
-		c.sys.Passed(question.Sender, gateway)
+		c.sys.SetAskTarget(question.Sender, gateway)
 	}
 	c.sys.Proto().Root.Send(&pa.PID{Address: gateway.Address, Id: prefix + what + "//" + to + "/"}, msg)
 }

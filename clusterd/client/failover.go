@@ -216,7 +216,7 @@ func (c *Client) reincarnate(ctx context.Context, refused *remote.RefusedError) 
 		return err
 	}
 	c.sys.Reincarnate(member.NextUID(time.Now(), refused.Exceed, rand.Uint64()))
-	next, err := old.Succeed(nil)
+	next, err := old.Reopen(nil)
 	if err == nil {
 		c.remote.Store(next)
 	}

@@ -8,7 +8,7 @@
 // Comparison ignores the port of a net.Addr. Lower levels always pass, since they record state
 // changes.
 //
-// A blocked log delays callers by at most [Patience].
+// A blocked log delays callers by at most [WriteTimeout].
 //
 // There is nothing to close. A Logger may be used from several
 // goroutines, and its memory is bounded whatever is logged.

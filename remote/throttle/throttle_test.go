@@ -153,7 +153,7 @@ func TestNobodyReadsTheLog(t *testing.T) {
 		for i := range 2000 {
 			log.With("i", i).Info("member changed")
 		}
-		if took := time.Since(begun); took > throttle.Patience {
+		if took := time.Since(begun); took > throttle.WriteTimeout {
 			t.Errorf("it took %v", took)
 		}
 		last := ""

@@ -21,8 +21,8 @@ func (Func) Stop(*pa.PID) {}
 // Repeated is a [Func] whose peers retransmit lost messages.
 type Repeated struct{ Func }
 
-// Repeats implements actor.Repeater.
-func (Repeated) Repeats() {}
+// Retransmits implements actor.Retransmitter.
+func (Repeated) Retransmits() {}
 
 // ProcessOf returns the local process of a PID, or nil. It distinguishes an actor from a later one
 // of the same name.

@@ -224,8 +224,8 @@ func (sh *shell) receiveGroupPacket(path string, msg any) {
 // inlet is the process behind groupPrefix.
 type inlet struct{ router.ProcessFunc }
 
-// Repeats implements actor.Repeater: Raft sends again what it misses.
-func (inlet) Repeats() {}
+// Retransmits implements actor.Retransmitter: Raft sends again what it misses.
+func (inlet) Retransmits() {}
 
 // sendControl sends a control message to the service on another member.
 func (sh *shell) sendControl(to member.Node, p *durablepb.Packet) {

@@ -40,13 +40,13 @@ func TestLoggerThatNobodyReads(t *testing.T) {
 		defer reader.Close()
 		begun := time.Now()
 		Logger(writer, false, new(slog.LevelVar)).Info("leaving")
-		if took := time.Since(begun); took > throttle.Patience {
-			t.Errorf("it took %v, want at most %v", took, throttle.Patience)
+		if took := time.Since(begun); took > throttle.WriteTimeout {
+			t.Errorf("it took %v, want at most %v", took, throttle.WriteTimeout)
 		}
 	})
 }
 
-// Who starts a sample knows where the token is from, and not the field that has it.
+// The error names the token's variable, which users know, rather than its field.
 func TestFaultyToken(t *testing.T) {
 	t.Setenv("PANDO_TOKEN", "short")
 	clustertest.Run(t, 1, nil, func(k *clustertest.Kit) {

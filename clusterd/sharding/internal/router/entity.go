@@ -48,7 +48,7 @@ type entity struct {
 type cell interface {
 	pa.MessageInvoker
 	mailbox.Refuser
-	Engaged() (works, owes bool)
+	PendingWork() (works, owes bool)
 }
 
 // RegisterHandlers puts the entity between the mailbox and the actor.

@@ -137,7 +137,7 @@ const maxOwingSeconds = 600
 // passivateIfIdle stops an entity that has nothing to do. One that works beside its mailbox, or
 // owes an answer, counts as used. It runs on the entity's goroutine.
 func (e *entity) passivateIfIdle(last uint32) {
-	works, owes := e.cell.Engaged()
+	works, owes := e.cell.PendingWork()
 	q, now := e.queue, e.tokens.clock.Load()
 	q.lock()
 	defer q.unlock()

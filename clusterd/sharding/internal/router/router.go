@@ -218,7 +218,7 @@ func (r *Router) forward(o owner, rt *route, t target, msg any) {
 	if t.hops == 0 {
 		t.origin = r.origin
 		if env, ok := msg.(*pa.MessageEnvelope); ok {
-			r.sys.Passed(env.Sender, rt.node)
+			r.sys.SetAskTarget(env.Sender, rt.node)
 		}
 	}
 	t.hops++

@@ -22,7 +22,7 @@ type route struct {
 	since time.Time
 	prev  *route       // the route that messages took last before this one, without its own prev; nil = none
 	used  *atomic.Bool // something was sent this way
-	node  *pa.PID      // to, for [actor.System.Passed]
+	node  *pa.PID      // to, for [actor.System.SetAskTarget]
 }
 
 // newRoute is called for each change of a home.

@@ -1,7 +1,7 @@
 package shardpb
 
-// Repeats implements actor.Repeater: who sent a marker goes on without an answer.
-func (*Flush) Repeats() {}
+// Retransmits implements actor.Retransmitter: who sent a marker goes on without an answer.
+func (*Flush) Retransmits() {}
 
-// Repeats implements actor.Repeater, as that of [Flush] does.
-func (*Flushed) Repeats() {}
+// Retransmits implements actor.Retransmitter, as that of [Flush] does.
+func (*Flushed) Retransmits() {}

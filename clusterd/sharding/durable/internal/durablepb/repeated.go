@@ -1,7 +1,7 @@
 package durablepb
 
-// Repeats implements actor.Repeater: a shard sends again what is not confirmed.
-func (*Delivery) Repeats() {}
+// Retransmits implements actor.Retransmitter: a shard sends again what is not confirmed.
+func (*Delivery) Retransmits() {}
 
-// Repeats implements actor.Repeater: a [Delivery] that comes again is confirmed again.
-func (*Confirmed) Repeats() {}
+// Retransmits implements actor.Retransmitter: a [Delivery] that comes again is confirmed again.
+func (*Confirmed) Retransmits() {}
