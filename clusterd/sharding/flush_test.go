@@ -125,7 +125,7 @@ func TestOrderAtTheNewHome(t *testing.T) {
 }
 
 // Who sends a message under an old idea of its home is told.
-func TestOldIdeaIsCorrected(t *testing.T) {
+func TestStaleRouteIsCorrected(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		a := w.start("a:1", hosting(room)...)
 		b := w.start("b:1", hosting(room)...)

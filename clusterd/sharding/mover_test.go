@@ -14,8 +14,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// handOver has a node leave, and returns the one that takes its place.
-func (w *world) handOver(from *fakeNode, services ...installer) *fakeNode {
+// handOff has a node leave, and returns the one that takes its place.
+func (w *world) handOff(from *fakeNode, services ...installer) *fakeNode {
 	next := w.start("b:1", services...)
 	from.status = member.Leaving
 	w.decide(30 * time.Millisecond)
@@ -48,7 +48,7 @@ func TestFailedStateDoesNotMove(t *testing.T) {
 				t.Fatal("it has not failed")
 			}
 		}
-		b := w.handOver(a, hosting(kind)...)
+		b := w.handOff(a, hosting(kind)...)
 		if got := w.ask(ref(b, kind, "x"), "read"); got != "" {
 			t.Errorf("the entity has %q, want nothing", got)
 		}
@@ -74,7 +74,7 @@ func TestSnapshotThatPanics(t *testing.T) {
 		w.decide(0)
 		w.settle()
 		w.ask(ref(a, kind, "x"), "hello")
-		w.handOver(a, host)
+		w.handOff(a, host)
 		time.Sleep(time.Second)
 		if starts.Load() != 2 || stops.Load() != 1 {
 			t.Errorf("got %d starts and %d calls of Stopped, want 2 and 1", starts.Load(), stops.Load())
@@ -102,7 +102,7 @@ func TestStopDuringAMove(t *testing.T) {
 		w.ask(ref(a, kind, "x"), "old")
 		ref(a, kind, "x").Tell(wrapperspb.String("stop"))
 		synctest.Wait()
-		b := w.handOver(a, hosting(kind)...)
+		b := w.handOff(a, hosting(kind)...)
 		if got := w.ask(ref(b, kind, "x"), "read"); got != "" {
 			t.Errorf("the entity has %q, want a fresh one", got)
 		}
@@ -126,7 +126,7 @@ func TestSnapshotOfANilPointer(t *testing.T) {
 		w.decide(0)
 		w.settle()
 		w.ask(ref(a, kind, "x"), "read")
-		b := w.handOver(a, hosting(kind)...)
+		b := w.handOff(a, hosting(kind)...)
 		if got := w.ask(ref(b, kind, "x"), "read"); got != "" {
 			t.Errorf("the entity has %q, want a fresh one", got)
 		}

@@ -455,7 +455,7 @@ func slowly(c *actor.Context[*text], m *text) error {
 }
 
 // An answer that never comes does not keep an entity for ever.
-func TestPassivateWhoNeverAnswers(t *testing.T) {
+func TestPassivateEntityThatNeverAnswers(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		kind := actor.NewKind("mute", func(string) actor.Behavior[*text] {
 			return actor.Func(func(c *actor.Context[*text], _ *text) error { c.Replier(); return nil })()

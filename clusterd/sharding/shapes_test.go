@@ -65,7 +65,7 @@ func (r role) hosts(kind string) bool {
 	return !r.proxy && (r.back || kind != "back" && kind != "single")
 }
 
-// shape is the cluster of one story.
+// shape is the cluster of one scenario.
 type shape struct {
 	*clustertest.Kit
 	rnd               *rand.Rand
@@ -220,7 +220,7 @@ func (s *shape) play(k *clustertest.Kit) {
 	wg.Go(func() { s.send(ctx, rnd) })
 	for range 6 {
 		if s.rnd.IntN(20) == 0 {
-			s.heat(s.one())
+			s.overload(s.one())
 		}
 		s.change()
 		time.Sleep(s.upTo(time.Second) >> s.rnd.IntN(6))
@@ -322,8 +322,8 @@ func (s *shape) change() {
 	}
 }
 
-// heat sends all messages to the rooms of one node, for about as long as it takes to move some.
-func (s *shape) heat(i int) {
+// overload sends all messages to the rooms of one node, for about as long as it takes to move some.
+func (s *shape) overload(i int) {
 	hot := slices.DeleteFunc(s.ids("room"), func(id string) bool { return sharding.Home(s.Node(i), "room", id) != s.Address(i) })
 	if len(hot) > 1 {
 		s.mu.Lock()
@@ -368,7 +368,7 @@ func (s *shape) rest() {
 	s.Settle()
 	time.Sleep(12 * time.Second)
 	for _, kind := range kinds {
-		if fault := s.unrest(kind); fault != "" {
+		if fault := s.unsettled(kind); fault != "" {
 			s.T.Errorf("%s: %s, among %+v", kind, fault, s.roles)
 		}
 		if s.weight(kind) == 0 {
@@ -399,7 +399,7 @@ func (s *shape) weight(kind string) (total int) {
 	return total
 }
 
-func (s *shape) unrest(kind string) string {
+func (s *shape) unsettled(kind string) string {
 	table, held := sharding.Table(s.Node(stays), kind), map[string]int{}
 	for _, r := range table {
 		held[r.Address] += int(r.Last-r.First) + 1

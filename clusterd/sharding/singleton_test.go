@@ -56,16 +56,16 @@ func (b *clerk) Receive(c *actor.Context[*wrapperspb.StringValue], m *wrapperspb
 	return nil
 }
 
-// TestSingletonInTheStorm: nodes are killed, cut off, held still and restarted at random,
+// TestSingletonUnderRandomFaults: nodes are killed, cut off, held still and restarted at random,
 // at last all at once. There is never a second clerk, each has a higher term than the one
 // before, and at rest there is one.
-func TestSingletonInTheStorm(t *testing.T) {
+func TestSingletonUnderRandomFaults(t *testing.T) {
 	for seed := range uint64(2) {
-		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { storm(t, rand.New(rand.NewPCG(seed, 24))) })
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { runRandomFaults(t, rand.New(rand.NewPCG(seed, 24))) })
 	}
 }
 
-func storm(t *testing.T, rnd *rand.Rand) {
+func runRandomFaults(t *testing.T, rnd *rand.Rand) {
 	o := new(office)
 	kind := actor.NewKind("clerk", func(string) actor.Behavior[*wrapperspb.StringValue] { return &clerk{o: o} })
 	hosts := func(int) clusterd.Config {
@@ -170,10 +170,10 @@ func (b lingerer) Stopped(c *actor.Context[*wrapperspb.StringValue], _ error) {
 	}
 }
 
-// TestHandOverToAFormerIncarnation: a hand-off hangs in a cut link, and its sender takes it back.
+// TestHandOffToAFormerIncarnation: a hand-off hangs in a cut link, and its sender takes it back.
 // It arrives while the receiver, which was removed, stops its entities. The next incarnation must
 // not run it.
-func TestHandOverToAFormerIncarnation(t *testing.T) {
+func TestHandOffToAFormerIncarnation(t *testing.T) {
 	runs := make([]atomic.Int32, 64)
 	kind := actor.NewKind("daemon", func(id string) actor.Behavior[*wrapperspb.StringValue] {
 		i, _ := strconv.Atoi(id)

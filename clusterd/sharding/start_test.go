@@ -182,7 +182,7 @@ func TestStopAtATimerAfterAMove(t *testing.T) {
 		w.decide(0)
 		w.settle()
 		w.ask(ref(a, kind, "x"), "secret")
-		b := w.handOver(a, hosting(kind)...)
+		b := w.handOff(a, hosting(kind)...)
 		time.Sleep(5 * time.Minute)
 		if got := starts.Load(); got != 2 {
 			t.Errorf("%d starts, want one at each home", got)

@@ -54,7 +54,7 @@ func (c *cluster) join() {
 	c.members = append(c.members, m)
 }
 
-func (c *cluster) stir(most int) {
+func (c *cluster) randomChange(most int) {
 	if n := len(c.members); n > 1 && (n >= most || c.rnd.IntN(2) == 0) {
 		i := c.rnd.IntN(n)
 		c.members = slices.Delete(c.members, i, i+1)
@@ -151,7 +151,7 @@ func TestPlannerOverHistories(t *testing.T) {
 				h := &cluster{rnd: rand.New(rand.NewPCG(seed, 5)), zones: c.zones, weights: c.weights}
 				units := make([][]Node, c.units)
 				for step := range c.steps {
-					h.stir(9)
+					h.randomChange(9)
 					next := Planner{Copies: c.copies}.Plan(units, h.members)
 					checkPlan(t, fmt.Sprintf("seed %d step %d", seed, step), next, c.copies, h)
 					moved += moves(units, next)

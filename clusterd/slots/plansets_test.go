@@ -46,7 +46,7 @@ func TestPlanSets(t *testing.T) {
 			if least, most := spread(copies, min(3, len(h.members))*256, h.members); least < -3 || most > 3 {
 				t.Errorf("seed %d, step %d: copies differ from a share by %.1f and %.1f", seed, step, least, most)
 			}
-			h.stir(9)
+			h.randomChange(9)
 		}
 	}
 }
@@ -94,7 +94,7 @@ func TestPlanHeavyUnits(t *testing.T) {
 				if !reflect.DeepEqual(p.PlanSets(units, h.members, set), units) {
 					t.Errorf("%+v, seed %d, step %d: the plan does not stand", c, seed, step)
 				}
-				h.stir(c.nodes)
+				h.randomChange(c.nodes)
 			}
 		}
 	}

@@ -15,9 +15,9 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// TestHandoverWhileAllWaits: a member is away, a change at All waits for it, and the shard is
+// TestHandOffWhileAllWaits: a member is away, a change at All waits for it, and the shard is
 // to get another primary. What needs a majority only goes on.
-func TestHandoverWhileAllWaits(t *testing.T) {
+func TestHandOffWhileAllWaits(t *testing.T) {
 	everywhere := Counter
 	everywhere.Name, everywhere.Level = "everywhere", durable.All
 	d := new(disks)

@@ -47,7 +47,7 @@ func TestClock(t *testing.T) {
 			}
 			r = next
 		}
-		for rang := range rung(r, int64(seq)) {
+		for rang := range dueTimers(r, int64(seq)) {
 			if due, ok := model[[2]string{rang.key.id, rang.name}]; !ok || due != rang.due {
 				t.Fatalf("%s %s of %d rang, want %d", rang.key.id, rang.name, rang.due, due)
 			}
@@ -59,15 +59,15 @@ func TestClock(t *testing.T) {
 				ripe++
 			}
 		}
-		if got := len(slices.Collect(rung(r, int64(seq)))); got != ripe || r.timerCount() != len(model) {
+		if got := len(slices.Collect(dueTimers(r, int64(seq)))); got != ripe || r.timerCount() != len(model) {
 			t.Fatalf("%d of %d timers rang, want %d of %d", got, r.timerCount(), ripe, len(model))
 		}
 		r.requeueFiring()
 	}
 }
 
-// rung yields what is due.
-func rung(r *replica, now int64) func(func(*timer) bool) {
+// dueTimers yields what is due.
+func dueTimers(r *replica, now int64) func(func(*timer) bool) {
 	return func(yield func(*timer) bool) {
 		for {
 			if t, _ := r.popDueTimer(time.Unix(0, now)); t == nil || !yield(t) {
@@ -77,15 +77,15 @@ func rung(r *replica, now int64) func(func(*timer) bool) {
 	}
 }
 
-// BenchmarkRing: what it costs to look at the clock of a shard with many timers, and to set
+// BenchmarkDueTimers: what it costs to look at the clock of a shard with many timers, and to set
 // one of them anew. A million cost about what ten thousand do.
-func BenchmarkRing(b *testing.B) {
+func BenchmarkDueTimers(b *testing.B) {
 	for _, pending := range []int{10_000, 1_000_000} {
-		b.Run(fmt.Sprint("pending=", pending), func(b *testing.B) { benchmarkRing(b, pending) })
+		b.Run(fmt.Sprint("pending=", pending), func(b *testing.B) { benchmarkDueTimers(b, pending) })
 	}
 }
 
-func benchmarkRing(b *testing.B, pending int) {
+func benchmarkDueTimers(b *testing.B, pending int) {
 	r := newReplica(0, 16384)
 	set := func(id int, due int64) {
 		seq := r.seq + 1

@@ -184,7 +184,7 @@ func dump(t *testing.T, s store.Store) string {
 	return keys.String()
 }
 
-func TestLeaveHandsOver(t *testing.T) {
+func TestLeaveHandsOff(t *testing.T) {
 	clustertest.Run(t, 4, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3, 4)
 		bumps(k, 1, 20, 1)

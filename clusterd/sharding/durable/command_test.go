@@ -10,9 +10,9 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// TestDraftsAreTheirChanges: whatever changes share a command, or take each other's place in it,
+// TestBatchedChangesEqualSingleOnes: whatever changes share a command, or take each other's place in it,
 // a replica ends as one that has applied them one by one.
-func TestDraftsAreTheirChanges(t *testing.T) {
+func TestBatchedChangesEqualSingleOnes(t *testing.T) {
 	t.Run("states", func(t *testing.T) { testDrafts(t, 1) })
 	t.Run("events", func(t *testing.T) { testDrafts(t, 11) })
 }

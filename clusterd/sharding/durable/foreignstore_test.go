@@ -65,9 +65,9 @@ func refused(k *clustertest.Kit, i int, why ...string) {
 	}
 }
 
-// TestWhoDiffersIsRefused: what nodes must agree on is compared without being listed
+// TestMismatchedConfigIsRefused: what nodes must agree on is compared without being listed
 // in Settings, and the one that differs reads both values.
-func TestWhoDiffersIsRefused(t *testing.T) {
+func TestMismatchedConfigIsRefused(t *testing.T) {
 	all := Counter
 	all.Level = durable.All
 	memory := actor.NewKind(Counter.Name, func(string) actor.Behavior[string] { return nil })
@@ -172,10 +172,10 @@ func twoClusters(d *disks) func(int) clusterd.Config {
 	}
 }
 
-// TestYieldGivesTheStoreUp: of two clusters with different data the larger one yields on
+// TestDissolvedClusterGivesUpItsStore: of two clusters with different data the larger one dissolves on
 // an operator's word. Its nodes join the other, whose data holds, and take part in that
 // once they have started with empty disks.
-func TestYieldGivesTheStoreUp(t *testing.T) {
+func TestDissolvedClusterGivesUpItsStore(t *testing.T) {
 	d := new(disks)
 	clustertest.Run(t, 3, twoClusters(d), func(k *clustertest.Kit) {
 		bumps(k, 1, 20, 1)
@@ -203,7 +203,7 @@ func TestYieldGivesTheStoreUp(t *testing.T) {
 	})
 }
 
-// TestUnusedStoreIsNotPlannedFor: also by a coordinator that starts after the yield. The node
+// TestUnusedStoreIsNotPlannedFor: also by a coordinator that starts after the merge. The node
 // with that store shows no move of the cluster that has ended.
 func TestUnusedStoreIsNotPlannedFor(t *testing.T) {
 	d := new(disks)
@@ -270,9 +270,9 @@ func TestUnusedStoreAfterARejoin(t *testing.T) {
 	})
 }
 
-// TestYieldWithoutAStore: hosts that have no data yield. The store that is formed afterwards is
+// TestDissolveWithoutAStore: hosts that have no data dissolve. The store that is formed afterwards is
 // not what was given up.
-func TestYieldWithoutAStore(t *testing.T) {
+func TestDissolveWithoutAStore(t *testing.T) {
 	d := new(disks)
 	config := func(i int) clusterd.Config {
 		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 3, Expect: 4})(i)

@@ -126,11 +126,11 @@ func TestFullBeforeTheOthers(t *testing.T) {
 	})
 }
 
-// TestDisksThatRefuse: of three full disks some take nothing more, not even what deletes.
+// TestUnwritableDisks: of three full disks some take nothing more, not even what deletes.
 // With one of them everything is answered, for its node gives its shards to the others.
 // With two, whoever deletes is told at once, after the first whose command waits for them,
 // and what nobody was deleting can be read.
-func TestDisksThatRefuse(t *testing.T) {
+func TestUnwritableDisks(t *testing.T) {
 	for _, refusing := range []int{1, 2} {
 		t.Run(fmt.Sprint(refusing, " refuse"), func(t *testing.T) { testRefusing(t, refusing) })
 	}

@@ -64,9 +64,9 @@ func (h hookedEvents) Restore(m proto.Message) error {
 	return nil
 }
 
-// storyOfFault tells what askers see when one call of an entity's code, the nth of a method,
+// traceOfFault tells what askers see when one call of an entity's code, the nth of a method,
 // ends in a fault.
-func storyOfFault(t *testing.T, sourced bool, method string, nth int, fault func()) (story []string) {
+func traceOfFault(t *testing.T, sourced bool, method string, nth int, fault func()) (trace []string) {
 	kind := durable.Kind[*wrapperspb.Int64Value]{Name: "hooked", SnapshotEvery: 2}
 	kind.New = func(id string) durable.Behavior[*wrapperspb.Int64Value] {
 		h := &hooked{hook: func(called string) {
@@ -91,7 +91,7 @@ func storyOfFault(t *testing.T, sourced bool, method string, nth int, fault func
 		ask := func(id string, m int64) {
 			began := time.Now()
 			sum, err := durable.Ask[*wrapperspb.Int64Value](k.Context(), kind.Ref(k.System(), id).With(wrapperspb.Int64(m)).Within(time.Minute))
-			story = append(story, fmt.Sprintf("%s+%d=%d failed=%t in %v", id, m, sum.GetValue(), err != nil, time.Since(began)))
+			trace = append(trace, fmt.Sprintf("%s+%d=%d failed=%t in %v", id, m, sum.GetValue(), err != nil, time.Since(began)))
 		}
 		for range 2 {
 			for _, m := range []int64{1, 2, 104, 1016} {
@@ -111,7 +111,7 @@ func storyOfFault(t *testing.T, sourced bool, method string, nth int, fault func
 	if nth > 0 {
 		return nil
 	}
-	return story
+	return trace
 }
 
 // TestGoexitIsLikeAPanic: a test's FailNow ends the goroutine, in whatever code of an entity.
@@ -120,14 +120,14 @@ func TestGoexitIsLikeAPanic(t *testing.T) {
 		t.Run(method, func(t *testing.T) {
 			sourced := slices.Contains([]string{"Apply", "Snapshot", "Restore"}, method)
 			for nth := 1; ; nth++ {
-				want := storyOfFault(t, sourced, method, nth, func() { panic("no") })
+				want := traceOfFault(t, sourced, method, nth, func() { panic("no") })
 				if want == nil {
 					if nth == 1 {
 						t.Error("it is never called")
 					}
 					return
 				}
-				if got := storyOfFault(t, sourced, method, nth, runtime.Goexit); !slices.Equal(got, want) {
+				if got := traceOfFault(t, sourced, method, nth, runtime.Goexit); !slices.Equal(got, want) {
 					t.Fatalf("in call %d: got\n%s\nwant\n%s", nth, strings.Join(got, "\n"), strings.Join(want, "\n"))
 				}
 			}

@@ -73,7 +73,7 @@ type posting struct {
 
 func (p *posting) Post(member.Node, string, []byte) { p.packets++ }
 
-// TestHeldIdentityIsGivenUp: an identity that this host holds, or is writing, when it yields may be
+// TestHeldIdentityIsGivenUp: an identity that this host holds, or is writing, when it dissolves may be
 // in force on other nodes. The coordinator of the other cluster does not hear of it, or it would go on with it.
 func TestHeldIdentityIsGivenUp(t *testing.T) {
 	held := &storeIdentity{Id: 1, Shards: 1}

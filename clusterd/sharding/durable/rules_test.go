@@ -133,12 +133,12 @@ func (s *scene) deliver(number uint64, text string) {
 	s.Settle()
 }
 
-// ruleTests are rules that can be taken out, each with a story that tells what has gone wrong, "" for
-// nothing.
+// ruleTests are rules that can be taken out, each with a scenario that tells what has gone wrong,
+// "" for nothing.
 var ruleTests = []struct {
-	name    string
-	without rules
-	story   func(s *scene) string
+	name     string
+	without  rules
+	scenario func(s *scene) string
 }{
 	{"what always runs starts again", rules{restart: true}, func(s *scene) string {
 		s.tell("boss", "refuse")
@@ -246,14 +246,14 @@ func unless(ok bool, fault string, args ...any) string {
 	return fmt.Sprintf(fault, args...)
 }
 
-// TestRules shows what each rule is there for: its story ends well with it, and not without.
+// TestRules shows what each rule is there for: its scenario ends well with it, and not without.
 func TestRules(t *testing.T) {
 	for _, r := range ruleTests {
 		t.Run(strings.ReplaceAll(r.name, " ", "-"), func(t *testing.T) {
-			if fault := play(t, rules{}, r.story); fault != "" {
+			if fault := play(t, rules{}, r.scenario); fault != "" {
 				t.Errorf("with all rules: %s", fault)
 			}
-			fault := play(t, r.without, r.story)
+			fault := play(t, r.without, r.scenario)
 			if t.Log("without it:", fault); fault == "" {
 				t.Error("nothing goes wrong without it")
 			}
@@ -261,7 +261,7 @@ func TestRules(t *testing.T) {
 	}
 }
 
-func play(t *testing.T, without rules, story func(*scene) string) (fault string) {
+func play(t *testing.T, without rules, scenario func(*scene) string) (fault string) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		s := &scene{Kit: k}
 		s.kind = Kind[*wrapperspb.StringValue]{
@@ -274,7 +274,7 @@ func play(t *testing.T, without rules, story func(*scene) string) (fault string)
 		}
 		s.alone.svc.shell.alone = s.propose
 		s.Settle()
-		fault = story(s)
+		fault = scenario(s)
 	})
 	return fault
 }

@@ -8,46 +8,46 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
-// ailment is what is wrong with a disk for a while.
-type ailment string
+// diskFault is what is wrong with a disk for a while.
+type diskFault string
 
-var ailments = []ailment{failsWrites, failsSyncs, failsReads, slowToWrite, slowToRead, saysFull, refusesAll, refusesSnapshots}
+var ailments = []diskFault{failsWrites, failsSyncs, failsReads, slowToWrite, slowToRead, saysFull, refusesAll, refusesSnapshots}
 
 const (
-	failsWrites      ailment = "fails to write"
-	failsSyncs       ailment = "fails to sync" // the batch is there all the same
-	failsReads       ailment = "fails to read"
-	slowToWrite      ailment = "writes slowly"
-	slowToRead       ailment = "reads slowly"
-	saysFull         ailment = "says that it is full"
-	refusesAll       ailment = "has no room at all"
-	refusesSnapshots ailment = "has no room for snapshots"
+	failsWrites      diskFault = "fails to write"
+	failsSyncs       diskFault = "fails to sync" // the batch is there all the same
+	failsReads       diskFault = "fails to read"
+	slowToWrite      diskFault = "writes slowly"
+	slowToRead       diskFault = "reads slowly"
+	saysFull         diskFault = "says that it is full"
+	refusesAll       diskFault = "has no room at all"
+	refusesSnapshots diskFault = "has no room for snapshots"
 )
 
 var errDisk = errors.New("the disk fails")
 
-// frail is the disk of one life of a node in TestShapes.
-type frail struct {
+// faultyDisk is the disk of one life of a node in TestShapes.
+type faultyDisk struct {
 	*store.Memory
-	bout atomic.Pointer[bout]
+	faultPeriod atomic.Pointer[faultPeriod]
 }
 
-type bout struct {
-	ailment
+type faultPeriod struct {
+	diskFault
 	until time.Time
 	takes time.Duration // if it is slow
 }
 
 // now is what ails the disk at this moment.
-func (f *frail) now() bout {
-	if b := f.bout.Load(); b != nil && time.Now().Before(b.until) {
+func (f *faultyDisk) now() faultPeriod {
+	if b := f.faultPeriod.Load(); b != nil && time.Now().Before(b.until) {
 		return *b
 	}
-	return bout{}
+	return faultPeriod{}
 }
 
-func (f *frail) Apply(ops []store.Op, sync bool) error {
-	switch b := f.now(); b.ailment {
+func (f *faultyDisk) Apply(ops []store.Op, sync bool) error {
+	switch b := f.now(); b.diskFault {
 	case failsWrites:
 		return errDisk
 	case failsSyncs:
@@ -66,8 +66,8 @@ func (f *frail) Apply(ops []store.Op, sync bool) error {
 	return f.Memory.Apply(ops, sync)
 }
 
-func (f *frail) Range(from, to []byte, each func(key, value []byte) error) error {
-	switch b := f.now(); b.ailment {
+func (f *faultyDisk) Range(from, to []byte, each func(key, value []byte) error) error {
+	switch b := f.now(); b.diskFault {
 	case failsReads:
 		return errDisk
 	case slowToRead:
@@ -76,8 +76,8 @@ func (f *frail) Range(from, to []byte, each func(key, value []byte) error) error
 	return f.Memory.Range(from, to, each)
 }
 
-func (f *frail) Space() (store.Space, error) {
-	if f.now().ailment == saysFull {
+func (f *faultyDisk) Space() (store.Space, error) {
+	if f.now().diskFault == saysFull {
 		return store.Space{Used: 1 << 30, Free: 1 << 20}, nil
 	}
 	return f.Memory.Space()

@@ -30,7 +30,7 @@ func TestShapes(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			rnd := rand.New(rand.NewPCG(seed, 4))
-			s := &shape{rnd: rnd, roles: map[int]role{}, leaving: map[int]role{}, frail: map[int]*frail{}, zones: rnd.IntN(4), mixed: rnd.IntN(2) == 0, volatile: rnd.IntN(5) == 0, gentle: rnd.IntN(3) == 0}
+			s := &shape{rnd: rnd, roles: map[int]role{}, leaving: map[int]role{}, faultyDisk: map[int]*faultyDisk{}, zones: rnd.IntN(4), mixed: rnd.IntN(2) == 0, volatile: rnd.IntN(5) == 0, gentle: rnd.IntN(3) == 0}
 			s.cfg = durable.Config{Shards: 8, Replicas: []int{1, 2, 3, 3, 3, 5}[rnd.IntN(6)], Expect: 3, Rebuild: rebuildAfter}
 			s.cfg.MaxLive, s.cfg.Idle = rnd.IntN(3), time.Duration(rnd.IntN(3))*100*time.Millisecond
 			level := durable.Level(rnd.IntN(3))
@@ -64,26 +64,26 @@ type role struct {
 	standby, guest, nonVoting bool // a guest hosts nothing
 }
 
-// shape is the cluster of one story.
+// shape is the cluster of one scenario.
 type shape struct {
 	*clustertest.Kit
-	rnd       *rand.Rand
-	cfg       durable.Config
-	load      *load
-	disks     disks
-	zones     int
-	mixed     bool           // there are standbys
-	volatile  bool           // there are no disks
-	gentle    bool           // all changes are planned ones
-	lost      bool           // a node is gone for good, and keeps its copies while nobody can take them
-	departed  bool           // a store is gone, and the others know that it does not come back
-	roles     map[int]role   // of the nodes that run
-	leaving   map[int]role   // of those that began to leave and were not waited for
-	frail     map[int]*frail // the disks as the nodes have them
-	ails      time.Time      // until when some disk does
-	seeds     []string       // of the node that starts next
-	leaves    sync.WaitGroup
-	transfers sync.WaitGroup
+	rnd        *rand.Rand
+	cfg        durable.Config
+	load       *load
+	disks      disks
+	zones      int
+	mixed      bool                // there are standbys
+	volatile   bool                // there are no disks
+	gentle     bool                // all changes are planned ones
+	lost       bool                // a node is gone for good, and keeps its copies while nobody can take them
+	departed   bool                // a store is gone, and the others know that it does not come back
+	roles      map[int]role        // of the nodes that run
+	leaving    map[int]role        // of those that began to leave and were not waited for
+	faultyDisk map[int]*faultyDisk // the disks as the nodes have them
+	ails       time.Time           // until when some disk does
+	seeds      []string            // of the node that starts next
+	leaves     sync.WaitGroup
+	transfers  sync.WaitGroup
 }
 
 func (s *shape) config(i int) clusterd.Config {
@@ -100,8 +100,8 @@ func (s *shape) config(i int) clusterd.Config {
 	service := durable.Proxy(cfg, s.load.kinds()...)
 	if !r.guest {
 		if !s.volatile {
-			s.frail[i] = &frail{Memory: s.disks.of(i)}
-			cfg.Store = s.frail[i]
+			s.faultyDisk[i] = &faultyDisk{Memory: s.disks.of(i)}
+			cfg.Store = s.faultyDisk[i]
 		}
 		service = durable.Host(cfg, s.load.kinds()...)
 	}
@@ -125,11 +125,11 @@ func (s *shape) nodes(such func(role) bool) (list []int) {
 	return list
 }
 
-func anyRole(role) bool    { return true }
-func isHost(r role) bool   { return !r.guest }
-func mayServe(r role) bool { return !r.guest && !r.standby }
-func isPillar(r role) bool { return mayServe(r) && !r.nonVoting }
-func votes(r role) bool    { return !r.nonVoting }
+func anyRole(role) bool          { return true }
+func isHost(r role) bool         { return !r.guest }
+func mayServe(r role) bool       { return !r.guest && !r.standby }
+func isServingVoter(r role) bool { return mayServe(r) && !r.nonVoting }
+func votes(r role) bool          { return !r.nonVoting }
 
 func (s *shape) one(such func(role) bool) int {
 	list := s.nodes(such)
@@ -143,7 +143,7 @@ func (s *shape) others(i, n int, such func(role) bool) bool {
 
 // spare tells whether the cluster can do without a node.
 func (s *shape) spare(i int) bool {
-	return s.others(i, 3, isHost) && s.others(i, 3, votes) && s.others(i, 1, isPillar)
+	return s.others(i, 3, isHost) && s.others(i, 3, votes) && s.others(i, 1, isServingVoter)
 }
 
 // meet has the load ask by way of the nodes that run, but for some, and makes these the seeds.
@@ -170,7 +170,7 @@ func (s *shape) play(k *clustertest.Kit) {
 	var saved map[string]int
 	for round := range 8 {
 		if !s.gentle && !s.volatile && s.rnd.IntN(4) == 0 {
-			s.sicken()
+			s.injectDiskFault()
 		}
 		s.change()
 		s.meet()
@@ -220,7 +220,7 @@ func (s *shape) change() {
 			s.leave(s.one(anyRole))
 			time.Sleep(time.Duration(s.rnd.IntN(3)) * 20 * time.Millisecond)
 		}
-	case what == 4 && s.others(i, 2, isHost) && s.others(i, 1, isPillar):
+	case what == 4 && s.others(i, 2, isHost) && s.others(i, 1, isServingVoter):
 		r := s.roles[i]
 		s.depart(i)
 		s.awaitLeaves()
@@ -231,17 +231,17 @@ func (s *shape) change() {
 			s.Slow(i, j+1, time.Duration(s.rnd.IntN(30))*time.Millisecond)
 		}
 	case what == 6 && (!s.volatile || safe):
-		s.harm(s.volatile, "node %d crashes", i)
+		s.beforeFault(s.volatile, "node %d crashes", i)
 		s.Kill(i)
 		s.disks.of(i).Crash()
 		s.restart(i, s.roles[i])
 	case what == 7 && safe && s.spare(i):
-		s.harm(true, "node %d is lost", i)
+		s.beforeFault(true, "node %d is lost", i)
 		s.Kill(i)
 		delete(s.roles, i)
 		s.lost = true
 	case what == 8 && safe:
-		s.harm(true, "node %d loses its disk", i)
+		s.beforeFault(true, "node %d loses its disk", i)
 		s.Kill(i)
 		s.disks.lose(i)
 		s.departed = true
@@ -266,10 +266,10 @@ func (s *shape) transfer() {
 	})
 }
 
-// sicken has something ail the disks of one host or more for a while.
-func (s *shape) sicken() {
-	b := &bout{
-		ailment: ailments[s.rnd.IntN(len(ailments))], takes: time.Duration(s.rnd.IntN(400)) * time.Millisecond,
+// injectDiskFault makes the disks of one host or more faulty for a while.
+func (s *shape) injectDiskFault() {
+	b := &faultPeriod{
+		diskFault: ailments[s.rnd.IntN(len(ailments))], takes: time.Duration(s.rnd.IntN(400)) * time.Millisecond,
 		until: time.Now().Add(time.Duration(s.rnd.Int64N(int64(2 * rebuildAfter)))),
 	}
 	if b.until.After(s.ails) {
@@ -278,8 +278,8 @@ func (s *shape) sicken() {
 	s.load.harmed.Store(true)
 	for range 1 + s.rnd.IntN(3) {
 		i := s.one(isHost)
-		s.note("the disk of node %d %s until %s (%v)", i, b.ailment, b.until.Format("04:05.000"), b.takes)
-		s.frail[i].bout.Store(b)
+		s.note("the disk of node %d %s until %s (%v)", i, b.diskFault, b.until.Format("04:05.000"), b.takes)
+		s.faultyDisk[i].faultPeriod.Store(b)
 	}
 }
 
@@ -316,8 +316,8 @@ func (s *shape) note(format string, args ...any) {
 	s.T.Log(time.Now().Format("04:05.000"), fmt.Sprintf(format, args...))
 }
 
-// harm comes before what is not planned. A copy is lost only when all others are whole.
-func (s *shape) harm(losesCopy bool, format string, i int) {
+// beforeFault precedes an unplanned failure. A copy is lost only when all others are whole.
+func (s *shape) beforeFault(losesCopy bool, format string, i int) {
 	s.T.Helper()
 	if losesCopy || s.lost {
 		s.awaitLeaves()
@@ -333,7 +333,7 @@ func (s *shape) harm(losesCopy bool, format string, i int) {
 
 // restart starts a node again, perhaps in another role.
 func (s *shape) restart(i int, r role) {
-	r.standby = s.mixed && s.rnd.IntN(2) == 0 && s.others(i, 1, isPillar)
+	r.standby = s.mixed && s.rnd.IntN(2) == 0 && s.others(i, 1, isServingVoter)
 	r.version = []string{"", "2"}[s.rnd.IntN(2)]
 	s.note("node %d restarts as %+v", i, r)
 	s.roles[i] = r
@@ -344,7 +344,7 @@ func (s *shape) restart(i int, r role) {
 // silence freezes a node or cuts it off, sometimes another one too, perhaps until the others have removed it and rebuilt its copies.
 func (s *shape) silence(i int, freeze bool) {
 	s.awaitLeaves()
-	s.harm(false, "node %d falls silent", i)
+	s.beforeFault(false, "node %d falls silent", i)
 	frozen := map[int]bool{i: freeze}
 	if j := s.one(anyRole); j != i && s.rnd.IntN(2) == 0 {
 		frozen[j] = s.rnd.IntN(2) == 0
@@ -464,14 +464,14 @@ func (s *shape) rest() {
 		}
 	}()
 	s.Eventually("the shards are at rest", func() bool {
-		if fault = s.unrest(); fault != "" {
+		if fault = s.unsettled(); fault != "" {
 			since = time.Now()
 		}
 		return time.Since(since) > time.Second
 	})
 }
 
-func (s *shape) unrest() string {
+func (s *shape) unsettled() string {
 	among := func(such func(role) bool, address string) bool {
 		return slices.ContainsFunc(s.nodes(such), func(i int) bool { return s.Address(i) == address })
 	}

@@ -254,8 +254,8 @@ func TestTransferEndsWithItsContext(t *testing.T) {
 	}
 }
 
-// TestTransferToWhoHasNoReplica: the planner drops such a wish, so nobody may wait for it.
-func TestTransferToWhoHasNoReplica(t *testing.T) {
+// TestTransferToANodeWithoutReplica: the planner drops such a wish, so nobody may wait for it.
+func TestTransferToANodeWithoutReplica(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
 	sh.membership.hosts = []host{{id: sh.self, node: member.Node{Address: "a:1"}}, {id: 7, node: member.Node{Address: "b:1"}}}
 	sh.rows[0] = groups.Row{Index: 1, Primary: sh.self, Replicas: []uint64{sh.self}}

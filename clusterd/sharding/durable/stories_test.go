@@ -228,11 +228,11 @@ func TestStories(t *testing.T) {
 		if seed%4 == 0 {
 			moves = 0 // the default
 		}
-		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { tellStory(t, rand.New(rand.NewPCG(seed, 3)), moves) })
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { runScenario(t, rand.New(rand.NewPCG(seed, 3)), moves) })
 	}
 }
 
-func tellStory(t *testing.T, rnd *rand.Rand, moves int) {
+func runScenario(t *testing.T, rnd *rand.Rand, moves int) {
 	d, others, sharded, kept := new(disks), &diary{lines: map[string]int64{}}, new(watchman), new(watchman)
 	config := func(i int) clusterd.Config {
 		cfg := durable.Config{Shards: 4, Store: d.of(i)}

@@ -10,8 +10,8 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
 )
 
-// TestToldToWhoCannotStart: a message that nobody waits for does not vanish.
-func TestToldToWhoCannotStart(t *testing.T) {
+// TestTellToAnEntityThatCannotStart: a message that nobody waits for does not vanish.
+func TestTellToAnEntityThatCannotStart(t *testing.T) {
 	for name, kind := range map[string]durable.Kind[*wrapperspb.Int64Value]{
 		"Started fails": script{started: func(*durable.Context, *int64) error { return errors.New("never") }}.kind("a"),
 		"New panics":    durable.NewKind("a", func(string) durable.Behavior[*wrapperspb.Int64Value] { panic("never") }),

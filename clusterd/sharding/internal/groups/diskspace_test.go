@@ -84,9 +84,9 @@ func TestNewPrimaryCountsOnRoom(t *testing.T) {
 	}
 }
 
-// TestDiskThatRefuses: the primary's disk takes nothing more. It goes on to serve until the
+// TestUnwritableDisk: the primary's disk takes nothing more. It goes on to serve until the
 // others have stored something without it. That is acknowledged, and one of them leads.
-func TestDiskThatRefuses(t *testing.T) {
+func TestUnwritableDisk(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -121,9 +121,9 @@ func TestDiskThatRefuses(t *testing.T) {
 	}
 }
 
-// TestNoHandoverWithoutVotes: with two disks of three that take nothing, not even votes, the
+// TestNoTransferWithoutVotes: with two disks of three that take nothing, not even votes, the
 // primary stays what it is, whatever the plan says, until there is room.
-func TestNoHandoverWithoutVotes(t *testing.T) {
+func TestNoTransferWithoutVotes(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)

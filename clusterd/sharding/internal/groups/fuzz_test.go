@@ -12,9 +12,9 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
-// fuzzTrio is a cluster in the middle of its work: two shards with a primary,
+// fuzzCluster is a cluster in the middle of its work: two shards with a primary,
 // one of which this node leads, and one that is blank here.
-func fuzzTrio(t testing.TB) *testCluster {
+func fuzzCluster(t testing.TB) *testCluster {
 	tr := newTestCluster(t, 3, Config{Shards: 4, Limits: Limits{LogBytes: 4 * entryStorageOverhead, LagBytes: 1, KeepEntries: 2, PartBytes: 32}})
 	tr.create(0, 1, 2, 3)
 	tr.create(1, 2, 1, 3)
@@ -27,7 +27,7 @@ func fuzzTrio(t testing.TB) *testCluster {
 // FuzzReceive feeds one node packets from the network: they never panic, and
 // what they make it do can be handed out and stored.
 func FuzzReceive(f *testing.F) {
-	tr := fuzzTrio(f)
+	tr := fuzzCluster(f)
 	tr.drop = func(from, to uint64) bool { return false }
 	capture := func() {
 		for _, n := range tr.nodes {
@@ -51,7 +51,7 @@ func FuzzReceive(f *testing.F) {
 	capture()
 	f.Add([]byte{})
 	f.Fuzz(func(t *testing.T, data []byte) {
-		tr := fuzzTrio(t)
+		tr := fuzzCluster(t)
 		for range 2 {
 			_ = tr.node(1).m.Step(tr.now, Receive{From: 2, Data: data})
 			tr.ready(tr.node(1))
@@ -102,7 +102,7 @@ func FuzzMessage(f *testing.F) {
 		if err != nil {
 			t.Skip()
 		}
-		tr := fuzzTrio(t)
+		tr := fuzzCluster(t)
 		for range 3 {
 			_ = tr.node(1).m.Step(tr.now, Receive{From: 2, Data: packet})
 			tr.ready(tr.node(1))
@@ -118,7 +118,7 @@ func FuzzStep(f *testing.F) {
 	f.Add([]byte{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15})
 	f.Add([]byte{4, 1, 0, 0, 4, 2, 0, 0, 6, 1, 2, 3, 7, 1, 1, 1, 9, 9, 9, 9, 6, 0, 1, 1})
 	f.Fuzz(func(t *testing.T, script []byte) {
-		tr := fuzzTrio(t)
+		tr := fuzzCluster(t)
 		for id := uint64(1); len(script) >= 4 && id < 200; id++ {
 			op, who, shard, arg := script[0], uint64(script[1])%3+1, uint32(script[2])%5, uint64(script[3])
 			script = script[4:]

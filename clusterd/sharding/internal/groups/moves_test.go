@@ -286,9 +286,9 @@ func TestLostReceiverHoldsNothingUp(t *testing.T) {
 	}
 }
 
-// TestTransfersAreBounded: a node sends so many snapshots at one time; the rest
+// TestSnapshotSendsAreBounded: a node sends so many snapshots at one time; the rest
 // wait, and all arrive.
-func TestTransfersAreBounded(t *testing.T) {
+func TestSnapshotSendsAreBounded(t *testing.T) {
 	tr := newTestCluster(t, 2, Config{Shards: 8, Limits: Limits{Transfers: 2, PartBytes: 100}})
 	plan := Plan{View: 1}
 	for shard := range uint32(8) {
@@ -399,9 +399,9 @@ func TestSuccessorIsLostToo(t *testing.T) {
 	}
 }
 
-// TestHandoverOverASlowLink: the news that the next primary has taken over comes later than a
+// TestTransferOverASlowLink: the news that the next primary has taken over comes later than a
 // transfer lasts elsewhere. The old one waits for it, and begins no term of its own.
-func TestHandoverOverASlowLink(t *testing.T) {
+func TestTransferOverASlowLink(t *testing.T) {
 	for name, slow := range map[string]func(a, b uint64) bool{ // order: each is for itself
 		"from the first":    func(a, b uint64) bool { return a == 1 || b == 1 },
 		"to the next":       func(a, b uint64) bool { return a == 2 || b == 2 },
@@ -510,7 +510,7 @@ func TestMoveUnderAHeavyLoad(t *testing.T) {
 	}{
 		{name: "move", primary: 1, plan: []uint64{1, 2, 4}, voters: []uint64{1, 2, 4}},
 		{name: "rebuild", lost: []uint64{3}, primary: 1, plan: []uint64{1, 2, 4}, voters: []uint64{1, 2, 4}},
-		{name: "handover", primary: 4, plan: []uint64{2, 3, 4}, voters: []uint64{2, 3, 4}},
+		{name: "transfer", primary: 4, plan: []uint64{2, 3, 4}, voters: []uint64{2, 3, 4}},
 		{name: "too slow", lags: true, primary: 1, plan: []uint64{1, 2, 4}, voters: []uint64{1, 2, 3}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -210,7 +210,7 @@ func TestFailover(t *testing.T) {
 	}
 }
 
-func TestHandoverTakesNoTime(t *testing.T) {
+func TestTransferTakesNoTime(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -220,24 +220,24 @@ func TestHandoverTakesNoTime(t *testing.T) {
 		tr.step(from, Propose{Shard: 0, ID: 1000 + uint64(i), Level: Quorum, Data: []byte("a=x")})
 		tr.step(from, Transfer{Shard: 0, To: to})
 		if err := tr.node(from).m.Step(tr.now, Propose{Shard: 0, ID: 1, Level: Quorum, Data: []byte("a=y")}); !errors.Is(err, ErrMoving) {
-			t.Fatalf("proposal during a handover: %v, want %v", err, ErrMoving)
+			t.Fatalf("proposal during a transfer: %v, want %v", err, ErrMoving)
 		}
 		rounds := tr.rounds
 		tr.settle() // no time passes
 		tr.wantPrimary(0, to)
 		if a := tr.node(from).acks(1000 + uint64(i)); len(a) != 1 || a[0].Result != Done {
-			t.Fatalf("what was open at the handover: %+v, want done", a)
+			t.Fatalf("what was open at the transfer: %+v, want done", a)
 		}
 		if n := tr.rounds - rounds; n > 16 {
-			t.Fatalf("handover %d took %d rounds of messages, want at most 16", i, n)
+			t.Fatalf("transfer %d took %d rounds of messages, want at most 16", i, n)
 		}
 	}
 }
 
-// TestHandoverToANewVoter: MsgTimeoutNow comes in one packet with the news that
+// TestTransferToANewVoter: MsgTimeoutNow comes in one packet with the news that
 // the change by which its receiver votes is committed. Before that is applied the
 // Raft library refuses to campaign.
-func TestHandoverToANewVoter(t *testing.T) {
+func TestTransferToANewVoter(t *testing.T) {
 	tr := newTestCluster(t, 9, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -258,7 +258,7 @@ func TestHandoverToANewVoter(t *testing.T) {
 	}
 }
 
-func TestFailedHandoverBeginsANewTerm(t *testing.T) {
+func TestFailedTransferBeginsANewTerm(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -277,7 +277,7 @@ func TestFailedHandoverBeginsANewTerm(t *testing.T) {
 	tr.run(time.Second)
 	tr.wantPrimary(0, 1)
 	if now, _ := tr.node(1).m.Lease(0); now <= term {
-		t.Errorf("term %d after a failed handover in term %d, want a higher one", now, term)
+		t.Errorf("term %d after a failed transfer in term %d, want a higher one", now, term)
 	}
 	for _, in := range late {
 		_ = tr.node(2).m.Step(tr.now, in)
@@ -296,7 +296,7 @@ func TestStandbyNeverServes(t *testing.T) {
 	tr.run(5 * time.Second)
 	first := tr.primary(0)
 	if first != 1 && first != 2 {
-		t.Fatalf("the founded group's primary: got %d, want 1 or 2", first)
+		t.Fatalf("the new group's primary: got %d, want 1 or 2", first)
 	}
 	tr.step(first, Transfer{Shard: 0, To: 3})
 	tr.run(5 * time.Second)

@@ -238,13 +238,13 @@ func (w *world) operate() {
 func (w *world) nemesis() {
 	w.after(50*time.Millisecond+w.upTo(time.Second), func() {
 		if !w.mild {
-			w.evil()
+			w.randomFault()
 		}
 		w.nemesis()
 	})
 }
 
-func (w *world) evil() {
+func (w *world) randomFault() {
 	n := w.victim()
 	if w.tight && n.m != nil && w.rng.IntN(4) == 0 {
 		full := w.rng.IntN(2) == 0
@@ -547,7 +547,7 @@ func (w *world) unsettled() string {
 
 func (g *group) debug() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "shard %d id %d blank %v state %d term %d vote %d lost %v mark %v failed %d lead %d commit %d applied %d last %d base %d snap %+v conf %+v own %d serving %v released %v handover %+v change %+v removed %v untold %v snapshotReceiver %+v lease %v due %v guard %v",
+	fmt.Fprintf(&b, "shard %d id %d blank %v state %d term %d vote %d lost %v mark %v failed %d lead %d commit %d applied %d last %d base %d snap %+v conf %+v own %d serving %v released %v transfer %+v change %+v removed %v untold %v snapshotReceiver %+v lease %v due %v guard %v",
 		g.shard, g.id, g.blank(), g.state, g.term, g.vote, g.recovering, g.recoveryTarget, g.failedElections, g.lead, g.commit, g.applied, g.lastIndex, g.storage.base.Index, g.storage.snap, g.conf, g.termStartIndex, g.isPrimary(), g.leaseReleased, g.transfer,
 		g.pendingConf, g.removedInTerm, g.unnotified, g.snapshotReceiver, g.leaseEnd().Sub(g.m.now), g.deadline.Sub(g.m.now), g.guardUntil.Sub(g.m.now))
 	for _, mem := range g.members {

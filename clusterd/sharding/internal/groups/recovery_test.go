@@ -9,9 +9,9 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
-// recoveryTrio is three nodes with a shard that 1 leads, and what their disks were
+// recoveryCluster is three nodes with a shard that 1 leads, and what their disks were
 // after the first write.
-func recoveryTrio(t *testing.T) (tr *testCluster, old map[uint64]*disk) {
+func recoveryCluster(t *testing.T) (tr *testCluster, old map[uint64]*disk) {
 	t.Helper()
 	tr = newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
@@ -44,10 +44,10 @@ func (tr *testCluster) wantList(want string) {
 	}
 }
 
-// TestRecoveryWaitsForWhoKnows: what 1 and 3 acknowledged while 2 was away is on 1 alone
+// TestRecoveryWaitsForTheNewestLog: what 1 and 3 acknowledged while 2 was away is on 1 alone
 // once 3's disk has gone back. Without 1 nobody leads; with it nothing is lost.
-func TestRecoveryWaitsForWhoKnows(t *testing.T) {
-	tr, old := recoveryTrio(t)
+func TestRecoveryWaitsForTheNewestLog(t *testing.T) {
+	tr, old := recoveryCluster(t)
 	tr.drop = cutOff(2)
 	for n := range 30 {
 		tr.write(1, 0, Quorum, strings.Repeat("x", n+2))
@@ -75,7 +75,7 @@ func TestRecoveryWaitsForWhoKnows(t *testing.T) {
 // TestRecoveryUnderLoad: the leader begins a new term for the sake of one that has to
 // recover, and no write ends with an unknown outcome. All means all again.
 func TestRecoveryUnderLoad(t *testing.T) {
-	tr, old := recoveryTrio(t)
+	tr, old := recoveryCluster(t)
 	tr.write(1, 0, Quorum, "22")
 	tr.rewind(3, old[3], true)
 	acks := len(tr.node(1).all.Acks)
@@ -103,7 +103,7 @@ func TestRecoveryUnderLoad(t *testing.T) {
 // TestAllDisksAreCopies: an operator put back old copies of all disks, made at different
 // moments. What the newest has holds.
 func TestAllDisksAreCopies(t *testing.T) {
-	tr, old := recoveryTrio(t)
+	tr, old := recoveryCluster(t)
 	tr.write(1, 0, Quorum, "22")
 	tr.run(time.Second)
 	newer := tr.node(3).disk.clone()
@@ -156,7 +156,7 @@ func TestCopyOfAnOnlyVoter(t *testing.T) {
 // TestUnnoticedCopy: nobody has told the node that its disk went back. Its leader's
 // heartbeats do.
 func TestUnnoticedCopy(t *testing.T) {
-	tr, old := recoveryTrio(t)
+	tr, old := recoveryCluster(t)
 	tr.write(1, 0, Quorum, "22")
 	tr.run(time.Second)
 	tr.rewind(3, old[3], false)
@@ -169,20 +169,20 @@ func TestUnnoticedCopy(t *testing.T) {
 // TestOldLeaderAnswersNoRecovery: a release that knows nothing of recoveries leads. The
 // replica takes part as it would have there.
 func TestOldLeaderAnswersNoRecovery(t *testing.T) {
-	tr, old := recoveryTrio(t)
+	tr, old := recoveryCluster(t)
 	tr.rewind(3, old[3], true)
 	m := tr.node(3).m
 	for _, p := range m.peers {
 		p.supportsRecovery = false
 		p.legacy = !p.supportsRecovery
 	}
-	m.handleHeartbeat(1, tr.node(1).m.groups[0].mustLine(3))
+	m.handleHeartbeat(1, tr.node(1).m.groups[0].mustHeartbeat(3))
 	if m.groups[0].recovering {
 		t.Error("it waits for an answer that never comes")
 	}
 }
 
-func (g *group) mustLine(to uint64) groupHeartbeat {
+func (g *group) mustHeartbeat(to uint64) groupHeartbeat {
 	l, ok := g.heartbeatFor(to)
 	if !ok {
 		panic("no heartbeat")
@@ -227,11 +227,11 @@ func TestCopyAnswersACopy(t *testing.T) {
 	tr.wantList("x;")
 }
 
-// TestLateQuestionOfARecovery: node 3 is away, and a question of an earlier start of node 2 comes
+// TestStaleRecoveryRequest: node 3 is away, and a question of an earlier start of node 2 comes
 // while a write is under way. What 2 confirms does not count in this term, so the write cannot
 // end before the next one begins.
-func TestLateQuestionOfARecovery(t *testing.T) {
-	tr, _ := recoveryTrio(t)
+func TestStaleRecoveryRequest(t *testing.T) {
+	tr, _ := recoveryCluster(t)
 	tr.drop = cutOff(3)
 	tr.step(1, Propose{ID: 7, Level: Quorum, Data: []byte("a=2")})
 	if err := tr.node(1).m.groups[0].handleRecovery(2, &groupspb.Recovery{Boot: 77}); err != nil {

@@ -118,9 +118,9 @@ func TestLastMemberCrashesAsItRemoves(t *testing.T) {
 	tr.wantPrimary(0, 1)
 }
 
-// TestQuestionOfWhoReturns: node 3 has missed its removal and asks while it is being added
+// TestLateGoneSparesAReturningMember: node 3 has missed its removal and asks while it is being added
 // again. A late answer that it is gone would destroy the replica of a voter.
-func TestQuestionOfWhoReturns(t *testing.T) {
+func TestLateGoneSparesAReturningMember(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)

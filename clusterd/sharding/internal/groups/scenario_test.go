@@ -41,7 +41,7 @@ func withAndWithout(t *testing.T, some rules, play func(tr *testCluster, off rul
 }
 
 // wantServing holds how many nodes serve a shard at one time in the next while:
-// one, or two where an ingredient is missing.
+// one, or two where a rule is switched off.
 func (tr *testCluster) wantServing(off rules, d time.Duration) {
 	tr.t.Helper()
 	want := 1

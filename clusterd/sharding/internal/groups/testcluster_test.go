@@ -71,7 +71,7 @@ func (tr *testCluster) step(id uint64, in Input) {
 	}
 }
 
-// create founds a shard with all nodes, the first of which is its primary.
+// create bootstraps a shard with all nodes, the first of which is its primary.
 func (tr *testCluster) create(shard uint32, members ...uint64) {
 	tr.t.Helper()
 	for _, id := range members {

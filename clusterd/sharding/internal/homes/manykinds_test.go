@@ -97,10 +97,10 @@ func TestFind(t *testing.T) {
 	}
 }
 
-// TestHandOversDoNotSplit: slots in which entities run stop later than empty ones, and so leave in
+// TestHandOffsDoNotSplit: slots in which entities run stop later than empty ones, and so leave in
 // a hand-off of their own. Those that follow must not get smaller each time: every input looks at
 // all that are under way, of all kinds.
-func TestHandOversDoNotSplit(t *testing.T) {
+func TestHandOffsDoNotSplit(t *testing.T) {
 	l := newLab(t)
 	for _, name := range []string{"a", "b"} {
 		l.machines[name] = New(Config{Self: labNode(name), Kinds: l.kinds})
@@ -122,6 +122,6 @@ func TestHandOversDoNotSplit(t *testing.T) {
 		most = max(most, len(a.outgoing))
 	}
 	if moved := l.machines["b"].Held("room").Len(); moved != slots.Count/2 || a.nextID > uint64(moved/6) || most > 10 {
-		t.Errorf("%d slots have moved in %d hand-overs, %d at a time; want %d in few", moved, a.nextID, most, slots.Count/2)
+		t.Errorf("%d slots have moved in %d hand-offs, %d at a time; want %d in few", moved, a.nextID, most, slots.Count/2)
 	}
 }

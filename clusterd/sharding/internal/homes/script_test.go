@@ -231,7 +231,7 @@ func TestAckFromNewerViewHidesNoToken(t *testing.T) {
 	l.deliver(l.take("i", "y", Inventory{}))
 	l.deliver(l.take("y", "i", Claims{}))
 	l.deliver(part) // y takes the token after it has answered
-	l.want("the hand-over arrived", slot, "y")
+	l.want("the hand-off arrived", slot, "y")
 	l.deliver(l.take("y", "x", PartAck{})) // x is in view 2 still
 	l.enter("x", 3, "i", "x", "y", "w")
 	l.pass()
@@ -296,7 +296,7 @@ func TestIssueOfOlderViewIsVoid(t *testing.T) {
 
 // A hand-off that arrives a second time, after the token has moved on, starts
 // nothing.
-func TestRepeatedHandOverIsVoid(t *testing.T) {
+func TestRepeatedHandOffIsVoid(t *testing.T) {
 	race.SkipPure(t)
 	l := newLab(t, "x", "y", "z")
 	l.enter("x", 1, "x")
@@ -320,7 +320,7 @@ func TestRepeatedHandOverIsVoid(t *testing.T) {
 
 // What comes from a node that the active view removed is refused: its tokens
 // may have been issued again.
-func TestHandOverOfRemovedNodeIsVoid(t *testing.T) {
+func TestHandOffOfRemovedNodeIsVoid(t *testing.T) {
 	l := newLab(t, "x", "y", "z")
 	for _, n := range []string{"x", "z"} {
 		l.enter(n, 1, "z", "x")
@@ -343,7 +343,7 @@ func TestHandOverOfRemovedNodeIsVoid(t *testing.T) {
 		t.Errorf("epoch %v, want %v", got, want)
 	}
 	l.deliver(part)
-	l.want("the late hand-over arrived", slot, "z")
+	l.want("the late hand-off arrived", slot, "z")
 }
 
 // Without the plan of its view a node keeps what it has: nothing moves by the
@@ -372,7 +372,7 @@ func TestNothingMovesWithoutThePlan(t *testing.T) {
 
 // A hand-off may overtake the plan by which it was sent: the receiver keeps it,
 // though the plan that it follows names another owner.
-func TestHandOverAheadOfItsPlanStays(t *testing.T) {
+func TestHandOffAheadOfItsPlanStays(t *testing.T) {
 	l := newLab(t, "x", "y")
 	for _, n := range []string{"x", "y"} {
 		l.enter(n, 1, "x", "y")
@@ -395,7 +395,7 @@ func TestHandOverAheadOfItsPlanStays(t *testing.T) {
 
 // The coordinator of a plan dies in the middle of it: the next one goes on from where
 // everything is, and nothing moves twice.
-func TestIssuerDiesInMidPlan(t *testing.T) {
+func TestCoordinatorDiesInMidPlan(t *testing.T) {
 	l := newLab(t, "x", "y", "z")
 	for _, n := range []string{"x", "y"} {
 		l.enter(n, 1, "x", "y")
@@ -471,7 +471,7 @@ func TestLostPlansAreSentAgain(t *testing.T) {
 
 // Plans are numbered anew in each view: what a member says of one of an older view tells
 // nothing about its namesake.
-func TestPlannedOfOlderViewIsVoid(t *testing.T) {
+func TestPlanAckOfOlderViewIsVoid(t *testing.T) {
 	l := newLab(t, "x", "y")
 	plan := func(view uint64) []inFlight {
 		for _, n := range []string{"x", "y"} {
@@ -510,7 +510,7 @@ func TestLastHostLetsGo(t *testing.T) {
 	}
 }
 
-func TestPackedCargo(t *testing.T) {
+func TestStatesRoundTrip(t *testing.T) {
 	list := []SlotState{{3, []byte("abc")}, {16383, nil}, {9, make([]byte, 300)}}
 	got, err := decodeStates(encodeStates(list))
 	if err != nil || len(got) != 3 || got[0].Slot != 3 || string(got[0].Data) != "abc" || len(got[2].Data) != 300 {
@@ -518,7 +518,7 @@ func TestPackedCargo(t *testing.T) {
 	}
 }
 
-func FuzzUnpack(f *testing.F) {
+func FuzzDecodeStates(f *testing.F) {
 	f.Add(encodeStates([]SlotState{{3, []byte("abc")}, {9, nil}}))
 	f.Add([]byte{1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f})
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -609,7 +609,7 @@ func TestLeaverWaitsForLaggards(t *testing.T) {
 
 // Plans are numbered anew in each view: a hand-off by a late plan of one view that arrives in the
 // next is not ahead of any plan there. Else its receiver would keep it, even while it leaves.
-func TestHandOverOfOlderViewMovesOn(t *testing.T) {
+func TestHandOffOfOlderViewMovesOn(t *testing.T) {
 	l := newLab(t, "x", "y")
 	for _, n := range []string{"x", "y"} {
 		l.enter(n, 1, "x", "y")

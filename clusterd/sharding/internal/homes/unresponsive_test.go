@@ -66,9 +66,9 @@ func TestSilentReceiver(t *testing.T) {
 	}
 }
 
-// TestSilentCargoSlowsNobody: state that waits for a silent receiver fills no link, so the moves to
-// a distant one become as many as without state.
-func TestSilentCargoSlowsNobody(t *testing.T) {
+// TestStateForASilentReceiverSlowsNobody: state that waits for a silent receiver fills no link, so
+// the moves to a distant one become as many as without state.
+func TestStateForASilentReceiverSlowsNobody(t *testing.T) {
 	l := newLab(t)
 	names := []string{"a", "b", "c"}
 	for _, name := range names {

@@ -129,9 +129,9 @@ func TestNodeWaitsForNoWalk(t *testing.T) {
 	}
 }
 
-// TestMoveOfACrowdedSlot: the node's goroutine does not wait while the thousands of entities of
+// TestMoveOfALargeSlot: the node's goroutine does not wait while the thousands of entities of
 // one slot start, and each has its state, also if the slot moves on before that.
-func TestMoveOfACrowdedSlot(t *testing.T) {
+func TestMoveOfALargeSlot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const n = largeMoveEntities + 100
 		a := newAlone(t, Options{}, 0)
