@@ -16,13 +16,13 @@ import (
 	"github.com/pando-go/pando/remote/textfile"
 )
 
-// access is who is let in, and how clients are talked to.
+// access configures authentication and TLS for clients.
 type access struct {
 	users     string // a file
 	cert, key string // files
 }
 
-// check reads what is in files, so that a mistake is told at the start.
+// check reads the files, so that a mistake is reported at startup.
 func (a *access) check() error {
 	if (a.cert == "") != (a.key == "") {
 		return cli.Usagef("-client-tls-cert and -client-tls-key belong together")
@@ -41,7 +41,7 @@ func (a *access) check() error {
 	return nil
 }
 
-// listener makes connections talk in TLS if there is a certificate.
+// listener wraps l in TLS if there is a certificate.
 func (a *access) listener(l net.Listener, log *slog.Logger) net.Listener {
 	if a.cert == "" {
 		return l
@@ -49,7 +49,7 @@ func (a *access) listener(l net.Listener, log *slog.Logger) net.Listener {
 	return endpoint.TLS(l, a.cert, a.key, log)
 }
 
-// users are those of a file, which is read again when somebody comes.
+// users authenticates against a file, which it reads again at each login.
 type users struct {
 	file string
 	log  *slog.Logger
@@ -58,7 +58,7 @@ type users struct {
 	last map[string]string // passwords by name
 }
 
-// readUsers reads lines of the form name:password. Empty lines and those after # count not.
+// readUsers reads lines of the form name:password. It skips empty lines and lines that begin with #.
 func readUsers(file string) (map[string]string, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -82,21 +82,20 @@ func readUsers(file string) (map[string]string, error) {
 	return all, nil
 }
 
-// wrongPause is what a wrong password costs.
-const wrongPause = 200 * time.Millisecond
+// authFailureDelay delays the response to a wrong password.
+const authFailureDelay = 200 * time.Millisecond
 
-// know tells whether a client has said a name and its password, in the way of SASL PLAIN: zero
-// bytes stand before each.
-func (u *users) know(said []byte) bool {
+// authenticate checks a SASL PLAIN response, in which a zero byte precedes the name and the password.
+func (u *users) authenticate(said []byte) bool {
 	parts := bytes.SplitN(said, []byte{0}, 3)
 	if len(parts) != 3 {
 		return false
 	}
-	password, ok := u.now()[string(parts[1])]
+	password, ok := u.reload()[string(parts[1])]
 	return subtle.ConstantTimeCompare([]byte(password), parts[2]) == 1 && ok
 }
 
-func (u *users) now() map[string]string {
+func (u *users) reload() map[string]string {
 	all, err := readUsers(u.file)
 	u.mu.Lock()
 	defer u.mu.Unlock()

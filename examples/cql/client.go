@@ -16,49 +16,49 @@ import (
 
 // client is a connection.
 type client struct {
-	srv  *server
-	conn net.Conn
-	in   native.Reader
-	head *bufio.Reader
-	busy chan struct{} // holds a token for each request that is being answered
-	work sync.WaitGroup
+	srv      *server
+	conn     net.Conn
+	in       native.Reader
+	buffered *bufio.Reader
+	inFlight chan struct{} // holds a token for each request that is being answered
+	work     sync.WaitGroup
 
-	out    sync.Mutex // held while a response is written
-	mu     sync.Mutex // guards what follows
-	inUse  string     // the keyspace that USE has chosen
-	ending bool       // nothing more is read
-	wants  []string   // types of events
-	events chan native.EventBody
+	out        sync.Mutex // held while a response is written
+	mu         sync.Mutex // guards what follows
+	inUse      string     // the keyspace that USE has chosen
+	closing    bool       // nothing more is read
+	eventTypes []string   // types of events
+	events     chan native.EventBody
 
 	// Owned by the goroutine that reads.
-	started, known bool
+	started, authenticated bool
 }
 
 // The limits of one connection.
 const (
-	busyRequests = 128              // which are answered at the same time; then nothing more is read
-	waitingNews  = 256              // events that a client has not read yet
-	strangerMax  = 64 << 10         // bytes of a request before the client is known
-	patience     = 30 * time.Second // for the rest of a request, the first request, and who does not read
-	requestTime  = 10 * time.Second // in which a request is answered, or fails
+	maxInFlight       = 128              // concurrent requests; reading pauses at this limit
+	maxQueuedEvents   = 256              // events that a client has not read yet
+	maxHandshakeFrame = 64 << 10         // bytes of a request before the handshake is complete
+	ioTimeout         = 30 * time.Second // for the handshake, the rest of a frame, and each write
+	requestTimeout    = 10 * time.Second // for executing a request
 )
 
 func newClient(s *server, conn net.Conn) *client {
-	c := &client{srv: s, conn: conn, head: bufio.NewReader(conn), busy: make(chan struct{}, busyRequests)}
-	c.in = native.Reader{In: c.head, Max: strangerMax, Budget: &s.memory}
-	c.known = s.users == nil
+	c := &client{srv: s, conn: conn, buffered: bufio.NewReader(conn), inFlight: make(chan struct{}, maxInFlight)}
+	c.in = native.Reader{In: c.buffered, Max: maxHandshakeFrame, Budget: &s.memory}
+	c.authenticated = s.users == nil
 	return c
 }
 
-// finish makes the connection end once what was asked is answered.
-func (c *client) finish() {
+// shutdown stops reading, so the connection closes once pending requests are answered.
+func (c *client) shutdown() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.ending = true
+	c.closing = true
 	_ = c.conn.SetReadDeadline(time.Unix(1, 0)) // an error: it has ended
 }
 
-// serve reads requests until the connection ends. The end of ctx is that of those under way.
+// serve reads requests until the connection ends. Canceling ctx cancels pending requests.
 func (c *client) serve(ctx context.Context) {
 	defer c.conn.Close()
 	err := c.read(ctx)
@@ -67,7 +67,7 @@ func (c *client) serve(ctx context.Context) {
 	if c.events != nil {
 		close(c.events)
 	}
-	c.events, c.wants = nil, nil
+	c.events, c.eventTypes = nil, nil
 	c.mu.Unlock()
 	if err != nil && !errors.Is(err, io.EOF) {
 		c.srv.log.Debug("connection of a client has ended", "from", c.conn.RemoteAddr(), "error", err)
@@ -75,22 +75,22 @@ func (c *client) serve(ctx context.Context) {
 }
 
 func (c *client) read(ctx context.Context) error {
-	first := time.Now().Add(patience)
+	first := time.Now().Add(ioTimeout)
 	for {
-		if !c.started || !c.known {
-			c.limit(first)
+		if !c.started || !c.authenticated {
+			c.setReadDeadline(first)
 		} else {
-			c.limit(time.Time{})
+			c.setReadDeadline(time.Time{})
 		}
-		if _, err := c.head.Peek(1); err != nil { // a client may be silent between requests
+		if _, err := c.buffered.Peek(1); err != nil { // a client may be silent between requests
 			return err
 		}
-		c.limit(time.Now().Add(patience))
+		c.setReadDeadline(time.Now().Add(ioTimeout))
 		frame, err := c.in.Read()
 		var fault *native.Error
 		switch {
 		case errors.As(err, &fault):
-			if err := c.answer(frame.Stream, fault); err != nil || fault.Fatal {
+			if err := c.respond(frame.Stream, fault); err != nil || fault.Fatal {
 				c.drain()
 				return err
 			}
@@ -98,60 +98,60 @@ func (c *client) read(ctx context.Context) error {
 		case err != nil:
 			return err
 		}
-		if err := c.take(ctx, frame); err != nil {
+		if err := c.dispatch(ctx, frame); err != nil {
 			return err
 		}
 	}
 }
 
-// limit sets when reading ends, unless it has to end now.
-func (c *client) limit(end time.Time) {
+// setReadDeadline sets the read deadline, unless the connection is shutting down.
+func (c *client) setReadDeadline(end time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.ending {
+	if !c.closing {
 		_ = c.conn.SetReadDeadline(end) // an error: the next read has it too
 	}
 }
 
-// drain reads what still comes for a moment: else the client may lose the last answer, since
-// the system resets a connection that is closed with bytes unread.
+// drain discards input for a moment. The OS resets a connection that is closed with unread bytes,
+// and the client could lose the last response.
 func (c *client) drain() {
-	c.limit(time.Now().Add(time.Second))
+	c.setReadDeadline(time.Now().Add(time.Second))
 	if half, ok := c.conn.(interface{ CloseWrite() error }); ok && half.CloseWrite() == nil {
-		_, _ = io.CopyN(io.Discard, c.head, 1<<20)
+		_, _ = io.CopyN(io.Discard, c.buffered, 1<<20)
 	}
 }
 
-// take answers a request: at once what begins the connection, else beside those that follow.
-func (c *client) take(ctx context.Context, f native.Frame) error {
+// dispatch answers handshake requests inline, and each later request in its own goroutine.
+func (c *client) dispatch(ctx context.Context, f native.Frame) error {
 	request, err := native.Parse(f)
-	if !c.started || !c.known {
+	if !c.started || !c.authenticated {
 		defer c.srv.memory.Give(len(f.Body))
-		return c.begin(f.Stream, request, err)
+		return c.handshake(f.Stream, request, err)
 	}
-	c.busy <- struct{}{}
+	c.inFlight <- struct{}{}
 	c.work.Go(func() {
 		defer func() {
 			c.srv.memory.Give(len(f.Body))
-			<-c.busy
+			<-c.inFlight
 		}()
 		var response native.Response
 		var warnings []string
 		if err == nil {
-			response, warnings, err = c.carryOut(ctx, request)
+			response, warnings, err = c.handle(ctx, request)
 		}
 		if err != nil {
-			response = c.fault(err)
+			response = c.errorResponse(err)
 		}
-		if err := c.answer(f.Stream, response, warnings...); err != nil {
+		if err := c.respond(f.Stream, response, warnings...); err != nil {
 			_ = c.conn.Close() // the goroutine that reads sees it
 		}
 	})
 	return nil
 }
 
-// fault is the response for an error.
-func (c *client) fault(err error) *native.Error {
+// errorResponse converts an error to a response.
+func (c *client) errorResponse(err error) *native.Error {
 	var fault *native.Error
 	if errors.As(err, &fault) {
 		return fault
@@ -160,8 +160,8 @@ func (c *client) fault(err error) *native.Error {
 	return &native.Error{Code: native.CodeServer, Text: err.Error()}
 }
 
-// answer writes a response. Its bytes count like those of requests.
-func (c *client) answer(stream int16, r native.Response, warnings ...string) error {
+// respond writes a response. Its bytes count against the memory budget.
+func (c *client) respond(stream int16, r native.Response, warnings ...string) error {
 	b := native.Append(nil, stream, r, warnings...)
 	if !c.srv.memory.Take(len(b)) {
 		b = native.Append(nil, stream, &native.Error{Code: native.CodeOverloaded, Text: "the responses to all clients together are too large for this node"})
@@ -170,13 +170,13 @@ func (c *client) answer(stream int16, r native.Response, warnings ...string) err
 	}
 	c.out.Lock()
 	defer c.out.Unlock()
-	_ = c.conn.SetWriteDeadline(time.Now().Add(patience)) // an error: Write has it too
+	_ = c.conn.SetWriteDeadline(time.Now().Add(ioTimeout)) // an error: Write has it too
 	_, err := c.conn.Write(b)
 	return err
 }
 
-// begin answers those who have yet to say what they speak and who they are.
-func (c *client) begin(stream int16, request any, err error) error {
+// handshake answers the requests of a client that has not completed STARTUP and authentication.
+func (c *client) handshake(stream int16, request any, err error) error {
 	var response native.Response
 	switch r := request.(type) {
 	case native.Options:
@@ -187,7 +187,7 @@ func (c *client) begin(stream int16, request any, err error) error {
 			break
 		}
 		c.started = true
-		if response = (native.Ready{}); !c.known {
+		if response = (native.Ready{}); !c.authenticated {
 			response = native.Authenticate("org.apache.cassandra.auth.PasswordAuthenticator")
 		}
 	case native.AuthResponse:
@@ -195,36 +195,35 @@ func (c *client) begin(stream int16, request any, err error) error {
 			response = &native.Error{Code: native.CodeProtocol, Text: "Unexpected message AUTH_RESPONSE, expecting STARTUP or OPTIONS"}
 			break
 		}
-		if c.known = c.srv.users.know(r); c.known {
+		if c.authenticated = c.srv.users.authenticate(r); c.authenticated {
 			response = native.AuthSuccess{}
 			break
 		}
 		c.srv.log.Warn("client with a wrong name or password", "from", c.conn.RemoteAddr())
-		time.Sleep(wrongPause) // guessing takes its time; the connection serves nothing else yet
+		time.Sleep(authFailureDelay) // slows down guessing; the connection serves nothing else yet
 		response = &native.Error{Code: native.CodeBadCredentials, Text: "Provided username and/or password are incorrect"}
 	default:
 		if response = (&native.Error{Code: native.CodeProtocol, Text: "Unexpected message, expecting STARTUP, OPTIONS or AUTH_RESPONSE"}); err != nil {
-			response = c.fault(err)
+			response = c.errorResponse(err)
 		}
 	}
-	if c.started && c.known {
+	if c.started && c.authenticated {
 		c.in.Max = int(c.srv.limits.frame)
 	}
-	return c.answer(stream, response)
+	return c.respond(stream, response)
 }
 
 var supported = native.Supported{"CQL_VERSION": {cqlVersion}, "COMPRESSION": {}, "PROTOCOL_VERSIONS": {"4/v4"}}
 
-// carryOut answers a request of a client that has begun. A fault of this program is one
-// request's error, and costs no other client its connection.
-func (c *client) carryOut(ctx context.Context, request any) (response native.Response, warnings []string, err error) {
+// handle executes a request after the handshake. A panic fails only that request.
+func (c *client) handle(ctx context.Context, request any) (response native.Response, warnings []string, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			c.srv.log.Error("panic in a request of a client", "panic", p, "stack", string(debug.Stack()))
 			response, err = nil, &native.Error{Code: native.CodeServer, Text: "this request runs into a fault of the server"}
 		}
 	}()
-	ctx, cancel := context.WithTimeout(ctx, requestTime)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	switch q := request.(type) {
 	case native.Options:
@@ -236,7 +235,7 @@ func (c *client) carryOut(ctx context.Context, request any) (response native.Res
 		if err != nil {
 			return nil, nil, err
 		}
-		return native.Prepared{ID: []byte(p.id), Values: p.places, Key: p.key, Columns: p.columns}, nil, nil
+		return native.Prepared{ID: []byte(p.id), Values: p.markers, Key: p.key, Columns: p.columns}, nil, nil
 	case native.Query:
 		p, err := compile(c.srv.schema, q.Text, c.keyspace())
 		if err != nil {
@@ -256,20 +255,20 @@ func (c *client) carryOut(ctx context.Context, request any) (response native.Res
 }
 
 func (c *client) run(ctx context.Context, p *compiled, with native.Params) (native.Response, []string, error) {
-	if err := arrange(&with, p.places); err != nil {
+	if err := bindValues(&with, p.markers); err != nil {
 		return nil, nil, err
 	}
 	now := time.Now()
 	r := &request{Params: with, client: c, now: now, written: c.srv.timestamp(now)}
 	defer r.release()
-	if err := r.take(p.size); err != nil {
+	if err := r.reserve(p.size); err != nil {
 		return nil, nil, err
 	}
 	response, err := p.run(ctx, c.srv, r)
 	return response, r.warnings, err
 }
 
-// batch carries out a batch of the protocol, whose statements have values of their own.
+// batch executes a BATCH message, in which each statement has its own values.
 func (c *client) batch(ctx context.Context, q native.Batch) error {
 	var changes []*change
 	var requests []*request
@@ -288,7 +287,7 @@ func (c *client) batch(ctx context.Context, q native.Batch) error {
 			p = found.compiled
 		}
 		if err == nil {
-			err = whole.take(p.size)
+			err = whole.reserve(p.size)
 		}
 		if err != nil {
 			return err
@@ -299,7 +298,7 @@ func (c *client) batch(ctx context.Context, q native.Batch) error {
 		}
 		with := q.Params
 		with.Values = b.Values
-		if err := arrange(&with, p.places); err != nil {
+		if err := bindValues(&with, p.markers); err != nil {
 			return err
 		}
 		changes, requests = append(changes, ch), append(requests, &request{Params: with, client: c, now: now, written: written})
@@ -319,7 +318,7 @@ func (c *client) use(keyspace string) {
 	c.inUse = keyspace
 }
 
-// register has events of some types sent from now on.
+// register subscribes the client to events of the given types.
 func (c *client) register(types []string) error {
 	for _, t := range types {
 		if !slices.Contains([]string{"TOPOLOGY_CHANGE", "STATUS_CHANGE", "SCHEMA_CHANGE"}, t) {
@@ -328,15 +327,15 @@ func (c *client) register(types []string) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.wants = types
+	c.eventTypes = types
 	if c.events != nil {
 		return nil
 	}
-	events := make(chan native.EventBody, waitingNews)
+	events := make(chan native.EventBody, maxQueuedEvents)
 	c.events = events
 	c.srv.running.Go(func() {
 		for e := range events {
-			if err := c.answer(native.EventStream, native.Event{Change: e}); err != nil {
+			if err := c.respond(native.EventStream, native.Event{Change: e}); err != nil {
 				_ = c.conn.Close() // the goroutine that reads sees it
 			}
 		}
@@ -344,12 +343,12 @@ func (c *client) register(types []string) error {
 	return nil
 }
 
-// tell queues an event. A client that does not read is disconnected: it would never learn
+// notify queues an event. A client that does not read is disconnected: it would never learn
 // what it has missed.
-func (c *client) tell(e native.EventBody) {
+func (c *client) notify(e native.EventBody) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !slices.Contains(c.wants, e.EventType()) {
+	if !slices.Contains(c.eventTypes, e.EventType()) {
 		return
 	}
 	select {

@@ -20,10 +20,10 @@ func TestUsers(t *testing.T) {
 		}
 	}
 	write("# who may come\nada:secret:1\n")
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		defer k.serve(1, func(s *server) { s.users = &users{file: file, log: s.log} })()
-		begin := func(said string) *visitor {
-			v := k.comes(1)
+		begin := func(said string) *testClient {
+			v := k.dial(1)
 			if got := v.ask(native.OpStartup, "\x00\x00"); got != "authenticate org.apache.cassandra.auth.PasswordAuthenticator" {
 				t.Errorf("startup: got %s", got)
 			}
@@ -63,11 +63,11 @@ func TestUsers(t *testing.T) {
 // TestLimitsOfClients: too many, too large and too slow ones get their errors, and harm no
 // other.
 func TestLimitsOfClients(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		good := k.connect(1)
-		talk(good, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
+		expectAnswers(good, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
 		stop := k.serve(1, func(s *server) {
-			s.limits.clients, s.limits.frame, s.memory.most = 3, 100_000, 150_000
+			s.limits.clients, s.limits.frame, s.memory.limit = 3, 100_000, 150_000
 		})
 		defer stop()
 		v := k.connect(1)
@@ -86,10 +86,10 @@ func TestLimitsOfClients(t *testing.T) {
 			t.Errorf("a short text with many values: got %s", got)
 		}
 		k.connect(1)
-		if !k.comes(1).gone() {
+		if !k.dial(1).gone() {
 			t.Error("one client too many was let in")
 		}
-		time.Sleep(patience)
+		time.Sleep(ioTimeout)
 		if !slow.gone() {
 			t.Error("who sends half a request keeps its connection")
 		}
@@ -104,8 +104,8 @@ func TestLimitsOfClients(t *testing.T) {
 
 // TestOtherVersions: a client that begins with version 5 learns of version 4, on stream 0.
 func TestOtherVersions(t *testing.T) {
-	play(t, 1, func(k *kit) {
-		v := k.comes(1)
+	runScenario(t, 1, func(k *kit) {
+		v := k.dial(1)
 		if _, err := v.conn.Write([]byte("\x05\x00\x00\x07\x05\x00\x00\x00\x00")); err != nil {
 			t.Fatal(err)
 		}
@@ -124,7 +124,7 @@ func TestOtherVersions(t *testing.T) {
 
 // TestStopAnswersWhatWasAsked: clients whose node ends have their last answer.
 func TestStopAnswersWhatWasAsked(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		stop := k.serve(1, func(*server) {})
 		v := k.connect(1)
 		v.send(native.OpQuery, longString(keyspace)+params(native.One, nil))
@@ -143,14 +143,14 @@ func TestStopAnswersWhatWasAsked(t *testing.T) {
 	})
 }
 
-// TestStopWithSlowClients: who does not read an answer keeps no node from leaving.
+// TestStopWithSlowClients: a client that does not read cannot keep a node from leaving.
 func TestStopWithSlowClients(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		stop := k.serve(1, func(*server) {})
 		k.connect(1).send(native.OpQuery, longString("SELECT key FROM system.local")+params(native.One, nil))
 		time.Sleep(time.Millisecond)
 		began := time.Now()
-		if stop(); time.Since(began) > requestTime {
+		if stop(); time.Since(began) > requestTimeout {
 			t.Errorf("it took %v", time.Since(began))
 		}
 	})
@@ -159,16 +159,16 @@ func TestStopWithSlowClients(t *testing.T) {
 // TestSecondSignal: a node that has to end at once does not wait for requests that other nodes do
 // not answer.
 func TestSecondSignal(t *testing.T) {
-	play(t, 3, func(k *kit) {
+	runScenario(t, 3, func(k *kit) {
 		stop := k.serve(1, func(*server) {})
 		v := k.connect(1)
 		v.cql(keyspace)
-		talk(v, "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
+		expectAnswers(v, "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
 		k.Split([]int{1}, []int{2, 3})
 		v.send(native.OpQuery, longString("INSERT INTO shop.kv (k, v) VALUES (1, 'v')")+params(native.Quorum, nil))
 		time.Sleep(time.Millisecond)
 		began := time.Now()
-		defer time.AfterFunc(time.Second, k.servers[1].cut).Stop()
+		defer time.AfterFunc(time.Second, k.servers[1].abort).Stop()
 		if stop(); time.Since(began) > 1100*time.Millisecond {
 			t.Errorf("the signal came after a second, the end after %v", time.Since(began))
 		}

@@ -15,20 +15,20 @@ import (
 // TestThreeNodes: what one node is told, all know; each level needs its copies, and errors say
 // how many there are.
 func TestThreeNodes(t *testing.T) {
-	play(t, 3, func(k *kit) {
+	runScenario(t, 3, func(k *kit) {
 		a, b := k.connect(1), k.connect(2)
 		if got := b.ask(native.OpRegister, "\x00\x02\x00\x0dSCHEMA_CHANGE\x00\x0dSTATUS_CHANGE"); got != "ready" {
 			t.Fatalf("register: got %s", got)
 		}
-		talk(a, keyspace, "warning: replication_factor: 1: the nodes of this cluster keep 3 copies of each row, in all keyspaces\ncreated",
+		expectAnswers(a, keyspace, "warning: replication_factor: 1: the nodes of this cluster keep 3 copies of each row, in all keyspaces\ncreated",
 			"CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created",
 			"INSERT INTO shop.kv (k, v) VALUES ('a', '1')", "void")
 		for _, want := range []string{"CREATED shop", "CREATED shop.kv"} {
-			if got := b.hears(); got != want {
+			if got := b.nextEvent(); got != want {
 				t.Errorf("event: got %s, want %s", got, want)
 			}
 		}
-		talk(b, "SELECT * FROM shop.kv", "a 1",
+		expectAnswers(b, "SELECT * FROM shop.kv", "a 1",
 			"SELECT peer, data_center FROM system.peers", "10.0.0.1 datacenter1\n10.0.0.3 datacenter1",
 			"SELECT COUNT(*) FROM system_schema.columns WHERE keyspace_name = 'shop'", "2")
 		k.Eventually("the nodes agree on the schema", func() bool {
@@ -37,7 +37,7 @@ func TestThreeNodes(t *testing.T) {
 		})
 
 		k.Kill(3)
-		if got := b.hears(); got != "DOWN 10.0.0.3:9042" {
+		if got := b.nextEvent(); got != "DOWN 10.0.0.3:9042" {
 			t.Errorf("event: got %s", got)
 		}
 		time.Sleep(time.Second) // until the ring has seen it, too
@@ -52,10 +52,10 @@ func TestThreeNodes(t *testing.T) {
 			{native.All, "error 1000: Cannot achieve consistency level ALL", "error 1000: Cannot achieve consistency level ALL"},
 			{native.Serial, "error 2200: SERIAL: conditions, and the level for them, are not offered by this server", "error 2200: SERIAL: conditions, and the level for them, are not offered by this server"},
 		} {
-			if got := a.say(c.level, insert); got != c.write {
+			if got := a.query(c.level, insert); got != c.write {
 				t.Errorf("write at %s: got %s, want %s", c.level, got, c.write)
 			}
-			if got := a.say(c.level, read); got != c.read {
+			if got := a.query(c.level, read); got != c.read {
 				t.Errorf("read at %s: got %s, want %s", c.level, got, c.read)
 			}
 		}
@@ -67,7 +67,7 @@ func TestThreeNodes(t *testing.T) {
 
 // TestKeyspacesAreToldFirst: a client hears of a table while it knows the table's keyspace.
 func TestKeyspacesAreToldFirst(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		v.ask(native.OpRegister, "\x00\x01\x00\x0dSCHEMA_CHANGE")
 		const many = 50
@@ -79,14 +79,14 @@ func TestKeyspacesAreToldFirst(t *testing.T) {
 		}
 		known := map[string]bool{}
 		for range 2 * many {
-			said := v.hears()
+			said := v.nextEvent()
 			if keyspace, _, table := strings.Cut(said, "."); table && !known[keyspace] {
 				t.Errorf("%s came before its keyspace", said)
 			}
 			known[said] = true
 		}
 		v.cql("DROP KEYSPACE k00")
-		if got := []string{v.hears(), v.hears()}; !slices.Equal(got, []string{"DROPPED k00.t", "DROPPED k00"}) {
+		if got := []string{v.nextEvent(), v.nextEvent()}; !slices.Equal(got, []string{"DROPPED k00.t", "DROPPED k00"}) {
 			t.Errorf("after the end of a keyspace: got %q", got)
 		}
 	})
@@ -95,7 +95,7 @@ func TestKeyspacesAreToldFirst(t *testing.T) {
 // TestTablesMadeAtOnce: programs that start together each make the table that they need, at
 // different nodes; nothing that is written afterwards is lost.
 func TestTablesMadeAtOnce(t *testing.T) {
-	play(t, 3, func(k *kit) {
+	runScenario(t, 3, func(k *kit) {
 		a := k.connect(1)
 		a.cql(keyspace)
 		done := make(chan string)
@@ -119,17 +119,17 @@ func TestTablesMadeAtOnce(t *testing.T) {
 
 // TestDroppedRowsAreRemoved: a dropped table leaves nothing on the ring.
 func TestDroppedRowsAreRemoved(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created", "INSERT INTO shop.kv (k, v) VALUES (1, 'v')", "void")
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created", "INSERT INTO shop.kv (k, v) VALUES (1, 'v')", "void")
 		s := k.servers[1]
 		old := s.schema.tables()[0]
-		talk(v, "DROP KEYSPACE shop", "dropped")
-		time.Sleep(2 * sweepEvery)
-		if rows, _, err := s.store.page(k.T.Context(), old, tokens{after: -1 << 63, upTo: 1<<63 - 1}, 10, native.One); err != nil || len(rows) > 0 {
+		expectAnswers(v, "DROP KEYSPACE shop", "dropped")
+		time.Sleep(2 * sweepInterval)
+		if rows, _, err := s.store.page(k.T.Context(), old, tokenRange{after: -1 << 63, upTo: 1<<63 - 1}, 10, native.One); err != nil || len(rows) > 0 {
 			t.Errorf("%d rows are left, %v", len(rows), err)
 		}
-		for id := range leftovers.At(k.Node(1)).All() {
+		for id := range droppedTables.At(k.Node(1)).All() {
 			t.Errorf("table %s is still to be emptied", id)
 		}
 	})
@@ -138,22 +138,22 @@ func TestDroppedRowsAreRemoved(t *testing.T) {
 // TestHalfDroppedTable: a node that ends in the middle of DROP TABLE leaves the table with its
 // rows.
 func TestHalfDroppedTable(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created", "INSERT INTO shop.kv (k, v) VALUES (1, 'v')", "void")
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created", "INSERT INTO shop.kv (k, v) VALUES (1, 'v')", "void")
 		s := k.servers[1]
-		s.leave(s.schema.tables()[0])
-		time.Sleep(2 * sweepEvery)
-		talk(v, "SELECT * FROM shop.kv", "1 v", "DROP TABLE shop.kv", "dropped")
+		s.markForPurge(s.schema.tables()[0])
+		time.Sleep(2 * sweepInterval)
+		expectAnswers(v, "SELECT * FROM shop.kv", "1 v", "DROP TABLE shop.kv", "dropped")
 	})
 }
 
 func TestDescribe(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		const table = "CREATE TABLE shop.t (\n    k text,\n    c int,\n    \"V\" blob,\n    PRIMARY KEY (k, c)\n) WITH CLUSTERING ORDER BY (c DESC)\n" +
 			"    AND comment = 'it''s'\n    AND default_time_to_live = 5;"
-		talk(v, keyspace, "created", table, "created", "USE shop", "using shop",
+		expectAnswers(v, keyspace, "created", table, "created", "USE shop", "using shop",
 			"DESCRIBE TABLES", "shop table t",
 			"DESCRIBE KEYSPACES", "system keyspace system\nsystem_schema keyspace system_schema\nshop keyspace shop",
 			"DESC t", "shop table t "+table,
@@ -164,6 +164,6 @@ func TestDescribe(t *testing.T) {
 			t.Errorf("got %s", got)
 		}
 		again := strings.TrimPrefix(v.cql("DESCRIBE TABLE t"), "shop table t ")
-		talk(v, "DROP TABLE t", "dropped", again, "created")
+		expectAnswers(v, "DROP TABLE t", "dropped", again, "created")
 	})
 }

@@ -16,76 +16,77 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/value"
 )
 
-// request is one call of a statement.
+// request is one execution of a statement.
 type request struct {
 	native.Params
-	client   *client
-	now      time.Time
-	written  int64 // the timestamp, in µs, where neither client nor statement gives one
-	warnings []string
-	held     int // bytes of the result, as far as it is there
-	taken    int // bytes that the request takes in memory, the result included
+	client      *client
+	now         time.Time
+	written     int64 // the timestamp, in µs, where neither client nor statement gives one
+	warnings    []string
+	resultBytes int // bytes of the result so far
+	reserved    int // bytes that the request takes in memory, the result included
 }
 
-// take counts bytes among those that clients make the node hold, until release.
-func (r *request) take(n int) error {
+// reserve charges n bytes to the memory budget until release.
+func (r *request) reserve(n int) error {
 	if !r.client.srv.memory.Take(n) {
 		return &native.Error{Code: native.CodeOverloaded, Text: "what all clients ask together is too large for this node"}
 	}
-	r.taken += n
+	r.reserved += n
 	return nil
 }
 
-// hold counts bytes of the result.
-func (r *request) hold(n int) error {
-	r.held += n
-	return r.take(n)
+// reserveResult charges n bytes of the result.
+func (r *request) reserveResult(n int) error {
+	r.resultBytes += n
+	return r.reserve(n)
 }
 
-func (r *request) release() { r.client.srv.memory.Give(r.taken) }
+func (r *request) release() { r.client.srv.memory.Give(r.reserved) }
 
 func (r *request) warn(format string, args ...any) {
 	r.warnings = append(r.warnings, fmt.Sprintf(format, args...))
 }
 
-// plan is a statement whose names were looked up.
+// plan is a statement with resolved names.
 type plan interface {
 	run(ctx context.Context, s *server, r *request) (native.Response, error)
 }
 
-// compiled is a plan, and what a client has to know of it.
+// compiled is a plan with the metadata that clients need.
 type compiled struct {
 	plan
 	version string          // of the schema that its names were looked up in
 	tables  []*table        // that they name
-	places  []native.Column // the values that it takes
+	markers []native.Column // its bind markers
 	key     []int           // which of them are the partition key
 	columns []native.Column // of its rows, if it returns any
-	size    int             // about what it takes in memory
+	size    int             // estimated bytes in memory
 }
 
 // compiler looks up the names of a statement.
 type compiler struct {
-	schema *schema
-	inUse  string // the keyspace that USE has chosen
-	tables []*table
-	places []native.Column
-	key    []int
-	size   int
+	schema  *schema
+	inUse   string // the keyspace that USE has chosen
+	tables  []*table
+	markers []native.Column
+	key     []int
+	size    int
 }
 
-// What plans take in memory, about.
+// These constants estimate the memory of a plan.
 const (
 	planBytes  = 1000
 	valueBytes = 250 // for each value in it
 )
 
-// A text may need two hundred times its length until it is compiled: long ones wait for each other.
+// Compiling may take 200 times a text's length in memory, so only a few texts above longText are
+// compiled at a time.
 const longText = 16 << 10
 
-var long = make(chan struct{}, runtime.GOMAXPROCS(0))
+var longCompiles = make(chan struct{}, runtime.GOMAXPROCS(0))
 
-// table looks up a table, once for a statement: a wide one is large, and a batch may name it often.
+// table resolves a table once per statement: a wide table is large, and a batch may name it often.
 func (c *compiler) table(n syntax.Name) (*table, error) {
 	for _, t := range c.tables {
 		if t.name == n.Table && t.keyspace == cmp.Or(n.Keyspace, c.inUse) {
@@ -99,32 +100,32 @@ func (c *compiler) table(n syntax.Name) (*table, error) {
 	return t, err
 }
 
-// compile makes a plan of a text.
+// compile parses a statement and plans it.
 func compile(schema *schema, text, inUse string) (*compiled, error) {
 	if len(text) > longText {
-		long <- struct{}{}
-		defer func() { <-long }()
+		longCompiles <- struct{}{}
+		defer func() { <-longCompiles }()
 	}
 	c := &compiler{schema: schema, inUse: inUse, size: planBytes}
 	version := schema.current()
 	statement, err := syntax.Parse(text)
 	if err != nil {
-		return nil, refusal(err)
+		return nil, parseError(err)
 	}
 	p, err := c.plan(statement)
 	if err != nil {
 		return nil, err
 	}
-	all := &compiled{plan: p, version: version, tables: c.tables, places: c.places, key: c.key, size: c.size + len(text)}
+	all := &compiled{plan: p, version: version, tables: c.tables, markers: c.markers, key: c.key, size: c.size + len(text)}
 	if rows, ok := p.(interface{ describe() []native.Column }); ok {
 		all.columns = rows.describe()
 	}
 	return all, nil
 }
 
-// refusal is the error for a statement that cannot be read.
-func refusal(err error) error {
-	if errors.Is(err, syntax.ErrNotOffered) {
+// parseError converts a parser's error to a response.
+func parseError(err error) error {
+	if errors.Is(err, syntax.ErrUnsupported) {
 		return native.Invalidf("%s", err)
 	}
 	return &native.Error{Code: native.CodeSyntax, Text: err.Error()}
@@ -167,31 +168,31 @@ func (u use) run(_ context.Context, s *server, r *request) (native.Response, err
 	return native.SetKeyspace(u), nil
 }
 
-// operand is a value that a statement has or takes.
+// operand is a literal, a bind marker or a function call.
 type operand struct {
-	typ   value.Type
-	fixed []byte                // what it is; nil = null
-	place int                   // which of the request's values it is, from 1 on; 0 = none
-	made  func(*request) []byte // what a function returns; nil = there is none
-	of    *operand              // whose token it is
+	typ      value.Type
+	literal  []byte                // nil = null
+	marker   int                   // number of the bind marker, from 1; 0 = none
+	call     func(*request) []byte // evaluates a function call; nil = none
+	tokenArg *operand              // the argument of token()
 }
 
-// operand returns the value that a term is, for a column or what has a name like one.
+// operand compiles a term. The name is a column's, or a pseudo-column such as [ttl].
 func (c *compiler) operand(t *table, name string, typ value.Type, term syntax.Term) (operand, error) {
 	o := operand{typ: typ}
 	c.size += valueBytes
 	switch term.Kind {
 	case syntax.Null:
 		return o, nil
-	case syntax.Place:
+	case syntax.BindMarker:
 		if term.Text != "" {
 			name = term.Text
 		}
-		for len(c.places) <= term.Index {
-			c.places = append(c.places, native.Column{})
+		for len(c.markers) <= term.Index {
+			c.markers = append(c.markers, native.Column{})
 		}
-		c.places[term.Index] = native.Column{Keyspace: t.keyspace, Table: t.name, Name: name, Type: typ}
-		o.place = term.Index + 1
+		c.markers[term.Index] = native.Column{Keyspace: t.keyspace, Table: t.name, Name: name, Type: typ}
+		o.marker = term.Index + 1
 		return o, nil
 	case syntax.Call:
 		return o, c.call(t, &o, term)
@@ -200,7 +201,7 @@ func (c *compiler) operand(t *table, name string, typ value.Type, term syntax.Te
 	if err != nil {
 		return o, native.Invalidf("%s: %s", name, err)
 	}
-	o.fixed = b
+	o.literal = b
 	return o, nil
 }
 
@@ -210,15 +211,15 @@ func (c *compiler) call(t *table, o *operand, term syntax.Term) error {
 	isUUID := o.typ.Kind == value.UUID.Kind
 	switch {
 	case isNow(term) && (isUUID || o.typ.Kind == value.TimeUUID.Kind):
-		o.made = func(r *request) []byte { return timeUUID(r.now) }
+		o.call = func(r *request) []byte { return timeUUID(r.now) }
 	case term.Text == "uuid" && len(term.Args) == 0 && isUUID:
-		o.made = func(*request) []byte { return randomUUID() }
+		o.call = func(*request) []byte { return randomUUID() }
 	case o.typ.Kind == value.Timestamp.Kind && (term.Text == "currenttimestamp" && len(term.Args) == 0 ||
 		term.Text == "totimestamp" && len(term.Args) == 1 && isNow(term.Args[0])):
-		o.made = func(r *request) []byte { return value.Encode(r.now.UnixMilli()) }
+		o.call = func(r *request) []byte { return value.Encode(r.now.UnixMilli()) }
 	case term.Text == "token" && len(term.Args) == 1 && o.typ.Kind == value.Bigint.Kind:
 		of, err := c.operand(t, t.columns[0].name, t.columns[0].typ, term.Args[0])
-		o.of = &of
+		o.tokenArg = &of
 		return err
 	default:
 		return native.Invalidf("the function %.40s for a value of type %s is not offered by this server", term.Text, o.typ)
@@ -226,33 +227,33 @@ func (c *compiler) call(t *table, o *operand, term syntax.Term) error {
 	return nil
 }
 
-// given tells whether a statement has the operand, and its client has not left it out.
-func (o *operand) given(r *request) bool {
-	return o != nil && (o.place == 0 || !r.Values[o.place-1].Unset)
+// isSet reports whether the statement has the operand and the client has not left it unset.
+func (o *operand) isSet(r *request) bool {
+	return o != nil && (o.marker == 0 || !r.Values[o.marker-1].Unset)
 }
 
 // value returns the value in a request.
 func (o *operand) value(r *request) (native.Value, error) {
 	switch {
-	case o.of != nil:
-		v, err := o.of.value(r)
+	case o.tokenArg != nil:
+		v, err := o.tokenArg.value(r)
 		return native.Value{Bytes: value.Encode(ring.TokenOf(string(v.Bytes)))}, err
-	case o.made != nil:
-		return native.Value{Bytes: o.made(r)}, nil
-	case o.place == 0:
-		return native.Value{Bytes: o.fixed}, nil
+	case o.call != nil:
+		return native.Value{Bytes: o.call(r)}, nil
+	case o.marker == 0:
+		return native.Value{Bytes: o.literal}, nil
 	}
-	v := r.Values[o.place-1] // their number was checked
+	v := r.Values[o.marker-1] // their number was checked
 	if v.Bytes == nil {
 		return v, nil
 	}
 	if err := o.typ.Check(v.Bytes); err != nil {
-		return v, native.Invalidf("value %d: %s", o.place, err)
+		return v, native.Invalidf("value %d: %s", o.marker, err)
 	}
 	return v, nil
 }
 
-// number returns a whole number, which must be there.
+// number returns the value as an integer. Null is an error.
 func (o *operand) number(r *request, name string) (int64, error) {
 	v, err := o.value(r)
 	switch {
@@ -266,8 +267,8 @@ func (o *operand) number(r *request, name string) (int64, error) {
 	return 0, native.Invalidf("Invalid null value of %s", name)
 }
 
-// arrange puts values that have names in the order of their places, and checks their number.
-func arrange(p *native.Params, places []native.Column) error {
+// bindValues puts named values in the order of their bind markers, and checks the number of values.
+func bindValues(p *native.Params, places []native.Column) error {
 	if p.Names != nil {
 		named := map[string]native.Value{}
 		for i, name := range p.Names {
@@ -295,7 +296,7 @@ func randomUUID() []byte {
 	return b[:]
 }
 
-// timeUUID is of version 1: time in steps of 100 ns since 1582, and a random node.
+// timeUUID returns a version 1 UUID: time in steps of 100 ns since 1582, and a random node.
 func timeUUID(at time.Time) []byte {
 	const from1582 = 0x01B21DD213814000
 	steps := uint64(at.UnixNano()/100) + from1582

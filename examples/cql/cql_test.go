@@ -14,8 +14,8 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
-// talk says statements one after the other, each followed by the answer that must come.
-func talk(v *visitor, lines ...string) {
+// expectAnswers executes statements in order. Each is followed by its expected answer.
+func expectAnswers(v *testClient, lines ...string) {
 	v.t.Helper()
 	for i := 0; i+1 < len(lines); i += 2 {
 		if got := v.cql(lines[i]); got != lines[i+1] {
@@ -27,9 +27,9 @@ func talk(v *visitor, lines ...string) {
 const keyspace = "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}"
 
 func TestKeysAndValues(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v,
+		expectAnswers(v,
 			keyspace, "created",
 			"USE shop", "using shop",
 			"CREATE TABLE kv (key text PRIMARY KEY, value text)", "created",
@@ -56,9 +56,9 @@ func TestKeysAndValues(t *testing.T) {
 }
 
 func TestCellsAreMerged(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v,
+		expectAnswers(v,
 			keyspace, "created",
 			"CREATE TABLE shop.users (id int PRIMARY KEY, name text, mail text)", "created",
 			"INSERT INTO shop.users (id, name, mail) VALUES (1, 'ada', 'a@x') USING TIMESTAMP 100", "void",
@@ -80,10 +80,10 @@ func TestCellsAreMerged(t *testing.T) {
 
 // TestNothingIsDeleted: neither an empty list nor values that are not set take rows away.
 func TestNothingIsDeleted(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		const noList = "error 2200: IN for the clustering column of a change is not offered by this server"
-		talk(v,
+		expectAnswers(v,
 			keyspace, "created",
 			"CREATE TABLE shop.carts (k text, c int, v text, PRIMARY KEY (k, c))", "created",
 			"INSERT INTO shop.carts (k, c, v) VALUES ('a', 1, 'x')", "void",
@@ -98,14 +98,14 @@ func TestNothingIsDeleted(t *testing.T) {
 		if got := v.ask(native.OpBatch, "\x00\x00\x02"+update+update+quorum+noFlags); got != "void" {
 			t.Errorf("a batch that sets nothing: got %s", got)
 		}
-		talk(v, "SELECT * FROM shop.users", "a a@x ada")
+		expectAnswers(v, "SELECT * FROM shop.users", "a a@x ada")
 	})
 }
 
 func TestTimeToLive(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v,
+		expectAnswers(v,
 			keyspace, "created",
 			"CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created",
 			"CREATE TABLE shop.two (k text PRIMARY KEY, v text, w text) WITH default_time_to_live = 100", "created",
@@ -114,30 +114,30 @@ func TestTimeToLive(t *testing.T) {
 			"UPDATE shop.two USING TTL 60 SET v = '3' WHERE k = 'a'", "void",
 		)
 		time.Sleep(50 * time.Second)
-		talk(v, "SELECT k, v, ttl(v) FROM shop.kv", "a 1 10", "SELECT v, w, ttl(w) FROM shop.two", "3 2 50")
+		expectAnswers(v, "SELECT k, v, ttl(v) FROM shop.kv", "a 1 10", "SELECT v, w, ttl(w) FROM shop.two", "3 2 50")
 		time.Sleep(11 * time.Second)
-		talk(v, "SELECT * FROM shop.kv", "", "SELECT v, w FROM shop.two", "null 2")
-		talk(v, "BEGIN BATCH INSERT INTO shop.two (k, v, w) VALUES ('b', '1', '2') USING TTL 20; UPDATE shop.two USING TTL 0 AND TIMESTAMP 7000000000000000 SET v = 'stays' WHERE k = 'b'; APPLY BATCH", "void",
+		expectAnswers(v, "SELECT * FROM shop.kv", "", "SELECT v, w FROM shop.two", "null 2")
+		expectAnswers(v, "BEGIN BATCH INSERT INTO shop.two (k, v, w) VALUES ('b', '1', '2') USING TTL 20; UPDATE shop.two USING TTL 0 AND TIMESTAMP 7000000000000000 SET v = 'stays' WHERE k = 'b'; APPLY BATCH", "void",
 			"BEGIN BATCH INSERT INTO shop.kv (k, v) VALUES ('b', '1') USING TTL 20; INSERT INTO shop.kv (k, v) VALUES ('b', 'stays') USING TIMESTAMP 7000000000000000; APPLY BATCH", "void")
 		time.Sleep(40 * time.Second)
-		talk(v, "SELECT k, v, w FROM shop.two", "b stays null", "SELECT * FROM shop.kv", "b stays", "INSERT INTO shop.kv (k) VALUES ('a') USING TTL -1",
+		expectAnswers(v, "SELECT k, v, w FROM shop.two", "b stays null", "SELECT * FROM shop.kv", "b stays", "INSERT INTO shop.kv (k) VALUES ('a') USING TTL -1",
 			"error 2200: A TTL must be greater or equal to 0 and at most 630720000, but was -1")
 	})
 }
 
-// TestOptionalLifetime: who binds null for TTL has a value stay, and what is not set counts as left
-// out, as in Cassandra.
+// TestOptionalLifetime: a null TTL means no expiry, and an unset value counts as omitted, as in
+// Cassandra.
 func TestOptionalLifetime(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "CREATE TABLE shop.kv (k text PRIMARY KEY, v int) WITH default_time_to_live = 100", "created")
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k text PRIMARY KEY, v int) WITH default_time_to_live = 100", "created")
 		put := v.prepare("INSERT INTO shop.kv (k, v) VALUES ('a', 1) USING TTL ? AND TIMESTAMP ?")
 		const null, unset, quorum, twoValues = "\xff\xff\xff\xff", "\xff\xff\xff\xfe", "\x00\x04", "\x01\x00\x02"
 		for _, c := range []struct{ ttl, want string }{{unset, "100"}, {null, "null"}} {
 			if got := v.ask(native.OpExecute, shortString(put)+quorum+twoValues+c.ttl+unset); got != "void" {
 				t.Errorf("got %s", got)
 			}
-			talk(v, "SELECT ttl(v) FROM shop.kv", c.want)
+			expectAnswers(v, "SELECT ttl(v) FROM shop.kv", c.want)
 		}
 	})
 }
@@ -145,10 +145,10 @@ func TestOptionalLifetime(t *testing.T) {
 // TestUpdateBesideExpiringInsert: what UPDATE writes while another client inserts the row for some
 // seconds stays when these are over.
 func TestUpdateBesideExpiringInsert(t *testing.T) {
-	play(t, 3, func(k *kit) {
+	runScenario(t, 3, func(k *kit) {
 		a, b := k.connect(1), k.connect(2)
 		a.cql(keyspace)
-		talk(a, "CREATE TABLE shop.two (k int PRIMARY KEY, v text, w text)", "created")
+		expectAnswers(a, "CREATE TABLE shop.two (k int PRIMARY KEY, v text, w text)", "created")
 		insert := a.prepare("INSERT INTO shop.two (k, v, w) VALUES (?, '1', '2') USING TTL 10")
 		update := b.prepare("UPDATE shop.two USING TIMESTAMP 7000000000000000 SET v = 'stays' WHERE k = ?")
 		const rows = 100
@@ -169,9 +169,9 @@ func TestUpdateBesideExpiringInsert(t *testing.T) {
 // TestClusteringOrder: ranges and pages of partitions come in the order of their values, in
 // both directions.
 func TestClusteringOrder(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created",
+		expectAnswers(v, keyspace, "created",
 			"CREATE TABLE shop.up (k text, c int, v text, PRIMARY KEY (k, c))", "created",
 			"CREATE TABLE shop.down (k text, c int, v text, w text, PRIMARY KEY (k, c)) WITH CLUSTERING ORDER BY (c DESC)", "created")
 		for _, table := range []string{"up", "down"} {
@@ -181,7 +181,7 @@ func TestClusteringOrder(t *testing.T) {
 				v.execute(insert, "b", c)
 			}
 		}
-		talk(v,
+		expectAnswers(v,
 			"SELECT c FROM shop.up WHERE k = 'a'", "-3\n-2\n-1\n0\n1\n2\n3",
 			"SELECT c FROM shop.down WHERE k = 'a'", "3\n2\n1\n0\n-1\n-2\n-3",
 			"SELECT c FROM shop.up WHERE k = 'a' AND c > -2 AND c <= 1", "-1\n0\n1",
@@ -209,7 +209,7 @@ func TestClusteringOrder(t *testing.T) {
 }
 
 // inPages reads a result page by page.
-func (v *visitor) inPages(text string, size int) string {
+func (v *testClient) inPages(text string, size int) string {
 	v.t.Helper()
 	var lines []string
 	var state []byte
@@ -236,9 +236,9 @@ func (v *visitor) inPages(text string, size int) string {
 // TestTokenRanges: a table cut into ranges of tokens, as programs do that read all of it, has
 // each row once.
 func TestTokenRanges(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
 		insert := v.prepare("INSERT INTO shop.kv (k, v) VALUES (?, ?)")
 		for i := range 50 {
 			v.execute(insert, i, "v")
@@ -264,14 +264,14 @@ func TestTokenRanges(t *testing.T) {
 		if len(seen) != 50 {
 			t.Errorf("got %d rows, want 50", len(seen))
 		}
-		talk(v, "SELECT k FROM shop.kv WHERE token(k) = token(7)", "7", "SELECT k FROM shop.kv WHERE token(k) > 5 AND token(k) <= 5", "")
+		expectAnswers(v, "SELECT k FROM shop.kv WHERE token(k) = token(7)", "7", "SELECT k FROM shop.kv WHERE token(k) > 5 AND token(k) <= 5", "")
 	})
 }
 
 func TestPreparedStatements(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "USE shop", "using shop", "CREATE TABLE kv (k text PRIMARY KEY, v int)", "created")
+		expectAnswers(v, keyspace, "created", "USE shop", "using shop", "CREATE TABLE kv (k text PRIMARY KEY, v int)", "created")
 		put, get := v.prepare("INSERT INTO kv (k, v) VALUES (?, ?) USING TTL ? AND TIMESTAMP ?"), v.prepare("SELECT v FROM kv WHERE k = ?")
 		for _, c := range []struct{ got, want string }{
 			{v.execute(put, "a", 1, 60, int64(5)), "void"},
@@ -290,7 +290,7 @@ func TestPreparedStatements(t *testing.T) {
 				t.Errorf("got %q, want %q", c.got, c.want)
 			}
 		}
-		k.servers[1].statements.most = 2
+		k.servers[1].statements.limit = 2
 		first := v.prepare("SELECT k FROM kv")
 		for i := range 3 {
 			v.prepare(fmt.Sprintf("SELECT k FROM kv LIMIT %d", i+1))
@@ -304,9 +304,9 @@ func TestPreparedStatements(t *testing.T) {
 // TestMemoryOfPrepared: prepared statements take no more memory than they may, however many values
 // a short text has.
 func TestMemoryOfPrepared(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
 		before := memoryUsed()
 		for i := range 12 {
 			v.prepare(fmt.Sprintf("SELECT * FROM shop.kv WHERE k IN (%s %d)", strings.Repeat("?,", 60_000), i))
@@ -327,28 +327,28 @@ func memoryUsed() int {
 // TestPreparedAfterTruncate: a prepared statement writes to the table as it is, also at a node
 // that is slow to tell its clients of the schema.
 func TestPreparedAfterTruncate(t *testing.T) {
-	play(t, 2, func(k *kit) {
+	runScenario(t, 2, func(k *kit) {
 		a, b := k.connect(1), k.connect(2)
 		a.cql(keyspace)
-		talk(a, "CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created")
+		expectAnswers(a, "CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created")
 		put := b.prepare("INSERT INTO shop.kv (k, v) VALUES (?, ?)")
 		s := k.servers[2].schema
 		slow := make(chan struct{})
 		defer close(slow)
 		synctest.Wait() // the last change was told
 		s.changed = func(native.SchemaChange) { <-slow }
-		talk(a, "CREATE TABLE shop.other (k text PRIMARY KEY)", "created")
+		expectAnswers(a, "CREATE TABLE shop.other (k text PRIMARY KEY)", "created")
 		b.execute(put, "old", "1")
-		talk(a, "TRUNCATE shop.kv", "void")
+		expectAnswers(a, "TRUNCATE shop.kv", "void")
 		b.execute(put, "new", "2")
-		talk(a, "SELECT * FROM shop.kv", "new 2")
+		expectAnswers(a, "SELECT * FROM shop.kv", "new 2")
 	})
 }
 
 func TestRefusals(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "CREATE TABLE shop.t (k text, c int, v text, PRIMARY KEY (k, c))", "created",
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (k text, c int, v text, PRIMARY KEY (k, c))", "created",
 			keyspace, `error 2400: Cannot add existing keyspace "shop"`,
 			"CREATE KEYSPACE IF NOT EXISTS shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}", "void",
 			"CREATE KEYSPACE x WITH replication = {'class': 'Other'}", "error 2300: Unable to find replication strategy class 'Other'",
@@ -373,7 +373,7 @@ func TestRefusals(t *testing.T) {
 			"USE shop", "error 2200: Keyspace 'shop' does not exist",
 			"DROP KEYSPACE IF EXISTS shop", "void",
 		)
-		if got := v.say(native.Any, "SELECT * FROM system.local"); !strings.HasPrefix(got, "local COMPLETED 10.0.0.1 test") {
+		if got := v.query(native.Any, "SELECT * FROM system.local"); !strings.HasPrefix(got, "local COMPLETED 10.0.0.1 test") {
 			t.Errorf("system.local: got %s", got)
 		}
 	})
@@ -381,9 +381,9 @@ func TestRefusals(t *testing.T) {
 
 // TestManyRows: the whole table comes in pages, each row once, whatever their sizes.
 func TestManyRows(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
 		insert := v.prepare("INSERT INTO shop.kv (k, v) VALUES (?, ?)")
 		for i := range 300 {
 			v.execute(insert, i, strings.Repeat("x", 1+i%3*10_000))

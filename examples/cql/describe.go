@@ -65,7 +65,7 @@ func (d description) names(s *server) (rows [][]string) {
 	return rows
 }
 
-// statements are those that would make what is described.
+// statements returns the CREATE statements of the described object.
 func (d description) statements(s *server) (rows [][]string, err error) {
 	name := d.Name
 	if d.What == "table" || d.What == "" {
@@ -90,7 +90,7 @@ func (d description) statements(s *server) (rows [][]string, err error) {
 		}
 		var options []string
 		for _, key := range slices.Sorted(maps.Keys(k.Replication)) {
-			options = append(options, fmt.Sprintf("%s: %s", quote(key), quote(strings.TrimPrefix(k.Replication[key], strategies))))
+			options = append(options, fmt.Sprintf("%s: %s", quote(key), quote(strings.TrimPrefix(k.Replication[key], strategyPrefix))))
 		}
 		rows = append(rows, []string{keyspace, "keyspace", keyspace, fmt.Sprintf("CREATE KEYSPACE %s WITH replication = {%s} AND durable_writes = %t;",
 			identifier(keyspace), strings.Join(options, ", "), !k.Volatile)})
@@ -109,7 +109,7 @@ func (t *table) statement() string {
 	fmt.Fprintf(&b, "CREATE TABLE %s.%s (\n", identifier(t.keyspace), identifier(t.name))
 	var keys []string
 	for i, c := range t.columns {
-		if i < t.keys() {
+		if i < t.keyColumns() {
 			keys = append(keys, identifier(c.name))
 		}
 		fmt.Fprintf(&b, "    %s %s,\n", identifier(c.name), c.typ)
@@ -125,7 +125,7 @@ func (t *table) statement() string {
 
 var unquoted = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 
-// identifier is a name as it stands in a statement.
+// identifier quotes a name unless it is a plain lower-case word.
 func identifier(name string) string {
 	if unquoted.MatchString(name) {
 		return name

@@ -21,21 +21,21 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/value"
 )
 
-// kit plays clients of nodes in virtual time.
+// kit runs nodes and their clients in virtual time.
 type kit struct {
 	*clustertest.Kit
 	copies  int
 	servers map[int]*server
-	doors   map[int]door
+	doors   map[int]pipeListener
 }
 
-// door is a listener for connections within this process.
-type door struct {
+// pipeListener is a listener for connections within this process.
+type pipeListener struct {
 	conns  chan net.Conn
 	closed chan struct{}
 }
 
-func (d door) Accept() (net.Conn, error) {
+func (d pipeListener) Accept() (net.Conn, error) {
 	select {
 	case c := <-d.conns:
 		return c, nil
@@ -44,15 +44,15 @@ func (d door) Accept() (net.Conn, error) {
 	}
 }
 
-func (d door) Close() error {
+func (d pipeListener) Close() error {
 	close(d.closed)
 	return nil
 }
 
-func (door) Addr() net.Addr { return &net.TCPAddr{} }
+func (pipeListener) Addr() net.Addr { return &net.TCPAddr{} }
 
-// play runs a story of n nodes that serve clients.
-func play(t *testing.T, n int, f func(k *kit)) {
+// runScenario runs a scenario with n nodes that serve clients.
+func runScenario(t *testing.T, n int, f func(k *kit)) {
 	config := func(i int) clusterd.Config {
 		return clusterd.Config{
 			Meta:     map[string]string{metaID: fmt.Sprintf("00000000-0000-4000-8000-%012d", i), metaClients: fmt.Sprintf("10.0.0.%d:9042", i)},
@@ -60,7 +60,7 @@ func play(t *testing.T, n int, f func(k *kit)) {
 		}
 	}
 	clustertest.Run(t, n, config, func(ck *clustertest.Kit) {
-		k := &kit{ck, n, map[int]*server{}, map[int]door{}}
+		k := &kit{ck, n, map[int]*server{}, map[int]pipeListener{}}
 		for i := range n {
 			defer k.serve(i+1, func(*server) {})()
 		}
@@ -74,36 +74,36 @@ func play(t *testing.T, n int, f func(k *kit)) {
 func (k *kit) serve(i int, change func(*server)) (stop func()) {
 	s := newServer(k.Node(i), "test", k.copies, defaultLimits(), slog.New(slog.NewTextHandler(k.T.Output(), nil)))
 	change(s)
-	k.servers[i], k.doors[i] = s, door{make(chan net.Conn), make(chan struct{})}
+	k.servers[i], k.doors[i] = s, pipeListener{make(chan net.Conn), make(chan struct{})}
 	return s.serve(k.doors[i])
 }
 
-// visitor is a client of one node.
-type visitor struct {
+// testClient is a client of one node.
+type testClient struct {
 	t      *testing.T
 	conn   net.Conn
 	events []string // that came beside answers
 }
 
-// comes connects, without saying anything.
-func (k *kit) comes(i int) *visitor {
+// dial connects without a handshake.
+func (k *kit) dial(i int) *testClient {
 	ours, theirs := net.Pipe()
 	k.doors[i].conns <- theirs
 	k.T.Cleanup(func() { ours.Close() })
-	return &visitor{t: k.T, conn: ours}
+	return &testClient{t: k.T, conn: ours}
 }
 
-// connect is a client that has begun.
-func (k *kit) connect(i int) *visitor {
+// connect connects and completes the handshake.
+func (k *kit) connect(i int) *testClient {
 	k.T.Helper()
-	v := k.comes(i)
+	v := k.dial(i)
 	if got := v.ask(native.OpStartup, "\x00\x01\x00\x0bCQL_VERSION\x00\x053.0.0"); got != "ready" {
 		k.T.Fatalf("startup: got %s", got)
 	}
 	return v
 }
 
-func (v *visitor) send(op native.Op, body string) {
+func (v *testClient) send(op native.Op, body string) {
 	v.t.Helper()
 	b := binary.BigEndian.AppendUint32([]byte{native.Version, 0, 0, 1, byte(op)}, uint32(len(body)))
 	if _, err := v.conn.Write(append(b, body...)); err != nil {
@@ -112,13 +112,13 @@ func (v *visitor) send(op native.Op, body string) {
 }
 
 // ask returns the answer as text.
-func (v *visitor) ask(op native.Op, body string) string {
+func (v *testClient) ask(op native.Op, body string) string {
 	v.t.Helper()
 	text, _ := v.page(op, body)
 	return text
 }
 
-func (v *visitor) page(op native.Op, body string) (text string, state []byte) {
+func (v *testClient) page(op native.Op, body string) (text string, state []byte) {
 	v.t.Helper()
 	v.send(op, body)
 	for {
@@ -134,7 +134,7 @@ func (v *visitor) page(op native.Op, body string) (text string, state []byte) {
 	}
 }
 
-func (v *visitor) read() (stream int16, op native.Op, b *answer, err error) {
+func (v *testClient) read() (stream int16, op native.Op, b *answer, err error) {
 	var head [9]byte
 	_ = v.conn.SetReadDeadline(time.Now().Add(time.Minute)) // Read has the error
 	if _, err := io.ReadFull(v.conn, head[:]); err != nil {
@@ -153,8 +153,8 @@ func (v *visitor) read() (stream int16, op native.Op, b *answer, err error) {
 	return int16(binary.BigEndian.Uint16(head[2:])), native.Op(head[4]), b, err
 }
 
-// hears returns the next event that has come or comes.
-func (v *visitor) hears() string {
+// nextEvent returns the next event that has come or comes.
+func (v *testClient) nextEvent() string {
 	v.t.Helper()
 	if len(v.events) > 0 {
 		next := v.events[0]
@@ -180,16 +180,16 @@ func printEvent(b *answer) string {
 	return fmt.Sprintf("%s %s:%d", change, ip, b.int())
 }
 
-// say asks a statement with literals, at a level.
-func (v *visitor) say(level native.Level, text string, values ...any) string {
+// query executes a statement with literals, at a level.
+func (v *testClient) query(level native.Level, text string, values ...any) string {
 	v.t.Helper()
 	return v.ask(native.OpQuery, longString(text)+params(level, values))
 }
 
 // cql asks a statement at QUORUM.
-func (v *visitor) cql(text string, values ...any) string {
+func (v *testClient) cql(text string, values ...any) string {
 	v.t.Helper()
-	return v.say(native.Quorum, text, values...)
+	return v.query(native.Quorum, text, values...)
 }
 
 func longString(s string) string {
@@ -217,7 +217,7 @@ func params(level native.Level, values []any) string {
 	return string(b)
 }
 
-// answer reads what a node says.
+// answer decodes a response.
 type answer struct {
 	rest   []byte
 	before string // warnings
@@ -322,13 +322,13 @@ func show(t value.Type, b []byte) string {
 }
 
 // gone tells that the node has closed the connection.
-func (v *visitor) gone() bool {
+func (v *testClient) gone() bool {
 	_, _, _, err := v.read()
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrClosedPipe)
 }
 
 // prepare returns the id of a statement.
-func (v *visitor) prepare(text string) string {
+func (v *testClient) prepare(text string) string {
 	v.t.Helper()
 	said, id := v.page(native.OpPrepare, longString(text))
 	if said != "prepared" {
@@ -337,7 +337,7 @@ func (v *visitor) prepare(text string) string {
 	return string(bytes.Clone(id))
 }
 
-func (v *visitor) execute(id string, values ...any) string {
+func (v *testClient) execute(id string, values ...any) string {
 	v.t.Helper()
 	return v.ask(native.OpExecute, shortString(id)+params(native.Quorum, values))
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 )
 
-// clientFlags are those of a node that say how clients are served. The launcher has them
-// too, and passes them on.
+// clientFlags adds the flags that configure serving clients. The launcher forwards them to its
+// nodes.
 func clientFlags(f *flag.FlagSet, a *access, l *limits) {
 	f.StringVar(&a.users, "users", "", "`file` with a line name:password for each user; without it everybody is let in")
 	f.StringVar(&a.cert, "client-tls-cert", "", "`file` with a certificate; with -client-tls-key clients are talked to in TLS")
@@ -18,8 +18,8 @@ func clientFlags(f *flag.FlagSet, a *access, l *limits) {
 	f.IntVar(&l.statements, "max-statements", l.statements, "`number` of prepared statements that a node keeps")
 }
 
-// passedOn are the client flags that f was given.
-func passedOn(f *flag.FlagSet) (args []string) {
+// forwardedFlags returns the client flags that were set in f.
+func forwardedFlags(f *flag.FlagSet) (args []string) {
 	of := cli.Flags("", "", nil)
 	clientFlags(of, new(access), new(limits))
 	f.Visit(func(given *flag.Flag) {

@@ -16,14 +16,14 @@ import (
 
 // TestLargeBatch: a batch that would not be written in time is refused before anything of it is.
 func TestLargeBatch(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")
 		text := strings.Builder{}
 		for i := range maxBatch + 1 {
 			fmt.Fprintf(&text, "INSERT INTO shop.kv (k, v) VALUES (%d, 'v');", i)
 		}
-		talk(v, "BEGIN BATCH "+text.String()+" APPLY BATCH", "error 2200: Batch too large: it changes 10001 rows, the limit is 10000",
+		expectAnswers(v, "BEGIN BATCH "+text.String()+" APPLY BATCH", "error 2200: Batch too large: it changes 10001 rows, the limit is 10000",
 			"SELECT COUNT(*) FROM shop.kv", "0")
 	})
 }
@@ -31,7 +31,7 @@ func TestLargeBatch(t *testing.T) {
 // slowStore takes its time for each read.
 type slowStore struct{ store }
 
-func (s slowStore) rows(ctx context.Context, t *table, in span, limit int, l native.Level) ([]stored, bool, error) {
+func (s slowStore) rows(ctx context.Context, t *table, in rowRange, limit int, l native.Level) ([]storedRow, bool, error) {
 	time.Sleep(10 * time.Millisecond)
 	if err := ctx.Err(); err != nil {
 		return nil, false, err
@@ -39,11 +39,11 @@ func (s slowStore) rows(ctx context.Context, t *table, in span, limit int, l nat
 	return s.store.rows(ctx, t, in, limit, l)
 }
 
-// TestLongLists: who asks for more partitions than can be read in time gets them in several pages.
+// TestLongLists: a query for more partitions than can be read in time returns several pages.
 func TestLongLists(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "CREATE TABLE shop.t (p int, k int, v text, PRIMARY KEY (p, k))", "created",
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (p int, k int, v text, PRIMARY KEY (p, k))", "created",
 			"INSERT INTO shop.t (p, k, v) VALUES (1999, 1, 'last')", "void")
 		k.servers[1].store = slowStore{k.servers[1].store}
 		list := value.Encode(2000)
@@ -66,18 +66,18 @@ func TestLongLists(t *testing.T) {
 // TestStatementsThatMultiply: neither a wide table that a batch names often nor a column that is
 // selected often makes the node take much more than the limit of what clients may make it hold.
 func TestStatementsThatMultiply(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		var columns, rows strings.Builder
 		for i := range maxColumns - 1 {
 			fmt.Fprintf(&columns, ", c%d int", i)
 			fmt.Fprintf(&rows, "INSERT INTO t (k, c) VALUES (1, %d);", i)
 		}
-		talk(v, keyspace, "created", "USE shop", "using shop",
+		expectAnswers(v, keyspace, "created", "USE shop", "using shop",
 			"CREATE TABLE wide (k int PRIMARY KEY"+columns.String()+")", "created",
 			"CREATE TABLE t (k int, c int, PRIMARY KEY (k, c))", "created",
 			"BEGIN BATCH "+rows.String()+" APPLY BATCH", "void")
-		k.servers[1].memory.most = 4 << 20
+		k.servers[1].memory.limit = 4 << 20
 		for _, c := range []struct{ text, want string }{
 			{"BEGIN BATCH " + strings.Repeat("DELETE FROM wide WHERE k = 1;", 1000) + " APPLY BATCH", "void"},
 			{"SELECT c" + strings.Repeat(", c", 10_000) + " FROM t WHERE k = 1", "error 1001"},
@@ -106,9 +106,9 @@ func (s busyStore) write(ctx context.Context, m mutation, l native.Level) error 
 // TestWriteThatNeverBegins: clients take WriteTimeout for a write that may hold, so one that no copy was
 // asked for is Overloaded. A batch is that only if it is true of all its rows.
 func TestWriteThatNeverBegins(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		talk(v, keyspace, "created", "CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created")
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created")
 		k.servers[1].store = busyStore{k.servers[1].store}
 		insert := func(key string) string { return "INSERT INTO shop.kv (k, v) VALUES ('" + key + "', 'v');" }
 		for _, c := range []struct{ text, want string }{
@@ -120,14 +120,14 @@ func TestWriteThatNeverBegins(t *testing.T) {
 				t.Errorf("%s: got %s, want %s", c.text, got, c.want)
 			}
 		}
-		talk(v, "SELECT k FROM shop.kv", "soon")
+		expectAnswers(v, "SELECT k FROM shop.kv", "soon")
 	})
 	for err, want := range map[error]native.Code{
 		ring.ErrTooFew: native.CodeOverloaded,
 		errors.Join(ring.ErrTooFew, context.DeadlineExceeded):         native.CodeOverloaded,
 		errors.Join(ring.ErrUnknownOutcome, context.DeadlineExceeded): native.CodeWriteTimeout,
 	} {
-		if got := inWords(err, native.One, native.CodeWriteTimeout).(*native.Error).Code; got != want {
+		if got := protocolError(err, native.One, native.CodeWriteTimeout).(*native.Error).Code; got != want {
 			t.Errorf("%q: got %x, want %x", err, got, want)
 		}
 	}
@@ -136,9 +136,9 @@ func TestWriteThatNeverBegins(t *testing.T) {
 // TestRangeThatIsHalfDeleted: a deletion that has removed some rows ends with WriteTimeout, whatever
 // keeps it from the others. Clients take the other errors to mean that nothing was written.
 func TestRangeThatIsHalfDeleted(t *testing.T) {
-	play(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v, sound := k.connect(1), k.servers[1].store
-		talk(v, keyspace, "created", "CREATE TABLE shop.t (p int, k text, PRIMARY KEY (p, k))", "created")
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (p int, k text, PRIMARY KEY (p, k))", "created")
 		unavailable := &native.Error{Code: native.CodeUnavailable}
 		for _, c := range []struct {
 			name  string
@@ -146,10 +146,10 @@ func TestRangeThatIsHalfDeleted(t *testing.T) {
 			store store
 			want  string
 		}{
-			{"a later write is not begun", removedAtOnce, busyStore{sound}, "error 1100"},
-			{"a later read is late", removedAtOnce, failingStore{sound, &native.Error{Code: native.CodeReadTimeout}, nil}, "error 1100"},
-			{"a later read lacks copies", removedAtOnce, failingStore{sound, unavailable, nil}, "error 1100"},
-			{"a later write lacks copies", removedAtOnce, failingStore{sound, nil, unavailable}, "error 1100"},
+			{"a later write is not begun", deleteBatchSize, busyStore{sound}, "error 1100"},
+			{"a later read is late", deleteBatchSize, failingStore{sound, &native.Error{Code: native.CodeReadTimeout}, nil}, "error 1100"},
+			{"a later read lacks copies", deleteBatchSize, failingStore{sound, unavailable, nil}, "error 1100"},
+			{"a later write lacks copies", deleteBatchSize, failingStore{sound, nil, unavailable}, "error 1100"},
 			{"a write of the first page lacks copies", 1, failingStore{sound, nil, unavailable}, "error 1100"},
 			{"the only write lacks copies", 0, failingStore{sound, nil, unavailable}, "error 1000"},
 		} {
@@ -157,13 +157,13 @@ func TestRangeThatIsHalfDeleted(t *testing.T) {
 			for i := range c.early {
 				fmt.Fprintf(&rows, "INSERT INTO shop.t (p, k) VALUES (1, 'early%d');", i)
 			}
-			talk(v, "BEGIN BATCH "+rows.String()+"INSERT INTO shop.t (p, k) VALUES (1, 'late'); APPLY BATCH", "void")
+			expectAnswers(v, "BEGIN BATCH "+rows.String()+"INSERT INTO shop.t (p, k) VALUES (1, 'late'); APPLY BATCH", "void")
 			k.servers[1].store = c.store
 			if got := v.cql("DELETE FROM shop.t WHERE p = 1"); !strings.HasPrefix(got, c.want) {
 				t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 			}
 			k.servers[1].store = sound
-			talk(v, "SELECT k FROM shop.t WHERE p = 1", "late")
+			expectAnswers(v, "SELECT k FROM shop.t WHERE p = 1", "late")
 		}
 	})
 }
@@ -174,7 +174,7 @@ type failingStore struct {
 	read, written error
 }
 
-func (s failingStore) rows(ctx context.Context, t *table, in span, limit int, l native.Level) ([]stored, bool, error) {
+func (s failingStore) rows(ctx context.Context, t *table, in rowRange, limit int, l native.Level) ([]storedRow, bool, error) {
 	if in.from != "" && s.read != nil {
 		return nil, false, s.read
 	}

@@ -39,8 +39,8 @@ Commands: node; none starts the cluster.
 // nodesAtStart is how many nodes the launcher starts.
 const nodesAtStart = 3
 
-// launchConfig is the launcher as its flags say. The addresses count up: clients know nodes
-// by their address alone, so the port is the same on all.
+// launchConfig holds the launcher's flags. Clients identify nodes by IP address alone, so the nodes
+// get consecutive addresses and the same port.
 type launchConfig struct {
 	listen, clients, name string
 	dir, admin            string
@@ -55,8 +55,8 @@ func launchMain(args []string, out, errs io.Writer) error {
 	if err != nil {
 		return err
 	}
-	listen, clients := rowOf(cfg.listen), rowOf(cfg.clients)
-	if err := errors.Join(endpoint.Free("listen", listen), endpoint.Free("clients", clients), endpoint.Free("admin", rowOf(cfg.admin))); err != nil {
+	listen, clients := nodeAddresses(cfg.listen), nodeAddresses(cfg.clients)
+	if err := errors.Join(endpoint.Free("listen", listen), endpoint.Free("clients", clients), endpoint.Free("admin", nodeAddresses(cfg.admin))); err != nil {
 		if runtime.GOOS == "darwin" {
 			return fmt.Errorf("%w\nmacOS has one loopback address at first: sudo ifconfig lo0 alias 127.0.0.2, and the same for 127.0.0.3", err)
 		}
@@ -81,7 +81,7 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
 	}
-	cfg.pass = passedOn(f)
+	cfg.pass = forwardedFlags(f)
 	for _, f := range []struct{ name, address string }{{"listen", cfg.listen}, {"clients", cfg.clients}, {"admin", cfg.admin}} {
 		if f.address == "" && f.name == "admin" {
 			continue
@@ -89,15 +89,16 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 		if err := endpoint.Check(f.name, f.address); err != nil {
 			return cfg, err
 		}
-		if rowOf(f.address) == nil {
+		if nodeAddresses(f.address) == nil {
 			return cfg, cli.Usagef("-%s %s: want an IP address with %d others after it, such as 127.0.0.1:9042", f.name, f.address, nodesAtStart-1)
 		}
 	}
-	return cfg, errors.Join(endpoint.Apart(rowOf(cfg.clients), rowOf(cfg.listen), rowOf(cfg.admin)), cfg.limits.check(), cfg.access.check())
+	return cfg, errors.Join(endpoint.Apart(nodeAddresses(cfg.clients), nodeAddresses(cfg.listen), nodeAddresses(cfg.admin)), cfg.limits.check(), cfg.access.check())
 }
 
-// rowOf returns the addresses of all nodes, nil if the first one is no number or has no next.
-func rowOf(first string) (all []string) {
+// nodeAddresses returns consecutive addresses for all nodes, nil if first is not IP:PORT or they run
+// out.
+func nodeAddresses(first string) (all []string) {
 	at, err := netip.ParseAddrPort(first)
 	for ip := at.Addr(); err == nil && len(all) < nodesAtStart; ip = ip.Next() {
 		if !ip.IsValid() {
@@ -108,7 +109,7 @@ func rowOf(first string) (all []string) {
 	return all
 }
 
-// launch runs the nodes until ctx ends or all of them have; again kills what is left.
+// launch runs the nodes until ctx ends or all have exited. Closing again kills them.
 func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen, clients []string, out io.Writer) error {
 	var mu sync.Mutex // lines come from many goroutines
 	tell := func(format string, args ...any) {
@@ -116,14 +117,14 @@ func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen
 		defer mu.Unlock()
 		fmt.Fprintf(out, format+"\n", args...)
 	}
-	if line := unserved(cfg.dir, clients); line != "" {
+	if line := unservedWarning(cfg.dir, clients); line != "" {
 		tell("%s", line)
 	}
 	var nodes []launcher.Node
 	for i, name := range clients {
 		nodes = append(nodes, launcher.Node{Name: "node " + name, Args: nodeArgs(cfg, listen, clients, i), Line: func(line string) { tell("%s | %s", name, line) }})
 	}
-	return launcher.Run(ctx, again, nodes, leaveTime+5*time.Second, tell, func(ctx context.Context, children []*launcher.Child) {
+	return launcher.Run(ctx, again, nodes, leaveTimeout+5*time.Second, tell, func(ctx context.Context, children []*launcher.Child) {
 		for _, c := range children {
 			tell("%s is process %d", c.Name, c.PID())
 		}
@@ -139,7 +140,7 @@ func nodeArgs(cfg launchConfig, listen, clients []string, i int) []string {
 		args = append(args, "-dir", filepath.Join(cfg.dir, folderOf(clients[i])))
 	}
 	if cfg.admin != "" {
-		args = append(args, "-admin", rowOf(cfg.admin)[i])
+		args = append(args, "-admin", nodeAddresses(cfg.admin)[i])
 	}
 	if cfg.fast {
 		args = append(args, "-fast")
@@ -156,10 +157,9 @@ func folderOf(clients string) string {
 	return strings.ReplaceAll(host, ":", "-")
 }
 
-// unserved tells of the rows in a directory that the launcher's nodes do not serve, "" if there
-// are none.
-func unserved(dir string, clients []string) string {
-	there := nodesIn(dir)
+// unservedWarning returns a warning about rows in dir that the launcher's nodes do not serve, or "".
+func unservedWarning(dir string, clients []string) string {
+	there := nodeDirsIn(dir)
 	switch {
 	case dir != "" && isNodeDir(dir):
 		return fmt.Sprintf("%s is the folder of a single node, whose rows are not served: start that one with cql node -dir %[1]s", dir)
@@ -172,7 +172,7 @@ func unserved(dir string, clients []string) string {
 // welcome waits until all nodes answer, and says how to use them.
 func welcome(ctx context.Context, cfg launchConfig, clients []string, tell launcher.Say) {
 	for _, address := range clients {
-		for !answers(ctx, cfg.access, address) {
+		for !isServing(ctx, cfg.access, address) {
 			select {
 			case <-ctx.Done():
 				return
@@ -191,8 +191,8 @@ func welcome(ctx context.Context, cfg launchConfig, clients []string, tell launc
 	tell("all %d nodes are up. Try:\n\n  cqlsh %s %s%s\n\nCtrl-C stops all.", len(clients), host, port, flags)
 }
 
-// answers tells whether a node serves clients.
-func answers(ctx context.Context, a access, address string) bool {
+// isServing tells whether a node serves clients.
+func isServing(ctx context.Context, a access, address string) bool {
 	conn, err := (&net.Dialer{Timeout: time.Second}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return false

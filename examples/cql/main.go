@@ -7,10 +7,9 @@
 //
 // Each has -h. examples/cql/README.md says which part of CQL there is.
 //
-// The parts: internal/native is the protocol, internal/syntax the grammar, internal/value the
-// types and internal/row how writes to a row are merged. server.go and client.go serve
-// connections; compile.go makes plans of statements, which write.go, read.go, define.go and
-// describe.go carry out; store.go is the way to the ring.
+// The parts: internal/native is the protocol, internal/syntax the grammar and internal/value the
+// types; internal/row merges writes. server.go and client.go serve connections. compile.go plans
+// statements, which write.go, read.go, ddl.go and describe.go execute. store.go calls the ring.
 package main
 
 import (

@@ -42,11 +42,11 @@ Ctrl-C or SIGTERM makes it hand over its rows and leave, within a minute; a
 second one ends it at once.
 `
 
-// leaveTime is how long a node may take to leave: others must have copied what it had in
+// leaveTimeout is how long a node may take to leave: others must have copied what it had in
 // memory. A second signal cuts it short.
-const leaveTime = time.Minute
+const leaveTimeout = time.Minute
 
-// nodeConfig is one node as its flags say.
+// nodeConfig holds the flags of one node.
 type nodeConfig struct {
 	nodeflag.Node
 	clients, dir string
@@ -129,7 +129,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 		return node.Err()
 	}
 	return cfg.Leave(node, again, func(ctx context.Context) {
-		defer context.AfterFunc(ctx, s.cut)()
+		defer context.AfterFunc(ctx, s.abort)()
 		stop() // clients go on at other nodes
 	})
 }
@@ -138,7 +138,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 var sharedFlags = []adminflag.Origin{{Flag: "-fast", Setting: "timing."}, {Flag: "-replicas", Setting: "ring.copies"}}
 
 func (cfg *nodeConfig) start(ctx context.Context, clients net.Addr) (*clusterd.Node, error) {
-	id, services, err := keep(cfg)
+	id, services, err := openStorage(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -147,17 +147,17 @@ func (cfg *nodeConfig) start(ctx context.Context, clients net.Addr) (*clusterd.N
 	if err != nil {
 		return nil, err
 	}
-	cfg.Meta, cfg.Services, cfg.LeaveTimeout = map[string]string{metaID: id, metaClients: address.String()}, services, leaveTime
+	cfg.Meta, cfg.Services, cfg.LeaveTimeout = map[string]string{metaID: id, metaClients: address.String()}, services, leaveTimeout
 	return cfg.Start(ctx)
 }
 
-// keep returns the node's name for clients and the services that keep rows and schema: in
-// memory, or in a directory.
-func keep(cfg *nodeConfig) (id string, services []clusterd.Service, err error) {
+// openStorage returns the node's host ID and the services that store rows and schema, in memory or
+// on disk.
+func openStorage(cfg *nodeConfig) (id string, services []clusterd.Service, err error) {
 	if cfg.dir == "" {
 		return uuidText([16]byte(randomUUID())), []clusterd.Service{ring.Host(ring.Config{Copies: cfg.replicas}), replicated.Host()}, nil
 	}
-	if id, err = idIn(cfg.dir); err != nil {
+	if id, err = loadHostID(cfg.dir); err != nil {
 		return "", nil, err
 	}
 	rows, err := boltstore.Open(filepath.Join(cfg.dir, "rows"))
@@ -179,20 +179,20 @@ func keep(cfg *nodeConfig) (id string, services []clusterd.Service, err error) {
 // idFile is where a node's directory has its UUID.
 const idFile = "id"
 
-// idIn returns the UUID that is kept in a directory, a new one if there is none.
-func idIn(dir string) (string, error) {
+// loadHostID returns the UUID that is kept in a directory, a new one if there is none.
+func loadHostID(dir string) (string, error) {
 	file := filepath.Join(dir, idFile)
 	text, err := os.ReadFile(file)
 	id := strings.TrimSpace(string(text))
 	switch {
-	case err == nil && idOf(id) != nil:
+	case err == nil && encodeUUID(id) != nil:
 		return id, nil
-	case err == nil && id != "": // an empty one is all that a power cut may leave of it
+	case err == nil && id != "": // a power cut may leave the file empty
 		return "", cli.Usagef("%s does not hold a UUID", file)
 	case err != nil && !errors.Is(err, os.ErrNotExist):
 		return "", cli.Usagef("-dir: %s", err)
 	}
-	if there := nodesIn(dir); len(there) > 0 {
+	if there := nodeDirsIn(dir); len(there) > 0 {
 		return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
 	if s, err := boltstore.OpenCopy(dir); err == nil {
@@ -209,9 +209,9 @@ func idIn(dir string) (string, error) {
 	return id, nil
 }
 
-// nodesIn are the folders of nodes in a directory, which a launcher or a restore has made.
-func nodesIn(dir string) (names []string) {
-	list, _ := os.ReadDir(dir) // what is no directory has none
+// nodeDirsIn lists the node folders that a launcher or a restore has made in dir.
+func nodeDirsIn(dir string) (names []string) {
+	list, _ := os.ReadDir(dir) // an unreadable path has none
 	for _, e := range list {
 		if isNodeDir(filepath.Join(dir, e.Name())) {
 			names = append(names, e.Name())

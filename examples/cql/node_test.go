@@ -13,10 +13,10 @@ import (
 func TestDirOfTheLauncher(t *testing.T) {
 	dir := t.TempDir()
 	own := filepath.Join(dir, "127.0.0.1")
-	if _, err := idIn(own); err != nil {
+	if _, err := loadHostID(own); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := idIn(dir); err == nil || !strings.Contains(err.Error(), own) {
+	if _, err := loadHostID(dir); err == nil || !strings.Contains(err.Error(), own) {
 		t.Errorf("got %v, want a word on its folders", err)
 	}
 }
@@ -26,7 +26,7 @@ func TestDirOfTheLauncher(t *testing.T) {
 func TestRowsThatAreNotServed(t *testing.T) {
 	dir := t.TempDir()
 	own := filepath.Join(dir, "127.0.0.1")
-	if _, err := idIn(own); err != nil {
+	if _, err := loadHostID(own); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ dir, clients, want string }{
@@ -35,7 +35,7 @@ func TestRowsThatAreNotServed(t *testing.T) {
 		{dir, "127.0.0.11:9042", "those in 127.0.0.1"},
 		{own, "127.0.0.1:9042", "cql node -dir " + own},
 	} {
-		if got := unserved(c.dir, rowOf(c.clients)); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+		if got := unservedWarning(c.dir, nodeAddresses(c.clients)); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("-dir %s -clients %s: got %q, want %q", c.dir, c.clients, got, c.want)
 		}
 	}
@@ -52,15 +52,15 @@ func TestDirBesideARestore(t *testing.T) {
 	if err := rows.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if unserved(dir, rowOf("127.0.0.1:9042")) == "" || unserved(own, rowOf("127.0.0.1:9042")) == "" {
+	if unservedWarning(dir, nodeAddresses("127.0.0.1:9042")) == "" || unservedWarning(own, nodeAddresses("127.0.0.1:9042")) == "" {
 		t.Error("the launcher does not tell of the rows")
 	}
 	for _, wrong := range []string{dir, filepath.Join(own, "rows")} {
-		if _, err := idIn(wrong); err == nil {
+		if _, err := loadHostID(wrong); err == nil {
 			t.Errorf("-dir %s is taken", wrong)
 		}
 	}
-	if _, err := idIn(own); err != nil {
+	if _, err := loadHostID(own); err != nil {
 		t.Error(err)
 	}
 }

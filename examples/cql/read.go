@@ -26,9 +26,9 @@ type selection struct {
 	limit   *operand
 }
 
-// record is a row for the outputs. A row of a system table has values alone.
+// record is a row before projection. A row of a system table has only values.
 type record struct {
-	place
+	primaryKey
 	row    *cqlpb.Row
 	values [][]byte // by column; of a row in the store only the primary key
 }
@@ -88,14 +88,14 @@ func valueOf(t *table, column int) func(*record, time.Time) []byte {
 			return rec.values[column]
 		}
 		if c := row.Cell(rec.row, uint32(column)+1, now); c != nil {
-			return present(c.Value)
+			return nonNull(c.Value)
 		}
 		return nil
 	}
 }
 
-// present is a value that is there, although it may be empty.
-func present(b []byte) []byte {
+// nonNull turns nil, which would mean null, into an empty value.
+func nonNull(b []byte) []byte {
 	if b == nil {
 		return []byte{}
 	}
@@ -112,7 +112,7 @@ func outputOf(t *table, col syntax.Selector) (out output, err error) {
 		return out, err
 	}
 	out.Column, out.of = t.describe(at), valueOf(t, at)
-	isKey := at < t.keys()
+	isKey := at < t.keyColumns()
 	switch col.Function {
 	case "":
 		return out.as(col), nil
@@ -159,7 +159,7 @@ func (s *selection) order(by []syntax.Order) error {
 		switch t := s.table; {
 		case t.rows != nil || !t.clustered || o.Column != t.columns[1].name:
 			return native.Invalidf("Order by is currently only supported on the clustered columns of the PRIMARY KEY, got %.48s", o.Column)
-		case len(s.where.partitions.one) != 1:
+		case len(s.where.partitions.terms) != 1:
 			return native.Invalidf("ORDER BY is only supported when the partition key is restricted by an EQ.")
 		default:
 			s.reverse = o.Descending != t.descending
@@ -177,17 +177,17 @@ func (s *selection) describe() (all []native.Column) {
 
 // The limits of a result.
 const (
-	pageBytes  = 1 << 20 // after which a page ends, whatever its number of rows,
-	pageTime   = requestTime / 2
-	wholeBytes = 16 << 20 // of a result without pages
-	chunkRows  = 1000     // that are read at a time
+	pageBytes       = 1 << 20 // a page ends at this size or after pageTime
+	pageTime        = requestTimeout / 2
+	maxUnpagedBytes = 16 << 20 // of a result without pages
+	chunkRows       = 1000     // rows per read of the store
 )
 
 func (s *selection) run(ctx context.Context, srv *server, r *request) (native.Response, error) {
 	if s.table.rows != nil {
 		return s.runSystem(srv, r)
 	}
-	at, err := s.begin(r)
+	at, err := s.startPosition(r)
 	if err != nil {
 		return nil, err
 	}
@@ -197,14 +197,14 @@ func (s *selection) run(ctx context.Context, srv *server, r *request) (native.Re
 	}
 	res := native.Rows{Columns: s.describe(), NoMetadata: r.SkipMetadata}
 	count := 0
-	for at != nil && !s.full(r, len(res.Rows)) {
-		found, next, err := read.next(ctx, at, s.want(r, at, len(res.Rows)))
+	for at != nil && !s.pageFull(r, len(res.Rows)) {
+		found, next, err := read.next(ctx, at, s.fetchSize(r, at, len(res.Rows)))
 		if err != nil {
 			return nil, err
 		}
 		live := slices.DeleteFunc(found, func(rec record) bool { return !row.Live(rec.row, r.now) })
 		count += len(live)
-		at = after(at, next, len(live))
+		at = applyLimit(at, next, len(live))
 		if s.count {
 			continue
 		}
@@ -221,13 +221,13 @@ func (s *selection) run(ctx context.Context, srv *server, r *request) (native.Re
 	return res, err
 }
 
-// full tells whether a page has as much as it may have.
-func (s *selection) full(r *request, rows int) bool {
-	return r.PageSize > 0 && !s.count && (rows >= r.PageSize || r.held >= pageBytes || time.Since(r.now) >= pageTime)
+// pageFull reports whether a page has reached a limit.
+func (s *selection) pageFull(r *request, rows int) bool {
+	return r.PageSize > 0 && !s.count && (rows >= r.PageSize || r.resultBytes >= pageBytes || time.Since(r.now) >= pageTime)
 }
 
-// want is how many rows to read next.
-func (s *selection) want(r *request, at *cqlpb.Position, have int) int {
+// fetchSize is how many rows to read next.
+func (s *selection) fetchSize(r *request, at *cqlpb.Position, have int) int {
 	want := chunkRows
 	if r.PageSize > 0 && !s.count {
 		want = min(want, r.PageSize-have)
@@ -238,8 +238,8 @@ func (s *selection) want(r *request, at *cqlpb.Position, have int) int {
 	return want
 }
 
-// after is the next position once n rows more count towards LIMIT; nil if that was all.
-func after(at, next *cqlpb.Position, n int) *cqlpb.Position {
+// applyLimit counts n rows against LIMIT and returns the next position, or nil at the end.
+func applyLimit(at, next *cqlpb.Position, n int) *cqlpb.Position {
 	if next == nil || at.Left == 0 {
 		return next
 	}
@@ -255,21 +255,21 @@ func (s *selection) add(res *native.Rows, records []record, r *request) error {
 		values, size := make([][]byte, len(s.outputs)), 0
 		for j, o := range s.outputs {
 			values[j] = o.of(&records[i], r.now)
-			size += len(values[j]) + 32 // what it takes in memory beside its bytes
+			size += len(values[j]) + 32 // overhead of a value
 		}
-		if err := r.hold(size); err != nil {
+		if err := r.reserveResult(size); err != nil {
 			return err
 		}
 		res.Rows = append(res.Rows, values)
 	}
-	if r.held > wholeBytes && r.PageSize == 0 {
-		return native.Invalidf("the result has more than %d bytes: ask for it in pages", wholeBytes)
+	if r.resultBytes > maxUnpagedBytes && r.PageSize == 0 {
+		return native.Invalidf("the result has more than %d bytes: ask for it in pages", maxUnpagedBytes)
 	}
 	return nil
 }
 
-// begin returns where the page of a request begins.
-func (s *selection) begin(r *request) (*cqlpb.Position, error) {
+// startPosition returns where the page of a request begins.
+func (s *selection) startPosition(r *request) (*cqlpb.Position, error) {
 	at := &cqlpb.Position{}
 	if len(r.PagingState) > 0 {
 		if err := proto.Unmarshal(r.PagingState, at); err != nil {
@@ -295,7 +295,7 @@ type reader struct {
 	request    *request
 	partitions []string
 	keys       []string // nil: a range
-	span       span
+	span       rowRange
 }
 
 func (s *selection) reader(srv *server, r *request) (*reader, error) {
@@ -313,7 +313,7 @@ func (s *selection) reader(srv *server, r *request) (*reader, error) {
 	if !s.table.clustered {
 		rd.keys = []string{""}
 	}
-	if rd.span, err = spanOf(s.table, "", s.where.from, s.where.to, r); err != nil {
+	if rd.span, err = rowRangeOf(s.table, "", s.where.from, s.where.to, r); err != nil {
 		return nil, err
 	}
 	rd.span.reverse = s.reverse
@@ -333,11 +333,11 @@ func (rd *reader) next(ctx context.Context, at *cqlpb.Position, want int) ([]rec
 
 // fromTable reads in the order of the tokens.
 func (rd *reader) fromTable(ctx context.Context, at *cqlpb.Position, want int) ([]record, *cqlpb.Position, error) {
-	in, ok, err := tokensOf(rd.where.after, rd.where.upTo, rd.request)
+	in, ok, err := tokenRangeOf(rd.where.after, rd.where.upTo, rd.request)
 	if err != nil || !ok {
 		return nil, nil, err
 	}
-	in.from = string(at.Place)
+	in.from = string(at.Cursor)
 	rows, next, err := rd.store.page(ctx, rd.table, in, want, rd.request.Level)
 	if err != nil {
 		return nil, nil, err
@@ -346,7 +346,7 @@ func (rd *reader) fromTable(ctx context.Context, at *cqlpb.Position, want int) (
 	if next == "" {
 		return all, nil, err
 	}
-	return all, &cqlpb.Position{Place: []byte(next)}, err
+	return all, &cqlpb.Position{Cursor: []byte(next)}, err
 }
 
 // fromPartition reads ranges of partitions, one partition after the other.
@@ -375,7 +375,7 @@ func (rd *reader) fromPartition(ctx context.Context, at *cqlpb.Position, want in
 	return all, &cqlpb.Position{Source: at.Source, After: []byte(rows[len(rows)-1].key), Begun: true}, err
 }
 
-// skip is the position n sources further on.
+// skip advances by n partitions or keys. It returns nil at the end.
 func (rd *reader) skip(at *cqlpb.Position, n, all int) *cqlpb.Position {
 	if int(at.Source)+n >= all {
 		return nil
@@ -383,18 +383,18 @@ func (rd *reader) skip(at *cqlpb.Position, n, all int) *cqlpb.Position {
 	return &cqlpb.Position{Source: at.Source + uint32(n)}
 }
 
-// readsAtOnce bounds what one request asks of the store.
-const readsAtOnce = 16
+// maxConcurrentReads bounds the concurrent reads of one request.
+const maxConcurrentReads = 16
 
 // byKeys reads single rows, several at once.
 func (rd *reader) byKeys(ctx context.Context, at *cqlpb.Position, want int) ([]record, *cqlpb.Position, error) {
 	all := len(rd.partitions) * len(rd.keys)
 	from := min(int(at.Source), all)
-	rows := make([]stored, min(want, readsAtOnce, all-from))
+	rows := make([]storedRow, min(want, maxConcurrentReads, all-from))
 	errs := make([]error, len(rows))
 	read := func(i int) {
-		p := place{rd.partitions[(from+i)/len(rd.keys)], rd.keys[(from+i)%len(rd.keys)]}
-		rows[i].place = p
+		p := primaryKey{rd.partitions[(from+i)/len(rd.keys)], rd.keys[(from+i)%len(rd.keys)]}
+		rows[i].primaryKey = p
 		rows[i].row, errs[i] = rd.store.get(ctx, rd.table, p, rd.request.Level)
 	}
 	var wait sync.WaitGroup
@@ -414,15 +414,15 @@ func (rd *reader) byKeys(ctx context.Context, at *cqlpb.Position, want int) ([]r
 	return records, rd.skip(at, len(rows), all), err
 }
 
-func (rd *reader) records(rows []stored) (all []record, err error) {
+func (rd *reader) records(rows []storedRow) (all []record, err error) {
 	for _, s := range rows {
-		rec := record{place: s.place, row: s.row, values: [][]byte{[]byte(s.partition)}}
+		rec := record{primaryKey: s.primaryKey, row: s.row, values: [][]byte{[]byte(s.partition)}}
 		if rd.table.clustered {
 			key, err := clusteringValue(rd.table, s.key)
 			if err != nil {
 				return nil, err
 			}
-			rec.values = append(rec.values, present(key))
+			rec.values = append(rec.values, nonNull(key))
 		}
 		all = append(all, rec)
 	}
@@ -436,4 +436,4 @@ func sizeOf(r *cqlpb.Row) (size int) {
 	return size
 }
 
-func (c choice) given() bool { return c.one != nil || c.list != nil }
+func (c restriction) given() bool { return c.terms != nil || c.list != nil }

@@ -22,13 +22,13 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/value"
 )
 
-// The schema is data that every node has.
+// The schema is replicated to every node.
 var (
-	keyspaces = replicated.NewMap[*cqlpb.Keyspace]("cql.keyspaces")
-	tables    = replicated.NewMap[*cqlpb.Table]("cql.tables") // KEYSPACE.TABLE
-	versions  = replicated.NewMap[string]("cql.versions")     // of the schema, by the addresses of members
-	leftovers = replicated.NewMap[string]("cql.dropped")      // ids of tables whose rows are yet to be removed
-	plainName = regexp.MustCompile(`^[A-Za-z0-9_]{1,48}$`)    // of keyspaces and tables, as in Cassandra
+	keyspaces     = replicated.NewMap[*cqlpb.Keyspace]("cql.keyspaces")
+	tables        = replicated.NewMap[*cqlpb.Table]("cql.tables") // KEYSPACE.TABLE
+	versions      = replicated.NewMap[string]("cql.versions")     // of the schema, by the addresses of members
+	droppedTables = replicated.NewMap[string]("cql.dropped")      // ids of tables whose rows are yet to be removed
+	plainName     = regexp.MustCompile(`^[A-Za-z0-9_]{1,48}$`)    // of keyspaces and tables, as in Cassandra
 )
 
 // table is a table as statements see it.
@@ -38,10 +38,10 @@ type table struct {
 	columns        []column // the partition key first, then the clustering column if there is one
 	clustered      bool
 	descending     bool
-	ttl            uint32 // seconds, where a write says none
+	ttl            uint32 // default TTL in seconds
 	comment        string
 	rows           func(*server) [][]any // of a system table
-	stored         *cqlpb.Table          // what all this was read from; nil: a system table
+	stored         *cqlpb.Table          // the stored definition; nil for a system table
 }
 
 type column struct {
@@ -49,18 +49,19 @@ type column struct {
 	typ  value.Type
 }
 
-// keys is how many columns the primary key has.
-func (t *table) keys() int {
+// keyColumns is how many columns the primary key has.
+func (t *table) keyColumns() int {
 	if t.clustered {
 		return 2
 	}
 	return 1
 }
 
-// whole tells that each write has all values of a row, so that the newest one wins as a whole.
-func (t *table) whole() bool { return len(t.columns)-t.keys() <= 1 }
+// writesWholeRows reports whether each write replaces the whole row, as it does with at most one
+// value column.
+func (t *table) writesWholeRows() bool { return len(t.columns)-t.keyColumns() <= 1 }
 
-// find returns the place of a column.
+// find returns the index of a column.
 func (t *table) find(name string) (int, error) {
 	i := slices.IndexFunc(t.columns, func(c column) bool { return c.name == name })
 	if i < 0 {
@@ -73,8 +74,8 @@ func (t *table) describe(i int) native.Column {
 	return native.Column{Keyspace: t.keyspace, Table: t.name, Name: t.columns[i].name, Type: t.columns[i].typ}
 }
 
-// tableOf returns a table as it is stored. Its id says what it is, so that two nodes that make
-// the same table at the same time make one.
+// tableOf decodes a stored table. Its id is a hash of the definition, so two nodes that create the
+// same table concurrently agree.
 func tableOf(keyspace, name string, m *cqlpb.Table) *table {
 	t := &table{keyspace: keyspace, name: name, clustered: m.Clustered, descending: m.Descending, ttl: m.Ttl, comment: m.Comment, stored: m}
 	sum := md5.New()
@@ -87,7 +88,7 @@ func tableOf(keyspace, name string, m *cqlpb.Table) *table {
 	return t
 }
 
-// uuidOf makes a UUID of version 3 of a sum.
+// uuidOf turns an MD5 sum into a version 3 UUID.
 func uuidOf(sum []byte) (id [16]byte) {
 	copy(id[:], sum)
 	id[6], id[8] = id[6]&0x0F|0x30, id[8]&0x3F|0x80
@@ -108,7 +109,7 @@ type schema struct {
 	version string
 }
 
-// keyspace returns a keyspace that is there.
+// keyspace returns a keyspace unless it is unknown or dropped.
 func (s *schema) keyspace(name string) (*cqlpb.Keyspace, error) {
 	if k, ok := keyspaces.At(s.node).Get(name); ok && !k.Dropped {
 		return k, nil
@@ -116,7 +117,7 @@ func (s *schema) keyspace(name string) (*cqlpb.Keyspace, error) {
 	return nil, native.Invalidf("Keyspace '%.48s' does not exist", name)
 }
 
-// table returns a table; inUse is the keyspace that counts where the name has none.
+// table returns a table. An unqualified name refers to the keyspace inUse.
 func (s *schema) table(n syntax.Name, inUse string) (*table, error) {
 	n.Keyspace = cmp.Or(n.Keyspace, inUse)
 	if n.Keyspace == "" {
@@ -139,13 +140,13 @@ func (s *schema) table(n syntax.Name, inUse string) (*table, error) {
 	return tableOf(n.Keyspace, n.Table, m), nil
 }
 
-// hasChanged tells whether a table is another one since it was looked up.
+// hasChanged reports whether the definition has changed since t was resolved.
 func (s *schema) hasChanged(t *table) bool {
 	m, _ := tables.At(s.node).Get(t.keyspace + "." + t.name)
 	return m != t.stored
 }
 
-// keyspaceNames are those that are there, but for the system's.
+// keyspaceNames returns the sorted names of the user keyspaces.
 func (s *schema) keyspaceNames() (all []string) {
 	for name, k := range keyspaces.At(s.node).All() {
 		if !k.Dropped {
@@ -156,7 +157,7 @@ func (s *schema) keyspaceNames() (all []string) {
 	return all
 }
 
-// tables returns all tables that are there, by their names.
+// tables returns the user tables, sorted by name.
 func (s *schema) tables() (all []*table) {
 	for name, m := range tables.At(s.node).All() {
 		keyspace, name, _ := strings.Cut(name, ".")
@@ -168,21 +169,21 @@ func (s *schema) tables() (all []*table) {
 	return all
 }
 
-// current is the version of the schema: the same on nodes that have the same.
+// current returns the schema version, which is equal on nodes with equal schemas.
 func (s *schema) current() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.version
 }
 
-// part is a keyspace or table that is there, with a text that changes when it does.
-type part struct {
-	name native.SchemaChange // without what has become of it
+// schemaObject is a keyspace or table, with a text that changes with its definition.
+type schemaObject struct {
+	name native.SchemaChange // Change is empty
 	text string
 }
 
-// parts returns all keyspaces, then all tables, by their names.
-func (s *schema) parts() (all []part) {
+// objects returns all keyspaces, then all tables, sorted by name.
+func (s *schema) objects() (all []schemaObject) {
 	tables, names := s.tables(), s.keyspaceNames() // in this order, so that a new table has its keyspace
 	for _, name := range names {
 		if k, err := s.keyspace(name); err == nil {
@@ -190,20 +191,20 @@ func (s *schema) parts() (all []part) {
 			for _, key := range slices.Sorted(maps.Keys(k.Replication)) {
 				text += fmt.Sprintln(key, k.Replication[key])
 			}
-			all = append(all, part{native.SchemaChange{Keyspace: name}, text})
+			all = append(all, schemaObject{native.SchemaChange{Keyspace: name}, text})
 		}
 	}
 	for _, t := range tables {
-		all = append(all, part{native.SchemaChange{Keyspace: t.keyspace, Table: t.name}, fmt.Sprintln(t.id, t.ttl, t.comment)})
+		all = append(all, schemaObject{native.SchemaChange{Keyspace: t.keyspace, Table: t.name}, fmt.Sprintln(t.id, t.ttl, t.comment)})
 	}
 	return all
 }
 
-// refresh computes the version anew, and tells it to the other nodes.
-func (s *schema) refresh() []part {
+// refresh recomputes the version and publishes it to the other nodes.
+func (s *schema) refresh() []schemaObject {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	parts, sum := s.parts(), md5.New()
+	parts, sum := s.objects(), md5.New()
 	for _, p := range parts {
 		fmt.Fprint(sum, p.text)
 	}
@@ -219,14 +220,14 @@ func (s *schema) watch(ctx context.Context) {
 	news := make(chan struct{}, 1)
 	var wait sync.WaitGroup
 	defer wait.Wait()
-	wait.Go(func() { follow(ctx, keyspaces.At(s.node), news) })
-	wait.Go(func() { follow(ctx, tables.At(s.node), news) })
-	var told []part
+	wait.Go(func() { signalChanges(ctx, keyspaces.At(s.node), news) })
+	wait.Go(func() { signalChanges(ctx, tables.At(s.node), news) })
+	var told []schemaObject
 	for {
 		select {
 		case <-news:
 			now := s.refresh()
-			s.tell(told, now)
+			s.notifyChanges(told, now)
 			told = now
 		case <-ctx.Done():
 			return
@@ -234,8 +235,8 @@ func (s *schema) watch(ctx context.Context) {
 	}
 }
 
-// follow has news hold a token when something has changed.
-func follow[V any](ctx context.Context, m replicated.MapAt[V], news chan<- struct{}) {
+// signalChanges signals news whenever m changes.
+func signalChanges[V any](ctx context.Context, m replicated.MapAt[V], news chan<- struct{}) {
 	for range m.Changes(ctx) {
 		select {
 		case news <- struct{}{}:
@@ -244,8 +245,9 @@ func follow[V any](ctx context.Context, m replicated.MapAt[V], news chan<- struc
 	}
 }
 
-// tell says what has changed. A client hears of a table while it knows its keyspace.
-func (s *schema) tell(before, now []part) {
+// notifyChanges sends an event for each difference. Keyspaces are created before their tables and
+// dropped after them.
+func (s *schema) notifyChanges(before, now []schemaObject) {
 	there := map[native.SchemaChange]string{}
 	for _, p := range now {
 		there[p.name] = p.text
@@ -273,13 +275,13 @@ func (s *schema) tell(before, now []part) {
 	}
 }
 
-// agreeTime is how long a change of the schema waits for the other nodes. Clients look
-// themselves whether all have it.
-const agreeTime = 2 * time.Second
+// agreementTimeout is how long a schema change waits for the other nodes. Drivers check schema
+// agreement themselves.
+const agreementTimeout = 2 * time.Second
 
-// set stores a keyspace or table, and waits a moment until all nodes have it.
-func set[V proto.Message](ctx context.Context, s *schema, m replicated.MapAt[V], key string, v V) error {
-	ctx, cancel := context.WithTimeout(ctx, agreeTime)
+// storeDefinition stores a keyspace or table, and waits a moment until all nodes have it.
+func storeDefinition[V proto.Message](ctx context.Context, s *schema, m replicated.MapAt[V], key string, v V) error {
+	ctx, cancel := context.WithTimeout(ctx, agreementTimeout)
 	defer cancel()
 	err := m.SetAt(ctx, replicated.All, key, v)
 	s.refresh()

@@ -22,7 +22,7 @@ import (
 	"github.com/pando-go/pando/remote/throttle"
 )
 
-// limits are what clients may make a node hold.
+// limits bounds the resources that clients may use.
 type limits struct {
 	clients    int      // connections
 	frame      cli.Size // of one request
@@ -48,15 +48,15 @@ func (l limits) check() error {
 	return nil
 }
 
-// memory is how many bytes of requests and responses a node holds.
-type memory struct {
-	most int64
-	held atomic.Int64
+// memoryBudget bounds the bytes of requests and responses that a node holds.
+type memoryBudget struct {
+	limit int64
+	held  atomic.Int64
 }
 
 // Take implements native.Budget.
-func (m *memory) Take(n int) bool {
-	if m.held.Add(int64(n)) <= m.most {
+func (m *memoryBudget) Take(n int) bool {
+	if m.held.Add(int64(n)) <= m.limit {
 		return true
 	}
 	m.held.Add(-int64(n))
@@ -64,57 +64,57 @@ func (m *memory) Take(n int) bool {
 }
 
 // Give implements native.Budget.
-func (m *memory) Give(n int) { m.held.Add(-int64(n)) }
+func (m *memoryBudget) Give(n int) { m.held.Add(-int64(n)) }
 
 // server is one node as clients see it.
 type server struct {
-	name       string // of the cluster
-	copies     int    // of each row
-	node       *clusterd.Node
-	store      store
-	schema     *schema
-	users      *users // nil: everybody is let in
-	limits     limits
-	memory     memory
-	statements *statements
-	log        *slog.Logger
-	last       atomic.Int64 // timestamp that was given to a write, in µs
-	giveUp     func()       // ends all requests under way
+	name           string // of the cluster
+	copies         int    // of each row
+	node           *clusterd.Node
+	store          store
+	schema         *schema
+	users          *users // nil: everybody is let in
+	limits         limits
+	memory         memoryBudget
+	statements     *statementCache
+	log            *slog.Logger
+	lastTimestamp  atomic.Int64 // timestamp that was given to a write, in µs
+	cancelRequests func()       // ends all requests under way
 
 	mu      sync.Mutex
 	clients map[*client]struct{}
 	closed  bool
-	running sync.WaitGroup // connections, and what follows the cluster
+	running sync.WaitGroup // connections and background tasks
 }
 
 func newServer(node *clusterd.Node, name string, copies int, l limits, log *slog.Logger) *server {
 	s := &server{
-		name: name, copies: copies, node: node, store: onRing{node}, limits: l, memory: memory{most: int64(l.all)},
-		statements: &statements{most: l.statements, byID: map[string]*list.Element{}}, log: throttle.Logger(log), clients: map[*client]struct{}{},
+		name: name, copies: copies, node: node, store: ringStore{node}, limits: l, memory: memoryBudget{limit: int64(l.all)},
+		statements: &statementCache{limit: l.statements, byID: map[string]*list.Element{}}, log: throttle.Logger(log), clients: map[*client]struct{}{},
 	}
-	s.schema = &schema{node: node, changed: func(c native.SchemaChange) { s.tell(c) }}
+	s.schema = &schema{node: node, changed: func(c native.SchemaChange) { s.broadcast(c) }}
 	return s
 }
 
-// timestamp is that of a write for which neither the client nor the statement has one: the
-// clock's, but later than those before it.
+// timestamp returns the server-side timestamp of a write. It follows the clock and strictly
+// increases.
 func (s *server) timestamp(now time.Time) int64 {
 	for {
-		last := s.last.Load()
-		if next := max(now.UnixMicro(), last+1); s.last.CompareAndSwap(last, next) {
+		last := s.lastTimestamp.Load()
+		if next := max(now.UnixMicro(), last+1); s.lastTimestamp.CompareAndSwap(last, next) {
 			return next
 		}
 	}
 }
 
-// serve answers clients until stop is called, which waits a while for what is being answered.
+// serve serves clients until stop is called. Stop waits up to requestTimeout for pending requests.
 func (s *server) serve(l net.Listener) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
-	requests, giveUp := context.WithCancel(context.Background())
-	s.giveUp = giveUp
+	requests, cancelRequests := context.WithCancel(context.Background())
+	s.cancelRequests = cancelRequests
 	s.schema.refresh()
 	s.running.Go(func() { s.schema.watch(ctx) })
-	s.running.Go(func() { s.follow(ctx) })
+	s.running.Go(func() { s.watchMembers(ctx) })
 	s.running.Go(func() { s.sweep(ctx) })
 	s.running.Go(func() { s.accept(requests, l) })
 	return sync.OnceFunc(func() {
@@ -122,18 +122,18 @@ func (s *server) serve(l net.Listener) (stop func()) {
 		s.mu.Lock()
 		s.closed = true
 		for c := range s.clients {
-			c.finish()
+			c.shutdown()
 		}
 		s.mu.Unlock()
 		_ = l.Close() // ends accept
-		defer time.AfterFunc(requestTime, s.cut).Stop()
+		defer time.AfterFunc(requestTimeout, s.abort).Stop()
 		s.running.Wait()
 	})
 }
 
-// cut ends what is still being answered, and the connections of clients that do not read it.
-func (s *server) cut() {
-	s.giveUp()
+// abort cancels pending requests and closes all connections.
+func (s *server) abort() {
+	s.cancelRequests()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for c := range s.clients {
@@ -149,7 +149,7 @@ func (s *server) accept(ctx context.Context, l net.Listener) {
 			return
 		case err != nil:
 			s.log.Warn("cannot accept a connection of a client", "error", err)
-			time.Sleep(50 * time.Millisecond) // such as for want of open files
+			time.Sleep(50 * time.Millisecond) // for example, out of file descriptors
 			continue
 		}
 		if !s.admit(ctx, conn) {
@@ -180,29 +180,29 @@ func (s *server) admit(ctx context.Context, conn net.Conn) bool {
 	return true
 }
 
-// tell sends an event to the clients that want it.
-func (s *server) tell(e native.EventBody) {
+// broadcast sends an event to the clients that have registered for it.
+func (s *server) broadcast(e native.EventBody) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for c := range s.clients {
-		c.tell(e)
+		c.notify(e)
 	}
 }
 
-// follow tells clients of nodes that come and go.
-func (s *server) follow(ctx context.Context) {
+// watchMembers sends topology and status events to clients.
+func (s *server) watchMembers(ctx context.Context) {
 	for event := range s.node.Events(ctx) {
 		switch e := event.(type) {
 		case engine.MemberChanged:
 			switch {
 			case e.Member.Status == member.Up:
-				s.tellNode(e.Member, "TOPOLOGY_CHANGE", "NEW_NODE")
-				s.tellNode(e.Member, "STATUS_CHANGE", "UP")
+				s.broadcastNodeChange(e.Member, "TOPOLOGY_CHANGE", "NEW_NODE")
+				s.broadcastNodeChange(e.Member, "STATUS_CHANGE", "UP")
 			case e.Member.Status > member.Up && e.Previous == member.Up:
-				s.tellNode(e.Member, "STATUS_CHANGE", "DOWN")
+				s.broadcastNodeChange(e.Member, "STATUS_CHANGE", "DOWN")
 			}
 			if e.Member.Status == member.Removed {
-				s.tellNode(e.Member, "TOPOLOGY_CHANGE", "REMOVED_NODE")
+				s.broadcastNodeChange(e.Member, "TOPOLOGY_CHANGE", "REMOVED_NODE")
 			}
 		case engine.ReachabilityChanged:
 			if e.Member.Status != member.Up {
@@ -212,23 +212,23 @@ func (s *server) follow(ctx context.Context) {
 			if e.Member.Reachable {
 				change = "UP"
 			}
-			s.tellNode(e.Member, "STATUS_CHANGE", change)
+			s.broadcastNodeChange(e.Member, "STATUS_CHANGE", change)
 		}
 	}
 }
 
-func (s *server) tellNode(m clusterd.Member, kind, change string) {
+func (s *server) broadcastNodeChange(m clusterd.Member, kind, change string) {
 	if h, ok := hostOf(m); ok && m.Address != s.node.Self().Address {
-		s.tell(native.NodeChange{Type: kind, Change: change, Address: h.address})
+		s.broadcast(native.NodeChange{Type: kind, Change: change, Address: h.address})
 	}
 }
 
-// sweepEvery is how often the leader looks whether there are rows of dropped tables.
-const sweepEvery = 10 * time.Second
+// sweepInterval is how often the leader checks for rows of dropped tables.
+const sweepInterval = 10 * time.Second
 
 // sweep removes the rows of dropped tables, on one node at a time.
 func (s *server) sweep(ctx context.Context) {
-	tick := time.NewTicker(sweepEvery)
+	tick := time.NewTicker(sweepInterval)
 	defer tick.Stop()
 	for {
 		select {
@@ -239,30 +239,30 @@ func (s *server) sweep(ctx context.Context) {
 		if s.node.View().Leader != s.node.Self().Address {
 			continue
 		}
-		for id := range leftovers.At(s.node).All() {
+		for id := range droppedTables.At(s.node).All() {
 			if slices.ContainsFunc(s.schema.tables(), func(t *table) bool { return t.id == id }) {
-				continue // the node that was about to drop it has ended, or could not
+				continue // the DROP failed, or its node crashed
 			}
-			if err := s.empty(ctx, id); err != nil {
+			if err := s.purgeTable(ctx, id); err != nil {
 				s.log.Debug("rows of a dropped table are yet to be removed", "table", id, "error", err)
 				continue
 			}
-			_ = leftovers.At(s.node).Delete(id) // an error: the next round finds it empty
+			_ = droppedTables.At(s.node).Delete(id) // an error: the next round finds it empty
 		}
 	}
 }
 
-// empty removes the rows of a table that is not used any more.
-func (s *server) empty(ctx context.Context, id string) error {
-	t := &table{id: id, columns: make([]column, 3)} // two values: without stamps, a deletion takes all
-	for in := (tokens{after: -1 << 63, upTo: 1<<63 - 1}); ; {
-		rows, next, err := s.store.page(ctx, t, in, removedAtOnce, native.Quorum)
+// purgeTable removes the rows of a table that is not used any more.
+func (s *server) purgeTable(ctx context.Context, id string) error {
+	t := &table{id: id, columns: make([]column, 3)} // two value columns: deletes ignore timestamps
+	for in := (tokenRange{after: -1 << 63, upTo: 1<<63 - 1}); ; {
+		rows, next, err := s.store.page(ctx, t, in, deleteBatchSize, native.Quorum)
 		if err != nil {
 			return err
 		}
 		var all []mutation
 		for _, at := range rows {
-			all = append(all, mutation{table: t, place: at.place})
+			all = append(all, mutation{table: t, primaryKey: at.primaryKey})
 		}
 		if err := s.writeAll(ctx, all, native.Quorum); err != nil {
 			return err
@@ -274,8 +274,7 @@ func (s *server) empty(ctx context.Context, id string) error {
 	}
 }
 
-// addressOf is where clients reach a listener: a host name is looked up, since they are told
-// numbers.
+// addressOf resolves a host name, since the protocol gives clients IP addresses only.
 func addressOf(ctx context.Context, host string, port int) (netip.AddrPort, error) {
 	ips, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 	if err != nil || len(ips) == 0 {

@@ -9,15 +9,14 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
-// statements are those that clients have prepared. The one that was used longest ago makes
-// room for a new one; who still wants it prepares it again.
-type statements struct {
-	most int // of statements
+// statementCache is an LRU cache of prepared statements. Clients prepare an evicted statement again.
+type statementCache struct {
+	limit int // of statements
 
 	mu    sync.Mutex
 	byID  map[string]*list.Element // of *prepared
-	order list.List                // the one used last first
-	bytes int                      // that they take
+	order list.List                // most recently used first
+	bytes int                      // total size
 }
 
 // statementBytes bounds what all prepared statements take in memory.
@@ -29,18 +28,18 @@ type prepared struct {
 }
 
 // prepare keeps a statement. One text has the same id on all nodes.
-func (s *statements) prepare(schema *schema, text, inUse string) (*prepared, error) {
+func (s *statementCache) prepare(schema *schema, text, inUse string) (*prepared, error) {
 	c, err := compile(schema, text, inUse)
 	if err != nil {
 		return nil, err
 	}
 	sum := md5.Sum([]byte(inUse + "\x00" + text))
 	p := &prepared{string(sum[:]), text, inUse, c}
-	s.keep(p)
+	s.put(p)
 	return p, nil
 }
 
-func (s *statements) keep(p *prepared) {
+func (s *statementCache) put(p *prepared) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if old := s.byID[p.id]; old != nil {
@@ -50,16 +49,16 @@ func (s *statements) keep(p *prepared) {
 		return
 	}
 	s.byID[p.id] = s.order.PushFront(p)
-	for s.bytes += p.size; s.order.Len() > s.most || s.bytes > statementBytes && s.order.Len() > 1; {
+	for s.bytes += p.size; s.order.Len() > s.limit || s.bytes > statementBytes && s.order.Len() > 1; {
 		last := s.order.Remove(s.order.Back()).(*prepared)
 		delete(s.byID, last.id)
 		s.bytes -= last.size
 	}
 }
 
-// find returns a statement. If the schema has changed since it was prepared, its names are
-// looked up again; if its rows or values are others now, the client has to prepare it anew.
-func (s *statements) find(schema *schema, id []byte) (*prepared, error) {
+// find returns a statement, recompiled if the schema has changed. If its columns or bind markers
+// differ now, the client must prepare it again.
+func (s *statementCache) find(schema *schema, id []byte) (*prepared, error) {
 	s.mu.Lock()
 	e := s.byID[string(id)]
 	if e == nil {
@@ -76,15 +75,15 @@ func (s *statements) find(schema *schema, id []byte) (*prepared, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !same(c.places, p.places) || !same(c.columns, p.columns) {
+	if !sameColumns(c.markers, p.markers) || !sameColumns(c.columns, p.columns) {
 		return nil, unprepared(id)
 	}
 	p = &prepared{p.id, p.text, p.inUse, c}
-	s.keep(p)
+	s.put(p)
 	return p, nil
 }
 
-func same(a, b []native.Column) bool {
+func sameColumns(a, b []native.Column) bool {
 	return slices.EqualFunc(a, b, func(a, b native.Column) bool { return a.Name == b.Name && a.Type.String() == b.Type.String() })
 }
 

@@ -12,52 +12,52 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/row"
 )
 
-// place is where a row of a table lies: with its partition, in the order of its key, which is
-// empty in tables without a clustering column.
-type place struct{ partition, key string }
+// primaryKey identifies a row by partition key and clustering key. The latter is empty without a
+// clustering column.
+type primaryKey struct{ partition, key string }
 
-// stored is a row as it was read.
-type stored struct {
-	place
+// storedRow is a row as it was read.
+type storedRow struct {
+	primaryKey
 	row *cqlpb.Row
 }
 
 // mutation changes one row.
 type mutation struct {
 	table *table
-	place
-	row     *cqlpb.Row // nil: the row is removed
-	written int64      // µs
-	chosen  bool       // the statement says when it was written
+	primaryKey
+	row      *cqlpb.Row // nil: the row is removed
+	written  int64      // µs
+	explicit bool       // the statement has USING TIMESTAMP
 }
 
-// span is a part of a partition.
-type span struct {
-	partition, from, to string // to is not in it; "" = the end
+// rowRange is a range of rows in a partition.
+type rowRange struct {
+	partition, from, to string // to is exclusive; "" = the end
 	reverse             bool
 }
 
-// tokens is a part of a table.
-type tokens struct {
-	after, upTo int64  // after is not in it
-	from        string // where to go on; "" = the beginning
+// tokenRange is a token range of a table.
+type tokenRange struct {
+	after, upTo int64  // after is exclusive
+	from        string // cursor; "" = the beginning
 }
 
-// store keeps the rows. The errors are those that clients get.
+// store keeps the rows. Its errors go to clients unchanged.
 type store interface {
 	write(ctx context.Context, m mutation, level native.Level) error
-	get(ctx context.Context, t *table, at place, level native.Level) (*cqlpb.Row, error) // nil if there is none
-	rows(ctx context.Context, t *table, in span, limit int, level native.Level) (rows []stored, more bool, err error)
-	page(ctx context.Context, t *table, in tokens, limit int, level native.Level) (rows []stored, next string, err error)
+	get(ctx context.Context, t *table, at primaryKey, level native.Level) (*cqlpb.Row, error) // nil if there is none
+	rows(ctx context.Context, t *table, in rowRange, limit int, level native.Level) (rows []storedRow, more bool, err error)
+	page(ctx context.Context, t *table, in tokenRange, limit int, level native.Level) (rows []storedRow, next string, err error)
 }
 
-// onRing is a store on the ring: each table of CQL is one of its tables.
-type onRing struct{ node *clusterd.Node }
+// ringStore stores each CQL table in a table of the ring.
+type ringStore struct{ node *clusterd.Node }
 
-// of returns the ring's table. Where each write has a whole row, the newest wins by the
+// table returns the ring's table. Where each write has a whole row, the newest wins by the
 // timestamps of clients; else rows are merged cell by cell.
-func (r onRing) of(t *table) ring.TableAt[*cqlpb.Row] {
-	if t.whole() {
+func (r ringStore) table(t *table) ring.TableAt[*cqlpb.Row] {
+	if t.writesWholeRows() {
 		return ring.NewTable(t.id, ring.Expiry(row.Expiry)).At(r.node)
 	}
 	return ring.NewTable(t.id, ring.Merge(row.Merge), ring.Expiry(row.Expiry)).At(r.node)
@@ -80,46 +80,46 @@ func levelOf(l native.Level, write bool) (ring.Level, error) {
 	return level, nil
 }
 
-func (r onRing) write(ctx context.Context, m mutation, l native.Level) error {
+func (r ringStore) write(ctx context.Context, m mutation, l native.Level) error {
 	level, err := levelOf(l, true)
 	if err != nil {
 		return err
 	}
 	options := []ring.WriteOption{level, ring.Part(m.partition)}
-	if m.table.whole() {
+	if m.table.writesWholeRows() {
 		options = append(options, ring.Stamp(time.UnixMicro(m.written)))
 	}
 	if m.row == nil {
-		err = r.of(m.table).Delete(ctx, m.key, options...)
+		err = r.table(m.table).Delete(ctx, m.key, options...)
 	} else {
-		err = r.of(m.table).Put(ctx, m.key, m.row, options...)
+		err = r.table(m.table).Put(ctx, m.key, m.row, options...)
 	}
-	return inWords(err, l, native.CodeWriteTimeout)
+	return protocolError(err, l, native.CodeWriteTimeout)
 }
 
-func (r onRing) get(ctx context.Context, t *table, at place, l native.Level) (*cqlpb.Row, error) {
+func (r ringStore) get(ctx context.Context, t *table, at primaryKey, l native.Level) (*cqlpb.Row, error) {
 	level, err := levelOf(l, false)
 	if err != nil {
 		return nil, err
 	}
-	row, ok, err := r.of(t).Get(ctx, at.key, level, ring.Part(at.partition))
+	row, ok, err := r.table(t).Get(ctx, at.key, level, ring.Part(at.partition))
 	if !ok {
 		row = nil
 	}
-	return row, inWords(err, l, native.CodeReadTimeout)
+	return row, protocolError(err, l, native.CodeReadTimeout)
 }
 
-func (r onRing) rows(ctx context.Context, t *table, in span, limit int, l native.Level) (all []stored, more bool, err error) {
+func (r ringStore) rows(ctx context.Context, t *table, in rowRange, limit int, l native.Level) (all []storedRow, more bool, err error) {
 	level, err := levelOf(l, false)
 	if err != nil {
 		return nil, false, err
 	}
 	held := 0
-	for row, err := range r.of(t).Rows(ctx, ring.Range{Partition: in.partition, From: in.from, To: in.to, Limit: limit, Reverse: in.reverse}, level) {
+	for row, err := range r.table(t).Rows(ctx, ring.Range{Partition: in.partition, From: in.from, To: in.to, Limit: limit, Reverse: in.reverse}, level) {
 		if err != nil {
-			return nil, false, inWords(err, l, native.CodeReadTimeout)
+			return nil, false, protocolError(err, l, native.CodeReadTimeout)
 		}
-		all = append(all, stored{place{row.Partition, row.Key}, row.Value})
+		all = append(all, storedRow{primaryKey{row.Partition, row.Key}, row.Value})
 		if held += sizeOf(row.Value); held > pageBytes {
 			return all, true, nil
 		}
@@ -127,20 +127,20 @@ func (r onRing) rows(ctx context.Context, t *table, in span, limit int, l native
 	return all, len(all) == limit, nil
 }
 
-func (r onRing) page(ctx context.Context, t *table, in tokens, limit int, l native.Level) (all []stored, next string, err error) {
+func (r ringStore) page(ctx context.Context, t *table, in tokenRange, limit int, l native.Level) (all []storedRow, next string, err error) {
 	level, err := levelOf(l, false)
 	if err != nil {
 		return nil, "", err
 	}
-	rows, next, err := r.of(t).Page(ctx, ring.Tokens{After: in.after, UpTo: in.upTo, Limit: limit, From: in.from}, level)
+	rows, next, err := r.table(t).Page(ctx, ring.Tokens{After: in.after, UpTo: in.upTo, Limit: limit, From: in.from}, level)
 	for _, row := range rows {
-		all = append(all, stored{place{row.Partition, row.Key}, row.Value})
+		all = append(all, storedRow{primaryKey{row.Partition, row.Key}, row.Value})
 	}
-	return all, next, inWords(err, l, native.CodeReadTimeout)
+	return all, next, protocolError(err, l, native.CodeReadTimeout)
 }
 
-// inWords turns an error of the ring into Cassandra's; late is the code of what took too long.
-func inWords(err error, l native.Level, late native.Code) error {
+// protocolError converts an error of the ring to Cassandra's. late is the code for a timeout.
+func protocolError(err error, l native.Level, late native.Code) error {
 	var short *ring.CopiesError
 	ended := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
 	switch {

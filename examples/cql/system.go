@@ -18,7 +18,7 @@ import (
 
 // This file has the tables from which clients learn of the nodes and the schema.
 
-// What clients take this server for: the version decides which system tables they read.
+// The server reports these values. Drivers choose system tables by the release version.
 const (
 	releaseVersion = "5.0.0"
 	cqlVersion     = "3.4.7"
@@ -28,7 +28,7 @@ const (
 // filter is a condition on a system table, whose rows are few.
 type filter struct {
 	column int
-	is     choice
+	is     restriction
 }
 
 func (c *compiler) filters(t *table, where []syntax.Relation) (all []filter, err error) {
@@ -41,7 +41,7 @@ func (c *compiler) filters(t *table, where []syntax.Relation) (all []filter, err
 			return nil, native.Invalidf("system tables take conditions with = and IN alone")
 		}
 		f := filter{column: at}
-		if err := c.choose(t, at, &f.is, r); err != nil {
+		if err := c.restrict(t, at, &f.is, r); err != nil {
 			return nil, err
 		}
 		all = append(all, f)
@@ -95,7 +95,7 @@ func (w *conditions) match(rec *record, wanted [][][]byte) bool {
 // systemTables are the tables of the system's keyspaces.
 var systemTables map[string]map[string]*table
 
-func init() { // its functions refer to it
+func init() { // avoids an initialization cycle
 	texts, options := value.List(value.Text), value.Map(value.Text, value.Text)
 	none := func(*server) [][]any { return nil }
 	systemTables = map[string]map[string]*table{"system": {}, "system_schema": {}}
@@ -139,11 +139,11 @@ type host struct {
 
 // The members' metadata that clients need.
 const (
-	metaID      = "cql.id"      // the UUID, the same for life
+	metaID      = "cql.id"      // the host ID, which never changes
 	metaClients = "cql.clients" // IP:PORT
 )
 
-// hostOf is a member that serves clients.
+// hostOf reads a member's metadata. ok is false if it serves no clients.
 func hostOf(m clusterd.Member) (h host, ok bool) {
 	h.member, h.zone = m.Address, cmp.Or(m.Info.Zone, "datacenter1")
 	for _, pair := range m.Info.Meta {
@@ -161,8 +161,8 @@ func hostOf(m clusterd.Member) (h host, ok bool) {
 	return h, h.address.IsValid() && h.id != [16]byte{}
 }
 
-// tokensEach is how many tokens clients see of a node.
-const tokensEach = 16
+// tokensPerHost is how many tokens clients see of a node.
+const tokensPerHost = 16
 
 // hosts returns the nodes that serve clients. Every node answers for every key; the tokens
 // make clients spread their requests evenly.
@@ -173,8 +173,8 @@ func (s *server) hosts() (all []host) {
 		}
 	}
 	slices.SortFunc(all, func(a, b host) int { return bytes.Compare(a.id[:], b.id[:]) })
-	step := math.MaxUint64 / uint64(max(len(all)*tokensEach, 1))
-	for i := range len(all) * tokensEach {
+	step := math.MaxUint64 / uint64(max(len(all)*tokensPerHost, 1))
+	for i := range len(all) * tokensPerHost {
 		h := &all[i%len(all)]
 		h.tokens = append(h.tokens, strconv.FormatInt(int64(uint64(i+1)*step+1<<63), 10))
 	}
@@ -188,7 +188,7 @@ func localRows(s *server) (rows [][]any) {
 		}
 		ip := h.address.Addr()
 		rows = append(rows, []any{"local", "COMPLETED", ip, s.name, cqlVersion, h.zone, h.id, ip, "4", partitioner, "rack1", releaseVersion,
-			ip, int(h.address.Port()), idOf(s.schema.current()), h.tokens})
+			ip, int(h.address.Port()), encodeUUID(s.schema.current()), h.tokens})
 	}
 	return rows
 }
@@ -200,13 +200,13 @@ func peerRows(s *server) (rows [][]any) {
 		}
 		version, _ := versions.At(s.node).Get(h.member)
 		ip := h.address.Addr()
-		rows = append(rows, []any{ip, h.zone, h.id, nil, "rack1", releaseVersion, ip, idOf(version), h.tokens})
+		rows = append(rows, []any{ip, h.zone, h.id, nil, "rack1", releaseVersion, ip, encodeUUID(version), h.tokens})
 	}
 	return rows
 }
 
-// idOf is the value of a UUID, nil for what is none.
-func idOf(text string) any {
+// encodeUUID encodes a UUID, or returns nil if text is not one.
+func encodeUUID(text string) any {
 	id, err := value.UUID.Parse(syntax.Term{Kind: syntax.UUID, Text: text})
 	if err != nil {
 		return nil
@@ -216,7 +216,7 @@ func idOf(text string) any {
 
 func keyspaceRows(s *server) (rows [][]any) {
 	for _, name := range slices.Sorted(maps.Keys(systemTables)) {
-		rows = append(rows, []any{name, true, [][2]string{{"class", strategies + "LocalStrategy"}}})
+		rows = append(rows, []any{name, true, [][2]string{{"class", strategyPrefix + "LocalStrategy"}}})
 	}
 	for _, name := range s.schema.keyspaceNames() {
 		k, err := s.schema.keyspace(name)
@@ -232,7 +232,7 @@ func keyspaceRows(s *server) (rows [][]any) {
 	return rows
 }
 
-// allTables are the system's and those of users.
+// allTables returns the system tables and the user tables.
 func (s *server) allTables() (all []*table) {
 	for _, keyspace := range slices.Sorted(maps.Keys(systemTables)) {
 		for _, name := range slices.Sorted(maps.Keys(systemTables[keyspace])) {
@@ -244,7 +244,7 @@ func (s *server) allTables() (all []*table) {
 
 func tableRows(s *server) (rows [][]any) {
 	for _, t := range s.allTables() {
-		rows = append(rows, []any{t.keyspace, t.name, t.comment, int(t.ttl), []string{"compound"}, idOf(t.id)})
+		rows = append(rows, []any{t.keyspace, t.name, t.comment, int(t.ttl), []string{"compound"}, encodeUUID(t.id)})
 	}
 	return rows
 }
@@ -256,7 +256,7 @@ func columnRows(s *server) (rows [][]any) {
 			switch {
 			case i == 0:
 				kind, position = "partition_key", 0
-			case i < t.keys():
+			case i < t.keyColumns():
 				kind, order, position = "clustering", "asc", 0
 				if t.descending {
 					order = "desc"

@@ -25,7 +25,7 @@ func rows(t *testing.T, n int) (first []string) {
 	}
 	for range 100 {
 		address := proctest.Ports(t, 1)[0]
-		if endpoint.Free("clients", rowOf(address)) == nil {
+		if endpoint.Free("clients", nodeAddresses(address)) == nil {
 			if first = append(first, address); len(first) == n {
 				return first
 			}
@@ -43,14 +43,14 @@ func TestSystemLauncher(t *testing.T) {
 	p := proctest.Start(t, asCQL, "-fast", "-listen", addresses[0], "-clients", addresses[1])
 	host, port, _ := net.SplitHostPort(addresses[1])
 	p.Says(upTime, "all 3 nodes are up", "cqlsh "+host+" "+port)
-	clients := rowOf(addresses[1])
-	dial := func(i int) *visitor {
+	clients := nodeAddresses(addresses[1])
+	dial := func(i int) *testClient {
 		conn, err := net.Dial("tcp", clients[i])
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { conn.Close() })
-		v := &visitor{t: t, conn: conn}
+		v := &testClient{t: t, conn: conn}
 		if got := v.ask(native.OpStartup, "\x00\x00"); got != "ready" {
 			t.Fatalf("startup: got %s", got)
 		}
@@ -60,7 +60,7 @@ func TestSystemLauncher(t *testing.T) {
 	if got := a.cql(keyspace); !strings.HasSuffix(got, "created") {
 		t.Fatalf("got %s", got)
 	}
-	talk(a, "CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created", "INSERT INTO shop.kv (k, v) VALUES ('a', '1')", "void")
+	expectAnswers(a, "CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created", "INSERT INTO shop.kv (k, v) VALUES ('a', '1')", "void")
 
 	var pid int
 	_, line, _ := strings.Cut(p.Log.String(), "node "+clients[1]+" is process ")
@@ -85,13 +85,13 @@ func TestSystemLauncher(t *testing.T) {
 	if err := p.Cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if code := p.Ends(2*leaveTime + upTime); code != 0 {
+	if code := p.Ends(2*leaveTimeout + upTime); code != 0 {
 		t.Errorf("got exit code %d after SIGTERM, want 0", code)
 	}
 	p.Says(upTime, "node "+clients[2]+" has stopped\n", "node "+clients[0]+" has stopped\n")
 }
 
-// TestSystemMistakes: who calls the command wrongly is told how to do it.
+// TestSystemMistakes: usage errors say how to call the command.
 func TestSystemMistakes(t *testing.T) {
 	proctest.Skip(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")

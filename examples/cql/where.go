@@ -9,24 +9,24 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/value"
 )
 
-// conditions is what WHERE says of the primary key.
+// conditions holds the restrictions of a WHERE clause.
 type conditions struct {
-	partitions, keys choice
+	partitions, keys restriction
 	from, to         bound    // of the clustering column
 	after, upTo      bound    // of the token
 	filters          []filter // of a system table, which has no other conditions
 }
 
-// choice is the values that a column may have.
-type choice struct {
-	one  []operand
-	list *operand // IN ?: all of them are one value
+// restriction holds the values of an = or IN restriction.
+type restriction struct {
+	terms []operand
+	list  *operand // IN ?: one bind marker for the whole list
 }
 
-// bound is the end of a range; none without a value.
+// bound is one end of a range. A nil value means unbounded.
 type bound struct {
-	value *operand
-	in    bool // the value itself belongs to the range
+	value     *operand
+	inclusive bool // the value itself belongs to the range
 }
 
 // where looks up the columns of WHERE.
@@ -38,35 +38,35 @@ func (c *compiler) where(t *table, all []syntax.Relation) (w conditions, err err
 			return w, err
 		case r.Token && at == 0 && r.Operator != "in":
 			err = c.tokenRange(t, &w, r)
-		case r.Token || at >= t.keys():
+		case r.Token || at >= t.keyColumns():
 			return w, native.Invalidf("Cannot execute this query: a condition on %.48s is not offered by this server, only those on the primary key", r.Column)
 		case r.Operator == "=" || r.Operator == "in":
-			err = c.choose(t, at, [...]*choice{&w.partitions, &w.keys}[at], r)
+			err = c.restrict(t, at, [...]*restriction{&w.partitions, &w.keys}[at], r)
 		case at == 0:
 			return w, native.Invalidf("Only EQ and IN relation are supported on the partition key (unless you use the token() function)")
 		default:
-			err = c.limit(t, &w.from, &w.to, t.columns[1], r)
+			err = c.rangeBound(t, &w.from, &w.to, t.columns[1], r)
 		}
 		if err != nil {
 			return w, err
 		}
 	}
-	keys := w.keys.one != nil || w.keys.list != nil
+	keys := w.keys.terms != nil || w.keys.list != nil
 	switch {
 	case keys && (w.from.value != nil || w.to.value != nil):
 		return w, native.Invalidf("%s cannot be restricted by more than one relation if it includes an Equal", t.columns[1].name)
-	case w.partitions.one == nil && w.partitions.list == nil && (keys || w.from.value != nil || w.to.value != nil):
+	case w.partitions.terms == nil && w.partitions.list == nil && (keys || w.from.value != nil || w.to.value != nil):
 		return w, native.Invalidf("a condition on %s needs one on %s", t.columns[1].name, t.columns[0].name)
-	case (w.partitions.one != nil || w.partitions.list != nil) && (w.after.value != nil || w.upTo.value != nil):
+	case (w.partitions.terms != nil || w.partitions.list != nil) && (w.after.value != nil || w.upTo.value != nil):
 		return w, native.Invalidf("conditions on %s and on its token do not go together", t.columns[0].name)
 	}
 	return w, nil
 }
 
-// choose reads = and IN.
-func (c *compiler) choose(t *table, at int, to *choice, r syntax.Relation) error {
+// restrict reads = and IN.
+func (c *compiler) restrict(t *table, at int, to *restriction, r syntax.Relation) error {
 	column := t.columns[at]
-	if to.one != nil || to.list != nil {
+	if to.terms != nil || to.list != nil {
 		return native.Invalidf("%s cannot be restricted by more than one relation if it includes an Equal", column.name)
 	}
 	if r.List {
@@ -74,16 +74,16 @@ func (c *compiler) choose(t *table, at int, to *choice, r syntax.Relation) error
 		to.list = &o
 		return err
 	}
-	to.one = make([]operand, 0, len(r.Values))
+	to.terms = make([]operand, 0, len(r.Values))
 	for _, term := range r.Values {
 		o, err := c.operand(t, column.name, column.typ, term)
 		if err != nil {
 			return err
 		}
-		to.one = append(to.one, o)
+		to.terms = append(to.terms, o)
 	}
-	if at == 0 && r.Operator == "=" && to.one[0].place > 0 {
-		c.key = []int{to.one[0].place - 1}
+	if at == 0 && r.Operator == "=" && to.terms[0].marker > 0 {
+		c.key = []int{to.terms[0].marker - 1}
 	}
 	return nil
 }
@@ -95,11 +95,11 @@ func (c *compiler) tokenRange(t *table, w *conditions, r syntax.Relation) error 
 		w.after, w.upTo = bound{&o, true}, bound{&o, true}
 		return err
 	}
-	return c.limit(t, &w.after, &w.upTo, token, r)
+	return c.rangeBound(t, &w.after, &w.upTo, token, r)
 }
 
-// limit reads < <= > >=.
-func (c *compiler) limit(t *table, from, to *bound, of column, r syntax.Relation) error {
+// rangeBound reads < <= > >=.
+func (c *compiler) rangeBound(t *table, from, to *bound, of column, r syntax.Relation) error {
 	if r.Operator[0] == '<' {
 		from = to
 	}
@@ -111,8 +111,8 @@ func (c *compiler) limit(t *table, from, to *bound, of column, r syntax.Relation
 	return err
 }
 
-// values returns what a column may be in a request, each once.
-func (c choice) values(r *request) (all [][]byte, err error) {
+// values evaluates the restriction and removes duplicates.
+func (c restriction) values(r *request) (all [][]byte, err error) {
 	seen := map[string]bool{}
 	add := func(b []byte) {
 		if !seen[string(b)] {
@@ -120,8 +120,8 @@ func (c choice) values(r *request) (all [][]byte, err error) {
 			all = append(all, b)
 		}
 	}
-	for i := range c.one {
-		v, err := c.one[i].value(r)
+	for i := range c.terms {
+		v, err := c.terms[i].value(r)
 		if err != nil {
 			return nil, err
 		}
@@ -130,12 +130,12 @@ func (c choice) values(r *request) (all [][]byte, err error) {
 	if c.list == nil {
 		return all, nil
 	}
-	v := r.Values[c.list.place-1]
+	v := r.Values[c.list.marker-1]
 	parts, err := c.list.typ.Elements(v.Bytes)
 	if err != nil {
-		return nil, native.Invalidf("value %d: %s", c.list.place, err)
+		return nil, native.Invalidf("value %d: %s", c.list.marker, err)
 	}
-	if err := r.take(valueBytes * len(parts)); err != nil {
+	if err := r.reserve(valueBytes * len(parts)); err != nil {
 		return nil, err
 	}
 	for _, b := range parts {
@@ -163,8 +163,8 @@ func partitionKey(t *table, b []byte) (string, error) {
 	return string(b), nil
 }
 
-// keysIn makes keys of the values that a column may have in a request.
-func (c choice) keysIn(t *table, r *request, key func(*table, []byte) (string, error)) (all []string, err error) {
+// keysIn evaluates the restriction and converts its values to keys.
+func (c restriction) keysIn(t *table, r *request, key func(*table, []byte) (string, error)) (all []string, err error) {
 	values, err := c.values(r)
 	for _, b := range values {
 		k, err := key(t, b)
@@ -176,7 +176,7 @@ func (c choice) keysIn(t *table, r *request, key func(*table, []byte) (string, e
 	return all, err
 }
 
-// keyOf returns the key that a clustering column makes.
+// keyOf returns the clustering key in a request.
 func keyOf(t *table, o *operand, r *request) (string, error) {
 	v, err := o.value(r)
 	if err != nil {
@@ -189,7 +189,7 @@ func clusteringKey(t *table, b []byte) (string, error) {
 	if b == nil {
 		return "", native.Invalidf("Invalid null value in condition for column %s", t.columns[1].name)
 	}
-	key := t.columns[1].typ.Sortable(nil, b)
+	key := t.columns[1].typ.AppendKey(nil, b)
 	if t.descending {
 		key = value.Descending(key)
 	}
@@ -205,11 +205,11 @@ func clusteringValue(t *table, key string) ([]byte, error) {
 			return nil, err
 		}
 	}
-	return t.columns[1].typ.Unsortable(b)
+	return t.columns[1].typ.DecodeKey(b)
 }
 
-// spanOf returns the rows between two bounds.
-func spanOf(t *table, partition string, from, to bound, r *request) (in span, err error) {
+// rowRangeOf returns the rows between two bounds.
+func rowRangeOf(t *table, partition string, from, to bound, r *request) (in rowRange, err error) {
 	in.partition = partition
 	if t.descending {
 		from, to = to, from
@@ -218,15 +218,15 @@ func spanOf(t *table, partition string, from, to bound, r *request) (in span, er
 		if in.from, err = keyOf(t, from.value, r); err != nil {
 			return in, err
 		}
-		if !from.in {
-			in.from += "\x00" // the next key there can be
+		if !from.inclusive {
+			in.from += "\x00" // the smallest greater key
 		}
 	}
 	if to.value != nil {
 		if in.to, err = keyOf(t, to.value, r); err != nil {
 			return in, err
 		}
-		if to.in {
+		if to.inclusive {
 			in.to += "\x00"
 		}
 		if in.to == "" { // before the first key
@@ -236,9 +236,9 @@ func spanOf(t *table, partition string, from, to bound, r *request) (in span, er
 	return in, nil
 }
 
-// tokensOf returns the rows between two tokens; ok is false if there can be none.
-func tokensOf(after, upTo bound, r *request) (in tokens, ok bool, err error) {
-	in = tokens{after: math.MinInt64, upTo: math.MaxInt64}
+// tokenRangeOf returns the rows between two tokens; ok is false if there can be none.
+func tokenRangeOf(after, upTo bound, r *request) (in tokenRange, ok bool, err error) {
+	in = tokenRange{after: math.MinInt64, upTo: math.MaxInt64}
 	for _, end := range []struct {
 		of *bound
 		to *int64
@@ -255,10 +255,10 @@ func tokensOf(after, upTo bound, r *request) (in tokens, ok bool, err error) {
 		}
 		*end.to = int64(binary.BigEndian.Uint64(v.Bytes))
 	}
-	if after.value != nil && after.in && in.after > math.MinInt64 {
+	if after.value != nil && after.inclusive && in.after > math.MinInt64 {
 		in.after--
 	}
-	if upTo.value != nil && !upTo.in {
+	if upTo.value != nil && !upTo.inclusive {
 		if in.upTo == math.MinInt64 {
 			return in, false, nil
 		}

@@ -24,10 +24,10 @@ type change struct {
 	table          *table
 	partition      operand
 	key            *operand // nil: the table has no clustering column, or a part of a partition is deleted
-	from, to       bound    // of what is deleted, without a key
+	from, to       bound    // the range to delete, if key is nil
 	cells          []cell
-	marked         bool // the row is there without values, too
-	removed        bool // the row
+	rowMarker      bool // keeps the row live without values
+	deletesRow     bool // the row
 	ttl, timestamp *operand
 }
 
@@ -46,25 +46,25 @@ func (c *compiler) change(s syntax.Statement) (*change, error) {
 		if err != nil {
 			return nil, err
 		}
-		ch.marked = ch.table.whole()
+		ch.rowMarker = ch.table.writesWholeRows()
 		for _, a := range q.Set {
 			if err := c.set(ch, a.Column, a.Value); err != nil {
 				return nil, err
 			}
 		}
-		return ch, c.which(ch, q.Where)
+		return ch, c.changeWhere(ch, q.Where)
 	case *syntax.Delete:
 		ch, err := c.changeOf(q.Table, q.Using)
 		if err != nil {
 			return nil, err
 		}
-		ch.removed, ch.marked = len(q.Columns) == 0, len(q.Columns) > 0 && ch.table.whole()
+		ch.deletesRow, ch.rowMarker = len(q.Columns) == 0, len(q.Columns) > 0 && ch.table.writesWholeRows()
 		for _, name := range q.Columns {
 			if err := c.set(ch, name, syntax.Term{Kind: syntax.Null}); err != nil {
 				return nil, err
 			}
 		}
-		return ch, c.which(ch, q.Where)
+		return ch, c.changeWhere(ch, q.Where)
 	}
 	return nil, native.Invalidf("this statement cannot be in a batch")
 }
@@ -101,7 +101,7 @@ func (c *compiler) insert(q *syntax.Insert) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	ch.marked = true
+	ch.rowMarker = true
 	named := map[int]bool{}
 	for i, name := range q.Columns {
 		at, err := ch.table.find(name)
@@ -109,7 +109,7 @@ func (c *compiler) insert(q *syntax.Insert) (*change, error) {
 		case err != nil:
 		case named[at]:
 			err = native.Invalidf("The column names contains duplicates")
-		case at < ch.table.keys():
+		case at < ch.table.keyColumns():
 			err = c.equals(ch, at, q.Values[i])
 		default:
 			err = c.set(ch, name, q.Values[i])
@@ -119,7 +119,7 @@ func (c *compiler) insert(q *syntax.Insert) (*change, error) {
 		}
 		named[at] = true
 	}
-	for i := range ch.table.keys() {
+	for i := range ch.table.keyColumns() {
 		if !named[i] {
 			return nil, native.Invalidf("Some partition key parts or clustering keys are missing: %s", ch.table.columns[i].name)
 		}
@@ -133,7 +133,7 @@ func (c *compiler) set(ch *change, name string, term syntax.Term) error {
 	if err != nil {
 		return err
 	}
-	if at < ch.table.keys() {
+	if at < ch.table.keyColumns() {
 		return native.Invalidf("PRIMARY KEY part %s found in SET part", name)
 	}
 	if slices.ContainsFunc(ch.cells, func(other cell) bool { return other.column == at }) {
@@ -151,36 +151,36 @@ func (c *compiler) equals(ch *change, at int, term syntax.Term) error {
 		ch.key = &o
 		return err
 	}
-	if ch.partition = o; o.place > 0 {
-		c.key = []int{o.place - 1}
+	if ch.partition = o; o.marker > 0 {
+		c.key = []int{o.marker - 1}
 	}
 	return err
 }
 
-// which reads WHERE of a change.
-func (c *compiler) which(ch *change, where []syntax.Relation) error {
+// changeWhere compiles the WHERE clause of a change.
+func (c *compiler) changeWhere(ch *change, where []syntax.Relation) error {
 	w, err := c.where(ch.table, where)
 	switch t := ch.table; {
 	case err != nil:
 		return err
-	case len(w.partitions.one) != 1 || w.partitions.list != nil:
+	case len(w.partitions.terms) != 1 || w.partitions.list != nil:
 		return native.Invalidf("Some partition key parts are missing: %s", t.columns[0].name)
-	case w.keys.given() && len(w.keys.one) != 1: // without a value, too: that is not the whole partition
+	case w.keys.given() && len(w.keys.terms) != 1: // also IN (), which must not delete the partition
 		return native.Invalidf("IN for the clustering column of a change is not offered by this server")
-	case t.clustered && len(w.keys.one) == 0 && !ch.removed:
+	case t.clustered && len(w.keys.terms) == 0 && !ch.deletesRow:
 		return native.Invalidf("Some clustering keys are missing: %s", t.columns[1].name)
 	}
-	ch.partition, ch.from, ch.to = w.partitions.one[0], w.from, w.to
-	if len(w.keys.one) == 1 {
-		ch.key = &w.keys.one[0]
+	ch.partition, ch.from, ch.to = w.partitions.terms[0], w.from, w.to
+	if len(w.keys.terms) == 1 {
+		ch.key = &w.keys.terms[0]
 	}
 	return nil
 }
 
-// stamp returns when a change was written: as the statement, the client or the clock says.
-func (ch *change) stamp(r *request) (written int64, chosen bool, err error) {
+// writeTime returns the timestamp of the statement, else the client's, else the server's.
+func (ch *change) writeTime(r *request) (written int64, chosen bool, err error) {
 	switch {
-	case ch.timestamp.given(r):
+	case ch.timestamp.isSet(r):
 		chosen = true
 		written, err = ch.timestamp.number(r, "timestamp")
 	case r.HasTimestamp:
@@ -188,7 +188,7 @@ func (ch *change) stamp(r *request) (written int64, chosen bool, err error) {
 	default:
 		written = r.written
 	}
-	if written < earliest || written > latest {
+	if written < minTimestamp || written > maxTimestamp {
 		err = native.Invalidf("the timestamp %d is out of range: it is in microseconds since 1970", written)
 	}
 	return written, chosen, err
@@ -196,16 +196,16 @@ func (ch *change) stamp(r *request) (written int64, chosen bool, err error) {
 
 // The timestamps that the ring takes.
 var (
-	earliest = time.Date(1701, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()
-	latest   = time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()
+	minTimestamp = time.Date(1701, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()
+	maxTimestamp = time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()
 )
 
-// lifetime returns after how many seconds the values are gone, 0 = never.
-func (ch *change) lifetime(r *request) (uint32, error) {
-	if !ch.ttl.given(r) {
+// ttlSeconds returns the TTL in seconds, 0 for none.
+func (ch *change) ttlSeconds(r *request) (uint32, error) {
+	if !ch.ttl.isSet(r) {
 		return ch.table.ttl, nil
 	}
-	if v, err := ch.ttl.value(r); err != nil || v.Bytes == nil { // what ttl() has told of a value that stays
+	if v, err := ch.ttl.value(r); err != nil || v.Bytes == nil { // null means no TTL, as in the result of ttl()
 		return 0, err
 	}
 	n, err := ch.ttl.number(r, "TTL")
@@ -226,10 +226,10 @@ func (ch *change) mutation(r *request) (m mutation, err error) {
 			return m, err
 		}
 	}
-	if m.written, m.chosen, err = ch.stamp(r); err != nil || ch.removed {
+	if m.written, m.explicit, err = ch.writeTime(r); err != nil || ch.deletesRow {
 		return m, err
 	}
-	ttl, err := ch.lifetime(r)
+	ttl, err := ch.ttlSeconds(r)
 	if err != nil {
 		return m, err
 	}
@@ -244,7 +244,7 @@ func (ch *change) row(r *request, written int64, ttl uint32) (*cqlpb.Row, error)
 		expires = r.now.Unix() + int64(ttl)
 	}
 	all := &cqlpb.Row{}
-	if ch.marked {
+	if ch.rowMarker {
 		all.Cells = append(all.Cells, &cqlpb.Cell{Column: row.Marker, Written: written, Expires: expires, Ttl: ttl})
 	}
 	for _, c := range ch.cells {
@@ -252,7 +252,7 @@ func (ch *change) row(r *request, written int64, ttl uint32) (*cqlpb.Row, error)
 		switch to := (&cqlpb.Cell{Column: uint32(c.column) + 1, Written: written}); {
 		case err != nil:
 			return nil, err
-		case v.Unset && ch.table.whole(): // else it would take what is there away
+		case v.Unset && ch.table.writesWholeRows(): // the write would erase the stored value
 			return nil, native.Invalidf("%s has no value: in a table with one value column a row is written as a whole; null removes what is there", ch.table.columns[c.column].name)
 		case v.Unset:
 		case v.Bytes == nil:
@@ -275,13 +275,13 @@ func (ch *change) run(ctx context.Context, s *server, r *request) (native.Respon
 	if err != nil {
 		return nil, err
 	}
-	return native.Void{}, s.store.write(ctx, m.final(), r.Level)
+	return native.Void{}, s.store.write(ctx, m.withTombstone(), r.Level)
 }
 
-// final turns a deletion with a timestamp of the statement's own into one that stays with the
-// row: what is written later, with an older timestamp, is deleted too.
-func (m mutation) final() mutation {
-	if m.row == nil && m.chosen && !m.table.whole() {
+// withTombstone turns a delete with USING TIMESTAMP into a row tombstone, which also shadows later
+// writes with older timestamps.
+func (m mutation) withTombstone() mutation {
+	if m.row == nil && m.explicit && !m.table.writesWholeRows() {
 		m.row = &cqlpb.Row{Deleted: &m.written}
 	}
 	return m
@@ -293,11 +293,11 @@ func (s *server) removeRange(ctx context.Context, ch *change, r *request) error 
 	if err != nil {
 		return err
 	}
-	in, err := spanOf(ch.table, partition, ch.from, ch.to, r)
+	in, err := rowRangeOf(ch.table, partition, ch.from, ch.to, r)
 	if err != nil {
 		return err
 	}
-	written, chosen, err := ch.stamp(r)
+	written, chosen, err := ch.writeTime(r)
 	if err != nil {
 		return err
 	}
@@ -306,18 +306,18 @@ func (s *server) removeRange(ctx context.Context, ch *change, r *request) error 
 		level = native.One // for the reads
 	}
 	for first, more := true, true; more; first = false {
-		var rows []stored
-		if rows, more, err = s.store.rows(ctx, ch.table, in, removedAtOnce, level); err != nil && !first {
-			return partly(r.Level, err)
+		var rows []storedRow
+		if rows, more, err = s.store.rows(ctx, ch.table, in, deleteBatchSize, level); err != nil && !first {
+			return partialWriteError(r.Level, err)
 		} else if err != nil || len(rows) == 0 {
 			return err
 		}
 		var all []mutation
 		for _, at := range rows {
-			all = append(all, mutation{table: ch.table, place: at.place, written: written, chosen: chosen}.final())
+			all = append(all, mutation{table: ch.table, primaryKey: at.primaryKey, written: written, explicit: chosen}.withTombstone())
 		}
-		if err := s.writeAll(ctx, all, r.Level); !first && !begun(err) {
-			return partly(r.Level, err)
+		if err := s.writeAll(ctx, all, r.Level); !first && !mayHaveApplied(err) {
+			return partialWriteError(r.Level, err)
 		} else if err != nil {
 			return err
 		}
@@ -327,16 +327,16 @@ func (s *server) removeRange(ctx context.Context, ch *change, r *request) error 
 }
 
 const (
-	removedAtOnce = 256
-	writesAtOnce  = 256    // of one request
-	maxBatch      = 10_000 // rows: slow disks, too, take them before the request ends
+	deleteBatchSize     = 256
+	maxConcurrentWrites = 256    // of one request
+	maxBatch            = 10_000 // rows; slow disks still write them within requestTimeout
 )
 
 // writeAll writes to many rows at once, and returns one of the errors.
 func (s *server) writeAll(ctx context.Context, all []mutation, level native.Level) error {
 	var wait sync.WaitGroup
 	errs := make([]error, len(all))
-	room := make(chan struct{}, writesAtOnce)
+	room := make(chan struct{}, maxConcurrentWrites)
 	for i, m := range all {
 		room <- struct{}{}
 		wait.Go(func() {
@@ -346,20 +346,20 @@ func (s *server) writeAll(ctx context.Context, all []mutation, level native.Leve
 	}
 	wait.Wait()
 	err := cmp.Or(errs...)
-	if !begun(err) && slices.ContainsFunc(errs, begun) {
-		return partly(level, err)
+	if !mayHaveApplied(err) && slices.ContainsFunc(errs, mayHaveApplied) {
+		return partialWriteError(level, err)
 	}
 	return err
 }
 
-// partly is the error of a statement of whose rows only some were begun. Clients take the error
-// of the others to mean that nothing was written.
-func partly(level native.Level, others error) error {
+// partialWriteError reports a statement that has begun only some of its writes. Clients would take
+// the original error to mean that nothing was written.
+func partialWriteError(level native.Level, others error) error {
 	return &native.Error{Code: native.CodeWriteTimeout, Text: "some rows were not written: " + others.Error(), Level: level, Need: 1, WriteType: "SIMPLE"}
 }
 
-// begun reports whether the ring has begun a write that ended this way.
-func begun(err error) bool {
+// mayHaveApplied reports whether a write that returned err may have been applied.
+func mayHaveApplied(err error) bool {
 	var fault *native.Error
 	return !errors.As(err, &fault) || fault.Code != native.CodeOverloaded && fault.Code != native.CodeUnavailable
 }
@@ -395,7 +395,7 @@ func (b *batch) run(ctx context.Context, s *server, r *request) (native.Response
 	return native.Void{}, s.apply(ctx, b.changes, requests, r.Level, b.unlogged)
 }
 
-// apply carries out the changes of a batch, each with its values. Those of one row are one
+// apply executes a batch, each change with its own values. It merges changes to one row into one
 // write.
 func (s *server) apply(ctx context.Context, changes []*change, with []*request, level native.Level, unlogged bool) error {
 	var all []mutation
@@ -410,7 +410,7 @@ func (s *server) apply(ctx context.Context, changes []*change, with []*request, 
 		}
 		id := fmt.Sprintf("%s%q%q", ch.table.id, m.partition, m.key)
 		if old, twice := at[id]; twice {
-			all[old] = all[old].and(m)
+			all[old] = all[old].merge(m)
 			continue
 		}
 		at[id] = len(all)
@@ -420,7 +420,7 @@ func (s *server) apply(ctx context.Context, changes []*change, with []*request, 
 		return native.Invalidf("Batch too large: it changes %d rows, the limit is %d", len(all), maxBatch)
 	}
 	for i := range all {
-		all[i] = all[i].final()
+		all[i] = all[i].withTombstone()
 	}
 	err := s.writeAll(ctx, all, level)
 	if fault := (*native.Error)(nil); errors.As(err, &fault) && fault.Code == native.CodeWriteTimeout {
@@ -431,8 +431,8 @@ func (s *server) apply(ctx context.Context, changes []*change, with []*request, 
 	return err
 }
 
-// and is what two changes to a row make of it.
-func (m mutation) and(o mutation) mutation {
+// merge combines two mutations of one row.
+func (m mutation) merge(o mutation) mutation {
 	asRow := func(m mutation) *cqlpb.Row {
 		if m.row == nil {
 			return &cqlpb.Row{Deleted: &m.written}
@@ -440,7 +440,7 @@ func (m mutation) and(o mutation) mutation {
 		return m.row
 	}
 	o.row = row.Merge(asRow(m), asRow(o))
-	o.written, o.chosen = max(m.written, o.written), m.chosen || o.chosen
+	o.written, o.explicit = max(m.written, o.written), m.explicit || o.explicit
 	if len(o.row.Cells) == 0 && o.row.Deleted != nil { // else the changes have set nothing
 		o.row = nil
 	}

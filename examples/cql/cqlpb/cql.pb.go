@@ -24,8 +24,8 @@ const (
 // Row is what was written to a row of a table.
 type Row struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Cells         []*Cell                `protobuf:"bytes,1,rep,name=cells,proto3" json:"cells,omitempty"`              // in the order of their columns; column 0 says that the row is there
-	Deleted       *int64                 `protobuf:"zigzag64,2,opt,name=deleted,proto3,oneof" json:"deleted,omitempty"` // microseconds: what was written until then is gone
+	Cells         []*Cell                `protobuf:"bytes,1,rep,name=cells,proto3" json:"cells,omitempty"`              // sorted by column; column 0 is the row marker
+	Deleted       *int64                 `protobuf:"zigzag64,2,opt,name=deleted,proto3,oneof" json:"deleted,omitempty"` // row tombstone, in microseconds: it deletes cells written up to then
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -76,7 +76,7 @@ func (x *Row) GetDeleted() int64 {
 
 type Cell struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Column        uint32                 `protobuf:"varint,1,opt,name=column,proto3" json:"column,omitempty"`     // its place in Table.columns, from 1 on
+	Column        uint32                 `protobuf:"varint,1,opt,name=column,proto3" json:"column,omitempty"`     // position in Table.columns, from 1
 	Written       int64                  `protobuf:"zigzag64,2,opt,name=written,proto3" json:"written,omitempty"` // microseconds since 1970, as clients give them
 	Value         []byte                 `protobuf:"bytes,3,opt,name=value,proto3" json:"value,omitempty"`        // as the protocol encodes it
 	Deleted       bool                   `protobuf:"varint,4,opt,name=deleted,proto3" json:"deleted,omitempty"`
@@ -234,7 +234,7 @@ type Table struct {
 	Columns       []*Column              `protobuf:"bytes,4,rep,name=columns,proto3" json:"columns,omitempty"`        // the partition key, the clustering column if there is one, the others by name
 	Clustered     bool                   `protobuf:"varint,5,opt,name=clustered,proto3" json:"clustered,omitempty"`   // the second column is the clustering column
 	Descending    bool                   `protobuf:"varint,6,opt,name=descending,proto3" json:"descending,omitempty"` // its order
-	Ttl           uint32                 `protobuf:"varint,7,opt,name=ttl,proto3" json:"ttl,omitempty"`               // seconds, where a write says none
+	Ttl           uint32                 `protobuf:"varint,7,opt,name=ttl,proto3" json:"ttl,omitempty"`               // default TTL in seconds
 	Comment       string                 `protobuf:"bytes,8,opt,name=comment,proto3" json:"comment,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -378,14 +378,14 @@ func (x *Column) GetType() uint32 {
 	return 0
 }
 
-// Position is where the next page of a result begins. Clients hand it back.
+// Position is the paging state: where the next page begins. Clients send it back.
 type Position struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Source        uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"` // which of the partitions, or keys, that the statement names
-	After         []byte                 `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"`    // the last key of its rows that was read; with begun
+	Source        uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"` // index into the partitions, or keys, that the statement names
+	After         []byte                 `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"`    // last clustering key read; valid if begun
 	Begun         bool                   `protobuf:"varint,3,opt,name=begun,proto3" json:"begun,omitempty"`
-	Place         []byte                 `protobuf:"bytes,4,opt,name=place,proto3" json:"place,omitempty"` // in the whole table
-	Left          uint32                 `protobuf:"varint,5,opt,name=left,proto3" json:"left,omitempty"`  // of LIMIT; 0 = there is none
+	Cursor        []byte                 `protobuf:"bytes,4,opt,name=cursor,proto3" json:"cursor,omitempty"` // the ring's cursor, in a table scan
+	Left          uint32                 `protobuf:"varint,5,opt,name=left,proto3" json:"left,omitempty"`    // rows left of LIMIT; 0 = no limit
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -441,9 +441,9 @@ func (x *Position) GetBegun() bool {
 	return false
 }
 
-func (x *Position) GetPlace() []byte {
+func (x *Position) GetCursor() []byte {
 	if x != nil {
-		return x.Place
+		return x.Cursor
 	}
 	return nil
 }
@@ -497,12 +497,12 @@ const file_pando_examples_cql_cql_proto_rawDesc = "" +
 	"\acomment\x18\b \x01(\tR\acomment\"0\n" +
 	"\x06Column\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
-	"\x04type\x18\x02 \x01(\rR\x04type\"x\n" +
+	"\x04type\x18\x02 \x01(\rR\x04type\"z\n" +
 	"\bPosition\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\rR\x06source\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\fR\x05after\x12\x14\n" +
-	"\x05begun\x18\x03 \x01(\bR\x05begun\x12\x14\n" +
-	"\x05place\x18\x04 \x01(\fR\x05place\x12\x12\n" +
+	"\x05begun\x18\x03 \x01(\bR\x05begun\x12\x16\n" +
+	"\x06cursor\x18\x04 \x01(\fR\x06cursor\x12\x12\n" +
 	"\x04left\x18\x05 \x01(\rR\x04leftB.Z,github.com/pando-go/pando/examples/cql/cqlpbb\x06proto3"
 
 var (

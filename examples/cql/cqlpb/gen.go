@@ -1,5 +1,5 @@
-// Package cqlpb holds what the sample server for Cassandra's clients keeps: [Row] on the ring,
-// [Keyspace] and [Table] on every node.
+// Package cqlpb defines what the CQL server stores: [Row] on the ring, [Keyspace] and [Table] on
+// every node.
 package cqlpb
 
 //go:generate ../../../.ci/protoc pando/examples/cql

@@ -74,7 +74,7 @@ func main() {
 	}
 }
 
-// compared is the median of a figure, and that of its ratios to the second cluster.
+// compared formats the median of a figure and its ratios to the second cluster.
 func compared(results []map[load][]result, l load, of func(result) float64) string {
 	var own, ratios []float64
 	for round, r := range results[0][l] {
@@ -95,7 +95,7 @@ func median(list []float64) float64 {
 	return list[len(list)/2]
 }
 
-// load is what is measured at a time.
+// load is the workload of one measurement.
 type load struct {
 	write   bool
 	level   gocql.Consistency

@@ -2,8 +2,7 @@ package native
 
 import "encoding/binary"
 
-// body reads the parts of a message. Once one is not there, bad is set and all that follows
-// is empty.
+// body decodes a message. After a short read, bad is set and all further reads return zero values.
 type body struct {
 	rest []byte
 	bad  bool
@@ -51,7 +50,7 @@ func (b *body) string() string     { return string(b.take(b.short())) }
 func (b *body) longString() string { return string(b.take(b.int())) }
 func (b *body) shortBytes() []byte { return b.take(b.short()) }
 
-// bytes are nil where the length is negative.
+// bytes returns nil if the length is negative.
 func (b *body) bytes() []byte {
 	n := b.int()
 	if n < 0 {
@@ -75,13 +74,13 @@ func (b *body) value() Value {
 	}
 }
 
-// room is how many parts of a size there may be, whatever their number says.
-func (b *body) room(n, size int) int { return min(n, len(b.rest)/size) }
+// capacity limits an announced count to the number of elements that the remaining bytes can hold.
+func (b *body) capacity(n, size int) int { return min(n, len(b.rest)/size) }
 
 func appendShort(b []byte, n int) []byte { return binary.BigEndian.AppendUint16(b, uint16(n)) }
 func appendInt(b []byte, n int) []byte   { return binary.BigEndian.AppendUint32(b, uint32(n)) }
 
-// appendString cuts what is too long for its length: texts for people and names.
+// appendString truncates s to fit its 16-bit length. It is used for messages and names.
 func appendString(b []byte, s string) []byte {
 	const most = 1<<16 - 1
 	s = s[:min(len(s), most)]

@@ -1,12 +1,11 @@
-// Package native is version 4 of the native protocol, in which clients and nodes of
-// Cassandra talk: it makes requests of bytes, and bytes of responses.
+// Package native implements version 4 of Cassandra's native protocol. It decodes requests and
+// encodes responses.
 //
 //	in := native.Reader{In: conn, Max: 16 << 20}
 //	frame, err := in.Read()
 //	request, err := native.Parse(frame)
 //	conn.Write(native.Append(nil, frame.Stream, native.Ready{}))
 //
-// It is pure: nothing here waits but for the reader that it is given, and bytes of
-// strangers cost no more memory than have come. The specification is
-// native_protocol_v4.spec of Apache Cassandra.
+// It blocks only on the given reader, and allocates for bytes as they arrive, not for announced
+// lengths. The specification is Apache Cassandra's native_protocol_v4.spec.
 package native

@@ -27,15 +27,14 @@ const (
 	CodeUnprepared     Code = 0x2500
 )
 
-// Error is the response to what was not carried out. The fields below Fatal go with some
-// codes.
+// Error is the response to a failed request. The fields below Fatal apply to some codes only.
 type Error struct {
 	Code  Code
 	Text  string
 	Fatal bool // the connection must end after it
 
 	Level           Level  // Unavailable, WriteTimeout, ReadTimeout
-	Need, Got       int    // how many copies the level asks for; how many are alive or have answered
+	Need, Got       int    // replicas that the level requires; replicas that are alive or have answered
 	WriteType       string // WriteTimeout: SIMPLE, BATCH, UNLOGGED_BATCH
 	HasData         bool   // ReadTimeout: a copy with the value has answered
 	Keyspace, Table string // AlreadyExists
@@ -45,7 +44,7 @@ type Error struct {
 // Error is the text that the client gets.
 func (e *Error) Error() string { return e.Text }
 
-// Invalidf is the error of a statement that cannot be carried out.
+// Invalidf returns the error for an invalid statement.
 func Invalidf(format string, args ...any) *Error {
 	return &Error{Code: CodeInvalid, Text: fmt.Sprintf(format, args...)}
 }

@@ -7,10 +7,10 @@ import (
 	"io"
 )
 
-// Version is the only one that is spoken.
+// Version is the only supported protocol version.
 const Version = 4
 
-// Op says what a frame is.
+// Op is the opcode of a frame.
 type Op byte
 
 // The messages of the protocol.
@@ -30,7 +30,7 @@ const (
 	OpBatch        Op   = 0x0D
 	OpAuthResponse Op   = 0x0F
 	OpAuthSuccess  Op   = 0x10
-	response       byte = 0x80 // in the version of what a node sends
+	response       byte = 0x80 // direction bit of the version byte
 	flagCompressed byte = 0x01
 	flagPayload    byte = 0x04
 	flagWarning    byte = 0x08
@@ -38,7 +38,7 @@ const (
 	chunk               = 64 << 10
 )
 
-// Frame is a request as it came.
+// Frame is an undecoded request.
 type Frame struct {
 	Flags  byte
 	Stream int16 // the client's number of the request
@@ -46,14 +46,14 @@ type Frame struct {
 	Body   []byte
 }
 
-// Budget bounds what many readers hold together.
+// Budget bounds the total memory of several readers.
 type Budget interface {
 	Take(n int) bool // false: there is no room
 	Give(n int)
 }
 
-// Reader reads frames. The bytes of a body count in Budget from when they are read; who has
-// answered the frame gives them back.
+// Reader reads frames. It charges each body to Budget; the caller releases the bytes after
+// responding.
 type Reader struct {
 	In     io.Reader
 	Max    int    // bytes of a body
@@ -62,8 +62,8 @@ type Reader struct {
 	header [headerSize]byte
 }
 
-// Read returns the next frame. An *[Error] is the answer to it: the connection goes on,
-// unless it is fatal. Other errors are those of In.
+// Read returns the next frame. The caller sends an *[Error] to the client, and reads on unless it is
+// fatal. Other errors come from In.
 func (r *Reader) Read() (Frame, error) {
 	h := r.header[:]
 	if _, err := io.ReadFull(r.In, h); err != nil {
@@ -119,7 +119,7 @@ func (r *Reader) skip(n int, why error) error {
 	return why
 }
 
-// Response is what a node answers.
+// Response is a message from a node to a client.
 type Response interface {
 	op() Op
 	append(b []byte) []byte

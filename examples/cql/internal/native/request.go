@@ -12,39 +12,39 @@ type (
 	Register []string
 	// AuthResponse answers [Authenticate].
 	AuthResponse []byte
-	// Prepare has a statement kept for [Execute].
+	// Prepare prepares a statement for [Execute].
 	Prepare string
-	// Query carries out a statement.
+	// Query executes a statement.
 	Query struct {
 		Text string
 		Params
 	}
-	// Execute carries out a prepared statement.
+	// Execute executes a prepared statement.
 	Execute struct {
 		ID []byte
 		Params
 	}
-	// Batch carries out several statements.
+	// Batch executes several statements.
 	Batch struct {
 		Kind       byte // 0 logged, 1 unlogged, 2 of counters
-		Statements []Batched
+		Statements []BatchStatement
 		Params     // without values
 	}
-	// Batched is a statement of a [Batch]: a text, or the id of a prepared one.
-	Batched struct {
+	// BatchStatement is a statement of a [Batch]: a text, or the id of a prepared one.
+	BatchStatement struct {
 		Text   string
-		ID     []byte // nil: Text counts
+		ID     []byte // nil: use Text
 		Values []Value
 	}
 )
 
-// Value is a value for a place in a statement: null if Bytes is nil.
+// Value is a bound value. It is null if Bytes is nil.
 type Value struct {
 	Bytes []byte
-	Unset bool // leave what is there
+	Unset bool // keep the stored value
 }
 
-// Params go with a statement.
+// Params are the query parameters.
 type Params struct {
 	Level        Level
 	Values       []Value
@@ -56,13 +56,13 @@ type Params struct {
 	HasTimestamp bool
 }
 
-// Parse reads the body of a frame. The request refers to it. The error is an *[Error].
+// Parse decodes a frame. The request aliases the frame's body. The error is an *[Error].
 func Parse(f Frame) (any, error) {
 	b := &body{rest: f.Body}
 	if f.Flags&flagCompressed != 0 {
 		return nil, &Error{Code: CodeProtocol, Text: "the frame is compressed, and no compression was agreed on"}
 	}
-	if f.Flags&flagPayload != 0 { // for other servers
+	if f.Flags&flagPayload != 0 { // a custom payload is ignored
 		for n := b.short(); n > 0 && !b.bad; n-- {
 			b.string()
 			b.bytes()
@@ -127,7 +127,7 @@ func (b *body) params() (p Params) {
 	flags := b.byte()
 	if flags&withValues != 0 {
 		n := b.short()
-		p.Values = make([]Value, 0, b.room(n, 4))
+		p.Values = make([]Value, 0, b.capacity(n, 4))
 		for ; n > 0 && !b.bad; n-- {
 			if flags&withNames != 0 {
 				p.Names = append(p.Names, b.string())
@@ -149,7 +149,7 @@ func (b *body) options(p *Params, flags byte) {
 		p.PagingState = b.bytes()
 	}
 	if flags&withSerialLevel != 0 {
-		b.short() // for conditions, which are not offered
+		b.short() // for lightweight transactions, which are unsupported
 	}
 	if flags&withTimestamp != 0 {
 		p.Timestamp, p.HasTimestamp = b.long(), true
@@ -159,9 +159,9 @@ func (b *body) options(p *Params, flags byte) {
 func (b *body) batch() (all Batch) {
 	all.Kind = b.byte()
 	n := b.short()
-	all.Statements = make([]Batched, 0, b.room(n, 7))
+	all.Statements = make([]BatchStatement, 0, b.capacity(n, 7))
 	for ; n > 0 && !b.bad; n-- {
-		var s Batched
+		var s BatchStatement
 		switch b.byte() {
 		case 0:
 			s.Text = b.longString()
@@ -171,7 +171,7 @@ func (b *body) batch() (all Batch) {
 			b.bad = true
 		}
 		values := b.short()
-		s.Values = make([]Value, 0, b.room(values, 4))
+		s.Values = make([]Value, 0, b.capacity(values, 4))
 		for ; values > 0 && !b.bad; values-- {
 			s.Values = append(s.Values, b.value())
 		}

@@ -11,13 +11,13 @@ import (
 
 // The responses of a node, besides [Error].
 type (
-	// Ready ends the beginning of a connection.
+	// Ready completes the handshake.
 	Ready struct{}
 	// Supported answers [Options].
 	Supported map[string][]string
-	// Authenticate names the class of Cassandra that wants to know who the client is.
+	// Authenticate requests credentials and names Cassandra's authenticator class.
 	Authenticate string
-	// AuthSuccess lets the client in.
+	// AuthSuccess accepts the credentials.
 	AuthSuccess struct{}
 
 	// Void is the result of a write.
@@ -49,7 +49,7 @@ type (
 		Type, Change string
 		Address      netip.AddrPort
 	}
-	// Event tells clients that have registered for it.
+	// Event notifies clients that have registered for its type.
 	Event struct{ Change EventBody }
 )
 

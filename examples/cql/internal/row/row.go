@@ -11,12 +11,10 @@ import (
 	"github.com/pando-go/pando/examples/cql/cqlpb"
 )
 
-// Marker is the column of the cell that says that a row was inserted: it is there even if it
-// has no values.
+// Marker is the column of the row marker, the cell that keeps an inserted row live without values.
 const Marker = 0
 
-// Merge returns what both say. In whatever order rows are merged, and however often, the
-// result is the same. It changes neither of them.
+// Merge merges two rows without changing them. It is commutative, associative and idempotent.
 func Merge(a, b *cqlpb.Row) *cqlpb.Row {
 	all := &cqlpb.Row{Deleted: a.Deleted}
 	if b.Deleted != nil && (a.Deleted == nil || b.GetDeleted() > a.GetDeleted()) {
@@ -47,8 +45,8 @@ func Merge(a, b *cqlpb.Row) *cqlpb.Row {
 	return all
 }
 
-// Compare says which of two cells of a column wins: the newer one; of the same time a deletion
-// before a value that expires, that before one that stays, and at last the larger value.
+// Compare orders two cells of a column; the greater wins. The newer is greater. On a tie, a
+// tombstone beats an expiring cell, which beats a permanent one. Then expiry, value and TTL decide.
 func Compare(a, b *cqlpb.Cell) int {
 	return cmp.Or(
 		cmp.Compare(a.GetWritten(), b.GetWritten()),
@@ -82,13 +80,13 @@ func live(c *cqlpb.Cell, now time.Time) bool {
 	return !c.GetDeleted() && (c.GetExpires() == 0 || c.GetExpires() > now.Unix())
 }
 
-// Live tells whether there is a row now.
+// Live reports whether a row has a live cell.
 func Live(r *cqlpb.Row, now time.Time) bool {
 	return slices.ContainsFunc(r.GetCells(), func(c *cqlpb.Cell) bool { return live(c, now) })
 }
 
-// Expiry returns when a row is gone with all that it has, zero for never. One that was deleted
-// with a timestamp stays: what is written later with an older one is deleted, too.
+// Expiry returns when the last cell of a row expires, zero for never. A row tombstone never expires,
+// since it must shadow later writes with older timestamps.
 func Expiry(r *cqlpb.Row) time.Time {
 	last := int64(0)
 	for _, c := range r.GetCells() {

@@ -4,12 +4,12 @@ package syntax
 
 func (p *parser) insert() Statement {
 	if p.accept("json") {
-		p.refuse("json")
+		p.unsupported("json")
 	}
 	p.expect("into")
 	s := &Insert{Table: p.table()}
 	if p.is("json") {
-		p.refuse("json")
+		p.unsupported("json")
 	}
 	p.expect("(")
 	s.Columns = p.names("a column's name")
@@ -24,7 +24,7 @@ func (p *parser) insert() Statement {
 // noCondition refuses IF, which needs consensus.
 func (p *parser) noCondition() {
 	if p.is("if") {
-		p.refuse("a condition (if)")
+		p.unsupported("a condition (if)")
 	}
 }
 
@@ -52,12 +52,12 @@ func (p *parser) update() Statement {
 	p.list(func() {
 		a := Assignment{Column: p.name("a column's name")}
 		if p.is("[") || p.is(".") {
-			p.refuse("a change to a part of a value")
+			p.unsupported("a change to a part of a value")
 		}
 		p.expect("=")
 		a.Value = p.assigned()
 		if p.is("+") || p.is("-") {
-			p.refuse("a change that depends on the value")
+			p.unsupported("a change that depends on the value")
 		}
 		s.Set = append(s.Set, a)
 	})
@@ -66,11 +66,11 @@ func (p *parser) update() Statement {
 	return s
 }
 
-// assigned reads a value; a column in its place is the beginning of counter = counter + 1.
+// assigned reads the right side of an assignment. It refuses a column, as in counter = counter + 1.
 func (p *parser) assigned() Term {
 	before := p.token
 	if before.kind == quoted {
-		p.refuse("a change that depends on the value")
+		p.unsupported("a change that depends on the value")
 	}
 	if before.kind != word {
 		return p.term()
@@ -80,9 +80,9 @@ func (p *parser) assigned() Term {
 		return p.term()
 	}
 	if p.advance(); !p.is("(") {
-		p.refuse("a change that depends on the value")
+		p.unsupported("a change that depends on the value")
 	}
-	return p.call(before.text, depth)
+	return p.call(before.text, maxCallDepth)
 }
 
 func (p *parser) delete() Statement {
@@ -90,7 +90,7 @@ func (p *parser) delete() Statement {
 	if !p.is("from") {
 		s.Columns = p.names("a column's name")
 		if p.is("[") || p.is(".") {
-			p.refuse("a change to a part of a value")
+			p.unsupported("a change to a part of a value")
 		}
 	}
 	p.expect("from")
@@ -103,7 +103,7 @@ func (p *parser) delete() Statement {
 func (p *parser) batch() Statement {
 	s := &Batch{Unlogged: p.accept("unlogged")}
 	if p.is("counter") {
-		p.refuse("a counter")
+		p.unsupported("a counter")
 	}
 	p.expect("batch")
 	s.Using = p.using()
@@ -136,12 +136,12 @@ func (p *parser) where() (all []Relation) {
 
 func (p *parser) relation() (r Relation) {
 	if p.is("(") {
-		p.refuse("a condition about several columns at once")
+		p.unsupported("a condition about several columns at once")
 	}
 	if r.Column = p.name("a column's name"); r.Column == "token" && p.accept("(") {
 		r.Token, r.Column = true, p.name("a column's name")
 		if p.is(",") {
-			p.refuse("a token of several columns")
+			p.unsupported("a token of several columns")
 		}
 		p.expect(")")
 	}
@@ -152,7 +152,7 @@ func (p *parser) relation() (r Relation) {
 	case p.accept("in"):
 		r.Values, r.List = p.in()
 	case p.is("contains"), p.is("like"), p.is("is"), p.is("["), p.is("!="), p.is("not"), p.is("between"):
-		p.refuse("the condition " + p.token.text)
+		p.unsupported("the condition " + p.token.text)
 	default:
 		p.fail("a comparison")
 	}
@@ -161,7 +161,7 @@ func (p *parser) relation() (r Relation) {
 
 func (p *parser) in() (values []Term, list bool) {
 	if p.is("?") || p.is(":") {
-		return []Term{p.place()}, true
+		return []Term{p.bindMarker()}, true
 	}
 	p.expect("(")
 	if !p.is(")") {
@@ -182,20 +182,20 @@ func (p *parser) selects() Statement {
 		s.Where = p.where()
 	}
 	if p.is("group") {
-		p.refuse("group by")
+		p.unsupported("group by")
 	}
 	if p.accept("order") {
 		p.expect("by")
 		s.Order = p.order()
 	}
 	if p.is("per") {
-		p.refuse("per partition limit")
+		p.unsupported("per partition limit")
 	}
 	if p.accept("limit") {
 		t := p.term()
 		s.Limit = &t
 	}
-	if p.accept("allow") { // what it would allow is refused by itself
+	if p.accept("allow") { // ignored: the compiler refuses filters
 		p.expect("filtering")
 	}
 	return s
@@ -207,7 +207,7 @@ func (p *parser) selector() (s Selector) {
 	s.Column = p.name("a column's name")
 	switch {
 	case first.kind == word && (first.text == "json" || first.text == "distinct") && !p.is(",") && !p.is("from") && !p.is("as"):
-		p.refuse(first.text)
+		p.unsupported(first.text)
 	case p.accept("("):
 		s.Function = s.Column
 		p.function(&s)
@@ -222,12 +222,12 @@ func (p *parser) function(s *Selector) {
 	switch s.Function {
 	case "count":
 		if s.Column = ""; !p.accept("*") && !(p.token.term == Integer && p.advance().text == "1") {
-			p.refuse("count of a column")
+			p.unsupported("count of a column")
 		}
 	case "writetime", "ttl", "token":
 		s.Column = p.name("a column's name")
 	default:
-		p.refuse("the function " + s.Function)
+		p.unsupported("the function " + s.Function)
 	}
 	p.expect(")")
 }

@@ -6,22 +6,22 @@ import (
 	"unicode/utf8"
 )
 
-// Error is a mistake in the text of a statement.
+// Error is a syntax error.
 type Error struct {
 	Line, Column int // from 1 and from 0, as Cassandra counts
 	Text         string
 }
 
-// Error is the mistake with its place.
+// Error returns the position and the text.
 func (e *Error) Error() string { return fmt.Sprintf("line %d:%d %s", e.Line, e.Column, e.Text) }
 
 type tokenKind int
 
 const (
-	end    tokenKind = iota
-	word             // a name or keyword, in lower case
-	quoted           // "Name"
-	sign             // punctuation
+	end         tokenKind = iota
+	word                  // a name or keyword, in lower case
+	quoted                // "Name"
+	punctuation           // punctuation
 	literal
 )
 
@@ -93,9 +93,9 @@ func (l *lexer) next() (token, error) {
 		t.text = strings.ToLower(t.text)
 		return t, nil
 	case strings.HasPrefix(rest, "<=") || strings.HasPrefix(rest, ">=") || strings.HasPrefix(rest, "!="):
-		return take(sign, None, 2)
+		return take(punctuation, None, 2)
 	case strings.IndexByte("(){}[],;.*=<>?:+-", rest[0]) >= 0:
-		return take(sign, None, 1)
+		return take(punctuation, None, 1)
 	}
 	r, _ := utf8.DecodeRuneInString(rest)
 	return token{}, l.errorf(from, "no viable alternative at character %q", r)
@@ -126,7 +126,7 @@ func (l *lexer) space() error {
 	}
 }
 
-// quote reads text between marks; two of them stand for one.
+// quote reads quoted text. A doubled quote stands for one.
 func (l *lexer) quote(mark byte, kind tokenKind) (token, error) {
 	from, text := l.at, strings.Builder{}
 	for l.at++; ; {

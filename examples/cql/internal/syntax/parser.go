@@ -5,22 +5,22 @@ import (
 	"fmt"
 )
 
-// ErrNotOffered is wrapped by errors about statements that CQL has and this server has not.
-var ErrNotOffered = errors.New("not offered by this server")
+// ErrUnsupported is wrapped by errors about CQL features that this server lacks.
+var ErrUnsupported = errors.New("not offered by this server")
 
 // The limits of a statement.
 const (
-	MaxPlaces = 1<<16 - 1 // of ? and :name: the protocol counts them with 16 bits
-	MaxTokens = 1 << 18   // words, values and signs: each costs some hundred bytes of memory
+	MaxBindMarkers = 1<<16 - 1 // of ? and :name: the protocol counts them with 16 bits
+	MaxTokens      = 1 << 18   // each token costs some hundred bytes of memory
 )
 
-// Parse reads a statement. The error is an *[Error], or wraps [ErrNotOffered].
+// Parse reads a statement. The error is an *[Error], or wraps [ErrUnsupported].
 func Parse(text string) (s Statement, err error) {
 	p := &parser{lexer: lexer{text: text}}
 	defer func() {
 		switch fault := recover().(type) {
 		case nil:
-		case stop:
+		case bailout:
 			s, err = nil, fault.error
 		default:
 			panic(fault)
@@ -35,23 +35,22 @@ func Parse(text string) (s Statement, err error) {
 	return s, nil
 }
 
-// parser reads by recursive descent, as deep as the rules below are. It ends with a panic of
-// type stop, which Parse turns into its error.
+// parser is a recursive-descent parser. On an error it panics with a bailout, which Parse recovers.
 type parser struct {
-	lexer  lexer
-	token  token // the next one
-	places int
-	tokens int
+	lexer   lexer
+	token   token // the next one
+	markers int
+	tokens  int
 }
 
-type stop struct{ error }
+type bailout struct{ error }
 
-func (p *parser) stop(err error) { panic(stop{err}) }
+func (p *parser) stop(err error) { panic(bailout{err}) }
 
 func (p *parser) advance() token {
 	before := p.token
 	if p.tokens++; p.tokens > MaxTokens {
-		p.refuse(fmt.Sprintf("a statement of more than %d words", MaxTokens))
+		p.unsupported(fmt.Sprintf("a statement of more than %d words", MaxTokens))
 	}
 	next, err := p.lexer.next()
 	if err != nil {
@@ -61,18 +60,18 @@ func (p *parser) advance() token {
 	return before
 }
 
-// fail says what was wanted in place of the next token.
+// fail reports what was expected instead of the next token.
 func (p *parser) fail(want string) {
 	p.stop(p.lexer.errorf(p.token.at, "found %v where %s was expected", p.token, want))
 }
 
-func (p *parser) refuse(what string) {
-	p.stop(fmt.Errorf("%s: %w", what, ErrNotOffered))
+func (p *parser) unsupported(what string) {
+	p.stop(fmt.Errorf("%s: %w", what, ErrUnsupported))
 }
 
-// is tells whether the next token is a sign or an unquoted word.
+// is reports whether the next token is this punctuation or unquoted word.
 func (p *parser) is(text string) bool {
-	return p.token.text == text && (p.token.kind == word || p.token.kind == sign)
+	return p.token.text == text && (p.token.kind == word || p.token.kind == punctuation)
 }
 
 func (p *parser) accept(text string) bool {
@@ -83,7 +82,7 @@ func (p *parser) accept(text string) bool {
 	return true
 }
 
-// expect reads words and signs one after the other.
+// expect consumes the given tokens in order.
 func (p *parser) expect(texts ...string) {
 	for _, text := range texts {
 		if !p.accept(text) {
@@ -145,7 +144,7 @@ func (p *parser) statement() Statement {
 	case "describe", "desc":
 		return p.describe()
 	case "alter", "grant", "revoke", "list", "add":
-		p.refuse(keyword)
+		p.unsupported(keyword)
 	default:
 		p.stop(p.lexer.errorf(0, "no viable alternative at input '%.40s'", keyword))
 	}
@@ -168,10 +167,10 @@ func (p *parser) ifExists() bool {
 	return true
 }
 
-// depth bounds calls within calls.
-const depth = 4
+// maxCallDepth bounds the nesting of function calls.
+const maxCallDepth = 4
 
-func (p *parser) term() Term { return p.termWithin(depth) }
+func (p *parser) term() Term { return p.termWithin(maxCallDepth) }
 
 func (p *parser) termWithin(depth int) Term {
 	t := p.token
@@ -180,9 +179,9 @@ func (p *parser) termWithin(depth int) Term {
 		p.advance()
 		return Term{Kind: t.term, Text: t.text}
 	case p.is("?") || p.is(":"):
-		return p.place()
+		return p.bindMarker()
 	case p.is("{") || p.is("["):
-		p.refuse("a value with several parts")
+		p.unsupported("a value with several parts")
 	case p.accept("-"): // -NaN and -Infinity
 		if !p.is("infinity") && !p.is("nan") {
 			p.fail("a number")
@@ -204,7 +203,7 @@ func (p *parser) termWithin(depth int) Term {
 
 func (p *parser) call(name string, depth int) Term {
 	if depth == 0 {
-		p.refuse("a deeper nesting of functions")
+		p.unsupported("a deeper nesting of functions")
 	}
 	call := Term{Kind: Call, Text: name}
 	p.expect("(")
@@ -215,11 +214,11 @@ func (p *parser) call(name string, depth int) Term {
 	return call
 }
 
-// place reads ? and :name.
-func (p *parser) place() Term {
-	t := Term{Kind: Place, Index: p.places}
-	if p.places++; p.places > MaxPlaces {
-		p.refuse(fmt.Sprintf("more than %d values", MaxPlaces))
+// bindMarker reads ? and :name.
+func (p *parser) bindMarker() Term {
+	t := Term{Kind: BindMarker, Index: p.markers}
+	if p.markers++; p.markers > MaxBindMarkers {
+		p.unsupported(fmt.Sprintf("more than %d values", MaxBindMarkers))
 	}
 	if p.advance().text == ":" {
 		t.Text = p.name("the name of a value")

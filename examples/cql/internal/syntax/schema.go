@@ -11,7 +11,7 @@ func (p *parser) create() Statement {
 	case p.accept("table"), p.accept("columnfamily"):
 		return p.createTable()
 	case p.token.kind == word:
-		p.refuse("create " + p.token.text)
+		p.unsupported("create " + p.token.text)
 	}
 	p.fail("'keyspace' or 'table'")
 	return nil
@@ -24,7 +24,7 @@ func (p *parser) drop() Statement {
 	case p.accept("table"), p.accept("columnfamily"):
 		return &DropTable{IfExists: p.ifExists(), Table: p.table()}
 	case p.token.kind == word:
-		p.refuse("drop " + p.token.text)
+		p.unsupported("drop " + p.token.text)
 	}
 	p.fail("'keyspace' or 'table'")
 	return nil
@@ -37,7 +37,7 @@ func (p *parser) createKeyspace() Statement {
 		switch at := p.token; p.name("an option") {
 		case "replication":
 			p.expect("=")
-			s.Replication = p.texts()
+			s.Replication = p.stringMap()
 		case "durable_writes":
 			p.expect("=")
 			s.Volatile = strings.EqualFold(p.term().Text, "false")
@@ -50,8 +50,8 @@ func (p *parser) createKeyspace() Statement {
 	}
 }
 
-// texts reads a map of texts and numbers.
-func (p *parser) texts() map[string]string {
+// stringMap reads a map of texts and numbers.
+func (p *parser) stringMap() map[string]string {
 	all := map[string]string{}
 	p.expect("{")
 	if !p.is("}") {
@@ -78,7 +78,7 @@ func (p *parser) createTable() Statement {
 		c := Column{Name: p.name("a column's name"), Type: p.typeName()}
 		s.Columns = append(s.Columns, c)
 		if p.accept("static") {
-			p.refuse("a static column")
+			p.unsupported("a static column")
 		}
 		if p.accept("primary") {
 			p.expect("key")
@@ -110,7 +110,7 @@ func (p *parser) typeName() string {
 		}
 		name += p.advance().text
 	}
-	p.refuse("the type " + name)
+	p.unsupported("the type " + name)
 	return ""
 }
 
@@ -136,11 +136,11 @@ func (p *parser) tableOption(s *CreateTable) {
 	}
 	o := Option{Name: p.name("an option")}
 	if o.Name == "compact" {
-		p.refuse("compact storage")
+		p.unsupported("compact storage")
 	}
 	p.expect("=")
 	if p.is("{") {
-		p.texts()
+		p.stringMap()
 	} else {
 		o.Value = p.term()
 	}
@@ -162,7 +162,7 @@ func (p *parser) order() (all []Order) {
 func (p *parser) describe() Statement {
 	p.accept("full")
 	if p.accept("only") {
-		p.refuse("describe only")
+		p.unsupported("describe only")
 	}
 	s := &Describe{}
 	switch what := p.token; {

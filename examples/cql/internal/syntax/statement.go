@@ -42,8 +42,8 @@ type (
 	}
 	// Truncate is TRUNCATE.
 	Truncate struct{ Table Name }
-	// Describe is DESCRIBE: What is KEYSPACES, TABLES, CLUSTER, SCHEMA, KEYSPACE, TABLE, or ""
-	// for a name of any sort.
+	// Describe is DESCRIBE. What is the next keyword in lower case, such as "tables", or "" before a
+	// bare name.
 	Describe struct {
 		What string
 		Name Name
@@ -108,12 +108,12 @@ type (
 		Column     string
 		Descending bool
 	}
-	// Option is one of WITH, but for the clustering order.
+	// Option is a WITH option other than the clustering order.
 	Option struct {
 		Name  string
 		Value Term // Kind None: a map
 	}
-	// Using is what USING says.
+	// Using is the USING clause.
 	Using struct{ Timestamp, TTL *Term }
 	// Assignment is column = value.
 	Assignment struct {
@@ -124,9 +124,9 @@ type (
 	Relation struct {
 		Column   string
 		Token    bool   // the condition is about token(Column)
-		Operator string // = < <= > >= IN
-		Values   []Term // one, but for IN
-		List     bool   // Values is one place for the whole list of IN
+		Operator string // = < <= > >= in
+		Values   []Term // one, except for IN
+		List     bool   // Values is one bind marker for the whole IN list
 	}
 	// Selector is a column of SELECT: Function is "" or count, writetime, ttl, token.
 	Selector struct {
@@ -135,27 +135,27 @@ type (
 	}
 )
 
-// Kind is that of a [Term].
+// Kind classifies a [Term].
 type Kind int
 
 // The kinds of terms.
 const (
-	None    Kind = iota
-	Null         // NULL
-	String       // 'text'
-	Integer      // 12
-	Float        // 1.5, NaN, Infinity
-	Boolean      // true
-	UUID         // 123e4567-e89b-12d3-a456-426614174000
-	Blob         // 0x00ff: Text has the digits
-	Place        // ? or :name, which Text has then
-	Call         // a function: Text is its name
+	None       Kind = iota
+	Null            // NULL
+	String          // 'text'
+	Integer         // 12
+	Float           // 1.5, NaN, Infinity
+	Boolean         // true
+	UUID            // 123e4567-e89b-12d3-a456-426614174000
+	Blob            // 0x00ff: Text has the digits
+	BindMarker      // ? or :name; Text is the name
+	Call            // a function: Text is its name
 )
 
 // Term is a value in a statement.
 type Term struct {
 	Kind  Kind
 	Text  string
-	Index int    // of a Place, from 0 on
+	Index int    // of a BindMarker, from 0
 	Args  []Term // of a Call
 }

@@ -8,7 +8,7 @@ import (
 )
 
 func TestParse(t *testing.T) {
-	place := func(i int) Term { return Term{Kind: Place, Index: i} }
+	place := func(i int) Term { return Term{Kind: BindMarker, Index: i} }
 	limit := place(1)
 	ttl, stamp := Term{Kind: Integer, Text: "60"}, place(2)
 	for text, want := range map[string]Statement{
@@ -26,7 +26,7 @@ func TestParse(t *testing.T) {
 		"DESC TABLE shop.carts":           &Describe{"table", Name{"shop", "carts"}},
 		"DESCRIBE KEYSPACES":              &Describe{What: "keyspaces"},
 		"INSERT INTO t (a, b) VALUES (?, :n) USING TTL 60 AND TIMESTAMP ?": &Insert{
-			Table: Name{"", "t"}, Columns: []string{"a", "b"}, Values: []Term{place(0), {Kind: Place, Text: "n", Index: 1}}, Using: Using{&stamp, &ttl}},
+			Table: Name{"", "t"}, Columns: []string{"a", "b"}, Values: []Term{place(0), {Kind: BindMarker, Text: "n", Index: 1}}, Using: Using{&stamp, &ttl}},
 		"UPDATE t SET a = 0xFF, b = -1.5e3 WHERE c IN (1, null) AND d = now()": &Update{
 			Table: Name{"", "t"}, Set: []Assignment{{"a", Term{Kind: Blob, Text: "FF"}}, {"b", Term{Kind: Float, Text: "-1.5e3"}}},
 			Where: []Relation{{Column: "c", Operator: "in", Values: []Term{{Kind: Integer, Text: "1"}, {Kind: Null}}},
@@ -72,11 +72,11 @@ func TestMistakesAndWhatIsNotOffered(t *testing.T) {
 		var mistake *Error
 		if err == nil || err.Error() != want {
 			t.Errorf("%q: got %v, want %s", text, err, want)
-		} else if offered := !strings.HasSuffix(want, ErrNotOffered.Error()); errors.As(err, &mistake) != offered || errors.Is(err, ErrNotOffered) == offered {
+		} else if offered := !strings.HasSuffix(want, ErrUnsupported.Error()); errors.As(err, &mistake) != offered || errors.Is(err, ErrUnsupported) == offered {
 			t.Errorf("%q: got a %T", text, err)
 		}
 	}
-	if _, err := Parse("SELECT a" + strings.Repeat(",a", MaxTokens) + " FROM t"); !errors.Is(err, ErrNotOffered) {
+	if _, err := Parse("SELECT a" + strings.Repeat(",a", MaxTokens) + " FROM t"); !errors.Is(err, ErrUnsupported) {
 		t.Errorf("a very long statement: got %v", err)
 	}
 }
@@ -88,7 +88,7 @@ func FuzzParse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		s, err := Parse(text)
 		var mistake *Error
-		if err != nil && !errors.As(err, &mistake) && !errors.Is(err, ErrNotOffered) {
+		if err != nil && !errors.As(err, &mistake) && !errors.Is(err, ErrUnsupported) {
 			t.Errorf("got a %T: %v", err, err)
 		}
 		if (s == nil) != (err != nil) {

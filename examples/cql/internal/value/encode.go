@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 )
 
-// Check tells whether a client has encoded a value of this type.
+// Check returns an error unless b encodes a value of this type.
 func (t Type) Check(b []byte) error {
 	switch n := lengths[t.Kind]; {
 	case n > 0 && len(b) != n:
@@ -19,7 +19,7 @@ func (t Type) Check(b []byte) error {
 		return fmt.Errorf("an address has 4 or 16 bytes, not %d", len(b))
 	case t.Kind == TimeUUID.Kind && b[6]>>4 != 1:
 		return errors.New("want a uuid of version 1")
-	case t.Kind == Time.Kind && binary.BigEndian.Uint64(b) >= nanosADay:
+	case t.Kind == Time.Kind && binary.BigEndian.Uint64(b) >= nanosPerDay:
 		return errors.New("a time of day is less than 24 hours")
 	case t.Kind == ASCII.Kind:
 		for _, c := range b {
@@ -31,10 +31,10 @@ func (t Type) Check(b []byte) error {
 	return nil
 }
 
-const nanosADay = 24 * 3600 * 1_000_000_000
+const nanosPerDay = 24 * 3600 * 1_000_000_000
 
-// Encode encodes what Go has for a value: string, []byte, bool, int, int64, netip.Addr,
-// [16]byte, []string for a set or list of texts, [][2]string for a map of them. Nil is null.
+// Encode encodes a string, []byte, bool, int, int64, netip.Addr, [16]byte, []string (a set or list)
+// or [][2]string (a map). Nil is null.
 func Encode(v any) []byte {
 	switch v := v.(type) {
 	case nil:
@@ -59,25 +59,25 @@ func Encode(v any) []byte {
 	case []string:
 		b := binary.BigEndian.AppendUint32(nil, uint32(len(v)))
 		for _, s := range v {
-			b = part(b, s)
+			b = appendElement(b, s)
 		}
 		return b
 	case [][2]string: // a map in this order
 		b := binary.BigEndian.AppendUint32(nil, uint32(len(v)))
 		for _, pair := range v {
-			b = part(part(b, pair[0]), pair[1])
+			b = appendElement(appendElement(b, pair[0]), pair[1])
 		}
 		return b
 	}
 	panic(fmt.Sprintf("value: no encoding for a %T", v))
 }
 
-func part(b []byte, s string) []byte {
+func appendElement(b []byte, s string) []byte {
 	return append(binary.BigEndian.AppendUint32(b, uint32(len(s))), s...)
 }
 
-// maxElements is how many values a list has at most: looking for one takes some hundred bytes of
-// memory, however short it is.
+// maxElements bounds a list. Looking up an element takes some hundred bytes of memory, however short
+// it is.
 const maxElements = 1<<16 - 1
 
 // Elements splits an encoded list of this type, and checks each value.

@@ -14,8 +14,7 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/syntax"
 )
 
-// Parse encodes a value that stands in a statement: any kind of term but Place, Call and
-// Null.
+// Parse encodes a literal: any term except BindMarker, Call and Null.
 func (t Type) Parse(term syntax.Term) ([]byte, error) {
 	if !t.takes(term.Kind) {
 		return nil, fmt.Errorf("%.40q is no value of type %s", term.Text, t)
@@ -87,7 +86,7 @@ func (t Type) parse(term syntax.Term) ([]byte, error) {
 	return binary.BigEndian.AppendUint64(nil, uint64(n))[8-lengths[t.Kind]:], err
 }
 
-// parseDate returns days: 1970-01-01 is in the middle.
+// parseDate encodes days, with 1970-01-01 at 2^31.
 func parseDate(term syntax.Term) ([]byte, error) {
 	if term.Kind == syntax.Integer {
 		n, err := strconv.ParseUint(term.Text, 10, 32)

@@ -5,13 +5,12 @@ import (
 	"errors"
 )
 
-// This file makes keys of values that lie in the order of the values when they are compared
-// byte by byte, and values of such keys.
+// This file converts values to and from byte-comparable keys, which sort as their values do.
 
 var errKey = errors.New("value: this is no key of the type")
 
-// Sortable appends the key of an encoded value.
-func (t Type) Sortable(to, b []byte) []byte {
+// AppendKey appends the key of an encoded value.
+func (t Type) AppendKey(to, b []byte) []byte {
 	from := len(to)
 	to = append(to, b...)
 	key := to[from:]
@@ -30,8 +29,8 @@ func (t Type) Sortable(to, b []byte) []byte {
 	return to
 }
 
-// Unsortable returns the encoded value of a key.
-func (t Type) Unsortable(key []byte) ([]byte, error) {
+// DecodeKey returns the encoded value of a key.
+func (t Type) DecodeKey(key []byte) ([]byte, error) {
 	b := bytes.Clone(key)
 	if n := lengths[t.Kind]; n > 0 && len(b) != n {
 		return nil, errKey
@@ -51,8 +50,8 @@ func (t Type) Unsortable(key []byte) ([]byte, error) {
 	return b, nil
 }
 
-// uuidKey puts the version first and, in version 1, then the time. Of the rest Cassandra
-// compares the bytes of a timeuuid as signed ones.
+// uuidKey puts the version first, then the time of a version 1 UUID. Cassandra compares the
+// remaining bytes of a timeuuid as signed.
 func (t Type) uuidKey(key, b []byte) {
 	if b[6]>>4 == 1 {
 		copy(key, b[6:8])
@@ -96,8 +95,8 @@ func invert(b []byte) {
 	}
 }
 
-// Descending turns a key into one of the opposite order. Zero bytes are marked, so that the
-// end of a key can come after all that a longer one goes on with.
+// Descending reverses the sort order of a key. It escapes zero bytes and adds a terminator, so that
+// a prefix sorts after longer keys.
 func Descending(key []byte) []byte {
 	b := bytes.ReplaceAll(key, []byte{0}, []byte{0, 0xFF})
 	b = append(b, 0, 0)

@@ -1,9 +1,8 @@
-// Package value has the types of CQL and what belongs to each: how the protocol encodes its
-// values, how they are written in statements, and in which order they come.
+// Package value defines the CQL types with their wire encoding, literals and sort order.
 //
 //	b, err := value.Int.Parse(term)     // a value in a statement, encoded
 //	err = value.Int.Check(b)            // a value that a client has encoded
-//	key := value.Int.Sortable(nil, b)   // keys have the order of their values
+//	key := value.Int.AppendKey(nil, b)  // keys have the order of their values
 //
 // It is pure.
 package value
@@ -13,10 +12,10 @@ import (
 	"strings"
 )
 
-// Kind is the number that the protocol has for a type.
+// Kind is the protocol's ID of a type.
 type Kind uint16
 
-// Type is a type. Two are equal if they print the same.
+// Type is a CQL type. Two are equal if they print the same.
 type Type struct {
 	Kind Kind
 	Of   []Type // the types in a collection
@@ -48,7 +47,7 @@ const (
 	kindSet  = 0x22
 )
 
-// List, Set and Map are the types of some columns of system tables.
+// List is a list of a type. Only system tables and IN ? use collections.
 func List(of Type) Type { return Type{kindList, []Type{of}} }
 
 // Set is a set of a type.

@@ -107,7 +107,7 @@ func TestKeysHaveTheOrderOfValues(t *testing.T) {
 	for _, typ := range []Type{Int, Bigint, Double, UUID, TimeUUID, Blob} {
 		for range 3_000 {
 			a, b := random(typ), random(typ)
-			ka, kb := typ.Sortable(nil, a), typ.Sortable(nil, b)
+			ka, kb := typ.AppendKey(nil, a), typ.AppendKey(nil, b)
 			want := compare(typ, a, b)
 			if got := bytes.Compare(ka, kb); got != want {
 				t.Fatalf("%s: %x and %x: got order %d of the keys %x and %x, want %d", typ, a, b, got, ka, kb, want)
@@ -119,7 +119,7 @@ func TestKeysHaveTheOrderOfValues(t *testing.T) {
 			if err != nil || !bytes.Equal(up, ka) {
 				t.Fatalf("%s: key %x: got %x, %v back", typ, ka, up, err)
 			}
-			if back, err := typ.Unsortable(up); err != nil || !bytes.Equal(back, a) {
+			if back, err := typ.DecodeKey(up); err != nil || !bytes.Equal(back, a) {
 				t.Fatalf("%s: got %x, %v back, want %x", typ, back, err, a)
 			}
 		}
@@ -165,12 +165,12 @@ func FuzzValues(f *testing.F) {
 	f.Add(uint16(0x0C), []byte("0123456789abcdef"))
 	f.Fuzz(func(t *testing.T, kind uint16, b []byte) {
 		typ := Type{Kind: Kind(kind)}
-		_, _ = typ.Unsortable(b) // an error at most
+		_, _ = typ.DecodeKey(b) // an error at most
 		_, _ = Ascending(b)
 		if names[typ.Kind] == "" || typ.Check(b) != nil {
 			return
 		}
-		if back, err := typ.Unsortable(typ.Sortable(nil, b)); err != nil || !bytes.Equal(back, b) {
+		if back, err := typ.DecodeKey(typ.AppendKey(nil, b)); err != nil || !bytes.Equal(back, b) {
 			t.Errorf("%s %x: got %x, %v back", typ, b, back, err)
 		}
 	})

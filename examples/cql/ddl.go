@@ -16,22 +16,22 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/value"
 )
 
-// This file carries out the statements that change the schema.
+// This file executes the statements that change the schema.
 
-// definition is such a statement.
-type definition func(ctx context.Context, s *server, r *request) (native.Response, error)
+// ddl is the plan of a schema change.
+type ddl func(ctx context.Context, s *server, r *request) (native.Response, error)
 
-func (d definition) run(ctx context.Context, s *server, r *request) (native.Response, error) {
-	s.schema.change.Lock() // two of one node at the same time would not see each other
+func (d ddl) run(ctx context.Context, s *server, r *request) (native.Response, error) {
+	s.schema.change.Lock() // concurrent changes on one node would miss each other
 	defer s.schema.change.Unlock()
 	return d(ctx, s, r)
 }
 
-const strategies = "org.apache.cassandra.locator."
+const strategyPrefix = "org.apache.cassandra.locator."
 
-func createKeyspace(q *syntax.CreateKeyspace) definition {
+func createKeyspace(q *syntax.CreateKeyspace) ddl {
 	return func(ctx context.Context, s *server, r *request) (native.Response, error) {
-		class := strings.TrimPrefix(q.Replication["class"], strategies)
+		class := strings.TrimPrefix(q.Replication["class"], strategyPrefix)
 		switch {
 		case !plainName.MatchString(q.Name):
 			return nil, native.Invalidf("%.60q is not a valid keyspace name", q.Name)
@@ -47,7 +47,7 @@ func createKeyspace(q *syntax.CreateKeyspace) definition {
 			}
 			return nil, &native.Error{Code: native.CodeAlreadyExists, Text: fmt.Sprintf("Cannot add existing keyspace \"%s\"", q.Name), Keyspace: q.Name}
 		}
-		k := &cqlpb.Keyspace{Generation: old.GetGeneration(), Replication: map[string]string{"class": strategies + class}, Volatile: q.Volatile}
+		k := &cqlpb.Keyspace{Generation: old.GetGeneration(), Replication: map[string]string{"class": strategyPrefix + class}, Volatile: q.Volatile}
 		for key, v := range q.Replication {
 			if key == "class" {
 				continue
@@ -59,11 +59,11 @@ func createKeyspace(q *syntax.CreateKeyspace) definition {
 			}
 			k.Replication[key] = v
 		}
-		return native.SchemaChange{Change: "CREATED", Keyspace: q.Name}, set(ctx, s.schema, keyspaces.At(s.node), q.Name, k)
+		return native.SchemaChange{Change: "CREATED", Keyspace: q.Name}, storeDefinition(ctx, s.schema, keyspaces.At(s.node), q.Name, k)
 	}
 }
 
-func dropKeyspace(q *syntax.DropKeyspace) definition {
+func dropKeyspace(q *syntax.DropKeyspace) ddl {
 	return func(ctx context.Context, s *server, _ *request) (native.Response, error) {
 		k, err := s.schema.keyspace(q.Name)
 		if err != nil {
@@ -74,22 +74,22 @@ func dropKeyspace(q *syntax.DropKeyspace) definition {
 		}
 		for _, t := range s.schema.tables() {
 			if t.keyspace == q.Name {
-				s.leave(t)
+				s.markForPurge(t)
 			}
 		}
 		return native.SchemaChange{Change: "DROPPED", Keyspace: q.Name},
-			set(ctx, s.schema, keyspaces.At(s.node), q.Name, &cqlpb.Keyspace{Generation: k.Generation + 1, Dropped: true})
+			storeDefinition(ctx, s.schema, keyspaces.At(s.node), q.Name, &cqlpb.Keyspace{Generation: k.Generation + 1, Dropped: true})
 	}
 }
 
-// leave notes that the rows of a table are to be removed.
-func (s *server) leave(t *table) {
-	if err := leftovers.At(s.node).Set(t.id, t.keyspace+"."+t.name); err != nil {
+// markForPurge marks the rows of a table for removal.
+func (s *server) markForPurge(t *table) {
+	if err := droppedTables.At(s.node).Set(t.id, t.keyspace+"."+t.name); err != nil {
 		s.log.Warn("the rows of a dropped table stay", "table", t.keyspace+"."+t.name, "error", err)
 	}
 }
 
-func createTable(q *syntax.CreateTable, inUse string) definition {
+func createTable(q *syntax.CreateTable, inUse string) ddl {
 	return func(ctx context.Context, s *server, _ *request) (native.Response, error) {
 		n := q.Table
 		n.Keyspace = cmp.Or(n.Keyspace, inUse)
@@ -116,7 +116,7 @@ func createTable(q *syntax.CreateTable, inUse string) definition {
 		old, _ := tables.At(s.node).Get(n.Keyspace + "." + n.Table)
 		m.Generation, m.Keyspace = old.GetGeneration(), k.Generation
 		return native.SchemaChange{Change: "CREATED", Keyspace: n.Keyspace, Table: n.Table},
-			set(ctx, s.schema, tables.At(s.node), n.Keyspace+"."+n.Table, m)
+			storeDefinition(ctx, s.schema, tables.At(s.node), n.Keyspace+"."+n.Table, m)
 	}
 }
 
@@ -126,7 +126,7 @@ func layout(q *syntax.CreateTable) (*cqlpb.Table, error) {
 	case len(q.Partition) == 0:
 		return nil, native.Invalidf("No PRIMARY KEY specifed for table '%s' (exactly one required)", q.Table.Table)
 	case len(q.Partition) > 1 || len(q.Clustering) > 1:
-		return nil, native.Invalidf("a primary key of more than one partition column and one clustering column: %v", syntax.ErrNotOffered)
+		return nil, native.Invalidf("a primary key of more than one partition column and one clustering column: %v", syntax.ErrUnsupported)
 	case len(q.Columns) > maxColumns:
 		return nil, native.Invalidf("a table has %d columns at most", maxColumns)
 	}
@@ -153,7 +153,7 @@ func layout(q *syntax.CreateTable) (*cqlpb.Table, error) {
 			return nil, err
 		}
 	}
-	return m, options(m, q)
+	return m, applyOptions(m, q)
 }
 
 // maxColumns bounds what a table costs each node.
@@ -168,8 +168,8 @@ func setType(c *cqlpb.Column, name string) error {
 	return nil
 }
 
-// options reads WITH. What tunes Cassandra's own storage is taken and changes nothing.
-func options(m *cqlpb.Table, q *syntax.CreateTable) error {
+// applyOptions applies the WITH clause. It accepts and ignores options that tune Cassandra's storage.
+func applyOptions(m *cqlpb.Table, q *syntax.CreateTable) error {
 	for _, o := range q.Order {
 		if !m.Clustered || o.Column != m.Columns[1].Name {
 			return native.Invalidf("Only clustering key columns can be defined in CLUSTERING ORDER directive: %.48s", o.Column)
@@ -196,7 +196,7 @@ func options(m *cqlpb.Table, q *syntax.CreateTable) error {
 	return nil
 }
 
-func dropTable(q *syntax.DropTable, inUse string) definition {
+func dropTable(q *syntax.DropTable, inUse string) ddl {
 	return func(ctx context.Context, s *server, _ *request) (native.Response, error) {
 		t, err := s.schema.table(q.Table, inUse)
 		switch {
@@ -205,23 +205,23 @@ func dropTable(q *syntax.DropTable, inUse string) definition {
 		case err != nil:
 			return nil, err
 		}
-		return native.SchemaChange{Change: "DROPPED", Keyspace: t.keyspace, Table: t.name}, s.renew(ctx, t, false)
+		return native.SchemaChange{Change: "DROPPED", Keyspace: t.keyspace, Table: t.name}, s.nextGeneration(ctx, t, false)
 	}
 }
 
-// truncate has a table go on as a new one.
-func truncate(q *syntax.Truncate, inUse string) definition {
+// truncate replaces a table with an empty generation.
+func truncate(q *syntax.Truncate, inUse string) ddl {
 	return func(ctx context.Context, s *server, _ *request) (native.Response, error) {
 		t, err := s.schema.table(q.Table, inUse)
 		if err != nil {
 			return nil, err
 		}
-		return native.Void{}, s.renew(ctx, t, true)
+		return native.Void{}, s.nextGeneration(ctx, t, true)
 	}
 }
 
-// renew ends a generation of a table, and has its rows removed.
-func (s *server) renew(ctx context.Context, t *table, goesOn bool) error {
+// nextGeneration ends a table's generation and marks its rows for removal.
+func (s *server) nextGeneration(ctx context.Context, t *table, goesOn bool) error {
 	name := t.keyspace + "." + t.name
 	old, ok := tables.At(s.node).Get(name)
 	if !ok {
@@ -232,6 +232,6 @@ func (s *server) renew(ctx context.Context, t *table, goesOn bool) error {
 		next = proto.CloneOf(old)
 	}
 	next.Generation = old.Generation + 1
-	s.leave(t)
-	return set(ctx, s.schema, tables.At(s.node), name, next)
+	s.markForPurge(t)
+	return storeDefinition(ctx, s.schema, tables.At(s.node), name, next)
 }
