@@ -23,7 +23,7 @@ Examples:
 
 const maxDaemons = 1000
 
-// daemons is the command as its flags say.
+// daemons holds the command's flags.
 type daemons struct {
 	trial.Setup
 	n, within int
@@ -71,9 +71,9 @@ func (o *daemons) run(ctx context.Context, out io.Writer) error {
 			fmt.Fprintf(out, "%-15s %v after %v\n", step.name+":", shares, took.Round(10*time.Millisecond))
 		}
 		for _, id := range o.Scribes.IDs {
-			turns, err := c.Turns(id)
+			turns, err := c.Records(id)
 			if err == nil {
-				err = alone(turns)
+				err = checkExclusive(turns)
 			}
 			if err != nil {
 				return fmt.Errorf("daemon %s: %w", id, err)
@@ -84,15 +84,15 @@ func (o *daemons) run(ctx context.Context, out io.Writer) error {
 	})
 }
 
-// awaitShares waits until all daemons have run since a time, and the nodes have their shares of
-// them. It returns these, and how long that took, once the cluster is at rest.
+// awaitShares waits until all daemons have run after since and are balanced. Once the cluster has
+// settled, it returns the counts per node and the time to balance.
 func (o *daemons) awaitShares(ctx context.Context, c *trial.Cluster, nodes []int, since time.Time) ([]int, time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for {
 		shares, running := make([]int, len(nodes)), 0
 		for _, id := range o.Scribes.IDs {
-			turns, err := c.Turns(id)
+			turns, err := c.Records(id)
 			if err != nil {
 				return nil, 0, err
 			}

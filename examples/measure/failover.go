@@ -22,7 +22,7 @@ Examples:
   measure failover -n 200 -preset lan -level all
 `
 
-// failover is the command as its flags say.
+// failover holds the command's flags.
 type failover struct {
 	trial.Setup
 	n     int
@@ -52,21 +52,21 @@ func (o *failover) run(ctx context.Context, out io.Writer) error {
 	if o.Level, err = trial.ParseLevel(o.level); err != nil {
 		return err
 	}
-	return o.Run(ctx, func(c *trial.Cluster) error { return o.kills(ctx, c, out) })
+	return o.Run(ctx, func(c *trial.Cluster) error { return o.killPrimaries(ctx, c, out) })
 }
 
-// kills kills one primary after the other and reports.
-func (o *failover) kills(ctx context.Context, c *trial.Cluster, out io.Writer) error {
+// killPrimaries kills one primary after the other and reports.
+func (o *failover) killPrimaries(ctx context.Context, c *trial.Cluster, out io.Writer) error {
 	rng := rand.New(rand.NewPCG(o.seed, 0))
 	var sum total
 	for i := range o.n {
-		load := c.Begin(ctx, fmt.Sprint("round ", i), o.keys, 4)
+		load := c.StartLoad(ctx, fmt.Sprint("round ", i), o.keys, 4)
 		outage, err := kill(ctx, c, load, rng)
 		if err != nil {
 			return fmt.Errorf("kill %d: %w", i+1, err)
 		}
 		sum.add(load, outage)
-		fmt.Fprintf(out, "kill %3d: outage %v, the machine late by up to %v\n", i+1, outage.Round(time.Millisecond), c.Late())
+		fmt.Fprintf(out, "kill %3d: outage %v, the machine late by up to %v\n", i+1, outage.Round(time.Millisecond), c.MaxStall())
 	}
 	sum.report(out, *o)
 	if len(sum.bad)+len(sum.changed) > 0 {
@@ -96,7 +96,7 @@ func kill(ctx context.Context, c *trial.Cluster, load *trial.Load, rng *rand.Ran
 		return 0, err
 	}
 	outage := load.Gap(func(key string) bool { return lost[key] })
-	if err := c.Run(victim); err != nil {
+	if err := c.StartNode(victim); err != nil {
 		return 0, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)

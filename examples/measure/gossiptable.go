@@ -26,11 +26,11 @@ Examples:
   measure gossiptable -nodes 10,100 -k 2 -loss 0.1
 `
 
-// gossipTable is the command as its flags say.
+// gossipTable holds the command's flags.
 type gossipTable struct {
 	nodes  []int
 	fanout []int
-	runs   float64 // part of the reference's number of runs
+	runs   float64 // fraction of the reference's number of runs
 	seed   uint64
 	faults []rounds.Setup // each with its loss, dead and fatal part
 }
@@ -91,8 +91,8 @@ var ways = []rounds.Way{
 	rounds.Random, rounds.Memory, rounds.Recall, rounds.SeenSet, rounds.HopByHop, rounds.Delegate, rounds.Memberlist,
 }
 
-// errOff ends the command with an error after the table was printed.
-var errOff = errors.New("the table is not what it should be")
+// errTableMismatch ends the command with an error after the table was printed.
+var errTableMismatch = errors.New("the table is not what it should be")
 
 // print prints the tables and what is wrong with them.
 func (o gossipTable) print(out io.Writer) error {
@@ -119,7 +119,7 @@ func (o gossipTable) print(out io.Writer) error {
 		fmt.Fprintln(out, "OFF:", f)
 	}
 	if len(faults) > 0 {
-		return errOff
+		return errTableMismatch
 	}
 	fmt.Fprintln(out, "(a) to (c) are within three standard errors of the reference, delegation is exact, and (d) is ahead of (a) to (c) in messages at every point.")
 	return nil
@@ -147,7 +147,7 @@ func (o gossipTable) row(s rounds.Setup) []rounds.Summary {
 	return sums
 }
 
-// count is how many runs a point gets: a part of what the reference has.
+// count returns the runs for a point, a fraction of the reference's.
 func (o gossipTable) count(s rounds.Setup) int {
 	full := 500
 	switch ref := rounds.Find(rounds.Setup{Way: s.Way, Nodes: s.Nodes, Fanout: s.Fanout}); {

@@ -35,10 +35,10 @@ Example:
   measure heartbeats -d 20s
 `
 
-// asPeer is set in the process that is the other node.
-const asPeer = "PANDO_HEARTBEATS_PEER"
+// peerEnv is set in the process that is the other node.
+const peerEnv = "PANDO_HEARTBEATS_PEER"
 
-// heartbeats is the command as its flags say.
+// heartbeats holds the command's flags.
 type heartbeats struct {
 	duration, every, budget time.Duration
 	size                    int
@@ -54,7 +54,7 @@ func heartbeatsMain(ctx context.Context, args []string, out, errs io.Writer) err
 	if err := cli.Parse(f, args, "d", "every", "budget", "size"); err != nil {
 		return err
 	}
-	if os.Getenv(asPeer) != "" {
+	if os.Getenv(peerEnv) != "" {
 		return o.receive(out)
 	}
 	return o.run(ctx, out, errs)
@@ -94,8 +94,8 @@ func (n *node) close() {
 	n.System.Close(ctx)
 }
 
-// receive is the other node: it takes all and answers heartbeats with their
-// lateness, until its parent ends.
+// receive runs the peer until its parent ends. It discards the load and answers each heartbeat with
+// its delay.
 func (o heartbeats) receive(out io.Writer) error {
 	n, err := o.start()
 	if err != nil {
@@ -115,7 +115,7 @@ func (o heartbeats) receive(out io.Writer) error {
 }
 
 func (o heartbeats) run(ctx context.Context, out, errs io.Writer) error {
-	other, err := launcher.StartPart(context.Background(), asPeer, true, errs)
+	other, err := launcher.StartPart(context.Background(), peerEnv, true, errs)
 	if err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ func (o heartbeats) run(ctx context.Context, out, errs io.Writer) error {
 	}
 	defer n.close()
 	b := &bench{heartbeats: o, node: n, peer: other.Lines.Text()}
-	n.r.Handle("late", remote.Service{Receive: b.late})
+	n.r.Handle("late", remote.Service{Receive: b.recordDelay})
 	fmt.Fprintf(out, "%-34s %8s %10s %10s %10s %10s   %s\n", "phase", "beats", "p50", "p99", "p99.9", "max", "load")
 	for _, p := range []phase{
 		{"idle", nil},
@@ -155,15 +155,15 @@ type bench struct {
 
 	messages, bytes atomic.Int64
 
-	mu    sync.Mutex
-	lates []time.Duration
+	mu     sync.Mutex
+	delays []time.Duration
 }
 
-// late takes an answer in.
-func (b *bench) late(_ remote.Node, payload []byte) {
+// recordDelay records the delay that the peer reports.
+func (b *bench) recordDelay(_ remote.Node, payload []byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.lates = append(b.lates, time.Duration(binary.BigEndian.Uint64(payload)))
+	b.delays = append(b.delays, time.Duration(binary.BigEndian.Uint64(payload)))
 }
 
 func (b *bench) run(ctx context.Context, p phase, out io.Writer) error {
@@ -200,15 +200,15 @@ func (b *bench) load(ctx context.Context, p phase) ([]time.Duration, error) {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	lates := b.lates
-	b.lates = nil
+	lates := b.delays
+	b.delays = nil
 	if len(lates) < sent*9/10 || sent == 0 {
 		return nil, fmt.Errorf("%s: %d of %d heartbeats answered", p.name, len(lates), sent)
 	}
 	return lates, nil
 }
 
-// beat posts a heartbeat whenever one is due, and says how many it was.
+// beat posts heartbeats until ctx ends and returns their number.
 func (b *bench) beat(ctx context.Context) (sent int) {
 	ticker := time.NewTicker(b.every)
 	defer ticker.Stop()

@@ -24,7 +24,7 @@ Example:
   measure join -n 56000
 `
 
-// join is the command as its flags say.
+// join holds the command's flags.
 type join struct {
 	trial.Setup
 	n    int
@@ -56,17 +56,17 @@ func (o *join) run(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		load := c.Begin(ctx, "join", 8, 2)
+		load := c.StartLoad(ctx, "join", 8, 2)
 		if err := load.WaitAll(ctx, time.Time{}); err != nil {
 			return err
 		}
 		load.Gap(nil)
-		return fourth(ctx, c, load, before, out)
+		return joinAndLeave(ctx, c, load, before, out)
 	})
 }
 
-// fourth starts the fourth node, waits until everything is in place, and has it leave.
-func fourth(ctx context.Context, c *trial.Cluster, load *trial.Load, before []durable.Row, out io.Writer) error {
+// joinAndLeave starts the fourth node, waits until everything is in place, and has it leave.
+func joinAndLeave(ctx context.Context, c *trial.Cluster, load *trial.Load, before []durable.Row, out io.Writer) error {
 	begin := time.Now()
 	if _, err := c.Add(); err != nil {
 		return err
@@ -90,9 +90,9 @@ func fourth(ctx context.Context, c *trial.Cluster, load *trial.Load, before []du
 	}
 	fmt.Fprintf(out, "the fourth node was up after %v and had its share after %v, %v later\n",
 		up.Round(time.Millisecond), took.Round(time.Millisecond), (took - up).Round(time.Millisecond))
-	compare(before, after, out)
+	printMoves(before, after, out)
 	fmt.Fprintf(out, "meanwhile: longest gap of a key's writes %v, %d not done, %d of unknown outcome; the machine was late by up to %v\n",
-		gap.Round(time.Millisecond), load.NotDone.Load(), load.Unknown.Load(), c.Late())
+		gap.Round(time.Millisecond), load.NotDone.Load(), load.Unknown.Load(), c.MaxStall())
 
 	begin = time.Now()
 	if err := errors.Join(c.Leave(3), c.Settle(ctx)); err != nil {
@@ -105,8 +105,8 @@ func fourth(ctx context.Context, c *trial.Cluster, load *trial.Load, before []du
 	return nil
 }
 
-// compare prints what a join has moved.
-func compare(before, after []durable.Row, out io.Writer) {
+// printMoves prints what a join has moved.
+func printMoves(before, after []durable.Row, out io.Writer) {
 	moved, most, copies, leads := 0, 0, map[string]int{}, map[string]int{}
 	for i, r := range after {
 		leads[r.Primary]++

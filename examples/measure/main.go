@@ -1,5 +1,5 @@
-// Measure measures Pando on this machine, and checks meanwhile that what it sees is
-// right: that nothing is lost, and nobody taken for failed who is not.
+// Measure measures Pando on this machine. It also checks that nothing is lost and that no healthy
+// node is declared failed.
 //
 //	go run ./examples/measure              lists the commands, with an example each
 //	go run ./examples/measure failover -h  tells what one of them does, and its flags
@@ -33,7 +33,7 @@ type command struct {
 func commands() []command {
 	return []command{
 		{"failover", "how long writes stop when the primary of durable entities is killed", "-n 20 -preset fast", failoverMain},
-		{"handover", "how long writes stop when a primary moves as planned", "-n 100", handoverMain},
+		{"handover", "how long writes stop when a primary moves as planned", "-n 100", handoffMain},
 		{"singleton", "how soon what always runs does so elsewhere when its host is killed", "-n 10 -preset fast", singletonMain},
 		{"daemons", "how soon numbered entities are spread evenly as nodes come and go", "-n 16", daemonsMain},
 		{"join", "how soon a fourth node has its share of durable entities", "-n 56000", joinMain},
@@ -60,7 +60,7 @@ func main() {
 func run(ctx context.Context, args []string, out, errs io.Writer) int {
 	err := dispatch(ctx, args, out, errs)
 	if err != nil && ctx.Err() != nil {
-		err = errors.New("interrupted") // what failed did so for that reason
+		err = errors.New("interrupted") // the interrupt caused the error
 	}
 	return cli.Report("measure", err, errs)
 }
@@ -94,8 +94,8 @@ func help() string {
 	return b.String()
 }
 
-// compute runs a computation that cannot be called off. When ctx ends first, it is left
-// behind: it holds nothing but memory, and the process ends.
+// compute runs f, which cannot be canceled. If ctx ends first it abandons f, which holds only
+// memory, and the process exits.
 func compute(ctx context.Context, f func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- f() }()

@@ -21,11 +21,11 @@ Examples:
   measure simday -nodes 1000 -length 1h
 `
 
-// errBad ends the command with an error after the report was printed.
-var errBad = errors.New("a member was removed, or with at most 1 % of loss taken for unreachable")
+// errFalseAlarm ends the command with an error after the report was printed.
+var errFalseAlarm = errors.New("a member was removed, or with at most 1 % of loss taken for unreachable")
 
-// harmless is the loss up to which nobody may be taken for unreachable.
-const harmless = 0.01
+// toleratedLoss is the packet loss up to which no member may become unreachable.
+const toleratedLoss = 0.01
 
 func simdayMain(ctx context.Context, args []string, out, errs io.Writer) error {
 	var d sim.Day
@@ -33,7 +33,7 @@ func simdayMain(ctx context.Context, args []string, out, errs io.Writer) error {
 	f.Uint64Var(&d.Seed, "seed", 1, "everything random is drawn from it")
 	f.IntVar(&d.Nodes, "nodes", 1000, "in the cluster")
 	f.DurationVar(&d.Length, "length", 24*time.Hour, "of the day")
-	f.Float64Var(&d.Loss, "loss", harmless, "part of the packets that vanish")
+	f.Float64Var(&d.Loss, "loss", toleratedLoss, "part of the packets that vanish")
 	f.DurationVar(&d.Delay, "delay", 50*time.Millisecond, "the longest of a packet")
 	f.DurationVar(&d.Every, "every", time.Minute, "between two stalls of a node")
 	f.DurationVar(&d.Stall, "stall", 2*time.Second, "how long it stands still")
@@ -45,11 +45,11 @@ func simdayMain(ctx context.Context, args []string, out, errs io.Writer) error {
 		return cli.Usagef("-loss %g: it is a part, from 0 to below 1", d.Loss)
 	}
 	debug.SetGCPercent(200)
-	return compute(ctx, func() error { return live(d, *report, out) })
+	return compute(ctx, func() error { return simulateDay(d, *report, out) })
 }
 
-// live lives through the day and prints how it went.
-func live(d sim.Day, report time.Duration, out io.Writer) error {
+// simulateDay simulates the day and prints the reports.
+func simulateDay(d sim.Day, report time.Duration, out io.Writer) error {
 	began, next := time.Now(), report
 	r, err := d.Run(func(r sim.DayReport) {
 		if r.Passed >= next {
@@ -58,8 +58,8 @@ func live(d sim.Day, report time.Duration, out io.Writer) error {
 		}
 	})
 	fmt.Fprintf(out, "%d nodes, loss %g, delays to %v: %v (%v real)\n", d.Nodes, d.Loss, d.Delay, r, time.Since(began).Round(time.Second))
-	if err == nil && (r.Removed > 0 || r.Unreachable > 0 && d.Loss <= harmless) {
-		err = errBad
+	if err == nil && (r.Removed > 0 || r.Unreachable > 0 && d.Loss <= toleratedLoss) {
+		err = errFalseAlarm
 	}
 	return err
 }

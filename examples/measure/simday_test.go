@@ -8,7 +8,7 @@ import (
 )
 
 func TestSimday(t *testing.T) {
-	if err := live(sim.Day{Seed: 1, Nodes: 5, Length: 2 * time.Minute, Loss: 0.01}, time.Minute, t.Output()); err != nil {
+	if err := simulateDay(sim.Day{Seed: 1, Nodes: 5, Length: 2 * time.Minute, Loss: 0.01}, time.Minute, t.Output()); err != nil {
 		t.Error(err)
 	}
 }

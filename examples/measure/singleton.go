@@ -21,7 +21,7 @@ Examples:
   measure singleton -n 10 -preset lan -durable
 `
 
-// singleton is the command as its flags say.
+// singleton holds the command's flags.
 type singleton struct {
 	trial.Setup
 	n int
@@ -49,46 +49,46 @@ func (o *singleton) run(ctx context.Context, out io.Writer) error {
 				return fmt.Errorf("kill %d: %w", i+1, err)
 			}
 			outages = append(outages, outage)
-			fmt.Fprintf(out, "kill %3d: runs elsewhere after %v, the machine late by up to %v\n", i+1, outage.Round(time.Millisecond), c.Late())
+			fmt.Fprintf(out, "kill %3d: runs elsewhere after %v, the machine late by up to %v\n", i+1, outage.Round(time.Millisecond), c.MaxStall())
 		}
-		turns, err := c.Turns(sharding.SingletonID)
+		turns, err := c.Records(sharding.SingletonID)
 		if err != nil {
 			return err
 		}
 		fmt.Fprintf(out, "%d kills, preset %s, %s: elsewhere after median %v, max %v; %d lines written\n", o.n, o.Preset, o.Scribes,
 			quantile.Of(outages, 0.5).Round(time.Millisecond), quantile.Of(outages, 1).Round(time.Millisecond), len(turns))
-		return alone(turns)
+		return checkExclusive(turns)
 	})
 }
 
-// rest is the time in which a singleton may still move after a node has joined. Its host is not
-// killed then: the time would be that of a move.
-const rest = 500 * time.Millisecond
+// rebalanceTime is how long a singleton may still move after a join. Killing its host earlier would
+// measure the move.
+const rebalanceTime = 500 * time.Millisecond
 
-// killHost kills who runs a singleton, and brings the node back when that runs elsewhere.
+// killHost kills the singleton's host, and restarts it once the singleton runs elsewhere.
 func killHost(ctx context.Context, c *trial.Cluster) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	at, err := c.NextTurn(ctx, sharding.SingletonID, time.Now().Add(rest), "")
+	at, err := c.NextRecord(ctx, sharding.SingletonID, time.Now().Add(rebalanceTime), "")
 	if err != nil {
 		return 0, err
 	}
 	victim := c.IndexOf(at.Address)
 	c.Kill(victim)
 	killed := time.Now()
-	next, err := c.NextTurn(ctx, sharding.SingletonID, killed, at.Address)
+	next, err := c.NextRecord(ctx, sharding.SingletonID, killed, at.Address)
 	if err != nil {
 		return 0, err
 	}
-	if err := c.Run(victim); err != nil {
+	if err := c.StartNode(victim); err != nil {
 		return 0, err
 	}
 	return next.At.Sub(killed), c.Settle(ctx)
 }
 
-// alone tells whether there were two at a time: then a lower term writes after a higher one,
-// or two nodes under the same.
-func alone(turns []trial.Turn) error {
+// checkExclusive fails if two instances overlapped: a lower term wrote after a higher one, or two
+// nodes shared a term.
+func checkExclusive(turns []trial.Record) error {
 	for i := range turns[1:] {
 		a, b := turns[i], turns[i+1]
 		if b.Term < a.Term || b.Term == a.Term && b.Address != a.Address {

@@ -31,7 +31,7 @@ Example:
   measure spread -nodes 5 -n 1000
 `
 
-// spread is the command as its flags say.
+// spread holds the command's flags.
 type spread struct {
 	nodes int
 	n     int
@@ -39,10 +39,10 @@ type spread struct {
 	fill  int
 }
 
-// asWatcher is set, to a watcher, in the other processes.
-const asWatcher = "PANDO_SPREAD_WATCHER"
+// watcherEnv is the environment variable that passes a watcher to a subprocess.
+const watcherEnv = "PANDO_SPREAD_WATCHER"
 
-// watcher is what such a process is told.
+// watcher configures a subprocess.
 type watcher struct {
 	Seed   string // the address of the first node
 	Copies int    // how many entries it waits for, in place of changes
@@ -77,7 +77,7 @@ func spreadMain(ctx context.Context, args []string, out, errs io.Writer) error {
 	case o.n < 1:
 		return cli.Usagef("-n %d: want 1 or more", o.n)
 	}
-	if text := os.Getenv(asWatcher); text != "" {
+	if text := os.Getenv(watcherEnv); text != "" {
 		return o.watch(ctx, text)
 	}
 	return o.run(ctx, out, errs)
@@ -115,7 +115,7 @@ func (o *spread) run(ctx context.Context, out, errs io.Writer) error {
 		}
 	}()
 	add := func(copies int) error {
-		p, err := launcher.StartPart(ctx, asWatcher, watcher{seed, copies}, errs)
+		p, err := launcher.StartPart(ctx, watcherEnv, watcher{seed, copies}, errs)
 		if err == nil {
 			others = append(others, p)
 		}
@@ -137,7 +137,7 @@ func (o *spread) run(ctx context.Context, out, errs io.Writer) error {
 	if err := o.measure(ctx, node, out); err != nil || o.fill == 0 {
 		return err
 	}
-	return o.fresh(ctx, node, add, out)
+	return o.measureCatchUp(ctx, node, add, out)
 }
 
 var (
@@ -145,8 +145,8 @@ var (
 	spreadTicks   = replicated.NewMap[int]("ticks")
 )
 
-// fresh has another node copy many entries.
-func (o *spread) fresh(ctx context.Context, node *clusterd.Node, add func(copies int) error, out io.Writer) error {
+// measureCatchUp measures how a new node copies many entries.
+func (o *spread) measureCatchUp(ctx context.Context, node *clusterd.Node, add func(copies int) error, out io.Writer) error {
 	entries, tick := spreadEntries.At(node), spreadTicks.At(node)
 	before, began := heap(), time.Now()
 	for i := range o.fill {
@@ -160,7 +160,7 @@ func (o *spread) fresh(ctx context.Context, node *clusterd.Node, add func(copies
 	}
 	fmt.Fprintf(out, "%d entries written after %v, known to all after %v, %d bytes each\n",
 		o.fill, written.Round(time.Millisecond), time.Since(began).Round(time.Millisecond), (heap()-before)/uint64(o.fill))
-	if err := o.rest(ctx, node, out); err != nil {
+	if err := o.measureIdle(ctx, node, out); err != nil {
 		return err
 	}
 	began = time.Now()
@@ -183,8 +183,8 @@ func (o *spread) fresh(ctx context.Context, node *clusterd.Node, add func(copies
 	return nil
 }
 
-// rest tells what a node does while nothing changes.
-func (o *spread) rest(ctx context.Context, node *clusterd.Node, out io.Writer) error {
+// measureIdle prints the traffic and CPU time of an idle node.
+func (o *spread) measureIdle(ctx context.Context, node *clusterd.Node, out io.Writer) error {
 	const rest = 10 * time.Second
 	if err := pause(ctx, rest/2); err != nil {
 		return err
@@ -252,7 +252,7 @@ func (o *spread) collect(ctx context.Context, node *clusterd.Node, name string, 
 	return nil, ctx.Err()
 }
 
-// watch is what the other processes do.
+// watch runs in the subprocesses and records when changes arrive.
 func (o *spread) watch(ctx context.Context, text string) error {
 	var w watcher
 	if err := json.Unmarshal([]byte(text), &w); err != nil {
@@ -295,7 +295,7 @@ func (o *spread) watch(ctx context.Context, text string) error {
 	return nil
 }
 
-// copy is what the fresh node does.
+// copy runs on the new node and waits for all entries.
 func (w *watcher) copy(ctx context.Context, node *clusterd.Node) error {
 	has := 0
 	for range spreadEntries.At(node).Changes(ctx) {

@@ -1,4 +1,4 @@
-// Package quantile tells what most of some measured times stay below.
+// Package quantile computes quantiles of durations.
 package quantile
 
 import (
@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// Of sorts a list and returns its quantile q, from 0, the least, to 1, the most; 0 of
-// an empty list.
+// Of sorts list and returns its q-quantile, for q from 0 to 1. An empty list gives 0.
 func Of(list []time.Duration, q float64) time.Duration {
 	if len(list) == 0 {
 		return 0

@@ -24,7 +24,7 @@ func showAsk(ctx context.Context, cfg config, out io.Writer) error {
 	if err := c.form(ctx, 2); err != nil {
 		return err
 	}
-	ids := map[bool][]string{} // by: the home is the first node
+	ids := map[bool][]string{} // keyed by whether the first node hosts the entity
 	for i := 0; len(ids[true]) < 64 || len(ids[false]) < 64; i++ {
 		id := fmt.Sprint("e", i)
 		here := sharding.Home(c.nodes[0], c.kind.Name, id) == c.nodes[0].System().Address()
@@ -74,18 +74,18 @@ func showIdle(ctx context.Context, cfg config, out io.Writer) error {
 	if err := c.form(ctx, 1); err != nil {
 		return err
 	}
-	if err := fill(ctx, c, 64); err != nil { // what is made once
+	if err := fill(ctx, c, 64); err != nil { // excludes one-time allocations
 		return err
 	}
-	before := live()
+	before := liveBytes()
 	if err := fill(ctx, c, cfg.entities); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%d idle entities: %.0f bytes each, behavior, id and map entry included\n", cfg.entities, float64(live()-before)/float64(cfg.entities-64))
+	fmt.Fprintf(out, "%d idle entities: %.0f bytes each, behavior, id and map entry included\n", cfg.entities, float64(liveBytes()-before)/float64(cfg.entities-64))
 	return heapProfile(cfg.heap)
 }
 
-// heapProfile writes what is in memory to a file, if that has a name.
+// heapProfile writes a heap profile, unless name is empty.
 func heapProfile(name string) error {
 	if name == "" {
 		return nil
@@ -97,8 +97,8 @@ func heapProfile(name string) error {
 	return errors.Join(pprof.WriteHeapProfile(f), f.Close())
 }
 
-// live is the memory in use after a collection.
-func live() uint64 {
+// liveBytes is the memory in use after a collection.
+func liveBytes() uint64 {
 	runtime.GC()
 	runtime.GC()
 	return inUse()

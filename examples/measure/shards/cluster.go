@@ -55,8 +55,7 @@ func (c *cluster) form(ctx context.Context, n int) error {
 	return c.settle(ctx)
 }
 
-// settle waits until all nodes agree on where the slots are, and have as many as
-// they ought to.
+// settle waits until the slots are balanced and all nodes agree on their owners.
 func (c *cluster) settle(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
@@ -137,7 +136,7 @@ func (c *cluster) ask(ctx context.Context, from *clusterd.Node, id string, by in
 	return sum.GetValue(), err
 }
 
-// spread tells what most of a list stay below.
-func spread(list []time.Duration) string {
+// formatQuantiles formats p50, p99 and the maximum.
+func formatQuantiles(list []time.Duration) string {
 	return fmt.Sprintf("p50 %v, p99 %v, max %v", quantile.Of(list, 0.5), quantile.Of(list, 0.99), quantile.Of(list, 1))
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 
-// counter is an entity that adds up and carries some ballast.
+// counter is an entity that keeps a sum, padded to a given size.
 type counter struct {
 	id     string
-	state  []byte // the sum, then ballast
+	state  []byte // the sum, then padding
 	pauses *pauses
 }
 
@@ -35,21 +35,20 @@ func (e *counter) Receive(c *actor.Context[*wrapperspb.Int64Value], m *wrappersp
 	return nil
 }
 
-// Snapshot is the end at the old home.
+// Snapshot starts the pause, on the old node.
 func (e *counter) Snapshot() (proto.Message, error) {
 	e.pauses.begin(e.id)
 	return wrapperspb.Bytes(e.state), nil
 }
 
-// Restore is the beginning at the new one.
+// Restore ends the pause, on the new node.
 func (e *counter) Restore(m proto.Message) error {
 	e.state = m.(*wrapperspb.BytesValue).GetValue()
 	e.pauses.end(e.id)
 	return nil
 }
 
-// pauses are the times between the end of entities at their old home and their
-// beginning at the new one.
+// pauses records the time from each entity's Snapshot to its Restore.
 type pauses struct {
 	mu   sync.Mutex
 	open map[string]time.Time

@@ -69,7 +69,7 @@ func showJoin(ctx context.Context, cfg config, out io.Writer) error {
 		up.Round(time.Millisecond), all.Round(time.Millisecond), used.Round(time.Millisecond))
 	fmt.Fprintf(out, "slots %v, entities %v: most by mean %.4f and %.4f\n", c.shares(), c.entities(), balance(c.shares()), balance(c.entities()))
 	fmt.Fprintf(out, "moved %d slots, the least possible is %d: %.4f\n", moved, slots.Count/4, float64(moved)/float64(slots.Count/4))
-	fmt.Fprintf(out, "pause of an entity: %s; memory in use at most %d MB\n", spread(p.take()), most>>20)
+	fmt.Fprintf(out, "pause of an entity: %s; memory in use at most %d MB\n", formatQuantiles(p.take()), most>>20)
 	fmt.Fprintf(out, "asks meanwhile: %d, failed %d, out of order or lost %d; waiting now %d\n", asks, failed, wrong, state.Waiting)
 	if failed+wrong > 0 {
 		return fmt.Errorf("%d asks went wrong", failed+wrong)
@@ -113,7 +113,7 @@ func fill(ctx context.Context, c *cluster, n int) error {
 	}
 }
 
-// clients ask random entities, each of its own share, and check the sums.
+// clients ask random entities, from disjoint sets, and check the sums.
 type clients struct {
 	cancel              context.CancelFunc
 	done                sync.WaitGroup
@@ -165,8 +165,7 @@ func (l *clients) stop() (asks, failed, wrong int64) {
 	return l.asks.Load(), l.failed.Load(), l.wrong.Load()
 }
 
-// profile begins a profile of the CPU in a file, none if that has no name. The
-// function that it returns ends it.
+// profile starts a CPU profile, unless name is empty. The returned function stops it.
 func profile(name string) (func(), error) {
 	if name == "" {
 		return func() {}, nil

@@ -15,8 +15,7 @@ func inUse() uint64 {
 	return s[0].Value.Uint64() + s[1].Value.Uint64()
 }
 
-// watchMemory looks at it every few milliseconds; the function that it returns
-// ends that, and tells the most that was seen.
+// watchMemory samples memory every 5 ms. The returned function stops it and returns the peak.
 func watchMemory(ctx context.Context) func() uint64 {
 	ctx, cancel := context.WithCancel(ctx)
 	var most uint64

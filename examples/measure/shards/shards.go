@@ -12,10 +12,10 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 )
 
-// config is what the flags say.
+// config holds the flags.
 type config struct {
 	show     string
-	n        int // hand-overs to see
+	n        int // hand-offs to observe
 	entities int
 	state    int // bytes of an entity's state
 	moves    int // sharding.Settings.Moves
@@ -58,13 +58,13 @@ func Main(ctx context.Context, args []string, out, errs io.Writer) error {
 	return run(ctx, cfg, out)
 }
 
-// minEntities is the least that leaves each client some, and more than are made before
-// memory is measured.
+// minEntities gives each client some entities, and exceeds the 64 that start before memory is
+// measured.
 const minEntities = 100
 
 func run(ctx context.Context, cfg config, out io.Writer) error {
 	shows := map[string]func(context.Context, config, io.Writer) error{
-		"handover": showHandOver, "join": showJoin, "ask": showAsk, "idle": showIdle,
+		"handover": showHandoff, "join": showJoin, "ask": showAsk, "idle": showIdle,
 	}
 	show, ok := shows[cfg.show]
 	if !ok {

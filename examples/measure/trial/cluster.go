@@ -17,21 +17,20 @@ import (
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
 
-// Cluster is a few processes, and a node of this one that keeps no shards: the
-// clients' way in.
+// Cluster is a few node processes and, in this process, a proxy node for the clients.
 type Cluster struct {
 	Plan Plan
 	Node *clusterd.Node // of this process
 
-	dir   string
-	log   io.Writer
-	procs []*proc
-	pulse *pulse
+	dir    string
+	log    io.Writer
+	procs  []*proc
+	stalls *stallMeter
 }
 
 type proc struct {
 	address        string
-	ended          uint64 // the UID of its process that was killed last
+	killedUID      uint64 // the UID of its process that was killed last
 	*launcher.Part        // nil while it does not run
 }
 
@@ -42,11 +41,11 @@ func Start(ctx context.Context, dir string, n int, plan Plan, log io.Writer) (*C
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{Plan: plan, dir: dir, log: log, pulse: startPulse()}
+	c := &Cluster{Plan: plan, dir: dir, log: log, stalls: startStallMeter()}
 	c.Plan.Seeds = addresses[:2]
 	for i := range n {
 		c.procs = append(c.procs, &proc{address: addresses[i]})
-		if err := c.Run(i); err != nil {
+		if err := c.StartNode(i); err != nil {
 			c.Close()
 			return nil, err
 		}
@@ -66,10 +65,10 @@ func Start(ctx context.Context, dir string, n int, plan Plan, log io.Writer) (*C
 	return c, nil
 }
 
-// Run starts node i, which must not run.
-func (c *Cluster) Run(i int) (err error) {
+// StartNode starts node i, which must not be running.
+func (c *Cluster) StartNode(i int) (err error) {
 	p := c.procs[i]
-	p.Part, err = launcher.StartPart(context.Background(), asNode, setup{c.Plan, p.address, filepath.Join(c.dir, fmt.Sprint("node", i))}, c.log)
+	p.Part, err = launcher.StartPart(context.Background(), nodeEnv, setup{c.Plan, p.address, filepath.Join(c.dir, fmt.Sprint("node", i))}, c.log)
 	return err
 }
 
@@ -80,13 +79,13 @@ func (c *Cluster) Add() (int, error) {
 		return 0, err
 	}
 	c.procs = append(c.procs, &proc{address: list[0]})
-	return len(c.procs) - 1, c.Run(len(c.procs) - 1)
+	return len(c.procs) - 1, c.StartNode(len(c.procs) - 1)
 }
 
 // Kill ends node i with SIGKILL, and returns when it is gone.
 func (c *Cluster) Kill(i int) {
 	if p := c.procs[i]; p.Part != nil {
-		p.ended = c.member(i).UID
+		p.killedUID = c.member(i).UID
 		_ = p.Kill() // it may have ended
 		p.Part = nil
 	}
@@ -111,28 +110,27 @@ func (c *Cluster) IndexOf(address string) int {
 	return slices.IndexFunc(c.procs, func(p *proc) bool { return p.address == address })
 }
 
-// Late returns the longest time, since the last call, by which the machine woke a
-// sleeping goroutine of this process too late.
-func (c *Cluster) Late() time.Duration { return c.pulse.take().Round(100 * time.Microsecond) }
+// MaxStall returns the longest scheduling delay of this process since the last call.
+func (c *Cluster) MaxStall() time.Duration { return c.stalls.take().Round(100 * time.Microsecond) }
 
 // Close kills everything.
 func (c *Cluster) Close() {
-	c.pulse.stop()
+	c.stalls.stop()
 	for i := range c.procs {
 		c.Kill(i)
 	}
 	if c.Node != nil {
 		ctx, cancel := context.WithCancel(context.Background())
-		cancel() // there is nobody left to leave
+		cancel() // no other member is left to wait for
 		_ = c.Node.Leave(ctx)
 	}
 }
 
-// settlePoll is how often Settle looks.
+// settlePoll is the polling interval of Settle.
 const settlePoll = 20 * time.Millisecond
 
-// Settle waits until each shard has a primary and as many replicas as there can
-// be, on nodes that run, and nothing is on the move.
+// Settle waits until each shard has a running primary and all its replicas, and the nodes are
+// balanced.
 func (c *Cluster) Settle(ctx context.Context) error {
 	for {
 		rows, err := durable.Table(c.Node)
@@ -167,7 +165,7 @@ func (c *Cluster) member(i int) (newest clusterd.Member) {
 // while yet, and does not count.
 func (c *Cluster) Up(i int) bool {
 	m := c.member(i)
-	return m.Status == member.Up && m.Reachable && m.UID != c.procs[i].ended
+	return m.Status == member.Up && m.Reachable && m.UID != c.procs[i].killedUID
 }
 
 func (c *Cluster) settled(rows []durable.Row) bool {
@@ -195,13 +193,13 @@ func (c *Cluster) settled(rows []durable.Row) bool {
 	}
 	all := len(rows) * min(3, live)
 	if c.Plan.Scribes.Durable && len(c.Plan.Scribes.IDs) > 1 {
-		all += live // their shards are planned by themselves, which may give a node one more
+		all += live // their shards are placed separately, which may give a node one more
 	}
-	return even(leads, len(rows), live) && even(copies, all, live)
+	return balanced(leads, len(rows), live) && balanced(copies, all, live)
 }
 
-// even tells whether nobody has more than its share, rounded up.
-func even(counts map[string]int, total, nodes int) bool {
+// balanced reports whether no node has more than its share, rounded up.
+func balanced(counts map[string]int, total, nodes int) bool {
 	for _, n := range counts {
 		if n > (total+nodes-1)/nodes {
 			return false

@@ -1,5 +1,4 @@
-// Package trial puts durable entities on trial with real processes: it starts a
-// cluster of them on this machine, kills them, and checks by porcupine that what
-// clients saw meanwhile is linearizable. The commands failover, handover
-// and join print what they measure with it.
+// Package trial starts a cluster of processes on this machine, kills nodes, and checks with
+// porcupine that durable entities stay linearizable. The commands failover, handover, join,
+// singleton and daemons use it.
 package trial

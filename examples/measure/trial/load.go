@@ -17,8 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Load is clients at work: each key has a few, some of which write and some read,
-// one operation after the other.
+// Load is a set of running clients. Each key has a few sequential writers and readers.
 type Load struct {
 	Acked atomic.Int64 // writes
 	Read  atomic.Int64
@@ -43,9 +42,9 @@ type Load struct {
 // op is what a client does: it writes value, or reads if that is "".
 type op struct{ value string }
 
-// Begin starts clients for n new keys, whose names begin with name; perKey clients
+// StartLoad starts clients for n new keys, whose names begin with name; perKey clients
 // for each, at least 2.
-func (c *Cluster) Begin(ctx context.Context, name string, n, perKey int) *Load {
+func (c *Cluster) StartLoad(ctx context.Context, name string, n, perKey int) *Load {
 	ctx, cancel := context.WithCancel(ctx)
 	l := &Load{
 		c: c, cancel: cancel, start: time.Now(),
@@ -62,9 +61,8 @@ func (c *Cluster) Begin(ctx context.Context, name string, n, perKey int) *Load {
 	return l
 }
 
-// client does one operation after the other. After a write whose outcome is unknown it
-// reads until it is answered: so few of them are open at a time, and the checker, for
-// which such a write may happen at any later moment, comes to an end.
+// client runs operations in sequence. After a write of unknown outcome it reads until it gets a
+// reply. Such writes may apply at any later time, so the checker finishes only if they are few.
 func (l *Load) client(ctx context.Context, key string, id int, writes bool) {
 	ref := durable.Ref(l.c.Node, Register(l.c.Plan.Level), key)
 	unsure := false
@@ -75,8 +73,8 @@ func (l *Load) client(ctx context.Context, key string, id int, writes bool) {
 		}
 		call := time.Since(l.start)
 		answer, err := durable.Ask[*wrapperspb.StringValue](ctx, ref.With(wrapperspb.String(in.value)).Within(l.c.Plan.Patience))
-		l.note(key, id, in, call, answer.GetValue(), err)
-		if ctx.Err() == nil { // else it was given up, since the load ends
+		l.record(key, id, in, call, answer.GetValue(), err)
+		if ctx.Err() == nil { // otherwise End has canceled it
 			l.count(err)
 		}
 		unsure = err != nil && !errors.Is(err, durable.ErrNotDone)
@@ -88,8 +86,8 @@ func (l *Load) client(ctx context.Context, key string, id int, writes bool) {
 	}
 }
 
-// note adds an operation to the history.
-func (l *Load) note(key string, id int, in op, call time.Duration, out string, err error) {
+// record adds an operation to the history.
+func (l *Load) record(key string, id int, in op, call time.Duration, out string, err error) {
 	now := time.Now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -104,7 +102,7 @@ func (l *Load) note(key string, id int, in op, call time.Duration, out string, e
 	case err == nil:
 		l.Read.Add(1)
 	case errors.Is(err, durable.ErrNotDone), in.value == "":
-		return // it did nothing, or told nothing
+		return // a write that was not applied, or a failed read
 	default:
 		o.Return, o.Output = 1<<62, "?" // it may happen at any time from now on
 		l.open[key+" "+in.value] = true
@@ -122,8 +120,8 @@ func (l *Load) count(err error) {
 	}
 }
 
-// Gap returns the longest time, since the last call, in which a client waited for a
-// write of a key that accept lets pass to be acknowledged. A nil accept lets all pass.
+// Gap returns the longest time between two acknowledged writes of a key since the last call. accept
+// selects the keys; nil selects all.
 func (l *Load) Gap(accept func(key string) bool) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -137,8 +135,8 @@ func (l *Load) Gap(accept func(key string) bool) time.Duration {
 	return most
 }
 
-// Caught reports whether each key had a write acknowledged since a moment.
-func (l *Load) Caught(since time.Time) bool {
+// AckedSince reports whether each key had a write acknowledged since a moment.
+func (l *Load) AckedSince(since time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, key := range l.keys {
@@ -149,25 +147,24 @@ func (l *Load) Caught(since time.Time) bool {
 	return true
 }
 
-// WaitAll waits until each key had a write acknowledged since a moment: a minute, of
-// which only the time counts in which the machine lets this process run.
+// WaitAll waits until each key has a write acknowledged after since. It fails after a minute, not
+// counting stalls of this process.
 func (l *Load) WaitAll(ctx context.Context, since time.Time) error {
 	spent := time.Duration(0)
-	for last := time.Now(); !l.Caught(since); time.Sleep(time.Millisecond) {
+	for last := time.Now(); !l.AckedSince(since); time.Sleep(time.Millisecond) {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		spent, last = spent+min(time.Since(last), 2*time.Millisecond), time.Now()
 		if spent > time.Minute {
-			return fmt.Errorf("no writes for a minute, the machine was late by up to %v: %v", l.c.Late(), l.stuck(since))
+			return fmt.Errorf("no writes for a minute, the machine was late by up to %v: %v", l.c.MaxStall(), l.stuckShards(since))
 		}
 	}
 	return nil
 }
 
-// stuck are the shards of keys that were not written since a moment, as this
-// process's node sees them.
-func (l *Load) stuck(since time.Time) (rows []durable.Row) {
+// stuckShards returns the proxy's view of the shards whose keys have no write after since.
+func (l *Load) stuckShards(since time.Time) (rows []durable.Row) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, key := range l.keys {
@@ -187,14 +184,13 @@ func (l *Load) PrimaryOf(key string) string {
 	return row.Primary
 }
 
-// End stops the clients and checks all histories: each key is a register, so an
-// acknowledged write that was lost shows as a read of an older value. It returns
-// the keys whose history is not linearizable, and those that took too long to tell.
+// End stops the clients and checks each key as a register, so a lost write shows as a stale read. It
+// returns the keys that are not linearizable, and those whose check timed out.
 func (l *Load) End() (bad, unknown []string) {
 	l.cancel()
 	l.done.Wait()
 	for _, key := range l.keys {
-		l.final(key)
+		l.finalRead(key)
 		switch porcupine.CheckOperationsTimeout(model, l.history[key], time.Minute) {
 		case porcupine.Illegal:
 			bad = append(bad, key)
@@ -206,16 +202,16 @@ func (l *Load) End() (bad, unknown []string) {
 	return bad, unknown
 }
 
-// final reads a key once more, when nobody writes.
-func (l *Load) final(key string) {
+// finalRead reads a key once more, when nobody writes.
+func (l *Load) finalRead(key string) {
 	call := time.Since(l.start)
-	value := l.look(key)
-	l.note(key, 0, op{}, call, value, nil)
+	value := l.readKey(key)
+	l.record(key, 0, op{}, call, value, nil)
 	l.finals[key] = value
 }
 
-// look reads a key, for a minute if need be.
-func (l *Load) look(key string) string {
+// readKey reads a key, retrying for a minute.
+func (l *Load) readKey(key string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	ref := durable.Ref(l.c.Node, Register(l.c.Plan.Level), key)
@@ -232,7 +228,7 @@ func (l *Load) look(key string) string {
 // write that was under way then.
 func (l *Load) Changed() (keys []string) {
 	for _, key := range l.keys {
-		if now := l.look(key); now != l.finals[key] && !l.open[key+" "+now] {
+		if now := l.readKey(key); now != l.finals[key] && !l.open[key+" "+now] {
 			keys = append(keys, fmt.Sprintf("%s: %q is now %q", key, l.finals[key], now))
 		}
 	}

@@ -26,7 +26,7 @@ import (
 // Shards is how many shards a trial's cluster has.
 const Shards = 64
 
-// register holds a text: what it is told becomes its value, "" reads it.
+// register holds a text. A message sets it; the empty message reads it.
 type register struct{ text wrapperspb.StringValue }
 
 func (r *register) State() proto.Message { return &r.text }
@@ -54,8 +54,8 @@ type Plan struct {
 	Preset string        // fast or lan
 	Level  durable.Level // of the registers
 	Pause  time.Duration // of a client between two operations
-	// Patience is how long a client waits for an answer before it asks again: little
-	// where primaries are killed, much where nobody may be left without one.
+	// Patience is a client's timeout. It is short when primaries are killed, and long when every
+	// request must be answered.
 	Patience time.Duration
 	Scribes  Scribes
 	Seeds    []string
@@ -78,10 +78,10 @@ func (p Plan) timing() engine.Timing {
 	return engine.Fast()
 }
 
-// asNode is set, to a setup, in the processes that are nodes.
-const asNode = "PANDO_TRIAL_NODE"
+// nodeEnv is the environment variable that passes a setup to a node process.
+const nodeEnv = "PANDO_TRIAL_NODE"
 
-// setup is what such a process is told.
+// setup configures a node process.
 type setup struct {
 	Plan
 	Listen, Dir string
@@ -90,7 +90,7 @@ type setup struct {
 // Main makes this process a node of a trial, if that is what it was started for,
 // and then never returns. Programs and tests call it first.
 func Main() {
-	text := os.Getenv(asNode)
+	text := os.Getenv(nodeEnv)
 	if text == "" {
 		return
 	}

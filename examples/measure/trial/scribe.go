@@ -18,14 +18,14 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// Scribes are entities that always run. While they do, each writes to a file that all nodes
-// share, as a job would to a database: see [Cluster.Turns].
+// Scribes are entities that always run. Each appends to a file that all nodes share, as a job would
+// write to a database: see [Cluster.Records].
 type Scribes struct {
 	IDs     []string
 	Durable bool
 }
 
-// String tells of which sort they are.
+// String returns "durable" or "sharded".
 func (s Scribes) String() string {
 	if s.Durable {
 		return "durable"
@@ -33,18 +33,18 @@ func (s Scribes) String() string {
 	return "sharded"
 }
 
-// Turn is one line of a scribe's file.
-type Turn struct {
+// Record is one line of a scribe's file.
+type Record struct {
 	Term, Address string
 	At            time.Time
 }
 
-// turnEvery is how often one of the scribes writes.
-const turnEvery = 10 * time.Millisecond
+// recordInterval is the time between two records of all scribes together.
+const recordInterval = 10 * time.Millisecond
 
-// services are those of a node with registers and these scribes, whose files are in dir.
+// services returns the services that host the registers and the scribes, whose files are in dir.
 func (s Scribes) services(cfg durable.Config, registers durable.AnyKind, dir string) []clusterd.Service {
-	newFile := func(id string) file { return file{pathOf(dir, id), turnEvery * time.Duration(len(s.IDs))} }
+	newFile := func(id string) file { return file{pathOf(dir, id), recordInterval * time.Duration(len(s.IDs))} }
 	switch {
 	case len(s.IDs) == 0:
 		return []clusterd.Service{durable.Host(cfg, registers)}
@@ -77,7 +77,7 @@ func (s *scribe) Receive(c *actor.Context[*wrapperspb.StringValue], _ *wrappersp
 	return write(s.path, sharding.Term(c), c.System().Address())
 }
 
-// durableScribe tells itself to go on.
+// durableScribe schedules its next write with a message to itself.
 type durableScribe struct{ file }
 
 func (s *durableScribe) Started(c *durable.Context) error { return s.Receive(c, nil) }
@@ -102,30 +102,30 @@ func write(path, term, address string) error {
 	return errors.Join(err, f.Close())
 }
 
-// Turns reads what a scribe has written.
-func (c *Cluster) Turns(id string) (turns []Turn, err error) {
+// Records reads what a scribe has written.
+func (c *Cluster) Records(id string) (turns []Record, err error) {
 	data, err := os.ReadFile(pathOf(c.dir, id))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
 	}
 	for line := range bytes.Lines(data) {
-		var t Turn
+		var t Record
 		var at int64
 		if _, err := fmt.Sscan(string(line), &t.Term, &t.Address, &at); err == nil { // else it is being written
 			t.At = time.Unix(0, at)
 			turns = append(turns, t)
 		}
 	}
-	slices.SortFunc(turns, func(a, b Turn) int { return a.At.Compare(b.At) })
+	slices.SortFunc(turns, func(a, b Record) int { return a.At.Compare(b.At) })
 	return turns, nil
 }
 
-// NextTurn waits until a scribe writes from another address than one, after a time.
-func (c *Cluster) NextTurn(ctx context.Context, id string, after time.Time, not string) (Turn, error) {
+// NextRecord waits for a record that is newer than after and whose address differs from not.
+func (c *Cluster) NextRecord(ctx context.Context, id string, after time.Time, not string) (Record, error) {
 	for {
-		turns, err := c.Turns(id)
+		turns, err := c.Records(id)
 		if err != nil {
-			return Turn{}, err
+			return Record{}, err
 		}
 		for _, t := range turns {
 			if t.At.After(after) && t.Address != not {
@@ -135,7 +135,7 @@ func (c *Cluster) NextTurn(ctx context.Context, id string, after time.Time, not 
 		select {
 		case <-time.After(settlePoll):
 		case <-ctx.Done():
-			return Turn{}, fmt.Errorf("%s does not run: %w", id, ctx.Err())
+			return Record{}, fmt.Errorf("%s does not run: %w", id, ctx.Err())
 		}
 	}
 }

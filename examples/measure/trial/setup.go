@@ -10,21 +10,20 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 )
 
-// Setup is what the commands have in common: a cluster of three nodes in a new
-// directory, and how it is told.
+// Setup configures the cluster that the commands use: three nodes in a new directory.
 type Setup struct {
 	Plan
-	Log bool // print the nodes' warnings, and what clients are told
+	Log bool // print the nodes' warnings and the clients' unknown outcomes
 }
 
-// Flags adds the flags of all commands to those of one.
+// Flags adds the common flags to f.
 func (s *Setup) Flags(f *flag.FlagSet) {
 	f.StringVar(&s.Preset, "preset", "fast", "timing: fast or lan")
 	f.DurationVar(&s.Pause, "pause", 2*time.Millisecond, "of a client between two operations")
 	f.BoolVar(&s.Log, "log", false, "print the nodes' warnings")
 }
 
-// Parse is [cli.Parse], and checks what the flags of all commands say.
+// Parse is [cli.Parse], and also checks the common flags.
 func (s *Setup) Parse(f *flag.FlagSet, args []string, positive ...string) error {
 	if err := cli.Parse(f, args, positive...); err != nil {
 		return err

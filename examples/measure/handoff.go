@@ -14,23 +14,23 @@ import (
 	"github.com/pando-go/pando/examples/measure/trial"
 )
 
-const handoverAbout = `handover moves the primaries of shards from node to node under load, and prints the
+const handoffAbout = `handover moves the primaries of shards from node to node under load, and prints the
 longest time in which no write of a moving shard was acknowledged.
 
 Example:
   measure handover -n 100
 `
 
-// handover is the command as its flags say.
-type handover struct {
+// handoff holds the flags of the command "handover".
+type handoff struct {
 	trial.Setup
 	n    int
 	keys int
 }
 
-func handoverMain(ctx context.Context, args []string, out, errs io.Writer) error {
-	var o handover
-	f := cli.Flags("measure handover", handoverAbout, errs)
+func handoffMain(ctx context.Context, args []string, out, errs io.Writer) error {
+	var o handoff
+	f := cli.Flags("measure handover", handoffAbout, errs)
 	o.Flags(f)
 	f.IntVar(&o.n, "n", 100, "how many hand-overs")
 	f.IntVar(&o.keys, "keys", 4, "how many keys the clients use, four clients each")
@@ -41,12 +41,12 @@ func handoverMain(ctx context.Context, args []string, out, errs io.Writer) error
 }
 
 // run is the whole trial.
-func (o *handover) run(ctx context.Context, out io.Writer) error {
+func (o *handoff) run(ctx context.Context, out io.Writer) error {
 	o.Patience = 10 * time.Second
 	return o.Run(ctx, func(c *trial.Cluster) error {
-		load := c.Begin(ctx, "handover", o.keys, 4)
+		load := c.StartLoad(ctx, "handover", o.keys, 4)
 		var gaps []time.Duration
-		c.Late()
+		c.MaxStall()
 		for i := range o.n {
 			gap, err := move(ctx, c, load, i)
 			if err != nil {
@@ -57,7 +57,7 @@ func (o *handover) run(ctx context.Context, out io.Writer) error {
 		bad, _ := load.End()
 		at := func(q float64) time.Duration { return quantile.Of(gaps, q).Round(100 * time.Microsecond) }
 		late := 0
-		machine := c.Late()
+		machine := c.MaxStall()
 		for _, gap := range gaps {
 			if gap >= maxGap {
 				late++
@@ -74,7 +74,7 @@ func (o *handover) run(ctx context.Context, out io.Writer) error {
 	})
 }
 
-// maxGap is what a gap is to stay below.
+// maxGap is the target for a gap in writes.
 const maxGap = 50 * time.Millisecond
 
 // move makes the node after the present one the primary of a key's shard, and

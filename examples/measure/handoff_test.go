@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// TestSystemHandover moves primaries under load: nothing is lost, repeated, refused or
+// TestSystemHandoff moves primaries under load: nothing is lost, repeated, refused or
 // left unknown. How long the gaps are, the log tells.
-func TestSystemHandover(t *testing.T) {
+func TestSystemHandoff(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes")
 	}
 	var out strings.Builder
-	o := handover{n: 10, keys: 4}
+	o := handoff{n: 10, keys: 4}
 	o.Preset, o.Pause = "fast", 5*time.Millisecond
 	err := o.run(t.Context(), &out)
 	t.Log("\n" + out.String())

@@ -11,11 +11,9 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// showHandOver asks some entities again and again while a fourth node joins and
-// leaves, and prints the longest time that an asker of an entity that moved was
-// without an answer. The same of entities that stayed tells how much of it is the
-// machine's.
-func showHandOver(ctx context.Context, cfg config, out io.Writer) error {
+// showHandoff keeps asking entities while a fourth node joins and leaves. It prints the longest gap
+// between replies of those that moved. Those that stayed show the machine's noise.
+func showHandoff(ctx context.Context, cfg config, out io.Writer) error {
 	p := new(pauses)
 	c := &cluster{cfg: cfg, kind: kindOf(100, p)}
 	defer c.close()
@@ -62,9 +60,9 @@ func showHandOver(ctx context.Context, cfg config, out io.Writer) error {
 	for _, o := range list {
 		lost += o.faults()
 	}
-	fmt.Fprintf(out, "%d planned hand-overs: an asker's longest gap %s; %d of 50 ms or more\n", len(gaps), spread(gaps), long(gaps))
-	fmt.Fprintf(out, "entities that stayed, in the same times: %s\n", spread(stayed))
-	fmt.Fprintf(out, "from the last message at the old home to the first at the new one: %s\n", spread(p.take()))
+	fmt.Fprintf(out, "%d planned hand-overs: an asker's longest gap %s; %d of 50 ms or more\n", len(gaps), formatQuantiles(gaps), countLongGaps(gaps))
+	fmt.Fprintf(out, "entities that stayed, in the same times: %s\n", formatQuantiles(stayed))
+	fmt.Fprintf(out, "from the last message at the old home to the first at the new one: %s\n", formatQuantiles(p.take()))
 	fmt.Fprintf(out, "asks that failed, or whose sum was not the next: %d\n", lost)
 	if lost > 0 {
 		return fmt.Errorf("%d asks went wrong", lost)
@@ -72,8 +70,8 @@ func showHandOver(ctx context.Context, cfg config, out io.Writer) error {
 	return nil
 }
 
-// long counts the gaps of 50 ms or more.
-func long(gaps []time.Duration) (n int) {
+// countLongGaps counts the gaps of 50 ms or more.
+func countLongGaps(gaps []time.Duration) (n int) {
 	for _, g := range gaps {
 		if g >= 50*time.Millisecond {
 			n++
@@ -87,10 +85,10 @@ type probe struct {
 	id   string
 	from *clusterd.Node
 
-	mu   sync.Mutex
-	last time.Time
-	most time.Duration
-	bad  int
+	mu     sync.Mutex
+	last   time.Time
+	maxGap time.Duration
+	bad    int
 }
 
 func (o *probe) run(ctx context.Context, c *cluster) {
@@ -120,20 +118,20 @@ func (o *probe) answered(ok bool) {
 	if !ok {
 		o.bad++
 	}
-	o.most = max(o.most, now.Sub(o.last))
+	o.maxGap = max(o.maxGap, now.Sub(o.last))
 	o.last = now
 }
 
 func (o *probe) reset() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.last, o.most = time.Now(), 0
+	o.last, o.maxGap = time.Now(), 0
 }
 
 func (o *probe) longest() time.Duration {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.most
+	return o.maxGap
 }
 
 func (o *probe) faults() int {
