@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// askWithin measures asks from outside actors, one after the other. They share a
-// context, that of whatever request they would serve, whose deadline covers a
-// batch; if limit is not 0, each has a time-out of its own beside it.
+// askWithin measures sequential asks from outside actors. A batch shares one context with a
+// deadline, as the asks of one request would. A non-zero limit adds a timeout to each ask.
 func askWithin(limit time.Duration) func(context.Context, Runtime, plan) (result, error) {
 	return func(ctx context.Context, rt Runtime, p plan) (result, error) {
 		echo, err := rt.Echo()

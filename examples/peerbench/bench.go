@@ -54,7 +54,7 @@ func (b bench) rounds(ctx context.Context) (results, error) {
 				k := pair{w.name, p.name}
 				got[k] = append(got[k], run{round, r, err})
 				fmt.Fprintf(b.progress, "%*d/%d  round %d  %-9s %-11s %s  (%.1f s)\n", len(fmt.Sprint(total)), done, total,
-					round+1, w.name, p.name, shown(w, r, err), time.Since(start).Seconds())
+					round+1, w.name, p.name, formatResult(w, r, err), time.Since(start).Seconds())
 			}
 		}
 	}
@@ -80,14 +80,13 @@ func (b bench) total() int {
 	return n
 }
 
-// rotate has another peer first each time: who comes first might meet another
-// machine.
+// rotate changes which peer runs first, since the position may bias the result.
 func rotate(list []peer, by int) []peer {
 	by %= len(list)
 	return append(append([]peer{}, list[by:]...), list[:by]...)
 }
 
-func shown(w workload, r result, err error) string {
+func formatResult(w workload, r result, err error) string {
 	if err != nil {
 		return "FAILED: " + err.Error()
 	}

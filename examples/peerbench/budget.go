@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// budget is what Pando wants to reach on a line. The zero budget means that no
-// peer may be ahead in more than three of four rounds.
+// budget is Pando's target for a workload. The zero budget means that no peer may be ahead in more
+// than three of four rounds.
 type budget struct {
 	ratio    float64 // times as good as the best peer, at least
 	noAllocs bool    // and no allocation for each operation
-	most     float64 // or, on lines of their own, a value that must not be exceeded
+	most     float64 // or an absolute upper limit
 }
 
 func (b budget) String() string {
@@ -25,23 +25,22 @@ func (b budget) String() string {
 	return "not behind"
 }
 
-// few is what does not count as an allocation for each operation: those of the
-// runtime and of the measurement itself.
-const few = 0.05
+// allocNoise is the allocations per operation that count as none: the Go runtime and the measurement cause
+// them.
+const allocNoise = 0.05
 
-// verdict judges what Pando has reached: own are its measurements, ratios those
-// against each peer.
+// verdict says whether the budget is met, given Pando's measurements and its ratios to each peer.
 func (b budget) verdict(own series, ratios [][]float64) string {
-	best := hardest(ratios)
+	best := bestPeer(ratios)
 	if own.values().n == 0 || b.most == 0 && best < 0 {
 		return "–"
 	}
 	met := !slices.ContainsFunc(ratios, behind)
 	switch {
 	case b.most > 0:
-		met = own.values().mid <= b.most
+		met = own.values().median <= b.most
 	case b.ratio > 0:
-		met = spreadOf(ratios[best]).mid >= b.ratio && !(b.noAllocs && own.allocs().mid >= few)
+		met = spreadOf(ratios[best]).median >= b.ratio && !(b.noAllocs && own.allocs().median >= allocNoise)
 	}
 	if met {
 		return "met"
@@ -49,12 +48,12 @@ func (b budget) verdict(own series, ratios [][]float64) string {
 	return "**not met**"
 }
 
-// hardest is the index of the best peer: the one with the lowest median ratio, -1
+// bestPeer is the index of the best peer: the one with the lowest median ratio, -1
 // if there is none.
-func hardest(ratios [][]float64) int {
+func bestPeer(ratios [][]float64) int {
 	best := -1
 	for i, r := range ratios {
-		if len(r) > 0 && (best < 0 || spreadOf(r).mid < spreadOf(ratios[best]).mid) {
+		if len(r) > 0 && (best < 0 || spreadOf(r).median < spreadOf(ratios[best]).median) {
 			best = i
 		}
 	}

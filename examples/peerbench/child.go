@@ -18,8 +18,7 @@ import (
 // childEnv is the variable that makes this program a child, and has its job.
 const childEnv = "PEERBENCH_CHILD"
 
-// childMark begins the line in which a child tells its outcome: a runtime may have
-// printed others.
+// childMark prefixes the lines that a child prints for its parent, since a runtime may print others.
 var childMark = []byte("peerbench: ")
 
 // job is one measurement.
@@ -35,7 +34,7 @@ type outcome struct {
 	Error  string
 }
 
-// do measures in this process. Close is for who goes on living.
+// do measures in this process. A caller that keeps running must call closer.
 func (j job) do(ctx context.Context) (_ result, closer func() error, _ error) {
 	none := func() error { return nil }
 	if isRemote(j.Workload) {
@@ -85,11 +84,11 @@ func child(text string, out io.Writer) error {
 	if err != nil {
 		o.Error = err.Error()
 	}
-	return say(out, o)
+	return writeMarked(out, o)
 }
 
-// say prints a line for the process that has started this one.
-func say(out io.Writer, v any) error {
+// writeMarked prints a line for the process that has started this one.
+func writeMarked(out io.Writer, v any) error {
 	line, err := json.Marshal(v)
 	if err != nil {
 		return err
@@ -98,8 +97,8 @@ func say(out io.Writer, v any) error {
 	return err
 }
 
-// hear reads the next line that say has printed. The error is io.EOF when there is none.
-func hear(lines *bufio.Scanner, v any) error {
+// readMarked decodes the next line that writeMarked has printed. It returns io.EOF if there is none.
+func readMarked(lines *bufio.Scanner, v any) error {
 	for lines.Scan() {
 		if line, ok := bytes.CutPrefix(lines.Bytes(), childMark); ok {
 			return json.Unmarshal(line, v)
@@ -144,7 +143,7 @@ func childError(ctx context.Context, err error, stderr []byte) error {
 
 func outcomeOf(lines *bufio.Scanner) (result, error) {
 	var o outcome
-	switch err := hear(lines, &o); {
+	switch err := readMarked(lines, &o); {
 	case err == io.EOF:
 		return result{}, errors.New("the child told no result")
 	case err != nil:

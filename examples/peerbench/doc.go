@@ -12,7 +12,6 @@
 // the other before the next line begins, so that drift of the machine meets all
 // alike. The tables go to stdout, progress to stderr.
 //
-// What a [Runtime] has to do is its documentation; each is in a file of its name,
-// with what was done so that it shows its best. A workload is an error, and no
-// number, if a message, an answer or a stop is lost.
+// Each [Runtime] has a file of its name, which says how it is tuned. A workload reports an error
+// instead of a number if a message, a reply or a stop is lost.
 package main

@@ -19,7 +19,7 @@ type ergoActor struct {
 	pid  gen.PID
 }
 
-// ergoStop has a process end in the ordinary way and say when it has ended.
+// ergoStop makes a process terminate normally and close ended.
 type ergoStop struct{ ended chan struct{} }
 
 type ergoBehavior struct {
@@ -84,7 +84,7 @@ func (e ergo) Bounce(again func() bool) (Actor, error) {
 	var ping, pong gen.PID
 	first, err := e.spawn(func(p gen.Process, m *Message) {
 		if again() {
-			_ = p.SendPID(pong, m) // what is lost is missed
+			_ = p.SendPID(pong, m) // the workload detects a loss
 		}
 	})()
 	if err != nil {
@@ -108,7 +108,7 @@ func (e ergo) Outside(_ time.Duration, f func(ask) error) error {
 	result := make(chan error, 1)
 	err = e.node.Send(asker.(ergoActor).pid, func(p gen.Process) {
 		result <- f(func(_ context.Context, to Actor, m *Message) (any, error) {
-			return p.CallPID(to.(ergoActor).pid, m, int(askLimit/time.Second))
+			return p.CallPID(to.(ergoActor).pid, m, int(askTimeout/time.Second))
 		})
 	})
 	if err != nil {

@@ -76,10 +76,10 @@ func (g goakt) Bounce(again func() bool) (Actor, error) {
 	return first, nil
 }
 
-// Outside asks with askLimit, which goakt wants beside a context.
+// Outside asks with askTimeout, which goakt wants beside a context.
 func (g goakt) Outside(_ time.Duration, f func(ask) error) error {
 	return f(func(_ context.Context, to Actor, m *Message) (any, error) {
-		return actor.Ask(context.Background(), to.(goaktActor).pid, m, askLimit)
+		return actor.Ask(context.Background(), to.(goaktActor).pid, m, askTimeout)
 	})
 }
 

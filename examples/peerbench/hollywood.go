@@ -70,10 +70,10 @@ func (h hollywood) Bounce(again func() bool) (Actor, error) {
 	return first, nil
 }
 
-// Outside asks with askLimit: a request wants a time-out.
+// Outside asks with askTimeout: a request wants a time-out.
 func (h hollywood) Outside(_ time.Duration, f func(ask) error) error {
 	return f(func(_ context.Context, to Actor, m *Message) (any, error) {
-		return h.engine.Request(to.(hollywoodActor).pid, m, askLimit).Result()
+		return h.engine.Request(to.(hollywoodActor).pid, m, askTimeout).Result()
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// machine says on what this program runs, without names, and how busy that is.
+// machine describes the hardware and its load, without host names.
 func machine() string {
 	cpu := cpuModel()
 	if cpu == "" {

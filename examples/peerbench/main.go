@@ -20,9 +20,9 @@ func main() {
 	exit(mainErr(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-// asChild is all that a process does which another of this program has started.
+// asChild runs the job and exits if this process is a child.
 func asChild() {
-	if text, ok := os.LookupEnv(farEnv); ok { // first: the far side inherits the rest
+	if text, ok := os.LookupEnv(farEnv); ok { // first, since the far side also inherits childEnv
 		exit(farMain(text, os.Stdin, os.Stdout))
 	}
 	if text, ok := os.LookupEnv(childEnv); ok {
@@ -77,7 +77,7 @@ func mainErr(ctx context.Context, args []string, out, errs io.Writer) error {
 	return failures(got)
 }
 
-// failures is an error if anything of Pando's failed; that a peer failed is in the
+// failures returns an error if a measurement of Pando failed. Failures of peers only show in the
 // table.
 func failures(got results) error {
 	n := 0
@@ -92,7 +92,7 @@ func failures(got results) error {
 	return nil
 }
 
-// options is what the flags say.
+// options holds the flags.
 type options struct {
 	bench
 	remote []remoteLine // not empty: what is measured is between two processes
@@ -102,7 +102,7 @@ type options struct {
 
 // parse reads the command line. Its errors name the flag.
 func parse(args []string, errs io.Writer) (options, error) {
-	o := options{bench: bench{plan: fullPlan()}, into: page{begin: pageBegin, end: pageEnd}}
+	o := options{bench: bench{plan: defaultPlan()}, into: page{begin: pageBegin, end: pageEnd}}
 	fs := flag.NewFlagSet("peerbench", flag.ContinueOnError)
 	fs.SetOutput(errs)
 	fs.IntVar(&o.runs, "runs", 9, "rounds, of which the tables show the median")
@@ -161,7 +161,7 @@ func names[T any](list []T, name func(T) string) string {
 	return strings.Join(all, ",")
 }
 
-// find returns the one of list with a name; what says what it should be.
+// find returns the element named wanted. The error calls it what.
 func find[T any](what, wanted string, list []T, name func(T) string) (none T, _ error) {
 	for _, x := range list {
 		if name(x) == wanted {

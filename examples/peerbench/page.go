@@ -18,8 +18,7 @@ const (
 // is for no file.
 type page struct{ path, begin, end string }
 
-// check finds the place, before anything is measured: a wrong name should cost
-// nobody minutes.
+// check looks for the marks before measuring, so that a wrong path fails early.
 func (p page) check() error {
 	if p.path == "" {
 		return nil
@@ -28,7 +27,7 @@ func (p page) check() error {
 	return err
 }
 
-// replace puts tables there.
+// replace writes tables between the marks.
 func (p page) replace(tables string) error {
 	if p.path == "" {
 		return nil
@@ -40,7 +39,7 @@ func (p page) replace(tables string) error {
 	return os.WriteFile(p.path, []byte(before+p.begin+tables+p.end+after), 0o644)
 }
 
-// around is the text before and after the place.
+// around returns the text before and after the marks.
 func (p page) around() (before, after string, err error) {
 	text, err := os.ReadFile(p.path)
 	if err != nil {

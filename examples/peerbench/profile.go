@@ -7,10 +7,9 @@ import (
 	"runtime/pprof"
 )
 
-// profiled writes a CPU profile of what this process does until the function that
-// it returns is called, into dir; "" is none. A second round of the same
-// measurement replaces the file.
-func profiled(dir, side, line, peer string) (stop func(), _ error) {
+// startProfile writes a CPU profile into dir until stop is called; "" disables it. A later round
+// replaces the file.
+func startProfile(dir, side, line, peer string) (stop func(), _ error) {
 	if dir == "" {
 		return func() {}, nil
 	}

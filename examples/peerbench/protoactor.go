@@ -62,10 +62,10 @@ func (p protoactor) Bounce(again func() bool) (Actor, error) {
 	return first, nil
 }
 
-// Outside asks with askLimit: a future wants a time-out.
+// Outside asks with askTimeout: a future wants a time-out.
 func (p protoactor) Outside(_ time.Duration, f func(ask) error) error {
 	return f(func(_ context.Context, to Actor, m *Message) (any, error) {
-		return p.sys.Root.RequestFuture(to.(protoactorActor).pid, m, askLimit).Result()
+		return p.sys.Root.RequestFuture(to.(protoactorActor).pid, m, askTimeout).Result()
 	})
 }
 

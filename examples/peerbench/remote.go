@@ -23,24 +23,22 @@ type far struct {
 
 // near is the side that sends, connected to a far one.
 type near interface {
-	// telling calls f, outside actors or, where only actors send in order, in one.
-	// It gets a function that tells the counting actor. That may block while there
-	// is no room; the message is not touched afterwards.
+	// telling calls f with a function that tells the counting actor and may block on a full queue.
+	// Sent messages are never modified. f runs in an actor if only actors send in order.
 	telling(ctx context.Context, f func(tell remoteTell) error) error
-	// asking calls f in n goroutines, or where only actors can ask, in n of
-	// them; each gets a function that asks the echo.
+	// asking calls f in n goroutines, or in n actors if only actors can ask. Each gets a function
+	// that asks the echo.
 	asking(ctx context.Context, n int, f func(ask remoteAsk) error) error
 }
 
-// remoteTell sends m to the counting actor. A nil m sends what was kept back for
-// a batch, where a runtime has batches that its user must end.
+// remoteTell sends m to the counting actor. A nil m flushes the batch, if the runtime needs that.
 type remoteTell func(m *benchpb.Load) error
 
 // remoteAsk sends m to the echo and returns its answer.
 type remoteAsk func(m *benchpb.Load) (*benchpb.Load, error)
 
-// side is what both processes of a measurement know.
-type side struct {
+// sideConfig configures either process of a measurement.
+type sideConfig struct {
 	identity identity                   // of both, for TLS
 	got      func(seq uint64, text int) // the far side's counter; called by one actor
 }
@@ -48,11 +46,11 @@ type side struct {
 // remotePeer is an entry of the list of runtimes with a network.
 type remotePeer struct {
 	peer
-	serve func(side) (far, error)
-	dial  func(ctx context.Context, s side, address string) (near, error)
+	serve func(sideConfig) (far, error)
+	dial  func(ctx context.Context, s sideConfig, address string) (near, error)
 }
 
-// bareTCP is what is compared with as if it were a runtime.
+// bareTCP names the baseline, which is listed like a runtime.
 const bareTCP = "tcp"
 
 // oursTLS is Pando with TLS on.
@@ -86,8 +84,8 @@ func freePort() (int, error) {
 	return int(netip.MustParseAddrPort(addresses[0]).Port()), nil
 }
 
-// together calls f in n goroutines and returns the first error.
-func together(n int, f func() error) error {
+// inParallel calls f in n goroutines and returns the first error.
+func inParallel(n int, f func() error) error {
 	errs := make(chan error, n)
 	for range n {
 		go func() { errs <- f() }()
@@ -101,9 +99,9 @@ func together(n int, f func() error) error {
 	return first
 }
 
-// untilReached repeats a question until it is answered: runtimes connect at the
-// first message, and some lose it.
-func untilReached(ctx context.Context, n near) error {
+// awaitConnection retries an ask until it succeeds: runtimes connect at the first message, and some
+// lose it.
+func awaitConnection(ctx context.Context, n near) error {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	for {

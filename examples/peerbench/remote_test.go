@@ -46,10 +46,10 @@ func TestRemoteChildFails(t *testing.T) {
 
 // TestRemoteLossIsAnError: the checksum tells a message that came twice from two.
 func TestRemoteLossIsAnError(t *testing.T) {
-	c := &farCounter{batch: 2, full: make(chan sum, 4)}
+	c := &farCounter{batch: 2, full: make(chan checksum, 4)}
 	c.got(1, 5)
 	c.got(1, 5) // the first again, in place of the second
-	want := sum{Count: 2, Seqs: 3, Bytes: 10}
+	want := checksum{Count: 2, Seqs: 3, Bytes: 10}
 	if got := c.sofar(); got == want {
 		t.Errorf("got the sum %+v for a message that came twice and one that was lost", got)
 	}

@@ -79,7 +79,7 @@ func startErgoNode(name string) (gen.Node, uint16, error) {
 	return n, uint16(port), err
 }
 
-func serveErgo(s side) (far, error) {
+func serveErgo(s sideConfig) (far, error) {
 	n, port, err := startErgoNode("far")
 	if err != nil {
 		return far{}, err
@@ -101,7 +101,7 @@ func serveErgo(s side) (far, error) {
 	return far{string(text)}, err
 }
 
-func dialErgo(_ context.Context, _ side, address string) (near, error) {
+func dialErgo(_ context.Context, _ sideConfig, address string) (near, error) {
 	n, _, err := startErgoNode("near")
 	if err != nil {
 		return nil, err
@@ -142,7 +142,7 @@ func (e ergoNear) telling(_ context.Context, f func(remoteTell) error) error {
 }
 
 func (e ergoNear) asking(_ context.Context, n int, f func(remoteAsk) error) error {
-	return together(n, func() error {
+	return inParallel(n, func() error {
 		return e.in(func(p gen.Process) error {
 			return f(func(m *benchpb.Load) (*benchpb.Load, error) { return e.ask(p, m) })
 		})
@@ -150,7 +150,7 @@ func (e ergoNear) asking(_ context.Context, n int, f func(remoteAsk) error) erro
 }
 
 func (e ergoNear) ask(p gen.Process, m *benchpb.Load) (*benchpb.Load, error) {
-	answer, err := p.CallPID(gen.PID(e.where.Echo), ergoLoad{m.Seq, m.Text}, int(askLimit/time.Second))
+	answer, err := p.CallPID(gen.PID(e.where.Echo), ergoLoad{m.Seq, m.Text}, int(askTimeout/time.Second))
 	if err != nil {
 		return nil, err
 	}

@@ -23,22 +23,22 @@ type farJob struct {
 	Peer     string
 	Line     string
 	Profile  string // plan.Profile
-	Batch    int    // after so many messages the sum of a batch is told
+	Batch    int    // messages between two reports of the checksum
 	Identity identity
 }
 
 // farLine is a line that the far side writes, after childMark.
 type farLine struct {
-	Address string `json:",omitempty"` // the first line
-	Batch   bool   `json:",omitempty"` // a batch is complete
-	Sum     sum    `json:",omitempty"` // of that batch
-	Spent   spent  `json:",omitempty"` // the answer to each line of the near side
+	Address string   `json:",omitempty"` // the first line
+	Batch   bool     `json:",omitempty"` // a batch is complete
+	Sum     checksum `json:",omitempty"` // of that batch
+	Spent   usage    `json:",omitempty"` // the answer to each line of the near side
 }
 
-// sum is a checksum of messages that does not depend on their order.
-type sum struct{ Count, Seqs, Bytes uint64 }
+// checksum is a checksum of messages that does not depend on their order.
+type checksum struct{ Count, Seqs, Bytes uint64 }
 
-func (s *sum) add(seq uint64, text int) {
+func (s *checksum) add(seq uint64, text int) {
 	s.Count++
 	s.Seqs += seq
 	s.Bytes += uint64(text)
@@ -55,17 +55,17 @@ func farMain(text string, in io.Reader, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	stop, err := profiled(j.Profile, "far", j.Line, j.Peer)
+	stop, err := startProfile(j.Profile, "far", j.Line, j.Peer)
 	if err != nil {
 		return err
 	}
 	defer stop()
-	c := &farCounter{batch: uint64(j.Batch), full: make(chan sum, 16)}
-	f, err := p.serve(side{identity: j.Identity, got: c.got})
+	c := &farCounter{batch: uint64(j.Batch), full: make(chan checksum, 16)}
+	f, err := p.serve(sideConfig{identity: j.Identity, got: c.got})
 	if err != nil {
 		return err
 	}
-	if err := say(out, farLine{Address: f.address}); err != nil {
+	if err := writeMarked(out, farLine{Address: f.address}); err != nil {
 		return err
 	}
 	asked := make(chan struct{})
@@ -81,10 +81,10 @@ func farMain(text string, in io.Reader, out io.Writer) error {
 // farCounter counts what the far side's actor gets.
 type farCounter struct {
 	batch uint64
-	full  chan sum // after each batch; the near side has few on the way
+	full  chan checksum // after each batch; the near side has few on the way
 
-	mu  sync.Mutex // uncontended: report wants it when nothing is under way
-	sum sum
+	mu  sync.Mutex // uncontended: report locks it only while no message is in flight
+	sum checksum
 }
 
 func (c *farCounter) got(seq uint64, text int) {
@@ -97,13 +97,13 @@ func (c *farCounter) got(seq uint64, text int) {
 	}
 }
 
-func (c *farCounter) sofar() sum {
+func (c *farCounter) sofar() checksum {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.sum
 }
 
-// report tells of full batches, and of what this process has spent when asked.
+// report prints each complete batch, and the resource usage on request.
 func (c *farCounter) report(asked <-chan struct{}, out io.Writer) error {
 	for {
 		var l farLine
@@ -114,20 +114,20 @@ func (c *farCounter) report(asked <-chan struct{}, out io.Writer) error {
 			if !open {
 				return nil
 			}
-			l = farLine{Spent: spending(), Sum: c.sofar()}
+			l = farLine{Spent: currentUsage(), Sum: c.sofar()}
 		}
-		if err := say(out, l); err != nil {
+		if err := writeMarked(out, l); err != nil {
 			return err
 		}
 	}
 }
 
-// farProcess is the far side as the near one has it.
+// farProcess is the near side's handle on the far process.
 type farProcess struct {
 	*launcher.Part
 	address string
-	batches chan sum     // after each batch; closed when the process has ended
-	answers chan farLine // the answers of spent
+	batches chan checksum // after each batch; closed when the process has ended
+	answers chan farLine  // replies to queryUsage
 }
 
 // startFar starts the far side.
@@ -137,11 +137,11 @@ func startFar(ctx context.Context, j farJob) (*farProcess, error) {
 		return nil, err
 	}
 	var first farLine
-	if err := hear(p.Lines, &first); err != nil {
+	if err := readMarked(p.Lines, &first); err != nil {
 		p.End()
 		return nil, errors.New("the far side did not start")
 	}
-	f := &farProcess{Part: p, address: first.Address, batches: make(chan sum, 64), answers: make(chan farLine, 4)}
+	f := &farProcess{Part: p, address: first.Address, batches: make(chan checksum, 64), answers: make(chan farLine, 4)}
 	go f.read()
 	return f, nil
 }
@@ -150,7 +150,7 @@ func (f *farProcess) read() {
 	defer close(f.batches)
 	for {
 		var l farLine
-		switch err := hear(f.Lines, &l); {
+		switch err := readMarked(f.Lines, &l); {
 		case err != nil:
 			return
 		case l.Batch:
@@ -161,8 +161,8 @@ func (f *farProcess) read() {
 	}
 }
 
-// spent asks what the far side has spent and counted.
-func (f *farProcess) spent(patience time.Duration) (farLine, error) {
+// queryUsage fetches the far side's resource usage and checksum.
+func (f *farProcess) queryUsage(patience time.Duration) (farLine, error) {
 	if _, err := io.WriteString(f.In, "spent\n"); err != nil {
 		return farLine{}, err
 	}

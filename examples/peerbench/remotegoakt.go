@@ -48,7 +48,7 @@ func startGoaktNode() (actor.ActorSystem, string, error) {
 	return sys, fmt.Sprintf("127.0.0.1:%d", port), sys.Start(context.Background())
 }
 
-func serveGoakt(s side) (far, error) {
+func serveGoakt(s sideConfig) (far, error) {
 	sys, address, err := startGoaktNode()
 	if err != nil {
 		return far{}, err
@@ -66,7 +66,7 @@ func serveGoakt(s side) (far, error) {
 	return far{address}, err
 }
 
-func dialGoakt(ctx context.Context, _ side, address string) (near, error) {
+func dialGoakt(ctx context.Context, _ sideConfig, address string) (near, error) {
 	sys, _, err := startGoaktNode()
 	if err != nil {
 		return nil, err
@@ -104,9 +104,9 @@ func (g goaktNear) telling(ctx context.Context, f func(remoteTell) error) error 
 }
 
 func (g goaktNear) asking(ctx context.Context, n int, f func(remoteAsk) error) error {
-	return together(n, func() error {
+	return inParallel(n, func() error {
 		return f(func(m *benchpb.Load) (*benchpb.Load, error) {
-			answer, err := g.self.Ask(ctx, g.echo, m, askLimit)
+			answer, err := g.self.Ask(ctx, g.echo, m, askTimeout)
 			if err != nil {
 				return nil, err
 			}

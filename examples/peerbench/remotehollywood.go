@@ -40,7 +40,7 @@ func startHollywoodNode() (*actor.Engine, string, error) {
 	return engine, address, err
 }
 
-func serveHollywood(s side) (far, error) {
+func serveHollywood(s sideConfig) (far, error) {
 	engine, address, err := startHollywoodNode()
 	if err != nil {
 		return far{}, err
@@ -53,7 +53,7 @@ func serveHollywood(s side) (far, error) {
 	return far{address}, nil
 }
 
-func dialHollywood(_ context.Context, _ side, address string) (near, error) {
+func dialHollywood(_ context.Context, _ sideConfig, address string) (near, error) {
 	engine, _, err := startHollywoodNode()
 	return hollywoodNear{engine, actor.NewPID(address, "sink/1"), actor.NewPID(address, "echo/1")}, err
 }
@@ -68,9 +68,9 @@ func (h hollywoodNear) telling(_ context.Context, f func(remoteTell) error) erro
 }
 
 func (h hollywoodNear) asking(_ context.Context, n int, f func(remoteAsk) error) error {
-	return together(n, func() error {
+	return inParallel(n, func() error {
 		return f(func(m *benchpb.Load) (*benchpb.Load, error) {
-			answer, err := h.engine.Request(h.echo, m, askLimit).Result()
+			answer, err := h.engine.Request(h.echo, m, askTimeout).Result()
 			if err != nil {
 				return nil, err
 			}

@@ -10,13 +10,12 @@ import (
 	"github.com/pando-go/pando/remote"
 )
 
-// pandoNear sends through typed refs, with defaults. It sends by Ref.Send, which
-// waits while the queue for the other node is full, as who has more to send than
-// fits must.
+// pandoNear sends through typed refs, with defaults. It uses Ref.Send, which blocks while the
+// outbound queue is full, as a fast producer must.
 type pandoNear struct{ sink, echo actor.Ref[*benchpb.Load] }
 
 // startPandoNode starts a node on a free port.
-func startPandoNode(s side, secure bool) (*actor.System, error) {
+func startPandoNode(s sideConfig, secure bool) (*actor.System, error) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
@@ -36,8 +35,8 @@ func startPandoNode(s side, secure bool) (*actor.System, error) {
 	return sys, err
 }
 
-func servePando(secure bool) func(side) (far, error) {
-	return func(s side) (far, error) {
+func servePando(secure bool) func(sideConfig) (far, error) {
+	return func(s sideConfig) (far, error) {
 		sys, err := startPandoNode(s, secure)
 		if err != nil {
 			return far{}, err
@@ -57,8 +56,8 @@ func servePando(secure bool) func(side) (far, error) {
 	}
 }
 
-func dialPando(secure bool) func(context.Context, side, string) (near, error) {
-	return func(_ context.Context, s side, address string) (near, error) {
+func dialPando(secure bool) func(context.Context, sideConfig, string) (near, error) {
+	return func(_ context.Context, s sideConfig, address string) (near, error) {
 		sys, err := startPandoNode(s, secure)
 		if err != nil {
 			return nil, err
@@ -83,7 +82,7 @@ func (p pandoNear) telling(ctx context.Context, f func(remoteTell) error) error 
 }
 
 func (p pandoNear) asking(ctx context.Context, n int, f func(remoteAsk) error) error {
-	return together(n, func() error {
+	return inParallel(n, func() error {
 		return f(func(m *benchpb.Load) (*benchpb.Load, error) {
 			return actor.Ask[*benchpb.Load](ctx, p.echo.With(m))
 		})

@@ -29,7 +29,7 @@ func startProtoactorNode() *actor.ActorSystem {
 	return sys
 }
 
-func serveProtoactor(s side) (far, error) {
+func serveProtoactor(s sideConfig) (far, error) {
 	sys := startProtoactorNode()
 	_, err := sys.Root.SpawnNamed(actor.PropsFromFunc(func(c actor.Context) {
 		if m, ok := c.Message().(*benchpb.Load); ok {
@@ -47,7 +47,7 @@ func serveProtoactor(s side) (far, error) {
 	return far{sys.Address()}, err
 }
 
-func dialProtoactor(_ context.Context, _ side, address string) (near, error) {
+func dialProtoactor(_ context.Context, _ sideConfig, address string) (near, error) {
 	sys := startProtoactorNode()
 	return protoactorNear{sys.Root, actor.NewPID(address, "sink"), actor.NewPID(address, "echo")}, nil
 }
@@ -62,9 +62,9 @@ func (p protoactorNear) telling(_ context.Context, f func(remoteTell) error) err
 }
 
 func (p protoactorNear) asking(_ context.Context, n int, f func(remoteAsk) error) error {
-	return together(n, func() error {
+	return inParallel(n, func() error {
 		return f(func(m *benchpb.Load) (*benchpb.Load, error) {
-			answer, err := p.root.RequestFuture(p.echo, m, askLimit).Result()
+			answer, err := p.root.RequestFuture(p.echo, m, askTimeout).Result()
 			if err != nil {
 				return nil, err
 			}
@@ -73,7 +73,7 @@ func (p protoactorNear) asking(_ context.Context, n int, f func(remoteAsk) error
 	})
 }
 
-// loadOf is the answer of a runtime without types.
+// loadOf checks the type of an untyped reply.
 func loadOf(answer any) (*benchpb.Load, error) {
 	m, ok := answer.(*benchpb.Load)
 	if !ok {

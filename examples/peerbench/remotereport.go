@@ -55,21 +55,21 @@ func (r remoteReport) ratios() string {
 	return t.String()
 }
 
-// overTLS is how many times dearer than plain TLS may be, and allocations what one
-// one-way message may take beyond its own.
+// maxTLSRatio bounds the cost of TLS relative to plaintext. maxExtraAllocs bounds the allocations of
+// a tell beyond the message itself.
 const (
-	overTLS     = 1.5
-	allocations = 0.3
+	maxTLSRatio    = 1.5
+	maxExtraAllocs = 0.3
 )
 
 func (l remoteLine) budget() string {
 	switch {
 	case l.asks == 0:
-		return fmt.Sprintf("≥ %v × best peer, ≤ %v allocations beyond the message, TLS within %v ×", l.ratio, allocations, overTLS)
+		return fmt.Sprintf("≥ %v × best peer, ≤ %v allocations beyond the message, TLS within %v ×", l.ratio, maxExtraAllocs, maxTLSRatio)
 	case l.overTCP > 0:
-		return fmt.Sprintf("≥ %v × best peer, ≤ %v × bare TCP, TLS within %v ×", l.ratio, l.overTCP, overTLS)
+		return fmt.Sprintf("≥ %v × best peer, ≤ %v × bare TCP, TLS within %v ×", l.ratio, l.overTCP, maxTLSRatio)
 	}
-	return fmt.Sprintf("≥ %v × best peer, TLS within %v ×", l.ratio, overTLS)
+	return fmt.Sprintf("≥ %v × best peer, TLS within %v ×", l.ratio, maxTLSRatio)
 }
 
 // verdict names the parts of the budget that are missed, or else those that were not measured.
@@ -91,20 +91,20 @@ func (r remoteReport) verdict(l remoteLine) string {
 		case ratio.n == 0:
 		case p.name == oursTLS:
 			measured("TLS")
-			check(ratio.mid <= overTLS, "TLS", ratio.mid)
+			check(ratio.median <= maxTLSRatio, "TLS", ratio.median)
 		case p.name == bareTCP:
 			measured("bare TCP")
-			check(l.overTCP == 0 || 1/ratio.mid <= l.overTCP, "bare TCP ×", 1/ratio.mid)
+			check(l.overTCP == 0 || 1/ratio.median <= l.overTCP, "bare TCP ×", 1/ratio.median)
 		default:
 			measured("a peer")
-			check(ratio.mid >= l.ratio, p.title, ratio.mid)
+			check(ratio.median >= l.ratio, p.title, ratio.median)
 		}
 	}
 	if l.asks == 0 {
 		// What Pando itself allocates, on both sides: the decoded message is the user's.
 		message := decodingAllocs(l.text)
 		a := r.own(l).spread(func(m result) float64 { return m.NearAllocs + m.FarAllocs - message })
-		check(a.n == 0 || a.mid <= allocations, "allocations", a.mid)
+		check(a.n == 0 || a.median <= maxExtraAllocs, "allocations", a.median)
 	}
 	switch {
 	case len(missed) > 0:
@@ -122,7 +122,7 @@ func (r remoteReport) pairs(head string, lines []remoteLine, first, second func(
 		if a.n == 0 {
 			return "–"
 		}
-		return format(a.mid, b.mid)
+		return format(a.median, b.median)
 	}).String()
 }
 
@@ -145,9 +145,8 @@ func (r remoteReport) costs() string {
 			func(m result) float64 { return m.NearCPU / 1e3 }, func(m result) float64 { return m.FarCPU / 1e3 }, both)
 }
 
-// cpuRatios is the table of how much more CPU than Pando's others take for a message,
-// on both sides together. It depends less on what else the machine does than any
-// table of time.
+// cpuRatios is the table of each peer's CPU time per message, on both sides, relative to Pando's.
+// Other load disturbs it less than wall time.
 func (r remoteReport) cpuRatios() string {
 	return grid("CPU of a message, × Pando's", r.lines, r.rivals(), remoteLine.heading, func(l remoteLine, p peer) string {
 		ratios := byRound(r.series(l, p), r.own(l), func(a, b result) float64 { return (a.NearCPU + a.FarCPU) / (b.NearCPU + b.FarCPU) })

@@ -12,9 +12,8 @@ import (
 	"github.com/pando-go/pando/examples/peerbench/internal/benchpb"
 )
 
-// tcpNear is no runtime: the same bytes through bare connections, a length before
-// each message, buffered by bufio. It is what the others are compared with. Tells
-// have a connection; each goroutine that asks has one of its own.
+// tcpNear is the baseline: length-prefixed messages over buffered TCP connections. Tells share one
+// connection; each asking goroutine has its own.
 type tcpNear struct {
 	address string
 	out     *bufio.Writer
@@ -26,7 +25,7 @@ const (
 	tcpAsks
 )
 
-func serveTCP(s side) (far, error) {
+func serveTCP(s sideConfig) (far, error) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return far{}, err
@@ -43,7 +42,7 @@ func serveTCP(s side) (far, error) {
 	return far{ln.Addr().String()}, nil
 }
 
-func serveTCPConn(conn net.Conn, s side) {
+func serveTCPConn(conn net.Conn, s sideConfig) {
 	defer conn.Close()
 	in := bufio.NewReaderSize(conn, 64<<10)
 	kind, err := in.ReadByte()
@@ -87,7 +86,7 @@ func appendTCP(buf []byte, m *benchpb.Load) ([]byte, error) {
 	return buf, err
 }
 
-func dialTCP(ctx context.Context, _ side, address string) (near, error) {
+func dialTCP(ctx context.Context, _ sideConfig, address string) (near, error) {
 	t := &tcpNear{address: address}
 	conn, err := t.conn(ctx, tcpTells)
 	if err != nil {
@@ -120,7 +119,7 @@ func (t *tcpNear) telling(_ context.Context, f func(remoteTell) error) error {
 }
 
 func (t *tcpNear) asking(ctx context.Context, n int, f func(remoteAsk) error) error {
-	return together(n, func() error {
+	return inParallel(n, func() error {
 		conn, err := t.conn(ctx, tcpAsks)
 		if err != nil {
 			return err

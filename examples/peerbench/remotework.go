@@ -48,13 +48,13 @@ func (l remoteLine) unit() string {
 	return "k/s"
 }
 
-// spent is what a process has used up so far.
-type spent struct {
+// usage is the resource usage of a process so far.
+type usage struct {
 	Allocs uint64
 	CPU    time.Duration
 }
 
-func spending() spent { return spent{memory().Mallocs, cputime.Used()} }
+func currentUsage() usage { return usage{memory().Mallocs, cputime.Used()} }
 
 // doRemote measures between this process and another that it starts.
 func (j job) doRemote(ctx context.Context) (result, error) {
@@ -75,14 +75,14 @@ func (j job) doRemote(ctx context.Context) (result, error) {
 		return result{}, err
 	}
 	defer other.End()
-	n, err := p.dial(ctx, side{identity: id}, other.address)
+	n, err := p.dial(ctx, sideConfig{identity: id}, other.address)
 	if err != nil {
 		return result{}, fmt.Errorf("dial: %w", err)
 	}
-	if err := untilReached(ctx, n); err != nil {
+	if err := awaitConnection(ctx, n); err != nil {
 		return result{}, err
 	}
-	stop, err := profiled(j.Plan.Profile, "near", l.name, p.name)
+	stop, err := startProfile(j.Plan.Profile, "near", l.name, p.name)
 	if err != nil {
 		return result{}, err
 	}
@@ -103,7 +103,7 @@ type remoteRun struct {
 }
 
 // costs makes a result of what both processes spent on ops operations.
-func (d remoteRun) costs(ops int, near, nearEnd, far, farEnd spent) result {
+func (d remoteRun) costs(ops int, near, nearEnd, far, farEnd usage) result {
 	per := func(a, b uint64) float64 { return float64(b-a) / float64(ops) }
 	return result{
 		NearAllocs: per(near.Allocs, nearEnd.Allocs), FarAllocs: per(far.Allocs, farEnd.Allocs),
@@ -111,43 +111,42 @@ func (d remoteRun) costs(ops int, near, nearEnd, far, farEnd spent) result {
 	}
 }
 
-// measured runs f once for a tenth of the time and once for all of it, and says
-// what that took. f returns how many operations it did.
-func (d remoteRun) measured(f func(time.Duration) (int, error)) (ops int, took time.Duration, c result, _ error) {
+// measure warms f up for a tenth of the time, then measures it. f returns its number of operations.
+func (d remoteRun) measure(f func(time.Duration) (int, error)) (ops int, took time.Duration, c result, _ error) {
 	if _, err := f(d.For / 10); err != nil {
 		return 0, 0, c, err
 	}
-	far, err := d.other.spent(d.Patience)
+	far, err := d.other.queryUsage(d.Patience)
 	if err != nil {
 		return 0, 0, c, err
 	}
-	near, start := spending(), time.Now()
+	near, start := currentUsage(), time.Now()
 	ops, err = f(d.For)
 	if err != nil {
 		return 0, 0, c, err
 	}
 	took = time.Since(start)
-	nearEnd := spending()
-	farEnd, err := d.other.spent(d.Patience)
+	nearEnd := currentUsage()
+	farEnd, err := d.other.queryUsage(d.Patience)
 	if err != nil {
 		return 0, 0, c, err
 	}
 	return ops, took, d.costs(ops, near, nearEnd, far.Spent, farEnd.Spent), nil
 }
 
-// onTheWay is how many batches of tells may be sent before the first of them is
-// counted there: the pipe between is to stay full, but no queue is to grow for ever.
-const onTheWay = 8
+// maxBatchesInFlight bounds the batches that are sent and not yet counted. It keeps the connection busy and
+// the queues bounded.
+const maxBatchesInFlight = 8
 
-// tells measures one goroutine that sends one-way.
+// tellAll measures one goroutine that sends one-way.
 func (d remoteRun) tellAll(ctx context.Context) (result, error) {
 	loads := make([]benchpb.Load, d.line.batch) // messages may be encoded later, so each stays as it is
 	text := make([]byte, d.line.text)
 	for i := range loads {
 		loads[i].Seq, loads[i].Text = uint64(i+1), text
 	}
-	var want sum
-	ops, took, c, err := d.measured(func(limit time.Duration) (int, error) {
+	var want checksum
+	ops, took, c, err := d.measure(func(limit time.Duration) (int, error) {
 		n := 0
 		err := d.near.telling(ctx, func(tell remoteTell) (err error) {
 			n, err = d.stream(limit, tell, loads)
@@ -162,13 +161,13 @@ func (d remoteRun) tellAll(ctx context.Context) (result, error) {
 		return result{}, err
 	}
 	c.Value = float64(ops) / took.Seconds() / 1e3
-	return c, d.complete(want)
+	return c, d.checkDelivery(want)
 }
 
-// complete checks that all messages arrived, and each once.
-func (d remoteRun) complete(want sum) error {
-	time.Sleep(20 * time.Millisecond) // for what would come twice
-	l, err := d.other.spent(d.Patience)
+// checkDelivery checks that all messages arrived, and each once.
+func (d remoteRun) checkDelivery(want checksum) error {
+	time.Sleep(20 * time.Millisecond) // lets duplicates arrive
+	l, err := d.other.queryUsage(d.Patience)
 	if err == nil && l.Sum != want {
 		err = fmt.Errorf("%+v arrived, not %+v", l.Sum, want)
 	}
@@ -183,15 +182,15 @@ func (d remoteRun) stream(limit time.Duration, tell remoteTell, loads []benchpb.
 		if err := tellBatch(tell, loads); err != nil {
 			return 0, err
 		}
-		if sent++; sent-counted == onTheWay {
-			if err := d.counted(); err != nil {
+		if sent++; sent-counted == maxBatchesInFlight {
+			if err := d.awaitBatch(); err != nil {
 				return 0, err
 			}
 			counted++
 		}
 	}
 	for ; counted < sent; counted++ {
-		if err := d.counted(); err != nil {
+		if err := d.awaitBatch(); err != nil {
 			return 0, err
 		}
 	}
@@ -207,8 +206,8 @@ func tellBatch(tell remoteTell, loads []benchpb.Load) error {
 	return tell(nil)
 }
 
-// counted waits until the far side has one more batch.
-func (d remoteRun) counted() error {
+// awaitBatch waits until the far side has one more batch.
+func (d remoteRun) awaitBatch() error {
 	late := time.NewTimer(d.Patience)
 	defer late.Stop()
 	select {
@@ -222,10 +221,10 @@ func (d remoteRun) counted() error {
 	}
 }
 
-// asks measures goroutines that ask, each the next when it has its answer.
+// askAll measures goroutines that each ask sequentially.
 func (d remoteRun) askAll(ctx context.Context) (result, error) {
 	var times []time.Duration
-	ops, took, c, err := d.measured(func(limit time.Duration) (int, error) {
+	ops, took, c, err := d.measure(func(limit time.Duration) (int, error) {
 		var err error
 		times, err = d.askFor(ctx, limit)
 		return len(times), err
@@ -277,8 +276,7 @@ func (d remoteRun) askFor(ctx context.Context, limit time.Duration) ([]time.Dura
 	return all, err
 }
 
-// decodingAllocs is how many allocations it takes to decode one message: what a
-// receiver cannot do without.
+// decodingAllocs returns the allocations for decoding one message, which no receiver can avoid.
 func decodingAllocs(text int) float64 {
 	const n = 1000
 	raw, err := proto.Marshal(&benchpb.Load{Seq: 1, Text: make([]byte, text)})

@@ -21,7 +21,7 @@ func (r report) String() string {
 	return strings.Join(parts, "\n")
 }
 
-// setting says on what and how long was measured.
+// setting describes the machine, the durations and the versions.
 func (r report) setting() string {
 	var versions []string
 	for _, p := range r.peers {
@@ -88,13 +88,13 @@ func (r report) cell(line string, p peer, best bool) string {
 	return v.text(best)
 }
 
-// best names who has the best median of a line, "" if nobody has one.
+// best returns the runtime with the best median, "" if none has a result.
 func (r report) best(w workload) string {
 	name, value := "", 0.0
 	for _, p := range r.peers {
 		v := r.results[pair{w.name, p.name}].values()
-		if v.n > 0 && (name == "" || w.better(v.mid, value) > 1) {
-			name, value = p.name, v.mid
+		if v.n > 0 && (name == "" || w.better(v.median, value) > 1) {
+			name, value = p.name, v.median
 		}
 	}
 	return name
@@ -121,7 +121,7 @@ func (r report) ratioRow(w workload) []string {
 		ratios = append(ratios, w.against(own, r.results[pair{w.name, p.name}]))
 	}
 	row := []string{w.title(r.plan)}
-	best := hardest(ratios)
+	best := bestPeer(ratios)
 	for i, v := range ratios {
 		row = append(row, spreadOf(v).text(i == best))
 	}
@@ -131,7 +131,7 @@ func (r report) ratioRow(w workload) []string {
 // ours is the runtime that budgets are for.
 const ours = "pando"
 
-// rivals is the others.
+// rivals returns all runtimes except ours.
 func (r report) rivals() []peer {
 	return slices.DeleteFunc(slices.Clone(r.peers), func(p peer) bool { return p.name == ours })
 }

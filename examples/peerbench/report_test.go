@@ -13,7 +13,7 @@ import (
 // round; 0 fails.
 func fake(t *testing.T, runs int, values map[pair][]float64) bench {
 	t.Helper()
-	b := bench{plan: fullPlan(), runs: runs, idleRuns: 1, progress: io.Discard}
+	b := bench{plan: defaultPlan(), runs: runs, idleRuns: 1, progress: io.Discard}
 	for _, name := range []string{"pando", "goakt", "ergo"} {
 		p, err := find("runtime", name, peers(), peer.id)
 		if err != nil {

@@ -14,8 +14,8 @@ type Message struct {
 	Text [56]byte
 }
 
-// askLimit is how long an ask may take where the API wants to know.
-const askLimit = 10 * time.Second
+// askTimeout is the timeout for APIs that require one.
+const askTimeout = 10 * time.Second
 
 // Runtime is one actor runtime, started and ready, with logging off.
 type Runtime interface {
@@ -23,12 +23,11 @@ type Runtime interface {
 	Counter(got func(*Message), use use) spawn
 	// Echo spawns an actor that answers each ask with the message asked.
 	Echo() (Actor, error)
-	// Bounce spawns two actors that throw what the first is sent back and forth,
-	// and returns the first. It calls again at each message, and does not throw
-	// when that is false.
+	// Bounce spawns two actors that pass a message back and forth, and returns the first. That one
+	// calls again for each message and stops sending on false.
 	Bounce(again func() bool) (Actor, error)
-	// Outside calls f, in the calling goroutine or, where only actors can ask, in
-	// one. Where an ask need not have a time-out, it gets limit; 0 means none.
+	// Outside calls f in the calling goroutine, or in an actor if only actors can ask. limit applies
+	// where a timeout is optional; 0 means none.
 	Outside(limit time.Duration, f func(ask) error) error
 	// Close stops the runtime, its actors and its goroutines as far as it can.
 	Close() error
@@ -49,7 +48,7 @@ type spawn func() (Actor, error)
 // where the runtime heeds one.
 type ask func(ctx context.Context, to Actor, m *Message) (any, error)
 
-// use is what an actor is spawned for, where that changes a good configuration.
+// use is an actor's expected load, which a runtime may be tuned for.
 type use int
 
 const (

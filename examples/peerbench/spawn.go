@@ -28,9 +28,8 @@ func spawnStop(ctx context.Context, rt Runtime, p plan) (result, error) {
 	return t.duration(), nil
 }
 
-// idle measures the heap that actors hold which nobody has told anything, and to
-// which nobody but the runtime has a reference. Afterwards some are told something:
-// they must be alive.
+// idle measures the heap of actors that have had no message and that only the runtime references. It
+// then checks that a sample of them is alive.
 func idle(ctx context.Context, rt Runtime, p plan) (result, error) {
 	c := newCounter()
 	spawn := rt.Counter(c.got, many)
@@ -49,20 +48,20 @@ func idle(ctx context.Context, rt Runtime, p plan) (result, error) {
 		}
 	}
 	// Actors may start after spawn has returned; the newest has started now.
-	if err := c.reach(p, sample[len(sample)-1]); err != nil {
+	if err := c.tellAndWait(p, sample[len(sample)-1]); err != nil {
 		return result{}, err
 	}
 	held := float64(heap()) - float64(before)
 	for _, a := range sample {
-		if err := c.reach(p, a); err != nil {
+		if err := c.tellAndWait(p, a); err != nil {
 			return result{}, err
 		}
 	}
 	return result{Value: held / float64(p.Idle), Allocs: -1}, nil
 }
 
-// reach tells a one message and waits until it has arrived.
-func (c *counter) reach(p plan, a Actor) error {
+// tellAndWait tells a one message and waits until it has arrived.
+func (c *counter) tellAndWait(p plan, a Actor) error {
 	c.target++
 	if err := a.Tell(&Message{}); err != nil {
 		return err
@@ -70,8 +69,8 @@ func (c *counter) reach(p plan, a Actor) error {
 	return p.await(c.done)
 }
 
-// heap is the bytes that are in use when all garbage is collected, with what sync
-// pools keep for two collections.
+// heap returns the live heap in bytes. It collects three times, since sync.Pool keeps objects for
+// two cycles.
 func heap() uint64 {
 	for range 3 {
 		runtime.GC()

@@ -7,8 +7,8 @@ import (
 
 // spread is the median of some values and their range.
 type spread struct {
-	n             int // how many values; 0 means that the rest is void
-	mid, min, max float64
+	n                int // how many values; 0 means that the rest is void
+	median, min, max float64
 }
 
 func spreadOf(values []float64) spread {

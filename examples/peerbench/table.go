@@ -56,7 +56,7 @@ func (s spread) text(bold bool) string {
 	if s.n == 0 {
 		return "–"
 	}
-	mid := number(s.mid)
+	mid := number(s.median)
 	if bold {
 		mid = "**" + mid + "**"
 	}
@@ -69,10 +69,10 @@ func (s spread) text(bold bool) string {
 // perOp is the median of allocations.
 func (s spread) perOp() string {
 	switch {
-	case s.n == 0 || s.mid < 0:
+	case s.n == 0 || s.median < 0:
 		return "–"
-	case s.mid < few:
+	case s.median < allocNoise:
 		return "0"
 	}
-	return strconv.FormatFloat(s.mid, 'f', 1, 64)
+	return strconv.FormatFloat(s.median, 'f', 1, 64)
 }

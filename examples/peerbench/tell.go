@@ -87,7 +87,7 @@ func tellMany(to Actor, n int) error {
 func fanOut(ctx context.Context, rt Runtime, p plan) (result, error) {
 	var left atomic.Int64
 	done := make(chan struct{}, 1)
-	actors, err := crowd(p.Fan, rt.Counter(func(*Message) {
+	actors, err := spawnMany(p.Fan, rt.Counter(func(*Message) {
 		if left.Add(-1) == 0 {
 			done <- struct{}{}
 		}
@@ -114,8 +114,8 @@ func fanOut(ctx context.Context, rt Runtime, p plan) (result, error) {
 	return t.rate(), nil
 }
 
-// crowd spawns n actors.
-func crowd(n int, spawn spawn) ([]Actor, error) {
+// spawnMany spawns n actors.
+func spawnMany(n int, spawn spawn) ([]Actor, error) {
 	actors := make([]Actor, n)
 	for i := range actors {
 		a, err := spawn()

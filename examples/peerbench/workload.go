@@ -18,8 +18,8 @@ type workload struct {
 	budget budget
 }
 
-// plan says how much work is done. The sizes of batches change what is measured
-// only in that a message queue holds at most a batch.
+// plan says how much work is done. A batch size affects the result only by bounding the queue
+// length.
 type plan struct {
 	For      time.Duration // how long a workload is repeated, at least one batch
 	Patience time.Duration // until what has not arrived counts as lost
@@ -33,8 +33,8 @@ type plan struct {
 	Profile  string        // where CPU profiles of remote measurements go, "" for none
 }
 
-// fullPlan is what flags do not change.
-func fullPlan() plan {
+// defaultPlan returns the default plan.
+func defaultPlan() plan {
 	return plan{
 		For: time.Second, Patience: 30 * time.Second,
 		Tell: 100_000, Rounds: 2_000, Asks: 200, Spawns: 100, Fan: 10_000, Idle: 1_000_000,
@@ -60,7 +60,7 @@ func workloads() []workload {
 		{"tell8", named("tell, 8 producers"), "M/s", true, tell(8), budget{ratio: 1.3}},
 		{"pingpong", named("ping-pong, round trip"), "µs", false, pingPong, budget{ratio: 2.5, noAllocs: true}},
 		{"ask", named("ask from outside"), "µs", false, askWithin(0), budget{ratio: 1.3}},
-		{"asklimit", named("ask with a time-out of its own"), "µs", false, askWithin(askLimit), budget{}},
+		{"asklimit", named("ask with a time-out of its own"), "µs", false, askWithin(askTimeout), budget{}},
 		{"spawn", named("spawn + stop"), "µs", false, spawnStop, budget{ratio: 4}},
 		{"fanout", func(p plan) string { return fmt.Sprintf("fan-out to %s actors", thousands(p.Fan)) }, "M/s", true, fanOut, budget{}},
 		{"idle", func(p plan) string { return fmt.Sprintf("idle actor, %s of them", thousands(p.Idle)) }, "bytes", false, idle, budget{most: 400}},
@@ -74,8 +74,8 @@ type tally struct {
 	allocs uint64
 }
 
-// repeat has batch do ops operations again and again, first unmeasured for a tenth
-// of the time, then measured.
+// repeat calls batch, which does ops operations, in a loop. It warms up for a tenth of the time,
+// then measures.
 func (p plan) repeat(ctx context.Context, ops int, batch func() error) (tally, error) {
 	if _, err := p.batches(ctx, p.For/10, batch); err != nil {
 		return tally{}, err

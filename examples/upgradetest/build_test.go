@@ -43,7 +43,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// errNoHistory: the clone is too shallow, or none.
+// errNoHistory means that the clone is shallow, or that this is not a clone.
 var errNoHistory = errors.New("the released commit is not in this clone")
 
 // builds returns the released and the present programs. It skips the test where the

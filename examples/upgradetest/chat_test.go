@@ -20,7 +20,7 @@ func TestSystemUpgradeChat(t *testing.T) {
 	from, to := builds(t)
 	t.Parallel()
 	c := newCluster(t, "chat", func(c *cluster, node int) []string { return []string{"-http", c.public[node]} }, membersSettled)
-	c.found(from)
+	c.form(from)
 	var all []*room
 	for i := range rooms {
 		all = append(all, openRoom(t, fmt.Sprint("room", i), c.public[i%nodes], from, to))
@@ -115,8 +115,8 @@ func openRoom(t *testing.T, name, address string, clients ...build) *room {
 	return r
 }
 
-// begun waits until both have read a line. A released node tells a client that comes
-// back without any no more than the last hundred.
+// begun waits until both have read a line. A released node replays only the last hundred to a client
+// that reconnects without any.
 func (r *room) begun() {
 	r.t.Helper()
 	for _, u := range r.users {
@@ -141,7 +141,7 @@ func (r *room) visit(address string, b build) {
 	r.visits = append(r.visits, u.lines())
 }
 
-// lastLines is how many lines a room shows to who comes, at least, if it has them.
+// lastLines is the least history that a room shows to a new user, if it has that much.
 const lastLines = 100
 
 // close ends the talk, and checks that all was heard by everybody: once, in one order,

@@ -14,7 +14,7 @@ import (
 // Bounds for what takes a few seconds on a machine that is not busy.
 const (
 	settleTime = time.Minute     // a node has joined, or left, and all is even again
-	stopTime   = 2 * time.Minute // a node hands over what it has, and ends
+	stopTime   = 2 * time.Minute // a node hands off its data and exits
 )
 
 // nodes is how many a cluster has. One of them may be away at a time.
@@ -51,8 +51,8 @@ func (c *cluster) start(node int, b build) {
 	c.tell("node %d runs %s as process %d", node, b.version, c.process[node].Cmd.Process.Pid)
 }
 
-// found starts all nodes.
-func (c *cluster) found(b build) {
+// form starts all nodes.
+func (c *cluster) form(b build) {
 	c.t.Helper()
 	for node := range nodes {
 		c.start(node, b)

@@ -4,7 +4,7 @@
 //
 //	go test -v ./examples/upgradetest
 //
-// testdata/release names the released commit. No acknowledged write may be lost, what
-// clients see of a key must be linearizable, and nothing may be refused that worked
-// before. How long a client waited at most is only told.
+// testdata/release names the released commit. No acknowledged write may be lost, each key must be
+// linearizable, and nothing that worked before may be refused. The longest wait of a client is
+// logged, not checked.
 package upgradetest

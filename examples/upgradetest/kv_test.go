@@ -28,14 +28,14 @@ func TestSystemUpgradeKVAtOnce(t *testing.T) {
 	from, to := builds(t)
 	t.Parallel()
 	c := newKV(t, "quorum")
-	c.found(from)
+	c.form(from)
 	kept := &ledger{t: t, addresses: c.public}
 	for _, b := range []build{to, from} {
 		kept.write("before all nodes ran " + b.version)
 		for _, p := range c.process {
 			p.Kill()
 		}
-		c.found(b)
+		c.form(b)
 		kept.check()
 		c.tell("%d keys are as they were", len(kept.entries))
 	}
@@ -47,7 +47,7 @@ func TestSystemUpgradeFinalized(t *testing.T) {
 	from, to := builds(t)
 	t.Parallel()
 	c := newKV(t, "quorum")
-	c.found(from)
+	c.form(from)
 	kept := &ledger{t: t, addresses: c.public}
 	kept.write("before the roll")
 	finalize := func() string {
@@ -104,7 +104,7 @@ func newKV(t *testing.T, level string) *cluster {
 
 func rollKV(t *testing.T, level string, from, to build) {
 	c := newKV(t, level)
-	c.found(from)
+	c.form(from)
 	kept := &ledger{t: t, addresses: c.public}
 	kept.write("before the roll")
 	l := startLoad(t, c.public)

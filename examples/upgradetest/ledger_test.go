@@ -11,8 +11,8 @@ import (
 	"github.com/tidwall/redcon"
 )
 
-// ledger is keys of each type that are written once and read ever after: they live by
-// what nodes store and hand over alone.
+// ledger holds keys of each type that are written once and then only read. They survive only through
+// storage and hand-off.
 type ledger struct {
 	t         *testing.T
 	addresses []string

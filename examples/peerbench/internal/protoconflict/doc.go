@@ -1,12 +1,10 @@
-// Package protoconflict lets protoactor-go and hollywood live in one program: both
-// register a protobuf file actor.proto with a message actor.PID, and without leave
-// the protobuf package panics at the second. Of what they send, both look up by name
-// only the messages of their users, so no harm comes of it here.
+// Package protoconflict lets one program link protoactor-go and hollywood. Both register actor.proto
+// with a message actor.PID, which makes the protobuf package panic. Ignoring the conflict is safe,
+// since both look up only user messages by name.
 //
-// Leave must be given before any of them is initialised. Go initialises packages in
-// the order of their import paths as soon as what they import is ready. This package
-// imports os alone, and its path comes before google.golang.org/protobuf, without
-// which neither can be ready. So importing it anywhere is enough.
+// The variable must be set before either is initialised. Go initialises packages in the order of
+// their import paths, once their imports are ready. This package imports only os and sorts before
+// google.golang.org/protobuf, which both need. So importing it anywhere is enough.
 package protoconflict
 
 import "os"
