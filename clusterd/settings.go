@@ -24,7 +24,7 @@ func (c *Config) settings() []seedjoin.Setting {
 	if c.NextTiming != (engine.Timing{}) || c.NextDowning != nil {
 		next := Config{Timing: cmp.Or(c.NextTiming, c.Timing), Downing: cmp.Or(c.NextDowning, c.Downing)}
 		for _, s := range next.safetySettings() {
-			list = append(list, seedjoin.Setting{Key: seedjoin.Next + s.Key, Value: s.Value, Rule: seedjoin.MayDiffer})
+			list = append(list, seedjoin.Setting{Key: seedjoin.NextPrefix + s.Key, Value: s.Value, Rule: seedjoin.MayDiffer})
 		}
 	}
 	for _, k := range slices.Sorted(maps.Keys(c.Settings)) {

@@ -35,7 +35,7 @@ func (m *Machine) onJoin(from member.Node, j Join) {
 	old, ok := m.memberAt(from.Address)
 	if !ok || old.UID == from.UID {
 		if _, notes := compareSettings(j.Settings, m.cfg.Settings); notes != "" && !ok {
-			m.emit(Differs{Node: from, Text: notes})
+			m.emit(SettingsDiffer{Node: from, Text: notes})
 		}
 		m.emit(Admit{Node: from, Info: j.Info})
 		return

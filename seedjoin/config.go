@@ -25,31 +25,31 @@ const minProtocol = 1
 // Config of one machine. [New] copies it.
 type Config struct {
 	Self       member.Node     // this incarnation, as advertised; required
-	Info       member.Info     // what it tells of itself when it joins
+	Info       member.Info     // what it publishes about itself when it joins
 	Name       string          // of the cluster; required
 	Seeds      []string        // configured seed addresses, the first seed first; may spell this node in another way
 	Symmetric  bool            // every seed may form a cluster, not the first alone; of those that a majority answers the lowest address does
 	Expect     int             // with Symmetric: how many seeds a complete list has, for lists that [Seeds] brings; the majority is of so many at least
 	Contacts   []string        // further addresses to ask, such as members of a cluster known before; they have no vote
-	Shun       member.Identity // a cluster that this process has just left for another one: for GiveUp it does not count; zero = none
+	Shun       member.Identity // the dissolved cluster that this process has just left, which it ignores for GiveUp; zero = none
 	Former     Former          // the cluster that the incarnation before this one was removed from; zero = none
-	ReportOnly bool            // separate clusters are reported, and merged only on an operator's [Yield]
+	ReportOnly bool            // separate clusters are reported, and merged only on an operator's [Dissolve]
 	Leased     bool            // leases come from an external store, so losing one says nothing about the members
-	Durable    bool            // this process holds durable data: its cluster joins another only on an operator's [Yield]
+	Durable    bool            // this process holds durable data: its cluster joins another only on an operator's [Dissolve]
 	FoundAlone bool            // the operator's override of S1: as the first seed form the cluster although a majority is silent; needed with empty Seeds
 	Found      time.Duration   // T_found, for how long a first seed collects answers; 0 = 3 s
 	Retry      time.Duration   // between two tries of a join; 0 = 500 ms
 	GiveUp     time.Duration   // for how long the name of a cluster, once heard, keeps this process from forming one; 0 = 10 × Found
 	Rand       *rand.Rand      // jitter and the ClusterID; required, owned by the machine, seeded from real randomness outside tests
-	Settings   []Setting       // compared key by key with those of whoever wants to join
-	Stores     Stores          // the identity of each store that this process has: it joins no cluster with another; see [Holds]
+	Settings   []Setting       // compared key by key with those of each joiner
+	Stores     Stores          // the identity of each store that this process has: it joins no cluster with another; see [SetStores]
 	Versions   Versions        // of the protocol that this node speaks; zero = all that this build speaks
-	Without    rules.Set       // rules taken out, for the simulator alone
+	Without    rules.Set       // disabled rules, for the simulator only
 	Views      Views           // what the engine knows beside its [Standing]; nil = a quorum has half of the voters at least, and no view is undecided
 }
 
-// Views tells of the newest decided view, and of one that was acknowledged after it, which
-// others may know to be decided. The machine asks within its own methods, while it is a member.
+// Views gives access to the newest decided view and a later acknowledged one, which others may know
+// to be decided. The machine calls it from its own methods, while it is a member.
 type Views interface {
 	// Quorum reports whether those for whom have returns true are a quorum of either view.
 	Quorum(have func(member.Node) bool) bool

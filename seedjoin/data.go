@@ -9,23 +9,20 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Stores is the identity of what a cluster, or a process, keeps on its disks: for
-// each service that keeps data its name and the identity of that data, such as
-// "durable=0a6e8c2f41d7b935". Pairs are sorted and have a space between them. "" is
-// none, or none that is known.
+// Stores identifies the data of a cluster or a process. It has a pair for each service that keeps
+// data, such as "durable=0a6e8c2f41d7b935". Pairs are sorted and separated by a space. "" means
+// none, or unknown.
 //
-// The ClusterID changes when all nodes start anew; what is on their disks does not.
-// Two clusters, or a process and a cluster, whose identities differ for one service
-// never come together by themselves: one would serve, or replace, what the other has.
+// Unlike the ClusterID, it survives a restart of all nodes. Clusters or processes that differ for
+// one service never merge automatically: one would serve or overwrite the other's data.
 type Stores string
 
-// Holds tells which stores this process and its cluster are known to have. Give it
-// whenever that has changed.
-type Holds struct{ Stores Stores }
+// SetStores passes the known stores of this process and its cluster. Step it whenever they change.
+type SetStores struct{ Stores Stores }
 
-func (Holds) input() {}
+func (SetStores) input() {}
 
-// With returns s and what o has beside it.
+// With returns s plus the pairs of o for the services that s lacks.
 func (s Stores) With(o Stores) Stores {
 	pairs := strings.Fields(string(s))
 	for _, p := range strings.Fields(string(o)) {
@@ -38,8 +35,8 @@ func (s Stores) With(o Stores) Stores {
 	return Stores(strings.Join(pairs, " "))
 }
 
-// Differ says what is of other data here, in s, than there; "" = nothing: what only
-// one of them has is no difference.
+// Differ describes the services whose identity differs between s and there; "" = none. A service
+// that only one side has is no difference.
 func (s Stores) Differ(there Stores) string {
 	if s == there {
 		return ""
@@ -116,7 +113,7 @@ func (m *Machine) excludeContact(c *contact, id member.Identity, why, otherwise 
 	if !c.seed {
 		remedy = "take this node out of its seeds"
 	}
-	m.emit(Apart{By: c.address, Barred: m.onlyForeignContacts(), Why: fmt.Sprintf(
+	m.emit(DataConflict{By: c.address, Barred: m.onlyForeignContacts(), Why: fmt.Sprintf(
 		"%s is of another cluster of the same name, %s. Correct the list: %s%s", c.address, why, remedy, otherwise)})
 }
 
@@ -162,7 +159,7 @@ func (m *Machine) reportDataConflict() {
 	}
 	m.nextConflictReport = m.now.Add(reportInterval)
 	why := a.stores.Differ(b.stores)
-	m.emit(Apart{By: a.address, Barred: true, Why: fmt.Sprintf(
+	m.emit(DataConflict{By: a.address, Barred: true, Why: fmt.Sprintf(
 		"%s and %s are of two clusters of the same name with different data, and as many seeds of this node are of one as of the other: it joins neither. Give it the seeds of one cluster only (at %s, %s)",
 		a.address, b.address, a.address, why)})
 	m.send(a.node, Look{Own: a.identity, Other: b.identity, At: b.node})

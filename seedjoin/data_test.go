@@ -49,7 +49,7 @@ func TestClustersWithOtherDataStayApart(t *testing.T) {
 		for _, side := range [][]string{older, later} {
 			told := false
 			for _, addr := range side {
-				for _, i := range eventsOf[Island](w.procs[addr]) {
+				for _, i := range eventsOf[SeparateClusterDetected](w.procs[addr]) {
 					told = true
 					for _, want := range []string{"the data of kv is ", "127.0.0.1:700", " has seeds of both", "Node.Yield"} {
 						if !strings.Contains(i.Plan, want) || !i.Stays {
@@ -72,7 +72,7 @@ func TestClustersWithTheSameDataHeal(t *testing.T) {
 }
 
 // A cluster that keeps nothing joins one that does, though it is older.
-func TestClusterWithoutDataYields(t *testing.T) {
+func TestClusterWithoutDataDissolves(t *testing.T) {
 	w, older, _ := separateClustersWorld(t, keeping("", "kv=2"))
 	w.settleInto(1, older)
 }
@@ -88,14 +88,14 @@ func (w *world) settleInto(cluster int, nodes []string) {
 }
 
 // The operator's word ends a cluster with data, too.
-func TestYieldOnWordGivesDataUp(t *testing.T) {
+func TestDissolveOnRequestGivesDataUp(t *testing.T) {
 	w, older, _ := separateClustersWorld(t, keeping("kv=1", "kv=2"))
 	w.heal()
 	w.run(10 * time.Second)
 	for _, addr := range older {
 		w.procs[addr].cfg.FoundAlone = false
 	}
-	w.step(w.procs[older[0]], Yield{})
+	w.step(w.procs[older[0]], Dissolve{})
 	w.until(30*time.Second, "one cluster of six", func() bool { return w.of(1) == 6 })
 }
 
@@ -176,7 +176,7 @@ func TestNewNodeWithSeedsOfTwoClusters(t *testing.T) {
 			}
 			for _, side := range [][]string{older, later} {
 				told := slices.ContainsFunc(side, func(addr string) bool {
-					return slices.ContainsFunc(eventsOf[Island](w.procs[addr]), func(i Island) bool {
+					return slices.ContainsFunc(eventsOf[SeparateClusterDetected](w.procs[addr]), func(i SeparateClusterDetected) bool {
 						return i.Stays && strings.Contains(i.Plan, g+" has seeds of both")
 					})
 				})
@@ -184,7 +184,7 @@ func TestNewNodeWithSeedsOfTwoClusters(t *testing.T) {
 					t.Errorf("nobody of %v told that %s has seeds of both", side, g)
 				}
 			}
-			if barred := slices.ContainsFunc(eventsOf[Apart](p), func(a Apart) bool { return a.Barred }); barred != (tt.into < 0) {
+			if barred := slices.ContainsFunc(eventsOf[DataConflict](p), func(a DataConflict) bool { return a.Barred }); barred != (tt.into < 0) {
 				t.Errorf("told that it joins nobody: %v", barred)
 			}
 		})
@@ -198,13 +198,13 @@ func TestSecondClusterIsHeardLate(t *testing.T) {
 	for range 15 {
 		w.cut = func(from, to string) bool { return from == d && to == g }
 		p := w.up(g, []string{a, d})
-		w.until(time.Minute, "a request to join", func() bool { return len(eventsOf[Asked](p)) > 0 })
+		w.until(time.Minute, "a request to join", func() bool { return len(eventsOf[JoinSent](p)) > 0 })
 		w.delay = 100 * time.Millisecond
 		w.heal()
-		w.until(time.Minute, "an end", func() bool { return w.of(0) == 4 || len(eventsOf[Apart](p)) > 0 })
+		w.until(time.Minute, "an end", func() bool { return w.of(0) == 4 || len(eventsOf[DataConflict](p)) > 0 })
 		w.run(time.Second)
-		if w.of(0) == 4 && len(eventsOf[Apart](p)) > 0 {
-			t.Errorf("joined, and told %+v", eventsOf[Apart](p))
+		if w.of(0) == 4 && len(eventsOf[DataConflict](p)) > 0 {
+			t.Errorf("joined, and told %+v", eventsOf[DataConflict](p))
 		}
 		w.kill(g)
 		w.delay = 20 * time.Millisecond
@@ -278,7 +278,7 @@ func TestNewNodeIsNotLedAstray(t *testing.T) {
 	if w.of(0) != 1 || other.formed != 1 {
 		t.Fatalf("it has joined the other cluster\n%s", w.state())
 	}
-	if !slices.ContainsFunc(eventsOf[Apart](w.procs[g]), func(e Apart) bool { return strings.Contains(e.Why, "start this node again") }) {
+	if !slices.ContainsFunc(eventsOf[DataConflict](w.procs[g]), func(e DataConflict) bool { return strings.Contains(e.Why, "start this node again") }) {
 		t.Error("nobody is told what to do if its own cluster never comes back")
 	}
 	w.up(a, []string{a, b, c}, func(cfg *Config) { cfg.Stores = "kv=1" })

@@ -11,14 +11,12 @@
 //	err = m.Step(now, in)           // a peer's message, what the engine knows, a send that failed
 //	rd := m.Ready()                 // Messages to send, Events to act on, Wake: when Tick is due
 //
-// Three roles follow from the configuration alone. The first seed, head of the
-// list however its address is written there, forms one when a majority of the seeds
-// said that there is no cluster or refused the connection, and nobody named
-// one; silence is no answer. A seed and an ordinary process, which is not in
-// the list, never form a cluster. Once a process is a member all roles are equal: each
-// answers those who ask, accepts or refuses those who want to join, and the
-// monitor nodes among them invite the seeds that are missing. A member without a
-// lease asks who is left of its last view, and gives up a cluster that is lost.
+// Three roles follow from the configuration. The first seed is the head of the list, however its
+// address is spelled there. It forms a cluster when no contact named one, and a majority of the
+// seeds reported none or refused the connection. Silence does not count. Other seeds form one only
+// with Config.Symmetric, and processes outside the list never do. All members are equal: they
+// answer probes, admit or refuse joiners, and invite missing seeds, monitor nodes most often. A
+// member without a lease probes its last view, and gives up a cluster that is lost.
 //
 // The rules, the states and the reasons are in seedjoin/protocol.md, and so is
 // what comments call rule S1 to S5.
@@ -30,12 +28,11 @@
 //
 // # Not promised
 //
-// Two clusters can still come into being when a cut and restarts meet: a
-// majority of the seeds restarts on the side of the cut that the cluster is not
-// on. [Island] tells of it as soon as the sides hear of one another, and the
-// later one joins the other if it can: see [Yielded].
+// A second cluster can still form if a majority of the seeds restarts while partitioned from the
+// first. [SeparateClusterDetected] reports it once the sides reach each other, and the younger one
+// joins the other if it can: see [Dissolved].
 //
 // # Not yet
 //
-// A memory that outlives the process.
+// State that survives a restart of the process.
 package seedjoin

@@ -51,7 +51,7 @@ func FuzzStep(f *testing.F) {
 				switch e.(type) {
 				case Founded:
 					formed++
-				case Yielded:
+				case Dissolved:
 					dissolved++
 				}
 			}
@@ -110,14 +110,14 @@ func (g *feed) input() Input {
 	case 2:
 		if kind&0x90 == 0x80 {
 			if kind&1 == 0 {
-				return Yield{}
+				return Dissolve{}
 			}
 			return Seeds{Addresses: []string{g.address(), g.address(), g.address()}}
 		}
 		if kind&0xe0 != 0xe0 { // rarely: it ends the search
 			return Denied{Node: g.node(), Exceed: uint64(kind)}
 		}
-		return Stand{Standing{Identity: g.identity(), View: uint64(kind), Lease: kind&8 != 0, Leaving: kind&4 != 0, Steward: true, Members: member.Nodes{g.self, g.node()}, Voters: member.Nodes{g.self, g.node()}}}
+		return SetStanding{Standing{Identity: g.identity(), View: uint64(kind), Lease: kind&8 != 0, Leaving: kind&4 != 0, Steward: true, Members: member.Nodes{g.self, g.node()}, Voters: member.Nodes{g.self, g.node()}}}
 	}
 	return &Message{From: g.node(), To: g.self, Body: g.body()}
 }

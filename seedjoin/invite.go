@@ -151,7 +151,7 @@ func (m *Machine) onInvite(from member.Node, i Invite) {
 	case m.joined() && i.Identity != m.standing.Identity:
 		m.observeCluster(from, from, i.Identity, !i.Paused, i.Size, i.Stores)
 	case m.joined():
-		m.maybeHail(from, i.View)
+		m.maybeSync(from, i.View)
 	}
 	m.sendAnswer(from, i.Asked, i.Stamp)
 }

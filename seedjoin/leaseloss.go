@@ -94,7 +94,7 @@ func (m *Machine) updatePeerStatus(from member.Node, a Answer) {
 	}
 	fromThisCluster := a.State == Member && a.Identity == m.standing.Identity
 	if fromThisCluster {
-		m.maybeHail(from, a.View)
+		m.maybeSync(from, a.View)
 	}
 	switch v, ok := m.memberAt(from.Address); {
 	case fromThisCluster && a.Lease:
@@ -116,11 +116,11 @@ func (p peerStatus) withoutLease(now time.Time) peerStatus {
 	return p
 }
 
-// maybeHail has the engine contact a member of this cluster that it does not know, or that has a
+// maybeSync has the engine contact a member of this cluster that it does not know, or that has a
 // newer view. That member can prove to it that it was removed.
-func (m *Machine) maybeHail(n member.Node, view uint64) {
+func (m *Machine) maybeSync(n member.Node, view uint64) {
 	if !m.leaseLoss.since.IsZero() && (view > m.standing.View || !m.hasMember(n)) {
-		m.emit(Hail{Node: n})
+		m.emit(SyncWith{Node: n})
 	}
 }
 

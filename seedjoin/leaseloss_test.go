@@ -50,7 +50,7 @@ func newCutOff(t *testing.T, voters ...member.Node) *cutOff {
 
 func (c *cutOff) lease(has bool, voters ...member.Node) {
 	c.stand = Standing{Identity: cluster, View: 7, Lease: has, Members: member.Nodes(voters), Voters: member.Nodes(voters)}
-	step(c.t, c.m, c.now, Stand{c.stand})
+	step(c.t, c.m, c.now, SetStanding{c.stand})
 }
 
 // answers has an incarnation answer at its address from now on.
@@ -95,7 +95,7 @@ func (c *cutOff) lost() bool {
 	return slices.ContainsFunc(c.events, func(e Event) bool { _, ok := e.(Lost); return ok })
 }
 
-func TestWhenAMemoryIsVoid(t *testing.T) {
+func TestWhenAClusterIsLost(t *testing.T) {
 	restarted := Answer{State: None}
 	heard := Answer{State: Heard, Identity: cluster, Node: five[0]}
 	elsewhere := Answer{State: Member, Identity: foreign, View: 3, Lease: true}
@@ -174,8 +174,8 @@ func TestALeaseInBetween(t *testing.T) {
 	}
 }
 
-// Whoever is of this cluster and can tell more is hailed, and nobody else.
-func TestWhoIsHailed(t *testing.T) {
+// The engine syncs only with members of this cluster that know more.
+func TestSyncTargets(t *testing.T) {
 	stranger := member.Node{Address: b, UID: 9}
 	cases := []struct {
 		name string
@@ -195,19 +195,19 @@ func TestWhoIsHailed(t *testing.T) {
 			c := newCutOff(t, five...)
 			c.answers(tc.who.UID, tc.who.Address, tc.a)
 			c.run(5 * time.Second)
-			if got := slices.Contains(c.events, Event(Hail{Node: tc.who})); got != tc.want {
+			if got := slices.Contains(c.events, Event(SyncWith{Node: tc.who})); got != tc.want {
 				t.Errorf("got hailed %v, want %v: %+v", got, tc.want, c.events)
 			}
 		})
 	}
 }
 
-func TestAnInvitationHails(t *testing.T) {
+func TestInvitationStartsASync(t *testing.T) {
 	from := member.Node{Address: d, UID: 9}
 	c := newCutOff(t, five[:3]...)
 	step(t, c.m, c.now, &Message{From: from, To: five[0], Body: Invite{Asked: a, Name: "test", Identity: cluster, View: 9}})
 	c.run(0)
-	if !slices.Contains(c.events, Event(Hail{Node: from})) {
+	if !slices.Contains(c.events, Event(SyncWith{Node: from})) {
 		t.Errorf("got %+v, want the monitor node hailed", c.events)
 	}
 }

@@ -46,8 +46,8 @@ type Machine struct {
 	out       Ready
 }
 
-// New returns a machine that rests until its first Tick. The error lists every
-// fault of cfg.
+// New returns a machine that is idle until its first Tick or Step. The error lists every fault of
+// cfg.
 func New(cfg Config) (*Machine, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.validate(); err != nil {
@@ -80,7 +80,7 @@ func (m *Machine) Step(now time.Time, in Input) error {
 	switch in := in.(type) {
 	case *Message:
 		m.receive(in)
-	case Stand:
+	case SetStanding:
 		m.onStanding(in.Standing)
 	case SendFailed:
 		m.onSendFailed(in)
@@ -88,22 +88,22 @@ func (m *Machine) Step(now time.Time, in Input) error {
 		m.onDenied(in)
 	case Seeds:
 		m.replaceSeeds(in)
-	case Holds:
+	case SetStores:
 		m.stores = in.Stores
-	case Yield:
-		m.onYieldRequest()
+	case Dissolve:
+		m.onDissolveRequest()
 	}
 	m.runDue()
 	return nil
 }
 
-// Tick tells that time has passed. The first Tick starts the machine.
+// Tick advances the time. The first Tick starts the machine.
 func (m *Machine) Tick(now time.Time) {
 	m.advance(now)
 	m.runDue()
 }
 
-// Ready hands over what there is to do, and forgets it.
+// Ready returns the pending output and clears it.
 func (m *Machine) Ready() Ready {
 	rd := m.out
 	rd.Wake = m.nextWake()
@@ -116,7 +116,7 @@ func (m *Machine) checkInput(in Input) error {
 	switch in := in.(type) {
 	case *Message:
 		return m.checkMessage(in)
-	case Stand, SendFailed, Denied, Holds, Yield:
+	case SetStanding, SendFailed, Denied, SetStores, Dissolve:
 		return nil
 	case Seeds:
 		if !m.cfg.Symmetric {

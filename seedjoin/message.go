@@ -17,9 +17,8 @@ type Message struct {
 // (The welcome is the engine's: it carries the membership.)
 type Body interface{ body() }
 
-// Stamp is a moment on the clock of the machine that asks: the time since it
-// began. It comes back in the answer and tells how old that is. Nobody else
-// reads more than the order of one machine's stamps out of it.
+// Stamp is the time since the probing machine started. The answer echoes it, which shows the
+// answer's age. Other machines use only the order of one machine's stamps.
 type Stamp = time.Duration
 
 // Probe asks whether there is a cluster.
@@ -40,9 +39,6 @@ const (
 	Heard                    // I am not a member, but Node told me that it is
 	Member                   // I am, or have been, a member
 )
-
-// Deprecated: Use [Forming].
-const Founding = Forming
 
 // Answer tells what the sender knows of a cluster.
 type Answer struct {
@@ -70,7 +66,7 @@ type Join struct {
 // Code is the reason of a [Refusal].
 type Code uint8
 
-// The codes. Those up to StaleUID and Full need an operator, the others pass.
+// The codes. Wait and AskAnother are temporary; the others need an operator.
 const (
 	WrongName     Code = 1 + iota // the cluster has another name
 	WrongVersion                  // no version of the protocol is spoken by both
@@ -102,9 +98,8 @@ type Invite struct {
 	Stores   Stores // the identity of the data that the cluster keeps; "" = none, or not told
 }
 
-// Look asks a member of the sender's own cluster to see whether it reaches At,
-// a member of a separate cluster. Somebody who has seeds of both and is in neither tells
-// them of each other so.
+// Look asks a member of the cluster Own to probe At, a member of a separate cluster. A node that
+// has seeds of both and is in neither also sends it, to introduce them.
 type Look struct {
 	Own, Other member.Identity
 	At         member.Node
@@ -119,8 +114,7 @@ type Reached struct {
 	Durable    bool   // the sender holds data that outlives it
 }
 
-// Yielding tells all members of the sender's own cluster that it ends, and that
-// they are to join the separate cluster that At is of.
+// Yielding tells all members of the sender's cluster to dissolve it and join the cluster of At.
 type Yielding struct {
 	Own, Other member.Identity
 	At         member.Node

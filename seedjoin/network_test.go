@@ -241,7 +241,7 @@ func (w *world) event(p *proc, e Event) {
 	case Lost:
 		w.kill(p.self.Address)
 		w.after(time.Second, func() { w.up(p.self.Address, p.cfg.Seeds, p.mods()...) })
-	case Yielded:
+	case Dissolved:
 		w.kill(p.self.Address)
 		w.after(100*time.Millisecond, func() {
 			w.up(p.self.Address, p.cfg.Seeds, p.mods(func(c *Config) {
@@ -306,7 +306,7 @@ func (w *world) publish(c *fakeCluster) {
 		}
 		p.stand = Standing{Identity: c.id, View: c.view, Lease: !c.stuck, Steward: i < 3, Members: member.Nodes(c.members), Voters: member.Nodes(c.members)}
 		p.cfg.Stores = c.stores // as services do: who joins gets the data
-		w.after(0, func() { w.step(p, Stand{p.stand}); w.step(p, Holds{c.stores}) })
+		w.after(0, func() { w.step(p, SetStanding{p.stand}); w.step(p, SetStores{c.stores}) })
 	}
 }
 

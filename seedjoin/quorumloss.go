@@ -33,7 +33,7 @@ func (m *Machine) trackQuorumLoss() {
 	}
 }
 
-// tickQuorumRecovery requests the votes. It emits Agreed once all are in and there was enough time
+// tickQuorumRecovery requests the votes. It emits RecoveryAgreed once all are in and there was enough time
 // to learn of a cluster that can act: see [Machine.formAt].
 func (m *Machine) tickQuorumRecovery() {
 	s := &m.recovery
@@ -53,7 +53,7 @@ func (m *Machine) tickQuorumRecovery() {
 		}
 	}
 	if agreed == len(m.standing.Replaced) && m.now.Sub(s.since) >= m.inviteWait()+m.stalled {
-		m.emit(Agreed{Replaced: m.standing.Replaced})
+		m.emit(RecoveryAgreed{Replaced: m.standing.Replaced})
 	}
 }
 

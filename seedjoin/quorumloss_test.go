@@ -29,7 +29,7 @@ func newSuccessor(t *testing.T) *successor {
 	}
 	s := &successor{t: t, now: left.now, member: left.m, process: process}
 	left.stand.Replaced = five[2:3]
-	step(t, s.member, s.now, Stand{left.stand})
+	step(t, s.member, s.now, SetStanding{left.stand})
 	s.run(10 * time.Millisecond)
 	return s
 }
@@ -39,7 +39,7 @@ func (s *successor) run(d time.Duration) {
 	for end := s.now.Add(d); s.now.Before(end); s.now = s.now.Add(time.Millisecond) {
 		s.member.Tick(s.now)
 		rd := s.member.Ready()
-		s.agreed = s.agreed || slices.ContainsFunc(rd.Events, func(e Event) bool { _, ok := e.(Agreed); return ok })
+		s.agreed = s.agreed || slices.ContainsFunc(rd.Events, func(e Event) bool { _, ok := e.(RecoveryAgreed); return ok })
 		for _, msg := range rd.Messages {
 			if msg.To.Address == c {
 				step(s.t, s.process, s.now, msg)
@@ -63,7 +63,7 @@ func (s *successor) invited() {
 	s.run(10 * time.Millisecond)
 }
 
-func TestAVoteForASuccessionIsTakenBack(t *testing.T) {
+func TestRecoveryVoteIsRevoked(t *testing.T) {
 	cases := []struct {
 		name   string
 		happen func(*successor)

@@ -80,7 +80,7 @@ func TestANamedClusterBinds(t *testing.T) {
 	if p.formed != 0 {
 		t.Fatal("formed beside a cluster that was named")
 	}
-	if got := len(eventsOf[Asked](p)); got != 0 {
+	if got := len(eventsOf[JoinSent](p)); got != 0 {
 		t.Errorf("got %d joins at a member without a lease, want none", got)
 	}
 	w.silent[a] = true // what was named binds for GiveUp = 30s
@@ -171,7 +171,7 @@ func TestAPromiseIsTakenBack(t *testing.T) {
 
 // Who has left its cluster for another one knows that to live. Though nobody
 // answers for it any more, it forms nothing for T_giveup, nor lets others do so.
-func TestWhoYieldedFormsNothing(t *testing.T) {
+func TestNodeOfDissolvedClusterFormsNothing(t *testing.T) {
 	m, err := New(Config{
 		Self: member.Node{Address: a, UID: 5}, Name: "test", Seeds: []string{a},
 		Shun: member.Identity{Cluster: member.ClusterID{1}}, Rand: rand.New(rand.NewPCG(1, 1)),
@@ -285,7 +285,7 @@ func TestWhoMayNotAdmitSendsToAMonitor(t *testing.T) {
 	for _, lease := range []bool{false, true} {
 		seed, now := machineOf(t, self, self)
 		standing.Lease = lease
-		step(t, seed, now, Stand{standing})
+		step(t, seed, now, SetStanding{standing})
 		step(t, seed, now, &Message{From: member.Node{Address: c, UID: 5}, To: self, Body: Probe{Asked: a, Name: "test"}})
 		got, want := bodyOf[Answer](t, seed.Ready()).Node, monitor
 		if lease {

@@ -72,7 +72,7 @@ func TestSilenceIsNoAnswer(t *testing.T) {
 	}
 }
 
-func TestMajorityWaitsFound(t *testing.T) {
+func TestMajorityWaitsBeforeForming(t *testing.T) {
 	w := newWorld(t, 1)
 	w.silent[c] = true
 	w.up(a, abc)
@@ -268,7 +268,7 @@ func machineOf(t *testing.T, self member.Node, members ...member.Node) (*Machine
 	now := time.Unix(1e9, 0)
 	m.Tick(now)
 	id := member.Identity{Cluster: member.ClusterID{1}}
-	if err := m.Step(now, Stand{Standing{Identity: id, View: 3, Lease: true, Members: member.Nodes(members)}}); err != nil {
+	if err := m.Step(now, SetStanding{Standing{Identity: id, View: 3, Lease: true, Members: member.Nodes(members)}}); err != nil {
 		t.Fatal(err)
 	}
 	m.Ready()
@@ -363,7 +363,7 @@ func TestSeparateClusterIsTold(t *testing.T) {
 	if err := m.Step(now, &Message{From: from, To: self, Body: Invite{Asked: a, Name: "test", Identity: other}}); err != nil {
 		t.Fatal(err)
 	}
-	want := Island{By: from, Other: other, Own: 1, Plan: "the other side is the later one and is to join this one"}
+	want := SeparateClusterDetected{By: from, Other: other, Own: 1, Plan: "the other side is the later one and is to join this one"}
 	if rd := m.Ready(); len(rd.Events) != 1 || rd.Events[0] != Event(want) {
 		t.Errorf("got %+v, want %+v", rd.Events, want)
 	}

@@ -47,12 +47,12 @@ type separateCluster struct {
 	lastLeaseAt  time.Time // the last such report
 	leaseHolders []string  // addresses of some members that made one
 
-	reportedAt    time.Time            // when the last Island was emitted
+	reportedAt    time.Time            // when the last SeparateClusterDetected was emitted
 	reachedSentAt time.Time            // when Reached was last sent to the monitor nodes
 	reached       map[member.Node]bool // monitor nodes: voters that it has answered; true = they hold durable data
 	next          time.Time            // monitor nodes: the next round of Look messages
 	cursor        int                  // where in the list of voters that begins
-	requestUntil  time.Time            // an operator's Yield is valid until then; zero = there is none
+	requestUntil  time.Time            // an operator's Dissolve is valid until then; zero = there is none
 	dissolveAt    time.Time            // this node has told all members to dissolve, and follows then
 	byOperator    bool                 // with dissolveAt
 	dissolved     bool                 // this node has left for the other cluster
@@ -147,7 +147,7 @@ func (m *Machine) trackCluster(other member.Identity, hasLease, stays bool) bool
 	return true
 }
 
-// reportSeparateCluster emits Island, at most once in reportInterval.
+// reportSeparateCluster emits SeparateClusterDetected, at most once in reportInterval.
 func (m *Machine) reportSeparateCluster(by member.Node) {
 	sc := &m.separateCluster
 	if !sc.reportedAt.IsZero() && m.now.Sub(sc.reportedAt) < reportInterval {
@@ -155,7 +155,7 @@ func (m *Machine) reportSeparateCluster(by member.Node) {
 	}
 	sc.reportedAt = m.now
 	plan, stays := m.mergePlan()
-	m.emit(Island{By: by, Other: sc.other, Size: int(sc.size), Own: m.standing.Members.Len(), Plan: plan, Stays: stays})
+	m.emit(SeparateClusterDetected{By: by, Other: sc.other, Size: int(sc.size), Own: m.standing.Members.Len(), Plan: plan, Stays: stays})
 }
 
 // mergePlan describes what will happen, and reports whether an operator must act.
@@ -279,9 +279,9 @@ func (m *Machine) onYielding(from member.Node, y Yielding) {
 	}
 }
 
-// onYieldRequest probes the separate cluster; observeCluster carries out the request if that still
+// onDissolveRequest probes the separate cluster; observeCluster carries out the request if that still
 // has a lease. It may have ended or joined this cluster, which is then the only one.
-func (m *Machine) onYieldRequest() {
+func (m *Machine) onDissolveRequest() {
 	if sc := &m.separateCluster; m.joined() && sc.contact.UID != 0 {
 		sc.requestUntil = m.now.Add(m.cfg.Found)
 		m.probe(sc.contact.Address)
@@ -364,5 +364,5 @@ func (m *Machine) broadcastDissolve(byOperator bool) {
 // dissolve ends this incarnation in favour of another cluster.
 func (m *Machine) dissolve(to member.Identity, by member.Node, byOperator bool) {
 	m.separateCluster.dissolved = true
-	m.emit(Yielded{From: m.standing.Identity, To: to, By: by, Asked: byOperator})
+	m.emit(Dissolved{From: m.standing.Identity, To: to, By: by, Asked: byOperator})
 }

@@ -74,7 +74,7 @@ func TestSeparateClusterTellsBothSizes(t *testing.T) {
 		at        string
 		size, own int
 	}{{"older", older[0], 2, 3}, {"later", later[0], 3, 2}} {
-		es := eventsOf[Island](w.procs[tt.at])
+		es := eventsOf[SeparateClusterDetected](w.procs[tt.at])
 		if len(es) < 3 || len(es) > 8 {
 			t.Errorf("%s: got %d events in 30 s, want one every few seconds", tt.name, len(es))
 			continue
@@ -88,8 +88,8 @@ func TestSeparateClusterTellsBothSizes(t *testing.T) {
 	}
 }
 
-// The operator's word ends either side, also the older.
-func TestYieldOnWord(t *testing.T) {
+// The operator's request ends either side, also the older.
+func TestDissolveOnRequest(t *testing.T) {
 	for side, what := range []string{"older", "later"} {
 		t.Run(what, func(t *testing.T) {
 			w, older, later := separateClustersWorld(t, func(c *Config) { c.ReportOnly = true })
@@ -97,38 +97,38 @@ func TestYieldOnWord(t *testing.T) {
 			w.run(10 * time.Second)
 			told := [][]string{older, later}[side]
 			p := w.procs[told[0]]
-			if len(eventsOf[Island](p)) == 0 {
+			if len(eventsOf[SeparateClusterDetected](p)) == 0 {
 				t.Fatal("no separate cluster told")
 			}
 			for _, addr := range told {
 				w.procs[addr].cfg.FoundAlone = false
 			}
-			w.step(p, Yield{})
+			w.step(p, Dissolve{})
 			w.until(20*time.Second, "one cluster of six", func() bool { return w.of(1-side) == 6 })
 		})
 	}
 }
 
-func TestYieldWithoutSeparateCluster(t *testing.T) {
+func TestDissolveWithoutSeparateCluster(t *testing.T) {
 	w := newWorld(t, 1)
 	p := w.up(a, []string{a})
 	w.run(5 * time.Second)
-	w.step(p, Yield{})
+	w.step(p, Dissolve{})
 	w.run(5 * time.Second)
-	if len(eventsOf[Yielded](p)) != 0 {
+	if len(eventsOf[Dissolved](p)) != 0 {
 		t.Error("dissolved for nobody")
 	}
 }
 
 // Durable data makes a side stay until the operator has decided.
-func TestDurableSideDoesNotYield(t *testing.T) {
+func TestDurableSideDoesNotDissolve(t *testing.T) {
 	w, _, later := separateClustersWorld(t, func(c *Config) { c.Durable = c.Self.Address == "127.0.0.1:7005" })
 	w.heal()
 	w.run(30 * time.Second)
 	if w.of(0) != 3 || w.of(1) != 3 {
 		t.Fatalf("got %d and %d members, want both sides as they were", w.of(0), w.of(1))
 	}
-	es := eventsOf[Island](w.procs[later[0]])
+	es := eventsOf[SeparateClusterDetected](w.procs[later[0]])
 	if len(es) == 0 || !strings.Contains(es[len(es)-1].Plan, "durable") {
 		t.Errorf("got %+v, want events that tell of durable data", es)
 	}
@@ -148,7 +148,7 @@ func TestMinorityReachesTheSeparateCluster(t *testing.T) {
 }
 
 // A side without a lease joins the other whatever the IDs, after T_found.
-func TestSideWithoutLeaseYields(t *testing.T) {
+func TestSideWithoutLeaseDissolves(t *testing.T) {
 	w, older, _ := separateClustersWorld(t)
 	for _, addr := range older {
 		w.procs[addr].cfg.FoundAlone = false
@@ -164,24 +164,24 @@ func TestBranchesWaitForTheOperator(t *testing.T) {
 	s := newSolo(t, a, a, b)
 	id := member.Identity{Cluster: member.ClusterID{9}, Branch: 1}
 	self := s.cfg.Self
-	step(t, s.Machine, s.at, Stand{Standing{Identity: id, View: 3, Lease: true, Steward: true, Members: member.Nodes{self}, Voters: member.Nodes{self}}})
+	step(t, s.Machine, s.at, SetStanding{Standing{Identity: id, View: 3, Lease: true, Steward: true, Members: member.Nodes{self}, Voters: member.Nodes{self}}})
 	other := member.Identity{Cluster: id.Cluster}
 	rd := s.from(b, Answer{Asked: b, State: Member, Identity: other, Lease: true, Size: 4})
 	var told []string
 	for _, e := range rd.Events {
 		told = append(told, fmt.Sprintf("%T", e))
-		if i, ok := e.(Island); ok && !strings.Contains(i.Plan, "branches") {
+		if i, ok := e.(SeparateClusterDetected); ok && !strings.Contains(i.Plan, "branches") {
 			t.Errorf("got plan %q, want it to tell of branches", i.Plan)
 		}
 	}
-	if fmt.Sprint(told) != "[seedjoin.Island]" {
+	if fmt.Sprint(told) != "[seedjoin.SeparateClusterDetected]" {
 		t.Errorf("got events %v, want the separate cluster alone", told)
 	}
 	for range 30 {
 		s.at = s.at.Add(time.Second)
 		s.Tick(s.at)
 		for _, e := range s.Ready().Events {
-			if _, ok := e.(Yielded); ok {
+			if _, ok := e.(Dissolved); ok {
 				t.Fatal("a branch dissolved by itself")
 			}
 		}
@@ -196,13 +196,13 @@ func TestClusterWithOtherDataHidesNone(t *testing.T) {
 	own, foreign := member.Identity{Cluster: member.ClusterID{9}}, member.Identity{Cluster: member.ClusterID{1}}
 	branch := member.Identity{Cluster: own.Cluster, Branch: 1}
 	members := member.Nodes{s.cfg.Self, {Address: d, UID: 5}}
-	step(t, s.Machine, s.at, Stand{Standing{Identity: own, View: 3, Members: members, Voters: members}})
+	step(t, s.Machine, s.at, SetStanding{Standing{Identity: own, View: 3, Members: members, Voters: members}})
 	for range 40 {
 		s.at = s.at.Add(s.cfg.Found / 6)
 		events := s.from(b, Answer{Asked: b, State: Member, Identity: foreign, Lease: true, Size: 4, Stores: "kv=2"}).Events
 		events = append(events, s.from(c, Answer{Asked: c, State: Member, Identity: branch, Lease: true, Size: 4, Stores: "kv=1"}).Events...)
 		for _, e := range events {
-			if y, ok := e.(Yielded); ok {
+			if y, ok := e.(Dissolved); ok {
 				if y.To != branch {
 					t.Errorf("joins %v, want %v", y.To, branch)
 				}
@@ -215,7 +215,7 @@ func TestClusterWithOtherDataHidesNone(t *testing.T) {
 
 // A process that has left its cluster for another is not let in again by those
 // that have not heard yet.
-func TestShunnedClusterDoesNotCount(t *testing.T) {
+func TestDissolvedClusterIsIgnored(t *testing.T) {
 	left := member.Identity{Cluster: member.ClusterID{7}}
 	w := newWorld(t, 1)
 	p := w.up(a, []string{a, b}, func(c *Config) { c.Shun = left })
@@ -227,49 +227,49 @@ func TestShunnedClusterDoesNotCount(t *testing.T) {
 	}
 }
 
-// toldToYield is a lone member that has met the cluster of b, and has an operator's word
+// toldToDissolve is a lone member that has met the cluster of b, and has an operator's request
 // to join it.
-func toldToYield(t *testing.T) (s *solo, sign Answer) {
+func toldToDissolve(t *testing.T) (s *solo, sign Answer) {
 	t.Helper()
 	s = newSolo(t, a, a, b, c)
 	s.cfg.ReportOnly = true
 	self := member.Nodes{s.cfg.Self}
 	own := member.Identity{Cluster: member.ClusterID{9}}
-	step(t, s.Machine, s.at, Stand{Standing{Identity: own, View: 3, Lease: true, Members: self, Voters: self}})
+	step(t, s.Machine, s.at, SetStanding{Standing{Identity: own, View: 3, Lease: true, Members: self, Voters: self}})
 	sign = Answer{Asked: b, State: Member, Identity: member.Identity{Cluster: member.ClusterID{5}}, Lease: true}
 	s.from(b, sign)
-	step(t, s.Machine, s.at, Yield{})
+	step(t, s.Machine, s.at, Dissolve{})
 	return s, sign
 }
 
-// yieldedTo lets T_found pass, and returns the cluster that the machine has left for.
-func (s *solo) yieldedTo() member.Identity {
+// dissolvedInto lets T_found pass, and returns the cluster that the machine has left for.
+func (s *solo) dissolvedInto() member.Identity {
 	s.at = s.at.Add(s.cfg.Found)
 	s.Tick(s.at)
 	for _, e := range s.Ready().Events {
-		if y, ok := e.(Yielded); ok {
+		if y, ok := e.(Dissolved); ok {
 			return y.To
 		}
 	}
 	return member.Identity{}
 }
 
-// An operator's word is not carried out by surprise, long after it was given.
-func TestYieldLapses(t *testing.T) {
-	s, sign := toldToYield(t)
+// An operator's request is not carried out by surprise, long after it was given.
+func TestDissolveRequestExpires(t *testing.T) {
+	s, sign := toldToDissolve(t)
 	s.pass(s.cfg.Found)
 	s.from(b, sign)
-	if to := s.yieldedTo(); !to.IsZero() {
+	if to := s.dissolvedInto(); !to.IsZero() {
 		t.Errorf("joins %v, want it to stay", to)
 	}
 }
 
 // Who has told its members to join a cluster follows them, though it meets a third one.
-func TestYieldGoesOnBesideAThirdCluster(t *testing.T) {
-	s, sign := toldToYield(t)
+func TestDissolveGoesOnBesideAThirdCluster(t *testing.T) {
+	s, sign := toldToDissolve(t)
 	s.from(b, sign)
 	s.from(c, Answer{Asked: c, State: Member, Identity: member.Identity{Cluster: member.ClusterID{1}}, Lease: true})
-	if to := s.yieldedTo(); to != sign.Identity {
+	if to := s.dissolvedInto(); to != sign.Identity {
 		t.Errorf("joins %v, want %v", to, sign.Identity)
 	}
 }

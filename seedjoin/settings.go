@@ -8,9 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Setting is one configuration key. Whoever lets a joiner in compares what both
-// have of it. The rule travels with the joiner's, so that a key which only a
-// newer release knows is judged as that release means it.
+// Setting is one configuration key. The admitting member compares its value with the joiner's. The
+// joiner sends its rule too, so a key of a newer release is judged as that release intends.
 type Setting struct {
 	Key, Value string
 	Rule       Rule // of two rules for one key the stricter holds
@@ -23,17 +22,17 @@ type Rule uint8
 const (
 	MustMatch Rule = iota // both must have the key, with equal values; what the protocol's safety rests on
 	MayMiss               // the values must be equal if both have the key; for keys that a new release brings
-	MayDiffer             // a difference is told to the operator and keeps nobody out
+	MayDiffer             // a difference is only reported to the operator
 )
 
-// Next prefixes the key of a value that a node will have after the next rolling restart. The node
-// is compatible with those that have the value already. The operator is told, and must ensure that
-// all other nodes are too.
-const Next = "next."
+// NextPrefix marks the key of a value that a node will have after the next rolling restart. The
+// node is compatible with those that have the value already. The operator is told, and must ensure
+// that all other nodes are too.
+const NextPrefix = "next."
 
 // announcesNext tells whether a list has a value for a key as the next one.
 func announcesNext(list []Setting, key, value string) bool {
-	return slices.ContainsFunc(list, func(s Setting) bool { return s.Key == Next+key && s.Value == value })
+	return slices.ContainsFunc(list, func(s Setting) bool { return s.Key == NextPrefix+key && s.Value == value })
 }
 
 // compareSettings lists where a joiner's settings differ from the cluster's: faults keep the joiner
@@ -69,5 +68,5 @@ func compareSettings(joiner, cluster []Setting) (faults, notes string) {
 
 // currentSettings returns the settings without those that are announced as the next ones.
 func currentSettings(list []Setting) []Setting {
-	return slices.DeleteFunc(slices.Clone(list), func(s Setting) bool { return strings.HasPrefix(s.Key, Next) })
+	return slices.DeleteFunc(slices.Clone(list), func(s Setting) bool { return strings.HasPrefix(s.Key, NextPrefix) })
 }

@@ -37,8 +37,8 @@ func OneFamily(list []string) []string {
 	return list
 }
 
-// Limit is how many contact points a list has at most: the lowest addresses are
-// taken, by which all nodes choose alike.
+// Limit is the most contact points in a list. The lowest addresses are kept, so that all nodes
+// choose the same.
 const Limit = 64
 
 // normalize sorts the list, and drops duplicates and entries beyond the limit. It rejects a list

@@ -62,10 +62,9 @@ func (c Config) withDefaults() (Config, error) {
 	return c, nil
 }
 
-// Watch looks at the source until ctx ends, and calls changed, on this
-// goroutine, with each new list at once, and again when it has become stable.
-// Contact points that start together trickle in: a list that still changes is
-// good enough to join by, and not to form a cluster on. The error is ErrConfig or ctx's.
+// Watch polls the source until ctx ends. It calls changed, on this goroutine, with each new list,
+// and again once that is stable. Contact points appear gradually, so an unstable list is good for
+// joining a cluster but not for forming one. The error is [ErrConfig] or ctx's.
 func Watch(ctx context.Context, cfg Config, changed func(List)) error {
 	cfg, err := cfg.withDefaults()
 	if err != nil {

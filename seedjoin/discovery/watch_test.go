@@ -140,7 +140,7 @@ func TestBackoff(t *testing.T) {
 	})
 }
 
-func TestLookIsBounded(t *testing.T) {
+func TestLookupIsBounded(t *testing.T) {
 	watched(t, Config{Timeout: time.Second}, func(s *script, got func() []string) {
 		s.mu.Lock()
 		s.hang = true
@@ -231,7 +231,7 @@ func TestWatchRefuses(t *testing.T) {
 	}
 }
 
-func TestTidy(t *testing.T) {
+func TestNormalize(t *testing.T) {
 	var many []string
 	for i := range 100 {
 		many = append(many, fmt.Sprintf("10.0.0.%d:7000", 199-i))
@@ -250,7 +250,7 @@ func TestTidy(t *testing.T) {
 	}
 }
 
-func FuzzTidy(f *testing.F) {
+func FuzzNormalize(f *testing.F) {
 	f.Add("a:1\nb:1\na:1")
 	f.Add("[::1]:5\n:1\nx")
 	f.Fuzz(func(t *testing.T, text string) {

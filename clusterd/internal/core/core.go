@@ -78,7 +78,7 @@ func (c *Core) step(now time.Time, in Input) error {
 		return c.handleSetStores(now, in)
 	case engine.Input:
 		return c.engine.Step(now, in)
-	case seedjoin.Seeds, seedjoin.Yield:
+	case seedjoin.Seeds, seedjoin.Dissolve:
 		return c.stepJoin(now, in.(seedjoin.Input))
 	}
 	return fmt.Errorf("%w: %T", ErrUnknownInput, in)
@@ -255,7 +255,7 @@ func (c *Core) syncStanding(now time.Time) bool {
 	}
 	c.standing = s
 	// A Stand is never refused.
-	_ = c.stepJoin(now, seedjoin.Stand{Standing: s})
+	_ = c.stepJoin(now, seedjoin.SetStanding{Standing: s})
 	return true
 }
 
@@ -289,19 +289,19 @@ func (c *Core) handleJoinEvent(now time.Time, e seedjoin.Event) {
 	switch e := e.(type) {
 	case seedjoin.Founded:
 		c.command(now, engine.Bootstrap{ID: e.ID})
-	case seedjoin.Asked:
+	case seedjoin.JoinSent:
 		c.command(now, engine.Expect{From: e.To})
 	case seedjoin.Replaced:
 		c.command(now, engine.Replace{Old: e.Old})
-	case seedjoin.Hail:
+	case seedjoin.SyncWith:
 		c.command(now, engine.SyncWith{Node: e.Node})
 	case seedjoin.Lost:
 		c.command(now, engine.Abandon{})
-	case seedjoin.Agreed:
+	case seedjoin.RecoveryAgreed:
 		c.command(now, engine.RecoverWithout(e))
-	case seedjoin.Yielded:
+	case seedjoin.Dissolved:
 		c.handleYielded(now, e)
-	case seedjoin.Island:
+	case seedjoin.SeparateClusterDetected:
 		c.out.Events = append(c.out.Events, engine.IslandDetected{
 			By: e.By.Address, Other: e.Other, Size: e.Size, Own: e.Own, Plan: e.Plan,
 		})
@@ -353,7 +353,7 @@ func (c *Core) handleSuperseded(now time.Time, by uint64) {
 }
 
 // handleYielded ends this incarnation, since its cluster dissolves into another.
-func (c *Core) handleYielded(now time.Time, y seedjoin.Yielded) {
+func (c *Core) handleYielded(now time.Time, y seedjoin.Dissolved) {
 	c.rejoin.Contacts, c.rejoin.Shun, c.rejoin.GivenUp = []string{y.By.Address}, y.From, y.Asked
 	c.cause = CauseDissolved
 	c.command(now, engine.Abandon{})

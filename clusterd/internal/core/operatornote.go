@@ -35,25 +35,25 @@ func noteFor(e seedjoin.Event) (Note, bool) {
 		return Note{By: strings.Join(e.For, ", "), Text: e.Why}, true
 	case seedjoin.Refused:
 		return Note{Refused: true, By: e.By, Text: e.Text}, true
-	case seedjoin.Apart:
+	case seedjoin.DataConflict:
 		return Note{Refused: e.Barred, Alarm: true, By: e.By, Text: e.Why, dedupKey: e.Why}, true
 	case seedjoin.Replaced:
 		return Note{Routine: true, By: e.By.Address, Text: fmt.Sprintf("%s took the place of %s, which is wanted down", e.By, e.Old)}, true
 	case seedjoin.Lost:
 		return Note{Text: e.Why}, true
-	case seedjoin.Agreed:
+	case seedjoin.RecoveryAgreed:
 		var addresses []string
 		for _, n := range e.Replaced {
 			addresses = append(addresses, n.Address)
 		}
 		return Note{By: strings.Join(addresses, ", "), Text: "restarted, and nobody else is missing: the cluster goes on without a quorum"}, true
-	case seedjoin.Island:
+	case seedjoin.SeparateClusterDetected:
 		return Note{Alarm: e.Stays, By: e.By.Address, dedupKey: fmt.Sprint(e.Other, e.Plan), Text: fmt.Sprintf(
 			"another cluster of the same name lives: %s branch %d with %d members, beside this one with %d; %s",
 			e.Other.Cluster, e.Other.Branch, e.Size, e.Own, e.Plan)}, true
-	case seedjoin.Yielded:
+	case seedjoin.Dissolved:
 		return Note{By: e.By.Address, Text: fmt.Sprintf("this cluster ends and its members join %s", e.To.Cluster)}, true
-	case seedjoin.Differs:
+	case seedjoin.SettingsDiffer:
 		return Note{By: e.Node.Address, Text: "it is let in, though settings differ: " + e.Text}, true
 	}
 	return Note{}, false

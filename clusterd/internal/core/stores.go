@@ -67,7 +67,7 @@ func (c *Core) setClusterStores(now time.Time, known seedjoin.Stores) {
 	}
 	c.stores.cluster = known
 	// A Holds is never refused.
-	_ = c.stepJoin(now, seedjoin.Holds{Stores: known})
+	_ = c.stepJoin(now, seedjoin.SetStores{Stores: known})
 }
 
 // observeStores reads the members' data identities from an event of the engine.
