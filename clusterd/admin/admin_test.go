@@ -113,7 +113,7 @@ func TestAnyNodeAnswersForTheCluster(t *testing.T) {
 			}
 			ages := []int{}
 			for _, m := range c.Members {
-				ages = append(ages, m.Age)
+				ages = append(ages, m.AgeRank)
 				if m.Status != "up" || !m.Reachable || m.Version != "<b>1</b>" || m.Leader != (m.Address == c.Leader) || !slices.Equal(m.Roles, []string{"web"}) {
 					t.Errorf("node %d sees %+v", i, m)
 				}
@@ -350,7 +350,7 @@ func TestWhyANodeIsNotIn(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var w Why
+			var w Explanation
 			told := func() bool {
 				ask(k.T, h, "", "GET", "/why", &w)
 				return len(w.Reasons) > 0 && !slices.ContainsFunc(c.want, func(s string) bool { return !strings.Contains(w.Reasons[0], s) })
@@ -422,8 +422,8 @@ func TestShardsWhosePrimaryIsGone(t *testing.T) {
 // What helps a store that cannot be used depends on the reason.
 func TestProblemsOfAStore(t *testing.T) {
 	for _, c := range []struct {
-		store      Store
-		text, cure string
+		store        Store
+		text, remedy string
 	}{
 		{Store{Fault: "a copy", Unused: true}, "is not used: a copy", "its own directory"},
 		{Store{Fault: "sync failed"}, "has failed: sync failed", "look at its disk"},
@@ -431,8 +431,8 @@ func TestProblemsOfAStore(t *testing.T) {
 		{Store{Full: true, Fault: "no room"}, "not even what deletes", "make room"},
 	} {
 		r := Report{Healthy: true, Store: &c.store}
-		if got := r.problems(); len(got) != 1 || !strings.Contains(got[0].Text, c.text) || !strings.Contains(got[0].Cure, c.cure) {
-			t.Errorf("%+v: got %+v, want %q and %q", c.store, got, c.text, c.cure)
+		if got := r.problems(); len(got) != 1 || !strings.Contains(got[0].Text, c.text) || !strings.Contains(got[0].Remedy, c.remedy) {
+			t.Errorf("%+v: got %+v, want %q and %q", c.store, got, c.text, c.remedy)
 		}
 	}
 }
@@ -607,9 +607,9 @@ func TestReportsOfAll(t *testing.T) {
 func TestWhy(t *testing.T) {
 	run(t, 3, nil, func(r *rig) {
 		reasons := func(i int, address string) string {
-			var w Why
+			var w Explanation
 			r.ask(i, "GET", "/why?member="+address, &w)
-			return w.State + ": " + strings.Join(w.Reasons, "; ")
+			return w.Status + ": " + strings.Join(w.Reasons, "; ")
 		}
 		for address, want := range map[string]string{"n1:1": "up: it is a member like the others; it leads", "n9:1": ": no member has this address"} {
 			if got := reasons(2, address); !strings.HasPrefix(got, want) {
@@ -649,7 +649,7 @@ func TestMoves(t *testing.T) {
 		r.Slow(1, 2, 100*time.Millisecond)
 		r.Eventually("slots move", func() bool {
 			r.ask(1, "GET", "/node", &own)
-			return len(own.Moves) == 1 && own.Moves[0].Kind == "echo" && own.Moves[0].Left <= own.Moves[0].Slots
+			return len(own.Moves) == 1 && own.Moves[0].Kind == "echo" && own.Moves[0].SlotsLeft <= own.Moves[0].Slots
 		})
 		r.Eventually("all have moved", func() bool { own = Report{}; r.ask(1, "GET", "/node", &own); return len(own.Moves) == 0 })
 	})

@@ -11,28 +11,28 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// Cluster is the answer to GET /cluster: what one node knows of all.
+// Cluster is the response to GET /cluster: one node's view of the membership.
 type Cluster struct {
-	ID        string   `json:"id"`        // "" before the node has joined
-	Node      string   `json:"node"`      // who answers
-	Leader    string   `json:"leader"`    // "" = none is known
-	View      uint64   `json:"view"`      // number of the newest active one
-	Converged bool     `json:"converged"` // no newer one is on its way
-	Finalized uint32   `json:"finalized"` // the protocol version that the last upgrade has finalized
-	Stopping  bool     `json:"stopping"`  // the whole cluster shuts down
-	Members   []Member `json:"members"`   // by address
+	ID                string   `json:"id"`                 // "" before the node has joined
+	Node              string   `json:"node"`               // address of the responding node
+	Leader            string   `json:"leader"`             // "" = none is known
+	View              uint64   `json:"view"`               // number of the newest active view
+	Converged         bool     `json:"converged"`          // no newer view is pending
+	FinalizedProtocol uint32   `json:"finalized_protocol"` // the protocol version that the last upgrade has finalized
+	ShuttingDown      bool     `json:"shutting_down"`      // the whole cluster shuts down
+	Members           []Member `json:"members"`            // by address
 
-	BrokenLinks [][2]string `json:"broken_links,omitempty"` // members of which one does not hear the other, though the rest reaches both
+	BrokenLinks [][2]string `json:"broken_links,omitempty"` // pairs of members whose link fails, though others reach both
 }
 
-// Member is one of them.
+// Member is one member of a [Cluster].
 type Member struct {
 	Address   string            `json:"address"`
 	UID       string            `json:"uid"` // of the incarnation, in hexadecimal
 	Status    string            `json:"status"`
 	Reachable bool              `json:"reachable"`
 	Leader    bool              `json:"leader"`
-	Age       int               `json:"age"` // 1 is the oldest; 0 was never Up
+	AgeRank   int               `json:"age_rank"` // 1 is the oldest; 0 was never Up
 	Roles     []string          `json:"roles,omitempty"`
 	Zone      string            `json:"zone,omitempty"`
 	Version   string            `json:"version,omitempty"` // of the program
@@ -54,7 +54,7 @@ func snapshotOf(ctx context.Context, n *clusterd.Node) clusterd.Snapshot {
 func clusterOf(node string, s clusterd.Snapshot) Cluster {
 	c := Cluster{
 		ID: s.Identity.Cluster.String(), Node: node, Leader: s.Leader, View: s.View,
-		Converged: s.Converged, Finalized: s.Finalized, Stopping: s.Shutdown, Members: []Member{},
+		Converged: s.Converged, FinalizedProtocol: s.Finalized, ShuttingDown: s.Shutdown, Members: []Member{},
 	}
 	age := map[string]int{}
 	for i, m := range s.ByAge() {
@@ -62,7 +62,7 @@ func clusterOf(node string, s clusterd.Snapshot) Cluster {
 	}
 	for _, m := range s.Members {
 		row := memberOf(m)
-		row.Age, row.Leader = age[m.Address], m.Address == s.Leader
+		row.AgeRank, row.Leader = age[m.Address], m.Address == s.Leader
 		c.Members = append(c.Members, row)
 	}
 	for _, l := range s.BrokenLinks {
@@ -71,7 +71,7 @@ func clusterOf(node string, s clusterd.Snapshot) Cluster {
 	return c
 }
 
-// memberOf is a member without what only the others tell: its age, and whether it leads.
+// memberOf converts a member. AgeRank and Leader stay zero, since they depend on the others.
 func memberOf(m clusterd.Member) Member {
 	row := Member{
 		Address: m.Address, UID: strconv.FormatUint(m.UID, 16), Status: m.Status.String(), Reachable: m.Reachable,

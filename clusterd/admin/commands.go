@@ -39,7 +39,7 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	case 1:
 		text = self + " is the last member: the cluster ends with it, and what is on no disk is lost"
 	default:
-		text = fmt.Sprintf("%s hands over %s, leaves the cluster and ends", self, describeHandOver(h.node))
+		text = fmt.Sprintf("%s hands over %s, leaves the cluster and ends", self, describeHandOff(h.node))
 		if part := ringOf(h.node); part != nil && part.Ranges > 0 {
 			text += fmt.Sprintf("; its %d ranges of the ring are handed over only if they are in memory: keep its directory until status misses no copies", part.Ranges)
 		}
@@ -55,8 +55,8 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	}, h.needQuorum() // without one it would hand over nothing, and stay a member that is missed
 }
 
-// describeHandOver tells what a node would hand over.
-func describeHandOver(n *clusterd.Node) string {
+// describeHandOff tells what a node would hand over.
+func describeHandOff(n *clusterd.Node) string {
 	self, slots, shards := n.Self().Address, 0, 0
 	for _, k := range sharding.Stats(n).Kinds {
 		slots += k.Slots

@@ -263,7 +263,7 @@ func TestProbeOfAnotherNode(t *testing.T) {
 
 // Pages that people have left open need no token, and must not keep the nightly backup out.
 func TestReadersKeepNoBackupOut(t *testing.T) {
-	backup := func() (Copy, error) { return &slab{text: "0123456789"}, nil }
+	backup := func() (Copy, error) { return &truncatedCopy{text: "0123456789"}, nil }
 	run(t, 1, func(int) Config { return Config{Token: token, Backup: backup} }, func(r *rig) {
 		for range maxStreams { // as if so many read the events
 			r.at[0].streams <- struct{}{}

@@ -17,11 +17,10 @@ import (
 // minToken is the least length of a token in bytes.
 const minToken = 16
 
-// Config says what the service may do. The zero value answers questions, and takes no
-// commands.
+// Config configures the service. The zero value serves queries and refuses commands.
 type Config struct {
-	// Token is what a command must carry: at least 16 bytes, drawn at random. Default:
-	// no commands are taken.
+	// Token is the bearer token that commands require: at least 16 random bytes. Default: commands are
+	// refused.
 	Token string
 	// TLS encrypts what [Serve] serves. Default: plain HTTP.
 	TLS *tls.Config
@@ -36,16 +35,16 @@ type Config struct {
 	//
 	// Default: there is no such command.
 	Backup func() (Copy, error)
-	// Stores takes the place of Backup in a program with several, such as one for durable entities
-	// and one for the ring. The command names the one that it wants.
+	// Stores replaces Backup in a program with several stores, such as one for durable entities and
+	// one for the ring. The command names one of them.
 	Stores map[string]func() (Copy, error)
-	// Ready is asked by GET /ready once the node is healthy: an error says why the program
-	// wants no work yet. It must return when its context ends, after a second at most.
+	// Ready is called by GET /ready once the node is healthy. An error says why the program wants no
+	// work yet. It must return when its context ends, after a second at most.
 	Ready func(ctx context.Context) error
-	// Drain is how long a node that was told to leave goes on with all its work while
-	// GET /ready says 503, so that load balancers turn to others first. It must be longer than
-	// they take to notice, and shorter than half of clusterd.Config.LeaveTimeout. Close what they
-	// ask in the phase clusterd.HandedOver. Default 0.
+	// Drain is how long a leaving node keeps working while GET /ready responds 503, so that load
+	// balancers switch to others first. It must be longer than they take to notice, and shorter than
+	// half of clusterd.Config.LeaveTimeout. Close the servers that they use in the phase
+	// clusterd.HandedOver. Default 0.
 	Drain time.Duration
 }
 

@@ -1,6 +1,5 @@
-// Package admin lets people and programs look after a running cluster over HTTP: who is
-// a member and why, what runs where, whether a node should get work, and the commands of
-// an operator. Any node answers for the whole cluster.
+// Package admin is the HTTP API for operating a cluster: membership, placement, health probes and
+// an operator's commands. Any node responds for the whole cluster.
 //
 //	node, err := clusterd.Start(ctx, cfg)
 //	if err != nil {
@@ -11,18 +10,18 @@
 //	}
 //	return node.Run(ctx)
 //
-// GET / lists what can be asked, and clusterd/pandoctl asks it from a terminal.
+// GET / lists the routes, and clusterd/pandoctl calls them from a terminal.
 //
-// # Who may do what
+// # Access
 //
-// Nothing is served unless a program calls [Serve] or [New]. Whoever reaches the listener
-// may read; other nodes may read too, over the connections of the cluster. What changes
-// something needs [Config.Token], each time, and can be tried with dry-run=true first.
+// Nothing is served unless a program calls [Serve] or [New]. Anyone who reaches the listener may
+// read, and so may other nodes, over the cluster's connections. Every command needs [Config.Token],
+// and can be tried with dry-run=true first.
 //
-// # Asking another node
+// # Relaying
 //
-// What is asked with at=ADDRESS is passed on to the member at that address, which must
-// run this service too. The token goes along, and must be right there as well.
+// A request with at=ADDRESS is relayed to the member at that address, which must run this service
+// too. That member checks the token.
 //
 // # Concurrency
 //

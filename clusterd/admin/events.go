@@ -17,13 +17,13 @@ import (
 // keepAliveEvery is how often a silent stream shows that it lives.
 const keepAliveEvery = 15 * time.Second
 
-// Event is what GET /events sends: first everything, then each change.
+// Event is one event of GET /events. A snapshot comes first, then each change.
 type Event struct {
 	Type    string   `json:"type"` // its name in package clusterd/engine, such as MemberChanged
 	Text    string   `json:"text"` // for people
 	Cluster *Cluster `json:"cluster,omitempty"`
 	Member  *Member  `json:"member,omitempty"`
-	Cause   string   `json:"cause,omitempty"` // of a removal, as in engine.SelfRemoved; "" = it is none, or nobody here knows
+	Cause   string   `json:"cause,omitempty"` // of a removal, as in engine.SelfRemoved; "" = no removal, or unknown
 }
 
 func (h *Handler) events(w http.ResponseWriter, r *http.Request) {

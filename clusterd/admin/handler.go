@@ -28,8 +28,8 @@ const (
 	maxBody     = 64 << 10
 )
 
-// Handler is the service of one node as an http.Handler, for a program that has an HTTP
-// server. [Serve] brings one along.
+// Handler is one node's service as an http.Handler, for a program that has an HTTP server. [Serve]
+// starts a server too.
 type Handler struct {
 	node     *clusterd.Node
 	cfg      Config
@@ -42,7 +42,7 @@ type Handler struct {
 	wasUp    atomic.Bool
 }
 
-// New makes the service of a node, which can have one.
+// New creates the service of a node. A node can have only one.
 func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
@@ -140,7 +140,7 @@ func (h *Handler) routeQuery(path, about string, f func(r *http.Request) (any, e
 	})
 }
 
-// Effect is the answer to a command.
+// Effect is the response to a command.
 type Effect struct {
 	DryRun bool   `json:"dry_run"`
 	Text   string `json:"text"` // what is done, or would be

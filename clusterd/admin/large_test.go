@@ -30,11 +30,11 @@ func TestReasonsStayShort(t *testing.T) {
 func TestMoreTablesThanRoom(t *testing.T) {
 	var all []Table
 	for i := range 5000 {
-		all = append(all, Table{Sort: "map", Name: fmt.Sprint(i), Keys: 2, Bytes: 100})
+		all = append(all, Table{Type: "map", Name: fmt.Sprint(i), Keys: 2, Bytes: 100})
 	}
 	got := largest(all)
 	last := got[len(got)-1]
-	if want := (Table{Sort: "others", Name: "4000 smaller ones", Keys: 8000, Bytes: 400_000}); len(got) != 1001 || last != want {
+	if want := (Table{Type: "others", Name: "4000 smaller ones", Keys: 8000, Bytes: 400_000}); len(got) != 1001 || last != want {
 		t.Errorf("got %d tables, the last of them %v, want 1001 and %v", len(got), last, want)
 	}
 }

@@ -21,9 +21,8 @@ func (h *Handler) routeMetrics() {
 	h.routeLocal("GET /metrics", "the figures of this node, for Prometheus", serve.ServeHTTP)
 }
 
-// Collector returns the metrics of a node for the registry of a program that has one. They
-// are read when they are asked for, so that they cost nothing else, and there are as many
-// as there are kinds and members, however many actors run and clients are connected.
+// Collector returns a node's metrics for a program's own registry. They are read only during a
+// scrape. The number of series grows with kinds and members, not with actors or clients.
 func Collector(node *clusterd.Node) prometheus.Collector { return collector{node} }
 
 type collector struct{ node *clusterd.Node }

@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Overview is the answer to GET /overview: all that the page shows, of one moment.
+// Overview is the response to GET /overview: everything that the page shows.
 type Overview struct {
 	Cluster  Cluster   `json:"cluster"`
 	Nodes    []Report  `json:"nodes"`
@@ -17,12 +17,12 @@ type Overview struct {
 	Problems []Problem `json:"problems"`
 }
 
-// Problem is something that is not as it should be, with what to do about it.
+// Problem describes a fault and its remedy.
 type Problem struct {
 	Member string `json:"member"` // "" = the cluster as a whole
 	Text   string `json:"text"`
-	Cure   string `json:"cure"`
-	Urgent bool   `json:"urgent"` // else it passes by itself, or harms nobody yet
+	Remedy string `json:"remedy"`
+	Urgent bool   `json:"urgent"` // false if it resolves itself, or does no harm yet
 }
 
 func (h *Handler) overview(r *http.Request) (any, error) {
@@ -38,7 +38,7 @@ func (h *Handler) overview(r *http.Request) (any, error) {
 func problems(o Overview) []Problem {
 	all := []Problem{}
 	say := func(urgent bool, about, text, remedy string) { all = append(all, Problem{about, text, remedy, urgent}) }
-	if o.Cluster.Stopping {
+	if o.Cluster.ShuttingDown {
 		say(false, "", "the whole cluster is shutting down", "wait until all nodes have ended, then start them again")
 	}
 	if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.OtherCluster != "" }); i >= 0 { // each that has heard of it says the same
@@ -103,9 +103,9 @@ const ringRemedy = "start the nodes that are gone, with their directories, or at
 // primaryRemedy is what helps shards without a primary. Those of a cluster that still waits for
 // its first nodes have lost nothing.
 func primaryRemedy(nodes []Report) string {
-	waits := slices.IndexFunc(nodes, func(n Report) bool { return n.Store != nil && n.Store.Waiting != "" })
+	waits := slices.IndexFunc(nodes, func(n Report) bool { return n.Store != nil && n.Store.WaitingFor != "" })
 	if waits >= 0 && !slices.ContainsFunc(nodes, func(n Report) bool { return n.Store != nil && n.Store.Ready }) {
-		return "they have not begun yet: " + nodes[waits].Store.Waiting
+		return "they have not begun yet: " + nodes[waits].Store.WaitingFor
 	}
 	return "start the nodes that have their copies, the one that was stopped last among them; it passes by itself while a majority of them is left. If they are gone for good, restore what is left into a new cluster"
 }
@@ -126,7 +126,7 @@ func missingOfRing(nodes []Report) int {
 func unfinalized(o Overview) bool {
 	old := func(m Member) bool { return m.Protocol < member.Protocol }
 	durable := func(r Report) bool { return r.Store != nil }
-	return o.Cluster.Finalized < member.Protocol && len(o.Cluster.Members) > 0 && !slices.ContainsFunc(o.Cluster.Members, old) && slices.ContainsFunc(o.Nodes, durable)
+	return o.Cluster.FinalizedProtocol < member.Protocol && len(o.Cluster.Members) > 0 && !slices.ContainsFunc(o.Cluster.Members, old) && slices.ContainsFunc(o.Nodes, durable)
 }
 
 func (r *Report) problems() (all []Problem) {
@@ -145,7 +145,7 @@ func (r *Report) problems() (all []Problem) {
 		{store.Fault != "" && !store.Unused && !store.Full, true, "its store has failed: " + store.Fault, "look at its disk, and start it again; with an empty directory it fills from the others"},
 		{store.Full && store.Fault == "", true, "its disk is full: it takes only what deletes", "delete, or give it a larger disk"},
 		{store.Full && store.Fault != "", true, "its disk is full, and takes not even what deletes", "make room on it; the node goes on by itself"},
-		{len(store.Failed) > 0, true, fmt.Sprintf("it cannot read its copies of %d shards", len(store.Failed)), "stop it, and start it with an empty directory"},
+		{len(store.FailedShards) > 0, true, fmt.Sprintf("it cannot read its copies of %d shards", len(store.FailedShards)), "stop it, and start it with an empty directory"},
 		{store.SlowWrites != "", true, "a write to its disk takes " + store.SlowWrites, "look at the disk; other nodes run its entities meanwhile"},
 		{store.Undelivered > 0, false, fmt.Sprintf("%d messages of durable entities were handled by nobody", store.Undelivered), "its log tells for whom they were, and why; they do not come again"},
 		{store.Recovering > 0, false, fmt.Sprintf("%d of its copies are being filled", store.Recovering), "stop no other node until it is done"},

@@ -9,12 +9,12 @@ import (
 func TestShardsThatHaveNotBegunNeedNoRestore(t *testing.T) {
 	const why = "there are 1 of the 3 nodes that form a new store: start the others"
 	o := Overview{Cluster: Cluster{Members: []Member{{Address: "n1:1", Reachable: true}}}, Shards: Shards{Shards: make([]Shard, 8)}}
-	o.Nodes = []Report{{Address: "n1:1", Healthy: true, Store: &Store{Waiting: why}}}
-	if cure := problems(o)[0].Cure; !strings.Contains(cure, why) || strings.Contains(cure, "restore") {
-		t.Errorf("in a new cluster the cure is %q", cure)
+	o.Nodes = []Report{{Address: "n1:1", Healthy: true, Store: &Store{WaitingFor: why}}}
+	if remedy := problems(o)[0].Remedy; !strings.Contains(remedy, why) || strings.Contains(remedy, "restore") {
+		t.Errorf("in a new cluster the remedy is %q", remedy)
 	}
 	o.Nodes = append(o.Nodes, Report{Address: "n2:1", Healthy: true, Store: &Store{Ready: true}})
-	if cure := problems(o)[0].Cure; !strings.Contains(cure, "restore") {
-		t.Errorf("beside a node with data the cure is %q", cure)
+	if remedy := problems(o)[0].Remedy; !strings.Contains(remedy, "restore") {
+		t.Errorf("beside a node with data the remedy is %q", remedy)
 	}
 }

@@ -58,7 +58,7 @@ func TestOverview(t *testing.T) {
 func TestProblems(t *testing.T) {
 	well := func() Overview {
 		return Overview{
-			Cluster: Cluster{Finalized: member.Protocol, Members: []Member{{Address: "a:1", Reachable: true, Protocol: member.Protocol}}},
+			Cluster: Cluster{FinalizedProtocol: member.Protocol, Members: []Member{{Address: "a:1", Reachable: true, Protocol: member.Protocol}}},
 			Nodes:   []Report{{Address: "a:1", Healthy: true, Store: &Store{Ready: true}}},
 		}
 	}
@@ -70,7 +70,7 @@ func TestProblems(t *testing.T) {
 		urgent bool
 		want   string // in the text
 	}{
-		"stopping":    {func(o *Overview) { o.Cluster.Stopping = true }, false, "shutting down"},
+		"stopping":    {func(o *Overview) { o.Cluster.ShuttingDown = true }, false, "shutting down"},
 		"unreachable": {func(o *Overview) { o.Cluster.Members[0].Reachable = false; o.Nodes[0].Healthy = false }, true, "does not answer"},
 		"homeless":    {func(o *Overview) { o.Shards.Shards = []Shard{{}, {Primary: "a:1"}} }, true, "1 durable shards have no primary"},
 		"copies":      {func(o *Overview) { o.Shards.Shards = []Shard{{Primary: "a:1", Missing: 2}} }, false, "2 copies of durable shards are gone"},
@@ -80,11 +80,11 @@ func TestProblems(t *testing.T) {
 		"refused": {func(o *Overview) {
 			*o = Overview{Nodes: []Report{{Address: "a:1", Reason: "another name"}}, Shards: Shards{Shards: []Shard{{}}}}
 		}, true, "another name"},
-		"unfinalized": {func(o *Overview) { o.Cluster.Finalized = 1 }, false, "until the upgrade is finalized"},
+		"unfinalized": {func(o *Overview) { o.Cluster.FinalizedProtocol = 1 }, false, "until the upgrade is finalized"},
 		"leaving":     {func(o *Overview) { o.Nodes[0] = Report{Address: "a:1", Status: "leaving", Reason: "it leaves"} }, false, "it leaves"},
 		"fault":       {func(o *Overview) { o.Nodes[0].Store.Fault = "bad disk" }, true, "bad disk"},
 		"full":        {func(o *Overview) { o.Nodes[0].Store.Full = true }, true, "disk is full"},
-		"failed":      {func(o *Overview) { o.Nodes[0].Store.Failed = []int{1, 2} }, true, "copies of 2 shards"},
+		"failed":      {func(o *Overview) { o.Nodes[0].Store.FailedShards = []int{1, 2} }, true, "copies of 2 shards"},
 		"slow":        {func(o *Overview) { o.Nodes[0].Store.SlowWrites = "2s" }, true, "takes 2s"},
 		"waiting":     {func(o *Overview) { o.Nodes[0].Healthy, o.Nodes[0].Reason = false, "service durable waits" }, true, "service durable waits"},
 		"undelivered": {func(o *Overview) { o.Nodes[0].Store.Undelivered = 2 }, false, "2 messages"},
@@ -93,7 +93,7 @@ func TestProblems(t *testing.T) {
 		o := well()
 		c.spoil(&o)
 		got := problems(o)
-		if len(got) != 1 || got[0].Urgent != c.urgent || !strings.Contains(got[0].Text, c.want) || got[0].Cure == "" {
+		if len(got) != 1 || got[0].Urgent != c.urgent || !strings.Contains(got[0].Text, c.want) || got[0].Remedy == "" {
 			t.Errorf("%s: got %+v, want one with %q", name, got, c.want)
 		}
 	}

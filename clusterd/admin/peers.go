@@ -12,8 +12,8 @@ type Traffic struct {
 	Received      uint64  `json:"received"`
 	SentBytes     uint64  `json:"sent_bytes"`
 	ReceivedBytes uint64  `json:"received_bytes"`
-	Queued        int     `json:"queued_bytes"`        // for others or for their acknowledgement
-	AckLatency    float64 `json:"ack_latency_seconds"` // of late, of the slowest peer
+	Queued        int     `json:"queued_bytes"`        // unsent or unacknowledged
+	AckLatency    float64 `json:"ack_latency_seconds"` // recent, of the slowest peer
 }
 
 func trafficOf(n *clusterd.Node) Traffic {
@@ -26,15 +26,14 @@ func trafficOf(n *clusterd.Node) Traffic {
 	return t
 }
 
-// Peer is one of the answer to GET /peers: what a node and another one sent each other,
-// since they know each other.
+// Peer is an element of the response to GET /peers: the traffic with one peer since first contact.
 type Peer struct {
 	Address    string            `json:"address"`
 	Sent       uint64            `json:"sent"`
 	Received   uint64            `json:"received"`
 	Connects   uint64            `json:"connects"` // reconnects included
 	Queued     int               `json:"queued_bytes"`
-	AckLatency float64           `json:"ack_latency_seconds"` // of late, of the slowest lane
+	AckLatency float64           `json:"ack_latency_seconds"` // recent, of the slowest lane
 	Dropped    map[string]uint64 `json:"dropped"`             // messages that became dead letters here, by reason
 }
 

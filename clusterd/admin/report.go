@@ -13,26 +13,26 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// Report is the answer to GET /node: what a node knows of itself alone.
+// Report is the response to GET /node: a node's own state.
 type Report struct {
-	Address     string            `json:"address"`
-	Status      string            `json:"status"` // "" before it has joined
-	Healthy     bool              `json:"healthy"`
-	Reason      string            `json:"reason,omitempty"`    // why it is not
-	NoAdmin     bool              `json:"no_admin,omitempty"`  // it has no admin service, so its health is not known
-	LogLevel    string            `json:"log_level,omitempty"` // "" if it cannot be changed
-	Kinds       []Kind            `json:"kinds"`
-	Moves       []Move            `json:"moves,omitempty"`
-	Waiting     int               `json:"waiting"`      // messages that wait for an entity's home
-	DeadLetters map[string]uint64 `json:"dead_letters"` // by reason, since the node started
-	Traffic     Traffic           `json:"traffic"`
-	Store       *Store            `json:"store,omitempty"`
-	Ring        *Ring             `json:"ring,omitempty"`
-	// OtherCluster tells of another cluster of the same name, and what will come of it.
+	Address         string            `json:"address"`
+	Status          string            `json:"status"` // "" before it has joined
+	Healthy         bool              `json:"healthy"`
+	Reason          string            `json:"reason,omitempty"`    // why it is unhealthy
+	NoAdmin         bool              `json:"no_admin,omitempty"`  // it has no admin service, so its health is not known
+	LogLevel        string            `json:"log_level,omitempty"` // "" if it cannot be changed
+	Kinds           []Kind            `json:"kinds"`
+	Moves           []Move            `json:"moves,omitempty"`
+	WaitingMessages int               `json:"waiting_messages"` // messages that wait for an entity's home
+	DeadLetters     map[string]uint64 `json:"dead_letters"`     // by reason, since the node started
+	Traffic         Traffic           `json:"traffic"`
+	Store           *Store            `json:"store,omitempty"`
+	Ring            *Ring             `json:"ring,omitempty"`
+	// OtherCluster describes a separate cluster of the same name, and what will happen.
 	OtherCluster string `json:"other_cluster,omitempty"`
 }
 
-// Kind is what a node runs of the entities of one kind.
+// Kind counts a node's entities and slots of one kind.
 type Kind struct {
 	Kind     string `json:"kind"`
 	Durable  bool   `json:"durable"`
@@ -40,29 +40,29 @@ type Kind struct {
 	Slots    int    `json:"slots"` // 0 if durable: see /shards
 }
 
-// Move is how far slots of a kind are that come to a node or go from it.
+// Move is the progress of a hand-off of one kind's slots to or from a node.
 type Move struct {
-	Kind  string  `json:"kind"`
-	Slots int     `json:"slots"`
-	Left  int     `json:"left"`
-	Bytes uint64  `json:"bytes"`       // of state that went from here so far
-	ETA   float64 `json:"eta_seconds"` // 0 = not known yet
+	Kind      string  `json:"kind"`
+	Slots     int     `json:"slots"`
+	SlotsLeft int     `json:"slots_left"`
+	Bytes     uint64  `json:"bytes"`       // of entity state sent so far
+	ETA       float64 `json:"eta_seconds"` // 0 = not known yet
 }
 
 // Store is the state of a node's durable entities: see durable.Status.
 type Store struct {
-	Ready      bool    `json:"ready"`
-	Waiting    string  `json:"waiting,omitempty"` // for what, if it is not ready
-	Fault      string  `json:"fault,omitempty"`
-	Unused     bool    `json:"unused,omitempty"` // it is another cluster's, or another node's
-	Used       int64   `json:"used_bytes"`
-	Free       int64   `json:"free_bytes"`
-	Full       bool    `json:"full"`
-	WriteTime  float64 `json:"write_seconds"`         // what a write takes of late, until it is on the disk
-	SlowWrites string  `json:"slow_writes,omitempty"` // the same, if it is unusually long
-	Lag        uint64  `json:"lag"`                   // changes that other nodes' copies lack of a shard whose primary is here, at most
-	Recovering int     `json:"recovering"`            // replicas that are being filled
-	Failed     []int   `json:"failed,omitempty"`      // shards whose replica here has stopped
+	Ready        bool    `json:"ready"`
+	WaitingFor   string  `json:"waiting_for,omitempty"` // set while it is not ready
+	Fault        string  `json:"fault,omitempty"`
+	Unused       bool    `json:"unused,omitempty"` // it is another cluster's, or another node's
+	Used         int64   `json:"used_bytes"`
+	Free         int64   `json:"free_bytes"`
+	Full         bool    `json:"full"`
+	WriteTime    float64 `json:"write_seconds"`           // recent write latency, including the sync
+	SlowWrites   string  `json:"slow_writes,omitempty"`   // the same, if it is unusually long
+	Lag          uint64  `json:"lag"`                     // the most changes by which a replica trails a primary here
+	Recovering   int     `json:"recovering"`              // replicas that are being filled
+	FailedShards []int   `json:"failed_shards,omitempty"` // shards whose replica here has stopped
 
 	Undelivered int `json:"undelivered,omitempty"` // messages of durable entities that nobody handled
 }
@@ -70,7 +70,7 @@ type Store struct {
 func (h *Handler) ownReport() Report {
 	self := h.node.Self()
 	r := Report{
-		Address: self.Address, Kinds: kindsOf(h.node), Waiting: sharding.Stats(h.node).Waiting,
+		Address: self.Address, Kinds: kindsOf(h.node), WaitingMessages: sharding.Stats(h.node).Waiting,
 		Moves: movesOf(h.node), DeadLetters: deadLettersByReason(h.node.System().DeadLetters()), Traffic: trafficOf(h.node), Store: storeOf(h.node),
 		Ring: ringOf(h.node),
 	}
@@ -140,8 +140,8 @@ func storeOf(n *clusterd.Node) *Store {
 		return nil
 	}
 	r := &Store{
-		Ready: s.Founded, Waiting: s.Waiting, Used: s.Space.Used, Free: s.Space.Free, Full: s.Full,
-		WriteTime: s.WriteTime.Seconds(), Lag: s.Lag, Recovering: s.Recovering, Failed: s.Failed, Undelivered: s.Undelivered,
+		Ready: s.Founded, WaitingFor: s.Waiting, Used: s.Space.Used, Free: s.Space.Free, Full: s.Full,
+		WriteTime: s.WriteTime.Seconds(), Lag: s.Lag, Recovering: s.Recovering, FailedShards: s.Failed, Undelivered: s.Undelivered,
 	}
 	if fault := cmp.Or(s.Fault, s.StoreFault); fault != nil {
 		r.Fault, r.Unused = fault.Error(), s.Fault != nil

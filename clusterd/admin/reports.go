@@ -19,7 +19,7 @@ const (
 	reportTimeout      = time.Second
 )
 
-// reports is the answer to GET /nodes: what each member says of itself, in the order of
+// reports is the response to GET /nodes: what each member says of itself, in the order of
 // addresses. A member that does not answer has that as the reason why it is not healthy. A node that is
 // no member tells of itself alone, and why it is none.
 func (h *Handler) reports(ctx context.Context) []Report {

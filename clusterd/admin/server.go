@@ -30,7 +30,7 @@ type Server struct {
 	running  sync.WaitGroup
 }
 
-// Serve answers at an address until the node has ended; port 0 picks a free one.
+// Serve serves the API at an address until the node has ended; port 0 picks a free one.
 func Serve(node *clusterd.Node, address string, cfg Config) (*Server, error) {
 	ln, err := net.Listen("tcp", address)
 	if err != nil {

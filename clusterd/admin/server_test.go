@@ -120,23 +120,23 @@ func TestIdleConnectionsKeepNobodyOut(t *testing.T) {
 	})
 }
 
-// slab is a copy that breaks off after some of its bytes.
-type slab struct {
+// truncatedCopy is a copy that breaks off after some of its bytes.
+type truncatedCopy struct {
 	text   string
 	fault  error
 	closed bool
 }
 
-func (s *slab) Size() int64  { return 10 }
-func (s *slab) Close() error { s.closed = true; return nil }
-func (s *slab) WriteTo(w io.Writer) (int64, error) {
+func (s *truncatedCopy) Size() int64  { return 10 }
+func (s *truncatedCopy) Close() error { s.closed = true; return nil }
+func (s *truncatedCopy) WriteTo(w io.Writer) (int64, error) {
 	n, err := io.WriteString(w, s.text)
 	return int64(n), errors.Join(err, s.fault)
 }
 
 func TestBackupIsWholeOrFails(t *testing.T) {
 	clustertest.Run(t, 1, nil, func(k *clustertest.Kit) {
-		copies := []*slab{{text: "0123456789"}, {text: "01234", fault: errors.New("the disk is gone")}}
+		copies := []*truncatedCopy{{text: "0123456789"}, {text: "01234", fault: errors.New("the disk is gone")}}
 		next := 0
 		s, client := web(k, Config{Token: token, Backup: func() (Copy, error) { next++; return copies[next-1], nil }})
 		for i, c := range copies {

@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// Shards is the answer to GET /shards: where entities are, as one node knows.
+// Shards is the response to GET /shards: where entities are, as one node knows.
 type Shards struct {
 	Kinds  []Placement `json:"kinds"`
 	Shards []Shard     `json:"shards,omitempty"` // of durable entities, whatever their kind
@@ -28,7 +28,7 @@ type Placement struct {
 // Range is a run of slots on one node.
 type Range struct {
 	First   uint16 `json:"first"`
-	Last    uint16 `json:"last"` // in it
+	Last    uint16 `json:"last"` // inclusive
 	Address string `json:"address"`
 	Epoch   uint64 `json:"epoch"` // a higher one is newer
 }
@@ -38,10 +38,10 @@ type Shard struct {
 	Shard    int      `json:"shard"`
 	First    uint16   `json:"first"`
 	Last     uint16   `json:"last"`
-	Primary  string   `json:"primary"`      // "" = none is known
-	Replicas []string `json:"replicas"`     // the other nodes that have its data
-	Missing  int      `json:"missing"`      // copies that are gone or are being filled
-	To       string   `json:"to,omitempty"` // to whom the primary hands over
+	Primary  string   `json:"primary"`             // "" = none is known
+	Replicas []string `json:"replicas"`            // the other nodes that have its data
+	Missing  int      `json:"missing"`             // copies that are gone or are being filled
+	MovingTo string   `json:"moving_to,omitempty"` // the target of the primary's hand-off
 	Epoch    uint64   `json:"epoch"`
 }
 
@@ -98,7 +98,7 @@ func durableShards(n *clusterd.Node) (all []Shard) {
 	for _, row := range durableRows(n) {
 		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Primary: row.Primary, Replicas: append([]string{}, row.Replicas...), Epoch: row.Epoch}
 		if s.Primary != "" {
-			s.To = row.To                                              // without a primary it is only planned, and may never be
+			s.MovingTo = row.To                                        // without a primary it is only planned, and may never be
 			s.Missing = max(row.Voters-1-len(s.Replicas), row.Filling) // a copy that is being filled replaces one that is gone
 		}
 		all = append(all, s)

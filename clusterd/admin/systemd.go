@@ -13,10 +13,10 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// NotifySystemd tells systemd what becomes of a node, for a unit of Type=notify: that it is
-// ready once it is Up, why it is not before that, and that it stops when ctx or the node
-// ends. If the unit has WatchdogSec it also tells that the node is alive, as GET /alive
-// does. Without systemd it does nothing. See pando.service beside this file.
+// NotifySystemd reports a node's state to systemd, for a unit of Type=notify. It sends READY once
+// the node is healthy, the reason until then, and STOPPING when ctx or the node ends. With
+// WatchdogSec it also reports liveness, as GET /alive does. Without systemd it does nothing. See
+// pando.service beside this file.
 func NotifySystemd(ctx context.Context, node *clusterd.Node) error {
 	socket := os.Getenv("NOTIFY_SOCKET")
 	if socket == "" {

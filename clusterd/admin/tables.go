@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 )
 
-// Table is one of the answer to GET /tables: data that every node has. Of more than 1000 the
-// last one stands for the smallest.
+// Table is an element of the response to GET /tables: one replicated table. Beyond the largest
+// 1000, a last element sums up the rest.
 type Table = replicated.TableStats
 
 func (h *Handler) tables(*http.Request) (any, error) {
@@ -26,7 +26,7 @@ func largest(list []Table) []Table {
 	if len(list) <= maxListed {
 		return list
 	}
-	rest := Table{Sort: "others", Name: fmt.Sprintf("%d smaller ones", len(list)-maxListed)}
+	rest := Table{Type: "others", Name: fmt.Sprintf("%d smaller ones", len(list)-maxListed)}
 	for _, t := range list[maxListed:] {
 		rest.Keys, rest.Bytes = rest.Keys+t.Keys, rest.Bytes+t.Bytes
 	}

@@ -9,14 +9,14 @@ import (
 // maxListed is how many topics or tables are named: they may be as many as a program has users.
 const maxListed = 1000
 
-// Topics is the answer to GET /topics: what one node, and soon each, knows of all.
+// Topics is the response to GET /topics: one node's eventually consistent view of all topics.
 type Topics struct {
 	Topics        int     `json:"topics"`
 	Subscriptions int     `json:"subscriptions"`
 	Largest       []Topic `json:"largest"` // by subscribers; at most 1000
 }
 
-// Topic is one of them.
+// Topic counts the subscribers of one topic.
 type Topic = pubsub.TopicStats
 
 func (h *Handler) topics(*http.Request) (any, error) {

@@ -10,11 +10,11 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Why is the answer to GET /why.
-type Why struct {
+// Explanation is the response to GET /why.
+type Explanation struct {
 	Address string   `json:"address"`
-	State   string   `json:"state"`   // "" = it is no member
-	Reasons []string `json:"reasons"` // and what would help, a sentence each
+	Status  string   `json:"status"`  // "" = it is no member
+	Reasons []string `json:"reasons"` // reasons and remedies, a sentence each
 }
 
 func (h *Handler) why(r *http.Request) (any, error) {
@@ -70,8 +70,8 @@ func reason(err error) string {
 }
 
 // explain tells what a snapshot knows of an address, and returns the member there, if any.
-func explain(s clusterd.Snapshot, address string) (w Why, m clusterd.Member) {
-	w = Why{Address: address, Reasons: []string{}}
+func explain(s clusterd.Snapshot, address string) (w Explanation, m clusterd.Member) {
+	w = Explanation{Address: address, Reasons: []string{}}
 	say := func(format string, args ...any) { w.Reasons = append(w.Reasons, fmt.Sprintf(format, args...)) }
 	for _, o := range s.Members {
 		if o.Address == address {
@@ -83,7 +83,7 @@ func explain(s clusterd.Snapshot, address string) (w Why, m clusterd.Member) {
 		say("if a process runs there, ask it by its own admin address: it knows who refuses it, or for whom it waits")
 		return w, m
 	}
-	w.State = m.Status.String()
+	w.Status = m.Status.String()
 	if !m.Reachable {
 		say("it does not answer the members that watch it: its process has ended or is held still, or the network is cut; with a quorum the cluster removes it after a while")
 	}

@@ -68,7 +68,7 @@ func TestShardsShowTheCopyOfTheSurvivor(t *testing.T) {
 		c.must("recover")
 		time.Sleep(30 * time.Second)
 		for _, s := range c.shards() {
-			if s.Primary != "" || s.To != "" || !slices.Equal(s.Replicas, []string{"n1:1"}) {
+			if s.Primary != "" || s.MovingTo != "" || !slices.Equal(s.Replicas, []string{"n1:1"}) {
 				c.T.Errorf("got %+v, want no primary, no move, and the copy of n1:1", s)
 			}
 			c.want(1, "these do: n1:1\n", "move", fmt.Sprint(s.Shard), "n2:1") // which was removed
@@ -111,7 +111,7 @@ func TestRecoverWithMostCopiesLeft(t *testing.T) {
 	})
 }
 
-// What recover names as the cure works: the shards go on when a node is back with its copies.
+// What recover names as the remedy works: the shards go on when a node is back with its copies.
 func TestShardsGoOnWhenACopyIsBackAfterRecover(t *testing.T) {
 	runWithStores(t, 3, durableOn, func(c *terminal) {
 		c.Kill(2)
@@ -126,7 +126,7 @@ func TestShardsGoOnWhenACopyIsBackAfterRecover(t *testing.T) {
 	})
 }
 
-// recover warns of the ring, and what it names as the cure works, with disks and without.
+// recover warns of the ring, and what it names as the remedy works, with disks and without.
 func TestRingGoesOnWhenCopiesAreBackAfterRecover(t *testing.T) {
 	inMemory := func(store.Store) clusterd.Service { return ringOn(nil) }
 	for name, service := range map[string]func(store.Store) clusterd.Service{"on disks": ringOn, "in memory": inMemory} {

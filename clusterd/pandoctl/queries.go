@@ -69,7 +69,7 @@ func withProblems(run func(context.Context, *call) error) func(context.Context, 
 }
 
 func formatProblem(p admin.Problem) string {
-	return strings.TrimPrefix(p.Member+": "+p.Text, ": ") + " -> " + p.Cure
+	return strings.TrimPrefix(p.Member+": "+p.Text, ": ") + " -> " + p.Remedy
 }
 
 // row prints a table row. The cells may contain users' text.
@@ -106,17 +106,17 @@ func printStatus(w io.Writer, v admin.Cluster) {
 		if !m.Reachable {
 			notes = append(notes, "UNREACHABLE")
 		}
-		row(w, m.Address, m.Status, m.Age, cmp.Or(m.Version, "-"), cmp.Or(m.Zone, "-"), cmp.Or(strings.Join(m.Roles, ","), "-"), strings.Join(notes, ", "))
+		row(w, m.Address, m.Status, m.AgeRank, cmp.Or(m.Version, "-"), cmp.Or(m.Zone, "-"), cmp.Or(strings.Join(m.Roles, ","), "-"), strings.Join(notes, ", "))
 	}
-	if v.Stopping {
+	if v.ShuttingDown {
 		row(w, "the whole cluster is shutting down")
 	} else if !v.Converged {
 		row(w, "a new view is on its way")
 	}
 }
 
-func printWhy(w io.Writer, v admin.Why) {
-	row(w, fmt.Sprintf("%s is %s", v.Address, cmp.Or(v.State, "no member")))
+func printWhy(w io.Writer, v admin.Explanation) {
+	row(w, fmt.Sprintf("%s is %s", v.Address, cmp.Or(v.Status, "no member")))
 	for _, reason := range v.Reasons {
 		row(w, "  "+reason)
 	}
@@ -129,9 +129,9 @@ func printNode(w io.Writer, v admin.Report) {
 		row(w, "entities of "+k.Kind, k.Entities)
 	}
 	for _, m := range v.Moves {
-		row(w, "moves of "+m.Kind, fmt.Sprintf("%d of %d slots left%s", m.Left, m.Slots, map[bool]string{true: ", for some " + seconds(m.ETA).String()}[m.ETA > 0]))
+		row(w, "moves of "+m.Kind, fmt.Sprintf("%d of %d slots left%s", m.SlotsLeft, m.Slots, map[bool]string{true: ", for some " + seconds(m.ETA).String()}[m.ETA > 0]))
 	}
-	row(w, "messages that wait", v.Waiting)
+	row(w, "messages that wait", v.WaitingMessages)
 	for _, reason := range slices.Sorted(maps.Keys(v.DeadLetters)) {
 		if n := v.DeadLetters[reason]; n > 0 {
 			row(w, "dead letters: "+strings.ReplaceAll(reason, "_", " "), n)
@@ -143,7 +143,7 @@ func printNode(w io.Writer, v admin.Report) {
 			room = fmt.Sprintf("%d MB free", s.Free>>20)
 		}
 		row(w, "store", fmt.Sprintf("%d MB used, %s", s.Used>>20, room))
-		for _, fault := range []string{s.Waiting, s.Fault} {
+		for _, fault := range []string{s.WaitingFor, s.Fault} {
 			if fault != "" {
 				row(w, "", fault)
 			}
@@ -160,7 +160,7 @@ func printNodes(w io.Writer, v []admin.Report) {
 			row(w, n.Address, "-", "-", "-", n.Reason)
 			continue
 		}
-		row(w, n.Address, totalEntities(n), n.Waiting, totalDeadLetters(n.DeadLetters), map[bool]string{true: "healthy", false: n.Reason}[n.Healthy])
+		row(w, n.Address, totalEntities(n), n.WaitingMessages, totalDeadLetters(n.DeadLetters), map[bool]string{true: "healthy", false: n.Reason}[n.Healthy])
 	}
 }
 
@@ -199,7 +199,7 @@ func printPlacements(w io.Writer, v admin.Shards) {
 		if s.Primary == "" { // only a primary knows
 			missing = "-"
 		}
-		row(w, s.Shard, cmp.Or(s.Primary, "-"), cmp.Or(strings.Join(s.Replicas, ","), "-"), missing, s.To)
+		row(w, s.Shard, cmp.Or(s.Primary, "-"), cmp.Or(strings.Join(s.Replicas, ","), "-"), missing, s.MovingTo)
 	}
 }
 

@@ -21,9 +21,9 @@ func printTopics(w io.Writer, v admin.Topics) {
 }
 
 func printTables(w io.Writer, v []admin.Table) {
-	row(w, "KEYS", "BYTES", "SORT", "NAME")
+	row(w, "KEYS", "BYTES", "TYPE", "NAME")
 	for _, t := range v {
-		row(w, t.Keys, t.Bytes, t.Sort, t.Name)
+		row(w, t.Keys, t.Bytes, t.Type, t.Name)
 	}
 }
 

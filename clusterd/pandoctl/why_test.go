@@ -22,10 +22,10 @@ import (
 func TestWhyANodeDoesNotComeUp(t *testing.T) {
 	const secret = "0123456789abcdef0123456789abcdef"
 	for _, c := range []struct {
-		name  string
-		cfg   clusterd.Config // of the node, beside two that are Up
-		cause string
-		cure  string
+		name   string
+		cfg    clusterd.Config // of the node, beside two that are Up
+		cause  string
+		remedy string
 	}{
 		{"not the first seed", clusterd.Config{Seeds: []string{"n9:1", "n8:1"}}, "only the first seed forms one", "start the first seed"},
 		{"another name", clusterd.Config{Name: "other"}, `belongs to cluster "test"`, "give both the same name"},
@@ -50,7 +50,7 @@ func TestWhyANodeDoesNotComeUp(t *testing.T) {
 			}, func(k *clustertest.Kit) {
 				k.Settle()
 				ask := serve(k, k.Begin())
-				t.Logf("pandoctl why prints:\n%s", awaitOutput(t, ask, c.cause, c.cure))
+				t.Logf("pandoctl why prints:\n%s", awaitOutput(t, ask, c.cause, c.remedy))
 				for _, line := range []string{"status", "nodes"} {
 					if got := ask(line); !strings.Contains(got, "\npandoctl: n") || !strings.Contains(got, c.cause) { // so the exit code says it, too
 						t.Errorf("%s: got %q, want %q as an error", line, got, c.cause)

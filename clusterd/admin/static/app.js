@@ -46,7 +46,7 @@ function draw(all) {
   if (!all) {
     show("live", "lost", "no answer");
     problems([{ member: "", urgent: true, text: "the node that serves this page does not tell anything, and what it shows is old",
-      cure: "open the page of another node; this one goes on by itself when the node is back" }]);
+      remedy: "open the page of another node; this one goes on by itself when the node is back" }]);
     return;
   }
   show("live", "open", "live");
@@ -84,7 +84,7 @@ function problems(list) {
   $("problems").classList.toggle("fine", list.length === 0);
   $("problem-list").replaceChildren(...(list.length ? list : [{ text: "Nothing: all is well.", fine: true }]).map((p) =>
     element("li", { class: p.fine ? "fine" : p.urgent ? "bad" : "busy" },
-      p.member && element("code", {}, p.member), element("span", {}, p.text), p.cure && element("em", {}, p.cure))));
+      p.member && element("code", {}, p.member), element("span", {}, p.text), p.remedy && element("em", {}, p.remedy))));
   document.title = (list.some((p) => p.urgent) ? "! " : "") + "Pando cluster";
 }
 

@@ -57,7 +57,7 @@ function tagsOf(m, cluster) {
   return [
     m.address === cluster.node && "tells this page",
     m.leader && "leads",
-    m.age === 1 ? "oldest" : m.age > 1 && `no. ${m.age} by age`,
+    m.age_rank === 1 ? "oldest" : m.age_rank > 1 && `no. ${m.age_rank} by age`,
     m.version && `version ${m.version}`,
     m.zone && `zone ${m.zone}`,
     m.roles?.join(", "),
@@ -75,7 +75,7 @@ function figuresOf(address, report, shards, work, rates) {
   if (!report?.kinds) return rows; // it has told nothing of itself
   const entities = report.kinds.reduce((sum, k) => sum + k.entities, 0);
   if (report.kinds.length) rows.push(["Entities", entities.toLocaleString("en")]);
-  for (const m of report.moves ?? []) rows.push(["Moves", `${short(m.left)} of ${short(m.slots)} slots left`]);
+  for (const m of report.moves ?? []) rows.push(["Moves", `${short(m.slots_left)} of ${short(m.slots)} slots left`]);
   const rate = rates.of(address);
   if (rate) rows.push(["Messages", `${short(rate.sent)}/s out, ${short(rate.received)}/s in`]);
   const store = report.store;

@@ -106,8 +106,8 @@ export class Picture {
 }
 
 // underWay are the durable shards that are about to get another primary.
-const underWay = (shards) => shards.filter((s) => s.to && s.primary && s.to !== s.primary)
-  .map((s) => ({ from: s.primary, to: s.to, what: "shard", n: 1 }));
+const underWay = (shards) => shards.filter((s) => s.moving_to && s.primary && s.moving_to !== s.primary)
+  .map((s) => ({ from: s.primary, to: s.moving_to, what: "shard", n: 1 }));
 
 // handedOver finds who gave slots to whom from how many each has now and had before.
 function handedOver(before, now, at) {
