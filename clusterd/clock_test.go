@@ -8,34 +8,34 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 )
 
-// bed is a machine that can be put to sleep, and whose wall clock can be set.
-type bed struct{ wall, running, slept int64 }
+// fakeClock is a machine that can be put to sleep, and whose wall clock can be set.
+type fakeClock struct{ wall, running, slept int64 }
 
-func (b *bed) now() (wall, running int64) { return b.wall, b.running }
-func (b *bed) bootTime() int64            { return b.running + b.slept }
+func (b *fakeClock) now() (wall, running int64) { return b.wall, b.running }
+func (b *fakeClock) bootTime() int64            { return b.running + b.slept }
 
-func (b *bed) work(d time.Duration)  { b.wall, b.running = b.wall+int64(d), b.running+int64(d) }
-func (b *bed) sleep(d time.Duration) { b.wall, b.slept = b.wall+int64(d), b.slept+int64(d) }
-func (b *bed) set(d time.Duration)   { b.wall += int64(d) }
+func (b *fakeClock) work(d time.Duration)  { b.wall, b.running = b.wall+int64(d), b.running+int64(d) }
+func (b *fakeClock) sleep(d time.Duration) { b.wall, b.slept = b.wall+int64(d), b.slept+int64(d) }
+func (b *fakeClock) set(d time.Duration)   { b.wall += int64(d) }
 
 // TestLeaseRunsOutDuringSleep: a lease ends by the time that has passed, of which a
 // machine that slept knows nothing by the clock that Go counts by.
 func TestLeaseRunsOutDuringSleep(t *testing.T) {
 	for _, tt := range []struct {
 		name string
-		what func(b *bed)
+		what func(b *fakeClock)
 		want bool
 	}{
-		{"awake", func(b *bed) { b.work(4 * time.Second) }, true},
-		{"awake for longer than the lease", func(b *bed) { b.work(6 * time.Second) }, false},
-		{"an hour of sleep", func(b *bed) { b.sleep(time.Hour) }, false},
-		{"a nap", func(b *bed) { b.work(time.Second); b.sleep(time.Second) }, true},
-		{"two naps", func(b *bed) { b.sleep(3 * time.Second); b.work(time.Second); b.sleep(3 * time.Second) }, false},
-		{"the wall clock is set forward", func(b *bed) { b.set(time.Hour) }, true},
-		{"the wall clock is set back", func(b *bed) { b.work(6 * time.Second); b.set(-time.Hour) }, false},
+		{"awake", func(b *fakeClock) { b.work(4 * time.Second) }, true},
+		{"awake for longer than the lease", func(b *fakeClock) { b.work(6 * time.Second) }, false},
+		{"an hour of sleep", func(b *fakeClock) { b.sleep(time.Hour) }, false},
+		{"a nap", func(b *fakeClock) { b.work(time.Second); b.sleep(time.Second) }, true},
+		{"two naps", func(b *fakeClock) { b.sleep(3 * time.Second); b.work(time.Second); b.sleep(3 * time.Second) }, false},
+		{"the wall clock is set forward", func(b *fakeClock) { b.set(time.Hour) }, true},
+		{"the wall clock is set back", func(b *fakeClock) { b.work(6 * time.Second); b.set(-time.Hour) }, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			b := &bed{wall: math.MaxInt64 / 2, running: 7}
+			b := &fakeClock{wall: math.MaxInt64 / 2, running: 7}
 			c := newClockFrom(b, time.Now())
 			f := &fence{clock: c}
 			f.set(engine.Lease{View: 1, Until: c.now().Add(5 * time.Second)})

@@ -42,44 +42,42 @@ type Config struct {
 	// Seeds are the contact points, the same list on every node, the first seed
 	// at its head. This node may be one of them, under any spelling.
 	Seeds []string
-	// Symmetric lets any seed form the cluster, not only the first, so that no one node
-	// is needed to start a cluster: of the seeds that a majority answers the
-	// lowest address forms the cluster. It must be the same on every node.
+	// Symmetric lets any seed form the cluster, so that its start depends on no single node. Among the
+	// seeds that a majority answers, the lowest address forms it. It must be the same on every node.
 	Symmetric bool
 	// Discovery finds the seeds in place of Seeds: in a file, in DNS, in
 	// Kubernetes. Every node that it finds is a seed, as with Symmetric, and
 	// Expect is required.
 	Discovery discovery.Config
-	// Expect is how many contact points a complete list of Discovery has, 1 to 64:
-	// nothing is formed before a majority of them has answered. With fewer than
-	// there are, two parts of the nodes could each form a cluster.
+	// Expect is how many contact points a complete list of Discovery has, 1 to 64. No cluster forms
+	// before a majority of them has answered. If it is too low, two groups of nodes could each form a
+	// cluster.
 	Expect int
 	// FoundAlone lets this node form a cluster without asking a majority of
 	// the seeds. It can make a second cluster: an operator's last resort.
 	FoundAlone bool
-	// Roles say which kinds this node hosts, Zone spreads the copies of durable
-	// entities, Version is the program's: while hosts differ in it, entities prefer those
-	// of the newest, which is that of the member that came last.
+	// Roles select which kinds this node hosts. Zone spreads the replicas of durable entities. Version
+	// is the program's version. While hosts differ in it, entities prefer the version of the member
+	// that joined last.
 	Roles   []string
 	Zone    string
 	Version string
-	// Meta is shown to all members and may hold 1 KiB of keys and values in all. A
-	// node that fills it to the last byte has no room to tell its release: see
-	// Node.FinalizeUpgrade. Node.Describe changes it, and the three above.
+	// Meta is published to all members and may hold 1 KiB of keys and values in all. If it is
+	// completely full, the node cannot publish its release: see Node.FinalizeUpgrade. Node.Describe
+	// changes it, and the three fields above.
 	Meta map[string]string
-	// NonVoting keeps this node out of the quorum: for nodes that only work, and come and
-	// go. However many of them vanish at once, the others decide. They host and are
-	// reached as all nodes are. It takes effect once all members know of it, and not while no
-	// other member votes. Such a node forms no cluster. Default false.
+	// NonVoting keeps this node out of the quorum, so any number of such workers can fail at once. It
+	// hosts entities and is reached like any node, but forms no cluster. It takes effect once all
+	// members know of it, and only while another member votes. Default false.
 	NonVoting bool
 	// TLS encrypts the connections between nodes and proves their addresses;
 	// TLSFiles is the same from files that may be replaced while the node runs.
 	// See the fields of these names in remote.Config, and docs/security.md.
 	TLS      *tls.Config
 	TLSFiles remote.TLSFiles
-	// JoinSecrets let only those in who know one of them; the first is the one
-	// that this node proves. JoinSecretFile holds them one a line, and may be
-	// replaced while the node runs. See remote.Config.Secrets.
+	// JoinSecrets admit only peers that know one of them; this node authenticates with the first.
+	// JoinSecretFile holds one on each line, and may be replaced while the node runs. See
+	// remote.Config.Secrets.
 	JoinSecrets    []string
 	JoinSecretFile string
 	// Plaintext must be true to listen beyond loopback without TLS.
@@ -88,55 +86,48 @@ type Config struct {
 	// "billing" or "worker/*". Entities and actors without a chosen name need no
 	// entry. Default none. See remote.Config.Expose and Node.Expose.
 	Expose []string
-	// Transport holds the limits and time-outs of connections. What this Config
-	// says itself, on security, exposure, dialling and logging, is left out there.
+	// Transport holds the limits and timeouts of connections. Its fields for security, exposure,
+	// dialling and logging must be zero: the node sets them.
 	Transport remote.Config
 	// Services are installed before the node joins, so no message finds them
 	// missing.
 	Services []Service
-	// Gossip is how news is spread among the members: zero is gossip.ByDelegate,
-	// the best under loss and dead members; clusterd/engine/gossip/protocol.md compares them. It
-	// should be the same on all nodes.
+	// Gossip is the dissemination strategy. Zero is gossip.ByDelegate, the best under loss and dead
+	// members; clusterd/engine/gossip/protocol.md compares them. It should be the same on all nodes.
 	Gossip gossip.Kind
-	// GossipFanout is to how many members a node passes news on in one step.
-	// Zero: 2.
+	// GossipFanout is how many members a node gossips to in one round. Zero: 2.
 	GossipFanout int
-	// Settings must be equal on all nodes, key by key: whoever differs is refused
-	// with the key and both values, of at most 4 KiB each. Timing is compared without
-	// being listed here.
+	// Settings must be equal on all nodes, key by key. A node that differs is refused with the key and
+	// both values, of at most 4 KiB each. Timing is compared without being listed here.
 	Settings map[string]string
-	// OptionalSettings are keys of Settings that a node may lack: those that a new
-	// version of the program brings, until all nodes have it, and those that are to
-	// go. Where both have the key the values must be equal.
+	// OptionalSettings are keys of Settings that a node may lack, such as keys that a rolling upgrade
+	// adds or removes. If two nodes have the key, the values must be equal.
 	OptionalSettings []string
-	// ReportIslands only tells, by IslandDetected, when another cluster of the
-	// same name is found; an operator then decides by Node.Yield. By default the
-	// later one of the two ends by itself once a majority of it has reached the
-	// other, and its nodes join that one; what they had in memory is lost. Clusters
-	// whose services keep different data only tell in any case: see Node.KeepsData.
+	// ReportIslands only reports a separate cluster of the same name, by SeparateClusterDetected; an
+	// operator then decides by Node.Yield. By default the younger cluster dissolves once a majority of
+	// it has reached the other. Its nodes join that one and lose what they had in memory. Clusters
+	// that keep different data are always only reported: see Node.KeepsData.
 	ReportIslands bool
-	// Downing tells which side of a cut goes on, and which stops. Nil is
-	// downing.KeepMajority. It must be the same on every node: whoever has
-	// another one is refused. A strategy that holds for a limited number of
-	// members only, such as downing.StaticQuorum, keeps all others out. For
-	// lease-majority see package lease.
+	// Downing decides which side of a partition survives. Nil is downing.KeepMajority. A node with
+	// another strategy than its cluster is refused. A strategy with a member limit, such as
+	// downing.StaticQuorum, admits no nodes beyond it. For lease-majority see package lease.
 	Downing downing.Strategy
-	// MinMembers is how many nodes must have arrived before joining nodes become
-	// Up and entities are placed. It counts for the start of a cluster only. Zero:
-	// 1. The leader's counts; other values are logged.
+	// MinMembers is how many nodes must have joined before joining nodes become Up and entities are
+	// placed. It applies only to the start of a cluster. Zero: 1. The leader's value is used; other
+	// values are logged.
 	MinMembers int
 	// MinByRole is the same for nodes that have a role. Default none.
 	MinByRole map[string]int
 	// Timing is a preset of all durations: engine.Fast, Lan or Wan. Zero: Lan.
 	Timing engine.Timing
-	// NextTiming and NextDowning are what the next roll will bring. A node that has them
-	// is compatible with nodes that have either: see docs/upgrading.md. Zero: no change.
+	// NextTiming and NextDowning are the values after the next rolling restart. A node that sets them
+	// is compatible with old and new values: see docs/upgrading.md. Zero: no change.
 	NextTiming  engine.Timing
 	NextDowning downing.Strategy
-	// FinalizeUpgrades ends each upgrade as soon as every member runs the new release, as
-	// Node.FinalizeUpgrade does, and lets a new cluster begin so: then timers and Send of
-	// durable entities work at once, and no node of the release before is let in. By default
-	// that waits for Node.FinalizeUpgrade. It should be the same on all nodes.
+	// FinalizeUpgrades finalizes each upgrade as soon as every member runs the new release, and starts
+	// a new cluster finalized. Timers and Send of durable entities then work at once, and nodes of the
+	// previous release are refused. By default that waits for Node.FinalizeUpgrade. It should be the
+	// same on all nodes.
 	FinalizeUpgrades bool
 	// LeaveTimeout bounds Close, and how long running handlers of hosted actors
 	// may take to return after a removal. Zero: 10 s, or thirty heartbeats if that is
@@ -152,7 +143,7 @@ type Config struct {
 	// forwarding, handling and durable writes, on every node that has one. Nil: none.
 	Tracer trace.Tracer
 
-	// Harness is how package clustertest takes hold of the node. Leave it zero.
+	// Harness holds the test hooks of package clustertest. Leave it zero.
 	Harness harness.Node
 }
 
@@ -320,7 +311,7 @@ func (c Config) withDefaults() Config {
 	c.JoinSecrets, c.Expose = slices.Clone(c.JoinSecrets), slices.Clone(c.Expose)
 	c.Downing = cmp.Or[downing.Strategy](c.Downing, downing.KeepMajority{})
 	c.Timing = cmp.Or(c.Timing, engine.Lan())
-	// A hand-over takes some twenty round trips, and a heartbeat is chosen to be longer than one.
+	// A hand-off takes some twenty round trips, and a heartbeat is chosen to be longer than one.
 	enough := max(10*time.Second, min(30*c.Timing.Heartbeat, c.Timing.Leave))
 	c.LeaveTimeout = min(cmp.Or(c.LeaveTimeout, enough), math.MaxInt64/2) // sums with it must not overflow
 	c.Logger = cmp.Or(c.Logger, slog.Default())

@@ -79,7 +79,7 @@ func TestDiscoveryFile(t *testing.T) {
 	})
 }
 
-// TestFoundAloneIsForOneStart: the operator's word was for the start of a. When its
+// TestFoundAloneIsForOneStart: the operator's override was for the start of a. When its
 // cluster is lost and it begins anew, cut off from the others, it forms nothing.
 func TestFoundAloneIsForOneStart(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
@@ -310,19 +310,19 @@ func TestSeparateClustersHeal(t *testing.T) {
 	})
 }
 
-// With ReportIslands both are told, with both sizes, and wait for the word.
+// With ReportIslands both are told, with both sizes, and wait for an operator.
 func TestSeparateClustersAreReported(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		older, later := c.separateClusters(func(cfg *Config) { cfg.ReportIslands = true })
-		told := map[*Node]chan IslandDetected{}
+		told := map[*Node]chan SeparateClusterDetected{}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		for _, n := range []*Node{older[0], later[0]} {
-			ch := make(chan IslandDetected, 64)
+			ch := make(chan SeparateClusterDetected, 64)
 			told[n] = ch
 			go func() {
 				for e := range n.Events(ctx) {
-					if i, ok := e.(IslandDetected); ok {
+					if i, ok := e.(SeparateClusterDetected); ok {
 						ch <- i
 					}
 				}
@@ -358,9 +358,9 @@ func TestSeparateClustersAreReported(t *testing.T) {
 	})
 }
 
-// TestClusterThatHasYieldedIsForgotten: nobody tells of it, and a second Yield, on either
+// TestDissolvedClusterIsForgotten: nobody tells of it, and a second Yield, on either
 // side, does not end the one cluster that is left.
-func TestClusterThatHasYieldedIsForgotten(t *testing.T) {
+func TestDissolvedClusterIsForgotten(t *testing.T) {
 	for name, asked := range map[string]int{"a node that has yielded": 0, "a node that has stayed": 2} {
 		t.Run(name, func(t *testing.T) {
 			nodeTest(t, func(t *testing.T, c *cluster) {

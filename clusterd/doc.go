@@ -41,15 +41,12 @@
 //
 // # Removal
 //
-// A node that finds itself removed, because it was cut off for too long or an
-// operator wanted it down, stops what it hosts and joins again in the same
-// process, as a new member with a new UID. [Node.Events] tells of it by a
-// SelfRemoved and then a Snapshot of the new start; [Node.Ready] waits until the
-// node is Up again. Its actor system and the actors that the program spawned
-// run on; they get Terminated for each actor of another node that they watch,
-// as the others do for theirs. With Config.StopWhenRemoved, or when a handler of
-// a hosted actor does not return within Config.LeaveTimeout, the node ends
-// instead, and [Node.Err] is [ErrRemoved].
+// A node is removed when it was cut off for too long or an operator downed it. It then stops what
+// it hosts and rejoins in the same process under a new UID. [Node.Events] delivers a SelfRemoved
+// and then a new Snapshot; [Node.Ready] waits until the node is Up again. Its actor system and the
+// program's actors keep running. Watches between them and actors of other nodes end with Terminated
+// on both sides. With Config.StopWhenRemoved, or if a hosted actor's handler does not return within
+// Config.LeaveTimeout, the node ends instead, and [Node.Err] is [ErrRemoved].
 //
 // # Fencing
 //
@@ -60,7 +57,7 @@
 // # Leaving
 //
 // [Node.Run] waits for SIGINT or SIGTERM and then leaves: the program's tasks of
-// [BeforeLeave], hand-over, [HandedOver], removal by the leader, [AfterLeave].
-// [Node.Shutdown] does it on all nodes, without hand-over. clusterd/leaving.md has
+// [BeforeLeave], hand-off, [HandedOver], removal by the leader, [AfterLeave].
+// [Node.Shutdown] does it on all nodes, without hand-off. clusterd/leaving.md has
 // each step and what bounds it.
 package clusterd

@@ -216,7 +216,7 @@ func askAll(t *testing.T, refs []actor.Ref[*text]) (homes []string) {
 	return homes
 }
 
-// With the preset for several regions, Close has the time for the round trips of a hand-over.
+// With the preset for several regions, Close has the time for the round trips of a hand-off.
 func TestCloseOverSlowLinks(t *testing.T) {
 	kind := actor.NewKind("thing", func(id string) actor.Behavior[*text] {
 		return &thing{id: id, l: &ledger{running: map[string][]string{}}}

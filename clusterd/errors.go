@@ -6,12 +6,10 @@ import (
 )
 
 var (
-	// ErrRemoved is what Err and Ready return after the cluster removed this
-	// node without its asking, and it does not rejoin: Config.StopWhenRemoved is
-	// set, or what it hosts did not stop in time. The cause: it was unreachable
-	// for too long, or taken down; or the cluster was lost, since most of its
-	// members restarted at once. Also when it was leaving, and had not handed over
-	// everything in time.
+	// ErrRemoved is returned by Err and Ready if this node was removed and does not rejoin. Either
+	// Config.StopWhenRemoved is set, or what it hosts did not stop in time. A node is removed when it
+	// is unreachable for too long, is downed, or most members restart at once. A leaving node that did
+	// not finish its hand-off in time gets this error too.
 	ErrRemoved = errors.New("clusterd: this node was removed from the cluster")
 	// ErrStopped is returned by calls that need a running node after it has ended.
 	ErrStopped = errors.New("clusterd: this node has stopped")
@@ -21,8 +19,8 @@ var (
 	ErrNotMember = errors.New("clusterd: this node is not a member of a cluster")
 )
 
-// RefusedError tells why a cluster does not let this node in. Ready returns it
-// when its context ends while the node is still refused; the node keeps trying.
+// RefusedError reports why a cluster does not admit this node. Ready returns it when its context
+// ends while the node is still refused; the node keeps trying.
 type RefusedError struct {
 	By     string // address of the node that refused
 	Reason string // what was wrong and what would be right
@@ -32,9 +30,8 @@ func (e *RefusedError) Error() string {
 	return fmt.Sprintf("clusterd: refused by %s: %s", e.By, e.Reason)
 }
 
-// WaitingError tells for what a node still waits. Ready returns it when its
-// context ends before the node is Up; it wraps the context's error. Healthy
-// returns it without one.
+// WaitingError reports what a node still waits for. Ready returns it, wrapping the context's error,
+// when the context ends before the node is Up. Healthy returns it without a Cause.
 type WaitingError struct {
 	For   string // for whom and why, "" when nothing is known yet
 	Cause error  // the context's error, or nil

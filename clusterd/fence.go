@@ -27,12 +27,10 @@ func (f *fence) set(l engine.Lease) {
 	f.until.Store(int64(l.Until.Sub(f.clock.start)))
 }
 
-// MayAct reports whether this node may run now what must run only once in the
-// cluster. A service asks right before it begins to handle a message or a timer
-// of something that it hosts; it costs a look at the clock. What has begun may
-// finish: a goroutine cannot be stopped, so what it does to the outside world
-// must carry the epoch of its home, or be harmless when done late. Any
-// goroutine.
+// MayAct reports whether this node holds the lease to run what must run only once in the cluster. A
+// service calls it right before each hosted message or timer; it costs one clock reading. A running
+// handler cannot be stopped. So its external effects must carry its home's epoch as a fencing
+// token, or be harmless when late. Any goroutine.
 func (n *Node) MayAct() bool { return n.fence.mayAct() }
 
 // checkFence notifies the services when the lease expires or is regained. Called by the loop.

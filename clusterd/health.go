@@ -12,11 +12,10 @@ var (
 	errFenced        = errors.New("clusterd: this node hears no quorum of the members, so what it hosts pauses: it goes on by itself once they reach each other again")
 )
 
-// Healthy returns nil while this node does all its work: it is Up, is not leaving, may
-// act, and neither it nor a service waits for other nodes. Else the error says why not, and what
-// would help: as [Node.Ready] does before the node is Up. It asks nobody and does not wait. A
-// load balancer should send no work to a node that is not healthy; a restart of it would
-// not help.
+// Healthy returns nil if this node is Up, is not leaving, may act, and neither it nor a service
+// waits for other nodes. Otherwise the error gives the reason and the remedy, as [Node.Ready] does.
+// It sends nothing and does not block. A load balancer should send no work to an unhealthy node; a
+// restart would not help.
 func (n *Node) Healthy() error {
 	n.mu.Lock()
 	up := n.up
@@ -71,9 +70,9 @@ func (n *Node) stoppedErr() error {
 // ping is a liveness probe: the loop closes it on receipt.
 type ping chan struct{}
 
-// Alive waits until the node's goroutine has shown that it works, which takes
-// microseconds. An error, ctx's or why the node has ended, says that only a restart of
-// the process would help. It says nothing of the cluster: see [Node.Healthy].
+// Alive is a liveness probe of the node's goroutine, and takes microseconds. Its error is ctx's, or
+// why the node has ended; then only a restart of the process helps. It says nothing about the
+// cluster: see [Node.Healthy].
 func (n *Node) Alive(ctx context.Context) error {
 	if n.rejoining.Load() { // each step of that is bounded, and a restart would forget the cluster
 		return nil

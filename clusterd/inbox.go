@@ -22,7 +22,7 @@ type (
 		to      uint64 // the UID that this node had when it came
 		payload []byte
 	}
-	// handleSendFailed reports that a posted packet was not delivered.
+	// sendFailed reports that a posted packet was not delivered.
 	sendFailed struct {
 		service string
 		from    uint64 // the UID that this node had when it posted

@@ -12,15 +12,14 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// Leave hands over what this node runs, leaves the cluster and stops. It
-// returns nil once everything has ended; Err tells then if the others went on
-// before all was handed over. When ctx ends first, the node stops at once, the
-// others find it gone, and Leave returns ctx's error. Calling it again, or after
-// the node has ended, is harmless. A [Node.Shutdown] meanwhile ends the hand-over without an
-// error: the cluster needs this node's stores again when it starts.
+// Leave hands off what this node runs, leaves the cluster and stops. It returns nil once everything
+// has ended; Err then reports if the node was removed before its hand-off finished. If ctx ends
+// first, the node stops at once, as in a crash, and Leave returns ctx's error. Calling it again, or
+// after the node has ended, is harmless. A concurrent [Node.Shutdown] ends the hand-off without an
+// error; the cluster then needs this node's stores when it restarts.
 //
-// It waits for the handlers of this node's actors and entities, so these call it in a
-// goroutine of its own: else the entity is not handed over, and the end takes until a timeout.
+// It waits for the handlers of this node's actors and entities, so they must call it in a new
+// goroutine. Otherwise the entity is not handed off, and the node ends only after a timeout.
 func (n *Node) Leave(ctx context.Context) error {
 	n.leaveOnce.Do(func() { close(n.leaveCalled) }) // first, so that Healthy fails in every leave phase
 	n.inbox.Put(leaveRequest{}, 0)
@@ -102,7 +101,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 //
 // Call it on one node only, once its View shows the lost members as unreachable. A member that is
 // not yet suspected counts as reachable, so a second call there may be needed. If the others are
-// alive after all, both sides find each other as separate clusters: see IslandDetected and
+// alive after all, both sides find each other: see [SeparateClusterDetected] and
 // Config.ReportIslands.
 //
 // It returns once this node has accepted the request. Errors: one that says so while this node has
@@ -111,13 +110,13 @@ func (n *Node) Recover(ctx context.Context) error {
 	return n.command(ctx, "recover", engine.Recover{})
 }
 
-// Yield dissolves this node's cluster: all its nodes join the separate cluster of the same name
-// that IslandDetected reported. What they had in memory is lost, and what services keep on disks is
-// not used there: see DataGivenUp. It returns once this node has accepted the request. Nothing
-// happens if no separate cluster is known, or if it does not answer within Timing.Found that it has
-// a quorum. Errors: ErrStopped, ctx's.
+// Yield dissolves this node's cluster: all its nodes join the one that [SeparateClusterDetected]
+// reported. What they had in memory is lost, and what services keep on disks is not used there: see
+// DataGivenUp. It returns once this node has accepted the request. Nothing happens if no separate
+// cluster is known, or if it does not answer within Timing.Found that it has a quorum. Errors:
+// ErrStopped, ctx's.
 func (n *Node) Yield(ctx context.Context) error {
-	return n.command(ctx, "yield", seedjoin.Yield{})
+	return n.command(ctx, "yield", seedjoin.Dissolve{})
 }
 
 // command sends an input to the core through the loop and waits for the result.

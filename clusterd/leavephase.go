@@ -9,20 +9,17 @@ import (
 	"sync"
 )
 
-// Phase is a moment in the orderly end of a node at which the program can do
-// its part: see [Node.OnLeave].
+// Phase is a step of a graceful leave in which the program can run tasks: see [Node.OnLeave].
 type Phase int
 
 // The phases, in their order.
 const (
-	// BeforeLeave: the node is still Up and runs what it hosts. The time to turn
-	// away new work from outside and to finish what is under way, such as the
-	// requests of an HTTP server.
+	// BeforeLeave: the node is still Up and runs what it hosts. Refuse new external work here, and
+	// finish pending work such as HTTP requests.
 	BeforeLeave Phase = iota
-	// HandedOver: what was hosted here runs elsewhere. The node is still a member
-	// and reaches all others, unless it was removed before it was to leave, or the
-	// whole cluster shuts down: then they may have ended. The time to close what the
-	// entities used here. A node that was never a member has no such phase.
+	// HandedOver: the hand-off is done. Close what the entities used here. The node is still a member
+	// and reaches all others, unless it was removed earlier or the whole cluster shuts down. A node
+	// that was never a member skips this phase.
 	HandedOver
 	// AfterLeave: the node is no longer a member, because it left or because it was
 	// removed and does not rejoin. Its own actors still run.
@@ -50,17 +47,14 @@ type leaveTask struct {
 	run  func(context.Context) error
 }
 
-// OnLeave has task run in a phase of the node's orderly end: Leave, Close, a
-// shutdown of the whole cluster, and for AfterLeave also a removal without
-// rejoin. The next phase waits for it. The tasks of a phase run at the same time;
-// each gets a context that ends after half of Config.LeaveTimeout, or at once
-// when the end is cut short, and then is waited for no longer. An error or a
-// panic is logged under name and holds nothing up. When the node is cut short
-// phases that have not begun are left out. A task must not call Leave or Close,
-// which wait for it.
+// OnLeave registers a task for a phase of Leave, Close or a cluster shutdown. AfterLeave also runs
+// after a removal without rejoin. The tasks of a phase run concurrently, and the next phase waits
+// for them until their context ends. That is after half of Config.LeaveTimeout, or when the leave
+// is cut short, which also skips the remaining phases. An error or a panic is only logged, under
+// name. A task must not call Leave or Close, which wait for it.
 //
-// cancel takes the task back. Added or cancelled after its phase began, a task
-// is not affected. Any goroutine.
+// cancel unregisters the task. Adding or cancelling a task has no effect once its phase has begun.
+// Any goroutine.
 func (n *Node) OnLeave(p Phase, name string, task func(ctx context.Context) error) (cancel func()) {
 	t := &leaveTask{name, task}
 	n.phases.mu.Lock()

@@ -15,28 +15,28 @@ import (
 	"time"
 )
 
-// diary notes what happened in the phases of a node.
-type diary struct {
+// phaseLog notes what happened in the phases of a node.
+type phaseLog struct {
 	mu    sync.Mutex
 	lines []string
 }
 
-func (d *diary) note(line string) {
+func (d *phaseLog) note(line string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.lines = append(d.lines, line)
 }
 
-func (d *diary) read() []string {
+func (d *phaseLog) read() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.Clone(d.lines)
 }
 
 // keep has n note each phase, with the status that it has then while it has one.
-func (d *diary) keep(n *Node) {
+func (d *phaseLog) keep(n *Node) {
 	for p := range phaseCount {
-		n.OnLeave(p, "diary", func(context.Context) error {
+		n.OnLeave(p, "phaseLog", func(context.Context) error {
 			if p == AfterLeave {
 				d.note(p.String())
 			} else {
@@ -57,7 +57,7 @@ func wantLines(t *testing.T, got []string, want ...string) {
 func TestPhasesOfLeaving(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		nodes := c.startAll("a:1", "b:1", "c:1")
-		var d diary
+		var d phaseLog
 		d.keep(nodes[2])
 		cancel := nodes[2].OnLeave(BeforeLeave, "cancelled", func(context.Context) error {
 			t.Error("a cancelled task ran")
@@ -76,7 +76,7 @@ func TestPhasesOfLeaving(t *testing.T) {
 func TestPhasesHoldNothingUpForEver(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		nodes := c.startAll("a:1", "b:1", "c:1")
-		var d diary
+		var d phaseLog
 		nodes[2].OnLeave(BeforeLeave, "failing", func(context.Context) error { return errors.New("no") })
 		nodes[2].OnLeave(BeforeLeave, "panicking", func(context.Context) error { panic("oh") })
 		slow := make(chan context.Context, 1)
@@ -85,7 +85,7 @@ func TestPhasesHoldNothingUpForEver(t *testing.T) {
 			<-ctx.Done()
 			return nil
 		})
-		// Nobody waits for the slow task once its time is over, so it cannot write in the diary.
+		// Nobody waits for the slow task once its time is over, so it cannot write in the phaseLog.
 		nodes[2].OnLeave(HandedOver, "after the slow one", func(context.Context) error {
 			if err := (<-slow).Err(); !errors.Is(err, context.DeadlineExceeded) {
 				t.Errorf("as the next phase begins the slow task's context has %v, want its deadline", err)
@@ -108,7 +108,7 @@ func TestPhasesHoldNothingUpForEver(t *testing.T) {
 // good, and one that is cut short.
 func TestPhasesOfOtherEnds(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
-		var lone, removed, cut diary
+		var lone, removed, cut phaseLog
 		n := c.start(c.config("b:1"))
 		lone.keep(n)
 		if err := n.Close(); err != nil {
@@ -177,7 +177,7 @@ func TestOverdueLeaveIsARemoval(t *testing.T) {
 }
 
 // The others wait for as long as the node may take by its own LeaveTimeout.
-func TestLongHandOver(t *testing.T) {
+func TestLongHandOff(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		c.startAll("a:1")
 		cfg := c.config("b:1")
@@ -197,7 +197,7 @@ func TestLongHandOver(t *testing.T) {
 func TestShutdownOfTheCluster(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		nodes := c.startAll("a:1", "b:1", "c:1")
-		diaries := make([]diary, len(nodes))
+		diaries := make([]phaseLog, len(nodes))
 		for i, n := range nodes {
 			diaries[i].keep(n)
 		}
@@ -218,7 +218,7 @@ func TestShutdownOfTheCluster(t *testing.T) {
 func TestShutdownBeforeAPhase(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		nodes := c.startAll("a:1", "b:1", "c:1")
-		var d diary
+		var d phaseLog
 		for _, n := range nodes {
 			n.OnLeave(BeforeLeave, "slow", func(ctx context.Context) error {
 				if n == nodes[2] {
@@ -408,7 +408,7 @@ func TestLongestLeaveTimeout(t *testing.T) {
 		c.startAll("b:1")
 		c.ready(a)
 		if got := a.Self().Info.Leaving; got < time.Minute {
-			t.Errorf("the others wait %v for its hand-over", got)
+			t.Errorf("the others wait %v for its hand-off", got)
 		}
 		ran := false
 		a.OnLeave(AfterLeave, "last", func(context.Context) error { ran = true; return nil })
@@ -436,7 +436,7 @@ func TestHandedOverIsWaitedFor(t *testing.T) {
 		cfg.Services = []Service{&probe{}}
 		n := c.start(cfg)
 		c.ready(n)
-		var d diary
+		var d phaseLog
 		n.OnLeave(HandedOver, "slow", func(ctx context.Context) error {
 			select {
 			case <-time.After(2 * time.Second):
@@ -484,7 +484,7 @@ func TestTasksOutlastTheCluster(t *testing.T) {
 			t.Run(phase.String()+"/"+name, func(t *testing.T) {
 				nodeTest(t, func(t *testing.T, c *cluster) {
 					nodes := c.startAll("a:1", "b:1", "c:1")
-					var d diary
+					var d phaseLog
 					for i, n := range nodes {
 						n.OnLeave(phase, "slow", func(ctx context.Context) error {
 							select {

@@ -286,7 +286,7 @@ func (n *Node) afterPublish(now time.Time, e engine.Event) (removed bool) {
 		n.log.Info("reachability changed", "member", e.Member.Address, "reachable", e.Member.Reachable)
 	case engine.LeaderChanged:
 		n.log.Info("leader changed", "leader", e.Leader)
-	case engine.IslandDetected:
+	case SeparateClusterDetected:
 		n.otherCluster.Store(&clusterSighting{e, now})
 	case engine.ClusterShutdown:
 		n.log.Info("the whole cluster is shutting down")

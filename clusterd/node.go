@@ -34,21 +34,21 @@ type (
 	Event = engine.Event
 	// Snapshot is everything this node knows of its cluster at one moment.
 	Snapshot = engine.Snapshot
-	// MemberChanged tells a member's new status.
+	// MemberChanged reports a member's new status.
 	MemberChanged = engine.MemberChanged
-	// ReachabilityChanged tells that a member became unreachable or reachable.
+	// ReachabilityChanged reports that a member became unreachable or reachable.
 	ReachabilityChanged = engine.ReachabilityChanged
-	// LeaderChanged tells the leader that this node derives.
+	// LeaderChanged reports the leader that this node derives.
 	LeaderChanged = engine.LeaderChanged
-	// ViewActive tells that a view is active; placement follows it.
+	// ViewActive reports that a view is active; placement follows it.
 	ViewActive = engine.ViewActive
-	// SelfRemoved tells that this node is no longer a member.
+	// SelfRemoved reports that this node is no longer a member.
 	SelfRemoved = engine.SelfRemoved
-	// IslandDetected tells that another cluster of the same name lives.
-	IslandDetected = engine.IslandDetected
+	// SeparateClusterDetected reports another running cluster of the same name.
+	SeparateClusterDetected = engine.IslandDetected
 )
 
-// View is what a node tells its user of the cluster.
+// View is the cluster as one node sees it.
 type View struct {
 	ClusterID string   // lower-case hexadecimal; "" before this node has joined
 	Leader    string   // address; "" while unknown
@@ -450,14 +450,14 @@ func (n *Node) Events(ctx context.Context) iter.Seq[Event] { return n.hub.events
 
 // clusterSighting is the latest report of another cluster of the same name.
 type clusterSighting struct {
-	event IslandDetected
+	event SeparateClusterDetected
 	at    time.Time
 }
 
-// OtherCluster returns what this node has heard in the last minute of another cluster of
-// the same name: see IslandDetected. It is forgotten once this node joins anew, or the member
-// that told of it joins this cluster. Any goroutine.
-func (n *Node) OtherCluster() (e IslandDetected, ok bool) {
+// OtherCluster returns the latest report of a separate cluster, if it is at most a minute old. The
+// report is dropped when this node rejoins, or the member that it names joins this cluster. Any
+// goroutine.
+func (n *Node) OtherCluster() (e SeparateClusterDetected, ok bool) {
 	other := n.otherCluster.Load()
 	if other == nil || time.Since(other.at) > reportTTL {
 		return e, false

@@ -6,9 +6,9 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// NodeOf returns the node of an actor system, nil if it has none. A behavior reaches what
-// runs beside it by this: topics, replicated data, tables. Without a node, as in actortest and
-// durabletest, these say that they are not installed, and have no data.
+// NodeOf returns the node of an actor system, or nil. A behavior uses it to reach topics,
+// replicated data and tables. Without a node, as in actortest and durabletest, these report that
+// they are not installed, and have no data.
 //
 //	func (r *reader) Started(c *actor.Context[*newspb.Item]) error {
 //		return News.Subscribe(clusterd.NodeOf(c.System()), c.Self())

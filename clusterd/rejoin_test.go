@@ -371,9 +371,9 @@ func TestLeaveInThePauseBeforeARejoin(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		n, other := removedOften(c)
 		time.Sleep(time.Second)
-		var d diary
+		var d phaseLog
 		for p := range phaseCount {
-			n.OnLeave(p, "diary", func(context.Context) error { d.note(p.String()); return nil })
+			n.OnLeave(p, "phaseLog", func(context.Context) error { d.note(p.String()); return nil })
 		}
 		begun := time.Now()
 		if err := n.Close(); err != nil {

@@ -24,40 +24,36 @@ type Service interface {
 // its counterparts on other nodes. Its methods are called on the node's
 // goroutine, one at a time, and must not block unless they say so.
 type Attached interface {
-	// ViewActive hands over each view that becomes active here, in order.
+	// ViewActive delivers each view that becomes active here, in order.
 	ViewActive(v ViewActive)
-	// Receive hands over a control message of the same service on another
+	// Receive delivers a control message of the same service on another
 	// member. The payload belongs to the callee.
 	Receive(from member.Node, payload []byte)
-	// SendFailed tells that a posted message probably did not arrive.
+	// SendFailed reports that a posted message probably did not arrive.
 	SendFailed(to member.Node, payload []byte, err error)
 	// Leaving asks the service to hand over what it has. It follows the
 	// ViewActive in which this node is Leaving; Node.Drained is the answer.
 	Leaving()
-	// Fenced tells that the node may no longer act, or that it may again: what
-	// is hosted pauses, or goes on. Before each message of what is hosted the
-	// service asks [Node.MayAct] all the same: this call may come late.
+	// Fenced reports that the node has lost or regained its lease: hosted actors pause or resume. The
+	// call may come late, so the service must still check [Node.MayAct] before each message.
 	Fenced(fenced bool)
-	// Tick is called when the time that it last returned is due, and after
-	// Node.Poke. Zero: not again until then. It may be called in between.
+	// Tick is called when the time that it last returned is due, and after Node.Poke. Returning zero
+	// schedules no call. It may also be called at other times.
 	Tick(now time.Time) (next time.Time)
-	// Removed tells that the cluster has removed this incarnation of the node.
-	// The service ends at once what may run once in the cluster, and forgets
-	// what it held by its views: others run it now. Messages for what runs
-	// elsewhere may wait for the next view. It may block until the handlers
-	// that run have returned; ctx bounds that, and an error ends the node, since
-	// a copy that still runs must not meet the next incarnation. After nil the
-	// service serves that one, whose UID is System.UID by the next call.
+	// Removed reports that the cluster has removed this incarnation. The service must stop at once
+	// what may run only once, and forget what it owned: others run that now. Messages for other nodes
+	// may wait for the next view. Removed may block until running handlers return or ctx ends. An
+	// error ends the node, since a running entity must not survive into the next incarnation. After
+	// nil the service serves that incarnation, whose UID is System.UID by the next call.
 	Removed(ctx context.Context) error
 	// Stop ends what the service runs; ctx bounds the wait. Like Removed it may
 	// block, and nothing is called after it.
 	Stop(ctx context.Context)
 }
 
-// Starting is an [Attached] service that may have to wait for other nodes before it does
-// its work, though its own is Up.
+// Starting is an [Attached] service that may still wait for other nodes after its own is Up.
 type Starting interface {
-	// Waiting says for what it waits, and what helps; "" = for nothing. Any goroutine.
+	// Waiting returns what the service waits for, and the remedy; "" = it is ready. Any goroutine.
 	Waiting() string
 }
 
@@ -143,8 +139,8 @@ func (n *Node) Attach(name string, s Attached) error {
 	return nil
 }
 
-// Attachment returns the service attached under name, nil if there is none, or no node:
-// in a test an actor may run without. Any goroutine after Start; the installing one before.
+// Attachment returns the service attached under name, or nil. n may be nil, since a test may run an
+// actor without a node. Any goroutine after Start; the installing one before.
 func (n *Node) Attachment(name string) Attached {
 	if n == nil {
 		return nil
@@ -173,12 +169,12 @@ func (n *Node) Post(to member.Node, service string, payload []byte) {
 // Poke asks for a Tick of the service soon. Any goroutine.
 func (n *Node) Poke(service string) { n.inbox.Put(tickRequest{service}, 0) }
 
-// Drained tells that the service has handed over everything it had. Any
-// goroutine, after Attached.Leaving.
+// Drained reports that the service has finished its hand-off. Any goroutine, after
+// Attached.Leaving.
 func (n *Node) Drained(service string) { n.inbox.Put(serviceDrained{service}, 0) }
 
-// RequireMessageSize returns an error if Config.Transport lets no message of so many bytes through.
-// For services, during Install: their messages would be dropped, and they would wait for ever.
+// RequireMessageSize returns an error if Config.Transport limits messages to fewer bytes. Services
+// call it during Install, since they would wait for ever for dropped messages.
 func (n *Node) RequireMessageSize(bytes int) error {
 	if limit := n.cfg.Transport.MaxMessage; limit != 0 && limit < bytes {
 		return fmt.Errorf("the transport's MaxMessage is %d, want at least %d", limit, bytes)

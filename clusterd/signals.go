@@ -17,12 +17,12 @@ const signalDebounce = 100 * time.Millisecond
 // brokenPipe is never read. signal.Ignore is not used, since child processes would inherit it.
 var brokenPipe = make(chan os.Signal, 1)
 
-// UntilSignal returns a context that ends with the first SIGINT or SIGTERM, or
-// with ctx, and a channel that is closed at the second signal. release gives the
-// signals back. For programs that have more to do at a signal than [Node.Run].
+// UntilSignal returns a context that ends with ctx or the first SIGINT or SIGTERM, and a channel
+// that is closed at the second signal. release stops handling them. It is for programs that do more
+// at a signal than [Node.Run].
 //
-// From then on a write to an output that nobody reads any more, such as the pipe of a collector
-// of logs that has crashed, returns an error and does not end the program.
+// It also catches SIGPIPE from then on. A write to a broken pipe, such as that of a crashed log
+// collector, returns an error and does not end the program.
 func UntilSignal(ctx context.Context) (first context.Context, second <-chan struct{}, release func()) {
 	signal.Notify(brokenPipe, syscall.SIGPIPE)
 	signals := make(chan os.Signal, 2)

@@ -9,16 +9,15 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// KeepsData tells that a service keeps data on this node, be it on a disk or in
-// memory, that the cluster must not lose. id is the identity of that data as a whole:
-// drawn when it was formed, the same on all nodes that keep a part of it, and for
-// ever. A node with data joins no cluster that keeps other data of the same service,
-// and two such clusters go on beside each other, whoever is older: see IslandDetected.
-// Only Node.Yield gives the data of one up.
+// KeepsData declares that a service keeps data here, on disk or in memory, that the cluster must
+// not lose. id identifies the whole data set: it is chosen at creation, is equal on all its nodes,
+// and never changes. The node joins no cluster with another id for that service. Two such clusters
+// stay separate, whichever is older: see [SeparateClusterDetected]. Only Node.Yield gives up the
+// data of one.
 //
-// A service calls it during Install if it finds data there, so that the node knows
-// before it joins; else, from any goroutine, as soon as there is some. Both are 1 to
-// 64 letters, digits, '-', '_' or '.'. Once [Node.DataGivenUp] is true it has no effect.
+// A service calls it during Install if it finds data, so that the node knows before it joins.
+// Otherwise it calls it from any goroutine once it has data. service and id are 1 to 64 letters,
+// digits, '-', '_' or '.'. Once [Node.DataGivenUp] is true it has no effect.
 func (n *Node) KeepsData(service, id string) error { return n.keepsData(0, service, id) }
 
 // keepsData is KeepsData for a given value of dataGeneration.
@@ -69,11 +68,10 @@ func (n *Node) giveUpData() {
 	}
 }
 
-// DataGivenUp reports whether an operator has given up the data that services told of by
-// KeepsData, in favour of that of the cluster that this node is in now: see Node.Yield. A
-// service uses nothing of its data then, and leaves it as it is. Package ring goes on with its
-// data unless a member has another ring, and a durable host that had none takes the store of
-// this cluster. Any goroutine.
+// DataGivenUp reports whether an operator gave up the data declared by KeepsData, to join this
+// node's current cluster: see Node.Yield. A service then neither uses nor changes that data.
+// Package ring keeps using its data unless a member has another ring. A durable host that had none
+// adopts this cluster's store. Any goroutine.
 func (n *Node) DataGivenUp() bool { return n.dataGivenUp.Load() }
 
 // info returns the member.Info that this node publishes.

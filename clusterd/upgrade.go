@@ -16,10 +16,10 @@ import (
 // kind of stored record, follows ViewActive.Finalized and [Node.Finalized], which an
 // operator raises.
 
-// FinalizeUpgrade ends an upgrade of the whole cluster, once every member runs the
-// new release: from then on nodes store data in ways that the release before cannot
-// read, and a node of that release is refused. Until then any node may go back to it.
-// It holds for joining nodes too, and, where data is stored, over a restart of all nodes.
+// FinalizeUpgrade ends a cluster's upgrade, once every member runs the new release. From then on
+// nodes store data that the previous release cannot read, and its nodes are refused. Until then any
+// node may roll back. It applies to joining nodes too and, if data is stored, survives a restart of
+// all nodes.
 //
 // Call it on any one member. It returns nil once the cluster has agreed; calling it
 // again does no harm. Errors: one that names the members that still run the release
@@ -45,15 +45,14 @@ func (n *Node) FinalizeUpgrade(ctx context.Context) error {
 	return fmt.Errorf("clusterd: %s: not agreed yet: %w", verb, context.Cause(ctx))
 }
 
-// Finalized returns the version of the protocol that [Node.FinalizeUpgrade] has
-// finalized, as far as this node knows: 1 is that of the first release. It never falls
-// while the node runs. For services, which may store what this version brings, and
-// nothing newer.
+// Finalized returns the finalized protocol version as far as this node knows: see
+// [Node.FinalizeUpgrade]. The first release has 1. It never decreases while the node runs. Services
+// must not store formats of a newer version.
 func (n *Node) Finalized() uint32 { return max(1, n.finalized.Load()) }
 
-// RequireProtocol tells that what this node has stored needs a finalized version of
-// the protocol: the cluster that it joins finalizes it too. It fails where this release does
-// not speak it. For services, during Install.
+// RequireProtocol declares that this node's stored data needs a finalized protocol version. The
+// cluster that it joins finalizes that version too. It fails if this release does not speak it. For
+// services, during Install.
 func (n *Node) RequireProtocol(version uint32) error {
 	if n.started {
 		return errStarted

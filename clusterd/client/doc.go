@@ -1,5 +1,5 @@
-// Package client brings a program into touch with a cluster that it is no member of: a
-// web front, a job, a test.
+// Package client connects a program to a cluster without making it a member: a web front end, a
+// job, a test.
 //
 //	c, err := client.Connect(ctx, client.Config{Name: "hello", Nodes: []string{"10.0.0.1:7001", "10.0.0.2:7001"}})
 //	…
@@ -22,11 +22,10 @@
 //
 // # Not promised
 //
-// That a message arrives: what was on its way through a gateway that dies, or to an entity
-// whose node dies, is lost. Whoever asked gets [actor.ErrNodeRemoved] when the cluster has
-// removed that node; if the news is lost too, the end of its time. Messages of one client to
-// one entity stay in order as long as the gateway is the same. Members answer and tell a
-// client's actors, but cannot watch them.
+// Delivery: a message in transit through a gateway that dies, or to an entity whose node dies, is
+// lost. An ask fails with [actor.ErrNodeRemoved] when the cluster has removed that node, or times
+// out if that notice is lost too. Messages of one client to one entity stay in order as long as the
+// gateway is the same. Members can reply and send to a client's actors, but cannot watch them.
 //
 // That subscriptions outlast a send queue of more than 5 s. Pings wait in it too, so the
 // gateway ends the subscriptions, and the next ping makes them again.

@@ -60,8 +60,8 @@ const sessionTimeout = 5 * pingEvery
 // leavePrefix is the id by which a leaving gateway asks its clients to ping it at once.
 const leavePrefix = "$gateway-leaves/"
 
-// Gateway is a service for clusterd.Config.Services: clients may connect to this node.
-// It takes whoever the node's certificates and secrets let in.
+// Gateway is a service for clusterd.Config.Services that lets clients connect to this node. It
+// accepts any client that passes the node's certificate and secret checks.
 func Gateway() clusterd.Service { return service{} }
 
 type service struct{}

@@ -56,8 +56,8 @@ func TestJoinerThatVanishes(t *testing.T) {
 	})
 }
 
-// TestSlowJoinerIsNotAccused: what reaches a joiner late makes nobody accuse it.
-func TestSlowJoinerIsNotAccused(t *testing.T) {
+// TestSlowJoinerIsNotSuspected: what reaches a joiner late makes nobody suspect it.
+func TestSlowJoinerIsNotSuspected(t *testing.T) {
 	clustertest.Run(t, 3, nil, func(k *clustertest.Kit) {
 		stop := watchEvents(k, 1, func(e clusterd.Event) string {
 			if r, ok := e.(clusterd.ReachabilityChanged); ok {
@@ -72,7 +72,7 @@ func TestSlowJoinerIsNotAccused(t *testing.T) {
 		k.Settle()
 		time.Sleep(5 * time.Second)
 		if got := stop(); len(got) != 0 {
-			k.T.Errorf("got %q, want nobody accused", got)
+			k.T.Errorf("got %q, want nobody suspected", got)
 		}
 	})
 }
@@ -185,7 +185,7 @@ func TestFindsBackWithoutSeeds(t *testing.T) {
 	})
 }
 
-// TestInstability: a broken pair, an isolated node and two islands heal before
+// TestInstability: a broken pair, an isolated node and two partitions heal before
 // anybody is removed; then a node joins while another is cut off.
 func TestInstability(t *testing.T) {
 	clustertest.Run(t, 6, nil, func(k *clustertest.Kit) {
@@ -196,7 +196,7 @@ func TestInstability(t *testing.T) {
 		k.Settle()
 		for _, groups := range [][][]int{{{4}, {1, 2, 3, 5, 6}}, {{1, 2, 3}, {4, 5, 6}}} {
 			k.Split(groups...)
-			time.Sleep(3 * time.Second) // longer than it takes to accuse, shorter than to remove
+			time.Sleep(3 * time.Second) // longer than it takes to suspect, shorter than to remove
 			k.HealAll()
 			k.Settle()
 		}

@@ -82,7 +82,7 @@ func TestStaticQuorumAdmitsNobodyBeyondItsLimit(t *testing.T) {
 	})
 }
 
-// Below the least number of members, in all and by role, nobody but the founder
+// Below the least number of members, in all and by role, nobody but the first member
 // becomes Up.
 func TestMinMembers(t *testing.T) {
 	least := quietly(func(i int, c *clusterd.Config) {

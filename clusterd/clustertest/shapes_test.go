@@ -42,7 +42,7 @@ func TestShapes(t *testing.T) {
 	}
 }
 
-// shape is the cluster of one story.
+// shape is the cluster of one scenario.
 type shape struct {
 	*Kit
 	rnd      *rand.Rand

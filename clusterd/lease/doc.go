@@ -1,5 +1,4 @@
-// Package lease is for clusters whose right to go on is a lease that is kept
-// outside them: the downing strategy lease-majority.
+// Package lease provides the external lease of the downing strategy lease-majority.
 //
 //	store := lease.New(&lease.File{Path: "/var/lib/pando/lease"})
 //	node, err := clusterd.Start(ctx, clusterd.Config{
@@ -7,12 +6,10 @@
 //		// …
 //	})
 //
-// A [Store] grants one lease: to one owner at a time, for a while, with a number
-// that grows and a short note that whoever gets it next can read. [New] makes
-// one of any [Register], a place that holds one record and replaces it only where
-// nobody else did so before: [File] for tests and for nodes of one host, package
-// kubernetes for a Lease of the Kubernetes API. A Register for etcd, Redis or a
-// database is some forty lines.
+// A [Store] grants one lease to one owner at a time, with a TTL, a fencing number and a short note
+// for the next holder. [New] builds one on a [Register], which holds one record with
+// compare-and-swap. [File] is for tests and nodes of one host; package kubernetes uses a Lease of
+// the Kubernetes API. A Register for etcd, Redis or a database is some forty lines.
 //
 // [Hold] makes a lock of a Store, for what one process at a time may do, in a cluster or
 // not. Inside a cluster sharding.Singleton does that without a store.

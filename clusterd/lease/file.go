@@ -13,12 +13,10 @@ import (
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
-// File is a Register in a file, for tests and for nodes of one host. Processes
-// exclude each other by a lock on Path with ".lock" behind it, which the system
-// takes from a process that dies, so it is held for the moment of an exchange only:
-// a process that is stopped while it holds the lease keeps it for its TTL, not for
-// ever. Not for network file systems, whose locks cannot be relied on; systems
-// without such locks get errors.ErrUnsupported.
+// File is a [Register] in a file, for tests and for nodes of one host. Processes exclude each other
+// by locking Path+".lock", which the system unlocks if one dies. The lock is held only during an
+// exchange, so a paused holder keeps the lease only for its TTL. Do not use network file systems,
+// whose locks are unreliable. Systems without file locks get [errors.ErrUnsupported].
 type File struct {
 	Path string // the folder must be there
 }

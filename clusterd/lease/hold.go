@@ -8,17 +8,15 @@ import (
 	"time"
 )
 
-// Hold is a lock: it waits for the lease, calls work, and renews the lease until that has
-// returned. Then it gives the lease up, and returns what work did.
+// Hold is a lock: it waits for the lease, calls work, and renews the lease until work returns. Then
+// it releases the lease and returns work's error.
 //
-// The context of work ends with ctx, and with ErrLost as its cause when the lease is lost,
-// or could not be renewed for ttl. What has begun by then may still reach the world: send
-// number along, which is higher for each holder, and let the receiver refuse a lower one
-// than it has seen.
+// work's context ends with ctx, or with the cause [ErrLost] when the lease is lost or was not
+// renewed for ttl. Operations in flight may still take effect. So send number, which grows with
+// each holder, as a fencing token: the receiver refuses one lower than it has seen.
 //
-// owner is for people: each call is an owner of its own, also of the same name. It returns
-// without having called work when ctx ends, with the error of a store that does not answer,
-// or with ErrLost if its answer took longer than ttl.
+// owner is only a label: calls with the same one still exclude each other. Hold returns without
+// calling work if ctx ends or the store fails, or with ErrLost if the store took longer than ttl.
 func Hold(ctx context.Context, s Store, owner string, ttl time.Duration, work func(ctx context.Context, number uint64) error) error {
 	if ttl <= 0 {
 		return fmt.Errorf("%w: a TTL of %v", ErrBadRecord, ttl)

@@ -10,9 +10,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 )
 
-// Store grants one lease. Its methods may be called from any goroutine; an error
-// that is none of this package means that nobody knows what came of the call.
-// Each returns when its context ends: the next call waits for it, and the lease runs out.
+// Store grants one lease. Its methods may be called from any goroutine. After an error that is not
+// of this package, the outcome is unknown. Each must return when its context ends: otherwise it
+// blocks the next call, and the lease expires.
 type Store interface {
 	// Acquire takes the lease for owner, where nobody holds it or owner does
 	// already. The lease lasts for ttl after the call began. It returns a
@@ -25,7 +25,7 @@ type Store interface {
 	Release(ctx context.Context, owner string) error
 }
 
-// Grant is what a holder learns.
+// Grant is the result of acquiring or renewing the lease.
 type Grant struct {
 	Number uint64 // grows with each change of the holder; 1 for the first
 	Note   string // the newest that a holder stored; "" = none

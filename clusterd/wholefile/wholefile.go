@@ -1,5 +1,4 @@
-// Package wholefile writes files that are there whole or not at all, whenever the
-// process dies or the machine loses its power.
+// Package wholefile writes files atomically, even if the process crashes or the power fails.
 package wholefile
 
 import (
@@ -9,8 +8,8 @@ import (
 	"runtime"
 )
 
-// Write puts data into a file in place of what it had. The data goes into a draft
-// beside it first, PATH.new, so there may be one writer at a time.
+// Write atomically replaces a file's content. It uses the temporary file PATH.new, so only one
+// writer may run at a time.
 func Write(path string, data []byte, perm os.FileMode) error {
 	draft := path + ".new"
 	if err := writeSynced(draft, data, perm); err != nil {
@@ -31,7 +30,7 @@ func writeSynced(path string, data []byte, perm os.FileMode) error {
 	return errors.Join(err, f.Sync(), f.Close())
 }
 
-// Rename gives a file that is synced its name, for good.
+// Rename durably renames a file that is already synced.
 func Rename(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err
@@ -39,8 +38,8 @@ func Rename(from, to string) error {
 	return SyncDir(filepath.Dir(to))
 }
 
-// SyncDir makes durable which files a folder has: without it a power cut may take a
-// new file whose content was synced.
+// SyncDir makes a directory's entries durable. Without it a power cut may lose a new file whose
+// content was synced.
 func SyncDir(dir string) error {
 	if runtime.GOOS == "windows" {
 		return nil // it knows no such call

@@ -6,7 +6,7 @@
 //	go run ./examples/traps -only restart -seed 7
 //
 // Every other repeat sets Config.ReportIslands, so that separate clusters do not merge. Two
-// clusters then pass only if both raise IslandDetected with both sizes. Without it, only one
+// clusters then pass only if both raise SeparateClusterDetected with both sizes. Without it, only one
 // cluster passes. The table shows the time from triggering the trap until there was one cluster.
 package main
 

@@ -35,7 +35,7 @@ type status struct {
 	Island    *clusterSizes `json:",omitempty"` // set when a separate cluster was detected
 }
 
-// clusterSizes holds the two sizes that IslandDetected reports.
+// clusterSizes holds the two sizes that SeparateClusterDetected reports.
 type clusterSizes struct{ Own, Other int }
 
 // timings returns timings a few times shorter than engine.Fast. Joins are retried every 200 ms, and
@@ -74,7 +74,7 @@ func printStatuses(ctx context.Context, node *clusterd.Node, out io.Writer) erro
 	enc := json.NewEncoder(out)
 	for e := range node.Events(ctx) {
 		w := statusOf(node)
-		if island, ok := e.(clusterd.IslandDetected); ok {
+		if island, ok := e.(clusterd.SeparateClusterDetected); ok {
 			w.Island = &clusterSizes{Own: island.Own, Other: island.Size}
 		}
 		if err := enc.Encode(w); err != nil {

@@ -22,8 +22,8 @@ type testCluster struct {
 	hosts []*host // by number; [0] is unused
 	gone  []*host // that were killed
 
-	began int64    // as sinceBoot tells
-	story []string // steps and faults, told again after the logs of the hosts, of which there is much
+	began   int64    // as sinceBoot tells
+	summary []string // steps and faults, told again after the logs of the hosts, of which there is much
 }
 
 func newTestCluster(t *testing.T) *testCluster {
@@ -31,7 +31,7 @@ func newTestCluster(t *testing.T) *testCluster {
 	g := &testCluster{t: t, lan: New(t, 5), hosts: make([]*host, 6), began: sinceBoot()}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Log("in short:\n" + strings.Join(g.story, "\n"))
+			t.Log("in short:\n" + strings.Join(g.summary, "\n"))
 		}
 	})
 	for i := 1; i <= 3; i++ {
@@ -48,7 +48,7 @@ func newTestCluster(t *testing.T) *testCluster {
 func (g *testCluster) logf(format string, args ...any) {
 	g.t.Helper()
 	text := fmt.Sprintf(format, args...)
-	g.story = append(g.story, fmt.Sprintf("%v: %s", time.Duration(sinceBoot()-g.began).Round(time.Millisecond), text))
+	g.summary = append(g.summary, fmt.Sprintf("%v: %s", time.Duration(sinceBoot()-g.began).Round(time.Millisecond), text))
 	g.t.Log(text)
 }
 

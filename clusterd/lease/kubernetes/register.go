@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/lease"
 )
 
-// ErrConfig is wrapped in errors that trying again cannot mend.
+// ErrConfig is wrapped in errors that a retry cannot fix.
 var ErrConfig = errors.New("kubernetes: bad configuration")
 
 // errForbidden tells that the service account lacks a right.

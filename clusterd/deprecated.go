@@ -1,0 +1,4 @@
+package clusterd
+
+// Deprecated: Use [SeparateClusterDetected].
+type IslandDetected = SeparateClusterDetected
