@@ -87,8 +87,8 @@ func (s *System) addressee(to *pa.PID) *pa.PID {
 	return to
 }
 
-// IsRetransmitted reports whether the sender retransmits msg if it is lost: see [Retransmitter]. Any goroutine
-// may call it.
+// IsRetransmitted reports whether the sender retransmits msg if it is lost: see [Retransmitter].
+// Any goroutine may call it.
 func (s *System) IsRetransmitted(to *pa.PID, msg any) bool {
 	_, process := s.prefixes.find(to.GetId()).(Retransmitter)
 	_, message := msg.(Retransmitter)
@@ -187,7 +187,7 @@ func (s *System) Portable(pid *pa.PID) (address, id string) {
 }
 
 // SetAskTarget records where an ask was forwarded, so that it fails when that node is removed. For
-// movable actors, to is a [NodePID]: see [System.HandedOver]. For askers of other systems it must
+// movable actors, to is a [NodePID]: see [System.NodeHandedOff]. For askers of other systems it must
 // be a NodePID, or nil once they are answered.
 func (s *System) SetAskTarget(asker, to *pa.PID) {
 	switch {
@@ -199,9 +199,9 @@ func (s *System) SetAskTarget(asker, to *pa.PID) {
 	}
 }
 
-// HandedOver records that a node has handed off its movable actors before its removal. Asks
+// NodeHandedOff records that a node has handed off its movable actors before its removal. Asks
 // forwarded to it are answered from elsewhere.
-func (s *System) HandedOver(address string, uid uint64) {
+func (s *System) NodeHandedOff(address string, uid uint64) {
 	node := NodePID(address, uid)
 	s.forwarded.removeNode(address, uid)
 	s.asks.completeIf(nil, func(c *pendingAsk) bool {

@@ -307,7 +307,7 @@ func (n *Node) handleMemberChanged(now time.Time, e engine.MemberChanged) {
 	}
 	if m.Status == member.Removed {
 		if leftGracefully(e) {
-			n.sys.HandedOver(m.Address, m.UID)
+			n.sys.NodeHandedOff(m.Address, m.UID)
 		}
 		n.incarnation.Load().remote.Removed(remote.Node(m.Node))
 	}
