@@ -68,7 +68,7 @@ func parseJoin(args []string, w io.Writer) (joinConfig, error) {
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
 	}
-	if err := endpoint.CheckPage("http", cfg.http); err != nil {
+	if err := endpoint.CheckAnyPort("http", cfg.http); err != nil {
 		return cfg, err
 	}
 	if err := errors.Join(checkName("-room", cfg.room), checkName("-user", cfg.user)); err != nil {

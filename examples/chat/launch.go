@@ -64,9 +64,9 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
 	}
-	err := errors.Join(endpoint.Check("listen", cfg.listen), endpoint.CheckPage("http", cfg.http))
+	err := errors.Join(endpoint.Check("listen", cfg.listen), endpoint.CheckAnyPort("http", cfg.http))
 	if cfg.admin != "" {
-		err = errors.Join(err, endpoint.CheckPage("admin", cfg.admin))
+		err = errors.Join(err, endpoint.CheckAnyPort("admin", cfg.admin))
 	}
 	return cfg, err
 }
@@ -103,7 +103,7 @@ func checkPorts(specs []nodeSpec) error {
 			}
 			l, err := net.Listen("tcp", address)
 			if err != nil {
-				return endpoint.Taken(flagName, address, err)
+				return endpoint.ListenError(flagName, address, err)
 			}
 			defer l.Close() // all are held until the last one was tried
 		}

@@ -68,14 +68,14 @@ func parseNode(args []string, w io.Writer) (*nodeConfig, error) {
 		return cfg, err
 	}
 	cfg.Roles = endpoint.Split(*roles)
-	return cfg, errors.Join(cfg.Check(), endpoint.CheckPage("http", cfg.http))
+	return cfg, errors.Join(cfg.Check(), endpoint.CheckAnyPort("http", cfg.http))
 }
 
 // run runs the node until ctx ends, then makes it leave; again cuts that short.
 func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	listener, err := net.Listen("tcp", cfg.http)
 	if err != nil {
-		return endpoint.Taken("http", cfg.http, err)
+		return endpoint.ListenError("http", cfg.http, err)
 	}
 	defer listener.Close()
 	host, port := endpoint.Reachable(listener.Addr(), cmp.Or(cfg.Advertise, cfg.Listen))
@@ -88,7 +88,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	}
 	defer node.Close()
 	if err := adminflag.Serve(ctx, node, cfg.Admin, admin.Config{LogLevel: &cfg.Level}); err != nil {
-		return endpoint.Taken("admin", cfg.Admin, err)
+		return endpoint.ListenError("admin", cfg.Admin, err)
 	}
 	h := &hub{node: node, sessions: map[string]actor.Ref[chatpb.Notice]{}}
 	s := newServer(node, newRooms(h.listRooms, h.home), h.slots, cfg.Logger)

@@ -30,7 +30,7 @@ func TestSystemSpellingsOfSeeds(t *testing.T) {
 // launchedCluster runs the launcher and returns its three nodes.
 func launchedCluster(t *testing.T) (*testCluster, *proctest.Process) {
 	t.Helper()
-	all := proctest.Row(t, 6)
+	all := proctest.ConsecutivePorts(t, 6)
 	g := &testCluster{t: t, listen: all[:3], http: all[3:]}
 	p := start(t, "-listen", g.listen[0], "-http", g.http[0])
 	g.agree(upTime, 0, 1, 2)

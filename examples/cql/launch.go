@@ -56,7 +56,7 @@ func launchMain(args []string, out, errs io.Writer) error {
 		return err
 	}
 	listen, clients := nodeAddresses(cfg.listen), nodeAddresses(cfg.clients)
-	if err := errors.Join(endpoint.Free("listen", listen), endpoint.Free("clients", clients), endpoint.Free("admin", nodeAddresses(cfg.admin))); err != nil {
+	if err := errors.Join(endpoint.CheckFree("listen", listen), endpoint.CheckFree("clients", clients), endpoint.CheckFree("admin", nodeAddresses(cfg.admin))); err != nil {
 		if runtime.GOOS == "darwin" {
 			return fmt.Errorf("%w\nmacOS has one loopback address at first: sudo ifconfig lo0 alias 127.0.0.2, and the same for 127.0.0.3", err)
 		}
@@ -93,7 +93,7 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 			return cfg, cli.Usagef("-%s %s: want an IP address with %d others after it, such as 127.0.0.1:9042", f.name, f.address, nodesAtStart-1)
 		}
 	}
-	return cfg, errors.Join(endpoint.Apart(nodeAddresses(cfg.clients), nodeAddresses(cfg.listen), nodeAddresses(cfg.admin)), cfg.limits.check(), cfg.access.check())
+	return cfg, errors.Join(endpoint.CheckDistinct(nodeAddresses(cfg.clients), nodeAddresses(cfg.listen), nodeAddresses(cfg.admin)), cfg.limits.check(), cfg.access.check())
 }
 
 // nodeAddresses returns consecutive addresses for all nodes, nil if first is not IP:PORT or they run
@@ -200,7 +200,7 @@ func isServing(ctx context.Context, a access, address string) bool {
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	if a.cert != "" {
-		if conn, err = endpoint.ToOwn(conn, a.cert, a.key); err != nil {
+		if conn, err = endpoint.PinnedClient(conn, a.cert, a.key); err != nil {
 			return false
 		}
 	}

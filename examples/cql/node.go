@@ -82,7 +82,7 @@ func parseNode(args []string, w io.Writer) (*nodeConfig, error) {
 	if cfg.replicas < 1 || cfg.replicas > 7 {
 		return cfg, cli.Usagef("-replicas %d: want 1 to 7", cfg.replicas)
 	}
-	apart := endpoint.Apart([]string{cfg.clients}, []string{cfg.Listen}, []string{cfg.Admin})
+	apart := endpoint.CheckDistinct([]string{cfg.clients}, []string{cfg.Listen}, []string{cfg.Admin})
 	return cfg, errors.Join(cfg.Check(), endpoint.Check("clients", cfg.clients), apart, cfg.limits.check(), cfg.access.check())
 }
 
@@ -91,10 +91,10 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	log := cfg.Logger
 	listener, err := net.Listen("tcp", cfg.clients)
 	if err != nil {
-		return endpoint.Taken("clients", cfg.clients, err)
+		return endpoint.ListenError("clients", cfg.clients, err)
 	}
 	defer listener.Close()
-	if most, fits := endpoint.Fit(cfg.limits.clients); !fits {
+	if most, fits := endpoint.MaxClients(cfg.limits.clients); !fits {
 		log.Warn("fewer clients are served than -max-clients says: this process may open too few files; raise that with ulimit -n or LimitNOFILE=", "clients", most)
 		cfg.limits.clients = most
 	}
@@ -104,7 +104,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	}
 	defer node.Close()
 	if err := adminflag.Serve(ctx, node, cfg.Admin, admin.Config{LogLevel: &cfg.Level, Stores: cfg.stores}); err != nil {
-		return endpoint.Taken("admin", cfg.Admin, err)
+		return endpoint.ListenError("admin", cfg.Admin, err)
 	}
 	if err := adminflag.Ready(ctx, node, log, sharedFlags); err != nil { // clients that come meanwhile wait for their first answer
 		if ctx.Err() != nil {
@@ -113,7 +113,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 		return err
 	}
 	settling, enough := context.WithTimeout(ctx, 15*time.Second) // then clients are told that there are too few nodes
-	adminflag.Settle(settling, node)
+	adminflag.AwaitHealthy(settling, node)
 	enough()
 	s := newServer(node, cfg.Name, cfg.replicas, cfg.limits, log)
 	if cfg.access.users != "" {
@@ -135,7 +135,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 }
 
 // sharedFlags must be the same on all nodes.
-var sharedFlags = []adminflag.Origin{{Flag: "-fast", Setting: "timing."}, {Flag: "-replicas", Setting: "ring.copies"}}
+var sharedFlags = []adminflag.SharedFlag{{Flag: "-fast", Setting: "timing."}, {Flag: "-replicas", Setting: "ring.copies"}}
 
 func (cfg *nodeConfig) start(ctx context.Context, clients net.Addr) (*clusterd.Node, error) {
 	id, services, err := openStorage(cfg)

@@ -25,7 +25,7 @@ func rows(t *testing.T, n int) (first []string) {
 	}
 	for range 100 {
 		address := proctest.Ports(t, 1)[0]
-		if endpoint.Free("clients", nodeAddresses(address)) == nil {
+		if endpoint.CheckFree("clients", nodeAddresses(address)) == nil {
 			if first = append(first, address); len(first) == n {
 				return first
 			}

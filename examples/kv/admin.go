@@ -16,7 +16,7 @@ func serveAdmin(ctx context.Context, node *clusterd.Node, cfg nodeConfig, s *ser
 		adminCfg.Backup = func() (admin.Copy, error) { return s.data.Snapshot() }
 	}
 	if err := adminflag.Serve(ctx, node, cfg.admin, adminCfg); err != nil {
-		return endpoint.Taken("admin", cfg.admin, err)
+		return endpoint.ListenError("admin", cfg.admin, err)
 	}
 	return nil
 }

@@ -123,7 +123,7 @@ func (c *credentials) wrapTLS(conn net.Conn, address string) (net.Conn, error) {
 	case c.ca == "" && c.cert == "":
 		return conn, nil
 	case c.ca == "":
-		return endpoint.ToOwn(conn, c.cert, c.key)
+		return endpoint.PinnedClient(conn, c.cert, c.key)
 	}
 	text, err := os.ReadFile(c.ca)
 	if err != nil {

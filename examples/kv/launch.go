@@ -72,10 +72,10 @@ func launchMain(args []string, out, errs io.Writer) error {
 			admins = append(admins, a)
 		}
 	}
-	if err := errors.Join(endpoint.Free("listen", listen), endpoint.Free("clients", clients), endpoint.Free("admin", admins)); err != nil {
+	if err := errors.Join(endpoint.CheckFree("listen", listen), endpoint.CheckFree("clients", clients), endpoint.CheckFree("admin", admins)); err != nil {
 		return err
 	}
-	if err := endpoint.Apart(clients, listen, admins); err != nil {
+	if err := endpoint.CheckDistinct(clients, listen, admins); err != nil {
 		return err
 	}
 	ctx, again, release := clusterd.UntilSignal(context.Background())

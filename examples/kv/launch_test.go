@@ -15,7 +15,7 @@ import (
 // rows returns n rows of free loopback addresses for a launcher's nodes.
 func rows(t *testing.T, n int) [][]string {
 	t.Helper()
-	return slices.Collect(slices.Chunk(proctest.Row(t, n*nodesAtStart), nodesAtStart))
+	return slices.Collect(slices.Chunk(proctest.ConsecutivePorts(t, n*nodesAtStart), nodesAtStart))
 }
 
 // TestSystemLauncher runs the launcher as a person does: three nodes come up, one of

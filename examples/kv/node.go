@@ -136,7 +136,7 @@ func (cfg nodeConfig) check() error {
 	if cfg.replicas < 1 || cfg.replicas > 7 {
 		faults = append(faults, cli.Usagef("-replicas %d: want 1 to 7", cfg.replicas))
 	}
-	apart := endpoint.Apart([]string{cfg.clients}, []string{cfg.listen}, []string{cfg.admin})
+	apart := endpoint.CheckDistinct([]string{cfg.clients}, []string{cfg.listen}, []string{cfg.admin})
 	return errors.Join(append(faults, apart, checkLevel(cfg.acks, cfg.dir), cfg.limits.check())...)
 }
 
@@ -251,7 +251,7 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	defer runtime.KeepAlive(make([]byte, gcBallast))
 	listener, err := net.Listen("tcp", cfg.clients)
 	if err != nil {
-		return endpoint.Taken("clients", cfg.clients, err)
+		return endpoint.ListenError("clients", cfg.clients, err)
 	}
 	defer listener.Close()
 	slots, services, id, err := newBackend(cfg)
@@ -285,13 +285,13 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	// Clients that know this address connect before the node has joined, and wait in the listen
 	// backlog. The wait is short, so that a node which cannot join can still be queried.
 	joins, cancel := context.WithTimeout(ctx, clientWait)
-	adminflag.Settle(joins, node)
+	adminflag.AwaitHealthy(joins, node)
 	cancel()
 	stop := s.serve(cfg.access.listener(listener, log))
 	defer stop()
 	var joining sync.WaitGroup
 	joining.Go(func() { // ends with ctx or the node
-		if adminflag.Ready(ctx, node, log, sharedFlags) == nil && adminflag.Settle(ctx, node) {
+		if adminflag.Ready(ctx, node, log, sharedFlags) == nil && adminflag.AwaitHealthy(ctx, node) {
 			log.Info("clients are served", "address", listener.Addr().String())
 		}
 	})
@@ -307,7 +307,7 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 
 // fitClients lowers wanted to what the open-file limit allows.
 func fitClients(wanted int, log *slog.Logger) int {
-	most, all := endpoint.Fit(wanted)
+	most, all := endpoint.MaxClients(wanted)
 	if all {
 		return wanted
 	}
@@ -317,7 +317,7 @@ func fitClients(wanted int, log *slog.Logger) int {
 }
 
 // sharedFlags must be the same on all nodes.
-var sharedFlags = []adminflag.Origin{
+var sharedFlags = []adminflag.SharedFlag{
 	{Flag: "-fast", Setting: "timing."}, {Flag: "-level", Setting: "kind."}, {Flag: "-replicas", Setting: "durable.replicas"},
 }
 
@@ -350,7 +350,7 @@ func startNode(ctx context.Context, cfg nodeConfig, s *server, services []cluste
 	var bind *net.OpError
 	switch {
 	case errors.As(err, &bind) && bind.Op == "listen":
-		return nil, endpoint.Taken("listen", cfg.listen, err)
+		return nil, endpoint.ListenError("listen", cfg.listen, err)
 	case err != nil:
 		return nil, fmt.Errorf("start %s: %w", cfg.listen, err)
 	}
@@ -368,7 +368,7 @@ const (
 // signal, on again, cuts it short.
 func leave(again <-chan struct{}, node *clusterd.Node, slots backend, log *slog.Logger) error {
 	log.Info("leaving; a second signal ends this process at once", "within", leaveTimeout)
-	ctx, cancel := launcher.Leaving(again, leaveTimeout, clusterd.ErrInterrupted)
+	ctx, cancel := launcher.LeaveContext(again, leaveTimeout, clusterd.ErrInterrupted)
 	defer cancel()
 	handed := make(chan struct{})
 	node.OnLeave(clusterd.HandedOver, "clients", func(ctx context.Context) error {

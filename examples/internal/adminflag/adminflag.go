@@ -1,6 +1,5 @@
-// Package adminflag has what operators get from the samples: the flag -admin, by which
-// pandoctl, probes and Prometheus look after a node; a log that machines can read; and what
-// systemd wants to know.
+// Package adminflag gives the samples the -admin flag for pandoctl, probes and Prometheus, JSON
+// logs, and systemd notifications.
 package adminflag
 
 import (
@@ -24,8 +23,8 @@ const Usage = "`address` for pandoctl, probes and Prometheus; commands need the 
 // JSONUsage is the help text of the flag -log-json.
 const JSONUsage = "log a JSON object a line, for programs that collect logs"
 
-// Logger writes text, or JSON, at a level that [Serve] lets an operator change. Nobody waits
-// for a w that is stuck.
+// Logger writes text or JSON, at a level that [Serve] lets an operator change. A stuck w does not
+// block callers.
 func Logger(w io.Writer, json bool, level *slog.LevelVar) *slog.Logger {
 	o := &slog.HandlerOptions{Level: level}
 	if json {
@@ -34,9 +33,8 @@ func Logger(w io.Writer, json bool, level *slog.LevelVar) *slog.Logger {
 	return throttle.Logger(slog.New(slog.NewTextHandler(w, o)))
 }
 
-// Serve serves at an address until the node has ended; "" = not at all. From the end of
-// ctx on, when the program begins to stop, the node is not ready for work. Systemd is told
-// in any case.
+// Serve runs the admin service until the node ends; the address "" disables it. Readiness fails once
+// ctx ends. Serve notifies systemd in any case.
 func Serve(ctx context.Context, node *clusterd.Node, address string, cfg admin.Config) error {
 	if err := admin.NotifySystemd(ctx, node); err != nil {
 		return err
@@ -44,7 +42,7 @@ func Serve(ctx context.Context, node *clusterd.Node, address string, cfg admin.C
 	if address == "" {
 		return nil
 	}
-	cfg.Token = strings.TrimSpace(os.Getenv("PANDO_TOKEN")) // from a file it may end with its line
+	cfg.Token = strings.TrimSpace(os.Getenv("PANDO_TOKEN")) // a token from a file may end in a newline
 	cfg.Ready = func(context.Context) error {
 		if ctx.Err() != nil {
 			return errors.New("this process was told to stop")

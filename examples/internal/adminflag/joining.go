@@ -11,16 +11,15 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// Origin is a flag from which a setting comes that all nodes must share.
-type Origin struct {
+// SharedFlag maps a setting that all nodes must share to its flag.
+type SharedFlag struct {
 	Flag    string
-	Setting string // as a refusal names it, or what several names begin with
+	Setting string // its name in a refusal, or a prefix of several names
 }
 
-// Ready waits until a node is Up, as its method does. If the cluster refuses the node for its
-// settings the log names the flags that they come from: whoever starts a sample knows these
-// and not the settings.
-func Ready(ctx context.Context, node *clusterd.Node, log *slog.Logger, origins []Origin) error {
+// Ready waits until the node is Up. If the cluster refuses its settings, Ready logs their flags,
+// since users of a sample know only those.
+func Ready(ctx context.Context, node *clusterd.Node, log *slog.Logger, origins []SharedFlag) error {
 	told := ""
 	for {
 		look, cancel := context.WithTimeout(ctx, time.Second)
@@ -38,7 +37,7 @@ func Ready(ctx context.Context, node *clusterd.Node, log *slog.Logger, origins [
 }
 
 // differing lists the flags of the settings that a refusal names.
-func differing(err error, origins []Origin) string {
+func differing(err error, origins []SharedFlag) string {
 	var refused *clusterd.RefusedError
 	if !errors.As(err, &refused) {
 		return ""
@@ -52,9 +51,9 @@ func differing(err error, origins []Origin) string {
 	return strings.Join(flags, " ")
 }
 
-// Settle waits until a node that is Up is ready for work, which new data is once it has as
-// many nodes as it wants copies. It returns false when ctx or the node ends before.
-func Settle(ctx context.Context, node *clusterd.Node) bool {
+// AwaitHealthy waits until the node is healthy; a new cluster first needs a node for each replica. It
+// returns false if ctx or the node ends first.
+func AwaitHealthy(ctx context.Context, node *clusterd.Node) bool {
 	for node.Healthy() != nil {
 		select {
 		case <-ctx.Done():

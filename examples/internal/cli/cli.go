@@ -45,8 +45,7 @@ func Report(program string, err error, w io.Writer) int {
 	return 1
 }
 
-// Flags makes the flags of one command. With -h it prints about, which tells what the
-// command does and gives examples, and the flags.
+// Flags returns the flag set of a command. With -h it prints about, then the flags.
 func Flags(name, about string, w io.Writer) *flag.FlagSet {
 	f := flag.NewFlagSet(name, flag.ContinueOnError)
 	f.SetOutput(w)
@@ -57,11 +56,11 @@ func Flags(name, about string, w io.Writer) *flag.FlagSet {
 	return f
 }
 
-// Parse reads args, and refuses what is left over. The flags named in positive, numbers
-// or times, must be above zero.
+// Parse parses args and refuses extra arguments. The numbers or durations named in positive must be
+// above zero.
 func Parse(f *flag.FlagSet, args []string, positive ...string) error {
 	help, out := f.Usage, f.Output()
-	f.Usage = func() {} // else a mistake prints it too, and is lost above it
+	f.Usage = func() {} // the help text would hide the error
 	f.SetOutput(io.Discard)
 	err := f.Parse(args)
 	f.Usage = help

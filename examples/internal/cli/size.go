@@ -14,7 +14,7 @@ var units = []struct {
 	size int64
 }{{"gb", 1 << 30}, {"mb", 1 << 20}, {"kb", 1 << 10}, {"g", 1e9}, {"m", 1e6}, {"k", 1e3}, {"b", 1}, {"", 1}}
 
-// String is the shortest text that Set reads.
+// String uses the largest binary unit that divides the size.
 func (b Size) String() string {
 	for _, u := range units[:3] {
 		if b != 0 && int64(b)%u.size == 0 {

@@ -1,9 +1,9 @@
 //go:build !unix
 
-// Package cputime does not know, on this system, what a process has taken of all processors.
+// Package cputime reports the CPU time of this process, on Unix only.
 package cputime
 
 import "time"
 
-// Used is unknown here.
+// Used returns 0 here.
 func Used() time.Duration { return 0 }

@@ -1,6 +1,6 @@
 //go:build unix
 
-// Package cputime tells what a process has taken of all processors, in user and system.
+// Package cputime reports the CPU time of this process, user plus system.
 package cputime
 
 import (
@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Used is what this process has used so far.
+// Used returns the CPU time so far.
 func Used() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {

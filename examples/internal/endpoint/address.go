@@ -1,5 +1,5 @@
-// Package endpoint has what the samples' servers for clients share: addresses in flags, TLS with
-// certificates that may be renewed, and how many connections a process may have.
+// Package endpoint helps the samples serve clients: it checks address flags, reloads TLS
+// certificates and limits connections.
 package endpoint
 
 import (
@@ -12,11 +12,11 @@ import (
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
 
-// Check refuses what is not HOST:PORT; flagName is the flag to name.
+// Check refuses an address that is not HOST:PORT. The error names flagName.
 func Check(flagName, address string) error { return check(flagName, address, 1) }
 
-// CheckPage is Check for a page whose address the log tells: port 0 is any free one.
-func CheckPage(flagName, address string) error { return check(flagName, address, 0) }
+// CheckAnyPort is Check, but allows port 0, for a listener whose address is logged.
+func CheckAnyPort(flagName, address string) error { return check(flagName, address, 0) }
 
 func check(flagName, address string, least uint64) error {
 	if address == "" {
@@ -45,8 +45,8 @@ func Next(flagName, address string, n int) (string, error) {
 	return net.JoinHostPort(host, strconv.Itoa(p+n)), nil
 }
 
-// Apart refuses an address that two of the flags -clients, -listen and -admin give away.
-func Apart(clients, listen, admin []string) error {
+// CheckDistinct refuses an address that occurs twice among -clients, -listen and -admin.
+func CheckDistinct(clients, listen, admin []string) error {
 	flags := map[string]string{} // by address
 	for _, f := range []struct {
 		name      string
@@ -67,8 +67,8 @@ func Split(s string) []string {
 	return strings.FieldsFunc(s, func(r rune) bool { return r == ',' || r == ' ' })
 }
 
-// Taken explains an address that cannot be listened on.
-func Taken(flagName, address string, err error) error {
+// ListenError turns an error of Listen into a usage error.
+func ListenError(flagName, address string, err error) error {
 	switch {
 	case errors.Is(err, launcher.ErrAddressInUse):
 		return cli.Usagef("%s is taken by another process: choose another address with -%s", address, flagName)
@@ -80,8 +80,8 @@ func Taken(flagName, address string, err error) error {
 	return cli.Usagef("cannot listen on %s (-%s): %s", address, flagName, err)
 }
 
-// Reachable is the host at which clients reach a listener: what it listens on,
-// or, if that is every address of the machine, advertised's host.
+// Reachable returns where clients reach a listener. For a wildcard listener it takes the host of
+// advertised.
 func Reachable(listener net.Addr, advertised string) (host string, port int) {
 	tcp, ok := listener.(*net.TCPAddr)
 	if !ok {
@@ -96,30 +96,27 @@ func Reachable(listener net.Addr, advertised string) (host string, port int) {
 	return host, tcp.Port
 }
 
-// Free tries all addresses before anything starts, so that no half of a
-// cluster is left behind.
-func Free(flagName string, addresses []string) error {
+// CheckFree listens briefly on all addresses, so that a launcher fails before it starts any node.
+func CheckFree(flagName string, addresses []string) error {
 	for _, a := range addresses {
 		l, err := net.Listen("tcp", a)
 		if err != nil {
-			return Taken(flagName, a, err)
+			return ListenError(flagName, a, err)
 		}
 		defer l.Close() // all are held until the last one was tried
 	}
 	return nil
 }
 
-// forMembers is how many open files clients leave to the connections between members, to
-// the store and to the log.
-const forMembers = 128
+// reservedFiles is how many file descriptors are kept for cluster connections, the store and the log.
+const reservedFiles = 128
 
-// Fit returns how many clients this process can serve, as many as asked for at most, and
-// whether that is all of them: each takes an open file.
-func Fit(clients int) (most int, all bool) { return fit(clients, openFiles()) }
+// MaxClients caps the number of clients by the limit on open files, and reports whether all fit.
+func MaxClients(clients int) (most int, all bool) { return maxClients(clients, openFiles()) }
 
-func fit(clients, files int) (most int, all bool) {
-	most = files - min(forMembers, files/2)
-	if files == 0 || clients <= most { // 0: nobody knows
+func maxClients(clients, files int) (most int, all bool) {
+	most = files - min(reservedFiles, files/2)
+	if files == 0 || clients <= most { // 0: unknown
 		return clients, true
 	}
 	return most, false

@@ -2,6 +2,5 @@
 
 package endpoint
 
-// openFiles is how many files and connections this process may have open at once, 0 if
-// nobody knows.
+// openFiles returns the limit on open files, 0 if it is unknown.
 func openFiles() int { return 0 }

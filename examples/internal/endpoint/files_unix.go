@@ -7,8 +7,7 @@ import (
 	"syscall"
 )
 
-// openFiles is how many files and connections this process may have open at once, 0 if
-// nobody knows.
+// openFiles returns the limit on open files, 0 if it is unknown.
 func openFiles() int {
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/pando-go/pando/remote/throttle"
 )
 
-// TLS makes the connections of a listener talk in TLS. The files are read for each one, since
-// they may have been renewed; if they cannot be used, the former certificate stays in force.
+// TLS wraps a listener in TLS. Each handshake reloads the files, which may have been renewed. If
+// that fails, it uses the previous certificate.
 func TLS(l net.Listener, cert, key string, log *slog.Logger) net.Listener {
 	log = throttle.Logger(log)
 	var last atomic.Pointer[tls.Certificate]
@@ -45,9 +45,8 @@ func LoadPair(cert, key string) (tls.Certificate, error) {
 	return tls.X509KeyPair([]byte(textfile.Decode(c)), []byte(textfile.Decode(k)))
 }
 
-// ToOwn talks in TLS to a node that has this program's own certificate, whatever names are
-// in it.
-func ToOwn(conn net.Conn, cert, key string) (net.Conn, error) {
+// PinnedClient returns a TLS client that accepts only this certificate, whatever names it has.
+func PinnedClient(conn net.Conn, cert, key string) (net.Conn, error) {
 	own, err := LoadPair(cert, key)
 	if err != nil {
 		return nil, err

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// Child is one node's process. It ends at the latest when its standard input
-// does: the system closes that pipe when the launcher is gone, however it went.
+// Child is one node's process. It exits when its standard input closes, so it does not outlive a
+// launcher that crashes.
 type Child struct {
 	Name string // of the node, for people
 
@@ -19,7 +19,7 @@ type Child struct {
 	stdin    io.Closer
 	done     chan struct{} // closed when it has ended and its output is printed
 	err      error         // of Wait; fixed once done is closed
-	reported bool          // its end has been told; for whoever watches and stops
+	reported bool          // Watch has reported the exit; owned by the caller of Watch and Stop
 }
 
 // Start starts program with args. line gets each line that it prints, from two
@@ -58,8 +58,8 @@ func (c *Child) wait(line func(string), outputs ...io.Reader) {
 	c.err = c.cmd.Wait()
 }
 
-// command is the line for a shell that starts the same process without the launcher. What is
-// printed is often kept, so passwords are left out.
+// command returns a shell command that starts the process without the launcher. It masks passwords,
+// since output is often saved.
 func (c *Child) command() string {
 	var words []string
 	for _, w := range c.cmd.Args {
@@ -76,7 +76,7 @@ func (c *Child) command() string {
 	return strings.Join(words, " ")
 }
 
-// PID is the number of the process.
+// PID returns the process ID.
 func (c *Child) PID() int { return c.cmd.Process.Pid }
 
 // stop asks the process to end, and kills it if it does not within limit or
@@ -89,7 +89,7 @@ func (c *Child) stop(again <-chan struct{}, limit time.Duration) string {
 	select {
 	case <-c.done:
 		if c.err != nil {
-			return ": " + c.how()
+			return ": " + c.exitStatus()
 		}
 		return ""
 	case <-again:
@@ -100,5 +100,5 @@ func (c *Child) stop(again <-chan struct{}, limit time.Duration) string {
 	return ": killed"
 }
 
-// how tells how the process has ended, once done is closed.
-func (c *Child) how() string { return c.cmd.ProcessState.String() }
+// exitStatus describes the exit. It is valid once done is closed.
+func (c *Child) exitStatus() string { return c.cmd.ProcessState.String() }

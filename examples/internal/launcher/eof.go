@@ -5,9 +5,8 @@ import (
 	"io"
 )
 
-// UntilEOF returns a context that ends with ctx or at the end of r: for a child, whose
-// standard input ends with the launcher. The reader ends with the process, since a
-// read of standard input cannot be called off.
+// UntilEOF returns a context that ends with ctx or at the end of r, usually a child's standard
+// input. Its goroutine may outlive ctx, since such a read cannot be canceled.
 func UntilEOF(ctx context.Context, r io.Reader) context.Context {
 	ctx, cancel := context.WithCancel(ctx)
 	go func() {

@@ -9,8 +9,8 @@ import (
 // Say prints a line of the launcher.
 type Say func(format string, args ...any)
 
-// Watch tells of each child that ends. It returns nil when ctx ends, and an error
-// when no child is left. [Stop] must follow.
+// Watch reports each child that exits. It returns nil when ctx ends, and an error when no child is
+// left. [Stop] must follow.
 func Watch(ctx context.Context, children []*Child, say Say) error {
 	ended := make(chan *Child, len(children))
 	for _, c := range children {
@@ -22,7 +22,7 @@ func Watch(ctx context.Context, children []*Child, say Say) error {
 			return nil
 		case c := <-ended:
 			c.reported = true
-			say("%s has ended: %s", c.Name, c.how())
+			say("%s has ended: %s", c.Name, c.exitStatus())
 			if left == 0 {
 				return errors.New("all nodes have ended")
 			}
@@ -31,9 +31,8 @@ func Watch(ctx context.Context, children []*Child, say Say) error {
 	}
 }
 
-// Stop stops the children one after the other, the first one last, so that each
-// can hand over what it hosts to those that are left. Each has limit to end, then
-// it is killed; at once when again is closed.
+// Stop stops the children one by one in reverse order, so that each can hand off to the rest. It
+// kills a child after limit, or when again is closed.
 func Stop(again <-chan struct{}, children []*Child, limit time.Duration, say Say) {
 	for i := len(children) - 1; i >= 0; i-- {
 		c := children[i]

@@ -6,11 +6,10 @@ import (
 	"io"
 )
 
-// lineMax is what one line of a child's output may take; the rest of it follows
-// as a line of its own.
+// lineMax is the length in bytes at which a line of output is split.
 const lineMax = 64 << 10
 
-// EachLine calls f for each line of r, also for a last one without an end.
+// EachLine calls f for each line of r, including an unterminated last one.
 func EachLine(r io.Reader, f func(line string)) {
 	in := bufio.NewReaderSize(r, lineMax)
 	for {

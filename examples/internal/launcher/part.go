@@ -10,10 +10,10 @@ import (
 	"time"
 )
 
-// Part is another process of this program, which does a part of its work.
+// Part is a subprocess that runs this same program.
 type Part struct {
 	Cmd   *exec.Cmd
-	In    io.WriteCloser // its end tells the process that this one has ended
+	In    io.WriteCloser // EOF tells the subprocess that its parent has ended
 	Lines *bufio.Scanner // what it prints
 }
 
@@ -45,14 +45,14 @@ func StartPart(ctx context.Context, variable string, setup any, errs io.Writer) 
 	return p, nil
 }
 
-// Kill ends the process at once, and waits for that. The error is that it had ended before.
+// Kill kills the process and waits for it. An error means that it had already ended.
 func (p *Part) Kill() error {
 	err := p.Cmd.Process.Kill()
 	_ = p.Cmd.Wait() // it was killed
 	return err
 }
 
-// End closes In and waits for the end of the process, which it kills after some seconds.
+// End closes In and waits for the process to exit. It kills the process after 5 s.
 func (p *Part) End() {
 	_ = p.In.Close()
 	late := time.AfterFunc(5*time.Second, func() { _ = p.Cmd.Process.Kill() })

@@ -19,6 +19,6 @@ func ownGroup(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: syscall.CREATE_NEW_PROCESS_GROUP}
 }
 
-// terminate asks a process to end: it sees the end of its standard input, which
-// the launcher closes, and there is no other polite way.
+// terminate does nothing, since Windows has no SIGTERM. The child exits when the launcher closes its
+// standard input.
 func terminate(*os.Process) error { return nil }

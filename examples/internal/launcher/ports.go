@@ -11,24 +11,23 @@ import (
 	"sync"
 )
 
-// Ports are given out in blocks. Who listens on the first port of a block has the others until
-// its process ends, so that two programs at a time never take the same.
+// A process reserves a block of ports until it exits by listening on the first one. Concurrent
+// programs therefore never get the same port.
 const (
 	firstPort = 10_000
 	blocks    = 220
 	blockSize = 100
 )
 
-// ports is what this process has of them.
+// ports holds the blocks of this process.
 var ports struct {
 	mu   sync.Mutex
 	held []net.Listener
-	used int // of all blocks that are held; from the start again once no other is to be had
+	used int // ports handed out; wraps when no block is free
 }
 
-// FreeAddresses returns n free loopback addresses in order, none twice in a process. They lie
-// below the ports that systems give to a connection or a listener on :0, which would else take
-// one before its node does, or while that is down.
+// FreeAddresses returns n free loopback addresses, sorted. None repeats until the blocks run out.
+// They lie below the ephemeral ports, which the OS could assign while a node is not listening.
 func FreeAddresses(n int) ([]string, error) {
 	ports.mu.Lock()
 	defer ports.mu.Unlock()

@@ -15,8 +15,8 @@ type Node struct {
 	Line func(string)
 }
 
-// Run runs nodes until ctx ends or all of them have, and then stops them: see [Stop]. Meanwhile it
-// calls beside, with a context that ends before.
+// Run runs nodes until ctx ends or all have exited, then calls [Stop]. It calls beside concurrently,
+// with a context that ends before Stop.
 func Run(ctx context.Context, again <-chan struct{}, nodes []Node, limit time.Duration, say Say, beside func(context.Context, []*Child)) error {
 	program, err := os.Executable()
 	if err != nil {

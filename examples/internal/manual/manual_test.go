@@ -113,8 +113,8 @@ func TestGoCompiles(t *testing.T) {
 	}
 }
 
-// TestProgramsTakeNoArgumentForGranted: who runs a program of a page as it stands gets an
-// error that says what is missing, not a panic. flag.Arg is "" where there is none.
+// TestProgramsTakeNoArgumentForGranted: a page's program reports a missing argument instead of
+// panicking. flag.Arg is "" where there is none.
 func TestProgramsTakeNoArgumentForGranted(t *testing.T) {
 	for _, page := range pages(t) {
 		for _, b := range blocks(t, page) {
@@ -295,7 +295,7 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// TestIndexHasEveryPage: who looks for a page finds it in docs/README.md.
+// TestIndexHasEveryPage: docs/README.md lists every page.
 func TestIndexHasEveryPage(t *testing.T) {
 	index, err := os.ReadFile(filepath.Join(root, "docs", "README.md"))
 	if err != nil {

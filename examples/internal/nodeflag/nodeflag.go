@@ -1,5 +1,4 @@
-// Package nodeflag has what the nodes of the samples have in common: the flags of one, and how
-// it starts and leaves.
+// Package nodeflag holds the flags, startup and shutdown that the samples' nodes share.
 package nodeflag
 
 import (
@@ -20,7 +19,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/version"
 )
 
-// Node is a node as its flags say. What of Config has no flag is up to the sample.
+// Node holds a node's flags. The sample sets the remaining fields of Config.
 type Node struct {
 	clusterd.Config
 	Admin string        // address of its admin service; "" = none
@@ -30,7 +29,7 @@ type Node struct {
 	verbose, quiet, json, stdin bool
 }
 
-// Flags adds the flags to those of a sample. zone tells what that makes of -zone.
+// Flags adds the flags to f. zone is appended to the help text of -zone.
 func (n *Node) Flags(f *flag.FlagSet, name, zone string) {
 	f.StringVar(&n.Listen, "listen", "", "`address` for the other nodes; also this node's name in the cluster (required)")
 	f.StringVar(&n.Advertise, "advertise", "", "`address` at which the others reach it, if that is not -listen")
@@ -48,7 +47,7 @@ func (n *Node) Flags(f *flag.FlagSet, name, zone string) {
 	f.BoolVar(&n.stdin, "until-eof", false, "leave at the end of standard input, too: for programs that start nodes")
 }
 
-// Check reads what the flags say, once they are parsed.
+// Check validates and applies the parsed flags.
 func (n *Node) Check() error {
 	switch {
 	case n.verbose:
@@ -61,7 +60,7 @@ func (n *Node) Check() error {
 		err = errors.Join(err, endpoint.Check("advertise", n.Advertise))
 	}
 	if n.Admin != "" {
-		err = errors.Join(err, endpoint.CheckPage("admin", n.Admin))
+		err = errors.Join(err, endpoint.CheckAnyPort("admin", n.Admin))
 	}
 	err = errors.Join(err, n.seeds.Resolve())
 	n.Seeds, n.Discovery, n.Expect = n.seeds.Seeds, n.seeds.Discovery, n.seeds.Expect
@@ -85,23 +84,23 @@ func (n *Node) Main(w io.Writer, run func(ctx context.Context, again <-chan stru
 
 // Start starts the node.
 func (n *Node) Start(ctx context.Context) (*clusterd.Node, error) {
-	n.Plaintext = true // a sample: without TLS whoever can reach the port can read, and without a secret join
+	n.Plaintext = true // a sample: without TLS anyone can read, and without a secret anyone can join
 	node, err := clusterd.Start(ctx, n.Config)
 	var bind *net.OpError
 	switch {
 	case errors.As(err, &bind) && bind.Op == "listen":
-		return nil, endpoint.Taken("listen", n.Listen, err)
+		return nil, endpoint.ListenError("listen", n.Listen, err)
 	case err != nil:
 		return nil, fmt.Errorf("start %s: %w", n.Listen, err)
 	}
 	return node, nil
 }
 
-// Leave sends the clients away and has the node leave, within its LeaveTimeout; again cuts both
-// short.
+// Leave calls clients to disconnect them, then leaves the cluster, all within LeaveTimeout. Closing
+// again cancels both.
 func (n *Node) Leave(node *clusterd.Node, again <-chan struct{}, clients func(ctx context.Context)) error {
 	n.Logger.Info("leaving; a second signal ends this process at once", "within", n.LeaveTimeout)
-	ctx, cancel := launcher.Leaving(again, n.LeaveTimeout, clusterd.ErrInterrupted)
+	ctx, cancel := launcher.LeaveContext(again, n.LeaveTimeout, clusterd.ErrInterrupted)
 	defer cancel()
 	clients(ctx)
 	if err := errors.Join(node.Leave(ctx), node.Err()); err != nil {

@@ -8,6 +8,6 @@
 //		}
 //	}
 //
-// The test binary is the command: its TestMain calls it when the variable that Start
-// is given is set. What is here belongs to the goroutine of one test.
+// The test binary acts as the command: TestMain runs it when the variable given to Start is set.
+// Only the test's goroutine may use a Process.
 package proctest

@@ -59,8 +59,7 @@ func Start(t *testing.T, as string, args ...string) *Process {
 	return StartCommand(t, cmd)
 }
 
-// StartCommand is Start for any command. Its output goes where cmd says; what cmd does
-// not say goes to Log.
+// StartCommand is Start for any command. Log gets stdout and stderr unless cmd redirects them.
 func StartCommand(t *testing.T, cmd *exec.Cmd) *Process {
 	t.Helper()
 	p := &Process{t: t, Cmd: cmd, Log: &Output{}, done: make(chan struct{})}
@@ -83,7 +82,7 @@ func StartCommand(t *testing.T, cmd *exec.Cmd) *Process {
 	return p
 }
 
-// Kill is SIGKILL, and waits for the end.
+// Kill sends SIGKILL and waits for the exit.
 func (p *Process) Kill() {
 	_ = p.Cmd.Process.Kill() // it may have ended
 	<-p.done
@@ -123,8 +122,8 @@ func Ports(t *testing.T, n int) []string {
 	return all
 }
 
-// Row is Ports for addresses whose ports follow one another, as those of a launcher's nodes do.
-func Row(t *testing.T, n int) []string {
+// ConsecutivePorts is Ports with consecutive ports, as a launcher's nodes need.
+func ConsecutivePorts(t *testing.T, n int) []string {
 	t.Helper()
 	for {
 		all := Ports(t, n)
@@ -135,7 +134,7 @@ func Row(t *testing.T, n int) []string {
 	}
 }
 
-// Poll is how often a condition between processes is looked at.
+// Poll is the polling interval of Eventually.
 const Poll = 50 * time.Millisecond
 
 // Eventually waits until ok returns nil.

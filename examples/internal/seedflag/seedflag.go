@@ -32,7 +32,7 @@ func (s *Seeds) Flags(f *flag.FlagSet) {
 	f.IntVar(&s.Expect, "expect", 0, "`number` of seed nodes that -discovery finds when all are there. Default $PANDO_EXPECT")
 }
 
-// Resolve reads what the flags say. The environment counts where they name no seeds.
+// Resolve applies the parsed flags. It falls back on the environment if they name no seeds.
 func (s *Seeds) Resolve() error {
 	if s.Seeds = endpoint.Split(s.seeds); len(s.Seeds) > 0 {
 		if s.source != "" || s.Expect != 0 {

@@ -3,7 +3,7 @@ package version
 
 import "runtime/debug"
 
-// linked is set by who builds without version control:
+// linked is set by builds without version control:
 //
 //	go build -ldflags "-X github.com/pando-go/pando/examples/internal/version.linked=v1.2.3"
 var linked string
