@@ -99,6 +99,7 @@ func (p *parser) typeName() string {
 	if !p.is("<") {
 		return name
 	}
+	var parameters strings.Builder
 	for open := 0; open > 0 || p.is("<"); {
 		switch {
 		case p.is("<"):
@@ -108,9 +109,9 @@ func (p *parser) typeName() string {
 		case !p.is(",") && p.token.kind != word:
 			p.fail("a type")
 		}
-		name += p.advance().text
+		parameters.WriteString(p.advance().text)
 	}
-	p.unsupported("the type " + name)
+	p.unsupported("the type " + name + parameters.String())
 	return ""
 }
 

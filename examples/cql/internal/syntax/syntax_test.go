@@ -3,6 +3,7 @@ package syntax
 import (
 	"errors"
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -78,6 +79,21 @@ func TestMistakesAndWhatIsNotOffered(t *testing.T) {
 	}
 	if _, err := Parse("SELECT a" + strings.Repeat(",a", MaxTokens) + " FROM t"); !errors.Is(err, ErrUnsupported) {
 		t.Errorf("a very long statement: got %v", err)
+	}
+}
+
+// TestLongType: refusing a type costs memory in proportion to its length.
+func TestLongType(t *testing.T) {
+	text := "CREATE TABLE t (a tuple<int" + strings.Repeat(",int", 5000) + ">)"
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	_, err := Parse(text)
+	runtime.ReadMemStats(&after)
+	if !errors.Is(err, ErrUnsupported) {
+		t.Errorf("got %.80v, want %v", err, ErrUnsupported)
+	}
+	if got, limit := int(after.TotalAlloc-before.TotalAlloc), 200*len(text); got > limit {
+		t.Errorf("allocated %d bytes, want at most %d", got, limit)
 	}
 }
 
