@@ -207,7 +207,9 @@ func (c *compiler) operand(t *table, name string, typ value.Type, term syntax.Te
 
 // call finds the function of a term.
 func (c *compiler) call(t *table, o *operand, term syntax.Term) error {
-	isNow := func(term syntax.Term) bool { return term.Text == "now" && len(term.Args) == 0 }
+	isNow := func(term syntax.Term) bool {
+		return term.Kind == syntax.Call && term.Text == "now" && len(term.Args) == 0
+	}
 	isUUID := o.typ.Kind == value.UUID.Kind
 	switch {
 	case isNow(term) && (isUUID || o.typ.Kind == value.TimeUUID.Kind):

@@ -142,6 +142,20 @@ func TestOptionalLifetime(t *testing.T) {
 	})
 }
 
+// TestOnlyACallIsNow: a bind marker or a string named now is not the function now().
+func TestOnlyACallIsNow(t *testing.T) {
+	runScenario(t, 1, func(k *kit) {
+		const refused = "error 2200: the function totimestamp for a value of type timestamp is not offered by this server"
+		expectAnswers(k.connect(1),
+			keyspace, "created",
+			"CREATE TABLE shop.log (k int PRIMARY KEY, at timestamp)", "created",
+			"INSERT INTO shop.log (k, at) VALUES (1, toTimestamp(now()))", "void",
+			"INSERT INTO shop.log (k, at) VALUES (1, toTimestamp(:now))", refused,
+			"INSERT INTO shop.log (k, at) VALUES (1, toTimestamp('now'))", refused,
+		)
+	})
+}
+
 // TestUpdateBesideExpiringInsert: what UPDATE writes while another client inserts the row for some
 // seconds stays when these are over.
 func TestUpdateBesideExpiringInsert(t *testing.T) {
