@@ -11,6 +11,10 @@ import (
 // ackSuffix ends the id of an asker that wants an acknowledgement.
 const ackSuffix = "!"
 
+// CodeCanceled is the [Failure.Code] of an ask with [Envelope.Ack] whose behavior failed with
+// context.Canceled and chose no code. The work was interrupted, not refused.
+const CodeCanceled = "actor.canceled"
+
 // Ack makes the ask also end, with an *emptypb.Empty, when the actor handles the message without
 // answering. A stashed message counts as handled after it is unstashed, and one whose [Replier]
 // was taken when that answers. A node of the first release sends no acknowledgement.

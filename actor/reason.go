@@ -1,6 +1,7 @@
 package actor
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -43,12 +44,14 @@ func refusal(reason error) *actorpb.Failure {
 }
 
 // behaviorFailure is what an asker gets when the behavior failed or called Fail.
-func behaviorFailure(err error) *actorpb.Failure {
+func behaviorFailure(asker *pa.PID, err error) *actorpb.Failure {
 	// Sprint recovers if Error panics, as it may for a nil pointer in an error.
 	out := &actorpb.Failure{Reason: actorpb.Reason_REASON_FAILED, Text: fmt.Sprint(err)}
 	_ = safeCall(func() error { // Unwrap may panic too, and the asker still needs an answer
 		if f, ok := errors.AsType[*Failure](err); ok {
 			out.Code = f.Code
+		} else if _, ack := Acknowledgement(asker); ack && errors.Is(err, context.Canceled) {
+			out.Code = CodeCanceled
 		}
 		return nil
 	})

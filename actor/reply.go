@@ -83,7 +83,7 @@ func (s *System) answer(self *core, to replyTarget, answer any) {
 // answerFailure tells an asker of a failure. A protoactor actor in this system gets
 // the *Failure itself.
 func (s *System) answerFailure(self *core, to replyTarget, err error) {
-	f := behaviorFailure(err)
+	f := behaviorFailure(to.asker, err)
 	if to.corr == 0 && !isAsker(to.pid()) && s.isLocal(to.pid()) {
 		s.send(to.pid(), &Failure{Code: f.Code, Text: f.Text})
 		return

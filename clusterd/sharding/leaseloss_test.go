@@ -2,6 +2,7 @@ package sharding_test
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync/atomic"
 	"testing"
@@ -23,11 +24,37 @@ func (payer) Receive(c *durable.Context, m *emptypb.Empty) error {
 	return c.Send(actor.EntityRef[*emptypb.Empty](c.System(), "bank", "a"), m)
 }
 
-// bank takes six seconds for a payment, and heeds its context.
-type bank struct{ paid *atomic.Int32 }
+// bank takes six seconds for a payment, and heeds its context. style is how it reports an error.
+type bank struct {
+	paid  *atomic.Int32
+	style string
+}
 
-func (b bank) Receive(c *actor.Context[*emptypb.Empty], _ *emptypb.Empty) error {
+func (b bank) Receive(c *actor.Context[*emptypb.Empty], m *emptypb.Empty) error {
 	ctx := c.Context()
+	if b.style == "Replier" {
+		r := c.Replier()
+		go func() {
+			if err := b.pay(ctx); err != nil {
+				r.Fail(err)
+			} else {
+				r.Reply(m)
+			}
+		}()
+		return nil
+	}
+	switch err := b.pay(ctx); {
+	case err != nil && b.style == "Fail":
+		c.Fail(err)
+		return nil
+	case err != nil && b.style == "other error":
+		return errors.New("the call was aborted")
+	default:
+		return err
+	}
+}
+
+func (b bank) pay(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
@@ -55,9 +82,15 @@ func (b consumer) Receive(c *actor.Context[error], _ error) error {
 // TestShortLossOfTheLease: it ends the contexts of entities. A durable send whose handler fails
 // for that was not refused, and comes again. A singleton hears of the end of its work.
 func TestShortLossOfTheLease(t *testing.T) {
+	for _, style := range []string{"return", "other error", "Fail", "Replier"} {
+		t.Run(style, func(t *testing.T) { shortLossOfTheLease(t, style) })
+	}
+}
+
+func shortLossOfTheLease(t *testing.T, style string) {
 	var paid, loops atomic.Int32
 	payers := durable.NewKind("payer", func(string) durable.Behavior[*emptypb.Empty] { return payer{} })
-	banks := actor.NewKind("bank", func(string) actor.Behavior[*emptypb.Empty] { return bank{&paid} })
+	banks := actor.NewKind("bank", func(string) actor.Behavior[*emptypb.Empty] { return bank{&paid, style} })
 	consumers := actor.NewKind("consumer", func(string) actor.Behavior[error] { return consumer{&loops} })
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
 		services := []clusterd.Service{durable.Host(durable.Config{Shards: 1, Standby: i == 3}, payers), sharding.Proxy()}

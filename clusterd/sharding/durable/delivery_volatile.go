@@ -68,7 +68,7 @@ func (h *home) handleAskResult(m askResult, now time.Time) {
 func (h *home) isPermanent(to key, err error) bool {
 	var failed *actor.Failure
 	if errors.As(outcome(err), &failed) { // its behavior's own
-		return true
+		return failed.Code != actor.CodeCanceled
 	}
 	reasons := []error{actor.ErrMessageType, actor.ErrNotPortable, actor.ErrNotExposed}
 	if pid := to.pid(h.svc.sys); pid != nil && pid.Address != actor.EntityAddress && strings.Contains("/"+pid.Id, "/$") {

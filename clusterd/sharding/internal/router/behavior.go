@@ -67,14 +67,11 @@ func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
 	lease := b.entity.tokens.lease.Load()
 	err := b.user.Receive(c, m)
 	if err != nil && lease.Err() != nil && !errors.As(err, new(*actor.Failure)) {
-		return fmt.Errorf("%w: %w", err, errLeaseLost)
+		// Libraries have their own errors for a context that ended. See actor.CodeCanceled.
+		return fmt.Errorf("%w: its node lost the lease meanwhile: %w", err, lease.Err())
 	}
 	return err
 }
-
-// errLeaseLost is added to the error of a handler whose context ended with the lease. That is no
-// refusal of the message: the code is that of durable.ErrUnknownOutcome, so a send is repeated.
-var errLeaseLost = &actor.Failure{Code: "durable.unknown-outcome", Text: "its node lost the lease meanwhile"}
 
 // Stopped takes the snapshot if the entity moves, then calls the user's Stopped. An entity that
 // never started keeps the state that it arrived with. One that stops itself before its first
