@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"runtime/debug"
 	"slices"
 	"sort"
@@ -16,6 +17,10 @@ import (
 
 // handle lets an entity handle a message.
 func (h *home) handle(m *call) {
+	if h.interrupted() {
+		h.holdForNextRun(m)
+		return
+	}
 	// The lease is checked by the real clock: this node may have been stopped for a while.
 	if h.run == 0 || !h.MayAct() {
 		h.returnToRouter(m)
@@ -36,6 +41,21 @@ func (h *home) handle(m *call) {
 		h.passivate(e)
 		return
 	}
+	h.invoke(e, m)
+}
+
+// interrupted reports whether the run has ended, and the home has yet to read of that.
+func (h *home) interrupted() bool { return h.run != 0 && h.ctx.Err() != nil }
+
+// holdForNextRun holds a message like one whose command the log never accepts. So endRun returns
+// it to the router, behind the earlier ones.
+func (h *home) holdForNextRun(m *call) {
+	h.order++
+	h.held[Async] = append(h.held[Async], held{seq: math.MaxUint64, order: h.order, call: m})
+}
+
+// invoke calls the behavior, proposes its change and holds its outputs.
+func (h *home) invoke(e *entity, m *call) {
 	_, starts := m.msg.(startEntity)
 	if starts && e.started {
 		return
@@ -140,6 +160,10 @@ func (c *Context) receive(msg any) (ch *durablepb.Change, err error) {
 // undo answers a message that failed, and starts the entity again from the state
 // before it. Where nobody would hear of that, the message is a dead letter.
 func (h *home) undo(c *Context, m *call, err error) {
+	if h.interrupted() { // the end of its context may be why it failed
+		h.holdForNextRun(m)
+		return
+	}
 	switch msg := m.msg.(type) {
 	case startEntity:
 		h.newBehavior(c.entity) // its caller tries again, after a pause

@@ -43,11 +43,10 @@ type home struct {
 	self  actor.Ref[any]
 
 	// Owned by the actor.
-	rep    *replica
-	ctx    context.Context // ends with the run
-	cancel context.CancelFunc
-	run    uint64    // 0 = this node is not the primary
-	began  time.Time // of the run
+	rep   *replica
+	ctx   context.Context // ends with the run
+	run   uint64          // 0 = this node is not the primary
+	began time.Time       // of the run
 	commands
 	outputs
 	running
@@ -58,7 +57,8 @@ type home struct {
 	alarms
 
 	mu      sync.Mutex
-	updates updates // under mu
+	updates updates            // under mu
+	cancel  context.CancelFunc // ends ctx; the actor changes it under mu
 
 	handling atomic.Pointer[Context] // what a behavior has now; nil if none is called
 }
@@ -239,11 +239,20 @@ func (h *home) runDueWork(c *actor.Context[any]) {
 func (h *home) notify(change func(*updates)) {
 	h.mu.Lock()
 	change(&h.updates)
+	h.cancelIfRunEnded()
 	told := h.updates.notified
 	h.updates.notified = true
 	h.mu.Unlock()
 	if !told {
 		h.self.Tell(wake{})
+	}
+}
+
+// cancelIfRunEnded ends the run's context before the home reads of that end: a behavior may be
+// waiting for the context. Callers hold the lock.
+func (h *home) cancelIfRunEnded() {
+	if len(h.updates.runChanges) > 0 && h.cancel != nil {
+		h.cancel()
 	}
 }
 
@@ -281,7 +290,10 @@ func (h *home) beginRun(t runChange) {
 	if h.svc.cfg.without.term {
 		term = 1
 	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
 	h.ctx, h.cancel = context.WithCancel(router.WithTerm(context.Background(), "", term))
+	h.cancelIfRunEnded()
 }
 
 // endRun discards the run. Commands that the log had accepted may commit or not, so their askers get

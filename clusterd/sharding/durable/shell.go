@@ -354,6 +354,7 @@ func (sh *shell) stop(ctx context.Context, started bool) error {
 	}
 	for i := range sh.ends {
 		sh.ends[i].Store(0)
+		sh.endRun(i)
 	}
 	switch {
 	case sh.disk != nil:
