@@ -56,8 +56,12 @@ func (h hostService[M]) install(n node) error {
 		return err
 	}
 	s, err := serviceOf(n)
-	if err != nil || !opts.matchesRole(n.Self().Info.Roles) {
+	if err != nil {
 		return err
+	}
+	if !opts.matchesRole(n.Self().Info.Roles) {
+		s.roles[h.kind.Name] = opts.role
+		return nil
 	}
 	if err := n.Host(h.kind.Name); err != nil {
 		return fmt.Errorf("sharding: %w", err)

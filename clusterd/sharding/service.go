@@ -32,6 +32,7 @@ type service struct {
 	drained   bool
 
 	settings Settings
+	roles    map[string]string // by kind: the role that it needs and this node lacks
 	log      *slog.Logger
 	progress progressTracker
 	loadDue  time.Time // when the next report of the load is due
@@ -46,6 +47,7 @@ var _ clusterd.Attached = (*service)(nil)
 // newService creates the service and registers its router. It runs before traffic.
 func newService(n node) (*service, error) {
 	s := &service{node: n, log: throttle.Logger(n.System().Log()), settings: Settings{Rebalance: loadPeriod}}
+	s.roles = map[string]string{}
 	var err error
 	s.tokens, err = router.NewTokens(router.TokensConfig{
 		System: n.System(), MayAct: n.MayAct, Poke: func() { n.Poke(serviceName) }, SlotsStopped: s.slotClosed,
@@ -104,6 +106,11 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	s.tokens.SetView(&router.View{View: in, Cluster: cluster})
 	s.step(in)
 	s.tokens.KeepRoutes(s.ensureMachine().Kinds())
+	for kind, role := range s.roles { // order: only of the log
+		if !v.Shutdown && !slices.ContainsFunc(in.Members, func(m homes.Member) bool { return slices.Contains(m.Kinds, kind) }) {
+			s.log.Warn("no member hosts a kind", "kind", kind, "role", role)
+		}
+	}
 }
 
 // WeightKey is the key in clusterd.Config.Meta for a node's weight, a whole number from 1 to 1000.
