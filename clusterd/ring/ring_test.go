@@ -396,12 +396,35 @@ func TestWriteThatNeverBegins(t *testing.T) {
 		notDone("behind others", k.Node(1))
 		close(resume)
 
+		k.Freeze(1) // the seeds must not admit it before the cut
+		k.Freeze(2)
 		joiner := k.Begin()
 		k.Split([]int{1, 2, 3}, []int{joiner})
+		k.Thaw(1)
+		k.Thaw(2)
 		notDone("before the node has joined", k.Node(joiner))
 		k.HealAll()
 		k.Settle()
 		time.Sleep(5 * time.Second)
 		k.get(joiner, "a", "1", ring.All)
+	})
+}
+
+// TestDeadlineIsInTheError: the machine and the context time out at the same moment. The error
+// must not depend on which of them is first.
+func TestDeadlineIsInTheError(t *testing.T) {
+	run(t, 3, inMemory, func(k kit) {
+		k.put(1, "a", "1", ring.All)
+		for i := range 200 {
+			k.Cut(1, 3)
+			ctx, cancel := context.WithTimeout(k.T.Context(), 100*time.Millisecond)
+			err := words.At(k.Node(1)).Put(ctx, "a", wrapperspb.String("2"), ring.All)
+			cancel()
+			if !errors.Is(err, ring.ErrUnknownOutcome) || !errors.Is(err, context.DeadlineExceeded) {
+				k.T.Fatalf("write %d: got %v, want ErrUnknownOutcome and the end of its context", i, err)
+			}
+			k.Heal(1, 3)
+			time.Sleep(100 * time.Millisecond)
+		}
 	})
 }

@@ -181,6 +181,10 @@ func (s *service) call(ctx context.Context, req replica.Request) (replica.Result
 	})
 	select {
 	case res := <-answer:
+		if res.Err != nil && (ctx.Err() != nil || !time.Now().Before(deadline)) {
+			<-ctx.Done() // the machine has the same deadline, and its timer may be first
+			return res, s.contextError(ctx, errorOf(res))
+		}
 		return res, s.withReason(errorOf(res))
 	case <-s.Quit:
 		return replica.Result{}, clusterd.ErrStopped
