@@ -65,8 +65,8 @@ func (c *Context) System() *actor.System { return c.home.svc.sys }
 // Log is the node's logger.
 func (c *Context) Log() *slog.Logger { return c.home.svc.sys.Log() }
 
-// Context ends when this node is no longer the primary of the entity's shard. A message
-// that fails after that has not been refused: the next primary handles it.
+// Context ends when this node is no longer the primary of the entity's shard. A message whose
+// handler returns after that is undone, whatever it returns: the next primary handles it.
 func (c *Context) Context() context.Context { return c.home.ctx }
 
 // Reply answers the asker. The first answer wins. Without an asker it is dropped. A protobuf

@@ -63,6 +63,9 @@ func (h *home) invoke(e *entity, m *call) {
 	c := &Context{home: h, entity: e, from: m.from, level: m.kind.level, parts: e.parts, diskFull: h.svc.shell.isFull(h.shard)}
 	defer h.updateLRU(e)
 	ch, err := h.observe(c, m)
+	if h.interrupted() { // it may have given up, even without an error
+		err = h.ctx.Err()
+	}
 	own := uint64(0)
 	if err == nil && ch != nil && !h.hasRoom(c, ch) {
 		err = ErrDiskFull
@@ -160,7 +163,7 @@ func (c *Context) receive(msg any) (ch *durablepb.Change, err error) {
 // undo answers a message that failed, and starts the entity again from the state
 // before it. Where nobody would hear of that, the message is a dead letter.
 func (h *home) undo(c *Context, m *call, err error) {
-	if h.interrupted() { // the end of its context may be why it failed
+	if h.interrupted() { // no refusal; the entity is dropped with the run
 		h.holdForNextRun(m)
 		return
 	}

@@ -47,6 +47,7 @@ type home struct {
 	ctx   context.Context // ends with the run
 	run   uint64          // 0 = this node is not the primary
 	began time.Time       // of the run
+	ended time.Time       // of the last run
 	commands
 	outputs
 	running
@@ -190,7 +191,11 @@ func (h *home) returnToRouter(m *call) {
 	if m.from != nil || m.header != nil {
 		msg = &pa.MessageEnvelope{Message: m.msg, Sender: m.from, Header: m.header}
 	}
-	h.svc.groups.Requeue(m.kind.name, m.id, msg, m.when)
+	since := m.when
+	if h.ended.After(since) { // until then it had a primary, so that time is no part of MaxWait
+		since = h.ended
+	}
+	h.svc.groups.Requeue(m.kind.name, m.id, msg, since)
 }
 
 // Receive handles one message. Behaviors are guarded one by one, so of their faults only
@@ -304,7 +309,7 @@ func (h *home) endRun() {
 		return
 	}
 	h.cancel()
-	h.run = 0
+	h.run, h.ended = 0, time.Now()
 	h.rep.untrackReceivers()
 	var again []held
 	for l := range h.held {

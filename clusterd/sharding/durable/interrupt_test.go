@@ -50,6 +50,10 @@ func callerKind(source string, call *hangingCall) durable.Kind[*wrapperspb.Int64
 				return c.After(time.Second, "t", wrapperspb.Int64(1))
 			case m == -1 && source == "send":
 				return c.Send(actor.EntityRef[any](c.System(), "caller", "a"), wrapperspb.Int64(1))
+			case source == "nil": // it gives up without an error, and without a change
+				if call.do(c) == nil {
+					*state = *state*10 + max(m, 1)
+				}
 			default:
 				*state = *state*10 + max(m, 1)
 				return call.do(c)
@@ -81,10 +85,10 @@ func withHangingCall(t *testing.T, source string, f func(k *clustertest.Kit, pri
 	})
 }
 
-// TestMoveInterruptsAHandler: the context ends while the handler runs. Its error then is no
-// refusal: the next primary handles the message, once and in order.
+// TestMoveInterruptsAHandler: the context ends while the handler runs. Whatever it returns then,
+// the next primary handles the message, once and in order.
 func TestMoveInterruptsAHandler(t *testing.T) {
-	for source, want := range map[string]int64{"tell": 12, "start": 12, "timer": 1, "send": 1} {
+	for source, want := range map[string]int64{"tell": 12, "nil": 12, "start": 12, "timer": 1, "send": 1} {
 		t.Run(source, func(t *testing.T) {
 			withHangingCall(t, source, func(k *clustertest.Kit, primary int, ref actor.Ref[*wrapperspb.Int64Value], call *hangingCall) {
 				if want == 12 {
@@ -120,4 +124,22 @@ func TestEndOfAPrimaryInterruptsAHandler(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestInterruptedMessagesWaitAnew: MaxWait bounds the wait for a primary. The time that messages
+// have spent in and behind a handler does not count.
+func TestInterruptedMessagesWaitAnew(t *testing.T) {
+	withHangingCall(t, "tell", func(k *clustertest.Kit, primary int, ref actor.Ref[*wrapperspb.Int64Value], call *hangingCall) {
+		ref.Tell(wrapperspb.Int64(2))
+		time.Sleep(time.Minute)
+		k.Split([]int{primary}, []int{primary%3 + 1, (primary+1)%3 + 1})
+		k.Eventually("the call is aborted", call.aborted.Load)
+		time.Sleep(500 * time.Millisecond)
+		k.HealAll()
+		time.Sleep(15 * time.Second)
+		got, err := durable.Ask[*wrapperspb.Int64Value](k.T.Context(), ref.With(wrapperspb.Int64(0)))
+		if got.GetValue() != 12 {
+			k.T.Errorf("got the digits %d, %v; want 12", got.GetValue(), err)
+		}
+	})
 }

@@ -28,7 +28,8 @@ import (
 // is not repeated: it is a dead letter, and counts in [Status]. So is what is for an actor
 // without a name that has stopped, and what waits for a day for a kind that nobody hosts,
 // for a program that knows its type, for room among its receiver's timers, or for an actor
-// that is not durable. If such an actor fails with context.Canceled, it gets the message again.
+// that is not durable. If such an actor fails with context.Canceled, it gets the message again. So
+// what it passes to Fail after its context has ended must wrap that error.
 //
 // Errors: [ErrNotFinalized]; [ErrFull] if a million messages of the shard are under way,
 // and then this message is undone; one if to is the zero Ref or an entity of a kind that is
