@@ -27,6 +27,7 @@ func TestFullDisk(t *testing.T) {
 			t.Fatalf("after %d keys: %.100q", keys, got)
 		}
 		keys--
+		awaitFull(t, x)
 		if got, want := x.ask("strlen k0", "set {k0}new 1", "strlen k1", "sadd {k0}set a", "get {k0}new"), ":50000\r\n"+full+":50000\r\n"+full+"$-1\r\n"; got != want {
 			t.Errorf("a pipeline: got %.300q, want %q", got, want)
 		}
@@ -75,6 +76,7 @@ func TestExpiryMakesRoom(t *testing.T) {
 		for i := 0; x.ask(fmt.Sprintf("set k%d %s ex 30", i, value)) == "+OK\r\n"; i++ {
 			time.Sleep(50 * time.Millisecond)
 		}
+		awaitFull(t, x)
 		k.Eventually("there is room again", func() bool { return x.ask("set new "+value) == "+OK\r\n" })
 		if got := x.ask("get k0", "exists new"); got != "$-1\r\n:1\r\n" {
 			t.Errorf("then: got %.100q", got)
@@ -146,6 +148,16 @@ func TestFullDisksStayAsTheyAre(t *testing.T) {
 	})
 }
 
+// awaitFull follows the first refusal. Other shards may learn of the full disks a little later, and
+// a write that they still take would look like room that was made.
+func awaitFull(t *testing.T, x *testNode) {
+	t.Helper()
+	time.Sleep(2 * time.Second)
+	if got := x.ask("set new 1"); got != "-"+errDiskFull+"\r\n" {
+		t.Errorf("a write to full disks: got %q", got)
+	}
+}
+
 // sweepAll runs the sweeps of the nodes until end is called.
 func sweepAll(nodes []*testNode) (end func()) {
 	ended := make(chan struct{})
@@ -164,6 +176,7 @@ func testRoomBesideAKey(t *testing.T, expiry string) {
 		for ; x.ask(fmt.Sprintf("set {%d}stays 1", n), fmt.Sprintf("set {%d}goes %s%s", n, value, expiry)) == "+OK\r\n+OK\r\n"; n++ {
 			time.Sleep(50 * time.Millisecond)
 		}
+		awaitFull(t, x)
 		for i := 0; expiry == "" && i < n; i++ {
 			x.ask(fmt.Sprintf("del {%d}goes", i))
 		}
