@@ -118,6 +118,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	s := newServer(node, cfg.Name, cfg.replicas, cfg.limits, log)
 	if cfg.access.users != "" {
 		s.users = &users{file: cfg.access.users, log: throttle.Logger(log)}
+		s.users.reload() // the file may break before the first login
 	}
 	stop := s.serve(cfg.access.listener(listener, log))
 	defer stop()

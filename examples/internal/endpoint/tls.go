@@ -18,6 +18,9 @@ import (
 func TLS(l net.Listener, cert, key string, log *slog.Logger) net.Listener {
 	log = throttle.Logger(log)
 	var last atomic.Pointer[tls.Certificate]
+	if pair, err := LoadPair(cert, key); err == nil { // the files may break before the first client
+		last.Store(&pair)
+	}
 	return tls.NewListener(l, &tls.Config{GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 		pair, err := LoadPair(cert, key)
 		if err == nil {

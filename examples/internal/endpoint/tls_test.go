@@ -38,6 +38,7 @@ func TestKeyIsGone(t *testing.T) {
 	defer l.Close()
 	var log strings.Builder
 	secure := TLS(l, certFile, keyFile, slog.New(slog.NewTextHandler(&log, nil)))
+	os.Remove(keyFile) // even before the first client
 	for i := range 5 {
 		done := make(chan error, 1)
 		go func() {
@@ -56,7 +57,6 @@ func TestKeyIsGone(t *testing.T) {
 		if err := <-done; err != nil {
 			t.Errorf("client %d: %v", i, err)
 		}
-		os.Remove(keyFile) // once is enough
 	}
 	if n := strings.Count(log.String(), "level=ERROR"); n != 1 {
 		t.Errorf("got %d lines, want 1: %s", n, &log)
