@@ -277,15 +277,26 @@ func (s *selection) startPosition(r *request) (*cqlpb.Position, error) {
 		}
 		return at, nil
 	}
-	if s.limit == nil || s.count {
-		return at, nil
-	}
-	n, err := s.limit.number(r, "LIMIT")
-	if err == nil && n <= 0 {
-		err = native.Invalidf("LIMIT must be strictly positive")
-	}
+	n, err := s.rowLimit(r)
 	at.Left = uint32(n)
 	return at, err
+}
+
+// rowLimit returns how many rows LIMIT lets a request read, 0 for all.
+func (s *selection) rowLimit(r *request) (int, error) {
+	if !s.limit.isSet(r) {
+		return 0, nil
+	}
+	switch n, err := s.limit.number(r, "LIMIT"); {
+	case err != nil:
+		return 0, err
+	case n <= 0:
+		return 0, native.Invalidf("LIMIT must be strictly positive")
+	case s.count: // its result is one row
+		return 0, nil
+	default:
+		return int(n), nil
+	}
 }
 
 // reader reads the rows that a request wants, in their order.

@@ -50,16 +50,12 @@ func (c *compiler) filters(t *table, where []syntax.Relation) (all []filter, err
 }
 
 func (s *selection) runSystem(srv *server, r *request) (native.Response, error) {
-	most := int64(math.MaxInt64)
-	if s.limit != nil {
-		var err error
-		if most, err = s.limit.number(r, "LIMIT"); err != nil {
-			return nil, err
-		}
+	limit, err := s.rowLimit(r)
+	if err != nil {
+		return nil, err
 	}
 	wanted := make([][][]byte, len(s.where.filters)) // the values that each filter lets through
 	for i, f := range s.where.filters {
-		var err error
 		if wanted[i], err = f.is.values(r); err != nil {
 			return nil, err
 		}
@@ -70,7 +66,7 @@ func (s *selection) runSystem(srv *server, r *request) (native.Response, error) 
 		for i, v := range from {
 			rec.values[i] = value.Encode(v)
 		}
-		if s.where.match(&rec, wanted) && int64(len(found)) < most {
+		if s.where.match(&rec, wanted) && (limit == 0 || len(found) < limit) {
 			found = append(found, rec)
 		}
 	}
@@ -79,7 +75,7 @@ func (s *selection) runSystem(srv *server, r *request) (native.Response, error) 
 		res.Rows = [][][]byte{{value.Encode(int64(len(found)))}}
 		return res, nil
 	}
-	err := s.add(&res, found, r)
+	err = s.add(&res, found, r)
 	return res, err
 }
 
