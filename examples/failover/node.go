@@ -19,6 +19,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding"
+	"github.com/pando-go/pando/examples/internal/launcher"
 )
 
 // setup configures a node process.
@@ -88,8 +89,9 @@ func runNode(ctx context.Context, text string) error {
 	}
 	defer node.Close()
 	go printEvents(ctx, node, out)
-	go probeEntities(ctx, node, kind, out)
-	<-ctx.Done()
+	names, toProbe := io.Pipe()
+	go probeEntities(ctx, node, kind, names, out)
+	<-launcher.UntilEOF(ctx, io.TeeReader(os.Stdin, toProbe)).Done() // EOF: the parent is gone
 	return nil
 }
 
@@ -119,9 +121,9 @@ func printEvents(ctx context.Context, node *clusterd.Node, out *printer) {
 	}
 }
 
-// probeEntities asks each entity named on stdin until it answers.
-func probeEntities(ctx context.Context, node *clusterd.Node, kind actor.Kind[*wrapperspb.StringValue], out *printer) {
-	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
+// probeEntities asks each entity in names, one a line, until it answers.
+func probeEntities(ctx context.Context, node *clusterd.Node, kind actor.Kind[*wrapperspb.StringValue], names io.Reader, out *printer) {
+	for in := bufio.NewScanner(names); in.Scan(); {
 		ref := sharding.Ref(node, kind, in.Text())
 		for ctx.Err() == nil {
 			one, cancel := context.WithTimeout(ctx, 200*time.Millisecond)

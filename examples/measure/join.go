@@ -102,6 +102,9 @@ func joinAndLeave(ctx context.Context, c *trial.Cluster, load *trial.Load, befor
 	bad, _ := load.End()
 	fmt.Fprintf(out, "it left again, with everything in place after %v: longest gap %v, since the beginning %d not done, %d of unknown outcome, %d keys not linearizable\n",
 		took.Round(time.Millisecond), gap.Round(time.Millisecond), load.NotDone.Load(), load.Unknown.Load(), len(bad))
+	if len(bad) > 0 {
+		return errors.New("not linearizable")
+	}
 	return nil
 }
 

@@ -78,7 +78,7 @@ func spreadMain(ctx context.Context, args []string, out, errs io.Writer) error {
 		return cli.Usagef("-n %d: want 1 or more", o.n)
 	}
 	if text := os.Getenv(watcherEnv); text != "" {
-		return o.watch(ctx, text)
+		return o.watch(launcher.UntilEOF(ctx, os.Stdin), text)
 	}
 	return o.run(ctx, out, errs)
 }
