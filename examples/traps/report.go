@@ -25,7 +25,9 @@ func runAll(ctx context.Context, chosen []trap, repeats, parallel int, seed uint
 	for range parallel {
 		workers.Go(func() {
 			for j := range jobs {
-				rng := rand.New(rand.NewPCG(seed, uint64(len(traps)*j.repeat+j.trap)))
+				// By its place among all traps, so that -only repeats the tries of a whole run.
+				place := slices.IndexFunc(traps, func(t trap) bool { return t.name == chosen[j.trap].name })
+				rng := rand.New(rand.NewPCG(seed, uint64(len(traps)*j.repeat+place)))
 				r, err := chosen[j.trap].run(ctx, rng, j.repeat)
 				mu.Lock()
 				if err != nil {
