@@ -30,7 +30,8 @@ func (c *Context[M]) Log() *slog.Logger {
 	return x.logger
 }
 
-// Context is done when the actor stops, and when it restarts.
+// Context is done when the actor stops, and when it restarts. Both happen between two messages, so
+// a handler must not wait for it: use [Go] for long work.
 func (c *Context[M]) Context() context.Context { return c.cell.lifetime() }
 
 // Proto returns the actor's protoactor context, for features without a typed API.
