@@ -70,6 +70,10 @@ func (s *System) HandlePrefix(prefix string, p pa.Process) {
 	t.list.Store(&list)
 }
 
+// FrozenBytes is a message that its sender never changes again, so a transport need not copy it.
+// An actor on another node receives a plain []byte; a local one receives the FrozenBytes.
+type FrozenBytes []byte
+
 // Retransmitter marks a process behind [System.HandlePrefix] whose peers retransmit lost messages. An
 // undeliverable message for it is not a dead letter. If a process also takes user messages, its
 // protocol messages implement Retransmitter instead.

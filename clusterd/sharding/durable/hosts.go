@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
@@ -206,7 +207,7 @@ func (sh *shell) sendGroupPacket(p groups.Packet) {
 		return // it is not known where, or its member is gone; Raft asks again
 	}
 	pid := &pa.PID{Address: to, Id: groupPrefix + formatID(p.To) + "/" + formatID(sh.self)}
-	sh.svc.sys.Proto().Root.Send(pid, p.Data)
+	sh.svc.sys.Proto().Root.Send(pid, actor.FrozenBytes(p.Data))
 }
 
 // receiveGroupPacket takes a packet of another node's groups.
