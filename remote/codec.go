@@ -89,7 +89,7 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 		}
 		return name, out, nil
 	case actor.FrozenBytes:
-		// Without the copy, a replicated write of 64 KiB takes an eighth less time and a fifth less
+		// Without the copy, a replicated write of 64 KiB takes a tenth less time and a fifth less
 		// memory (BenchmarkReplicated of durable).
 		if len(m) > chunkBytes {
 			return typeBytes, m, nil

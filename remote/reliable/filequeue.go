@@ -28,7 +28,7 @@ import (
 // A producer locks Path + ".lock" until it stops or its process dies; [NewProducer] and [NewPool]
 // fail meanwhile. Nothing is locked without flock (Windows), or if you wrap the queue or call Open
 // yourself. A second Open then makes the first opener's calls fail, and may lose its concurrent
-// writes.
+// writes. An actor that starts a producer must close it in Stopped, or it cannot restart.
 type FileQueue struct {
 	Path string // the folder must exist; a missing file is an empty queue; nothing else may use it
 
