@@ -75,7 +75,10 @@ func (s *System) DeadLetter(to, from *pa.PID, msg any, reason error) {
 // recordDeadLetter is DeadLetter without protoactor's event. It returns nil if the message does
 // not count as a dead letter.
 func (s *System) recordDeadLetter(to, from *pa.PID, msg any, reason error) *DeadLetter {
-	if s.IsRetransmitted(to, msg) {
+	if w, ok := msg.(WrappedMessage); ok {
+		to, from, msg = w.UnwrapMessage()
+	}
+	if s.SuppressesDeadLetter(to, msg) {
 		return nil
 	}
 	if _, m, sender := pa.UnwrapEnvelope(msg); sender != nil {

@@ -74,10 +74,16 @@ func (s *System) HandlePrefix(prefix string, p pa.Process) {
 // An actor on another node receives a plain []byte; a local one receives the FrozenBytes.
 type FrozenBytes []byte
 
-// Retransmitter marks a process behind [System.HandlePrefix] whose peers retransmit lost messages. An
-// undeliverable message for it is not a dead letter. If a process also takes user messages, its
-// protocol messages implement Retransmitter instead.
-type Retransmitter interface{ Retransmits() }
+// DeadLetterSuppression marks a message that nobody misses, and that is therefore never a dead
+// letter: a protocol retransmits it, or it only wakes a service's own actor. On a process behind
+// [System.HandlePrefix] it marks all messages for that process.
+type DeadLetterSuppression interface{ SuppressDeadLetter() }
+
+// WrappedMessage is a service's message to its own actor that carries a user's. If it cannot be
+// delivered, the dead letter is the user's message, with its own receiver and asker.
+type WrappedMessage interface {
+	UnwrapMessage() (to, from *pa.PID, msg any)
+}
 
 // Relay marks a process behind [System.HandlePrefix] that passes messages on. Addressee returns
 // the final receiver of a message to id, which a dead letter names; nil if that is the id itself.
@@ -91,12 +97,20 @@ func (s *System) addressee(to *pa.PID) *pa.PID {
 	return to
 }
 
-// IsRetransmitted reports whether the sender retransmits msg if it is lost: see [Retransmitter].
-// Any goroutine may call it.
-func (s *System) IsRetransmitted(to *pa.PID, msg any) bool {
-	_, process := s.prefixes.find(to.GetId()).(Retransmitter)
-	_, message := msg.(Retransmitter)
+// SuppressesDeadLetter reports whether msg or its receiver is a [DeadLetterSuppression]. Any
+// goroutine may call it.
+func (s *System) SuppressesDeadLetter(to *pa.PID, msg any) bool {
+	_, process := s.prefixes.find(to.GetId()).(DeadLetterSuppression)
+	_, message := msg.(DeadLetterSuppression)
 	return process || message
+}
+
+// Fail answers an asker as [Context.Fail] does, for a service that keeps askers by their PIDs. It
+// does nothing if asker is nil.
+func (s *System) Fail(asker *pa.PID, err error) {
+	if asker != nil {
+		s.answerFailure(nil, replyTarget{asker: asker}, err)
+	}
 }
 
 // Deliver delivers a user message to a local id; from is the asker, or nil. Ids "$ask/…" are

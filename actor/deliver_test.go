@@ -132,7 +132,7 @@ func (p *prefixProcess) Stop(*pa.PID)                        {}
 // protocol is a process whose counterparts repeat what gets lost.
 type protocol struct{ pa.Process }
 
-func (protocol) Retransmits() {}
+func (protocol) SuppressDeadLetter() {}
 
 func TestRetransmittedMessageIsNoDeadLetter(t *testing.T) {
 	sys := newSystem(t, actor.Config{})

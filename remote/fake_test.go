@@ -123,7 +123,7 @@ func (s *fakeSystem) Exposed(string) bool { return false }
 
 func (s *fakeSystem) SetAskTarget(_, _ *pa.PID) {}
 
-func (s *fakeSystem) IsRetransmitted(*pa.PID, any) bool { return false }
+func (s *fakeSystem) SuppressesDeadLetter(*pa.PID, any) bool { return false }
 
 func (s *fakeSystem) DeadLetter(to, from *pa.PID, msg any, reason error) {
 	s.mu.Lock()

@@ -39,7 +39,7 @@ type system interface {
 	Portable(pid *pa.PID) (address, id string)
 	NodeRemoved(address string, uid uint64)
 	SetAskTarget(asker, to *pa.PID)
-	IsRetransmitted(to *pa.PID, msg any) bool
+	SuppressesDeadLetter(to *pa.PID, msg any) bool
 	DeadLetter(to, from *pa.PID, msg any, reason error)
 	SpawnKind(kind, id, name string) (*pa.PID, error)
 	Reach(id string) actor.Reach

@@ -119,7 +119,7 @@ func (p *peer) dropMessage(to, from *pa.PID, msg any, reason error) {
 	if errors.Is(reason, actor.ErrMailboxFull) {
 		p.r.count.overflow.Add(1)
 	}
-	if !p.r.sys.IsRetransmitted(to, msg) {
+	if !p.r.sys.SuppressesDeadLetter(to, msg) {
 		p.r.count.undelivered.Add(1)
 		p.drops.of(reason).Add(1)
 		p.r.sys.DeadLetter(to, from, msg, reason)

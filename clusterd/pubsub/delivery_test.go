@@ -142,3 +142,21 @@ func TestOldSubscribersAfterRestart(t *testing.T) {
 		members(k, 1, 1, 2, 3)
 	})
 }
+
+// TestEndMakesNoDeadLetters: a node's actors stop before its services do. What the service tells
+// its own actor meanwhile is no dead letter.
+func TestEndMakesNoDeadLetters(t *testing.T) {
+	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+		k.Settle()
+		_, err := pubsub.Router(k.Node(1), "", news, actor.RoundRobin)
+		must(k, err)
+		time.Sleep(time.Second)
+		must(k, k.Node(1).System().Close(k.T.Context()))
+		must(k, news.Subscribe(k.Node(2), listen(k, 2).ref))
+		k.Kill(3)
+		time.Sleep(10 * time.Second)
+		if got := k.Node(1).System().DeadLetters(); got != (actor.DeadLetterCounts{}) {
+			k.T.Errorf("got the dead letters %+v, and nobody sent anything", got)
+		}
+	})
+}

@@ -37,6 +37,12 @@ type (
 	refresh struct{}
 )
 
+// SuppressDeadLetter implements actor.DeadLetterSuppression.
+func (refresh) SuppressDeadLetter() {}
+
+// SuppressDeadLetter implements actor.DeadLetterSuppression.
+func (subscription) SuppressDeadLetter() {}
+
 // Receive watches subscribers and routers, and updates the routees.
 func (g *watcher) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {

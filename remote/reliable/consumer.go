@@ -104,14 +104,12 @@ func (c *Context) Hold() Confirmation {
 type Confirmation struct{ c *confirmation }
 
 type confirmation struct {
+	ownMessage
 	to          actor.Ref[any]
 	producer    string
 	stream, seq uint64
 	done        atomic.Bool
 }
-
-// ExemptFromLimit makes it a mailbox.Exempt: the window bounds how many there are.
-func (*confirmation) ExemptFromLimit() {}
 
 // Confirm marks the message as processed, so the producer may drop it. Any goroutine may call it;
 // once is enough. After the actor has restarted it does nothing: the message will be delivered
@@ -124,19 +122,27 @@ func (c Confirmation) Confirm() {
 
 // flushAcks is what a consumer tells itself: it comes behind the letters that wait
 // in the mailbox already, so that one ack tells of all of them.
-type flushAcks struct{}
-
-// ExemptFromLimit makes it a mailbox.Exempt: no second one is sent while it is awaited.
-func (flushAcks) ExemptFromLimit() {}
+type flushAcks struct{ ownMessage }
 
 // startMarker is what a consumer tells itself when it starts. Letters before it were sent to a
 // former incarnation, and are dropped. Their base may be out of date, so they would repeat what was
 // confirmed. Also, a handler that keeps failing would consume one for each restart, while a window
 // of new ones arrives.
-type startMarker struct{ by *flow.Consumer }
+type startMarker struct {
+	ownMessage
+	by *flow.Consumer
+}
 
-// ExemptFromLimit makes it a mailbox.Exempt: no letter is taken until it has come.
-func (startMarker) ExemptFromLimit() {}
+// ownMessage is embedded in what a consumer tells itself.
+type ownMessage struct{}
+
+// ExemptFromLimit makes it a mailbox.Exempt: the consumer waits for each of them, and the window
+// bounds how many there are.
+func (ownMessage) ExemptFromLimit() {}
+
+// SuppressDeadLetter implements actor.DeadLetterSuppression: the producer repeats what is
+// not confirmed.
+func (ownMessage) SuppressDeadLetter() {}
 
 // consumer is the actor around flow.Consumer.
 type consumer[M proto.Message] struct {
@@ -283,7 +289,7 @@ func (b *consumer[M]) flush() {
 
 // Started tells the handler, if it wants to know.
 func (b *consumer[M]) Started(c *actor.Context[any]) error {
-	c.Self().Tell(startMarker{b.core})
+	c.Self().Tell(startMarker{by: b.core})
 	if s, ok := b.h.(actor.Starter[any]); ok {
 		return s.Started(c)
 	}

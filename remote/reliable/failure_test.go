@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/actortest"
 	"github.com/pando-go/pando/mailbox"
@@ -153,6 +155,28 @@ func TestHandlerConfirmsAsItStops(t *testing.T) {
 		k.Settle()
 		if n := p.Unconfirmed(); n != 0 {
 			k.Errorf("got %d unconfirmed, want 0", n)
+		}
+	})
+}
+
+// TestStoppedConsumerLosesNothingOfItsOwn: what it has told itself is no dead letter.
+func TestStoppedConsumerLosesNothingOfItsOwn(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		b := &book{onText: func(c *reliable.Context, s string) error {
+			if s == "last" {
+				c.System().Proto().Root.Stop(c.Self().PID())
+			}
+			return nil
+		}}
+		p := newProducer(k, actortest.Spawn(k, b.behavior(reliable.ConsumerConfig{})), reliable.Config{})
+		for _, s := range []string{"first", "last"} { // the first is acknowledged at once
+			send(k, p, s)
+			k.Advance(time.Second)
+		}
+		for _, l := range k.DeadLetters() {
+			if _, ofProducer := l.Message.(proto.Message); !ofProducer {
+				k.Errorf("got a dead letter of a %T", l.Message)
+			}
 		}
 	})
 }

@@ -21,8 +21,8 @@ func (Func) Stop(*pa.PID) {}
 // Repeated is a [Func] whose peers retransmit lost messages.
 type Repeated struct{ Func }
 
-// Retransmits implements actor.Retransmitter.
-func (Repeated) Retransmits() {}
+// SuppressDeadLetter implements actor.DeadLetterSuppression.
+func (Repeated) SuppressDeadLetter() {}
 
 // ProcessOf returns the local process of a PID, or nil. It distinguishes an actor from a later one
 // of the same name.

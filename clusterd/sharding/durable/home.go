@@ -135,6 +135,11 @@ type call struct {
 	header map[string]string
 }
 
+// UnwrapMessage implements actor.WrappedMessage.
+func (m *call) UnwrapMessage() (to, from *pa.PID, msg any) {
+	return pa.NewPID(actor.EntityAddress, m.kind.name+"/"+m.id), m.from, m.msg
+}
+
 // The backlog has two lanes. Kinds at All may wait for an absent member, which must not block other
 // kinds. They may use half of maxHeldAll, since other kinds can ask for All in single messages.
 const (
@@ -158,6 +163,9 @@ type (
 
 	retryStarts struct{}
 )
+
+// SuppressDeadLetter implements actor.DeadLetterSuppression.
+func (wake) SuppressDeadLetter() {}
 
 func newHome(svc *service, shard int) (*home, error) {
 	h := &home{svc: svc, shard: shard, running: running{live: map[key]*entity{}, lru: list.New()}}
@@ -230,8 +238,14 @@ func (h *home) Receive(c *actor.Context[any], m any) error {
 	return nil
 }
 
-// Stopped ends the context of the run with the node: its process may live on.
-func (h *home) Stopped(*actor.Context[any], error) { h.cancel() }
+// Stopped ends the context of the run with the node, whose process may live on, and refuses the
+// backlog.
+func (h *home) Stopped(*actor.Context[any], error) {
+	h.cancel()
+	for _, m := range slices.Concat(h.backlog[:]...) {
+		h.reject(m, ErrStopped)
+	}
+}
 
 // runDueWork starts queued entities, fires due timers and delivers sends.
 func (h *home) runDueWork(c *actor.Context[any]) {

@@ -225,8 +225,8 @@ func (sh *shell) receiveGroupPacket(path string, msg any) {
 // inlet is the process behind groupPrefix.
 type inlet struct{ router.ProcessFunc }
 
-// Retransmits implements actor.Retransmitter: Raft sends again what it misses.
-func (inlet) Retransmits() {}
+// SuppressDeadLetter implements actor.DeadLetterSuppression: Raft sends again what it misses.
+func (inlet) SuppressDeadLetter() {}
 
 // sendControl sends a control message to the service on another member.
 func (sh *shell) sendControl(to member.Node, p *durablepb.Packet) {

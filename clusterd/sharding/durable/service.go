@@ -56,7 +56,6 @@ type service struct {
 	kinds   map[string]*kind // fixed before traffic
 	groups  *router.Groups
 	shell   *shell
-	refuser actor.Ref[any] // sends failures to askers
 
 	started bool // the shell runs; owned by the node's goroutine
 }
@@ -149,9 +148,6 @@ func newService(n node, cfg Config, kinds map[string]*kind, host bool) (*service
 	if s.groups, err = s.newGroups(); err != nil {
 		return nil, err
 	}
-	if s.refuser, err = actor.Spawn(sys, "", actor.Func(refuserReceive)); err != nil {
-		return nil, err
-	}
 	if s.shell, err = newShell(s, host); err != nil {
 		return nil, err
 	}
@@ -203,17 +199,6 @@ func (s *service) answer(to *pa.PID, answer any) {
 	s.sys.Proto().Root.Send(to, answer)
 }
 
-// refusal is a message for the refuser: its sender gets err.
-type refusal struct{ err error }
-
-// refuserReceive answers askers with a failure, which only an actor can.
-func refuserReceive(c *actor.Context[any], m any) error {
-	if r, ok := m.(refusal); ok {
-		c.Fail(r.err)
-	}
-	return nil
-}
-
 // refuse tells an asker, if there is one, why there is no answer.
 func (s *service) refuse(to *pa.PID, err error) {
 	if to == nil {
@@ -223,7 +208,7 @@ func (s *service) refuse(to *pa.PID, err error) {
 	if !errors.As(err, &f) {
 		err = failure(err)
 	}
-	s.sys.Proto().Root.Send(s.refuser.PID(), &pa.MessageEnvelope{Message: refusal{err}, Sender: to})
+	s.sys.Fail(to, err)
 }
 
 // newGroups lets the node's router have the kinds.

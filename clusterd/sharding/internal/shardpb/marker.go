@@ -1,7 +1,7 @@
 package shardpb
 
-// Retransmits implements actor.Retransmitter: who sent a marker goes on without an answer.
-func (*Flush) Retransmits() {}
+// SuppressDeadLetter implements actor.DeadLetterSuppression: who sent a marker goes on without an answer.
+func (*Flush) SuppressDeadLetter() {}
 
-// Retransmits implements actor.Retransmitter, as that of [Flush] does.
-func (*Flushed) Retransmits() {}
+// SuppressDeadLetter implements actor.DeadLetterSuppression, as that of [Flush] does.
+func (*Flushed) SuppressDeadLetter() {}

@@ -1,7 +1,7 @@
 package durablepb
 
-// Retransmits implements actor.Retransmitter: a shard sends again what is not confirmed.
-func (*Delivery) Retransmits() {}
+// SuppressDeadLetter implements actor.DeadLetterSuppression: a shard sends again what is not confirmed.
+func (*Delivery) SuppressDeadLetter() {}
 
-// Retransmits implements actor.Retransmitter: a [Delivery] that comes again is confirmed again.
-func (*Confirmed) Retransmits() {}
+// SuppressDeadLetter implements actor.DeadLetterSuppression: a [Delivery] that comes again is confirmed again.
+func (*Confirmed) SuppressDeadLetter() {}

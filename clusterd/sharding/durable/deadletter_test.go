@@ -1,0 +1,51 @@
+package durable
+
+import (
+	"errors"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+)
+
+// TestDeadLettersOfAStoppedHome: they are the users' messages, each with its entity, whether they
+// waited in the backlog or in the mailbox. The service's own messages are none.
+func TestDeadLettersOfAStoppedHome(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		svc := newStillHome(t).svc
+		svc.kinds = map[string]*kind{"sum": {name: "sum"}}
+		h, err := newHome(svc, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		reasons := map[any]error{"in the backlog": ErrStopped, "late": actor.ErrStopped}
+		var mu sync.Mutex
+		var lost []any
+		svc.sys.Subscribe(func(e any) {
+			if l, ok := e.(*actor.DeadLetter); ok {
+				if l.To.Id != "sum/a" || !errors.Is(l.Reason, reasons[l.Message]) {
+					t.Errorf("got a %T for %s: %v; want one for sum/a with ErrStopped", l.Message, l.To.Id, l.Reason)
+				}
+				mu.Lock()
+				defer mu.Unlock()
+				lost = append(lost, l.Message)
+			}
+		})
+		h.waiting = maxHeld
+		h.Take("sum", "a", "in the backlog", time.Now())
+		synctest.Wait()
+		if err := svc.sys.Close(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		h.Take("sum", "a", "late", time.Now())
+		h.Take("sum", "a", &durablepb.Delivery{}, time.Now())
+		h.notify(func(*updates) {})
+		if want := []any{"in the backlog", "late"}; !slices.Equal(lost, want) {
+			t.Errorf("got the dead letters %v, want %v", lost, want)
+		}
+	})
+}
