@@ -241,8 +241,10 @@ func (k key) durable() bool { return k.kind != "" }
 // pid is the address of a receiver, nil if it has none in this system.
 func (k key) pid(sys *actor.System) *pa.PID {
 	if k.durable() {
-		return &pa.PID{Address: actor.EntityAddress, Id: k.kind + "/" + k.id}
+		return entityPID(k.kind, k.id)
 	}
 	ref, _ := actor.ParseRef[any](sys, k.id)
 	return ref.PID()
 }
+
+func entityPID(kind, id string) *pa.PID { return pa.NewPID(actor.EntityAddress, kind+"/"+id) }

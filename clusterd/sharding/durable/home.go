@@ -137,7 +137,7 @@ type call struct {
 
 // UnwrapMessage implements actor.WrappedMessage.
 func (m *call) UnwrapMessage() (to, from *pa.PID, msg any) {
-	return pa.NewPID(actor.EntityAddress, m.kind.name+"/"+m.id), m.from, m.msg
+	return entityPID(m.kind.name, m.id), m.from, m.msg
 }
 
 // The backlog has two lanes. Kinds at All may wait for an absent member, which must not block other

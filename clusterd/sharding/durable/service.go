@@ -238,7 +238,7 @@ func (s *service) undeliverable(kind, id string, msg any, reason error) {
 		s.refuse(from, reason)
 		return
 	}
-	s.sys.DeadLetter(&pa.PID{Address: actor.EntityAddress, Id: kind + "/" + id}, nil, m, reason)
+	s.sys.DeadLetter(entityPID(kind, id), nil, m, reason)
 }
 
 // ViewActive passes each view on. Before the first one there is nothing to do.
