@@ -13,7 +13,7 @@ import (
 // together share an entry of the log, a write to the disk and a packet.
 type draft struct {
 	*durablepb.Command // nil: there is none
-	size               int
+	size, cost         int
 	level              Level
 }
 
@@ -49,10 +49,13 @@ func (h *home) propose(e *entity, level Level, ch *durablepb.Change) error {
 		h.draft.size -= proto.Size(h.draft.Changes[e.draftIndex])
 	}
 	cmd := h.reserve(level, size)
-	if h.supersedes(e, ch) { // unless add has begun the next command
+	if h.supersedes(e, ch) { // unless reserve has begun the next command
 		cmd.Changes[e.draftIndex] = ch
 		return nil
 	}
+	cost := costOf(ch, size)
+	h.draft.cost += cost
+	h.charge(cost)
 	if last := h.drafted(e); onlyEvents(ch) && onlyEvents(last) {
 		last.Events = append(last.Events, ch.Events...)
 		return nil
@@ -100,7 +103,7 @@ func (h *home) submit() {
 	d := h.draft
 	h.draft = draft{}
 	data := marshal(d.Command)
-	h.sizes = append(h.sizes, len(data))
+	h.inflight = append(h.inflight, weight{len(data), d.cost})
 	h.bytes += len(data)
 	h.svc.shell.propose(proposal{h.shard, d.level, d.Command, data})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // This file delivers what the entities of a shard send to others. The sender's shard stores each
@@ -43,6 +44,8 @@ type destination struct {
 	since      time.Time     // of the first try that it has not answered, if it is a durable entity
 	ackTimeout time.Duration // for an answer, if it is no durable entity
 	next       time.Time     // when to send, again or for the first time
+	window     int           // of that try
+	used       [windows]usage
 }
 
 // Before orders destinations by their next try.
@@ -51,7 +54,15 @@ func (p *destination) Before(o *destination) bool { return p.next.Before(o.next)
 // deliveries is a home's schedule of tries.
 type deliveries struct {
 	byReceiver map[key]*destination
-	queue      pqueue.Queue[*destination]
+	queues     [windows]pqueue.Queue[*destination]
+	used       [windows]usage
+}
+
+// set schedules a receiver's next try.
+func (m *deliveries) set(p *destination, window int, next time.Time) {
+	m.queues[p.window].Remove(p)
+	p.window, p.next = window, next
+	m.queues[window].Set(p)
 }
 
 // deliverDue sends what is due.
@@ -63,48 +74,69 @@ func (h *home) deliverDue(c *actor.Context[any]) {
 	for _, k := range h.rep.takeNewReceivers() {
 		h.deliveries.schedule(k, now)
 	}
-	for h.deliveries.queue.Len() > 0 {
-		p := h.deliveries.queue.First()
-		if p.next.After(now) {
-			h.wakeAt(c, p.next)
-			return
-		}
-		if !h.MayAct() {
-			h.wakeAt(c, now.Add(leasePollInterval))
-			return
-		}
+	for p := h.nextDue(c, now); p != nil; p = h.nextDue(c, now) {
 		h.deliver(c, p, now)
 	}
 }
 
+// nextDue returns a receiver that is due and whose window is open. If there is none, it has set
+// the alarm.
+func (h *home) nextDue(c *actor.Context[any], now time.Time) *destination {
+	for window, queue := range h.deliveries.queues {
+		switch {
+		case queue.Len() == 0:
+		case queue.First().next.After(now):
+			h.wakeAt(c, queue.First().next)
+		case !h.MayAct():
+			h.wakeAt(c, now.Add(leasePollInterval))
+		case !h.isOpen(window, now):
+			h.wakeAt(c, h.nextPeriod(now)) // an answer may open it earlier
+		default:
+			return queue.First()
+		}
+	}
+	return nil
+}
+
 // schedule makes a receiver due now, unless a confirmation of it is awaited.
 func (m *deliveries) schedule(k key, now time.Time) {
-	switch p := m.byReceiver[k]; {
-	case p == nil:
-		p = &destination{to: k, began: now, next: now}
+	p := m.byReceiver[k]
+	if p == nil {
+		p = &destination{to: k, began: now}
 		m.byReceiver[k] = p
-		m.queue.Set(p)
-	case p.sent <= p.confirmed:
-		p.next = now
-		m.queue.Set(p)
+	}
+	if !p.Queued() || p.sent <= p.confirmed && p.next.After(now) { // one that is due keeps its place
+		m.set(p, firstTries, now)
 	}
 }
 
 // deliver sends a receiver the first messages that it has not confirmed.
 func (h *home) deliver(c *actor.Context[any], p *destination, now time.Time) {
 	list, low, left := h.rep.nextSends(p.to, p.confirmed)
-	if len(list) == 0 {
-		p.next = now.Add(maxResendBackoff) // until its confirmation is in the shard's state
-		if h.deliveries.queue.Set(p); !left {
-			h.deliveries.queue.Remove(p)
-			delete(h.deliveries.byReceiver, p.to)
-		}
-		return
-	}
-	if !p.to.durable() {
+	switch {
+	case !left:
+		h.deliveries.queues[p.window].Remove(p)
+		delete(h.deliveries.byReceiver, p.to)
+	case len(list) == 0: // until its confirmation is in the shard's state
+		h.deliveries.set(p, firstTries, now.Add(maxResendBackoff))
+	case !p.to.durable():
+		h.useWindow(p, p.window, h.periodOf(now), packetCost(list[:1]))
 		h.askVolatile(c, p, list[0], now)
-		return
+	case p.window != probes && !h.canReach(p.to):
+		h.deliveries.set(p, probes, now)
+	default:
+		h.useWindow(p, p.window, h.periodOf(now), packetCost(list))
+		h.sendPacket(p, list, low, now)
 	}
+}
+
+// canReach reports whether this node knows a durable receiver's kind and its primary.
+func (h *home) canReach(to key) bool {
+	return h.svc.kinds[to.kind] != nil && !h.svc.shell.noRoute[h.svc.shardOf(slots.Of(to.id))].Load()
+}
+
+// sendPacket sends to a durable entity.
+func (h *home) sendPacket(p *destination, list []*durablepb.Send, low uint64, now time.Time) {
 	p.sent = list[len(list)-1].GetNumber()
 	if p.backoff == 0 {
 		p.since = now
@@ -128,8 +160,11 @@ func (h *home) scheduleResend(p *destination, now time.Time) {
 		limit = maxRefusedBackoff
 	}
 	p.backoff = min(max(2*p.backoff, minResendBackoff), limit)
-	p.next = now.Add(p.backoff)
-	h.deliveries.queue.Set(p)
+	window := retries
+	if p.backoff >= maxResendBackoff || p.ackTimeout > minAckTimeout {
+		window = probes
+	}
+	h.deliveries.set(p, window, now.Add(p.backoff))
 }
 
 // expired reports whether to give up a send that this primary has tried since began.
@@ -149,8 +184,9 @@ func (h *home) handleConfirmed(m *durablepb.Confirmed) {
 	if h.run == 0 || p == nil || m.GetNumber() <= p.confirmed || m.GetNumber() > p.sent {
 		return
 	}
-	p.confirmed, p.backoff, p.next = m.GetNumber(), 0, time.Now()
-	h.deliveries.queue.Set(p)
+	p.confirmed, p.backoff = m.GetNumber(), 0
+	h.releaseWindows(p)
+	h.deliveries.set(p, firstTries, time.Now())
 	cmd := h.reserve(Async, proto.Size(m))
 	cmd.Confirmed = append(cmd.Confirmed, m)
 }

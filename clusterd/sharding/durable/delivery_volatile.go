@@ -37,8 +37,7 @@ func (h *home) askVolatile(c *actor.Context[any], p *destination, s *durablepb.S
 		return
 	}
 	p.ackTimeout = min(max(2*p.ackTimeout, minAckTimeout), maxAckTimeout)
-	p.next = now.Add(2 * p.ackTimeout) // the end of the ask comes before
-	h.deliveries.queue.Set(p)
+	h.deliveries.set(p, retries, now.Add(2*p.ackTimeout)) // the end of the ask comes before
 	actor.AskThen(c, ref.With(msg).Ack(), p.ackTimeout, func(_ any, err error) any { return askResult{p, s, err} })
 }
 
@@ -48,6 +47,7 @@ func (h *home) handleAskResult(m askResult, now time.Time) {
 	if h.run == 0 || h.deliveries.byReceiver[p.to] != p || m.send.GetNumber() <= p.confirmed {
 		return // of a run that has ended
 	}
+	h.releaseWindows(p)
 	if !errors.Is(m.err, actor.ErrTimeout) {
 		p.ackTimeout = 0
 	}

@@ -16,17 +16,6 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
-// How much of a shard may be under way at its primary. What comes beyond it waits
-// in the backlog, and what comes when that is full is refused with ErrFull.
-const (
-	maxInflight      = 2048    // commands that are not applied
-	maxInflightBytes = 4 << 20 // the same in bytes; the last one may exceed it
-	maxCommand       = 3 << 20 // bytes of one command, which is one message to other nodes
-	maxHeld          = 16384   // messages whose outputs wait for their level
-	maxHeldAll       = 2048    // those of them that wait for All
-	maxBacklog       = 16384   // messages of each lane
-)
-
 // home runs the entities of one shard while this node is its primary. It is an
 // actor: one message at a time for all entities of the shard, so a message of one
 // never meets a half-done one of another, and what they change goes into the
@@ -51,10 +40,11 @@ type home struct {
 	commands
 	outputs
 	running
-	backlog        [lanes][]*call
-	starts         startQueue
-	deliveries     deliveries
-	lastSendNumber uint64 // the last number of a send
+	backlog          [lanes][]*call
+	dueWorkWentFirst bool // see dueWorkGoesFirst
+	starts           startQueue
+	deliveries       deliveries
+	lastSendNumber   uint64 // the last number of a send
 	alarms
 
 	mu      sync.Mutex
@@ -66,12 +56,16 @@ type home struct {
 
 // commands are those of this run, which count from 1.
 type commands struct {
-	seq     uint64 // of the newest
-	draft   draft
-	applied uint64 // the newest that is in the shard's state
-	sizes   []int  // of those from applied+1 on
-	bytes   int    // their sum
+	seq      uint64 // of the newest
+	draft    draft
+	applied  uint64   // the newest that is in the shard's state
+	inflight []weight // of those from applied+1 on
+	bytes    int      // the sum of their bytes
+	cost     int      // the sum of their costs, and the draft's
 }
+
+// weight is what a command takes of the shard's limit and of the node's budget.
+type weight struct{ bytes, cost int }
 
 // outputs wait for the level of their messages.
 type outputs struct {
@@ -140,21 +134,6 @@ func (m *call) UnwrapMessage() (to, from *pa.PID, msg any) {
 	return entityPID(m.kind.name, m.id), m.from, m.msg
 }
 
-// The backlog has two lanes. Kinds at All may wait for an absent member, which must not block other
-// kinds. They may use half of maxHeldAll, since other kinds can ask for All in single messages.
-const (
-	defaultLane = iota
-	allLane     // of kinds at All
-	lanes
-)
-
-func (k *kind) lane() int {
-	if k.level == All {
-		return allLane
-	}
-	return defaultLane
-}
-
 // Messages of a home beside calls.
 type (
 	wake  struct{}
@@ -214,6 +193,10 @@ func (h *home) Receive(c *actor.Context[any], m any) error {
 		h.admit(m)
 	case wake:
 		h.applyUpdates()
+		if h.dueWorkGoesFirst() {
+			h.runDueWork(c)
+		}
+		h.drainBacklog()
 		h.runDueWork(c)
 	case alarm:
 		h.alarmAt = time.Time{}
@@ -293,7 +276,6 @@ func (h *home) applyUpdates() {
 		h.advance(n.progress)
 		h.proposeParts()
 	}
-	h.drainBacklog()
 }
 
 // beginRun opens a run: this node is the primary, and has applied all that earlier
@@ -336,7 +318,8 @@ func (h *home) endRun() {
 		}
 		h.held[l] = nil
 	}
-	h.waiting, h.sizes, h.bytes, h.draft, h.snapshotting = 0, nil, 0, draft{}, nil
+	h.charge(-h.cost)
+	h.waiting, h.inflight, h.bytes, h.draft, h.snapshotting = 0, nil, 0, draft{}, nil
 	clear(h.live)
 	h.lru.Init()
 	slices.SortFunc(again, func(a, b held) int { return cmp.Compare(a.order, b.order) })
@@ -364,12 +347,13 @@ func (h *home) failUnknownOutcome(out []output) {
 // advance records progress and releases the outputs whose level is reached.
 func (h *home) advance(p progress) {
 	if p.applied > h.applied {
-		n := min(int(p.applied-h.applied), len(h.sizes))
+		n := min(int(p.applied-h.applied), len(h.inflight))
 		h.applied = p.applied
-		for _, size := range h.sizes[:n] {
-			h.bytes -= size
+		for _, w := range h.inflight[:n] {
+			h.bytes -= w.bytes
+			h.charge(-w.cost)
 		}
-		h.sizes = h.sizes[n:]
+		h.inflight = h.inflight[n:]
 	}
 	h.reached[Async] = max(h.reached[Async], p.accepted)
 	h.reached[Quorum] = max(h.reached[Quorum], p.quorum)
@@ -390,38 +374,5 @@ func (h *home) release(l Level) {
 	h.waiting -= n
 	if h.held[l] = q[n:]; len(h.held[l]) == 0 {
 		h.held[l] = nil
-	}
-}
-
-// drainBacklog handles waiting messages while there is room.
-func (h *home) drainBacklog() {
-	for lane := range h.backlog {
-		for len(h.backlog[lane]) > 0 && !h.busy(lane) {
-			next := h.backlog[lane][0]
-			h.backlog[lane][0] = nil
-			h.backlog[lane] = h.backlog[lane][1:]
-			h.handle(next)
-		}
-		if len(h.backlog[lane]) == 0 {
-			h.backlog[lane] = nil
-		}
-	}
-}
-
-// busy reports whether a lane is at its limit of work in flight.
-func (h *home) busy(lane int) bool {
-	all := len(h.held[All])
-	return len(h.sizes) >= maxInflight || h.bytes >= maxInflightBytes || h.waiting >= maxHeld ||
-		all >= maxHeldAll || lane == allLane && all >= maxHeldAll/2
-}
-
-func (h *home) admit(m *call) {
-	switch lane := m.kind.lane(); {
-	case len(h.backlog[lane]) == 0 && !h.busy(lane):
-		h.handle(m)
-	case len(h.backlog[lane]) < maxBacklog:
-		h.backlog[lane] = append(h.backlog[lane], m)
-	default:
-		h.reject(m, ErrFull)
 	}
 }

@@ -94,6 +94,7 @@ func (sh *shell) beginRun(shard int) {
 		n.runChanges, n.progress = append(n.runChanges, runChange{run: run, rep: rep}), progress{}
 	})
 	sh.leaseChanged = append(sh.leaseChanged, shard)
+	sh.noRoute[shard].Store(false)
 	sh.svc.groups.SetPrimary(shard, sh.node(sh.self), l.role.Term, l.home) // what waits goes on with the lease
 }
 

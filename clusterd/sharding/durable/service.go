@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -56,6 +57,9 @@ type service struct {
 	kinds   map[string]*kind // fixed before traffic
 	groups  *router.Groups
 	shell   *shell
+
+	cost    atomic.Int64 // what the homes use of nodeBudget
+	windows nodeWindows
 
 	started bool // the shell runs; owned by the node's goroutine
 }

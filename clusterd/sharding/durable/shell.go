@@ -82,6 +82,7 @@ func (l *leases) isReadOnly(shard int) bool { return l.readOnly[shard].Load() }
 type published struct {
 	diskStats   atomic.Pointer[diskStats] // nil before the first measurement
 	startupDone atomic.Bool               // the wait for the first primaries is over
+	noRoute     []atomic.Bool             // by shard: no member is known to be its primary
 
 	mu               sync.Mutex
 	rows             []groups.Row      // by shard; under mu
@@ -118,7 +119,7 @@ func newShell(svc *service, host bool) (*shell, error) {
 		svc: svc, host: host, inbox: inbox.New(), quit: make(chan struct{}), ended: make(chan struct{}),
 		locals:    make([]localShard, n),
 		leases:    leases{base: time.Now(), ends: make([]atomic.Int64, n), diskFull: make([]atomic.Bool, n), readOnly: make([]atomic.Bool, n)},
-		published: published{rows: make([]groups.Row, n), lost: make([]time.Time, n), plannedPrimaries: make([]uint64, n)},
+		published: published{noRoute: make([]atomic.Bool, n), rows: make([]groups.Row, n), lost: make([]time.Time, n), plannedPrimaries: make([]uint64, n)},
 		runs:      runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		planner:   planner{sets: svc.numberedShards(), departed: map[uint64]bool{}}, layout: layout{map[uint32]snapshotID{}},
 

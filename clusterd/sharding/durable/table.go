@@ -147,6 +147,7 @@ func (sh *shell) updateRoute(shard int) {
 	if !sh.isSelf(id) {
 		to = sh.node(id)
 	}
+	sh.noRoute[shard].Store(!sh.membership.present[to.Address])
 	sh.svc.groups.SetPrimary(shard, to, epoch, nil)
 }
 

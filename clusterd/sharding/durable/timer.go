@@ -263,6 +263,7 @@ func (r *replica) requeueFiring() {
 type timerFired struct{ *timer }
 
 const (
+	timerBatch        = 100                    // in a row, before other messages have their turn
 	retryDelay        = time.Second            // after a timer's message could not be handled
 	leasePollInterval = 100 * time.Millisecond // while there is no lease
 	maxAlarmDelay     = time.Minute            // somebody may set the clock, or the machine sleep
@@ -274,7 +275,11 @@ func (h *home) fireDueTimers(c *actor.Context[any]) {
 		return
 	}
 	now := time.Now()
-	for !h.busy(defaultLane) { // else the shell wakes the home when there is room
+	for n := 0; !h.busy(defaultLane); n++ { // else the shell wakes the home when there is room
+		if n == timerBatch {
+			h.notify(func(*updates) {}) // go on behind what is in the mailbox
+			return
+		}
 		if !h.MayAct() {
 			h.wakeAt(c, now.Add(leasePollInterval))
 			return

@@ -1,0 +1,224 @@
+package durable_test
+
+import (
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/sharding"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
+	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+const writeTime = 20 * time.Millisecond
+
+// onSlowDisk runs f on one node with 16 shards, whose disk takes writeTime.
+func onSlowDisk(t *testing.T, f func(k *clustertest.Kit), kinds ...durable.AnyKind) {
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		disk := &faultyDisk{Memory: new(store.Memory)}
+		disk.faultPeriod.Store(&faultPeriod{slowToWrite, time.Now().Add(time.Hour), writeTime})
+		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{
+			durable.Host(durable.Config{Shards: 16, Replicas: 1, Store: disk}, kinds...),
+		}}
+	}, func(k *clustertest.Kit) {
+		settled(k, 1, 1)
+		time.Sleep(time.Second)
+		f(k)
+	})
+}
+
+// setTimers sets n timers, whose message is 0. Each counts as a change does.
+func setTimers(c *durable.Context, n int64, due time.Time) error {
+	for i := range n {
+		if err := c.At(due, fmt.Sprint(i), wrapperspb.Int64(0)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writers makes as many changes as a message says, and counts them.
+func writers(changes *atomic.Int64) durable.Kind[*wrapperspb.Int64Value] {
+	return script{receive: func(c *durable.Context, _ *int64, m int64) error {
+		changes.Add(m)
+		return setTimers(c, m, time.Now().Add(time.Hour))
+	}}.kind("writer")
+}
+
+// TestBurstOverAllShards: a node takes up its budget, and each shard at most its share on top.
+func TestBurstOverAllShards(t *testing.T) {
+	var changes atomic.Int64
+	kind := writers(&changes)
+	onSlowDisk(t, func(k *clustertest.Kit) {
+		for i := range 1000 {
+			durable.Ref(k.Node(1), kind, fmt.Sprint(i)).Tell(wrapperspb.Int64(20))
+		}
+		if synctest.Wait(); changes.Load() < 7000 || changes.Load() > 16_000 {
+			k.T.Errorf("%d changes are in flight, want 7000 to 16000", changes.Load())
+		}
+		if time.Sleep(20 * writeTime); changes.Load() != 20_000 {
+			k.T.Errorf("got %d changes, want all 20000", changes.Load())
+		}
+	}, kind)
+}
+
+// TestBurstOnOneShard: it may use the node's budget, which stops no other shard and refuses nothing.
+func TestBurstOnOneShard(t *testing.T) {
+	var changes atomic.Int64
+	kind := writers(&changes)
+	onSlowDisk(t, func(k *clustertest.Kit) {
+		tell := func(id string, times int, m int64) (inFlight int64) {
+			changes.Store(0)
+			for range times {
+				durable.Ref(k.Node(1), kind, id).Tell(wrapperspb.Int64(m))
+			}
+			synctest.Wait()
+			return changes.Load()
+		}
+		if got := tell("hot", 500, 20); got < 7000 || got > 8200 {
+			k.T.Errorf("%d changes of one shard are in flight, want 7000 to 8200", got)
+		}
+		if got := tell("other", 5, 20); got != 100 {
+			k.T.Errorf("another shard has made %d changes, want all 100", got)
+		}
+		tell("hot", 17_000, 0) // more than a backlog
+		time.Sleep(time.Second)
+		if lost := k.Node(1).System().DeadLetters(); lost != (actor.DeadLetterCounts{}) {
+			k.T.Errorf("got the dead letters %+v", lost)
+		}
+	}, kind)
+}
+
+// TestBacklogDoesNotStarveTimers: a timer fires while its shard stays busy.
+func TestBacklogDoesNotStarveTimers(t *testing.T) {
+	var changes, before atomic.Int64
+	kind := writers(&changes)
+	clock := script{receive: func(c *durable.Context, _ *int64, m int64) error {
+		before.Store(changes.Load())
+		return setTimers(c, m, time.Now().Add(time.Second+writeTime/2))
+	}}.kind("clock")
+	onSlowDisk(t, func(k *clustertest.Kit) {
+		durable.Ref(k.Node(1), clock, "x").Tell(wrapperspb.Int64(1))
+		time.Sleep(time.Second)
+		for range 1500 {
+			durable.Ref(k.Node(1), kind, "x").Tell(wrapperspb.Int64(20))
+		}
+		if time.Sleep(time.Second); before.Load() == 0 || before.Load() > 20_000 {
+			k.T.Errorf("the timer fired after %d of 30000 changes, want 1 to 20000", before.Load())
+		}
+	}, kind, clock)
+}
+
+// TestDueTimersDoNotStarveMessages: an ask does not wait for all timers that are due.
+func TestDueTimersDoNotStarveMessages(t *testing.T) {
+	kind := script{receive: func(c *durable.Context, fired *int64, m int64) error {
+		if c.Reply(wrapperspb.Int64(*fired)); m == 0 {
+			*fired++
+			time.Sleep(time.Millisecond)
+		}
+		return setTimers(c, m, time.Now().Add(time.Second))
+	}}.kind("slow")
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		kind.Ref(k.System(), "x").Tell(wrapperspb.Int64(1000))
+		time.Sleep(1050 * time.Millisecond)
+		if fired, err := askKit(k, kind, "x", -1); err != nil || fired > 300 {
+			k.Errorf("the ask came after %d timers, %v; want at most 300", fired, err)
+		}
+		time.Sleep(time.Second)
+		if fired, err := askKit(k, kind, "x", -1); err != nil || fired != 1000 {
+			k.Errorf("%d timers have fired, %v; want 1000", fired, err)
+		}
+	}, kind)
+}
+
+// fanOut sends to as many entities as a message says. Their kind and the start of their ids depend
+// on that number.
+func fanOut(to func(n int64) (kind, prefix string)) durable.Kind[*wrapperspb.Int64Value] {
+	return script{receive: func(c *durable.Context, _ *int64, n int64) error {
+		kind, prefix := to(n)
+		for i := range n {
+			if err := c.Send(actor.EntityRef[any](c.System(), kind, fmt.Sprint(prefix, i)), wrapperspb.Int64(1)); err != nil {
+				return err
+			}
+		}
+		return nil
+	}}.kind("fanout")
+}
+
+// TestFanOutHasAWindow: answers open it again.
+func TestFanOutHasAWindow(t *testing.T) {
+	var taken atomic.Int64
+	source := fanOut(func(int64) (string, string) { return "writer", "" })
+	onSlowDisk(t, func(k *clustertest.Kit) {
+		durable.Ref(k.Node(1), source, "x").Tell(wrapperspb.Int64(2500))
+		if time.Sleep(writeTime * 3 / 2); taken.Load() < 1500 || taken.Load() > 2000 {
+			k.T.Errorf("%d sends are in flight, want 1500 to 2000", taken.Load())
+		}
+		if time.Sleep(5 * writeTime); taken.Load() != 2500 {
+			k.T.Errorf("%d sends were taken, want all 2500", taken.Load())
+		}
+	}, source, writers(&taken))
+}
+
+// silentActor counts its messages, and never answers.
+type silentActor struct{ got *atomic.Int64 }
+
+func (m silentActor) Receive(c *actor.Context[any], _ any) error {
+	m.got.Add(1)
+	c.Replier()
+	return nil
+}
+
+// TestWindowOpensWithoutAnswers: silent receivers hold it for one period.
+func TestWindowOpensWithoutAnswers(t *testing.T) {
+	var got atomic.Int64
+	source := fanOut(func(int64) (string, string) { return "silent", "" })
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		k.Host(actor.NewKind("silent", func(string) actor.Behavior[any] { return silentActor{&got} }))
+		source.Ref(k.System(), "x").Tell(wrapperspb.Int64(2500))
+		if k.Advance(time.Second); got.Load() < 1500 || got.Load() > 2000 {
+			k.Errorf("%d sends are in flight, want 1500 to 2000", got.Load())
+		}
+		if k.Advance(2 * time.Second); got.Load() != 2500 {
+			k.Errorf("%d sends have arrived, want all 2500", got.Load())
+		}
+	}, source)
+}
+
+// TestSendsToALostShardDelayNoOthers: more than two windows of them wait.
+func TestSendsToALostShardDelayNoOthers(t *testing.T) {
+	var taken atomic.Int64
+	tags := map[string]string{} // by node: the start of ids that it runs
+	prefixes := map[int64]string{}
+	source := fanOut(func(n int64) (string, string) { return "writer", prefixes[n] })
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{
+			durable.Host(durable.Config{Shards: 4, Replicas: 1, Expect: 3}, source, writers(&taken)),
+		}}
+	}, func(k *clustertest.Kit) {
+		settled(k, 1, 1, 2, 3)
+		for i := 0; len(tags) < 3 && i < slots.Count; i++ {
+			tag := fmt.Sprint("{", i, "}")
+			tags[sharding.Home(k.Node(1), "writer", tag)] = tag
+		}
+		prefixes[4000], prefixes[1] = tags[k.Address(3)], tags[k.Address(2)]
+		k.Kill(3)
+		k.Settle()
+		for _, n := range []int64{4000, 1} {
+			durable.Ref(k.Node(1), source, tags[k.Address(1)]).Tell(wrapperspb.Int64(n))
+			time.Sleep(100 * time.Millisecond)
+		}
+		if taken.Load() != 1 {
+			k.T.Errorf("%d sends were taken, want the one for a shard that runs", taken.Load())
+		}
+	})
+}
