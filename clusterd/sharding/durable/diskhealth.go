@@ -23,7 +23,7 @@ type health struct {
 // diskProblem is what is wrong with a disk; zero: nothing.
 type diskProblem struct {
 	full bool
-	slow time.Duration // what a write takes
+	slow time.Duration // what a write takes; 0 below minReportedLatency
 }
 
 // diskHistory is what is remembered of a disk that was full or slow.
@@ -31,6 +31,7 @@ type diskHistory struct {
 	diskProblem
 	reportedAt time.Time
 	avoided    bool
+	slowSince  time.Time     // since when it is slower than the others; zero = it is not
 	since      time.Time     // when it was last worse than the others
 	cooldown   time.Duration // how long it must be well before it gets primaries again
 }
@@ -42,6 +43,11 @@ const (
 	maxCooldown          = time.Hour
 	slowFactor           = 4 // times the others: then primaries leave
 	healthRetention      = 2 * maxCooldown
+
+	// A disk that is not slow itself still tells whether another is slowFactor times as slow.
+	minReportedLatency = slowWrite / slowFactor
+	// slowFor is how long it must be so. Load slows all disks, but their reports come one by one.
+	slowFor = 5 * time.Second
 )
 
 // publishDiskStats is called by the disk's goroutine.
@@ -85,11 +91,14 @@ func (g diskStats) forGroups() groups.Room {
 func (sh *shell) reportHealth(now time.Time) {
 	h := &sh.health
 	coordinator, ok := sh.membership.coordinator()
-	a := diskProblem{h.local.fullness == full, h.local.slow}
+	a := diskProblem{full: h.local.fullness == full}
+	if g := sh.diskStats.Load(); g != nil && g.writeLatency >= minReportedLatency {
+		a.slow = g.writeLatency
+	}
 	if !ok || !sh.host || a == (diskProblem{}) && h.reported == a {
 		return
 	}
-	same := a.full == h.reported.full && (a.slow > 0) == (h.reported.slow > 0) && coordinator.id == h.reportedTo
+	same := a.full == h.reported.full && (a.slow-h.reported.slow).Abs() <= a.slow/4 && coordinator.id == h.reportedTo
 	if same && now.Sub(h.reportedAt) < healthReportInterval {
 		return
 	}
@@ -136,8 +145,8 @@ func (h *health) avoided(now time.Time, ids []uint64) map[uint64]bool {
 		}
 		a := h.problemOf(now, id)
 		usual := latencies[(len(latencies)-1)/2]
-		worse := a.full && 2*fullOnes < len(ids) || a.slow > 0 && a.slow >= slowFactor*usual
-		if out[id] = w.shouldAvoid(now, worse); !out[id] && now.Sub(w.since) > healthRetention {
+		worse := w.staysSlow(now, a.slow, usual) || a.full && 2*fullOnes < len(ids)
+		if out[id] = w.shouldAvoid(now, worse); !out[id] && a == (diskProblem{}) && now.Sub(w.since) > healthRetention {
 			delete(h.disks, id)
 		}
 	}
@@ -150,6 +159,18 @@ func (h *health) problemOf(now time.Time, id uint64) diskProblem {
 		return w.diskProblem
 	}
 	return diskProblem{}
+}
+
+// staysSlow reports whether a disk has been slow, and much slower than most, for slowFor.
+func (w *diskHistory) staysSlow(now time.Time, latency, usual time.Duration) bool {
+	if !isSlow(latency, w.avoided) || latency < slowFactor*usual {
+		w.slowSince = time.Time{}
+		return false
+	}
+	if w.slowSince.IsZero() {
+		w.slowSince = now
+	}
+	return now.Sub(w.slowSince) >= slowFor
 }
 
 // shouldAvoid reports whether a disk is to have no primaries. Each relapse doubles its cooldown, so that

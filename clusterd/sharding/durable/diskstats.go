@@ -92,11 +92,15 @@ func (m *meter) read(space store.Space, known bool) diskStats {
 	if g.refuses = m.refused; m.refused {
 		g.fullness = full
 	}
-	if g.writeLatency >= slowWrite || m.last.slow > 0 && g.writeLatency >= slowWrite/2 {
+	if isSlow(g.writeLatency, m.last.slow > 0) {
 		g.slow = g.writeLatency
 	}
 	m.last = g
 	return g
+}
+
+func isSlow(latency time.Duration, wasSlow bool) bool {
+	return latency >= slowWrite || wasSlow && latency >= slowWrite/2
 }
 
 // measure reports a new measurement.

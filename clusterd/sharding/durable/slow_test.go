@@ -172,3 +172,43 @@ func TestCatchUpBehindASlowLink(t *testing.T) {
 		})
 	}
 }
+
+// TestDisksThatAreAlikeMoveNothing: under load all disks get slow, though not at the same moment,
+// and only one may be beyond the limit.
+func TestDisksThatAreAlikeMoveNothing(t *testing.T) {
+	for name, others := range map[string]struct{ later, takes time.Duration }{
+		"a little faster": {0, 150 * time.Millisecond},
+		"a little later":  {2 * time.Second, 250 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var takes [4]atomic.Int64
+			var d disks
+			for i := range takes {
+				d.of(i).Fault = func([]store.Op, bool) error { time.Sleep(time.Duration(takes[i].Load())); return nil }
+			}
+			clustertest.Run(t, 3, hosts(&d, durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+				settled(k, 3, 1, 2, 3)
+				load := func(d time.Duration) (epochs uint64) {
+					for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+						if _, err := add(k, 1, "c", 1); err != nil {
+							k.T.Error(err)
+						}
+					}
+					rows, _ := durable.Table(k.Node(1))
+					for _, r := range rows {
+						epochs += r.Epoch
+					}
+					return epochs
+				}
+				before := load(5 * time.Second)
+				takes[3].Store(int64(250 * time.Millisecond))
+				load(others.later)
+				takes[1].Store(int64(others.takes))
+				takes[2].Store(int64(others.takes))
+				if after := load(20 * time.Second); after != before {
+					k.T.Errorf("%d primaries have moved, want none", after-before)
+				}
+			})
+		})
+	}
+}

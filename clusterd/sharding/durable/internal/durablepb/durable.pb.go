@@ -1837,7 +1837,7 @@ func (x *Move) GetTo() uint64 {
 type Health struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Full          bool                   `protobuf:"varint,1,opt,name=full,proto3" json:"full,omitempty"`
-	WriteMicros   uint64                 `protobuf:"varint,2,opt,name=write_micros,json=writeMicros,proto3" json:"write_micros,omitempty"` // the write latency; 0 unless the disk is slow
+	WriteMicros   uint64                 `protobuf:"varint,2,opt,name=write_micros,json=writeMicros,proto3" json:"write_micros,omitempty"` // the write latency; 0 if it is too short to matter
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
