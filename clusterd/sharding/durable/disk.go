@@ -43,8 +43,12 @@ type job struct {
 	fail func()
 }
 
-// batchOps bounds one batch: about how many operations, at most one job more.
-const batchOps = 1 << 14
+// A batch ends with the job that reaches one of these. A much larger one would be taken for a disk
+// that hangs.
+const (
+	batchOps   = 1 << 14
+	batchBytes = 16 << 20
+)
 
 func newDisk(s store.Store, onFault func(error), onStats func(diskStats)) *disk {
 	d := &disk{store: s, onFault: onFault, onStats: onStats, base: time.Now(), wake: make(chan struct{}, 1), quit: make(chan struct{}), ended: make(chan struct{})}
@@ -88,8 +92,11 @@ func (d *disk) loop() {
 func (d *disk) nextBatch() []job {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	n, ops := 0, 0
-	for n < len(d.queue) && ops < batchOps {
+	n, ops, bytes := 0, 0, 0
+	for n < len(d.queue) && ops < batchOps && bytes < batchBytes {
+		for _, op := range d.queue[n].ops {
+			bytes += len(op.Value)
+		}
 		ops += len(d.queue[n].ops)
 		n++
 	}

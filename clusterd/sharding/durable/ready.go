@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -204,46 +203,6 @@ const levelBits = 2
 // restartBits is how many bits of a run's number count its restarts in a term. More
 // restarts than that take the numbers of the next term.
 const restartBits = 20
-
-// snapshot freezes a shard's state and writes it in the background.
-func (sh *shell) snapshot(r groups.SnapshotRequest) {
-	l := &sh.locals[r.Shard]
-	rep := l.replica.Load()
-	if rep == nil {
-		return // given up
-	}
-	// Raft's own entries count in the index and are not applied here.
-	index := max(l.applied, r.Index)
-	if held := sh.layout.current[r.Shard].index; held >= index { // one came from another node meanwhile, in other bytes
-		sh.put(snapshotWritten{shard: r.Shard, index: held})
-		return
-	}
-	frozen := rep.freeze()
-	sh.snapshotWrites.Go(func() { sh.writeSnapshot(r.Shard, index, frozen) })
-}
-
-// writeSnapshot writes a snapshot piece by piece.
-func (sh *shell) writeSnapshot(shard uint32, index uint64, f *frozen) {
-	b := storeformat.Marshal(nil, f.message())
-	drop := store.DeleteRange(partsOf(shard, takenHere, index))
-	ops, failed := []store.Op{drop}, false // by the disk's goroutine
-	fail := func() { failed = true }
-	end := func() {
-		if failed { // there is no room for it: the log stays, and it is tried again
-			sh.disk.put(job{ops: []store.Op{drop}, done: func() { sh.put(snapshotWritten{shard: shard}) }})
-			return
-		}
-		sh.put(snapshotWritten{shard, index, uint64(len(b))})
-	}
-	for at := 0; at < len(b); at += partSize {
-		ops = append(ops, store.Put(partKey(shard, takenHere, index, uint64(at)), b[at:min(at+partSize, len(b))]))
-		if len(ops) >= 16 {
-			sh.disk.put(job{ops: ops, fail: fail})
-			ops = nil
-		}
-	}
-	sh.disk.put(job{ops: ops, sync: true, done: end, fail: func() { fail(); end() }})
-}
 
 // handleSnapshotRead gives the machine a piece of a snapshot.
 func (sh *shell) handleSnapshotRead(now time.Time, r groups.SnapshotRead) {
