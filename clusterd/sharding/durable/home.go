@@ -178,8 +178,10 @@ func (h *home) returnToRouter(m *call) {
 	if m.from != nil || m.header != nil {
 		msg = &pa.MessageEnvelope{Message: m.msg, Sender: m.from, Header: m.header}
 	}
-	since := m.when
-	if h.ended.After(since) { // until then it had a primary, so that time is no part of MaxWait
+	since := m.when // the time in which it had a primary is no part of MaxWait
+	if h.run != 0 {
+		since = time.Now()
+	} else if h.ended.After(since) {
 		since = h.ended
 	}
 	h.svc.groups.Requeue(m.kind.name, m.id, msg, since)

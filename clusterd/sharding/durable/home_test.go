@@ -70,10 +70,15 @@ func (s *sum) Receive(c *Context, m int64) error {
 }
 
 // nextHome takes what the home before it has not handled.
-type nextHome struct{ taken []any }
+type nextHome struct {
+	taken []any
+	since time.Time // of the last
+}
 
-func (*nextHome) MayAct() bool                             { return true }
-func (n *nextHome) Take(_, _ string, msg any, _ time.Time) { n.taken = append(n.taken, msg) }
+func (*nextHome) MayAct() bool { return true }
+func (n *nextHome) Take(_, _ string, msg any, since time.Time) {
+	n.taken, n.since = append(n.taken, msg), since
+}
 
 // TestNothingAcceptedIsHandledAgain: a message whose change needs no level waits for
 // an earlier one that does, and so for one more, empty command. If the log takes the
@@ -307,6 +312,40 @@ func TestToldBeyondTheBacklog(t *testing.T) {
 	}
 	if h.svc.sys.DeadLetters() == before {
 		t.Error("got no dead letter, want one")
+	}
+}
+
+// TestBacklogIsNoWaitForAPrimary: else a move, or a short gap in the lease, would end all messages
+// that have been in the backlog for MaxWait.
+func TestBacklogIsNoWaitForAPrimary(t *testing.T) {
+	h, next, lost := newStillHome(t), new(nextHome), time.Now()
+	h.svc.kinds = map[string]*kind{"sum": {name: "sum"}}
+	h.waiting = maxHeld
+	h.admit(&call{kind: &kind{name: "sum"}, id: "a", msg: int64(1), when: lost.Add(-time.Minute)})
+	h.svc.shell.ends[0].Store(0)
+	h.waiting = 0
+	h.drainBacklog()
+	h.svc.groups.SetPrimary(0, member.Node{Address: "a:1"}, 1, next)
+	if len(next.taken) != 1 || next.since.Before(lost) {
+		t.Errorf("got %v, waiting since %v before the lease was lost; want one that waits since then", next.taken, lost.Sub(next.since))
+	}
+}
+
+// TestEndedRunFreesTheBudget: its commands and its draft will never be reported as applied.
+func TestEndedRunFreesTheBudget(t *testing.T) {
+	k, err := NewKind("sum", func(string) Behavior[int64] { return &sum{} }).kind()
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := newStillHome(t)
+	h.svc.kinds = map[string]*kind{k.name: k}
+	for _, id := range []string{"submitted", "drafted"} {
+		h.admit(&call{kind: k, id: id, msg: int64(1)})
+		h.flush()
+	}
+	used := h.svc.cost.Load()
+	if h.endRun(); used < 2*itemCost || h.svc.cost.Load() != 0 {
+		t.Errorf("the budget's use went from %d to %d, want from two changes to 0", used, h.svc.cost.Load())
 	}
 }
 
