@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/actortest"
@@ -177,6 +178,47 @@ func TestStoppedConsumerLosesNothingOfItsOwn(t *testing.T) {
 			if _, ofProducer := l.Message.(proto.Message); !ofProducer {
 				k.Errorf("got a dead letter of a %T", l.Message)
 			}
+		}
+	})
+}
+
+// refusingQueue calls a function in place of Append.
+type refusingQueue struct {
+	reliable.Queue
+	refuse func() error
+}
+
+func (q refusingQueue) Append(uint64, []byte) error { return q.refuse() }
+
+// TestLostTrySendIsADeadLetter: its caller has no other way to get the message back.
+func TestLostTrySendIsADeadLetter(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		errDisk := errors.New("disk full")
+		to := actortest.Spawn(k, new(book).behavior(reliable.ConsumerConfig{}))
+		p := newProducer(k, to, reliable.Config{Queue: refusingQueue{reliable.NewMemoryQueue(), func() error {
+			time.Sleep(time.Second)
+			return errDisk
+		}}})
+		want := map[string]error{"not stored": errDisk, "being stored": errDisk, "in the mailbox": actor.ErrStopped}
+		for _, s := range []string{"not stored", "being stored", "in the mailbox"} {
+			if err := p.TrySend(wrapperspb.String(s)); err != nil {
+				k.Fatal(err)
+			}
+		}
+		k.Advance(1500 * time.Millisecond)
+		dead := k.DeadLetters()
+		if len(dead) != 1 {
+			k.Fatalf("got %d dead letters, want that of the message that was not stored", len(dead))
+		}
+		k.System().Proto().Root.Stop(dead[0].To) // the producer
+		k.Advance(time.Minute)
+		for _, l := range append(dead, k.DeadLetters()...) {
+			if m, _ := l.Message.(text); errors.Is(l.Reason, want[m.GetValue()]) {
+				delete(want, m.GetValue())
+			}
+		}
+		if len(want) > 0 {
+			k.Errorf("these are no dead letters: %v", want)
 		}
 	})
 }

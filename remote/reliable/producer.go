@@ -102,7 +102,7 @@ func (p *Producer[M]) Send(ctx context.Context, m M) error {
 	if err := p.permits.acquire(ctx); err != nil {
 		return p.wrapErr("send", err)
 	}
-	o := &offer{payload: payload, asked: true}
+	o := &offer{payload: payload}
 	err = p.ask(ctx, o)
 	if err != nil && !o.claimed.Swap(true) {
 		p.permits.release(1) // the actor never saw it, or will leave it alone
@@ -111,7 +111,7 @@ func (p *Producer[M]) Send(ctx context.Context, m M) error {
 }
 
 // TrySend is like Send, but never waits: it returns ErrFull while Config.Buffer messages are
-// unconfirmed. If the queue later fails to store m, the error is logged and m is lost.
+// unconfirmed. If the queue later fails to store m, or the producer stops first, m is a dead letter.
 func (p *Producer[M]) TrySend(m M) error {
 	payload, err := p.pack(m)
 	if err != nil {
@@ -120,7 +120,7 @@ func (p *Producer[M]) TrySend(m M) error {
 	if err := p.permits.tryAcquire(); err != nil {
 		return p.wrapErr("send", err)
 	}
-	p.ref.Tell(&offer{payload: payload})
+	p.ref.Tell(&toldOffer{offer{payload: payload}, p.ref.PID()})
 	return nil
 }
 

@@ -9,6 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	pa "github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/proto"
+
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/reliable/internal/flow"
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
@@ -18,7 +21,6 @@ import (
 type (
 	offer struct {
 		payload []byte
-		asked   bool // somebody waits for the outcome
 		// claimed decides who releases the permit: the actor that took the message, or the sender
 		// that gave up before. Whoever sets it first does.
 		claimed atomic.Bool
@@ -28,6 +30,20 @@ type (
 	removeWorker struct{ who actor.Addressable }
 	tick         struct{}
 )
+
+// toldOffer is the offer of TrySend. Nobody waits for its outcome, so its loss is a dead letter.
+type toldOffer struct {
+	offer
+	producer *pa.PID
+}
+
+// UnwrapMessage implements actor.WrappedMessage.
+func (o *toldOffer) UnwrapMessage() (to, from *pa.PID, msg any) {
+	if m, err := unpack[proto.Message](o.payload); err == nil {
+		return o.producer, nil, m
+	}
+	return o.producer, nil, o.payload // of a type that is not registered
+}
 
 type outcome struct{ err error }
 
@@ -123,8 +139,10 @@ func (b *producer) initCore(c *actor.Context[any], s *State) {
 func (b *producer) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
 	case *offer:
-		if err := b.handleOffer(c, m); m.asked {
-			c.Reply(outcome{err})
+		c.Reply(outcome{b.handleOffer(c, m)})
+	case *toldOffer:
+		if err := b.handleOffer(c, &m.offer); err != nil {
+			c.System().DeadLetter(m.producer, nil, m, err)
 		}
 	case *reliablepb.Ack:
 		if err := b.core.Ack(time.Now(), m); errors.Is(err, flow.ErrQueueBehind) && !b.loggedBehind {
