@@ -94,6 +94,9 @@ type subscriber struct {
 	process pa.Process
 }
 
+// SuppressDeadLetter implements actor.DeadLetterSuppression.
+func (subscriber) SuppressDeadLetter() {}
+
 // Receive watches each new subscriber.
 func (g *watcher) Receive(c *actor.Context[any], m any) error {
 	if who, ok := m.(subscriber); ok {

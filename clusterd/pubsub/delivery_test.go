@@ -151,7 +151,9 @@ func TestEndMakesNoDeadLetters(t *testing.T) {
 		_, err := pubsub.Router(k.Node(1), "", news, actor.RoundRobin)
 		must(k, err)
 		time.Sleep(time.Second)
+		late := listen(k, 1).ref
 		must(k, k.Node(1).System().Close(k.T.Context()))
+		must(k, news.Subscribe(k.Node(1), late))
 		must(k, news.Subscribe(k.Node(2), listen(k, 2).ref))
 		k.Kill(3)
 		time.Sleep(10 * time.Second)

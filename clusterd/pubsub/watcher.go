@@ -38,6 +38,12 @@ type (
 )
 
 // SuppressDeadLetter implements actor.DeadLetterSuppression.
+func (watch) SuppressDeadLetter() {}
+
+// SuppressDeadLetter implements actor.DeadLetterSuppression.
+func (addRouter) SuppressDeadLetter() {}
+
+// SuppressDeadLetter implements actor.DeadLetterSuppression.
 func (refresh) SuppressDeadLetter() {}
 
 // SuppressDeadLetter implements actor.DeadLetterSuppression.

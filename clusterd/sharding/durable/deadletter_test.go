@@ -8,8 +8,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	pa "github.com/asynkron/protoactor-go/actor"
+
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
 // TestDeadLettersOfAStoppedHome: they are the users' messages, each with its entity, whether they
@@ -46,6 +49,21 @@ func TestDeadLettersOfAStoppedHome(t *testing.T) {
 		h.notify(func(*updates) {})
 		if want := []any{"in the backlog", "late"}; !slices.Equal(lost, want) {
 			t.Errorf("got the dead letters %v, want %v", lost, want)
+		}
+	})
+}
+
+// TestStoppedListerRefusesAtOnce: its reader need not wait for a time-out to ask the next primary.
+func TestStoppedListerRefusesAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := newStillHome(t).svc.sys
+		stopped := router.ProcessFunc(func(_ string, msg any) {
+			_, m, from := pa.UnwrapEnvelope(msg)
+			sys.DeadLetter(nil, nil, listCall{m.(*durablepb.List), from}, actor.ErrStopped)
+		})
+		pid, _ := sys.Proto().ProcessRegistry.Add(stopped, "lister")
+		if _, err := actor.Ask[any](t.Context(), actor.RefOf[any](sys, pid).With(new(durablepb.List)).Within(pageTimeout)); !errors.Is(err, actor.ErrStopped) {
+			t.Errorf("got %v, want ErrStopped", err)
 		}
 	})
 }

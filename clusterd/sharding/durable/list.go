@@ -153,6 +153,7 @@ const (
 type lister struct {
 	s        *service
 	listings map[uint64]*listing
+	sweep    actor.Timer // ends the listings, if no request does before
 }
 
 // listing is what a reader reads: one kind of a shard at one moment.
@@ -165,6 +166,11 @@ type listing struct {
 type listCall struct {
 	*durablepb.List
 	from *pa.PID
+}
+
+// UnwrapMessage implements actor.WrappedMessage, so a lister that has stopped refuses its asker.
+func (m listCall) UnwrapMessage() (to, from *pa.PID, msg any) {
+	return &pa.PID{Id: listID}, m.from, m.List
 }
 
 // newLister takes its place in the actor system. It runs before traffic.
@@ -203,7 +209,8 @@ func (l *lister) Receive(c *actor.Context[any], m any) error {
 			return nil
 		}
 		l.s.answer(ask.from, page)
-		c.After(listingTTL, sweep{})
+		l.sweep.Stop()
+		l.sweep = c.After(listingTTL, sweep{})
 	}
 	return nil
 }
