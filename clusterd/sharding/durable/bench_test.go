@@ -66,6 +66,68 @@ func BenchmarkReplicated(b *testing.B) {
 	}
 }
 
+// BenchmarkBurst overloads three nodes: 5,000 entities each send 100 messages at once, or have 100
+// timers due at once. The shards should keep their primaries, and other asks should be answered.
+func BenchmarkBurst(b *testing.B) {
+	b.Run("sends", func(b *testing.B) {
+		benchmarkBurst(b, func(c *durable.Context, i int, _ time.Time) error {
+			return c.Send(actor.EntityRef[any](c.System(), c.Kind(), fmt.Sprint(c.ID(), ".", i)), wrapperspb.Int64(0))
+		})
+	})
+	b.Run("timers", func(b *testing.B) {
+		benchmarkBurst(b, func(c *durable.Context, i int, begun time.Time) error {
+			return c.At(begun.Add(10*time.Second), fmt.Sprint(i), wrapperspb.Int64(0))
+		})
+	})
+}
+
+func benchmarkBurst(b *testing.B, cause func(c *durable.Context, i int, begun time.Time) error) {
+	const entities, each = 5000, 100
+	var left atomic.Int64
+	kind := script{receive: func(c *durable.Context, state *int64, begun int64) (err error) {
+		if *state++; begun == 0 {
+			left.Add(-1)
+		}
+		for i := 0; begun > 0 && i < each && err == nil; i++ {
+			err = cause(c, i, time.Unix(0, begun))
+		}
+		c.Reply(wrapperspb.Int64(0))
+		return err
+	}}.kind("burst")
+	node := startNode(b, nil, durable.Config{}, kind)
+	for range 2 {
+		startNode(b, []string{node.System().Address()}, durable.Config{}, kind)
+	}
+	terms := func() (sum uint64) {
+		time.Sleep(4 * time.Second) // for elections to end
+		rows, _ := durable.Table(node)
+		for _, r := range rows {
+			sum += r.Epoch
+		}
+		return sum
+	}
+	before, slowest := terms(), time.Duration(0)
+	for b.Loop() {
+		left.Store(entities * each)
+		begun := time.Now()
+		for i := range entities {
+			durable.Ref(node, kind, fmt.Sprint(i)).Tell(wrapperspb.Int64(begun.UnixNano()))
+		}
+		for i := 0; left.Load() > 0; i++ {
+			if time.Sleep(20 * time.Millisecond); time.Since(begun) > 3*time.Minute {
+				b.Fatalf("%d messages have not come", left.Load())
+			}
+			asked := time.Now()
+			if _, err := durable.Ask[any](b.Context(), durable.Ref(node, kind, fmt.Sprint(i)).With(wrapperspb.Int64(-1)).Within(time.Minute)); err != nil {
+				b.Log(err)
+			}
+			slowest = max(slowest, time.Since(asked))
+		}
+	}
+	b.ReportMetric(float64(terms()-before), "elections")
+	b.ReportMetric(slowest.Seconds(), "s/slowest-ask")
+}
+
 func tempStore(b *testing.B) store.Store {
 	data, err := boltstore.Open(b.TempDir())
 	if err != nil {
@@ -112,7 +174,8 @@ func startAlone(b *testing.B, data store.Store, kind durable.AnyKind) *clusterd.
 // startNode starts a node that joins the seeds, or is the first if there are none.
 func startNode(b *testing.B, seeds []string, cfg durable.Config, kind durable.AnyKind) *clusterd.Node {
 	node, err := clusterd.Start(b.Context(), clusterd.Config{
-		Name: "bench", Listen: "127.0.0.1:0", Seeds: seeds, FoundAlone: seeds == nil, Logger: slog.New(slog.DiscardHandler),
+		FinalizeUpgrades: true,
+		Name:             "bench", Listen: "127.0.0.1:0", Seeds: seeds, FoundAlone: seeds == nil, Logger: slog.New(slog.DiscardHandler),
 		Services: []clusterd.Service{durable.Host(cfg, kind)},
 	})
 	if err != nil {
