@@ -3,6 +3,7 @@ package durable_test
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -208,6 +209,47 @@ func TestDisksThatAreAlikeMoveNothing(t *testing.T) {
 				if after := load(20 * time.Second); after != before {
 					k.T.Errorf("%d primaries have moved, want none", after-before)
 				}
+			})
+		})
+	}
+}
+
+// TestLeaveWithSlowDisks: a hand-over waits for writes. Its time-out must allow for them, or a node
+// under load never gets rid of its shards.
+func TestLeaveWithSlowDisks(t *testing.T) {
+	for _, takes := range []time.Duration{300, 500, 800} {
+		takes *= time.Millisecond
+		t.Run(takes.String(), func(t *testing.T) {
+			var slow, over atomic.Bool
+			var d disks
+			clustertest.Run(t, 3, func(i int) clusterd.Config {
+				d.of(i).Fault = func([]store.Op, bool) error {
+					if slow.Load() {
+						time.Sleep(takes + time.Duration(i)*7*time.Millisecond)
+					}
+					return nil
+				}
+				return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 8, Store: d.of(i)}, Counter)}}
+			}, func(k *clustertest.Kit) {
+				settled(k, 3, 1, 2, 3)
+				slow.Store(true)
+				var writers sync.WaitGroup
+				for i := range 40 {
+					writers.Go(func() {
+						for ; !over.Load(); time.Sleep(time.Duration(i) * 10 * time.Millisecond) {
+							if _, err := add(k, 1, fmt.Sprint("c", i), 1); err != nil {
+								k.T.Error(err)
+							}
+						}
+					})
+				}
+				time.Sleep(10 * time.Second)
+				if err := k.Node(3).Close(); err != nil {
+					k.T.Error(err)
+				}
+				over.Store(true)
+				writers.Wait()
+				slow.Store(false)
 			})
 		})
 	}

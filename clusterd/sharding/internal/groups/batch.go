@@ -1,6 +1,8 @@
 package groups
 
 import (
+	"time"
+
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 )
@@ -11,6 +13,7 @@ import (
 // in Packets may always be sent at once.
 type batch struct {
 	number      uint64
+	begun       time.Time // when it was handed out
 	writes      []Write
 	afterWrites []afterWrite
 	sync        bool
@@ -61,6 +64,7 @@ func (m *Machine) handlePersisted(in Persisted) error {
 	}
 	b := m.inflightBatches[0]
 	m.inflightBatches = m.inflightBatches[1:]
+	m.writeTime = m.now.Sub(b.begun)
 	m.completeBatch(b)
 	return nil
 }

@@ -30,6 +30,7 @@ type Machine struct {
 	inflightBatches []batch // handed out, not yet reported durable
 	nextBatch       batch   // of the Ready under construction
 	lastBatch       uint64
+	writeTime       time.Duration // of the newest durable batch, with its wait for earlier ones
 	out             Ready
 
 	nextHeartbeatAt time.Time
@@ -207,7 +208,7 @@ func (m *Machine) closeBatch() {
 	if m.out.Batch == 0 {
 		m.lastBatch++
 		m.out.Batch = m.lastBatch
-		m.inflightBatches = append(m.inflightBatches, batch{number: m.lastBatch})
+		m.inflightBatches = append(m.inflightBatches, batch{number: m.lastBatch, begun: m.now})
 	}
 	open := &m.inflightBatches[len(m.inflightBatches)-1]
 	if len(m.out.Writes) == 0 {

@@ -43,13 +43,15 @@ func (g *group) startTransfer(to uint64) {
 }
 
 // transferTimeout bounds each of a transfer's two phases. It includes the round trip: otherwise
-// this node would always start a new term before it hears from a distant transferee.
+// this node would always start a new term before it hears from a distant transferee. Each phase
+// also waits for writes, so it takes longer on slow disks.
 func (g *group) transferTimeout(to uint64) time.Duration {
 	rtt := time.Duration(0)
 	if mem := g.member(to); mem != nil {
 		rtt = min(mem.rtt, g.m.cfg.Timing.Lease)
 	}
-	return g.m.cfg.Timing.TransferTimeout + rtt
+	writes := min(3*g.m.writeTime, g.m.cfg.Timing.Lease)
+	return max(g.m.cfg.Timing.TransferTimeout, writes) + rtt
 }
 
 // drained tells whether no proposal is open and all is applied.
