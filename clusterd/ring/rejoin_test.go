@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
@@ -110,7 +111,7 @@ func (k kit) atRest(nodes ...int) {
 // of which it had most copies. Whichever yields, the ring is whole again, with what both have written.
 func TestYieldToTheSameRing(t *testing.T) {
 	for _, disks := range []bool{false, true} {
-		for _, goes := range []int{1, 3} {
+		for _, goes := range []int{1, 3}[:race.Less(2, 1)] {
 			stores := make([]store.Memory, 5)
 			config := func(i int) clusterd.Config {
 				cfg := ring.Config{Expect: 5}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -85,6 +86,9 @@ func withDiskSizes(t *testing.T, n int, level string, proxy bool, room func(i in
 				t.Fatal(err)
 			}
 			r.cfg.Store = &store.Memory{Limit: room(i)}
+			if withRaceDetector() && room(i) == 0 { // the sizes of limited disks are chosen for 256 shards
+				r.cfg.Shards = 32 // the heartbeats of 256 take most of the time, and run the same code
+			}
 			x.backend, services = r, []clusterd.Service{durable.Host(r.cfg, r.kind)}
 		}
 		nodes[i-1] = x
@@ -720,4 +724,9 @@ func TestProxyThatHasLeft(t *testing.T) {
 			})
 		})
 	}
+}
+
+func withRaceDetector() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
