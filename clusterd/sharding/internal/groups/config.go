@@ -55,7 +55,7 @@ type Timing struct {
 	Jitter time.Duration
 	// TransferTimeout, plus a round trip to the transferee, bounds each phase of a leadership transfer:
 	// draining and taking over. If the second times out, the old primary campaigns in a new term.
-	// Default 2 Heartbeat.
+	// On a slow disk the time of three writes takes its place, up to Lease. Default 2 Heartbeat.
 	TransferTimeout time.Duration
 }
 
