@@ -98,7 +98,7 @@ func (s *Store) Apply(ops []store.Op, _ bool) error {
 	if isUnlinked(s.handle) {
 		return s.wrap(errFileGone) // it can still be read, and copied
 	}
-	if err := s.commit(batchTx(ops)); err != nil {
+	if err := s.commitBatch(ops); err != nil {
 		return err
 	}
 	s.afterApply(ops)
@@ -304,8 +304,7 @@ func (s *Store) close() error {
 }
 
 // Space implements store.SpaceReporter. Free is the free space of the disk, or that below MaxSize,
-// plus the file's unused pages. Unused pages up to a quarter of the file do not count: they are too
-// fragmented for large values.
+// plus those of the file's unused pages that can be relied on.
 func (s *Store) Space() (store.Space, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -320,9 +319,18 @@ func (s *Store) Space() (store.Space, error) {
 	if err != nil {
 		return store.Space{}, s.wrap(err)
 	}
+	free = max(free, min((s.preallocated.Load()-size)/2, size/16)) // others may have filled the disk
 	if s.maxSize > 0 {
 		free = min(free, max(0, int64(s.maxSize)-size-allocSize))
 	}
-	usable := max(0, idle-size/4)
+	usable := reusable(size, idle, free)
 	return store.Space{Used: size - idle, Free: free + min(usable, math.MaxInt64-free)}, nil
+}
+
+// reusable estimates how many of a file's idle bytes can take large values, which need long runs of
+// pages. Up to a quarter of the file may be too fragmented, and up to half after the disk was full.
+// A value that finds no run makes the file grow, so the second quarter counts only while it can.
+// A little always counts if it cannot, so that the user goes on to free more.
+func reusable(size, idle, canGrow int64) int64 {
+	return max(0, (idle-size/2)*3/2, min(idle-size/4, 2*min(canGrow, size)), min(idle/16, 32<<20)-canGrow)
 }

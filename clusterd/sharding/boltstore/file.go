@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -29,7 +30,7 @@ type file struct {
 	metasSynced    bool          // its meta pages are known to be on the disk
 	unsyncedBatch  bool          // its last batch is there though its sync has failed
 	metas          []byte        // those pages right after a failed write; the operating system may drop them
-	preallocated   int64         // the offset up to which disk space is allocated
+	preallocated   *atomic.Int64 // the offset up to which disk space is allocated
 	abortSnapshots chan struct{} // closed when open snapshots must end
 }
 
@@ -58,6 +59,7 @@ func (f *file) open(path string, limit int) error {
 		return err
 	}
 	f.db.AllocSize, f.pageSize, f.abortSnapshots = allocSize, f.db.Info().PageSize, make(chan struct{})
+	f.preallocated = new(atomic.Int64)
 	if err := f.initialize(path); err != nil {
 		return errors.Join(err, f.db.Close())
 	}
@@ -207,29 +209,38 @@ func (f *file) readMetas() ([]byte, error) {
 // batchTx returns the transaction that applies ops.
 func batchTx(ops []store.Op) func(*bolt.Tx) error {
 	return func(tx *bolt.Tx) error {
-		b := tx.Bucket(dataBucket)
-		for _, op := range ops {
-			if err := applyOp(b, op); err != nil {
-				return err
-			}
-		}
-		return nil
+		_, err := applyOps(tx, ops)
+		return err
 	}
 }
 
-func applyOp(b *bolt.Bucket, op store.Op) error {
+// applyOps returns the bytes of the values that ops put, less those that they delete.
+func applyOps(tx *bolt.Tx, ops []store.Op) (growth int, err error) {
+	b := tx.Bucket(dataBucket)
+	for _, op := range ops {
+		n, err := applyOp(b, op)
+		if err != nil {
+			return 0, err
+		}
+		growth += n
+	}
+	return growth, nil
+}
+
+func applyOp(b *bolt.Bucket, op store.Op) (growth int, err error) {
 	if op.To == nil {
-		return b.Put(op.Key, op.Value)
+		return len(op.Value), b.Put(op.Key, op.Value)
 	}
 	// Next may skip a key after Delete, and a search for op.Key would walk over every leaf
 	// that is empty by then. So the search is for the key that was just deleted.
 	c := b.Cursor()
-	for k, _ := c.Seek(op.Key); k != nil && (len(op.To) == 0 || bytes.Compare(k, op.To) < 0); k, _ = c.Seek(k) {
+	for k, v := c.Seek(op.Key); k != nil && (len(op.To) == 0 || bytes.Compare(k, op.To) < 0); k, v = c.Seek(k) {
 		if err := c.Delete(); err != nil {
-			return err
+			return 0, err
 		}
+		growth -= len(v)
 	}
-	return nil
+	return growth, nil
 }
 
 // size returns the bytes that the file has, and how many of them are not used.
@@ -246,7 +257,7 @@ func (f *file) size() (size, idle int64, err error) {
 func (f *file) preallocate() {
 	size, _, err := f.size()
 	room := min(max(size/8, 1<<20), 64<<20)
-	if err == nil && size+room/2 > f.preallocated && allocate(f.handle, size, room) == nil {
-		f.preallocated = size + room
+	if err == nil && size+room/2 > f.preallocated.Load() && allocate(f.handle, size, room) == nil {
+		f.preallocated.Store(size + room)
 	}
 }
