@@ -86,7 +86,7 @@ func withDiskSizes(t *testing.T, n int, level string, proxy bool, room func(i in
 				t.Fatal(err)
 			}
 			r.cfg.Store = &store.Memory{Limit: room(i)}
-			if withRaceDetector() && room(i) == 0 { // the sizes of limited disks are chosen for 256 shards
+			if withRaceDetector() {
 				r.cfg.Shards = 32 // the heartbeats of 256 take most of the time, and run the same code
 			}
 			x.backend, services = r, []clusterd.Service{durable.Host(r.cfg, r.kind)}

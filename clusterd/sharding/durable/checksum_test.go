@@ -26,7 +26,7 @@ func TestChangedOnDisk(t *testing.T) {
 	if err := writeShard(&m, 3, 77, meta, state); err != nil {
 		t.Fatal(err)
 	}
-	l := layout{map[uint32]snapshotID{3: {5, received}}}
+	l := layout{current: map[uint32]snapshotID{3: {5, received}}}
 	ops := l.ops(nil, groups.Write{Shard: 3, Group: 77, Entries: []groups.Entry{{Index: 6, Term: 1, Data: command(1, 2, "a", "2")}}})
 	if err := m.Apply(append(ops, store.Put(keyIdentity, storeformat.Marshal(keyIdentity, &storeIdentity{Id: 9, Nodes: []uint64{7, 8}}))), true); err != nil {
 		t.Fatal(err)

@@ -26,6 +26,10 @@ type disk struct {
 	failing atomic.Bool  // that one has failed
 	meter   meter        // owned by the goroutine
 
+	// In bytes, set by the shell.
+	largestShard atomic.Int64
+	borrowed     atomic.Int64 // by snapshots whose predecessors may not be deleted yet
+
 	mu    sync.Mutex
 	queue []job
 	wake  chan struct{}
@@ -41,6 +45,10 @@ type job struct {
 	// fail, if not nil, is called in place of done when there is no room for the job,
 	// which is then left out. Without it the disk is asked until it has room.
 	fail func()
+	// frees are deletions that may be applied out of turn, when an earlier job finds no room.
+	frees []store.Op
+	// perShard: only the ops of each shard must be atomic.
+	perShard bool
 }
 
 // A batch ends with the job that reaches one of these. A much larger one would be taken for a disk
@@ -130,10 +138,13 @@ func (d *disk) write(jobs []job) bool {
 			break
 		}
 		if errors.Is(err, store.ErrFull) {
-			if left := dropOptionalJobs(jobs); len(left) < len(jobs) {
+			if left, retry := d.makeRoom(jobs); retry {
 				jobs = left
 				ops, sync = mergeJobs(jobs)
 				continue
+			}
+			if pieces := splitJobs(jobs); len(pieces) > 1 {
+				return d.writeEach(pieces)
 			}
 			d.meter.refused = true
 			d.measure()
@@ -164,18 +175,6 @@ func mergeJobs(jobs []job) (ops []store.Op, sync bool) {
 		sync = sync || j.sync
 	}
 	return ops, sync
-}
-
-// dropOptionalJobs fails the jobs that may be left out, and returns the others.
-func dropOptionalJobs(jobs []job) (left []job) {
-	for _, j := range jobs {
-		if j.fail == nil {
-			left = append(left, j)
-			continue
-		}
-		j.fail()
-	}
-	return left
 }
 
 // writeHangTimeout is how long a write may take that does not fail. A busy disk can be slow,

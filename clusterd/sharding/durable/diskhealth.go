@@ -60,7 +60,7 @@ func (sh *shell) publishDiskStats(g diskStats) {
 // handleDiskStats logs a change of the disk's condition and passes it to the groups.
 func (sh *shell) handleDiskStats(now time.Time, g diskStats) {
 	was, log := sh.health.local, sh.svc.log
-	sh.health.local = g
+	sh.health.local, sh.layout.diskFull = g, g.fullness == full
 	switch attrs := []any{"used", g.space.Used, "free", g.space.Free}; {
 	case g.fullness == was.fullness:
 	case g.fullness == full:
@@ -83,7 +83,33 @@ func (sh *shell) handleDiskStats(now time.Time, g diskStats) {
 
 // forGroups is what the groups need to know.
 func (g diskStats) forGroups() groups.Room {
-	return groups.Room{Full: g.fullness == full, Unwritable: g.refuses}
+	return groups.Room{Full: g.fullness == full, Critical: g.critical(), Unwritable: g.refuses, Pressure: g.pressure}
+}
+
+// freeSpace returns the values for groups.Receive.
+func (sh *shell) freeSpace() (free, keep int64) {
+	if stats := sh.diskStats.Load(); stats != nil && stats.reserve > 0 {
+		return max(stats.space.Free, 1), min(stats.reserve/4, nodeBudget)
+	}
+	return 0, 0
+}
+
+// manageSpace tells the disk how much room a snapshot needs. On a full disk it has the followers
+// ask for smaller snapshots.
+func (sh *shell) manageSpace(now time.Time) {
+	stats, largest := sh.diskStats.Load(), 0
+	if stats == nil {
+		return
+	}
+	for i := range sh.locals {
+		largest = max(largest, sh.locals[i].size)
+	}
+	sh.disk.largestShard.Store(int64(largest))
+	sh.disk.borrowed.Add(-int64(sh.snapshots.ended[1]))
+	sh.snapshots.ended = [2]int{0, sh.snapshots.ended[0]}
+	if stats.fullness == full {
+		sh.input(now, groups.Shrink{Budget: uint64(max(stats.space.Free, 0) / 2)})
+	}
 }
 
 // reportHealth reports each change to the coordinator. It repeats a problem, since the message may be

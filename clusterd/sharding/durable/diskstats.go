@@ -11,6 +11,8 @@ import (
 type diskStats struct {
 	space        store.Space // zero if the store cannot tell
 	fullness     fullness
+	reserve      int64         // the disk is full if less is free
+	pressure     uint8         // see groups.Room
 	refuses      bool          // it refuses every write
 	writeLatency time.Duration // the median
 	slow         time.Duration // the same if that is long, else 0
@@ -18,8 +20,15 @@ type diskStats struct {
 
 // sameCondition reports whether two measurements agree in what the shell acts on.
 func (g diskStats) sameCondition(o diskStats) bool {
-	return g.fullness == o.fullness && g.refuses == o.refuses && (g.slow > 0) == (o.slow > 0)
+	return g.fullness == o.fullness && g.forGroups() == o.forGroups() && (g.slow > 0) == (o.slow > 0)
 }
+
+// critical reports whether half of the reserve is used.
+func (g diskStats) critical() bool { return g.space.Free < g.reserve/2 }
+
+// criticalPressure limits a critical disk to snapshots that free a third of their shard's space. Many
+// that free little would fragment what is left.
+const criticalPressure = 1
 
 // fullness is how full a disk is.
 type fullness uint8
@@ -41,7 +50,8 @@ const (
 )
 
 // A disk is nearly full, or full, when its free space is below both this fraction (one in n) and
-// these bytes.
+// these bytes plus room for two snapshots of the largest shard. A snapshot takes space before it
+// frees any.
 const (
 	nearlyFullPart, nearlyFullBytes = 5, 4 << 30
 	fullPart, fullBytes             = 10, 256 << 20
@@ -70,22 +80,26 @@ func (m *meter) medianLatency() time.Duration {
 
 // read classifies the disk, with hysteresis, so that a value at a limit does not flap. A nearly
 // full disk stays so until it has half as much room again, and a slow one until it is twice as
-// fast.
-func (m *meter) read(space store.Space, known bool) diskStats {
+// fast. Space that snapshots have borrowed does not make a disk full.
+func (m *meter) read(space store.Space, known bool, largestShard, borrowed int64) diskStats {
 	g := diskStats{space: space, writeLatency: m.medianLatency()}
 	if known {
 		total := space.Used + min(space.Free, 1<<60)
-		below := func(part, most int64, was bool) bool {
-			limit := min(total/part, most)
+		g.reserve = min(total/fullPart, fullBytes+2*largestShard)
+		g.pressure = pressureOf(space.Used, max(space.Free-g.reserve-largestShard, g.reserve/4))
+		if g.critical() {
+			g.pressure = min(g.pressure, criticalPressure)
+		}
+		below := func(limit int64, was bool) bool {
 			if was {
-				limit += limit / 2
+				return space.Free < limit+limit/2
 			}
-			return space.Free < limit
+			return space.Free < limit-min(borrowed, 2*largestShard, limit/2)
 		}
 		switch {
-		case below(fullPart, fullBytes, m.last.fullness == full):
+		case below(g.reserve, m.last.fullness == full):
 			g.fullness = full
-		case below(nearlyFullPart, nearlyFullBytes, m.last.fullness == nearlyFull):
+		case below(min(total/nearlyFullPart, nearlyFullBytes+2*largestShard), m.last.fullness == nearlyFull):
 			g.fullness = nearlyFull
 		}
 	}
@@ -97,6 +111,15 @@ func (m *meter) read(space store.Space, known bool) diskStats {
 	}
 	m.last = g
 	return g
+}
+
+// pressureOf returns how often the used space must be halved to fit into the spare space. Obsolete
+// data may take that fraction of each shard, and so cannot fill the disk.
+func pressureOf(used, spare int64) (pressure uint8) {
+	for used>>pressure > max(spare, 0) {
+		pressure++
+	}
+	return pressure
 }
 
 func isSlow(latency time.Duration, wasSlow bool) bool {
@@ -113,5 +136,5 @@ func (d *disk) measure() {
 			known = false // the next write says what is wrong
 		}
 	}
-	d.onStats(d.meter.read(space, known))
+	d.onStats(d.meter.read(space, known, d.largestShard.Load(), d.borrowed.Load()))
 }

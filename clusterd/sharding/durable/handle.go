@@ -113,8 +113,16 @@ func (h *home) reject(m *call, err error) {
 
 // hasRoom tells whether the disks of the shard take a change.
 func (h *home) hasRoom(c *Context, ch *durablepb.Change) bool {
-	sh := h.svc.shell
-	return !sh.isReadOnly(h.shard) && (c.askedForRoom || !sh.isFull(h.shard) || !c.entity.rec.grows(ch))
+	switch disks, rec := &h.svc.shell.disks[h.shard], c.entity.rec; {
+	case disks.unwritable.Load():
+		return false
+	case c.askedForRoom || !disks.full.Load():
+		return true
+	case disks.critical.Load() && rec != nil && len(ch.GetState()) > (len(rec.state)+rec.bytes)/2:
+		return false // the log stores the whole new state, which would use up the room for deletions
+	default:
+		return !rec.grows(ch)
+	}
 }
 
 // receive calls the behavior, turns a panic into an error, and returns the change. It is for

@@ -34,9 +34,10 @@ type (
 	batchWritten struct{ batch uint64 }
 	// snapshotWritten is a snapshot that is durable.
 	snapshotWritten struct {
-		shard uint32
-		index uint64
-		size  uint64
+		shard      uint32
+		index      uint64 // 0: it has failed
+		size       uint64
+		stateBytes int
 	}
 	// identityWritten tells that an identity is durable.
 	identityWritten struct{ answer func() }

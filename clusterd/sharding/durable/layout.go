@@ -3,6 +3,7 @@ package durable
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -41,8 +42,23 @@ const (
 	received  = 'r'
 )
 
-// partSize is how a snapshot that is taken here is cut for the store.
-const partSize = 64 << 10
+// A snapshot is cut into parts for the store. bbolt needs one run of free pages for two to four
+// neighboring values, even to delete. Large parts leave long runs behind, which large entries need.
+// Small parts are for a full file, which has few of those.
+const partSize, smallPartSize = 64 << 10, 8<<10 - 64
+
+// putParts stores the bytes that a snapshot has at an offset.
+func putParts(ops []store.Op, shard uint32, id snapshotID, offset uint64, data []byte, diskFull bool) []store.Op {
+	size := partSize
+	if diskFull {
+		size = smallPartSize
+	}
+	for part := range slices.Chunk(data, size) {
+		ops = append(ops, store.Put(partKey(shard, id.from, id.index, offset), part))
+		offset += uint64(len(part))
+	}
+	return ops
+}
 
 // nodeID is the value of keyNode.
 func nodeID(id uint64) []byte { return binary.BigEndian.AppendUint64(nil, id) }
@@ -64,6 +80,8 @@ func partKey(shard uint32, from byte, index, offset uint64) []byte {
 func partsOf(shard uint32, from byte, index uint64) (first, end []byte) {
 	return partKey(shard, from, index, 0), partKey(shard, from, index+1, 0)
 }
+
+func shardOfKey(k []byte) uint32 { return binary.BigEndian.Uint32(k[1:]) }
 
 // snapshotID names a snapshot of a shard.
 type snapshotID struct {
@@ -91,7 +109,10 @@ func dropParts(ops []store.Op, shard uint32, limit uint64, keep snapshotID) []st
 
 // layout turns the groups' writes into operations of the store. It knows each shard's current
 // snapshot. The shell owns it.
-type layout struct{ current map[uint32]snapshotID }
+type layout struct {
+	current  map[uint32]snapshotID
+	diskFull bool
+}
 
 func (l *layout) ops(ops []store.Op, w groups.Write) []store.Op {
 	shard := w.Shard
@@ -104,7 +125,7 @@ func (l *layout) ops(ops []store.Op, w groups.Write) []store.Op {
 		if p.Offset == 0 {
 			ops = l.stage(ops, shard)
 		}
-		ops = append(ops, store.Put(partKey(shard, received, p.Index, p.Offset), p.Data))
+		ops = putParts(ops, shard, snapshotID{p.Index, received}, p.Offset, p.Data, l.diskFull)
 	}
 	if w.Install != nil {
 		ops = append(ops, dropEntries(shard, 0))
@@ -205,13 +226,13 @@ func load(s store.Store) (*loaded, error) {
 	if err := storeformat.Durable.Check(s); err != nil {
 		return nil, err
 	}
-	l := &loaded{layout: layout{map[uint32]snapshotID{}}}
+	l := &loaded{layout: layout{current: map[uint32]snapshotID{}}}
 	at := map[uint32]int{}
 	of := func(k []byte) (*groups.Stored, error) {
 		if len(k) < 5 {
 			return nil, fmt.Errorf("key %q", k)
 		}
-		shard := binary.BigEndian.Uint32(k[1:])
+		shard := shardOfKey(k)
 		if i, ok := at[shard]; ok {
 			return &l.stored[i], nil
 		}

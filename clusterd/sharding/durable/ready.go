@@ -53,7 +53,7 @@ func (sh *shell) handleReady(now time.Time, rd groups.Ready) {
 		sh.changeRole(r)
 	}
 	for _, r := range rd.Snapshots {
-		sh.snapshot(r)
+		sh.queueSnapshot(r)
 	}
 	for _, r := range rd.Reads {
 		sh.handleSnapshotRead(now, r)
@@ -79,14 +79,14 @@ func (sh *shell) write(rd groups.Ready) {
 	for _, w := range rd.Writes {
 		ops = sh.layout.ops(ops, w)
 		if w.Destroy {
-			sh.locals[w.Shard].incoming = nil
+			sh.locals[w.Shard].incoming, sh.locals[w.Shard].size = nil, 0
 		}
 		if w.Part != nil {
 			sh.preload(int(w.Shard), w.Part)
 		}
 	}
 	batch := rd.Batch
-	sh.disk.put(job{ops: ops, sync: rd.Sync, done: func() { sh.put(batchWritten{batch}) }})
+	sh.disk.put(job{ops: ops, sync: rd.Sync, perShard: true, done: func() { sh.put(batchWritten{batch}) }})
 }
 
 // handleInstall replaces a shard's state by a snapshot that is durable here.
@@ -101,7 +101,8 @@ func (sh *shell) handleInstall(now time.Time, in groups.Install) {
 // reportSize lets the groups know how large a shard is.
 func (sh *shell) reportSize(now time.Time, shard uint32) {
 	if r := sh.locals[shard].replica.Load(); r != nil {
-		sh.input(now, groups.Resized{Shard: shard, Bytes: r.size()})
+		sh.locals[shard].size = r.size()
+		sh.input(now, groups.Resized{Shard: shard, Bytes: sh.locals[shard].size})
 	}
 }
 
@@ -228,7 +229,8 @@ func (sh *shell) readSnapshotPart(r groups.SnapshotRead) (data []byte, err error
 
 // dropSnapshots deletes snapshots that nobody needs.
 func (sh *shell) dropSnapshots(d groups.SnapshotDrop) {
-	sh.disk.put(job{ops: dropParts(nil, d.Shard, d.Index, sh.layout.current[d.Shard])})
+	ops := dropParts(nil, d.Shard, d.Index, sh.layout.current[d.Shard])
+	sh.disk.put(job{ops: ops, frees: ops})
 }
 
 // reportFailure reports a replica that was stopped.

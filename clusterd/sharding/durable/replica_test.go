@@ -100,7 +100,7 @@ func TestBranchesShareNothing(t *testing.T) {
 // TestLayout stores what groups write, as far as it is stored, and reads it back.
 func TestLayout(t *testing.T) {
 	var m store.Memory
-	l := layout{map[uint32]snapshotID{}}
+	l := layout{current: map[uint32]snapshotID{}}
 	write := func(w groups.Write) {
 		t.Helper()
 		w.Shard, w.Group = 5, 77

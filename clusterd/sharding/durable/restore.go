@@ -196,13 +196,9 @@ func (c *storedShard) covers(voters []uint64) bool {
 // writeShard writes a replica that has a snapshot and no log. Its term begins at the clock, in
 // seconds: sharding.Term follows from it, and the old cluster may have had later ones than its copies.
 func writeShard(s store.Store, shard uint32, group uint64, meta groups.SnapshotMeta, state []byte) error {
-	l := layout{map[uint32]snapshotID{}}
+	l := layout{current: map[uint32]snapshotID{}}
 	for at := 0; at < len(state); at += restoreBatchBytes {
-		var ops []store.Op
-		for off := at; off < min(at+restoreBatchBytes, len(state)); off += partSize {
-			part := state[off:min(off+partSize, len(state))]
-			ops = append(ops, store.Put(partKey(shard, received, meta.Index, uint64(off)), part))
-		}
+		ops := putParts(nil, shard, snapshotID{meta.Index, received}, uint64(at), state[at:min(at+restoreBatchBytes, len(state))], false)
 		if err := s.Apply(ops, false); err != nil {
 			return err
 		}
@@ -213,7 +209,7 @@ func writeShard(s store.Store, shard uint32, group uint64, meta groups.SnapshotM
 }
 
 // restoreBatchBytes is how many bytes of a snapshot are written at once.
-const restoreBatchBytes = 16 * partSize
+const restoreBatchBytes = 1 << 20
 
 // storedShard is one copy of a shard.
 type storedShard struct {
@@ -227,7 +223,7 @@ type storedShard struct {
 
 // readShard returns nil if the store has no copy.
 func readShard(s store.Store, shard uint32) (*storedShard, error) {
-	l := loaded{layout: layout{map[uint32]snapshotID{}}}
+	l := loaded{layout: layout{current: map[uint32]snapshotID{}}}
 	c := &storedShard{from: s, stored: groups.Stored{Shard: shard}}
 	of := func([]byte) (*groups.Stored, error) { return &c.stored, nil }
 	for _, tag := range []byte{tagHard, tagSnapshot, tagEntry} {

@@ -52,7 +52,7 @@ func TestUncertainBesideAnOpenChange(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var copies []store.Store
 			for id := range c.nodes {
-				s, l := new(store.Memory), layout{map[uint32]snapshotID{}}
+				s, l := new(store.Memory), layout{current: map[uint32]snapshotID{}}
 				ops := l.ops(nil, groups.Write{
 					Group: 1, Install: &groups.SnapshotMeta{Index: 1, Term: 1, Voters: []uint64{1, 2, 3}},
 					Hard: true, Term: 2, Commit: c.commit, Entries: []groups.Entry{{Index: 2, Term: 2, Kind: groups.Change, Data: remove}},

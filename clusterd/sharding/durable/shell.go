@@ -48,7 +48,7 @@ type shell struct {
 	shardsStopped   bool            // the machine was stopped, and cannot start again in this process
 	duplicate       bool            // another member uses a store of the same id
 	stallRecheck    time.Time       // when to look whether the disk is well again
-	snapshotWrites  sync.WaitGroup  // snapshots that are being written
+	snapshots       snapshotQueue
 	membership      membership
 	bootstrap       bootstrap
 	recovery        recovery
@@ -61,11 +61,13 @@ type shell struct {
 
 // leases are what homes ask before they handle or answer anything. Any goroutine.
 type leases struct {
-	base     time.Time
-	ends     []atomic.Int64 // by shard: of its lease, after base; 0 = none
-	diskFull []atomic.Bool  // by shard that this node leads: its disks are full
-	readOnly []atomic.Bool  // the same: most of them refuse every write
+	base  time.Time
+	ends  []atomic.Int64 // by shard: of its lease, after base; 0 = none
+	disks []shardDisks   // by shard that this node leads
 }
+
+// shardDisks is the state of the majority of a shard's disks. See groups.Room.
+type shardDisks struct{ full, critical, unwritable atomic.Bool }
 
 // mayServe reports whether the lease of a shard that this node leads holds now.
 func (l *leases) mayServe(shard int) bool {
@@ -73,10 +75,10 @@ func (l *leases) mayServe(shard int) bool {
 }
 
 // isFull tells whether the disks of a shard that this node leads have no room.
-func (l *leases) isFull(shard int) bool { return l.diskFull[shard].Load() }
+func (l *leases) isFull(shard int) bool { return l.disks[shard].full.Load() }
 
 // isReadOnly reports whether they refuse even deletions.
-func (l *leases) isReadOnly(shard int) bool { return l.readOnly[shard].Load() }
+func (l *leases) isReadOnly(shard int) bool { return l.disks[shard].unwritable.Load() }
 
 // published is the state that other goroutines read.
 type published struct {
@@ -108,6 +110,7 @@ type localShard struct {
 	planned  []uint64          // who is to have a replica, by the newest plan
 	row      groups.Row        // that was made known last as this node's own
 	applied  uint64            // index of the newest command
+	size     int               // of the state, in bytes
 	incoming *incomingSnapshot // nil: no snapshot is on its way here
 	handling *Context          // the call that was in progress at the last check
 	since    time.Time         // when that call was first seen
@@ -118,10 +121,10 @@ func newShell(svc *service, host bool) (*shell, error) {
 	sh := &shell{
 		svc: svc, host: host, inbox: inbox.New(), quit: make(chan struct{}), ended: make(chan struct{}),
 		locals:    make([]localShard, n),
-		leases:    leases{base: time.Now(), ends: make([]atomic.Int64, n), diskFull: make([]atomic.Bool, n), readOnly: make([]atomic.Bool, n)},
+		leases:    leases{base: time.Now(), ends: make([]atomic.Int64, n), disks: make([]shardDisks, n)},
 		published: published{noRoute: make([]atomic.Bool, n), rows: make([]groups.Row, n), lost: make([]time.Time, n), plannedPrimaries: make([]uint64, n)},
 		runs:      runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
-		planner:   planner{sets: svc.numberedShards(), departed: map[uint64]bool{}}, layout: layout{map[uint32]snapshotID{}},
+		planner:   planner{sets: svc.numberedShards(), departed: map[uint64]bool{}}, layout: layout{current: map[uint32]snapshotID{}},
 
 		membership: newMembership(),
 	}
@@ -191,6 +194,7 @@ func randomID() uint64 {
 func (sh *shell) start() {
 	if sh.host {
 		sh.disk = newDisk(sh.svc.cfg.Store, sh.diskFault, sh.publishDiskStats)
+		sh.dropOrphanedParts()
 	}
 	go sh.loop()
 }
@@ -224,6 +228,7 @@ func (sh *shell) loop() {
 		sh.tick(now)
 		sh.drainReady(now)
 		sh.publishLeases()
+		sh.startSnapshots(now)
 		timer.Reset(max(0, sh.nextWake().Sub(now)))
 	}
 }
@@ -236,7 +241,8 @@ func (sh *shell) step(now time.Time, item any) {
 	case controlPacket:
 		sh.handleControl(now, in)
 	case groupPacket:
-		sh.input(now, groups.Receive{From: in.from, Data: in.payload})
+		free, keep := sh.freeSpace()
+		sh.input(now, groups.Receive{From: in.from, Data: in.payload, Free: free, KeepFree: keep})
 	case proposal:
 		sh.handleProposal(now, in)
 	case batchWritten:
@@ -244,7 +250,7 @@ func (sh *shell) step(now time.Time, item any) {
 	case diskStats:
 		sh.handleDiskStats(now, in)
 	case snapshotWritten:
-		sh.input(now, groups.SnapshotReady{Shard: in.shard, Index: in.index, Size: in.size})
+		sh.handleSnapshotWritten(now, in)
 	case identityWritten:
 		in.answer()
 	case dataGivenUp:
@@ -301,6 +307,7 @@ func (sh *shell) tick(now time.Time) {
 		sh.publishLag()
 		sh.rebroadcastIfDue(now)
 		sh.reportHealth(now)
+		sh.manageSpace(now)
 		sh.warnBlocked(now)
 		sh.replan(now)
 		sh.reportDrained()
@@ -332,8 +339,10 @@ func (sh *shell) publishLeases() {
 		if l := &sh.locals[shard]; l.run == 0 || l.closing {
 			continue
 		}
-		sh.diskFull[shard].Store(!sh.machine.HasRoom(uint32(shard)))
-		sh.readOnly[shard].Store(!sh.machine.Writable(uint32(shard)))
+		disks, critical := &sh.disks[shard], !sh.machine.HasReserve(uint32(shard))
+		disks.full.Store(critical || !sh.machine.HasRoom(uint32(shard)))
+		disks.critical.Store(critical)
+		disks.unwritable.Store(critical && !sh.machine.Writable(uint32(shard)))
 		_, end := sh.machine.Lease(uint32(shard))
 		until := int64(0)
 		if !end.IsZero() {
@@ -351,7 +360,7 @@ func (sh *shell) stop(ctx context.Context, started bool) error {
 	close(sh.quit)
 	if started {
 		<-sh.ended
-		sh.snapshotWrites.Wait()
+		sh.snapshots.encoding.Wait()
 	}
 	for i := range sh.ends {
 		sh.ends[i].Store(0)

@@ -93,7 +93,8 @@ func TestOneSnapshotOfAnIndex(t *testing.T) {
 		Installs:  []groups.Install{{SnapshotMeta: meta}},
 		Snapshots: []groups.SnapshotRequest{{Index: 5}}, // asked for before it came
 	})
-	sh.snapshotWrites.Wait()
+	sh.startSnapshots(time.Now())
+	sh.snapshots.encoding.Wait()
 	sh.writeAll(t)
 	if got, err := sh.readSnapshotPart(groups.SnapshotRead{Index: 10, Max: 100}); err != nil || !bytes.Equal(got, data) {
 		t.Errorf("the snapshot that others are sent is now %x, %v, want %x", got, err, data)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -20,8 +21,8 @@ func beginLargeSnapshot(t *testing.T) *shell {
 		}
 	}
 	sh.locals[0].replica.Store(rep)
-	sh.snapshot(groups.SnapshotRequest{Index: 10})
-	sh.snapshotWrites.Wait()
+	sh.snapshot(waitingSnapshot{groups.SnapshotRequest{Index: 10}, rep})
+	sh.snapshots.encoding.Wait()
 	return sh
 }
 
@@ -89,5 +90,71 @@ func TestBatchIsBoundedInBytes(t *testing.T) {
 	}
 	if n := len(d.nextBatch()); n > 16 {
 		t.Errorf("a batch has %d MiB, want at most 16", n)
+	}
+}
+
+// TestLogGetsTheRoomOfAnUnfinishedSnapshot: the deletion of its parts is queued behind the log.
+func TestLogGetsTheRoomOfAnUnfinishedSnapshot(t *testing.T) {
+	sh := beginLargeSnapshot(t)
+	sh.disk.store.(*store.Memory).Limit = snapshotChunk + 1<<20
+	sh.disk.onFault = func(err error) { t.Fatalf("the log waits: %v", err) }
+	sh.disk.write(sh.disk.nextBatch())
+	sh.disk.put(job{ops: []store.Op{store.Put(entryKey(0, 11), make([]byte, 2<<20))}})
+	if got := finishSnapshot(t, sh); got.index != 0 {
+		t.Errorf("got %+v, want no snapshot", got)
+	}
+}
+
+func TestSnapshotsWaitForRoom(t *testing.T) {
+	sh, now := beginLargeSnapshot(t), time.Now()
+	sh.locals[0].size = sh.replica(0).size()
+	check := func(when string, free int64, want int) {
+		t.Helper()
+		sh.diskStats.Store(&diskStats{space: store.Space{Used: 1, Free: free}})
+		sh.startSnapshots(now)
+		if sh.snapshots.encoding.Wait(); len(sh.snapshots.waiting) != want {
+			t.Fatalf("%s: %d snapshots wait, want %d", when, len(sh.snapshots.waiting), want)
+		}
+	}
+	for range 3 {
+		sh.queueSnapshot(groups.SnapshotRequest{Index: 10})
+	}
+	check("room for one", 15<<20, 3)
+	sh.handleSnapshotWritten(now, snapshotWritten{stateBytes: sh.locals[0].size})
+	check("no room, after a failure", 1<<20, 3)
+	now = now.Add(snapshotRetryPause)
+	check("no room, later", 1<<20, 2)
+	check("room for all", 1<<30, 0)
+}
+
+func TestSnapshotDoesNotMakeADiskFull(t *testing.T) {
+	const shard = 100 << 20
+	var m meter
+	space := store.Space{Used: 10 << 30, Free: fullBytes + shard + 1}
+	if got := m.read(space, true, shard, shard); got.fullness == full {
+		t.Error("the disk is full while the snapshot is written")
+	}
+	if got := m.read(space, true, shard, 0); got.fullness != full {
+		t.Error("the disk is not full, though the snapshot has freed nothing")
+	}
+}
+
+// TestBatchThatDoesNotFitIsSplit: the store has room to copy the pages of one shard at a time.
+func TestBatchThatDoesNotFitIsSplit(t *testing.T) {
+	s := new(store.Memory)
+	sh := newStillShell(t, s)
+	var written []string
+	s.Fault = func(ops []store.Op, sync bool) error {
+		if len(ops) > 2 {
+			return store.ErrFull
+		}
+		written = append(written, fmt.Sprint(shardOfKey(ops[0].Key), len(ops), sync, len(sh.inbox.Take())))
+		return nil
+	}
+	sh.disk.onStats, sh.disk.onFault = func(diskStats) {}, func(err error) { t.Fatalf("the batch waits: %v", err) }
+	sh.write(groups.Ready{Batch: 1, Sync: true, Writes: []groups.Write{{Hard: true}, {Shard: 1, Hard: true}, {Compact: 1}}})
+	sh.disk.write(sh.disk.nextBatch())
+	if got, want := strings.Join(written, "; "), "0 2 true 0; 1 1 true 0"; got != want || len(sh.inbox.Take()) != 1 {
+		t.Errorf("shard, ops, sync, reports: got %s, want %s, and then one report", got, want)
 	}
 }

@@ -17,6 +17,7 @@ type batch struct {
 	writes      []Write
 	afterWrites []afterWrite
 	sync        bool
+	received    int64 // its bytes that came from other nodes
 }
 
 // afterWrite is what one group does once a batch is durable.
@@ -64,6 +65,7 @@ func (m *Machine) handlePersisted(in Persisted) error {
 	}
 	b := m.inflightBatches[0]
 	m.inflightBatches = m.inflightBatches[1:]
+	m.unwritten -= b.received
 	m.writeTime = m.now.Sub(b.begun)
 	m.completeBatch(b)
 	return nil

@@ -17,16 +17,15 @@ type compaction struct {
 	// right after the last compaction.
 	logBytes, logBytesRetained int
 	// stateBytes is the size of the state as the shell last reported it, and snapStateBytes its
-	// size at the last snapshot; -1: not reported yet. prevSnapStateBytes belongs to the snapshot
-	// before, and is restored if the last one fails.
-	stateBytes, snapStateBytes, prevSnapStateBytes int
-	stateBytesStale                                bool // a command was applied since that report
+	// size at the last snapshot; -1: not reported yet.
+	stateBytes, snapStateBytes int
+	stateBytesStale            bool // a command was applied since that report
 }
 
 // maybeCompact requests a snapshot when the log after the last one is as large as that snapshot,
 // and at least Limits.LogBytes: otherwise a large shard would be rewritten again and again. So at
 // most twice the log is written, and a start reads at most twice the state. It also requests one
-// when most of the last snapshot's content was deleted.
+// when that frees enough space. If space is short, only that counts.
 //
 // A volatile log is compacted without a snapshot: one is taken only when a member needs it.
 func (g *group) maybeCompact() {
@@ -39,14 +38,10 @@ func (g *group) maybeCompact() {
 		g.storage.compact(g.compactIndex(g.applied, size))
 		g.recountLog()
 	}
-	needed := long && !g.m.cfg.Volatile || g.snapshotMostlyDeleted() || g.storage.snapshotWanted
+	needed := long && !g.m.cfg.Volatile && g.m.pressure == 0 || g.snapshotFreesSpace() || g.storage.snapshotWanted
 	if needed && !g.snapshotRequested && !g.m.now.Before(g.snapshotRetryAt) &&
 		g.applied > max(g.storage.snap.Index, g.installingIndex) {
 		g.snapshotRequested, g.storage.snapshotWanted = true, false
-		g.snapStateBytes, g.prevSnapStateBytes = g.stateBytes, g.snapStateBytes
-		if g.stateBytesStale {
-			g.snapStateBytes = -1
-		}
 		g.m.out.Snapshots = append(g.m.out.Snapshots, SnapshotRequest{Shard: g.shard, Index: g.applied})
 	}
 	if g.storage.bytesBeforeSnap > 2*g.catchUpBytes(size) && len(g.outgoingSnapshots) == 0 &&
@@ -62,8 +57,14 @@ func (g *group) logPinned() bool {
 		(len(g.outgoingSnapshots) > 0 || g.isLeader() && g.minLaggingMatch() < g.applied)
 }
 
-func (g *group) snapshotMostlyDeleted() bool {
-	return g.snapStateBytes >= 2*g.stateBytes+g.m.cfg.Limits.LogBytes
+// snapshotFreesSpace reports whether most of the last snapshot's content was deleted. If space is
+// short, less is enough, and overwritten data in the log counts too.
+func (g *group) snapshotFreesSpace() bool {
+	obsolete := g.snapStateBytes - g.stateBytes
+	if g.m.pressure > 0 && !g.stateBytesStale {
+		obsolete += g.logBytes
+	}
+	return obsolete >= (g.stateBytes+g.m.cfg.Limits.LogBytes)>>g.m.pressure
 }
 
 // compactLog drops the log up to base, which is not beyond the snapshot.
@@ -82,7 +83,7 @@ func (m *Machine) handleResized(in Resized) error {
 	if g.stateBytes, g.stateBytesStale = in.Bytes, false; g.snapStateBytes < 0 {
 		g.snapStateBytes = in.Bytes
 	}
-	if g.snapshotMostlyDeleted() {
+	if g.snapshotFreesSpace() {
 		m.markDirty(g)
 	}
 	return nil
@@ -96,7 +97,6 @@ func (m *Machine) handleSnapshotReady(in SnapshotReady) error {
 	}
 	g.snapshotRequested = false
 	if in.Index == 0 {
-		g.snapStateBytes = g.prevSnapStateBytes
 		g.snapshotRetryAt = m.now.Add(m.cfg.Timing.ElectionTimeout)
 		m.snapshotRetries = append(m.snapshotRetries, g)
 		return nil
@@ -115,6 +115,7 @@ func (m *Machine) handleSnapshotReady(in SnapshotReady) error {
 	c := g.confAt(in.Index)
 	meta := SnapshotMeta{Index: in.Index, Term: term, Voters: c.voters, Learners: c.learners, Size: in.Size}
 	base := g.compactIndex(in.Index, int(in.Size))
+	g.snapStateBytes = in.StateBytes
 	g.snapshotRequested = true // the log keeps its length until the write is durable
 	g.write(Write{Taken: &meta, Compact: g.firstStoredIndex(base, in.Index)})
 	m.nextBatch.sync = true
@@ -138,7 +139,9 @@ func (m *Machine) retrySnapshots() {
 // catchUpBytes is how much log is kept before a snapshot of the given size, for replicas that were
 // briefly away. A replica that lacks more gets the snapshot, which then costs little more than the
 // entries would.
-func (g *group) catchUpBytes(size int) int { return max(g.m.cfg.Limits.LogBytes/2, size/4) }
+func (g *group) catchUpBytes(size int) int {
+	return max(g.m.cfg.Limits.LogBytes/2, size/4) >> g.m.pressure
+}
 
 // compactIndex returns the index after which the log is kept when a snapshot is taken at index. It
 // keeps catchUpBytes, the entries that lagging members are about to get, and all entries after a

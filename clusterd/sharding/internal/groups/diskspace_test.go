@@ -2,8 +2,11 @@ package groups
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
 // TestFullDisks: a full replica gets no entries while the others have room, gets everything
@@ -147,4 +150,75 @@ func TestNoTransferWithoutVotes(t *testing.T) {
 	}
 	tr.run(10 * time.Second)
 	tr.wantPrimary(0, 2)
+}
+
+// TestFullPrimaryHandsOver: the others' room would let it accept more than its own disk takes.
+func TestFullPrimaryHandsOver(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 1})
+	tr.create(0, 1, 2, 3)
+	tr.run(time.Second)
+	tr.step(2, Room{Full: true})
+	tr.run(time.Second)
+	tr.step(1, Room{Full: true})
+	tr.run(time.Second)
+	tr.wantPrimary(0, 1) // no majority has room
+	tr.step(2, Room{})
+	tr.run(2 * time.Second)
+	tr.wantPrimary(0, 2)
+}
+
+func TestShrinkKeepsToItsBudget(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 1})
+	tr.create(0, 1, 2, 3)
+	tr.run(time.Second)
+	for i := range 10 { // the log is larger than the state
+		tr.write(1, 0, Quorum, fmt.Sprint("v", i))
+	}
+	tr.step(3, Room{Full: true})
+	tr.run(time.Second)
+	tr.write(1, 0, Quorum, "missed")
+	for _, tt := range []struct{ budget, free int64 }{{1, 1 << 20}, {1 << 20, 1}, {1 << 20, 1 << 20}} {
+		tr.node(3).free = tt.free
+		for range 2 { // the first request makes the leader take a snapshot
+			tr.step(3, Shrink{Budget: uint64(tt.budget)})
+			tr.run(2 * time.Second)
+		}
+		if got := tr.node(3).state[0].lists["a"] == tr.node(1).state[0].lists["a"]; got != (min(tt.budget, tt.free) > 1) {
+			t.Errorf("%+v: the full replica has everything: %v", tt, got)
+		}
+		if tr.node(1).m.groups[0].snapshotTo(3) != nil {
+			t.Errorf("%+v: a transfer still pins the leader's log", tt)
+		}
+	}
+}
+
+// TestIgnoredWritesUseNoRoom: an admitted message may turn out to be a duplicate.
+func TestIgnoredWritesUseNoRoom(t *testing.T) {
+	tr := newTestCluster(t, 1, Config{Shards: 1})
+	tr.create(0, 1)
+	g, room := tr.node(1).m.groups[0], Receive{Free: 400}
+	part := &groupspb.Item{Part: &groupspb.Part{Data: make([]byte, 100)}}
+	for round := range 2 {
+		if first, second := g.admitWrite(part, nil, room), g.admitWrite(part, nil, room); !first || second {
+			t.Errorf("round %d: admitted %v and %v, want only the first", round, first, second)
+		}
+		g.m.Ready()
+	}
+}
+
+func TestCriticalDiskCatchesUpOnlyIfNeeded(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 1})
+	tr.create(0, 1, 2, 3)
+	critical := Room{Full: true, Critical: true}
+	tr.step(3, critical)
+	tr.run(time.Second)
+	tr.write(1, 0, Quorum, strings.Repeat("x", 10_000))
+	tr.step(2, critical)
+	for _, needed := range []bool{false, true} {
+		tr.run(5 * time.Second)
+		if level := tr.node(3).state[0].lists["a"] == tr.node(1).state[0].lists["a"]; level != needed {
+			t.Errorf("needed: %v, caught up: %v", needed, level)
+		}
+		tr.drop = cutOff(2)
+	}
 }

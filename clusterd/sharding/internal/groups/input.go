@@ -74,6 +74,11 @@ type Receive struct {
 	From uint64
 	// Data is Packet.Data as it was sent, kept by the machine.
 	Data []byte
+	// Free is the free space of the disk in bytes; 0: unknown. Entries and snapshot parts that might
+	// not fit are dropped, as if they were lost.
+	Free int64
+	// KeepFree is the part of Free that catching up must leave, for votes and deletions.
+	KeepFree int64
 }
 
 // Persisted says that a batch of writes is durable. Batches are persisted and
@@ -90,10 +95,12 @@ type SnapshotReady struct {
 	Index uint64
 	// Size is the length of the snapshot in bytes.
 	Size uint64
+	// StateBytes is the size of the state in it, as Resized counts.
+	StateBytes int
 }
 
-// Resized reports the size of a shard's state after an Install or Apply. It is optional, and lets a
-// shard's storage shrink after many deletions.
+// Resized reports the size of a shard's state after an Install or Apply. It lets a shard's storage
+// shrink after deletions, and is optional unless Room.Pressure is used.
 type Resized struct {
 	Shard uint32
 	Bytes int
@@ -104,9 +111,21 @@ type Room struct {
 	// Full: there is room only for votes and deletions, and the node keeps serving. It is sent no
 	// entries while a majority of the group has room.
 	Full bool
+	// Critical: half of that room is used too.
+	Critical bool
 	// Unwritable: no write succeeds, not even those. The node follows and leads nothing, as
 	// long as others can.
 	Unwritable bool
+	// Pressure is above 0 if space is short. A replica is then compacted when its obsolete data
+	// reaches its state's size divided by 2^Pressure.
+	Pressure uint8
+}
+
+// Shrink makes some followers ask their leaders for a smaller snapshot. The shell sends it
+// periodically while the disk is full.
+type Shrink struct {
+	// Budget is how many bytes these snapshots may have together.
+	Budget uint64
 }
 
 // SnapshotPart answers a SnapshotRead.
@@ -147,6 +166,7 @@ func (Persisted) input()     {}
 func (SnapshotReady) input() {}
 func (SnapshotPart) input()  {}
 func (Resized) input()       {}
+func (Shrink) input()        {}
 func (Room) input()          {}
 func (Transfer) input()      {}
 func (Abandon) input()       {}

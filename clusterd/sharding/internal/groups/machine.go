@@ -37,7 +37,7 @@ type Machine struct {
 	flushCommitsAt  time.Time // when delayed commit indexes are sent; zero: there are none
 	plan            plan
 	activeSnapshots int // snapshots that this node is sending
-	disk            diskState
+	diskSpace
 
 	// without takes a part of the protocol out, for tests that show what it is
 	// there for.
@@ -93,8 +93,10 @@ func (m *Machine) Step(now time.Time, in Input) error {
 	case Resized:
 		return m.handleResized(in)
 	case Room:
-		m.disk = in.state()
-		m.markLeasesDirty()
+		m.handleRoom(in)
+		return nil
+	case Shrink:
+		m.handleShrink(in)
 		return nil
 	case SnapshotPart:
 		return m.handleSnapshotPart(in)
@@ -176,6 +178,7 @@ func (m *Machine) Ready() Ready {
 		}
 		m.closeBatch()
 	}
+	m.nextBatch.received = 0 // what is left of it was ignored
 	m.flushPeers()
 	for _, g := range m.dirtyLeases {
 		g.leaseDirty = false
@@ -211,6 +214,8 @@ func (m *Machine) closeBatch() {
 		m.inflightBatches = append(m.inflightBatches, batch{number: m.lastBatch, begun: m.now})
 	}
 	open := &m.inflightBatches[len(m.inflightBatches)-1]
+	open.received += b.received
+	m.unwritten += b.received
 	if len(m.out.Writes) == 0 {
 		open.afterWrites, m.out.Writes = b.afterWrites, b.writes
 	} else {

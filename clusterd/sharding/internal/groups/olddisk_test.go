@@ -83,15 +83,21 @@ func (w *world) waitsForLost(shard uint32) bool {
 // The third may lack what these two acknowledged, so the shard must not get a primary.
 func TestCopyWaitsForALostDisk(t *testing.T) {
 	race.SkipPure(t)
-	defer func(harsh, old bool) { *harshFlag, *oldFlag = harsh, old }(*harshFlag, *oldFlag)
-	*harshFlag, *oldFlag = true, true
-	w := randomRun(5467, rules{})
+	w := newWorld(1, rules{})
+	w.create(Create{Shard: 0, Group: 100, Members: []uint64{1, 2, 3}})
+	w.run(5 * time.Second)
+	lost, copied := w.nodes[0], w.nodes[1]
+	lost.crash()
+	w.nextID++
+	w.ghosts[lost.id], lost.disk, lost.id = lost.disk, newDisk(), w.nextID
+	lost.restart()
+	copied.rewind(copied.disk.clone())
 	w.run(10 * time.Second)
-	if w.err != nil || !w.waitsForLost(1) {
-		t.Fatalf("got %v, want a run that ends with shard 1 waiting", w.err)
+	if w.err != nil || !w.waitsForLost(0) {
+		t.Fatalf("got %v, want a run that ends with the shard waiting", w.err)
 	}
 	for _, n := range w.nodes {
-		if n.m.CanServe(1, n.clock()) {
+		if n.m.CanServe(0, n.clock()) {
 			t.Errorf("n%d serves the shard", n.at)
 		}
 	}

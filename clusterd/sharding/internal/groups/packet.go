@@ -31,11 +31,11 @@ func (m *Machine) handlePacket(in Receive) error {
 		}
 	}
 	if p := m.findPeer(in.From); p != nil {
-		disk := Room{pkt.Full, pkt.Unwritable}.state()
+		disk := Room{Full: pkt.Full, Critical: pkt.Critical, Unwritable: pkt.Unwritable}.state()
 		if p.disk != disk {
 			m.markLeasesDirty()
 		}
-		p.disk = disk
+		p.disk, p.heardAt = disk, m.now
 	}
 	if pkt.Beat != nil {
 		note(m.handleBeat(in.From, pkt.Beat))
@@ -44,7 +44,7 @@ func (m *Machine) handlePacket(in Receive) error {
 		note(m.handleEcho(in.From, e))
 	}
 	for _, item := range pkt.Items {
-		note(m.handleItem(in.From, item, len(in.Data)))
+		note(m.handleItem(in, item))
 	}
 	return errors.Join(faults...)
 }
@@ -117,14 +117,15 @@ func (m *Machine) handleEcho(from uint64, e *groupspb.Echo) error {
 }
 
 // handleItem hands a message to its group.
-func (m *Machine) handleItem(from uint64, item *groupspb.Item, packetSize int) error {
+func (m *Machine) handleItem(in Receive, item *groupspb.Item) error {
+	from := in.From
 	if item.Shard >= uint32(m.cfg.Shards) {
 		return ErrShard
 	}
 	var msg *raftpb.Message
 	if len(item.Raft) > 0 {
 		msg = new(raftpb.Message)
-		if nocopy.Unmarshal(item.Raft, msg, packetSize) != nil || !m.validMessage(from, msg) {
+		if nocopy.Unmarshal(item.Raft, msg, len(in.Data)) != nil || !m.validMessage(from, msg) {
 			return ErrPacket
 		}
 	}
@@ -142,12 +143,17 @@ func (m *Machine) handleItem(from uint64, item *groupspb.Item, packetSize int) e
 		return ErrGroup
 	}
 	switch {
+	case !g.admitWrite(item, msg, in):
+		return nil
 	case msg != nil:
 		return g.handleRaftMessage(msg)
 	case item.Part != nil:
 		return g.handlePart(from, item.Part)
 	case item.Got != nil:
 		return g.handlePartAck(from, item.Got)
+	case item.ShrinkRequest != nil:
+		g.handleShrinkRequest(from, item.ShrinkRequest.MaxSize)
+		return nil
 	case item.Gone != nil:
 		return g.handleGone(from, item.Gone)
 	case item.Ask != nil:

@@ -3,6 +3,7 @@ package groups
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -24,6 +25,7 @@ type peer struct {
 	bytes      int // of the items
 	inUse      bool
 	disk       diskState
+	heardAt    time.Time // when its last packet came
 
 	standby          bool
 	supportsRecovery bool   // it answers Recovery requests
@@ -95,7 +97,7 @@ func (g *group) send(msg *raftpb.Message) {
 	case raftpb.MsgPreVote, raftpb.MsgPreVoteResp:
 		g.attachCommit(msg)
 	case raftpb.MsgApp:
-		if len(msg.GetEntries()) > 0 && (g.pausedForDisk(msg.GetTo()) || g.dedupAppend(msg)) || g.maybeDelayCommit(msg) {
+		if len(msg.GetEntries()) > 0 && (g.pausedForDisk(msg.GetTo(), isCatchUp(msg)) || g.dedupAppend(msg)) || g.maybeDelayCommit(msg) {
 			return // as if it was lost: the library retries after each heartbeat
 		}
 	}
@@ -153,7 +155,8 @@ func (m *Machine) flushPeers() {
 func (m *Machine) flushPeer(p *peer) {
 	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.buildBeat(p), Echoes: p.echoes,
 		PlanView: m.plan.newestSeen.view, PlanNumber: m.plan.newestSeen.number,
-		Full: m.disk >= diskFull, Unwritable: m.disk == diskUnwritable, SupportsRecovery: true, Standby: m.cfg.Standby}
+		Full: m.disk >= diskFull, Critical: m.disk >= diskCritical, Unwritable: m.disk == diskUnwritable,
+		SupportsRecovery: true, Standby: m.cfg.Standby}
 	m.out.Packets = append(m.out.Packets, Packet{To: p.id, Data: encodePacket(pkt, p.items)})
 	p.echoes, p.items, p.bytes = nil, nil, 0
 }

@@ -249,7 +249,7 @@ func (w *world) randomFault() {
 	if w.tight && n.m != nil && w.rng.IntN(4) == 0 {
 		full := w.rng.IntN(2) == 0
 		w.tracef("the disk of n%d is full: %v", n.at, full)
-		_ = n.step(Room{Full: full})
+		n.fill(full)
 		return
 	}
 	if w.barred && n.m != nil && w.rng.IntN(4) == 0 {
@@ -295,6 +295,21 @@ func (w *world) randomFault() {
 			w.tracef("cut n%d | n%d", n.at, to.at)
 			w.cut[[2]int{n.at, to.at}], w.cut[[2]int{to.at, n.at}] = true, true
 		}
+	}
+}
+
+// fill makes a disk full, or gives it room. A full one asks for smaller snapshots for a while.
+func (n *simNode) fill(full bool) {
+	if !full {
+		_ = n.step(Room{})
+		return
+	}
+	_ = n.step(Room{Full: true, Critical: n.at%2 == 0, Pressure: uint8(n.at)})
+	life := n.life
+	for i := range time.Duration(20) {
+		n.w.after(i*200*time.Millisecond, func() {
+			n.do(life, func() { _ = n.step(Shrink{Budget: 1 << 20}) })
+		})
 	}
 }
 

@@ -14,7 +14,7 @@ type Ready struct {
 	// Without it the batch holds only what may be lost in a crash; it may then
 	// be reported as soon as it is queued behind the earlier ones.
 	Sync bool
-	// Writes are to be applied to the storage in order, all or none.
+	// Writes are to be applied to the storage: those of each shard in order, all or none.
 	Writes []Write
 	// Packets go to other nodes. Loss, repetition, delay and disorder are
 	// allowed; a transport that keeps order wastes less.

@@ -279,6 +279,12 @@ func (n *simNode) crash() {
 			w.failf("disk of %d: %v", n.id, err)
 		}
 	}
+	if w.tight && keep < len(n.queue) { // a full disk takes a batch shard by shard
+		some := slices.DeleteFunc(slices.Clone(n.queue[keep].Writes), func(wr Write) bool { return int(wr.Shard)%2 == n.life%2 })
+		if err := n.disk.apply(some); err != nil {
+			w.failf("disk of %d: %v", n.id, err)
+		}
+	}
 	w.tracef("crash n%d id %d, keeps %d of %d batches", n.at, n.id, keep, len(n.queue))
 	w.check.lostNode(n)
 	n.m, n.queue, n.states, n.held, n.pending = nil, nil, nil, nil, false
@@ -450,7 +456,7 @@ func (n *simNode) snapshots(rd Ready) {
 				}
 				data := s.encode(n.id)
 				n.disk.shard(q.Shard).snapshots[index] = data
-				_ = n.step(SnapshotReady{Shard: q.Shard, Index: index, Size: uint64(len(data))})
+				_ = n.step(SnapshotReady{Shard: q.Shard, Index: index, Size: uint64(len(data)), StateBytes: max(0, n.m.groups[q.Shard].stateBytes)})
 			})
 		})
 	}

@@ -99,7 +99,7 @@ func (g *group) completePart(from uint64, p *groupspb.Part, upTo, attempt uint64
 		upTo <= g.snapshotReceiver.durableBytes && upTo > 0 {
 		return
 	}
-	g.snapshotReceiver.durableBytes = upTo
+	g.snapshotReceiver.durableBytes, g.m.lastPartAt = upTo, g.m.now
 	g.sendPartAck(from, p, upTo, false)
 	if upTo == p.Size {
 		g.stepSnapshot(from, p.Term, g.snapshotReceiver.meta)

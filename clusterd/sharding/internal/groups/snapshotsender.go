@@ -33,6 +33,7 @@ type outgoingSnapshot struct {
 	to             uint64
 	meta           SnapshotMeta
 	active         bool // holds one of Limits.Transfers
+	shrinks        bool // the receiver asked for it, to free space
 	firstRequested bool // a part was requested since the start or the last rewind
 	next           uint64
 	acked          uint64
@@ -46,9 +47,15 @@ func (g *group) startSnapshotSend(msg *raftpb.Message) {
 	if !g.isLeader() {
 		return // only a leader ends sends: this one would count against Limits.Transfers for ever
 	}
-	g.endSnapshotSend(msg.GetTo())
+	if s := g.snapshotTo(msg.GetTo()); s == nil || !s.shrinks {
+		g.sendSnapshot(msg.GetTo(), false)
+	}
+}
+
+func (g *group) sendSnapshot(to uint64, shrinks bool) {
+	g.endSnapshotSend(to)
 	g.outgoingSnapshots = append(g.outgoingSnapshots,
-		&outgoingSnapshot{to: msg.GetTo(), meta: g.storage.snap, startedAt: g.m.now, lastProgressAt: g.m.now})
+		&outgoingSnapshot{to: to, meta: g.storage.snap, shrinks: shrinks, startedAt: g.m.now, lastProgressAt: g.m.now})
 	g.readSnapshotParts()
 }
 
@@ -60,7 +67,7 @@ func (g *group) readSnapshotParts() {
 			s.active = true
 			g.m.activeSnapshots++
 		}
-		for s.active && s.acked <= s.meta.Size &&
+		for s.active && !g.snapshotPaused(s) && s.acked <= s.meta.Size &&
 			(s.next < s.meta.Size && s.next < s.acked+uint64(l.Window*l.PartBytes) || !s.firstRequested) {
 			s.firstRequested = true
 			if s.meta.Size == 0 {
@@ -145,10 +152,12 @@ func (g *group) advanceSnapshotSends() {
 	for _, s := range slices.Clone(g.outgoingSnapshots) {
 		mem, idle := g.member(s.to), g.m.now.Sub(s.lastProgressAt)
 		whole := s.acked == s.meta.Size && s.meta.Size > 0
+		// If a later heartbeat was answered, the parts are no longer on the link.
+		stalled := mem != nil && s.active && !whole && idle >= 2*g.m.cfg.Timing.Heartbeat && mem.ackedStamp > s.lastPartStamp
 		switch {
 		case mem == nil, mem.match >= s.meta.Index && mem.state != tracker.StateSnapshot:
 			g.endSnapshotSend(s.to) // it was removed, or has the snapshot from another primary
-		case g.pausedForDisk(s.to):
+		case g.snapshotPaused(s), stalled && s.shrinks: // it asks again if it has room
 			g.endSnapshotSend(s.to)
 			g.rn.ReportSnapshot(s.to, raft.SnapshotFailure)
 			g.m.markDirty(g)
@@ -160,8 +169,7 @@ func (g *group) advanceSnapshotSends() {
 			g.endSnapshotSend(s.to)
 			g.rn.ReportSnapshot(s.to, raft.SnapshotFailure)
 			g.m.markDirty(g)
-		case s.active && !whole && idle >= 2*g.m.cfg.Timing.Heartbeat && mem.ackedStamp > s.lastPartStamp:
-			// A later heartbeat was answered, so the parts are no longer on the link.
+		case stalled:
 			s.next, s.firstRequested, s.lastProgressAt = s.acked, false, g.m.now
 		}
 	}

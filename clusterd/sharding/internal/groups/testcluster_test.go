@@ -45,6 +45,7 @@ type testNode struct {
 	inbox []Receive
 	late  []uint64 // batches that were not reported yet
 	taken []SnapshotReady
+	free  int64 // see Receive.Free
 }
 
 func newTestCluster(t testing.TB, n int, cfg Config) *testCluster {
@@ -112,7 +113,7 @@ func (tr *testCluster) ready(n *testNode) bool {
 			if tr.alter != nil {
 				p.Data = tr.alter(p.Data)
 			}
-			to, in := tr.node(p.To), Receive{From: n.id, Data: p.Data}
+			to, in := tr.node(p.To), Receive{From: n.id, Data: p.Data, Free: tr.node(p.To).free}
 			if tr.delay != nil && tr.delay(n.id, p.To) > 0 {
 				tr.slow = append(tr.slow, slowPacket{tr.now.Add(tr.delay(n.id, p.To)), p.To, in})
 				continue
@@ -147,7 +148,7 @@ func (tr *testCluster) ready(n *testNode) bool {
 	for _, q := range rd.Snapshots {
 		data := n.state[q.Shard].encode(n.id)
 		n.disk.shard(q.Shard).snapshots[q.Index] = data
-		n.taken = append(n.taken, SnapshotReady{Shard: q.Shard, Index: q.Index, Size: uint64(len(data))})
+		n.taken = append(n.taken, SnapshotReady{Shard: q.Shard, Index: q.Index, Size: uint64(len(data)), StateBytes: len(data)})
 	}
 	if len(n.taken) > 0 && !tr.slowSnapshots {
 		tr.reportSnapshots(n)

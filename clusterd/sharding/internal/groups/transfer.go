@@ -118,7 +118,7 @@ func (g *group) pickTransferee() uint64 {
 		return 0
 	case g.renewAboveTerm != 0:
 		return self // in a new term
-	case g.m.cfg.Standby:
+	case g.m.cfg.Standby, g.fullerThanQuorum(g.m.disk):
 		return g.mostUpToDateTransferee()
 	case row == nil:
 		return 0
@@ -143,11 +143,11 @@ func (g *group) pickTransferee() uint64 {
 	return 0
 }
 
-// canLead reports whether another member is an active voter that has caught up, can write and is
+// canLead reports whether another member is an active voter that has caught up, has room and is
 // no standby.
 func (g *group) canLead(id uint64) bool {
 	mem := g.member(id)
-	if mem == nil || mem.peer == nil || mem.peer.standby || mem.learner || mem.disk(g.m) == diskUnwritable {
+	if mem == nil || mem.peer == nil || mem.peer.standby || mem.learner || g.pausedForDisk(id, false) {
 		return false
 	}
 	return g.caughtUp(id, g.transferTimeout(id)) && g.m.now.Sub(mem.lastAckAt) < 3*g.m.cfg.Timing.Heartbeat

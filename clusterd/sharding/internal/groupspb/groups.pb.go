@@ -36,6 +36,7 @@ type Packet struct {
 	SupportsRecovery bool                   `protobuf:"varint,9,opt,name=supports_recovery,json=supportsRecovery,proto3" json:"supports_recovery,omitempty"` // the sender answers a Recovery; earlier releases do not
 	Unwritable       bool                   `protobuf:"varint,10,opt,name=unwritable,proto3" json:"unwritable,omitempty"`                                    // the sender's disk accepts no writes
 	Standby          bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`                                          // the sender is never a primary
+	Critical         bool                   `protobuf:"varint,12,opt,name=critical,proto3" json:"critical,omitempty"`                                        // the sender's disk is full, and half of its reserve is used too
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -143,6 +144,13 @@ func (x *Packet) GetUnwritable() bool {
 func (x *Packet) GetStandby() bool {
 	if x != nil {
 		return x.Standby
+	}
+	return false
+}
+
+func (x *Packet) GetCritical() bool {
+	if x != nil {
+		return x.Critical
 	}
 	return false
 }
@@ -306,6 +314,7 @@ type Item struct {
 	Ask           *Ask                   `protobuf:"bytes,7,opt,name=ask,proto3" json:"ask,omitempty"`
 	Recovery      *Recovery              `protobuf:"bytes,8,opt,name=recovery,proto3" json:"recovery,omitempty"`
 	RecoveryReply *RecoveryReply         `protobuf:"bytes,9,opt,name=recovery_reply,json=recoveryReply,proto3" json:"recovery_reply,omitempty"`
+	ShrinkRequest *ShrinkRequest         `protobuf:"bytes,10,opt,name=shrink_request,json=shrinkRequest,proto3" json:"shrink_request,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -399,6 +408,13 @@ func (x *Item) GetRecovery() *Recovery {
 func (x *Item) GetRecoveryReply() *RecoveryReply {
 	if x != nil {
 		return x.RecoveryReply
+	}
+	return nil
+}
+
+func (x *Item) GetShrinkRequest() *ShrinkRequest {
+	if x != nil {
+		return x.ShrinkRequest
 	}
 	return nil
 }
@@ -581,6 +597,51 @@ func (x *Got) GetAgain() bool {
 	return false
 }
 
+// ShrinkRequest asks the leader for a snapshot that would free space on the sender's full disk.
+type ShrinkRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	MaxSize       uint64                 `protobuf:"varint,1,opt,name=max_size,json=maxSize,proto3" json:"max_size,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ShrinkRequest) Reset() {
+	*x = ShrinkRequest{}
+	mi := &file_pando_groups_groups_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ShrinkRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ShrinkRequest) ProtoMessage() {}
+
+func (x *ShrinkRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_groups_groups_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ShrinkRequest.ProtoReflect.Descriptor instead.
+func (*ShrinkRequest) Descriptor() ([]byte, []int) {
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *ShrinkRequest) GetMaxSize() uint64 {
+	if x != nil {
+		return x.MaxSize
+	}
+	return 0
+}
+
 // Gone tells a former member that the group has committed its removal and can
 // do without its data.
 type Gone struct {
@@ -592,7 +653,7 @@ type Gone struct {
 
 func (x *Gone) Reset() {
 	*x = Gone{}
-	mi := &file_pando_groups_groups_proto_msgTypes[6]
+	mi := &file_pando_groups_groups_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -604,7 +665,7 @@ func (x *Gone) String() string {
 func (*Gone) ProtoMessage() {}
 
 func (x *Gone) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[6]
+	mi := &file_pando_groups_groups_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -617,7 +678,7 @@ func (x *Gone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gone.ProtoReflect.Descriptor instead.
 func (*Gone) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{6}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Gone) GetTerm() uint64 {
@@ -637,7 +698,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_pando_groups_groups_proto_msgTypes[7]
+	mi := &file_pando_groups_groups_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -649,7 +710,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[7]
+	mi := &file_pando_groups_groups_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -662,7 +723,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{7}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Ask) GetTerm() uint64 {
@@ -685,7 +746,7 @@ type Recovery struct {
 
 func (x *Recovery) Reset() {
 	*x = Recovery{}
-	mi := &file_pando_groups_groups_proto_msgTypes[8]
+	mi := &file_pando_groups_groups_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -697,7 +758,7 @@ func (x *Recovery) String() string {
 func (*Recovery) ProtoMessage() {}
 
 func (x *Recovery) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[8]
+	mi := &file_pando_groups_groups_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -710,7 +771,7 @@ func (x *Recovery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recovery.ProtoReflect.Descriptor instead.
 func (*Recovery) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{8}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Recovery) GetBoot() uint64 {
@@ -760,7 +821,7 @@ type RecoveryReply struct {
 
 func (x *RecoveryReply) Reset() {
 	*x = RecoveryReply{}
-	mi := &file_pando_groups_groups_proto_msgTypes[9]
+	mi := &file_pando_groups_groups_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -772,7 +833,7 @@ func (x *RecoveryReply) String() string {
 func (*RecoveryReply) ProtoMessage() {}
 
 func (x *RecoveryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[9]
+	mi := &file_pando_groups_groups_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -785,7 +846,7 @@ func (x *RecoveryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveryReply.ProtoReflect.Descriptor instead.
 func (*RecoveryReply) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{9}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RecoveryReply) GetBoot() uint64 {
@@ -862,7 +923,7 @@ var File_pando_groups_groups_proto protoreflect.FileDescriptor
 
 const file_pando_groups_groups_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xec\x02\n" +
+	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\x88\x03\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12)\n" +
@@ -878,7 +939,8 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"unwritable\x18\n" +
 	" \x01(\bR\n" +
 	"unwritable\x12\x18\n" +
-	"\astandby\x18\v \x01(\bR\astandby\"\x90\x01\n" +
+	"\astandby\x18\v \x01(\bR\astandby\x12\x1a\n" +
+	"\bcritical\x18\f \x01(\bR\bcritical\"\x90\x01\n" +
 	"\x04Beat\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +
@@ -889,7 +951,7 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\x04Echo\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +
-	"\x06shards\x18\x03 \x03(\rR\x06shards\"\xea\x02\n" +
+	"\x06shards\x18\x03 \x03(\rR\x06shards\"\xb1\x03\n" +
 	"\x04Item\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\x04R\x05group\x12\x12\n" +
@@ -899,7 +961,9 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\x04gone\x18\x06 \x01(\v2\x15.pando.groups.v1.GoneR\x04gone\x12&\n" +
 	"\x03ask\x18\a \x01(\v2\x14.pando.groups.v1.AskR\x03ask\x125\n" +
 	"\brecovery\x18\b \x01(\v2\x19.pando.groups.v1.RecoveryR\brecovery\x12E\n" +
-	"\x0erecovery_reply\x18\t \x01(\v2\x1e.pando.groups.v1.RecoveryReplyR\rrecoveryReply\"\xdb\x01\n" +
+	"\x0erecovery_reply\x18\t \x01(\v2\x1e.pando.groups.v1.RecoveryReplyR\rrecoveryReply\x12E\n" +
+	"\x0eshrink_request\x18\n" +
+	" \x01(\v2\x1e.pando.groups.v1.ShrinkRequestR\rshrinkRequest\"\xdb\x01\n" +
 	"\x04Part\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x1d\n" +
@@ -915,7 +979,9 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x16\n" +
 	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x14\n" +
-	"\x05again\x18\x04 \x01(\bR\x05again\"\x1a\n" +
+	"\x05again\x18\x04 \x01(\bR\x05again\"*\n" +
+	"\rShrinkRequest\x12\x19\n" +
+	"\bmax_size\x18\x01 \x01(\x04R\amaxSize\"\x1a\n" +
 	"\x04Gone\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\"\x19\n" +
 	"\x03Ask\x12\x12\n" +
@@ -953,7 +1019,7 @@ func file_pando_groups_groups_proto_rawDescGZIP() []byte {
 	return file_pando_groups_groups_proto_rawDescData
 }
 
-var file_pando_groups_groups_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_pando_groups_groups_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_pando_groups_groups_proto_goTypes = []any{
 	(*Packet)(nil),        // 0: pando.groups.v1.Packet
 	(*Beat)(nil),          // 1: pando.groups.v1.Beat
@@ -961,26 +1027,28 @@ var file_pando_groups_groups_proto_goTypes = []any{
 	(*Item)(nil),          // 3: pando.groups.v1.Item
 	(*Part)(nil),          // 4: pando.groups.v1.Part
 	(*Got)(nil),           // 5: pando.groups.v1.Got
-	(*Gone)(nil),          // 6: pando.groups.v1.Gone
-	(*Ask)(nil),           // 7: pando.groups.v1.Ask
-	(*Recovery)(nil),      // 8: pando.groups.v1.Recovery
-	(*RecoveryReply)(nil), // 9: pando.groups.v1.RecoveryReply
+	(*ShrinkRequest)(nil), // 6: pando.groups.v1.ShrinkRequest
+	(*Gone)(nil),          // 7: pando.groups.v1.Gone
+	(*Ask)(nil),           // 8: pando.groups.v1.Ask
+	(*Recovery)(nil),      // 9: pando.groups.v1.Recovery
+	(*RecoveryReply)(nil), // 10: pando.groups.v1.RecoveryReply
 }
 var file_pando_groups_groups_proto_depIdxs = []int32{
-	1, // 0: pando.groups.v1.Packet.beat:type_name -> pando.groups.v1.Beat
-	2, // 1: pando.groups.v1.Packet.echoes:type_name -> pando.groups.v1.Echo
-	3, // 2: pando.groups.v1.Packet.items:type_name -> pando.groups.v1.Item
-	4, // 3: pando.groups.v1.Item.part:type_name -> pando.groups.v1.Part
-	5, // 4: pando.groups.v1.Item.got:type_name -> pando.groups.v1.Got
-	6, // 5: pando.groups.v1.Item.gone:type_name -> pando.groups.v1.Gone
-	7, // 6: pando.groups.v1.Item.ask:type_name -> pando.groups.v1.Ask
-	8, // 7: pando.groups.v1.Item.recovery:type_name -> pando.groups.v1.Recovery
-	9, // 8: pando.groups.v1.Item.recovery_reply:type_name -> pando.groups.v1.RecoveryReply
-	9, // [9:9] is the sub-list for method output_type
-	9, // [9:9] is the sub-list for method input_type
-	9, // [9:9] is the sub-list for extension type_name
-	9, // [9:9] is the sub-list for extension extendee
-	0, // [0:9] is the sub-list for field type_name
+	1,  // 0: pando.groups.v1.Packet.beat:type_name -> pando.groups.v1.Beat
+	2,  // 1: pando.groups.v1.Packet.echoes:type_name -> pando.groups.v1.Echo
+	3,  // 2: pando.groups.v1.Packet.items:type_name -> pando.groups.v1.Item
+	4,  // 3: pando.groups.v1.Item.part:type_name -> pando.groups.v1.Part
+	5,  // 4: pando.groups.v1.Item.got:type_name -> pando.groups.v1.Got
+	7,  // 5: pando.groups.v1.Item.gone:type_name -> pando.groups.v1.Gone
+	8,  // 6: pando.groups.v1.Item.ask:type_name -> pando.groups.v1.Ask
+	9,  // 7: pando.groups.v1.Item.recovery:type_name -> pando.groups.v1.Recovery
+	10, // 8: pando.groups.v1.Item.recovery_reply:type_name -> pando.groups.v1.RecoveryReply
+	6,  // 9: pando.groups.v1.Item.shrink_request:type_name -> pando.groups.v1.ShrinkRequest
+	10, // [10:10] is the sub-list for method output_type
+	10, // [10:10] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_pando_groups_groups_proto_init() }
@@ -994,7 +1062,7 @@ func file_pando_groups_groups_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_groups_groups_proto_rawDesc), len(file_pando_groups_groups_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   10,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
