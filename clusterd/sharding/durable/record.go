@@ -388,7 +388,11 @@ func (c *Context) compactOnFullDisk(b Sourced, ch *durablepb.Change) error {
 	if g := c.home.svc.shell.diskStats.Load(); g != nil && g.space != (store.Space{}) {
 		room = min(g.space.Free/8, maxCommand/2) // others may do the same before the disk is measured again
 	}
-	if len(state) <= (len(rec.state)+rec.bytes)/2 && int64(len(state)) <= room {
+	shrink := 2
+	if c.home.svc.shell.disks[c.home.shard].critical.Load() {
+		shrink = 16 // the log grows by it until the shard's own snapshot
+	}
+	if len(state) <= (len(rec.state)+rec.bytes)/shrink && int64(len(state)) <= room {
 		ch.Events, ch.Replace, ch.State, c.parts = nil, true, state, parts{}
 	}
 	return nil

@@ -6,6 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
@@ -156,5 +160,32 @@ func TestBatchThatDoesNotFitIsSplit(t *testing.T) {
 	sh.disk.write(sh.disk.nextBatch())
 	if got, want := strings.Join(written, "; "), "0 2 true 0; 1 1 true 0"; got != want || len(sh.inbox.Take()) != 1 {
 		t.Errorf("shard, ops, sync, reports: got %s, want %s, and then one report", got, want)
+	}
+}
+
+// sizedState is a Sourced whose snapshot has about that many bytes.
+type sizedState struct {
+	Sourced
+	bytes int
+}
+
+func (s sizedState) Snapshot() (proto.Message, error) {
+	return wrapperspb.Bytes(make([]byte, s.bytes)), nil
+}
+
+// TestEntitySnapshotsSpareCriticalDisks: entities that shrink step by step would otherwise write
+// their whole size to the log.
+func TestEntitySnapshotsSpareCriticalDisks(t *testing.T) {
+	sh := newStillShell(t, new(store.Memory))
+	for _, tt := range []struct {
+		bytes          int
+		critical, want bool
+	}{{40_000, false, true}, {40_000, true, false}, {4000, true, true}} {
+		sh.disks[0].critical.Store(tt.critical)
+		c := &Context{home: &home{svc: &service{shell: sh}}, entity: &entity{rec: &record{bytes: 100_000}}, events: make([]event, 1)}
+		var ch durablepb.Change
+		if err := c.compactOnFullDisk(sizedState{bytes: tt.bytes}, &ch); err != nil || ch.Replace != tt.want {
+			t.Errorf("%+v: snapshot %v, %v", tt, ch.Replace, err)
+		}
 	}
 }
