@@ -11,7 +11,12 @@ import (
 )
 
 // Stats is the size of a node's data for this package and pubsub, tombstones included.
-type Stats struct{ Keys, Bytes int }
+type Stats struct {
+	Keys, Bytes int
+	// StoreFault is why the store of [StoredIn] cannot be written, "" if it can. Meanwhile changes are
+	// in memory only.
+	StoreFault string
+}
 
 // TableStats is the size of one map, set or counter.
 type TableStats struct {
@@ -29,7 +34,7 @@ func StatsOf(n *clusterd.Node) (Stats, error) {
 	}
 	var total spread.Size
 	t.Read(func(m *spread.Machine) { total = m.TotalSize() })
-	return Stats(total), nil
+	return Stats{total.Keys, total.Bytes, t.StoreFault()}, nil
 }
 
 // TablesOf lists all tables, the largest first. It visits every key. Errors: [ErrNotInstalled].

@@ -176,3 +176,53 @@ func TestOutdatedStore(t *testing.T) {
 		everywhere(k, "map[changed:new]", func(n *clusterd.Node) string { return fmt.Sprint(maps.Collect(names.At(n).All())) }, 2)
 	})
 }
+
+// TestFullStore: a store that takes nothing is reported, and deleting makes room in it.
+func TestFullStore(t *testing.T) {
+	s := &store.Memory{Limit: 100 << 10}
+	stored := func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{replicated.Host(replicated.StoredIn(s))}}
+	}
+	clustertest.Run(t, 1, stored, func(k *clustertest.Kit) {
+		wantFault := func(want string) {
+			time.Sleep(3 * time.Second)
+			if got, err := replicated.StatsOf(k.Node(1)); err != nil || got.StoreFault != want {
+				k.T.Errorf("got %+v, %v, want the fault %q", got, err, want)
+			}
+		}
+		large := strings.Repeat("x", 60<<10)
+		must(k, names.At(k.Node(1)).Set("first", large))
+		wantFault("")
+		must(k, names.At(k.Node(1)).Set("second", large))
+		wantFault(store.ErrFull.Error())
+		must(k, names.At(k.Node(1)).Delete("first"))
+		wantFault("")
+		k.Kill(1)
+		k.Restart(1)
+		k.Settle()
+		if got := slices.Sorted(maps.Keys(maps.Collect(names.At(k.Node(1)).All()))); !slices.Equal(got, []string{"second"}) {
+			k.T.Errorf("after a restart: got %q, want only the second key", got)
+		}
+	})
+}
+
+// TestFullStoreForgetsKeysThatCameAndWent: what waits for the store does not grow with time.
+func TestFullStoreForgetsKeysThatCameAndWent(t *testing.T) {
+	var waiting atomic.Int64
+	s := &store.Memory{Limit: 1000, Fault: func(ops []store.Op, _ bool) error { waiting.Store(int64(len(ops))); return nil }}
+	stores := []*store.Memory{s, {}} // a lone node purges only once an hour
+	clustertest.Run(t, 2, func(i int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{replicated.Host(replicated.StoredIn(stores[i-1]))}, Logger: slog.New(slog.DiscardHandler)}
+	}, func(k *clustertest.Kit) {
+		m := names.At(k.Node(1))
+		time.Sleep(time.Second) // until the empty tables are stored
+		must(k, m.Set("large", strings.Repeat("x", 1000)))
+		for i := range 20 {
+			must(k, errors.Join(m.Set(fmt.Sprint(i), "x"), m.Delete(fmt.Sprint(i))))
+		}
+		time.Sleep(12 * time.Minute) // until the tombstones are purged
+		if got := waiting.Load(); got != 2 {
+			k.T.Errorf("%d changes wait, want the large value and the checkpoint", got)
+		}
+	})
+}

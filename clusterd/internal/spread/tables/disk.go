@@ -5,6 +5,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -22,7 +25,8 @@ type disk struct {
 	tables  *Tables
 	flush   chan struct{} // unbuffered: each token begins a write
 	ended   chan struct{}
-	savedAt time.Time // when it last wrote; owned by the goroutine
+	fault   atomic.Value // a string: see StoreFault
+	savedAt time.Time    // when it last wrote; owned by the goroutine
 }
 
 const (
@@ -139,49 +143,96 @@ func (d *disk) run() {
 	}
 }
 
-// write stores what has changed. It tries again until it can, or returns false when the node ends.
-func (d *disk) write(last bool) bool {
-	ops := d.changes(last)
-	for len(ops) > 0 {
-		n := min(batchOps, len(ops))
-		if err := d.store.Apply(ops[:n], true); err != nil {
-			d.tables.Log.Error("replicated data cannot be stored", "error", err)
-			select {
-			case <-time.After(retryEvery):
-				continue
-			case <-d.tables.Ended:
-				return false
-			}
-		}
-		ops = ops[n:]
+// StoreFault returns why the last write to the store has failed, "" if it has not. Any goroutine.
+func (t *Tables) StoreFault() string {
+	if t.disk == nil {
+		return ""
 	}
-	return true
+	why, _ := t.disk.fault.Load().(string)
+	return why
 }
 
-// changes returns the operations to store. The checkpoint comes last, after the rows that it
-// covers.
-func (d *disk) changes(last bool) (ops []store.Op) {
+// write stores what has changed. It tries again until it can, or returns false when the node ends.
+// Each try includes the newest changes, since their deletions may make the room that is lacking.
+func (d *disk) write(last bool) bool {
+	b := &backlog{rows: map[string]store.Op{}}
+	for {
+		d.collect(b, last)
+		err := b.writeTo(d.store)
+		if err == nil {
+			d.fault.Store("")
+			return true
+		}
+		d.fault.Store(err.Error())
+		d.tables.Log.Error("replicated data cannot be stored", "error", err)
+		select {
+		case <-time.After(retryEvery):
+		case <-d.tables.Ended:
+			return false
+		}
+	}
+}
+
+// backlog is what has yet to be stored.
+type backlog struct {
+	reset      bool                // all that is stored goes first
+	rows       map[string]store.Op // by key
+	checkpoint *spreadpb.Checkpoint
+}
+
+// collect moves the machine's changes into a backlog.
+func (d *disk) collect(b *backlog, last bool) {
 	var changes spread.Unstored
 	var checkpoint *spreadpb.Checkpoint
 	d.tables.do(func(_ time.Time, m *spread.Machine) { changes, checkpoint = m.TakeUnstored(), m.Checkpoint() })
 	now := d.tables.Now()
 	if !changes.Reset && len(changes.Rows) == 0 && !last && now.Before(d.savedAt.Add(checkpointEvery)) {
-		return nil
+		return
 	}
-	d.savedAt = now
+	d.savedAt, b.checkpoint = now, checkpoint
 	if changes.Reset {
-		ops = append(ops, store.DeleteRange(checkpointKey, rowsEnd))
+		b.reset = true
+		clear(b.rows)
 	}
 	for name, e := range changes.Rows {
 		key := append(binary.AppendUvarint([]byte{rowByte}, uint64(len(name.Table))), name.Table+name.Key...)
-		if e == nil {
-			ops = append(ops, store.Delete(key))
-			continue
+		switch _, waits := b.rows[string(key)]; {
+		case e != nil:
+			b.rows[string(key)] = store.Put(key, storeformat.Marshal(key, e.Row()))
+		case waits && d.lacks(key): // it came and went while the store took nothing
+			delete(b.rows, string(key))
+		default:
+			b.rows[string(key)] = store.Delete(key)
 		}
-		ops = append(ops, store.Put(key, storeformat.Marshal(key, e.Row())))
 	}
-	if checkpoint != nil {
-		ops = append(ops, store.Put(checkpointKey, storeformat.Marshal(checkpointKey, checkpoint)))
+}
+
+// lacks reports whether a key is known not to be in the store.
+func (d *disk) lacks(key []byte) bool {
+	found := false
+	err := d.store.Range(key, append(slices.Clip(key), 0), func(_, _ []byte) error { found = true; return nil })
+	return err == nil && !found
+}
+
+// writeTo stores a backlog in batches, and removes those that succeed. The checkpoint comes last,
+// after the rows that it covers.
+func (b *backlog) writeTo(s store.Store) error {
+	var ops []store.Op
+	if b.reset {
+		ops = append(ops, store.DeleteRange(checkpointKey, rowsEnd))
 	}
-	return ops
+	ops = slices.AppendSeq(ops, maps.Values(b.rows))
+	if b.checkpoint != nil {
+		ops = append(ops, store.Put(checkpointKey, storeformat.Marshal(checkpointKey, b.checkpoint)))
+	}
+	for batch := range slices.Chunk(ops, batchOps) {
+		if err := s.Apply(batch, true); err != nil {
+			return err
+		}
+		b.reset = false
+		for _, op := range batch {
+			delete(b.rows, string(op.Key))
+		}
+	}
+	return nil
 }
