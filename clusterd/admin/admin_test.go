@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -19,6 +20,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -525,6 +527,31 @@ func TestDisksOfTheRing(t *testing.T) {
 	})
 }
 
+func TestFullDisksOfTheRingAndOfReplicatedData(t *testing.T) {
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{
+			ring.Host(ring.Config{Copies: 1, Store: &store.Memory{Limit: 200 << 10}}),
+			replicated.Host(replicated.StoredIn(&store.Memory{Limit: 500})),
+		}}
+	}, func(k *clustertest.Kit) {
+		node, value := k.Node(1), wrapperspb.String(strings.Repeat("x", 1000))
+		for i := 0; ring.NewTable[*wrapperspb.StringValue]("t").At(node).Put(k.T.Context(), fmt.Sprint(i), value) == nil; i++ {
+		}
+		h, err := New(node, Config{})
+		if err := errors.Join(err, replicated.NewMap[string]("m").At(node).Set("k", value.Value)); err != nil {
+			k.T.Fatal(err)
+		}
+		time.Sleep(2 * time.Second)
+		var o Overview
+		ask(k.T, h, "", "GET", "/overview", &o)
+		for _, want := range []string{"the ring's disk is full", "in memory only: store: no room"} {
+			if !strings.Contains(fmt.Sprint(o.Problems), want) {
+				k.T.Errorf("got %v, want %q", o.Problems, want)
+			}
+		}
+	})
+}
+
 func takesIDsOnly() *store.Memory {
 	writes := 0
 	return &store.Memory{Fault: func([]store.Op, bool) error {
@@ -545,7 +572,7 @@ func lack(k *clustertest.Kit, missing int) func() bool {
 func TestDurableEntities(t *testing.T) {
 	kind := accounts
 	clustertest.Run(t, 1, func(int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 4, Replicas: 1}, kind), ring.Host(ring.Config{Copies: 1})}}
+		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 4, Replicas: 1}, kind), ring.Host(ring.Config{Copies: 1}), replicated.Host()}}
 	}, func(k *clustertest.Kit) {
 		h, err := New(k.Node(1), Config{})
 		if err != nil {

@@ -66,4 +66,9 @@ groups:
     expr: pando_ring_store_failing > 0
     for: 1m
     annotations:
-      summary: "The ring cannot write to the disk of {{ $labels.instance }}: make room, or replace the disk."
+      summary: "The ring's disk on {{ $labels.instance }} is full or broken: make room, or replace the disk."
+  - alert: PandoReplicatedStoreFailing
+    expr: pando_replicated_store_failing > 0
+    for: 1m
+    annotations:
+      summary: "Changes of replicated data are in memory only on {{ $labels.instance }}: make room, or replace the disk."

@@ -30,10 +30,10 @@ var jsonKeys = map[string]string{
 	"Problem":     "member text remedy urgent",
 	"Range":       "first last address epoch",
 	"Report": "address status healthy reason? no_admin? log_level? kinds moves? waiting_messages " +
-		"dead_letters traffic store? ring? other_cluster?",
+		"dead_letters traffic store? ring? replicated_fault? other_cluster?",
 	"Shard":  "shard first last primary replicas missing moving_to? epoch",
 	"Shards": "kinds shards?",
-	"Status": "id waiting_for? ranges filling leaving missing? nodes_missing? no_quorum? entries fault?",
+	"Status": "id waiting_for? ranges filling leaving missing? nodes_missing? no_quorum? entries disk_full? fault?",
 	"Store": "ready waiting_for? fault? unused? used_bytes free_bytes full write_seconds slow_writes? " +
 		"lag recovering failed_shards? undelivered?",
 	"TableStats":      "type name keys bytes",

@@ -176,6 +176,7 @@ func (c collector) tables(to metricSink) {
 	if s, err := replicated.StatsOf(c.node); err == nil {
 		gauge(to, "replicated_keys", "Keys of replicated data and of subscriptions, those deleted lately included.", s.Keys)
 		gauge(to, "replicated_bytes", "Bytes that they take in the memory of each node.", s.Bytes)
+		gauge(to, "replicated_store_failing", "1 while replicated data cannot be written to its disk.", boolInt(s.StoreFault != ""))
 	}
 	if s, err := ring.StatusOf(c.node); err == nil {
 		gauge(to, "ring_ranges", "Of 512 ranges of the ring, those that this node has a copy of.", s.Ranges)
@@ -183,6 +184,6 @@ func (c collector) tables(to metricSink) {
 		gauge(to, "ring_copies_missing", "Copies of ranges that are being made or should be, on whatever node. Each is told by one node.", s.Missing)
 		gauge(to, "ring_nodes_missing", "How many more nodes the ring needs for all copies of each key.", s.NodesMissing)
 		gauge(to, "ring_entries", "Keys of the ring that this node has, those deleted lately included.", s.Entries)
-		gauge(to, "ring_store_failing", "1 while the disk of the ring cannot be written.", boolInt(s.StoreFault != ""))
+		gauge(to, "ring_store_failing", "1 while the disk of the ring is full or cannot be written.", boolInt(s.DiskFull || s.StoreFault != ""))
 	}
 }

@@ -141,6 +141,8 @@ func (r *Report) problems() (all []Problem) {
 	}{
 		{!r.Healthy, !passing, r.Reason, "it takes no work until this is over; pandoctl why " + r.Address + " tells more"},
 		{ring.StoreFault != "", true, "the ring cannot write to its disk: " + ring.StoreFault, "make room, or replace the disk"},
+		{ring.DiskFull && ring.StoreFault == "", true, "the ring's disk is full", "delete, add a node, or give it a larger disk"},
+		{r.ReplicatedFault != "", true, "changes of replicated data are in memory only: " + r.ReplicatedFault, "make room, or replace the disk"},
 		{store.Unused, true, "its store is not used: " + store.Fault, "start it again with its own directory, whose copies shards may need after a yield; if that does not help, with an empty one"},
 		{store.Fault != "" && !store.Unused && !store.Full, true, "its store has failed: " + store.Fault, "look at its disk, and start it again; with an empty directory it fills from the others"},
 		{store.Full && store.Fault == "", true, "its disk is full: it takes only what deletes", "delete, or give it a larger disk"},

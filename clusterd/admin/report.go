@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -28,6 +29,8 @@ type Report struct {
 	Traffic         Traffic           `json:"traffic"`
 	Store           *Store            `json:"store,omitempty"`
 	Ring            *Ring             `json:"ring,omitempty"`
+	// ReplicatedFault is why replicated data cannot be stored.
+	ReplicatedFault string `json:"replicated_fault,omitempty"`
 	// OtherCluster describes a separate cluster of the same name, and what will happen.
 	OtherCluster string `json:"other_cluster,omitempty"`
 }
@@ -69,10 +72,11 @@ type Store struct {
 
 func (h *Handler) ownReport() Report {
 	self := h.node.Self()
+	data, _ := replicated.StatsOf(h.node) // zero without the service
 	r := Report{
 		Address: self.Address, Kinds: kindsOf(h.node), WaitingMessages: sharding.Stats(h.node).Waiting,
 		Moves: movesOf(h.node), DeadLetters: deadLettersByReason(h.node.System().DeadLetters()), Traffic: trafficOf(h.node), Store: storeOf(h.node),
-		Ring: ringOf(h.node),
+		Ring: ringOf(h.node), ReplicatedFault: data.StoreFault,
 	}
 	if e, ok := h.node.OtherCluster(); ok {
 		r.OtherCluster = fmt.Sprintf("another cluster of the same name lives: %d members, one of them at %s; %s", e.Size, e.By, e.Plan)

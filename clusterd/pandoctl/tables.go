@@ -33,7 +33,11 @@ func printRing(w io.Writer, v []admin.Report) {
 	for _, n := range v {
 		switch r := n.Ring; {
 		case r != nil:
-			row(w, n.Address, r.Ranges, r.Filling, r.Leaving, r.Entries, strings.TrimSpace(r.Waiting+" "+r.StoreFault))
+			fault := r.StoreFault
+			if r.DiskFull && fault == "" {
+				fault = "its disk is full"
+			}
+			row(w, n.Address, r.Ranges, r.Filling, r.Leaving, r.Entries, strings.TrimSpace(r.Waiting+" "+fault))
 			lost = max(lost, r.NoQuorum)
 		case n.Healthy:
 			row(w, n.Address, "", "", "", "", "has no part of it")

@@ -101,7 +101,7 @@ func (c *change[M]) try(ctx context.Context) (done bool, err error) {
 	}
 	// An unchanged value is written too, so that no earlier change that the read missed can take
 	// effect.
-	_, err = c.service.call(ctx, replica.Request{Level: replica.Quorum, Ballot: read.Ballot, Write: next})
+	_, err = c.service.call(ctx, replica.Request{Level: replica.Quorum, Ballot: read.Ballot, Write: next, Replaces: held})
 	if errors.Is(err, replica.ErrConflict) {
 		if next != held {
 			c.tried = append(c.tried, read.Ballot)

@@ -207,7 +207,8 @@ type disk struct {
 	watchdogArmed atomic.Bool
 
 	// Owned by the goroutine of the service.
-	writing *inflightWrite // nil = nothing is being stored
+	writing    *inflightWrite // nil = nothing is being stored
+	measuredAt time.Time      // zero after a write
 }
 
 func newDisk(s store.Store, log *slog.Logger, quit chan struct{}, restartLoop func()) *disk {

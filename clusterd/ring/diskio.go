@@ -67,7 +67,7 @@ type inflightWrite struct {
 // and no other write starts until it has finished.
 func (d *disk) write(do func() error) bool {
 	w := &inflightWrite{startedAt: time.Now(), failed: make(chan struct{}, 1), ended: make(chan struct{})}
-	d.writing = w
+	d.writing, d.measuredAt = w, time.Time{}
 	go func() {
 		defer close(w.ended)
 		w.succeeded = retry(d.quit, do, func(err error) {

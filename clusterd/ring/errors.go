@@ -15,6 +15,10 @@ var (
 	// ErrUnknownOutcome: too few copies answered in time, so the write may or may not take effect. Put
 	// and Delete are safe to retry. A [CopiesError] has the counts, if they are known.
 	ErrUnknownOutcome = replica.ErrUnknownOutcome
+	// ErrDiskFull: fewer copies have room than the level needs. Nothing was written. Deletions still
+	// work, and so do merges and changes that make a value no larger. A read fails so only if it must
+	// repair a copy that has used up its reserve, which [One] never must.
+	ErrDiskFull = replica.ErrDiskFull
 	// ErrTooLarge: a key has 1 to 1,024 bytes, a value up to 1 MiB.
 	ErrTooLarge = errors.New("ring: key or value of a wrong size")
 	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
@@ -46,13 +50,13 @@ func (e *CopiesError) Error() string {
 func (e *CopiesError) Unwrap() error { return e.err }
 
 // unknownOutcome is an error that came after a write which some copies may have. It matches all
-// that the error does but [ErrTooFew], which says that nothing was written.
+// that the error does but [ErrTooFew] and [ErrDiskFull], which say that nothing was written.
 type unknownOutcome struct{ err error }
 
 func (e unknownOutcome) Error() string { return fmt.Sprintf("%v: %v", ErrUnknownOutcome, e.err) }
 
 func (e unknownOutcome) Is(target error) bool {
-	return target == ErrUnknownOutcome || target != ErrTooFew && errors.Is(e.err, target)
+	return target == ErrUnknownOutcome || target != ErrTooFew && target != ErrDiskFull && errors.Is(e.err, target)
 }
 
 func (e unknownOutcome) As(target any) bool { return errors.As(e.err, target) }

@@ -19,12 +19,14 @@ func (s *service) restartLoop() {
 func (s *service) turn() (wait time.Duration, keepRunning bool) {
 	s.machine.SetWallClock(s.Now(), time.Now())
 	if s.disk.writing != nil && s.disk.pollWrite() {
+		s.batch = nil
 		s.machine.ReportStored()
 	}
 	if s.disk.readable() {
 		s.machine.ReportReadable()
 	}
 	s.updateReachability()
+	s.manageSpace()
 	for s.items = append(s.items, s.Inbox.Take()...); len(s.items) > 0; {
 		item := s.items[0]
 		s.items = s.items[1:]
@@ -129,17 +131,13 @@ func (s *service) persist(rd replica.Ready) bool {
 	if s.cfg.Store == nil || len(rd.Records) == 0 {
 		return true
 	}
-	stored := s.disk.write(func() error {
-		ops, err := opsOf(rd.Records)
-		if err != nil {
-			return err
-		}
-		return s.cfg.Store.Apply(ops, true)
-	})
-	if stored {
-		s.machine.ReportStored()
+	b := &batch{records: rd.Records}
+	if !s.disk.write(func() error { return b.writeTo(s.cfg.Store) }) {
+		s.batch = b
+		return false
 	}
-	return stored
+	s.machine.ReportStored()
+	return true
 }
 
 // send sends what the machine has to say, to other nodes and to the program.

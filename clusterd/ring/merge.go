@@ -40,6 +40,7 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 		if len(res.Entries) > 0 {
 			held = res.Entries[0]
 		}
+		req.Replaces = held
 		req.Write, err = t.table.mergedWith(held, key, value, after)
 		if err != nil {
 			return err

@@ -35,6 +35,7 @@ type service struct {
 	view           replica.View
 	addresses      map[string]string // of the members' stores
 	pending        map[uint64]chan replica.Result
+	batch          *batch    // what the disk has stalled on; nil = nothing
 	items          []any     // of the inbox, to be handled in this turn
 	nextTickAt     time.Time // when the machine wants a Tick; zero = not
 	reachCheckedAt time.Time // when reachability was last checked

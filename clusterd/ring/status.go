@@ -32,6 +32,8 @@ type Status struct {
 	NoQuorum int `json:"no_quorum,omitempty"`
 	// Entries is how many keys it has, those that were deleted recently included.
 	Entries int `json:"entries"`
+	// DiskFull says that only the disk's reserve is left: see [ErrDiskFull].
+	DiskFull bool `json:"disk_full,omitempty"`
 	// StoreFault is why the disk cannot be written or read at the moment, "" if it can.
 	StoreFault string `json:"fault,omitempty"`
 }
@@ -79,7 +81,12 @@ func (s *service) publishStatus() {
 		st.Waiting = fmt.Sprintf("there are %d of the %d nodes that form a new ring: start the others", m.Stores, s.cfg.Expect)
 	}
 	st.Ranges, st.Filling, st.Leaving, st.Entries, st.Missing = m.Copies, m.Filling, m.Leaving, m.Entries, m.Missing
-	switch before := s.status.Swap(st); {
+	st.DiskFull = m.DiskFull
+	before := s.status.Swap(st)
+	if st.DiskFull && !before.DiskFull {
+		s.Log.Error("the store's disk is full: what needs room is refused, reading and deleting go on")
+	}
+	switch {
 	case st.Waiting == "":
 	case before.Waiting == "":
 		s.nextWarnAt = now.Add(warnFirst)

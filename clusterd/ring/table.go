@@ -63,7 +63,7 @@ type TableAt[M proto.Message] struct {
 	service *service
 }
 
-// Put writes a value. Errors: [ErrTooFew], [ErrUnknownOutcome], [ErrTooLarge],
+// Put writes a value. Errors: [ErrTooFew], [ErrUnknownOutcome], [ErrDiskFull], [ErrTooLarge],
 // [ErrNotInstalled], clusterd.ErrStopped.
 func (t TableAt[M]) Put(ctx context.Context, key string, value M, opts ...WriteOption) error {
 	req, err := t.request(key, opts)

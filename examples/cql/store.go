@@ -146,7 +146,7 @@ func protocolError(err error, l native.Level, late native.Code) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, ring.ErrTooLarge):
+	case errors.Is(err, ring.ErrTooLarge), errors.Is(err, ring.ErrDiskFull):
 		return native.Invalidf("%s", err)
 	case errors.Is(err, clusterd.ErrStopped):
 		return &native.Error{Code: native.CodeBootstrapping, Text: "this node is leaving"}

@@ -324,7 +324,7 @@ func (s *Store) Space() (store.Space, error) {
 		free = min(free, max(0, int64(s.maxSize)-size-allocSize))
 	}
 	usable := reusable(size, idle, free)
-	return store.Space{Used: size - idle, Free: free + min(usable, math.MaxInt64-free)}, nil
+	return store.Space{Used: size - idle, Free: free + min(usable, math.MaxInt64-free), Fragmented: idle - usable}, nil
 }
 
 // reusable estimates how many of a file's idle bytes can take large values, which need long runs of

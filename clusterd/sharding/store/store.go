@@ -90,7 +90,11 @@ func RangeBack(s Store, from, to []byte, f func(key, value []byte) error) error 
 
 // Space is a store's used and free space in bytes. Free may count what other programs on the same
 // disk can take first.
-type Space struct{ Used, Free int64 }
+type Space struct {
+	Used, Free int64
+	// Fragmented is unused space that Free leaves out, because large values may not fit into it.
+	Fragmented int64
+}
 
 // Op is one change; see [Put], [Delete] and [DeleteRange].
 type Op struct {

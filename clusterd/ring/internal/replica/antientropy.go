@@ -20,15 +20,21 @@ const maxRoundTrip = 20 * time.Second
 
 // pull is one range being fetched from one store.
 type pull struct {
-	from     string
-	handOff  bool // from a store that has lost the range
-	sums     *ringpb.Sums
-	nextLeaf int
-	pos      string // where to resume in that leaf; empty or before the leaf = at its start
-	until    string // upper bound of the next Fetch; empty or before the leaf = its end
-	inflight []*ringpb.Leaf
-	id       uint64 // of the Fetch in flight; replies to earlier ones are ignored
-	expires  time.Time
+	from       string
+	handOff    bool // from a store that has lost the range
+	sums       *ringpb.Sums
+	nextLeaf   int
+	pos        string // where to resume in that leaf; empty or before the leaf = at its start
+	until      string // upper bound of the next Fetch; empty or before the leaf = its end
+	inflight   []*ringpb.Leaf
+	id         uint64 // of the Fetch in flight; replies to earlier ones are ignored
+	expires    time.Time
+	overflowed bool // entries were left out for lack of room
+}
+
+// mayPull reports whether a pull of the range may begin.
+func (r *keyRange) mayPull() bool {
+	return r.pull == nil && !r.pullPaused && !r.isScanning(scanRecount)
 }
 
 // sendCompares sends one other copy of each range the sum of what is held here.
@@ -40,7 +46,7 @@ func (m *Machine) sendCompares() {
 				m.send(c, r, &ringpb.Packet_HandOff{HandOff: &ringpb.HandOff{}})
 			}
 		}
-		if !m.serves(r) || len(r.copies()) < 2 || m.cfg.off.repair {
+		if !m.serves(r) || len(r.copies()) < 2 || r.pullPaused || m.cfg.off.repair {
 			continue
 		}
 		r.peerCursor++
@@ -111,7 +117,7 @@ func (m *Machine) fill() {
 		if r.pull != nil && !m.now.Before(r.pull.expires) {
 			m.endPull(r)
 		}
-		if r.pull != nil || !m.needsFill(r) || r.isScanning(scanRecount) || m.pulls+asked >= maxPulls || m.now.Before(r.nextFillAt) {
+		if !r.mayPull() || !m.needsFill(r) || m.pulls+asked >= maxPulls || m.now.Before(r.nextFillAt) {
 			continue
 		}
 		if m.finishFill(r) {
@@ -174,7 +180,7 @@ func (m *Machine) handleSums(r *keyRange, p *ringpb.Packet, s *ringpb.Sums) erro
 		return ErrMalformed
 	}
 	m.observe(s.Clock)
-	if r.pull != nil || r.isScanning(scanRecount) || m.pulls >= maxPulls || !m.isCopy(r) {
+	if !r.mayPull() || m.pulls >= maxPulls || !m.isCopy(r) {
 		return nil
 	}
 	known := slices.Contains(r.copies(), p.From) || r.state.FilledPhase < r.phase() && slices.Contains(r.state.Copies.Previous, p.From)
@@ -311,6 +317,10 @@ func (m *Machine) handleFetchReply(r *keyRange, p *ringpb.Packet, f *ringpb.Fetc
 			m.endPull(r)
 			return ErrMalformed
 		}
+		if !m.takeSpace(r, e) {
+			pl.overflowed = !m.cfg.off.overflow
+			continue
+		}
 		pos := positionOf(e)
 		if old := r.rows.get(pos); whole && old != nil && writeTime(old) <= pl.sums.LowWatermark {
 			m.set(r, pos, old, e) // the key may have been deleted in between
@@ -354,6 +364,9 @@ func (m *Machine) dropPurged(r *keyRange, pl *pull, gone []uint64) {
 func (m *Machine) finishPull(r *keyRange) {
 	pl := r.pull
 	m.endPull(r)
+	if r.overflowed, r.pullPaused = pl.overflowed, pl.overflowed; pl.overflowed {
+		return
+	}
 	if pl.handOff {
 		m.send(pl.from, r, &ringpb.Packet_HandOffAck{HandOffAck: &ringpb.HandOffAck{Sum: pl.sums.Sum}})
 		return

@@ -18,6 +18,7 @@ type Request struct {
 	Level       Level
 	Deadline    time.Time
 	Write       *ringpb.Entry // the machine stamps it, unless Stamped is set
+	Replaces    *ringpb.Entry // what the writer has read of the key, if anything
 	Stamped     bool          // Write.Time is the program's own timestamp
 	Read        *ringpb.Read
 	WithExpired bool   // also return merged values that have expired
@@ -68,15 +69,6 @@ type operation struct {
 	fetching  bool                         // a copy was asked for the entries behind a digest
 	repairing bool                         // read repair is in progress
 	restamped bool
-}
-
-// size is how many bytes of values it writes.
-func (op *operation) size() int {
-	n := len(op.Write.GetValue())
-	for _, v := range op.Write.GetSiblings().GetVersions() {
-		n += len(v.Value)
-	}
-	return n
 }
 
 // reply is what a copy has answered.
@@ -159,11 +151,15 @@ func (m *Machine) startOp(op *operation) {
 		switch {
 		case m.now.Before(m.copiesKnownAt):
 			op.resendAt = m.now // the known set of copies may be stale
-		case op.Write != nil && op.Level == Any && !m.diskDown():
+		case m.mayHint(op):
 			m.storeHint(op)
 		default:
 			m.finishOp(op, Result{Err: ErrTooFew, Shortfall: Shortfall{need, have, false}})
 		}
+		return
+	}
+	if !op.sent && op.addsData() && m.needsFullCopy(op) {
+		m.finishOp(op, Result{Err: ErrDiskFull})
 		return
 	}
 	m.sendOp(op)
@@ -189,6 +185,7 @@ func (m *Machine) sendOp(op *operation) {
 			}
 		case op.Write != nil:
 			m.sendPacket(p, &ringpb.Packet_Write{Write: &ringpb.Write{Entry: op.Write, Conditional: op.Ballot.Stamp != nil}})
+		case m.isFull(c) && op.resends == 0 && !op.Prepare && !m.needsFullCopy(op): // it may be far behind
 		default:
 			m.sendPacket(p, &ringpb.Packet_Read{Read: op.Read})
 		}
@@ -231,8 +228,10 @@ func (m *Machine) tickOps() {
 func (m *Machine) expireOp(op *operation) {
 	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.replies[c] != nil })
 	switch {
-	case op.Write != nil && op.Level == Any && op.phase > 0 && !m.diskDown():
+	case m.mayHint(op):
 		m.storeHint(op)
+	case op.repairing && m.needsFullCopy(op):
+		m.finishOp(op, Result{Err: ErrDiskFull})
 	case op.Write != nil && op.sent:
 		m.finishOp(op, Result{Err: ErrUnknownOutcome, Shortfall: Shortfall{need, have, true}})
 	default:
@@ -240,28 +239,15 @@ func (m *Machine) expireOp(op *operation) {
 	}
 }
 
-// storeHint finishes a write at Any that reaches no copy (hinted hand-off). The coordinator keeps the
-// entry, like those of a range that it has lost, until all copies have taken it over.
-func (m *Machine) storeHint(op *operation) {
-	op.sent = true
-	if !m.cfg.off.hint {
-		m.merge(op.r, op.Write)
-	}
-	if op.r.handedOffPhase, op.r.handOffAcks = 0, nil; op.r.isScanning(scanClear) {
-		op.r.scan = nil
-	}
-	m.finishOp(op, Result{})
-}
-
 func (m *Machine) trackOp(op *operation) {
 	m.ops[op.ID] = op
-	m.inflightBytes += op.size()
+	m.inflightBytes += valueBytes(op.Write)
 }
 
 func (m *Machine) finishOp(op *operation, res Result) {
 	res.ID = op.ID
 	delete(m.ops, op.ID)
-	m.inflightBytes -= op.size()
+	m.inflightBytes -= valueBytes(op.Write)
 	m.finished = append(m.finished, op)
 	m.out.Results = append(m.out.Results, res)
 }
@@ -423,7 +409,11 @@ func (m *Machine) resolveRead(op *operation) {
 		}
 	}
 	_, alike := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && len(a.missing) == 0 })
-	if alike >= need || m.cfg.off.readRepair {
+	done := alike >= need || m.cfg.off.readRepair
+	if !done && m.needsFullCopy(op) {
+		best, done = m.agreedRows(op, best)
+	}
+	if done {
 		m.finishOp(op, m.result(op, best, next))
 	} else if !op.repairing {
 		op.repairing = true

@@ -23,7 +23,7 @@ func (m *Machine) handleWrite(r *keyRange, p *ringpb.Packet, w *ringpb.Write) er
 	if !m.valid(r, e) {
 		return ErrMalformed
 	}
-	if !m.serves(r) {
+	if !m.serves(r) || !m.takeSpace(r, e) {
 		return nil // the coordinator asks again
 	}
 	pos := positionOf(e)
@@ -78,6 +78,9 @@ func (m *Machine) handleReadRepair(r *keyRange, p *ringpb.Packet, d *ringpb.Read
 	for _, e := range d.Entries {
 		if !m.valid(r, e) {
 			return ErrMalformed
+		}
+		if !m.takeSpace(r, e) {
+			return nil
 		}
 		m.merge(r, e)
 	}

@@ -36,6 +36,24 @@ func (m *Machine) handleHandOffAck(r *keyRange, p *ringpb.Packet, t *ringpb.Hand
 	m.beginScan(r, &scan{purpose: scanClear, upTo: math.MaxInt64})
 }
 
+// mayHint reports whether a request is a write at Any for which this store has room.
+func (m *Machine) mayHint(op *operation) bool {
+	return op.Write != nil && op.Level == Any && op.phase > 0 && !m.diskDown() && !m.space.full
+}
+
+// storeHint finishes a write at Any that reaches no copy (hinted hand-off). The coordinator keeps the
+// entry, like those of a range that it has lost, until all copies have taken it over.
+func (m *Machine) storeHint(op *operation) {
+	op.sent = true
+	if !m.cfg.off.hint {
+		m.merge(op.r, op.Write)
+	}
+	if op.r.handedOffPhase, op.r.handOffAcks = 0, nil; op.r.isScanning(scanClear) {
+		op.r.scan = nil
+	}
+	m.finishOp(op, Result{})
+}
+
 // StopBlockers yields, per range, the stores that this one waits for before its node may stop. The
 // leader stands for copies that are not replaced yet. handsOff means that this store will lose its
 // data.

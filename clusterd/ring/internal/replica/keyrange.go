@@ -30,6 +30,8 @@ type keyRange struct {
 	nextFillAt     time.Time       // when to ask the next source for its sums
 	peerCursor     int             // which other copy is compared with next
 	pull           *pull
+	overflowed     bool            // the last pull left out entries for lack of room
+	pullPaused     bool            // until resumePulls
 	handOffAcks    map[string]bool // the copies that have taken over what is left here
 	handedOffPhase uint64          // the phase whose copies all have what was left here
 	purgeRound     *purgeRound
@@ -65,7 +67,7 @@ func (m *Machine) set(r *keyRange, pos string, old, e *ringpb.Entry) {
 	r.count(pos, old, -1)
 	r.count(pos, e, 1)
 	r.rows.set(pos, e)
-	m.out.Records = append(m.out.Records, Record{Position: pos, Entry: e})
+	m.out.Records = append(m.out.Records, Record{Position: pos, Entry: e, Range: r.id, old: old})
 }
 
 // count adds an entry to the sums, or takes it out.

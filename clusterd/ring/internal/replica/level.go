@@ -29,6 +29,8 @@ var (
 	ErrTooFew = errors.New("ring: too few copies can be reached")
 	// ErrUnknownOutcome: some copies may have the write.
 	ErrUnknownOutcome = errors.New("ring: it is not known whether the write holds")
+	// ErrDiskFull: too few copies have room. Nothing was written.
+	ErrDiskFull = errors.New("ring: too few copies have room on their disks")
 	// ErrConflict: the key or its replica set changed meanwhile, so the caller must read again. The
 	// write may still take effect.
 	ErrConflict = errors.New("the key has changed")

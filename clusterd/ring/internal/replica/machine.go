@@ -70,6 +70,8 @@ type Record struct {
 	Entry    *ringpb.Entry // nil = remove the entry
 	Range    int
 	State    *ringpb.State
+
+	old *ringpb.Entry // what Entry replaces
 }
 
 // Ready is the output of a [Machine]. The caller must store Records durably before it sends Packets or
@@ -121,7 +123,8 @@ type Machine struct {
 	dirty          []int            // ranges whose state has to be stored
 	scans          []*keyRange      // ranges queued for a scan
 	disk           *onDisk          // nil = all is in memory
-	scrubs         int              // leaves whose entries were read again
+	space          space
+	scrubs         int // leaves whose entries were read again
 	out            Ready
 }
 
@@ -249,6 +252,11 @@ func (m *Machine) ReportStored() {
 	m.stalled = false
 	if m.disk != nil {
 		m.disk.clearPending()
+		for _, rec := range m.out.Records { // changes made during a stall
+			if rec.Position != "" {
+				m.disk.set(rec.Position, rec.Entry)
+			}
+		}
 	}
 }
 
@@ -372,6 +380,7 @@ func (m *Machine) beginRound() {
 	m.gossipProgress()
 	m.plan()
 	if !m.diskDown() {
+		m.resumePulls()
 		m.sendCompares()
 		m.beginPurges()
 		m.scrub()

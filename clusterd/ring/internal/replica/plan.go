@@ -16,7 +16,7 @@ const (
 	noCopy = iota
 	notFilled
 	isFilled
-	isDiskDown
+	isDiskDown // or too small for the range
 )
 
 // What a copy has accepted for the next phase of a range, in Progress.Proposals.
@@ -38,7 +38,7 @@ func (m *Machine) gossipProgress() {
 	m.sendProgressToLeader()
 }
 
-// sendProgressToLeader also sends to stopping stores, which gossipTable would reach too seldom.
+// sendProgressToLeader also sends to stopping stores, which gossipProgress would reach too seldom.
 func (m *Machine) sendProgressToLeader() {
 	m.progressDue, m.progressSentAt = false, m.now
 	for _, n := range m.view.Members {
@@ -52,7 +52,7 @@ func (m *Machine) sendProgress(to string, answer bool) {
 	n := len(m.ranges)
 	t := &ringpb.Progress{
 		Phases: make([]uint64, n), States: make([]byte, n), Proposals: make([]byte, n),
-		Answer: answer, View: m.view.Number, StopView: m.stopView,
+		Answer: answer, View: m.view.Number, StopView: m.stopView, DiskFull: m.space.full,
 	}
 	for i, r := range m.ranges {
 		t.Phases[i] = r.phase()
@@ -63,7 +63,7 @@ func (m *Machine) sendProgress(to string, answer bool) {
 		}
 		switch {
 		case !m.isCopy(r):
-		case m.diskDown():
+		case m.diskDown(), r.overflowed:
 			t.States[i] = isDiskDown
 		case m.needsFill(r):
 			t.States[i] = notFilled
@@ -99,7 +99,7 @@ func (m *Machine) handleProgress(p *ringpb.Packet, t *ringpb.Progress) error {
 // stillFilled returns a report in which a copy whose disk is out counts as filled if it was so before,
 // in the same phase. It needs no source, and nobody replaces it: there is nothing to wait for.
 func stillFilled(before, t *ringpb.Progress) *ringpb.Progress {
-	t = &ringpb.Progress{Phases: t.Phases, States: slices.Clone(t.States), Proposals: t.Proposals, View: t.View, StopView: t.StopView}
+	t = &ringpb.Progress{Phases: t.Phases, States: slices.Clone(t.States), Proposals: t.Proposals, View: t.View, StopView: t.StopView, DiskFull: t.DiskFull}
 	for i, was := range before.GetStates() {
 		if was == isFilled && t.States[i] == isDiskDown && t.Phases[i] == before.Phases[i] {
 			t.States[i] = isFilled
@@ -290,9 +290,12 @@ func (m *Machine) mayReturn(store string) bool {
 }
 
 // nextCopies returns the next copies of a range, nil if it stays as it is. The leader has to hear a quorum
-// of them: the others may have crashed, and nobody could replace them any more.
+// of them: the others may have crashed, and nobody could replace them any more. A full store gets no range.
 func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 	next := m.stepTowards(r, target)
+	if slices.ContainsFunc(next, func(s string) bool { return m.isFull(s) && !slices.Contains(r.copies(), s) }) {
+		return nil
+	}
 	if alive, need := m.quorum(next); len(slices.DeleteFunc(alive, m.isUnresponsive)) < need {
 		return nil
 	}
@@ -340,6 +343,7 @@ func (m *Machine) stepTowards(r *keyRange, target []slots.Node) []string {
 }
 
 // replacementFor returns a member that could be another copy of a range, since its node does not stop, or "".
+// A full one counts: a stopping node must wait for it rather than take the range's majority away.
 func (m *Machine) replacementFor(r *keyRange) string {
 	for k := range m.view.Members { // each range begins with another one
 		if n := m.view.Members[(r.id+k)%len(m.view.Members)]; !n.Stopping && !slices.Contains(r.copies(), n.Store) {

@@ -13,7 +13,7 @@ var (
 )
 
 // TestRandom plays rings of three to eight stores with two to four copies for forty seconds each: users at
-// all levels, a tenth of all packets lost, some late or twice, cuts, crashes, stores that come, nodes that
+// all levels, a tenth of all packets lost, some late or twice, cuts, crashes, full disks, stores that come, nodes that
 // stop, some for good, clocks that are wrong by an hour and change. Reads at Quorum and backups are never stale, no
 // conditional write is lost, and soon after the last fault all copies are equal, without tombstones.
 func TestRandom(t *testing.T) {

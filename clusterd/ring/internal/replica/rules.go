@@ -24,5 +24,7 @@ type rules struct {
 	identity   bool // a ring is formed once all stores of a view have said that they know of none
 	zones      bool // copies are spread over zones
 	pledge     bool // most copies promise to take no lower ballot
+	overflow   bool // a pull that left out entries for lack of room does not count as done
+	undo       bool // entries that do not fit stay if their range has a new state in the same batch
 	late       bool // what is older than an earlier promise counts once it is written again
 }

@@ -126,6 +126,31 @@ var withoutOne = []rule{
 		s.put(s.c, Quorum, "2")
 		s.get(s.b, Quorum, "2")
 	}},
+	{"full disks: a copy that had no room for an entry is not filled", rules{overflow: true}, 4, time.Hour, func(s *stage) {
+		s.replaceC()
+		s.mute = summing
+		s.await("c is replaced", s.replaced)
+		for _, p := range []*proc{s.a, s.d} {
+			p.step(func(now time.Time) { p.m.SetSpace(now, 1000, 0) })
+		}
+		s.mute = comparing
+		s.wait(5 * time.Second)
+		s.among(s.a, s.d)
+		s.get(s.a, Quorum, "1")
+	}},
+	{"full disks: the entries that have filled a copy are not undone", rules{undo: true}, 4, time.Hour, func(s *stage) {
+		s.replaceC()
+		s.mute = summing
+		s.await("c is replaced", s.replaced)
+		s.mute = comparing
+		s.among(s.a, s.d)
+		s.wait(2 * time.Second) // a and d pull from a, so that b is their last source
+		s.all()
+		s.smallDisks, s.a.refuses, s.d.refuses = true, true, true
+		s.wait(3 * time.Second)
+		s.among(s.a, s.d)
+		s.get(s.a, Quorum, "1")
+	}},
 	{"read repair: what was read is seen by the next read", rules{readRepair: true}, 3, time.Hour, func(s *stage) {
 		s.mute = comparing
 		s.among(s.a)

@@ -95,7 +95,7 @@ func (m *Machine) scanNextPage() {
 // finishScan acts on the result of a completed scan.
 func (m *Machine) finishScan(r *keyRange, p *scan) {
 	switch p.purpose {
-	case scanChecksum: // the scan stays: raiseWatermark needs its sum
+	case scanChecksum: // the scan stays: handlePurge needs its sum
 		m.sendReply(p.request, r, &ringpb.Packet_PurgeVote{PurgeVote: &ringpb.PurgeVote{Time: p.upTo, Sum: p.scanned.sum, Now: m.wall()}})
 	case scanPurge:
 		r.scan = nil

@@ -5,6 +5,7 @@ import (
 	"container/heap"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -20,29 +21,30 @@ import (
 // cluster and its users, all from one seed. The membership is as the engine promises it:
 // one chain of views, each with most members of the one before, whoever else is cut off.
 type world struct {
-	rng     *rand.Rand
-	now     time.Duration
-	queue   queue
-	order   int
-	procs   []*proc
-	copies  int
-	loss    float64
-	late    bool // some packets arrive late, or a second time
-	badDisk bool // one changes entries; then no store is taken away or hands off, which could leave that one alone
-	moves   int  // how many ranges move at a time; 0 = all
-	page    int  // how many entries of a range are read in a step; 0 = as in the service
-	encoded bool // stores share nothing that they send: most scenarios do without, which is quicker
-	drop    func(from *proc, p *ringpb.Packet) bool
-	view    uint64
-	members []*proc
-	shown   []Member // the members as the newest view has them
-	unheard map[*proc]time.Duration
-	calls   map[uint64]*call
-	history history
-	log     string // the newest value of logKey that somebody was told
-	off     rules
-	keep    time.Duration
-	err     error
+	rng        *rand.Rand
+	now        time.Duration
+	queue      queue
+	order      int
+	procs      []*proc
+	copies     int
+	loss       float64
+	late       bool // some packets arrive late, or a second time
+	badDisk    bool // one changes entries; then no store is taken away or hands off, which could leave that one alone
+	smallDisks bool // the room on the disks changes, and is often too little
+	moves      int  // how many ranges move at a time; 0 = all
+	page       int  // how many entries of a range are read in a step; 0 = as in the service
+	encoded    bool // stores share nothing that they send: most scenarios do without, which is quicker
+	drop       func(from *proc, p *ringpb.Packet) bool
+	view       uint64
+	members    []*proc
+	shown      []Member // the members as the newest view has them
+	unheard    map[*proc]time.Duration
+	calls      map[uint64]*call
+	history    history
+	log        string // the newest value of logKey that somebody was told
+	off        rules
+	keep       time.Duration
+	err        error
 }
 
 type proc struct {
@@ -59,6 +61,7 @@ type proc struct {
 	view     uint64
 	away     bool          // it left for good
 	stalls   time.Duration // the disk takes so long with what comes next
+	refuses  bool          // the disk has no room for the next batch with an entry
 	inMemory bool          // it reads nothing from its disk but at the start
 	leaving  bool          // it hands off what it has
 	ending   bool          // its node stops
@@ -70,6 +73,7 @@ type disk struct {
 	states   map[int]*ringpb.State
 	entries  *memoryRows
 	flipped  map[string]bool // positions whose entries have changed by themselves
+	capacity int             // in entries; 0 = no limit
 	reads    int             // after so many entries it cannot be read for a while; less than 1 = it can
 }
 
@@ -244,8 +248,12 @@ func (p *proc) time() time.Time { return began.Add(p.skew + p.w.now) }
 // step has a process do something, and does what it wants then.
 func (p *proc) step(do func(now time.Time)) {
 	w, waiting := p.w, p.m.urgentWaiting()
+	p.try(p.measure)
 	p.try(do)
 	rd := p.m.Ready()
+	if p.refuses && len(rd.Records) > 0 && rd.Records[0].Entry != nil {
+		p.refuses, p.stalls = false, w.between(1, time.Second)
+	}
 	switch {
 	case len(rd.Records) > 0 && p.stalls > 0:
 		p.stall(rd.Records)
@@ -271,6 +279,19 @@ func (p *proc) step(do func(now time.Time)) {
 			p.step(p.m.Tick)
 		}
 	})
+}
+
+// measure tells the machine the room on its disk.
+func (p *proc) measure(now time.Time) {
+	const entryBytes = 1000
+	switch {
+	case !p.w.smallDisks || p.m.diskDown():
+	case p.disk.capacity == 0:
+		p.m.SetSpace(now, 0, math.MaxInt64)
+	default:
+		used := len(p.disk.positions("", LastPosition))
+		p.m.SetSpace(now, int64(used*entryBytes), int64(max(p.disk.capacity-used, 0)*entryBytes))
+	}
 }
 
 // urgent reports whether a copy of a range hands off, or no majority of them stays.
@@ -335,6 +356,9 @@ func (p *proc) stall(records []Record) {
 		p.step(p.m.Tick)
 	})
 	p.step(p.m.ReportStall)
+	if w.smallDisks {
+		p.step(func(now time.Time) { records = p.m.ReportNoRoom(now, records) })
+	}
 }
 
 // send brings a packet to its receiver, if that runs and can be reached.
@@ -526,6 +550,8 @@ func (w *world) answered(res Result) {
 		c.got = string(res.Entries[0].Value)
 	}
 	switch {
+	case errors.Is(res.Err, ErrDiskFull): // nobody may ever read it
+		w.history[c.key] = slices.DeleteFunc(w.history[c.key], func(o *call) bool { return o == c })
 	case res.Err != nil:
 	case c.then != nil:
 		w.after(0, c.then)
@@ -610,6 +636,10 @@ func (w *world) act() {
 				w.prepend(p, []string{"", strconv.Itoa(w.rng.IntN(1000)) + " "}[w.rng.IntN(2)])
 			}
 		}
+	case x < 40 && w.smallDisks:
+		p.disk.capacity = w.rng.IntN(7)
+	case x < 44 && w.smallDisks:
+		p.refuses = true
 	case p.m != nil:
 		w.use(p)
 	}
@@ -731,7 +761,7 @@ func (w *world) prepend(p *proc, word string) {
 func (w *world) settle() {
 	w.loss, w.late = 0, false
 	for _, p := range w.procs {
-		p.side = 0
+		p.side, p.disk.capacity = 0, 0
 	}
 	w.within(11*time.Second, w.stopping)
 	for _, p := range w.procs {
@@ -847,7 +877,7 @@ func randomScenario(seed uint64, off rules) error {
 	w := newWorld(seed, max(3+int(seed%3), copies), copies, off)
 	w.loss, w.late, w.encoded = 0.1, seed%2 == 0, seed%8 == 0
 	w.badDisk, w.moves = seed%7 < 3, int(seed/2%2*2)
-	w.page = int(seed / 4 % 2)
+	w.page, w.smallDisks = int(seed/4%2), seed%11 < 4
 	for _, p := range w.procs {
 		p.start()
 	}

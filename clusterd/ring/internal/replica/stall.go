@@ -15,7 +15,7 @@ import (
 func (m *Machine) diskDown() bool { return m.stalled || m.unreadable }
 
 // ReportStall reports that storing the records of the last Ready is slow. The rest of that Ready was not
-// sent, and counts as lost by the network. The machine changes no data until ReportStored.
+// sent, and counts as lost by the network. The machine takes no data until ReportStored.
 func (m *Machine) ReportStall(now time.Time) {
 	m.now, m.stalled = now, true
 	for _, op := range m.lastFinished {

@@ -11,11 +11,12 @@ type Status struct {
 	NoQuorum int // ranges of the whole ring without a majority of copies in the view
 	Entries  int // tombstones included
 	Missing  int // unassigned or unfilled copies; exactly one store reports each
+	DiskFull bool
 }
 
 // Status computes the counts by visiting all ranges.
 func (m *Machine) Status() Status {
-	s := Status{Stores: len(m.view.Members)}
+	s := Status{Stores: len(m.view.Members), DiskFull: m.space.full}
 	want := 0 // copies, as far as there are stores for them
 	for _, store := range m.view.Members {
 		if !store.HandsOff {

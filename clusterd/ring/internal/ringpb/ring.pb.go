@@ -1212,11 +1212,12 @@ func (x *Handshake) GetAnswer() bool {
 type Progress struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Phases        []uint64               `protobuf:"varint,1,rep,packed,name=phases,proto3" json:"phases,omitempty"`
-	States        []byte                 `protobuf:"bytes,2,opt,name=states,proto3" json:"states,omitempty"` // by range: 0 no copy, 1 not filled, 2 filled, 3 disk down
+	States        []byte                 `protobuf:"bytes,2,opt,name=states,proto3" json:"states,omitempty"` // by range: 0 no copy, 1 not filled, 2 filled, 3 disk down or too small
 	Answer        bool                   `protobuf:"varint,3,opt,name=answer,proto3" json:"answer,omitempty"`
 	Proposals     []byte                 `protobuf:"bytes,4,opt,name=proposals,proto3" json:"proposals,omitempty"`                // by range, the undecided proposal: 0 none, 1 omits the receiver, 2 names it
 	View          uint64                 `protobuf:"varint,5,opt,name=view,proto3" json:"view,omitempty"`                         // the sender refuses proposals from earlier views
 	StopView      uint64                 `protobuf:"varint,6,opt,name=stop_view,json=stopView,proto3" json:"stop_view,omitempty"` // the view in which the sender learned that its node stops; 0 = it does not
+	DiskFull      bool                   `protobuf:"varint,7,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"` // only the reserve is left
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1291,6 +1292,13 @@ func (x *Progress) GetStopView() uint64 {
 		return x.StopView
 	}
 	return 0
+}
+
+func (x *Progress) GetDiskFull() bool {
+	if x != nil {
+		return x.DiskFull
+	}
+	return false
 }
 
 type Prepare struct {
@@ -2609,14 +2617,15 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\tHandshake\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x123\n" +
 	"\bidentity\x18\x02 \x01(\v2\x17.pando.ring.v1.IdentityR\bidentity\x12\x16\n" +
-	"\x06answer\x18\x03 \x01(\bR\x06answer\"\xa1\x01\n" +
+	"\x06answer\x18\x03 \x01(\bR\x06answer\"\xbe\x01\n" +
 	"\bProgress\x12\x16\n" +
 	"\x06phases\x18\x01 \x03(\x04R\x06phases\x12\x16\n" +
 	"\x06states\x18\x02 \x01(\fR\x06states\x12\x16\n" +
 	"\x06answer\x18\x03 \x01(\bR\x06answer\x12\x1c\n" +
 	"\tproposals\x18\x04 \x01(\fR\tproposals\x12\x12\n" +
 	"\x04view\x18\x05 \x01(\x04R\x04view\x12\x1b\n" +
-	"\tstop_view\x18\x06 \x01(\x04R\bstopView\"8\n" +
+	"\tstop_view\x18\x06 \x01(\x04R\bstopView\x12\x1b\n" +
+	"\tdisk_full\x18\a \x01(\bR\bdiskFull\"8\n" +
 	"\aPrepare\x12-\n" +
 	"\x06ballot\x18\x01 \x01(\v2\x15.pando.ring.v1.BallotR\x06ballot\"\x9e\x01\n" +
 	"\aPromise\x12-\n" +
