@@ -33,12 +33,14 @@ func (d *disk) measure() (space store.Space, ok bool) {
 	}
 	d.measuredAt, space = time.Now(), store.Space{Free: math.MaxInt64}
 	if r, reports := d.store.(store.SpaceReporter); reports {
+		latency := d.reads.lastLatency.Load()
 		d.read(func() error { // it may hang like any read
 			if s, err := r.Space(); err == nil {
 				space = s
 			}
 			return nil
 		})
+		d.reads.lastLatency.Store(latency) // a slow disk tells its space quickly
 	}
 	return space, true
 }
