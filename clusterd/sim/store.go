@@ -142,7 +142,15 @@ func (s *Sim) notedViewLost(live []*node) bool {
 	return slices.ContainsFunc(list, func(id member.Identity) bool {
 		return !slices.ContainsFunc(live, func(n *node) bool {
 			h := &n.seen.views
-			return h.Identity == id && !s.store.has(id, h.Acked.Number+1)
+			return h.Identity == id && !s.store.has(id, h.Acked.Number+1) && !s.decidedOtherwise(id, h.Acked)
 		})
+	})
+}
+
+// decidedOtherwise reports whether a view with the same number and another content was decided.
+func (s *Sim) decidedOtherwise(id member.Identity, v *member.View) bool {
+	c := s.oracle.chains[id]
+	return c != nil && slices.ContainsFunc(c.views, func(w *member.View) bool {
+		return w.Number == v.Number && contentOf(w) != contentOf(v)
 	})
 }
