@@ -86,10 +86,11 @@ func (g diskStats) forGroups() groups.Room {
 	return groups.Room{Full: g.fullness == full, Critical: g.critical(), Unwritable: g.refuses, Pressure: g.pressure}
 }
 
-// freeSpace returns the values for groups.Receive.
+// freeSpace returns the values for groups.Receive. Snapshots under way count as written, since they
+// reach the disk before what is admitted now.
 func (sh *shell) freeSpace() (free, keep int64) {
 	if stats := sh.diskStats.Load(); stats != nil && stats.reserve > 0 {
-		return max(stats.space.Free, 1), min(stats.reserve/4, nodeBudget)
+		return max(stats.space.Free-int64(sh.snapshots.bytes), 1), min(stats.reserve/4, nodeBudget)
 	}
 	return 0, 0
 }
@@ -108,7 +109,8 @@ func (sh *shell) manageSpace(now time.Time) {
 	sh.disk.borrowed.Add(-int64(sh.snapshots.ended[1]))
 	sh.snapshots.ended = [2]int{0, sh.snapshots.ended[0]}
 	if stats.fullness == full {
-		sh.input(now, groups.Shrink{Budget: uint64(max(stats.space.Free, 0) / 2)})
+		free, _ := sh.freeSpace()
+		sh.input(now, groups.Shrink{Budget: uint64(free / 2)})
 	}
 }
 

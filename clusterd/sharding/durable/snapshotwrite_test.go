@@ -189,3 +189,17 @@ func TestEntitySnapshotsSpareCriticalDisks(t *testing.T) {
 		}
 	}
 }
+
+// TestSnapshotKeepsItsRoom: a write admitted into the same room would not fit, and would block the
+// record that frees the snapshot's predecessor.
+func TestSnapshotKeepsItsRoom(t *testing.T) {
+	sh := beginLargeSnapshot(t)
+	sh.diskStats.Store(&diskStats{space: store.Space{Used: 1, Free: 15 << 20}, reserve: 1})
+	if free, _ := sh.freeSpace(); free > 5<<20 {
+		t.Errorf("leaders may send %d bytes beside a snapshot of 10 MiB, want at most 5 MiB", free)
+	}
+	sh.handleSnapshotWritten(time.Now(), finishSnapshot(t, sh))
+	if free, _ := sh.freeSpace(); free != 15<<20 {
+		t.Errorf("after the snapshot: got %d bytes, want all that is free", free)
+	}
+}
