@@ -25,7 +25,8 @@ const (
 
 // Change is an atomic read-modify-write of a key. f gets the current value; ok is false if there is
 // none. f may run several times, and only its last result counts. Change needs two round trips to a
-// majority of the copies.
+// majority of the copies. The changes of one key on one node take turns, so f should be quick and must
+// not change that key itself.
 //
 // The options are [Part] and [Expire]. Do not also write the key with Put or Delete. To read its newest
 // value, use Change with [Keep]. The errors are those of Put, but a retry after [ErrUnknownOutcome] may
@@ -41,14 +42,19 @@ func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok b
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
+	release, err := t.service.admit(ctx, queueOfKey(changesOfKey, req), 1)
+	if err != nil {
+		return err
+	}
+	defer release()
 	c := &change[M]{TableAt: t, key: req.Write, f: f}
-	for pause := time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
+	for conflicts := 0; ; conflicts++ {
 		done, err := c.try(ctx)
 		if !done && err == nil {
 			select { // back off from competing writers
 			case <-ctx.Done():
 				err = fmt.Errorf("%w: %w", ErrTooFew, context.Cause(ctx))
-			case <-time.After(rand.N(pause)):
+			case <-time.After(t.service.backoff(conflicts)):
 				continue
 			}
 		}
@@ -57,6 +63,14 @@ func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok b
 		}
 		return err
 	}
+}
+
+// backoff returns a random pause after a conflict. It grows to many round trips, so that one of the
+// competing nodes has two of them to itself.
+func (s *service) backoff(conflicts int) time.Duration {
+	roundTrip := time.Duration(s.latency.Load())
+	limit := min(max(16*roundTrip, 100*time.Millisecond), callTimeout/4)
+	return rand.N(min(max(2*roundTrip, time.Millisecond)<<min(conflicts, 7), limit))
 }
 
 // change is a call of Change under way.
@@ -82,12 +96,9 @@ func (c *change[M]) try(ctx context.Context) (done bool, err error) {
 		held = read.Entries[0]
 	}
 	next := held
-	for _, b := range c.tried {
-		yes, known := replica.HistoryContains(held, b)
-		if !known {
-			return false, fmt.Errorf("ring: too many others have changed %.20q meanwhile", c.key.Key)
-		}
-		done = done || yes
+	done, known := replica.HistoryContains(held, c.tried)
+	if !known {
+		return false, fmt.Errorf("ring: too many others have changed %.20q meanwhile", c.key.Key)
 	}
 	if !done {
 		if next, err = c.apply(held); err != nil {

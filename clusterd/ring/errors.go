@@ -9,8 +9,9 @@ import (
 
 // The errors of this package, beside clusterd.ErrStopped.
 var (
-	// ErrTooFew: fewer copies are reachable than the level needs, or too few answered a read in time.
-	// Nothing was written. A [CopiesError] has the counts, if they are known.
+	// ErrTooFew: fewer copies are reachable than the level needs, too few answered a read in time,
+	// or the call waited too long on an overloaded node. Nothing was written. A [CopiesError]
+	// has the counts, if they are known.
 	ErrTooFew = replica.ErrTooFew
 	// ErrUnknownOutcome: too few copies answered in time, so the write may or may not take effect. Put
 	// and Delete are safe to retry. A [CopiesError] has the counts, if they are known.

@@ -22,6 +22,11 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
+	done, err := t.service.admit(ctx, queueOfKey(mergesOfKey, req), 1)
+	if err != nil {
+		return err
+	}
+	defer done()
 	key := req.Write
 	after := int64(0) // the newest deletion that is known
 	tried := false    // a write that some copies may have

@@ -23,12 +23,15 @@ const serviceName = "ring"
 // service is one node's part of the ring: a goroutine around a [replica.Machine].
 type service struct {
 	background.Service
-	cfg    Config
-	store  string // its name
-	calls  atomic.Uint64
-	queue  chan struct{} // holds a token for each call that the goroutine has yet to begin with
-	status atomic.Pointer[Status]
-	disk   *disk
+	cfg       Config
+	store     string // its name
+	calls     atomic.Uint64
+	unstarted chan struct{} // holds a token for each call that the goroutine has yet to begin with
+	status    atomic.Pointer[Status]
+	disk      *disk
+
+	queues  queues
+	latency atomic.Int64 // of successful requests once they are admitted, in ns
 
 	// What follows is owned by the goroutine.
 	machine        *replica.Machine
@@ -64,8 +67,9 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 		return nil, err
 	}
 	s := &service{
-		Service: background.New(n, serviceName), cfg: cfg, queue: make(chan struct{}, maxQueue),
+		Service: background.New(n, serviceName), cfg: cfg, unstarted: make(chan struct{}, maxQueue),
 		addresses: map[string]string{}, pending: map[uint64]chan replica.Result{}, keepsData: n.KeepsData,
+		queues: queues{byID: map[queueID]*queue{}},
 	}
 	s.disk = newDisk(cfg.Store, s.Log, s.Quit, s.restartLoop)
 	s.status.Store(&Status{})
@@ -152,26 +156,32 @@ func (s *service) do(f func(now time.Time)) { s.Inbox.Put(f, 0) }
 
 // call has the machine carry out a request, and waits for its result.
 func (s *service) call(ctx context.Context, req replica.Request) (replica.Result, error) {
-	if s == nil {
-		return replica.Result{}, ErrNotInstalled
-	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	if err := context.Cause(ctx); err != nil {
+	id, cost := queueOfRequest(req)
+	done, err := s.admit(ctx, id, cost)
+	if err != nil {
 		return replica.Result{}, err
 	}
+	defer done()
+	return s.submit(ctx, req)
+}
+
+// submit is the rest of a call that is admitted.
+func (s *service) submit(ctx context.Context, req replica.Request) (replica.Result, error) {
+	begun := time.Now()
 	deadline, _ := ctx.Deadline()
-	req.ID, req.Deadline = s.calls.Add(1), s.Now().Add(time.Until(deadline))
+	req.ID, req.Deadline = s.calls.Add(1), s.Now().Add(deadline.Sub(begun))
 	answer, taken := make(chan replica.Result, 1), &atomic.Bool{}
 	select {
-	case s.queue <- struct{}{}:
+	case s.unstarted <- struct{}{}:
 	case <-s.Quit:
 		return replica.Result{}, clusterd.ErrStopped
 	case <-ctx.Done():
 		return replica.Result{}, s.contextError(ctx, ErrTooFew)
 	}
 	s.do(func(now time.Time) {
-		<-s.queue
+		<-s.unstarted
 		taken.Store(true)                  // before ctx is looked at: a caller that has not seen this knows that nothing will be done
 		if s.givenUp || ctx.Err() != nil { // a late call, with a stamp of now, would undo what was written since
 			answer <- replica.Result{Err: ErrTooFew}
@@ -182,7 +192,9 @@ func (s *service) call(ctx context.Context, req replica.Request) (replica.Result
 	})
 	select {
 	case res := <-answer:
-		if res.Err != nil && (ctx.Err() != nil || !time.Now().Before(deadline)) {
+		if res.Err == nil {
+			s.recordLatency(time.Since(begun))
+		} else if ctx.Err() != nil || !time.Now().Before(deadline) {
 			<-ctx.Done() // the machine has the same deadline, and its timer may be first
 			return res, s.contextError(ctx, errorOf(res))
 		}

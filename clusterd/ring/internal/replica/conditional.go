@@ -123,19 +123,35 @@ func (op *operation) preempted() bool {
 	return false
 }
 
-// maxHistory is how many of the last conditional writes an entry names.
+// maxHistory is how many coordinators an entry names, each with its last conditional write.
 const maxHistory = 16
 
-// NextHistory returns the history for a conditional write that replaces held.
+// NextHistory returns the history for a conditional write that replaces held, newest first.
 func NextHistory(held *ringpb.Entry, b Ballot) []*ringpb.Stamp {
-	history := slices.Concat([]*ringpb.Stamp{b.Stamp}, held.History)
-	return history[:min(len(history), maxHistory)]
+	history := []*ringpb.Stamp{b.Stamp}
+	for _, s := range held.History {
+		if s.Node != b.Stamp.Node && len(history) < maxHistory {
+			history = append(history, s)
+		}
+	}
+	return history
 }
 
-// HistoryContains reports whether e derives from the conditional write with ballot b. known is false if
-// the history does not reach back that far.
-func HistoryContains(e *ringpb.Entry, b Ballot) (yes, known bool) {
-	history := e.GetHistory()
-	yes = slices.ContainsFunc(history, func(s *ringpb.Stamp) bool { return s.Time == b.Stamp.Time && s.Node == b.Stamp.Node })
-	return yes, yes || len(history) < maxHistory || history[maxHistory-1].Time < b.Stamp.Time
+// HistoryContains reports whether e derives from one of a coordinator's conditional writes, given
+// oldest first. known is false if a later write of that coordinator, or too many others, hide the answer.
+func HistoryContains(e *ringpb.Entry, tried []Ballot) (yes, known bool) {
+	if len(tried) == 0 {
+		return false, true
+	}
+	first, history := tried[0].Stamp, e.GetHistory()
+	for _, s := range history {
+		if s.Time < first.Time {
+			return false, true
+		}
+		if s.Node == first.Node {
+			yes = slices.ContainsFunc(tried, func(b Ballot) bool { return b.Stamp.Time == s.Time })
+			return yes, yes
+		}
+	}
+	return false, len(history) < maxHistory
 }

@@ -241,13 +241,13 @@ func (m *Machine) expireOp(op *operation) {
 
 func (m *Machine) trackOp(op *operation) {
 	m.ops[op.ID] = op
-	m.inflightBytes += valueBytes(op.Write)
+	m.inflightBytes += ValueBytes(op.Write)
 }
 
 func (m *Machine) finishOp(op *operation, res Result) {
 	res.ID = op.ID
 	delete(m.ops, op.ID)
-	m.inflightBytes -= valueBytes(op.Write)
+	m.inflightBytes -= ValueBytes(op.Write)
 	m.finished = append(m.finished, op)
 	m.out.Results = append(m.out.Results, res)
 }

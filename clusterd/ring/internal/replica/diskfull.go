@@ -122,11 +122,11 @@ func (op *operation) addsData() bool {
 
 // grows reports whether e takes more room than old, which may be nil.
 func grows(old, e *ringpb.Entry) bool {
-	return old == nil || old.Deleted && !e.Deleted || valueBytes(e) > valueBytes(old)
+	return old == nil || old.Deleted && !e.Deleted || ValueBytes(e) > ValueBytes(old)
 }
 
-// valueBytes is the size of an entry's value, or of all its siblings.
-func valueBytes(e *ringpb.Entry) int {
+// ValueBytes is the size of an entry's value, or of all its siblings.
+func ValueBytes(e *ringpb.Entry) int {
 	n := len(e.GetValue())
 	for _, v := range e.GetSiblings().GetVersions() {
 		n += len(v.Value)

@@ -87,7 +87,7 @@ type Entry struct {
 	Partition     []byte                 `protobuf:"bytes,8,opt,name=partition,proto3" json:"partition,omitempty"`                    // its token selects the copies; empty = the key's token does
 	WrittenAt     int64                  `protobuf:"fixed64,9,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"` // the clock's time at the write, if time is not from that clock; else 0
 	Siblings      *Siblings              `protobuf:"bytes,10,opt,name=siblings,proto3" json:"siblings,omitempty"`                     // replaces value in a merging table
-	History       []*Stamp               `protobuf:"bytes,11,rep,name=history,proto3" json:"history,omitempty"`                       // the ballots of this conditional write and of the last ones before it
+	History       []*Stamp               `protobuf:"bytes,11,rep,name=history,proto3" json:"history,omitempty"`                       // the ballot of the last conditional write of each recent coordinator
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
