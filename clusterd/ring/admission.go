@@ -20,8 +20,8 @@ type limit struct {
 }
 
 var (
-	// Two Paxos rounds for one key preempt each other.
-	changesOfKey = limit{1, callTimeout}
+	// Two Paxos rounds for one key preempt each other. So do merged writes that have no room for siblings.
+	conflictingWrites = limit{1, callTimeout}
 	// Each concurrent write leaves a sibling, which all later ones read and merge.
 	mergesOfKey = limit{16, callTimeout}
 	// More would only wait at the copies, where a time-out leaves their outcome unknown.

@@ -76,6 +76,23 @@ func TestMergesOfAHotKey(t *testing.T) {
 	})
 }
 
+// TestMergesOfALargeHotKey: the copies have no room for siblings, so concurrent writes conflict.
+func TestMergesOfALargeHotKey(t *testing.T) {
+	const n = 32
+	var tries atomic.Int64
+	table := ring.NewTable("large", ring.Merge(func(a, _ *wrapperspb.BytesValue) *wrapperspb.BytesValue {
+		tries.Add(1)
+		return a
+	}))
+	large := wrapperspb.Bytes(make([]byte, 600<<10))
+	withLatency(t, time.Millisecond, func(k kit) {
+		k.atOnce(n, func(int) error { return table.At(k.Node(1)).Put(k.T.Context(), "k", large) })
+		if tries.Load() > 4*n {
+			k.T.Errorf("%d writes took %d tries, want at most 4 each", n, tries.Load())
+		}
+	})
+}
+
 // TestBurstOfLargeWrites: together they are several times the transport's queue.
 func TestBurstOfLargeWrites(t *testing.T) {
 	large := wrapperspb.String(strings.Repeat("x", 1e6))

@@ -42,7 +42,7 @@ func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok b
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	release, err := t.service.admit(ctx, queueOfKey(changesOfKey, req), 1)
+	release, err := t.service.admit(ctx, queueOfKey(conflictingWrites, req), 1)
 	if err != nil {
 		return err
 	}

@@ -54,7 +54,14 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 		if !errors.Is(err, replica.ErrConflict) {
 			return err
 		}
-		after, tried = max(after, res.DeletedAt), true
+		if after = max(after, res.DeletedAt); !tried {
+			tried = true
+			done, err := t.service.admit(ctx, queueOfKey(conflictingWrites, req), 1)
+			if err != nil {
+				return err
+			}
+			defer done()
+		}
 		select { // others write it too
 		case <-ctx.Done():
 			return fmt.Errorf("%w: %w", ErrUnknownOutcome, context.Cause(ctx))
