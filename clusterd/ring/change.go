@@ -49,12 +49,13 @@ func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok b
 	defer release()
 	c := &change[M]{TableAt: t, key: req.Write, f: f}
 	for conflicts := 0; ; conflicts++ {
+		begun := time.Now()
 		done, err := c.try(ctx)
 		if !done && err == nil {
 			select { // back off from competing writers
 			case <-ctx.Done():
 				err = fmt.Errorf("%w: %w", ErrTooFew, context.Cause(ctx))
-			case <-time.After(t.service.backoff(conflicts)):
+			case <-time.After(backoff(conflicts, time.Since(begun))):
 				continue
 			}
 		}
@@ -65,12 +66,11 @@ func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok b
 	}
 }
 
-// backoff returns a random pause after a conflict. It grows to many round trips, so that one of the
-// competing nodes has two of them to itself.
-func (s *service) backoff(conflicts int) time.Duration {
-	roundTrip := time.Duration(s.latency.Load())
-	limit := min(max(16*roundTrip, 100*time.Millisecond), callTimeout/4)
-	return rand.N(min(max(2*roundTrip, time.Millisecond)<<min(conflicts, 7), limit))
+// backoff returns a random pause after a conflict. It grows to several times the duration of a try,
+// so that one of the competing nodes gets through undisturbed.
+func backoff(conflicts int, try time.Duration) time.Duration {
+	longest := min(max(8*try, 100*time.Millisecond), callTimeout/4)
+	return rand.N(min(max(try, time.Millisecond)<<min(conflicts, 7), longest))
 }
 
 // change is a call of Change under way.
