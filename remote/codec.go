@@ -60,6 +60,9 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 	if m, ok := msg.(encoded); ok {
 		return m.typ, appendBytes(b, m.payload), nil
 	}
+	if m, ok := msg.(actor.ProtocolBytes); ok {
+		msg = []byte(m)
+	}
 	if m, ok := msg.(actor.FrozenBytes); ok && len(cs.list) > 0 { // a codec may take []byte
 		msg = []byte(m)
 	}

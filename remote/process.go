@@ -78,11 +78,7 @@ func (rt *route) current() *peer {
 // SendUserMessage queues a message. It never blocks; what cannot leave is a
 // dead letter.
 func (rt *route) SendUserMessage(pid *pa.PID, message any) {
-	if rt.current().sendInPlace(pid, message) != nil {
-		return
-	}
-	err := rt.withPeer(func(p *peer) error { return p.send(pid, message) })
-	if err != nil {
+	if err := rt.TrySend(pid, message); err != nil {
 		_, msg, sender := pa.UnwrapEnvelope(message)
 		if m, ok := msg.(encoded); ok {
 			msg = undecoded(m.typ, m.payload)
@@ -100,6 +96,18 @@ func (rt *route) SendWait(ctx context.Context, to *pa.PID, message any) error {
 	return rt.withPeer(func(p *peer) error { return p.sendWait(ctx, to, message) })
 }
 
+// TrySend queues a message, or returns why not. It is for the router of entities, which cannot wait
+// in SendWait: its receiver may move meanwhile.
+func (rt *route) TrySend(to *pa.PID, message any) error {
+	if rt.current().sendInPlace(to, message) != nil {
+		return nil
+	}
+	return rt.withPeer(func(p *peer) error { return p.send(to, message) })
+}
+
+// Congested reports whether senders that can wait should do so.
+func (rt *route) Congested() bool { return rt.current().quota.congested() }
+
 // send queues a message. It and sendWait do not share more, since an envelope
 // that is passed to a function value would cost an allocation for each message.
 func (p *peer) send(pid *pa.PID, message any) error {
@@ -107,11 +115,26 @@ func (p *peer) send(pid *pa.PID, message any) error {
 	scratch, err := p.encode(&e, pid, message)
 	if err == nil {
 		q := p.queueFor(pid.Id)
-		if err = q.push(&e); err == actor.ErrMailboxFull && actor.IsRefusal(message) {
-			err = q.pushUpTo(&e, q.quota.refusalLimit())
+		if err = q.push(&e); err == actor.ErrMailboxFull {
+			if reserve := p.reserveFor(pid, message); reserve > 0 {
+				err = q.pushUpTo(&e, q.quota.limit+reserve)
+			}
 		}
 	}
 	return p.releaseScratch(e.Payload, scratch, err)
+}
+
+// reserveFor returns by how many bytes a message may exceed QueueBytes. A flood of tells must
+// neither leave askers waiting nor silence the protocols of services, such as Raft.
+func (p *peer) reserveFor(to *pa.PID, message any) int64 {
+	bare := pa.UnwrapEnvelopeMessage(message)
+	switch _, protocol := bare.(actor.ProtocolBytes); {
+	case actor.IsRefusal(message):
+		return p.quota.limit / 8
+	case protocol || p.r.sys.SuppressesDeadLetter(to, bare):
+		return p.quota.limit / 16
+	}
+	return 0
 }
 
 func (p *peer) sendWait(ctx context.Context, pid *pa.PID, message any) error {

@@ -15,8 +15,8 @@ type quota struct {
 // acquire reserves n bytes, if they are free.
 func (r *quota) acquire(n int) bool { return r.acquireUpTo(r.limit, n) }
 
-// refusalLimit is the limit for refusals, which may take an eighth more.
-func (r *quota) refusalLimit() int64 { return r.limit + r.limit/8 }
+// congested reports whether more than half is used.
+func (r *quota) congested() bool { return r.used.Load() > r.limit/2 }
 
 func (r *quota) acquireUpTo(limit int64, n int) bool {
 	for {

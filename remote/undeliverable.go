@@ -23,6 +23,7 @@ func (q *userQueue) disconnected(err error) {
 	}
 	q.conn = connState{}
 	q.endBackpressure()
+	q.quota.broadcast() // for waitForFlow
 	q.window.sent, q.window.written = 0, 0
 	q.mu.Unlock()
 	if bad != nil {

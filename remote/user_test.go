@@ -297,6 +297,31 @@ func TestSendWaitsBeforeTheQueueIsFull(t *testing.T) {
 	})
 }
 
+// TestSendOfLargeMessagesLeavesRoom for the messages of those who cannot wait.
+func TestSendOfLargeMessagesLeavesRoom(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		a.tell(b.pid("box/1"), "first")
+		synctest.Wait()
+		c.CutOneWay("b:1", "a:1") // nothing is acknowledged
+		large := string(make([]byte, 1<<20))
+		go func() {
+			for range 20 {
+				if err := a.r.ensurePeer("b:1").route.SendWait(c.t.Context(), b.pid("box/1"), large); err != nil {
+					c.t.Error(err)
+				}
+			}
+		}()
+		synctest.Wait()
+		a.tell(b.pid("box/2"), large)
+		c.Heal("a:1", "b:1")
+		time.Sleep(5 * time.Second)
+		if got := len(b.mails()); got != 22 {
+			t.Errorf("got %d messages, want 22", got)
+		}
+	})
+}
+
 // TestWindowIsAcknowledgedInTime: what may be in flight is more than what the other side
 // acknowledges at once. Otherwise a lane stands still until a timer does it.
 func TestWindowIsAcknowledgedInTime(t *testing.T) {

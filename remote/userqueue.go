@@ -337,6 +337,25 @@ func (q *userQueue) pushWait(ctx context.Context, e *wire.Outgoing) error {
 	}
 	if err == nil {
 		q.waitForBacklog(ctx)
+		q.waitForFlow(ctx, e.To.S)
 	}
 	return err
+}
+
+// waitForFlow is waitForBacklog for large messages, which are in no open batch.
+func (q *userQueue) waitForFlow(ctx context.Context, to string) {
+	for q.quota.congested() {
+		wait := q.quota.wait()
+		q.mu.Lock()
+		flowing := q.conn.c != nil && q.flows.byReceiver[receiverOf(to)] != nil
+		q.mu.Unlock()
+		if !flowing || !q.quota.congested() {
+			return
+		}
+		select {
+		case <-wait:
+		case <-ctx.Done():
+			return
+		}
+	}
 }
