@@ -18,6 +18,8 @@ import (
 // after the node has ended, is harmless. A concurrent [Node.Shutdown] ends the hand-off without an
 // error; the cluster then needs this node's stores when it restarts.
 //
+// After the hand-off, messages queued for other members get half of Config.LeaveTimeout to go out.
+//
 // It waits for the handlers of this node's actors and entities, so they must call it in a new
 // goroutine. Otherwise the entity is not handed off, and the node ends only after a timeout.
 func (n *Node) Leave(ctx context.Context) error {

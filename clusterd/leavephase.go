@@ -92,14 +92,16 @@ type phaseDone struct{ phase Phase }
 // Meanwhile the node serves its cluster as before. Called by the loop.
 func (n *Node) enterPhase(p Phase) {
 	tasks := n.phases.begin(p)
-	if len(tasks) == 0 {
+	if len(tasks) == 0 && p != HandedOver {
 		n.inbox.Put(phaseDone{p}, 0)
 		return
 	}
 	n.background.Go(func() {
 		ctx, cancel := n.haltContext()
 		defer cancel()
-		n.runTasks(ctx, p, tasks)
+		if n.runTasks(ctx, p, tasks); p == HandedOver {
+			n.flushSendQueues(ctx)
+		}
 		n.inbox.Put(phaseDone{p}, 0)
 	})
 }

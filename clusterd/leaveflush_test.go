@@ -1,0 +1,54 @@
+package clusterd_test
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/clustertest"
+)
+
+// slowSink returns node 2's ref to an actor on node 1 that counts its messages. The link carries
+// 6 MB/s.
+func slowSink(k *clustertest.Kit) (actor.Ref[[]byte], *atomic.Int32) {
+	k.Settle()
+	k.Slow(1, 2, 10*time.Millisecond)
+	count := new(atomic.Int32)
+	sink, err := actor.Spawn(k.Node(1).System(), "", actor.Func(func(*actor.Context[[]byte], []byte) error {
+		count.Add(1)
+		return nil
+	}))
+	if err != nil {
+		k.T.Fatal(err)
+	}
+	return actor.RefOf[[]byte](k.Node(2).System(), pa.NewPID(k.Address(1), sink.PID().Id)), count
+}
+
+func TestLeaveFlushesSendQueues(t *testing.T) {
+	clustertest.Run(t, 2, nil, func(k *clustertest.Kit) {
+		sink, count := slowSink(k)
+		for range 1000 {
+			sink.Tell(make([]byte, 10<<10))
+		}
+		err := k.Node(2).Close()
+		if time.Sleep(time.Second); err != nil || count.Load() != 1000 {
+			k.T.Errorf("Close() = %v, and %d of 1000 messages arrived", err, count.Load())
+		}
+	})
+}
+
+func TestEndlessSenderHoldsUpNoLeave(t *testing.T) {
+	clustertest.Run(t, 2, nil, func(k *clustertest.Kit) {
+		sink, _ := slowSink(k)
+		go func() {
+			for sink.Send(k.T.Context(), make([]byte, 10<<10)) == nil {
+			}
+		}()
+		if err := k.Node(2).Close(); err != nil {
+			k.T.Error(err)
+		}
+	})
+}
