@@ -67,9 +67,10 @@ func (r Ref[M]) Tell(m M) {
 	}
 }
 
-// Send is like Tell, but waits for room in a bounded queue. It returns ErrNoActor, ErrMailboxFull,
-// ErrStopped, ErrNotPortable or ctx's error. Nil does not mean that the actor has handled m; use
-// Ask for that. A parent that waits here cannot supervise: see [Stop].
+// Send is like Tell, but waits for room in a local actor's bounded mailbox, or in the queue to
+// another node. It returns ErrNoActor, ErrMailboxFull, ErrStopped, ErrNodeRemoved, ErrNotPortable or
+// ctx's error. Nil does not mean that the actor has handled m, and a later queue may still refuse
+// it; use Ask for that. A parent that waits here cannot supervise: see [Stop].
 func (r Ref[M]) Send(ctx context.Context, m M) error {
 	pid := r.PID()
 	if pid == nil {

@@ -45,10 +45,11 @@
 // # Concurrency
 //
 // All functions may be called from any goroutine. The methods of a behavior,
-// those of [Mover] among them, run on the entity's own. Nothing blocks: what
+// those of [Mover] among them, run on the entity's own. Tell never blocks: what
 // cannot be delivered now waits, up to 16384 messages in a slot and 262144 on a
 // node, for 10 seconds (3 if no member hosts the kind), and then is a dead
-// letter that says why.
+// letter that says why. Ref.Send waits for room there, and in the queue to the
+// entity's node.
 //
 // # Promises
 //

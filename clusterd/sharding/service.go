@@ -28,7 +28,7 @@ type service struct {
 	nextTick  time.Time      // what Tick returned last
 	leaving   bool
 	idleSince time.Time // since when everything is handed off; zero = it is not
-	late      lateMessages
+	misrouted uint64    // messages that had come for moved slots when the grace period began
 	drained   bool
 
 	settings Settings
@@ -189,7 +189,7 @@ func (s *service) Removed(ctx context.Context) error {
 	s.takeClosed()
 	s.progress.abortMoves(time.Now())
 	s.machine, s.nextTick = nil, time.Time{}
-	s.leaving, s.idleSince, s.late, s.drained = false, time.Time{}, lateMessages{}, false
+	s.leaving, s.idleSince, s.drained = false, time.Time{}, false
 	return err
 }
 
@@ -260,28 +260,13 @@ func (s *service) gracePeriod() time.Duration {
 	return 250*time.Millisecond + s.ensureMachine().RoundTrip()
 }
 
-// lateMessages is what a node that has handed off everything saw when its grace began.
-type lateMessages struct {
-	misrouted   uint64 // messages that were sent here for slots that had moved
-	queuedBytes int    // bytes that waited for other nodes
-}
-
-// stillForwarding tells whether late messages have come, or queues have shrunk, since the last call.
-// On a slow link either lasts for seconds. A queue that does not shrink is one of other traffic,
-// or of a broken link.
+// stillForwarding tells whether late messages have come since the last call, or wait for a send
+// queue. On a slow link either lasts for seconds.
 func (s *service) stillForwarding() bool {
-	before := s.late
-	s.late = lateMessages{misrouted: s.tokens.Corrected.Load()}
-	if n, ok := s.node.(*clusterd.Node); ok {
-		for _, p := range n.PeerStats() {
-			s.late.queuedBytes += p.Queued
-		}
-	}
-	return s.late.misrouted > before.misrouted || before.queuedBytes > shortQueue && s.late.queuedBytes < before.queuedBytes
+	before := s.misrouted
+	s.misrouted = s.tokens.Corrected.Load()
+	return s.misrouted > before || s.tokens.Backlogged()
 }
-
-// shortQueue is how many bytes get out while the cluster removes a node that has drained.
-const shortQueue = 32 << 10
 
 // maybeReportDrained tells the node, once, that all slots are handed off. In a cluster shutdown
 // nothing moves, so it waits for the entities to stop instead.

@@ -310,7 +310,7 @@ func (sh *shell) tick(now time.Time) {
 		sh.manageSpace(now)
 		sh.warnBlocked(now)
 		sh.replan(now)
-		sh.reportDrained()
+		sh.reportDrained(now)
 	}
 }
 

@@ -16,6 +16,7 @@ type Groups struct {
 	*Router
 	cfg     GroupsConfig
 	used    atomic.Bool // of all routes
+	arrived atomic.Bool // see TakeArrived
 	stopped atomic.Bool
 }
 
@@ -59,8 +60,15 @@ func (g *Groups) receive(id string, msg any) {
 		g.refuse(t, msg, ErrBadID)
 		return
 	}
+	if !g.arrived.Load() { // a load costs less than a store
+		g.arrived.Store(true)
+	}
 	g.route(t, msg)
 }
+
+// TakeArrived reports whether a message has come from another node, or back from a home, since the
+// last call.
+func (g *Groups) TakeArrived() bool { return g.arrived.Swap(false) }
 
 // shardKey returns the key of a shard, which is that of its first slot.
 func (g *Groups) shardKey(shard int) key {
@@ -99,7 +107,8 @@ func (g *Groups) Primary(shard int) string {
 func (g *Groups) Requeue(kind, id string, msg any, since time.Time) {
 	t := target{kind: kind, id: id}
 	k, queue := g.queueKey(t)
-	g.enqueue(k, queue, bufferedMessage{msg: msg, to: t, arrivedAt: since})
+	g.arrived.Store(true)
+	g.enqueue(k, queue, bufferedMessage{msg: msg, to: t, arrivedAt: since, requeued: true})
 }
 
 // Stop refuses all buffered messages, and those that would be buffered later.

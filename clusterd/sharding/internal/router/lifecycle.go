@@ -107,7 +107,9 @@ func (t *Tokens) requeue(q *queue, unhandled []any) {
 			list = append(list, bufferedMessage{msg: msg, to: target{kind: q.slot.kind, id: q.id}, route: rt, arrivedAt: now})
 		}
 	}
-	t.addBuffered(q.slot, len(list))
+	if t.addBuffered(q.slot, len(list)); q.entity.moving {
+		t.addRequeued(q.slot, int32(len(list)))
+	}
 	for _, h := range q.inbound {
 		h.isTell = false // there may be asks before it now
 		list = append(list, h)

@@ -41,15 +41,16 @@ type bufferedMessage struct {
 	to        target // as it came
 	route     *route // that this node knew when it came
 	arrivedAt time.Time
+	requeued  bool // a home has given it back
 	isTell    bool // takeAsks has seen that nobody waits for it
 }
 
-// copyEnvelope copies msg if it is an envelope: the sender may reuse that once Send has returned.
-func copyEnvelope(msg any) any {
+// newBuffered copies msg if it is an envelope: the sender may reuse that once Send has returned.
+func (r *Router) newBuffered(k key, t target, msg any) bufferedMessage {
 	if env, ok := msg.(*pa.MessageEnvelope); ok {
-		return &pa.MessageEnvelope{Header: env.Header, Message: env.Message, Sender: env.Sender}
+		msg = &pa.MessageEnvelope{Header: env.Header, Message: env.Message, Sender: env.Sender}
 	}
-	return msg
+	return bufferedMessage{msg: msg, to: t, route: r.table.lookup(k), arrivedAt: time.Now()}
 }
 
 func (q *queue) lock()   { q.slot.shard.Lock() }
@@ -76,6 +77,9 @@ func (r *Router) updateQueue(q *queue) {
 		q.alwaysRuns == nil && !q.draining && q.flush == nil
 	if empty {
 		delete(q.slot.queues, q.id)
+	}
+	if s := q.slot; s.requeued > s.buffered && !q.draining {
+		r.addRequeued(s, s.buffered-s.requeued)
 	}
 	r.setPending(q, !empty && !q.isSteady())
 	q.slot.deleteIfUnused()
@@ -107,6 +111,12 @@ func (r *Router) addBuffered(s *slot, n int) {
 	r.Waiting.Add(int64(n))
 }
 
+// addRequeued adds n to the counts of requeued messages. Callers hold the lock.
+func (r *Router) addRequeued(s *slot, n int32) {
+	s.requeued += n
+	r.requeued.Add(int64(n))
+}
+
 // hasDeliverable tells whether a message may go on. Callers hold the lock.
 func (r *Router) hasDeliverable(q *queue) bool {
 	return len(q.inbound) > 0 || len(q.local) > 0 && !r.awaitsFlush(q)
@@ -133,7 +143,17 @@ func (r *Router) takeAll(q *queue) []bufferedMessage {
 
 // enqueue buffers a message, or refuses it, and drains its queue.
 func (r *Router) enqueue(k key, id string, h bufferedMessage) {
+	if reason := r.tryEnqueue(k, id, h); reason != nil {
+		r.owner(k).refuse(h.to, h.msg, reason)
+	}
+}
+
+// tryEnqueue is enqueue with an error in place of a dead letter.
+func (r *Router) tryEnqueue(k key, id string, h bufferedMessage) error {
 	o, q := r.owner(k), r.lockSlot(k).queue(id)
+	if h.requeued {
+		r.addRequeued(q.slot, 1)
+	}
 	reason := r.checkBuffer(o, q.slot)
 	if reason == nil {
 		r.addBuffered(q.slot, 1)
@@ -144,9 +164,7 @@ func (r *Router) enqueue(k key, id string, h bufferedMessage) {
 		*list = append(*list, h)
 	}
 	r.drain(q)
-	if reason != nil {
-		o.refuse(h.to, h.msg, reason)
-	}
+	return reason
 }
 
 // checkBuffer tells why no further message may wait in a slot; nil if it may. Callers hold
@@ -155,7 +173,7 @@ func (r *Router) checkBuffer(o owner, s *slot) error {
 	if limit, reason := o.bufferTimeout(s.kind); limit == 0 {
 		return reason
 	}
-	if s.buffered >= maxBufferedPerSlot || r.Waiting.Load() >= maxBufferedPerNode {
+	if s.buffered-s.requeued >= maxBufferedPerSlot || r.Waiting.Load()-r.requeued.Load() >= maxBufferedPerNode {
 		return ErrFull
 	}
 	return nil
@@ -195,22 +213,45 @@ func (r *Router) step(q *queue) bool {
 // forwardBuffered sends buffered messages to their home. A message at the hop limit waits for
 // sweepInterval or a new route, so that stale tables can catch up. Its hop count then restarts at
 // 1, not 0, so it keeps its origin.
+//
+// What finds no room in the send queue stays buffered. Once a message is about to expire, all go
+// regardless: a sender that is faster than the link must not keep the buffer full for ever.
 func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 	fresh := func(h bufferedMessage) bool { return h.route == rt && time.Since(h.arrivedAt) < sweepInterval }
 	if len(q.inbound) > 0 && q.inbound[0].to.hops >= maxHops && fresh(q.inbound[0]) {
 		return false
 	}
-	list := r.takeDeliverable(q)
+	o, from := r.owner(q.slot.key), &q.inbound
+	if len(q.inbound) == 0 {
+		from = &q.local
+	}
+	list := *from
+	*from = nil
+	r.addBuffered(q.slot, -len(list))
+	limit, _ := o.bufferTimeout(q.slot.kind)
 	q.unlock()
-	for _, h := range list {
+	for urgent := false; len(list) > 0; list = list[1:] {
+		h := list[0]
 		if !fresh(h) {
 			h.to.hops = min(h.to.hops, 1)
 		}
 		h.to.hops = min(h.to.hops, maxHops-1)
-		r.forward(r.owner(q.slot.key), rt, h.to, h.msg)
+		if urgent = urgent || time.Since(h.arrivedAt) >= limit-2*sweepInterval; urgent {
+			r.forward(o, rt, h.to, h.msg)
+		} else if !r.forwardIfRoom(o, rt, h.to, h.msg) {
+			break
+		}
+		list[0] = bufferedMessage{} // the array may stay
 	}
 	q.lock()
-	return true
+	if len(list) == 0 {
+		return true
+	}
+	r.addBuffered(q.slot, len(list))
+	*from = append(list, *from...)
+	r.backloggedAt.Store(new(time.Now()))
+	limit, _ = o.bufferTimeout(q.slot.kind)
+	return limit == 0 // the owner has stopped meanwhile, and no sweep follows
 }
 
 // refuseAll ends messages that have waited.
@@ -248,7 +289,9 @@ func (r *Router) Sweep(now time.Time) time.Time {
 		return time.Time{}
 	}
 	if !now.Before(r.sweepAt) {
-		r.sweepAt = now.Add(sweepInterval)
+		if r.sweepAt = now.Add(sweepInterval); r.Backlogged() {
+			r.sweepAt = now.Add(roomPoll)
+		}
 		r.runInBackground(&r.sweeping, func() {
 			r.forEachSlot(func(s *slot) bool { return len(s.pending) > 0 }, func(s *slot) {
 				s.forEachPending(func(q *queue) { r.sweep(q, now) })

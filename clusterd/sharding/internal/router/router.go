@@ -32,6 +32,9 @@ type Router struct {
 	sweeping   atomic.Bool
 	background sync.WaitGroup // see [Router.runInBackground]
 
+	requeued     atomic.Int64              // the sum of [slot.requeued]
+	backloggedAt atomic.Pointer[time.Time] // see [Router.Backlogged]
+
 	Counters
 }
 
@@ -174,6 +177,18 @@ func (r *Router) lockSlot(k key) *slot {
 // once if its home is elsewhere; else it waits in the entity's queue.
 func (r *Router) route(t target, msg any) {
 	k, id := r.queueKey(t)
+	switch rt, delivered := r.deliverOrLocate(k, id, t, msg); {
+	case delivered:
+	case rt != nil && t.hops == 0:
+		r.forward(r.owner(k), rt, t, msg)
+	case rt == nil || !r.forwardIfRoom(r.owner(k), rt, t, msg):
+		r.enqueue(k, id, r.newBuffered(k, t, msg))
+	}
+}
+
+// deliverOrLocate delivers a message if its entity runs here. Otherwise it returns the route that
+// the message may take at once, or nil if it must be buffered.
+func (r *Router) deliverOrLocate(k key, id string, t target, msg any) (_ *route, delivered bool) {
 	o, sh := r.owner(k), r.shard(k)
 	sh.RLock()
 	s, q := sh.slots[k], (*queue)(nil)
@@ -182,17 +197,16 @@ func (r *Router) route(t target, msg any) {
 	}
 	if s != nil && s.state == here && o.tryDeliver(s, q, t, msg) {
 		r.checkEpoch(t, k, msg)
-		return
+		return nil, true
 	}
 	direct := q == nil && (s == nil || s.state == away)
 	sh.RUnlock()
 	r.checkEpoch(t, k, msg)
 	rt, known := r.table.home(k)
 	if direct && known && t.hops < maxHops && rt.to.Address != r.self && (t.hops > 0 || !r.mustFlush(rt)) {
-		r.forward(o, rt, t, msg)
-		return
+		return rt, false
 	}
-	r.enqueue(k, id, bufferedMessage{msg: copyEnvelope(msg), to: t, route: r.table.lookup(k), arrivedAt: time.Now()})
+	return nil, false
 }
 
 // checkEpoch schedules a correction if the sender used an older epoch than this node knows,
@@ -212,6 +226,11 @@ func (r *Router) checkEpoch(t target, k key, msg any) {
 // forward sends a message one hop on.
 func (r *Router) forward(o owner, rt *route, t target, msg any) {
 	r.Forwarded.Add(1)
+	r.sys.Proto().Root.Send(r.nextHop(o, rt, t, msg))
+}
+
+// nextHop notes that a message takes a route, and returns where to send what.
+func (r *Router) nextHop(o owner, rt *route, t target, msg any) (*pa.PID, any) {
 	if !rt.used.Load() {
 		rt.used.Store(true)
 	}
@@ -223,5 +242,5 @@ func (r *Router) forward(o owner, rt *route, t target, msg any) {
 	}
 	t.hops++
 	t.epoch = rt.epoch
-	r.sys.Proto().Root.Send(o.address(t, rt.to.Address), r.traceForward(t, msg))
+	return o.address(t, rt.to.Address), r.traceForward(t, msg)
 }

@@ -37,6 +37,7 @@ type slot struct {
 	queues       map[string]*queue // by the entity's id
 	pending      map[*queue]bool   // those of them that wait for something; see [queue.isSteady]
 	buffered     int32             // messages in the queues
+	requeued     int32             // those of them that were in a mailbox before; no limit counts them
 	liveEntities int32             // entities that must end before the slot can move
 	host         *kind             // nil if this node does not run entities of the kind by tokens
 	savedStates  []*shardpb.Entity // states that move with the slot
