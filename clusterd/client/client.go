@@ -133,10 +133,9 @@ func start(cfg Config) (*Client, error) {
 	c.gatewayEpoch.Store(rand.Uint64())
 	sys.HandlePrefix(deliveryPrefix, inbox.Func(c.deliver))
 	sys.HandlePrefix(leavePrefix, inbox.Func(func(*pa.PID, any) { c.subs.wake() }))
-	// the process behind all refs of entities
-	way := inbox.Func(func(to *pa.PID, msg any) { c.send("entity", to.Id, msg) })
+	process := &entities{func(to *pa.PID, msg any) { c.send("entity", to.Id, msg) }, c}
 	sys.Proto().ProcessRegistry.RegisterAddressResolver(func(pid *pa.PID) (pa.Process, bool) {
-		return way, pid.Address == actor.EntityAddress
+		return process, pid.Address == actor.EntityAddress
 	})
 	return c, nil
 }
@@ -164,12 +163,33 @@ func (c *Client) shutdown() error {
 	return errors.Join(c.remote.Load().Close(ctx), c.sys.Close(ctx))
 }
 
-// send hands a message to the gateway. What follows the double slash decides about the
-// connection, and so about the order.
+// send hands a message to the gateway.
 func (c *Client) send(what, to string, msg any) {
 	gateway := c.gateway.Load()
 	if question, ok := msg.(*pa.MessageEnvelope); ok {
 		c.sys.SetAskTarget(question.Sender, gateway)
 	}
-	c.sys.Proto().Root.Send(&pa.PID{Address: gateway.Address, Id: prefix + what + "//" + to + "/"}, msg)
+	c.sys.Proto().Root.Send(viaGateway(gateway, what, to), msg)
+}
+
+// viaGateway returns the PID at which a gateway takes a message. What follows the double slash
+// decides about the connection, and so about the order.
+func viaGateway(gateway *pa.PID, what, to string) *pa.PID {
+	return &pa.PID{Address: gateway.Address, Id: prefix + what + "//" + to + "/"}
+}
+
+// entities is the process behind all refs of entities.
+type entities struct {
+	inbox.Func
+	client *Client
+}
+
+// SendWait implements actor.Sender. It waits for room in the queue to the gateway.
+func (e *entities) SendWait(ctx context.Context, to *pa.PID, msg any) error {
+	via := viaGateway(e.client.gateway.Load(), "entity", to.Id)
+	process, _ := e.client.sys.Proto().ProcessRegistry.Get(via)
+	if queue, ok := process.(actor.Sender); ok {
+		return queue.SendWait(ctx, via, msg)
+	}
+	return ErrNoGateway
 }

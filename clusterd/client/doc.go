@@ -27,6 +27,10 @@
 // out if that notice is lost too. Messages of one client to one entity stay in order as long as the
 // gateway is the same. Members can reply and send to a client's actors, but cannot watch them.
 //
+// That a slow client gets all that is published. Its gateway keeps 16 MiB for each subscription, and
+// a send queue for each client. More become dead letters there. Ref.Send waits only for the queue
+// to the gateway.
+//
 // That subscriptions outlast a send queue of more than 5 s. Pings wait in it too, so the
 // gateway ends the subscriptions, and the next ping makes them again.
 package client

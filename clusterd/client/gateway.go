@@ -108,7 +108,7 @@ func (g *gateway) receive(to *pa.PID, msg any) {
 		}
 	case "hello":
 		if text, ok := m.([]byte); ok && sender != nil {
-			root.Send(sender, g.handlePing(sender.Address, text))
+			root.Send(sender, actor.ProtocolBytes(g.handlePing(sender.Address, text)))
 		}
 	}
 }
@@ -125,7 +125,7 @@ func (g *gateway) leave(ctx context.Context) error {
 		if time.Since(who.lastPingAt) < 2*pingEvery {
 			who.released = make(chan struct{})
 			turned = append(turned, who.released)
-			g.node.System().Proto().Root.Send(&pa.PID{Address: client, Id: leavePrefix}, []byte{})
+			g.node.System().Proto().Root.Send(&pa.PID{Address: client, Id: leavePrefix}, actor.ProtocolBytes{})
 		}
 	}
 	g.mu.Unlock()
@@ -249,11 +249,8 @@ func (g *gateway) applyChanges(client string, who *session, hello ping) map[int]
 
 // startProxy starts an actor that subscribes for one of a client.
 func (g *gateway) startProxy(client string, who *session, s subscription) error {
-	sys, to := g.node.System(), &pa.PID{Address: client, Id: s.Actor}
-	proxy, err := actor.Spawn(sys, "", actor.Func(func(_ *actor.Context[any], m any) error {
-		sys.Proto().Root.Send(to, m)
-		return nil
-	}))
+	sys := g.node.System()
+	proxy, err := spawnProxy(sys, &pa.PID{Address: client, Id: s.Actor})
 	if err != nil {
 		return err
 	}

@@ -86,7 +86,7 @@ func (c *Client) exchange(ctx context.Context, at string, question []byte, repea
 	var answer atomic.Pointer[[]byte]
 	to := actor.RefOf[any](c.sys, &pa.PID{Address: at, Id: prefix + "hello//"})
 	for text, counts := question, true; ctx.Err() == nil; {
-		request, decides := to.With(text).Within(maxReplyWait), counts
+		request, decides := to.With(actor.ProtocolBytes(text)).Within(maxReplyWait), counts
 		asking.Go(func() {
 			got, err := actor.Ask[[]byte](ctx, request)
 			if decides && err == nil {

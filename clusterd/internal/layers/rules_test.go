@@ -60,7 +60,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/background", Imports: []string{"clusterd", "remote/throttle"}},
 		{Dir: "clusterd/internal/spread/tables", Imports: []string{"clusterd", "clusterd/sharding/store"}},
 		{Dir: "clusterd/replicated", Imports: []string{"clusterd", "clusterd/sharding/store"}},
-		{Dir: "clusterd/client", Imports: []string{"actor", "clusterd", "remote"}},
+		{Dir: "clusterd/client", Imports: []string{"actor", "mailbox", "clusterd", "remote"}},
 		{Dir: "clusterd/pubsub", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/internal/harness"},
 		{Dir: "clusterd/internal/inbox"},
