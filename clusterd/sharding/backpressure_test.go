@@ -75,11 +75,7 @@ func (s *stream) send(n, size int) {
 // fillMailbox leaves n messages in the entity's mailbox.
 func (s *stream) fillMailbox(n, size int) {
 	s.lagging.Store(true)
-	for i := range n {
-		if s.ref.Tell(s.next(size)); i%100 == 0 {
-			time.Sleep(time.Millisecond)
-		}
-	}
+	s.send(n, size)
 	time.Sleep(time.Second)
 }
 
@@ -111,15 +107,17 @@ func TestLongMailboxMoves(t *testing.T) {
 	for _, c := range []struct {
 		name              string
 		n, size, meantime int
+		delay             time.Duration // for each 64 KiB
 	}{
-		{"larger than the send queue", 3000, 4 << 10, 0},
-		{"while more arrives", 3000, 4 << 10, 500},
-		{"longer than a slot's buffer", 20_000, 4, 500},
+		{"larger than the send queue", 3000, 4 << 10, 0, 20 * time.Millisecond},
+		{"many times larger", 1000, 60 << 10, 0, time.Millisecond},
+		{"while more arrives", 3000, 4 << 10, 500, 5 * time.Millisecond},
+		{"longer than a slot's buffer", 20_000, 4, 500, 5 * time.Millisecond},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			runStream(t, func(s *stream) {
 				s.fillMailbox(c.n, c.size)
-				s.slowDown(5 * time.Millisecond)
+				s.slowDown(c.delay)
 				wait := s.leave()
 				for range c.meantime {
 					s.ref.Tell(s.next(c.size))

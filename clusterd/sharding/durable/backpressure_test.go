@@ -101,7 +101,7 @@ func TestRefSendWaitsForTheLink(t *testing.T) {
 
 func TestLeavingPrimaryForwardsItsBacklog(t *testing.T) {
 	for name, c := range map[string]struct{ n, size int }{
-		"larger than the send queue": {1000, 16 << 10}, "longer than a slot's buffer": {25_000, 500},
+		"larger than the send queue": {3000, 16 << 10}, "longer than a slot's buffer": {25_000, 500},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withShortQueues(t, func(s *shortQueues) {

@@ -102,8 +102,8 @@ func (r *Router) SendWait(ctx context.Context, pid *pa.PID, msg any) error {
 	}
 }
 
-// retryable reports whether a Send goes on after err. A removed home's successor is awaited as long
-// as any home.
+// retryable reports whether a Send goes on after err. The transport learns of a removal a moment
+// before the table does.
 func (r *Router) retryable(k key, err error, waited time.Duration) bool {
 	limit, _ := r.owner(k).bufferTimeout(k.kind)
 	return errors.Is(err, actor.ErrMailboxFull) || errors.Is(err, actor.ErrNodeRemoved) && waited < limit
