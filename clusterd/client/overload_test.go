@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/remote"
@@ -101,7 +102,7 @@ func TestFullQueueKeepsTheGateway(t *testing.T) {
 				}
 				before := subscribers()
 				defer o.flood(tell)()
-				time.Sleep(10 * time.Second)
+				time.Sleep(race.Less(10*time.Second, time.Second))
 				if got := subscribers(); got != before {
 					o.T.Errorf("the subscribers are %q, want still %q", got, before)
 				}
