@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -105,8 +106,15 @@ func (rt *route) TrySend(to *pa.PID, message any) error {
 	return rt.withPeer(func(p *peer) error { return p.send(to, message) })
 }
 
-// Congested reports whether senders that can wait should do so.
-func (rt *route) Congested() bool { return rt.current().quota.congested() }
+// Congested reports whether callers of TrySend should wait. Its limits are twice those of SendWait,
+// whose callers are woken first and would otherwise take all the room.
+func (rt *route) Congested() bool {
+	p := rt.current()
+	return p.quota.exceeds(2) || slices.ContainsFunc(p.users, (*userQueue).hasLongBacklog)
+}
+
+// NearlyFull reports whether the rest of the queue should be left to senders that cannot wait.
+func (rt *route) NearlyFull() bool { return rt.current().quota.exceeds(3) }
 
 // send queues a message. It and sendWait do not share more, since an envelope
 // that is passed to a function value would cost an allocation for each message.

@@ -15,8 +15,8 @@ type quota struct {
 // acquire reserves n bytes, if they are free.
 func (r *quota) acquire(n int) bool { return r.acquireUpTo(r.limit, n) }
 
-// congested reports whether more than half is used.
-func (r *quota) congested() bool { return r.used.Load() > r.limit/2 }
+// exceeds reports whether more than so many quarters are used.
+func (r *quota) exceeds(quarters int64) bool { return r.used.Load() > r.limit/4*quarters }
 
 func (r *quota) acquireUpTo(limit int64, n int) bool {
 	for {

@@ -322,6 +322,25 @@ func TestSendOfLargeMessagesLeavesRoom(t *testing.T) {
 	})
 }
 
+// TestCongestionFollowsTheBacklog: on a slow link, half a queue would delay Raft beyond its leases.
+func TestCongestionFollowsTheBacklog(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		a.tell(b.pid("box/1"), "first")
+		synctest.Wait()
+		c.CutOneWay("a:1", "b:1")
+		rt, batches := a.r.ensurePeer("b:1").route, 0
+		for ; !rt.Congested(); batches++ {
+			a.tell(b.pid("box/1"), string(make([]byte, chunkBytes-1000)))
+			synctest.Wait()
+		}
+		if batches < 2*maxBacklog || batches > 3*maxBacklog {
+			t.Errorf("congested after %d batches, want a little over %d", batches, 2*maxBacklog)
+		}
+		c.Heal("a:1", "b:1")
+	})
+}
+
 // TestWindowIsAcknowledgedInTime: what may be in flight is more than what the other side
 // acknowledges at once. Otherwise a lane stands still until a timer does it.
 func TestWindowIsAcknowledgedInTime(t *testing.T) {

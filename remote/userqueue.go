@@ -312,6 +312,16 @@ func (q *userQueue) waitForBacklog(ctx context.Context) {
 	}
 }
 
+// hasLongBacklog reports whether twice as much waits as [userQueue.waitForBacklog] allows.
+func (q *userQueue) hasLongBacklog() bool {
+	if !q.backpressure.Load() {
+		return false
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return len(q.open) >= 2*maxBacklog
+}
+
 // endBackpressure wakes the senders in waitForBacklog. q.mu is held.
 func (q *userQueue) endBackpressure() {
 	if q.backpressure.Load() {
@@ -344,12 +354,12 @@ func (q *userQueue) pushWait(ctx context.Context, e *wire.Outgoing) error {
 
 // waitForFlow is waitForBacklog for large messages, which are in no open batch.
 func (q *userQueue) waitForFlow(ctx context.Context, to string) {
-	for q.quota.congested() {
+	for q.quota.exceeds(1) {
 		wait := q.quota.wait()
 		q.mu.Lock()
 		flowing := q.conn.c != nil && q.flows.byReceiver[receiverOf(to)] != nil
 		q.mu.Unlock()
-		if !flowing || !q.quota.congested() {
+		if !flowing || !q.quota.exceeds(1) {
 			return
 		}
 		select {

@@ -29,7 +29,8 @@
 //
 // That a slow client gets all that is published. Its gateway keeps 16 MiB for each subscription, and
 // a send queue for each client. More become dead letters there. Ref.Send waits only for the queue
-// to the gateway.
+// to the gateway. A leaving gateway waits 2 s at most for that queue, and not for messages over
+// 64 KiB: on a slow link the rest become dead letters.
 //
 // That subscriptions outlast a send queue of more than 5 s. Pings wait in it too, so the
 // gateway ends the subscriptions, and the next ping makes them again.

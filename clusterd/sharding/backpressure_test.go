@@ -185,6 +185,29 @@ func TestSendWaitsForTheLink(t *testing.T) {
 	}
 }
 
+// A sender that waits inside the transport is woken first. It must not take all the room.
+func TestSendSharesTheLinkWithActors(t *testing.T) {
+	runStream(t, func(s *stream) {
+		s.slowDown(5137 * time.Microsecond)
+		sink, err := actor.Spawn(s.Node(3).System(), "", actor.Func(func(*actor.Context[[]byte], []byte) error { return nil }))
+		if err != nil {
+			s.T.Fatal(err)
+		}
+		ctx, cancel := context.WithTimeout(s.T.Context(), 2*time.Second)
+		defer cancel()
+		go func() {
+			far, large := actor.RefOf[[]byte](s.Node(1).System(), pa.NewPID(s.Address(3), sink.PID().Id)), make([]byte, 100<<10)
+			for far.Send(ctx, large) == nil {
+			}
+		}()
+		time.Sleep(500 * time.Millisecond)
+		if s.send(100, 4); ctx.Err() != nil {
+			s.T.Error("Send has waited for the end of the other sender")
+		}
+		s.wantAll()
+	})
+}
+
 func TestSendWaitsForASlotsBuffer(t *testing.T) {
 	runStream(t, func(s *stream) {
 		s.ref = actor.EntityRef[chunk](s.Node(1).System(), "unhosted", "a")

@@ -12,7 +12,7 @@ import (
 
 // A full send queue drops a Tell. Two kinds of messages wait for room instead: those of Ref.Send,
 // and those that the router has accepted already, such as the mailbox of an entity that moves. They
-// leave half of the queue to others.
+// leave a part of the queue to others.
 //
 // Neither waits inside the transport. The route may change meanwhile, and a message that then took
 // the old one could be overtaken, or go to a crashed node.
@@ -21,12 +21,16 @@ import (
 type sendQueue interface {
 	// TrySend queues a message, or returns why not, without a dead letter.
 	TrySend(to *pa.PID, msg any) error
-	// Congested reports whether the queue is more than half full.
+	// Congested reports whether new messages should wait.
 	Congested() bool
+	// NearlyFull reports whether those that have waited should too.
+	NearlyFull() bool
 }
 
-// roomPoll is the longest pause between two checks for room.
-const roomPoll = 20 * time.Millisecond
+const (
+	roomPoll     = 20 * time.Millisecond // the longest pause between two checks for room
+	starvedAfter = time.Second           // from then on a Send ranks with buffered messages
+)
 
 // sendQueueTo returns the queue to a route's node; nil for this node, and if there is no route.
 func (r *Router) sendQueueTo(rt *route) sendQueue {
@@ -38,9 +42,10 @@ func (r *Router) sendQueueTo(rt *route) sendQueue {
 	return q
 }
 
-func (r *Router) congested(rt *route) bool {
+// lacksRoom reports whether a message should wait for a route's send queue.
+func (r *Router) lacksRoom(rt *route, isNew bool) bool {
 	q := r.sendQueueTo(rt)
-	return q != nil && q.Congested()
+	return q != nil && (q.NearlyFull() || isNew && q.Congested())
 }
 
 // tryForward is forward with an error in place of a dead letter.
@@ -58,7 +63,7 @@ func (r *Router) tryForward(o owner, rt *route, t target, msg any) error {
 
 // forwardIfRoom is forward, unless the send queue lacks room. Then it returns false.
 func (r *Router) forwardIfRoom(o owner, rt *route, t target, msg any) bool {
-	if r.congested(rt) {
+	if r.lacksRoom(rt, false) {
 		return false
 	}
 	err := r.tryForward(o, rt, t, msg)
@@ -85,7 +90,7 @@ func (r *Router) SendWait(ctx context.Context, pid *pa.PID, msg any) error {
 	}
 	k, id := r.queueKey(t)
 	for waited := time.Duration(0); ; {
-		if ended := ctx.Err(); ended != nil || !r.congested(r.table.lookup(k)) {
+		if ended := ctx.Err(); ended != nil || !r.lacksRoom(r.table.lookup(k), waited < starvedAfter) {
 			if err := r.tryRoute(k, id, t, msg); err == nil || !r.retryable(k, err, waited) {
 				return err
 			}
