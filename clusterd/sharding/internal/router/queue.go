@@ -78,7 +78,7 @@ func (r *Router) updateQueue(q *queue) {
 	if empty {
 		delete(q.slot.queues, q.id)
 	}
-	if s := q.slot; s.requeued > s.buffered && !q.draining {
+	if s := q.slot; s.requeued > s.buffered {
 		r.addRequeued(s, s.buffered-s.requeued)
 	}
 	r.setPending(q, !empty && !q.isSteady())
@@ -225,9 +225,8 @@ func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 	if len(q.inbound) == 0 {
 		from = &q.local
 	}
-	list := *from
+	list, taken := *from, len(*from) // they count as buffered until they are sent
 	*from = nil
-	r.addBuffered(q.slot, -len(list))
 	limit, _ := o.bufferTimeout(q.slot.kind)
 	q.unlock()
 	for urgent := false; len(list) > 0; list = list[1:] {
@@ -244,10 +243,9 @@ func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 		list[0] = bufferedMessage{} // the array may stay
 	}
 	q.lock()
-	if len(list) == 0 {
+	if r.addBuffered(q.slot, len(list)-taken); len(list) == 0 {
 		return true
 	}
-	r.addBuffered(q.slot, len(list))
 	*from = append(list, *from...)
 	r.backloggedAt.Store(new(time.Now()))
 	limit, _ = o.bufferTimeout(q.slot.kind)
