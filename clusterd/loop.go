@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/wire"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/remote/throttle"
@@ -30,12 +31,11 @@ const minStopTimeout = time.Second
 func (n *Node) loop() {
 	defer n.tearDown()
 	n.wake = n.clock.now() // the first Tick starts the core
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	for {
+	var timer inbox.Timer
+	for due := timer.After(0); ; {
 		select { // other wake-ups poke the inbox, since each case costs time
 		case <-n.inbox.Ready():
-		case <-timer.C:
+		case <-due:
 		}
 		n.cfg.Harness.Gate.Wait()
 		if n.halted() {
@@ -53,7 +53,7 @@ func (n *Node) loop() {
 		now = time.Now() // a rejoin takes its time
 		clock := n.clock.now()
 		n.checkFence(now, clock)
-		timer.Reset(n.nextTick(now, clock))
+		due = timer.After(n.nextTick(now, clock))
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/remote"
 )
 
@@ -25,8 +26,8 @@ const (
 // keepAlive pings the gateway periodically, and at once when subscriptions change.
 func (c *Client) keepAlive(ctx context.Context) {
 	defer close(c.ended)
-	ticker := time.NewTicker(pingEvery)
-	defer ticker.Stop()
+	var timer inbox.Timer
+	pingAt := time.Now().Add(pingEvery)
 	for {
 		select {
 		case <-ctx.Done():
@@ -34,7 +35,8 @@ func (c *Client) keepAlive(ctx context.Context) {
 				c.closeSession(context.Background(), c.gateway.Load().Address)
 			}
 			return
-		case <-ticker.C:
+		case <-timer.After(time.Until(pingAt)):
+			pingAt = time.Now().Add(pingEvery)
 			c.subs.retry()
 			c.findQuorum(ctx)
 		case <-c.subs.wakeup:

@@ -90,14 +90,13 @@ func (s *Service) Run(turn func() (wait time.Duration, goOn bool)) bool {
 // Loop is the goroutine's body. If one hangs in turn, another may replace it. The first must then
 // call runtime.Goexit instead of returning.
 func (s *Service) Loop(turn func() (wait time.Duration, goOn bool)) {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	for s.next(timer.C) {
+	var timer inbox.Timer
+	for due := timer.After(0); s.next(due); {
 		wait, goOn := turn()
 		if !goOn {
 			break
 		}
-		timer.Reset(max(wait, 0))
+		due = timer.After(wait)
 	}
 	close(s.Ended)
 }

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
@@ -78,14 +79,15 @@ func (d *disk) put(j job) {
 
 func (d *disk) loop() {
 	defer close(d.ended)
-	measure := time.NewTicker(measureEvery)
-	defer measure.Stop()
+	var timer inbox.Timer
+	measureAt := time.Now().Add(measureEvery)
 	d.measure()
 	for {
 		select {
 		case <-d.quit:
 			return
-		case <-measure.C:
+		case <-timer.After(time.Until(measureAt)):
+			measureAt = time.Now().Add(measureEvery)
 			d.measure()
 		case <-d.wake:
 		}

@@ -211,14 +211,13 @@ func (sh *shell) replica(shard int) *replica { return sh.locals[shard].replica.L
 
 func (sh *shell) loop() {
 	defer close(sh.ended)
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	for {
+	var timer inbox.Timer
+	for due := timer.After(0); ; {
 		select {
 		case <-sh.quit:
 			return
 		case <-sh.inbox.Ready():
-		case <-timer.C:
+		case <-due:
 		}
 		runtime.Gosched() // homes that are about to propose then share the packets and the write
 		for _, item := range sh.inbox.Take() {
@@ -229,7 +228,7 @@ func (sh *shell) loop() {
 		sh.drainReady(now)
 		sh.publishLeases()
 		sh.startSnapshots(now)
-		timer.Reset(max(0, sh.nextWake().Sub(now)))
+		due = timer.After(sh.nextWake().Sub(now))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/spread"
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
@@ -125,11 +126,12 @@ func load(s store.Store) (checkpoint *spreadpb.Checkpoint, entries []*spread.Ent
 // run writes until the tables have ended.
 func (d *disk) run() {
 	defer close(d.ended)
-	tick := time.NewTicker(writeEvery)
-	defer tick.Stop()
+	var timer inbox.Timer
+	writeAt := time.Now().Add(writeEvery)
 	for last := false; !last; {
 		select {
-		case <-tick.C:
+		case <-timer.After(time.Until(writeAt)):
+			writeAt = time.Now().Add(writeEvery)
 		case <-d.flush:
 		case <-d.tables.Ended:
 			last = true
