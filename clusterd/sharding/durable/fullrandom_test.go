@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -25,7 +26,12 @@ func TestRandomFullDisks(t *testing.T) {
 			for i := 1; i <= nodes; i++ {
 				d.of(i).Limit = []int{2, 2, 3, 8}[rng.IntN(4)] << 20
 			}
-			clustertest.Run(t, nodes, notes(d, durable.Config{Shards: shards}), func(k *clustertest.Kit) {
+			serving := nodes // the others are standbys
+			if seed%3 == 0 {
+				serving = 1 + rng.IntN(2)
+			}
+			config := func(i int) clusterd.Config { return notes(d, durable.Config{Shards: shards, Standby: i > serving})(i) }
+			clustertest.Run(t, nodes, config, func(k *clustertest.Kit) {
 				time.Sleep(5 * time.Second)
 				book := &notebook{k: k, acked: make([]*string, 400+rng.IntN(600))}
 				for range 5 {

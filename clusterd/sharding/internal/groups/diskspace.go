@@ -60,9 +60,9 @@ func (m *Machine) handleRoom(in Room) {
 	m.markLeasesDirty()
 }
 
-// HasRoom reports whether a majority of a shard's voters is active and has room on its disks, or no
-// disk is known to be full. It is valid only at the primary. A new primary counts voters that have
-// not answered yet as active.
+// HasRoom reports whether a majority of a shard's voters, not all of them standbys, is active and has
+// room on its disks, or no disk is known to be full. It is valid only at the primary. A new primary
+// counts voters that have not answered yet as active.
 func (m *Machine) HasRoom(shard uint32) bool { return m.diskQuorum(shard, diskFull) }
 
 // HasReserve is like HasRoom, for disks that are at most full, and not critical.
@@ -77,9 +77,16 @@ func (m *Machine) diskQuorum(shard uint32, bad diskState) bool {
 	return err == nil && g.diskQuorum(bad, m.start.Add(time.Duration(g.electedStamp-1)))
 }
 
-// diskQuorum reports whether a majority of the voters is active with disks better than bad, or no
-// voter's disk is that bad. Every voter counts as having answered at activeAt.
+// diskQuorum reports whether the voters with disks better than bad can serve the shard alone.
 func (g *group) diskQuorum(bad diskState, activeAt time.Time) bool {
+	majority, primary := g.healthyVoters(bad, activeAt)
+	return majority && primary
+}
+
+// healthyVoters looks at the active voters with disks better than bad. It reports whether they are a
+// majority, or no voter's disk is that bad; and whether one of them can be the primary. Every voter
+// counts as having answered at activeAt.
+func (g *group) healthyVoters(bad diskState, activeAt time.Time) (majority, primary bool) {
 	healthy, unhealthy := 0, 0
 	for i := range g.members {
 		mem := &g.members[i]
@@ -90,9 +97,10 @@ func (g *group) diskQuorum(bad diskState, activeAt time.Time) bool {
 		case bad == diskCritical && mem.doubtful(g.m): // not worth the risk to another's reserve
 		case mem.id == g.m.cfg.Self, g.m.now.Sub(maxTime(mem.lastAckAt, activeAt)) < g.m.cfg.Timing.Lease:
 			healthy++
+			primary = primary || !mem.isStandby(g.m)
 		}
 	}
-	return unhealthy == 0 || healthy > len(g.conf.voters)/2
+	return unhealthy == 0 || healthy > len(g.conf.voters)/2, primary
 }
 
 // stranded reports whether a member has fallen behind on a critical disk, where it may never catch up.
@@ -130,17 +138,19 @@ func (g *group) pausedForDisk(id uint64, catchingUp bool) bool {
 		p.disk == diskCritical && catchingUp && g.commitsWithout(id))
 }
 
-// commitsWithout reports whether the other voters that are active and store new entries are a majority.
+// commitsWithout reports whether the other voters that are active and store new entries are a
+// majority, and not all standbys.
 func (g *group) commitsWithout(id uint64) bool {
-	others := 0
+	others, primary := 0, false
 	for i := range g.members {
 		mem := &g.members[i]
 		if mem.id != id && !mem.learner && !mem.recovering && mem.state == tracker.StateReplicate &&
 			mem.disk(g.m) != diskUnwritable && (mem.peer == nil || g.m.now.Sub(mem.lastAckAt) < g.m.cfg.Timing.Lease) {
 			others++
+			primary = primary || !mem.isStandby(g.m)
 		}
 	}
-	return others > len(g.conf.voters)/2
+	return primary && others > len(g.conf.voters)/2
 }
 
 // isCatchUp reports whether an append repeats committed entries, and more than a few deletions.

@@ -123,7 +123,7 @@ func (g *group) nextConfChange() (raftpb.ConfChangeType, uint64) {
 	}
 	missing := minus(row.Members, g.conf.voters)
 	for _, id := range minus(g.conf.voters, row.Members) {
-		if id != g.m.cfg.Self && (len(missing) == 0 || g.canRemoveEarly(id)) &&
+		if id != g.m.cfg.Self && !g.neededByStandby(id) && (len(missing) == 0 || g.canRemoveEarly(id)) &&
 			g.prepareConfChange(minus(g.conf.voters, []uint64{id})) {
 			return raftpb.ConfChangeRemoveNode, id
 		}

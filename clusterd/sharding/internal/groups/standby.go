@@ -27,3 +27,16 @@ func (g *group) isIsolatedStandby() bool {
 	}
 	return g.m.cfg.Standby
 }
+
+func (mem *member) isStandby(m *Machine) bool {
+	if mem.id == m.cfg.Self {
+		return m.cfg.Standby
+	}
+	return mem.peer != nil && mem.peer.standby
+}
+
+// neededByStandby reports whether this leader is a standby that may have to hand over to a voter,
+// whatever the plan says: the planned members may never catch up. The next primary removes it.
+func (g *group) neededByStandby(id uint64) bool {
+	return g.m.cfg.Standby && g.recentlyActive(id, true) && !g.member(id).isStandby(g.m)
+}

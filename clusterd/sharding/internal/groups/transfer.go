@@ -62,8 +62,9 @@ func (g *group) drained() bool {
 // advanceTransfer starts, continues or aborts a leadership transfer.
 func (g *group) advanceTransfer() {
 	tr := &g.transfer
+	canStoreVotes, _ := g.healthyVoters(diskUnwritable, time.Time{})
 	switch {
-	case !tr.timeoutNowSent && !g.diskQuorum(diskUnwritable, time.Time{}): // a majority could not store its votes
+	case !tr.timeoutNowSent && !canStoreVotes:
 		tr.transferee = 0
 		return
 	case tr.transferee == 0:
