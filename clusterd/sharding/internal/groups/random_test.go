@@ -74,10 +74,10 @@ func TestRandom(t *testing.T) {
 // answer of one that had left, and one that went on alone from a copy of the time when it
 // was the only voter. And a primary that led for ever, since it had been the only voter when
 // its lease was looked at. In one, a volatile replica begins and ends while its disk refuses.
-// In one, the only member that is no standby has a full disk.
+// In one, the only member that is no standby has a full disk. In one, a disk goes back right after a removal.
 func TestFixedSeeds(t *testing.T) {
 	race.SkipPure(t)
-	for _, seed := range []uint64{13, 92, 1140, 2962, 200268, 300304, 700853, 900149, 920279, 930237, 940749, 502410148} {
+	for _, seed := range []uint64{13, 92, 1140, 2962, 200268, 300304, 700853, 900149, 920279, 930237, 940749, 502410148, 1000001475} {
 		if w := randomRun(seed, rules{}); w.err != nil {
 			t.Errorf("seed %d: %v", seed, w.err)
 		}

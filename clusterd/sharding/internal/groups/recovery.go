@@ -115,7 +115,7 @@ func (g *group) requestRecovery() {
 		(g.conf.isVoter(self) || g.lastSender != 0) {
 		g.recoveryTerm = g.term + recoveryTermMargin
 	}
-	ids := slices.Concat(g.conf.voters, g.mostUpToDateReply().GetVoters(), g.possibleMembers())
+	ids := slices.Concat(g.conf.voters, g.mostUpToDateReply(g.replied()).GetVoters(), g.possibleMembers())
 	if g.lastSender != 0 {
 		ids = append(ids, g.lastSender)
 	}
@@ -281,17 +281,19 @@ func (g *group) handleRecoveryReply(from uint64, in *groupspb.RecoveryReply) err
 	return nil
 }
 
-// mostUpToDateReply returns the reply with the newest log, counting this replica's own. It skips
+func (g *group) replied() []uint64 { return slices.Sorted(maps.Keys(g.recoveryReplies)) }
+
+// mostUpToDateReply returns the reply with the newest log among these nodes and this one. It skips
 // replies that report only a recovery target. Of equal logs it prefers one whose last configuration
 // is known to be committed.
-func (g *group) mostUpToDateReply() *groupspb.RecoveryReply {
+func (g *group) mostUpToDateReply(ids []uint64) *groupspb.RecoveryReply {
 	end := g.lastPosition()
 	best := &groupspb.RecoveryReply{LastTerm: end.term, LastIndex: end.index}
 	best.Voters, best.FormerVoters = g.votersInLog()
-	for _, id := range slices.Sorted(maps.Keys(g.recoveryReplies)) {
+	for _, id := range ids {
 		a := g.recoveryReplies[id]
-		bestEnd, replyEnd := logPosition{best.LastTerm, best.LastIndex}, logPosition{a.LastTerm, a.LastIndex}
-		if len(a.Voters) > 0 && (bestEnd.less(replyEnd) || bestEnd == replyEnd && len(a.FormerVoters) < len(best.FormerVoters)) {
+		bestEnd, replyEnd := logPosition{best.LastTerm, best.LastIndex}, logPosition{a.GetLastTerm(), a.GetLastIndex()}
+		if len(a.GetVoters()) > 0 && (bestEnd.less(replyEnd) || bestEnd == replyEnd && len(a.FormerVoters) < len(best.FormerVoters)) {
 			best = a
 		}
 	}
@@ -326,7 +328,7 @@ func (g *group) confirmedSoleMember() bool {
 // maybeFinishRecovery ends the recovery if the replies cover all acknowledged entries. It takes the
 // voters from the newest log: no later configuration was ever in force without one of them.
 func (g *group) maybeFinishRecovery() {
-	newest := g.mostUpToDateReply()
+	newest := g.mostUpToDateReply(g.replied())
 	if !slices.Contains(slices.Concat(newest.Voters, newest.FormerVoters), g.m.cfg.Self) {
 		return // it is no longer a voter: a leader will catch it up or send Gone
 	}
@@ -338,6 +340,9 @@ func (g *group) maybeFinishRecovery() {
 	if !enough || slices.Equal(newest.Voters, []uint64{g.m.cfg.Self}) && !g.confirmedSoleMember() {
 		return
 	}
+	if !copies && g.votersLackConf(newest) {
+		return
+	}
 	target := logPosition{}
 	for _, id := range slices.Concat(newest.Voters, newest.FormerVoters) {
 		if end := (logPosition{g.recoveryReplies[id].GetLastTerm(), g.recoveryReplies[id].GetLastIndex()}); target.less(end) {
@@ -346,6 +351,15 @@ func (g *group) maybeFinishRecovery() {
 	}
 	g.raiseTerm(max(g.term, g.recoveryTerm))
 	g.finishRecovery(target, g.recoveryTerm, copies)
+}
+
+// votersLackConf reports whether a committed configuration is known only to replicas that are no
+// voters in it. The voters must not go on from their own logs: a voter that it removed would be
+// one again, with a state that has commands they lack.
+func (g *group) votersLackConf(newest *groupspb.RecoveryReply) bool {
+	best := g.mostUpToDateReply(newest.Voters)
+	return len(newest.FormerVoters) == 0 &&
+		!slices.Equal(best.Voters, newest.Voters) && !slices.Equal(best.FormerVoters, newest.Voters)
 }
 
 // removedVoterDestroyed reports whether a voter that the newest configuration removes has destroyed

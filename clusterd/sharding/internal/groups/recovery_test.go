@@ -243,3 +243,66 @@ func TestStaleRecoveryRequest(t *testing.T) {
 		t.Errorf("the next write: got %+v, want it done", got)
 	}
 }
+
+// wantSameLists writes if there is a primary, heals the network, and checks that no two replicas
+// have applied different commands.
+func (tr *testCluster) wantSameLists() {
+	tr.t.Helper()
+	if p := tr.primary(0); p != 0 {
+		tr.write(p, 0, Quorum, "later")
+	}
+	tr.drop = nil
+	tr.run(20 * time.Second)
+	for _, a := range tr.nodes {
+		for _, b := range tr.nodes {
+			if x, y := a.state[0].lists["a"], b.state[0].lists["a"]; len(x) <= len(y) && !strings.HasPrefix(y, x) {
+				tr.t.Errorf("node %d has %q, node %d has %q", a.id, x, b.id, y)
+			}
+		}
+	}
+}
+
+// TestRecoveryAfterPromotion: 2 and 3 are a majority until the leader has applied the promotion of 4.
+// A recovery that asks only 1 and 4 must not miss a command that these two have committed.
+func TestRecoveryAfterPromotion(t *testing.T) {
+	tr := newTestCluster(t, 4, Config{Shards: 1})
+	tr.create(0, 1, 2, 3)
+	tr.run(time.Second)
+	old := tr.node(2).disk.clone()
+	tr.drop = func(_, _ uint64) bool {
+		if len(tr.node(1).m.groups[0].pendingConf.voters) == 4 {
+			tr.late = []uint64{1}
+		}
+		return false
+	}
+	tr.plan(1, 1, 2, 3, 4)
+	tr.run(2 * time.Second)
+	durable := tr.node(1).disk.clone()
+	tr.drop = cutOff(4)
+	tr.write(1, 0, Quorum, "x")
+	tr.run(time.Second)
+	tr.drop, tr.late, tr.node(1).late = cutOff(3), nil, nil
+	tr.rewind(1, durable, false)
+	tr.rewind(2, old, true)
+	tr.run(20 * time.Second)
+	tr.wantSameLists()
+	tr.wantList("later;")
+}
+
+// TestRecoveryAfterRemoval: 2 and 3 commit a command and the removal of 3, which the leader's disk
+// loses in a crash. Then the disk of 2 goes back. Only 3 has the command, and cannot be elected.
+func TestRecoveryAfterRemoval(t *testing.T) {
+	tr, old := recoveryCluster(t)
+	tr.late = []uint64{1}
+	tr.step(1, Propose{ID: 7, Level: Quorum, Data: []byte("a=x")})
+	tr.plan(1, 1, 2)
+	tr.run(time.Second)
+	if tr.node(3).m.groups[0].conf.isVoter(3) {
+		t.Fatal("node 3 is still a voter")
+	}
+	tr.late, tr.node(1).late = nil, nil
+	tr.rewind(1, old[1], false)
+	tr.rewind(2, old[2], true)
+	tr.run(20 * time.Second)
+	tr.wantSameLists()
+}
