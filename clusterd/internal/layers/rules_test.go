@@ -68,6 +68,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/pqueue", Pure: true},
 		{Dir: "clusterd/internal/rtt", Pure: true},
 		{Dir: "clusterd/internal/race"},
+		{Dir: "clusterd/internal/swarm"},
 		{Dir: "clusterd/internal/hosts", Support: true},
 		{Dir: "clusterd/clustertest", Imports: []string{"clusterd", "mailbox", "remote/memnet"}, Support: true},
 		{Dir: "clusterd/sharding/internal/homes", Imports: []string{"clusterd/slots", "clusterd/engine"}, Pure: true},

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
+	"github.com/pando-go/pando/clusterd/internal/swarm"
 )
 
 // world plays some processes, the network between them and the views of their cluster,
@@ -509,16 +510,17 @@ func (m *Machine) lines() (lines []string) {
 
 // randomScenario plays one random run from beginning to end.
 func randomScenario(seed uint64, off rules) error {
-	if seed%16 == 13 {
+	trait := swarm.Traits(seed)
+	if trait()%16 == 13 {
 		return replacing(seed, off)
 	}
-	w := newWorld(seed, 2+int(seed%6), off)
-	w.loss, w.late, w.slow, w.levels = 0.2, seed%2 == 0, seed%3 == 0, seed%8 == 6
-	w.blind = seed%10 == 0 || seed%10 == 7
-	if seed%7 == 3 {
+	w := newWorld(seed, 2+int(trait()%6), off)
+	w.loss, w.late, w.slow, w.levels = 0.2, trait()%2 == 0, trait()%3 == 0, trait()%8 == 6
+	w.blind = trait()%10 == 0 || trait()%10 == 7
+	if trait()%7 == 3 {
 		w.keepDisks()
 	}
-	if seed%11 == 0 {
+	if trait()%11 == 0 {
 		w.asksOnly(w.procs[0])
 	}
 	w.live(90 * time.Second)

@@ -14,6 +14,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/swarm"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
@@ -873,11 +874,12 @@ func (r *keyRange) dump() string {
 
 // randomScenario plays one random run from beginning to end.
 func randomScenario(seed uint64, off rules) error {
-	copies := []int{3, 3, 2, 3, 4}[seed%5]
-	w := newWorld(seed, max(3+int(seed%3), copies), copies, off)
-	w.loss, w.late, w.encoded = 0.1, seed%2 == 0, seed%8 == 0
-	w.badDisk, w.moves = seed%7 < 3, int(seed/2%2*2)
-	w.page, w.smallDisks = int(seed/4%2), seed%11 < 4
+	trait := swarm.Traits(seed)
+	copies := []int{3, 3, 2, 3, 4}[trait()%5]
+	w := newWorld(seed, max(3+int(trait()%3), copies), copies, off)
+	w.loss, w.late, w.encoded = 0.1, trait()%2 == 0, trait()%8 == 0
+	w.badDisk, w.moves = trait()%7 < 3, int(trait()/2%2*2)
+	w.page, w.smallDisks = int(trait()/4%2), trait()%11 < 4
 	for _, p := range w.procs {
 		p.start()
 	}

@@ -207,17 +207,25 @@ func (w *world) checkHolders(shard uint32) {
 
 type listIn struct{ value string }
 
-// listModel is a list to which values are appended.
-var listModel = porcupine.Model{
-	Init: func() any { return "" },
-	Step: func(st, in, out any) (bool, any) {
-		list := st.(string)
-		if v := in.(listIn).value; v != "" {
-			list += v + ";"
+// listModel is a list to which values are appended. It never shrinks, so the search gives up an
+// order as soon as it contradicts the longest list that was returned.
+func listModel(history []porcupine.Operation) porcupine.Model {
+	longest := ""
+	for _, o := range history {
+		if out, _ := o.Output.(string); len(out) > len(longest) {
+			longest = out
 		}
-		return out == nil || out.(string) == list, list
-	},
-	Equal: func(a, b any) bool { return a == b },
+	}
+	return porcupine.Model{
+		Init: func() any { return "" },
+		Step: func(st, in, out any) (bool, any) {
+			list := st.(string)
+			if v := in.(listIn).value; v != "" {
+				list += v + ";"
+			}
+			return strings.HasPrefix(longest, list) && (out == nil || out.(string) == list), list
+		},
+	}
 }
 
 // checkHistory asks whether the clients' history is linearizable: porcupine for
@@ -236,7 +244,7 @@ func (w *world) checkHistory() error {
 		if err := direct(lists[key]); err != nil {
 			return fmt.Errorf("list %s: %w", key, err)
 		}
-		if porcupine.CheckOperationsTimeout(listModel, history(lists[key]), 2*time.Second) == porcupine.Illegal {
+		if h := history(lists[key]); !porcupine.CheckOperations(listModel(h), h) {
 			return fmt.Errorf("list %s: not linearizable", key)
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/swarm"
 )
 
 // world is a simulated cluster of machines: one seed, one heap of events. The
@@ -149,9 +151,6 @@ func (h *eventHeap) Pop() any {
 
 var simEpoch = time.Unix(1_000_000, 0)
 
-// From firstSwarmSeed on, each trait is in about half of the runs, so that they often meet.
-const firstSwarmSeed = 1_000_000_000
-
 func newWorld(seed uint64, off rules) *world {
 	w := &world{
 		rng: rand.New(rand.NewPCG(seed, 7)), now: simEpoch, ghosts: map[uint64]*disk{}, cut: map[[2]int]bool{},
@@ -173,7 +172,7 @@ func newWorld(seed uint64, off rules) *world {
 	w.sudden = *harshFlag || seed%19 < 4
 	w.replays = *harshFlag || seed%23 < 6
 	w.standby = *standbyFlag || seed%29 >= 24
-	if seed >= firstSwarmSeed {
+	if seed >= swarm.FirstSeed { // each trait is in about half of these runs
 		for _, trait := range []*bool{&w.lazy, &w.tight, &w.barred, &w.fickle, &w.prompt, &w.busy, &w.sudden, &w.replays, &w.standby} {
 			*trait = *trait || w.rng.IntN(3) == 0
 		}

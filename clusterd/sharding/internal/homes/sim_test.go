@@ -12,11 +12,12 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/swarm"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
 var (
-	oneSeed   = flag.Uint64("seed", 0, "run TestRandom with this seed alone")
+	firstSeed = flag.Uint64("first", 1, "the first seed of TestRandom")
 	manySeeds = flag.Uint64("seeds", 8, "run TestRandom with so many seeds")
 )
 
@@ -523,14 +524,8 @@ func TestRandom(t *testing.T) {
 	if testing.Short() {
 		seeds = min(seeds, 4)
 	}
-	for seed := uint64(1); seed <= seeds; seed++ {
-		if *oneSeed != 0 {
-			seed = *oneSeed
-		}
-		ok := t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { runRandom(t, seed) })
-		if !ok || *oneSeed != 0 {
-			return
-		}
+	for seed := *firstSeed; seed < *firstSeed+seeds; seed++ {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { runRandom(t, seed) })
 	}
 }
 
@@ -557,12 +552,13 @@ func TestEachRunHasAnEpoch(t *testing.T) {
 func runRandom(t *testing.T, seed uint64) { newSim(t, seed).random(seed) }
 
 func (s *sim) random(seed uint64) {
-	s.moves = []int{256, 1024, slots.Count}[seed%3]
-	if seed%4 == 0 { // the default, which adapts to long round trips and passes silent receivers by
+	trait := swarm.Traits(seed)
+	s.moves = []int{256, 1024, slots.Count}[trait()%3]
+	if trait()%4 == 0 { // the default, which adapts to long round trips and passes silent receivers by
 		s.moves, s.cutLinks = 0, true
 	}
-	s.loss = []float64{0, 0.05, 0.3}[seed%3]
-	s.slow = []time.Duration{2, 4, 8}[seed/3%3] * time.Second
+	s.loss = []float64{0, 0.05, 0.3}[trait()%3]
+	s.slow = []time.Duration{2, 4, 8}[trait()/3%3] * time.Second
 	s.up(s.start("10.0.0.1:7001", simKinds...))
 	for range 12 {
 		s.runFor(s.within(1200 * time.Millisecond))
