@@ -66,6 +66,14 @@ func (g *group) attachCommit(msg *raftpb.Message) {
 	}
 }
 
+// tellOfRemoval rejects a PreVote for a recovering non-voter. That one waits for a leader, and the
+// candidate may wait for its vote.
+func (g *group) tellOfRemoval(msg *raftpb.Message) {
+	if msg.GetType() == raftpb.MsgPreVote && !g.blank() && !g.conf.isVoter(g.m.cfg.Self) {
+		g.send(&raftpb.Message{Type: raftpb.MsgPreVoteResp.Enum(), From: msg.To, To: msg.From, Term: new(g.term), Reject: new(true)})
+	}
+}
+
 // adoptCommit commits the entry that a message names, if the log has it. The library accepts a
 // commit index only from a leader, so the sender is presented as one and then forgotten.
 func (g *group) adoptCommit(msg *raftpb.Message) {

@@ -311,7 +311,7 @@ func (m *Machine) handlePropose(in Propose) error {
 // each follower gets one append. If leadership was lost meanwhile, the library drops them and
 // stopLeading ends the proposals.
 func (g *group) flushProposals() {
-	if len(g.queuedEntries) == 0 || g.quorumMayBeTooSmall() {
+	if len(g.queuedEntries) == 0 || g.changingVoters() {
 		return
 	}
 	if g.m.now.Before(g.pendingConf.pauseUntil) {

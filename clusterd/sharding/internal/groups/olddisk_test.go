@@ -75,6 +75,10 @@ func (w *world) waitsForLost(shard uint32) bool {
 			copies = append(copies, n.id)
 		}
 	}
+	if len(voters) == 1 && slices.Contains(copies, voters[0]) { // it asks every node that it knows
+		asked := w.byID(voters[0]).m.groups[shard].possibleMembers()
+		return slices.ContainsFunc(asked, func(id uint64) bool { return w.ghosts[id] != nil })
+	}
 	lost := len(slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool { return w.ghosts[id] == nil }))
 	return lost > 0 && 2*lost >= len(voters)-1 && len(minus(voters, copies)) < len(voters)
 }

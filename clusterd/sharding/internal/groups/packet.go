@@ -228,6 +228,7 @@ func (m *Machine) openBlank(shard uint32, id uint64) *group {
 // handleRaftMessage filters a peer's message and passes it to the library.
 func (g *group) handleRaftMessage(msg *raftpb.Message) error {
 	if g.mustRecoverFirst(msg.GetFrom()) {
+		g.tellOfRemoval(msg)
 		return nil
 	}
 	switch msg.GetType() {

@@ -242,11 +242,11 @@ func (g *group) proposeConfChange(typ raftpb.ConfChangeType, id uint64) {
 	}
 }
 
-// quorumMayBeTooSmall reports whether a majority of the voters may be only half of the next voters.
-// Commands then wait until the change is applied. Otherwise a replica could know the change and lack
-// commands that the former voters committed, and a recovery that asks it would miss those.
-func (g *group) quorumMayBeTooSmall() bool {
-	return g.pendingConf.proposed && len(g.conf.voters)%2 == 1 && len(g.pendingConf.voters)%2 == 0
+// changingVoters reports whether a promotion or the removal of a voter is not yet applied. Commands
+// wait meanwhile. Recovery relies on that: a replica that has the change has all commands that the
+// former voters committed, and one that has a later command knows that the change is committed.
+func (g *group) changingVoters() bool {
+	return g.pendingConf.proposed && len(g.pendingConf.voters) != len(g.conf.voters)
 }
 
 // completeConfChange updates the leader's state after a configuration change was applied.

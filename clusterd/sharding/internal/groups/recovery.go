@@ -224,12 +224,14 @@ func (s Stored) Voters() (newest, committed []uint64) {
 }
 
 // votersInLog are those of the newest configuration in the log and, if that is not
-// applied, of the one before: one change at a time is made, so that one is committed.
+// committed, of the one before: one change at a time is made, so that one is committed.
 func (g *group) votersInLog() (newest, former []uint64) {
 	newest = g.conf.voters
 	for _, e := range g.storage.log {
 		if e.GetIndex() > g.conf.index && e.GetType() == raftpb.EntryConfChangeV2 {
-			newest, former = votersAfter(newest, e), newest
+			if newest, former = votersAfter(newest, e), newest; e.GetIndex() <= g.commit {
+				former = nil
+			}
 		}
 	}
 	return newest, former
@@ -343,14 +345,21 @@ func (g *group) maybeFinishRecovery() {
 	if !copies && g.votersLackConf(newest) {
 		return
 	}
-	target := logPosition{}
+	g.raiseTerm(max(g.term, g.recoveryTerm))
+	g.finishRecovery(g.newestVoterLog(newest), g.recoveryTerm, copies)
+}
+
+// newestVoterLog returns the recovery target. It leaves out a learner whose promotion is not known
+// to be committed, which cannot campaign. The former voters have all that is committed in its log.
+func (g *group) newestVoterLog(newest *groupspb.RecoveryReply) (target logPosition) {
 	for _, id := range slices.Concat(newest.Voters, newest.FormerVoters) {
-		if end := (logPosition{g.recoveryReplies[id].GetLastTerm(), g.recoveryReplies[id].GetLastIndex()}); target.less(end) {
+		a := g.recoveryReplies[id]
+		learner := len(newest.FormerVoters) > 0 && !slices.Contains(newest.FormerVoters, id) && len(a.GetVoters()) > 0
+		if end := (logPosition{a.GetLastTerm(), a.GetLastIndex()}); !learner && target.less(end) {
 			target = end
 		}
 	}
-	g.raiseTerm(max(g.term, g.recoveryTerm))
-	g.finishRecovery(target, g.recoveryTerm, copies)
+	return target
 }
 
 // votersLackConf reports whether a committed configuration is known only to replicas that are no

@@ -306,3 +306,44 @@ func TestRecoveryAfterRemoval(t *testing.T) {
 	tr.run(20 * time.Second)
 	tr.wantSameLists()
 }
+
+// TestRecoveryWithAnUncommittedPromotion: only the learner has its own promotion. It cannot
+// campaign, so its log must not be the target.
+func TestRecoveryWithAnUncommittedPromotion(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 1})
+	tr.create(0, 1, 2)
+	tr.run(time.Second)
+	tr.write(1, 0, Quorum, "x")
+	old, g := tr.node(1).disk.clone(), tr.node(1).m.groups[0]
+	tr.drop = func(_, to uint64) bool { return to == 2 && len(g.pendingConf.voters) == 3 }
+	tr.plan(1, 1, 2, 3)
+	tr.run(time.Second)
+	tr.drop = cutOff(2) // so the learner replies first
+	tr.rewind(1, old, true)
+	tr.run(10 * time.Second)
+	tr.drop = nil
+	tr.run(20 * time.Second)
+	tr.wantList("x;")
+}
+
+// TestRemovedCopyTellsOfItsRemoval: the last voter has crashed before it stored that the removal is
+// committed. It needs the removed one, which waits for a leader.
+func TestRemovedCopyTellsOfItsRemoval(t *testing.T) {
+	tr := newTestCluster(t, 2, Config{Shards: 1})
+	tr.create(0, 1, 2)
+	tr.run(time.Second)
+	tr.write(1, 0, Quorum, "x")
+	tr.step(1, Plan{View: 1, Rows: []PlanRow{{Members: []uint64{1}}}})
+	tr.deliver(2, tr.hold(1)[2])
+	uncommitted := tr.node(1).disk.clone()
+	tr.late = []uint64{1}
+	tr.settle()
+	if g := tr.node(2).m.groups[0]; g.blank() || g.conf.isVoter(2) {
+		t.Fatal("node 2 must know of its removal, and still have its replica")
+	}
+	tr.late, tr.node(1).late = nil, nil
+	tr.rewind(1, uncommitted, false)
+	tr.rewind(2, tr.node(2).disk, true)
+	tr.run(20 * time.Second)
+	tr.wantList("x;")
+}
