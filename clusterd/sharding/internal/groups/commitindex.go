@@ -66,28 +66,40 @@ func (g *group) attachCommit(msg *raftpb.Message) {
 	}
 }
 
-// tellOfRemoval rejects a PreVote for a recovering non-voter. That one waits for a leader, and the
-// candidate may wait for its vote.
-func (g *group) tellOfRemoval(msg *raftpb.Message) {
-	if msg.GetType() == raftpb.MsgPreVote && !g.blank() && !g.conf.isVoter(g.m.cfg.Self) {
-		g.send(&raftpb.Message{Type: raftpb.MsgPreVoteResp.Enum(), From: msg.To, To: msg.From, Term: new(g.term), Reject: new(true)})
-	}
-}
-
-// adoptCommit commits the entry that a message names, if the log has it. The library accepts a
-// commit index only from a leader, so the sender is presented as one and then forgotten.
-func (g *group) adoptCommit(msg *raftpb.Message) {
-	if g.rn == nil || msg.GetCommit() <= g.commit || g.m.now.Before(g.guardUntil) {
+// catchUpCandidate answers a PreVote at a non-voter with the applied entries that the candidate has
+// not applied. After a disk has gone back, no voter may have them. A recovering replica answers too,
+// since the candidate may wait for its vote. It sends no entries: restored voters may have given them up.
+func (g *group) catchUpCandidate(msg *raftpb.Message) {
+	if msg.GetType() != raftpb.MsgPreVote || g.conf.isVoter(g.m.cfg.Self) || msg.GetCommit() >= g.applied ||
+		!g.m.supportsRecovery(msg.GetFrom()) {
 		return
 	}
-	if term, err := g.storage.Term(msg.GetCommit()); err != nil || term != msg.GetRejectHint() {
+	resp := &raftpb.Message{Type: raftpb.MsgPreVoteResp.Enum(), From: msg.To, To: msg.From, Term: new(g.term), Reject: new(true)}
+	if term, err := g.storage.Term(msg.GetCommit()); err == nil && !g.recovering {
+		resp.Index, resp.LogTerm = msg.Commit, new(term)
+		resp.Entries, _ = g.storage.Entries(msg.GetCommit()+1, g.applied+1, uint64(g.m.cfg.Limits.MessageBytes))
+	}
+	g.send(resp)
+}
+
+// adoptCommit commits the entry that a message names, if the log has it, or else the entries that it
+// carries. The library accepts these only from a leader, so the sender is presented as one and then
+// forgotten.
+func (g *group) adoptCommit(msg *raftpb.Message) {
+	if g.rn == nil || g.isLeader() || msg.GetCommit() <= g.commit || g.m.now.Before(g.guardUntil) {
+		return
+	}
+	app := &raftpb.Message{Type: raftpb.MsgApp.Enum(), From: msg.From, To: msg.To, Term: new(g.term), Commit: msg.Commit}
+	switch term, err := g.storage.Term(msg.GetCommit()); {
+	case err == nil && term == msg.GetRejectHint():
+		app.Index, app.LogTerm = msg.Commit, msg.RejectHint
+	case len(msg.Entries) > 0 && msg.GetTerm() <= g.term && g.lastPosition().term <= msg.GetRejectHint():
+		app.Index, app.LogTerm, app.Entries = msg.Index, msg.LogTerm, msg.Entries
+	default:
 		return // a candidate would become a follower for nothing, at each try
 	}
 	g.failOnPanic(func() {
-		_ = g.rn.Step(&raftpb.Message{
-			Type: raftpb.MsgApp.Enum(), From: msg.From, To: msg.To, Term: new(g.term),
-			Index: msg.Commit, LogTerm: msg.RejectHint, Commit: msg.Commit,
-		})
+		_ = g.rn.Step(app)
 		_ = g.rn.ForgetLeader()
 	})
 	g.m.markDirty(g)

@@ -23,7 +23,6 @@ func (w *world) lull() {
 	begin := w.now
 	for missing := w.unwritten(begin); w.err == nil && len(missing) > 0; missing = w.unwritten(begin) {
 		if w.now.Sub(begin) >= recovery {
-			w.explain()
 			w.failf("shards %v take no writes %v after the last fault", missing, recovery)
 			return
 		}

@@ -46,7 +46,7 @@ func (w *world) mayForget(n *simNode) bool {
 			continue
 		}
 		for _, id := range c.Replicas {
-			if o := w.byID(id); o != nil && o != n && !o.copied && o.disk.shard(shard).snap.Index > 0 {
+			if o := w.byID(id); o != nil && o != n && !o.copied && o.disk.shard(shard).snap.Index > 0 && !o.takesForOnlyVoter(n) {
 				whole++
 			}
 		}

@@ -177,7 +177,9 @@ func (m *Machine) validMessage(from uint64, msg *raftpb.Message) bool {
 	switch msg.GetType() {
 	case raftpb.MsgApp:
 		return validEntries(msg)
-	case raftpb.MsgAppResp, raftpb.MsgVote, raftpb.MsgVoteResp, raftpb.MsgPreVote, raftpb.MsgPreVoteResp, raftpb.MsgTimeoutNow:
+	case raftpb.MsgPreVoteResp:
+		return len(msg.Entries) == 0 || validEntries(msg)
+	case raftpb.MsgAppResp, raftpb.MsgVote, raftpb.MsgVoteResp, raftpb.MsgPreVote, raftpb.MsgTimeoutNow:
 		return len(msg.Entries) == 0 && msg.GetIndex() <= math.MaxUint64/2
 	}
 	return false
@@ -227,8 +229,8 @@ func (m *Machine) openBlank(shard uint32, id uint64) *group {
 
 // handleRaftMessage filters a peer's message and passes it to the library.
 func (g *group) handleRaftMessage(msg *raftpb.Message) error {
+	g.catchUpCandidate(msg)
 	if g.mustRecoverFirst(msg.GetFrom()) {
-		g.tellOfRemoval(msg)
 		return nil
 	}
 	switch msg.GetType() {
@@ -256,10 +258,23 @@ func (g *group) handleRaftMessage(msg *raftpb.Message) error {
 		if msg.GetTerm() < g.term {
 			break
 		}
+		if g.appendContradicts(msg) {
+			return nil
+		}
 		defer g.recordAppendFrom(msg.GetFrom(), msg.GetTerm())
 	}
 	g.step(msg)
 	return nil
+}
+
+// appendContradicts applies destroyIfDiverged to the last entry of an append that is applied here.
+func (g *group) appendContradicts(msg *raftpb.Message) bool {
+	last := logPosition{msg.GetLogTerm(), msg.GetIndex()}
+	if last.index < g.applied && len(msg.Entries) > 0 {
+		e := msg.Entries[min(g.applied-last.index, uint64(len(msg.Entries)))-1]
+		last = logPosition{e.GetTerm(), e.GetIndex()}
+	}
+	return g.destroyIfDiverged(last)
 }
 
 // recordAppendFrom counts an append as contact with the leader, if the leader sent it.

@@ -74,10 +74,10 @@ func TestRandom(t *testing.T) {
 // answer of one that had left, and one that went on alone from a copy of the time when it
 // was the only voter. And a primary that led for ever, since it had been the only voter when
 // its lease was looked at. In one, a volatile replica begins and ends while its disk refuses.
-// In one, the only member that is no standby has a full disk. In one, a disk goes back right after a removal.
+// In one, the only member that is no standby has a full disk. In three, a disk goes back during a move.
 func TestFixedSeeds(t *testing.T) {
 	race.SkipPure(t)
-	for _, seed := range []uint64{13, 92, 1140, 2962, 200268, 300304, 700853, 900149, 920279, 930237, 940749, 502410148, 1000001475} {
+	for _, seed := range []uint64{13, 92, 1140, 2962, 200268, 300304, 700853, 900149, 920279, 930237, 940749, 502410148, 1000001475, 1000020926, 1000021056} {
 		if w := randomRun(seed, rules{}); w.err != nil {
 			t.Errorf("seed %d: %v", seed, w.err)
 		}
@@ -134,6 +134,9 @@ func randomRun(seed uint64, off rules) *world {
 	w.form()
 	w.clients()
 	w.nemesis()
+	if w.moving {
+		w.keepMoving()
+	}
 	if *oldFlag || seed%10 == 5 || seed%10 == 6 || seed%10 == 9 {
 		w.rewinds()
 	}
@@ -450,6 +453,7 @@ func (w *world) wipe(n *simNode) {
 	w.nextID++
 	w.tracef("wipe n%d: id %d becomes %d", n.at, n.id, w.nextID)
 	w.ghosts[n.id], n.disk, n.id = n.disk, newDisk(), w.nextID
+	n.backup = nil
 	w.stats.wipes++
 	n.restart()
 }
@@ -495,14 +499,13 @@ func (w *world) mayCount(shard uint32, id uint64) bool {
 // peace heals everything, lets a last plan come true, and checks that it does.
 func (w *world) peace() {
 	w.tracef("peace")
-	w.loss, w.slow, w.sudden, w.replays = 0, 0, false, false
+	w.loss, w.slow, w.sudden, w.replays, w.moving = 0, 0, false, false, false
 	clear(w.cut)
 	w.calm()
 	for i := 0; i < 60 && w.err == nil && w.unsettled() != ""; i++ {
 		w.run(time.Second)
 	}
 	if why := w.unsettled(); w.err == nil && why != "" {
-		w.explain()
 		w.failf("not settled after a minute of peace: %s", why)
 	}
 }

@@ -407,6 +407,21 @@ func (g *group) finishRecovery(target logPosition, voteAboveTerm uint64, copies 
 	g.m.markDirty(g)
 }
 
+// destroyIfDiverged destroys a non-voter whose applied entries contradict an entry of its leader,
+// and reports whether it did. Voters that are all restored from backups go on from their own logs,
+// even if a learner has more. The library would take that learner for up to date.
+func (g *group) destroyIfDiverged(leaders logPosition) bool {
+	if g.conf.isVoter(g.m.cfg.Self) || leaders.index > g.applied {
+		return false
+	}
+	term, err := g.storage.Term(leaders.index)
+	if err == nil && term == leaders.term || err != nil && leaders.term <= g.storage.base.Term {
+		return false
+	}
+	g.destroy()
+	return true
+}
+
 // fullyRecovered reports whether the recovery has ended and the log has reached its target.
 func (g *group) fullyRecovered() bool {
 	if g.recoveryTarget != (logPosition{}) && !g.lastPosition().less(g.recoveryTarget) {

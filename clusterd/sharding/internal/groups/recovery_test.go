@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"go.etcd.io/raft/v3/raftpb"
+
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
@@ -305,6 +307,7 @@ func TestRecoveryAfterRemoval(t *testing.T) {
 	tr.rewind(2, old[2], true)
 	tr.run(20 * time.Second)
 	tr.wantSameLists()
+	tr.wantList("1;x;later;")
 }
 
 // TestRecoveryWithAnUncommittedPromotion: only the learner has its own promotion. It cannot
@@ -320,6 +323,7 @@ func TestRecoveryWithAnUncommittedPromotion(t *testing.T) {
 	tr.run(time.Second)
 	tr.drop = cutOff(2) // so the learner replies first
 	tr.rewind(1, old, true)
+	tr.plan(1, 1, 2, 3)
 	tr.run(10 * time.Second)
 	tr.drop = nil
 	tr.run(20 * time.Second)
@@ -346,4 +350,44 @@ func TestRemovedCopyTellsOfItsRemoval(t *testing.T) {
 	tr.rewind(2, tr.node(2).disk, true)
 	tr.run(20 * time.Second)
 	tr.wantList("x;")
+}
+
+// TestLateGoneEndsNoRecovery: the message is about an earlier membership, but the disk has gone back
+// to that time.
+func TestLateGoneEndsNoRecovery(t *testing.T) {
+	tr, old := recoveryCluster(t)
+	tr.drop = cutOff(3)
+	tr.rewind(3, old[3], true)
+	g := tr.node(3).m.groups[0]
+	if err := g.handleGone(1, &groupspb.Gone{Term: g.term}); err != nil || tr.node(3).m.Recovering() != 1 {
+		t.Errorf("got %v, with %d replicas recovering, want 1", err, tr.node(3).m.Recovering())
+	}
+}
+
+// TestLearnerIsAheadOfRestoredVoters: the voters go on from their backups. The learner has applied
+// more, and must not become a voter with that state. It finds out by entries, or by a snapshot.
+func TestLearnerIsAheadOfRestoredVoters(t *testing.T) {
+	for _, later := range []int{1, 30} {
+		tr := newTestCluster(t, 2, Config{Shards: 1, Limits: Limits{LogBytes: 10 * entryStorageOverhead, LagBytes: 1, KeepEntries: 4}})
+		tr.create(0, 1)
+		tr.run(time.Second)
+		tr.node(1).m.groups[0].proposeConfChange(raftpb.ConfChangeAddLearnerNode, 2)
+		tr.run(time.Second)
+		old := tr.node(1).disk.clone()
+		for range 50 {
+			tr.write(1, 0, Quorum, "lost")
+		}
+		tr.run(time.Second)
+		tr.rewind(1, old, true)
+		tr.drop = func(_, _ uint64) bool { return !tr.node(1).m.groups[0].recovering }
+		tr.run(20 * time.Second)
+		for range later {
+			tr.write(1, 0, Quorum, "x")
+		}
+		tr.drop = nil
+		tr.run(5 * time.Second)
+		if got, want := tr.node(2).state[0].lists["a"], strings.Repeat("x;", later); got != want {
+			t.Errorf("the learner has %.30q, want %.30q", got, want)
+		}
+	}
 }

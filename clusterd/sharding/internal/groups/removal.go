@@ -96,12 +96,12 @@ func (g *group) handleGone(_ uint64, in *groupspb.Gone) error {
 		return ErrBroken
 	}
 	g.destroy()
-	g.m.groups[g.shard].recovering = false
 	return nil
 }
 
 // destroy deletes the replica but for its term and vote, and leaves a blank
-// one, which the group may fill again.
+// one, which the group may fill again. A recovery goes on: the node may have been a member again
+// in the time that its disk has lost.
 func (g *group) destroy() {
 	g.stopLeading()
 	g.m.timers.Remove(g)
@@ -113,6 +113,7 @@ func (g *group) destroy() {
 	if _, err := g.m.openGroup(Stored{Shard: g.shard, Group: g.id, Term: term, Vote: vote}); err != nil {
 		panic(err) // an empty replica cannot fail to open
 	}
+	g.m.groups[g.shard].recovering = g.recovering
 }
 
 // termAndVote reads both from the library, which may be ahead of its last Ready.

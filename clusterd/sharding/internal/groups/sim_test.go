@@ -47,6 +47,7 @@ type world struct {
 	sudden  bool          // primaries crash in the moment in which their row changes
 	replays bool          // some packets come once more, many terms later
 	standby bool          // every other node is a standby
+	moving  bool          // plans come often, and faults hit the moment of a configuration change
 }
 
 type simStats struct {
@@ -77,6 +78,7 @@ type simNode struct {
 	plan    Plan
 	copied  bool                 // the disk went back, and is not yet filled again
 	leases  map[uint32]time.Time // as a shell knows them
+	backup  *disk                // see keepMoving
 }
 
 // state is the state of one shard at one node: a list per key.
@@ -176,6 +178,7 @@ func newWorld(seed uint64, off rules) *world {
 		for _, trait := range []*bool{&w.lazy, &w.tight, &w.barred, &w.fickle, &w.prompt, &w.busy, &w.sudden, &w.replays, &w.standby} {
 			*trait = *trait || w.rng.IntN(3) == 0
 		}
+		w.moving = seed%2 == 0
 	}
 	w.check.init()
 	w.shards = 1 << w.rng.IntN(3)
@@ -210,6 +213,7 @@ func (w *world) tracef(format string, args ...any) {
 func (w *world) failf(format string, args ...any) {
 	if w.err == nil {
 		w.err = fmt.Errorf("at %.3fs: %w", w.now.Sub(simEpoch).Seconds(), fmt.Errorf(format, args...))
+		w.explain()
 		w.tracef("FAIL %v", w.err)
 	}
 }
@@ -436,6 +440,9 @@ func (n *simNode) out(rd Ready) {
 		w.failf("n%d shard %d: %v", n.at, f.Shard, f.Err)
 	}
 	n.snapshots(rd)
+	if w.moving {
+		n.disturbChange(rd)
+	}
 	if life := n.life; w.sudden && !w.mild && len(rd.Rows) > 0 && w.rng.IntN(8) == 0 {
 		w.after(0, func() {
 			if n.life == life {
