@@ -18,7 +18,8 @@ import (
 // after the node has ended, is harmless. A concurrent [Node.Shutdown] ends the hand-off without an
 // error; the cluster then needs this node's stores when it restarts.
 //
-// After the hand-off, messages queued for other members get half of Config.LeaveTimeout to go out.
+// After the hand-off, messages queued for other members get half of what is left of
+// Config.LeaveTimeout to go out.
 //
 // It waits for the handlers of this node's actors and entities, so they must call it in a new
 // goroutine. Otherwise the entity is not handed off, and the node ends only after a timeout.
@@ -155,7 +156,7 @@ func (n *Node) beginLeave() {
 	if n.leaving {
 		return
 	}
-	n.leaving = true
+	n.leaving, n.leaveBegan = true, time.Now()
 	n.enterPhase(BeforeLeave)
 }
 

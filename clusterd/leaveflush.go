@@ -15,9 +15,14 @@ const (
 	flushStall = time.Second
 )
 
-// flushSendQueues waits while the send queues shrink, for half of LeaveTimeout at most.
-func (n *Node) flushSendQueues(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.LeaveTimeout/2)
+// flushSendQueues waits while the send queues shrink, for half of what is left of LeaveTimeout: the
+// removal needs time too. If nothing is left, the caller of Leave allows more than that.
+func (n *Node) flushSendQueues(ctx context.Context, leaveBegan time.Time) {
+	left := time.Until(leaveBegan.Add(n.cfg.LeaveTimeout))
+	if left <= 0 {
+		left = n.cfg.LeaveTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, left/2)
 	defer cancel()
 	least, shrunkAt := n.queuedBytes(), time.Now()
 	for least > shortQueue && time.Since(shrunkAt) < flushStall {

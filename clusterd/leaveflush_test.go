@@ -1,6 +1,7 @@
 package clusterd_test
 
 import (
+	"context"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 )
 
@@ -47,6 +49,24 @@ func TestEndlessSenderHoldsUpNoLeave(t *testing.T) {
 			for sink.Send(k.T.Context(), make([]byte, 10<<10)) == nil {
 			}
 		}()
+		if err := k.Node(2).Close(); err != nil {
+			k.T.Error(err)
+		}
+	})
+}
+
+// TestFlushLeavesTimeForTheRemoval: tasks have taken half of LeaveTimeout, and the queue needs the rest.
+func TestFlushLeavesTimeForTheRemoval(t *testing.T) {
+	clustertest.Run(t, 2, nil, func(k *clustertest.Kit) {
+		sink, _ := slowSink(k)
+		k.Slow(1, 2, 50*time.Millisecond)
+		k.Node(2).OnLeave(clusterd.HandedOver, "slow", func(context.Context) error {
+			time.Sleep(4900 * time.Millisecond)
+			for range 1000 {
+				sink.Tell(make([]byte, 10<<10))
+			}
+			return nil
+		})
 		if err := k.Node(2).Close(); err != nil {
 			k.T.Error(err)
 		}

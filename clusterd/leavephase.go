@@ -91,7 +91,7 @@ type phaseDone struct{ phase Phase }
 // enterPhase runs the tasks of a phase in the background, then sends phaseDone to the loop.
 // Meanwhile the node serves its cluster as before. Called by the loop.
 func (n *Node) enterPhase(p Phase) {
-	tasks := n.phases.begin(p)
+	tasks, began := n.phases.begin(p), n.leaveBegan
 	if len(tasks) == 0 && p != HandedOver {
 		n.inbox.Put(phaseDone{p}, 0)
 		return
@@ -100,7 +100,7 @@ func (n *Node) enterPhase(p Phase) {
 		ctx, cancel := n.haltContext()
 		defer cancel()
 		if n.runTasks(ctx, p, tasks); p == HandedOver {
-			n.flushSendQueues(ctx)
+			n.flushSendQueues(ctx, began)
 		}
 		n.inbox.Put(phaseDone{p}, 0)
 	})

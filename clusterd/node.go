@@ -110,6 +110,7 @@ type loopState struct {
 	rejoinAttempts int                        // consecutive rejoins without stableUptime between them
 	brokenLinks    map[member.Node]brokenLink // by its other end
 	leaving        bool                       // Leave was requested
+	leaveBegan     time.Time
 	leftGracefully bool
 	draining       bool // the services were asked to hand over
 	exitLoop       bool // the loop ends without waiting for a removal

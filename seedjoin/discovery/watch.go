@@ -95,7 +95,7 @@ func (w *watcher) poll(ctx context.Context) time.Duration {
 	found, err := w.discover(ctx)
 	switch {
 	case ctx.Err() != nil:
-		return 0
+		return w.cfg.Every // Watch returns first
 	case err != nil:
 		return w.handleError(err)
 	case w.failures > 0:
