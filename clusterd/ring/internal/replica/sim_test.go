@@ -32,6 +32,7 @@ type world struct {
 	late       bool // some packets arrive late, or a second time
 	badDisk    bool // one changes entries; then no store is taken away or hands off, which could leave that one alone
 	smallDisks bool // the room on the disks changes, and is often too little
+	aimed      bool // crashes and cuts hit the steps of a move
 	moves      int  // how many ranges move at a time; 0 = all
 	page       int  // how many entries of a range are read in a step; 0 = as in the service
 	encoded    bool // stores share nothing that they send: most scenarios do without, which is quicker
@@ -252,6 +253,9 @@ func (p *proc) step(do func(now time.Time)) {
 	p.try(p.measure)
 	p.try(do)
 	rd := p.m.Ready()
+	if w.aimed {
+		p.disturbMove(rd.Records)
+	}
 	if p.refuses && len(rd.Records) > 0 && rd.Records[0].Entry != nil {
 		p.refuses, p.stalls = false, w.between(1, time.Second)
 	}
@@ -278,6 +282,29 @@ func (p *proc) step(do func(now time.Time)) {
 	w.after(at, func() {
 		if p.run == run && p.due == due && p.m != nil {
 			p.step(p.m.Tick)
+		}
+	})
+}
+
+// disturbMove sometimes crashes a process, or cuts it off, right after it has stored a step of a move.
+func (p *proc) disturbMove(records []Record) {
+	w, run := p.w, p.run
+	isStep := func(rec Record) bool {
+		old := p.disk.states[rec.Range]
+		return rec.State != nil && old != nil && (rec.State.Proposal != nil || rec.State.FilledPhase != old.FilledPhase ||
+			!proto.Equal(rec.State.Copies, old.Copies))
+	}
+	if !slices.ContainsFunc(records, isStep) || w.rng.IntN(15) > 0 {
+		return
+	}
+	w.after(w.between(0, 20*time.Millisecond), func() {
+		switch {
+		case !w.aimed || p.run != run:
+		case w.rng.IntN(3) == 0:
+			p.side = 1 - p.side
+		default:
+			p.crash()
+			w.after(w.between(0, 10*time.Second)>>w.rng.IntN(8), p.restart)
 		}
 	})
 }
@@ -884,7 +911,9 @@ func randomScenario(seed uint64, off rules) error {
 		p.start()
 	}
 	w.backups(rand.New(rand.NewPCG(seed, 3)))
+	w.aimed = seed >= swarm.FirstSeed && trait()%2 == 0
 	w.live(40 * time.Second)
+	w.aimed = false
 	w.settle()
 	return w.err
 }
