@@ -272,3 +272,57 @@ func TestCrashLoopWithNewDisks(t *testing.T) {
 		bumps(k, 1, 20, 2)
 	})
 }
+
+// TestNewerStoreStartsLate: the copies have never heard of node 4, and have gone on without it. Its
+// replicas have another history. They stop, and an empty store puts that right.
+func TestNewerStoreStartsLate(t *testing.T) {
+	d := new(disks)
+	clustertest.Run(t, 3, hosts(d, durable.Config{Shards: 8, Expect: 3}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		bumps(k, 1, 20, 1)
+		old := []*store.Memory{d.of(1).Copy(), d.of(2).Copy(), d.of(3).Copy()}
+		k.Add()
+		settled(k, 3, 1, 2, 3, 4)
+		bumps(k, 1, 20, 2)
+		bumps(k, 1, 20, 3)
+		for i := 1; i <= 4; i++ {
+			k.Kill(i)
+		}
+		for i, m := range old {
+			d.put(i+1, m)
+			k.Restart(i + 1)
+		}
+		settled(k, 3, 1, 2, 3)
+		k.Restart(4)
+		time.Sleep(10 * time.Second)
+		bumps(k, 4, 20, 2)
+		k.Kill(4)
+		d.lose(4)
+		k.Restart(4)
+		settled(k, 3, 1, 2, 3, 4)
+		bumps(k, 4, 20, 3)
+	})
+}
+
+// TestTablesOutliveARestore: the only replicas of some shards go back by many terms. The other nodes
+// keep running, and must believe the rows of these shards again.
+func TestTablesOutliveARestore(t *testing.T) {
+	d := new(disks)
+	clustertest.Run(t, 3, hosts(d, durable.Config{Shards: 4, Replicas: 1, Expect: 3}), func(k *clustertest.Kit) {
+		settled(k, 1, 1, 2, 3)
+		bumps(k, 1, 20, 1)
+		old := d.of(2).Copy()
+		for restarts := 15; restarts >= 0; restarts-- {
+			if k.Kill(2); restarts == 0 {
+				d.put(2, old)
+			}
+			k.Restart(2)
+			time.Sleep(10 * time.Second)
+		}
+		if err := k.Node(2).Close(); err != nil {
+			k.T.Error(err)
+		}
+		settled(k, 1, 1, 3)
+		bumps(k, 1, 20, 2)
+	})
+}

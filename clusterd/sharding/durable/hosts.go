@@ -45,6 +45,7 @@ type host struct {
 	zone     string
 	leaving  bool
 	standby  bool   // it is never a primary
+	recovers bool   // it answers replicas that recover, unlike the first release
 	upNumber uint64 // the order in which members became Up
 	version  string // of its program
 }
@@ -74,6 +75,7 @@ func (sh *shell) handleView(now time.Time, v viewChanged) {
 			continue
 		}
 		h := host{id: id, node: m.Node, zone: m.Info.Zone, leaving: m.Status == member.Leaving, standby: isStandby(m), upNumber: m.UpNumber, version: m.Info.Version}
+		h.recovers = m.Info.Protocol > 1
 		c.hosts = append(c.hosts, h)
 	}
 	sh.refuseDuplicates()
@@ -251,7 +253,7 @@ func (sh *shell) handleControl(now time.Time, in controlPacket) {
 			sh.acceptIdentity(now, in.from, b.Charter)
 		} // else the newer view's coordinator may count on what is held here
 	case *durablepb.Packet_Rows:
-		sh.handleRows(b.Rows)
+		sh.handleRows(now, in.from, b.Rows)
 	case *durablepb.Packet_Plan:
 		sh.handlePlan(now, p.GetView(), b.Plan)
 	case *durablepb.Packet_Move:

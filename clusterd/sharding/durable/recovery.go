@@ -37,6 +37,13 @@ func (sh *shell) checkRecovery(now time.Time) {
 		return
 	}
 	left := sh.machine.Recovering()
+	var hosts groups.Hosts
+	for _, h := range sh.membership.hosts {
+		if h.recovers && left > 0 {
+			hosts.IDs = append(hosts.IDs, h.id)
+		}
+	}
+	sh.input(now, hosts)
 	sh.setStatus(func(s *Status) { s.Recovering = left })
 	switch {
 	case left == 0:

@@ -46,7 +46,10 @@ func (sh *shell) mergeRows(rows []groups.Row, own bool) {
 	}
 }
 
-func (sh *shell) handleRows(in *durablepb.Rows) {
+func (sh *shell) handleRows(now time.Time, from member.Node, in *durablepb.Rows) {
+	for _, r := range in.GetNewer() {
+		sh.input(now, groups.KnownTerm{Shard: r.GetShard(), Term: r.GetEpoch()})
+	}
 	rows := make([]groups.Row, 0, len(in.GetRows()))
 	for _, r := range in.GetRows() {
 		if len(r.GetReplicas())+len(r.GetLearners()) > 64 {
@@ -59,6 +62,23 @@ func (sh *shell) handleRows(in *durablepb.Rows) {
 		rows = append(rows, row)
 	}
 	sh.mergeRows(rows, false)
+	sh.answerStaleRows(from, rows)
+}
+
+// answerStaleRows tells a primary of newer epochs in the table. If its shard was restored from old
+// copies, it must get past these, or its rows would never count here.
+func (sh *shell) answerStaleRows(to member.Node, rows []groups.Row) {
+	var list []*durablepb.Row
+	sh.mu.Lock()
+	for _, r := range rows {
+		if int(r.Shard) < len(sh.rows) && newer(sh.rows[r.Shard], r) {
+			list = append(list, &durablepb.Row{Shard: r.Shard, Epoch: sh.rows[r.Shard].Epoch})
+		}
+	}
+	sh.mu.Unlock()
+	if len(list) > 0 {
+		sh.sendControl(to, &durablepb.Packet{Body: &durablepb.Packet_Rows{Rows: &durablepb.Rows{Newer: list}}})
+	}
 }
 
 // forgetRows drops the rows whose primary is a store that is foreign; 0 is all. Their epochs

@@ -121,6 +121,17 @@ type Room struct {
 	Pressure uint8
 }
 
+// Hosts names the running nodes that may keep replicas and answer a recovery. The shell sends it
+// periodically while its storage is a copy.
+type Hosts struct{ IDs []uint64 }
+
+// KnownTerm says that some node has seen a primary of the shard in this term. A primary that was
+// restored from an old copy then begins a later one.
+type KnownTerm struct {
+	Shard uint32
+	Term  uint64
+}
+
 // Shrink makes some followers ask their leaders for a smaller snapshot. The shell sends it
 // periodically while the disk is full.
 type Shrink struct {
@@ -166,6 +177,8 @@ func (Persisted) input()     {}
 func (SnapshotReady) input() {}
 func (SnapshotPart) input()  {}
 func (Resized) input()       {}
+func (Hosts) input()         {}
+func (KnownTerm) input()     {}
 func (Shrink) input()        {}
 func (Room) input()          {}
 func (Transfer) input()      {}

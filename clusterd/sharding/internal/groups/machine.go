@@ -38,6 +38,7 @@ type Machine struct {
 	plan            plan
 	activeSnapshots int // snapshots that this node is sending
 	diskSpace
+	hostList
 
 	// without takes a part of the protocol out, for tests that show what it is
 	// there for.
@@ -95,6 +96,11 @@ func (m *Machine) Step(now time.Time, in Input) error {
 	case Room:
 		m.handleRoom(in)
 		return nil
+	case Hosts:
+		m.handleHosts(in)
+		return nil
+	case KnownTerm:
+		return m.handleKnownTerm(in)
 	case Shrink:
 		m.handleShrink(in)
 		return nil

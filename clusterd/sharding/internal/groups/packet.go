@@ -258,23 +258,13 @@ func (g *group) handleRaftMessage(msg *raftpb.Message) error {
 		if msg.GetTerm() < g.term {
 			break
 		}
-		if g.appendContradicts(msg) {
+		if g.dropIfDiverged(g.lastAppliedIn(msg)) {
 			return nil
 		}
 		defer g.recordAppendFrom(msg.GetFrom(), msg.GetTerm())
 	}
 	g.step(msg)
 	return nil
-}
-
-// appendContradicts applies destroyIfDiverged to the last entry of an append that is applied here.
-func (g *group) appendContradicts(msg *raftpb.Message) bool {
-	last := logPosition{msg.GetLogTerm(), msg.GetIndex()}
-	if last.index < g.applied && len(msg.Entries) > 0 {
-		e := msg.Entries[min(g.applied-last.index, uint64(len(msg.Entries)))-1]
-		last = logPosition{e.GetTerm(), e.GetIndex()}
-	}
-	return g.destroyIfDiverged(last)
 }
 
 // recordAppendFrom counts an append as contact with the leader, if the leader sent it.

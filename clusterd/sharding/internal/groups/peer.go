@@ -28,10 +28,12 @@ type peer struct {
 	heardAt    time.Time // when its last packet came
 
 	standby          bool
-	supportsRecovery bool   // it answers Recovery requests
-	legacy           bool   // it is known to run an earlier release, which does not
-	recoveryBoot     uint64 // the Boot of its last Recovery request
-	recoveryStamp    int64  // when the first request with that Boot arrived
+	supportsRecovery bool      // it answers Recovery requests
+	legacy           bool      // it is known to run an earlier release, which does not
+	recoveryBoot     uint64    // the Boot of its last Recovery request
+	recoveryStamp    int64     // when the first request with that Boot arrived
+	wasHost          bool      // a Hosts has named it
+	awaitedAt        time.Time // see awaitVoters
 }
 
 // maxEchoes bounds the heartbeats that one packet answers; older ones are worth

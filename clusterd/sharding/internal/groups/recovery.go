@@ -115,7 +115,9 @@ func (g *group) requestRecovery() {
 		(g.conf.isVoter(self) || g.lastSender != 0) {
 		g.recoveryTerm = g.term + recoveryTermMargin
 	}
-	ids := slices.Concat(g.conf.voters, g.mostUpToDateReply(g.replied()).GetVoters(), g.possibleMembers())
+	voters := g.mostUpToDateReply(g.replied()).GetVoters()
+	g.m.awaitVoters(voters)
+	ids := slices.Concat(g.conf.voters, voters, g.possibleMembers())
 	if g.lastSender != 0 {
 		ids = append(ids, g.lastSender)
 	}
@@ -270,9 +272,6 @@ func (g *group) handleRecoveryReply(from uint64, in *groupspb.RecoveryReply) err
 		})
 		g.finishRecovery(end, in.Term, false)
 	case in.Leads || g.recoveryTerm == 0 || in.RequestedTerm != g.recoveryTerm:
-	case !in.Promised:
-		g.recoveryTerm, g.recoveryReplies = max(g.recoveryTerm, in.Term)+recoveryTermMargin, nil
-		g.setDeadline(g.m.now)
 	default:
 		if g.recoveryReplies == nil {
 			g.recoveryReplies = map[uint64]*groupspb.RecoveryReply{}
@@ -290,12 +289,17 @@ func (g *group) replied() []uint64 { return slices.Sorted(maps.Keys(g.recoveryRe
 // is known to be committed.
 func (g *group) mostUpToDateReply(ids []uint64) *groupspb.RecoveryReply {
 	end := g.lastPosition()
-	best := &groupspb.RecoveryReply{LastTerm: end.term, LastIndex: end.index}
-	best.Voters, best.FormerVoters = g.votersInLog()
+	best := &groupspb.RecoveryReply{LastTerm: end.term, LastIndex: end.index, Recovering: true}
+	if best.Voters, best.FormerVoters = g.votersInLog(); isCopyOfNonVoter(g.m.cfg.Self, best) {
+		best = new(groupspb.RecoveryReply)
+	}
 	for _, id := range ids {
 		a := g.recoveryReplies[id]
 		bestEnd, replyEnd := logPosition{best.LastTerm, best.LastIndex}, logPosition{a.GetLastTerm(), a.GetLastIndex()}
-		if len(a.GetVoters()) > 0 && (bestEnd.less(replyEnd) || bestEnd == replyEnd && len(a.FormerVoters) < len(best.FormerVoters)) {
+		if len(a.GetVoters()) == 0 || isCopyOfNonVoter(id, a) {
+			continue
+		}
+		if bestEnd.less(replyEnd) || bestEnd == replyEnd && len(a.FormerVoters) < len(best.FormerVoters) {
 			best = a
 		}
 	}
@@ -315,18 +319,6 @@ func (g *group) possibleMembers() []uint64 {
 	return slices.Compact(sorted(ids))
 }
 
-// confirmedSoleMember reports whether all possible members have replied and no leader has appeared
-// for a long time. A sole voter needs that: only the members that it added after the copy was made
-// would know of the change.
-func (g *group) confirmedSoleMember() bool {
-	for _, id := range g.possibleMembers() {
-		if id != g.m.cfg.Self && g.recoveryReplies[id] == nil {
-			return false
-		}
-	}
-	return g.m.now.Sub(g.leaderlessSince) >= 4*g.m.cfg.Timing.ElectionTimeout
-}
-
 // maybeFinishRecovery ends the recovery if the replies cover all acknowledged entries. It takes the
 // voters from the newest log: no later configuration was ever in force without one of them.
 func (g *group) maybeFinishRecovery() {
@@ -334,12 +326,19 @@ func (g *group) maybeFinishRecovery() {
 	if !slices.Contains(slices.Concat(newest.Voters, newest.FormerVoters), g.m.cfg.Self) {
 		return // it is no longer a voter: a leader will catch it up or send Gone
 	}
+	for _, id := range g.replied() { // only a voter asks again: each promise ends an election
+		if a := g.recoveryReplies[id]; !a.Promised {
+			g.recoveryTerm, g.recoveryReplies = max(g.recoveryTerm, a.Term)+recoveryTermMargin, nil
+			g.setDeadline(g.m.now)
+			return
+		}
+	}
 	enough, copies := g.recoveryQuorum(newest.Voters)
 	if len(newest.FormerVoters) > 0 && !g.removedVoterDestroyed(newest) {
 		formerEnough, formerCopies := g.recoveryQuorum(newest.FormerVoters)
 		enough, copies = enough && formerEnough, copies || formerCopies
 	}
-	if !enough || slices.Equal(newest.Voters, []uint64{g.m.cfg.Self}) && !g.confirmedSoleMember() {
+	if !enough || copies && !g.nobodyKnowsMore(slices.Equal(newest.Voters, []uint64{g.m.cfg.Self})) {
 		return
 	}
 	if !copies && g.votersLackConf(newest) {
@@ -355,7 +354,7 @@ func (g *group) newestVoterLog(newest *groupspb.RecoveryReply) (target logPositi
 	for _, id := range slices.Concat(newest.Voters, newest.FormerVoters) {
 		a := g.recoveryReplies[id]
 		learner := len(newest.FormerVoters) > 0 && !slices.Contains(newest.FormerVoters, id) && len(a.GetVoters()) > 0
-		if end := (logPosition{a.GetLastTerm(), a.GetLastIndex()}); !learner && target.less(end) {
+		if end := (logPosition{a.GetLastTerm(), a.GetLastIndex()}); !learner && !isCopyOfNonVoter(id, a) && target.less(end) {
 			target = end
 		}
 	}
@@ -381,11 +380,12 @@ func (g *group) removedVoterDestroyed(newest *groupspb.RecoveryReply) bool {
 }
 
 // recoveryQuorum reports whether enough of the other voters have replied: a majority, or all if too
-// many of them are copies too. A blank replica does not count, since it may have destroyed its log.
+// many of them are copies too. A blank replica counts only as a copy: otherwise it may have
+// destroyed its log.
 func (g *group) recoveryQuorum(voters []uint64) (enough, copies bool) {
 	others, replied, intact := minus(voters, []uint64{g.m.cfg.Self}), 0, 0
 	for _, id := range others {
-		if a := g.recoveryReplies[id]; a != nil && a.LastIndex > 0 {
+		if a := g.recoveryReplies[id]; a.GetLastIndex() > 0 || a.GetRecovering() {
 			replied++
 			if !a.Recovering {
 				intact++
@@ -405,21 +405,6 @@ func (g *group) finishRecovery(target logPosition, voteAboveTerm uint64, copies 
 	g.m.out.Recoveries = append(g.m.out.Recoveries, Recovery{Shard: g.shard, Copies: copies})
 	g.setDeadline(g.m.now.Add(g.electionTimeout()))
 	g.m.markDirty(g)
-}
-
-// destroyIfDiverged destroys a non-voter whose applied entries contradict an entry of its leader,
-// and reports whether it did. Voters that are all restored from backups go on from their own logs,
-// even if a learner has more. The library would take that learner for up to date.
-func (g *group) destroyIfDiverged(leaders logPosition) bool {
-	if g.conf.isVoter(g.m.cfg.Self) || leaders.index > g.applied {
-		return false
-	}
-	term, err := g.storage.Term(leaders.index)
-	if err == nil && term == leaders.term || err != nil && leaders.term <= g.storage.base.Term {
-		return false
-	}
-	g.destroy()
-	return true
 }
 
 // fullyRecovered reports whether the recovery has ended and the log has reached its target.

@@ -271,6 +271,13 @@ func (n *simNode) start() {
 		}
 	}
 	m.Tick(n.clock())
+	if n.copied {
+		var hosts Hosts
+		for _, o := range w.nodes {
+			hosts.IDs = append(hosts.IDs, o.id)
+		}
+		n.step(hosts)
+	}
 	if n.plan.View > 0 {
 		n.step(n.plan)
 	}

@@ -36,7 +36,7 @@ func (g *group) handlePart(from uint64, p *groupspb.Part) error {
 	if !g.validPart(p, meta) {
 		return ErrPacket
 	}
-	if p.Term < g.term || g.destroyIfDiverged(logPosition{p.IndexTerm, p.Index}) {
+	if p.Term < g.term || g.dropIfDiverged(logPosition{p.IndexTerm, p.Index}) {
 		return nil
 	}
 	if p.Index <= max(g.applied, g.installingIndex) {

@@ -1526,6 +1526,7 @@ func (x *Census) GetDeparted() []uint64 {
 type Rows struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Rows          []*Row                 `protobuf:"bytes,1,rep,name=rows,proto3" json:"rows,omitempty"`
+	Newer         []*Row                 `protobuf:"bytes,2,rep,name=newer,proto3" json:"newer,omitempty"` // answers rows that were out of date, with shard and epoch only
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1563,6 +1564,13 @@ func (*Rows) Descriptor() ([]byte, []int) {
 func (x *Rows) GetRows() []*Row {
 	if x != nil {
 		return x.Rows
+	}
+	return nil
+}
+
+func (x *Rows) GetNewer() []*Row {
+	if x != nil {
+		return x.Newer
 	}
 	return nil
 }
@@ -2039,9 +2047,10 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x06Census\x123\n" +
 	"\acharter\x18\x01 \x01(\v2\x19.pando.durable.v1.CharterR\acharter\x12\x14\n" +
 	"\x05order\x18\x02 \x01(\x04R\x05order\x12\x1a\n" +
-	"\bdeparted\x18\x03 \x03(\x06R\bdeparted\"1\n" +
+	"\bdeparted\x18\x03 \x03(\x06R\bdeparted\"^\n" +
 	"\x04Rows\x12)\n" +
-	"\x04rows\x18\x01 \x03(\v2\x15.pando.durable.v1.RowR\x04rows\"\xb1\x01\n" +
+	"\x04rows\x18\x01 \x03(\v2\x15.pando.durable.v1.RowR\x04rows\x12+\n" +
+	"\x05newer\x18\x02 \x03(\v2\x15.pando.durable.v1.RowR\x05newer\"\xb1\x01\n" +
 	"\x03Row\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x14\n" +
@@ -2133,12 +2142,13 @@ var file_pando_durable_durable_proto_depIdxs = []int32{
 	24, // 22: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
 	16, // 23: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
 	20, // 24: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
-	22, // 25: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
-	26, // [26:26] is the sub-list for method output_type
-	26, // [26:26] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	20, // 25: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
+	22, // 26: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
+	27, // [27:27] is the sub-list for method output_type
+	27, // [27:27] is the sub-list for method input_type
+	27, // [27:27] is the sub-list for extension type_name
+	27, // [27:27] is the sub-list for extension extendee
+	0,  // [0:27] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_durable_proto_init() }
