@@ -285,8 +285,8 @@ func (g *group) handleRecoveryReply(from uint64, in *groupspb.RecoveryReply) err
 func (g *group) replied() []uint64 { return slices.Sorted(maps.Keys(g.recoveryReplies)) }
 
 // mostUpToDateReply returns the reply with the newest log among these nodes and this one. It skips
-// replies that report only a recovery target. Of equal logs it prefers one whose last configuration
-// is known to be committed.
+// replies that report only a recovery target, and copies of non-voters. Of equal logs it prefers one
+// whose last configuration is known to be committed.
 func (g *group) mostUpToDateReply(ids []uint64) *groupspb.RecoveryReply {
 	end := g.lastPosition()
 	best := &groupspb.RecoveryReply{LastTerm: end.term, LastIndex: end.index, Recovering: true}

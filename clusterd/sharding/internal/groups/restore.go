@@ -42,6 +42,9 @@ func (m *Machine) awaitVoters(ids []uint64) {
 // nor a new host has appeared for a long time. A sole voter needs all possible members.
 func (g *group) nobodyKnowsMore(soleVoter bool) bool {
 	m, timeout := g.m, g.m.cfg.Timing.ElectionTimeout
+	if m.now.Sub(maxTime(g.leaderlessSince, m.lastNewHostAt)) < 4*timeout {
+		return false
+	}
 	ids := slices.Clone(m.hosts)
 	if soleVoter {
 		ids = g.possibleMembers()
@@ -51,8 +54,7 @@ func (g *group) nobodyKnowsMore(soleVoter bool) bool {
 			ids = append(ids, p.id)
 		}
 	}
-	return len(minus(ids, append(g.replied(), m.cfg.Self))) == 0 &&
-		m.now.Sub(maxTime(g.leaderlessSince, m.lastNewHostAt)) >= 4*timeout
+	return !slices.ContainsFunc(ids, func(id uint64) bool { return id != m.cfg.Self && g.recoveryReplies[id] == nil })
 }
 
 // handleKnownTerm makes a primary renew its term. While its lease lasts, a later primary can only be
