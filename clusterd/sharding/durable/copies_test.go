@@ -274,7 +274,7 @@ func TestCrashLoopWithNewDisks(t *testing.T) {
 }
 
 // TestNewerStoreStartsLate: the copies have never heard of node 4, and have gone on without it. Its
-// replicas have another history. They stop, and an empty store puts that right.
+// replicas have another history. It must not show, and an empty store lets the node take part again.
 func TestNewerStoreStartsLate(t *testing.T) {
 	d := new(disks)
 	clustertest.Run(t, 3, hosts(d, durable.Config{Shards: 8, Expect: 3}), func(k *clustertest.Kit) {

@@ -11,6 +11,7 @@ import (
 // is committed, so that nobody needs its vote or data any more. To have the removal
 // in the log is not enough, since a replica counts votes by what it has applied.
 // The leader says it once by itself, and to whoever asks later.
+// The one exception follows a restore: see dropIfDiverged.
 
 // proposeRemovalBarrier appends an empty entry after a removal was applied. A replica stores the
 // commit index with each entry, so one that acknowledges this entry knows of the removal.

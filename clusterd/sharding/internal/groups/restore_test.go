@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -81,4 +82,22 @@ func TestBlankCopiesElectTheNewestLog(t *testing.T) {
 	tr.restartAll(old, 4, 5)
 	tr.run(30 * time.Second)
 	tr.wantList("old;new;")
+}
+
+// TestContradictedVoterStops: it keeps its data, and says why.
+func TestContradictedVoterStops(t *testing.T) {
+	tr, _ := recoveryCluster(t)
+	n := tr.node(3)
+	g := n.m.groups[0]
+	index, term := g.applied, g.term
+	err := g.handleRaftMessage(&raftpb.Message{
+		Type: raftpb.MsgApp.Enum(), From: new(uint64(1)), Term: new(term + 1), Index: new(index), LogTerm: new(term + 1),
+	})
+	tr.ready(n)
+	if f := n.all.Failures; err != nil || len(f) != 1 || !errors.Is(f[0].Err, ErrBroken) {
+		t.Errorf("got %v and failures %v, want one ErrBroken", err, f)
+	}
+	if !n.disk.shard(0).has(index, term) {
+		t.Error("its data is gone")
+	}
 }
