@@ -24,8 +24,7 @@ const serviceName = "ring"
 type service struct {
 	background.Service
 	cfg       Config
-	store     string // its name
-	calls     atomic.Uint64
+	store     string        // its name
 	unstarted chan struct{} // holds a token for each call that the goroutine has yet to begin with
 	status    atomic.Pointer[Status]
 	disk      *disk
@@ -37,6 +36,7 @@ type service struct {
 	machine        *replica.Machine
 	view           replica.View
 	addresses      map[string]string // of the members' stores
+	lastID         uint64            // of a request
 	pending        map[uint64]chan replica.Result
 	batch          *batch    // what the disk has stalled on; nil = nothing
 	items          []any     // of the inbox, to be handled in this turn
@@ -171,7 +171,7 @@ func (s *service) call(ctx context.Context, req replica.Request) (replica.Result
 func (s *service) submit(ctx context.Context, req replica.Request) (replica.Result, error) {
 	begun := time.Now()
 	deadline, _ := ctx.Deadline()
-	req.ID, req.Deadline = s.calls.Add(1), s.Now().Add(deadline.Sub(begun))
+	req.Deadline = s.Now().Add(deadline.Sub(begun))
 	answer, taken := make(chan replica.Result, 1), &atomic.Bool{}
 	select {
 	case s.unstarted <- struct{}{}:
@@ -187,6 +187,8 @@ func (s *service) submit(ctx context.Context, req replica.Request) (replica.Resu
 			answer <- replica.Result{Err: ErrTooFew}
 			return
 		}
+		s.lastID++
+		req.ID = s.lastID
 		s.pending[req.ID] = answer
 		s.machine.Submit(now, req)
 	})

@@ -4,17 +4,14 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 	"time"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
 // Request is a write of one entry, or a read between two positions.
 type Request struct {
-	ID          uint64 // unique among the requests in flight
+	ID          uint64 // above that of the request before
 	Level       Level
 	Deadline    time.Time
 	Write       *ringpb.Entry // the machine stamps it, unless Stamped is set
@@ -66,7 +63,6 @@ type operation struct {
 	resendAt  time.Time
 	replies   map[string]*reply
 	digests   map[string]*ringpb.ReadReply // answers without their entries, which are large
-	fetching  bool                         // a copy was asked for the entries behind a digest
 	repairing bool                         // read repair is in progress
 	restamped bool
 }
@@ -162,43 +158,34 @@ func (m *Machine) startOp(op *operation) {
 		m.finishOp(op, Result{Err: ErrDiskFull})
 		return
 	}
-	m.sendOp(op)
+	m.sendOp(op, false)
 }
 
 func (m *Machine) isReachable(store string) bool {
 	return m.members[store].Reachable || store == m.cfg.Self
 }
 
-// sendOp sends the request to the copies that have not replied, and read repairs to those that have.
-func (m *Machine) sendOp(op *operation) {
-	op.sent, op.fetching = true, false
-	op.resendAt = m.now.Add(resendAfter<<min(op.resends, maxDoublings) + min(time.Duration(m.inflightBytes)*slowLink, maxQueued))
+// sendOp sends the request to the copies that have not replied.
+func (m *Machine) sendOp(op *operation, repeat bool) {
+	op.sent = true
+	op.resendAt = m.now.Add(op.backoff() + min(time.Duration(m.inflightBytes)*slowLink, maxQueued))
 	for _, c := range op.r.copies() {
-		p := &ringpb.Packet{To: c, Range: uint32(op.r.id), Phase: op.phase, Id: op.ID, Round: op.round}
-		switch a := op.replies[c]; {
-		case a != nil:
-			if len(a.repairsInflight) == 0 {
-				a.repairsInflight = a.missing
-			}
-			if len(a.repairsInflight) > 0 {
-				m.sendPacket(p, &ringpb.Packet_ReadRepair{ReadRepair: repairOf(a.repairsInflight)})
-			}
+		switch {
+		case op.replies[c] != nil || op.digests[c] != nil || m.isTransferring(op, c):
+		case repeat && m.isBacklogged(c, op):
 		case op.Write != nil:
-			m.sendPacket(p, &ringpb.Packet_Write{Write: &ringpb.Write{Entry: op.Write, Conditional: op.Ballot.Stamp != nil}})
+			m.sendPacket(op.packetTo(c), &ringpb.Packet_Write{Write: &ringpb.Write{Entry: op.Write, Conditional: op.Ballot.Stamp != nil}})
 		case m.isFull(c) && op.resends == 0 && !op.Prepare && !m.needsFullCopy(op): // it may be far behind
 		default:
-			m.sendPacket(p, &ringpb.Packet_Read{Read: op.Read})
+			m.sendPacket(op.packetTo(c), &ringpb.Packet_Read{Read: op.Read})
 		}
 	}
 }
 
-func repairOf(rows []row) *ringpb.ReadRepair {
-	out := &ringpb.ReadRepair{}
-	for _, at := range rows {
-		out.Entries = append(out.Entries, at.entry)
-		out.Sum += mix(hashOf(at.pos), sumOf(at.entry))
-	}
-	return out
+func (op *operation) backoff() time.Duration { return resendAfter << min(op.resends, maxDoublings) }
+
+func (op *operation) packetTo(store string) *ringpb.Packet {
+	return &ringpb.Packet{To: store, Range: uint32(op.r.id), Phase: op.phase, Id: op.ID, Round: op.round}
 }
 
 // tickOps expires, restarts or resends the requests that are due.
@@ -220,7 +207,8 @@ func (m *Machine) tickOps() {
 			m.finishOp(op, Result{Err: ErrConflict})
 		default:
 			op.resends++
-			m.sendOp(op)
+			m.sendOp(op, true)
+			m.sendTransfers(op)
 		}
 	}
 }
@@ -252,8 +240,9 @@ func (m *Machine) finishOp(op *operation, res Result) {
 	m.out.Results = append(m.out.Results, res)
 }
 
-// pendingOp returns the request that a message answers, nil if it is over.
+// pendingOp notes a reply and returns its request, nil if that is over.
 func (m *Machine) pendingOp(p *ringpb.Packet) *operation {
+	m.lastReplies[p.From] = lastReply{p.Id, m.now}
 	op := m.ops[p.Id]
 	if op == nil || op.round != p.Round || op.phase != p.Phase && !m.cfg.off.phase || !slices.Contains(op.r.copies(), p.From) {
 		return nil
@@ -292,7 +281,7 @@ func (m *Machine) handleWriteReply(p *ringpb.Packet, w *ringpb.WriteReply) {
 		op.Write = m.stamped(op, above)
 		op.replies, op.restamped = map[string]*reply{}, true
 		op.round++
-		m.sendOp(op)
+		m.sendOp(op, false)
 	case taken >= need:
 		m.finishOp(op, Result{})
 	}
@@ -309,174 +298,4 @@ func (op *operation) superseded() (late bool, above int64) {
 		above = max(above, w.Time)
 	}
 	return late, above
-}
-
-// handleReadReply handles a copy's reply to a read.
-func (m *Machine) handleReadReply(p *ringpb.Packet, l *ringpb.ReadReply) error {
-	m.observe(l.Clock)
-	op := m.pendingOp(p)
-	if op == nil || op.Read == nil || op.replies[p.From] != nil {
-		return nil
-	}
-	for _, e := range l.Entries {
-		if !m.valid(op.r, e) {
-			return ErrMalformed
-		}
-	}
-	if l.Digest == 0 {
-		op.addReply(p.From, l)
-	} else {
-		op.digests[p.From] = l
-	}
-	m.matchDigests(op)
-	if op.Prepare {
-		m.tallyPromises(op)
-	} else {
-		m.resolveRead(op)
-	}
-	return nil
-}
-
-func (op *operation) addReply(from string, l *ringpb.ReadReply) {
-	a := &reply{read: l, rows: map[string]*ringpb.Entry{}}
-	for _, e := range l.Entries {
-		a.rows[positionOf(e)] = e
-	}
-	op.replies[from] = a
-}
-
-// matchDigests completes each digest reply with the entries of a full reply that matches it. It first
-// asks one copy for a full reply, then the copies whose digests differ.
-func (m *Machine) matchDigests(op *operation) {
-	for _, c := range op.r.copies() {
-		l := op.digests[c]
-		if l == nil || op.fetching && len(op.replies) == 0 {
-			continue
-		}
-		delete(op.digests, c)
-		if same := op.replyWithDigest(l.Digest); same != nil {
-			op.addReply(c, &ringpb.ReadReply{Entries: same.Entries, Next: same.Next, LowWatermark: l.LowWatermark, InProgress: l.InProgress})
-			continue
-		}
-		op.fetching = true
-		q := proto.CloneOf(op.Read)
-		q.NoDigest = true
-		m.sendPacket(&ringpb.Packet{To: c, Range: uint32(op.r.id), Phase: op.phase, Id: op.ID, Round: op.round}, &ringpb.Packet_Read{Read: q})
-	}
-}
-
-// replyWithDigest returns a full reply that has the digest, or nil.
-func (op *operation) replyWithDigest(sum uint64) *ringpb.ReadReply {
-	for _, a := range op.replies { // order: those with the sum are the same
-		if digestOf(a.read) == sum {
-			return a.read
-		}
-	}
-	return nil
-}
-
-// handleReadRepairAck records that a copy has applied a read repair.
-func (m *Machine) handleReadRepairAck(p *ringpb.Packet, d *ringpb.ReadRepairAck) {
-	op := m.pendingOp(p)
-	if op == nil || op.replies[p.From] == nil {
-		return
-	}
-	a := op.replies[p.From]
-	if len(a.repairsInflight) == 0 || repairOf(a.repairsInflight).Sum != d.Sum {
-		return
-	}
-	for _, at := range a.repairsInflight {
-		a.rows[at.pos] = at.entry
-	}
-	a.repairsInflight = nil
-	m.resolveRead(op)
-}
-
-// resolveRead finishes a read once the level's number of copies hold the result, and starts read
-// repair until then. Otherwise a later read could return older data.
-func (m *Machine) resolveRead(op *operation) {
-	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.replies[c] != nil })
-	if have < need {
-		return
-	}
-	best, next := op.mergeReplies()
-	for _, a := range op.replies { // order: each by itself
-		a.missing = nil
-		for _, at := range best {
-			if sumOf(a.rows[at.pos]) != sumOf(at.entry) {
-				a.missing = append(a.missing, at)
-			}
-		}
-	}
-	_, alike := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && len(a.missing) == 0 })
-	done := alike >= need || m.cfg.off.readRepair
-	if !done && m.needsFullCopy(op) {
-		best, done = m.agreedRows(op, best)
-	}
-	if done {
-		m.finishOp(op, m.result(op, best, next))
-	} else if !op.repairing {
-		op.repairing = true
-		m.sendOp(op)
-	}
-}
-
-// mergeReplies returns the newest entry of each key in the requested order. It stops where the
-// shortest reply stops.
-func (op *operation) mergeReplies() (best []row, next string) {
-	newest, watermark := map[string]*ringpb.Entry{}, int64(0)
-	for _, a := range op.replies { // order: the highest is the same in any
-		watermark = max(watermark, a.read.LowWatermark)
-	}
-	for _, a := range op.replies { // order: the newest is the same in any
-		if n := string(a.read.Next); n != "" && (next == "" || (n < next) != op.Read.Reverse) {
-			next = n
-		}
-		for pos, e := range a.rows { // order: each by itself
-			newest[pos] = join(newest[pos], e, watermark)
-		}
-	}
-	for pos, e := range newest { // order: sorted below
-		listed := next == "" || (pos < next) != op.Read.Reverse
-		if listed && !op.isPurged(pos, e) {
-			best = append(best, row{pos, e})
-		}
-	}
-	slices.SortFunc(best, func(a, b row) int {
-		if op.Read.Reverse {
-			a, b = b, a
-		}
-		return strings.Compare(a.pos, b.pos)
-	})
-	return best, next
-}
-
-// isPurged reports whether a copy lacks the entry although its low watermark covers it. The entry was
-// then deleted, and the copy that returned it has not purged it yet.
-func (op *operation) isPurged(pos string, e *ringpb.Entry) bool {
-	for _, a := range op.replies { // order: one is enough
-		if a.rows[pos] == nil && writeTime(e) <= a.read.LowWatermark {
-			return true
-		}
-	}
-	return false
-}
-
-// result omits deleted and expired entries. At the end of a range, Next points to the following one.
-func (m *Machine) result(op *operation, best []row, next string) Result {
-	res := Result{Next: next}
-	for _, at := range best {
-		switch e := at.entry; {
-		case e.Deleted:
-			res.DeletedAt = max(res.DeletedAt, e.Time)
-		case e.Expires != 0 && e.Expires <= m.wall() && !(op.WithExpired && e.Siblings != nil):
-			res.DeletedAt = max(res.DeletedAt, e.Expires)
-		default:
-			res.Entries = append(res.Entries, e)
-		}
-	}
-	if end := op.r.leafStart(leaves); next == "" && !op.Read.Reverse && end < string(op.Read.To) && end != LastPosition {
-		res.Next = end
-	}
-	return res
 }

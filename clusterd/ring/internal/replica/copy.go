@@ -116,7 +116,7 @@ func (m *Machine) handleRead(r *keyRange, p *ringpb.Packet, q *ringpb.Read) erro
 		r.list(out, from, to)
 	}
 	if out.size > m.cfg.digestThreshold && !q.NoDigest && p.From != m.cfg.Self {
-		out.Digest, out.Entries, out.Next = digestOf(out.ReadReply), nil, nil
+		out.Digest, out.Size, out.Entries, out.Next = digestOf(out.ReadReply), uint32(out.size), nil, nil
 	}
 	m.sendReply(p, r, &ringpb.Packet_ReadReply{ReadReply: out.ReadReply})
 	return nil

@@ -105,6 +105,8 @@ type Machine struct {
 	stopView       uint64               // the view in which this store learned that its node stops; 0 = it does not
 	ops            map[uint64]*operation
 	inflightBytes  int                         // bytes of the values in ops
+	windows        map[string]*window          // by store
+	lastReplies    map[string]lastReply        // by store
 	finished       []*operation                // their results go into the next Ready
 	lastFinished   []*operation                // their results were in the last Ready
 	stalled        bool                        // the disk accepts no writes: see ReportStall
@@ -139,6 +141,7 @@ func New(cfg Config) *Machine {
 	}
 	m := &Machine{
 		cfg: cfg, node: cfg.Rand.Uint64(), members: map[string]Member{}, foreign: map[string]bool{}, peerProgress: map[string]*ringpb.Progress{}, awaySince: map[string]time.Time{},
+		windows: map[string]*window{}, lastReplies: map[string]lastReply{},
 		ops: map[uint64]*operation{}, identities: map[string]*ringpb.Handshake{}, ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
 	}
 	if cfg.Disk != nil {
@@ -198,6 +201,7 @@ func (m *Machine) SetView(now time.Time, v View) {
 	}
 	if v.Number != m.view.Number {
 		clear(m.identities)
+		clear(m.lastReplies)
 		m.lead = leader{since: now, progress: map[string]*ringpb.Progress{}, proposals: map[int]*proposal{}}
 		m.progressDue = true
 	}
@@ -348,6 +352,7 @@ const tickEvery = 50 * time.Millisecond
 // Tick runs the timeouts and periodic work that are due.
 func (m *Machine) Tick(now time.Time) {
 	m.now = now
+	m.tickWindows()
 	m.tickOps()
 	if !now.Before(m.nextRoundAt) {
 		m.beginRound()

@@ -1739,6 +1739,7 @@ type ReadReply struct {
 	Refused       bool                   `protobuf:"varint,5,opt,name=refused,proto3" json:"refused,omitempty"`                         // the ballot is too low
 	InProgress    bool                   `protobuf:"varint,6,opt,name=in_progress,json=inProgress,proto3" json:"in_progress,omitempty"` // an earlier ballot is above the entry, so its write may still take effect
 	Digest        uint64                 `protobuf:"fixed64,7,opt,name=digest,proto3" json:"digest,omitempty"`                          // replaces entries and next if the entries are large
+	Size          uint32                 `protobuf:"varint,8,opt,name=size,proto3" json:"size,omitempty"`                               // with digest: the bytes of those entries
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1818,6 +1819,13 @@ func (x *ReadReply) GetInProgress() bool {
 func (x *ReadReply) GetDigest() uint64 {
 	if x != nil {
 		return x.Digest
+	}
+	return 0
+}
+
+func (x *ReadReply) GetSize() uint32 {
+	if x != nil {
+		return x.Size
 	}
 	return 0
 }
@@ -2656,7 +2664,7 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x18\n" +
 	"\areverse\x18\x05 \x01(\bR\areverse\x12,\n" +
 	"\x06ballot\x18\x06 \x01(\v2\x14.pando.ring.v1.StampR\x06ballot\x12\x1b\n" +
-	"\tno_digest\x18\a \x01(\bR\bnoDigest\"\xdd\x01\n" +
+	"\tno_digest\x18\a \x01(\bR\bnoDigest\"\xf1\x01\n" +
 	"\tReadReply\x12.\n" +
 	"\aentries\x18\x01 \x03(\v2\x14.pando.ring.v1.EntryR\aentries\x12\x12\n" +
 	"\x04next\x18\x02 \x01(\fR\x04next\x12#\n" +
@@ -2665,7 +2673,8 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\arefused\x18\x05 \x01(\bR\arefused\x12\x1f\n" +
 	"\vin_progress\x18\x06 \x01(\bR\n" +
 	"inProgress\x12\x16\n" +
-	"\x06digest\x18\a \x01(\x06R\x06digest\"N\n" +
+	"\x06digest\x18\a \x01(\x06R\x06digest\x12\x12\n" +
+	"\x04size\x18\b \x01(\rR\x04size\"N\n" +
 	"\n" +
 	"ReadRepair\x12.\n" +
 	"\aentries\x18\x01 \x03(\v2\x14.pando.ring.v1.EntryR\aentries\x12\x10\n" +

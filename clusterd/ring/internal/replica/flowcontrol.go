@@ -1,0 +1,127 @@
+package replica
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
+)
+
+// A read learns its size only from the digests, so admission control cannot limit it. Instead the
+// coordinator has a window for each copy, for the entries that reads fetch from it or repair at it.
+
+// windowDigests is the size of a window in units of digestThreshold: 4 MiB. The transport's queue has
+// 16, of which writes take 8.
+const windowDigests = 256
+
+// window has the transfers with one copy. As in TCP, one timer runs for the oldest.
+type window struct {
+	inflight []transfer
+	bytes    int
+	lostAt   time.Time     // when all of inflight count as lost
+	latency  time.Duration // of the last transfer
+	waiting  []uint64      // the IDs of reads, in order; some may have ended
+}
+
+// transfer is a fetch or a read repair. It outlasts a read that ends, since its bytes do too.
+type transfer struct {
+	id      uint64
+	round   uint32
+	size    int
+	sentAt  time.Time
+	timeout time.Duration
+}
+
+func (w *window) indexOf(id uint64, round uint32) int {
+	if w == nil {
+		return -1
+	}
+	return slices.IndexFunc(w.inflight, func(t transfer) bool { return t.id == id && t.round == round })
+}
+
+func (m *Machine) hasRoom(w *window) bool { return w.bytes < windowDigests*m.cfg.digestThreshold }
+
+func (m *Machine) isTransferring(op *operation, store string) bool {
+	return m.windows[store].indexOf(op.ID, op.round) >= 0
+}
+
+// beginTransfer reports whether a read may move size bytes now. If the window is full, the read is
+// resumed in its turn.
+func (m *Machine) beginTransfer(op *operation, store string, size int) bool {
+	w := m.windows[store]
+	switch {
+	case w == nil:
+		w = &window{}
+		m.windows[store] = w
+	case m.isTransferring(op, store):
+		return false
+	case !m.hasRoom(w):
+		w.waiting = append(w.waiting, op.ID)
+		return false
+	}
+	t := transfer{op.ID, op.round, size, m.now, op.backoff() + time.Duration(size)*slowLink}
+	if len(w.inflight) == 0 {
+		w.lostAt = m.now.Add(t.timeout)
+	}
+	w.inflight, w.bytes = append(w.inflight, t), w.bytes+size
+	return true
+}
+
+// endTransfer frees the room of the transfer that a packet completes, if any.
+func (m *Machine) endTransfer(p *ringpb.Packet) {
+	w := m.windows[p.From]
+	i := w.indexOf(p.Id, p.Round)
+	if i < 0 {
+		return
+	}
+	w.bytes, w.latency = w.bytes-w.inflight[i].size, m.now.Sub(w.inflight[i].sentAt)
+	if w.inflight = slices.Delete(w.inflight, i, i+1); i == 0 && len(w.inflight) > 0 {
+		w.lostAt = m.now.Add(w.inflight[0].timeout)
+	}
+	m.resumeWaiting(w)
+}
+
+// resumeWaiting fills a window. It skips reads that would end before their transfer does: under
+// overload each would else start just before its deadline.
+func (m *Machine) resumeWaiting(w *window) {
+	for len(w.waiting) > 0 && m.hasRoom(w) {
+		op := m.ops[w.waiting[0]]
+		if w.waiting = w.waiting[1:]; op != nil && op.Deadline.Sub(m.now) > 2*w.latency {
+			m.sendTransfers(op)
+		}
+	}
+}
+
+// tickWindows gives up overdue transfers, whose reads then try another copy or the same one again.
+func (m *Machine) tickWindows() {
+	for _, store := range slices.Sorted(maps.Keys(m.windows)) {
+		w := m.windows[store]
+		if m.now.Before(w.lostAt) {
+			continue
+		}
+		lost := w.inflight
+		w.inflight, w.bytes = nil, 0
+		for _, t := range lost {
+			if op := m.ops[t.id]; op != nil {
+				m.sendTransfers(op)
+			}
+		}
+		if m.resumeWaiting(w); len(w.inflight) == 0 {
+			delete(m.windows, store)
+		}
+	}
+}
+
+// lastReply is the request that a copy has answered last, and when.
+type lastReply struct {
+	id uint64
+	at time.Time
+}
+
+// isBacklogged reports whether a copy is still answering earlier requests. A repeat would then only
+// lengthen its queue.
+func (m *Machine) isBacklogged(store string, op *operation) bool {
+	last := m.lastReplies[store]
+	return last.id < op.ID && m.now.Sub(last.at) < resendAfter
+}

@@ -1,0 +1,220 @@
+package replica
+
+import (
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
+)
+
+// This file is what a coordinator does with the replies to a read: digests, merging, read repair.
+
+// handleReadReply handles a copy's reply to a read.
+func (m *Machine) handleReadReply(p *ringpb.Packet, l *ringpb.ReadReply) error {
+	m.observe(l.Clock)
+	defer m.continueRead(p, l.Digest == 0)
+	op := m.pendingOp(p)
+	if op == nil || op.Read == nil || op.replies[p.From] != nil {
+		return nil
+	}
+	for _, e := range l.Entries {
+		if !m.valid(op.r, e) {
+			return ErrMalformed
+		}
+	}
+	if l.Digest == 0 {
+		op.addReply(p.From, l)
+	} else {
+		op.digests[p.From] = l
+	}
+	op.matchDigests()
+	if op.Prepare {
+		m.tallyPromises(op)
+	} else {
+		m.resolveRead(op)
+	}
+	return nil
+}
+
+// continueRead starts the transfers that a reply makes necessary, or makes room for.
+func (m *Machine) continueRead(p *ringpb.Packet, endsTransfer bool) {
+	if endsTransfer {
+		m.endTransfer(p)
+	}
+	if op := m.ops[p.Id]; op != nil {
+		m.sendTransfers(op)
+	}
+}
+
+func (op *operation) addReply(from string, l *ringpb.ReadReply) {
+	a := &reply{read: l, rows: map[string]*ringpb.Entry{}}
+	for _, e := range l.Entries {
+		a.rows[positionOf(e)] = e
+	}
+	op.replies[from] = a
+	delete(op.digests, from)
+}
+
+// matchDigests completes each digest reply with the entries of a full reply that matches it.
+func (op *operation) matchDigests() {
+	for c, l := range op.digests { // order: each by itself
+		if same := op.replyWithDigest(l.Digest); same != nil {
+			op.addReply(c, &ringpb.ReadReply{Entries: same.Entries, Next: same.Next, LowWatermark: l.LowWatermark, InProgress: l.InProgress})
+		}
+	}
+}
+
+// sendTransfers asks one copy for the entries behind its digest, and later the copies whose digests
+// differ. It also sends the read repairs.
+func (m *Machine) sendTransfers(op *operation) {
+	fetching := func(c string) bool { return op.replies[c] == nil && m.isTransferring(op, c) }
+	for _, c := range op.r.copies() {
+		switch a, l := op.replies[c], op.digests[c]; {
+		case a != nil:
+			m.sendRepair(op, c, a)
+		case l == nil || slices.ContainsFunc(op.r.copies(), fetching):
+		case m.beginTransfer(op, c, int(l.Size)):
+			delete(op.digests, c)
+			q := proto.CloneOf(op.Read)
+			q.NoDigest = true
+			m.sendPacket(op.packetTo(c), &ringpb.Packet_Read{Read: q})
+		}
+	}
+}
+
+func (m *Machine) sendRepair(op *operation, store string, a *reply) {
+	if len(a.repairsInflight) == 0 {
+		a.repairsInflight = a.missing
+	}
+	if len(a.repairsInflight) == 0 {
+		return
+	}
+	if repair := repairOf(a.repairsInflight); m.beginTransfer(op, store, proto.Size(repair)) {
+		m.sendPacket(op.packetTo(store), &ringpb.Packet_ReadRepair{ReadRepair: repair})
+	}
+}
+
+func repairOf(rows []row) *ringpb.ReadRepair {
+	out := &ringpb.ReadRepair{}
+	for _, at := range rows {
+		out.Entries = append(out.Entries, at.entry)
+		out.Sum += mix(hashOf(at.pos), sumOf(at.entry))
+	}
+	return out
+}
+
+// replyWithDigest returns a full reply that has the digest, or nil.
+func (op *operation) replyWithDigest(sum uint64) *ringpb.ReadReply {
+	for _, a := range op.replies { // order: those with the sum are the same
+		if digestOf(a.read) == sum {
+			return a.read
+		}
+	}
+	return nil
+}
+
+// handleReadRepairAck records that a copy has applied a read repair.
+func (m *Machine) handleReadRepairAck(p *ringpb.Packet, d *ringpb.ReadRepairAck) {
+	defer m.continueRead(p, true)
+	op := m.pendingOp(p)
+	if op == nil || op.replies[p.From] == nil {
+		return
+	}
+	a := op.replies[p.From]
+	if len(a.repairsInflight) == 0 || repairOf(a.repairsInflight).Sum != d.Sum {
+		return
+	}
+	for _, at := range a.repairsInflight {
+		a.rows[at.pos] = at.entry
+	}
+	a.repairsInflight, a.missing = nil, nil
+	m.resolveRead(op)
+}
+
+// resolveRead finishes a read once the level's number of copies hold the result, and notes the read
+// repairs until then. Otherwise a later read could return older data.
+func (m *Machine) resolveRead(op *operation) {
+	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.replies[c] != nil })
+	if have < need {
+		return
+	}
+	best, next := op.mergeReplies()
+	for _, a := range op.replies { // order: each by itself
+		a.missing = nil
+		for _, at := range best {
+			if sumOf(a.rows[at.pos]) != sumOf(at.entry) {
+				a.missing = append(a.missing, at)
+			}
+		}
+	}
+	_, alike := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && len(a.missing) == 0 })
+	done := alike >= need || m.cfg.off.readRepair
+	if !done && m.needsFullCopy(op) {
+		best, done = m.agreedRows(op, best)
+	}
+	if op.repairing = !done; done {
+		m.finishOp(op, m.result(op, best, next))
+	}
+}
+
+// mergeReplies returns the newest entry of each key in the requested order. It stops where the
+// shortest reply stops.
+func (op *operation) mergeReplies() (best []row, next string) {
+	newest, watermark := map[string]*ringpb.Entry{}, int64(0)
+	for _, a := range op.replies { // order: the highest is the same in any
+		watermark = max(watermark, a.read.LowWatermark)
+	}
+	for _, a := range op.replies { // order: the newest is the same in any
+		if n := string(a.read.Next); n != "" && (next == "" || (n < next) != op.Read.Reverse) {
+			next = n
+		}
+		for pos, e := range a.rows { // order: each by itself
+			newest[pos] = join(newest[pos], e, watermark)
+		}
+	}
+	for pos, e := range newest { // order: sorted below
+		listed := next == "" || (pos < next) != op.Read.Reverse
+		if listed && !op.isPurged(pos, e) {
+			best = append(best, row{pos, e})
+		}
+	}
+	slices.SortFunc(best, func(a, b row) int {
+		if op.Read.Reverse {
+			a, b = b, a
+		}
+		return strings.Compare(a.pos, b.pos)
+	})
+	return best, next
+}
+
+// isPurged reports whether a copy lacks the entry although its low watermark covers it. The entry was
+// then deleted, and the copy that returned it has not purged it yet.
+func (op *operation) isPurged(pos string, e *ringpb.Entry) bool {
+	for _, a := range op.replies { // order: one is enough
+		if a.rows[pos] == nil && writeTime(e) <= a.read.LowWatermark {
+			return true
+		}
+	}
+	return false
+}
+
+// result omits deleted and expired entries. At the end of a range, Next points to the following one.
+func (m *Machine) result(op *operation, best []row, next string) Result {
+	res := Result{Next: next}
+	for _, at := range best {
+		switch e := at.entry; {
+		case e.Deleted:
+			res.DeletedAt = max(res.DeletedAt, e.Time)
+		case e.Expires != 0 && e.Expires <= m.wall() && !(op.WithExpired && e.Siblings != nil):
+			res.DeletedAt = max(res.DeletedAt, e.Expires)
+		default:
+			res.Entries = append(res.Entries, e)
+		}
+	}
+	if end := op.r.leafStart(leaves); next == "" && !op.Read.Reverse && end < string(op.Read.To) && end != LastPosition {
+		res.Next = end
+	}
+	return res
+}
