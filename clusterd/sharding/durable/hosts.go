@@ -199,7 +199,7 @@ func (sh *shell) node(id uint64) member.Node {
 // and have room, and the control lane with its heartbeats of the membership stays
 // free. The receiver is $durable.groups/TO/FROM with the ids of both stores, so
 // that a packet for a store that is no longer at this address goes nowhere, and all
-// packets from one to the other take one lane, in order.
+// packets from one to the other take one lane, in order. Only express packets take the control lane.
 const groupPrefix = "$durable.groups/"
 
 // sendGroupPacket sends a packet of the groups to another node.
@@ -207,6 +207,10 @@ func (sh *shell) sendGroupPacket(p groups.Packet) {
 	to := sh.node(p.To).Address
 	if !sh.membership.present[to] || p.To == sh.self {
 		return // it is not known where, or its member is gone; Raft asks again
+	}
+	if p.Express {
+		sh.sendControl(sh.node(p.To), &durablepb.Packet{Body: &durablepb.Packet_Express{Express: &durablepb.Express{From: sh.self, Packet: p.Data}}})
+		return
 	}
 	pid := &pa.PID{Address: to, Id: groupPrefix + formatID(p.To) + "/" + formatID(sh.self)}
 	sh.svc.sys.Proto().Root.Send(pid, actor.FrozenBytes(p.Data))
@@ -244,6 +248,8 @@ func (sh *shell) handleControl(now time.Time, in controlPacket) {
 		return
 	}
 	switch b := p.GetBody().(type) {
+	case *durablepb.Packet_Express:
+		sh.step(now, groupPacket{b.Express.GetFrom(), b.Express.GetPacket()})
 	case *durablepb.Packet_Census:
 		sh.replyIdentity(in.from)
 	case *durablepb.Packet_Answer:

@@ -49,8 +49,9 @@ type member struct {
 	stalledSince  time.Time // since when it is behind without progress; zero: it is not behind
 	state         tracker.StateType
 	ackedStamp    int64         // of the newest heartbeat that it answered in this term
-	lastAckAt     time.Time     // when that answer came
 	rtt           time.Duration // of that heartbeat
+	leaseStamp    int64         // like ackedStamp, but express heartbeats count too
+	lastAckAt     time.Time     // when the last answer came
 	recovering    bool          // it has lost entries that it acknowledged in this term
 	needsProbe    bool          // it may have missed messages: the next empty append is sent
 	commitDelayed bool          // it does not know yet that the whole log is committed
@@ -147,7 +148,7 @@ func (g *group) rebuildMembers() {
 		mem := member{id: id, learner: g.conf.isLearner(id)}
 		if i := slices.IndexFunc(old, func(o member) bool { return o.id == id }); i >= 0 {
 			mem.ackedStamp, mem.lastAckAt, mem.rtt = old[i].ackedStamp, old[i].lastAckAt, old[i].rtt
-			mem.recovering, mem.needsProbe = old[i].recovering, old[i].needsProbe
+			mem.leaseStamp, mem.recovering, mem.needsProbe = old[i].leaseStamp, old[i].recovering, old[i].needsProbe
 		}
 		if id != g.m.cfg.Self {
 			mem.peer, _ = g.m.ensurePeer(id) // a member beyond Limits.Peers is not reached

@@ -146,24 +146,33 @@ func (g *group) startTimers() {
 
 // handleHeartbeatResp records that a member has answered the heartbeat sent at stamp.
 func (g *group) handleHeartbeatResp(from uint64, stamp int64) {
-	mem := g.member(from)
-	if !g.isLeader() || mem == nil || stamp < g.electedStamp {
+	mem := g.renewLease(from, stamp)
+	if mem == nil {
 		return
-	}
-	if g.m.without.ownStamp {
-		stamp = g.m.stamp()
 	}
 	if stamp >= mem.ackedStamp {
 		mem.ackedStamp, mem.rtt = stamp, time.Duration(g.m.stamp()-stamp)
 	}
-	mem.lastAckAt = g.m.now
-	g.markLeaseDirty()
 	if !mem.upToDate(g) {
 		g.stepHeartbeatResp(from)
 	}
+}
+
+// renewLease counts a member's answer for the lease, and returns the member; nil if it does not count.
+func (g *group) renewLease(from uint64, stamp int64) *member {
+	mem := g.member(from)
+	if !g.isLeader() || mem == nil || stamp < g.electedStamp {
+		return nil
+	}
+	if g.m.without.ownStamp {
+		stamp = g.m.stamp()
+	}
+	mem.leaseStamp, mem.lastAckAt = max(mem.leaseStamp, stamp), g.m.now
+	g.markLeaseDirty()
 	if !g.isPrimary() || len(g.awaitingQuorum) > 0 || len(g.awaitingAll) > 0 || g.hasLeaderWork() {
 		g.m.markDirty(g)
 	}
+	return mem
 }
 
 // stepHeartbeatResp passes a MsgHeartbeatResp to the library, which then resends what the member
@@ -187,7 +196,7 @@ func (g *group) leaseEnd() time.Time {
 	stamps := buf[:0]
 	for _, mem := range g.members {
 		if !mem.learner && mem.id != g.m.cfg.Self {
-			stamps = append(stamps, mem.ackedStamp)
+			stamps = append(stamps, mem.leaseStamp)
 		}
 	}
 	if !g.conf.isVoter(g.m.cfg.Self) {

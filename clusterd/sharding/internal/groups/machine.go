@@ -159,6 +159,7 @@ func (m *Machine) Tick(now time.Time) {
 	if !m.nextHeartbeatAt.After(m.now) {
 		m.markLeasesDirty() // a member that has gone silent no longer counts for HasRoom
 		m.bcastHeartbeats()
+		m.sendExpressBeats()
 		m.nextHeartbeatAt = m.now.Add(m.cfg.Timing.Heartbeat)
 	}
 }

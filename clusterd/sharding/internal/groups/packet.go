@@ -19,6 +19,9 @@ func (m *Machine) handlePacket(in Receive) error {
 	if pkt.From != in.From || pkt.To != m.cfg.Self || !validID(in.From) || in.From == m.cfg.Self {
 		return ErrPacket
 	}
+	if pkt.Express {
+		return m.handleExpress(&pkt)
+	}
 	m.plan.newestSeen = m.plan.newestSeen.max(planVersion{pkt.PlanView, pkt.PlanNumber})
 	if p, err := m.ensurePeer(in.From); err == nil {
 		p.supportsRecovery, p.standby = pkt.SupportsRecovery, pkt.Standby
@@ -41,7 +44,7 @@ func (m *Machine) handlePacket(in Receive) error {
 		note(m.handleBeat(in.From, pkt.Beat))
 	}
 	for _, e := range pkt.Echoes {
-		note(m.handleEcho(in.From, e))
+		note(m.handleEcho(in.From, e, (*group).handleHeartbeatResp))
 	}
 	for _, item := range pkt.Items {
 		note(m.handleItem(in, item))
@@ -51,36 +54,45 @@ func (m *Machine) handlePacket(in Receive) error {
 
 // handleBeat handles the heartbeats in a Beat and queues the Echo.
 func (m *Machine) handleBeat(from uint64, b *groupspb.Beat) error {
-	n := len(b.Shards)
-	if n == 0 || n > m.cfg.Shards || len(b.Groups) != n || len(b.Terms) != n || len(b.Commits) != n {
-		return ErrPacket
-	}
 	p, err := m.ensurePeer(from)
 	if err != nil {
 		return err
 	}
-	echo := &groupspb.Echo{Boot: b.Boot, Stamp: b.Stamp, Shards: make([]uint32, 0, n)}
-	shard, prev := uint32(0), -1
-	for i := range n {
-		if shard, err = m.decodeShardDelta(shard, b.Shards[i], i); err != nil {
-			return err
-		}
-		if b.Terms[i] == 0 {
-			return ErrPacket
-		}
-		if m.handleHeartbeat(from, groupHeartbeat{shard, b.Groups[i], b.Terms[i], b.Commits[i]}) {
-			echo.Shards = append(echo.Shards, encodeShardDelta(shard, prev))
-			prev = int(shard)
-		}
-	}
-	if prev < 0 {
-		return nil
+	echo, err := m.echoOf(from, b, m.handleHeartbeat)
+	if echo == nil {
+		return err
 	}
 	if len(p.echoes) == maxEchoes {
 		p.echoes = p.echoes[1:]
 	}
 	p.echoes = append(p.echoes, echo)
 	return nil
+}
+
+// echoOf returns the Echo for the heartbeats that handle accepts, nil if there are none.
+func (m *Machine) echoOf(from uint64, b *groupspb.Beat, handle func(from uint64, hb groupHeartbeat) bool) (_ *groupspb.Echo, err error) {
+	n := len(b.GetShards())
+	if n == 0 || n > m.cfg.Shards || len(b.Groups) != n || len(b.Terms) != n || len(b.Commits) != n {
+		return nil, ErrPacket
+	}
+	echo := &groupspb.Echo{Boot: b.Boot, Stamp: b.Stamp, Shards: make([]uint32, 0, n)}
+	shard, prev := uint32(0), -1
+	for i := range n {
+		if shard, err = m.decodeShardDelta(shard, b.Shards[i], i); err != nil {
+			return nil, err
+		}
+		if b.Terms[i] == 0 {
+			return nil, ErrPacket
+		}
+		if handle(from, groupHeartbeat{shard, b.Groups[i], b.Terms[i], b.Commits[i]}) {
+			echo.Shards = append(echo.Shards, encodeShardDelta(shard, prev))
+			prev = int(shard)
+		}
+	}
+	if prev < 0 {
+		return nil, nil
+	}
+	return echo, nil
 }
 
 // decodeShardDelta decodes element i of a sorted, delta-encoded list of shards.
@@ -100,7 +112,7 @@ func (m *Machine) decodeShardDelta(prev, diff uint32, i int) (uint32, error) {
 
 // handleEcho handles the heartbeat responses in an Echo. It ignores an Echo for an earlier start of
 // this node, or with a stamp that cannot have been sent.
-func (m *Machine) handleEcho(from uint64, e *groupspb.Echo) error {
+func (m *Machine) handleEcho(from uint64, e *groupspb.Echo, handle func(g *group, from uint64, stamp int64)) error {
 	if e.Boot != m.cfg.Boot || e.Stamp <= 0 || e.Stamp > m.stamp() {
 		return nil
 	}
@@ -110,7 +122,7 @@ func (m *Machine) handleEcho(from uint64, e *groupspb.Echo) error {
 			return err
 		}
 		if g := m.groups[shard]; g != nil {
-			g.handleHeartbeatResp(from, e.Stamp)
+			handle(g, from, e.Stamp)
 		}
 	}
 	return nil

@@ -25,7 +25,7 @@ type peer struct {
 	bytes      int // of the items
 	inUse      bool
 	disk       diskState
-	heardAt    time.Time // when its last packet came
+	heardAt    time.Time // when its last packet came, express ones aside
 
 	standby          bool
 	supportsRecovery bool      // it answers Recovery requests
@@ -155,29 +155,29 @@ func (m *Machine) flushPeers() {
 
 // flushPeer encodes all that is queued for a peer as one packet.
 func (m *Machine) flushPeer(p *peer) {
-	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.buildBeat(p), Echoes: p.echoes,
+	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.buildBeat(p.id, p.heartbeats), Echoes: p.echoes,
 		PlanView: m.plan.newestSeen.view, PlanNumber: m.plan.newestSeen.number,
 		Full: m.disk >= diskFull, Critical: m.disk >= diskCritical, Unwritable: m.disk == diskUnwritable,
 		SupportsRecovery: true, Standby: m.cfg.Standby}
 	m.out.Packets = append(m.out.Packets, Packet{To: p.id, Data: encodePacket(pkt, p.items)})
-	p.echoes, p.items, p.bytes = nil, nil, 0
+	p.heartbeats, p.echoes, p.items, p.bytes = p.heartbeats[:0], nil, nil, 0
 }
 
-// buildBeat turns the heartbeats queued for a peer into a Beat with the current stamp.
-func (m *Machine) buildBeat(p *peer) *groupspb.Beat {
-	if len(p.heartbeats) == 0 {
+// buildBeat returns the Beat of some groups for a peer, with the current stamp.
+func (m *Machine) buildBeat(to uint64, groups []*group) *groupspb.Beat {
+	if len(groups) == 0 {
 		return nil
 	}
-	slices.SortFunc(p.heartbeats, byShard)
-	n := len(p.heartbeats)
+	slices.SortFunc(groups, byShard)
+	n := len(groups)
 	b := &groupspb.Beat{
 		Boot: m.cfg.Boot, Stamp: m.stamp(),
 		Shards: make([]uint32, 0, n), Groups: make([]uint64, 0, n),
 		Terms: make([]uint64, 0, n), Commits: make([]uint64, 0, n),
 	}
 	prev := -1
-	for _, g := range p.heartbeats {
-		hb, ok := g.heartbeatFor(p.id)
+	for _, g := range groups {
+		hb, ok := g.heartbeatFor(to)
 		if !ok || int(hb.shard) == prev {
 			continue
 		}
@@ -187,7 +187,6 @@ func (m *Machine) buildBeat(p *peer) *groupspb.Beat {
 		b.Commits = append(b.Commits, hb.commit)
 		prev = int(hb.shard)
 	}
-	p.heartbeats = p.heartbeats[:0]
 	if prev < 0 {
 		return nil
 	}

@@ -88,6 +88,8 @@ type Packet struct {
 	To uint64
 	// Data is the encoded packet, not referenced by the machine any more.
 	Data []byte
+	// Express marks a small packet that should overtake the others.
+	Express bool
 }
 
 // Install says: the state of Shard is now the snapshot Index, which is durable

@@ -37,6 +37,7 @@ type Packet struct {
 	Unwritable       bool                   `protobuf:"varint,10,opt,name=unwritable,proto3" json:"unwritable,omitempty"`                                    // the sender's disk accepts no writes
 	Standby          bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`                                          // the sender is never a primary
 	Critical         bool                   `protobuf:"varint,12,opt,name=critical,proto3" json:"critical,omitempty"`                                        // the sender's disk is full, and half of its reserve is used too
+	Express          bool                   `protobuf:"varint,13,opt,name=express,proto3" json:"express,omitempty"`                                          // it may overtake others, and has only from, to and one Beat or Echo
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -151,6 +152,13 @@ func (x *Packet) GetStandby() bool {
 func (x *Packet) GetCritical() bool {
 	if x != nil {
 		return x.Critical
+	}
+	return false
+}
+
+func (x *Packet) GetExpress() bool {
+	if x != nil {
+		return x.Express
 	}
 	return false
 }
@@ -923,7 +931,7 @@ var File_pando_groups_groups_proto protoreflect.FileDescriptor
 
 const file_pando_groups_groups_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\x88\x03\n" +
+	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xa2\x03\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12)\n" +
@@ -940,7 +948,8 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	" \x01(\bR\n" +
 	"unwritable\x12\x18\n" +
 	"\astandby\x18\v \x01(\bR\astandby\x12\x1a\n" +
-	"\bcritical\x18\f \x01(\bR\bcritical\"\x90\x01\n" +
+	"\bcritical\x18\f \x01(\bR\bcritical\x12\x18\n" +
+	"\aexpress\x18\r \x01(\bR\aexpress\"\x90\x01\n" +
 	"\x04Beat\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +

@@ -1289,6 +1289,7 @@ type Packet struct {
 	//	*Packet_Move
 	//	*Packet_Foreign
 	//	*Packet_Health
+	//	*Packet_Express
 	Body          isPacket_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1410,6 +1411,15 @@ func (x *Packet) GetHealth() *Health {
 	return nil
 }
 
+func (x *Packet) GetExpress() *Express {
+	if x != nil {
+		if x, ok := x.Body.(*Packet_Express); ok {
+			return x.Express
+		}
+	}
+	return nil
+}
+
 type isPacket_Body interface {
 	isPacket_Body()
 }
@@ -1446,6 +1456,10 @@ type Packet_Health struct {
 	Health *Health `protobuf:"bytes,20,opt,name=health,proto3,oneof"`
 }
 
+type Packet_Express struct {
+	Express *Express `protobuf:"bytes,21,opt,name=express,proto3,oneof"`
+}
+
 func (*Packet_Census) isPacket_Body() {}
 
 func (*Packet_Answer) isPacket_Body() {}
@@ -1462,6 +1476,61 @@ func (*Packet_Foreign) isPacket_Body() {}
 
 func (*Packet_Health) isPacket_Body() {}
 
+func (*Packet_Express) isPacket_Body() {}
+
+// Express is a packet of the groups that bypasses the user lanes.
+type Express struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          uint64                 `protobuf:"fixed64,1,opt,name=from,proto3" json:"from,omitempty"` // the sender's store
+	Packet        []byte                 `protobuf:"bytes,2,opt,name=packet,proto3" json:"packet,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Express) Reset() {
+	*x = Express{}
+	mi := &file_pando_durable_durable_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Express) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Express) ProtoMessage() {}
+
+func (x *Express) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_durable_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Express.ProtoReflect.Descriptor instead.
+func (*Express) Descriptor() ([]byte, []int) {
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *Express) GetFrom() uint64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *Express) GetPacket() []byte {
+	if x != nil {
+		return x.Packet
+	}
+	return nil
+}
+
 // Census is the inventory request (empty) and its reply, with the host's store identity if any.
 type Census struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1474,7 +1543,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_pando_durable_durable_proto_msgTypes[18]
+	mi := &file_pando_durable_durable_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1486,7 +1555,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[18]
+	mi := &file_pando_durable_durable_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1499,7 +1568,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{18}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Census) GetCharter() *Charter {
@@ -1533,7 +1602,7 @@ type Rows struct {
 
 func (x *Rows) Reset() {
 	*x = Rows{}
-	mi := &file_pando_durable_durable_proto_msgTypes[19]
+	mi := &file_pando_durable_durable_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1545,7 +1614,7 @@ func (x *Rows) String() string {
 func (*Rows) ProtoMessage() {}
 
 func (x *Rows) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[19]
+	mi := &file_pando_durable_durable_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1558,7 +1627,7 @@ func (x *Rows) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rows.ProtoReflect.Descriptor instead.
 func (*Rows) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{19}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Rows) GetRows() []*Row {
@@ -1590,7 +1659,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_pando_durable_durable_proto_msgTypes[20]
+	mi := &file_pando_durable_durable_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1602,7 +1671,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[20]
+	mi := &file_pando_durable_durable_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1615,7 +1684,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{20}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Row) GetShard() uint32 {
@@ -1678,7 +1747,7 @@ type Plan struct {
 
 func (x *Plan) Reset() {
 	*x = Plan{}
-	mi := &file_pando_durable_durable_proto_msgTypes[21]
+	mi := &file_pando_durable_durable_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1690,7 +1759,7 @@ func (x *Plan) String() string {
 func (*Plan) ProtoMessage() {}
 
 func (x *Plan) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[21]
+	mi := &file_pando_durable_durable_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1703,7 +1772,7 @@ func (x *Plan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Plan.ProtoReflect.Descriptor instead.
 func (*Plan) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{21}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Plan) GetNumber() uint64 {
@@ -1738,7 +1807,7 @@ type PlanRow struct {
 
 func (x *PlanRow) Reset() {
 	*x = PlanRow{}
-	mi := &file_pando_durable_durable_proto_msgTypes[22]
+	mi := &file_pando_durable_durable_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1750,7 +1819,7 @@ func (x *PlanRow) String() string {
 func (*PlanRow) ProtoMessage() {}
 
 func (x *PlanRow) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[22]
+	mi := &file_pando_durable_durable_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1763,7 +1832,7 @@ func (x *PlanRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanRow.ProtoReflect.Descriptor instead.
 func (*PlanRow) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{22}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *PlanRow) GetShard() uint32 {
@@ -1798,7 +1867,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_pando_durable_durable_proto_msgTypes[23]
+	mi := &file_pando_durable_durable_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1810,7 +1879,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[23]
+	mi := &file_pando_durable_durable_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1823,7 +1892,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{23}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Move) GetShard() uint32 {
@@ -1852,7 +1921,7 @@ type Health struct {
 
 func (x *Health) Reset() {
 	*x = Health{}
-	mi := &file_pando_durable_durable_proto_msgTypes[24]
+	mi := &file_pando_durable_durable_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1864,7 +1933,7 @@ func (x *Health) String() string {
 func (*Health) ProtoMessage() {}
 
 func (x *Health) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[24]
+	mi := &file_pando_durable_durable_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1877,7 +1946,7 @@ func (x *Health) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Health.ProtoReflect.Descriptor instead.
 func (*Health) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{24}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Health) GetFull() bool {
@@ -1903,7 +1972,7 @@ type Foreign struct {
 
 func (x *Foreign) Reset() {
 	*x = Foreign{}
-	mi := &file_pando_durable_durable_proto_msgTypes[25]
+	mi := &file_pando_durable_durable_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1915,7 +1984,7 @@ func (x *Foreign) String() string {
 func (*Foreign) ProtoMessage() {}
 
 func (x *Foreign) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[25]
+	mi := &file_pando_durable_durable_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1928,7 +1997,7 @@ func (x *Foreign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Foreign.ProtoReflect.Descriptor instead.
 func (*Foreign) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{25}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{26}
 }
 
 var File_pando_durable_durable_proto protoreflect.FileDescriptor
@@ -2032,7 +2101,7 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x1a\n" +
 	"\breplicas\x18\x04 \x01(\rR\breplicas\x12\x14\n" +
 	"\x05nodes\x18\x05 \x03(\x06R\x05nodes\x12\x12\n" +
-	"\x04open\x18\x06 \x01(\bR\x04open\"\xb8\x03\n" +
+	"\x04open\x18\x06 \x01(\bR\x04open\"\xef\x03\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x122\n" +
 	"\x06census\x18\x02 \x01(\v2\x18.pando.durable.v1.CensusH\x00R\x06census\x122\n" +
@@ -2042,8 +2111,12 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04plan\x18\x06 \x01(\v2\x16.pando.durable.v1.PlanH\x00R\x04plan\x12,\n" +
 	"\x04move\x18\a \x01(\v2\x16.pando.durable.v1.MoveH\x00R\x04move\x125\n" +
 	"\aforeign\x18\b \x01(\v2\x19.pando.durable.v1.ForeignH\x00R\aforeign\x122\n" +
-	"\x06health\x18\x14 \x01(\v2\x18.pando.durable.v1.HealthH\x00R\x06healthB\x06\n" +
-	"\x04body\"o\n" +
+	"\x06health\x18\x14 \x01(\v2\x18.pando.durable.v1.HealthH\x00R\x06health\x125\n" +
+	"\aexpress\x18\x15 \x01(\v2\x19.pando.durable.v1.ExpressH\x00R\aexpressB\x06\n" +
+	"\x04body\"5\n" +
+	"\aExpress\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\x06R\x04from\x12\x16\n" +
+	"\x06packet\x18\x02 \x01(\fR\x06packet\"o\n" +
 	"\x06Census\x123\n" +
 	"\acharter\x18\x01 \x01(\v2\x19.pando.durable.v1.CharterR\acharter\x12\x14\n" +
 	"\x05order\x18\x02 \x01(\x04R\x05order\x12\x1a\n" +
@@ -2087,7 +2160,7 @@ func file_pando_durable_durable_proto_rawDescGZIP() []byte {
 	return file_pando_durable_durable_proto_rawDescData
 }
 
-var file_pando_durable_durable_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_pando_durable_durable_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_pando_durable_durable_proto_goTypes = []any{
 	(*Command)(nil),   // 0: pando.durable.v1.Command
 	(*Change)(nil),    // 1: pando.durable.v1.Change
@@ -2107,14 +2180,15 @@ var file_pando_durable_durable_proto_goTypes = []any{
 	(*Snapshot)(nil),  // 15: pando.durable.v1.Snapshot
 	(*Charter)(nil),   // 16: pando.durable.v1.Charter
 	(*Packet)(nil),    // 17: pando.durable.v1.Packet
-	(*Census)(nil),    // 18: pando.durable.v1.Census
-	(*Rows)(nil),      // 19: pando.durable.v1.Rows
-	(*Row)(nil),       // 20: pando.durable.v1.Row
-	(*Plan)(nil),      // 21: pando.durable.v1.Plan
-	(*PlanRow)(nil),   // 22: pando.durable.v1.PlanRow
-	(*Move)(nil),      // 23: pando.durable.v1.Move
-	(*Health)(nil),    // 24: pando.durable.v1.Health
-	(*Foreign)(nil),   // 25: pando.durable.v1.Foreign
+	(*Express)(nil),   // 18: pando.durable.v1.Express
+	(*Census)(nil),    // 19: pando.durable.v1.Census
+	(*Rows)(nil),      // 20: pando.durable.v1.Rows
+	(*Row)(nil),       // 21: pando.durable.v1.Row
+	(*Plan)(nil),      // 22: pando.durable.v1.Plan
+	(*PlanRow)(nil),   // 23: pando.durable.v1.PlanRow
+	(*Move)(nil),      // 24: pando.durable.v1.Move
+	(*Health)(nil),    // 25: pando.durable.v1.Health
+	(*Foreign)(nil),   // 26: pando.durable.v1.Foreign
 }
 var file_pando_durable_durable_proto_depIdxs = []int32{
 	1,  // 0: pando.durable.v1.Command.changes:type_name -> pando.durable.v1.Change
@@ -2132,23 +2206,24 @@ var file_pando_durable_durable_proto_depIdxs = []int32{
 	13, // 12: pando.durable.v1.Kind.entities:type_name -> pando.durable.v1.Entity
 	10, // 13: pando.durable.v1.Entity.events:type_name -> pando.durable.v1.Event
 	9,  // 14: pando.durable.v1.Entity.timers:type_name -> pando.durable.v1.Timer
-	18, // 15: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
-	18, // 16: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
+	19, // 15: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
+	19, // 16: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
 	16, // 17: pando.durable.v1.Packet.charter:type_name -> pando.durable.v1.Charter
-	19, // 18: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
-	21, // 19: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
-	23, // 20: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
-	25, // 21: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
-	24, // 22: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
-	16, // 23: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
-	20, // 24: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
-	20, // 25: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
-	22, // 26: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
-	27, // [27:27] is the sub-list for method output_type
-	27, // [27:27] is the sub-list for method input_type
-	27, // [27:27] is the sub-list for extension type_name
-	27, // [27:27] is the sub-list for extension extendee
-	0,  // [0:27] is the sub-list for field type_name
+	20, // 18: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
+	22, // 19: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
+	24, // 20: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
+	26, // 21: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
+	25, // 22: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
+	18, // 23: pando.durable.v1.Packet.express:type_name -> pando.durable.v1.Express
+	16, // 24: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
+	21, // 25: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
+	21, // 26: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
+	23, // 27: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
+	28, // [28:28] is the sub-list for method output_type
+	28, // [28:28] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_durable_proto_init() }
@@ -2166,6 +2241,7 @@ func file_pando_durable_durable_proto_init() {
 		(*Packet_Move)(nil),
 		(*Packet_Foreign)(nil),
 		(*Packet_Health)(nil),
+		(*Packet_Express)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -2173,7 +2249,7 @@ func file_pando_durable_durable_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_durable_durable_proto_rawDesc), len(file_pando_durable_durable_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   26,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
