@@ -74,8 +74,8 @@ func (s *System) HandlePrefix(prefix string, p pa.Process) {
 // An actor on another node receives a plain []byte; a local one receives the FrozenBytes.
 type FrozenBytes []byte
 
-// ProtocolBytes is a service's own message, such as a ping, that may use the reserve of a full send
-// queue. So may a [DeadLetterSuppression]. An actor on another node receives a plain []byte.
+// ProtocolBytes is a service's own message, such as a ping, that does not compete with actors for room
+// in a send queue. Nor does a [DeadLetterSuppression]. Another node receives a plain []byte.
 type ProtocolBytes []byte
 
 // DeadLetterSuppression marks a message that nobody misses, and that is therefore never a dead

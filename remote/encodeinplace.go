@@ -35,16 +35,16 @@ func (q *userQueue) sendInPlace(to string, m flat.Message) (wake, ok bool) {
 		return false, false
 	}
 	size := q.headCache.Size(m.Size)
-	if !q.canReuseHead(size) || !q.quota.acquire(size) {
+	if !q.canReuseHead(size) || !q.quota.acquire(ofActors, q.quota.limit, size) {
 		return false, false
 	}
-	b := q.appendCachedHead(m.Size, size)
+	b := q.appendCachedHead(ofActors, m.Size, size)
 	end := len(b.buf) + m.Size
 	if b.buf = m.Append(b.buf); len(b.buf) != end { // somebody changes it meanwhile
 		b.buf = b.buf[:end-size]
 		b.count--
-		b.cost -= size
-		q.release(size)
+		b.cost[ofActors] -= size
+		q.release(ofActors.cost(size))
 		return q.clearIdle(), false // the lane takes the batch, if it is a new one
 	}
 	q.stats.sent.Add(1)

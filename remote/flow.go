@@ -41,7 +41,7 @@ type transfer struct {
 	head         []byte // the envelope up to its payload
 	payload      []byte
 	off          int // how much of both has been taken
-	cost         int
+	cost         cost
 	terminations []pendingTerminated
 }
 
@@ -75,7 +75,7 @@ func (fs *flows) add(to string, after uint64) *flow {
 	return f
 }
 
-func (fs *flows) newTransfer(e *wire.Outgoing, cost int) *transfer {
+func (fs *flows) newTransfer(e *wire.Outgoing, cost cost) *transfer {
 	fs.lastID++
 	return &transfer{id: fs.lastID, to: receiverOf(e.To.S), head: e.AppendHead(nil), payload: e.Payload, cost: cost}
 }

@@ -123,26 +123,24 @@ func (p *peer) send(pid *pa.PID, message any) error {
 	scratch, err := p.encode(&e, pid, message)
 	if err == nil {
 		q := p.queueFor(pid.Id)
-		if err = q.push(&e); err == actor.ErrMailboxFull {
-			if reserve := p.reserveFor(pid, message); reserve > 0 {
-				err = q.pushUpTo(&e, q.quota.limit+reserve)
-			}
+		err = q.pushUpTo(&e, p.classOf(pid, message, len(e.Payload)), q.quota.limit)
+		if err == actor.ErrMailboxFull && actor.IsRefusal(message) { // its asker must not be left waiting
+			err = q.pushUpTo(&e, ofActors, q.quota.limit+q.quota.limit/8)
 		}
 	}
 	return p.releaseScratch(e.Payload, scratch, err)
 }
 
-// reserveFor returns by how many bytes a message may exceed QueueBytes. A flood of tells must
-// neither leave askers waiting nor silence the protocols of services, such as Raft.
-func (p *peer) reserveFor(to *pa.PID, message any) int64 {
-	bare := pa.UnwrapEnvelopeMessage(message)
-	switch _, protocol := bare.(actor.ProtocolBytes); {
-	case actor.IsRefusal(message):
-		return p.quota.limit / 8
-	case protocol || p.r.sys.SuppressesDeadLetter(to, bare):
-		return p.quota.limit / 16
+// classOf returns the quota for a message. While the queue is nearly empty that is not worth the lookup.
+func (p *peer) classOf(to *pa.PID, message any, size int) class {
+	if int64(p.quota.total()+size) < p.quota.limit/16 {
+		return ofActors
 	}
-	return 0
+	bare := pa.UnwrapEnvelopeMessage(message)
+	if _, protocol := bare.(actor.ProtocolBytes); protocol || p.r.sys.SuppressesDeadLetter(to, bare) {
+		return ofServices
+	}
+	return ofActors
 }
 
 func (p *peer) sendWait(ctx context.Context, pid *pa.PID, message any) error {

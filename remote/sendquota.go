@@ -5,37 +5,55 @@ import (
 	"sync/atomic"
 )
 
-// quota is what the user lanes to one peer may hold together, in bytes.
-type quota struct {
-	notifier // wakes the senders that wait for room
-	limit    int64
-	used     atomic.Int64
+// class says whose message it is. Each has its own quota, so that a flood of tells does not silence
+// Raft, and a replica that lags makes no dead letters of tells.
+type class uint8
+
+const (
+	ofActors class = iota
+	ofServices
+	classes
+)
+
+// cost is bytes of quota, by class.
+type cost [classes]int
+
+func (c class) cost(bytes int) (of cost) {
+	of[c] = bytes
+	return of
 }
 
-// acquire reserves n bytes, if they are free.
-func (r *quota) acquire(n int) bool { return r.acquireUpTo(r.limit, n) }
+// quota is what the user lanes to one peer may hold together, in bytes.
+type quota struct {
+	notifier       // wakes the senders that wait for room
+	limit    int64 // of each class
+	used     [classes]atomic.Int64
+}
 
-// exceeds reports whether more than so many quarters are used.
-func (r *quota) exceeds(quarters int64) bool { return r.used.Load() > r.limit/4*quarters }
+func (r *quota) total() int { return int(r.used[ofActors].Load() + r.used[ofServices].Load()) }
 
-func (r *quota) acquireUpTo(limit int64, n int) bool {
+// exceeds reports whether actors use more than so many quarters.
+func (r *quota) exceeds(quarters int64) bool { return r.used[ofActors].Load() > r.limit/4*quarters }
+
+// acquire reserves n bytes, if they are free below limit.
+func (r *quota) acquire(c class, limit int64, n int) bool {
 	for {
-		used := r.used.Load()
+		used := r.used[c].Load()
 		if used+int64(n) > limit {
 			return false
 		}
-		if r.used.CompareAndSwap(used, used+int64(n)) {
+		if r.used[c].CompareAndSwap(used, used+int64(n)) {
 			return true
 		}
 	}
 }
 
 // release gives n bytes back.
-func (r *quota) release(n int) {
+func (r *quota) release(c class, n int) {
 	if n == 0 {
 		return
 	}
-	r.used.Add(-int64(n))
+	r.used[c].Add(-int64(n))
 	r.broadcast()
 }
 

@@ -533,7 +533,7 @@ func (w *shapeWorld) checkRest() {
 	for _, n := range w.nodes {
 		for _, p := range n.r.allPeers() {
 			p.mu.Lock()
-			if used := p.quota.used.Load(); used != 0 || p.inUse() {
+			if used := p.quota.total(); used != 0 || p.inUse() {
 				w.t.Errorf("%d is not at rest with %s: %d bytes, watches %v, watchers %v", n.i, p.address, used, p.watching, p.watchers)
 			}
 			p.mu.Unlock()

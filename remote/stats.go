@@ -195,7 +195,7 @@ func (r *Remote) PeerStats() []PeerStats {
 
 func (p *peer) stats() PeerStats {
 	p.mu.Lock()
-	s := PeerStats{Address: p.address, UID: p.uid, Removed: p.isRemoved(), Queued: int(p.quota.used.Load())}
+	s := PeerStats{Address: p.address, UID: p.uid, Removed: p.isRemoved(), Queued: p.quota.total()}
 	p.mu.Unlock()
 	d := &p.drops
 	s.Dropped = Drops{

@@ -385,7 +385,7 @@ func TestSlowReaderCostsBoundedMemory(t *testing.T) {
 		synctest.Wait()
 		q := a.r.ensurePeer("b:1").queueFor("box/1")
 		q.mu.Lock()
-		bytes, room := q.bytes, 0
+		bytes, room := q.bytes[ofActors], 0
 		for _, k := range append(q.open, q.window.frames...) {
 			room += cap(k.buf)
 		}

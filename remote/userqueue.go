@@ -45,7 +45,7 @@ type userQueue struct {
 	mu             sync.Mutex
 	refuseErr      error // not nil: nothing is accepted
 	savedRefuseErr error // what refuseErr was before errForgotten
-	bytes          int   // of all messages that are here
+	bytes          cost  // of all messages that are here
 	backlog
 	window sendWindow // what was taken
 	conn   connState
@@ -88,10 +88,10 @@ type batch struct {
 	data         []byte
 	seq          uint64 // 0 until it is taken
 	names        *wire.Names
-	namesNeeded  int // how many names the receiver must know to read it
-	count        int // envelopes that end in it
-	tries        int // connections that it was written to
-	cost         int // bytes that are free again when it is acknowledged
+	namesNeeded  int  // how many names the receiver must know to read it
+	count        int  // envelopes that end in it
+	tries        int  // connections that it was written to
+	cost         cost // what is free again when it is acknowledged
 	transfer     *transfer
 	terminations []pendingTerminated
 }
@@ -106,11 +106,11 @@ func newUserQueue(l *lane, first uint64) *userQueue {
 
 // push appends a message. It never blocks. It keeps the payload of a large
 // message.
-func (q *userQueue) push(e *wire.Outgoing) error { return q.pushUpTo(e, q.quota.limit) }
+func (q *userQueue) push(e *wire.Outgoing) error { return q.pushUpTo(e, ofActors, q.quota.limit) }
 
-// pushUpTo is push under another limit for all lanes to the peer, in bytes.
-func (q *userQueue) pushUpTo(e *wire.Outgoing, limit int64) error {
-	wake, err := q.append(e, limit)
+// pushUpTo is push for any class, under a limit in bytes for all lanes to the peer.
+func (q *userQueue) pushUpTo(e *wire.Outgoing, c class, limit int64) error {
+	wake, err := q.append(e, c, limit)
 	q.wakeLaneIf(wake)
 	return err
 }
@@ -139,7 +139,7 @@ func checkEnvelope(e *wire.Outgoing) error {
 	return nil
 }
 
-func (q *userQueue) append(e *wire.Outgoing, limit int64) (wake bool, _ error) {
+func (q *userQueue) append(e *wire.Outgoing, c class, limit int64) (wake bool, _ error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	n := len(e.Payload)
@@ -148,13 +148,13 @@ func (q *userQueue) append(e *wire.Outgoing, limit int64) (wake bool, _ error) {
 	case q.refuseErr != nil:
 		return false, q.refuseErr
 	case !q.headCache.Matches(q.names, e) || !q.canReuseHead(size):
-		if err := q.appendUncached(e, limit); err != nil {
+		if err := q.appendUncached(e, c, limit); err != nil {
 			return false, err
 		}
-	case !q.quota.acquireUpTo(limit, size):
+	case !q.quota.acquire(c, limit, size):
 		return false, actor.ErrMailboxFull
 	default:
-		b := q.appendCachedHead(n, size)
+		b := q.appendCachedHead(c, n, size)
 		b.buf = append(b.buf, e.Payload...)
 	}
 	q.stats.sent.Add(1)
@@ -173,19 +173,19 @@ func (q *userQueue) canReuseHead(size int) bool {
 
 // appendCachedHead begins an envelope with the cached head. The caller has acquired size bytes of
 // quota, and appends the payload of n bytes to the batch. q.mu is held.
-func (q *userQueue) appendCachedHead(n, size int) *batch {
-	q.bytes += size
+func (q *userQueue) appendCachedHead(c class, n, size int) *batch {
+	q.bytes[c] += size
 	b := q.tailBatch(size)
 	b.buf = q.headCache.AppendHead(b.buf, n)
 	b.namesNeeded = q.names.Len()
 	b.count++
-	b.cost += size
+	b.cost[c] += size
 	return b
 }
 
 // appendUncached checks and appends a message that cannot use the cached head. limit bounds the
 // quota. q.mu is held.
-func (q *userQueue) appendUncached(e *wire.Outgoing, limit int64) error {
+func (q *userQueue) appendUncached(e *wire.Outgoing, c class, limit int64) error {
 	if err := checkEnvelope(e); err != nil {
 		return err
 	}
@@ -193,14 +193,14 @@ func (q *userQueue) appendUncached(e *wire.Outgoing, limit int64) error {
 	if int64(size) > limit { // no wait would help
 		return fmt.Errorf("%w: %w: %d bytes with ids and headers, QueueBytes is %d", actor.ErrNotPortable, ErrTooLarge, size, q.quota.limit)
 	}
-	if !q.quota.acquireUpTo(limit, size) {
+	if !q.quota.acquire(c, limit, size) {
 		return actor.ErrMailboxFull
 	}
-	q.bytes += size
+	q.bytes[c] += size
 	if len(q.flows.byReceiver) > 0 || isLarge(size) {
-		q.appendFlow(e, size)
+		q.appendFlow(e, c, size)
 	} else {
-		q.addTo(q.tailBatch(size), e, size)
+		q.addTo(q.tailBatch(size), e, c, size)
 	}
 	return nil
 }
@@ -217,25 +217,25 @@ func (q *userQueue) clearIdle() (wake bool) {
 
 // appendFlow appends a message that is large, or follows a large one to its
 // receiver. q.mu is held.
-func (q *userQueue) appendFlow(e *wire.Outgoing, size int) {
+func (q *userQueue) appendFlow(e *wire.Outgoing, c class, size int) {
 	to := receiverOf(e.To.S)
 	f := q.flows.byReceiver[to]
 	switch {
 	case f == nil && !isLarge(size):
-		q.addTo(q.tailBatch(size), e, size)
+		q.addTo(q.tailBatch(size), e, c, size)
 	case isLarge(size):
 		if f == nil {
 			f = q.flows.add(to, q.opened)
 		}
-		f.items = append(f.items, flowItem{t: q.flows.newTransfer(e, size)})
+		f.items = append(f.items, flowItem{t: q.flows.newTransfer(e, c.cost(size))})
 	default:
-		q.addTo(q.flowTailBatch(f, size), e, size)
+		q.addTo(q.flowTailBatch(f, size), e, c, size)
 	}
 }
 
 // addTo appends a message to a batch. Ids and types get their numbers here. q.mu
 // is held.
-func (q *userQueue) addTo(b *batch, e *wire.Outgoing, size int) {
+func (q *userQueue) addTo(b *batch, e *wire.Outgoing, c class, size int) {
 	n, before := b.names, len(b.buf)
 	numbered := wire.Outgoing{
 		To: internID(n, e.To.S), From: internID(n, e.From.S), FromAddress: n.Text(e.FromAddress.S), Type: n.Text(e.Type.S),
@@ -245,9 +245,9 @@ func (q *userQueue) addTo(b *batch, e *wire.Outgoing, size int) {
 	q.headCache.Store(n, e, &numbered)
 	b.namesNeeded = n.Len()
 	b.count++
-	cost := len(b.buf) - before
-	b.cost += cost
-	q.release(size - cost) // what the numbers have saved
+	used := len(b.buf) - before
+	b.cost[c] += used
+	q.release(c.cost(size - used)) // what the numbers have saved
 }
 
 // askPrefix begins the ids of asks, which are used once.

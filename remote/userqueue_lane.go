@@ -177,12 +177,14 @@ func (q *userQueue) handleAck(a *remotepb.Ack) error {
 
 // releaseAcked drops the frames that are written and acknowledged. q.mu is held.
 func (q *userQueue) releaseAcked() {
-	done, free := q.window.ackedFrames(), 0
+	done, free := q.window.ackedFrames(), cost{}
 	if len(done) == 0 {
 		return
 	}
 	for _, b := range done {
-		free += b.cost
+		for c, n := range b.cost {
+			free[c] += n
+		}
 		if b.transfer == nil && cap(b.buf) == chunkBytes {
 			q.pool.Put(&b.buf)
 		}
@@ -192,9 +194,11 @@ func (q *userQueue) releaseAcked() {
 }
 
 // release gives bytes back. q.mu is held.
-func (q *userQueue) release(n int) {
-	q.bytes -= n
-	q.quota.release(n)
+func (q *userQueue) release(free cost) {
+	for c := range classes {
+		q.bytes[c] -= free[c]
+		q.quota.release(c, free[c])
+	}
 }
 
 func (q *userQueue) awaitingAck() (since time.Time, unacked bool) {

@@ -2,6 +2,8 @@ package durable_test
 
 import (
 	"slices"
+	"strconv"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -155,6 +157,87 @@ func TestFloodOfTellsCostsNoElection(t *testing.T) {
 		}
 		if time.Sleep(5 * time.Second); s.row().Epoch != before {
 			s.T.Errorf("the shard is in term %d, want still %d", s.row().Epoch, before)
+		}
+	})
+}
+
+// writeBurst writes as many large entities at once, and returns by how much the terms have grown.
+func writeBurst(k *clustertest.Kit, entities, size int) (elections uint64) {
+	terms := func() (sum uint64) {
+		rows, _ := durable.Table(k.Node(1))
+		for _, r := range rows {
+			sum += r.Epoch
+		}
+		return sum
+	}
+	before, failed := terms(), new(atomic.Int64)
+	var users sync.WaitGroup
+	for i := range entities {
+		users.Go(func() {
+			grow := balloons.Ref(k.Node(1).System(), strconv.Itoa(i)).With(wrapperspb.Int64(int64(size))).Within(time.Minute)
+			if _, err := durable.Ask[*wrapperspb.Int64Value](k.T.Context(), grow); err != nil && failed.Add(1) == 1 {
+				k.T.Errorf("first failure: %v", err)
+			}
+		})
+	}
+	users.Wait()
+	time.Sleep(20 * time.Second)
+	return terms() - before
+}
+
+// balloon has a state of as many bytes as it is told.
+type balloon struct{ state wrapperspb.BytesValue }
+
+var balloons = durable.NewKind("balloon", func(string) durable.Behavior[*wrapperspb.Int64Value] { return new(balloon) })
+
+func (b *balloon) State() proto.Message { return &b.state }
+
+func (b *balloon) Receive(c *durable.Context, size *wrapperspb.Int64Value) error {
+	b.state.Value = make([]byte, size.Value)
+	c.Reply(size)
+	return nil
+}
+
+func withBalloons(t *testing.T, f func(k *clustertest.Kit)) {
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{
+			Services: []clusterd.Service{durable.Host(durable.Config{Shards: 16}, balloons)}, Transport: remote.Config{QueueBytes: 5 << 20},
+		}
+	}, func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		time.Sleep(10 * time.Second)
+		f(k)
+	})
+}
+
+// Links of 10 Mbit/s take longer than a lease for these writes.
+func TestBurstOfWritesCostsNoElection(t *testing.T) {
+	withBalloons(t, func(k *clustertest.Kit) {
+		for i := 1; i <= 3; i++ {
+			k.Slow(i, i%3+1, 50*time.Millisecond)
+		}
+		if n := writeBurst(k, 300, 60_000); n != 0 {
+			k.T.Errorf("%d elections, want none", n)
+		}
+	})
+}
+
+func TestLaggingReplicaLeavesRoomForTells(t *testing.T) {
+	withBalloons(t, func(k *clustertest.Kit) {
+		var got atomic.Int64
+		sink, err := actor.Spawn(k.Node(3).System(), "", actor.Func(func(*actor.Context[[]byte], []byte) error { got.Add(1); return nil }))
+		if err != nil {
+			k.T.Fatal(err)
+		}
+		k.Slow(1, 3, 20*time.Millisecond)
+		go func() {
+			for range 100 {
+				actor.RefOf[[]byte](k.Node(1).System(), pa.NewPID(k.Address(3), sink.PID().Id)).Tell(make([]byte, 1000))
+				time.Sleep(10 * time.Millisecond)
+			}
+		}()
+		if writeBurst(k, 500, 60_000); got.Load() != 100 {
+			k.T.Errorf("%d tells arrived, want 100", got.Load())
 		}
 	})
 }
