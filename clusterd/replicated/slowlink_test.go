@@ -60,3 +60,30 @@ func TestJoinBehindASlowLink(t *testing.T) {
 		})
 	}
 }
+
+// TestBurstOnSlowLinks: the links need 7 to 14 s for the values, many times a push's time-out.
+func TestBurstOnSlowLinks(t *testing.T) {
+	for name, c := range map[string]struct{ values, size, writers int }{
+		"large values": {18, 500_000, 1}, "more than the send queue": {300, 60_000, 1}, "all write": {300, 60_000, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+				must(k, names.At(k.Node(1)).SetAt(k.T.Context(), replicated.All, "begun", "yes"))
+				for i := 1; i <= 3; i++ {
+					k.Slow(i, i%3+1, 50*time.Millisecond)
+				}
+				ctx, cancel := context.WithTimeout(k.T.Context(), 30*time.Second)
+				defer cancel()
+				results := make(chan error, c.values)
+				for i := range c.values {
+					go func() {
+						results <- names.At(k.Node(i%c.writers+1)).SetAt(ctx, replicated.All, fmt.Sprint(i), strings.Repeat("x", c.size))
+					}()
+				}
+				for range c.values {
+					must(k, <-results)
+				}
+			})
+		})
+	}
+}

@@ -62,6 +62,9 @@ type TreeConfig struct {
 	// Doubt reports whether a node is unreliable as a relay; nil = none is. Such a node gets the
 	// load but no share.
 	Doubt func(member.Node) bool
+	// InTransitUntil is asked when a share times out. A later time postpones that, since the load may
+	// still be on the link; nil = never.
+	InTransitUntil func(to member.Node, ticket uint64) time.Time
 }
 
 // Parcel is a message that a [Tree] wants sent: a load with a share, or a
@@ -399,11 +402,18 @@ func (t *Tree[K, P]) sendShare(now time.Time, c *child[K, P], hops int) {
 func (t *Tree[K, P]) hops(group int) int { return 2*steps(t.cfg.Fanout, group) + 1 }
 
 // extendDeadline moves a child's deadline if the round-trip estimate has grown enough since it was
-// set, and reports whether it did.
+// set, or its load is in transit, and reports whether it did.
 func (t *Tree[K, P]) extendDeadline(now time.Time, c *child[K, P]) bool {
 	if late := c.waitingSince.Add(time.Duration(c.hops) * t.rtt.timeout()); now.Before(late) {
 		t.setDeadline(c, c.waitingSince, c.hops)
 		return true
+	}
+	if t.cfg.InTransitUntil != nil && c.hops > 0 { // not after Lost
+		if until := t.cfg.InTransitUntil(c.node, c.ticket); until.After(now) {
+			c.deadline = until
+			t.timers.Set(c)
+			return true
+		}
 	}
 	return false
 }

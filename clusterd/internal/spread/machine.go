@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -101,7 +102,7 @@ func New(cfg Config) *Machine {
 	cfg.PullInterval = cmp.Or(cfg.PullInterval, time.Second)
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, 1<<30)
 	m := &Machine{cfg: cfg, removedAt: map[uint64]int64{}, active: map[uint64]bool{}}
-	m.push = newPush(cfg.Self)
+	m.push = m.newPush(cfg.Self)
 	m.join = newJoin(&spreadpb.FormerState{})
 	return m
 }
@@ -116,6 +117,7 @@ func (m *Machine) SetView(now time.Time, v View) {
 		m.voters = append(m.voters, m.view.voters())
 	}
 	m.recordRemovals(v)
+	maps.DeleteFunc(m.push.backlogs, func(_ member.Node, b *backlog) bool { return !now.Before(b.lostAt) }) // the tree has other links now
 	m.marks = m.marks.next(len(v.Members))
 	m.view = v
 	m.join.unreadyPeers = map[member.Node]int64{}
@@ -162,7 +164,7 @@ func (m *Machine) Rejoin(now time.Time, next member.Node) {
 	m.cfg.Self, m.formerUIDs = next, append(m.formerUIDs, m.cfg.Self.UID)
 	m.view, m.voters, m.pull, m.marks = View{}, nil, nil, watermarks{stable: m.marks.stable}
 	waiting, number := m.push.waiting, m.push.number
-	m.push = newPush(next)
+	m.push = m.newPush(next)
 	m.push.waiting, m.push.number = waiting, number
 }
 

@@ -20,6 +20,7 @@ type push struct {
 	queued      map[uint64]bool
 	nextBatchAt time.Time
 	number      uint64
+	backlogs    map[member.Node]*backlog
 	waiting
 }
 
@@ -65,11 +66,11 @@ const (
 // atOnce is a time that is always past, where the zero one means never.
 var atOnce = time.Unix(0, 0)
 
-func newPush(self member.Node) push {
+func (m *Machine) newPush(self member.Node) push {
 	return push{
-		queued: map[uint64]bool{}, nextBatchAt: atOnce,
+		queued: map[uint64]bool{}, nextBatchAt: atOnce, backlogs: map[member.Node]*backlog{},
 		waiting: waiting{byPull: map[uint64]*wait{}},
-		tree:    gossip.NewTree[batchID, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare}),
+		tree:    gossip.NewTree[batchID, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare, InTransitUntil: m.inTransitUntil}),
 	}
 }
 
@@ -153,6 +154,9 @@ func (m *Machine) sendBatch() {
 		p.keys, p.queued = nil, map[uint64]bool{}
 		return
 	}
+	if p.nextBatchAt = m.now.Add(batchEvery); m.congested() {
+		return
+	}
 	p.number++
 	var list []*Entry
 	sent := map[uint64]bool{}
@@ -177,7 +181,6 @@ func (m *Machine) sendBatch() {
 	if p.keys = p.keys[n:]; len(p.keys) == 0 {
 		p.keys = nil
 	}
-	p.nextBatchAt = m.now.Add(batchEvery)
 	p.tree.Begin(m.now, batchID{m.cfg.Self, p.number}, list, others, m.cfg.Rand)
 }
 
@@ -188,7 +191,7 @@ func (m *Machine) dispatch(parcels []gossip.Parcel[batchID, []*Entry]) {
 			m.send(c.To, &spreadpb.Packet_Report{Report: &spreadpb.Report{
 				Batch: batchToProto(c.Key), Ticket: c.Ticket, Report: uint32(c.Report), Missing: nodesToProto(c.Missing),
 			}})
-		} else {
+		} else if m.backlogTo(c.To).add(m.now, sentPush{c.Ticket, sizeOf(c.Load)}) {
 			m.send(c.To, &spreadpb.Packet_Push{Push: &spreadpb.Push{
 				Batch: batchToProto(c.Key), Ticket: c.Ticket, Share: nodesToProto(c.Share), Rows: rowsOf(c.Load),
 			}})
@@ -199,6 +202,9 @@ func (m *Machine) dispatch(parcels []gossip.Parcel[batchID, []*Entry]) {
 // handlePush merges a pushed batch and forwards it.
 func (m *Machine) handlePush(from member.Node, n *spreadpb.Push) {
 	entries := entriesOf(n.Rows)
+	if b, size := m.push.backlogs[from], sizeOf(entries); b != nil && size >= batchBytes { // more may follow, ahead of its reports
+		b.allow(m.now, size)
+	}
 	if m.join.ready {
 		for _, e := range entries {
 			m.merge(e)
@@ -212,6 +218,9 @@ func (m *Machine) handlePush(from member.Node, n *spreadpb.Push) {
 }
 
 func (m *Machine) handleReport(from member.Node, r *spreadpb.Report) {
+	if b := m.push.backlogs[from]; b != nil {
+		b.answered(m.now, r.Ticket)
+	}
 	batch := batchFromProto(r.Batch)
 	reached := m.push.tree.Hear(m.now, from, batch, r.Ticket, nodesFromProto(r.Missing), gossip.Report(r.Report))
 	if batch.Origin != m.cfg.Self {

@@ -19,15 +19,15 @@ var withoutOne = []struct {
 	scenario func(rules) error
 	want     string // part of what is reported
 }{
-	{"refuse", rules{refuse: true}, random(14), "again"},
-	{"confirmed", rules{confirmed: true}, random(771), "deleted at"},
-	{"keep", rules{keep: true}, random(7), "deleted at"},
-	{"welcome", rules{welcome: true}, random(9), "deleted at"},
-	{"copy first", rules{copyFirst: true}, random(1), "differ"},
+	{"refuse", rules{refuse: true}, random(16), "again"},
+	{"confirmed", rules{confirmed: true}, random(165), "deleted at"},
+	{"keep", rules{keep: true}, random(121), "deleted at"},
+	{"welcome", rules{welcome: true}, random(122), "deleted at"},
+	{"copy first", rules{copyFirst: true}, random(3), "differ"},
 	{"clock", rules{clock: true}, yearAhead, "lost"},
-	{"generation", rules{generation: true}, random(116), "deleted at"},
+	{"generation", rules{generation: true}, random(2), "deleted at"},
 	{"moves", rules{moves: true}, replaced, "at Most"},
-	{"owner", rules{owner: true}, random(35), "no member"},
+	{"owner", rules{owner: true}, random(15), "no member"},
 }
 
 // random is a scenario of TestRandom. Stored seeds tell their scenarios with rounds of one length.

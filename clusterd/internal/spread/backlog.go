@@ -1,0 +1,99 @@
+package spread
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+)
+
+// This file is the flow control of pushes. The broadcast tree knows no sizes, so it would take a batch
+// that waits for a slow link for lost, and its repeats would fill that link.
+
+const (
+	maxBacklog = 4 << 20              // bytes; a quarter of the transport's queue
+	slowByte   = 4 * time.Microsecond // what a byte may take, through all relays
+)
+
+// backlog has the pushes that a peer has not answered, in the order of the link.
+type backlog struct {
+	pushes []sentPush
+	bytes  int
+	lostAt time.Time // when they count as lost, unless the link shows progress
+}
+
+type sentPush struct {
+	ticket uint64
+	size   int
+}
+
+func sizeOf(entries []*Entry) (size int) {
+	for _, e := range entries {
+		size += e.Size()
+	}
+	return size
+}
+
+// backlogTo returns a peer's backlog, emptied if it is overdue.
+func (m *Machine) backlogTo(peer member.Node) *backlog {
+	b := m.push.backlogs[peer]
+	if b == nil {
+		b = &backlog{}
+		m.push.backlogs[peer] = b
+	} else if !m.now.Before(b.lostAt) {
+		*b = backlog{}
+	}
+	return b
+}
+
+// add records a push, or returns false if the backlog is full. The push is then dropped: one slow
+// member must not hold up the others, and pulls bring it the rest.
+func (b *backlog) add(now time.Time, p sentPush) bool {
+	if b.bytes >= maxBacklog {
+		return false
+	}
+	if len(b.pushes) == 0 {
+		b.allow(now, p.size)
+	}
+	b.pushes, b.bytes = append(b.pushes, p), b.bytes+p.size
+	return true
+}
+
+// allow gives the link the time for size more bytes.
+func (b *backlog) allow(now time.Time, size int) {
+	if at := now.Add(hop + time.Duration(size)*slowByte); at.After(b.lostAt) {
+		b.lostAt = at
+	}
+}
+
+func (b *backlog) indexOf(ticket uint64) int {
+	return slices.IndexFunc(b.pushes, func(p sentPush) bool { return p.ticket == ticket })
+}
+
+// answered removes a push, and the earlier ones: they have left the link too.
+func (b *backlog) answered(now time.Time, ticket uint64) {
+	n := b.indexOf(ticket) + 1
+	for _, p := range b.pushes[:n] {
+		b.bytes -= p.size
+	}
+	if b.pushes = b.pushes[n:]; n > 0 && len(b.pushes) > 0 {
+		b.allow(now, b.pushes[0].size)
+	}
+}
+
+// inTransitUntil implements gossip.TreeConfig.InTransitUntil.
+func (m *Machine) inTransitUntil(peer member.Node, ticket uint64) time.Time {
+	if b := m.backlogTo(peer); b.indexOf(ticket) >= 0 {
+		return b.lostAt
+	}
+	return time.Time{}
+}
+
+// congested reports whether most backlogs are full. New batches then wait.
+func (m *Machine) congested() bool {
+	full := 0
+	for peer := range m.push.backlogs { // order: they are only counted
+		full += boolInt(m.backlogTo(peer).bytes >= maxBacklog)
+	}
+	return 2*full > len(m.push.backlogs)
+}
