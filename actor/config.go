@@ -82,3 +82,7 @@ func notAddress(r rune) bool { return r <= ' ' || r == 0x7f || strings.ContainsR
 // protoactor's own records below Warn: those at start, and those about what this package reports
 // itself.
 func quietLogger(l *slog.Logger) *slog.Logger { return slog.New(&warnHandler{l.Handler()}) }
+
+// IsTunnelAddress reports whether an address is that of a system which nobody can dial, such as a
+// cluster's client. See remote.TunnelAddress.
+func IsTunnelAddress(address string) bool { return strings.Contains(address, "~") }

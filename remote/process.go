@@ -189,7 +189,7 @@ func (p *peer) setSender(e *wire.Outgoing, sender *pa.PID) {
 	switch {
 	case address == p.r.self.Address:
 		p.r.exposeSender(id)
-	case isTunnelled(address) && address != p.address:
+	case actor.IsTunnelAddress(address) && address != p.address:
 		e.From.S = viaID(address, id)
 	default:
 		e.FromAddress.S = address

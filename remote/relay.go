@@ -5,6 +5,7 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -34,7 +35,7 @@ func parseViaID(id string) *pa.PID {
 		return nil
 	}
 	address, rest, ok := strings.Cut(strings.TrimPrefix(rest, viaPrefix), "/")
-	if !ok || !isTunnelled(address) || !wire.CheckAddress(address) {
+	if !ok || !actor.IsTunnelAddress(address) || !wire.CheckAddress(address) {
 		return nil
 	}
 	if asker {

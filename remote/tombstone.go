@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -39,7 +40,7 @@ const unusedAtLimit = time.Minute
 // forgetIfUnused forgets a peer if nothing needs it and it has been unused for so
 // long, or is removed.
 func (p *peer) forgetIfUnused(unused time.Duration) {
-	if isTunnelled(p.address) {
+	if actor.IsTunnelAddress(p.address) {
 		unused = min(unused, unusedAtLimit)
 		p.expireWatches(unused)
 	}

@@ -32,7 +32,7 @@ import (
 // connection, then become dead letters. So do a node's messages to a system that was silent for
 // Config.SilenceTimeout, until that system sends again.
 func Connect(sys *actor.System, cfg Config) (*Remote, error) {
-	if !isTunnelled(sys.Address()) {
+	if !actor.IsTunnelAddress(sys.Address()) {
 		return nil, fmt.Errorf("remote: %q is not of the form that TunnelAddress returns", sys.Address())
 	}
 	return Listen(sys, nil, cfg)
@@ -50,7 +50,7 @@ func (r *Remote) handleRemoval(from Node, b []byte) {
 	switch n := (Node{Address: string(b[8:]), UID: binary.BigEndian.Uint64(b)}); {
 	case r.ln == nil:
 		r.Removed(n)
-	case !isTunnelled(from.Address): // a node would send it back in turn
+	case !actor.IsTunnelAddress(from.Address): // a node would send it back in turn
 	case n.UID <= r.removedUID(n.Address), n.Address == r.self.Address && n.UID < r.self.UID:
 		r.postRemoval(from.Address, n)
 	}
@@ -87,7 +87,7 @@ func (r *Remote) askForRemovals(at string) {
 
 func (r *Remote) postRemovalToClients(n Node) {
 	for _, p := range r.allPeers() {
-		if isTunnelled(p.address) && p.tunnel.Load() != nil {
+		if actor.IsTunnelAddress(p.address) && p.tunnel.Load() != nil {
 			r.postRemoval(p.address, n)
 		}
 	}
@@ -146,11 +146,8 @@ func leafOf(c *tls.Config) (*x509.Certificate, error) {
 	return x509.ParseCertificate(cert.Certificate[0])
 }
 
-// isTunnelled reports whether an address is that of a system which nobody can dial.
-func isTunnelled(address string) bool { return strings.Contains(address, "~") }
-
 // isTunnelled reports whether all between this node and the peer goes through a tunnel.
-func (p *peer) isTunnelled() bool { return p.r.ln == nil || isTunnelled(p.address) }
+func (p *peer) isTunnelled() bool { return p.r.ln == nil || actor.IsTunnelAddress(p.address) }
 
 // errDisconnectedTooLong: a tunnel has been broken for a while, or an address has never answered.
 var errDisconnectedTooLong = errors.New("remote: no connection for too long")

@@ -5,6 +5,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/replicated"
@@ -50,7 +51,7 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 func (c collector) peers(to metricSink) {
 	clients := Peer{Address: "clients"}
 	for _, p := range peersOf(c.node) {
-		if isClient(p.Address) {
+		if actor.IsTunnelAddress(p.Address) {
 			clients.Queued, clients.AckLatency = clients.Queued+p.Queued, max(clients.AckLatency, p.AckLatency)
 			continue
 		}

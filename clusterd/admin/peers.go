@@ -1,8 +1,6 @@
 package admin
 
 import (
-	"strings"
-
 	"github.com/pando-go/pando/clusterd"
 )
 
@@ -55,6 +53,3 @@ func peersOf(n *clusterd.Node) []Peer {
 	}
 	return all
 }
-
-// isClient tells the address of a client, as remote.TunnelAddress makes it, from a member's.
-func isClient(address string) bool { return strings.Contains(address, "~") }
