@@ -25,7 +25,8 @@
 // Delivery: a message in transit through a gateway that dies, or to an entity whose node dies, is
 // lost. An ask fails with [actor.ErrNodeRemoved] when the cluster has removed that node, or times
 // out if that notice is lost too. Messages of one client to one entity stay in order as long as the
-// gateway is the same. Members can reply and send to a client's actors, but cannot watch them.
+// gateway is the same. Any member can reply to a client's actor, and send to it as the sender of a
+// message. The text of its ref works only at the gateway. No member can watch it.
 //
 // That a slow client gets all that is published. Its gateway keeps 16 MiB for each subscription, and
 // a send queue for each client. More become dead letters there. Ref.Send waits only for the queue

@@ -155,6 +155,7 @@ type consumer[M proto.Message] struct {
 	flushing       bool                       // a flushAcks is in the mailbox
 	refused        uint64                     // letters
 	held           map[*confirmation]struct{} // not confirmed yet
+	allConfirmed   chan struct{}              // closed when nothing is held; nil: nobody waits for that
 }
 
 // ackTarget is where a producer wants its acks.
@@ -189,7 +190,11 @@ func (b *consumer[M]) Receive(c *actor.Context[any], m any) error {
 }
 
 func (b *consumer[M]) handleLetter(c *actor.Context[any], l *reliablepb.Letter) error {
-	if len(l.Producer) > maxText || !b.rememberAckTarget(c, l.Producer, l.ReplyTo) {
+	replyTo := l.ReplyTo
+	if replyTo == "" {
+		replyTo = actor.RefOf[any](c.System(), c.Proto().Sender()).String()
+	}
+	if len(l.Producer) > maxText || !b.rememberAckTarget(c, l.Producer, replyTo) {
 		b.logRefused(c, l.Producer, errors.New("there is no ref to answer to"))
 		return nil
 	}
@@ -202,6 +207,7 @@ func (b *consumer[M]) handleLetter(c *actor.Context[any], l *reliablepb.Letter) 
 		b.logRefused(c, l.Producer, err)
 	}
 	if !take {
+		b.stayActiveWhileHolding(c)
 		return nil
 	}
 	msg, err := unpack[M](l.Message)
@@ -242,6 +248,27 @@ func (b *consumer[M]) confirm(h *confirmation) {
 		delete(b.held, h)
 		b.core.Confirm(h.producer, h.stream, h.seq)
 	}
+	if len(b.held) == 0 && b.allConfirmed != nil {
+		close(b.allConfirmed)
+		b.allConfirmed = nil
+	}
+}
+
+// stayActiveWhileHolding keeps a consumer that is an entity from being passivated, which would void
+// its confirmations. It is called for a repeated letter, so short holds cost no goroutine.
+func (b *consumer[M]) stayActiveWhileHolding(c *actor.Context[any]) {
+	if len(b.held) == 0 || b.allConfirmed != nil {
+		return
+	}
+	done := make(chan struct{})
+	b.allConfirmed = done
+	actor.Go(c, func(ctx context.Context) (any, error) {
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
+		return nil, nil
+	}, func(any, error) any { return c.None() })
 }
 
 // logRefused logs the 1st, 2nd, 4th … letter that was refused: whoever sends them must

@@ -31,7 +31,7 @@
 //
 // A Producer and a [Confirmation] may be used from any goroutine; a [Context] during
 // the call that it is passed to. Handlers and queues are called by one goroutine at
-// a time. The package starts no goroutines: producers and consumers are actors.
+// a time. Producers and consumers are actors, and no goroutine outlives them.
 //
 // # Not promised
 //
@@ -39,4 +39,8 @@
 // handled again. There is no order between workers. Messages survive the producer's process only in
 // a durable [Queue]. Two producers must not share an id at one consumer. Only the transport
 // authenticates senders: an admitted node may confirm or send in another's name.
+//
+// A message of a type that the consumer does not know or accept is a dead letter there, and counts as
+// confirmed: upgrade consumers first. A consumer's restart holds up all its producers, so one with many
+// should have a supervisor that resumes. A [NewProducer] that takes over a pool's queue needs another id.
 package reliable

@@ -129,6 +129,7 @@ func (b *producer) initCore(c *actor.Context[any], s *State) {
 		return
 	}
 	b.core = flow.NewPool(b.id, s.Stream+s.Epoch<<streams, s.Confirmed+1, t)
+	b.core.Buffer = b.cfg.Buffer
 	for _, key := range slices.Sorted(maps.Keys(b.refs)) {
 		b.core.Add(time.Now(), key)
 		c.Watch(b.refs[key])
@@ -270,13 +271,23 @@ func (b *producer) Terminated(c *actor.Context[any], who actor.Gone) error {
 func (b *producer) handleReady(c *actor.Context[any]) {
 	out, confirmed, wake := b.core.Ready()
 	for _, d := range out {
-		d.Letter.ReplyTo = b.self
-		b.refs[d.Worker].Tell(d.Letter)
+		b.send(c, b.refs[d.Worker], d.Letter)
 	}
 	if confirmed > 0 {
 		b.releaseConfirmed(c, confirmed)
 	}
 	b.arm(c, wake)
+}
+
+// send tells a letter where its ack goes. A client is reached only through its gateway, which rewrites
+// the sender of a message, but not a ref inside it.
+func (b *producer) send(c *actor.Context[any], to actor.Ref[any], l *reliablepb.Letter) {
+	if sys := c.System(); actor.IsTunnelAddress(sys.Address()) {
+		sys.Proto().Root.RequestWithCustomSender(to.PID(), l, c.Self().PID())
+		return
+	}
+	l.ReplyTo = b.self
+	to.Tell(l)
 }
 
 // releaseConfirmed releases the permits of n confirmed messages. It answers Flush only afterwards,

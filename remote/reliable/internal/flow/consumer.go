@@ -83,8 +83,9 @@ func (c *Consumer) Receive(now time.Time, l *reliablepb.Letter) (take bool, _ er
 		// with an outdated base.
 		f.received, f.gapReported = l.Base-1, false
 	}
-	if l.Probe {
-		c.scheduleAck(l.Producer, f, true)
+	if l.Probe { // the letters before it may only have waited in the mailbox
+		c.scheduleAck(l.Producer, f, l.Sent == 0 || f.received < l.Sent)
+		c.urgent = true
 	}
 	switch {
 	case l.Seq <= f.received: // the ack of it may be lost
@@ -99,6 +100,7 @@ func (c *Consumer) Receive(now time.Time, l *reliablepb.Letter) (take bool, _ er
 	default:
 		f.received, f.gapReported = l.Seq, false
 		f.unconfirmed = append(f.unconfirmed, l.Seq)
+		c.scheduleAck(l.Producer, f, false) // even if it is held: the producer limits the bytes in flight
 		return true, nil
 	}
 	return false, nil

@@ -14,6 +14,9 @@ import (
 // with demand. A removed worker's unconfirmed messages go to the others, before newer messages.
 // Each worker has its own stream, so its numbers have no gaps.
 type Pool struct {
+	// Buffer is how many messages the caller lets be unconfirmed; 0 = any number.
+	Buffer int
+
 	id             string
 	epoch          uint64
 	timing         Timing
@@ -179,13 +182,19 @@ func (p *Pool) updateWorker(w *workerState) {
 		p.sending = append(p.sending, w)
 	}
 	heap.Fix(&p.workers, w.heapIndex)
-	switch wants := w.p.Demand() > 0 || p.single; {
+	switch wants := w.p.Demand() > 0 && !p.hasItsShare(w) || p.single; {
 	case wants && w.demandElem == nil:
 		w.demandElem = p.withDemand.PushBack(w)
 	case !wants && w.demandElem != nil:
 		p.withDemand.Remove(w.demandElem)
 		w.demandElem = nil
 	}
+}
+
+// hasItsShare reports whether a worker must leave the rest of the buffer to others. Acks confirm only
+// a prefix, so a worker that holds one message would else draw in all of it.
+func (p *Pool) hasItsShare(w *workerState) bool {
+	return p.Buffer > 0 && len(w.seqs)*len(p.workers) >= p.Buffer && uint64(len(w.seqs)) > w.p.window
 }
 
 // Ack handles a worker's ack; see [Producer.Ack].

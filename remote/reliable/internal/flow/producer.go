@@ -29,11 +29,14 @@ type Producer struct {
 
 	base        uint64   // the oldest unconfirmed number; the next one if there is none
 	unconfirmed [][]byte // payloads from base on
+	offsets     []int64  // for each of these, the bytes of all payloads before it
+	offered     int64    // the bytes of all payloads
 	highestSent uint64   // that this incarnation has sent, or a former one may have
 
 	session     uint64 // of the consumer; 0: none has answered
 	received    uint64 // in this session
 	upTo        uint64 // demand of this session
+	window      uint64 // the most room that an ack has shown
 	sent        uint64 // the highest number sent to this session, and not known to be lost
 	resentAfter uint64 // the received number after which all was sent again last
 	probing     bool   // a probe is on its way
@@ -76,7 +79,8 @@ func (p *Producer) limit() uint64 {
 // Offer takes a message and returns its number. The caller bounds how many are
 // unconfirmed.
 func (p *Producer) Offer(now time.Time, payload []byte) uint64 {
-	p.unconfirmed = append(p.unconfirmed, payload)
+	p.unconfirmed, p.offsets = append(p.unconfirmed, payload), append(p.offsets, p.offered)
+	p.offered += int64(len(payload))
 	p.sendAllowed(now)
 	return p.Next() - 1
 }
@@ -84,7 +88,7 @@ func (p *Producer) Offer(now time.Time, payload []byte) uint64 {
 // sendAllowed sends what may be sent, and keeps the timer running while there is anything
 // to be confirmed.
 func (p *Producer) sendAllowed(now time.Time) {
-	for limit := min(p.limit(), p.Next()-1); p.sent < limit; {
+	for limit := min(p.limit(), p.Next()-1); p.sent < limit && p.bytesInFlight() < maxInFlight; {
 		p.sent++
 		p.emit(p.sent, false)
 	}
@@ -92,8 +96,22 @@ func (p *Producer) sendAllowed(now time.Time) {
 	case len(p.unconfirmed) == 0:
 		p.wake = time.Time{}
 	case p.wake.IsZero():
-		p.wake = now.Add(p.resendInterval)
+		p.wake = now.Add(p.timeout())
 	}
+}
+
+// maxInFlight is a quarter of the transport's default queue, which a window of large messages would overflow.
+const maxInFlight = 4 << 20
+
+// bytesInFlight is what was sent and not received. There must be a message that was not sent.
+func (p *Producer) bytesInFlight() int64 {
+	first := min(max(p.received+1, p.base), p.sent+1)
+	return p.offsets[p.sent+1-p.base] - p.offsets[first-p.base]
+}
+
+// timeout adds the time that a link of 2 Mbit/s needs for a large probe.
+func (p *Producer) timeout() time.Duration {
+	return p.resendInterval + time.Duration(len(p.unconfirmed[0])/(64<<10))*time.Second/4
 }
 
 func (p *Producer) emit(seq uint64, probe bool) {
@@ -111,11 +129,11 @@ func (p *Producer) Tick(now time.Time) {
 	}
 	p.sent = max(p.sent, p.base)
 	p.emit(p.base, true)
-	p.probing = true
+	p.out[len(p.out)-1].Sent, p.probing = p.sent, true
 	if p.session != 0 { // one that never answered may come up at any moment
 		p.resendInterval = min(2*p.resendInterval, p.timing.ResendMax)
 	}
-	p.wake = now.Add(p.resendInterval)
+	p.wake = now.Add(p.timeout())
 }
 
 // Ack handles the consumer's ack. It returns an error and changes nothing if the ack is impossible,
@@ -131,6 +149,7 @@ func (p *Producer) Ack(now time.Time, a *reliablepb.Ack) error {
 	case a.Confirmed > a.Received:
 		return fmt.Errorf("flow: ack of %d received and %d confirmed", a.Received, a.Confirmed)
 	}
+	raise(&p.window, a.UpTo-min(a.UpTo, a.Received))
 	progress := p.observeSession(a.Session)
 	progress = raise(&p.received, a.Received) || progress
 	progress = raise(&p.upTo, a.UpTo) || progress
@@ -173,7 +192,7 @@ func (p *Producer) confirm(seq uint64) bool {
 	}
 	n := seq - p.base + 1
 	clear(p.unconfirmed[:n]) // the payloads are not to live as long as the slice
-	p.unconfirmed, p.base = p.unconfirmed[n:], seq+1
+	p.unconfirmed, p.offsets, p.base = p.unconfirmed[n:], p.offsets[n:], seq+1
 	return true
 }
 
