@@ -112,7 +112,11 @@ func (a *Alone) recordSends(cmd *durablepb.Command) {
 	for _, ch := range cmd.GetChanges() {
 		for _, s := range ch.GetSends() {
 			if m, err := decode(event{s.GetType(), s.GetData()}); err == nil {
-				a.sent = append(a.sent, Sent{s.GetKind(), s.GetId(), m})
+				sent := Sent{s.GetKind(), s.GetId(), m}
+				if sent.Kind == "" {
+					sent.ID = withCluster(sent.ID, a.svc.sys.Name())
+				}
+				a.sent = append(a.sent, sent)
 			}
 		}
 	}

@@ -161,7 +161,7 @@ func (h *home) scheduleResend(p *destination, now time.Time) {
 	}
 	p.backoff = min(max(2*p.backoff, minResendBackoff), limit)
 	window := retries
-	if p.backoff >= maxResendBackoff || p.ackTimeout > minAckTimeout {
+	if p.backoff >= maxResendBackoff {
 		window = probes
 	}
 	h.deliveries.set(p, window, now.Add(p.backoff))
@@ -208,6 +208,9 @@ func (h *home) handleDelivery(m *call, d *durablepb.Delivery) {
 	for _, s := range d.GetSends() {
 		if s.GetNumber() > last {
 			t := &durablepb.Taken{Shard: d.GetShard(), Number: s.GetNumber(), Low: d.GetLow()}
+			if number > last && h.atLimit(m.kind.lane()) { // the packet was admitted as one message
+				break
+			}
 			if h.isOwnSend(e, t) && time.Now().Before(e.backoff.pausedUntil) {
 				break
 			}
@@ -238,13 +241,22 @@ func (h *home) sendFailed(c *Context, p incomingSend, err error) {
 			h.svc.log.Warn("message of another entity waits", "kind", c.Kind(), "id", c.ID(), "error", err)
 		}
 	}
-	if again || h.svc.cfg.without.refusal {
-		return
+	if !again && !h.svc.cfg.without.refusal {
+		h.takeAsDeadLetter(c.entity, p, err)
 	}
-	k := c.entity.key
-	if h.propose(c.entity, Quorum, &durablepb.Change{Kind: k.kind, Id: k.id, Taken: p.taken}) == nil {
-		c.entity.markTaken(p.taken)
-		h.svc.undelivered(k, p.Send, err)
+}
+
+// expireAtFaulty gives up a send that has waited too long for its receiver to start.
+func (h *home) expireAtFaulty(e *entity, msg any) {
+	if p, ok := msg.(incomingSend); ok && !errors.Is(e.fault, ErrDiskFull) && expired(p.Send, h.began, time.Now()) {
+		h.takeAsDeadLetter(e, p, e.fault)
+	}
+}
+
+func (h *home) takeAsDeadLetter(e *entity, p incomingSend, reason error) {
+	if h.propose(e, Quorum, &durablepb.Change{Kind: e.key.kind, Id: e.key.id, Taken: p.taken}) == nil {
+		e.markTaken(p.taken)
+		h.svc.undelivered(e.key, p.Send, reason)
 	}
 }
 
@@ -279,7 +291,7 @@ func (k key) pid(sys *actor.System) *pa.PID {
 	if k.durable() {
 		return entityPID(k.kind, k.id)
 	}
-	ref, _ := actor.ParseRef[any](sys, k.id)
+	ref, _ := k.ref(sys)
 	return ref.PID()
 }
 

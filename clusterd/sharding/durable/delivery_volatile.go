@@ -15,30 +15,40 @@ import (
 
 const (
 	minAckTimeout = 10 * time.Second // doubles with each time-out
-	maxAckTimeout = 2 * time.Minute
+	maxAckTimeout = 15 * time.Minute
+
+	// The first ask for a message outlasts its repeats. A receiver with a long mailbox answers that one
+	// first, and would else be given repeats faster than it handles them.
+	firstAskTimeout = time.Hour
 
 	maxRefusedBackoff = time.Minute // between two tries
 )
 
 // askResult is the outcome of one such ask. err is nil if the message was handled.
 type askResult struct {
-	dest *destination
-	send *durablepb.Send
-	err  error
+	dest    *destination
+	send    *durablepb.Send
+	err     error
+	askedAt time.Time
 }
 
 // askVolatile gives an actor the first message that it has not handled.
 func (h *home) askVolatile(c *actor.Context[any], p *destination, s *durablepb.Send, now time.Time) {
+	first := p.sent != s.GetNumber() || p.ackTimeout == 0
 	p.sent = s.GetNumber()
-	ref, err := actor.ParseRef[any](h.svc.sys, p.to.id)
+	ref, err := p.to.ref(h.svc.sys)
 	msg, unread := decode(event{s.GetType(), s.GetData()})
 	if err = errors.Join(err, unread); err != nil { // a newer program may know the type
-		h.handleAskResult(askResult{p, s, err}, now)
+		h.handleAskResult(askResult{p, s, err, now}, now)
 		return
 	}
-	p.ackTimeout = min(max(2*p.ackTimeout, minAckTimeout), maxAckTimeout)
-	h.deliveries.set(p, retries, now.Add(2*p.ackTimeout)) // the end of the ask comes before
-	actor.AskThen(c, ref.With(msg).Ack(), p.ackTimeout, func(_ any, err error) any { return askResult{p, s, err} })
+	window, timeout := retries, firstAskTimeout
+	if p.ackTimeout = max(p.ackTimeout, minAckTimeout); !first {
+		p.ackTimeout = max(p.ackTimeout, min(2*p.ackTimeout, maxAckTimeout))
+		window, timeout = probes, p.ackTimeout
+	}
+	h.deliveries.set(p, window, now.Add(p.ackTimeout+minResendBackoff))
+	actor.AskThen(c, ref.With(msg).Ack(), timeout, func(_ any, err error) any { return askResult{p, s, err, now} })
 }
 
 // handleAskResult confirms the message, makes it a dead letter, or schedules it again.
@@ -48,19 +58,21 @@ func (h *home) handleAskResult(m askResult, now time.Time) {
 		return // of a run that has ended
 	}
 	h.releaseWindows(p)
-	if !errors.Is(m.err, actor.ErrTimeout) {
-		p.ackTimeout = 0
-	}
 	switch {
 	case m.err == nil, errors.Is(m.err, actor.ErrAnswerLost):
+		p.ackTimeout = 2 * now.Sub(m.askedAt)
 		h.handleConfirmed(&durablepb.Confirmed{Id: p.to.id, Number: m.send.GetNumber()})
 	case h.MayAct() && (h.isPermanent(p.to, m.err) || expired(m.send, p.began, now)): // to a node that was removed, all others look removed
+		p.ackTimeout = min(2*now.Sub(m.askedAt), maxAckTimeout)
 		h.abandon(p, m.send, m.err)
 	default:
 		if now.Sub(time.Unix(0, m.send.GetSince())) >= warnAfter && now.Sub(p.began) >= warnAfter {
-			h.svc.log.Warn("message of another entity waits", "to", p.to.id, "error", m.err)
+			h.svc.log.Warn("message of another entity waits", "to", withCluster(p.to.id, h.svc.sys.Name()), "error", m.err)
 		}
-		h.scheduleResend(p, now)
+		if !errors.Is(m.err, actor.ErrTimeout) { // else the repeat is scheduled
+			p.ackTimeout = 0
+			h.scheduleResend(p, now)
+		}
 	}
 }
 
@@ -75,4 +87,16 @@ func (h *home) isPermanent(to key, err error) bool {
 		reasons = append(reasons, actor.ErrNoActor, actor.ErrStopped, actor.ErrNodeRemoved) // it had no name that another one could take
 	}
 	return slices.ContainsFunc(reasons, func(r error) bool { return errors.Is(err, r) })
+}
+
+// ref returns a receiver that is not durable.
+func (k key) ref(sys *actor.System) (actor.Ref[any], error) {
+	return actor.ParseRef[any](sys, withCluster(k.id, sys.Name()))
+}
+
+// withCluster replaces the cluster's name in the text of a ref. Sends are stored without one, since the
+// data may outlive it.
+func withCluster(ref, name string) string {
+	scheme, rest, _ := strings.Cut(ref, "//")
+	return scheme + "//" + name + rest[max(0, strings.IndexAny(rest, "@/")):]
 }

@@ -38,6 +38,7 @@ func (h *home) handle(m *call) {
 	if e.fault != nil {
 		h.reject(m, e.fault)
 		h.retryTimerLater(m.msg)
+		h.expireAtFaulty(e, m.msg)
 		h.passivate(e)
 		return
 	}

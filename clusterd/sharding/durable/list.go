@@ -40,8 +40,8 @@ func (e Entry) State(into proto.Message) error {
 //
 // The entities of a shard are as they were at one moment, with all that was acknowledged
 // before; what was at [Async] may be missing until a majority has it. Where its primary
-// changes meanwhile, or the loop pauses for more than a minute, the rest is as of a later
-// moment. Each entity that is there all the time comes once.
+// changes meanwhile, or the loop takes over a minute for a page of up to 1000, the rest is as of a
+// later moment. Each entity that is there all the time comes once.
 //
 // An error is the last thing that it yields: ctx's, [ErrNotInstalled], one if Host and Proxy
 // were not given the kind, or why a shard could not be read for Config.MaxWait.

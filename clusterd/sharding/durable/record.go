@@ -181,6 +181,9 @@ func (r *record) restore(behavior any) error {
 	}
 	switch b := behavior.(type) {
 	case Stateful:
+		if r.sourced() { // its first change would erase the events
+			return fmt.Errorf("%T is Stateful, but a Sourced has stored this entity: give it a kind of another name", b)
+		}
 		if r.state == nil {
 			return nil // it has timers alone
 		}
@@ -218,7 +221,10 @@ func clearValues(m protoreflect.Message) {
 // replay restores a Sourced. Its snapshot is stored as an event is.
 func (r *record) replay(b Sourced) error {
 	if len(r.state) > 0 {
-		kind, data, _ := bytes.Cut(r.state, []byte{0})
+		kind, data, named := bytes.Cut(r.state, []byte{0})
+		if !named || !protoreflect.FullName(kind).IsValid() {
+			return fmt.Errorf("%T is Sourced, but a Stateful has stored this entity: give it a kind of another name", b)
+		}
 		m, err := decode(event{string(kind), data})
 		if err != nil {
 			return err

@@ -27,13 +27,13 @@ import (
 // What the receiver's behavior returns as an error, or a message that it does not accept,
 // is not repeated: it is a dead letter, and counts in [Status]. So is what is for an actor
 // without a name that has stopped, and what waits for a day for a kind that nobody hosts,
-// for a program that knows its type, for room among its receiver's timers, or for an actor
-// that is not durable. If such an actor fails with context.Canceled, it gets the message again. So
-// what it passes to Fail after its context has ended must wrap that error.
+// for a program that knows its type, for a receiver that cannot start or has too many timers, or for
+// an actor that is not durable. If such an actor fails with context.Canceled, it gets the message again.
+// So what it passes to Fail after its context has ended must wrap that error.
 //
 // Errors: [ErrNotFinalized]; [ErrFull] if a million messages of the shard are under way,
-// and then this message is undone; one if to is the zero Ref or an entity of a kind that is
-// not known here, or if msg cannot be stored.
+// and then this message is undone; one if to is the zero Ref, an actor of a client or an entity of a
+// kind that is not known here, or if msg cannot be stored.
 func (c *Context) Send(to actor.Addressable, msg proto.Message) error {
 	k, err := c.receiver(to)
 	switch {
@@ -65,7 +65,10 @@ func (c *Context) receiver(to actor.Addressable) (key, error) {
 		return key{}, errors.New("durable: send: to the zero Ref")
 	}
 	pid, sys := to.PID(), c.System()
-	volatile := key{id: actor.RefOf[any](sys, pid).String()}
+	volatile := key{id: withCluster(actor.RefOf[any](sys, pid).String(), "")}
+	if actor.IsTunnelAddress(pid.Address) {
+		return key{}, errors.New("durable: send: only its gateway reaches an actor of a client: publish to a topic instead")
+	}
 	if pid.Address != actor.EntityAddress {
 		return volatile, nil
 	}
