@@ -2,6 +2,7 @@ package sharding
 
 import (
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,8 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
@@ -129,6 +132,40 @@ func TestSnapshotOfANilPointer(t *testing.T) {
 		b := w.handOff(a, hosting(kind)...)
 		if got := w.ask(ref(b, kind, "x"), "read"); got != "" {
 			t.Errorf("the entity has %q, want a fresh one", got)
+		}
+	})
+}
+
+// formerMover is a version of a behavior that has a state to move.
+type formerMover struct {
+	actor.Behavior[*wrapperspb.Int64Value]
+}
+
+func (formerMover) Snapshot() (proto.Message, error) { return wrapperspb.Int64(1), nil }
+func (formerMover) Restore(proto.Message) error      { return nil }
+
+// TestMoveToAVersionWithoutMover: its entities start afresh.
+func TestMoveToAVersionWithoutMover(t *testing.T) {
+	echo := actor.Func(func(c *actor.Context[*wrapperspb.Int64Value], m *wrapperspb.Int64Value) error { c.Reply(m); return nil })
+	clustertest.Run(t, 2, func(node int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{Host(actor.NewKind("echo", func(string) actor.Behavior[*wrapperspb.Int64Value] {
+			if node == 2 {
+				return formerMover{echo()}
+			}
+			return echo()
+		}))}}
+	}, func(k *clustertest.Kit) {
+		time.Sleep(5 * time.Second)
+		for range 2 {
+			for i := range 20 {
+				ref := actor.EntityRef[*wrapperspb.Int64Value](k.Node(1).System(), "echo", fmt.Sprint(i))
+				if _, err := actor.Ask[any](k.T.Context(), ref.With(wrapperspb.Int64(1))); err != nil {
+					k.T.Fatal(err)
+				}
+			}
+			if err := k.Node(2).Close(); err != nil {
+				k.T.Fatal(err)
+			}
 		}
 	})
 }

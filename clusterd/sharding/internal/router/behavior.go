@@ -51,7 +51,9 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 		return fmt.Errorf("sharding: kind %q made no behavior", b.kind.Name)
 	}
 	if b.entity.state.GetType() != "" { // a remembered entity may have no state
-		if err := restore(b.user, b.entity.state); err != nil {
+		if err := restore(b.user, b.entity.state); err == errNoMover {
+			c.Log().Error("entity moves without its state", "kind", b.kind.Name, "id", b.entity.queue.id, "error", err)
+		} else if err != nil {
 			return fmt.Errorf("sharding: restore: %w", err)
 		}
 	}
@@ -147,11 +149,14 @@ func snapshot(behavior any, id string) (_ *shardpb.Entity, err error) {
 	return &shardpb.Entity{Id: id, Type: string(state.ProtoReflect().Descriptor().FullName()), State: data}, nil
 }
 
+// errNoMover: another version of the program has taken the snapshot. No later start would use it.
+var errNoMover = errors.New("the behavior is no Mover here")
+
 // restore gives a behavior the state that it had at its former home.
 func restore(behavior any, e *shardpb.Entity) error {
 	m, ok := behavior.(mover)
 	if !ok {
-		return fmt.Errorf("%T has no Restore", behavior)
+		return errNoMover
 	}
 	t, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(e.GetType()))
 	if err != nil {
