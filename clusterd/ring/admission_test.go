@@ -171,3 +171,23 @@ func TestStuckCallsBlockNoOthers(t *testing.T) {
 		}
 	})
 }
+
+// TestChangesOfAHotPartition: writes of different keys do not preempt each other.
+func TestChangesOfAHotPartition(t *testing.T) {
+	const keys = 900
+	withLatency(t, 20*time.Millisecond, func(k kit) {
+		var runs atomic.Int64
+		for round := range int64(2) { // the second finds the ballots forgotten
+			k.atOnce(keys, func(i int) error {
+				return words.At(k.Node(i%3+1)).Change(k.T.Context(), fmt.Sprint(i), func(v *wrapperspb.StringValue, ok bool) (*wrapperspb.StringValue, ring.Action) {
+					runs.Add(1)
+					return appendX(v, ok)
+				}, ring.Part("p"))
+			})
+			if want := (round + 1) * keys; runs.Load() != want {
+				k.T.Fatalf("%d changes took %d tries", want, runs.Load())
+			}
+			time.Sleep(5 * time.Second)
+		}
+	})
+}

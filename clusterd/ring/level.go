@@ -59,8 +59,8 @@ type writeOption func(*options)
 
 func (set writeOption) write(o *options) { set(o) }
 
-// Expire sets a value's time to live; d <= 0 means forever. It is as exact as the nodes' clocks. Merged
-// values stay until all of them have expired.
+// Expire sets a value's time to live; d <= 0 means forever. It is as exact as the nodes' clocks. A merged
+// write lasts at least as long as the values that it has read; concurrent ones expire each by itself.
 func Expire(d time.Duration) WriteOption { return writeOption(func(o *options) { o.expire = d }) }
 
 // Stamp sets a write's timestamp, between the years 1700 and 2200. The ring never raises it, so the

@@ -76,6 +76,14 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 // whose clocks nothing has expired yet.
 func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, after int64) (*ringpb.Entry, error) {
 	version, merged := &ringpb.Version{Expires: key.Expires}, &ringpb.Siblings{DeletedAt: after}
+	if held != nil && held.Siblings == nil && held.Time >= after { // written before the table merged
+		old, err := t.decode(held)
+		if err != nil {
+			return nil, err
+		}
+		value, merged.DeletedAt = t.merge(old, value), held.Time
+		version.Expires = replica.LastExpiry([]*ringpb.Version{version, {Expires: held.Expires}})
+	}
 	if held.GetSiblings() != nil && held.Siblings.DeletedAt >= after {
 		versions := liveVersions(held)
 		if len(versions) > 0 {

@@ -134,7 +134,7 @@ func (t TableAt[M]) rows(ctx context.Context, list *ringpb.Read, maxTotal int, l
 		limit = min(maxTotal, maxRows)
 	}
 	return func(yield func(Row[M], error) bool) {
-		from, to, n := list.From, list.To, 0
+		from, to, n, limit := list.From, list.To, 0, limit
 		for string(from) < string(to) {
 			q := &ringpb.Read{Table: t.table.name, From: from, To: to, Limit: uint32(limit), Reverse: list.Reverse}
 			res, err := t.service.call(ctx, replica.Request{Level: replica.Level(level), Read: q})
@@ -147,6 +147,9 @@ func (t TableAt[M]) rows(ctx context.Context, list *ringpb.Read, maxTotal int, l
 				if n++; !yield(row, err) || err != nil || n == maxTotal {
 					return
 				}
+			}
+			if res.DeletedAt != 0 { // deleted and expired rows have used up a part of the limit
+				limit = min(4*limit, maxRows)
 			}
 			switch {
 			case res.Next == "":

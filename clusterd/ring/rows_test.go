@@ -410,3 +410,34 @@ func TestMergedPutThatMayHold(t *testing.T) {
 		}
 	})
 }
+
+func TestSmallLimitBehindManyDeadRows(t *testing.T) {
+	withLatency(t, time.Millisecond, func(k kit) {
+		for i := range 300 {
+			k.put(1, fmt.Sprint(i), "x", ring.Part("q"), ring.Expire(time.Second))
+		}
+		k.put(1, "last", "x", ring.Part("q"))
+		time.Sleep(2 * time.Second)
+		begun, got := time.Now(), ""
+		for row, err := range words.At(k.Node(1)).Rows(k.T.Context(), ring.Range{Partition: "q", Limit: 1}) {
+			got += fmt.Sprintln(row.Key, err)
+		}
+		if trips := int(time.Since(begun) / (2 * time.Millisecond)); got != "last <nil>\n" || trips > 10 {
+			k.T.Errorf("got %q after %d round trips, want the last row after at most 10", got, trips)
+		}
+	})
+}
+
+func TestMergeIsAddedToATableWithData(t *testing.T) {
+	run(t, 3, inMemory, func(k kit) {
+		ctx, plain := k.T.Context(), ring.NewTable[*wrapperspb.Int64Value]("bits")
+		merging := ring.NewTable("bits", ring.Merge(func(a, b *wrapperspb.Int64Value) *wrapperspb.Int64Value {
+			return wrapperspb.Int64(a.Value | b.Value)
+		}))
+		k.atOnce(1, func(int) error { return plain.At(k.Node(1)).Put(ctx, "k", wrapperspb.Int64(8)) })
+		k.atOnce(3, func(i int) error { return merging.At(k.Node(i+1)).Put(ctx, "k", wrapperspb.Int64(1<<i)) })
+		if v, _, err := merging.At(k.Node(1)).Get(ctx, "k"); v.GetValue() != 15 {
+			k.T.Errorf("got %v, %v, want all four bits", v, err)
+		}
+	})
+}

@@ -30,7 +30,8 @@ type TableOption[M proto.Message] func(*Table[M])
 // commutative, associative, idempotent and the same on all nodes. It may modify and return a. A
 // deletion removes all earlier values, and later writes start afresh. While its tombstone stays, it may
 // also remove a later write that has not read it. That can happen at [One] on a copy that missed the
-// deletion, or at [Any] without a copy.
+// deletion, or at [Any] without a copy. A value from before the table had Merge is merged too, and
+// like a tombstone removes a write that has not read it.
 func Merge[M proto.Message](f func(a, b M) M) TableOption[M] {
 	return func(t *Table[M]) { t.merge = f }
 }

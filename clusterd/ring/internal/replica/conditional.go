@@ -24,10 +24,37 @@ type promise struct {
 	// before is the time of the highest earlier ballot. If that is above the entry, its write may be under
 	// way or on other copies: so what most copies have is not sure to stay.
 	before int64
+	round  int // Machine.rounds when it was given
 }
 
-// maxBallots is how many keys of a range have a ballot of their own.
-const maxBallots = 512
+// How many keys of a range have a ballot of their own: for a long time, and at most. To forget a
+// ballot preempts its write, if that is still under way.
+const (
+	keptBallots = 512
+	maxBallots  = 16384
+)
+
+// forgetBallots replaces the promises up to a round by one bound for all keys.
+func (r *keyRange) forgetBallots(round int) {
+	kept := map[string]promise{}
+	for pos, p := range r.ballots { // order: the highest is the same in any
+		if p.round > round {
+			kept[pos] = p
+		} else {
+			r.promisedUpTo = max(r.promisedUpTo, p.ballot.Time)
+		}
+	}
+	r.ballots = kept
+}
+
+// pruneBallots forgets promises that are over a second old, where there are many.
+func (m *Machine) pruneBallots() {
+	for _, r := range m.ranges {
+		if len(r.ballots) > keptBallots {
+			r.forgetBallots(m.rounds - 2)
+		}
+	}
+}
 
 // promiseAhead is how far the stored bound on promises runs ahead, so that few promises need a write.
 const promiseAhead = time.Second
@@ -39,10 +66,7 @@ func (m *Machine) promiseBallot(r *keyRange, pos string, b *ringpb.Stamp) bool {
 		return false
 	}
 	if len(r.ballots) >= maxBallots {
-		for _, old := range r.ballots { // order: the highest is the same in any
-			r.promisedUpTo = max(r.promisedUpTo, old.ballot.Time)
-		}
-		r.ballots = nil
+		r.forgetBallots(m.rounds)
 		if b.Time <= r.promisedUpTo {
 			return false
 		}
@@ -51,7 +75,7 @@ func (m *Machine) promiseBallot(r *keyRange, pos string, b *ringpb.Stamp) bool {
 		r.ballots = map[string]promise{}
 	}
 	if last := r.ballots[pos].ballot.GetTime(); last != b.Time {
-		r.ballots[pos] = promise{b, max(last, r.promisedUpTo)}
+		r.ballots[pos] = promise{b, max(last, r.promisedUpTo), m.rounds}
 	}
 	if b.Time > r.state.PromisedUpTo {
 		m.updateState(r, func(s *ringpb.State) { s.PromisedUpTo = b.Time + int64(promiseAhead) })

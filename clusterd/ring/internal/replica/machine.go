@@ -381,6 +381,7 @@ func (m *Machine) beginRound() {
 	if m.ID() == 0 {
 		return
 	}
+	m.pruneBallots()
 	m.trackAwayStores()
 	m.gossipProgress()
 	m.plan()
