@@ -58,6 +58,7 @@ type subscriber struct {
 // topic is what a node knows of the subscribers of one topic.
 type topic struct {
 	all    map[subscription]bool
+	refs   map[string]int    // how many subscriptions each actor has
 	groups map[string]*group // "" has those that get every message
 }
 
@@ -180,13 +181,16 @@ func (h *mediator) handleChange(old, new *spread.Entry) {
 	defer h.mu.Unlock()
 	t := h.topics[s.topic]
 	if t == nil {
-		t = &topic{all: map[subscription]bool{}, groups: map[string]*group{}}
+		t = &topic{all: map[subscription]bool{}, refs: map[string]int{}, groups: map[string]*group{}}
 		h.topics[s.topic] = t
 	}
 	if ref, err := actor.ParseRef[any](h.sys, s.ref); err == nil && t.all[s] != (new != nil) {
 		before := len(t.all)
 		t.change(s, ref.PID(), new != nil, h.sys.Address())
 		h.total += len(t.all) - before
+		if t.refs[s.ref] += len(t.all) - before; t.refs[s.ref] == 0 {
+			delete(t.refs, s.ref)
+		}
 	}
 	if len(t.all) == 0 {
 		delete(h.topics, s.topic)

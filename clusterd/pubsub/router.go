@@ -114,13 +114,5 @@ func (h *mediator) subscribed(name, ref string) bool {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	t := h.topics[name]
-	if t == nil {
-		return false
-	}
-	for group := range t.groups {
-		if t.all[subscription{name, group, ref}] {
-			return true
-		}
-	}
-	return false
+	return t != nil && t.refs[ref] > 0
 }
