@@ -16,7 +16,9 @@ import (
 type Counter struct{ table string }
 
 // NewCounter returns the counter with the given name.
-func NewCounter(name string) Counter { return Counter{"counter/" + name} }
+func NewCounter(name string) Counter { return Counter{counterPrefix + name} }
+
+const counterPrefix = "counter/"
 
 // At binds the counter to a node.
 func (c Counter) At(n *clusterd.Node) CounterAt {

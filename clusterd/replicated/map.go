@@ -154,7 +154,7 @@ type Change[V any] struct {
 	Deleted bool // the key is gone
 	// Lost means that Value was written on this node and then discarded. The node was cut off for over
 	// some minutes, so its writes could not be told from entries deleted meanwhile. Write it again if
-	// it still matters.
+	// it still matters. Deletions are discarded without notice: the old value comes back.
 	Lost bool
 }
 

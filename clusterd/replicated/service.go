@@ -3,6 +3,7 @@ package replicated
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/spread"
@@ -37,7 +38,19 @@ func StoredIn(s store.Store) Option { return storedIn{s} }
 
 type storedIn struct{ store.Store }
 
-func (s storedIn) install(t *tables.Tables) error { return t.UseStore(s.Store) }
+func (s storedIn) install(t *tables.Tables) error {
+	if err := t.UseStore(s.Store); err != nil {
+		return err
+	}
+	var sizes map[string]spread.Size
+	t.Read(func(m *spread.Machine) { sizes = m.Sizes() })
+	for table := range sizes { // order: each by itself
+		if strings.HasPrefix(table, counterPrefix) {
+			CounterAt{table: table, tables: t}.withSum(true) // the sum must hear if the store is discarded
+		}
+	}
+	return nil
+}
 
 // Install is called by clusterd.Start.
 func (h host) Install(n *clusterd.Node) error {

@@ -226,3 +226,50 @@ func TestFullStoreForgetsKeysThatCameAndWent(t *testing.T) {
 		}
 	})
 }
+
+// TestCounterAfterACutAndARestart: the node discards its store before the program uses the counter.
+func TestCounterAfterACutAndARestart(t *testing.T) {
+	var stores [4]store.Memory
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{replicated.Host(replicated.StoredIn(&stores[i]))}}
+	}, func(k *clustertest.Kit) {
+		time.Sleep(6 * time.Minute)
+		k.Split([]int{1, 2}, []int{3})
+		time.Sleep(7 * time.Minute)
+		must(k, hits.At(k.Node(3)).Add(5))
+		time.Sleep(5 * time.Second)
+		k.Kill(3)
+		k.HealAll()
+		k.Restart(3)
+		if time.Sleep(time.Minute); hits.At(k.Node(1)).Value() != 5 {
+			k.T.Errorf("got %d, want 5", hits.At(k.Node(1)).Value())
+		}
+	})
+}
+
+// TestMergedValueOutlivesItsWriters: the node that stays does not know the merge function.
+func TestMergedValueOutlivesItsWriters(t *testing.T) {
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		if i == 1 {
+			return clusterd.Config{Services: []clusterd.Service{replicated.Host()}}
+		}
+		return hosts(i)
+	}, func(k *clustertest.Kit) {
+		time.Sleep(5 * time.Second)
+		for i := 1; i <= 3; i++ {
+			k.Slow(i, i%3+1, 5*time.Millisecond)
+		}
+		for i := range 20 {
+			must(k, carts.At(k.Node(2+i%2)).Set(fmt.Sprint(i/2), []string{fmt.Sprint(i)}))
+		}
+		time.Sleep(10 * time.Second)
+		must(k, errors.Join(k.Node(2).Close(), k.Node(3).Close()))
+		k.Restart(2)
+		time.Sleep(10 * time.Second)
+		for i := range 10 {
+			if cart, _ := carts.At(k.Node(2)).Get(fmt.Sprint(i)); len(cart) != 2 {
+				k.T.Errorf("cart %d has %q, want both items", i, cart)
+			}
+		}
+	})
+}

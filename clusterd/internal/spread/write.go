@@ -222,6 +222,10 @@ func (m *Machine) resolve(old, e *Entry) *Entry {
 		if first.Stamp.Compare(last.Stamp) > 0 {
 			both.Stamp = first.Stamp
 		}
+		if old.Stamp == e.Stamp && old.Payload() != e.Payload() && both.Payload() < max(old.Payload(), e.Payload()) {
+			both.Stamp.Time++ // a member without the merge function would keep the unmerged value
+			m.observe(both.Stamp.Time)
+		}
 	}
 	if !old.Deleted && both.Value == old.Value && both.Stamp == old.Stamp && both.afterDeletion == old.afterDeletion {
 		return old
