@@ -20,7 +20,7 @@ func (m *Machine) handlePacket(in Receive) error {
 		return ErrPacket
 	}
 	if pkt.Express {
-		return m.handleExpress(&pkt)
+		return m.handleExpress(in, &pkt)
 	}
 	m.plan.newestSeen = m.plan.newestSeen.max(planVersion{pkt.PlanView, pkt.PlanNumber})
 	if p, err := m.ensurePeer(in.From); err == nil {
@@ -259,6 +259,12 @@ func (g *group) handleRaftMessage(msg *raftpb.Message) error {
 		}
 	case raftpb.MsgPreVoteResp:
 		defer g.adoptCommit(msg)
+	case raftpb.MsgAppResp:
+		// This answers an append of an earlier term. The library would take it for an empty log, and
+		// send a snapshot.
+		if msg.GetIndex() == 0 && !msg.GetReject() && msg.GetTerm() == g.term {
+			return nil
+		}
 	case raftpb.MsgTimeoutNow:
 		if g.m.cfg.Standby || g.m.disk == diskUnwritable {
 			return nil // the sender's transfer times out

@@ -27,6 +27,9 @@ type peer struct {
 	disk       diskState
 	heardAt    time.Time // when its last packet came, express ones aside
 
+	congestedAt  time.Time    // when an express Beat last went to it or came from it
+	expressItems []queuedItem // for the next express packet
+
 	standby          bool
 	supportsRecovery bool      // it answers Recovery requests
 	legacy           bool      // it is known to run an earlier release, which does not
@@ -98,6 +101,9 @@ func (g *group) send(msg *raftpb.Message) {
 		return
 	case raftpb.MsgPreVote, raftpb.MsgPreVoteResp:
 		g.attachCommit(msg)
+		g.copyToExpress(msg)
+	case raftpb.MsgVote, raftpb.MsgVoteResp, raftpb.MsgTimeoutNow:
+		g.copyToExpress(msg)
 	case raftpb.MsgApp:
 		if len(msg.GetEntries()) > 0 && (g.pausedForDisk(msg.GetTo(), isCatchUp(msg)) || g.dedupAppend(msg)) || g.maybeDelayCommit(msg) {
 			return // as if it was lost: the library retries after each heartbeat
@@ -149,6 +155,10 @@ func (m *Machine) flushPeers() {
 	for _, p := range m.peers {
 		if len(p.heartbeats) > 0 || len(p.echoes) > 0 || len(p.items) > 0 {
 			m.flushPeer(p)
+		}
+		if len(p.expressItems) > 0 {
+			m.sendExpress(&groupspb.Packet{To: p.id}, p.expressItems...)
+			p.expressItems = nil
 		}
 	}
 }

@@ -17,6 +17,8 @@ type testCluster struct {
 	// delay, if set, is how long a packet is under way.
 	delay func(from, to uint64) time.Duration
 	slow  []slowPacket
+	// expressLane spares express packets the delay.
+	expressLane bool
 	// alter, if set, changes a packet on its way.
 	alter func(data []byte) []byte
 	// late are the nodes whose disks are slow: what they have written is reported by synced.
@@ -114,7 +116,7 @@ func (tr *testCluster) ready(n *testNode) bool {
 				p.Data = tr.alter(p.Data)
 			}
 			to, in := tr.node(p.To), Receive{From: n.id, Data: p.Data, Free: tr.node(p.To).free}
-			if tr.delay != nil && tr.delay(n.id, p.To) > 0 {
+			if tr.delay != nil && tr.delay(n.id, p.To) > 0 && !(p.Express && tr.expressLane) {
 				tr.slow = append(tr.slow, slowPacket{tr.now.Add(tr.delay(n.id, p.To)), p.To, in})
 				continue
 			}

@@ -50,6 +50,11 @@ func (g *group) transferTimeout(to uint64) time.Duration {
 	if mem := g.member(to); mem != nil {
 		rtt = min(mem.rtt, g.m.cfg.Timing.Lease)
 	}
+	if to == g.m.cfg.Self { // a renewal is not aborted, so its open proposals need time to commit
+		for i := range g.members {
+			rtt = max(rtt, min(2*g.members[i].rtt, expressLeases*g.m.cfg.Timing.Lease))
+		}
+	}
 	writes := min(3*g.m.writeTime, g.m.cfg.Timing.Lease)
 	return max(g.m.cfg.Timing.TransferTimeout, writes) + rtt
 }

@@ -37,7 +37,7 @@ type Packet struct {
 	Unwritable       bool                   `protobuf:"varint,10,opt,name=unwritable,proto3" json:"unwritable,omitempty"`                                    // the sender's disk accepts no writes
 	Standby          bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`                                          // the sender is never a primary
 	Critical         bool                   `protobuf:"varint,12,opt,name=critical,proto3" json:"critical,omitempty"`                                        // the sender's disk is full, and half of its reserve is used too
-	Express          bool                   `protobuf:"varint,13,opt,name=express,proto3" json:"express,omitempty"`                                          // it may overtake others, and has only from, to and one Beat or Echo
+	Express          bool                   `protobuf:"varint,13,opt,name=express,proto3" json:"express,omitempty"`                                          // it may overtake others, and has only from, to and one Beat, one Echo or votes
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
