@@ -3,6 +3,7 @@ package durable
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -105,20 +106,21 @@ func (r *reader) lister(address string) actor.Ref[proto.Message] {
 }
 
 const (
-	pageTimeout = 5 * time.Second // for one answer
+	pageTimeout = 5 * time.Second // for an answer, before the request is repeated
 	pageRetry   = 50 * time.Millisecond
 )
 
 // next returns the next page, from whoever is the primary by now.
 func (r *reader) next(ctx context.Context) (*durablepb.Page, error) {
-	err := ErrNoPrimary
+	err, timeout := ErrNoPrimary, pageTimeout
 	for end := time.Now().Add(r.s.cfg.MaxWait); time.Now().Before(end); {
 		if at := r.s.groups.Primary(int(r.request.GetShard())); at != "" {
 			if at != r.open { // the reader draws the id, so it can give up a listing before the first answer
 				r.request.Listing, r.open = randomID(), at
+				timeout = pageTimeout
 			}
 			var page *durablepb.Page
-			if page, err = actor.Ask[*durablepb.Page](ctx, r.lister(at).With(proto.CloneOf(r.request)).Within(pageTimeout)); err == nil {
+			if page, err = actor.Ask[*durablepb.Page](ctx, r.lister(at).With(proto.CloneOf(r.request)).Within(timeout)); err == nil {
 				if n := len(page.GetEntities()); n > 0 {
 					r.request.After = page.GetEntities()[n-1].GetId()
 				}
@@ -126,6 +128,9 @@ func (r *reader) next(ctx context.Context) (*durablepb.Page, error) {
 					r.open = ""
 				}
 				return page, nil
+			}
+			if errors.Is(err, actor.ErrTimeout) {
+				timeout *= 2 // a large page on a slow link would never be in time
 			}
 		}
 		select {

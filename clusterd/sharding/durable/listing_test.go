@@ -106,3 +106,20 @@ func TestListingsCancelledBeforeTheirFirstPage(t *testing.T) {
 		}
 	})
 }
+
+// The page takes longer than the first time-out, and less than Config.MaxWait.
+func TestListingOfALargeStateOnASlowLink(t *testing.T) {
+	withBalloons(t, func(k *clustertest.Kit) {
+		writeBurst(k, 1, 3_000_000)
+		for i := 1; i <= 3; i++ {
+			k.Slow(i, i%3+1, 150*time.Millisecond)
+		}
+		for i := 1; i <= 2; i++ { // one of them is not its primary
+			for _, err := range durable.Entities(k.T.Context(), k.Node(i), balloons.Name) {
+				if err != nil {
+					k.T.Error(err)
+				}
+			}
+		}
+	})
+}
