@@ -93,6 +93,8 @@ type alarms struct {
 
 	parked          []*timer // that are due, of kinds whose lane has no room
 	unstoredRetries []*timer // to be tried again, and not in the shard's state: see timer.renewed
+
+	cannotStart map[key]bool // entities whose other timers wait for the retry too
 }
 
 // updates is what the shell has reported and the home has not yet read.

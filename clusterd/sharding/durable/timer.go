@@ -249,6 +249,12 @@ func (r *replica) popDueTimer(now time.Time) (*timer, time.Time) {
 	return t, time.Time{}
 }
 
+func (r *replica) hasTimerBefore(t time.Time) bool {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.timers.Len() > 0 && r.timers.First().due < t.UnixNano()
+}
+
 // requeueFiring puts back the timers that have fired and whose removal is not yet applied.
 func (r *replica) requeueFiring() {
 	r.mu.Lock()
@@ -284,9 +290,10 @@ func (h *home) fireDueTimers(c *actor.Context[any]) {
 			h.wakeAt(c, now.Add(leasePollInterval))
 			return
 		}
-		if !h.timerRetryAt.IsZero() && !now.Before(h.timerRetryAt) {
+		if h.timerRetryDue(now) {
 			owed := h.unstoredRetries
 			h.timerRetryAt, h.parked, h.unstoredRetries = time.Time{}, nil, nil
+			h.cannotStart = nil
 			h.rep.requeueFiring()
 			for _, t := range owed {
 				h.fire(t, now)
@@ -307,6 +314,12 @@ func (h *home) fireDueTimers(c *actor.Context[any]) {
 		}
 		h.fire(t, now)
 	}
+}
+
+// timerRetryDue reports whether to try the failed timers again. Those that were due before the retry go
+// first: the failed ones return to the front of the heap, and may take all the time until the next retry.
+func (h *home) timerRetryDue(now time.Time) bool {
+	return !h.timerRetryAt.IsZero() && !now.Before(h.timerRetryAt) && !h.rep.hasTimerBefore(h.timerRetryAt)
 }
 
 // wakeAt sets the alarm, unless it is set for an earlier time.
@@ -334,6 +347,10 @@ func (h *home) fire(t *timer, now time.Time) {
 		}
 		return
 	}
+	if h.cannotStart[t.key] {
+		h.retryTimerLater(m.msg)
+		return
+	}
 	e := h.entity(m)
 	set, ok := e.rec.timer(t.name)
 	if ok = ok && set.run == t.run && set.seq == t.seq; ok && e.fault == nil {
@@ -345,6 +362,12 @@ func (h *home) fire(t *timer, now time.Time) {
 	}
 	if ok || h.svc.cfg.without.arming {
 		h.handle(m)
+	}
+	if ok && e.fault != nil {
+		if h.cannotStart == nil {
+			h.cannotStart = map[key]bool{}
+		}
+		h.cannotStart[t.key] = true
 	}
 }
 
