@@ -441,3 +441,28 @@ func TestMergeIsAddedToATableWithData(t *testing.T) {
 		}
 	})
 }
+
+// TestMergeAfterAFutureStamp: the stamp stays with its key, and does not move the clock of the ring.
+func TestMergeAfterAFutureStamp(t *testing.T) {
+	withLatency(t, time.Millisecond, func(k kit) {
+		ctx, plain := k.T.Context(), ring.NewTable[*wrapperspb.StringValue]("carts").At(k.Node(1))
+		want := func(items string) {
+			if v, _, err := carts.At(k.Node(2)).Get(ctx, "k", ring.All); err != nil || v.GetValue() != items {
+				k.T.Errorf("got %v, %v, want %q", v, err, items)
+			}
+		}
+		k.atOnce(1, func(int) error {
+			return plain.Put(ctx, "k", wrapperspb.String("old"), ring.Stamp(time.Now().AddDate(1, 0, 0)))
+		})
+		for _, items := range []string{"0 1 2 old", "0 1 2"} { // after a value, then after a deletion
+			k.atOnce(3, func(i int) error { return carts.At(k.Node(i+1)).Put(ctx, "k", wrapperspb.String(fmt.Sprint(i))) })
+			want(items)
+			k.atOnce(1, func(int) error { return carts.At(k.Node(3)).Delete(ctx, "k") })
+			want("")
+		}
+		k.put(2, "other", "1")
+		time.Sleep(time.Second)
+		k.put(2, "other", "2", ring.Stamp(time.Now()))
+		k.get(1, "other", "2")
+	})
+}

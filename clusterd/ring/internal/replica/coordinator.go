@@ -106,7 +106,9 @@ func (m *Machine) Expire(now time.Time, id uint64) {
 // stamp that the program gave stays.
 func (m *Machine) stamped(op *operation, above int64) *ringpb.Entry {
 	old := op.Write
-	m.observe(old.Siblings.GetDeletedAt())
+	if old.Siblings != nil {
+		above = max(above, old.Siblings.DeletedAt)
+	}
 	now := m.stamp()
 	e := &ringpb.Entry{
 		Table: old.Table, Partition: old.Partition, Key: old.Key, Value: old.Value, Deleted: old.Deleted, Expires: old.Expires,

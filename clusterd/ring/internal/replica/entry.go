@@ -91,6 +91,9 @@ func joinVersions(a, b *ringpb.Entry) *ringpb.Entry {
 		Table: a.Table, Partition: a.Partition, Key: a.Key, Time: a.Time, Node: a.Node, Expires: LastExpiry(all),
 		Siblings: &ringpb.Siblings{DeletedAt: max(a.Siblings.DeletedAt, b.Siblings.DeletedAt), Versions: all},
 	}
+	if at := max(writeTime(a), writeTime(b)); at != out.Time {
+		out.WrittenAt = at
+	}
 	for _, e := range []*ringpb.Entry{a, b} {
 		if sumOf(e) == sumOf(out) {
 			return e

@@ -24,7 +24,7 @@ func TestJoin(t *testing.T) {
 				e.Value = []byte{byte(rng.IntN(2))}
 			default:
 				v := &ringpb.Version{Id: uint64(i), Expires: rng.Int64N(4)}
-				e.Expires = v.Expires
+				e.Expires, e.WrittenAt = v.Expires, rng.Int64N(e.Time)
 				for id := range i {
 					if rng.IntN(3) == 0 {
 						v.Includes = append(v.Includes, uint64(id))
