@@ -191,3 +191,18 @@ func TestChangesOfAHotPartition(t *testing.T) {
 		}
 	})
 }
+
+// TestWritesOutliveARestart: the answer to one repeat does not cost the later writes their turn.
+func TestWritesOutliveARestart(t *testing.T) {
+	run(t, 3, onDisks(newStores(3)), func(k kit) {
+		time.Sleep(20 * time.Second)
+		k.Kill(3)
+		var restart sync.WaitGroup
+		defer restart.Wait()
+		restart.Go(func() { time.Sleep(500 * time.Millisecond); k.Restart(3) })
+		k.atOnce(20, func(i int) error {
+			time.Sleep(time.Duration(i) * 25 * time.Millisecond)
+			return words.At(k.Node(1)).Put(k.T.Context(), fmt.Sprint(i), wrapperspb.String("x"), ring.All)
+		})
+	})
+}

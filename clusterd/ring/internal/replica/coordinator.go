@@ -61,6 +61,7 @@ type operation struct {
 	sent      bool // the request was sent at least once
 	resends   int
 	resendAt  time.Time
+	postponed []string // copies whose repeat is due once they are not backlogged
 	replies   map[string]*reply
 	digests   map[string]*ringpb.ReadReply // answers without their entries, which are large
 	repairing bool                         // read repair is in progress
@@ -160,7 +161,7 @@ func (m *Machine) startOp(op *operation) {
 		m.finishOp(op, Result{Err: ErrDiskFull})
 		return
 	}
-	m.sendOp(op, false)
+	m.sendOp(op)
 }
 
 func (m *Machine) isReachable(store string) bool {
@@ -168,19 +169,40 @@ func (m *Machine) isReachable(store string) bool {
 }
 
 // sendOp sends the request to the copies that have not replied.
-func (m *Machine) sendOp(op *operation, repeat bool) {
-	op.sent = true
-	op.resendAt = m.now.Add(op.backoff() + min(time.Duration(m.inflightBytes)*slowLink, maxQueued))
+func (m *Machine) sendOp(op *operation) {
+	op.sent, op.postponed = true, nil
+	m.scheduleResend(op)
 	for _, c := range op.r.copies() {
-		switch {
-		case op.replies[c] != nil || op.digests[c] != nil || m.isTransferring(op, c):
-		case repeat && m.isBacklogged(c, op):
-		case op.Write != nil:
-			m.sendPacket(op.packetTo(c), &ringpb.Packet_Write{Write: &ringpb.Write{Entry: op.Write, Conditional: op.Ballot.Stamp != nil}})
-		case m.isFull(c) && op.resends == 0 && !op.Prepare && !m.needsFullCopy(op): // it may be far behind
-		default:
-			m.sendPacket(op.packetTo(c), &ringpb.Packet_Read{Read: op.Read})
+		m.sendTo(op, c)
+	}
+}
+
+// sendPostponed repeats the request to the copies that have worked off their backlog.
+func (m *Machine) sendPostponed(op *operation) {
+	left := op.postponed[:0]
+	for _, c := range op.postponed {
+		if m.isBacklogged(c, op) {
+			left = append(left, c)
+		} else {
+			m.sendTo(op, c)
 		}
+	}
+	op.postponed = left
+}
+
+func (m *Machine) scheduleResend(op *operation) {
+	op.resendAt = m.now.Add(op.backoff() + min(time.Duration(m.inflightBytes)*slowLink, maxQueued))
+}
+
+// sendTo sends the request to one copy, unless that has replied.
+func (m *Machine) sendTo(op *operation, c string) {
+	switch {
+	case op.replies[c] != nil || op.digests[c] != nil || m.isTransferring(op, c):
+	case op.Write != nil:
+		m.sendPacket(op.packetTo(c), &ringpb.Packet_Write{Write: &ringpb.Write{Entry: op.Write, Conditional: op.Ballot.Stamp != nil}})
+	case m.isFull(c) && op.resends == 0 && !op.Prepare && !m.needsFullCopy(op): // it may be far behind
+	default:
+		m.sendPacket(op.packetTo(c), &ringpb.Packet_Read{Read: op.Read})
 	}
 }
 
@@ -194,7 +216,7 @@ func (op *operation) packetTo(store string) *ringpb.Packet {
 func (m *Machine) tickOps() {
 	var due []*operation
 	for _, op := range m.ops { // order: sorted below
-		if !m.now.Before(op.resendAt) || op.phase != op.r.phase() || !m.now.Before(op.Deadline) {
+		if !m.now.Before(op.resendAt) || op.phase != op.r.phase() || !m.now.Before(op.Deadline) || len(op.postponed) > 0 {
 			due = append(due, op)
 		}
 	}
@@ -205,11 +227,15 @@ func (m *Machine) tickOps() {
 			m.expireOp(op)
 		case op.phase != op.r.phase() || !op.sent:
 			m.startOp(op)
+		case m.now.Before(op.resendAt):
+			m.sendPostponed(op)
 		case op.preempted():
 			m.finishOp(op, Result{Err: ErrConflict})
 		default:
 			op.resends++
-			m.sendOp(op, true)
+			op.postponed = slices.Clone(op.r.copies())
+			m.scheduleResend(op)
+			m.sendPostponed(op)
 			m.sendTransfers(op)
 		}
 	}
@@ -283,7 +309,7 @@ func (m *Machine) handleWriteReply(p *ringpb.Packet, w *ringpb.WriteReply) {
 		op.Write = m.stamped(op, above)
 		op.replies, op.restamped = map[string]*reply{}, true
 		op.round++
-		m.sendOp(op, false)
+		m.sendOp(op)
 	case taken >= need:
 		m.finishOp(op, Result{})
 	}
