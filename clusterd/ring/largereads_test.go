@@ -83,3 +83,11 @@ func TestLargeReadsOutliveTheirSource(t *testing.T) {
 		k.atOnce(200, func(int) error { return read(2 * time.Second) })
 	})
 }
+
+// TestLargeReadsLeaveASlowSource: it keeps answering, but needs 6 s for its window.
+func TestLargeReadsLeaveASlowSource(t *testing.T) {
+	withRemoteValue(t, 2e5, time.Millisecond, func(k kit, read func(time.Duration) error) {
+		time.AfterFunc(10*time.Millisecond, func() { k.Slow(1, 2, 100*time.Millisecond) })
+		k.atOnce(80, func(int) error { return read(2 * time.Second) })
+	})
+}

@@ -15,6 +15,9 @@ import (
 // 16, of which writes take 8.
 const windowDigests = 256
 
+// keepIdle is how long an unused window is kept for its latency: until each read was due once more.
+const keepIdle = resendAfter << maxDoublings
+
 // window has the transfers with one copy. As in TCP, one timer runs for the oldest.
 type window struct {
 	inflight []transfer
@@ -44,6 +47,21 @@ func (m *Machine) hasRoom(w *window) bool { return w.bytes < windowDigests*m.cfg
 
 func (m *Machine) isTransferring(op *operation, store string) bool {
 	return m.windows[store].indexOf(op.ID, op.round) >= 0
+}
+
+// awaitsFetch reports whether a read has a fetch under way, and should not begin one from a store. It
+// does hedge once that fetch has taken twice as long as the store's last transfer.
+func (m *Machine) awaitsFetch(op *operation, store string) bool {
+	other := m.windows[store]
+	mayHedge := other != nil && other.latency > 0 && m.hasRoom(other)
+	return slices.ContainsFunc(op.r.copies(), func(c string) bool {
+		w := m.windows[c]
+		i := w.indexOf(op.ID, op.round)
+		if i < 0 || op.replies[c] != nil {
+			return false
+		}
+		return !mayHedge || m.now.Sub(w.inflight[i].sentAt) < max(resendAfter, 2*other.latency)
+	})
 }
 
 // beginTransfer reports whether a read may move size bytes now. If the window is full, the read is
@@ -107,7 +125,7 @@ func (m *Machine) tickWindows() {
 				m.sendTransfers(op)
 			}
 		}
-		if m.resumeWaiting(w); len(w.inflight) == 0 {
+		if m.resumeWaiting(w); len(w.inflight) == 0 && m.now.Sub(w.lostAt) > keepIdle {
 			delete(m.windows, store)
 		}
 	}

@@ -69,12 +69,11 @@ func (op *operation) matchDigests() {
 // sendTransfers asks one copy for the entries behind its digest, and later the copies whose digests
 // differ. It also sends the read repairs.
 func (m *Machine) sendTransfers(op *operation) {
-	fetching := func(c string) bool { return op.replies[c] == nil && m.isTransferring(op, c) }
 	for _, c := range op.r.copies() {
 		switch a, l := op.replies[c], op.digests[c]; {
 		case a != nil:
 			m.sendRepair(op, c, a)
-		case l == nil || slices.ContainsFunc(op.r.copies(), fetching):
+		case l == nil || m.awaitsFetch(op, c):
 		case m.beginTransfer(op, c, int(l.Size)):
 			delete(op.digests, c)
 			q := proto.CloneOf(op.Read)
