@@ -191,8 +191,8 @@ func (b *consumer[M]) Receive(c *actor.Context[any], m any) error {
 
 func (b *consumer[M]) handleLetter(c *actor.Context[any], l *reliablepb.Letter) error {
 	replyTo := l.ReplyTo
-	if replyTo == "" {
-		replyTo = actor.RefOf[any](c.System(), c.Proto().Sender()).String()
+	if sender := c.Proto().Sender(); sender != nil && l.ReplyToSender {
+		replyTo = actor.RefOf[any](c.System(), sender).String()
 	}
 	if len(l.Producer) > maxText || !b.rememberAckTarget(c, l.Producer, replyTo) {
 		b.logRefused(c, l.Producer, errors.New("there is no ref to answer to"))

@@ -282,11 +282,12 @@ func (b *producer) handleReady(c *actor.Context[any]) {
 // send tells a letter where its ack goes. A client is reached only through its gateway, which rewrites
 // the sender of a message, but not a ref inside it.
 func (b *producer) send(c *actor.Context[any], to actor.Ref[any], l *reliablepb.Letter) {
+	l.ReplyTo = b.self
 	if sys := c.System(); actor.IsTunnelAddress(sys.Address()) {
+		l.ReplyToSender = true
 		sys.Proto().Root.RequestWithCustomSender(to.PID(), l, c.Self().PID())
 		return
 	}
-	l.ReplyTo = b.self
 	to.Tell(l)
 }
 

@@ -39,10 +39,12 @@ type Letter struct {
 	Base uint64 `protobuf:"varint,5,opt,name=base,proto3" json:"base,omitempty"`
 	// Probe is set when the letter was resent after a timeout. The answer must say what
 	// is missing.
-	Probe         bool   `protobuf:"varint,6,opt,name=probe,proto3" json:"probe,omitempty"`
-	ReplyTo       string `protobuf:"bytes,7,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"` // the text of the producer's ref; empty: the letter's sender
-	Message       []byte `protobuf:"bytes,8,opt,name=message,proto3" json:"message,omitempty"`                // a google.protobuf.Any
-	Sent          uint64 `protobuf:"varint,9,opt,name=sent,proto3" json:"sent,omitempty"`                     // of a probe: the highest number sent before it; 0 = unknown
+	Probe   bool   `protobuf:"varint,6,opt,name=probe,proto3" json:"probe,omitempty"`
+	ReplyTo string `protobuf:"bytes,7,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"` // the text of the producer's ref
+	Message []byte `protobuf:"bytes,8,opt,name=message,proto3" json:"message,omitempty"`                // a google.protobuf.Any
+	Sent    uint64 `protobuf:"varint,9,opt,name=sent,proto3" json:"sent,omitempty"`                     // of a probe: the highest number sent before it; 0 = unknown
+	// Set by a client, whose ref works only at its gateway: answer the letter's sender, if it has one.
+	ReplyToSender bool `protobuf:"varint,10,opt,name=reply_to_sender,json=replyToSender,proto3" json:"reply_to_sender,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -138,6 +140,13 @@ func (x *Letter) GetSent() uint64 {
 		return x.Sent
 	}
 	return 0
+}
+
+func (x *Letter) GetReplyToSender() bool {
+	if x != nil {
+		return x.ReplyToSender
+	}
+	return false
 }
 
 // Ack is a consumer's answer. Its numbers are cumulative, so acks may be lost, duplicated and
@@ -250,7 +259,7 @@ var File_pando_remote_reliable_reliable_proto protoreflect.FileDescriptor
 
 const file_pando_remote_reliable_reliable_proto_rawDesc = "" +
 	"\n" +
-	"$pando/remote/reliable/reliable.proto\x12\x18pando.remote.reliable.v1\"\xd7\x01\n" +
+	"$pando/remote/reliable/reliable.proto\x12\x18pando.remote.reliable.v1\"\xff\x01\n" +
 	"\x06Letter\x12\x1a\n" +
 	"\bproducer\x18\x01 \x01(\tR\bproducer\x12\x16\n" +
 	"\x06stream\x18\x02 \x01(\x06R\x06stream\x12\x14\n" +
@@ -260,7 +269,9 @@ const file_pando_remote_reliable_reliable_proto_rawDesc = "" +
 	"\x05probe\x18\x06 \x01(\bR\x05probe\x12\x19\n" +
 	"\breply_to\x18\a \x01(\tR\areplyTo\x12\x18\n" +
 	"\amessage\x18\b \x01(\fR\amessage\x12\x12\n" +
-	"\x04sent\x18\t \x01(\x04R\x04sent\"\xd0\x01\n" +
+	"\x04sent\x18\t \x01(\x04R\x04sent\x12&\n" +
+	"\x0freply_to_sender\x18\n" +
+	" \x01(\bR\rreplyToSender\"\xd0\x01\n" +
 	"\x03Ack\x12\x1a\n" +
 	"\bproducer\x18\x01 \x01(\tR\bproducer\x12\x16\n" +
 	"\x06stream\x18\x02 \x01(\x06R\x06stream\x12\x14\n" +
