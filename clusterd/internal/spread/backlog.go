@@ -13,6 +13,7 @@ import (
 const (
 	maxBacklog = 4 << 20              // bytes; a quarter of the transport's queue
 	slowByte   = 4 * time.Microsecond // what a byte may take, through all relays
+	maxAwaited = maxInflight / 3      // pushes to a link that lags alone
 )
 
 // backlog has the pushes that a peer has not answered, in the order of the link.
@@ -81,19 +82,25 @@ func (b *backlog) answered(now time.Time, ticket uint64) {
 	}
 }
 
-// inTransitUntil implements gossip.TreeConfig.InTransitUntil.
+// inTransitUntil implements gossip.TreeConfig.InTransitUntil. Each awaited push keeps a batch in flight,
+// so one slow or dead member must not have so many that no new batch can begin.
 func (m *Machine) inTransitUntil(peer member.Node, ticket uint64) time.Time {
-	if b := m.backlogTo(peer); b.indexOf(ticket) >= 0 {
-		return b.lostAt
+	b, isBusy := m.backlogTo(peer), func(b *backlog) bool { return len(b.pushes) > maxAwaited/2 }
+	if i := b.indexOf(ticket); i < 0 || i >= maxAwaited && !m.mostBacklogs(isBusy) {
+		return time.Time{}
 	}
-	return time.Time{}
+	return b.lostAt
 }
 
 // congested reports whether most backlogs are full. New batches then wait.
 func (m *Machine) congested() bool {
-	full := 0
+	return m.mostBacklogs(func(b *backlog) bool { return b.bytes >= maxBacklog })
+}
+
+func (m *Machine) mostBacklogs(match func(*backlog) bool) bool {
+	n := 0
 	for peer := range m.push.backlogs { // order: they are only counted
-		full += boolInt(m.backlogTo(peer).bytes >= maxBacklog)
+		n += boolInt(match(m.backlogTo(peer)))
 	}
-	return 2*full > len(m.push.backlogs)
+	return 2*n > len(m.push.backlogs)
 }
