@@ -239,3 +239,32 @@ func TestEntityThatWatchesWhatIsGone(t *testing.T) {
 		}
 	})
 }
+
+// Failed starts are forgotten once the entity has worked: messages wait in each outage anew.
+func TestSecondOutage(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var down atomic.Bool
+		kind := actor.NewKind("starting", func(string) actor.Behavior[*text] {
+			return &starter{startFunc: func(*actor.Context[*text]) error {
+				if down.Load() {
+					return errors.New("no database")
+				}
+				return nil
+			}}
+		})
+		r := ref(w.start("a:1", hosting(kind)...), kind, "x")
+		w.decide(0)
+		w.settle()
+		for _, line := range []string{"first", "second"} {
+			down.Store(true)
+			r.Tell(wrapperspb.String("fail"))
+			r.Tell(wrapperspb.String(line))
+			time.Sleep(time.Second)
+			down.Store(false)
+			time.Sleep(time.Minute)
+			if got := w.ask(r, "read"); got != line {
+				t.Errorf("the entity has %q, want %q", got, line)
+			}
+		}
+	})
+}

@@ -70,6 +70,9 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 	case startFailed: // the next one will begin with it
 		q.restored = e.state
 	}
+	if worked {
+		q.retry = nil // of an earlier outage
+	}
 	var lost []bufferedMessage
 	reason := ErrStopped
 	switch {
