@@ -1,6 +1,7 @@
 package sharding
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"sync/atomic"
@@ -265,6 +266,33 @@ func TestSecondOutage(t *testing.T) {
 			if got := w.ask(r, "read"); got != line {
 				t.Errorf("the entity has %q, want %q", got, line)
 			}
+		}
+	})
+}
+
+// An entity that has moved and then stops itself in a callback of Go is forgotten too.
+func TestStopAfterWorkAfterAMove(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var finished atomic.Int64
+		work := func(context.Context) (any, error) { time.Sleep(time.Second); return nil, nil }
+		kind := actor.NewKind("job", func(string) actor.Behavior[*text] {
+			return &movingStarter{startFunc: func(c *actor.Context[*text]) error {
+				actor.Go(c, work, func(any, error) *text {
+					finished.Add(1)
+					c.Stop()
+					return c.None()
+				})
+				return nil
+			}}
+		})
+		a := w.start("a:1", hosting(kind)...)
+		w.decide(0)
+		w.settle()
+		w.ask(ref(a, kind, "x"), "begin")
+		w.handOff(a, hosting(kind)...)
+		time.Sleep(time.Minute)
+		if got := finished.Load(); got != 1 {
+			t.Errorf("the job was finished %d times, want once", got)
 		}
 	})
 }

@@ -65,7 +65,6 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 
 // Receive passes a message on.
 func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
-	b.entity.gotMessage = true // the entity cannot tell a timer that brings a message from one that does not
 	lease := b.entity.tokens.lease.Load()
 	err := b.user.Receive(c, m)
 	if err != nil && lease.Err() != nil && !errors.As(err, new(*actor.Failure)) {

@@ -34,7 +34,7 @@ type entity struct {
 	paused        bool            // it waits for the lease
 	stopping      bool            // it was told to stop
 	started       bool            // its behavior has started
-	gotMessage    bool            // it was given a message, a timer's too
+	gotMessage    bool            // it was given a message, a timer's tick, or a result of Go or AskThen
 	owingSince    uint32          // since when it has done nothing but owe answers; 0 = it does not
 	gotTerminated bool            // of an actor that it watches
 	measureNext   bool            // the next message is timed
@@ -129,6 +129,9 @@ func (e *entity) InvokeUserMessage(msg any) {
 func (e *entity) handle(msg any) {
 	if (!e.gotMessage || e.owingSince != 0) && isUserMessage(msg) {
 		e.gotMessage, e.owingSince = true, 0
+	}
+	if !e.gotMessage {
+		_, e.gotMessage = msg.(mailbox.Carrier)
 	}
 	if e.measureNext {
 		e.invokeTimed(msg)
