@@ -113,6 +113,10 @@ func (c *Context[M]) Become(b Behavior[M]) {
 	if b == nil {
 		panic("actor: Become(nil)")
 	}
+	if wrapper, ok := c.cell.behavior.(interface{ ReplaceWrapped(Behavior[M]) }); ok { // that of an entity
+		wrapper.ReplaceWrapped(b)
+		return
+	}
 	c.cell.behavior = b
 }
 

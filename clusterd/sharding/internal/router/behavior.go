@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -32,6 +33,7 @@ type behavior[M any] struct {
 	kind     *actor.Kind[M]
 	entity   *entity
 	user     actor.Behavior[M] // nil until started
+	first    actor.Behavior[M] // what the kind made; nil until Become is called
 	restored bool              // it began with a state from elsewhere
 }
 
@@ -74,6 +76,14 @@ func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
 	return err
 }
 
+// ReplaceWrapped is called by Context.Become, so that the wrapper stays in place.
+func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
+	if b.first == nil {
+		b.first = b.user
+	}
+	b.user = next
+}
+
 // Stopped takes the snapshot if the entity moves, then calls the user's Stopped. An entity that
 // never started keeps the state that it arrived with. One that stops itself before its first
 // message counts as never started.
@@ -93,7 +103,7 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 func (b *behavior[M]) saveState(c *actor.Context[M]) {
 	q := b.entity.queue
 	var state *shardpb.Entity
-	if !b.entity.failed {
+	if !b.entity.failed && b.hasFirstBehavior() {
 		var err error
 		if state, err = snapshot(b.user, q.id); err != nil {
 			c.Log().Error("entity moves without its state", "kind", b.kind.Name, "id", q.id, "error", err)
@@ -103,6 +113,12 @@ func (b *behavior[M]) saveState(c *actor.Context[M]) {
 		state = &shardpb.Entity{Id: q.id}
 	}
 	b.entity.state = state
+}
+
+// hasFirstBehavior reports whether the behavior is the one that the kind made. The state of another
+// might not suit its Restore.
+func (b *behavior[M]) hasFirstBehavior() bool {
+	return b.first == nil || reflect.ValueOf(b.user).Comparable() && b.user == b.first
 }
 
 // Terminated calls the user's Terminated, if there is one.
