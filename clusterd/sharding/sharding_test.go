@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/remote"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -408,6 +409,36 @@ func TestAnswerAfterDetour(t *testing.T) {
 		wg.Wait()
 		if s := stats(a); s.Kinds[0].Entities == 0 {
 			t.Errorf("stats of the newcomer %+v, want entities", s)
+		}
+	})
+}
+
+// The transport learns of a removal before the table does. A Send waits for the new home meanwhile,
+// as long as a buffered message would.
+func TestSendToARemovedHome(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		a, b := w.start("a:1", hosting(plain)...), w.start("b:1", hosting(plain)...)
+		w.decide(0)
+		w.settle()
+		r := ref(a, plain, w.idAt(b, plain.Name, 0))
+		b.crash()
+		a.remote.Removed(remote.Node(b.self))
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		begun := time.Now()
+		err := r.Send(ctx, wrapperspb.String("refused"))
+		if took := time.Since(begun).Round(time.Second); !errors.Is(err, actor.ErrNodeRemoved) || took != 10*time.Second {
+			t.Errorf("without a new home: Send() = %v after %v, want %v after 10s", err, took, actor.ErrNodeRemoved)
+		}
+		sent := make(chan error, 1)
+		go func() { sent <- r.Send(ctx, wrapperspb.String("kept")) }()
+		w.settle()
+		w.decide(0)
+		if err := <-sent; err != nil {
+			t.Errorf("with a new home: Send() = %v, want nil", err)
+		}
+		if got := w.ask(r, "read"); got != "kept" {
+			t.Errorf("the entity has %q, want kept", got)
 		}
 	})
 }
