@@ -53,6 +53,7 @@ type Client struct {
 	lastGateway  atomic.Value                        // the address of the member that has last answered
 	superseded   atomic.Bool                         // another program has taken this one's place there; never cleared, or the two would take it in turns
 	inflight     atomic.Pointer[inflight]            // nil unless a ping is under way
+	asking       sync.WaitGroup                      // goroutines that wait for answers to pings
 	subs         *subscriptions
 	gatewayEpoch atomic.Uint64 // identifies the current gateway in delivery ids
 	watcher      actor.Ref[any]
@@ -160,6 +161,7 @@ func (c *Client) Close() error {
 func (c *Client) shutdown() error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
+	defer c.asking.Wait() // closing the system ends their asks
 	return errors.Join(c.remote.Load().Close(ctx), c.sys.Close(ctx))
 }
 

@@ -163,3 +163,23 @@ func TestFarGatewayLeaves(t *testing.T) {
 		all.Wait()
 	})
 }
+
+// TestLateAnswersToPings: pings are repeated while a burst delays their answers. Only the first
+// answer is needed, but the others are no dead letters.
+func TestLateAnswersToPings(t *testing.T) {
+	clustertest.Run(t, 1, nodes, func(k *clustertest.Kit) {
+		c := connectOver(k, slow(k, 200*time.Millisecond), "", 1)
+		defer c.Close()
+		for range 150 {
+			client.Publish(c, news, wrapperspb.String(strings.Repeat(" ", 10_000)))
+		}
+		for range 100 { // these come between the pings
+			client.Publish(c, news, wrapperspb.String(strings.Repeat(" ", 10_000)))
+			time.Sleep(50 * time.Millisecond)
+		}
+		time.Sleep(10 * time.Second)
+		if got := c.System().DeadLetters(); got != (actor.DeadLetterCounts{}) {
+			k.T.Errorf("got dead letters %+v, want none", got)
+		}
+	})
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -73,9 +72,8 @@ var noChange = []byte(`{"has":-1}`)
 
 // exchange sends a ping and returns the reply. It keeps pinging meanwhile, or the session would
 // expire. It repeats the same ping if that is repeatable, and sends noChange otherwise.
+// Unanswered asks outlive the call, up to maxReplyWait, so that late answers are no dead letters.
 func (c *Client) exchange(ctx context.Context, at string, question []byte, repeatable bool) ([]byte, error) {
-	var asking sync.WaitGroup
-	defer asking.Wait()
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	w := &inflight{address: at, silence: time.AfterFunc(silenceTimeout, func() { end(errSilent) })}
@@ -86,16 +84,16 @@ func (c *Client) exchange(ctx context.Context, at string, question []byte, repea
 	var answer atomic.Pointer[[]byte]
 	to := actor.RefOf[any](c.sys, &pa.PID{Address: at, Id: prefix + "hello//"})
 	for text, counts := question, true; ctx.Err() == nil; {
-		request, decides := to.With(actor.ProtocolBytes(text)).Within(maxReplyWait), counts
-		asking.Go(func() {
-			got, err := actor.Ask[[]byte](ctx, request)
-			if decides && err == nil {
-				answer.Store(&got)
-			}
-			if decides {
+		reply := actor.AskFuture[[]byte](context.WithoutCancel(ctx), to.With(actor.ProtocolBytes(text)).Within(maxReplyWait))
+		if counts {
+			c.asking.Go(func() {
+				got, err := reply.Result()
+				if err == nil {
+					answer.Store(&got)
+				}
 				end(err)
-			}
-		})
+			})
+		}
 		pause, cancel := context.WithTimeout(ctx, pingEvery)
 		<-pause.Done()
 		cancel()
