@@ -44,10 +44,10 @@ func (p *proxy) PostUserMessage(msg any) {
 	p.closableMailbox.PostUserMessage(msg)
 }
 
-// Receive forwards a message to the client.
-func (p *proxy) Receive(_ *actor.Context[any], m any) error {
+// Receive forwards a message to the client, with its asker if it comes from a router.
+func (p *proxy) Receive(c *actor.Context[any], m any) error {
 	p.queued.Add(-sizeOf(m))
-	p.sys.Proto().Root.Send(p.to, m)
+	c.Forward(actor.RefOf[any](p.sys, p.to))
 	return nil
 }
 
