@@ -146,7 +146,11 @@ func (g *group) handleRecovery(from uint64, in *groupspb.Recovery) error {
 		g.promiseTerm(from, in)
 	case !g.conf.isMember(from) && in.Blank:
 		if g.established && g.m.now.Before(g.leaseEnd()) { // the group does not depend on the sender
-			g.sendItem(from, &groupspb.Item{RecoveryReply: &groupspb.RecoveryReply{Boot: in.Boot, Term: g.term, Leads: true}}, 0)
+			reply := &groupspb.RecoveryReply{Boot: in.Boot, Term: g.term, Leads: true}
+			if slices.Contains(g.removedInTerm, from) {
+				reply.Term++
+			}
+			g.sendItem(from, &groupspb.Item{RecoveryReply: reply}, 0)
 		}
 	case !g.conf.isMember(from):
 		return g.handleAsk(from, &groupspb.Ask{Term: in.CurrentTerm})
@@ -264,7 +268,8 @@ func (g *group) handleRecoveryReply(from uint64, in *groupspb.RecoveryReply) err
 	end := logPosition{in.LastTerm, in.LastIndex}
 	switch {
 	case in.Leads && in.LastIndex == 0:
-		g.finishRecovery(end, 0, false) // it was no member
+		g.raiseTerm(max(g.term, in.Term)) // it is no member, and must reject late snapshots: see handleGone
+		g.finishRecovery(end, 0, false)
 	case in.Leads && in.Term >= g.term:
 		g.step(&raftpb.Message{ // adopt the term, to reject earlier leaders
 			Type: raftpb.MsgHeartbeat.Enum(), From: new(from), To: new(g.m.cfg.Self),

@@ -209,3 +209,32 @@ func TestRemovedMemberReturnsToABusyGroup(t *testing.T) {
 		})
 	}
 }
+
+// TestLateSnapshotAfterABlankCopy: the disk of a removed member goes back to before it joined, and so
+// loses the term that made it reject snapshots from its time in the group.
+func TestLateSnapshotAfterABlankCopy(t *testing.T) {
+	tr := newTestCluster(t, 4, Config{Shards: 1})
+	tr.create(0, 1, 2, 3)
+	tr.run(time.Second)
+	var late []Receive
+	tr.alter = func(data []byte) []byte {
+		if p := new(groupspb.Packet); proto.Unmarshal(data, p) == nil && slices.ContainsFunc(p.Items, func(i *groupspb.Item) bool { return i.Part != nil }) {
+			late = append(late, Receive{From: p.From, Data: data})
+		}
+		return data
+	}
+	for view, members := range [][]uint64{{1, 2, 3, 4}, {1, 2, 3}} {
+		tr.plan(uint64(view+1), members...)
+		tr.run(10 * time.Second)
+	}
+	tr.rewind(4, newDisk(), true)
+	for range 2 { // the first time it only learns of the group, and recovers
+		tr.node(4).inbox = slices.Clone(late)
+		if tr.settle(); !tr.node(4).m.groups[0].blank() {
+			t.Fatal("the removed member has a replica again")
+		}
+		if tr.run(5 * time.Second); tr.node(4).m.Recovering() > 0 {
+			t.Fatal("it does not recover")
+		}
+	}
+}

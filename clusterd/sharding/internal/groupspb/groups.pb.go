@@ -815,7 +815,7 @@ type RecoveryReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Boot          uint64                 `protobuf:"varint,1,opt,name=boot,proto3" json:"boot,omitempty"`                                        // as asked
 	RequestedTerm uint64                 `protobuf:"varint,2,opt,name=requested_term,json=requestedTerm,proto3" json:"requested_term,omitempty"` // the term that was asked for
-	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`                                        // the sender's
+	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`                                        // the sender's; the next one if the asker was removed in that
 	Leads         bool                   `protobuf:"varint,4,opt,name=leads,proto3" json:"leads,omitempty"`                                      // the sender leads that term, and campaigned after the first request
 	Promised      bool                   `protobuf:"varint,5,opt,name=promised,proto3" json:"promised,omitempty"`                                // it rejects terms before the requested one
 	Recovering    bool                   `protobuf:"varint,6,opt,name=recovering,proto3" json:"recovering,omitempty"`                            // it has to recover too
