@@ -11,9 +11,10 @@ import (
 // that waits for a slow link for lost, and its repeats would fill that link.
 
 const (
-	maxBacklog = 4 << 20              // bytes; a quarter of the transport's queue
-	slowByte   = 4 * time.Microsecond // what a byte may take, through all relays
-	maxAwaited = maxInflight / 3      // pushes to a link that lags alone
+	maxBacklog   = 4 << 20              // bytes; a quarter of the transport's queue
+	slowByte     = 4 * time.Microsecond // what a byte may take, through all relays
+	maxAwaited   = 42                   // pushes to a link that lags alone
+	busyInflight = 128                  // takes the place of maxInflight while most links lag
 )
 
 // backlog has the pushes that a peer has not answered, in the order of the link.
@@ -67,6 +68,8 @@ func (b *backlog) allow(now time.Time, size int) {
 	}
 }
 
+func (b *backlog) lags() bool { return len(b.pushes) > maxAwaited/2 }
+
 func (b *backlog) indexOf(ticket uint64) int {
 	return slices.IndexFunc(b.pushes, func(p sentPush) bool { return p.ticket == ticket })
 }
@@ -85,8 +88,8 @@ func (b *backlog) answered(now time.Time, ticket uint64) {
 // inTransitUntil implements gossip.TreeConfig.InTransitUntil. Each awaited push keeps a batch in flight,
 // so one slow or dead member must not have so many that no new batch can begin.
 func (m *Machine) inTransitUntil(peer member.Node, ticket uint64) time.Time {
-	b, isBusy := m.backlogTo(peer), func(b *backlog) bool { return len(b.pushes) > maxAwaited/2 }
-	if i := b.indexOf(ticket); i < 0 || i >= maxAwaited && !m.mostBacklogs(isBusy) {
+	b := m.backlogTo(peer)
+	if i := b.indexOf(ticket); i < 0 || i >= maxAwaited && !m.mostBacklogs((*backlog).lags) {
 		return time.Time{}
 	}
 	return b.lostAt
@@ -94,7 +97,8 @@ func (m *Machine) inTransitUntil(peer member.Node, ticket uint64) time.Time {
 
 // congested reports whether most backlogs are full. New batches then wait.
 func (m *Machine) congested() bool {
-	return m.mostBacklogs(func(b *backlog) bool { return b.bytes >= maxBacklog })
+	return m.mostBacklogs(func(b *backlog) bool { return b.bytes >= maxBacklog }) ||
+		m.push.tree.Len() >= busyInflight && m.mostBacklogs((*backlog).lags)
 }
 
 func (m *Machine) mostBacklogs(match func(*backlog) bool) bool {

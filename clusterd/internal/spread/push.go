@@ -56,7 +56,7 @@ const (
 const (
 	batchEvery        = 10 * time.Millisecond // between two batches
 	batchBytes        = 256 << 10             // about
-	maxInflight       = 128                   // batches; further changes wait and are sent together
+	maxInflight       = 512                   // batches; further changes wait and are sent together
 	hop               = 200 * time.Millisecond
 	maxShare          = 64 << 10
 	resendAfter       = time.Second
