@@ -28,5 +28,6 @@
 // # Not promised
 //
 // Delivery is not guaranteed. A subscription takes some milliseconds to reach all nodes, and no message
-// crosses a network partition. In a group the order may change while members come and go.
+// crosses a network partition. In a group the order may change while members come and go. An entity
+// that subscribes at each start may, around a move, miss messages or get them twice or out of order.
 package pubsub

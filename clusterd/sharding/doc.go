@@ -64,5 +64,6 @@
 // Memory does not survive a crash. Messages that are stashed, timers, and
 // watches do not move. Where an old home leaves or is cut off while messages are
 // under way through it, or the slot moves again before they have arrived, later ones
-// may overtake them. A handler that began under the lease may end after it.
+// may overtake them. A handler that began under the lease may end after it. The children
+// of an entity do not pause without the lease: hand them its [Term].
 package sharding

@@ -31,6 +31,9 @@ import (
 // an actor that is not durable. If such an actor fails with context.Canceled, it gets the message again.
 // So what it passes to Fail after its context has ended must wrap that error.
 //
+// A send whose handling meets ErrFull is repeated without end. So a cycle of sends must not multiply
+// until it fills its own shard.
+//
 // Errors: [ErrNotFinalized]; [ErrFull] if a million messages of the shard are under way,
 // and then this message is undone; one if to is the zero Ref, an actor of a client or an entity of a
 // kind that is not known here, or if msg cannot be stored.
