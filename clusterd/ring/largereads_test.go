@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/ring"
 )
 
@@ -64,14 +65,15 @@ func TestBurstOfReads(t *testing.T) {
 func TestTooManyLargeReadsKeepTheirThroughput(t *testing.T) {
 	withRemoteValue(t, 4e5, 10*time.Millisecond, func(k kit, read func(time.Duration) error) {
 		var done atomic.Int64
-		k.atOnce(1600, func(i int) error {
+		seconds := race.Less(8, 1)
+		k.atOnce(200*seconds, func(i int) error {
 			if time.Sleep(time.Duration(i) * 5 * time.Millisecond); read(2*time.Second) == nil {
 				done.Add(1)
 			}
 			return nil
 		})
-		if done.Load() < 350 {
-			k.T.Errorf("%d reads in over 8 s, want at least 350", done.Load())
+		if want := int64(44 * seconds); done.Load() < want {
+			k.T.Errorf("%d reads in over %d s, want at least %d", done.Load(), seconds, want)
 		}
 	})
 }
