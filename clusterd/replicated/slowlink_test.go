@@ -88,20 +88,29 @@ func TestBurstOnSlowLinks(t *testing.T) {
 	}
 }
 
-// TestLargeValueForADeadMember: the batches behind it do not hold up those for the others.
-func TestLargeValueForADeadMember(t *testing.T) {
-	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
-		time.Sleep(5 * time.Second)
-		at := names.At(k.Node(1))
-		must(k, at.SetAt(k.T.Context(), replicated.All, "begun", "yes"))
-		k.Kill(2)
-		must(k, at.Set("large", strings.Repeat("x", 900_000)))
-		for i := range 500 {
-			begun := time.Now()
-			must(k, at.SetAt(k.T.Context(), replicated.Most, fmt.Sprint(i), "x"))
-			if took := time.Since(begun); took > 500*time.Millisecond {
-				k.T.Fatalf("write %d took %v", i, took)
-			}
-		}
-	})
+// TestLargeValuesForALaggingMember: the batches behind them do not hold up those for the others.
+func TestLargeValuesForALaggingMember(t *testing.T) {
+	for name, fault := range map[string]func(*clustertest.Kit){
+		"dead": func(k *clustertest.Kit) { k.Kill(2) },
+		"slow": func(k *clustertest.Kit) { k.Slow(1, 2, 150*time.Millisecond) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+				time.Sleep(5 * time.Second)
+				at := names.At(k.Node(1))
+				must(k, at.SetAt(k.T.Context(), replicated.All, "begun", "yes"))
+				fault(k)
+				for i := range 4 {
+					must(k, at.Set(fmt.Sprint("large", i), strings.Repeat("x", 900_000)))
+				}
+				for i := range 1000 { // more batches than may be in flight
+					begun := time.Now()
+					must(k, at.SetAt(k.T.Context(), replicated.Most, fmt.Sprint(i), "x"))
+					if took := time.Since(begun); took > 500*time.Millisecond {
+						k.T.Fatalf("write %d took %v", i, took)
+					}
+				}
+			})
+		})
+	}
 }
