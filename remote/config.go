@@ -77,8 +77,8 @@ type Config struct {
 	// MaxMessage is the limit of one encoded message, in bytes. Default 4 MiB.
 	MaxMessage int
 	// QueueBytes limits the encoded bytes of queued and unacknowledged user messages for one peer.
-	// Failure notices for askers may use an eighth more, and the protocols of services as much
-	// again as the whole. Default 16 MiB.
+	// Failure notices for askers may use an eighth more. The protocols of services have a second
+	// quota of this size. Default 16 MiB.
 	QueueBytes int
 	// ControlMessages and ControlBytes are the limits of control messages that
 	// wait for one peer; a single one may be longer. Default 512 and 1 MiB.

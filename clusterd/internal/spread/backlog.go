@@ -95,7 +95,8 @@ func (m *Machine) inTransitUntil(peer member.Node, ticket uint64) time.Time {
 	return b.lostAt
 }
 
-// congested reports whether most backlogs are full. New batches then wait.
+// congested reports whether new batches must wait: most backlogs are full, or most lag while many
+// batches are in flight.
 func (m *Machine) congested() bool {
 	return m.mostBacklogs(func(b *backlog) bool { return b.bytes >= maxBacklog }) ||
 		m.push.tree.Len() >= busyInflight && m.mostBacklogs((*backlog).lags)

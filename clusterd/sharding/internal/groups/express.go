@@ -11,8 +11,8 @@ import (
 
 // Heartbeats share an ordered link with entries, so a burst of writes can delay them for longer than a
 // lease. When they are late, the leader also sends express ones, which the shell carries past that
-// queue. These renew the guard and the lease and nothing else: they do not prove that earlier packets
-// have arrived.
+// queue. These name the leader of a term, and renew the guard and the lease. They commit nothing, and
+// do not prove that earlier packets have arrived.
 //
 // Votes would wait in the same queue, for longer than an election lasts. So on such a link each is also
 // sent as an express copy. To Raft that is a duplicate which arrives out of order.
