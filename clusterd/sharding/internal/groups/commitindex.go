@@ -66,6 +66,18 @@ func (g *group) attachCommit(msg *raftpb.Message) {
 	}
 }
 
+// askIfPromoted sends a learner's PreVote after an election timeout, only to be caught up. If its
+// fellow voters are recovering, no candidate tells it. The PreVote names an empty log, and wins nothing.
+func (g *group) askIfPromoted() {
+	self := g.m.cfg.Self
+	if !g.conf.isLearner(self) {
+		return
+	}
+	for _, id := range g.conf.voters {
+		g.send(&raftpb.Message{Type: raftpb.MsgPreVote.Enum(), From: new(self), To: new(id), Term: new(g.term + 1)})
+	}
+}
+
 // catchUpCandidate answers a PreVote at a non-voter with the applied entries that the candidate has
 // not applied. After a disk has gone back, no voter may have them. A recovering replica answers too,
 // since the candidate may wait for its vote. It sends no entries: restored voters may have given them up.

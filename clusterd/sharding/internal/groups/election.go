@@ -48,6 +48,7 @@ func (g *group) handleTimeout() {
 		g.deadline = time.Time{} // a message from a leader restarts the timer
 	default:
 		g.askIfRemoved()
+		g.askIfPromoted()
 		g.campaign()
 	}
 }

@@ -310,6 +310,26 @@ func TestRecoveryAfterRemoval(t *testing.T) {
 	tr.wantList("1;x;later;")
 }
 
+// TestRecoveryAfterAMove: 1 and 2 commit the promotion of 3 and the removal of 2. Node 3 still takes
+// itself for a learner. Then the disk of 1 goes back, and none of the three campaigns.
+func TestRecoveryAfterAMove(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 1})
+	tr.create(0, 1, 2)
+	tr.run(time.Second)
+	old, g := tr.node(1).disk.clone(), tr.node(1).m.groups[0]
+	tr.write(1, 0, Quorum, "x")
+	tr.drop = func(_, to uint64) bool { return to == 3 && g.conf.isVoter(3) }
+	tr.plan(1, 1, 3)
+	tr.run(time.Second)
+	if tr.node(2).m.groups[0].conf.isVoter(2) || !tr.node(3).m.groups[0].conf.isLearner(3) {
+		t.Fatal("node 2 must know of the move, and node 3 must not")
+	}
+	tr.drop = nil
+	tr.rewind(1, old, true)
+	tr.run(20 * time.Second)
+	tr.wantList("x;")
+}
+
 // TestRecoveryWithAnUncommittedPromotion: only the learner has its own promotion. It cannot
 // campaign, so its log must not be the target.
 func TestRecoveryWithAnUncommittedPromotion(t *testing.T) {
