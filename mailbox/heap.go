@@ -42,7 +42,7 @@ func (o *heap) before(a, b item) (first bool) {
 func (o *heap) push(msg any) {
 	it := item{msg, o.nextSeq}
 	at := len(o.items)
-	if at == 0 {
+	if at == 0 || isExempt(o.items[(at-1)/2].msg) { // a comparison with an exempt message hides a panic
 		o.before(it, it) // if less panics at it, it does so now, and not with each message that follows
 	}
 	for at > 0 && o.before(it, o.items[(at-1)/2]) {

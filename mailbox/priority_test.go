@@ -214,3 +214,16 @@ func TestFirstCannotBeRanked(t *testing.T) {
 		t.Errorf("invoked %q, want the failure of the first and three messages", s.got)
 	}
 }
+
+// TestCannotBeRankedBehindExempt: the panic is not put down to a timer's message or a stop request.
+func TestCannotBeRankedBehindExempt(t *testing.T) {
+	b, s, d := start(t, StablePriorityFunc(func(a, b any) bool { return tens(a) < tens(b) }))
+	tick := exemptEntry{&entry{name: "tick"}}
+	for _, m := range []any{tick, "no number", 31, 11} {
+		b.PostUserMessage(m)
+	}
+	d.runAll()
+	if len(s.got) != 4 || !strings.HasPrefix(s.got[0], "failed no number: ") || !slices.Equal(s.got[1:], []string{"11", "31", text(tick)}) {
+		t.Errorf("invoked %q, want one failure and three messages", s.got)
+	}
+}
