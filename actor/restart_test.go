@@ -144,3 +144,24 @@ func TestFailureOfChildThatItsParentFeeds(t *testing.T) {
 		ask[int](t, parent, []any{errBoom, 1, 2, 3})
 	})
 }
+
+// TestChildrenThatEscalateTogether cost their parent one of the restarts that its limit allows.
+func TestChildrenThatEscalateTogether(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var parent actor.Ref[any]
+		in(spawn(t, newSystem(t, actor.Config{Small: true}), "", doer), func(c *actor.Context[any]) {
+			parent = spawn(t, c, "", doer, actor.WithSupervisor(actor.Backoff{Limit: 2}))
+		})
+		synctest.Wait()
+		for _, want := range []error{nil, nil, actor.ErrStopped} {
+			in(parent, func(c *actor.Context[any]) {
+				for range 5 {
+					spawn(t, c, "", doer, always(actor.Escalate())).Tell(errBoom)
+				}
+				time.Sleep(time.Second) // until all have failed
+			})
+			_, err := actor.Ask[int](soon(t), parent.With(1))
+			wantErr(t, err, want)
+		}
+	})
+}

@@ -156,7 +156,12 @@ func (c *core) fail(err error, reason, msg any) {
 	if p, ok := err.(*panicError); ok {
 		f.Stack = string(p.stack)
 	}
-	f = c.sup.recordFailure(f)
+	if c.failed { // one decision covers all children that escalate meanwhile, so they count once
+		last := c.sup.lastFault()
+		f.Failures, f.history = last.Failures, last.history
+	} else {
+		f = c.sup.recordFailure(f)
+	}
 	c.logFailure(f)
 	c.sys.publishEvent(&f)
 	if c.failed {

@@ -26,7 +26,8 @@ type Fault struct {
 	Err     error  // Receive's error, or one that describes the panic
 	Stack   string // of a panic, else empty
 	// Failures counts this one and those before it, back to the last time the
-	// actor ran for ten seconds without failing.
+	// actor ran for ten seconds without failing. A child that escalates while the actor has
+	// failed already adds nothing.
 	Failures int
 
 	history []runInterval // the last failures, this one included, oldest first
