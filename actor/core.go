@@ -49,6 +49,7 @@ type core struct {
 	failed        bool // waiting for the supervisor's decision
 	isUserMsg     bool // the current message comes from the user queue
 	noResult      bool // None was called
+	justRestarted bool // nothing was taken from the user queue since a restart
 	phase         phase
 	// unfiltered means that no middleware or decorator stands between mailbox and handler.
 	unfiltered  bool

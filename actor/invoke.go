@@ -16,6 +16,7 @@ func (c *core) InvokeUserMessage(msg any) {
 		c.deadLetter(msg, ErrStopped)
 		return
 	}
+	c.justRestarted = false
 	if !c.started {
 		c.handleStarted() // which cannot fail: see launch
 	}

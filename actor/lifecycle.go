@@ -107,7 +107,7 @@ func (c *core) tryFinish() {
 }
 
 func (c *core) restart() {
-	c.phase, c.started, c.failed = running, false, false
+	c.phase, c.started, c.failed, c.justRestarted = running, false, false, true
 	c.endBehavior()         // middleware may have kept Restarting from the actor
 	c.stash.unstash()       // the new behavior gets the stash first
 	c.sup.recordStart(true) // a constructor that fails has not run, however long ago the last start was
@@ -133,6 +133,7 @@ func (c *core) resume() {
 	default:
 		c.postSystem(resumeMessage)
 		c.sup.recordStart(false)
+		c.justRestarted = false
 		c.clearFailure()
 		c.h.replayDeferred()
 	}

@@ -165,3 +165,20 @@ func TestChildrenThatEscalateTogether(t *testing.T) {
 		}
 	})
 }
+
+// dependent fails when the actor that it needs has terminated.
+type dependent struct{ needs actor.Ref[any] }
+
+func (d dependent) Started(c *actor.Context[any]) error            { c.Watch(d.needs); return nil }
+func (dependent) Receive(*actor.Context[any], any) error           { return nil }
+func (dependent) Terminated(*actor.Context[any], actor.Gone) error { return errBoom }
+
+// TestStopOfOneThatFailsAfterEachStart: Terminated overtakes the stop request every time.
+func TestStopOfOneThatFailsAfterEachStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := newSystem(t, actor.Config{Small: true})
+		nobody := actor.RefOf[any](sys, sys.Proto().NewLocalPID("nobody"))
+		ref := spawnB(t, sys, "", func() actor.Behavior[any] { return dependent{nobody} })
+		wantErr(t, actor.Stop(soon(t), ref), nil)
+	})
+}

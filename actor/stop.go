@@ -17,8 +17,9 @@ import (
 // ref from Spawn. A ref from [RefOf] or [ParseRef] finds no actor.
 //
 // An actor that fails to start is stopped at its next failed start if nothing is queued, or else
-// once ctx has ended. A priority mailbox ranks the stop request, a *pa.PoisonPill, like any
-// message. Messages that it overtakes become dead letters.
+// once ctx has ended. So is one that fails after a restart before it reaches its mailbox. A priority
+// mailbox ranks the stop request, a *pa.PoisonPill, like any message. Messages that it overtakes
+// become dead letters.
 //
 // A parent that waits here cannot supervise. If its child fails and the decision is the parent's
 // (Escalate, ForAll, [WithStrategy], an untyped parent), Stop waits until ctx ends.

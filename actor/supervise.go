@@ -170,7 +170,7 @@ func (c *core) fail(err error, reason, msg any) {
 	x := c.extra()
 	c.failed, x.cause = true, err
 	c.postSystem(suspendMessage)
-	if !c.started || c.sup.starting {
+	if !c.started || c.justRestarted { // it may never reach its mailbox
 		if own := c.discardStale(); c.stopIsDue(own) {
 			c.postSystem(stopMessage)
 		}
