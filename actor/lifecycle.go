@@ -16,7 +16,12 @@ func (c *core) handleStarted() {
 	c.clearFailure()
 	c.sup.recordStart(true)
 	c.invokeLifecycle(startedMessage)
-	if !c.failed {
+	c.finishStart()
+}
+
+// finishStart begins the time that a restarted actor has run without failing, unless that has begun.
+func (c *core) finishStart() {
+	if !c.failed && c.sup != nil && c.sup.starting {
 		c.sup.recordStart(false)
 	}
 }

@@ -182,3 +182,30 @@ func TestStopOfOneThatFailsAfterEachStart(t *testing.T) {
 		wantErr(t, actor.Stop(soon(t), ref), nil)
 	})
 }
+
+// TestQuietTimeWhileUnstashing: an actor that works through its stash after a restart has started.
+func TestQuietTimeWhileUnstashing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, open := newSystem(t, actor.Config{Small: true}), false
+		ref := spawn(t, sys, "", func(c *actor.Context[any], m any) error {
+			if open = open || m == "open"; !open {
+				return c.Stash()
+			}
+			c.Unstash()
+			time.Sleep(time.Second)
+			err, _ := m.(error)
+			return err
+		}, actor.WithSupervisor(actor.Backoff{Limit: 1}))
+		for range 3 {
+			ref.Tell(errBoom)
+			for i := range 20 {
+				ref.Tell(i)
+			}
+		}
+		ref.Tell("open")
+		time.Sleep(time.Hour)
+		if got := sys.DeadLetters().Stopped; got != 0 {
+			t.Errorf("%d dead letters, want 0: the failures were 20 s apart", got)
+		}
+	})
+}

@@ -113,6 +113,9 @@ func (c *cell[M]) replayStash() {
 			return
 		}
 		c.handle(t)
+		if len(c.stash.stashed) == 0 { // stashing it again is no progress
+			c.finishStart()
+		}
 	}
 }
 
