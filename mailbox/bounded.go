@@ -46,7 +46,7 @@ type Waiter interface {
 	PostWait(ctx context.Context, msg any) error
 }
 
-// Exempt marks a message, bare or in an envelope, that enters a full mailbox and is never evicted.
+// Exempt marks a message, bare or in an envelope, that takes no room and is never evicted.
 // protoactor's PoisonPill is exempt too, so that an actor with a full mailbox can be stopped.
 type Exempt interface {
 	// ExemptFromLimit does nothing but mark the type.
@@ -56,6 +56,7 @@ type Exempt interface {
 // limit is what makes a mailbox bounded. Its fields but runner are under Box.mu.
 type limit struct {
 	capacity int32
+	used     int32 // queued messages that are not exempt
 	policy   Policy
 	waiters  list.List     // of *waiter: those for whom there was no room
 	exempt   fifo          // skipped by evictOldest; older than all in Box.user, and counted in its n
@@ -94,6 +95,7 @@ func (b *Box) evictOldest() (oldest any, ok bool) {
 	l := b.wiring.limit
 	for l.policy == DropOldest && b.user.n > l.exempt.n {
 		if oldest = b.user.pop(b.wiring.chunks); !isExempt(oldest) {
+			l.used--
 			return oldest, true
 		}
 		l.exempt.push(b.wiring.chunks, oldest)
@@ -102,9 +104,20 @@ func (b *Box) evictOldest() (oldest any, ok bool) {
 	return nil, false
 }
 
-func (b *Box) hasRoom(msg any) bool { return b.user.n < b.wiring.limit.capacity || isExempt(msg) }
+func (b *Box) hasRoom(msg any) bool {
+	l := b.wiring.limit
+	return l.used < l.capacity || isExempt(msg)
+}
+
+// count notes that a message enters (1) or leaves (-1) the queue.
+func (l *limit) count(msg any, delta int32) {
+	if l != nil && !isExempt(msg) {
+		l.used += delta
+	}
+}
 
 func (b *Box) pushAndUnlock(msg any) {
+	b.wiring.limit.count(msg, 1)
 	b.user.push(b.wiring.chunks, msg)
 	b.unlockAndDispatchIf(b.state.is(0, suspended))
 }
@@ -203,13 +216,15 @@ func (b *Box) takeOne() any {
 		return l.exempt.pop(b.wiring.chunks)
 	}
 	msg := b.user.pop(b.wiring.chunks)
+	l.count(msg, -1)
 	b.admitWaiters(l)
 	return msg
 }
 
 // admitWaiters gives the room that there is to those who waited longest. It is called under mu.
 func (b *Box) admitWaiters(l *limit) {
-	for l.waiters.Len() > 0 && b.user.n < l.capacity {
+	for l.waiters.Len() > 0 && l.used < l.capacity {
+		l.used++
 		w := l.waiters.Remove(l.waiters.Front()).(*waiter)
 		b.user.push(b.wiring.chunks, w.msg)
 		w.done <- nil

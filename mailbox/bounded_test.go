@@ -62,7 +62,8 @@ func TestLimitOfLessThanOne(t *testing.T) {
 	wantGot(t, s, "1")
 }
 
-func TestLimitDoesNotHoldUpWhatIsExempt(t *testing.T) {
+// TestExemptMessagesTakeNoRoom: else an actor's own timers could keep all senders out.
+func TestExemptMessagesTakeNoRoom(t *testing.T) {
 	for _, policy := range []Policy{DropNewest, DropOldest, Fail, BackPressure} {
 		t.Run(policy.String(), func(t *testing.T) {
 			b, s, d := start(t, Bounded(1, policy))
@@ -75,8 +76,8 @@ func TestLimitDoesNotHoldUpWhatIsExempt(t *testing.T) {
 				t.Errorf("PostWait = %v, want nil", err)
 			}
 			d.runAll()
-			wantGot(t, s, "system s", text(pill), text(pill), text(pill))
-			wantRefused(t, s, "1: "+ErrFull.Error())
+			wantGot(t, s, "system s", text(pill), "1", text(pill), text(pill))
+			wantRefused(t, s)
 		})
 	}
 }
@@ -84,7 +85,7 @@ func TestLimitDoesNotHoldUpWhatIsExempt(t *testing.T) {
 // TestDropOldestBehindWhatIsExempt: a timer's message that waits in front does not
 // have the newest of the others refused in place of their oldest.
 func TestDropOldestBehindWhatIsExempt(t *testing.T) {
-	b, s, d := start(t, Bounded(4, DropOldest))
+	b, s, d := start(t, Bounded(2, DropOldest))
 	pill := &pa.PoisonPill{}
 	for _, msg := range []any{pill, pill, 1, 2, 3, pill, 4} {
 		b.PostUserMessage(msg)
@@ -96,7 +97,7 @@ func TestDropOldestBehindWhatIsExempt(t *testing.T) {
 
 // TestCloseAfterEviction: what was passed over is left like the rest, and first.
 func TestCloseAfterEviction(t *testing.T) {
-	b, _, _ := start(t, Bounded(3, DropOldest))
+	b, _, _ := start(t, Bounded(2, DropOldest))
 	pill := &pa.PoisonPill{}
 	for _, msg := range []any{pill, 1, 2, 3} {
 		b.PostUserMessage(msg)
@@ -115,7 +116,7 @@ func TestCloseAfterEviction(t *testing.T) {
 func BenchmarkDropOldest(b *testing.B) {
 	for _, exempt := range []int{0, 100_000} {
 		b.Run(strconv.Itoa(exempt), func(b *testing.B) {
-			box, _, _ := start(b, Bounded(exempt+10, DropOldest))
+			box, _, _ := start(b, Bounded(10, DropOldest))
 			for range exempt {
 				box.PostUserMessage(&pa.PoisonPill{})
 			}
@@ -402,7 +403,7 @@ func TestDiscardMakesRoom(t *testing.T) {
 }
 
 func TestDiscardKeepsExemptMessages(t *testing.T) {
-	b, s, d := start(t, Bounded(3, DropOldest))
+	b, s, d := start(t, Bounded(2, DropOldest))
 	s.onSystem = func(any) { b.Discard(odd) }
 	pill := &pa.PoisonPill{}
 	for _, msg := range []any{pill, 0, 1, 2} {

@@ -176,7 +176,9 @@ func (b *Box) Discard(void func(msg any) bool) {
 	rest, l := b.user, b.wiring.limit
 	b.user = fifo{}
 	filter := func(msg any) {
-		if !void(msg) {
+		if void(msg) {
+			l.count(msg, -1)
+		} else {
 			b.user.push(b.wiring.chunks, msg)
 		}
 	}

@@ -57,12 +57,17 @@ type model struct {
 	got, refused []string
 }
 
+func (m *model) hasRoom(msg any) bool {
+	exempt := func(msg any) bool { return entryOf(msg).exempt }
+	return m.limit == 0 || exempt(msg) || len(slices.DeleteFunc(slices.Clone(m.user), exempt)) < m.limit
+}
+
 func (m *model) post(msg any) {
 	oldest := slices.IndexFunc(m.user, func(msg any) bool { return !entryOf(msg).exempt })
 	switch {
 	case m.closed:
 		m.refuse(msg, ErrClosed)
-	case m.limit == 0 || len(m.user) < m.limit || entryOf(msg).exempt:
+	case m.hasRoom(msg):
 		m.user = append(m.user, msg)
 	case m.policy == DropOldest && oldest >= 0:
 		m.refuse(m.user[oldest], errEvicted)
@@ -75,11 +80,10 @@ func (m *model) post(msg any) {
 // postWait is postWait with a context that has ended, but too late to be noticed
 // unless it would wait.
 func (m *model) postWait(msg any) error {
-	full := m.limit > 0 && len(m.user) >= m.limit && !entryOf(msg).exempt
 	switch {
 	case m.closed:
 		return ErrClosed
-	case full && m.policy == Fail:
+	case !m.hasRoom(msg) && m.policy == Fail:
 		return ErrFull
 	}
 	m.post(msg)
