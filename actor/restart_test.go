@@ -209,3 +209,26 @@ func TestQuietTimeWhileUnstashing(t *testing.T) {
 		}
 	})
 }
+
+func TestCloseEndsUnstashing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, open := newSystem(t, actor.Config{Small: true}), false
+		ref := spawn(t, sys, "", func(c *actor.Context[any], m any) error {
+			if open = open || m == "open"; !open {
+				return c.Stash()
+			}
+			c.Unstash()
+			time.Sleep(time.Second)
+			return nil
+		})
+		for i := range 10 {
+			ref.Tell(i)
+		}
+		ref.Tell("open")
+		time.Sleep(1500 * time.Millisecond)
+		wantErr(t, sys.Close(soon(t)), nil)
+		if got := sys.DeadLetters().Stopped; got != 9 {
+			t.Errorf("%d dead letters, want the 9 that were not begun", got)
+		}
+	})
+}

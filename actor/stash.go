@@ -104,6 +104,10 @@ func (c *cell[M]) replayStash() {
 		return
 	}
 	for c.canReceive() {
+		if len(c.stash.replay) > 0 && c.sys.closed.Load() { // Close's request waits behind this loop
+			c.ctx.Stop()
+			return
+		}
 		if len(c.stash.replay) > 0 && c.tryPostpone(c.replayStash) {
 			c.stash.currentSeq = 0
 			return
