@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/lease"
@@ -23,9 +24,10 @@ const maxBody = 256 << 10
 // namespace for "". It returns the status of the answer, with an error unless that
 // is a good one.
 //
-// A dead API server does not close its connections. So the first try gets half of the time that ctx
-// leaves, and the other half is for a new connection. A request whose connection breaks is also
-// retried, which is safe since it names the version that it changes. call honours Retry-After.
+// A dead API server does not close its connections. So after half of the time that ctx leaves, a
+// second try starts on another connection. The first goes on, since the server may only be slow. A
+// request whose connection breaks is also retried, which is safe since it names the version that it
+// changes. call honours Retry-After.
 func (r *Register) call(ctx context.Context, method, name string, body, into *object) (code int, err error) {
 	for {
 		code, err = r.tryTwice(ctx, method, name, body, into)
@@ -56,16 +58,54 @@ func retryAfter(resp *http.Response) (wait time.Duration, ok bool) {
 	return time.Duration(max(seconds, 1)) * time.Second, err == nil
 }
 
+// outcome is the result of one try.
+type outcome struct {
+	code   int
+	object *object // nil if the caller wants none
+	err    error
+}
+
+// unanswered reports whether the try timed out or its connection broke.
+func (o outcome) unanswered() bool {
+	return errors.Is(o.err, context.DeadlineExceeded) || errors.As(o.err, new(*url.Error))
+}
+
+// tryTwice is a hedged request: it returns the first answer to one of two tries.
 func (r *Register) tryTwice(ctx context.Context, method, name string, body, into *object) (code int, err error) {
-	if end, ok := ctx.Deadline(); ok {
-		early, cancel := context.WithTimeout(ctx, time.Until(end)/2)
-		code, err = r.try(early, method, name, body, into)
-		cancel()
-		if !errors.Is(err, context.DeadlineExceeded) && !errors.As(err, new(*url.Error)) {
-			return code, err
+	end, ok := ctx.Deadline()
+	if !ok {
+		return r.try(ctx, method, name, body, into)
+	}
+	var tries sync.WaitGroup
+	defer tries.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel() // closes the connection of the other try
+	outcomes := make(chan outcome, 2)
+	try := func() {
+		var o outcome
+		if into != nil {
+			o.object = new(object)
+		}
+		o.code, o.err = r.try(ctx, method, name, body, o.object)
+		outcomes <- o
+	}
+	tries.Go(try)
+	var o outcome
+	select {
+	case o = <-outcomes:
+		if o.unanswered() {
+			return r.try(ctx, method, name, body, into)
+		}
+	case <-time.After(time.Until(end) / 2):
+		tries.Go(try)
+		if o = <-outcomes; o.unanswered() {
+			o = <-outcomes
 		}
 	}
-	return r.try(ctx, method, name, body, into)
+	if into != nil {
+		*into = *o.object
+	}
+	return o.code, o.err
 }
 
 func (r *Register) try(ctx context.Context, method, name string, body, into *object) (code int, err error) {
