@@ -49,7 +49,7 @@ func Hold(ctx context.Context, s Store, owner string, ttl time.Duration, work fu
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case time.Since(began) >= ttl:
-		return fmt.Errorf("%w: the store took longer than the TTL of %v", ErrLost, ttl)
+		return tooSlow(ttl)
 	}
 	return work(held, grant.Number)
 }
@@ -58,7 +58,12 @@ func Hold(ctx context.Context, s Store, owner string, ttl time.Duration, work fu
 func acquire(ctx context.Context, s Store, owner string, ttl time.Duration) (time.Time, Grant, error) {
 	for {
 		began := time.Now()
-		grant, err := s.Acquire(ctx, owner, ttl)
+		call, cancel := context.WithTimeout(ctx, ttl) // a later grant would have run out
+		grant, err := s.Acquire(call, owner, ttl)
+		cancel()
+		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil && time.Since(began) >= ttl {
+			return began, grant, tooSlow(ttl)
+		}
 		other, held := errors.AsType[*HeldError](err)
 		if !held {
 			return began, grant, err
@@ -69,6 +74,10 @@ func acquire(ctx context.Context, s Store, owner string, ttl time.Duration) (tim
 		case <-time.After(min(max(other.For, ttl/10), ttl/3)): // it may be released before
 		}
 	}
+}
+
+func tooSlow(ttl time.Duration) error {
+	return fmt.Errorf("%w: the store took longer than the TTL of %v", ErrLost, ttl)
 }
 
 // renew puts the expiry off until ctx ends; its error says that the lease is lost.

@@ -152,3 +152,35 @@ func TestHoldBeginsNoWorkInVain(t *testing.T) {
 		}
 	})
 }
+
+// unanswered is a Store whose Acquire gets no answer, as on a connection that is dead.
+type unanswered struct{ Store }
+
+func (unanswered) Acquire(ctx context.Context, _ string, _ time.Duration) (Grant, error) {
+	<-ctx.Done()
+	return Grant{}, ctx.Err()
+}
+
+// TestHoldBoundsAcquire: Hold waits for the store's answer only as long as a grant would last.
+func TestHoldBoundsAcquire(t *testing.T) {
+	for _, tt := range []struct {
+		name          string
+		timeout, took time.Duration
+		want          error
+	}{
+		{"the TTL ends first", time.Hour, ttl, ErrLost},
+		{"the context ends first", ttl / 2, ttl / 2, context.DeadlineExceeded},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, cancel := context.WithTimeout(t.Context(), tt.timeout)
+				defer cancel()
+				began := time.Now()
+				err := Hold(ctx, unanswered{New(&memory{})}, "node", ttl, func(context.Context, uint64) error { return nil })
+				if took := time.Since(began); !errors.Is(err, tt.want) || took != tt.took {
+					t.Errorf("Hold() = %v after %v, want %v after %v", err, took, tt.want, tt.took)
+				}
+			})
+		})
+	}
+}
