@@ -22,7 +22,6 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/harness"
-	"github.com/pando-go/pando/clusterd/lease"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin/discovery"
 )
@@ -228,10 +227,10 @@ func (c *Config) checkMeta() error {
 func (c *Config) checkMembership(fault func(format string, args ...any)) {
 	c.checkStrategy("Downing", c.Downing, fault)
 	c.checkStrategy("NextDowning", c.NextDowning, fault)
-	switch d := c.Downing.(type) {
-	case downing.LeaseMajority:
+	switch d, ok := c.leaseMajority(); {
+	case !ok && isLeased(c.Downing):
 		fault("Downing: lease-majority needs its lease: lease.Majority{Store: …}")
-	case lease.Majority:
+	case ok:
 		if d.Store == nil {
 			fault("Downing: lease.Majority without a Store")
 		}

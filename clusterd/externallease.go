@@ -113,9 +113,18 @@ func (w *leaseWorker) logStoreError(err error) {
 	w.lastError = text
 }
 
+// leaseMajority returns Downing if it is a lease.Majority or points to one.
+func (c *Config) leaseMajority() (m lease.Majority, ok bool) {
+	if p, _ := c.Downing.(*lease.Majority); p != nil {
+		return *p, true
+	}
+	m, ok = c.Downing.(lease.Majority)
+	return m, ok
+}
+
 // startLeaseWorker starts the worker of a node whose strategy has a lease.
 func (n *Node) startLeaseWorker() {
-	m, ok := n.cfg.Downing.(lease.Majority)
+	m, ok := n.cfg.leaseMajority()
 	if !ok {
 		return
 	}

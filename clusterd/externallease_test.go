@@ -25,6 +25,8 @@ func TestLeaseConfig(t *testing.T) {
 		{"good", lease.Majority{Store: slowStore{}}, ""},
 		{"no store", lease.Majority{}, "without a Store"},
 		{"no lease", downing.LeaseMajority{}, "needs its lease"},
+		{"pointer without a store", &lease.Majority{}, "without a Store"},
+		{"pointer without a lease", &downing.LeaseMajority{}, "needs its lease"},
 		{"too short", lease.Majority{LeaseMajority: downing.LeaseMajority{TTL: time.Second}, Store: slowStore{}}, "at least Timing.LeaseFor"},
 	} {
 		cfg := Config{Name: "x", Listen: "127.0.0.1:0", Seeds: []string{"127.0.0.1:1"}, Downing: c.s}
@@ -123,4 +125,13 @@ func TestLateClaimIsGivenBack(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestLeaseByPointer: a *lease.Majority is a strategy too, so its store must be asked.
+func TestLeaseByPointer(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		cfg := c.config("a:1")
+		cfg.Downing = &lease.Majority{Store: lease.New(&lease.File{Path: filepath.Join(t.TempDir(), "lease")})}
+		c.eventually("the node may act", c.start(cfg).MayAct)
+	})
 }
