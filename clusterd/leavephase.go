@@ -118,14 +118,16 @@ func (n *Node) runTasks(ctx context.Context, p Phase, tasks []*leaveTask) {
 	for _, t := range tasks {
 		go func() { outcomes <- outcome{t, t.runRecovering(ctx)} }()
 	}
-	for open := tasks; len(open) > 0; {
+	ended := make(map[*leaveTask]bool, len(tasks))
+	for range tasks {
 		select {
 		case o := <-outcomes:
 			if o.err != nil {
 				n.log.Warn("task of leaving failed", "phase", p.String(), "task", o.task.name, "error", o.err)
 			}
-			open = slices.DeleteFunc(slices.Clone(open), func(t *leaveTask) bool { return t == o.task })
+			ended[o.task] = true
 		case <-ctx.Done():
+			open := slices.DeleteFunc(slices.Clone(tasks), func(t *leaveTask) bool { return ended[t] })
 			n.log.Warn("tasks of leaving are not waited for any longer", "phase", p.String(), "tasks", taskNames(open))
 			return
 		}
