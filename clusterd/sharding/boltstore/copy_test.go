@@ -243,3 +243,40 @@ func TestSnapshotWrittenOverItsFile(t *testing.T) {
 		}
 	}
 }
+
+// TestStalledSnapshotHoldsNothingUp: the file is closed or reopened while the writer of a snapshot blocks.
+func TestStalledSnapshotHoldsNothingUp(t *testing.T) {
+	for name, call := range map[string]func(*Store) error{
+		"close":                    (*Store).Close,
+		"close after a compaction": func(s *Store) error { s.replay = new(replayLog); s.compact(); return s.Close() },
+		"write after a failed one": func(s *Store) error { s.needsReopen = true; return putSized(s, 0, 1) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := reopen(t, t.TempDir())
+			defer closeStore(t, s)
+			snap, err := s.Snapshot()
+			if err != nil {
+				t.Fatal(err)
+			}
+			size, done := snap.Size(), make(chan struct{})
+			var callErr error
+			_, err = snap.WriteTo(writerFunc(func(b []byte) (int, error) {
+				go func() { defer close(done); callErr = call(s) }() // once: the copy fails then
+				select {
+				case <-done:
+				case <-time.After(10 * time.Second):
+					t.Error("the store waits for the writer")
+				}
+				return len(b), nil
+			}))
+			if !errors.Is(err, os.ErrClosed) || snap.Size() != size {
+				t.Errorf("got %v and size %d, want ErrClosed and %d", err, snap.Size(), size)
+			}
+			err = snap.Close()
+			<-done
+			if err := errors.Join(err, callErr); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
