@@ -8,11 +8,16 @@ import (
 	"sync"
 )
 
-// connections tracks the open connections, oldest first. At the limit it closes the oldest. Otherwise
+// connections tracks the open connections, oldest first. At the limit it closes an old one. Otherwise
 // idle clients could lock out probes, and a node whose probes fail is restarted.
 type connections struct {
 	mu   sync.Mutex
-	open []net.Conn
+	open []connection
+}
+
+type connection struct {
+	net.Conn
+	active bool // it has a request in hand
 }
 
 // trackState is the server's ConnState hook.
@@ -21,16 +26,28 @@ func (l *connections) trackState(c net.Conn, state http.ConnState) {
 	defer l.mu.Unlock()
 	switch state {
 	case http.StateNew:
-		if l.open = append(l.open, c); len(l.open) <= maxConns {
+		if l.open = append(l.open, connection{Conn: c}); len(l.open) <= maxConns {
 			return
 		}
-		oldest := l.open[0]
-		l.open = l.open[1:]
+		oldest := l.evict()
 		if encrypted, ok := oldest.(*tls.Conn); ok {
 			oldest = encrypted.NetConn() // without a close_notify, which could take its time
 		}
 		_ = oldest.Close() // its handler sees it
+	case http.StateActive, http.StateIdle:
+		if i := slices.IndexFunc(l.open, func(o connection) bool { return o.Conn == c }); i >= 0 {
+			l.open[i].active = state == http.StateActive
+		}
 	case http.StateClosed:
-		l.open = slices.DeleteFunc(l.open, func(o net.Conn) bool { return o == c })
+		l.open = slices.DeleteFunc(l.open, func(o connection) bool { return o.Conn == c })
 	}
+}
+
+// evict removes the oldest idle connection, so that backups and event streams go on; else the oldest
+// of all. It spares the newer half, where a probe may not have sent its request yet. Callers hold mu.
+func (l *connections) evict() net.Conn {
+	i := max(0, slices.IndexFunc(l.open[:maxConns/2], func(o connection) bool { return !o.active }))
+	c := l.open[i].Conn
+	l.open = slices.Delete(l.open, i, i+1)
+	return c
 }
