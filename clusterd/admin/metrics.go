@@ -158,6 +158,7 @@ func (c collector) store(to metricSink) {
 	gauge(to, "store_used_bytes", "Bytes that the store of durable entities takes.", s.Space.Used)
 	gauge(to, "store_free_bytes", "Bytes that it has left.", s.Space.Free)
 	gauge(to, "store_full", "1 while it has no room but for what deletes.", boolInt(s.Full))
+	gauge(to, "store_failing", "1 while writes to it fail.", boolInt(s.StoreFault != nil))
 	gauge(to, "store_write_seconds", "What a write to it takes of late, until it is on the disk.", s.WriteTime.Seconds())
 	gauge(to, "store_slow_write_seconds", "The same, if it is unusually long.", s.SlowWrites.Seconds())
 	gauge(to, "store_lag_changes", "Changes that other nodes' copies lack of a shard whose primary is here, at most.", s.Lag)
