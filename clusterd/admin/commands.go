@@ -77,7 +77,7 @@ func describeHandOff(n *clusterd.Node) string {
 }
 
 // replicationWarning returns a suffix for a command's text if data already lacks copies and the
-// departing member may hold some of it. Otherwise it returns "".
+// departing member may hold some of it, or if nobody can take that over. Otherwise it returns "".
 func (h *Handler) replicationWarning(ctx context.Context, address string) string {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout) // the command itself needs the rest of relayTimeout
 	defer cancel()
@@ -86,6 +86,9 @@ func (h *Handler) replicationWarning(ctx context.Context, address string) string
 		return ""
 	}
 	var lacks []string
+	if len(nodes) > 1 && isOnlyHost(nodes, address) {
+		lacks = append(lacks, "no other member can take its durable shards, so keep its directory")
+	}
 	if gone := unreachable(h.node.View().Members); len(gone) > 0 { // their copies count as missing only once they are removed
 		lacks = append(lacks, "there is no answer from "+abbreviate(gone))
 	}
@@ -101,6 +104,15 @@ func (h *Handler) replicationWarning(ctx context.Context, address string) string
 		return ""
 	}
 	return "; warning, data may have too few copies without it: " + strings.Join(lacks, "; ")
+}
+
+// isOnlyHost reports whether a member keeps durable shards, and all others have answered that they
+// keep none.
+func isOnlyHost(nodes []Report, address string) bool {
+	return !slices.ContainsFunc(nodes, func(n Report) bool {
+		hosts := n.Store != nil && n.Store.Ready
+		return n.Kinds == nil || hosts != (n.Address == address)
+	})
 }
 
 func (h *Handler) down(r *http.Request) (string, effect, error) {

@@ -247,3 +247,24 @@ func TestLeaveTellsOfTheRing(t *testing.T) {
 		c.says(true, "its 512 ranges of the ring are handed over only if they are in memory", "leave -dry-run n2:1")
 	})
 }
+
+// Members without a store take no shards over. Afterwards none of them misses the copies.
+func TestLeaveOfTheLastNodeWithShards(t *testing.T) {
+	runWith(t, 4, func(i int) clusterd.Config {
+		cfg := clusterd.Config{Logger: slog.New(slog.DiscardHandler)}
+		shards := durable.Config{Shards: 4, Replicas: 1, Expect: 2}
+		switch i {
+		case 1, 2:
+			cfg.Services = []clusterd.Service{durable.Host(shards, accounts)}
+		case 3:
+			cfg.Services = []clusterd.Service{durable.Proxy(shards, accounts)}
+		}
+		return cfg
+	}, nil, func(c *terminal) {
+		const warning = "no other member can take its durable shards"
+		time.Sleep(30 * time.Second) // for all copies
+		c.says(false, warning, "leave n2:1")
+		c.says(false, warning, "leave n3:1 -dry-run")
+		c.says(true, warning, "leave n1:1 -dry-run")
+	})
+}
