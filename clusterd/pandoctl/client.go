@@ -120,8 +120,8 @@ func (c *client) send(req *http.Request) (*http.Response, error) {
 	return nil, &unavailableError{err}
 }
 
-// open sends a request and returns the response body, which the caller must close.
-func (c *client) open(ctx context.Context, method, path string, values url.Values) (io.ReadCloser, error) {
+// open sends a request and returns the response, whose body the caller must close.
+func (c *client) open(ctx context.Context, method, path string, values url.Values) (*http.Response, error) {
 	if err := c.ping(ctx); err != nil {
 		return nil, err
 	}
@@ -146,11 +146,17 @@ func (c *client) open(ctx context.Context, method, path string, values url.Value
 	if err != nil {
 		return nil, err
 	}
-	if resp.StatusCode == http.StatusOK {
-		return resp.Body, nil
+	if resp.StatusCode != http.StatusOK {
+		defer resp.Body.Close()
+		return nil, c.responseError(resp, path)
 	}
-	defer resp.Body.Close()
-	return nil, c.responseError(resp, path)
+	return resp, nil
+}
+
+// notAdminError is the error for a 200 that lacks what every admin service sends. Other servers, and
+// login pages of proxies, may answer any request with 200.
+func (c *client) notAdminError(path string) error {
+	return &unavailableError{fmt.Errorf("%s gives an unexpected answer to %s: is it an admin service?", c.base, path)}
 }
 
 // responseError converts a response other than 200 to an error.
@@ -172,12 +178,12 @@ func (c *client) responseError(resp *http.Response, path string) error {
 func (c *client) fetchJSON(ctx context.Context, method, path string, values url.Values, v any) (text []byte, err error) {
 	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()
-	body, err := c.open(ctx, method, path, values)
+	resp, err := c.open(ctx, method, path, values)
 	if err != nil {
 		return nil, err
 	}
-	defer body.Close()
-	if text, err = io.ReadAll(io.LimitReader(body, maxResponseBytes)); err == nil {
+	defer resp.Body.Close()
+	if text, err = io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes)); err == nil {
 		err = json.Unmarshal(text, v)
 	}
 	if errors.Is(err, context.Canceled) {

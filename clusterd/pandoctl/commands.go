@@ -24,6 +24,9 @@ func post(path string, args ...string) func(context.Context, *call) error {
 		if _, err := c.fetchJSON(ctx, http.MethodPost, path, values, &e); err != nil {
 			return err
 		}
+		if e.Text == "" {
+			return c.notAdminError(path)
+		}
 		return c.printEffect(e)
 	}
 }
@@ -104,6 +107,9 @@ func download(ctx context.Context, c *call, w io.Writer) (int64, error) {
 		return 0, err
 	}
 	defer body.Close()
+	if body.header.Get("Content-Type") != "application/octet-stream" {
+		return 0, c.notAdminError("/backup")
+	}
 	n, err := io.Copy(w, body)
 	if err != nil {
 		err = fmt.Errorf("the copy breaks off: %w", err)

@@ -151,6 +151,7 @@ func TestNodeFallsSilent(t *testing.T) {
 			case "/alive":
 				return
 			case "/backup", "/events":
+				w.Header().Set("Content-Type", "application/octet-stream")
 				_, _ = io.WriteString(w, ": the beginning\n\n")
 				_ = http.NewResponseController(w).Flush()
 			}
@@ -282,6 +283,28 @@ func TestMostCopiesAreGone(t *testing.T) {
 		_, rows, _ := strings.Cut(c.must("shards"), "MOVES TO\n")
 		if cells := strings.Fields(rows); cells[1] != "-" || cells[3] != "-" {
 			c.T.Errorf("shards: got %q, want neither a primary nor a number of missing copies", rows)
+		}
+	})
+}
+
+// The address is that of another HTTP server, which answers every request with 200.
+func TestServerThatIsNoAdminService(t *testing.T) {
+	dir := t.TempDir()
+	run(t, func(c *terminal) {
+		ln, err := c.network.Listen("shop:1")
+		if err != nil {
+			c.T.Fatal(err)
+		}
+		server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = io.WriteString(w, `{"status": "ok"}`)
+		})}
+		go func() { _ = server.Serve(ln) }() // until it is closed below
+		defer server.Close()
+		for _, line := range [][]string{{"backup", filepath.Join(dir, "copy.db")}, {"shutdown"}, {"status"}} {
+			c.want(3, "is it an admin service", append(line, "-admin", "shop:1")...)
+		}
+		if left, _ := os.ReadDir(dir); len(left) > 0 {
+			c.T.Errorf("the backup has left %v", left)
 		}
 	})
 }

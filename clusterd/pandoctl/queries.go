@@ -56,6 +56,9 @@ func withProblems(run func(context.Context, *call) error) func(context.Context, 
 		if _, err := c.fetchJSON(ctx, http.MethodGet, "/overview", nil, &v); err != nil {
 			return err
 		}
+		if len(v.Nodes) == 0 { // a node always reports itself
+			return c.notAdminError("/overview")
+		}
 		var urgent []error
 		for _, p := range v.Problems {
 			if p.Urgent {

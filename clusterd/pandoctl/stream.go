@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"net/url"
 	"strings"
 	"time"
@@ -18,6 +19,7 @@ import (
 // connections open, so only the timeout detects it.
 type stream struct {
 	body      io.ReadCloser
+	header    http.Header
 	idleTimer *time.Timer     // runs during Read
 	ctx       context.Context // of the request
 	cancel    context.CancelCauseFunc
@@ -30,12 +32,12 @@ func (c *client) stream(ctx context.Context, method, path string, values url.Val
 		cancel(&unavailableError{fmt.Errorf("%s has sent nothing for %v", c.base, responseTimeout)})
 	})
 	defer silence.Stop()
-	body, err := c.open(ctx, method, path, values)
+	resp, err := c.open(ctx, method, path, values)
 	if err != nil {
 		cancel(nil)
 		return nil, err
 	}
-	return &stream{body, silence, ctx, cancel}, nil
+	return &stream{resp.Body, resp.Header, silence, ctx, cancel}, nil
 }
 
 // Read implements io.Reader.
