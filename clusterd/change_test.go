@@ -83,3 +83,17 @@ func TestSettingsOfAChange(t *testing.T) {
 		t.Errorf("without a change next.timing.lease is %q", got)
 	}
 }
+
+// TestTimingsTooFarApart: from Wan to Fast, leases would run out between the heartbeats of older nodes.
+func TestTimingsTooFarApart(t *testing.T) {
+	presets := []engine.Timing{engine.Fast(), engine.Lan(), engine.Wan()}
+	for i, from := range presets {
+		for j, to := range presets {
+			c, refused := Config{Timing: from, NextTiming: to}, false
+			c.checkMembership(func(string, ...any) { refused = true })
+			if want := i-j == 2; refused != want {
+				t.Errorf("heartbeats from %v to %v: refused %v, want %v", from.Heartbeat, to.Heartbeat, refused, want)
+			}
+		}
+	}
+}

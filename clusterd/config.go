@@ -100,7 +100,7 @@ type Config struct {
 	// both values, of at most 4 KiB each. Timing is compared without being listed here.
 	Settings map[string]string
 	// OptionalSettings are keys of Settings that a node may lack, such as keys that a rolling upgrade
-	// adds or removes. If two nodes have the key, the values must be equal.
+	// adds or removes. A joiner is refused if the member that admits it has another value.
 	OptionalSettings []string
 	// ReportIslands only reports a separate cluster of the same name, by SeparateClusterDetected; an
 	// operator then decides by Node.Yield. By default the younger cluster dissolves once a majority of
@@ -241,6 +241,11 @@ func (c *Config) checkMembership(fault func(format string, args ...any)) {
 	changes := c.NextDowning != nil || c.NextTiming != (engine.Timing{})
 	if changes && (isLeased(c.Downing) || isLeased(c.NextDowning)) {
 		fault("NextTiming, NextDowning: a cluster with lease-majority has to be stopped for such a change")
+	}
+	if now, next := cmp.Or(c.Timing, engine.Lan()), c.NextTiming; next != (engine.Timing{}) {
+		if lease, beat := max(next.LeaseFor, 4*next.Heartbeat), now.Heartbeat; lease < 2*beat {
+			fault("NextTiming: a lease of %v would run out between heartbeats of %v: go by way of a Timing in between, such as Lan", lease, beat)
+		}
 	}
 	switch {
 	case !c.NonVoting:
