@@ -32,6 +32,9 @@ func (s *Store) commitBatch(ops []store.Op) error {
 		}
 		return addBallast(tx)
 	})
+	if errors.Is(err, store.ErrFull) && s.evictSnapshots() {
+		return s.commitBatch(ops)
+	}
 	if !canDrop || !errors.Is(err, store.ErrFull) {
 		return err
 	}

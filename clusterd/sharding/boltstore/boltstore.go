@@ -32,6 +32,7 @@ type Store struct {
 	quit       chan struct{}
 	closeOnce  sync.Once
 	background sync.WaitGroup // the goroutines of a compaction
+	snapshots  sync.Map       // the open ones, as keys
 
 	writeMu       sync.Mutex // held to change the file; guards the next three fields
 	needsReopen   bool       // a write has failed

@@ -18,6 +18,9 @@ import (
 // Snapshot is a point-in-time view of a store that stays in use. It takes space in the store's file
 // until it is closed. A write waits for it to close only if the file has grown by 16 GiB since it
 // was opened; on Windows and 32-bit systems, whenever it doubles.
+//
+// Meanwhile the file reuses no pages, and grows by 16 KiB or more with each batch. If that fills the
+// disk the writes go on, and the snapshot fails with store.ErrFull.
 type Snapshot struct {
 	tx      *bolt.Tx
 	size    int64
@@ -25,6 +28,7 @@ type Snapshot struct {
 	abort   chan struct{} // of its file
 	quit    chan struct{} // of the store, which may have another file by then
 	mu      sync.Mutex    // held while WriteTo uses tx, but not while it calls its writer
+	evicted bool          // writes needed its pages; under mu
 }
 
 // Snapshot takes a snapshot. Any goroutine may call it. Close the snapshot before the store.
@@ -38,7 +42,31 @@ func (s *Store) Snapshot() (*Snapshot, error) {
 	if err != nil {
 		return nil, fmt.Errorf("boltstore: %w", err)
 	}
-	return &Snapshot{tx: tx, size: tx.Size(), release: sync.OnceValue(tx.Rollback), abort: s.abortSnapshots, quit: s.quit}, nil
+	snap := &Snapshot{tx: tx, size: tx.Size(), abort: s.abortSnapshots, quit: s.quit}
+	snap.release = sync.OnceValue(func() error {
+		s.snapshots.Delete(snap)
+		return tx.Rollback()
+	})
+	s.snapshots.Store(snap, nil)
+	return snap, nil
+}
+
+var errEvicted = fmt.Errorf("%w for the writes made during the copy", store.ErrFull)
+
+// evictSnapshots ends the open snapshots if they keep many freed pages from being reused, and reports
+// whether it did. A store that is full anyway can still be copied. Callers hold writeMu.
+func (s *Store) evictSnapshots() (evicted bool) {
+	if s.db.Stats().PendingPageN < allocSize/s.pageSize {
+		return false
+	}
+	for key := range s.snapshots.Range {
+		snap := key.(*Snapshot)
+		snap.mu.Lock()
+		snap.evicted, evicted = true, true
+		_ = snap.release() // Close returns its error
+		snap.mu.Unlock()
+	}
+	return evicted
 }
 
 // Size is how many bytes WriteTo writes.
@@ -51,8 +79,8 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	stop := s.releaseOnAbort()
 	defer stop()
 	defer s.mu.Unlock()
-	if s.aborted() { // an earlier call may have released tx
-		return 0, fmt.Errorf("boltstore: copy: %w", os.ErrClosed)
+	if err := s.aborted(); err != nil { // tx may be released
+		return 0, fmt.Errorf("boltstore: copy: %w", err)
 	}
 	var ended error // bbolt does not wrap the writer's error
 	first := true
@@ -61,11 +89,10 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 			b, first = bytes.Clone(b), false
 			b[snapshotMark] = 1
 		}
-		if !s.aborted() { // else b may have pages that were reused
+		if s.aborted() == nil { // else b may have pages that were reused
 			n, err = s.writeUnlocked(w, b)
 		}
-		if s.aborted() { // after an error bbolt no longer uses tx
-			ended = os.ErrClosed
+		if ended = s.aborted(); ended != nil { // after an error bbolt no longer uses tx
 			return n, ended
 		}
 		return n, err
@@ -98,7 +125,16 @@ func (s *Snapshot) releaseOnAbort() (stop func()) {
 	return func() { close(stopped); watcher.Wait() }
 }
 
-func (s *Snapshot) aborted() bool { return isClosed(s.abort) || isClosed(s.quit) }
+// aborted returns why the snapshot can no longer be read, or nil. Callers hold mu.
+func (s *Snapshot) aborted() error {
+	switch {
+	case s.evicted:
+		return errEvicted
+	case isClosed(s.abort) || isClosed(s.quit):
+		return os.ErrClosed
+	}
+	return nil
+}
 
 // writeUnlocked calls w without mu, which callers hold.
 func (s *Snapshot) writeUnlocked(w io.Writer, b []byte) (int, error) {

@@ -280,3 +280,31 @@ func TestStalledSnapshotHoldsNothingUp(t *testing.T) {
 		})
 	}
 }
+
+// TestWritesGoBeforeASnapshot: no page is reused while a snapshot is open, so overwrites fill the disk.
+func TestWritesGoBeforeASnapshot(t *testing.T) {
+	s, err := Open(t.TempDir(), MaxSize(8<<20))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer closeStore(t, s)
+	snap, err := s.Snapshot()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer snap.Close()
+	if err := putSized(s, 0, 9<<20); !errors.Is(err, store.ErrFull) {
+		t.Fatalf("got %v, want ErrFull", err)
+	}
+	if _, err := snap.WriteTo(io.Discard); err != nil {
+		t.Fatalf("a snapshot that is not in the way: %v", err)
+	}
+	for i := range 40 {
+		if err := putSized(s, 0, 256<<10); err != nil {
+			t.Fatalf("write %d: %v", i, err)
+		}
+	}
+	if _, err := snap.WriteTo(io.Discard); !errors.Is(err, store.ErrFull) {
+		t.Errorf("the snapshot: got %v, want ErrFull", err)
+	}
+}
