@@ -35,7 +35,12 @@ func restore(ctx context.Context, c *call) (err error) {
 		return err
 	}
 	var copies []store.Store
-	defer func() { err = errors.Join(err, closeAll(copies)) }()
+	defer func() {
+		if errors.Is(err, context.Canceled) {
+			err = fmt.Errorf("interrupted, nothing is restored: %w", err)
+		}
+		err = errors.Join(err, closeAll(copies))
+	}()
 	for _, file := range c.args[1:] {
 		s, err := boltstore.OpenCopy(file)
 		if err != nil {

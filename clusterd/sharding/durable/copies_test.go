@@ -1,6 +1,7 @@
 package durable_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -325,4 +326,26 @@ func TestTablesOutliveARestore(t *testing.T) {
 		settled(k, 1, 1, 3)
 		bumps(k, 1, 20, 2)
 	})
+}
+
+// TestUnfinishedRestoreIsRefused: the node would form a healthy cluster without the data.
+func TestUnfinishedRestoreIsRefused(t *testing.T) {
+	var old, restored disks
+	cfg := durable.Config{Shards: 4, Replicas: 1}
+	clustertest.Run(t, 1, hosts(&old, cfg), func(k *clustertest.Kit) { settled(k, 1, 1) })
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	err := durable.Restore(ctx, []store.Store{restored.of(1)}, []store.Store{old.of(1)}, func(_, _ int) { cancel() })
+	if !errors.Is(err, context.Canceled) {
+		t.Fatalf("got %v, want Canceled", err)
+	}
+	node := hosts(&restored, cfg)(1)
+	node.Name, node.Listen, node.FoundAlone = "restored", "127.0.0.1:0", true
+	n, err := clusterd.Start(t.Context(), node)
+	if err == nil {
+		n.Close()
+	}
+	if err == nil || !strings.Contains(err.Error(), "restore did not end") {
+		t.Errorf("got %v, want a refusal", err)
+	}
 }

@@ -28,7 +28,7 @@ var ErrNotEmpty = errors.New("durable: the store is not empty")
 // gets a part.
 //
 // progress, if not nil, is called with how many of all shards are done. After an error
-// the stores of into have nothing that a node would use, and are to be deleted.
+// the stores of into are to be deleted: a node refuses one that has only some of its shards.
 func Restore(ctx context.Context, into, copies []store.Store, progress func(done, all int)) error {
 	old, err := identityOf(copies)
 	if err != nil {

@@ -152,6 +152,9 @@ func (sh *shell) open() error {
 	if err != nil {
 		return err
 	}
+	if l.node == 0 && len(l.stored) > 0 {
+		return errors.New("the store has shards but no id: it is damaged, or its restore did not end; restore into a new one")
+	}
 	if l.node == 0 {
 		l.node = randomID()
 		if err := writeNow(s, store.Put(keyNode, nodeID(l.node))); err != nil {
