@@ -162,3 +162,27 @@ func TestEndMakesNoDeadLetters(t *testing.T) {
 		}
 	})
 }
+
+// TestGroupAvoidsALeavingNode: what is on its way when that node ends would be lost.
+func TestGroupAvoidsALeavingNode(t *testing.T) {
+	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+		k.Settle()
+		a, b := listen(k, 2), listen(k, 3)
+		must(k, news.Subscribe(k.Node(2), a.ref, pubsub.InGroup("g")))
+		must(k, news.Subscribe(k.Node(3), b.ref, pubsub.InGroup("g")))
+		members(k, 2, 1, 2, 3)
+		for _, pair := range [][2]int{{1, 2}, {1, 3}, {2, 3}} {
+			k.Slow(pair[0], pair[1], 50*time.Millisecond)
+		}
+		const messages = 2000
+		go k.Node(3).Close()
+		for range messages {
+			publish(k, 1, "x")
+			time.Sleep(time.Millisecond)
+		}
+		time.Sleep(time.Second)
+		if got := len(strings.Fields(a.text() + " " + b.text())); got != messages {
+			k.T.Errorf("%d of %d messages arrived", got, messages)
+		}
+	})
+}

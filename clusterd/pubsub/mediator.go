@@ -17,6 +17,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/spread"
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
@@ -247,6 +248,15 @@ func (h *mediator) reachable() map[string]bool {
 	return list
 }
 
+// staying are the addresses of the members that can be reached and are not leaving.
+func (h *mediator) staying() map[string]bool {
+	list := map[string]bool{}
+	for _, m := range h.node.View().Members {
+		list[m.Address] = m.Reachable && m.Status < member.Leaving
+	}
+	return list
+}
+
 // publish sends a message to whoever gets every one, and to one member of each group.
 func (h *mediator) publish(name string, m any) {
 	h.mu.RLock()
@@ -270,9 +280,9 @@ func (h *mediator) publish(name string, m any) {
 	if len(groups) == 0 {
 		return
 	}
-	reachable := h.reachable()
+	staying := h.staying()
 	for _, group := range groups {
-		h.deliverOne(h.pick("0", group, name, reachable), name, m)
+		h.deliverOne(h.pickPreferring("0", group, name, staying), name, m)
 	}
 }
 
@@ -289,6 +299,14 @@ func (h *mediator) deliverOne(to *pa.PID, name string, m any) {
 		return
 	}
 	h.sys.Proto().Root.Send(to, m)
+}
+
+// pickPreferring picks on a leaving node only if there is no other: it may end before the message arrives.
+func (h *mediator) pickPreferring(hops, group, name string, staying map[string]bool) *pa.PID {
+	if who := h.pick(hops, group, name, staying); who != nil {
+		return who
+	}
+	return h.pick(hops, group, name, h.reachable())
 }
 
 // pick returns where to send for one member of a group, each as likely as the others, here or on a
@@ -333,7 +351,7 @@ func (h *mediator) receive(to *pa.PID, msg any) {
 	if group != "" {
 		who := h.pick(hops, group, name, nil)
 		if who == nil && hops == "0" {
-			who = h.pick("1", group, name, h.reachable())
+			who = h.pickPreferring("1", group, name, h.staying())
 		}
 		h.deliverOne(who, name, m)
 		return
