@@ -62,6 +62,11 @@ groups:
     for: 10m
     annotations:
       summary: "The ring has fewer nodes than each key has copies, so the next loss may stop it: start the node that is gone, or another one. If that is meant, this ends after a day."
+  - alert: PandoStoreFailing
+    expr: pando_store_failing > 0
+    for: 1m
+    annotations:
+      summary: "The disk of durable entities on {{ $labels.instance }} is full or broken: make room, or replace the disk."
   - alert: PandoRingStoreFailing
     expr: pando_ring_store_failing > 0
     for: 1m

@@ -79,7 +79,7 @@ func describeHandOff(n *clusterd.Node) string {
 // replicationWarning returns a suffix for a command's text if data already lacks copies and the
 // departing member may hold some of it, or if nobody can take that over. Otherwise it returns "".
 func (h *Handler) replicationWarning(ctx context.Context, address string) string {
-	ctx, cancel := context.WithTimeout(ctx, reportTimeout) // the command itself needs the rest of relayTimeout
+	ctx, cancel := context.WithTimeout(ctx, time.Second) // the command itself needs the rest of relayTimeout
 	defer cancel()
 	nodes := h.reports(ctx)
 	if slices.ContainsFunc(nodes, func(n Report) bool { return n.Address == address && n.keepsNothing() }) {

@@ -93,7 +93,7 @@ func (h *Handler) roundTrip(ctx context.Context, at string, request relayedReque
 	}
 	timeout := relayTimeout
 	if !m.Reachable { // it may still answer this node
-		timeout = reportTimeout
+		timeout = h.reportTimeout()
 	}
 	sys := h.node.System()
 	to := actor.RefOf[[]byte](sys, pa.NewPID(at, actorName))

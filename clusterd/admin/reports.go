@@ -13,11 +13,14 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// How many members are asked at a time, and how long each may take.
-const (
-	maxParallelReports = 16
-	reportTimeout      = time.Second
-)
+// maxParallelReports is how many members are asked at a time.
+const maxParallelReports = 16
+
+// reportTimeout is how long a member may take to answer. That may include opening a connection, and
+// a heartbeat is longer than a round trip.
+func (h *Handler) reportTimeout() time.Duration {
+	return min(max(time.Second, 4*h.node.Timing().Heartbeat), pingTimeout)
+}
 
 // reports is the response to GET /nodes: what each member says of itself, in the order of
 // addresses. A member that does not answer has that as the reason why it is not healthy. A node that is
@@ -63,7 +66,7 @@ func (h *Handler) reportOf(ctx context.Context, m clusterd.Member) Report {
 
 // get asks another member a question, and decodes the answer.
 func (h *Handler) get(ctx context.Context, address, path string, answer any) error {
-	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
+	ctx, cancel := context.WithTimeout(ctx, h.reportTimeout())
 	defer cancel()
 	a, err := h.roundTrip(ctx, address, relayedRequest{Method: http.MethodGet, Path: path})
 	if err == nil && a.Status != http.StatusOK {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -266,5 +267,12 @@ func TestLeaveOfTheLastNodeWithShards(t *testing.T) {
 		c.says(false, warning, "leave n2:1")
 		c.says(false, warning, "leave n3:1 -dry-run")
 		c.says(true, warning, "leave n1:1 -dry-run")
+	})
+}
+
+func TestReportsOfFarMembers(t *testing.T) {
+	runWith(t, 2, func(int) clusterd.Config { return clusterd.Config{Timing: engine.Wan()} }, nil, func(c *terminal) {
+		c.Slow(1, 2, 550*time.Millisecond)
+		c.says(false, "no answer", "nodes")
 	})
 }
