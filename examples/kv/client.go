@@ -126,8 +126,9 @@ func (c *client) do(args [][]byte) {
 		}
 	}
 	if v := c.srv.serverCommands.find(args[0]); v != nil && (c.tx == nil || v.flags&immediate != 0) {
-		c.runPipeline()
-		v.call(c, args)
+		if c.runPipeline(); !c.closing {
+			v.call(c, args)
+		}
 		return
 	}
 	if c.tx != nil {
@@ -146,13 +147,16 @@ func (c *client) do(args [][]byte) {
 	slot, fault := c.route(cmd, args)
 	switch {
 	case fault == errCrossSlot && c.srv.proxy && cmd.Flags&store.Movable == 0 && scatters(cmd.Name):
-		c.runPipeline()
-		c.scatter(cmd, args)
+		if c.runPipeline(); !c.closing {
+			c.scatter(cmd, args)
+		}
 	case fault != "":
 		c.pipeline.fail(fault)
 	default:
 		if c.pipeline.full(args) {
-			c.runPipeline()
+			if c.runPipeline(); c.closing {
+				return
+			}
 		}
 		c.pipeline.add(slot, args, c.w.V3)
 		c.recordWrite(slot, cmd)
@@ -213,7 +217,8 @@ func (c *client) routeKeys(keys [][]byte) (slot uint16, fault string) {
 
 func slotOfKey(key []byte) uint16 { return slots.Of(string(key)) }
 
-// runPipeline executes the pipeline and buffers its replies.
+// runPipeline executes the pipeline and buffers its replies. If they are too large it sets closing.
+// No command may run after that: the client would take its reply for a dropped one.
 func (c *client) runPipeline() {
 	if len(c.pipeline.parts) > 0 {
 		before := len(c.w.Buf)

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -246,5 +247,27 @@ func TestUnreadShortMessages(t *testing.T) {
 			l.stop()
 		}
 		l.writeMu.Unlock()
+	})
+}
+
+// TestNothingFollowsADroppedReply: the client would take a later reply for the dropped one.
+func TestNothingFollowsADroppedReply(t *testing.T) {
+	withNodes(t, 1, levelMemory, true, func(_ *clustertest.Kit, nodes []*testNode) {
+		x := nodes[0]
+		x.srv.limits.output = 1 << 10
+		x.ask("setrange large 2000 x")
+		for name, rest := range map[string][]string{
+			"a server command":      {"echo other"},
+			"keys of several slots": {"mset a 1 b 2"},
+			"the next chunk":        append(slices.Repeat([]string{"get b"}, firstChunkLen-1), "incr a"),
+		} {
+			if got := x.ask(append([]string{"get large"}, rest...)...); got != "" || !x.closing {
+				t.Errorf("%s: got %q, want the end of the connection", name, got)
+			}
+			x.closing = false
+			if got := x.ask("del a"); got != ":0\r\n" {
+				t.Errorf("%s: ran after the end of the connection", name)
+			}
+		}
 	})
 }
