@@ -1,6 +1,9 @@
 package store
 
-import "slices"
+import (
+	"bytes"
+	"slices"
+)
 
 // deque is a ring buffer that grows and shrinks at both ends in amortized constant time.
 type deque struct {
@@ -67,6 +70,40 @@ func (d *deque) pop(front bool) []byte {
 		d.resize(len(d.ring) / 2)
 	}
 	return b
+}
+
+// trim keeps the elements from i to before j. It takes time only for those that it drops.
+func (d *deque) trim(i, j int) {
+	for d.n > j {
+		d.pop(false)
+	}
+	for range i {
+		d.pop(true)
+	}
+}
+
+// remove drops up to limit elements that equal b, starting at an end. It stops at the last of them.
+func (d *deque) remove(front bool, b []byte, limit int64) (removed int64) {
+	i, step := 0, 1
+	if !front {
+		i, step = d.n-1, -1
+	}
+	first := i
+	for ; i >= 0 && i < d.n && removed < limit; i += step {
+		if bytes.Equal(d.at(i), b) {
+			removed++
+		}
+	}
+	for to := i; i != first; { // move the others inwards, over the gaps
+		if i -= step; !bytes.Equal(d.at(i), b) {
+			to -= step
+			d.set(to, d.at(i))
+		}
+	}
+	for range removed {
+		d.pop(front)
+	}
+	return removed
 }
 
 // slice copies the elements from i to before j.

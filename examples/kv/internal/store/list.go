@@ -197,28 +197,12 @@ func (c *call) lrem() {
 		c.w.Int(0)
 		return
 	}
-	list := it.list.slice(0, it.list.len())
-	limit := n
-	if n < 0 {
-		slices.Reverse(list)
-		limit = -n
-	}
-	if n == 0 || limit < 0 {
+	limit := max(n, -n)
+	if limit <= 0 {
 		limit = math.MaxInt64
 	}
-	removed := int64(0)
-	list = slices.DeleteFunc(list, func(b []byte) bool {
-		hit := removed < limit && bytes.Equal(b, c.args[3])
-		if hit {
-			removed++
-		}
-		return hit
-	})
-	if n < 0 {
-		slices.Reverse(list)
-	}
+	removed := it.list.remove(n >= 0, c.args[3], limit)
 	if removed > 0 {
-		it.list.replace(list)
 		c.s.touch(it)
 		c.s.dropIfEmpty(it)
 	}
@@ -240,7 +224,7 @@ func (c *call) ltrim() {
 	}
 	if it != nil {
 		i, j := clampRange(first, last, it.list.len())
-		it.list.replace(it.list.slice(i, j))
+		it.list.trim(i, j)
 		c.s.touch(it)
 		c.s.dropIfEmpty(it)
 	}

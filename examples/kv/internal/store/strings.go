@@ -297,11 +297,13 @@ func (c *call) setrange() {
 		c.fail(errTooLong)
 		return
 	}
-	value := make([]byte, max(len(old), int(offset)+len(part)))
-	copy(value, old)
-	copy(value[offset:], part)
-	c.store(c.args[1], value, 0, true)
-	c.w.Int(int64(len(value)))
+	if it == nil {
+		it, _ = c.lookupOrCreate(c.args[1], String)
+	}
+	it.str = append(old, make([]byte, max(int(offset)+len(part)-len(old), 0))...)
+	copy(it.str[offset:], part)
+	c.s.touch(it)
+	c.w.Int(int64(len(it.str)))
 }
 
 func (c *call) incr() { c.add(1) }
