@@ -227,7 +227,7 @@ func (r *replicated) keyCounts() (list []keyCount) {
 	}
 	for _, row := range rows {
 		for slot := int(row.First); row.Primary == r.node.System().Address() && slot <= int(row.Last); slot++ {
-			if n := r.keys(uint16(slot), row.Epoch); n > 0 {
+			if n, known := r.keys(uint16(slot), row.Epoch); n > 0 || !known {
 				list = append(list, keyCount{uint16(slot), n})
 			}
 		}
@@ -235,23 +235,23 @@ func (r *replicated) keyCounts() (list []keyCount) {
 	return list
 }
 
-func (r *replicated) keys(slot uint16, epoch uint64) int64 {
+func (r *replicated) keys(slot uint16, epoch uint64) (n int64, known bool) {
 	if !r.mayHave(slot) {
-		return 0
+		return 0, true
 	}
 	if stats := r.local[slot].Load(); stats != nil && stats.epoch.Load() == epoch {
-		return stats.keys.Load()
+		return stats.keys.Load(), true
 	}
 	b := &batch{slot: slot, msg: &kvpb.Batch{Words: [][]byte{[]byte("@count")}, Lengths: []uint32{1}}}
 	if b.run(r); b.fault != "" {
-		return 0
+		return 0, false
 	}
 	stats := r.local[slot].Load()
 	if stats == nil {
-		return 0
+		return 0, false
 	}
 	stats.epoch.Store(epoch)
-	return stats.keys.Load()
+	return stats.keys.Load(), true
 }
 
 // mayHave asks the local replica, so that a slot is still found while its primary changes. r.local

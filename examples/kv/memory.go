@@ -31,7 +31,8 @@ type backend interface {
 	table() *table
 	// tell is ask without an answer, for a slot that runs on this node.
 	tell(slot uint16, m kvpb.Command)
-	// keyCounts lists this node's non-empty slots in order, with their numbers of keys.
+	// keyCounts lists this node's non-empty slots in order, with their numbers of keys. A slot that
+	// cannot be counted is listed with 0, so that SCAN and FLUSHALL do not skip it.
 	keyCounts() []keyCount
 	// mayHave reports whether this node has a copy of a slot's keys, or had one recently.
 	mayHave(slot uint16) bool

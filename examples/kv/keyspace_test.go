@@ -1,0 +1,25 @@
+package main
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/clustertest"
+)
+
+// TestSlotThatCannotBeCounted: a slot that does not answer is not taken for an empty one.
+func TestSlotThatCannotBeCounted(t *testing.T) {
+	withNodes(t, 3, "quorum", false, func(k *clustertest.Kit, nodes []*testNode) {
+		time.Sleep(time.Minute) // until no slot moves
+		i := slices.IndexFunc(nodes, func(x *testNode) bool { return x.ask("set foo 1") == "+OK\r\n" })
+		k.Split([]int{i + 1}, []int{(i+1)%3 + 1, (i+2)%3 + 1})
+		k.Eventually("the slot is not served", func() bool { return strings.HasPrefix(nodes[i].ask("get foo"), "-") })
+		for _, command := range []string{"scan 0", "keys *", "flushall"} {
+			if got := nodes[i].ask(command); !strings.HasPrefix(got, "-") {
+				t.Errorf("%s: got %q, want an error", command, got)
+			}
+		}
+	})
+}
