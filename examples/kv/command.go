@@ -2,8 +2,10 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/pando-go/pando/examples/kv/internal/store"
@@ -305,13 +307,28 @@ func (c *client) wait(args [][]byte) {
 	if millis > 0 && millis < askTimeout.Milliseconds() {
 		limit = time.Duration(millis) * time.Millisecond
 	}
-	end, have := time.Now().Add(limit), -1
-	for slot := range c.wrote {
-		n := c.srv.backend.wait(slot, int(want), max(time.Until(end), time.Millisecond))
-		if have < 0 || n < have {
-			have = n
-		}
-	}
+	c.w.Int(int64(c.waitForWrites(int(want), time.Now().Add(limit))))
 	clear(c.wrote)
-	c.w.Int(int64(max(have, 0)))
+}
+
+// maxConcurrentWaits bounds the slots that one WAIT asks at a time.
+const maxConcurrentWaits = 256
+
+// waitForWrites returns how many replicas have the connection's writes to all slots by end.
+func (c *client) waitForWrites(want int, end time.Time) int {
+	if len(c.wrote) == 0 {
+		return 0
+	}
+	var wait sync.WaitGroup
+	have := make([]int, len(c.wrote))
+	room := make(chan struct{}, maxConcurrentWaits)
+	for i, slot := range slices.Collect(maps.Keys(c.wrote)) {
+		room <- struct{}{}
+		wait.Go(func() {
+			defer func() { <-room }()
+			have[i] = c.srv.backend.wait(slot, want, max(time.Until(end), time.Millisecond))
+		})
+	}
+	wait.Wait()
+	return slices.Min(have)
 }
