@@ -314,6 +314,9 @@ func (s *server) removeRange(ctx context.Context, ch *change, r *request) error 
 		}
 		var all []mutation
 		for _, at := range rows {
+			if chosen && at.row.Deleted != nil && at.row.GetDeleted() >= written {
+				continue // else each retry would time out on the same rows
+			}
 			all = append(all, mutation{table: ch.table, primaryKey: at.primaryKey, written: written, explicit: chosen}.withTombstone())
 		}
 		if err := s.writeAll(ctx, all, r.Level); !first && !mayHaveApplied(err) {

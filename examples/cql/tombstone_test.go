@@ -1,0 +1,46 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/examples/cql/internal/native"
+)
+
+// fillPartition makes the table shop.t, with two value columns and n rows of timestamp 1 in partition 1.
+func fillPartition(v *testClient, n int) {
+	v.t.Helper()
+	var rows strings.Builder
+	for i := range n {
+		fmt.Fprintf(&rows, "INSERT INTO shop.t (p, c) VALUES (1, %d);", i)
+	}
+	expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (p int, c int, a int, b int, PRIMARY KEY (p, c))", "created",
+		"BEGIN BATCH USING TIMESTAMP 1 "+rows.String()+" APPLY BATCH", "void")
+}
+
+// slowWrites has time for one round of writes in a request.
+type slowWrites struct{ store }
+
+func (s slowWrites) write(ctx context.Context, m mutation, l native.Level) error {
+	time.Sleep(requestTimeout * 2 / 3)
+	return s.store.write(ctx, m, l)
+}
+
+// TestRepeatedRangeDeletionEnds: a deletion with a timestamp goes on where it has timed out.
+func TestRepeatedRangeDeletionEnds(t *testing.T) {
+	runScenario(t, 1, func(k *kit) {
+		v := k.connect(1)
+		fillPartition(v, deleteBatchSize+10)
+		k.servers[1].store = slowWrites{k.servers[1].store}
+		const remove, count = "DELETE FROM shop.t USING TIMESTAMP 5 WHERE p = 1", "SELECT COUNT(*) FROM shop.t"
+		if got := v.cql(remove); !strings.HasPrefix(got, "error 1100") {
+			t.Errorf("got %s, want WriteTimeout", got)
+		}
+		expectAnswers(v, remove, "void", count, "0",
+			"DELETE FROM shop.t USING TIMESTAMP 9 WHERE p = 1 AND c < 3", "void",
+			"INSERT INTO shop.t (p, c) VALUES (1, 0) USING TIMESTAMP 7", "void", count, "0")
+	})
+}
