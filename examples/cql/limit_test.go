@@ -29,3 +29,17 @@ func TestLimit(t *testing.T) {
 		}
 	})
 }
+
+// TestLimitBehindDeletedRows: a small LIMIT does not take one read for each row tombstone.
+func TestLimitBehindDeletedRows(t *testing.T) {
+	runScenario(t, 1, func(k *kit) {
+		v := k.connect(1)
+		fillPartition(v, 1110)
+		expectAnswers(v, "DELETE FROM shop.t USING TIMESTAMP 5 WHERE p = 1 AND c < 1100", "void")
+		k.servers[1].store = slowStore{k.servers[1].store}
+		expectAnswers(v, "SELECT c FROM shop.t WHERE p = 1 LIMIT 1", "1100", "SELECT c FROM shop.t LIMIT 2", "1100\n1101")
+		if got, want := v.inPages("SELECT c FROM shop.t WHERE p = 1 AND c > 1090 LIMIT 3", 2), "1100\n1101\n1102"; got != want {
+			t.Errorf("in pages: got %q, want %q", got, want)
+		}
+	})
+}

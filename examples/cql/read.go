@@ -196,13 +196,17 @@ func (s *selection) run(ctx context.Context, srv *server, r *request) (native.Re
 		return nil, err
 	}
 	res := native.Rows{Columns: s.describe(), NoMetadata: r.SkipMetadata}
-	count := 0
+	count, dead := 0, 0
 	for at != nil && !s.pageFull(r, len(res.Rows)) {
-		found, next, err := read.next(ctx, at, s.fetchSize(r, at, len(res.Rows)))
+		found, next, err := read.next(ctx, at, s.fetchSize(r, at, len(res.Rows), dead))
 		if err != nil {
 			return nil, err
 		}
 		live := slices.DeleteFunc(found, func(rec record) bool { return !row.Live(rec.row, r.now) })
+		dead += len(found) - len(live)
+		if at.Left > 0 {
+			live = live[:min(uint32(len(live)), at.Left)]
+		}
 		count += len(live)
 		at = applyLimit(at, next, len(live))
 		if s.count {
@@ -226,14 +230,15 @@ func (s *selection) pageFull(r *request, rows int) bool {
 	return r.PageSize > 0 && !s.count && (rows >= r.PageSize || r.resultBytes >= pageBytes || time.Since(r.now) >= pageTime)
 }
 
-// fetchSize is how many rows to read next.
-func (s *selection) fetchSize(r *request, at *cqlpb.Position, have int) int {
+// fetchSize is how many rows to read next. It exceeds LIMIT by the dead rows seen so far, so a long
+// run of them takes few reads.
+func (s *selection) fetchSize(r *request, at *cqlpb.Position, have, dead int) int {
 	want := chunkRows
 	if r.PageSize > 0 && !s.count {
 		want = min(want, r.PageSize-have)
 	}
 	if at.Left > 0 {
-		want = min(want, int(at.Left))
+		want = min(want, int(at.Left)+dead)
 	}
 	return want
 }
