@@ -213,7 +213,7 @@ func (c *compiler) call(t *table, o *operand, term syntax.Term) error {
 	isUUID := o.typ.Kind == value.UUID.Kind
 	switch {
 	case isNow(term) && (isUUID || o.typ.Kind == value.TimeUUID.Kind):
-		o.call = func(r *request) []byte { return timeUUID(r.now) }
+		o.call = func(r *request) []byte { return timeUUID(r.client.srv.uuidTime(r.now)) }
 	case term.Text == "uuid" && len(term.Args) == 0 && isUUID:
 		o.call = func(*request) []byte { return randomUUID() }
 	case o.typ.Kind == value.Timestamp.Kind && (term.Text == "currenttimestamp" && len(term.Args) == 0 ||
@@ -299,9 +299,9 @@ func randomUUID() []byte {
 }
 
 // timeUUID returns a version 1 UUID: time in steps of 100 ns since 1582, and a random node.
-func timeUUID(at time.Time) []byte {
+func timeUUID(since1970 int64) []byte {
 	const from1582 = 0x01B21DD213814000
-	steps := uint64(at.UnixNano()/100) + from1582
+	steps := uint64(since1970) + from1582
 	b := randomUUID()
 	binary.BigEndian.PutUint32(b, uint32(steps))
 	binary.BigEndian.PutUint16(b[4:], uint16(steps>>32))

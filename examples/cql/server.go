@@ -79,6 +79,7 @@ type server struct {
 	statements     *statementCache
 	log            *slog.Logger
 	lastTimestamp  atomic.Int64 // timestamp that was given to a write, in µs
+	lastUUIDTime   atomic.Int64 // see uuidTime
 	cancelRequests func()       // ends all requests under way
 
 	mu      sync.Mutex
@@ -98,10 +99,16 @@ func newServer(node *clusterd.Node, name string, copies int, l limits, log *slog
 
 // timestamp returns the server-side timestamp of a write. It follows the clock and strictly
 // increases.
-func (s *server) timestamp(now time.Time) int64 {
+func (s *server) timestamp(now time.Time) int64 { return advance(&s.lastTimestamp, now.UnixMicro()) }
+
+// uuidTime returns the time for now(), in 100 ns since 1970. It strictly increases, as in Cassandra.
+func (s *server) uuidTime(now time.Time) int64 { return advance(&s.lastUUIDTime, now.UnixNano()/100) }
+
+// advance moves a clock to now, or by one if it is there already, and returns its time.
+func advance(clock *atomic.Int64, now int64) int64 {
 	for {
-		last := s.lastTimestamp.Load()
-		if next := max(now.UnixMicro(), last+1); s.lastTimestamp.CompareAndSwap(last, next) {
+		last := clock.Load()
+		if next := max(now, last+1); clock.CompareAndSwap(last, next) {
 			return next
 		}
 	}
