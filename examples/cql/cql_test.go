@@ -377,6 +377,7 @@ func TestRefusals(t *testing.T) {
 			"SELECT * FROM shop.t WHERE k > 'a'", "error 2200: Only EQ and IN relation are supported on the partition key (unless you use the token() function)",
 			"SELECT x FROM shop.t", "error 2200: Undefined column name x in table shop.t",
 			"INSERT INTO shop.t (k, v) VALUES ('a', 'b')", "error 2200: Some partition key parts or clustering keys are missing: c",
+			"DELETE FROM shop.t WHERE k IN ('a', 'b')", "error 2200: IN for the partition key of a change is not offered by this server",
 			"INSERT INTO shop.t (k, c, k) VALUES ('a', 1, 'b')", "error 2200: The column names contains duplicates",
 			"INSERT INTO shop.t (k, c) VALUES ('', 1)", "error 2200: Key may not be empty",
 			"INSERT INTO shop.t (k, c) VALUES ('a', 1) IF NOT EXISTS", "error 2200: a condition (if): not offered by this server",

@@ -163,7 +163,9 @@ func (c *compiler) changeWhere(ch *change, where []syntax.Relation) error {
 	switch t := ch.table; {
 	case err != nil:
 		return err
-	case len(w.partitions.terms) != 1 || w.partitions.list != nil:
+	case w.partitions.given() && len(w.partitions.terms) != 1:
+		return native.Invalidf("IN for the partition key of a change is not offered by this server")
+	case !w.partitions.given():
 		return native.Invalidf("Some partition key parts are missing: %s", t.columns[0].name)
 	case w.keys.given() && len(w.keys.terms) != 1: // also IN (), which must not delete the partition
 		return native.Invalidf("IN for the clustering column of a change is not offered by this server")
