@@ -47,11 +47,17 @@ func (h *history) reset(lines []*chatpb.Line) {
 	}
 }
 
-// merge adds the lines whose seq is not there yet.
+// merge adds the lines whose seq is not there yet. It drops all before a missing line, because a
+// session keeps asking for each line from the oldest on.
 func (h *history) merge(lines []*chatpb.Line) {
 	all := slices.Concat(h.lines, lines)
 	slices.SortStableFunc(all, func(a, b *chatpb.Line) int { return compareSeq(a, b.GetSeq()) })
-	h.reset(slices.CompactFunc(all, func(a, b *chatpb.Line) bool { return a.GetSeq() == b.GetSeq() }))
+	all = slices.CompactFunc(all, func(a, b *chatpb.Line) bool { return a.GetSeq() == b.GetSeq() })
+	first := max(len(all)-1, 0)
+	for first > 0 && all[first-1].GetSeq()+1 == all[first].GetSeq() {
+		first--
+	}
+	h.reset(all[first:])
 }
 
 // after returns the lines whose seq is greater. The lines are shared with h and never nil.

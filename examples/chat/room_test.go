@@ -337,3 +337,13 @@ func TestLobbyListsRooms(t *testing.T) {
 	same(t, "while both are announced", names(noon.Add(listingTTL)), []string{"ada", "go"})
 	same(t, "after one fell silent", names(noon.Add(listingTTL+1)), []string{"ada"})
 }
+
+// A session that is behind asks again at once for every missing line from Oldest on.
+func TestRecoveredHistoryHasNoHole(t *testing.T) {
+	r := startRoom(noon)
+	offerHistory(r, 7, 1, 10, noon)
+	offerHistory(r, 7, 401, 500, noon)
+	got := r.joinReply(&chatpb.Join{Incarnation: r.incarnation, Last: 10})
+	same(t, "oldest", got.GetOldest(), uint64(401))
+	same(t, "lines", seqs(got.GetLines()), seqs(lines(401, 500, 7)))
+}
