@@ -167,3 +167,25 @@ func TestDescribe(t *testing.T) {
 		expectAnswers(v, "DROP TABLE t", "dropped", again, "created")
 	})
 }
+
+// TestSchemaChangeNeedsAMajority: after the heal, a change on a cut-off node would hide the rows
+// that the majority has written meanwhile.
+func TestSchemaChangeNeedsAMajority(t *testing.T) {
+	runScenario(t, 3, func(k *kit) {
+		const old, fresh = "CREATE TABLE IF NOT EXISTS shop.old (p int PRIMARY KEY)", "CREATE TABLE IF NOT EXISTS shop.t (p int PRIMARY KEY)"
+		v, cutOff := k.connect(1), k.connect(3)
+		expectAnswers(v, strings.Replace(keyspace, "1}", "3}", 1), "created", old, "created")
+		k.Split([]int{1, 2}, []int{3})
+		expectAnswers(v, fresh, "created", "TRUNCATE shop.t", "void", "INSERT INTO shop.t (p) VALUES (1)", "void")
+		for _, change := range []string{fresh, "TRUNCATE shop.old", "DROP TABLE shop.old", "DROP KEYSPACE shop", strings.Replace(keyspace, "shop", "other", 1)} {
+			if got := cutOff.cql(change); !strings.HasPrefix(got, "error 1000") {
+				t.Errorf("%s: got %s, want Unavailable", change, got)
+			}
+		}
+		expectAnswers(cutOff, old, "void")
+		expectAnswers(v, "INSERT INTO shop.old (p) VALUES (2)", "void")
+		k.HealAll()
+		time.Sleep(time.Minute)
+		expectAnswers(v, "SELECT p FROM shop.t", "1", "SELECT p FROM shop.old", "2")
+	})
+}

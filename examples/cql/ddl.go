@@ -40,12 +40,16 @@ func createKeyspace(q *syntax.CreateKeyspace) ddl {
 		case class != "SimpleStrategy" && class != "NetworkTopologyStrategy":
 			return nil, &native.Error{Code: native.CodeConfig, Text: fmt.Sprintf("Unable to find replication strategy class '%.80s'", class)}
 		}
+		noMajority := s.schema.catchUp(ctx, syntax.Name{}, q.Name)
 		old, _ := keyspaces.At(s.node).Get(q.Name)
 		if old != nil && !old.Dropped {
 			if q.IfNotExists {
 				return native.Void{}, nil
 			}
 			return nil, &native.Error{Code: native.CodeAlreadyExists, Text: fmt.Sprintf("Cannot add existing keyspace \"%s\"", q.Name), Keyspace: q.Name}
+		}
+		if noMajority != nil {
+			return nil, noMajority
 		}
 		k := &cqlpb.Keyspace{Generation: old.GetGeneration(), Replication: map[string]string{"class": strategyPrefix + class}, Volatile: q.Volatile}
 		for key, v := range q.Replication {
@@ -65,6 +69,9 @@ func createKeyspace(q *syntax.CreateKeyspace) ddl {
 
 func dropKeyspace(q *syntax.DropKeyspace) ddl {
 	return func(ctx context.Context, s *server, _ *request) (native.Response, error) {
+		if err := s.schema.catchUp(ctx, syntax.Name{}, q.Name); err != nil {
+			return nil, err
+		}
 		k, err := s.schema.keyspace(q.Name)
 		if err != nil {
 			if q.IfExists {
@@ -93,6 +100,7 @@ func createTable(q *syntax.CreateTable, inUse string) ddl {
 	return func(ctx context.Context, s *server, _ *request) (native.Response, error) {
 		n := q.Table
 		n.Keyspace = cmp.Or(n.Keyspace, inUse)
+		noMajority := s.schema.catchUp(ctx, n, "")
 		if _, err := s.schema.table(n, ""); err == nil {
 			if q.IfNotExists {
 				return native.Void{}, nil
@@ -104,8 +112,8 @@ func createTable(q *syntax.CreateTable, inUse string) ddl {
 		switch {
 		case systemTables[n.Keyspace] != nil:
 			return nil, native.Invalidf("%s keyspace is not user-modifiable.", n.Keyspace)
-		case err != nil:
-			return nil, err
+		case noMajority != nil || err != nil:
+			return nil, cmp.Or(noMajority, err)
 		case !plainName.MatchString(n.Table):
 			return nil, native.Invalidf("%.60q is not a valid table name", n.Table)
 		}
@@ -198,6 +206,9 @@ func applyOptions(m *cqlpb.Table, q *syntax.CreateTable) error {
 
 func dropTable(q *syntax.DropTable, inUse string) ddl {
 	return func(ctx context.Context, s *server, _ *request) (native.Response, error) {
+		if err := s.schema.catchUp(ctx, q.Table, inUse); err != nil {
+			return nil, err
+		}
 		t, err := s.schema.table(q.Table, inUse)
 		switch {
 		case err != nil && q.IfExists:
@@ -212,6 +223,9 @@ func dropTable(q *syntax.DropTable, inUse string) ddl {
 // truncate replaces a table with an empty generation.
 func truncate(q *syntax.Truncate, inUse string) ddl {
 	return func(ctx context.Context, s *server, _ *request) (native.Response, error) {
+		if err := s.schema.catchUp(ctx, q.Table, inUse); err != nil {
+			return nil, err
+		}
 		t, err := s.schema.table(q.Table, inUse)
 		if err != nil {
 			return nil, err

@@ -279,6 +279,25 @@ func (s *schema) notifyChanges(before, now []schemaObject) {
 // agreement themselves.
 const agreementTimeout = 2 * time.Second
 
+// catchUp reads a table and its keyspace from a majority, before either is changed. The later of two
+// definitions wins, so one made in ignorance of the other would hide acknowledged rows.
+func (s *schema) catchUp(ctx context.Context, n syntax.Name, inUse string) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, agreementTimeout)
+	defer cancel()
+	keyspace := cmp.Or(n.Keyspace, inUse)
+	if !plainName.MatchString(keyspace) {
+		return nil // no node has it
+	}
+	if _, _, err = keyspaces.At(s.node).GetAt(ctx, replicated.Most, keyspace); err == nil && plainName.MatchString(n.Table) {
+		_, _, err = tables.At(s.node).GetAt(ctx, replicated.Most, keyspace+"."+n.Table)
+	}
+	if err != nil {
+		return &native.Error{Code: native.CodeUnavailable, Text: "a schema change needs a majority of the nodes: " + err.Error(),
+			Level: native.Quorum, Need: len(s.node.View().Members)/2 + 1}
+	}
+	return nil
+}
+
 // storeDefinition stores a keyspace or table, and waits a moment until all nodes have it.
 func storeDefinition[V proto.Message](ctx context.Context, s *schema, m replicated.MapAt[V], key string, v V) error {
 	ctx, cancel := context.WithTimeout(ctx, agreementTimeout)
