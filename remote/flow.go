@@ -19,6 +19,7 @@ type flows struct {
 	roundRobin   []*flow          // the first is served next
 	partialBytes int              // bytes of the envelopes that have begun
 	partialCount int              // how many these are
+	blocked      *transfer        // the oldest that has found no room to begin; later ones wait for it
 	lastID       uint64
 }
 
@@ -88,10 +89,17 @@ func (fs *flows) takeNext(q *userQueue) *batch {
 		for len(f.items) > 0 && f.items[0].isTooBig(q) {
 			q.tooBig = append(q.tooBig, f.items[0].t)
 			q.release(f.items[0].t.cost)
+			fs.unblock(f.items[0].t)
 			fs.pop(f)
 		}
-		if len(f.items) > 0 && fs.canTake(f, q) {
+		if len(f.items) == 0 {
+			continue
+		}
+		if fs.canTake(f, q) {
 			return fs.takeFrom(f)
+		}
+		if t := f.items[0].t; t != nil && t.off == 0 && !fs.hasRoom(t, q) && !fs.isBehindBlocked(t) {
+			fs.blocked = t
 		}
 	}
 	return nil
@@ -122,10 +130,24 @@ func (fs *flows) canTake(f *flow, q *userQueue) bool {
 		return true
 	case q.window.fragments >= fragmentWindow:
 		return false
-	case t.off > 0 || fs.partialCount == 0:
-		return true
 	}
-	return fs.partialCount < wire.MaxTransfers && fs.partialBytes+t.size() <= q.conn.maxPartial
+	return t.off > 0 || fs.hasRoom(t, q) && !fs.isBehindBlocked(t)
+}
+
+// hasRoom reports whether the other side would gather t beside the transfers that have begun.
+func (fs *flows) hasRoom(t *transfer, q *userQueue) bool {
+	return fs.partialCount == 0 || fs.partialCount < wire.MaxTransfers && fs.partialBytes+t.size() <= q.conn.maxPartial
+}
+
+// isBehindBlocked reports whether t must leave the room to an older transfer, which a stream of
+// smaller ones would otherwise starve.
+func (fs *flows) isBehindBlocked(t *transfer) bool { return fs.blocked != nil && fs.blocked.id < t.id }
+
+// unblock is called when t begins or is dropped.
+func (fs *flows) unblock(t *transfer) {
+	if fs.blocked == t {
+		fs.blocked = nil
+	}
 }
 
 // takeFrom takes the first item of a flow, or the next part of it.
@@ -137,6 +159,7 @@ func (fs *flows) takeFrom(f *flow) *batch {
 		return b
 	}
 	if t.off == 0 {
+		fs.unblock(t)
 		fs.partialCount++
 		fs.partialBytes += t.size()
 	}
@@ -183,6 +206,6 @@ func (fs *flows) drain() []*batch {
 			}
 		}
 	}
-	fs.byReceiver, fs.roundRobin, fs.partialBytes, fs.partialCount = nil, nil, 0, 0
+	*fs = flows{lastID: fs.lastID}
 	return out
 }
