@@ -228,7 +228,11 @@ func (q *controlQueue) handleAck(a *remotepb.Ack) error {
 	}
 	q.inflight, q.acks = slices.Delete(q.inflight, 0, int(a.Control-q.acks)), a.Control
 	q.waitingSince = time.Now()
-	return q.system.handleAck(a.System)
+	err := q.system.handleAck(a.System)
+	if q.sendable() { // a window was full
+		q.l.notify()
+	}
+	return err
 }
 
 func (q *controlQueue) awaitingAck() (since time.Time, unacked bool) {

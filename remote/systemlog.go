@@ -14,6 +14,10 @@ import (
 // are bounded by the watches that live.
 const maxSystem = 1 << 20
 
+// systemWindow is how many system messages may be written and unacknowledged: what a heartbeat may
+// find before it on its connection.
+const systemWindow = 4096
+
 // systemKey tells which system messages replace each other: of a watch and its
 // unwatch only the last counts.
 type systemKey struct {
@@ -78,7 +82,7 @@ func (l *systemLog) put(m systemMessage) bool {
 // isObsolete reports whether a newer message replaced the item, or it was acknowledged.
 func (l *systemLog) isObsolete(i *systemItem) bool { return l.pending[i.key()] != i }
 
-func (l *systemLog) sendable() bool { return len(l.unsent) > 0 }
+func (l *systemLog) sendable() bool { return len(l.unsent) > 0 && len(l.inflight) < systemWindow }
 func (l *systemLog) unacked() bool  { return len(l.inflight) > 0 }
 func (l *systemLog) empty() bool    { return len(l.pending) == 0 }
 
@@ -93,7 +97,9 @@ func (l *systemLog) resume(received uint64) {
 
 // nextFrames appends the frames to write.
 func (l *systemLog) nextFrames(b net.Buffers) net.Buffers {
-	for _, i := range l.unsent {
+	for l.sendable() {
+		i := l.unsent[0]
+		l.unsent[0], l.unsent = nil, l.unsent[1:]
 		if l.isObsolete(i) {
 			continue
 		}
@@ -109,8 +115,6 @@ func (l *systemLog) nextFrames(b net.Buffers) net.Buffers {
 		l.inflight = append(l.inflight, i)
 		l.lastWritten = i.seq
 	}
-	clear(l.unsent)
-	l.unsent = l.unsent[:0]
 	return b
 }
 

@@ -1,0 +1,29 @@
+package remote
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+// Heartbeats share their connection with watches and stops, which come in bursts.
+func TestControlDoesNotWaitForSystemMessages(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		const burst = 40_000
+		a, b := c.start("a:1", 1), c.start("b:1", 2, expose())
+		got := b.handle("svc")
+		c.Slow("a:1", "b:1", 100*time.Millisecond)
+		for i := range burst {
+			a.proto.Root.Stop(b.pid(fmt.Sprintf("session/%020d", i)))
+		}
+		time.Sleep(200 * time.Millisecond)
+		a.r.Post(b.node, "svc", []byte("heartbeat"))
+		time.Sleep(time.Second)
+		posts, _ := got.take()
+		wantTexts(t, "after a second", posts, "a:1#1 heartbeat")
+		time.Sleep(3 * time.Second)
+		if n := len(b.deads()); n != burst {
+			t.Errorf("got %d stops, want %d", n, burst)
+		}
+	})
+}
