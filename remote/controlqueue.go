@@ -52,6 +52,7 @@ type controlQueue struct {
 	acks         uint64    // posts acknowledged on the connection
 	waitingSince time.Time // see laneQueue.awaitingAck
 	uid          uint64    // of the connection; 0: there is none
+	maxFrame     int       // bytes of the longest frame that its other side takes
 	failed       []*post
 	calls        map[uint64]*spawnCall
 	lastCall     uint64
@@ -183,6 +184,7 @@ func (q *controlQueue) connected(c *outbound) {
 	defer q.mu.Unlock()
 	w := c.welcome
 	q.uid, q.acks, q.ackRequested = w.Uid, 0, false
+	q.maxFrame = wire.HeadLen + wire.MaxFrame(int(w.MaxMessage))
 	q.system.resume(w.Received)
 }
 
@@ -198,6 +200,10 @@ func (q *controlQueue) nextFrames(b net.Buffers) net.Buffers {
 		q.bytes -= len(p.frame)
 		if p.uid != 0 && p.uid != q.uid {
 			q.addFailed(p, &IncarnationError{Address: q.l.p.address, Want: p.uid, Got: q.uid})
+			continue
+		}
+		if len(p.frame) > q.maxFrame {
+			q.addFailed(p, fmt.Errorf("%w: %s: %d bytes, %s takes less", ErrTooLarge, p.service, len(p.payload), q.l.p.address))
 			continue
 		}
 		if c := q.calls[p.call]; c != nil {

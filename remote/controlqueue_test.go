@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -25,5 +26,21 @@ func TestControlDoesNotWaitForSystemMessages(t *testing.T) {
 		if n := len(b.deads()); n != burst {
 			t.Errorf("got %d stops, want %d", n, burst)
 		}
+	})
+}
+
+func TestControlTooLargeForReceiver(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2, func(c *Config) { c.MaxMessage = 100 << 10 })
+		sent, got := a.handle("svc"), b.handle("svc")
+		c.Slow("a:1", "b:1", time.Millisecond)
+		a.r.Post(b.node, "svc", make([]byte, 900<<10))
+		a.r.Post(b.node, "svc", []byte("heartbeat"))
+		time.Sleep(time.Second)
+		if _, failed := sent.take(); len(failed) != 1 || !errors.Is(failed[0], ErrTooLarge) {
+			t.Errorf("got failures %v, want one ErrTooLarge", failed)
+		}
+		posts, _ := got.take()
+		wantTexts(t, "at b", posts, "a:1#1 heartbeat")
 	})
 }
