@@ -360,7 +360,7 @@ func (r *Remote) Removed(n Node) {
 
 // Close stops r and waits for its goroutines; a second call waits for the first. It first flushes
 // user and control messages to reachable peers, and returns ctx's error if ctx ends during that.
-// Remaining user messages become dead letters.
+// Remaining user messages become dead letters, as do those sent more than a second into the flush.
 func (r *Remote) Close(ctx context.Context) error {
 	r.mu.Lock()
 	if r.closing {
@@ -402,9 +402,7 @@ func (r *Remote) stop() {
 
 func (p *peer) close() {
 	p.control.close()
-	for _, q := range p.users {
-		q.refuseAll(errStopped)
-	}
+	p.stopAccepting()
 	for _, l := range p.lanes() {
 		l.close()
 	}
@@ -413,13 +411,30 @@ func (p *peer) close() {
 	}
 }
 
+// stopAccepting refuses further user messages. Those that wait stay.
+func (p *peer) stopAccepting() {
+	for _, q := range p.users {
+		q.refuseAll(errStopped)
+	}
+}
+
+// closeGrace is how long a flush still accepts user messages, such as last answers. Without a limit
+// a steady sender would keep it from ending.
+const closeGrace = time.Second
+
 // flush waits until each lane is empty, or cannot connect.
 func (r *Remote) flush(ctx context.Context) error {
 	for _, p := range r.allPeers() {
 		p.control.requestAcks()
 	}
+	grace := time.NewTicker(closeGrace) // it repeats for peers that are added later
+	defer grace.Stop()
 	for r.hasUnflushed() {
 		select {
+		case <-grace.C:
+			for _, p := range r.allPeers() {
+				p.stopAccepting()
+			}
 		case <-r.flushWake:
 		case <-ctx.Done():
 			return fmt.Errorf("remote: close: %w", errors.Join(ctx.Err(), context.Cause(ctx)))
