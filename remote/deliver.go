@@ -91,10 +91,13 @@ func (c *inbound) resolve(h *wire.Head, d *destination) {
 		return
 	}
 	known := c.resolvedName(h.To.Ref)
-	if known.receiver == nil { // otherwise it is exposed, and exposure never ends
+	if !known.staysExposed {
 		if d.refused = c.r.checkExposed(d.to); d.refused != nil {
 			return
 		}
+	}
+	if known.receiver == nil {
+		known.staysExposed = c.r.staysExposed(d.to)
 		known.receiver = c.r.sys.inlet(d.to)
 	}
 	d.receiver = known.receiver
@@ -102,8 +105,9 @@ func (c *inbound) resolve(h *wire.Head, d *destination) {
 
 // resolvedName caches the receiver or the decoder that an entry of the name table stands for.
 type resolvedName struct {
-	receiver inlet
-	decoder  decoder
+	receiver     inlet
+	staysExposed bool // the receiver needs no further check
+	decoder      decoder
 }
 
 func (c *inbound) resolvedName(ref uint32) *resolvedName {

@@ -122,6 +122,13 @@ func (r *Remote) checkExposed(id string) error {
 	return fmt.Errorf("%w: %.100q at %s is reserved", actor.ErrNotExposed, id, r.self.Address)
 }
 
+// staysExposed reports whether an id is reached without [actor.System.SetExposed], which can be
+// revoked.
+func (r *Remote) staysExposed(id string) bool {
+	bare, _, _ := actor.CutUID(id)
+	return r.sys.Reach(id) == actor.ReachKnown || r.exposure.has(bare)
+}
+
 // rejectSystem answers a system message that is not passed to its target: a watcher is told
 // that there is nobody, as it would be for a name that nobody has.
 func (p *peer) rejectSystem(m *remotepb.System, reason error) {

@@ -9,6 +9,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -32,6 +33,7 @@ type fakeSystem struct {
 	onMail  func(mail)
 	sink    func(mail) // takes all messages, if set
 	onSpawn func(kind, id, name string) (*pa.PID, error)
+	exposed atomic.Bool // what Exposed says of every name
 
 	mu      sync.Mutex
 	mail    []mail
@@ -119,7 +121,7 @@ func (s *fakeSystem) NodeRemoved(address string, uid uint64) {
 	s.removed = append(s.removed, Node{address, uid})
 }
 
-func (s *fakeSystem) Exposed(string) bool { return false }
+func (s *fakeSystem) Exposed(string) bool { return s.exposed.Load() }
 
 func (s *fakeSystem) SetAskTarget(_, _ *pa.PID) {}
 
