@@ -27,6 +27,7 @@ type authority struct {
 	pem  []byte
 
 	from, to time.Time // of what it issues
+	usages   []x509.ExtKeyUsage
 }
 
 func newKey(t testing.TB) *ecdsa.PrivateKey {
@@ -55,7 +56,8 @@ func newAuthority(t testing.TB) *authority {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &authority{t, cert, key, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), testEra(0), testEra(100)}
+	usages := []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
+	return &authority{t, cert, key, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), testEra(0), testEra(100), usages}
 }
 
 // testEra has both the real time and that of synctest bubbles, which begins in 2000.
@@ -68,7 +70,7 @@ func (a *authority) issue(hosts ...string) (cert, key []byte) {
 		SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: "node"},
 		NotBefore: a.from, NotAfter: a.to,
 		KeyUsage:    x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+		ExtKeyUsage: a.usages,
 	}
 	for _, h := range hosts {
 		if u, err := url.Parse(h); err == nil && u.Scheme == "pando" {

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/internal/wire"
 	"github.com/pando-go/pando/remote/textfile"
 )
@@ -167,6 +168,28 @@ func (p *tlsPair) trustsOwnCertificate() bool {
 	return !errors.As(err, new(x509.UnknownAuthorityError))
 }
 
+// checkReplacement refuses a certificate that other nodes will never accept where they accept the
+// former one.
+func (f TLSFiles) checkReplacement(former, next *x509.Certificate, self string) error {
+	loses := func(u x509.ExtKeyUsage) bool { return allowsUsage(former, u) && !allowsUsage(next, u) }
+	switch now := time.Now(); {
+	case now.After(former.NotAfter):
+	case now.After(next.NotAfter):
+		return fmt.Errorf("certificate %s: expired at %s", f.Cert, next.NotAfter.Format(time.RFC3339))
+	case loses(x509.ExtKeyUsageClientAuth):
+		return fmt.Errorf("certificate %s: its extended key usage lacks clientAuth", f.Cert)
+	case loses(x509.ExtKeyUsageServerAuth) && !actor.IsTunnelAddress(self):
+		return fmt.Errorf("certificate %s: its extended key usage lacks serverAuth", f.Cert)
+	}
+	return nil
+}
+
+// allowsUsage reports whether a certificate names a usage, or is not restricted to any.
+func allowsUsage(c *x509.Certificate, u x509.ExtKeyUsage) bool {
+	return len(c.ExtKeyUsage)+len(c.UnknownExtKeyUsage) == 0 ||
+		slices.Contains(c.ExtKeyUsage, u) || slices.Contains(c.ExtKeyUsage, x509.ExtKeyUsageAny)
+}
+
 // isSet tells whether any file is named.
 func (f TLSFiles) isSet() bool { return f != TLSFiles{} }
 
@@ -185,9 +208,13 @@ func (c *Config) tlsSource(self string) (func() *tlsPair, error) {
 	if f.Cert == "" || f.Key == "" || f.CA == "" {
 		return nil, fmt.Errorf("TLSFiles: want Cert, Key and CA, have %+v", f)
 	}
+	var former *x509.Certificate
 	var accepted []byte // the authorities that accept the node's own certificate, if they do
 	files, err := newReloader("TLS files", []string{f.Cert, f.Key, f.CA}, c.Logger, func(content [][]byte) (*tlsPair, error) {
 		pair, err := f.load(self, content)
+		if err == nil && former != nil {
+			err = f.checkReplacement(former, pair.leaf(), self)
+		}
 		switch {
 		case err != nil:
 			return nil, err
@@ -196,6 +223,7 @@ func (c *Config) tlsSource(self string) (func() *tlsPair, error) {
 		case bytes.Equal(accepted, content[2]):
 			return nil, fmt.Errorf("certificate %s: none of the authorities in %s has signed it, as they had the former one", f.Cert, f.CA)
 		}
+		former = pair.leaf()
 		return pair, nil
 	})
 	if err != nil {

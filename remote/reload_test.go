@@ -1,0 +1,38 @@
+package remote
+
+import (
+	"crypto/x509"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestUselessCertificateReplacesNone(t *testing.T) {
+	for reason, spoil := range map[string]func(*authority){
+		"expired":    func(a *authority) { a.to = time.Now().Add(-time.Hour) },
+		"clientAuth": func(a *authority) { a.usages = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth} },
+		"serverAuth": func(a *authority) { a.usages = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth} },
+	} {
+		dir := t.TempDir()
+		t.Run(reason, func(t *testing.T) {
+			bubble(t, func(c *cluster) {
+				ca := newAuthority(t)
+				var log logged
+				a := c.start("a:1", 1, log.config, func(c *Config) { c.TLSFiles = ca.files(dir, []*authority{ca}, "a") })
+				b := c.start("b:1", 2, log.config, func(c *Config) { c.TLS = ca.config("b") })
+				synctest.Wait()
+				spoil(ca)
+				ca.files(dir, []*authority{ca}, "a")
+				time.Sleep(reloadEvery)
+				a.tell(b.pid("box/1"), "x")
+				b.tell(a.pid("box/1"), "x")
+				time.Sleep(time.Second)
+				wantTexts(t, "at a", a.texts("box/1"), "x")
+				wantTexts(t, "at b", b.texts("box/1"), "x")
+				if !log.has("ERROR", "the former stay in force", reason) {
+					t.Error("the log does not tell why")
+				}
+			})
+		})
+	}
+}
