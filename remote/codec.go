@@ -203,12 +203,16 @@ func undecoded(typ string, payload []byte) *Undecoded {
 
 // JSON returns the codec "json" for Go types that both sides know by the same names. The values
 // show the types: Line{} sends and receives a Line, &Line{} a *Line. Only exported struct fields
-// are sent.
+// are sent. A type with several names is received under each, and sent under the one that sorts
+// first.
 func JSON(types map[string]any) Codec {
 	j := jsonCodec{names: map[reflect.Type]string{}, types: map[string]reflect.Type{}}
 	for name, v := range types {
 		t := reflect.TypeOf(v)
-		j.names[t], j.types[name] = name, t
+		j.types[name] = t
+		if other, ok := j.names[t]; !ok || name < other {
+			j.names[t] = name
+		}
 	}
 	return j
 }
