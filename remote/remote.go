@@ -343,7 +343,8 @@ func (r *Remote) Known(n Node) {
 // Removed records that a member was removed permanently. Watchers of its actors get Terminated,
 // pending asks to it fail, and messages queued for it become dead letters. Its watches are dropped
 // and its user messages are refused. Control messages still pass in both directions. All older
-// incarnations at the address count as removed too.
+// incarnations at the address count as removed too. Without this call, a peer that has answered once
+// is dialled for as long as something waits for it.
 func (r *Remote) Removed(n Node) {
 	if n.UID == 0 || n == r.self || !wire.CheckAddress(n.Address) {
 		return
