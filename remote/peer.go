@@ -77,7 +77,7 @@ type stream struct {
 
 // newPeer is called under r.mu.
 func newPeer(r *Remote, address string) *peer {
-	p := &peer{r: r, address: address, lastUsedAt: time.Now(), tunnelDialing: make(chan struct{}, 1), quota: &quota{limit: int64(r.cfg.QueueBytes)}}
+	p := &peer{r: r, address: address, lastUsedAt: time.Now(), tunnelDialing: make(chan struct{}, 1), quota: newQuota(r.cfg.QueueBytes)}
 	p.route = &route{succession: r.succession, address: address}
 	p.route.p.Store(p)
 	// The peer may remember sequence numbers from before this node forgot it. The elapsed

@@ -28,7 +28,10 @@ type quota struct {
 	notifier       // wakes the senders that wait for room
 	limit    int64 // of each class
 	used     [classes]atomic.Int64
+	turn     chan struct{} // full while a sender waits for room; the others wait here
 }
+
+func newQuota(limit int) *quota { return &quota{limit: int64(limit), turn: make(chan struct{}, 1)} }
 
 func (r *quota) total() int { return int(r.used[ofActors].Load() + r.used[ofServices].Load()) }
 

@@ -332,24 +332,39 @@ func (q *userQueue) endBackpressure() {
 
 // pushWait is like push, but waits for quota before and for the backlog to shrink after.
 func (q *userQueue) pushWait(ctx context.Context, e *wire.Outgoing) error {
-	err := q.push(e)
-	for err == actor.ErrMailboxFull {
-		wait := q.quota.wait()
-		if err = q.push(e); err != actor.ErrMailboxFull { // room came in between
-			break
-		}
-		select {
-		case <-wait:
-			err = q.push(e)
-		case <-ctx.Done():
-			return ctx.Err()
-		}
+	err := actor.ErrMailboxFull
+	if !isLarge(len(e.Payload)) || len(q.quota.turn) == 0 { // the backlog bounds what small ones take
+		err = q.push(e)
+	}
+	if err == actor.ErrMailboxFull {
+		err = q.pushInTurn(ctx, e)
 	}
 	if err == nil {
 		q.waitForBacklog(ctx)
 		q.waitForFlow(ctx, e.To.S)
 	}
 	return err
+}
+
+// pushInTurn waits for quota, first come first served. Smaller messages would starve a large one.
+func (q *userQueue) pushInTurn(ctx context.Context, e *wire.Outgoing) error {
+	select {
+	case q.quota.turn <- struct{}{}:
+		defer func() { <-q.quota.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	for {
+		wait := q.quota.wait()
+		if err := q.push(e); err != actor.ErrMailboxFull {
+			return err
+		}
+		select {
+		case <-wait:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
 }
 
 // waitForFlow is waitForBacklog for large messages, which are in no open batch.
