@@ -90,11 +90,14 @@ func (t *Tokens) passivate(k *kind, used []*slot, now uint32) {
 	// may have come as much later than it says.
 	enough := k.Idle + k.scanInterval() + time.Second
 	old := func(last uint32) bool { return k.Idle > 0 && time.Duration(now-min(now, last))*time.Second >= enough }
-	excess := k.excess()
+	excess, staying := k.excess(), 0
 	var list []candidate
 	for _, s := range used {
 		s.shard.RLock()
 		for _, q := range s.queues { // order: sorted below
+			if q.entity != nil && q.state != stopping && !q.entity.stopsItself {
+				staying++
+			}
 			last := q.lastUsed.Load()
 			if (excess > 0 || old(last)) && s.state == here && q.state == running &&
 				q.alwaysRuns == nil && len(q.inbound)+len(q.local) == 0 {
@@ -103,6 +106,7 @@ func (t *Tokens) passivate(k *kind, used []*slot, now uint32) {
 		}
 		s.shard.RUnlock()
 	}
+	excess = min(excess, staying-k.Limit) // a stop may outlast many scans
 	slices.SortFunc(list, func(a, b candidate) int { return cmp.Compare(a.usedAt, b.usedAt) })
 	for i, c := range list {
 		if !old(c.usedAt) && i >= excess {
