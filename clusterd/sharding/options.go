@@ -43,8 +43,9 @@ func AtMost(entities int) Option { return option(func(h *kindOptions) { h.Limit 
 // Remember starts the entities that run at a slot's old home at its new one as
 // well, without a message. Without it only those with a [Mover]'s state are
 // started, and others on demand. An entity that stops itself is forgotten, and
-// after a crash nothing is remembered: that takes durable entities. It cannot go
-// with passivation.
+// after a crash nothing is remembered: that takes durable entities. One that has run
+// and then fails to start is tried again, with pauses of up to ten seconds. Remember
+// cannot go with passivation.
 func Remember() Option { return option(func(h *kindOptions) { h.Remember = true }) }
 
 // OnRole hosts the kind only on nodes with the given role in

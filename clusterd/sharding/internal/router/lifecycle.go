@@ -8,6 +8,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/mailbox"
 )
@@ -63,6 +64,9 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 	startFailed := q.state != stopping && (!worked || e.fault != nil)
 	q.state, q.entity = idle, nil
 	s.liveEntities--
+	if s.host.Remember && e.state == nil && e.fault != nil && (e.gotMessage || e.gotTerminated) {
+		e.state = &shardpb.Entity{Id: q.id} // it has run, and could not restart
+	}
 	switch {
 	case e.state == nil || q.dropped:
 	case e.moving:

@@ -31,7 +31,7 @@ type queue struct {
 	lastUsed   atomic.Uint32     // when the last message came, by the clock of Tokens
 	state      entityState
 	draining   bool // a goroutine is in [Router.drain]
-	gaveUp     bool // the entity could not start: it is not tried again before a message comes
+	gaveUp     bool // the entity could not start: it waits for a message, or for retryRemembered
 	dropped    bool // the stopping entity's unhandled messages are to be refused
 }
 

@@ -24,6 +24,7 @@ type startRetry struct {
 	firstFailedAt time.Time // when the first of these entities ended
 	retryAt       time.Time // when to start another one
 	reason        error
+	once          bool // no further try follows, unless a message waits
 }
 
 // entitySupervisor restarts an entity as any actor. One that cannot start ends after a few
@@ -43,7 +44,7 @@ func entitySupervisor(e *entity) actor.Supervisor {
 // It returns what has waited too long for that. Callers hold the lock.
 func (t *Tokens) retryStart(q *queue, fault *actor.Fault) (lost []bufferedMessage, reason error) {
 	now := time.Now()
-	if q.retry == nil {
+	if q.retry == nil || q.retry.once && len(q.inbound)+len(q.local) > 0 {
 		q.retry = &startRetry{firstFailedAt: now}
 	}
 	r := q.retry
@@ -55,12 +56,26 @@ func (t *Tokens) retryStart(q *queue, fault *actor.Fault) (lost []bufferedMessag
 	}
 	backoff := minBackoff << (r.tries - 1)
 	r.retryAt = now.Add(backoff)
-	if r.retryAt.Sub(r.firstFailedAt) >= noHomeTimeout {
+	if r.once || r.retryAt.Sub(r.firstFailedAt) >= noHomeTimeout {
 		reason, q.retry, q.gaveUp = r.reason, nil, true
+		if fault != nil && q.restored != nil && q.slot.host.Remember && q.alwaysRuns == nil {
+			time.AfterFunc(maxBackoff, func() { t.retryRemembered(q) })
+		}
 		return t.takeAll(q), reason
 	}
 	t.drainAfter(q, backoff)
 	return nil, nil
+}
+
+// retryRemembered gives a remembered entity another try: no message may ever come to start it.
+func (t *Tokens) retryRemembered(q *queue) {
+	q.lock()
+	if q.slot.queues[q.id] != q || !q.gaveUp {
+		q.unlock()
+		return
+	}
+	q.retry, q.gaveUp = &startRetry{once: true}, false
+	t.drain(q)
 }
 
 // drainAfter drains a queue after a delay.
