@@ -61,3 +61,27 @@ func TestRememberedOutlivesFailedStarts(t *testing.T) {
 		})
 	}
 }
+
+// A remembered entity that finds at its new home that its work is done is forgotten.
+func TestRememberedStopsInStarted(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var starts atomic.Int64
+		kind := actor.NewKind("job", func(string) actor.Behavior[*text] {
+			return &starter{startFunc: func(c *actor.Context[*text]) error {
+				if starts.Add(1) > 1 {
+					c.Stop()
+				}
+				return nil
+			}}
+		})
+		a := w.start("a:1", with(kind, Remember()))
+		w.decide(0)
+		w.settle()
+		w.ask(ref(a, kind, "x"), "begin")
+		w.handOff(a, with(kind, Remember()))
+		time.Sleep(time.Minute)
+		if got := starts.Load(); got != 2 {
+			t.Errorf("%d starts, want one at each home", got)
+		}
+	})
+}

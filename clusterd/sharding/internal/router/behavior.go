@@ -43,7 +43,7 @@ func (b *behavior[M]) Started(c *actor.Context[M]) error {
 	if err := b.start(c); err != nil {
 		return err // the state that came is there for the next try
 	}
-	b.entity.started, b.restored, b.entity.state = true, b.entity.state != nil, nil
+	b.entity.started, b.restored, b.entity.state = true, b.entity.state.GetType() != "", nil
 	return nil
 }
 
@@ -85,8 +85,8 @@ func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
 }
 
 // Stopped takes the snapshot if the entity moves, then calls the user's Stopped. An entity that
-// never started keeps the state that it arrived with. One that stops itself before its first
-// message counts as never started.
+// never started keeps the state that it arrived with. So does a mover that stops itself before
+// its first message.
 func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	if b.user == nil {
 		return
