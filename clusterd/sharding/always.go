@@ -53,8 +53,9 @@ func Singleton[M any](k actor.Kind[M], opts ...Option) clusterd.Service {
 // context that the behavior gets, in this package or in package durable; "" if it is not that of an
 // entity.
 //
-// For a kind that is not durable, terms depend on the clock of the node that formed the cluster.
-// When two clusters merge, the younger one has the higher terms.
+// Terms depend on the clock of the node that formed the cluster, or that created or restored the
+// durable data. When two clusters merge, the younger one has the higher terms. Those of durable and
+// other kinds cannot be compared.
 func Term(c interface{ Context() context.Context }) string { return router.Term(c.Context()) }
 
 // numberedKey begins the key of a node's metadata that tells how many numbered entities

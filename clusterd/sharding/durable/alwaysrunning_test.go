@@ -139,3 +139,20 @@ func awaitShares(k *clustertest.Kit, ids []string) {
 		return by[""] == 0 && len(got) == k.Len() && got[len(got)-1]-got[0] <= 1
 	})
 }
+
+// TestTermGrowsWithoutAStore: a database that has seen the former terms must accept the new ones.
+func TestTermGrowsWithoutAStore(t *testing.T) {
+	r := &roll{terms: map[string][]string{}}
+	boss := durable.NewKind("boss", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &worker{r: r} })
+	boss.Always = []string{"boss"}
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1, Replicas: 1}, boss)}}
+	}, func(k *clustertest.Kit) {
+		time.Sleep(10 * time.Second)
+		k.Restart(1)
+		k.Eventually("the boss runs again", func() bool { return len(r.of("boss")) == 2 })
+		if terms := r.of("boss"); terms[0] >= terms[1] {
+			k.T.Errorf("started under %s, then under %s", terms[0], terms[1])
+		}
+	})
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"container/list"
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -297,7 +298,7 @@ func (h *home) beginRun(t runChange) {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.ctx, h.cancel = context.WithCancel(router.WithTerm(context.Background(), "", term))
+	h.ctx, h.cancel = context.WithCancel(router.WithTerm(context.Background(), fmt.Sprintf("%012x", h.svc.createdMs.Load()), term))
 	h.cancelIfRunEnded()
 }
 

@@ -193,6 +193,7 @@ func (sh *shell) newIdentity() *storeIdentity {
 		return nil
 	}
 	ch := &storeIdentity{Id: randomID(), View: sh.membership.view, Shards: uint32(cfg.Shards), Replicas: uint32(cfg.Replicas)}
+	ch.CreatedMs = uint64(time.Now().UnixMilli())
 	for _, h := range sh.membership.hosts {
 		ch.Nodes = append(ch.Nodes, h.id)
 	}

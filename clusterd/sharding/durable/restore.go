@@ -54,6 +54,7 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 		}
 	}
 	ch := &storeIdentity{Id: randomID(), View: 1, Shards: old.GetShards(), Replicas: uint32(min(len(into), 3)), Open: true}
+	ch.CreatedMs = max(uint64(time.Now().UnixMilli()), old.GetCreatedMs()+1)
 	for range into {
 		ch.Nodes = append(ch.Nodes, randomID())
 	}
@@ -193,8 +194,7 @@ func (c *storedShard) covers(voters []uint64) bool {
 	return len(missing) <= len(voters)/2
 }
 
-// writeShard writes a replica that has a snapshot and no log. Its term begins at the clock, in
-// seconds: sharding.Term follows from it, and the old cluster may have had later ones than its copies.
+// writeShard writes a replica that has a snapshot and no log.
 func writeShard(s store.Store, shard uint32, group uint64, meta groups.SnapshotMeta, state []byte) error {
 	l := layout{current: map[uint32]snapshotID{}}
 	for at := 0; at < len(state); at += restoreBatchBytes {
@@ -204,7 +204,7 @@ func writeShard(s store.Store, shard uint32, group uint64, meta groups.SnapshotM
 		}
 	}
 	return s.Apply(l.ops(nil, groups.Write{
-		Shard: shard, Group: group, Install: &meta, Hard: true, Term: max(meta.Term, uint64(time.Now().Unix())), Commit: meta.Index,
+		Shard: shard, Group: group, Install: &meta, Hard: true, Term: meta.Term, Commit: meta.Index,
 	}), true)
 }
 

@@ -60,6 +60,9 @@ type service struct {
 
 	cost    atomic.Int64 // what the homes use of nodeBudget
 	windows nodeWindows
+	// createdMs is that of the store identity. It begins each sharding.Term, since Raft's terms start
+	// anew with empty stores, and go back in a restore.
+	createdMs atomic.Uint64
 
 	started bool // the shell runs; owned by the node's goroutine
 }

@@ -410,6 +410,7 @@ func (sh *shell) openMachine(now time.Time, ch *storeIdentity) error {
 		return err
 	}
 	sh.machine = m
+	sh.svc.createdMs.Store(ch.GetCreatedMs())
 	m.Tick(now) // its clock begins
 	sh.input(now, sh.health.local.forGroups())
 	for _, b := range sh.unreadable {

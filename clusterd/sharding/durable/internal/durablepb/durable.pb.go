@@ -1196,8 +1196,9 @@ type Charter struct {
 	View          uint64                 `protobuf:"varint,2,opt,name=view,proto3" json:"view,omitempty"` // in which it was drawn
 	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
 	Replicas      uint32                 `protobuf:"varint,4,opt,name=replicas,proto3" json:"replicas,omitempty"`
-	Nodes         []uint64               `protobuf:"fixed64,5,rep,packed,name=nodes,proto3" json:"nodes,omitempty"` // the first members, in ascending order
-	Open          bool                   `protobuf:"varint,6,opt,name=open,proto3" json:"open,omitempty"`           // in force
+	Nodes         []uint64               `protobuf:"fixed64,5,rep,packed,name=nodes,proto3" json:"nodes,omitempty"`                  // the first members, in ascending order
+	Open          bool                   `protobuf:"varint,6,opt,name=open,proto3" json:"open,omitempty"`                            // in force
+	CreatedMs     uint64                 `protobuf:"varint,7,opt,name=created_ms,json=createdMs,proto3" json:"created_ms,omitempty"` // since 1970; 0 if the first release drew it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1272,6 +1273,13 @@ func (x *Charter) GetOpen() bool {
 		return x.Open
 	}
 	return false
+}
+
+func (x *Charter) GetCreatedMs() uint64 {
+	if x != nil {
+		return x.CreatedMs
+	}
+	return 0
 }
 
 // Packet is what the services of two nodes tell each other beside the packets of
@@ -2094,14 +2102,16 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x06voters\x18\x03 \x03(\x06R\x06voters\x12\x1a\n" +
 	"\blearners\x18\x04 \x03(\x06R\blearners\x12\x12\n" +
 	"\x04size\x18\x05 \x01(\x04R\x04size\x12\x14\n" +
-	"\x05taken\x18\x06 \x01(\bR\x05taken\"\x8b\x01\n" +
+	"\x05taken\x18\x06 \x01(\bR\x05taken\"\xaa\x01\n" +
 	"\aCharter\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04view\x18\x02 \x01(\x04R\x04view\x12\x16\n" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x1a\n" +
 	"\breplicas\x18\x04 \x01(\rR\breplicas\x12\x14\n" +
 	"\x05nodes\x18\x05 \x03(\x06R\x05nodes\x12\x12\n" +
-	"\x04open\x18\x06 \x01(\bR\x04open\"\xef\x03\n" +
+	"\x04open\x18\x06 \x01(\bR\x04open\x12\x1d\n" +
+	"\n" +
+	"created_ms\x18\a \x01(\x04R\tcreatedMs\"\xef\x03\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x122\n" +
 	"\x06census\x18\x02 \x01(\v2\x18.pando.durable.v1.CensusH\x00R\x06census\x122\n" +
