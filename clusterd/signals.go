@@ -65,6 +65,9 @@ func watchSignals(ctx context.Context, signals <-chan os.Signal) (first context.
 // crash. To leave when the terminal is closed, pass the context of [signal.NotifyContext] for
 // SIGHUP, unless [signal.Ignored] reports that the program runs under nohup.
 func (n *Node) Run(ctx context.Context) error {
+	if n.cfg.Harness.Gate != nil { // package signal crashes in virtual time
+		return n.run(ctx, nil)
+	}
 	first, second, release := UntilSignal(ctx)
 	defer release()
 	return n.run(first, second)
