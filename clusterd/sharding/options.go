@@ -79,7 +79,7 @@ type Settings struct {
 	// Moves is how many slots of one kind this node hands off at a time; where
 	// they are full it is fewer, so that about 512 entities are on their way.
 	// More make a rebalancing shorter and the pause of each longer. 0 = 64,
-	// and up to 16 times as many while round trips of 10 ms or more hold the moves up;
+	// and up to 16 times as many over round trips of 10 ms or more, or once a leave has lasted 2 s;
 	// slots that wait for a node that has been silent for about 2 s come on top of that.
 	Moves int
 

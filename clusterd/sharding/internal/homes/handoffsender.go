@@ -169,7 +169,7 @@ func (m *Machine) handlePartAck(now time.Time, from member.Node, b PartAck) erro
 	m.emit(Forward{Kind: t.kind.name, Slots: t.slots, To: t.to})
 	m.send(from, HandOffDone{ID: b.ID})
 	m.sendParts(now)
-	m.adaptMoveLimit(t)
+	m.adaptMoveLimit(now, t)
 	m.releaseNext(t.kind)
 	return nil
 }
@@ -177,14 +177,19 @@ func (m *Machine) handlePartAck(now time.Time, from member.Node, b PartAck) erro
 // longRTT is the round trip time from which latency, not work, bounds how fast slots move.
 const longRTT = 10 * time.Millisecond
 
+// longLeave is when ending a leave in time starts to matter more than short pauses. Entities that
+// are slow to stop hold it up as latency does.
+const longLeave = 2 * time.Second
+
 // adaptMoveLimit lets more slots move at a time if latency bounded a hand-off, and fewer while
 // state fills the link. At 64 slots for each round trip of 100 ms, a node could not leave in time.
-func (m *Machine) adaptMoveLimit(t *outgoingHandOff) {
+func (m *Machine) adaptMoveLimit(now time.Time, t *outgoingHandOff) {
+	late := !m.leavingSince.IsZero() && now.Sub(m.leavingSince) >= longLeave
 	backlog := slices.ContainsFunc(m.outgoing, func(o *outgoingHandOff) bool { return o.nextPart < o.partCount && !o.window.unresponsive })
 	switch k := t.kind; {
 	case backlog || len(t.encoded) > t.window.size:
 		k.extraMoves /= 2
-	case m.adaptive && t.window.minRTT >= longRTT:
+	case m.adaptive && (t.window.minRTT >= longRTT || late):
 		k.extraMoves = min(k.extraMoves+t.slots.Len(), 15*k.moveLimit)
 	}
 }

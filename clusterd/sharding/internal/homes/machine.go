@@ -55,8 +55,9 @@ type Machine struct {
 	deferredBytes int
 	ready         Ready
 
-	windows  map[member.Node]*window
-	adaptive bool // Config.Moves was not set
+	windows      map[member.Node]*window
+	adaptive     bool      // Config.Moves was not set
+	leavingSince time.Time // zero while this node is Up
 }
 
 // Ready is the work that the machine asks of the shell.
@@ -254,6 +255,9 @@ func (m *Machine) enterView(now time.Time, v View) error {
 		m.handOffOrResume(now, t.kind, t.slots, t.states)
 	}
 	m.markDirty(m.tables...)
+	if self := m.view.Find(m.cfg.Self); self != nil && self.Status != member.Up && m.leavingSince.IsZero() {
+		m.leavingSince = now
+	}
 	m.pruneDeparture()
 	m.fetchTimer.reset()
 	m.fetchPlans(now)
