@@ -31,7 +31,7 @@ func TestPublishedBeforeSubscribed(t *testing.T) {
 	}
 	near, far := net.Pipe()
 	defer near.Close()
-	l := newSubscriber(far, func() { t.Error("too much waits for the client") })
+	l := newSubscriber(far, func() { t.Error("too much waits for the client") }, func(int) {})
 	defer func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()

@@ -16,7 +16,7 @@ type limits struct {
 	clients int      // maxclients
 	output  cli.Size // client-output-buffer-limit: of replies that one client has not read
 	query   cli.Size // client-query-buffer-limit: of one command
-	all     cli.Size // maxmemory-clients: of both, of all clients
+	all     cli.Size // maxmemory-clients: of all buffers of all clients
 }
 
 func defaultLimits() limits {
@@ -35,13 +35,16 @@ func (l limits) check() error {
 
 // The buffers that count towards a connection's memory.
 const (
-	inCommand = iota // a partly received command
-	inQueue          // commands after MULTI
-	inReplies        // replies that the client has not read
+	inCommand       = iota // a partly received command
+	inQueue                // commands after MULTI
+	inReplies              // replies that the client has not read
+	inMessages             // published messages that it has not read
+	inSubscriptions        // its channels and patterns
 	bufferKinds
 )
 
-// memoryUsage is the size of those buffers in bytes. Only the connection's goroutine changes it.
+// memoryUsage is the size of those buffers in bytes. Only the connection's goroutine changes it,
+// except for inMessages, which subscriber.mu guards.
 type memoryUsage struct {
 	byKind  [bufferKinds]int
 	sum     atomic.Int64 // any goroutine reads it

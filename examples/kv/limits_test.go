@@ -237,7 +237,7 @@ func TestUnreadShortMessages(t *testing.T) {
 		near, far := net.Pipe()
 		defer near.Close()
 		closed := false
-		l := newSubscriber(far, func() { closed = true })
+		l := newSubscriber(far, func() { closed = true }, func(int) {})
 		l.writeMu.Lock() // as while a write waits for the client
 		for range 1 << 19 {
 			l.put(message{name: "c", channel: []byte("c"), text: []byte("x")})
@@ -268,6 +268,57 @@ func TestNothingFollowsADroppedReply(t *testing.T) {
 			if got := x.ask("del a"); got != ":0\r\n" {
 				t.Errorf("%s: ran after the end of the connection", name)
 			}
+		}
+	})
+}
+
+// TestSubscribersCountAsClientMemory: unread messages and subscriptions count towards
+// maxmemory-clients, until they are read or removed.
+func TestSubscribersCountAsClientMemory(t *testing.T) {
+	var srv *server
+	served(t, func(s *server) { srv, s.limits.all = s, 1<<20 }, func(dial func() net.Conn) {
+		subscribe := func(name string) net.Conn {
+			c := dial()
+			askConn(t, c, "subscribe "+name, len("*3\r\n$9\r\nsubscribe\r\n$1\r\na\r\n:1\r\n"))
+			return c
+		}
+		publish := func(name string, times, size int) {
+			for range times {
+				if _, err := srv.channels.publish([]byte(name), make([]byte, size)); err != nil {
+					t.Fatal(err)
+				}
+				synctest.Wait()
+			}
+		}
+		expect := func(when string, want ...string) {
+			t.Helper()
+			synctest.Wait()
+			if got := srv.channels.names(byName); !slices.Equal(got, want) {
+				t.Errorf("%s: got subscribers of %.3q, want %q", when, got, want)
+			}
+		}
+		reader := subscribe("r")
+		go func() { _, _ = io.Copy(io.Discard, reader) }()
+		publish("r", 20, 100_000)
+		subscribe("a")
+		subscribe("b")
+		publish("a", 1, 700_000) // in a blocked write
+		publish("b", 5, 100_000) // most in the queue
+		expect("two do not read", "b", "r")
+		publish("b", 6, 100_000)
+		expect("one does not read", "r")
+
+		long := strings.Repeat("x", 60_000)
+		for range 20 {
+			fmt.Fprintf(reader, "psubscribe %s\r\npsubscribe %[1]s\r\npunsubscribe %[1]s\r\n", long)
+		}
+		expect("subscriptions come and go", "r")
+		for i := range 20 {
+			fmt.Fprintf(reader, "psubscribe %d%s\r\n", i, long)
+		}
+		expect("subscriptions stay")
+		if got := srv.clients.held.Load(); got != 0 {
+			t.Errorf("got %d bytes held at the end, want 0", got)
 		}
 	})
 }

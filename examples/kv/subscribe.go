@@ -40,16 +40,13 @@ func (c *client) subscribe(kind int, args [][]byte) {
 	if c.subscriber == nil {
 		c.subscriber = newSubscriber(c.conn, func() {
 			c.srv.log.Warn("connection of a client closed: it does not read what it has subscribed to", "from", c.from, "bytes", subscriberBufferLimit)
-		})
+		}, func(bytes int) { c.trackMemory(inMessages, bytes) })
 	}
 	c.subscriber.writeMu.Lock() // no message overtakes the reply
 	defer c.subscriber.writeMu.Unlock()
 	c.subscriber.v3 = c.w.V3
 	for _, name := range args[1:] {
-		c.subscriber.mu.Lock()
-		c.subscriber.subscribed[kind][string(name)] = true
-		c.subscriber.mu.Unlock()
-		c.srv.channels.add(kind, string(name), c.subscriber)
+		c.addSubscription(kind, string(name))
 		c.confirm(args, name)
 	}
 	c.send()
@@ -77,10 +74,24 @@ func (c *client) unsubscribe(kind int, args [][]byte) {
 	c.send()
 }
 
-func (c *client) removeSubscription(kind int, name string) {
-	if c.subscriber == nil {
+func (c *client) addSubscription(kind int, name string) {
+	if c.subscriber.subscribed[kind][name] {
 		return
 	}
+	c.subscriber.nameBytes += subscriptionOverhead + len(name)
+	c.trackMemory(inSubscriptions, c.subscriber.nameBytes)
+	c.subscriber.mu.Lock()
+	c.subscriber.subscribed[kind][name] = true
+	c.subscriber.mu.Unlock()
+	c.srv.channels.add(kind, name, c.subscriber)
+}
+
+func (c *client) removeSubscription(kind int, name string) {
+	if c.subscriber == nil || !c.subscriber.subscribed[kind][name] {
+		return
+	}
+	c.subscriber.nameBytes -= subscriptionOverhead + len(name)
+	c.trackMemory(inSubscriptions, c.subscriber.nameBytes)
 	c.srv.channels.remove(kind, name, c.subscriber)
 	c.subscriber.mu.Lock()
 	defer c.subscriber.mu.Unlock()
@@ -119,6 +130,8 @@ func (c *client) unsubscribeAll() {
 			c.removeSubscription(kind, name)
 		}
 	}
+	c.subscriber.writeMu.Lock() // a blocked write counts as memory until it ends
+	defer c.subscriber.writeMu.Unlock()
 	c.subscriber.mu.Lock()
 	defer c.subscriber.mu.Unlock()
 	c.subscriber.stop()

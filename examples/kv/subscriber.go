@@ -11,13 +11,16 @@ import (
 // slow reader blocks nobody else.
 type subscriber struct {
 	conn       io.WriteCloser
-	overflow   func()     // called when a full queue closes the connection
-	writeMu    sync.Mutex // held while messages or subscription replies are written
-	v3         bool       // guarded by writeMu
-	mu         sync.Mutex // guards what follows
+	overflow   func()          // called when a full queue closes the connection
+	track      func(bytes int) // called under mu with the size of the unread messages
+	nameBytes  int             // size of the subscriptions; owned by the connection's goroutine
+	writeMu    sync.Mutex      // held while messages or subscription replies are written
+	v3         bool            // guarded by writeMu
+	mu         sync.Mutex      // guards what follows
 	subscribed [subscriptionKinds]map[string]bool
 	queue      []message
-	bytes      int
+	bytes      int           // of queue
+	writing    int           // bytes of the write in progress
 	ready      chan struct{} // holds a token while there are messages
 	closed     bool
 }
@@ -35,8 +38,11 @@ const subscriberBufferLimit = 32 << 20
 // messageOverhead is the size of a queued message without its strings, in bytes.
 const messageOverhead = 72
 
-func newSubscriber(conn io.WriteCloser, overflow func()) *subscriber {
-	l := &subscriber{conn: conn, overflow: overflow, ready: make(chan struct{}, 1)}
+// subscriptionOverhead is about the size of a subscription without its name, in bytes.
+const subscriptionOverhead = 256
+
+func newSubscriber(conn io.WriteCloser, overflow func(), track func(bytes int)) *subscriber {
+	l := &subscriber{conn: conn, overflow: overflow, track: track, ready: make(chan struct{}, 1)}
 	for kind := range l.subscribed {
 		l.subscribed[kind] = map[string]bool{}
 	}
@@ -57,6 +63,7 @@ func (l *subscriber) put(n message) {
 		return
 	}
 	l.queue = append(l.queue, n)
+	l.track(l.bytes + l.writing)
 	l.wake()
 }
 
@@ -70,6 +77,7 @@ func (l *subscriber) wake() {
 // stop ends the goroutine. Callers hold mu.
 func (l *subscriber) stop() {
 	l.closed, l.queue = true, nil
+	l.track(0)
 	l.wake()
 }
 
@@ -92,14 +100,23 @@ func (l *subscriber) write() (open bool) {
 			n.write(&w)
 		}
 	}
-	l.queue, l.bytes, open = nil, 0, !l.closed
+	l.queue, l.bytes, l.writing = nil, 0, l.bytes
 	l.mu.Unlock()
+	var err error
 	if len(w.Buf) > 0 {
-		if _, err := l.conn.Write(w.Buf); err != nil {
-			return false
-		}
+		_, err = l.conn.Write(w.Buf)
 	}
-	return open
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.writing = 0
+	switch {
+	case l.closed: // after RESET the count may belong to a new subscriber
+	case err != nil:
+		l.stop()
+	default:
+		l.track(l.bytes)
+	}
+	return !l.closed
 }
 
 func (n message) write(w *resp.Writer) {
