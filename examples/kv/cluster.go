@@ -210,17 +210,21 @@ func (c *client) countKeysInSlot(args [][]byte) {
 	case slot < 0 || slot >= slots.Count:
 		c.w.Error("ERR Invalid slot")
 	default:
-		c.w.Int(c.keysIn(uint16(slot)))
+		if count := c.keysIn(uint16(slot)); count.unknown {
+			c.w.Error(errNotCovered)
+		} else {
+			c.w.Int(count.keys)
+		}
 	}
 }
 
 // keysIn is the number of keys of a slot on this node.
-func (c *client) keysIn(slot uint16) int64 {
+func (c *client) keysIn(slot uint16) keyCount {
 	list := c.srv.backend.keyCounts()
 	if i, ok := slices.BinarySearchFunc(list, slot, func(f keyCount, s uint16) int { return cmp.Compare(f.slot, s) }); ok {
-		return list[i].keys
+		return list[i]
 	}
-	return 0
+	return keyCount{slot: slot}
 }
 
 func (c *client) getKeysInSlot(args [][]byte) {
@@ -235,7 +239,7 @@ func (c *client) getKeysInSlot(args [][]byte) {
 		return
 	}
 	slot := uint16(number)
-	if n == 0 || c.keysIn(slot) == 0 {
+	if count := c.keysIn(slot); n == 0 || count.keys == 0 && !count.unknown {
 		c.w.Array(0)
 		return
 	}

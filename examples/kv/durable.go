@@ -228,7 +228,7 @@ func (r *replicated) keyCounts() (list []keyCount) {
 	for _, row := range rows {
 		for slot := int(row.First); row.Primary == r.node.System().Address() && slot <= int(row.Last); slot++ {
 			if n, known := r.keys(uint16(slot), row.Epoch); n > 0 || !known {
-				list = append(list, keyCount{uint16(slot), n})
+				list = append(list, keyCount{slot: uint16(slot), keys: n, unknown: !known})
 			}
 		}
 	}

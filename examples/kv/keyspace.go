@@ -61,7 +61,12 @@ func (c *client) randomKey([][]byte) {
 		return
 	}
 	for _, i := range rand.Perm(len(list)) {
-		if reply, fault := c.askSlot(list[i].slot, "@random"); fault == "" && !bytes.HasPrefix(reply, []byte("$-1")) {
+		reply, fault := c.askSlot(list[i].slot, "@random")
+		if fault != "" {
+			c.w.Error(fault)
+			return
+		}
+		if !bytes.HasPrefix(reply, []byte("$-1")) {
 			c.w.Raw(reply)
 			return
 		}

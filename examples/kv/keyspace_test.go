@@ -16,9 +16,25 @@ func TestSlotThatCannotBeCounted(t *testing.T) {
 		i := slices.IndexFunc(nodes, func(x *testNode) bool { return x.ask("set foo 1") == "+OK\r\n" })
 		k.Split([]int{i + 1}, []int{(i+1)%3 + 1, (i+2)%3 + 1})
 		k.Eventually("the slot is not served", func() bool { return strings.HasPrefix(nodes[i].ask("get foo"), "-") })
-		for _, command := range []string{"scan 0", "keys *", "flushall"} {
+		for _, command := range []string{"scan 0", "keys *", "flushall", "dbsize", "randomkey", "cluster countkeysinslot 12182", "cluster getkeysinslot 12182 1"} {
 			if got := nodes[i].ask(command); !strings.HasPrefix(got, "-") {
 				t.Errorf("%s: got %q, want an error", command, got)
+			}
+		}
+	})
+}
+
+// TestKeyspaceWithLostShards: with -proxy, slots without a primary are not taken for empty ones.
+func TestKeyspaceWithLostShards(t *testing.T) {
+	withNodes(t, 5, "quorum", true, func(k *clustertest.Kit, nodes []*testNode) {
+		time.Sleep(time.Minute) // until no slot moves
+		k.Kill(4)
+		k.Kill(5)
+		k.Eventually("both are removed", func() bool { return len(nodes[0].backend.table().nodes) == 3 })
+		time.Sleep(5 * time.Second) // for the shards that can elect a primary
+		for _, command := range []string{"dbsize", "randomkey", "scan 0", "keys *", "flushall"} {
+			if got, want := nodes[0].ask(command), "-"+errNotCovered+"\r\n"; got != want {
+				t.Errorf("%s: got %q, want %q", command, got, want)
 			}
 		}
 	})

@@ -32,7 +32,7 @@ type backend interface {
 	// tell is ask without an answer, for a slot that runs on this node.
 	tell(slot uint16, m kvpb.Command)
 	// keyCounts lists this node's non-empty slots in order, with their numbers of keys. A slot that
-	// cannot be counted is listed with 0, so that SCAN and FLUSHALL do not skip it.
+	// cannot be counted is listed as unknown, so that no command takes it for empty.
 	keyCounts() []keyCount
 	// mayHave reports whether this node has a copy of a slot's keys, or had one recently.
 	mayHave(slot uint16) bool
@@ -50,8 +50,9 @@ type backend interface {
 
 // keyCount is the number of keys in a slot.
 type keyCount struct {
-	slot uint16
-	keys int64
+	slot    uint16
+	keys    int64
+	unknown bool // the slot did not answer; keys is 0
 }
 
 // frozenTable is the slot map that a backend keeps after its node has left.

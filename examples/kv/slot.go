@@ -79,7 +79,7 @@ func (s *localSlots) mayHave(slot uint16) bool {
 func (s *localSlots) keyCounts() (list []keyCount) {
 	for slot := range uint16(slots.Count) {
 		if n := s.keys(slot); n > 0 {
-			list = append(list, keyCount{slot, n})
+			list = append(list, keyCount{slot: slot, keys: n})
 		}
 	}
 	return list

@@ -37,6 +37,7 @@ func startSurveyActor(n *clusterd.Node, b backend) error {
 		if m.GetMost() == 0 {
 			for _, f := range b.keyCounts() {
 				seen.Keys += f.keys
+				seen.Partial = seen.Partial || f.unknown
 			}
 		}
 		c.Reply(seen)
@@ -59,18 +60,24 @@ func (s *server) surveyAll(m *kvpb.Survey) (all []*kvpb.Surveyed, fault string) 
 	}
 }
 
-// surveyOnce asks all nodes once. It fails if a node with slots does not answer, because the result
-// would be incomplete.
+// surveyOnce asks all nodes once. It fails if the result would be incomplete: a slot has no primary
+// or cannot be counted, or a node with slots does not answer.
 func (s *server) surveyOnce(m *kvpb.Survey) (all []*kvpb.Surveyed, fault string) {
+	t := s.backend.table()
+	if t.covered < slots.Count {
+		return nil, errNotCovered
+	}
 	var mu sync.Mutex
 	var wait sync.WaitGroup
-	for _, p := range s.backend.table().nodes {
+	for _, p := range t.nodes {
 		wait.Go(func() {
 			to := actor.RefOf[*kvpb.Survey](s.sys, &pa.PID{Address: p.address, Id: surveyName})
 			seen, err := actor.Ask[*kvpb.Surveyed](context.Background(), to.With(m).Within(surveyTimeout))
 			mu.Lock()
 			defer mu.Unlock()
 			switch {
+			case seen.GetPartial():
+				fault = errNotCovered
 			case err == nil:
 				all = append(all, seen)
 			case len(p.spans) > 0:
@@ -110,6 +117,9 @@ func (s *server) keyCounts(first uint16, limit int) (list []keyCount, fault stri
 func (s *server) count() (n int64, fault string) {
 	if !s.proxy {
 		for _, f := range s.backend.keyCounts() {
+			if f.unknown {
+				return 0, errNotCovered
+			}
 			n += f.keys
 		}
 		return n, ""

@@ -498,7 +498,9 @@ type Surveyed struct {
 	// Slots that may have keys, ascending. The node has a copy of them, or had one recently.
 	Slots []uint32 `protobuf:"varint,1,rep,packed,name=slots,proto3" json:"slots,omitempty"`
 	// The number of keys in the slots that the node serves. It is set only if Survey.most is 0.
-	Keys          int64 `protobuf:"varint,2,opt,name=keys,proto3" json:"keys,omitempty"`
+	Keys int64 `protobuf:"varint,2,opt,name=keys,proto3" json:"keys,omitempty"`
+	// A slot could not be counted, so keys may be too low.
+	Partial       bool `protobuf:"varint,3,opt,name=partial,proto3" json:"partial,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -545,6 +547,13 @@ func (x *Surveyed) GetKeys() int64 {
 		return x.Keys
 	}
 	return 0
+}
+
+func (x *Surveyed) GetPartial() bool {
+	if x != nil {
+		return x.Partial
+	}
+	return false
 }
 
 // Slot is everything that a slot holds.
@@ -773,10 +782,11 @@ const file_pando_examples_kv_kv_proto_rawDesc = "" +
 	"\x04Tick\"2\n" +
 	"\x06Survey\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\rR\x05first\x12\x12\n" +
-	"\x04most\x18\x02 \x01(\rR\x04most\"4\n" +
+	"\x04most\x18\x02 \x01(\rR\x04most\"N\n" +
 	"\bSurveyed\x12\x14\n" +
 	"\x05slots\x18\x01 \x03(\rR\x05slots\x12\x12\n" +
-	"\x04keys\x18\x02 \x01(\x03R\x04keys\"J\n" +
+	"\x04keys\x18\x02 \x01(\x03R\x04keys\x12\x18\n" +
+	"\apartial\x18\x03 \x01(\bR\apartial\"J\n" +
 	"\x04Slot\x120\n" +
 	"\x05items\x18\x01 \x03(\v2\x1a.pando.examples.kv.v1.ItemR\x05items\x12\x10\n" +
 	"\x03now\x18\x02 \x01(\x03R\x03now\"\xcc\x01\n" +
