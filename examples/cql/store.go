@@ -60,8 +60,11 @@ func (r ringStore) table(t *table) ring.TableAt[*cqlpb.Row] {
 	if t.writesWholeRows() {
 		return ring.NewTable(t.id, ring.Expiry(row.Expiry)).At(r.node)
 	}
-	return ring.NewTable(t.id, ring.Merge(row.Merge), ring.Expiry(row.Expiry)).At(r.node)
+	return ring.NewTable(t.id, ring.Merge(mergeRows), ring.Expiry(row.Expiry)).At(r.node)
 }
+
+// mergeRows also drops expired values, so each write to a row frees their space.
+func mergeRows(a, b *cqlpb.Row) *cqlpb.Row { return row.Compact(row.Merge(a, b), time.Now()) }
 
 // levels has the ring's level for each of Cassandra's.
 var levels = map[native.Level]ring.Level{

@@ -44,3 +44,21 @@ func TestRepeatedRangeDeletionEnds(t *testing.T) {
 			"INSERT INTO shop.t (p, c) VALUES (1, 0) USING TIMESTAMP 7", "void", count, "0")
 	})
 }
+
+// TestExpiredCellFreesItsBytes: it leaves room for other values, and still shadows older writes.
+func TestExpiredCellFreesItsBytes(t *testing.T) {
+	runScenario(t, 1, func(k *kit) {
+		v := k.connect(1)
+		large := "'" + strings.Repeat("x", 600<<10) + "'"
+		const read = "SELECT a FROM shop.t"
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (p int PRIMARY KEY, a text, b text)", "created",
+			"INSERT INTO shop.t (p) VALUES (1)", "void",
+			"UPDATE shop.t USING TTL 5 AND TIMESTAMP 7 SET a = "+large+" WHERE p = 1", "void")
+		time.Sleep(5 * time.Second)
+		if got := v.cql("UPDATE shop.t SET b = " + large + " WHERE p = 1"); got != "void" {
+			t.Errorf("got %s, want void", got)
+		}
+		expectAnswers(v, "UPDATE shop.t USING TIMESTAMP 6 SET a = 'older' WHERE p = 1", "void", read, "null",
+			"UPDATE shop.t USING TTL 5 AND TIMESTAMP 7 SET a = 'renewed' WHERE p = 1", "void", read, "renewed")
+	})
+}

@@ -45,13 +45,27 @@ func Merge(a, b *cqlpb.Row) *cqlpb.Row {
 	return all
 }
 
+// Compact returns a row in which tombstones replace the expired cells. They shadow the same writes.
+// A cell that had only lost its value would read as empty on a node whose clock is behind.
+func Compact(r *cqlpb.Row, now time.Time) *cqlpb.Row {
+	cells := slices.Clone(r.GetCells())
+	for i, c := range cells {
+		if !c.GetDeleted() && !live(c, now) {
+			cells[i] = &cqlpb.Cell{Column: c.GetColumn(), Written: c.GetWritten(), Expires: c.GetExpires(), Deleted: true}
+		}
+	}
+	return &cqlpb.Row{Cells: cells, Deleted: r.Deleted}
+}
+
 // Compare orders two cells of a column; the greater wins. The newer is greater. On a tie, a
 // tombstone beats an expiring cell, which beats a permanent one. Then expiry, value and TTL decide.
+// The tombstone of an expired cell ranks just above the cells with that expiry.
 func Compare(a, b *cqlpb.Cell) int {
 	return cmp.Or(
 		cmp.Compare(a.GetWritten(), b.GetWritten()),
 		cmp.Compare(strength(a), strength(b)),
 		cmp.Compare(a.GetExpires(), b.GetExpires()),
+		cmp.Compare(deleted(a), deleted(b)),
 		bytes.Compare(a.GetValue(), b.GetValue()),
 		cmp.Compare(a.GetTtl(), b.GetTtl()),
 	)
@@ -59,9 +73,16 @@ func Compare(a, b *cqlpb.Cell) int {
 
 func strength(c *cqlpb.Cell) int {
 	switch {
+	case c.GetExpires() != 0:
+		return 1
 	case c.GetDeleted():
 		return 2
-	case c.GetExpires() != 0:
+	}
+	return 0
+}
+
+func deleted(c *cqlpb.Cell) int {
+	if c.GetDeleted() {
 		return 1
 	}
 	return 0

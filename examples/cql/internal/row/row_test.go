@@ -85,3 +85,18 @@ func TestExpiry(t *testing.T) {
 		t.Errorf("only %d rows went", went)
 	}
 }
+
+// TestCompactCommutesWithMerge: it makes no difference which copies were compacted before a merge.
+func TestCompactCommutesWithMerge(t *testing.T) {
+	r, now := rand.New(rand.NewPCG(5, 6)), time.Unix(1, 0)
+	for range 3_000 {
+		a, b := random(r), random(r)
+		all, early := Merge(a, b), Merge(Compact(a, now), b)
+		if got, want := Compact(early, now), Compact(all, now); !proto.Equal(got, want) {
+			t.Fatalf("%v and %v: got %v, want %v", a, b, got, want)
+		}
+		if got, want := Expiry(early), Expiry(all); !got.Equal(want) {
+			t.Fatalf("%v and %v: got expiry %v, want %v", a, b, got, want)
+		}
+	}
+}
