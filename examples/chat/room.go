@@ -23,6 +23,7 @@ const (
 	roomTick       = time.Second
 	announceEvery  = 4 // ticks
 	maxAuthors     = 4096
+	presenceBurst  = 256 // Presence messages in one tick after which changes wait for the next
 )
 
 // sessionRef is the part of a session's [actor.Ref] that a room uses.
@@ -45,6 +46,9 @@ type room struct {
 	participants map[string]*participant // by session
 	authors      map[string]lastLine     // to detect duplicate lines
 	ticks        int
+	userList     []string // cache of users; nil = not built. Messages share it, so it is never modified
+	presenceSent int      // Presence messages since the last tick
+	presenceDue  bool     // a change waits for the next tick
 }
 
 // participant is one session in the room.
@@ -139,14 +143,14 @@ func (r *room) admit(m *chatpb.Join, to sessionRef, now time.Time) {
 	}
 	s.to, s.seen = to, now
 	if !known {
-		r.broadcastPresence()
+		r.participantsChanged()
 	}
 }
 
 func (r *room) leave(session string) {
 	if _, ok := r.participants[session]; ok {
 		delete(r.participants, session)
-		r.broadcastPresence()
+		r.participantsChanged()
 	}
 }
 
@@ -270,14 +274,14 @@ func (r *room) openIfDue(now time.Time) bool {
 
 func (r *room) tick(now time.Time) {
 	r.openIfDue(now)
-	gone := false
+	r.presenceSent = 0
 	for session, s := range r.participants {
 		if now.Sub(s.seen) > sessionTimeout {
 			delete(r.participants, session)
-			gone = true
+			r.userList, r.presenceDue = nil, true
 		}
 	}
-	if gone {
+	if r.presenceDue {
 		r.broadcastPresence()
 	}
 	r.ticks++
@@ -293,7 +297,18 @@ func (r *room) announce(sys *actor.System) {
 	})
 }
 
+// participantsChanged tells the sessions, at once or with the next tick. Without that limit, n joins
+// would send n lists of n names to n sessions.
+func (r *room) participantsChanged() {
+	r.userList, r.presenceDue = nil, true
+	if r.presenceSent < presenceBurst {
+		r.broadcastPresence()
+	}
+}
+
 func (r *room) broadcastPresence() {
+	r.presenceDue = false
+	r.presenceSent += len(r.participants)
 	r.broadcast(&chatpb.Presence{Users: r.users(), Incarnation: r.incarnation, Seq: r.seq})
 }
 
@@ -309,11 +324,15 @@ func (r *room) broadcast(n chatpb.Notice) {
 
 // users lists who is here, each once, sorted.
 func (r *room) users() []string {
+	if r.userList != nil {
+		return r.userList
+	}
 	names := make(map[string]bool, len(r.participants))
 	for _, s := range r.participants {
 		names[s.user] = true
 	}
-	return slices.Sorted(maps.Keys(names))
+	r.userList = slices.Sorted(maps.Keys(names))
+	return r.userList
 }
 
 // Snapshot returns the state that moves with the room in a planned hand-off.
