@@ -130,6 +130,7 @@ func (c *client) setInfo(name, lib string, v3 bool) {
 	}
 	said := fmt.Sprintf("name=%s lib-name=%s resp=%d", name, lib, version)
 	c.infoText.Store(&said)
+	c.trackMemory(inNames, len(name)+len(lib)+len(said))
 }
 
 func (c *client) time([][]byte) {

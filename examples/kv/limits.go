@@ -40,6 +40,7 @@ const (
 	inReplies              // replies that the client has not read
 	inMessages             // published messages that it has not read
 	inSubscriptions        // its channels and patterns
+	inNames                // its name and that of its library
 	bufferKinds
 )
 

@@ -322,3 +322,23 @@ func TestSubscribersCountAsClientMemory(t *testing.T) {
 		}
 	})
 }
+
+// TestLongClientName: the node keeps a name as long as its connection, so it counts as its memory.
+func TestLongClientName(t *testing.T) {
+	served(t, func(s *server) { s.limits.all = 1 << 20 }, func(dial func() net.Conn) {
+		const size = 200_000
+		open := []net.Conn{dial(), dial(), dial(), dial(), dial(), dial()}
+		for _, c := range open {
+			go func() { _, _ = io.Copy(io.Discard, c) }()
+			fmt.Fprintf(c, "*3\r\n$6\r\nclient\r\n$7\r\nsetname\r\n$%d\r\n%s\r\n", size, strings.Repeat("x", size))
+			synctest.Wait()
+		}
+		open = slices.DeleteFunc(open, func(c net.Conn) bool {
+			_, err := io.WriteString(c, "ping\r\n")
+			return err != nil
+		})
+		if len(open) != 2 {
+			t.Errorf("got %d open connections, want the 2 that fit", len(open))
+		}
+	})
+}
