@@ -210,10 +210,12 @@ func (c *client) countKeysInSlot(args [][]byte) {
 	case slot < 0 || slot >= slots.Count:
 		c.w.Error("ERR Invalid slot")
 	default:
-		if count := c.keysIn(uint16(slot)); count.unknown {
-			c.w.Error(errNotCovered)
-		} else {
+		if count := c.keysIn(uint16(slot)); !count.unknown {
 			c.w.Int(count.keys)
+		} else if reply, fault := c.askSlot(count.slot, "@count"); fault != "" {
+			c.w.Error(fault)
+		} else {
+			c.w.Raw(reply)
 		}
 	}
 }

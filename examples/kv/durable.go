@@ -219,15 +219,17 @@ func (r *replicated) owner(slot uint16) (string, bool) {
 func (r *replicated) serving() bool { return r.last.Load() != nil || r.node.MayAct() }
 
 // keyCounts also asks the slots that are not in memory yet, because this node has just become their
-// primary.
+// primary. Once one does not answer it asks no others, since each could take clientWait.
 func (r *replicated) keyCounts() (list []keyCount) {
 	rows, err := durable.Table(r.node)
 	if err != nil {
 		return nil
 	}
+	ask := true
 	for _, row := range rows {
 		for slot := int(row.First); row.Primary == r.node.System().Address() && slot <= int(row.Last); slot++ {
-			if n, known := r.keys(uint16(slot), row.Epoch); n > 0 || !known {
+			if n, known := r.keys(uint16(slot), row.Epoch, ask); n > 0 || !known {
+				ask = ask && known
 				list = append(list, keyCount{slot: uint16(slot), keys: n, unknown: !known})
 			}
 		}
@@ -235,12 +237,15 @@ func (r *replicated) keyCounts() (list []keyCount) {
 	return list
 }
 
-func (r *replicated) keys(slot uint16, epoch uint64) (n int64, known bool) {
+func (r *replicated) keys(slot uint16, epoch uint64, ask bool) (n int64, known bool) {
 	if !r.mayHave(slot) {
 		return 0, true
 	}
 	if stats := r.local[slot].Load(); stats != nil && stats.epoch.Load() == epoch {
 		return stats.keys.Load(), true
+	}
+	if !ask {
+		return 0, false
 	}
 	b := &batch{slot: slot, msg: &kvpb.Batch{Words: [][]byte{[]byte("@count")}, Lengths: []uint32{1}}}
 	if b.run(r); b.fault != "" {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -11,12 +12,21 @@ import (
 
 // TestSlotThatCannotBeCounted: a slot that does not answer is not taken for an empty one.
 func TestSlotThatCannotBeCounted(t *testing.T) {
+	// Each command waits for the slot, and after some seconds the node is no longer its primary.
+	expectErrorsWhenCutOff(t, "scan 0", "keys *", "flushall")
+	expectErrorsWhenCutOff(t, "dbsize", "randomkey")
+	expectErrorsWhenCutOff(t, "cluster countkeysinslot 12182", "cluster getkeysinslot 12182 1")
+}
+
+// expectErrorsWhenCutOff cuts off the primary of the key foo, in slot 12182, and sends it commands.
+func expectErrorsWhenCutOff(t *testing.T, commands ...string) {
+	t.Helper()
 	withNodes(t, 3, "quorum", false, func(k *clustertest.Kit, nodes []*testNode) {
 		time.Sleep(time.Minute) // until no slot moves
 		i := slices.IndexFunc(nodes, func(x *testNode) bool { return x.ask("set foo 1") == "+OK\r\n" })
 		k.Split([]int{i + 1}, []int{(i+1)%3 + 1, (i+2)%3 + 1})
 		k.Eventually("the slot is not served", func() bool { return strings.HasPrefix(nodes[i].ask("get foo"), "-") })
-		for _, command := range []string{"scan 0", "keys *", "flushall", "dbsize", "randomkey", "cluster countkeysinslot 12182", "cluster getkeysinslot 12182 1"} {
+		for _, command := range commands {
 			if got := nodes[i].ask(command); !strings.HasPrefix(got, "-") {
 				t.Errorf("%s: got %q, want an error", command, got)
 			}
@@ -36,6 +46,23 @@ func TestKeyspaceWithLostShards(t *testing.T) {
 			if got, want := nodes[0].ask(command), "-"+errNotCovered+"\r\n"; got != want {
 				t.Errorf("%s: got %q, want %q", command, got, want)
 			}
+		}
+	})
+}
+
+// TestCountWaitsForOneSlotOnly: a node that is cut off does not wait for each of its slots in turn.
+func TestCountWaitsForOneSlotOnly(t *testing.T) {
+	withNodes(t, 3, "quorum", false, func(k *clustertest.Kit, nodes []*testNode) {
+		time.Sleep(time.Minute) // until no slot moves
+		for i := range 60 {
+			anywhere(t, nodes, "set "+strconv.Itoa(i)+" 1")
+		}
+		k.Split([]int{1, 2}, []int{3})
+		time.Sleep(3 * time.Second) // its leases end
+		start := time.Now()
+		got := nodes[2].ask("dbsize")
+		if took := time.Since(start); !strings.HasPrefix(got, "-") || took > askTimeout {
+			t.Errorf("got %q after %v, want an error within %v", got, took, askTimeout)
 		}
 	})
 }

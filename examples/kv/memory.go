@@ -52,7 +52,7 @@ type backend interface {
 type keyCount struct {
 	slot    uint16
 	keys    int64
-	unknown bool // the slot did not answer; keys is 0
+	unknown bool // the slot was not counted; keys is 0
 }
 
 // frozenTable is the slot map that a backend keeps after its node has left.
