@@ -45,7 +45,8 @@ func (e Entry) State(into proto.Message) error {
 // later moment. Each entity that is there all the time comes once.
 //
 // An error is the last thing that it yields: ctx's, [ErrNotInstalled], one if Host and Proxy
-// were not given the kind, or why a shard could not be read for Config.MaxWait.
+// were not given the kind, or why a shard could not be read for Config.MaxWait. That is
+// actor.ErrNoActor if its primary runs the first release, which cannot list.
 func Entities(ctx context.Context, n *clusterd.Node, kind string) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		s, err := serviceOf(n)

@@ -51,6 +51,19 @@ func (p *planner) assign(copies int, current [][]slots.Node, known []bool, among
 	return units
 }
 
+// keepInPlace takes back the moves of shards that have all their copies on members.
+func (c planInput) keepInPlace(units, current [][]slots.Node) {
+	for i, u := range current {
+		if len(u) == len(units[i]) && !slices.ContainsFunc(u, func(n slots.Node) bool { return !c.isMember(n) }) {
+			units[i] = u
+		}
+	}
+}
+
+func (c planInput) isMember(n slots.Node) bool {
+	return slices.ContainsFunc(c.members, func(m slots.Member) bool { return m.Node == n })
+}
+
 // fillsAbsent tells whether a plan waits for a copy at a host that is gone.
 func (c planInput) fillsAbsent(units [][]slots.Node) bool {
 	for shard, u := range units {
@@ -65,8 +78,7 @@ func (c planInput) fillsAbsent(units [][]slots.Node) bool {
 // one of them, or the planned unit if none has.
 func (c planInput) staying(unit, whole []slots.Node) (stay []slots.Node) {
 	for _, n := range slices.Concat(unit, whole) {
-		isMember := slices.ContainsFunc(c.members, func(m slots.Member) bool { return m.Node == n })
-		if isMember && slices.Contains(whole, n) && !slices.Contains(stay, n) {
+		if c.isMember(n) && slices.Contains(whole, n) && !slices.Contains(stay, n) {
 			stay = append(stay, n)
 		}
 	}

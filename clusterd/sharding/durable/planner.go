@@ -58,6 +58,10 @@ type planner struct {
 // planResendInterval is how often a plan is sent again, for those who missed it.
 const planResendInterval = 10 * time.Second
 
+// rebalanceGrace is how long shards of which nothing is known, as after a full restart, put off
+// rebalancing. It would go by a guess of where they are, and copy data for nothing.
+const rebalanceGrace = time.Minute
+
 // planRows is how many rows one packet has at most.
 const planRows = 512
 
@@ -161,8 +165,11 @@ func (sh *shell) plan(now time.Time) []groups.PlanRow {
 	current, whole, known := sh.currentPlacement()
 	among, able := sh.candidates(now, current)
 	among.complete, among.leaveOverdue = whole, sh.planner.leaveOverdue(now, among.leaving, sh.svc.timing.Leave)
-	units := among.avoidUnhealthyDisks(sh.planner.assign(sh.svc.cfg.Replicas, current, known, among))
-	units = among.ensurePrimaryCandidate(units, sh.svc.cfg.Replicas, able)
+	units := sh.planner.assign(sh.svc.cfg.Replicas, current, known, among)
+	if sh.planner.units == nil && now.Sub(sh.planner.noPrimarySince) < rebalanceGrace {
+		among.keepInPlace(units, current)
+	}
+	units = among.ensurePrimaryCandidate(among.avoidUnhealthyDisks(units), sh.svc.cfg.Replicas, able)
 	newest, leads := sh.newestVersionHosts(now), map[slots.Node]int{}
 	for _, u := range units {
 		if len(u) > 0 {
