@@ -126,7 +126,7 @@ type Config struct {
 	// FinalizeUpgrades finalizes each upgrade as soon as every member runs the new release, and starts
 	// a new cluster finalized. Timers and Send of durable entities then work at once, and nodes of the
 	// previous release are refused. By default that waits for Node.FinalizeUpgrade. It should be the
-	// same on all nodes.
+	// same on all nodes. Stopped nodes are no members: leave it off while you may want to go back.
 	FinalizeUpgrades bool
 	// LeaveTimeout bounds Close, and how long running handlers of hosted actors
 	// may take to return after a removal. Zero: 10 s, or thirty heartbeats if that is

@@ -29,7 +29,8 @@ type Config struct {
 	// 3 zones one may have none. Replacing a store needs a majority of the copies, so with 1 or 2 a
 	// missing store must come back. Zero: 3.
 	Copies int
-	// Expect is how many nodes there must be before a new ring is formed. Zero: Copies.
+	// Expect is how many nodes there must be before a new ring is formed. Until then they are not
+	// healthy, so a roll that adds the ring must not wait for the first ones. Zero: Copies.
 	Expect int
 	// Rebuild is how long a node may be gone before its copies are rebuilt on other nodes. The wait
 	// ends early if a second node leaves. Zero: 15 s.
