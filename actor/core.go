@@ -76,7 +76,7 @@ type handler interface {
 	receiveDirect()
 	// incarnate makes a new behavior for a restart.
 	incarnate() error
-	// replayDeferred is called when the actor has recovered from a failure.
+	// replayDeferred is called when the actor has recovered from a failure, and for continueReplay.
 	replayDeferred()
 	// stashCurrent stashes the current message.
 	stashCurrent() error

@@ -140,6 +140,8 @@ func (c *core) InvokeSystemMessage(msg any) {
 		c.beginRestart()
 	case resumed:
 		c.resume()
+	case continueReplay:
+		c.h.replayDeferred()
 	case *pa.Watch:
 		c.addWatcher(m.Watcher)
 	case *pa.Unwatch:

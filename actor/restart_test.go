@@ -232,3 +232,32 @@ func TestCloseEndsUnstashing(t *testing.T) {
 		}
 	})
 }
+
+// TestCloseLeavesUnstashingChildToItsParent: the parent may still need it for the message in hand.
+func TestCloseLeavesUnstashingChildToItsParent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, open, handled := newSystem(t, actor.Config{Small: true}), false, 0
+		spawn(t, sys, "", func(c *actor.Context[any], _ any) error {
+			child := spawn(t, c, "", func(c *actor.Context[string], m string) error {
+				if open = open || m == "open"; !open {
+					return c.Stash()
+				}
+				c.Unstash()
+				time.Sleep(time.Millisecond)
+				if handled++; m == "count" {
+					c.Reply(handled)
+				}
+				return nil
+			})
+			for _, m := range []string{"a", "b", "c", "open"} {
+				child.Tell(m)
+			}
+			if got, err := actor.Ask[int](soon(t), child.With("count")); got != 5 {
+				t.Errorf("got %d, %v, want 5", got, err)
+			}
+			return nil
+		}).Tell("begin")
+		synctest.Wait()
+		wantErr(t, sys.Close(soon(t)), nil)
+	})
+}

@@ -98,16 +98,16 @@ func (c *cell[M]) stashCurrent() error {
 	return c.pushStash()
 }
 
+// continueReplay is a system message that resumes unstashing, behind a stop request and ahead of
+// the mailbox.
+type continueReplay struct{}
+
 // replayStash handles what was unstashed, as long as the behavior lasts.
 func (c *cell[M]) replayStash() {
 	if c.stash == nil {
 		return
 	}
 	for c.canReceive() {
-		if len(c.stash.replay) > 0 && c.sys.closed.Load() { // Close's request waits behind this loop
-			c.ctx.Stop()
-			return
-		}
 		if len(c.stash.replay) > 0 && c.tryPostpone(c.replayStash) {
 			c.stash.currentSeq = 0
 			return
@@ -119,6 +119,11 @@ func (c *cell[M]) replayStash() {
 		c.handle(t)
 		if len(c.stash.stashed) == 0 { // stashing it again is no progress
 			c.finishStart()
+		}
+		if len(c.stash.replay) > 0 && c.sys.closed.Load() { // Close's request may wait behind this loop
+			c.stash.currentSeq = 0
+			c.postSystem(continueReplay{})
+			return
 		}
 	}
 }
