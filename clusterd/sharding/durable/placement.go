@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -101,7 +102,7 @@ func (c planInput) avoidUnhealthyDisks(units [][]slots.Node) [][]slots.Node {
 			if !c.unhealthy[n] || slices.Contains(c.complete[shard], n) {
 				continue
 			}
-			if other := substitute(c.healthy, u, c.complete[shard], copies); other != "" {
+			if other := substitute(c.apart(slices.Concat(u[:i], u[i+1:])), u, c.complete[shard], copies); other != "" {
 				u[i] = other
 				copies[other]++
 			}
@@ -126,11 +127,50 @@ func (c planInput) ensurePrimaryCandidate(units [][]slots.Node, replicas int, ab
 			continue
 		}
 		if host := substitute(hosts, u, c.complete[shard], copies); host != "" {
-			units[shard] = append([]slots.Node{host}, u[:min(len(u), replicas-1)]...)
+			units[shard] = append([]slots.Node{host}, c.makeRoom(u, host, replicas)...)
 			copies[host]++
 		}
 	}
 	return units
+}
+
+// makeRoom takes a holder out of a full unit for a host: one of the same zone, else the last.
+func (c planInput) makeRoom(unit []slots.Node, host slots.Node, replicas int) []slots.Node {
+	if len(unit) < replicas {
+		return unit
+	}
+	for i, n := range slices.Backward(unit) {
+		if c.zoneOf(n) == c.zoneOf(host) {
+			return slices.Concat(unit[:i], unit[i+1:])
+		}
+	}
+	return unit[:replicas-1]
+}
+
+// apart are the healthy hosts outside a unit whose zones have the fewest of its copies.
+func (c planInput) apart(unit []slots.Node) (hosts []slots.Node) {
+	inZone, fewest := map[string]int{}, len(unit)
+	for _, n := range unit {
+		inZone[c.zoneOf(n)]++
+	}
+	for _, n := range c.healthy {
+		switch copies := inZone[c.zoneOf(n)]; {
+		case slices.Contains(unit, n):
+		case copies < fewest:
+			hosts, fewest = append(hosts[:0], n), copies
+		case copies == fewest:
+			hosts = append(hosts, n)
+		}
+	}
+	return hosts
+}
+
+// zoneOf is the zone of a member; "" for other hosts.
+func (c planInput) zoneOf(n slots.Node) string {
+	if i, ok := slices.BinarySearchFunc(c.members, n, func(m slots.Member, n slots.Node) int { return cmp.Compare(m.Node, n) }); ok {
+		return c.members[i].Zone
+	}
+	return ""
 }
 
 func countCopies(units [][]slots.Node) map[slots.Node]int {
