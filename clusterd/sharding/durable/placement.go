@@ -17,6 +17,7 @@ type planInput struct {
 	absent       []slots.Node   // that may keep what they have where nobody can take it, by id
 	leaving      bool           // a host is on its way out
 	leaveOverdue bool           // it has used a third of its time: new copies are not waited for any more
+	unseen       bool           // a member was gone before this node could see its zone
 
 	complete  [][]slots.Node      // the copies that are whole, by shard
 	healthy   []slots.Node        // hosts that are there and whose disks are well
@@ -39,7 +40,12 @@ func (p *planner) assign(copies int, current [][]slots.Node, known []bool, among
 		}
 		current = p.units
 	}
-	units := slots.Planner{Copies: copies}.PlanSets(current, among.members, p.sets...)
+	var units [][]slots.Node
+	if among.lacksZone() {
+		units = among.refill(current, copies)
+	} else {
+		units = slots.Planner{Copies: copies}.PlanSets(current, among.members, p.sets...)
+	}
 	for i := range units {
 		if among.leaveOverdue {
 			units[i] = among.staying(units[i], among.complete[i])
@@ -48,6 +54,31 @@ func (p *planner) assign(copies int, current [][]slots.Node, known []bool, among
 	}
 	if p.units != nil || !slices.Contains(known, false) {
 		p.units, p.input = units, among
+	}
+	return units
+}
+
+// lacksZone tells that zones are in use and that of a member is not known. It would count as a zone
+// of its own, which may be due a copy of every shard.
+func (c planInput) lacksZone() bool {
+	return c.unseen && slices.ContainsFunc(c.members, func(m slots.Member) bool { return m.Zone != "" })
+}
+
+// refill is a plan that does not rebalance: members keep their copies, and healthy hosts get those
+// that are missing.
+func (c planInput) refill(current [][]slots.Node, replicas int) [][]slots.Node {
+	units, copies := make([][]slots.Node, len(current)), countCopies(current)
+	for shard, u := range current {
+		u = slices.DeleteFunc(slices.Clone(u), func(n slots.Node) bool { return !c.isMember(n) })
+		for len(u) < replicas {
+			host := substitute(c.apart(u), u, c.complete[shard], copies)
+			if host == "" {
+				break
+			}
+			u = append(u, host)
+			copies[host]++
+		}
+		units[shard] = u[:min(len(u), replicas)]
 	}
 	return units
 }

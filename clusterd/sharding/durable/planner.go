@@ -271,7 +271,9 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 		case long || left || among.leaving: // a host that leaves cannot wait for others to come back
 			among.absent = append(among.absent, n)
 		default:
-			among.members = append(among.members, slots.Member{Node: n, Zone: sh.membership.byID[id].zone})
+			h, seen := sh.membership.byID[id]
+			among.members = append(among.members, slots.Member{Node: n, Zone: h.zone})
+			among.unseen = among.unseen || !seen
 		}
 	}
 	slices.Sort(among.absent)
