@@ -125,3 +125,26 @@ func TestStopDoesNotWaitForAFilledCopyWithoutDisk(t *testing.T) {
 		t.Errorf("a may not go (%v)", s.err)
 	}
 }
+
+// TestChangedZones: after the nodes have got another zone, a copy that is away counts for that zone.
+// With its former one, LocalQuorum would need too few copies.
+func TestChangedZones(t *testing.T) {
+	s := newStage(6, time.Hour, rules{})
+	for _, p := range s.procs {
+		p.zone = "east"
+	}
+	s.wait(10 * time.Second)
+	for _, p := range []*proc{s.b, s.c} {
+		p.crash()
+		p.ending = true
+	}
+	s.await("b and c are away", func() bool { return s.a.m.isAway(s.b.name) && s.a.m.isAway(s.c.name) })
+	write := &call{key: s.key, value: "1", level: LocalQuorum}
+	s.ask(s.a, write)
+	if s.wait(5 * time.Second); write.err == nil {
+		t.Error("one of three copies in a zone has acknowledged a write at LocalQuorum")
+	}
+	if s.err != nil {
+		t.Error(s.err)
+	}
+}

@@ -184,7 +184,11 @@ func (m *Machine) plan() {
 		if next == nil && m.hasPendingProposal(r) {
 			next = r.copies() // the round ends what was begun: a node that stops waits for that
 		}
-		switch able, ready := m.acceptors(r); {
+		able, ready := m.acceptors(r)
+		if next == nil && m.needsZoneUpdate(r, able) {
+			next = r.copies()
+		}
+		switch {
 		case !m.isQuorum(r, able): // others do not wait for it
 		case !ready:
 			moving++
@@ -202,6 +206,14 @@ func (m *Machine) hasPendingProposal(r *keyRange) bool {
 		t := m.lead.progress[c]
 		return t != nil && t.Phases[r.id] == r.phase() && t.Proposals[r.id] != noProposal
 	})
+}
+
+// needsZoneUpdate reports whether a range should get a new phase only to record the zones of its copies,
+// which count while a copy is away. They are stale after a node has changed its zone, and after a restore.
+// That waits until all copies are healthy, since each has to be filled again.
+func (m *Machine) needsZoneUpdate(r *keyRange, able map[string]bool) bool {
+	current := slices.EqualFunc(r.copies(), r.state.Copies.Zones, func(c, zone string) bool { return m.zoneOf(r, c) == zone })
+	return !current && !slices.ContainsFunc(r.copies(), func(c string) bool { return !able[c] || !m.isStable(c) || m.isFull(c) })
 }
 
 // byUrgency returns the ranges, urgent ones first: those with a leaving copy, and those whose
