@@ -33,7 +33,8 @@ type Config struct {
 	// healthy, so a roll that adds the ring must not wait for the first ones. Zero: Copies.
 	Expect int
 	// Rebuild is how long a node may be gone before its copies are rebuilt on other nodes. The wait
-	// ends early if a second node leaves. Zero: 15 s.
+	// ends early if a second node leaves. It should exceed the time between the first and the last
+	// start of a full restart, or data moves for nothing. So it does in a roll that changes zones. Zero: 15 s.
 	Rebuild time.Duration
 
 	keep time.Duration // how long tombstones stay, in tests; 0 = as the machine has it

@@ -27,7 +27,8 @@ type planInput struct {
 }
 
 func (c planInput) equal(o planInput) bool {
-	return slices.Equal(c.members, o.members) && slices.Equal(c.absent, o.absent) && c.leaving == o.leaving && c.leaveOverdue == o.leaveOverdue
+	return slices.Equal(c.members, o.members) && slices.Equal(c.absent, o.absent) &&
+		c.leaving == o.leaving && c.leaveOverdue == o.leaveOverdue && c.lacksZone() == o.lacksZone()
 }
 
 // assign returns who is to hold each shard: what was planned before, as long as the
