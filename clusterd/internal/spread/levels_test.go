@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
@@ -220,5 +221,31 @@ func TestPushWithoutRoom(t *testing.T) {
 		if _, handsOn := hear(uint64(2*i+2), next); !handsOn {
 			t.Errorf("room %v: the next one is not told", room)
 		}
+	}
+}
+
+// TestNoResendWhileAMemberCopies: it has acknowledged the write, and counts once it has the tables.
+// Repeats would take the link that it needs for those.
+func TestNoResendWhileAMemberCopies(t *testing.T) {
+	w := newWorld(1, 2, rules{})
+	w.play(10 * time.Second)
+	p, joiner := w.procs[0], w.procs[1].node
+	p.write(Write{Table: "t", Key: "k", Value: "v"})
+	w.play(time.Second)
+	delete(p.m.active, joiner.UID)
+	now, pushes := p.time(), 0
+	p.m.AwaitWrite(now, 1, "t", "k", All)
+	for range 100 {
+		now = now.Add(100 * time.Millisecond)
+		p.m.Tick(now)
+		for _, packet := range p.m.Ready().Packets {
+			if push := packet.Message.GetPush(); push != nil {
+				pushes++
+				p.m.handleReport(joiner, &spreadpb.Report{Batch: push.Batch, Ticket: push.Ticket, Report: uint32(gossip.Final)})
+			}
+		}
+	}
+	if pushes != 1 || p.m.push.waits.Len() != 1 {
+		t.Errorf("%d pushes and %d waiting writes, want one of each", pushes, p.m.push.waits.Len())
 	}
 }

@@ -135,6 +135,7 @@ func (m *Machine) resendWaits() {
 			switch {
 			case w.lastPull != 0:
 				m.broadcastPull(w)
+			case m.allAcked(w): // it waits for a member to copy the tables, which repeats would slow down
 			case p.tree.Serving(batchID{m.cfg.Self, w.batch}) && w.skippedResends < maxSkippedResends: // the tree repeats it
 				w.skippedResends++
 			case m.join.ready:
@@ -144,6 +145,10 @@ func (m *Machine) resendWaits() {
 		}
 		p.due = earliest(p.due, w.resendAt)
 	}
+}
+
+func (m *Machine) allAcked(w *wait) bool {
+	return !slices.ContainsFunc(m.view.Members, func(n member.Node) bool { return n != m.cfg.Self && !w.acks[n.UID] })
 }
 
 // sendBatch sends the queued changes down the broadcast tree.
