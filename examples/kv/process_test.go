@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"net"
-	"os"
 	"os/exec"
 	"strings"
 	"syscall"
@@ -82,14 +81,7 @@ func (g *testCluster) port(i int) string {
 // tool runs one of the Redis tools and returns what it printed.
 func tool(t *testing.T, name string, args ...string) (string, error) {
 	t.Helper()
-	program, err := exec.LookPath(name)
-	if err != nil {
-		if os.Getenv("CI") == "true" {
-			t.Fatalf("%s is not there", name)
-		}
-		t.Skipf("%s is not there: apt-get install redis-tools", name)
-	}
-	out, err := exec.Command(program, args...).CombinedOutput()
+	out, err := exec.Command(proctest.Need(t, name, "redis-tools"), args...).CombinedOutput()
 	return strings.ReplaceAll(string(out), "\r", "\n"), err
 }
 

@@ -21,6 +21,21 @@ func Skip(t *testing.T) {
 	}
 }
 
+// Need returns the path of a program from a Debian package. If it is not installed, the test is
+// skipped, or fails in CI.
+func Need(t *testing.T, program, debian string) string {
+	t.Helper()
+	Skip(t)
+	path, err := exec.LookPath(program)
+	if err != nil && os.Getenv("CI") == "true" {
+		t.Fatalf("%s is not there", program)
+	}
+	if err != nil {
+		t.Skipf("%s is not there: apt-get install %s", program, debian)
+	}
+	return path
+}
+
 // Process is one process of the command.
 type Process struct {
 	Cmd *exec.Cmd

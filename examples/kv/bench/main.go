@@ -4,9 +4,9 @@
 //
 //	go run ./examples/kv/bench
 //
-// It needs Debian's redis-server and redis-tools. Redis Cluster has three
-// primaries with a replica each; the key-value server has three nodes, each of
-// which is the primary of a third of the slots and a replica of others.
+// It needs Debian's redis-server and redis-tools, 7 or later.
+// Redis Cluster has three primaries with a replica each; the key-value server has three
+// nodes, each of which is the primary of a third of the slots and a replica of others.
 package main
 
 import (
@@ -50,7 +50,7 @@ func main() {
 // target is a cluster to benchmark.
 type target struct {
 	name  string
-	start func(ctx context.Context, dir string) (*cluster, error)
+	start func(ctx context.Context, dir string, into *cluster) error
 }
 
 // result is what redis-benchmark says of one command.
@@ -112,11 +112,11 @@ func measure(ctx context.Context, cfg config, c target, dir string) (map[row]res
 	if err != nil {
 		return nil, err
 	}
-	servers, err := c.start(ctx, own)
-	if err != nil {
+	var servers cluster
+	defer servers.stop()
+	if err := c.start(ctx, own, &servers); err != nil {
 		return nil, err
 	}
-	defer servers.stop()
 	got := map[row]result{}
 	for _, r := range rows() {
 		n := cfg.requests
@@ -124,7 +124,7 @@ func measure(ctx context.Context, cfg config, c target, dir string) (map[row]res
 			n *= 4
 		}
 		before := servers.cpu()
-		cmd := exec.CommandContext(ctx, "redis-benchmark", "--cluster", "-p", servers.port, "-t", strings.ToLower(r.command), "--csv",
+		cmd := exec.CommandContext(ctx, "redis-benchmark", "--cluster", "-p", portOf(servers.clients[0]), "-t", strings.ToLower(r.command), "--csv",
 			"-n", strconv.Itoa(n), "-r", strconv.Itoa(cfg.keys), "-c", strconv.Itoa(cfg.clients), "-d", strconv.Itoa(cfg.size), "-P", strconv.Itoa(r.pipeline))
 		text, err := cmd.CombinedOutput()
 		if err != nil {

@@ -1,44 +1,23 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
-)
 
-// freePorts returns the first of n consecutive free ports whose cluster bus ports, 10,000 higher,
-// are free too.
-func freePorts(n int) (first int, err error) {
-	for try := range 100 {
-		first = 20_000 + try*50
-		ok := true
-		for i := range n {
-			for _, port := range []int{first + i, first + i + 10_000} {
-				l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-				if err != nil {
-					ok = false
-					break
-				}
-				l.Close()
-			}
-		}
-		if ok {
-			return first, nil
-		}
-	}
-	return 0, errors.New("no free ports")
-}
+	"github.com/pando-go/pando/examples/internal/launcher"
+)
 
 // cluster is a set of running server processes.
 type cluster struct {
-	port    string // of the first one
+	clients []string // the address of each for clients
 	servers []*exec.Cmd
 }
 
@@ -76,30 +55,28 @@ func (r *cluster) cpu() (sum time.Duration) {
 	return sum
 }
 
+// primaries is how many nodes of either cluster have slots once it is complete.
+const primaries = 3
+
 // startRedis makes a Redis Cluster of three primaries with a replica each.
-func startRedis(ctx context.Context, dir string) (r *cluster, err error) {
-	first, err := freePorts(6)
+func startRedis(ctx context.Context, dir string, r *cluster) error {
+	const nodes = 2 * primaries
+	all, err := launcher.FreeAddresses(2 * nodes)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	r = &cluster{port: fmt.Sprint(first)}
-	defer func() {
-		if err != nil {
-			r.stop()
-		}
-	}()
-	args := []string{"--cluster", "create"}
-	for i := range 6 {
+	r.clients = all[:nodes]
+	for i, bus := range all[nodes:] {
 		own := filepath.Join(dir, fmt.Sprint(i))
 		if err := os.MkdirAll(own, 0o700); err != nil {
-			return r, err
+			return err
 		}
-		if err := r.startProcess(ctx, "redis-server", "--port", fmt.Sprint(first+i), "--cluster-enabled", "yes", "--save", "", "--appendonly", "no", "--dir", own); err != nil {
-			return r, err
+		if err := r.startProcess(ctx, "redis-server", "--bind", "127.0.0.1", "--port", portOf(r.clients[i]), "--cluster-port", portOf(bus),
+			"--cluster-enabled", "yes", "--save", "", "--appendonly", "no", "--dir", own); err != nil {
+			return err
 		}
-		args = append(args, fmt.Sprintf("127.0.0.1:%d", first+i))
 	}
-	args = append(args, "--cluster-replicas", "1", "--cluster-yes")
+	args := slices.Concat([]string{"--cluster", "create"}, r.clients, []string{"--cluster-replicas", "1", "--cluster-yes"})
 	err = retry(ctx, func() error {
 		out, err := exec.CommandContext(ctx, "redis-cli", args...).CombinedOutput()
 		if err != nil && !strings.Contains(string(out), "is not empty") {
@@ -107,49 +84,65 @@ func startRedis(ctx context.Context, dir string) (r *cluster, err error) {
 		}
 		return nil
 	})
-	if err == nil {
-		err = retry(ctx, func() error { return ready(ctx, first, 6) })
+	if err != nil {
+		return err
 	}
-	return r, err
+	return retry(ctx, func() error { return cmp.Or(r.ready(ctx), r.replicating(ctx)) })
 }
 
 // startKV starts the three nodes of the key-value server. Each slot is on two of
 // them, as in the Redis Cluster above.
-func startKV(program, level string) func(context.Context, string) (*cluster, error) {
-	return func(ctx context.Context, _ string) (r *cluster, err error) {
-		first, err := freePorts(6)
+func startKV(program, level string) func(context.Context, string, *cluster) error {
+	return func(ctx context.Context, _ string, r *cluster) error {
+		all, err := launcher.FreeAddresses(2 * primaries)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		r = &cluster{port: fmt.Sprint(first)}
-		defer func() {
-			if err != nil {
-				r.stop()
-			}
-		}()
-		address := func(i int) string { return fmt.Sprintf("127.0.0.1:%d", first+i) }
-		for i := range 3 {
-			if err := r.startProcess(ctx, program, "node", "-q", "-level", level, "-replicas", "2", "-listen", address(3+i), "-clients", address(i), "-seeds", address(3)+","+address(4)); err != nil {
-				return r, err
+		r.clients = all[:primaries]
+		nodes := all[primaries:]
+		for i, node := range nodes {
+			if err := r.startProcess(ctx, program, "node", "-q", "-level", level, "-replicas", "2", "-listen", node, "-clients", r.clients[i], "-seeds", nodes[0]+","+nodes[1]); err != nil {
+				return err
 			}
 		}
-		return r, retry(ctx, func() error { return ready(ctx, first, 3) })
+		return retry(ctx, func() error { return r.ready(ctx) })
 	}
 }
 
-// primaries is how many nodes of either cluster have slots once it is complete.
-const primaries = 3
-
 // ready asks the first node whether the cluster is complete.
-func ready(ctx context.Context, port, nodes int) error {
-	out, err := exec.CommandContext(ctx, "redis-cli", "-p", fmt.Sprint(port), "cluster", "info").Output()
-	text := strings.ReplaceAll(string(out), "\r", "")
+func (r *cluster) ready(ctx context.Context) error {
+	text, err := ask(ctx, r.clients[0], "cluster", "info")
 	if err != nil || !strings.Contains(text, "cluster_state:ok\n") || !strings.Contains(text, fmt.Sprintf("cluster_size:%d\n", primaries)) ||
-		!strings.Contains(text, fmt.Sprintf("cluster_known_nodes:%d\n", nodes)) {
+		!strings.Contains(text, fmt.Sprintf("cluster_known_nodes:%d\n", len(r.clients))) {
 		return fmt.Errorf("not ready: %v\n%s", err, text)
 	}
 	return nil
 }
+
+// replicating asks whether the replicas of Redis follow their primaries. Its cluster is "ok" before
+// that: a primary waits 5 s before its first sync, and meanwhile sends its writes to nobody.
+func (r *cluster) replicating(ctx context.Context) error {
+	following := 0
+	for _, address := range r.clients {
+		text, err := ask(ctx, address, "info", "replication")
+		if err != nil {
+			return err
+		}
+		following += strings.Count(text, "state=online")
+	}
+	if following < primaries {
+		return fmt.Errorf("not ready: %d of %d replicas follow their primaries", following, primaries)
+	}
+	return nil
+}
+
+// ask sends one command to a node and returns the reply.
+func ask(ctx context.Context, address string, command ...string) (string, error) {
+	out, err := exec.CommandContext(ctx, "redis-cli", append([]string{"-p", portOf(address)}, command...)...).Output()
+	return strings.ReplaceAll(string(out), "\r", ""), err
+}
+
+func portOf(address string) string { return address[strings.LastIndex(address, ":")+1:] }
 
 // retry calls f until it succeeds, startTimeout passes or ctx ends.
 func retry(ctx context.Context, f func() error) error {

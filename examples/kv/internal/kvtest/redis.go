@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/examples/internal/proctest"
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 	"github.com/pando-go/pando/examples/kv/internal/resp/resptest"
 )
@@ -27,16 +28,7 @@ type Redis struct {
 // not installed, the test is skipped, or fails in CI.
 func StartRedis(t *testing.T, args ...string) *Redis {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts real processes")
-	}
-	program, err := exec.LookPath("redis-server")
-	if err != nil {
-		if os.Getenv("CI") == "true" {
-			t.Fatal("redis-server is not there")
-		}
-		t.Skip("redis-server is not there: apt-get install redis-server")
-	}
+	program := proctest.Need(t, "redis-server", "redis-server")
 	dir, err := os.MkdirTemp("", "kv") // t.TempDir may be too long for a socket
 	if err != nil {
 		t.Fatal(err)
