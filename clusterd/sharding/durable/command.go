@@ -2,6 +2,7 @@ package durable
 
 import (
 	"fmt"
+	"runtime"
 
 	"google.golang.org/protobuf/proto"
 
@@ -15,6 +16,8 @@ type draft struct {
 	*durablepb.Command // nil: there is none
 	size, cost         int
 	level              Level
+	messages           int  // that it is for
+	gathered           bool // the home has yielded for it, see gather
 }
 
 const (
@@ -34,6 +37,7 @@ func (h *home) reserve(level Level, size int) *durablepb.Command {
 		*d = draft{Command: &durablepb.Command{Run: h.run, Seq: h.seq}, level: level}
 	}
 	d.size, d.level = d.size+size, stronger(d.level, level)
+	d.messages++
 	h.asked[level] = h.seq
 	return d.Command
 }
@@ -94,14 +98,35 @@ func onlyEvents(ch *durablepb.Change) bool {
 
 // flush gives the command to the shell if the log has all before it.
 func (h *home) flush() {
-	if h.draft.Command != nil && h.reached[Async] >= h.draft.Seq-1 {
+	switch d := &h.draft; {
+	case d.Command == nil || h.reached[Async] < d.Seq-1 || h.gathering:
+	case h.shared > 0 && !d.gathered:
+		h.gather()
+	default:
 		h.submit()
 	}
 }
 
+// gather lets the goroutines that are ready run first, and submits the draft after what they have sent.
+// Go runs a woken goroutine next, so else the first message of each burst would get a round of
+// replication to itself. With 17 clients of one shard this saves a tenth of the nodes' CPU time
+// (examples/kv/bench, SET at quorum).
+func (h *home) gather() {
+	h.draft.gathered, h.gathering = true, true
+	runtime.Gosched()
+	h.self.Tell(gathered{})
+}
+
+// sharedFor is for how many commands a home gathers after one that several messages shared. The
+// homes of quiet shards do not yield, so that their commands reach the shell together.
+const sharedFor = 8
+
 func (h *home) submit() {
 	d := h.draft
 	h.draft = draft{}
+	if h.shared = max(h.shared-1, 0); d.messages > 1 {
+		h.shared = sharedFor
+	}
 	data := marshal(d.Command)
 	h.inflight = append(h.inflight, weight{len(data), d.cost})
 	h.bytes += len(data)

@@ -63,6 +63,9 @@ type commands struct {
 	inflight []weight // of those from applied+1 on
 	bytes    int      // the sum of their bytes
 	cost     int      // the sum of their costs, and the draft's
+
+	shared    int  // how many more commands are gathered, see sharedFor
+	gathering bool // a gathered is in the mailbox
 }
 
 // weight is what a command takes of the shard's limit and of the node's budget.
@@ -143,11 +146,13 @@ type (
 	alarm struct{}
 	sweep struct{}
 
+	gathered    struct{}
 	retryStarts struct{}
 )
 
 // SuppressDeadLetter implements actor.DeadLetterSuppression.
-func (wake) SuppressDeadLetter() {}
+func (wake) SuppressDeadLetter()     {}
+func (gathered) SuppressDeadLetter() {}
 
 func newHome(svc *service, shard int) (*home, error) {
 	h := &home{svc: svc, shard: shard, running: running{live: map[key]*entity{}, lru: list.New()}}
@@ -203,6 +208,8 @@ func (h *home) Receive(c *actor.Context[any], m any) error {
 		}
 		h.drainBacklog()
 		h.runDueWork(c)
+	case gathered:
+		h.gathering = false
 	case alarm:
 		h.alarmAt = time.Time{}
 		h.runDueWork(c)

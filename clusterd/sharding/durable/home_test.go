@@ -106,6 +106,52 @@ func TestNothingAcceptedIsHandledAgain(t *testing.T) {
 	}
 }
 
+// TestBusyShardGathers: the first message of a burst waits for those behind it in the mailbox, and
+// no longer. A shard that has become quiet proposes at once again.
+func TestBusyShardGathers(t *testing.T) {
+	k, err := NewKind("sum", func(string) Behavior[int64] { return &sum{} }).kind()
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := newStillHome(t)
+	h.sweepScheduled = true // so Receive needs no actor
+	mailbox := make(chan any, 1)
+	h.self, err = actor.Spawn(h.svc.sys, "", actor.Func(func(_ *actor.Context[any], m any) error { mailbox <- m; return nil }))
+	if err != nil {
+		t.Fatal(err)
+	}
+	receive := func(msgs ...any) (changes []int) {
+		for _, m := range msgs {
+			_ = h.Receive(nil, m) // it returns no errors
+		}
+		for _, p := range h.svc.shell.inbox.Take() {
+			changes = append(changes, len(p.(proposal).cmd.Changes))
+			h.advance(progress{accepted: p.(proposal).cmd.Seq})
+		}
+		return changes
+	}
+	add := func(id string) *call { return &call{kind: k, id: id, msg: int64(1)} }
+	receive(add("a"), add("b"), add("c"))
+	if got := receive(add("d")); !slices.Equal(got, []int{3}) {
+		t.Fatalf("commands with %v changes, want one that three messages share", got)
+	}
+	if got := receive(add("a"), add("b"), add("c")); got != nil {
+		t.Fatalf("commands with %v changes while the shard gathers, want none", got)
+	}
+	if got := receive(<-mailbox); !slices.Equal(got, []int{3}) {
+		t.Fatalf("commands with %v changes, want one for the whole burst", got)
+	}
+	for range sharedFor {
+		if got := receive(add("a")); got != nil {
+			t.Fatalf("commands with %v changes soon after a burst, want none yet", got)
+		}
+		receive(<-mailbox)
+	}
+	if got := receive(add("a")); !slices.Equal(got, []int{1}) {
+		t.Errorf("a quiet shard has commands with %v changes, want one at once", got)
+	}
+}
+
 // TestChangesShareACommand: a change that comes alone goes into the log at once. Those that
 // come before the log has it go together, after it.
 func TestChangesShareACommand(t *testing.T) {
