@@ -74,9 +74,17 @@ func (p *pipeline) fail(text string) { p.parts = append(p.parts, part{fault: tex
 func (p *pipeline) add(slot uint16, args [][]byte, resp3 bool) {
 	p.bytes += size(args)
 	b := p.batch(slot, resp3)
-	b.msg.Words = append(b.msg.Words, args...)
+	b.msg.Words = appendWords(b.msg.Words, args)
 	b.msg.Lengths = append(b.msg.Lengths, uint32(len(args)))
 	p.parts = append(p.parts, part{batch: b})
+}
+
+// appendWords is append that does not copy the first command, which is often the only one.
+func appendWords(words, command [][]byte) [][]byte {
+	if words == nil {
+		return slices.Clip(command)
+	}
+	return append(words, command...)
 }
 
 // lastSlotIs reports whether the newest batch is for slot.

@@ -61,6 +61,9 @@ func (r *record) applyInPlace(ch *durablepb.Change) *record {
 			next.state = []byte{}
 		}
 	}
+	if n := len(next.events); n+len(ch.GetEvents()) > cap(next.events) {
+		next.events = slices.Grow(next.events, max(n, len(ch.GetEvents()))) // append would copy a long list five times over
+	}
 	for _, ev := range ch.GetEvents() {
 		kind := ev.GetType()
 		if n := len(next.events); n > 0 && next.events[n-1].kind == kind {
@@ -277,13 +280,11 @@ func (c *Context) change() (*durablepb.Change, error) {
 
 func (c *Context) changeState() (*durablepb.Change, error) {
 	e := c.entity
-	ch := &durablepb.Change{Kind: e.key.kind, Id: e.key.id}
 	if c.deleted {
-		ch.Delete, c.parts = true, parts{}
-		if e.rec == nil {
-			ch = nil
+		if c.parts = (parts{}); e.rec == nil {
+			return nil, nil
 		}
-		return ch, nil
+		return &durablepb.Change{Kind: c.Kind(), Id: c.ID(), Delete: true}, nil
 	}
 	switch b := e.behavior.(type) {
 	case Stateful:
@@ -297,12 +298,12 @@ func (c *Context) changeState() (*durablepb.Change, error) {
 		if e.hasState(state) {
 			return nil, nil
 		}
-		ch.Replace, ch.State = true, state
-		return ch, nil
+		return &durablepb.Change{Kind: c.Kind(), Id: c.ID(), Replace: true, State: state}, nil
 	case Sourced:
 		if len(c.events) == 0 {
 			return nil, nil
 		}
+		ch := &durablepb.Change{Kind: c.Kind(), Id: c.ID()}
 		return ch, c.changeSourced(b, ch)
 	}
 	return nil, nil
