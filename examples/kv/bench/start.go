@@ -122,16 +122,18 @@ func (r *cluster) ready(ctx context.Context) error {
 // replicating asks whether the replicas of Redis follow their primaries. Its cluster is "ok" before
 // that: a primary waits 5 s before its first sync, and meanwhile sends its writes to nobody.
 func (r *cluster) replicating(ctx context.Context) error {
-	following := 0
+	linked := 0 // primaries and replicas: either side may be the last to notice
 	for _, address := range r.clients {
 		text, err := ask(ctx, address, "info", "replication")
 		if err != nil {
 			return err
 		}
-		following += strings.Count(text, "state=online")
+		if strings.Contains(text, "state=online") || strings.Contains(text, "master_link_status:up") {
+			linked++
+		}
 	}
-	if following < primaries {
-		return fmt.Errorf("not ready: %d of %d replicas follow their primaries", following, primaries)
+	if linked < len(r.clients) {
+		return fmt.Errorf("not ready: %d of %d nodes have their replication link", linked, len(r.clients))
 	}
 	return nil
 }
