@@ -3,6 +3,7 @@ package groups
 import (
 	"bytes"
 	"testing"
+	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
@@ -103,4 +104,28 @@ func FuzzDecodePacket(f *testing.F) {
 			t.Errorf("got %v, %v; want %v, %v", &got, err, &want, wanted)
 		}
 	})
+}
+
+// TestLeaderDoesNotCopyACommand: it applies the very bytes that were proposed. No follower and no disk
+// gets the placeholder, which would show if the library began to copy entries elsewhere.
+func TestLeaderDoesNotCopyACommand(t *testing.T) {
+	limits := Limits{CommandBytes: 4000, MessageBytes: 1000}
+	for size, shared := range map[int]bool{10: true, 3000: true, 3001: false} {
+		tr := newTestCluster(t, 3, Config{Shards: 1, Limits: limits})
+		tr.create(0, 1, 2, 3)
+		command := append([]byte("a="), bytes.Repeat([]byte("x"), size-2)...)
+		tr.step(1, Propose{ID: 1, Level: All, Data: command})
+		tr.run(time.Second)
+		for _, n := range tr.nodes {
+			if len(n.all.Applies) != 1 || !bytes.Equal(n.all.Applies[0].Data, command) {
+				t.Fatalf("%d bytes: node %d applies %.40v", size, n.id, n.all.Applies)
+			}
+			if stored := n.disk.shard(0).log; !bytes.Equal(stored[len(stored)-1].Data, command) {
+				t.Errorf("%d bytes: node %d has stored another command", size, n.id)
+			}
+		}
+		if got := &tr.node(1).all.Applies[0].Data[0] == &command[0]; got != shared {
+			t.Errorf("%d bytes: the leader's log shares the command: %v, want %v", size, got, shared)
+		}
+	}
 }

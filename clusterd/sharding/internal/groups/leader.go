@@ -75,6 +75,7 @@ type proposal struct {
 	id, index uint64
 	level     Level
 	size      int
+	withheld  []byte // the command, while its entry has a placeholder: see withhold
 }
 
 func (g *group) member(id uint64) *member {
@@ -321,7 +322,21 @@ func (g *group) flushProposals() {
 	}
 	entries := g.queuedEntries
 	g.queuedEntries = nil
+	if len(entries) == 1 {
+		g.withhold(entries[0], &g.unappended[len(g.unappended)-1])
+	}
 	_ = g.rn.Step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(g.m.cfg.Self), Entries: entries})
+}
+
+// withhold gives an entry a placeholder for its command, since the library clones what is proposed.
+// Its log, its messages and the next Ready share that clone, so trackAppended puts the command back
+// before anything is stored or sent. The library sizes its appends by the placeholder, and one to a
+// follower that lags may exceed MessageBytes by the command. Hence this is done for a lone command
+// only, and not for the very largest.
+func (g *group) withhold(e *raftpb.Entry, p *proposal) {
+	if l := g.m.cfg.Limits; p.size+l.MessageBytes <= l.CommandBytes {
+		p.withheld, e.Data = e.Data, []byte{0}
+	}
 }
 
 // trackAppended gives proposals the indexes of their new entries. The commands of this term are
@@ -346,7 +361,10 @@ func (g *group) trackAppended(entries []*raftpb.Entry) {
 			}
 		default:
 			p := g.unappended[0]
-			g.unappended = g.unappended[1:]
+			g.unappended[0], g.unappended = proposal{}, g.unappended[1:]
+			if p.withheld != nil {
+				e.Data, p.withheld = p.withheld, nil
+			}
 			p.index = e.GetIndex()
 			if p.level == Async {
 				g.ack(p, Done)
