@@ -18,6 +18,9 @@ type draft struct {
 	level              Level
 	messages           int  // that it is for
 	gathered           bool // the home has yielded for it, see gather
+
+	framed *durablepb.Change // the newest with a large state
+	frame  []byte            // of that state, see encodeState
 }
 
 const (
@@ -127,7 +130,7 @@ func (h *home) submit() {
 	if h.shared = max(h.shared-1, 0); d.messages > 1 {
 		h.shared = sharedFor
 	}
-	data := marshal(d.Command)
+	data := d.encode()
 	h.inflight = append(h.inflight, weight{len(data), d.cost})
 	h.bytes += len(data)
 	h.svc.shell.propose(proposal{h.shard, d.level, d.Command, data})

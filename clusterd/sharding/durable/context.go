@@ -29,9 +29,10 @@ type Context struct {
 	level        Level
 	out          []output
 	events       []event
-	parts        parts // what is left of a snapshot after this message
-	diskFull     bool  // the disks are full
-	unchanged    bool  // said to be unchanged
+	parts        parts  // what is left of a snapshot after this message
+	frame        []byte // of a large state, see encodeState
+	diskFull     bool   // the disks are full
+	unchanged    bool   // said to be unchanged
 	deleted      bool
 	timers       []*durablepb.Timer // set or cancelled
 	sends        []*durablepb.Send

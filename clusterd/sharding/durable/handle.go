@@ -82,6 +82,9 @@ func (h *home) invoke(e *entity, m *call) {
 		return
 	}
 	e.parts, e.started = c.parts, true
+	if c.frame != nil {
+		h.draft.framed, h.draft.frame = ch, c.frame
+	}
 	if ch.GetFirst() && !slices.Contains(h.snapshotting, e) {
 		h.snapshotting = append(h.snapshotting, e)
 	}

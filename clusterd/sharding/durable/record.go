@@ -291,13 +291,14 @@ func (c *Context) changeState() (*durablepb.Change, error) {
 		if c.unchanged {
 			return nil, nil
 		}
-		state, err := proto.MarshalOptions{Deterministic: true}.Marshal(b.State())
+		state, frame, err := encodeState(b.State())
 		if err != nil {
 			return nil, fmt.Errorf("durable: state: %w", err)
 		}
 		if e.hasState(state) {
 			return nil, nil
 		}
+		c.frame = frame
 		return &durablepb.Change{Kind: c.Kind(), Id: c.ID(), Replace: true, State: state}, nil
 	case Sourced:
 		if len(c.events) == 0 {

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
 )
 
 // A packet has the messages of the Raft library as bytes, and protobuf would allocate these on
@@ -43,8 +44,8 @@ func encodePacket(pkt *groupspb.Packet, items []queuedItem) []byte {
 		if q.msg != nil {
 			size += protowire.SizeTag(raftField) + protowire.SizeBytes(q.size)
 		}
-		if b = appendMessage(appendFieldHeader(b, itemsField, size), q.item); q.msg != nil {
-			b = appendMessage(appendFieldHeader(b, raftField, q.size), q.msg)
+		if b = appendMessage(nocopy.AppendFieldHeader(b, itemsField, size), q.item); q.msg != nil {
+			b = appendMessage(nocopy.AppendFieldHeader(b, raftField, q.size), q.msg)
 		}
 	}
 	return b
@@ -52,10 +53,6 @@ func encodePacket(pkt *groupspb.Packet, items []queuedItem) []byte {
 
 // cachedSize encodes messages that have not changed since proto.Size was called.
 var cachedSize = proto.MarshalOptions{UseCachedSize: true}
-
-func appendFieldHeader(b []byte, field protowire.Number, size int) []byte {
-	return protowire.AppendVarint(protowire.AppendTag(b, field, protowire.BytesType), uint64(size))
-}
 
 func appendMessage(b []byte, m proto.Message) []byte {
 	b, err := cachedSize.MarshalAppend(b, m)

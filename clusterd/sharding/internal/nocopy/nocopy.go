@@ -61,3 +61,8 @@ func mergeLarge(b []byte, m protoreflect.Message, large, depth int) error {
 func merge(b []byte, m proto.Message) error {
 	return proto.UnmarshalOptions{Merge: true}.Unmarshal(b, m)
 }
+
+// AppendFieldHeader appends the tag and length of a field, for an encoder that adds its value by hand.
+func AppendFieldHeader(b []byte, field protowire.Number, size int) []byte {
+	return protowire.AppendVarint(protowire.AppendTag(b, field, protowire.BytesType), uint64(size))
+}
