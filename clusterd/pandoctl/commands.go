@@ -62,7 +62,7 @@ func backup(ctx context.Context, c *call) error {
 	temp := path + ".part"
 	file, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
-		return tempFileError("backup", err)
+		return tempFileError(err)
 	}
 	if c.dry { // the file was created only to check that this is possible
 		if err := errors.Join(file.Close(), os.Remove(temp)); err != nil {
@@ -80,11 +80,13 @@ func backup(ctx context.Context, c *call) error {
 	return c.printEffect(admin.Effect{Text: fmt.Sprintf("%s has %d bytes", path, n)})
 }
 
+var errStandardOutput = usagef("nothing is written to standard output: give a path in place of -")
+
 // checkNewPath returns an error if path exists or cannot be used.
 func checkNewPath(path string) error {
 	switch _, err := os.Lstat(path); {
 	case path == "-":
-		return usagef("nothing is written to standard output: give a path in place of -")
+		return errStandardOutput
 	case err == nil:
 		return usagef("%s is there already, and nothing is written over", path)
 	case !errors.Is(err, os.ErrNotExist):
@@ -93,10 +95,10 @@ func checkNewPath(path string) error {
 	return nil
 }
 
-// tempFileError explains why the temporary .part file or folder cannot be created.
-func tempFileError(work string, err error) error {
+// tempFileError explains why the temporary .part file cannot be created.
+func tempFileError(err error) error {
 	if errors.Is(err, os.ErrExist) {
-		return usagef("%s: is another %s at work? If not, delete it", err, work)
+		return usagef("%s: is another backup at work? If not, delete it", err)
 	}
 	return usagef("%s", err)
 }

@@ -120,7 +120,7 @@ func TestCommands(t *testing.T) {
 			{"status -accept-loss", 2, "is for restore"},
 			{"move 1", 2, "pandoctl move SHARD ADDRESS"},
 			{"restore " + saved + ".d " + saved, 2, "copy.db"},
-			{"restore " + filepath.Dir(saved) + " " + saved, 2, "nothing is written over"},
+			{"restore " + filepath.Dir(filepath.Dir(saved)) + " " + saved, 2, "nothing is written over"},
 			{"drain n3:1 -dry-run", 0, "would do: n3:1 hands over"},
 			{"leave n3:1 -dry-run", 0, "would do: n3:1 hands over"},
 			{"-dry-run down n3:1", 0, "would do: n3:1 is removed"},

@@ -51,7 +51,7 @@ func TestSecondRestoreLeavesTheFirstAlone(t *testing.T) {
 		if err := os.Mkdir(draft, 0o700); err != nil {
 			c.T.Fatal(err)
 		}
-		c.want(2, "is another restore at work?", "restore", filepath.Join(dir, "new"), file)
+		c.want(2, "is another command at work?", "restore", filepath.Join(dir, "new"), file)
 		if _, err := os.Stat(draft); err != nil {
 			c.T.Errorf("the draft of the first restore: %v", err)
 		}
@@ -70,6 +70,23 @@ func TestRestoreTakesAnyNewFolder(t *testing.T) {
 	})
 }
 
+// A new disk is mounted at an empty folder, which cannot be replaced.
+func TestRestoreFillsAnEmptyFolder(t *testing.T) {
+	withBackup(t, func(c *terminal, dir, file string) {
+		disk := filepath.Join(dir, "disk")
+		if err := os.MkdirAll(filepath.Join(disk, "lost+found"), 0o700); err != nil {
+			c.T.Fatal(err)
+		}
+		c.want(0, "", "restore", "-accept-loss", disk, file, "-dry-run")
+		c.want(0, "", "restore", "-accept-loss", disk, file)
+		if got, _ := filepath.Glob(filepath.Join(disk, "*")); len(got) != 2 || filepath.Base(got[1]) != "shards.db" {
+			c.T.Errorf("got %q, want lost+found and shards.db", got)
+		}
+		c.want(2, "is not empty", "restore", "-accept-loss", disk, file, "-dry-run")
+		c.want(2, "is not empty", "restore", "-accept-loss", disk, file)
+	})
+}
+
 // A dry run fails where the command itself would, and leaves nothing behind.
 func TestBackupToWhereNoFileCanBe(t *testing.T) {
 	t.Chdir(t.TempDir())
@@ -82,7 +99,7 @@ func TestBackupToWhereNoFileCanBe(t *testing.T) {
 			c.want(2, "missing", "backup", "missing/", dry)
 			c.want(2, "is another backup at work?", "backup", "busy.db", dry)
 			c.want(2, "standard output", "backup", "-", dry)
-			c.want(2, "is another restore at work?", "restore", "busy.db", file, dry)
+			c.want(2, "is another command at work?", "restore", "busy.db", file, dry)
 			c.want(2, "standard output", "restore", "-", file, dry)
 		}
 		c.want(0, "", "backup", "copy.db", "-dry-run")

@@ -74,18 +74,18 @@ func restore(ctx context.Context, c *call) (err error) {
 	return c.printEffect(admin.Effect{Text: strings.Join(folders, ", ") + text + plan.advice + plan.lossWarning})
 }
 
-// newFolders parses a comma-separated list of folders, which must not exist yet.
+// newFolders parses a comma-separated list of folders, which must be new or empty.
 func newFolders(list string) (folders []string, err error) {
 	for name := range strings.SplitSeq(list, ",") {
 		folder := filepath.Clean(name)
 		if name == "" || slices.ContainsFunc(folders, func(other string) bool { return inside(other, folder) || inside(folder, other) }) {
 			return nil, usagef("%s: want different folders with commas between them, none inside another", list)
 		}
-		if err := checkNewPath(folder); err != nil {
-			return nil, err
+		if folder == "-" {
+			return nil, errStandardOutput
 		}
-		if _, err := os.Lstat(folder + ".part"); err == nil {
-			return nil, tempFileError("restore", fmt.Errorf("%s.part: %w", folder, os.ErrExist))
+		if err := wholefile.CheckDir(folder); err != nil {
+			return nil, usagef("%s", err)
 		}
 		folders = append(folders, folder)
 	}
@@ -157,7 +157,7 @@ func (c *call) progress(what string) func(done, all int) {
 	}
 }
 
-// fillFolders fills new stores in temporary folders, and renames these once all are complete.
+// fillFolders fills new stores in staging folders, and commits these once all are complete.
 func fillFolders(folders []string, fill func(into []store.Store) error) (err error) {
 	var temps []string
 	var into []store.Store
@@ -165,19 +165,16 @@ func fillFolders(folders []string, fill func(into []store.Store) error) (err err
 		err = errors.Join(err, closeAll(into))
 		for i, temp := range temps {
 			if err == nil {
-				err = wholefile.Rename(temp, folders[i])
+				err = wholefile.CommitDir(temp, folders[i])
 			} else {
 				err = errors.Join(err, os.RemoveAll(temp))
 			}
 		}
 	}()
 	for _, folder := range folders {
-		temp := folder + ".part"
-		if err := os.MkdirAll(filepath.Dir(temp), 0o700); err != nil {
+		temp, err := wholefile.StageDir(folder)
+		if err != nil {
 			return usagef("%s", err)
-		}
-		if err := os.Mkdir(temp, 0o700); err != nil {
-			return tempFileError("restore", err)
 		}
 		temps = append(temps, temp)
 		s, err := boltstore.Open(temp)

@@ -1,4 +1,4 @@
-// Package wholefile writes files atomically, even if the process crashes or the power fails.
+// Package wholefile writes files and directories atomically, even if the process crashes or the power fails.
 package wholefile
 
 import (

@@ -9,7 +9,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -55,7 +54,7 @@ func backupMain(args []string, out, errs io.Writer) error {
 	if err := errors.Join(endpoint.Check("from", from), creds.resolve()); err != nil {
 		return err
 	}
-	staging, err := makeStagingDir("to", to)
+	staging, err := makeStagingDir(to)
 	if err != nil {
 		return err
 	}
@@ -65,7 +64,7 @@ func backupMain(args []string, out, errs io.Writer) error {
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(staging))
 	}
-	if err := commitStagingDir(staging, to); err != nil {
+	if err := wholefile.CommitDir(staging, to); err != nil {
 		return err
 	}
 	if uncertain > 0 {
@@ -87,62 +86,16 @@ var errNoBackup = errors.New("interrupted: there is no backup")
 
 const tooFewCopies = "of %d shards too few nodes were copied"
 
-// innerStagingDir names the staging directory inside a target that already exists.
-const innerStagingDir = "incomplete.part"
-
-// makeStagingDir creates the directory in which folder's content is prepared. It rejects a
-// non-empty folder. An empty one is kept and holds the staging directory: it may be a mount point
-// or a link, and has its own owner and mode.
-func makeStagingDir(flagName, folder string) (string, error) {
+// makeStagingDir creates the directory in which the content of the folder given by -to is prepared.
+func makeStagingDir(folder string) (string, error) {
 	if folder == "" {
-		return "", cli.Usagef("-%s is missing: give it a new folder", flagName)
+		return "", cli.Usagef("-to is missing: give it a new folder")
 	}
-	folder = filepath.Clean(folder)
-	staging := folder + ".part"
-	if _, err := os.Lstat(folder); !errors.Is(err, os.ErrNotExist) {
-		if err := checkEmpty(folder); err != nil {
-			return "", cli.Usagef("-%s %s: %s", flagName, folder, err)
-		}
-		staging = filepath.Join(folder, innerStagingDir)
-	}
-	if err := os.MkdirAll(filepath.Dir(staging), 0o700); err != nil {
-		return "", cli.Usagef("-%s: %s", flagName, err)
-	}
-	err := os.Mkdir(staging, 0o700)
-	if errors.Is(err, os.ErrExist) {
-		return "", cli.Usagef("-%s: %s: is another command at work? If not, delete it", flagName, err)
-	}
+	staging, err := wholefile.StageDir(folder)
 	if err != nil {
-		return "", cli.Usagef("-%s: %s", flagName, err)
+		return "", cli.Usagef("-to: %s", err)
 	}
 	return staging, nil
-}
-
-// checkEmpty rejects a folder that holds anything but a staging directory or lost+found.
-func checkEmpty(folder string) error {
-	list, err := os.ReadDir(folder)
-	if slices.ContainsFunc(list, func(e os.DirEntry) bool { return e.Name() != innerStagingDir && e.Name() != "lost+found" }) {
-		return errors.New("it is not empty, and nothing is written over")
-	}
-	return err
-}
-
-// commitStagingDir renames a staging directory to folder. If it is inside folder, its files move up
-// instead.
-func commitStagingDir(staging, folder string) error {
-	if folder = filepath.Clean(folder); filepath.Dir(staging) != folder {
-		return errors.Join(wholefile.SyncDir(staging), wholefile.Rename(staging, folder))
-	}
-	files, err := os.ReadDir(staging)
-	if err = errors.Join(err, checkEmpty(folder)); err != nil {
-		return fmt.Errorf("%s: %w", folder, err)
-	}
-	for _, f := range files {
-		if err := os.Rename(filepath.Join(staging, f.Name()), filepath.Join(folder, f.Name())); err != nil {
-			return err
-		}
-	}
-	return errors.Join(os.Remove(staging), wholefile.SyncDir(folder))
 }
 
 // backup copies the stores of all nodes into a folder. It returns how many shards may lack

@@ -15,61 +15,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+	"github.com/pando-go/pando/clusterd/wholefile"
 )
-
-// An empty folder that the operator has made stays that folder. It may be a link to another
-// disk, a mount point or the working directory, and has its owner and mode.
-func TestCommitKeepsAnEmptyFolder(t *testing.T) {
-	for _, name := range []string{"disk", "link", "."} {
-		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			disk := filepath.Join(dir, "disk")
-			must(t, os.Mkdir(disk, 0o750))
-			if err := os.Symlink(disk, filepath.Join(dir, "link")); err != nil {
-				t.Skip(err)
-			}
-			before, err := os.Stat(disk)
-			must(t, err)
-			if t.Chdir(dir); name == "." {
-				t.Chdir(disk)
-			}
-			draft, err := makeStagingDir("to", name)
-			must(t, err)
-			if _, err := makeStagingDir("to", name); err == nil || !strings.Contains(err.Error(), "is another command at work?") {
-				t.Errorf("a second command: got %v", err)
-			}
-			must(t, os.WriteFile(filepath.Join(draft, "a.db"), nil, 0o600))
-			must(t, commitStagingDir(draft, name))
-			after, err := os.Stat(disk)
-			must(t, err)
-			if list, _ := os.ReadDir(disk); len(list) != 1 || list[0].Name() != "a.db" || !os.SameFile(before, after) {
-				t.Errorf("got %v, in the same folder: %t; want a.db there", list, os.SameFile(before, after))
-			}
-		})
-	}
-}
-
-func TestCommitWritesOverNothing(t *testing.T) {
-	dir := t.TempDir()
-	draft, err := makeStagingDir("to", dir)
-	must(t, err)
-	must(t, os.WriteFile(filepath.Join(draft, "a.db"), []byte("restored"), 0o600))
-	must(t, os.WriteFile(filepath.Join(dir, "a.db"), []byte("a node's"), 0o600)) // it was started meanwhile
-	err = commitStagingDir(draft, dir)
-	if text, _ := os.ReadFile(filepath.Join(dir, "a.db")); err == nil || string(text) != "a node's" {
-		t.Errorf("got %v and %q, want an error and the node's file", err, text)
-	}
-}
-
-func TestLinkToAMissingDisk(t *testing.T) {
-	link := filepath.Join(t.TempDir(), "link")
-	if err := os.Symlink(link+"-not-mounted", link); err != nil {
-		t.Skip(err)
-	}
-	if _, err := makeStagingDir("to", link); err == nil {
-		t.Error("it is taken for a new folder")
-	}
-}
 
 // backupIn makes a folder with a file such as kv backup writes.
 func backupIn(t *testing.T, folder string) {
@@ -113,6 +60,20 @@ func TestBackupIsNoDirOfANode(t *testing.T) {
 	}
 }
 
+// A node that starts before its restore has ended would have no keys, and would be in its way.
+func TestUnfinishedRestoreIsNoDirOfANode(t *testing.T) {
+	dir := t.TempDir()
+	staging, err := makeStagingDir(dir)
+	must(t, err)
+	s, err := boltstore.Open(staging)
+	must(t, err)
+	must(t, s.Close())
+	if _, err := idIn(dir); err == nil || !strings.Contains(err.Error(), "has not ended") {
+		t.Errorf("got %v, want a word on the restore", err)
+	}
+	must(t, wholefile.CommitDir(staging, dir))
+}
+
 // Only commas stand between folders: a blank belongs to the name.
 func TestFoldersWithBlanks(t *testing.T) {
 	for list, want := range map[string][]string{"": nil, "My Backups/monday": {"My Backups/monday"}, "a, b c,": {"a", "b c"}} {
@@ -120,15 +81,6 @@ func TestFoldersWithBlanks(t *testing.T) {
 			t.Errorf("%q: got %q, want %q", list, got, want)
 		}
 	}
-}
-
-// A new file system has the folder lost+found.
-func TestNewDiskIsEmpty(t *testing.T) {
-	disk := t.TempDir()
-	must(t, os.Mkdir(filepath.Join(disk, "lost+found"), 0o700))
-	draft, err := makeStagingDir("to", disk)
-	must(t, err)
-	must(t, commitStagingDir(draft, disk))
 }
 
 // Ctrl-C ends a backup at once, also while a node that is held still does not answer.

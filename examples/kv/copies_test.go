@@ -128,18 +128,3 @@ func TestSystemBackup(t *testing.T) {
 	g.kill(2)
 	run(1, "of 256 shards too few nodes were copied", "backup", "-from", g.clients[1], "-to", saved+"-2")
 }
-
-// TestMakeStagingDir: only an existing staging directory makes the error ask about another command.
-func TestMakeStagingDir(t *testing.T) {
-	dir := t.TempDir()
-	const question = "is another command at work?"
-	if _, err := makeStagingDir("to", filepath.Join(dir, strings.Repeat("x", 252))); err == nil || strings.Contains(err.Error(), question) {
-		t.Errorf("a name that is too long: %v", err)
-	}
-	if _, err := makeStagingDir("to", filepath.Join(dir, "a")); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := makeStagingDir("to", filepath.Join(dir, "a")); err == nil || !strings.Contains(err.Error(), question) {
-		t.Errorf("the second one: %v", err)
-	}
-}

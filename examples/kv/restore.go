@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/wholefile"
 
 	"github.com/pando-go/pando/examples/internal/cli"
 )
@@ -89,7 +90,7 @@ func restore(ctx context.Context, folders []string, copies []store.Store, log io
 	}()
 	defer func() { closeAll(into) }()
 	for _, folder := range folders {
-		staging, err := makeStagingDir("to", folder)
+		staging, err := makeStagingDir(folder)
 		if err != nil {
 			return err
 		}
@@ -115,7 +116,7 @@ func restore(ctx context.Context, folders []string, copies []store.Store, log io
 	complete := stagingDirs
 	stagingDirs = nil
 	for i, staging := range complete {
-		if err := commitStagingDir(staging, folders[i]); err != nil {
+		if err := wholefile.CommitDir(staging, folders[i]); err != nil {
 			return fmt.Errorf("%s is complete, but cannot get its name: %w", staging, err)
 		}
 	}

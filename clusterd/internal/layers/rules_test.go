@@ -76,6 +76,7 @@ func Layers() []Layer {
 		{Dir: "examples/internal/launcher", Program: true}, // imports none of ours: nested modules use it in tests
 		{Dir: "examples/internal/proctest", Imports: []string{"examples/internal/launcher"}, Support: true},
 		{Dir: "examples/kv/internal/kvtest", Imports: []string{"examples/kv", "examples/internal/proctest"}, Support: true},
+		{Dir: "clusterd/sharding/boltstore", Imports: []string{"clusterd/sharding/store", "clusterd/wholefile"}},
 		{Dir: "clusterd/sharding/internal/nocopy", Pure: true},
 		{Dir: "clusterd/sharding/internal/groups", Imports: []string{"clusterd/internal/pqueue", "clusterd/sharding/internal/groupspb", "clusterd/sharding/internal/nocopy"}, Pure: true},
 		{Dir: "clusterd/sharding", Imports: []string{"actor", "mailbox", "clusterd", "clusterd/slots", "clusterd/engine", "remote/throttle"}},

@@ -16,6 +16,7 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 
 	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
 // fileName is the one file in the directory.
@@ -56,7 +57,8 @@ type Option func(*Store)
 func MaxSize(n int) Option { return func(s *Store) { s.maxSize = n } }
 
 // Open opens a directory, made if it is not there. The error matches
-// store.ErrLocked if another process has it open.
+// store.ErrLocked if another process has it open, and wholefile.ErrStaged if a restore into it has
+// not ended: a node would start empty there.
 //
 // Open reads the whole tree, and refuses a file that is cut short or whose structure is damaged,
 // without changing it. A file that is missing or has no bytes is a new store. Keys and values
@@ -65,6 +67,9 @@ func Open(dir string, opts ...Option) (*Store, error) {
 	s := &Store{dir: dir, quit: make(chan struct{})}
 	for _, o := range opts {
 		o(s)
+	}
+	if staging := wholefile.Staged(dir); staging != "" && hasFile(staging) && !hasFile(dir) {
+		return nil, s.wrap(fmt.Errorf("a restore into it has not ended: %s: %w, and restore again", staging, wholefile.ErrStaged))
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("boltstore: %w", err)
@@ -82,6 +87,12 @@ func Open(dir string, opts ...Option) (*Store, error) {
 	}
 	s.preallocate()
 	return s, nil
+}
+
+// hasFile reports whether a directory has the file of a store.
+func hasFile(dir string) bool {
+	_, err := os.Lstat(filepath.Join(dir, fileName))
+	return err == nil
 }
 
 func (s *Store) path() string { return filepath.Join(s.dir, fileName) }
