@@ -29,6 +29,7 @@ func TestRandom(t *testing.T) {
 func TestSeeds(t *testing.T) {
 	for seed, about := range map[uint64]string{
 		118:     "only a comparison shows that a write and a read have reached most",
+		1000:    "a packet that is 37 s late changes a stamp just before the last check",
 		17021:   "who has the tables ends while others copy them, and they begin anew by a clock that is far behind",
 		1101494: "a node reads at Most while it still tells others what it wrote to that key",
 		901742:  "a node that waits for a write to reach most is removed, and its memory is given up",

@@ -460,8 +460,7 @@ func (p *proc) write(c Write) {
 	}
 }
 
-// settle ends all faults and says whether all are equal after as many comparisons as the
-// number of members asks for.
+// settle ends all faults, and lets the nodes converge.
 func (w *world) settle() {
 	w.loss, w.late, w.drops = 0, false, nil
 	for _, p := range w.procs {
@@ -469,6 +468,12 @@ func (w *world) settle() {
 		w.restart(p)
 	}
 	w.run(w.now + 6*time.Second) // the view that everybody is in
+	w.converge()
+}
+
+// converge checks that all are equal after as many comparisons as the number of members asks for,
+// counted from the last view or late packet that changed something.
+func (w *world) converge() {
 	rounds := time.Duration(bits.Len(uint(len(w.procs)-1))+3) * time.Second
 	for w.err == nil && w.now < w.changed+rounds {
 		w.run(w.changed + rounds)
@@ -526,7 +531,7 @@ func randomScenario(seed uint64, off rules) error {
 	w.live(90 * time.Second)
 	w.settle()
 	w.run(w.now + w.keep + 10*time.Second)
-	w.equal()
+	w.converge()
 	w.answered()
 	for _, p := range w.procs {
 		for _, key := range slices.Sorted(maps.Keys(p.wrote)) {
