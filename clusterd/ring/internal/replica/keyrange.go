@@ -45,6 +45,18 @@ type summary struct {
 	sum        uint64          // of all leaves
 	n          int             // entries
 	tombstones int             // those that are tombstones, or will expire
+	purgeDue   int64           // by the wall clock: none of these can go earlier; 0 = there was none
+}
+
+// notePurgeDue lowers purgeDue to the time from which an entry can go. Only a purge raises it again.
+func (s *summary) notePurgeDue(e *ringpb.Entry) {
+	due := e.Expires
+	if e.Deleted {
+		due = 1
+	}
+	if due != 0 && (s.purgeDue == 0 || due < s.purgeDue) {
+		s.purgeDue = due
+	}
 }
 
 // rangeOf returns the range of a position.
@@ -91,6 +103,11 @@ func (r *keyRange) count(pos string, e *ringpb.Entry, sign int) {
 	r.n += sign
 	if e.Deleted || e.Expires != 0 {
 		r.tombstones += sign
+	}
+	if sign > 0 {
+		if r.notePurgeDue(e); r.isScanning(scanPurge) {
+			r.scan.scanned.notePurgeDue(e)
+		}
 	}
 }
 

@@ -35,7 +35,7 @@ type scan struct {
 	now     int64          // scanPurge: what has expired by then goes too
 	request *ringpb.Packet // scanChecksum
 	next    string         // where to resume; LastPosition = finished
-	scanned keyRange       // the sums of what is before it, changes since included
+	scanned keyRange       // the sums of what is before it, changes since included; scanPurge: only purgeDue
 }
 
 // counts reports whether a scan sums entries instead of deleting them.
@@ -73,6 +73,8 @@ func (m *Machine) scanNextPage() {
 			}
 			if room -= weight(e); writeTime(e) <= p.upTo {
 				page = append(page, row{pos, e})
+			} else if p.purpose == scanPurge {
+				p.scanned.notePurgeDue(e)
 			}
 		}
 		if m.newlyDamaged(r) {
@@ -83,6 +85,8 @@ func (m *Machine) scanNextPage() {
 				p.scanned.count(at.pos, at.entry, 1)
 			} else if e := at.entry; p.purpose == scanClear || e.Deleted || e.Expires != 0 && e.Expires <= p.now {
 				m.set(r, at.pos, e, nil)
+			} else {
+				p.scanned.notePurgeDue(e)
 			}
 		}
 		if p.next = next; next != LastPosition {
@@ -98,7 +102,7 @@ func (m *Machine) finishScan(r *keyRange, p *scan) {
 	case scanChecksum: // the scan stays: handlePurge needs its sum
 		m.sendReply(p.request, r, &ringpb.Packet_PurgeVote{PurgeVote: &ringpb.PurgeVote{Time: p.upTo, Sum: p.scanned.sum, Now: m.wall()}})
 	case scanPurge:
-		r.scan = nil
+		r.purgeDue, r.scan = p.scanned.purgeDue, nil
 	case scanRecount:
 		r.summary, r.checks, r.scan = p.scanned.summary, nil, nil
 	case scanClear:

@@ -33,15 +33,15 @@ type purgeRound struct {
 const purgeRows = 4096
 
 // beginPurges starts purge rounds once per GCGrace, a few each second, for the ranges whose first copy
-// is this store. An unfinished round keeps its time: a copy may need longer than GCGrace to scan, and
-// another time would restart its scan.
+// is this store and has something to purge. An unfinished round keeps its time: a copy may need longer
+// than GCGrace to scan, and another time would restart its scan.
 func (m *Machine) beginPurges() {
 	if len(m.purges.todo) == 0 && (m.now.Sub(m.purges.at) >= m.cfg.GCGrace || m.purges.at.IsZero()) {
 		m.purges = purgeCycle{m.stamp(), m.now, m.purges.time, m.ranges}
 	}
 	for rows := 0; rows < purgeRows && len(m.purges.todo) > 0; m.purges.todo = m.purges.todo[1:] {
 		r := m.purges.todo[0]
-		if m.purges.before == 0 || r.tombstones == 0 || !m.serves(r) || r.copies()[0] != m.cfg.Self {
+		if m.purges.before == 0 || r.tombstones == 0 || r.purgeDue > m.wall() || !m.serves(r) || r.copies()[0] != m.cfg.Self {
 			continue
 		}
 		rows += r.n

@@ -67,3 +67,57 @@ func TestTombstonesOfALongScan(t *testing.T) {
 		s.within(30*time.Second, s.leftTombstones)
 	}
 }
+
+// TestNoPurgeBeforeAnExpiry: a purge round reads all of its range twice, on each copy. Values with long
+// lives must not cause one each GCGrace, before or after something else has been purged.
+func TestNoPurgeBeforeAnExpiry(t *testing.T) {
+	s := play(t, 3, 5*time.Second)
+	first, second := s.key, s.neighbour()
+	staysQuiet := func(when string) {
+		t.Helper()
+		before := s.at(s.a).state.ClosedUpTo
+		if s.wait(30 * time.Second); s.at(s.a).state.ClosedUpTo != before {
+			t.Errorf("%s: a purge round began, with nothing to purge", when)
+		}
+	}
+	holds := func(n int) func() bool {
+		return func() bool { return s.at(s.a).n == n && s.at(s.b).n == n && s.at(s.c).n == n }
+	}
+	for _, p := range s.procs {
+		p.m.SetWallClock(p.time(), began.Add(s.now))
+	}
+	s.call(s.a, &call{key: first, value: "1", level: All, expires: 2 * time.Minute})
+	staysQuiet("after the write")
+
+	s.key = second
+	s.put(s.a, All, "")
+	s.await("the tombstone is gone", holds(1))
+	staysQuiet("after a purge")
+
+	s.wait(time.Minute)
+	s.await("the expired value is gone", holds(0))
+}
+
+// TestPurgeRemembersWhatItLeaves: an entry that is too new for a purge, or is written behind its scan,
+// still gets a later one.
+func TestPurgeRemembersWhatItLeaves(t *testing.T) {
+	for _, during := range []bool{false, true} {
+		m, _, step := singleStore(t, 3*pageRows)
+		step(func() { m.Tick(began) })
+		r, e := m.ranges[0], singleStoreRow(0)
+		e.Time, e.Expires = e.Time+1, began.Add(time.Hour).UnixNano()
+		step(func() { m.beginScan(r, &scan{purpose: scanPurge, upTo: began.UnixNano()}) })
+		if during {
+			step(m.scanNextPage)
+			step(func() { m.merge(r, e) })
+		} else {
+			step(func() { m.merge(r, e); m.beginScan(r, &scan{purpose: scanPurge, upTo: began.UnixNano()}) })
+		}
+		for r.scan != nil {
+			step(m.scanNextPage)
+		}
+		if r.tombstones != 1 || r.purgeDue != e.Expires {
+			t.Errorf("written during the scan %t: got %d to purge from %d on, want 1 from %d", during, r.tombstones, r.purgeDue, e.Expires)
+		}
+	}
+}
