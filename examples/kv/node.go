@@ -22,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/pubsub"
+	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/wholefile"
@@ -211,8 +212,8 @@ func idIn(dir string) (string, error) {
 	if there := nodesIn(dir); len(there) > 0 && !hasStore(dir) {
 		return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
-	if staging := wholefile.Staged(dir); staging != "" && hasStore(staging) && !hasStore(dir) { // the id would be in its way
-		return "", cli.Usagef("-dir %s: a restore into it has not ended: %s: %s, and restore again", dir, staging, wholefile.ErrStaged)
+	if err := boltstore.CheckRestore(dir); err != nil {
+		return "", cli.Usagef("-dir %s: %s", dir, err)
 	}
 	if isBackup(dir) {
 		return "", cli.Usagef("-dir %s is a backup: make a node's folder of it with kv restore -from %s -to NEW-FOLDER", dir, shellQuote(dir))

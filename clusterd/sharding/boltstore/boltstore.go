@@ -68,8 +68,8 @@ func Open(dir string, opts ...Option) (*Store, error) {
 	for _, o := range opts {
 		o(s)
 	}
-	if staging := wholefile.Staged(dir); staging != "" && hasFile(staging) && !hasFile(dir) {
-		return nil, s.wrap(fmt.Errorf("a restore into it has not ended: %s: %w, and restore again", staging, wholefile.ErrStaged))
+	if err := CheckRestore(dir); err != nil {
+		return nil, s.wrap(err)
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("boltstore: %w", err)
@@ -87,6 +87,15 @@ func Open(dir string, opts ...Option) (*Store, error) {
 	}
 	s.preallocate()
 	return s, nil
+}
+
+// CheckRestore returns an error if a restore into a directory has not ended. [Open] checks that too.
+// A program calls it before it writes files of its own there, which would be in the restore's way.
+func CheckRestore(dir string) error {
+	if staging := wholefile.Staged(dir); staging != "" && hasFile(staging) && !hasFile(dir) {
+		return fmt.Errorf("a restore into it has not ended: %s: %w, and restore again", staging, wholefile.ErrStaged)
+	}
+	return nil
 }
 
 // hasFile reports whether a directory has the file of a store.
