@@ -106,12 +106,13 @@ func TestPurgeRemembersWhatItLeaves(t *testing.T) {
 		step(func() { m.Tick(began) })
 		r, e := m.ranges[0], singleStoreRow(0)
 		e.Time, e.Expires = e.Time+1, began.Add(time.Hour).UnixNano()
-		step(func() { m.beginScan(r, &scan{purpose: scanPurge, upTo: began.UnixNano()}) })
+		write := func() { m.merge(r, e) }
+		if !during {
+			step(write)
+		}
+		step(func() { m.beginScan(r, &scan{purpose: scanPurge, upTo: began.UnixNano()}); m.scanNextPage() })
 		if during {
-			step(m.scanNextPage)
-			step(func() { m.merge(r, e) })
-		} else {
-			step(func() { m.merge(r, e); m.beginScan(r, &scan{purpose: scanPurge, upTo: began.UnixNano()}) })
+			step(write)
 		}
 		for r.scan != nil {
 			step(m.scanNextPage)
