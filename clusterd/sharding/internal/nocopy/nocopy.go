@@ -1,4 +1,5 @@
-// Package nocopy decodes protobuf messages without copying a large value out of them.
+// Package nocopy decodes protobuf messages without copying a large value out of them, and helps to
+// encode them around one.
 //
 // A state reaches a follower within a command, within an entry, within a packet, and
 // proto.Unmarshal would copy it at each level. Left in place, one buffer serves the log and the
