@@ -69,6 +69,7 @@ func MayGrow(name []byte) bool {
 func (s *Store) Do(at int64, args [][]byte, w *resp.Writer) (change [][]byte) {
 	c := &s.call
 	*c = call{s: s, w: w, args: args, cmd: Lookup(args[0]), begin: len(w.Buf)}
+	defer func() { *c = call{} }() // it refers to the buffers of the request and the reply
 	s.Advance(at)
 	switch {
 	case c.cmd == nil:
