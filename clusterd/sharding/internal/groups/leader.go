@@ -66,9 +66,10 @@ type member struct {
 	lastAppendPrev  uint64 // the index before those entries
 }
 
-// upToDate tells whether the library has nothing to send to the member.
-func (mem *member) upToDate(g *group) bool {
-	return mem.match == g.lastIndex && mem.state == tracker.StateReplicate
+// mayHaveLost reports whether to probe a member that has answered the heartbeat sent at stamp.
+// Entries that left after that heartbeat are a probe themselves: a member with a gap rejects them.
+func (mem *member) mayHaveLost(g *group, stamp int64) bool {
+	return mem.state != tracker.StateReplicate || mem.match < g.lastIndex && mem.lastAppendStamp < stamp
 }
 
 type proposal struct {

@@ -153,7 +153,7 @@ func (g *group) handleHeartbeatResp(from uint64, stamp int64) {
 	if stamp >= mem.ackedStamp {
 		mem.ackedStamp, mem.rtt = stamp, time.Duration(g.m.stamp()-stamp)
 	}
-	if !mem.upToDate(g) {
+	if mem.mayHaveLost(g, stamp) {
 		g.stepHeartbeatResp(from)
 	}
 }
