@@ -28,7 +28,7 @@ type Context struct {
 	from         *pa.PID // the asker, nil for nobody or once answered
 	level        Level
 	out          []output
-	events       []event
+	events       []*durablepb.Event
 	parts        parts  // what is left of a snapshot after this message
 	frame        []byte // of a large state, see encodeState
 	diskFull     bool   // the disks are full
@@ -173,6 +173,6 @@ func (c *Context) Persist(ev proto.Message) error {
 	if err := s.Apply(ev); err != nil {
 		return err
 	}
-	c.events = append(c.events, event{string(ev.ProtoReflect().Descriptor().FullName()), data})
+	c.events = append(c.events, &durablepb.Event{Type: string(proto.MessageName(ev)), Data: data})
 	return nil
 }

@@ -304,7 +304,7 @@ func (c *Context) changeState() (*durablepb.Change, error) {
 		if len(c.events) == 0 {
 			return nil, nil
 		}
-		ch := &durablepb.Change{Kind: c.Kind(), Id: c.ID()}
+		ch := &durablepb.Change{Kind: c.Kind(), Id: c.ID(), Events: c.events}
 		return ch, c.changeSourced(b, ch)
 	}
 	return nil, nil
@@ -322,10 +322,10 @@ func (e *entity) hasState(state []byte) bool {
 // come now. Beyond the number that the kind may say they must also take as much room
 // as the last snapshot: else a large entity would be written anew again and again,
 // and so each change costs twice its own size at most, whatever the entity's.
-func (e *entity) snapshotDue(more []event) bool {
+func (e *entity) snapshotDue(more []*durablepb.Event) bool {
 	n, bytes, state := len(more), 0, 0
 	for _, ev := range more {
-		bytes += len(ev.data)
+		bytes += len(ev.Data)
 	}
 	if e.rec != nil {
 		n, bytes, state = n+len(e.rec.events), bytes+e.rec.bytes, len(e.rec.state)
@@ -341,15 +341,14 @@ const (
 	eventsRoom = 1 << 10 // of the events of an entity whose kind does not say
 )
 
-// changeSourced fills in events, or a snapshot in place of all of them. A large snapshot
+// changeSourced puts a snapshot in place of all events, if one is due. A large snapshot
 // goes along with this message's events and those of the next ones, part by part, so
 // that no command is larger than a message between nodes may be, and no message of
 // the entity waits for all of it.
 func (c *Context) changeSourced(b Sourced, ch *durablepb.Change) error {
 	e, size := c.entity, partBytes
 	for _, ev := range c.events {
-		ch.Events = append(ch.Events, &durablepb.Event{Type: ev.kind, Data: ev.data})
-		size += len(ev.kind) + len(ev.data) + eventCost
+		size += len(ev.Type) + len(ev.Data) + eventCost
 	}
 	switch {
 	case size > maxCommand:

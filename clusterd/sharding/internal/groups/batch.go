@@ -24,8 +24,8 @@ type batch struct {
 type afterWrite struct {
 	g   *group
 	msg *raftpb.Message // MsgStorageAppend; nil if only done counts
-	// install describes the snapshot in msg. Another one may be staged before msg is durable.
-	install SnapshotMeta
+	// install describes the snapshot in msg, if any. Another one may be staged before msg is durable.
+	install *SnapshotMeta
 	// done, if not nil, is called at the end.
 	done func()
 }
@@ -38,9 +38,9 @@ func (g *group) write(w Write) {
 
 // handleStorageAppend turns the library's MsgStorageAppend into a write.
 func (g *group) handleStorageAppend(msg *raftpb.Message, sync bool) {
-	w, meta := Write{}, SnapshotMeta{}
+	var w Write
 	if s := msg.GetSnapshot(); s != nil && !raft.IsEmptySnap(s) {
-		meta = g.snapshotReceiver.meta // stepSnapshot has just passed it to the library
+		meta := g.snapshotReceiver.meta // stepSnapshot has just passed it to the library
 		w.Install = &meta
 		g.lastIndex, g.installingIndex = meta.Index, meta.Index
 		sync = true
@@ -52,7 +52,7 @@ func (g *group) handleStorageAppend(msg *raftpb.Message, sync bool) {
 		g.write(w)
 	}
 	g.m.nextBatch.sync = g.m.nextBatch.sync || sync
-	g.m.nextBatch.afterWrites = append(g.m.nextBatch.afterWrites, afterWrite{g: g, msg: msg, install: meta})
+	g.m.nextBatch.afterWrites = append(g.m.nextBatch.afterWrites, afterWrite{g: g, msg: msg, install: w.Install})
 	if g.m.without.persistFirst {
 		g.sendResponses(msg)
 	}
@@ -86,12 +86,12 @@ func (m *Machine) completeBatch(b batch) {
 
 // completeAppend applies a durable MsgStorageAppend to the in-memory storage. Then it delivers the
 // responses, to the library and to other nodes.
-func (g *group) completeAppend(msg *raftpb.Message, install SnapshotMeta) {
+func (g *group) completeAppend(msg *raftpb.Message, install *SnapshotMeta) {
 	if msg.Term != nil {
 		g.storage.hardState = &raftpb.HardState{Term: msg.Term, Vote: msg.Vote, Commit: msg.Commit}
 	}
-	if install.Index != 0 {
-		g.completeInstall(install)
+	if install != nil {
+		g.completeInstall(*install)
 	}
 	if len(msg.GetEntries()) > 0 {
 		g.storage.append(msg.GetEntries())

@@ -170,7 +170,8 @@ func (m *Machine) flushPeer(p *peer) {
 		Full: m.disk >= diskFull, Critical: m.disk >= diskCritical, Unwritable: m.disk == diskUnwritable,
 		SupportsRecovery: true, Standby: m.cfg.Standby}
 	m.out.Packets = append(m.out.Packets, Packet{To: p.id, Data: encodePacket(pkt, p.items)})
-	p.heartbeats, p.echoes, p.items, p.bytes = p.heartbeats[:0], nil, nil, 0
+	clear(p.items)
+	p.heartbeats, p.echoes, p.items, p.bytes = p.heartbeats[:0], nil, p.items[:0], 0
 }
 
 // buildBeat returns the Beat of some groups for a peer, with the current stamp.
