@@ -75,7 +75,7 @@ type Limits struct {
 	OpenBytes, Open int
 	// CommandBytes bounds one command (ErrTooLarge). Default 1 MiB.
 	CommandBytes int
-	// MessageBytes bounds the entries of one append message, but for one command (see withhold),
+	// MessageBytes bounds the entries of one append message, but for the newest (see withhold),
 	// and Inflight how many of these are under way to one follower. Defaults 256 KiB, 64.
 	MessageBytes, Inflight int
 	// ApplyBytes bounds what one Ready hands over to be applied. Default 1 MiB.

@@ -129,3 +129,28 @@ func TestLeaderDoesNotCopyACommand(t *testing.T) {
 		}
 	}
 }
+
+// TestLeaderDoesNotCopyCommandsOfOneAppend: more than that are left to the library, which must know
+// their sizes to split them.
+func TestLeaderDoesNotCopyCommandsOfOneAppend(t *testing.T) {
+	for count, shared := range map[int]bool{2: true, 4: true, 5: false} {
+		tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{CommandBytes: 4000, MessageBytes: 1000}})
+		tr.create(0, 1, 2, 3)
+		commands := make([][]byte, count)
+		for i := range commands {
+			commands[i] = append([]byte("a="), bytes.Repeat([]byte{'0' + byte(i)}, 248)...)
+			tr.step(1, Propose{ID: uint64(i + 1), Level: All, Data: commands[i]})
+		}
+		tr.run(time.Second)
+		for i, command := range commands {
+			for _, n := range tr.nodes {
+				if len(n.all.Applies) != count || !bytes.Equal(n.all.Applies[i].Data, command) {
+					t.Fatalf("%d commands: node %d applies %.40v", count, n.id, n.all.Applies)
+				}
+			}
+			if got := &tr.node(1).all.Applies[i].Data[0] == &command[0]; got != shared {
+				t.Errorf("command %d of %d: the leader's log shares it: %v, want %v", i, count, got, shared)
+			}
+		}
+	}
+}

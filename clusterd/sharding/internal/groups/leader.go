@@ -323,20 +323,25 @@ func (g *group) flushProposals() {
 	}
 	entries := g.queuedEntries
 	g.queuedEntries = nil
-	if len(entries) == 1 {
-		g.withhold(entries[0], &g.unappended[len(g.unappended)-1])
-	}
+	g.withhold(entries, g.unappended[len(g.unappended)-len(entries):])
 	_ = g.rn.Step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(g.m.cfg.Self), Entries: entries})
 }
 
-// withhold gives an entry a placeholder for its command, since the library clones what is proposed.
-// Its log, its messages and the next Ready share that clone, so trackAppended puts the command back
-// before anything is stored or sent. The library sizes its appends by the placeholder, and one to a
-// follower that lags may exceed MessageBytes by the command. Hence this is done for a lone command
-// only, and not for the very largest.
-func (g *group) withhold(e *raftpb.Entry, p *proposal) {
-	if l := g.m.cfg.Limits; p.size+l.MessageBytes <= l.CommandBytes {
-		p.withheld, e.Data = e.Data, []byte{0}
+// withhold gives entries placeholders for their commands, since the library clones what is proposed.
+// Its log, its messages and the next Ready share that clone, so trackAppended puts the commands back
+// before anything is stored or sent. The library sizes its appends by the placeholders, and one to a
+// follower that lags may exceed MessageBytes by the commands. Hence this is done only for commands
+// that would share one append anyway, and not for the very largest.
+func (g *group) withhold(entries []*raftpb.Entry, proposals []proposal) {
+	size := 0
+	for _, p := range proposals {
+		size += p.size
+	}
+	if l := g.m.cfg.Limits; len(entries) > 1 && size > l.MessageBytes || size+l.MessageBytes > l.CommandBytes {
+		return
+	}
+	for i, e := range entries {
+		proposals[i].withheld, e.Data = e.Data, []byte{0}
 	}
 }
 
