@@ -10,6 +10,7 @@ import (
 	"testing"
 	"testing/synctest"
 	"unsafe"
+	"weak"
 
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/examples/kv/internal/resp"
@@ -339,6 +340,30 @@ func TestLongClientName(t *testing.T) {
 		})
 		if len(open) != 2 {
 			t.Errorf("got %d open connections, want the 2 that fit", len(open))
+		}
+	})
+}
+
+// TestTransactionsKeepNoReadBuffers: a short word would keep its whole buffer, which no limit counts.
+func TestTransactionsKeepNoReadBuffers(t *testing.T) {
+	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
+		x := nodes[0]
+		keepsBuffer := func(command string) bool {
+			buffer := make([]byte, 1<<20)
+			x.client.serve([][][]byte{{[]byte(command), buffer[:1:1]}})
+			kept := weak.Make(&buffer[0])
+			synctest.Wait()
+			runtime.GC()
+			return kept.Value() != nil
+		}
+		if keepsBuffer("watch") {
+			t.Error("a watched key keeps its buffer")
+		}
+		if x.ask("multi"); keepsBuffer("incr") {
+			t.Error("a queued command keeps its buffer")
+		}
+		if got, want := x.ask("exec"), "*1\r\n:1\r\n"; got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	})
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 
 	"github.com/pando-go/pando/examples/kv/internal/store"
@@ -61,8 +62,17 @@ func (c *client) queue(args [][]byte) {
 		c.w.Error(fault)
 		return
 	}
-	c.tx.list = append(c.tx.list, queued{args, v})
+	c.tx.list = append(c.tx.list, queued{cloneWords(args), v})
 	c.w.Status("QUEUED")
+}
+
+// cloneWords copies words that outlive their command. They would keep their whole read buffer.
+func cloneWords(words [][]byte) [][]byte {
+	clone := make([][]byte, len(words))
+	for i, word := range words {
+		clone[i] = bytes.Clone(word)
+	}
+	return clone
 }
 
 func (c *client) multi([][]byte) {
@@ -172,7 +182,7 @@ func (c *client) watch(args [][]byte) {
 		c.w.Error(fault)
 		return
 	}
-	answer, err := c.srv.backend.ask(slot, &kvpb.Look{Keys: args[1:]})()
+	answer, err := c.srv.backend.ask(slot, &kvpb.Look{Keys: cloneWords(args[1:])})()
 	seen, ok := answer.(*kvpb.Seen)
 	if err != nil || !ok {
 		c.w.Error(errorReply(err))
