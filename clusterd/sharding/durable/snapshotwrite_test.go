@@ -182,7 +182,7 @@ func TestEntitySnapshotsSpareCriticalDisks(t *testing.T) {
 		critical, want bool
 	}{{40_000, false, true}, {40_000, true, false}, {4000, true, true}} {
 		sh.disks[0].critical.Store(tt.critical)
-		c := &Context{home: &home{svc: &service{shell: sh}}, entity: &entity{rec: &record{bytes: 100_000}}, events: make([]event, 1)}
+		c := &Context{home: &home{svc: &service{shell: sh}}, entity: &entity{rec: &record{bytes: 100_000}}, events: make([]*durablepb.Event, 1)}
 		var ch durablepb.Change
 		if err := c.compactOnFullDisk(sizedState{bytes: tt.bytes}, &ch); err != nil || ch.Replace != tt.want {
 			t.Errorf("%+v: snapshot %v, %v", tt, ch.Replace, err)
