@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"testing"
+	"weak"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -123,4 +125,17 @@ func TestAssemble(t *testing.T) {
 			t.Errorf("%s: got %q, want %q; shared should be %v", name, got, c.want, c.shared)
 		}
 	}
+}
+
+// TestProposedSnapshotIsNotKept: an empty rest would keep all of it for as long as the entity runs,
+// however small its state becomes.
+func TestProposedSnapshotIsNotKept(t *testing.T) {
+	p := &parts{rest: make([]byte, partBytes+1), folds: 1}
+	snapshot := weak.Make(&p.rest[0])
+	p.next(new(durablepb.Change))
+	p.next(new(durablepb.Change))
+	if runtime.GC(); snapshot.Value() != nil {
+		t.Error("the snapshot is kept after its last part")
+	}
+	runtime.KeepAlive(p)
 }

@@ -422,7 +422,7 @@ func (p *parts) next(ch *durablepb.Change) {
 	}
 	ch.Part = p.rest[:n]
 	if p.rest = p.rest[n:]; len(p.rest) == 0 {
-		ch.Folds = uint32(p.folds)
+		ch.Folds, *p = uint32(p.folds), parts{} // even an empty rest would keep the snapshot
 	}
 }
 
