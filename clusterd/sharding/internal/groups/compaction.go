@@ -29,11 +29,7 @@ type compaction struct {
 //
 // A volatile log is compacted without a snapshot: one is taken only when a member needs it.
 func (g *group) maybeCompact() {
-	size := int(g.storage.snap.Size)
-	if g.m.cfg.Volatile {
-		size = max(g.stateBytes, 0)
-	}
-	long := g.logBytes >= max(g.m.cfg.Limits.LogBytes, size)
+	size, long := g.snapshotBytes(), g.logIsLong()
 	if long && g.m.cfg.Volatile && !g.snapshotRequested && !g.logPinned() {
 		g.storage.compact(g.compactIndex(g.applied, size))
 		g.recountLog()
@@ -48,6 +44,18 @@ func (g *group) maybeCompact() {
 		!(g.isLeader() && g.minLaggingMatch() < g.storage.snap.Index) {
 		g.compactLog(g.compactIndex(g.storage.snap.Index, size)) // lagging members have caught up
 	}
+}
+
+// snapshotBytes is the size of the last snapshot. For a volatile log it is that of the state.
+func (g *group) snapshotBytes() int {
+	if g.m.cfg.Volatile {
+		return max(g.stateBytes, 0)
+	}
+	return int(g.storage.snap.Size)
+}
+
+func (g *group) logIsLong() bool {
+	return g.logBytes >= max(g.m.cfg.Limits.LogBytes, g.snapshotBytes())
 }
 
 // logPinned reports whether other members may still need the log, and it has grown little since the
@@ -83,7 +91,7 @@ func (m *Machine) handleResized(in Resized) error {
 	if g.stateBytes, g.stateBytesStale = in.Bytes, false; g.snapStateBytes < 0 {
 		g.snapStateBytes = in.Bytes
 	}
-	if g.snapshotFreesSpace() {
+	if g.snapshotFreesSpace() || m.cfg.Volatile && g.logIsLong() {
 		m.markDirty(g)
 	}
 	return nil

@@ -161,3 +161,23 @@ func TestNoSnapshotWhileOneIsInstalled(t *testing.T) {
 		t.Errorf("%v was asked for", n.taken)
 	}
 }
+
+// TestVolatileLogShrinksWithTheState: a follower learns the new size after it has applied a
+// deletion, and no further command may come.
+func TestVolatileLogShrinksWithTheState(t *testing.T) {
+	tr := newTestCluster(t, 2, Config{Shards: 1, Volatile: true, Limits: Limits{LogBytes: 1000}})
+	tr.create(0, 1, 2)
+	tr.step(2, Resized{Bytes: 0})
+	tr.step(2, Resized{Bytes: 1 << 20})
+	for range 10 {
+		tr.write(1, 0, All, strings.Repeat("x", 10_000))
+	}
+	tr.run(time.Second)
+	g := tr.node(2).m.groups[0]
+	before := g.logBytes
+	tr.step(2, Resized{Bytes: 0})
+	tr.run(time.Second)
+	if before < 100_000 || g.logBytes > 1000 {
+		t.Errorf("the log has %d bytes, and %d without a state; want all entries, then 1000 at most", before, g.logBytes)
+	}
+}
