@@ -206,6 +206,9 @@ func (n *Node) processReady(now time.Time) (removed bool) {
 		for _, e := range rd.Events {
 			n.beforePublish(now, e)
 		}
+		if len(rd.Events) > 0 {
+			n.clusterData.Store(new(n.core.ClusterStores()))
+		}
 		known := n.core.Snapshot()
 		n.hub.publish(rd.Events, known)
 		n.logBrokenLinks(now, &known)

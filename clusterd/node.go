@@ -78,6 +78,7 @@ type Node struct {
 
 	description  atomic.Pointer[Description]     // set by Describe; nil = as in cfg
 	dataGivenUp  atomic.Bool                     // an operator gave up the services' data; set by the loop
+	clusterData  atomic.Pointer[seedjoin.Stores] // see ClusterHasData; set by the loop
 	rejoining    atomic.Bool                     // the loop is between incarnations and does not read the inbox
 	finalized    atomic.Uint32                   // the finalized protocol version; 0 = 1. It never decreases
 	otherCluster atomic.Pointer[clusterSighting] // nil = none was seen, or it has merged with this one

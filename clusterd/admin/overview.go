@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
@@ -29,8 +30,28 @@ func (h *Handler) overview(r *http.Request) (any, error) {
 	o := Overview{Nodes: h.reports(r.Context())}
 	o.Shards = h.placements(h.clusterShards(r.Context(), o.Nodes))
 	o.Cluster = clusterOf(h.node.Self().Address, snapshotOf(r.Context(), h.node)) // at last: a dead node's report was waited for
-	o.Problems = problems(o)
+	o.Problems = slices.Insert(problems(o), 0, h.dataWithoutMembers(o)...)
 	return o, nil
+}
+
+// dataWithoutMembers finds data whose last node is gone, and of which no report tells any more.
+func (h *Handler) dataWithoutMembers(o Overview) (all []Problem) {
+	for _, data := range []struct {
+		service, name string
+		reports       func(Report) bool
+	}{
+		{"durable", "durable entities", func(r Report) bool { return r.Store != nil && r.Store.Ready }},
+		{"ring", "the ring", func(r Report) bool { return r.Ring != nil && r.Ring.ID != "" }},
+	} {
+		members := h.node.View().Members
+		kept := slices.ContainsFunc(members, func(m clusterd.Member) bool { return keepsData(m, data.service) })
+		if kept || len(members) == 0 || o.Cluster.ShuttingDown || !h.node.ClusterHasData(data.service) || slices.ContainsFunc(o.Nodes, data.reports) {
+			continue
+		}
+		all = append(all, Problem{"", "no member is left that keeps " + data.name,
+			"start those nodes again with their directories; if the data is not needed any more, restart the other nodes", true})
+	}
+	return all
 }
 
 // problems finds what is wrong in what the nodes tell: what is urgent first, and of that

@@ -23,6 +23,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
 // account is a durable entity.
@@ -219,5 +220,31 @@ func TestShardsAtANodeWithoutThem(t *testing.T) {
 		c.Eventually("n3 is removed", func() bool { return len(c.Node(2).View().Members) == 2 })
 		c.ends("status", 1, "4 durable shards have no primary")
 		c.ends("down n2:1 -dry-run", 0, "4 durable shards have no primary")
+	})
+}
+
+// Once the last node with data is removed, no member is left to report on it.
+func TestStatusWithoutAnyDataNode(t *testing.T) {
+	var entities, tables store.Memory
+	node := func(i int) clusterd.Config {
+		cfg := clusterd.Config{Logger: slog.New(slog.DiscardHandler)}
+		if i == 3 {
+			cfg.Services = []clusterd.Service{
+				durable.Host(durable.Config{Shards: 8, Replicas: 1, Store: &entities}, accounts),
+				ring.Host(ring.Config{Copies: 1, Store: &tables}),
+			}
+		}
+		return cfg
+	}
+	runWith(t, 3, node, nil, func(c *terminal) {
+		time.Sleep(30 * time.Second)
+		c.must("status")
+		c.Kill(3)
+		c.Eventually("n3 is removed", func() bool { return len(c.Node(1).View().Members) == 2 })
+		c.ends("status", 1, "no member is left that keeps durable entities")
+		c.ends("status", 1, "no member is left that keeps the ring")
+		c.Restart(3)
+		time.Sleep(30 * time.Second)
+		c.says(false, "no member is left", "status")
 	})
 }

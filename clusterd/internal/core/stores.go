@@ -42,6 +42,9 @@ func storesOf(info *member.Info) seedjoin.Stores {
 	return seedjoin.Stores(info.Meta[i].Value)
 }
 
+// ClusterStores returns the identities that members have published, removed members included.
+func (c *Core) ClusterStores() seedjoin.Stores { return c.stores.cluster }
+
 // handleSetStores publishes the data identities of this node's services.
 func (c *Core) handleSetStores(now time.Time, in SetStores) error {
 	if err := c.engine.Step(now, engine.Describe{Info: in.Info}); err != nil {
