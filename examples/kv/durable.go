@@ -155,9 +155,9 @@ const snapshotEvery = 16
 
 // newReplicated returns the backend and the services that the node must host. An empty dir keeps
 // the data in memory. Call start before any other method.
-func newReplicated(level durable.Level, replicas int, dir string) (*replicated, []clusterd.Service, error) {
+func newReplicated(level durable.Level, replicas, shards int, dir string) (*replicated, []clusterd.Service, error) {
 	r := &replicated{ids: slotIDs(), local: new(localSlots)}
-	r.cfg = durable.Config{Replicas: replicas, Idle: 1000 * time.Hour, MaxLive: slots.Count, MaxWait: clientWait}
+	r.cfg = durable.Config{Replicas: replicas, Shards: shards, Idle: 1000 * time.Hour, MaxLive: slots.Count, MaxWait: clientWait}
 	r.kind = durable.Kind[kvpb.Command]{Name: kindName, Level: level, SnapshotEvery: snapshotEvery, New: func(id string) durable.Behavior[kvpb.Command] {
 		s, err := newSlot(id, r.local)
 		if stats := r.local[s.number].Load(); stats != nil {

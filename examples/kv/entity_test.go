@@ -81,7 +81,7 @@ func withDiskSizes(t *testing.T, n int, level string, proxy bool, room func(i in
 			if err != nil {
 				t.Fatal(err)
 			}
-			r, _, err := newReplicated(l, min(n, 3), "")
+			r, _, err := newReplicated(l, min(n, 3), defaultShards, "")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -25,6 +25,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/wholefile"
 	"github.com/pando-go/pando/examples/internal/adminflag"
 	"github.com/pando-go/pando/examples/internal/cli"
@@ -54,6 +55,9 @@ second one ends it at once.
 // slow with much data or a busy machine. A second signal cuts it short.
 const leaveTimeout = time.Minute
 
+// defaultShards cannot change: existing directories have that many.
+const defaultShards = 256
+
 // nodeConfig holds the flags of kv node.
 type nodeConfig struct {
 	listen, advertise, clients string
@@ -61,7 +65,7 @@ type nodeConfig struct {
 	name, zone                 string
 	proxy, fast                bool
 	acks, dir                  string
-	replicas                   int
+	replicas, shards           int
 	tls                        remote.TLSFiles
 	secrets                    string // a file of join secrets
 	limits                     limits
@@ -103,6 +107,7 @@ func parseNode(args []string, w io.Writer) (nodeConfig, error) {
 	f.StringVar(&cfg.acks, "level", "quorum", "`when` a reply leaves: async, when the primary has the change; quorum, when most replicas have; all, when all have; memory keeps one copy only. The same on all nodes")
 	f.StringVar(&cfg.dir, "dir", "", "`directory` for what survives a restart; without one a restarted node is a new, empty one")
 	f.IntVar(&cfg.replicas, "replicas", 3, "`number` of nodes that keep each slot; the same on all nodes")
+	f.IntVar(&cfg.shards, "shards", defaultShards, "`number` of Raft groups, a power of two: fewer write faster, more spread over more nodes. The same on all nodes, and for as long as the data lives")
 	f.BoolVar(&cfg.proxy, "proxy", false, "answer for all keys, in place of sending clients to the node that has them")
 	f.BoolVar(&cfg.fast, "fast", false, "notice a dead node sooner: timings for a quiet local network; the same on all nodes")
 	f.StringVar(&cfg.tls.Cert, "tls-cert", "", "`file` with this node's certificate; with -tls-key and -tls-ca the nodes talk in TLS")
@@ -136,6 +141,9 @@ func (cfg nodeConfig) check() error {
 	}
 	if cfg.replicas < 1 || cfg.replicas > 7 {
 		faults = append(faults, cli.Usagef("-replicas %d: want 1 to 7", cfg.replicas))
+	}
+	if n := cfg.shards; n < 1 || n > slots.Count || n&(n-1) != 0 {
+		faults = append(faults, cli.Usagef("-shards %d: want a power of two up to %d", n, slots.Count))
 	}
 	apart := endpoint.CheckDistinct([]string{cfg.clients}, []string{cfg.listen}, []string{cfg.admin})
 	return errors.Join(append(faults, apart, checkLevel(cfg.acks, cfg.dir), cfg.limits.check())...)
@@ -179,7 +187,7 @@ func newBackend(cfg nodeConfig) (b backend, services []clusterd.Service, id stri
 	if id, err = idIn(cfg.dir); err != nil {
 		return nil, nil, "", err
 	}
-	b, services, err = newReplicated(level, cfg.replicas, cfg.dir)
+	b, services, err = newReplicated(level, cfg.replicas, cfg.shards, cfg.dir)
 	if errors.Is(err, store.ErrLocked) {
 		return nil, nil, "", cli.Usagef("-dir %s: another node uses it: give each one a directory of its own", cfg.dir)
 	}
@@ -323,6 +331,7 @@ func fitClients(wanted int, log *slog.Logger) int {
 // sharedFlags must be the same on all nodes.
 var sharedFlags = []adminflag.SharedFlag{
 	{Flag: "-fast", Setting: "timing."}, {Flag: "-level", Setting: "kind."}, {Flag: "-replicas", Setting: "durable.replicas"},
+	{Flag: "-shards", Setting: "durable.shards"},
 }
 
 // newID returns a random node ID.

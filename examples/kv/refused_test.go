@@ -14,9 +14,9 @@ func TestSystemOtherFlags(t *testing.T) {
 	g := newTestCluster(t, 2, "quorum", "-fast", "-replicas", "1")
 	g.start(0)
 	g.nodes[0].Says(upTime, "clients are served")
-	g.level, g.flags = "async", []string{"-replicas", "2"}
+	g.level, g.flags = "async", []string{"-replicas", "2", "-shards", "16"}
 	g.start(1)
-	g.nodes[1].Says(upTime, `flags="-fast -level -replicas"`)
+	g.nodes[1].Says(upTime, `flags="-fast -level -replicas -shards"`)
 	if log := g.nodes[1].Log.String(); strings.Contains(log, "clients are served") {
 		t.Errorf("got %s", log)
 	}
