@@ -54,6 +54,9 @@ type volatileStore struct{ store.Memory }
 // Volatile implements store.Volatile.
 func (*volatileStore) Volatile() {}
 
+// Apply always syncs: until then store.Memory keeps what was deleted, for a simulated crash.
+func (s *volatileStore) Apply(ops []store.Op, _ bool) error { return s.Memory.Apply(ops, true) }
+
 func (c Config) withDefaults() Config {
 	set := func(p *int, v int) {
 		if *p == 0 {
