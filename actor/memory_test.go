@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"testing"
 	"testing/synctest"
+	"time"
 	"weak"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -35,6 +36,36 @@ func TestStoppedActorKeepsNoState(t *testing.T) {
 					t.Error("the state is still there")
 				}
 				runtime.KeepAlive(ref)
+			})
+		})
+	}
+}
+
+// TestEndedTimerKeepsNoMessage: an idle actor often still has the Timer of its last retry.
+func TestEndedTimerKeepsNoMessage(t *testing.T) {
+	type payload [1 << 10]byte
+	for name, end := range map[string]func(actor.Timer){
+		"stopped": actor.Timer.Stop,
+		"fired":   func(actor.Timer) { time.Sleep(time.Minute) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var timer actor.Timer
+				var kept weak.Pointer[payload]
+				spawnB(t, newSystem(t, actor.Config{}), "", actor.Func(func(c *actor.Context[any], m any) error {
+					if m == "schedule" {
+						p := new(payload)
+						kept, timer = weak.Make(p), c.After(time.Second, p)
+					}
+					return nil
+				})).Tell("schedule")
+				synctest.Wait()
+				end(timer)
+				synctest.Wait()
+				if runtime.GC(); kept.Value() != nil {
+					t.Error("the message is still there")
+				}
+				runtime.KeepAlive(timer)
 			})
 		})
 	}

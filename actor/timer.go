@@ -19,9 +19,9 @@ func (t Timer) Stop() {
 type timer struct {
 	owner    *timers
 	interval time.Duration // 0 = once
-	post     func()        // queues the message
 
 	mu      sync.Mutex
+	post    func() // queues the message; nil once stopped, so that a Timer does not keep the message
 	clock   *time.Timer
 	queued  bool // the message waits in the mailbox
 	stopped bool
@@ -80,14 +80,14 @@ func (t *timer) start(d time.Duration) {
 // that ticks do not pile up at a slow actor.
 func (t *timer) fire() {
 	t.mu.Lock()
-	post := !t.stopped && !t.queued
-	t.queued = t.queued || post
+	post, due := t.post, !t.stopped && !t.queued
+	t.queued = t.queued || due
 	if t.interval > 0 && !t.stopped {
 		t.clock.Reset(t.interval)
 	}
 	t.mu.Unlock()
-	if post {
-		t.post()
+	if due {
+		post()
 	}
 }
 
@@ -101,7 +101,7 @@ func (t *timer) stop() {
 func (t *timer) halt() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.stopped = true
+	t.stopped, t.post = true, nil
 	t.clock.Stop()
 }
 
@@ -116,10 +116,11 @@ func (t *timer) dequeue() bool {
 func (c *cell[M]) schedule(d, every time.Duration, m M) Timer {
 	t := c.newTimer(every)
 	sig := &signal{gen: c.gen, carried: m, run: func() {
+		deliver := t.dequeue()
 		if every == 0 {
-			t.owner.remove(t)
+			t.stop()
 		}
-		if t.dequeue() {
+		if deliver {
 			c.handleAndReplay(m)
 		}
 	}}
