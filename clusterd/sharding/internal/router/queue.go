@@ -310,6 +310,7 @@ func (r *Router) sweep(q *queue, now time.Time) {
 			n++
 		}
 		late = append(late, (*list)[:n]...)
+		clear((*list)[:n]) // the array may stay as long as the entity
 		*list = (*list)[n:]
 	}
 	r.addBuffered(q.slot, -len(late))

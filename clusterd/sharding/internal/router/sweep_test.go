@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"runtime"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+	"weak"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
@@ -233,6 +235,28 @@ func TestOrderWhenASlotPassesThrough(t *testing.T) {
 		a.completeFlush(a.Markers.Load())
 		if got, want := fmt.Sprint(sent), "[first:1 last:1]"; got != want {
 			t.Errorf("messages went to %s, want %s", got, want)
+		}
+	})
+}
+
+// TestExpiredMessagesAreFreed: the queue of an entity outlives what expired in it during a pause.
+func TestExpiredMessagesAreFreed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAlone(t, Options{}, 1)
+		a.fenced.Store(true)
+		a.tell(0) // pauses
+		synctest.Wait()
+		msg := new([1 << 10]byte)
+		kept := weak.Make(msg)
+		a.route(target{kind: "counter", id: "0"}, msg)
+		time.Sleep(max(noHomeTimeout, noHostTimeout))
+		a.Sweep(time.Now())
+		synctest.Wait()
+		a.fenced.Store(false)
+		a.Fence(false)
+		synctest.Wait()
+		if runtime.GC(); a.Expired.Load() != 1 || kept.Value() != nil {
+			t.Errorf("%d messages expired, kept: %t; want 1 and false", a.Expired.Load(), kept.Value() != nil)
 		}
 	})
 }
