@@ -8,6 +8,7 @@ import (
 	"net"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -315,7 +316,7 @@ func (c *client) keyspace() string {
 func (c *client) use(keyspace string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.inUse = keyspace
+	c.inUse = strings.Clone(keyspace) // a substring would keep the whole statement
 }
 
 // register subscribes the client to events of the given types.

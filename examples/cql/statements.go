@@ -27,6 +27,17 @@ type prepared struct {
 	*compiled
 }
 
+// footprint estimates the bytes that a cached statement keeps. Each has its own copy of the columns
+// of its tables and of its result.
+func (p *prepared) footprint() int {
+	const tableColumnBytes, resultColumnBytes = 80, 280
+	n := p.size + resultColumnBytes*len(p.columns)
+	for _, t := range p.tables {
+		n += tableColumnBytes * len(t.columns)
+	}
+	return n
+}
+
 // prepare keeps a statement. One text has the same id on all nodes.
 func (s *statementCache) prepare(schema *schema, text, inUse string) (*prepared, error) {
 	c, err := compile(schema, text, inUse)
@@ -43,16 +54,16 @@ func (s *statementCache) put(p *prepared) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if old := s.byID[p.id]; old != nil {
-		s.bytes += p.size - old.Value.(*prepared).size
+		s.bytes += p.footprint() - old.Value.(*prepared).footprint()
 		old.Value = p
 		s.order.MoveToFront(old)
 		return
 	}
 	s.byID[p.id] = s.order.PushFront(p)
-	for s.bytes += p.size; s.order.Len() > s.limit || s.bytes > statementBytes && s.order.Len() > 1; {
+	for s.bytes += p.footprint(); s.order.Len() > s.limit || s.bytes > statementBytes && s.order.Len() > 1; {
 		last := s.order.Remove(s.order.Back()).(*prepared)
 		delete(s.byID, last.id)
-		s.bytes -= last.size
+		s.bytes -= last.footprint()
 	}
 }
 
