@@ -3,6 +3,7 @@
 // as a table with ratios.
 //
 //	go run ./examples/kv/bench
+//	go run ./examples/kv/bench -spread
 //
 // It needs Debian's redis-server and redis-tools, 7 or later.
 // Redis Cluster has three primaries with a replica each; the key-value server has three
@@ -12,6 +13,7 @@ package main
 import (
 	"context"
 	"encoding/csv"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -21,13 +23,16 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // config is the flags.
 type config struct {
 	requests, keys, clients, size int
 	levels                        string
-	rounds                        int
+	rounds, shards                int
+	spread                        bool
 }
 
 func main() {
@@ -38,6 +43,8 @@ func main() {
 	flag.IntVar(&cfg.size, "d", 100, "`bytes` of a value")
 	flag.StringVar(&cfg.levels, "levels", "memory,async,quorum", "`levels` of the key-value server, with commas")
 	flag.IntVar(&cfg.rounds, "rounds", 1, "`rounds`; the best of each is printed")
+	flag.BoolVar(&cfg.spread, "spread", false, "spread the keys over all slots, with a client of its own; redis-benchmark uses one slot a node")
+	flag.IntVar(&cfg.shards, "shards", 256, "`number` of shards of the key-value server")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -47,13 +54,23 @@ func main() {
 	}
 }
 
+func (cfg config) check() error {
+	if min(cfg.requests, cfg.keys, cfg.clients, cfg.rounds) < 1 || cfg.size < 0 {
+		return errors.New("-n, -keys, -c and -rounds must be at least 1, and -d at least 0")
+	}
+	if n := cfg.shards; n < primaries || n > slots.Count || n&(n-1) != 0 {
+		return fmt.Errorf("-shards %d: want a power of two from 4 to %d", n, slots.Count)
+	}
+	return nil
+}
+
 // target is a cluster to benchmark.
 type target struct {
 	name  string
 	start func(ctx context.Context, dir string, into *cluster) error
 }
 
-// result is what redis-benchmark says of one command.
+// result is what was measured of one command.
 type result struct {
 	rate     float64 // requests per second
 	p50, p99 float64 // milliseconds
@@ -67,6 +84,9 @@ type row struct {
 }
 
 func run(ctx context.Context, cfg config, out io.Writer) error {
+	if err := cfg.check(); err != nil {
+		return err
+	}
 	dir, err := os.MkdirTemp("", "kvbench")
 	if err != nil {
 		return err
@@ -79,7 +99,7 @@ func run(ctx context.Context, cfg config, out io.Writer) error {
 	}
 	all := []target{{"Redis Cluster", startRedis}}
 	for _, level := range strings.Split(cfg.levels, ",") {
-		all = append(all, target{"kv " + level, startKV(program, level)})
+		all = append(all, target{"kv " + level, startKV(program, level, cfg.shards)})
 	}
 	results := map[string]map[row]result{}
 	for range cfg.rounds {
@@ -118,26 +138,41 @@ func measure(ctx context.Context, cfg config, c target, dir string) (map[row]res
 		return nil, err
 	}
 	got := map[row]result{}
+	load := func(r row, n int) (result, error) { return redisBenchmark(ctx, cfg, servers.clients[0], r, n) }
+	if cfg.spread {
+		if load, err = spreadLoad(ctx, cfg, servers.clients[0]); err != nil {
+			return nil, err
+		}
+	}
 	for _, r := range rows() {
 		n := cfg.requests
 		if r.pipeline > 1 {
 			n *= 4
 		}
 		before := servers.cpu()
-		cmd := exec.CommandContext(ctx, "redis-benchmark", "--cluster", "-p", portOf(servers.clients[0]), "-t", strings.ToLower(r.command), "--csv",
-			"-n", strconv.Itoa(n), "-r", strconv.Itoa(cfg.keys), "-c", strconv.Itoa(cfg.clients), "-d", strconv.Itoa(cfg.size), "-P", strconv.Itoa(r.pipeline))
-		text, err := cmd.CombinedOutput()
+		x, err := load(r, n)
 		if err != nil {
-			return nil, fmt.Errorf("redis-benchmark: %w\n%s", err, text)
-		}
-		x := parse(string(text))[r.command]
-		if x.rate == 0 {
-			return nil, fmt.Errorf("redis-benchmark told nothing of %s", r.command)
+			return nil, err
 		}
 		x.cpu = float64((servers.cpu() - before).Microseconds()) / float64(n)
 		got[r] = x
 	}
 	return got, nil
+}
+
+// redisBenchmark sends n requests with redis-benchmark.
+func redisBenchmark(ctx context.Context, cfg config, address string, r row, n int) (result, error) {
+	cmd := exec.CommandContext(ctx, "redis-benchmark", "--cluster", "-p", portOf(address), "-t", strings.ToLower(r.command), "--csv",
+		"-n", strconv.Itoa(n), "-r", strconv.Itoa(cfg.keys), "-c", strconv.Itoa(cfg.clients), "-d", strconv.Itoa(cfg.size), "-P", strconv.Itoa(r.pipeline))
+	text, err := cmd.CombinedOutput()
+	if err != nil {
+		return result{}, fmt.Errorf("redis-benchmark: %w\n%s", err, text)
+	}
+	x := parse(string(text))[r.command]
+	if x.rate == 0 {
+		return result{}, fmt.Errorf("redis-benchmark told nothing of %s", r.command)
+	}
+	return x, nil
 }
 
 // parse finds the lines of CSV among what redis-benchmark --cluster prints:

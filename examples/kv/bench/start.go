@@ -92,7 +92,7 @@ func startRedis(ctx context.Context, dir string, r *cluster) error {
 
 // startKV starts the three nodes of the key-value server. Each slot is on two of
 // them, as in the Redis Cluster above.
-func startKV(program, level string) func(context.Context, string, *cluster) error {
+func startKV(program, level string, shards int) func(context.Context, string, *cluster) error {
 	return func(ctx context.Context, _ string, r *cluster) error {
 		all, err := launcher.FreeAddresses(2 * primaries)
 		if err != nil {
@@ -101,7 +101,8 @@ func startKV(program, level string) func(context.Context, string, *cluster) erro
 		r.clients = all[:primaries]
 		nodes := all[primaries:]
 		for i, node := range nodes {
-			if err := r.startProcess(ctx, program, "node", "-q", "-level", level, "-replicas", "2", "-listen", node, "-clients", r.clients[i], "-seeds", nodes[0]+","+nodes[1]); err != nil {
+			if err := r.startProcess(ctx, program, "node", "-q", "-level", level, "-replicas", "2", "-shards", strconv.Itoa(shards),
+				"-listen", node, "-clients", r.clients[i], "-seeds", nodes[0]+","+nodes[1]); err != nil {
 				return err
 			}
 		}
