@@ -3,7 +3,6 @@ package clusterd
 import (
 	"fmt"
 	"maps"
-	"strings"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
@@ -38,10 +37,11 @@ func (n *Node) keepsData(generation int, service, id string) error {
 }
 
 // ClusterHasData reports whether this node has seen a member declare data of a service with
-// [Node.KeepsData]. That stays true after the member is removed. Any goroutine.
+// [Node.KeepsData]. That stays true after the member is removed, but not once this node restarts or
+// rejoins. Any goroutine.
 func (n *Node) ClusterHasData(service string) bool {
 	stores := n.clusterData.Load()
-	return stores != nil && strings.Contains(" "+string(*stores), " "+service+"=")
+	return stores != nil && stores.Has(service)
 }
 
 // dataReport announces a service's data. It is stale if the data was given up since its generation.

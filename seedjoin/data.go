@@ -22,6 +22,9 @@ type SetStores struct{ Stores Stores }
 
 func (SetStores) input() {}
 
+// Has reports whether s has a pair for a service.
+func (s Stores) Has(service string) bool { return strings.Contains(" "+string(s), " "+service+"=") }
+
 // With returns s plus the pairs of o for the services that s lacks.
 func (s Stores) With(o Stores) Stores {
 	pairs := strings.Fields(string(s))

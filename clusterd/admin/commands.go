@@ -234,7 +234,7 @@ func (h *Handler) hasUnreachableStore(service string) bool {
 }
 
 func keepsData(m clusterd.Member, service string) bool {
-	return strings.Contains(" "+memberOf(m).Meta[core.StoresKey], " "+service+"=")
+	return core.StoresOf(&m.Info).Has(service)
 }
 
 // hasMajority reports whether most copies of a shard are known to be on other members than these.

@@ -34,7 +34,8 @@ type stores struct {
 	conflict bool            // members publish different identities
 }
 
-func storesOf(info *member.Info) seedjoin.Stores {
+// StoresOf returns the store identities that a member has published.
+func StoresOf(info *member.Info) seedjoin.Stores {
 	i, ok := slices.BinarySearchFunc(info.Meta, StoresKey, func(p member.Pair, key string) int { return cmp.Compare(p.Key, key) })
 	if !ok {
 		return ""
@@ -78,10 +79,10 @@ func (c *Core) observeStores(now time.Time, e engine.Event) {
 	switch e := e.(type) {
 	case engine.MemberChanged:
 		if e.Member.Status != member.Removed {
-			c.mergeStores(now, storesOf(&e.Member.Info))
+			c.mergeStores(now, StoresOf(&e.Member.Info))
 		}
 	case engine.InfoChanged:
-		c.mergeStores(now, storesOf(&e.Member.Info))
+		c.mergeStores(now, StoresOf(&e.Member.Info))
 	case engine.ViewActive:
 	default:
 		return
@@ -101,7 +102,7 @@ func (c *Core) resolveStoreConflict(now time.Time) {
 	var known seedjoin.Stores
 	c.stores.conflict = false
 	for i := range members {
-		published := storesOf(&members[i].Info)
+		published := StoresOf(&members[i].Info)
 		if known.Differ(published) != "" {
 			c.stores.conflict = true
 			continue
