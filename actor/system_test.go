@@ -307,15 +307,17 @@ func TestOnInitPanics(t *testing.T) {
 func TestCloseAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
-		spawnChronicler(t, sys, d)
+		// An idle actor may stop before Close looks at its context, and Close then succeeds.
+		spawnChronicler(t, sys, d).Tell(do(func(*actor.Context[any]) { time.Sleep(time.Millisecond) }))
 		synctest.Wait()
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
 		wantErr(t, sys.Close(ctx), context.Canceled)
+		d.want(t, "started")
 		if err := sys.Close(soon(t)); err != nil {
 			t.Error(err)
 		}
-		d.want(t, "started", "stopped")
+		d.want(t, "stopped")
 	})
 }
 
