@@ -46,3 +46,23 @@ func (sh *shell) notifyProgress(l *localShard) {
 	told := l.progress
 	l.home.notify(func(n *updates) { n.progress = told })
 }
+
+// notifyAccepted is notifyProgress for a command that the log has just accepted. At Quorum nothing
+// usually waits for that, and the home sleeps until the command is applied.
+func (sh *shell) notifyAccepted(l *localShard) {
+	l.home.update(func(n *updates) bool {
+		n.progress = l.progress
+		return l.home.awaitsAccepted
+	})
+}
+
+// awaitAccepted has the home woken once the log accepts a command, if outputs or the draft wait for that.
+func (h *home) awaitAccepted() {
+	if h.awaitsAccepted || len(h.held[Async]) == 0 && h.draft.GetSeq() <= h.reached[Async]+1 {
+		return
+	}
+	h.update(func(n *updates) bool {
+		h.awaitsAccepted = true
+		return n.progress.accepted > h.reached[Async]
+	})
+}

@@ -52,6 +52,8 @@ type home struct {
 	updates updates            // under mu
 	cancel  context.CancelFunc // ends ctx; the actor changes it under mu
 
+	awaitsAccepted bool // see awaitAccepted; the actor changes it under mu
+
 	handling atomic.Pointer[Context] // what a behavior has now; nil if none is called
 }
 
@@ -226,6 +228,7 @@ func (h *home) Receive(c *actor.Context[any], m any) error {
 		h.passivateIdle(time.Now())
 	}
 	h.flush()
+	h.awaitAccepted()
 	if !h.sweepScheduled && len(h.live) > 0 {
 		h.sweepScheduled = true
 		c.After(h.svc.cfg.Idle/2+time.Millisecond, sweep{})
@@ -251,13 +254,17 @@ func (h *home) runDueWork(c *actor.Context[any]) {
 
 // notify records an update and wakes the home. Any goroutine.
 func (h *home) notify(change func(*updates)) {
+	h.update(func(n *updates) bool { change(n); return true })
+}
+
+// update records an update, and wakes the home if change says that it is urgent. Any goroutine.
+func (h *home) update(change func(*updates) (urgent bool)) {
 	h.mu.Lock()
-	change(&h.updates)
+	tell := change(&h.updates) && !h.updates.notified
 	h.cancelIfRunEnded()
-	told := h.updates.notified
-	h.updates.notified = true
+	h.updates.notified = h.updates.notified || tell
 	h.mu.Unlock()
-	if !told {
+	if tell {
 		h.self.Tell(wake{})
 	}
 }
@@ -274,7 +281,7 @@ func (h *home) cancelIfRunEnded() {
 func (h *home) applyUpdates() {
 	h.mu.Lock()
 	n := h.updates
-	h.updates.notified, h.updates.runChanges = false, nil
+	h.updates.notified, h.updates.runChanges, h.awaitsAccepted = false, nil, false
 	h.mu.Unlock()
 	for _, t := range n.runChanges {
 		if t.run != 0 {

@@ -106,6 +106,33 @@ func TestNothingAcceptedIsHandledAgain(t *testing.T) {
 	}
 }
 
+// TestAcceptedWakesOnlyWhoWaits: an answer at Async and a second command wait for the log to accept
+// the first command. A lone write at Quorum does not.
+func TestAcceptedWakesOnlyWhoWaits(t *testing.T) {
+	for _, c := range []struct {
+		level         Level
+		before, after int // messages, around the acceptance
+		want          bool
+	}{{Quorum, 1, 0, false}, {Async, 1, 0, true}, {Quorum, 2, 0, true}, {Quorum, 1, 1, true}} {
+		k, err := Kind[int64]{Name: "sum", Level: c.level, New: func(string) Behavior[int64] { return &sum{} }}.kind()
+		if err != nil {
+			t.Fatal(err)
+		}
+		h := newStillHome(t)
+		h.sweepScheduled = true // so Receive needs no actor
+		receive := func(n int) {
+			for range n {
+				_ = h.Receive(nil, &call{kind: k, id: "a", msg: int64(1)}) // it returns no errors
+			}
+		}
+		receive(c.before)
+		h.svc.shell.notifyAccepted(&localShard{home: h, progress: progress{accepted: 1}})
+		if receive(c.after); h.updates.notified != c.want {
+			t.Errorf("%+v: woken = %v", c, h.updates.notified)
+		}
+	}
+}
+
 // TestBusyShardGathers: the first message of a burst waits for those behind it in the mailbox, and
 // no longer. A shard that has become quiet proposes at once again.
 func TestBusyShardGathers(t *testing.T) {

@@ -195,7 +195,7 @@ func (sh *shell) handleProposal(now time.Time, p proposal) {
 	l.unacked++
 	l.own = append(l.own, p.cmd)
 	l.progress.accepted = seq
-	sh.notifyProgress(l)
+	sh.notifyAccepted(l)
 }
 
 // levelBits is how many bits of a proposal's id tell its level; the others are its number.
