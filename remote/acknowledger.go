@@ -15,20 +15,22 @@ import (
 type acknowledger struct {
 	c            *inbound
 	controlDelay time.Duration // how long the ack of a control frame is delayed
+	steadyDelay  time.Duration // the same for steady user traffic
 
 	// writing is a lock that is held during a write, and guards buf. It is a channel because a
 	// write in a tunnel may block, and synctest's clock stops while a goroutine waits for a mutex.
 	writing chan struct{}
 	buf     []byte
 
-	mu      sync.Mutex // guards what follows
-	posts   uint64     // control and spawn frames handled
-	frames  int        // handled since the last acknowledgement
-	bytes   int        // of them
-	timer   *time.Timer
-	armed   bool
-	lazy    bool // the timer is set for a control frame
-	stopped bool
+	mu          sync.Mutex // guards what follows
+	posts       uint64     // control and spawn frames handled
+	frames      int        // handled since the last acknowledgement
+	bytes       int        // of them
+	timer       *time.Timer
+	armed       bool
+	lazy        bool      // the timer is set for a control frame
+	steadyUntil time.Time // user frames before it continue steady traffic
+	stopped     bool
 }
 
 // countPost counts a control or spawn frame. Those have no sequence number.
@@ -65,12 +67,31 @@ func controlAckDelay(h *remotepb.Hello, own time.Duration) time.Duration {
 	return time.Duration(h.AckTimeout) * time.Millisecond / 4
 }
 
+// Under steady traffic an ack every ackDelay would wake both nodes 200 times a second for each
+// connection. That costs about 3 % of the CPU time of replicated writes (examples/kv/bench).
+// Traffic is steady if an ack has covered steadyFrames, and the next frame follows within ackDelay.
+const (
+	steadyFrames   = 3
+	steadyAckDelay = 40 * time.Millisecond
+)
+
+// maxAckDelay returns the delay that this node allows its peers, or 0 for the usual one. A small
+// queue would fill up with messages that have long arrived.
+func (c *Config) maxAckDelay() time.Duration {
+	if c.QueueBytes-c.MaxMessage < 4*ackBytes*c.UserLanes {
+		return 0
+	}
+	return steadyAckDelay
+}
+
 // arm sets the timer. mu is held.
 func (a *acknowledger) arm(lazy bool) {
 	a.armed, a.lazy = true, lazy
 	delay := ackDelay
 	if lazy {
 		delay = max(delay, a.controlDelay)
+	} else if time.Now().Before(a.steadyUntil) {
+		delay = max(delay, a.steadyDelay)
 	}
 	if a.timer == nil {
 		a.timer = time.AfterFunc(delay, a.onTimer)
@@ -101,6 +122,9 @@ func (a *acknowledger) ackNow() error {
 // write is called under writing.
 func (a *acknowledger) write() error {
 	a.mu.Lock()
+	if a.frames >= steadyFrames && a.c.lane == remotepb.Lane_LANE_USER {
+		a.steadyUntil = time.Now().Add(ackDelay)
+	}
 	a.frames, a.bytes = 0, 0
 	posts := a.posts
 	a.mu.Unlock()

@@ -130,7 +130,8 @@ func (r *Remote) newHello(dialled string, l *lane, secret bool) *remotepb.Hello 
 		MinVersion: r.cfg.versions.Min, MaxVersion: r.cfg.versions.Max,
 		Cluster: r.sys.Name(), Address: r.self.Address, Uid: r.self.UID,
 		Lane: l.kind, Index: l.index, Dialled: dialled, Compressions: compressionNames(r.cfg.Compressions),
-		AckTimeout: uint32(min(max(r.cfg.AckTimeout.Milliseconds(), 1), math.MaxUint32)),
+		AckTimeout:  uint32(min(max(r.cfg.AckTimeout.Milliseconds(), 1), math.MaxUint32)),
+		MaxAckDelay: uint32(r.cfg.maxAckDelay().Milliseconds()),
 	}
 	if secret {
 		h.Nonce = newNonce()

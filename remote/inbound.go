@@ -53,6 +53,7 @@ func newInbound(r *Remote, conn *silenceTimeoutConn, frames *wire.Reader, h *rem
 		frames: frames, ack: acknowledger{writing: make(chan struct{}, 1)},
 	}
 	c.ack.c, c.ack.controlDelay = c, min(controlAckDelay(h, r.cfg.AckTimeout), r.cfg.SilenceTimeout/2)
+	c.ack.steadyDelay = min(time.Duration(h.MaxAckDelay)*time.Millisecond, steadyAckDelay, c.ack.controlDelay)
 	return c
 }
 

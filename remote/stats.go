@@ -79,7 +79,7 @@ type LaneStats struct {
 	PackedFrom uint64
 	PackedTo   uint64
 	// AckLatency is the moving average of the time to an acknowledgement; the newest sample weighs
-	// an eighth. The peer delays an acknowledgement by up to 5 ms.
+	// an eighth. The peer delays an acknowledgement by up to 5 ms, or 40 ms under steady traffic.
 	AckLatency time.Duration
 }
 

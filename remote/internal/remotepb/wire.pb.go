@@ -144,11 +144,12 @@ type Hello struct {
 	Address       string                 `protobuf:"bytes,4,opt,name=address,proto3" json:"address,omitempty"` // this node, host:port
 	Uid           uint64                 `protobuf:"fixed64,5,opt,name=uid,proto3" json:"uid,omitempty"`       // this incarnation, not 0
 	Lane          Lane                   `protobuf:"varint,6,opt,name=lane,proto3,enum=pando.remote.v1.Lane" json:"lane,omitempty"`
-	Dialled       string                 `protobuf:"bytes,7,opt,name=dialled,proto3" json:"dialled,omitempty"`                           // the other side's address as this side spells it; names the stream
-	Index         uint32                 `protobuf:"varint,8,opt,name=index,proto3" json:"index,omitempty"`                              // which of the user lanes, 0 to 63
-	Compressions  []string               `protobuf:"bytes,9,rep,name=compressions,proto3" json:"compressions,omitempty"`                 // that this side can write, best first
-	AckTimeout    uint32                 `protobuf:"varint,10,opt,name=ack_timeout,json=ackTimeout,proto3" json:"ack_timeout,omitempty"` // ms that this side waits for an acknowledgement; 0 = unknown
-	Nonce         []byte                 `protobuf:"bytes,15,opt,name=nonce,proto3" json:"nonce,omitempty"`                              // 32 random bytes: this side has a join secret and wants it proved; absent: it has none
+	Dialled       string                 `protobuf:"bytes,7,opt,name=dialled,proto3" json:"dialled,omitempty"`                                // the other side's address as this side spells it; names the stream
+	Index         uint32                 `protobuf:"varint,8,opt,name=index,proto3" json:"index,omitempty"`                                   // which of the user lanes, 0 to 63
+	Compressions  []string               `protobuf:"bytes,9,rep,name=compressions,proto3" json:"compressions,omitempty"`                      // that this side can write, best first
+	AckTimeout    uint32                 `protobuf:"varint,10,opt,name=ack_timeout,json=ackTimeout,proto3" json:"ack_timeout,omitempty"`      // ms that this side waits for an acknowledgement; 0 = unknown
+	MaxAckDelay   uint32                 `protobuf:"varint,11,opt,name=max_ack_delay,json=maxAckDelay,proto3" json:"max_ack_delay,omitempty"` // ms by which acknowledgements of steady user traffic may be delayed; 0 = as usual
+	Nonce         []byte                 `protobuf:"bytes,15,opt,name=nonce,proto3" json:"nonce,omitempty"`                                   // 32 random bytes: this side has a join secret and wants it proved; absent: it has none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -249,6 +250,13 @@ func (x *Hello) GetCompressions() []string {
 func (x *Hello) GetAckTimeout() uint32 {
 	if x != nil {
 		return x.AckTimeout
+	}
+	return 0
+}
+
+func (x *Hello) GetMaxAckDelay() uint32 {
+	if x != nil {
+		return x.MaxAckDelay
 	}
 	return 0
 }
@@ -1227,7 +1235,7 @@ var File_pando_remote_wire_proto protoreflect.FileDescriptor
 
 const file_pando_remote_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x17pando/remote/wire.proto\x12\x0fpando.remote.v1\"\xc5\x02\n" +
+	"\x17pando/remote/wire.proto\x12\x0fpando.remote.v1\"\xe9\x02\n" +
 	"\x05Hello\x12\x1f\n" +
 	"\vmin_version\x18\x01 \x01(\rR\n" +
 	"minVersion\x12\x1f\n" +
@@ -1242,7 +1250,8 @@ const file_pando_remote_wire_proto_rawDesc = "" +
 	"\fcompressions\x18\t \x03(\tR\fcompressions\x12\x1f\n" +
 	"\vack_timeout\x18\n" +
 	" \x01(\rR\n" +
-	"ackTimeout\x12\x14\n" +
+	"ackTimeout\x12\"\n" +
+	"\rmax_ack_delay\x18\v \x01(\rR\vmaxAckDelay\x12\x14\n" +
 	"\x05nonce\x18\x0f \x01(\fR\x05nonce\"!\n" +
 	"\tChallenge\x12\x14\n" +
 	"\x05nonce\x18\x01 \x01(\fR\x05nonce\"\x19\n" +
