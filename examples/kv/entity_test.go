@@ -527,12 +527,12 @@ func TestLargeSlot(t *testing.T) {
 		const many = 32
 		value := strings.Repeat("x", 150<<10)
 		var line []string
-		for i := range many {
-			line = append(line, fmt.Sprintf("set {foo}%d %s", i, value))
+		for i := range 3 * many { // overwritten, so that a snapshot frees room
+			line = append(line, fmt.Sprintf("set {foo}%d %s", i%many, value))
 		}
 		for _, x := range nodes {
 			if _, here := x.backend.owner(12182); here {
-				if got := x.ask(line...); got != strings.Repeat("+OK\r\n", many) {
+				if got := x.ask(line...); got != strings.Repeat("+OK\r\n", len(line)) {
 					t.Fatalf("one large pipeline: got %q", got)
 				}
 			}

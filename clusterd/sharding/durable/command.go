@@ -112,8 +112,8 @@ func (h *home) flush() {
 
 // gather lets the goroutines that are ready run first, and submits the draft after what they have sent.
 // Go runs a woken goroutine next, so else the first message of each burst would get a round of
-// replication to itself. With 17 clients of one shard this saves a tenth of the nodes' CPU time
-// (examples/kv/bench, SET at quorum). Waiting on a timer until all these clients are back would save
+// replication to itself. With 17 askers of one shard at Quorum this saves a tenth of the nodes'
+// CPU time. Waiting on a timer until all these askers are back would save
 // another tenth there, but would delay messages that come at random times by milliseconds.
 func (h *home) gather() {
 	h.draft.gathered, h.gathering = true, true

@@ -19,6 +19,7 @@ type entity struct {
 	rec         *record           // the state with all that was proposed
 	fault       error             // why there is no behavior
 	parts       parts             // of its snapshot that are still to be proposed
+	skipped     int               // size of its last snapshot if that was not stored, see usefulSnapshot
 	lastSeq     uint64            // its newest command
 	draftIndex  int               // the place of its newest change in that
 	taken       map[uint32]uint64 // by shard: the last message that it has taken, of those in commands
@@ -65,7 +66,7 @@ func (h *home) updateLRU(e *entity) {
 
 // newBehavior gives an entity a fresh behavior with the state that was proposed last.
 func (h *home) newBehavior(e *entity) {
-	e.started = false
+	e.started, e.skipped = false, 0
 	h.guardOnGoroutine(&Context{entity: e}, func() { e.fault = e.construct() }, func(reason any) { e.fault = fmt.Errorf("panic: %v", reason) })
 	if e.fault != nil {
 		h.svc.log.Error("entity cannot start", "kind", e.key.kind, "id", e.key.id, "error", e.fault)

@@ -66,6 +66,7 @@ type Kind[M any] struct {
 	// SnapshotEvery is the least number of events between two snapshots of a Sourced. The events must
 	// also be as large as the last snapshot. Zero: any number, once they also reach 1 KiB.
 	// So a small event that removes much of the state frees no room until the next snapshot.
+	// After the first, one above 128 KiB is stored only if it frees a third of the entity's room.
 	SnapshotEvery int
 	// Always are the ids of entities that run without a message, wherever the primary of
 	// their shard is, from its first moment on: see [Starter]. They stay in memory. At

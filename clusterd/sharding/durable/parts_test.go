@@ -15,15 +15,21 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// pile is a Sourced that keeps all that it was given.
-type pile struct{ all []byte }
+// pile is a Sourced that keeps all that it was given, but trailing zeros.
+type pile struct {
+	all       []byte
+	snapshots int
+}
 
 func (p *pile) Apply(ev proto.Message) error {
-	p.all = append(p.all, ev.(*wrapperspb.BytesValue).Value...)
+	p.all = append(p.all, bytes.TrimRight(ev.(*wrapperspb.BytesValue).Value, "\x00")...)
 	return nil
 }
 
-func (p *pile) Snapshot() (proto.Message, error) { return wrapperspb.Bytes(p.all), nil }
+func (p *pile) Snapshot() (proto.Message, error) {
+	p.snapshots++
+	return wrapperspb.Bytes(p.all), nil
+}
 
 func (p *pile) Restore(m proto.Message) error {
 	p.all = bytes.Clone(m.(*wrapperspb.BytesValue).Value)
@@ -50,8 +56,9 @@ func TestLargeSnapshotGoesInParts(t *testing.T) {
 			}
 		}
 		c := &Context{entity: e, parts: e.parts}
-		data := bytes.Repeat([]byte{byte(i)}, 1+rnd.IntN(16<<10))
-		if err := c.Persist(wrapperspb.Bytes(data)); err != nil {
+		data := bytes.Repeat([]byte{byte(i) | 1}, 1+rnd.IntN(16<<10))
+		padded := append(data, make([]byte, 3*len(data))...) // so that snapshots free room
+		if err := c.Persist(wrapperspb.Bytes(padded)); err != nil {
 			t.Fatal(err)
 		}
 		ch, err := c.change()
@@ -96,6 +103,38 @@ func TestLargeSnapshotGoesInParts(t *testing.T) {
 	}
 	if rec := follower.get(k); rec.bytes > len(rec.state)+len(want)/2 {
 		t.Errorf("%d bytes of events wait behind a state of %d", rec.bytes, len(rec.state))
+	}
+}
+
+// TestGrowingEntityIsWrittenOnce: snapshots that free nothing are not stored, and are rarely measured.
+// Once the entity stops growing they keep its record within about twice its state.
+func TestGrowingEntityIsWrittenOnce(t *testing.T) {
+	for _, every := range []int{0, 4} {
+		p := new(pile)
+		e := &entity{kind: &kind{snapshotEvery: every}, instance: &instance{behavior: p}}
+		persist := func(fill byte) (written, largest int) {
+			for range 2000 {
+				c := &Context{entity: e, parts: e.parts}
+				if err := c.Persist(wrapperspb.Bytes(bytes.Repeat([]byte{fill}, 2<<10))); err != nil {
+					t.Fatal(err)
+				}
+				ch, err := c.change()
+				if err != nil {
+					t.Fatal(err)
+				}
+				e.rec, e.parts = e.rec.applyInPlace(ch), c.parts
+				written, largest = written+proto.Size(ch), max(largest, len(e.rec.state)+e.rec.bytes)
+			}
+			return written, largest
+		}
+		if written, _ := persist(1); written > len(p.all)*11/10 || p.snapshots > 15 {
+			t.Errorf("every %d: wrote %d bytes for a state of %d, and asked for %d snapshots", every, written, len(p.all), p.snapshots)
+		}
+		for range 3 {
+			if _, largest := persist(0); largest > len(p.all)*21/10 {
+				t.Errorf("every %d: the record took %d bytes for a state of %d", every, largest, len(p.all))
+			}
+		}
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"math/bits"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -12,7 +11,6 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/store"
 )
 
 // record is the durable state of one entity. That of a replica never changes: a change makes
@@ -316,126 +314,4 @@ func (e *entity) hasState(state []byte) bool {
 		return len(state) == 0 && !e.hasDefaults
 	}
 	return bytes.Equal(state, e.rec.state)
-}
-
-// snapshotDue tells whether a snapshot is to take the place of the events, with those that
-// come now. Beyond the number that the kind may say they must also take as much room
-// as the last snapshot: else a large entity would be written anew again and again,
-// and so each change costs twice its own size at most, whatever the entity's.
-func (e *entity) snapshotDue(more []*durablepb.Event) bool {
-	n, bytes, state := len(more), 0, 0
-	for _, ev := range more {
-		bytes += len(ev.Data)
-	}
-	if e.rec != nil {
-		n, bytes, state = n+len(e.rec.events), bytes+e.rec.bytes, len(e.rec.state)
-	}
-	if e.kind.snapshotEvery == 0 {
-		return bytes+n*eventCost >= max(state, eventsRoom)
-	}
-	return n >= e.kind.snapshotEvery && max(bytes, n) >= state // an event without fields has no bytes
-}
-
-const (
-	eventCost  = 64      // of an event beside its data
-	eventsRoom = 1 << 10 // of the events of an entity whose kind does not say
-)
-
-// changeSourced puts a snapshot in place of all events, if one is due. A large snapshot
-// goes along with this message's events and those of the next ones, part by part, so
-// that no command is larger than a message between nodes may be, and no message of
-// the entity waits for all of it.
-func (c *Context) changeSourced(b Sourced, ch *durablepb.Change) error {
-	e, size := c.entity, partBytes
-	for _, ev := range c.events {
-		size += len(ev.Type) + len(ev.Data) + eventCost
-	}
-	switch {
-	case size > maxCommand:
-		return nil // the next one has room
-	case c.diskFull:
-		return c.compactOnFullDisk(b, ch)
-	}
-	if len(c.parts.rest) == 0 && e.snapshotDue(c.events) {
-		state, err := snapshotOf(b)
-		if err != nil {
-			return err
-		}
-		if len(state) <= partBytes {
-			ch.Events, ch.Replace, ch.State = nil, true, state
-			return nil
-		}
-		ch.First, c.parts = true, parts{state, len(c.events)}
-		if e.rec != nil {
-			c.parts.folds += len(e.rec.events)
-		}
-	}
-	c.parts.next(ch)
-	return nil
-}
-
-// compactOnFullDisk has a snapshot take the place of all events while the disk is full, where that frees
-// at least what it takes. It must be whole at once: parts of many entities would take the
-// room that is left, and give none back before the last of them. It looks at each of the first
-// events, since one may delete most of the state, and later after an eighth to a quarter more.
-func (c *Context) compactOnFullDisk(b Sourced, ch *durablepb.Change) error {
-	rec := c.entity.rec
-	if rec == nil {
-		return nil
-	}
-	n := len(rec.events)
-	if every := max(1, 1<<bits.Len(uint(n))/8); n/every == (n+len(c.events))/every {
-		return nil
-	}
-	state, err := snapshotOf(b)
-	if err != nil {
-		return err
-	}
-	room := int64(partBytes)
-	if g := c.home.svc.shell.diskStats.Load(); g != nil && g.space != (store.Space{}) {
-		room = min(g.space.Free/8, maxCommand/2) // others may do the same before the disk is measured again
-	}
-	shrink := 2
-	if c.home.svc.shell.disks[c.home.shard].critical.Load() {
-		shrink = 16 // the log grows by it until the shard's own snapshot
-	}
-	if len(state) <= (len(rec.state)+rec.bytes)/shrink && int64(len(state)) <= room {
-		ch.Events, ch.Replace, ch.State, c.parts = nil, true, state, parts{}
-	}
-	return nil
-}
-
-// parts is a snapshot on its way into the log.
-type parts struct {
-	rest  []byte
-	folds int // how many events it takes the place of
-}
-
-// partBytes is the size of a part.
-const partBytes = 128 << 10
-
-// next puts the next part into a change, if there is one.
-func (p *parts) next(ch *durablepb.Change) {
-	n := min(len(p.rest), partBytes)
-	if n == 0 {
-		return
-	}
-	ch.Part = p.rest[:n]
-	if p.rest = p.rest[n:]; len(p.rest) == 0 {
-		ch.Folds, *p = uint32(p.folds), parts{} // even an empty rest would keep the snapshot
-	}
-}
-
-// snapshotOf is a Sourced's state in the form in which it is stored.
-func snapshotOf(b Sourced) ([]byte, error) {
-	m, err := b.Snapshot()
-	if err != nil {
-		return nil, fmt.Errorf("durable: snapshot: %w", err)
-	}
-	state := append([]byte(m.ProtoReflect().Descriptor().FullName()), 0)
-	state, err = proto.MarshalOptions{}.MarshalAppend(state, m)
-	if err != nil {
-		return nil, fmt.Errorf("durable: snapshot: %w", err)
-	}
-	return state, nil
 }

@@ -1,0 +1,162 @@
+package durable
+
+import (
+	"fmt"
+	"math"
+	"math/bits"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/store"
+)
+
+// This file decides when a snapshot replaces the events of a Sourced. For the snapshots of whole
+// shards see snapshotwrite.go.
+
+// snapshotDue tells whether a snapshot is to take the place of the events, with those that
+// come now. Beyond the number that the kind may say they must also take as much room
+// as the last snapshot: else a large entity would be written anew again and again,
+// and so each change costs twice its own size at most, whatever the entity's.
+func (e *entity) snapshotDue(more []*durablepb.Event) bool {
+	n, bytes, state := len(more), 0, 0
+	for _, ev := range more {
+		bytes += len(ev.Data)
+	}
+	if e.rec != nil {
+		n, bytes, state = n+len(e.rec.events), bytes+e.rec.bytes, len(e.rec.state)
+	}
+	if e.kind.snapshotEvery == 0 {
+		return bytes+n*eventCost >= max(state, eventsRoom)
+	}
+	return n >= e.kind.snapshotEvery && max(bytes, n) >= state // an event without fields has no bytes
+}
+
+const (
+	eventCost  = 64      // of an event beside its data
+	eventsRoom = 1 << 10 // of the events of an entity whose kind does not say
+)
+
+// usefulSnapshot returns the snapshot that is due, or nil if it is large and would free less than a
+// third of the record. An entity that only grows is thus not written and sent twice. It is measured
+// again when its record is twice that snapshot, so it takes no more room than if that had been stored.
+// It is also measured once after each start, which has read all of it anyway.
+func (e *entity) usefulSnapshot(b Sourced, more []*durablepb.Event) ([]byte, error) {
+	stored := e.rec.size(e.key)
+	for _, ev := range more {
+		stored += len(ev.Type) + len(ev.Data)
+	}
+	if stored < 2*e.skipped {
+		return nil, nil
+	}
+	limit := max(partBytes, stored-stored/3)
+	if e.rec == nil || e.rec.state == nil {
+		limit = math.MaxInt // without a first one, the next is due after every start
+	}
+	state, size, err := snapshotOf(b, limit)
+	if e.skipped = 0; state == nil {
+		e.skipped = size
+	}
+	return state, err
+}
+
+// changeSourced puts a snapshot in place of all events, if one is due. A large snapshot
+// goes along with this message's events and those of the next ones, part by part, so
+// that no command is larger than a message between nodes may be, and no message of
+// the entity waits for all of it.
+func (c *Context) changeSourced(b Sourced, ch *durablepb.Change) error {
+	e, size := c.entity, partBytes
+	for _, ev := range c.events {
+		size += len(ev.Type) + len(ev.Data) + eventCost
+	}
+	switch {
+	case size > maxCommand:
+		return nil // the next one has room
+	case c.diskFull:
+		return c.compactOnFullDisk(b, ch)
+	}
+	if len(c.parts.rest) == 0 && e.snapshotDue(c.events) {
+		state, err := e.usefulSnapshot(b, c.events)
+		if state == nil {
+			return err
+		}
+		if len(state) <= partBytes {
+			ch.Events, ch.Replace, ch.State = nil, true, state
+			return nil
+		}
+		ch.First, c.parts = true, parts{state, len(c.events)}
+		if e.rec != nil {
+			c.parts.folds += len(e.rec.events)
+		}
+	}
+	c.parts.next(ch)
+	return nil
+}
+
+// compactOnFullDisk has a snapshot take the place of all events while the disk is full, where that frees
+// at least what it takes. It must be whole at once: parts of many entities would take the
+// room that is left, and give none back before the last of them. It looks at each of the first
+// events, since one may delete most of the state, and later after an eighth to a quarter more.
+func (c *Context) compactOnFullDisk(b Sourced, ch *durablepb.Change) error {
+	rec := c.entity.rec
+	if rec == nil {
+		return nil
+	}
+	n := len(rec.events)
+	if every := max(1, 1<<bits.Len(uint(n))/8); n/every == (n+len(c.events))/every {
+		return nil
+	}
+	room := int64(partBytes)
+	if g := c.home.svc.shell.diskStats.Load(); g != nil && g.space != (store.Space{}) {
+		room = min(g.space.Free/8, maxCommand/2) // others may do the same before the disk is measured again
+	}
+	shrink := 2
+	if c.home.svc.shell.disks[c.home.shard].critical.Load() {
+		shrink = 16 // the log grows by it until the shard's own snapshot
+	}
+	state, _, err := snapshotOf(b, min((len(rec.state)+rec.bytes)/shrink, int(room)))
+	if state != nil {
+		ch.Events, ch.Replace, ch.State, c.parts = nil, true, state, parts{}
+		c.entity.skipped = 0
+	}
+	return err
+}
+
+// parts is a snapshot on its way into the log.
+type parts struct {
+	rest  []byte
+	folds int // how many events it takes the place of
+}
+
+// partBytes is the size of a part.
+const partBytes = 128 << 10
+
+// next puts the next part into a change, if there is one.
+func (p *parts) next(ch *durablepb.Change) {
+	n := min(len(p.rest), partBytes)
+	if n == 0 {
+		return
+	}
+	ch.Part = p.rest[:n]
+	if p.rest = p.rest[n:]; len(p.rest) == 0 {
+		ch.Folds, *p = uint32(p.folds), parts{} // even an empty rest would keep the snapshot
+	}
+}
+
+// snapshotOf is a Sourced's state in the form in which it is stored. Beyond limit it returns only
+// the size.
+func snapshotOf(b Sourced, limit int) (state []byte, size int, err error) {
+	m, err := b.Snapshot()
+	if err != nil {
+		return nil, 0, fmt.Errorf("durable: snapshot: %w", err)
+	}
+	name := m.ProtoReflect().Descriptor().FullName() + "\x00"
+	if size = len(name) + proto.Size(m); size > limit {
+		return nil, size, nil
+	}
+	state, err = proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(append(make([]byte, 0, size), name...), m)
+	if err != nil {
+		return nil, 0, fmt.Errorf("durable: snapshot: %w", err)
+	}
+	return state, size, nil
+}
