@@ -53,7 +53,7 @@ type client struct {
 func (c *client) readLoop(in *resp.Reader) error {
 	for !c.closing {
 		commands, err := in.Read()
-		if parse := (resp.SyntaxError{}); errors.As(err, &parse) {
+		if _, bad := errors.AsType[resp.SyntaxError](err); bad {
 			_, _ = c.conn.Write([]byte("-ERR " + err.Error() + "\r\n")) // it may be gone
 		}
 		if err != nil {
@@ -68,7 +68,7 @@ func (c *client) readLoop(in *resp.Reader) error {
 func (c *client) serve(commands [][][]byte) {
 	c.w.Buf = c.w.Buf[:0]
 	for _, args := range commands {
-		if c.do(args); c.closing {
+		if c.do(args, len(commands) == 1); c.closing {
 			break
 		}
 		if len(c.w.Buf) > chunkBytes {
@@ -110,8 +110,8 @@ func (c *client) overflow() {
 const keepBuffer = 64 << 10
 
 // do dispatches one command. Commands on keys are added to the pipeline. Any other command runs at
-// once, after the pipeline.
-func (c *client) do(args [][]byte) {
+// once, after the pipeline. alone says that no other command came with this one.
+func (c *client) do(args [][]byte, alone bool) {
 	c.srv.commands.Add(1)
 	if c.needsAuth() && !isHTTP(args[0]) {
 		if fault := c.checkUnauthenticated(args); fault != "" {
@@ -152,6 +152,10 @@ func (c *client) do(args [][]byte) {
 		}
 	case fault != "":
 		c.pipeline.fail(fault)
+	case alone && combines(cmd, args):
+		b := c.srv.combiners[slot].run(c.srv.backend, slot, args, c.w.V3)
+		b.writeNext(&c.w)
+		c.recordWrite(slot, cmd)
 	default:
 		if c.pipeline.full(args) {
 			if c.runPipeline(); c.closing {

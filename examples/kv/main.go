@@ -12,9 +12,10 @@
 // while slots move and nodes fail.
 //
 // The parts: slot.go is the entity and internal/store its data. memory.go and durable.go are the
-// two backends that host the entities. client.go and pipeline.go serve a connection. command.go and
-// subcommand.go have the commands that are not about one slot; cluster.go and table.go implement
-// CLUSTER. launch.go, node.go, backup.go and restore.go are the four commands above.
+// two backends that host the entities. client.go and pipeline.go serve a connection, and combine.go
+// merges the writes of several. command.go and subcommand.go have the commands that are not about
+// one slot; cluster.go and table.go implement CLUSTER. launch.go, node.go, backup.go and restore.go
+// are the four commands above.
 package main
 
 import (

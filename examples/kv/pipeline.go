@@ -74,9 +74,13 @@ func (p *pipeline) fail(text string) { p.parts = append(p.parts, part{fault: tex
 func (p *pipeline) add(slot uint16, args [][]byte, resp3 bool) {
 	p.bytes += size(args)
 	b := p.batch(slot, resp3)
+	b.add(args)
+	p.parts = append(p.parts, part{batch: b})
+}
+
+func (b *batch) add(args [][]byte) {
 	b.msg.Words = appendWords(b.msg.Words, args)
 	b.msg.Lengths = append(b.msg.Lengths, uint32(len(args)))
-	p.parts = append(p.parts, part{batch: b})
 }
 
 // appendWords is append that does not copy the first command, which is often the only one.
@@ -159,14 +163,20 @@ func (p *pipeline) overflows() bool {
 // write writes the replies in the order of the commands.
 func (p *pipeline) write(w *resp.Writer) {
 	for _, part := range p.parts {
-		switch b := part.batch; {
-		case b == nil:
+		if part.batch == nil {
 			w.Error(part.fault)
-		case b.fault != "":
-			w.Error(b.fault)
-		default:
-			w.Raw(b.next())
+		} else {
+			part.batch.writeNext(w)
 		}
+	}
+}
+
+// writeNext writes the reply of the batch's next command, or the error of the whole batch.
+func (b *batch) writeNext(w *resp.Writer) {
+	if b.fault != "" {
+		w.Error(b.fault)
+	} else {
+		w.Raw(b.next())
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 	"github.com/pando-go/pando/examples/kv/internal/store"
 	"github.com/pando-go/pando/examples/kv/kvpb"
@@ -46,6 +47,7 @@ type server struct {
 	commands       atomic.Int64
 	clients        clients
 	channels       *channels
+	combiners      [slots.Count]combiner
 
 	running sync.WaitGroup // connections
 }
