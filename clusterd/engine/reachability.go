@@ -16,6 +16,7 @@ type reachability struct {
 	unreachable []member.Node    // sorted
 	leader      member.Node      // zero = none
 	monitors    []member.Node    // the three lowest reachable Up voters
+	unconfirmed []member.Node    // see findUnconfirmed
 	rows        []*reach.Row     // the non-empty rows; collected when rows or members change
 	brokenLinks brokenlink.Links // see Engine.brokenLinks
 }
@@ -41,7 +42,9 @@ func (e *Engine) updateReachability() {
 	e.reachability.unreachable = unreachable
 	candidates := e.candidates()
 	e.reachability.leader, e.reachability.monitors = candidates.Leader(), candidates.Monitors()
-	if !slices.Equal(former.monitors, e.reachability.monitors) || e.reachability.leader == e.self && !e.peers.TracksAll() {
+	e.reachability.unconfirmed = e.findUnconfirmed()
+	if !slices.Equal(former.monitors, e.reachability.monitors) || !slices.Equal(former.unconfirmed, e.reachability.unconfirmed) ||
+		e.reachability.leader == e.self && !e.peers.TracksAll() {
 		e.chooseTargets()
 	}
 	if former.leader != e.reachability.leader || !slices.Equal(former.unreachable, unreachable) {
@@ -66,6 +69,30 @@ func (e *Engine) findUnreachable() []member.Node {
 		who, present := e.roster().At(n.Address)
 		return n != e.self && who == n && present
 	})
+}
+
+// maxUnconfirmed bounds the heartbeats that a monitor node causes by suspecting everybody.
+const maxUnconfirmed = 5
+
+// findUnconfirmed returns members that this one watches because a monitor node suspects them. Their
+// ring predecessors may be joiners, whose suspicions do not count. With fewer than three monitor
+// nodes a crashed member would then never become unreachable, and would block those joiners.
+func (e *Engine) findUnconfirmed() (nodes []member.Node) {
+	r, present := &e.reachability, e.peers.NumPresent()+1
+	if len(r.monitors) >= leader.Monitors || present <= reach.All || !e.countsAsObserver(e.self) {
+		return nil
+	}
+	for _, row := range r.rows {
+		if !slices.Contains(r.monitors, row.Observer) {
+			continue
+		}
+		for _, n := range row.Accused {
+			if len(nodes) < maxUnconfirmed && n != e.self && r.reachable(n) && e.countsAsObserver(n) {
+				nodes = append(nodes, n)
+			}
+		}
+	}
+	return nodes
 }
 
 // countsAsObserver reports whether the suspicions of n count. This node's own count until its

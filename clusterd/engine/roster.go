@@ -65,6 +65,7 @@ func (e *Engine) chooseTargets() {
 	}
 	e.detector.ChooseTargets(e.peers.NumPresent(), detector.Monitors{
 		Nodes:          e.reachability.monitors,
+		Suspects:       e.reachability.unconfirmed,
 		MemberInterval: e.cfg.Timing.monitorInterval(len(e.views.Decided.Members)),
 		JoinerInterval: e.cfg.Timing.monitorInterval(e.peers.NumPresent() + 1),
 	})

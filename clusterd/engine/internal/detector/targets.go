@@ -10,7 +10,8 @@ import (
 
 // Monitors are the nodes that hear from all in a large cluster.
 type Monitors struct {
-	Nodes []member.Node
+	Nodes    []member.Node
+	Suspects []member.Node // of those nodes, to be watched here too
 	// MemberInterval and JoinerInterval are the heartbeat intervals between a monitor node and a
 	// node that it does not monitor. They differ when a few hundred members have accepted thousands
 	// of joiners. Members keep the interval that their lease length assumes, or nobody could lead;
@@ -28,6 +29,7 @@ func (d *Detector) ChooseTargets(others int, m Monitors) {
 	large := others+1 > reach.All
 	d.addTargets(d.monitored(large), d.cfg.Heartbeat)
 	if large {
+		d.addTargets(m.Suspects, d.cfg.Heartbeat)
 		d.addTargets(m.Nodes, m.interval(d.cfg.Views.Decided.Find(d.cfg.Self)))
 	}
 	monitor := slices.Contains(m.Nodes, d.cfg.Self)
