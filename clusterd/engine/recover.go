@@ -28,10 +28,9 @@ func (e *Engine) recover() error {
 // newBranch moves this node and the members that it hears to a new branch. Nobody has to wait for
 // the leases of the nodes in ended.
 func (e *Engine) newBranch(ended []member.Node) {
-	from := e.id
-	id := member.Identity{Cluster: from.Cluster, Branch: member.NextUID(e.now, from.Branch, e.cfg.Rand.Uint64())}
+	id := member.Identity{Cluster: e.id.Cluster, Branch: member.NextUID(e.now, e.id.Branch, e.cfg.Rand.Uint64())}
 	e.adoptBranch(id, e.survivorView())
-	e.consensus.LeadRecovery(from, ended)
+	e.consensus.LeadRecovery(ended)
 	e.stale.mark(staleLeaderActions)
 }
 
@@ -66,6 +65,7 @@ func (e *Engine) survives(n member.Node) bool {
 // adoptBranch moves this member to another branch. What peers said of views of the former branch is
 // void.
 func (e *Engine) adoptBranch(id member.Identity, v *member.View) {
+	from := e.id
 	e.id = id
 	for _, p := range e.peers.All() {
 		p.Acked, p.Decided, p.Support = 0, 0, time.Time{}
@@ -76,7 +76,7 @@ func (e *Engine) adoptBranch(id member.Identity, v *member.View) {
 	e.hosting = hosting{}
 	e.gossiper.CompareWith(member.Node{})
 	e.lease.Reset()
-	e.consensus.Adopt(v)
+	e.consensus.Adopt(from, v)
 }
 
 // redirectJoiner sends Recovered to a joiner that was accepted on the former branch, and reports

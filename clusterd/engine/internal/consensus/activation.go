@@ -110,7 +110,7 @@ func (c *Consensus) onPoll(from member.Node, q *message.Poll) {
 		case p.Decided >= q.View:
 			vouched = append(vouched, n)
 		default:
-			c.sendCommit(n)
+			c.sendDecided(n)
 		}
 	}
 	if len(vouched) > 0 {
