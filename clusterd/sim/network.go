@@ -87,14 +87,16 @@ func (s *Sim) countReachable(n *node, peers []*node) (count int) {
 // cutOff reports whether the link between two nodes is cut, one way or both.
 func (s *Sim) cutOff(a, b *node) bool { return s.isCut(a.id, b.id) || s.isCut(b.id, a.id) }
 
-// newestViewWith returns the newest decided view that lists node n, nil if none does.
-func (s *Sim) newestViewWith(n *node) *member.View {
-	for _, c := range s.oracle.chains { // order: a UID is in one cluster
-		if v := c.views[len(c.views)-1]; inView(v, n.self) {
-			return v
+// newestViewWith returns the newest decided view that lists node n, nil if none does. A survivor of
+// a recovery is in the last view of each of its branches.
+func (s *Sim) newestViewWith(n *node) (newest *member.View) {
+	var branch member.Identity
+	for id, c := range s.oracle.chains { // order: the greatest is taken
+		if v := c.views[len(c.views)-1]; inView(v, n.self) && (newest == nil || id.Compare(branch) > 0) {
+			newest, branch = v, id
 		}
 	}
-	return nil
+	return newest
 }
 
 func (s *Sim) nodesOf(v *member.View) []*node {
