@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -23,7 +24,8 @@ func (g *group) maybeDelayCommit(msg *raftpb.Message) bool {
 	if mem == nil {
 		return false
 	}
-	mem.commitDelayed = false
+	due := mem.commitDue
+	mem.commitDue = time.Time{}
 	if len(msg.GetEntries()) > 0 || mem.state != tracker.StateReplicate || g.pendingConf.proposed {
 		return false
 	}
@@ -31,23 +33,31 @@ func (g *group) maybeDelayCommit(msg *raftpb.Message) bool {
 		mem.needsProbe = false
 		return false
 	}
-	mem.commitDelayed = msg.GetCommit() >= g.lastIndex // else more is under way, and will be committed
-	if mem.commitDelayed && g.m.flushCommitsAt.IsZero() {
-		g.m.flushCommitsAt = g.m.now.Add(commitDelay)
+	if msg.GetCommit() >= g.lastIndex { // else more is under way, and will be committed
+		mem.commitDue = cmp.Or(due, g.m.now.Add(commitDelay))
+		g.m.flushCommitsAt = cmp.Or(g.m.flushCommitsAt, mem.commitDue)
 	}
 	return true
 }
 
-// flushCommits sends the delayed commit indexes in heartbeats, once they are due.
+// flushCommits sends the delayed commit indexes in heartbeats, once they are due. Recent ones
+// wait for the next flush, so a group with steady writes sends none.
 func (m *Machine) flushCommits() {
 	if m.flushCommitsAt.IsZero() || m.flushCommitsAt.After(m.now) {
 		return
 	}
 	m.flushCommitsAt = time.Time{}
+	soon := m.now.Add(commitDelay / 2)
 	for _, g := range m.leading {
 		for i := range g.members {
-			if mem := &g.members[i]; mem.commitDelayed && mem.peer != nil {
-				mem.commitDelayed, mem.peer.heartbeats = false, append(mem.peer.heartbeats, g)
+			switch mem := &g.members[i]; {
+			case mem.commitDue.IsZero() || mem.peer == nil:
+			case mem.commitDue.After(soon):
+				if m.flushCommitsAt.IsZero() || mem.commitDue.Before(m.flushCommitsAt) {
+					m.flushCommitsAt = mem.commitDue
+				}
+			default:
+				mem.commitDue, mem.peer.heartbeats = time.Time{}, append(mem.peer.heartbeats, g)
 			}
 		}
 	}

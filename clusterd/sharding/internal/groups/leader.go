@@ -42,19 +42,19 @@ type leaderState struct {
 
 // member is another replica, or this one, as its leader sees it.
 type member struct {
-	id            uint64
-	learner       bool
-	peer          *peer // nil for this node
-	match         uint64
-	stalledSince  time.Time // since when it is behind without progress; zero: it is not behind
-	state         tracker.StateType
-	ackedStamp    int64         // of the newest heartbeat that it answered in this term
-	rtt           time.Duration // of that heartbeat
-	leaseStamp    int64         // like ackedStamp, but express heartbeats count too
-	lastAckAt     time.Time     // when the last answer came
-	recovering    bool          // it has lost entries that it acknowledged in this term
-	needsProbe    bool          // it may have missed messages: the next empty append is sent
-	commitDelayed bool          // it does not know yet that the whole log is committed
+	id           uint64
+	learner      bool
+	peer         *peer // nil for this node
+	match        uint64
+	stalledSince time.Time // since when it is behind without progress; zero: it is not behind
+	state        tracker.StateType
+	ackedStamp   int64         // of the newest heartbeat that it answered in this term
+	rtt          time.Duration // of that heartbeat
+	leaseStamp   int64         // like ackedStamp, but express heartbeats count too
+	lastAckAt    time.Time     // when the last answer came
+	recovering   bool          // it has lost entries that it acknowledged in this term
+	needsProbe   bool          // it may have missed messages: the next empty append is sent
+	commitDue    time.Time     // by when it must hear that the whole log is committed; zero: no need
 
 	// A catch-up round ends when the member has the log as it was when the round began (Ongaro's
 	// dissertation, section 4.2.1).

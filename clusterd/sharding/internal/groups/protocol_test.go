@@ -97,6 +97,36 @@ func TestCommitTravelsWithEntries(t *testing.T) {
 	}
 }
 
+// TestSteadyWritesNeedNoCommitHeartbeat: entries that follow soon carry the commit index. Whenever
+// they stop, the follower has it within commitDelay.
+func TestSteadyWritesNeedNoCommitHeartbeat(t *testing.T) {
+	for writes := 30; writes < 42; writes++ {
+		tr := newTestCluster(t, 2, Config{Shards: 1})
+		tr.create(0, 1, 2)
+		tr.run(time.Second)
+		sent, primary := 0, tr.node(1).m
+		tr.drop = func(_, _ uint64) bool { sent++; return false }
+		pass := func(d time.Duration) {
+			for end := tr.now.Add(d); tr.now.Before(end); tr.settle() {
+				if tr.now = tr.now.Add(time.Millisecond); !primary.nextWake().After(tr.now) {
+					primary.Tick(tr.now)
+				}
+			}
+		}
+		for i := range writes {
+			pass(time.Millisecond)
+			tr.step(1, Propose{ID: uint64(i + 1), Level: Quorum, Data: []byte("a=x")})
+			tr.settle()
+		}
+		if sent > 2*(writes+1) { // one regular heartbeat, and the answers
+			t.Errorf("%d packets for %d writes", sent, writes)
+		}
+		if pass(commitDelay); len(tr.node(2).all.Applies) != writes {
+			t.Errorf("the replica has applied %d of %d", len(tr.node(2).all.Applies), writes)
+		}
+	}
+}
+
 func TestLevels(t *testing.T) {
 	// What is acknowledged when 1, 2 and 3 of three nodes can be reached.
 	for _, c := range []struct {
