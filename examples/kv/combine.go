@@ -79,12 +79,15 @@ func (c *combiner) run(to backend, slot uint16, args [][]byte, resp3 bool) batch
 	return b.batch
 }
 
-// gather lets the clients that are ready run, for as long as more of them join. c.mu is held, and
-// released meanwhile.
+// gather lets the clients whose commands have arrived run, for as long as more of them join. c.mu is
+// held, and released meanwhile.
 func (c *combiner) gather(b *sharedBatch) {
 	const usual = 8 // commands
 	b.msg.Words, b.msg.Lengths = slices.Grow(b.msg.Words, usual*len(b.msg.Words)), slices.Grow(b.msg.Lengths, usual)
 	c.open = b
+	c.mu.Unlock()
+	awaitNetpoll()
+	c.mu.Lock()
 	for n := 0; n < len(b.msg.Lengths); {
 		n = len(b.msg.Lengths)
 		c.mu.Unlock()
