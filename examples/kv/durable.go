@@ -188,7 +188,7 @@ func (r *replicated) ask(slot uint16, m kvpb.Command) (wait func() (proto.Messag
 	return func() (proto.Message, error) {
 		answer, err := asked.Result()
 		switch {
-		case errors.Is(err, durable.ErrTooLarge):
+		case errors.Is(err, durable.ErrTooLarge), errors.Is(err, durable.ErrNotDone) && errors.Is(err, actor.ErrNotPortable):
 			return nil, errTooBig
 		case errors.Is(err, durable.ErrDiskFull):
 			return nil, errNoSpace

@@ -386,6 +386,25 @@ func TestProxy(t *testing.T) {
 	})
 }
 
+// TestProxyTooLarge: a command that cannot travel to its slot gets no CLUSTERDOWN, which clients retry.
+func TestProxyTooLarge(t *testing.T) {
+	for _, level := range []string{levelMemory, "quorum"} {
+		withNodes(t, 3, level, true, func(_ *clustertest.Kit, nodes []*testNode) {
+			refused := 0
+			for _, n := range nodes {
+				if got := n.ask("exists " + strings.Repeat("x", 5<<20)); got == "-"+errTooLarge+"\r\n" {
+					refused++
+				} else if got != ":0\r\n" {
+					t.Errorf("%s: got %q", level, got)
+				}
+			}
+			if refused == 0 {
+				t.Errorf("%s: no node refused the command", level)
+			}
+		})
+	}
+}
+
 // TestProxyWait: WAIT knows of what a command with keys of many slots has written.
 func TestProxyWait(t *testing.T) {
 	withNodes(t, 3, "quorum", true, func(_ *clustertest.Kit, nodes []*testNode) {

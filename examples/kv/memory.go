@@ -168,6 +168,8 @@ func askError(err error) error {
 		return nil
 	case errors.Is(err, actor.ErrAnswerLost), errors.Is(err, actor.ErrNodeRemoved):
 		return errUnknown
+	case errors.Is(err, actor.ErrNotPortable): // for a command, only its size can be the reason
+		return errTooBig
 	case errors.As(err, &ask) && !errors.Is(err, context.DeadlineExceeded):
 		return errNotServed
 	}
