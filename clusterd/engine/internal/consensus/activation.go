@@ -44,7 +44,7 @@ func (c *Consensus) maybeActivate() {
 // sendDecided sends the decided view to a node that does not know it. A node that has not followed
 // a recovery yet is on the former branch, and would refuse a plain Commit.
 func (c *Consensus) sendDecided(n member.Node) {
-	r, p := c.proposer.recovery, c.cfg.Peers.Link(n)
+	r, p := c.recovery, c.cfg.Peers.Link(n)
 	switch {
 	case r == nil || p != nil && p.Decided >= r.View.Number:
 		c.sendCommit(n)

@@ -79,6 +79,7 @@ type Consensus struct {
 	views     *viewchain.Chain
 	changedAt time.Time            // when a view was last acknowledged, decided or activated
 	ended     map[member.Node]bool // removed nodes that said that they hold no lease any more; nil = none
+	recovery  *message.Recovered   // what the survivors of a recovery are told until they show that they know; nil = none
 
 	proposer   proposer
 	broadcasts *gossip.Tree[broadcastID, message.Body]

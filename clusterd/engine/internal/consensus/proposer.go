@@ -16,9 +16,8 @@ import (
 
 // proposer is what a node keeps while it leads, or tries to.
 type proposer struct {
-	ballot   proposal.Ballot
-	builder  proposal.Builder
-	recovery *message.Recovered // what the survivors of a recovery are told until they show that they know; nil = none
+	ballot  proposal.Ballot
+	builder proposal.Builder
 
 	confirmedView uint64    // number of the view that all its voters are known to know
 	confirmedAt   time.Time // since when

@@ -16,7 +16,7 @@ func (c *Consensus) RecoveryTerm() member.Term {
 // Adopt takes a recovery view as decided, and drops any proposal in flight. from is the former
 // identity.
 func (c *Consensus) Adopt(from member.Identity, v *member.View) {
-	c.proposer = proposer{recovery: &message.Recovered{From: from, View: v}}
+	c.proposer, c.recovery = proposer{}, &message.Recovered{From: from, View: v}
 	c.views.Promised, c.views.Ballot, c.views.Acked = v.Term, member.Term{}, nil
 	c.Learn(v)
 }
@@ -33,4 +33,4 @@ func (c *Consensus) LeadRecovery(ended []member.Node) {
 
 // Recovery returns the message that announces the last recovery that this node led or followed;
 // nil = none. Followers pass it on, because its leader may lack a link to a survivor.
-func (c *Consensus) Recovery() *message.Recovered { return c.proposer.recovery }
+func (c *Consensus) Recovery() *message.Recovered { return c.recovery }
