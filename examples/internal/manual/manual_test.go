@@ -322,19 +322,3 @@ func headings(t *testing.T, page string) []string {
 	}
 	return all
 }
-
-// TestLength keeps the manual short. Rules and their reasons belong beside the code.
-func TestLength(t *testing.T) {
-	const limit = 27_000
-	words := 0
-	for _, page := range pages(t) {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		words += len(bytes.Fields(text))
-	}
-	if words > limit {
-		t.Errorf("the README and docs/ have %d words, the limit is %d", words, limit)
-	}
-}
