@@ -69,7 +69,11 @@ func (e Envelope) startAsk(ctx context.Context, header map[string]string) (corr 
 	if err != nil {
 		return 0, nil, e.askError(err)
 	}
-	e.send(e.replyTarget(corr), header)
+	from := e.replyTarget(corr)
+	if e.carriesDeadline() {
+		e.setDeadline(ctx, from.pid())
+	}
+	e.send(from, header)
 	return corr, replyCh, nil
 }
 
@@ -197,7 +201,11 @@ func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[st
 		fail(e.askError(err))
 		return
 	}
-	e.send(e.replyTarget(corr), header)
+	from := e.replyTarget(corr)
+	if e.carriesDeadline() && d != forever {
+		SetTimeLeft(from.pid(), d)
+	}
+	e.send(from, header)
 }
 
 // askContinuation is a pending ask of an actor. It is also the message that brings the answer to

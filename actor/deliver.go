@@ -161,7 +161,7 @@ func (s *System) localizeAsker(from *pa.PID) *pa.PID {
 		return from
 	}
 	if corr, ok := strings.CutPrefix(from.Id, askPrefix); ok {
-		return &pa.PID{Address: askAddress, Id: corr}
+		return &pa.PID{Address: askAddress, Id: corr, RequestId: from.RequestId} // with its deadline
 	}
 	return from
 }

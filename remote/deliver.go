@@ -6,6 +6,7 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -165,6 +166,11 @@ const maxLiterals = 256
 func (c *inbound) sender(e *wire.Head) *pa.PID {
 	if e.From.IsZero() {
 		return nil
+	}
+	if e.TimeLeft.Valid {
+		pid := c.newSender(e)
+		actor.SetTimeLeft(pid, e.TimeLeft.Duration())
+		return pid
 	}
 	if e.From.Ref == 0 || len(e.FromAddress.B) > 0 {
 		return c.newSender(e)

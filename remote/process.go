@@ -186,6 +186,9 @@ func (p *peer) setSender(e *wire.Outgoing, sender *pa.PID) {
 	}
 	address, id := p.r.sys.Portable(sender)
 	e.From.S = id
+	if left, ok := actor.TimeLeft(sender); ok {
+		e.SetTimeLeft(left)
+	}
 	switch {
 	case address == p.r.self.Address:
 		p.r.exposeSender(id)

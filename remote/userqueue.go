@@ -239,7 +239,7 @@ func (q *userQueue) addTo(b *batch, e *wire.Outgoing, c class, size int) {
 	n, before := b.names, len(b.buf)
 	numbered := wire.Outgoing{
 		To: internID(n, e.To.S), From: internID(n, e.From.S), FromAddress: n.Text(e.FromAddress.S), Type: n.Text(e.Type.S),
-		Headers: e.Headers, Payload: e.Payload,
+		Headers: e.Headers, TimeLeft: e.TimeLeft, Payload: e.Payload,
 	}
 	b.buf = wire.AppendEnvelope(b.buf, &numbered)
 	q.headCache.Store(n, e, &numbered)

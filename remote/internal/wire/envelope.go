@@ -44,6 +44,7 @@ type Text struct {
 type Outgoing struct {
 	To, FromAddress, From, Type Text
 	Headers                     map[string]string
+	TimeLeft                    TimeLeft
 	Payload                     []byte
 }
 
@@ -76,6 +77,9 @@ func (e *Outgoing) AppendHead(b []byte) []byte {
 	if len(e.Headers) > 0 {
 		b = e.appendHeaders(b)
 	}
+	if e.TimeLeft.Valid {
+		b = e.TimeLeft.append(b)
+	}
 	if len(e.Payload) > 0 {
 		b = protowire.AppendTag(b, envelopePayload, protowire.BytesType)
 		b = protowire.AppendVarint(b, uint64(len(e.Payload)))
@@ -93,15 +97,18 @@ func (e *Outgoing) appendTexts(b []byte) []byte {
 // appendHeaders writes the headers in the order of their keys.
 func (e *Outgoing) appendHeaders(b []byte) []byte {
 	for _, k := range slices.Sorted(maps.Keys(e.Headers)) {
-		v := e.Headers[k]
-		b = protowire.AppendTag(b, envelopeHeaders, protowire.BytesType)
-		b = protowire.AppendVarint(b, uint64(headerSize(k, v)))
-		b = protowire.AppendTag(b, headerKey, protowire.BytesType)
-		b = protowire.AppendString(b, k)
-		b = protowire.AppendTag(b, headerValue, protowire.BytesType)
-		b = protowire.AppendString(b, v)
+		b = appendHeader(b, k, e.Headers[k])
 	}
 	return b
+}
+
+func appendHeader(b []byte, k, v string) []byte {
+	b = protowire.AppendTag(b, envelopeHeaders, protowire.BytesType)
+	b = protowire.AppendVarint(b, uint64(headerSize(k, v)))
+	b = protowire.AppendTag(b, headerKey, protowire.BytesType)
+	b = protowire.AppendString(b, k)
+	b = protowire.AppendTag(b, headerValue, protowire.BytesType)
+	return protowire.AppendString(b, v)
 }
 
 func headerSize(k, v string) int {
@@ -130,6 +137,9 @@ func (e *Outgoing) size() int {
 	n := e.To.size() + e.FromAddress.size() + e.From.size() + e.Type.size()
 	if len(e.Headers) > 0 { // to begin a range over no map costs more than all the rest
 		n += e.headersSize()
+	}
+	if e.TimeLeft.Valid {
+		n += e.TimeLeft.size()
 	}
 	if len(e.Payload) > 0 {
 		n += 1 + protowire.SizeBytes(len(e.Payload))
@@ -181,6 +191,7 @@ func (s ParsedText) IsZero() bool { return s.Ref == 0 && len(s.B) == 0 }
 type Head struct {
 	To, FromAddress, From, Type ParsedText
 	Headers                     map[string]string
+	TimeLeft                    TimeLeft
 }
 
 // Envelope is an envelope that was read. It refers to the frame's body.
@@ -384,6 +395,10 @@ func (h *Head) setHeader(b []byte) error {
 	}
 	if !utf8.Valid(key) || !utf8.Valid(value) {
 		return Malformed("header is not UTF-8")
+	}
+	if string(key) == timeLeftKey {
+		h.TimeLeft = parseTimeLeft(value)
+		return nil
 	}
 	if len(h.Headers) >= MaxHeaders || h.headerBytes()+len(key)+len(value) > MaxHeaderBytes {
 		return Malformed("more than %d headers or %d bytes of them", MaxHeaders, MaxHeaderBytes)
