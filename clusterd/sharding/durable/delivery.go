@@ -272,8 +272,9 @@ func (e *entity) markTaken(t *durablepb.Taken) {
 	e.taken[t.GetShard()] = t.GetNumber()
 }
 
-// undelivered tells of a message that nobody will handle.
+// undelivered reports a send that will never be handled: it is logged, counted and made a dead letter.
 func (s *service) undelivered(to key, m *durablepb.Send, reason error) {
+	s.log.Warn("durable send dropped", "to", to.describe(s.sys), "type", m.GetType(), "error", reason)
 	s.shell.setStatus(func(s *Status) { s.Undelivered++ })
 	msg, err := decode(event{m.GetType(), m.GetData()})
 	if err != nil {
@@ -285,6 +286,14 @@ func (s *service) undelivered(to key, m *durablepb.Send, reason error) {
 
 // durable tells whether a receiver is a durable entity.
 func (k key) durable() bool { return k.kind != "" }
+
+// describe returns a receiver's name for the log.
+func (k key) describe(sys *actor.System) string {
+	if k.durable() {
+		return k.kind + "/" + k.id
+	}
+	return withCluster(k.id, sys.Name())
+}
 
 // pid is the address of a receiver, nil if it has none in this system.
 func (k key) pid(sys *actor.System) *pa.PID {

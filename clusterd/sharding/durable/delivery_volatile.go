@@ -67,7 +67,7 @@ func (h *home) handleAskResult(m askResult, now time.Time) {
 		h.abandon(p, m.send, m.err)
 	default:
 		if now.Sub(time.Unix(0, m.send.GetSince())) >= warnAfter && now.Sub(p.began) >= warnAfter {
-			h.svc.log.Warn("message of another entity waits", "to", withCluster(p.to.id, h.svc.sys.Name()), "error", m.err)
+			h.svc.log.Warn("message of another entity waits", "to", p.to.describe(h.svc.sys), "error", m.err)
 		}
 		if !errors.Is(m.err, actor.ErrTimeout) { // else the repeat is scheduled
 			p.ackTimeout = 0

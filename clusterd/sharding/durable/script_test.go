@@ -1,9 +1,13 @@
 package durable_test
 
 import (
+	"context"
+	"time"
+
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
 )
@@ -40,4 +44,10 @@ func (s *scripted) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
 func askKit(k *durabletest.Kit, kind durable.Kind[*wrapperspb.Int64Value], id string, m int64) (int64, error) {
 	answer, err := durable.Ask[*wrapperspb.Int64Value](k.Context(), kind.Ref(k.System(), id).With(wrapperspb.Int64(m)))
 	return answer.GetValue(), err
+}
+
+// askNumber asks an entity for a number, and waits for the reply until the timeout.
+func askNumber(ref actor.Ref[*wrapperspb.Int64Value], m int64, timeout time.Duration) (int64, error) {
+	reply, err := durable.Ask[*wrapperspb.Int64Value](context.Background(), ref.With(wrapperspb.Int64(m)).Within(timeout))
+	return reply.GetValue(), err
 }

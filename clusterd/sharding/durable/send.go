@@ -25,8 +25,8 @@ import (
 // must host a new durable kind before entities send to it.
 //
 // What the receiver's behavior returns as an error, or a message that it does not accept,
-// is not repeated: it is a dead letter, and counts in [Status]. So is what is for an actor
-// without a name that has stopped, and what waits for a day for a kind that nobody hosts,
+// is not repeated: it is logged at WARN, counted in [Status] and made a dead letter. So is what is
+// for an actor without a name that has stopped, and what waits for a day for a kind that nobody hosts,
 // for a program that knows its type, for a receiver that cannot start or has too many timers, or for
 // an actor that is not durable. If such an actor fails with context.Canceled, it gets the message again.
 // So what it passes to Fail after its context has ended must wrap that error.

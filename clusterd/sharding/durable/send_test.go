@@ -1,6 +1,8 @@
 package durable_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -123,4 +125,27 @@ func TestRepeatedSendStartsNobody(t *testing.T) {
 			k.T.Errorf("got the entity %q, %v, want none", e.ID, err)
 		}
 	})
+}
+
+func TestDroppedSendIsLogged(t *testing.T) {
+	payer := fanOut(func(int64) (string, string) { return "bank", "" })
+	refuses := script{receive: func(*durable.Context, *int64, int64) error { return errors.New("account closed") }}.kind("bank")
+	wantsText := Journal
+	wantsText.Name = "bank"
+	timesOut := actor.NewKind("bank", func(string) actor.Behavior[any] {
+		return actor.Func(func(c *actor.Context[any], _ any) error { c.Fail(context.DeadlineExceeded); return nil })()
+	})
+	for reason, services := range map[string][]clusterd.Service{
+		"account closed":    {oneShard(1, payer, refuses)},
+		"accepts":           {oneShard(1, payer, wantsText)},
+		"deadline exceeded": {oneShard(1, payer), sharding.Host(timesOut)},
+	} {
+		t.Run(reason, func(t *testing.T) {
+			runLogged(t, 1, func(k *clustertest.Kit, log *warningLog) {
+				durable.Ref(k.Node(1), payer, "ada").Tell(wrapperspb.Int64(1))
+				time.Sleep(time.Second)
+				log.wantOne(k.T, "durable send dropped", "bank/0", "google.protobuf.Int64Value", reason)
+			}, services...)
+		})
+	}
 }
