@@ -79,6 +79,7 @@ func (sh *shell) handleView(now time.Time, v viewChanged) {
 		c.hosts = append(c.hosts, h)
 	}
 	sh.refuseDuplicates()
+	sh.planner.noteHosts(now, before, c.hosts)
 	sh.forgetStores(v.Members)
 	sh.dropIfGivenUp()
 	if !slices.Equal(c.hosts, before) {

@@ -22,6 +22,7 @@ type planInput struct {
 	complete  [][]slots.Node      // the copies that are whole, by shard
 	healthy   []slots.Node        // hosts that are there and whose disks are well
 	unhealthy map[slots.Node]bool // those whose disks are full or slow
+	missing   []slots.Node        // members that are gone, and keep their place for Config.Rebuild
 
 	standby map[slots.Node]bool
 }
@@ -121,17 +122,17 @@ func (c planInput) staying(unit, whole []slots.Node) (stay []slots.Node) {
 	return stay
 }
 
-// avoidUnhealthyDisks moves planned new copies away from hosts whose disk is full or slow. Such a host keeps
-// the complete copies that it has.
-func (c planInput) avoidUnhealthyDisks(units [][]slots.Node) [][]slots.Node {
-	if len(c.unhealthy) == 0 {
+// avoidUnfitHosts moves planned new replicas away from hosts that are missing, or whose disk is full
+// or slow. Such a host keeps the complete replicas that it has.
+func (c planInput) avoidUnfitHosts(units [][]slots.Node) [][]slots.Node {
+	if len(c.unhealthy)+len(c.missing) == 0 {
 		return units
 	}
 	units, copies := slices.Clone(units), countCopies(units)
 	for shard, u := range units {
 		u = slices.Clone(u)
 		for i, n := range u {
-			if !c.unhealthy[n] || slices.Contains(c.complete[shard], n) {
+			if !c.unhealthy[n] && !slices.Contains(c.missing, n) || slices.Contains(c.complete[shard], n) {
 				continue
 			}
 			if other := substitute(c.apart(slices.Concat(u[:i], u[i+1:])), u, c.complete[shard], copies); other != "" {

@@ -20,7 +20,7 @@ func TestSubstituteForAFullDiskKeepsZonesApart(t *testing.T) {
 	c := zoned("a1", "a2", "b1", "c1", "c2")
 	c.healthy, c.unhealthy = c.healthy[:4], map[slots.Node]bool{"c2": true}
 	c.complete = [][]slots.Node{{"a1", "b1"}}
-	got := c.avoidUnhealthyDisks([][]slots.Node{{"a1", "b1", "c2"}})[0]
+	got := c.avoidUnfitHosts([][]slots.Node{{"a1", "b1", "c2"}})[0]
 	if want := []slots.Node{"a1", "b1", "c1"}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

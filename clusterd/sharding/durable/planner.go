@@ -22,7 +22,8 @@ import (
 // more. New copies that take long to fill are waited for during a third of the time that
 // the host has; then those who have everything go on without them.
 
-// planner is the coordinator's memory. Another coordinator begins without one.
+// planner is the coordinator's memory. Another coordinator begins without one, except that every
+// host records when others disappear.
 type planner struct {
 	nextRowBroadcast time.Time            // when rows are told again
 	number           uint64               // of the newest plan
@@ -72,6 +73,30 @@ func (p *planner) pin(shard int, to uint64) {
 	p.pins[shard] = to
 }
 
+// noteHosts records which hosts have disappeared between two views. Every host does so, or
+// Config.Rebuild would start over with each new coordinator.
+func (p *planner) noteHosts(now time.Time, before, after []host) {
+	for _, h := range before {
+		p.missingSince(now, h.id)
+	}
+	for _, h := range after {
+		if !h.leaving {
+			delete(p.goneSince, h.id)
+		}
+	}
+}
+
+// missingSince returns when a host was first missed, which may be now.
+func (p *planner) missingSince(now time.Time, id uint64) time.Time {
+	if p.goneSince == nil {
+		p.goneSince = map[uint64]time.Time{}
+	}
+	if _, ok := p.goneSince[id]; !ok {
+		p.goneSince[id] = now
+	}
+	return p.goneSince[id]
+}
+
 // replan makes a plan if this node is the coordinator. It runs periodically.
 func (sh *shell) replan(now time.Time) {
 	coordinator, ok := sh.membership.coordinator()
@@ -80,8 +105,12 @@ func (sh *shell) replan(now time.Time) {
 	if other { // this node does not see the end of what has begun
 		p.leavingSince, p.mixedSince, p.noPrimarySince = time.Time{}, time.Time{}, time.Time{}
 	}
-	if other || sh.machine == nil || !sh.svc.node.MayAct() {
+	if sh.machine == nil || !sh.svc.node.MayAct() { // it may miss the return of a host
 		p.goneSince, p.units = nil, nil
+		return
+	}
+	if other {
+		p.units = nil
 		return
 	}
 	if !sh.bootstrap.settled { // as at the start of each view, which must not put off Config.Rebuild
@@ -169,7 +198,7 @@ func (sh *shell) plan(now time.Time) []groups.PlanRow {
 	if sh.planner.units == nil && now.Sub(sh.planner.noPrimarySince) < rebalanceGrace {
 		among.keepInPlace(units, current)
 	}
-	units = among.ensurePrimaryCandidate(among.avoidUnhealthyDisks(units), sh.svc.cfg.Replicas, able)
+	units = among.ensurePrimaryCandidate(among.avoidUnfitHosts(units), sh.svc.cfg.Replicas, able)
 	newest, leads := sh.newestVersionHosts(now), map[slots.Node]int{}
 	for _, u := range units {
 		if len(u) > 0 {
@@ -253,18 +282,12 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 	if sh.planner.units != nil {
 		current = sh.planner.units // whom the plan has left out already is not missed
 	}
-	if sh.planner.goneSince == nil {
-		sh.planner.goneSince = map[uint64]time.Time{}
-	}
 	for n := range holders(current) { // order: sorted below
 		if present[n] {
 			continue
 		}
 		id := idOfNode(n)
-		since, ok := sh.planner.goneSince[id]
-		if !ok {
-			since, sh.planner.goneSince[id] = now, now
-		}
+		since := sh.planner.missingSince(now, id)
 		long, left := now.Sub(since) >= sh.svc.cfg.Rebuild, sh.membership.byID[id].leaving || sh.planner.departed[id]
 		switch {
 		case long && left, sh.membership.replaced(id): // it is not expected back
@@ -273,6 +296,7 @@ func (sh *shell) candidates(now time.Time, current [][]slots.Node) (among planIn
 		default:
 			h, seen := sh.membership.byID[id]
 			among.members = append(among.members, slots.Member{Node: n, Zone: h.zone})
+			among.missing = append(among.missing, n)
 			among.unseen = among.unseen || !seen
 		}
 	}
