@@ -15,6 +15,8 @@ import (
 // Kind.Remember start without a message; after a pause if two sends for them fail within a
 // second. A timer that has failed, and that Started sets for at once, waits a second. A message
 // that Started sends to its own entity waits half a second after the one before has failed.
+//
+// A large [Sourced] that refuses a message before Persist is started again on the same behavior.
 type Starter interface {
 	// Started may do what Receive may. An error leaves the entity as it was, and is
 	// what the asker gets whose message has started it. If it deletes an entity that has
@@ -160,9 +162,8 @@ func (h *home) ensureStarted(e *entity, m *call) bool {
 	return e.fault != nil || e.started && h.MayAct()
 }
 
-// restart gives an entity a fresh behavior, and queues its start if it always runs.
-func (h *home) restart(e *entity) {
-	h.newBehavior(e)
+// queueStart queues the next start of an entity, if it always runs.
+func (h *home) queueStart(e *entity) {
 	if e.alwaysRuns() && !h.svc.cfg.without.restart {
 		h.starts.add(e.kind, e.key)
 		h.self.Tell(wake{})

@@ -64,18 +64,17 @@ func (h *home) isOwnSend(e *entity, t *durablepb.Taken) bool {
 	return own
 }
 
-// restartAfterSend is restart, after a pause if another send has just failed.
-func (h *home) restartAfterSend(e *entity, t *durablepb.Taken) {
+// queueStartAfterSend is queueStart, after a pause if another send has just failed.
+func (h *home) queueStartAfterSend(e *entity, t *durablepb.Taken) {
 	b, now := e.ensureBackoff(), time.Now()
 	if h.isOwnSend(e, t) {
 		b.pausedUntil = now.Add(minResendBackoff) // when the outbox sends it again
 	}
 	again := now.Sub(b.sendFailedAt) < retryDelay
 	if b.sendFailedAt = now; !again || !e.alwaysRuns() {
-		h.restart(e)
+		h.queueStart(e)
 		return
 	}
-	h.newBehavior(e)
 	w := &h.starts
 	if w.failed = append(w.failed, e.key); w.retryAt.IsZero() {
 		w.retryAt = now.Add(retryDelay)

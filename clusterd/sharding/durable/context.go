@@ -34,6 +34,8 @@ type Context struct {
 	diskFull     bool   // the disks are full
 	unchanged    bool   // said to be unchanged
 	deleted      bool
+	persisted    bool               // Persist was called, successfully or not
+	refused      bool               // the handler returned an error, or was never called
 	timers       []*durablepb.Timer // set or cancelled
 	sends        []*durablepb.Send
 	taken        *durablepb.Taken // set if the message is a send of another entity
@@ -72,8 +74,8 @@ func (c *Context) Context() context.Context { return c.home.ctx }
 
 // Reply answers the asker. The first answer wins. Without an asker it is dropped. A protobuf
 // message of a [Stateful] is copied when Receive returns, so it may be the state or a part of it.
-// Any other answer is not copied, and must not change any more. Only a protobuf message, a string
-// or a []byte reaches an asker on another node.
+// Any other answer is not copied, and must not change any more. A caller on another node can receive a
+// protobuf message, a string, a []byte, or a type that has a codec such as remote.JSON.
 func (c *Context) Reply(answer any) {
 	if c.from != nil {
 		c.out = append(c.out, output{to: c.from, answer: answer})
@@ -159,6 +161,7 @@ func (c *Context) CheckSpace() error {
 // Persist applies an event to a [Sourced] and stores it. An error of Apply undoes
 // the whole message if Receive returns it.
 func (c *Context) Persist(ev proto.Message) error {
+	c.persisted = true
 	s, ok := c.entity.behavior.(Sourced)
 	if !ok {
 		return fmt.Errorf("durable: %T is not Sourced", c.entity.behavior)

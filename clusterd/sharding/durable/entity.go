@@ -19,7 +19,7 @@ type entity struct {
 	rec         *record           // the state with all that was proposed
 	fault       error             // why there is no behavior
 	parts       parts             // of its snapshot that are still to be proposed
-	skipped     int               // size of its last snapshot if that was not stored, see usefulSnapshot
+	snapshotAt  int               // the size of rec below which no snapshot is attempted, see usefulSnapshot
 	lastSeq     uint64            // its newest command
 	draftIndex  int               // the place of its newest change in that
 	taken       map[uint32]uint64 // by shard: the last message that it has taken, of those in commands
@@ -66,12 +66,35 @@ func (h *home) updateLRU(e *entity) {
 
 // newBehavior gives an entity a fresh behavior with the state that was proposed last.
 func (h *home) newBehavior(e *entity) {
-	e.started, e.skipped = false, 0
+	e.started, e.snapshotAt = false, 0
 	h.guardOnGoroutine(&Context{entity: e}, func() { e.fault = e.construct() }, func(reason any) { e.fault = fmt.Errorf("panic: %v", reason) })
 	if e.fault != nil {
 		h.svc.log.Error("entity cannot start", "kind", e.key.kind, "id", e.key.id, "error", e.fault)
 		e.fault = fmt.Errorf("%w: %w", ErrNotDone, e.fault)
 	}
+}
+
+// A record within these limits is cheap to restore.
+const (
+	cheapEvents = 64
+	cheapBytes  = 64 << 10
+)
+
+// rollBack returns an entity to its state before a failed message. It has to start again.
+//
+// The state of a Sourced follows from its events, so a refusal before Persist leaves nothing to
+// undo, and the shard need not wait for a replay. Where a replay is cheap it is done regardless,
+// which also discards what the handler has changed outside Apply.
+func (h *home) rollBack(c *Context) {
+	e := c.entity
+	_, stateful := e.behavior.(Stateful)
+	_, sourced := e.behavior.(Sourced)
+	costly := e.rec != nil && (len(e.rec.events) > cheapEvents || len(e.rec.state)+e.rec.bytes > cheapBytes)
+	if sourced && !stateful && costly && c.refused && !c.persisted {
+		e.started = false
+		return
+	}
+	h.newBehavior(e)
 }
 
 func (e *entity) construct() (err error) {

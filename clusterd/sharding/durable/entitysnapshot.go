@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/bits"
@@ -41,48 +42,57 @@ const (
 // third of the record. An entity that only grows is thus not written and sent twice. It is measured
 // again when its record is twice that snapshot, so it takes no more room than if that had been stored.
 // It is also measured once after each start, which has read all of it anyway.
-func (e *entity) usefulSnapshot(b Sourced, more []*durablepb.Event) ([]byte, error) {
+//
+// After a failure, the next attempt waits until the record has grown by a quarter.
+func (c *Context) usefulSnapshot(b Sourced) []byte {
+	e := c.entity
 	stored := e.rec.size(e.key)
-	for _, ev := range more {
+	for _, ev := range c.events {
 		stored += len(ev.Type) + len(ev.Data)
 	}
-	if stored < 2*e.skipped {
-		return nil, nil
+	if stored < e.snapshotAt {
+		return nil
 	}
 	limit := max(partBytes, stored-stored/3)
 	if e.rec == nil || e.rec.state == nil {
 		limit = math.MaxInt // without a first one, the next is due after every start
 	}
-	state, size, err := snapshotOf(b, limit)
-	if e.skipped = 0; state == nil {
-		e.skipped = size
+	state, size, ok := c.trySnapshot(b, limit)
+	switch {
+	case !ok:
+		e.snapshotAt = stored + stored/4
+	case state == nil:
+		e.snapshotAt = 2 * size
+	default:
+		e.snapshotAt = 0
 	}
-	return state, err
+	return state
 }
 
 // changeSourced puts a snapshot in place of all events, if one is due. A large snapshot
 // goes along with this message's events and those of the next ones, part by part, so
 // that no command is larger than a message between nodes may be, and no message of
 // the entity waits for all of it.
-func (c *Context) changeSourced(b Sourced, ch *durablepb.Change) error {
+func (c *Context) changeSourced(b Sourced, ch *durablepb.Change) {
 	e, size := c.entity, partBytes
 	for _, ev := range c.events {
 		size += len(ev.Type) + len(ev.Data) + eventCost
 	}
 	switch {
 	case size > maxCommand:
-		return nil // the next one has room
+		return // the next one has room
 	case c.diskFull:
-		return c.compactOnFullDisk(b, ch)
+		c.compactOnFullDisk(b, ch)
+		return
 	}
 	if len(c.parts.rest) == 0 && e.snapshotDue(c.events) {
-		state, err := e.usefulSnapshot(b, c.events)
+		state := c.usefulSnapshot(b)
 		if state == nil {
-			return err
+			return
 		}
 		if len(state) <= partBytes {
 			ch.Events, ch.Replace, ch.State = nil, true, state
-			return nil
+			return
 		}
 		ch.First, c.parts = true, parts{state, len(c.events)}
 		if e.rec != nil {
@@ -90,21 +100,20 @@ func (c *Context) changeSourced(b Sourced, ch *durablepb.Change) error {
 		}
 	}
 	c.parts.next(ch)
-	return nil
 }
 
 // compactOnFullDisk has a snapshot take the place of all events while the disk is full, where that frees
 // at least what it takes. It must be whole at once: parts of many entities would take the
 // room that is left, and give none back before the last of them. It looks at each of the first
 // events, since one may delete most of the state, and later after an eighth to a quarter more.
-func (c *Context) compactOnFullDisk(b Sourced, ch *durablepb.Change) error {
+func (c *Context) compactOnFullDisk(b Sourced, ch *durablepb.Change) {
 	rec := c.entity.rec
 	if rec == nil {
-		return nil
+		return
 	}
 	n := len(rec.events)
 	if every := max(1, 1<<bits.Len(uint(n))/8); n/every == (n+len(c.events))/every {
-		return nil
+		return
 	}
 	room := int64(partBytes)
 	if g := c.home.svc.shell.diskStats.Load(); g != nil && g.space != (store.Space{}) {
@@ -114,12 +123,11 @@ func (c *Context) compactOnFullDisk(b Sourced, ch *durablepb.Change) error {
 	if c.home.svc.shell.disks[c.home.shard].critical.Load() {
 		shrink = 16 // the log grows by it until the shard's own snapshot
 	}
-	state, _, err := snapshotOf(b, min((len(rec.state)+rec.bytes)/shrink, int(room)))
+	state, _, _ := c.trySnapshot(b, min((len(rec.state)+rec.bytes)/shrink, int(room)))
 	if state != nil {
 		ch.Events, ch.Replace, ch.State, c.parts = nil, true, state, parts{}
-		c.entity.skipped = 0
+		c.entity.snapshotAt = 0
 	}
-	return err
 }
 
 // parts is a snapshot on its way into the log.
@@ -143,12 +151,28 @@ func (p *parts) next(ch *durablepb.Change) {
 	}
 }
 
+// trySnapshot calls snapshotOf and logs any failure. A snapshot only saves space, so the message
+// succeeds without one, and its events are stored.
+func (c *Context) trySnapshot(b Sourced, limit int) (state []byte, size int, ok bool) {
+	var err error
+	onGoroutine(func() {
+		guard(func() { state, size, err = snapshotOf(b, limit) }, func(reason any) { err = c.home.panicked(c, reason) })
+	})
+	if err != nil {
+		c.home.svc.log.Warn("cannot take a snapshot; the entity keeps its events", "kind", c.Kind(), "id", c.ID(), "error", err)
+	}
+	return state, size, err == nil
+}
+
 // snapshotOf is a Sourced's state in the form in which it is stored. Beyond limit it returns only
 // the size.
 func snapshotOf(b Sourced, limit int) (state []byte, size int, err error) {
 	m, err := b.Snapshot()
 	if err != nil {
 		return nil, 0, fmt.Errorf("durable: snapshot: %w", err)
+	}
+	if m == nil {
+		return nil, 0, errors.New("durable: Snapshot returned nil")
 	}
 	name := m.ProtoReflect().Descriptor().FullName() + "\x00"
 	if size = len(name) + proto.Size(m); size > limit {

@@ -10,12 +10,10 @@ import (
 // test's FailNow does. It is not mailbox.ErrGoexit, with which an entity could panic.
 var errGoexit = errors.New("runtime.Goexit was called")
 
-// guard calls code of an entity, and then failed if that has not returned.
-func (h *home) guard(c *Context, f func(), failed func(reason any)) {
-	h.handling.Store(c)
+// guard calls f, and then failed if f has panicked or called runtime.Goexit.
+func guard(f func(), failed func(reason any)) {
 	returned := false
 	defer func() {
-		h.handling.Store(nil)
 		if r := recover(); !returned {
 			failed(cmp.Or(r, any(errGoexit)))
 		}
@@ -24,10 +22,22 @@ func (h *home) guard(c *Context, f func(), failed func(reason any)) {
 	returned = true
 }
 
-// guardOnGoroutine is guard on a goroutine of its own. Nothing stops runtime.Goexit, and the home may
-// be in the midst of other work.
-func (h *home) guardOnGoroutine(c *Context, f func(), failed func(reason any)) {
+// onGoroutine calls f on a new goroutine and waits for it, so that runtime.Goexit does not end the caller.
+func onGoroutine(f func()) {
 	var call sync.WaitGroup
-	call.Go(func() { h.guard(c, f, failed) })
+	call.Go(f)
 	call.Wait()
+}
+
+// guard calls code of an entity, which the shell names in the log if it blocks.
+func (h *home) guard(c *Context, f func(), failed func(reason any)) {
+	guard(func() {
+		defer h.handling.Store(h.handling.Swap(c))
+		f()
+	}, failed)
+}
+
+// guardOnGoroutine is guard for a home that is in the middle of other work.
+func (h *home) guardOnGoroutine(c *Context, f func(), failed func(reason any)) {
+	onGoroutine(func() { h.guard(c, f, failed) })
 }

@@ -98,7 +98,8 @@ func (h *home) invoke(e *entity, m *call) {
 		h.newBehavior(e)
 		e.started = e.fault == nil
 	case c.deleted:
-		h.restart(e)
+		h.newBehavior(e)
+		h.queueStart(e)
 	}
 }
 
@@ -155,6 +156,7 @@ func (h *home) panicked(c *Context, reason any) error {
 
 func (c *Context) receive(msg any) (ch *durablepb.Change, err error) {
 	if msg, err = c.unwrap(msg); err != nil {
+		c.refused = true
 		return nil, err
 	}
 	call := c.entity.receive
@@ -162,6 +164,7 @@ func (c *Context) receive(msg any) (ch *durablepb.Change, err error) {
 		call = func(c *Context, _ any) error { return c.entity.behavior.(Starter).Started(c) }
 	}
 	if err := cmp.Or(call(c, msg), c.fault); err != nil {
+		c.refused = true
 		return nil, probeError(err)
 	}
 	if answer, wanted := actor.Acknowledgement(c.from); wanted {
@@ -179,19 +182,19 @@ func (h *home) undo(c *Context, m *call, err error) {
 		h.holdForNextRun(m)
 		return
 	}
+	h.rollBack(c)
 	switch msg := m.msg.(type) {
-	case startEntity:
-		h.newBehavior(c.entity) // its caller tries again, after a pause
+	case startEntity: // its caller tries again, after a pause
 		c.entity.fault = fmt.Errorf("%w: it cannot start: %w", ErrNotDone, err)
 		h.svc.log.Warn("durable entity cannot start", "kind", c.Kind(), "id", c.ID(), "error", err)
 	case timerFired:
-		h.restart(c.entity)
+		h.queueStart(c.entity)
 		h.timerFailed(c, msg, err)
 	case incomingSend:
-		h.restartAfterSend(c.entity, msg.taken)
+		h.queueStartAfterSend(c.entity, msg.taken)
 		h.sendFailed(c, msg, err)
 	default:
-		h.restart(c.entity)
+		h.queueStart(c.entity)
 		if m.from == nil || errors.As(err, new(*wrongType)) {
 			h.svc.sys.DeadLetter(c.entity.key.pid(h.svc.sys), m.from, m.msg, err)
 			return

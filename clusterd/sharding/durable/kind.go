@@ -41,11 +41,16 @@ type Stateful interface {
 // Sourced is a behavior whose state follows from events, which it passes to
 // [Context.Persist]. It stores what is added rather than all of it: for states
 // that are large. Snapshots take the place of old events, so it keeps no history.
+//
+// Change the state only in Apply and Restore. If Receive returns an error without having called
+// Persist, an entity with more than 64 stored events or 64 KiB keeps its behavior instead of
+// replaying its events.
 type Sourced interface {
 	// Apply changes the state by an event, and does nothing else: it is called
 	// for a new event, and again whenever the entity is restored.
 	Apply(event proto.Message) error
-	// Snapshot returns the state, which takes the place of all events so far.
+	// Snapshot returns the state, which takes the place of all events so far. If it fails or
+	// returns nil, that is logged, the events stay stored, and it is called again later.
 	Snapshot() (proto.Message, error)
 	// Restore is called before any Apply with what Snapshot returned, unless
 	// there never was one.

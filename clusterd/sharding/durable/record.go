@@ -303,7 +303,8 @@ func (c *Context) changeState() (*durablepb.Change, error) {
 			return nil, nil
 		}
 		ch := &durablepb.Change{Kind: c.Kind(), Id: c.ID(), Events: c.events}
-		return ch, c.changeSourced(b, ch)
+		c.changeSourced(b, ch)
+		return ch, nil
 	}
 	return nil, nil
 }
