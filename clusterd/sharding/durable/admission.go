@@ -1,6 +1,11 @@
 package durable
 
-import "github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+import (
+	"slices"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+)
 
 // This file is admission control: when a home takes up more work, and what waits meanwhile.
 
@@ -51,11 +56,29 @@ func (k *kind) lane() int {
 	return defaultLane
 }
 
+// admitWaiting admits queued calls for one time slice.
+func (h *home) admitWaiting() {
+	defer func() { // also if a behavior calls runtime.Goexit
+		if h.calls.reschedule() {
+			h.self.Tell(callsWaiting{})
+		}
+	}()
+	for slice := (timeSlice{}); slice.next(); {
+		m := h.calls.pop()
+		if m == nil {
+			return
+		}
+		h.admit(m)
+		h.flush()
+		h.awaitAccepted()
+	}
+}
+
 // admit handles a message now, queues it, or refuses it.
 func (h *home) admit(m *call) {
 	switch lane := m.kind.lane(); {
 	case len(h.backlog[lane]) == 0 && !h.busy(lane):
-		h.handle(m)
+		h.serve(m)
 	case len(h.backlog[lane]) < maxBacklog:
 		h.backlog[lane] = append(h.backlog[lane], m)
 	case !h.atLimit(lane): // the node's budget only delays messages
@@ -89,10 +112,14 @@ func (h *home) dueWorkGoesFirst() bool {
 	return h.dueWorkWentFirst
 }
 
-// drainBacklog handles waiting messages while there is room.
+// drainBacklog handles waiting messages while there is room, for one time slice per lane.
 func (h *home) drainBacklog() {
 	for lane := range h.backlog {
-		for len(h.backlog[lane]) > 0 && !h.busy(lane) {
+		for slice := (timeSlice{}); len(h.backlog[lane]) > 0 && !h.busy(lane); {
+			if !slice.next() {
+				h.resumeLater()
+				break
+			}
 			h.handleOldest(lane)
 		}
 		if len(h.backlog[lane]) == 0 {
@@ -105,5 +132,21 @@ func (h *home) handleOldest(lane int) {
 	next := h.backlog[lane][0]
 	h.backlog[lane][0] = nil
 	h.backlog[lane] = h.backlog[lane][1:]
-	h.handle(next)
+	h.serve(next)
+}
+
+// serve handles a call whose turn has come, or drops it if it has expired. An unfinished call returns
+// to the front of the backlog.
+func (h *home) serve(m *call) {
+	h.calls.release(m)
+	if m.kind.dropExpired {
+		if left, ok := actor.TimeLeft(m.from); ok && left <= 0 {
+			return
+		}
+	}
+	if !h.handle(m) {
+		lane := m.kind.lane()
+		h.backlog[lane] = slices.Insert(h.backlog[lane], 0, m)
+		h.resumeLater()
+	}
 }

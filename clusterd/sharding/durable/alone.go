@@ -163,8 +163,8 @@ func (a *Alone) State(kind, id string, into proto.Message) (bool, error) {
 func (a *Alone) Timers(kind, id string) map[string]time.Time {
 	due := map[string]time.Time{}
 	if rec := a.svc.shell.replica(0).get(key{kind, id}); rec != nil {
-		for _, t := range rec.timers {
-			due[t.name] = time.Unix(0, t.due)
+		for _, t := range slices.Backward(rec.timers) { // a due timer hides its successor
+			due[t.publicName()] = time.Unix(0, t.due)
 		}
 	}
 	return due

@@ -9,14 +9,16 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Starter is a behavior that has something to do when it starts: before its first message,
-// and again, on a fresh behavior, after its primary has changed, after an error has undone a
-// message, and when it is needed after Config.Idle. Entities of Kind.Always and
-// Kind.Remember start without a message; after a pause if two sends for them fail within a
-// second. A timer that has failed, and that Started sets for at once, waits a second. A message
-// that Started sends to its own entity waits half a second after the one before has failed.
+// Starter is an optional interface of behaviors. Started is called before the first message. It is
+// called again on a new behavior after a change of primary, after passivation, and after an error has
+// undone a message. A large [Sourced] that refuses a message before Persist is started again on the
+// same behavior. Entities of Kind.Always and Kind.Remember start without a message.
 //
-// A large [Sourced] that refuses a message before Persist is started again on the same behavior.
+// Three delays keep Started and a failing message from causing each other in a tight loop:
+//
+//   - If Started sets a timer that has just failed to fire immediately, it fires after a second.
+//   - If a message that Started sent to its own entity fails, the next one waits half a second.
+//   - If two sends to an always-running entity fail within a second, its next start is delayed.
 type Starter interface {
 	// Started may do what Receive may. An error leaves the entity as it was, and is
 	// what the asker gets whose message has started it. If it deletes an entity that has
@@ -65,7 +67,6 @@ func (w *startQueue) add(k *kind, keys ...key) {
 }
 
 const (
-	startBatch      = 100
 	minStartBackoff = 10 * time.Millisecond
 	maxStartBackoff = 10 * time.Second
 )
@@ -110,9 +111,13 @@ func (h *home) startQueued(c *actor.Context[any]) {
 		w.failed, w.retryAt = nil, time.Time{}
 	}
 	for lane := range w.ready {
-		for n := 0; h.run != 0 && len(w.ready[lane]) > 0; n++ {
-			if n == startBatch || h.busy(lane) || !h.MayAct() {
-				h.wakeAt(c, now.Add(minStartBackoff)) // others have their turn
+		for slice := (timeSlice{}); h.run != 0 && len(w.ready[lane]) > 0; {
+			if !slice.next() {
+				h.resumeLater()
+				break
+			}
+			if h.busy(lane) || !h.MayAct() {
+				h.wakeAt(c, now.Add(minStartBackoff))
 				break
 			}
 			k := w.ready[lane][0]
@@ -134,7 +139,7 @@ func (h *home) startQueued(c *actor.Context[any]) {
 
 // start starts an always-running entity, and reports whether that is done.
 func (h *home) start(k key, now time.Time) bool {
-	m := &call{h.svc.kinds[k.kind], k.id, startEntity{}, nil, now, nil}
+	m := &call{kind: h.svc.kinds[k.kind], id: k.id, msg: startEntity{}, when: now}
 	if !h.entity(m).alwaysRuns() {
 		return true // deleted meanwhile
 	}
@@ -157,7 +162,7 @@ func (h *home) ensureStarted(e *entity, m *call) bool {
 	} else if _, starts := m.msg.(startEntity); starts {
 		return true
 	} else {
-		h.handle(&call{m.kind, m.id, startEntity{}, nil, m.when, nil})
+		h.handle(m.derive(startEntity{}))
 	}
 	return e.fault != nil || e.started && h.MayAct()
 }

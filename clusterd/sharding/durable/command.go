@@ -52,6 +52,7 @@ func (h *home) propose(e *entity, level Level, ch *durablepb.Change) error {
 		return fmt.Errorf("%w: a change of %d bytes, the limit is %d", ErrTooLarge, size, maxCommand)
 	}
 	e.rec = e.rec.applyInPlace(ch)
+	h.forgetTimerFailures(e.key, ch)
 	if h.supersedes(e, ch) {
 		h.draft.size -= proto.Size(h.draft.Changes[e.draftIndex])
 	}

@@ -198,8 +198,10 @@ type incomingSend struct {
 }
 
 // handleDelivery handles the sends in a packet, skips duplicates, and confirms them once they are
-// committed. It stops at the first that cannot be taken now: the sender repeats from there.
-func (h *home) handleDelivery(m *call, d *durablepb.Delivery) {
+// committed. It stops at the first that cannot be taken now: the sender repeats from there. If it
+// returns false it is called again, and skips what it has taken like any duplicate.
+func (h *home) handleDelivery(m *call, d *durablepb.Delivery) (finished bool) {
+	var slice timeSlice
 	e := h.entity(m)
 	last, number := max(h.rep.lastTaken(d.GetShard(), e.key), e.taken[d.GetShard()]), uint64(0)
 	if e.rec == nil && h.svc.cfg.without.memory {
@@ -214,7 +216,9 @@ func (h *home) handleDelivery(m *call, d *durablepb.Delivery) {
 			if h.isOwnSend(e, t) && time.Now().Before(e.backoff.pausedUntil) {
 				break
 			}
-			h.handle(&call{m.kind, m.id, incomingSend{s, t}, nil, m.when, nil})
+			if !slice.next() || !h.handle(m.derive(incomingSend{s, t})) {
+				return false
+			}
 			if e.taken[d.GetShard()] != s.GetNumber() {
 				break
 			}
@@ -225,10 +229,11 @@ func (h *home) handleDelivery(m *call, d *durablepb.Delivery) {
 		answer := &durablepb.Confirmed{Kind: e.key.kind, Id: e.key.id, Number: number}
 		if h.svc.cfg.without.committed {
 			h.svc.answer(m.from, answer)
-			return
+			return true
 		}
 		h.hold(e, Quorum, m, 0, []output{{to: m.from, answer: answer}})
 	}
+	return true
 }
 
 // sendFailed decides on a send whose handling has failed. After a transient error it is repeated. If

@@ -33,6 +33,10 @@ func onGoroutine(f func()) {
 func (h *home) guard(c *Context, f func(), failed func(reason any)) {
 	guard(func() {
 		defer h.handling.Store(h.handling.Swap(c))
+		if c.home != nil { // not for Context.Then, which is called while outputs are being released
+			h.loan.offer()
+			defer h.loan.reclaim()
+		}
 		f()
 	}, failed)
 }

@@ -15,34 +15,55 @@ import (
 
 // This file is what a home does with one message.
 
-// handle lets an entity handle a message.
-func (h *home) handle(m *call) {
+// handle lets an entity handle a message. It returns false if it has done only a part of the work,
+// such as an overdue timer that precedes the message, and must be called again. Starts and timers
+// always finish.
+func (h *home) handle(m *call) (finished bool) {
 	if h.interrupted() {
 		h.holdForNextRun(m)
-		return
+		return true
 	}
 	// The lease is checked by the real clock: this node may have been stopped for a while.
 	if h.run == 0 || !h.MayAct() {
 		h.returnToRouter(m)
-		return
+		return true
+	}
+	if m.timerLimit == 0 {
+		m.timerLimit = h.lastTimerSeq + 1
 	}
 	if d, ok := m.msg.(*durablepb.Delivery); ok {
-		h.handleDelivery(m, d) // before Started, which a repeated message must not call
-		return
+		return h.handleDelivery(m, d) // before Started, which a repeated message must not call
 	}
 	e := h.entity(m)
 	if e.fault == nil && !h.ensureStarted(e, m) {
-		h.handle(m)
-		return
+		return h.handle(m)
 	}
 	if e.fault != nil {
 		h.reject(m, e.fault)
-		h.retryTimerLater(m.msg)
+		h.retryTimersLater()
 		h.expireAtFaulty(e, m.msg)
 		h.passivate(e)
-		return
+		return true
+	}
+	switch msg := m.msg.(type) {
+	case startEntity:
+	case timerFired:
+		if !h.isArmed(e, msg.timer) { // Started has cancelled it
+			return true
+		}
+	default:
+		if t := h.overdueTimer(e, m); t != nil {
+			h.invoke(e, m.derive(timerFired{t}))
+			return false
+		}
 	}
 	h.invoke(e, m)
+	return true
+}
+
+// derive returns an internal call to the same entity, which is made on behalf of m.
+func (m *call) derive(msg any) *call {
+	return &call{kind: m.kind, id: m.id, msg: msg, when: m.when, timerLimit: m.timerLimit}
 }
 
 // interrupted reports whether the run has ended, and the home has yet to read of that.
@@ -106,6 +127,7 @@ func (h *home) invoke(e *entity, m *call) {
 // reject fails a message that no behavior has seen. Its asker gets the error; without one it is a
 // dead letter.
 func (h *home) reject(m *call, err error) {
+	h.calls.release(m)
 	switch m.msg.(type) {
 	case startEntity, timerFired, incomingSend: // it comes again
 	default:

@@ -31,6 +31,8 @@ type home struct {
 	svc   *service
 	shard int
 	self  actor.Ref[any]
+	calls callQueue
+	loan  loan
 
 	// Owned by the actor.
 	rep   *replica
@@ -97,8 +99,8 @@ type alarms struct {
 	alarmAt      time.Time // what alarmTimer is set for; zero = it is not set
 	timerRetryAt time.Time // when to try timers again whose messages could not be handled; zero = none
 
-	parked          []*timer // that are due, of kinds whose lane has no room
-	unstoredRetries []*timer // to be tried again, and not in the shard's state: see timer.renewed
+	parked       []*timer                        // that are due, of kinds whose lane has no room
+	failedTimers map[key]map[string]timerFailure // by entity and name: timers that wait for another attempt
 
 	cannotStart map[key]bool // entities whose other timers wait for the retry too
 }
@@ -135,26 +137,29 @@ type call struct {
 	when time.Time // it came to this node
 
 	header map[string]string
+
+	reserved bool // it counts toward Kind.MaxQueue
+
+	// timerLimit is one more than the number of the last timer that was set when the home first
+	// looked at this call, and zero before that. See overdueTimer.
+	timerLimit uint64
 }
 
-// UnwrapMessage implements actor.WrappedMessage.
-func (m *call) UnwrapMessage() (to, from *pa.PID, msg any) {
-	return entityPID(m.kind.name, m.id), m.from, m.msg
-}
-
-// Messages of a home beside calls.
+// The signals in a home's mailbox.
 type (
 	wake  struct{}
 	alarm struct{}
 	sweep struct{}
 
-	gathered    struct{}
-	retryStarts struct{}
+	callsWaiting struct{}
+	gathered     struct{}
+	retryStarts  struct{}
 )
 
 // SuppressDeadLetter implements actor.DeadLetterSuppression.
-func (wake) SuppressDeadLetter()     {}
-func (gathered) SuppressDeadLetter() {}
+func (wake) SuppressDeadLetter()         {}
+func (callsWaiting) SuppressDeadLetter() {}
+func (gathered) SuppressDeadLetter()     {}
 
 func newHome(svc *service, shard int) (*home, error) {
 	h := &home{svc: svc, shard: shard, running: running{live: map[key]*entity{}, lru: list.New()}}
@@ -172,14 +177,28 @@ func (h *home) MayAct() bool { return h.svc.mayServe(h.shard) }
 // Take gets a message from the router. Any goroutine.
 func (h *home) Take(kind, id string, msg any, since time.Time) {
 	_, m, from := pa.UnwrapEnvelope(msg)
-	h.self.Tell(&call{h.svc.kinds[kind], id, m, from, since, headerOf(msg)})
+	c := &call{kind: h.svc.kinds[kind], id: id, msg: m, from: from, when: since, header: headerOf(msg)}
+	switch signal, err := h.calls.push(c); {
+	case err == actor.ErrStopped:
+		h.dropStopped(c)
+	case err != nil:
+		h.reject(c, err)
+	case signal:
+		h.self.Tell(callsWaiting{})
+	}
+}
+
+// dropStopped makes a call a dead letter, like a message in the mailbox of any actor that has stopped.
+func (h *home) dropStopped(m *call) {
+	h.svc.sys.DeadLetter(entityPID(m.kind.name, m.id), m.from, m.msg, actor.ErrStopped)
 }
 
 // returnToRouter lets the router look for the shard's next home.
 func (h *home) returnToRouter(m *call) {
+	h.calls.release(m)
 	switch m.msg.(type) {
 	case timerFired:
-		h.retryTimerLater(m.msg)
+		h.retryTimersLater()
 		return
 	case startEntity, incomingSend: // the start queue, or the sender, repeats it
 		return
@@ -201,8 +220,8 @@ func (h *home) returnToRouter(m *call) {
 // runtime.Goexit fails it, after which the home is in order. It resumes after any failure.
 func (h *home) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
-	case *call:
-		h.admit(m)
+	case callsWaiting:
+		h.admitWaiting()
 	case wake:
 		h.applyUpdates()
 		if h.dueWorkGoesFirst() {
@@ -237,11 +256,14 @@ func (h *home) Receive(c *actor.Context[any], m any) error {
 }
 
 // Stopped ends the context of the run with the node, whose process may live on, and refuses the
-// backlog.
+// calls that wait.
 func (h *home) Stopped(*actor.Context[any], error) {
 	h.cancel()
 	for _, m := range slices.Concat(h.backlog[:]...) {
 		h.reject(m, ErrStopped)
+	}
+	for _, m := range h.calls.close() {
+		h.dropStopped(m)
 	}
 }
 
@@ -305,6 +327,7 @@ func (h *home) beginRun(t runChange) {
 	h.rep.trackReceivers()
 	h.queueAlwaysRunning()
 	h.deliveries, h.lastSendNumber, h.lastTimerSeq, h.parked = deliveries{byReceiver: map[key]*destination{}}, 0, 0, nil
+	h.failedTimers = nil
 	h.asked, h.reached = [levels]uint64{}, [levels]uint64{}
 	term := t.run
 	if h.svc.cfg.without.term {
@@ -316,9 +339,7 @@ func (h *home) beginRun(t runChange) {
 	h.cancelIfRunEnded()
 }
 
-// endRun discards the run. Commands that the log had accepted may commit or not, so their askers get
-// ErrUnknownOutcome. The others never will and had no outputs yet, so the next run handles their
-// messages again, here or elsewhere.
+// endRun discards the run.
 func (h *home) endRun() {
 	if h.run == 0 {
 		return
@@ -326,6 +347,17 @@ func (h *home) endRun() {
 	h.cancel()
 	h.run, h.ended = 0, time.Now()
 	h.rep.untrackReceivers()
+	h.charge(-h.cost)
+	h.inflight, h.bytes, h.draft, h.snapshotting = nil, 0, draft{}, nil
+	clear(h.live)
+	h.lru.Init()
+	h.returnUnfinished()
+}
+
+// returnUnfinished disposes of the messages of a run that has ended. Commands that the log had
+// accepted may commit or not, so their callers get ErrUnknownOutcome. The others never will and had no
+// outputs yet, so the next run handles their messages again, here or elsewhere.
+func (h *home) returnUnfinished() {
 	var again []held
 	for l := range h.held {
 		for _, x := range h.held[l] {
@@ -337,10 +369,7 @@ func (h *home) endRun() {
 		}
 		h.held[l] = nil
 	}
-	h.charge(-h.cost)
-	h.waiting, h.inflight, h.bytes, h.draft, h.snapshotting = 0, nil, 0, draft{}, nil
-	clear(h.live)
-	h.lru.Init()
+	h.waiting = 0
 	slices.SortFunc(again, func(a, b held) int { return cmp.Compare(a.order, b.order) })
 	for _, x := range again {
 		h.returnToRouter(x.call)

@@ -56,6 +56,20 @@ func newStillHome(t *testing.T) *home {
 	return h
 }
 
+// deliverTo has a home receive a signal, or a call by way of its queue.
+func deliverTo(t *testing.T, h *home, m any) {
+	t.Helper()
+	if c, ok := m.(*call); ok {
+		if _, err := h.calls.push(c); err != nil {
+			t.Fatal(err)
+		}
+		m = callsWaiting{}
+	}
+	if err := h.Receive(nil, m); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // sum adds what it is told: what is negative at All, else at the level of its kind.
 type sum struct{ wrapperspb.Int64Value }
 
@@ -122,7 +136,7 @@ func TestAcceptedWakesOnlyWhoWaits(t *testing.T) {
 		h.sweepScheduled = true // so Receive needs no actor
 		receive := func(n int) {
 			for range n {
-				_ = h.Receive(nil, &call{kind: k, id: "a", msg: int64(1)}) // it returns no errors
+				deliverTo(t, h, &call{kind: k, id: "a", msg: int64(1)})
 			}
 		}
 		receive(c.before)
@@ -149,7 +163,7 @@ func TestBusyShardGathers(t *testing.T) {
 	}
 	receive := func(msgs ...any) (changes []int) {
 		for _, m := range msgs {
-			_ = h.Receive(nil, m) // it returns no errors
+			deliverTo(t, h, m)
 		}
 		for _, p := range h.svc.shell.inbox.Take() {
 			changes = append(changes, len(p.(proposal).cmd.Changes))
@@ -298,12 +312,13 @@ func TestAllHoldsUpNobodyElse(t *testing.T) {
 	if h.seq != before+1 {
 		t.Error("a message at Quorum waits for those at All")
 	}
-	h.submit()
-	h.advance(progress{accepted: h.seq, applied: h.seq, quorum: h.seq, all: h.seq})
-	h.drainBacklog()
-	h.submit()
-	h.advance(progress{accepted: h.seq, applied: h.seq, quorum: h.seq, all: h.seq})
-	h.drainBacklog()
+	for range 2 {
+		h.submit()
+		h.advance(progress{accepted: h.seq, applied: h.seq, quorum: h.seq, all: h.seq})
+		for len(h.backlog[allLane]) > 0 && !h.busy(allLane) { // each call is one time slice
+			h.drainBacklog()
+		}
+	}
 	if len(h.backlog[allLane]) > 0 || h.live[key{all.name, "a"}].behavior.(*sum).Value != maxHeldAll+1 {
 		t.Error("the messages at All were not handled once the member was back")
 	}

@@ -81,6 +81,19 @@ type Kind[M any] struct {
 	Always []string
 	// Remember keeps every entity that has a state running, like those of Always.
 	Remember bool
+	// DropExpiredAsks skips an ask whose caller's deadline has passed while it waited, so that a
+	// shard recovers quickly from overload. It does not make retries safe: an ask that has timed out
+	// may still have been handled. By default every ask is handled.
+	DropExpiredAsks bool
+	// MaxQueue is the number of messages of this kind that may wait in one shard, whose entities
+	// share a queue. Beyond it an ask fails with [ErrFull], and a tell becomes a dead letter. Timers
+	// and messages of [Context.Send] do not count, and are never lost to it. Zero means no limit.
+	MaxQueue int
+	// RetryTimers keeps a timer whose handler returns an error or panics, and fires it again until
+	// it succeeds, is cancelled or is set again. The delay doubles from a second to a minute, and
+	// starts over on a new primary. Other messages are handled meanwhile. By default a timer that
+	// fails is logged and removed.
+	RetryTimers bool
 }
 
 // NewKind returns a Kind with the default level.
@@ -134,8 +147,13 @@ func (k Kind[M]) kind() (*kind, error) {
 		return nil, fmt.Errorf("kind %q: Always: %w", k.Name, ErrBadID)
 	case k.SnapshotEvery < 0:
 		return nil, fmt.Errorf("kind %q: SnapshotEvery %d must not be negative", k.Name, k.SnapshotEvery)
+	case k.MaxQueue < 0:
+		return nil, fmt.Errorf("kind %q: MaxQueue %d must not be negative", k.Name, k.MaxQueue)
 	}
-	out := &kind{name: k.Name, level: k.Level, snapshotEvery: k.SnapshotEvery, remember: k.Remember, always: map[string]bool{}}
+	out := &kind{
+		name: k.Name, level: k.Level, snapshotEvery: k.SnapshotEvery, remember: k.Remember, always: map[string]bool{},
+		dropExpired: k.DropExpiredAsks, maxQueue: k.MaxQueue, retryTimers: k.RetryTimers,
+	}
 	for _, id := range k.Always {
 		out.always[id] = true
 	}
@@ -161,6 +179,9 @@ type kind struct {
 	name          string
 	level         Level
 	snapshotEvery int
+	dropExpired   bool
+	maxQueue      int
+	retryTimers   bool
 
 	always   map[string]bool // by id
 	remember bool

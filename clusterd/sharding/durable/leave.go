@@ -13,6 +13,7 @@ type leave struct {
 	reported  bool
 	view      uint64 // the first one in which this node leaves
 
+	requestedAt   time.Time
 	handedOverAt  time.Time
 	lastMessageAt time.Time // for an entity, from another node or back from a home
 }
@@ -45,12 +46,26 @@ func (sh *shell) reportDrained(now time.Time) {
 		return
 	}
 	if sh.machine != nil && (!sh.diskStalled() || sh.neededForQuorum()) {
-		if _, others := sh.membership.coordinator(); others && (sh.planner.seenView < l.view || !sh.handedOver() || l.lingers(now)) {
+		if _, others := sh.membership.coordinator(); others && (sh.planner.seenView < l.view || !sh.handedOver() || sh.awaitsHomes(now) || l.lingers(now)) {
 			return
 		}
 	}
 	l.reported = true
 	sh.svc.node.Drained(serviceName)
+}
+
+// awaitsHomes reports whether the leave should wait for a slow behavior, whose message is forwarded
+// when it returns. The last fifth of the leave timeout is kept for leaving in order without it.
+func (sh *shell) awaitsHomes(now time.Time) bool {
+	if limit := sh.svc.timing.Leave; now.Sub(sh.leaving.requestedAt) >= limit-limit/5 {
+		return false
+	}
+	for i := range sh.locals {
+		if h := sh.locals[i].home; h != nil && h.hasUnfinished() {
+			return true
+		}
+	}
+	return false
 }
 
 // neededForQuorum tells whether a group with a replica here has no majority among the hosts that stay.

@@ -44,8 +44,8 @@ func TestNilPointerAsAnError(t *testing.T) {
 		durabletest.Run(t, func(k *durabletest.Kit) {
 			kind.Ref(k.System(), "{a}Restore").Tell(wrapperspb.Int64(1))
 			k.Restart()
-			if _, err := askKit(k, kind, "{a}"+method, 1); err == nil {
-				k.Errorf("%s: got no error", method)
+			if _, err := askKit(k, kind, "{a}"+method, 1); (err != nil) != (method == "Restore") {
+				k.Errorf("%s: got %v; a message needs Restore, but no snapshot", method, err)
 			}
 			if _, err := askKit(k, kind, "{a}other", 1); err != nil {
 				k.Errorf("after %s another entity of the shard fails: %v", method, err)

@@ -1,6 +1,7 @@
 package durable_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -10,11 +11,11 @@ import (
 )
 
 func TestSecondCrashDoesNotDelayRebuild(t *testing.T) {
-	const first, observer, rebuild = 6, 5, 10 * time.Second
-	for name, second := range map[string]int{"coordinator": 1, "other host": 3} {
-		t.Run(name, func(t *testing.T) {
-			clustertest.Run(t, 6, hosts(new(disks), durable.Config{Shards: 64, Expect: 6, Rebuild: rebuild}), func(k *clustertest.Kit) {
-				settled(k, 3, 1, 2, 3, 4, 5, 6)
+	const first, observer, rebuild = 7, 6, 10 * time.Second
+	for second := 1; second < observer; second++ { // node 1 is the coordinator
+		t.Run(fmt.Sprint("node ", second), func(t *testing.T) {
+			clustertest.Run(t, 7, hosts(new(disks), durable.Config{Shards: 64, Expect: 7, Rebuild: rebuild}), func(k *clustertest.Kit) {
+				settled(k, 3, 1, 2, 3, 4, 5, 6, 7)
 				holds := func(r durable.Row, node int) bool {
 					return r.Primary == k.Address(node) || slices.Contains(r.Replicas, k.Address(node))
 				}

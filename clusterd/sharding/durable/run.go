@@ -50,27 +50,6 @@ func (sh *shell) setLost(shard int, since time.Time) {
 	}
 }
 
-// blockedWarnAfter is for how long a behavior may keep the other entities of its shard waiting
-// before the log names it.
-const blockedWarnAfter = time.Second
-
-// warnBlocked names behaviors that wait, for an answer or a lock: nothing else would tell why
-// their shards stand still.
-func (sh *shell) warnBlocked(now time.Time) {
-	for shard := range sh.lead { // order: each is for itself
-		l := &sh.locals[shard]
-		if l.home == nil {
-			continue
-		}
-		switch c := l.home.handling.Load(); {
-		case c != l.handling:
-			l.handling, l.since = c, now
-		case c != nil && now.Sub(l.since) >= blockedWarnAfter:
-			sh.svc.log.Warn("a durable entity keeps its shard waiting", "kind", c.Kind(), "id", c.ID())
-		}
-	}
-}
-
 // beginRun lets the home start, once nothing of an earlier run is under way in this
 // term: it reads the shard's state as it is applied.
 func (sh *shell) beginRun(shard int) {

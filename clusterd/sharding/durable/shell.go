@@ -262,7 +262,7 @@ func (sh *shell) step(now time.Time, item any) {
 	case transferRequest:
 		in.done <- sh.handleTransfer(now, in)
 	case leaving:
-		sh.leaving = leave{requested: true, view: sh.membership.view}
+		sh.leaving = leave{requested: true, requestedAt: now, view: sh.membership.view}
 		sh.nextPeriodic = now
 	case removed:
 		sh.leaving, sh.planner.seenView = leave{}, 0
@@ -310,7 +310,7 @@ func (sh *shell) tick(now time.Time) {
 		sh.rebroadcastIfDue(now)
 		sh.reportHealth(now)
 		sh.manageSpace(now)
-		sh.warnBlocked(now)
+		sh.checkBlocked(now)
 		sh.replan(now)
 		sh.reportDrained(now)
 	}

@@ -184,8 +184,8 @@ func TestEntitySnapshotsSpareCriticalDisks(t *testing.T) {
 		sh.disks[0].critical.Store(tt.critical)
 		c := &Context{home: &home{svc: &service{shell: sh}}, entity: &entity{rec: &record{bytes: 100_000}}, events: make([]*durablepb.Event, 1)}
 		var ch durablepb.Change
-		if err := c.compactOnFullDisk(sizedState{bytes: tt.bytes}, &ch); err != nil || ch.Replace != tt.want {
-			t.Errorf("%+v: snapshot %v, %v", tt, ch.Replace, err)
+		if c.compactOnFullDisk(sizedState{bytes: tt.bytes}, &ch); ch.Replace != tt.want {
+			t.Errorf("%+v: snapshot %v", tt, ch.Replace)
 		}
 	}
 }

@@ -2,16 +2,15 @@ package durable
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 	"unicode/utf8"
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 )
@@ -32,12 +31,14 @@ func (c *Context) After(d time.Duration, name string, msg proto.Message) error {
 // primary's clock. The timer is stored with what this message changes: it outlives its
 // node, and one that is due while nothing runs is handled as soon as the shard has a
 // primary again. It is handled at least once, and its removal is stored with its message's changes.
-// If the handler returns an error, the error is logged and the changes are undone, but the timer is
-// still removed.
+// If the handler fails, the error is logged, its changes are undone, and the timer is removed
+// unless the kind has RetryTimers. A timer that is due when a message for its entity arrives gets
+// one attempt before that message.
 //
-// An entity has one timer of each name: a new one takes the place of the old one. Delete
-// removes them all. If a timer starts its entity, and [Starter] sets that name for later, the
-// due message still comes, unless the primary is lost just then.
+// An entity has one timer of each name: a new one replaces the old one. Delete removes them all.
+// In [Starter.Started], At does not replace a timer that is due. That timer fires first, and the new
+// one then takes its place; if the new one is due as well, only the old one fires. To discard a
+// due timer, call [Context.Cancel] first.
 //
 // Errors: [ErrNotFinalized]; [ErrFull] with 1000 timers of the entity, or a million of
 // its shard, and then this message is undone; one for a message that cannot be stored.
@@ -58,7 +59,15 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 		c.fault = err
 		return err
 	}
-	if e := c.entity; !e.started && e.backoff != nil { // in Started
+	c.removeTimer(name + successorSuffix)
+	switch e := c.entity; {
+	case e.started: // the other cases are in Started
+	case c.hasDueTimer(name):
+		if !t.After(time.Now()) {
+			return nil
+		}
+		name += successorSuffix
+	case e.backoff != nil:
 		t = e.backoff.due(name, t)
 	}
 	c.home.lastTimerSeq++
@@ -67,6 +76,34 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data,
 	})
 	return nil
+}
+
+// successorSuffix marks the name of a timer that Started has set while one of that name was due. Both
+// are stored, so a crash loses neither. The commit that removes the due timer gives its name to the
+// successor. A successor is otherwise an ordinary timer, which earlier releases read and fire.
+const successorSuffix = "\x00next"
+
+func isSuccessor(name string) bool { return strings.HasSuffix(name, successorSuffix) }
+
+// publicName returns the name that the behavior has given to the timer.
+func (t *timer) publicName() string { return strings.TrimSuffix(t.name, successorSuffix) }
+
+// hasDueTimer reports whether a stored timer is due, and this message has not changed it.
+func (c *Context) hasDueTimer(name string) bool {
+	t, ok := c.entity.rec.timer(name)
+	return ok && t.due <= time.Now().UnixNano() &&
+		!slices.ContainsFunc(c.timers, func(o *durablepb.Timer) bool { return o.GetName() == name })
+}
+
+// endTimer returns the changes that remove a timer after it has fired, and promote its successor.
+func (r *record) endTimer(name string) []*durablepb.Timer {
+	next, ok := r.timer(name + successorSuffix)
+	if !ok {
+		return []*durablepb.Timer{{Name: name}}
+	}
+	promoted := next.message()
+	promoted.Name = name
+	return []*durablepb.Timer{promoted, {Name: next.name}}
 }
 
 // errTimers is the ErrFull of an entity that has all its timers. That may last for ever.
@@ -79,7 +116,7 @@ func (c *Context) checkTimerLimits(name string) error {
 	if _, old := rec.timer(name); !old && c.home.rep.timerCount() >= maxPending {
 		return ErrFull
 	}
-	if rec.timerCount()+c.timerDelta >= maxTimers && !c.hasTimer(name) {
+	if n := rec.timerCount() + c.timerDelta; n >= maxTimers && !c.hasTimer(name) && n-rec.successorCount() >= maxTimers {
 		return errTimers
 	}
 	return nil
@@ -108,14 +145,20 @@ func nanos(t time.Time) int64 {
 }
 
 // Cancel removes the timer of a name, if there is one. Its message does not come any more.
-func (c *Context) Cancel(name string) { c.setTimer(&durablepb.Timer{Name: name}) }
+func (c *Context) Cancel(name string) {
+	c.removeTimer(name)
+	c.removeTimer(name + successorSuffix)
+}
+
+func (c *Context) removeTimer(name string) { c.setTimer(&durablepb.Timer{Name: name}) }
 
 // setTimer records that this message sets or cancels a timer. The last call for a name counts.
 func (c *Context) setTimer(t *durablepb.Timer) {
-	if c.hasTimer(t.GetName()) {
+	counts := !isSuccessor(t.GetName())
+	if counts && c.hasTimer(t.GetName()) {
 		c.timerDelta--
 	}
-	if t.GetSeq() != 0 {
+	if counts && t.GetSeq() != 0 {
 		c.timerDelta++
 	}
 	c.timers = slices.DeleteFunc(c.timers, func(o *durablepb.Timer) bool { return o.GetName() == t.GetName() })
@@ -140,10 +183,6 @@ type timer struct {
 	due      int64
 	run, seq uint64 // tell it from others of this name
 	msg      event
-
-	// renewed marks one that is not stored: its message was due when Started set its name for later.
-	// It has the run and seq of that later timer, which does not end with this message.
-	renewed bool
 }
 
 func newTimer(k key, t *durablepb.Timer) *timer {
@@ -164,6 +203,16 @@ func (r *record) timerCount() int {
 		return 0
 	}
 	return len(r.timers)
+}
+
+// successorCount returns how many of them are successors, which do not count toward maxTimers.
+func (r *record) successorCount() (n int) {
+	for i := range r.timerCount() {
+		if isSuccessor(r.timers[i].name) {
+			n++
+		}
+	}
+	return n
 }
 
 // timer returns the one of a name.
@@ -264,157 +313,3 @@ func (r *replica) requeueFiring() {
 	}
 	clear(r.firing)
 }
-
-// timerFired is the message of a timer that is due.
-type timerFired struct{ *timer }
-
-const (
-	timerBatch        = 100                    // in a row, before other messages have their turn
-	retryDelay        = time.Second            // after a timer's message could not be handled
-	leasePollInterval = 100 * time.Millisecond // while there is no lease
-	maxAlarmDelay     = time.Minute            // somebody may set the clock, or the machine sleep
-)
-
-// fireDueTimers fires due timers while there is room, and sets the alarm for the next one.
-func (h *home) fireDueTimers(c *actor.Context[any]) {
-	if h.run == 0 {
-		return
-	}
-	now := time.Now()
-	for n := 0; !h.busy(defaultLane); n++ { // else the shell wakes the home when there is room
-		if n == timerBatch {
-			h.notify(func(*updates) {}) // go on behind what is in the mailbox
-			return
-		}
-		if !h.MayAct() {
-			h.wakeAt(c, now.Add(leasePollInterval))
-			return
-		}
-		if h.timerRetryDue(now) {
-			owed := h.unstoredRetries
-			h.timerRetryAt, h.parked, h.unstoredRetries = time.Time{}, nil, nil
-			h.cannotStart = nil
-			h.rep.requeueFiring()
-			for _, t := range owed {
-				h.fire(t, now)
-			}
-			continue
-		}
-		if len(h.parked) > 0 && !h.busy(allLane) {
-			t := h.parked[0]
-			h.parked = h.parked[1:]
-			h.fire(t, now)
-			continue
-		}
-		t, next := h.rep.popDueTimer(now)
-		if t == nil {
-			h.wakeAt(c, next)
-			h.wakeAt(c, h.timerRetryAt)
-			return
-		}
-		h.fire(t, now)
-	}
-}
-
-// timerRetryDue reports whether to try the failed timers again. Those that were due before the retry go
-// first: the failed ones return to the front of the heap, and may take all the time until the next retry.
-func (h *home) timerRetryDue(now time.Time) bool {
-	return !h.timerRetryAt.IsZero() && !now.Before(h.timerRetryAt) && !h.rep.hasTimerBefore(h.timerRetryAt)
-}
-
-// wakeAt sets the alarm, unless it is set for an earlier time.
-func (h *home) wakeAt(c *actor.Context[any], at time.Time) {
-	if at.IsZero() || !h.alarmAt.IsZero() && !at.Before(h.alarmAt) {
-		return
-	}
-	h.alarmTimer.Stop()
-	h.alarmAt, h.alarmTimer = at, c.After(min(max(0, time.Until(at)), maxAlarmDelay), alarm{})
-}
-
-// fire handles a timer's message, unless that timer was cancelled or set anew since.
-func (h *home) fire(t *timer, now time.Time) {
-	k := h.svc.kinds[t.key.kind]
-	if k == nil {
-		h.svc.log.Warn("message of a timer failed", "kind", t.key.kind, "id", t.key.id, "timer", t.name, "error", errNoKind(t.key.kind))
-		return // a program that hosts it comes with another primary
-	}
-	m := &call{k, t.key.id, timerFired{t}, nil, now, nil}
-	if h.busy(k.lane()) {
-		if t.renewed {
-			h.retryTimerLater(m.msg) // it is not in the heap, and a retry drops what is parked
-		} else {
-			h.parked = append(h.parked, t)
-		}
-		return
-	}
-	if h.cannotStart[t.key] {
-		h.retryTimerLater(m.msg)
-		return
-	}
-	e := h.entity(m)
-	set, ok := e.rec.timer(t.name)
-	if ok = ok && set.run == t.run && set.seq == t.seq; ok && e.fault == nil {
-		h.ensureStarted(e, m)
-		set, ok = e.rec.timer(t.name) // Started may have cancelled it
-		if ok && (t.renewed || set.due > max(t.due, time.Now().UnixNano())) {
-			m.msg = timerFired{&timer{key: t.key, name: t.name, due: t.due, run: set.run, seq: set.seq, msg: t.msg, renewed: true}}
-		}
-	}
-	if ok || h.svc.cfg.without.arming {
-		h.handle(m)
-	}
-	if ok && e.fault != nil {
-		if h.cannotStart == nil {
-			h.cannotStart = map[key]bool{}
-		}
-		h.cannotStart[t.key] = true
-	}
-}
-
-// unwrap decodes the message of a timer or a send. It also removes that timer, or marks that send as
-// taken, as part of this message's change.
-func (c *Context) unwrap(msg any) (any, error) {
-	var stored event
-	switch m := msg.(type) {
-	case timerFired:
-		if !m.renewed {
-			c.Cancel(m.name)
-		}
-		stored = m.msg
-	case incomingSend:
-		c.taken = m.taken
-		stored = event{m.GetType(), m.GetData()}
-	default:
-		return msg, nil
-	}
-	opened, err := decode(stored)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errUnreadable, err)
-	}
-	return opened, nil
-}
-
-// retryTimerLater schedules a retry of the timers that could not be handled. It keeps an earlier
-// schedule, or a series of failures would put the retry off for ever.
-func (h *home) retryTimerLater(msg any) {
-	if t, ok := msg.(timerFired); ok && t.renewed {
-		h.unstoredRetries = append(h.unstoredRetries, t.timer)
-	}
-	if h.timerRetryAt.IsZero() {
-		h.timerRetryAt = time.Now().Add(retryDelay)
-	}
-}
-
-// timerFailed ends a timer whose message the behavior has refused. One whose change could not be stored,
-// or whose type is unknown, is retried.
-func (h *home) timerFailed(c *Context, t timerFired, err error) {
-	c.entity.ensureBackoff().timerFailed(t.name, time.Now())
-	end := &durablepb.Change{Kind: t.key.kind, Id: t.key.id, Timers: []*durablepb.Timer{{Name: t.name}}}
-	if transient(err) || errors.Is(err, errUnreadable) || !t.renewed && h.propose(c.entity, c.level, end) != nil {
-		h.retryTimerLater(t)
-	}
-	h.svc.log.Warn("message of a timer failed", "kind", t.key.kind, "id", t.key.id, "timer", t.name, "error", err)
-}
-
-// errUnreadable: this program does not know the type of a stored message.
-var errUnreadable = errors.New("durable: a stored message cannot be read")

@@ -59,3 +59,52 @@ func testTimersWithoutStart(t *testing.T, entities, timers int64) {
 		}
 	}, kind)
 }
+
+func TestRetryTimers(t *testing.T) {
+	const read, set, tick, cancel = 0, 1, 2, 3
+	for _, end := range []string{"success", "restart", "cancel"} {
+		t.Run(end, func(t *testing.T) {
+			var healthy atomic.Bool
+			var attempts atomic.Int64
+			kind := script{receive: func(c *durable.Context, ticks *int64, m int64) error {
+				switch c.Reply(wrapperspb.Int64(*ticks)); m {
+				case set:
+					return c.After(0, "t", wrapperspb.Int64(tick))
+				case cancel:
+					c.Cancel("t")
+				case tick:
+					if *ticks++; healthy.Load() {
+						return nil
+					}
+					if attempts.Add(1) == 1 {
+						panic("broken")
+					}
+					return errors.New("broken")
+				}
+				return nil
+			}}.kind("clock")
+			kind.RetryTimers = true
+			durabletest.Run(t, func(k *durabletest.Kit) {
+				kind.Ref(k.System(), "c").Tell(wrapperspb.Int64(set))
+				for i, delay := range []time.Duration{0, 1, 2, 4, 8, 16, 32, 60, 60} {
+					k.Advance(delay * time.Second)
+					if ticks, err := askKit(k, kind, "c", read); err != nil || ticks != 0 || attempts.Load() != int64(i+1) {
+						k.Fatalf("got %d ticks, %v after %d attempts; want none after %d", ticks, err, attempts.Load(), i+1)
+					}
+				}
+				want := int64(1)
+				switch healthy.Store(true); end {
+				case "restart":
+					k.Restart()
+				case "cancel":
+					kind.Ref(k.System(), "c").Tell(wrapperspb.Int64(cancel))
+					want = 0
+				}
+				k.Advance(time.Hour)
+				if ticks, err := askKit(k, kind, "c", read); err != nil || ticks != want || len(k.Timers(kind, "c")) != 0 {
+					k.Errorf("got %d ticks, %v and the timers %v; want %d and none", ticks, err, k.Timers(kind, "c"), want)
+				}
+			}, kind)
+		})
+	}
+}
