@@ -5,8 +5,8 @@
 //
 // At Warn and above, each line is logged at most once a minute, with at most [Burst] different
 // lines per message. The next line with that message counts the suppressed ones in left_out.
-// Comparison ignores the port of a net.Addr. Lower levels always pass, since they record state
-// changes.
+// Comparison ignores the port of a net.Addr, durations, and counts such as "count" or "shards",
+// since these vary while one problem lasts. Lower levels always pass, since they record state changes.
 //
 // A blocked log delays callers by at most [WriteTimeout].
 //
@@ -86,6 +86,9 @@ type topic struct{ message, code string }
 func fingerprint(r slog.Record, with uint64) (t topic, line uint64) {
 	t.message, line = r.Message, mix(with, r.Message)
 	r.Attrs(func(a slog.Attr) bool {
+		if isMeasurement(a) {
+			return true
+		}
 		if a.Key == "code" {
 			t.code = a.Value.String()
 		}
@@ -97,6 +100,20 @@ func fingerprint(r slog.Record, with uint64) (t topic, line uint64) {
 	})
 	return t, line
 }
+
+// isMeasurement reports whether an attribute gives the size of a problem rather than its subject.
+func isMeasurement(a slog.Attr) bool {
+	switch a.Value.Kind() {
+	case slog.KindDuration:
+		return true
+	case slog.KindInt64, slog.KindUint64:
+		return slices.Contains(countKeys, a.Key)
+	}
+	return false
+}
+
+// countKeys are the keys under which counts are logged.
+var countKeys = []string{"contacts", "count", "dropped", "entities", "messages", "packets", "places", "replicas", "shards", "times"}
 
 // host is an address without its port, which is another one whenever a caller tries again.
 func host(a net.Addr) string {

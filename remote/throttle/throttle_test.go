@@ -172,3 +172,20 @@ func TestNobodyReadsTheLog(t *testing.T) {
 		}
 	})
 }
+
+func TestVaryingMeasurementIsTheSameLine(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out strings.Builder
+		log := throttle.Logger(slog.New(slog.NewTextHandler(&out, nil)))
+		for i := range 10 {
+			log.Warn("no primary", "shards", i)
+			log.Warn("late", "by", time.Duration(i))
+			log.Warn("stopped", "shard", i)
+		}
+		for message, want := range map[string]int{"no primary": 1, "late": 1, "stopped": 10} {
+			if got := strings.Count(out.String(), message); got != want {
+				t.Errorf("got %d lines of %q, want %d", got, message, want)
+			}
+		}
+	})
+}
