@@ -113,6 +113,7 @@ func (c *Context[M]) Become(b Behavior[M]) {
 	if b == nil {
 		panic("actor: Become(nil)")
 	}
+	checkBehavior(c.cell.sys, b)
 	if wrapper, ok := c.cell.behavior.(interface{ ReplaceWrapped(Behavior[M]) }); ok { // that of an entity
 		wrapper.ReplaceWrapped(b)
 		return

@@ -92,6 +92,7 @@ func spawnCell[M any](s *System, id string, parent *pa.PID, new func() Behavior[
 	if err != nil {
 		return nil, &SpawnError{Name: id, Err: err}
 	}
+	checkBehavior(s, first)
 	c := &cell[M]{new: new, behavior: first}
 	c.ctx.cell = c
 	_, starts := first.(Starter[M])

@@ -59,6 +59,8 @@ type System struct {
 	closed        atomic.Bool
 	terminated    chan struct{} // closed when Close has seen the last actor end: the pool may be gone
 	terminateOnce sync.Once
+
+	checkedBehaviors sync.Map // the set of reflect.Type that CheckBehavior has seen
 }
 
 // NewSystem creates a system. The error lists every invalid setting of cfg.

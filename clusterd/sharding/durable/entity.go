@@ -67,7 +67,7 @@ func (h *home) updateLRU(e *entity) {
 // newBehavior gives an entity a fresh behavior with the state that was proposed last.
 func (h *home) newBehavior(e *entity) {
 	e.started, e.snapshotAt = false, 0
-	h.guardOnGoroutine(&Context{home: h, entity: e}, func() { e.fault = e.construct() }, func(reason any) { e.fault = fmt.Errorf("panic: %v", reason) })
+	h.guardOnGoroutine(&Context{home: h, entity: e}, func() { e.fault = h.construct(e) }, func(reason any) { e.fault = fmt.Errorf("panic: %v", reason) })
 	if e.fault != nil {
 		h.svc.log.Error("entity cannot start", "kind", e.key.kind, "id", e.key.id, "error", e.fault)
 		e.fault = fmt.Errorf("%w: %w", ErrNotDone, e.fault)
@@ -97,10 +97,11 @@ func (h *home) rollBack(c *Context) {
 	h.newBehavior(e)
 }
 
-func (e *entity) construct() (err error) {
+func (h *home) construct(e *entity) (err error) {
 	if e.instance, err = e.kind.start(e.key.id); err != nil {
 		return err
 	}
+	h.svc.checkBehavior(e)
 	if b, ok := e.behavior.(Stateful); ok {
 		e.hasDefaults = proto.Size(b.State()) > 0
 	}

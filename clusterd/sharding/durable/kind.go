@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"google.golang.org/protobuf/proto"
@@ -19,7 +20,8 @@ import (
 // and do not wait for others.
 //
 // It is [Stateful] or [Sourced]; else nothing of it is durable, and it starts
-// afresh whenever it is needed.
+// afresh whenever it is needed. That is logged, as is a method whose signature nearly matches
+// an optional interface.
 type Behavior[M any] interface {
 	// Receive handles a message. An error, a panic or runtime.Goexit undoes what the message did
 	// to the state; the asker gets it as a *actor.Failure. Without an asker the message becomes a dead
@@ -186,6 +188,8 @@ type kind struct {
 	always   map[string]bool // by id
 	remember bool
 	start    func(id string) (*instance, error)
+
+	checkedBehaviors sync.Map // the set of reflect.Type that checkBehavior has seen
 
 	handled           atomic.Uint32           // messages, but for those from within
 	waiting, handling router.DurationRecorder // of those that are measured

@@ -189,6 +189,9 @@ func (r *record) restore(behavior any) error {
 			return nil // it has timers alone
 		}
 		state := b.State()
+		if err := checkState(state); err != nil {
+			return err
+		}
 		clearValues(state.ProtoReflect())
 		if err := (proto.UnmarshalOptions{Merge: true}).Unmarshal(r.state, state); err != nil {
 			return err
@@ -249,7 +252,7 @@ func (r *record) replay(b Sourced) error {
 func decode(ev event) (proto.Message, error) {
 	t, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(ev.kind))
 	if err != nil {
-		return nil, fmt.Errorf("this program does not know the type %s: start one that does", ev.kind)
+		return nil, fmt.Errorf("this program does not know the type %s: start one that does, or call remote.AliasType if it was renamed", ev.kind)
 	}
 	m := t.New().Interface()
 	if err := proto.Unmarshal(ev.data, m); err != nil {

@@ -37,6 +37,9 @@ type replica struct {
 	firing map[*timer]struct{} // whose messages are being handled
 	out    outbox
 	in     map[uint32]*inbound // by the sending shard
+
+	unknown     unknownTypes
+	hostedKinds int // how many of kinds the shell has found in the program
 }
 
 // table has the entities of one kind in a shard.
@@ -96,6 +99,7 @@ func (r *replica) put(k key, ch *durablepb.Change) {
 	m := t.slots[at]
 	before := m[k.id]
 	next := before.with(ch)
+	r.unknown.noteChange(ch, next)
 	r.updateTimers(before, next, ch.GetTimers())
 	r.bytes += next.size(k) - before.size(k)
 	switch {
@@ -245,6 +249,7 @@ func (r *replica) restore(data []byte) error {
 	defer r.mu.Unlock()
 	r.run, r.seq, r.kinds, r.bytes = in.GetRun(), in.GetSeq(), fresh.kinds, fresh.bytes
 	r.timers, r.firing, r.out, r.in = fresh.timers, fresh.firing, fresh.out, fresh.in
+	r.unknown, r.hostedKinds = fresh.unknown, 0
 	return nil
 }
 

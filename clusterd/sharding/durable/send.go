@@ -234,6 +234,7 @@ func (r *replica) snapshotSends() *durablepb.Shard {
 func (r *replica) restoreSends(in *durablepb.Shard) {
 	slices.SortFunc(in.Sends, func(a, b *durablepb.Send) int { return cmp.Compare(a.GetNumber(), b.GetNumber()) })
 	for _, s := range in.Sends {
+		r.unknown.note(s.GetKind(), s.GetType())
 		r.out.add(s)
 		r.bytes += sendSize(s)
 	}

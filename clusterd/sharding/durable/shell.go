@@ -57,6 +57,8 @@ type shell struct {
 	leaving         leave
 	nextPeriodic    time.Time // when the shell's own timer is due
 	startupDeadline time.Time // when to stop waiting for the first primaries
+
+	reportedUnknown map[storedType]bool // the stored types and kinds that have been logged as unknown
 }
 
 // leases are what homes ask before they handle or answer anything. Any goroutine.
@@ -126,7 +128,7 @@ func newShell(svc *service, host bool) (*shell, error) {
 		runs:      runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		planner:   planner{sets: svc.numberedShards(), departed: map[uint64]bool{}}, layout: layout{current: map[uint32]snapshotID{}},
 
-		membership: newMembership(),
+		membership: newMembership(), reportedUnknown: map[storedType]bool{},
 	}
 	if host {
 		if err := sh.open(); err != nil {
@@ -311,6 +313,7 @@ func (sh *shell) tick(now time.Time) {
 		sh.reportHealth(now)
 		sh.manageSpace(now)
 		sh.checkBlocked(now)
+		sh.reportUnknownStored()
 		sh.replan(now)
 		sh.reportDrained(now)
 	}

@@ -1,0 +1,55 @@
+package actor
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+)
+
+// CheckBehavior logs a warning for each optional interface that a behavior nearly implements: it has
+// a method with one of the interface's names, but a method is missing or has another signature. The
+// compiler cannot report this, and such methods are never called. Each type of behavior is checked
+// once, against the interfaces of the first call.
+//
+// Applications do not need to call CheckBehavior. It is for packages that wrap behaviors and look for
+// optional interfaces themselves. It panics if an element of optional is not an interface type.
+func (s *System) CheckBehavior(behavior any, optional ...reflect.Type) {
+	t := reflect.TypeOf(behavior)
+	if _, checked := s.checkedBehaviors.LoadOrStore(t, struct{}{}); checked || t == nil {
+		return
+	}
+	for _, iface := range optional {
+		if problems := nearMisses(t, iface); len(problems) > 0 {
+			s.Log().Warn("behavior does not implement an optional interface, so its methods are not called",
+				"behavior", t.String(), "interface", iface.String(), "problem", strings.Join(problems, "; "))
+		}
+	}
+}
+
+// checkBehavior checks a behavior against the optional interfaces of this package.
+func checkBehavior[M any](s *System, b Behavior[M]) {
+	s.CheckBehavior(b, reflect.TypeFor[Starter[M]](), reflect.TypeFor[Stopper[M]](), reflect.TypeFor[Watcher[M]]())
+}
+
+// nearMisses returns why t does not implement iface, or nil if it does or has none of its method names.
+func nearMisses(t, iface reflect.Type) (problems []string) {
+	missing := 0
+	for want := range iface.Methods() {
+		got := reflect.Zero(t).MethodByName(want.Name)
+		_, onPointer := reflect.PointerTo(t).MethodByName(want.Name)
+		switch {
+		case got.IsValid() && got.Type() == want.Type:
+		case got.IsValid():
+			problems = append(problems, fmt.Sprintf("method %s is %v, want %v", want.Name, got.Type(), want.Type))
+		case onPointer:
+			problems = append(problems, fmt.Sprintf("method %s has a pointer receiver, but the behavior is not a pointer", want.Name))
+		default:
+			problems = append(problems, fmt.Sprintf("method %s is missing", want.Name))
+			missing++
+		}
+	}
+	if missing == iface.NumMethod() {
+		return nil
+	}
+	return problems
+}
