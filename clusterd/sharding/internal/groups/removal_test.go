@@ -238,3 +238,31 @@ func TestLateSnapshotAfterABlankCopy(t *testing.T) {
 		}
 	}
 }
+
+// A new member is removed again while its disk stalls on the first snapshot. No leader contacts it
+// after the installation, so it has to ask.
+func TestMemberRemovedDuringItsFirstSnapshotAsks(t *testing.T) {
+	tr := newTestCluster(t, 4, Config{Shards: 1})
+	tr.create(0, 1, 2, 3)
+	tr.step(1, Propose{ID: 1, Level: Quorum, Data: []byte("a=x")})
+	tr.run(time.Second)
+	tr.late = []uint64{4}
+	tr.plan(1, 1, 2, 3, 4)
+	receiving := func() bool { g := tr.node(4).m.groups[0]; return g != nil && g.snapshotReceiver.meta.Index > 0 }
+	for i := 0; i < 100 && !receiving(); i++ {
+		tr.synced(tr.node(4))
+		tr.run(100 * time.Millisecond)
+	}
+	if !receiving() {
+		t.Fatal("node 4 got no snapshot")
+	}
+	tr.drop = cutOff(4) // a node with a stalled disk ignores packets
+	tr.plan(2, 1, 2, 3)
+	tr.run(time.Minute)
+	tr.late, tr.drop = nil, nil
+	tr.synced(tr.node(4))
+	tr.run(time.Minute)
+	if installs, blank := len(tr.node(4).all.Installs), tr.node(4).m.groups[0].blank(); installs != 1 || !blank {
+		t.Errorf("got %d installations and blank = %t, want one replica that is destroyed again", installs, blank)
+	}
+}

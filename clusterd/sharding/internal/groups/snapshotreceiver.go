@@ -127,5 +127,8 @@ func (g *group) completeInstall(meta SnapshotMeta) {
 	g.logBytes, g.logBytesRetained, g.stateBytes, g.snapStateBytes = 0, 0, -1, -1
 	g.restoreConf(meta)
 	g.resetSnapshotSource()
+	if g.deadline.IsZero() { // a blank replica has no timer, and its leader may have removed it meanwhile
+		g.setDeadline(g.m.now.Add(g.electionTimeout()))
+	}
 	g.m.out.Installs = append(g.m.out.Installs, Install{Shard: g.shard, SnapshotMeta: meta})
 }
