@@ -1,7 +1,9 @@
 package durable_test
 
 import (
+	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -221,4 +223,67 @@ func TestSendsToALostShardDelayNoOthers(t *testing.T) {
 			k.T.Errorf("%d sends were taken, want the one for a shard that runs", taken.Load())
 		}
 	})
+}
+
+// An entity that handles 100 calls per second gets 200 per second for 10 s, and then 80.
+func TestRecoveryFromOverload(t *testing.T) {
+	for name, c := range map[string]struct {
+		drop     bool
+		maxQueue int
+	}{"DropExpiredAsks": {true, 0}, "MaxQueue": {false, 50}, "both": {true, 1000}} {
+		t.Run(name, func(t *testing.T) {
+			kind := sleeper.kind("sleeper")
+			kind.DropExpiredAsks, kind.MaxQueue = c.drop, c.maxQueue
+			runLogged(t, 3, func(k *clustertest.Kit, _ *warningLog) {
+				var callers sync.WaitGroup
+				offer := func(rate, seconds int) *atomic.Int64 {
+					answered := new(atomic.Int64)
+					for i := range rate * seconds {
+						ref := durable.Ref(k.Node(i%3+1), kind, "a")
+						callers.Go(func() {
+							if _, err := askNumber(ref, 10, time.Second); err == nil {
+								answered.Add(1)
+							}
+						})
+						time.Sleep(time.Second / time.Duration(rate))
+					}
+					return answered
+				}
+				during, after := offer(200, 10), offer(80, 40)
+				callers.Wait()
+				k.T.Logf("answered in time: %d of 2000 during the overload, %d of 3200 after it", during.Load(), after.Load())
+				if after.Load() < 2400 {
+					k.T.Error("want at least 2400 after it")
+				}
+			}, oneShard(3, kind))
+		})
+	}
+}
+
+func TestMaxQueueRefusesCallsButNoDurableSends(t *testing.T) {
+	kind := sleeper.kind("sleeper")
+	kind.MaxQueue, kind.DropExpiredAsks = 5, true
+	source := fanOut(func(int64) (string, string) { return kind.Name, "" })
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		ref := kind.Ref(k.System(), "a")
+		for range 2 { // the second round finds all the room free again
+			for range 1 + kind.MaxQueue + 1 {
+				ref.Tell(wrapperspb.Int64(1000))
+				k.Settle()
+			}
+			if _, err := askNumber(ref, 1, time.Millisecond); !errors.Is(err, durable.ErrFull) {
+				k.Errorf("got %v, want ErrFull", err)
+			}
+			source.Ref(k.System(), "s").Tell(wrapperspb.Int64(20))
+			k.Advance(time.Minute)
+		}
+		if count, err := askKit(k, kind, "a", 0); count != 12 || len(k.DeadLetters()) != 2 {
+			k.Errorf("got %d tells, %v and %d dead letters; want 12 and 2", count, err, len(k.DeadLetters()))
+		}
+		for i := range 20 {
+			if count, err := askKit(k, kind, fmt.Sprint(i), 0); count != 2 {
+				k.Errorf("entity %d got %d sends, %v; want 2", i, count, err)
+			}
+		}
+	}, kind, source)
 }

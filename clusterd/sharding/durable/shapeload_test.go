@@ -34,6 +34,7 @@ type load struct {
 	t       *testing.T
 	logbook durable.Kind[*wrapperspb.StringValue]
 	slate   durable.Kind[*wrapperspb.StringValue]
+	unruly  *unruly
 	gossips bool                             // logbooks tell an entity that is not durable
 	ways    atomic.Pointer[[]*clusterd.Node] // by which to ask
 	harmed  atomic.Bool                      // there was a fault
@@ -75,7 +76,9 @@ func (l *load) listener() actor.Kind[*wrapperspb.StringValue] {
 	})
 }
 
-func (l *load) kinds() []durable.AnyKind { return []durable.AnyKind{l.logbook, l.slate, Reader} }
+func (l *load) kinds() []durable.AnyKind {
+	return []durable.AnyKind{l.logbook, l.slate, Reader, l.unruly.kind}
+}
 
 // logbook is a journal that passes each line on, and notes it again after a "+" when its timer rings.
 type logbook struct {
@@ -138,6 +141,9 @@ func (l *load) start(t *testing.T, rnd *rand.Rand) (stop func()) {
 		})
 	}
 	repeat(time.Second, func(n *clusterd.Node, _ int) error { return l.list(t, n) })
+	if l.unruly.rnd.IntN(4) > 0 {
+		repeat(3*time.Second, l.unruly.burst)
+	}
 	return func() { stopped.Store(true); wg.Wait() }
 }
 
@@ -189,6 +195,9 @@ func (l *load) progress() map[string]int {
 // the progress before the backup.
 func (l *load) check(k *clustertest.Kit, saved map[string]int) {
 	time.Sleep(2 * time.Second)
+	if saved == nil {
+		l.unruly.check(k)
+	}
 	for i, id := range sharding.Numbered(logbooks) {
 		l.mu.Lock()
 		runs := slices.DeleteFunc(slices.Clone(l.runs[id]), func(c context.Context) bool { return c.Err() != nil })

@@ -25,7 +25,7 @@ import (
 // host nothing or do not vote grows and shrinks under load, loses nodes, links and disks, has disks that
 // ail and nodes restarted in other roles, is shut down, and at last restored from a backup. Each leave
 // ends in time, the table comes to rest with every shard whole, and the entities keep the promises
-// that [load] lists.
+// that [load] and [unruly] list.
 func TestShapes(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
@@ -35,6 +35,7 @@ func TestShapes(t *testing.T) {
 			s.cfg.MaxLive, s.cfg.Idle = rnd.IntN(3), time.Duration(rnd.IntN(3))*100*time.Millisecond
 			level := durable.Level(rnd.IntN(3))
 			s.load = newLoad(level, rnd.IntN(2) == 0, rnd.IntN(3) == 0, rnd.IntN(3) == 0)
+			s.load.unruly = newUnruly(s.load, rand.New(rand.NewPCG(seed, 5)))
 			t.Logf("%d copies at %v, %d zones, volatile: %t", s.cfg.Replicas, s.load.logbook.Level, s.zones, s.volatile)
 			clustertest.Run(t, 3, s.config, s.play)
 		})
