@@ -18,7 +18,8 @@ var (
 	// ErrNotDone: the message was not handled, and never will be. Ask again.
 	ErrNotDone = errors.New("durable: the message was not handled")
 	// ErrUnknownOutcome: the message may have been handled and its change may be
-	// durable, or not: the primary was lost, or no answer came in time.
+	// durable, or not: the primary was lost, or no answer came in time. It may also be handled
+	// later, even after a read or another write. Retry a write only if the entity deduplicates it.
 	ErrUnknownOutcome = errors.New("durable: it is unknown whether the message was handled")
 
 	// ErrNoPrimary: the shard had no primary for too long, for instance since no

@@ -30,6 +30,7 @@ type block struct {
 	line       int    // of its first line of text
 	with       string // from the comment before it: what a fragment takes for given
 	file       string // from the comment before it: the file that has this text
+	from       string // from the comment before it: the file of this module that the text is an excerpt of
 	text       string
 }
 
@@ -45,12 +46,14 @@ func pages(t *testing.T) []string {
 	return append([]string{filepath.Join(root, "README.md")}, all...)
 }
 
-// with and file are comments before a block:
+// with, file and from are comments before a block:
 //
 //	<!-- with: node *clusterd.Node, ctx context.Context -->
 //	<!-- file: main.go -->
+//	<!-- from: actor/example_test.go -->
 var (
 	with = regexp.MustCompile(`^<!-- with: (.*) -->$`)
+	from = regexp.MustCompile(`^<!-- from: (\S+) -->$`)
 	file = regexp.MustCompile(`^<!-- file: (\S+) -->$`)
 )
 
@@ -68,7 +71,7 @@ func blocks(t *testing.T, page string) []block {
 		fence, isFence := strings.CutPrefix(strings.TrimSpace(line), "```")
 		switch {
 		case isFence && open == nil:
-			open = &block{page: filepath.Base(page), lang: fence, line: i + 2, with: next.with, file: next.file}
+			open = &block{page: filepath.Base(page), lang: fence, line: i + 2, with: next.with, file: next.file, from: next.from}
 		case isFence:
 			all = append(all, *open)
 			open, next = nil, block{}
@@ -80,6 +83,9 @@ func blocks(t *testing.T, page string) []block {
 			}
 			if m := file.FindStringSubmatch(line); m != nil {
 				next.file = m[1]
+			}
+			if m := from.FindStringSubmatch(line); m != nil {
+				next.from = m[1]
 			}
 		}
 	}
@@ -98,7 +104,7 @@ func TestGoCompiles(t *testing.T) {
 		var fragments strings.Builder
 		for _, b := range blocks(t, page) {
 			switch {
-			case b.lang != "go":
+			case b.lang != "go" || b.from != "":
 			case strings.HasPrefix(b.text, "package ") || strings.Contains(b.text, "\npackage "):
 				c.check(t, b.String(), b.text)
 			case declares(b.text):
@@ -109,6 +115,20 @@ func TestGoCompiles(t *testing.T) {
 		}
 		if fragments.Len() > 0 {
 			c.check(t, filepath.Base(page), "package p\n"+fragments.String())
+		}
+	}
+}
+
+// TestExcerptsMatchTheirFiles keeps a recipe identical to the code that its test runs.
+func TestExcerptsMatchTheirFiles(t *testing.T) {
+	for _, page := range pages(t) {
+		for _, b := range blocks(t, page) {
+			if b.from == "" {
+				continue
+			}
+			if source, err := os.ReadFile(filepath.Join(root, b.from)); !strings.Contains(string(source), b.text) {
+				t.Errorf("%v: the block is not an excerpt of %s (read error: %v)", b, b.from, err)
+			}
 		}
 	}
 }
