@@ -11,11 +11,21 @@ import (
 // actor, so it may use its state. If the actor stops or restarts, work's context is cancelled and
 // the callback never runs. A panic in work becomes an error that wraps a *Failure, and
 // runtime.Goexit becomes mailbox.ErrGoexit.
+//
+// A stop does not wait for work to return. A sharded entity that moves waits up to five seconds for
+// its own work and that of its children, before it starts on the other node.
 func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then func(T, error) M) {
 	cell, ctx, gen := c.cell, c.cell.lifetime(), c.cell.gen
 	d := &cell.extra().pending
 	d.goroutines.Add(1)
+	counter := cell.workCounter()
+	if counter != nil {
+		counter.CountWork(1)
+	}
 	cell.sys.tasks.run(func() {
+		if counter != nil {
+			defer counter.CountWork(-1)
+		}
 		defer d.goroutines.Add(-1) // when the result is in the mailbox
 		var v T
 		err := mailbox.ErrGoexit // unless work returns or panics
@@ -24,4 +34,23 @@ func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then fun
 		}()
 		err = safeCall(func() (err error) { v, err = work(ctx); return err })
 	})
+}
+
+// workCounter is a mailbox that counts the running calls of [Go] by its actor and all descendants,
+// as that of an entity does.
+type workCounter interface{ CountWork(delta int32) }
+
+// workCounter returns the nearest such mailbox of this actor or an ancestor, or nil.
+func (c *core) workCounter() workCounter {
+	for ; c != nil; c = c.sys.coreOf(c.parent) {
+		if !c.hasDefaultMailbox() {
+			if counter, ok := c.custom.Mailbox.(workCounter); ok {
+				return counter
+			}
+		}
+		if c.parent == c.sys.guardian.self {
+			break
+		}
+	}
+	return nil
 }
