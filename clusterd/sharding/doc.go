@@ -19,8 +19,8 @@
 // # Homes
 //
 // An id has a slot ([slots.Of]). Ids with the same text between braces, {user7}.cart
-// and {user7}.orders, share a slot; they move together, and all wait until the last
-// has. In each view one node plans the slots of the members that are Up and host the kind. It
+// and {user7}.orders, share a slot; they move together.
+// In each view one node plans the slots of the members that are Up and host the kind. It
 // spreads them evenly to within one, by [WeightKey], and moves as few as possible. Kinds with the
 // same hosts share homes, unless they differ in how many [Numbered] entities always run. The right
 // to run a slot is a token, handed from node to node, so that two nodes with different views of the
@@ -33,8 +33,13 @@
 // starts afresh; what waited for it is forwarded in order. When a node is
 // removed without leaving, its entities start afresh elsewhere.
 //
-// [Always] and [Singleton] keep entities running without a message, and [Term] fences
-// what they write outside the cluster. [PassivateAfter] and [AtMost] end entities that
+// An entity that is slow to stop delays the others of its slot by a few seconds. They
+// then continue on the old node until it has stopped, or move ahead of it if the node
+// is leaving. A move also waits up to five seconds for work started with actor.Go.
+//
+// [Always] and [Singleton] keep entities running without a message; [Term] describes
+// how to fence what they write outside the cluster. [DropExpiredAsks] and [MaxQueue] shed
+// overload. [PassivateAfter] and [AtMost] end entities that
 // nobody uses, [Remember] starts them at a new home unasked, [OnRole] hosts a kind on some nodes only,
 // [Settings] sets the pace of moves. [Preview] says what would move, [Events]
 // what does; [Table], [Locate] and [IDs] where everything is.
@@ -49,7 +54,8 @@
 // cannot be delivered now waits, up to 16384 messages in a slot and 262144 on a
 // node, for 10 seconds (3 if no member hosts the kind), and then is a dead
 // letter that says why. Ref.Send waits for room there, and in the queue to the
-// entity's node.
+// entity's node. Messages that wait for a slow entity to stop do not expire; their
+// limits are 65536 per entity and 262144 per node.
 //
 // # Promises
 //
@@ -65,5 +71,5 @@
 // watches do not move. Where an old home leaves or is cut off while messages are
 // under way through it, or the slot moves again before they have arrived, later ones
 // may overtake them. A handler that began under the lease may end after it. The children
-// of an entity do not pause without the lease: hand them its [Term].
+// of an entity do not pause without the lease: fence their writes too.
 package sharding

@@ -18,7 +18,8 @@ var (
 	// actor.ErrTimeout.
 	ErrNoHome = router.ErrNoHome
 
-	// ErrFull: too many messages wait for homes that are not ready. Matches
+	// ErrFull: too many messages wait for homes that are not ready, or for an entity with
+	// [MaxQueue]. The message was not handled and may be sent again. Matches
 	// actor.ErrMailboxFull.
 	ErrFull = router.ErrFull
 

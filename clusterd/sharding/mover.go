@@ -11,7 +11,10 @@ import "google.golang.org/protobuf/proto"
 // of the one that New returned is not asked, nor is one that has failed and waits
 // for its restart. State of more than 16 MiB is lost.
 //
-// Snapshot must not wait: all entities of its slot move only when it has returned. If
+// If another entity of the slot is slow to stop, the state may be restored on the same node
+// first, and is taken again when the slot moves.
+//
+// Snapshot must not wait: it delays the move of all entities of its slot. If
 // Restore fails, the entity does not start, and the next try is given the same state.
 type Mover interface {
 	Snapshot() (proto.Message, error)

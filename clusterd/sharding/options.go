@@ -48,6 +48,26 @@ func AtMost(entities int) Option { return option(func(h *kindOptions) { h.Limit 
 // cannot go with passivation.
 func Remember() Option { return option(func(h *kindOptions) { h.Remember = true }) }
 
+// DropExpiredAsks makes entities skip asks whose timeout has passed while they waited, so that an
+// overloaded entity works for the callers that still wait. [Stats] counts them in DroppedAsks; they
+// are not dead letters. By default every ask is handled, however late.
+//
+// It applies to asks that are addressed to the entity's ref, with a context deadline or a timeout.
+// It never drops tells, stashed messages, or asks with [actor.Envelope.Ack], which include the sends
+// of durable entities. Time on the network is not counted and a running handler is not interrupted,
+// so an ask that has timed out may still take effect.
+func DropExpiredAsks() Option { return option(func(h *kindOptions) { h.DropExpiredAsks = true }) }
+
+// MaxQueue bounds the messages that wait for each entity of the kind. Further messages are refused
+// immediately: they become dead letters, and asks fail with [ErrFull] and can safely be retried.
+// [Stats] counts them in Refused. Ref.Send waits for room only on the entity's own node. The
+// default, 0, is no bound.
+//
+// Asks with [actor.Envelope.Ack], which include the sends of durable entities, are accepted up to
+// twice the bound. Messages that follow an entity after a move are accepted up to four times the
+// bound. Timers, results of actor.Go and actor.AskThen, and messages to Context.Self do not count.
+func MaxQueue(messages int) Option { return option(func(h *kindOptions) { h.MaxQueue = messages }) }
+
 // OnRole hosts the kind only on nodes with the given role in
 // clusterd.Config.Roles. On others, [Host] with it is the same as [Proxy].
 func OnRole(role string) Option { return option(func(h *kindOptions) { h.role = role }) }
@@ -67,6 +87,8 @@ func applyOptions(kind string, opts []Option) (kindOptions, error) {
 		return h, fmt.Errorf("kind %q: Always: want ids of 1 to 512 bytes of UTF-8: %w", kind, ErrBadID)
 	case len(h.Always) > homes.MaxNumbered:
 		return h, fmt.Errorf("sharding: kind %q: %d entities always run, the limit is %d", kind, len(h.Always), homes.MaxNumbered)
+	case h.MaxQueue < 0:
+		return h, fmt.Errorf("sharding: kind %q: MaxQueue is %d, must not be negative", kind, h.MaxQueue)
 	case h.Idle < 0 || h.Idle > 0 && h.Idle < time.Second || h.Limit < 0:
 		return h, fmt.Errorf("sharding: kind %q: want to passivate after at least a second, and a limit that is not negative", kind)
 	}
@@ -81,6 +103,9 @@ type Settings struct {
 	// More make a rebalancing shorter and the pause of each longer. 0 = 64,
 	// and up to 16 times as many over round trips of 10 ms or more, or once a leave has lasted 2 s;
 	// slots that wait for a node that has been silent for about 2 s come on top of that.
+	//
+	// With any value, slots that have waited a second for an entity to stop no longer count. With 0,
+	// they also raise the limit of a leaving node, so that it reaches all slots in a few seconds.
 	Moves int
 
 	// Rebalance is how often this node, as coordinator, compares the load of the nodes. The default

@@ -162,6 +162,7 @@ func TestOptionsThatContradict(t *testing.T) {
 			"remember and passivate": {Remember(), AtMost(5)},
 			"too short":              {PassivateAfter(time.Millisecond)},
 			"negative":               {AtMost(-1)},
+			"negative queue":         {MaxQueue(-1)},
 		} {
 			if _, err := applyOptions("room", opts); err == nil {
 				t.Errorf("%s: no error", name)

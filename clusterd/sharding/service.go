@@ -165,16 +165,20 @@ func (s *service) Tick(now time.Time) time.Time {
 		s.updateMoveLimit(in.Kind)
 		s.step(in)
 	}
+	stalled, checkAt := s.tokens.CheckReleases(now)
+	for _, in := range stalled {
+		s.step(in)
+	}
 	s.sendCorrections()
 	s.ensureMachine().Tick(now)
 	wake := s.processReady()
-	s.nextTick = homes.Earliest(wake, s.tokens.Sweep(now), s.tokens.Passivate(now))
+	s.nextTick = homes.Earliest(wake, checkAt, s.tokens.Sweep(now), s.tokens.Passivate(now))
 	if len(s.tokens.Kinds()) > 0 {
 		if !now.Before(s.loadDue) {
 			s.reportLoad()
 			s.loadDue = now.Add(loadPeriod)
 		}
-		s.nextTick = homes.Earliest(s.nextTick, s.loadDue)
+		s.nextTick = homes.Earliest(s.nextTick, s.loadDue, s.tokens.Watch(now))
 	}
 	if !s.idleSince.IsZero() && !s.drained {
 		s.nextTick = homes.Earliest(s.nextTick, s.idleSince.Add(s.gracePeriod()))
@@ -278,7 +282,7 @@ func (s *service) maybeReportDrained(now time.Time) {
 	case s.shutdown:
 		s.tokens.Halt()
 		s.drained = s.tokens.Running.Load() == 0
-	case !s.ensureMachine().Idle():
+	case !s.ensureMachine().Idle() || s.tokens.Running.Load() > 0: // detached entities run without a slot
 		s.idleSince = time.Time{}
 	case s.idleSince.IsZero():
 		s.stillForwarding()

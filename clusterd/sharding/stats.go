@@ -14,6 +14,9 @@ type Counts struct {
 	Expired    uint64       // messages that waited too long
 	Passivated uint64       // entities that were stopped since nobody used them
 	Corrected  uint64       // messages whose sender had a stale route to the slot
+
+	DroppedAsks uint64 // asks that were skipped because of [DropExpiredAsks]
+	Refused     uint64 // messages that became dead letters because of [MaxQueue]
 }
 
 // KindCounts holds the counts of one kind.
@@ -48,12 +51,15 @@ func stats(n node) Counts {
 	}
 	r := s.tokens
 	c := Counts{
-		Waiting: int(r.Waiting.Load()), Forwarded: r.Forwarded.Load(), Moved: r.Moved.Load(),
+		Waiting: int(r.Waiting.Load() + r.Parked.Load()), Forwarded: r.Forwarded.Load(), Moved: r.Moved.Load(),
 		Expired: r.Expired.Load(), Passivated: r.Passivated.Load(), Corrected: r.Corrected.Load(),
 	}
 	for _, kind := range s.tokens.Kinds() {
 		slots, entities := s.tokens.Count(kind)
 		c.Kinds = append(c.Kinds, KindCounts{kind, slots, entities})
+		shed := s.tokens.Shed(kind)
+		c.DroppedAsks += shed.DroppedAsks
+		c.Refused += shed.Refused
 	}
 	return c
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // Action is something for the shell to do, in order: one of [Run], [Release],
-// [Forward], [Drop], [Route], [Progress].
+// [Detach], [Forward], [Drop], [Route], [Progress].
 type Action interface{ action() }
 
 // The actions.
@@ -25,6 +25,13 @@ type (
 	// Release tells the shell to stop the entities of the slots and buffer their messages. The
 	// shell answers with [Stopped], for all slots at once or one by one.
 	Release struct {
+		Kind  string
+		Slots *slots.Set
+	}
+
+	// Detach tells the shell of a leaving node to report [Stalled] slots as [Stopped] without waiting
+	// for their remaining entities. The shell must keep those from starting at the next holder.
+	Detach struct {
 		Kind  string
 		Slots *slots.Set
 	}
@@ -63,6 +70,7 @@ type (
 
 func (Run) action()      {}
 func (Release) action()  {}
+func (Detach) action()   {}
 func (Forward) action()  {}
 func (Drop) action()     {}
 func (Route) action()    {}

@@ -189,6 +189,7 @@ func (m *Machine) adaptMoveLimit(now time.Time, t *outgoingHandOff) {
 	switch k := t.kind; {
 	case backlog || len(t.encoded) > t.window.size:
 		k.extraMoves /= 2
+		k.stallMoves /= 2
 	case m.adaptive && (t.window.minRTT >= longRTT || late):
 		k.extraMoves = min(k.extraMoves+t.slots.Len(), 15*k.moveLimit)
 	}

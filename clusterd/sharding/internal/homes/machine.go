@@ -58,6 +58,8 @@ type Machine struct {
 	windows      map[member.Node]*window
 	adaptive     bool      // Config.Moves was not set
 	leavingSince time.Time // zero while this node is Up
+
+	takesDetached map[member.Node]bool // members that have answered [DetachProbe]
 }
 
 // Ready is the work that the machine asks of the shell.
@@ -79,7 +81,7 @@ func New(cfg Config) *Machine {
 	if adaptive {
 		cfg.Moves = 64
 	}
-	m := &Machine{cfg: cfg, adaptive: adaptive, windows: map[member.Node]*window{}}
+	m := &Machine{cfg: cfg, adaptive: adaptive, windows: map[member.Node]*window{}, takesDetached: map[member.Node]bool{}}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(cfg.Kinds))) {
 		t := newTable(name)
 		m.tables = append(m.tables, t)
@@ -88,7 +90,7 @@ func New(cfg Config) *Machine {
 	return m
 }
 
-// Input is one of [View], [Packet], [Stopped], [Usage].
+// Input is one of [View], [Packet], [Stopped], [Stalled], [Usage].
 type Input interface{ input() }
 
 // Stopped reports that all entities in some slots of a [Release] have stopped, and carries their
@@ -118,6 +120,8 @@ func (m *Machine) step(now time.Time, in Input) error {
 		return m.receive(now, in)
 	case Stopped:
 		return m.handleStopped(now, in)
+	case Stalled:
+		return m.handleStalled(in)
 	case Usage:
 		return m.handleUsage(now, LoadReport(in))
 	}
@@ -298,6 +302,7 @@ func (m *Machine) dropAll() {
 		all := k.custody(m.outgoing)
 		k.held.Clear()
 		k.stopping.Clear()
+		k.stalled.Clear()
 		k.unconfirmed.Clear()
 		k.claimed.Clear()
 		k.inTransit = 0
@@ -336,6 +341,7 @@ func (m *Machine) handleStopped(now time.Time, in Stopped) error {
 		return ErrStale
 	}
 	k.stopping.Subtract(s)
+	k.stalled.Subtract(s)
 	m.handOffOrResume(now, k, s, in.States)
 	m.releaseNext(k) // what was dropped or runs again makes room for others
 	return nil
@@ -395,6 +401,12 @@ func (m *Machine) receive(now time.Time, p Packet) error {
 		return m.handleHandOffDone(p.Peer, b)
 	case Leave:
 		m.handleLeave(p.Peer, b)
+		return nil
+	case DetachProbe:
+		m.send(p.Peer, DetachProbeAck{})
+		return nil
+	case DetachProbeAck:
+		m.handleDetachProbeAck(p.Peer)
 		return nil
 	case LeaveAck:
 		return m.handleLeaveAck(p.Peer)

@@ -35,7 +35,8 @@ type Message struct {
 }
 
 // Body is one of [Inventory], [Claims], [Issue], [IssueAck], [Plan], [PlanAck], [FetchPlans],
-// [LoadReport], [Part], [PartAck], [HandOffDone], [Correction], [Leave], [LeaveAck].
+// [LoadReport], [Part], [PartAck], [HandOffDone], [Correction], [Leave], [LeaveAck], [DetachProbe],
+// [DetachProbeAck].
 type Body interface{ body() }
 
 // The bodies.
@@ -117,6 +118,12 @@ type (
 
 	// LeaveAck acknowledges [Leave].
 	LeaveAck struct{}
+
+	// DetachProbe asks whether the receiver can take slots after a [Detach]. Earlier releases ignore it.
+	DetachProbe struct{}
+
+	// DetachProbeAck confirms [DetachProbe].
+	DetachProbeAck struct{}
 )
 
 // Claim lists a member's tokens of one kind: those that it holds, stops or has in transit, or has
@@ -147,6 +154,9 @@ func (HandOffDone) body() {}
 func (Correction) body()  {}
 func (Leave) body()       {}
 func (LeaveAck) body()    {}
+
+func (DetachProbe) body()    {}
+func (DetachProbeAck) body() {}
 
 // size is about how many bytes of memory a message takes.
 func (m Message) size() int {

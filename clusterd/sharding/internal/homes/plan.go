@@ -91,9 +91,9 @@ func (m *Machine) releaseNext(k *tokens) {
 	if !m.hasPlan(k.table) || m.view.Shutdown {
 		return
 	}
-	stalled, unresponsive := m.stalledSlots(k)
+	unanswered, unresponsive := m.unansweredSlots(k)
 	// If each acknowledgement released what it frees, hand-offs would split until each had one slot.
-	room := k.moveLimit + k.extraMoves + stalled - k.moving()
+	room := k.moveLimit + k.extraMoves + k.stallMoves + unanswered + k.stalled.Len() - k.moving()
 	if k.inTransit > 0 && room < k.moveLimit/4 {
 		return
 	}
@@ -101,7 +101,7 @@ func (m *Machine) releaseNext(k *tokens) {
 	s.Subtract(&k.unconfirmed)
 	s.Subtract(&k.early)
 	s.Subtract(&k.table.owned)
-	if stalled > 0 {
+	if unanswered > 0 {
 		for slot := range s.Clone().Slots() {
 			if slices.Contains(unresponsive, k.table.target[slot]) {
 				s.Remove(slot)
@@ -116,9 +116,9 @@ func (m *Machine) releaseNext(k *tokens) {
 	m.emit(Release{Kind: k.name, Slots: s.Clone()})
 }
 
-// stalledSlots returns how many slots of a kind are in transit to unresponsive members, and those
+// unansweredSlots returns how many slots of a kind are in transit to unresponsive members, and those
 // members' indexes in the table. Such slots hold up no others, and no more follow them.
-func (m *Machine) stalledSlots(k *tokens) (n int, unresponsive []uint16) {
+func (m *Machine) unansweredSlots(k *tokens) (n int, unresponsive []uint16) {
 	for _, t := range m.outgoing {
 		if t.kind == k && t.window.unresponsive {
 			n, unresponsive = n+t.slots.Len(), append(unresponsive, k.table.index[t.to])

@@ -13,6 +13,7 @@ type tokens struct {
 	// the outgoing hand-offs of this kind.
 	held     slots.Set // runs here
 	stopping slots.Set // the shell was asked to stop it
+	stalled  slots.Set // the part of stopping that was reported as [Stalled]
 	// unconfirmed is a part of held: the former holder may not know yet that
 	// it arrived, so it must not move on.
 	unconfirmed slots.Set
@@ -23,6 +24,7 @@ type tokens struct {
 	claimed        slots.Set // in custody at any time since this view began
 	moveLimit      int       // slots that may be on their way at a time
 	extraMoves     int       // allowed beyond moveLimit, where round trips are long
+	stallMoves     int       // allowed beyond moveLimit, because slots have stalled in a leave
 	inTransit      int       // slots in outgoing hand-offs
 	remainingMoves int       // slots to come or to go, as the shell was told last
 	// epoch is the highest under which this node had or gave a slot. It is not

@@ -39,6 +39,11 @@ type behavior[M any] struct {
 
 // Started makes the user's behavior. After a restart that is a fresh one.
 func (b *behavior[M]) Started(c *actor.Context[M]) error {
+	if b.entity.failed {
+		if err := b.entity.awaitWorkBeforeRestart(); err != nil {
+			return err
+		}
+	}
 	b.entity.started, b.entity.failed = false, false
 	if err := b.start(c); err != nil {
 		return err // the state that came is there for the next try
@@ -96,6 +101,9 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 		b.saveState(c)
 	}
 	if s, ok := b.user.(actor.Stopper[M]); ok {
+		if b.entity.stopping { // and does not restart
+			b.entity.finalizeState()
+		}
 		s.Stopped(c, cause)
 	}
 }

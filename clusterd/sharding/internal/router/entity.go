@@ -25,24 +25,36 @@ const (
 type entity struct {
 	mailbox.Box
 	cell
-	tokens      *Tokens
-	queue       *queue
-	moving      bool // it stops since its slot moves; under the lock
-	stopsItself bool // under the lock
+	tokens   *Tokens
+	queue    *queue
+	activity activity
+	flags    stopFlags // under the lock
 
 	// Owned by the actor's goroutine.
 	paused        bool            // it waits for the lease
 	stopping      bool            // it was told to stop
 	started       bool            // its behavior has started
 	gotMessage    bool            // it was given a message, a timer's tick, or a result of Go or AskThen
-	owingSince    uint32          // since when it has done nothing but owe answers; 0 = it does not
 	gotTerminated bool            // of an actor that it watches
 	measureNext   bool            // the next message is timed
 	failed        bool            // its behavior waits for a restart, and its state is of no use
-	unhandled     []any           // what the actor has not been given, in order
+	owingSince    uint32          // since when it has done nothing but owe answers; 0 = it does not
+	unhandled     []any           // what the actor has not been given, in order; during a call, under the lock
 	state         *shardpb.Entity // to begin with, until it has; later what moves with the slot; nil = none
 	fault         *actor.Fault    // for which it cannot start
 }
+
+// stopFlags say why an entity stops and how far it is.
+type stopFlags uint8
+
+const (
+	moving stopFlags = 1 << iota // its slot moves
+	stopsItself
+	stateFinal // see [entity.finalizeState]
+)
+
+// has reports whether a flag is set. Callers hold the lock.
+func (e *entity) has(f stopFlags) bool { return e.flags&f != 0 }
 
 // cell is an actor as its mailbox sees it.
 type cell interface {
@@ -62,14 +74,18 @@ func (e *entity) LogAttrs() []any { return []any{"kind", e.queue.slot.kind, "id"
 
 // Close is called when the actor has ended. What is in the mailbox goes back to the
 // queue in place of becoming dead letters.
-func (e *entity) Close(func(any)) { e.tokens.handleEntityStopped(e) }
+func (e *entity) Close(func(any)) {
+	e.finalizeState()
+	e.awaitWorkAfterStop()
+	e.tokens.handleEntityStopped(e)
+}
 
 // PostSystemMessage notes that the entity stops itself: the order to stop for a move may be
 // ahead in the mailbox, and must not take along a state that was given up.
 func (e *entity) PostSystemMessage(msg any) {
 	if _, stop := msg.(*pa.Stop); stop {
 		e.queue.lock()
-		e.stopsItself = true
+		e.flags |= stopsItself
 		e.queue.unlock()
 	}
 	e.Box.PostSystemMessage(msg)
@@ -79,7 +95,7 @@ func (e *entity) PostSystemMessage(msg any) {
 func (e *entity) isMoving() bool {
 	e.queue.lock()
 	defer e.queue.unlock()
-	return e.moving && !e.stopsItself
+	return e.has(moving) && !e.has(stopsItself)
 }
 
 // InvokeSystemMessage notes the order to stop. What would start the behavior or tell it
@@ -88,6 +104,9 @@ func (e *entity) InvokeSystemMessage(msg any) {
 	switch msg.(type) {
 	case resumeSignal:
 		e.resume()
+		return
+	case detachSignal:
+		e.detachItself()
 		return
 	case *pa.Stop:
 		e.stopping = true
@@ -98,14 +117,22 @@ func (e *entity) InvokeSystemMessage(msg any) {
 			return
 		}
 	}
+	e.beginCall()
+	defer e.endCall()
 	e.cell.InvokeSystemMessage(msg)
 }
 
 // InvokeUserMessage keeps what comes after the order to stop, and what comes
 // while there is no lease.
 func (e *entity) InvokeUserMessage(msg any) {
-	if sent, ok := msg.(arrivalStamp); ok {
-		e.recordWait(sent)
+	switch mark := msg.(type) {
+	case arrivalStamp:
+		e.recordWait(mark)
+		return
+	case countMark:
+		if !e.stopping { // else the message keeps waiting, and requeue resets the count
+			e.queue.inMailbox.Add(-1)
+		}
 		return
 	}
 	switch mark, isIdleCheck := msg.(idleCheck); {
@@ -127,12 +154,17 @@ func (e *entity) InvokeUserMessage(msg any) {
 
 // handle gives the actor a message.
 func (e *entity) handle(msg any) {
+	if e.dropIfExpired(msg) {
+		return
+	}
 	if (!e.gotMessage || e.owingSince != 0) && isUserMessage(msg) {
 		e.gotMessage, e.owingSince = true, 0
 	}
 	if !e.gotMessage {
 		_, e.gotMessage = msg.(mailbox.Carrier)
 	}
+	e.beginCall()
+	defer e.endCall()
 	if e.measureNext {
 		e.invokeTimed(msg)
 	} else {

@@ -24,6 +24,8 @@ func (t *Tokens) Apply(a homes.Action) *homes.Stopped {
 		t.handleRun(a)
 	case homes.Release:
 		return t.handleRelease(a)
+	case homes.Detach:
+		t.handleDetach(a)
 	case homes.Forward:
 		t.handleForward(a)
 	case homes.Drop:
@@ -126,7 +128,7 @@ func (t *Tokens) restoreEntities(s *slot, movedState *homes.SlotState) {
 	closed, onward := t.tryFinishClosing(s)
 	t.drainSlot(s)
 	if closed {
-		t.cfg.SlotsStopped(homes.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), States: onward})
+		t.reportStopped(s, onward)
 	}
 }
 
@@ -134,43 +136,35 @@ func (t *Tokens) restoreEntities(s *slot, movedState *homes.SlotState) {
 // on.
 func (t *Tokens) handleRelease(a homes.Release) *homes.Stopped {
 	out := &homes.Stopped{Kind: a.Kind, Slots: new(slots.Set)}
-	t.kinds[a.Kind].heldSlots.Add(-int64(a.Slots.Len()))
 	var busy []*slot
-	entities, now := 0, t.clockAt(time.Now())
+	entities, now := 0, time.Now()
 	for number := range a.Slots.Slots() {
 		s := t.lockSlot(key{a.Kind, number})
-		s.state, s.closingSince = closing, now
-		s.unmarkAlwaysRunning()
+		s.release = &release{slot: s, patience: reopenAfter}
+		s.beginClosing(now)
 		if ok, movedState := t.tryFinishClosing(s); ok {
 			out.Slots.Add(number)
 			out.States = append(out.States, movedState...)
 		} else {
 			busy, entities = append(busy, s), entities+len(s.queues)
+			t.releases = append(t.releases, s.release)
 		}
 		s.shard.Unlock()
 	}
 	t.moveEach(entities > largeMoveEntities, busy, (*slot).stopForHandOff)
 	if len(busy) > 0 {
-		time.AfterFunc(slowStop, func() { t.warnSlowStop(busy, now) })
+		t.checkReleasesAt = homes.Earliest(t.checkReleasesAt, now.Add(closingCheckInterval))
+		t.cfg.Poke()
 	}
 	return out
 }
 
-// slowStop is how long an entity may hold up a move before the log names it. Messages for its
-// slot have not expired by then.
-const slowStop = noHomeTimeout / 2
-
-// warnSlowStop names one entity of each slot that has been closing since then.
-func (t *Tokens) warnSlowStop(list []*slot, since uint32) {
-	for _, s := range list {
-		s.shard.RLock()
-		id, slow := s.anyRunningID(), s.state == closing && s.closingSince == since
-		s.shard.RUnlock()
-		if slow && id != "" && !t.stopped.Load() {
-			t.log.Warn("entities did not stop in time", "kind", s.kind, "id", id,
-				"error", "its slot cannot move until its handler returns: give long work to actor.Go")
-		}
-	}
+// beginClosing makes a released slot buffer its messages. Callers hold the lock, and stop the entities
+// afterwards.
+func (s *slot) beginClosing(now time.Time) {
+	s.state, s.release.closedAt = closing, now
+	s.host.heldSlots.Add(-1)
+	s.unmarkAlwaysRunning()
 }
 
 // stopForHandOff tells the entities of a closing slot to stop and save their state. startEntity
@@ -181,12 +175,24 @@ func (s *slot) stopForHandOff() {
 	s.shard.Unlock()
 	for _, q := range list {
 		q.lock()
-		if s.state == closing && q.entity != nil {
-			q.entity.moving = true
-			q.stop()
+		if s.state == closing {
+			q.stopForHandOff()
 		}
 		q.unlock()
 	}
+}
+
+// stopForHandOff tells the entity, if there is one, to stop and save its state. Callers hold the lock.
+func (q *queue) stopForHandOff() {
+	if q.entity != nil {
+		q.entity.flags |= moving
+		q.stop()
+	}
+}
+
+// reportStopped tells the machine that a slot is ready to move.
+func (t *Tokens) reportStopped(s *slot, states []homes.SlotState) {
+	t.cfg.SlotsStopped(homes.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), States: states})
 }
 
 // tryFinishClosing puts a closing slot in transit if its last entity has stopped, and returns its
@@ -195,7 +201,7 @@ func (t *Tokens) tryFinishClosing(s *slot) (bool, []homes.SlotState) {
 	if s.state != closing || s.liveEntities > 0 || s.movedState != nil {
 		return false, nil
 	}
-	s.state = inTransit
+	s.state, s.release = inTransit, nil
 	// States that came and were not started yet move on as they are.
 	for _, q := range s.queues { // order: entities do not matter to each other
 		if q.restored != nil {
@@ -246,7 +252,7 @@ func (t *Tokens) dropSlots(name string, list *slots.Set) {
 		if s.state == here {
 			host.heldSlots.Add(-1)
 		}
-		s.state, s.savedStates = away, nil
+		s.state, s.savedStates, s.release = away, nil, nil
 		t.abortSlot(s)
 	}
 }

@@ -7,7 +7,6 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
 	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/mailbox"
@@ -42,7 +41,7 @@ func (t *Tokens) startEntity(q *queue) {
 		if q.state == starting {
 			q.state = running
 		}
-		if e.moving || q.dropped {
+		if e.has(moving) || q.dropped {
 			q.stop()
 		}
 	}
@@ -52,13 +51,20 @@ func (t *Tokens) startEntity(q *queue) {
 // queue. It is called on the entity's goroutine.
 func (t *Tokens) handleEntityStopped(e *entity) {
 	q, s := e.queue, e.queue.slot
+	defer t.countStopped(s.host)
 	q.lock()
 	unhandled := e.unhandled
 	e.unhandled = nil
 	if e.cell != nil { // it has begun
 		e.Box.Close(func(msg any) { unhandled = append(unhandled, msg) })
 	}
+	if e.isDetached() {
+		q.unlock()
+		e.handleDetachedStopped(unhandled)
+		return
+	}
 	t.requeue(q, unhandled)
+	straggler := e.has(moving) && s.isReopened()
 	// A Terminated overtakes buffered messages, and may do so at every start.
 	worked := e.gotMessage || e.gotTerminated && len(q.inbound) == 0
 	startFailed := q.state != stopping && (!worked || e.fault != nil)
@@ -69,9 +75,9 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 	}
 	switch {
 	case e.state == nil || q.dropped:
-	case e.moving:
+	case e.has(moving) && !straggler:
 		s.savedStates = append(s.savedStates, e.state)
-	case startFailed: // the next one will begin with it
+	case startFailed || straggler: // the next one will begin with it
 		q.restored = e.state
 	}
 	if worked {
@@ -88,33 +94,43 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 		q.retry = nil
 	}
 	t.scheduleRestart(q)
+	closesAgain := straggler && s.stragglerStopped()
 	closed, movedState := t.tryFinishClosing(s)
 	t.drain(q)
 	t.refuseAll(s, lost, reason)
 	if closed {
-		t.cfg.SlotsStopped(homes.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), States: movedState})
+		t.reportStopped(s, movedState)
+	} else if closesAgain {
+		s.stopForHandOff()
 	}
-	s.host.entities.Add(-1)
+}
+
+// countStopped counts an entity out, and wakes those that wait for the last one.
+func (t *Tokens) countStopped(host *kind) {
+	host.entities.Add(-1)
 	if t.Running.Add(-1) == 0 {
 		select {
 		case t.allStopped <- struct{}{}:
 		default:
 		}
-		t.cfg.Poke() // a cluster that shuts down waits for this
+		t.cfg.Poke() // a leave or shutdown waits for this
 	}
 }
 
 // requeue puts what an entity left behind before what came later. The actor's
 // own signals, timers and the like, end with it.
 func (t *Tokens) requeue(q *queue, unhandled []any) {
+	t.unpark(q)
+	q.inMailbox.Store(0)
 	var list []bufferedMessage
+	to := target{kind: q.slot.kind, id: q.id, admitted: q.isBounded()}
 	now, rt := time.Now(), t.table.lookup(q.slot.key)
 	for _, msg := range unhandled {
 		if _, m, _ := pa.UnwrapEnvelope(msg); isUserMessage(m) {
-			list = append(list, bufferedMessage{msg: msg, to: target{kind: q.slot.kind, id: q.id}, route: rt, arrivedAt: now})
+			list = append(list, bufferedMessage{msg: msg, to: to, route: rt, arrivedAt: now})
 		}
 	}
-	if t.addBuffered(q.slot, len(list)); q.entity.moving {
+	if t.addBuffered(q.slot, len(list)); q.entity.has(moving) {
 		t.addRequeued(q.slot, int32(len(list)))
 	}
 	for _, h := range q.inbound {
@@ -129,7 +145,7 @@ func isUserMessage(msg any) bool {
 	switch msg.(type) {
 	case pa.SystemMessage, pa.MailboxMessage, *pa.PoisonPill, *pa.DeadLetterResponse:
 		return false
-	case mailbox.Carrier, arrivalStamp, idleCheck, replaySignal:
+	case mailbox.Carrier, arrivalStamp, countMark, idleCheck, replaySignal:
 		return false
 	}
 	return true
@@ -152,6 +168,8 @@ func (t *Tokens) Stop(ctx context.Context) error {
 // Reset stops all entities and forgets all routes. Messages for slots of other nodes stay buffered.
 // ctx bounds the wait for the entities.
 func (t *Tokens) Reset(ctx context.Context) error {
+	t.resetting.Store(true)
+	defer t.resetting.Store(false)
 	for name := range t.kinds { // order: kinds do not matter to each other
 		t.dropSlots(name, slots.All())
 	}

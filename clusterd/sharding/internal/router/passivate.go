@@ -95,7 +95,7 @@ func (t *Tokens) passivate(k *kind, used []*slot, now uint32) {
 	for _, s := range used {
 		s.shard.RLock()
 		for _, q := range s.queues { // order: sorted below
-			if q.entity != nil && q.state != stopping && !q.entity.stopsItself {
+			if q.entity != nil && q.state != stopping && !q.entity.has(stopsItself) {
 				staying++
 			}
 			last := q.lastUsed.Load()

@@ -31,6 +31,10 @@ func (e *entity) pause(msg any) {
 	if q := e.queue; !e.paused {
 		e.paused = true
 		q.lock()
+		if e.isDetached() {
+			q.unlock()
+			return
+		}
 		if q.state != stopping {
 			q.state = paused
 		}
@@ -44,7 +48,9 @@ func (e *entity) Postpone(msg any) bool {
 	if !e.mustPause() {
 		return false
 	}
+	e.queue.lock()
 	e.unhandled = slices.Insert(e.unhandled, 0, msg)
+	e.queue.unlock()
 	e.pause(replaySignal{})
 	return true
 }

@@ -24,11 +24,14 @@ type queue struct {
 	restored   *shardpb.Entity   // the state to start with
 	inbound    []bufferedMessage // from other nodes, or left by an entity that has ended; oldest first
 	local      []bufferedMessage // of this node: they may have to wait for a marker
+	parked     *parkedMessages   // nil unless the queue has to wait for a slow stop
 	flush      *flush            // for the current route; nil = none was needed
 	retry      *startRetry       // nil if the last start succeeded
 	alwaysRuns *alwaysRunning    // nil if the entity runs on demand
 	epoch      uint64            // of the slot when the entity started
 	lastUsed   atomic.Uint32     // when the last message came, by the clock of Tokens
+	inMailbox  atomic.Int32      // messages in the mailbox; counted only with MaxQueue
+	work       atomic.Int32      // running calls of actor.Go by the entity and its descendants
 	state      entityState
 	draining   bool // a goroutine is in [Router.drain]
 	gaveUp     bool // the entity could not start: it waits for a message, or for retryRemembered
@@ -44,6 +47,9 @@ type bufferedMessage struct {
 	requeued  bool // a home has given it back
 	isTell    bool // takeAsks has seen that nobody waits for it
 }
+
+// isControl reports whether msg is the router's own, although it is addressed to an entity.
+func isControl(msg any) bool { return isFlush(msg) || lateStateOf(msg) != nil }
 
 // newBuffered copies msg if it is an envelope: the sender may reuse that once Send has returned.
 func (r *Router) newBuffered(k key, t target, msg any) bufferedMessage {
@@ -67,14 +73,14 @@ func (q *queue) stop() {
 // isSteady reports whether only a message or its entity can change a queue. That holds for nearly
 // all queues, and sweeps and route changes skip them. Callers hold the lock.
 func (q *queue) isSteady() bool {
-	return q.state != idle && q.state != paused && len(q.inbound)+len(q.local) == 0 && q.flush == nil
+	return q.state != idle && q.state != paused && len(q.inbound)+len(q.local) == 0 && q.flush == nil && q.parked == nil
 }
 
 // updateQueue deletes an unused queue and slot, and records whether the queue is pending. Callers
 // hold the lock.
 func (r *Router) updateQueue(q *queue) {
 	empty := q.entity == nil && len(q.inbound)+len(q.local) == 0 && q.restored == nil &&
-		q.alwaysRuns == nil && !q.draining && q.flush == nil
+		q.alwaysRuns == nil && !q.draining && q.flush == nil && q.parked == nil
 	if empty {
 		delete(q.slot.queues, q.id)
 	}
@@ -154,8 +160,9 @@ func (r *Router) tryEnqueue(k key, id string, h bufferedMessage) error {
 	if h.requeued {
 		r.addRequeued(q.slot, 1)
 	}
-	reason := r.checkBuffer(o, q.slot)
+	reason := r.checkBuffer(o, q, h)
 	if reason == nil {
+		h.to.admitted = q.isBounded()
 		r.addBuffered(q.slot, 1)
 		list := &q.inbound
 		if h.to.hops == 0 {
@@ -167,13 +174,19 @@ func (r *Router) tryEnqueue(k key, id string, h bufferedMessage) error {
 	return reason
 }
 
-// checkBuffer tells why no further message may wait in a slot; nil if it may. Callers hold
-// the lock.
-func (r *Router) checkBuffer(o owner, s *slot) error {
+// checkBuffer tells why a message may not wait in a queue; nil if it may. Callers hold the lock.
+func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
+	s := q.slot
 	if limit, reason := o.bufferTimeout(s.kind); limit == 0 {
 		return reason
 	}
-	if s.buffered-s.requeued >= maxBufferedPerSlot || r.Waiting.Load()-r.requeued.Load() >= maxBufferedPerNode {
+	switch {
+	case s.buffered-s.requeued >= maxBufferedPerSlot || r.Waiting.Load()-r.requeued.Load() >= maxBufferedPerNode:
+		return ErrFull
+	case isControl(h.msg):
+	case q.isBounded() && s.host.exceedsMaxQueue(q.length(), h.to, h.msg):
+		return errMaxQueue
+	case r.lacksParkingRoom(q):
 		return ErrFull
 	}
 	return nil
@@ -200,7 +213,13 @@ func (r *Router) step(q *queue) bool {
 	rt, known := r.table.home(s.key)
 	elsewhere := known && rt.to.Address != r.self && s.state == away && q.entity == nil
 	switch {
-	case len(q.local) > 0 && (elsewhere || known && s.state == here) && r.sendFlush(q, rt):
+	case len(q.local) > 0 && (elsewhere || known && (s.state == here || q.parked != nil)) && r.sendFlush(q, rt):
+		return true
+	case q.parked != nil && !q.awaitsStop():
+		r.unpark(q)
+		return true
+	case (q.parked != nil || q.awaitsDetached()) && r.hasDeliverable(q):
+		r.park(q)
 		return true
 	case s.state == here:
 		return r.owner(s.key).stepLocal(q)
@@ -271,6 +290,7 @@ func (r *Router) abortSlot(s *slot) {
 	for _, q := range s.queues { // order: entities do not matter to each other
 		q.dropped = q.entity != nil
 		q.stop() // startEntity stops one that is being spawned
+		r.unpark(q)
 		lost = append(lost, r.takeAll(q)...)
 		q.restored = nil
 		r.updateQueue(q)
@@ -302,6 +322,7 @@ func (r *Router) Sweep(now time.Time) time.Time {
 // sweep is Sweep for one queue. It is called with the lock and releases it.
 func (r *Router) sweep(q *queue, now time.Time) {
 	r.expireFlush(q, now)
+	r.parkIfSlow(q, now)
 	limit, reason := r.owner(q.slot.key).bufferTimeout(q.slot.kind)
 	var late []bufferedMessage
 	for _, list := range []*[]bufferedMessage{&q.inbound, &q.local} {

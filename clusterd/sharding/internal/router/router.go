@@ -41,6 +41,7 @@ type Router struct {
 // Counters are a router's gauges and totals.
 type Counters struct {
 	Waiting, Running                                          atomic.Int64 // messages, entities
+	Parked                                                    atomic.Int64 // messages, in addition to Waiting
 	Forwarded, Corrected, Expired, Moved, Passivated, Markers atomic.Uint64
 }
 
@@ -240,7 +241,9 @@ func (r *Router) nextHop(o owner, rt *route, t target, msg any) (*pa.PID, any) {
 			r.sys.SetAskTarget(env.Sender, rt.node)
 		}
 	}
-	t.hops++
+	if t.hops++; t.admitted {
+		t.hops = max(t.hops, 2) // see forwardedQueueFactor
+	}
 	t.epoch = rt.epoch
 	return o.address(t, rt.to.Address), r.traceForward(t, msg)
 }

@@ -43,7 +43,7 @@ type slot struct {
 	savedStates  []*shardpb.Entity // states that move with the slot
 	movedState   *homes.SlotState  // states that came with it, until they are unpacked: nothing starts before
 	home         Home              // that runs a shard here; nil for tokens
-	closingSince uint32            // when it began to close last, by [Tokens.clockAt]
+	release      *release          // nil unless it is to move once its entities have stopped
 	mayNeedFlush bool              // messages of this node may still come by the old home
 }
 

@@ -32,6 +32,12 @@ type Tokens struct {
 	clock      atomic.Uint32 // in seconds since then; moves only if some kind passivates
 	stopped    atomic.Bool   // nothing starts any more
 	allStopped chan struct{} // signalled when the last entity may have stopped
+	resetting  atomic.Bool   // Reset waits for the entities
+	watchdog   watchdog
+
+	// Owned by the node's goroutine.
+	releases        []*release
+	checkReleasesAt time.Time
 }
 
 // TokensConfig is what Tokens need of their node.
@@ -58,6 +64,7 @@ func NewTokens(cfg TokensConfig) (*Tokens, error) {
 		Router: r, cfg: cfg, startedAt: time.Now(), log: throttle.Logger(r.sys.Log()),
 		kinds: map[string]*kind{}, allStopped: make(chan struct{}, 1),
 	}
+	t.watchdog.shed = map[string]Shed{}
 	t.lease.Store(newLease())
 	t.view.Store(&View{})
 	r.tokens = t
@@ -82,6 +89,9 @@ type Options struct {
 	Limit    int           // how many may run; 0 = any number
 	Remember bool          // they start at a new home without a message
 	Always   []string      // the ids of those that run wherever their slots are
+
+	MaxQueue        int  // how many messages may wait for an entity; 0 = any number
+	DropExpiredAsks bool // asks are not handled after their deadline
 }
 
 // kind is a kind that runs here.
@@ -97,6 +107,8 @@ type kind struct {
 	handling       DurationRecorder
 	heldSlots      atomic.Int64
 	entities       atomic.Int64
+	droppedAsks    atomic.Uint64
+	refused        atomic.Uint64
 }
 
 // SetView stores the active view.
@@ -122,12 +134,18 @@ func (t *Tokens) refuse(to target, msg any, reason error) {
 	if isFlush(msg) {
 		return // its sender goes on after flushTimeout
 	}
+	if reason == errMaxQueue {
+		t.kinds[to.kind].refused.Add(1)
+	}
 	_, m, from := pa.UnwrapEnvelope(msg)
 	t.sys.DeadLetter(to.ref(), from, m, reason)
 }
 
 func (t *Tokens) tryDeliver(s *slot, q *queue, to target, msg any) bool {
-	if q == nil || q.state != running || len(q.inbound)+len(q.local) > 0 || s.mayNeedFlush && to.hops == 0 || isFlush(msg) {
+	if q == nil || q.state != running || len(q.inbound)+len(q.local) > 0 || s.mayNeedFlush && to.hops == 0 || isControl(msg) {
+		return false
+	}
+	if s.host.MaxQueue > 0 && !q.tryReserve(to, msg) {
 		return false
 	}
 	t.touch(q)
@@ -146,6 +164,8 @@ func (t *Tokens) stepLocal(q *queue) bool {
 	switch ready := t.hasDeliverable(q); {
 	case q.slot.movedState != nil:
 		return false
+	case q.awaitsDetached():
+		return t.stepDetached(q)
 	case q.state == running && ready:
 		t.deliverBuffered(q)
 	case q.state == idle && len(q.inbound) > 0 && isFlush(q.inbound[0].msg):
@@ -177,6 +197,13 @@ func (t *Tokens) deliverBuffered(q *queue) {
 		if isFlush(h.msg) {
 			marks = append(marks, h.msg)
 			continue
+		}
+		if lateStateOf(h.msg) != nil {
+			continue // too late: the entity has started without it
+		}
+		if q.isBounded() {
+			q.inMailbox.Add(1)
+			q.entity.PostUserMessage(countMark{})
 		}
 		q.entity.PostUserMessage(stampOf(h.arrivedAt))
 		q.entity.PostUserMessage(h.msg)

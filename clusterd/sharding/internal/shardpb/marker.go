@@ -5,3 +5,6 @@ func (*Flush) SuppressDeadLetter() {}
 
 // SuppressDeadLetter implements actor.DeadLetterSuppression, as that of [Flush] does.
 func (*Flushed) SuppressDeadLetter() {}
+
+// SuppressDeadLetter implements actor.DeadLetterSuppression: the receiver logs a state that is missing.
+func (*LateState) SuppressDeadLetter() {}

@@ -41,6 +41,8 @@ type Packet struct {
 	//	*Packet_Fetch
 	//	*Packet_Report
 	//	*Packet_Learn
+	//	*Packet_DetachProbe
+	//	*Packet_DetachProbeAck
 	Body          isPacket_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -216,6 +218,24 @@ func (x *Packet) GetLearn() *Learn {
 	return nil
 }
 
+func (x *Packet) GetDetachProbe() *DetachProbe {
+	if x != nil {
+		if x, ok := x.Body.(*Packet_DetachProbe); ok {
+			return x.DetachProbe
+		}
+	}
+	return nil
+}
+
+func (x *Packet) GetDetachProbeAck() *DetachProbeAck {
+	if x != nil {
+		if x, ok := x.Body.(*Packet_DetachProbeAck); ok {
+			return x.DetachProbeAck
+		}
+	}
+	return nil
+}
+
 type isPacket_Body interface {
 	isPacket_Body()
 }
@@ -276,6 +296,14 @@ type Packet_Learn struct {
 	Learn *Learn `protobuf:"bytes,15,opt,name=learn,proto3,oneof"`
 }
 
+type Packet_DetachProbe struct {
+	DetachProbe *DetachProbe `protobuf:"bytes,16,opt,name=detach_probe,json=detachProbe,proto3,oneof"`
+}
+
+type Packet_DetachProbeAck struct {
+	DetachProbeAck *DetachProbeAck `protobuf:"bytes,17,opt,name=detach_probe_ack,json=detachProbeAck,proto3,oneof"`
+}
+
 func (*Packet_Census) isPacket_Body() {}
 
 func (*Packet_Claims) isPacket_Body() {}
@@ -303,6 +331,10 @@ func (*Packet_Fetch) isPacket_Body() {}
 func (*Packet_Report) isPacket_Body() {}
 
 func (*Packet_Learn) isPacket_Body() {}
+
+func (*Packet_DetachProbe) isPacket_Body() {}
+
+func (*Packet_DetachProbeAck) isPacket_Body() {}
 
 // Census is the inventory request: it asks which tokens the receiver has.
 type Census struct {
@@ -1226,6 +1258,79 @@ func (*Left) Descriptor() ([]byte, []int) {
 	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{17}
 }
 
+// DetachProbe asks whether the receiver understands Entity.detached_on and LateState.
+type DetachProbe struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DetachProbe) Reset() {
+	*x = DetachProbe{}
+	mi := &file_pando_sharding_shard_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DetachProbe) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DetachProbe) ProtoMessage() {}
+
+func (x *DetachProbe) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_sharding_shard_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DetachProbe.ProtoReflect.Descriptor instead.
+func (*DetachProbe) Descriptor() ([]byte, []int) {
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{18}
+}
+
+type DetachProbeAck struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DetachProbeAck) Reset() {
+	*x = DetachProbeAck{}
+	mi := &file_pando_sharding_shard_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DetachProbeAck) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DetachProbeAck) ProtoMessage() {}
+
+func (x *DetachProbeAck) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_sharding_shard_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DetachProbeAck.ProtoReflect.Descriptor instead.
+func (*DetachProbeAck) Descriptor() ([]byte, []int) {
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{19}
+}
+
 // Cargo is the entity state that moves with one slot.
 type Cargo struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1236,7 +1341,7 @@ type Cargo struct {
 
 func (x *Cargo) Reset() {
 	*x = Cargo{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[18]
+	mi := &file_pando_sharding_shard_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1248,7 +1353,7 @@ func (x *Cargo) String() string {
 func (*Cargo) ProtoMessage() {}
 
 func (x *Cargo) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[18]
+	mi := &file_pando_sharding_shard_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1261,7 +1366,7 @@ func (x *Cargo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cargo.ProtoReflect.Descriptor instead.
 func (*Cargo) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{18}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Cargo) GetEntities() []*Entity {
@@ -1273,17 +1378,20 @@ func (x *Cargo) GetEntities() []*Entity {
 
 // Entity is the state of one entity: a message by its full name.
 type Entity struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	Type          string                 `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
-	State         []byte                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Type  string                 `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
+	State []byte                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
+	// If set, the entity is still stopping on this node and must not start yet. The state is complete
+	// once it has a type.
+	DetachedOn    *Node `protobuf:"bytes,4,opt,name=detached_on,json=detachedOn,proto3" json:"detached_on,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Entity) Reset() {
 	*x = Entity{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[19]
+	mi := &file_pando_sharding_shard_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1295,7 +1403,7 @@ func (x *Entity) String() string {
 func (*Entity) ProtoMessage() {}
 
 func (x *Entity) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[19]
+	mi := &file_pando_sharding_shard_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1308,7 +1416,7 @@ func (x *Entity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entity.ProtoReflect.Descriptor instead.
 func (*Entity) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{19}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Entity) GetId() string {
@@ -1332,6 +1440,91 @@ func (x *Entity) GetState() []byte {
 	return nil
 }
 
+func (x *Entity) GetDetachedOn() *Node {
+	if x != nil {
+		return x.DetachedOn
+	}
+	return nil
+}
+
+// LateState follows a slot from an entity that was detached from it. It is routed like a message for
+// the entity.
+type LateState struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          *Node                  `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	Offset        uint32                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"` // of data in the state
+	Data          []byte                 `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
+	Type          string                 `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`        // set in the last part of the state
+	Stopped       bool                   `protobuf:"varint,5,opt,name=stopped,proto3" json:"stopped,omitempty"` // the entity has stopped; this message has no state and is the last
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LateState) Reset() {
+	*x = LateState{}
+	mi := &file_pando_sharding_shard_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LateState) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LateState) ProtoMessage() {}
+
+func (x *LateState) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_sharding_shard_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LateState.ProtoReflect.Descriptor instead.
+func (*LateState) Descriptor() ([]byte, []int) {
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *LateState) GetFrom() *Node {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
+func (x *LateState) GetOffset() uint32 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *LateState) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+func (x *LateState) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *LateState) GetStopped() bool {
+	if x != nil {
+		return x.Stopped
+	}
+	return false
+}
+
 // Flush is a marker that follows earlier messages along their route. The home that receives it
 // sends Flushed to the address.
 type Flush struct {
@@ -1344,7 +1537,7 @@ type Flush struct {
 
 func (x *Flush) Reset() {
 	*x = Flush{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[20]
+	mi := &file_pando_sharding_shard_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1356,7 +1549,7 @@ func (x *Flush) String() string {
 func (*Flush) ProtoMessage() {}
 
 func (x *Flush) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[20]
+	mi := &file_pando_sharding_shard_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1369,7 +1562,7 @@ func (x *Flush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flush.ProtoReflect.Descriptor instead.
 func (*Flush) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{20}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Flush) GetAddress() string {
@@ -1395,7 +1588,7 @@ type Flushed struct {
 
 func (x *Flushed) Reset() {
 	*x = Flushed{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[21]
+	mi := &file_pando_sharding_shard_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1407,7 +1600,7 @@ func (x *Flushed) String() string {
 func (*Flushed) ProtoMessage() {}
 
 func (x *Flushed) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[21]
+	mi := &file_pando_sharding_shard_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1420,7 +1613,7 @@ func (x *Flushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flushed.ProtoReflect.Descriptor instead.
 func (*Flushed) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{21}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Flushed) GetTicket() uint64 {
@@ -1434,7 +1627,7 @@ var File_pando_sharding_shard_proto protoreflect.FileDescriptor
 
 const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\n" +
-	"\x1apando/sharding/shard.proto\x12\x11pando.sharding.v1\"\xe0\x05\n" +
+	"\x1apando/sharding/shard.proto\x12\x11pando.sharding.v1\"\xf4\x06\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x123\n" +
 	"\x06census\x18\x02 \x01(\v2\x19.pando.sharding.v1.CensusH\x00R\x06census\x123\n" +
@@ -1451,7 +1644,9 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\aplanned\x18\f \x01(\v2\x1a.pando.sharding.v1.PlannedH\x00R\aplanned\x120\n" +
 	"\x05fetch\x18\r \x01(\v2\x18.pando.sharding.v1.FetchH\x00R\x05fetch\x123\n" +
 	"\x06report\x18\x0e \x01(\v2\x19.pando.sharding.v1.ReportH\x00R\x06report\x120\n" +
-	"\x05learn\x18\x0f \x01(\v2\x18.pando.sharding.v1.LearnH\x00R\x05learnB\x06\n" +
+	"\x05learn\x18\x0f \x01(\v2\x18.pando.sharding.v1.LearnH\x00R\x05learn\x12C\n" +
+	"\fdetach_probe\x18\x10 \x01(\v2\x1e.pando.sharding.v1.DetachProbeH\x00R\vdetachProbe\x12M\n" +
+	"\x10detach_probe_ack\x18\x11 \x01(\v2!.pando.sharding.v1.DetachProbeAckH\x00R\x0edetachProbeAckB\x06\n" +
 	"\x04body\"\b\n" +
 	"\x06Census\"8\n" +
 	"\x06Claims\x12.\n" +
@@ -1507,13 +1702,23 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\"7\n" +
 	"\x05Leave\x12.\n" +
 	"\x05kinds\x18\x01 \x03(\v2\x18.pando.sharding.v1.LearnR\x05kinds\"\x06\n" +
-	"\x04Left\">\n" +
+	"\x04Left\"\r\n" +
+	"\vDetachProbe\"\x10\n" +
+	"\x0eDetachProbeAck\">\n" +
 	"\x05Cargo\x125\n" +
-	"\bentities\x18\x01 \x03(\v2\x19.pando.sharding.v1.EntityR\bentities\"B\n" +
+	"\bentities\x18\x01 \x03(\v2\x19.pando.sharding.v1.EntityR\bentities\"|\n" +
 	"\x06Entity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x14\n" +
-	"\x05state\x18\x03 \x01(\fR\x05state\"9\n" +
+	"\x05state\x18\x03 \x01(\fR\x05state\x128\n" +
+	"\vdetached_on\x18\x04 \x01(\v2\x17.pando.sharding.v1.NodeR\n" +
+	"detachedOn\"\x92\x01\n" +
+	"\tLateState\x12+\n" +
+	"\x04from\x18\x01 \x01(\v2\x17.pando.sharding.v1.NodeR\x04from\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\rR\x06offset\x12\x12\n" +
+	"\x04data\x18\x03 \x01(\fR\x04data\x12\x12\n" +
+	"\x04type\x18\x04 \x01(\tR\x04type\x12\x18\n" +
+	"\astopped\x18\x05 \x01(\bR\astopped\"9\n" +
 	"\x05Flush\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x16\n" +
 	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\"!\n" +
@@ -1532,30 +1737,33 @@ func file_pando_sharding_shard_proto_rawDescGZIP() []byte {
 	return file_pando_sharding_shard_proto_rawDescData
 }
 
-var file_pando_sharding_shard_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
+var file_pando_sharding_shard_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_pando_sharding_shard_proto_goTypes = []any{
-	(*Packet)(nil),  // 0: pando.sharding.v1.Packet
-	(*Census)(nil),  // 1: pando.sharding.v1.Census
-	(*Claims)(nil),  // 2: pando.sharding.v1.Claims
-	(*Claim)(nil),   // 3: pando.sharding.v1.Claim
-	(*Spans)(nil),   // 4: pando.sharding.v1.Spans
-	(*Node)(nil),    // 5: pando.sharding.v1.Node
-	(*Plan)(nil),    // 6: pando.sharding.v1.Plan
-	(*Planned)(nil), // 7: pando.sharding.v1.Planned
-	(*Fetch)(nil),   // 8: pando.sharding.v1.Fetch
-	(*Report)(nil),  // 9: pando.sharding.v1.Report
-	(*Learn)(nil),   // 10: pando.sharding.v1.Learn
-	(*Issue)(nil),   // 11: pando.sharding.v1.Issue
-	(*Issued)(nil),  // 12: pando.sharding.v1.Issued
-	(*Part)(nil),    // 13: pando.sharding.v1.Part
-	(*Got)(nil),     // 14: pando.sharding.v1.Got
-	(*Done)(nil),    // 15: pando.sharding.v1.Done
-	(*Leave)(nil),   // 16: pando.sharding.v1.Leave
-	(*Left)(nil),    // 17: pando.sharding.v1.Left
-	(*Cargo)(nil),   // 18: pando.sharding.v1.Cargo
-	(*Entity)(nil),  // 19: pando.sharding.v1.Entity
-	(*Flush)(nil),   // 20: pando.sharding.v1.Flush
-	(*Flushed)(nil), // 21: pando.sharding.v1.Flushed
+	(*Packet)(nil),         // 0: pando.sharding.v1.Packet
+	(*Census)(nil),         // 1: pando.sharding.v1.Census
+	(*Claims)(nil),         // 2: pando.sharding.v1.Claims
+	(*Claim)(nil),          // 3: pando.sharding.v1.Claim
+	(*Spans)(nil),          // 4: pando.sharding.v1.Spans
+	(*Node)(nil),           // 5: pando.sharding.v1.Node
+	(*Plan)(nil),           // 6: pando.sharding.v1.Plan
+	(*Planned)(nil),        // 7: pando.sharding.v1.Planned
+	(*Fetch)(nil),          // 8: pando.sharding.v1.Fetch
+	(*Report)(nil),         // 9: pando.sharding.v1.Report
+	(*Learn)(nil),          // 10: pando.sharding.v1.Learn
+	(*Issue)(nil),          // 11: pando.sharding.v1.Issue
+	(*Issued)(nil),         // 12: pando.sharding.v1.Issued
+	(*Part)(nil),           // 13: pando.sharding.v1.Part
+	(*Got)(nil),            // 14: pando.sharding.v1.Got
+	(*Done)(nil),           // 15: pando.sharding.v1.Done
+	(*Leave)(nil),          // 16: pando.sharding.v1.Leave
+	(*Left)(nil),           // 17: pando.sharding.v1.Left
+	(*DetachProbe)(nil),    // 18: pando.sharding.v1.DetachProbe
+	(*DetachProbeAck)(nil), // 19: pando.sharding.v1.DetachProbeAck
+	(*Cargo)(nil),          // 20: pando.sharding.v1.Cargo
+	(*Entity)(nil),         // 21: pando.sharding.v1.Entity
+	(*LateState)(nil),      // 22: pando.sharding.v1.LateState
+	(*Flush)(nil),          // 23: pando.sharding.v1.Flush
+	(*Flushed)(nil),        // 24: pando.sharding.v1.Flushed
 }
 var file_pando_sharding_shard_proto_depIdxs = []int32{
 	1,  // 0: pando.sharding.v1.Packet.census:type_name -> pando.sharding.v1.Census
@@ -1572,20 +1780,24 @@ var file_pando_sharding_shard_proto_depIdxs = []int32{
 	8,  // 11: pando.sharding.v1.Packet.fetch:type_name -> pando.sharding.v1.Fetch
 	9,  // 12: pando.sharding.v1.Packet.report:type_name -> pando.sharding.v1.Report
 	10, // 13: pando.sharding.v1.Packet.learn:type_name -> pando.sharding.v1.Learn
-	3,  // 14: pando.sharding.v1.Claims.kinds:type_name -> pando.sharding.v1.Claim
-	4,  // 15: pando.sharding.v1.Claim.now:type_name -> pando.sharding.v1.Spans
-	5,  // 16: pando.sharding.v1.Spans.nodes:type_name -> pando.sharding.v1.Node
-	4,  // 17: pando.sharding.v1.Plan.now:type_name -> pando.sharding.v1.Spans
-	4,  // 18: pando.sharding.v1.Plan.target:type_name -> pando.sharding.v1.Spans
-	4,  // 19: pando.sharding.v1.Planned.now:type_name -> pando.sharding.v1.Spans
-	4,  // 20: pando.sharding.v1.Learn.now:type_name -> pando.sharding.v1.Spans
-	10, // 21: pando.sharding.v1.Leave.kinds:type_name -> pando.sharding.v1.Learn
-	19, // 22: pando.sharding.v1.Cargo.entities:type_name -> pando.sharding.v1.Entity
-	23, // [23:23] is the sub-list for method output_type
-	23, // [23:23] is the sub-list for method input_type
-	23, // [23:23] is the sub-list for extension type_name
-	23, // [23:23] is the sub-list for extension extendee
-	0,  // [0:23] is the sub-list for field type_name
+	18, // 14: pando.sharding.v1.Packet.detach_probe:type_name -> pando.sharding.v1.DetachProbe
+	19, // 15: pando.sharding.v1.Packet.detach_probe_ack:type_name -> pando.sharding.v1.DetachProbeAck
+	3,  // 16: pando.sharding.v1.Claims.kinds:type_name -> pando.sharding.v1.Claim
+	4,  // 17: pando.sharding.v1.Claim.now:type_name -> pando.sharding.v1.Spans
+	5,  // 18: pando.sharding.v1.Spans.nodes:type_name -> pando.sharding.v1.Node
+	4,  // 19: pando.sharding.v1.Plan.now:type_name -> pando.sharding.v1.Spans
+	4,  // 20: pando.sharding.v1.Plan.target:type_name -> pando.sharding.v1.Spans
+	4,  // 21: pando.sharding.v1.Planned.now:type_name -> pando.sharding.v1.Spans
+	4,  // 22: pando.sharding.v1.Learn.now:type_name -> pando.sharding.v1.Spans
+	10, // 23: pando.sharding.v1.Leave.kinds:type_name -> pando.sharding.v1.Learn
+	21, // 24: pando.sharding.v1.Cargo.entities:type_name -> pando.sharding.v1.Entity
+	5,  // 25: pando.sharding.v1.Entity.detached_on:type_name -> pando.sharding.v1.Node
+	5,  // 26: pando.sharding.v1.LateState.from:type_name -> pando.sharding.v1.Node
+	27, // [27:27] is the sub-list for method output_type
+	27, // [27:27] is the sub-list for method input_type
+	27, // [27:27] is the sub-list for extension type_name
+	27, // [27:27] is the sub-list for extension extendee
+	0,  // [0:27] is the sub-list for field type_name
 }
 
 func init() { file_pando_sharding_shard_proto_init() }
@@ -1608,6 +1820,8 @@ func file_pando_sharding_shard_proto_init() {
 		(*Packet_Fetch)(nil),
 		(*Packet_Report)(nil),
 		(*Packet_Learn)(nil),
+		(*Packet_DetachProbe)(nil),
+		(*Packet_DetachProbeAck)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1615,7 +1829,7 @@ func file_pando_sharding_shard_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_sharding_shard_proto_rawDesc), len(file_pando_sharding_shard_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   22,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -59,6 +59,10 @@ func encode(m homes.Message) *shardpb.Packet {
 		p.Body = &shardpb.Packet_Done{Done: &shardpb.Done{Id: b.ID}}
 	case homes.Leave:
 		p.Body = &shardpb.Packet_Leave{Leave: &shardpb.Leave{Kinds: encodeList(b.Kinds, encodeCorrection)}}
+	case homes.DetachProbe:
+		p.Body = &shardpb.Packet_DetachProbe{DetachProbe: &shardpb.DetachProbe{}}
+	case homes.DetachProbeAck:
+		p.Body = &shardpb.Packet_DetachProbeAck{DetachProbeAck: &shardpb.DetachProbeAck{}}
 	case homes.LeaveAck:
 		p.Body = &shardpb.Packet_Left{Left: &shardpb.Left{}}
 	default:
@@ -137,6 +141,10 @@ func (d *decoder) body(p *shardpb.Packet) homes.Body {
 		return homes.HandOffDone{ID: b.Done.GetId()}
 	case *shardpb.Packet_Leave:
 		return homes.Leave{Kinds: decodeList(d, b.Leave.GetKinds(), d.correction)}
+	case *shardpb.Packet_DetachProbe:
+		return homes.DetachProbe{}
+	case *shardpb.Packet_DetachProbeAck:
+		return homes.DetachProbeAck{}
 	case *shardpb.Packet_Left:
 		return homes.LeaveAck{}
 	}

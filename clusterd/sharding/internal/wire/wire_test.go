@@ -27,6 +27,8 @@ var messages = []homes.Message{
 	{View: 8, Body: homes.Leave{}},
 	{View: 8, Body: homes.Leave{Kinds: []homes.Correction{{Kind: "room", Current: spans}}}},
 	{View: 9, Body: homes.LeaveAck{}},
+	{View: 9, Body: homes.DetachProbe{}},
+	{View: 9, Body: homes.DetachProbeAck{}},
 	{View: 10, Body: homes.Plan{Kind: "room", Number: 3, Current: spans, Target: spans[1:]}},
 	{View: 11, Body: homes.PlanAck{Kind: "room", Number: 3, Left: 7, Current: spans}},
 	{View: 12, Body: homes.FetchPlans{}},

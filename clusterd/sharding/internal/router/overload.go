@@ -1,0 +1,84 @@
+package router
+
+import (
+	"fmt"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+)
+
+// This file implements Options.MaxQueue and Options.DropExpiredAsks.
+
+var errMaxQueue = fmt.Errorf("%w: the entity's queue has reached MaxQueue", ErrFull)
+
+// Some messages may fill a queue to a multiple of MaxQueue.
+const (
+	// ackQueueFactor is for asks with an acknowledgement. Durable entities deliver their sends that
+	// way, and their retries must not starve behind a steady overload.
+	ackQueueFactor = 2
+	// forwardedQueueFactor is for messages that come by way of a former home. That may have accepted
+	// a full queue, while new messages have filled the one here.
+	forwardedQueueFactor = 2 * ackQueueFactor
+)
+
+// countMark precedes each message in a mailbox that is counted in queue.inMailbox. The mailbox's own
+// count is only approximate.
+type countMark struct{}
+
+// exceedsMaxQueue reports whether msg must be refused when n messages wait before it.
+func (k *kind) exceedsMaxQueue(n int, to target, msg any) bool {
+	if k.MaxQueue == 0 || n < k.MaxQueue {
+		return false
+	}
+	if to.hops > 1 {
+		return n/forwardedQueueFactor >= k.MaxQueue
+	}
+	_, ack := actor.Acknowledgement(pa.UnwrapEnvelopeSender(msg))
+	return !ack || n/ackQueueFactor >= k.MaxQueue
+}
+
+// isBounded reports whether MaxQueue applies to a queue. Callers hold the lock.
+func (q *queue) isBounded() bool {
+	s := q.slot
+	return s.host != nil && s.host.MaxQueue > 0 && s.state != away
+}
+
+// length returns how many messages wait for the entity of a bounded queue. Callers hold the lock.
+func (q *queue) length() int {
+	return int(q.inMailbox.Load()) + len(q.inbound) + len(q.local) + q.parked.len()
+}
+
+// tryReserve counts a message that is about to go straight into the mailbox, if there is room.
+// Callers hold the lock for reading.
+func (q *queue) tryReserve(to target, msg any) bool {
+	if q.slot.host.exceedsMaxQueue(int(q.inMailbox.Add(1))-1, to, msg) {
+		q.inMailbox.Add(-1)
+		return false
+	}
+	q.entity.PostUserMessage(countMark{})
+	return true
+}
+
+// dropIfExpired reports whether msg is an expired ask that the kind drops. There is no dead letter,
+// since the caller has had its error.
+func (e *entity) dropIfExpired(msg any) bool {
+	env, ok := msg.(*pa.MessageEnvelope)
+	if !ok || !e.queue.slot.host.DropExpiredAsks {
+		return false
+	}
+	if left, ok := actor.TimeLeft(env.Sender); !ok || left > 0 {
+		return false
+	}
+	e.queue.slot.host.droppedAsks.Add(1)
+	return true
+}
+
+// Shed counts the messages of a kind that were not handled because of its overload options.
+type Shed struct{ DroppedAsks, Refused uint64 }
+
+// Shed returns the totals of a kind that runs here.
+func (t *Tokens) Shed(kind string) Shed {
+	k := t.kinds[kind]
+	return Shed{k.droppedAsks.Load(), k.refused.Load()}
+}

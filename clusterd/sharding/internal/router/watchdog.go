@@ -1,0 +1,113 @@
+package router
+
+import (
+	"sync/atomic"
+	"time"
+)
+
+// The watchdog logs slow handlers, growing queues and shed load. It compares periodic samples of all
+// entities, so that handling a message need not read the clock.
+
+const (
+	watchInterval = 5 * time.Second
+	// watchIntervalPerEntity lengthens the interval above 100,000 entities, which bounds the cost.
+	watchIntervalPerEntity = 50 * time.Microsecond
+	// minLoggedQueue is the length from which a queue's growth is of interest.
+	minLoggedQueue = 100
+)
+
+type watchdog struct {
+	nextAt   time.Time // owned by the node's goroutine
+	scanning atomic.Bool
+
+	// Owned by the running scan.
+	samples map[*entity]sample // of the entities that were busy or had a long queue
+	shed    map[string]Shed    // by kind, as last logged
+}
+
+// sample is the state of an entity at one scan.
+type sample struct {
+	at     time.Time
+	calls  uint32
+	inCall bool
+	queued int
+
+	loggedCall   bool // the running call has been logged
+	loggedQueued int  // the length at the last warning
+}
+
+// follow compares a sample with the previous one and reports what to log. A call is logged once, and
+// a queue whenever it has doubled. A queue that takes less than a second to handle is not logged.
+func (s *sample) follow(previous sample) (slow, growing bool) {
+	s.loggedCall = s.inCall && previous.inCall && s.calls == previous.calls
+	if previous.queued >= minLoggedQueue {
+		perSecond := float64(s.calls-previous.calls) / s.at.Sub(previous.at).Seconds()
+		growing = s.queued > max(previous.queued, 2*previous.loggedQueued) && float64(s.queued) > perSecond
+		if s.loggedQueued = previous.loggedQueued; growing {
+			s.loggedQueued = s.queued
+		}
+	}
+	return s.loggedCall && !previous.loggedCall, growing
+}
+
+// Watch runs the watchdog if it is due, and returns when to call it again.
+func (t *Tokens) Watch(now time.Time) time.Time {
+	w := &t.watchdog
+	if !now.Before(w.nextAt) {
+		w.nextAt = now.Add(max(watchInterval, time.Duration(t.Running.Load())*watchIntervalPerEntity))
+		t.runInBackground(&w.scanning, func() {
+			t.logSlowEntities(now)
+			t.logShedLoad()
+		})
+	}
+	return w.nextAt
+}
+
+func (t *Tokens) logSlowEntities(now time.Time) {
+	samples := t.sampleEntities(now)
+	for e, s := range samples { // order: only of the log
+		previous, q := t.watchdog.samples[e], e.queue
+		slow, growing := s.follow(previous)
+		if slow {
+			t.log.Warn("entity handler is slow", "kind", q.slot.kind, "id", q.id, "at_least", now.Sub(previous.at).Round(time.Second))
+		}
+		if growing {
+			t.log.Warn("entity queue keeps growing", "kind", q.slot.kind, "id", q.id, "messages", s.queued)
+		}
+		samples[e] = s
+	}
+	t.watchdog.samples = samples
+}
+
+func (t *Tokens) sampleEntities(now time.Time) map[*entity]sample {
+	if t.Running.Load() == 0 {
+		return nil
+	}
+	samples := map[*entity]sample{}
+	t.filterSlots(func(sl *slot) bool {
+		for _, q := range sl.queues { // order: the result is a map
+			if q.state <= starting {
+				continue
+			}
+			s := sample{at: now, queued: q.length()}
+			if !q.isBounded() {
+				s.queued += q.entity.UserMessageCount()
+			}
+			if s.calls, s.inCall = q.entity.activity.sample(); s.inCall || s.queued >= minLoggedQueue {
+				samples[q.entity] = s
+			}
+		}
+		return false
+	})
+	return samples
+}
+
+// logShedLoad leaves the counts out, so that the throttled log has one line per kind and minute.
+func (t *Tokens) logShedLoad() {
+	for _, kind := range t.Kinds() {
+		if shed := t.Shed(kind); shed != t.watchdog.shed[kind] {
+			t.watchdog.shed[kind] = shed
+			t.log.Warn("overloaded entities drop or refuse messages", "kind", kind)
+		}
+	}
+}
