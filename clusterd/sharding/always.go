@@ -20,14 +20,15 @@ import (
 //
 // Started must return, or the entity cannot move: give a loop to [actor.Go]. Its context also
 // ends when the node loses its lease for a moment, and Started is not called again then. So
-// begin the loop anew when its result comes.
+// begin the loop anew when its result comes. After a move, a stop or a failure, the next run waits
+// up to five seconds for the loop to return.
 //
 // Where the lists of nodes differ, that of the entity's home counts. An id that was taken off the
 // list still runs on after a move with [Remember] or a [Mover]'s state. With [OnRole] nothing runs
 // while no member has the role.
 //
 // Two clusters, as after [clusterd.Node.Recover] while the others live, each run the entity. Use a
-// durable kind if it must be unique even then, and fence outside writes with [Term].
+// durable kind if it must be unique even then, and fence outside writes as described at [Term].
 func Always(ids ...string) Option {
 	return option(func(h *kindOptions) { h.Always = append(h.Always, ids...) })
 }
@@ -47,15 +48,18 @@ func Singleton[M any](k actor.Kind[M], opts ...Option) clusterd.Service {
 	return Host(k, append(slices.Clip(opts), Always(SingletonID))...)
 }
 
-// Term returns an entity's fencing token: a string that grows with each new home, also across a
-// restart of the whole cluster. Send it with the entity's writes to outside systems. These should
-// refuse a term below the highest that they have seen, since it comes from a former home. c is the
-// context that the behavior gets, in this package or in package durable; "" if it is not that of an
-// entity.
+// Term returns a string that identifies an entity's current home. Within one cluster it grows with
+// each new home, also across a restart of the whole cluster. c is the context that the behavior
+// gets, in this package or in package durable; the result is "" if it is not that of an entity.
 //
 // Terms depend on the clock of the node that formed the cluster, or that created or restored the
-// durable data. When two clusters merge, the younger one has the higher terms. Those of durable and
-// other kinds cannot be compared.
+// durable data. Those of durable and other kinds cannot be compared.
+//
+// Do not use a term as a fencing token. Of two clusters the younger has the higher terms, and the
+// older may survive their merge: a database that refuses lower terms then locks it out. Let the
+// database issue the token instead. Increment it and load the state in one step in Started, make
+// each write conditional on it, and return an error if a write is refused, so that the entity
+// restarts and takes a new token. docs/entities.md has an example.
 func Term(c interface{ Context() context.Context }) string { return router.Term(c.Context()) }
 
 // numberedKey begins the key of a node's metadata that tells how many numbered entities
