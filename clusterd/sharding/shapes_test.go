@@ -25,24 +25,24 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/slots"
-	"github.com/pando-go/pando/remote"
 )
 
 var (
 	firstSeed = flag.Uint64("first", 0, "the first seed of TestShapes")
-	seeds     = flag.Uint64("seeds", 2, "how many seeds TestShapes plays")
+	seeds     = flag.Uint64("seeds", 4, "how many seeds TestShapes plays")
 )
 
 // TestShapes: nodes with random roles, weights, versions and settings join, leave and restart
 // while all of them and a client send to entities; with an odd seed they also crash, hang, are cut
 // off and are removed in mid-move. No entity works beside its successor, planned changes lose
-// nothing, and at rest all is where it belongs.
+// nothing, and at rest all is where it belongs. With two seeds in four, handlers are also slow, hang,
+// panic and fail, and entities get more messages than they can handle.
 func TestShapes(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			rnd := rand.New(rand.NewPCG(seed, 9))
 			s := &shape{
-				rnd: rnd, rough: seed%2 == 1, versions: 1 + rnd.IntN(2), daemons: 1 + rnd.IntN(12),
+				rnd: rnd, rough: seed%2 == 1, faulty: seed%4 >= 2, versions: 1 + rnd.IntN(2), daemons: 1 + rnd.IntN(12),
 				roles: map[int]role{}, running: map[int]*actor.System{}, books: map[string]*book{},
 			}
 			clustertest.Run(t, 3, s.config, s.play)
@@ -69,7 +69,7 @@ func (r role) hosts(kind string) bool {
 type shape struct {
 	*clustertest.Kit
 	rnd               *rand.Rand
-	rough             bool
+	rough, faulty     bool
 	versions, daemons int
 	roles             map[int]role // of the nodes that run
 
@@ -77,17 +77,22 @@ type shape struct {
 	running map[int]*actor.System // those that send; 0 is the client
 	hot     []string              // if any, the rooms that get all messages
 	books   map[string]*book      // by kind and id
+	asks    []*boundedAsk
 }
 
 // book is what is known of an entity.
 type book struct {
 	sent, got int64
-	term, at  string // of its newest run; at is "" when that has ended
+	term, at  string         // of its newest run; at is "" when that has ended
+	node      *clusterd.Node // of its newest run
+	work      map[string]int // running calls of actor.Go, by address
+	faults    int64          // handlers that are misbehaving
+	mayForget bool           // it has failed or hung, which may cost its own state
 }
 
 func (s *shape) book(name string) *book {
 	if s.books[name] == nil {
-		s.books[name] = new(book)
+		s.books[name] = &book{work: map[string]int{}}
 	}
 	return s.books[name]
 }
@@ -97,6 +102,7 @@ type meter struct {
 	s          *shape
 	name, term string
 	count      int64
+	stopDelay  time.Duration
 }
 
 func (e *meter) Snapshot() (proto.Message, error) { return wrapperspb.Int64(e.count), nil }
@@ -109,11 +115,13 @@ func (e *meter) Started(c *actor.Context[*number]) error {
 	if e.term = sharding.Term(c); e.term < b.term || e.term == b.term && b.at != "" {
 		e.s.T.Errorf("%s begins on %s under %s, after %+v", e.name, at, e.term, b)
 	}
-	b.term, b.at = e.term, at
+	e.s.checkPredecessor(e.name, at, b)
+	b.term, b.at, b.node = e.term, at, clusterd.NodeOf(c.System())
 	return nil
 }
 
 func (e *meter) Stopped(*actor.Context[*number], error) {
+	time.Sleep(e.stopDelay)
 	if e.s.rough && e.count%4 == 3 {
 		defer time.Sleep(200 * time.Millisecond) // so that packets come while a removed node stops
 	}
@@ -125,6 +133,9 @@ func (e *meter) Stopped(*actor.Context[*number], error) {
 }
 
 func (e *meter) Receive(c *actor.Context[*number], m *number) error {
+	if m.Value < 0 {
+		return e.misbehave(c, m.Value)
+	}
 	if e.count%16 == 15 {
 		defer time.Sleep(30 * time.Millisecond) // so that moves find work in hand
 	}
@@ -159,7 +170,7 @@ func (s *shape) ids(kind string) []string {
 	case "single":
 		return []string{sharding.SingletonID}
 	}
-	return sharding.Numbered(12)
+	return append(sharding.Numbered(12), neighbor("0"), neighbor("1"), neighbor("2"), neighbor("3"))
 }
 
 // config draws a role. Where nothing may be lost, the node that stays hosts everything.
@@ -184,6 +195,7 @@ func (s *shape) config(i int) clusterd.Config {
 			sharding.Host(s.kind("back"), sharding.OnRole("back"), sharding.Remember()),
 			sharding.Host(s.kind("idle"), sharding.PassivateAfter(time.Second), sharding.AtMost(3)),
 			sharding.Host(s.kind("daemon"), sharding.Always(s.ids("daemon")...), sharding.AtMost(1)),
+			sharding.Host(s.boundedKind(), sharding.DropExpiredAsks(), sharding.MaxQueue(shapeMaxQueue)),
 			sharding.Singleton(s.kind("single"), sharding.OnRole("back")),
 		}
 	}
@@ -191,22 +203,9 @@ func (s *shape) config(i int) clusterd.Config {
 	return cfg
 }
 
-func (s *shape) connect() *client.Client {
-	ln, dial := s.ClientNetwork("10.9.9.9:0")
-	ln.Close()
-	c, err := client.Connect(s.T.Context(), client.Config{
-		Name: s.Node(stays).System().Name(), Nodes: []string{s.Address(1), s.Address(stays), s.Address(3)},
-		Transport: remote.Config{Dial: dial, Logger: slog.New(slog.DiscardHandler)},
-	})
-	if err != nil {
-		s.T.Fatal(err)
-	}
-	return c
-}
-
 func (s *shape) play(k *clustertest.Kit) {
 	s.Kit = k
-	c := s.connect()
+	c := connectClient(k, 1, stays, 3)
 	defer c.Close()
 	s.running[0] = c.System()
 	for i := range 3 {
@@ -218,6 +217,11 @@ func (s *shape) play(k *clustertest.Kit) {
 	defer cancel()
 	rnd := rand.New(rand.NewPCG(s.rnd.Uint64(), 9))
 	wg.Go(func() { s.send(ctx, rnd) })
+	if s.faulty {
+		rnd := rand.New(rand.NewPCG(s.rnd.Uint64(), 9))
+		wg.Go(func() { s.disturb(ctx, rnd) })
+		time.Sleep(3 * time.Second)
+	}
 	for range 6 {
 		if s.rnd.IntN(20) == 0 {
 			s.overload(s.one())
@@ -226,7 +230,12 @@ func (s *shape) play(k *clustertest.Kit) {
 		time.Sleep(s.upTo(time.Second) >> s.rnd.IntN(6))
 	}
 	cancel()
+	if s.faulty {
+		wg.Wait()
+		s.awaitHandlers()
+	}
 	s.rest()
+	s.checkAsks()
 }
 
 func (s *shape) upTo(d time.Duration) time.Duration { return time.Duration(s.rnd.Int64N(int64(d))) }
@@ -355,7 +364,11 @@ func (s *shape) leave(nodes ...int) {
 			if !s.rough {
 				time.Sleep(time.Second) // what it has sent arrives
 			}
-			if err := s.Node(i).Close(); err != nil {
+			leave := s.Node(i).Close
+			if s.faulty && !s.rough { // the others remove it if a handler hangs
+				leave = func() error { return s.Node(i).Leave(s.T.Context()) }
+			}
+			if err := leave(); err != nil {
 				s.T.Errorf("node %d leaves: %v", i, err)
 			}
 		})
@@ -382,7 +395,7 @@ func (s *shape) rest() {
 			s.mu.Lock()
 			b := *s.book(kind + "/" + id)
 			s.mu.Unlock()
-			if err != nil || b.got > b.sent || !s.rough && (b.got < b.sent || kind != "idle" && count.Value != b.sent) {
+			if err != nil || b.got > b.sent || !s.rough && (b.got < b.sent || kind != "idle" && !b.mayForget && count.Value != b.sent) {
 				s.T.Errorf("%s/%s has counted %v, %v: %+v", kind, id, count, err, b)
 			}
 		}
