@@ -80,7 +80,11 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	defer listener.Close()
 	host, port := endpoint.Reachable(listener.Addr(), cmp.Or(cfg.Advertise, cfg.Listen))
 	cfg.Meta = map[string]string{metaHTTP: net.JoinHostPort(host, strconv.Itoa(port))}
-	cfg.Services = []clusterd.Service{sharding.Host(Room), sharding.Host(Lobby)}
+	cfg.Services = []clusterd.Service{
+		// Sessions repeat an ask that fails, so an overloaded room may skip or refuse it.
+		sharding.Host(Room, sharding.DropExpiredAsks(), sharding.MaxQueue(maxRoomQueue)),
+		sharding.Host(Lobby, sharding.DropExpiredAsks()),
+	}
 	cfg.LeaveTimeout = leaveTimeout
 	node, err := cfg.Start(ctx)
 	if err != nil {

@@ -23,7 +23,8 @@ const (
 	roomTick       = time.Second
 	announceEvery  = 4 // ticks
 	maxAuthors     = 4096
-	presenceBurst  = 256 // Presence messages in one tick after which changes wait for the next
+	maxRoomQueue   = 8192 // messages that may wait for one room
+	presenceBurst  = 256  // Presence messages in one tick after which changes wait for the next
 )
 
 // sessionRef is the part of a session's [actor.Ref] that a room uses.
