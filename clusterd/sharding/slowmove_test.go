@@ -258,3 +258,20 @@ func TestLongHandlerIsLogged(t *testing.T) {
 		}
 	})
 }
+
+// The node loses its lease while the failed behavior is in Stopped.
+func TestSlowRestartWaitsForTheLease(t *testing.T) {
+	runWorkers(t, 3, func(w *workers) {
+		id := w.idsOn(3, 1)[0]
+		w.send(id, "sleep-in-Stopped", "10s")
+		w.send(id, "fail")
+		time.Sleep(time.Second)
+		w.Split([]int{1, 2}, []int{3})
+		time.Sleep(15 * time.Second)
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if w.starts != 1 {
+			w.T.Errorf("the entity has started %d times, want no restart without the lease", w.starts)
+		}
+	})
+}

@@ -2,6 +2,7 @@ package sharding_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -33,6 +34,7 @@ type workers struct {
 	mu      sync.Mutex
 	added   map[string][]string       // the arguments of "add", by entity
 	running map[string]*clusterd.Node // by entity
+	starts  int                       // of all entities
 	lines   []string                  // of the log
 }
 
@@ -68,6 +70,7 @@ func (e *worker) Restore(m proto.Message) error    { e.state = m.(command).Value
 func (e *worker) Started(c *actor.Context[command]) error {
 	e.w.mu.Lock()
 	defer e.w.mu.Unlock()
+	e.w.starts++
 	if other := e.w.running[e.id]; other != nil && other.MayAct() {
 		e.w.T.Errorf("%s starts on %s while it runs on %s", e.id, c.System().Address(), other.System().Address())
 	}
@@ -94,6 +97,8 @@ func (e *worker) Receive(c *actor.Context[command], m command) error {
 		child, err := actor.Spawn(c, "", actor.Func(func(_ *actor.Context[string], d string) error { e.w.sleep(d); return nil }))
 		child.Tell(arg)
 		return err
+	case "fail":
+		return errors.New("failed on purpose")
 	case "add":
 		e.state += arg
 		e.w.mu.Lock()

@@ -40,7 +40,7 @@ type behavior[M any] struct {
 // Started makes the user's behavior. After a restart that is a fresh one.
 func (b *behavior[M]) Started(c *actor.Context[M]) error {
 	if b.entity.failed {
-		if err := b.entity.awaitWorkBeforeRestart(); err != nil {
+		if err := b.entity.prepareRestart(); err != nil {
 			return err
 		}
 	}
@@ -49,6 +49,21 @@ func (b *behavior[M]) Started(c *actor.Context[M]) error {
 		return err // the state that came is there for the next try
 	}
 	b.entity.started, b.restored, b.entity.state = true, b.entity.state.GetType() != "", nil
+	return nil
+}
+
+var errLeaseLost = errors.New("sharding: the node lost its lease while the entity restarted")
+
+// prepareRestart runs between the end of a failed behavior and the start of the next. The restart
+// began under the lease, but Stopped or background work may have outlasted that. The error makes the
+// supervisor try again, and that attempt waits for the lease.
+func (e *entity) prepareRestart() error {
+	if e.alwaysRuns() {
+		e.awaitWork()
+	}
+	if !e.tokens.mayAct() {
+		return errLeaseLost
+	}
 	return nil
 }
 
@@ -93,7 +108,7 @@ func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
 // never started keeps the state that it arrived with. So does a mover that stops itself before
 // its first message.
 func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
-	if b.user == nil {
+	if b.user == nil && !b.entity.started { // else prepareRestart has failed, and Remember still applies
 		return
 	}
 	unused := b.restored && !b.entity.gotMessage && !b.entity.gotTerminated && cause == nil

@@ -1,7 +1,6 @@
 package router
 
 import (
-	"errors"
 	"slices"
 	"time"
 )
@@ -12,8 +11,6 @@ import (
 
 // workTimeout bounds that wait. It is half of the default time for a leave.
 const workTimeout = 5 * time.Second
-
-var errLeaseLost = errors.New("sharding: the node lost its lease while the entity restarted")
 
 // CountWork is called by actor.Go with 1 before a goroutine starts, and with -1 when it ends.
 func (e *entity) CountWork(delta int32) { e.queue.work.Add(delta) }
@@ -34,17 +31,6 @@ func (e *entity) awaitWorkAfterStop() {
 	if moves || e.alwaysRuns() {
 		e.awaitWork()
 	}
-}
-
-// awaitWorkBeforeRestart runs before a failed behavior is replaced.
-func (e *entity) awaitWorkBeforeRestart() error {
-	if e.queue.work.Load() == 0 || !e.alwaysRuns() {
-		return nil
-	}
-	if e.awaitWork(); !e.tokens.mayAct() {
-		return errLeaseLost
-	}
-	return nil
 }
 
 // awaitWork polls, which saves each entity a channel. It does not delay a node that stops or was
