@@ -53,6 +53,7 @@ func (n *Node) loop() {
 		now = time.Now() // a rejoin takes its time
 		clock := n.clock.now()
 		n.checkFence(now, clock)
+		n.checkReady(now)
 		due = timer.After(n.nextTick(now, clock))
 	}
 }
@@ -333,7 +334,7 @@ func leftGracefully(e engine.MemberChanged) bool {
 	return e.Cause == member.CauseLeft.String() || e.Previous == member.Exiting
 }
 
-// markUp releases the callers of Ready, once for each incarnation.
+// markUp records that this node is Up, once for each incarnation.
 func (n *Node) markUp(now time.Time) {
 	if !n.upSince.IsZero() {
 		return

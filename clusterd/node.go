@@ -79,6 +79,7 @@ type Node struct {
 	description  atomic.Pointer[Description]     // set by Describe; nil = as in cfg
 	dataGivenUp  atomic.Bool                     // an operator gave up the services' data; set by the loop
 	clusterData  atomic.Pointer[seedjoin.Stores] // see ClusterHasData; set by the loop
+	loading      atomic.Bool                     // see Loading; set by the loop
 	rejoining    atomic.Bool                     // the loop is between incarnations and does not read the inbox
 	finalized    atomic.Uint32                   // the finalized protocol version; 0 = 1. It never decreases
 	otherCluster atomic.Pointer[clusterSighting] // nil = none was seen, or it has merged with this one
@@ -126,6 +127,7 @@ type loopState struct {
 type readiness struct {
 	mu      sync.Mutex
 	up      chan struct{} // closed once it is Up
+	ready   chan struct{} // closed once Ready may return; only the loop closes or replaces it
 	note    core.Note     // the newest reason why it is not Up yet
 	notedAt time.Time     // when note was set
 }
@@ -213,7 +215,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 		clock:        newClock(),
 		installed:    installed{serviceMeta: map[string]string{}},
 		loopState:    loopState{rng: newRand()},
-		readiness:    readiness{up: make(chan struct{})},
+		readiness:    readiness{up: make(chan struct{}), ready: make(chan struct{})},
 		stopState: stopState{
 			leaveCalled: make(chan struct{}), halt: make(chan struct{}), loopDone: make(chan struct{}), done: make(chan struct{}),
 		},
@@ -257,6 +259,7 @@ func (n *Node) assemble(ln net.Listener) error {
 			return fmt.Errorf("clusterd: install %T: %w", s, err)
 		}
 	}
+	n.beginLoading()
 	c, err := n.newCore(n.self(), core.RejoinState{})
 	if err != nil {
 		return fmt.Errorf("clusterd: %w", err)
@@ -337,24 +340,30 @@ func newRand() *rand.Rand {
 	return rand.New(rand.NewPCG(binary.LittleEndian.Uint64(seed[:8]), binary.LittleEndian.Uint64(seed[8:])))
 }
 
-// Ready waits until this node is Up; while it rejoins after a removal, until it
-// is Up again. It returns a *RefusedError when ctx ends while the cluster
+// Ready waits until this node is Up and has the cluster's replicated data and
+// subscriptions (see [Node.Loading]); after a removal, until that holds again.
+// A cluster below Config.MinMembers shares no data yet, so there it only waits
+// until the node is Up.
+//
+// It returns a *RefusedError when ctx ends while the cluster
 // refuses this node, a *WaitingError when ctx ends before, and Err or
 // ErrStopped when the node has ended.
 func (n *Node) Ready(ctx context.Context) error {
 	n.mu.Lock()
-	up := n.up
+	ready := n.ready
 	n.mu.Unlock()
 	select {
-	case <-up:
+	case <-ready:
 	case <-n.done:
 	case <-ctx.Done():
 	}
 	switch { // select picks at random if several are ready
 	case isClosed(n.done):
 		return n.stoppedErr()
-	case isClosed(up):
+	case isClosed(ready):
 		return nil
+	case n.Loading() && n.Self().Status == member.Up:
+		return &WaitingError{For: "this node is Up, and is copying replicated data and subscriptions", Cause: context.Cause(ctx)}
 	}
 	return n.whyNotUp(context.Cause(ctx))
 }

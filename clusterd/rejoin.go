@@ -87,6 +87,9 @@ func (n *Node) markNotUp() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.up = make(chan struct{})
+	if isClosed(n.ready) { // otherwise its callers keep waiting, for the next incarnation
+		n.ready = make(chan struct{})
+	}
 }
 
 // stopHosted has all services end what they run here.
@@ -133,6 +136,7 @@ func (n *Node) reincarnate(ctx context.Context) error {
 	}
 	n.replaceCore(c)
 	n.incarnation.Store(&incarnation{self: self, remote: r})
+	n.beginLoading()
 	if err := n.backOff(ctx); err != nil {
 		return err
 	}

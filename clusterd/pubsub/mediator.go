@@ -38,6 +38,7 @@ type mediator struct {
 	sys     *actor.System
 	tables  *tables.Tables
 	watcher actor.Ref[any] // watches subscribers
+	pending pending
 
 	firstRouter sync.Once
 	routed      sync.Map // the set of topics that have a router here
@@ -259,14 +260,24 @@ func (h *mediator) staying() map[string]bool {
 
 // publish sends a message to whoever gets every one, and to one member of each group.
 func (h *mediator) publish(name string, m any) {
-	h.mu.RLock()
-	t := h.topics[name]
-	if t == nil {
-		h.mu.RUnlock()
+	if h.joining() {
+		h.publishJoining(name, m)
 		return
 	}
-	var all recipients
-	var groups []string
+	all, groups := h.targets(name)
+	h.deliver(all.local, m)
+	h.deliver(all.nodes, m)
+	h.deliverToGroups(groups, name, m)
+}
+
+// targets returns the recipients of every message of a topic, and the names of its groups.
+func (h *mediator) targets(name string) (all recipients, groups []string) {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	t := h.topics[name]
+	if t == nil {
+		return all, nil
+	}
 	for group, g := range t.groups {
 		if group == "" {
 			all = *g.recipients(name)
@@ -274,9 +285,11 @@ func (h *mediator) publish(name string, m any) {
 			groups = append(groups, group)
 		}
 	}
-	h.mu.RUnlock()
-	h.deliver(all.local, m)
-	h.deliver(all.nodes, m)
+	return all, groups
+}
+
+// deliverToGroups sends a message to one member of each group.
+func (h *mediator) deliverToGroups(groups []string, name string, m any) {
 	if len(groups) == 0 {
 		return
 	}
@@ -295,7 +308,7 @@ func (h *mediator) deliver(to []*pa.PID, m any) {
 // deliverOne sends a message to the member that was picked of a group, or makes it a dead letter.
 func (h *mediator) deliverOne(to *pa.PID, name string, m any) {
 	if to == nil {
-		h.sys.DeadLetter(&pa.PID{Address: h.sys.Address(), Id: prefix + name}, nil, m, actor.ErrNoActor)
+		h.deadLetter(name, m, actor.ErrNoActor)
 		return
 	}
 	h.sys.Proto().Root.Send(to, m)

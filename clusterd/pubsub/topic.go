@@ -85,6 +85,9 @@ func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 
 // Publish sends a message to the subscribers on all nodes. A message that is too large to send, or has
 // no codec, becomes a dead letter on this node.
+//
+// A joining node delivers to its own subscribers immediately, and buffers up to 16,384 messages until
+// it knows those of the other nodes. Further messages become dead letters.
 func (t Topic[M]) Publish(n *clusterd.Node, m M) error {
 	h, err := t.mediator(n)
 	if err != nil {
@@ -165,6 +168,7 @@ func (host) Install(n *clusterd.Node) error {
 		return fmt.Errorf("pubsub: %w", err)
 	}
 	tables.SharedView(all, table, func() (*mediator, *tables.Watcher) { return h, &tables.Watcher{Changed: h.handleChange} })
+	all.ObserveLoading(h)
 	n.System().HandlePrefix(prefix, inbox.Func(h.receive))
 	return nil
 }

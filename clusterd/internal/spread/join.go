@@ -25,6 +25,8 @@ type join struct {
 	replaying     map[Name]*Entry // early writes being replayed; only the result is emitted
 	nextAttemptAt time.Time       // when to ask the next member
 	attempts      int
+	behind        bool // it is ready, but may lack what was written while it was away
+	progress      int  // see [Machine.CopyProgress]
 
 	catchingUp bool // it has had the tables, and keeps what it has of them: see [Machine.catchUp]
 }
@@ -97,7 +99,11 @@ func freshness(f *spreadpb.FormerState) int64 {
 
 // HasTables reports whether this node has the tables: it has copied them, has brought its own
 // up to date, or was the first.
-func (m *Machine) HasTables() bool { return m.join.ready && (m.pull == nil || !m.pull.forJoin) }
+func (m *Machine) HasTables() bool { return m.join.ready && !m.join.behind }
+
+// CopyProgress returns a number that changes while a joining node gets closer to having the tables. A
+// copy that keeps starting over does not change it.
+func (m *Machine) CopyProgress() int { return m.join.progress }
 
 // bootstrap creates the tables if no member has any and this node has the freshest former state. The
 // oldest member wins a tie.

@@ -23,7 +23,7 @@ type pull struct {
 	first    *spreadpb.PullReply // nil = none yet; with its time and mark
 	time     int64
 	purged   int64
-	forJoin  bool // it began before this node took part
+	replies  int
 }
 
 const (
@@ -102,7 +102,7 @@ func (m *Machine) partner(round int64) member.Node {
 }
 
 func (m *Machine) beginPull(with member.Node) {
-	m.pull = &pull{peer: with, view: m.view.Number, todo: []Prefix{{}}, forJoin: !m.join.ready}
+	m.pull = &pull{peer: with, view: m.view.Number, todo: []Prefix{{}}}
 	m.sendPull()
 }
 
@@ -154,7 +154,7 @@ func (m *Machine) summarize(prefix Prefix) *spreadpb.Part {
 
 // handlePull replies with the differences in the requested parts.
 func (m *Machine) handlePull(to member.Node, q *spreadpb.Pull) {
-	a := &spreadpb.PullReply{Number: q.Number, Ready: m.join.ready, Kept: !m.join.ready && m.join.former.Kept}
+	a := &spreadpb.PullReply{Number: q.Number, Ready: m.join.ready, Behind: m.join.behind, Kept: !m.join.ready && m.join.former.Kept}
 	if a.Kept {
 		a.LowWatermark = m.join.former.LowWatermark
 	}
@@ -215,8 +215,11 @@ func (m *Machine) handlePullReply(from member.Node, msg *spreadpb.Packet, a *spr
 	if !a.Ready {
 		m.pull = nil
 		if !m.join.ready {
+			_, asked := m.join.unreadyPeers[from]
 			m.join.unreadyPeers[from] = freshness(&spreadpb.FormerState{LowWatermark: a.LowWatermark, Kept: a.Kept})
-			m.join.nextAttemptAt = m.now.Add(joinRetry)
+			if asked || m.cfg.off.hurry { // a pause after each member would delay the start of a large cluster
+				m.join.nextAttemptAt = m.now.Add(joinRetry)
+			}
 			m.bootstrap()
 		}
 		return
@@ -232,6 +235,8 @@ func (m *Machine) handlePullReply(from member.Node, msg *spreadpb.Packet, a *spr
 	if msg.View != m.view.Number || p.view != m.view.Number {
 		p.view = 0
 	}
+	p.replies++
+	m.join.progress = max(m.join.progress, p.replies)
 	m.applyPullReply(a)
 	if p.tries = 0; len(p.todo) > 0 {
 		m.sendPull()
@@ -268,6 +273,7 @@ func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.PullReply) (gave bo
 			m.observe(m.restored.Time)
 		}
 		m.finishJoin()
+		m.join.behind = true
 		return false
 	}
 	if !m.cfg.off.clock {
@@ -311,8 +317,10 @@ func (m *Machine) finishPull(p *pull) {
 		m.bootstrappedAt, m.marks.stable = p.first.BootstrappedAt, p.first.LowWatermark
 		m.purge(p.purged)
 		m.finishJoin()
+		m.join.behind = true
 		m.round = 0 // what has changed meanwhile is next
 	}
+	m.join.behind = m.join.behind && p.first.Behind
 	if i := m.view.index(p.peer); i >= 0 && p.view != 0 {
 		m.updateWatermarks(i, p.time, p.first)
 	}

@@ -52,6 +52,9 @@ func (m *Machine) raiseWatermark() {
 	now := m.clock.read(m.now)
 	k.seen[self] = now
 	k.low[self] = max(k.low[self], slices.Min(k.seen))
+	if k.low[self] > 0 { // it has all that any member had, even if they were all behind
+		m.join.behind = false
+	}
 	k.stable = max(k.stable, slices.Min(k.low))
 	if slices.Min(k.low) > 0 { // since this view is active, all members have heard of all that any had
 		m.voters = nil

@@ -834,6 +834,7 @@ type PullReply struct {
 	BootstrappedAt int64                  `protobuf:"fixed64,8,opt,name=bootstrapped_at,json=bootstrappedAt,proto3" json:"bootstrapped_at,omitempty"` // when the first member created the tables
 	LowWatermark   int64                  `protobuf:"fixed64,9,opt,name=low_watermark,json=lowWatermark,proto3" json:"low_watermark,omitempty"`       // the sender has all that any member had then, in whatever view
 	Views          []*Voters              `protobuf:"bytes,10,rep,name=views,proto3" json:"views,omitempty"`                                          // for a joining node: the views that count for Most
+	Behind         bool                   `protobuf:"varint,11,opt,name=behind,proto3" json:"behind,omitempty"`                                       // the sender has kept its former state, and has yet to bring it up to date
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -936,6 +937,13 @@ func (x *PullReply) GetViews() []*Voters {
 		return x.Views
 	}
 	return nil
+}
+
+func (x *PullReply) GetBehind() bool {
+	if x != nil {
+		return x.Behind
+	}
+	return false
 }
 
 // Voters are the members of a view, by UID.
@@ -1112,7 +1120,7 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x03sum\x18\x03 \x01(\x06R\x03sum\x12\x14\n" +
 	"\x05large\x18\x04 \x01(\bR\x05large\x12\x1d\n" +
 	"\n" +
-	"entry_sums\x18\x05 \x03(\x06R\tentrySums\"\xbc\x02\n" +
+	"entry_sums\x18\x05 \x03(\x06R\tentrySums\"\xd4\x02\n" +
 	"\tPullReply\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05ready\x18\x02 \x01(\bR\x05ready\x12\x12\n" +
@@ -1125,7 +1133,8 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x0fbootstrapped_at\x18\b \x01(\x10R\x0ebootstrappedAt\x12#\n" +
 	"\rlow_watermark\x18\t \x01(\x10R\flowWatermark\x12-\n" +
 	"\x05views\x18\n" +
-	" \x03(\v2\x17.pando.spread.v1.VotersR\x05views\"\x1c\n" +
+	" \x03(\v2\x17.pando.spread.v1.VotersR\x05views\x12\x16\n" +
+	"\x06behind\x18\v \x01(\bR\x06behind\"\x1c\n" +
 	"\x06Voters\x12\x12\n" +
 	"\x04uids\x18\x01 \x03(\x06R\x04uids\"X\n" +
 	"\x04Diff\x12\x12\n" +

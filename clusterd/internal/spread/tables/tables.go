@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/background"
+	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/spread"
 	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
@@ -27,6 +28,7 @@ const serviceName = "spread"
 // Tables holds the spread tables of one node.
 type Tables struct {
 	background.Service
+	loading
 	disk         *disk                // nil = none; fixed once the node has started
 	filled       atomic.Bool          // what the machine last said; probes do not wait for mu
 	leavingSince time.Time            // owned by the goroutine
@@ -59,6 +61,7 @@ type MergeFunc func(a, b string) (string, error)
 
 var (
 	_ clusterd.Attached = (*Tables)(nil)
+	_ core.Loader       = (*Tables)(nil)
 	_ clusterd.Starting = (*Tables)(nil)
 )
 
@@ -75,6 +78,7 @@ func Install(n *clusterd.Node) (*Tables, error) {
 	t.machine = spread.New(spread.Config{
 		Self: member.Node{Address: sys.Address(), UID: sys.UID()}, Rand: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())), Merge: t.merge,
 	})
+	t.incarnation.Store(sys.UID())
 	return t, t.Attach(t, "1", func() proto.Message { return &spreadpb.Packet{} })
 }
 
@@ -251,6 +255,7 @@ func (t *Tables) Read(f func(m *spread.Machine)) {
 func (t *Tables) ViewActive(v clusterd.ViewActive) {
 	sys := t.Node.System()
 	self, view := member.Node{Address: sys.Address(), UID: sys.UID()}, spread.View{Number: v.Number}
+	t.incarnation.Store(self.UID)
 	for m := range t.Members(v) {
 		view.Members = append(view.Members, m.Node)
 	}
@@ -266,14 +271,6 @@ func (t *Tables) ViewActive(v clusterd.ViewActive) {
 	}
 }
 
-// Waiting implements clusterd.Starting.
-func (t *Tables) Waiting() string {
-	if t.filled.Load() {
-		return ""
-	}
-	return "this node has yet to copy replicated data and subscriptions from another one"
-}
-
 // Leaving starts the drain: the node stays until the others no longer need it.
 func (t *Tables) Leaving() {
 	t.Inbox.Put(func(now time.Time, _ *spread.Machine) { t.leavingSince = now }, 0)
@@ -284,6 +281,9 @@ func (t *Tables) Stop(ctx context.Context) {
 	t.mu.Lock()
 	t.closed = true
 	t.mu.Unlock()
+	if t.observer != nil {
+		t.observer.Stopped()
+	}
 	neverRan, ended := t.End(), t.Ended
 	if t.disk != nil {
 		if neverRan {
@@ -321,6 +321,7 @@ func (t *Tables) turn() (wait time.Duration, keepRunning bool) {
 	t.compact()
 	t.do(func(now time.Time, m *spread.Machine) { m.Tick(now) })
 	wait = t.send()
+	t.checkLoaded()
 	if t.maybeFinishLeave(); !t.leavingSince.IsZero() { // a node that compares with nobody has no other reason to look again
 		wait = min(wait, settleGrace/10)
 	}
@@ -355,7 +356,9 @@ func (t *Tables) maybeFinishLeave() {
 		return
 	}
 	idle, settled, waited := false, false, t.Now().Sub(t.leavingSince)
-	t.Read(func(m *spread.Machine) { idle, settled = m.Idle(), m.Settled() || t.shutdown })
+	t.Read(func(m *spread.Machine) {
+		idle, settled = m.Idle() && (t.Loaded(m.Self()) || t.shutdown), m.Settled() || t.shutdown
+	})
 	if !settled {
 		t.stayUntil = t.Now().Add(settleGrace)
 	}

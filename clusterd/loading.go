@@ -1,0 +1,43 @@
+package clusterd
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/core"
+)
+
+// Loading reports whether this node has yet to copy the cluster's replicated data and subscriptions,
+// after its start or a removal. Meanwhile it runs no entities. If copying makes no progress for a
+// minute, the node logs an error and stops waiting. Loading is always false on a node without these
+// services, and if n is nil. Any goroutine.
+func (n *Node) Loading() bool { return n != nil && n.loading.Load() }
+
+// beginLoading makes a new incarnation wait for its services' data.
+func (n *Node) beginLoading() { n.loading.Store(n.anyServiceLoading()) }
+
+func (n *Node) anyServiceLoading() bool {
+	return slices.ContainsFunc(n.attached, func(a *attachment) bool {
+		l, ok := a.service.(core.Loader)
+		return ok && !l.Loaded(n.self().UID)
+	})
+}
+
+// checkReady ends the loading once all services have their data, and releases the callers of Ready.
+// Called by the loop.
+func (n *Node) checkReady(now time.Time) {
+	if n.Loading() && !n.anyServiceLoading() {
+		n.loading.Store(false)
+		for _, a := range n.attached {
+			a.tickAt = now
+		}
+	}
+	if n.upSince.IsZero() || isClosed(n.ready) {
+		return
+	}
+	// Below MinMembers the services get no view, so they cannot load. The caller of Ready may be the
+	// program that starts the missing members.
+	if !n.Loading() || !n.core.Snapshot().Open {
+		close(n.ready)
+	}
+}

@@ -1,0 +1,105 @@
+package pubsub
+
+import (
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/clusterd"
+)
+
+// maxPending is how many publications a joining node buffers. Further ones become dead letters.
+const maxPending = 1 << 14
+
+var errNoSubscriptions = errors.New("pubsub: this node has not copied the subscriptions of the other nodes yet")
+
+// pending buffers a joining node's publications until it knows the subscribers on other nodes.
+type pending struct {
+	releasedFor atomic.Uint64 // the latest UID that publishes directly; written under mu
+
+	mu       sync.Mutex
+	list     []publication
+	accepted int // includes those being sent, so that a fast publisher cannot prolong the release forever
+}
+
+// publication is a message that this node's own subscribers have already received.
+type publication struct {
+	topic   string
+	message any
+	served  []string // the groups with a member on this node
+}
+
+// joining reports whether publications have to be buffered.
+func (h *mediator) joining() bool { return h.pending.releasedFor.Load() != h.tables.Incarnation() }
+
+// publishJoining delivers a message on this node, and buffers it for the other nodes.
+func (h *mediator) publishJoining(name string, m any) {
+	p := publication{topic: name, message: m}
+	all, groups := h.targets(name)
+	h.deliver(all.local, m)
+	for _, group := range groups {
+		if who := h.pick("0", group, name, nil); who != nil {
+			h.deliverOne(who, name, m)
+			p.served = append(p.served, group)
+		}
+	}
+	q := &h.pending
+	q.mu.Lock()
+	joining, full := h.joining(), q.accepted == maxPending
+	if joining && !full {
+		q.list = append(q.list, p)
+		q.accepted++
+	}
+	q.mu.Unlock()
+	if !joining {
+		h.forward(p)
+	} else if full {
+		h.deadLetter(name, m, errNoSubscriptions)
+	}
+}
+
+// Loaded implements tables.LoadObserver.
+func (h *mediator) Loaded(uid uint64, complete bool) {
+	h.pending.release(uid, func(p publication) {
+		if h.forward(p); !complete {
+			h.deadLetter(p.topic, p.message, errNoSubscriptions)
+		}
+	})
+}
+
+// Stopped implements tables.LoadObserver.
+func (h *mediator) Stopped() {
+	h.pending.release(h.tables.Incarnation(), func(p publication) { h.deadLetter(p.topic, p.message, clusterd.ErrStopped) })
+}
+
+// release passes the publications to f in order, and then ends the buffering for an incarnation.
+// f runs without the lock, because a handler of dead letters may publish.
+func (q *pending) release(uid uint64, f func(publication)) {
+	q.mu.Lock()
+	for len(q.list) > 0 {
+		list := q.list
+		q.list = nil
+		q.mu.Unlock()
+		for _, p := range list {
+			f(p)
+		}
+		q.mu.Lock()
+	}
+	q.accepted = 0
+	q.releasedFor.Store(uid)
+	q.mu.Unlock()
+}
+
+// forward sends a publication to the other nodes and the remaining groups.
+func (h *mediator) forward(p publication) {
+	all, groups := h.targets(p.topic)
+	h.deliver(all.nodes, p.message)
+	h.deliverToGroups(slices.DeleteFunc(groups, func(g string) bool { return slices.Contains(p.served, g) }), p.topic, p.message)
+}
+
+func (h *mediator) deadLetter(name string, m any, reason error) {
+	h.sys.DeadLetter(&pa.PID{Address: h.sys.Address(), Id: prefix + name}, nil, m, reason)
+}
