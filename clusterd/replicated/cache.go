@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"fmt"
 	"sync"
 
 	"github.com/pando-go/pando/clusterd/internal/spread"
@@ -20,24 +21,35 @@ func newDecodeCache() (*decodeCache, *tables.Watcher) {
 }
 
 // read returns the value of an entry that t has.
-func read[V any](d *decodeCache, t *tables.Tables, e *spread.Entry) (v V, ok bool) {
+func read[V any](d *decodeCache, t *tables.Tables, e *spread.Entry) (v V, err error) {
 	switch any(v).(type) {
 	case string, []byte: // as quick as looking it up
-		v, err := decode[V](e.Payload())
-		return v, err == nil
+		return decode[V](e.Payload())
 	}
 	if cached, _ := d.byEntry.Load(e); cached != nil {
-		if v, ok = cached.(V); ok {
-			return v, true
+		if v, ok := cached.(V); ok {
+			return v, nil
 		}
 	}
-	v, err := decode[V](e.Payload())
+	v, err = decodeEntry[V](t, e)
 	if err != nil {
-		return v, false
+		return v, err
 	}
 	d.byEntry.Store(e, v)
 	if now, _ := t.Get(e.Table, e.Key); now != e { // replaced meanwhile: nobody would remove it
 		d.byEntry.Delete(e)
 	}
-	return v, true
+	return v, nil
+}
+
+// decodeEntry decodes the value of an entry. It also logs a failure, because most readers have no way
+// to return one. Callers do not hold the lock of the tables.
+func decodeEntry[V any](t *tables.Tables, e *spread.Entry) (V, error) {
+	v, err := decode[V](e.Payload())
+	if err != nil {
+		t.Log.Warn("cannot decode replicated value", "table", e.Table, "key", e.Key, "error", err)
+		var zero V
+		return zero, fmt.Errorf("%w: key %q of %s: %w", ErrDecode, e.Key, e.Table, err)
+	}
+	return v, nil
 }

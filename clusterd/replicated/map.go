@@ -38,10 +38,15 @@ func (m Map[V]) install(t *tables.Tables) error {
 	return t.RegisterMerge(m.table, func(a, b string) (string, error) {
 		x, errA := decode[V](a)
 		y, errB := decode[V](b)
+		if errA != nil && a == b { // a repeated delivery drops nothing
+			return a, nil
+		}
 		if errA != nil {
+			t.ReportUndecodable(m.table, errA)
 			return b, nil
 		}
 		if errB != nil {
+			t.ReportUndecodable(m.table, errB)
 			return a, nil
 		}
 		return encode(m.merge(x, y))
@@ -111,18 +116,27 @@ func (a MapAt[V]) await(ctx context.Context, level Level, key string, err error)
 }
 
 // Get returns the value that this node has. All readers share it: copy what you change.
+// A value that cannot be decoded as a V is logged, and ok is false. [MapAt.GetAt] with [Here] tells it
+// from a missing key.
 func (a MapAt[V]) Get(key string) (v V, ok bool) {
+	v, ok, _ = a.get(key)
+	return v, ok
+}
+
+func (a MapAt[V]) get(key string) (v V, ok bool, err error) {
 	if a.err != nil {
-		return v, false
+		return v, false, a.err
 	}
 	e, ok := a.tables.Get(a.m.table, key)
 	if !ok {
-		return v, false
+		return v, false, nil
 	}
-	return read[V](a.cache, a.tables, e)
+	v, err = read[V](a.cache, a.tables, e)
+	return v, err == nil, err
 }
 
-// GetAt reads from enough members for the level, and returns the newest value among them.
+// GetAt reads from enough members for the level, and returns the newest value among them. It returns
+// [ErrDecode] if that cannot be decoded as a V.
 func (a MapAt[V]) GetAt(ctx context.Context, level Level, key string) (v V, ok bool, err error) {
 	if err = a.err; err == nil && level != Here {
 		err = a.tables.Fetch(ctx, a.m.table, key, spread.Level(level))
@@ -130,17 +144,17 @@ func (a MapAt[V]) GetAt(ctx context.Context, level Level, key string) (v V, ok b
 	if err != nil {
 		return v, false, err
 	}
-	v, ok = a.Get(key)
-	return v, ok, nil
+	return a.get(key)
 }
 
-// All returns the keys and values of this moment, in no particular order.
+// All returns the keys and values of this moment, in no particular order. It logs and skips values that
+// cannot be decoded.
 func (a MapAt[V]) All() iter.Seq2[string, V] {
 	return func(yield func(string, V) bool) {
 		var all []*spread.Entry
 		a.tables.Read(func(m *spread.Machine) { m.All(a.m.table, func(e *spread.Entry) { all = append(all, e) }) })
 		for _, e := range all {
-			if v, err := decode[V](e.Payload()); err == nil && !yield(e.Key, v) {
+			if v, err := decodeEntry[V](a.tables, e); err == nil && !yield(e.Key, v) {
 				return
 			}
 		}
@@ -159,7 +173,8 @@ type Change[V any] struct {
 }
 
 // Changes yields the current entries, then each change, until ctx or the node ends. A slow
-// reader gets the newest value of a key and not those before it.
+// reader gets the newest value of a key and not those before it. Values that cannot be decoded are
+// logged and skipped.
 func (a MapAt[V]) Changes(ctx context.Context) iter.Seq[Change[V]] {
 	return func(yield func(Change[V]) bool) {
 		if a.err != nil {
@@ -181,7 +196,7 @@ func (a MapAt[V]) Changes(ctx context.Context) iter.Seq[Change[V]] {
 				ch := Change[V]{Key: e.key, Lost: e.lost, Deleted: e.entry == nil}
 				if e.entry != nil {
 					var err error
-					if ch.Value, err = decode[V](e.entry.Payload()); err != nil {
+					if ch.Value, err = decodeEntry[V](a.tables, e.entry); err != nil {
 						continue
 					}
 				}

@@ -19,6 +19,8 @@ var (
 	ErrFull = spread.ErrFull
 	// ErrTooLarge: a key has more than 1 KiB, or a value more than 1 MiB, also once it is merged.
 	ErrTooLarge = spread.ErrTooLarge
+	// ErrDecode: the key has a value that cannot be decoded as the map's type.
+	ErrDecode = errors.New("replicated: cannot decode value")
 )
 
 // Option is a [Map] made by [NewMerged], or what [StoredIn] returns.

@@ -48,6 +48,7 @@ type Tables struct {
 	discarded    int // entries of a discarded store, to be logged
 	closed       bool
 	unmerged     []unmerged // to be logged
+	undecodable  []unmerged // likewise
 }
 
 // unmerged tells why two values of a table were not merged.
@@ -100,6 +101,12 @@ func (t *Tables) RegisterMerge(table string, j MergeFunc) error {
 // HasMerge reports whether a table has a merge function.
 func (t *Tables) HasMerge(table string) bool { return t.merges[table] != nil }
 
+// ReportUndecodable logs that a merge has dropped a value, once the lock is released. Only a
+// [MergeFunc] may call it.
+func (t *Tables) ReportUndecodable(table string, err error) {
+	t.undecodable = append(t.undecodable, unmerged{table, err.Error()})
+}
+
 func (t *Tables) merge(table, a, b string) (both string, ok bool) {
 	j := t.merges[table]
 	if j == nil {
@@ -145,9 +152,12 @@ func (t *Tables) do(f func(now time.Time, m *spread.Machine)) {
 
 // unlock gives up the lock, then logs what went wrong under it.
 func (t *Tables) unlock() {
-	list := t.unmerged
-	t.unmerged = nil
+	list, undecodable := t.unmerged, t.undecodable
+	t.unmerged, t.undecodable = nil, nil
 	t.mu.Unlock()
+	for _, u := range undecodable {
+		t.Log.Error("cannot decode replicated value for a merge; keeping the other one", "table", u.table, "error", u.why)
+	}
 	for _, u := range list {
 		t.Log.Error("two values cannot be merged; the newer one is kept", "table", u.table, "why", u.why)
 	}
