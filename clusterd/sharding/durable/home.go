@@ -172,7 +172,7 @@ func newHome(svc *service, shard int) (*home, error) {
 }
 
 // MayAct tells whether this node may answer for the shard at this moment.
-func (h *home) MayAct() bool { return h.svc.mayServe(h.shard) }
+func (h *home) MayAct() bool { return h.svc.mayServe(h.shard) && !h.svc.groups.Loading() }
 
 // Take gets a message from the router. Any goroutine.
 func (h *home) Take(kind, id string, msg any, since time.Time) {

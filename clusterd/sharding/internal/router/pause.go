@@ -98,7 +98,9 @@ func (t *Tokens) Fence(fenced bool) {
 
 // mayAct tells whether anything may begin. The node has its lease a moment before Fence hears
 // of it, and what began then would get a context that has ended.
-func (t *Tokens) mayAct() bool { return t.cfg.MayAct() && t.lease.Load().Err() == nil }
+func (t *Tokens) mayAct() bool {
+	return t.cfg.MayAct() && !t.Loading() && t.lease.Load().Err() == nil
+}
 
 // lease is the parent of the contexts that entities get.
 type lease struct {

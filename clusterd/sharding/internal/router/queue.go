@@ -306,7 +306,7 @@ func (r *Router) Sweep(now time.Time) time.Time {
 	if r.pending.Load() == 0 {
 		return time.Time{}
 	}
-	if !now.Before(r.sweepAt) {
+	if r.loadingEnded() || !now.Before(r.sweepAt) {
 		if r.sweepAt = now.Add(sweepInterval); r.Backlogged() {
 			r.sweepAt = now.Add(roomPoll)
 		}
@@ -324,6 +324,7 @@ func (r *Router) sweep(q *queue, now time.Time) {
 	r.expireFlush(q, now)
 	r.parkIfSlow(q, now)
 	limit, reason := r.owner(q.slot.key).bufferTimeout(q.slot.kind)
+	limit = r.extendForLoading(q, now, limit)
 	var late []bufferedMessage
 	for _, list := range []*[]bufferedMessage{&q.inbound, &q.local} {
 		n := 0

@@ -35,6 +35,7 @@ type Router struct {
 	requeued     atomic.Int64              // the sum of [slot.requeued]
 	backloggedAt atomic.Pointer[time.Time] // see [Router.Backlogged]
 
+	loading
 	Counters
 }
 
@@ -62,6 +63,7 @@ func getOrCreate(sys *actor.System, poke func()) *Router {
 		return r
 	}
 	r := &Router{sys: sys, self: sys.Address(), origin: originOf(member.Node{Address: sys.Address()}), poke: poke}
+	r.bindNode()
 	r.flushes.inflight = map[uint64]*queue{}
 	r.table.kinds.Store(&map[string]*kindTable{})
 	for i := range r.shards {
