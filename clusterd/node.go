@@ -259,6 +259,7 @@ func (n *Node) assemble(ln net.Listener) error {
 			return fmt.Errorf("clusterd: install %T: %w", s, err)
 		}
 	}
+	n.republish()
 	n.beginLoading()
 	c, err := n.newCore(n.self(), core.RejoinState{})
 	if err != nil {

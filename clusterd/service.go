@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin"
 )
@@ -103,6 +104,16 @@ func (n *Node) Publish(key, value string) error {
 	}
 	n.cfg.Meta, n.serviceMeta[key] = with.Meta, value
 	return nil
+}
+
+// republish lets services replace their published values, once all of them are installed.
+func (n *Node) republish() {
+	for _, a := range n.attached {
+		if s, ok := a.service.(core.Republisher); ok {
+			value := s.Republish()
+			n.cfg.Meta[a.name], n.serviceMeta[a.name] = value, value
+		}
+	}
 }
 
 // Compare makes the cluster refuse a node whose value for key differs; the refusal names both

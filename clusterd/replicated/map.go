@@ -97,8 +97,8 @@ func (a MapAt[V]) write(w spread.Write) error {
 	return a.tables.Write(w)
 }
 
-// SetAt is [MapAt.Set], but waits until enough members for the level have the value or a newer one. If
-// ctx ends first, the write is not undone and still replicates.
+// SetAt is [MapAt.Set], but waits until enough members for the level have the value or a newer one, on
+// disk if they use [StoredIn]. If ctx ends first, the write is not undone and still replicates.
 func (a MapAt[V]) SetAt(ctx context.Context, level Level, key string, v V) error {
 	return a.await(ctx, level, key, a.Set(key, v))
 }

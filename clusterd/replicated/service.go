@@ -34,8 +34,9 @@ func Host(opts ...Option) clusterd.Service { return host(opts) }
 type host []Option
 
 // StoredIn saves the data in a dedicated store, such as one from boltstore.Open, so that it survives a
-// full cluster restart. Changes are saved a moment after they are made. The node closes the store when
-// it stops; if Start fails, the caller must.
+// full cluster restart, in whatever order the nodes start. Changes are saved a moment after they are
+// made; a write at [Most] or [All] counts this node only once it is on disk. The node closes the store
+// when it stops; if Start fails, the caller must.
 func StoredIn(s store.Store) Option { return storedIn{s} }
 
 type storedIn struct{ store.Store }

@@ -114,23 +114,25 @@ func TestEndWithAFullDisk(t *testing.T) {
 	})
 }
 
-// TestLateStore: a store that comes too late after a restart of all nodes is discarded. If the
-// cluster lacks something of it, that is logged, whoever wrote it.
+// TestLateStore: a store that comes late after a restart of all nodes is merged. A warning names the
+// keys that an operator should check.
 func TestLateStore(t *testing.T) {
 	for name, c := range map[string]struct {
 		late          time.Duration
 		empty, delete bool // the first node has lost its store; it has missed a deletion
+		overwrite     bool // it writes the key while it is alone
 		has, told     bool
 	}{
 		"in time":           {late: 4 * time.Minute, empty: true, has: true},
-		"late":              {late: 6 * time.Minute, empty: true, told: true},
-		"much later":        {late: 25 * time.Minute, empty: true, told: true},
-		"with a deletion":   {late: 6 * time.Minute, delete: true, has: true, told: true},
+		"late":              {late: 6 * time.Minute, empty: true, has: true},
+		"much later":        {late: 65 * time.Minute, empty: true, has: true, told: true},
+		"overwritten":       {late: 6 * time.Minute, empty: true, overwrite: true, has: true, told: true},
+		"with a deletion":   {late: 6 * time.Minute, delete: true},
 		"with nothing more": {late: 6 * time.Minute, has: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var told atomic.Bool
-			log := slog.New(hook(func(message string) { told.CompareAndSwap(false, strings.Contains(message, "was discarded")) }))
+			log := slog.New(hook(func(message string) { told.CompareAndSwap(false, strings.Contains(message, "stored replicated data ")) }))
 			stores := []*store.Memory{{}, {}}
 			clustertest.Run(t, 2, func(i int) clusterd.Config {
 				return clusterd.Config{Logger: log, Services: []clusterd.Service{replicated.Host(replicated.StoredIn(stores[i-1]))}}
@@ -144,7 +146,9 @@ func TestLateStore(t *testing.T) {
 				if k.Kill(2); c.empty {
 					stores[0] = &store.Memory{}
 				}
-				k.Restart(1)
+				if k.Restart(1); c.overwrite {
+					must(k, names.At(k.Node(1)).Set("key", "other"))
+				}
 				time.Sleep(c.late)
 				k.Restart(2)
 				time.Sleep(10 * time.Second)

@@ -46,11 +46,11 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 			delete(next.takenOver, gone)
 		}
 	}
-	known := s.listedEverywhere(m)
+	known, keep := s.listedEverywhere(m), s.keptParts(m)
 	for _, gone := range sortedKeys(s.parts) {
 		row, _ := m.Get(s.table, gone)
 		switch _, listed := known[gone]; {
-		case !m.IsFinal(uidOf(gone), row):
+		case !m.IsFinal(uidOf(gone), row), keep[gone]:
 		case listed:
 			changes = append(changes, s.writeRemainder(m, row)...) // it may have come back as it was listed
 			changes = append(changes, spread.Write{Table: s.table, Key: gone, Deleted: true})
@@ -67,6 +67,21 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 		changes = append(changes, spread.Write{Table: s.table, Key: key, Value: next.encode()})
 	}
 	return changes
+}
+
+// maxInherited is how many parts from before the last full restart a counter keeps.
+const maxInherited = 256
+
+// keptParts returns the newest parts from before the last full restart, which are not taken over. A
+// store that has yet to return may have taken them over too, and they would then count twice.
+func (s *sum) keptParts(m *spread.Machine) map[string]bool {
+	keep := map[string]bool{}
+	for _, key := range slices.Backward(sortedKeys(s.parts)) { // UIDs grow with time
+		if row, _ := m.Get(s.table, key); len(keep) < maxInherited && m.IsInherited(row) {
+			keep[key] = true
+		}
+	}
+	return keep
 }
 
 // takeOverThreshold is how many parts of former members a counter has before a reader takes them

@@ -6,3 +6,10 @@ type Loader interface {
 	// service calls Node.Poke when that becomes true.
 	Loaded(uid uint64) bool
 }
+
+// Republisher is an attached service whose published value depends on services installed after it.
+type Republisher interface {
+	// Republish is called once all services are installed. It returns the final value for the key that
+	// the service has published under its name, no longer than the first one.
+	Republish() string
+}

@@ -34,13 +34,19 @@ type Entry struct {
 	pqueue.Place  // among the tombstones
 	keyHash       uint64
 	afterDeletion int64 // of a merged value: the time of the newest deletion that it is known to follow
+	admittedAt    int64 // when it was merged in from a store of another origin; 0 = never
 	// replay is the merged write that a joining node repeats once it has the tables. It excludes the
 	// node's former state, which may have been deleted. nil = the same as this entry.
 	replay *Entry
 }
 
 // Before orders tombstones for purging, oldest first.
-func (e *Entry) Before(o *Entry) bool { return e.Stamp.Time < o.Stamp.Time }
+func (e *Entry) Before(o *Entry) bool { return e.changedAt() < o.changedAt() }
+
+// enteredAt and changedAt return when an entry entered these tables, and when it last changed in them.
+// Purging goes by these times, and conflicts by the stamp.
+func (e *Entry) enteredAt() int64 { return max(e.createdAt().Time, e.admittedAt) }
+func (e *Entry) changedAt() int64 { return max(e.Stamp.Time, e.admittedAt) }
 
 // overhead is about what an entry has in memory and in a message beside its texts.
 const overhead = 112

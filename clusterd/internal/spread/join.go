@@ -21,6 +21,7 @@ type join struct {
 	earlyBytes    int
 	received      []*Entry        // pushed entries, possibly newer than the copy
 	old           *hashTree       // tables that were given up, see [Machine.visible]; nil = none
+	stored        *storedState    // describes old if the store has it; otherwise nil
 	rejected      bool            // old is former state that the peer refused
 	replaying     map[Name]*Entry // early writes being replayed; only the result is emitted
 	nextAttemptAt time.Time       // when to ask the next member
@@ -121,6 +122,9 @@ func (m *Machine) bootstrap() {
 			return
 		}
 	}
+	m.resumeStoredState()
+	m.pull, m.history.origin = nil, m.cfg.Self.UID
+	clear(m.history.newest)
 	if !j.former.Kept || m.restored != nil {
 		m.bootstrappedAt = m.clock.read(m.now)
 	}
@@ -134,7 +138,9 @@ func (m *Machine) bootstrap() {
 
 // finishJoin marks the tables ready, merges the buffered entries and replays the early writes.
 func (m *Machine) finishJoin() {
+	m.storeCopy()
 	m.emitCopyDiff()
+	m.givenUp, m.history.changed = false, true
 	j := &m.join
 	if j.rejected && m.restored != nil {
 		m.emitDiscarded()
@@ -211,23 +217,29 @@ func (m *Machine) writesToReplay(early map[Name]*Entry) map[Name]*Entry {
 }
 
 // discardState drops an unfinished copy, or former state so old that it may hold deleted keys. It
-// reports whether there were any entries.
+// reports whether there were any entries. A store keeps former state until the copy is complete.
 func (m *Machine) discardState() bool {
 	old := m.tree
 	had := old.root.n > 0
-	if had && m.join.old == nil {
-		m.join.old, m.join.rejected = &old, m.join.former.Kept
+	stored := m.join.stored
+	if stored != nil {
+		m.join.old, m.join.rejected, m.tree.unstored = &old, !stored.merge, nil
+	} else if had && m.join.old == nil {
+		m.join.old, m.join.rejected, old.unstored = &old, m.join.former.Kept, nil
 	}
+	m.history = newHistory()
 	m.tree, m.purgedUpTo, m.inherited, m.marks.stable = hashTree{unstored: m.tree.unstored}, 0, 0, 0
 	if u := m.tree.unstored; u != nil {
 		*u = Unstored{Reset: true, Rows: map[Name]*Entry{}}
 	}
 	for _, w := range m.push.waits.Scan { // what this node had from others is gone too
-		if w.batch, w.acks = 0, map[uint64]bool{}; w.lastPull != 0 {
+		if w.batch, w.acks, w.flushes = 0, map[uint64]bool{}, nil; w.lastPull != 0 {
 			m.push.cancelPulls(w) // answers on their way leave out what it had
 		}
 	}
-	m.join.former = &spreadpb.FormerState{Uid: m.join.former.Uid, LowWatermark: m.join.former.LowWatermark}
+	if stored == nil {
+		m.join.former = &spreadpb.FormerState{Uid: m.join.former.Uid, LowWatermark: m.join.former.LowWatermark}
+	}
 	return had
 }
 

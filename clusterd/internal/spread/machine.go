@@ -62,6 +62,9 @@ type Machine struct {
 	active         map[uint64]bool      // the members known to take part: they have copied the tables
 	marks          watermarks
 	voters         []*spreadpb.Voters // the members of earlier views that still count for Most, see levelReached
+	history        history
+	givenUp        bool // see GiveUpState
+	flush          flushes
 	join           join
 	push           push
 	pull           *pull
@@ -73,7 +76,9 @@ type Machine struct {
 // View is the active view of the cluster.
 type View struct {
 	Number  uint64
-	Members []member.Node // those that keep tables, this one among them, in one order everywhere
+	Members []member.Node   // those that keep tables, this one among them, in one order everywhere
+	Stored  map[uint64]bool // by UID: the members that have a store and confirm writes to it
+	Legacy  bool            // some member runs a release that keeps no history
 }
 
 func (v *View) index(n member.Node) int { return slices.Index(v.Members, n) }
@@ -101,7 +106,7 @@ func New(cfg Config) *Machine {
 	cfg.GCGrace = cmp.Or(cfg.GCGrace, 10*time.Minute)
 	cfg.PullInterval = cmp.Or(cfg.PullInterval, time.Second)
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, 1<<30)
-	m := &Machine{cfg: cfg, removedAt: map[uint64]int64{}, active: map[uint64]bool{}}
+	m := &Machine{cfg: cfg, removedAt: map[uint64]int64{}, active: map[uint64]bool{}, history: newHistory(), flush: newFlushes(0)}
 	m.push = m.newPush(cfg.Self)
 	m.join = newJoin(&spreadpb.FormerState{})
 	return m
@@ -133,6 +138,7 @@ func (m *Machine) recordRemovals(v View) {
 		if v.index(n) < 0 {
 			m.removedAt[n.UID] = t
 			delete(m.active, n.UID)
+			delete(m.flush.confirmed, n.UID)
 			m.push.tree.Lost(m.now, n)
 		}
 	}
@@ -151,10 +157,10 @@ func (m *Machine) Rejoin(now time.Time, next member.Node) {
 	before := m.join
 	m.join = newJoin(before.former)
 	if before.ready {
-		m.join.former = &spreadpb.FormerState{Uid: m.cfg.Self.UID, LowWatermark: m.marks.stable, Purged: m.purgedUpTo, Kept: true}
+		m.join.former = m.formerState()
 	} else {
 		m.join.earlyWrites, m.join.earlyBytes = before.earlyWrites, before.earlyBytes
-		m.join.old, m.join.rejected = before.old, before.rejected
+		m.join.old, m.join.rejected, m.join.stored = before.old, before.rejected, before.stored
 	}
 	m.tree.eachOwned(func(e *Entry) { // the rows of this node are written anew under its next UID
 		if !e.Deleted && e.Stamp.Node == m.cfg.Self.UID && m.join.earlyWrites[Name{e.Table, e.Key}] == nil {
@@ -166,6 +172,13 @@ func (m *Machine) Rejoin(now time.Time, next member.Node) {
 	waiting, number := m.push.waiting, m.push.number
 	m.push = m.newPush(next)
 	m.push.waiting, m.push.number = waiting, number
+	m.flush = newFlushes(m.flush.number + 1)
+	clear(m.history.newest) // it may have missed earlier writes of these members
+}
+
+// formerState describes the current tables for a later join.
+func (m *Machine) formerState() *spreadpb.FormerState {
+	return &spreadpb.FormerState{Uid: m.cfg.Self.UID, LowWatermark: m.marks.stable, Purged: m.purgedUpTo, Kept: true}
 }
 
 // Receive handles a message from another member. It refuses other senders: a removed node must be
@@ -203,6 +216,10 @@ func (m *Machine) Receive(now time.Time, msg *spreadpb.Packet) error {
 		m.handlePull(peer, body.Pull)
 	case *spreadpb.Packet_PullReply:
 		m.handlePullReply(peer, msg, body.PullReply)
+	case *spreadpb.Packet_Flush:
+		m.handleFlush(from, body.Flush)
+	case *spreadpb.Packet_Flushed:
+		m.handleFlushed(from, body.Flushed)
 	}
 	m.dispatch(m.push.tree.Flush())
 	return nil
@@ -236,7 +253,9 @@ func (m *Machine) Tick(now time.Time) {
 
 // Ready returns and clears the pending output.
 func (m *Machine) Ready() Ready {
+	m.sendFlushes()
 	out := m.out
+	out.Flush = m.flushDue()
 	m.out = Ready{}
 	if len(m.view.Members) > 1 {
 		out.Wake = earliest(m.push.wake(m.join.ready), m.pullWake())

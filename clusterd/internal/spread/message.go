@@ -37,7 +37,7 @@ func nodesFromProto(list []*spreadpb.Node) (out []member.Node) {
 func (e *Entry) Row() *spreadpb.Row {
 	return &spreadpb.Row{
 		Table: []byte(e.Table), Key: []byte(e.Key), Value: []byte(e.Value), Time: e.Stamp.Time, Node: e.Stamp.Node,
-		Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged, DeletedAt: e.afterDeletion,
+		Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged, DeletedAt: e.afterDeletion, AdmittedAt: e.admittedAt,
 	}
 }
 
@@ -48,7 +48,7 @@ func EntryOf(r *spreadpb.Row) *Entry {
 	}
 	e := &Entry{
 		Table: string(r.Table), Key: string(r.Key), Value: string(r.Value), Stamp: Stamp{r.Time, r.Node},
-		Deleted: r.Deleted, Owned: r.Owned, Merged: r.Merged, afterDeletion: r.DeletedAt,
+		Deleted: r.Deleted, Owned: r.Owned, Merged: r.Merged, afterDeletion: r.DeletedAt, admittedAt: r.AdmittedAt,
 	}
 	e.keyHash = keyHashOf(e.Table, e.Key)
 	return e

@@ -131,6 +131,9 @@ func (m *Machine) sendPull() {
 	if !m.join.ready {
 		q.Former = m.join.former
 	}
+	if p.first == nil {
+		q.HistorySum = m.historySum()
+	}
 	from := max(0, len(p.todo)-maxParts)
 	p.inflight = slices.Clone(p.todo[from:])
 	p.todo = p.todo[:from]
@@ -165,6 +168,9 @@ func (m *Machine) handlePull(to member.Node, q *spreadpb.Pull) {
 			a.Views = append(slices.Clone(m.voters), m.view.voters())
 		}
 		a.Seen, a.Low = slices.Clone(m.marks.seen), slices.Clone(m.marks.low)
+		if q.HistorySum != 0 && (q.Former != nil || q.HistorySum != m.historySum()) {
+			a.History = m.history.toProto()
+		}
 		room := answerBytes
 		for _, part := range q.Parts {
 			prefix := Prefix{part.Path, int(part.Depth)}
@@ -257,16 +263,21 @@ func maxRoundTrip(a *spreadpb.PullReply) time.Duration {
 	return pullTimeout + time.Duration(size)*8*time.Microsecond
 }
 
-// joinFrom keeps or discards a joining node's former state, and reports whether entries were
-// discarded.
+// joinFrom keeps or discards a joining node's former state, and reports whether the tree is no
+// longer the one that the reply refers to.
 func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.PullReply) (gave bool) {
 	if !m.join.ready {
 		m.voters = append(m.voters, a.Views...)
 	}
-	switch {
-	case m.join.ready, m.join.catchingUp:
+	if m.join.ready || m.join.catchingUp {
 		return false
-	case m.join.former.Kept && a.KeepState:
+	}
+	resumed := m.resumeStoredState()
+	merge := m.mustMergeStore(a)
+	if m.join.former.Kept && a.KeepState && !merge {
+		if origin := a.History.GetOrigin(); origin != 0 && origin != m.history.origin {
+			m.history.origin, m.history.mergedAt = origin, max(msg.Time, m.clock.read(m.now))
+		}
 		m.bootstrappedAt = a.BootstrappedAt // for GCGrace after that others may bring theirs, and tombstones stay
 		if m.clock.observe(m.now, msg.Time); m.restored != nil {
 			m.clock.adopt(m.now, msg.Time)
@@ -274,12 +285,13 @@ func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.PullReply) (gave bo
 		}
 		m.finishJoin()
 		m.join.behind = true
-		return false
+		return resumed
 	}
+	m.setStateAside(m.join.former, merge)
 	if !m.cfg.off.clock {
 		m.clock.adopt(m.now, msg.Time)
 	}
-	return m.discardState()
+	return m.discardState() || resumed
 }
 
 // applyPullReply merges the entries of an answer and queues the prefixes that still differ.
@@ -313,9 +325,16 @@ func (m *Machine) applyPullReply(a *spreadpb.PullReply) {
 
 // finishPull ends a comparison: this node has all that the other one had at its beginning.
 func (m *Machine) finishPull(p *pull) {
+	m.history.include(p.first.History)
 	if !m.join.ready {
 		m.bootstrappedAt, m.marks.stable = p.first.BootstrappedAt, p.first.LowWatermark
 		m.purge(p.purged)
+		if p.first.History == nil {
+			m.history.infer(&m.tree, p.first.LowWatermark)
+		}
+		if s := m.join.stored; s != nil && s.merge {
+			m.mergeStore(s)
+		}
 		m.finishJoin()
 		m.join.behind = true
 		m.round = 0 // what has changed meanwhile is next

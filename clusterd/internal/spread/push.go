@@ -40,8 +40,9 @@ type wait struct {
 	lastPull       uint64 // the number of a read's latest Pull; 0 for a write
 	initialPull    uint64 // stays valid too: under load every answer arrives after a resend
 	resendAt       time.Time
-	skippedResends int             // resends left to the broadcast tree
-	acks           map[uint64]bool // by UID
+	skippedResends int               // resends left to the broadcast tree
+	acks           map[uint64]bool   // by UID
+	flushes        map[uint64]uint64 // by UID: the request that the member has to confirm, see [flushes]
 }
 
 // Level says how many members must have a write, or answer a read.
@@ -132,6 +133,7 @@ func (m *Machine) resendWaits() {
 	for _, w := range p.waits.Scan {
 		if !m.now.Before(w.resendAt) {
 			w.resendAt = m.now.Add(m.rtt.Timeout(m.now, resendAfter))
+			m.repeatFlushes(w)
 			switch {
 			case w.lastPull != 0:
 				m.broadcastPull(w)
@@ -237,13 +239,14 @@ func (m *Machine) handleReport(from member.Node, r *spreadpb.Report) {
 		}
 		for _, n := range reached {
 			w.acks[n.UID] = true
+			m.requestFlush(w, n.UID)
 		}
 	}
 	m.completeWaits()
 }
 
 // AwaitWrite emits [LevelReached] with this id once enough members have the key's current value, or a
-// newer one. Ids must increase from call to call.
+// newer one, on disk if they have a store. Ids must increase from call to call.
 func (m *Machine) AwaitWrite(now time.Time, id uint64, table, key string, level Level) {
 	m.now = now
 	keyHash := keyHashOf(table, key)
@@ -324,6 +327,9 @@ func (m *Machine) completeWaits() {
 
 // maybeComplete emits [LevelReached] and removes a wait if it has reached its level.
 func (m *Machine) maybeComplete(w *wait) {
+	if self := m.cfg.Self.UID; m.join.ready && w.flushes[self] == 0 {
+		m.requestFlush(w, self)
+	}
 	if m.join.ready && len(m.view.Members) > 0 && m.levelReached(w) {
 		m.emit(LevelReached{w.id})
 		m.push.removeWait(w)
@@ -333,7 +339,9 @@ func (m *Machine) maybeComplete(w *wait) {
 // levelReached reports whether enough members have acknowledged a write or answered a read. Most
 // needs a majority of each view that still counts.
 func (m *Machine) levelReached(w *wait) bool {
-	has := func(uid uint64) bool { return uid == m.cfg.Self.UID || w.acks[uid] && m.active[uid] }
+	has := func(uid uint64) bool {
+		return (uid == m.cfg.Self.UID || w.acks[uid] && m.active[uid]) && !m.needsFlush(w, uid)
+	}
 	now := m.view.voters()
 	if w.level == All {
 		return !slices.ContainsFunc(now.Uids, func(uid uint64) bool { return !has(uid) })

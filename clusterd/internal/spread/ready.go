@@ -11,6 +11,7 @@ import (
 type Ready struct {
 	Packets []Packet
 	Events  []Event
+	Flush   bool      // a write waits for this node's store: call TakeUnstored soon
 	Wake    time.Time // when Tick is due; zero = not before an input
 }
 
@@ -20,7 +21,7 @@ type Packet struct {
 	Message *spreadpb.Packet
 }
 
-// Event is a [Changed], [LevelReached], [WriteLost] or [StoreDiscarded].
+// Event is a [Changed], [LevelReached], [WriteLost], [StoreMerged] or [StoreDiscarded].
 type Event interface{ event() }
 
 // Changed reports that a local or remote write has changed a key on this node.
@@ -36,10 +37,32 @@ type WriteLost struct {
 	GracePeriods int // how often Config.GCGrace has passed since all members last had all that this node had
 }
 
-// StoreDiscarded reports that a store came too late to be merged, and how many of its entries the
-// cluster may never have had.
+// StoreDiscarded reports that a node was away from a running cluster for too long to keep its store,
+// and how many of its entries the cluster may never have had.
 type StoreDiscarded struct{ Entries int }
 
+// StoreMerged reports that this node's store was merged into tables of another origin.
+type StoreMerged struct {
+	Changed     int  // how many keys that has changed
+	Uncertain   Keys // kept, although the cluster may have deleted them and purged the tombstones
+	Overwritten Keys // replaced by later writes that were made without knowledge of them
+}
+
+// Keys counts keys, and names the first few.
+type Keys struct {
+	Count int
+	First []Name
+}
+
+const maxNamedKeys = 10
+
+func (k *Keys) add(e *Entry) {
+	if k.Count++; k.Count <= maxNamedKeys {
+		k.First = append(k.First, Name{e.Table, e.Key})
+	}
+}
+
+func (StoreMerged) event()    {}
 func (StoreDiscarded) event() {}
 func (Changed) event()        {}
 func (LevelReached) event()   {}

@@ -12,5 +12,7 @@ type rules struct {
 	generation bool // merged values from before and after a deletion never meet
 	moves      bool // most of the members of earlier views count too, until all have what was written then
 	owner      bool // rows of non-members are not taken
+	mergeStore bool // a store of another origin is merged, however late it comes
+	flush      bool // a member with a store counts for a level once the write is on its disk
 	hurry      bool // rounds are short until the members have settled
 }

@@ -27,6 +27,8 @@ var withoutOne = []struct {
 	{"clock", rules{clock: true}, yearAhead, "lost"},
 	{"generation", rules{generation: true}, random(2), "deleted at"},
 	{"moves", rules{moves: true}, replaced, "at Most"},
+	{"merge store", rules{mergeStore: true}, func(off rules) error { return startOrders(1, off) }, "acknowledged"},
+	{"flush", rules{flush: true}, powerLoss, "acknowledged"},
 	{"owner", rules{owner: true}, random(15), "no member"},
 }
 
@@ -42,7 +44,11 @@ func random(seed uint64) func(rules) error {
 // another one has joined whose clock is more than a year ahead.
 func yearAhead(off rules) error {
 	w := newWorld(1, 5, off)
-	w.play(30 * time.Second)
+	w.keep = 30 * time.Second // half of it must cover the cut and the lag of the watermarks
+	for _, p := range w.procs {
+		p.m.cfg.GCGrace = w.keep
+	}
+	w.play(45 * time.Second)
 	away, fresh := w.procs[0], w.procs[4]
 	away.write(Write{Table: "t", Key: "k", Value: "before"})
 	w.play(time.Second)

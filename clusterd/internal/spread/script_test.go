@@ -26,7 +26,7 @@ func TestCopyBehindARefusedRow(t *testing.T) {
 	}
 	owner.side = 1
 	fresh.step(func(now time.Time) { // the others have yet to hear that the owner is removed
-		fresh.m.SetView(now, View{w.view.Number + 1, []member.Node{w.procs[0].node, fresh.node}})
+		fresh.m.SetView(now, View{Number: w.view.Number + 1, Members: []member.Node{w.procs[0].node, fresh.node}})
 	})
 	w.play(10 * time.Second)
 	if _, ok := fresh.m.Get("t", "k"); !ok || w.err != nil {
@@ -92,7 +92,7 @@ func TestReplyAfterStateIsDiscarded(t *testing.T) {
 	p.write(Write{Table: "most", Key: "k", Value: "v"})
 	w.play(time.Second)
 	p.node.UID = 100
-	next := View{w.view.Number + 1, []member.Node{p.node, has.node, lacks.node}}
+	next := View{Number: w.view.Number + 1, Members: []member.Node{p.node, has.node, lacks.node}}
 	p.m.Rejoin(p.time(), p.node)
 	p.m.join.former.Uid = 99 // nobody knows it, so it is not welcome
 	for _, o := range w.procs {

@@ -45,22 +45,23 @@ type world struct {
 }
 
 type proc struct {
-	w     *world
-	i     int
-	node  member.Node
-	m     *Machine
-	skew  time.Duration
-	side  int // who is on another side cannot be reached
-	off   bool
-	disk  disk
-	due   time.Duration
-	dead  map[string]Stamp  // by key: the newest tombstone that it had
-	count map[string]int    // by key of the counters
-	waits map[uint64]func() // what follows once a write has reached most, or a question
-	lost  int
-	wrote map[string]string // by key of the counters: what it has written last, unless it was told of the loss
-	told  map[Name]*Entry   // what a watcher of all tables knows
-	stays Name              // it must never hear that this one goes
+	w      *world
+	i      int
+	node   member.Node
+	m      *Machine
+	skew   time.Duration
+	side   int // who is on another side cannot be reached
+	off    bool
+	disk   disk
+	legacy bool // it drops the fields that earlier releases do not know
+	due    time.Duration
+	dead   map[string]Stamp  // by key: the newest tombstone that it had
+	count  map[string]int    // by key of the counters
+	waits  map[uint64]func() // what follows once a write has reached most, or a question
+	lost   int
+	wrote  map[string]string // by key of the counters: what it has written last, unless it was told of the loss
+	told   map[Name]*Entry   // what a watcher of all tables knows
+	stays  Name              // it must never hear that this one goes
 }
 
 type event struct {
@@ -184,7 +185,7 @@ func (p *proc) step(do func(now time.Time)) {
 	if m.join.ready {
 		before = m.tree.tombstones.All()
 	}
-	ready, kept := m.join.ready, !m.join.ready && m.join.former.Kept
+	ready, kept := m.join.ready, !m.join.ready && m.join.former.Kept && !m.join.rejected
 	do(p.time())
 	if !ready && m.join.ready && !slices.ContainsFunc(w.procs, func(o *proc) bool { return o != p && o.ready() && slices.Contains(w.view.Members, o.node) }) {
 		clear(w.killed) // who knew of it is gone, or was removed: the tables begin anew, by another clock
@@ -197,7 +198,7 @@ func (p *proc) step(do func(now time.Time)) {
 			w.killed[e.Table+e.Key] = newest(w.killed[e.Table+e.Key], e.Stamp)
 		}
 	}
-	if kept && !m.join.former.Kept { // it begins anew
+	if kept && (!m.join.former.Kept || m.join.rejected) { // it begins anew
 		clear(p.dead)
 		clear(p.count)
 		w.dropGone()
@@ -282,7 +283,7 @@ func (w *world) send(from *proc, packet Packet) {
 				continue
 			}
 			before := to.m.tree.root.sum
-			to.step(func(now time.Time) { _ = to.m.Receive(now, packet.Message) })
+			to.step(func(now time.Time) { _ = to.m.Receive(now, asSeenBy(from.legacy || to.legacy, packet.Message)) })
 			if took > time.Second && to.m.tree.root.sum != before {
 				w.changed = w.now
 			}
@@ -348,6 +349,10 @@ func (w *world) membership() {
 	slices.SortFunc(next.Members, func(a, b member.Node) int { return strings.Compare(a.Address, b.Address) })
 	if slices.Equal(next.Members, w.view.Members) {
 		next = w.view
+	}
+	next.Stored, next.Legacy = map[uint64]bool{}, false
+	for _, p := range w.procs {
+		next.Stored[p.node.UID], next.Legacy = w.disks && !p.legacy, next.Legacy || p.legacy
 	}
 	w.view = next
 	w.dropGone()

@@ -15,8 +15,9 @@ type Name struct{ Table, Key string }
 // Unstored holds the changes that are not in the store yet. Owned rows are never stored, since they end
 // with their member.
 type Unstored struct {
-	Reset bool            // clear the store first
-	Rows  map[Name]*Entry // nil = remove the row
+	Reset      bool            // clear the store first
+	Rows       map[Name]*Entry // nil = remove the row
+	Checkpoint bool            // store a checkpoint even if no row has changed
 }
 
 // note keeps a change for the store.
@@ -43,8 +44,18 @@ func (m *Machine) Restore(now time.Time, checkpoint *spreadpb.Checkpoint, entrie
 	m.purgedUpTo, m.marks.stable, m.formerUIDs = checkpoint.Purged, checkpoint.LowWatermark, []uint64{checkpoint.Uid}
 	m.join.former = &spreadpb.FormerState{Uid: checkpoint.Uid, LowWatermark: checkpoint.LowWatermark, Purged: checkpoint.Purged, Kept: true, Stored: true}
 	m.inherited = min(checkpoint.LowWatermark, checkpoint.Purged+int64(m.cfg.GCGrace)) // Low alone may stem from a restart on an old store
-	m.restored = &spreadpb.Checkpoint{Members: slices.Clone(checkpoint.Members), Time: newest}
+	m.restored = &spreadpb.Checkpoint{Members: slices.Clone(checkpoint.Members), Time: newest, History: checkpoint.History}
+	m.history.include(checkpoint.History)
+	m.history.mergedAt = checkpoint.MergedAt
+	if checkpoint.History == nil {
+		for _, uid := range checkpoint.Members {
+			m.history.raise(uid, checkpoint.Purged)
+		}
+		m.history.infer(&m.tree, checkpoint.LowWatermark)
+	}
 }
+
+func (m *Machine) hasStore() bool { return m.tree.unstored != nil || m.join.stored != nil }
 
 // TakeUnstored returns and clears the changes to store.
 func (m *Machine) TakeUnstored() (changes Unstored) {
@@ -52,6 +63,8 @@ func (m *Machine) TakeUnstored() (changes Unstored) {
 		changes = *m.tree.unstored
 		*m.tree.unstored = Unstored{Rows: map[Name]*Entry{}}
 	}
+	m.beginFlush()
+	changes.Checkpoint, m.history.changed = m.history.changed, false
 	return changes
 }
 
@@ -65,7 +78,10 @@ func (m *Machine) Checkpoint() *spreadpb.Checkpoint {
 		members = append(members, uid)
 	}
 	slices.Sort(members)
-	return &spreadpb.Checkpoint{Uid: m.cfg.Self.UID, Members: members, LowWatermark: m.marks.stable, Purged: m.purgedUpTo, Time: m.clock.read(m.now)}
+	return &spreadpb.Checkpoint{
+		Uid: m.cfg.Self.UID, Members: members, LowWatermark: m.marks.stable, Purged: m.purgedUpTo, Time: m.clock.read(m.now),
+		History: m.history.toProto(), MergedAt: m.history.mergedAt,
+	}
 }
 
 // inBootstrapGrace reports whether the bootstrap is so recent that other nodes may still bring their
@@ -96,13 +112,17 @@ func (m *Machine) missedPurge(purged int64) bool {
 func (m *Machine) catchUp(with member.Node, purged int64) {
 	m.join = newJoin(&spreadpb.FormerState{Uid: m.cfg.Self.UID})
 	m.join.catchingUp, m.join.old = true, &hashTree{}
+	m.setStateAside(m.formerState(), false)
+	unstored, mergedAt := m.tree.unstored, m.history.mergedAt
+	m.tree.unstored, m.history = nil, newHistory()
+	m.history.mergedAt = mergedAt
 	for _, e := range m.tree.root.appendTo(nil) {
 		shown := e
 		if e.Deleted { // a tombstone can stand in one tree only
-			shown = &Entry{Table: e.Table, Key: e.Key, Stamp: e.Stamp, Deleted: true, Owned: e.Owned, Merged: e.Merged, keyHash: e.keyHash}
+			shown = &Entry{Table: e.Table, Key: e.Key, Stamp: e.Stamp, Deleted: true, Owned: e.Owned, Merged: e.Merged, keyHash: e.keyHash, admittedAt: e.admittedAt}
 		}
 		m.join.old.replace(nil, shown)
-		if e.createdAt().Time > purged {
+		if e.enteredAt() > purged {
 			continue
 		}
 		m.tree.replace(e, nil)
@@ -113,6 +133,6 @@ func (m *Machine) catchUp(with member.Node, purged int64) {
 			m.emitChanged(e, &again)
 		}
 	}
-	m.purgedUpTo, m.inherited = 0, 0
+	m.purgedUpTo, m.inherited, m.join.old.unstored = 0, 0, unstored
 	m.beginPull(with)
 }

@@ -61,7 +61,12 @@ func (p *proc) restore() {
 	var save func()
 	save = func() {
 		if p.m == m && !p.off {
-			p.disk.save(m)
+			if p.disk.save(m); p.legacy && p.disk.checkpoint != nil {
+				p.disk.checkpoint.History, p.disk.checkpoint.MergedAt = nil, 0
+			}
+			if len(m.flush.writing) > 0 {
+				p.step(m.Stored)
+			}
 			p.w.after(p.w.between(100*time.Millisecond, 300*time.Millisecond), save)
 		}
 	}

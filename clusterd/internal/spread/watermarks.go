@@ -56,6 +56,9 @@ func (m *Machine) raiseWatermark() {
 		m.join.behind = false
 	}
 	k.stable = max(k.stable, slices.Min(k.low))
+	if h := &m.history; h.mergedAt != 0 && k.stable >= h.mergedAt {
+		h.mergedAt, h.changed = 0, true
+	}
 	if slices.Min(k.low) > 0 { // since this view is active, all members have heard of all that any had
 		m.voters = nil
 	}
@@ -70,6 +73,7 @@ func (m *Machine) raiseWatermark() {
 	if now-m.bootstrappedAt >= int64(m.cfg.GCGrace) || m.cfg.off.keep { // until then others may bring former state
 		m.purge(mark)
 	}
+	m.advanceHistory()
 }
 
 // Settled reports whether all members have caught up since the last membership change, so that no
@@ -78,7 +82,13 @@ func (m *Machine) Settled() bool { return len(m.voters) == 0 }
 
 // IsStable reports whether all members have an entry, or a newer one, and have had it
 // for GCGrace.
-func (m *Machine) IsStable(e *Entry) bool { return e.Stamp.Time <= m.purgedUpTo }
+func (m *Machine) IsStable(e *Entry) bool { return e.changedAt() <= m.purgedUpTo }
+
+// IsInherited reports whether an entry was written before these tables were bootstrapped. A store that
+// has not returned yet may have changed it since.
+func (m *Machine) IsInherited(e *Entry) bool {
+	return e.Stamp.Time < m.bootstrappedAt || e.admittedAt != 0
+}
 
 // IsMember reports whether the view has a UID.
 func (m *Machine) IsMember(uid uint64) bool { return m.view.hasUID(uid) }
@@ -99,7 +109,7 @@ func (m *Machine) purge(upTo int64) {
 		return
 	}
 	m.purgedUpTo = upTo
-	for g := &m.tree.tombstones; g.Len() > 0 && g.First().Stamp.Time <= upTo; {
+	for g := &m.tree.tombstones; g.Len() > 0 && g.First().changedAt() <= upTo; {
 		m.tree.replace(g.First(), nil)
 	}
 }

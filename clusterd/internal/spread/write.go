@@ -84,6 +84,9 @@ func (m *Machine) write(w Write) {
 	if m.merge(e) {
 		m.push.add(e)
 	}
+	if !e.Owned {
+		m.history.raise(e.Stamp.Node, e.Stamp.Time)
+	}
 }
 
 // mergeEarly merges a joining node's write with the value that it replaces. It ignores their stamps,
@@ -170,7 +173,7 @@ func (m *Machine) eachBelow(prefix Prefix, f func(*Entry)) {
 
 // merge takes an entry in if it is newer than what is held, and reports whether it was.
 func (m *Machine) merge(e *Entry) bool {
-	if e.createdAt().Time <= m.purgedUpTo && m.tree.get(e.keyHash, e.Table, e.Key) == nil && !m.cfg.off.refuse {
+	if e.enteredAt() <= m.purgedUpTo && m.tree.get(e.keyHash, e.Table, e.Key) == nil && !m.cfg.off.refuse {
 		return false // all had it, and then all had its tombstone
 	}
 	return m.mergeLive(e)
@@ -179,7 +182,8 @@ func (m *Machine) merge(e *Entry) bool {
 // mergeLive is merge without the check against purged tombstones. An entry that a member holds now
 // was not deleted, however old it is.
 func (m *Machine) mergeLive(e *Entry) bool {
-	m.observe(e.Stamp.Time)
+	m.observe(e.changedAt())
+	m.noteWriter(e)
 	old := m.tree.get(e.keyHash, e.Table, e.Key)
 	if e.Owned && !m.view.hasUID(e.Stamp.Node) && !m.cfg.off.owner {
 		return false
@@ -214,6 +218,7 @@ func (m *Machine) resolve(old, e *Entry) *Entry {
 	}
 	both := *last
 	both.Place, both.afterDeletion = pqueue.Place{}, max(first.afterDeletion, last.afterDeletion)
+	both.admittedAt = max(first.admittedAt, last.admittedAt)
 	switch {
 	case first.Deleted || !first.Merged:
 		both.afterDeletion = max(both.afterDeletion, first.Stamp.Time)
@@ -237,7 +242,7 @@ func (m *Machine) resolve(old, e *Entry) *Entry {
 // which is held. It may be one whose tombstone is gone.
 func (m *Machine) deletedBetween(first, last, held *Entry) bool {
 	born := first.createdAt()
-	return born != last.createdAt() && (born.Time <= last.afterDeletion || born.Time <= m.purgedUpTo && first != held)
+	return born != last.createdAt() && (born.Time <= last.afterDeletion || first.enteredAt() <= m.purgedUpTo && first != held)
 }
 
 // createdAt returns the stamp that resolves conflicts: for a merged value, that of its generation.

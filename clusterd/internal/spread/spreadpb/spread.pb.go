@@ -36,6 +36,8 @@ type Packet struct {
 	//	*Packet_Report
 	//	*Packet_Pull
 	//	*Packet_PullReply
+	//	*Packet_Flush
+	//	*Packet_Flushed
 	Body          isPacket_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -149,6 +151,24 @@ func (x *Packet) GetPullReply() *PullReply {
 	return nil
 }
 
+func (x *Packet) GetFlush() uint64 {
+	if x != nil {
+		if x, ok := x.Body.(*Packet_Flush); ok {
+			return x.Flush
+		}
+	}
+	return 0
+}
+
+func (x *Packet) GetFlushed() uint64 {
+	if x != nil {
+		if x, ok := x.Body.(*Packet_Flushed); ok {
+			return x.Flushed
+		}
+	}
+	return 0
+}
+
 type isPacket_Body interface {
 	isPacket_Body()
 }
@@ -169,6 +189,14 @@ type Packet_PullReply struct {
 	PullReply *PullReply `protobuf:"bytes,10,opt,name=pull_reply,json=pullReply,proto3,oneof"`
 }
 
+type Packet_Flush struct {
+	Flush uint64 `protobuf:"varint,11,opt,name=flush,proto3,oneof"` // a numbered request to write to disk all that the receiver has
+}
+
+type Packet_Flushed struct {
+	Flushed uint64 `protobuf:"varint,12,opt,name=flushed,proto3,oneof"` // confirms the requests up to this number
+}
+
 func (*Packet_Push) isPacket_Body() {}
 
 func (*Packet_Report) isPacket_Body() {}
@@ -176,6 +204,10 @@ func (*Packet_Report) isPacket_Body() {}
 func (*Packet_Pull) isPacket_Body() {}
 
 func (*Packet_PullReply) isPacket_Body() {}
+
+func (*Packet_Flush) isPacket_Body() {}
+
+func (*Packet_Flushed) isPacket_Body() {}
 
 // Row is an entry of a table.
 type Row struct {
@@ -188,7 +220,8 @@ type Row struct {
 	Deleted       bool                   `protobuf:"varint,6,opt,name=deleted,proto3" json:"deleted,omitempty"`
 	Owned         bool                   `protobuf:"varint,7,opt,name=owned,proto3" json:"owned,omitempty"`
 	Merged        bool                   `protobuf:"varint,8,opt,name=merged,proto3" json:"merged,omitempty"`
-	DeletedAt     int64                  `protobuf:"fixed64,9,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"` // of a merged value: the time of the newest deletion that it is known to follow
+	DeletedAt     int64                  `protobuf:"fixed64,9,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"`     // of a merged value: the time of the newest deletion that it is known to follow
+	AdmittedAt    int64                  `protobuf:"fixed64,10,opt,name=admitted_at,json=admittedAt,proto3" json:"admitted_at,omitempty"` // when it was merged in from a store of another origin; 0 = never
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -282,6 +315,13 @@ func (x *Row) GetMerged() bool {
 func (x *Row) GetDeletedAt() int64 {
 	if x != nil {
 		return x.DeletedAt
+	}
+	return 0
+}
+
+func (x *Row) GetAdmittedAt() int64 {
+	if x != nil {
+		return x.AdmittedAt
 	}
 	return 0
 }
@@ -535,6 +575,7 @@ type Pull struct {
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"` // identifies the request; the reply repeats it
 	Former        *FormerState           `protobuf:"bytes,2,opt,name=former,proto3" json:"former,omitempty"`  // set while the sender joins
 	Parts         []*Part                `protobuf:"bytes,3,rep,name=parts,proto3" json:"parts,omitempty"`
+	HistorySum    uint64                 `protobuf:"fixed64,4,opt,name=history_sum,json=historySum,proto3" json:"history_sum,omitempty"` // asks for the history unless it has this hash; 0 = does not ask
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -588,6 +629,13 @@ func (x *Pull) GetParts() []*Part {
 		return x.Parts
 	}
 	return nil
+}
+
+func (x *Pull) GetHistorySum() uint64 {
+	if x != nil {
+		return x.HistorySum
+	}
+	return 0
 }
 
 // FormerState describes the tables that a joining node has from an earlier incarnation.
@@ -675,6 +723,8 @@ type Checkpoint struct {
 	LowWatermark  int64                  `protobuf:"fixed64,3,opt,name=low_watermark,json=lowWatermark,proto3" json:"low_watermark,omitempty"` // the node had all that any member had at this time
 	Purged        int64                  `protobuf:"fixed64,4,opt,name=purged,proto3" json:"purged,omitempty"`                                 // tombstones were purged up to this time
 	Time          int64                  `protobuf:"fixed64,5,opt,name=time,proto3" json:"time,omitempty"`
+	History       *History               `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`                     // absent in stores of earlier releases
+	MergedAt      int64                  `protobuf:"fixed64,7,opt,name=merged_at,json=mergedAt,proto3" json:"merged_at,omitempty"` // when the node merged its store into these tables; 0 once all members have that data
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -744,6 +794,126 @@ func (x *Checkpoint) GetTime() int64 {
 	return 0
 }
 
+func (x *Checkpoint) GetHistory() *History {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
+func (x *Checkpoint) GetMergedAt() int64 {
+	if x != nil {
+		return x.MergedAt
+	}
+	return 0
+}
+
+// History describes which writes some tables have seen.
+type History struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Origin        uint64                 `protobuf:"fixed64,1,opt,name=origin,proto3" json:"origin,omitempty"` // the UID of the member that bootstrapped them; 0 = unknown
+	Writers       []*Writer              `protobuf:"bytes,2,rep,name=writers,proto3" json:"writers,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *History) Reset() {
+	*x = History{}
+	mi := &file_pando_spread_spread_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *History) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*History) ProtoMessage() {}
+
+func (x *History) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_spread_spread_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use History.ProtoReflect.Descriptor instead.
+func (*History) Descriptor() ([]byte, []int) {
+	return file_pando_spread_spread_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *History) GetOrigin() uint64 {
+	if x != nil {
+		return x.Origin
+	}
+	return 0
+}
+
+func (x *History) GetWriters() []*Writer {
+	if x != nil {
+		return x.Writers
+	}
+	return nil
+}
+
+// Writer is an element of a version vector: all writes of this UID up to this time were seen.
+type Writer struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Uid           uint64                 `protobuf:"fixed64,1,opt,name=uid,proto3" json:"uid,omitempty"`
+	Time          int64                  `protobuf:"fixed64,2,opt,name=time,proto3" json:"time,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Writer) Reset() {
+	*x = Writer{}
+	mi := &file_pando_spread_spread_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Writer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Writer) ProtoMessage() {}
+
+func (x *Writer) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_spread_spread_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Writer.ProtoReflect.Descriptor instead.
+func (*Writer) Descriptor() ([]byte, []int) {
+	return file_pando_spread_spread_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Writer) GetUid() uint64 {
+	if x != nil {
+		return x.Uid
+	}
+	return 0
+}
+
+func (x *Writer) GetTime() int64 {
+	if x != nil {
+		return x.Time
+	}
+	return 0
+}
+
 // Part is one part of the sender's hash tree.
 type Part struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -758,7 +928,7 @@ type Part struct {
 
 func (x *Part) Reset() {
 	*x = Part{}
-	mi := &file_pando_spread_spread_proto_msgTypes[9]
+	mi := &file_pando_spread_spread_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -770,7 +940,7 @@ func (x *Part) String() string {
 func (*Part) ProtoMessage() {}
 
 func (x *Part) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_spread_spread_proto_msgTypes[9]
+	mi := &file_pando_spread_spread_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -783,7 +953,7 @@ func (x *Part) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Part.ProtoReflect.Descriptor instead.
 func (*Part) Descriptor() ([]byte, []int) {
-	return file_pando_spread_spread_proto_rawDescGZIP(), []int{9}
+	return file_pando_spread_spread_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Part) GetPath() uint64 {
@@ -835,13 +1005,14 @@ type PullReply struct {
 	LowWatermark   int64                  `protobuf:"fixed64,9,opt,name=low_watermark,json=lowWatermark,proto3" json:"low_watermark,omitempty"`       // the sender has all that any member had then, in whatever view
 	Views          []*Voters              `protobuf:"bytes,10,rep,name=views,proto3" json:"views,omitempty"`                                          // for a joining node: the views that count for Most
 	Behind         bool                   `protobuf:"varint,11,opt,name=behind,proto3" json:"behind,omitempty"`                                       // the sender has kept its former state, and has yet to bring it up to date
+	History        *History               `protobuf:"bytes,12,opt,name=history,proto3" json:"history,omitempty"`                                      // see Pull.history_sum; a joining node that asks always gets it
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
 func (x *PullReply) Reset() {
 	*x = PullReply{}
-	mi := &file_pando_spread_spread_proto_msgTypes[10]
+	mi := &file_pando_spread_spread_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -853,7 +1024,7 @@ func (x *PullReply) String() string {
 func (*PullReply) ProtoMessage() {}
 
 func (x *PullReply) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_spread_spread_proto_msgTypes[10]
+	mi := &file_pando_spread_spread_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -866,7 +1037,7 @@ func (x *PullReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PullReply.ProtoReflect.Descriptor instead.
 func (*PullReply) Descriptor() ([]byte, []int) {
-	return file_pando_spread_spread_proto_rawDescGZIP(), []int{10}
+	return file_pando_spread_spread_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *PullReply) GetNumber() uint64 {
@@ -946,6 +1117,13 @@ func (x *PullReply) GetBehind() bool {
 	return false
 }
 
+func (x *PullReply) GetHistory() *History {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
 // Voters are the members of a view, by UID.
 type Voters struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -956,7 +1134,7 @@ type Voters struct {
 
 func (x *Voters) Reset() {
 	*x = Voters{}
-	mi := &file_pando_spread_spread_proto_msgTypes[11]
+	mi := &file_pando_spread_spread_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -968,7 +1146,7 @@ func (x *Voters) String() string {
 func (*Voters) ProtoMessage() {}
 
 func (x *Voters) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_spread_spread_proto_msgTypes[11]
+	mi := &file_pando_spread_spread_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -981,7 +1159,7 @@ func (x *Voters) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Voters.ProtoReflect.Descriptor instead.
 func (*Voters) Descriptor() ([]byte, []int) {
-	return file_pando_spread_spread_proto_rawDescGZIP(), []int{11}
+	return file_pando_spread_spread_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Voters) GetUids() []uint64 {
@@ -1003,7 +1181,7 @@ type Diff struct {
 
 func (x *Diff) Reset() {
 	*x = Diff{}
-	mi := &file_pando_spread_spread_proto_msgTypes[12]
+	mi := &file_pando_spread_spread_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1015,7 +1193,7 @@ func (x *Diff) String() string {
 func (*Diff) ProtoMessage() {}
 
 func (x *Diff) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_spread_spread_proto_msgTypes[12]
+	mi := &file_pando_spread_spread_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1028,7 +1206,7 @@ func (x *Diff) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Diff.ProtoReflect.Descriptor instead.
 func (*Diff) Descriptor() ([]byte, []int) {
-	return file_pando_spread_spread_proto_rawDescGZIP(), []int{12}
+	return file_pando_spread_spread_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Diff) GetSums() []uint64 {
@@ -1056,7 +1234,7 @@ var File_pando_spread_spread_proto protoreflect.FileDescriptor
 
 const file_pando_spread_spread_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/spread/spread.proto\x12\x0fpando.spread.v1\"\xbe\x02\n" +
+	"\x19pando/spread/spread.proto\x12\x0fpando.spread.v1\"\xf2\x02\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x06R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x06R\x02to\x12\x12\n" +
@@ -1068,8 +1246,10 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x04pull\x18\t \x01(\v2\x15.pando.spread.v1.PullH\x00R\x04pull\x12;\n" +
 	"\n" +
 	"pull_reply\x18\n" +
-	" \x01(\v2\x1a.pando.spread.v1.PullReplyH\x00R\tpullReplyB\x06\n" +
-	"\x04body\"\xd2\x01\n" +
+	" \x01(\v2\x1a.pando.spread.v1.PullReplyH\x00R\tpullReply\x12\x16\n" +
+	"\x05flush\x18\v \x01(\x04H\x00R\x05flush\x12\x1a\n" +
+	"\aflushed\x18\f \x01(\x04H\x00R\aflushedB\x06\n" +
+	"\x04body\"\xf3\x01\n" +
 	"\x03Row\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\fR\x05table\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x14\n" +
@@ -1080,7 +1260,10 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x05owned\x18\a \x01(\bR\x05owned\x12\x16\n" +
 	"\x06merged\x18\b \x01(\bR\x06merged\x12\x1d\n" +
 	"\n" +
-	"deleted_at\x18\t \x01(\x10R\tdeletedAt\"2\n" +
+	"deleted_at\x18\t \x01(\x10R\tdeletedAt\x12\x1f\n" +
+	"\vadmitted_at\x18\n" +
+	" \x01(\x10R\n" +
+	"admittedAt\"2\n" +
 	"\x04Node\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x10\n" +
 	"\x03uid\x18\x02 \x01(\x06R\x03uid\"P\n" +
@@ -1096,31 +1279,41 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x05batch\x18\x01 \x01(\v2\x18.pando.spread.v1.BatchIDR\x05batch\x12\x16\n" +
 	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\x12\x16\n" +
 	"\x06report\x18\x03 \x01(\rR\x06report\x12/\n" +
-	"\amissing\x18\x04 \x03(\v2\x15.pando.spread.v1.NodeR\amissing\"\x81\x01\n" +
+	"\amissing\x18\x04 \x03(\v2\x15.pando.spread.v1.NodeR\amissing\"\xa2\x01\n" +
 	"\x04Pull\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x124\n" +
 	"\x06former\x18\x02 \x01(\v2\x1c.pando.spread.v1.FormerStateR\x06former\x12+\n" +
-	"\x05parts\x18\x03 \x03(\v2\x15.pando.spread.v1.PartR\x05parts\"\x88\x01\n" +
+	"\x05parts\x18\x03 \x03(\v2\x15.pando.spread.v1.PartR\x05parts\x12\x1f\n" +
+	"\vhistory_sum\x18\x04 \x01(\x06R\n" +
+	"historySum\"\x88\x01\n" +
 	"\vFormerState\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\x06R\x03uid\x12#\n" +
 	"\rlow_watermark\x18\x02 \x01(\x10R\flowWatermark\x12\x12\n" +
 	"\x04kept\x18\x03 \x01(\bR\x04kept\x12\x16\n" +
 	"\x06purged\x18\x04 \x01(\x10R\x06purged\x12\x16\n" +
-	"\x06stored\x18\x05 \x01(\bR\x06stored\"\x89\x01\n" +
+	"\x06stored\x18\x05 \x01(\bR\x06stored\"\xda\x01\n" +
 	"\n" +
 	"Checkpoint\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\x06R\x03uid\x12\x18\n" +
 	"\amembers\x18\x02 \x03(\x06R\amembers\x12#\n" +
 	"\rlow_watermark\x18\x03 \x01(\x10R\flowWatermark\x12\x16\n" +
 	"\x06purged\x18\x04 \x01(\x10R\x06purged\x12\x12\n" +
-	"\x04time\x18\x05 \x01(\x10R\x04time\"w\n" +
+	"\x04time\x18\x05 \x01(\x10R\x04time\x122\n" +
+	"\ahistory\x18\x06 \x01(\v2\x18.pando.spread.v1.HistoryR\ahistory\x12\x1b\n" +
+	"\tmerged_at\x18\a \x01(\x10R\bmergedAt\"T\n" +
+	"\aHistory\x12\x16\n" +
+	"\x06origin\x18\x01 \x01(\x06R\x06origin\x121\n" +
+	"\awriters\x18\x02 \x03(\v2\x17.pando.spread.v1.WriterR\awriters\".\n" +
+	"\x06Writer\x12\x10\n" +
+	"\x03uid\x18\x01 \x01(\x06R\x03uid\x12\x12\n" +
+	"\x04time\x18\x02 \x01(\x10R\x04time\"w\n" +
 	"\x04Part\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\x06R\x04path\x12\x14\n" +
 	"\x05depth\x18\x02 \x01(\rR\x05depth\x12\x10\n" +
 	"\x03sum\x18\x03 \x01(\x06R\x03sum\x12\x14\n" +
 	"\x05large\x18\x04 \x01(\bR\x05large\x12\x1d\n" +
 	"\n" +
-	"entry_sums\x18\x05 \x03(\x06R\tentrySums\"\xd4\x02\n" +
+	"entry_sums\x18\x05 \x03(\x06R\tentrySums\"\x88\x03\n" +
 	"\tPullReply\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05ready\x18\x02 \x01(\bR\x05ready\x12\x12\n" +
@@ -1134,7 +1327,8 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\rlow_watermark\x18\t \x01(\x10R\flowWatermark\x12-\n" +
 	"\x05views\x18\n" +
 	" \x03(\v2\x17.pando.spread.v1.VotersR\x05views\x12\x16\n" +
-	"\x06behind\x18\v \x01(\bR\x06behind\"\x1c\n" +
+	"\x06behind\x18\v \x01(\bR\x06behind\x122\n" +
+	"\ahistory\x18\f \x01(\v2\x18.pando.spread.v1.HistoryR\ahistory\"\x1c\n" +
 	"\x06Voters\x12\x12\n" +
 	"\x04uids\x18\x01 \x03(\x06R\x04uids\"X\n" +
 	"\x04Diff\x12\x12\n" +
@@ -1154,7 +1348,7 @@ func file_pando_spread_spread_proto_rawDescGZIP() []byte {
 	return file_pando_spread_spread_proto_rawDescData
 }
 
-var file_pando_spread_spread_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_pando_spread_spread_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_pando_spread_spread_proto_goTypes = []any{
 	(*Packet)(nil),      // 0: pando.spread.v1.Packet
 	(*Row)(nil),         // 1: pando.spread.v1.Row
@@ -1165,16 +1359,18 @@ var file_pando_spread_spread_proto_goTypes = []any{
 	(*Pull)(nil),        // 6: pando.spread.v1.Pull
 	(*FormerState)(nil), // 7: pando.spread.v1.FormerState
 	(*Checkpoint)(nil),  // 8: pando.spread.v1.Checkpoint
-	(*Part)(nil),        // 9: pando.spread.v1.Part
-	(*PullReply)(nil),   // 10: pando.spread.v1.PullReply
-	(*Voters)(nil),      // 11: pando.spread.v1.Voters
-	(*Diff)(nil),        // 12: pando.spread.v1.Diff
+	(*History)(nil),     // 9: pando.spread.v1.History
+	(*Writer)(nil),      // 10: pando.spread.v1.Writer
+	(*Part)(nil),        // 11: pando.spread.v1.Part
+	(*PullReply)(nil),   // 12: pando.spread.v1.PullReply
+	(*Voters)(nil),      // 13: pando.spread.v1.Voters
+	(*Diff)(nil),        // 14: pando.spread.v1.Diff
 }
 var file_pando_spread_spread_proto_depIdxs = []int32{
 	4,  // 0: pando.spread.v1.Packet.push:type_name -> pando.spread.v1.Push
 	5,  // 1: pando.spread.v1.Packet.report:type_name -> pando.spread.v1.Report
 	6,  // 2: pando.spread.v1.Packet.pull:type_name -> pando.spread.v1.Pull
-	10, // 3: pando.spread.v1.Packet.pull_reply:type_name -> pando.spread.v1.PullReply
+	12, // 3: pando.spread.v1.Packet.pull_reply:type_name -> pando.spread.v1.PullReply
 	2,  // 4: pando.spread.v1.BatchID.origin:type_name -> pando.spread.v1.Node
 	3,  // 5: pando.spread.v1.Push.batch:type_name -> pando.spread.v1.BatchID
 	2,  // 6: pando.spread.v1.Push.share:type_name -> pando.spread.v1.Node
@@ -1182,15 +1378,18 @@ var file_pando_spread_spread_proto_depIdxs = []int32{
 	3,  // 8: pando.spread.v1.Report.batch:type_name -> pando.spread.v1.BatchID
 	2,  // 9: pando.spread.v1.Report.missing:type_name -> pando.spread.v1.Node
 	7,  // 10: pando.spread.v1.Pull.former:type_name -> pando.spread.v1.FormerState
-	9,  // 11: pando.spread.v1.Pull.parts:type_name -> pando.spread.v1.Part
-	12, // 12: pando.spread.v1.PullReply.parts:type_name -> pando.spread.v1.Diff
-	11, // 13: pando.spread.v1.PullReply.views:type_name -> pando.spread.v1.Voters
-	1,  // 14: pando.spread.v1.Diff.rows:type_name -> pando.spread.v1.Row
-	15, // [15:15] is the sub-list for method output_type
-	15, // [15:15] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	11, // 11: pando.spread.v1.Pull.parts:type_name -> pando.spread.v1.Part
+	9,  // 12: pando.spread.v1.Checkpoint.history:type_name -> pando.spread.v1.History
+	10, // 13: pando.spread.v1.History.writers:type_name -> pando.spread.v1.Writer
+	14, // 14: pando.spread.v1.PullReply.parts:type_name -> pando.spread.v1.Diff
+	13, // 15: pando.spread.v1.PullReply.views:type_name -> pando.spread.v1.Voters
+	9,  // 16: pando.spread.v1.PullReply.history:type_name -> pando.spread.v1.History
+	1,  // 17: pando.spread.v1.Diff.rows:type_name -> pando.spread.v1.Row
+	18, // [18:18] is the sub-list for method output_type
+	18, // [18:18] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_pando_spread_spread_proto_init() }
@@ -1203,6 +1402,8 @@ func file_pando_spread_spread_proto_init() {
 		(*Packet_Report)(nil),
 		(*Packet_Pull)(nil),
 		(*Packet_PullReply)(nil),
+		(*Packet_Flush)(nil),
+		(*Packet_Flushed)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1210,7 +1411,7 @@ func file_pando_spread_spread_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_spread_spread_proto_rawDesc), len(file_pando_spread_spread_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   13,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -20,11 +20,12 @@ import (
 )
 
 // disk keeps the tables in a store, for the next process of this node. It writes some
-// moments after the change, from a goroutine of its own, so that nobody waits for it.
+// moments after the change, from a goroutine of its own, or immediately if a write waits for it.
 type disk struct {
 	store   store.Store
 	tables  *Tables
 	flush   chan struct{} // unbuffered: each token begins a write
+	urgent  chan struct{} // holds a token while a write waits for the store
 	ended   chan struct{}
 	fault   atomic.Value // a string: see StoreFault
 	savedAt time.Time    // when it last wrote; owned by the goroutine
@@ -68,8 +69,33 @@ func (t *Tables) UseStore(s store.Store) error {
 		}
 	}
 	t.do(func(now time.Time, m *spread.Machine) { m.Restore(now, checkpoint, entries) })
-	t.disk = &disk{store: s, tables: t, flush: make(chan struct{}), ended: make(chan struct{})}
+	t.disk = &disk{store: s, tables: t, flush: make(chan struct{}), urgent: make(chan struct{}, 1), ended: make(chan struct{})}
 	return nil
+}
+
+// Republish implements core.Republisher.
+func (t *Tables) Republish() string {
+	if t.disk != nil {
+		return storedMember
+	}
+	return memoryMember
+}
+
+// GivenUp implements core.Resuming.
+func (t *Tables) GivenUp(func(service, id string) error) {
+	t.Inbox.Put(func(_ time.Time, m *spread.Machine) { m.GiveUpState() }, 0)
+}
+
+func (t *Tables) logMerge(e spread.StoreMerged) {
+	if e.Changed > 0 {
+		t.Log.Info("merged stored replicated data", "entries", e.Changed)
+	}
+	if k := e.Uncertain; k.Count > 0 {
+		t.Log.Warn("kept stored replicated data that may have been deleted; delete unwanted keys again", "entries", k.Count, "first", fmt.Sprintf("%q", k.First))
+	}
+	if k := e.Overwritten; k.Count > 0 {
+		t.Log.Warn("stored replicated data was overwritten before this node started; check these keys", "entries", k.Count, "first", fmt.Sprintf("%q", k.First))
+	}
 }
 
 // Flush waits until the store has what this node holds now, or until ctx or the node ends.
@@ -133,6 +159,7 @@ func (d *disk) run() {
 		case <-timer.After(time.Until(writeAt)):
 			writeAt = time.Now().Add(writeEvery)
 		case <-d.flush:
+		case <-d.urgent:
 		case <-d.tables.Ended:
 			last = true
 		}
@@ -142,6 +169,23 @@ func (d *disk) run() {
 	}
 	if err := d.store.Close(); err != nil {
 		d.tables.Log.Error("replicated data cannot be stored", "error", err)
+	}
+}
+
+// hurry asks for a write without waiting for it. Any goroutine.
+func (d *disk) hurry() {
+	select {
+	case d.urgent <- struct{}{}:
+	default:
+	}
+}
+
+// confirm tells the machine that its changes are stored, and has its replies sent.
+func (d *disk) confirm() {
+	t, replies := d.tables, false
+	t.do(func(now time.Time, m *spread.Machine) { m.Stored(now) })
+	if t.Read(func(*spread.Machine) { replies = len(t.packets) > 0 }); replies {
+		t.Inbox.Poke()
 	}
 }
 
@@ -163,6 +207,7 @@ func (d *disk) write(last bool) bool {
 		err := b.writeTo(d.store)
 		if err == nil {
 			d.fault.Store("")
+			d.confirm()
 			return true
 		}
 		d.fault.Store(err.Error())
@@ -188,7 +233,7 @@ func (d *disk) collect(b *backlog, last bool) {
 	var checkpoint *spreadpb.Checkpoint
 	d.tables.do(func(_ time.Time, m *spread.Machine) { changes, checkpoint = m.TakeUnstored(), m.Checkpoint() })
 	now := d.tables.Now()
-	if !changes.Reset && len(changes.Rows) == 0 && !last && now.Before(d.savedAt.Add(checkpointEvery)) {
+	if !changes.Reset && !changes.Checkpoint && len(changes.Rows) == 0 && !last && now.Before(d.savedAt.Add(checkpointEvery)) {
 		return
 	}
 	d.savedAt, b.checkpoint = now, checkpoint

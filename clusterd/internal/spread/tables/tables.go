@@ -25,6 +25,13 @@ import (
 // show it, so that those without tables are left alone.
 const serviceName = "spread"
 
+// The values that members publish under serviceName. Legacy nodes ignore the value.
+const (
+	legacyMember = "1" // a release that keeps no history and confirms no disk writes
+	memoryMember = "2"
+	storedMember = "3"
+)
+
 // Tables holds the spread tables of one node.
 type Tables struct {
 	background.Service
@@ -45,7 +52,8 @@ type Tables struct {
 	waits        map[uint64]chan struct{}
 	lastWaitID   uint64
 	lost         int
-	discarded    int // entries of a discarded store, to be logged
+	discarded    int                  // entries of a discarded store, to be logged
+	merged       []spread.StoreMerged // to be logged
 	closed       bool
 	unmerged     []unmerged // to be logged
 	undecodable  []unmerged // likewise
@@ -63,6 +71,8 @@ type MergeFunc func(a, b string) (string, error)
 var (
 	_ clusterd.Attached = (*Tables)(nil)
 	_ core.Loader       = (*Tables)(nil)
+	_ core.Republisher  = (*Tables)(nil)
+	_ core.Resuming     = (*Tables)(nil)
 	_ clusterd.Starting = (*Tables)(nil)
 )
 
@@ -80,7 +90,7 @@ func Install(n *clusterd.Node) (*Tables, error) {
 		Self: member.Node{Address: sys.Address(), UID: sys.UID()}, Rand: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())), Merge: t.merge,
 	})
 	t.incarnation.Store(sys.UID())
-	return t, t.Attach(t, "1", func() proto.Message { return &spreadpb.Packet{} })
+	return t, t.Attach(t, memoryMember, func() proto.Message { return &spreadpb.Packet{} })
 }
 
 // Of returns the tables of a node, nil if it has none.
@@ -143,6 +153,9 @@ func (t *Tables) do(f func(now time.Time, m *spread.Machine)) {
 	for more := true; more; {
 		rd, lost := t.machine.Ready(), t.lost
 		t.packets, t.wake = append(t.packets, rd.Packets...), rd.Wake
+		if rd.Flush && t.disk != nil {
+			t.disk.hurry()
+		}
 		for _, e := range rd.Events {
 			t.handleEvent(e)
 		}
@@ -182,6 +195,8 @@ func (t *Tables) handleEvent(e spread.Event) {
 				_ = t.machine.Write(t.Now(), w.Lost(t.machine, e)...) // without room it stays lost, which is logged
 			}
 		}
+	case spread.StoreMerged:
+		t.merged = append(t.merged, e)
 	case spread.StoreDiscarded:
 		t.discarded += e.Entries
 	case spread.LevelReached:
@@ -264,9 +279,10 @@ func (t *Tables) Read(f func(m *spread.Machine)) {
 // ViewActive passes a view on to the goroutine, which the first one starts.
 func (t *Tables) ViewActive(v clusterd.ViewActive) {
 	sys := t.Node.System()
-	self, view := member.Node{Address: sys.Address(), UID: sys.UID()}, spread.View{Number: v.Number}
+	self, view := member.Node{Address: sys.Address(), UID: sys.UID()}, spread.View{Number: v.Number, Stored: map[uint64]bool{}}
 	t.incarnation.Store(self.UID)
-	for m := range t.Members(v) {
+	for m, value := range t.Members(v) {
+		view.Stored[m.UID], view.Legacy = value == storedMember, view.Legacy || value == legacyMember
 		view.Members = append(view.Members, m.Node)
 	}
 	t.Inbox.Put(func(now time.Time, m *spread.Machine) {
@@ -341,9 +357,12 @@ func (t *Tables) turn() (wait time.Duration, keepRunning bool) {
 // send sends what waits and returns how long there is nothing to do.
 func (t *Tables) send() time.Duration {
 	t.mu.Lock()
-	packets, wake, lost, dropped := t.packets, t.wake, t.lost, t.discarded
-	t.packets, t.lost, t.discarded = nil, 0, 0
+	packets, wake, lost, dropped, merged := t.packets, t.wake, t.lost, t.discarded, t.merged
+	t.packets, t.lost, t.discarded, t.merged = nil, 0, 0, nil
 	t.mu.Unlock()
+	for _, e := range merged {
+		t.logMerge(e)
+	}
 	if dropped > 0 {
 		t.Log.Warn("stored replicated data was discarded", "entries", max(dropped, lost))
 	} else if lost > 0 {
