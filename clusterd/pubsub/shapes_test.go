@@ -1,12 +1,15 @@
 package pubsub_test
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,6 +23,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/mailbox"
+	"github.com/pando-go/pando/remote"
 )
 
 var (
@@ -28,15 +32,16 @@ var (
 	pauseFlag = flag.Duration("pause", time.Second, "how long TestShapes lets some cuts go on; after 5m a node gives up its tables")
 )
 
-// TestShapes: actors subscribe, alone or in groups, unsubscribe, lag, stop and take over names, while nodes
-// come, leave, crash, are cut off and join again. No message comes twice or out of order, and a subscriber
+// TestShapes: actors subscribe, alone or in groups, unsubscribe, lag, hang, panic, fail, stop and take over
+// names, while nodes come, leave, crash, are cut off, join again and publish more than links and
+// subscribers can take. No message comes twice or out of order, and a subscriber
 // gets all that its own node publishes. In the end all nodes and their routers reach just the subscribers.
 func TestShapes(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			s := &shape{rnd: rand.New(rand.NewPCG(seed, 8)), routers: map[int]actor.Ref[text]{}}
 			clustertest.Run(t, 3, func(int) clusterd.Config {
-				return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{pubsub.Host()}}
+				return clusterd.Config{Timing: engine.Fast(), Transport: remote.Config{QueueBytes: queueBytes}, Services: []clusterd.Service{pubsub.Host()}}
 			}, s.play)
 		})
 	}
@@ -49,6 +54,7 @@ type shape struct {
 	routers map[int]actor.Ref[text] // of the nodes that run
 	held    int                     // the node whose tables wait; 0 = none
 	actors  []*testSubscriber       // those that run
+	resting atomic.Bool             // faulty subscribers behave, and catch up
 	mu      sync.Mutex              // guards sent, and what is in it
 	sent    []*message
 }
@@ -59,10 +65,76 @@ var topics = []pubsub.Topic[text]{news, pubsub.NewTopic[text]("a/b #1")}
 type testSubscriber struct {
 	node   int
 	name   string
-	slow   bool
+	slow   bool // it drops most messages
+	fault  fault
 	ref    actor.Ref[text]
 	group  string
 	topics map[int]bool
+}
+
+// fault is what a subscriber does wrong after it has recorded a message. It may delay the subscriber's
+// later messages, but costs none, and delays no other subscriber.
+type fault int
+
+const (
+	healthy fault = iota
+	lags
+	hangs
+	panics
+	fails
+)
+
+// misbehave plays a subscriber's fault for its nth message.
+func (s *shape) misbehave(c *actor.Context[text], f fault, n int) error {
+	switch {
+	case s.resting.Load():
+	case f == lags:
+		time.Sleep(200 * time.Millisecond)
+	case f == hangs:
+		for !s.resting.Load() && c.Context().Err() == nil {
+			time.Sleep(200 * time.Millisecond)
+		}
+	case n > 3: // more failures would make the supervisor stop it
+	case f == panics:
+		panic("planned panic")
+	case f == fails:
+		return errors.New("planned failure")
+	}
+	return nil
+}
+
+// flood publishes more than the send queue of a slow link holds.
+func (s *shape) flood(from, to int) {
+	s.T.Logf("node %d floods its link to node %d", from, to)
+	s.Slow(from, to, 50*time.Millisecond)
+	defer s.Slow(from, to, 0)
+	first, padding := len(s.sent), strings.Repeat(" ", 16<<10)
+	for n := range 2 * queueBytes / len(padding) {
+		topic := n / 100 % len(topics)
+		must(s.Kit, topics[topic].Publish(s.Node(from), wrapperspb.String(s.message(from, topic, false).Value+padding)))
+	}
+	time.Sleep(100 * time.Millisecond)
+	s.T.Logf("its dead letters: %+v", s.Node(from).System().DeadLetters())
+	s.check(first, false)
+	s.busy(time.Second)
+}
+
+const queueBytes = 8 << 20
+
+// catchUp waits until the faulty subscribers have all that their own nodes have published.
+func (s *shape) catchUp() {
+	for _, e := range s.actors {
+		if e.fault == healthy || e.group != "" {
+			continue
+		}
+		s.Eventually(fmt.Sprint(e, " catches up"), func() bool {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			return !slices.ContainsFunc(s.sent, func(m *message) bool {
+				return m.from == e.node && !m.routed && slices.Contains(m.to, e) && !m.reached(e)
+			})
+		})
+	}
 }
 
 // message travels as its index.
@@ -110,6 +182,9 @@ func (s *shape) ends(i int) {
 func (s *shape) change() {
 	i := oneOf(s, s.nodes()[1:]) // the first is the others' seed
 	others := slices.DeleteFunc(s.nodes(), func(j int) bool { return j == i })
+	if s.rnd.IntN(4) == 0 {
+		s.flood(i, oneOf(s, others))
+	}
 	switch what := s.rnd.IntN(8); {
 	case what == 0 && len(s.routers) < 6 || len(s.routers) < 3:
 		s.started(s.Begin())
@@ -203,14 +278,14 @@ func (s *shape) until(what string, ok func() bool) {
 }
 
 func (s *shape) act(i int) {
-	name, topic := fmt.Sprint("ear", s.rnd.IntN(4)), s.rnd.IntN(len(topics))
+	name, topic := fmt.Sprint("ear", s.rnd.IntN(6)), s.rnd.IntN(len(topics))
 	at := slices.IndexFunc(s.actors, func(e *testSubscriber) bool { return e.node == i && e.name == name })
 	if at < 0 {
 		at, s.actors = len(s.actors), append(s.actors, s.spawn(i, name))
 	}
 	e := s.actors[at]
 	switch what := s.rnd.IntN(4); {
-	case what == 0 && !e.slow:
+	case what == 0 && !e.slow && e.fault == healthy:
 		must(s.Kit, actor.Stop(s.T.Context(), e.ref))
 		s.actors = slices.Delete(s.actors, at, at+1)
 	case what == 1:
@@ -232,11 +307,10 @@ func (s *shape) spawn(i int, name string) *testSubscriber {
 			opts = append(opts, actor.WithMailbox(mailbox.Bounded(2, mailbox.DropNewest)))
 		}
 	}
-	ref, err := actor.Spawn(s.Node(i).System(), name, actor.Func(func(_ *actor.Context[text], m text) error {
-		if e.slow {
-			time.Sleep(time.Second)
-			return nil
-		}
+	if name >= "ear4" {
+		e.fault = oneOf(s, []fault{lags, hangs, panics, fails})
+	}
+	record := func(m text) {
 		var n int
 		fmt.Sscan(m.Value, &n)
 		s.mu.Lock()
@@ -253,7 +327,14 @@ func (s *shape) spawn(i int, name string) *testSubscriber {
 			}
 			last[way] = n
 		}
-		return nil
+	}
+	handled := 0
+	ref, err := actor.Spawn(s.Node(i).System(), name, actor.Func(func(c *actor.Context[text], m text) error {
+		if record(m); e.slow {
+			time.Sleep(time.Second)
+		}
+		handled++
+		return s.misbehave(c, e.fault, handled)
 	}), opts...)
 	must(s.Kit, err)
 	e.ref = ref
@@ -285,7 +366,7 @@ func (s *shape) check(first int, atRest bool) {
 	defer s.mu.Unlock()
 	for n, m := range s.sent[first:] {
 		for _, e := range m.to {
-			if !m.reached(e) && !e.slow && (atRest || e.node == m.from && e.group == "") {
+			if !m.reached(e) && !e.slow && (atRest || e.node == m.from && e.group == "" && e.fault == healthy) {
 				s.T.Fatalf("%s lacks message %d of node %d", e, first+n, m.from)
 			}
 		}
@@ -299,6 +380,9 @@ func (s *shape) check(first int, atRest bool) {
 
 // rest waits until all nodes know the subscribers, and sees that topics and routers reach them.
 func (s *shape) rest() {
+	s.resting.Store(true)
+	defer s.resting.Store(false)
+	s.catchUp()
 	began := time.Now()
 	for t, topic := range topics {
 		var want []string
