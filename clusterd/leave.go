@@ -25,6 +25,9 @@ import (
 // goroutine. Otherwise the entity is not handed off, and the node ends only after a timeout.
 func (n *Node) Leave(ctx context.Context) error {
 	n.leaveOnce.Do(func() { close(n.leaveCalled) }) // first, so that Healthy fails in every leave phase
+	if deadline, ok := ctx.Deadline(); ok {
+		n.leaveDeadline.CompareAndSwap(nil, &deadline)
+	}
 	n.inbox.Put(leaveRequest{}, 0)
 	select {
 	case <-n.done:
@@ -36,6 +39,15 @@ func (n *Node) Leave(ctx context.Context) error {
 	n.stop()
 	<-n.done
 	return fmt.Errorf("clusterd: leave: %w%s", context.Cause(ctx), n.undrainedSuffix())
+}
+
+// handOffDeadline returns when a hand-off that begins now must be complete.
+func (n *Node) handOffDeadline(now time.Time) time.Time {
+	deadline := now.Add(n.cfg.LeaveTimeout)
+	if caller := n.leaveDeadline.Load(); caller != nil && caller.Before(deadline) {
+		return *caller
+	}
+	return deadline
 }
 
 // undrainedSuffix names, for an error text, the services that had not handed over when a leave was

@@ -369,6 +369,9 @@ func (n *Node) startDrain(now time.Time) {
 			a.drained = true
 			continue
 		}
+		if s, ok := a.service.(core.TimedLeaver); ok {
+			s.SetLeaveDeadline(n.handOffDeadline(now))
+		}
 		a.service.Leaving()
 		a.tickAt = now
 	}

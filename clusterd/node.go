@@ -143,6 +143,8 @@ type stopState struct {
 	loopDone    chan struct{} // closed when the loop has ended
 	done        chan struct{} // closed when everything has
 	err         error         // nil after a requested stop; set by the loop, read once done is closed
+
+	leaveDeadline atomic.Pointer[time.Time] // the first deadline that a caller of Leave has given; nil = none
 }
 
 // incarnation is a node's membership under one UID, from joining to removal.

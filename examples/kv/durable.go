@@ -153,6 +153,10 @@ const clientWait = time.Second
 // exceed both this number and the slot's size.
 const snapshotEvery = 16
 
+// maxQueue bounds the messages that wait in a shard. It leaves room for a tick to every slot, which
+// may all be in one shard.
+const maxQueue = 4 * slots.Count
+
 // newReplicated returns the backend and the services that the node must host. An empty dir keeps
 // the data in memory. Call start before any other method.
 func newReplicated(level durable.Level, replicas, shards int, dir string) (*replicated, []clusterd.Service, error) {
@@ -165,6 +169,7 @@ func newReplicated(level durable.Level, replicas, shards int, dir string) (*repl
 		}
 		return &durableSlot{slot: s, idErr: err, full: &r.full}
 	}}
+	r.kind.DropExpiredAsks, r.kind.MaxQueue = true, maxQueue
 	if dir != "" {
 		data, err := boltstore.Open(dir)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"reflect"
 	"sync/atomic"
 	"time"
 
@@ -317,6 +318,7 @@ func (b *consumer[M]) flush() {
 // Started tells the handler, if it wants to know.
 func (b *consumer[M]) Started(c *actor.Context[any]) error {
 	c.Self().Tell(startMarker{by: b.core})
+	c.System().CheckBehavior(b.h, reflect.TypeFor[actor.Starter[any]](), reflect.TypeFor[actor.Stopper[any]]())
 	if s, ok := b.h.(actor.Starter[any]); ok {
 		return s.Started(c)
 	}

@@ -85,6 +85,7 @@ func (h *home) admit(m *call) {
 		h.backlog[lane] = append(h.backlog[lane], m)
 		h.handleOldest(lane)
 	default:
+		m.kind.shed.refused.Add(1)
 		h.reject(m, ErrFull)
 	}
 }
@@ -141,6 +142,7 @@ func (h *home) serve(m *call) {
 	h.calls.release(m)
 	if m.kind.dropExpired {
 		if left, ok := actor.TimeLeft(m.from); ok && left <= 0 {
+			m.kind.shed.droppedAsks.Add(1)
 			return
 		}
 	}

@@ -7,7 +7,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
@@ -62,5 +64,44 @@ func TestNearlyRightBehaviorIsReported(t *testing.T) {
 				}
 			}, oneShard(1, kind))
 		})
+	}
+}
+
+type plainBehavior struct{}
+
+func (plainBehavior) Receive(*actor.Context[string], string) error { return nil }
+
+type (
+	wrongStarter struct{ plainBehavior }
+	wrongStopper struct{ plainBehavior }
+	wrongWatcher struct{ plainBehavior }
+	wrongMover   struct{ plainBehavior }
+)
+
+func (wrongStarter) Started(*actor.Context[any]) error             { return nil }
+func (wrongStopper) Stopped(*actor.Context[string])                {}
+func (wrongWatcher) Terminated(*actor.Context[string], actor.Gone) {}
+func (wrongMover) Snapshot() (*wrapperspb.Int64Value, error)       { return nil, nil }
+func (wrongMover) Restore(proto.Message) error                     { return nil }
+
+// The same check applies to ordinary actors and to entities that are not durable.
+func TestNearlyRightPlainBehaviorIsReported(t *testing.T) {
+	behaviors := map[string]actor.Behavior[string]{"Started": wrongStarter{}, "Stopped": wrongStopper{}, "Terminated": wrongWatcher{}, "Snapshot": wrongMover{}}
+	kind := actor.NewKind("plain", func(method string) actor.Behavior[string] { return behaviors[method] })
+	for _, asEntity := range []bool{false, true} {
+		runLogged(t, 1, func(k *clustertest.Kit, log *warningLog) {
+			for method, b := range behaviors {
+				if asEntity || method == "Snapshot" {
+					sharding.Ref(k.Node(1), kind, method).Tell("")
+				} else if _, err := actor.Spawn(k.Node(1).System(), "", func() actor.Behavior[string] { return b }); err != nil {
+					k.T.Fatal(err)
+				}
+				time.Sleep(time.Second)
+				log.wantOne(k.T, "method "+method+" is func")
+			}
+			if lines := log.with("behavior="); len(lines) != len(behaviors) {
+				k.T.Errorf("got the warnings %v, want one for each behavior", lines)
+			}
+		}, sharding.Host(kind))
 	}
 }

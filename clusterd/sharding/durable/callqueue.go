@@ -2,9 +2,10 @@ package durable
 
 import (
 	"sync"
+	"time"
 
-	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
 // callQueue holds the calls that a home has not looked at yet. They bypass the home's mailbox, so that
@@ -12,54 +13,75 @@ import (
 // Kind.MaxQueue is set. Its methods may be called from any goroutine.
 type callQueue struct {
 	mu        sync.Mutex
-	calls     []*call       // oldest first
-	scheduled bool          // the home has a callsWaiting in its mailbox, or is handling one
-	closed    bool          // the home has stopped
-	waiting   map[*kind]int // calls that count toward Kind.MaxQueue, here or in the backlog
+	calls     []*call // oldest first
+	scheduled bool    // the home has a callsWaiting in its mailbox, or is handling one
+	closed    bool    // the home has stopped
+
+	// A call waits from push until release, which includes its time in the home's backlog.
+	pushed, released uint32
+	bounded          map[*kind]int // the waiting calls that count toward Kind.MaxQueue
+	newest           key           // the entity of the last call
 }
 
-// push adds a call, or returns why it is refused. If signal is true, the caller must send the home a
+// isBounded reports whether a message counts toward its kind's MaxQueue. Durable sends do not: their
+// senders pace them, and a stream of asks must not starve them.
+func (k *kind) isBounded(msg any) bool {
+	_, send := msg.(*durablepb.Delivery)
+	return k.maxQueue > 0 && !send
+}
+
+// hasRoom reports whether a message fits into factor times its kind's MaxQueue.
+func (q *callQueue) hasRoom(k *kind, msg any, factor int) bool {
+	if k.maxQueue == 0 {
+		return true
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !k.isBounded(msg) { // repeated sends would pile up behind a blocked handler
+		return len(q.calls)-q.bounded[k] < maxBacklog
+	}
+	return q.bounded[k]/factor < k.maxQueue
+}
+
+// push adds a call, unless the queue is closed. If signal is true, the caller must send the home a
 // callsWaiting.
-func (q *callQueue) push(m *call) (signal bool, err error) {
+func (q *callQueue) push(m *call) (signal, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed {
-		return false, actor.ErrStopped
+		return false, false
 	}
-	if m.kind.maxQueue > 0 && !q.reserve(m) {
-		return false, ErrFull
+	if m.kind.isBounded(m.msg) {
+		if q.bounded == nil {
+			q.bounded = map[*kind]int{}
+		}
+		q.bounded[m.kind]++
 	}
-	q.calls = append(q.calls, m)
+	q.pushed++
+	q.calls, q.newest, m.waits = append(q.calls, m), key{m.kind.name, m.id}, true
 	signal, q.scheduled = !q.scheduled, true
-	return signal, nil
+	return signal, true
 }
 
-// reserve counts a call toward its kind's limit, if there is room. Durable sends have a separate,
-// higher limit: their senders pace them, and a stream of asks must not starve them.
-func (q *callQueue) reserve(m *call) bool {
-	if _, ok := m.msg.(*durablepb.Delivery); ok {
-		return len(q.calls)-q.waiting[m.kind] < maxBacklog
-	}
-	if q.waiting[m.kind] >= m.kind.maxQueue {
-		return false
-	}
-	if q.waiting == nil {
-		q.waiting = map[*kind]int{}
-	}
-	q.waiting[m.kind]++
-	m.reserved = true
-	return true
-}
-
-// release undoes reserve when a call stops waiting. It is idempotent.
+// release records that a call has stopped waiting. It is idempotent.
 func (q *callQueue) release(m *call) {
-	if !m.reserved {
+	if !m.waits {
 		return
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.waiting[m.kind]--
-	m.reserved = false
+	if m.kind.isBounded(m.msg) {
+		q.bounded[m.kind]--
+	}
+	q.released++
+	m.waits = false
+}
+
+// sample returns the queue's state, and the entity of its last call.
+func (q *callQueue) sample(now time.Time) (router.QueueSample, key) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return router.QueueSample{At: now, Calls: q.released, Queued: int(q.pushed - q.released)}, q.newest
 }
 
 // pop removes the oldest call, and returns nil if there is none.

@@ -138,7 +138,7 @@ type call struct {
 
 	header map[string]string
 
-	reserved bool // it counts toward Kind.MaxQueue
+	waits bool // the callQueue counts it as waiting
 
 	// timerLimit is one more than the number of the last timer that was set when the home first
 	// looked at this call, and zero before that. See overdueTimer.
@@ -174,16 +174,18 @@ func newHome(svc *service, shard int) (*home, error) {
 // MayAct tells whether this node may answer for the shard at this moment.
 func (h *home) MayAct() bool { return h.svc.mayServe(h.shard) && !h.svc.groups.Loading() }
 
+// HasRoom implements router.Home. Any goroutine.
+func (h *home) HasRoom(kind string, msg any, factor int) bool {
+	return h.calls.hasRoom(h.svc.kinds[kind], pa.UnwrapEnvelopeMessage(msg), factor)
+}
+
 // Take gets a message from the router. Any goroutine.
 func (h *home) Take(kind, id string, msg any, since time.Time) {
 	_, m, from := pa.UnwrapEnvelope(msg)
 	c := &call{kind: h.svc.kinds[kind], id: id, msg: m, from: from, when: since, header: headerOf(msg)}
-	switch signal, err := h.calls.push(c); {
-	case err == actor.ErrStopped:
+	if signal, ok := h.calls.push(c); !ok {
 		h.dropStopped(c)
-	case err != nil:
-		h.reject(c, err)
-	case signal:
+	} else if signal {
 		h.self.Tell(callsWaiting{})
 	}
 }

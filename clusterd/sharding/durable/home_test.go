@@ -60,8 +60,8 @@ func newStillHome(t *testing.T) *home {
 func deliverTo(t *testing.T, h *home, m any) {
 	t.Helper()
 	if c, ok := m.(*call); ok {
-		if _, err := h.calls.push(c); err != nil {
-			t.Fatal(err)
+		if _, ok := h.calls.push(c); !ok {
+			t.Fatal("the queue is closed")
 		}
 		m = callsWaiting{}
 	}
@@ -89,7 +89,8 @@ type nextHome struct {
 	since time.Time // of the last
 }
 
-func (*nextHome) MayAct() bool { return true }
+func (*nextHome) MayAct() bool                  { return true }
+func (*nextHome) HasRoom(string, any, int) bool { return true }
 func (n *nextHome) Take(_, _ string, msg any, since time.Time) {
 	n.taken, n.since = append(n.taken, msg), since
 }

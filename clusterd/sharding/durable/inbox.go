@@ -1,6 +1,8 @@
 package durable
 
 import (
+	"time"
+
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
@@ -53,7 +55,7 @@ type (
 		to    string
 		done  chan<- error
 	}
-	leaving struct{}
+	leaving struct{ deadline time.Time }
 	removed struct{}
 )
 

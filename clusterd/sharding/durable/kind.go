@@ -77,7 +77,8 @@ type Kind[M any] struct {
 	SnapshotEvery int
 	// Always are the ids of entities that run without a message, wherever the primary of
 	// their shard is, from its first moment on: see [Starter]. They stay in memory. At
-	// most 1000. sharding.Term fences what they do outside the cluster. Of ids like those
+	// most 1000. See sharding.Term for how to fence what they do outside the cluster.
+	// Of ids like those
 	// of sharding.Numbered each node runs its share: to within one, or where they are so
 	// many that they share shards, to within what one of these has.
 	Always []string
@@ -90,6 +91,7 @@ type Kind[M any] struct {
 	// MaxQueue is the number of messages of this kind that may wait in one shard, whose entities
 	// share a queue. Beyond it an ask fails with [ErrFull], and a tell becomes a dead letter. Timers
 	// and messages of [Context.Send] do not count, and are never lost to it. Zero means no limit.
+	// Concurrent senders, and messages that have waited for a new primary, may exceed it.
 	MaxQueue int
 	// RetryTimers keeps a timer whose handler returns an error or panics, and fires it again until
 	// it succeeds, is cancelled or is set again. The delay doubles from a second to a minute, and
@@ -191,6 +193,7 @@ type kind struct {
 
 	checkedBehaviors sync.Map // the set of reflect.Type that checkBehavior has seen
 
+	shed              shedCounts
 	handled           atomic.Uint32           // messages, but for those from within
 	waiting, handling router.DurationRecorder // of those that are measured
 }

@@ -13,9 +13,9 @@ type leave struct {
 	reported  bool
 	view      uint64 // the first one in which this node leaves
 
-	requestedAt   time.Time
-	handedOverAt  time.Time
-	lastMessageAt time.Time // for an entity, from another node or back from a home
+	awaitHomesUntil time.Time // see awaitsHomes
+	handedOverAt    time.Time
+	lastMessageAt   time.Time // for an entity, from another node or back from a home
 }
 
 // A node that has handed over its shards forwards the messages that were on their way to it. It
@@ -57,7 +57,7 @@ func (sh *shell) reportDrained(now time.Time) {
 // awaitsHomes reports whether the leave should wait for a slow behavior, whose message is forwarded
 // when it returns. The last fifth of the leave timeout is kept for leaving in order without it.
 func (sh *shell) awaitsHomes(now time.Time) bool {
-	if limit := sh.svc.timing.Leave; now.Sub(sh.leaving.requestedAt) >= limit-limit/5 {
+	if !now.Before(sh.leaving.awaitHomesUntil) {
 		return false
 	}
 	for i := range sh.locals {

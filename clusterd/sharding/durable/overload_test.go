@@ -234,7 +234,7 @@ func TestRecoveryFromOverload(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			kind := sleeper.kind("sleeper")
 			kind.DropExpiredAsks, kind.MaxQueue = c.drop, c.maxQueue
-			runLogged(t, 3, func(k *clustertest.Kit, _ *warningLog) {
+			runLogged(t, 3, func(k *clustertest.Kit, log *warningLog) {
 				var callers sync.WaitGroup
 				offer := func(rate, seconds int) *atomic.Int64 {
 					answered := new(atomic.Int64)
@@ -254,6 +254,10 @@ func TestRecoveryFromOverload(t *testing.T) {
 				k.T.Logf("answered in time: %d of 2000 during the overload, %d of 3200 after it", during.Load(), after.Load())
 				if after.Load() < 2400 {
 					k.T.Error("want at least 2400 after it")
+				}
+				log.wantOne(k.T, "overloaded entities", "kind=sleeper")
+				if s, err := durable.StatusOf(k.Node(primaryOfFirstShard(k))); (s.DroppedAsks > 0) != c.drop || (s.Refused > 0) == c.drop {
+					k.T.Errorf("got %d dropped and %d refused, %v", s.DroppedAsks, s.Refused, err)
 				}
 			}, oneShard(3, kind))
 		})
@@ -286,4 +290,41 @@ func TestMaxQueueRefusesCallsButNoDurableSends(t *testing.T) {
 			}
 		}
 	}, kind, source)
+}
+
+func TestRefSendWaitsForMaxQueue(t *testing.T) {
+	kind := sleeper.kind("sleeper")
+	kind.MaxQueue = 5
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		began := time.Now()
+		for range 20 {
+			if err := kind.Ref(k.System(), "a").Send(k.Context(), wrapperspb.Int64(1000)); err != nil {
+				k.Fatal(err)
+			}
+		}
+		waited := time.Since(began)
+		k.Advance(time.Minute)
+		if count, err := askKit(k, kind, "a", 0); count != 20 || waited < 14*time.Second {
+			k.Errorf("got %d messages, %v after a wait of %v; want 20 after at least 14 s", count, err, waited)
+		}
+	}, kind)
+}
+
+func TestGrowingQueueIsLogged(t *testing.T) {
+	kind := sleeper.kind("sleeper")
+	runLogged(t, 1, func(k *clustertest.Kit, log *warningLog) {
+		tell := func(n int, gap time.Duration) {
+			for range n {
+				durable.Ref(k.Node(1), kind, "hot").Tell(wrapperspb.Int64(100))
+				time.Sleep(gap)
+			}
+			time.Sleep(time.Minute)
+		}
+		time.Sleep(time.Millisecond) // between two samples
+		if tell(300, 0); len(log.with("growing")) > 0 {
+			k.T.Error("a single burst was logged")
+		}
+		tell(600, 25*time.Millisecond)
+		log.wantOne(k.T, "keeps growing", "kind=sleeper", "id=hot")
+	}, oneShard(1, kind))
 }

@@ -64,12 +64,14 @@ type service struct {
 	// anew with empty stores, and go back in a restore.
 	createdMs atomic.Uint64
 
-	started bool // the shell runs; owned by the node's goroutine
+	started       bool      // the shell runs; owned by the node's goroutine
+	leaveDeadline time.Time // owned by the node's goroutine
 }
 
 var (
 	_ clusterd.Attached = (*service)(nil)
 	_ clusterd.Starting = (*service)(nil)
+	_ core.TimedLeaver  = (*service)(nil)
 	_ core.Resuming     = (*service)(nil)
 )
 
@@ -237,6 +239,9 @@ func (s *service) undeliverable(kind, id string, msg any, reason error) {
 			break
 		}
 	}
+	if k := s.kinds[kind]; k != nil && reason == ErrFull {
+		k.shed.refused.Add(1)
+	}
 	if why := s.Waiting(); why != "" && errors.Is(reason, ErrNoPrimary) {
 		reason = fmt.Errorf("%w: %s", reason, why)
 	}
@@ -291,8 +296,11 @@ func (s *service) Receive(from member.Node, payload []byte) {
 // SendFailed needs no answer: what matters is sent again.
 func (s *service) SendFailed(member.Node, []byte, error) {}
 
+// SetLeaveDeadline implements core.TimedLeaver.
+func (s *service) SetLeaveDeadline(deadline time.Time) { s.leaveDeadline = deadline }
+
 // Leaving hands the shards over.
-func (s *service) Leaving() { s.shell.put(leaving{}) }
+func (s *service) Leaving() { s.shell.put(leaving{s.leaveDeadline}) }
 
 // Fenced does nothing: the lease is checked for each message, so there is nothing to pause.
 func (s *service) Fenced(bool) {}

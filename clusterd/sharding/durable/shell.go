@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -58,7 +59,8 @@ type shell struct {
 	nextPeriodic    time.Time // when the shell's own timer is due
 	startupDeadline time.Time // when to stop waiting for the first primaries
 
-	reportedUnknown map[storedType]bool // the stored types and kinds that have been logged as unknown
+	nextOverloadReport time.Time
+	reportedUnknown    map[storedType]bool // the stored types and kinds that have been logged as unknown
 }
 
 // leases are what homes ask before they handle or answer anything. Any goroutine.
@@ -109,13 +111,14 @@ type localShard struct {
 	own      []*durablepb.Command // of the run, in the log and not yet applied
 	closing  bool                 // a proposal was refused: the run ends when unacked is 0
 	progress progress
-	planned  []uint64          // who is to have a replica, by the newest plan
-	row      groups.Row        // that was made known last as this node's own
-	applied  uint64            // index of the newest command
-	size     int               // of the state, in bytes
-	incoming *incomingSnapshot // nil: no snapshot is on its way here
-	handling *Context          // the call that was in progress at the last check
-	since    time.Time         // when that call was first seen
+	planned  []uint64           // who is to have a replica, by the newest plan
+	row      groups.Row         // that was made known last as this node's own
+	applied  uint64             // index of the newest command
+	size     int                // of the state, in bytes
+	incoming *incomingSnapshot  // nil: no snapshot is on its way here
+	handling *Context           // the call that was in progress at the last check
+	since    time.Time          // when that call was first seen
+	queue    router.QueueSample // the home's queue at the last check
 }
 
 func newShell(svc *service, host bool) (*shell, error) {
@@ -264,7 +267,7 @@ func (sh *shell) step(now time.Time, item any) {
 	case transferRequest:
 		in.done <- sh.handleTransfer(now, in)
 	case leaving:
-		sh.leaving = leave{requested: true, requestedAt: now, view: sh.membership.view}
+		sh.leaving = leave{requested: true, awaitHomesUntil: in.deadline.Add(-in.deadline.Sub(now) / 5), view: sh.membership.view}
 		sh.nextPeriodic = now
 	case removed:
 		sh.leaving, sh.planner.seenView = leave{}, 0
@@ -313,6 +316,7 @@ func (sh *shell) tick(now time.Time) {
 		sh.reportHealth(now)
 		sh.manageSpace(now)
 		sh.checkBlocked(now)
+		sh.reportOverload(now)
 		sh.reportUnknownStored()
 		sh.replan(now)
 		sh.reportDrained(now)

@@ -111,7 +111,7 @@ func TestMovePastBlockedHandlerLosesNoMessage(t *testing.T) {
 		own     int64
 	}{
 		"transfer":            {time.Minute, false, 1},
-		"leave, slow handler": {10 * time.Second, true, 1},
+		"leave, slow handler": {7 * time.Second, true, 1},
 		"leave, hung handler": {time.Minute, true, 0},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -38,6 +38,10 @@ type Status struct {
 	// Undelivered is how many messages of [Context.Send] this node has given up since it started. Each
 	// is a dead letter too.
 	Undelivered int
+	// DroppedAsks is how many asks this node has skipped because of Kind.DropExpiredAsks.
+	DroppedAsks uint64
+	// Refused is how many messages this node has refused because a shard's queue was full.
+	Refused uint64
 	// Failed are shards whose replica here was stopped, since its data cannot be read
 	// or contradicts its group's. Empty the node's store while it is down to have
 	// them filled again.
@@ -55,6 +59,10 @@ func StatusOf(n *clusterd.Node) (Status, error) {
 	st := s.shell.status
 	if g := s.shell.diskStats.Load(); g != nil {
 		st.Space, st.Full, st.WriteTime, st.SlowWrites = g.space, g.fullness == full, g.writeLatency, g.slow
+	}
+	for _, k := range s.kinds { // order: sums
+		st.DroppedAsks += k.shed.droppedAsks.Load()
+		st.Refused += k.shed.refused.Load()
 	}
 	return st, nil
 }

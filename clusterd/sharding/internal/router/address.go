@@ -43,7 +43,7 @@ type target struct {
 	hops     int
 	epoch    uint64 // 0 from this node
 	origin   uint32 // see originOf; 0 from this node
-	admitted bool   // this node has accepted the message into a bounded queue
+	admitted bool   // this node has accepted the message into a queue that may be bounded
 }
 
 // withName returns the target with a name, KIND/ID; false if it is not allowed.

@@ -72,6 +72,8 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 	if b.user == nil {
 		return fmt.Errorf("sharding: kind %q made no behavior", b.kind.Name)
 	}
+	c.System().CheckBehavior(b.user, reflect.TypeFor[mover](),
+		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
 	if b.entity.state.GetType() != "" { // a remembered entity may have no state
 		if err := restore(b.user, b.entity.state); err == errNoMover {
 			c.Log().Error("entity moves without its state", "kind", b.kind.Name, "id", b.entity.queue.id, "error", err)

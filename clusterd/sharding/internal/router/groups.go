@@ -35,6 +35,9 @@ type GroupsConfig struct {
 type Home interface {
 	// MayAct reports whether the home may begin to handle a message now.
 	MayAct() bool
+	// HasRoom reports whether a message fits into factor times the MaxQueue of its kind. It is called
+	// with a lock of the router.
+	HasRoom(kind string, msg any, factor int) bool
 	// Take accepts a message, raw or in an envelope with the asker, without blocking. since is when
 	// the message reached this node.
 	Take(kind, id string, msg any, since time.Time)
@@ -105,7 +108,7 @@ func (g *Groups) Primary(shard int) string {
 // Requeue buffers a message that a home may not handle. Later messages may overtake it, which a
 // sender that awaits each answer cannot notice.
 func (g *Groups) Requeue(kind, id string, msg any, since time.Time) {
-	t := target{kind: kind, id: id}
+	t := target{kind: kind, id: id, admitted: true}
 	k, queue := g.queueKey(t)
 	g.arrived.Store(true)
 	g.enqueue(k, queue, bufferedMessage{msg: msg, to: t, arrivedAt: since, requeued: true})
@@ -120,7 +123,7 @@ func (g *Groups) Stop() {
 
 func (g *Groups) tryDeliver(s *slot, q *queue, t target, msg any) bool {
 	home := s.home
-	if q != nil || !home.MayAct() {
+	if q != nil || !home.MayAct() || s.homeIsFull(t, msg) {
 		return false
 	}
 	s.shard.RUnlock()

@@ -38,6 +38,15 @@ func (k *kind) exceedsMaxQueue(n int, to target, msg any) bool {
 	return !ack || n/ackQueueFactor >= k.MaxQueue
 }
 
+// homeIsFull reports whether a durable shard that runs here has no room for msg. Callers hold the lock.
+func (s *slot) homeIsFull(to target, msg any) bool {
+	factor := 1
+	if to.hops > 1 {
+		factor = forwardedQueueFactor
+	}
+	return s.home != nil && !s.home.HasRoom(to.kind, msg, factor)
+}
+
 // isBounded reports whether MaxQueue applies to a queue. Callers hold the lock.
 func (q *queue) isBounded() bool {
 	s := q.slot

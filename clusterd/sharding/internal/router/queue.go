@@ -162,7 +162,7 @@ func (r *Router) tryEnqueue(k key, id string, h bufferedMessage) error {
 	}
 	reason := r.checkBuffer(o, q, h)
 	if reason == nil {
-		h.to.admitted = q.isBounded()
+		h.to.admitted = h.to.admitted || q.isBounded()
 		r.addBuffered(q.slot, 1)
 		list := &q.inbound
 		if h.to.hops == 0 {
@@ -179,6 +179,9 @@ func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
 	s := q.slot
 	if limit, reason := o.bufferTimeout(s.kind); limit == 0 {
 		return reason
+	}
+	if !h.requeued && s.homeIsFull(h.to, h.msg) {
+		return ErrFull
 	}
 	switch {
 	case s.buffered-s.requeued >= maxBufferedPerSlot || r.Waiting.Load()-r.requeued.Load() >= maxBufferedPerNode:

@@ -9,7 +9,8 @@ import (
 // entities, so that handling a message need not read the clock.
 
 const (
-	watchInterval = 5 * time.Second
+	// WatchInterval is the time between two samples of a queue.
+	WatchInterval = 5 * time.Second
 	// watchIntervalPerEntity lengthens the interval above 100,000 entities, which bounds the cost.
 	watchIntervalPerEntity = 50 * time.Microsecond
 	// minLoggedQueue is the length from which a queue's growth is of interest.
@@ -25,36 +26,47 @@ type watchdog struct {
 	shed    map[string]Shed    // by kind, as last logged
 }
 
-// sample is the state of an entity at one scan.
-type sample struct {
-	at     time.Time
-	calls  uint32
-	inCall bool
-	queued int
+// QueueSample is the state of a queue at one scan.
+type QueueSample struct {
+	At     time.Time
+	Calls  uint32 // the number of messages that have been handled; it may wrap around
+	Queued int    // the number of messages that wait
 
-	loggedCall   bool // the running call has been logged
-	loggedQueued int  // the length at the last warning
+	loggedQueued int // the length at the last warning
 }
 
-// follow compares a sample with the previous one and reports what to log. A call is logged once, and
-// a queue whenever it has doubled. A queue that takes less than a second to handle is not logged.
-func (s *sample) follow(previous sample) (slow, growing bool) {
-	s.loggedCall = s.inCall && previous.inCall && s.calls == previous.calls
-	if previous.queued >= minLoggedQueue {
-		perSecond := float64(s.calls-previous.calls) / s.at.Sub(previous.at).Seconds()
-		growing = s.queued > max(previous.queued, 2*previous.loggedQueued) && float64(s.queued) > perSecond
-		if s.loggedQueued = previous.loggedQueued; growing {
-			s.loggedQueued = s.queued
-		}
+// KeepsGrowing compares a sample with the previous one, and reports whether to log the queue. A queue is
+// logged whenever it has doubled, unless it takes less than a second to handle.
+func (s *QueueSample) KeepsGrowing(previous QueueSample) bool {
+	if previous.Queued < minLoggedQueue {
+		return false
 	}
-	return s.loggedCall && !previous.loggedCall, growing
+	perSecond := float64(s.Calls-previous.Calls) / s.At.Sub(previous.At).Seconds()
+	growing := s.Queued > max(previous.Queued, 2*previous.loggedQueued) && float64(s.Queued) > perSecond
+	if s.loggedQueued = previous.loggedQueued; growing {
+		s.loggedQueued = s.Queued
+	}
+	return growing
+}
+
+// sample is the state of an entity at one scan.
+type sample struct {
+	QueueSample
+	inCall     bool
+	loggedCall bool // the running call has been logged
+}
+
+// follow compares a sample with the previous one and reports what to log. A call is logged once.
+func (s *sample) follow(previous sample) (slow, growing bool) {
+	s.loggedCall = s.inCall && previous.inCall && s.Calls == previous.Calls
+	return s.loggedCall && !previous.loggedCall, s.KeepsGrowing(previous.QueueSample)
 }
 
 // Watch runs the watchdog if it is due, and returns when to call it again.
 func (t *Tokens) Watch(now time.Time) time.Time {
 	w := &t.watchdog
 	if !now.Before(w.nextAt) {
-		w.nextAt = now.Add(max(watchInterval, time.Duration(t.Running.Load())*watchIntervalPerEntity))
+		w.nextAt = now.Add(max(WatchInterval, time.Duration(t.Running.Load())*watchIntervalPerEntity))
 		t.runInBackground(&w.scanning, func() {
 			t.logSlowEntities(now)
 			t.logShedLoad()
@@ -69,10 +81,10 @@ func (t *Tokens) logSlowEntities(now time.Time) {
 		previous, q := t.watchdog.samples[e], e.queue
 		slow, growing := s.follow(previous)
 		if slow {
-			t.log.Warn("entity handler is slow", "kind", q.slot.kind, "id", q.id, "at_least", now.Sub(previous.at).Round(time.Second))
+			t.log.Warn("entity handler is slow", "kind", q.slot.kind, "id", q.id, "at_least", now.Sub(previous.At).Round(time.Second))
 		}
 		if growing {
-			t.log.Warn("entity queue keeps growing", "kind", q.slot.kind, "id", q.id, "messages", s.queued)
+			t.log.Warn("entity queue keeps growing", "kind", q.slot.kind, "id", q.id, "messages", s.Queued)
 		}
 		samples[e] = s
 	}
@@ -89,11 +101,11 @@ func (t *Tokens) sampleEntities(now time.Time) map[*entity]sample {
 			if q.state <= starting {
 				continue
 			}
-			s := sample{at: now, queued: q.length()}
+			s := sample{QueueSample: QueueSample{At: now, Queued: q.length()}}
 			if !q.isBounded() {
-				s.queued += q.entity.UserMessageCount()
+				s.Queued += q.entity.UserMessageCount()
 			}
-			if s.calls, s.inCall = q.entity.activity.sample(); s.inCall || s.queued >= minLoggedQueue {
+			if s.Calls, s.inCall = q.entity.activity.sample(); s.inCall || s.Queued >= minLoggedQueue {
 				samples[q.entity] = s
 			}
 		}
