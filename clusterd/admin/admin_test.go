@@ -433,7 +433,7 @@ func TestProblemsOfAStore(t *testing.T) {
 		{Store{Full: true, Fault: "no room"}, "not even what deletes", "make room"},
 	} {
 		r := Report{Healthy: true, Store: &c.store}
-		if got := r.problems(); len(got) != 1 || !strings.Contains(got[0].Text, c.text) || !strings.Contains(got[0].Remedy, c.remedy) {
+		if got := r.problems(Overview{}); len(got) != 1 || !strings.Contains(got[0].Text, c.text) || !strings.Contains(got[0].Remedy, c.remedy) {
 			t.Errorf("%+v: got %+v, want %q and %q", c.store, got, c.text, c.remedy)
 		}
 	}
@@ -736,7 +736,7 @@ func TestNodeThatHasLeftIsNoAlarm(t *testing.T) {
 			}
 			<-n.Done()
 			r := h.ownReport()
-			if got := r.problems(); len(got) != 1 || got[0].Urgent != downed {
+			if got := r.problems(Overview{}); len(got) != 1 || got[0].Urgent != downed {
 				k.T.Errorf("downed %t: with the status %q got %+v", downed, r.Status, got)
 			}
 		})

@@ -32,7 +32,7 @@ groups:
     expr: pando_store_free_bytes / (pando_store_free_bytes + pando_store_used_bytes) < 0.1
     for: 5m
     annotations:
-      summary: "The disk of {{ $labels.instance }} is nearly full: delete, or give it a larger one."
+      summary: "The disk of {{ $labels.instance }} is nearly full: delete entities, or enlarge the disk."
   - alert: PandoStoreSlowWrite
     expr: pando_store_slow_write_seconds > 0
     for: 5m
@@ -51,7 +51,7 @@ groups:
   - alert: PandoStoreReplicasFailed
     expr: pando_store_replicas_failed > 0
     annotations:
-      summary: "Data of {{ $labels.instance }} cannot be read: stop it, and start it with an empty directory."
+      summary: "Data of {{ $labels.instance }} cannot be read: keep its directory. pandoctl status tells whether other nodes can replace the data."
   - alert: PandoRingCopiesMissing
     expr: pando_ring_copies_missing > 0
     for: 10m
@@ -66,14 +66,14 @@ groups:
     expr: pando_store_failing > 0
     for: 1m
     annotations:
-      summary: "The disk of durable entities on {{ $labels.instance }} is full or broken: make room, or replace the disk."
+      summary: "The disk of durable entities on {{ $labels.instance }} is full or broken: free space or repair the disk. Keep its directory, and see pandoctl status."
   - alert: PandoRingStoreFailing
     expr: pando_ring_store_failing > 0
     for: 1m
     annotations:
-      summary: "The ring's disk on {{ $labels.instance }} is full or broken: make room, or replace the disk."
+      summary: "The ring's disk on {{ $labels.instance }} is full or broken: free space or repair the disk. Keep its directory, and see pandoctl status."
   - alert: PandoReplicatedStoreFailing
     expr: pando_replicated_store_failing > 0
     for: 1m
     annotations:
-      summary: "Changes of replicated data are in memory only on {{ $labels.instance }}: make room, or replace the disk."
+      summary: "Changes of replicated data are in memory only on {{ $labels.instance }}: free space or repair the disk. Keep its directory, and see pandoctl status."

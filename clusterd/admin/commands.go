@@ -247,7 +247,7 @@ func hasMajority(row durable.Row, without []string) bool {
 }
 
 func (h *Handler) yield(*http.Request) (string, effect, error) {
-	e, ok := h.node.OtherCluster()
+	e, ok := h.otherCluster()
 	if !ok {
 		return "", nil, refuse(http.StatusConflict, "this node has heard of no other cluster in the last minute: ask the others")
 	}

@@ -85,11 +85,11 @@ func problems(o Overview) []Problem {
 		}
 		gone[m.Address] = true
 		say(true, m.Address, "it does not answer: its process has ended or is held still, or the network is cut",
-			"start it again, or remove it; with a quorum the cluster removes it by itself")
+			"start it again at the same address, or have it removed: "+removalRemedy)
 	}
 	for _, n := range o.Nodes {
 		if !gone[n.Address] {
-			all = append(all, n.problems()...)
+			all = append(all, n.problems(o)...)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Problem) int { return boolInt(b.Urgent) - boolInt(a.Urgent) })
@@ -150,25 +150,33 @@ func unfinalized(o Overview) bool {
 	return o.Cluster.FinalizedProtocol < member.Protocol && len(o.Cluster.Members) > 0 && !slices.ContainsFunc(o.Cluster.Members, old) && slices.ContainsFunc(o.Nodes, durable)
 }
 
-func (r *Report) problems() (all []Problem) {
+// problems returns the problems of one node. Their remedies depend on the rest of the cluster.
+func (r *Report) problems(o Overview) (all []Problem) {
 	if r.NoAdmin { // as long as an upgrade goes on, for instance
 		return []Problem{{r.Address, r.Reason, "its health is not known: upgrade it, or have its program serve package admin", false}}
 	}
 	ring, store := cmp.Or(r.Ring, &Ring{}), cmp.Or(r.Store, &Store{})
 	passing := slices.Contains([]string{member.Leaving.String(), member.Exiting.String(), member.Joining.String()}, r.Status)
+	var replace, unused string
+	if !r.storesIntact() {
+		replace = o.replacementRemedy(r.Address)
+	}
+	if store.Unused {
+		unused = o.unusedStoreRemedy(r)
+	}
 	for _, p := range []struct {
 		is, urgent   bool
 		text, remedy string
 	}{
 		{!r.Healthy, !passing, r.Reason, "it takes no work until this is over; pandoctl why " + r.Address + " tells more"},
-		{ring.StoreFault != "", true, "the ring cannot write to its disk: " + ring.StoreFault, "make room, or replace the disk"},
-		{ring.DiskFull && ring.StoreFault == "", true, "the ring's disk is full", "delete, add a node, or give it a larger disk"},
-		{r.ReplicatedFault != "", true, "changes of replicated data are in memory only: " + r.ReplicatedFault, "make room, or replace the disk"},
-		{store.Unused, true, "its store is not used: " + store.Fault, "start it again with its own directory, whose copies shards may need after a yield; if that does not help, with an empty one"},
-		{store.Fault != "" && !store.Unused && !store.Full, true, "its store has failed: " + store.Fault, "look at its disk, and start it again; with an empty directory it fills from the others"},
-		{store.Full && store.Fault == "", true, "its disk is full: it takes only what deletes", "delete, or give it a larger disk"},
+		{ring.StoreFault != "", true, "the ring cannot write to its disk: " + ring.StoreFault, "free disk space or repair the disk; if that does not help: " + replace},
+		{ring.DiskFull && ring.StoreFault == "", true, "the ring's disk is full", "delete keys, add a node, or enlarge the disk"},
+		{r.ReplicatedFault != "", true, "changes of replicated data are in memory only: " + r.ReplicatedFault, "free disk space or repair the disk, and keep the node running meanwhile"},
+		{store.Unused, true, "its store is not used: " + store.Fault, unused},
+		{store.Fault != "" && !store.Unused && !store.Full, true, "its store has failed: " + store.Fault, "look at its disk, and restart it with the same directory; if that does not help: " + replace},
+		{store.Full && store.Fault == "", true, "its disk is full: it takes only what deletes", "delete entities, or move its directory to a larger disk"},
 		{store.Full && store.Fault != "", true, "its disk is full, and takes not even what deletes", "make room on it; the node goes on by itself"},
-		{len(store.FailedShards) > 0, true, fmt.Sprintf("it cannot read its copies of %d shards", len(store.FailedShards)), "stop it, and start it with an empty directory"},
+		{len(store.FailedShards) > 0, true, fmt.Sprintf("it cannot read its copies of %d shards", len(store.FailedShards)), replace},
 		{store.SlowWrites != "", true, "a write to its disk takes " + store.SlowWrites, "look at the disk; other nodes run its entities meanwhile"},
 		{store.Undelivered > 0, false, fmt.Sprintf("%d messages of durable entities were handled by nobody", store.Undelivered), "its log tells for whom they were, and why; they do not come again"},
 		{store.Recovering > 0, false, fmt.Sprintf("%d of its copies are being filled", store.Recovering), "stop no other node until it is done"},

@@ -78,7 +78,7 @@ func (h *Handler) ownReport() Report {
 		Moves: movesOf(h.node), DeadLetters: deadLettersByReason(h.node.System().DeadLetters()), Traffic: trafficOf(h.node), Store: storeOf(h.node),
 		Ring: ringOf(h.node), ReplicatedFault: data.StoreFault,
 	}
-	if e, ok := h.node.OtherCluster(); ok {
+	if e, ok := h.otherCluster(); ok {
 		r.OtherCluster = fmt.Sprintf("another cluster of the same name lives: %d members, one of them at %s; %s", e.Size, e.By, e.Plan)
 	}
 	for _, m := range h.node.View().Members {
@@ -95,6 +95,14 @@ func (h *Handler) ownReport() Report {
 		r.LogLevel = h.cfg.LogLevel.Level().String()
 	}
 	return r
+}
+
+// otherCluster is Node.OtherCluster without reports that name a reachable member of this cluster.
+// A joining node makes such a report if it hears of a recovery before it is part of it.
+func (h *Handler) otherCluster() (clusterd.SeparateClusterDetected, bool) {
+	e, ok := h.node.OtherCluster()
+	isReporter := func(m clusterd.Member) bool { return m.Reachable && m.Address == e.By }
+	return e, ok && !slices.ContainsFunc(h.node.View().Members, isReporter)
 }
 
 // keepsNothing reports whether a node has answered, and has no part in durable shards or the ring.

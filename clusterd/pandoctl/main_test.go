@@ -58,22 +58,27 @@ func runAdmins(t *testing.T, n int, node func(int) clusterd.Config, service func
 		c := &terminal{Kit: k, network: memnet.New()}
 		for i := 1; i <= n; i++ {
 			k.Eventually("the node hears a quorum", k.Node(i).MayAct)
-			cfg := service(i)
-			cfg.Token, cfg.LogLevel = token, &c.level
-			h, err := admin.New(k.Node(i), cfg)
-			if err != nil {
-				k.T.Fatal(err)
-			}
-			ln, err := c.network.Listen(k.Address(i))
-			if err != nil {
-				k.T.Fatal(err)
-			}
-			server := &http.Server{Handler: h}
-			go func() { _ = server.Serve(ln) }() // until it is closed below
-			defer server.Close()
+			defer c.serve(i, service(i)).Close()
 		}
 		f(c)
 	})
+}
+
+// serve starts the admin service of node i.
+func (c *terminal) serve(i int, cfg admin.Config) io.Closer {
+	c.T.Helper()
+	cfg.Token, cfg.LogLevel = token, &c.level
+	h, err := admin.New(c.Node(i), cfg)
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	ln, err := c.network.Listen(c.Address(i))
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	server := &http.Server{Handler: h}
+	go func() { _ = server.Serve(ln) }() // until the caller closes it
+	return server
 }
 
 // do runs a command line in which node 1 is asked.

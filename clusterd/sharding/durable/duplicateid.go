@@ -6,13 +6,15 @@ import (
 	"slices"
 )
 
-// Two nodes whose stores have one id are the same member of a group: one store is a copy
-// of the other's. Whoever has been in the cluster for longer keeps its part.
+// Two nodes whose stores have one id are the same member of a group: either one store is a copy of
+// the other, or a node has returned at a new address. The older member keeps its part.
 
-// ErrStoreInUse is logged, and reported in [Status], while this node's store is a copy of one that
-// another member uses. This node then takes no part. The error also appears for a moment when a
-// node comes back at another address, until its former member is removed.
-var ErrStoreInUse = errors.New("durable: the store is a copy of one that another member uses")
+// ErrStoreInUse is reported in [Status] while another member has the same store id as this node,
+// which then hosts no shards. Either the store is a copy of that member's, or this node has returned
+// at a new address and its former member is not removed yet. In the second case the store is the
+// original and must be kept. If the cluster has no quorum to remove the former member, call
+// clusterd.Node.Recover.
+var ErrStoreInUse = errors.New("durable: another member has the same store id")
 
 // isSelf reports whether an id names this node's store among the others.
 func (sh *shell) isSelf(id uint64) bool { return id == sh.self && !sh.duplicate }
@@ -35,7 +37,7 @@ func (sh *shell) refuseDuplicates() {
 	}
 	switch was := errors.Is(sh.status.Fault, ErrStoreInUse); {
 	case duplicate && sh.status.Fault == nil:
-		sh.svc.log.Warn("another member uses the store of which the one here is a copy: this one takes no part while that one is there", "member", e.node.Address)
+		sh.svc.log.Warn("another member has the same store id: this node hosts no shards until that member is removed; keep its directory", "member", e.node.Address)
 		sh.setStatus(func(s *Status) { s.Fault = ErrStoreInUse })
 		if sh.machine != nil {
 			sh.stopShards()

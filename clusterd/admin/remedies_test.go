@@ -1,0 +1,63 @@
+package admin
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+)
+
+// threeReplicas returns a healthy cluster in which nodes a, b and c each hold all data.
+func threeReplicas() Overview {
+	o := Overview{Shards: Shards{Shards: []Shard{{Primary: "b", Replicas: []string{"a", "c"}}}}}
+	for _, address := range []string{"a", "b", "c"} {
+		o.Cluster.Members = append(o.Cluster.Members, Member{Address: address, Reachable: true})
+		o.Nodes = append(o.Nodes, Report{Address: address, Healthy: true, Store: &Store{Ready: true}, Ring: &Ring{ID: "1", Ranges: ringRanges}})
+	}
+	return o
+}
+
+func suggestsDiscarding(o Overview) bool {
+	for _, p := range problems(o) {
+		if strings.Contains(p.Remedy, "empty") || strings.Contains(p.Remedy, "replace") {
+			return true
+		}
+	}
+	return false
+}
+
+func TestEmptyDirectoryNeedsAMajorityElsewhere(t *testing.T) {
+	faults := map[string]func(*Report){
+		"failed store":     func(r *Report) { r.Store.Fault = "input/output error" },
+		"unreadable shard": func(r *Report) { r.Store.FailedShards = []int{0} },
+		"store in use":     func(r *Report) { r.Store.Unused, r.Store.Fault = true, durable.ErrStoreInUse.Error() },
+		"foreign store":    func(r *Report) { r.Store.Unused, r.Store.Fault = true, durable.ErrForeignStore.Error() },
+		"failed ring":      func(r *Report) { r.Ring.StoreFault = "input/output error" },
+	}
+	risks := map[string]func(*Overview){
+		"no report":          func(o *Overview) { o.Nodes[2] = Report{Address: "c", NoAdmin: true} },
+		"recovering replica": func(o *Overview) { o.Nodes[2].Store.Recovering = 1 },
+		"replicated data":    func(o *Overview) { o.Nodes[2].ReplicatedFault = "input/output error" },
+		"unknown shards":     func(o *Overview) { o.Shards.Shards = nil },
+		"no primary":         func(o *Overview) { o.Shards.Shards[0] = Shard{Replicas: []string{"b", "c"}} },
+		"missing replica":    func(o *Overview) { o.Shards.Shards[0].Missing = 1 },
+		"two replicas":       func(o *Overview) { o.Shards.Shards[0].Replicas = []string{"a"} },
+		"filling ring":       func(o *Overview) { o.Nodes[2].Ring.Filling = 1 },
+		"ring of two":        func(o *Overview) { o.Nodes[2].Ring = nil },
+		"single node":        func(o *Overview) { o.Nodes = o.Nodes[:1] },
+	}
+	for name, fault := range faults {
+		risks[name+" on a second node"] = func(o *Overview) { fault(&o.Nodes[2]) }
+	}
+	for faultName, fault := range faults {
+		for riskName, risk := range risks {
+			o := threeReplicas()
+			if fault(&o.Nodes[0]); !suggestsDiscarding(o) {
+				t.Fatalf("%s: got %+v, want an empty directory suggested", faultName, problems(o))
+			}
+			if risk(&o); suggestsDiscarding(o) {
+				t.Errorf("%s, %s: got %+v, want all directories kept", faultName, riskName, problems(o))
+			}
+		}
+	}
+}
