@@ -2,10 +2,9 @@ package released
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,75 +13,81 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-const flagsFile = "testdata/flags.txt"
+// commands are the programs and subcommands whose flags are recorded.
+var commands = []string{
+	"clusterd/pandoctl", "clusterd/sim/cmd/pandosim",
+	"examples/chat", "examples/chat join", "examples/chat node",
+	"examples/cql", "examples/cql node",
+	"examples/kv", "examples/kv backup", "examples/kv node", "examples/kv restore", "examples/kv/bench",
+	"examples/measure daemons", "examples/measure failover", "examples/measure gossiptable", "examples/measure handover",
+	"examples/measure heartbeats", "examples/measure join", "examples/measure shards", "examples/measure simday",
+	"examples/measure singleton", "examples/measure spread",
+	"examples/traps",
+}
 
-// changed has the defaults that are meant to differ from the release's.
+// machineDefaults are the flags whose defaults depend on the machine, and so are not recorded.
+var machineDefaults = []string{"examples/chat join -user", "clusterd/pandoctl -admin"}
+
+// changed has the defaults that are meant to differ from a release's.
 var changed = map[string]string{
-	// The release drew no scenarios of one or two nodes.
+	// Release 0c22e17 drew no scenarios of one or two nodes.
 	"clusterd/sim/cmd/pandosim -nodes": "(default 1 to 50, drawn from the seed)",
 }
 
-// TestSystemFlags builds the programs that the release had, and holds that each still
-// has the release's commands and flags, with the same defaults but for those in changed.
-// Each line of the file has a program with its command, a flag, and its default as the
-// help tells it.
+// TestSystemFlags checks that each program still has its released commands, flags and defaults.
+// Each line of the file has a command, a flag, and its default as the help prints it.
 func TestSystemFlags(t *testing.T) {
 	proctest.Skip(t)
-	text, err := os.ReadFile(flagsFile)
-	if err != nil {
-		t.Fatal(err)
+	forEachRelease(t, "flags.txt", recordFlags, checkFlags)
+}
+
+func recordFlags(t *testing.T) (text []byte) {
+	for _, command := range commands {
+		flags := flagsOf(t, command)
+		if len(flags) == 0 {
+			t.Fatalf("%s has no flags", command)
+		}
+		for _, name := range slices.Sorted(maps.Keys(flags)) {
+			if slices.Contains(machineDefaults, command+" "+name) {
+				flags[name] = ""
+			}
+			text = fmt.Appendf(text, "%s|%s|%s\n", command, name, flags[name])
+		}
 	}
-	helps, programs := map[string]map[string]string{}, map[string]string{}
-	all := ""
-	for line := range strings.Lines(string(text)) {
+	return text
+}
+
+func checkFlags(t *testing.T, recorded []byte) {
+	flags := map[string]map[string]string{}
+	for line := range strings.Lines(string(recorded)) {
 		part := strings.Split(strings.TrimSpace(line), "|")
 		if len(part) != 3 {
 			t.Fatalf("%q: want three parts", line)
 		}
-		if helps[part[0]] == nil {
-			words := strings.Fields(part[0])
-			if programs[words[0]] == "" {
-				programs[words[0]] = build(t, words[0])
-			}
-			helps[part[0]] = flagsOf(programs[words[0]], words[1:])
-			for _, name := range slices.Sorted(maps.Keys(helps[part[0]])) {
-				all += part[0] + "|" + name + "|" + helps[part[0]][name] + "\n"
-			}
+		command, name := part[0], part[1]
+		if flags[command] == nil {
+			flags[command] = flagsOf(t, command)
 		}
-		if *update {
-			continue
-		}
-		want := cmp.Or(changed[part[0]+" "+part[1]], part[2])
-		if got, ok := helps[part[0]][part[1]]; !ok || want != "" && got != want {
-			t.Errorf("%s %s: got %q, there: %t; want %q", part[0], part[1], got, ok, want)
-		}
-	}
-	if *update {
-		if err := os.WriteFile(flagsFile, []byte(all), 0o600); err != nil {
-			t.Fatal(err)
+		want := cmp.Or(changed[command+" "+name], part[2])
+		if got, ok := flags[command][name]; !ok {
+			t.Errorf("%s no longer has %s", command, name)
+		} else if want != "" && got != want {
+			t.Errorf("%s %s: got %q, want %q", command, name, got, want)
 		}
 	}
 }
 
 var (
 	flagLine    = regexp.MustCompile(`(?m)^  (-\S+)`)
+	commandLine = regexp.MustCompile(`(?m)^  ([a-z]+) `)
 	defaultText = regexp.MustCompile(`\(default .*\)\s*$`)
 )
 
-func build(t *testing.T, path string) string {
-	t.Helper()
-	program := filepath.Join(t.TempDir(), "program.exe")
-	cmd := exec.Command("go", "build", "-o", program, "./"+path)
-	cmd.Dir = "../../.."
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%s: %v\n%s", path, err, out)
-	}
-	return program
-}
-
-// flagsOf returns the flags that a command's help lists, with their defaults.
-func flagsOf(program string, command []string) map[string]string {
-	help, _ := exec.Command(program, append(command, "-h")...).CombinedOutput() // some end with 2
+// flagsOf returns the flags that a command's help lists, with their defaults. The subcommands of
+// pandoctl share their flags, so they are returned like flags without a default.
+func flagsOf(t *testing.T, command string) map[string]string {
+	words := strings.Fields(command)
+	help, _ := exec.Command(build(t, words[0]), append(words[1:], "-h")...).CombinedOutput() // some exit with 2
 	flags := map[string]string{}
 	at := flagLine.FindAllSubmatchIndex(help, -1)
 	for i, m := range at {
@@ -91,6 +96,11 @@ func flagsOf(program string, command []string) map[string]string {
 			end = at[i+1][0]
 		}
 		flags[string(help[m[2]:m[3]])] = strings.TrimSpace(defaultText.FindString(string(help[m[0]:end])))
+	}
+	if command == "clusterd/pandoctl" {
+		for _, m := range commandLine.FindAllSubmatch(help, -1) {
+			flags[string(m[1])] = ""
+		}
 	}
 	return flags
 }

@@ -2,9 +2,7 @@ package released
 
 import (
 	"encoding/hex"
-	"flag"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -15,25 +13,19 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 
 	_ "github.com/pando-go/pando/examples/chat/chatpb"
+	_ "github.com/pando-go/pando/examples/cql/cqlpb"
 	_ "github.com/pando-go/pando/examples/kv/kvpb"
 )
-
-const framesFile = "testdata/frames.txt"
-
-var update = flag.Bool("update", false, "write the files in testdata: only in a clone of a release")
 
 // TestFrames decodes what the release encoded: each message of each protocol, and of
 // what is stored, with all its fields set. Each line has the message's name, its bytes,
 // and its values by the numbers of their fields.
 func TestFrames(t *testing.T) {
-	if *update {
-		writeFrames(t)
-	}
-	text, err := os.ReadFile(framesFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(text)) {
+	forEachRelease(t, "frames.txt", recordFrames, checkFrames)
+}
+
+func checkFrames(t *testing.T, recorded []byte) {
+	for line := range strings.Lines(string(recorded)) {
 		name, rest, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
 		frame, want, _ := strings.Cut(rest, " ")
 		mt, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(name))
@@ -54,7 +46,7 @@ func TestFrames(t *testing.T) {
 	}
 }
 
-func writeFrames(t *testing.T) {
+func recordFrames(t *testing.T) []byte {
 	var lines []string
 	protoregistry.GlobalTypes.RangeMessages(func(mt protoreflect.MessageType) bool {
 		d := mt.Descriptor()
@@ -73,9 +65,7 @@ func writeFrames(t *testing.T) {
 		return true
 	})
 	slices.Sort(lines)
-	if err := os.WriteFile(framesFile, []byte(strings.Join(lines, "")), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	return []byte(strings.Join(lines, ""))
 }
 
 // choices is how many frames show every member of every oneof of a message.
@@ -96,6 +86,8 @@ func fill(m protoreflect.Message, pick, depth int) {
 			continue
 		}
 		switch {
+		case f.IsMap() && f.MapValue().Message() != nil:
+			fill(m.Mutable(f).Map().Mutable(value(f.MapKey()).MapKey()).Message(), pick, depth+1)
 		case f.IsMap():
 			m.Mutable(f).Map().Set(value(f.MapKey()).MapKey(), value(f.MapValue()))
 		case f.IsList() && f.Message() != nil:

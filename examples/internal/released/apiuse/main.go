@@ -10,6 +10,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -24,13 +25,13 @@ import (
 )
 
 func main() {
-	out := flag.String("o", "api_test.go", "write the program into this file")
+	out := flag.String("o", "", "write the program into this file (default api_COMMIT_test.go)")
 	flag.Parse()
 	if flag.NArg() != 1 {
 		fmt.Fprintln(os.Stderr, "usage: apiuse [-o FILE] COMMIT")
 		os.Exit(2)
 	}
-	if err := run(flag.Arg(0), *out); err != nil {
+	if err := run(flag.Arg(0), cmp.Or(*out, "api_"+flag.Arg(0)+"_test.go")); err != nil {
 		fmt.Fprintln(os.Stderr, "apiuse:", err)
 		os.Exit(1)
 	}
@@ -49,7 +50,7 @@ func run(commit, out string) error {
 	if err != nil {
 		return err
 	}
-	src, err := program(public, "release "+commit)
+	src, err := program(public, commit)
 	if err != nil {
 		return err
 	}

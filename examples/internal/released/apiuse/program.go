@@ -17,14 +17,15 @@ var private = regexp.MustCompile(`(^|/)(internal|examples|cmd|testdata|vendor)(/
 // writer writes the functions of the program.
 type writer struct {
 	bytes.Buffer
+	commit  string            // makes type names unique among the programs of several releases
 	names   map[string]string // by import path
 	objects int
 	hidden  bool // the last type written cannot be named from outside
 }
 
 // program returns a program that uses all exported names of the packages.
-func program(list []*types.Package, of string) ([]byte, error) {
-	w := &writer{names: map[string]string{}}
+func program(list []*types.Package, commit string) ([]byte, error) {
+	w := &writer{commit: commit, names: map[string]string{}}
 	for _, p := range list {
 		name := w.qualify(p)
 		for _, n := range p.Scope().Names() {
@@ -40,7 +41,7 @@ func program(list []*types.Package, of string) ([]byte, error) {
 		}
 	}
 	slices.SortFunc(imports, func(a, b string) int { return strings.Compare(a[strings.Index(a, " "):], b[strings.Index(b, " "):]) })
-	return format.Source(fmt.Appendf(nil, `// Code generated from the exported names of %s by apiuse. DO NOT EDIT.
+	return format.Source(fmt.Appendf(nil, `// Code generated from the exported names of release %s by apiuse. DO NOT EDIT.
 
 //lint:file-ignore SA1019 programs of the release use what is deprecated since
 
@@ -49,7 +50,7 @@ package released
 import (
 %s)
 
-%s`, of, strings.Join(imports, ""), w.Bytes()))
+%s`, commit, strings.Join(imports, ""), w.Bytes()))
 }
 
 func (w *writer) printf(text string, args ...any) { fmt.Fprintf(w, text, args...) }
@@ -165,6 +166,14 @@ func (w *writer) typeName(o *types.TypeName, name string) {
 	} else if s := w.text(t.Underlying()); s != "" {
 		w.printf("{ var v %s = (%s)(*x); _ = %s%s(v) }\n", s, s, name, used)
 	}
+	if types.Comparable(t) {
+		w.printf("var _ map[%s%s]bool\n", name, used)
+	}
+	for m := range types.NewMethodSet(t).Methods() { // these must keep their value receivers
+		if m.Obj().Exported() {
+			w.printf("_ = %s%s.%s\n", name, used, m.Obj().Name())
+		}
+	}
 	for m := range types.NewMethodSet(types.NewPointer(t)).Methods() {
 		if f := m.Obj().(*types.Func); f.Exported() {
 			w.assign(plain(f.Signature()), "x."+f.Name())
@@ -200,7 +209,7 @@ func (w *writer) callee(i *types.Interface, name, declared, used string) {
 	if !open {
 		return
 	}
-	own, methods := fmt.Sprintf("impl%d", w.objects), ""
+	own, methods := fmt.Sprintf("impl%dOf%s", w.objects, w.commit), ""
 	for m := range i.Methods() {
 		s := w.text(plain(m.Signature()))
 		if s == "" {

@@ -24,6 +24,8 @@ type Box[T any] struct{ Value T }
 
 type Level uint8
 
+func (l Level) String() string { return "" }
+
 const Strict Level = 1
 
 const Name = "lib"
@@ -42,7 +44,7 @@ func TestProgram(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	src, err := program([]*types.Package{lib}, "a test")
+	src, err := program([]*types.Package{lib}, "abc123")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,6 +62,8 @@ func TestProgram(t *testing.T) {
 		{"a constant without its type", "Strict Level = 1", "Strict = \"1\"", false},
 		{"a constant that is a variable", "const Name", "var Name", false},
 		{"a stricter type parameter", "Box[T any] struct{ Value T }", "Box[T comparable] struct{ Value T }", false},
+		{"a struct that is no longer comparable", "deep bool", "deep []bool", false},
+		{"a pointer receiver", "(l Level)", "(l *Level)", false},
 		{"a missing error", "var ErrGone error", "", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -1,0 +1,113 @@
+package released
+
+import (
+	"archive/zip"
+	"bytes"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+)
+
+var recording = flag.String("record", "", "write testdata for this `commit`; only for the script record")
+
+// programDir holds the programs that the tests have built.
+var programDir string
+
+func TestMain(m *testing.M) {
+	var err error
+	if programDir, err = os.MkdirTemp("", "released"); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	defer os.RemoveAll(programDir)
+	m.Run()
+}
+
+// forEachRelease checks the named file of each release that has it. With -record it first writes
+// the file.
+func forEachRelease(t *testing.T, name string, record func(*testing.T) []byte, check func(*testing.T, []byte)) {
+	if *recording != "" {
+		if head := run(t, "git", "rev-parse", "HEAD"); !strings.HasPrefix(head, *recording) {
+			t.Fatalf("cannot record %s in a checkout of %s", *recording, head)
+		}
+		must(t, os.WriteFile(filepath.Join("testdata", *recording, name), record(t), 0o644))
+	}
+	paths, err := filepath.Glob(filepath.Join("testdata", "*", name))
+	if len(paths) == 0 {
+		t.Fatalf("no release has %s: %v", name, err)
+	}
+	for _, path := range paths {
+		t.Run(filepath.Base(filepath.Dir(path)), func(t *testing.T) {
+			recorded, err := os.ReadFile(path)
+			must(t, err)
+			check(t, recorded)
+		})
+	}
+}
+
+// forEachArchive is forEachRelease for a directory that is kept as a zip file.
+func forEachArchive(t *testing.T, name string, record, check func(t *testing.T, dir string)) {
+	forEachRelease(t, name, func(t *testing.T) []byte {
+		dir := t.TempDir()
+		record(t, dir)
+		var archive bytes.Buffer
+		w := zip.NewWriter(&archive)
+		must(t, w.AddFS(os.DirFS(dir)))
+		must(t, w.Close())
+		return archive.Bytes()
+	}, func(t *testing.T, archive []byte) {
+		r, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+		must(t, err)
+		dir := t.TempDir()
+		must(t, os.CopyFS(dir, r))
+		check(t, dir)
+	})
+}
+
+// adoptStores marks the stores below dir as originals, which they are in an upgrade. Unpacking has
+// changed their inodes, so nodes would treat them as copies.
+func adoptStores(t *testing.T, dir string) {
+	must(t, filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(path) != ".db" {
+			return err
+		}
+		s, err := boltstore.Open(filepath.Dir(path))
+		must(t, err)
+		must(t, s.Adopt())
+		return s.Close()
+	}))
+}
+
+// build builds the program in a folder of the module, unless that is done, and returns its path.
+func build(t *testing.T, folder string) string {
+	t.Helper()
+	program := filepath.Join(programDir, folder+".exe")
+	if _, err := os.Stat(program); err != nil {
+		run(t, "go", "build", "-ldflags=-s", "-o", program, "../../../"+folder)
+	}
+	return program
+}
+
+// run runs a program that must succeed, and returns its output.
+func run(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	out, err := exec.Command(program, args...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s %s: %v\n%s", program, args, err, out)
+	}
+	return string(out)
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
