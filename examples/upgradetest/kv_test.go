@@ -11,22 +11,24 @@ import (
 )
 
 // TestSystemUpgradeKV rolls the key-value server forward and back.
-func TestSystemUpgradeKV(t *testing.T) {
-	from, to := builds(t)
-	t.Parallel()
+func TestSystemUpgradeKV(t *testing.T) { fromEachRelease(t, rollKVAtEachLevel) }
+
+func rollKVAtEachLevel(t *testing.T, from, to build) {
 	for _, level := range []string{"quorum", "memory"} {
 		t.Run(level, func(t *testing.T) {
 			t.Parallel()
-			rollKV(t, level, from, to)
+			c := newKV(t, level)
+			c.form(from)
+			rollKV(c, from, to)
 		})
 	}
 }
 
 // TestSystemUpgradeKVAtOnce kills all nodes and starts them with the other version: it
 // opens the directories that the first one left.
-func TestSystemUpgradeKVAtOnce(t *testing.T) {
-	from, to := builds(t)
-	t.Parallel()
+func TestSystemUpgradeKVAtOnce(t *testing.T) { fromEachRelease(t, restartKV) }
+
+func restartKV(t *testing.T, from, to build) {
 	c := newKV(t, "quorum")
 	c.form(from)
 	kept := &ledger{t: t, addresses: c.public}
@@ -41,10 +43,11 @@ func TestSystemUpgradeKVAtOnce(t *testing.T) {
 	}
 }
 
-// TestSystemUpgradeFinalized ends a roll. That is refused while a released node is a
-// member; afterwards such a node is refused, with its data and without.
+// TestSystemUpgradeFinalized ends an upgrade from the first release, whose protocol is older. That
+// is refused while a released node is a member;
+// afterwards such a node is refused, with its data and without.
 func TestSystemUpgradeFinalized(t *testing.T) {
-	from, to := builds(t)
+	from, to := builds(t, firstRelease)
 	t.Parallel()
 	c := newKV(t, "quorum")
 	c.form(from)
@@ -89,6 +92,19 @@ func TestSystemUpgradeFinalized(t *testing.T) {
 	c.tell("%d keys are as they were", len(kept.entries))
 }
 
+// TestSystemUpgradeOfFinalizedCluster rolls a cluster forward and back that the latest release has
+// finalized, so that its nodes use all of that release's formats.
+func TestSystemUpgradeOfFinalizedCluster(t *testing.T) {
+	from, to := builds(t, latestRelease)
+	t.Parallel()
+	c := newKV(t, "quorum")
+	c.form(from)
+	if reply, err := (&client{nodes: c.public[:1]}).do("CLUSTER", "FINALIZE-UPGRADE"); err != nil || reply.String() != "OK" {
+		t.Fatalf("finalize: got %q, %v", reply.String(), err)
+	}
+	rollKV(c, from, to)
+}
+
 // newKV is a cluster that keeps on disks what it replicates.
 func newKV(t *testing.T, level string) *cluster {
 	t.Helper()
@@ -102,9 +118,8 @@ func newKV(t *testing.T, level string) *cluster {
 	}, slotsSettled)
 }
 
-func rollKV(t *testing.T, level string, from, to build) {
-	c := newKV(t, level)
-	c.form(from)
+func rollKV(c *cluster, from, to build) {
+	t := c.t
 	kept := &ledger{t: t, addresses: c.public}
 	kept.write("before the roll")
 	l := startLoad(t, c.public)
