@@ -70,7 +70,9 @@ func describeRoutes(t *testing.T) (lines []string) {
 		}
 		for _, request := range adminRequests {
 			for _, property := range describeResponse(c.T, send(request)) {
-				lines = append(lines, request+"|"+property+"\n")
+				if !strings.HasPrefix(property, ".problems[]") { // a healthy cluster need not have any
+					lines = append(lines, request+"|"+property+"\n")
+				}
 			}
 		}
 	})
