@@ -165,5 +165,5 @@ func conformanceCases() []conformanceCase {
 	for i := range timeouts {
 		timeouts[i].races = true
 	}
-	return slices.Concat(lifecycleCases(), messageCases(), familyCases(), timeouts, middlewareCases(), strategyCases())
+	return slices.Concat(lifecycleCases(), messageCases(), familyCases(), timeouts, middlewareCases(), strategyCases(), captureCases())
 }

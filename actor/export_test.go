@@ -41,3 +41,6 @@ func Watchers[M any](r Ref[M]) int { return r.cell.x.watchers.Len() }
 
 // Pause is how long a restart waits.
 func Pause(d Decision) time.Duration { return d.after }
+
+// NextID returns an anonymous id in either version of protoactor.
+var NextID = nextID

@@ -114,12 +114,17 @@ func (c *core) envelope() *pa.MessageEnvelope {
 	return c.env
 }
 
-// Receive is the inner end of the middleware, which may have changed the envelope.
-func (c *core) Receive(env *pa.MessageEnvelope) {
+// setEnvelope makes env the current message.
+func (c *core) setEnvelope(env *pa.MessageEnvelope) {
 	c.msg, c.env = env.Message, env
 	if env.Sender != c.replyTo.asker {
 		c.replyTo = replyTarget{asker: env.Sender}
 	}
+}
+
+// Receive is the inner end of the middleware, which may have changed the envelope.
+func (c *core) Receive(env *pa.MessageEnvelope) {
+	c.setEnvelope(env)
 	if _, end := c.msg.(*pa.PoisonPill); end && c.isUserMsg {
 		c.handlePoisonPill()
 		return

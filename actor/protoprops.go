@@ -21,7 +21,7 @@ var (
 )
 
 // propsField returns a getter for a field of pa.Props. If another version of protoactor has no
-// field of that name and type, the getter returns zero. TestConformance covers each field.
+// field of that name and type, the getter returns zero, and TestPropsGetters fails.
 func propsField[T any](name string) func(*pa.Props) T {
 	f, ok := reflect.TypeFor[pa.Props]().FieldByName(name)
 	if !ok || f.Type != reflect.TypeFor[T]() {
