@@ -20,6 +20,16 @@ type DeadLetter struct {
 	From    *pa.PID // the asker, or nil
 	Message any     // without an envelope
 	Reason  error   // matches one of the package's sentinels
+
+	// MaybeDelivered is set if the message was written to a connection, but the other node never
+	// acknowledged it. It may have been handled, so resending it is safe only if it is idempotent.
+	MaybeDelivered bool
+}
+
+// unacknowledgedError is how package remote wraps the reason of a dead letter to set MaybeDelivered.
+type unacknowledgedError interface {
+	Unacknowledged()
+	Unwrap() error
 }
 
 // DeadLetterCounts says how many messages were not delivered, by reason, since
@@ -78,6 +88,10 @@ func (s *System) recordDeadLetter(to, from *pa.PID, msg any, reason error) *Dead
 	if w, ok := msg.(WrappedMessage); ok {
 		to, from, msg = w.UnwrapMessage()
 	}
+	unacknowledged, maybeDelivered := reason.(unacknowledgedError)
+	if maybeDelivered {
+		reason = unacknowledged.Unwrap()
+	}
 	if s.SuppressesDeadLetter(to, msg) {
 		return nil
 	}
@@ -88,7 +102,7 @@ func (s *System) recordDeadLetter(to, from *pa.PID, msg any, reason error) *Dead
 		return nil
 	}
 	s.notifyAsker(to, s.localizeAsker(from), reason)
-	l := &DeadLetter{To: s.addressee(to), From: from, Message: msg, Reason: reason}
+	l := &DeadLetter{To: s.addressee(to), From: from, Message: msg, Reason: reason, MaybeDelivered: maybeDelivered}
 	s.publishDeadLetter(l)
 	return l
 }

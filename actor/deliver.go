@@ -233,23 +233,3 @@ func (s *System) NodeHandedOff(address string, uid uint64) {
 		return false
 	})
 }
-
-// NodeRemoved fails the pending asks to the node at address with ErrNodeRemoved. Asks to a ref that
-// names another incarnation keep waiting.
-func (s *System) NodeRemoved(address string, uid uint64) {
-	gone := refusal(withText(ErrNodeRemoved, fmt.Sprintf("%v: %s#%s", ErrNodeRemoved, address, strconv.FormatUint(uid, 16))))
-	node := NodePID(address, uid)
-	s.asks.completeIf(gone, func(c *pendingAsk) bool {
-		if c.to.GetAddress() == multiNodeAddress {
-			return c.removeNode(node)
-		}
-		if c.to == nil || c.to.Address != address {
-			return false
-		}
-		_, of, pinned := CutUID(c.to.Id)
-		return !pinned || of == uid
-	})
-	for _, asker := range s.forwarded.removeNode(address, uid) {
-		s.send(asker, gone)
-	}
-}

@@ -94,13 +94,6 @@ func (s *System) trackBroadcast(from replyTarget, to []*routee) {
 	s.SetAskTarget(from.pid(), pa.NewPID(multiNodeAddress, strings.Join(slices.Compact(nodes), " ")))
 }
 
-// removeNode takes a node off the list of a broadcast ask, and reports whether none is left.
-func (c *pendingAsk) removeNode(node *pa.PID) bool {
-	left := slices.DeleteFunc(strings.Split(c.to.Id, " "), func(n string) bool { return n == node.Address || n == node.Address+node.Id })
-	c.to = pa.NewPID(multiNodeAddress, strings.Join(left, " "))
-	return len(left) == 0
-}
-
 func isBatch(msg any) bool {
 	_, ok := msg.(pa.MessageBatch)
 	return ok

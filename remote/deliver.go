@@ -78,6 +78,9 @@ type destination struct {
 
 func (c *inbound) resolve(h *wire.Head, d *destination) {
 	*d = destination{head: h, answer: isAnswer(h.To), from: c.sender(h), decoder: c.decoder(h.Type)}
+	if key, ok := askKeyOf(h.To); ok {
+		c.p.replies.add(key)
+	}
 	if d.answer {
 		return
 	}

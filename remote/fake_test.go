@@ -115,7 +115,9 @@ func (s *fakeSystem) Reach(id string) actor.Reach {
 	return actor.ReachNamed
 }
 
-func (s *fakeSystem) NodeRemoved(address string, uid uint64) {
+func (s *fakeSystem) IncarnationEnded(string, uint64) {}
+
+func (s *fakeSystem) IncarnationRemoved(address string, uid uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.removed = append(s.removed, Node{address, uid})

@@ -33,6 +33,7 @@ type peer struct {
 	control *controlQueue
 	quota   *quota // of the user lanes
 	drops   dropCounters
+	replies replyLog
 
 	spawns atomic.Int64 // spawn requests of this peer in progress
 	busy   atomic.Bool  // its recent batches had several messages: see updateBusy
@@ -235,6 +236,7 @@ func (p *peer) advanceIncarnation(uid uint64) (newest uint64, ok bool, deadLette
 	if awaited {
 		return uid, true, func() {}
 	}
+	p.r.sys.IncarnationEnded(p.address, old) // no connection to it is left, and none to its successor is open yet
 	return uid, true, p.drainUsers(fmt.Errorf("%w: %s restarted", actor.ErrNodeRemoved, p.address), nil)
 }
 
@@ -297,6 +299,7 @@ func (p *peer) markRemoved(uid uint64) (gone map[watchKey]watch, deadLetter func
 		p.mu.Unlock()
 		return gone, func() {}
 	}
+	ended := p.uid
 	conns := p.inbounds(func(k streamKey) bool { return k.lane == remotepb.Lane_LANE_USER || p.uid < uid })
 	if p.uid < uid { // the streams are those of an incarnation before it
 		p.streams = nil
@@ -311,6 +314,7 @@ func (p *peer) markRemoved(uid uint64) (gone map[watchKey]watch, deadLetter func
 	closeAll(conns)
 	p.control.reset()
 	p.dropWatchers(watchers)
+	p.r.sys.IncarnationEnded(p.address, ended)
 	return gone, p.drainUsers(actor.ErrNodeRemoved, p.r.removedPeerErr())
 }
 

@@ -37,7 +37,8 @@ type system interface {
 	DeliverAnswer(id []byte, from *pa.PID, header map[string]string, msg any)
 	inlet(id string) inlet
 	Portable(pid *pa.PID) (address, id string)
-	NodeRemoved(address string, uid uint64)
+	IncarnationEnded(address string, uid uint64)
+	IncarnationRemoved(address string, uid uint64)
 	SetAskTarget(asker, to *pa.PID)
 	SuppressesDeadLetter(to *pa.PID, msg any) bool
 	DeadLetter(to, from *pa.PID, msg any, reason error)
@@ -352,10 +353,10 @@ func (r *Remote) Removed(n Node) {
 	r.ensurePeerUpTo(math.MaxInt, n.Address) // also at MaxPeers: it becomes a tombstone
 	for _, p := range r.peersAt(n.Address) {
 		if p.remove(n.UID); p.address != n.Address {
-			r.sys.NodeRemoved(p.address, n.UID)
+			r.sys.IncarnationRemoved(p.address, n.UID)
 		}
 	}
-	r.sys.NodeRemoved(n.Address, n.UID)
+	r.sys.IncarnationRemoved(n.Address, n.UID)
 	r.postRemovalToClients(n)
 }
 

@@ -57,6 +57,6 @@ func (r *Remote) dropPeers() {
 		uid := p.uid
 		p.mu.Unlock()
 		p.remove(math.MaxUint64)
-		r.sys.NodeRemoved(p.address, uid)
+		r.sys.IncarnationRemoved(p.address, uid)
 	}
 }

@@ -85,15 +85,7 @@ func (q *userQueue) drain(reason error) (deadLetter func()) {
 	q.open, q.terminations = nil, nil
 	q.release(q.bytes)
 	q.endBackpressure()
-	return func() {
-		done := map[*transfer]bool{} // each may be here in several parts
-		for _, b := range batches {
-			if !done[b.transfer] {
-				q.deadLetterBatch(b, reason)
-			}
-			done[b.transfer] = b.transfer != nil
-		}
-	}
+	return func() { q.deadLetterDrained(batches, reason) }
 }
 
 // refuseAll refuses messages from now on, or accepts them if reason is nil; those that wait
