@@ -168,10 +168,17 @@ func (c *Client) shutdown() error {
 // send hands a message to the gateway.
 func (c *Client) send(what, to string, msg any) {
 	gateway := c.gateway.Load()
+	via := viaGateway(gateway, what, to)
 	if question, ok := msg.(*pa.MessageEnvelope); ok {
-		c.sys.SetAskTarget(question.Sender, gateway)
+		// The gateway may have restarted since the last ping, so the transport decides which
+		// incarnation has the ask. It does not track asks of other systems that this one forwards.
+		target := via
+		if strings.HasPrefix(question.Sender.GetId(), "$ask/") {
+			target = gateway
+		}
+		c.sys.SetAskTarget(question.Sender, target)
 	}
-	c.sys.Proto().Root.Send(viaGateway(gateway, what, to), msg)
+	c.sys.Proto().Root.Send(via, msg)
 }
 
 // viaGateway returns the PID at which a gateway takes a message. What follows the double slash
