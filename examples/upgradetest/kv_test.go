@@ -17,9 +17,7 @@ func rollKVAtEachLevel(t *testing.T, from, to build) {
 	for _, level := range []string{"quorum", "memory"} {
 		t.Run(level, func(t *testing.T) {
 			t.Parallel()
-			c := newKV(t, level)
-			c.form(from)
-			rollKV(c, from, to)
+			rollKV(t, level, from, to)
 		})
 	}
 }
@@ -92,19 +90,6 @@ func TestSystemUpgradeFinalized(t *testing.T) {
 	c.tell("%d keys are as they were", len(kept.entries))
 }
 
-// TestSystemUpgradeOfFinalizedCluster rolls a cluster forward and back that the latest release has
-// finalized, so that its nodes use all of that release's formats.
-func TestSystemUpgradeOfFinalizedCluster(t *testing.T) {
-	from, to := builds(t, latestRelease)
-	t.Parallel()
-	c := newKV(t, "quorum")
-	c.form(from)
-	if reply, err := (&client{nodes: c.public[:1]}).do("CLUSTER", "FINALIZE-UPGRADE"); err != nil || reply.String() != "OK" {
-		t.Fatalf("finalize: got %q, %v", reply.String(), err)
-	}
-	rollKV(c, from, to)
-}
-
 // newKV is a cluster that keeps on disks what it replicates.
 func newKV(t *testing.T, level string) *cluster {
 	t.Helper()
@@ -118,8 +103,14 @@ func newKV(t *testing.T, level string) *cluster {
 	}, slotsSettled)
 }
 
-func rollKV(c *cluster, from, to build) {
-	t := c.t
+func rollKV(t *testing.T, level string, from, to build) {
+	c := newKV(t, level)
+	c.form(from)
+	if first, _ := builds(t, firstRelease); from != first { // so that the nodes use all formats of their release
+		if reply, err := (&client{nodes: c.public[:1]}).do("CLUSTER", "FINALIZE-UPGRADE"); err != nil || reply.String() != "OK" {
+			t.Fatalf("finalize: got %q, %v", reply.String(), err)
+		}
+	}
 	kept := &ledger{t: t, addresses: c.public}
 	kept.write("before the roll")
 	l := startLoad(t, c.public)
