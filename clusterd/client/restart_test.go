@@ -60,27 +60,29 @@ func TestAnsweredAskIsNoDeadLetter(t *testing.T) {
 		return actor.Func(func(c *actor.Context[text], m text) error { c.Reply(m); return nil })()
 	})
 	const gateway, host = 2, 3
-	for _, crashed := range []int{gateway, host} {
-		clustertest.Run(t, 3, func(i int) clusterd.Config {
-			if i == host {
-				return clusterd.Config{Services: []clusterd.Service{sharding.Host(echo)}}
-			}
-			return clusterd.Config{Services: []clusterd.Service{sharding.Proxy(), client.Gateway()}}
-		}, func(k *clustertest.Kit) {
-			c := connect(k, "", gateway)
-			defer c.Close()
-			for _, sys := range []*actor.System{c.System(), k.Node(gateway).System()} {
-				sys.Subscribe(func(event any) {
-					if l, ok := event.(*actor.DeadLetter); ok && l.From != nil && strings.Contains(l.To.GetId(), echo.Name) {
-						k.T.Errorf("after node %d crashed, %s has the dead letter %+v", crashed, sys.Address(), l)
-					}
-				})
-			}
-			time.Sleep(10 * time.Second) // until the host has its slots
-			_, err := actor.Ask[text](k.T.Context(), echo.Ref(c.System(), "a").With(wrapperspb.String("hello")).Within(time.Minute))
-			must(k, err)
-			k.Kill(crashed)
-			time.Sleep(time.Minute)
+	for name, crashed := range map[string]int{"gateway": gateway, "host": host} {
+		t.Run(name, func(t *testing.T) {
+			clustertest.Run(t, 3, func(i int) clusterd.Config {
+				if i == host {
+					return clusterd.Config{Services: []clusterd.Service{sharding.Host(echo)}}
+				}
+				return clusterd.Config{Services: []clusterd.Service{sharding.Proxy(), client.Gateway()}}
+			}, func(k *clustertest.Kit) {
+				c := connect(k, "", gateway)
+				defer c.Close()
+				for _, sys := range []*actor.System{c.System(), k.Node(gateway).System()} {
+					sys.Subscribe(func(event any) {
+						if l, ok := event.(*actor.DeadLetter); ok && l.From != nil && strings.Contains(l.To.GetId(), echo.Name) {
+							k.T.Errorf("after node %d crashed, %s has the dead letter %+v", crashed, sys.Address(), l)
+						}
+					})
+				}
+				time.Sleep(10 * time.Second) // until the host has its slots
+				_, err := actor.Ask[text](k.T.Context(), echo.Ref(c.System(), "a").With(wrapperspb.String("hello")).Within(time.Minute))
+				must(k, err)
+				k.Kill(crashed)
+				time.Sleep(time.Minute)
+			})
 		})
 	}
 }
