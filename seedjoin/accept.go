@@ -59,7 +59,7 @@ func (m *Machine) refusalFor(from member.Node, j Join) (Refusal, bool) {
 	}
 	if faults := j.Stores.Differ(m.stores); faults != "" {
 		return Refusal{Code: WrongSettings, Text: fmt.Sprintf(
-			"the store of this node belongs to other data than the cluster's: %s; a node that is to join starts with an empty store", faults)}, true
+			"the store of this node belongs to other data than the cluster's: %s; to join, keep that store, whose data this cluster lacks, and start with a new one", faults)}, true
 	}
 	if faults, _ := compareSettings(j.Settings, m.cfg.Settings); faults != "" {
 		text := "settings differ from the cluster's: " + faults

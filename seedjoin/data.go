@@ -66,7 +66,7 @@ func (m *Machine) excludeIfOtherData(c *contact, id member.Identity, stores Stor
 	}
 	m.excludeContact(c, id, fmt.Sprintf(
 		"whose data is not that of the store here: %s; this node goes on seeking its own", why),
-		"; or, if this node is to join that cluster, start it with an empty store")
+		"; or, if this node is to join that cluster, keep its store, whose data that cluster lacks, and start it with a new one")
 	return true
 }
 

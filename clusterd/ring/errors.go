@@ -25,8 +25,9 @@ var (
 	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
 	ErrNotInstalled = errors.New("ring: not installed on this node: add ring.Host to Services")
 	// ErrCopiedStore: the store is a copy of another one, or was moved to another disk, even right after a
-	// restore. Start the node with an empty directory: the others fill it. If most stores are copies, see [Backup].
-	ErrCopiedStore = errors.New("ring: the store is a copy and may lack what the original got since: if most nodes have their originals, use an empty one; " +
+	// restore. Keep it. The other nodes can fill an empty store only if every range has a quorum without
+	// this node; otherwise see [Backup].
+	ErrCopiedStore = errors.New("ring: the store is a copy and may lack what the original got since: keep it, and use an empty one only if pandoctl status shows that the other nodes serve all ranges without this one; " +
 		"else, also for a copy of a restored folder, run pandoctl restore NEW-FOLDER COPIES... on one node, on the disk where the folder stays, and start the others empty")
 	// ErrRangesLost: add the copies of more nodes to the [Backup], or set its AcceptLoss.
 	ErrRangesLost = errors.New("ring: some ranges are in none of the copies")

@@ -73,7 +73,7 @@ func (s *service) publishStatus() {
 	s.publishedAt = now
 	m, st := s.machine.Status(), &Status{}
 	if s.givenUp {
-		m, st.Waiting = replica.Status{}, "the ring of this node was given up for that of the cluster: start the node again, with an empty store if it has one"
+		m, st.Waiting = replica.Status{}, "the ring of this node was given up for that of the cluster: start the node again; if it has a store, keep that, since this cluster has none of its data, and use a new one"
 	} else if id := s.machine.ID(); id != 0 {
 		st.ID = strconv.FormatUint(id, 16)
 		st.NodesMissing, st.NoQuorum = max(s.cfg.Copies-m.Stores, 0), m.NoQuorum

@@ -33,7 +33,7 @@ func CopyError(copies []store.Store, i int, err error) error {
 // NodeError wraps an error of reading a node's own store with advice, if it matches [ErrDamaged].
 func NodeError(err error) error {
 	if errors.Is(err, ErrDamaged) {
-		return fmt.Errorf("%w: start with an empty directory, which the other nodes fill, or restore a backup", err)
+		return fmt.Errorf("%w: keep this directory; start with an empty directory only if pandoctl status shows that the other nodes serve all data without this one, or else restore a backup", err)
 	}
 	return err
 }

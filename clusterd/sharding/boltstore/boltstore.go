@@ -76,7 +76,7 @@ func Open(dir string, opts ...Option) (*Store, error) {
 	}
 	f, err := openFile(s.path(), s.maxSize)
 	if errors.Is(err, errDamaged) {
-		err = fmt.Errorf("%w: start with an empty directory, which the other nodes fill, or restore a backup", err)
+		err = fmt.Errorf("%w: keep this directory; start with an empty directory only if pandoctl status shows that the other nodes serve all data without this one, or else restore a backup", err)
 	}
 	if err != nil {
 		return nil, s.wrap(err)

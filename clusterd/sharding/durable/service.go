@@ -255,11 +255,13 @@ func (s *service) undeliverable(kind, id string, msg any, reason error) {
 
 // ViewActive passes each view on. Before the first one there is nothing to do.
 func (s *service) ViewActive(v clusterd.ViewActive) {
+	// Queue the view first. Shards that start before it is known must be stopped for good if it shows
+	// this node's former member with the same store.
+	s.shell.put(viewChanged{v, epochOf(s.node.View().ClusterID, v.Number)})
 	if !s.started {
 		s.started = true
 		s.shell.start()
 	}
-	s.shell.put(viewChanged{v, epochOf(s.node.View().ClusterID, v.Number)})
 }
 
 // epochOf numbers views over all clusters that a store lives in: after a restart of

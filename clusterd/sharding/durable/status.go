@@ -43,8 +43,8 @@ type Status struct {
 	// Refused is how many messages this node has refused because a shard's queue was full.
 	Refused uint64
 	// Failed are shards whose replica here was stopped, since its data cannot be read
-	// or contradicts its group's. Empty the node's store while it is down to have
-	// them filled again.
+	// or contradicts its group's. The other nodes can fill an empty store only if they hold a
+	// majority of every shard's replicas; pandoctl status checks that.
 	Failed []int
 }
 
