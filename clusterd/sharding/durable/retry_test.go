@@ -109,7 +109,7 @@ func balanceAfterPause(t *testing.T, paused string, first int64, deduplicate boo
 			victim = other
 			ln, dial := k.ClientNetwork("client:0")
 			ln.Close()
-			c, err := client.Connect(k.T.Context(), client.Config{Name: sys.Name(), Nodes: []string{k.Address(victim)}, Transport: remote.Config{Dial: dial}})
+			c, err := client.Connect(k.T.Context(), client.Config{Name: sys.Name(), Nodes: []string{k.Address(victim)}, Transport: remote.Config{Dial: dial, Logger: sys.Log()}})
 			if err != nil {
 				k.T.Fatal(err)
 			}

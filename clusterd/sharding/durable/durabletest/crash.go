@@ -1,6 +1,7 @@
 package durabletest
 
 import (
+	"context"
 	"path"
 	"slices"
 	"sync/atomic"
@@ -63,4 +64,13 @@ func (l link) SendUserMessage(to *pa.PID, msg any) {
 		return
 	}
 	l.Process.SendUserMessage(to, msg)
+}
+
+// SendWait implements actor.Sender, so that Ref.Send waits for room in a bounded queue, as on a node.
+func (l link) SendWait(ctx context.Context, to *pa.PID, msg any) error {
+	if s, ok := l.Process.(actor.Sender); ok && !l.net.down.Load() {
+		return s.SendWait(ctx, to, msg)
+	}
+	l.SendUserMessage(to, msg)
+	return nil
 }
