@@ -23,6 +23,11 @@ groups:
     for: 5m
     annotations:
       summary: "Messages wait in vain for entities: does a member host their kind? See pandoctl shards."
+  # The second term covers sends that a new node dropped before its first scrape.
+  - alert: PandoEntitySendsUndelivered
+    expr: increase(pando_entity_sends_undelivered_total[1h]) > 0 or (pando_entity_sends_undelivered_total > 0 unless last_over_time(pando_entity_sends_undelivered_total[1h] offset 1h))
+    annotations:
+      summary: "A durable send was dropped after its sender had committed. Search the log of {{ $labels.instance }} for 'durable send dropped'."
   - alert: PandoDeadLetters
     expr: rate(pando_dead_letters_total{reason="mailbox_full"}[5m]) > 0
     for: 5m

@@ -145,6 +145,9 @@ func (c collector) entities(to metricSink) {
 	gauge(to, "entity_messages_waiting", "Messages that wait for the home of an entity.", s.Waiting)
 	counter(to, "entity_messages_forwarded", "Messages for entities that were sent on to another node.", s.Forwarded)
 	counter(to, "entity_messages_expired", "Messages for entities that waited too long.", s.Expired)
+	d, _ := durable.StatusOf(c.node) // zero without durable entities
+	counter(to, "entity_asks_dropped", "Asks that entities skipped because their timeout had passed.", s.DroppedAsks+d.DroppedAsks)
+	counter(to, "entity_messages_refused", "Messages that were refused because the queue of an entity or shard was full.", s.Refused+d.Refused)
 	counter(to, "slots_moved", "Slots that this node has handed over.", s.Moved)
 	counter(to, "entities_passivated", "Entities that were stopped since nobody used them.", s.Passivated)
 }

@@ -59,6 +59,7 @@ func TestMetrics(t *testing.T) {
 		for _, want := range []string{
 			"pando_node_unhealthy 0\n", `pando_members{status="up"} 2`, `pando_dead_letters_total{reason="no_actor"} 0`,
 			`pando_peer_queued_bytes{peer="n2:1"}`, `pando_entity_message_handling_seconds_count{kind="echo"}`, "\ngo_goroutines ",
+			"pando_entity_asks_dropped_total 0\n", "pando_entity_messages_refused_total 0\n",
 		} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%s is missing in\n%s", want, text)
@@ -138,7 +139,7 @@ func TestAlertsAndTheirMetrics(t *testing.T) {
 		t.Fatal(err)
 	}
 	all := regexp.MustCompile(`alert: (Pando\w+)\n +expr: (.+)`).FindAllStringSubmatch(string(rules), -1)
-	if len(all) < 8 {
+	if len(all) < 8 || len(all) != strings.Count(string(page), "\n- `Pando") {
 		t.Errorf("got only %q", all)
 	}
 	for _, a := range all {
