@@ -153,8 +153,8 @@ const clientWait = time.Second
 // exceed both this number and the slot's size.
 const snapshotEvery = 16
 
-// maxQueue bounds the messages that wait in a shard. It leaves room for a tick to every slot, which
-// may all be in one shard.
+// maxQueue bounds the messages that wait for a slot, or for a durable shard. It leaves room for a tick
+// to every slot, since all may be in one shard.
 const maxQueue = 4 * slots.Count
 
 // newReplicated returns the backend and the services that the node must host. An empty dir keeps

@@ -140,7 +140,7 @@ func (s *memorySlot) Restore(m proto.Message) error {
 // other method.
 func newMemory() (*memory, []clusterd.Service) {
 	m := &memory{ids: slotIDs(), local: new(localSlots)}
-	return m, []clusterd.Service{sharding.Host(newKind(m.local))}
+	return m, []clusterd.Service{sharding.Host(newKind(m.local), sharding.DropExpiredAsks(), sharding.MaxQueue(maxQueue))}
 }
 
 func (m *memory) start(n *clusterd.Node) {
