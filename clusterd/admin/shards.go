@@ -96,6 +96,9 @@ func (h *Handler) clusterShards(ctx context.Context, nodes []Report) []Shard {
 // durableShards are none without durable entities.
 func durableShards(n *clusterd.Node) (all []Shard) {
 	for _, row := range durableRows(n) {
+		if row.Voters == 0 { // its replicas are not known yet, so it must not look complete
+			row.Primary = ""
+		}
 		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Primary: row.Primary, Replicas: append([]string{}, row.Replicas...), Epoch: row.Epoch}
 		if s.Primary != "" {
 			s.MovingTo = row.To                                        // without a primary it is only planned, and may never be

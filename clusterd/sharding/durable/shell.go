@@ -93,6 +93,7 @@ type published struct {
 	mu               sync.Mutex
 	rows             []groups.Row      // by shard; under mu
 	lost             []time.Time       // by shard: since when this node is its last known primary, and leads it no more; under mu
+	routes           []uint64          // by shard: the other store that its messages go to, 0 = none; under mu
 	plannedPrimaries []uint64          // by shard: the planned primary, 0 = none; under mu
 	addresses        map[uint64]string // addresses by id; under mu
 	status           Status            // under mu
@@ -127,7 +128,7 @@ func newShell(svc *service, host bool) (*shell, error) {
 		svc: svc, host: host, inbox: inbox.New(), quit: make(chan struct{}), ended: make(chan struct{}),
 		locals:    make([]localShard, n),
 		leases:    leases{base: time.Now(), ends: make([]atomic.Int64, n), disks: make([]shardDisks, n)},
-		published: published{noRoute: make([]atomic.Bool, n), rows: make([]groups.Row, n), lost: make([]time.Time, n), plannedPrimaries: make([]uint64, n)},
+		published: published{noRoute: make([]atomic.Bool, n), rows: make([]groups.Row, n), lost: make([]time.Time, n), routes: make([]uint64, n), plannedPrimaries: make([]uint64, n)},
 		runs:      runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		planner:   planner{sets: svc.numberedShards(), departed: map[uint64]bool{}}, layout: layout{current: map[uint32]snapshotID{}},
 

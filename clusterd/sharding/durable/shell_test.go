@@ -322,3 +322,21 @@ func TestUnreadableSnapshotStopsOneShard(t *testing.T) {
 		t.Errorf("role %d, failed %v, want a replica that was stopped", l.role.Role, sh.status.Failed)
 	}
 }
+
+// A replica routes by its group's leader before that leader's first row arrives. A caller that has had
+// a reply must not find the shard without a primary.
+func TestRowNamesTheLeaderBeforeItsFirstBroadcast(t *testing.T) {
+	for standby, want := range map[bool]string{false: "b:1", true: ""} {
+		sh := newStillHome(t).svc.shell
+		sh.membership.byID[2] = host{id: 2, node: member.Node{Address: "b:1"}, standby: standby}
+		sh.publishAddresses()
+		sh.changeRole(groups.RoleChange{Role: groups.Replica, Term: 1, Primary: 2})
+		if got := sh.row(0).Primary; got != want {
+			t.Errorf("standby %t: got the primary %q, want %q", standby, got, want)
+		}
+		sh.changeRole(groups.RoleChange{Role: groups.Replica, Term: 2})
+		if got := sh.row(0).Primary; got != "" {
+			t.Errorf("got the primary %q during an election, want none", got)
+		}
+	}
+}

@@ -163,12 +163,23 @@ func (sh *shell) updateRoute(shard int) {
 	if l.role.Role != groups.None && (l.role.Term > epoch || l.role.Term == epoch && l.role.Primary != 0) {
 		epoch, id = l.role.Term, l.role.Primary
 	}
+	sh.publishRoute(shard, id)
 	to := member.Node{}
 	if !sh.isSelf(id) {
 		to = sh.node(id)
 	}
 	sh.noRoute[shard].Store(!sh.membership.present[to.Address])
 	sh.svc.groups.SetPrimary(shard, to, epoch, nil)
+}
+
+// publishRoute records where a shard's messages go, if that store can be its primary.
+func (sh *shell) publishRoute(shard int, id uint64) {
+	if sh.isSelf(id) || sh.membership.byID[id].standby {
+		id = 0
+	}
+	sh.mu.Lock()
+	defer sh.mu.Unlock()
+	sh.routes[shard] = id
 }
 
 func (sh *shell) updateRoutes() {
@@ -182,6 +193,9 @@ func (sh *shell) row(shard int) Row {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	r := sh.rows[shard]
+	if r.Epoch == 0 { // a reply may overtake the first row
+		r.Primary = sh.routes[shard]
+	}
 	out := Row{Shard: shard, First: sh.firstSlot(shard), Last: sh.firstSlot(shard) + uint16(sh.span()-1), Epoch: r.Epoch, Voters: len(r.Replicas), Filling: len(r.Learners)}
 	if !sh.lostPrimary(shard) {
 		out.Primary = sh.addresses[r.Primary]
