@@ -27,6 +27,7 @@ type Backup struct {
 
 	copies []store.Store
 	merger *replica.Backup
+	format string // the newest among the copies
 }
 
 // ReadBackup reads and verifies copies of stores; boltstore.OpenCopy opens one. They may have been made
@@ -49,7 +50,14 @@ func ReadBackup(ctx context.Context, copies []store.Store, progress func(done, a
 	if err != nil {
 		return nil, fmt.Errorf("ring: %w", err)
 	}
-	b := &Backup{copies: copies, merger: merger}
+	b := &Backup{copies: copies, merger: merger, format: format}
+	for i, s := range copies {
+		if has, err := hasWideFormat(s); err != nil {
+			return nil, storeformat.CopyError(copies, i, err)
+		} else if has {
+			b.format = wideFormat
+		}
+	}
 	b.Lost, b.Uncertain = merger.Gaps()
 	return b, nil
 }
@@ -124,7 +132,7 @@ func (b *Backup) Restore(ctx context.Context, into []store.Store, progress func(
 	if err := writePage(into, machines, page); err != nil {
 		return err
 	}
-	return endRestore(into, machines)
+	return b.endRestore(into, machines)
 }
 
 // restoreBytes is about how much is written at a time.
@@ -170,11 +178,11 @@ func writePage(into []store.Store, machines []*replica.Machine, page []replica.R
 }
 
 // endRestore makes the stores those of a ring.
-func endRestore(into []store.Store, machines []*replica.Machine) error {
+func (b *Backup) endRestore(into []store.Store, machines []*replica.Machine) error {
 	for i, s := range into {
 		ops, err := opsOf(machines[i].Ready().Records)
 		if err == nil {
-			err = s.Apply(append(ops, store.Put(keyFormat, []byte(format))), true)
+			err = s.Apply(append(ops, store.Put(keyFormat, []byte(b.format))), true)
 		}
 		if err != nil {
 			return fmt.Errorf("ring: restore into store %d: %w", i+1, err)

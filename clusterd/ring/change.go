@@ -128,7 +128,7 @@ func (c *change[M]) apply(held *ringpb.Entry) (*ringpb.Entry, error) {
 	ok := !held.Deleted && (held.Expires == 0 || held.Expires > time.Now().UnixNano())
 	if ok {
 		var err error
-		if value, err = c.table.decode(held); err != nil {
+		if value, ok, err = c.table.decode(held); err != nil {
 			return nil, err
 		}
 	}

@@ -21,7 +21,7 @@ import (
 
 // This file says where things stand in a store:
 //
-//	m format             1, or "restoring" until Backup.Restore has ended
+//	m format             1, 2 (see wideProtocol), or "restoring" until Backup.Restore has ended
 //	m name               the store's, drawn when it was empty
 //	m identity           the ring's
 //	s RANGE              state of a range
@@ -35,10 +35,11 @@ var (
 )
 
 const (
-	tagState  = 's'
-	tagEntry  = 'e'
-	format    = "1"
-	restoring = "restoring"
+	tagState   = 's'
+	tagEntry   = 'e'
+	format     = "1"
+	wideFormat = "2"
+	restoring  = "restoring"
 )
 
 func newStoreName() string { return fmt.Sprintf("%016x", rand.Uint64()) }
@@ -77,7 +78,7 @@ func nameOf(s store.Store) (name string, err error) {
 		return nil
 	})
 	switch {
-	case err != nil || has == format:
+	case err != nil || has == format || has == wideFormat:
 		return name, err
 	case has == restoring:
 		return name, errors.New("ring: a restore into this store did not end: delete the store, and restore again")
@@ -151,7 +152,7 @@ func entriesOf(key, value []byte) []replica.Record {
 		return []replica.Record{{Position: pos, Entry: e}}
 	}
 	found := []replica.Record{{Position: pos}}
-	if home := replica.Position(e.Table, e.Partition, e.Key); err == nil && home != pos {
+	if home := replica.PositionOf(e); err == nil && home != pos {
 		found = append(found, replica.Record{Position: home})
 	}
 	return found

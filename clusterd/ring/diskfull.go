@@ -57,12 +57,19 @@ func usableBytes(s store.Space) int64 {
 // batch is the records of one Ready on their way to the store.
 type batch struct {
 	records []replica.Record
+	upgrade bool                             // the store must get wideFormat first
 	noRoom  atomic.Bool                      // the store has answered ErrFull
 	rest    atomic.Pointer[[]replica.Record] // what is left to store after that, sorted by range
 }
 
 // writeTo is one try to store the batch.
 func (b *batch) writeTo(s store.Store) error {
+	if b.upgrade {
+		if err := s.Apply([]store.Op{store.Put(keyFormat, []byte(wideFormat))}, true); err != nil {
+			return err
+		}
+		b.upgrade = false
+	}
 	if rest := b.rest.Load(); rest != nil {
 		return applyInParts(s, *rest)
 	}

@@ -12,6 +12,7 @@
 //	cart, ok, err := Carts.At(node).Get(ctx, "ada", ring.One)
 //
 // The last write wins, unless the table has a [Merge] function. Keys of one [Part] are read in order.
+// [Apply] changes several rows of a partition atomically, with a timestamp for each cell.
 // When nodes join, leave or fail, each range of keys moves one copy at a time, while a majority of its
 // copies is reachable. docs/ring.md says what each level guarantees. If a majority is lost for good, a
 // [Backup] makes a new ring from the remaining stores.

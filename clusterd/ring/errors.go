@@ -21,7 +21,9 @@ var (
 	// repair a copy that has used up its reserve, which [One] never must.
 	ErrDiskFull = replica.ErrDiskFull
 	// ErrTooLarge: a key has 1 to 1,024 bytes, a value up to 1 MiB.
-	ErrTooLarge = errors.New("ring: key or value of a wrong size")
+	ErrTooLarge = replica.ErrTooLarge
+	// ErrDropped: [TableAt.Drop] has deleted the table. Any call may return it.
+	ErrDropped = replica.ErrDropped
 	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
 	ErrNotInstalled = errors.New("ring: not installed on this node: add ring.Host to Services")
 	// ErrCopiedStore: the store is a copy of another one, or was moved to another disk, even right after a

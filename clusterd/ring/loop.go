@@ -35,6 +35,12 @@ func (s *service) turn() (wait time.Duration, keepRunning bool) {
 			in(s.Now())
 		case *ringpb.Packet:
 			s.receive(in)
+			for _, p := range in.Bundled {
+				s.receive(p)
+			}
+		}
+		if s.machine.BatchFull() && !s.givenUp {
+			s.advance()
 		}
 	}
 	if s.givenUp {
@@ -128,10 +134,16 @@ func (s *service) persist(rd replica.Ready) bool {
 	if rd.Damaged > 0 {
 		s.Log.Error("the disk has damaged data of the ring, which other nodes replace", "places", rd.Damaged)
 	}
-	if s.cfg.Store == nil || len(rd.Records) == 0 {
+	if s.cfg.Store == nil {
 		return true
 	}
-	b := &batch{records: rd.Records}
+	// Another node may know of the finalization first, and send new entries.
+	upgrade := !s.wideStore && s.disk.writing == nil && (s.checkFinalized() == nil || needsWideFormat(rd.Records))
+	if len(rd.Records) == 0 && !upgrade {
+		return true
+	}
+	b := &batch{records: rd.Records, upgrade: upgrade}
+	s.wideStore = s.wideStore || upgrade
 	if !s.disk.write(func() error { return b.writeTo(s.cfg.Store) }) {
 		s.batch = b
 		return false
@@ -146,6 +158,9 @@ func (s *service) send(rd replica.Ready) {
 		if err := s.reportIdentity(); err != nil {
 			s.Log.Debug("the node has stopped", "error", err)
 		}
+	}
+	if s.protocol.Load() >= wideProtocol {
+		rd.Packets = bundleReads(rd.Packets)
 	}
 	for _, p := range rd.Packets {
 		if address, member := s.addresses[p.To]; member {

@@ -28,6 +28,13 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 	}
 	defer done()
 	key := req.Write
+	var own *ringpb.Version // this write by itself; nil while older releases must understand the entry
+	if t.service.checkFinalized() == nil {
+		own = &ringpb.Version{Expires: t.table.expires(value, key.Expires)}
+		if own.Value, err = encodeValue(string(key.Key), value); err != nil {
+			return err
+		}
+	}
 	after := int64(0) // the newest deletion that is known
 	tried := false    // a write that some copies may have
 	defer func() {
@@ -42,11 +49,14 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 			return err
 		}
 		var held *ringpb.Entry
-		if len(res.Entries) > 0 {
+		if len(res.Entries) > 0 && res.Entries[0].Kind == ringpb.Kind_VALUE { // replicas merge into wide rows
 			held = res.Entries[0]
 		}
 		req.Replaces = held
-		req.Write, err = t.table.mergedWith(held, key, value, after)
+		if own != nil {
+			own = stampedWrite(own, max(res.Clock, t.service.Now().UnixNano(), max(after, held.GetTime())+1), req.Level)
+		}
+		req.Write, err = t.table.mergedWith(held, key, value, own, after)
 		if err != nil {
 			return err
 		}
@@ -70,36 +80,48 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 	}
 }
 
+// stampedWrite returns a write with a stamp. Below Quorum it may miss a deletion that a majority has
+// acknowledged, so it must survive that one even if deleted values survive with it.
+func stampedWrite(w *ringpb.Version, stamp int64, level replica.Level) *ringpb.Version {
+	w = &ringpb.Version{Value: w.Value, Expires: w.Expires, Since: stamp}
+	if level != replica.Quorum && level != replica.All {
+		w.KeepBefore = stamp
+	}
+	return w
+}
+
 // mergedWith returns what to write after a deletion: a value merged with those of an entry,
 // unless there is none or the deletion took it. It takes the place of expired ones, too. To let
 // it count as written after a deletion would take away what others write at this moment, by
 // whose clocks nothing has expired yet.
-func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, after int64) (*ringpb.Entry, error) {
+func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, own *ringpb.Version, after int64) (*ringpb.Entry, error) {
 	version, merged := &ringpb.Version{Expires: key.Expires}, &ringpb.Siblings{DeletedAt: after}
+	var older []*ringpb.Version                                    // what value is merged with
 	if held != nil && held.Siblings == nil && held.Time >= after { // written before the table merged
-		old, err := t.decode(held)
+		old, err := decodeValue[M](held, held.Value)
 		if err != nil {
 			return nil, err
 		}
 		value, merged.DeletedAt = t.merge(old, value), held.Time
-		version.Expires = replica.LastExpiry([]*ringpb.Version{version, {Expires: held.Expires}})
+		older = []*ringpb.Version{{Expires: held.Expires}}
 	}
 	if held.GetSiblings() != nil && held.Siblings.DeletedAt >= after {
-		versions := liveVersions(held)
-		if len(versions) > 0 {
-			old, err := t.decodeMerged(held, versions)
-			if err != nil {
-				return nil, err
-			}
+		old, versions, err := t.decodeMerged(held)
+		if err != nil {
+			return nil, err
+		}
+		if older = versions; len(older) > 0 {
 			value = t.merge(old, value)
-			version.Expires = replica.LastExpiry(append(versions, version))
 		}
 		merged.DeletedAt = held.Siblings.DeletedAt
 		for _, v := range held.Siblings.Versions {
 			version.Includes = append(version.Includes, v.Id)
 		}
 	}
-	version.Expires = t.expires(value, version.Expires)
+	version.Expires = t.expires(value, replica.LastExpiry(append(older, version)))
+	if own != nil {
+		replica.RecordWrite(version, own, older, merged.DeletedAt)
+	}
 	b, err := encodeValue(string(key.Key), value)
 	version.Value = b
 	merged.Versions = []*ringpb.Version{version}
@@ -108,29 +130,41 @@ func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, after int64) (*ri
 	}, err
 }
 
-// liveVersions returns the values of an entry that have not expired.
-func liveVersions(e *ringpb.Entry) (some []*ringpb.Version) {
+// decodeMerged merges the values of an entry, and returns the versions that are in the result: none if
+// it has expired. Without a merge function the result is one of the values.
+//
+// With [Expiry], an expired version is merged with those that were written before it expired, as their
+// writers would have done if they had seen each other. Otherwise each version expires by itself.
+func (t Table[M]) decodeMerged(e *ringpb.Entry) (value M, used []*ringpb.Version, err error) {
+	var none M
 	now := time.Now().UnixNano()
-	for _, v := range e.Siblings.Versions {
-		if v.Expires == 0 || v.Expires > now {
-			some = append(some, v)
+	for _, v := range replica.CurrentVersions(e.Siblings) {
+		if t.expiry == nil && hasExpired(v.Expires, now) {
+			continue
 		}
-	}
-	return some
-}
-
-// decodeMerged merges values of an entry. Without a function it is any one of them.
-func (t Table[M]) decodeMerged(e *ringpb.Entry, versions []*ringpb.Version) (value M, err error) {
-	for i, v := range versions {
 		next, err := decodeValue[M](e, v.Value)
 		switch {
 		case err != nil:
-			return value, err
-		case i == 0:
-			value = next
+			return none, nil, err
+		case len(used) == 0 || hasExpired(t.expiryOfMerged(value, used), min(v.Since, now)):
+			value, used = next, nil
 		case t.merge != nil:
 			value = t.merge(value, next)
 		}
+		used = append(used, v)
 	}
-	return value, nil
+	if len(used) == 0 || hasExpired(t.expiryOfMerged(value, used), now) {
+		return none, nil, nil
+	}
+	return value, used, nil
 }
+
+// expiryOfMerged returns when the merge of some versions expires. A single one keeps its stored expiry.
+func (t Table[M]) expiryOfMerged(value M, versions []*ringpb.Version) int64 {
+	if len(versions) == 1 {
+		return versions[0].Expires
+	}
+	return t.expires(value, replica.LastExpiry(versions))
+}
+
+func hasExpired(expires, now int64) bool { return expires != 0 && expires <= now }

@@ -1,12 +1,13 @@
 package ring
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"iter"
 	"math"
-	"strings"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -38,14 +39,36 @@ type Range struct {
 // Rows yields rows of a partition in the order of their keys, and ends with the first error.
 // It is not a snapshot: concurrent writes may or may not appear.
 func (t TableAt[M]) Rows(ctx context.Context, r Range, level ...Level) iter.Seq2[Row[M], error] {
-	for _, end := range []string{r.From, r.To} {
-		key := strings.TrimSuffix(end, "\x00") // behind the longest key there may be a range, too
-		if err := t.check(key, &options{inPart: true, partition: r.Partition}); err != nil {
-			return errorSeq[M](err)
-		}
+	if err := cmp.Or(t.table.checkName(), checkBounds(r.Partition, r.From, r.To)); err != nil {
+		return errorSeq[M](err)
 	}
 	from, to := replica.PartitionBounds(t.table.name, r.Partition, r.From, r.To)
-	return t.rows(ctx, &ringpb.Read{From: []byte(from), To: []byte(to), Reverse: r.Reverse}, r.Limit, level)
+	return t.rows(ctx, &ringpb.Read{Table: t.table.name, From: []byte(from), To: []byte(to), Reverse: r.Reverse}, r.Limit, level)
+}
+
+// GetMany yields the rows with up to 1,000 keys of a partition, and ends with the first error. The keys
+// must be strictly ascending or descending. Unlike calls of Get it sees all of a [Mutation] or nothing,
+// if the rows have less than 256 KiB. Until the cluster's upgrade is finalized, the error matches
+// errors.ErrUnsupported.
+func (t TableAt[M]) GetMany(ctx context.Context, partition string, keys []string, level ...Level) iter.Seq2[Row[M], error] {
+	if err := cmp.Or(t.table.checkName(), t.service.checkFinalized()); err != nil {
+		return errorSeq[M](err)
+	}
+	q := &ringpb.Read{Table: t.table.name, Reverse: len(keys) > 1 && keys[0] > keys[1]}
+	for i, key := range keys {
+		if err := checkKey(key, &options{inPart: true, partition: partition}); err != nil {
+			return errorSeq[M](err)
+		}
+		if i >= maxRows || i > 0 && (keys[i-1] == key || keys[i-1] > key != q.Reverse) {
+			return errorSeq[M](fmt.Errorf("ring: GetMany takes up to %d keys, strictly ascending or descending", maxRows))
+		}
+		q.Keys = append(q.Keys, []byte(key))
+	}
+	if len(keys) > 0 {
+		from, to := replica.PartitionBounds(t.table.name, partition, slices.Min(keys), slices.Max(keys)+"\x00")
+		q.From, q.To = []byte(from), []byte(to)
+	}
+	return t.rows(ctx, q, 0, level)
 }
 
 func errorSeq[M proto.Message](err error) iter.Seq2[Row[M], error] {
@@ -55,7 +78,11 @@ func errorSeq[M proto.Message](err error) iter.Seq2[Row[M], error] {
 // Scan yields the whole table in the order of Cassandra's tokens, and ends with the first
 // error. It is not a snapshot: concurrent writes may or may not appear.
 func (t TableAt[M]) Scan(ctx context.Context, level ...Level) iter.Seq2[Row[M], error] {
-	return t.tokens(ctx, Tokens{}, level)
+	q, err := t.table.readOfTokens(Tokens{})
+	if err != nil {
+		return errorSeq[M](err)
+	}
+	return t.rows(ctx, q, 0, level)
 }
 
 // Tokens selects a token range of a table; see [TokenOf]. The zero value is the whole table.
@@ -70,49 +97,60 @@ type Tokens struct {
 func TokenOf(partition string) int64 { return token.Of([]byte(partition)) }
 
 // Page returns rows ordered by token and key, and the cursor of the next page, or "" at the end. A page
-// ends after 1 MiB, whatever its limit. It is not a snapshot.
+// ends after 1 MiB, whatever its limit. It also ends, possibly without rows, once half the time until
+// the deadline of ctx has passed. It is not a snapshot.
 func (t TableAt[M]) Page(ctx context.Context, q Tokens, level ...Level) (rows []Row[M], next string, err error) {
 	if q.Limit < 1 {
 		q.Limit = maxRows
 	}
-	size := 0
-	for row, err := range t.tokens(ctx, q, level) {
-		switch {
-		case err != nil:
-			return nil, "", err
-		case len(rows) == q.Limit || size >= pageBytes:
-			return rows, row.pos, nil
+	read, err := t.table.readOfTokens(q)
+	if err != nil {
+		return nil, "", err
+	}
+	sc, err := newScanner(t.service, read, q.Limit+1, level) // the last row tells where to continue
+	if err != nil {
+		return nil, "", err
+	}
+	deadline, hasDeadline := ctx.Deadline()
+	for begun, size := time.Now(), 0; !sc.done(); {
+		if hasDeadline && sc.reads > 0 && time.Since(begun) > time.Until(deadline) {
+			return rows, replica.TableFrom(string(sc.rest.From), t.table.name), nil
 		}
-		rows, size = append(rows, row), size+proto.Size(row.Value)
+		for row, err := range t.nextRows(ctx, sc) {
+			switch {
+			case err != nil:
+				return nil, "", err
+			case len(rows) == q.Limit || size >= pageBytes:
+				return rows, row.pos, nil
+			}
+			rows, size = append(rows, row), size+proto.Size(row.Value)
+		}
 	}
 	return rows, "", nil
 }
 
-func (t TableAt[M]) tokens(ctx context.Context, q Tokens, level []Level) iter.Seq2[Row[M], error] {
-	if err := t.check("all", &options{}); err != nil {
-		return errorSeq[M](err)
+// readOfTokens returns the positions of a token range.
+func (t Table[M]) readOfTokens(q Tokens) (*ringpb.Read, error) {
+	if err := t.checkName(); err != nil {
+		return nil, err
 	}
-	from, to := replica.TokenStart(t.table.name, math.MinInt64), replica.LastPosition
+	from, to := replica.TokenStart(t.name, math.MinInt64), replica.LastPosition
 	switch {
 	case q.After > q.UpTo:
 		to = from
 	case q.After < q.UpTo:
-		from = replica.TokenStart(t.table.name, q.After+1)
+		from = replica.TokenStart(t.name, q.After+1)
 		if q.UpTo < math.MaxInt64 {
-			to = replica.TokenStart(t.table.name, q.UpTo+1)
+			to = replica.TokenStart(t.name, q.UpTo+1)
 		}
 	}
 	if q.From != "" {
-		if !replica.InTable(q.From, t.table.name) {
-			return errorSeq[M](errors.New("ring: Tokens.From is not what Page has returned for this table"))
+		if !replica.InTable(q.From, t.name) {
+			return nil, errors.New("ring: Tokens.From is not what Page has returned for this table")
 		}
 		from = max(from, q.From)
 	}
-	maxTotal := 0
-	if q.Limit > 0 {
-		maxTotal = q.Limit + 1 // the last one tells where to go on
-	}
-	return t.rows(ctx, &ringpb.Read{From: []byte(from), To: []byte(to)}, maxTotal, level)
+	return &ringpb.Read{Table: t.name, From: []byte(from), To: []byte(to)}, nil
 }
 
 const (
@@ -122,57 +160,39 @@ const (
 
 // rows yields what is in some positions; maxTotal < 1 means all of it.
 func (t TableAt[M]) rows(ctx context.Context, list *ringpb.Read, maxTotal int, levels []Level) iter.Seq2[Row[M], error] {
-	level := Quorum
-	if len(levels) > 0 {
-		level = levels[len(levels)-1]
-	}
-	if err := level.check(false); err != nil {
-		return errorSeq[M](err)
-	}
-	limit := maxRows
-	if maxTotal > 0 {
-		limit = min(maxTotal, maxRows)
-	}
 	return func(yield func(Row[M], error) bool) {
-		from, to, n, limit := list.From, list.To, 0, limit
-		for string(from) < string(to) {
-			q := &ringpb.Read{Table: t.table.name, From: from, To: to, Limit: uint32(limit), Reverse: list.Reverse}
-			res, err := t.service.call(ctx, replica.Request{Level: replica.Level(level), Read: q})
-			if err != nil {
-				yield(Row[M]{}, err)
-				return
-			}
-			for _, e := range res.Entries {
-				row, err := t.table.row(e)
+		sc, err := newScanner(t.service, proto.CloneOf(list), maxTotal, levels)
+		for n := 0; err == nil && !sc.done(); {
+			for row, err := range t.nextRows(ctx, sc) {
 				if n++; !yield(row, err) || err != nil || n == maxTotal {
 					return
 				}
 			}
-			if res.DeletedAt != 0 { // deleted and expired rows have used up a part of the limit
-				limit = min(4*limit, maxRows)
-			}
-			switch {
-			case res.Next == "":
-				return
-			case q.Reverse:
-				to = []byte(res.Next)
-			default:
-				from = []byte(res.Next)
-			}
+		}
+		if err != nil {
+			yield(Row[M]{}, err)
 		}
 	}
 }
 
-func (t Table[M]) row(e *ringpb.Entry) (Row[M], error) {
-	value, err := t.decode(e)
-	row := Row[M]{
-		Key: string(e.Key), Value: value, Partition: string(e.Partition), Written: time.Unix(0, e.Time),
-		pos: replica.Position(e.Table, e.Partition, e.Key),
+// nextRows yields the rows of a scanner's next read.
+func (t TableAt[M]) nextRows(ctx context.Context, sc *scanner) iter.Seq2[Row[M], error] {
+	entries, err := sc.next(ctx)
+	if err != nil {
+		return errorSeq[M](err)
 	}
-	if e.Expires != 0 {
-		row.Expires = time.Unix(0, e.Expires)
+	return func(yield func(Row[M], error) bool) {
+		for _, e := range entries {
+			value, ok, err := t.table.decode(e)
+			row := Row[M]{Key: string(e.Key), Value: value, Partition: string(e.Partition), Written: time.Unix(0, e.Time), pos: replica.PositionOf(e)}
+			if e.Expires != 0 {
+				row.Expires = time.Unix(0, e.Expires)
+			}
+			if (ok || err != nil) && !yield(row, err) {
+				return
+			}
+		}
 	}
-	return row, err
 }
 
 // check reports a level that a call cannot have.

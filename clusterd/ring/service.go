@@ -28,6 +28,7 @@ type service struct {
 	unstarted chan struct{} // holds a token for each call that the goroutine has yet to begin with
 	status    atomic.Pointer[Status]
 	disk      *disk
+	protocol  atomic.Uint32 // the newest version that all members speak
 
 	queues  queues
 	latency atomic.Int64 // of successful requests once they are admitted, in ns
@@ -45,6 +46,7 @@ type service struct {
 	publishedAt    time.Time // when status was made
 	nextWarnAt     time.Time // when to log that the ring waits
 	waitLoggedAt   time.Time // when it began to leave, or last logged for whom it waits
+	wideStore      bool      // the store has wideFormat, or is being given it
 	leaving        bool
 	shutdown       bool   // the whole cluster ends
 	reportedID     uint64 // the identity that the node knows of
@@ -82,6 +84,12 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 		if err != nil {
 			return nil, err
 		}
+		if s.wideStore, err = hasWideFormat(cfg.Store); s.wideStore {
+			err = n.RequireProtocol(wideProtocol)
+		}
+		if err != nil {
+			return nil, err
+		}
 		conf.Self, conf.Disk = name, s.disk
 	}
 	s.store, s.machine = conf.Self, replica.New(conf)
@@ -107,6 +115,7 @@ func (s *service) reportIdentity() error {
 
 // ViewActive passes a view on to the goroutine, which the first one starts.
 func (s *service) ViewActive(v clusterd.ViewActive) {
+	s.protocol.Store(v.Protocol)
 	view, addresses := replica.View{Number: v.Number}, map[string]string{}
 	for m, store := range s.Members(v) {
 		addresses[store] = m.Address
@@ -154,21 +163,22 @@ const (
 // do runs f on the service's goroutine.
 func (s *service) do(f func(now time.Time)) { s.Inbox.Put(f, 0) }
 
-// call has the machine carry out a request, and waits for its result.
-func (s *service) call(ctx context.Context, req replica.Request) (replica.Result, error) {
+// call has the machine carry out a request, and waits for its result. The reads ahead start in the
+// same turn, at the same level, and are not waited for.
+func (s *service) call(ctx context.Context, req replica.Request, ahead ...readAhead) (replica.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	id, cost := queueOfRequest(req)
-	done, err := s.admit(ctx, id, cost)
+	done, err := s.admit(ctx, id, cost+int64(len(ahead)))
 	if err != nil {
 		return replica.Result{}, err
 	}
 	defer done()
-	return s.submit(ctx, req)
+	return s.submit(ctx, req, ahead)
 }
 
 // submit is the rest of a call that is admitted.
-func (s *service) submit(ctx context.Context, req replica.Request) (replica.Result, error) {
+func (s *service) submit(ctx context.Context, req replica.Request, ahead []readAhead) (replica.Result, error) {
 	begun := time.Now()
 	deadline, _ := ctx.Deadline()
 	req.Deadline = s.Now().Add(deadline.Sub(begun))
@@ -190,17 +200,21 @@ func (s *service) submit(ctx context.Context, req replica.Request) (replica.Resu
 		s.lastID++
 		req.ID = s.lastID
 		s.pending[req.ID] = answer
+		for _, a := range ahead { // as separate inputs, because a disk that hangs makes the loop abandon one
+			s.items = append(s.items, func(now time.Time) {
+				s.lastID++
+				s.pending[s.lastID] = a.result
+				s.machine.Submit(now, replica.Request{ID: s.lastID, Level: req.Level, Deadline: req.Deadline, Read: a.read})
+			})
+		}
 		s.machine.Submit(now, req)
 	})
 	select {
 	case res := <-answer:
 		if res.Err == nil {
 			s.recordLatency(time.Since(begun))
-		} else if ctx.Err() != nil || !time.Now().Before(deadline) {
-			<-ctx.Done() // the machine has the same deadline, and its timer may be first
-			return res, s.contextError(ctx, errorOf(res))
 		}
-		return res, s.withReason(errorOf(res))
+		return res, s.resultError(ctx, res)
 	case <-s.Quit:
 		return replica.Result{}, clusterd.ErrStopped
 	case <-ctx.Done():
@@ -223,6 +237,15 @@ func (s *service) submit(ctx context.Context, req replica.Request) (replica.Resu
 		return replica.Result{}, s.contextError(ctx, ErrUnknownOutcome)
 	}
 	return replica.Result{}, s.contextError(ctx, ErrTooFew)
+}
+
+// resultError returns the error of a result, with that of the context if it has ended.
+func (s *service) resultError(ctx context.Context, res replica.Result) error {
+	if deadline, ok := ctx.Deadline(); res.Err != nil && (ctx.Err() != nil || ok && !time.Now().Before(deadline)) {
+		<-ctx.Done() // the machine has the same deadline, and its timer may be first
+		return s.contextError(ctx, errorOf(res))
+	}
+	return s.withReason(errorOf(res))
 }
 
 // withReason adds to an error that the ring is not formed yet, or that this node's store has failed.

@@ -1,6 +1,7 @@
 package ring
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,17 +28,18 @@ type Table[M proto.Message] struct {
 type TableOption[M proto.Message] func(*Table[M])
 
 // Merge makes a table merge concurrent values with f, instead of keeping the newer one. f must be
-// commutative, associative, idempotent and the same on all nodes. It may modify and return a. A
-// deletion removes all earlier values, and later writes start afresh. While its tombstone stays, it may
-// also remove a later write that has not read it. That can happen at [One] on a copy that missed the
-// deletion, or at [Any] without a copy. A value from before the table had Merge is merged too, and
-// like a tombstone removes a write that has not read it.
+// commutative, associative, idempotent and the same on all nodes. It may modify and return a.
+//
+// A deletion removes the earlier writes and keeps the later ones, also if their writers have not seen
+// it; docs/ring.md has the limits of that. A value from before the table had Merge is merged too, and
+// removes a write that has not read it.
 func Merge[M proto.Message](f func(a, b M) M) TableOption[M] {
 	return func(t *Table[M]) { t.merge = f }
 }
 
 // Expiry derives the expiry time from each value, and overrides [Expire]. f returns zero for never. In
-// a merging table it gets the merged value. f must be the same on all nodes.
+// a merging table it gets the merged value, and concurrent values expire only as that does. So an
+// expired value keeps hiding those that it has overwritten. f must be the same on all nodes.
 func Expiry[M proto.Message](f func(value M) time.Time) TableOption[M] {
 	return func(t *Table[M]) { t.expiry = f }
 }
@@ -141,14 +143,30 @@ func (t TableAt[M]) request(key string, opts []WriteOption) (replica.Request, er
 const (
 	maxTable = 128
 	maxKey   = 1 << 10
-	maxValue = 1 << 20
+	maxValue = replica.MaxValue
 )
 
 func (t TableAt[M]) check(key string, o *options) error {
-	name, least := t.table.name, 1
+	return cmp.Or(t.table.checkName(), checkKey(key, o))
+}
+
+func (t Table[M]) checkName() error {
+	name := t.name
 	if name == "" || len(name) > maxTable || !utf8.ValidString(name) || strings.Contains(name, "\x00") {
 		return fmt.Errorf("%w: a table's name has 1 to %d bytes of UTF-8 without zero bytes, not %.20q", ErrTooLarge, maxTable, name)
 	}
+	return nil
+}
+
+// checkBounds checks the ends of a range of keys.
+func checkBounds(partition, from, to string) error {
+	part := &options{inPart: true, partition: partition}
+	const successor = "\x00" // a range may also start or end right after the longest key
+	return cmp.Or(checkKey(strings.TrimSuffix(from, successor), part), checkKey(strings.TrimSuffix(to, successor), part))
+}
+
+func checkKey(key string, o *options) error {
+	least := 1
 	if o.inPart {
 		least = 0
 		if len(o.partition) < 1 || len(o.partition) > maxKey {
@@ -166,10 +184,14 @@ func encodeValue[M proto.Message](key string, value M) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ring: value of %q: %w", key, err)
 	}
-	if len(b) > maxValue {
-		return nil, fmt.Errorf("%w: the value of %.20q has %d bytes, the limit is %d", ErrTooLarge, key, len(b), maxValue)
+	return b, checkValue(key, len(b))
+}
+
+func checkValue(key string, size int) error {
+	if size > maxValue {
+		return fmt.Errorf("%w: the value of %.20q has %d bytes, the limit is %d", ErrTooLarge, key, size, maxValue)
 	}
-	return b, nil
+	return nil
 }
 
 // Get reads a value, which the caller may modify; ok is false if there is none. It returns the errors
@@ -188,8 +210,7 @@ func (t TableAt[M]) Get(ctx context.Context, key string, opts ...ReadOption) (va
 	if err != nil || len(res.Entries) == 0 {
 		return value, false, err
 	}
-	value, err = t.table.decode(res.Entries[0])
-	return value, err == nil, err
+	return t.table.decode(res.Entries[0])
 }
 
 // readOf asks for one key.
@@ -198,15 +219,14 @@ func readOf(key *ringpb.Entry) *ringpb.Read {
 	return &ringpb.Read{Table: key.Table, From: []byte(pos), To: []byte(pos + "\x00"), Limit: 1}
 }
 
-func (t Table[M]) decode(e *ringpb.Entry) (value M, err error) {
+// decode returns the value of an entry. ok is false if it has merged values, and they have expired.
+func (t Table[M]) decode(e *ringpb.Entry) (value M, ok bool, err error) {
 	if e.Siblings != nil {
-		versions := liveVersions(e)
-		if len(versions) == 0 { // the last one expired after the read
-			versions = e.Siblings.Versions
-		}
-		return t.decodeMerged(e, versions)
+		value, versions, err := t.decodeMerged(e)
+		return value, len(versions) > 0, err
 	}
-	return decodeValue[M](e, e.Value)
+	value, err = decodeValue[M](e, e.Value)
+	return value, err == nil, err
 }
 
 func decodeValue[M proto.Message](e *ringpb.Entry, b []byte) (value M, err error) {

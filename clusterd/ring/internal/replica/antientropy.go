@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -230,7 +231,7 @@ func (m *Machine) fetchNext(r *keyRange) {
 			}
 			size += proto.Size(e) + rowBytes
 			have.Keys, have.Sums = append(have.Keys, hashOf(pos)), append(have.Sums, sumOf(e))
-			have.Stamps, have.Times = append(have.Stamps, e.Time), append(have.Times, writeTime(e))
+			have.Stamps, have.Times = append(have.Stamps, supersedesBefore(e)), append(have.Times, writeTime(e))
 		}
 		q.Leaves = append(q.Leaves, have)
 		if pl.pos = string(have.To); pl.pos != "" {
@@ -243,6 +244,15 @@ func (m *Machine) fetchNext(r *keyRange) {
 	}
 	pl.expires = m.now.Add(m.rtt.Timeout(m.now, 2*resendAfter))
 	m.sendPacket(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.phase(), Id: pl.id, Round: uint32(m.node)}, &ringpb.Packet_Fetch{Fetch: q})
+}
+
+// supersedesBefore returns the stamp below which a value adds nothing to an entry. Any value may add
+// cells to a wide row.
+func supersedesBefore(e *ringpb.Entry) int64 {
+	if e.Kind == ringpb.Kind_ROW {
+		return math.MinInt64
+	}
+	return e.Time
 }
 
 // handleFetch replies with the entries that the peer lacks, and with the keys that the peer still has
@@ -265,7 +275,7 @@ func (m *Machine) handleFetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) er
 			sum += mix(hashOf(pos), sumOf(e))
 			i, has := theirs[hashOf(pos)]
 			delete(theirs, hashOf(pos))
-			older := has && e.Time < l.Stamps[i] && l.Times[i] > r.state.LowWatermark && !e.Deleted && e.Siblings == nil // for sure
+			older := has && e.Time < l.Stamps[i] && l.Times[i] > r.state.LowWatermark && !e.Deleted && e.Siblings == nil && e.Kind == ringpb.Kind_VALUE // for sure
 			if older || has && l.Sums[i] == sumOf(e) {
 				continue
 			}
@@ -321,7 +331,7 @@ func (m *Machine) handleFetchReply(r *keyRange, p *ringpb.Packet, f *ringpb.Fetc
 			pl.overflowed = !m.cfg.off.overflow
 			continue
 		}
-		pos := positionOf(e)
+		pos := PositionOf(e)
 		if old := r.rows.get(pos); whole && old != nil && writeTime(old) <= pl.sums.LowWatermark {
 			m.set(r, pos, old, e) // the key may have been deleted in between
 		}
@@ -336,7 +346,7 @@ func (m *Machine) handleFetchReply(r *keyRange, p *ringpb.Packet, f *ringpb.Fetc
 	}
 	if pl.until = ""; f.Leaves == 0 && len(f.Entries) > 0 && r.sum == before {
 		// All was refused, so the same question would get the same answer. One that ends behind these entries fits.
-		pl.until = positionOf(f.Entries[len(f.Entries)-1]) + "\x00"
+		pl.until = PositionOf(f.Entries[len(f.Entries)-1]) + "\x00"
 	}
 	m.fetchNext(r)
 	return nil

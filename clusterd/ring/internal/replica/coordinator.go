@@ -31,6 +31,8 @@ type Result struct {
 	Entries   []*ringpb.Entry // what was read
 	Next      string          // the bound for the next page; "" = no more
 	DeletedAt int64           // the stamp of the newest deletion, which new siblings must follow
+	Skipped   bool            // the read passed over deleted or expired entries
+	Clock     int64           // the hybrid logical clock when the request ended
 	Ballot    Ballot          // after Prepare: the ballot for the write
 	Committed bool            // after Prepare: the entry is decided, and needs no rewrite
 }
@@ -82,7 +84,7 @@ func (m *Machine) Submit(now time.Time, req Request) {
 	m.now = now
 	op := &operation{Request: req, round: uint32(m.node)} // a process before this one has given the same IDs
 	if req.Write != nil {
-		op.r, op.Write = m.rangeOf(positionOf(req.Write)), m.stamped(op, math.MinInt64)
+		op.r, op.Write = m.rangeOf(PositionOf(req.Write)), m.stamped(op, math.MinInt64)
 	} else {
 		op.r = m.rangeOf(string(req.Read.From))
 	}
@@ -109,11 +111,14 @@ func (m *Machine) stamped(op *operation, above int64) *ringpb.Entry {
 	old := op.Write
 	if old.Siblings != nil {
 		above = max(above, old.Siblings.DeletedAt)
+		for _, v := range old.Siblings.Versions { // a deletion above the entry must be above all its writes
+			above = max(above, newestWrite(v)-1)
+		}
 	}
 	now := m.stamp()
 	e := &ringpb.Entry{
 		Table: old.Table, Partition: old.Partition, Key: old.Key, Value: old.Value, Deleted: old.Deleted, Expires: old.Expires,
-		Time: now, Node: m.node,
+		Time: now, Node: m.node, Kind: old.Kind, Rows: old.Rows, Tombstones: old.Tombstones,
 	}
 	if op.Stamped {
 		e.Time, e.WrittenAt = old.Time, now
@@ -126,7 +131,10 @@ func (m *Machine) stamped(op *operation, above int64) *ringpb.Entry {
 	if old.Siblings != nil {
 		e.Siblings = &ringpb.Siblings{DeletedAt: old.Siblings.DeletedAt}
 		for _, v := range old.Siblings.Versions {
-			e.Siblings.Versions = append(e.Siblings.Versions, &ringpb.Version{Id: m.cfg.Rand.Uint64(), Value: v.Value, Includes: v.Includes, Expires: v.Expires})
+			e.Siblings.Versions = append(e.Siblings.Versions, &ringpb.Version{
+				Id: m.cfg.Rand.Uint64(), Value: v.Value, Includes: v.Includes, Expires: v.Expires,
+				Since: v.Since, Recent: v.Recent, KeepBefore: v.KeepBefore,
+			})
 		}
 	}
 	return e
@@ -261,7 +269,7 @@ func (m *Machine) trackOp(op *operation) {
 }
 
 func (m *Machine) finishOp(op *operation, res Result) {
-	res.ID = op.ID
+	res.ID, res.Clock = op.ID, max(m.clock, m.now.UnixNano())
 	delete(m.ops, op.ID)
 	m.inflightBytes -= ValueBytes(op.Write)
 	m.finished = append(m.finished, op)
@@ -288,7 +296,14 @@ func (m *Machine) handleWriteReply(p *ringpb.Packet, w *ringpb.WriteReply) {
 		return
 	}
 	op.replies[p.From] = &reply{write: w}
-	if op.Ballot.Stamp != nil {
+	switch {
+	case w.Dropped:
+		m.finishOp(op, Result{Err: ErrDropped})
+		return
+	case op.Write.Kind == ringpb.Kind_MUTATION:
+		m.tallyMutation(op, w)
+		return
+	case op.Ballot.Stamp != nil:
 		m.tallyAccepts(op)
 		return
 	}
@@ -306,13 +321,18 @@ func (m *Machine) handleWriteReply(p *ringpb.Packet, w *ringpb.WriteReply) {
 		}
 		m.finishOp(op, res)
 	case late && (!op.restamped || taken < need) && !m.cfg.off.restamp:
-		op.Write = m.stamped(op, above)
-		op.replies, op.restamped = map[string]*reply{}, true
-		op.round++
-		m.sendOp(op)
+		m.restamp(op, above)
 	case taken >= need:
 		m.finishOp(op, Result{})
 	}
+}
+
+// restamp sends a write again with a new stamp.
+func (m *Machine) restamp(op *operation, above int64) {
+	op.Write = m.stamped(op, above)
+	op.replies, op.restamped = map[string]*reply{}, true
+	op.round++
+	m.sendOp(op)
 }
 
 // superseded reports whether copies have refused a write or had something newer, and the newest

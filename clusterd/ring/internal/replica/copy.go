@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"iter"
 	"math"
 
 	"google.golang.org/protobuf/proto"
@@ -20,13 +21,22 @@ const (
 // handleWrite takes an entry and answers with the newest stamp that is known of its key.
 func (m *Machine) handleWrite(r *keyRange, p *ringpb.Packet, w *ringpb.Write) error {
 	e := w.Entry
-	if !m.valid(r, e) {
+	isMutation := e.GetKind() == ringpb.Kind_MUTATION && validMutation(e) && m.inRange(r, e)
+	switch {
+	case !isMutation && !m.valid(r, e):
 		return ErrMalformed
-	}
-	if !m.serves(r) || !m.takeSpace(r, e) {
+	case !m.serves(r):
 		return nil // the coordinator asks again
+	case r.isDropped(e):
+		m.sendReply(p, r, &ringpb.Packet_WriteReply{WriteReply: &ringpb.WriteReply{Dropped: true, Clock: m.clock}})
+		return nil
+	case isMutation:
+		m.handleMutation(r, p, e)
+		return nil
+	case !m.takeSpace(r, e):
+		return nil
 	}
-	pos := positionOf(e)
+	pos := PositionOf(e)
 	held := r.rows.get(pos)
 	if w.Conditional && !m.acceptsBallot(r, pos, held, &ringpb.Stamp{Time: e.Time, Node: e.Node}) {
 		m.sendReply(p, r, &ringpb.Packet_WriteReply{WriteReply: &ringpb.WriteReply{Refused: true, Clock: m.clock}})
@@ -41,6 +51,8 @@ func (m *Machine) handleWrite(r *keyRange, p *ringpb.Packet, w *ringpb.Write) er
 	out := &ringpb.WriteReply{Refused: !takes, Clock: m.clock}
 	if held == nil {
 		out.Refused, out.Time, out.Node = true, r.state.ClosedUpTo, math.MaxUint64
+	} else if held.Kind == ringpb.Kind_ROW {
+		out.Time, out.Node = e.Time, e.Node // it was merged by its timestamps
 	} else {
 		out.Time, out.Node, out.DeletedAt = held.Time, held.Node, held.GetSiblings().GetDeletedAt()
 		if held.Deleted {
@@ -104,16 +116,19 @@ func (m *Machine) handleRead(r *keyRange, p *ringpb.Packet, q *ringpb.Read) erro
 	if !m.serves(r) {
 		return nil
 	}
+	if r.dropped[q.Table] {
+		m.sendReply(p, r, &ringpb.Packet_ReadReply{ReadReply: &ringpb.ReadReply{Dropped: true, Clock: m.clock}})
+		return nil
+	}
 	if q.Ballot != nil && !m.promiseBallot(r, from, q.Ballot) {
 		m.sendReply(p, r, &ringpb.Packet_ReadReply{ReadReply: &ringpb.ReadReply{Refused: true, Clock: m.clock}})
 		return nil
 	}
 	out := &listing{q: q, ReadReply: &ringpb.ReadReply{LowWatermark: r.state.LowWatermark, Clock: m.clock}}
 	out.InProgress = q.Ballot != nil && r.ballots[from].before > r.rows.get(from).GetTime()
-	if to = min(to, r.leafStart(leaves)); q.Reverse {
-		r.listBack(out, from, to)
-	} else {
-		r.list(out, from, to)
+	out.fill(r.requested(q, from, min(to, r.leafStart(leaves))))
+	if header := r.headerAt(from); header != nil && q.Ballot == nil {
+		out.Entries, out.size = append(out.Entries, header), out.size+proto.Size(header)
 	}
 	if out.size > m.cfg.digestThreshold && !q.NoDigest && p.From != m.cfg.Self {
 		out.Digest, out.Size, out.Entries, out.Next = digestOf(out.ReadReply), uint32(out.size), nil, nil
@@ -138,50 +153,46 @@ type listing struct {
 	size int
 }
 
-func (l *listing) full() bool { return len(l.Entries) >= int(l.q.Limit) || l.size >= maxReplyBytes }
-
-func (l *listing) add(e *ringpb.Entry) {
-	l.Entries = append(l.Entries, e)
-	l.size += proto.Size(e)
-}
-
-// list goes forward. Entries of other tables are skipped together.
-func (r *keyRange) list(l *listing, from, to string) {
-	if to == from+"\x00" { // one key, which may be in memory
-		if e := r.rows.get(from); e != nil {
-			l.add(e)
-		}
-		return
-	}
-	for at := tableFrom(from, l.q.Table); at < to; {
-		next := to
-		for pos, e := range r.rows.between(at, to, false) {
-			if e.Table != l.q.Table {
-				next = tableFrom(pos, l.q.Table)
-				break
+// fill adds entries until a limit is reached.
+func (l *listing) fill(entries iter.Seq2[string, *ringpb.Entry]) {
+	last := ""
+	for pos, e := range entries {
+		size := l.size + proto.Size(e)
+		if len(l.Entries) >= int(l.q.Limit) || l.size >= maxReplyBytes || l.q.MaxBytes > 0 && size > int(l.q.MaxBytes) {
+			if l.Next = []byte(pos); l.q.Reverse {
+				l.Next = []byte(last)
 			}
-			if l.full() {
-				l.Next = []byte(pos)
-				return
-			}
-			l.add(e)
+			return
 		}
-		at = next
+		l.Entries, l.size, last = append(l.Entries, e), size, pos
 	}
 }
 
-// listBack goes backward through a partition.
-func (r *keyRange) listBack(l *listing, from, to string) {
-	last := to
-	for pos, e := range r.rows.between(from, to, true) {
-		if e.Table != l.q.Table {
-			return
+// requested yields the entries that a read asks for, in its order.
+func (r *keyRange) requested(q *ringpb.Read, from, to string) iter.Seq2[string, *ringpb.Entry] {
+	return func(yield func(string, *ringpb.Entry) bool) {
+		get := func(pos string) bool { // unlike between, this uses the cache
+			e := r.rows.get(pos)
+			return e == nil || yield(pos, e)
 		}
-		if l.full() {
-			l.Next = []byte(last)
-			return
+		switch {
+		case to == from+"\x00":
+			get(from)
+		case len(q.Keys) > 0:
+			header, _ := headerPositionOf(from)
+			for _, key := range q.Keys {
+				if pos := header + "\x00" + string(key); from <= pos && pos < to && !get(pos) {
+					return
+				}
+			}
+		case q.Reverse:
+			for pos, e := range r.rows.between(from, to, true) {
+				if e.Table != q.Table || !yield(pos, e) {
+					return
+				}
+			}
+		default:
+			r.tableEntries(q.Table, from, to)(yield)
 		}
-		l.add(e)
-		last = pos
 	}
 }

@@ -62,16 +62,29 @@ func (m *Machine) ReportNoRoom(now time.Time, records []Record) (rest []Record) 
 		newState[id] = true
 	}
 	kept := map[string]bool{}
-	for _, rec := range slices.Backward(records) { // so states come first
-		newState[rec.Range] = newState[rec.Range] || rec.State != nil && !m.cfg.off.undo
-		if rec.Entry == nil || newState[rec.Range] || kept[rec.Position] || !grows(rec.old, rec.Entry) {
-			rest, kept[rec.Position] = append(rest, rec), true
-			continue
+	mustStay := func(rec Record) bool {
+		return rec.Entry == nil || rec.swept || newState[rec.Range] || kept[rec.Position]
+	}
+	addsData := func(rec Record) bool { return grows(rec.old, rec.Entry) }
+	for len(records) > 0 { // backward, so states come first
+		first := len(records) - 1
+		for records[first].continues {
+			first--
 		}
-		r := m.ranges[rec.Range]
-		m.set(r, rec.Position, rec.Entry, rec.old)
-		m.endPull(r)
-		r.filledFrom, r.purgeRound = nil, nil // they may count on the entry
+		unit := records[first:] // a mutation is undone as a whole
+		records = records[:first]
+		undo := !slices.ContainsFunc(unit, mustStay) && slices.ContainsFunc(unit, addsData)
+		for _, rec := range slices.Backward(unit) {
+			newState[rec.Range] = newState[rec.Range] || rec.State != nil && !m.cfg.off.undo
+			if !undo {
+				rest, kept[rec.Position] = append(rest, rec), true
+				continue
+			}
+			r := m.ranges[rec.Range]
+			m.set(r, rec.Position, rec.Entry, rec.old)
+			m.endPull(r)
+			r.filledFrom, r.purgeRound = nil, nil // they may count on the entry
+		}
 	}
 	slices.Reverse(rest)
 	return rest
@@ -125,9 +138,15 @@ func grows(old, e *ringpb.Entry) bool {
 	return old == nil || old.Deleted && !e.Deleted || ValueBytes(e) > ValueBytes(old)
 }
 
-// ValueBytes is the size of an entry's value, or of all its siblings.
+// ValueBytes is the size of an entry's value, or of all its siblings, rows and range tombstones.
 func ValueBytes(e *ringpb.Entry) int {
 	n := len(e.GetValue())
+	for _, row := range e.GetRows() {
+		n += len(row.Key) + len(row.Value)
+	}
+	for _, t := range e.GetTombstones() {
+		n += proto.Size(t)
+	}
 	for _, v := range e.GetSiblings().GetVersions() {
 		n += len(v.Value)
 	}
@@ -149,7 +168,7 @@ func (m *Machine) takeSpace(r *keyRange, e *ringpb.Entry) bool {
 	}
 	cost := writeAmplification * int64(proto.Size(e))
 	if s.free < max(keep, 3*cost) { // deleting it may cost as much again, in one piece
-		old := r.rows.get(positionOf(e))
+		old := r.rows.get(PositionOf(e))
 		return !grows(old, join(old, e, r.state.LowWatermark))
 	}
 	s.free -= cost

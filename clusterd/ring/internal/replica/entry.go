@@ -19,16 +19,20 @@ func join(a, b *ringpb.Entry, watermark int64) *ringpb.Entry {
 		return a
 	case a == nil:
 		return b
+	case a.Kind == ringpb.Kind_ROW || b.Kind == ringpb.Kind_ROW:
+		return joinRows(a, b)
+	case a.Kind == ringpb.Kind_HEADER:
+		return joinHeaders(a, b, watermark)
 	}
 	switch c := compareEntries(a, b, watermark); {
 	case c > 0:
-		return a
+		return keepLaterWrites(a, b)
 	case c < 0:
-		return b
+		return keepLaterWrites(b, a)
 	case a.Siblings == nil:
 		return a
 	}
-	return joinVersions(a, b)
+	return joinVersions(a, b, slices.Concat(a.Siblings.Versions, b.Siblings.Versions), max(a.Siblings.DeletedAt, b.Siblings.DeletedAt))
 }
 
 // compareEntries says which entry wins: the one with the newer stamp, of equal ones the
@@ -71,13 +75,12 @@ func writeTime(e *ringpb.Entry) int64 {
 	return e.Time
 }
 
-// joinVersions keeps the values of both entries but for those that others were made from.
+// joinVersions keeps the given versions of two entries, except those that others were made from.
 // One that comes back later does no harm: it is merged again.
-func joinVersions(a, b *ringpb.Entry) *ringpb.Entry {
+func joinVersions(a, b *ringpb.Entry, all []*ringpb.Version, deletedAt int64) *ringpb.Entry {
 	if compareStamps(a.Time, a.Node, b.Time, b.Node) < 0 {
 		a, b = b, a
 	}
-	all := slices.Concat(a.Siblings.Versions, b.Siblings.Versions)
 	included := map[uint64]bool{}
 	for _, v := range all {
 		for _, id := range v.Includes {
@@ -89,13 +92,19 @@ func joinVersions(a, b *ringpb.Entry) *ringpb.Entry {
 	all = slices.CompactFunc(all, func(x, y *ringpb.Version) bool { return x.Id == y.Id })
 	out := &ringpb.Entry{
 		Table: a.Table, Partition: a.Partition, Key: a.Key, Time: a.Time, Node: a.Node, Expires: LastExpiry(all),
-		Siblings: &ringpb.Siblings{DeletedAt: max(a.Siblings.DeletedAt, b.Siblings.DeletedAt), Versions: all},
+		Siblings: &ringpb.Siblings{DeletedAt: deletedAt, Versions: all},
 	}
 	if at := max(writeTime(a), writeTime(b)); at != out.Time {
 		out.WrittenAt = at
 	}
+	return reuse(out, a, b)
+}
+
+// reuse returns a or b in place of the result of their join, if that adds nothing to it.
+func reuse(out, a, b *ringpb.Entry) *ringpb.Entry {
+	sum := sumOf(out)
 	for _, e := range []*ringpb.Entry{a, b} {
-		if sumOf(e) == sumOf(out) {
+		if sumOf(e) == sum {
 			return e
 		}
 	}
@@ -113,11 +122,24 @@ func LastExpiry(all []*ringpb.Version) (last int64) {
 	return last
 }
 
+// IsExtended reports whether an entry, which may be nil, needs protocol version 3.
+func IsExtended(e *ringpb.Entry) bool {
+	return e.GetKind() != ringpb.Kind_VALUE || slices.ContainsFunc(e.GetSiblings().GetVersions(), func(v *ringpb.Version) bool { return v.Since != 0 })
+}
+
+// purgeTime returns the wall-clock time from which an entry may be purged, 0 for never.
+func purgeTime(e *ringpb.Entry) int64 {
+	if e.Deleted {
+		return max(e.Expires, 1)
+	}
+	return e.Expires
+}
+
 // hashOf names a key in comparisons.
 func hashOf(pos string) uint64 { return xxhash.Sum64String(pos) }
 
 // sumOf hashes an entry without its key. Write time and writer identify the value, so the value
-// itself is not hashed.
+// itself is hashed only in a wide row, which has many writers.
 func sumOf(e *ringpb.Entry) uint64 {
 	if e == nil {
 		return 0
@@ -125,6 +147,12 @@ func sumOf(e *ringpb.Entry) uint64 {
 	h := mix(mix(0x9e3779b97f4a7c15, uint64(writeTime(e))), e.Node)
 	for _, v := range e.Siblings.GetVersions() {
 		h = mix(h, v.Id)
+		if v.Since != 0 {
+			h = mix(h, uint64(e.Siblings.DeletedAt))
+		}
+	}
+	if e.Kind == ringpb.Kind_ROW {
+		h = mix(h, xxhash.Sum64(e.Value))
 	}
 	return h
 }

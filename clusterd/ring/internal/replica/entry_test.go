@@ -52,3 +52,42 @@ func TestJoin(t *testing.T) {
 		}
 	}
 }
+
+// TestJoinOfTimedVersions: in any order, exactly the writes after the last deletion remain.
+func TestJoinOfTimedVersions(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	for run := range 5000 {
+		var replicas [3]*ringpb.Entry
+		var want, got byte // a set of writes
+		for i := range 8 {
+			at := rng.IntN(3)
+			held, e := replicas[at], &ringpb.Entry{Key: []byte("k"), Time: int64(10 * (i + 1)), Deleted: rng.IntN(4) == 0}
+			if want |= 1 << i; e.Deleted {
+				want = 0
+			} else {
+				v, older := &ringpb.Version{Id: uint64(i), Value: []byte{1 << i}}, CurrentVersions(held.GetSiblings())
+				e.Siblings = &ringpb.Siblings{DeletedAt: held.GetSiblings().GetDeletedAt(), Versions: []*ringpb.Version{v}}
+				if held.GetDeleted() {
+					e.Siblings.DeletedAt = held.Time
+				}
+				for _, o := range older {
+					v.Value[0] |= o.Value[0]
+				}
+				for _, o := range held.GetSiblings().GetVersions() {
+					v.Includes = append(v.Includes, o.Id)
+				}
+				RecordWrite(v, &ringpb.Version{Value: []byte{1 << i}, Since: e.Time}, older, e.Siblings.DeletedAt)
+			}
+			replicas[at] = join(join(held, e, 0), replicas[rng.IntN(3)], 0)
+		}
+		for i := range 18 { // two rounds of anti-entropy between all pairs
+			replicas[i%3] = join(replicas[i%3], replicas[i/3%3], 0)
+		}
+		for _, v := range CurrentVersions(replicas[0].Siblings) {
+			got |= v.Value[0]
+		}
+		if got != want || !proto.Equal(replicas[0], replicas[1]) || !proto.Equal(replicas[0], replicas[2]) {
+			t.Fatalf("run %d: got writes %b, want %b; the replicas have %v", run, got, want, replicas)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"cmp"
+	"fmt"
 	"iter"
 	"math"
 	"slices"
@@ -45,7 +46,19 @@ func (m *Machine) mayHint(op *operation) bool {
 // entry, like those of a range that it has lost, until all copies have taken it over.
 func (m *Machine) storeHint(op *operation) {
 	op.sent = true
-	if !m.cfg.off.hint {
+	switch {
+	case m.cfg.off.hint:
+	case op.r.isDropped(op.Write):
+		m.finishOp(op, Result{Err: ErrDropped})
+		return
+	case op.Write.Kind == ringpb.Kind_MUTATION:
+		changes, err := m.planMutation(op.r, op.Write)
+		if err != nil {
+			m.finishOp(op, Result{Err: fmt.Errorf("%w: %w: %w", ErrUnknownOutcome, ErrTooLarge, err)})
+			return
+		}
+		m.setAll(op.r, changes)
+	default:
 		m.merge(op.r, op.Write)
 	}
 	if op.r.handedOffPhase, op.r.handOffAcks = 0, nil; op.r.isScanning(scanClear) {

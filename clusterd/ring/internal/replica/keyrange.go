@@ -23,8 +23,9 @@ type keyRange struct {
 	state      *ringpb.State // immutable: see Machine.updateState
 	rows       rows
 	summary
-	checks map[int]*check // by leaf
-	scan   *scan          // nil = it is not being read
+	checks map[int]*check    // by leaf
+	scan   *scan             // nil = it is not being read
+	sweeps map[string]*sweep // unfinished, by position
 
 	filledFrom     map[string]bool // the sources pulled in this phase
 	nextFillAt     time.Time       // when to ask the next source for its sums
@@ -46,13 +47,15 @@ type summary struct {
 	n          int             // entries
 	tombstones int             // those that are tombstones, or will expire
 	purgeDue   int64           // by the wall clock: none of these can go earlier; 0 = there was none
+	headers    int             // entries that are headers of partitions
+	dropped    map[string]bool // the tables with a drop marker
 }
 
 // notePurgeDue lowers purgeDue to the time from which an entry can go. Only a purge raises it again.
 func (s *summary) notePurgeDue(e *ringpb.Entry) {
-	due := e.Expires
-	if e.Deleted {
-		due = 1
+	due := purgeTime(e)
+	for _, t := range e.Tombstones {
+		due = min(due, max(t.KeepUntil, 1))
 	}
 	if due != 0 && (s.purgeDue == 0 || due < s.purgeDue) {
 		s.purgeDue = due
@@ -80,7 +83,12 @@ func (m *Machine) set(r *keyRange, pos string, old, e *ringpb.Entry) {
 	r.count(pos, e, 1)
 	r.rows.set(pos, e)
 	m.out.Records = append(m.out.Records, Record{Position: pos, Entry: e, Range: r.id, old: old})
+	m.changedBytes += ValueBytes(old) + ValueBytes(e)
+	m.scheduleSweep(r, pos, old, e)
 }
+
+// lastRecord returns the record of the latest call of set.
+func (m *Machine) lastRecord() *Record { return &m.out.Records[len(m.out.Records)-1] }
 
 // count adds an entry to the sums, or takes it out.
 func (r *keyRange) count(pos string, e *ringpb.Entry, sign int) {
@@ -95,12 +103,23 @@ func (r *keyRange) count(pos string, e *ringpb.Entry, sign int) {
 	if c := r.checks[leaf]; c != nil && pos < string(c.next) {
 		c.sum += sum
 	}
-	if p := r.scan; p != nil && p.counts() && pos < p.next && writeTime(e) <= p.upTo {
-		p.scanned.count(pos, e, sign)
+	if p := r.scan; p != nil && p.counts() && pos < p.next {
+		p.scanned.count(pos, writtenUpTo(e, p.upTo), sign)
 	}
 	r.leaves[leaf] += sum
 	r.sum += sum
 	r.n += sign
+	switch {
+	case e.Kind == ringpb.Kind_HEADER:
+		r.headers += sign
+	case e.Kind != ringpb.Kind_DROP:
+	case sign < 0:
+		delete(r.dropped, e.Table)
+	case r.dropped == nil:
+		r.dropped = map[string]bool{e.Table: true}
+	default:
+		r.dropped[e.Table] = true
+	}
 	if e.Deleted || e.Expires != 0 {
 		r.tombstones += sign
 	}
@@ -128,15 +147,37 @@ func (r *keyRange) leafEntries(leaf int, from, to []byte) iter.Seq2[string, *rin
 	return r.rows.between(max(r.leafStart(leaf), string(from)), end, false)
 }
 
+// tableEntries yields the entries of a table in [from, to). It seeks past those of other tables.
+func (r *keyRange) tableEntries(table, from, to string) iter.Seq2[string, *ringpb.Entry] {
+	return func(yield func(string, *ringpb.Entry) bool) {
+		for at := TableFrom(from, table); at < to; {
+			next := to
+			for pos, e := range r.rows.between(at, to, false) {
+				if e.Table != table {
+					next = TableFrom(pos, table)
+					break
+				}
+				if !yield(pos, e) {
+					return
+				}
+			}
+			at = next
+		}
+	}
+}
+
 // merge takes an entry in unless what is held has all of it, and returns what is held then.
 func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
 	m.observe(writeTime(e))
-	pos := positionOf(e)
+	pos := PositionOf(e)
 	old := r.rows.get(pos)
 	if writeTime(e) <= r.state.LowWatermark && !r.state.Damaged && !m.cfg.off.floor {
 		return old // all copies had it, or something in its place, which may be a tombstone that went
 	}
-	both := join(old, e, r.state.LowWatermark)
+	if r.isDropped(e) {
+		return old
+	}
+	both := applyHeader(r.headerAt(pos), join(old, e, r.state.LowWatermark))
 	if both != old {
 		m.set(r, pos, old, both)
 	}
@@ -145,7 +186,20 @@ func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
 
 // valid reports whether an entry of another store is one of this range.
 func (m *Machine) valid(r *keyRange, e *ringpb.Entry) bool {
-	return e != nil && writeTime(e) > 0 && len(e.Key)+len(e.Partition) > 0 && m.rangeOf(positionOf(e)) == r
+	switch e.GetKind() {
+	case ringpb.Kind_VALUE, ringpb.Kind_ROW:
+		return m.inRange(r, e)
+	case ringpb.Kind_HEADER:
+		return m.inRange(r, e) && sumOf(e) == sumOf(newHeader(e, e.Tombstones))
+	case ringpb.Kind_DROP:
+		return m.inRange(r, e) && string(e.Key) == r.leafStart(0)
+	}
+	return false
+}
+
+// inRange reports whether an entry has a stamp and a position in this range.
+func (m *Machine) inRange(r *keyRange, e *ringpb.Entry) bool {
+	return e != nil && writeTime(e) > 0 && len(e.Key)+len(e.Partition) > 0 && m.rangeOf(PositionOf(e)) == r
 }
 
 // isCopy reports whether this store is one of the range's copies, filled or not.

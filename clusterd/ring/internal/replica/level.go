@@ -31,6 +31,10 @@ var (
 	ErrUnknownOutcome = errors.New("ring: it is not known whether the write holds")
 	// ErrDiskFull: too few copies have room. Nothing was written.
 	ErrDiskFull = errors.New("ring: too few copies have room on their disks")
+	// ErrTooLarge: a write exceeds a size limit.
+	ErrTooLarge = errors.New("ring: key or value of a wrong size")
+	// ErrDropped: a replica has a drop marker for the table.
+	ErrDropped = errors.New("ring: the table was dropped")
 	// ErrConflict: the key or its replica set changed meanwhile, so the caller must read again. The
 	// write may still take effect.
 	ErrConflict = errors.New("the key has changed")

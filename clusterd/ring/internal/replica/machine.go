@@ -71,7 +71,9 @@ type Record struct {
 	Range    int
 	State    *ringpb.State
 
-	old *ringpb.Entry // what Entry replaces
+	old       *ringpb.Entry // what Entry replaces
+	continues bool          // it belongs to the same mutation as the previous record
+	swept     bool          // a sweep made it, and would not do so again
 }
 
 // Ready is the output of a [Machine]. The caller must store Records durably before it sends Packets or
@@ -124,6 +126,9 @@ type Machine struct {
 	local          []*ringpb.Packet // to this store itself
 	dirty          []int            // ranges whose state has to be stored
 	scans          []*keyRange      // ranges queued for a scan
+	sweeps         []*sweep         // running, in order
+	waitingSweeps  []*sweep         // they start in the next round
+	changedBytes   int              // of the old and new values in out.Records
 	disk           *onDisk          // nil = all is in memory
 	space          space
 	scrubs         int // leaves whose entries were read again
@@ -172,6 +177,7 @@ func (m *Machine) Load(rec Record) error {
 			r.rows.set(rec.Position, rec.Entry)
 		}
 		m.observe(writeTime(rec.Entry))
+		m.scheduleSweep(r, rec.Position, nil, rec.Entry)
 	case rec.State != nil && rec.Range < len(m.ranges) && rec.State.Copies != nil:
 		m.ranges[rec.Range].state, m.ranges[rec.Range].promisedUpTo = rec.State, rec.State.PromisedUpTo
 		m.observe(max(rec.State.ClosedUpTo, rec.State.PromisedUpTo))
@@ -362,6 +368,7 @@ func (m *Machine) Tick(now time.Time) {
 		m.plan()
 	}
 	if !m.diskDown() {
+		m.sweepNextPage()
 		m.scanNextPage()
 		m.fill()
 	}
@@ -388,9 +395,17 @@ func (m *Machine) beginRound() {
 	if !m.diskDown() {
 		m.resumePulls()
 		m.sendCompares()
+		m.beginSweeps()
 		m.beginPurges()
 		m.scrub()
 	}
+}
+
+// BatchFull reports whether the caller should store the pending records before it gives more input.
+// A small write to a wide row rewrites all of it, so the size of the input does not bound their memory.
+func (m *Machine) BatchFull() bool {
+	const maxBatch = 8 << 20
+	return m.changedBytes >= maxBatch && !m.stalled
 }
 
 // Ready returns and clears the pending output.
@@ -405,13 +420,13 @@ func (m *Machine) Ready() Ready {
 		m.out.Records = append(m.out.Records, Record{Range: i, State: m.ranges[i].state})
 	}
 	out := m.out
-	m.dirty, m.out = nil, Ready{}
+	m.dirty, m.out, m.changedBytes = nil, Ready{}, 0
 	m.finished, m.lastFinished = nil, m.finished
 	out.Wake = m.nextRoundAt
 	if len(m.ops) > 0 || m.pulls > 0 || m.progressDue || m.lead.moving || slices.ContainsFunc(m.ranges, m.needsFill) {
 		out.Wake = m.now.Add(tickEvery)
 	}
-	if len(m.scans) > 0 && !m.unreadable {
+	if len(m.scans)+len(m.sweeps) > 0 && !m.unreadable {
 		out.Wake = m.now.Add(time.Millisecond)
 	}
 	return out

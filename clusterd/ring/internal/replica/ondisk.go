@@ -137,8 +137,14 @@ const (
 
 func (c *cache) put(pos string, e *ringpb.Entry) {
 	size := 2*len(pos) + len(e.Value) + rowBytes + stampBytes*len(e.History)
+	for _, t := range e.Tombstones {
+		size += len(t.From) + len(t.To) + versionBytes
+	}
 	for _, v := range e.Siblings.GetVersions() {
 		size += len(v.Value) + 8*len(v.Includes) + versionBytes
+		for _, w := range v.Recent {
+			size += len(w.Value) + versionBytes
+		}
 	}
 	if size > c.limit/8 {
 		c.drop(pos)

@@ -31,13 +31,13 @@ func TestBackwardOnDisk(t *testing.T) {
 	for i := range n {
 		e := &ringpb.Entry{Table: "t", Partition: []byte("p"), Key: fmt.Appendf(nil, "%04d", i), Value: []byte("old"), Time: 1}
 		if i%10 != 1 {
-			own.store(Record{Position: positionOf(e), Entry: e})
+			own.store(Record{Position: PositionOf(e), Entry: e})
 		}
 		switch i % 10 {
 		case 1, 2:
-			rows.set(positionOf(e), &ringpb.Entry{Table: e.Table, Partition: e.Partition, Key: e.Key, Value: []byte("new"), Time: 2})
+			rows.set(PositionOf(e), &ringpb.Entry{Table: e.Table, Partition: e.Partition, Key: e.Key, Value: []byte("new"), Time: 2})
 		case 3:
-			rows.set(positionOf(e), nil)
+			rows.set(PositionOf(e), nil)
 			continue
 		}
 		want++
@@ -45,7 +45,7 @@ func TestBackwardOnDisk(t *testing.T) {
 	got := 0
 	for last := "9"; to != ""; {
 		l := &listing{q: &ringpb.Read{Table: "t", Limit: 7, Reverse: true}, ReadReply: &ringpb.ReadReply{}}
-		r.listBack(l, from, to)
+		l.fill(r.requested(l.q, from, to))
 		for _, e := range l.Entries {
 			if key := string(e.Key); key >= last || (string(e.Value) == "new") != (key[3] == '1' || key[3] == '2') {
 				t.Errorf("%s=%s came after %s", key, e.Value, last)
@@ -65,12 +65,12 @@ func TestReadAgain(t *testing.T) {
 	own := newDisk()
 	d := &reader{disk: &own}
 	e := &ringpb.Entry{Table: "t", Key: []byte("k"), Time: 1}
-	own.store(Record{Position: positionOf(e), Entry: e})
+	own.store(Record{Position: PositionOf(e), Entry: e})
 	disk := &onDisk{disk: d, recent: cache{limit: 1 << 20}}
-	r := &keyRange{id: prefixOf(positionOf(e)) / (prefixes / Ranges), rangeCount: Ranges, state: &ringpb.State{}, rows: disk}
+	r := &keyRange{id: prefixOf(PositionOf(e)) / (prefixes / Ranges), rangeCount: Ranges, state: &ringpb.State{}, rows: disk}
 	for range 3 {
 		l := &listing{q: &ringpb.Read{Table: "t", Limit: 1}, ReadReply: &ringpb.ReadReply{}}
-		if r.list(l, positionOf(e), positionOf(e)+"\x00"); len(l.Entries) != 1 || l.Next != nil {
+		if l.fill(r.requested(l.q, PositionOf(e), PositionOf(e)+"\x00")); len(l.Entries) != 1 || l.Next != nil {
 			t.Errorf("got %v, want one entry", l.ReadReply)
 		}
 	}
@@ -108,7 +108,7 @@ func TestCacheBound(t *testing.T) {
 		for i := range 3000 {
 			e := fresh(i)
 			e.Table, e.Key = "t", append(e.Key, fmt.Sprint(i)...)
-			c.put(positionOf(e), e)
+			c.put(PositionOf(e), e)
 		}
 		if took := memoryUsed() - before; took > limit*5/4 {
 			t.Errorf("%s: %d KiB are in use, want %d at most", name, took>>10, limit>>10)

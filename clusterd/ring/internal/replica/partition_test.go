@@ -19,7 +19,7 @@ func partition(rows int) *stage {
 		p.step(func(time.Time) {
 			for i := range rows {
 				e := s.row(i)
-				p.m.merge(p.m.rangeOf(positionOf(e)), e)
+				p.m.merge(p.m.rangeOf(PositionOf(e)), e)
 			}
 		})
 	}
@@ -76,7 +76,7 @@ func TestLargePartitionIsRepaired(t *testing.T) {
 		p.step(func(time.Time) {
 			for i := first; i < rows; i += 1111 {
 				e := s.row(i)
-				p.m.set(s.rangeAt(p), positionOf(e), e, nil)
+				p.m.set(s.rangeAt(p), PositionOf(e), e, nil)
 			}
 		})
 	}
@@ -106,7 +106,7 @@ func singleStore(t *testing.T, rows int) (m *Machine, d *reader, step func(do fu
 	m = New(Config{Self: "a", Copies: 1, Expect: 1, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: 1})
 	for i := range rows {
 		e := singleStoreRow(i)
-		rec := Record{Position: positionOf(e), Entry: e}
+		rec := Record{Position: PositionOf(e), Entry: e}
 		own.store(rec)
 		if err := m.Load(rec); err != nil {
 			t.Fatal(err)
@@ -150,7 +150,7 @@ func TestLargePartitionIsScrubbedInSteps(t *testing.T) {
 	if damaged := scrub(); damaged > 0 || most > rows/2 {
 		t.Errorf("found damage %d times, and one step read %d entries; want none, and at most %d", damaged, most, rows/2)
 	}
-	d.entries.set(positionOf(singleStoreRow(rows-100)), nil)
+	d.entries.set(PositionOf(singleStoreRow(rows-100)), nil)
 	if damaged := scrub(); damaged != 1 {
 		t.Errorf("found damage %d times after the disk has lost a row, want once", damaged)
 	}
@@ -163,11 +163,11 @@ func TestLargePartitionIsVerifiedInSteps(t *testing.T) {
 	for _, lost := range []bool{false, true} {
 		m, d, step := singleStore(t, rows)
 		step(func() { m.Tick(began) })
-		r, first := m.ranges[0], positionOf(singleStoreRow(0))
+		r, first := m.ranges[0], PositionOf(singleStoreRow(0))
 		if lost {
-			d.entries.set(positionOf(singleStoreRow(rows-100)), nil)
+			d.entries.set(PositionOf(singleStoreRow(rows-100)), nil)
 		}
-		q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(prefixOf(first) / (prefixes / leaves)), To: []byte(positionOf(singleStoreRow(10)))}}}
+		q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(prefixOf(first) / (prefixes / leaves)), To: []byte(PositionOf(singleStoreRow(10)))}}}
 		var found *ringpb.FetchReply
 		for try := 0; try < 10 && found.GetLeaves() == 0 && !found.GetDamaged(); try++ {
 			n := step(func() {
@@ -211,17 +211,17 @@ func TestScrubPassesAPartitionThatIsCompared(t *testing.T) {
 	race.SkipPure(t)
 	m, d, step := singleStore(t, checkRows+100)
 	step(func() { m.Tick(began) })
-	r, leaf := m.ranges[0], prefixOf(positionOf(singleStoreRow(0)))/(prefixes/leaves)
+	r, leaf := m.ranges[0], prefixOf(PositionOf(singleStoreRow(0)))/(prefixes/leaves)
 	other := &ringpb.Entry{Table: "t", Time: began.UnixNano()}
-	for i := 0; other.Key == nil || prefixOf(positionOf(other))/(prefixes/leaves) == leaf; i++ {
+	for i := 0; other.Key == nil || prefixOf(PositionOf(other))/(prefixes/leaves) == leaf; i++ {
 		other.Key = fmt.Append(nil, i)
 	}
 	step(func() { m.merge(r, other) })
-	q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(leaf), To: []byte(positionOf(singleStoreRow(10)))}}}
+	q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(leaf), To: []byte(PositionOf(singleStoreRow(10)))}}}
 	damaged := 0
 	for i := 1; i <= 30; i++ {
 		if i == 10 {
-			d.entries.set(positionOf(other), nil)
+			d.entries.set(PositionOf(other), nil)
 		}
 		step(func() { m.Tick(began.Add(time.Duration(i) * time.Second)); damaged += m.out.Damaged })
 		for done := false; !done; m.local = nil {

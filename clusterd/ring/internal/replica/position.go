@@ -13,6 +13,8 @@ import (
 //
 //	TOKEN[0:2] TABLE 0 TOKEN[2:8] 0 KEY
 //	TOKEN[0:2] TABLE 0 TOKEN[2:8] 1 PARTITION 0 0 KEY   zero bytes of PARTITION are 0 1
+//	TOKEN[0:2] TABLE 0 TOKEN[2:8] 1 PARTITION 0         the header of a partition
+//	TOKEN[0:2] TABLE 0                                  a drop marker, at the start of its range
 //
 // So each range and leaf is contiguous. A table can be read in token order, and a partition in key
 // order.
@@ -56,13 +58,41 @@ func partitionStart(table string, partition []byte) []byte {
 	return append(b, 0, 0)
 }
 
-func positionOf(e *ringpb.Entry) string { return Position(e.Table, e.Partition, e.Key) }
+// PositionOf returns the position of an entry of any kind.
+func PositionOf(e *ringpb.Entry) string {
+	switch {
+	case e.Kind == ringpb.Kind_HEADER:
+		b := partitionStart(e.Table, e.Partition)
+		return string(b[:len(b)-1])
+	case e.Kind == ringpb.Kind_DROP && len(e.Key) == 2:
+		return string(e.Key) + e.Table + "\x00"
+	}
+	return Position(e.Table, e.Partition, e.Key)
+}
+
+// headerPositionOf returns the position of the header for a key's position. ok is false if that is
+// not inside a partition.
+func headerPositionOf(pos string) (header string, ok bool) {
+	const tokenRest = 6
+	_, rest, _ := strings.Cut(pos[2:], "\x00")
+	if len(rest) <= tokenRest || rest[tokenRest] != inPart {
+		return "", false
+	}
+	_, key, ok := strings.Cut(rest[tokenRest+1:], "\x00\x00")
+	return pos[:len(pos)-len(key)-1], ok
+}
+
+// RangeEnd returns the first position after the range that a position is in.
+func RangeEnd(pos string) string {
+	const width = prefixes / Ranges
+	return prefixStart((prefixOf(pos)/width + 1) * width)
+}
 
 // prefixOf returns the first 16 bits of a position's token.
 func prefixOf(pos string) int { return int(pos[0])<<8 | int(pos[1]) }
 
-// tableFrom returns the first position of a table that is not before another position.
-func tableFrom(pos, table string) string {
+// TableFrom returns the first position of a table that is not before another position.
+func TableFrom(pos, table string) string {
 	first := pos[:2] + table + "\x00"
 	if first >= pos || InTable(pos, table) {
 		return max(first, pos)

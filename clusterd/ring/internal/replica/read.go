@@ -19,6 +19,10 @@ func (m *Machine) handleReadReply(p *ringpb.Packet, l *ringpb.ReadReply) error {
 	if op == nil || op.Read == nil || op.replies[p.From] != nil {
 		return nil
 	}
+	if l.Dropped {
+		m.finishOp(op, Result{Err: ErrDropped})
+		return nil
+	}
 	for _, e := range l.Entries {
 		if !m.valid(op.r, e) {
 			return ErrMalformed
@@ -51,7 +55,7 @@ func (m *Machine) continueRead(p *ringpb.Packet, endsTransfer bool) {
 func (op *operation) addReply(from string, l *ringpb.ReadReply) {
 	a := &reply{read: l, rows: map[string]*ringpb.Entry{}}
 	for _, e := range l.Entries {
-		a.rows[positionOf(e)] = e
+		a.rows[PositionOf(e)] = e
 	}
 	op.replies[from] = a
 	delete(op.digests, from)
@@ -140,10 +144,11 @@ func (m *Machine) resolveRead(op *operation) {
 		return
 	}
 	best, next := op.mergeReplies()
+	headers := headersOf(best)
 	for _, a := range op.replies { // order: each by itself
 		a.missing = nil
 		for _, at := range best {
-			if sumOf(a.rows[at.pos]) != sumOf(at.entry) {
+			if !sameAfterSweep(headers[string(at.entry.Partition)], a.rows[at.pos], at.entry) {
 				a.missing = append(a.missing, at)
 			}
 		}
@@ -174,7 +179,7 @@ func (op *operation) mergeReplies() (best []row, next string) {
 		}
 	}
 	for pos, e := range newest { // order: sorted below
-		listed := next == "" || (pos < next) != op.Read.Reverse
+		listed := next == "" || (pos < next) != op.Read.Reverse || op.Read.Reverse && e.Kind == ringpb.Kind_HEADER
 		if listed && !op.isPurged(pos, e) {
 			best = append(best, row{pos, e})
 		}
@@ -202,8 +207,10 @@ func (op *operation) isPurged(pos string, e *ringpb.Entry) bool {
 // result omits deleted and expired entries. At the end of a range, Next points to the following one.
 func (m *Machine) result(op *operation, best []row, next string) Result {
 	res := Result{Next: next}
+	headers := headersOf(best)
 	for _, at := range best {
-		switch e := at.entry; {
+		switch e := applyHeader(headers[string(at.entry.Partition)], at.entry); {
+		case e.Kind != ringpb.Kind_VALUE && (e.Deleted || e.Expires != 0 && e.Expires <= m.wall()):
 		case e.Deleted:
 			res.DeletedAt = max(res.DeletedAt, e.Time)
 		case e.Expires != 0 && e.Expires <= m.wall() && !(op.WithExpired && e.Siblings != nil):
@@ -212,6 +219,7 @@ func (m *Machine) result(op *operation, best []row, next string) Result {
 			res.Entries = append(res.Entries, e)
 		}
 	}
+	res.Skipped = len(res.Entries) < len(best)
 	if end := op.r.leafStart(leaves); next == "" && !op.Read.Reverse && end < string(op.Read.To) && end != LastPosition {
 		res.Next = end
 	}

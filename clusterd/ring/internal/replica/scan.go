@@ -75,6 +75,8 @@ func (m *Machine) scanNextPage() {
 				page = append(page, row{pos, e})
 			} else if p.purpose == scanPurge {
 				p.scanned.notePurgeDue(e)
+			} else if part := writtenUpTo(e, p.upTo); part != nil {
+				page = append(page, row{pos, part})
 			}
 		}
 		if m.newlyDamaged(r) {
@@ -83,7 +85,7 @@ func (m *Machine) scanNextPage() {
 		for _, at := range page {
 			if p.counts() {
 				p.scanned.count(at.pos, at.entry, 1)
-			} else if e := at.entry; p.purpose == scanClear || e.Deleted || e.Expires != 0 && e.Expires <= p.now {
+			} else if e := at.entry; p.purpose == scanClear || purgeTime(e) != 0 && purgeTime(e) <= max(p.now, 1) {
 				m.set(r, at.pos, e, nil)
 			} else {
 				p.scanned.notePurgeDue(e)
@@ -100,6 +102,9 @@ func (m *Machine) scanNextPage() {
 func (m *Machine) finishScan(r *keyRange, p *scan) {
 	switch p.purpose {
 	case scanChecksum: // the scan stays: handlePurge needs its sum
+		if !r.sweptUpTo(p.upTo) {
+			return // the next round asks again
+		}
 		m.sendReply(p.request, r, &ringpb.Packet_PurgeVote{PurgeVote: &ringpb.PurgeVote{Time: p.upTo, Sum: p.scanned.sum, Now: m.wall()}})
 	case scanPurge:
 		r.purgeDue, r.scan = p.scanned.purgeDue, nil

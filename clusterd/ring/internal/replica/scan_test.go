@@ -23,8 +23,8 @@ func TestLargeRangeIsReadInPages(t *testing.T) {
 			if e.Deleted = i%2 == 1; !e.Deleted {
 				e.Value = value
 			}
-			own.store(Record{Position: positionOf(e), Entry: e})
-			if err := m.Load(Record{Position: positionOf(e), Entry: e}); err != nil {
+			own.store(Record{Position: PositionOf(e), Entry: e})
+			if err := m.Load(Record{Position: PositionOf(e), Entry: e}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -49,7 +49,7 @@ func TestLargeRangeIsReadInPages(t *testing.T) {
 			}
 		}
 		run("tombstones", c.rows/2, 0)
-		own.flipped[positionOf(singleStoreRow(0))] = true
+		own.flipped[PositionOf(singleStoreRow(0))] = true
 		run("damage", c.rows/2-1, 1)
 	}
 }
@@ -201,7 +201,7 @@ func TestDamageDuringARecount(t *testing.T) {
 	step(func() { m.Tick(began) })
 	r := m.ranges[0]
 	for _, i := range []int{0, 5, rows - 1} {
-		pos := positionOf(singleStoreRow(i))
+		pos := PositionOf(singleStoreRow(i))
 		d.flipped[pos] = true
 		step(func() { r.rows.get(pos); m.deliverLocal() })
 		step(func() { m.Tick(began) })

@@ -526,6 +526,9 @@ type call struct {
 	ballot   Ballot
 	alike    bool // after prepare: what was read stays without a write
 	then     func()
+
+	request *Request        // a Read or Write in place of key and value
+	entries []*ringpb.Entry // what was read
 }
 
 // history is what users did with each key.
@@ -547,7 +550,9 @@ func (w *world) ask(p *proc, c *call) {
 	c.by, c.begun = p, w.now
 	w.calls[id] = c
 	req := Request{ID: id, Level: c.level, Deadline: p.time().Add(2 * time.Second)}
-	if c.read {
+	if c.request != nil {
+		req.Read, req.Write = c.request.Read, c.request.Write
+	} else if c.read {
 		at := keyPosition(c.key)
 		req.Read = &ringpb.Read{Table: "t", From: []byte(at), To: []byte(at + "\x00"), Limit: 1}
 		req.Prepare = c.prepare
@@ -574,11 +579,11 @@ func (w *world) answered(res Result) {
 	c := w.calls[res.ID]
 	delete(w.calls, res.ID)
 	c.done, c.err, c.short, c.ballot, c.alike = true, res.Err, res.Shortfall, res.Ballot, res.Committed
-	if len(res.Entries) > 0 {
+	if c.entries = res.Entries; len(res.Entries) > 0 {
 		c.got = string(res.Entries[0].Value)
 	}
 	switch {
-	case errors.Is(res.Err, ErrDiskFull): // nobody may ever read it
+	case errors.Is(res.Err, ErrDiskFull) && c.request == nil: // nobody may ever read it
 		w.history[c.key] = slices.DeleteFunc(w.history[c.key], func(o *call) bool { return o == c })
 	case res.Err != nil:
 	case c.then != nil:

@@ -19,7 +19,7 @@ func TestTombstonesGoInSteps(t *testing.T) {
 	m := New(Config{Self: "a", Copies: 1, Expect: 1, GCGrace: 5 * time.Second, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: ranges})
 	for i := range rows {
 		e := &ringpb.Entry{Table: "t", Key: fmt.Append(nil, i), Time: began.UnixNano(), Deleted: i%10 == 0}
-		rec := Record{Position: positionOf(e), Entry: e}
+		rec := Record{Position: PositionOf(e), Entry: e}
 		own.store(rec)
 		if err := m.Load(rec); err != nil {
 			t.Fatal(err)
@@ -55,8 +55,8 @@ func TestTombstonesOfALongScan(t *testing.T) {
 			p.crash()
 			for i, n := 0, 0; n < 6000; i++ {
 				e := &ringpb.Entry{Table: "t", Key: fmt.Append(nil, i), Time: began.UnixNano(), Deleted: n%100 == 0}
-				if prefixOf(positionOf(e)) < ranges*prefixes/simRanges {
-					p.disk.store(Record{Position: positionOf(e), Entry: e})
+				if prefixOf(PositionOf(e)) < ranges*prefixes/simRanges {
+					p.disk.store(Record{Position: PositionOf(e), Entry: e})
 					n++
 				}
 			}

@@ -21,6 +21,63 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Kind says how entries are merged. All kinds but VALUE need protocol version 3. For them, deleted
+// means that the entry has no value, and expires is the earliest time at which it may be purged.
+type Kind int32
+
+const (
+	Kind_VALUE    Kind = 0 // written by Put, Delete or Change
+	Kind_ROW      Kind = 1 // value is a wide row
+	Kind_HEADER   Kind = 2 // the range tombstones of a partition
+	Kind_DROP     Kind = 3 // the table is dropped in the range that starts at key
+	Kind_MUTATION Kind = 4 // only in a Write: rows and range tombstones of one partition
+)
+
+// Enum value maps for Kind.
+var (
+	Kind_name = map[int32]string{
+		0: "VALUE",
+		1: "ROW",
+		2: "HEADER",
+		3: "DROP",
+		4: "MUTATION",
+	}
+	Kind_value = map[string]int32{
+		"VALUE":    0,
+		"ROW":      1,
+		"HEADER":   2,
+		"DROP":     3,
+		"MUTATION": 4,
+	}
+)
+
+func (x Kind) Enum() *Kind {
+	p := new(Kind)
+	*p = x
+	return p
+}
+
+func (x Kind) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Kind) Descriptor() protoreflect.EnumDescriptor {
+	return file_pando_ring_ring_proto_enumTypes[0].Descriptor()
+}
+
+func (Kind) Type() protoreflect.EnumType {
+	return &file_pando_ring_ring_proto_enumTypes[0]
+}
+
+func (x Kind) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Kind.Descriptor instead.
+func (Kind) EnumDescriptor() ([]byte, []int) {
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{0}
+}
+
 // Purpose says why the sender compares. Only REPAIR needs no reply if the sums are equal.
 type Purpose int32
 
@@ -58,11 +115,11 @@ func (x Purpose) String() string {
 }
 
 func (Purpose) Descriptor() protoreflect.EnumDescriptor {
-	return file_pando_ring_ring_proto_enumTypes[0].Descriptor()
+	return file_pando_ring_ring_proto_enumTypes[1].Descriptor()
 }
 
 func (Purpose) Type() protoreflect.EnumType {
-	return &file_pando_ring_ring_proto_enumTypes[0]
+	return &file_pando_ring_ring_proto_enumTypes[1]
 }
 
 func (x Purpose) Number() protoreflect.EnumNumber {
@@ -71,7 +128,7 @@ func (x Purpose) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Purpose.Descriptor instead.
 func (Purpose) EnumDescriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{0}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{1}
 }
 
 // Entry is a value of a table, or the tombstone of one.
@@ -88,6 +145,9 @@ type Entry struct {
 	WrittenAt     int64                  `protobuf:"fixed64,9,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"` // the clock's time at the write, if time is not from that clock; else 0
 	Siblings      *Siblings              `protobuf:"bytes,10,opt,name=siblings,proto3" json:"siblings,omitempty"`                     // replaces value in a merging table
 	History       []*Stamp               `protobuf:"bytes,11,rep,name=history,proto3" json:"history,omitempty"`                       // the ballot of the last conditional write of each recent coordinator
+	Kind          Kind                   `protobuf:"varint,12,opt,name=kind,proto3,enum=pando.ring.v1.Kind" json:"kind,omitempty"`
+	Tombstones    []*RangeTombstone      `protobuf:"bytes,13,rep,name=tombstones,proto3" json:"tombstones,omitempty"` // of a HEADER or MUTATION
+	Rows          []*Entry               `protobuf:"bytes,14,rep,name=rows,proto3" json:"rows,omitempty"`             // of a MUTATION: keys and values only, sorted by key
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -199,6 +259,104 @@ func (x *Entry) GetHistory() []*Stamp {
 	return nil
 }
 
+func (x *Entry) GetKind() Kind {
+	if x != nil {
+		return x.Kind
+	}
+	return Kind_VALUE
+}
+
+func (x *Entry) GetTombstones() []*RangeTombstone {
+	if x != nil {
+		return x.Tombstones
+	}
+	return nil
+}
+
+func (x *Entry) GetRows() []*Entry {
+	if x != nil {
+		return x.Rows
+	}
+	return nil
+}
+
+// RangeTombstone deletes the cells of the keys [from, to) up to a timestamp.
+type RangeTombstone struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          []byte                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	To            []byte                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`                                  // empty = the end of the partition
+	Timestamp     int64                  `protobuf:"zigzag64,3,opt,name=timestamp,proto3" json:"timestamp,omitempty"`                 // as in a cell
+	WrittenAt     int64                  `protobuf:"fixed64,4,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"` // the stamp of its mutation
+	KeepUntil     int64                  `protobuf:"fixed64,5,opt,name=keep_until,json=keepUntil,proto3" json:"keep_until,omitempty"` // it is not purged earlier; nanoseconds since 1970
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RangeTombstone) Reset() {
+	*x = RangeTombstone{}
+	mi := &file_pando_ring_ring_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RangeTombstone) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RangeTombstone) ProtoMessage() {}
+
+func (x *RangeTombstone) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_ring_ring_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RangeTombstone.ProtoReflect.Descriptor instead.
+func (*RangeTombstone) Descriptor() ([]byte, []int) {
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *RangeTombstone) GetFrom() []byte {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
+func (x *RangeTombstone) GetTo() []byte {
+	if x != nil {
+		return x.To
+	}
+	return nil
+}
+
+func (x *RangeTombstone) GetTimestamp() int64 {
+	if x != nil {
+		return x.Timestamp
+	}
+	return 0
+}
+
+func (x *RangeTombstone) GetWrittenAt() int64 {
+	if x != nil {
+		return x.WrittenAt
+	}
+	return 0
+}
+
+func (x *RangeTombstone) GetKeepUntil() int64 {
+	if x != nil {
+		return x.KeepUntil
+	}
+	return 0
+}
+
 type Stamp struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Time          int64                  `protobuf:"fixed64,1,opt,name=time,proto3" json:"time,omitempty"`
@@ -209,7 +367,7 @@ type Stamp struct {
 
 func (x *Stamp) Reset() {
 	*x = Stamp{}
-	mi := &file_pando_ring_ring_proto_msgTypes[1]
+	mi := &file_pando_ring_ring_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -221,7 +379,7 @@ func (x *Stamp) String() string {
 func (*Stamp) ProtoMessage() {}
 
 func (x *Stamp) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[1]
+	mi := &file_pando_ring_ring_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -234,7 +392,7 @@ func (x *Stamp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stamp.ProtoReflect.Descriptor instead.
 func (*Stamp) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{1}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Stamp) GetTime() int64 {
@@ -263,7 +421,7 @@ type Siblings struct {
 
 func (x *Siblings) Reset() {
 	*x = Siblings{}
-	mi := &file_pando_ring_ring_proto_msgTypes[2]
+	mi := &file_pando_ring_ring_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -275,7 +433,7 @@ func (x *Siblings) String() string {
 func (*Siblings) ProtoMessage() {}
 
 func (x *Siblings) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[2]
+	mi := &file_pando_ring_ring_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -288,7 +446,7 @@ func (x *Siblings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Siblings.ProtoReflect.Descriptor instead.
 func (*Siblings) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{2}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Siblings) GetDeletedAt() int64 {
@@ -309,15 +467,18 @@ type Version struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"`
 	Value         []byte                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
-	Includes      []uint64               `protobuf:"fixed64,3,rep,packed,name=includes,proto3" json:"includes,omitempty"` // the ids of the versions that were merged into it
-	Expires       int64                  `protobuf:"fixed64,4,opt,name=expires,proto3" json:"expires,omitempty"`          // as in Entry; the entry expires with its last version
+	Includes      []uint64               `protobuf:"fixed64,3,rep,packed,name=includes,proto3" json:"includes,omitempty"`                // the ids of the versions that were merged into it
+	Expires       int64                  `protobuf:"fixed64,4,opt,name=expires,proto3" json:"expires,omitempty"`                         // as in Entry; the entry expires with its last version
+	Since         int64                  `protobuf:"fixed64,5,opt,name=since,proto3" json:"since,omitempty"`                             // the stamp of the oldest write in value; 0 = written before protocol version 3
+	Recent        []*Version             `protobuf:"bytes,6,rep,name=recent,proto3" json:"recent,omitempty"`                             // the newest writes in value, unmerged
+	KeepBefore    int64                  `protobuf:"fixed64,7,opt,name=keep_before,json=keepBefore,proto3" json:"keep_before,omitempty"` // an older deletion leaves the version whole, because recent lacks a later write
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_pando_ring_ring_proto_msgTypes[3]
+	mi := &file_pando_ring_ring_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -329,7 +490,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[3]
+	mi := &file_pando_ring_ring_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -342,7 +503,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{3}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Version) GetId() uint64 {
@@ -373,6 +534,27 @@ func (x *Version) GetExpires() int64 {
 	return 0
 }
 
+func (x *Version) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *Version) GetRecent() []*Version {
+	if x != nil {
+		return x.Recent
+	}
+	return nil
+}
+
+func (x *Version) GetKeepBefore() int64 {
+	if x != nil {
+		return x.KeepBefore
+	}
+	return 0
+}
+
 // Identity identifies a ring. It is chosen once, before any write is acknowledged.
 type Identity struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -388,7 +570,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_pando_ring_ring_proto_msgTypes[4]
+	mi := &file_pando_ring_ring_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -400,7 +582,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[4]
+	mi := &file_pando_ring_ring_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -413,7 +595,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{4}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Identity) GetId() uint64 {
@@ -471,7 +653,7 @@ type Copies struct {
 
 func (x *Copies) Reset() {
 	*x = Copies{}
-	mi := &file_pando_ring_ring_proto_msgTypes[5]
+	mi := &file_pando_ring_ring_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -483,7 +665,7 @@ func (x *Copies) String() string {
 func (*Copies) ProtoMessage() {}
 
 func (x *Copies) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[5]
+	mi := &file_pando_ring_ring_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -496,7 +678,7 @@ func (x *Copies) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Copies.ProtoReflect.Descriptor instead.
 func (*Copies) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{5}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Copies) GetPhase() uint64 {
@@ -537,7 +719,7 @@ type Ballot struct {
 
 func (x *Ballot) Reset() {
 	*x = Ballot{}
-	mi := &file_pando_ring_ring_proto_msgTypes[6]
+	mi := &file_pando_ring_ring_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -549,7 +731,7 @@ func (x *Ballot) String() string {
 func (*Ballot) ProtoMessage() {}
 
 func (x *Ballot) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[6]
+	mi := &file_pando_ring_ring_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -562,7 +744,7 @@ func (x *Ballot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ballot.ProtoReflect.Descriptor instead.
 func (*Ballot) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{6}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Ballot) GetCounter() uint64 {
@@ -597,7 +779,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_pando_ring_ring_proto_msgTypes[7]
+	mi := &file_pando_ring_ring_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -609,7 +791,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[7]
+	mi := &file_pando_ring_ring_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -622,7 +804,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{7}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *State) GetCopies() *Copies {
@@ -690,14 +872,15 @@ func (x *State) GetPromisedUpTo() int64 {
 
 // Packet is a message from one store to another.
 type Packet struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	From  string                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
-	To    string                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
-	Ring  uint64                 `protobuf:"fixed64,3,opt,name=ring,proto3" json:"ring,omitempty"` // the ring's id; 0 = the sender knows of none
-	Range uint32                 `protobuf:"varint,4,opt,name=range,proto3" json:"range,omitempty"`
-	Phase uint64                 `protobuf:"varint,5,opt,name=phase,proto3" json:"phase,omitempty"` // of the range, as the sender knows it
-	Id    uint64                 `protobuf:"fixed64,6,opt,name=id,proto3" json:"id,omitempty"`      // of the request
-	Round uint32                 `protobuf:"varint,7,opt,name=round,proto3" json:"round,omitempty"` // of the request
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	From    string                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	To      string                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
+	Ring    uint64                 `protobuf:"fixed64,3,opt,name=ring,proto3" json:"ring,omitempty"` // the ring's id; 0 = the sender knows of none
+	Range   uint32                 `protobuf:"varint,4,opt,name=range,proto3" json:"range,omitempty"`
+	Phase   uint64                 `protobuf:"varint,5,opt,name=phase,proto3" json:"phase,omitempty"`    // of the range, as the sender knows it
+	Id      uint64                 `protobuf:"fixed64,6,opt,name=id,proto3" json:"id,omitempty"`         // of the request
+	Round   uint32                 `protobuf:"varint,7,opt,name=round,proto3" json:"round,omitempty"`    // of the request
+	Bundled []*Packet              `protobuf:"bytes,8,rep,name=bundled,proto3" json:"bundled,omitempty"` // further packets for the same store
 	// Types that are valid to be assigned to Body:
 	//
 	//	*Packet_Handshake
@@ -729,7 +912,7 @@ type Packet struct {
 
 func (x *Packet) Reset() {
 	*x = Packet{}
-	mi := &file_pando_ring_ring_proto_msgTypes[8]
+	mi := &file_pando_ring_ring_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -741,7 +924,7 @@ func (x *Packet) String() string {
 func (*Packet) ProtoMessage() {}
 
 func (x *Packet) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[8]
+	mi := &file_pando_ring_ring_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -754,7 +937,7 @@ func (x *Packet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Packet.ProtoReflect.Descriptor instead.
 func (*Packet) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{8}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Packet) GetFrom() string {
@@ -804,6 +987,13 @@ func (x *Packet) GetRound() uint32 {
 		return x.Round
 	}
 	return 0
+}
+
+func (x *Packet) GetBundled() []*Packet {
+	if x != nil {
+		return x.Bundled
+	}
+	return nil
 }
 
 func (x *Packet) GetBody() isPacket_Body {
@@ -1159,7 +1349,7 @@ type Handshake struct {
 
 func (x *Handshake) Reset() {
 	*x = Handshake{}
-	mi := &file_pando_ring_ring_proto_msgTypes[9]
+	mi := &file_pando_ring_ring_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1171,7 +1361,7 @@ func (x *Handshake) String() string {
 func (*Handshake) ProtoMessage() {}
 
 func (x *Handshake) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[9]
+	mi := &file_pando_ring_ring_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1184,7 +1374,7 @@ func (x *Handshake) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handshake.ProtoReflect.Descriptor instead.
 func (*Handshake) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{9}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Handshake) GetView() uint64 {
@@ -1224,7 +1414,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_pando_ring_ring_proto_msgTypes[10]
+	mi := &file_pando_ring_ring_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1236,7 +1426,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[10]
+	mi := &file_pando_ring_ring_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1249,7 +1439,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{10}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Progress) GetPhases() []uint64 {
@@ -1310,7 +1500,7 @@ type Prepare struct {
 
 func (x *Prepare) Reset() {
 	*x = Prepare{}
-	mi := &file_pando_ring_ring_proto_msgTypes[11]
+	mi := &file_pando_ring_ring_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1322,7 +1512,7 @@ func (x *Prepare) String() string {
 func (*Prepare) ProtoMessage() {}
 
 func (x *Prepare) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[11]
+	mi := &file_pando_ring_ring_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1335,7 +1525,7 @@ func (x *Prepare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepare.ProtoReflect.Descriptor instead.
 func (*Prepare) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{11}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Prepare) GetBallot() *Ballot {
@@ -1356,7 +1546,7 @@ type Promise struct {
 
 func (x *Promise) Reset() {
 	*x = Promise{}
-	mi := &file_pando_ring_ring_proto_msgTypes[12]
+	mi := &file_pando_ring_ring_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1368,7 +1558,7 @@ func (x *Promise) String() string {
 func (*Promise) ProtoMessage() {}
 
 func (x *Promise) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[12]
+	mi := &file_pando_ring_ring_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1381,7 +1571,7 @@ func (x *Promise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promise.ProtoReflect.Descriptor instead.
 func (*Promise) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{12}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Promise) GetBallot() *Ballot {
@@ -1416,7 +1606,7 @@ type Accept struct {
 
 func (x *Accept) Reset() {
 	*x = Accept{}
-	mi := &file_pando_ring_ring_proto_msgTypes[13]
+	mi := &file_pando_ring_ring_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1428,7 +1618,7 @@ func (x *Accept) String() string {
 func (*Accept) ProtoMessage() {}
 
 func (x *Accept) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[13]
+	mi := &file_pando_ring_ring_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1441,7 +1631,7 @@ func (x *Accept) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accept.ProtoReflect.Descriptor instead.
 func (*Accept) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{13}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Accept) GetBallot() *Ballot {
@@ -1474,7 +1664,7 @@ type Accepted struct {
 
 func (x *Accepted) Reset() {
 	*x = Accepted{}
-	mi := &file_pando_ring_ring_proto_msgTypes[14]
+	mi := &file_pando_ring_ring_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1486,7 +1676,7 @@ func (x *Accepted) String() string {
 func (*Accepted) ProtoMessage() {}
 
 func (x *Accepted) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[14]
+	mi := &file_pando_ring_ring_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1499,7 +1689,7 @@ func (x *Accepted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accepted.ProtoReflect.Descriptor instead.
 func (*Accepted) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{14}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Accepted) GetBallot() *Ballot {
@@ -1519,7 +1709,7 @@ type Write struct {
 
 func (x *Write) Reset() {
 	*x = Write{}
-	mi := &file_pando_ring_ring_proto_msgTypes[15]
+	mi := &file_pando_ring_ring_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1531,7 +1721,7 @@ func (x *Write) String() string {
 func (*Write) ProtoMessage() {}
 
 func (x *Write) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[15]
+	mi := &file_pando_ring_ring_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1544,7 +1734,7 @@ func (x *Write) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Write.ProtoReflect.Descriptor instead.
 func (*Write) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{15}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Write) GetEntry() *Entry {
@@ -1568,13 +1758,15 @@ type WriteReply struct {
 	Refused       bool                   `protobuf:"varint,3,opt,name=refused,proto3" json:"refused,omitempty"`                       // the copy did not accept the entry
 	Clock         int64                  `protobuf:"fixed64,4,opt,name=clock,proto3" json:"clock,omitempty"`                          // the copy's hybrid logical clock
 	DeletedAt     int64                  `protobuf:"fixed64,5,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"` // the stamp of the newest deletion, which new siblings must follow
+	Dropped       bool                   `protobuf:"varint,6,opt,name=dropped,proto3" json:"dropped,omitempty"`                       // the table is dropped
+	TooLarge      string                 `protobuf:"bytes,7,opt,name=too_large,json=tooLarge,proto3" json:"too_large,omitempty"`      // the limit for which a mutation was not applied
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *WriteReply) Reset() {
 	*x = WriteReply{}
-	mi := &file_pando_ring_ring_proto_msgTypes[16]
+	mi := &file_pando_ring_ring_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1586,7 +1778,7 @@ func (x *WriteReply) String() string {
 func (*WriteReply) ProtoMessage() {}
 
 func (x *WriteReply) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[16]
+	mi := &file_pando_ring_ring_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1599,7 +1791,7 @@ func (x *WriteReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteReply.ProtoReflect.Descriptor instead.
 func (*WriteReply) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{16}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *WriteReply) GetTime() int64 {
@@ -1637,6 +1829,20 @@ func (x *WriteReply) GetDeletedAt() int64 {
 	return 0
 }
 
+func (x *WriteReply) GetDropped() bool {
+	if x != nil {
+		return x.Dropped
+	}
+	return false
+}
+
+func (x *WriteReply) GetTooLarge() string {
+	if x != nil {
+		return x.TooLarge
+	}
+	return ""
+}
+
 // Read asks for a table's entries between two positions of a range.
 type Read struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1647,13 +1853,15 @@ type Read struct {
 	Reverse       bool                   `protobuf:"varint,5,opt,name=reverse,proto3" json:"reverse,omitempty"`                   // descending order
 	Ballot        *Stamp                 `protobuf:"bytes,6,opt,name=ballot,proto3" json:"ballot,omitempty"`                      // Paxos prepare: the copy promises to refuse lower ballots
 	NoDigest      bool                   `protobuf:"varint,7,opt,name=no_digest,json=noDigest,proto3" json:"no_digest,omitempty"` // the reply must carry the entries, however large
+	MaxBytes      uint32                 `protobuf:"varint,8,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"` // the reply stays within this size, even if it then has no entry; 0 = the default
+	Keys          [][]byte               `protobuf:"bytes,9,rep,name=keys,proto3" json:"keys,omitempty"`                          // if any: only these keys of the partition, in the order of the reply
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_pando_ring_ring_proto_msgTypes[17]
+	mi := &file_pando_ring_ring_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1665,7 +1873,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[17]
+	mi := &file_pando_ring_ring_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1678,7 +1886,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{17}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Read) GetTable() string {
@@ -1730,6 +1938,20 @@ func (x *Read) GetNoDigest() bool {
 	return false
 }
 
+func (x *Read) GetMaxBytes() uint32 {
+	if x != nil {
+		return x.MaxBytes
+	}
+	return 0
+}
+
+func (x *Read) GetKeys() [][]byte {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
 type ReadReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Entries       []*Entry               `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"` // tombstones too
@@ -1740,13 +1962,14 @@ type ReadReply struct {
 	InProgress    bool                   `protobuf:"varint,6,opt,name=in_progress,json=inProgress,proto3" json:"in_progress,omitempty"` // an earlier ballot is above the entry, so its write may still take effect
 	Digest        uint64                 `protobuf:"fixed64,7,opt,name=digest,proto3" json:"digest,omitempty"`                          // replaces entries and next if the entries are large
 	Size          uint32                 `protobuf:"varint,8,opt,name=size,proto3" json:"size,omitempty"`                               // with digest: the bytes of those entries
+	Dropped       bool                   `protobuf:"varint,9,opt,name=dropped,proto3" json:"dropped,omitempty"`                         // the table is dropped
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReadReply) Reset() {
 	*x = ReadReply{}
-	mi := &file_pando_ring_ring_proto_msgTypes[18]
+	mi := &file_pando_ring_ring_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1758,7 +1981,7 @@ func (x *ReadReply) String() string {
 func (*ReadReply) ProtoMessage() {}
 
 func (x *ReadReply) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[18]
+	mi := &file_pando_ring_ring_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1771,7 +1994,7 @@ func (x *ReadReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadReply.ProtoReflect.Descriptor instead.
 func (*ReadReply) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{18}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ReadReply) GetEntries() []*Entry {
@@ -1830,6 +2053,13 @@ func (x *ReadReply) GetSize() uint32 {
 	return 0
 }
 
+func (x *ReadReply) GetDropped() bool {
+	if x != nil {
+		return x.Dropped
+	}
+	return false
+}
+
 // ReadRepair gives a stale copy the newer entries that a coordinator has read from others.
 type ReadRepair struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1841,7 +2071,7 @@ type ReadRepair struct {
 
 func (x *ReadRepair) Reset() {
 	*x = ReadRepair{}
-	mi := &file_pando_ring_ring_proto_msgTypes[19]
+	mi := &file_pando_ring_ring_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1853,7 +2083,7 @@ func (x *ReadRepair) String() string {
 func (*ReadRepair) ProtoMessage() {}
 
 func (x *ReadRepair) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[19]
+	mi := &file_pando_ring_ring_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1866,7 +2096,7 @@ func (x *ReadRepair) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRepair.ProtoReflect.Descriptor instead.
 func (*ReadRepair) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{19}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ReadRepair) GetEntries() []*Entry {
@@ -1892,7 +2122,7 @@ type ReadRepairAck struct {
 
 func (x *ReadRepairAck) Reset() {
 	*x = ReadRepairAck{}
-	mi := &file_pando_ring_ring_proto_msgTypes[20]
+	mi := &file_pando_ring_ring_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1904,7 +2134,7 @@ func (x *ReadRepairAck) String() string {
 func (*ReadRepairAck) ProtoMessage() {}
 
 func (x *ReadRepairAck) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[20]
+	mi := &file_pando_ring_ring_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1917,7 +2147,7 @@ func (x *ReadRepairAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRepairAck.ProtoReflect.Descriptor instead.
 func (*ReadRepairAck) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{20}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ReadRepairAck) GetSum() uint64 {
@@ -1940,7 +2170,7 @@ type Compare struct {
 
 func (x *Compare) Reset() {
 	*x = Compare{}
-	mi := &file_pando_ring_ring_proto_msgTypes[21]
+	mi := &file_pando_ring_ring_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1952,7 +2182,7 @@ func (x *Compare) String() string {
 func (*Compare) ProtoMessage() {}
 
 func (x *Compare) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[21]
+	mi := &file_pando_ring_ring_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1965,7 +2195,7 @@ func (x *Compare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Compare.ProtoReflect.Descriptor instead.
 func (*Compare) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{21}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Compare) GetRanges() []uint32 {
@@ -2010,7 +2240,7 @@ type Sums struct {
 
 func (x *Sums) Reset() {
 	*x = Sums{}
-	mi := &file_pando_ring_ring_proto_msgTypes[22]
+	mi := &file_pando_ring_ring_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2022,7 +2252,7 @@ func (x *Sums) String() string {
 func (*Sums) ProtoMessage() {}
 
 func (x *Sums) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[22]
+	mi := &file_pando_ring_ring_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2035,7 +2265,7 @@ func (x *Sums) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sums.ProtoReflect.Descriptor instead.
 func (*Sums) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{22}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Sums) GetLeaves() []uint64 {
@@ -2083,7 +2313,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_pando_ring_ring_proto_msgTypes[23]
+	mi := &file_pando_ring_ring_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2095,7 +2325,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[23]
+	mi := &file_pando_ring_ring_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2108,7 +2338,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{23}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Fetch) GetLeaves() []*Leaf {
@@ -2133,7 +2363,7 @@ type Leaf struct {
 
 func (x *Leaf) Reset() {
 	*x = Leaf{}
-	mi := &file_pando_ring_ring_proto_msgTypes[24]
+	mi := &file_pando_ring_ring_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2145,7 +2375,7 @@ func (x *Leaf) String() string {
 func (*Leaf) ProtoMessage() {}
 
 func (x *Leaf) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[24]
+	mi := &file_pando_ring_ring_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2158,7 +2388,7 @@ func (x *Leaf) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Leaf.ProtoReflect.Descriptor instead.
 func (*Leaf) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{24}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Leaf) GetLeaf() uint32 {
@@ -2222,7 +2452,7 @@ type FetchReply struct {
 
 func (x *FetchReply) Reset() {
 	*x = FetchReply{}
-	mi := &file_pando_ring_ring_proto_msgTypes[25]
+	mi := &file_pando_ring_ring_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2234,7 +2464,7 @@ func (x *FetchReply) String() string {
 func (*FetchReply) ProtoMessage() {}
 
 func (x *FetchReply) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[25]
+	mi := &file_pando_ring_ring_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2247,7 +2477,7 @@ func (x *FetchReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchReply.ProtoReflect.Descriptor instead.
 func (*FetchReply) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{25}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *FetchReply) GetEntries() []*Entry {
@@ -2287,7 +2517,7 @@ type HandOff struct {
 
 func (x *HandOff) Reset() {
 	*x = HandOff{}
-	mi := &file_pando_ring_ring_proto_msgTypes[26]
+	mi := &file_pando_ring_ring_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2299,7 +2529,7 @@ func (x *HandOff) String() string {
 func (*HandOff) ProtoMessage() {}
 
 func (x *HandOff) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[26]
+	mi := &file_pando_ring_ring_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2312,7 +2542,7 @@ func (x *HandOff) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandOff.ProtoReflect.Descriptor instead.
 func (*HandOff) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{26}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{27}
 }
 
 // HandOffAck confirms that a copy has pulled all data with this root hash.
@@ -2325,7 +2555,7 @@ type HandOffAck struct {
 
 func (x *HandOffAck) Reset() {
 	*x = HandOffAck{}
-	mi := &file_pando_ring_ring_proto_msgTypes[27]
+	mi := &file_pando_ring_ring_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2337,7 +2567,7 @@ func (x *HandOffAck) String() string {
 func (*HandOffAck) ProtoMessage() {}
 
 func (x *HandOffAck) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[27]
+	mi := &file_pando_ring_ring_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2350,7 +2580,7 @@ func (x *HandOffAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandOffAck.ProtoReflect.Descriptor instead.
 func (*HandOffAck) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{27}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *HandOffAck) GetSum() uint64 {
@@ -2370,7 +2600,7 @@ type PreparePurge struct {
 
 func (x *PreparePurge) Reset() {
 	*x = PreparePurge{}
-	mi := &file_pando_ring_ring_proto_msgTypes[28]
+	mi := &file_pando_ring_ring_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2382,7 +2612,7 @@ func (x *PreparePurge) String() string {
 func (*PreparePurge) ProtoMessage() {}
 
 func (x *PreparePurge) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[28]
+	mi := &file_pando_ring_ring_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2395,7 +2625,7 @@ func (x *PreparePurge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparePurge.ProtoReflect.Descriptor instead.
 func (*PreparePurge) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{28}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *PreparePurge) GetTime() int64 {
@@ -2416,7 +2646,7 @@ type PurgeVote struct {
 
 func (x *PurgeVote) Reset() {
 	*x = PurgeVote{}
-	mi := &file_pando_ring_ring_proto_msgTypes[29]
+	mi := &file_pando_ring_ring_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2428,7 +2658,7 @@ func (x *PurgeVote) String() string {
 func (*PurgeVote) ProtoMessage() {}
 
 func (x *PurgeVote) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[29]
+	mi := &file_pando_ring_ring_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2441,7 +2671,7 @@ func (x *PurgeVote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PurgeVote.ProtoReflect.Descriptor instead.
 func (*PurgeVote) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{29}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *PurgeVote) GetTime() int64 {
@@ -2477,7 +2707,7 @@ type Purge struct {
 
 func (x *Purge) Reset() {
 	*x = Purge{}
-	mi := &file_pando_ring_ring_proto_msgTypes[30]
+	mi := &file_pando_ring_ring_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2489,7 +2719,7 @@ func (x *Purge) String() string {
 func (*Purge) ProtoMessage() {}
 
 func (x *Purge) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_ring_ring_proto_msgTypes[30]
+	mi := &file_pando_ring_ring_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2502,7 +2732,7 @@ func (x *Purge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Purge.ProtoReflect.Descriptor instead.
 func (*Purge) Descriptor() ([]byte, []int) {
-	return file_pando_ring_ring_proto_rawDescGZIP(), []int{30}
+	return file_pando_ring_ring_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Purge) GetTime() int64 {
@@ -2530,7 +2760,7 @@ var File_pando_ring_ring_proto protoreflect.FileDescriptor
 
 const file_pando_ring_ring_proto_rawDesc = "" +
 	"\n" +
-	"\x15pando/ring/ring.proto\x12\rpando.ring.v1\"\xc3\x02\n" +
+	"\x15pando/ring/ring.proto\x12\rpando.ring.v1\"\xd5\x03\n" +
 	"\x05Entry\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x14\n" +
@@ -2544,19 +2774,36 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"written_at\x18\t \x01(\x10R\twrittenAt\x123\n" +
 	"\bsiblings\x18\n" +
 	" \x01(\v2\x17.pando.ring.v1.SiblingsR\bsiblings\x12.\n" +
-	"\ahistory\x18\v \x03(\v2\x14.pando.ring.v1.StampR\ahistory\"/\n" +
+	"\ahistory\x18\v \x03(\v2\x14.pando.ring.v1.StampR\ahistory\x12'\n" +
+	"\x04kind\x18\f \x01(\x0e2\x13.pando.ring.v1.KindR\x04kind\x12=\n" +
+	"\n" +
+	"tombstones\x18\r \x03(\v2\x1d.pando.ring.v1.RangeTombstoneR\n" +
+	"tombstones\x12(\n" +
+	"\x04rows\x18\x0e \x03(\v2\x14.pando.ring.v1.EntryR\x04rows\"\x90\x01\n" +
+	"\x0eRangeTombstone\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\fR\x04from\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\fR\x02to\x12\x1c\n" +
+	"\ttimestamp\x18\x03 \x01(\x12R\ttimestamp\x12\x1d\n" +
+	"\n" +
+	"written_at\x18\x04 \x01(\x10R\twrittenAt\x12\x1d\n" +
+	"\n" +
+	"keep_until\x18\x05 \x01(\x10R\tkeepUntil\"/\n" +
 	"\x05Stamp\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x10R\x04time\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\x06R\x04node\"]\n" +
 	"\bSiblings\x12\x1d\n" +
 	"\n" +
 	"deleted_at\x18\x01 \x01(\x10R\tdeletedAt\x122\n" +
-	"\bversions\x18\x02 \x03(\v2\x16.pando.ring.v1.VersionR\bversions\"e\n" +
+	"\bversions\x18\x02 \x03(\v2\x16.pando.ring.v1.VersionR\bversions\"\xcc\x01\n" +
 	"\aVersion\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\x12\x1a\n" +
 	"\bincludes\x18\x03 \x03(\x06R\bincludes\x12\x18\n" +
-	"\aexpires\x18\x04 \x01(\x10R\aexpires\"\x92\x01\n" +
+	"\aexpires\x18\x04 \x01(\x10R\aexpires\x12\x14\n" +
+	"\x05since\x18\x05 \x01(\x10R\x05since\x12.\n" +
+	"\x06recent\x18\x06 \x03(\v2\x16.pando.ring.v1.VersionR\x06recent\x12\x1f\n" +
+	"\vkeep_before\x18\a \x01(\x10R\n" +
+	"keepBefore\"\x92\x01\n" +
 	"\bIdentity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04view\x18\x02 \x01(\x04R\x04view\x12\x16\n" +
@@ -2582,8 +2829,7 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"closedUpTo\x12#\n" +
 	"\rlow_watermark\x18\a \x01(\x10R\flowWatermark\x12\x18\n" +
 	"\adamaged\x18\b \x01(\bR\adamaged\x12$\n" +
-	"\x0epromised_up_to\x18\t \x01(\x10R\fpromisedUpTo\"\xd0\n" +
-	"\n" +
+	"\x0epromised_up_to\x18\t \x01(\x10R\fpromisedUpTo\"\x81\v\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\tR\x02to\x12\x12\n" +
@@ -2591,7 +2837,8 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x05range\x18\x04 \x01(\rR\x05range\x12\x14\n" +
 	"\x05phase\x18\x05 \x01(\x04R\x05phase\x12\x0e\n" +
 	"\x02id\x18\x06 \x01(\x06R\x02id\x12\x14\n" +
-	"\x05round\x18\a \x01(\rR\x05round\x128\n" +
+	"\x05round\x18\a \x01(\rR\x05round\x12/\n" +
+	"\abundled\x18\b \x03(\v2\x15.pando.ring.v1.PacketR\abundled\x128\n" +
 	"\thandshake\x18\n" +
 	" \x01(\v2\x18.pando.ring.v1.HandshakeH\x00R\thandshake\x125\n" +
 	"\bprogress\x18\v \x01(\v2\x17.pando.ring.v1.ProgressH\x00R\bprogress\x12/\n" +
@@ -2648,7 +2895,7 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x06ballot\x18\x01 \x01(\v2\x15.pando.ring.v1.BallotR\x06ballot\"U\n" +
 	"\x05Write\x12*\n" +
 	"\x05entry\x18\x01 \x01(\v2\x14.pando.ring.v1.EntryR\x05entry\x12 \n" +
-	"\vconditional\x18\x02 \x01(\bR\vconditional\"\x83\x01\n" +
+	"\vconditional\x18\x02 \x01(\bR\vconditional\"\xba\x01\n" +
 	"\n" +
 	"WriteReply\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x10R\x04time\x12\x12\n" +
@@ -2656,7 +2903,9 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\arefused\x18\x03 \x01(\bR\arefused\x12\x14\n" +
 	"\x05clock\x18\x04 \x01(\x10R\x05clock\x12\x1d\n" +
 	"\n" +
-	"deleted_at\x18\x05 \x01(\x10R\tdeletedAt\"\xbb\x01\n" +
+	"deleted_at\x18\x05 \x01(\x10R\tdeletedAt\x12\x18\n" +
+	"\adropped\x18\x06 \x01(\bR\adropped\x12\x1b\n" +
+	"\ttoo_large\x18\a \x01(\tR\btooLarge\"\xec\x01\n" +
 	"\x04Read\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12\x0e\n" +
@@ -2664,7 +2913,9 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x18\n" +
 	"\areverse\x18\x05 \x01(\bR\areverse\x12,\n" +
 	"\x06ballot\x18\x06 \x01(\v2\x14.pando.ring.v1.StampR\x06ballot\x12\x1b\n" +
-	"\tno_digest\x18\a \x01(\bR\bnoDigest\"\xf1\x01\n" +
+	"\tno_digest\x18\a \x01(\bR\bnoDigest\x12\x1b\n" +
+	"\tmax_bytes\x18\b \x01(\rR\bmaxBytes\x12\x12\n" +
+	"\x04keys\x18\t \x03(\fR\x04keys\"\x8b\x02\n" +
 	"\tReadReply\x12.\n" +
 	"\aentries\x18\x01 \x03(\v2\x14.pando.ring.v1.EntryR\aentries\x12\x12\n" +
 	"\x04next\x18\x02 \x01(\fR\x04next\x12#\n" +
@@ -2674,7 +2925,8 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\vin_progress\x18\x06 \x01(\bR\n" +
 	"inProgress\x12\x16\n" +
 	"\x06digest\x18\a \x01(\x06R\x06digest\x12\x12\n" +
-	"\x04size\x18\b \x01(\rR\x04size\"N\n" +
+	"\x04size\x18\b \x01(\rR\x04size\x12\x18\n" +
+	"\adropped\x18\t \x01(\bR\adropped\"N\n" +
 	"\n" +
 	"ReadRepair\x12.\n" +
 	"\aentries\x18\x01 \x03(\v2\x14.pando.ring.v1.EntryR\aentries\x12\x10\n" +
@@ -2722,7 +2974,14 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x05Purge\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x10R\x04time\x12\x10\n" +
 	"\x03sum\x18\x02 \x01(\x06R\x03sum\x12\x10\n" +
-	"\x03now\x18\x03 \x01(\x10R\x03now*9\n" +
+	"\x03now\x18\x03 \x01(\x10R\x03now*>\n" +
+	"\x04Kind\x12\t\n" +
+	"\x05VALUE\x10\x00\x12\a\n" +
+	"\x03ROW\x10\x01\x12\n" +
+	"\n" +
+	"\x06HEADER\x10\x02\x12\b\n" +
+	"\x04DROP\x10\x03\x12\f\n" +
+	"\bMUTATION\x10\x04*9\n" +
 	"\aPurpose\x12\n" +
 	"\n" +
 	"\x06REPAIR\x10\x00\x12\f\n" +
@@ -2743,92 +3002,99 @@ func file_pando_ring_ring_proto_rawDescGZIP() []byte {
 	return file_pando_ring_ring_proto_rawDescData
 }
 
-var file_pando_ring_ring_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_pando_ring_ring_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
+var file_pando_ring_ring_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_pando_ring_ring_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
 var file_pando_ring_ring_proto_goTypes = []any{
-	(Purpose)(0),          // 0: pando.ring.v1.Purpose
-	(*Entry)(nil),         // 1: pando.ring.v1.Entry
-	(*Stamp)(nil),         // 2: pando.ring.v1.Stamp
-	(*Siblings)(nil),      // 3: pando.ring.v1.Siblings
-	(*Version)(nil),       // 4: pando.ring.v1.Version
-	(*Identity)(nil),      // 5: pando.ring.v1.Identity
-	(*Copies)(nil),        // 6: pando.ring.v1.Copies
-	(*Ballot)(nil),        // 7: pando.ring.v1.Ballot
-	(*State)(nil),         // 8: pando.ring.v1.State
-	(*Packet)(nil),        // 9: pando.ring.v1.Packet
-	(*Handshake)(nil),     // 10: pando.ring.v1.Handshake
-	(*Progress)(nil),      // 11: pando.ring.v1.Progress
-	(*Prepare)(nil),       // 12: pando.ring.v1.Prepare
-	(*Promise)(nil),       // 13: pando.ring.v1.Promise
-	(*Accept)(nil),        // 14: pando.ring.v1.Accept
-	(*Accepted)(nil),      // 15: pando.ring.v1.Accepted
-	(*Write)(nil),         // 16: pando.ring.v1.Write
-	(*WriteReply)(nil),    // 17: pando.ring.v1.WriteReply
-	(*Read)(nil),          // 18: pando.ring.v1.Read
-	(*ReadReply)(nil),     // 19: pando.ring.v1.ReadReply
-	(*ReadRepair)(nil),    // 20: pando.ring.v1.ReadRepair
-	(*ReadRepairAck)(nil), // 21: pando.ring.v1.ReadRepairAck
-	(*Compare)(nil),       // 22: pando.ring.v1.Compare
-	(*Sums)(nil),          // 23: pando.ring.v1.Sums
-	(*Fetch)(nil),         // 24: pando.ring.v1.Fetch
-	(*Leaf)(nil),          // 25: pando.ring.v1.Leaf
-	(*FetchReply)(nil),    // 26: pando.ring.v1.FetchReply
-	(*HandOff)(nil),       // 27: pando.ring.v1.HandOff
-	(*HandOffAck)(nil),    // 28: pando.ring.v1.HandOffAck
-	(*PreparePurge)(nil),  // 29: pando.ring.v1.PreparePurge
-	(*PurgeVote)(nil),     // 30: pando.ring.v1.PurgeVote
-	(*Purge)(nil),         // 31: pando.ring.v1.Purge
+	(Kind)(0),              // 0: pando.ring.v1.Kind
+	(Purpose)(0),           // 1: pando.ring.v1.Purpose
+	(*Entry)(nil),          // 2: pando.ring.v1.Entry
+	(*RangeTombstone)(nil), // 3: pando.ring.v1.RangeTombstone
+	(*Stamp)(nil),          // 4: pando.ring.v1.Stamp
+	(*Siblings)(nil),       // 5: pando.ring.v1.Siblings
+	(*Version)(nil),        // 6: pando.ring.v1.Version
+	(*Identity)(nil),       // 7: pando.ring.v1.Identity
+	(*Copies)(nil),         // 8: pando.ring.v1.Copies
+	(*Ballot)(nil),         // 9: pando.ring.v1.Ballot
+	(*State)(nil),          // 10: pando.ring.v1.State
+	(*Packet)(nil),         // 11: pando.ring.v1.Packet
+	(*Handshake)(nil),      // 12: pando.ring.v1.Handshake
+	(*Progress)(nil),       // 13: pando.ring.v1.Progress
+	(*Prepare)(nil),        // 14: pando.ring.v1.Prepare
+	(*Promise)(nil),        // 15: pando.ring.v1.Promise
+	(*Accept)(nil),         // 16: pando.ring.v1.Accept
+	(*Accepted)(nil),       // 17: pando.ring.v1.Accepted
+	(*Write)(nil),          // 18: pando.ring.v1.Write
+	(*WriteReply)(nil),     // 19: pando.ring.v1.WriteReply
+	(*Read)(nil),           // 20: pando.ring.v1.Read
+	(*ReadReply)(nil),      // 21: pando.ring.v1.ReadReply
+	(*ReadRepair)(nil),     // 22: pando.ring.v1.ReadRepair
+	(*ReadRepairAck)(nil),  // 23: pando.ring.v1.ReadRepairAck
+	(*Compare)(nil),        // 24: pando.ring.v1.Compare
+	(*Sums)(nil),           // 25: pando.ring.v1.Sums
+	(*Fetch)(nil),          // 26: pando.ring.v1.Fetch
+	(*Leaf)(nil),           // 27: pando.ring.v1.Leaf
+	(*FetchReply)(nil),     // 28: pando.ring.v1.FetchReply
+	(*HandOff)(nil),        // 29: pando.ring.v1.HandOff
+	(*HandOffAck)(nil),     // 30: pando.ring.v1.HandOffAck
+	(*PreparePurge)(nil),   // 31: pando.ring.v1.PreparePurge
+	(*PurgeVote)(nil),      // 32: pando.ring.v1.PurgeVote
+	(*Purge)(nil),          // 33: pando.ring.v1.Purge
 }
 var file_pando_ring_ring_proto_depIdxs = []int32{
-	3,  // 0: pando.ring.v1.Entry.siblings:type_name -> pando.ring.v1.Siblings
-	2,  // 1: pando.ring.v1.Entry.history:type_name -> pando.ring.v1.Stamp
-	4,  // 2: pando.ring.v1.Siblings.versions:type_name -> pando.ring.v1.Version
-	6,  // 3: pando.ring.v1.State.copies:type_name -> pando.ring.v1.Copies
-	7,  // 4: pando.ring.v1.State.promised:type_name -> pando.ring.v1.Ballot
-	7,  // 5: pando.ring.v1.State.accepted:type_name -> pando.ring.v1.Ballot
-	6,  // 6: pando.ring.v1.State.proposal:type_name -> pando.ring.v1.Copies
-	10, // 7: pando.ring.v1.Packet.handshake:type_name -> pando.ring.v1.Handshake
-	11, // 8: pando.ring.v1.Packet.progress:type_name -> pando.ring.v1.Progress
-	6,  // 9: pando.ring.v1.Packet.copies:type_name -> pando.ring.v1.Copies
-	12, // 10: pando.ring.v1.Packet.prepare:type_name -> pando.ring.v1.Prepare
-	13, // 11: pando.ring.v1.Packet.promise:type_name -> pando.ring.v1.Promise
-	14, // 12: pando.ring.v1.Packet.accept:type_name -> pando.ring.v1.Accept
-	15, // 13: pando.ring.v1.Packet.accepted:type_name -> pando.ring.v1.Accepted
-	16, // 14: pando.ring.v1.Packet.write:type_name -> pando.ring.v1.Write
-	17, // 15: pando.ring.v1.Packet.write_reply:type_name -> pando.ring.v1.WriteReply
-	18, // 16: pando.ring.v1.Packet.read:type_name -> pando.ring.v1.Read
-	19, // 17: pando.ring.v1.Packet.read_reply:type_name -> pando.ring.v1.ReadReply
-	20, // 18: pando.ring.v1.Packet.read_repair:type_name -> pando.ring.v1.ReadRepair
-	21, // 19: pando.ring.v1.Packet.read_repair_ack:type_name -> pando.ring.v1.ReadRepairAck
-	22, // 20: pando.ring.v1.Packet.compare:type_name -> pando.ring.v1.Compare
-	23, // 21: pando.ring.v1.Packet.sums:type_name -> pando.ring.v1.Sums
-	24, // 22: pando.ring.v1.Packet.fetch:type_name -> pando.ring.v1.Fetch
-	26, // 23: pando.ring.v1.Packet.fetch_reply:type_name -> pando.ring.v1.FetchReply
-	27, // 24: pando.ring.v1.Packet.hand_off:type_name -> pando.ring.v1.HandOff
-	28, // 25: pando.ring.v1.Packet.hand_off_ack:type_name -> pando.ring.v1.HandOffAck
-	29, // 26: pando.ring.v1.Packet.prepare_purge:type_name -> pando.ring.v1.PreparePurge
-	30, // 27: pando.ring.v1.Packet.purge_vote:type_name -> pando.ring.v1.PurgeVote
-	31, // 28: pando.ring.v1.Packet.purge:type_name -> pando.ring.v1.Purge
-	5,  // 29: pando.ring.v1.Handshake.identity:type_name -> pando.ring.v1.Identity
-	7,  // 30: pando.ring.v1.Prepare.ballot:type_name -> pando.ring.v1.Ballot
-	7,  // 31: pando.ring.v1.Promise.ballot:type_name -> pando.ring.v1.Ballot
-	7,  // 32: pando.ring.v1.Promise.accepted:type_name -> pando.ring.v1.Ballot
-	6,  // 33: pando.ring.v1.Promise.proposal:type_name -> pando.ring.v1.Copies
-	7,  // 34: pando.ring.v1.Accept.ballot:type_name -> pando.ring.v1.Ballot
-	6,  // 35: pando.ring.v1.Accept.proposal:type_name -> pando.ring.v1.Copies
-	7,  // 36: pando.ring.v1.Accepted.ballot:type_name -> pando.ring.v1.Ballot
-	1,  // 37: pando.ring.v1.Write.entry:type_name -> pando.ring.v1.Entry
-	2,  // 38: pando.ring.v1.Read.ballot:type_name -> pando.ring.v1.Stamp
-	1,  // 39: pando.ring.v1.ReadReply.entries:type_name -> pando.ring.v1.Entry
-	1,  // 40: pando.ring.v1.ReadRepair.entries:type_name -> pando.ring.v1.Entry
-	0,  // 41: pando.ring.v1.Compare.purpose:type_name -> pando.ring.v1.Purpose
-	25, // 42: pando.ring.v1.Fetch.leaves:type_name -> pando.ring.v1.Leaf
-	1,  // 43: pando.ring.v1.FetchReply.entries:type_name -> pando.ring.v1.Entry
-	44, // [44:44] is the sub-list for method output_type
-	44, // [44:44] is the sub-list for method input_type
-	44, // [44:44] is the sub-list for extension type_name
-	44, // [44:44] is the sub-list for extension extendee
-	0,  // [0:44] is the sub-list for field type_name
+	5,  // 0: pando.ring.v1.Entry.siblings:type_name -> pando.ring.v1.Siblings
+	4,  // 1: pando.ring.v1.Entry.history:type_name -> pando.ring.v1.Stamp
+	0,  // 2: pando.ring.v1.Entry.kind:type_name -> pando.ring.v1.Kind
+	3,  // 3: pando.ring.v1.Entry.tombstones:type_name -> pando.ring.v1.RangeTombstone
+	2,  // 4: pando.ring.v1.Entry.rows:type_name -> pando.ring.v1.Entry
+	6,  // 5: pando.ring.v1.Siblings.versions:type_name -> pando.ring.v1.Version
+	6,  // 6: pando.ring.v1.Version.recent:type_name -> pando.ring.v1.Version
+	8,  // 7: pando.ring.v1.State.copies:type_name -> pando.ring.v1.Copies
+	9,  // 8: pando.ring.v1.State.promised:type_name -> pando.ring.v1.Ballot
+	9,  // 9: pando.ring.v1.State.accepted:type_name -> pando.ring.v1.Ballot
+	8,  // 10: pando.ring.v1.State.proposal:type_name -> pando.ring.v1.Copies
+	11, // 11: pando.ring.v1.Packet.bundled:type_name -> pando.ring.v1.Packet
+	12, // 12: pando.ring.v1.Packet.handshake:type_name -> pando.ring.v1.Handshake
+	13, // 13: pando.ring.v1.Packet.progress:type_name -> pando.ring.v1.Progress
+	8,  // 14: pando.ring.v1.Packet.copies:type_name -> pando.ring.v1.Copies
+	14, // 15: pando.ring.v1.Packet.prepare:type_name -> pando.ring.v1.Prepare
+	15, // 16: pando.ring.v1.Packet.promise:type_name -> pando.ring.v1.Promise
+	16, // 17: pando.ring.v1.Packet.accept:type_name -> pando.ring.v1.Accept
+	17, // 18: pando.ring.v1.Packet.accepted:type_name -> pando.ring.v1.Accepted
+	18, // 19: pando.ring.v1.Packet.write:type_name -> pando.ring.v1.Write
+	19, // 20: pando.ring.v1.Packet.write_reply:type_name -> pando.ring.v1.WriteReply
+	20, // 21: pando.ring.v1.Packet.read:type_name -> pando.ring.v1.Read
+	21, // 22: pando.ring.v1.Packet.read_reply:type_name -> pando.ring.v1.ReadReply
+	22, // 23: pando.ring.v1.Packet.read_repair:type_name -> pando.ring.v1.ReadRepair
+	23, // 24: pando.ring.v1.Packet.read_repair_ack:type_name -> pando.ring.v1.ReadRepairAck
+	24, // 25: pando.ring.v1.Packet.compare:type_name -> pando.ring.v1.Compare
+	25, // 26: pando.ring.v1.Packet.sums:type_name -> pando.ring.v1.Sums
+	26, // 27: pando.ring.v1.Packet.fetch:type_name -> pando.ring.v1.Fetch
+	28, // 28: pando.ring.v1.Packet.fetch_reply:type_name -> pando.ring.v1.FetchReply
+	29, // 29: pando.ring.v1.Packet.hand_off:type_name -> pando.ring.v1.HandOff
+	30, // 30: pando.ring.v1.Packet.hand_off_ack:type_name -> pando.ring.v1.HandOffAck
+	31, // 31: pando.ring.v1.Packet.prepare_purge:type_name -> pando.ring.v1.PreparePurge
+	32, // 32: pando.ring.v1.Packet.purge_vote:type_name -> pando.ring.v1.PurgeVote
+	33, // 33: pando.ring.v1.Packet.purge:type_name -> pando.ring.v1.Purge
+	7,  // 34: pando.ring.v1.Handshake.identity:type_name -> pando.ring.v1.Identity
+	9,  // 35: pando.ring.v1.Prepare.ballot:type_name -> pando.ring.v1.Ballot
+	9,  // 36: pando.ring.v1.Promise.ballot:type_name -> pando.ring.v1.Ballot
+	9,  // 37: pando.ring.v1.Promise.accepted:type_name -> pando.ring.v1.Ballot
+	8,  // 38: pando.ring.v1.Promise.proposal:type_name -> pando.ring.v1.Copies
+	9,  // 39: pando.ring.v1.Accept.ballot:type_name -> pando.ring.v1.Ballot
+	8,  // 40: pando.ring.v1.Accept.proposal:type_name -> pando.ring.v1.Copies
+	9,  // 41: pando.ring.v1.Accepted.ballot:type_name -> pando.ring.v1.Ballot
+	2,  // 42: pando.ring.v1.Write.entry:type_name -> pando.ring.v1.Entry
+	4,  // 43: pando.ring.v1.Read.ballot:type_name -> pando.ring.v1.Stamp
+	2,  // 44: pando.ring.v1.ReadReply.entries:type_name -> pando.ring.v1.Entry
+	2,  // 45: pando.ring.v1.ReadRepair.entries:type_name -> pando.ring.v1.Entry
+	1,  // 46: pando.ring.v1.Compare.purpose:type_name -> pando.ring.v1.Purpose
+	27, // 47: pando.ring.v1.Fetch.leaves:type_name -> pando.ring.v1.Leaf
+	2,  // 48: pando.ring.v1.FetchReply.entries:type_name -> pando.ring.v1.Entry
+	49, // [49:49] is the sub-list for method output_type
+	49, // [49:49] is the sub-list for method input_type
+	49, // [49:49] is the sub-list for extension type_name
+	49, // [49:49] is the sub-list for extension extendee
+	0,  // [0:49] is the sub-list for field type_name
 }
 
 func init() { file_pando_ring_ring_proto_init() }
@@ -2836,7 +3102,7 @@ func file_pando_ring_ring_proto_init() {
 	if File_pando_ring_ring_proto != nil {
 		return
 	}
-	file_pando_ring_ring_proto_msgTypes[8].OneofWrappers = []any{
+	file_pando_ring_ring_proto_msgTypes[9].OneofWrappers = []any{
 		(*Packet_Handshake)(nil),
 		(*Packet_Progress)(nil),
 		(*Packet_Copies)(nil),
@@ -2865,8 +3131,8 @@ func file_pando_ring_ring_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_ring_ring_proto_rawDesc), len(file_pando_ring_ring_proto_rawDesc)),
-			NumEnums:      1,
-			NumMessages:   31,
+			NumEnums:      2,
+			NumMessages:   32,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
