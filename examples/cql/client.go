@@ -125,15 +125,16 @@ func (c *client) drain() {
 
 // dispatch answers handshake requests inline, and each later request in its own goroutine.
 func (c *client) dispatch(ctx context.Context, f native.Frame) error {
-	request, err := native.Parse(f)
+	held := &request{client: c, reserved: len(f.Body)}
+	request, err := native.Parse(f, held.reserve)
 	if !c.started || !c.authenticated {
-		defer c.srv.memory.Give(len(f.Body))
+		defer held.release()
 		return c.handshake(f.Stream, request, err)
 	}
 	c.inFlight <- struct{}{}
 	c.work.Go(func() {
 		defer func() {
-			c.srv.memory.Give(len(f.Body))
+			held.release()
 			<-c.inFlight
 		}()
 		var response native.Response
@@ -232,19 +233,19 @@ func (c *client) handle(ctx context.Context, request any) (response native.Respo
 	case native.Register:
 		return native.Ready{}, nil, c.register(q)
 	case native.Prepare:
-		p, err := c.srv.statements.prepare(c.srv.schema, string(q), c.keyspace())
+		p, err := c.srv.statements.prepare(c.srv, string(q), c.keyspace())
 		if err != nil {
 			return nil, nil, err
 		}
 		return native.Prepared{ID: []byte(p.id), Values: p.markers, Key: p.key, Columns: p.columns}, nil, nil
 	case native.Query:
-		p, err := compile(c.srv.schema, q.Text, c.keyspace())
+		p, err := compile(c.srv, q.Text, c.keyspace())
 		if err != nil {
 			return nil, nil, err
 		}
 		return c.run(ctx, p, q.Params)
 	case native.Execute:
-		p, err := c.srv.statements.find(c.srv.schema, q.ID)
+		p, err := c.srv.statements.find(c.srv, q.ID)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -275,14 +276,14 @@ func (c *client) batch(ctx context.Context, q native.Batch) error {
 	var requests []*request
 	now := time.Now()
 	written := c.srv.timestamp(now)
-	whole := &request{client: c}
+	whole := &request{Params: q.Params, client: c}
 	defer whole.release()
 	for _, b := range q.Statements {
 		var p *compiled
 		var err error
 		if b.ID == nil {
-			p, err = compile(c.srv.schema, b.Text, c.keyspace())
-		} else if found, missing := c.srv.statements.find(c.srv.schema, b.ID); missing != nil {
+			p, err = compile(c.srv, b.Text, c.keyspace())
+		} else if found, missing := c.srv.statements.find(c.srv, b.ID); missing != nil {
 			err = missing
 		} else {
 			p = found.compiled
@@ -304,7 +305,7 @@ func (c *client) batch(ctx context.Context, q native.Batch) error {
 		}
 		changes, requests = append(changes, ch), append(requests, &request{Params: with, client: c, now: now, written: written})
 	}
-	return c.srv.apply(ctx, changes, requests, q.Level, q.Kind == 1)
+	return c.srv.apply(ctx, whole, changes, requests, q.Kind == 1)
 }
 
 func (c *client) keyspace() string {

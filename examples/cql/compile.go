@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/ring"
@@ -27,10 +28,12 @@ type request struct {
 	reserved    int // bytes that the request takes in memory, the result included
 }
 
+var errNoMemory = &native.Error{Code: native.CodeOverloaded, Text: "what all clients ask together is too large for this node"}
+
 // reserve charges n bytes to the memory budget until release.
 func (r *request) reserve(n int) error {
 	if !r.client.srv.memory.Take(n) {
-		return &native.Error{Code: native.CodeOverloaded, Text: "what all clients ask together is too large for this node"}
+		return errNoMemory
 	}
 	r.reserved += n
 	return nil
@@ -101,14 +104,22 @@ func (c *compiler) table(n syntax.Name) (*table, error) {
 }
 
 // compile parses a statement and plans it.
-func compile(schema *schema, text, inUse string) (*compiled, error) {
+func compile(srv *server, text, inUse string) (*compiled, error) {
 	if len(text) > longText {
 		longCompiles <- struct{}{}
 		defer func() { <-longCompiles }()
 	}
-	c := &compiler{schema: schema, inUse: inUse, size: planBytes}
-	version := schema.current()
-	statement, err := syntax.Parse(text)
+	c := &compiler{schema: srv.schema, inUse: inUse, size: planBytes}
+	version := srv.schema.current()
+	held := 0
+	defer func() { srv.memory.Give(held) }()
+	statement, err := syntax.ParseWithin(text, func(n int) error {
+		if !srv.memory.Take(n) {
+			return errNoMemory
+		}
+		held += n
+		return nil
+	})
 	if err != nil {
 		return nil, parseError(err)
 	}
@@ -125,6 +136,9 @@ func compile(schema *schema, text, inUse string) (*compiled, error) {
 
 // parseError converts a parser's error to a response.
 func parseError(err error) error {
+	if errors.Is(err, errNoMemory) {
+		return err
+	}
 	if errors.Is(err, syntax.ErrUnsupported) {
 		return native.Invalidf("%s", err)
 	}
@@ -201,7 +215,9 @@ func (c *compiler) operand(t *table, name string, typ value.Type, term syntax.Te
 	if err != nil {
 		return o, native.Invalidf("%s: %s", name, err)
 	}
-	o.literal = b
+	if o.literal = b; slices.ContainsFunc(t.columns[:t.keyColumns()], func(key column) bool { return key.name == name }) {
+		o.literal = t.keyLiteral(typ, b)
+	}
 	return o, nil
 }
 
@@ -239,6 +255,9 @@ func (o *operand) value(r *request) (native.Value, error) {
 	switch {
 	case o.tokenArg != nil:
 		v, err := o.tokenArg.value(r)
+		if v.Bytes == nil { // the token of null is null
+			return v, err
+		}
 		return native.Value{Bytes: value.Encode(ring.TokenOf(string(v.Bytes)))}, err
 	case o.call != nil:
 		return native.Value{Bytes: o.call(r)}, nil

@@ -292,7 +292,8 @@ func TestPreparedStatements(t *testing.T) {
 			{v.execute(get, "a"), "1"},
 			{v.execute(put, "a", "b", 60, int64(5)), "error 2200: value 2: want 4 bytes, not 1"},
 			{v.ask(native.OpExecute, shortString(put)+"\x00\x04\x01\x00\x04\x00\x00\x00\x01a\xff\xff\xff\xfe\x00\x00\x00\x04\x00\x00\x00\x3c"+longString("\x00\x00\x00\x00\x00\x00\x00\x09")),
-				"error 2200: v has no value: in a table with one value column a row is written as a whole; null removes what is there"},
+				"void"},
+			{v.execute(get, "a"), "1"}, // the unset value has left it
 			{v.execute(get), "error 2200: there were 1 markers(?) in CQL but 0 bound variables"},
 			{v.execute("nobody knows"), "error 2500: this node does not have the prepared statement, or the table has changed: prepare it again"},
 			{v.cql("DROP TABLE kv"), "dropped"},

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/pando-go/pando/examples/cql/cqlpb"
 	"github.com/pando-go/pando/examples/cql/internal/native"
@@ -63,6 +63,9 @@ func createKeyspace(q *syntax.CreateKeyspace) ddl {
 			}
 			k.Replication[key] = v
 		}
+		if err := s.finalizeIfNew(ctx); err != nil {
+			return nil, err
+		}
 		return native.SchemaChange{Change: "CREATED", Keyspace: q.Name}, storeDefinition(ctx, s.schema, keyspaces.At(s.node), q.Name, k)
 	}
 }
@@ -79,20 +82,19 @@ func dropKeyspace(q *syntax.DropKeyspace) ddl {
 			}
 			return nil, err
 		}
-		for _, t := range s.schema.tables() {
-			if t.keyspace == q.Name {
-				s.markForPurge(t)
-			}
+		ended := slices.DeleteFunc(s.schema.tables(), func(t *table) bool { return t.keyspace != q.Name })
+		for _, t := range ended {
+			s.markForPurge(t)
 		}
-		return native.SchemaChange{Change: "DROPPED", Keyspace: q.Name},
-			storeDefinition(ctx, s.schema, keyspaces.At(s.node), q.Name, &cqlpb.Keyspace{Generation: k.Generation + 1, Dropped: true})
-	}
-}
-
-// markForPurge marks the rows of a table for removal.
-func (s *server) markForPurge(t *table) {
-	if err := droppedTables.At(s.node).Set(t.id, t.keyspace+"."+t.name); err != nil {
-		s.log.Warn("the rows of a dropped table stay", "table", t.keyspace+"."+t.name, "error", err)
+		if err := storeDefinition(ctx, s.schema, keyspaces.At(s.node), q.Name, &cqlpb.Keyspace{Generation: k.Generation + 1, Dropped: true}); err != nil {
+			return nil, err
+		}
+		var drops errgroup.Group
+		drops.SetLimit(4) // each is a write to every range
+		for _, t := range ended {
+			drops.Go(func() error { return s.dropRows(ctx, t) })
+		}
+		return native.SchemaChange{Change: "DROPPED", Keyspace: q.Name}, drops.Wait()
 	}
 }
 
@@ -122,7 +124,7 @@ func createTable(q *syntax.CreateTable, inUse string) ddl {
 			return nil, err
 		}
 		old, _ := tables.At(s.node).Get(n.Keyspace + "." + n.Table)
-		m.Generation, m.Keyspace = old.GetGeneration(), k.Generation
+		m.Generation, m.Keyspace, m.Finalized = old.GetGeneration(), k.Generation, s.finalized()
 		return native.SchemaChange{Change: "CREATED", Keyspace: n.Keyspace, Table: n.Table},
 			storeDefinition(ctx, s.schema, tables.At(s.node), n.Keyspace+"."+n.Table, m)
 	}
@@ -232,20 +234,4 @@ func truncate(q *syntax.Truncate, inUse string) ddl {
 		}
 		return native.Void{}, s.nextGeneration(ctx, t, true)
 	}
-}
-
-// nextGeneration ends a table's generation and marks its rows for removal.
-func (s *server) nextGeneration(ctx context.Context, t *table, goesOn bool) error {
-	name := t.keyspace + "." + t.name
-	old, ok := tables.At(s.node).Get(name)
-	if !ok {
-		return native.Invalidf("%s keyspace is not user-modifiable.", t.keyspace)
-	}
-	next := &cqlpb.Table{Dropped: true}
-	if goesOn {
-		next = proto.CloneOf(old)
-	}
-	next.Generation = old.Generation + 1
-	s.markForPurge(t)
-	return storeDefinition(ctx, s.schema, tables.At(s.node), name, next)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pando-go/pando/examples/cql/cqlpb"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/syntax"
 	"github.com/pando-go/pando/examples/cql/internal/value"
@@ -52,7 +53,7 @@ func rowsOf(columns []native.Column, texts [][]string) native.Rows {
 func (d description) names(s *server) (rows [][]string) {
 	switch d.What {
 	case "keyspaces":
-		for _, name := range slices.Concat(slices.Sorted(maps.Keys(systemTables)), s.schema.keyspaceNames()) {
+		for _, name := range slices.Concat(systemKeyspaces, s.schema.keyspaceNames()) {
 			rows = append(rows, []string{name, "keyspace", name})
 		}
 	case "tables":
@@ -85,7 +86,9 @@ func (d description) statements(s *server) (rows [][]string, err error) {
 	}
 	for _, keyspace := range wanted {
 		k, err := s.schema.keyspace(keyspace)
-		if err != nil {
+		if systemTables[keyspace] != nil {
+			k = &cqlpb.Keyspace{Replication: map[string]string{"class": "LocalStrategy"}}
+		} else if err != nil {
 			return nil, err
 		}
 		var options []string
@@ -94,7 +97,7 @@ func (d description) statements(s *server) (rows [][]string, err error) {
 		}
 		rows = append(rows, []string{keyspace, "keyspace", keyspace, fmt.Sprintf("CREATE KEYSPACE %s WITH replication = {%s} AND durable_writes = %t;",
 			identifier(keyspace), strings.Join(options, ", "), !k.Volatile)})
-		for _, t := range s.schema.tables() {
+		for _, t := range s.allTables() {
 			if t.keyspace == keyspace {
 				rows = append(rows, []string{t.keyspace, "table", t.name, t.statement()})
 			}
@@ -125,9 +128,15 @@ func (t *table) statement() string {
 
 var unquoted = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 
-// identifier quotes a name unless it is a plain lower-case word.
+// reservedWords are the keywords and literals of CQL that are names only in quotes.
+var reservedWords = strings.Fields(`add allow alter and apply asc authorize batch begin by columnfamily create delete desc
+	describe drop entries execute false from full grant if in index infinity insert into is keyspace limit materialized modify
+	nan norecursive not null of on or order primary rename revoke schema select set table to token true truncate unlogged
+	update use using view where with`)
+
+// identifier quotes a name unless it is a plain lower-case word that is not reserved.
 func identifier(name string) string {
-	if unquoted.MatchString(name) {
+	if unquoted.MatchString(name) && !slices.Contains(reservedWords, name) {
 		return name
 	}
 	return `"` + strings.ReplaceAll(name, `"`, `""`) + `"`

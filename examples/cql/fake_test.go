@@ -15,6 +15,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/examples/cql/internal/native"
@@ -53,11 +54,24 @@ func (pipeListener) Addr() net.Addr { return &net.TCPAddr{} }
 
 // runScenario runs a scenario with n nodes that serve clients.
 func runScenario(t *testing.T, n int, f func(k *kit)) {
+	runConfigured(t, n, func(int, *clusterd.Config) {}, f)
+}
+
+// runLegacy runs a scenario in a cluster whose upgrade cannot be finalized.
+func runLegacy(t *testing.T, n int, f func(k *kit)) {
+	runConfigured(t, n, func(_ int, cfg *clusterd.Config) { cfg.Harness.Protocol = wideProtocol - 1 }, f)
+}
+
+// runConfigured is runScenario with a function that changes the configuration of each node.
+func runConfigured(t *testing.T, n int, change func(i int, cfg *clusterd.Config), f func(k *kit)) {
 	config := func(i int) clusterd.Config {
-		return clusterd.Config{
+		cfg := clusterd.Config{
 			Meta:     map[string]string{metaID: fmt.Sprintf("00000000-0000-4000-8000-%012d", i), metaClients: fmt.Sprintf("10.0.0.%d:9042", i)},
 			Services: []clusterd.Service{ring.Host(ring.Config{Copies: n}), replicated.Host()},
 		}
+		cfg.Harness.Protocol = max(member.Protocol, wideProtocol)
+		change(i, &cfg)
+		return cfg
 	}
 	clustertest.Run(t, n, config, func(ck *clustertest.Kit) {
 		k := &kit{ck, n, map[int]*server{}, map[int]pipeListener{}}
@@ -276,9 +290,11 @@ func (a *answer) rows() (string, []byte) {
 	}
 	types := make([]value.Type, n)
 	for i := range types {
-		for range 3 {
+		if i == 0 || flags&1 == 0 { // Cassandra names keyspace and table only once
+			a.string()
 			a.string()
 		}
+		a.string()
 		types[i] = a.typ()
 	}
 	var lines []string

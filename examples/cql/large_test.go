@@ -97,7 +97,7 @@ func TestStatementsThatMultiply(t *testing.T) {
 type busyStore struct{ store }
 
 func (s busyStore) write(ctx context.Context, m mutation, l native.Level) error {
-	if strings.Contains(m.partition+m.key, "late") {
+	if key, _ := m.onlyRow(); strings.Contains(m.Partition+key, "late") {
 		<-ctx.Done()
 	}
 	return s.store.write(ctx, m, l)
@@ -136,7 +136,7 @@ func TestWriteThatNeverBegins(t *testing.T) {
 // TestRangeThatIsHalfDeleted: a deletion that has removed some rows ends with WriteTimeout, whatever
 // keeps it from the others. Clients take the other errors to mean that nothing was written.
 func TestRangeThatIsHalfDeleted(t *testing.T) {
-	runScenario(t, 1, func(k *kit) {
+	runLegacy(t, 1, func(k *kit) {
 		v, sound := k.connect(1), k.servers[1].store
 		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (p int, k text, PRIMARY KEY (p, k))", "created")
 		unavailable := &native.Error{Code: native.CodeUnavailable}
@@ -182,7 +182,7 @@ func (s failingStore) rows(ctx context.Context, t *table, in rowRange, limit int
 }
 
 func (s failingStore) write(ctx context.Context, m mutation, l native.Level) error {
-	if strings.Contains(m.key, "late") && s.written != nil {
+	if key, _ := m.onlyRow(); strings.Contains(key, "late") && s.written != nil {
 		return s.written
 	}
 	return s.store.write(ctx, m, l)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"sync"
@@ -9,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/ring"
+	"github.com/pando-go/pando/clusterd/ring/wide"
 	"github.com/pando-go/pando/examples/cql/cqlpb"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/row"
@@ -29,7 +31,7 @@ type selection struct {
 // record is a row before projection. A row of a system table has only values.
 type record struct {
 	primaryKey
-	row    *cqlpb.Row
+	row    *wide.Row
 	values [][]byte // by column; of a row in the store only the primary key
 }
 
@@ -187,11 +189,11 @@ func (s *selection) run(ctx context.Context, srv *server, r *request) (native.Re
 	if s.table.rows != nil {
 		return s.runSystem(srv, r)
 	}
-	at, err := s.startPosition(r)
+	at, err := s.startPosition(srv, r)
 	if err != nil {
 		return nil, err
 	}
-	read, err := s.reader(srv, r)
+	read, err := s.reader(srv, r, at.Sorted)
 	if err != nil {
 		return nil, err
 	}
@@ -220,6 +222,7 @@ func (s *selection) run(ctx context.Context, srv *server, r *request) (native.Re
 	case s.count:
 		res.Rows = [][][]byte{{value.Encode(int64(count))}}
 	case at != nil:
+		at.Sorted = read.sorted
 		res.PagingState, err = proto.Marshal(at)
 	}
 	return res, err
@@ -274,7 +277,7 @@ func (s *selection) add(res *native.Rows, records []record, r *request) error {
 }
 
 // startPosition returns where the page of a request begins.
-func (s *selection) startPosition(r *request) (*cqlpb.Position, error) {
+func (s *selection) startPosition(srv *server, r *request) (*cqlpb.Position, error) {
 	at := &cqlpb.Position{}
 	if len(r.PagingState) > 0 {
 		if err := proto.Unmarshal(r.PagingState, at); err != nil {
@@ -284,6 +287,7 @@ func (s *selection) startPosition(r *request) (*cqlpb.Position, error) {
 	}
 	n, err := s.rowLimit(r)
 	at.Left = uint32(n)
+	at.Sorted = srv.finalized() // until then, a node of the previous release may serve the next page
 	return at, err
 }
 
@@ -312,13 +316,20 @@ type reader struct {
 	partitions []string
 	keys       []string // nil: a range
 	span       rowRange
+	sorted     bool // partitions are in the order of their values
+	getMany    bool // the store can read several keys of a partition together
 }
 
-func (s *selection) reader(srv *server, r *request) (*reader, error) {
-	rd := &reader{selection: s, store: srv.store, request: r}
+func (s *selection) reader(srv *server, r *request, sorted bool) (*reader, error) {
+	rd := &reader{selection: s, store: srv.store, request: r, sorted: sorted, getMany: srv.finalized()}
 	var err error
 	if rd.partitions, err = s.where.partitions.keysIn(s.table, r, partitionKey); err != nil {
 		return nil, err
+	}
+	if typ := s.table.columns[0].typ; sorted {
+		slices.SortFunc(rd.partitions, func(a, b string) int {
+			return bytes.Compare(typ.AppendKey(nil, []byte(a)), typ.AppendKey(nil, []byte(b)))
+		})
 	}
 	if rd.keys, err = s.where.keys.keysIn(s.table, r, clusteringKey); err != nil {
 		return nil, err
@@ -343,6 +354,8 @@ func (rd *reader) next(ctx context.Context, at *cqlpb.Position, want int) ([]rec
 		return rd.fromTable(ctx, at, want)
 	case rd.table.clustered && !rd.where.keys.given():
 		return rd.fromPartition(ctx, at, want)
+	case len(rd.keys) > 1 && rd.getMany:
+		return rd.byKeysOfPartition(ctx, at, want)
 	}
 	return rd.byKeys(ctx, at, want)
 }
@@ -399,6 +412,25 @@ func (rd *reader) skip(at *cqlpb.Position, n, all int) *cqlpb.Position {
 	return &cqlpb.Position{Source: at.Source + uint32(n)}
 }
 
+// byKeysOfPartition reads several rows of one partition together, so that it sees no part of a batch.
+func (rd *reader) byKeysOfPartition(ctx context.Context, at *cqlpb.Position, want int) ([]record, *cqlpb.Position, error) {
+	all := len(rd.partitions) * len(rd.keys)
+	if int(at.Source) >= all {
+		return nil, nil, nil
+	}
+	keys := rd.keys[int(at.Source)%len(rd.keys):]
+	keys = keys[:min(len(keys), chunkRows)]
+	rows, more, err := rd.store.rows(ctx, rd.table, rowRange{partition: rd.partitions[int(at.Source)/len(rd.keys)], keys: keys}, want, rd.request.Level)
+	if err != nil {
+		return nil, nil, err
+	}
+	if more {
+		keys = keys[:slices.Index(keys, rows[len(rows)-1].key)+1]
+	}
+	records, err := rd.records(rows)
+	return records, rd.skip(at, len(keys), all), err
+}
+
 // maxConcurrentReads bounds the concurrent reads of one request.
 const maxConcurrentReads = 16
 
@@ -445,7 +477,7 @@ func (rd *reader) records(rows []storedRow) (all []record, err error) {
 	return all, nil
 }
 
-func sizeOf(r *cqlpb.Row) (size int) {
+func sizeOf(r *wide.Row) (size int) {
 	for _, c := range r.GetCells() {
 		size += len(c.Value) + 64
 	}

@@ -57,10 +57,6 @@ func (t *table) keyColumns() int {
 	return 1
 }
 
-// writesWholeRows reports whether each write replaces the whole row, as it does with at most one
-// value column.
-func (t *table) writesWholeRows() bool { return len(t.columns)-t.keyColumns() <= 1 }
-
 // find returns the index of a column.
 func (t *table) find(name string) (int, error) {
 	i := slices.IndexFunc(t.columns, func(c column) bool { return c.name == name })
@@ -298,14 +294,17 @@ func (s *schema) catchUp(ctx context.Context, n syntax.Name, inUse string) (err 
 	return nil
 }
 
-// storeDefinition stores a keyspace or table, and waits a moment until all nodes have it.
+// storeDefinition stores a keyspace or table on a majority, and waits a moment for the other nodes.
 func storeDefinition[V proto.Message](ctx context.Context, s *schema, m replicated.MapAt[V], key string, v V) error {
-	ctx, cancel := context.WithTimeout(ctx, agreementTimeout)
+	brief, cancel := context.WithTimeout(ctx, agreementTimeout)
 	defer cancel()
-	err := m.SetAt(ctx, replicated.All, key, v)
+	err := m.SetAt(brief, replicated.All, key, v)
+	if newest, ok := m.Get(key); ok && err != nil && brief.Err() != nil { // a node is away, and gets it later
+		err = m.SetAt(ctx, replicated.Most, key, newest)
+	}
 	s.refresh()
-	if err != nil && ctx.Err() == nil { // else a node is away, and gets it later
-		return &native.Error{Code: native.CodeServer, Text: err.Error()}
+	if err != nil {
+		return &native.Error{Code: native.CodeServer, Text: "the schema change may or may not take effect: " + err.Error()}
 	}
 	return nil
 }

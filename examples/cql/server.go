@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -80,7 +79,8 @@ type server struct {
 	log            *slog.Logger
 	lastTimestamp  atomic.Int64 // timestamp that was given to a write, in µs
 	lastUUIDTime   atomic.Int64 // see uuidTime
-	cancelRequests func()       // ends all requests under way
+	legacyWarning  sync.Once
+	cancelRequests func() // ends all requests under way
 
 	mu      sync.Mutex
 	clients map[*client]struct{}
@@ -90,10 +90,11 @@ type server struct {
 
 func newServer(node *clusterd.Node, name string, copies int, l limits, log *slog.Logger) *server {
 	s := &server{
-		name: name, copies: copies, node: node, store: ringStore{node}, limits: l, memory: memoryBudget{limit: int64(l.all)},
+		name: name, copies: copies, node: node, limits: l, memory: memoryBudget{limit: int64(l.all)},
 		statements: &statementCache{limit: l.statements, byID: map[string]*list.Element{}}, log: throttle.Logger(log), clients: map[*client]struct{}{},
 	}
 	s.schema = &schema{node: node, changed: func(c native.SchemaChange) { s.broadcast(c) }}
+	s.store = ringStore{node, s.schema}
 	return s
 }
 
@@ -227,57 +228,6 @@ func (s *server) watchMembers(ctx context.Context) {
 func (s *server) broadcastNodeChange(m clusterd.Member, kind, change string) {
 	if h, ok := hostOf(m); ok && m.Address != s.node.Self().Address {
 		s.broadcast(native.NodeChange{Type: kind, Change: change, Address: h.address})
-	}
-}
-
-// sweepInterval is how often the leader checks for rows of dropped tables.
-const sweepInterval = 10 * time.Second
-
-// sweep removes the rows of dropped tables, on one node at a time.
-func (s *server) sweep(ctx context.Context) {
-	tick := time.NewTicker(sweepInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		if s.node.View().Leader != s.node.Self().Address {
-			continue
-		}
-		for id := range droppedTables.At(s.node).All() {
-			if slices.ContainsFunc(s.schema.tables(), func(t *table) bool { return t.id == id }) {
-				continue // the DROP failed, or its node crashed
-			}
-			if err := s.purgeTable(ctx, id); err != nil {
-				s.log.Debug("rows of a dropped table are yet to be removed", "table", id, "error", err)
-				continue
-			}
-			_ = droppedTables.At(s.node).Delete(id) // an error: the next round finds it empty
-		}
-	}
-}
-
-// purgeTable removes the rows of a table that is not used any more.
-func (s *server) purgeTable(ctx context.Context, id string) error {
-	t := &table{id: id, columns: make([]column, 3)} // two value columns: deletes ignore timestamps
-	for in := (tokenRange{after: -1 << 63, upTo: 1<<63 - 1}); ; {
-		rows, next, err := s.store.page(ctx, t, in, deleteBatchSize, native.Quorum)
-		if err != nil {
-			return err
-		}
-		var all []mutation
-		for _, at := range rows {
-			all = append(all, mutation{table: t, primaryKey: at.primaryKey})
-		}
-		if err := s.writeAll(ctx, all, native.Quorum); err != nil {
-			return err
-		}
-		if next == "" {
-			return nil
-		}
-		in.from = next
 	}
 }
 

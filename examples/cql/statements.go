@@ -39,8 +39,8 @@ func (p *prepared) footprint() int {
 }
 
 // prepare keeps a statement. One text has the same id on all nodes.
-func (s *statementCache) prepare(schema *schema, text, inUse string) (*prepared, error) {
-	c, err := compile(schema, text, inUse)
+func (s *statementCache) prepare(srv *server, text, inUse string) (*prepared, error) {
+	c, err := compile(srv, text, inUse)
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +69,7 @@ func (s *statementCache) put(p *prepared) {
 
 // find returns a statement, recompiled if the schema has changed. If its columns or bind markers
 // differ now, the client must prepare it again.
-func (s *statementCache) find(schema *schema, id []byte) (*prepared, error) {
+func (s *statementCache) find(srv *server, id []byte) (*prepared, error) {
 	s.mu.Lock()
 	e := s.byID[string(id)]
 	if e == nil {
@@ -79,10 +79,10 @@ func (s *statementCache) find(schema *schema, id []byte) (*prepared, error) {
 	s.order.MoveToFront(e)
 	p := e.Value.(*prepared)
 	s.mu.Unlock()
-	if p.version == schema.current() && !slices.ContainsFunc(p.tables, schema.hasChanged) {
+	if p.version == srv.schema.current() && !slices.ContainsFunc(p.tables, srv.schema.hasChanged) {
 		return p, nil
 	}
-	c, err := compile(schema, p.text, p.inUse)
+	c, err := compile(srv, p.text, p.inUse)
 	if err != nil {
 		return nil, err
 	}

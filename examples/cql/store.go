@@ -3,11 +3,12 @@ package main
 import (
 	"context"
 	"errors"
+	"iter"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/examples/cql/cqlpb"
+	"github.com/pando-go/pando/clusterd/ring/wide"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/row"
 )
@@ -19,22 +20,46 @@ type primaryKey struct{ partition, key string }
 // storedRow is a row as it was read.
 type storedRow struct {
 	primaryKey
-	row *cqlpb.Row
+	row *wide.Row
 }
 
-// mutation changes one row.
+// mutation changes one partition atomically.
 type mutation struct {
-	table *table
-	primaryKey
-	row      *cqlpb.Row // nil: the row is removed
-	written  int64      // µs
-	explicit bool       // the statement has USING TIMESTAMP
+	ring.Mutation
+	table  *table
+	legacy bool // it is written as the previous release does: see writeLegacy
+}
+
+func rowMutation(t *table, at primaryKey, r *wide.Row, legacy bool) mutation {
+	return mutation{ring.Mutation{Partition: at.partition, Rows: map[string]*wide.Row{at.key: r}}, t, legacy}
+}
+
+// keyBytes is the size of all keys in the mutation.
+func (m mutation) keyBytes() int {
+	n := len(m.Partition)
+	for key := range m.Rows {
+		n += len(key)
+	}
+	for _, d := range m.Deletions {
+		n += len(d.From) + len(d.To)
+	}
+	return n
+}
+
+// size estimates the memory that writing the mutation takes.
+func (m mutation) size() int {
+	n := m.keyBytes()
+	for _, r := range m.Rows {
+		n += sizeOf(r)
+	}
+	return n
 }
 
 // rowRange is a range of rows in a partition.
 type rowRange struct {
 	partition, from, to string // to is exclusive; "" = the end
 	reverse             bool
+	keys                []string // if not nil, these rows in this order instead of the range
 }
 
 // tokenRange is a token range of a table.
@@ -46,17 +71,20 @@ type tokenRange struct {
 // store keeps the rows. Its errors go to clients unchanged.
 type store interface {
 	write(ctx context.Context, m mutation, level native.Level) error
-	get(ctx context.Context, t *table, at primaryKey, level native.Level) (*cqlpb.Row, error) // nil if there is none
+	drop(ctx context.Context, t *table) error
+	get(ctx context.Context, t *table, at primaryKey, level native.Level) (*wide.Row, error) // nil if there is none
 	rows(ctx context.Context, t *table, in rowRange, limit int, level native.Level) (rows []storedRow, more bool, err error)
 	page(ctx context.Context, t *table, in tokenRange, limit int, level native.Level) (rows []storedRow, next string, err error)
 }
 
 // ringStore stores each CQL table in a table of the ring.
-type ringStore struct{ node *clusterd.Node }
+type ringStore struct {
+	node   *clusterd.Node
+	schema *schema
+}
 
-// table returns the ring's table. Where each write has a whole row, the newest wins by the
-// timestamps of clients; else rows are merged cell by cell.
-func (r ringStore) table(t *table) ring.TableAt[*cqlpb.Row] {
+// table returns the ring's table. Its options apply to legacy writes and to what those have stored.
+func (r ringStore) table(t *table) ring.TableAt[*wide.Row] {
 	if t.writesWholeRows() {
 		return ring.NewTable(t.id, ring.Expiry(row.Expiry)).At(r.node)
 	}
@@ -64,7 +92,7 @@ func (r ringStore) table(t *table) ring.TableAt[*cqlpb.Row] {
 }
 
 // mergeRows also drops expired values, so each write to a row frees their space.
-func mergeRows(a, b *cqlpb.Row) *cqlpb.Row { return row.Compact(row.Merge(a, b), time.Now()) }
+func mergeRows(a, b *wide.Row) *wide.Row { return wide.Compact(wide.Merge(a, b), time.Now()) }
 
 // levels has the ring's level for each of Cassandra's.
 var levels = map[native.Level]ring.Level{
@@ -83,63 +111,80 @@ func levelOf(l native.Level, write bool) (ring.Level, error) {
 	return level, nil
 }
 
-func (r ringStore) write(ctx context.Context, m mutation, l native.Level) error {
-	level, err := levelOf(l, true)
-	if err != nil {
-		return err
+// call runs a request on the ring and converts its error; late is the code for a timeout. If this node
+// has missed a TRUNCATE or DROP, it updates its schema and repeats the request on the new table.
+func (r ringStore) call(ctx context.Context, t *table, l native.Level, late native.Code, f func(ring.TableAt[*wide.Row], ring.Level) error) error {
+	level, err := levelOf(l, late == native.CodeWriteTimeout)
+	for err == nil {
+		if err := f(r.table(t), level); !errors.Is(err, ring.ErrDropped) {
+			return protocolError(err, l, late)
+		}
+		t, err = r.schema.successor(ctx, t)
 	}
-	options := []ring.WriteOption{level, ring.Part(m.partition)}
-	if m.table.writesWholeRows() {
-		options = append(options, ring.Stamp(time.UnixMicro(m.written)))
-	}
-	if m.row == nil {
-		err = r.table(m.table).Delete(ctx, m.key, options...)
-	} else {
-		err = r.table(m.table).Put(ctx, m.key, m.row, options...)
-	}
-	return protocolError(err, l, native.CodeWriteTimeout)
+	return err
 }
 
-func (r ringStore) get(ctx context.Context, t *table, at primaryKey, l native.Level) (*cqlpb.Row, error) {
-	level, err := levelOf(l, false)
-	if err != nil {
-		return nil, err
+func (r ringStore) write(ctx context.Context, m mutation, l native.Level) error {
+	return r.call(ctx, m.table, l, native.CodeWriteTimeout, func(to ring.TableAt[*wide.Row], level ring.Level) error {
+		if m.legacy {
+			return writeLegacy(ctx, to, m, level)
+		}
+		return ring.Apply(ctx, to, m.Mutation, level)
+	})
+}
+
+func (r ringStore) drop(ctx context.Context, t *table) error {
+	if err := r.table(t).Drop(ctx); err != nil {
+		return &native.Error{Code: native.CodeTruncate, Text: "the schema has changed, but too few replicas have confirmed that: " + err.Error()}
 	}
-	row, ok, err := r.table(t).Get(ctx, at.key, level, ring.Part(at.partition))
-	if !ok {
-		row = nil
-	}
-	return row, protocolError(err, l, native.CodeReadTimeout)
+	return nil
+}
+
+func (r ringStore) get(ctx context.Context, t *table, at primaryKey, l native.Level) (found *wide.Row, err error) {
+	err = r.call(ctx, t, l, native.CodeReadTimeout, func(from ring.TableAt[*wide.Row], level ring.Level) (err error) {
+		found, _, err = from.Get(ctx, at.key, level, ring.Part(at.partition))
+		return err
+	})
+	return found, err
 }
 
 func (r ringStore) rows(ctx context.Context, t *table, in rowRange, limit int, l native.Level) (all []storedRow, more bool, err error) {
-	level, err := levelOf(l, false)
-	if err != nil {
-		return nil, false, err
-	}
+	err = r.call(ctx, t, l, native.CodeReadTimeout, func(from ring.TableAt[*wide.Row], level ring.Level) (err error) {
+		rows := from.Rows(ctx, ring.Range{Partition: in.partition, From: in.from, To: in.to, Limit: limit, Reverse: in.reverse}, level)
+		if in.keys != nil {
+			rows = from.GetMany(ctx, in.partition, in.keys, level)
+		}
+		all, more, err = collect(rows, limit)
+		return err
+	})
+	return all, more, err
+}
+
+// collect returns rows up to a limit or the size of a page, and whether more may follow.
+func collect(rows iter.Seq2[ring.Row[*wide.Row], error], limit int) (all []storedRow, more bool, err error) {
 	held := 0
-	for row, err := range r.table(t).Rows(ctx, ring.Range{Partition: in.partition, From: in.from, To: in.to, Limit: limit, Reverse: in.reverse}, level) {
+	for row, err := range rows {
 		if err != nil {
-			return nil, false, protocolError(err, l, native.CodeReadTimeout)
+			return nil, false, err
 		}
 		all = append(all, storedRow{primaryKey{row.Partition, row.Key}, row.Value})
-		if held += sizeOf(row.Value); held > pageBytes {
+		if held += sizeOf(row.Value); held > pageBytes || len(all) == limit {
 			return all, true, nil
 		}
 	}
-	return all, len(all) == limit, nil
+	return all, false, nil
 }
 
 func (r ringStore) page(ctx context.Context, t *table, in tokenRange, limit int, l native.Level) (all []storedRow, next string, err error) {
-	level, err := levelOf(l, false)
-	if err != nil {
-		return nil, "", err
-	}
-	rows, next, err := r.table(t).Page(ctx, ring.Tokens{After: in.after, UpTo: in.upTo, Limit: limit, From: in.from}, level)
+	var rows []ring.Row[*wide.Row]
+	err = r.call(ctx, t, l, native.CodeReadTimeout, func(from ring.TableAt[*wide.Row], level ring.Level) (err error) {
+		rows, next, err = from.Page(ctx, ring.Tokens{After: in.after, UpTo: in.upTo, Limit: limit, From: in.from}, level)
+		return err
+	})
 	for _, row := range rows {
 		all = append(all, storedRow{primaryKey{row.Partition, row.Key}, row.Value})
 	}
-	return all, next, protocolError(err, l, native.CodeReadTimeout)
+	return all, next, err
 }
 
 // protocolError converts an error of the ring to Cassandra's. late is the code for a timeout.
@@ -149,8 +194,10 @@ func protocolError(err error, l native.Level, late native.Code) error {
 	switch {
 	case err == nil:
 		return nil
+	case errors.Is(err, ring.ErrTooLarge) && errors.Is(err, ring.ErrUnknownOutcome):
+		return errors.Join(&native.Error{Code: late, Text: err.Error(), Level: l, Need: 1, WriteType: "SIMPLE"}, ring.ErrTooLarge)
 	case errors.Is(err, ring.ErrTooLarge), errors.Is(err, ring.ErrDiskFull):
-		return native.Invalidf("%s", err)
+		return errors.Join(native.Invalidf("%s", err), err)
 	case errors.Is(err, clusterd.ErrStopped):
 		return &native.Error{Code: native.CodeBootstrapping, Text: "this node is leaving"}
 	case errors.As(err, &short) && !short.Late && !errors.Is(err, ring.ErrUnknownOutcome):

@@ -94,7 +94,7 @@ var systemTables map[string]map[string]*table
 func init() { // avoids an initialization cycle
 	texts, options := value.List(value.Text), value.Map(value.Text, value.Text)
 	none := func(*server) [][]any { return nil }
-	systemTables = map[string]map[string]*table{"system": {}, "system_schema": {}}
+	systemTables = map[string]map[string]*table{"system": {}, "system_schema": {}, virtualSchema: {}}
 	add := func(keyspace, name string, rows func(*server) [][]any, columns ...column) {
 		systemTables[keyspace][name] = &table{keyspace: keyspace, name: name, rows: rows, columns: columns}
 	}
@@ -122,7 +122,18 @@ func init() { // avoids an initialization cycle
 		column{"initcond", value.Text}, column{"return_type", value.Text}, column{"state_func", value.Text}, column{"state_type", value.Text})
 	add("system_schema", "views", none, keyspace, column{"view_name", value.Text}, column{"base_table_id", value.UUID}, column{"base_table_name", value.Text},
 		column{"include_all_columns", value.Boolean}, column{"where_clause", value.Text})
+
+	add(virtualSchema, "keyspaces", none, keyspace)
+	add(virtualSchema, "tables", none, keyspace, table, column{"comment", value.Text})
+	add(virtualSchema, "columns", none, systemTables["system_schema"]["columns"].columns...)
 }
+
+// virtualSchema lists the virtual tables, of which there are none. The Java driver has no schema
+// metadata unless it can read this keyspace.
+const virtualSchema = "system_virtual_schema"
+
+// systemKeyspaces are the system's keyspaces that system_schema lists.
+var systemKeyspaces = []string{"system", "system_schema"}
 
 // host is a node as clients know it.
 type host struct {
@@ -211,7 +222,7 @@ func encodeUUID(text string) any {
 }
 
 func keyspaceRows(s *server) (rows [][]any) {
-	for _, name := range slices.Sorted(maps.Keys(systemTables)) {
+	for _, name := range systemKeyspaces {
 		rows = append(rows, []any{name, true, [][2]string{{"class", strategyPrefix + "LocalStrategy"}}})
 	}
 	for _, name := range s.schema.keyspaceNames() {
@@ -230,7 +241,7 @@ func keyspaceRows(s *server) (rows [][]any) {
 
 // allTables returns the system tables and the user tables.
 func (s *server) allTables() (all []*table) {
-	for _, keyspace := range slices.Sorted(maps.Keys(systemTables)) {
+	for _, keyspace := range systemKeyspaces {
 		for _, name := range slices.Sorted(maps.Keys(systemTables[keyspace])) {
 			all = append(all, systemTables[keyspace][name])
 		}

@@ -35,6 +35,21 @@ func rows(t *testing.T, n int) (first []string) {
 	return nil
 }
 
+// connectTCP connects to a real server and completes the handshake.
+func connectTCP(t *testing.T, address string) *testClient {
+	t.Helper()
+	conn, err := net.Dial("tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { conn.Close() })
+	v := &testClient{t: t, conn: conn}
+	if got := v.ask(native.OpStartup, "\x00\x01\x00\x0bCQL_VERSION\x00\x053.0.0"); got != "ready" {
+		t.Fatalf("startup: got %s", got)
+	}
+	return v
+}
+
 // TestSystemLauncher runs the launcher as a person does: three nodes come up, one of them is
 // killed, which costs no row, and SIGTERM stops the others.
 func TestSystemLauncher(t *testing.T) {
@@ -44,19 +59,7 @@ func TestSystemLauncher(t *testing.T) {
 	host, port, _ := net.SplitHostPort(addresses[1])
 	p.Says(upTime, "all 3 nodes are up", "cqlsh "+host+" "+port)
 	clients := nodeAddresses(addresses[1])
-	dial := func(i int) *testClient {
-		conn, err := net.Dial("tcp", clients[i])
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { conn.Close() })
-		v := &testClient{t: t, conn: conn}
-		if got := v.ask(native.OpStartup, "\x00\x00"); got != "ready" {
-			t.Fatalf("startup: got %s", got)
-		}
-		return v
-	}
-	a, c := dial(0), dial(2)
+	a, c := connectTCP(t, clients[0]), connectTCP(t, clients[2])
 	if got := a.cql(keyspace); !strings.HasSuffix(got, "created") {
 		t.Fatalf("got %s", got)
 	}

@@ -31,7 +31,7 @@ func (s slowWrites) write(ctx context.Context, m mutation, l native.Level) error
 
 // TestRepeatedRangeDeletionEnds: a deletion with a timestamp goes on where it has timed out.
 func TestRepeatedRangeDeletionEnds(t *testing.T) {
-	runScenario(t, 1, func(k *kit) {
+	runLegacy(t, 1, func(k *kit) {
 		v := k.connect(1)
 		fillPartition(v, deleteBatchSize+10)
 		k.servers[1].store = slowWrites{k.servers[1].store}

@@ -91,6 +91,9 @@ func (c *compiler) restrict(t *table, at int, to *restriction, r syntax.Relation
 func (c *compiler) tokenRange(t *table, w *conditions, r syntax.Relation) error {
 	token := column{"partition key token", value.Bigint}
 	if r.Operator == "=" {
+		if w.after.value != nil || w.upTo.value != nil {
+			return native.Invalidf("%s cannot be restricted by more than one relation if it includes an Equal", t.columns[0].name)
+		}
 		o, err := c.operand(t, token.name, token.typ, r.Values[0])
 		w.after, w.upTo = bound{&o, true}, bound{&o, true}
 		return err
@@ -258,10 +261,9 @@ func tokenRangeOf(after, upTo bound, r *request) (in tokenRange, ok bool, err er
 	if after.value != nil && after.inclusive && in.after > math.MinInt64 {
 		in.after--
 	}
-	if upTo.value != nil && !upTo.inclusive {
-		if in.upTo == math.MinInt64 {
-			return in, false, nil
-		}
+	if in.upTo == math.MinInt64 { // no key has this token, which stands for the end of the ring
+		in.upTo = math.MaxInt64
+	} else if upTo.value != nil && !upTo.inclusive {
 		in.upTo--
 	}
 	return in, in.after < in.upTo, nil

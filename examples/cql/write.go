@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/pando-go/pando/examples/cql/cqlpb"
+	"github.com/pando-go/pando/clusterd/ring"
+	"github.com/pando-go/pando/clusterd/ring/wide"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/row"
 	"github.com/pando-go/pando/examples/cql/internal/syntax"
@@ -46,7 +45,6 @@ func (c *compiler) change(s syntax.Statement) (*change, error) {
 		if err != nil {
 			return nil, err
 		}
-		ch.rowMarker = ch.table.writesWholeRows()
 		for _, a := range q.Set {
 			if err := c.set(ch, a.Column, a.Value); err != nil {
 				return nil, err
@@ -58,7 +56,7 @@ func (c *compiler) change(s syntax.Statement) (*change, error) {
 		if err != nil {
 			return nil, err
 		}
-		ch.deletesRow, ch.rowMarker = len(q.Columns) == 0, len(q.Columns) > 0 && ch.table.writesWholeRows()
+		ch.deletesRow = len(q.Columns) == 0
 		for _, name := range q.Columns {
 			if err := c.set(ch, name, syntax.Term{Kind: syntax.Null}); err != nil {
 				return nil, err
@@ -217,44 +215,68 @@ func (ch *change) ttlSeconds(r *request) (uint32, error) {
 	return uint32(n), err
 }
 
-// mutation is the change to one row.
-func (ch *change) mutation(r *request) (m mutation, err error) {
-	m.table = ch.table
-	if m.partition, err = partitionOf(ch.table, &ch.partition, r); err != nil {
+// deletesRange reports whether the change deletes a partition or a range of its rows.
+func (ch *change) deletesRange() bool { return ch.table.clustered && ch.key == nil }
+
+// gcGrace is how long tombstones with USING TIMESTAMP stay: Cassandra's default for gc_grace_seconds.
+// Programs that choose timestamps may send older writes much later. Other tombstones only have to
+// outlast the requests in flight, which the ring ensures.
+const gcGrace = 10 * 24 * time.Hour
+
+// mutation evaluates the change with the values of a request.
+func (ch *change) mutation(r *request, legacy bool) (m mutation, err error) {
+	var at primaryKey
+	if at.partition, err = partitionOf(ch.table, &ch.partition, r); err != nil {
 		return m, err
 	}
 	if ch.key != nil {
-		if m.key, err = keyOf(ch.table, ch.key, r); err != nil {
+		if at.key, err = keyOf(ch.table, ch.key, r); err != nil {
 			return m, err
 		}
 	}
-	if m.written, m.explicit, err = ch.writeTime(r); err != nil || ch.deletesRow {
-		return m, err
-	}
-	ttl, err := ch.ttlSeconds(r)
+	written, explicit, err := ch.writeTime(r)
 	if err != nil {
 		return m, err
 	}
-	m.row, err = ch.row(r, m.written, ttl)
-	return m, err
+	var keepUntil int64
+	if explicit {
+		keepUntil = r.now.Add(gcGrace).Unix()
+	}
+	switch {
+	case ch.deletesRange():
+		in, err := rowRangeOf(ch.table, at.partition, ch.from, ch.to, r)
+		deletion := ring.Deletion{From: in.from, To: in.to, Written: written, KeepUntil: keepUntil}
+		return mutation{ring.Mutation{Partition: at.partition, Rows: map[string]*wide.Row{}, Deletions: []ring.Deletion{deletion}}, ch.table, legacy}, err
+	case ch.deletesRow:
+		return rowMutation(ch.table, at, &wide.Row{Deleted: &written, KeepUntil: keepUntil}, legacy), nil
+	}
+	changed, err := ch.row(r, written, legacy && ch.table.writesWholeRows())
+	if err == nil && slices.ContainsFunc(changed.Cells, (*wide.Cell).GetDeleted) {
+		changed.KeepUntil = keepUntil
+	}
+	return rowMutation(ch.table, at, changed, legacy), err
 }
 
-// row has the cells that a change writes.
-func (ch *change) row(r *request, written int64, ttl uint32) (*cqlpb.Row, error) {
+// row returns the cells that a change writes. replaces means that they will replace the stored row.
+func (ch *change) row(r *request, written int64, replaces bool) (*wide.Row, error) {
+	ttl, err := ch.ttlSeconds(r)
+	if err != nil {
+		return nil, err
+	}
 	var expires int64
 	if ttl > 0 {
 		expires = r.now.Unix() + int64(ttl)
 	}
-	all := &cqlpb.Row{}
-	if ch.rowMarker {
-		all.Cells = append(all.Cells, &cqlpb.Cell{Column: row.Marker, Written: written, Expires: expires, Ttl: ttl})
+	all := &wide.Row{}
+	if ch.rowMarker || replaces {
+		all.Cells = append(all.Cells, &wide.Cell{Column: row.Marker, Written: written, Expires: expires, Ttl: ttl})
 	}
 	for _, c := range ch.cells {
 		v, err := c.value(r)
-		switch to := (&cqlpb.Cell{Column: uint32(c.column) + 1, Written: written}); {
+		switch to := (&wide.Cell{Column: uint32(c.column) + 1, Written: written}); {
 		case err != nil:
 			return nil, err
-		case v.Unset && ch.table.writesWholeRows(): // the write would erase the stored value
+		case v.Unset && replaces: // the write would erase the stored value
 			return nil, native.Invalidf("%s has no value: in a table with one value column a row is written as a whole; null removes what is there", ch.table.columns[c.column].name)
 		case v.Unset:
 		case v.Bytes == nil:
@@ -265,189 +287,59 @@ func (ch *change) row(r *request, written int64, ttl uint32) (*cqlpb.Row, error)
 			all.Cells = append(all.Cells, to)
 		}
 	}
-	slices.SortFunc(all.Cells, func(a, b *cqlpb.Cell) int { return cmp.Compare(a.Column, b.Column) })
+	slices.SortFunc(all.Cells, func(a, b *wide.Cell) int { return cmp.Compare(a.Column, b.Column) })
 	return all, nil
 }
 
 func (ch *change) run(ctx context.Context, s *server, r *request) (native.Response, error) {
-	if ch.table.clustered && ch.key == nil {
-		return native.Void{}, s.removeRange(ctx, ch, r)
-	}
-	m, err := ch.mutation(r)
+	legacy, err := s.writesLegacy(ctx, ch)
 	if err != nil {
 		return nil, err
 	}
-	return native.Void{}, s.store.write(ctx, m.withTombstone(), r.Level)
+	m, err := ch.mutation(r, legacy)
+	if err != nil {
+		return nil, err
+	}
+	if legacy && ch.deletesRange() {
+		return native.Void{}, s.deleteRowByRow(ctx, m, r.Level)
+	}
+	err = s.store.write(ctx, m, r.Level)
+	if ch.deletesRange() && errors.Is(err, ring.ErrTooLarge) {
+		r.warn("the partition has too many range tombstones: the range was deleted row by row, so concurrent writes to it may remain")
+		err = s.deleteRowByRow(ctx, m, r.Level)
+	}
+	return native.Void{}, err
 }
 
-// withTombstone turns a delete with USING TIMESTAMP into a row tombstone, which also shadows later
-// writes with older timestamps.
-func (m mutation) withTombstone() mutation {
-	if m.row == nil && m.explicit && !m.table.writesWholeRows() {
-		m.row = &cqlpb.Row{Deleted: &m.written}
-	}
-	return m
-}
+// deleteBatchSize is how many rows are read at a time in order to delete them.
+const deleteBatchSize = 256
 
-// removeRange deletes a part of a partition, row by row.
-func (s *server) removeRange(ctx context.Context, ch *change, r *request) error {
-	partition, err := partitionOf(ch.table, &ch.partition, r)
-	if err != nil {
-		return err
-	}
-	in, err := rowRangeOf(ch.table, partition, ch.from, ch.to, r)
-	if err != nil {
-		return err
-	}
-	written, chosen, err := ch.writeTime(r)
-	if err != nil {
-		return err
-	}
-	level := r.Level
+// deleteRowByRow executes a range deletion for which no range tombstone can be written.
+func (s *server) deleteRowByRow(ctx context.Context, m mutation, level native.Level) error {
+	d, readLevel := m.Deletions[0], level
 	if level == native.Any {
-		level = native.One // for the reads
+		readLevel = native.One
 	}
-	for first, more := true, true; more; first = false {
-		var rows []storedRow
-		if rows, more, err = s.store.rows(ctx, ch.table, in, deleteBatchSize, level); err != nil && !first {
-			return partialWriteError(r.Level, err)
-		} else if err != nil || len(rows) == 0 {
+	in, tombstone := rowRange{partition: m.Partition, from: d.From, to: d.To}, &wide.Row{Deleted: &d.Written, KeepUntil: d.KeepUntil}
+	for first := true; ; first = false {
+		rows, more, err := s.store.rows(ctx, m.table, in, deleteBatchSize, readLevel)
+		if err != nil && !first {
+			return partialWriteError(level, err)
+		} else if err != nil {
 			return err
 		}
 		var all []mutation
 		for _, at := range rows {
-			if chosen && at.row.Deleted != nil && at.row.GetDeleted() >= written {
+			if d.KeepUntil != 0 && at.row.Deleted != nil && at.row.GetDeleted() >= d.Written {
 				continue // else each retry would time out on the same rows
 			}
-			all = append(all, mutation{table: ch.table, primaryKey: at.primaryKey, written: written, explicit: chosen}.withTombstone())
+			all = append(all, rowMutation(m.table, at.primaryKey, tombstone, m.legacy))
 		}
-		if err := s.writeAll(ctx, all, r.Level); !first && !mayHaveApplied(err) {
-			return partialWriteError(r.Level, err)
-		} else if err != nil {
+		if err := s.writeAll(ctx, all, level); !first && !mayHaveApplied(err) {
+			return partialWriteError(level, err)
+		} else if err != nil || !more {
 			return err
 		}
 		in.from = rows[len(rows)-1].key + "\x00"
 	}
-	return nil
-}
-
-const (
-	deleteBatchSize     = 256
-	maxConcurrentWrites = 256    // of one request
-	maxBatch            = 10_000 // rows; slow disks still write them within requestTimeout
-)
-
-// writeAll writes to many rows at once, and returns one of the errors.
-func (s *server) writeAll(ctx context.Context, all []mutation, level native.Level) error {
-	var wait sync.WaitGroup
-	errs := make([]error, len(all))
-	room := make(chan struct{}, maxConcurrentWrites)
-	for i, m := range all {
-		room <- struct{}{}
-		wait.Go(func() {
-			defer func() { <-room }()
-			errs[i] = s.store.write(ctx, m, level)
-		})
-	}
-	wait.Wait()
-	err := cmp.Or(errs...)
-	if !mayHaveApplied(err) && slices.ContainsFunc(errs, mayHaveApplied) {
-		return partialWriteError(level, err)
-	}
-	return err
-}
-
-// partialWriteError reports a statement that has begun only some of its writes. Clients would take
-// the original error to mean that nothing was written.
-func partialWriteError(level native.Level, others error) error {
-	return &native.Error{Code: native.CodeWriteTimeout, Text: "some rows were not written: " + others.Error(), Level: level, Need: 1, WriteType: "SIMPLE"}
-}
-
-// mayHaveApplied reports whether a write that returned err may have been applied.
-func mayHaveApplied(err error) bool {
-	var fault *native.Error
-	return !errors.As(err, &fault) || fault.Code != native.CodeOverloaded && fault.Code != native.CodeUnavailable
-}
-
-// batch is several changes.
-type batch struct {
-	changes  []*change
-	unlogged bool
-}
-
-func (c *compiler) batch(q *syntax.Batch) (*batch, error) {
-	all := &batch{unlogged: q.Unlogged}
-	for _, s := range q.Statements {
-		ch, err := c.change(s)
-		if err != nil {
-			return nil, err
-		}
-		using, err := c.changeOf(syntax.Name{Keyspace: ch.table.keyspace, Table: ch.table.name}, q.Using)
-		if err != nil {
-			return nil, err
-		}
-		ch.timestamp, ch.ttl = cmp.Or(ch.timestamp, using.timestamp), cmp.Or(ch.ttl, using.ttl)
-		all.changes = append(all.changes, ch)
-	}
-	return all, nil
-}
-
-func (b *batch) run(ctx context.Context, s *server, r *request) (native.Response, error) {
-	requests := make([]*request, len(b.changes))
-	for i := range requests {
-		requests[i] = r
-	}
-	return native.Void{}, s.apply(ctx, b.changes, requests, r.Level, b.unlogged)
-}
-
-// apply executes a batch, each change with its own values. It merges changes to one row into one
-// write.
-func (s *server) apply(ctx context.Context, changes []*change, with []*request, level native.Level, unlogged bool) error {
-	var all []mutation
-	at := map[string]int{}
-	for i, ch := range changes {
-		if ch.table.clustered && ch.key == nil {
-			return native.Invalidf("the deletion of several rows in a batch is not offered by this server")
-		}
-		m, err := ch.mutation(with[i])
-		if err != nil {
-			return err
-		}
-		id := fmt.Sprintf("%s%q%q", ch.table.id, m.partition, m.key)
-		if old, twice := at[id]; twice {
-			all[old] = all[old].merge(m)
-			continue
-		}
-		at[id] = len(all)
-		all = append(all, m)
-	}
-	if len(all) > maxBatch {
-		return native.Invalidf("Batch too large: it changes %d rows, the limit is %d", len(all), maxBatch)
-	}
-	for i := range all {
-		all[i] = all[i].withTombstone()
-	}
-	err := s.writeAll(ctx, all, level)
-	if fault := (*native.Error)(nil); errors.As(err, &fault) && fault.Code == native.CodeWriteTimeout {
-		if fault.WriteType = "BATCH"; unlogged {
-			fault.WriteType = "UNLOGGED_BATCH"
-		}
-	}
-	return err
-}
-
-// merge combines two mutations of one row.
-func (m mutation) merge(o mutation) mutation {
-	asRow := func(m mutation) *cqlpb.Row {
-		if m.row == nil {
-			return &cqlpb.Row{Deleted: &m.written}
-		}
-		return m.row
-	}
-	o.row = row.Merge(asRow(m), asRow(o))
-	o.written, o.explicit = max(m.written, o.written), m.explicit || o.explicit
-	if len(o.row.Cells) == 0 && o.row.Deleted != nil { // else the changes have set nothing
-		o.row = nil
-	}
-	return o
 }

@@ -22,6 +22,8 @@ const (
 )
 
 // Row is what was written to a row of a table.
+//
+// Deprecated: The server uses Row of clusterd/ring/wide, which has the same encoding.
 type Row struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Cells         []*Cell                `protobuf:"bytes,1,rep,name=cells,proto3" json:"cells,omitempty"`              // sorted by column; column 0 is the row marker
@@ -74,6 +76,7 @@ func (x *Row) GetDeleted() int64 {
 	return 0
 }
 
+// Deprecated: The server uses Cell of clusterd/ring/wide, which has the same encoding.
 type Cell struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Column        uint32                 `protobuf:"varint,1,opt,name=column,proto3" json:"column,omitempty"`     // position in Table.columns, from 1
@@ -236,6 +239,7 @@ type Table struct {
 	Descending    bool                   `protobuf:"varint,6,opt,name=descending,proto3" json:"descending,omitempty"` // its order
 	Ttl           uint32                 `protobuf:"varint,7,opt,name=ttl,proto3" json:"ttl,omitempty"`               // default TTL in seconds
 	Comment       string                 `protobuf:"bytes,8,opt,name=comment,proto3" json:"comment,omitempty"`
+	Finalized     bool                   `protobuf:"varint,9,opt,name=finalized,proto3" json:"finalized,omitempty"` // it was created after protocol version 3 was finalized
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -326,6 +330,13 @@ func (x *Table) GetComment() string {
 	return ""
 }
 
+func (x *Table) GetFinalized() bool {
+	if x != nil {
+		return x.Finalized
+	}
+	return false
+}
+
 type Column struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -384,8 +395,9 @@ type Position struct {
 	Source        uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"` // index into the partitions, or keys, that the statement names
 	After         []byte                 `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"`    // last clustering key read; valid if begun
 	Begun         bool                   `protobuf:"varint,3,opt,name=begun,proto3" json:"begun,omitempty"`
-	Cursor        []byte                 `protobuf:"bytes,4,opt,name=cursor,proto3" json:"cursor,omitempty"` // the ring's cursor, in a table scan
-	Left          uint32                 `protobuf:"varint,5,opt,name=left,proto3" json:"left,omitempty"`    // rows left of LIMIT; 0 = no limit
+	Cursor        []byte                 `protobuf:"bytes,4,opt,name=cursor,proto3" json:"cursor,omitempty"`  // the ring's cursor, in a table scan
+	Left          uint32                 `protobuf:"varint,5,opt,name=left,proto3" json:"left,omitempty"`     // rows left of LIMIT; 0 = no limit
+	Sorted        bool                   `protobuf:"varint,6,opt,name=sorted,proto3" json:"sorted,omitempty"` // source counts partitions in the order of their values, not as the statement lists them
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -455,6 +467,13 @@ func (x *Position) GetLeft() uint32 {
 	return 0
 }
 
+func (x *Position) GetSorted() bool {
+	if x != nil {
+		return x.Sorted
+	}
+	return false
+}
+
 var File_pando_examples_cql_cql_proto protoreflect.FileDescriptor
 
 const file_pando_examples_cql_cql_proto_rawDesc = "" +
@@ -481,7 +500,7 @@ const file_pando_examples_cql_cql_proto_rawDesc = "" +
 	"\bvolatile\x18\x04 \x01(\bR\bvolatile\x1a>\n" +
 	"\x10ReplicationEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xfd\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x9b\x02\n" +
 	"\x05Table\x12\x1e\n" +
 	"\n" +
 	"generation\x18\x01 \x01(\rR\n" +
@@ -494,16 +513,18 @@ const file_pando_examples_cql_cql_proto_rawDesc = "" +
 	"descending\x18\x06 \x01(\bR\n" +
 	"descending\x12\x10\n" +
 	"\x03ttl\x18\a \x01(\rR\x03ttl\x12\x18\n" +
-	"\acomment\x18\b \x01(\tR\acomment\"0\n" +
+	"\acomment\x18\b \x01(\tR\acomment\x12\x1c\n" +
+	"\tfinalized\x18\t \x01(\bR\tfinalized\"0\n" +
 	"\x06Column\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
-	"\x04type\x18\x02 \x01(\rR\x04type\"z\n" +
+	"\x04type\x18\x02 \x01(\rR\x04type\"\x92\x01\n" +
 	"\bPosition\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\rR\x06source\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\fR\x05after\x12\x14\n" +
 	"\x05begun\x18\x03 \x01(\bR\x05begun\x12\x16\n" +
 	"\x06cursor\x18\x04 \x01(\fR\x06cursor\x12\x12\n" +
-	"\x04left\x18\x05 \x01(\rR\x04leftB.Z,github.com/pando-go/pando/examples/cql/cqlpbb\x06proto3"
+	"\x04left\x18\x05 \x01(\rR\x04left\x12\x16\n" +
+	"\x06sorted\x18\x06 \x01(\bR\x06sortedB.Z,github.com/pando-go/pando/examples/cql/cqlpbb\x06proto3"
 
 var (
 	file_pando_examples_cql_cql_proto_rawDescOnce sync.Once

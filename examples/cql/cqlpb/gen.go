@@ -1,5 +1,5 @@
-// Package cqlpb defines what the CQL server stores: [Row] on the ring, [Keyspace] and [Table] on
-// every node.
+// Package cqlpb defines what the CQL server stores on every node, [Keyspace] and [Table], and its
+// paging state.
 package cqlpb
 
 //go:generate ../../../.ci/protoc pando/examples/cql

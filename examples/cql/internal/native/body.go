@@ -4,8 +4,10 @@ import "encoding/binary"
 
 // body decodes a message. After a short read, bad is set and all further reads return zero values.
 type body struct {
-	rest []byte
-	bad  bool
+	rest    []byte
+	bad     bool
+	reserve func(bytes int) error // nil = no limit
+	refused error                 // from reserve
 }
 
 func (b *body) take(n int) []byte {
@@ -74,8 +76,18 @@ func (b *body) value() Value {
 	}
 }
 
-// capacity limits an announced count to the number of elements that the remaining bytes can hold.
-func (b *body) capacity(n, size int) int { return min(n, len(b.rest)/size) }
+// capacity limits an announced count to the number of elements that the remaining bytes can hold, and
+// reserves their memory. An element has at least encoded bytes in the message, and decoded bytes in memory.
+func (b *body) capacity(n, encoded, decoded int) int {
+	n = min(n, len(b.rest)/encoded)
+	if b.reserve != nil && !b.bad {
+		b.refused = b.reserve(n * decoded)
+	}
+	if b.bad = b.bad || b.refused != nil; b.bad {
+		return 0
+	}
+	return n
+}
 
 func appendShort(b []byte, n int) []byte { return binary.BigEndian.AppendUint16(b, uint16(n)) }
 func appendInt(b []byte, n int) []byte   { return binary.BigEndian.AppendUint32(b, uint32(n)) }

@@ -17,6 +17,7 @@ const (
 	CodeUnavailable    Code = 0x1000
 	CodeOverloaded     Code = 0x1001
 	CodeBootstrapping  Code = 0x1002
+	CodeTruncate       Code = 0x1003
 	CodeWriteTimeout   Code = 0x1100
 	CodeReadTimeout    Code = 0x1200
 	CodeSyntax         Code = 0x2000

@@ -43,7 +43,7 @@ func TestRequests(t *testing.T) {
 		if err != nil || f.Stream != 7 {
 			t.Fatalf("%q: got %+v, %v", c.body, f, err)
 		}
-		if got, err := Parse(f); err != nil || !reflect.DeepEqual(got, c.want) {
+		if got, err := Parse(f, nil); err != nil || !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%q:\n got %+v, %v\nwant %+v", c.body, got, err, c.want)
 		}
 		if len(c.body) == 0 {
@@ -51,7 +51,7 @@ func TestRequests(t *testing.T) {
 		}
 		f.Body = f.Body[:len(f.Body)-1]
 		var fault *Error
-		if _, err := Parse(f); !errors.As(err, &fault) || fault.Code != CodeProtocol {
+		if _, err := Parse(f, nil); !errors.As(err, &fault) || fault.Code != CodeProtocol {
 			t.Errorf("%q without its last byte: got %v", c.body, err)
 		}
 	}
@@ -171,7 +171,7 @@ func FuzzRequests(f *testing.F) {
 				break
 			}
 			if err == nil {
-				_, err = Parse(frame)
+				_, err = Parse(frame, nil)
 				if err != nil && !errors.As(err, &fault) {
 					t.Errorf("got a %T: %v", err, err)
 				}

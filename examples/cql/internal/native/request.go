@@ -44,6 +44,12 @@ type Value struct {
 	Unset bool // keep the stored value
 }
 
+// The sizes of a Value and a BatchStatement in memory.
+const (
+	valueBytes     = 32
+	statementBytes = 64
+)
+
 // Params are the query parameters.
 type Params struct {
 	Level        Level
@@ -56,9 +62,11 @@ type Params struct {
 	HasTimestamp bool
 }
 
-// Parse decodes a frame. The request aliases the frame's body. The error is an *[Error].
-func Parse(f Frame) (any, error) {
-	b := &body{rest: f.Body}
+// Parse decodes a frame. The request aliases the frame's body. Decoded values may be much larger than
+// the frame, so Parse first calls reserve with their size in bytes, unless reserve is nil. The error is
+// an *[Error] or that of reserve.
+func Parse(f Frame, reserve func(bytes int) error) (any, error) {
+	b := &body{rest: f.Body, reserve: reserve}
 	if f.Flags&flagCompressed != 0 {
 		return nil, &Error{Code: CodeProtocol, Text: "the frame is compressed, and no compression was agreed on"}
 	}
@@ -88,6 +96,9 @@ func Parse(f Frame) (any, error) {
 		request = b.batch()
 	default:
 		return nil, &Error{Code: CodeProtocol, Text: fmt.Sprintf("Unknown opcode %d", f.Op)}
+	}
+	if b.refused != nil {
+		return nil, b.refused
 	}
 	if b.bad {
 		return nil, &Error{Code: CodeProtocol, Text: fmt.Sprintf("The message of opcode %d ends too early", f.Op)}
@@ -127,7 +138,7 @@ func (b *body) params() (p Params) {
 	flags := b.byte()
 	if flags&withValues != 0 {
 		n := b.short()
-		p.Values = make([]Value, 0, b.capacity(n, 4))
+		p.Values = make([]Value, 0, b.capacity(n, 4, valueBytes))
 		for ; n > 0 && !b.bad; n-- {
 			if flags&withNames != 0 {
 				p.Names = append(p.Names, b.string())
@@ -159,7 +170,7 @@ func (b *body) options(p *Params, flags byte) {
 func (b *body) batch() (all Batch) {
 	all.Kind = b.byte()
 	n := b.short()
-	all.Statements = make([]BatchStatement, 0, b.capacity(n, 7))
+	all.Statements = make([]BatchStatement, 0, b.capacity(n, 7, statementBytes))
 	for ; n > 0 && !b.bad; n-- {
 		var s BatchStatement
 		switch b.byte() {
@@ -171,7 +182,7 @@ func (b *body) batch() (all Batch) {
 			b.bad = true
 		}
 		values := b.short()
-		s.Values = make([]Value, 0, b.capacity(values, 4))
+		s.Values = make([]Value, 0, b.capacity(values, 4, valueBytes))
 		for ; values > 0 && !b.bad; values-- {
 			s.Values = append(s.Values, b.value())
 		}

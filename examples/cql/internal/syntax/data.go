@@ -94,7 +94,10 @@ func (p *parser) delete() Statement {
 		}
 	}
 	p.expect("from")
-	s.Table, s.Using = p.table(), p.using()
+	if s.Table = p.table(); p.accept("using") {
+		p.expect("timestamp")
+		s.Using.Timestamp = new(p.term())
+	}
 	s.Where = p.where()
 	p.noCondition()
 	return s

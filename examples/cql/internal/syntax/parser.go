@@ -15,8 +15,18 @@ const (
 )
 
 // Parse reads a statement. The error is an *[Error], or wraps [ErrUnsupported].
-func Parse(text string) (s Statement, err error) {
-	p := &parser{lexer: lexer{text: text}}
+func Parse(text string) (Statement, error) { return ParseWithin(text, func(int) error { return nil }) }
+
+// The memory of a long statement is reserved in steps.
+const (
+	tokensPerStep = 1024
+	tokenBytes    = 128
+)
+
+// ParseWithin is [Parse] with a memory budget. It calls reserve with a number of bytes as the statement
+// grows, and stops with the error that reserve returns.
+func ParseWithin(text string, reserve func(bytes int) error) (s Statement, err error) {
+	p := &parser{lexer: lexer{text: text}, reserve: reserve}
 	defer func() {
 		switch fault := recover().(type) {
 		case nil:
@@ -41,6 +51,7 @@ type parser struct {
 	token   token // the next one
 	markers int
 	tokens  int
+	reserve func(bytes int) error
 }
 
 type bailout struct{ error }
@@ -51,6 +62,11 @@ func (p *parser) advance() token {
 	before := p.token
 	if p.tokens++; p.tokens > MaxTokens {
 		p.unsupported(fmt.Sprintf("a statement of more than %d words", MaxTokens))
+	}
+	if p.tokens%tokensPerStep == 0 {
+		if err := p.reserve(tokensPerStep * tokenBytes); err != nil {
+			p.stop(err)
+		}
 	}
 	next, err := p.lexer.next()
 	if err != nil {

@@ -69,6 +69,9 @@ func (p *parser) createTable() Statement {
 	s := &CreateTable{IfNotExists: p.ifNotExists(), Table: p.table()}
 	p.expect("(")
 	p.list(func() {
+		if len(s.Columns) > 0 && (p.is(")") || p.is(",")) { // Cassandra allows extra commas
+			return
+		}
 		if p.is("primary") {
 			p.advance()
 			p.expect("key", "(")

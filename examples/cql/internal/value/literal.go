@@ -64,10 +64,10 @@ func (t Type) parse(term syntax.Term) ([]byte, error) {
 		ip, err := netip.ParseAddr(text)
 		return ip.Unmap().AsSlice(), err
 	case Double.Kind:
-		f, err := strconv.ParseFloat(text, 64)
+		f, err := parseFloat(text, 64)
 		return binary.BigEndian.AppendUint64(nil, math.Float64bits(f)), err
 	case Float.Kind:
-		f, err := strconv.ParseFloat(text, 32)
+		f, err := parseFloat(text, 32)
 		return binary.BigEndian.AppendUint32(nil, math.Float32bits(float32(f))), err
 	case Date.Kind:
 		return parseDate(term)
@@ -86,6 +86,14 @@ func (t Type) parse(term syntax.Term) ([]byte, error) {
 	return binary.BigEndian.AppendUint64(nil, uint64(n))[8-lengths[t.Kind]:], err
 }
 
+// parseFloat returns the NaN of Java and of most drivers, whose bits differ from those of Go's.
+func parseFloat(text string, bits int) (float64, error) {
+	if strings.EqualFold(strings.TrimPrefix(text, "-"), "nan") {
+		return math.Float64frombits(0x7FF8000000000000), nil
+	}
+	return strconv.ParseFloat(text, bits)
+}
+
 // parseDate encodes days, with 1970-01-01 at 2^31.
 func parseDate(term syntax.Term) ([]byte, error) {
 	if term.Kind == syntax.Integer {
@@ -99,7 +107,7 @@ func parseDate(term syntax.Term) ([]byte, error) {
 // layouts are the ways to write a timestamp. One without a zone is in UTC.
 var layouts = func() (all []string) {
 	for _, clock := range []string{"", " 15:04", " 15:04:05", "T15:04", "T15:04:05"} {
-		for _, zone := range []string{"", "Z0700", "Z07:00"} {
+		for _, zone := range []string{"", "Z0700", "Z07:00", "Z07", " Z0700", " Z07:00", " Z07", " UTC", " GMT"} {
 			all = append(all, time.DateOnly+clock+zone)
 		}
 	}
