@@ -22,6 +22,9 @@ var (
 	ErrDiskFull = replica.ErrDiskFull
 	// ErrTooLarge: a key has 1 to 1,024 bytes, a value up to 1 MiB.
 	ErrTooLarge = replica.ErrTooLarge
+	// ErrMutationTooLarge: a [Mutation] writes or changes too much at once; [Apply] may accept it in
+	// several parts. It matches [ErrTooLarge].
+	ErrMutationTooLarge = replica.ErrMutationTooLarge
 	// ErrDropped: [TableAt.Drop] has deleted the table. Any call may return it.
 	ErrDropped = replica.ErrDropped
 	// ErrNotInstalled: add [Host] to clusterd.Config.Services.

@@ -31,7 +31,8 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 	var own *ringpb.Version // this write by itself; nil while older releases must understand the entry
 	if t.service.checkFinalized() == nil {
 		own = &ringpb.Version{Expires: t.table.expires(value, key.Expires)}
-		if own.Value, err = encodeValue(string(key.Key), value); err != nil {
+		// The limit applies to the merged value. A large write is not stored by itself.
+		if own.Value, err = encodeValue(string(key.Key), value); err != nil && !errors.Is(err, ErrTooLarge) {
 			return err
 		}
 	}

@@ -89,3 +89,16 @@ func TestExpiredSiblingHidesOlderValue(t *testing.T) {
 		exists(true)
 	})
 }
+
+func TestSizeLimitAppliesToMergedValue(t *testing.T) {
+	table := ring.NewTable("smallest", ring.Merge(func(a, b *wrapperspb.StringValue) *wrapperspb.StringValue {
+		return wrapperspb.String(min(a.Value, b.Value))
+	}))
+	run(t, 3, finalized(), func(k kit) {
+		for _, value := range []string{"a", strings.Repeat("b", 2<<20)} {
+			if err := table.At(k.Node(1)).Put(k.T.Context(), "k", wrapperspb.String(value)); err != nil {
+				k.T.Error(err)
+			}
+		}
+	})
+}

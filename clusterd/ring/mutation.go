@@ -37,8 +37,9 @@ const (
 )
 
 // Validate reports whether [Apply] accepts the mutation, as far as that does not depend on stored
-// data. It returns [ErrTooLarge] for a key over 1,024 bytes, a row over 1 MiB or a mutation over
-// 3 MiB, and another error for a row that is nil or not sorted.
+// data. It returns [ErrTooLarge] for a key over 1,024 bytes or a row over 1 MiB, and another error
+// for a row that is nil or not sorted. If all rows and deletions are valid, but exceed 3 MiB or 1,000
+// deletions together, it returns [ErrMutationTooLarge].
 func (m Mutation) Validate() error {
 	part, size := &options{inPart: true, partition: m.Partition}, 0
 	if err := checkKey("", part); err != nil {
@@ -59,7 +60,7 @@ func (m Mutation) Validate() error {
 	}
 	if size > maxMutation || len(m.Deletions) > maxDeletions {
 		return fmt.Errorf("%w: the change to partition %.20q has %d bytes and %d range deletions, the limits are %d and %d",
-			ErrTooLarge, m.Partition, size, len(m.Deletions), maxMutation, maxDeletions)
+			ErrMutationTooLarge, m.Partition, size, len(m.Deletions), maxMutation, maxDeletions)
 	}
 	return nil
 }
@@ -84,8 +85,8 @@ func checkCells(key string, row *wide.Row) error {
 //
 // The errors are those of [Mutation.Validate] and Put, and one that matches errors.ErrUnsupported
 // until the cluster's upgrade is finalized. Replicas answer [ErrTooLarge] if a merged row would exceed
-// 1 MiB, the stored rows to be changed 16 MiB, or the partition's range tombstones 256 KiB. Unless
-// all of them do, that error also matches [ErrUnknownOutcome].
+// 1 MiB or the partition's range tombstones 256 KiB, and [ErrMutationTooLarge] if the stored rows to
+// be changed exceed 16 MiB. Unless all of them have answered so, the error also matches [ErrUnknownOutcome].
 func Apply(ctx context.Context, t TableAt[*wide.Row], m Mutation, level Level) error {
 	if err := errors.Join(level.check(true), t.table.checkName(), m.Validate(), t.service.checkFinalized()); err != nil {
 		return err

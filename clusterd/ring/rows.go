@@ -90,6 +90,10 @@ type Tokens struct {
 	After, UpTo int64  // the range (After, UpTo]; equal = all tokens
 	Limit       int    // of rows; less than 1 = 1,000
 	From        string // the cursor that the previous [TableAt.Page] returned
+
+	// EndEarly ends the page, possibly without rows, once half the time until the context's deadline
+	// has passed. A slow scan then makes progress instead of timing out.
+	EndEarly bool
 }
 
 // TokenOf returns the token of a partition, or of a key without one: that of Cassandra's
@@ -97,8 +101,7 @@ type Tokens struct {
 func TokenOf(partition string) int64 { return token.Of([]byte(partition)) }
 
 // Page returns rows ordered by token and key, and the cursor of the next page, or "" at the end. A page
-// ends after 1 MiB, whatever its limit. It also ends, possibly without rows, once half the time until
-// the deadline of ctx has passed. It is not a snapshot.
+// ends after 1 MiB, whatever its limit. It is not a snapshot.
 func (t TableAt[M]) Page(ctx context.Context, q Tokens, level ...Level) (rows []Row[M], next string, err error) {
 	if q.Limit < 1 {
 		q.Limit = maxRows
@@ -113,7 +116,7 @@ func (t TableAt[M]) Page(ctx context.Context, q Tokens, level ...Level) (rows []
 	}
 	deadline, hasDeadline := ctx.Deadline()
 	for begun, size := time.Now(), 0; !sc.done(); {
-		if hasDeadline && sc.reads > 0 && time.Since(begun) > time.Until(deadline) {
+		if q.EndEarly && hasDeadline && sc.reads > 0 && time.Since(begun) > time.Until(deadline) {
 			return rows, replica.TableFrom(string(sc.rest.From), t.table.name), nil
 		}
 		for row, err := range t.nextRows(ctx, sc) {

@@ -29,7 +29,7 @@ func TestScanOfASparseTable(t *testing.T) {
 func TestPageEndsBeforeItsDeadline(t *testing.T) {
 	withLatency(t, 50*time.Millisecond, func(k kit) {
 		found := 0
-		for q, more := (ring.Tokens{}), true; more; more = q.From != "" {
+		for q, more := (ring.Tokens{EndEarly: true}), true; more; more = q.From != "" {
 			ctx, cancel := context.WithTimeout(k.T.Context(), 500*time.Millisecond)
 			rows, next, err := words.At(k.Node(1)).Page(ctx, q)
 			if cancel(); err != nil {
@@ -39,6 +39,19 @@ func TestPageEndsBeforeItsDeadline(t *testing.T) {
 		}
 		if found != 1 {
 			k.T.Errorf("got %d rows, want 1", found)
+		}
+	})
+}
+
+// TestPageUsesItsWholeDeadline: callers may take a short page for the last one.
+func TestPageUsesItsWholeDeadline(t *testing.T) {
+	withLatency(t, 50*time.Millisecond, func(k kit) {
+		begun := time.Now()
+		k.scan(1)
+		ctx, cancel := context.WithTimeout(k.T.Context(), time.Since(begun)*3/2)
+		defer cancel()
+		if rows, next, err := words.At(k.Node(1)).Page(ctx, ring.Tokens{}); len(rows) != 1 || next != "" || err != nil {
+			k.T.Errorf("got %d rows, cursor %q, %v; want 1 row and no cursor", len(rows), next, err)
 		}
 	})
 }

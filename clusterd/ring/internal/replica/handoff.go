@@ -2,6 +2,7 @@ package replica
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"iter"
 	"math"
@@ -54,7 +55,7 @@ func (m *Machine) storeHint(op *operation) {
 	case op.Write.Kind == ringpb.Kind_MUTATION:
 		changes, err := m.planMutation(op.r, op.Write)
 		if err != nil {
-			m.finishOp(op, Result{Err: fmt.Errorf("%w: %w: %w", ErrUnknownOutcome, ErrTooLarge, err)})
+			m.finishOp(op, Result{Err: fmt.Errorf("%w: %w", ErrUnknownOutcome, sizeError(err.Error(), errors.Is(err, errRewritesTooMuch)))})
 			return
 		}
 		m.setAll(op.r, changes)

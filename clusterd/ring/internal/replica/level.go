@@ -2,6 +2,7 @@ package replica
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 )
 
@@ -33,6 +34,8 @@ var (
 	ErrDiskFull = errors.New("ring: too few copies have room on their disks")
 	// ErrTooLarge: a write exceeds a size limit.
 	ErrTooLarge = errors.New("ring: key or value of a wrong size")
+	// ErrMutationTooLarge: the rows of a mutation are too large together. It matches ErrTooLarge.
+	ErrMutationTooLarge = fmt.Errorf("%w: mutation too large", ErrTooLarge)
 	// ErrDropped: a replica has a drop marker for the table.
 	ErrDropped = errors.New("ring: the table was dropped")
 	// ErrConflict: the key or its replica set changed meanwhile, so the caller must read again. The

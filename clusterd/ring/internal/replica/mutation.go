@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -24,6 +25,8 @@ const (
 	maxRewritten = 16 << 20
 )
 
+var errRewritesTooMuch = fmt.Errorf("the stored rows that the mutation changes have more than %d bytes", maxRewritten)
+
 // handleMutation applies a mutation and replies.
 func (m *Machine) handleMutation(r *keyRange, p *ringpb.Packet, e *ringpb.Entry) {
 	out := &ringpb.WriteReply{Refused: writeTime(e) <= r.state.ClosedUpTo && !m.cfg.off.closed}
@@ -31,7 +34,7 @@ func (m *Machine) handleMutation(r *keyRange, p *ringpb.Packet, e *ringpb.Entry)
 		changes, err := m.planMutation(r, e)
 		switch {
 		case err != nil:
-			out.TooLarge = err.Error()
+			out.TooLarge, out.Splittable = err.Error(), errors.Is(err, errRewritesTooMuch)
 		case !m.takeSpaceForAll(r, changes):
 			return // the coordinator asks again
 		default:
@@ -67,7 +70,7 @@ func (m *Machine) planMutation(r *keyRange, e *ringpb.Entry) (changes []Record, 
 			return nil, fmt.Errorf("the row %.20q would have %d bytes, the limit is %d", part.Key, len(merged.Value), MaxValue)
 		}
 		if rewritten += ValueBytes(old); rewritten > maxRewritten {
-			return nil, fmt.Errorf("the stored rows that the mutation changes have more than %d bytes", maxRewritten)
+			return nil, errRewritesTooMuch
 		}
 		changes = append(changes, Record{Position: pos, Entry: merged, old: old})
 	}
@@ -127,10 +130,18 @@ func (m *Machine) tallyMutation(op *operation, last *ringpb.WriteReply) {
 		m.finishOp(op, Result{})
 		return
 	}
+	// If enough replicas may accept the mutation in parts, the caller need not wait for the others.
+	// Range deletions are rarely safe to split, so their caller waits for a definite refusal.
+	_, willing := m.tally(op.Level, op.r, func(c string) bool {
+		a := op.replies[c]
+		return a != nil && (a.write.TooLarge == "" || a.write.Splittable)
+	})
+	split := willing >= need
+	wait := !split || len(op.Write.Tombstones) > 0
 	reason, refusals := "", 0
 	for _, c := range op.r.copies() {
 		switch a := op.replies[c]; {
-		case a == nil && m.isReachable(c):
+		case a == nil && m.isReachable(c) && wait:
 			return
 		case a != nil && a.write.TooLarge != "":
 			reason, refusals = a.write.TooLarge, refusals+1
@@ -138,8 +149,16 @@ func (m *Machine) tallyMutation(op *operation, last *ringpb.WriteReply) {
 	}
 	switch {
 	case refusals == len(op.r.copies()):
-		m.finishOp(op, Result{Err: fmt.Errorf("%w: %s", ErrTooLarge, reason)})
+		m.finishOp(op, Result{Err: sizeError(reason, split)})
 	case refusals > 0:
-		m.finishOp(op, Result{Err: fmt.Errorf("%w: %w: %s", ErrUnknownOutcome, ErrTooLarge, reason)})
+		m.finishOp(op, Result{Err: fmt.Errorf("%w: %w", ErrUnknownOutcome, sizeError(reason, split))})
 	}
+}
+
+// sizeError returns the error for a mutation that exceeds a replica's limit.
+func sizeError(reason string, splittable bool) error {
+	if splittable {
+		return fmt.Errorf("%w: %s", ErrMutationTooLarge, reason)
+	}
+	return fmt.Errorf("%w: %s", ErrTooLarge, reason)
 }

@@ -1760,6 +1760,7 @@ type WriteReply struct {
 	DeletedAt     int64                  `protobuf:"fixed64,5,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"` // the stamp of the newest deletion, which new siblings must follow
 	Dropped       bool                   `protobuf:"varint,6,opt,name=dropped,proto3" json:"dropped,omitempty"`                       // the table is dropped
 	TooLarge      string                 `protobuf:"bytes,7,opt,name=too_large,json=tooLarge,proto3" json:"too_large,omitempty"`      // the limit for which a mutation was not applied
+	Splittable    bool                   `protobuf:"varint,8,opt,name=splittable,proto3" json:"splittable,omitempty"`                 // with too_large: parts of the mutation may be within that limit
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1841,6 +1842,13 @@ func (x *WriteReply) GetTooLarge() string {
 		return x.TooLarge
 	}
 	return ""
+}
+
+func (x *WriteReply) GetSplittable() bool {
+	if x != nil {
+		return x.Splittable
+	}
+	return false
 }
 
 // Read asks for a table's entries between two positions of a range.
@@ -2895,7 +2903,7 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\x06ballot\x18\x01 \x01(\v2\x15.pando.ring.v1.BallotR\x06ballot\"U\n" +
 	"\x05Write\x12*\n" +
 	"\x05entry\x18\x01 \x01(\v2\x14.pando.ring.v1.EntryR\x05entry\x12 \n" +
-	"\vconditional\x18\x02 \x01(\bR\vconditional\"\xba\x01\n" +
+	"\vconditional\x18\x02 \x01(\bR\vconditional\"\xda\x01\n" +
 	"\n" +
 	"WriteReply\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x10R\x04time\x12\x12\n" +
@@ -2905,7 +2913,10 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\n" +
 	"deleted_at\x18\x05 \x01(\x10R\tdeletedAt\x12\x18\n" +
 	"\adropped\x18\x06 \x01(\bR\adropped\x12\x1b\n" +
-	"\ttoo_large\x18\a \x01(\tR\btooLarge\"\xec\x01\n" +
+	"\ttoo_large\x18\a \x01(\tR\btooLarge\x12\x1e\n" +
+	"\n" +
+	"splittable\x18\b \x01(\bR\n" +
+	"splittable\"\xec\x01\n" +
 	"\x04Read\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\fR\x04from\x12\x0e\n" +
