@@ -123,7 +123,7 @@ type Config struct {
 	// is compatible with old and new values: see docs/upgrading.md. Zero: no change.
 	NextTiming  engine.Timing
 	NextDowning downing.Strategy
-	// FinalizeUpgrades finalizes each upgrade as soon as every member runs the new release, and starts
+	// FinalizeUpgrades finalizes each protocol version as soon as every member speaks it, and starts
 	// a new cluster finalized. Timers and Send of durable entities then work at once, and nodes of the
 	// previous release are refused. By default that waits for Node.FinalizeUpgrade. It should be the
 	// same on all nodes. Stopped nodes are no members: leave it off while you may want to go back.

@@ -1,6 +1,7 @@
 package clusterd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -16,20 +17,27 @@ import (
 // kind of stored record, follows ViewActive.Finalized and [Node.Finalized], which an
 // operator raises.
 
-// FinalizeUpgrade ends a cluster's upgrade, once every member runs the new release. From then on
-// nodes store data that the previous release cannot read, and its nodes are refused. Until then any
-// node may roll back. It applies to joining nodes too and, if data is stored, survives a restart of
-// all nodes.
+// FinalizeUpgrade finalizes the newest protocol version that all members speak. Once every member
+// runs the new release, that ends the upgrade: nodes store data that the previous release cannot
+// read, and its nodes are refused. Until then any node may roll back. It applies to joining nodes
+// too and, if data is stored, survives a restart of all nodes.
+//
+// A program may call it at each start. During a rolling upgrade from version 2 it finalizes only that
+// version, so call it again afterwards; [Node.Finalized] reports the result. Before this node has
+// joined, it returns nil without effect if its stored data has version 2 or later.
 //
 // Call it on any one member. It returns nil once the cluster has agreed; calling it
-// again does no harm. Errors: one that names the members that still run the release
-// before, whereupon nothing has changed; ErrNotMember, ErrStopped, ctx's, after which
+// again does no harm. Errors: one that names the members that speak only version 1,
+// whereupon nothing has changed; ErrNotMember, ErrStopped, ctx's, after which
 // it may still take effect. While this node hears no quorum it waits and requests nothing,
 // so a call that ends before the quorum is back has no effect later.
 func (n *Node) FinalizeUpgrade(ctx context.Context) error {
 	const verb = "finalize upgrade"
 	for range n.Events(ctx) {
-		if n.Finalized() >= n.maxProtocol() {
+		if version := n.Finalized(); version >= n.versionToFinalize() {
+			if version < n.maxProtocol() {
+				n.log.Info("an older protocol version is finalized: finalize again once every member runs the new release", "protocol", version)
+			}
 			return nil
 		}
 		if !n.MayAct() && slices.ContainsFunc(n.hub.snapshot().Members, func(m Member) bool { return !m.Reachable }) {
@@ -43,6 +51,16 @@ func (n *Node) FinalizeUpgrade(ctx context.Context) error {
 		return ErrStopped
 	}
 	return fmt.Errorf("clusterd: %s: not agreed yet: %w", verb, context.Cause(ctx))
+}
+
+// versionToFinalize returns the version that FinalizeUpgrade waits for.
+func (n *Node) versionToFinalize() uint32 {
+	version := uint32(2) // version 1 needs no finalization
+	if members := n.hub.snapshot().Members; len(members) > 0 {
+		oldest := slices.MinFunc(members, func(a, b Member) int { return cmp.Compare(a.Info.Speaks(), b.Info.Speaks()) })
+		version = max(version, oldest.Info.Speaks())
+	}
+	return min(version, n.maxProtocol())
 }
 
 // Finalized returns the finalized protocol version as far as this node knows: see
@@ -82,7 +100,7 @@ func (n *Node) updateProtocol(v engine.ViewActive) {
 		n.finalized.Store(v.Finalized)
 		n.log.Info("upgrade finalized", "protocol", v.Finalized)
 	}
-	if n.commonProtocol != 0 && n.commonProtocol < v.Protocol && v.Leader == n.address && !n.cfg.FinalizeUpgrades {
+	if n.commonProtocol != 0 && n.commonProtocol < v.Protocol && v.Protocol == n.maxProtocol() && v.Leader == n.address && !n.cfg.FinalizeUpgrades {
 		n.log.Info("every member runs the new release: Node.FinalizeUpgrade can end the upgrade", "protocol", v.Protocol)
 	}
 	n.commonProtocol = v.Protocol

@@ -160,6 +160,8 @@ func isMember(s clusterd.Snapshot, m clusterd.Member) bool {
 	return slices.ContainsFunc(s.Members, func(o clusterd.Member) bool { return o.Node == m.Node })
 }
 
+// finalize refuses a mixed cluster, unlike Node.FinalizeUpgrade: an operator takes success to mean
+// that the upgrade has ended.
 func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 	s := snapshotOf(r.Context(), h.node)
 	var old []string

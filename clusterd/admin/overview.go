@@ -143,11 +143,14 @@ func missingOfRing(nodes []Report) int {
 	return max(missing, filling)
 }
 
+// timersProtocol is the protocol version that the timers and sends of durable entities need.
+const timersProtocol = 2
+
 // unfinalized reports whether durable entities wait only for an operator to finalize the upgrade.
 func unfinalized(o Overview) bool {
-	old := func(m Member) bool { return m.Protocol < member.Protocol }
+	old := func(m Member) bool { return m.Protocol < timersProtocol }
 	durable := func(r Report) bool { return r.Store != nil }
-	return o.Cluster.FinalizedProtocol < member.Protocol && len(o.Cluster.Members) > 0 && !slices.ContainsFunc(o.Cluster.Members, old) && slices.ContainsFunc(o.Nodes, durable)
+	return o.Cluster.FinalizedProtocol < timersProtocol && len(o.Cluster.Members) > 0 && !slices.ContainsFunc(o.Cluster.Members, old) && slices.ContainsFunc(o.Nodes, durable)
 }
 
 // problems returns the problems of one node. Their remedies depend on the rest of the cluster.

@@ -65,6 +65,11 @@ func TestProblems(t *testing.T) {
 	if got := problems(well()); len(got) != 0 {
 		t.Errorf("when all is well: got %+v", got)
 	}
+	upgraded := well()
+	upgraded.Cluster.FinalizedProtocol = 2
+	if got := problems(upgraded); len(got) != 0 {
+		t.Errorf("with the version of timers finalized: got %+v", got)
+	}
 	for name, c := range map[string]struct {
 		spoil  func(o *Overview)
 		urgent bool
@@ -80,6 +85,7 @@ func TestProblems(t *testing.T) {
 		"refused": {func(o *Overview) {
 			*o = Overview{Nodes: []Report{{Address: "a:1", Reason: "another name"}}, Shards: Shards{Shards: []Shard{{}}}}
 		}, true, "another name"},
+		"mixed":       {func(o *Overview) { o.Cluster.FinalizedProtocol, o.Cluster.Members[0].Protocol = 1, 2 }, false, "until the upgrade is finalized"},
 		"unfinalized": {func(o *Overview) { o.Cluster.FinalizedProtocol = 1 }, false, "until the upgrade is finalized"},
 		"leaving":     {func(o *Overview) { o.Nodes[0] = Report{Address: "a:1", Status: "leaving", Reason: "it leaves"} }, false, "it leaves"},
 		"fault":       {func(o *Overview) { o.Nodes[0].Store.Fault = "bad disk" }, true, "bad disk"},

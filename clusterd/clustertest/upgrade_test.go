@@ -17,6 +17,11 @@ type stored uint32
 
 func (s stored) Install(n *clusterd.Node) error { return n.RequireProtocol(uint32(s)) }
 
+// allFinalized reports whether exactly this version is finalized at the first three nodes.
+func allFinalized(k *clustertest.Kit, version uint32) bool {
+	return k.Node(1).Finalized() == version && k.Node(2).Finalized() == version && k.Node(3).Finalized() == version
+}
+
 func TestFinalizeUpgrade(t *testing.T) {
 	older := map[int]bool{2: true}
 	cfg := quietly(func(i int, c *clusterd.Config) {
@@ -42,7 +47,7 @@ func TestFinalizeUpgrade(t *testing.T) {
 			k.T.Fatal(err)
 		}
 		k.Eventually("every node knows", func() bool {
-			return k.Node(1).Finalized() == 2 && k.Node(2).Finalized() == 2 && k.Node(3).Finalized() == 2
+			return allFinalized(k, 3)
 		})
 		for _, m := range k.Node(1).View().Members {
 			if len(m.Info.Meta) != 1 || m.Info.Meta[0] != (member.Pair{Key: "rack", Value: "7"}) {
@@ -54,11 +59,11 @@ func TestFinalizeUpgrade(t *testing.T) {
 		}
 
 		// A newcomer learns it, and an older node reads why it is not let in.
-		if i := k.Add(); k.Node(i).Finalized() != 2 {
-			k.T.Errorf("got version %d finalized at a newcomer, want 2", k.Node(i).Finalized())
+		if i := k.Add(); k.Node(i).Finalized() != 3 {
+			k.T.Errorf("got version %d finalized at a newcomer, want 3", k.Node(i).Finalized())
 		}
 		older[5] = true
-		if why := refusal(k, k.Begin()); !strings.Contains(why, "this node speaks 1, the cluster 2; its upgrade was finalized") {
+		if why := refusal(k, k.Begin()); !strings.Contains(why, "this node speaks 1, the cluster 3; its upgrade was finalized") {
 			k.T.Errorf("got %q", why)
 		}
 	})
@@ -72,14 +77,11 @@ func TestFinalizeUpgradesByThemselves(t *testing.T) {
 			c.Harness.Protocol = 1
 		}
 	})
-	finalized := func(k *clustertest.Kit) bool {
-		return k.Node(1).Finalized() == 2 && k.Node(2).Finalized() == 2 && k.Node(3).Finalized() == 2
-	}
 	clustertest.Run(t, 1, cfg, func(k *clustertest.Kit) {
-		if got := k.Node(1).Finalized(); got != 2 {
-			k.T.Errorf("got version %d finalized in a new cluster, want 2", got)
+		if got := k.Node(1).Finalized(); got != 3 {
+			k.T.Errorf("got version %d finalized in a new cluster, want 3", got)
 		}
-		if why := refusal(k, k.Begin()); !strings.Contains(why, "this node speaks 1, the cluster 2; its upgrade was finalized") {
+		if why := refusal(k, k.Begin()); !strings.Contains(why, "this node speaks 1, the cluster 3; its upgrade was finalized") {
 			k.T.Errorf("got %q", why)
 		}
 	})
@@ -94,7 +96,7 @@ func TestFinalizeUpgradesByThemselves(t *testing.T) {
 			older[i] = false
 			k.Restart(i)
 		}
-		k.Eventually("finalized at all", func() bool { return finalized(k) })
+		k.Eventually("finalized at all", func() bool { return allFinalized(k, 3) })
 	})
 }
 
@@ -117,7 +119,7 @@ func TestStoredDataNeedsItsProtocol(t *testing.T) {
 	older[1] = true
 	clustertest.Run(t, 2, cfg, func(k *clustertest.Kit) {
 		k.Settle()
-		if why := refusal(k, k.Begin()); !strings.Contains(why, "this node speaks 2, the cluster 1") {
+		if why := refusal(k, k.Begin()); !strings.Contains(why, "this node speaks 2 to 3, the cluster 1") {
 			k.T.Errorf("got %q", why)
 		}
 	})
@@ -127,7 +129,7 @@ func TestStoredDataNeedsItsProtocol(t *testing.T) {
 	_, err := clusterd.Start(ctx, clusterd.Config{
 		Name: "test", Listen: "127.0.0.1:0", FoundAlone: true, Services: []clusterd.Service{stored(9)},
 	})
-	if err == nil || !strings.Contains(err.Error(), "needs protocol version 9, and this release speaks versions up to 2") {
+	if err == nil || !strings.Contains(err.Error(), "needs protocol version 9, and this release speaks versions up to 3") {
 		t.Errorf("got %v, want data of a newer release refused with both versions", err)
 	}
 }
@@ -159,6 +161,36 @@ func TestFinalizeWithoutAQuorum(t *testing.T) {
 		time.AfterFunc(time.Second, k.HealAll)
 		if err := finalize(time.Minute); err != nil || n.Finalized() == 1 {
 			t.Errorf("a call that waits for the quorum: got %v and protocol %d", err, n.Finalized())
+		}
+	})
+}
+
+// TestFinalizeAtEachStart upgrades a program that calls FinalizeUpgrade whenever a node has started.
+func TestFinalizeAtEachStart(t *testing.T) {
+	speaks := map[int]uint32{1: 2, 2: 2, 3: 2}
+	clustertest.Run(t, 3, quietly(func(i int, c *clusterd.Config) { c.Harness.Protocol = speaks[i] }), func(k *clustertest.Kit) {
+		for i, want := range []uint32{2, 2, 3} {
+			node := i + 1
+			speaks[node] = 3
+			k.Restart(node)
+			k.Settle()
+			if err := k.Node(node).FinalizeUpgrade(k.T.Context()); err != nil || k.Node(node).Finalized() != want {
+				k.T.Fatalf("node %d: got version %d, %v; want %d", node, k.Node(node).Finalized(), err, want)
+			}
+			k.Eventually("every node knows", func() bool { return allFinalized(k, want) })
+		}
+	})
+}
+
+// TestFinalizeBeforeJoining: a node whose stored data is finalized need not be a member yet.
+func TestFinalizeBeforeJoining(t *testing.T) {
+	cfg := quietly(func(_ int, c *clusterd.Config) { c.Services = []clusterd.Service{stored(2)} })
+	clustertest.Run(t, 1, cfg, func(k *clustertest.Kit) {
+		k.Freeze(1)
+		defer k.Thaw(1)
+		n := k.Node(k.Begin())
+		if err := n.FinalizeUpgrade(k.T.Context()); err != nil || n.Finalized() != 2 {
+			k.T.Errorf("got version %d, %v; want 2", n.Finalized(), err)
 		}
 	})
 }

@@ -14,13 +14,21 @@ import (
 //
 // and from one view to the next the finalized version never falls.
 
-// finalize requests that this node's protocol version be finalized.
+// finalize requests that the newest version which all members speak be finalized. It fails if members
+// of version 1 leave nothing to finalize.
 func (e *Engine) finalize() error {
 	version := e.cfg.Info.Speaks()
+	for version > 2 && len(e.outdatedMembers(version)) > 0 {
+		version--
+	}
 	if old := e.outdatedMembers(version); len(old) > 0 {
 		return &OutdatedError{Protocol: version, Members: old}
 	}
-	if e.cfg.Info.Finalized < version {
+	// An older joiner may have overtaken a member's request for a newer version. A joiner's own request
+	// must stay, because its stored data may need that version.
+	view := e.views.Decided
+	overtaken := e.cfg.Info.Finalized > version && view.Finalized() < version && view.Find(e.self) != nil
+	if e.cfg.Info.Finalized < version || overtaken {
 		e.cfg.Info.Finalized = version
 		e.updateOwnRecord(e.markPresent)
 	}

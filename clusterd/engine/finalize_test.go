@@ -42,8 +42,8 @@ func TestFinalize(t *testing.T) {
 	p.must("b", Leave{})
 	p.must("b", Drained{})
 	p.wantUp(10*time.Second, "a", "c")
-	if spoken, finalized := p.protocol("a"); spoken != 2 || finalized != 1 {
-		t.Fatalf("got protocol %d, finalized %d among new members, want 2 and 1", spoken, finalized)
+	if spoken, finalized := p.protocol("a"); spoken != 3 || finalized != 1 {
+		t.Fatalf("got protocol %d, finalized %d among new members, want 3 and 1", spoken, finalized)
 	}
 
 	// Until it is finalized an older node may come back.
@@ -55,7 +55,7 @@ func TestFinalize(t *testing.T) {
 	p.wantUp(10*time.Second, "a", "c")
 
 	p.must("c", Finalize{})
-	p.until(5*time.Second, "finalized", func() bool { _, f := p.protocol("a"); return f == 2 })
+	p.until(5*time.Second, "finalized", func() bool { _, f := p.protocol("a"); return f == 3 })
 
 	// It outlives the member that asked for it, and holds for newcomers.
 	p.join("d", "a")
@@ -63,11 +63,11 @@ func TestFinalize(t *testing.T) {
 	p.must("c", Leave{})
 	p.must("c", Drained{})
 	p.wantUp(10*time.Second, "a", "d")
-	if _, finalized := p.protocol("d"); finalized != 2 {
-		t.Errorf("got version %d finalized at a newcomer, want 2", finalized)
+	if _, finalized := p.protocol("d"); finalized != 3 {
+		t.Errorf("got version %d finalized at a newcomer, want 3", finalized)
 	}
-	if s := p.get("d").Standing(); s.Finalized != 2 || s.Protocol != 2 {
-		t.Errorf("got %d to %d for joiners, want 2 to 2", s.Finalized, s.Protocol)
+	if s := p.get("d").Standing(); s.Finalized != 3 || s.Protocol != 3 {
+		t.Errorf("got %d to %d for joiners, want 3 to 3", s.Finalized, s.Protocol)
 	}
 }
 
@@ -81,9 +81,43 @@ func TestFinalizeOvertakesAnOlderJoiner(t *testing.T) {
 	p.join("d", "b")
 	p.until(10*time.Second, "d is out", func() bool { return p.get("d").removed })
 	p.wantUp(10*time.Second, "a", "b", "c")
-	if _, finalized := p.protocol("a"); finalized != 2 {
-		t.Errorf("got version %d finalized, want 2", finalized)
+	if _, finalized := p.protocol("a"); finalized != 3 {
+		t.Errorf("got version %d finalized, want 3", finalized)
 	}
+}
+
+// A leader that speaks version 3 finalizes version 2 while that is the newest that all members speak.
+func TestFinalizeUpgradesToCommonVersion(t *testing.T) {
+	p := newPump(t, 63)
+	speaks := map[string]uint32{"a": 1, "b": 3, "c": 3, "d": 2}
+	p.config = func(c *Config) { c.Info.Protocol, c.FinalizeUpgrades = speaks[c.Self.Address[:1]], true }
+	p.cluster("a", "b", "c", "d")
+	var old *OutdatedError
+	if err := p.try("b", Finalize{}); !errors.As(err, &old) || old.Protocol != 2 || len(old.Members) != 1 {
+		t.Errorf("got %v, want version 2 refused because of a:1 alone", err)
+	}
+	for _, name := range []string{"a", "d"} {
+		p.must(name, Leave{})
+		p.must(name, Drained{})
+		p.run(10 * time.Second)
+		if _, got := p.protocol("b"); got != speaks[name]+1 {
+			t.Errorf("after %s has left: got version %d finalized, want %d", name, got, speaks[name]+1)
+		}
+	}
+}
+
+// A request that an older joiner has overtaken does not block one for the joiner's version.
+func TestFinalizeAfterOvertakenRequest(t *testing.T) {
+	p := newPump(t, 64)
+	p.config = func(c *Config) {
+		if c.Self.Address[:1] == "c" {
+			c.Info.Protocol = 2
+		}
+	}
+	p.cluster("a", "b", "c")
+	p.get("b").cfg.Info.Finalized = 3 // as if requested before b knew of c
+	p.must("b", Finalize{})
+	p.until(5*time.Second, "finalized", func() bool { _, f := p.protocol("a"); return f == 2 })
 }
 
 // What a node has stored finalizes the version for the cluster that it joins or forms.
@@ -105,25 +139,21 @@ func TestFinalizeByStoredData(t *testing.T) {
 	}
 }
 
-// TestFinalizeAtRandom lets nodes of both versions come and go while somebody asks
+// TestFinalizeAtRandom lets nodes of all versions come and go while somebody asks
 // for it again and again: the pump's check holds what each view says.
 func TestFinalizeAtRandom(t *testing.T) {
 	names, finalized := []string{"a", "b", "c", "d", "e"}, 0
 	for seed := range race.Less[uint64](40, 8) {
 		p := newPump(t, 1000+seed)
-		older := map[string]bool{}
-		p.config = func(c *Config) {
-			if older[c.Self.Address[:1]] {
-				c.Info.Protocol = 1
-			}
-		}
+		speaks := map[string]uint32{}
+		p.config = func(c *Config) { c.Info.Protocol = speaks[c.Self.Address[:1]] }
 		p.cluster("a", "b", "c")
 		p.drop = func(*Message) bool { return p.rng.IntN(20) == 0 }
 		for range 30 {
 			name := names[p.rng.IntN(len(names))]
 			switch b := p.get(name); {
 			case b == nil || !b.alive || b.removed:
-				older[name] = p.rng.IntN(2) == 0
+				speaks[name] = 1 + p.rng.Uint32N(member.Protocol)
 				p.enter(name)
 			case p.rng.IntN(3) == 0:
 				_ = p.try(name, Leave{})
@@ -134,7 +164,7 @@ func TestFinalizeAtRandom(t *testing.T) {
 			p.run(time.Duration(p.rng.IntN(1500)) * time.Millisecond)
 		}
 		for _, v := range p.decided { // order: each is looked at by itself
-			if v.Finalized() == 2 {
+			if v.Finalized() == member.Protocol {
 				finalized++
 				break
 			}

@@ -53,8 +53,8 @@ type Down struct{ Address string }
 type Shutdown struct{}
 
 // Finalize is an operator's request to end an upgrade. A view then finalizes the newest protocol
-// version that this node speaks, and older nodes can no longer join. Until then members may roll
-// back to the previous release.
+// version that all members speak, and older nodes can no longer join. Until then members may roll
+// back to the previous release. Members of version 1 cause an [OutdatedError].
 type Finalize struct{}
 
 // Recover is an operator's assertion that the unreachable members are gone for good, though they

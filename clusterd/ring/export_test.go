@@ -16,6 +16,3 @@ func WithGCGrace(cfg Config, d time.Duration) Config {
 func Hold(n *clusterd.Node, until <-chan struct{}) {
 	n.Attachment(serviceName).(*service).do(func(time.Time) { <-until })
 }
-
-// WideProtocol is the protocol version that wide rows need.
-const WideProtocol = wideProtocol

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/ring/wide"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -25,9 +24,7 @@ func finalized(stores ...store.Store) func(int) clusterd.Config {
 		if len(stores) > 0 {
 			own = ring.Config{Store: stores[i-1], Expect: len(stores)}
 		}
-		cfg := clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{ring.Host(ring.WithGCGrace(own, 10*time.Second))}}
-		cfg.Harness.Protocol = max(member.Protocol, ring.WideProtocol)
-		return cfg
+		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{ring.Host(ring.WithGCGrace(own, 10*time.Second))}}
 	}
 }
 

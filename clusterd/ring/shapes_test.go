@@ -17,7 +17,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/store"
@@ -41,7 +40,7 @@ func TestShapes(t *testing.T) {
 			t.Logf("%d copies, %d zones, %d of 2 nodes with a store, tombstones stay for %v", s.copies, s.zones, s.stored, cmp.Or(s.keep, 10*time.Minute))
 			run(t, 3, func(i int) clusterd.Config {
 				cfg := s.config(i)
-				cfg.Harness.Protocol, cfg.FinalizeUpgrades = max(member.Protocol, ring.WideProtocol), seed%2 == 1
+				cfg.FinalizeUpgrades = seed%2 == 1
 				return cfg
 			}, s.play)
 		})

@@ -15,7 +15,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/examples/cql/internal/native"
@@ -69,7 +68,6 @@ func runConfigured(t *testing.T, n int, change func(i int, cfg *clusterd.Config)
 			Meta:     map[string]string{metaID: fmt.Sprintf("00000000-0000-4000-8000-%012d", i), metaClients: fmt.Sprintf("10.0.0.%d:9042", i)},
 			Services: []clusterd.Service{ring.Host(ring.Config{Copies: n}), replicated.Host()},
 		}
-		cfg.Harness.Protocol = max(member.Protocol, wideProtocol)
 		change(i, &cfg)
 		return cfg
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"math"
 	"slices"
 	"time"
@@ -28,7 +29,11 @@ func (s *server) finalize(ctx context.Context) error {
 	if s.finalized() {
 		return nil
 	}
-	if err := s.node.FinalizeUpgrade(ctx); err != nil {
+	err := s.node.FinalizeUpgrade(ctx)
+	if err == nil && !s.finalized() {
+		err = errors.New("cannot finalize the upgrade while a member runs an earlier release")
+	}
+	if err != nil {
 		return &native.Error{Code: native.CodeUnavailable, Text: err.Error(), Level: native.Quorum, Need: len(s.node.View().Members)/2 + 1}
 	}
 	return nil

@@ -294,7 +294,7 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 		return err
 	}
 	slots.start(node)
-	s.down, s.finalize, s.sys = node.Down, node.FinalizeUpgrade, node.System()
+	s.down, s.finalize, s.sys = node.Down, upgradeFinalizer(node), node.System()
 	if err := startSurveyActor(node, slots); err != nil {
 		return err
 	}

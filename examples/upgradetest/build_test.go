@@ -27,7 +27,10 @@ var releases = []release{
 
 var firstRelease, latestRelease = releases[0], releases[len(releases)-1]
 
-var samples = []string{"./examples/chat", "./examples/cql", "./examples/kv"}
+var samples = []string{"./examples/chat", "./examples/cql", "./examples/kv", timersProgram}
+
+// timersProgram is copied into the source of a release, to be built against it.
+const timersProgram = "./examples/upgradetest/testdata/timers"
 
 func newRelease(commit string, samples ...string) release {
 	return release{commit, sync.OnceValues(func() (build, error) { return buildCommit(commit, samples) })}
@@ -107,6 +110,10 @@ func buildCommit(commit string, samples []string) (build, error) {
 		return build{}, err
 	}
 	if _, err := command(source, "tar", "-xf", archive); err != nil {
+		return build{}, err
+	}
+	err := os.CopyFS(filepath.Join(source, timersProgram), os.DirFS("testdata/timers"))
+	if err != nil && !errors.Is(err, os.ErrExist) { // later releases have their own
 		return build{}, err
 	}
 	return buildIn(source, commit, samples)

@@ -41,7 +41,7 @@ func restartKV(t *testing.T, from, to build) {
 	}
 }
 
-// TestSystemUpgradeFinalized ends an upgrade from the first release, whose protocol is older. That
+// TestSystemUpgradeFinalized ends an upgrade from the first release, which skips a protocol version. That
 // is refused while a released node is a member;
 // afterwards such a node is refused, with its data and without.
 func TestSystemUpgradeFinalized(t *testing.T) {
@@ -81,7 +81,7 @@ func TestSystemUpgradeFinalized(t *testing.T) {
 	flags := c.flags
 	c.flags = func(c *cluster, node int) []string { return []string{"-clients", c.public[node]} }
 	c.start(2, from)
-	c.refused(2, "its upgrade was finalized, so start this node with a newer release")
+	c.refused(2, "the cluster 3; its upgrade was finalized, so start this node with a newer release")
 	c.process[2].Kill()
 	c.flags = flags
 	c.start(2, to)
@@ -119,6 +119,11 @@ func rollKV(t *testing.T, level string, from, to build) {
 		c.replace(node, b)
 		if err := l.progress(); err != nil {
 			t.Fatal(err)
+		}
+		if node == nodes-1 && b == to { // the first step
+			if reply, err := (&client{nodes: c.public[node:]}).do("CLUSTER", "FINALIZE-UPGRADE"); !strings.Contains(reply.String(), c.listen[0]) {
+				t.Errorf("finalize during the roll: got %q, %v; want an error that names %s", reply.String(), err, c.listen[0])
+			}
 		}
 		kept.write(fmt.Sprintf("once node %d ran %s", node, b.version))
 		kept.check()

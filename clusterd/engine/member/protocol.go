@@ -8,8 +8,9 @@ import (
 // Protocol is the newest version of the cluster's protocol that this build
 // speaks. A version is a number that grows with each release that changes what
 // members rely on. Version 1 is that of the first release, whose nodes do not
-// tell it.
-const Protocol = 2
+// tell it. Version 2 added non-voting members and the timers and sends of durable
+// entities. Version 3 added the wide rows and drop markers of the ring.
+const Protocol = 3
 
 // Speaks returns the newest version of the protocol that the member speaks, at
 // least 1.

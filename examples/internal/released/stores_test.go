@@ -102,6 +102,9 @@ func checkAll(t *testing.T, dir string, finalized bool) {
 			c.checkReplicated()
 			time.Sleep(time.Until(dueTime.Add(5 * time.Second)))
 		}
+		if got := c.Node(1).Finalized(); got > 2 {
+			c.T.Errorf("opening the stores has finalized version %d, which prevents a rollback", got)
+		}
 		c.checkEntitiesAcceptWrites(finalized)
 		c.checkTablesAcceptWrites()
 	})

@@ -1,0 +1,26 @@
+package main
+
+import (
+	"context"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/engine/member"
+)
+
+// upgradeFinalizer returns a function that ends a rolling upgrade. Unlike Node.FinalizeUpgrade it
+// refuses a mixed cluster, because an operator takes success to mean that the upgrade has ended.
+func upgradeFinalizer(node *clusterd.Node) func(context.Context) error {
+	return func(ctx context.Context) error {
+		var old []member.Node
+		for _, m := range node.View().Members {
+			if m.Info.Speaks() < member.Protocol {
+				old = append(old, m.Node)
+			}
+		}
+		if len(old) > 0 {
+			return &engine.OutdatedError{Protocol: member.Protocol, Members: old}
+		}
+		return node.FinalizeUpgrade(ctx)
+	}
+}
