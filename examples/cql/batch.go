@@ -113,15 +113,21 @@ func (s *server) apply(ctx context.Context, whole *request, changes []*change, w
 	}
 	size := 0
 	for _, m := range set.all {
-		if err := m.Validate(); err != nil {
+		if err := m.Validate(); err != nil && !m.needsSplit(err) {
 			return native.Invalidf("%s", err)
 		}
 		size += m.size()
 	}
 	if err := whole.reserve(min(size, maxWriteBytes)); err != nil {
-		return err
+		if !s.memory.spare.TryLock() {
+			return err
+		}
+		defer s.memory.spare.Unlock()
 	}
-	err = s.writeAll(ctx, set.all, whole.Level)
+	split, err := s.writeAll(ctx, set.all, whole.Level)
+	if split && err == nil {
+		whole.warn("the batch was not atomic: it writes more than 3 MiB to a partition, or changes more than 16 MiB of its rows, so it was applied in parts")
+	}
 	if fault := (*native.Error)(nil); errors.As(err, &fault) && fault.Code == native.CodeWriteTimeout {
 		if fault.WriteType = "BATCH"; unlogged {
 			fault.WriteType = "UNLOGGED_BATCH"
@@ -130,25 +136,25 @@ func (s *server) apply(ctx context.Context, whole *request, changes []*change, w
 	return err
 }
 
-// writeAll writes mutations concurrently, and returns one of the errors.
-func (s *server) writeAll(ctx context.Context, all []mutation, level native.Level) error {
+// writeAll writes mutations concurrently. It reports whether any was split, and one of the errors.
+func (s *server) writeAll(ctx context.Context, all []mutation, level native.Level) (split bool, err error) {
 	var wait sync.WaitGroup
-	errs := make([]error, len(all))
+	splits, errs := make([]bool, len(all)), make([]error, len(all))
 	room := semaphore.NewWeighted(maxWriteBytes)
 	for i, m := range all {
 		cost := int64(min(max(m.size(), maxWriteBytes/maxConcurrentWrites), maxWriteBytes))
 		_ = room.Acquire(context.WithoutCancel(ctx), cost) // it cannot fail, and the writes end with ctx
 		wait.Go(func() {
 			defer room.Release(cost)
-			errs[i] = s.store.write(ctx, m, level)
+			splits[i], errs[i] = s.writeOrSplit(ctx, m, level)
 		})
 	}
 	wait.Wait()
-	err := cmp.Or(errs...)
+	err = cmp.Or(errs...)
 	if !mayHaveApplied(err) && slices.ContainsFunc(errs, mayHaveApplied) {
-		return partialWriteError(level, err)
+		err = partialWriteError(level, err)
 	}
-	return err
+	return slices.Contains(splits, true), err
 }
 
 // partialWriteError reports a statement that has begun only some of its writes. Clients would take

@@ -251,7 +251,8 @@ func (c *client) handle(ctx context.Context, request any) (response native.Respo
 		}
 		return c.run(ctx, p.compiled, q.Params)
 	case native.Batch:
-		return native.Void{}, nil, c.batch(ctx, q)
+		warnings, err := c.batch(ctx, q)
+		return native.Void{}, warnings, err
 	}
 	return nil, nil, &native.Error{Code: native.CodeProtocol, Text: "Unexpected message"}
 }
@@ -271,7 +272,7 @@ func (c *client) run(ctx context.Context, p *compiled, with native.Params) (nati
 }
 
 // batch executes a BATCH message, in which each statement has its own values.
-func (c *client) batch(ctx context.Context, q native.Batch) error {
+func (c *client) batch(ctx context.Context, q native.Batch) (warnings []string, err error) {
 	var changes []*change
 	var requests []*request
 	now := time.Now()
@@ -292,20 +293,21 @@ func (c *client) batch(ctx context.Context, q native.Batch) error {
 			err = whole.reserve(p.size)
 		}
 		if err != nil {
-			return err
+			return nil, err
 		}
 		ch, ok := p.plan.(*change)
 		if !ok {
-			return native.Invalidf("Invalid statement in batch: only UPDATE, INSERT and DELETE statements are allowed.")
+			return nil, native.Invalidf("Invalid statement in batch: only UPDATE, INSERT and DELETE statements are allowed.")
 		}
 		with := q.Params
 		with.Values = b.Values
 		if err := bindValues(&with, p.markers); err != nil {
-			return err
+			return nil, err
 		}
 		changes, requests = append(changes, ch), append(requests, &request{Params: with, client: c, now: now, written: written})
 	}
-	return c.srv.apply(ctx, whole, changes, requests, q.Kind == 1)
+	err = c.srv.apply(ctx, whole, changes, requests, q.Kind == 1)
+	return whole.warnings, err
 }
 
 func (c *client) keyspace() string {

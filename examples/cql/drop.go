@@ -132,7 +132,7 @@ func (s *server) purgeTable(ctx context.Context, id string) error {
 		for _, at := range rows {
 			all = append(all, rowMutation(t, at.primaryKey, &wide.Row{Deleted: new(int64)}, true))
 		}
-		if err := s.writeAll(ctx, all, native.Quorum); err != nil {
+		if _, err := s.writeAll(ctx, all, native.Quorum); err != nil {
 			return err
 		}
 		if next == "" {

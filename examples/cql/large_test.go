@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -186,4 +187,39 @@ func (s failingStore) write(ctx context.Context, m mutation, l native.Level) err
 		return s.written
 	}
 	return s.store.write(ctx, m, l)
+}
+
+// TestInReadsPartitionsConcurrently: one round trip per partition would exceed the request's timeout.
+func TestInReadsPartitionsConcurrently(t *testing.T) {
+	runScenario(t, 3, func(k *kit) {
+		v := k.createTable(oneValue)
+		var partitions, want []string
+		for p := range 300 {
+			partitions = append(partitions, fmt.Sprint(p))
+			for c := 0; p < 20 && c < p%4; c++ {
+				expectAnswers(v, fmt.Sprintf("INSERT INTO shop.t (p, c) VALUES (%d, %d)", p, c), "void")
+				want = append(want, fmt.Sprint(p, c))
+			}
+		}
+		k.Slow(1, 2, 25*time.Millisecond)
+		k.Slow(1, 3, 25*time.Millisecond)
+		query := "SELECT p, c FROM shop.t WHERE c IN (0, 1, 2) AND p IN (" + strings.Join(partitions, ",") + ")"
+		expectAnswers(v, query, strings.Join(want, "\n"))
+		for _, size := range []int{1, 2, 7} {
+			var got []string
+			for flags, state := "\x04", ""; ; flags = "\x0c" { // a page size, and then also a paging state
+				text, next := v.page(native.OpQuery, longString(query)+"\x00\x01"+flags+string(value.Encode(size))+state)
+				rows := strings.FieldsFunc(text, func(r rune) bool { return r == '\n' })
+				if len(rows) > size || strings.HasPrefix(text, "error") {
+					k.T.Fatalf("page size %d: got the page %q", size, rows)
+				}
+				if got, state = append(got, rows...), longString(string(next)); next == nil {
+					break
+				}
+			}
+			if !slices.Equal(got, want) {
+				k.T.Errorf("page size %d: got %q, want %q", size, got, want)
+			}
+		}
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/ring"
@@ -412,23 +413,46 @@ func (rd *reader) skip(at *cqlpb.Position, n, all int) *cqlpb.Position {
 	return &cqlpb.Position{Source: at.Source + uint32(n)}
 }
 
-// byKeysOfPartition reads several rows of one partition together, so that it sees no part of a batch.
+// byKeysOfPartition reads the rows of each partition together, so that it sees no part of a batch.
 func (rd *reader) byKeysOfPartition(ctx context.Context, at *cqlpb.Position, want int) ([]record, *cqlpb.Position, error) {
-	all := len(rd.partitions) * len(rd.keys)
-	if int(at.Source) >= all {
-		return nil, nil, nil
+	reads := rd.planReads(int(at.Source), want)
+	found, more := make([][]storedRow, len(reads)), make([]bool, len(reads))
+	var group errgroup.Group
+	for i, in := range reads {
+		group.Go(func() (err error) {
+			found[i], more[i], err = rd.store.rows(ctx, rd.table, in, want, rd.request.Level)
+			return err
+		})
 	}
-	keys := rd.keys[int(at.Source)%len(rd.keys):]
-	keys = keys[:min(len(keys), chunkRows)]
-	rows, more, err := rd.store.rows(ctx, rd.table, rowRange{partition: rd.partitions[int(at.Source)/len(rd.keys)], keys: keys}, want, rd.request.Level)
-	if err != nil {
+	if err := group.Wait(); err != nil {
 		return nil, nil, err
 	}
-	if more {
-		keys = keys[:slices.Index(keys, rows[len(rows)-1].key)+1]
+	var rows []storedRow
+	done := 0 // keys
+	for i, in := range reads {
+		if rows = append(rows, found[i]...); more[i] {
+			done += slices.Index(in.keys, rows[len(rows)-1].key) + 1
+			break
+		}
+		done += len(in.keys)
 	}
 	records, err := rd.records(rows)
-	return records, rd.skip(at, len(keys), all), err
+	return records, rd.skip(at, done, len(rd.partitions)*len(rd.keys)), err
+}
+
+// planReads returns concurrent reads for the keys from a position on. It adds partitions until they
+// have maxConcurrentReads keys, unless they could then have more than want rows.
+func (rd *reader) planReads(from, want int) (reads []rowRange) {
+	for n := 0; n < maxConcurrentReads && from+n < len(rd.partitions)*len(rd.keys); {
+		keys := rd.keys[(from+n)%len(rd.keys):]
+		keys = keys[:min(len(keys), chunkRows)]
+		if n > 0 && n+len(keys) > want {
+			break
+		}
+		reads = append(reads, rowRange{partition: rd.partitions[(from+n)/len(rd.keys)], keys: keys})
+		n += len(keys)
+	}
+	return reads
 }
 
 // maxConcurrentReads bounds the concurrent reads of one request.

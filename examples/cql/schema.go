@@ -119,12 +119,19 @@ func (s *schema) table(n syntax.Name, inUse string) (*table, error) {
 	if n.Keyspace == "" {
 		return nil, native.Invalidf("No keyspace has been specified. USE a keyspace, or explicitly specify keyspace.tablename")
 	}
-	if all := systemTables[n.Keyspace]; all != nil {
+	// A stored table comes first: an earlier release let users create a keyspace named virtualSchema.
+	t, err := s.storedTable(n)
+	if all := systemTables[n.Keyspace]; all != nil && err != nil {
 		if t := all[n.Table]; t != nil {
 			return t, nil
 		}
 		return nil, native.Invalidf("unconfigured table %.48s", n.Table)
 	}
+	return t, err
+}
+
+// storedTable returns a user's table by its qualified name.
+func (s *schema) storedTable(n syntax.Name) (*table, error) {
 	k, err := s.keyspace(n.Keyspace)
 	if err != nil {
 		return nil, err

@@ -51,6 +51,10 @@ func (l limits) check() error {
 type memoryBudget struct {
 	limit int64
 	held  atomic.Int64
+
+	// spare lets one batch at a time have its writes in flight beyond the limit. Otherwise a batch
+	// whose frame nearly fills the budget could never succeed.
+	spare sync.Mutex
 }
 
 // Take implements native.Budget.

@@ -178,7 +178,7 @@ func collect(rows iter.Seq2[ring.Row[*wide.Row], error], limit int) (all []store
 func (r ringStore) page(ctx context.Context, t *table, in tokenRange, limit int, l native.Level) (all []storedRow, next string, err error) {
 	var rows []ring.Row[*wide.Row]
 	err = r.call(ctx, t, l, native.CodeReadTimeout, func(from ring.TableAt[*wide.Row], level ring.Level) (err error) {
-		rows, next, err = from.Page(ctx, ring.Tokens{After: in.after, UpTo: in.upTo, Limit: limit, From: in.from}, level)
+		rows, next, err = from.Page(ctx, ring.Tokens{After: in.after, UpTo: in.upTo, Limit: limit, From: in.from, EndEarly: true}, level)
 		return err
 	})
 	for _, row := range rows {
@@ -195,7 +195,7 @@ func protocolError(err error, l native.Level, late native.Code) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, ring.ErrTooLarge) && errors.Is(err, ring.ErrUnknownOutcome):
-		return errors.Join(&native.Error{Code: late, Text: err.Error(), Level: l, Need: 1, WriteType: "SIMPLE"}, ring.ErrTooLarge)
+		return errors.Join(&native.Error{Code: late, Text: err.Error(), Level: l, Need: 1, WriteType: "SIMPLE"}, err)
 	case errors.Is(err, ring.ErrTooLarge), errors.Is(err, ring.ErrDiskFull):
 		return errors.Join(native.Invalidf("%s", err), err)
 	case errors.Is(err, clusterd.ErrStopped):

@@ -112,3 +112,23 @@ func TestRangeDeletionBeyondTombstoneLimit(t *testing.T) {
 		expectAnswers(v, "SELECT COUNT(*) FROM shop.t", "0", "DELETE FROM shop.t WHERE p = 1", "void")
 	})
 }
+
+// TestPermanentTombstones covers USING TIMESTAMP in a table with several value columns.
+func TestPermanentTombstones(t *testing.T) {
+	runScenario(t, 1, func(k *kit) {
+		v, srv := k.createTable(twoValues), k.servers[1]
+		for _, where := range []string{"p = 1 AND c = 1", "p = 2"} {
+			deletion, err := compile(srv, "DELETE FROM shop.t USING TIMESTAMP 5 WHERE "+where, "")
+			if err != nil {
+				k.T.Fatal(err)
+			}
+			longAgo := &request{Params: native.Params{Level: native.One}, now: time.Now().Add(-2 * gcGrace)}
+			if _, err := deletion.run(k.T.Context(), srv, longAgo); err != nil {
+				k.T.Fatal(err)
+			}
+		}
+		time.Sleep(31 * time.Minute)
+		expectAnswers(v, "INSERT INTO shop.t (p, c) VALUES (1, 1) USING TIMESTAMP 4", "void",
+			"INSERT INTO shop.t (p, c) VALUES (2, 1) USING TIMESTAMP 4", "void", "SELECT p FROM shop.t", "")
+	})
+}

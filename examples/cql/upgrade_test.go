@@ -3,6 +3,7 @@ package main
 import (
 	"archive/zip"
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -95,5 +96,19 @@ func TestMixedCluster(t *testing.T) {
 		}
 		expectAnswers(k.connect(3), "SELECT c, a FROM shop.t WHERE p = 1 AND c IN (1, 2)", "1 1")
 		expectAnswers(v, "TRUNCATE shop.t", "void", "SELECT c FROM shop.t", "")
+	})
+}
+
+// TestStoredTableInVirtualSchema: release 4e52676e let users create a keyspace of that name.
+func TestStoredTableInVirtualSchema(t *testing.T) {
+	runScenario(t, 1, func(k *kit) {
+		v, n := k.createTable(oneValue), k.Node(1)
+		space, _ := keyspaces.At(n).Get("shop")
+		table, _ := tables.At(n).Get("shop.t")
+		if err := errors.Join(keyspaces.At(n).Set(virtualSchema, space), tables.At(n).Set(virtualSchema+".t", table)); err != nil {
+			k.T.Fatal(err)
+		}
+		expectAnswers(v, "INSERT INTO system_virtual_schema.t (p, c) VALUES (1, 2)", "void",
+			"SELECT c FROM system_virtual_schema.t", "2", "SELECT * FROM system_virtual_schema.tables", "")
 	})
 }

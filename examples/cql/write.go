@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"time"
 
@@ -223,6 +224,16 @@ func (ch *change) deletesRange() bool { return ch.table.clustered && ch.key == n
 // outlast the requests in flight, which the ring ensures.
 const gcGrace = 10 * 24 * time.Hour
 
+// keepUntil returns when the tombstones of a change with USING TIMESTAMP may be purged. In a table with
+// several value columns, programs may rely on a deleted row staying deleted. Tombstones for a part of
+// a partition cannot stay forever, because their number is limited.
+func (ch *change) keepUntil(now time.Time) int64 {
+	if ch.deletesRow && !ch.table.writesWholeRows() && ch.from.value == nil && ch.to.value == nil {
+		return math.MaxInt64
+	}
+	return now.Add(gcGrace).Unix()
+}
+
 // mutation evaluates the change with the values of a request.
 func (ch *change) mutation(r *request, legacy bool) (m mutation, err error) {
 	var at primaryKey
@@ -240,7 +251,7 @@ func (ch *change) mutation(r *request, legacy bool) (m mutation, err error) {
 	}
 	var keepUntil int64
 	if explicit {
-		keepUntil = r.now.Add(gcGrace).Unix()
+		keepUntil = ch.keepUntil(r.now)
 	}
 	switch {
 	case ch.deletesRange():
@@ -335,7 +346,7 @@ func (s *server) deleteRowByRow(ctx context.Context, m mutation, level native.Le
 			}
 			all = append(all, rowMutation(m.table, at.primaryKey, tombstone, m.legacy))
 		}
-		if err := s.writeAll(ctx, all, level); !first && !mayHaveApplied(err) {
+		if _, err := s.writeAll(ctx, all, level); !first && !mayHaveApplied(err) {
 			return partialWriteError(level, err)
 		} else if err != nil || !more {
 			return err

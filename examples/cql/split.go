@@ -1,0 +1,47 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/ring"
+	"github.com/pando-go/pando/clusterd/ring/wide"
+	"github.com/pando-go/pando/examples/cql/internal/native"
+)
+
+// writeOrSplit writes a mutation. If that is too large for the ring, it writes the halves one after
+// the other, so that only one part at a time takes memory, and reports that it has split it.
+func (s *server) writeOrSplit(ctx context.Context, m mutation, level native.Level) (split bool, err error) {
+	err = s.store.write(ctx, m, level)
+	if !m.needsSplit(err) {
+		return false, err
+	}
+	begun := mayHaveApplied(err)
+	for _, half := range m.halves() {
+		if _, err := s.writeOrSplit(ctx, half, level); begun && !mayHaveApplied(err) {
+			return true, partialWriteError(level, err)
+		} else if err != nil {
+			return true, err
+		}
+		begun = true
+	}
+	return true, nil
+}
+
+// needsSplit reports whether to split a mutation that was refused with err. One with range deletions
+// is never split: a failure could leave a range deleted without the rows that replace it.
+func (m mutation) needsSplit(err error) bool {
+	return errors.Is(err, ring.ErrMutationTooLarge) && len(m.Rows) > 1 && len(m.Deletions) == 0
+}
+
+// halves divides the rows of a mutation by key.
+func (m mutation) halves() [2]mutation {
+	parts := [2]mutation{m, m}
+	parts[0].Rows, parts[1].Rows = map[string]*wide.Row{}, map[string]*wide.Row{}
+	for i, key := range slices.Sorted(maps.Keys(m.Rows)) {
+		parts[2*i/len(m.Rows)].Rows[key] = m.Rows[key]
+	}
+	return parts
+}
