@@ -104,7 +104,7 @@ func TestStoreOfTheFuture(t *testing.T) {
 		Services: []clusterd.Service{Host(Config{Store: storeWith(t, store.Put(keyProtocol, []byte{0, 0, 0, 9}), store.Put([]byte("a new kind of key"), nil))})},
 	}
 	_, err := clusterd.Start(t.Context(), k)
-	if want := "needs protocol version 9, and this release speaks versions up to 2"; err == nil || !strings.Contains(err.Error(), want) {
+	if want := "needs protocol version 9, and this release speaks versions up to 3"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
 	}
 }
