@@ -59,7 +59,7 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 		c.fault = err
 		return err
 	}
-	c.removeTimer(name + successorSuffix)
+	c.removeSuccessor(name)
 	switch e := c.entity; {
 	case e.started: // the other cases are in Started
 	case c.hasDueTimer(name):
@@ -146,11 +146,16 @@ func nanos(t time.Time) int64 {
 
 // Cancel removes the timer of a name, if there is one. Its message does not come any more.
 func (c *Context) Cancel(name string) {
-	c.removeTimer(name)
-	c.removeTimer(name + successorSuffix)
+	c.setTimer(&durablepb.Timer{Name: name})
+	c.removeSuccessor(name)
 }
 
-func (c *Context) removeTimer(name string) { c.setTimer(&durablepb.Timer{Name: name}) }
+// removeSuccessor cancels a timer's successor. Outside Started only a stored one can exist.
+func (c *Context) removeSuccessor(name string) {
+	if _, stored := c.entity.rec.timer(name + successorSuffix); stored || !c.entity.started {
+		c.setTimer(&durablepb.Timer{Name: name + successorSuffix})
+	}
+}
 
 // setTimer records that this message sets or cancels a timer. The last call for a name counts.
 func (c *Context) setTimer(t *durablepb.Timer) {
