@@ -20,16 +20,16 @@ import (
 )
 
 var (
-	shapeSeeds = flag.Uint64("seeds", 20, "how many seeds TestShapes plays")
-	shapeFirst = flag.Uint64("first", 0, "the first seed of TestShapes")
+	shapeSeeds = flag.Uint64("seeds", 20, "how many seeds TestRandomizedScenarios plays")
+	shapeFirst = flag.Uint64("first", 0, "the first seed of TestRandomizedScenarios")
 )
 
-// TestShapes draws mailboxes, dispatchers, middleware, supervisors and routers at random, and
+// TestRandomizedScenarios draws mailboxes, dispatchers, middleware, supervisors and routers at random, and
 // lets several senders make the actors do all that a Context offers, without waiting in between.
 // Each message is handled once or is a dead letter, in its sender's order. Hooks run in order,
 // each watch is told once, each ask ends, all comes to rest, and Close ends at any moment.
 // A seed fixes the draws, but not which goroutine gets which.
-func TestShapes(t *testing.T) {
+func TestRandomizedScenarios(t *testing.T) {
 	for seed := *shapeFirst; seed < *shapeFirst+*shapeSeeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { playShapes(t, seed) })

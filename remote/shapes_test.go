@@ -24,15 +24,15 @@ import (
 	"github.com/pando-go/pando/remote/zstd"
 )
 
-var shapes = flag.Uint64("seeds", 2, "how many seeds TestShapes runs")
+var shapes = flag.Uint64("seeds", 2, "how many seeds TestRandomizedScenarios runs")
 
-// TestShapes has two nodes and a client, each with a Config drawn from a seed, tell, ask, spawn
+// TestRandomizedScenarios has two nodes and a client, each with a Config drawn from a seed, tell, ask, spawn
 // and watch while links are cut, reset and slowed, and while one of them is followed by another
 // process or a successor. Meanwhile secrets and authorities are replaced, and limits are reached.
 // It checks the promises of the package, and that all comes to rest.
 //
-//	go test ./remote -v -run TestShapes -seeds 500
-func TestShapes(t *testing.T) {
+//	go test ./remote -v -run TestRandomizedScenarios -seeds 500
+func TestRandomizedScenarios(t *testing.T) {
 	for s := *first; s < *first+*shapes; s++ {
 		t.Run(fmt.Sprint(s), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
 
 // flushTimeout is how long a backup waits for replicated data to be stored. Then it goes on: a disk

@@ -24,15 +24,15 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("first", 1, "the first seed of TestShapes")
-	seedCount = flag.Uint64("seeds", 2, "how many seeds TestShapes plays")
-	logLevel  = flag.Int("level", 99, "from which slog level on the nodes of TestShapes log")
+	firstSeed = flag.Uint64("first", 1, "the first seed of TestRandomizedScenarios")
+	seedCount = flag.Uint64("seeds", 2, "how many seeds TestRandomizedScenarios plays")
+	logLevel  = flag.Int("level", 99, "from which slog level on the nodes of TestRandomizedScenarios log")
 )
 
-// TestShapes: whole nodes with a configuration drawn at random go through what operators do
+// TestRandomizedScenarios: whole nodes with a configuration drawn at random go through what operators do
 // and through faults. No node acts that another one has gone on without, what is done in order
 // is quick and costs no other node its membership, and the cluster always comes to rest.
-func TestShapes(t *testing.T) {
+func TestRandomizedScenarios(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			s := newShape(seed)

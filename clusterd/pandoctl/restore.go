@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
-	replicated "github.com/pando-go/pando/clusterd/internal/spread/tables"
+	replicated "github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 

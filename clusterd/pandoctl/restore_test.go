@@ -14,7 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 )
 
 // database runs two nodes that each have half of a ring in DIR/rowsN, and replicated data in DIR/schemaN.

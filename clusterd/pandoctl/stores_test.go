@@ -15,7 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 func replicatedOn(s store.Store) clusterd.Service { return replicated.Host(replicated.StoredIn(s)) }

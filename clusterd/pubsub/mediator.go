@@ -18,9 +18,9 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 )
 
 // prefix begins the id under which a node passes a message on to another:
@@ -94,7 +94,7 @@ func mediatorPID(address, hops, group, topic string) *pa.PID {
 func (h *mediator) subscribe(s subscription, who *pa.PID) error {
 	h.subscribeMu.Lock()
 	defer h.subscribeMu.Unlock()
-	rows := []spread.Write{{Table: table, Key: s.key(), Owned: true}}
+	rows := []gossipstore.Write{{Table: table, Key: s.key(), Owned: true}}
 	known, now := h.subscribers[s.ref], inbox.ProcessOf(h.sys.Proto(), who)
 	switch {
 	case known == nil:
@@ -150,31 +150,31 @@ func (h *mediator) removeStopped(ref string, who *pa.PID) (successor pa.Process,
 }
 
 // topicDeletes returns the writes that delete the subscriptions to a topic.
-func (s *subscriber) topicDeletes(ref, topic string) (rows []spread.Write) {
+func (s *subscriber) topicDeletes(ref, topic string) (rows []gossipstore.Write) {
 	for _, group := range s.groups[topic] {
-		rows = append(rows, spread.Write{Table: table, Key: subscription{topic, group, ref}.key(), Owned: true, Deleted: true})
+		rows = append(rows, gossipstore.Write{Table: table, Key: subscription{topic, group, ref}.key(), Owned: true, Deleted: true})
 	}
 	return rows
 }
 
 // allDeletes returns the writes that delete all subscriptions.
-func (s *subscriber) allDeletes(ref string) (rows []spread.Write) {
+func (s *subscriber) allDeletes(ref string) (rows []gossipstore.Write) {
 	for topic := range s.groups { // order: each by itself
 		rows = append(rows, s.topicDeletes(ref, topic)...)
 	}
 	return rows
 }
 
-func (h *mediator) write(rows ...spread.Write) error {
+func (h *mediator) write(rows ...gossipstore.Write) error {
 	err := h.tables.Write(rows...)
-	if errors.Is(err, spread.ErrTooLarge) {
+	if errors.Is(err, gossipstore.ErrTooLarge) {
 		return fmt.Errorf("%w: %w", ErrBadName, err)
 	}
 	return err
 }
 
 // handleChange applies a change of the subscription table to topics.
-func (h *mediator) handleChange(old, new *spread.Entry) {
+func (h *mediator) handleChange(old, new *gossipstore.Entry) {
 	s, ok := parseSubscription(cmp.Or(new, old))
 	if !ok {
 		return

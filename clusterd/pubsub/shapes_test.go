@@ -19,24 +19,24 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote"
 )
 
 var (
-	firstFlag = flag.Uint64("first", 1, "the first seed of TestShapes")
-	seedsFlag = flag.Uint64("seeds", 2, "how many seeds TestShapes tries")
-	pauseFlag = flag.Duration("pause", time.Second, "how long TestShapes lets some cuts go on; after 5m a node gives up its tables")
+	firstFlag = flag.Uint64("first", 1, "the first seed of TestRandomizedScenarios")
+	seedsFlag = flag.Uint64("seeds", 2, "how many seeds TestRandomizedScenarios tries")
+	pauseFlag = flag.Duration("pause", time.Second, "how long TestRandomizedScenarios lets some cuts go on; after 5m a node gives up its tables")
 )
 
-// TestShapes: actors subscribe, alone or in groups, unsubscribe, lag, hang, panic, fail, stop and take over
+// TestRandomizedScenarios: actors subscribe, alone or in groups, unsubscribe, lag, hang, panic, fail, stop and take over
 // names, while nodes come, leave, crash, are cut off, join again and publish more than links and
 // subscribers can take. No message comes twice or out of order, and a subscriber
 // gets all that its own node publishes. In the end all nodes and their routers reach just the subscribers.
-func TestShapes(t *testing.T) {
+func TestRandomizedScenarios(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			s := &shape{rnd: rand.New(rand.NewPCG(seed, 8)), routers: map[int]actor.Ref[text]{}}
@@ -248,7 +248,7 @@ func (s *shape) hold(i int) (release func()) {
 	s.T.Log("its inbox waits")
 	time.Sleep(2 * time.Second) // the tables are locked meanwhile, so nothing may be left to write
 	back := make(chan struct{})
-	tables.Of(s.Node(i)).Inbox.Put(func(time.Time, *spread.Machine) { <-back }, 0)
+	tables.Of(s.Node(i)).Inbox.Put(func(time.Time, *gossipstore.Machine) { <-back }, 0)
 	s.held = i
 	s.busy(time.Second)
 	return func() { close(back); s.held = 0 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
 
 // Stats counts the topics and subscriptions of the whole cluster, as one node knows them.

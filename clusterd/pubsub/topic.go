@@ -8,9 +8,9 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
 	"github.com/pando-go/pando/clusterd/internal/topicname"
 )
 
@@ -21,7 +21,7 @@ var (
 	// ErrBadName: a topic has 1 to 512 bytes of UTF-8, a group up to 128, without zero bytes.
 	ErrBadName = topicname.ErrBad
 	// ErrFull: this node's subscriptions and replicated data have reached 1 GiB.
-	ErrFull = spread.ErrFull
+	ErrFull = gossipstore.ErrFull
 	// ErrNotLocal: an actor must subscribe on its own node. An entity subscribes with the ref of its
 	// Context, for as long as it runs.
 	ErrNotLocal = errors.New("pubsub: the subscriber does not run on this node")
@@ -143,7 +143,7 @@ const table = "topics"
 
 func (s subscription) key() string { return s.topic + "\x00" + s.group + "\x00" + s.ref }
 
-func parseSubscription(e *spread.Entry) (s subscription, ok bool) {
+func parseSubscription(e *gossipstore.Entry) (s subscription, ok bool) {
 	topic, rest, _ := strings.Cut(e.Key, "\x00")
 	group, ref, ok := strings.Cut(rest, "\x00")
 	return subscription{topic, group, ref}, ok

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
 
 // decodeCache holds the decoded values of all maps, so that only the first reader decodes an entry.
@@ -13,7 +13,7 @@ type decodeCache struct{ byEntry sync.Map }
 
 func newDecodeCache() (*decodeCache, *tables.Watcher) {
 	d := &decodeCache{}
-	return d, &tables.Watcher{Changed: func(old, _ *spread.Entry) {
+	return d, &tables.Watcher{Changed: func(old, _ *gossipstore.Entry) {
 		if old != nil {
 			d.byEntry.Delete(old)
 		}
@@ -21,7 +21,7 @@ func newDecodeCache() (*decodeCache, *tables.Watcher) {
 }
 
 // read returns the value of an entry that t has.
-func read[V any](d *decodeCache, t *tables.Tables, e *spread.Entry) (v V, err error) {
+func read[V any](d *decodeCache, t *tables.Tables, e *gossipstore.Entry) (v V, err error) {
 	switch any(v).(type) {
 	case string, []byte: // as quick as looking it up
 		return decode[V](e.Payload())
@@ -44,7 +44,7 @@ func read[V any](d *decodeCache, t *tables.Tables, e *spread.Entry) (v V, err er
 
 // decodeEntry decodes the value of an entry. It also logs a failure, because most readers have no way
 // to return one. Callers do not hold the lock of the tables.
-func decodeEntry[V any](t *tables.Tables, e *spread.Entry) (V, error) {
+func decodeEntry[V any](t *tables.Tables, e *gossipstore.Entry) (V, error) {
 	v, err := decode[V](e.Payload())
 	if err != nil {
 		t.Log.Warn("cannot decode replicated value", "table", e.Table, "key", e.Key, "error", err)

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
 )
 
 // TestCounterPartThatAnotherHas: a node comes back without its former state, and copies from a member
@@ -108,7 +108,7 @@ func TestCounterFromAStoreThatLags(t *testing.T) {
 func TestCounterWhileItCopies(t *testing.T) {
 	c := threeCounters(t)
 	for i := range 2000 {
-		c.write(c.nodes[0], spread.Write{Table: "t" + strconv.Itoa(i%100), Key: strconv.Itoa(i)})
+		c.write(c.nodes[0], gossipstore.Write{Table: "t" + strconv.Itoa(i%100), Key: strconv.Itoa(i)})
 	}
 	c.run(time.Second, func() {})
 	cut := c.nodes[1]
@@ -130,7 +130,7 @@ func TestCounterWhileItCatchesUp(t *testing.T) {
 	c.compact(time.Minute, func() {})
 	better, betterRows := c.nodes[0].machine.Checkpoint(), c.nodes[0].rows()
 	for i := range 2000 {
-		betterRows = append(betterRows, spread.EntryOf((&spread.Entry{Table: "t" + strconv.Itoa(i%100), Key: strconv.Itoa(i), Stamp: spread.Stamp{Time: better.Time, Node: 1}}).Row()))
+		betterRows = append(betterRows, gossipstore.EntryOf((&gossipstore.Entry{Table: "t" + strconv.Itoa(i%100), Key: strconv.Itoa(i), Stamp: gossipstore.Stamp{Time: better.Time, Node: 1}}).Row()))
 	}
 	c.nodes = nil
 	c.startFrom(worse, worseRows)
@@ -144,10 +144,10 @@ func TestCounterWhileItCatchesUp(t *testing.T) {
 }
 
 // startFrom adds a process with a store.
-func (c *counters) startFrom(memory *spreadpb.Checkpoint, rows []*spread.Entry) {
+func (c *counters) startFrom(memory *spreadpb.Checkpoint, rows []*gossipstore.Entry) {
 	n := c.newNode(len(c.nodes))
 	n.machine.Restore(c.now, memory, rows)
-	n.machine.All(counterTable, func(e *spread.Entry) { n.sum.handleChange(nil, e) })
+	n.machine.All(counterTable, func(e *gossipstore.Entry) { n.sum.handleChange(nil, e) })
 	c.nodes = append(c.nodes, n)
 	c.decide()
 }
@@ -163,7 +163,7 @@ func (c *counters) cutAndAdd(i int) *counterNode {
 }
 
 // rows returns the counter as a store would have it.
-func (n *counterNode) rows() (list []*spread.Entry) {
-	n.machine.All(counterTable, func(e *spread.Entry) { list = append(list, spread.EntryOf(e.Row())) })
+func (n *counterNode) rows() (list []*gossipstore.Entry) {
+	n.machine.All(counterTable, func(e *gossipstore.Entry) { list = append(list, gossipstore.EntryOf(e.Row())) })
 	return list
 }

@@ -5,8 +5,8 @@ import (
 	"encoding/binary"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
 
 // Counter is a number to which all nodes can add concurrently. Each run of a node adds to its own part.
@@ -42,7 +42,7 @@ func (a CounterAt) withSum(adds bool) CounterAt {
 		return a
 	}
 	counted := false
-	a.tables.Read(func(m *spread.Machine) { m.All(a.table, func(*spread.Entry) { counted = true }) })
+	a.tables.Read(func(m *gossipstore.Machine) { m.All(a.table, func(*gossipstore.Entry) { counted = true }) })
 	if counted || adds {
 		a.sum = tables.SharedView(a.tables, a.table, func() (*sum, *tables.Watcher) { return newSum(a.table) })
 	}
@@ -53,19 +53,19 @@ func (a CounterAt) withSum(adds bool) CounterAt {
 func (a CounterAt) Add(n int64) error {
 	a.withSum(true) // the sum must hear if the part is lost in a long cut
 	// Each run of a node has a part of its own, which nobody else writes.
-	return a.tables.Update(func(m *spread.Machine) []spread.Write {
+	return a.tables.Update(func(m *gossipstore.Machine) []gossipstore.Write {
 		key := partKey(m.Self())
 		if old, ok := m.Get(a.table, key); ok {
 			n += decodePart(old).n
 		}
-		return []spread.Write{{Table: a.table, Key: key, Value: part{n: n}.encode()}}
+		return []gossipstore.Write{{Table: a.table, Key: key, Value: part{n: n}.encode()}}
 	})
 }
 
 // Value returns the sum that this node knows.
 func (a CounterAt) Value() (total int64) {
 	if s := a.withSum(false).sum; s != nil {
-		a.tables.Read(func(*spread.Machine) { total = s.total })
+		a.tables.Read(func(*gossipstore.Machine) { total = s.total })
 	}
 	return total
 }
@@ -102,7 +102,7 @@ func (p part) encode() string {
 	return string(b)
 }
 
-func decodePart(e *spread.Entry) (p part) {
+func decodePart(e *gossipstore.Entry) (p part) {
 	b := []byte(e.Value)
 	n, size := binary.Varint(b)
 	p.n = n
@@ -145,7 +145,7 @@ func newSum(table string) (*sum, *tables.Watcher) {
 // handleLost restores a part that this node discarded after a long partition. It writes the whole
 // number under the same key, since members may hold any earlier value. Parts that this node had taken
 // over still count on the other members.
-func (s *sum) handleLost(m *spread.Machine, l spread.WriteLost) []spread.Write {
+func (s *sum) handleLost(m *gossipstore.Machine, l gossipstore.WriteLost) []gossipstore.Write {
 	e, periods := l.Entry, takeOverPeriods
 	if e.Key == listKey(uidOf(e.Key)) {
 		return nil
@@ -162,22 +162,22 @@ func (s *sum) handleLost(m *spread.Machine, l spread.WriteLost) []spread.Write {
 	case !held && l.GracePeriods >= periods: // they may have added it to another part
 		return nil
 	}
-	return []spread.Write{{Table: s.table, Key: e.Key, Value: e.Value}}
+	return []gossipstore.Write{{Table: s.table, Key: e.Key, Value: e.Value}}
 }
 
 // writeRemainder returns a write for what a part has gained since it was taken over. The remainder
 // has its own key, so it counts once, whoever writes it and however often. An older row comes from a
 // stale store and is ignored.
-func (s *sum) writeRemainder(m *spread.Machine, e *spread.Entry) []spread.Write {
+func (s *sum) writeRemainder(m *gossipstore.Machine, e *gossipstore.Entry) []gossipstore.Write {
 	listed := s.takenOver[e.Key]
 	n, key := decodePart(e).n-listed.n, e.Key+"-"
 	if row, _ := m.Get(s.table, key); n == 0 || row != nil || e.Stamp.Time <= listed.time {
 		return nil
 	}
-	return []spread.Write{{Table: s.table, Key: key, Value: part{n: n}.encode()}}
+	return []gossipstore.Write{{Table: s.table, Key: key, Value: part{n: n}.encode()}}
 }
 
-func (s *sum) handleChange(old, new *spread.Entry) {
+func (s *sum) handleChange(old, new *gossipstore.Entry) {
 	key := cmp.Or(new, old).Key
 	before, next := s.parts[key], part{}
 	if new != nil {

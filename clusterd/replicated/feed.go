@@ -3,7 +3,7 @@ package replicated
 import (
 	"cmp"
 
-	"github.com/pando-go/pando/clusterd/internal/spread"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 )
 
 // feed holds the changes that a reader has not taken yet: one a key, so a slow reader
@@ -16,11 +16,11 @@ type feed struct {
 
 type item struct {
 	key   string
-	entry *spread.Entry // nil = deleted
+	entry *gossipstore.Entry // nil = deleted
 	lost  bool
 }
 
-func (f *feed) handleChange(old, new *spread.Entry) {
+func (f *feed) handleChange(old, new *gossipstore.Entry) {
 	key := cmp.Or(new, old).Key
 	if i := f.byKey[key]; i != nil {
 		i.entry = new
@@ -31,7 +31,7 @@ func (f *feed) handleChange(old, new *spread.Entry) {
 	f.add(i)
 }
 
-func (f *feed) handleLost(_ *spread.Machine, l spread.WriteLost) []spread.Write {
+func (f *feed) handleLost(_ *gossipstore.Machine, l gossipstore.WriteLost) []gossipstore.Write {
 	f.add(&item{key: l.Entry.Key, entry: l.Entry, lost: true})
 	return nil
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
 
 // Map is a map that every node has. V is a protobuf message, a string, a []byte, or
@@ -81,16 +81,16 @@ func (a MapAt[V]) Set(key string, v V) error {
 	if err != nil {
 		return fmt.Errorf("replicated: value of %q: %w", key, err)
 	}
-	return a.write(spread.Write{Table: a.m.table, Key: key, Value: text, Merged: a.m.merge != nil})
+	return a.write(gossipstore.Write{Table: a.m.table, Key: key, Value: text, Merged: a.m.merge != nil})
 }
 
 // Delete removes a key. A concurrent write with a later timestamp survives, unless it was merged with
 // the deleted value.
 func (a MapAt[V]) Delete(key string) error {
-	return a.write(spread.Write{Table: a.m.table, Key: key, Deleted: true, Merged: a.m.merge != nil})
+	return a.write(gossipstore.Write{Table: a.m.table, Key: key, Deleted: true, Merged: a.m.merge != nil})
 }
 
-func (a MapAt[V]) write(w spread.Write) error {
+func (a MapAt[V]) write(w gossipstore.Write) error {
 	if a.err != nil {
 		return a.err
 	}
@@ -112,7 +112,7 @@ func (a MapAt[V]) await(ctx context.Context, level Level, key string, err error)
 	if err != nil || level == Here {
 		return err
 	}
-	return a.tables.AwaitWrite(ctx, a.m.table, key, spread.Level(level))
+	return a.tables.AwaitWrite(ctx, a.m.table, key, gossipstore.Level(level))
 }
 
 // Get returns the value that this node has. All readers share it: copy what you change.
@@ -139,7 +139,7 @@ func (a MapAt[V]) get(key string) (v V, ok bool, err error) {
 // [ErrDecode] if that cannot be decoded as a V.
 func (a MapAt[V]) GetAt(ctx context.Context, level Level, key string) (v V, ok bool, err error) {
 	if err = a.err; err == nil && level != Here {
-		err = a.tables.Fetch(ctx, a.m.table, key, spread.Level(level))
+		err = a.tables.Fetch(ctx, a.m.table, key, gossipstore.Level(level))
 	}
 	if err != nil {
 		return v, false, err
@@ -151,8 +151,8 @@ func (a MapAt[V]) GetAt(ctx context.Context, level Level, key string) (v V, ok b
 // cannot be decoded.
 func (a MapAt[V]) All() iter.Seq2[string, V] {
 	return func(yield func(string, V) bool) {
-		var all []*spread.Entry
-		a.tables.Read(func(m *spread.Machine) { m.All(a.m.table, func(e *spread.Entry) { all = append(all, e) }) })
+		var all []*gossipstore.Entry
+		a.tables.Read(func(m *gossipstore.Machine) { m.All(a.m.table, func(e *gossipstore.Entry) { all = append(all, e) }) })
 		for _, e := range all {
 			if v, err := decodeEntry[V](a.tables, e); err == nil && !yield(e.Key, v) {
 				return
@@ -191,7 +191,7 @@ func (a MapAt[V]) Changes(ctx context.Context) iter.Seq[Change[V]] {
 				return
 			}
 			var items []*item
-			a.tables.Read(func(*spread.Machine) { items = f.drain() })
+			a.tables.Read(func(*gossipstore.Machine) { items = f.drain() })
 			for _, e := range items {
 				ch := Change[V]{Key: e.key, Lost: e.lost, Deleted: e.entry == nil}
 				if e.entry != nil {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/replicated"
 )
 
@@ -34,7 +34,7 @@ func TestNamesAreForgotten(t *testing.T) {
 			must(k, set.Remove("ada"))
 			must(k, m.Delete("ada"))
 		}
-		tables.Of(n).Read(func(*spread.Machine) {
+		tables.Of(n).Read(func(*gossipstore.Machine) {
 			for _, field := range []string{"views", "watchers"} {
 				if got := keysIn(tables.Of(n), field); got > 2 {
 					k.T.Errorf("got %d %s, want one for sets and one for maps", got, field)
@@ -55,7 +55,7 @@ func TestCountersThatAreOnlyRead(t *testing.T) {
 				k.T.Errorf("counter %d: got %d, want 0", i, last.Value())
 			}
 		}
-		tables.Of(n).Read(func(*spread.Machine) {
+		tables.Of(n).Read(func(*gossipstore.Machine) {
 			for _, field := range []string{"views", "watchers"} {
 				if got := keysIn(tables.Of(n), field); got > 0 {
 					k.T.Errorf("got %d %s, want none", got, field)

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // The errors of this package. There are also clusterd.ErrStopped, and the context's error.
@@ -16,9 +16,9 @@ var (
 	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
 	ErrNotInstalled = tables.ErrNotInstalled
 	// ErrFull: this node's data has reached 1 GiB. Existing keys can still be deleted.
-	ErrFull = spread.ErrFull
+	ErrFull = gossipstore.ErrFull
 	// ErrTooLarge: a key has more than 1 KiB, or a value more than 1 MiB, also once it is merged.
-	ErrTooLarge = spread.ErrTooLarge
+	ErrTooLarge = gossipstore.ErrTooLarge
 	// ErrDecode: the key has a value that cannot be decoded as the map's type.
 	ErrDecode = errors.New("replicated: cannot decode value")
 )
@@ -45,8 +45,8 @@ func (s storedIn) install(t *tables.Tables) error {
 	if err := t.UseStore(s.Store); err != nil {
 		return err
 	}
-	var sizes map[string]spread.Size
-	t.Read(func(m *spread.Machine) { sizes = m.Sizes() })
+	var sizes map[string]gossipstore.Size
+	t.Read(func(m *gossipstore.Machine) { sizes = m.Sizes() })
 	for table := range sizes { // order: each by itself
 		if strings.HasPrefix(table, counterPrefix) {
 			CounterAt{table: table, tables: t}.withSum(true) // the sum must hear if the store is discarded
@@ -76,7 +76,7 @@ type Level int
 // The levels. A read at Most sees every write that was confirmed at Most before, also when
 // members have changed, unless all members that had it are gone.
 const (
-	Here = Level(0)           // this node
-	Most = Level(spread.Most) // more than half of the members
-	All  = Level(spread.All)  // every member
+	Here = Level(0)                // this node
+	Most = Level(gossipstore.Most) // more than half of the members
+	All  = Level(gossipstore.All)  // every member
 )

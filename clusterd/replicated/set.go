@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
 
 // Set is an observed-remove set of strings on every node. An addition beats a concurrent removal.
@@ -42,14 +42,14 @@ func (a SetAt) Remove(element string) error { return a.replace(element, false) }
 const dotSize = 16
 
 func (a SetAt) replace(element string, add bool) error {
-	return a.tables.Update(func(m *spread.Machine) (changes []spread.Write) {
+	return a.tables.Update(func(m *gossipstore.Machine) (changes []gossipstore.Write) {
 		if add {
 			a.index.number++
 			dot := binary.BigEndian.AppendUint64([]byte(element), m.Self())
-			changes = append(changes, spread.Write{Table: a.table, Key: string(binary.BigEndian.AppendUint64(dot, a.index.number)), Suffix: dotSize})
+			changes = append(changes, gossipstore.Write{Table: a.table, Key: string(binary.BigEndian.AppendUint64(dot, a.index.number)), Suffix: dotSize})
 		}
 		for _, key := range a.index.rows[a.table][element] {
-			changes = append(changes, spread.Write{Table: a.table, Key: key, Deleted: true, Suffix: dotSize})
+			changes = append(changes, gossipstore.Write{Table: a.table, Key: key, Deleted: true, Suffix: dotSize})
 		}
 		return changes
 	})
@@ -57,20 +57,20 @@ func (a SetAt) replace(element string, add bool) error {
 
 // Has reports whether the set has an element, as far as this node knows.
 func (a SetAt) Has(element string) (has bool) {
-	a.tables.Read(func(*spread.Machine) { has = len(a.index.rows[a.table][element]) > 0 })
+	a.tables.Read(func(*gossipstore.Machine) { has = len(a.index.rows[a.table][element]) > 0 })
 	return has
 }
 
 // Len returns how many elements there are.
 func (a SetAt) Len() (n int) {
-	a.tables.Read(func(*spread.Machine) { n = len(a.index.rows[a.table]) })
+	a.tables.Read(func(*gossipstore.Machine) { n = len(a.index.rows[a.table]) })
 	return n
 }
 
 // All returns the elements of this moment, sorted.
 func (a SetAt) All() iter.Seq[string] {
 	var all []string
-	a.tables.Read(func(*spread.Machine) { all = slices.Sorted(maps.Keys(a.index.rows[a.table])) })
+	a.tables.Read(func(*gossipstore.Machine) { all = slices.Sorted(maps.Keys(a.index.rows[a.table])) })
 	return slices.Values(all)
 }
 
@@ -85,7 +85,7 @@ func newIndex() (*index, *tables.Watcher) {
 	return x, &tables.Watcher{Changed: x.handleChange}
 }
 
-func (x *index) handleChange(old, new *spread.Entry) {
+func (x *index) handleChange(old, new *gossipstore.Entry) {
 	e := cmp.Or(new, old)
 	element, ok := elementOf(e.Key)
 	if !ok {

@@ -19,23 +19,23 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/replicated"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 var (
-	firstFlag = flag.Uint64("first", 1, "the first seed of TestShapes")
-	seedsFlag = flag.Uint64("seeds", 2, "how many seeds TestShapes tries")
-	pauseFlag = flag.Duration("pause", time.Second, "how long TestShapes pauses now and then; after 10m tombstones go")
+	firstFlag = flag.Uint64("first", 1, "the first seed of TestRandomizedScenarios")
+	seedsFlag = flag.Uint64("seeds", 2, "how many seeds TestRandomizedScenarios tries")
+	pauseFlag = flag.Duration("pause", time.Second, "how long TestRandomizedScenarios pauses now and then; after 10m tombstones go")
 )
 
-// TestShapes: nodes with a store, without one and without the services come, leave together, crash, are
+// TestRandomizedScenarios: nodes with a store, without one and without the services come, leave together, crash, are
 // cut off and all restart. In the end each has all data and knows all subscribers, and a message reaches
 // each subscriber and one of a group.
-func TestShapes(t *testing.T) {
+func TestRandomizedScenarios(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			s := &shape{rnd: rand.New(rand.NewPCG(seed, 6)), roles: map[int]role{}, names: map[string]string{}, online: map[string]bool{}}
@@ -232,7 +232,7 @@ func (s *shape) cutWhileHeld(i int, d time.Duration) {
 	s.T.Log("its inbox waits")
 	back, others := make(chan struct{}), slices.DeleteFunc(s.hosts(), func(j int) bool { return j == i })
 	defer close(back)
-	tables.Of(s.Node(i)).Inbox.Put(func(time.Time, *spread.Machine) { <-back }, 0)
+	tables.Of(s.Node(i)).Inbox.Put(func(time.Time, *gossipstore.Machine) { <-back }, 0)
 	s.write(s.one(others))
 	time.Sleep(time.Second)
 	s.Split([]int{i}, slices.DeleteFunc(s.nodes(), func(j int) bool { return j == i }))

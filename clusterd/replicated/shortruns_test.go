@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/race"
-	"github.com/pando-go/pando/clusterd/internal/spread"
 )
 
 // TestCounterOfShortRuns: those who count are jobs, which end before they could take over
@@ -22,7 +22,7 @@ func TestCounterOfShortRuns(t *testing.T) {
 			c.start(2)
 			c.run(time.Second, func() {})
 			n := c.nodes[2]
-			c.write(n, spread.Write{Table: counterTable, Key: partKey(n.self.UID), Value: part{n: 1}.encode()})
+			c.write(n, gossipstore.Write{Table: counterTable, Key: partKey(n.self.UID), Value: part{n: 1}.encode()})
 			c.run(500*time.Millisecond, func() {})
 			for range life {
 				c.run(time.Second, func() {
@@ -58,7 +58,7 @@ func TestCounterOfManyFormerRuns(t *testing.T) {
 	c.run(time.Second, func() {})
 	n := c.nodes[0]
 	for uid := range uint64(jobs) {
-		c.write(n, spread.Write{Table: counterTable, Key: partKey(uid), Value: part{n: each}.encode()})
+		c.write(n, gossipstore.Write{Table: counterTable, Key: partKey(uid), Value: part{n: each}.encode()})
 	}
 	for range 4 { // it steps in, lists some, deletes them, and lists more
 		c.run(2*c.keep, c.all(jobs*each))
@@ -77,8 +77,8 @@ func TestPartChangesWithoutRecount(t *testing.T) {
 	for uid := range uint64(100) {
 		list.takenOver[partKey(uid)] = takenPart{n: 1}
 	}
-	s.handleChange(nil, &spread.Entry{Key: partKey(100) + "+", Value: list.encode()})
-	row := &spread.Entry{Key: partKey(7), Value: part{n: 1}.encode()}
+	s.handleChange(nil, &gossipstore.Entry{Key: partKey(100) + "+", Value: list.encode()})
+	row := &gossipstore.Entry{Key: partKey(7), Value: part{n: 1}.encode()}
 	if got := testing.AllocsPerRun(10, func() { s.handleChange(nil, row); s.handleChange(row, nil) }); got > 0 || s.total != 100 {
 		t.Errorf("got %v allocations and the sum %d, want none and 100", got, s.total)
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/tables"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
 
 // Stats is the size of a node's data for this package and pubsub, tombstones included.
@@ -32,8 +32,8 @@ func StatsOf(n *clusterd.Node) (Stats, error) {
 	if t == nil {
 		return Stats{}, ErrNotInstalled
 	}
-	var total spread.Size
-	t.Read(func(m *spread.Machine) { total = m.TotalSize() })
+	var total gossipstore.Size
+	t.Read(func(m *gossipstore.Machine) { total = m.TotalSize() })
 	return Stats{total.Keys, total.Bytes, t.StoreFault()}, nil
 }
 
@@ -43,8 +43,8 @@ func TablesOf(n *clusterd.Node) ([]TableStats, error) {
 	if t == nil {
 		return nil, ErrNotInstalled
 	}
-	var sizes map[string]spread.Size
-	t.Read(func(m *spread.Machine) { sizes = m.Sizes() })
+	var sizes map[string]gossipstore.Size
+	t.Read(func(m *gossipstore.Machine) { sizes = m.Sizes() })
 	var all []TableStats
 	for table, size := range sizes { // order: sorted below
 		if sort, name, ours := strings.Cut(table, "/"); ours {

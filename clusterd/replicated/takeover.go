@@ -4,10 +4,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/internal/spread"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 )
 
-// takeOverPeriods is how many times spread.Config.GCGrace pass at least until no row names the part of a
+// takeOverPeriods is how many times gossipstore.Config.GCGrace pass at least until no row names the part of a
 // former member: once before each step of [sum.takeOver].
 const takeOverPeriods = 3
 
@@ -21,7 +21,7 @@ const maxListed = 10_000
 //  1. a row of its own lists the parts with their numbers, which count from there;
 //  2. the parts are deleted;
 //  3. the numbers are added up, and the list is empty again.
-func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
+func (s *sum) takeOver(m *gossipstore.Machine) (changes []gossipstore.Write) {
 	self := m.Self()
 	if _, counts := s.parts[partKey(self)]; !counts {
 		return s.joinForTakeOver(m)
@@ -53,7 +53,7 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 		case !m.IsFinal(uidOf(gone), row), keep[gone]:
 		case listed:
 			changes = append(changes, s.writeRemainder(m, row)...) // it may have come back as it was listed
-			changes = append(changes, spread.Write{Table: s.table, Key: gone, Deleted: true})
+			changes = append(changes, gossipstore.Write{Table: s.table, Key: gone, Deleted: true})
 		case len(next.takenOver) < maxListed:
 			t, listed := s.takenOver[gone] // all lists have the same number
 			if !listed {
@@ -64,7 +64,7 @@ func (s *sum) takeOver(m *spread.Machine) (changes []spread.Write) {
 		}
 	}
 	if !maps.Equal(next.takenOver, mine.takenOver) {
-		changes = append(changes, spread.Write{Table: s.table, Key: key, Value: next.encode()})
+		changes = append(changes, gossipstore.Write{Table: s.table, Key: key, Value: next.encode()})
 	}
 	return changes
 }
@@ -74,7 +74,7 @@ const maxInherited = 256
 
 // keptParts returns the newest parts from before the last full restart, which are not taken over. A
 // store that has yet to return may have taken them over too, and they would then count twice.
-func (s *sum) keptParts(m *spread.Machine) map[string]bool {
+func (s *sum) keptParts(m *gossipstore.Machine) map[string]bool {
 	keep := map[string]bool{}
 	for _, key := range slices.Backward(sortedKeys(s.parts)) { // UIDs grow with time
 		if row, _ := m.Get(s.table, key); len(keep) < maxInherited && m.IsInherited(row) {
@@ -90,7 +90,7 @@ const takeOverThreshold = 32
 
 // joinForTakeOver gives a node that only reads a zero part, so that it can take over. The writers may
 // all stop before they have done so.
-func (s *sum) joinForTakeOver(m *spread.Machine) []spread.Write {
+func (s *sum) joinForTakeOver(m *gossipstore.Machine) []gossipstore.Write {
 	former := 0
 	for key, p := range s.parts { // order: a sum
 		if !m.IsMember(uidOf(key)) {
@@ -100,11 +100,11 @@ func (s *sum) joinForTakeOver(m *spread.Machine) []spread.Write {
 	if former < takeOverThreshold || !s.isOldest(m, m.Self()) {
 		return nil
 	}
-	return []spread.Write{{Table: s.table, Key: partKey(m.Self()), Value: part{}.encode()}}
+	return []gossipstore.Write{{Table: s.table, Key: partKey(m.Self()), Value: part{}.encode()}}
 }
 
 // isOldest reports whether no member that is older than this node counts.
-func (s *sum) isOldest(m *spread.Machine, self uint64) bool {
+func (s *sum) isOldest(m *gossipstore.Machine, self uint64) bool {
 	for key := range s.parts { // order: all have to agree
 		if uid := uidOf(key); uid < self && m.IsMember(uid) {
 			return false
@@ -115,7 +115,7 @@ func (s *sum) isOldest(m *spread.Machine, self uint64) bool {
 
 // listedEverywhere returns the parts that all members know to be taken over. A list of a former
 // member counts too, or nodes that end before step 2 would each leave a copy of all lists before.
-func (s *sum) listedEverywhere(m *spread.Machine) map[string]takenPart {
+func (s *sum) listedEverywhere(m *gossipstore.Machine) map[string]takenPart {
 	over := map[string]takenPart{}
 	for key, p := range s.parts { // order: all lists have the same number for a part
 		if row, _ := m.Get(s.table, key); p.takenOver != nil && (uidOf(key) == m.Self() || m.IsFinal(uidOf(key), row)) {

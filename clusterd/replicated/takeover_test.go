@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
 	"github.com/pando-go/pando/clusterd/internal/race"
-	"github.com/pando-go/pando/clusterd/internal/spread"
-	"github.com/pando-go/pando/clusterd/internal/spread/spreadpb"
 )
 
 var runsFlag = flag.Uint64("runs", 20, "how many seeds TestCounterKeepsWhatWasCounted tries")
@@ -24,7 +24,7 @@ type counters struct {
 	t     *testing.T
 	rng   *rand.Rand
 	now   time.Time
-	view  spread.View
+	view  gossipstore.View
 	nodes []*counterNode
 	uid   uint64
 	loss  float64
@@ -34,7 +34,7 @@ type counters struct {
 
 type counterNode struct {
 	self    member.Node
-	machine *spread.Machine
+	machine *gossipstore.Machine
 	sum     *sum
 	away    bool            // the others cannot be reached
 	keys    map[string]bool // of the parts that it has written
@@ -53,14 +53,14 @@ func (c *counters) start(i int) {
 func (c *counters) newNode(i int) *counterNode {
 	c.uid++
 	n := &counterNode{keys: map[string]bool{}, self: member.Node{Address: "n" + strconv.Itoa(i), UID: c.uid}}
-	n.machine = spread.New(spread.Config{Self: n.self, Rand: c.rng, GCGrace: c.keep, PullInterval: 100 * time.Millisecond})
+	n.machine = gossipstore.New(gossipstore.Config{Self: n.self, Rand: c.rng, GCGrace: c.keep, PullInterval: 100 * time.Millisecond})
 	n.sum, _ = newSum(counterTable)
 	return n
 }
 
 // decide has all follow the view of those that can be reached.
 func (c *counters) decide() {
-	c.view = spread.View{Number: c.view.Number + 1}
+	c.view = gossipstore.View{Number: c.view.Number + 1}
 	for _, n := range c.nodes {
 		if n != nil && !n.away {
 			c.view.Members = append(c.view.Members, n.self)
@@ -84,14 +84,14 @@ func (c *counters) run(d time.Duration, check func()) {
 }
 
 func (c *counters) ready(n *counterNode) {
-	rd, again := n.machine.Ready(), []spread.Write(nil)
+	rd, again := n.machine.Ready(), []gossipstore.Write(nil)
 	for _, e := range rd.Events {
 		switch e := e.(type) {
-		case spread.Changed:
+		case gossipstore.Changed:
 			if cmp.Or(e.New, e.Old).Table == counterTable {
 				n.sum.handleChange(e.Old, e.New)
 			}
-		case spread.WriteLost:
+		case gossipstore.WriteLost:
 			again = append(again, n.sum.handleLost(n.machine, e)...)
 		}
 	}
@@ -125,7 +125,7 @@ func (c *counters) least() int64 {
 	return slices.Min(sums)
 }
 
-func (c *counters) write(n *counterNode, changes ...spread.Write) {
+func (c *counters) write(n *counterNode, changes ...gossipstore.Write) {
 	c.t.Helper()
 	if err := n.machine.Write(c.now, changes...); err != nil {
 		c.t.Fatal(err)
@@ -158,7 +158,7 @@ func TestCounterForgetsItsNodes(t *testing.T) {
 	for round := range 60 {
 		for _, n := range c.nodes {
 			own := part{n: n.sum.parts[partKey(n.self.UID)].n + 10}
-			c.write(n, spread.Write{Table: counterTable, Key: partKey(n.self.UID), Value: own.encode()})
+			c.write(n, gossipstore.Write{Table: counterTable, Key: partKey(n.self.UID), Value: own.encode()})
 			want += 10
 		}
 		c.run(500*time.Millisecond, func() {})
@@ -187,7 +187,7 @@ func (c *counters) add(n *counterNode) {
 	if n.away {
 		n.alone++
 	}
-	c.write(n, spread.Write{Table: counterTable, Key: key, Value: own.encode()})
+	c.write(n, gossipstore.Write{Table: counterTable, Key: key, Value: own.encode()})
 }
 
 // known reports whether all others have what a process has counted.
@@ -359,8 +359,8 @@ func TestCounterCutOffWhileTakingOver(t *testing.T) {
 			for range 200 {
 				c.run(time.Second, func() {})
 				changes := oldest.sum.takeOver(oldest.machine)
-				if i := slices.IndexFunc(changes, func(w spread.Write) bool { return len(w.Key) > 8 }); i >= 0 {
-					adds := decodePart(&spread.Entry{Value: changes[i].Value}).n > 0
+				if i := slices.IndexFunc(changes, func(w gossipstore.Write) bool { return len(w.Key) > 8 }); i >= 0 {
+					adds := decodePart(&gossipstore.Entry{Value: changes[i].Value}).n > 0
 					oldest.away = adds == (step == "add up")
 				}
 				c.write(oldest, changes...)
@@ -418,10 +418,10 @@ func TestNewMemberIsNotTakenOver(t *testing.T) {
 	c.compact(time.Minute, func() {})
 	oldest := c.nodes[0]
 	fresh := &counterNode{keys: map[string]bool{}, self: member.Node{Address: "n3", UID: 100}}
-	fresh.machine = spread.New(spread.Config{Self: fresh.self, Rand: c.rng, GCGrace: c.keep, PullInterval: 100 * time.Millisecond})
+	fresh.machine = gossipstore.New(gossipstore.Config{Self: fresh.self, Rand: c.rng, GCGrace: c.keep, PullInterval: 100 * time.Millisecond})
 	fresh.sum, _ = newSum(counterTable)
 	c.nodes = append(c.nodes, fresh)
-	c.view = spread.View{Number: c.view.Number + 1, Members: append(slices.Clone(c.view.Members), fresh.self)}
+	c.view = gossipstore.View{Number: c.view.Number + 1, Members: append(slices.Clone(c.view.Members), fresh.self)}
 	for _, n := range c.nodes[1:] {
 		n.machine.SetView(c.now, c.view)
 	}

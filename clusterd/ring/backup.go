@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // Backup holds copies of one ring's stores, from which [Backup.Restore] makes a new ring. If Lost and

@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // This file says where things stand in a store:

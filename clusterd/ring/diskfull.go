@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // manageSpace tells the machine how much room there is, or that the batch under way does not fit.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 )
 
 var filler = strings.Repeat("x", 8<<10)

@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 )
 
-// ledger writes a table for TestShapes, and knows what each key may have. One goroutine uses it.
+// ledger writes a table for TestRandomizedScenarios, and knows what each key may have. One goroutine uses it.
 type ledger struct {
 	t         *testing.T
 	rnd       *rand.Rand

@@ -19,19 +19,19 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 var (
-	firstFlag = flag.Uint64("first", 8, "the first seed of TestShapes")
-	seedsFlag = flag.Uint64("seeds", race.Less[uint64](2, 1), "how many seeds TestShapes tries")
+	firstFlag = flag.Uint64("first", 8, "the first seed of TestRandomizedScenarios")
+	seedsFlag = flag.Uint64("seeds", race.Less[uint64](2, 1), "how many seeds TestRandomizedScenarios tries")
 )
 
-// TestShapes: a ring with a random number of copies and zones, with nodes that have a store, have none
+// TestRandomizedScenarios: a ring with a random number of copies and zones, with nodes that have a store, have none
 // or lack the service, grows and shrinks, is cut, and loses nodes and disks while a user writes and reads
 // pages. Nothing that was acknowledged is lost, nothing that was deleted or has expired comes back, each leave
 // ends in time, and the ring comes to rest with all its copies and without tombstones.
-func TestShapes(t *testing.T) {
+func TestRandomizedScenarios(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			rnd := rand.New(rand.NewPCG(seed, 5))

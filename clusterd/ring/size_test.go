@@ -16,7 +16,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 )
 
 var keysFlag = flag.Int("keys", 2000, "how many keys of 1 KiB TestSystemManyKeys writes")

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // wideProtocol is the version of the cluster's protocol that added wide rows, drop markers, the write

@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
@@ -36,7 +36,7 @@ func Always(ids ...string) Option {
 // Numbered returns the ids "0" to "n-1", for [Always]: n daemons, of which each node
 // runs its share to within one. With n above 1 the kind is placed by itself: it shares
 // homes only with kinds that have the same hosts and the same n.
-func Numbered(n int) []string { return homes.Numbered(n) }
+func Numbered(n int) []string { return placement.Numbered(n) }
 
 // SingletonID is the id of the one entity of [Singleton].
 const SingletonID = "singleton"

@@ -24,7 +24,7 @@
 // spreads them evenly to within one, by [WeightKey], and moves as few as possible. Kinds with the
 // same hosts share homes, unless they differ in how many [Numbered] entities always run. The right
 // to run a slot is a token, handed from node to node, so that two nodes with different views of the
-// membership never run the same entity; clusterd/sharding/internal/homes/protocol.md has the
+// membership never run the same entity; clusterd/sharding/internal/placement/protocol.md has the
 // protocol.
 //
 // When a node joins or leaves, or some nodes are much busier than others, slots

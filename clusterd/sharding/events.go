@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 )
 
 // Progress reports on a node's incoming and outgoing moves of one kind under the newest plan.
@@ -69,7 +69,7 @@ type progressTracker struct {
 
 // update records the progress of a kind. A rebalance begins with the first update that has slots
 // left.
-func (p *progressTracker) update(a homes.Progress, now time.Time) {
+func (p *progressTracker) update(a placement.Progress, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.latest == nil {
@@ -94,13 +94,13 @@ func (p *progressTracker) abortMoves(now time.Time) {
 	list, _, _ := p.since(0)
 	for _, at := range list {
 		if at.Left > 0 {
-			p.update(homes.Progress{Kind: at.Kind, Plan: at.Plan}, now)
+			p.update(placement.Progress{Kind: at.Kind, Plan: at.Plan}, now)
 		}
 	}
 }
 
 // addBytes counts the state that is handed off.
-func (p *progressTracker) addBytes(in homes.Stopped) {
+func (p *progressTracker) addBytes(in placement.Stopped) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if at, ok := p.latest[in.Kind]; ok {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/race"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -146,7 +146,7 @@ func TestStaleRouteIsCorrected(t *testing.T) {
 			{"the right node under an older epoch", b.self, epoch - 1, b},
 			{"the wrong node", a.self, epoch - 1, a},
 		} {
-			sent.Apply(homes.Route{Kind: "room", Slots: slots.SetOf(slot), To: c.to, Epoch: homes.Epoch(c.epoch)})
+			sent.Apply(placement.Route{Kind: "room", Slots: slots.SetOf(slot), To: c.to, Epoch: placement.Epoch(c.epoch)})
 			time.Sleep(10 * time.Second) // nothing is under way by the way before
 			before := map[*fakeNode]uint64{a: stats(a).Corrected, b: stats(b).Corrected}
 			w.ask(ref(p, room, id), c.name)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
@@ -85,8 +85,8 @@ func applyOptions(kind string, opts []Option) (kindOptions, error) {
 		return h, fmt.Errorf("kind %q: %w", kind, errOptions)
 	case slices.ContainsFunc(h.Always, func(id string) bool { return !router.ValidID(id) }):
 		return h, fmt.Errorf("kind %q: Always: want ids of 1 to 512 bytes of UTF-8: %w", kind, ErrBadID)
-	case len(h.Always) > homes.MaxNumbered:
-		return h, fmt.Errorf("sharding: kind %q: %d entities always run, the limit is %d", kind, len(h.Always), homes.MaxNumbered)
+	case len(h.Always) > placement.MaxNumbered:
+		return h, fmt.Errorf("sharding: kind %q: %d entities always run, the limit is %d", kind, len(h.Always), placement.MaxNumbered)
 	case h.MaxQueue < 0:
 		return h, fmt.Errorf("sharding: kind %q: MaxQueue is %d, must not be negative", kind, h.MaxQueue)
 	case h.Idle < 0 || h.Idle > 0 && h.Idle < time.Second || h.Limit < 0:

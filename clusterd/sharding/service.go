@@ -11,7 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 	"github.com/pando-go/pando/clusterd/sharding/internal/wire"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -24,8 +24,8 @@ import (
 type service struct {
 	node      node
 	tokens    *router.Tokens
-	machine   *homes.Machine // made by the first call, when all kinds are known
-	nextTick  time.Time      // what Tick returned last
+	machine   *placement.Machine // made by the first call, when all kinds are known
+	nextTick  time.Time          // what Tick returned last
 	leaving   bool
 	idleSince time.Time // since when everything is handed off; zero = it is not
 	misrouted uint64    // messages that had come for moved slots when the grace period began
@@ -39,7 +39,7 @@ type service struct {
 	shutdown bool      // the whole cluster stops
 
 	mu          sync.Mutex
-	closedSlots []homes.Stopped // slots that closed since the last Tick
+	closedSlots []placement.Stopped // slots that closed since the last Tick
 }
 
 var _ clusterd.Attached = (*service)(nil)
@@ -56,9 +56,9 @@ func newService(n node) (*service, error) {
 }
 
 // slotClosed takes note that nothing runs in a slot any more. Any goroutine.
-func (s *service) slotClosed(in homes.Stopped) {
+func (s *service) slotClosed(in placement.Stopped) {
 	s.mu.Lock()
-	if i := slices.IndexFunc(s.closedSlots, func(o homes.Stopped) bool { return o.Kind == in.Kind }); i >= 0 {
+	if i := slices.IndexFunc(s.closedSlots, func(o placement.Stopped) bool { return o.Kind == in.Kind }); i >= 0 {
 		// Those that close together move together.
 		s.closedSlots[i].Slots.Union(in.Slots)
 		s.closedSlots[i].States = append(s.closedSlots[i].States, in.States...)
@@ -69,7 +69,7 @@ func (s *service) slotClosed(in homes.Stopped) {
 	s.node.Poke(serviceName)
 }
 
-func (s *service) takeClosed() []homes.Stopped {
+func (s *service) takeClosed() []placement.Stopped {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	list := s.closedSlots
@@ -77,23 +77,23 @@ func (s *service) takeClosed() []homes.Stopped {
 	return list
 }
 
-func (s *service) ensureMachine() *homes.Machine {
+func (s *service) ensureMachine() *placement.Machine {
 	if s.machine == nil {
-		cfg := homes.Config{Self: s.self(), Kinds: s.tokens.Kinds(), Moves: s.settings.Moves, Rebalance: s.settings.Rebalance}
-		s.machine = homes.New(cfg)
+		cfg := placement.Config{Self: s.self(), Kinds: s.tokens.Kinds(), Moves: s.settings.Moves, Rebalance: s.settings.Rebalance}
+		s.machine = placement.New(cfg)
 	}
 	return s.machine
 }
 
 // ViewActive follows a new active view.
 func (s *service) ViewActive(v clusterd.ViewActive) {
-	in := homes.View{Number: v.Number, Leader: v.Leader, Shutdown: v.Shutdown}
+	in := placement.View{Number: v.Number, Leader: v.Leader, Shutdown: v.Shutdown}
 	s.shutdown = v.Shutdown
 	for _, kind := range s.tokens.Kinds() {
 		s.updateMoveLimit(kind)
 	}
 	for _, m := range v.Members {
-		in.Members = append(in.Members, homes.Member{
+		in.Members = append(in.Members, placement.Member{
 			Node: m.Node, Status: m.Status, Kinds: m.Info.Kinds, Weight: weightOf(m.Info), Version: m.Info.Version, UpNumber: m.UpNumber,
 			Numbered: numberedCounts(m.Info),
 		})
@@ -107,7 +107,7 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	s.step(in)
 	s.tokens.KeepRoutes(s.ensureMachine().Kinds())
 	for kind, role := range s.roles { // order: only of the log
-		if !v.Shutdown && !slices.ContainsFunc(in.Members, func(m homes.Member) bool { return slices.Contains(m.Kinds, kind) }) {
+		if !v.Shutdown && !slices.ContainsFunc(in.Members, func(m placement.Member) bool { return slices.Contains(m.Kinds, kind) }) {
 			s.log.Warn("no member hosts a kind", "kind", kind, "role", role)
 		}
 	}
@@ -134,7 +134,7 @@ func (s *service) Receive(from member.Node, payload []byte) {
 		s.log.Debug("sharding packet refused", "from", from, "error", err)
 		return
 	}
-	s.step(homes.Packet{Peer: from, Message: m})
+	s.step(placement.Packet{Peer: from, Message: m})
 }
 
 // SendFailed needs no answer: what matters is sent again.
@@ -172,16 +172,16 @@ func (s *service) Tick(now time.Time) time.Time {
 	s.sendCorrections()
 	s.ensureMachine().Tick(now)
 	wake := s.processReady()
-	s.nextTick = homes.Earliest(wake, checkAt, s.tokens.Sweep(now), s.tokens.Passivate(now))
+	s.nextTick = placement.Earliest(wake, checkAt, s.tokens.Sweep(now), s.tokens.Passivate(now))
 	if len(s.tokens.Kinds()) > 0 {
 		if !now.Before(s.loadDue) {
 			s.reportLoad()
 			s.loadDue = now.Add(loadPeriod)
 		}
-		s.nextTick = homes.Earliest(s.nextTick, s.loadDue, s.tokens.Watch(now))
+		s.nextTick = placement.Earliest(s.nextTick, s.loadDue, s.tokens.Watch(now))
 	}
 	if !s.idleSince.IsZero() && !s.drained {
-		s.nextTick = homes.Earliest(s.nextTick, s.idleSince.Add(s.gracePeriod()))
+		s.nextTick = placement.Earliest(s.nextTick, s.idleSince.Add(s.gracePeriod()))
 	}
 	return s.nextTick
 }
@@ -206,14 +206,14 @@ func (s *service) Stop(ctx context.Context) {
 }
 
 // step gives the machine an input.
-func (s *service) step(in homes.Input) {
-	if in, ok := in.(homes.Stopped); ok {
+func (s *service) step(in placement.Input) {
+	if in, ok := in.(placement.Stopped); ok {
 		s.progress.addBytes(in)
 	}
 	if err := s.ensureMachine().Step(time.Now(), in); err != nil {
 		s.log.Debug("sharding input refused", "error", err)
 	}
-	if next := homes.Earliest(s.nextTick, s.processReady()); next != s.nextTick {
+	if next := placement.Earliest(s.nextTick, s.processReady()); next != s.nextTick {
 		s.nextTick = next
 		s.node.Poke(serviceName)
 	}
@@ -237,8 +237,8 @@ func (s *service) processReady() time.Time {
 	}
 }
 
-func (s *service) apply(a homes.Action) {
-	if p, ok := a.(homes.Progress); ok {
+func (s *service) apply(a placement.Action) {
+	if p, ok := a.(placement.Progress); ok {
 		s.progress.update(p, time.Now())
 		return
 	}
@@ -248,7 +248,7 @@ func (s *service) apply(a homes.Action) {
 	}
 }
 
-func (s *service) send(p homes.Packet) {
+func (s *service) send(p placement.Packet) {
 	payload, err := wire.Append(nil, p.Message)
 	if err != nil {
 		s.log.Error("control packet cannot be encoded", "to", p.Peer, "error", err)

@@ -15,7 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 
-// This file has the faulty handlers and the overload of TestShapes.
+// This file has the faulty handlers and the overload of TestRandomizedScenarios.
 
 // A negative message makes a meter misbehave.
 const (

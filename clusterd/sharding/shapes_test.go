@@ -28,16 +28,16 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("first", 0, "the first seed of TestShapes")
-	seeds     = flag.Uint64("seeds", 4, "how many seeds TestShapes plays")
+	firstSeed = flag.Uint64("first", 0, "the first seed of TestRandomizedScenarios")
+	seeds     = flag.Uint64("seeds", 4, "how many seeds TestRandomizedScenarios plays")
 )
 
-// TestShapes: nodes with random roles, weights, versions and settings join, leave and restart
+// TestRandomizedScenarios: nodes with random roles, weights, versions and settings join, leave and restart
 // while all of them and a client send to entities; with an odd seed they also crash, hang, are cut
 // off and are removed in mid-move. No entity works beside its successor, planned changes lose
 // nothing, and at rest all is where it belongs. With two seeds in four, handlers are also slow, hang,
 // panic and fail, and entities get more messages than they can handle.
-func TestShapes(t *testing.T) {
+func TestRandomizedScenarios(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			rnd := rand.New(rand.NewPCG(seed, 9))

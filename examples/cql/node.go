@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/wholefile"
 	"github.com/pando-go/pando/examples/internal/adminflag"
 	"github.com/pando-go/pando/examples/internal/cli"

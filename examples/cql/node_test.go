@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 )
 
 // A node in the launcher's directory would start without the rows that are there.

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/wholefile"
 
 	"github.com/pando-go/pando/examples/internal/cli"

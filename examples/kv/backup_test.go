@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 

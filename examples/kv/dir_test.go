@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 

@@ -13,9 +13,9 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/examples/kv/internal/store"
 	"github.com/pando-go/pando/examples/kv/kvpb"
 )

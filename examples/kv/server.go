@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 	"github.com/pando-go/pando/examples/kv/internal/store"
 	"github.com/pando-go/pando/examples/kv/kvpb"

@@ -21,16 +21,16 @@ import (
 )
 
 var (
-	first = flag.Uint64("first", 1, "the first seed of TestShapes")
-	seeds = flag.Uint64("seeds", 2, "how many seeds TestShapes runs")
+	first = flag.Uint64("first", 1, "the first seed of TestRandomizedScenarios")
+	seeds = flag.Uint64("seeds", 2, "how many seeds TestRandomizedScenarios runs")
 )
 
-// TestShapes has two producers, each single or a pool, send to consumers on three nodes, with
+// TestRandomizedScenarios has two producers, each single or a pool, send to consumers on three nodes, with
 // options drawn from a seed. Handlers and queues fail, actors and nodes start again, and links
 // break. It checks the promises of the package, and that all is confirmed in the end.
 //
-//	go test ./remote/reliable -v -run TestShapes -seeds 500
-func TestShapes(t *testing.T) {
+//	go test ./remote/reliable -v -run TestRandomizedScenarios -seeds 500
+func TestRandomizedScenarios(t *testing.T) {
 	for s := *first; s < *first+*seeds; s++ {
 		t.Run(fmt.Sprint(s), func(t *testing.T) {
 			bubble(t, func(t *testing.T, n *memnet.Network) {

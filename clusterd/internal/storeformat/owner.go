@@ -3,7 +3,7 @@ package storeformat
 import (
 	"fmt"
 
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // Owner is a service that needs a store to itself. Its value is a key that only this service

@@ -1,6 +1,6 @@
 package durable
 
-import "github.com/pando-go/pando/clusterd/sharding/internal/groups"
+import "github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 
 // This file tells a home how far its commands have come, so that it can release their answers.
 
@@ -10,24 +10,24 @@ import "github.com/pando-go/pando/clusterd/sharding/internal/groups"
 // held, and that a change of the configuration under way does not matter.
 type progress struct{ accepted, applied, quorum, all uint64 }
 
-func levelOf(l Level) groups.Level {
+func levelOf(l Level) multiraft.Level {
 	switch l {
 	case Async:
-		return groups.Async
+		return multiraft.Async
 	case All:
-		return groups.All
+		return multiraft.All
 	}
-	return groups.Quorum
+	return multiraft.Quorum
 }
 
 // handleAck records the outcome of a proposal.
-func (sh *shell) handleAck(a groups.Ack) {
+func (sh *shell) handleAck(a multiraft.Ack) {
 	l := &sh.locals[a.Shard]
 	l.unacked--
 	if l.unacked == 0 {
 		defer sh.handleDrained(int(a.Shard))
 	}
-	if l.run == 0 || a.Result != groups.Done {
+	if l.run == 0 || a.Result != multiraft.Done {
 		return
 	}
 	switch seq := a.ID >> levelBits; Level(a.ID & (1<<levelBits - 1)) {

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // TestChangedOnDisk flips each bit that a store has, but for ids and versions, and the terms
@@ -22,12 +22,12 @@ func TestChangedOnDisk(t *testing.T) {
 		t.Fatal(ok, err)
 	}
 	state := storeformat.Marshal(nil, r.freeze().message())
-	meta := groups.SnapshotMeta{Index: 5, Term: 1, Voters: []uint64{7, 8}, Size: uint64(len(state))}
+	meta := multiraft.SnapshotMeta{Index: 5, Term: 1, Voters: []uint64{7, 8}, Size: uint64(len(state))}
 	if err := writeShard(&m, 3, 77, meta, state); err != nil {
 		t.Fatal(err)
 	}
 	l := layout{current: map[uint32]snapshotID{3: {5, received}}}
-	ops := l.ops(nil, groups.Write{Shard: 3, Group: 77, Entries: []groups.Entry{{Index: 6, Term: 1, Data: command(1, 2, "a", "2")}}})
+	ops := l.ops(nil, multiraft.Write{Shard: 3, Group: 77, Entries: []multiraft.Entry{{Index: 6, Term: 1, Data: command(1, 2, "a", "2")}}})
 	if err := m.Apply(append(ops, store.Put(keyIdentity, storeformat.Marshal(keyIdentity, &storeIdentity{Id: 9, Nodes: []uint64{7, 8}}))), true); err != nil {
 		t.Fatal(err)
 	}

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // Config is what all kinds of a node have in common. The zero value is good for

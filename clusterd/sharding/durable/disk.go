@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // disk writes on a goroutine of its own: whatever has come while it waited for the

@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // TestDiskThatFailsAtEveryPoint lets the only disk of a node refuse everything from

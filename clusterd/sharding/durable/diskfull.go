@@ -1,6 +1,6 @@
 package durable
 
-import "github.com/pando-go/pando/clusterd/sharding/store"
+import "github.com/pando-go/pando/clusterd/store"
 
 // This file is what the disk's goroutine tries before it waits for room.
 

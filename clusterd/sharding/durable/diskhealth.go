@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // Each host reports to the coordinator when its disk is full or slow. Its primaries then move to
@@ -82,11 +82,11 @@ func (sh *shell) handleDiskStats(now time.Time, g diskStats) {
 }
 
 // forGroups is what the groups need to know.
-func (g diskStats) forGroups() groups.Room {
-	return groups.Room{Full: g.fullness == full, Critical: g.critical(), Unwritable: g.refuses, Pressure: g.pressure}
+func (g diskStats) forGroups() multiraft.Room {
+	return multiraft.Room{Full: g.fullness == full, Critical: g.critical(), Unwritable: g.refuses, Pressure: g.pressure}
 }
 
-// freeSpace returns the values for groups.Receive. Snapshots under way count as written, since they
+// freeSpace returns the values for multiraft.Receive. Snapshots under way count as written, since they
 // reach the disk before what is admitted now.
 func (sh *shell) freeSpace() (free, keep int64) {
 	if stats := sh.diskStats.Load(); stats != nil && stats.reserve > 0 {
@@ -110,7 +110,7 @@ func (sh *shell) manageSpace(now time.Time) {
 	sh.snapshots.ended = [2]int{0, sh.snapshots.ended[0]}
 	if stats.fullness == full {
 		free, _ := sh.freeSpace()
-		sh.input(now, groups.Shrink{Budget: uint64(free / 2)})
+		sh.input(now, multiraft.Shrink{Budget: uint64(free / 2)})
 	}
 }
 

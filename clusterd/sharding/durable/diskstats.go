@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // diskStats is a measurement of a disk.
@@ -12,7 +12,7 @@ type diskStats struct {
 	space        store.Space // zero if the store cannot tell
 	fullness     fullness
 	reserve      int64         // the disk is full if less is free
-	pressure     uint8         // see groups.Room
+	pressure     uint8         // see multiraft.Room
 	refuses      bool          // it refuses every write
 	writeLatency time.Duration // the median
 	slow         time.Duration // the same if that is long, else 0

@@ -14,7 +14,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // TestFullDisks fills the disks of some of three nodes. With two that are full nothing

@@ -7,7 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // TestStoresThatAreGoneAreForgotten: hosts come and go, each with a store of its own. One
@@ -26,7 +26,7 @@ func TestStoresThatAreGoneAreForgotten(t *testing.T) {
 				current, _, _ := sh.currentPlacement()
 				sh.candidates(now, current)
 				sh.health.record(now, id, diskProblem{full: true})
-				sh.rows[0] = groups.Row{Epoch: id, Index: id, Primary: id, Replicas: []uint64{1, id}}
+				sh.rows[0] = multiraft.Row{Epoch: id, Index: id, Primary: id, Replicas: []uint64{1, id}}
 			}
 			for what, got := range map[string]int{
 				"hosts": len(sh.membership.byID), "addresses": len(sh.addresses), "missed hosts": len(sh.planner.goneSince), "disks": len(sh.health.disks),

@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
@@ -204,7 +204,7 @@ func (sh *shell) node(id uint64) member.Node {
 const groupPrefix = "$durable.groups/"
 
 // sendGroupPacket sends a packet of the groups to another node.
-func (sh *shell) sendGroupPacket(p groups.Packet) {
+func (sh *shell) sendGroupPacket(p multiraft.Packet) {
 	to := sh.node(p.To).Address
 	if !sh.membership.present[to] || p.To == sh.self {
 		return // it is not known where, or its member is gone; Raft asks again

@@ -10,8 +10,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // A store is all data of a cluster. It gets its identity once: an id drawn at
@@ -309,7 +309,7 @@ func (sh *shell) stopShards() {
 		sh.endRun(shard)
 		sh.ends[shard].Store(0)
 		l.replica.Store(nil)
-		l.role, l.incoming = groups.RoleChange{}, nil
+		l.role, l.incoming = multiraft.RoleChange{}, nil
 	}
 	clear(sh.lead)
 	clear(sh.unhealthy)

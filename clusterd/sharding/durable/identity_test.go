@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // TestForeignStoreIsNotRead: Peek, Keys and Total have nothing of a store that is
@@ -17,7 +17,7 @@ func TestForeignStoreIsNotRead(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
 	l := &sh.locals[0]
 	l.replica.Store(newReplica(0, sh.span()))
-	l.role = groups.RoleChange{Role: groups.Replica, Term: 9, Primary: sh.self}
+	l.role = multiraft.RoleChange{Role: multiraft.Replica, Term: 9, Primary: sh.self}
 	sh.becomeForeign(member.Node{Address: "b:1"})
 	if sh.replica(0) != nil || l.role.Term != 0 {
 		t.Errorf("replica %v, role %+v, want none", sh.replica(0), l.role)
@@ -31,9 +31,9 @@ func TestRowsOfForeignStoreAreForgotten(t *testing.T) {
 	b := host{id: 7, node: member.Node{Address: "b:1", UID: 2}}
 	sh.membership = membership{hosts: []host{b}, byID: map[uint64]host{7: b}, foreign: map[member.Node]bool{}}
 	sh.lead[0] = struct{}{}
-	sh.locals[0].role, sh.locals[0].run = groups.RoleChange{Role: groups.Primary, Term: 3, Primary: sh.self}, 1
-	sh.mergeRows([]groups.Row{{Epoch: 3, Index: 1, Primary: sh.self}}, true)
-	sh.mergeRows([]groups.Row{{Epoch: 9, Index: 1, Primary: b.id}}, false)
+	sh.locals[0].role, sh.locals[0].run = multiraft.RoleChange{Role: multiraft.Primary, Term: 3, Primary: sh.self}, 1
+	sh.mergeRows([]multiraft.Row{{Epoch: 3, Index: 1, Primary: sh.self}}, true)
+	sh.mergeRows([]multiraft.Row{{Epoch: 9, Index: 1, Primary: b.id}}, false)
 	sh.handleControl(sh.base, controlPacket{b.node, marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
 	if got := sh.rows[0].Primary; got != sh.self || sh.svc.groups.Primary(0) != sh.svc.address {
 		t.Errorf("primary %d, messages go to %q, want this node", got, sh.svc.groups.Primary(0))

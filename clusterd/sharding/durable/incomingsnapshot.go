@@ -8,7 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // incomingSnapshot is a snapshot on its way here, whose state is built part by part. All at once that takes
@@ -30,7 +30,7 @@ type incomingSnapshot struct {
 const kindsField = 3
 
 // preload decodes a part of a snapshot that is about to be stored.
-func (sh *shell) preload(shard int, p *groups.StagedPart) {
+func (sh *shell) preload(shard int, p *multiraft.StagedPart) {
 	l := &sh.locals[shard]
 	if p.Offset == 0 {
 		l.incoming = &incomingSnapshot{index: p.Index, state: newReplica(sh.firstSlot(shard), sh.span())}
@@ -71,7 +71,7 @@ func (in *incomingSnapshot) next() bool {
 }
 
 // finish returns the state of a snapshot; nil unless all of that one has come and is intact. in may be nil.
-func (in *incomingSnapshot) finish(meta groups.SnapshotMeta) *replica {
+func (in *incomingSnapshot) finish(meta multiraft.SnapshotMeta) *replica {
 	if in == nil || in.state == nil || in.index != meta.Index || uint64(in.at) != meta.Size || in.kindEnd > meta.Size {
 		return nil
 	}

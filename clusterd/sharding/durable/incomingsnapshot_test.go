@@ -11,9 +11,9 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // shardOfSize returns a snapshot with n entities of each of two kinds, and some of all else.
@@ -37,19 +37,19 @@ func shardOfSize(n int) *durablepb.Shard {
 func (sh *shell) stage(data []byte, size int) {
 	at := uint64(0)
 	for part := range slices.Chunk(data, size) {
-		sh.handleReady(sh.base, groups.Ready{Batch: 1, Writes: []groups.Write{{Part: &groups.StagedPart{Index: 10, Offset: at, Data: part}}}})
+		sh.handleReady(sh.base, multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Part: &multiraft.StagedPart{Index: 10, Offset: at, Data: part}}}})
 		at += uint64(len(part))
 	}
 }
 
 // arrive stages a snapshot, stores it as the one that holds, and returns what installs it.
-func (sh *shell) arrive(t *testing.T, data []byte, size int) groups.Install {
+func (sh *shell) arrive(t *testing.T, data []byte, size int) multiraft.Install {
 	t.Helper()
 	sh.stage(data, size)
-	meta := groups.SnapshotMeta{Index: 10, Size: uint64(len(data))}
-	sh.handleReady(sh.base, groups.Ready{Batch: 1, Writes: []groups.Write{{Install: &meta}}})
+	meta := multiraft.SnapshotMeta{Index: 10, Size: uint64(len(data))}
+	sh.handleReady(sh.base, multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Install: &meta}}})
 	sh.writeAll(t)
-	return groups.Install{SnapshotMeta: meta}
+	return multiraft.Install{SnapshotMeta: meta}
 }
 
 // TestInstallDoesNotGrowWithTheShard: all shards of a node wait while a snapshot is installed, and
@@ -93,7 +93,7 @@ func TestDamagedSnapshotIsNotInstalled(t *testing.T) {
 		changed := bytes.Clone(data)
 		changed[at] ^= 0x82
 		for _, damaged := range [][]byte{changed, data[:at]} {
-			sh.write(groups.Ready{Batch: 1, Writes: []groups.Write{{Destroy: true}}})
+			sh.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Destroy: true}}})
 			if err := sh.install(sh.arrive(t, damaged, 7)); !errors.Is(err, storeformat.ErrChecksum) {
 				t.Errorf("at byte %d: got %v, want a wrong checksum", at, err)
 			}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // This file says where things stand in a store. A key is a letter, then for all
@@ -114,7 +114,7 @@ type layout struct {
 	diskFull bool
 }
 
-func (l *layout) ops(ops []store.Op, w groups.Write) []store.Op {
+func (l *layout) ops(ops []store.Op, w multiraft.Write) []store.Op {
 	shard := w.Shard
 	if w.Destroy {
 		delete(l.current, shard)
@@ -165,7 +165,7 @@ func (l *layout) stage(ops []store.Op, shard uint32) []store.Op {
 	return append(ops, store.DeleteRange(first, end))
 }
 
-func (l *layout) setCurrent(ops []store.Op, shard uint32, m *groups.SnapshotMeta, from byte) []store.Op {
+func (l *layout) setCurrent(ops []store.Op, shard uint32, m *multiraft.SnapshotMeta, from byte) []store.Op {
 	l.current[shard] = snapshotID{m.Index, from}
 	k := shardKey(tagSnapshot, shard)
 	return append(ops, store.Put(k, storeformat.Marshal(k, &durablepb.Snapshot{
@@ -181,7 +181,7 @@ func dropEntries(shard uint32, index uint64) store.Op {
 // entryHead is what stands before an entry's data: the term and the kind.
 const entryHead = 9
 
-func entryRecord(k []byte, e groups.Entry) []byte {
+func entryRecord(k []byte, e multiraft.Entry) []byte {
 	b := make([]byte, entryHead, entryHead+storeformat.SumSize+len(e.Data))
 	binary.BigEndian.PutUint64(b, e.Term)
 	b[entryHead-1] = byte(e.Kind)
@@ -193,12 +193,12 @@ func entryRecord(k []byte, e groups.Entry) []byte {
 	return b
 }
 
-func parseEntry(k, b []byte) (e groups.Entry, err error) {
+func parseEntry(k, b []byte) (e multiraft.Entry, err error) {
 	if len(k) != 13 || len(b) < entryHead {
 		return e, storeformat.ErrChecksum
 	}
 	head := b[:entryHead]
-	e = groups.Entry{Index: binary.BigEndian.Uint64(k[5:]), Term: binary.BigEndian.Uint64(head), Kind: groups.Kind(head[8])}
+	e = multiraft.Entry{Index: binary.BigEndian.Uint64(k[5:]), Term: binary.BigEndian.Uint64(head), Kind: multiraft.Kind(head[8])}
 	data, err := storeformat.Unseal(b[entryHead:], k, head)
 	e.Data = append([]byte(nil), data...)
 	return e, err
@@ -217,7 +217,7 @@ func marshal(m proto.Message) []byte {
 type loaded struct {
 	node     uint64 // 0 = none yet
 	identity *storeIdentity
-	stored   []groups.Stored
+	stored   []multiraft.Stored
 	layout   layout
 }
 
@@ -228,7 +228,7 @@ func load(s store.Store) (*loaded, error) {
 	}
 	l := &loaded{layout: layout{current: map[uint32]snapshotID{}}}
 	at := map[uint32]int{}
-	of := func(k []byte) (*groups.Stored, error) {
+	of := func(k []byte) (*multiraft.Stored, error) {
 		if len(k) < 5 {
 			return nil, fmt.Errorf("key %q", k)
 		}
@@ -237,7 +237,7 @@ func load(s store.Store) (*loaded, error) {
 			return &l.stored[i], nil
 		}
 		at[shard] = len(l.stored)
-		l.stored = append(l.stored, groups.Stored{Shard: shard})
+		l.stored = append(l.stored, multiraft.Stored{Shard: shard})
 		return &l.stored[at[shard]], nil
 	}
 	err := s.Range(nil, []byte{tagPart}, func(k, v []byte) error { return l.read(k, v, of) })
@@ -250,7 +250,7 @@ func load(s store.Store) (*loaded, error) {
 	return l, nil
 }
 
-func (l *loaded) read(k, v []byte, of func([]byte) (*groups.Stored, error)) error {
+func (l *loaded) read(k, v []byte, of func([]byte) (*multiraft.Stored, error)) error {
 	switch {
 	case string(k) == string(keyNode) && len(v) == 8:
 		l.node = binary.BigEndian.Uint64(v)
@@ -273,14 +273,14 @@ func (l *loaded) read(k, v []byte, of func([]byte) (*groups.Stored, error)) erro
 	case tagSnapshot:
 		var m durablepb.Snapshot
 		err = storeformat.Unmarshal(k, v, &m)
-		s.Snapshot = groups.SnapshotMeta{Index: m.GetIndex(), Term: m.GetTerm(), Voters: m.GetVoters(), Learners: m.GetLearners(), Size: m.GetSize()}
+		s.Snapshot = multiraft.SnapshotMeta{Index: m.GetIndex(), Term: m.GetTerm(), Voters: m.GetVoters(), Learners: m.GetLearners(), Size: m.GetSize()}
 		from := byte(received)
 		if m.GetTaken() {
 			from = takenHere
 		}
 		l.layout.current[s.Shard] = snapshotID{m.GetIndex(), from}
 	case tagEntry:
-		var e groups.Entry
+		var e multiraft.Entry
 		e, err = parseEntry(k, v)
 		s.Entries = append(s.Entries, e)
 	default:

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // leave is how far this node is on its way out.
@@ -79,7 +79,7 @@ func (sh *shell) neededForQuorum() bool {
 				stay++
 			}
 		}
-		if sh.locals[i].role.Role != groups.None && stay <= len(row.Replicas)/2 {
+		if sh.locals[i].role.Role != multiraft.None && stay <= len(row.Replicas)/2 {
 			return true
 		}
 	}
@@ -94,7 +94,7 @@ func (sh *shell) handedOver() bool {
 	defer sh.mu.Unlock()
 	for i := range sh.locals {
 		l, row := &sh.locals[i], sh.rows[i]
-		if l.role.Role == groups.None {
+		if l.role.Role == multiraft.None {
 			continue
 		}
 		if !slices.Contains(l.planned, sh.self) || row.Epoch < l.role.Term || !slices.Equal(row.Replicas, l.planned) {

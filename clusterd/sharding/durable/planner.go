@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -29,7 +29,7 @@ type planner struct {
 	number           uint64               // of the newest plan
 	view             uint64               // in which it was made
 	order            uint64               // stands for that view where plans are compared
-	rows             []groups.PlanRow     // of the newest plan
+	rows             []multiraft.PlanRow  // of the newest plan
 	sentAt           time.Time            // when it was sent last
 	goneSince        map[uint64]time.Time // since when hosts are missing
 	leavingSince     time.Time            // since when a host is on its way out; zero: none is
@@ -118,7 +118,7 @@ func (sh *shell) replan(now time.Time) {
 	}
 	sh.warnNoPrimary(now)
 	rows := sh.plan(now)
-	same := slices.EqualFunc(rows, p.rows, func(a, b groups.PlanRow) bool {
+	same := slices.EqualFunc(rows, p.rows, func(a, b multiraft.PlanRow) bool {
 		return a.Shard == b.Shard && a.Primary == b.Primary && slices.Equal(a.Members, b.Members)
 	})
 	if same && p.view == sh.membership.view && now.Sub(p.sentAt) < planResendInterval {
@@ -156,14 +156,14 @@ func (sh *shell) broadcastPlan(now time.Time) {
 
 // handlePlan passes a plan to the groups and publishes its primaries.
 func (sh *shell) handlePlan(now time.Time, view uint64, in *durablepb.Plan) {
-	out := groups.Plan{View: max(view, in.GetOrder()), Number: in.GetNumber()}
+	out := multiraft.Plan{View: max(view, in.GetOrder()), Number: in.GetNumber()}
 	for id := range sh.membership.byID { // order: a set
 		if sh.membership.replaced(id) {
 			out.Lost = append(out.Lost, id)
 		}
 	}
 	for _, r := range in.GetRows() {
-		out.Rows = append(out.Rows, groups.PlanRow{Shard: r.GetShard(), Members: r.GetMembers(), Primary: r.GetPrimary()})
+		out.Rows = append(out.Rows, multiraft.PlanRow{Shard: r.GetShard(), Members: r.GetMembers(), Primary: r.GetPrimary()})
 	}
 	sh.input(now, out)
 	if out.View < sh.planner.seenOrder {
@@ -190,7 +190,7 @@ func (sh *shell) handlePlan(now time.Time, view uint64, in *durablepb.Plan) {
 }
 
 // plan computes the plan from where the shards are, for those whose row is known.
-func (sh *shell) plan(now time.Time) []groups.PlanRow {
+func (sh *shell) plan(now time.Time) []multiraft.PlanRow {
 	current, whole, known := sh.currentPlacement()
 	among, able := sh.candidates(now, current)
 	among.complete, among.leaveOverdue = whole, sh.planner.leaveOverdue(now, among.leaving, sh.svc.timing.Leave)
@@ -205,12 +205,12 @@ func (sh *shell) plan(now time.Time) []groups.PlanRow {
 			leads[u[0]]++
 		}
 	}
-	var rows []groups.PlanRow
+	var rows []multiraft.PlanRow
 	for shard, u := range units {
 		if !known[shard] || len(u) == 0 {
 			continue
 		}
-		row := groups.PlanRow{Shard: uint32(shard)}
+		row := multiraft.PlanRow{Shard: uint32(shard)}
 		if n := primaryInRoll(shard, current[shard], u, able, newest); n != "" && sh.planner.pins[shard] == 0 {
 			row.Primary = idOfNode(n)
 		} else {

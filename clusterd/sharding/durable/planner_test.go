@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -76,7 +76,7 @@ func TestNoNewCopyAtALostHost(t *testing.T) {
 // has lost another member, and needs it for a majority.
 func TestLeaverWaitsForItsRow(t *testing.T) {
 	sh := &shell{self: 3, locals: make([]localShard, 2)}
-	sh.locals[0].role.Role, sh.rows = groups.Replica, []groups.Row{{Replicas: []uint64{1, 2, 3}}, {}}
+	sh.locals[0].role.Role, sh.rows = multiraft.Replica, []multiraft.Row{{Replicas: []uint64{1, 2, 3}}, {}}
 	mine, other := &durablepb.PlanRow{Members: []uint64{1, 2, 3}}, &durablepb.PlanRow{Shard: 1, Members: []uint64{2, 4, 5}}
 	sh.handlePlan(time.Now(), 1, &durablepb.Plan{Rows: []*durablepb.PlanRow{mine, other}})
 	sh.handlePlan(time.Now(), 2, &durablepb.Plan{Rows: []*durablepb.PlanRow{other}})

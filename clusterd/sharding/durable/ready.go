@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
-// This file handles groups.Ready: packets to send, writes, committed commands and snapshots.
+// This file handles multiraft.Ready: packets to send, writes, committed commands and snapshots.
 
 // drainReady handles the machine's output until there is none.
 func (sh *shell) drainReady(now time.Time) {
@@ -27,7 +27,7 @@ func (sh *shell) drainReady(now time.Time) {
 // handleReady does what one Ready asks for. Acknowledgements come before the roles: a
 // primary that settles its last commands and ends its term in one step must not take
 // them for lost.
-func (sh *shell) handleReady(now time.Time, rd groups.Ready) {
+func (sh *shell) handleReady(now time.Time, rd multiraft.Ready) {
 	for _, shard := range rd.Leases {
 		sh.leaseChanged = append(sh.leaseChanged, int(shard))
 		if !sh.machine.CanServe(shard, now) { // a packet may let the next primary begin, however long the rest takes
@@ -71,7 +71,7 @@ func (sh *shell) handleReady(now time.Time, rd groups.Ready) {
 }
 
 // write queues a batch for the disk.
-func (sh *shell) write(rd groups.Ready) {
+func (sh *shell) write(rd multiraft.Ready) {
 	if rd.Batch == 0 {
 		return
 	}
@@ -90,7 +90,7 @@ func (sh *shell) write(rd groups.Ready) {
 }
 
 // handleInstall replaces a shard's state by a snapshot that is durable here.
-func (sh *shell) handleInstall(now time.Time, in groups.Install) {
+func (sh *shell) handleInstall(now time.Time, in multiraft.Install) {
 	if err := sh.install(in); err != nil {
 		sh.stopReplica(now, in.Shard, err)
 		return
@@ -102,17 +102,17 @@ func (sh *shell) handleInstall(now time.Time, in groups.Install) {
 func (sh *shell) reportSize(now time.Time, shard uint32) {
 	if r := sh.locals[shard].replica.Load(); r != nil {
 		sh.locals[shard].size = r.size()
-		sh.input(now, groups.Resized{Shard: shard, Bytes: sh.locals[shard].size})
+		sh.input(now, multiraft.Resized{Shard: shard, Bytes: sh.locals[shard].size})
 	}
 }
 
 // stopReplica stops a replica that could not apply an entry or a snapshot.
 func (sh *shell) stopReplica(now time.Time, shard uint32, err error) {
 	sh.locals[shard].replica.Store(nil)
-	sh.input(now, groups.Broken{Shard: shard, Err: err})
+	sh.input(now, multiraft.Broken{Shard: shard, Err: err})
 }
 
-func (sh *shell) install(in groups.Install) error {
+func (sh *shell) install(in multiraft.Install) error {
 	l := &sh.locals[in.Shard]
 	r := newReplica(sh.firstSlot(int(in.Shard)), sh.span())
 	if built := l.incoming.finish(in.SnapshotMeta); built != nil {
@@ -139,7 +139,7 @@ func (l *localShard) advance(index uint64) {
 }
 
 // apply carries out a committed command.
-func (sh *shell) apply(now time.Time, a groups.Apply) {
+func (sh *shell) apply(now time.Time, a multiraft.Apply) {
 	l := &sh.locals[a.Shard]
 	r := l.replica.Load()
 	if r == nil {
@@ -186,7 +186,7 @@ func (sh *shell) handleProposal(now time.Time, p proposal) {
 		sh.closeRun(now, p.shard)
 		return
 	}
-	err := sh.machine.Step(now, groups.Propose{Shard: uint32(p.shard), ID: seq<<levelBits | uint64(p.level), Level: levelOf(p.level), Data: p.data})
+	err := sh.machine.Step(now, multiraft.Propose{Shard: uint32(p.shard), ID: seq<<levelBits | uint64(p.level), Level: levelOf(p.level), Data: p.data})
 	if err != nil {
 		sh.svc.log.Debug("durable proposal refused", "shard", p.shard, "error", err)
 		sh.closeRun(now, p.shard)
@@ -206,18 +206,18 @@ const levelBits = 2
 const restartBits = 20
 
 // handleSnapshotRead gives the machine a piece of a snapshot.
-func (sh *shell) handleSnapshotRead(now time.Time, r groups.SnapshotRead) {
+func (sh *shell) handleSnapshotRead(now time.Time, r multiraft.SnapshotRead) {
 	data, err := sh.readSnapshotPart(r)
 	if err != nil {
 		sh.svc.log.Warn("snapshot cannot be read", "shard", r.Shard, "error", err)
 		data = nil
 	}
-	sh.input(now, groups.SnapshotPart{Shard: r.Shard, Index: r.Index, To: r.To, Offset: r.Offset, Data: data})
+	sh.input(now, multiraft.SnapshotPart{Shard: r.Shard, Index: r.Index, To: r.To, Offset: r.Offset, Data: data})
 }
 
 // readSnapshotPart reads from the store. The snapshot need not be the current one: a newer one may have been
 // taken during its transfer.
-func (sh *shell) readSnapshotPart(r groups.SnapshotRead) (data []byte, err error) {
+func (sh *shell) readSnapshotPart(r multiraft.SnapshotRead) (data []byte, err error) {
 	for _, from := range []byte{takenHere, received} {
 		data, err = readSnapshot(sh.svc.cfg.Store, r.Shard, from, r.Index, r.Offset, r.Max)
 		if err != nil || len(data) > 0 {
@@ -228,13 +228,13 @@ func (sh *shell) readSnapshotPart(r groups.SnapshotRead) (data []byte, err error
 }
 
 // dropSnapshots deletes snapshots that nobody needs.
-func (sh *shell) dropSnapshots(d groups.SnapshotDrop) {
+func (sh *shell) dropSnapshots(d multiraft.SnapshotDrop) {
 	ops := dropParts(nil, d.Shard, d.Index, sh.layout.current[d.Shard])
 	sh.disk.put(job{ops: ops, frees: ops})
 }
 
 // reportFailure reports a replica that was stopped.
-func (sh *shell) reportFailure(f groups.Failure) {
+func (sh *shell) reportFailure(f multiraft.Failure) {
 	sh.svc.log.Error("replica of a shard stopped", "shard", f.Shard, "error", f.Err)
 	sh.setStatus(func(s *Status) { s.Failed = append(s.Failed[:len(s.Failed):len(s.Failed)], int(f.Shard)) })
 }

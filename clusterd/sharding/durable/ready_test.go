@@ -3,7 +3,7 @@ package durable
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // TestLastAcksCountWhenATermEnds: a primary ends its term in the same step in which
@@ -18,11 +18,11 @@ func TestLastAcksCountWhenATermEnds(t *testing.T) {
 	svc.shell = sh
 	h := &home{svc: svc, updates: updates{notified: true}} // nobody reads them but this test
 	l := &sh.locals[0]
-	l.home, l.role, l.run, l.unacked = h, groups.RoleChange{Role: groups.Primary, Term: 2}, 9, 1
+	l.home, l.role, l.run, l.unacked = h, multiraft.RoleChange{Role: multiraft.Primary, Term: 2}, 9, 1
 	l.progress = progress{accepted: 5, applied: 5, quorum: 4}
-	sh.handleReady(sh.base, groups.Ready{
-		Roles: []groups.RoleChange{{Shard: 0, Role: groups.Replica, Term: 3}},
-		Acks:  []groups.Ack{{Shard: 0, ID: 5<<2 | uint64(Quorum), Result: groups.Done}},
+	sh.handleReady(sh.base, multiraft.Ready{
+		Roles: []multiraft.RoleChange{{Shard: 0, Role: multiraft.Replica, Term: 3}},
+		Acks:  []multiraft.Ack{{Shard: 0, ID: 5<<2 | uint64(Quorum), Result: multiraft.Done}},
 	})
 	if n := len(h.updates.runChanges); n != 1 || h.updates.runChanges[0].run != 0 {
 		t.Fatalf("turns of the home: got %+v, want the end of its run", h.updates.runChanges)

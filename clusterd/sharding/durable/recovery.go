@@ -3,8 +3,8 @@ package durable
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // A store may be a copy of what it was some time ago, and lack what this node has
@@ -23,7 +23,7 @@ type recovery struct {
 const reminderInterval = time.Minute
 
 // handleRecovery takes note of a replica that takes part again.
-func (sh *shell) handleRecovery(r groups.Recovery) {
+func (sh *shell) handleRecovery(r multiraft.Recovery) {
 	sh.recovery.recovered++
 	if r.Copies {
 		sh.recovery.fromCopies++
@@ -37,7 +37,7 @@ func (sh *shell) checkRecovery(now time.Time) {
 		return
 	}
 	left := sh.machine.Recovering()
-	var hosts groups.Hosts
+	var hosts multiraft.Hosts
 	for _, h := range sh.membership.hosts {
 		if h.recovers && left > 0 {
 			hosts.IDs = append(hosts.IDs, h.id)

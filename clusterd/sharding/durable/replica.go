@@ -12,8 +12,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
-	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // replica is the state of one shard: what follows from its log up to the entry

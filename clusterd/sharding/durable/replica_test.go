@@ -9,10 +9,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
-	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // command is an entry of a log that sets one entity's state.
@@ -101,28 +101,28 @@ func TestBranchesShareNothing(t *testing.T) {
 func TestLayout(t *testing.T) {
 	var m store.Memory
 	l := layout{current: map[uint32]snapshotID{}}
-	write := func(w groups.Write) {
+	write := func(w multiraft.Write) {
 		t.Helper()
 		w.Shard, w.Group = 5, 77
 		if err := m.Apply(l.ops(nil, w), true); err != nil {
 			t.Fatal(err)
 		}
 	}
-	entries := func(from, to, term uint64) (list []groups.Entry) {
+	entries := func(from, to, term uint64) (list []multiraft.Entry) {
 		for i := from; i <= to; i++ {
-			list = append(list, groups.Entry{Index: i, Term: term, Data: fmt.Append(nil, i)})
+			list = append(list, multiraft.Entry{Index: i, Term: term, Data: fmt.Append(nil, i)})
 		}
 		return list
 	}
-	write(groups.Write{Install: &groups.SnapshotMeta{Index: 1, Term: 1, Voters: []uint64{1, 2}}, Hard: true, Term: 1, Commit: 1})
-	write(groups.Write{Entries: entries(2, 9, 2)})
-	write(groups.Write{Hard: true, Term: 3, Vote: 2, Commit: 6, Entries: entries(7, 8, 3)})
+	write(multiraft.Write{Install: &multiraft.SnapshotMeta{Index: 1, Term: 1, Voters: []uint64{1, 2}}, Hard: true, Term: 1, Commit: 1})
+	write(multiraft.Write{Entries: entries(2, 9, 2)})
+	write(multiraft.Write{Hard: true, Term: 3, Vote: 2, Commit: 6, Entries: entries(7, 8, 3)})
 	for at := range 3 {
 		if err := m.Apply([]store.Op{store.Put(partKey(5, takenHere, 6, uint64(at*10)), bytes.Repeat([]byte{'a' + byte(at)}, 10))}, true); err != nil {
 			t.Fatal(err)
 		}
 	}
-	write(groups.Write{Taken: &groups.SnapshotMeta{Index: 6, Term: 2, Voters: []uint64{1, 2}, Learners: []uint64{3}, Size: 30}, Compact: 4})
+	write(multiraft.Write{Taken: &multiraft.SnapshotMeta{Index: 6, Term: 2, Voters: []uint64{1, 2}, Learners: []uint64{3}, Size: 30}, Compact: 4})
 	got, err := load(&m)
 	if err != nil || len(got.stored) != 1 {
 		t.Fatalf("got %+v, %v", got, err)
@@ -137,7 +137,7 @@ func TestLayout(t *testing.T) {
 	if b, err := readSnapshot(&m, 5, takenHere, 6, 5, 17); err != nil || string(b) != "aaaaabbbbbbbbbbcc" {
 		t.Errorf("a piece of the snapshot: got %q, %v", b, err)
 	}
-	write(groups.Write{Destroy: true, Hard: true, Term: 4})
+	write(multiraft.Write{Destroy: true, Hard: true, Term: 4})
 	if got, err = load(&m); err != nil || len(got.stored) != 1 || got.stored[0].Term != 4 || got.stored[0].Snapshot.Index != 0 || len(got.stored[0].Entries) != 0 {
 		t.Errorf("destroyed: got %+v, %v", got.stored, err)
 	}

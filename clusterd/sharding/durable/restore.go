@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // ErrNotEmpty is matched by the error of [Restore] if a target store is not empty.
@@ -149,7 +149,7 @@ func restoreShard(ch *storeIdentity, shard int, into, copies []store.Store) erro
 		return storeformat.CopyError(copies, best.position, err)
 	}
 	members := firstMembers(ch, shard)
-	meta := groups.SnapshotMeta{Index: best.index, Term: best.term, Voters: slices.Sorted(slices.Values(members)), Size: uint64(len(state))}
+	meta := multiraft.SnapshotMeta{Index: best.index, Term: best.term, Voters: slices.Sorted(slices.Values(members)), Size: uint64(len(state))}
 	for i, id := range ch.GetNodes() {
 		if !slices.Contains(members, id) {
 			continue
@@ -195,7 +195,7 @@ func (c *storedShard) covers(voters []uint64) bool {
 }
 
 // writeShard writes a replica that has a snapshot and no log.
-func writeShard(s store.Store, shard uint32, group uint64, meta groups.SnapshotMeta, state []byte) error {
+func writeShard(s store.Store, shard uint32, group uint64, meta multiraft.SnapshotMeta, state []byte) error {
 	l := layout{current: map[uint32]snapshotID{}}
 	for at := 0; at < len(state); at += restoreBatchBytes {
 		ops := putParts(nil, shard, snapshotID{meta.Index, received}, uint64(at), state[at:min(at+restoreBatchBytes, len(state))], false)
@@ -203,7 +203,7 @@ func writeShard(s store.Store, shard uint32, group uint64, meta groups.SnapshotM
 			return err
 		}
 	}
-	return s.Apply(l.ops(nil, groups.Write{
+	return s.Apply(l.ops(nil, multiraft.Write{
 		Shard: shard, Group: group, Install: &meta, Hard: true, Term: meta.Term, Commit: meta.Index,
 	}), true)
 }
@@ -215,7 +215,7 @@ const restoreBatchBytes = 1 << 20
 type storedShard struct {
 	from        store.Store
 	position    int // of from among the copies, if this is the newest
-	stored      groups.Stored
+	stored      multiraft.Stored
 	snapshot    snapshotID
 	term, index uint64          // where its log ends
 	nodes       map[string]bool // that have a copy, if this is the newest
@@ -224,8 +224,8 @@ type storedShard struct {
 // readShard returns nil if the store has no copy.
 func readShard(s store.Store, shard uint32) (*storedShard, error) {
 	l := loaded{layout: layout{current: map[uint32]snapshotID{}}}
-	c := &storedShard{from: s, stored: groups.Stored{Shard: shard}}
-	of := func([]byte) (*groups.Stored, error) { return &c.stored, nil }
+	c := &storedShard{from: s, stored: multiraft.Stored{Shard: shard}}
+	of := func([]byte) (*multiraft.Stored, error) { return &c.stored, nil }
 	for _, tag := range []byte{tagHard, tagSnapshot, tagEntry} {
 		err := s.Range(shardKey(tag, shard), shardKey(tag, shard+1), func(k, v []byte) error { return l.read(k, v, of) })
 		if err != nil {
@@ -269,7 +269,7 @@ func (c *storedShard) state(span int) ([]byte, error) {
 		}
 	}
 	for _, e := range c.stored.Entries {
-		if e.Index <= meta.Index || e.Kind != groups.Command || len(e.Data) == 0 {
+		if e.Index <= meta.Index || e.Kind != multiraft.Command || len(e.Data) == 0 {
 			continue
 		}
 		if _, _, _, err := r.apply(e.Data); err != nil {

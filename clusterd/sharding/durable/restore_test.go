@@ -8,9 +8,9 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // TestCheckFindsWhatRestoreRefuses: a backup is checked so that its restore holds no surprise.
@@ -27,7 +27,7 @@ func TestCheckFindsWhatRestoreRefuses(t *testing.T) {
 			s := new(store.Memory)
 			identity := storeformat.Marshal(keyIdentity, &storeIdentity{Id: 1, Shards: 1, Open: true})
 			if err := errors.Join(
-				writeShard(s, 0, 1, groups.SnapshotMeta{Index: 5, Term: 1, Voters: []uint64{1}, Size: uint64(len(state))}, stored),
+				writeShard(s, 0, 1, multiraft.SnapshotMeta{Index: 5, Term: 1, Voters: []uint64{1}, Size: uint64(len(state))}, stored),
 				writeNow(s, store.Put(keyNode, nodeID(1)), store.Put(keyIdentity, identity)),
 			); err != nil {
 				t.Fatal(err)
@@ -53,9 +53,9 @@ func TestUncertainBesideAnOpenChange(t *testing.T) {
 			var copies []store.Store
 			for id := range c.nodes {
 				s, l := new(store.Memory), layout{current: map[uint32]snapshotID{}}
-				ops := l.ops(nil, groups.Write{
-					Group: 1, Install: &groups.SnapshotMeta{Index: 1, Term: 1, Voters: []uint64{1, 2, 3}},
-					Hard: true, Term: 2, Commit: c.commit, Entries: []groups.Entry{{Index: 2, Term: 2, Kind: groups.Change, Data: remove}},
+				ops := l.ops(nil, multiraft.Write{
+					Group: 1, Install: &multiraft.SnapshotMeta{Index: 1, Term: 1, Voters: []uint64{1, 2, 3}},
+					Hard: true, Term: 2, Commit: c.commit, Entries: []multiraft.Entry{{Index: 2, Term: 2, Kind: multiraft.Change, Data: remove}},
 				})
 				identity := storeformat.Marshal(keyIdentity, &storeIdentity{Id: 1, Shards: 1, Open: true})
 				if err := s.Apply(append(ops, store.Put(keyNode, nodeID(id+1)), store.Put(keyIdentity, identity)), true); err != nil {

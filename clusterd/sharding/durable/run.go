@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // runs is what the shell knows of the homes at work.
@@ -16,22 +16,22 @@ type runs struct {
 }
 
 // changeRole lets a home run its shard, or ends that, and directs messages.
-func (sh *shell) changeRole(r groups.RoleChange) {
+func (sh *shell) changeRole(r multiraft.RoleChange) {
 	shard := int(r.Shard)
 	l := &sh.locals[shard]
 	was := l.role
 	l.role = r
-	if r.Role == groups.None {
+	if r.Role == multiraft.None {
 		l.replica.Store(nil)
 	}
-	if was.Role == groups.Primary && (r.Role != groups.Primary || r.Term != was.Term) {
+	if was.Role == multiraft.Primary && (r.Role != multiraft.Primary || r.Term != was.Term) {
 		delete(sh.lead, shard)
 		sh.ends[shard].Store(0)
 		sh.endRun(shard)
 		delete(sh.unhealthy, shard)
 		sh.setLost(shard, time.Now())
 	}
-	if r.Role == groups.Primary {
+	if r.Role == multiraft.Primary {
 		sh.setLost(shard, time.Time{})
 		sh.lead[shard] = struct{}{}
 		sh.beginRun(shard)
@@ -55,7 +55,7 @@ func (sh *shell) setLost(shard int, since time.Time) {
 func (sh *shell) beginRun(shard int) {
 	l := &sh.locals[shard]
 	rep := l.replica.Load()
-	if l.role.Role != groups.Primary || l.run != 0 || l.unacked > 0 || rep == nil {
+	if l.role.Role != multiraft.Primary || l.run != 0 || l.unacked > 0 || rep == nil {
 		return
 	}
 	if l.home == nil {
@@ -109,7 +109,7 @@ func (sh *shell) retryRuns(now time.Time) {
 	}
 	sh.recheck = now.Add(recheckAfter)
 	for shard := range sh.unhealthy { // order: each is for itself
-		sh.input(now, groups.Abandon{Shard: uint32(shard)})
+		sh.input(now, multiraft.Abandon{Shard: uint32(shard)})
 		sh.beginRun(shard)
 	}
 }

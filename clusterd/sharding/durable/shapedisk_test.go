@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // diskFault is what is wrong with a disk for a while.
@@ -26,7 +26,7 @@ const (
 
 var errDisk = errors.New("the disk fails")
 
-// faultyDisk is the disk of one life of a node in TestShapes.
+// faultyDisk is the disk of one life of a node in TestRandomizedScenarios.
 type faultyDisk struct {
 	*store.Memory
 	faultPeriod atomic.Pointer[faultPeriod]

@@ -22,7 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// load is what the entities of TestShapes do, and what they promise:
+// load is what the entities of TestRandomizedScenarios do, and what they promise:
 //
 //   - A logbook has each line that it has acknowledged, once, and none that was not done. At Async
 //     that holds until the first fault.

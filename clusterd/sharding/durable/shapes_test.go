@@ -17,16 +17,16 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
-	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
-// TestShapes: a cluster with a random number of copies, zones, versions, standbys and nodes that
+// TestRandomizedScenarios: a cluster with a random number of copies, zones, versions, standbys and nodes that
 // host nothing or do not vote grows and shrinks under load, loses nodes, links and disks, has disks that
 // ail and nodes restarted in other roles, is shut down, and at last restored from a backup. Each leave
 // ends in time, the table comes to rest with every shard whole, and the entities keep the promises
 // that [load] and [unruly] list.
-func TestShapes(t *testing.T) {
+func TestRandomizedScenarios(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			rnd := rand.New(rand.NewPCG(seed, 4))

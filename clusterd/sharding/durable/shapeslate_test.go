@@ -14,7 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// slate stands between a logbook and its reader in TestShapes. It keeps lines as a logbook does,
+// slate stands between a logbook and its reader in TestRandomizedScenarios. It keeps lines as a logbook does,
 // with a timer for each, but some lines delete it while timers and messages are pending.
 type slate struct {
 	journal

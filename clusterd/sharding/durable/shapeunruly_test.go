@@ -20,7 +20,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// unruly is the part of TestShapes whose handlers are slow, hang, panic and fail, and get more calls
+// unruly is the part of TestRandomizedScenarios whose handlers are slow, hang, panic and fail, and get more calls
 // than they can handle. Its entities share their shards with the logbooks, which must keep their
 // promises. Its own promises are:
 //

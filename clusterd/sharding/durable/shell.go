@@ -14,14 +14,14 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
-	"github.com/pando-go/pando/clusterd/sharding/store"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // shell drives the groups of this node: one goroutine around one select. The
-// protocol is groups.Machine; the shell carries packets, writes, snapshots and
+// protocol is multiraft.Machine; the shell carries packets, writes, snapshots and
 // committed commands between it, the other nodes, the disk and the homes.
 type shell struct {
 	svc    *service
@@ -42,13 +42,13 @@ type shell struct {
 	// Owned by the goroutine.
 	runs
 	layout          layout
-	stored          []groups.Stored // until there is a machine
-	unreadable      []groups.Broken // of these, whose snapshots cannot be read
-	machine         *groups.Machine // nil until the store has its identity
-	wake            time.Time       // when its Tick is due
-	shardsStopped   bool            // the machine was stopped, and cannot start again in this process
-	duplicate       bool            // another member uses a store of the same id
-	stallRecheck    time.Time       // when to look whether the disk is well again
+	stored          []multiraft.Stored // until there is a machine
+	unreadable      []multiraft.Broken // of these, whose snapshots cannot be read
+	machine         *multiraft.Machine // nil until the store has its identity
+	wake            time.Time          // when its Tick is due
+	shardsStopped   bool               // the machine was stopped, and cannot start again in this process
+	duplicate       bool               // another member uses a store of the same id
+	stallRecheck    time.Time          // when to look whether the disk is well again
 	snapshots       snapshotQueue
 	membership      membership
 	bootstrap       bootstrap
@@ -70,7 +70,7 @@ type leases struct {
 	disks []shardDisks   // by shard that this node leads
 }
 
-// shardDisks is the state of the majority of a shard's disks. See groups.Room.
+// shardDisks is the state of the majority of a shard's disks. See multiraft.Room.
 type shardDisks struct{ full, critical, unwritable atomic.Bool }
 
 // mayServe reports whether the lease of a shard that this node leads holds now.
@@ -91,7 +91,7 @@ type published struct {
 	noRoute     []atomic.Bool             // by shard: no member is known to be its primary
 
 	mu               sync.Mutex
-	rows             []groups.Row      // by shard; under mu
+	rows             []multiraft.Row   // by shard; under mu
 	lost             []time.Time       // by shard: since when this node is its last known primary, and leads it no more; under mu
 	routes           []uint64          // by shard: the other store that its messages go to, 0 = none; under mu
 	plannedPrimaries []uint64          // by shard: the planned primary, 0 = none; under mu
@@ -105,7 +105,7 @@ type localShard struct {
 	home    *home                   // made when this node is first its primary
 
 	// Owned by the goroutine.
-	role     groups.RoleChange
+	role     multiraft.RoleChange
 	run      uint64               // what the home runs; 0 = nothing
 	lastRun  uint64               // that began here
 	unacked  int                  // proposals without an Ack
@@ -113,7 +113,7 @@ type localShard struct {
 	closing  bool                 // a proposal was refused: the run ends when unacked is 0
 	progress progress
 	planned  []uint64           // who is to have a replica, by the newest plan
-	row      groups.Row         // that was made known last as this node's own
+	row      multiraft.Row      // that was made known last as this node's own
 	applied  uint64             // index of the newest command
 	size     int                // of the state, in bytes
 	incoming *incomingSnapshot  // nil: no snapshot is on its way here
@@ -128,7 +128,7 @@ func newShell(svc *service, host bool) (*shell, error) {
 		svc: svc, host: host, inbox: inbox.New(), quit: make(chan struct{}), ended: make(chan struct{}),
 		locals:    make([]localShard, n),
 		leases:    leases{base: time.Now(), ends: make([]atomic.Int64, n), disks: make([]shardDisks, n)},
-		published: published{noRoute: make([]atomic.Bool, n), rows: make([]groups.Row, n), lost: make([]time.Time, n), routes: make([]uint64, n), plannedPrimaries: make([]uint64, n)},
+		published: published{noRoute: make([]atomic.Bool, n), rows: make([]multiraft.Row, n), lost: make([]time.Time, n), routes: make([]uint64, n), plannedPrimaries: make([]uint64, n)},
 		runs:      runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		planner:   planner{sets: svc.numberedShards(), departed: map[uint64]bool{}}, layout: layout{current: map[uint32]snapshotID{}},
 
@@ -177,18 +177,18 @@ func (sh *shell) open() error {
 	sh.self, sh.layout, sh.stored, sh.bootstrap.identity = l.node, l.layout, l.stored, l.identity
 	for _, st := range l.stored {
 		if err := sh.loadSnapshot(st); err != nil { // the other shards have no part in it
-			sh.unreadable = append(sh.unreadable, groups.Broken{Shard: st.Shard, Err: err})
+			sh.unreadable = append(sh.unreadable, multiraft.Broken{Shard: st.Shard, Err: err})
 		}
 	}
 	return nil
 }
 
 // loadSnapshot gives a shard the state of its stored snapshot.
-func (sh *shell) loadSnapshot(st groups.Stored) error {
+func (sh *shell) loadSnapshot(st multiraft.Stored) error {
 	if int(st.Shard) >= len(sh.locals) || st.Snapshot.Index == 0 {
 		return nil // it was destroyed
 	}
-	return sh.install(groups.Install{Shard: st.Shard, SnapshotMeta: st.Snapshot})
+	return sh.install(multiraft.Install{Shard: st.Shard, SnapshotMeta: st.Snapshot})
 }
 
 // randomID draws the id of a store: neither 0 nor one of the numbers that Raft keeps
@@ -250,11 +250,11 @@ func (sh *shell) step(now time.Time, item any) {
 		sh.handleControl(now, in)
 	case groupPacket:
 		free, keep := sh.freeSpace()
-		sh.input(now, groups.Receive{From: in.from, Data: in.payload, Free: free, KeepFree: keep})
+		sh.input(now, multiraft.Receive{From: in.from, Data: in.payload, Free: free, KeepFree: keep})
 	case proposal:
 		sh.handleProposal(now, in)
 	case batchWritten:
-		sh.input(now, groups.Persisted{Batch: in.batch})
+		sh.input(now, multiraft.Persisted{Batch: in.batch})
 	case diskStats:
 		sh.handleDiskStats(now, in)
 	case snapshotWritten:
@@ -285,11 +285,11 @@ func (sh *shell) diskStalled() bool {
 }
 
 // input steps the machine. A refused input is only logged.
-func (sh *shell) input(now time.Time, in groups.Input) {
+func (sh *shell) input(now time.Time, in multiraft.Input) {
 	if sh.machine == nil {
 		return
 	}
-	if _, packet := in.(groups.Receive); packet && sh.diskStalled() {
+	if _, packet := in.(multiraft.Receive); packet && sh.diskStalled() {
 		return
 	}
 	if err := sh.machine.Step(now, in); err != nil {
@@ -406,13 +406,13 @@ func (sh *shell) firstSlot(shard int) uint16 { return uint16(shard * sh.span()) 
 func (sh *shell) openMachine(now time.Time, ch *storeIdentity) error {
 	t := sh.svc.timing
 	_, volatile := sh.svc.cfg.Store.(store.Volatile)
-	m, err := groups.New(groups.Config{
+	m, err := multiraft.New(multiraft.Config{
 		Self: sh.self, Boot: sh.svc.sys.UID(), Shards: sh.svc.cfg.Shards, Seed: randomID(),
 		Standby: sh.svc.cfg.Standby, Copied: sh.recovery.copied, Volatile: volatile,
-		Timing: groups.Timing{
+		Timing: multiraft.Timing{
 			Heartbeat: t.Heartbeat, Lease: t.LeaseFor, LeaseOfOthers: t.LeaseOfOthers, Drift: t.Drift, ElectionTimeout: t.Accuse,
 		},
-		Limits: groups.Limits{CommandBytes: maxCommand, OpenBytes: 4 * maxInflightBytes, Open: 2 * maxInflight},
+		Limits: multiraft.Limits{CommandBytes: maxCommand, OpenBytes: 4 * maxInflightBytes, Open: 2 * maxInflight},
 	}, sh.stored)
 	if err != nil {
 		return err
@@ -435,8 +435,8 @@ func (sh *shell) openMachine(now time.Time, ch *storeIdentity) error {
 		if have[uint32(shard)] || !slices.Contains(members, sh.self) {
 			continue
 		}
-		err := m.Step(now, groups.Create{Shard: uint32(shard), Group: groupID(ch), Members: members})
-		if err != nil && !errors.Is(err, groups.ErrExists) {
+		err := m.Step(now, multiraft.Create{Shard: uint32(shard), Group: groupID(ch), Members: members})
+		if err != nil && !errors.Is(err, multiraft.ErrExists) {
 			return err
 		}
 	}

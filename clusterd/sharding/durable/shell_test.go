@@ -12,8 +12,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // newStillShell returns the shell of a host whose goroutines do not run, with one shard
@@ -47,14 +47,14 @@ func TestSnapshotUnderWayStaysReadable(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
 	take := func(index uint64, data string) {
 		ops := []store.Op{store.Put(partKey(0, takenHere, index, 0), []byte(data))}
-		ops = sh.layout.ops(ops, groups.Write{Taken: &groups.SnapshotMeta{Index: index, Size: uint64(len(data))}})
+		ops = sh.layout.ops(ops, multiraft.Write{Taken: &multiraft.SnapshotMeta{Index: index, Size: uint64(len(data))}})
 		sh.disk.put(job{ops: ops})
 		sh.writeAll(t)
 	}
 	take(10, "old")
 	take(20, "new")
 	for index, want := range map[uint64]string{10: "old", 20: "new"} { // order: each is for itself
-		if got, err := sh.readSnapshotPart(groups.SnapshotRead{Index: index, Max: 100}); err != nil || string(got) != want {
+		if got, err := sh.readSnapshotPart(multiraft.SnapshotRead{Index: index, Max: 100}); err != nil || string(got) != want {
 			t.Errorf("snapshot %d: got %q, %v, want %q", index, got, err, want)
 		}
 	}
@@ -67,10 +67,10 @@ func TestInstallBeforeTheNext(t *testing.T) {
 	data := marshal(&durablepb.Shard{Run: 7})
 	size := uint64(len(data))
 	for _, index := range []uint64{10, 20} {
-		sh.write(groups.Ready{Batch: 1, Writes: []groups.Write{{Part: &groups.StagedPart{Index: index, Data: data}}}})
-		rd := groups.Ready{Batch: 2, Writes: []groups.Write{{Install: &groups.SnapshotMeta{Index: index, Size: size}}}}
+		sh.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Part: &multiraft.StagedPart{Index: index, Data: data}}}})
+		rd := multiraft.Ready{Batch: 2, Writes: []multiraft.Write{{Install: &multiraft.SnapshotMeta{Index: index, Size: size}}}}
 		if index == 20 {
-			rd.Installs = []groups.Install{{SnapshotMeta: groups.SnapshotMeta{Index: 10, Size: size}}}
+			rd.Installs = []multiraft.Install{{SnapshotMeta: multiraft.SnapshotMeta{Index: 10, Size: size}}}
 		}
 		sh.handleReady(sh.base, rd)
 		sh.writeAll(t)
@@ -86,17 +86,17 @@ func TestInstallBeforeTheNext(t *testing.T) {
 func TestOneSnapshotOfAnIndex(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
 	data := append(marshal(&durablepb.Shard{Run: 7}), 0xf8, 0x7f, 1) // and a field of its own
-	meta := groups.SnapshotMeta{Index: 10, Size: uint64(len(data))}
-	sh.write(groups.Ready{Batch: 1, Writes: []groups.Write{{Part: &groups.StagedPart{Index: 10, Data: data}}, {Install: &meta}}})
+	meta := multiraft.SnapshotMeta{Index: 10, Size: uint64(len(data))}
+	sh.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Part: &multiraft.StagedPart{Index: 10, Data: data}}, {Install: &meta}}})
 	sh.writeAll(t)
-	sh.handleReady(sh.base, groups.Ready{
-		Installs:  []groups.Install{{SnapshotMeta: meta}},
-		Snapshots: []groups.SnapshotRequest{{Index: 5}}, // asked for before it came
+	sh.handleReady(sh.base, multiraft.Ready{
+		Installs:  []multiraft.Install{{SnapshotMeta: meta}},
+		Snapshots: []multiraft.SnapshotRequest{{Index: 5}}, // asked for before it came
 	})
 	sh.startSnapshots(time.Now())
 	sh.snapshots.encoding.Wait()
 	sh.writeAll(t)
-	if got, err := sh.readSnapshotPart(groups.SnapshotRead{Index: 10, Max: 100}); err != nil || !bytes.Equal(got, data) {
+	if got, err := sh.readSnapshotPart(multiraft.SnapshotRead{Index: 10, Max: 100}); err != nil || !bytes.Equal(got, data) {
 		t.Errorf("the snapshot that others are sent is now %x, %v, want %x", got, err, data)
 	}
 }
@@ -105,27 +105,27 @@ func TestOneSnapshotOfAnIndex(t *testing.T) {
 // must not leave out, or it would go on, and lead some day, with another state than the
 // others.
 func TestUnreadableReplicaStops(t *testing.T) {
-	for name, rd := range map[string]groups.Ready{ // order: each is for itself
-		"command":  {Applies: []groups.Apply{{Index: 3, Data: []byte("?")}, {Index: 4, Data: command(1, 1, "a", "b")}}},
-		"snapshot": {Installs: []groups.Install{{SnapshotMeta: groups.SnapshotMeta{Index: 3, Size: 9}}}},
+	for name, rd := range map[string]multiraft.Ready{ // order: each is for itself
+		"command":  {Applies: []multiraft.Apply{{Index: 3, Data: []byte("?")}, {Index: 4, Data: command(1, 1, "a", "b")}}},
+		"snapshot": {Installs: []multiraft.Install{{SnapshotMeta: multiraft.SnapshotMeta{Index: 3, Size: 9}}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			sh := newStillShell(t, new(store.Memory))
-			m, err := groups.New(groups.Config{Self: sh.self, Boot: 1, Shards: 1}, nil)
+			m, err := multiraft.New(multiraft.Config{Self: sh.self, Boot: 1, Shards: 1}, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
 			sh.machine = m
-			if err := m.Step(sh.base, groups.Create{Group: 1, Members: []uint64{sh.self, sh.self + 1}}); err != nil {
+			if err := m.Step(sh.base, multiraft.Create{Group: 1, Members: []uint64{sh.self, sh.self + 1}}); err != nil {
 				t.Fatal(err)
 			}
 			sh.drainReady(sh.base)
-			if sh.locals[0].role.Role != groups.Replica {
+			if sh.locals[0].role.Role != multiraft.Replica {
 				t.Fatalf("role %d, want a replica", sh.locals[0].role.Role)
 			}
 			sh.handleReady(sh.base, rd)
 			sh.drainReady(sh.base)
-			if l := &sh.locals[0]; l.role.Role != groups.None || l.replica.Load() != nil || len(sh.status.Failed) != 1 {
+			if l := &sh.locals[0]; l.role.Role != multiraft.None || l.replica.Load() != nil || len(sh.status.Failed) != 1 {
 				t.Errorf("role %d, failed %v, want a replica that was stopped", l.role.Role, sh.status.Failed)
 			}
 		})
@@ -138,14 +138,14 @@ func TestUnreadableReplicaStops(t *testing.T) {
 func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
 	now, other := sh.base, sh.self+1
-	both := map[uint64]*groups.Machine{}
+	both := map[uint64]*multiraft.Machine{}
 	for _, id := range []uint64{sh.self, other} {
-		m, err := groups.New(groups.Config{Self: id, Boot: id, Shards: 1}, nil)
+		m, err := multiraft.New(multiraft.Config{Self: id, Boot: id, Shards: 1}, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		both[id] = m
-		if err := m.Step(now, groups.Create{Group: 1, Members: []uint64{sh.self, other}}); err != nil {
+		if err := m.Step(now, multiraft.Create{Group: 1, Members: []uint64{sh.self, other}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -154,10 +154,10 @@ func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 			both[id].Tick(now)
 			rd := both[id].Ready()
 			for _, p := range rd.Packets {
-				_ = both[p.To].Step(now, groups.Receive{From: id, Data: p.Data})
+				_ = both[p.To].Step(now, multiraft.Receive{From: id, Data: p.Data})
 			}
 			if rd.Batch != 0 {
-				_ = both[id].Step(now, groups.Persisted{Batch: rd.Batch})
+				_ = both[id].Step(now, multiraft.Persisted{Batch: rd.Batch})
 			}
 		}
 		now = now.Add(100 * time.Millisecond)
@@ -166,7 +166,7 @@ func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 	if !sh.machine.CanServe(0, now) {
 		t.Fatal("no primary")
 	}
-	sh.input(now, groups.Plan{View: 1, Rows: []groups.PlanRow{{Members: []uint64{sh.self, other}, Primary: other}}})
+	sh.input(now, multiraft.Plan{View: 1, Rows: []multiraft.PlanRow{{Members: []uint64{sh.self, other}, Primary: other}}})
 	sh.ends[0].Store(int64(time.Hour))
 	sh.membership.byID, sh.membership.present = map[uint64]host{other: {node: member.Node{Address: "a:1"}}}, map[string]bool{"a:1": true}
 	var serves []bool
@@ -185,7 +185,7 @@ func TestManyRunsInOneTerm(t *testing.T) {
 	h := &home{svc: sh.svc, updates: updates{notified: true}} // nobody reads them but this test
 	l, rep := &sh.locals[0], newReplica(0, sh.span())
 	l.replica.Store(rep)
-	l.home, l.role = h, groups.RoleChange{Role: groups.Primary, Term: 2}
+	l.home, l.role = h, multiraft.RoleChange{Role: multiraft.Primary, Term: 2}
 	for n := range 1<<restartBits + 2 {
 		sh.beginRun(0)
 		if !rep.commit(&durablepb.Command{Run: l.run, Seq: 1}) {
@@ -193,7 +193,7 @@ func TestManyRunsInOneTerm(t *testing.T) {
 		}
 		l.run, h.updates.runChanges, sh.leaseChanged = 0, h.updates.runChanges[:0], sh.leaseChanged[:0]
 	}
-	sh.locals[0] = localShard{home: h, role: groups.RoleChange{Role: groups.Primary, Term: 3}} // as on the next primary
+	sh.locals[0] = localShard{home: h, role: multiraft.RoleChange{Role: multiraft.Primary, Term: 3}} // as on the next primary
 	l.replica.Store(rep)
 	if sh.beginRun(0); !rep.commit(&durablepb.Command{Run: l.run, Seq: 1}) {
 		t.Error("the first command of the next term is skipped")
@@ -222,7 +222,7 @@ func TestNextRunKnowsWhatWasAccepted(t *testing.T) {
 	h := &home{svc: sh.svc, updates: updates{notified: true}} // nobody reads them but this test
 	l := &sh.locals[0]
 	l.replica.Store(newReplica(0, sh.span()))
-	l.home, l.role, l.run = h, groups.RoleChange{Role: groups.Primary, Term: 2}, 9
+	l.home, l.role, l.run = h, multiraft.RoleChange{Role: multiraft.Primary, Term: 2}, 9
 	l.progress = progress{accepted: 2}
 	sh.closeRun(sh.base, 0)
 	sh.retryRuns(sh.base.Add(recheckAfter))
@@ -230,7 +230,7 @@ func TestNextRunKnowsWhatWasAccepted(t *testing.T) {
 		if len(h.updates.runChanges) > 0 {
 			t.Fatalf("with %d of 2 commands applied: %+v", seq, h.updates.runChanges)
 		}
-		sh.handleReady(sh.base, groups.Ready{Applies: []groups.Apply{{Index: 5 + seq, Data: command(9, seq+1, "a", "b")}}})
+		sh.handleReady(sh.base, multiraft.Ready{Applies: []multiraft.Apply{{Index: 5 + seq, Data: command(9, seq+1, "a", "b")}}})
 	}
 	sh.retryRuns(sh.base.Add(2 * recheckAfter))
 	if n := len(h.updates.runChanges); n != 2 || h.updates.runChanges[1].run == 0 {
@@ -259,7 +259,7 @@ func TestTransferEndsWithItsContext(t *testing.T) {
 func TestTransferToANodeWithoutReplica(t *testing.T) {
 	sh := newStillShell(t, new(store.Memory))
 	sh.membership.hosts = []host{{id: sh.self, node: member.Node{Address: "a:1"}}, {id: 7, node: member.Node{Address: "b:1"}}}
-	sh.rows[0] = groups.Row{Index: 1, Primary: sh.self, Replicas: []uint64{sh.self}}
+	sh.rows[0] = multiraft.Row{Index: 1, Primary: sh.self, Replicas: []uint64{sh.self}}
 	if err := sh.handleTransfer(sh.base, transferRequest{to: "b:1"}); !errors.Is(err, ErrNoReplica) {
 		t.Errorf("got %v, want ErrNoReplica", err)
 	}
@@ -303,8 +303,8 @@ func TestStopEndsWithItsContext(t *testing.T) {
 func TestUnreadableSnapshotStopsOneShard(t *testing.T) {
 	s := new(store.Memory)
 	sh := newStillShell(t, s)
-	err := s.Apply(sh.layout.ops(nil, groups.Write{
-		Install: &groups.SnapshotMeta{Index: 3, Term: 1, Voters: []uint64{sh.self}, Size: 9}, // of which no part is there
+	err := s.Apply(sh.layout.ops(nil, multiraft.Write{
+		Install: &multiraft.SnapshotMeta{Index: 3, Term: 1, Voters: []uint64{sh.self}, Size: 9}, // of which no part is there
 		Group:   1, Hard: true, Term: 1, Commit: 3,
 	}), true)
 	if err != nil {
@@ -318,7 +318,7 @@ func TestUnreadableSnapshotStopsOneShard(t *testing.T) {
 	}
 	sh.machine.Tick(sh.base.Add(time.Minute)) // its only voter would lead
 	sh.drainReady(sh.base.Add(time.Minute))
-	if l := &sh.locals[0]; l.role.Role != groups.None || len(sh.status.Failed) != 1 {
+	if l := &sh.locals[0]; l.role.Role != multiraft.None || len(sh.status.Failed) != 1 {
 		t.Errorf("role %d, failed %v, want a replica that was stopped", l.role.Role, sh.status.Failed)
 	}
 }
@@ -330,11 +330,11 @@ func TestRowNamesTheLeaderBeforeItsFirstBroadcast(t *testing.T) {
 		sh := newStillHome(t).svc.shell
 		sh.membership.byID[2] = host{id: 2, node: member.Node{Address: "b:1"}, standby: standby}
 		sh.publishAddresses()
-		sh.changeRole(groups.RoleChange{Role: groups.Replica, Term: 1, Primary: 2})
+		sh.changeRole(multiraft.RoleChange{Role: multiraft.Replica, Term: 1, Primary: 2})
 		if got := sh.row(0).Primary; got != want {
 			t.Errorf("standby %t: got the primary %q, want %q", standby, got, want)
 		}
-		sh.changeRole(groups.RoleChange{Role: groups.Replica, Term: 2})
+		sh.changeRole(multiraft.RoleChange{Role: multiraft.Replica, Term: 2})
 		if got := sh.row(0).Primary; got != "" {
 			t.Errorf("got the primary %q during an election, want none", got)
 		}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // snapshotQueue limits the snapshots that are written at once to the free space. Evenly loaded
@@ -22,7 +22,7 @@ type snapshotQueue struct {
 }
 
 type waitingSnapshot struct {
-	groups.SnapshotRequest
+	multiraft.SnapshotRequest
 	of *replica
 }
 
@@ -30,7 +30,7 @@ type waitingSnapshot struct {
 // a store may have more room than it can promise.
 const snapshotRetryPause = 10 * time.Second
 
-func (sh *shell) queueSnapshot(r groups.SnapshotRequest) {
+func (sh *shell) queueSnapshot(r multiraft.SnapshotRequest) {
 	if rep := sh.replica(int(r.Shard)); rep != nil { // otherwise it was given up
 		sh.snapshots.waiting = append(sh.snapshots.waiting, waitingSnapshot{r, rep})
 	}
@@ -97,7 +97,7 @@ func (sh *shell) handleSnapshotWritten(now time.Time, in snapshotWritten) {
 	if sh.snapshots.bytes -= in.stateBytes; in.index == 0 {
 		sh.snapshots.retryAt = now.Add(snapshotRetryPause)
 	}
-	sh.input(now, groups.SnapshotReady{Shard: in.shard, Index: in.index, Size: in.size, StateBytes: in.stateBytes})
+	sh.input(now, multiraft.SnapshotReady{Shard: in.shard, Index: in.index, Size: in.size, StateBytes: in.stateBytes})
 }
 
 // snapshotWrite is a snapshot on its way to the disk. It queues one chunk at a time, so the logs of

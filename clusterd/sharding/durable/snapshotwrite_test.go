@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // beginLargeSnapshot returns a shell that is about to write a snapshot of 10 MiB.
@@ -25,7 +25,7 @@ func beginLargeSnapshot(t *testing.T) *shell {
 		}
 	}
 	sh.locals[0].replica.Store(rep)
-	sh.snapshot(waitingSnapshot{groups.SnapshotRequest{Index: 10}, rep})
+	sh.snapshot(waitingSnapshot{multiraft.SnapshotRequest{Index: 10}, rep})
 	sh.snapshots.encoding.Wait()
 	return sh
 }
@@ -121,7 +121,7 @@ func TestSnapshotsWaitForRoom(t *testing.T) {
 		}
 	}
 	for range 3 {
-		sh.queueSnapshot(groups.SnapshotRequest{Index: 10})
+		sh.queueSnapshot(multiraft.SnapshotRequest{Index: 10})
 	}
 	check("room for one", 15<<20, 3)
 	sh.handleSnapshotWritten(now, snapshotWritten{stateBytes: sh.locals[0].size})
@@ -156,7 +156,7 @@ func TestBatchThatDoesNotFitIsSplit(t *testing.T) {
 		return nil
 	}
 	sh.disk.onStats, sh.disk.onFault = func(diskStats) {}, func(err error) { t.Fatalf("the batch waits: %v", err) }
-	sh.write(groups.Ready{Batch: 1, Sync: true, Writes: []groups.Write{{Hard: true}, {Shard: 1, Hard: true}, {Compact: 1}}})
+	sh.write(multiraft.Ready{Batch: 1, Sync: true, Writes: []multiraft.Write{{Hard: true}, {Shard: 1, Hard: true}, {Compact: 1}}})
 	sh.disk.write(sh.disk.nextBatch())
 	if got, want := strings.Join(written, "; "), "0 2 true 0; 1 1 true 0"; got != want || len(sh.inbox.Take()) != 1 {
 		t.Errorf("shard, ops, sync, reports: got %s, want %s, and then one report", got, want)

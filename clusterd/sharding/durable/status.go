@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // Status describes a node's part in the store.

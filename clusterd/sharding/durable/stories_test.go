@@ -210,7 +210,7 @@ func (w durableWatch) Receive(c *durable.Context, _ *wrapperspb.StringValue) err
 }
 
 var (
-	seedsFlag = flag.Uint64("seeds", 2, "how many seeds TestStories, TestShapes and TestRandom… play")
+	seedsFlag = flag.Uint64("seeds", 2, "how many seeds TestStories, TestRandomizedScenarios and TestRandom… play")
 	firstFlag = flag.Uint64("first", 0, "the seed of the first of them")
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groups"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // The table tells where shards are. Each primary makes its own row known to all,
@@ -20,13 +20,13 @@ import (
 const rowBroadcastInterval = 2 * time.Second
 
 // newer reports whether a row replaces another one.
-func newer(a, b groups.Row) bool {
+func newer(a, b multiraft.Row) bool {
 	return a.Epoch > b.Epoch || a.Epoch == b.Epoch && (a.Index > b.Index || a.Index == b.Index && b.Primary == 0 && a.Primary != 0)
 }
 
 // mergeRows merges rows into the table, and broadcasts the changed ones if they are this node's own.
-func (sh *shell) mergeRows(rows []groups.Row, own bool) {
-	var changed []groups.Row
+func (sh *shell) mergeRows(rows []multiraft.Row, own bool) {
+	var changed []multiraft.Row
 	sh.mu.Lock()
 	for _, r := range rows {
 		if own {
@@ -48,14 +48,14 @@ func (sh *shell) mergeRows(rows []groups.Row, own bool) {
 
 func (sh *shell) handleRows(now time.Time, from member.Node, in *durablepb.Rows) {
 	for _, r := range in.GetNewer() {
-		sh.input(now, groups.KnownTerm{Shard: r.GetShard(), Term: r.GetEpoch()})
+		sh.input(now, multiraft.KnownTerm{Shard: r.GetShard(), Term: r.GetEpoch()})
 	}
-	rows := make([]groups.Row, 0, len(in.GetRows()))
+	rows := make([]multiraft.Row, 0, len(in.GetRows()))
 	for _, r := range in.GetRows() {
 		if len(r.GetReplicas())+len(r.GetLearners()) > 64 {
 			continue
 		}
-		row := groups.Row{Shard: r.GetShard(), Epoch: r.GetEpoch(), Index: r.GetIndex(), Replicas: r.GetReplicas(), Learners: r.GetLearners()}
+		row := multiraft.Row{Shard: r.GetShard(), Epoch: r.GetEpoch(), Index: r.GetIndex(), Replicas: r.GetReplicas(), Learners: r.GetLearners()}
 		if !r.GetVacant() {
 			row.Primary = r.GetPrimary()
 		}
@@ -67,7 +67,7 @@ func (sh *shell) handleRows(now time.Time, from member.Node, in *durablepb.Rows)
 
 // answerStaleRows tells a primary of newer epochs in the table. If its shard was restored from old
 // copies, it must get past these, or its rows would never count here.
-func (sh *shell) answerStaleRows(to member.Node, rows []groups.Row) {
+func (sh *shell) answerStaleRows(to member.Node, rows []multiraft.Row) {
 	var list []*durablepb.Row
 	sh.mu.Lock()
 	for _, r := range rows {
@@ -85,7 +85,7 @@ func (sh *shell) answerStaleRows(to member.Node, rows []groups.Row) {
 // are those of other groups, and may be higher than what this cluster's have for long.
 func (sh *shell) forgetRows(id uint64) {
 	for shard := range sh.locals {
-		l, row := &sh.locals[shard], groups.Row{}
+		l, row := &sh.locals[shard], multiraft.Row{}
 		if _, leads := sh.lead[shard]; leads {
 			row = l.row
 		}
@@ -106,7 +106,7 @@ func (sh *shell) forgetRows(id uint64) {
 }
 
 // broadcastRows makes rows known to all members.
-func (sh *shell) broadcastRows(rows []groups.Row) {
+func (sh *shell) broadcastRows(rows []multiraft.Row) {
 	out := &durablepb.Rows{}
 	for _, r := range rows {
 		out.Rows = append(out.Rows, &durablepb.Row{
@@ -133,7 +133,7 @@ func (sh *shell) rebroadcastIfDue(now time.Time) {
 }
 
 func (sh *shell) broadcastOwnRows() {
-	var own []groups.Row
+	var own []multiraft.Row
 	sh.mu.Lock()
 	for shard, r := range sh.rows {
 		if _, leads := sh.lead[shard]; leads || sh.svc.cfg.Standby && r.Index > 0 && r.Epoch == sh.locals[shard].row.Epoch {
@@ -160,7 +160,7 @@ func (sh *shell) updateRoute(shard int) {
 		delete(sh.unhealthy, shard)
 		sh.endRun(shard)
 	}
-	if l.role.Role != groups.None && (l.role.Term > epoch || l.role.Term == epoch && l.role.Primary != 0) {
+	if l.role.Role != multiraft.None && (l.role.Term > epoch || l.role.Term == epoch && l.role.Primary != 0) {
 		epoch, id = l.role.Term, l.role.Primary
 	}
 	sh.publishRoute(shard, id)

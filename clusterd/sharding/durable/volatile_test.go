@@ -3,7 +3,7 @@ package durable
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/sharding/store"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // TestVolatileStoreForgetsDeletions: snapshots are deleted without a sync, and it may get no further

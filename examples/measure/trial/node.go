@@ -17,8 +17,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/launcher"
 )

@@ -8,7 +8,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
 )
 
@@ -25,7 +25,7 @@ type detachSignal struct{}
 
 // handleDetach detaches the stragglers of stalled slots. The machine repeats the action while any
 // are left.
-func (t *Tokens) handleDetach(a homes.Detach) {
+func (t *Tokens) handleDetach(a placement.Detach) {
 	t.background.Go(func() {
 		for number := range a.Slots.Slots() {
 			t.detachStragglers(t.lockSlot(key{a.Kind, number}))

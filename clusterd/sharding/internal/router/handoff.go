@@ -7,35 +7,35 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // This file moves slots, as the machine that has the tokens wants.
 
-// Apply carries out an action of the machine. For a [homes.Release] it returns the slots without
+// Apply carries out an action of the machine. For a [placement.Release] it returns the slots without
 // running entities; the others follow by TokensConfig.SlotsStopped.
-func (t *Tokens) Apply(a homes.Action) *homes.Stopped {
+func (t *Tokens) Apply(a placement.Action) *placement.Stopped {
 	switch a := a.(type) {
-	case homes.Route:
+	case placement.Route:
 		t.handleRoute(a)
-	case homes.Run:
+	case placement.Run:
 		t.handleRun(a)
-	case homes.Release:
+	case placement.Release:
 		return t.handleRelease(a)
-	case homes.Detach:
+	case placement.Detach:
 		t.handleDetach(a)
-	case homes.Forward:
+	case placement.Forward:
 		t.handleForward(a)
-	case homes.Drop:
+	case placement.Drop:
 		t.dropSlots(a.Kind, a.Slots)
 	}
 	return nil
 }
 
 // handleRoute notes where slots are, and looks again at what waits in them.
-func (t *Tokens) handleRoute(a homes.Route) {
+func (t *Tokens) handleRoute(a placement.Route) {
 	t.table.set(a.Kind, a.Slots, a.To, uint64(a.Epoch), time.Now())
 	if t.Waiting.Load() == 0 {
 		return
@@ -75,8 +75,8 @@ func (t *Tokens) moveEach(large bool, list []*slot, f func(*slot)) {
 }
 
 // handleRun makes slots local and starts their entities that have messages or state, or always run.
-func (t *Tokens) handleRun(a homes.Run) {
-	movedState, size := map[uint16]*homes.SlotState{}, 0
+func (t *Tokens) handleRun(a placement.Run) {
+	movedState, size := map[uint16]*placement.SlotState{}, 0
 	for _, c := range a.States {
 		movedState[c.Slot] = &c
 		size += len(c.Data)
@@ -106,7 +106,7 @@ func (t *Tokens) handleRun(a homes.Run) {
 
 // restoreEntities gives the entities that ran at the former home their state, and starts them. The
 // slot may be lost meanwhile, or be released again.
-func (t *Tokens) restoreEntities(s *slot, movedState *homes.SlotState) {
+func (t *Tokens) restoreEntities(s *slot, movedState *placement.SlotState) {
 	var c shardpb.Cargo
 	if err := proto.Unmarshal(movedState.Data, &c); err != nil {
 		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
@@ -134,8 +134,8 @@ func (t *Tokens) restoreEntities(s *slot, movedState *homes.SlotState) {
 
 // handleRelease stops the entities of slots for a hand-off. Their messages are buffered from now
 // on.
-func (t *Tokens) handleRelease(a homes.Release) *homes.Stopped {
-	out := &homes.Stopped{Kind: a.Kind, Slots: new(slots.Set)}
+func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
+	out := &placement.Stopped{Kind: a.Kind, Slots: new(slots.Set)}
 	var busy []*slot
 	entities, now := 0, time.Now()
 	for number := range a.Slots.Slots() {
@@ -153,7 +153,7 @@ func (t *Tokens) handleRelease(a homes.Release) *homes.Stopped {
 	}
 	t.moveEach(entities > largeMoveEntities, busy, (*slot).stopForHandOff)
 	if len(busy) > 0 {
-		t.checkReleasesAt = homes.Earliest(t.checkReleasesAt, now.Add(closingCheckInterval))
+		t.checkReleasesAt = placement.Earliest(t.checkReleasesAt, now.Add(closingCheckInterval))
 		t.cfg.Poke()
 	}
 	return out
@@ -191,13 +191,13 @@ func (q *queue) stopForHandOff() {
 }
 
 // reportStopped tells the machine that a slot is ready to move.
-func (t *Tokens) reportStopped(s *slot, states []homes.SlotState) {
-	t.cfg.SlotsStopped(homes.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), States: states})
+func (t *Tokens) reportStopped(s *slot, states []placement.SlotState) {
+	t.cfg.SlotsStopped(placement.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), States: states})
 }
 
 // tryFinishClosing puts a closing slot in transit if its last entity has stopped, and returns its
 // state. Callers hold the lock.
-func (t *Tokens) tryFinishClosing(s *slot) (bool, []homes.SlotState) {
+func (t *Tokens) tryFinishClosing(s *slot) (bool, []placement.SlotState) {
 	if s.state != closing || s.liveEntities > 0 || s.movedState != nil {
 		return false, nil
 	}
@@ -218,11 +218,11 @@ func (t *Tokens) tryFinishClosing(s *slot) (bool, []homes.SlotState) {
 		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
 		return true, nil
 	}
-	return true, []homes.SlotState{{Slot: s.slot, Data: data}}
+	return true, []placement.SlotState{{Slot: s.slot, Data: data}}
 }
 
 // handleForward forwards the buffered messages of slots that were handed off.
-func (t *Tokens) handleForward(a homes.Forward) {
+func (t *Tokens) handleForward(a placement.Forward) {
 	t.Moved.Add(uint64(a.Slots.Len()))
 	for number := range a.Slots.Slots() {
 		s := t.lockSlot(key{a.Kind, number})

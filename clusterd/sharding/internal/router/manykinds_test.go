@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -27,7 +27,7 @@ func BenchmarkManyKinds(b *testing.B) {
 		}},
 		{"Drop", func(t *Tokens) { // a slot that is not here, so that each round finds the same
 			for name := range t.kinds {
-				t.Apply(homes.Drop{Kind: name, Slots: slots.SetOf(used)})
+				t.Apply(placement.Drop{Kind: name, Slots: slots.SetOf(used)})
 			}
 		}},
 	} {
@@ -38,7 +38,7 @@ func BenchmarkManyKinds(b *testing.B) {
 					b.Fatal(err)
 				}
 				defer sys.Close(b.Context())
-				t, err := NewTokens(TokensConfig{System: sys, MayAct: func() bool { return true }, Poke: func() {}, SlotsStopped: func(homes.Stopped) {}})
+				t, err := NewTokens(TokensConfig{System: sys, MayAct: func() bool { return true }, Poke: func() {}, SlotsStopped: func(placement.Stopped) {}})
 				if err != nil {
 					b.Fatal(err)
 				}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 )
 
 // Home returns the node that has a slot of a kind, as far as this one knows, and under
@@ -49,7 +49,7 @@ func (t *Tokens) IDs(kind string, number uint16) (ids []string) {
 }
 
 // TakeUsages returns and resets the message counts of all kinds that had messages, sorted by kind.
-func (t *Tokens) TakeUsages() (all []homes.Usage) {
+func (t *Tokens) TakeUsages() (all []placement.Usage) {
 	busy := t.filterSlotsByKind(func(s *slot) bool { return s.host != nil && s.delivered.Load() > 0 })
 	for _, kind := range slices.Sorted(maps.Keys(busy)) {
 		all = append(all, takeUsage(kind, busy[kind]))
@@ -57,17 +57,17 @@ func (t *Tokens) TakeUsages() (all []homes.Usage) {
 	return all
 }
 
-func takeUsage(kind string, busy []*slot) homes.Usage {
-	u := homes.Usage{Kind: kind}
+func takeUsage(kind string, busy []*slot) placement.Usage {
+	u := placement.Usage{Kind: kind}
 	for _, s := range busy {
 		n := s.delivered.Swap(0)
 		u.Total += uint64(n)
-		u.Hot = append(u.Hot, homes.Load{Slot: s.slot, Messages: n})
+		u.Hot = append(u.Hot, placement.Load{Slot: s.slot, Messages: n})
 	}
-	slices.SortFunc(u.Hot, func(a, b homes.Load) int {
+	slices.SortFunc(u.Hot, func(a, b placement.Load) int {
 		return cmp.Or(cmp.Compare(b.Messages, a.Messages), cmp.Compare(a.Slot, b.Slot))
 	})
-	u.Hot = u.Hot[:min(len(u.Hot), homes.MaxHot)]
+	u.Hot = u.Hot[:min(len(u.Hot), placement.MaxHot)]
 	return u
 }
 

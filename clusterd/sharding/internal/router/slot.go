@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
 )
 
@@ -34,17 +34,17 @@ type slot struct {
 	state        slotState
 	delivered    atomic.Uint32 // messages handed to entities since the last report
 	shard        *lockShard
-	queues       map[string]*queue // by the entity's id
-	pending      map[*queue]bool   // those of them that wait for something; see [queue.isSteady]
-	buffered     int32             // messages in the queues
-	requeued     int32             // those of them that were in a mailbox before; no limit counts them
-	liveEntities int32             // entities that must end before the slot can move
-	host         *kind             // nil if this node does not run entities of the kind by tokens
-	savedStates  []*shardpb.Entity // states that move with the slot
-	movedState   *homes.SlotState  // states that came with it, until they are unpacked: nothing starts before
-	home         Home              // that runs a shard here; nil for tokens
-	release      *release          // nil unless it is to move once its entities have stopped
-	mayNeedFlush bool              // messages of this node may still come by the old home
+	queues       map[string]*queue    // by the entity's id
+	pending      map[*queue]bool      // those of them that wait for something; see [queue.isSteady]
+	buffered     int32                // messages in the queues
+	requeued     int32                // those of them that were in a mailbox before; no limit counts them
+	liveEntities int32                // entities that must end before the slot can move
+	host         *kind                // nil if this node does not run entities of the kind by tokens
+	savedStates  []*shardpb.Entity    // states that move with the slot
+	movedState   *placement.SlotState // states that came with it, until they are unpacked: nothing starts before
+	home         Home                 // that runs a shard here; nil for tokens
+	release      *release             // nil unless it is to move once its entities have stopped
+	mayNeedFlush bool                 // messages of this node may still come by the old home
 }
 
 // lockShard guards some of the slots, of all kinds. Nothing of the user's runs

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -36,7 +36,7 @@ type release struct {
 
 // CheckReleases reopens the slots that have been closed for too long. It returns the stalled slots,
 // sorted by kind, and when to call it again; zero if no slot waits for its entities.
-func (t *Tokens) CheckReleases(now time.Time) (stalled []homes.Stalled, next time.Time) {
+func (t *Tokens) CheckReleases(now time.Time) (stalled []placement.Stalled, next time.Time) {
 	if len(t.releases) == 0 || t.stopped.Load() {
 		return nil, time.Time{}
 	}
@@ -65,7 +65,7 @@ func (t *Tokens) CheckReleases(now time.Time) (stalled []homes.Stalled, next tim
 		return false
 	})
 	for _, kind := range slices.Sorted(maps.Keys(byKind)) {
-		stalled = append(stalled, homes.Stalled{Kind: kind, Slots: byKind[kind]})
+		stalled = append(stalled, placement.Stalled{Kind: kind, Slots: byKind[kind]})
 	}
 	t.checkReleasesAt = now.Add(interval)
 	return stalled, t.checkReleasesAt

@@ -17,7 +17,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -43,7 +43,7 @@ type alone struct {
 	*Tokens
 	fenced atomic.Bool
 	gate   atomic.Pointer[chan struct{}] // whoever asks for the lease waits until it is closed
-	closed chan homes.Stopped
+	closed chan placement.Stopped
 }
 
 func newAlone(t *testing.T, o Options, entities int) *alone {
@@ -52,8 +52,8 @@ func newAlone(t *testing.T, o Options, entities int) *alone {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := &alone{closed: make(chan homes.Stopped, 1)}
-	if a.Tokens, err = NewTokens(TokensConfig{System: sys, MayAct: a.mayAct, Poke: func() {}, SlotsStopped: func(s homes.Stopped) { a.closed <- s }}); err != nil {
+	a := &alone{closed: make(chan placement.Stopped, 1)}
+	if a.Tokens, err = NewTokens(TokensConfig{System: sys, MayAct: a.mayAct, Poke: func() {}, SlotsStopped: func(s placement.Stopped) { a.closed <- s }}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
@@ -65,8 +65,8 @@ func newAlone(t *testing.T, o Options, entities int) *alone {
 		}
 	})
 	Host(a.Tokens, actor.NewKind("counter", func(string) actor.Behavior[int] { return new(counter) }), o)
-	a.Apply(homes.Route{Kind: "counter", Slots: slots.All(), To: member.Node{Address: sys.Address(), UID: 1}, Epoch: 1})
-	a.Apply(homes.Run{Kind: "counter", Slots: slots.All()})
+	a.Apply(placement.Route{Kind: "counter", Slots: slots.All(), To: member.Node{Address: sys.Address(), UID: 1}, Epoch: 1})
+	a.Apply(placement.Run{Kind: "counter", Slots: slots.All()})
 	for i := range entities {
 		a.tell(i)
 	}
@@ -144,24 +144,24 @@ func TestMoveOfALargeSlot(t *testing.T) {
 		}
 		synctest.Wait()
 		move := func() {
-			left := *a.Apply(homes.Release{Kind: "counter", Slots: slot})
+			left := *a.Apply(placement.Release{Kind: "counter", Slots: slot})
 			if left.Slots.Empty() {
 				left = <-a.closed
 			}
-			a.Apply(homes.Forward{Kind: "counter", Slots: slot})
-			a.Apply(homes.Run{Kind: "counter", Slots: slot, States: left.States})
+			a.Apply(placement.Forward{Kind: "counter", Slots: slot})
+			a.Apply(placement.Run{Kind: "counter", Slots: slot, States: left.States})
 		}
 		move()
 		move() // at once
 		synctest.Wait()
 
-		a.Apply(homes.Release{Kind: "counter", Slots: slot})
+		a.Apply(placement.Release{Kind: "counter", Slots: slot})
 		left := <-a.closed
-		a.Apply(homes.Forward{Kind: "counter", Slots: slot})
+		a.Apply(placement.Forward{Kind: "counter", Slots: slot})
 		synctest.Wait()
 		gate := make(chan struct{})
 		a.gate.Store(&gate)
-		a.Apply(homes.Run{Kind: "counter", Slots: slot, States: left.States}) // returns though nothing can start
+		a.Apply(placement.Run{Kind: "counter", Slots: slot, States: left.States}) // returns though nothing can start
 		close(gate)
 		for i := range n {
 			ref := actor.EntityRef[int](a.sys, "counter", id(i))
@@ -187,7 +187,7 @@ func TestLeaseEndsBeforeTheFirstTurn(t *testing.T) {
 		}
 		state, _ := snapshot(new(counter(7)), "x")
 		data, _ := proto.Marshal(&shardpb.Cargo{Entities: []*shardpb.Entity{state}})
-		a.Apply(homes.Run{Kind: "late", Slots: slots.All(), States: []homes.SlotState{{Slot: slots.Of("x"), Data: data}}})
+		a.Apply(placement.Run{Kind: "late", Slots: slots.All(), States: []placement.SlotState{{Slot: slots.Of("x"), Data: data}}})
 		ref := actor.EntityRef[int](a.sys, "late", "x")
 		ref.Tell(1)
 		time.Sleep(time.Second)
@@ -208,7 +208,7 @@ func TestOrderWhenASlotPassesThrough(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newAlone(t, Options{}, 0)
 		first, last := member.Node{Address: "first:1", UID: 2}, member.Node{Address: "last:1", UID: 3}
-		a.SetView(&View{View: homes.View{Members: []homes.Member{{Node: first}, {Node: last}}}})
+		a.SetView(&View{View: placement.View{Members: []placement.Member{{Node: first}, {Node: last}}}})
 		var sent []string
 		a.sys.Proto().ProcessRegistry.RegisterAddressResolver(func(to *pa.PID) (pa.Process, bool) {
 			return ProcessFunc(func(_ string, msg any) {
@@ -218,15 +218,15 @@ func TestOrderWhenASlotPassesThrough(t *testing.T) {
 			}), true
 		})
 		slot := slots.SetOf(slots.Of("7"))
-		moveTo := func(to member.Node, epoch homes.Epoch) {
-			a.Apply(homes.Release{Kind: "counter", Slots: slot})
-			a.Apply(homes.Route{Kind: "counter", Slots: slot, To: to, Epoch: epoch})
-			a.Apply(homes.Forward{Kind: "counter", Slots: slot})
+		moveTo := func(to member.Node, epoch placement.Epoch) {
+			a.Apply(placement.Release{Kind: "counter", Slots: slot})
+			a.Apply(placement.Route{Kind: "counter", Slots: slot, To: to, Epoch: epoch})
+			a.Apply(placement.Forward{Kind: "counter", Slots: slot})
 		}
 		moveTo(first, 2)
 		a.tell(7)
-		a.Apply(homes.Route{Kind: "counter", Slots: slot, To: member.Node{Address: a.self, UID: 1}, Epoch: 3})
-		a.Apply(homes.Run{Kind: "counter", Slots: slot})
+		a.Apply(placement.Route{Kind: "counter", Slots: slot, To: member.Node{Address: a.self, UID: 1}, Epoch: 3})
+		a.Apply(placement.Run{Kind: "counter", Slots: slot})
 		a.tell(7)
 		moveTo(last, 4)
 		if got, want := fmt.Sprint(sent), "[first:1]"; got != want {

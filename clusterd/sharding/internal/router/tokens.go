@@ -9,7 +9,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/remote/throttle"
 )
@@ -43,14 +43,14 @@ type Tokens struct {
 // TokensConfig is what Tokens need of their node.
 type TokensConfig struct {
 	System       *actor.System
-	MayAct       func() bool         // the node has its lease
-	Poke         func()              // asks for a Tick soon
-	SlotsStopped func(homes.Stopped) // nothing runs in some slots any more; any goroutine
+	MayAct       func() bool             // the node has its lease
+	Poke         func()                  // asks for a Tick soon
+	SlotsStopped func(placement.Stopped) // nothing runs in some slots any more; any goroutine
 }
 
 // View is the part of the active view that Tokens need. It is immutable.
 type View struct {
-	homes.View
+	placement.View
 	Cluster string // of fixed length; a later cluster, or branch of one, has a higher one
 }
 

@@ -4,13 +4,13 @@ import (
 	"errors"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/internal/homes"
+	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
 	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // encodeSpans wants spans in rising order that do not overlap.
-func encodeSpans(list []homes.Span) *shardpb.Spans {
+func encodeSpans(list []placement.Span) *shardpb.Spans {
 	out := new(shardpb.Spans)
 	index := map[member.Node]uint64{}
 	next := uint16(0)
@@ -28,7 +28,7 @@ func encodeSpans(list []homes.Span) *shardpb.Spans {
 }
 
 // spans returns no more of them than there are slots, in rising order, that do not overlap.
-func (d *decoder) spans(p *shardpb.Spans) []homes.Span {
+func (d *decoder) spans(p *shardpb.Spans) []placement.Span {
 	runs := p.GetRuns()
 	if len(runs) == 0 {
 		return nil
@@ -42,22 +42,22 @@ func (d *decoder) spans(p *shardpb.Spans) []homes.Span {
 	for i, n := range p.GetNodes() {
 		nodes[i] = member.Node{Address: n.GetAddress(), UID: n.GetUid()}
 	}
-	list := make([]homes.Span, 0, len(runs)/4)
+	list := make([]placement.Span, 0, len(runs)/4)
 	for next := uint64(0); len(runs) > 0; runs = runs[4:] {
 		skip, more, node := runs[0], runs[1], runs[2]
 		if skip >= slots.Count || more >= slots.Count || next+skip+more >= slots.Count || node >= uint64(len(nodes)) {
 			d.err = bad
 			return nil
 		}
-		list = append(list, homes.Span{
-			First: uint16(next + skip), Last: uint16(next + skip + more), Node: nodes[node], Epoch: homes.Epoch(runs[3]),
+		list = append(list, placement.Span{
+			First: uint16(next + skip), Last: uint16(next + skip + more), Node: nodes[node], Epoch: placement.Epoch(runs[3]),
 		})
 		next += skip + more + 1
 	}
 	return list
 }
 
-func encodeReport(r homes.LoadReport) *shardpb.Report {
+func encodeReport(r placement.LoadReport) *shardpb.Report {
 	out := &shardpb.Report{Kind: r.Kind, Total: r.Total}
 	for _, l := range r.Hot {
 		out.Slots = append(out.Slots, uint32(l.Slot))
@@ -66,10 +66,10 @@ func encodeReport(r homes.LoadReport) *shardpb.Report {
 	return out
 }
 
-func decodeLoads(p *shardpb.Report) (list []homes.Load) {
+func decodeLoads(p *shardpb.Report) (list []placement.Load) {
 	messages := p.GetMessages()
 	for i, slot := range p.GetSlots()[:min(len(p.GetSlots()), len(messages))] {
-		list = append(list, homes.Load{Slot: uint16(slot), Messages: messages[i]})
+		list = append(list, placement.Load{Slot: uint16(slot), Messages: messages[i]})
 	}
 	return list
 }

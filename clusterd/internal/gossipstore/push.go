@@ -1,0 +1,359 @@
+package gossipstore
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/tidwall/btree"
+
+	"github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+)
+
+// push brings this node's changes to all others, down a tree: each change leaves at
+// once, or a moment later with its neighbours in time.
+type push struct {
+	tree        *gossip.Tree[batchID, []*Entry]
+	keys        []*Entry // whose newest entries are to be sent
+	queued      map[uint64]bool
+	nextBatchAt time.Time
+	number      uint64
+	backlogs    map[member.Node]*backlog
+	waiting
+}
+
+// waiting has the reads and writes that wait for a level.
+type waiting struct {
+	waits  btree.Map[uint64, *wait] // by id, so the oldest is first
+	byPull map[uint64]*wait
+	due    time.Time // none of the waits is due before; zero = there is none
+}
+
+// wait is a read or write that waits for its level.
+type wait struct {
+	id             uint64
+	entry          *Entry
+	level          Level
+	batch          uint64 // the first batch with the entry; 0 = none yet
+	lastPull       uint64 // the number of a read's latest Pull; 0 for a write
+	initialPull    uint64 // stays valid too: under load every answer arrives after a resend
+	resendAt       time.Time
+	skippedResends int               // resends left to the broadcast tree
+	acks           map[uint64]bool   // by UID
+	flushes        map[uint64]uint64 // by UID: the request that the member has to confirm, see [flushes]
+}
+
+// Level says how many members must have a write, or answer a read.
+type Level int
+
+// The levels.
+const (
+	Most Level = iota + 1 // more than half of the members
+	All                   // every member
+)
+
+const (
+	batchEvery        = 10 * time.Millisecond // between two batches
+	batchBytes        = 256 << 10             // about
+	maxInflight       = 512                   // batches; further changes wait and are sent together
+	hop               = 200 * time.Millisecond
+	maxShare          = 64 << 10
+	resendAfter       = time.Second
+	maxSkippedResends = 7 // the tree may be waiting a minute, after answers that were late
+)
+
+// atOnce is a time that is always past, where the zero one means never.
+var atOnce = time.Unix(0, 0)
+
+func (m *Machine) newPush(self member.Node) push {
+	return push{
+		queued: map[uint64]bool{}, nextBatchAt: atOnce, backlogs: map[member.Node]*backlog{},
+		waiting: waiting{byPull: map[uint64]*wait{}},
+		tree:    gossip.NewTree[batchID, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare, InTransitUntil: m.inTransitUntil}),
+	}
+}
+
+// add queues the newest value of a key.
+func (p *push) add(e *Entry) {
+	if !p.queued[e.keyHash] {
+		p.queued[e.keyHash] = true
+		p.keys = append(p.keys, e)
+	}
+}
+
+// wake returns when tickPush is due. Only a node that has the tables sends batches.
+func (p *push) wake(ready bool) (at time.Time) {
+	at = p.tree.Due()
+	if len(p.keys) > 0 && p.tree.Len() < maxInflight && ready {
+		at = earliest(at, p.nextBatchAt)
+	}
+	if p.waits.Len() > 0 {
+		at = earliest(at, p.due)
+	}
+	return at
+}
+
+func (p *push) addWait(w *wait) {
+	if p.waits.Len() == 0 {
+		p.due = w.resendAt
+	}
+	p.due = earliest(p.due, w.resendAt)
+	p.waits.Set(w.id, w)
+}
+
+func (p *push) removeWait(w *wait) {
+	p.waits.Delete(w.id)
+	p.cancelPulls(w)
+}
+
+// Idle reports whether all local writes were pushed to every member that has not timed out. Writes
+// buffered while joining count as unsent.
+func (m *Machine) Idle() bool {
+	return len(m.view.Members) < 2 || len(m.join.earlyWrites) == 0 && len(m.push.keys) == 0 && m.push.tree.Len() == 0
+}
+
+// tickPush sends the batches and retries that are due.
+func (m *Machine) tickPush() {
+	p := &m.push
+	if p.waits.Len() > 0 && !m.now.Before(p.due) {
+		m.resendWaits()
+	}
+	if len(p.keys) > 0 && !m.now.Before(p.nextBatchAt) && p.tree.Len() < maxInflight && m.join.ready {
+		m.sendBatch()
+	}
+	m.dispatch(p.tree.Next(m.now))
+}
+
+// resendWaits sends again what nobody has answered for some time.
+func (m *Machine) resendWaits() {
+	p := &m.push
+	p.due = time.Time{}
+	for _, w := range p.waits.Scan {
+		if !m.now.Before(w.resendAt) {
+			w.resendAt = m.now.Add(m.rtt.Timeout(m.now, resendAfter))
+			m.repeatFlushes(w)
+			switch {
+			case w.lastPull != 0:
+				m.broadcastPull(w)
+			case m.allAcked(w): // it waits for a member to copy the tables, which repeats would slow down
+			case p.tree.Serving(batchID{m.cfg.Self, w.batch}) && w.skippedResends < maxSkippedResends: // the tree repeats it
+				w.skippedResends++
+			case m.join.ready:
+				w.batch, w.skippedResends = 0, 0
+				p.add(w.entry)
+			}
+		}
+		p.due = earliest(p.due, w.resendAt)
+	}
+}
+
+func (m *Machine) allAcked(w *wait) bool {
+	return !slices.ContainsFunc(m.view.Members, func(n member.Node) bool { return n != m.cfg.Self && !w.acks[n.UID] })
+}
+
+// sendBatch sends the queued changes down the broadcast tree.
+func (m *Machine) sendBatch() {
+	p := &m.push
+	others := m.others()
+	if len(others) == 0 {
+		p.keys, p.queued = nil, map[uint64]bool{}
+		return
+	}
+	if p.nextBatchAt = m.now.Add(batchEvery); m.congested() {
+		return
+	}
+	p.number++
+	var list []*Entry
+	sent := map[uint64]bool{}
+	size, n := 0, 0
+	for _, k := range p.keys {
+		if size >= batchBytes {
+			break
+		}
+		n++
+		delete(p.queued, k.keyHash)
+		if e := m.tree.get(k.keyHash, k.Table, k.Key); e != nil {
+			list = append(list, e)
+			size += e.Size()
+		}
+		sent[k.keyHash] = true
+	}
+	for _, w := range p.waits.Scan { // not reads: a node that takes the entry may have a newer one
+		if w.lastPull == 0 && w.batch == 0 && sent[w.entry.keyHash] {
+			w.batch = p.number
+		}
+	}
+	if p.keys = p.keys[n:]; len(p.keys) == 0 {
+		p.keys = nil
+	}
+	p.tree.Begin(m.now, batchID{m.cfg.Self, p.number}, list, others, m.cfg.Rand)
+}
+
+// dispatch sends what the tree wants sent.
+func (m *Machine) dispatch(parcels []gossip.Parcel[batchID, []*Entry]) {
+	for _, c := range parcels {
+		if c.Report != 0 {
+			m.send(c.To, &spreadpb.Packet_Report{Report: &spreadpb.Report{
+				Batch: batchToProto(c.Key), Ticket: c.Ticket, Report: uint32(c.Report), Missing: nodesToProto(c.Missing),
+			}})
+		} else if m.backlogTo(c.To).add(m.now, sentPush{c.Ticket, sizeOf(c.Load)}) {
+			m.send(c.To, &spreadpb.Packet_Push{Push: &spreadpb.Push{
+				Batch: batchToProto(c.Key), Ticket: c.Ticket, Share: nodesToProto(c.Share), Rows: rowsOf(c.Load),
+			}})
+		}
+	}
+}
+
+// handlePush merges a pushed batch and forwards it.
+func (m *Machine) handlePush(from member.Node, n *spreadpb.Push) {
+	entries := entriesOf(n.Rows)
+	if b, size := m.push.backlogs[from], sizeOf(entries); b != nil && size >= batchBytes { // more may follow, ahead of its reports
+		b.allow(m.now, size)
+	}
+	if m.join.ready {
+		for _, e := range entries {
+			m.merge(e)
+		}
+	} else if !m.join.bufferReceived(entries) { // a report would say that it has them
+		m.push.number++
+		m.push.tree.Begin(m.now, batchID{m.cfg.Self, m.push.number}, entries, nodesFromProto(n.Share), m.cfg.Rand)
+		return
+	}
+	m.push.tree.Take(m.now, from, batchFromProto(n.Batch), n.Ticket, entries, nodesFromProto(n.Share))
+}
+
+func (m *Machine) handleReport(from member.Node, r *spreadpb.Report) {
+	if b := m.push.backlogs[from]; b != nil {
+		b.answered(m.now, r.Ticket)
+	}
+	batch := batchFromProto(r.Batch)
+	reached := m.push.tree.Hear(m.now, from, batch, r.Ticket, nodesFromProto(r.Missing), gossip.Report(r.Report))
+	if batch.Origin != m.cfg.Self {
+		return
+	}
+	for _, w := range m.push.waits.Scan {
+		if w.batch != batch.Number {
+			continue
+		}
+		for _, n := range reached {
+			w.acks[n.UID] = true
+			m.requestFlush(w, n.UID)
+		}
+	}
+	m.completeWaits()
+}
+
+// AwaitWrite emits [LevelReached] with this id once enough members have the key's current value, or a
+// newer one, on disk if they have a store. Ids must increase from call to call.
+func (m *Machine) AwaitWrite(now time.Time, id uint64, table, key string, level Level) {
+	m.now = now
+	keyHash := keyHashOf(table, key)
+	e := m.lookup(keyHash, table, key)
+	if e == nil { // nothing was ever written, so nothing has to arrive
+		m.emit(LevelReached{id})
+		return
+	}
+	if m.join.ready {
+		m.push.add(e) // it may have left already
+	}
+	w := &wait{id: id, entry: e, level: level, resendAt: now.Add(resendAfter), acks: map[uint64]bool{}}
+	m.push.addWait(w)
+	m.maybeComplete(w)
+}
+
+// Fetch reads a key from enough members, this one included, and merges their values. It then emits
+// [LevelReached] with this id.
+func (m *Machine) Fetch(now time.Time, id uint64, table, key string, level Level) {
+	m.now = now
+	e := &Entry{Table: table, Key: key, keyHash: keyHashOf(table, key)}
+	w := &wait{id: id, entry: e, level: level, resendAt: now.Add(resendAfter), acks: map[uint64]bool{}}
+	m.push.addWait(w)
+	m.broadcastPull(w)
+	m.maybeComplete(w)
+}
+
+// broadcastPull asks all others for the part of the tree that has just one key.
+func (m *Machine) broadcastPull(w *wait) {
+	if w.lastPull != w.initialPull {
+		delete(m.push.byPull, w.lastPull)
+	}
+	w.lastPull = m.rtt.NextID(m.now)
+	w.initialPull, m.push.byPull[w.lastPull] = cmp.Or(w.initialPull, w.lastPull), w
+	q := &spreadpb.Pull{Number: w.lastPull, Parts: []*spreadpb.Part{m.summarize(Prefix{w.entry.keyHash, maxDepth})}}
+	for _, n := range m.view.Members {
+		if n != m.cfg.Self && !w.acks[n.UID] {
+			m.send(n, &spreadpb.Packet_Pull{Pull: q})
+		}
+	}
+}
+
+// cancelPulls makes a read ignore the answers to its Pulls so far.
+func (p *push) cancelPulls(w *wait) {
+	delete(p.byPull, w.initialPull)
+	delete(p.byPull, w.lastPull)
+	w.initialPull = 0
+}
+
+// handleFetchReply takes in an answer to a [Machine.Fetch].
+func (m *Machine) handleFetchReply(from member.Node, a *spreadpb.PullReply) {
+	w := m.push.byPull[a.Number]
+	if w == nil || !a.Ready || !m.join.ready {
+		return
+	}
+	for _, f := range a.Parts {
+		for _, e := range entriesOf(f.Rows) {
+			m.merge(e)
+		}
+	}
+	w.acks[from.UID] = true
+	m.maybeComplete(w)
+}
+
+// CancelWait ends an [Machine.AwaitWrite] or a [Machine.Fetch].
+func (m *Machine) CancelWait(id uint64) {
+	if w, ok := m.push.waits.Get(id); ok {
+		m.push.removeWait(w)
+	}
+}
+
+// completeWaits completes all waits that have reached their level.
+func (m *Machine) completeWaits() {
+	for _, w := range m.push.waits.Values() {
+		m.maybeComplete(w)
+	}
+}
+
+// maybeComplete emits [LevelReached] and removes a wait if it has reached its level.
+func (m *Machine) maybeComplete(w *wait) {
+	if self := m.cfg.Self.UID; m.join.ready && w.flushes[self] == 0 {
+		m.requestFlush(w, self)
+	}
+	if m.join.ready && len(m.view.Members) > 0 && m.levelReached(w) {
+		m.emit(LevelReached{w.id})
+		m.push.removeWait(w)
+	}
+}
+
+// levelReached reports whether enough members have acknowledged a write or answered a read. Most
+// needs a majority of each view that still counts.
+func (m *Machine) levelReached(w *wait) bool {
+	has := func(uid uint64) bool {
+		return (uid == m.cfg.Self.UID || w.acks[uid] && m.active[uid]) && !m.needsFlush(w, uid)
+	}
+	now := m.view.voters()
+	if w.level == All {
+		return !slices.ContainsFunc(now.Uids, func(uid uint64) bool { return !has(uid) })
+	}
+	for _, view := range append(m.voters, now) {
+		n := 0
+		for _, uid := range view.Uids {
+			n += boolInt(has(uid))
+		}
+		if 2*n <= len(view.Uids) {
+			return false
+		}
+	}
+	return true
+}

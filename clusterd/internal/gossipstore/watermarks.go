@@ -1,0 +1,128 @@
+package gossipstore
+
+import (
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+)
+
+// watermarks tracks how far each member has replicated in the active view. They restart with each
+// view: by the time a member reports in the new view, it has passed on all it received from removed
+// members.
+type watermarks struct {
+	seen   []int64 // this node has all that the member had at that time
+	low    []int64 // the member has all that any had at that time
+	stable int64   // all members had all that any had at that time, in whatever view
+
+	rounds int64 // short rounds of comparison that this node has begun
+}
+
+// next returns the marks of the next view: none yet.
+func (k *watermarks) next(members int) watermarks {
+	return watermarks{seen: make([]int64, members), low: make([]int64, members), stable: k.stable}
+}
+
+// updateWatermarks notes that this node has all that a member had when it began to answer.
+func (m *Machine) updateWatermarks(peer int, t int64, a *spreadpb.PullReply) {
+	self, k := m.view.index(m.cfg.Self), &m.marks
+	if len(a.Seen) != len(k.seen) || len(a.Low) != len(k.low) {
+		return
+	}
+	for i, n := range m.view.Members {
+		if a.Seen[i] > 0 {
+			m.active[n.UID] = true
+		}
+		k.seen[i] = max(k.seen[i], a.Seen[i])
+		if i != self {
+			k.low[i] = max(k.low[i], a.Low[i])
+		}
+	}
+	k.seen[peer] = max(k.seen[peer], t)
+	k.low[self] = max(k.low[self], a.Low[peer])
+	m.raiseWatermark()
+}
+
+// raiseWatermark advances the watermarks and purges the tombstones that all members have seen.
+// Tombstones stay for GCGrace in any case, for members that rejoin.
+func (m *Machine) raiseWatermark() {
+	self, k := m.view.index(m.cfg.Self), &m.marks
+	if self < 0 || !m.join.ready {
+		return
+	}
+	now := m.clock.read(m.now)
+	k.seen[self] = now
+	k.low[self] = max(k.low[self], slices.Min(k.seen))
+	if k.low[self] > 0 { // it has all that any member had, even if they were all behind
+		m.join.behind = false
+	}
+	k.stable = max(k.stable, slices.Min(k.low))
+	if h := &m.history; h.mergedAt != 0 && k.stable >= h.mergedAt {
+		h.mergedAt, h.changed = 0, true
+	}
+	if slices.Min(k.low) > 0 { // since this view is active, all members have heard of all that any had
+		m.voters = nil
+	}
+	m.completeWaits() // no later input may trigger this
+	mark := now - int64(m.cfg.GCGrace)
+	if m.cfg.off.keep {
+		mark = now
+	}
+	if !m.cfg.off.confirmed {
+		mark = min(mark, slices.Min(k.low))
+	}
+	if now-m.bootstrappedAt >= int64(m.cfg.GCGrace) || m.cfg.off.keep { // until then others may bring former state
+		m.purge(mark)
+	}
+	m.advanceHistory()
+}
+
+// Settled reports whether all members have caught up since the last membership change, so that no
+// earlier view counts for [Most].
+func (m *Machine) Settled() bool { return len(m.voters) == 0 }
+
+// IsStable reports whether all members have an entry, or a newer one, and have had it
+// for GCGrace.
+func (m *Machine) IsStable(e *Entry) bool { return e.changedAt() <= m.purgedUpTo }
+
+// IsInherited reports whether an entry was written before these tables were bootstrapped. A store that
+// has not returned yet may have changed it since.
+func (m *Machine) IsInherited(e *Entry) bool {
+	return e.Stamp.Time < m.bootstrappedAt || e.admittedAt != 0
+}
+
+// IsMember reports whether the view has a UID.
+func (m *Machine) IsMember(uid uint64) bool { return m.view.hasUID(uid) }
+
+// IsFinal reports whether a former member's row is stable, and that member cannot rejoin with its
+// state. A newer row may belong to a member that this node has not heard of yet.
+func (m *Machine) IsFinal(uid uint64, row *Entry) bool {
+	left, known := m.removedAt[uid]
+	if !known {
+		left = m.joinedAt // it was removed before, or this node would have heard of it
+	}
+	return m.join.ready && !m.view.hasUID(uid) && left < m.purgedUpTo && m.IsStable(row)
+}
+
+// purge forgets all tombstones up to a time.
+func (m *Machine) purge(upTo int64) {
+	if upTo <= m.purgedUpTo {
+		return
+	}
+	m.purgedUpTo = upTo
+	for g := &m.tree.tombstones; g.Len() > 0 && g.First().changedAt() <= upTo; {
+		m.tree.replace(g.First(), nil)
+	}
+}
+
+// dropOwned forgets the rows of those who are no members.
+func (m *Machine) dropOwned() {
+	var over []*Entry
+	m.tree.eachOwned(func(e *Entry) {
+		if !m.view.hasUID(e.Stamp.Node) {
+			over = append(over, e)
+		}
+	})
+	for _, e := range over {
+		m.replace(e, nil)
+	}
+}

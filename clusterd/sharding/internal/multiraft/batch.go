@@ -1,0 +1,116 @@
+package multiraft
+
+import (
+	"time"
+
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
+)
+
+// batch is the group commit: what all shards write at one moment, and what has
+// to wait until it is durable. Messages that depend on a write (acknowledged
+// entries, votes) are held here and leave with a later Ready, so that what is
+// in Packets may always be sent at once.
+type batch struct {
+	number      uint64
+	begun       time.Time // when it was handed out
+	writes      []Write
+	afterWrites []afterWrite
+	sync        bool
+	received    int64 // its bytes that came from other nodes
+}
+
+// afterWrite is what one group does once a batch is durable.
+type afterWrite struct {
+	g   *group
+	msg *raftpb.Message // MsgStorageAppend; nil if only done counts
+	// install describes the snapshot in msg, if any. Another one may be staged before msg is durable.
+	install *SnapshotMeta
+	// done, if not nil, is called at the end.
+	done func()
+}
+
+// write adds to the batch under construction.
+func (g *group) write(w Write) {
+	w.Shard, w.Group = g.shard, g.id
+	g.m.nextBatch.writes = append(g.m.nextBatch.writes, w)
+}
+
+// handleStorageAppend turns the library's MsgStorageAppend into a write.
+func (g *group) handleStorageAppend(msg *raftpb.Message, sync bool) {
+	var w Write
+	if s := msg.GetSnapshot(); s != nil && !raft.IsEmptySnap(s) {
+		meta := g.snapshotReceiver.meta // stepSnapshot has just passed it to the library
+		w.Install = &meta
+		g.lastIndex, g.installingIndex = meta.Index, meta.Index
+		sync = true
+	}
+	if !g.m.cfg.Volatile {
+		g.hardStateWriter.fillWrite(&w, msg, sync)
+	}
+	if w.Hard || w.Install != nil || w.Entries != nil {
+		g.write(w)
+	}
+	g.m.nextBatch.sync = g.m.nextBatch.sync || sync
+	g.m.nextBatch.afterWrites = append(g.m.nextBatch.afterWrites, afterWrite{g: g, msg: msg, install: w.Install})
+	if g.m.without.persistFirst {
+		g.sendResponses(msg)
+	}
+}
+
+// handlePersisted completes the oldest batch in flight.
+func (m *Machine) handlePersisted(in Persisted) error {
+	if len(m.inflightBatches) == 0 || m.inflightBatches[0].number != in.Batch {
+		return ErrBatch
+	}
+	b := m.inflightBatches[0]
+	m.inflightBatches = m.inflightBatches[1:]
+	m.unwritten -= b.received
+	m.writeTime = m.now.Sub(b.begun)
+	m.completeBatch(b)
+	return nil
+}
+
+// completeBatch runs the work that waited for a batch to be durable.
+func (m *Machine) completeBatch(b batch) {
+	for _, w := range b.afterWrites {
+		if w.msg != nil && w.g.rn != nil && m.groups[w.g.shard] == w.g {
+			w.g.failOnPanic(func() { w.g.completeAppend(w.msg, w.install) })
+			m.markDirty(w.g)
+		}
+		if w.done != nil {
+			w.done()
+		}
+	}
+}
+
+// completeAppend applies a durable MsgStorageAppend to the in-memory storage. Then it delivers the
+// responses, to the library and to other nodes.
+func (g *group) completeAppend(msg *raftpb.Message, install *SnapshotMeta) {
+	if msg.Term != nil {
+		g.storage.hardState = &raftpb.HardState{Term: msg.Term, Vote: msg.Vote, Commit: msg.Commit}
+	}
+	if install != nil {
+		g.completeInstall(*install)
+	}
+	if len(msg.GetEntries()) > 0 {
+		g.storage.append(msg.GetEntries())
+	}
+	for _, resp := range msg.GetResponses() {
+		if resp.GetTo() == g.m.cfg.Self {
+			_ = g.rn.Step(resp) // the library ignores one of an earlier term
+		}
+	}
+	if !g.m.without.persistFirst {
+		g.sendResponses(msg)
+	}
+}
+
+// sendResponses sends those responses of a MsgStorageAppend that are for other nodes.
+func (g *group) sendResponses(msg *raftpb.Message) {
+	for _, resp := range msg.GetResponses() {
+		if resp.GetTo() != g.m.cfg.Self {
+			g.send(resp)
+		}
+	}
+}

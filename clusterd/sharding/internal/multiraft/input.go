@@ -1,0 +1,246 @@
+package multiraft
+
+import "time"
+
+// Input is one of the structs of this file that [Machine.Step] takes.
+type Input interface{ input() }
+
+// Create makes an empty group. The coordinator sends the same Create to each of
+// Members, and only when no stored configuration of the shard exists anywhere: an
+// empty group must not replace acknowledged data. A member that misses it learns of
+// the group from the others.
+type Create struct {
+	Shard uint32
+	// Group is the identity of the group: another number for each creation, so
+	// that two groups that were created for one shard never mix. Not 0; small
+	// numbers are shorter on the wire.
+	Group uint64
+	// Members are the first replicas. The first of them campaigns at once, the others only if it is
+	// not elected.
+	Members []uint64
+}
+
+// Plan says where replicas and primaries of shards should be. Each node gets each plan; a group's
+// present primary carries it out one replica at a time.
+type Plan struct {
+	// View and Number order plans: one that is older than the last is ignored.
+	View, Number uint64
+	// Rows are the shards that the plan speaks of; others keep what an earlier
+	// plan said of them.
+	Rows []PlanRow
+	// Lost are members whose disks are known to be gone for good. Optional: a group that
+	// replaces one of them then never depends on the new member for its majority.
+	Lost []uint64
+}
+
+// PlanRow is the desired placement of one shard.
+type PlanRow struct {
+	Shard uint32
+	// Members are the wanted replicas, not empty.
+	Members []uint64
+	// Primary is the preferred primary, one of Members; 0: whoever leads.
+	Primary uint64
+}
+
+// Level is when a proposal is acknowledged.
+type Level uint8
+
+const (
+	// Async: appended at the primary; lost if the primary dies right then.
+	Async Level = iota + 1
+	// Quorum: durable on a majority of the group's voters, and applied.
+	Quorum
+	// All: durable on every voter of the present configuration, and applied.
+	All
+)
+
+// Propose appends a command to a shard's log. Refused with ErrNotPrimary,
+// ErrMoving, ErrFull or ErrTooLarge nothing has happened; otherwise exactly
+// one Ack with this ID comes.
+type Propose struct {
+	Shard uint32
+	// ID comes back in the Ack and in the Apply; the caller chooses it, unique
+	// among its open proposals.
+	ID    uint64
+	Level Level
+	// Data is the command, 1 to Limits.CommandBytes bytes, kept by the machine:
+	// do not change it afterwards.
+	Data []byte
+}
+
+// Receive is a packet from another node.
+type Receive struct {
+	// From is the node id that the transport vouches for.
+	From uint64
+	// Data is Packet.Data as it was sent, kept by the machine.
+	Data []byte
+	// Free is the free space of the disk in bytes; 0: unknown. Entries and snapshot parts that might
+	// not fit are dropped, as if they were lost.
+	Free int64
+	// KeepFree is the part of Free that catching up must leave, for votes and deletions.
+	KeepFree int64
+}
+
+// Persisted says that a batch of writes is durable. Batches are persisted and
+// reported in their order; nothing of a batch that was reported may be lost.
+type Persisted struct{ Batch uint64 }
+
+// SnapshotReady answers a SnapshotRequest: a snapshot of the shard's state is
+// durable and can be read with SnapshotRead until a SnapshotDrop.
+type SnapshotReady struct {
+	Shard uint32
+	// Index is that of the last command in it: what was applied when it was
+	// taken, not below the request's. 0: it could not be taken; the request comes
+	// again after a while.
+	Index uint64
+	// Size is the length of the snapshot in bytes.
+	Size uint64
+	// StateBytes is the size of the state in it, as Resized counts.
+	StateBytes int
+}
+
+// Resized reports the size of a shard's state after an Install or Apply. It lets a shard's storage
+// shrink after deletions, and is optional unless Room.Pressure is used.
+type Resized struct {
+	Shard uint32
+	Bytes int
+}
+
+// Room reports whether this node's disk has free space. The shell sends it on each change.
+type Room struct {
+	// Full: there is room only for votes and deletions, and the node keeps serving. It is sent no
+	// entries while a majority of the group has room.
+	Full bool
+	// Critical: half of that room is used too.
+	Critical bool
+	// Unwritable: no write succeeds, not even those. The node follows and leads nothing, as
+	// long as others can.
+	Unwritable bool
+	// Pressure is above 0 if space is short. A replica is then compacted when its obsolete data
+	// reaches its state's size divided by 2^Pressure.
+	Pressure uint8
+}
+
+// Hosts names the running nodes that may keep replicas and answer a recovery. The shell sends it
+// periodically while its storage is a copy.
+type Hosts struct{ IDs []uint64 }
+
+// KnownTerm says that some node has seen a primary of the shard in this term. A primary that was
+// restored from an old copy then begins a later one.
+type KnownTerm struct {
+	Shard uint32
+	Term  uint64
+}
+
+// Shrink makes some followers ask their leaders for a smaller snapshot. The shell sends it
+// periodically while the disk is full.
+type Shrink struct {
+	// Budget is how many bytes these snapshots may have together.
+	Budget uint64
+}
+
+// SnapshotPart answers a SnapshotRead.
+type SnapshotPart struct {
+	Shard  uint32
+	Index  uint64
+	To     uint64
+	Offset uint64
+	// Data holds the requested bytes from Offset, fewer at the snapshot's end; nil: it cannot be read,
+	// and the transfer fails.
+	Data []byte
+}
+
+// Transfer asks the primary to hand the shard to another voter, as before a
+// node leaves. Refused with ErrNotPrimary; success shows as a Role.
+type Transfer struct {
+	Shard uint32
+	To    uint64
+}
+
+// Abandon ends a shard's proposals that wait only for level All, as Unknown, if a lagging voter has
+// stored nothing for a Timing.Lease. A shell sends it when it cannot continue until all its
+// proposals have ended.
+type Abandon struct{ Shard uint32 }
+
+// Broken reports that the shell cannot read a shard's command or snapshot. The machine stops the
+// replica and reports a [Failure].
+type Broken struct {
+	Shard uint32
+	Err   error
+}
+
+func (Create) input()        {}
+func (Plan) input()          {}
+func (Propose) input()       {}
+func (Receive) input()       {}
+func (Persisted) input()     {}
+func (SnapshotReady) input() {}
+func (SnapshotPart) input()  {}
+func (Resized) input()       {}
+func (Hosts) input()         {}
+func (KnownTerm) input()     {}
+func (Shrink) input()        {}
+func (Room) input()          {}
+func (Transfer) input()      {}
+func (Abandon) input()       {}
+func (Broken) input()        {}
+
+// Stored is what the storage holds of one shard when the node starts.
+type Stored struct {
+	Shard uint32
+	Group uint64
+	// Term, Vote and Commit are the newest hard state written.
+	Term, Vote, Commit uint64
+	// Snapshot is the newest installed or taken snapshot; zero in a replica
+	// that was destroyed, of which Group, Term and Vote remain.
+	Snapshot SnapshotMeta
+	// Entries is the log in order, as far as it was written and not compacted.
+	// It begins at or before the entry that follows the snapshot.
+	Entries []Entry
+}
+
+// SnapshotMeta describes a snapshot.
+type SnapshotMeta struct {
+	// Index and Term are those of the last entry in it.
+	Index, Term uint64
+	// Voters and Learners are the group's configuration at Index.
+	Voters, Learners []uint64
+	// Size is its length in bytes; 0 for the empty state of a new group.
+	Size uint64
+}
+
+// Kind distinguishes commands from configuration changes.
+type Kind uint8
+
+const (
+	// Command is a proposal's entry, or the empty one that begins a term.
+	Command Kind = iota
+	// Change is an entry that changes the configuration.
+	Change
+)
+
+// Entry is one entry of a shard's log.
+type Entry struct {
+	Index, Term uint64
+	Kind        Kind
+	Data        []byte
+}
+
+// Role is this node's role in a shard's group.
+type Role uint8
+
+const (
+	// None: no replica here, or no more: its state is to be forgotten.
+	None Role = iota
+	// Replica: a voter that follows.
+	Replica
+	// Learner: a replica without a vote. It catches up, or was taken out and has
+	// not yet been told that it is not needed any more.
+	Learner
+	// Primary: leads, has applied all that was committed before its term, and
+	// may serve while [Machine.CanServe] says so.
+	Primary
+)
+
+// never is the end of a sole voter's lease.
+var never = time.Unix(1<<40, 0)

@@ -1,0 +1,400 @@
+package multiraft
+
+import (
+	"slices"
+	"time"
+
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
+)
+
+// leaderState is what a replica knows while it leads its group.
+type leaderState struct {
+	electedStamp   int64    // when this node became leader
+	termStartIndex uint64   // index of the first entry of this term, 0 until it is appended
+	members        []member // of the configuration, by id
+	// established: all entries of earlier terms are applied here, and a quorum has answered once.
+	established bool
+	// leaseReleased: this term's lease was given up for good.
+	leaseReleased bool
+
+	openBytes      int        // of the commands not yet applied
+	unappended     []proposal // proposed, not yet seen in the log
+	queuedEntries  []*raftpb.Entry
+	inflight       []proposal // in the log, not yet applied
+	awaitingQuorum []proposal // applied, Quorum not yet acknowledged
+	awaitingAll    []proposal // applied, not yet everywhere
+
+	pendingConf confChange
+	transfer    leadTransfer
+	// renewAboveTerm, if not 0, asks this leader to start a term above it, because a member has to
+	// recover or is added again.
+	renewAboveTerm uint64
+	// removedInTerm are the members removed in this term. They return only in a later one: their
+	// late responses would be mistaken for those of the new replica.
+	removedInTerm []uint64
+	// unnotified are those of them that were not yet sent Gone.
+	unnotified []uint64
+	// removalBarrier is the index of the empty entry appended after the last removal was applied.
+	removalBarrier uint64
+}
+
+// member is another replica, or this one, as its leader sees it.
+type member struct {
+	id           uint64
+	learner      bool
+	peer         *peer // nil for this node
+	match        uint64
+	stalledSince time.Time // since when it is behind without progress; zero: it is not behind
+	state        tracker.StateType
+	ackedStamp   int64         // of the newest heartbeat that it answered in this term
+	rtt          time.Duration // of that heartbeat
+	leaseStamp   int64         // like ackedStamp, but express heartbeats count too
+	lastAckAt    time.Time     // when the last answer came
+	recovering   bool          // it has lost entries that it acknowledged in this term
+	needsProbe   bool          // it may have missed messages: the next empty append is sent
+	commitDue    time.Time     // by when it must hear that the whole log is committed; zero: no need
+
+	// A catch-up round ends when the member has the log as it was when the round began (Ongaro's
+	// dissertation, section 4.2.1).
+	roundTarget    uint64 // the last index of the log at roundStart
+	roundStart     time.Time
+	prevRoundStart time.Time // the member has the whole log of that time
+
+	lastAppendStamp int64  // when it was last sent entries
+	lastAppendPrev  uint64 // the index before those entries
+}
+
+// mayHaveLost reports whether to probe a member that has answered the heartbeat sent at stamp.
+// Entries that left after that heartbeat are a probe themselves: a member with a gap rejects them.
+func (mem *member) mayHaveLost(g *group, stamp int64) bool {
+	return mem.state != tracker.StateReplicate || mem.match < g.lastIndex && mem.lastAppendStamp < stamp
+}
+
+type proposal struct {
+	id, index uint64
+	level     Level
+	size      int
+	withheld  []byte // the command, while its entry has a placeholder: see withhold
+}
+
+func (g *group) member(id uint64) *member {
+	for i := range g.members {
+		if g.members[i].id == id {
+			return &g.members[i]
+		}
+	}
+	return nil
+}
+
+func (g *group) becomeLeader() {
+	g.leaderState = leaderState{electedStamp: g.m.stamp()}
+	at, _ := slices.BinarySearchFunc(g.m.leading, g, byShard)
+	g.m.leading = slices.Insert(g.m.leading, at, g)
+	g.syncProgress()
+	g.bcastHeartbeat()
+	g.setDeadline(g.m.now.Add(g.m.cfg.Timing.Lease))
+}
+
+// stopLeading clears the leader's state. Open proposals end as Unknown.
+func (g *group) stopLeading() {
+	at, found := slices.BinarySearchFunc(g.m.leading, g, byShard)
+	if !found {
+		return
+	}
+	g.m.leading = slices.Delete(g.m.leading, at, at+1)
+	for _, list := range [][]proposal{g.awaitingAll, g.awaitingQuorum, g.inflight, g.unappended} {
+		for _, p := range list {
+			if p.level != 0 {
+				g.ack(p, Unknown)
+			}
+		}
+	}
+	g.endSnapshotSends()
+	g.markLeaseDirty()
+	wait := g.m.cfg.Timing.Jitter // if no other leader appears by then, this log is the newest
+	if g.leaseReleased {
+		wait = g.electionTimeout()
+	}
+	g.leaderState = leaderState{}
+	g.setDeadline(g.m.now.Add(wait))
+}
+
+// syncProgress copies the library's Progress of each member.
+func (g *group) syncProgress() {
+	if len(g.members) != len(g.conf.voters)+len(g.conf.learners) {
+		g.rebuildMembers()
+	}
+	i := 0
+	g.rn.WithProgress(func(id uint64, typ raft.ProgressType, pr tracker.Progress) {
+		if i < len(g.members) && g.members[i].id == id {
+			mem := &g.members[i]
+			match := pr.Match
+			if mem.recovering {
+				match = 0
+			}
+			mem.updateMatch(match, g.lastIndex, g.m.now)
+			mem.state = pr.State
+			mem.learner = typ == raft.ProgressTypeLearner
+			i++
+		}
+	})
+}
+
+// rebuildMembers builds the list of members from the configuration.
+func (g *group) rebuildMembers() {
+	old := g.members
+	g.members = make([]member, 0, len(g.conf.voters)+len(g.conf.learners))
+	for _, id := range sorted(append(slices.Clone(g.conf.voters), g.conf.learners...)) {
+		mem := member{id: id, learner: g.conf.isLearner(id)}
+		if i := slices.IndexFunc(old, func(o member) bool { return o.id == id }); i >= 0 {
+			mem.ackedStamp, mem.lastAckAt, mem.rtt = old[i].ackedStamp, old[i].lastAckAt, old[i].rtt
+			mem.leaseStamp, mem.recovering, mem.needsProbe = old[i].leaseStamp, old[i].recovering, old[i].needsProbe
+		}
+		if id != g.m.cfg.Self {
+			mem.peer, _ = g.m.ensurePeer(id) // a member beyond Limits.Peers is not reached
+		}
+		g.members = append(g.members, mem)
+	}
+}
+
+// advanceLeader does a leader's work after the library's Readies are drained.
+func (g *group) advanceLeader() {
+	g.syncProgress()
+	if !g.established && g.termStartIndex != 0 && g.applied >= g.termStartIndex && g.m.now.Before(g.leaseEnd()) {
+		g.established = true
+	}
+	g.ackProposals()
+	g.reconcileConf()
+	g.advanceTransfer()
+	g.advanceSnapshotSends()
+}
+
+// quorumIndex is the highest index that a majority of voters has durably.
+func (g *group) quorumIndex(voters []uint64) uint64 {
+	var buf [16]uint64
+	matches := buf[:0]
+	for _, id := range voters {
+		match := uint64(0)
+		if mem := g.member(id); mem != nil {
+			match = mem.match
+		}
+		matches = append(matches, match)
+	}
+	slices.Sort(matches)
+	return matches[len(matches)-(len(matches)/2+1)]
+}
+
+// Lag returns how many entries the slowest voter lacks, as the maximum over all groups led here.
+func (m *Machine) Lag() (lag uint64) {
+	for _, g := range m.leading {
+		lag = max(lag, g.lastIndex-g.minVoterMatch())
+	}
+	return lag
+}
+
+// minVoterMatch is the highest index that every voter has.
+func (g *group) minVoterMatch() uint64 {
+	least := g.lastIndex
+	for _, mem := range g.members {
+		if !mem.learner {
+			least = min(least, mem.match)
+		}
+	}
+	return least
+}
+
+// ackIndex returns the index up to which applied Quorum proposals may be acknowledged: a majority
+// of the voters has them. During a configuration change a majority of the next voters must have
+// them too. The library counts only the present ones until it has applied the change.
+func (g *group) ackIndex() uint64 {
+	index := g.quorumIndex(g.conf.voters)
+	if g.pendingConf.proposed && !g.m.without.jointAck {
+		index = min(index, g.quorumIndex(g.pendingConf.voters))
+	}
+	return index
+}
+
+// openProposals is how many proposals are neither acknowledged nor, at Async, applied.
+func (g *group) openProposals() int {
+	return len(g.unappended) + len(g.inflight) + len(g.awaitingQuorum) + len(g.awaitingAll)
+}
+
+// ackProposals acknowledges the proposals that have reached their level, if the lease is valid.
+func (g *group) ackProposals() {
+	blocked := len(g.inflight) > 0 && g.blockedByDisk()
+	if len(g.awaitingQuorum) == 0 && len(g.awaitingAll) == 0 && !blocked {
+		return
+	}
+	if !g.m.now.Before(g.leaseEnd()) {
+		return
+	}
+	index := g.ackIndex()
+	if blocked {
+		g.ackUnapplied(index)
+	}
+	index = min(index, g.applied)
+	for len(g.awaitingQuorum) > 0 && g.awaitingQuorum[0].index <= index {
+		g.ack(g.awaitingQuorum[0], Done)
+		g.awaitingQuorum = g.awaitingQuorum[1:]
+	}
+	index = min(index, g.minVoterMatch())
+	for len(g.awaitingAll) > 0 && g.awaitingAll[0].index <= index {
+		g.ack(g.awaitingAll[0], Done)
+		g.awaitingAll = g.awaitingAll[1:]
+	}
+}
+
+// ackUnapplied acknowledges Quorum proposals that a majority has stored. This leader will not apply
+// them, since its disk is unwritable.
+func (g *group) ackUnapplied(index uint64) {
+	for i := range g.inflight {
+		if p := &g.inflight[i]; p.level == Quorum && p.index <= index {
+			g.ack(*p, Done)
+			p.level = 0
+		}
+	}
+}
+
+// handleAbandon gives up waiting for a voter that is away.
+func (m *Machine) handleAbandon(in Abandon) error {
+	g, err := m.group(in.Shard)
+	stalled := func(mem member) bool {
+		return !mem.learner && !mem.stalledSince.IsZero() && m.now.Sub(mem.stalledSince) >= m.cfg.Timing.Lease
+	}
+	if err != nil || !slices.ContainsFunc(g.members, stalled) {
+		return err
+	}
+	for _, p := range g.awaitingAll {
+		g.ack(p, Unknown)
+	}
+	g.awaitingAll = nil
+	m.markDirty(g)
+	return nil
+}
+
+func (g *group) ack(p proposal, r Result) {
+	a := Ack{Shard: g.shard, ID: p.id, Result: r}
+	if p.index != 0 {
+		a.Index, a.Term = p.index, g.term
+	}
+	g.m.out.Acks = append(g.m.out.Acks, a)
+}
+
+// handlePropose queues a command for flushProposals.
+func (m *Machine) handlePropose(in Propose) error {
+	g, err := m.group(in.Shard)
+	if err != nil {
+		return err
+	}
+	l := m.cfg.Limits
+	switch {
+	case len(in.Data) == 0 || len(in.Data) > l.CommandBytes:
+		return ErrTooLarge
+	case in.Level < Async || in.Level > All:
+		return ErrInput
+	case !g.isPrimary() || !m.now.Before(g.leaseEnd()):
+		return ErrNotPrimary
+	case g.transfer.transferee != 0:
+		return ErrMoving
+	case in.Level == All && len(g.awaitingAll) >= l.Open/2:
+		return ErrFull // a lost voter must not block proposals that need only a majority
+	case g.openProposals() >= l.Open || g.openBytes > 0 && g.openBytes+len(in.Data) > l.OpenBytes:
+		return ErrFull
+	}
+	g.openBytes += len(in.Data)
+	g.unappended = append(g.unappended, proposal{id: in.ID, level: in.Level, size: len(in.Data)})
+	g.queuedEntries = append(g.queuedEntries, &raftpb.Entry{Data: in.Data})
+	m.markDirty(g)
+	return nil
+}
+
+// flushProposals passes the commands queued since the last Ready to the library in one MsgProp, so
+// each follower gets one append. If leadership was lost meanwhile, the library drops them and
+// stopLeading ends the proposals.
+func (g *group) flushProposals() {
+	if len(g.queuedEntries) == 0 || g.changingVoters() {
+		return
+	}
+	if g.m.now.Before(g.pendingConf.pauseUntil) {
+		g.setDeadline(g.pendingConf.pauseUntil)
+		return
+	}
+	entries := g.queuedEntries
+	g.queuedEntries = nil
+	g.withhold(entries, g.unappended[len(g.unappended)-len(entries):])
+	_ = g.rn.Step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(g.m.cfg.Self), Entries: entries})
+}
+
+// withhold gives entries placeholders for their commands, since the library clones what is proposed.
+// Its log, its messages and the next Ready share that clone, so trackAppended puts the commands back
+// before anything is stored or sent. The library sizes its appends by the placeholders, and one to a
+// follower that lags may exceed MessageBytes by the commands. Hence this is done only for commands
+// that would share one append anyway, and not for the very largest.
+func (g *group) withhold(entries []*raftpb.Entry, proposals []proposal) {
+	size := 0
+	for _, p := range proposals {
+		size += p.size
+	}
+	if l := g.m.cfg.Limits; len(entries) > 1 && size > l.MessageBytes || size+l.MessageBytes > l.CommandBytes {
+		return
+	}
+	for i, e := range entries {
+		proposals[i].withheld, e.Data = e.Data, []byte{0}
+	}
+}
+
+// trackAppended gives proposals the indexes of their new entries. The commands of this term are
+// this node's proposals in order, since proposal forwarding is off.
+func (g *group) trackAppended(entries []*raftpb.Entry) {
+	if !g.isLeader() {
+		return
+	}
+	for _, e := range entries {
+		if e.GetTerm() != g.term {
+			continue
+		}
+		if g.termStartIndex == 0 {
+			g.termStartIndex = e.GetIndex()
+		}
+		switch {
+		case e.GetType() != raftpb.EntryNormal:
+			// A change of the configuration.
+		case len(e.GetData()) == 0:
+			if e.GetIndex() != g.termStartIndex {
+				g.pendingConf = confChange{} // the library put an empty entry in its place
+			}
+		default:
+			p := g.unappended[0]
+			g.unappended[0], g.unappended = proposal{}, g.unappended[1:]
+			if p.withheld != nil {
+				e.Data, p.withheld = p.withheld, nil
+			}
+			p.index = e.GetIndex()
+			if p.level == Async {
+				g.ack(p, Done)
+				p.level = 0 // acknowledged; the Apply still wants its id
+			}
+			g.inflight = append(g.inflight, p)
+		}
+	}
+}
+
+// trackApplied moves the proposal of an applied entry to the queue of its level, and returns its
+// id. It returns 0 unless the entry was proposed here in this term.
+func (g *group) trackApplied(e *raftpb.Entry) uint64 {
+	if len(g.inflight) == 0 || g.inflight[0].index != e.GetIndex() || e.GetTerm() != g.term || !g.isLeader() {
+		return 0
+	}
+	p := g.inflight[0]
+	g.inflight = g.inflight[1:]
+	g.openBytes -= p.size
+	switch p.level {
+	case Quorum:
+		g.awaitingQuorum = append(g.awaitingQuorum, p)
+	case All:
+		g.awaitingAll = append(g.awaitingAll, p)
+	}
+	return p.id
+}

@@ -1,0 +1,309 @@
+package multiraft
+
+import (
+	"cmp"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/pqueue"
+)
+
+// Machine holds all shard replicas of one node. It is not safe for concurrent
+// use: one goroutine owns it.
+type Machine struct {
+	cfg   Config
+	rng   *rand.Rand
+	start time.Time // of the first input: the zero of this node's stamps
+	now   time.Time // of the newest input
+
+	groups          []*group // by shard; nil where there is no replica
+	leading         []*group // those that this node leads, by shard
+	dirty           []*group // those to be drained by the next Ready
+	dirtyBuf        []*group // the previous dirty list, for reuse
+	timers          pqueue.Queue[*group]
+	snapshotRetries []*group // those whose snapshot could not be taken
+	dirtyLeases     []*group // those whose lease or room may have changed
+	peers           []*peer  // by id
+
+	inflightBatches []batch // handed out, not yet reported durable
+	nextBatch       batch   // of the Ready under construction
+	lastBatch       uint64
+	writeTime       time.Duration // of the newest durable batch, with its wait for earlier ones
+	out             Ready
+
+	nextHeartbeatAt time.Time
+	flushCommitsAt  time.Time // when delayed commit indexes are sent; zero: there are none
+	plan            plan
+	activeSnapshots int // snapshots that this node is sending
+	diskSpace
+	hostList
+
+	// without takes a part of the protocol out, for tests that show what it is
+	// there for.
+	without rules
+}
+
+// New returns the machine of a node that holds what is stored. Replicas that
+// are stored start as followers; they vote for nobody until a primary that
+// they may have answered before the restart has no lease any more. A replica
+// whose stored log makes no sense is stopped and comes as a Failure.
+func New(cfg Config, stored []Stored) (*Machine, error) {
+	cfg, err := cfg.withDefaults()
+	if err != nil {
+		return nil, err
+	}
+	m := &Machine{
+		cfg:    cfg,
+		rng:    rand.New(rand.NewPCG(cfg.Seed, cfg.Self)),
+		groups: make([]*group, cfg.Shards),
+	}
+	m.plan.rows = make([]*PlanRow, cfg.Shards)
+	for _, s := range stored {
+		if int(s.Shard) >= cfg.Shards {
+			return nil, ErrShard
+		}
+		if m.groups[s.Shard] != nil {
+			return nil, ErrExists
+		}
+		if _, err := m.openGroup(s); err != nil && !errors.Is(err, ErrBroken) {
+			return nil, err
+		}
+	}
+	return m, nil
+}
+
+// Step takes one input. An error means that it was refused and nothing has
+// changed. In a packet of several messages, the valid ones still take effect.
+func (m *Machine) Step(now time.Time, in Input) error {
+	m.advanceClock(now)
+	switch in := in.(type) {
+	case Receive:
+		return m.handlePacket(in)
+	case Propose:
+		return m.handlePropose(in)
+	case Persisted:
+		return m.handlePersisted(in)
+	case Create:
+		return m.handleCreate(in)
+	case Plan:
+		return m.handlePlan(in)
+	case SnapshotReady:
+		return m.handleSnapshotReady(in)
+	case Resized:
+		return m.handleResized(in)
+	case Room:
+		m.handleRoom(in)
+		return nil
+	case Hosts:
+		m.handleHosts(in)
+		return nil
+	case KnownTerm:
+		return m.handleKnownTerm(in)
+	case Shrink:
+		m.handleShrink(in)
+		return nil
+	case SnapshotPart:
+		return m.handleSnapshotPart(in)
+	case Transfer:
+		return m.handleTransfer(in)
+	case Abandon:
+		return m.handleAbandon(in)
+	case Broken:
+		g, err := m.group(in.Shard)
+		if err == nil {
+			g.fail(in.Err)
+		}
+		return err
+	}
+	return ErrInput
+}
+
+// advanceClock sets m.now, which never goes back. The first call starts the groups' timers.
+func (m *Machine) advanceClock(now time.Time) {
+	if m.start.IsZero() {
+		m.start, m.now, m.nextHeartbeatAt = now, now, now.Add(m.cfg.Timing.Heartbeat)
+		for shard, g := range m.groups {
+			switch {
+			case g != nil:
+				g.startTimers()
+			case m.cfg.Copied: // it may have been a member of any group
+				_, _ = m.openGroup(Stored{Shard: uint32(shard)}) // an empty replica cannot fail to open
+			}
+		}
+	}
+	if now.After(m.now) {
+		m.now = now
+	}
+}
+
+// stamp returns this node's clock as heartbeats carry it: nanoseconds since m.start, plus one so
+// that 0 can mean none.
+func (m *Machine) stamp() int64 { return int64(m.now.Sub(m.start)) + 1 }
+
+// Tick sends heartbeats, starts elections and expires leases that are due.
+func (m *Machine) Tick(now time.Time) {
+	m.advanceClock(now)
+	for m.timers.Len() > 0 && !m.timers.First().timer.at.After(m.now) {
+		g := m.timers.First()
+		if g.deadline.After(m.now) {
+			m.setTimer(g, g.deadline) // the deadline was extended
+			continue
+		}
+		g.handleTimeout()
+		m.setTimer(g, g.deadline)
+	}
+	m.retrySnapshots()
+	m.flushCommits()
+	if !m.nextHeartbeatAt.After(m.now) {
+		m.markLeasesDirty() // a member that has gone silent no longer counts for HasRoom
+		m.bcastHeartbeats()
+		m.sendExpressBeats()
+		m.nextHeartbeatAt = m.now.Add(m.cfg.Timing.Heartbeat)
+	}
+}
+
+// markDirty queues g for the next Ready.
+func (m *Machine) markDirty(g *group) {
+	if !g.dirty {
+		g.dirty = true
+		m.dirty = append(m.dirty, g)
+	}
+}
+
+// Ready hands over what is to be done; see [Ready].
+func (m *Machine) Ready() Ready {
+	for len(m.dirty) > 0 {
+		list := m.dirty
+		m.dirty = m.dirtyBuf[:0]
+		m.dirtyBuf = list
+		slices.SortFunc(list, byShard)
+		for _, g := range list {
+			g.dirty = false
+			g.drainReady()
+		}
+		m.closeBatch()
+	}
+	m.nextBatch.received = 0 // what is left of it was ignored
+	m.flushPeers()
+	for _, g := range m.dirtyLeases {
+		g.leaseDirty = false
+		m.out.Leases = append(m.out.Leases, g.shard)
+	}
+	m.dirtyLeases = m.dirtyLeases[:0]
+	out := m.out
+	m.out = Ready{}
+	out.Wake = m.nextWake()
+	return out
+}
+
+// closeBatch moves nextBatch into the Ready under construction. A batch without writes gets no
+// number.
+func (m *Machine) closeBatch() {
+	b := m.nextBatch
+	m.nextBatch = batch{}
+	if len(b.afterWrites) == 0 && len(b.writes) == 0 {
+		return
+	}
+	if len(b.writes) == 0 {
+		// There are only responses. They wait for the last batch in flight, if there is one.
+		if n := len(m.inflightBatches); n > 0 {
+			m.inflightBatches[n-1].afterWrites = append(m.inflightBatches[n-1].afterWrites, b.afterWrites...)
+		} else {
+			m.completeBatch(b)
+		}
+		return
+	}
+	if m.out.Batch == 0 {
+		m.lastBatch++
+		m.out.Batch = m.lastBatch
+		m.inflightBatches = append(m.inflightBatches, batch{number: m.lastBatch, begun: m.now})
+	}
+	open := &m.inflightBatches[len(m.inflightBatches)-1]
+	open.received += b.received
+	m.unwritten += b.received
+	if len(m.out.Writes) == 0 {
+		open.afterWrites, m.out.Writes = b.afterWrites, b.writes
+	} else {
+		open.afterWrites, m.out.Writes = append(open.afterWrites, b.afterWrites...), append(m.out.Writes, b.writes...)
+	}
+	m.out.Sync = m.out.Sync || b.sync
+}
+
+func (m *Machine) nextWake() time.Time {
+	at := time.Time{}
+	earliest := func(t time.Time) {
+		if at.IsZero() || t.Before(at) {
+			at = t
+		}
+	}
+	if len(m.leading) > 0 {
+		earliest(m.nextHeartbeatAt)
+	}
+	if !m.flushCommitsAt.IsZero() {
+		earliest(m.flushCommitsAt)
+	}
+	if m.timers.Len() > 0 {
+		earliest(m.timers.First().timer.at)
+	}
+	for _, g := range m.snapshotRetries {
+		earliest(g.snapshotRetryAt)
+	}
+	return at
+}
+
+func byShard(a, b *group) int { return cmp.Compare(a.shard, b.shard) }
+
+func (m *Machine) group(shard uint32) (*group, error) {
+	if int(shard) >= len(m.groups) {
+		return nil, ErrShard
+	}
+	if g := m.groups[shard]; g != nil && g.rn != nil {
+		return g, nil
+	}
+	return nil, ErrNoReplica
+}
+
+// handleCreate starts the first replica of a new group here.
+func (m *Machine) handleCreate(in Create) error {
+	if int(in.Shard) >= len(m.groups) {
+		return ErrShard
+	}
+	members := sorted(in.Members)
+	if in.Group == 0 || !validMembers(members) || !slices.Contains(members, m.cfg.Self) {
+		return ErrMember
+	}
+	s := Stored{Shard: in.Shard, Group: in.Group, Term: 1, Commit: 1}
+	if old := m.groups[in.Shard]; old != nil {
+		if !old.blank() || old.id == in.Group {
+			return ErrExists
+		}
+		s.Term, s.Vote = max(1, old.term), old.vote
+		m.timers.Remove(old)
+	}
+	s.Snapshot = SnapshotMeta{Index: 1, Term: 1, Voters: members}
+	g, err := m.openGroup(s)
+	if err != nil {
+		return err
+	}
+	g.write(Write{Install: &s.Snapshot, Hard: true, Term: s.Term, Vote: s.Vote, Commit: 1})
+	m.nextBatch.sync = true
+	m.out.Installs = append(m.out.Installs, Install{Shard: g.shard, SnapshotMeta: s.Snapshot})
+	g.guardUntil = time.Time{} // a new group has had no primary
+	g.setDeadline(m.now.Add(g.electionTimeout()))
+	if in.Members[0] == m.cfg.Self {
+		g.campaign()
+	}
+	m.markDirty(g)
+	return nil
+}
+
+func validMembers(sorted []uint64) bool {
+	for i, id := range sorted {
+		if !validID(id) || i > 0 && sorted[i-1] == id {
+			return false
+		}
+	}
+	return len(sorted) > 0
+}

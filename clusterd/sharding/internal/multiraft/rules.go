@@ -1,0 +1,16 @@
+package multiraft
+
+// rules names the parts of the protocol that a test can turn off, to show what goes wrong without
+// each.
+type rules struct {
+	preVote      bool // PreVote: a node that was cut off raises no term when it returns
+	guard        bool // votes wait until the lease of the last primary is over
+	restartGuard bool // so they do after a restart, when that primary is unknown
+	ownStamp     bool // the lease counts from the own stamp, not from the answer's arrival
+	persistFirst bool // votes and acknowledgements leave after they are durable
+	jointAck     bool // an ack also counts the configuration that is being changed to
+	blankRefuses bool // a replica without data does not vote
+	renewFirst   bool // a removed member returns in a later term only
+	recovery     bool // a replica that may have lost acknowledged entries recovers first
+	released     bool // a failed transfer ends the term, as its message may yet arrive
+}

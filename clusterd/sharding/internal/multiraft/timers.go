@@ -1,0 +1,29 @@
+package multiraft
+
+import (
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/pqueue"
+)
+
+// timer is a group's entry in the timer heap. Extending a deadline, as every heartbeat does at a
+// follower, leaves the entry in place: Tick moves it when its old time comes. So a heartbeat costs
+// no heap operation.
+type timer struct {
+	pqueue.Place
+	at time.Time // not after the group's deadline
+}
+
+// Before orders the timer heap.
+func (g *group) Before(o *group) bool {
+	return g.timer.at.Before(o.timer.at) || g.timer.at.Equal(o.timer.at) && g.shard < o.shard
+}
+
+// setTimer moves a group's entry in the heap; the zero time removes it.
+func (m *Machine) setTimer(g *group, at time.Time) {
+	if g.timer.at = at; at.IsZero() {
+		m.timers.Remove(g)
+		return
+	}
+	m.timers.Set(g)
+}

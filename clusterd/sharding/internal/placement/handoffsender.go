@@ -1,0 +1,212 @@
+package placement
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// outgoingHandOff is a hand-off that has not been acknowledged: its tokens are in
+// transit. Nothing runs here, and nobody else may be given them.
+type outgoingHandOff struct {
+	id        uint64
+	to        member.Node
+	kind      *tokens
+	plan      uint32
+	epoch     Epoch
+	slots     *slots.Set
+	states    []SlotState
+	encoded   []byte
+	partSize  int // in bytes
+	partCount int
+	nextPart  int            // the first part that was not sent yet
+	inflight  []inflightPart // oldest first
+	window    *window
+	timer     retryTimer
+}
+
+// inflightPart is a part that was sent and not acknowledged.
+type inflightPart struct {
+	index       int
+	firstSentAt time.Time
+}
+
+// startHandOffs sends slots, which do not run, to their owners: one hand-off for
+// each owner and epoch.
+func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slots.Set, states []SlotState) {
+	type batch struct {
+		to    member.Node
+		epoch Epoch
+	}
+	var order []batch
+	batches := map[batch]*slots.Set{}
+	for slot := range s.Slots() {
+		to, ok := k.table.owner(slot)
+		if !ok {
+			panic("placement: hand-over of a slot without an owner")
+		}
+		k.epoch[slot] = k.epoch[slot].next(m.view.Number)
+		b := batch{to, k.epoch[slot]}
+		if batches[b] == nil {
+			batches[b] = new(slots.Set)
+			order = append(order, b)
+		}
+		batches[b].Add(slot)
+	}
+	for _, b := range order {
+		m.nextID++
+		t := &outgoingHandOff{
+			id: m.nextID, to: b.to, kind: k, plan: k.table.planNumber, epoch: b.epoch,
+			slots: batches[b], states: filterStates(states, batches[b]),
+		}
+		t.encoded = encodeStates(t.states)
+		t.partSize = max(partSize, len(t.encoded)/maxParts+1)
+		t.partCount = max(1, (len(t.encoded)+t.partSize-1)/t.partSize)
+		t.window = m.windowTo(t.to)
+		m.outgoing = append(m.outgoing, t)
+		k.inTransit += t.slots.Len()
+		for first, last := range t.slots.Ranges() {
+			k.table.merge(Span{first, last, t.to, t.epoch}, &m.view) // on its way; the router hears of it with Forward
+		}
+	}
+	m.sendParts(now)
+}
+
+// sendParts sends parts for the first time, as many as the windows allow, oldest hand-off first.
+func (m *Machine) sendParts(now time.Time) {
+	for _, t := range m.outgoing {
+		for t.maySend() {
+			t.inflight = append(t.inflight, inflightPart{t.nextPart, now})
+			t.window.inflight += len(t.partData(t.nextPart))
+			t.sendPart(m, t.nextPart)
+			t.nextPart++
+			t.timer.reset()
+			t.scheduleRetry(now, m)
+		}
+	}
+}
+
+// maySend tells whether the next part may go. Tokens without state never wait. A hand-off that has
+// begun may always have one part under way: a receiver at its limit accepts parts of its oldest
+// hand-off only.
+func (t *outgoingHandOff) maySend() bool {
+	return t.nextPart < t.partCount && (t.window.inflight < t.window.size || len(t.encoded) == 0 || t.nextPart > 0 && len(t.inflight) == 0)
+}
+
+// resend sends again what was sent and not acknowledged.
+func (t *outgoingHandOff) resend(now time.Time, m *Machine) {
+	if t.nextPart == 0 {
+		return // it waits for the window
+	}
+	for _, p := range t.inflight {
+		t.sendPart(m, p.index)
+	}
+	t.scheduleRetry(now, m)
+	if m.adaptive && t.timer.interval >= 8*m.cfg.Retry && !t.window.unresponsive {
+		t.window.unresponsive = true
+		for _, k := range m.kinds {
+			m.releaseNext(k)
+		}
+	}
+}
+
+// scheduleRetry sets the retry timer, late enough for the answer to arrive first.
+func (t *outgoingHandOff) scheduleRetry(now time.Time, m *Machine) {
+	t.timer.backOff(now, m.cfg.Retry)
+	t.timer.at = now.Add(max(t.timer.interval, min(2*t.window.lastRTT, 16*m.cfg.Retry)))
+}
+
+func (t *outgoingHandOff) sendPart(m *Machine, i int) {
+	m.send(t.to, Part{
+		ID: t.id, Kind: t.kind.name, Plan: t.plan, Epoch: t.epoch, Slots: t.slots,
+		Index: uint32(i), Count: uint32(t.partCount), Data: t.partData(i),
+	})
+}
+
+// partData returns the state of a part.
+func (t *outgoingHandOff) partData(i int) []byte {
+	return t.encoded[i*t.partSize : min((i+1)*t.partSize, len(t.encoded))]
+}
+
+// ackPart records the acknowledgement of inflight[at].
+func (t *outgoingHandOff) ackPart(now time.Time, at int) {
+	p := t.inflight[at]
+	t.inflight = slices.Delete(t.inflight, at, at+1)
+	t.window.ack(len(t.partData(p.index)), now.Sub(p.firstSentAt))
+}
+
+// handlePartAck takes the receiver's acknowledgement. One of a hand-off that is not
+// known any more was sent because our HandOffDone was lost.
+func (m *Machine) handlePartAck(now time.Time, from member.Node, b PartAck) error {
+	i := slices.IndexFunc(m.outgoing, func(t *outgoingHandOff) bool { return t.id == b.ID })
+	if i < 0 {
+		if b.All {
+			m.send(from, HandOffDone{ID: b.ID})
+		}
+		return nil
+	}
+	t := m.outgoing[i]
+	if t.to != from || int64(b.Index) >= int64(t.partCount) {
+		return ErrStale
+	}
+	if !b.All {
+		if at := slices.IndexFunc(t.inflight, func(p inflightPart) bool { return p.index == int(b.Index) }); at >= 0 {
+			t.ackPart(now, at)
+			t.timer.reset()
+			t.scheduleRetry(now, m)
+			m.sendParts(now)
+		}
+		return nil
+	}
+	for len(t.inflight) > 0 {
+		t.ackPart(now, 0)
+	}
+	m.outgoing = slices.Delete(m.outgoing, i, i+1)
+	t.kind.inTransit -= t.slots.Len()
+	m.emit(Route{Kind: t.kind.name, Slots: t.slots, To: t.to, Epoch: t.epoch})
+	m.emit(Forward{Kind: t.kind.name, Slots: t.slots, To: t.to})
+	m.send(from, HandOffDone{ID: b.ID})
+	m.sendParts(now)
+	m.adaptMoveLimit(now, t)
+	m.releaseNext(t.kind)
+	return nil
+}
+
+// longRTT is the round trip time from which latency, not work, bounds how fast slots move.
+const longRTT = 10 * time.Millisecond
+
+// longLeave is when ending a leave in time starts to matter more than short pauses. Entities that
+// are slow to stop hold it up as latency does.
+const longLeave = 2 * time.Second
+
+// adaptMoveLimit lets more slots move at a time if latency bounded a hand-off, and fewer while
+// state fills the link. At 64 slots for each round trip of 100 ms, a node could not leave in time.
+func (m *Machine) adaptMoveLimit(now time.Time, t *outgoingHandOff) {
+	late := !m.leavingSince.IsZero() && now.Sub(m.leavingSince) >= longLeave
+	backlog := slices.ContainsFunc(m.outgoing, func(o *outgoingHandOff) bool { return o.nextPart < o.partCount && !o.window.unresponsive })
+	switch k := t.kind; {
+	case backlog || len(t.encoded) > t.window.size:
+		k.extraMoves /= 2
+		k.stallMoves /= 2
+	case m.adaptive && (t.window.minRTT >= longRTT || late):
+		k.extraMoves = min(k.extraMoves+t.slots.Len(), 15*k.moveLimit)
+	}
+}
+
+// abortHandOffs ends the hand-offs to removed members and returns them. Such a member may have run
+// the slots until its removal was active. It never handed them on, since it never got our HandOffDone.
+func (m *Machine) abortHandOffs() (back []*outgoingHandOff) {
+	m.outgoing = slices.DeleteFunc(m.outgoing, func(t *outgoingHandOff) bool {
+		if m.view.Find(t.to) != nil {
+			return false
+		}
+		t.kind.inTransit -= t.slots.Len()
+		back = append(back, t)
+		// Until enterView resumes them they count as stopping: claims are taken first.
+		t.kind.stopping.Union(t.slots)
+		return true
+	})
+	return back
+}

@@ -1,0 +1,88 @@
+package placement
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// departure makes sure that no member sends entity messages to a leaving node any more. [Leave]
+// tells each member where this node's slots went, which supersedes every route to this node.
+type departure struct {
+	unacked       []member.Node // that have not answered
+	proxyDeadline time.Time     // for members that host nothing: they may not know this protocol
+	timer         retryTimer
+}
+
+// maybeStartDeparture broadcasts [Leave] once a leaving node holds and expects no tokens.
+func (m *Machine) maybeStartDeparture(now time.Time) {
+	self := m.view.Find(m.cfg.Self)
+	if self == nil || self.Status == member.Up || m.departure != nil || !m.holdsNothing() || m.expectsTokens() {
+		return
+	}
+	d := &departure{proxyDeadline: now.Add(4 * m.cfg.Retry)}
+	for _, o := range m.view.Members {
+		if o.Node != m.cfg.Self {
+			d.unacked = append(d.unacked, o.Node)
+		}
+	}
+	m.departure = d
+	d.broadcastLeave(now, m)
+}
+
+// expectsTokens tells whether something may be coming here: a plan is not known yet,
+// or a table says that a slot is here under an epoch that it never had here. Where
+// nobody may own a kind its table is not corrected, since nothing is issued again.
+func (m *Machine) expectsTokens() bool {
+	for _, k := range m.kinds {
+		if !m.hasPlan(k.table) || m.view.Hosted(k.name) && k.expectsTokens(m.cfg.Self) {
+			return true
+		}
+	}
+	return false
+}
+
+// pruneDeparture stops waiting for members that the new view lacks.
+func (m *Machine) pruneDeparture() {
+	if d := m.departure; d != nil {
+		d.unacked = slices.DeleteFunc(d.unacked, func(n member.Node) bool { return m.view.Find(n) == nil })
+	}
+}
+
+func (d *departure) awaitsAnswers() bool { return len(d.unacked) > 0 }
+
+func (d *departure) broadcastLeave(now time.Time, m *Machine) {
+	if !now.Before(d.proxyDeadline) {
+		d.unacked = slices.DeleteFunc(d.unacked, func(n member.Node) bool { return len(m.view.Find(n).Kinds) == 0 })
+	}
+	var leave Leave
+	for _, k := range m.kinds {
+		leave.Kinds = append(leave.Kinds, Correction{k.name, k.table.spans(slots.All())})
+	}
+	for _, to := range d.unacked {
+		m.send(to, leave)
+	}
+	d.timer.backOff(now, m.cfg.Retry)
+	if now.Before(d.proxyDeadline) {
+		d.timer.at = Earliest(d.timer.at, d.proxyDeadline)
+	}
+}
+
+// handleLeave learns where the slots of a node that leaves have gone.
+func (m *Machine) handleLeave(from member.Node, b Leave) {
+	for _, k := range b.Kinds {
+		// A kind that nobody else hosts any more has no table: nobody asks.
+		_ = m.handleCorrection(k)
+	}
+	m.send(from, LeaveAck{})
+}
+
+func (m *Machine) handleLeaveAck(from member.Node) error {
+	if m.departure == nil {
+		return ErrStale
+	}
+	m.departure.unacked = slices.DeleteFunc(m.departure.unacked, func(n member.Node) bool { return n == from })
+	return nil
+}

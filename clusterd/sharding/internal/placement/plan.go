@@ -1,0 +1,225 @@
+package placement
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// A plan says where the slots of a kind ought to be in one view. Its coordinator made
+// it from the claims of all, so it knows where they are as well, and both go to
+// every member that routes. Nobody has to be told when to begin: each holder
+// sends its slots off by itself, a few at a time, and whoever asks the wrong
+// node meanwhile is sent on and corrected. A member that has entered a view and
+// does not have its plan yet keeps what it has and routes as before.
+
+// handlePlan adopts a plan from the active view's coordinator and answers with this node's
+// progress.
+func (m *Machine) handlePlan(coordinator member.Node, b Plan) error {
+	if !m.view.validPlan(b) {
+		return ErrStale
+	}
+	t := m.table(b.Kind)
+	if t == nil {
+		return ErrKind
+	}
+	m.adoptPlan(t, b)
+	if left := m.remainingMoves(t); left > 0 {
+		m.send(coordinator, PlanAck{Kind: t.name, Number: t.planNumber, Left: uint32(left)})
+	} else {
+		t.completionSent = false
+		m.markDirty(t) // reportProgress answers
+	}
+	return nil
+}
+
+// validPlan reports whether a plan assigns each slot to a host of the kind. A plan may be empty
+// only if no member may own the kind.
+func (v *View) validPlan(b Plan) bool {
+	if len(b.Target) == 0 {
+		return !v.Hosted(b.Kind)
+	}
+	next := 0
+	for _, r := range b.Target {
+		m := v.Find(r.Node)
+		if int(r.First) != next || r.Last < r.First || m == nil || !m.Hosts(b.Kind) {
+			return false
+		}
+		next = int(r.Last) + 1
+	}
+	return next == slots.Count
+}
+
+// adoptPlan makes a plan the one to follow, unless it is an old one.
+func (m *Machine) adoptPlan(t *table, b Plan) {
+	if m.hasPlan(t) && b.Number <= t.planNumber {
+		return
+	}
+	m.mergeRoutes(t, b.Current)
+	t.setTarget(m.view.Number, b.Number, b.Target, m.cfg.Self)
+	m.markDirty(t)
+	if k := m.kind(t.name); k != nil {
+		if k.earlyPlan <= b.Number {
+			k.early.Clear()
+		}
+		m.releaseNext(k)
+	}
+}
+
+// mergeRoutes merges spans into a table and emits a [Route] for each change.
+func (m *Machine) mergeRoutes(t *table, spans []Span) {
+	for _, r := range spans {
+		if changed := t.merge(r, &m.view); !changed.Empty() {
+			node := r.Node
+			if m.view.Find(node) == nil {
+				node.UID, node.Address = 0, ""
+			}
+			m.emit(Route{Kind: t.name, Slots: changed, To: node, Epoch: r.Epoch})
+		}
+	}
+}
+
+// hasPlan tells whether the plan of the active view is here.
+func (m *Machine) hasPlan(t *table) bool { return t.planView != 0 && t.planView == m.view.Number }
+
+// releaseNext releases the next batch of slots that the plan assigns elsewhere. The batch is
+// limited, so that an entity that moves waits for few others.
+func (m *Machine) releaseNext(k *tokens) {
+	m.markDirty(k.table)
+	if !m.hasPlan(k.table) || m.view.Shutdown {
+		return
+	}
+	unanswered, unresponsive := m.unansweredSlots(k)
+	// If each acknowledgement released what it frees, hand-offs would split until each had one slot.
+	room := k.moveLimit + k.extraMoves + k.stallMoves + unanswered + k.stalled.Len() - k.moving()
+	if k.inTransit > 0 && room < k.moveLimit/4 {
+		return
+	}
+	s := k.held.Clone()
+	s.Subtract(&k.unconfirmed)
+	s.Subtract(&k.early)
+	s.Subtract(&k.table.owned)
+	if unanswered > 0 {
+		for slot := range s.Clone().Slots() {
+			if slices.Contains(unresponsive, k.table.target[slot]) {
+				s.Remove(slot)
+			}
+		}
+	}
+	if s = s.First(room); s.Empty() {
+		return
+	}
+	k.held.Subtract(s)
+	k.stopping.Union(s)
+	m.emit(Release{Kind: k.name, Slots: s.Clone()})
+}
+
+// unansweredSlots returns how many slots of a kind are in transit to unresponsive members, and those
+// members' indexes in the table. Such slots hold up no others, and no more follow them.
+func (m *Machine) unansweredSlots(k *tokens) (n int, unresponsive []uint16) {
+	for _, t := range m.outgoing {
+		if t.kind == k && t.window.unresponsive {
+			n, unresponsive = n+t.slots.Len(), append(unresponsive, k.table.index[t.to])
+		}
+	}
+	return n, unresponsive
+}
+
+// SetMoveLimit bounds the slots of a kind that this node hands off at a time, to between 1 and
+// Config.Moves. Slots with many entities call for a lower limit.
+func (m *Machine) SetMoveLimit(kind string, moves int) {
+	if k := m.kind(kind); k != nil {
+		k.moveLimit = min(max(moves, 1), m.cfg.Moves)
+	}
+}
+
+// remainingMoves returns how many slots of a kind are yet to come here or to go.
+func (m *Machine) remainingMoves(t *table) int {
+	k := m.kind(t.name)
+	if k == nil {
+		return 0
+	}
+	missing, extra := t.owned.Clone(), k.held.Clone()
+	missing.Subtract(&k.held)
+	extra.Subtract(&t.owned)
+	return missing.Len() + extra.Len() + k.moving()
+}
+
+// markDirty queues tables for reportProgress, which must not scan them all: there may be a thousand
+// kinds.
+func (m *Machine) markDirty(tables ...*table) {
+	for _, t := range tables {
+		if !t.dirty {
+			t.dirty = true
+			m.dirtyTables = append(m.dirtyTables, t)
+		}
+	}
+}
+
+// reportProgress tells the shell about each step towards a plan, and the coordinator, once,
+// that this node has what it ought to have.
+func (m *Machine) reportProgress() {
+	coordinator, ok := m.view.Coordinator()
+	tables := m.dirtyTables
+	m.dirtyTables = nil
+	for _, t := range tables {
+		t.dirty = false
+		if !m.hasPlan(t) || !ok {
+			continue
+		}
+		left := m.remainingMoves(t)
+		if k := m.kind(t.name); k != nil && left != k.remainingMoves {
+			k.remainingMoves = left
+			m.emit(Progress{Kind: t.name, Plan: t.planNumber, Left: left})
+		}
+		if left > 0 || t.completionSent {
+			continue
+		}
+		t.completionSent = true
+		p := PlanAck{Kind: t.name, Number: t.planNumber}
+		if k := m.kind(t.name); k != nil {
+			p.Current = t.spans(&k.held)
+		}
+		if coordinator == m.cfg.Self {
+			m.toSelf = append(m.toSelf, p)
+		} else {
+			m.send(coordinator, p)
+		}
+	}
+}
+
+// fetchPlans requests the view's plans if this node hosts nothing. The coordinator sends them
+// unasked to hosts only.
+func (m *Machine) fetchPlans(now time.Time) {
+	coordinator, ok := m.view.Coordinator()
+	lacks := slices.ContainsFunc(m.tables, func(t *table) bool { return !m.hasPlan(t) })
+	if len(m.kinds) > 0 || !ok || !lacks {
+		m.fetchTimer = retryTimer{}
+		return
+	}
+	m.send(coordinator, FetchPlans{})
+	m.fetchTimer.backOff(now, m.cfg.Retry)
+}
+
+// handleCorrection merges another node's routes.
+func (m *Machine) handleCorrection(b Correction) error {
+	t := m.table(b.Kind)
+	if t == nil {
+		return ErrKind
+	}
+	m.mergeRoutes(t, b.Current)
+	return nil
+}
+
+// Correction returns the [Correction] for a node that used a stale route to slots of a kind; false if
+// their homes are unknown.
+func (m *Machine) Correction(to member.Node, kind string, s *slots.Set) (Packet, bool) {
+	t := m.table(kind)
+	if t == nil {
+		return Packet{}, false
+	}
+	now := t.spans(s)
+	return Packet{to, Message{m.view.Number, Correction{kind, now}}}, len(now) > 0
+}

@@ -1,0 +1,143 @@
+package placement
+
+import (
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// Span is a run of neighbouring slots with the same holder and epoch.
+type Span struct {
+	First, Last uint16 // both in it
+	Node        member.Node
+	Epoch       Epoch // 0 where only the place matters
+}
+
+// table is what this node knows of one kind: where its tokens are, or are
+// heading, and where they ought to be. Of two entries for the same slot the one
+// with the higher epoch is newer, so it does not matter in which order, or how
+// often, they come. All nodes have tables of all kinds, hosts or not.
+type table struct {
+	name   string
+	nodes  []member.Node // all that are named below; 0 is nobody
+	index  map[member.Node]uint16
+	holder [slots.Count]uint16
+	epoch  [slots.Count]Epoch
+	target [slots.Count]uint16
+
+	// The plan that target is of. planView is 0 before the first.
+	planView       uint64
+	planNumber     uint32
+	owned          slots.Set // whose target is this node
+	completionSent bool      // the coordinator was told that this node has completed the plan
+
+	dirty bool // it is in Machine.dirtyTables
+}
+
+func newTable(name string) *table {
+	return &table{name: name, nodes: make([]member.Node, 1), index: map[member.Node]uint16{{}: 0}}
+}
+
+func (t *table) nodeIndex(n member.Node) uint16 {
+	i, ok := t.index[n]
+	if !ok {
+		i = uint16(len(t.nodes))
+		t.index[n] = i
+		t.nodes = append(t.nodes, n)
+	}
+	return i
+}
+
+// lookup returns the holder of a slot, as far as is known, and the epoch.
+func (t *table) lookup(slot uint16) (member.Node, Epoch) {
+	return t.nodes[t.holder[slot%slots.Count]], t.epoch[slot%slots.Count]
+}
+
+// merge takes what is newer than what is known, and returns those slots.
+func (t *table) merge(r Span, v *View) *slots.Set {
+	node := r.Node
+	if v.Find(node) == nil {
+		node = member.Node{}
+	}
+	changed := new(slots.Set)
+	i := t.nodeIndex(node)
+	for slot := int(r.First); slot <= int(r.Last); slot++ {
+		if e := t.epoch[slot]; e < r.Epoch || e == r.Epoch && t.holder[slot] == 0 && i != 0 {
+			t.epoch[slot], t.holder[slot] = r.Epoch, i
+			changed.Add(uint16(slot))
+		}
+	}
+	return changed
+}
+
+// prune forgets the holders that are not members any more and returns what they
+// held. The numbers of nodes begin anew, so that they stay few.
+func (t *table) prune(v *View) *slots.Set {
+	old := t.nodes
+	t.nodes, t.index = make([]member.Node, 1), map[member.Node]uint16{{}: 0}
+	renamed := make([]uint16, len(old))
+	for i, n := range old {
+		if v.Find(n) != nil {
+			renamed[i] = t.nodeIndex(n)
+		}
+	}
+	gone := new(slots.Set)
+	for slot := range t.holder {
+		was := t.holder[slot]
+		t.holder[slot], t.target[slot] = renamed[was], renamed[t.target[slot]]
+		if was != 0 && renamed[was] == 0 {
+			gone.Add(uint16(slot))
+		}
+	}
+	return gone
+}
+
+// clearHolders records that the slots have no holder.
+func (t *table) clearHolders(s *slots.Set) {
+	for slot := range s.Slots() {
+		t.holder[slot] = 0
+	}
+}
+
+// spans returns the known holders of the slots in s.
+func (t *table) spans(s *slots.Set) []Span {
+	var list []Span
+	for slot := range s.Slots() {
+		if t.holder[slot] == 0 {
+			continue
+		}
+		node, epoch := t.lookup(slot)
+		list = appendSpan(list, Span{slot, slot, node, epoch})
+	}
+	return list
+}
+
+// appendSpan appends r, or extends the last span if r continues it.
+func appendSpan(list []Span, r Span) []Span {
+	if n := len(list); n > 0 && list[n-1].Last+1 == r.First && list[n-1].Node == r.Node && list[n-1].Epoch == r.Epoch {
+		list[n-1].Last = r.Last
+		return list
+	}
+	return append(list, r)
+}
+
+// setTarget stores the target of a plan, with its view and number.
+func (t *table) setTarget(view uint64, number uint32, spans []Span, self member.Node) {
+	t.planView, t.planNumber, t.completionSent = view, number, false
+	t.target = [slots.Count]uint16{}
+	t.owned.Clear()
+	for _, r := range spans {
+		i := t.nodeIndex(r.Node)
+		for slot := int(r.First); slot <= int(r.Last); slot++ {
+			t.target[slot] = i
+			if r.Node == self {
+				t.owned.Add(uint16(slot))
+			}
+		}
+	}
+}
+
+// owner returns who ought to have a slot; false if nobody can.
+func (t *table) owner(slot uint16) (member.Node, bool) {
+	i := t.target[slot]
+	return t.nodes[i], i != 0
+}

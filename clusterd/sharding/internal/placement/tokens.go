@@ -1,0 +1,118 @@
+package placement
+
+import (
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// tokens are those of one kind that this node hosts.
+type tokens struct {
+	name  string
+	table *table
+	// A slot in custody is in exactly one of held, stopping and the slots of
+	// the outgoing hand-offs of this kind.
+	held     slots.Set // runs here
+	stopping slots.Set // the shell was asked to stop it
+	stalled  slots.Set // the part of stopping that was reported as [Stalled]
+	// unconfirmed is a part of held: the former holder may not know yet that
+	// it arrived, so it must not move on.
+	unconfirmed slots.Set
+	// early is the part of held that came by a plan of this view, at most earlyPlan, that is not
+	// here yet. The older plan would send it back.
+	early          slots.Set
+	earlyPlan      uint32
+	claimed        slots.Set // in custody at any time since this view began
+	moveLimit      int       // slots that may be on their way at a time
+	extraMoves     int       // allowed beyond moveLimit, where round trips are long
+	stallMoves     int       // allowed beyond moveLimit, because slots have stalled in a leave
+	inTransit      int       // slots in outgoing hand-offs
+	remainingMoves int       // slots to come or to go, as the shell was told last
+	// epoch is the highest under which this node had or gave a slot. It is not
+	// the table's: that may have heard of a token that is still under way.
+	epoch *[slots.Count]Epoch
+}
+
+func newTokens(t *table, moveLimit int) *tokens {
+	return &tokens{name: t.name, table: t, moveLimit: moveLimit, epoch: new([slots.Count]Epoch)}
+}
+
+// custody returns the slots that are held, stopping or in transit from here.
+func (k *tokens) custody(out []*outgoingHandOff) *slots.Set {
+	s := k.held.Clone()
+	s.Union(&k.stopping)
+	for _, t := range out {
+		if t.kind == k {
+			s.Union(t.slots)
+		}
+	}
+	return s
+}
+
+// moving returns how many slots are on their way from here.
+func (k *tokens) moving() int { return k.stopping.Len() + k.inTransit }
+
+// hasSeenEpoch tells whether epoch e, or a higher one, was seen for each of the slots.
+func (k *tokens) hasSeenEpoch(s *slots.Set, e Epoch) bool {
+	for slot := range s.Slots() {
+		if k.epoch[slot] < e {
+			return false
+		}
+	}
+	return true
+}
+
+// expectsTokens reports whether the table has a slot on its way to this node. An entry with an
+// epoch already seen here is stale: others may not know yet that a token was dropped.
+func (k *tokens) expectsTokens(self member.Node) bool {
+	me := k.table.index[self]
+	for slot, at := range k.table.holder {
+		if me != 0 && at == me && k.table.epoch[slot] > k.epoch[slot] {
+			return true
+		}
+	}
+	return false
+}
+
+// acquire makes this node the holder of slots under epoch e, but for those of
+// which it has seen that epoch or a higher one. It returns what it acquired.
+func (m *Machine) acquire(k *tokens, s *slots.Set, e Epoch) *slots.Set {
+	got := new(slots.Set)
+	for slot := range s.Slots() {
+		if k.epoch[slot] < e {
+			k.epoch[slot] = e
+			got.Add(slot)
+		}
+	}
+	k.held.Union(got)
+	k.claimed.Union(got)
+	m.markDirty(k.table)
+	m.routeToSelf(k, got)
+	return got
+}
+
+// routeToSelf writes into the table that slots are here.
+func (m *Machine) routeToSelf(k *tokens, s *slots.Set) {
+	var spans []Span
+	for slot := range s.Slots() {
+		spans = appendSpan(spans, Span{slot, slot, m.cfg.Self, k.epoch[slot]})
+	}
+	m.mergeRoutes(k.table, spans)
+}
+
+// resetClaims begins the claims of a new view with what is in custody.
+func (m *Machine) resetClaims() {
+	for _, k := range m.kinds {
+		k.claimed = *k.custody(m.outgoing)
+	}
+}
+
+// filterStates returns the state of the slots in s.
+func filterStates(states []SlotState, s *slots.Set) []SlotState {
+	var list []SlotState
+	for _, c := range states {
+		if s.Has(c.Slot) {
+			list = append(list, c)
+		}
+	}
+	return list
+}

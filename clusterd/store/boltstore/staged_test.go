@@ -1,0 +1,44 @@
+package boltstore_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/wholefile"
+)
+
+// TestOpenDuringARestore: a node that starts too early, or after the restore was killed, would form an
+// empty cluster in place of the restored one.
+func TestOpenDuringARestore(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	open := func(dir string) error {
+		s, err := boltstore.Open(dir)
+		if err != nil {
+			return err
+		}
+		return s.Close()
+	}
+	for name, dir := range map[string]string{"new": filepath.Join(t.TempDir(), "data"), "empty": t.TempDir()} {
+		staging, err := wholefile.StageDir(dir)
+		must(err)
+		must(open(staging))
+		if err := open(dir + "/"); !errors.Is(err, wholefile.ErrStaged) {
+			t.Fatalf("%s folder: got %v, want ErrStaged", name, err)
+		}
+		must(wholefile.CommitDir(staging, dir)) // the refusal has left nothing in its way
+		must(os.Mkdir(dir+".part", 0o700))
+		must(open(dir + ".part"))
+		must(open(dir)) // a store that is there is opened, whatever is beside it
+	}
+	dir := filepath.Join(t.TempDir(), "data")
+	must(os.Mkdir(dir+".part", 0o700))
+	must(open(dir)) // the folder beside it has no store
+}

@@ -1,0 +1,127 @@
+package store
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+)
+
+// Store keeps pairs of keys and values, in the order of the keys' bytes.
+type Store interface {
+	// Apply carries out ops in their order, all or none. With sync they are
+	// durable when it returns nil, and so is everything applied before. After an
+	// error nothing of the batch is there, or all of it if only the sync has failed; the caller
+	// may try it again, for instance once the disk has room. The caller must not change keys and
+	// values afterwards: a store may keep them.
+	Apply(ops []Op, sync bool) error
+	// Range calls f for each pair with from ≤ key < to, in order, until f returns
+	// an error, which it returns. A nil to means no end. It sees whole batches
+	// only. Key and value are valid during the call, and are not to be changed.
+	Range(from, to []byte, f func(key, value []byte) error) error
+	// Close releases everything. It is called once, after all other calls.
+	Close() error
+}
+
+// Copied is a Store that knows whether it is a copy of another store or of its own earlier state. A
+// copy may lack writes that its node has acknowledged. The goroutine that calls Apply also calls
+// these two methods.
+type Copied interface {
+	Store
+	// Copied reports whether the store is a copy. It stays true across restarts until Adopt.
+	Copied() bool
+	// Adopt makes the copy an original, durably.
+	Adopt() error
+}
+
+// Volatile is a Store that ends with its node: nobody opens it again. What only a restarted
+// node would read is not written to it.
+type Volatile interface {
+	Store
+	// Volatile is a marker method and does nothing.
+	Volatile()
+}
+
+// SpaceReporter is a Store that reports its used and free space.
+type SpaceReporter interface {
+	Store
+	// Space is called at any time, by any goroutine.
+	Space() (Space, error)
+}
+
+// ReverseRanger is a Store that can also iterate in descending key order.
+type ReverseRanger interface {
+	Store
+	// RangeBack is Range with the last key first.
+	RangeBack(from, to []byte, f func(key, value []byte) error) error
+}
+
+// RangeBack is Range with the last key first. Unless s is a [ReverseRanger], it reads the range
+// twice: once whole, and then in parts.
+func RangeBack(s Store, from, to []byte, f func(key, value []byte) error) error {
+	if r, ok := s.(ReverseRanger); ok {
+		return r.RangeBack(from, to, f)
+	}
+	const part = 1 << 18 // bytes that are remembered at a time, and one pair more
+	var parts [][]byte   // the first key of each
+	size := part
+	err := s.Range(from, to, func(key, value []byte) error {
+		if size >= part {
+			parts, size = append(parts, bytes.Clone(key)), 0
+		}
+		size += len(key) + len(value)
+		return nil
+	})
+	for _, first := range slices.Backward(parts) {
+		if err != nil {
+			return err
+		}
+		var pairs []Op
+		err = s.Range(first, to, func(key, value []byte) error {
+			pairs = append(pairs, Put(bytes.Clone(key), bytes.Clone(value)))
+			return nil
+		})
+		for i := len(pairs) - 1; i >= 0 && err == nil; i-- {
+			err = f(pairs[i].Key, pairs[i].Value)
+		}
+		to = first
+	}
+	return err
+}
+
+// Space is a store's used and free space in bytes. Free may count what other programs on the same
+// disk can take first.
+type Space struct {
+	Used, Free int64
+	// Fragmented is unused space that Free leaves out, because large values may not fit into it.
+	Fragmented int64
+}
+
+// Op is one change; see [Put], [Delete] and [DeleteRange].
+type Op struct {
+	Key   []byte
+	Value []byte
+	// To, if not nil, makes the Op delete all keys from Key on and below To.
+	To []byte
+}
+
+// Put sets a key. A nil value is stored as an empty one.
+func Put(key, value []byte) Op { return Op{Key: key, Value: value} }
+
+// Delete deletes a key, if it is there.
+func Delete(key []byte) Op { return DeleteRange(key, append(append([]byte(nil), key...), 0)) }
+
+// DeleteRange deletes all keys from ≤ key < to. A nil or empty to means no end.
+func DeleteRange(from, to []byte) Op {
+	if to == nil {
+		to = []byte{}
+	}
+	return Op{Key: from, To: to}
+}
+
+var (
+	// ErrFull is matched by an error of Apply if there is no room for the batch.
+	ErrFull = errors.New("store: no room")
+	// ErrLocked is matched by an error of whoever opens a store that another
+	// process has open.
+	ErrLocked = errors.New("store: in use by another process")
+)
