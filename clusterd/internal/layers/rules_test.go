@@ -65,6 +65,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/harness"},
 		{Dir: "clusterd/internal/inbox"},
 		{Dir: "clusterd/internal/storeformat", Imports: []string{"clusterd/store"}},
+		{Dir: "clusterd/internal/storewriter", Imports: []string{"clusterd/internal/inbox", "clusterd/store"}},
 		{Dir: "clusterd/internal/pqueue", Pure: true},
 		{Dir: "clusterd/internal/rtt", Pure: true},
 		{Dir: "clusterd/internal/race"},
