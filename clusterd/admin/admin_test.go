@@ -530,7 +530,7 @@ func TestDisksOfTheRing(t *testing.T) {
 func TestFullDisksOfTheRingAndOfReplicatedData(t *testing.T) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{
-			ring.Host(ring.Config{Copies: 1, Store: &store.Memory{Limit: 200 << 10}}),
+			ring.Host(ring.Config{Replicas: 1, Store: &store.Memory{Limit: 200 << 10}}),
 			replicated.Host(replicated.StoredIn(&store.Memory{Limit: 500})),
 		}}
 	}, func(k *clustertest.Kit) {
@@ -572,7 +572,7 @@ func lack(k *clustertest.Kit, missing int) func() bool {
 func TestDurableEntities(t *testing.T) {
 	kind := accounts
 	clustertest.Run(t, 1, func(int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 4, Replicas: 1}, kind), ring.Host(ring.Config{Copies: 1}), replicated.Host()}}
+		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 4, Replicas: 1}, kind), ring.Host(ring.Config{Replicas: 1}), replicated.Host()}}
 	}, func(k *clustertest.Kit) {
 		h, err := New(k.Node(1), Config{})
 		if err != nil {

@@ -231,7 +231,7 @@ func TestStatusWithoutAnyDataNode(t *testing.T) {
 		if i == 3 {
 			cfg.Services = []clusterd.Service{
 				durable.Host(durable.Config{Shards: 8, Replicas: 1, Store: &entities}, accounts),
-				ring.Host(ring.Config{Copies: 1, Store: &tables}),
+				ring.Host(ring.Config{Replicas: 1, Store: &tables}),
 			}
 		}
 		return cfg

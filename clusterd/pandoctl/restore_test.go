@@ -31,7 +31,7 @@ func database(t *testing.T, dir string, f func(c *terminal)) {
 	}
 	runAdmins(t, 2, func(i int) clusterd.Config {
 		return clusterd.Config{Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{
-			ring.Host(ring.Config{Copies: 1, Expect: 2, Store: open("rows", i)}), replicated.Host(replicated.StoredIn(open("schema", i))),
+			ring.Host(ring.Config{Replicas: 1, Expect: 2, Store: open("rows", i)}), replicated.Host(replicated.StoredIn(open("schema", i))),
 		}}
 	}, func(i int) admin.Config { return admin.Config{Stores: stores[i]} }, f)
 }

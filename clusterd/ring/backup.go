@@ -99,7 +99,7 @@ func progressMeter(progress func(done, all int), walk, walks int) (reached func(
 
 // Restore fills empty stores with the newest value of each key, or returns [ErrRangesLost]. Each store
 // is for one node, at any address; further nodes join with empty ones. With more stores than
-// Config.Copies, each gets a part of the data; otherwise each gets all. The new ring has its own id, so
+// Config.Replicas, each gets a part of the data; otherwise each gets all. The new ring has its own id, so
 // it never mixes with the old one.
 //
 // The stores must be on their final disks: a copy gets [ErrCopiedStore]. It cannot tell whether another

@@ -28,7 +28,7 @@ const (
 // majority of the copies. The changes of one key on one node take turns, so f should be quick and must
 // not change that key itself.
 //
-// The options are [Part] and [Expire]. Do not also write the key with Put or Delete. To read its newest
+// The options are [Part] and [TTL]. Do not also write the key with Put or Delete. To read its newest
 // value, use Change with [Keep]. The errors are those of Put, but a retry after [ErrUnknownOutcome] may
 // apply f twice. If the retry succeeds, even with Keep, a change that it has not seen never takes
 // effect.
@@ -38,7 +38,7 @@ func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok b
 		return err
 	}
 	if req.Stamped || req.Level != replica.Quorum || t.table.merge != nil {
-		return errors.New("ring: Change takes no level and no Stamp, and its table merges nothing")
+		return errors.New("ring: Change takes no level and no Timestamp, and its table merges nothing")
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()

@@ -24,13 +24,17 @@ type Config struct {
 	Store store.Store
 	// Cache is how many bytes of recently used entries stay in memory with a Store. Zero: 64 MiB.
 	Cache int
-	// Copies is the replication factor, 1 to 7; a smaller ring has each key on all nodes. It must be
-	// the same on all nodes and never change. No zone has more than Copies/zones, rounded up; with 4 in
+	// Replicas is the replication factor, 1 to 7; a smaller ring has each key on all nodes. It must be
+	// the same on all nodes and never change. No zone has more than Replicas/zones, rounded up; with 4 in
 	// 3 zones one may have none. Replacing a store needs a majority of the copies, so with 1 or 2 a
 	// missing store must come back. Zero: 3.
+	Replicas int
+	// Copies is the former name of Replicas. If both are set, they must be equal. Zero: Replicas.
+	//
+	// Deprecated: Use Replicas.
 	Copies int
 	// Expect is how many nodes there must be before a new ring is formed. Until then they are not
-	// healthy, so a roll that adds the ring must not wait for the first ones. Zero: Copies.
+	// healthy, so a roll that adds the ring must not wait for the first ones. Zero: Replicas.
 	Expect int
 	// Rebuild is how long a node may be gone before its copies are rebuilt on other nodes. The wait
 	// ends early if a second node leaves. It should exceed the time between the first and the last
@@ -47,11 +51,7 @@ type installer struct{ cfg Config }
 
 // Install is called by clusterd.Start.
 func (in installer) Install(n *clusterd.Node) error {
-	cfg := in.cfg
-	cfg.Copies = cmp.Or(cfg.Copies, 3)
-	cfg.Expect = cmp.Or(cfg.Expect, cfg.Copies)
-	cfg.Cache = cmp.Or(cfg.Cache, 64<<20)
-	cfg.Rebuild = cmp.Or(cfg.Rebuild, 15*time.Second)
+	cfg := in.cfg.withDefaults()
 	if err := cfg.validate(); err != nil {
 		return err
 	}
@@ -61,15 +61,30 @@ func (in installer) Install(n *clusterd.Node) error {
 	}
 	return errors.Join(
 		s.reportIdentity(),
-		s.Node.Compare("ring.copies", strconv.Itoa(cfg.Copies)),
+		s.Node.Compare("ring.copies", strconv.Itoa(cfg.Replicas)),
 		s.Attach(s, s.store, func() proto.Message { return &ringpb.Packet{} }),
 	)
 }
 
+func (c Config) withDefaults() Config {
+	c.Replicas = cmp.Or(c.Replicas, c.Copies, 3)
+	c.Expect = cmp.Or(c.Expect, c.Replicas)
+	c.Cache = cmp.Or(c.Cache, 64<<20)
+	c.Rebuild = cmp.Or(c.Rebuild, 15*time.Second)
+	return c
+}
+
 func (c Config) validate() error {
 	var faults []error
-	if c.Copies < 1 || c.Copies > 7 {
-		faults = append(faults, fmt.Errorf("ring: Copies %d: want 1 to 7", c.Copies))
+	if c.Replicas < 1 || c.Replicas > 7 {
+		field := "Replicas"
+		if c.Copies == c.Replicas {
+			field = "Copies"
+		}
+		faults = append(faults, fmt.Errorf("ring: %s %d: want 1 to 7", field, c.Replicas))
+	}
+	if c.Copies != 0 && c.Copies != c.Replicas {
+		faults = append(faults, fmt.Errorf("ring: Replicas %d and Copies %d differ: set only Replicas", c.Replicas, c.Copies))
 	}
 	if c.Expect < 1 {
 		faults = append(faults, fmt.Errorf("ring: Expect %d: want at least 1", c.Expect))

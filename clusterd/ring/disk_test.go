@@ -247,7 +247,7 @@ func TestDiskOutOfLeader(t *testing.T) {
 			}
 			return nil
 		}}
-		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Store: s, Copies: 5})}}
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Store: s, Replicas: 5})}}
 	}
 	run(t, 6, config, func(k kit) {
 		k.put(1, "a", "1")

@@ -109,7 +109,7 @@ func TestFullDisksTakeChangesThatDoNotGrow(t *testing.T) {
 // TestFullDisksAndExpiry: values that expire make room without anybody's help.
 func TestFullDisksAndExpiry(t *testing.T) {
 	run(t, 3, smallDisks(2, 2, 2), func(k kit) {
-		k.fillDisks(ring.Expire(5 * time.Second))
+		k.fillDisks(ring.TTL(5 * time.Second))
 		time.Sleep(35 * time.Second)
 		k.put(3, "again", filler, ring.All)
 	})
@@ -231,7 +231,7 @@ func TestFullFile(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Store: s, Copies: 1})}}
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Store: s, Replicas: 1})}}
 	}, func(k kit) {
 		k.deleteKeys(0, k.fillDisks()/5)
 		k.put(1, "again", filler)

@@ -103,7 +103,7 @@ func TestRemoveTwoAtOnce(t *testing.T) {
 func TestLeaveWithoutAQuorum(t *testing.T) {
 	stores := newStores(3)
 	run(t, 3, func(i int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Copies: 2, Expect: 3, Store: stores[i-1]})}}
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 2, Expect: 3, Store: stores[i-1]})}}
 	}, func(k kit) {
 		time.Sleep(5 * time.Second)
 		k.closeAll(3)
@@ -164,7 +164,7 @@ func TestLeaveWhileCopiesAreTooFew(t *testing.T) {
 // and does not wait behind the moves for nodes that have just joined.
 func TestLeaveGoesBeforeJoins(t *testing.T) {
 	config := func(int) clusterd.Config {
-		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Copies: 5, Expect: 3})}}
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 5, Expect: 3})}}
 	}
 	run(t, 3, config, func(k kit) {
 		time.Sleep(2 * time.Second)
@@ -182,7 +182,7 @@ func TestLeaveGoesBeforeJoins(t *testing.T) {
 func TestMajoritiesGoBeforeJoins(t *testing.T) {
 	stores := newStores(7)
 	config := func(i int) clusterd.Config {
-		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Copies: 5, Expect: 3, Store: stores[i-1]})}}
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 5, Expect: 3, Store: stores[i-1]})}}
 	}
 	run(t, 3, config, func(k kit) {
 		time.Sleep(2 * time.Second)

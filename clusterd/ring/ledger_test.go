@@ -65,7 +65,7 @@ func (l *ledger) draw() (key string, v version, opts []ring.WriteOption) {
 		v.value = ""
 	case 1:
 		d := time.Duration(1 + l.rnd.Int64N(int64(longestLife)))
-		v.until, opts = time.Now().Add(d), append(opts, ring.Expire(d))
+		v.until, opts = time.Now().Add(d), append(opts, ring.TTL(d))
 		if old := l.keys[key][0]; l.merges && old.value != "" && (old.until.IsZero() || old.until.After(v.until)) {
 			v.until = old.until // merged values stay until all have expired
 		}
@@ -81,7 +81,7 @@ func (l *ledger) write(ctx context.Context, n *clusterd.Node, level ring.Level, 
 	before := len(l.keys)
 	key, v, opts := l.draw()
 	if len(l.keys) > before && !l.merges && l.rnd.IntN(4) == 0 { // a new key has nothing newer
-		opts = append(opts, ring.Stamp(time.Now().AddDate(-1, 0, 0)))
+		opts = append(opts, ring.Timestamp(time.Now().AddDate(-1, 0, 0)))
 	}
 	var err error
 	if opts = append(opts, level); v.value == "" {

@@ -28,7 +28,7 @@ const (
 	EachQuorum  = Level(replica.EachQuorum) // more than half of those in each zone
 )
 
-// WriteOption changes a Put or Delete: a [Level], [Part], [Expire] or [Stamp].
+// WriteOption changes a Put or Delete: a [Level], [Part], [TTL] or [Timestamp].
 type WriteOption interface{ write(*options) }
 
 // ReadOption changes a Get: a [Level] or [Part].
@@ -59,10 +59,20 @@ type writeOption func(*options)
 
 func (set writeOption) write(o *options) { set(o) }
 
-// Expire sets a value's time to live; d <= 0 means forever. It is as exact as the nodes' clocks. A merged
+// TTL sets a value's time to live; d <= 0 means forever. It is as exact as the nodes' clocks. A merged
 // write lasts at least as long as the values that it has read; concurrent ones expire each by itself.
-func Expire(d time.Duration) WriteOption { return writeOption(func(o *options) { o.expire = d }) }
+func TTL(d time.Duration) WriteOption { return writeOption(func(o *options) { o.expire = d }) }
 
-// Stamp sets a write's timestamp, between the years 1700 and 2200. The ring never raises it, so the
+// Timestamp sets a write's timestamp, between the years 1700 and 2200. The ring never raises it, so the
 // write may lose to an existing value. A table with [Merge] refuses it.
-func Stamp(t time.Time) WriteOption { return writeOption(func(o *options) { o.stamp = &t }) }
+func Timestamp(t time.Time) WriteOption { return writeOption(func(o *options) { o.stamp = &t }) }
+
+// Expire is the former name of [TTL].
+//
+// Deprecated: Use [TTL].
+func Expire(d time.Duration) WriteOption { return TTL(d) }
+
+// Stamp is the former name of [Timestamp].
+//
+// Deprecated: Use [Timestamp].
+func Stamp(t time.Time) WriteOption { return Timestamp(t) }

@@ -59,7 +59,7 @@ func TestYield(t *testing.T) {
 		goes := 4 - stays
 		config := func(i int) clusterd.Config {
 			seeds := [][]int{{1}, {1}, {3}, {3}, {goes, goes + 1, stays}, {stays}}[i-1]
-			cfg := clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Copies: 2})}}
+			cfg := clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 2})}}
 			for _, seed := range seeds {
 				cfg.Seeds = append(cfg.Seeds, fmt.Sprintf("n%d:1", seed))
 			}
@@ -304,7 +304,7 @@ func TestSecondYield(t *testing.T) {
 // is the first one that a joiner gets. No node that yields goes on with its ring for that, and has to leave.
 func TestYieldToARingNewerThanItsView(t *testing.T) {
 	config := func(i int) clusterd.Config {
-		cfg := clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Copies: 2})}}
+		cfg := clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 2})}}
 		for _, seed := range [][]int{{1}, {1}, {3}, {3}, {3, 4, 1}}[i-1] {
 			cfg.Seeds = append(cfg.Seeds, fmt.Sprintf("n%d:1", seed))
 		}

@@ -85,7 +85,7 @@ func TestTable(t *testing.T) {
 			k.T.Fatal(err)
 		}
 		k.get(1, "k0", "")
-		k.put(1, "short", "lived", ring.Expire(time.Minute))
+		k.put(1, "short", "lived", ring.TTL(time.Minute))
 		k.get(2, "short", "lived")
 		time.Sleep(time.Minute)
 		k.get(2, "short", "")
@@ -293,7 +293,7 @@ func TestRemoveTwo(t *testing.T) {
 // TestBadInput: what cannot be done is said at once.
 func TestBadInput(t *testing.T) {
 	run(t, 1, func(int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Copies: 1})}}
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 1})}}
 	}, func(k kit) {
 		k.put(1, "a", "1")
 		at, ctx := words.At(k.Node(1)), k.T.Context()

@@ -22,7 +22,7 @@ type Row[M proto.Message] struct {
 	Key       string
 	Value     M
 	Partition string    // "" = the key is in none
-	Written   time.Time // by the clock of the node that wrote it, or by [Stamp]
+	Written   time.Time // by the clock of the node that wrote it, or by [Timestamp]
 	Expires   time.Time // zero = never
 	pos       string
 }

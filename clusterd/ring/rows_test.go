@@ -121,7 +121,7 @@ func TestPages(t *testing.T) {
 // on from, too.
 func TestLargeRows(t *testing.T) {
 	run(t, 1, func(int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Copies: 1})}}
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 1})}}
 	}, func(k kit) {
 		at, ctx := words.At(k.Node(1)), k.T.Context()
 		long := strings.Repeat("k", 1023)
@@ -158,7 +158,7 @@ func TestLargeRows(t *testing.T) {
 // written later without one wins.
 func TestStamp(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
-		at := func(second int64) ring.WriteOption { return ring.Stamp(time.Unix(second, 0)) }
+		at := func(second int64) ring.WriteOption { return ring.Timestamp(time.Unix(second, 0)) }
 		k.put(1, "a", "new", at(2))
 		k.put(2, "a", "old", at(1))
 		k.get(3, "a", "new")
@@ -179,7 +179,7 @@ func TestStamp(t *testing.T) {
 				t.Errorf("got %v, %v, %v off: one key's stamp has changed the others'", row, err, off)
 			}
 		}
-		err := words.At(k.Node(1)).Put(k.T.Context(), "a", nil, ring.Stamp(time.Time{}))
+		err := words.At(k.Node(1)).Put(k.T.Context(), "a", nil, ring.Timestamp(time.Time{}))
 		if err == nil {
 			t.Error("a stamp of the year 1: got no error")
 		}
@@ -237,7 +237,7 @@ func TestMerge(t *testing.T) {
 // TestZones: local levels ask for the copies in the node's own zone alone.
 func TestZones(t *testing.T) {
 	config := func(i int) clusterd.Config {
-		return clusterd.Config{Zone: []string{"east", "west"}[(i-1)/2], Services: []clusterd.Service{ring.Host(ring.Config{Copies: 4})}}
+		return clusterd.Config{Zone: []string{"east", "west"}[(i-1)/2], Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 4})}}
 	}
 	run(t, 4, config, func(k kit) {
 		k.put(1, "a", "1", ring.EachQuorum)
@@ -261,7 +261,7 @@ func TestZones(t *testing.T) {
 // also if the node leaves.
 func TestAny(t *testing.T) {
 	config := func(int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Copies: 1, Rebuild: time.Hour})}}
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 1, Rebuild: time.Hour})}}
 	}
 	run(t, 2, config, func(k kit) {
 		k.Split([]int{1}, []int{2})
@@ -291,7 +291,7 @@ func TestMergeOfExpiring(t *testing.T) {
 		k.Split([]int{1, 2}, []int{3})
 		err := carts.At(k.Node(1)).Put(ctx, "ada", wrapperspb.String("stays"), ring.One)
 		time.Sleep(time.Second)
-		if err := errors.Join(err, carts.At(k.Node(3)).Put(ctx, "ada", wrapperspb.String("goes"), ring.One, ring.Expire(time.Minute))); err != nil {
+		if err := errors.Join(err, carts.At(k.Node(3)).Put(ctx, "ada", wrapperspb.String("goes"), ring.One, ring.TTL(time.Minute))); err != nil {
 			t.Fatal(err)
 		}
 		k.HealAll()
@@ -310,9 +310,9 @@ func TestMergeOfExpiring(t *testing.T) {
 // TestFarExpiry: what expires later than nanoseconds can tell stays for good.
 func TestFarExpiry(t *testing.T) {
 	run(t, 1, func(int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Copies: 1})}}
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 1})}}
 	}, func(k kit) {
-		k.put(1, "a", "stays", ring.Expire(math.MaxInt64))
+		k.put(1, "a", "stays", ring.TTL(math.MaxInt64))
 		k.get(1, "a", "stays")
 		for year, want := range map[int]bool{9999: true, 2263: true, 1: false, 1600: false} {
 			at := ring.NewTable("words", ring.Expiry(func(*wrapperspb.StringValue) time.Time {
@@ -338,7 +338,7 @@ func TestMergeAtExpiry(t *testing.T) {
 			}
 		}
 		k.put(1, "the ring", "is there", ring.All)
-		put(1, "goes", ring.All, ring.Expire(time.Minute))
+		put(1, "goes", ring.All, ring.TTL(time.Minute))
 		k.Slow(3, 1, 200*time.Millisecond)
 		k.Slow(3, 2, 200*time.Millisecond)
 		time.Sleep(time.Minute - 300*time.Millisecond)
@@ -414,7 +414,7 @@ func TestMergedPutThatMayHold(t *testing.T) {
 func TestSmallLimitBehindManyDeadRows(t *testing.T) {
 	withLatency(t, time.Millisecond, func(k kit) {
 		for i := range 300 {
-			k.put(1, fmt.Sprint(i), "x", ring.Part("q"), ring.Expire(time.Second))
+			k.put(1, fmt.Sprint(i), "x", ring.Part("q"), ring.TTL(time.Second))
 		}
 		k.put(1, "last", "x", ring.Part("q"))
 		time.Sleep(2 * time.Second)
@@ -452,7 +452,7 @@ func TestMergeAfterAFutureStamp(t *testing.T) {
 			}
 		}
 		k.atOnce(1, func(int) error {
-			return plain.Put(ctx, "k", wrapperspb.String("old"), ring.Stamp(time.Now().AddDate(1, 0, 0)))
+			return plain.Put(ctx, "k", wrapperspb.String("old"), ring.Timestamp(time.Now().AddDate(1, 0, 0)))
 		})
 		for _, items := range []string{"0 1 2 old", "0 1 2"} { // after a value, then after a deletion
 			k.atOnce(3, func(i int) error { return carts.At(k.Node(i+1)).Put(ctx, "k", wrapperspb.String(fmt.Sprint(i))) })
@@ -462,7 +462,7 @@ func TestMergeAfterAFutureStamp(t *testing.T) {
 		}
 		k.put(2, "other", "1")
 		time.Sleep(time.Second)
-		k.put(2, "other", "2", ring.Stamp(time.Now()))
+		k.put(2, "other", "2", ring.Timestamp(time.Now()))
 		k.get(1, "other", "2")
 	})
 }

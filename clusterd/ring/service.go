@@ -76,7 +76,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 	s.disk = newDisk(cfg.Store, s.Log, s.Quit, s.restartLoop)
 	s.status.Store(&Status{})
 	conf := replica.Config{
-		Self: replica.MemoryStoreName(n.System().Address(), newStoreName()), Copies: cfg.Copies, Expect: cfg.Expect, ReplaceAfter: cfg.Rebuild,
+		Self: replica.MemoryStoreName(n.System().Address(), newStoreName()), Copies: cfg.Replicas, Expect: cfg.Expect, ReplaceAfter: cfg.Rebuild,
 		GCGrace: cfg.keep, Cache: cfg.Cache, Rand: newRand(),
 	}
 	if cfg.Store != nil {

@@ -80,7 +80,7 @@ func (s *shape) config(i int) clusterd.Config {
 	if _, ok := s.roles[i]; !ok {
 		s.roles[i] = s.draw(i)
 	}
-	r, cfg := s.roles[i], ring.WithGCGrace(ring.Config{Copies: s.copies, Expect: 3, Rebuild: rebuildAfter}, s.keep)
+	r, cfg := s.roles[i], ring.WithGCGrace(ring.Config{Replicas: s.copies, Expect: 3, Rebuild: rebuildAfter}, s.keep)
 	timing := engine.Fast()
 	if r.guest {
 		return clusterd.Config{Timing: timing, Zone: r.zone}

@@ -33,7 +33,7 @@ func TestSystemManyKeys(t *testing.T) {
 		}
 		node, err := clusterd.Start(t.Context(), clusterd.Config{
 			Name: "size", Listen: "127.0.0.1:0", FoundAlone: true,
-			Services: []clusterd.Service{ring.Host(ring.Config{Store: data, Copies: 1, Cache: 16 << 20})},
+			Services: []clusterd.Service{ring.Host(ring.Config{Store: data, Replicas: 1, Cache: 16 << 20})},
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -24,7 +24,7 @@ type Status struct {
 	// Missing counts copies, on any node, that are being filled or have yet to be assigned. Exactly one
 	// node reports each, so the sum covers the whole ring.
 	Missing int `json:"missing,omitempty"`
-	// NodesMissing is how many nodes the ring is short of Config.Copies. Quorum may then need all
+	// NodesMissing is how many nodes the ring is short of Config.Replicas. Quorum may then need all
 	// nodes. Every node reports the same number.
 	NodesMissing int `json:"nodes_missing,omitempty"`
 	// NoQuorum is how many ranges have lost most of their copies, so that Quorum fails for their
@@ -76,7 +76,7 @@ func (s *service) publishStatus() {
 		m, st.Waiting = replica.Status{}, "the ring of this node was given up for that of the cluster: start the node again; if it has a store, keep that, since this cluster has none of its data, and use a new one"
 	} else if id := s.machine.ID(); id != 0 {
 		st.ID = strconv.FormatUint(id, 16)
-		st.NodesMissing, st.NoQuorum = max(s.cfg.Copies-m.Stores, 0), m.NoQuorum
+		st.NodesMissing, st.NoQuorum = max(s.cfg.Replicas-m.Stores, 0), m.NoQuorum
 	} else if s.view.Number > 0 && m.Stores < s.cfg.Expect {
 		st.Waiting = fmt.Sprintf("there are %d of the %d nodes that form a new ring: start the others", m.Stores, s.cfg.Expect)
 	}

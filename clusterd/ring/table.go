@@ -37,7 +37,7 @@ func Merge[M proto.Message](f func(a, b M) M) TableOption[M] {
 	return func(t *Table[M]) { t.merge = f }
 }
 
-// Expiry derives the expiry time from each value, and overrides [Expire]. f returns zero for never. In
+// Expiry derives the expiry time from each value, and overrides [TTL]. f returns zero for never. In
 // a merging table it gets the merged value, and concurrent values expire only as that does. So an
 // expired value keeps hiding those that it has overwritten. f must be the same on all nodes.
 func Expiry[M proto.Message](f func(value M) time.Time) TableOption[M] {
@@ -132,7 +132,7 @@ func (t TableAt[M]) request(key string, opts []WriteOption) (replica.Request, er
 	req := replica.Request{Level: replica.Level(o.level), Write: e}
 	if o.stamp != nil {
 		if y := o.stamp.Year(); y < 1700 || y > 2200 || t.table.merge != nil {
-			return req, fmt.Errorf("ring: Stamp(%v): the years are 1700 to 2200, and a table that merges has no stamps", *o.stamp)
+			return req, fmt.Errorf("ring: Timestamp(%v): the years are 1700 to 2200, and a table that merges has no stamps", *o.stamp)
 		}
 		e.Time, req.Stamped = o.stamp.UnixNano(), true
 	}

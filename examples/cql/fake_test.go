@@ -66,7 +66,7 @@ func runConfigured(t *testing.T, n int, change func(i int, cfg *clusterd.Config)
 	config := func(i int) clusterd.Config {
 		cfg := clusterd.Config{
 			Meta:     map[string]string{metaID: fmt.Sprintf("00000000-0000-4000-8000-%012d", i), metaClients: fmt.Sprintf("10.0.0.%d:9042", i)},
-			Services: []clusterd.Service{ring.Host(ring.Config{Copies: n}), replicated.Host()},
+			Services: []clusterd.Service{ring.Host(ring.Config{Replicas: n}), replicated.Host()},
 		}
 		change(i, &cfg)
 		return cfg

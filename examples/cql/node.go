@@ -156,7 +156,7 @@ func (cfg *nodeConfig) start(ctx context.Context, clients net.Addr) (*clusterd.N
 // on disk.
 func openStorage(cfg *nodeConfig) (id string, services []clusterd.Service, err error) {
 	if cfg.dir == "" {
-		return uuidText([16]byte(randomUUID())), []clusterd.Service{ring.Host(ring.Config{Copies: cfg.replicas}), replicated.Host()}, nil
+		return uuidText([16]byte(randomUUID())), []clusterd.Service{ring.Host(ring.Config{Replicas: cfg.replicas}), replicated.Host()}, nil
 	}
 	if id, err = loadHostID(cfg.dir); err != nil {
 		return "", nil, err
@@ -174,7 +174,7 @@ func openStorage(cfg *nodeConfig) (id string, services []clusterd.Service, err e
 		"rows":   func() (admin.Copy, error) { return rows.Snapshot() },
 		"schema": func() (admin.Copy, error) { return schema.Snapshot() },
 	}
-	return id, []clusterd.Service{ring.Host(ring.Config{Copies: cfg.replicas, Store: rows}), replicated.Host(replicated.StoredIn(schema))}, nil
+	return id, []clusterd.Service{ring.Host(ring.Config{Replicas: cfg.replicas, Store: rows}), replicated.Host(replicated.StoredIn(schema))}, nil
 }
 
 // idFile is where a node's directory has its UUID.

@@ -83,7 +83,7 @@ func writeLegacy(ctx context.Context, to ring.TableAt[*wide.Row], m mutation, le
 	key, r := m.onlyRow()
 	options := []ring.WriteOption{level, ring.Part(m.Partition)}
 	if m.table.writesWholeRows() {
-		options = append(options, ring.Stamp(time.UnixMicro(row.Written(r))))
+		options = append(options, ring.Timestamp(time.UnixMicro(row.Written(r))))
 	}
 	// In a merged row, a deletion with USING TIMESTAMP is stored as a value, to keep its timestamp.
 	if r.Deleted != nil && len(r.Cells) == 0 && (m.table.writesWholeRows() || r.KeepUntil == 0) {

@@ -51,7 +51,7 @@ func TestReleasedData(t *testing.T) {
 	rows, schema := releasedStore(t, "rows"), releasedStore(t, "schema")
 	runConfigured(t, 1, func(_ int, cfg *clusterd.Config) {
 		time.Sleep(time.Until(time.Date(2035, 1, 1, 0, 0, 0, 0, time.UTC))) // virtual time starts before the data was written
-		cfg.Services = []clusterd.Service{ring.Host(ring.Config{Copies: 1, Store: rows}), replicated.Host(replicated.StoredIn(schema))}
+		cfg.Services = []clusterd.Service{ring.Host(ring.Config{Replicas: 1, Store: rows}), replicated.Host(replicated.StoredIn(schema))}
 	}, func(k *kit) {
 		v := k.connect(1)
 		asReleased := []string{
