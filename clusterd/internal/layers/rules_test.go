@@ -68,6 +68,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/storewriter", Imports: []string{"clusterd/internal/inbox", "clusterd/store"}},
 		{Dir: "clusterd/internal/pqueue", Pure: true},
 		{Dir: "clusterd/internal/rtt", Pure: true},
+		{Dir: "clusterd/internal/identity", Pure: true},
 		{Dir: "clusterd/internal/race"},
 		{Dir: "clusterd/internal/swarm"},
 		{Dir: "clusterd/internal/hosts", Support: true},
