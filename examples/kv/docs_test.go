@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/store"
 )
 
-// TestDocsNameTests holds that each test which examples/kv/README.md names exists.
+// TestDocsNameTests checks that the tests named in the README and the scenario table exist.
 func TestDocsNameTests(t *testing.T) {
 	tests := map[string]bool{}
 	function := regexp.MustCompile(`(?m)^func (Test[A-Za-z0-9]+)\(`)
@@ -28,7 +28,7 @@ func TestDocsNameTests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	found := regexp.MustCompile("`(Test[A-Za-z0-9]+)`").FindAllStringSubmatch(page(t), -1)
+	found := regexp.MustCompile("`(Test[A-Za-z0-9]+)`").FindAllStringSubmatch(page(t, "README.md")+page(t, "testdata/scenarios.md"), -1)
 	if len(found) < 20 {
 		t.Errorf("the page names %d tests only", len(found))
 	}
@@ -42,7 +42,7 @@ func TestDocsNameTests(t *testing.T) {
 // TestDocsNameCommands holds that the page has every command that is served.
 func TestDocsNameCommands(t *testing.T) {
 	words := map[string]bool{}
-	for _, w := range regexp.MustCompile(`[A-Z]+`).FindAllString(page(t), -1) {
+	for _, w := range regexp.MustCompile(`[A-Z]+`).FindAllString(page(t, "README.md"), -1) {
 		words[w] = true
 	}
 	for _, c := range store.Commands() {
@@ -57,9 +57,9 @@ func TestDocsNameCommands(t *testing.T) {
 	}
 }
 
-func page(t *testing.T) string {
+func page(t *testing.T, path string) string {
 	t.Helper()
-	text, err := os.ReadFile("README.md")
+	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
