@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// TestScenarioTable finds each test that clusterd/sharding/internal/placement/protocol.md names.
+// TestScenarioTable finds each test that testdata/scenarios.md names.
 func TestScenarioTable(t *testing.T) {
-	page, err := os.ReadFile("internal/placement/protocol.md")
+	page, err := os.ReadFile("testdata/scenarios.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 )
 
+// scenarioTables is the file that maps Akka's acceptance specs to tests.
+const scenarioTables = "testdata/scenarios.md"
+
 // akkaRows reads a table of a page: by row, what shows it.
 func akkaRows(t *testing.T, file, section string) map[string]string {
 	t.Helper()
@@ -37,7 +40,7 @@ func akkaRows(t *testing.T, file, section string) map[string]string {
 // TestAkkaTable holds that every row of the table names a script or test that
 // exists, or says why there is none.
 func TestAkkaTable(t *testing.T) {
-	rows := akkaRows(t, "../engine/protocol.md", "Akka's scenarios")
+	rows := akkaRows(t, scenarioTables, "Akka's scenarios")
 	for i := 1; i <= 54; i++ {
 		checkRow(t, fmt.Sprint(i), rows)
 	}
@@ -51,7 +54,7 @@ func TestAkkaTable(t *testing.T) {
 
 // TestAkkaTableOfNodes is the same for what running nodes show.
 func TestAkkaTableOfNodes(t *testing.T) {
-	rows := akkaRows(t, "partitions.md", "Akka's scenarios on running nodes")
+	rows := akkaRows(t, scenarioTables, "Akka's scenarios on running nodes")
 	want := []string{"5", "13", "15", "18", "36", "37", "56", "64", "65"}
 	for i := 47; i <= 54; i++ {
 		want = append(want, fmt.Sprint(i))

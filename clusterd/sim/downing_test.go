@@ -9,15 +9,15 @@ import (
 )
 
 // TestAkkaDowningTable holds that the table of Akka's downing scenarios in
-// clusterd/sim/partitions.md has its rows and names scripts and tests that exist.
+// testdata/scenarios.md has its rows and names scripts and tests that exist.
 func TestAkkaDowningTable(t *testing.T) {
-	page, err := os.ReadFile("partitions.md")
+	page, err := os.ReadFile(scenarioTables)
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, text, found := strings.Cut(string(page), "\n## Akka's downing scenarios in the simulator\n")
 	if !found {
-		t.Fatal("clusterd/sim/partitions.md has no section on Akka's downing scenarios")
+		t.Fatal("testdata/scenarios.md has no section on Akka's downing scenarios")
 	}
 	rows := map[string]string{}
 	for _, m := range regexp.MustCompile(`(?m)^\| (\d\d) \| [^|]+ \| ([^|]+) \|$`).FindAllStringSubmatch(text, -1) {
