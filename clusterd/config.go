@@ -105,7 +105,7 @@ type Config struct {
 	// ReportIslands only reports a separate cluster of the same name, by SeparateClusterDetected; an
 	// operator then decides by Node.Yield. By default the younger cluster dissolves once a majority of
 	// it has reached the other. Its nodes join that one and lose what they had in memory. Clusters
-	// that keep different data are always only reported: see Node.KeepsData.
+	// that keep different data are always only reported: see ServiceHandle.KeepsData.
 	ReportIslands bool
 	// Downing decides which side of a partition survives. Nil is downing.KeepMajority. A node with
 	// another strategy than its cluster is refused. A strategy with a member limit, such as

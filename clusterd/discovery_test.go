@@ -417,8 +417,8 @@ func TestYieldToAClusterThatIsGone(t *testing.T) {
 					t.Fatal(err)
 				}
 				time.Sleep(time.Minute)
-				if n.self() != before || n.DataGivenUp() {
-					t.Errorf("%v is %v, data given up: %t; want it as it was", before, n.self(), n.DataGivenUp())
+				if n.self() != before || n.ServiceHandle().DataGivenUp() {
+					t.Errorf("%v is %v, data given up: %t; want it as it was", before, n.self(), n.ServiceHandle().DataGivenUp())
 				}
 				if want := "and else goes on as it is"; !strings.Contains(log.String(), want) {
 					t.Errorf("the log does not say %q", want)

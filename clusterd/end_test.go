@@ -102,8 +102,8 @@ type stopper struct {
 	stopped bool // in time; to be read once the node has ended
 }
 
-func (s *stopper) Install(n *Node) error { s.node = n; return n.Attach(s.name, s) }
-func (s *stopper) Leaving()              { s.node.Drained(s.name) }
+func (s *stopper) Install(n *Node) error { s.node = n; return n.ServiceHandle().Attach(s.name, s) }
+func (s *stopper) Leaving()              { s.node.ServiceHandle().Drained(s.name) }
 func (s *stopper) Stop(ctx context.Context) {
 	select {
 	case <-time.After(s.takes):

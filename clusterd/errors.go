@@ -3,6 +3,8 @@ package clusterd
 import (
 	"errors"
 	"fmt"
+
+	"github.com/pando-go/pando/clusterd/internal/sentinel"
 )
 
 var (
@@ -17,6 +19,19 @@ var (
 	ErrInterrupted = errors.New("clusterd: stopped at once by a second signal")
 	// ErrNotMember is returned by commands that only a member can carry out.
 	ErrNotMember = errors.New("clusterd: this node is not a member of a cluster")
+)
+
+// Conditions that several data services share. The corresponding error of each service matches these
+// with [errors.Is], so code that uses more than one service needs only one check. The errors of two
+// different services do not match each other.
+var (
+	// ErrUnknownOutcome means that a write may or may not have taken effect, and may still take
+	// effect later. Retry it only if it is idempotent. It is matched by durable.ErrUnknownOutcome and
+	// ring.ErrUnknownOutcome.
+	ErrUnknownOutcome = sentinel.ErrUnknownOutcome
+	// ErrDiskFull means that an operation was refused for lack of disk space. It is matched by
+	// durable.ErrDiskFull, ring.ErrDiskFull and store.ErrFull.
+	ErrDiskFull = sentinel.ErrDiskFull
 )
 
 // RefusedError reports why a cluster does not admit this node. Ready returns it when its context

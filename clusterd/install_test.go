@@ -61,7 +61,7 @@ func TestFailedStartEndsWhoWaits(t *testing.T) {
 func TestAttachNeedsAService(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		cfg := c.config("a:1")
-		cfg.Services = []Service{installer(func(n *Node) error { return n.Attach("none", nil) })}
+		cfg.Services = []Service{installer(func(n *Node) error { return n.ServiceHandle().Attach("none", nil) })}
 		n, err := Start(t.Context(), cfg)
 		if err == nil {
 			time.Sleep(time.Second)

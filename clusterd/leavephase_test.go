@@ -185,7 +185,7 @@ func TestLongHandOff(t *testing.T) {
 		cfg.LeaveTimeout = 10 * cfg.Timing.Leave
 		n := c.start(cfg)
 		c.ready(n)
-		time.AfterFunc(5*cfg.Timing.Leave, func() { n.Drained("probe") })
+		time.AfterFunc(5*cfg.Timing.Leave, func() { n.ServiceHandle().Drained("probe") })
 		first, cancel := context.WithCancel(t.Context())
 		cancel()
 		if err := n.run(first, nil); err != nil {

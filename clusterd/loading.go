@@ -11,7 +11,7 @@ import (
 // after its start or a removal. Meanwhile it runs no entities. If copying makes no progress for a
 // minute, the node logs an error and stops waiting. Loading is always false on a node without these
 // services, and if n is nil. Any goroutine.
-func (n *Node) Loading() bool { return n != nil && n.loading.Load() }
+func (h ServiceHandle) Loading() bool { return h.node != nil && h.node.loading.Load() }
 
 // beginLoading makes a new incarnation wait for its services' data.
 func (n *Node) beginLoading() { n.loading.Store(n.anyServiceLoading()) }
@@ -26,7 +26,7 @@ func (n *Node) anyServiceLoading() bool {
 // checkReady ends the loading once all services have their data, and releases the callers of Ready.
 // Called by the loop.
 func (n *Node) checkReady(now time.Time) {
-	if n.Loading() && !n.anyServiceLoading() {
+	if n.loading.Load() && !n.anyServiceLoading() {
 		n.loading.Store(false)
 		for _, a := range n.attached {
 			a.tickAt = now
@@ -37,7 +37,7 @@ func (n *Node) checkReady(now time.Time) {
 	}
 	// Below MinMembers the services get no view, so they cannot load. The caller of Ready may be the
 	// program that starts the missing members.
-	if !n.Loading() || !n.core.Snapshot().Open {
+	if !n.loading.Load() || !n.core.Snapshot().Open {
 		close(n.ready)
 	}
 }

@@ -231,7 +231,7 @@ func (n *Node) send(p *core.Packet) {
 		n.log.Error("control packet cannot be encoded", "to", p.To, "error", err)
 		return
 	}
-	n.Post(p.To, memberService, payload)
+	n.ServiceHandle().Post(p.To, memberService, payload)
 	if cap(payload) <= maxEncodeBuf {
 		n.encodeBuf = payload
 	}

@@ -344,7 +344,7 @@ func newRand() *rand.Rand {
 }
 
 // Ready waits until this node is Up and has the cluster's replicated data and
-// subscriptions (see [Node.Loading]); after a removal, until that holds again.
+// subscriptions (see [ServiceHandle.Loading]); after a removal, until that holds again.
 // A cluster below Config.MinMembers shares no data yet, so there it only waits
 // until the node is Up.
 //
@@ -365,7 +365,7 @@ func (n *Node) Ready(ctx context.Context) error {
 		return n.stoppedErr()
 	case isClosed(ready):
 		return nil
-	case n.Loading() && n.Self().Status == member.Up:
+	case n.loading.Load() && n.Self().Status == member.Up:
 		return &WaitingError{For: "this node is Up, and is copying replicated data and subscriptions", Cause: context.Cause(ctx)}
 	}
 	return n.whyNotUp(context.Cause(ctx))

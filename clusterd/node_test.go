@@ -340,10 +340,10 @@ func (p *probe) told() (views []uint64, got []string, ticks int) {
 
 func (p *probe) Install(n *Node) error {
 	p.node = n
-	if err := n.Host("thing"); err != nil {
+	if err := n.ServiceHandle().Host("thing"); err != nil {
 		return err
 	}
-	return n.Attach("probe", p)
+	return n.ServiceHandle().Attach("probe", p)
 }
 func (p *probe) ViewActive(v ViewActive) {
 	if p.node.hub.snapshot().View >= v.Number {
@@ -359,7 +359,7 @@ func (p *probe) Receive(from member.Node, payload []byte) {
 func (p *probe) SendFailed(to member.Node, _ []byte, _ error) { p.record(to.Address + " failed") }
 func (p *probe) Leaving() {
 	if !p.hold {
-		p.node.Drained("probe")
+		p.node.ServiceHandle().Drained("probe")
 	}
 }
 func (p *probe) Fenced(bool) {}
@@ -395,9 +395,9 @@ func TestServices(t *testing.T) {
 		if kinds := nodes[0].View().Members[1].Info.Kinds; !slices.Equal(kinds, []string{"thing"}) {
 			t.Errorf("kinds of b:1 = %q, want thing", kinds)
 		}
-		nodes[0].Post(nodes[1].Self().Node, "probe", []byte("hi"))
+		nodes[0].ServiceHandle().Post(nodes[1].Self().Node, "probe", []byte("hi"))
 		_, _, before := probes[1].told()
-		nodes[1].Poke("probe")
+		nodes[1].ServiceHandle().Poke("probe")
 		time.Sleep(time.Second)
 		views, got, ticks := probes[1].told()
 		if want := []string{"a:1 hi"}; !slices.Equal(got, want) {
@@ -409,7 +409,7 @@ func TestServices(t *testing.T) {
 		if ticks <= before {
 			t.Error("Poke caused no Tick")
 		}
-		if err := nodes[0].Attach("late", &probe{}); err == nil {
+		if err := nodes[0].ServiceHandle().Attach("late", &probe{}); err == nil {
 			t.Error("Attach after Start = nil, want an error")
 		}
 		if err := nodes[1].Leave(t.Context()); err != nil {

@@ -82,7 +82,7 @@ func TestRejoin(t *testing.T) {
 			}
 			former = n.self()
 		}
-		nodes[0].Post(n.self(), "probe", []byte("hi")) // a has no such service, and c does
+		nodes[0].ServiceHandle().Post(n.self(), "probe", []byte("hi")) // a has no such service, and c does
 		time.Sleep(time.Second)
 		if _, got, _ := p.told(); got[len(got)-1] != "a:1 hi" {
 			t.Errorf("after the rejoin: got %q, want a message of a:1", got)
@@ -409,7 +409,7 @@ func TestHealthInThePauseBeforeARejoin(t *testing.T) {
 // ticker is a service that wants a Tick each second.
 type ticker struct{ probe }
 
-func (s *ticker) Install(n *Node) error { s.node = n; return n.Attach("probe", s) }
+func (s *ticker) Install(n *Node) error { s.node = n; return n.ServiceHandle().Attach("probe", s) }
 func (s *ticker) Tick(now time.Time) time.Time {
 	s.probe.Tick(now)
 	return now.Add(time.Second)
@@ -479,7 +479,7 @@ type slowToStop struct {
 	stop func()
 }
 
-func (s *slowToStop) Install(n *Node) error         { s.node = n; return n.Attach("probe", s) }
+func (s *slowToStop) Install(n *Node) error         { s.node = n; return n.ServiceHandle().Attach("probe", s) }
 func (s *slowToStop) Removed(context.Context) error { s.stop(); return nil }
 
 // TestFailedSendOfAFormerIncarnation: that nobody listens at a seed is a vote for forming a cluster,
@@ -488,7 +488,7 @@ func TestFailedSendOfAFormerIncarnation(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		service, cfg := &slowToStop{}, c.config("a:1")
 		service.stop = func() {
-			service.node.Post(member.Node{Address: "b:1"}, memberService, []byte{0}) // as an invitation that is under way
+			service.node.ServiceHandle().Post(member.Node{Address: "b:1"}, memberService, []byte{0}) // as an invitation that is under way
 			time.Sleep(time.Second)
 			c.net.Cut("a:1", "b:1") // from now on, a cluster may be there
 			time.Sleep(5 * time.Second)

@@ -17,7 +17,7 @@ import (
 // Service extends a node, as sharding.Host and durable.Host do.
 type Service interface {
 	// Install is called once, before the node listens and joins. It may use
-	// the node's System, Host, Attach and Attachment; an error fails Start.
+	// the node's actor system and its [ServiceHandle]. An error makes Start fail.
 	Install(n *Node) error
 }
 
@@ -33,12 +33,12 @@ type Attached interface {
 	// SendFailed reports that a posted message probably did not arrive.
 	SendFailed(to member.Node, payload []byte, err error)
 	// Leaving asks the service to hand over what it has. It follows the
-	// ViewActive in which this node is Leaving; Node.Drained is the answer.
+	// ViewActive in which this node is Leaving; ServiceHandle.Drained is the answer.
 	Leaving()
 	// Fenced reports that the node has lost or regained its lease: hosted actors pause or resume. The
 	// call may come late, so the service must still check [Node.MayAct] before each message.
 	Fenced(fenced bool)
-	// Tick is called when the time that it last returned is due, and after Node.Poke. Returning zero
+	// Tick is called when the time that it last returned is due, and after ServiceHandle.Poke. Returning zero
 	// schedules no call. It may also be called at other times.
 	Tick(now time.Time) (next time.Time)
 	// Removed reports that the cluster has removed this incarnation. The service must stop at once
@@ -58,6 +58,18 @@ type Starting interface {
 	Waiting() string
 }
 
+// ServiceHandle is the part of a node's API that only the implementation of a [Service] needs.
+// Applications do not use it. A handle is a small value that stays valid for the life of its node,
+// even when the node rejoins its cluster.
+//
+// Methods that change what the node announces when it joins may be called only during
+// [Service.Install], and return an error afterwards.
+type ServiceHandle struct{ node *Node }
+
+// ServiceHandle returns the node's API for service authors. If n is nil, as it is for an actor that
+// is tested without a node, only Attachment and Loading may be called on the result.
+func (n *Node) ServiceHandle() ServiceHandle { return ServiceHandle{n} }
+
 // attachment is an Attached service and its place in the loop.
 type attachment struct {
 	name    string
@@ -74,7 +86,8 @@ var errStarted = errors.New("clusterd: only possible while services are being in
 
 // Host publishes in the member record that this node hosts entities of kind.
 // For services, during Install.
-func (n *Node) Host(kind string) error {
+func (h ServiceHandle) Host(kind string) error {
+	n := h.node
 	if n.started {
 		return errStarted
 	}
@@ -88,9 +101,10 @@ func (n *Node) Host(kind string) error {
 	return nil
 }
 
-// Publish adds a pair to what this node shows to all members, as Config.Meta does
+// PublishMeta adds a pair to what this node shows to all members, as Config.Meta does
 // and within its limit. For services, during Install.
-func (n *Node) Publish(key, value string) error {
+func (h ServiceHandle) PublishMeta(key, value string) error {
+	n := h.node
 	if n.started {
 		return errStarted
 	}
@@ -120,7 +134,8 @@ func (n *Node) republish() {
 // values. A node without the key, which lacks the service or runs an older release, is admitted.
 // Use it for settings on which nodes must agree so as not to lose or duplicate state. For services,
 // during Install; a key is like "durable.shards".
-func (n *Node) Compare(key, value string) error {
+func (h ServiceHandle) Compare(key, value string) error {
+	n := h.node
 	if n.started {
 		return errStarted
 	}
@@ -133,7 +148,8 @@ func (n *Node) Compare(key, value string) error {
 
 // Attach installs s under a name that its counterparts on other nodes share.
 // For services, during Install.
-func (n *Node) Attach(name string, s Attached) error {
+func (h ServiceHandle) Attach(name string, s Attached) error {
+	n := h.node
 	if n.started {
 		return errStarted
 	}
@@ -143,7 +159,7 @@ func (n *Node) Attach(name string, s Attached) error {
 	if s == nil {
 		return fmt.Errorf("clusterd: service %q is nil", name)
 	}
-	if n.Attachment(name) != nil {
+	if h.Attachment(name) != nil {
 		return fmt.Errorf("clusterd: service %q is attached twice", name)
 	}
 	n.attached = append(n.attached, &attachment{name: name, service: s})
@@ -152,11 +168,11 @@ func (n *Node) Attach(name string, s Attached) error {
 
 // Attachment returns the service attached under name, or nil. n may be nil, since a test may run an
 // actor without a node. Any goroutine after Start; the installing one before.
-func (n *Node) Attachment(name string) Attached {
-	if n == nil {
+func (h ServiceHandle) Attachment(name string) Attached {
+	if h.node == nil {
 		return nil
 	}
-	if a := n.attachment(name); a != nil {
+	if a := h.node.attachment(name); a != nil {
 		return a.service
 	}
 	return nil
@@ -173,21 +189,21 @@ func (n *Node) attachment(name string) *attachment {
 
 // Post sends a control message to the same service on another member. It never
 // blocks; what cannot arrive comes back by SendFailed. Any goroutine, but not during Install.
-func (n *Node) Post(to member.Node, service string, payload []byte) {
-	n.incarnation.Load().remote.Post(remote.Node(to), service, payload)
+func (h ServiceHandle) Post(to member.Node, service string, payload []byte) {
+	h.node.incarnation.Load().remote.Post(remote.Node(to), service, payload)
 }
 
 // Poke asks for a Tick of the service soon. Any goroutine.
-func (n *Node) Poke(service string) { n.inbox.Put(tickRequest{service}, 0) }
+func (h ServiceHandle) Poke(service string) { h.node.inbox.Put(tickRequest{service}, 0) }
 
 // Drained reports that the service has finished its hand-off. Any goroutine, after
 // Attached.Leaving.
-func (n *Node) Drained(service string) { n.inbox.Put(serviceDrained{service}, 0) }
+func (h ServiceHandle) Drained(service string) { h.node.inbox.Put(serviceDrained{service}, 0) }
 
 // RequireMessageSize returns an error if Config.Transport limits messages to fewer bytes. Services
 // call it during Install, since they would wait for ever for dropped messages.
-func (n *Node) RequireMessageSize(bytes int) error {
-	if limit := n.cfg.Transport.MaxMessage; limit != 0 && limit < bytes {
+func (h ServiceHandle) RequireMessageSize(bytes int) error {
+	if limit := h.node.cfg.Transport.MaxMessage; limit != 0 && limit < bytes {
 		return fmt.Errorf("the transport's MaxMessage is %d, want at least %d", limit, bytes)
 	}
 	return nil

@@ -17,8 +17,8 @@ import (
 //
 // A service calls it during Install if it finds data, so that the node knows before it joins.
 // Otherwise it calls it from any goroutine once it has data. service and id are 1 to 64 letters,
-// digits, '-', '_' or '.'. Once [Node.DataGivenUp] is true it has no effect.
-func (n *Node) KeepsData(service, id string) error { return n.keepsData(0, service, id) }
+// digits, '-', '_' or '.'. Once [ServiceHandle.DataGivenUp] is true it has no effect.
+func (h ServiceHandle) KeepsData(service, id string) error { return h.node.keepsData(0, service, id) }
 
 // keepsData is KeepsData for a given value of dataGeneration.
 func (n *Node) keepsData(generation int, service, id string) error {
@@ -37,10 +37,10 @@ func (n *Node) keepsData(generation int, service, id string) error {
 }
 
 // ClusterHasData reports whether this node has seen a member declare data of a service with
-// [Node.KeepsData]. That stays true after the member is removed, but not once this node restarts or
+// [ServiceHandle.KeepsData]. That stays true after the member is removed, but not once this node restarts or
 // rejoins. Any goroutine.
-func (n *Node) ClusterHasData(service string) bool {
-	stores := n.clusterData.Load()
+func (h ServiceHandle) ClusterHasData(service string) bool {
+	stores := h.node.clusterData.Load()
 	return stores != nil && stores.Has(service)
 }
 
@@ -80,7 +80,7 @@ func (n *Node) giveUpData() {
 // node's current cluster: see Node.Yield. A service then neither uses nor changes that data.
 // Package ring keeps using its data unless a member has another ring. A durable host that had none
 // adopts this cluster's store. Any goroutine.
-func (n *Node) DataGivenUp() bool { return n.dataGivenUp.Load() }
+func (h ServiceHandle) DataGivenUp() bool { return h.node.dataGivenUp.Load() }
 
 // info returns the member.Info that this node publishes.
 func (n *Node) info() member.Info {

@@ -13,9 +13,9 @@ type keeper struct{ data, value string }
 
 func (k keeper) Install(n *Node) error {
 	if k.data == "" {
-		return n.Compare("audit.format", k.value)
+		return n.ServiceHandle().Compare("audit.format", k.value)
 	}
-	return errors.Join(n.KeepsData("audit", k.data), n.Compare("audit.format", k.value))
+	return errors.Join(n.ServiceHandle().KeepsData("audit", k.data), n.ServiceHandle().Compare("audit.format", k.value))
 }
 
 // TestServicesTellWhatTheyKeep: a service's data and options are compared at joining,
@@ -67,7 +67,7 @@ func TestFullMetaLeavesNoRoom(t *testing.T) {
 func TestKeepsDataRefusesBadNames(t *testing.T) {
 	n := &Node{}
 	for _, bad := range [][2]string{{"", "1"}, {"audit", ""}, {"a b", "1"}, {"audit", "1=2"}} {
-		if err := n.KeepsData(bad[0], bad[1]); err == nil {
+		if err := n.ServiceHandle().KeepsData(bad[0], bad[1]); err == nil {
 			t.Errorf("KeepsData(%q, %q) is taken", bad[0], bad[1])
 		}
 	}
@@ -79,7 +79,7 @@ func TestDataThatWasGivenUpIsNotShown(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		older, later := c.separateClusters(func(cfg *Config) { cfg.ReportIslands = true })
 		n := older[0]
-		if err := n.KeepsData("audit", "1"); err != nil {
+		if err := n.ServiceHandle().KeepsData("audit", "1"); err != nil {
 			t.Fatal(err)
 		}
 		for _, x := range []string{"a:1", "b:1"} {
@@ -90,7 +90,7 @@ func TestDataThatWasGivenUpIsNotShown(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.sees(later[0], "a:1", "b:1", "c:1", "d:1", "e:1")
-		if err := errors.Join(n.KeepsData("audit", "1"), n.Describe(t.Context(), Description{Version: "2"})); err != nil {
+		if err := errors.Join(n.ServiceHandle().KeepsData("audit", "1"), n.Describe(t.Context(), Description{Version: "2"})); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(10 * time.Second)

@@ -71,7 +71,8 @@ func (n *Node) Finalized() uint32 { return max(1, n.finalized.Load()) }
 // RequireProtocol declares that this node's stored data needs a finalized protocol version. The
 // cluster that it joins finalizes that version too. It fails if this release does not speak it. For
 // services, during Install.
-func (n *Node) RequireProtocol(version uint32) error {
+func (h ServiceHandle) RequireProtocol(version uint32) error {
+	n := h.node
 	if n.started {
 		return errStarted
 	}

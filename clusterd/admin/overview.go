@@ -45,7 +45,7 @@ func (h *Handler) dataWithoutMembers(o Overview) (all []Problem) {
 	} {
 		members := h.node.View().Members
 		kept := slices.ContainsFunc(members, func(m clusterd.Member) bool { return keepsData(m, data.service) })
-		if kept || len(members) == 0 || o.Cluster.ShuttingDown || !h.node.ClusterHasData(data.service) || slices.ContainsFunc(o.Nodes, data.reports) {
+		if kept || len(members) == 0 || o.Cluster.ShuttingDown || !h.node.ServiceHandle().ClusterHasData(data.service) || slices.ContainsFunc(o.Nodes, data.reports) {
 			continue
 		}
 		all = append(all, Problem{"", "no member is left that keeps " + data.name,

@@ -68,7 +68,7 @@ type service struct{}
 
 // Install is called by clusterd.Start.
 func (service) Install(n *clusterd.Node) error {
-	if err := n.Publish(gatewayKey, "1"); err != nil {
+	if err := n.ServiceHandle().PublishMeta(gatewayKey, "1"); err != nil {
 		return fmt.Errorf("client: %w", err)
 	}
 	g := &gateway{node: n, clients: map[string]*session{}}

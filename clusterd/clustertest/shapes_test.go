@@ -390,7 +390,7 @@ func (s *shape) until(what string, ok func() bool) {
 
 // view is the last view that the services of a node were given.
 func (s *shape) view(i int) clusterd.ViewActive {
-	return *s.Node(i).Attachment("witness").(*witness).view.Load()
+	return *s.Node(i).ServiceHandle().Attachment("witness").(*witness).view.Load()
 }
 
 // witness is a service that keeps the last view, and takes some time to hand over.
@@ -402,7 +402,7 @@ type witness struct {
 
 func (w *witness) Install(n *clusterd.Node) error {
 	w.node = n
-	return errors.Join(w.Removed(context.Background()), n.Attach("witness", w))
+	return errors.Join(w.Removed(context.Background()), n.ServiceHandle().Attach("witness", w))
 }
 
 func (w *witness) Removed(context.Context) error {
@@ -410,8 +410,10 @@ func (w *witness) Removed(context.Context) error {
 	return nil
 }
 
-func (w *witness) ViewActive(v clusterd.ViewActive)    { w.view.Store(&v) }
-func (w *witness) Leaving()                            { time.AfterFunc(w.drain, func() { w.node.Drained("witness") }) }
+func (w *witness) ViewActive(v clusterd.ViewActive) { w.view.Store(&v) }
+func (w *witness) Leaving() {
+	time.AfterFunc(w.drain, func() { w.node.ServiceHandle().Drained("witness") })
+}
 func (*witness) Receive(member.Node, []byte)           {}
 func (*witness) SendFailed(member.Node, []byte, error) {}
 func (*witness) Fenced(bool)                           {}

@@ -15,7 +15,7 @@ import (
 // stored is a service whose data needs a finalized version of the protocol.
 type stored uint32
 
-func (s stored) Install(n *clusterd.Node) error { return n.RequireProtocol(uint32(s)) }
+func (s stored) Install(n *clusterd.Node) error { return n.ServiceHandle().RequireProtocol(uint32(s)) }
 
 // allFinalized reports whether exactly this version is finalized at the first three nodes.
 func allFinalized(k *clustertest.Kit, version uint32) bool {

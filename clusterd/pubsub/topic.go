@@ -157,7 +157,7 @@ type host struct{}
 // Install is called by clusterd.Start.
 func (host) Install(n *clusterd.Node) error {
 	all, err := tables.Install(n)
-	if err = errors.Join(err, n.RequireMessageSize(1<<20)); err != nil { // for a part of the subscriptions
+	if err = errors.Join(err, n.ServiceHandle().RequireMessageSize(1<<20)); err != nil { // for a part of the subscriptions
 		return fmt.Errorf("pubsub: %w", err)
 	}
 	if _, ok := tables.LookupView[*mediator](all, table); ok {

@@ -24,6 +24,6 @@
 // # Not promised
 //
 // Either of two concurrent writes may win. A write that has reached no other node is lost with its
-// node; [Most] and [All] wait for the others. Data survives a full cluster restart only with
+// node; [Quorum] and [All] wait for the others. Data survives a full cluster restart only with
 // [StoredIn].
 package replicated

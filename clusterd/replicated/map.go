@@ -109,14 +109,14 @@ func (a MapAt[V]) DeleteAt(ctx context.Context, level Level, key string) error {
 }
 
 func (a MapAt[V]) await(ctx context.Context, level Level, key string, err error) error {
-	if err != nil || level == Here {
+	if err != nil || level == Local {
 		return err
 	}
 	return a.tables.AwaitWrite(ctx, a.m.table, key, gossipstore.Level(level))
 }
 
 // Get returns the value that this node has. All readers share it: copy what you change.
-// A value that cannot be decoded as a V is logged, and ok is false. [MapAt.GetAt] with [Here] tells it
+// A value that cannot be decoded as a V is logged, and ok is false. [MapAt.GetAt] with [Local] tells it
 // from a missing key.
 func (a MapAt[V]) Get(key string) (v V, ok bool) {
 	v, ok, _ = a.get(key)
@@ -138,7 +138,7 @@ func (a MapAt[V]) get(key string) (v V, ok bool, err error) {
 // GetAt reads from enough members for the level, and returns the newest value among them. It returns
 // [ErrDecode] if that cannot be decoded as a V.
 func (a MapAt[V]) GetAt(ctx context.Context, level Level, key string) (v V, ok bool, err error) {
-	if err = a.err; err == nil && level != Here {
+	if err = a.err; err == nil && level != Local {
 		err = a.tables.Fetch(ctx, a.m.table, key, gossipstore.Level(level))
 	}
 	if err != nil {

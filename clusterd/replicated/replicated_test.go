@@ -167,8 +167,8 @@ func TestMerged(t *testing.T) {
 	})
 }
 
-// TestLevels: a write at Most or All returns once as many have it, and says so when they
-// cannot be reached; a read at Most sees it from anywhere.
+// TestLevels: a write at Quorum or All returns once as many have it, and says so when they
+// cannot be reached; a read at Quorum sees it from anywhere.
 func TestLevels(t *testing.T) {
 	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
 		k.Settle()
@@ -185,12 +185,12 @@ func TestLevels(t *testing.T) {
 		}
 		time.Sleep(10 * time.Second) // while members have just joined, most of those before count too
 		k.Cut(1, 3)
-		must(k, names.At(k.Node(1)).SetAt(within(time.Second), replicated.Most, "k", "second"))
-		if got, ok, err := names.At(k.Node(3)).GetAt(within(time.Second), replicated.Most, "k"); got != "second" || !ok || err != nil {
-			k.T.Errorf("read at Most: got %q, %t, %v", got, ok, err)
+		must(k, names.At(k.Node(1)).SetAt(within(time.Second), replicated.Quorum, "k", "second"))
+		if got, ok, err := names.At(k.Node(3)).GetAt(within(time.Second), replicated.Quorum, "k"); got != "second" || !ok || err != nil {
+			k.T.Errorf("read at Quorum: got %q, %t, %v", got, ok, err)
 		}
 		k.Cut(1, 2)
-		if err := names.At(k.Node(1)).SetAt(within(time.Second), replicated.Most, "k", "third"); !errors.Is(err, context.DeadlineExceeded) {
+		if err := names.At(k.Node(1)).SetAt(within(time.Second), replicated.Quorum, "k", "third"); !errors.Is(err, context.DeadlineExceeded) {
 			k.T.Errorf("alone: got %v, want %v", err, context.DeadlineExceeded)
 		}
 	})
@@ -201,14 +201,14 @@ func TestDeleteWhatIsOnItsWay(t *testing.T) {
 	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
 		ctx := k.T.Context()
 		k.Settle()
-		time.Sleep(10 * time.Second) // until Most is two of the three
+		time.Sleep(10 * time.Second) // until Quorum is two of the three
 		k.Slow(1, 3, 200*time.Millisecond)
 		k.Slow(2, 3, 200*time.Millisecond)
 		for range 2 { // without a tombstone, and with an older one
-			must(k, names.At(k.Node(1)).SetAt(ctx, replicated.Most, "k", "v"))
+			must(k, names.At(k.Node(1)).SetAt(ctx, replicated.Quorum, "k", "v"))
 			time.Sleep(10 * time.Millisecond)
 			must(k, names.At(k.Node(3)).DeleteAt(ctx, replicated.All, "k"))
-			if v, ok, err := names.At(k.Node(2)).GetAt(ctx, replicated.Most, "k"); ok || err != nil {
+			if v, ok, err := names.At(k.Node(2)).GetAt(ctx, replicated.Quorum, "k"); ok || err != nil {
 				k.T.Errorf("after a deletion at All: got %q, %t, %v", v, ok, err)
 			}
 		}

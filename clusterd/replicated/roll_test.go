@@ -58,7 +58,7 @@ func TestHealthyNodeHasTheData(t *testing.T) {
 	}
 }
 
-// TestMostDuringARoll: earlier views count for Most, so their members must not all go before
+// TestMostDuringARoll: earlier views count for Quorum, so their members must not all go before
 // the views are forgotten.
 func TestMostDuringARoll(t *testing.T) {
 	clustertest.Run(t, 5, hosts, func(k *clustertest.Kit) {
@@ -70,7 +70,7 @@ func TestMostDuringARoll(t *testing.T) {
 		writes.Go(func() {
 			for ; rolling.Err() == nil; time.Sleep(100 * time.Millisecond) {
 				ctx, cancel := context.WithTimeout(k.T.Context(), 3*time.Second)
-				if err := here.SetAt(ctx, replicated.Most, "key", "x"); err != nil {
+				if err := here.SetAt(ctx, replicated.Quorum, "key", "x"); err != nil {
 					k.T.Error(err)
 				}
 				cancel()

@@ -35,7 +35,7 @@ type host []Option
 
 // StoredIn saves the data in a dedicated store, such as one from boltstore.Open, so that it survives a
 // full cluster restart, in whatever order the nodes start. Changes are saved a moment after they are
-// made; a write at [Most] or [All] counts this node only once it is on disk. The node closes the store
+// made; a write at [Quorum] or [All] counts this node only once it is on disk. The node closes the store
 // when it stops; if Start fails, the caller must.
 func StoredIn(s store.Store) Option { return storedIn{s} }
 
@@ -58,7 +58,7 @@ func (s storedIn) install(t *tables.Tables) error {
 // Install is called by clusterd.Start.
 func (h host) Install(n *clusterd.Node) error {
 	t, err := tables.Install(n)
-	if err = errors.Join(err, n.RequireMessageSize(4<<20)); err != nil {
+	if err = errors.Join(err, n.ServiceHandle().RequireMessageSize(4<<20)); err != nil {
 		return fmt.Errorf("replicated: %w", err)
 	}
 	for _, o := range h {
@@ -73,10 +73,16 @@ func (h host) Install(n *clusterd.Node) error {
 // returns.
 type Level int
 
-// The levels. A read at Most sees every write that was confirmed at Most before, also when
+// The levels. A read at Quorum sees every write that was confirmed at Quorum before, also when
 // members have changed, unless all members that had it are gone.
 const (
-	Here = Level(0)                // this node
-	Most = Level(gossipstore.Most) // more than half of the members
-	All  = Level(gossipstore.All)  // every member
+	Local  = Level(0)                // this node
+	Quorum = Level(gossipstore.Most) // more than half of the members
+	All    = Level(gossipstore.All)  // every member
 )
+
+// Deprecated: Use [Local].
+const Here = Local
+
+// Deprecated: Use [Quorum].
+const Most = Quorum

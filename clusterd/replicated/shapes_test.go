@@ -220,9 +220,9 @@ func (s *shape) change() {
 		defer cancel()
 		key := fmt.Sprint("most", s.hits)
 		s.names[key] = "x"
-		must(s.Kit, names.At(s.Node(s.one(s.hosts()))).SetAt(ctx, replicated.Most, key, "x"))
-		if got, _, err := names.At(s.Node(s.one(s.hosts()))).GetAt(ctx, replicated.Most, key); got != "x" {
-			s.T.Errorf("at Most: got %q, %v, want x", got, err)
+		must(s.Kit, names.At(s.Node(s.one(s.hosts()))).SetAt(ctx, replicated.Quorum, key, "x"))
+		if got, _, err := names.At(s.Node(s.one(s.hosts()))).GetAt(ctx, replicated.Quorum, key); got != "x" {
+			s.T.Errorf("at Quorum: got %q, %v, want x", got, err)
 		}
 	}
 }

@@ -24,7 +24,7 @@ func TestWritesOnSlowLinks(t *testing.T) {
 		var users sync.WaitGroup
 		for i := range 32 {
 			users.Go(func() {
-				if err := names.At(k.Node(1)).SetAt(ctx, replicated.Most, fmt.Sprint(i), strings.Repeat("x", 100<<10)); err != nil {
+				if err := names.At(k.Node(1)).SetAt(ctx, replicated.Quorum, fmt.Sprint(i), strings.Repeat("x", 100<<10)); err != nil {
 					t.Errorf("value %d: %v", i, err)
 				}
 			})
@@ -105,7 +105,7 @@ func TestLargeValuesForALaggingMember(t *testing.T) {
 				}
 				for i := range 1000 { // more batches than may be in flight
 					begun := time.Now()
-					must(k, at.SetAt(k.T.Context(), replicated.Most, fmt.Sprint(i), "x"))
+					must(k, at.SetAt(k.T.Context(), replicated.Quorum, fmt.Sprint(i), "x"))
 					if took := time.Since(begun); took > 500*time.Millisecond {
 						k.T.Fatalf("write %d took %v", i, took)
 					}

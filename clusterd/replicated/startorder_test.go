@@ -114,7 +114,7 @@ func TestAcknowledgedWriteSurvivesPowerLoss(t *testing.T) {
 	for name, c := range map[string]struct {
 		level     replicated.Level
 		lostDisks int
-	}{"Most": {replicated.Most, 1}, "All": {replicated.All, 2}} {
+	}{"Quorum": {replicated.Quorum, 1}, "All": {replicated.All, 2}} {
 		t.Run(name, func(t *testing.T) {
 			stores := []*store.Memory{{}, {}, {}}
 			off := failWhile(stores...)
@@ -155,7 +155,7 @@ func TestFailingStoreDoesNotAcknowledge(t *testing.T) {
 		}
 		failing.Store(true)
 		for _, node := range []int{1, 3} {
-			must(k, set(node, replicated.Most))
+			must(k, set(node, replicated.Quorum))
 			if err := set(node, replicated.All); !errors.Is(err, context.DeadlineExceeded) {
 				k.T.Errorf("All on node %d: got %v, want a timeout", node, err)
 			}

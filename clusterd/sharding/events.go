@@ -28,7 +28,9 @@ type Progress struct {
 // state of each kind and ends with ctx, or with the node. A slow reader may miss intermediate
 // states, but never the last one. Only kinds that the node hosts are reported. On a node without a
 // service of this package it ends at once.
-func Events(ctx context.Context, n *clusterd.Node) iter.Seq[Progress] { return eventsOf(ctx, n) }
+func Events(ctx context.Context, n *clusterd.Node) iter.Seq[Progress] {
+	return eventsOf(ctx, wrapNode(n))
+}
 
 func eventsOf(ctx context.Context, n node) iter.Seq[Progress] {
 	return func(yield func(Progress) bool) {

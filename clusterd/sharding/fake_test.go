@@ -87,7 +87,7 @@ func (n *fakeNode) Post(to member.Node, service string, payload []byte) {
 	n.remote.Post(remote.Node(to), service, payload)
 }
 func (n *fakeNode) View() clusterd.View { return clusterd.View{ClusterID: "c1"} }
-func (n *fakeNode) Publish(key, value string) error {
+func (n *fakeNode) PublishMeta(key, value string) error {
 	n.meta = append(n.meta, member.Pair{Key: key, Value: value})
 	return nil
 }

@@ -14,20 +14,33 @@ import (
 // serviceName is the name under which the services of all nodes find each other.
 const serviceName = "slots"
 
-// node is what this package needs of a *clusterd.Node.
-type node interface {
+// nodeState is the part of [clusterd.Node] that this package uses.
+type nodeState interface {
 	System() *actor.System
+	MayAct() bool
+	Self() clusterd.Member
+	View() clusterd.View
+}
+
+// node adds the part of [clusterd.ServiceHandle] that this package uses. Tests replace it with a fake.
+type node interface {
+	nodeState
 	Host(kind string) error
+	PublishMeta(key, value string) error
 	Compare(key, value string) error
 	Attach(name string, s clusterd.Attached) error
 	Attachment(name string) clusterd.Attached
 	Post(to member.Node, service string, payload []byte)
 	Poke(service string)
 	Drained(service string)
-	MayAct() bool
-	Self() clusterd.Member
-	View() clusterd.View
-	Publish(key, value string) error
+}
+
+// wrapNode combines n and its service handle.
+func wrapNode(n *clusterd.Node) node {
+	return struct {
+		nodeState
+		clusterd.ServiceHandle
+	}{n, n.ServiceHandle()}
 }
 
 // Host is a service for clusterd.Config.Services: this node runs entities of k.
@@ -45,7 +58,7 @@ type hostService[M any] struct {
 }
 
 // Install is called by clusterd.Start.
-func (h hostService[M]) Install(n *clusterd.Node) error { return h.install(n) }
+func (h hostService[M]) Install(n *clusterd.Node) error { return h.install(wrapNode(n)) }
 
 func (h hostService[M]) install(n node) error {
 	if h.kind.New == nil {
@@ -70,7 +83,7 @@ func (h hostService[M]) install(n node) error {
 		return fmt.Errorf("sharding: %w", err)
 	}
 	if count := countNumbered(opts.Always); count > 1 {
-		if err := n.Publish(numberedKey+h.kind.Name, strconv.Itoa(count)); err != nil {
+		if err := n.PublishMeta(numberedKey+h.kind.Name, strconv.Itoa(count)); err != nil {
 			return fmt.Errorf("sharding: %w", err)
 		}
 	}
@@ -82,7 +95,7 @@ type proxyService struct{}
 
 // Install is called by clusterd.Start.
 func (proxyService) Install(n *clusterd.Node) error {
-	_, err := serviceOf(n)
+	_, err := serviceOf(wrapNode(n))
 	return err
 }
 
@@ -111,6 +124,6 @@ func Ref[M any](n *clusterd.Node, k actor.Kind[M], id string) actor.Ref[M] {
 // far as this node knows; "" if no member hosts the kind or nothing of this
 // package is installed here. Kinds of package durable have homes too: the primaries of
 // their shards.
-func Home(n *clusterd.Node, kind, id string) string { return home(n, kind, id) }
+func Home(n *clusterd.Node, kind, id string) string { return home(wrapNode(n), kind, id) }
 
 func home(n node, kind, id string) string { return locate(n, kind, slots.Of(id)).Address }

@@ -118,7 +118,7 @@ type Settings struct {
 }
 
 // Install is called by clusterd.Start.
-func (s Settings) Install(n *clusterd.Node) error { return s.install(n) }
+func (s Settings) Install(n *clusterd.Node) error { return s.install(wrapNode(n)) }
 
 func (s Settings) install(n node) error {
 	svc, err := serviceOf(n)

@@ -16,7 +16,9 @@ type Change struct {
 // when it happens, from where they are now as far as this node knows. A movement
 // whose From is empty is of slots that nobody has. It is empty on a node
 // without a service of this package. Any goroutine.
-func Preview(n *clusterd.Node, kind string, c Change) []slots.Movement { return preview(n, kind, c) }
+func Preview(n *clusterd.Node, kind string, c Change) []slots.Movement {
+	return preview(wrapNode(n), kind, c)
+}
 
 func preview(n node, kind string, c Change) []slots.Movement {
 	s, ok := n.Attachment(serviceName).(*service)

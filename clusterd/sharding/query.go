@@ -22,10 +22,14 @@ type Location struct {
 // move that has just ended, and messages find their way all the same. For a kind of
 // package durable it tells of the primary of the shard. A node that was removed does not
 // know who has the slots that it had. Any goroutine.
-func Locate(n *clusterd.Node, kind, id string) Location { return locate(n, kind, slots.Of(id)) }
+func Locate(n *clusterd.Node, kind, id string) Location {
+	return locate(wrapNode(n), kind, slots.Of(id))
+}
 
 // LocateSlot is [Locate] for all entities of a kind in a slot.
-func LocateSlot(n *clusterd.Node, kind string, slot uint16) Location { return locate(n, kind, slot) }
+func LocateSlot(n *clusterd.Node, kind string, slot uint16) Location {
+	return locate(wrapNode(n), kind, slot)
+}
 
 func locate(n node, kind string, slot uint16) Location {
 	out := Location{Slot: slot % slots.Count}
@@ -62,7 +66,7 @@ type Range struct {
 // Table returns where the slots of a kind are, as far as this node knows, in
 // rising order. Slots that nobody is known to have are left out. At rest all
 // nodes return the same. Any goroutine.
-func Table(n *clusterd.Node, kind string) []Range { return table(n, kind) }
+func Table(n *clusterd.Node, kind string) []Range { return table(wrapNode(n), kind) }
 
 func table(n node, kind string) []Range {
 	r := router.Of(n.System())
@@ -88,13 +92,13 @@ func table(n node, kind string) []Range {
 
 // CountInSlot returns how many entities of a kind run in a slot on this node.
 func CountInSlot(n *clusterd.Node, kind string, slot uint16) int {
-	return len(idsInSlot(n, kind, slot, -1))
+	return len(idsInSlot(wrapNode(n), kind, slot, -1))
 }
 
 // IDsInSlot returns the ids of entities of a kind that run in a slot on this
 // node, sorted, at most limit of them; a negative limit is none.
 func IDsInSlot(n *clusterd.Node, kind string, slot uint16, limit int) []string {
-	return idsInSlot(n, kind, slot, limit)
+	return idsInSlot(wrapNode(n), kind, slot, limit)
 }
 
 func idsInSlot(n node, kind string, slot uint16, limit int) []string {
@@ -113,7 +117,9 @@ func idsInSlot(n node, kind string, slot uint16, limit int) []string {
 // IDs calls yield with the id of each entity of a kind that runs on this node,
 // in no particular order, until it returns false. No lock is held meanwhile:
 // entities that start or stop during the call may or may not be among them.
-func IDs(n *clusterd.Node, kind string) func(yield func(string) bool) { return idsOf(n, kind) }
+func IDs(n *clusterd.Node, kind string) func(yield func(string) bool) {
+	return idsOf(wrapNode(n), kind)
+}
 
 func idsOf(n node, kind string) func(yield func(string) bool) {
 	return func(yield func(string) bool) {

@@ -33,7 +33,7 @@ type Timing = router.Timing
 // Timings returns the timings of the kinds that a node hosts, sorted by name; none if nothing of
 // this package is installed there. Any goroutine.
 func Timings(n *clusterd.Node) []Timing {
-	s, ok := n.Attachment(serviceName).(*service)
+	s, ok := n.ServiceHandle().Attachment(serviceName).(*service)
 	if !ok {
 		return nil
 	}
@@ -42,7 +42,7 @@ func Timings(n *clusterd.Node) []Timing {
 
 // Stats returns the counts of a node; zero if nothing of this package is
 // installed there. Any goroutine.
-func Stats(n *clusterd.Node) Counts { return stats(n) }
+func Stats(n *clusterd.Node) Counts { return stats(wrapNode(n)) }
 
 func stats(n node) Counts {
 	s, ok := n.Attachment(serviceName).(*service)

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"slices"
+
+	"github.com/pando-go/pando/clusterd/internal/sentinel"
 )
 
 // Store keeps pairs of keys and values, in the order of the keys' bytes.
@@ -120,7 +122,7 @@ func DeleteRange(from, to []byte) Op {
 
 var (
 	// ErrFull is matched by an error of Apply if there is no room for the batch.
-	ErrFull = errors.New("store: no room")
+	ErrFull = sentinel.Match(sentinel.ErrDiskFull, errors.New("store: no room"))
 	// ErrLocked is matched by an error of whoever opens a store that another
 	// process has open.
 	ErrLocked = errors.New("store: in use by another process")

@@ -1,4 +1,5 @@
-// Package wholefile writes files and directories atomically, even if the process crashes or the power fails.
+// Package wholefile is support code for Pando's own packages, and applications do not need it.
+// It writes files and directories atomically, even if the process crashes or the power fails.
 package wholefile
 
 import (

@@ -291,8 +291,8 @@ func (s *schema) catchUp(ctx context.Context, n syntax.Name, inUse string) (err 
 	if !plainName.MatchString(keyspace) {
 		return nil // no node has it
 	}
-	if _, _, err = keyspaces.At(s.node).GetAt(ctx, replicated.Most, keyspace); err == nil && plainName.MatchString(n.Table) {
-		_, _, err = tables.At(s.node).GetAt(ctx, replicated.Most, keyspace+"."+n.Table)
+	if _, _, err = keyspaces.At(s.node).GetAt(ctx, replicated.Quorum, keyspace); err == nil && plainName.MatchString(n.Table) {
+		_, _, err = tables.At(s.node).GetAt(ctx, replicated.Quorum, keyspace+"."+n.Table)
 	}
 	if err != nil {
 		return &native.Error{Code: native.CodeUnavailable, Text: "a schema change needs a majority of the nodes: " + err.Error(),
@@ -307,7 +307,7 @@ func storeDefinition[V proto.Message](ctx context.Context, s *schema, m replicat
 	defer cancel()
 	err := m.SetAt(brief, replicated.All, key, v)
 	if newest, ok := m.Get(key); ok && err != nil && brief.Err() != nil { // a node is away, and gets it later
-		err = m.SetAt(ctx, replicated.Most, key, newest)
+		err = m.SetAt(ctx, replicated.Quorum, key, newest)
 	}
 	s.refresh()
 	if err != nil {

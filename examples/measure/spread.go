@@ -173,7 +173,7 @@ func (o *spread) measureCatchUp(ctx context.Context, node *clusterd.Node, add fu
 			break
 		}
 		at := time.Now()
-		if err := errors.Join(tick.SetAt(ctx, replicated.Most, "tick", i), pause(ctx, 10*time.Millisecond)); err != nil {
+		if err := errors.Join(tick.SetAt(ctx, replicated.Quorum, "tick", i), pause(ctx, 10*time.Millisecond)); err != nil {
 			return err
 		}
 		took = append(took, time.Since(at)-10*time.Millisecond)

@@ -1,10 +1,10 @@
-// Package message has what engines say to each other. A [Body] is immutable once handed
-// over: several messages may share it.
+// Package message defines the messages of the membership protocol, which applications do not need.
+// A [Body] must not be modified after it is sent, because several messages may share it.
 //
-// What came from outside is checked once, before anything reads it:
+// A message from the network is validated once, before anything reads it:
 //
 //	if err := message.Check(body); err != nil { /* refuse it */ }
 //
-// A view of thousands of members is more than one message may hold. It travels in
-// pages: [Pages] cuts it, and a [PartialView] puts it together again.
+// A view of thousands of members does not fit in one message. [Pages] splits it into
+// pages, and a [PartialView] reassembles them.
 package message

@@ -54,7 +54,7 @@ func (s *Service) Attach(of clusterd.Attached, value string, newMessage func() p
 			}
 		}
 	}})
-	return errors.Join(s.Node.Publish(s.name, value), s.Node.Attach(s.name, of))
+	return errors.Join(s.Node.ServiceHandle().PublishMeta(s.name, value), s.Node.ServiceHandle().Attach(s.name, of))
 }
 
 func (s *Service) path() string { return "$" + s.name + "/service" }

@@ -20,7 +20,7 @@ const CauseOtherData = "the cluster keeps other data than the store here"
 // Resuming is an attached service that may go on with its data after an operator has given that up.
 type Resuming interface {
 	// GivenUp is called on the node's goroutine each time that happens, before the first view of the
-	// other cluster. From then on Node.KeepsData has no effect, and keepsData takes its place
+	// other cluster. From then on ServiceHandle.KeepsData has no effect, and keepsData takes its place
 	// until the data is given up again.
 	GivenUp(keepsData func(service, id string) error)
 }

@@ -48,7 +48,7 @@ func (t *Tables) Loaded(uid uint64) bool { return t.loadedFor.Load() == uid }
 
 // Waiting implements clusterd.Starting.
 func (t *Tables) Waiting() string {
-	if t.filled.Load() && !t.Node.Loading() {
+	if t.filled.Load() && !t.Node.ServiceHandle().Loading() {
 		return ""
 	}
 	return "this node has yet to copy replicated data and subscriptions from another one"
@@ -77,5 +77,5 @@ func (t *Tables) checkLoaded() {
 		t.observer.Loaded(progress.uid, complete)
 	}
 	t.loadedFor.Store(progress.uid)
-	t.Node.Poke(serviceName)
+	t.Node.ServiceHandle().Poke(serviceName)
 }

@@ -95,7 +95,7 @@ func Install(n *clusterd.Node) (*Tables, error) {
 
 // Of returns the tables of a node, nil if it has none.
 func Of(n *clusterd.Node) *Tables {
-	t, _ := n.Attachment(serviceName).(*Tables)
+	t, _ := n.ServiceHandle().Attachment(serviceName).(*Tables)
 	return t
 }
 
@@ -393,6 +393,6 @@ func (t *Tables) maybeFinishLeave() {
 	}
 	if (idle || waited >= drainTimeout) && (!t.Now().Before(t.stayUntil) || waited >= t.Node.Timing().Leave/3) {
 		t.leavingSince = time.Time{}
-		t.Node.Drained(serviceName)
+		t.Node.ServiceHandle().Drained(serviceName)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// loading is what a router knows of [clusterd.Node.Loading].
+// loading is what a router knows of [clusterd.ServiceHandle.Loading].
 type loading struct {
 	node       *clusterd.Node            // nil in tests without one
 	loadingAt  atomic.Pointer[time.Time] // when a sweep last found the node loading
@@ -18,7 +18,7 @@ type loading struct {
 func (r *Router) bindNode() { r.node = clusterd.NodeOf(r.sys) }
 
 // Loading reports whether entities must wait for the node's replicated data and subscriptions.
-func (r *Router) Loading() bool { return r.node.Loading() }
+func (r *Router) Loading() bool { return r.node.ServiceHandle().Loading() }
 
 // loadingEnded reports whether the loading has ended since the last call.
 func (r *Router) loadingEnded() bool {
